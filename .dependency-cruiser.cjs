@@ -1,8 +1,23 @@
-/** The import rules that docs/architecture.md describes. test/layers.test.ts plants a violation of each. */
+/**
+ * The import rules that docs/architecture.md describes. test/layers.test.ts plants a violation of
+ * each.
+ */
 const CHECKER = 'conformance/checker';
 
 /** In each list, a folder may import only the folders before it. */
-const FOLDERS = ['checker', 'support', 'traces', 'engines', 'runner', 'mutation', 'bindings', 'explorer', 'clusters', 'workflows', 'cli'];
+const FOLDERS = [
+  'checker',
+  'support',
+  'traces',
+  'engines',
+  'runner',
+  'mutation',
+  'bindings',
+  'explorer',
+  'clusters',
+  'workflows',
+  'cli',
+];
 const CHECKER_PHASES = [
   'common',
   'values',
@@ -16,7 +31,17 @@ const CHECKER_PHASES = [
   'causes',
   'explore',
 ];
-const COMPILER_PHASES = ['analysis', 'runtime', 'generator', 'passes', 'collections', 'natives', 'expressions', 'actions', 'program'];
+const COMPILER_PHASES = [
+  'analysis',
+  'runtime',
+  'generator',
+  'passes',
+  'collections',
+  'natives',
+  'expressions',
+  'actions',
+  'program',
+];
 
 const forbid = (name, comment, from, to) => ({ name, comment, severity: 'error', from, to });
 
@@ -38,7 +63,12 @@ const TEMPLATES = '^conformance/workflows/init/templates/';
 const general = [
   forbid('no-circular', 'A cycle has no order to read it in.', {}, { circular: true }),
   forbid('not-resolvable', 'The import names no file.', {}, { couldNotResolve: true }),
-  forbid('no-test-imports', 'Shipped code imports no tests or scripts.', { path: SHIPPED }, { path: '^(test|scripts)/' }),
+  forbid(
+    'no-test-imports',
+    'Shipped code imports no tests or scripts.',
+    { path: SHIPPED },
+    { path: '^(test|scripts)/' },
+  ),
   forbid(
     'test-files-stand-alone',
     'CI reuses the result of a test although other tests have changed.',
@@ -51,7 +81,8 @@ const general = [
     { path: SHIPPED, pathNot: TEMPLATES },
     {
       dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'],
-      pathNot: '/(commander|fast-check|get-tsconfig|picocolors|preact|preact-render-to-string|tar|typescript)/',
+      pathNot:
+        '/(commander|fast-check|get-tsconfig|picocolors|preact|preact-render-to-string|tar|typescript)/',
     },
   ),
   forbid(
@@ -81,7 +112,12 @@ const general = [
 ];
 
 const src = [
-  forbid('src-knows-no-checker', 'src/ never imports the code that checks it.', { path: '^src/' }, { path: '^(conformance|spec)/' }),
+  forbid(
+    'src-knows-no-checker',
+    'src/ never imports the code that checks it.',
+    { path: '^src/' },
+    { path: '^(conformance|spec)/' },
+  ),
   forbid(
     'protocol-imports-core-only',
     'Protocols never import one another.',
@@ -116,7 +152,10 @@ const conformance = [
     'by-the-entry-point',
     'A folder imports another only through its index.ts or index-node.ts.',
     { path: '^conformance/([^/]+)' },
-    { path: '^conformance/', pathNot: ['^conformance/$1/', '^conformance/[^/]+/index(-node)?\\.ts$'] },
+    {
+      path: '^conformance/',
+      pathNot: ['^conformance/$1/', '^conformance/[^/]+/index(-node)?\\.ts$'],
+    },
   ),
   forbid(
     'engines-know-no-code',
@@ -166,7 +205,10 @@ const conformance = [
     'page-asks-its-session',
     "The explorer's page knows the interface of a session, but neither the checker nor a protocol.",
     { path: '^conformance/explorer/page/' },
-    { path: SHIPPED, pathNot: '^conformance/(support/|explorer/(page/|api/|session/library\\.ts$))' },
+    {
+      path: SHIPPED,
+      pathNot: '^conformance/(support/|explorer/(page/|api/|session/library\\.ts$))',
+    },
   ),
   forbid(
     'page-is-an-end',

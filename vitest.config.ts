@@ -4,11 +4,14 @@ import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config
 import manifest from './package.json' with { type: 'json' };
 
 /**
- * These tests need vitest's loader, because they mock modules or load a project that imports this package by name. Node.js loads all other tests, because
- * vitest turns each use of an import into a getter call, which halves the engine's speed.
+ * These tests need vitest's loader, because they mock modules or load a project that imports this
+ * package by name. Node.js loads all other tests, because vitest turns each use of an import into a
+ * getter call, which halves the engine's speed.
  */
 const REPLACING: readonly string[] = [
-  ...['bindings-page', 'crosscheck', 'replay-project'].map((name) => `test/conformance/cli/${name}`),
+  ...['bindings-page', 'crosscheck', 'replay-project'].map(
+    (name) => `test/conformance/cli/${name}`,
+  ),
   ...['init', 'init-from'].map((name) => `test/conformance/workflows/init/${name}`),
   'test/src/node/server/specified/log-folder',
   // This file uses V8's debugger, and is much slower in a worker that it shares with other files.
@@ -17,15 +20,25 @@ const REPLACING: readonly string[] = [
 
 /** Maps the package's entry points to the sources, for test projects that import it by name. */
 const parts = Object.entries(manifest.exports).flatMap(([path, target]) =>
-  typeof target === 'string' ? [] : [[`${manifest.name}${path.slice(1)}`, sourceOf(target.default)] as const],
+  typeof target === 'string'
+    ? []
+    : [[`${manifest.name}${path.slice(1)}`, sourceOf(target.default)] as const],
 );
 
 function sourceOf(built: string): string {
-  return fileURLToPath(new URL(built.replace('./dist/', './').replace(/\.js$/, '.ts'), import.meta.url));
+  return fileURLToPath(
+    new URL(built.replace('./dist/', './').replace(/\.js$/, '.ts'), import.meta.url),
+  );
 }
 
-/** The projects for the test files with this suffix. docs/development.md describes the two tiers. */
-function tier(name: string, suffix: string, exclude: readonly string[]): readonly TestProjectInlineConfiguration[] {
+/**
+ * The projects for the test files with this suffix. docs/development.md describes the two tiers.
+ */
+function tier(
+  name: string,
+  suffix: string,
+  exclude: readonly string[],
+): readonly TestProjectInlineConfiguration[] {
   const isolated = REPLACING.map((path) => `${path}${suffix}`);
   return [
     {
@@ -57,17 +70,22 @@ export default defineConfig({
     // The default would leave one processor unused.
     maxWorkers: availableParallelism(),
     env: {
-      // Printed commands are then the same wherever the tests run. test/conformance/cli/terminal.slow.test.ts tests the other forms.
+      // Printed commands are then the same wherever the tests run.
+      // test/conformance/cli/terminal.slow.test.ts tests the other forms.
       LOCKSTEP_COMMAND: 'lockstep',
       LOCKSTEP_BUILT: '1',
-      // Extra certificates can double the start-up time of Node.js, and the tests start hundreds of processes that need none.
+      // Extra certificates can double the start-up time of Node.js, and the tests start hundreds of
+      // processes that need none.
       NODE_EXTRA_CA_CERTS: '',
     },
     globalSetup: 'test/build.mjs',
     unstubEnvs: true,
     unstubGlobals: true,
     setupFiles: ['test/cost.ts', 'test/seed.ts', 'test/environment.ts'],
-    projects: [...tier('fast', '.test.ts', ['**/*.slow.test.ts']), ...tier('slow', '.slow.test.ts', [])],
+    projects: [
+      ...tier('fast', '.test.ts', ['**/*.slow.test.ts']),
+      ...tier('slow', '.slow.test.ts', []),
+    ],
     coverage: { include: ['{src,conformance}/**/*.{ts,tsx}'], reportsDirectory: 'coverage' },
   },
 });

@@ -1,6 +1,7 @@
 /**
- * Does a program do what its TLA+ specification says? Bring both and a binding between them: load the specification with
- * `lockstep-consensus/tla`, run a check in `withProgram`, and print what it finds. Nothing here needs Node.
+ * Does a program do what its TLA+ specification says? Bring both and a binding between them: load
+ * the specification with `lockstep-consensus/tla`, run a check in `withProgram`, and print what it
+ * finds. Nothing here needs Node.
  */
 export {
   basicPullRaftBinding,

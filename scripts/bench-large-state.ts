@@ -1,6 +1,7 @@
 /**
- * Runs the library with a large state, and prints each member's longest pause: `npm run bench-large-state`. One member is away while the state grows,
- * and then returns. A new member joins, and one restarts. The run fails unless all members end with the same state.
+ * Runs the library with a large state, and prints each member's longest pause:
+ * `npm run bench-large-state`. One member is away while the state grows, and then returns. A new
+ * member joins, and one restarts. The run fails unless all members end with the same state.
  */
 import assert from 'node:assert/strict';
 import { type ChildProcess, fork } from 'node:child_process';
@@ -25,9 +26,15 @@ const { values } = parseArgs({
 const protocol = protocolName(values.protocol);
 const records = Number(values.records);
 const length = Number(values.length);
-const state = values.state === 'json' || values.state === 'map' ? values.state : assert.fail('--state takes json or map');
+const state =
+  values.state === 'json' || values.state === 'map'
+    ? values.state
+    : assert.fail('--state takes json or map');
 assert(protocol !== undefined, 'there is no such protocol');
-assert(records > 0 && Number.isInteger(length) && length > 0, '--records and --length take positive whole numbers');
+assert(
+  records > 0 && Number.isInteger(length) && length > 0,
+  '--records and --length take positive whole numbers',
+);
 const port = Number(values.port ?? (await freePorts(4)));
 const addressOf = (name: string): string => `127.0.0.1:${port + 'abcd'.indexOf(name)}`;
 const members = Object.fromEntries(['a', 'b', 'c'].map((name) => [name, addressOf(name)]));
@@ -39,8 +46,19 @@ function ask(name: string, order?: Order): Promise<Report> {
 }
 
 function start(name: string): Promise<Report> {
-  const setup: Setup = { state, length, protocol, name, members, address: addressOf(name), data: join(scratch, name) };
-  children.set(name, fork(new URL('cluster-bench/large-member.ts', import.meta.url), [JSON.stringify(setup)]));
+  const setup: Setup = {
+    state,
+    length,
+    protocol,
+    name,
+    members,
+    address: addressOf(name),
+    data: join(scratch, name),
+  };
+  children.set(
+    name,
+    fork(new URL('cluster-bench/large-member.ts', import.meta.url), [JSON.stringify(setup)]),
+  );
   return ask(name);
 }
 
@@ -55,7 +73,9 @@ async function phase(title: string, run: () => Promise<unknown>): Promise<void> 
   await run();
   console.log(`${title}: ${((performance.now() - began) / 1000).toFixed(1)} s`);
   for (const name of [...children.keys()].toSorted()) {
-    const { longestPause, longestWork, longestWrite, megabytes } = await ask(name, { type: 'report' });
+    const { longestPause, longestWork, longestWrite, megabytes } = await ask(name, {
+      type: 'report',
+    });
     const write = longestWrite > 0 ? `, longest write ${longestWrite.toFixed(0)} ms` : '';
     const pause = `longest pause ${longestPause.toFixed(0)} ms, most CPU time in a pause ${longestWork.toFixed(0)} ms`;
     console.log(`  ${name}: ${pause}, peak memory ${megabytes.toFixed(0)} MB${write}`);
@@ -63,7 +83,9 @@ async function phase(title: string, run: () => Promise<unknown>): Promise<void> 
 }
 
 try {
-  console.log(`${machineText()}, Node ${process.version}, ${protocol}, ${state}, ${records} records of ${length} characters`);
+  console.log(
+    `${machineText()}, Node ${process.version}, ${protocol}, ${state}, ${records} records of ${length} characters`,
+  );
   await Promise.all(Object.keys(members).map(start));
   await stop('c');
   await ask('a', { type: 'read' });

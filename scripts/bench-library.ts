@@ -1,6 +1,6 @@
 /**
- * `npm run bench-library` compares `replicate` with SET on the store, with the same keys and load. `--write` updates the table in
- * docs/benchmarks.md. It needs Linux.
+ * `npm run bench-library` compares `replicate` with SET on the store, with the same keys and load.
+ * `--write` updates the table in docs/benchmarks.md. It needs Linux.
  */
 import assert from 'node:assert/strict';
 import { fork } from 'node:child_process';
@@ -46,7 +46,8 @@ async function store(folder: string): Promise<Cluster> {
       assert.deepEqual(await client.ask('DBSIZE'), { type: 'integer', value: load.keys });
       client.close();
     },
-    rate: async (load) => (await run(load, (n) => respClient(nodes.respPort(n % SERVERS.length)), SERVERS.length)).rate,
+    rate: async (load) =>
+      (await run(load, (n) => respClient(nodes.respPort(n % SERVERS.length)), SERVERS.length)).rate,
     peaks: async () => SERVERS.map((server) => nodes.memory(server, 'VmHWM')),
     stop: () => nodes.close(),
   };
@@ -63,10 +64,13 @@ async function library(folder: string, state: Setup['state']): Promise<Cluster> 
   });
   await Promise.all(children.map((child) => ask(child)));
   return {
-    fill: async (load) => assert.equal(await ask(children[0] ?? assert.fail(), { type: 'fill', load }), load.keys),
+    fill: async (load) =>
+      assert.equal(await ask(children[0] ?? assert.fail(), { type: 'fill', load }), load.keys),
     rate: async (load) => {
       const clients = load.clients / NAMES.length;
-      const rates = children.map((child, n) => ask(child, { type: 'rate', load: { ...load, clients, firstClient: n * clients } }));
+      const rates = children.map((child, n) =>
+        ask(child, { type: 'rate', load: { ...load, clients, firstClient: n * clients } }),
+      );
       return (await Promise.all(rates)).reduce((sum, rate) => sum + rate);
     },
     peaks: () => Promise.all(children.map((child) => ask(child, { type: 'peak' }))),
@@ -80,8 +84,14 @@ interface Contender {
 }
 
 const STORE: Contender = { name: 'store, `SET`', start: store };
-const SORTED: Contender = { name: 'library, `SortedMap`', start: (folder) => library(folder, 'sorted') };
-const PLAIN: Contender = { name: 'library, one plain object', start: (folder) => library(folder, 'plain') };
+const SORTED: Contender = {
+  name: 'library, `SortedMap`',
+  start: (folder) => library(folder, 'sorted'),
+};
+const PLAIN: Contender = {
+  name: 'library, one plain object',
+  start: (folder) => library(folder, 'plain'),
+};
 
 interface Plan {
   readonly keys: number;
@@ -98,11 +108,21 @@ interface Row {
   readonly peak: number;
 }
 
-/** Fills a cluster for each contender, and then loads the clusters in turns. The order changes between rounds. */
-async function measure(contenders: readonly Contender[], { keys, clients, rounds, seconds }: Plan): Promise<readonly Row[]> {
+/**
+ * Fills a cluster for each contender, and then loads the clusters in turns. The order changes
+ * between rounds.
+ */
+async function measure(
+  contenders: readonly Contender[],
+  { keys, clients, rounds, seconds }: Plan,
+): Promise<readonly Row[]> {
   const scratch = mkdtempSync(join(tmpdir(), 'lockstep-bench-library-'));
   const warmUp: Load = { ...LOAD, keys, clients: Math.max(...clients), seconds: 3 };
-  const all: { readonly name: string; readonly cluster: Cluster; readonly rates: readonly number[][] }[] = [];
+  const all: {
+    readonly name: string;
+    readonly cluster: Cluster;
+    readonly rates: readonly number[][];
+  }[] = [];
   try {
     for (const { name, start } of contenders) {
       const cluster = await start(mkdtempSync(join(scratch, 'data-')));
@@ -112,14 +132,20 @@ async function measure(contenders: readonly Contender[], { keys, clients, rounds
     }
     for (let round = 0; round < rounds; round++) {
       for (const { name, cluster, rates } of round % 2 === 0 ? all : all.toReversed()) {
-        for (const [n, count] of clients.entries()) rates[n]?.push(await cluster.rate({ ...warmUp, clients: count, seconds }));
+        for (const [n, count] of clients.entries())
+          rates[n]?.push(await cluster.rate({ ...warmUp, clients: count, seconds }));
         console.error(
           `${round + 1}/${rounds} ${name}, ${keys} keys: ${rates.map((one) => one.at(-1)?.toFixed(0)).join(' and ')} per second`,
         );
       }
     }
     return await Promise.all(
-      all.map(async ({ name, cluster, rates }) => ({ name, keys, rates: rates.map(median), peak: Math.max(...(await cluster.peaks())) })),
+      all.map(async ({ name, cluster, rates }) => ({
+        name,
+        keys,
+        rates: rates.map(median),
+        peak: Math.max(...(await cluster.peaks())),
+      })),
     );
   } finally {
     await Promise.all(all.map(({ cluster }) => cluster.stop()));
@@ -162,7 +188,12 @@ const rows = [
   ...(await measure([STORE, SORTED], plan)),
   ...(await measure([SORTED], { ...plan, keys: 10 * keys })),
   // With more clients or shorter rounds, one command would take about as long as a round.
-  ...(await measure([PLAIN], { keys, clients: CLIENTS.slice(0, 1), rounds: 1, seconds: rounds * seconds })),
+  ...(await measure([PLAIN], {
+    keys,
+    clients: CLIENTS.slice(0, 1),
+    rounds: 1,
+    seconds: rounds * seconds,
+  })),
 ];
 const text = [
   `- ${machineText()}`,
@@ -172,4 +203,5 @@ const text = [
   ...table(rows),
 ].join('\n');
 console.log(text);
-if (values.write) writeFileSync(PAGE, replaceFigures(readFileSync(PAGE, 'utf8'), text, 'bench-library'));
+if (values.write)
+  writeFileSync(PAGE, replaceFigures(readFileSync(PAGE, 'utf8'), text, 'bench-library'));

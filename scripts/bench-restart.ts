@@ -1,4 +1,7 @@
-/** Measures memory, disk space, restarts and catching up with a large data set: `npm run bench-restart`. docs/operating.md gives the method. */
+/**
+ * Measures memory, disk space, restarts and catching up with a large data set:
+ * `npm run bench-restart`. docs/operating.md gives the method.
+ */
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,9 +20,13 @@ const SETTLE = 30_000;
 
 const megabytes = (bytes: number): number => Math.round(bytes / 1e6);
 
-const isReady = async (nodes: Servers, server: number): Promise<boolean> => (await nodes.ask(server, '/ready')) !== undefined;
+const isReady = async (nodes: Servers, server: number): Promise<boolean> =>
+  (await nodes.ask(server, '/ready')) !== undefined;
 
-/** Overwrites every key, and samples the largest memory and folder of any server. Then kills all servers, and times the first read. */
+/**
+ * Overwrites every key, and samples the largest memory and folder of any server. Then kills all
+ * servers, and times the first read.
+ */
 async function size(nodes: Servers, data: DataSet): Promise<Figures> {
   let memory = 0;
   let disk = 0;
@@ -32,7 +39,9 @@ async function size(nodes: Servers, data: DataSet): Promise<Figures> {
   clearInterval(timer);
   await Promise.all(SERVERS.map((server) => nodes.stop(server, 'SIGKILL')));
   for (const server of SERVERS) nodes.start(server);
-  const first = await until('a server reads', async () => (await Promise.all(SERVERS.map((server) => nodes.reads(server)))).includes(true));
+  const first = await until('a server reads', async () =>
+    (await Promise.all(SERVERS.map((server) => nodes.reads(server)))).includes(true),
+  );
   return {
     'peak memory, MB': megabytes(memory),
     'peak folder, MB': megabytes(disk),
@@ -40,16 +49,26 @@ async function size(nodes: Servers, data: DataSet): Promise<Figures> {
   };
 }
 
-/** The smallest bucket of the event loop's histogram that holds 99.9 percent of a server's samples, in milliseconds. */
+/**
+ * The smallest bucket of the event loop's histogram that holds 99.9 percent of a server's samples,
+ * in milliseconds.
+ */
 async function loopDelay(nodes: Servers, server: number): Promise<number> {
   const metrics = (await nodes.ask(server, '/metrics')) ?? '';
-  const buckets = [...metrics.matchAll(/^lockstep_event_loop_delay_seconds_bucket\{.*le="(.+)"\} (\d+)$/gm)];
-  const bound = buckets.find(([, , count]) => Number(count) >= 0.999 * Number(buckets.at(-1)?.[2]))?.[1];
+  const buckets = [
+    ...metrics.matchAll(/^lockstep_event_loop_delay_seconds_bucket\{.*le="(.+)"\} (\d+)$/gm),
+  ];
+  const bound = buckets.find(
+    ([, , count]) => Number(count) >= 0.999 * Number(buckets.at(-1)?.[2]),
+  )?.[1];
   if (bound === undefined) throw new Error(`n${server} has no histogram of its event loop`);
   return bound === '+Inf' ? Number.POSITIVE_INFINITY : 1000 * Number(bound);
 }
 
-/** Restarts the servers one by one as the manual says, during 500 writes a second. The leader comes first. */
+/**
+ * Restarts the servers one by one as the manual says, during 500 writes a second. The leader comes
+ * first.
+ */
 async function rolling(nodes: Servers, data: DataSet): Promise<Figures> {
   const writers = new Writers(nodes, data, 500);
   const leader = await nodes.leader();
@@ -62,7 +81,10 @@ async function rolling(nodes: Servers, data: DataSet): Promise<Figures> {
     nodes.start(server);
     const serves = await until(`n${server} reads`, () => nodes.reads(server));
     start = Math.max(start, serves);
-    ready = Math.max(ready, serves + (await until(`n${server} is ready`, () => isReady(nodes, server))));
+    ready = Math.max(
+      ready,
+      serves + (await until(`n${server} is ready`, () => isReady(nodes, server))),
+    );
   }
   await sleep(10_000);
   const delay = Math.max(...(await Promise.all(SERVERS.map((server) => loopDelay(nodes, server)))));
@@ -81,7 +103,10 @@ async function rolling(nodes: Servers, data: DataSet): Promise<Figures> {
   };
 }
 
-/** Kills a follower, overwrites every key, and starts the follower while the others take half of the cluster's peak load. */
+/**
+ * Kills a follower, overwrites every key, and starts the follower while the others take half of the
+ * cluster's peak load.
+ */
 async function catchUp(nodes: Servers, data: DataSet): Promise<Figures> {
   await sleep(SETTLE);
   const unlimited = new Writers(nodes, data, Number.POSITIVE_INFINITY);
@@ -104,7 +129,11 @@ async function catchUp(nodes: Servers, data: DataSet): Promise<Figures> {
   };
 }
 
-const PARTS: Readonly<Record<string, (nodes: Servers, data: DataSet) => Promise<Figures>>> = { size, rolling, 'catch-up': catchUp };
+const PARTS: Readonly<Record<string, (nodes: Servers, data: DataSet) => Promise<Figures>>> = {
+  size,
+  rolling,
+  'catch-up': catchUp,
+};
 
 const { values } = parseArgs({
   options: {
@@ -118,7 +147,8 @@ const { values } = parseArgs({
 const data = { keys: Number(values.keys), valueLength: Number(values.value) };
 const parts = values.parts.split(',').map((name) => {
   const part = PARTS[name];
-  if (part === undefined) throw new Error(`there is no part ${name}: choose from ${Object.keys(PARTS).join(', ')}`);
+  if (part === undefined)
+    throw new Error(`there is no part ${name}: choose from ${Object.keys(PARTS).join(', ')}`);
   return part;
 });
 
@@ -147,7 +177,10 @@ const columns: Figures[] = [];
 for (const protocol of protocols) columns.push(await measure(protocol));
 const row = (cells: readonly unknown[]): string => `| ${cells.join(' | ')} |`;
 console.log(`${machineText()}; lockstep ${commitText()}, Node ${process.version}`);
-console.log(`${data.keys} keys, ${megabytes(data.keys * (keyOf(0).length + data.valueLength))} MB of keys and values\n`);
+console.log(
+  `${data.keys} keys, ${megabytes(data.keys * (keyOf(0).length + data.valueLength))} MB of keys and values\n`,
+);
 console.log(row(['', ...protocols]));
 console.log(row(['---', ...protocols.map(() => '---:')]));
-for (const name of Object.keys(columns[0] ?? {})) console.log(row([name, ...columns.map((figures) => figures[name])]));
+for (const name of Object.keys(columns[0] ?? {}))
+  console.log(row([name, ...columns.map((figures) => figures[name])]));

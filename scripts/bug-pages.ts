@@ -1,6 +1,6 @@
 /**
- * Updates the stored data of the explorer's bug pages: the path to each broken state, and the preview images.
- * It needs Chromium and pngquant. Building the explorer needs neither.
+ * Updates the stored data of the explorer's bug pages: the path to each broken state, and the
+ * preview images. It needs Chromium and pngquant. Building the explorer needs neither.
  */
 import { spawnSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
@@ -30,7 +30,10 @@ async function updateStates(folder: string): Promise<void> {
 }
 
 async function updatePreviews(folder: string): Promise<void> {
-  const browser = await chromium.launch({ executablePath: process.env.CHROMIUM_PATH || '/usr/bin/chromium', args: ['--no-sandbox'] });
+  const browser = await chromium.launch({
+    executablePath: process.env.CHROMIUM_PATH || '/usr/bin/chromium',
+    args: ['--no-sandbox'],
+  });
   const { address, close } = await serve(folder, new Map(), 0);
   try {
     rmSync(new URL('previews', PUBLIC), { recursive: true, force: true });
@@ -43,6 +46,7 @@ async function updatePreviews(folder: string): Promise<void> {
   }
 }
 
-if (spawnSync('pngquant', ['--version']).status !== 0) throw new Error('Install pngquant, which compresses the images.');
+if (spawnSync('pngquant', ['--version']).status !== 0)
+  throw new Error('Install pngquant, which compresses the images.');
 await updateStates(build());
 await updatePreviews(build());

@@ -1,6 +1,7 @@
 /**
- * Builds the page of `lockstep explore` into `dist/explorer`: one folder of static files, which can be hosted anywhere.
- * With `--if-changed` it does nothing where the folder was built from the same sources.
+ * Builds the page of `lockstep explore` into `dist/explorer`: one folder of static files, which can
+ * be hosted anywhere. With `--if-changed` it does nothing where the folder was built from the same
+ * sources.
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -25,13 +26,18 @@ function filesBelow(folder: string, pattern: RegExp): readonly string[] {
 /** Cargo and Python write these files among the sources, and they must not cause a new build. */
 const SOURCE = /^(?!Cargo\.lock$|.*\.pyc$)/;
 
-/** Hashes sizes and modification times, because reading all sources would be slower than many commands. */
+/**
+ * Hashes sizes and modification times, because reading all sources would be slower than many
+ * commands.
+ */
 function fingerprint(): string {
   const hash = createHash('sha256');
   for (const path of [
     'package-lock.json',
     'scripts/build-explorer.ts',
-    ...['conformance', 'src', 'spec', 'scripts/bug-pages'].flatMap((folder) => filesBelow(folder, SOURCE)),
+    ...['conformance', 'src', 'spec', 'scripts/bug-pages'].flatMap((folder) =>
+      filesBelow(folder, SOURCE),
+    ),
   ]) {
     const { size, mtimeMs } = statSync(join(root, path));
     hash.update(`${path} ${size} ${mtimeMs}\n`);
@@ -49,10 +55,17 @@ const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 /** The fields of a manifest that the page reads, in session/catalogue.ts. */
 const MANIFEST_FIELDS: string[] = ['library', 'models', 'name', 'config', 'distinct'];
 
-/** The files in the protocols' folders and in their libraries. The page opens no other specification, and no model imports a proof. */
+/**
+ * The files in the protocols' folders and in their libraries. The page opens no other
+ * specification, and no model imports a proof.
+ */
 function specifications(protocols: readonly string[]): string {
-  const manifest = (folder: string): { readonly library?: readonly string[] } => JSON.parse(read(`${folder}/manifest.json`));
-  const folders = protocols.flatMap((folder) => [folder, ...(manifest(folder).library ?? []).map((path) => posix.join(folder, path))]);
+  const manifest = (folder: string): { readonly library?: readonly string[] } =>
+    JSON.parse(read(`${folder}/manifest.json`));
+  const folders = protocols.flatMap((folder) => [
+    folder,
+    ...(manifest(folder).library ?? []).map((path) => posix.join(folder, path)),
+  ]);
   const files = [...new Set(folders)].flatMap((folder) => [
     [`${folder}/manifest.json`, JSON.stringify(manifest(folder), MANIFEST_FIELDS)],
     ...filesBelow(folder, /(?<!_proofs)\.(tla|cfg)$/).map((path) => [path, read(path)]),
@@ -62,7 +75,8 @@ function specifications(protocols: readonly string[]): string {
 
 async function buildPage(): Promise<void> {
   setFlagsFromString(OPTIMIZE_LATER_STILL);
-  // Vite would otherwise bundle the libraries' development builds if the caller, such as vitest, has set another value.
+  // Vite would otherwise bundle the libraries' development builds if the caller, such as vitest,
+  // has set another value.
   process.env.NODE_ENV = 'production';
   // Imported lazily, because loading these takes longer than the check for changes.
   const { build } = await import('vite');
@@ -90,7 +104,8 @@ async function buildPage(): Promise<void> {
 
 await withLock(join(root, 'dist', 'explorer.lock'), async () => {
   const now = fingerprint();
-  const isBuilt = existsSync(join(out, 'index.html')) && existsSync(stamp) && readFileSync(stamp, 'utf8') === now;
+  const isBuilt =
+    existsSync(join(out, 'index.html')) && existsSync(stamp) && readFileSync(stamp, 'utf8') === now;
   if (process.argv.includes('--if-changed') && isBuilt) return;
   console.log("Building the explorer's page. This is needed again only when the sources change.");
   // An interrupted build must not count as complete.

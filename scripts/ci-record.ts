@@ -1,6 +1,7 @@
 /**
- * Stores what a full run has shown. The checks that passed enter the record, unless their inputs changed during the run, and their costs enter costs.json.
- * Usage: tsx scripts/ci-record.ts passed|failed
+ * Stores what a full run has shown. The checks that passed enter the record, unless their inputs
+ * changed during the run, and their costs enter costs.json. Usage: tsx scripts/ci-record.ts
+ * passed|failed
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -22,8 +23,11 @@ const passed = passedUnits(root, OUT);
 
 const before = { ...plan.files, ...plan.tools };
 const after = { ...Object.fromEntries(checkout.files), ...tools };
-const changedMeanwhile = Object.keys({ ...before, ...after }).filter((name) => before[name] !== after[name]);
-for (const name of changedMeanwhile) console.log(`${name} changed during the run, so the checks that depend on it are not recorded.`);
+const changedMeanwhile = Object.keys({ ...before, ...after }).filter(
+  (name) => before[name] !== after[name],
+);
+for (const name of changedMeanwhile)
+  console.log(`${name} changed during the run, so the checks that depend on it are not recorded.`);
 
 function addToRecord(record: PassRecord): void {
   const now = digestsOf(checkout, tools).units;
@@ -38,13 +42,21 @@ function addToRecord(record: PassRecord): void {
   console.log(`Checks added to the record: ${added}.`);
 }
 
-/** The gate trusts the recorded commit, so it is written only if the run passed on exactly that commit's files. */
+/**
+ * The gate trusts the recorded commit, so it is written only if the run passed on exactly that
+ * commit's files.
+ */
 function updateCosts(): void {
   const head = headOf(root);
-  const isCommitted = changedMeanwhile.length === 0 && changesSince(root, head)?.paths.every((path) => path === COSTS_FILE);
+  const isCommitted =
+    changedMeanwhile.length === 0 &&
+    changesSince(root, head)?.paths.every((path) => path === COSTS_FILE);
   const costs = measuredCosts(readCosts(root), plan, OUT, new Set(passed.keys()));
   writeCosts(root, hasPassed && isCommitted ? { ...costs, commit: head } : costs);
-  if (hasPassed && isCommitted) console.log(`${COSTS_FILE} now names ${head.slice(0, 8)} as the last full run. Commit that file.`);
+  if (hasPassed && isCommitted)
+    console.log(
+      `${COSTS_FILE} now names ${head.slice(0, 8)} as the last full run. Commit that file.`,
+    );
   else
     console.log(
       `${COSTS_FILE} has the new costs. It names no new commit, because ${hasPassed ? 'the files differ from the commit' : 'the run failed'}.`,

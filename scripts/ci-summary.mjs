@@ -1,6 +1,7 @@
 /**
- * The last step of .ci/run. It counts the steps, tests, models and mutants, and prints `N passed, N failed` as its last line. It is plain JavaScript without
- * dependencies, because it must also run after a failed installation.
+ * The last step of .ci/run. It counts the steps, tests, models and mutants, and prints
+ * `N passed, N failed` as its last line. It is plain JavaScript without dependencies, because it
+ * must also run after a failed installation.
  * Usage: node scripts/ci-summary.mjs OUT_FOLDER
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
@@ -14,7 +15,10 @@ const linesOf = (name) =>
   read(name)
     .split('\n')
     .filter((line) => line !== '');
-/** After a static check, `--fail-fast` or a signal has stopped the run, missing results are expected. */
+/**
+ * After a static check, `--fail-fast` or a signal has stopped the run, missing results are
+ * expected.
+ */
 const isStopped = existsSync(join(out, 'stopped'));
 
 /** @type {string[]} */
@@ -46,9 +50,14 @@ function countSkipped(why, name) {
   else add(skipped, why, 1);
 }
 
-/** One line for each step: name, verdict, seconds and `USER + SYSTEM` processor seconds, separated by tabs. */
+/**
+ * One line for each step: name, verdict, seconds and `USER + SYSTEM` processor seconds, separated
+ * by tabs.
+ */
 function countSteps() {
-  for (const [name = '', verdict = '', , used = ''] of linesOf('steps').map((line) => line.split('\t'))) {
+  for (const [name = '', verdict = '', , used = ''] of linesOf('steps').map((line) =>
+    line.split('\t'),
+  )) {
     ran.set(name, verdict);
     for (const part of used.split(' + ')) add(seconds, name, Number(part) || 0);
     if (verdict !== 'stopped') count(verdict === 'passed', `step ${name} (${verdict})`);
@@ -57,8 +66,9 @@ function countSteps() {
 }
 
 /**
- * Counts the tests of a report. A file that failed to load counts as one failure. A skipped test counts as a failure too, unless its tier may skip and it gives
- * a reason (see test/conformance/engines/real.ts).
+ * Counts the tests of a report. A file that failed to load counts as one failure. A skipped test
+ * counts as a failure too, unless its tier may skip and it gives a reason (see
+ * test/conformance/engines/real.ts).
  * @param {string} reportFile @param {boolean} maySkip
  */
 function countTests(reportFile, maySkip) {
@@ -76,16 +86,24 @@ function countTests(reportFile, maySkip) {
     }
     const silent =
       file.status !== 'passed' &&
-      file.assertionResults.every((/** @type {{ status: string }} */ test) => test.status === 'passed' || test.status === 'skipped');
+      file.assertionResults.every(
+        (/** @type {{ status: string }} */ test) =>
+          test.status === 'passed' || test.status === 'skipped',
+      );
     if (silent) count(false, `${file.name}: ${file.message || file.status}`);
   }
   if (tests === 0 && !isStopped) count(false, 'no test passed');
 }
 
-/** Counts the JUnit report of a step. Cases that were left out, and warnings, do not count. @param {string} step */
+/**
+ * Counts the JUnit report of a step. Cases that were left out, and warnings, do not count.
+ * @param {string} step
+ */
 function countCases(step) {
   let checked = 0;
-  const cases = read(`${step}.xml`).matchAll(/<testcase name="([^"]*)" classname="([^"]*)"[^>]*?(?:\/>|>(.*?)<\/testcase>)/gs);
+  const cases = read(`${step}.xml`).matchAll(
+    /<testcase name="([^"]*)" classname="([^"]*)"[^>]*?(?:\/>|>(.*?)<\/testcase>)/gs,
+  );
   for (const [, name, suite, body = ''] of cases) {
     const isFailed = /<(failure|error)\b/.test(body);
     if (!isFailed && /<(skipped|system-out)\b/.test(body)) continue;
@@ -114,7 +132,8 @@ function countReports() {
   const expected = linesOf('expected');
   if (expected.includes('tests')) attempt(() => countTests('fast.json', false), 'tests');
   if (expected.includes('slow-tests')) attempt(() => countTests('slow.json', true), 'slow-tests');
-  for (const { name, hasReport } of plan().steps) if (hasReport && expected.includes(name)) attempt(() => countCases(name), name);
+  for (const { name, hasReport } of plan().steps)
+    if (hasReport && expected.includes(name)) attempt(() => countCases(name), name);
 }
 
 function countMissing() {
@@ -122,7 +141,11 @@ function countMissing() {
     if (!ran.has(name)) count(false, `${name} has no result`);
 }
 
-/** Runs a part of the count. @param {() => void} part @param {string} [step] the step whose report the part reads */
+/**
+ * Runs a part of the count.
+ * @param {() => void} part
+ * @param {string} [step] the step whose report the part reads
+ */
 function attempt(part, step) {
   if (isStopped && step !== undefined && (ran.get(step) ?? 'stopped') === 'stopped') return;
   try {
@@ -152,8 +175,15 @@ const largestFirst = (counts) =>
 console.log(`\nPROCESSOR ${total(seconds)} s: ${largestFirst(seconds)}`);
 for (const name of failures) console.log(`FAILED ${name.replaceAll('\n', ' ').slice(0, 300)}`);
 if (isStopped) console.log('STOPPED before all checks had run');
-for (const [why, n] of skipped) console.log(`SKIPPED ${n} ${n === 1 ? 'test' : 'tests'}: ${why}; what they show was not shown here`);
-if (reused.size > 0) console.log(`REUSED ${total(reused)} results that passed before with the same inputs: ${largestFirst(reused)}`);
-if (!isStopped && existsSync(join(out, 'left-out'))) for (const line of linesOf('left-out')) console.log(line);
+for (const [why, n] of skipped)
+  console.log(
+    `SKIPPED ${n} ${n === 1 ? 'test' : 'tests'}: ${why}; what they show was not shown here`,
+  );
+if (reused.size > 0)
+  console.log(
+    `REUSED ${total(reused)} results that passed before with the same inputs: ${largestFirst(reused)}`,
+  );
+if (!isStopped && existsSync(join(out, 'left-out')))
+  for (const line of linesOf('left-out')) console.log(line);
 console.log(`${passed} passed, ${failures.length} failed`);
 process.exitCode = failures.length > 0 ? 1 : 0;

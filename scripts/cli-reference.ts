@@ -1,6 +1,7 @@
 /**
- * Writes docs/cli.md from the definitions that the command itself parses its arguments with: `npm run cli-reference`. With `--check` it
- * writes nothing, and fails if the page is out of date. A test makes the same check.
+ * Writes docs/cli.md from the definitions that the command itself parses its arguments with:
+ * `npm run cli-reference`. With `--check` it writes nothing, and fails if the page is out of date.
+ * A test makes the same check.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -32,11 +33,15 @@ const EXIT_MEANS: Readonly<Record<keyof typeof EXIT, string>> = {
   deadlock: 'deadlock: a state has no successor',
   safety: 'an invariant or an action property is violated',
   liveness: 'a temporal property is violated',
-  divergence: 'the code differs from the specification, two engines disagree, or a model in a folder does not end as expected',
-  incomplete: 'the check is incomplete, for example because of a limit, an interrupt, or an action that was never taken',
+  divergence:
+    'the code differs from the specification, two engines disagree, or a model in a folder does not end as expected',
+  incomplete:
+    'the check is incomplete, for example because of a limit, an interrupt, or an action that was never taken',
   survived: 'a mutant survived',
-  internal: 'Lockstep itself failed: an internal error, or a fatal error in a server. `crosscheck` also exits with 70 if any engine fails',
-  engine: 'TLC or Apalache failed under `--engine`. Like TLC, `lockstep tlc` also uses 255 for errors that have no other code',
+  internal:
+    'Lockstep itself failed: an internal error, or a fatal error in a server. `crosscheck` also exits with 70 if any engine fails',
+  engine:
+    'TLC or Apalache failed under `--engine`. Like TLC, `lockstep tlc` also uses 255 for errors that have no other code',
 };
 
 const ERROR_MEANS: Readonly<Record<Exclude<ErrorClass, 'usage'>, string>> = {
@@ -51,7 +56,16 @@ async function definitions(): Promise<Command> {
   const refuse = (): never => {
     throw new Error('a definition has run its command');
   };
-  const io = { cwd: '.', columns: 100, colors: false, live: false, out: refuse, err: refuse, interrupted: refuse, lastWords: refuse };
+  const io = {
+    cwd: '.',
+    columns: 100,
+    colors: false,
+    live: false,
+    out: refuse,
+    err: refuse,
+    interrupted: refuse,
+    lastWords: refuse,
+  };
   const host: Host = { io, argv: [], exit: refuse, report: refuse };
   const program = new Command('lockstep');
   await addAllCommands(program, host);
@@ -63,7 +77,9 @@ const cell = (text: string): string => text.replace(/[|*_<]/g, '\\$&').replaceAl
 
 function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
-  return rows.length === 0 ? '' : [line(head), `|${head.map(() => '---').join('|')}|`, ...rows.map(line), ''].join('\n');
+  return rows.length === 0
+    ? ''
+    : [line(head), `|${head.map(() => '---').join('|')}|`, ...rows.map(line), ''].join('\n');
 }
 
 /** The text that a command prints below its options. */
@@ -89,7 +105,10 @@ function section(command: Command, parents: string, level: number): readonly str
   ]);
   const options = command.options
     .filter((option) => !option.hidden)
-    .map((option) => [`\`${help.optionTerm(option)}\``, cell(help.optionDescription(option).replace(' (default: [])', ''))]);
+    .map((option) => [
+      `\`${help.optionTerm(option)}\``,
+      cell(help.optionDescription(option).replace(' (default: [])', '')),
+    ]);
   const text = [
     `${'#'.repeat(level)} ${name}\n`,
     `${cell(command.description())}\n`,
@@ -98,14 +117,23 @@ function section(command: Command, parents: string, level: number): readonly str
     table(['option', 'description'], options),
     textAfter(command),
   ];
-  return [...text.filter((part) => part !== ''), ...command.commands.flatMap((below) => section(below, name, level + 1))];
+  return [
+    ...text.filter((part) => part !== ''),
+    ...command.commands.flatMap((below) => section(below, name, level + 1)),
+  ];
 }
 
 /** The table of exit codes, in ascending order. */
 function exitCodes(): string {
-  const own = Object.entries(EXIT_MEANS).map(([name, means]) => [Object.entries(EXIT).find(([key]) => key === name)?.[1], means] as const);
-  const errors = (['parse', 'unsupported', 'config', 'evaluation'] as const).map((name) => [exitCodeOf(name), ERROR_MEANS[name]] as const);
-  const all = [...own, ...errors].flatMap(([code, means]) => (code === undefined ? [] : [{ code, means }]));
+  const own = Object.entries(EXIT_MEANS).map(
+    ([name, means]) => [Object.entries(EXIT).find(([key]) => key === name)?.[1], means] as const,
+  );
+  const errors = (['parse', 'unsupported', 'config', 'evaluation'] as const).map(
+    (name) => [exitCodeOf(name), ERROR_MEANS[name]] as const,
+  );
+  const all = [...own, ...errors].flatMap(([code, means]) =>
+    code === undefined ? [] : [{ code, means }],
+  );
   const codes = [...new Set(all.map(({ code }) => code))].sort((a, b) => a - b);
   const meaning = (code: number): string =>
     all
@@ -123,18 +151,29 @@ export async function reference(): Promise<string> {
   const { commands } = await definitions();
   const overview = table(
     ['command', 'description'],
-    commands.map((command) => [`[\`${command.name()}\`](#lockstep-${command.name()})`, cell(command.summary())]),
+    commands.map((command) => [
+      `[\`${command.name()}\`](#lockstep-${command.name()})`,
+      cell(command.summary()),
+    ]),
   );
   const codes = `## Exit codes\n\nCodes 10 to 13, 75, 150 and 151 are taken from TLC.\n\n${exitCodes()}`;
-  return [HEAD, overview, codes, ...commands.flatMap((command) => section(command, 'lockstep', 2))].join('\n');
+  return [
+    HEAD,
+    overview,
+    codes,
+    ...commands.flatMap((command) => section(command, 'lockstep', 2)),
+  ].join('\n');
 }
 
 async function main(check: boolean): Promise<number> {
   const page = await reference();
   const same = readFileSync(PAGE, 'utf8') === page;
   if (!same && !check) writeFileSync(PAGE, page);
-  console.log(`docs/cli.md: ${same ? 'up to date' : check ? 'out of date: run npm run cli-reference' : 'rewritten'}`);
+  console.log(
+    `docs/cli.md: ${same ? 'up to date' : check ? 'out of date: run npm run cli-reference' : 'rewritten'}`,
+  );
   return same || !check ? 0 : 1;
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) process.exitCode = await main(process.argv.includes('--check'));
+if (process.argv[1] === fileURLToPath(import.meta.url))
+  process.exitCode = await main(process.argv.includes('--check'));

@@ -1,12 +1,18 @@
 /**
- * Records the initial states of the deep models in spec/PROTOCOL/MC*Deep.tla, and checks that the specification allows every step of the
- * runs that lead there. `conform` fails if a recorded state is out of date. Arguments limit the work to some protocols.
+ * Records the initial states of the deep models in spec/PROTOCOL/MC*Deep.tla, and checks that the
+ * specification allows every step of the runs that lead there. `conform` fails if a recorded state
+ * is out of date. Arguments limit the work to some protocols.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { startOf } from '../conformance/bindings/common/deep.ts';
 import { bindings } from '../conformance/bindings/index.ts';
-import { constantValue, KeptProgram, type Program, withoutProperties } from '../conformance/checker/index.ts';
+import {
+  constantValue,
+  KeptProgram,
+  type Program,
+  withoutProperties,
+} from '../conformance/checker/index.ts';
 import { loadModule } from '../conformance/checker/published.ts';
 import type { AnyBinding, Binding, BoundModel } from '../conformance/runner/compare/binding.ts';
 import { pairCheck } from '../conformance/runner/compare/pair.ts';
@@ -23,18 +29,29 @@ interface Deep {
   readonly model: BoundModel;
 }
 
-/** The conjuncts of the state after the run. @throws Error if code and specification differ on the way */
-function recorded<S, A extends Tagged>(program: Program, binding: Binding<S, A>, config: string): string {
+/**
+ * The conjuncts of the state after the run.
+ * @throws Error if code and specification differ on the way
+ */
+function recorded<S, A extends Tagged>(
+  program: Program,
+  binding: Binding<S, A>,
+  config: string,
+): string {
   const sides = new Sides(program, binding);
   const { code } = sides;
-  if (!('run' in code && typeof code.run === 'function')) throw new Error(`${config} must set Start`);
+  if (!('run' in code && typeof code.run === 'function'))
+    throw new Error(`${config} must set Start`);
   const states: readonly S[] = code.run();
   const check = pairCheck(sides);
   const wrong = states.findIndex((state) => !check.compare(sides.pair(state)));
-  if (wrong >= 0) throw new Error(`${config}: code and specification differ after ${wrong} steps of the run`);
+  if (wrong >= 0)
+    throw new Error(`${config}: code and specification differ after ${wrong} steps of the run`);
   const { heap } = program.model;
   const values = states.slice(-1).flatMap((state) => sides.abstract(state));
-  return values.map((value, i) => `       /\\ ${sides.variables[i]} = ${wrapped(heap.toText(value))}`).join('\n');
+  return values
+    .map((value, i) => `       /\\ ${sides.variables[i]} = ${wrapped(heap.toText(value))}`)
+    .join('\n');
 }
 
 /** Puts each message on its own line, and the value of each process. */
@@ -49,7 +66,11 @@ function wrapped(text: string): string {
   });
 }
 
-function moduleText(spec: string, starts: ReadonlyMap<string, string>, named: readonly string[]): string {
+function moduleText(
+  spec: string,
+  starts: ReadonlyMap<string, string>,
+  named: readonly string[],
+): string {
   const name = basename(spec, '.tla');
   const cases = [...starts].map(([start, state]) => `    \\/ /\\ Start = "${start}"\n${state}`);
   return [
@@ -66,11 +87,18 @@ function moduleText(spec: string, starts: ReadonlyMap<string, string>, named: re
   ].join('\n');
 }
 
-/** The model values that the configurations name as constants, such as `v1 = v1`, and that the extended module does not declare. */
+/**
+ * The model values that the configurations name as constants, such as `v1 = v1`, and that the
+ * extended module does not declare.
+ */
 function undeclared(spec: string, configs: readonly string[]): readonly string[] {
   const texts = configs.map((config) => readFileSync(join(root, dirname(spec), config), 'utf8'));
-  const names = texts.flatMap((text) => [...text.matchAll(/^\s+(\w+) = \1\s*$/gm)].map(([, name = '']) => name));
-  const files = findSpec(root, spec.replace(/Deep\.tla$/, '.tla'), { config: join(dirname(spec), configs[0] ?? '') });
+  const names = texts.flatMap((text) =>
+    [...text.matchAll(/^\s+(\w+) = \1\s*$/gm)].map(([, name = '']) => name),
+  );
+  const files = findSpec(root, spec.replace(/Deep\.tla$/, '.tla'), {
+    config: join(dirname(spec), configs[0] ?? ''),
+  });
   const module = loadModule(files.spec, files.read);
   return [...new Set(names)].filter((name) => module.lookup(name) === undefined);
 }
@@ -92,15 +120,22 @@ async function record(spec: string, models: readonly Deep[]): Promise<void> {
 }
 
 /** The last state of each run, by name. */
-async function startsOf(spec: string, models: readonly Deep[]): Promise<ReadonlyMap<string, string>> {
+async function startsOf(
+  spec: string,
+  models: readonly Deep[],
+): Promise<ReadonlyMap<string, string>> {
   const starts = new Map<string, string>();
   for (const { binding, model: bound } of models) {
     const { model } = await loadSpec(root, spec, { config: join(dirname(spec), bound.config) });
     const start = startOf((name) => toPlain(model.heap, constantValue(model, name))) ?? '';
     const kept = KeptProgram.ofValues(withoutProperties(model));
-    const state = binding.open((typed) => kept.run((program) => recorded(program, typed, bound.config)));
+    const state = binding.open((typed) =>
+      kept.run((program) => recorded(program, typed, bound.config)),
+    );
     if ((starts.get(start) ?? state) !== state)
-      throw new Error(`${bound.config}: another model ends the run ${start} in a different state; give the run a second name`);
+      throw new Error(
+        `${bound.config}: another model ends the run ${start} in a different state; give the run a second name`,
+      );
     starts.set(start, state);
   }
   return starts;

@@ -1,9 +1,11 @@
 /**
- * Runs the commands in the manual, and checks their documented exit codes (see scripts/site/commands.ts). It needs dist/. A repeated command runs once.
- * Arguments select documents.
+ * Runs the commands in the manual, and checks their documented exit codes (see
+ * scripts/site/commands.ts). It needs dist/. A repeated command runs once. Arguments select
+ * documents.
  *
- * Two kinds of command are not run, because CI already runs them: a plain check of a small model in spec/, whose documented exit code is compared with the
- * model's expected verdict instead, and `conform PROTOCOL`.
+ * Two kinds of command are not run, because CI already runs them: a plain check of a small model in
+ * spec/, whose documented exit code is compared with the model's expected verdict instead, and
+ * `conform PROTOCOL`.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,7 +19,9 @@ import { markdownFiles } from './site/pages.ts';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
-/** Creates a temporary folder that mirrors the repository, so that commands leave no files behind. */
+/**
+ * Creates a temporary folder that mirrors the repository, so that commands leave no files behind.
+ */
 function workshop(): string {
   const place = mkdtempSync(join(tmpdir(), 'lockstep-docs-'));
   mkdirSync(join(place, 'node_modules'));
@@ -34,17 +38,34 @@ interface Ran {
 
 // As the command itself does (conformance/cli/main.ts).
 setFlagsFromString(OPTIMIZE_LATER);
-/** All commands run in this process, because loading the built program takes longer than most of them. */
-const command: typeof import('../conformance/cli/run.ts') = await import(new URL('../dist/conformance/cli/run.js', import.meta.url).href);
+/**
+ * All commands run in this process, because loading the built program takes longer than most of
+ * them.
+ */
+const command: typeof import('../conformance/cli/run.ts') = await import(
+  new URL('../dist/conformance/cli/run.js', import.meta.url).href
+);
 
-/** Runs the commands of a line until one fails. It splits at spaces, because no document quotes an argument. */
+/**
+ * Runs the commands of a line until one fails. It splits at spaces, because no document quotes an
+ * argument.
+ */
 async function runLine(place: string, line: string): Promise<Ran> {
   const before = process.cpuUsage();
   let said = '';
   const say = (text: string): void => {
     said += text;
   };
-  const io = { cwd: place, columns: 120, colors: false, live: false, out: say, err: say, interrupted: () => false, lastWords: () => {} };
+  const io = {
+    cwd: place,
+    columns: 120,
+    colors: false,
+    live: false,
+    out: say,
+    err: say,
+    interrupted: () => false,
+    lastWords: () => {},
+  };
   let code = 0;
   for (const one of line.split(' && ')) {
     if (code !== 0) break;
@@ -68,7 +89,8 @@ async function main(chosen: readonly string[]): Promise<number> {
     for (const path of chosen.length > 0 ? chosen : markdownFiles(root)) {
       const page = pageCommands(readFileSync(join(root, path), 'utf8'));
       for (const text of page.wrong) complain(`${path}:${text}`);
-      // All pages share one folder, so a binding.json for a test's commands would disturb the commands of later pages.
+      // All pages share one folder, so a binding.json for a test's commands would disturb the
+      // commands of later pages.
       const files = page.commands.some(({ why }) => why === undefined) ? page.files : {};
       for (const [name, text] of Object.entries(files)) writeFileSync(join(place, name), text);
       for (const { line, exit, why, at } of page.commands) {
@@ -77,7 +99,10 @@ async function main(chosen: readonly string[]): Promise<number> {
         const verdict = codeInCi(line);
         if (verdict !== undefined) {
           compared.add(line);
-          if (verdict !== exit) complain(`${path}:${at}: ${line}: CI expects exit code ${verdict}, but the document says ${exit}`);
+          if (verdict !== exit)
+            complain(
+              `${path}:${at}: ${line}: CI expects exit code ${verdict}, but the document says ${exit}`,
+            );
           continue;
         }
         const known = ran.get(line);
@@ -96,7 +121,9 @@ async function main(chosen: readonly string[]): Promise<number> {
   for (const [why, count] of skipped) console.log(`${count} not run: ${why}`);
   console.log(`${compared.size} commands left to the tests and to conform`);
   const seconds = [...ran.values()].reduce((sum, one) => sum + one.seconds, 0);
-  console.log(`${ran.size} commands run in ${seconds.toFixed(0)} s of processor time, ${wrong} wrong`);
+  console.log(
+    `${ran.size} commands run in ${seconds.toFixed(0)} s of processor time, ${wrong} wrong`,
+  );
   return wrong === 0 && ran.size + compared.size > 0 ? 0 : 1;
 }
 

@@ -9,7 +9,12 @@ import { type PlantedReport, runPlanted } from './nemesis/planted/run.ts';
 import { nemesis, type RunReport } from './nemesis/run.ts';
 
 /** The same exit codes as `lockstep`, which uses TLC's codes for violations. */
-const EXIT: Readonly<Record<RunVerdict, number>> = { ok: 0, incomplete: 21, liveness: 13, safety: 12 };
+const EXIT: Readonly<Record<RunVerdict, number>> = {
+  ok: 0,
+  incomplete: 21,
+  liveness: 13,
+  safety: 12,
+};
 
 /** One line that says what was shown, and within which bounds. */
 function claimOf({
@@ -40,7 +45,10 @@ function claimOf({
 
 const say = (text: string): void => void process.stderr.write(`${text}\n`);
 
-/** Plants bugs in the servers, and reports which check caught each. @returns 22 if a bug that should be caught was missed */
+/**
+ * Plants bugs in the servers, and reports which check caught each.
+ * @returns 22 if a bug that should be caught was missed
+ */
 async function runBugs(
   mode: Exclude<Options['mode'], 'clusters'>,
   { protocols, rounds, seed, recovery, port, json }: Options,
@@ -54,16 +62,22 @@ async function runBugs(
   };
   for (const protocol of protocols) {
     if (mode.bugs === 'mutants') {
-      const onReport = (report: MutantReport): void => tell(report, report.verdict !== 'caught' && !report.control, mutantText(report));
+      const onReport = (report: MutantReport): void =>
+        tell(report, report.verdict !== 'caught' && !report.control, mutantText(report));
       await runMutants({ protocol, ids: mode.ids, seeds: rounds, onReport });
     } else {
       const options = { protocol, rounds, seed, recovery, port, say };
       await runPlanted(options, mode.ids, (report) =>
-        tell(report, report.by !== undefined && report.seen[report.by] === undefined, plantedText(report)),
+        tell(
+          report,
+          report.by !== undefined && report.seen[report.by] === undefined,
+          plantedText(report),
+        ),
       );
     }
   }
-  if (json) console.log(JSON.stringify({ verdict: missed === 0 ? 'ok' : 'survived', bugs: reports }));
+  if (json)
+    console.log(JSON.stringify({ verdict: missed === 0 ? 'ok' : 'survived', bugs: reports }));
   if (reports.length === 0) throw new UsageError('there are no such bugs');
   return missed === 0 ? 0 : 22;
 }
@@ -81,8 +95,12 @@ function mutantText({ verdict, finding, message }: MutantReport): string {
 }
 
 function plantedText({ seen, rounds, by: expected }: PlantedReport): string {
-  const by = Object.entries(seen).map(([witness, round]) => `by the ${witness} within ${round} rounds`);
-  return by.length > 0 ? `seen ${by.join(', ')}` : `not seen in ${rounds} rounds${expected === undefined ? ', as was to be expected' : ''}`;
+  const by = Object.entries(seen).map(
+    ([witness, round]) => `by the ${witness} within ${round} rounds`,
+  );
+  return by.length > 0
+    ? `seen ${by.join(', ')}`
+    : `not seen in ${rounds} rounds${expected === undefined ? ', as was to be expected' : ''}`;
 }
 
 async function runAll({ protocols, timeLimit, json, ...options }: Options): Promise<number> {
@@ -112,7 +130,10 @@ for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => pr
 try {
   const options = optionsOf(process.argv.slice(2), () => Math.floor(Math.random() * 2 ** 31));
   if (options === undefined) process.stdout.write(HELP);
-  else process.exitCode = await (options.mode === 'clusters' ? runAll(options) : runBugs(options.mode, options));
+  else
+    process.exitCode = await (options.mode === 'clusters'
+      ? runAll(options)
+      : runBugs(options.mode, options));
 } catch (error) {
   if (!(error instanceof UsageError)) throw error;
   process.stderr.write(`${error.message}\n`);

@@ -21,9 +21,15 @@ async function runAll(checks: readonly Check[], options: Options): Promise<reado
   const abort = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => abort.abort());
   const results: Result[] = [];
-  const onStart = ({ part, name }: Check): void => console.error(`[${results.length + 1}/${checks.length}] ${part} ${name}`);
-  for await (const result of runChecks(checks, { ...options, program: [PROGRAM], signal: abort.signal }, onStart)) {
-    if (result.verdict !== 'not run') console.error(`  ${result.verdict} after ${duration(result.seconds)}`);
+  const onStart = ({ part, name }: Check): void =>
+    console.error(`[${results.length + 1}/${checks.length}] ${part} ${name}`);
+  for await (const result of runChecks(
+    checks,
+    { ...options, program: [PROGRAM], signal: abort.signal },
+    onStart,
+  )) {
+    if (result.verdict !== 'not run')
+      console.error(`  ${result.verdict} after ${duration(result.seconds)}`);
     results.push(result);
   }
   return results;
@@ -32,12 +38,16 @@ async function runAll(checks: readonly Check[], options: Options): Promise<reado
 function repeatCommand({ seed }: Options): string {
   const args = process.argv.slice(2);
   const hasSeed = args.some((arg) => /^--seed(=|$)/.test(arg));
-  return repeatLine(hasSeed ? args : [...args, '--seed', String(seed)]).replace('lockstep', 'nightly');
+  return repeatLine(hasSeed ? args : [...args, '--seed', String(seed)]).replace(
+    'lockstep',
+    'nightly',
+  );
 }
 
 /** Prints the failures and the counts. @returns the exit code */
 function report(results: readonly Result[], options: Options): number {
-  const those = (verdict: Result['verdict']): readonly Result[] => results.filter((result) => result.verdict === verdict);
+  const those = (verdict: Result['verdict']): readonly Result[] =>
+    results.filter((result) => result.verdict === verdict);
   const passed = those('passed');
   const failed = those('failed');
   const notRun = those('not run');
@@ -46,13 +56,21 @@ function report(results: readonly Result[], options: Options): number {
   const command = repeatCommand(options);
   const reasons = [...new Set(notRun.map(({ reason }) => reason))];
   const lines = [
-    ...failed.map((one) => `FAILED ${one.part} ${one.name}: ${[...failureLines(one), `Kept in: ${one.folder}`].join('\n  ')}`),
-    ...reasons.map((reason) => `NOT RUN ${counted(notRun.filter((one) => one.reason === reason).length, 'check')}: ${reason}`),
+    ...failed.map(
+      (one) =>
+        `FAILED ${one.part} ${one.name}: ${[...failureLines(one), `Kept in: ${one.folder}`].join('\n  ')}`,
+    ),
+    ...reasons.map(
+      (reason) =>
+        `NOT RUN ${counted(notRun.filter((one) => one.reason === reason).length, 'check')}: ${reason}`,
+    ),
     `Repeat: ${command}`,
     `${counts.passed} passed, ${counts.failed} failed, ${counts.notRun} not run`,
   ];
   console.log(
-    options.json === true ? JSON.stringify({ verdict, ...counts, seed: options.seed, checks: results, command }) : lines.join('\n'),
+    options.json === true
+      ? JSON.stringify({ verdict, ...counts, seed: options.seed, checks: results, command })
+      : lines.join('\n'),
   );
   return { passed: EXIT.ok, failed: EXIT.divergence, incomplete: EXIT.incomplete }[verdict];
 }

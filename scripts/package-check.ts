@@ -25,7 +25,11 @@ import { deadReferences } from './site/shipped.ts';
 
 export interface User {
   readonly folder: string;
-  /** Runs a program in the folder. @returns its stdout @throws with all its output if it fails or prints an error */
+  /**
+   * Runs a program in the folder.
+   * @returns its stdout
+   * @throws with all its output if it fails or prints an error
+   */
   readonly run: (program: string, ...args: readonly string[]) => string;
 }
 
@@ -34,11 +38,22 @@ function environment(root: string, cache: string): NodeJS.ProcessEnv {
   const own =
     /^(INIT_CWD|NODE_PATH|NODE_OPTIONS|npm_(command|execpath|lifecycle_.*|package_.*|config_(local_prefix|global|ignore_scripts|yes)))$/;
   const kept = Object.entries(process.env).filter(([name]) => !own.test(name));
-  const path = (process.env.PATH ?? '').split(delimiter).filter((folder) => !folder.startsWith(root));
+  const path = (process.env.PATH ?? '')
+    .split(delimiter)
+    .filter((folder) => !folder.startsWith(root));
   // The cache is only minutes old, so it needs no revalidation.
-  const fromCache = { npm_config_cache: cache, npm_config_prefer_offline: 'true', npm_config_audit: 'false' };
+  const fromCache = {
+    npm_config_cache: cache,
+    npm_config_prefer_offline: 'true',
+    npm_config_audit: 'false',
+  };
   // npx must not download a missing command.
-  return { ...Object.fromEntries(kept), PATH: path.join(delimiter), ...fromCache, npm_config_yes: 'false' };
+  return {
+    ...Object.fromEntries(kept),
+    PATH: path.join(delimiter),
+    ...fromCache,
+    npm_config_yes: 'false',
+  };
 }
 
 export function newUser(root: string, folder: string, cache: string): User {
@@ -47,17 +62,24 @@ export function newUser(root: string, folder: string, cache: string): User {
   return {
     folder,
     run: (program, ...args) => {
-      const { status, signal, error, stdout, stderr } = spawnSync(program, args, { cwd: folder, env, encoding: 'utf8' });
+      const { status, signal, error, stdout, stderr } = spawnSync(program, args, {
+        cwd: folder,
+        env,
+        encoding: 'utf8',
+      });
       const complains = /^error:/im.test(stderr);
       if (status === 0 && !complains) return stdout;
       const how = error?.message ?? `ended with ${status ?? signal}`;
-      throw new Error([`${program} ${args.join(' ')}, in ${folder}: ${how}`, stdout, stderr].join('\n'));
+      throw new Error(
+        [`${program} ${args.join(' ')}, in ${folder}: ${how}`, stdout, stderr].join('\n'),
+      );
     },
   };
 }
 
 export function assertEqual(what: string, actual: unknown, expected: unknown): void {
-  if (actual !== expected) throw new Error(`${what}: ${JSON.stringify(actual)}, expected ${JSON.stringify(expected)}`);
+  if (actual !== expected)
+    throw new Error(`${what}: ${JSON.stringify(actual)}, expected ${JSON.stringify(expected)}`);
 }
 
 const tick = `---- MODULE Tick ----
@@ -76,7 +98,10 @@ export async function useCommand({ folder, run }: User): Promise<void> {
   const ownModel = 'spec/paxos/MCPaxos.tla --config spec/paxos/models/MCPaxos_small.cfg';
   run('sh', '-c', `cd node_modules/lockstep-consensus && npx lockstep check ${ownModel}`);
   writeFileSync(join(folder, 'Tick.tla'), tick);
-  writeFileSync(join(folder, 'Tick.cfg'), 'INIT Init\nNEXT Next\nINVARIANT Small\nCHECK_DEADLOCK FALSE\n');
+  writeFileSync(
+    join(folder, 'Tick.cfg'),
+    'INIT Init\nNEXT Next\nINVARIANT Small\nCHECK_DEADLOCK FALSE\n',
+  );
   const checked: { readonly verdict: string; readonly distinct: number } = JSON.parse(
     run('npx', 'lockstep', 'check', 'Tick.tla', '--json', '--report', 'report'),
   );
@@ -87,17 +112,23 @@ export async function useCommand({ folder, run }: User): Promise<void> {
     readFileSync(join(folder, 'report/index.html'), 'utf8').startsWith('<!doctype html>'),
     true,
   );
-  for (const language of LANGUAGES) run('npx', 'lockstep', 'init', '--raft', '--language', language, `raft-${language}`);
+  for (const language of LANGUAGES)
+    run('npx', 'lockstep', 'init', '--raft', '--language', language, `raft-${language}`);
   await explore(folder);
 }
 
-/** Checks that `lockstep explore` prints its URL, serves the page and its assets, and stops on a signal. */
+/**
+ * Checks that `lockstep explore` prints its URL, serves the page and its assets, and stops on a
+ * signal.
+ */
 async function explore(folder: string): Promise<void> {
   const program = spawn(join(folder, 'node_modules/.bin/lockstep'), ['explore', '--port', '0'], {
     cwd: folder,
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  const ended = new Promise((resolve) => program.once('exit', (code, signal) => resolve(code ?? signal)));
+  const ended = new Promise((resolve) =>
+    program.once('exit', (code, signal) => resolve(code ?? signal)),
+  );
   try {
     const address = await firstLine(program.stdout);
     const page = await (await fetch(address)).text();
@@ -107,7 +138,13 @@ async function explore(folder: string): Promise<void> {
       parts.some((part) => part.endsWith('.js')),
       true,
     );
-    for (const part of [...parts, 'specifications.json.gz', 'code.json.gz', 'bug-xraft-33.html', 'previews/xraft-33.png'])
+    for (const part of [
+      ...parts,
+      'specifications.json.gz',
+      'code.json.gz',
+      'bug-xraft-33.html',
+      'previews/xraft-33.png',
+    ])
       assertEqual(`lockstep explore: ${part}`, (await fetch(new URL(part, address))).status, 200);
   } finally {
     program.kill('SIGINT');
@@ -120,12 +157,22 @@ async function firstLine(stream: NodeJS.ReadableStream): Promise<string> {
   throw new Error('lockstep explore ended before it had a page');
 }
 
-/** Runs programs that use every entry point of the package. @param programs the folder of the compiled programs */
+/**
+ * Runs programs that use every entry point of the package.
+ * @param programs the folder of the compiled programs
+ */
 export function usePackage({ folder, run }: User, programs: string): void {
   cpSync(programs, join(folder, 'compiled'), { recursive: true });
-  const names = readdirSync(join(folder, 'compiled/programs')).filter((name) => name.endsWith('.js'));
+  const names = readdirSync(join(folder, 'compiled/programs')).filter((name) =>
+    name.endsWith('.js'),
+  );
   if (names.length === 0) throw new Error('There is no program that uses the package');
-  run('node', '--input-type=module', '-e', names.map((name) => `await import('./compiled/programs/${name}');`).join('\n'));
+  run(
+    'node',
+    '--input-type=module',
+    '-e',
+    names.map((name) => `await import('./compiled/programs/${name}');`).join('\n'),
+  );
 }
 
 /** Checks that a project from `lockstep init` installs and passes its tests. */
@@ -135,39 +182,60 @@ export function beginProject({ run }: User): void {
   run('npm', '--prefix', 'project', 'test');
 }
 
-/** Checks that the commands that parse code work where no compiler is installed, and that the package installs no `tsc`. */
+/**
+ * Checks that the commands that parse code work where no compiler is installed, and that the
+ * package installs no `tsc`.
+ */
 function parseCode({ folder, run }: User): void {
   assertEqual('the package installs tsc', existsSync(join(folder, 'node_modules/.bin/tsc')), false);
   run('npx', 'lockstep', 'init', 'plain');
-  const conform = (): string => run('npx', 'lockstep', 'conform', 'plain/binding.ts', '--json', '--cache', 'results');
+  const conform = (): string =>
+    run('npx', 'lockstep', 'conform', 'plain/binding.ts', '--json', '--cache', 'results');
   conform();
   assertEqual('lockstep conform --cache: cached', JSON.parse(conform()).models[0].cached, true);
   run('npx', 'lockstep', 'mutate', 'plain/binding.ts');
 }
 
 /**
- * Packs a fresh clone, so that only committed files count, and checks the tarball with publint and attw. Then installs it into an empty project, and tries
- * the documented features there. `--all-sources` also installs from the clone's folder and from its git URL. The installations share an npm cache that starts
- * empty. The commands are not repeated if git and the tarball give the same files. `--built` packs this checkout's build instead of building again.
- * `--quick` only installs the tarball, and runs `init` and `conform` with it.
+ * Packs a fresh clone, so that only committed files count, and checks the tarball with publint and
+ * attw. Then installs it into an empty project, and tries the documented features there.
+ * `--all-sources` also installs from the clone's folder and from its git URL. The installations
+ * share an npm cache that starts empty. The commands are not repeated if git and the tarball give
+ * the same files. `--built` packs this checkout's build instead of building again. `--quick` only
+ * installs the tarball, and runs `init` and `conform` with it.
  */
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '..');
-const manifest: { readonly name: string; readonly version: string } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+const manifest: { readonly name: string; readonly version: string } = JSON.parse(
+  readFileSync(join(root, 'package.json'), 'utf8'),
+);
 
 function here(program: string, ...args: readonly string[]): void {
   execFileSync(program, args, { cwd: root, stdio: ['ignore', 'inherit', 'inherit'] });
 }
 
-/** @param isBuilt whether `dist/` is up to date. It is then reused, unless the working tree differs from the commit. */
+/**
+ * @param isBuilt whether `dist/` is up to date. It is then reused, unless the working tree differs
+ *   from the commit.
+ */
 function pack(clone: string, place: string, isBuilt: boolean): string {
-  const reuses = isBuilt && execFileSync('git', ['status', '--porcelain'], { cwd: root, encoding: 'utf8' }) === '';
+  const reuses =
+    isBuilt &&
+    execFileSync('git', ['status', '--porcelain'], { cwd: root, encoding: 'utf8' }) === '';
   // Commands that run at the same time add and delete files in dist/compiled.
-  if (reuses) cpSync(join(root, 'dist'), join(clone, 'dist'), { recursive: true, filter: (path) => path !== join(root, 'dist/compiled') });
-  execFileSync('npm', ['pack', '--silent', ...(reuses ? ['--ignore-scripts'] : []), '--pack-destination', place], {
-    cwd: clone,
-    stdio: ['ignore', 'inherit', 'inherit'],
-  });
+  if (reuses)
+    cpSync(join(root, 'dist'), join(clone, 'dist'), {
+      recursive: true,
+      filter: (path) => path !== join(root, 'dist/compiled'),
+    });
+  execFileSync(
+    'npm',
+    ['pack', '--silent', ...(reuses ? ['--ignore-scripts'] : []), '--pack-destination', place],
+    {
+      cwd: clone,
+      stdio: ['ignore', 'inherit', 'inherit'],
+    },
+  );
   return join(place, `${manifest.name}-${manifest.version}.tgz`);
 }
 
@@ -177,26 +245,57 @@ function lint(packed: string): void {
 }
 
 /**
- * Compiles the programs of test/compat with the strictest settings, both module resolution modes and both compilers.
+ * Compiles the programs of test/compat with the strictest settings, both module resolution modes
+ * and both compilers.
  * @returns the folder of the compiled programs
  */
 function compile({ folder }: User): string {
   const sources = join(folder, 'sources');
   const out = join(folder, 'out');
-  cpSync(join(root, 'test/compat'), sources, { recursive: true, filter: (path) => !path.endsWith('.test.ts') });
+  cpSync(join(root, 'test/compat'), sources, {
+    recursive: true,
+    filter: (path) => !path.endsWith('.test.ts'),
+  });
   for (const place of [sources, out]) {
     mkdirSync(place, { recursive: true });
     writeFileSync(join(place, 'package.json'), JSON.stringify({ type: 'module' }));
   }
-  const strict = { strict: true, exactOptionalPropertyTypes: true, noUncheckedIndexedAccess: true, skipLibCheck: true };
-  const node = { target: 'es2023', lib: ['es2023'], types: ['node'], typeRoots: [join(root, 'node_modules/@types')] };
+  const strict = {
+    strict: true,
+    exactOptionalPropertyTypes: true,
+    noUncheckedIndexedAccess: true,
+    skipLibCheck: true,
+  };
+  const node = {
+    target: 'es2023',
+    lib: ['es2023'],
+    types: ['node'],
+    typeRoots: [join(root, 'node_modules/@types')],
+  };
   const ways = {
-    nodenext: ['typescript', { module: 'nodenext', rewriteRelativeImportExtensions: true, rootDir: '.', outDir: out }],
-    bundler: ['typescript-7', { module: 'esnext', moduleResolution: 'bundler', allowImportingTsExtensions: true, noEmit: true }],
+    nodenext: [
+      'typescript',
+      { module: 'nodenext', rewriteRelativeImportExtensions: true, rootDir: '.', outDir: out },
+    ],
+    bundler: [
+      'typescript-7',
+      {
+        module: 'esnext',
+        moduleResolution: 'bundler',
+        allowImportingTsExtensions: true,
+        noEmit: true,
+      },
+    ],
   } as const;
   for (const [way, [compiler, options]] of Object.entries(ways)) {
     const project = join(sources, `tsconfig.${way}.json`);
-    writeFileSync(project, JSON.stringify({ compilerOptions: { ...strict, ...node, ...options }, include: ['programs'] }));
+    writeFileSync(
+      project,
+      JSON.stringify({
+        compilerOptions: { ...strict, ...node, ...options },
+        include: ['programs'],
+      }),
+    );
     here('node', `node_modules/${compiler}/bin/tsc`, '--project', project);
   }
   return out;
@@ -209,7 +308,8 @@ function installedFiles({ folder }: User): string | undefined {
   const hash = createHash('sha256');
   for (const path of readdirSync(installed, { recursive: true, encoding: 'utf8' }).sort()) {
     // The stamp depends on modification times.
-    if (path === join('dist', 'explorer.stamp') || !statSync(join(installed, path)).isFile()) continue;
+    if (path === join('dist', 'explorer.stamp') || !statSync(join(installed, path)).isFile())
+      continue;
     hash.update(`${path}\n`).update(readFileSync(join(installed, path)));
   }
   return hash.digest('hex');
@@ -218,7 +318,12 @@ function installedFiles({ folder }: User): string | undefined {
 function checkManual({ folder }: User): void {
   const dead = deadReferences(join(folder, 'node_modules', manifest.name));
   if (dead.length > 0)
-    throw new Error(['The package lacks these targets (see "Writing the manual" in docs/development.md):', ...dead].join('\n'));
+    throw new Error(
+      [
+        'The package lacks these targets (see "Writing the manual" in docs/development.md):',
+        ...dead,
+      ].join('\n'),
+    );
 }
 
 function quickCheck(place: string, isBuilt: boolean): void {
@@ -235,7 +340,8 @@ function quickCheck(place: string, isBuilt: boolean): void {
 
 async function main(place: string, allSources: boolean, isBuilt: boolean): Promise<void> {
   const began = Date.now();
-  const say = (text: string): void => console.log(`${((Date.now() - began) / 1000).toFixed(0).padStart(4)} s  ${text}`);
+  const say = (text: string): void =>
+    console.log(`${((Date.now() - began) / 1000).toFixed(0).padStart(4)} s  ${text}`);
   const clone = join(place, 'clone');
   here('git', 'clone', '--quiet', root, clone);
   let programs: string | undefined;
@@ -244,7 +350,11 @@ async function main(place: string, allSources: boolean, isBuilt: boolean): Promi
     const user = newUser(root, join(place, way), join(place, 'cache'));
     user.run('npm', 'install', ...source);
     // With npm 12, this first run builds a package that was installed from a folder.
-    assertEqual('lockstep --version', user.run('npx', 'lockstep', '--version').trim(), manifest.version);
+    assertEqual(
+      'lockstep --version',
+      user.run('npx', 'lockstep', '--version').trim(),
+      manifest.version,
+    );
     say(`${way}: installed`);
     // A folder is installed as a link to the whole clone.
     if (way !== 'folder') checkManual(user);
@@ -280,7 +390,8 @@ const { values } = parseArgs({
     quick: { type: 'boolean', default: false },
   },
 });
-// The real path, because the loader resolves links and a linked temporary directory must not lead back here.
+// The real path, because the loader resolves links and a linked temporary directory must not lead
+// back here.
 const place = realpathSync(mkdtempSync(join(tmpdir(), 'lockstep-package-')));
 try {
   if (values.quick) quickCheck(place, values.built);

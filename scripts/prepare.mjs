@@ -1,6 +1,7 @@
 /**
- * Builds the package when npm packs it, or installs it from a git URL or a folder. npm runs this as `prepare`, and the command runs it in an unbuilt clone. It
- * is plain JavaScript, because a fresh clone has no dependencies installed.
+ * Builds the package when npm packs it, or installs it from a git URL or a folder. npm runs this as
+ * `prepare`, and the command runs it in an unbuilt clone. It is plain JavaScript, because a fresh
+ * clone has no dependencies installed.
  */
 import { execSync } from 'node:child_process';
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
@@ -18,7 +19,10 @@ const {
 /** A package from a tarball is already built, and has no sources. */
 const isSource = existsSync(join(root, 'scripts/build-explorer.ts'));
 
-/** Skip the build for `npm ci` in a clone, where scripts build `dist/` on demand, and for packing, where `prepack` has built it. */
+/**
+ * Skip the build for `npm ci` in a clone, where scripts build `dist/` on demand, and for packing,
+ * where `prepack` has built it.
+ */
 const isDone =
   event === 'prepare' &&
   ['ci', 'install', 'pack', 'publish'].includes(command) &&
@@ -32,7 +36,10 @@ function hasTools() {
   return Object.keys(devDependencies).every((name) => existsSync(join(root, 'node_modules', name)));
 }
 
-/** Runs npm in this folder. Its output goes to stderr, because the calling npm owns stdout. @param {string} what */
+/**
+ * Runs npm in this folder. Its output goes to stderr, because the calling npm owns stdout.
+ * @param {string} what
+ */
 function npm(what) {
   execSync(`npm ${what}`, { cwd: root, stdio: ['ignore', 2, 2] });
 }
@@ -40,7 +47,9 @@ function npm(what) {
 if (isSource && !isDone) {
   if (!hasTools()) {
     console.error('lockstep: installing what builds it ...');
-    npm('install --no-save --include=dev --no-global --no-dry-run --no-package-lock-only --no-audit --no-fund --loglevel=error');
+    npm(
+      'install --no-save --include=dev --no-global --no-dry-run --no-package-lock-only --no-audit --no-fund --loglevel=error',
+    );
   }
   console.error('lockstep: building from source ...');
   npm('run -s build');

@@ -3,8 +3,9 @@
  *
  *     `Definition` [`the quoted text`](path/of/file#L123)
  *
- * The target is the only line of that definition that contains the text. This script updates the line numbers, and reports missing quotations and other broken
- * links. With `--check` it writes nothing. A test makes the same check.
+ * The target is the only line of that definition that contains the text. This script updates the
+ * line numbers, and reports missing quotations and other broken links. With `--check` it writes
+ * nothing. A test makes the same check.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
@@ -20,7 +21,12 @@ const DEFINES = {
 };
 
 /** The target line of a link, or an error message. */
-export function lineOf(file: string, text: string, definition: string, quoted: string): number | string {
+export function lineOf(
+  file: string,
+  text: string,
+  definition: string,
+  quoted: string,
+): number | string {
   const defines = file.endsWith('.tla') ? DEFINES.tla : DEFINES.ts;
   const lines = text.split('\n');
   const starts = lines.flatMap((line, n) => (defines.test(line) ? [n] : []));
@@ -28,7 +34,9 @@ export function lineOf(file: string, text: string, definition: string, quoted: s
   if (at === undefined) return `${file} does not define ${definition}`;
   const end = starts.find((n) => n > at) ?? lines.length;
   // Links never point to comments, and a comment may belong to the next definition.
-  const found = lines.flatMap((line, n) => (at <= n && n < end && !isComment(line) && line.includes(quoted) ? [n + 1] : []));
+  const found = lines.flatMap((line, n) =>
+    at <= n && n < end && !isComment(line) && line.includes(quoted) ? [n + 1] : [],
+  );
   if (found.length === 1 && found[0] !== undefined) return found[0];
   return `${definition} in ${file} has ${found.length === 0 ? 'no' : 'more than one'} line with \`${quoted}\``;
 }
@@ -49,17 +57,27 @@ export interface Relinked {
 export function relink(document: string, read: (path: string) => string | undefined): Relinked {
   const broken: string[] = [];
   let links = 0;
-  const text = document.replace(LINK, (link, definition: string, quoted: string, path: string, number: string) => {
-    links += 1;
-    const target = read(path);
-    // A bar is escaped in a table, because it would end the cell.
-    const line = target === undefined ? `${path} is not there` : lineOf(path, target, definition, quoted.replaceAll('\\|', '|'));
-    if (typeof line === 'number') return link.replace(new RegExp(`#L${number}\\)$`), `#L${line})`);
-    broken.push(line);
-    return link;
-  });
+  const text = document.replace(
+    LINK,
+    (link, definition: string, quoted: string, path: string, number: string) => {
+      links += 1;
+      const target = read(path);
+      // A bar is escaped in a table, because it would end the cell.
+      const line =
+        target === undefined
+          ? `${path} is not there`
+          : lineOf(path, target, definition, quoted.replaceAll('\\|', '|'));
+      if (typeof line === 'number')
+        return link.replace(new RegExp(`#L${number}\\)$`), `#L${line})`);
+      broken.push(line);
+      return link;
+    },
+  );
   const others = (document.match(/#L\d+/g)?.length ?? 0) - links;
-  if (others > 0) broken.push(`${others} links to a line quote nothing: write \`Definition\` [\`text\`](path#L1)`);
+  if (others > 0)
+    broken.push(
+      `${others} links to a line quote nothing: write \`Definition\` [\`text\`](path#L1)`,
+    );
   return { text, links, broken };
 }
 
@@ -87,10 +105,13 @@ function main(check: boolean): number {
     const dead = deadLinksOf(path).map((link) => `${link} leads nowhere`);
     wrong += broken.length + dead.length + (stale && check ? 1 : 0);
     const name = relative(process.cwd(), path);
-    console.log(`${name}: ${links} links to lines${stale ? (check ? ', some with another number' : ', rewritten') : ''}`);
+    console.log(
+      `${name}: ${links} links to lines${stale ? (check ? ', some with another number' : ', rewritten') : ''}`,
+    );
     for (const why of [...broken, ...dead]) console.log(`  ${why}`);
   }
   return wrong === 0 ? 0 : 1;
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) process.exitCode = main(process.argv.includes('--check'));
+if (process.argv[1] === fileURLToPath(import.meta.url))
+  process.exitCode = main(process.argv.includes('--check'));

@@ -1,12 +1,22 @@
 /**
- * Builds the documentation site into dist/site (`npm run docs`), or serves it (`npm run docs:dev`). The source pages, the TypeDoc API and the explorer, if
- * built, go first into a folder that VitePress copies unchanged.
+ * Builds the documentation site into dist/site (`npm run docs`), or serves it (`npm run docs:dev`).
+ * The source pages, the TypeDoc API and the explorer, if built, go first into a folder that
+ * VitePress copies unchanged.
  *
- * Without SITE_BASE, the site works under any path. VitePress needs a base path at build time, so it gets a placeholder, and each page computes the real path
- * when it loads.
+ * Without SITE_BASE, the site works under any path. VitePress needs a base path at build time, so
+ * it gets a placeholder, and each page computes the real path when it loads.
  */
 import { spawnSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
@@ -21,14 +31,22 @@ const apart = `${root}dist/site-parts/public`;
 
 /** Runs a program in docs/, and exits if it fails. */
 function run(program: string, ...argv: readonly string[]): void {
-  const { status, error } = spawnSync(program, argv, { cwd: docs, stdio: 'inherit', shell: process.platform === 'win32' });
+  const { status, error } = spawnSync(program, argv, {
+    cwd: docs,
+    stdio: 'inherit',
+    shell: process.platform === 'win32',
+  });
   if (error !== undefined) throw error;
   if (status !== 0) process.exit(status ?? 1);
 }
 
-/** Installs the site's tools if they are missing or outdated. They are not installed with the package (docs/adr/0018). */
+/**
+ * Installs the site's tools if they are missing or outdated. They are not installed with the
+ * package (docs/adr/0018).
+ */
 function install(): void {
-  const changed = (path: string): number => statSync(`${docs}/${path}`, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  const changed = (path: string): number =>
+    statSync(`${docs}/${path}`, { throwIfNoEntry: false })?.mtimeMs ?? 0;
   if (changed('node_modules/.package-lock.json') < changed('package-lock.json')) run('npm', 'ci');
 }
 
@@ -36,11 +54,16 @@ function install(): void {
 const NOWHERE = '/lockstep-site/';
 const ROOT = 'lockstepSite';
 
-/** Makes a page independent of the base path. @param up the relative path from the page to the site's root */
+/**
+ * Makes a page independent of the base path.
+ * @param up the relative path from the page to the site's root
+ */
 function pageAnywhere(html: string, up: string): string {
   // Links need an explicit index.html to work without a server.
-  const linked = html.replace(/(\s(?:href|src)=")\/lockstep-site\/([^"#?]*)/g, (_, head: string, path: string) =>
-    path === '' || path.endsWith('/') ? `${head}${up}${path}index.html` : `${head}${up}${path}`,
+  const linked = html.replace(
+    /(\s(?:href|src)=")\/lockstep-site\/([^"#?]*)/g,
+    (_, head: string, path: string) =>
+      path === '' || path.endsWith('/') ? `${head}${up}${path}index.html` : `${head}${up}${path}`,
   );
   const found = `<script>window.${ROOT}=new URL(${JSON.stringify(up)},location.href).pathname</script>`;
   // VitePress navigates without reloading, so its links must be absolute.
@@ -52,7 +75,10 @@ function pageAnywhere(html: string, up: string): string {
 function scriptAnywhere(path: string, js: string): string {
   const edits: { readonly at: number; readonly end: number; readonly text: string }[] = [];
   const visit = (node: ts.Node): void => {
-    const isTemplate = ts.isTemplateHead(node) || ts.isTemplateMiddleOrTemplateTail(node) || ts.isNoSubstitutionTemplateLiteral(node);
+    const isTemplate =
+      ts.isTemplateHead(node) ||
+      ts.isTemplateMiddleOrTemplateTail(node) ||
+      ts.isNoSubstitutionTemplateLiteral(node);
     if ((isTemplate || ts.isStringLiteral(node)) && node.text.includes(NOWHERE)) {
       const at = node.getStart();
       const raw = js.slice(at, node.end);
@@ -67,7 +93,9 @@ function scriptAnywhere(path: string, js: string): string {
     ts.forEachChild(node, visit);
   };
   visit(ts.createSourceFile(path, js, ts.ScriptTarget.ESNext, true, ts.ScriptKind.JS));
-  return edits.reverse().reduce((text, { at, end, text: by }) => text.slice(0, at) + by + text.slice(end), js);
+  return edits
+    .reverse()
+    .reduce((text, { at, end, text: by }) => text.slice(0, at) + by + text.slice(end), js);
 }
 
 /** Removes the placeholder from the whole site. */
@@ -79,7 +107,11 @@ function anywhere(site: string): void {
     const up = `${relative(entry.parentPath, site) || '.'}/`.replaceAll('\\', '/');
     if (!text.includes(NOWHERE)) continue;
     if (path.endsWith('.html')) writeFileSync(path, pageAnywhere(text, up));
-    else writeFileSync(path, path.endsWith('.js') ? scriptAnywhere(path, text) : text.replaceAll(NOWHERE, up));
+    else
+      writeFileSync(
+        path,
+        path.endsWith('.js') ? scriptAnywhere(path, text) : text.replaceAll(NOWHERE, up),
+      );
   }
 }
 
@@ -91,9 +123,21 @@ function main(command: string): void {
   install();
   rmSync(apart, { recursive: true, force: true });
   mkdirSync(apart, { recursive: true });
-  const files = writeSources(root, `${apart}/source`, base, ['spec', 'src', 'conformance', 'docs/deploy', 'docs/examples']);
+  const files = writeSources(root, `${apart}/source`, base, [
+    'spec',
+    'src',
+    'conformance',
+    'docs/deploy',
+    'docs/examples',
+  ]);
   console.log(`${files} pages of sources`);
-  run('node_modules/.bin/typedoc', '--logLevel', 'Warn', '--sourceLinkTemplate', `${base}source/{path}.html#L{line}`);
+  run(
+    'node_modules/.bin/typedoc',
+    '--logLevel',
+    'Warn',
+    '--sourceLinkTemplate',
+    `${base}source/{path}.html#L{line}`,
+  );
   const explorer = `${root}dist/explorer`;
   if (existsSync(explorer)) {
     cpSync(explorer, `${apart}/explorer`, { recursive: true });

@@ -1,4 +1,7 @@
-/** Writes SKILL.md, which gives a page of the manual to users' coding agents (https://agentskills.io/specification). A test checks that it is current. */
+/**
+ * Writes SKILL.md, which gives a page of the manual to users' coding agents
+ * (https://agentskills.io/specification). A test checks that it is current.
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
@@ -21,4 +24,5 @@ export function skill(): string {
   return HEAD + page.replace(/^<!-- .* -->\n/gm, '').replace(/\]\((?=[\w-]+\.md)/g, '](docs/');
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) writeFileSync(new URL('../SKILL.md', import.meta.url), skill());
+if (process.argv[1] === fileURLToPath(import.meta.url))
+  writeFileSync(new URL('../SKILL.md', import.meta.url), skill());

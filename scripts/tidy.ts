@@ -43,4 +43,5 @@ const wrong = files.flatMap((file) =>
 for (const line of wrong) console.error(line);
 console.log(`${files.length} files held to ${RULES.length} house rules, ${wrong.length} breaks`);
 // A run that read no sources must not pass.
-process.exitCode = wrong.length === 0 && files.some(({ path }) => path === 'src/core/index.ts') ? 0 : 1;
+process.exitCode =
+  wrong.length === 0 && files.some(({ path }) => path === 'src/core/index.ts') ? 0 : 1;

@@ -1,6 +1,7 @@
 /**
- * `npm run yardstick -- --examples DIR` compares the embedded engine with TLC's results in yardstick.json. DIR is a clone of
- * https://github.com/tlaplus/Examples. Each model runs in its own process.
+ * `npm run yardstick -- --examples DIR` compares the embedded engine with TLC's results in
+ * yardstick.json. DIR is a clone of https://github.com/tlaplus/Examples. Each model runs in its own
+ * process.
  */
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
@@ -25,7 +26,10 @@ interface Expected {
   readonly simulate?: number;
   /** Further options of `lockstep check`. */
   readonly options?: readonly string[];
-  /** The exit code and the reason if `lockstep check` differs on purpose. `lockstep tlc` must still match TLC. */
+  /**
+   * The exit code and the reason if `lockstep check` differs on purpose. `lockstep tlc` must still
+   * match TLC.
+   */
   readonly deviation?: { readonly exit: number; readonly why: string };
 }
 
@@ -36,7 +40,12 @@ interface Found {
   readonly distinct: number;
   readonly depth: number;
   readonly message?: string;
-  readonly vacuity?: readonly { readonly property: string; readonly message: string; readonly file: string; readonly line: number }[];
+  readonly vacuity?: readonly {
+    readonly property: string;
+    readonly message: string;
+    readonly file: string;
+    readonly line: number;
+  }[];
   readonly error?: {
     readonly class: string;
     readonly message: string;
@@ -90,7 +99,12 @@ function runChild(command: string, args: readonly string[], limitSeconds: number
   });
 }
 
-async function measure(expected: Expected, bin: string, examples: string, limit: number): Promise<Row> {
+async function measure(
+  expected: Expected,
+  bin: string,
+  examples: string,
+  limit: number,
+): Promise<Row> {
   const spec = join(examples, expected.spec);
   const cfg = join(examples, expected.cfg);
   const chance = (['seed', 'simulate'] as const).flatMap((name) =>
@@ -98,15 +112,44 @@ async function measure(expected: Expected, bin: string, examples: string, limit:
   );
   const run = (...args: readonly string[]): Promise<Ended> =>
     runChild(process.execPath, [`--max-old-space-size=${HEAP_MB}`, bin, ...args], limit);
-  const ended = await run('check', spec, '--config', cfg, ...chance, ...(expected.options ?? []), '--json');
+  const ended = await run(
+    'check',
+    spec,
+    '--config',
+    cfg,
+    ...chance,
+    ...(expected.options ?? []),
+    '--json',
+  );
   const { exit, seconds } = ended;
-  if (ended.late) return { expected, outcome: 'timeout', note: `after ${limit} s`, exit, found: undefined, seconds };
+  if (ended.late)
+    return {
+      expected,
+      outcome: 'timeout',
+      note: `after ${limit} s`,
+      exit,
+      found: undefined,
+      seconds,
+    };
   const found = documentOf(ended.stdout);
   const judged = judge(expected, exit, found, ended.stderr);
-  if (expected.deviation === undefined || judged.outcome !== 'equal') return { expected, ...judged, exit, found, seconds };
+  if (expected.deviation === undefined || judged.outcome !== 'equal')
+    return { expected, ...judged, exit, found, seconds };
   const { simulate = 1, seed = 0 } = expected;
-  const tlc = await run('tlc', '-simulate', `num=${simulate}`, '-seed', String(seed), '-config', cfg, spec);
-  const other = { outcome: 'WRONG', note: `exit ${tlc.exit} of lockstep tlc, expected ${expected.exit}` } as const;
+  const tlc = await run(
+    'tlc',
+    '-simulate',
+    `num=${simulate}`,
+    '-seed',
+    String(seed),
+    '-config',
+    cfg,
+    spec,
+  );
+  const other = {
+    outcome: 'WRONG',
+    note: `exit ${tlc.exit} of lockstep tlc, expected ${expected.exit}`,
+  } as const;
   return { expected, ...(tlc.exit === expected.exit ? judged : other), exit, found, seconds };
 }
 
@@ -118,19 +161,37 @@ function documentOf(text: string): Found | undefined {
   }
 }
 
-function judge(expected: Expected, exit: number | null, found: Found | undefined, stderr: string): Pick<Row, 'outcome' | 'note'> {
-  if (found === undefined) return { outcome: 'WRONG', note: `no JSON document: ${oneLine(stderr)}` };
+function judge(
+  expected: Expected,
+  exit: number | null,
+  found: Found | undefined,
+  stderr: string,
+): Pick<Row, 'outcome' | 'note'> {
+  if (found === undefined)
+    return { outcome: 'WRONG', note: `no JSON document: ${oneLine(stderr)}` };
   const { error } = found;
-  if (error?.class === 'unsupported') return { outcome: 'refused', note: error.feature ?? oneLine(error.message) };
-  if (found.verdict === 'incomplete') return { outcome: 'timeout', note: found.message ?? 'incomplete' };
+  if (error?.class === 'unsupported')
+    return { outcome: 'refused', note: error.feature ?? oneLine(error.message) };
+  if (found.verdict === 'incomplete')
+    return { outcome: 'timeout', note: found.message ?? 'incomplete' };
   const where = error?.file === undefined ? '' : `${basename(error.file)}:${error.line ?? 0}: `;
   const { deviation } = expected;
   if (deviation !== undefined && exit === deviation.exit)
-    return { outcome: 'equal', note: `by lockstep tlc; lockstep check ends with ${exit}, as ${deviation.why}` };
+    return {
+      outcome: 'equal',
+      note: `by lockstep tlc; lockstep check ends with ${exit}, as ${deviation.why}`,
+    };
   if (exit !== expected.exit)
-    return { outcome: 'WRONG', note: `exit ${exit}, expected ${expected.exit}: ${where}${oneLine(error?.message ?? found.message ?? '')}` };
-  const differs = (['generated', 'distinct', 'depth'] as const).filter((k) => expected[k] !== null && expected[k] !== found[k]);
-  return differs.length === 0 ? { outcome: 'equal', note: '' } : { outcome: 'WRONG', note: `${differs.join(', ')}` };
+    return {
+      outcome: 'WRONG',
+      note: `exit ${exit}, expected ${expected.exit}: ${where}${oneLine(error?.message ?? found.message ?? '')}`,
+    };
+  const differs = (['generated', 'distinct', 'depth'] as const).filter(
+    (k) => expected[k] !== null && expected[k] !== found[k],
+  );
+  return differs.length === 0
+    ? { outcome: 'equal', note: '' }
+    : { outcome: 'WRONG', note: `${differs.join(', ')}` };
 }
 
 function oneLine(text: string): string {
@@ -139,9 +200,17 @@ function oneLine(text: string): string {
 }
 
 function counts(
-  of: { readonly generated: number | null; readonly distinct: number | null; readonly depth: number | null } | undefined,
+  of:
+    | {
+        readonly generated: number | null;
+        readonly distinct: number | null;
+        readonly depth: number | null;
+      }
+    | undefined,
 ): string {
-  return of === undefined ? '-' : [of.generated, of.distinct, of.depth].map((n) => n ?? '*').join('/');
+  return of === undefined
+    ? '-'
+    : [of.generated, of.distinct, of.depth].map((n) => n ?? '*').join('/');
 }
 
 function rowText(row: Row): string {
@@ -153,7 +222,10 @@ function rowText(row: Row): string {
     row.outcome === 'refused' || row.outcome === 'timeout'
       ? `${row.outcome}: ${row.note}`
       : `${row.outcome}${row.note === '' ? '' : `: ${row.note}`}`;
-  const ours = found === undefined || found.verdict === 'error' ? (found?.verdict ?? '-') : `${found.verdict} ${counts(found)}`;
+  const ours =
+    found === undefined || found.verdict === 'error'
+      ? (found?.verdict ?? '-')
+      : `${found.verdict} ${counts(found)}`;
   return [
     name.padEnd(68),
     ours.padEnd(30),
@@ -164,14 +236,19 @@ function rowText(row: Row): string {
 }
 
 function warningLines({ found }: Row): readonly string[] {
-  return (found?.vacuity ?? []).map(({ file, line, property, message }) => `  ${basename(file)}:${line}: ${property}: ${message}`);
+  return (found?.vacuity ?? []).map(
+    ({ file, line, property, message }) => `  ${basename(file)}:${line}: ${property}: ${message}`,
+  );
 }
 
 function totalsText(rows: readonly Row[]): string {
   const count = (outcome: Outcome): number => rows.filter((r) => r.outcome === outcome).length;
   const features = new Map<string, number>();
-  for (const r of rows) if (r.outcome === 'refused') features.set(r.note, (features.get(r.note) ?? 0) + 1);
-  const refused = [...features].sort((a, b) => b[1] - a[1] || a[0].localeCompare(b[0])).map(([feature, n]) => `  refused ${n}: ${feature}`);
+  for (const r of rows)
+    if (r.outcome === 'refused') features.set(r.note, (features.get(r.note) ?? 0) + 1);
+  const refused = [...features]
+    .sort((a, b) => b[1] - a[1] || a[0].localeCompare(b[0]))
+    .map(([feature, n]) => `  refused ${n}: ${feature}`);
   const line = `${rows.length} models: ${count('equal')} equal, ${count('WRONG')} wrong, ${count('refused')} refused, ${count('timeout')} timeout`;
   return [...refused, line].join('\n');
 }
@@ -214,15 +291,24 @@ async function main(): Promise<number> {
   });
   const { examples, only, timeout, jobs, bin, json } = values;
   if (examples === undefined || !existsSync(join(examples, 'specifications'))) {
-    console.error('usage: npm run yardstick -- --examples DIR [--only REGEX] [--timeout S] [--jobs N] [--json]');
+    console.error(
+      'usage: npm run yardstick -- --examples DIR [--only REGEX] [--timeout S] [--jobs N] [--json]',
+    );
     console.error('DIR is a clone of https://github.com/tlaplus/Examples');
     return 1;
   }
-  const list: { readonly models: readonly Expected[] } = JSON.parse(readFileSync(new URL('yardstick.json', import.meta.url), 'utf8'));
+  const list: { readonly models: readonly Expected[] } = JSON.parse(
+    readFileSync(new URL('yardstick.json', import.meta.url), 'utf8'),
+  );
   const wanted = list.models.filter((m) => new RegExp(only).test(`${m.spec} ${m.cfg}`));
   const print = json ? console.error : console.log;
   print(
-    ['spec, configuration'.padEnd(68), 'ours: generated/distinct/depth'.padEnd(30), 'TLC: exit, counts'.padEnd(26), 'seconds'].join(' '),
+    [
+      'spec, configuration'.padEnd(68),
+      'ours: generated/distinct/depth'.padEnd(30),
+      'TLC: exit, counts'.padEnd(26),
+      'seconds',
+    ].join(' '),
   );
   const rows = await runAll(
     wanted,

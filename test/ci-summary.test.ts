@@ -12,7 +12,12 @@ const script = fileURLToPath(new URL('../scripts/ci-summary.mjs', import.meta.ur
 const twoSteps = 'lint\tpassed\t1\t3 + 1\ntypes\tpassed\t2\t5 + 0\n';
 const test = (status: string): object => ({ fullName: 'a test', status });
 const lacking = { ...test('skipped'), meta: { skipped: 'no Apalache' } };
-const file = (status: string, ...tests: readonly object[]): object => ({ name: 'a.test.ts', status, message: '', assertionResults: tests });
+const file = (status: string, ...tests: readonly object[]): object => ({
+  name: 'a.test.ts',
+  status,
+  message: '',
+  assertionResults: tests,
+});
 
 const REPORTING = ['models', 'conform', 'mutate'];
 
@@ -23,13 +28,17 @@ beforeEach(() => {
   writePlan();
   expected = ['tests', 'slow-tests', ...REPORTING];
   for (const step of ['conform', 'mutate']) writeFileSync(join(dir, `${step}.xml`), CACHED);
-  writeModels({ ...model, verdict: 'passed' }, { ...model, verdict: 'undecided', message: 'left out' });
+  writeModels(
+    { ...model, verdict: 'passed' },
+    { ...model, verdict: 'undecided', message: 'left out' },
+  );
 });
 afterEach(() => rmSync(dir, { recursive: true, force: true }));
 
 const model = { suite: 'spec/raft', name: 'A.cfg', seconds: 0 };
 
-const CACHED = '<testcase name="a" classname="b" time="0"><properties><property name="cached" value="true"/></properties></testcase>';
+const CACHED =
+  '<testcase name="a" classname="b" time="0"><properties><property name="cached" value="true"/></properties></testcase>';
 
 function writePlan(...units: readonly object[]): void {
   const steps = REPORTING.map((name) => ({ name, hasReport: true }));
@@ -40,23 +49,39 @@ function writePlan(...units: readonly object[]): void {
 let expected: readonly string[] = [];
 
 function writeModels(...findings: readonly Finding[]): void {
-  writeFileSync(join(dir, 'models.xml'), junit({ findings, claim: '', command: '', title: '', version: '', exitCode: 0 }));
+  writeFileSync(
+    join(dir, 'models.xml'),
+    junit({ findings, claim: '', command: '', title: '', version: '', exitCode: 0 }),
+  );
 }
 
 type Files = readonly object[] | string | undefined;
 
 const passing = [file('passed', test('passed'))];
 
-/** Runs the summary. Six steps that every run has are added as passed, unless `steps` has a line for them. */
-function ran(steps: string, slow: Files, fast: Files = passing): { readonly stdout: string; readonly status: number | null } {
+/**
+ * Runs the summary. Six steps that every run has are added as passed, unless `steps` has a line for
+ * them.
+ */
+function ran(
+  steps: string,
+  slow: Files,
+  fast: Files = passing,
+): { readonly stdout: string; readonly status: number | null } {
   const others = ['select', 'tests', 'slow-tests', ...REPORTING].filter(
     (name) => !steps.split('\n').some((line) => line.startsWith(`${name}\t`)),
   );
-  writeFileSync(join(dir, 'steps'), steps + others.map((name) => `${name}\tpassed\t0\t0 + 0\n`).join(''));
+  writeFileSync(
+    join(dir, 'steps'),
+    steps + others.map((name) => `${name}\tpassed\t0\t0 + 0\n`).join(''),
+  );
   writeFileSync(join(dir, 'expected'), expected.join('\n'));
   for (const [name, files] of Object.entries({ fast, slow }))
     if (files !== undefined)
-      writeFileSync(join(dir, `${name}.json`), typeof files === 'string' ? files : JSON.stringify({ testResults: files }));
+      writeFileSync(
+        join(dir, `${name}.json`),
+        typeof files === 'string' ? files : JSON.stringify({ testResults: files }),
+      );
   return spawnSync(process.execPath, [script, '.'], { cwd: dir, encoding: 'utf8' });
 }
 
@@ -64,19 +89,59 @@ function output(steps: string, slow: Files): string {
   return ran(steps, slow).stdout;
 }
 
-function summary(steps: string, slow: Files, fast?: Files): readonly [last: string, status: number | null] {
+function summary(
+  steps: string,
+  slow: Files,
+  fast?: Files,
+): readonly [last: string, status: number | null] {
   const { stdout, status } = ran(steps, slow, fast);
   return [stdout.trimEnd().split('\n').at(-1) ?? '', status];
 }
 
 describe('the summary of a run', () => {
   const cases: readonly (readonly [string, string, Files, string, number])[] = [
-    ['all passed', twoSteps, [file('passed', test('passed'), test('passed'))], '12 passed, 0 failed', 0],
-    ['a failed step', 'lint\tfailed\t1\n', [file('passed', test('passed'))], '9 passed, 1 failed', 1],
-    ['a failed test', twoSteps, [file('failed', test('passed'), test('failed'))], '11 passed, 1 failed', 1],
-    ['a skipped test', twoSteps, [file('passed', test('passed'), test('pending'))], '11 passed, 1 failed', 1],
-    ['a test that was skipped without a reason', twoSteps, [file('passed', test('passed'), test('skipped'))], '11 passed, 1 failed', 1],
-    ['a test that was skipped for want of a program', twoSteps, [file('passed', test('passed'), lacking)], '11 passed, 0 failed', 0],
+    [
+      'all passed',
+      twoSteps,
+      [file('passed', test('passed'), test('passed'))],
+      '12 passed, 0 failed',
+      0,
+    ],
+    [
+      'a failed step',
+      'lint\tfailed\t1\n',
+      [file('passed', test('passed'))],
+      '9 passed, 1 failed',
+      1,
+    ],
+    [
+      'a failed test',
+      twoSteps,
+      [file('failed', test('passed'), test('failed'))],
+      '11 passed, 1 failed',
+      1,
+    ],
+    [
+      'a skipped test',
+      twoSteps,
+      [file('passed', test('passed'), test('pending'))],
+      '11 passed, 1 failed',
+      1,
+    ],
+    [
+      'a test that was skipped without a reason',
+      twoSteps,
+      [file('passed', test('passed'), test('skipped'))],
+      '11 passed, 1 failed',
+      1,
+    ],
+    [
+      'a test that was skipped for want of a program',
+      twoSteps,
+      [file('passed', test('passed'), lacking)],
+      '11 passed, 0 failed',
+      0,
+    ],
     [
       'a test that lacks TLC',
       twoSteps,
@@ -85,9 +150,21 @@ describe('the summary of a run', () => {
       1,
     ],
     ['nothing but skipped tests', twoSteps, [file('passed', lacking)], '10 passed, 1 failed', 1],
-    ['a file that did not load', twoSteps, [file('failed'), file('passed', test('passed'))], '11 passed, 1 failed', 1],
+    [
+      'a file that did not load',
+      twoSteps,
+      [file('failed'), file('passed', test('passed'))],
+      '11 passed, 1 failed',
+      1,
+    ],
     ['no test at all', twoSteps, [], '10 passed, 1 failed', 1],
-    ['an error outside of the tests', `${twoSteps}slow-tests\tfailed\t1\n`, [file('passed', test('passed'))], '10 passed, 1 failed', 1],
+    [
+      'an error outside of the tests',
+      `${twoSteps}slow-tests\tfailed\t1\n`,
+      [file('passed', test('passed'))],
+      '10 passed, 1 failed',
+      1,
+    ],
     ['no report', twoSteps, undefined, '10 passed, 1 failed', 1],
     ['a truncated report', twoSteps, '{"testRes', '10 passed, 1 failed', 1],
   ];
@@ -102,14 +179,23 @@ describe('the summary of a run', () => {
   it.each([lacking, test('failed')])(
     'the CI summary counts a skipped or failed test of `npm test` as a failure (status: $status)',
     (one) => {
-      expect(summary(twoSteps, passing, [file('passed', test('passed'), one)])).toEqual(['11 passed, 1 failed', 1]);
+      expect(summary(twoSteps, passing, [file('passed', test('passed'), one)])).toEqual([
+        '11 passed, 1 failed',
+        1,
+      ]);
     },
   );
 
   it('the CI summary counts each failed TLA+ model check as one failure', () => {
     const problem = { rule: 'unexpected', message: 'a > b' } as const;
-    writeModels(...(['failed', 'error', 'noted'] as const).map((verdict) => problemFinding(model, verdict, problem)));
-    expect(output(twoSteps, passing)).toMatch(/^FAILED models: spec\/raft\/A.cfg\nREUSED .*\n10 passed, 2 failed$/m);
+    writeModels(
+      ...(['failed', 'error', 'noted'] as const).map((verdict) =>
+        problemFinding(model, verdict, problem),
+      ),
+    );
+    expect(output(twoSteps, passing)).toMatch(
+      /^FAILED models: spec\/raft\/A.cfg\nREUSED .*\n10 passed, 2 failed$/m,
+    );
     writeModels();
     expect(summary(twoSteps, passing)).toEqual(['10 passed, 1 failed', 1]);
   });
@@ -141,13 +227,21 @@ describe('the summary of a run', () => {
 
   it('the CI summary fails if no step ran', () => {
     writeFileSync(join(dir, 'steps'), '');
-    const { stdout, status } = spawnSync(process.execPath, [script, '.'], { cwd: dir, encoding: 'utf8' });
-    expect([stdout, status]).toEqual([expect.stringMatching(/^FAILED no step ran\n(.*\n)*0 passed, /m), 1]);
+    const { stdout, status } = spawnSync(process.execPath, [script, '.'], {
+      cwd: dir,
+      encoding: 'utf8',
+    });
+    expect([stdout, status]).toEqual([
+      expect.stringMatching(/^FAILED no step ran\n(.*\n)*0 passed, /m),
+      1,
+    ]);
   });
 
   it('the CI summary says above its last line what the run left out', () => {
     writeFileSync(join(dir, 'left-out'), 'NOT RUN 3 slow test files\n');
-    expect(output(twoSteps, passing)).toMatch(/^NOT RUN 3 slow test files\n\d+ passed, 0 failed\n$/m);
+    expect(output(twoSteps, passing)).toMatch(
+      /^NOT RUN 3 slow test files\n\d+ passed, 0 failed\n$/m,
+    );
   });
 
   it('the CI summary prints the processor time of the run and of each step', () => {
@@ -155,10 +249,14 @@ describe('the summary of a run', () => {
   });
 
   it('the CI summary marks a step that timed out as FAILED', () => {
-    expect(output('tests\ttimed out\t9\n', undefined)).toMatch(/^FAILED step tests \(timed out\)$/m);
+    expect(output('tests\ttimed out\t9\n', undefined)).toMatch(
+      /^FAILED step tests \(timed out\)$/m,
+    );
   });
 
   it('the CI summary prints how many tests were skipped and which tool they lacked', () => {
-    expect(output(twoSteps, [file('passed', test('passed'), lacking, lacking)])).toMatch(/^SKIPPED 2 tests: no Apalache;/m);
+    expect(output(twoSteps, [file('passed', test('passed'), lacking, lacking)])).toMatch(
+      /^SKIPPED 2 tests: no Apalache;/m,
+    );
   });
 });

@@ -1,4 +1,7 @@
-/** One end-to-end test of each command, in a process of the built program. Options and errors are tested with each part. */
+/**
+ * One end-to-end test of each command, in a process of the built program. Options and errors are
+ * tested with each part.
+ */
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, symlinkSync } from 'node:fs';
@@ -22,13 +25,17 @@ afterEach(async () => {
 
 /** Runs a command, and checks its exit code. @returns its stdout */
 function lockstep(line: string, code = 0, env = process.env): string {
-  const { status, stdout, stderr } = spawnSync(process.execPath, [...LOCKSTEP, ...line.split(' ')], {
-    cwd: folder.path,
-    env,
-    encoding: 'utf8',
-    // Vitest cannot end a synchronous call that hangs.
-    timeout: 600_000,
-  });
+  const { status, stdout, stderr } = spawnSync(
+    process.execPath,
+    [...LOCKSTEP, ...line.split(' ')],
+    {
+      cwd: folder.path,
+      env,
+      encoding: 'utf8',
+      // Vitest cannot end a synchronous call that hangs.
+      timeout: 600_000,
+    },
+  );
   expect(status, stdout + stderr).toBe(code);
   return stdout;
 }
@@ -47,13 +54,20 @@ function serve(line: string) {
   };
   stops.push(stop);
   const printed = once(createInterface(child.stdout), 'line');
-  const firstLine = async () => (await Promise.race([printed, ended.then(() => expect.fail(stderr))]))[0];
+  const firstLine = async () =>
+    (await Promise.race([printed, ended.then(() => expect.fail(stderr))]))[0];
   return { firstLine, stop };
 }
 
 async function put(port: number, value: string): Promise<void> {
-  const request = { method: 'PUT', headers: { 'content-type': 'application/json' }, body: JSON.stringify({ value }) };
-  await expect.poll(async () => (await fetch(`http://127.0.0.1:${port}/kv/key`, request)).status).toBe(200);
+  const request = {
+    method: 'PUT',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ value }),
+  };
+  await expect
+    .poll(async () => (await fetch(`http://127.0.0.1:${port}/kv/key`, request)).status)
+    .toBe(200);
 }
 
 async function expectValue(port: number, value: string): Promise<void> {
@@ -84,7 +98,11 @@ function plantBug(): void {
 
 const tested: string[] = [];
 
-function commandTest(commands: readonly string[], title: string, body: () => void | Promise<void>): void {
+function commandTest(
+  commands: readonly string[],
+  title: string,
+  body: () => void | Promise<void>,
+): void {
   tested.push(...commands);
   it(`${commands.join(', ')}: ${title}`, body);
 }
@@ -99,19 +117,28 @@ it('this file has a test for every command that lockstep --help lists', () => {
 
 commandTest(['check'], 'a correct model passes, and a violated invariant fails', () => {
   writeClock();
-  expect(JSON.parse(lockstep('check Clock.tla --json'))).toMatchObject({ verdict: 'ok', distinct: 3 });
-  expect(JSON.parse(lockstep('check Clock.tla --config Early.cfg --json', 12))).toMatchObject({ property: 'Early' });
+  expect(JSON.parse(lockstep('check Clock.tla --json'))).toMatchObject({
+    verdict: 'ok',
+    distinct: 3,
+  });
+  expect(JSON.parse(lockstep('check Clock.tla --config Early.cfg --json', 12))).toMatchObject({
+    property: 'Early',
+  });
 });
 
 commandTest(['tlc'], "a violation is reported in TLC's format", () => {
   writeClock();
-  expect(lockstep('tlc -config Early.cfg Clock.tla', 12)).toContain('Error: Invariant Early is violated.');
+  expect(lockstep('tlc -config Early.cfg Clock.tla', 12)).toContain(
+    'Error: Invariant Early is violated.',
+  );
 });
 
 commandTest(['crosscheck'], 'a result that differs from the expected verdict fails', () => {
   writeClock();
   folder.write({ 'Early.cfg': `\\* expect: holds\n${folder.read('Early.cfg')}` });
-  expect(lockstep('crosscheck Clock.tla --config Early.cfg --engines embedded', 20)).toContain('embedded says safety');
+  expect(lockstep('crosscheck Clock.tla --config Early.cfg --engines embedded', 20)).toContain(
+    'embedded says safety',
+  );
 });
 
 // A real run needs Go, so it is among the slow tests.
@@ -129,7 +156,10 @@ commandTest(['pcal'], 'the translation is written into the module', () => {
 });
 
 commandTest(['codegen'], 'the types of the variables are written', () => {
-  folder.write({ 'Typed.tla': "---- MODULE Typed ----\nVARIABLE\n  \\* @type: Bool;\n  on\nInit == on = TRUE\nNext == on' = ~on\n====\n" });
+  folder.write({
+    'Typed.tla':
+      "---- MODULE Typed ----\nVARIABLE\n  \\* @type: Bool;\n  on\nInit == on = TRUE\nNext == on' = ~on\n====\n",
+  });
   folder.write({ 'Typed.cfg': 'INIT Init\nNEXT Next\n' });
   lockstep('codegen Typed.tla --out typed.ts');
   expect(folder.read('typed.ts')).toContain('readonly on: boolean');
@@ -137,7 +167,8 @@ commandTest(['codegen'], 'the types of the variables are written', () => {
 
 commandTest(['merge'], 'the shards of a run are reported together', () => {
   writeClock();
-  for (const shard of ['1/2', '2/2']) lockstep(`check Clock.tla --simulate 3 --depth 5 --seed 1 --shard ${shard}`);
+  for (const shard of ['1/2', '2/2'])
+    lockstep(`check Clock.tla --simulate 3 --depth 5 --seed 1 --shard ${shard}`);
   expect(lockstep('merge')).toMatch(/2 random behaviours.*1 random behaviour/s);
 });
 
@@ -145,7 +176,9 @@ commandTest(['init', 'conform'], 'a new project conforms until a bug is planted'
   createProject();
   expect(lockstep('conform')).toContain('IDENTICAL Proved');
   plantBug();
-  expect(lockstep('conform', 20)).toMatch(/The specification takes Add\(\d\) here, the code does not/);
+  expect(lockstep('conform', 20)).toMatch(
+    /The specification takes Add\(\d\) here, the code does not/,
+  );
 });
 
 commandTest(['replay'], "the code follows the checker's traces until a bug is planted", () => {
@@ -159,31 +192,48 @@ commandTest(['replay'], "the code follows the checker's traces until a bug is pl
 commandTest(['review'], 'a changed guard is reported with its action', () => {
   createProject();
   const git = (...args: readonly string[]) =>
-    execFileSync('git', ['-c', 'user.name=Test', '-c', 'user.email=test@example.org', ...args], { cwd: folder.path, stdio: 'pipe' });
+    execFileSync('git', ['-c', 'user.name=Test', '-c', 'user.email=test@example.org', ...args], {
+      cwd: folder.path,
+      stdio: 'pipe',
+    });
   git('init');
   git('add', '--all');
   git('commit', '--message', 'Begin');
   plantBug();
-  expect(lockstep('review HEAD --workers 1 --seconds 600 --mutant-seconds 0 --exit-code', 20)).toMatch(/^Add.* no longer possible/m);
+  expect(
+    lockstep('review HEAD --workers 1 --seconds 600 --mutant-seconds 0 --exit-code', 20),
+  ).toMatch(/^Add.* no longer possible/m);
 });
 
-commandTest(['mutate'], 'one mutant is killed, and another survives a model that is too small', () => {
-  const { mutants } = JSON.parse(lockstep('mutate paxos --only X2,X5 --model small --verdicts-only --workers 1 --json', 22));
-  expect(mutants).toMatchObject([
-    { id: 'X2', verdict: 'survived' },
-    // --verdicts-only skips the search for the violated property.
-    { id: 'X5', verdict: 'killed', depth: 3, violation: null },
-  ]);
-});
+commandTest(
+  ['mutate'],
+  'one mutant is killed, and another survives a model that is too small',
+  () => {
+    const { mutants } = JSON.parse(
+      lockstep('mutate paxos --only X2,X5 --model small --verdicts-only --workers 1 --json', 22),
+    );
+    expect(mutants).toMatchObject([
+      { id: 'X2', verdict: 'survived' },
+      // --verdicts-only skips the search for the violated property.
+      { id: 'X5', verdict: 'killed', depth: 3, violation: null },
+    ]);
+  },
+);
 
-commandTest(['simulate', 'validate'], 'the logs of a simulated cluster are valid until a term is changed', () => {
-  lockstep('simulate raft --seed 1 --seeds 1 --steps 100 --validate 0 --trace logs');
-  const logs = folder.list().filter((name) => name.endsWith('.ndjson'));
-  const [first = ''] = logs;
-  expect(JSON.parse(lockstep(`validate ${logs.join(' ')} --json`))).toMatchObject({ verdict: 'explained' });
-  folder.write({ [first]: folder.read(first).replace('"currentTerm":1', '"currentTerm":7') });
-  expect(lockstep(`validate ${logs.join(' ')}`, 20)).toContain('currentTerm');
-});
+commandTest(
+  ['simulate', 'validate'],
+  'the logs of a simulated cluster are valid until a term is changed',
+  () => {
+    lockstep('simulate raft --seed 1 --seeds 1 --steps 100 --validate 0 --trace logs');
+    const logs = folder.list().filter((name) => name.endsWith('.ndjson'));
+    const [first = ''] = logs;
+    expect(JSON.parse(lockstep(`validate ${logs.join(' ')} --json`))).toMatchObject({
+      verdict: 'explained',
+    });
+    folder.write({ [first]: folder.read(first).replace('"currentTerm":1', '"currentTerm":7') });
+    expect(lockstep(`validate ${logs.join(' ')}`, 20)).toContain('currentTerm');
+  },
+);
 
 commandTest(['node'], 'an acknowledged write survives kill -9', async () => {
   const [peer, http = 0] = await new Ports().any(2);
@@ -196,25 +246,34 @@ commandTest(['node'], 'an acknowledged write survives kill -9', async () => {
   expect(await second.stop()).toBe(0);
 });
 
-commandTest(['cluster', 'backup', 'restore'], 'a backup brings back an overwritten value', async () => {
-  const { firstLine, stop } = serve('cluster --resp-port 0 --json');
-  const [{ httpPort: one }, { httpPort: other }] = JSON.parse(await firstLine()).nodes;
-  await put(one, 'old');
-  lockstep(`backup 127.0.0.1:${other} --output backup.gz`);
-  await put(one, 'new');
-  await expectValue(other, 'new');
-  lockstep(`restore backup.gz 127.0.0.1:${one} --overwrite`);
-  await expectValue(other, 'old');
-  expect(await stop()).toBe(0);
-});
+commandTest(
+  ['cluster', 'backup', 'restore'],
+  'a backup brings back an overwritten value',
+  async () => {
+    const { firstLine, stop } = serve('cluster --resp-port 0 --json');
+    const [{ httpPort: one }, { httpPort: other }] = JSON.parse(await firstLine()).nodes;
+    await put(one, 'old');
+    lockstep(`backup 127.0.0.1:${other} --output backup.gz`);
+    await put(one, 'new');
+    await expectValue(other, 'new');
+    lockstep(`restore backup.gz 127.0.0.1:${one} --overwrite`);
+    await expectValue(other, 'old');
+    expect(await stop()).toBe(0);
+  },
+);
 
 commandTest(['explore'], 'the page is served with its script and data', async () => {
   const { firstLine, stop } = serve('explore --port 0');
   const url = await firstLine();
-  const [script] = /(?<=src=")[^"]+\.js/.exec(await (await fetch(url)).text()) ?? expect.fail('The page has no script');
+  const [script] =
+    /(?<=src=")[^"]+\.js/.exec(await (await fetch(url)).text()) ??
+    expect.fail('The page has no script');
   for (const path of [script, 'specifications.json.gz', 'code.json.gz']) {
     const response = await fetch(new URL(path, url));
-    expect([response.status, (await response.arrayBuffer()).byteLength > 0], path).toEqual([200, true]);
+    expect([response.status, (await response.arrayBuffer()).byteLength > 0], path).toEqual([
+      200,
+      true,
+    ]);
   }
   expect(await stop()).toBe(0);
 });

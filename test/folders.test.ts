@@ -1,4 +1,7 @@
-/** The layout that docs/architecture.md describes. dependency-cruiser checks imports between files; this checks whole folders. */
+/**
+ * The layout that docs/architecture.md describes. dependency-cruiser checks imports between files;
+ * this checks whole folders.
+ */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -12,7 +15,11 @@ function mutualImports(files: ReadonlyMap<string, string>): readonly string[] {
   const edges = new Map<string, string>();
   for (const [path, text] of files) {
     for (const { fileName } of ts.preProcessFile(text).importedFiles) {
-      if (fileName.startsWith('.')) edges.set(`${dirname(path)} ${dirname(join(dirname(path), fileName))}`, `${path} imports ${fileName}`);
+      if (fileName.startsWith('.'))
+        edges.set(
+          `${dirname(path)} ${dirname(join(dirname(path), fileName))}`,
+          `${path} imports ${fileName}`,
+        );
     }
   }
   return [...edges].flatMap(([edge, example]) => {
@@ -28,7 +35,9 @@ it('the import cycle check finds two folders that import each other through diff
     ['a/b/three.ts', "export type { Y } from '../four.ts';"],
     ['c/five.ts', "import '../a/one.ts';"],
   ]);
-  expect(mutualImports(files)).toEqual(['a/one.ts imports ./b/two.ts, and a/b/three.ts imports ../four.ts']);
+  expect(mutualImports(files)).toEqual([
+    'a/one.ts imports ./b/two.ts, and a/b/three.ts imports ../four.ts',
+  ]);
 });
 
 it('no two folders import each other', () => {
@@ -39,14 +48,18 @@ it('no two folders import each other', () => {
     // An entry point lists all subfolders, and none of them imports it.
     .filter((path) => !/^conformance\/\w+\/index(-node)?\.ts$/.test(path));
   expect(paths).toContain('src/core/index.ts');
-  expect(mutualImports(new Map(paths.map((path) => [path, readFileSync(join(root, path), 'utf8')])))).toEqual([]);
+  expect(
+    mutualImports(new Map(paths.map((path) => [path, readFileSync(join(root, path), 'utf8')]))),
+  ).toEqual([]);
 });
 
 it('conformance/ and its tests have exactly the folders that the architecture page lists', () => {
   const page = readFileSync(join(root, 'docs/architecture.md'), 'utf8');
   const listed = [...page.matchAll(/^\d+\. \*\*`(\w+)\/`/gm)].map(([, name]) => name).sort();
   for (const parent of ['conformance', 'test/conformance']) {
-    const folders = readdirSync(join(root, parent), { withFileTypes: true }).filter((entry) => entry.isDirectory());
+    const folders = readdirSync(join(root, parent), { withFileTypes: true }).filter((entry) =>
+      entry.isDirectory(),
+    );
     expect(folders.map(({ name }) => name).sort()).toEqual(listed);
   }
 });
@@ -62,7 +75,12 @@ it.each(Object.entries(FEATURES))(
   (protocol, features) => {
     const paths = features
       .map((feature) => `${protocol}/${feature}`)
-      .flatMap((name) => [`spec/${name}.md`, `src/${name}.ts`, `conformance/bindings/${name}.ts`, `test/src/${name}.test.ts`]);
+      .flatMap((name) => [
+        `spec/${name}.md`,
+        `src/${name}.ts`,
+        `conformance/bindings/${name}.ts`,
+        `test/src/${name}.test.ts`,
+      ]);
     expect(paths.filter((path) => !existsSync(join(root, path)))).toEqual([]);
   },
 );

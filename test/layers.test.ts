@@ -14,12 +14,26 @@ type Planted = readonly [rule: string, from: string, to: string];
 
 /** Lets each folder import the next one, and the last folder a file of the parent. */
 function backwards(rule: string, parent: string, names: string): readonly Planted[] {
-  return names.split(' ').map((name, i, all) => [`${rule}-${name}`, `${parent}/${name}/back.ts`, `../${all[i + 1] ?? '.'}/index.ts`]);
+  return names
+    .split(' ')
+    .map((name, i, all) => [
+      `${rule}-${name}`,
+      `${parent}/${name}/back.ts`,
+      `../${all[i + 1] ?? '.'}/index.ts`,
+    ]);
 }
 
 const planted: readonly Planted[] = [
-  ...backwards('order', 'conformance', 'checker support traces engines runner mutation bindings explorer clusters workflows cli'),
-  ...backwards('checker', 'conformance/checker', 'common values syntax modules semantics compile vacuity reference audit causes explore'),
+  ...backwards(
+    'order',
+    'conformance',
+    'checker support traces engines runner mutation bindings explorer clusters workflows cli',
+  ),
+  ...backwards(
+    'checker',
+    'conformance/checker',
+    'common values syntax modules semantics compile vacuity reference audit causes explore',
+  ),
   ...backwards(
     'compiler',
     'conformance/checker/compile',
@@ -83,18 +97,26 @@ function write(path: string, text: string): void {
   writeFileSync(join(tree, path), text);
 }
 
-/** The rules are read with the config's own paths, so the planted tree has the repository's shape. */
+/**
+ * The rules are read with the config's own paths, so the planted tree has the repository's shape.
+ */
 beforeAll(() => {
   tree = mkdtempSync(join(tmpdir(), 'lockstep-layers-'));
   const imports = [...planted.map(([, from, to]) => [from, to] as const), ...allowed];
-  for (const [from, to] of imports) if (to.startsWith('.')) write(join(dirname(from), to), 'export const x = 1;\n');
+  for (const [from, to] of imports)
+    if (to.startsWith('.')) write(join(dirname(from), to), 'export const x = 1;\n');
   write('src/core/trip.ts', "export * from './round.ts';\n");
   for (const [from, to] of imports) write(from, `export * from '${to}';\n`);
-  for (const file of ['tsconfig.json', 'package.json']) symlinkSync(join(root, file), join(tree, file));
+  for (const file of ['tsconfig.json', 'package.json'])
+    symlinkSync(join(root, file), join(tree, file));
   symlinkSync(join(root, 'node_modules'), join(tree, 'node_modules'));
   const cruiser = join(root, 'node_modules/dependency-cruiser/bin/dependency-cruise.mjs');
   const args = [cruiser, 'src', 'conformance', 'test', '--config', config, '--output-type', 'json'];
-  const { stdout } = spawnSync(process.execPath, args, { cwd: tree, encoding: 'utf8', maxBuffer: 1 << 28 });
+  const { stdout } = spawnSync(process.execPath, args, {
+    cwd: tree,
+    encoding: 'utf8',
+    maxBuffer: 1 << 28,
+  });
   found = JSON.parse(stdout).summary.violations;
 });
 
@@ -102,15 +124,27 @@ afterAll(() => rmSync(tree, { recursive: true, force: true }));
 
 describe('the import rules', () => {
   it('every import rule has a test case that violates it', () => {
-    const names: readonly string[] = createRequire(import.meta.url)(config).forbidden.map((rule: { readonly name: string }) => rule.name);
+    const names: readonly string[] = createRequire(import.meta.url)(config).forbidden.map(
+      (rule: { readonly name: string }) => rule.name,
+    );
     expect([...new Set(planted.map(([rule]) => rule))].sort()).toEqual([...names].sort());
   });
 
-  it.each(planted)('the layering check reports a forbidden import and names the broken rule (rule "%s": %s imports %s)', (rule, from) => {
-    expect(found.filter((violation) => violation.from === from).map((violation) => violation.rule.name)).toContain(rule);
-  });
+  it.each(planted)(
+    'the layering check reports a forbidden import and names the broken rule (rule "%s": %s imports %s)',
+    (rule, from) => {
+      expect(
+        found
+          .filter((violation) => violation.from === from)
+          .map((violation) => violation.rule.name),
+      ).toContain(rule);
+    },
+  );
 
-  it.each(allowed)('the layering check accepts an import that the architecture allows (for example, %s imports %s)', (from) => {
-    expect(found.filter((violation) => violation.from === from)).toEqual([]);
-  });
+  it.each(allowed)(
+    'the layering check accepts an import that the architecture allows (for example, %s imports %s)',
+    (from) => {
+      expect(found.filter((violation) => violation.from === from)).toEqual([]);
+    },
+  );
 });

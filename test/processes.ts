@@ -2,7 +2,9 @@
 import { nodeArgs } from '../conformance/support/threads.ts';
 
 /** The arguments of Node.js that start the built `lockstep`. */
-export const LOCKSTEP: readonly string[] = nodeArgs(new URL('../conformance/cli/main.ts', import.meta.url));
+export const LOCKSTEP: readonly string[] = nodeArgs(
+  new URL('../conformance/cli/main.ts', import.meta.url),
+);
 
 export function isAlive(pid: number): boolean {
   try {

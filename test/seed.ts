@@ -1,6 +1,6 @@
 /**
- * Property tests use a fixed seed, so that a push fails only because of its own changes. To try other seeds:
- * SEED=$RANDOM npx vitest run test/src/raft
+ * Property tests use a fixed seed, so that a push fails only because of its own changes. To try
+ * other seeds: SEED=$RANDOM npx vitest run test/src/raft
  */
 import fc from 'fast-check';
 

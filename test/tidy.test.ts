@@ -37,7 +37,10 @@ const planted: Readonly<Record<string, Planted>> = {
       ['conformance/a.ts', 'const x = <string>y;'],
     ],
     good: [
-      ['src/core/a.ts', 'const x = [1] as const;\nimport { a as b } from "./c.ts";\nconst z = { a: 1 } satisfies object;'],
+      [
+        'src/core/a.ts',
+        'const x = [1] as const;\nimport { a as b } from "./c.ts";\nconst z = { a: 1 } satisfies object;',
+      ],
       ['conformance/checker/a.ts', 'const x = row[0] as number;'],
     ],
   },
@@ -65,7 +68,9 @@ const planted: Readonly<Record<string, Planted>> = {
       ['test/a.test.ts', 'await expect.poll(read, { timeout: 1000 }).toBe(1);'],
       ['test/a.test.ts', 'await vi.waitFor(read);'],
     ],
-    good: [['test/a.test.ts', "it('a', () => expect.poll(() => member.read({ timeout: 50 })).toBe(1));"]],
+    good: [
+      ['test/a.test.ts', "it('a', () => expect.poll(() => member.read({ timeout: 50 })).toBe(1));"],
+    ],
   },
   'no test is skipped or run alone': {
     bad: [
@@ -126,7 +131,12 @@ const planted: Readonly<Record<string, Planted>> = {
       ['src/paxos/a.ts', 'interface S { readonly m: Map<string, number> }'],
       ['src/paxos/a.ts', 'interface S { [k: string]: number }'],
     ],
-    good: [['src/paxos/a.ts', 'interface S { readonly log: readonly number[]; readonly [k: string]: unknown; next(s: S): S }']],
+    good: [
+      [
+        'src/paxos/a.ts',
+        'interface S { readonly log: readonly number[]; readonly [k: string]: unknown; next(s: S): S }',
+      ],
+    ],
   },
   'immer is imported once': {
     bad: [
@@ -171,7 +181,8 @@ describe('each rule', () => {
         expect(rule.applies(path), path).toBe(true);
         expect(rule.check({ path, text }), text).not.toEqual([]);
       }
-      for (const [path, text] of planted[rule.name]?.good ?? []) expect(rule.check({ path, text }), text).toEqual([]);
+      for (const [path, text] of planted[rule.name]?.good ?? [])
+        expect(rule.check({ path, text }), text).toEqual([]);
     },
   );
 });

@@ -1,4 +1,7 @@
-/** Static checks of the GitHub Actions workflows: the commands that they call exist, and no check is left out. */
+/**
+ * Static checks of the GitHub Actions workflows: the commands that they call exist, and no check is
+ * left out.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -56,16 +59,22 @@ const workflows: readonly (readonly [name: string, workflow: Workflow])[] = name
 ]);
 /** Matches this repository's own action. */
 const OWN = /^\.\/$/;
-const jobs = workflows.flatMap(([name, { jobs }]) => Object.entries(jobs).map(([id, job]) => [`${name}: ${id}`, job] as const));
+const jobs = workflows.flatMap(([name, { jobs }]) =>
+  Object.entries(jobs).map(([id, job]) => [`${name}: ${id}`, job] as const),
+);
 
 /** The extra permissions that each kind of step needs. */
-const RIGHTS: readonly (readonly [step: RegExp, permissions: Readonly<Record<string, string>>])[] = [
-  [/^github\/codeql-action\/upload-sarif@/, { contents: 'read', actions: 'read', 'security-events': 'write' }],
-  [/^actions\/deploy-pages@/, { pages: 'write', 'id-token': 'write' }],
-  [/^gh release create /, { contents: 'write' }],
-  [/^npm publish /, { 'id-token': 'write' }],
-  [OWN, { contents: 'read', 'pull-requests': 'write' }],
-];
+const RIGHTS: readonly (readonly [step: RegExp, permissions: Readonly<Record<string, string>>])[] =
+  [
+    [
+      /^github\/codeql-action\/upload-sarif@/,
+      { contents: 'read', actions: 'read', 'security-events': 'write' },
+    ],
+    [/^actions\/deploy-pages@/, { pages: 'write', 'id-token': 'write' }],
+    [/^gh release create /, { contents: 'write' }],
+    [/^npm publish /, { 'id-token': 'write' }],
+    [OWN, { contents: 'read', 'pull-requests': 'write' }],
+  ];
 
 function commands(job: Job): readonly string[] {
   return job.steps.flatMap(({ run = '' }) => run.split('\n').filter((line) => line.trim() !== ''));
@@ -74,7 +83,8 @@ function commands(job: Job): readonly string[] {
 describe.each(workflows)('%s', (_, workflow) => {
   it('each GitHub workflow has read-only permissions by default, and a timeout on every job', () => {
     expect(workflow.permissions).toEqual({ contents: 'read' });
-    for (const job of Object.values(workflow.jobs)) expect(job['timeout-minutes']).toBeGreaterThan(0);
+    for (const job of Object.values(workflow.jobs))
+      expect(job['timeout-minutes']).toBeGreaterThan(0);
   });
 });
 
@@ -82,8 +92,12 @@ describe.each(jobs)('%s', (_, job) => {
   it('each workflow job pins the versions of its actions, and has only the permissions that its steps need', () => {
     const used = job.steps.flatMap(({ uses }) => uses ?? []);
     for (const action of used.filter((one) => !OWN.test(one)))
-      expect(action).toMatch(/^(actions\/[\w-]+|actions\/cache\/(restore|save)|github\/codeql-action\/[\w-]+)@v\d+$/);
-    const rights = RIGHTS.filter(([step]) => job.steps.some(({ uses, run }) => step.test(uses ?? run ?? ''))).map(([, right]) => right);
+      expect(action).toMatch(
+        /^(actions\/[\w-]+|actions\/cache\/(restore|save)|github\/codeql-action\/[\w-]+)@v\d+$/,
+      );
+    const rights = RIGHTS.filter(([step]) =>
+      job.steps.some(({ uses, run }) => step.test(uses ?? run ?? '')),
+    ).map(([, right]) => right);
     expect(rights.length).toBeLessThanOrEqual(1);
     expect(job.permissions).toEqual(rights[0]);
   });
@@ -91,12 +105,17 @@ describe.each(jobs)('%s', (_, job) => {
   it('a job that runs the linters of Go and Rust fixes their versions', () => {
     if (!commands(job).some((line) => line.startsWith('.ci/run'))) return;
     expect(commands(job).join()).toMatch(/rustup default \d/);
-    expect(job.steps.flatMap((step) => step.with?.['go-version'] ?? [])).toEqual([expect.stringMatching(/^\d/)]);
+    expect(job.steps.flatMap((step) => step.with?.['go-version'] ?? [])).toEqual([
+      expect.stringMatching(/^\d/),
+    ]);
   });
 
   it('a workflow job uploads its reports even after a step fails', () => {
     // The site and the package are uploaded only after a successful build.
-    const reports = job.steps.filter(({ uses, with: options }) => /upload-(?!pages-)/.test(uses ?? '') && options?.name !== 'package');
+    const reports = job.steps.filter(
+      ({ uses, with: options }) =>
+        /upload-(?!pages-)/.test(uses ?? '') && options?.name !== 'package',
+    );
     for (const step of reports) expect(step.if).toContain('!cancelled()');
   });
 
@@ -109,7 +128,9 @@ describe.each(jobs)('%s', (_, job) => {
       .filter((path) => typeof path === 'string');
     const own = /^\$\{\{ runner\.temp \}\}\//;
     for (const path of uploaded.filter((p) => own.test(p))) {
-      const pattern = new RegExp(`^${path.replace(own, '').replaceAll('.', '\\.').replaceAll('*', '.*')}$`);
+      const pattern = new RegExp(
+        `^${path.replace(own, '').replaceAll('.', '\\.').replaceAll('*', '.*')}$`,
+      );
       expect(
         written.some((file) => pattern.test(file)),
         path,
@@ -129,26 +150,42 @@ describe('the commands in workflows', () => {
   const scripts: Readonly<Record<string, string>> = JSON.parse(read('package.json')).scripts;
 
   it('every script that a workflow calls exists', () => {
-    const called = lines.flatMap((line) => [...line.matchAll(/npm run (?:-s )?([\w:-]+)/g)].map(([, name]) => name ?? ''));
+    const called = lines.flatMap((line) =>
+      [...line.matchAll(/npm run (?:-s )?([\w:-]+)/g)].map(([, name]) => name ?? ''),
+    );
     expect(called.length).toBeGreaterThan(0);
     expect(called.filter((name) => scripts[name] === undefined)).toEqual([]);
-    for (const file of lines.flatMap((line) => /^(?:sudo )?(\.ci\/\S*)/.exec(line)?.[1] ?? [])) expect(read(file)).toMatch(/^#!/);
+    for (const file of lines.flatMap((line) => /^(?:sudo )?(\.ci\/\S*)/.exec(line)?.[1] ?? []))
+      expect(read(file)).toMatch(/^#!/);
   });
 
-  const calls = [...new Set(lines.flatMap((line) => /(?:npm run -s lockstep --|npx lockstep) (.*)$/.exec(line)?.[1] ?? []))];
-  it.each(calls)('a lockstep command in a workflow uses only subcommands and options that exist: lockstep %s', async (call) => {
-    const words = call.split(/\s+/);
-    const first = words.findIndex((word) => /^["$.-]|\.tla$/.test(word));
-    const command = words.slice(0, first < 0 ? words.length : first);
-    // --help succeeds for any existing command, without checking its arguments.
-    const help = await folder.run([...command, '--help']);
-    expect(help.code, help.err).toBe(0);
-    expect(help.out).toContain(`Usage: lockstep ${command[0]}`);
-    for (const option of words.filter((word) => word.startsWith('--'))) expect(help.out).toContain(` ${option}`);
-  });
+  const calls = [
+    ...new Set(
+      lines.flatMap(
+        (line) => /(?:npm run -s lockstep --|npx lockstep) (.*)$/.exec(line)?.[1] ?? [],
+      ),
+    ),
+  ];
+  it.each(calls)(
+    'a lockstep command in a workflow uses only subcommands and options that exist: lockstep %s',
+    async (call) => {
+      const words = call.split(/\s+/);
+      const first = words.findIndex((word) => /^["$.-]|\.tla$/.test(word));
+      const command = words.slice(0, first < 0 ? words.length : first);
+      // --help succeeds for any existing command, without checking its arguments.
+      const help = await folder.run([...command, '--help']);
+      expect(help.code, help.err).toBe(0);
+      expect(help.out).toContain(`Usage: lockstep ${command[0]}`);
+      for (const option of words.filter((word) => word.startsWith('--')))
+        expect(help.out).toContain(` ${option}`);
+    },
+  );
 });
 
-/** For models without a recorded time. TLC generated 5,400 states a second in pull-raft/catchup, on one shared core. */
+/**
+ * For models without a recorded time. TLC generated 5,400 states a second in pull-raft/catchup, on
+ * one shared core.
+ */
 const TLC_STATES_PER_SECOND = 4000;
 
 function tlcMinutes(models: readonly { readonly name: string }[]): number {
@@ -156,24 +193,35 @@ function tlcMinutes(models: readonly { readonly name: string }[]): number {
     modelsOf(protocolOf(model)).filter(({ name }) => model.name === `${protocolOf(model)}/${name}`),
   );
   expect(entries.length).toBeGreaterThan(0);
-  return sumOf(entries, ({ tlcSeconds, generated = 0 }) => tlcSeconds ?? generated / TLC_STATES_PER_SECOND) / 60;
+  return (
+    sumOf(
+      entries,
+      ({ tlcSeconds, generated = 0 }) => tlcSeconds ?? generated / TLC_STATES_PER_SECOND,
+    ) / 60
+  );
 }
 
 describe('the engines', () => {
   it("the nightly job that compares results with TLC is split so that each shard's estimated time is under a third of its timeout", () => {
-    const job = workflows.find(([name]) => name === 'nightly.yml')?.[1].jobs.engines ?? expect.fail('There is no job');
+    const job =
+      workflows.find(([name]) => name === 'nightly.yml')?.[1].jobs.engines ??
+      expect.fail('There is no job');
     const shards = job.strategy?.matrix.shard ?? expect.fail('The job has no shards');
     expect(commands(job)).toContain('npm run -s lockstep -- crosscheck --shard "$SHARD"');
     expect(shards).toEqual(shards.map((_, i) => i + 1));
     const models = modelsNamed(root, [], {});
     for (const index of shards)
-      expect(3 * tlcMinutes(shareOf(models, { index, count: shards.length }))).toBeLessThan(job['timeout-minutes'] ?? 0);
+      expect(3 * tlcMinutes(shareOf(models, { index, count: shards.length }))).toBeLessThan(
+        job['timeout-minutes'] ?? 0,
+      );
   });
 
   it('the cache key for TLC and Apalache is the hash of the file that pins their versions', () => {
     const keys = jobs.flatMap(([, job]) =>
       job.steps.flatMap(({ uses, with: options }) =>
-        uses?.startsWith('actions/cache@') && String(options?.path).includes('LOCKSTEP_ENGINES') ? [String(options?.key)] : [],
+        uses?.startsWith('actions/cache@') && String(options?.path).includes('LOCKSTEP_ENGINES')
+          ? [String(options?.key)]
+          : [],
       ),
     );
     expect(keys.length).toBeGreaterThan(0);
@@ -203,7 +251,9 @@ describe('the nightly workflow', () => {
       'fail-fast': false,
       matrix: { include: expect.stringContaining('fromJSON(needs.list.outputs.jobs)') },
     });
-    expect(run?.steps.map((step) => step.run)).toContain('npm run -s nightly -- --part "$PART" --protocol "$PROTOCOL" --shard "$SHARD"');
+    expect(run?.steps.map((step) => step.run)).toContain(
+      'npm run -s nightly -- --part "$PART" --protocol "$PROTOCOL" --shard "$SHARD"',
+    );
   });
 
   const checks = allChecks(optionsOf([]));
@@ -212,20 +262,29 @@ describe('the nightly workflow', () => {
   );
 
   it("every nightly check runs in exactly one job, within GitHub's limit of 256 jobs", () => {
-    expect([shares.flat().length, new Set(shares.flat()).size]).toEqual([checks.length, checks.length]);
+    expect([shares.flat().length, new Set(shares.flat()).size]).toEqual([
+      checks.length,
+      checks.length,
+    ]);
     expect(shares.filter((share) => share.length === 0)).toEqual([]);
     expect(shares.length).toBeLessThanOrEqual(256);
   });
 
   it('the estimated TLC time of each nightly job is below its time limit', () => {
-    const limit = nightly?.jobs.run?.steps.find(({ run }) => run?.includes('nightly'))?.['timeout-minutes'] ?? 0;
-    for (const share of shares.filter(([first]) => first?.part === 'tlc')) expect(tlcMinutes(share)).toBeLessThan(limit);
+    const limit =
+      nightly?.jobs.run?.steps.find(({ run }) => run?.includes('nightly'))?.['timeout-minutes'] ??
+      0;
+    for (const share of shares.filter(([first]) => first?.part === 'tlc'))
+      expect(tlcMinutes(share)).toBeLessThan(limit);
   });
 
-  it.each(['nightly.yml', 'release.yml'])('%s installs the package from a folder and from git, which a push does not', (name) => {
-    const own = jobs.flatMap(([id, job]) => (id.startsWith(name) ? commands(job) : []));
-    expect(own).toContain('npm run -s package-check -- --all-sources');
-  });
+  it.each(['nightly.yml', 'release.yml'])(
+    '%s installs the package from a folder and from git, which a push does not',
+    (name) => {
+      const own = jobs.flatMap(([id, job]) => (id.startsWith(name) ? commands(job) : []));
+      expect(own).toContain('npm run -s package-check -- --all-sources');
+    },
+  );
 
   it('the nightly workflow uploads the folder with the traces of failed checks', () => {
     const path = nightly?.jobs.run?.steps.at(-1)?.with?.path;
@@ -250,28 +309,39 @@ describe('a release', () => {
   });
 
   it('each release job with extra permissions downloads the built package and runs only one shell step', () => {
-    for (const [id, job] of Object.entries(release?.jobs ?? {}).filter(([, { permissions }]) => permissions !== undefined)) {
+    for (const [id, job] of Object.entries(release?.jobs ?? {}).filter(
+      ([, { permissions }]) => permissions !== undefined,
+    )) {
       expect(
         job.steps.flatMap(({ run }) => run ?? []),
         id,
       ).toHaveLength(1);
       expect(
-        job.steps.some(({ uses, with: options }) => uses?.startsWith('actions/download-artifact@') && options?.name === 'package'),
+        job.steps.some(
+          ({ uses, with: options }) =>
+            uses?.startsWith('actions/download-artifact@') && options?.name === 'package',
+        ),
       ).toBe(true);
     }
   });
 
   it('the link for reporting bugs is derived correctly from the repository URL in a released package.json', () => {
-    const [, url = ''] = /"repository\.url=([^"]+)"/.exec(read('.github/workflows/release.yml')) ?? [];
-    const address = url.replace('$GITHUB_SERVER_URL', 'https://github.com').replace('$GITHUB_REPOSITORY', 'someone/lockstep');
-    expect(issuesOf({ type: 'git', url: address })).toBe('https://github.com/someone/lockstep/issues');
+    const [, url = ''] =
+      /"repository\.url=([^"]+)"/.exec(read('.github/workflows/release.yml')) ?? [];
+    const address = url
+      .replace('$GITHUB_SERVER_URL', 'https://github.com')
+      .replace('$GITHUB_REPOSITORY', 'someone/lockstep');
+    expect(issuesOf({ type: 'git', url: address })).toBe(
+      'https://github.com/someone/lockstep/issues',
+    );
     expect(issuesOf(undefined)).toBeUndefined();
   });
 });
 
 describe('every push', () => {
   it('every workflow has a concurrency group', () => {
-    for (const name of names) expect(workflows.find(([n]) => n === name)?.[1].concurrency?.group, name).toBeTruthy();
+    for (const name of names)
+      expect(workflows.find(([n]) => n === name)?.[1].concurrency?.group, name).toBeTruthy();
   });
 
   it('CI runs on the oldest supported Node version, and on Node 22, 24 and 26', () => {

@@ -44,7 +44,13 @@ import { raftExtendedBinding } from './raft/extended.ts';
 import { raftExtendedStepBinding } from './raft/extended-step.ts';
 import { raftLeaseBinding } from './raft/leases.ts';
 import { jointRaftStepBinding, raftStepBinding } from './raft/step.ts';
-import { raftExtendedStepWide, raftExtendedWide, raftLeaseWide, raftStepWide, raftWide } from './raft/wide.ts';
+import {
+  raftExtendedStepWide,
+  raftExtendedWide,
+  raftLeaseWide,
+  raftStepWide,
+  raftWide,
+} from './raft/wide.ts';
 import { logFileBinding, pageStoreBinding, raftOnDiskBinding } from './storage/binding.ts';
 import { logFileWide, pageStoreWide, raftOnDiskWide } from './storage/wide.ts';
 

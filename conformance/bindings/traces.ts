@@ -1,11 +1,16 @@
-/** The specifications that validate the logs of running servers, by the protocol name in the log. */
+/**
+ * The specifications that validate the logs of running servers, by the protocol name in the log.
+ */
 export const traceSpecifications: Readonly<Record<string, string>> = {
   raft: 'spec/raft/TraceRaftExtended.tla',
   'pull-raft': 'spec/pull-raft/TracePullRaft.tla',
   'multi-paxos': 'spec/multi-paxos/TraceMultiPaxosExtended.tla',
 };
 
-/** A configuration that is given without its specification is for one of these modules, which have no follower reads. */
+/**
+ * A configuration that is given without its specification is for one of these modules, which have
+ * no follower reads.
+ */
 export const plainTraceSpecifications: Readonly<Record<string, string>> = {
   ...traceSpecifications,
   raft: 'spec/raft/TraceRaftLease.tla',

@@ -48,7 +48,10 @@ export function evaluateExpression(expression: string, options: EvaluateOptions 
   return evaluateDefinition(module, 'Value', options.onPrint);
 }
 
-/** Evaluates a definition that has no parameters. The module must not declare constants. @throws TlaError */
+/**
+ * Evaluates a definition that has no parameters. The module must not declare constants.
+ * @throws TlaError
+ */
 export function evaluateDefinition(
   module: ResolvedModule,
   name: string,
@@ -60,7 +63,8 @@ export function evaluateDefinition(
   if (op?.k !== 'op') throw new Error(`internal: ${name} is no definition`);
   const x: X = { k: 'call', op, args: [], loc: op.loc };
   const g = createGen(model, plainLayout(model.module));
-  if (levelOf(x) > 0) throw new TlaError('parse', 'Only constant expressions can be evaluated', op.loc);
+  if (levelOf(x) > 0)
+    throw new TlaError('parse', 'Only constant expressions can be evaluated', op.loc);
   const ctx = g.root('S', true);
   const js = g.any(x, ctx);
   const run = linked<() => number>(link(g, `${ctx.block.out}\nreturn ${js};`, onPrint).run);

@@ -2,7 +2,14 @@
 
 export { type Audit, auditOf } from './audit/audit.ts';
 export { type AuditMode, type AuditSummary, mergeAudits } from './audit/opinion.ts';
-export { type Account, Accounts, isVague, type Objection, type StepName, type Taken } from './causes/accounts.ts';
+export {
+  type Account,
+  Accounts,
+  isVague,
+  type Objection,
+  type StepName,
+  type Taken,
+} from './causes/accounts.ts';
 export { type Change, overlap, type Part } from './causes/changes.ts';
 export {
   allOf,
@@ -22,7 +29,12 @@ export {
 export { getOrCompute } from './common/memo.ts';
 // The text of expressions.
 export { codeOf, writtenText } from './common/source-text.ts';
-export { type ActionCoverage, type Counted, type GuardCoverage, neverDecides } from './compile/actions/guards.ts';
+export {
+  type ActionCoverage,
+  type Counted,
+  type GuardCoverage,
+  neverDecides,
+} from './compile/actions/guards.ts';
 export { decisiveVariables } from './compile/actions/possible.ts';
 export { type ActionInstance, labelsOfInstance, placeOfAction } from './compile/actions/split.ts';
 // The compiler.
@@ -30,9 +42,22 @@ export { Analysis, hasEffects, usesChance, usesRegisters } from './compile/analy
 export type { Budget } from './compile/generator/gen.ts';
 export { toJavaBytes } from './compile/natives/java-values.ts';
 export { json } from './compile/natives/json.ts';
-export { elementsOf, functionOf, pushed, recordOf, sequenceOf, setOf } from './compile/natives/support.ts';
+export {
+  elementsOf,
+  functionOf,
+  pushed,
+  recordOf,
+  sequenceOf,
+  setOf,
+} from './compile/natives/support.ts';
 export { drawConstants } from './compile/program/evaluate.ts';
-export { compileProgram, loadValues, type Predicate, type Program, type Sink } from './compile/program/program.ts';
+export {
+  compileProgram,
+  loadValues,
+  type Predicate,
+  type Program,
+  type Sink,
+} from './compile/program/program.ts';
 export {
   coversDomains,
   type Layout,
@@ -43,7 +68,13 @@ export {
 } from './compile/runtime/layout.ts';
 // The parts of a search and of a random walk.
 export { BehaviourGraph, type GraphPiece } from './explore/behaviour-graph.ts';
-export { ENDED, type Explored, reachedNextLevel, Search, type SearchOptions } from './explore/bfs.ts';
+export {
+  ENDED,
+  type Explored,
+  reachedNextLevel,
+  Search,
+  type SearchOptions,
+} from './explore/bfs.ts';
 export {
   type CheckOptions,
   checkInParts,
@@ -54,7 +85,15 @@ export {
   withoutSearch,
 } from './explore/check.ts';
 export type { Entry } from './explore/entries.ts';
-export { Expander, type Known, limitReached, resultOf, type Stop, type Tally, type Waiting } from './explore/expand.ts';
+export {
+  Expander,
+  type Known,
+  limitReached,
+  resultOf,
+  type Stop,
+  type Tally,
+  type Waiting,
+} from './explore/expand.ts';
 export { type Reason, reasonsOf } from './explore/explain.ts';
 export { type FalsePart, falsePartOf, wholePartOf } from './explore/false-part.ts';
 export { GraphAssembly } from './explore/graph-assembly.ts';
@@ -82,7 +121,15 @@ export {
   wantsCoverage,
 } from './explore/result.ts';
 export { learnLayout } from './explore/sampling.ts';
-export { type Crew, type Duty, every, type SimulateOptions, type SimulateResult, simulateModel, walkAlone } from './explore/simulate.ts';
+export {
+  type Crew,
+  type Duty,
+  every,
+  type SimulateOptions,
+  type SimulateResult,
+  simulateModel,
+  walkAlone,
+} from './explore/simulate.ts';
 // Single steps.
 export {
   aliased,
@@ -99,11 +146,23 @@ export { Canonical, permutationsOf, symmetricLayout } from './explore/symmetry.t
 export { joiningView } from './explore/temporal-search.ts';
 export { vacuityWarnings } from './explore/vacuity.ts';
 export { Frontier, Visited } from './explore/visited.ts';
-export { type End, isLast, type Run, Transcript, Walker, type WalkOptions } from './explore/walker.ts';
+export {
+  type End,
+  isLast,
+  type Run,
+  Transcript,
+  Walker,
+  type WalkOptions,
+} from './explore/walker.ts';
 export { STANDARD_SOURCES } from './modules/index.ts';
 // PlusCal.
 export { algorithmPlaces } from './pluscal/places.ts';
-export { configurationOf, type Translation, translatePlusCal, translationState } from './pluscal/translate.ts';
+export {
+  configurationOf,
+  type Translation,
+  translatePlusCal,
+  translationState,
+} from './pluscal/translate.ts';
 export { type AlgorithmWarning, algorithmWarnings, warningText } from './pluscal/warnings.ts';
 export { loadModel, loadModule } from './published.ts';
 // Parsed and resolved specifications and configurations.
@@ -121,7 +180,14 @@ export {
   type XOf,
 } from './semantics/ir.ts';
 export { levelOf, levelOfOperator } from './semantics/levels.ts';
-export { actionProperties, buildModel, hasBehaviour, type Model, onlyDefinitions, withoutProperties } from './semantics/model.ts';
+export {
+  actionProperties,
+  buildModel,
+  hasBehaviour,
+  type Model,
+  onlyDefinitions,
+  withoutProperties,
+} from './semantics/model.ts';
 export { LIBRARY_ADVICE, type ModuleReader } from './semantics/modules.ts';
 export { anyDefinition, type DefinitionOf, type Edit, Rewriter } from './semantics/rewrite.ts';
 export type { RunOptions } from './semantics/run.ts';
@@ -141,9 +207,30 @@ export { inTlcOrder } from './tlc/variable-order.ts';
 export { type SavedWitnesses, Watch } from './vacuity/watch.ts';
 // Values, and their transfer between threads.
 export { MAX_SEED, Random } from './values/chance.ts';
-export { Heap, type Id, K_BOOL, K_FN, K_INT, K_LONG, K_MODEL, K_REC, K_SEQ, K_SET, K_STR, type Permutation } from './values/heap.ts';
+export {
+  Heap,
+  type Id,
+  K_BOOL,
+  K_FN,
+  K_INT,
+  K_LONG,
+  K_MODEL,
+  K_REC,
+  K_SEQ,
+  K_SET,
+  K_STR,
+  type Permutation,
+} from './values/heap.ts';
 export { isPlainName, selectorText } from './values/paths.ts';
-export { type Gate, imageOf, locked, reserve, restoreValues, type SharedValues, type ValuesImage } from './values/shared.ts';
+export {
+  type Gate,
+  imageOf,
+  locked,
+  reserve,
+  restoreValues,
+  type SharedValues,
+  type ValuesImage,
+} from './values/shared.ts';
 export { spread } from './values/storage.ts';
 export type { Thresholds } from './values/thresholds.ts';
 export { type PackedValues, unpackValues, ValuePacker } from './values/transfer.ts';

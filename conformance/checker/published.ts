@@ -5,13 +5,29 @@ import { loadModule, type ModuleReader } from './semantics/modules.ts';
 import { parseConfig } from './syntax/config.ts';
 import { Heap } from './values/heap.ts';
 
-export { caretLines, type ErrorClass, exitCodeOf, formatLoc, type Loc, type Source, TlaError } from './common/errors.ts';
+export {
+  caretLines,
+  type ErrorClass,
+  exitCodeOf,
+  formatLoc,
+  type Loc,
+  type Source,
+  TlaError,
+} from './common/errors.ts';
 export type { ActionCoverage, Decides, GuardCoverage } from './compile/actions/guards.ts';
 export { usesChance, usesRegisters } from './compile/analysis/analysis.ts';
 export { type Evaluated, type EvaluateOptions, evaluateExpression } from './evaluate.ts';
 export type { CheckOptions } from './explore/check.ts';
 export { checkModel } from './explore/check.ts';
-export type { ActionLabel, CheckResult, Coverage, Progress, Trace, VacuityWarning, Verdict } from './explore/result.ts';
+export type {
+  ActionLabel,
+  CheckResult,
+  Coverage,
+  Progress,
+  Trace,
+  VacuityWarning,
+  Verdict,
+} from './explore/result.ts';
 export { type CoverageSummary, mergeCoverage, summarizeCoverage } from './explore/result.ts';
 export { learnLayout } from './explore/sampling.ts';
 export { type SimulateOptions, type SimulateResult, simulateModel } from './explore/simulate.ts';
@@ -20,8 +36,17 @@ export { loadModule, type ModuleReader } from './semantics/modules.ts';
 export { MAX_SEED } from './values/chance.ts';
 export { Heap } from './values/heap.ts';
 
-/** Loads a module and applies a configuration to it. @param heap stores the model's values @throws TlaError */
-export function loadModel(source: Source, config: Source, read: ModuleReader, heap: Heap = new Heap()): Model {
+/**
+ * Loads a module and applies a configuration to it.
+ * @param heap stores the model's values
+ * @throws TlaError
+ */
+export function loadModel(
+  source: Source,
+  config: Source,
+  read: ModuleReader,
+  heap: Heap = new Heap(),
+): Model {
   return buildModel(loadModule(source, read), parseConfig(config), heap);
 }
 
@@ -31,6 +56,9 @@ export interface GrammarFiles {
   readonly grammar: Uint8Array;
 }
 
-/** Does nothing. It exists for programs that were written when the parser had to be loaded first. @deprecated */
+/**
+ * Does nothing. It exists for programs that were written when the parser had to be loaded
+ * first. @deprecated
+ */
 export async function loadGrammarFrom(_files: () => Promise<GrammarFiles>): Promise<void> {}
 export { AuditFailure, type AuditMode, type AuditSummary } from './audit/opinion.ts';

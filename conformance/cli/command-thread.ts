@@ -1,4 +1,7 @@
-/** The entry point of the thread in which a command runs. Its output goes to the main thread (start.ts), which writes it. */
+/**
+ * The entry point of the thread in which a command runs. Its output goes to the main thread
+ * (start.ts), which writes it.
+ */
 import { parentPort, workerData } from 'node:worker_threads';
 import { run } from './run.ts';
 import type { Io } from './shared/host.ts';

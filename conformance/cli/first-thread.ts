@@ -1,6 +1,7 @@
 /**
- * Runs `check` in the main thread, because starting a worker takes longer than a small check. The search pauses regularly so that signals are
- * handled. If that fails, the command silently restarts in a worker.
+ * Runs `check` in the main thread, because starting a worker takes longer than a small check. The
+ * search pauses regularly so that signals are handled. If that fails, the command silently restarts
+ * in a worker.
  */
 import { setImmediate } from 'node:timers/promises';
 import { getHeapStatistics } from 'node:v8';
@@ -10,26 +11,69 @@ import { errorCode } from '../support/index.ts';
 import { CLEAR, EXIT, type Io, type LastWords } from './shared/host.ts';
 
 /**
- * With only these options, `check` writes no files and starts no threads, so it is safe to restart. Any other option makes it start in a worker,
- * so list a new option here if it only reads.
+ * With only these options, `check` writes no files and starts no threads, so it is safe to restart.
+ * Any other option makes it start in a worker, so list a new option here if it only reads.
  */
 const RESTARTABLE_OPTIONS: ReadonlySet<string> = new Set(
-  ['config', 'max-states', 'max-depth', 'no-deadlock', 'seed', 'init', 'next', 'spec', 'invariant', 'inv', 'property', 'constant', 'audit']
-    .concat('library', 'skip-java', 'coverage', 'require-coverage', 'require-decisive', 'fail-on-vacuity', 'json', 'whole-states', 'quiet')
+  [
+    'config',
+    'max-states',
+    'max-depth',
+    'no-deadlock',
+    'seed',
+    'init',
+    'next',
+    'spec',
+    'invariant',
+    'inv',
+    'property',
+    'constant',
+    'audit',
+  ]
+    .concat(
+      'library',
+      'skip-java',
+      'coverage',
+      'require-coverage',
+      'require-decisive',
+      'fail-on-vacuity',
+      'json',
+      'whole-states',
+      'quiet',
+    )
     .map((name) => `--${name}`),
 );
-/** The smallest heap for the main thread, in bytes. Running out of memory there would end the whole process. */
+/**
+ * The smallest heap for the main thread, in bytes. Running out of memory there would end the whole
+ * process.
+ */
 const MIN_HEAP = 2 ** 30;
 
 /**
- * Decides where a command runs: `here` in the main thread, `tried` in the main thread with a worker as fallback, or in a worker `thread`.
+ * Decides where a command runs: `here` in the main thread, `tried` in the main thread with a worker
+ * as fallback, or in a worker `thread`.
  * @param room the heap limit in bytes
  */
-export function placeFor([name = '-', ...rest]: readonly string[], room: number): 'here' | 'tried' | 'thread' {
-  // Help needs no worker, and `init` reads answers from the terminal and runs its trials in other threads.
-  if (name.startsWith('-') || name === 'init' || (rest.length === 1 && (rest[0] === '--help' || rest[0] === '-h'))) return 'here';
-  const isOneWorker = (word: string, i: number): boolean => word === '--workers=1' || (word === '--workers' && rest[i + 1] === '1');
-  const reads = rest.every((word, i) => !word.startsWith('-') || isOneWorker(word, i) || RESTARTABLE_OPTIONS.has(word.replace(/=.*/s, '')));
+export function placeFor(
+  [name = '-', ...rest]: readonly string[],
+  room: number,
+): 'here' | 'tried' | 'thread' {
+  // Help needs no worker, and `init` reads answers from the terminal and runs its trials in other
+  // threads.
+  if (
+    name.startsWith('-') ||
+    name === 'init' ||
+    (rest.length === 1 && (rest[0] === '--help' || rest[0] === '-h'))
+  )
+    return 'here';
+  const isOneWorker = (word: string, i: number): boolean =>
+    word === '--workers=1' || (word === '--workers' && rest[i + 1] === '1');
+  const reads = rest.every(
+    (word, i) =>
+      !word.startsWith('-') ||
+      isOneWorker(word, i) ||
+      RESTARTABLE_OPTIONS.has(word.replace(/=.*/s, '')),
+  );
   return name === 'check' && reads && room >= MIN_HEAP ? 'tried' : 'thread';
 }
 
@@ -43,13 +87,22 @@ export interface Lost {
   readonly written: number;
 }
 
-/** The time between two pauses for signals, in milliseconds. It is long because resuming the search costs more than a millisecond. */
+/**
+ * The time between two pauses for signals, in milliseconds. It is long because resuming the search
+ * costs more than a millisecond.
+ */
 const SLICE_MS = 200;
-/** The minimum time limit for one slice of work, in milliseconds. A slice needs a limit, because only Ctrl-C can interrupt it. */
+/**
+ * The minimum time limit for one slice of work, in milliseconds. A slice needs a limit, because
+ * only Ctrl-C can interrupt it.
+ */
 const MIN_SLICE_LIMIT_MS = 5000;
 /** Output is held back for this many milliseconds, in case the command restarts. */
 const BUFFER_MS = 1000;
-/** The command restarts in a worker when this fraction of the heap is used, because running out of memory here would end the process. */
+/**
+ * The command restarts in a worker when this fraction of the heap is used, because running out of
+ * memory here would end the process.
+ */
 const MAX_HEAP_FRACTION = 0.6;
 
 export class FirstThread {
@@ -130,7 +183,11 @@ export class FirstThread {
   private lastWords(isLive: boolean): number {
     this.isLost = false;
     if (isLive) this.say('stderr', CLEAR);
-    const { stdout, stderr, exitCode } = this.words ?? { stdout: '', stderr: '', exitCode: EXIT.incomplete };
+    const { stdout, stderr, exitCode } = this.words ?? {
+      stdout: '',
+      stderr: '',
+      exitCode: EXIT.incomplete,
+    };
     this.say('stdout', stdout);
     this.say('stderr', stderr);
     this.settle();
@@ -157,7 +214,10 @@ export class FirstThread {
   }
 }
 
-/** Waits until pending signals are delivered. That takes a full turn of the event loop, which only begins after the first `setImmediate`. */
+/**
+ * Waits until pending signals are delivered. That takes a full turn of the event loop, which only
+ * begins after the first `setImmediate`.
+ */
 export async function heard(): Promise<void> {
   await setImmediate();
   await setImmediate();
@@ -175,11 +235,18 @@ function runSlice<T>(parts: InParts<T>): IteratorResult<undefined, T> {
 /** The name of the global through which the script calls the function. */
 const CALLED = 'lockstepCalled';
 
-/** Runs a function inside a `vm` script, because only scripts support a timeout and can be aborted by Ctrl-C. @throws Error after the timeout or Ctrl-C */
+/**
+ * Runs a function inside a `vm` script, because only scripts support a timeout and can be aborted
+ * by Ctrl-C.
+ * @throws Error after the timeout or Ctrl-C
+ */
 export function within<T>(milliseconds: number, part: () => T): T {
   Object.defineProperty(globalThis, CALLED, { value: part, configurable: true });
   try {
-    return new Script(`${CALLED}()`).runInThisContext({ timeout: Math.ceil(milliseconds), breakOnSigint: true });
+    return new Script(`${CALLED}()`).runInThisContext({
+      timeout: Math.ceil(milliseconds),
+      breakOnSigint: true,
+    });
   } finally {
     Reflect.deleteProperty(globalThis, CALLED);
   }

@@ -1,9 +1,20 @@
-/** Runs a command line against an `Io` and returns the exit code, without touching the process. Tests call it directly. */
+/**
+ * Runs a command line against an `Io` and returns the exit code, without touching the process.
+ * Tests call it directly.
+ */
 
 import { Command, CommanderError, Help } from 'commander';
 import { exitCodeOf, TlaError } from '../checker/index.ts';
 import { colorsFor, placeAt } from '../runner/index-node.ts';
-import { dropShare, Interrupted, lockstepCommand, outOfMemory, packageOf, type Shard, shellLine } from '../support/index-node.ts';
+import {
+  dropShare,
+  Interrupted,
+  lockstepCommand,
+  outOfMemory,
+  packageOf,
+  type Shard,
+  shellLine,
+} from '../support/index-node.ts';
 import { escaping } from './print/terminal.ts';
 import { EXIT, errorDocument, type Host, type Io } from './shared/host.ts';
 import { warnOfUnusedOptions } from './shared/no-effect.ts';
@@ -55,7 +66,8 @@ export async function run(argv: readonly string[], io: Io): Promise<number> {
     const failure = explain(error, argv, counting);
     const { rule, message } = failure.problem;
     const details = error instanceof TlaError ? errorDocument(error) : { class: rule, message };
-    const document = rule === 'incomplete' ? { verdict: rule, message } : { verdict: 'error', error: details };
+    const document =
+      rule === 'incomplete' ? { verdict: rule, message } : { verdict: 'error', error: details };
     if (argv.includes('--json') && !answered) safe.out(`${JSON.stringify(document)}\n`);
     reporting.fail(failure.problem, failure.code);
     return failure.code;
@@ -80,7 +92,10 @@ async function createProgram(host: Host, begin: () => void): Promise<Command> {
       getOutHasColors: () => io.colors,
       getErrHasColors: () => io.colors,
     })
-    .configureHelp({ commandUsage: (command) => new Help().commandUsage(command).replace('lockstep', () => lockstepCommand()) })
+    .configureHelp({
+      commandUsage: (command) =>
+        new Help().commandUsage(command).replace('lockstep', () => lockstepCommand()),
+    })
     .exitOverride()
     .showHelpAfterError(`(${lockstepCommand()} --help lists the commands and their options)`);
   program.hook('preAction', (_, command) => {
@@ -93,15 +108,31 @@ async function createProgram(host: Host, begin: () => void): Promise<Command> {
 }
 
 /** Prints an error on stderr. A stack trace is only shown with LOCKSTEP_DEBUG. */
-function explain(error: unknown, argv: readonly string[], io: Io): { readonly code: number; readonly problem: Failure } {
+function explain(
+  error: unknown,
+  argv: readonly string[],
+  io: Io,
+): { readonly code: number; readonly problem: Failure } {
   const colors = colorsFor(io.colors);
   // Commander has already printed its message.
   if (error instanceof CommanderError)
-    return { code: EXIT.usage, problem: { rule: 'usage', message: error.message.replace(/^error: /, '') } };
+    return {
+      code: EXIT.usage,
+      problem: { rule: 'usage', message: error.message.replace(/^error: /, '') },
+    };
   if (error instanceof TlaError) {
-    io.err(error.loc === undefined ? `${colors.red('error:')} ${error.render()}\n` : `${error.render()}\n`);
+    io.err(
+      error.loc === undefined
+        ? `${colors.red('error:')} ${error.render()}\n`
+        : `${error.render()}\n`,
+    );
     const { errorClass, message, loc } = error;
-    const problem = { rule: errorClass, message, places: loc === undefined ? [] : [placeAt(loc)], details: error.render() };
+    const problem = {
+      rule: errorClass,
+      message,
+      places: loc === undefined ? [] : [placeAt(loc)],
+      details: error.render(),
+    };
     return { code: exitCodeOf(errorClass), problem };
   }
   if (error instanceof Interrupted || outOfMemory(error)) {
@@ -111,7 +142,8 @@ function explain(error: unknown, argv: readonly string[], io: Io): { readonly co
   }
   const message = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
   io.err(`${colors.red('internal error:')} ${message}\n${reportText(argv)}\n`);
-  if (process.env.LOCKSTEP_DEBUG !== undefined && error instanceof Error) io.err(`${error.stack ?? ''}\n`);
+  if (process.env.LOCKSTEP_DEBUG !== undefined && error instanceof Error)
+    io.err(`${error.stack ?? ''}\n`);
   return { code: EXIT.internal, problem: { rule: 'internal', message } };
 }
 
@@ -134,7 +166,10 @@ interface Entry {
   readonly summary: string;
   /** The arguments of a typical first use. */
   readonly example: string;
-  /** Commands are loaded on demand, so that a server or the help does not wait for the model checker to load. */
+  /**
+   * Commands are loaded on demand, so that a server or the help does not wait for the model checker
+   * to load.
+   */
   load(): Promise<Register>;
 }
 
@@ -280,7 +315,10 @@ const GROUPS: Readonly<Record<string, readonly Entry[]>> = {
 
 const ENTRIES: readonly Entry[] = Object.values(GROUPS).flat();
 
-/** Adds the command that the command line names. If it names none, adds a summary of each command for the main help. */
+/**
+ * Adds the command that the command line names. If it names none, adds a summary of each command
+ * for the main help.
+ */
 async function addCommands(program: Command, host: Host): Promise<void> {
   const [first, second] = host.argv;
   const wanted = first === 'help' ? second : first;
@@ -290,7 +328,9 @@ async function addCommands(program: Command, host: Host): Promise<void> {
   for (const [title, entries] of Object.entries(GROUPS)) {
     program.commandsGroup(title);
     for (const { name, summary, example } of entries)
-      program.command(name).summary(`${summary}\n${colors.cyan(`$ ${lockstepCommand()} ${example}`)}`);
+      program
+        .command(name)
+        .summary(`${summary}\n${colors.cyan(`$ ${lockstepCommand()} ${example}`)}`);
   }
   // This puts `help` into the last group.
   program.helpCommand(true);
@@ -304,6 +344,9 @@ export async function addAllCommands(program: Command, host: Host): Promise<void
 async function add(program: Command, host: Host, { name, summary, load }: Entry): Promise<void> {
   (await load())(program, host, addCommands);
   const command = program.commands.find((added) => added.name() === name);
-  if (command !== undefined) warnOfUnusedOptions(command, (text) => host.io.err(`Warning: ${text}\n`));
-  command?.summary(summary).showHelpAfterError(`(${lockstepCommand()} ${name} --help lists its options)`);
+  if (command !== undefined)
+    warnOfUnusedOptions(command, (text) => host.io.err(`Warning: ${text}\n`));
+  command
+    ?.summary(summary)
+    .showHelpAfterError(`(${lockstepCommand()} ${name} --help lists its options)`);
 }

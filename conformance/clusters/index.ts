@@ -9,7 +9,12 @@ export { findingOf, findingText, type RaftFinding } from './raft-kit/report.ts';
 export { isLiveness, isStepRule } from './raft-kit/rules.ts';
 export { explorerLink } from './raft-kit/run-module.ts';
 export { Search as RaftSearch } from './raft-kit/search.ts';
-export { clockWarnings, overlapWarnings, type RaftWarning, refusalWarnings } from './raft-kit/warnings.ts';
+export {
+  clockWarnings,
+  overlapWarnings,
+  type RaftWarning,
+  refusalWarnings,
+} from './raft-kit/warnings.ts';
 export { SITUATIONS } from './simulation/checks/findings.ts';
 export { emptyTally, missingPairs, type Tally, unreached } from './simulation/index.ts';
 export { requiredPairs } from './simulation/pairs.ts';

@@ -1,4 +1,7 @@
-/** Finds the configurations of a specification: they are beside it, or in the folders `models` and `bugs` beside it. */
+/**
+ * Finds the configurations of a specification: they are beside it, or in the folders `models` and
+ * `bugs` beside it.
+ */
 import { readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { isFile, isFolder } from '../support/index-node.ts';
@@ -22,11 +25,16 @@ export function specFolderOf(config: string): string {
 }
 
 /**
- * Keeps paths such as `spec/raft/MCRaft_small.cfg` working, which earlier releases had. If the file is missing and its folder has a manifest,
- * returns the file of that name in `models` or `bugs`. Otherwise returns the path unchanged.
+ * Keeps paths such as `spec/raft/MCRaft_small.cfg` working, which earlier releases had. If the file
+ * is missing and its folder has a manifest, returns the file of that name in `models` or `bugs`.
+ * Otherwise returns the path unchanged.
  */
 export function movedConfig(cwd: string, path: string): string {
   const folder = dirname(path);
   if (isFile(cwd, path) || !isFile(cwd, join(folder, 'manifest.json'))) return path;
-  return SUBFOLDERS.map((name) => join(folder, name, basename(path))).find((moved) => isFile(cwd, moved)) ?? path;
+  return (
+    SUBFOLDERS.map((name) => join(folder, name, basename(path))).find((moved) =>
+      isFile(cwd, moved),
+    ) ?? path
+  );
 }

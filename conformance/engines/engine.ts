@@ -1,9 +1,19 @@
 /**
- * The common interface of all model checkers: the embedded one, TLC and Apalache. They take the same `Question` and return the same `Answer`, so answers
- * can be printed and compared uniformly.
+ * The common interface of all model checkers: the embedded one, TLC and Apalache. They take the
+ * same `Question` and return the same `Answer`, so answers can be printed and compared uniformly.
  */
 
-import type { AuditMode, CheckOptions, CheckResult, Counted, Heap, InParts, Model, Reason, Source } from '../checker/index.ts';
+import type {
+  AuditMode,
+  CheckOptions,
+  CheckResult,
+  Counted,
+  Heap,
+  InParts,
+  Model,
+  Reason,
+  Source,
+} from '../checker/index.ts';
 import type { ItfAction, ItfTrace } from '../traces/index.ts';
 
 /** The engines, in display order. */
@@ -18,13 +28,24 @@ export interface Capabilities {
   readonly coverage: boolean;
 }
 
-/** Options for Apalache that name operators directly. With any of them, the configuration file is optional. */
+/**
+ * Options for Apalache that name operators directly. With any of them, the configuration file is
+ * optional.
+ */
 export interface ByName {
-  /** The operator that gives the constants their values, for specifications whose configuration does not. */
+  /**
+   * The operator that gives the constants their values, for specifications whose configuration does
+   * not.
+   */
   readonly cinit?: string;
-  /** Overrides the configuration's initial predicate. Without a configuration, the default is Init. */
+  /**
+   * Overrides the configuration's initial predicate. Without a configuration, the default is Init.
+   */
   readonly init?: string;
-  /** Overrides the configuration's next-state relation. Without a configuration, the default is Next. */
+  /**
+   * Overrides the configuration's next-state relation. Without a configuration, the default is
+   * Next.
+   */
   readonly next?: string;
   /** Overrides the configuration's invariants. Action invariants are allowed. */
   readonly inv?: readonly string[];
@@ -58,7 +79,8 @@ export interface ServerAddress {
 }
 
 /** A model to check, with the options for the check. */
-export interface Question extends Pick<CheckOptions, 'checkDeadlock' | 'seed' | 'onProgress' | 'onPrint'> {
+export interface Question
+  extends Pick<CheckOptions, 'checkDeadlock' | 'seed' | 'onProgress' | 'onPrint'> {
   /** `spec` and `config` are absolute paths. */
   readonly spec: string;
   readonly config: string;
@@ -66,19 +88,31 @@ export interface Question extends Pick<CheckOptions, 'checkDeadlock' | 'seed' | 
   readonly libraries: readonly string[];
   /** Apalache only. */
   readonly byName?: ByName;
-  /** Embedded engine only: the model, if it is already loaded. The search then runs synchronously, unless `inParts` is given. */
+  /**
+   * Embedded engine only: the model, if it is already loaded. The search then runs synchronously,
+   * unless `inParts` is given.
+   */
   readonly model?: ReadModel;
-  /** Embedded engine only: `plain` skips learning a layout of the states, which does not pay for a small model. The result is the same. */
+  /**
+   * Embedded engine only: `plain` skips learning a layout of the states, which does not pay for a
+   * small model. The result is the same.
+   */
   readonly layout?: 'plain';
   /** The number of threads. Default: 1. */
   readonly workers?: number;
-  /** An exhaustive search stops after this many levels, and is incomplete. For a bounded search, it is the length of the behaviours in steps. */
+  /**
+   * An exhaustive search stops after this many levels, and is incomplete. For a bounded search, it
+   * is the length of the behaviours in steps.
+   */
   readonly maxDepth?: number;
   /** Embedded engine only: stops after this many distinct states, with an incomplete answer. */
   readonly maxStates?: number;
   /** Embedded engine only: the approximate memory budget in bytes. States beyond it go to disk. */
   readonly memory?: number;
-  /** Embedded engine only: saves the search periodically in this folder, an absolute path. With `resume`, it continues from there. */
+  /**
+   * Embedded engine only: saves the search periodically in this folder, an absolute path. With
+   * `resume`, it continues from there.
+   */
   readonly checkpoint?: { readonly folder: string; readonly resume: boolean };
   /** Checks `runs` random behaviours of `depth` steps, instead of all behaviours. */
   readonly simulate?: {
@@ -89,18 +123,30 @@ export interface Question extends Pick<CheckOptions, 'checkDeadlock' | 'seed' | 
     readonly rare?: readonly string[] | undefined;
     /** Embedded engine only: steers the behaviours to rare situations. */
     readonly guided?: boolean | undefined;
-    /** The absolute path of a folder in which to save each behaviour for `conform` to replay. By default, none is saved. */
+    /**
+     * The absolute path of a folder in which to save each behaviour for `conform` to replay. By
+     * default, none is saved.
+     */
     readonly folder?: string;
   };
-  /** Count how often each action is taken; the embedded engine also counts how often each guard was true and false. */
+  /**
+   * Count how often each action is taken; the embedded engine also counts how often each guard was
+   * true and false.
+   */
   readonly coverage?: Counted;
   /** Embedded engine only: warns about properties that hold without being tested. */
   readonly vacuity?: boolean;
-  /** How many states the reference interpreter evaluates again (embedded engine only). Default: `sample`. */
+  /**
+   * How many states the reference interpreter evaluates again (embedded engine only). Default:
+   * `sample`.
+   */
   readonly audit?: AuditMode | undefined;
   /** TLC only: also returns the state graph, which is kept in memory. */
   readonly graph?: boolean;
-  /** TLC only: searches with TLC's server and `workers` local worker threads. Workers on other machines may join. */
+  /**
+   * TLC only: searches with TLC's server and `workers` local worker threads. Workers on other
+   * machines may join.
+   */
   readonly distributed?: ServerAddress;
   /** The time limit in seconds, after which the answer is incomplete. */
   readonly timeLimit?: number;
@@ -108,7 +154,10 @@ export interface Question extends Pick<CheckOptions, 'checkDeadlock' | 'seed' | 
   readonly onNotice?: (text: string) => void;
   /** Polled periodically. If it returns true, the check stops. */
   readonly interrupted?: () => boolean;
-  /** Embedded engine only: drives a single-threaded search in parts. By default, the search runs without pauses. */
+  /**
+   * Embedded engine only: drives a single-threaded search in parts. By default, the search runs
+   * without pauses.
+   */
   readonly inParts?: <T>(parts: InParts<T>) => Promise<T>;
   /** Embedded engine only: called if an evaluation overflows the stack. */
   readonly overflowed?: () => void;
@@ -117,7 +166,16 @@ export interface Question extends Pick<CheckOptions, 'checkDeadlock' | 'seed' | 
 /** The statistics that only the embedded engine reports. */
 export type SearchDetails = Pick<
   CheckResult,
-  'queue' | 'initial' | 'memory' | 'collisionProbability' | 'coverage' | 'levels' | 'vacuous' | 'vacuity' | 'testedParts' | 'audit'
+  | 'queue'
+  | 'initial'
+  | 'memory'
+  | 'collisionProbability'
+  | 'coverage'
+  | 'levels'
+  | 'vacuous'
+  | 'vacuity'
+  | 'testedParts'
+  | 'audit'
 >;
 
 export interface DotNode {
@@ -139,28 +197,51 @@ export interface StateGraph {
   readonly edges: readonly DotEdge[];
 }
 
-/** An engine's answer. Anything that the engine does not report is `undefined`, and is never guessed. */
+/**
+ * An engine's answer. Anything that the engine does not report is `undefined`, and is never
+ * guessed.
+ */
 export interface Answer extends Pick<CheckResult, 'verdict' | 'property' | 'message' | 'error'> {
   readonly engine: EngineName;
   /** The version that the engine reports. */
   readonly version: string;
-  /** The parts of the property that are false, outermost first. They are known only if the embedded engine can load the model. */
+  /**
+   * The parts of the property that are false, outermost first. They are known only if the embedded
+   * engine can load the model.
+   */
   readonly reasons?: readonly Reason[];
   readonly generated: number | undefined;
   readonly distinct: number | undefined;
-  /** The number of states on the longest shortest path. For a bounded search, it is the number of steps reached. */
+  /**
+   * The number of states on the longest shortest path. For a bounded search, it is the number of
+   * steps reached.
+   */
   readonly depth: number | undefined;
-  /** Whether everything requested was checked. A bounded search counts as complete up to `bound`. */
+  /**
+   * Whether everything requested was checked. A bounded search counts as complete up to `bound`.
+   */
   readonly complete: boolean;
-  /** The requested checks that the verdict `ok` does not cover: `deadlock`, `assertions`, or a kind and a name, as in `property Live`. */
+  /**
+   * The requested checks that the verdict `ok` does not cover: `deadlock`, `assertions`, or a kind
+   * and a name, as in `property Live`.
+   */
   readonly unchecked?: readonly string[];
   /** For a bounded search: the number of steps within which the verdict holds. */
   readonly bound?: number;
   readonly seconds: number;
-  /** The counterexample, whose values are in `heap`. `back` is the action that closes its loop, and is absent for stuttering. */
-  readonly trace: { readonly itf: ItfTrace; readonly heap: Heap; readonly back?: ItfAction } | undefined;
+  /**
+   * The counterexample, whose values are in `heap`. `back` is the action that closes its loop, and
+   * is absent for stuttering.
+   */
+  readonly trace:
+    | { readonly itf: ItfTrace; readonly heap: Heap; readonly back?: ItfAction }
+    | undefined;
   /** How often each action was taken, and how many new states it found. */
-  readonly actions?: readonly { readonly name: string; readonly generated: number; readonly distinct: number }[];
+  readonly actions?: readonly {
+    readonly name: string;
+    readonly generated: number;
+    readonly distinct: number;
+  }[];
   /** The state graph, if it was requested and the search was complete. */
   readonly graph?: StateGraph;
   /** The seed, if the run used randomness. */
@@ -169,16 +250,24 @@ export interface Answer extends Pick<CheckResult, 'verdict' | 'property' | 'mess
   readonly runs?: number;
   /** The number of behaviours saved in `simulate.folder`, if known. */
   readonly kept?: number;
-  /** For a distributed search: the command that starts a worker, and the number of worker threads that joined. */
+  /**
+   * For a distributed search: the command that starts a worker, and the number of worker threads
+   * that joined.
+   */
   readonly distributed?: { readonly workerCommand: string; readonly workers: number };
   /** Set by the embedded engine once a search has started. */
   readonly search?: SearchDetails;
   readonly warnings?: readonly string[];
-  /** As in `Engine`. If it is set, the verdict `ok` proves nothing. It is also one of the warnings. */
+  /**
+   * As in `Engine`. If it is set, the verdict `ok` proves nothing. It is also one of the warnings.
+   */
   readonly unsound?: string;
   /** Set if the answer came from `--cache`. */
   readonly cached?: true;
-  /** The exit code of the engine itself, which may differ from ours for the same verdict (docs/adr/0005). */
+  /**
+   * The exit code of the engine itself, which may differ from ours for the same verdict
+   * (docs/adr/0005).
+   */
   readonly exit?: number;
 }
 
@@ -186,11 +275,22 @@ export interface Answer extends Pick<CheckResult, 'verdict' | 'property' | 'mess
 export function emptyAnswer(engine: EngineName, version: string): Answer {
   const counts = { generated: undefined, distinct: undefined, depth: undefined };
   const findings = { property: undefined, message: undefined, error: undefined, trace: undefined };
-  return { engine, version, verdict: 'incomplete', ...findings, ...counts, complete: false, seconds: 0 };
+  return {
+    engine,
+    version,
+    verdict: 'incomplete',
+    ...findings,
+    ...counts,
+    complete: false,
+    seconds: 0,
+  };
 }
 
 /** Names formulas as `Answer.unchecked` does. */
-export function checksNamed(kind: string, formulas: readonly { readonly name: string }[]): readonly string[] {
+export function checksNamed(
+  kind: string,
+  formulas: readonly { readonly name: string }[],
+): readonly string[] {
   return [...new Set(formulas.map(({ name }) => `${kind} ${name}`))];
 }
 
@@ -201,11 +301,17 @@ export interface Engine {
   /** Why this version can give a wrong verdict, and which one to use instead. */
   readonly unsound?: string | undefined;
   readonly capabilities: Capabilities;
-  /** Checks a model. Errors in the model are part of the answer. @throws EngineFailure if the checker itself fails */
+  /**
+   * Checks a model. Errors in the model are part of the answer.
+   * @throws EngineFailure if the checker itself fails
+   */
   check(question: Question): Promise<Answer>;
 }
 
-/** The checker itself failed: it could not be started, crashed, or wrote output that cannot be understood. This says nothing about the model. */
+/**
+ * The checker itself failed: it could not be started, crashed, or wrote output that cannot be
+ * understood. This says nothing about the model.
+ */
 export class EngineFailure extends Error {
   readonly engine: EngineName;
   /** The last lines of the checker's output. */

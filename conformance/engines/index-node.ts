@@ -2,7 +2,13 @@
 export { amended, refusalError } from './apalache/engine.ts';
 export { declaredTypes } from './apalache/types.ts';
 export { configsIn, movedConfig, specFolderOf } from './config-files.ts';
-export { checkInParallel, type ParallelOptions, whyAlone, whyInMemory, whyInOrder } from './embedded/check.ts';
+export {
+  checkInParallel,
+  type ParallelOptions,
+  whyAlone,
+  whyInMemory,
+  whyInOrder,
+} from './embedded/check.ts';
 export { allowEffects } from './embedded/effects.ts';
 export { embeddedEngine, stoppedAnswer } from './embedded/engine.ts';
 export {
@@ -22,5 +28,19 @@ export { ownModel } from './tlc/answer.ts';
 export { readState } from './tlc/trace.ts';
 export { examine, examineTool, type Finding, type Installed, installTool } from './tools/doctor.ts';
 export { InstallError } from './tools/download.ts';
-export { enginesFolder, locateJava, ownTlc, type PinnedTool, pinnedTools, TOOL_NAMES, type ToolName } from './tools/locate.ts';
-export { findTraces, type LeftOut, readTraceFile, readTraces, type TraceInFile } from './trace-files.ts';
+export {
+  enginesFolder,
+  locateJava,
+  ownTlc,
+  type PinnedTool,
+  pinnedTools,
+  TOOL_NAMES,
+  type ToolName,
+} from './tools/locate.ts';
+export {
+  findTraces,
+  type LeftOut,
+  readTraceFile,
+  readTraces,
+  type TraceInFile,
+} from './trace-files.ts';

@@ -1,6 +1,12 @@
 /** Reads the files of a question for TLC or Apalache, so that our own parser can inspect them. */
 import { dirname, join } from 'node:path';
-import { loadModule, type ModuleReader, orUndefined, type ResolvedModule, type Source } from '../checker/index.ts';
+import {
+  loadModule,
+  type ModuleReader,
+  orUndefined,
+  type ResolvedModule,
+  type Source,
+} from '../checker/index.ts';
 import { isRegularFile, readTextFile } from '../support/index-node.ts';
 import type { Question } from './engine.ts';
 import { orShipped } from './shipped.ts';
@@ -12,15 +18,26 @@ export function sourceOf(path: string): Source | undefined {
   return isRegularFile(path) ? { path, text: readTextFile(path) } : undefined;
 }
 
-/** Looks for modules as both engines do: beside the specification, in the libraries, and among the shipped modules. */
+/**
+ * Looks for modules as both engines do: beside the specification, in the libraries, and among the
+ * shipped modules.
+ */
 export function moduleReader({ spec, libraries }: Paths): ModuleReader {
   return orShipped((name) =>
-    [dirname(spec), ...libraries].map((folder) => sourceOf(join(folder, `${name}.tla`))).find((found) => found !== undefined),
+    [dirname(spec), ...libraries]
+      .map((folder) => sourceOf(join(folder, `${name}.tla`)))
+      .find((found) => found !== undefined),
   );
 }
 
-/** Reads a specification and the modules that it imports. `module` is undefined if our own parser rejects them. */
-export function readModules(paths: Paths): { readonly sources: readonly Source[]; readonly module: ResolvedModule | undefined } {
+/**
+ * Reads a specification and the modules that it imports. `module` is undefined if our own parser
+ * rejects them.
+ */
+export function readModules(paths: Paths): {
+  readonly sources: readonly Source[];
+  readonly module: ResolvedModule | undefined;
+} {
   const find = moduleReader(paths);
   const root = sourceOf(paths.spec);
   const sources = new Map<string, Source>(root && [[root.path, root]]);
@@ -35,5 +52,7 @@ export function readModules(paths: Paths): { readonly sources: readonly Source[]
 
 /** The paths of the shipped modules that a specification imports, directly or not. */
 export function shippedImports(paths: Paths): readonly string[] {
-  return readModules(paths).sources.flatMap(({ path, isShipped }) => (isShipped === true ? [path] : []));
+  return readModules(paths).sources.flatMap(({ path, isShipped }) =>
+    isShipped === true ? [path] : [],
+  );
 }

@@ -3,7 +3,9 @@ import type { Answer } from './engine.ts';
 
 /** Marks an answer with the reason why its engine cannot be trusted, if there is one. */
 export function withUnsoundness(answer: Answer, unsound: string | undefined): Answer {
-  return unsound === undefined ? answer : { ...answer, unsound, warnings: [...(answer.warnings ?? []), unsound] };
+  return unsound === undefined
+    ? answer
+    : { ...answer, unsound, warnings: [...(answer.warnings ?? []), unsound] };
 }
 
 /** Apalache's change log lists the fixes under 0.58.3 and 0.59.0. */
@@ -14,8 +16,9 @@ export function apalacheUnsoundness(version: string | undefined): string | undef
 }
 
 /**
- * TLC fixed the last of these faults in March 2026. Its version cannot tell, because it is the date of the build, or even today's date, whatever the
- * source. So the test is an option that TLC's help has listed since 6 April 2026.
+ * TLC fixed the last of these faults in March 2026. Its version cannot tell, because it is the date
+ * of the build, or even today's date, whatever the source. So the test is an option that TLC's help
+ * has listed since 6 April 2026.
  */
 export function tlcUnsoundness(version: string, help: string): string | undefined {
   if (help.includes('-suppressMessages')) return undefined;

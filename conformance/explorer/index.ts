@@ -1,6 +1,11 @@
 /** Links to the explorer, and serves its page. */
 export { formatCycle } from './api/cycle.ts';
-export { detailOf, differenceQuery, parseDifference, type StepDifference } from './api/difference.ts';
+export {
+  detailOf,
+  differenceQuery,
+  parseDifference,
+  type StepDifference,
+} from './api/difference.ts';
 export { definitionPlace } from './api/host.ts';
 export { withCommitted } from './open/committed-node.ts';
 export {
@@ -21,6 +26,14 @@ export {
 export { resolvePreviews } from './open/previews-node.ts';
 export { type Made, openBrowser, pageFolder, serve } from './open/serve-node.ts';
 export { stepDifference } from './open/step-difference.ts';
-export { LOG, logsDocument, logsIn, protocolLink, protocolNames, storyLink, storyNames } from './open/subjects-node.ts';
+export {
+  LOG,
+  logsDocument,
+  logsIn,
+  protocolLink,
+  protocolNames,
+  storyLink,
+  storyNames,
+} from './open/subjects-node.ts';
 export type { Machine, State } from './session/machine.ts';
 export { waysThrough } from './session/search.ts';

@@ -1,4 +1,7 @@
-/** A catalogue lists bugs that real systems had, each as a small edit to a protocol's source. The source has no hooks for them. */
+/**
+ * A catalogue lists bugs that real systems had, each as a small edit to a protocol's source. The
+ * source has no hooks for them.
+ */
 import { mapValues, type Tagged } from '../../src/core/index.ts';
 import type { Binding, BoundModel, Plain } from '../runner/index.ts';
 import type { Edit } from './edit.ts';
@@ -23,7 +26,10 @@ export interface BugReport {
   readonly title: string;
   /** Explains what the system did. */
   readonly summary: string;
-  /** Set if the mutant is only a bug of the same kind. Explains how it differs from the reported bug. */
+  /**
+   * Set if the mutant is only a bug of the same kind. Explains how it differs from the reported
+   * bug.
+   */
   readonly difference?: string;
 }
 
@@ -37,17 +43,26 @@ export interface Bug {
   /** Reports of real systems that made this mistake. */
   readonly reports?: readonly BugReport[];
   /**
-   * The property that the bug violates. If the code has a property of this name, the run searches for a violation. An empty string turns
-   * the search off.
+   * The property that the bug violates. If the code has a property of this name, the run searches
+   * for a violation. An empty string turns the search off.
    */
   readonly breaks: string;
   /** Further edits, for a bug that affects several places. */
   readonly also?: readonly Edit[];
-  /** The model that exposes the bug soonest. It is checked first, and a control is checked only on this model. */
+  /**
+   * The model that exposes the bug soonest. It is checked first, and a control is checked only on
+   * this model.
+   */
   readonly model?: string;
-  /** A model in which the bug violates the property after few steps. The default is the model that caught the mutant. */
+  /**
+   * A model in which the bug violates the property after few steps. The default is the model that
+   * caught the mutant.
+   */
   readonly story?: Story;
-  /** Marks a harmless edit. The check must find it identical, which shows that the check raises no false alarms. */
+  /**
+   * Marks a harmless edit. The check must find it identical, which shows that the check raises no
+   * false alarms.
+   */
   readonly control?: true;
 }
 
@@ -63,14 +78,20 @@ export interface Properties<S, A> {
   readonly reachable?: Readonly<Record<string, (s: S) => boolean>>;
 }
 
-/** The invariants and step properties that a protocol exports. Each takes the configuration as its first argument. */
+/**
+ * The invariants and step properties that a protocol exports. Each takes the configuration as its
+ * first argument.
+ */
 interface ProtocolProperties<C, S> {
   readonly invariants: Readonly<Record<string, (c: C, s: S) => boolean>>;
   readonly stepProperties: Readonly<Record<string, (c: C, s: S, t: S) => boolean>>;
 }
 
 /** Applies a protocol's properties to the configuration of a model. */
-export function propertiesOf<C, S, A>(c: C, { invariants, stepProperties }: ProtocolProperties<C, S>): Properties<S, A> {
+export function propertiesOf<C, S, A>(
+  c: C,
+  { invariants, stepProperties }: ProtocolProperties<C, S>,
+): Properties<S, A> {
   return {
     states: mapValues(invariants, (holds) => (s) => holds(c, s)),
     steps: mapValues(stepProperties, (holds) => (s, t) => holds(c, s, t)),
@@ -86,7 +107,10 @@ export interface ConsequenceLimits {
   readonly steps: number;
 }
 
-/** The bindings of a mutant and of the original. The properties come from the original, so that a mutant cannot weaken them. */
+/**
+ * The bindings of a mutant and of the original. The properties come from the original, so that a
+ * mutant cannot weaken them.
+ */
 export interface Subject<S, A extends Tagged> {
   readonly mutant: Binding<S, A>;
   readonly original: Binding<S, A>;
@@ -125,7 +149,9 @@ export interface Bound {
 export function boundByModels<M, S, A extends Tagged>(
   protocol: string,
   bind: (variant?: M) => Binding<S, A>,
-  checks: Pick<Subject<S, A>, 'properties' | 'limits'> = { properties: () => ({ states: {}, steps: {} }) },
+  checks: Pick<Subject<S, A>, 'properties' | 'limits'> = {
+    properties: () => ({ states: {}, steps: {} }),
+  },
 ): Bound {
   const original = bind();
   return {
@@ -138,37 +164,54 @@ export function boundByModels<M, S, A extends Tagged>(
 
 /** The mutants of one protocol, or of one part of it. */
 export interface Catalogue extends Bound {
-  /** For example `raft`, or `storage/log-file` if each part of the protocol has its own catalogue. */
+  /**
+   * For example `raft`, or `storage/log-file` if each part of the protocol has its own catalogue.
+   */
   readonly protocol: string;
   /** The module that exports the protocol's code, relative to the root of the package. */
   readonly entry: string;
   readonly mutants: readonly Mutant[];
   /** Other bindings of the same code. Generated mutants are also checked on their models. */
   readonly others?: readonly Bound[];
-  /** The name of another catalogue with the same code. Mutants are generated only for that catalogue. */
+  /**
+   * The name of another catalogue with the same code. Mutants are generated only for that
+   * catalogue.
+   */
   readonly beside?: string;
 }
 
 /** Loads a mutated module. The caller assumes that it has the types of the original. */
 export type LoadModule = <M>() => Promise<M>;
 
-/** Returns the models to check a mutant on, in order. The mutant's own model, if it has one, comes before the usual `models`. */
+/**
+ * Returns the models to check a mutant on, in order. The mutant's own model, if it has one, comes
+ * before the usual `models`.
+ */
 export function modelsFor(mutant: Mutant, models: readonly string[]): readonly string[] {
   const { model } = mutant;
   if (model === undefined) return models;
   return mutant.control === true ? [model] : [model, ...models.filter((name) => name !== model)];
 }
 
-/** A mutant that no model catches. The id is a hash of the code, so the entry becomes stale when that code changes. */
+/**
+ * A mutant that no model catches. The id is a hash of the code, so the entry becomes stale when
+ * that code changes.
+ */
 export interface Equivalent {
   readonly id: string;
   /** Why no model catches the mutant. */
   readonly reason: string;
 }
 
-/** The mutants of one catalogue that no model catches. The reasons are model-labelled: a language model wrote them, and they are not proofs. */
+/**
+ * The mutants of one catalogue that no model catches. The reasons are model-labelled: a language
+ * model wrote them, and they are not proofs.
+ */
 export interface KnownMutants {
-  /** Generated mutants that behave like the original in every state. A run must find each of them identical. */
+  /**
+   * Generated mutants that behave like the original in every state. A run must find each of them
+   * identical.
+   */
   readonly equivalent?: readonly Equivalent[];
   /** Generated mutants that are bugs, but that the models of `conform` do not expose. */
   readonly surviving?: readonly Equivalent[];

@@ -15,17 +15,23 @@ export function commitOf(root: string, revision: string): string {
   // This reports a folder that is not in a repository.
   git(root, ['rev-parse', '--git-dir']);
   // `--end-of-options` keeps a name that starts with a dash from being read as an option.
-  const commit = orUndefined(() => git(root, ['rev-parse', '--verify', '--end-of-options', `${revision}^{commit}`]));
-  if (commit === undefined) throw usageError(`There is no revision ${revision} in this checkout. ${FETCH_ALL}`);
+  const commit = orUndefined(() =>
+    git(root, ['rev-parse', '--verify', '--end-of-options', `${revision}^{commit}`]),
+  );
+  if (commit === undefined)
+    throw usageError(`There is no revision ${revision} in this checkout. ${FETCH_ALL}`);
   return commit.trim();
 }
 
 /**
- * Finds the lines that differ from a revision, committed or not. All lines of an untracked file count as changed.
- * @param until a second revision to compare with instead of the working tree @throws TlaError `usage`
+ * Finds the lines that differ from a revision, committed or not. All lines of an untracked file
+ * count as changed.
+ * @param until a second revision to compare with instead of the working tree
+ * @throws TlaError `usage`
  */
 export function changedLines(root: string, revision: string, until?: string): Changed {
-  const ask = (...args: readonly string[]): string => git(root, args, process.env, `git cannot list the changes since ${revision}`);
+  const ask = (...args: readonly string[]): string =>
+    git(root, args, process.env, `git cannot list the changes since ${revision}`);
   const commit = commitOf(root, revision);
   const diff = ask(
     '-c',
@@ -42,14 +48,20 @@ export function changedLines(root: string, revision: string, until?: string): Ch
     ...(until === undefined ? [] : [until]),
   );
   const fresh = new Set(
-    until === undefined ? ask('ls-files', '--others', '--exclude-standard', '--full-name', '-z', ':/').split('\0') : [],
+    until === undefined
+      ? ask('ls-files', '--others', '--exclude-standard', '--full-name', '-z', ':/').split('\0')
+      : [],
   );
   const changes = hunksOf(diff);
-  // The code may be outside the folder of its binding, so paths are compared from the top of the repository.
+  // The code may be outside the folder of its binding, so paths are compared from the top of the
+  // repository.
   const prefix = ask('rev-parse', '--show-prefix').trim();
   return (file, first, last) => {
     const path = posix.join(prefix, file);
-    return fresh.has(path) || (changes.get(path) ?? []).some((hunk) => hunk.first <= last && first <= hunk.last);
+    return (
+      fresh.has(path) ||
+      (changes.get(path) ?? []).some((hunk) => hunk.first <= last && first <= hunk.last)
+    );
   };
 }
 
@@ -58,7 +70,9 @@ interface Hunk {
   readonly last: number;
 }
 
-/** Returns the new lines of each file. For a pure deletion, it returns the two neighbouring lines. */
+/**
+ * Returns the new lines of each file. For a pure deletion, it returns the two neighbouring lines.
+ */
 function hunksOf(diff: string): ReadonlyMap<string, readonly Hunk[]> {
   const hunks = new Map<string, Hunk[]>();
   let file: Hunk[] = [];
@@ -71,7 +85,9 @@ function hunksOf(diff: string): ReadonlyMap<string, readonly Hunk[]> {
     const [, start, count = '1'] = /^@@ -\S+ \+(\d+)(?:,(\d+))? @@/.exec(line) ?? [];
     if (start === undefined) continue;
     const first = Number(start);
-    file.push(count === '0' ? { first, last: first + 1 } : { first, last: first + Number(count) - 1 });
+    file.push(
+      count === '0' ? { first, last: first + 1 } : { first, last: first + Number(count) - 1 },
+    );
   }
   return hunks;
 }

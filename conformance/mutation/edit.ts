@@ -1,6 +1,7 @@
 /**
- * Applies the edits of a mutant to a source file. Code is matched by tokens inside one named declaration, so formatting, comments and
- * changes to other functions do not affect a mutant. The explorer runs this in the browser, so it does not use the compiler.
+ * Applies the edits of a mutant to a source file. Code is matched by tokens inside one named
+ * declaration, so formatting, comments and changes to other functions do not affect a mutant. The
+ * explorer runs this in the browser, so it does not use the compiler.
  */
 
 interface NamedEdit {
@@ -12,7 +13,10 @@ interface NamedEdit {
   readonly imports?: Readonly<Record<string, readonly string[]>>;
 }
 
-/** Deletes a guard, which is a statement of the form `if (CONDITION) return ...;`, or replaces its condition. */
+/**
+ * Deletes a guard, which is a statement of the form `if (CONDITION) return ...;`, or replaces its
+ * condition.
+ */
 interface GuardEdit extends NamedEdit {
   /** The whole condition, or a part of it that no other guard of the function contains. */
   readonly guard: string;
@@ -26,7 +30,10 @@ interface CodeEdit extends NamedEdit {
   readonly replace: string;
 }
 
-/** Replaces the text at an offset. Generated mutants use this form, because they are made from the current file. */
+/**
+ * Replaces the text at an offset. Generated mutants use this form, because they are made from the
+ * current file.
+ */
 export interface TextEdit {
   readonly file: string;
   readonly at: number;
@@ -38,7 +45,11 @@ export interface TextEdit {
 export type Edit = GuardEdit | CodeEdit | TextEdit;
 
 /** The parts of a mutant that editing needs. */
-export type Edits = Edit & { readonly id: string; readonly title: string; readonly also?: readonly Edit[] };
+export type Edits = Edit & {
+  readonly id: string;
+  readonly title: string;
+  readonly also?: readonly Edit[];
+};
 
 /** A mutant no longer matches the source, so its bug is not tested. */
 export class StaleMutant extends Error {
@@ -88,34 +99,54 @@ export function locate(mutant: Edits, edit: Edit, text: string): Replacement {
 function replacementFor(edit: Edit, text: string): Replacement | string {
   if ('at' in edit) {
     const { at, find, replace } = edit;
-    return text.startsWith(find, at) ? { start: at, end: at + find.length, replace } : `the text that it replaces is no longer at ${at}`;
+    return text.startsWith(find, at)
+      ? { start: at, end: at + find.length, replace }
+      : `the text that it replaces is no longer at ${at}`;
   }
   const body = declarationTokens(text, edit.in);
   if (body.length === 0) return `the file does not declare ${edit.in}`;
   const found = 'guard' in edit ? replaceGuard(edit, body, text) : replaceCode(edit, body);
   if (typeof found === 'string') return found;
-  return isSameCode(text.slice(found.start, found.end), found.replace) ? `it changes nothing in ${edit.in}` : found;
+  return isSameCode(text.slice(found.start, found.end), found.replace)
+    ? `it changes nothing in ${edit.in}`
+    : found;
 }
 
-function replaceCode({ in: name, find, replace }: CodeEdit, body: readonly Token[]): Replacement | string {
+function replaceCode(
+  { in: name, find, replace }: CodeEdit,
+  body: readonly Token[],
+): Replacement | string {
   const [only, ...others] = occurrences(body, find);
   if (only !== undefined && others.length === 0) return { ...only, replace };
   return `\`${find}\` must occur once in ${name}, but occurs ${only === undefined ? 0 : others.length + 1} times`;
 }
 
-function replaceGuard({ in: name, guard, condition }: GuardEdit, body: readonly Token[], text: string): Replacement | string {
+function replaceGuard(
+  { in: name, guard, condition }: GuardEdit,
+  body: readonly Token[],
+  text: string,
+): Replacement | string {
   const guards = guardsIn(body);
-  const conditionOf = ({ condition: { start, end } }: Guard): string => text.slice(start, end).replace(/\s+/g, ' ');
+  const conditionOf = ({ condition: { start, end } }: Guard): string =>
+    text.slice(start, end).replace(/\s+/g, ' ');
   const exact = guards.filter((g) => isSameCode(conditionOf(g), guard));
-  const matches = exact.length > 0 ? exact : guards.filter((g) => occurrences(g.tokens, guard).length > 0);
+  const matches =
+    exact.length > 0 ? exact : guards.filter((g) => occurrences(g.tokens, guard).length > 0);
   const [only] = matches;
   if (only === undefined || matches.length > 1) {
-    const present = guards.length === 0 ? 'It has no guards.' : `Its guards are:${guards.map((g) => `\n  ${conditionOf(g)}`).join('')}`;
+    const present =
+      guards.length === 0
+        ? 'It has no guards.'
+        : `Its guards are:${guards.map((g) => `\n  ${conditionOf(g)}`).join('')}`;
     return `\`${guard}\` must match one guard of ${name}, but matches ${matches.length}. ${present}`;
   }
   if (condition !== undefined) return { ...only.condition, replace: condition };
   // The space after the guard is deleted too, so that no empty line is left.
-  return { start: only.start, end: text.length - text.slice(only.end).trimStart().length, replace: '' };
+  return {
+    start: only.start,
+    end: text.length - text.slice(only.end).trimStart().length,
+    replace: '',
+  };
 }
 
 interface Guard extends Span {
@@ -135,7 +166,9 @@ function guardsIn(body: readonly Token[]): readonly Guard[] {
   });
 }
 
-/** Returns the index of the next `wanted` token that is outside all brackets opened since `from`. */
+/**
+ * Returns the index of the next `wanted` token that is outside all brackets opened since `from`.
+ */
 function nextUnnested(tokens: readonly Token[], from: number, wanted: string): number {
   let depth = 0;
   for (const [n, { text }] of tokens.slice(from).entries()) {
@@ -147,7 +180,9 @@ function nextUnnested(tokens: readonly Token[], from: number, wanted: string): n
 }
 
 function withImports(text: string, imports: Readonly<Record<string, readonly string[]>>): string {
-  const present = tokenize((text.match(/^import [^;]*;/gm) ?? []).join('')).map((token) => token.text);
+  const present = tokenize((text.match(/^import [^;]*;/gm) ?? []).join('')).map(
+    (token) => token.text,
+  );
   const lines = Object.entries(imports).flatMap(([from, names]) => {
     const missing = names.filter((name) => !present.includes(name));
     return missing.length === 0 ? [] : [`import { ${missing.join(', ')} } from '${from}';\n`];
@@ -164,17 +199,31 @@ interface Token extends Span {
 const TOKEN =
   /\/\/.*|\/\*[\s\S]*?\*\/|'(?:\\.|[^'\n])*'|"(?:\\.|[^"\n])*"|`(?:\\.|[^`])*`|[\w$]+|\.\.\.|[=!]==|[-+<>]=|=>|&&|\|\||\?[?.]|\S/g;
 
-/** Splits code into tokens. Comments and trailing commas are dropped, because they do not change the meaning. */
+/**
+ * Splits code into tokens. Comments and trailing commas are dropped, because they do not change the
+ * meaning.
+ */
 function tokenize(code: string, offset: number = 0): readonly Token[] {
   return [...code.matchAll(TOKEN)]
     .filter(([text]) => !/^\/[/*]/.test(text))
-    .map(({ 0: text, index }) => ({ text, start: offset + index, end: offset + index + text.length }))
+    .map(({ 0: text, index }) => ({
+      text,
+      start: offset + index,
+      end: offset + index + text.length,
+    }))
     .filter(({ text }, i, all) => text !== ',' || !/^[)\]}]$/.test(all[i + 1]?.text ?? ''));
 }
 
-/** Returns the tokens of a top-level declaration. In formatted code, it ends before the next line that starts with a word or a comment. */
+/**
+ * Returns the tokens of a top-level declaration. In formatted code, it ends before the next line
+ * that starts with a word or a comment.
+ */
 function declarationTokens(text: string, name: string): readonly Token[] {
-  const heads = [...text.matchAll(/^(?:export )?(?:async )?(?:function\*?|const|class) ([\w$]+)[\s\S]*?(?=\n[\w/]|(?![\s\S]))/gm)];
+  const heads = [
+    ...text.matchAll(
+      /^(?:export )?(?:async )?(?:function\*?|const|class) ([\w$]+)[\s\S]*?(?=\n[\w/]|(?![\s\S]))/gm,
+    ),
+  ];
   // An overloaded function has several declarations with one name.
   return heads.filter((head) => head[1] === name).flatMap((head) => tokenize(head[0], head.index));
 }
@@ -183,7 +232,9 @@ function occurrences(tokens: readonly Token[], code: string): readonly Span[] {
   const wanted = tokenize(code);
   if (wanted.length === 0) return [];
   return tokens.flatMap((_, i) =>
-    wanted.every(({ text }, n) => tokens[i + n]?.text === text) ? [spanOf(tokens.slice(i, i + wanted.length))] : [],
+    wanted.every(({ text }, n) => tokens[i + n]?.text === text)
+      ? [spanOf(tokens.slice(i, i + wanted.length))]
+      : [],
   );
 }
 

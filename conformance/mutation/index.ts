@@ -15,5 +15,19 @@ export {
 } from './catalogue.ts';
 export { filesOf, mutate, StaleMutant } from './edit.ts';
 export { KINDS, type Kind, type SpecMutant } from './spec/mutants.ts';
-export { DEADLOCK, EVALUATION_ERROR, type Path, type PropertyWork, type SpecReport, workOf } from './spec/report.ts';
-export { type MutantReport, MutationSetupError, type MutationVerdict, overall, scoreOf, verdictByScore } from './verdict.ts';
+export {
+  DEADLOCK,
+  EVALUATION_ERROR,
+  type Path,
+  type PropertyWork,
+  type SpecReport,
+  workOf,
+} from './spec/report.ts';
+export {
+  type MutantReport,
+  MutationSetupError,
+  type MutationVerdict,
+  overall,
+  scoreOf,
+  verdictByScore,
+} from './verdict.ts';

@@ -9,7 +9,10 @@ export class MutationSetupError extends TlaError {
   }
 }
 
-/** A violated property, and the number of steps from an initial state to the violation. A shorter path may exist. */
+/**
+ * A violated property, and the number of steps from an initial state to the violation. A shorter
+ * path may exist.
+ */
 export interface Violation {
   readonly property: string;
   readonly depth: number;
@@ -32,7 +35,10 @@ export interface SharedFinding {
   readonly open: readonly number[];
 }
 
-/** The result for one mutant. It is `incomplete` if the mutant was neither caught nor shown to be identical, and `message` says why. */
+/**
+ * The result for one mutant. It is `incomplete` if the mutant was neither caught nor shown to be
+ * identical, and `message` says why.
+ */
 export interface MutantReport {
   readonly id: string;
   readonly title: string;
@@ -40,7 +46,10 @@ export interface MutantReport {
   readonly verdict: 'killed' | 'survived' | 'equivalent' | 'incomplete';
   /** The evidence for the verdict. */
   readonly by: string | undefined;
-  /** The number of steps from an initial state to the difference, or the number of levels explored if there is no difference. */
+  /**
+   * The number of steps from an initial state to the difference, or the number of levels explored
+   * if there is no difference.
+   */
   readonly depth: number | undefined;
   /** The models that were checked. The last one decided the verdict. */
   readonly models: readonly string[];
@@ -69,11 +78,21 @@ export function untriedReport(
   message?: string,
 ): MutantReport {
   const { id, title, control = false } = mutant;
-  const unmeasured = { by: undefined, depth: undefined, violation: undefined, models: [], states: 0, seconds: 0 };
+  const unmeasured = {
+    by: undefined,
+    depth: undefined,
+    violation: undefined,
+    models: [],
+    states: 0,
+    seconds: 0,
+  };
   return { id, title, control, verdict: 'incomplete', ...unmeasured, message };
 }
 
-/** The hash in the id of a generated mutant. @param seen counts equal changes, so that each gets its own id */
+/**
+ * The hash in the id of a generated mutant.
+ * @param seen counts equal changes, so that each gets its own id
+ */
 export function changeHash(seen: Map<string, number>, description: readonly string[]): string {
   const what = description.join('\n');
   const nth = seen.get(what) ?? 0;
@@ -95,20 +114,28 @@ const isFalseAlarm = (r: MutantReport): boolean => r.verdict === 'killed' && r.c
 export function overall(reports: readonly MutantReport[]): MutationVerdict {
   if (reports.some((r) => r.verdict === 'survived' && r.reason === undefined)) return 'survived';
   if (reports.some(isFalseAlarm)) return 'false-alarm';
-  return reports.length === 0 || reports.some((r) => r.verdict === 'incomplete') ? 'incomplete' : 'ok';
+  return reports.length === 0 || reports.some((r) => r.verdict === 'incomplete')
+    ? 'incomplete'
+    : 'ok';
 }
 
 /**
- * The percentage of killed mutants among all that are not equivalent, rounded down. An undecided mutant counts as not killed.
+ * The percentage of killed mutants among all that are not equivalent, rounded down. An undecided
+ * mutant counts as not killed.
  * @returns undefined if there is no such mutant
  */
 export function scoreOf(reports: readonly Pick<MutantReport, 'verdict'>[]): number | undefined {
   const scored = reports.filter((r) => r.verdict !== 'equivalent');
-  return scored.length === 0 ? undefined : Math.floor((100 * scored.filter((r) => r.verdict === 'killed').length) / scored.length);
+  return scored.length === 0
+    ? undefined
+    : Math.floor((100 * scored.filter((r) => r.verdict === 'killed').length) / scored.length);
 }
 
 /** The verdict if a score of `minScore` is enough. No score excuses a false alarm. */
-export function verdictByScore(reports: readonly MutantReport[], minScore: number): MutationVerdict {
+export function verdictByScore(
+  reports: readonly MutantReport[],
+  minScore: number,
+): MutationVerdict {
   if (reports.some(isFalseAlarm)) return 'false-alarm';
   return (scoreOf(reports) ?? 0) >= minScore ? 'ok' : 'survived';
 }

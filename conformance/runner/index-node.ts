@@ -32,9 +32,27 @@ export {
   sourceReader,
   unambiguous,
 } from './project/catalogue.ts';
-export { type ConfigModel, type Counts, configModel, type Expected, expectedResult } from './project/config-model.ts';
-export { bindingsAmong, bindingsBelow, type FoundBinding, repositoryFiles } from './project/find-bindings.ts';
-export { BINDING_FILES, bindingFileIn, isInLockstep, isUserProject, packageRoot, typedPath } from './project/folder.ts';
+export {
+  type ConfigModel,
+  type Counts,
+  configModel,
+  type Expected,
+  expectedResult,
+} from './project/config-model.ts';
+export {
+  bindingsAmong,
+  bindingsBelow,
+  type FoundBinding,
+  repositoryFiles,
+} from './project/find-bindings.ts';
+export {
+  BINDING_FILES,
+  bindingFileIn,
+  isInLockstep,
+  isUserProject,
+  packageRoot,
+  typedPath,
+} from './project/folder.ts';
 export { modelsBelow, modulesBelow, NOT_SEARCHED } from './project/folder-models.ts';
 export { loadInputs, modelInputs, readsData } from './project/inputs.ts';
 export {
@@ -50,7 +68,12 @@ export {
   textsOf,
 } from './project/manifest.ts';
 export { loadSharedModel, loadSharedModule } from './project/modules.ts';
-export { isChanged, type TranslatedFile, translateFile, writeTranslation } from './project/pluscal.ts';
+export {
+  isChanged,
+  type TranslatedFile,
+  translateFile,
+  writeTranslation,
+} from './project/pluscal.ts';
 export { hostedExplorer } from './project/settings.ts';
 export {
   configurationFile,
@@ -66,14 +89,34 @@ export {
   shownPlace,
   withShownPlace,
 } from './project/spec-files.ts';
-export { briefText, countsOf, refuseImpossible, uncheckedAfter, verdictOf, wrongCounts, wrongVerdict } from './project/unexpected.ts';
+export {
+  briefText,
+  countsOf,
+  refuseImpossible,
+  uncheckedAfter,
+  verdictOf,
+  wrongCounts,
+  wrongVerdict,
+} from './project/unexpected.ts';
 export { guardAt, returnTaken } from './replay/code-guard-node.ts';
-export { type Generating, generateTraces, RUNS, STEPS, type TraceOrigin } from './replay/generate-node.ts';
+export {
+  type Generating,
+  generateTraces,
+  RUNS,
+  STEPS,
+  type TraceOrigin,
+} from './replay/generate-node.ts';
 export { ReplayModel } from './replay/model.ts';
 export type { PlainReplayed } from './replay/plain-node.ts';
 export { type Replayed, Session } from './replay/session-node.ts';
 export { type Colors, colorsFor } from './report/colors.ts';
-export { coverageLine, coverageTable, type ProtocolCoverage, protocolCoverage, protocolTable } from './report/coverage.ts';
+export {
+  coverageLine,
+  coverageTable,
+  type ProtocolCoverage,
+  protocolCoverage,
+  protocolTable,
+} from './report/coverage.ts';
 export {
   cachedText,
   coverageFinding,
@@ -97,8 +140,20 @@ export { github, githubSummary, seeMarkdown } from './report/github.ts';
 export { junit } from './report/junit.ts';
 export { page, summary } from './report/page-node.ts';
 export { sarif } from './report/sarif-node.ts';
-export { type GroupReport, type LogsRequest, type LogsResult, validateLogs } from './validate/files-node.ts';
+export {
+  type GroupReport,
+  type LogsRequest,
+  type LogsResult,
+  validateLogs,
+} from './validate/files-node.ts';
 export type { OrdinaryOptions } from './validate/ordinary.ts';
 export { MAX_CANDIDATES } from './validate/pass.ts';
-export { loadWide, selectWithWide, unbounded, wideConfig, wideModelsOf, widened } from './wide/models-node.ts';
+export {
+  loadWide,
+  selectWithWide,
+  unbounded,
+  wideConfig,
+  wideModelsOf,
+  widened,
+} from './wide/models-node.ts';
 export { testWide } from './wide/test-node.ts';

@@ -1,5 +1,12 @@
 /** Compares code, traces and logs with a specification. These exports also run in a browser. */
-export { type Action, type Failure, type Fields, isFields, isList, type Json } from './adapters/contract.ts';
+export {
+  type Action,
+  type Failure,
+  type Fields,
+  isFields,
+  isList,
+  type Json,
+} from './adapters/contract.ts';
 export { pathsFile } from './adapters/export.ts';
 export { Unfinished } from './adapters/graph.ts';
 export { LiveModel } from './adapters/model.ts';
@@ -33,13 +40,28 @@ export { exportsOf, type TlaValue, tlaValue, typedAs } from './compare/cast.ts';
 export { CodeHash } from './compare/code-hash.ts';
 export { evaluate, type SpecState, StateCollector } from './compare/collector.ts';
 export { divergenceOf, pathStep } from './compare/divergence.ts';
-export { type Around, type LockstepOptions, lockstep, lockstepWaiting, type OnPair } from './compare/exhaustive.ts';
+export {
+  type Around,
+  type LockstepOptions,
+  lockstep,
+  lockstepWaiting,
+  type OnPair,
+} from './compare/exhaustive.ts';
 export { requireParts, unreadParts } from './compare/fit.ts';
 export { initialPairs, NOTHING } from './compare/initial.ts';
 export { STUTTER } from './compare/labels.ts';
 export { BindingError, suggestion } from './compare/misfit.ts';
 export { type PairCheck, pairCheck } from './compare/pair.ts';
-export { type Entry, invalidBy, type Keyed, pairA, pairB, Reached, type Sameness, stepHash } from './compare/reached.ts';
+export {
+  type Entry,
+  invalidBy,
+  type Keyed,
+  pairA,
+  pairB,
+  Reached,
+  type Sameness,
+  stepHash,
+} from './compare/reached.ts';
 export type {
   ClaimedSequence,
   Divergence,
@@ -98,19 +120,51 @@ export {
   vacuityOf,
 } from './project/claim.ts';
 export { moduleOfConfig, type Surroundings } from './project/config-module.ts';
-export { commentsOf, expectationText, expectText, isDirective, type Mark } from './project/expectation.ts';
+export {
+  commentsOf,
+  expectationText,
+  expectText,
+  isDirective,
+  type Mark,
+} from './project/expectation.ts';
 export { type Limits, limitsText } from './project/limits.ts';
 export { hasOverrides, type Overrides, refuseMisspelledOverrides } from './project/overrides.ts';
 export { Properties, propertyTitle, uncheckedProperties } from './project/properties.ts';
-export { allowsDeadlock, boundsText, namedSubject, type Subject, settingsOf, subjectOf } from './project/subject.ts';
+export {
+  allowsDeadlock,
+  boundsText,
+  namedSubject,
+  type Subject,
+  settingsOf,
+  subjectOf,
+} from './project/subject.ts';
 export { constantsIn, falseGuards, type Guard, guardText } from './replay/guards.ts';
-export { type NamedTrace, type ReplayFailure, type ReplayResult, replay, type TraceOutcome, type TraceResult } from './replay/index.ts';
+export {
+  type NamedTrace,
+  type ReplayFailure,
+  type ReplayResult,
+  replay,
+  type TraceOutcome,
+  type TraceResult,
+} from './replay/index.ts';
 export { failureText } from './replay/text.ts';
 export { codePlace, type SourceReader, sourceProblem } from './report/code-place.ts';
 export { definitionsIn } from './report/definitions.ts';
 export { type Difference, differences, messageText, stateDifferences } from './report/diff.ts';
-export { type Changes, changesOf, type DivergenceDocument, divergenceDocument, type StateValues } from './report/documents.ts';
-export { type Arrow, type Moment, type SpaceTime, type SpaceTimeStep, spaceTime } from './report/space-time.ts';
+export {
+  type Changes,
+  changesOf,
+  type DivergenceDocument,
+  divergenceDocument,
+  type StateValues,
+} from './report/documents.ts';
+export {
+  type Arrow,
+  type Moment,
+  type SpaceTime,
+  type SpaceTimeStep,
+  spaceTime,
+} from './report/space-time.ts';
 export {
   closestOutcomes,
   differenceLines,

@@ -1,6 +1,18 @@
-/** The folder of `--cache`. It has one file for each result, named after a digest of everything that the result depends on. */
+/**
+ * The folder of `--cache`. It has one file for each result, named after a digest of everything that
+ * the result depends on.
+ */
 import { randomUUID } from 'node:crypto';
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { join, resolve } from 'node:path';
 import { attempt } from './collections.ts';
 import { lockstepCommand } from './command-line.ts';
@@ -15,14 +27,22 @@ export interface CacheEntry<T> {
   keep(result: T): void;
 }
 
-/** The size of the folder in bytes. A file counts as at least `MIN_BYTES`, which bounds the number of files too. */
+/**
+ * The size of the folder in bytes. A file counts as at least `MIN_BYTES`, which bounds the number
+ * of files too.
+ */
 const MAX_BYTES = 2 ** 28;
 const MIN_BYTES = 2 ** 14;
 
-/** Matches the entries, and the drafts of a process that was killed. Other files are never deleted. */
+/**
+ * Matches the entries, and the drafts of a process that was killed. Other files are never deleted.
+ */
 const OWN_FILE = /^[\da-f]{64}\.lockstep(\.[\da-f-]{36})?$/;
 
-/** Errors in reading are ignored, because a file may be missing, damaged, read-only, or deleted by another process. */
+/**
+ * Errors in reading are ignored, because a file may be missing, damaged, read-only, or deleted by
+ * another process.
+ */
 export class ResultCache {
   readonly cwd: string;
   private readonly folder: string;
@@ -41,16 +61,23 @@ export class ResultCache {
     this.notes.add(why);
   }
 
-  /** @param options plain data that names the kind of result, and has every option that can change it */
+  /**
+   * @param options plain data that names the kind of result, and has every option that can change
+   *   it
+   */
   entry<T extends object>(options: unknown, ...inputs: readonly Inputs[]): CacheEntry<T> {
     const doubt = inputs.find((one) => typeof one === 'string');
     if (doubt !== undefined) return { keep: () => this.note(doubt) };
     const known = inputs.filter((one) => typeof one !== 'string');
     // Results contain commands for the user to run.
-    const key = sha256(toPortable(this.cwd, [options, lockstepCommand(), known.map(({ digest }) => digest)]));
+    const key = sha256(
+      toPortable(this.cwd, [options, lockstepCommand(), known.map(({ digest }) => digest)]),
+    );
     const file = join(this.folder, `${key}.lockstep`);
     const keep = (result: T): void => {
-      const edited = known.flatMap(({ times }) => [...times]).find(([path, time]) => changeTime(path) !== time);
+      const edited = known
+        .flatMap(({ times }) => [...times])
+        .find(([path, time]) => changeTime(path) !== time);
       if (edited === undefined) this.write(file, key, toPortable(this.cwd, result));
       else this.note(`${edited[0]} changed during the run`);
     };

@@ -1,7 +1,10 @@
 /** Small helpers for grouping, caching and calling. */
 
 /** Like `Map.groupBy`, which Node 20 lacks. */
-export function groupBy<T, K>(items: Iterable<T>, keyOf: (item: T) => K): ReadonlyMap<K, readonly [T, ...T[]]> {
+export function groupBy<T, K>(
+  items: Iterable<T>,
+  keyOf: (item: T) => K,
+): ReadonlyMap<K, readonly [T, ...T[]]> {
   const groups = new Map<K, [T, ...T[]]>();
   for (const item of items) {
     const key = keyOf(item);
@@ -19,7 +22,10 @@ export function uniqueBy<T>(items: readonly T[], keyOf: (item: T) => unknown): r
 
 type Defined = NonNullable<unknown> | null;
 
-/** Whether two lists can be paired up in some order. Lists that are already in the same order take linear time. */
+/**
+ * Whether two lists can be paired up in some order. Lists that are already in the same order take
+ * linear time.
+ */
 export function pairUp<L extends Defined, R extends Defined>(
   left: readonly L[],
   right: readonly R[],
@@ -36,12 +42,17 @@ export function pairUp<L extends Defined, R extends Defined>(
   /** For each item of `right`, the index of its partner in `left`, or -1. */
   const partners = right.map((_, i) => (i < inOrder ? i : -1));
   const moved = new Set<number>();
-  /** An item may fit several others. So if no free item fits, an earlier pair is broken up (an augmenting path). */
+  /**
+   * An item may fit several others. So if no free item fits, an earlier pair is broken up (an
+   * augmenting path).
+   */
   const place = (i: number): boolean => {
     let found = partners.findIndex((partner, at) => partner < 0 && fitsAt(i, at));
     if (found < 0) {
       moved.add(i);
-      found = partners.findIndex((partner, at) => partner >= 0 && !moved.has(partner) && fitsAt(i, at) && place(partner));
+      found = partners.findIndex(
+        (partner, at) => partner >= 0 && !moved.has(partner) && fitsAt(i, at) && place(partner),
+      );
     }
     if (found >= 0) partners[found] = i;
     return found >= 0;

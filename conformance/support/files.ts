@@ -17,7 +17,10 @@ import { basename, dirname, isAbsolute, join, relative, resolve, sep } from 'nod
 import { type TlaError, usageError } from '../checker/index.ts';
 import { errorCode, messageOf } from './text/message.ts';
 
-/** Writes a file atomically, by writing a temporary file and renaming it. @throws TlaError `usage` */
+/**
+ * Writes a file atomically, by writing a temporary file and renaming it.
+ * @throws TlaError `usage`
+ */
 export function writeWhole(cwd: string, path: string, text: string | Uint8Array): void {
   const target = resolve(cwd, path);
   const draft = join(dirname(target), `.${basename(target)}.${process.pid}.tmp`);
@@ -69,10 +72,14 @@ export function reason(error: unknown): string {
   }
 }
 
-/** Checks that an output file's path is usable, so that a long run does not fail at its end. @throws TlaError `usage` */
+/**
+ * Checks that an output file's path is usable, so that a long run does not fail at its end.
+ * @throws TlaError `usage`
+ */
 export function checkOutput(cwd: string, path: string): void {
   const folder = dirname(path);
-  if (!isFolder(cwd, folder)) throw usageError(`The file ${path} cannot be written: there is no folder ${folder}`);
+  if (!isFolder(cwd, folder))
+    throw usageError(`The file ${path} cannot be written: there is no folder ${folder}`);
   if (isFolder(cwd, path)) throw usageError(`The file ${path} cannot be written: it is a folder`);
 }
 
@@ -85,12 +92,16 @@ export function makeFolder(cwd: string, path: string): void {
   }
 }
 
-/** Checks that files can be written in a folder, without creating the folder. @throws TlaError `usage` */
+/**
+ * Checks that files can be written in a folder, without creating the folder.
+ * @throws TlaError `usage`
+ */
 export function checkWritable(cwd: string, path: string): void {
   const folder = resolve(cwd, path);
   let existing = folder;
   while (!existsSync(existing) && existing !== dirname(existing)) existing = dirname(existing);
-  const refusal = (why: string): TlaError => usageError(`The folder ${path} cannot be ${existing === folder ? 'written' : 'made'}: ${why}`);
+  const refusal = (why: string): TlaError =>
+    usageError(`The folder ${path} cannot be ${existing === folder ? 'written' : 'made'}: ${why}`);
   if (!isFolder(cwd, existing)) throw refusal('a part of the path is not a folder');
   try {
     accessSync(existing, constants.W_OK | constants.X_OK);
@@ -103,7 +114,10 @@ export function checkWritable(cwd: string, path: string): void {
 export function checkFolder(cwd: string, path: string): void {
   const found = statSync(resolve(cwd, path), { throwIfNoEntry: false });
   if (found === undefined) return checkOutput(cwd, join(dirname(path), 'behaviours'));
-  if (!found.isDirectory()) throw usageError(`The behaviours cannot be written to ${path}: it is a file; --simulate writes a folder`);
+  if (!found.isDirectory())
+    throw usageError(
+      `The behaviours cannot be written to ${path}: it is a file; --simulate writes a folder`,
+    );
 }
 
 /** Returns the path from a folder to a file, or undefined if the file is outside the folder. */

@@ -1,6 +1,11 @@
 /** The exports of this folder that need Node. */
 export { type CacheEntry, ResultCache } from './cache.ts';
-export { lockstepCommand, lockstepCommandIn, shellLine, withPlainCommands } from './command-line.ts';
+export {
+  lockstepCommand,
+  lockstepCommandIn,
+  shellLine,
+  withPlainCommands,
+} from './command-line.ts';
 export {
   checkFolder,
   checkOutput,
@@ -17,7 +22,14 @@ export { git } from './git.ts';
 export { BUILT, buildInputs, distDigest, type Inputs, inputsOf, sha256 } from './inputs.ts';
 export { folderOfProtocol, packageOf } from './package.ts';
 export type { JobContext } from './pool/messages.ts';
-export { answerOf, type Ending, POLL_MS, type PoolOptions, PoolWorker, runInPool } from './pool/pool.ts';
+export {
+  answerOf,
+  type Ending,
+  POLL_MS,
+  type PoolOptions,
+  PoolWorker,
+  runInPool,
+} from './pool/pool.ts';
 export {
   isPipe,
   keepPipe,
@@ -32,7 +44,18 @@ export {
 } from './read.ts';
 export { nodeGlobal } from './realm/global-node.ts';
 export { type Read, seenIn, withList } from './seen.ts';
-export { dropShare, foundIn, inOrder, randomShare, readShares, SHARDS, type Shard, type Shares, shareOf, writeShare } from './shards.ts';
+export {
+  dropShare,
+  foundIn,
+  inOrder,
+  randomShare,
+  readShares,
+  SHARDS,
+  type Shard,
+  type Shares,
+  shareOf,
+  writeShare,
+} from './shards.ts';
 export {
   ALONE,
   CONFORM_FLAGS,

@@ -21,7 +21,18 @@ export {
   xmlAttribute,
   xmlText,
 } from './text/escape.ts';
-export { alignColumns, bytes, counted, duration, grouped, joinBlocks, listOf, roundSeconds, sumOf, truncate } from './text/format.ts';
+export {
+  alignColumns,
+  bytes,
+  counted,
+  duration,
+  grouped,
+  joinBlocks,
+  listOf,
+  roundSeconds,
+  sumOf,
+  truncate,
+} from './text/format.ts';
 export { fingerprint } from './text/hash.ts';
 export { errorCode, INTERRUPTED, messageOf } from './text/message.ts';
 export { isLoopback } from './text/url.ts';

@@ -1,4 +1,6 @@
-/** Describes what a result depends on, so that `--cache` can tell whether the result still holds. */
+/**
+ * Describes what a result depends on, so that `--cache` can tell whether the result still holds.
+ */
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -7,17 +9,28 @@ import { getOrCompute } from '../checker/index.ts';
 import { folderOfProtocol, packageOf } from './package.ts';
 import { isBuilt } from './threads.ts';
 
-/** A digest, and the change times of the files that it covers. A string instead says why the inputs are not all known. */
-export type Inputs = { readonly digest: string; readonly times: ReadonlyMap<string, number | undefined> } | string;
+/**
+ * A digest, and the change times of the files that it covers. A string instead says why the inputs
+ * are not all known.
+ */
+export type Inputs =
+  | { readonly digest: string; readonly times: ReadonlyMap<string, number | undefined> }
+  | string;
 
 /** Like `JSON.stringify`, for data with maps. */
 export function toJson(data: unknown): string {
-  return JSON.stringify(data, (_, value: unknown) => (value instanceof Map ? { map: [...value] } : value));
+  return JSON.stringify(data, (_, value: unknown) =>
+    value instanceof Map ? { map: [...value] } : value,
+  );
 }
 
 export function fromJson<T>(text: string): T {
-  return JSON.parse(text, (_, value: { readonly map?: Iterable<readonly [string, unknown]> } | null): unknown =>
-    typeof value === 'object' && Array.isArray(value?.map) && Object.keys(value).length === 1 ? new Map(value.map) : value,
+  return JSON.parse(
+    text,
+    (_, value: { readonly map?: Iterable<readonly [string, unknown]> } | null): unknown =>
+      typeof value === 'object' && Array.isArray(value?.map) && Object.keys(value).length === 1
+        ? new Map(value.map)
+        : value,
   );
 }
 
@@ -31,13 +44,21 @@ export function changeTime(file: string): number | undefined {
 
 /** @param data plain data, which includes the content of `files` @param files absolute paths */
 export function inputsOf(cwd: string, data: unknown, files: readonly string[] = []): Inputs {
-  return { digest: sha256(toPortable(cwd, data)), times: new Map(files.map((file) => [file, changeTime(file)])) };
+  return {
+    digest: sha256(toPortable(cwd, data)),
+    times: new Map(files.map((file) => [file, changeTime(file)])),
+  };
 }
 
-/** The two folders that may be elsewhere in the next run, longest first. JSON never contains the marks that stand for them. */
+/**
+ * The two folders that may be elsewhere in the next run, longest first. JSON never contains the
+ * marks that stand for them.
+ */
 function marks(cwd: string): readonly (readonly [path: string, mark: string])[] {
   const inJson = (folder: string): string => JSON.stringify(join(folder, sep)).slice(1, -1);
-  return [[inJson(packageOf().root), '\u0001'] as const, [inJson(cwd), '\u0002'] as const].sort(([a], [b]) => b.length - a.length);
+  return [[inJson(packageOf().root), '\u0001'] as const, [inJson(cwd), '\u0002'] as const].sort(
+    ([a], [b]) => b.length - a.length,
+  );
 }
 
 /** JSON that stays the same if the project or Lockstep moves to another folder. */
@@ -54,17 +75,32 @@ export const BUILT: readonly string[] = ['src', 'conformance', 'chunks'];
 
 const digests = new Map<string, string>();
 
-/** A digest of the JavaScript in a package's `dist/`. It is computed once, because a process loads a module only once. */
+/**
+ * A digest of the JavaScript in a package's `dist/`. It is computed once, because a process loads a
+ * module only once.
+ */
 export function distDigest(root: string, folders: readonly string[] = ['.']): string {
   return getOrCompute(digests, root, () => {
     const below = (folder: string): readonly string[] =>
-      readdirSync(join(root, 'dist', folder), { recursive: true, encoding: 'utf8' }).map((name) => join(folder, name));
+      readdirSync(join(root, 'dist', folder), { recursive: true, encoding: 'utf8' }).map((name) =>
+        join(folder, name),
+      );
     const names = folders.flatMap(below).filter((name) => /\.[cm]?js$/.test(name));
-    return sha256(names.sort().reduce((all, name) => `${all}${name} ${sha256(readFileSync(join(root, 'dist', name)))}\n`, ''));
+    return sha256(
+      names
+        .sort()
+        .reduce(
+          (all, name) => `${all}${name} ${sha256(readFileSync(join(root, 'dist', name)))}\n`,
+          '',
+        ),
+    );
   });
 }
 
-/** The build writes this file. Its digests of the sources tell the protocols apart, which the bundled files do not. */
+/**
+ * The build writes this file. Its digests of the sources tell the protocols apart, which the
+ * bundled files do not.
+ */
 export const BUILD_RECORD = 'dist/digests.json';
 
 export interface BuildRecord {
@@ -78,21 +114,30 @@ export interface BuildRecord {
 function dependencyDigests(): readonly (string | undefined)[] {
   return ['immer', 'ts-pattern', 'jiti'].map((name) => {
     const folders = createRequire(import.meta.url).resolve.paths(name) ?? [];
-    const root = folders.map((folder) => join(folder, name)).find((folder) => existsSync(join(folder, 'dist')));
+    const root = folders
+      .map((folder) => join(folder, name))
+      .find((folder) => existsSync(join(folder, 'dist')));
     return root && distDigest(root);
   });
 }
 
-/** Lockstep's own code. The digests of the sources are the same on every machine that builds them. */
+/**
+ * Lockstep's own code. The digests of the sources are the same on every machine that builds them.
+ */
 export function buildDigest(): string {
   const { root } = packageOf();
   const file = join(root, BUILD_RECORD);
   if (!isBuilt() || !existsSync(file)) return 'not built';
   const { built, ...sources }: BuildRecord = JSON.parse(readFileSync(file, 'utf8'));
-  return distDigest(root, BUILT) === built ? sha256(JSON.stringify(sources)) : distDigest(root, BUILT);
+  return distDigest(root, BUILT) === built
+    ? sha256(JSON.stringify(sources))
+    : distDigest(root, BUILT);
 }
 
-/** Lockstep's own code, and the Node.js that runs it. @param protocol the built-in protocol that runs too, such as `raft` or `raft/step` */
+/**
+ * Lockstep's own code, and the Node.js that runs it.
+ * @param protocol the built-in protocol that runs too, such as `raft` or `raft/step`
+ */
 export function buildInputs(cwd: string, protocol?: string): Inputs {
   const { root } = packageOf();
   const file = join(root, BUILD_RECORD);
@@ -100,7 +145,17 @@ export function buildInputs(cwd: string, protocol?: string): Inputs {
   const { built, engine, protocols }: BuildRecord = JSON.parse(readFileSync(file, 'utf8'));
   const running = distDigest(root, BUILT);
   const own = protocol && (protocols[folderOfProtocol(protocol)] ?? running);
-  const node = [process.version, process.platform, process.arch, process.env.NODE_ENV, process.env.NODE_OPTIONS];
+  const node = [
+    process.version,
+    process.platform,
+    process.arch,
+    process.env.NODE_ENV,
+    process.env.NODE_OPTIONS,
+  ];
   // The record does not describe a build that was patched afterwards.
-  return inputsOf(cwd, [running === built ? [engine, own] : running, dependencyDigests(), node], [file]);
+  return inputsOf(
+    cwd,
+    [running === built ? [engine, own] : running, dependencyDigests(), node],
+    [file],
+  );
 }

@@ -1,4 +1,7 @@
-/** Reads this package's `package.json`, whose relative path differs between the sources and the build. */
+/**
+ * Reads this package's `package.json`, whose relative path differs between the sources and the
+ * build.
+ */
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -14,7 +17,10 @@ export interface Package {
   readonly parts: ReadonlyMap<string, string>;
 }
 
-/** The folder of a built-in protocol in spec/ and src/. For example, `raft/step` is in `raft`, and `basic-raft` is in `basic`. */
+/**
+ * The folder of a built-in protocol in spec/ and src/. For example, `raft/step` is in `raft`, and
+ * `basic-raft` is in `basic`.
+ */
 export function folderOfProtocol(name: string): string {
   return name.startsWith('basic-') ? 'basic' : name.replace(/\/.*/, '');
 }
@@ -26,7 +32,12 @@ function readPackage(): Package {
     const file = fileURLToPath(new URL(path, import.meta.url));
     const found = attempt((): Manifest => JSON.parse(readFileSync(file, 'utf8')));
     if (found?.name === 'lockstep-consensus')
-      return { root: dirname(file), version: String(found.version), bugs: issuesOf(found.repository), parts: partsOf(found.exports) };
+      return {
+        root: dirname(file),
+        version: String(found.version),
+        bugs: issuesOf(found.repository),
+        parts: partsOf(found.exports),
+      };
   }
   return { root: '', version: 'unknown', bugs: undefined, parts: new Map() };
 }
@@ -40,14 +51,20 @@ interface Manifest {
 
 function partsOf(exports: Manifest['exports'] = {}): Package['parts'] {
   const parts = Object.entries(exports).flatMap(([path, target]) =>
-    typeof target === 'string' ? [] : [[path, target.default.replace(/^\.\/dist\//, '').replace(/\.js$/, '.ts')] as const],
+    typeof target === 'string'
+      ? []
+      : [[path, target.default.replace(/^\.\/dist\//, '').replace(/\.js$/, '.ts')] as const],
   );
   return new Map(parts);
 }
 
-/** Derives the issue tracker's URL from `repository`, as npm does. A release fills that field in (.github/workflows/release.yml). */
+/**
+ * Derives the issue tracker's URL from `repository`, as npm does. A release fills that field in
+ * (.github/workflows/release.yml).
+ */
 export function issuesOf(repository: unknown): string | undefined {
-  if (typeof repository !== 'object' || repository === null || !('url' in repository)) return undefined;
+  if (typeof repository !== 'object' || repository === null || !('url' in repository))
+    return undefined;
   const [, address] = /^git\+(https:.*)\.git$/.exec(String(repository.url)) ?? [];
   return address === undefined ? undefined : `${address}/issues`;
 }

@@ -1,9 +1,19 @@
 /**
- * Reads the files that users name, whole or line by line. A file may be a pipe, which can be read only once, so the first read keeps its content
- * for later reads in this thread, and in the threads that it starts afterwards.
+ * Reads the files that users name, whole or line by line. A file may be a pipe, which can be read
+ * only once, so the first read keeps its content for later reads in this thread, and in the threads
+ * that it starts afterwards.
  */
 
-import { closeSync, mkdtempSync, openSync, readFileSync, readSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  readSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { getEnvironmentData, setEnvironmentData } from 'node:worker_threads';
@@ -12,7 +22,10 @@ import { reason } from './files.ts';
 import { decodeText, hasInvalidBytes, LineDecoder, NOT_UTF8 } from './text/decode.ts';
 import { errorCode } from './text/message.ts';
 
-/** Reads text that may have comments in any encoding, such as a specification. Its parser refuses invalid bytes elsewhere. */
+/**
+ * Reads text that may have comments in any encoding, such as a specification. Its parser refuses
+ * invalid bytes elsewhere.
+ */
 export function readTextFile(path: string): string {
   return decodeText(readBytes(path));
 }
@@ -25,12 +38,18 @@ export function readTextFile(path: string): string {
 export function readDataFile(path: string, comment?: RegExp): string {
   const text = readTextFile(path);
   if (!hasInvalidBytes(text)) return text;
-  const at = text.split('\n').findIndex((line) => hasInvalidBytes(line) && comment?.test(line) !== true);
+  const at = text
+    .split('\n')
+    .findIndex((line) => hasInvalidBytes(line) && comment?.test(line) !== true);
   if (at >= 0) throw new Error(`line ${at + 1} ${NOT_UTF8}`);
   return text;
 }
 
-/** `readTextFile` for a path that the user typed. @param what such as "The module" @throws TlaError `usage` */
+/**
+ * `readTextFile` for a path that the user typed.
+ * @param what such as "The module"
+ * @throws TlaError `usage`
+ */
 export function readText(cwd: string, path: string, what: string): string {
   return orUsageError(what, path, () => readTextFile(resolve(cwd, path)));
 }
@@ -52,10 +71,16 @@ export function readBytes(path: string): Uint8Array {
   return isPipe(path) ? Buffer.concat([...readPieces(path)]) : readFileSync(path);
 }
 
-/** The maximum line length in characters. Even the line in which a restarted server logs its whole log is shorter. */
+/**
+ * The maximum line length in characters. Even the line in which a restarted server logs its whole
+ * log is shorter.
+ */
 const LONGEST_LINE = 2 ** 27;
 
-/** Reads a file that may be larger than memory. The lines are those of `split`: the last one is empty unless the file ends within a line. */
+/**
+ * Reads a file that may be larger than memory. The lines are those of `split`: the last one is
+ * empty unless the file ends within a line.
+ */
 export function* readLines(path: string): Generator<string, void, void> {
   const decoder = new LineDecoder();
   let count = 0;
@@ -63,7 +88,8 @@ export function* readLines(path: string): Generator<string, void, void> {
     const lines = decoder.push(piece);
     count += lines.length;
     yield* lines;
-    if (decoder.pending > LONGEST_LINE) throw new Error(`line ${count + 1} has more than ${LONGEST_LINE} characters`);
+    if (decoder.pending > LONGEST_LINE)
+      throw new Error(`line ${count + 1} has more than ${LONGEST_LINE} characters`);
   }
   yield* decoder.end();
 }
@@ -76,7 +102,10 @@ export function* readPieces(path: string): Generator<Uint8Array, void, void> {
 
 const STANDARD = /^\/dev\/(?:stdin|fd\/(\d+))$/;
 
-/** Whether the file can be read only once. Paths of descriptors always count, because on some systems their readers share one position. */
+/**
+ * Whether the file can be read only once. Paths of descriptors always count, because on some
+ * systems their readers share one position.
+ */
 export function isPipe(path: string): boolean {
   const found = statSync(path, { throwIfNoEntry: false });
   return found !== undefined && !found.isDirectory() && (!found.isFile() || STANDARD.test(path));
@@ -85,10 +114,17 @@ export function isPipe(path: string): boolean {
 /** The content of a pipe: in memory, or the descriptor of a temporary file. */
 type Kept = readonly Uint8Array[] | number;
 
-/** A pipe's content stays in memory up to this many bytes, so that a password never reaches the disk. Larger content goes to a temporary file. */
+/**
+ * A pipe's content stays in memory up to this many bytes, so that a password never reaches the
+ * disk. Larger content goes to a temporary file.
+ */
 const IN_MEMORY = 2 ** 20;
 
-/** Reads a pipe to its end, unless that was done. Call it before starting threads that read the file. @returns undefined for an ordinary file */
+/**
+ * Reads a pipe to its end, unless that was done. Call it before starting threads that read the
+ * file.
+ * @returns undefined for an ordinary file
+ */
 export function keepPipe(path: string): Kept | undefined {
   if (!isPipe(path)) return undefined;
   const key = `lockstep pipe ${path}`;
@@ -104,8 +140,11 @@ function drain(path: string): Kept {
   let size = 0;
   let copy: number | undefined;
   const descriptor = STANDARD.exec(path);
-  // Linux cannot open a socket by its name, and Node gives a child process sockets for its standard streams.
-  for (const piece of descriptor === null ? piecesOfFile(path) : piecesOf(Number(descriptor[1] ?? 0), null)) {
+  // Linux cannot open a socket by its name, and Node gives a child process sockets for its standard
+  // streams.
+  for (const piece of descriptor === null
+    ? piecesOfFile(path)
+    : piecesOf(Number(descriptor[1] ?? 0), null)) {
     pieces.push(new Uint8Array(piece));
     size += piece.length;
     if (size <= IN_MEMORY) continue;

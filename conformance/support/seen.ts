@@ -1,4 +1,7 @@
-/** Records the inputs of a shard in a form that is the same on every machine, so that `merge` can compare them. */
+/**
+ * Records the inputs of a shard in a form that is the same on every machine, so that `merge` can
+ * compare them.
+ */
 import { readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { attempt } from './collections.ts';
@@ -23,14 +26,21 @@ export interface Seen extends Pick<Read, 'unknown'> {
   readonly others: readonly Digest[];
 }
 
-/** Returns undefined if there is no such file. Line endings do not count, because git may change them on checkout. */
+/**
+ * Returns undefined if there is no such file. Line endings do not count, because git may change
+ * them on checkout.
+ */
 function fileDigest(file: string): string | undefined {
-  return attempt(() => (isRegularFile(file) ? sha256(readFileSync(file, 'latin1').replaceAll('\r\n', '\n')) : undefined));
+  return attempt(() =>
+    isRegularFile(file) ? sha256(readFileSync(file, 'latin1').replaceAll('\r\n', '\n')) : undefined,
+  );
 }
 
 function shippedDigest(): string {
   const folder = join(packageOf().root, 'spec');
-  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) => /\.(tla|cfg)$/.test(name));
+  const names = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) =>
+    /\.(tla|cfg)$/.test(name),
+  );
   const digests = names.map((name) => fileDigest(join(folder, name)));
   return sha256(digests.sort().join());
 }
@@ -40,33 +50,48 @@ export function seenIn(cwd: string, reads: readonly Read[]): Seen {
   const own = new Map<string, string>();
   const others: Digest[] = [];
   const real = realpathSync(cwd);
-  for (const file of new Set(reads.flatMap(({ files }) => files.map((path) => resolve(cwd, path))))) {
+  for (const file of new Set(
+    reads.flatMap(({ files }) => files.map((path) => resolve(cwd, path))),
+  )) {
     const digest = fileDigest(file);
     if (digest === undefined) continue;
     const path = pathIn(cwd, file) ?? pathIn(real, file);
     // Libraries and packages may be installed anywhere.
-    if (path === undefined || path.split('/').includes('node_modules')) others.push([basename(file), digest]);
+    if (path === undefined || path.split('/').includes('node_modules'))
+      others.push([basename(file), digest]);
     else own.set(path, digest);
   }
   others.push(["Lockstep's build", buildDigest()], ["Lockstep's specifications", shippedDigest()]);
   return { own: [...own], others, unknown: reads.flatMap(({ unknown }) => unknown) };
 }
 
-/** Adds the list that the shards divide among them. @param items what the list contains, such as `models` */
+/**
+ * Adds the list that the shards divide among them.
+ * @param items what the list contains, such as `models`
+ */
 export function withList(seen: Seen, items: string, list: readonly unknown[]): Seen {
-  return { ...seen, others: [[`the list of ${items}`, sha256(JSON.stringify(list))], ...seen.others] };
+  return {
+    ...seen,
+    others: [[`the list of ${items}`, sha256(JSON.stringify(list))], ...seen.others],
+  };
 }
 
 /** The names of the inputs that differ, or that only one shard has. */
 export function differingInputs(a: Seen, b: Seen): readonly string[] {
   const lacking = (one: Seen, other: Seen): readonly string[] => {
     const known = new Set([...other.others, ...other.own].map(String));
-    return [...one.others, ...one.own].flatMap((entry) => (known.has(String(entry)) ? [] : entry[0]));
+    return [...one.others, ...one.own].flatMap((entry) =>
+      known.has(String(entry)) ? [] : entry[0],
+    );
   };
   return [...new Set([...lacking(a, b), ...lacking(b, a)])];
 }
 
-/** The files that are different in this folder now. A machine that only merges need not have them. */
+/**
+ * The files that are different in this folder now. A machine that only merges need not have them.
+ */
 export function changedSince(cwd: string, { own }: Seen): readonly string[] {
-  return own.flatMap(([path, digest]) => ((fileDigest(resolve(cwd, path)) ?? digest) === digest ? [] : path));
+  return own.flatMap(([path, digest]) =>
+    (fileDigest(resolve(cwd, path)) ?? digest) === digest ? [] : path,
+  );
 }

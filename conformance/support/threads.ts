@@ -2,26 +2,45 @@
 import { createRequire } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { getHeapStatistics } from 'node:v8';
-import { MessageChannel, type MessagePort, type ResourceLimits, receiveMessageOnPort, Worker } from 'node:worker_threads';
+import {
+  MessageChannel,
+  type MessagePort,
+  type ResourceLimits,
+  receiveMessageOnPort,
+  Worker,
+} from 'node:worker_threads';
 import { TlaError } from '../checker/index.ts';
 import { errorCode } from './text/message.ts';
 
-/** The stack size of threads, in megabytes. It is large because a specification's recursive operators become recursive JavaScript. */
+/**
+ * The stack size of threads, in megabytes. It is large because a specification's recursive
+ * operators become recursive JavaScript.
+ */
 export const STACK_MB = 64;
 
 /**
- * A V8 option that triples the threshold for optimizing a function. A specification compiles to thousands of functions, and for a small model optimizing
- * them took longer than checking it. Node.js 20 and later versions name the option differently.
+ * A V8 option that triples the threshold for optimizing a function. A specification compiles to
+ * thousands of functions, and for a small model optimizing them took longer than checking it.
+ * Node.js 20 and later versions name the option differently.
  */
 export const OPTIMIZE_LATER: string =
-  Number.parseInt(process.versions.v8, 10) < 12 ? '--interrupt-budget=200000' : '--invocation-count-for-turbofan=9000';
-
-/** For threads that compile hundreds of small models. On Node.js 20, optimizing still later saves about a sixth of their CPU time. */
-export const OPTIMIZE_LATER_STILL: string = OPTIMIZE_LATER.replace(/^(--interrupt-budget)=\d+$/, '$1=1000000');
+  Number.parseInt(process.versions.v8, 10) < 12
+    ? '--interrupt-budget=200000'
+    : '--invocation-count-for-turbofan=9000';
 
 /**
- * V8 flags for `conform`. It checks many small models, and the optimized code of one model is useless for the next, so V8 inlines less and
- * waits longer before it optimizes a large function. Versions after Node.js 20 do the latter by themselves.
+ * For threads that compile hundreds of small models. On Node.js 20, optimizing still later saves
+ * about a sixth of their CPU time.
+ */
+export const OPTIMIZE_LATER_STILL: string = OPTIMIZE_LATER.replace(
+  /^(--interrupt-budget)=\d+$/,
+  '$1=1000000',
+);
+
+/**
+ * V8 flags for `conform`. It checks many small models, and the optimized code of one model is
+ * useless for the next, so V8 inlines less and waits longer before it optimizes a large function.
+ * Versions after Node.js 20 do the latter by themselves.
  */
 export const CONFORM_FLAGS: readonly string[] = [
   OPTIMIZE_LATER,
@@ -30,22 +49,32 @@ export const CONFORM_FLAGS: readonly string[] = [
 ];
 
 /**
- * The limits of a thread that compares code with a specification. States of the code live for two levels of the search, so with the default
- * young generation the garbage collector copies most of them.
+ * The limits of a thread that compares code with a specification. States of the code live for two
+ * levels of the search, so with the default young generation the garbage collector copies most of
+ * them.
  */
 export const CONFORM_LIMITS: ResourceLimits = { maxYoungGenerationSizeMb: 192 };
 
 /** An error as plain data. */
 export type PackedError =
-  | { readonly k: 'tla'; readonly error: Pick<TlaError, 'errorClass' | 'message' | 'loc' | 'feature'> }
-  | { readonly k: 'other'; readonly name: string; readonly message: string; readonly stack: string | undefined };
+  | {
+      readonly k: 'tla';
+      readonly error: Pick<TlaError, 'errorClass' | 'message' | 'loc' | 'feature'>;
+    }
+  | {
+      readonly k: 'other';
+      readonly name: string;
+      readonly message: string;
+      readonly stack: string | undefined;
+    };
 
 export function packError(error: unknown): PackedError {
   if (error instanceof TlaError) {
     const { errorClass, message, loc, feature } = error;
     return { k: 'tla', error: { errorClass, message, loc, feature } };
   }
-  if (error instanceof Error) return { k: 'other', name: error.name, message: error.message, stack: error.stack };
+  if (error instanceof Error)
+    return { k: 'other', name: error.name, message: error.message, stack: error.stack };
   return { k: 'other', name: 'Error', message: String(error), stack: undefined };
 }
 
@@ -55,7 +84,8 @@ export function unpackError(packed: PackedError): Error {
     return new TlaError(errorClass, message, loc, feature);
   }
   // `outOfMemory` and `stackOverflow` recognize errors by their class.
-  const error = packed.name === 'RangeError' ? new RangeError(packed.message) : new Error(packed.message);
+  const error =
+    packed.name === 'RangeError' ? new RangeError(packed.message) : new Error(packed.message);
   error.name = packed.name;
   if (packed.stack !== undefined) error.stack = packed.stack;
   return error;
@@ -63,7 +93,10 @@ export function unpackError(packed: PackedError): Error {
 
 /** Whether an error means that memory ran out, which is reported as a limit and not as a bug. */
 export function outOfMemory(error: unknown): boolean {
-  return error instanceof RangeError && /array length|allocation|maximum size exceeded|invalid string length/i.test(error.message);
+  return (
+    error instanceof RangeError &&
+    /array length|allocation|maximum size exceeded|invalid string length/i.test(error.message)
+  );
 }
 
 /** Whether a thread ended because its heap was full. */
@@ -76,8 +109,8 @@ export function stackOverflow(error: unknown): boolean {
 }
 
 /**
- * Set this variable when the build is up to date. Threads and processes then run the built code, which loads three times as fast. The tests set it,
- * because they start hundreds of them.
+ * Set this variable when the build is up to date. Threads and processes then run the built code,
+ * which loads three times as fast. The tests set it, because they start hundreds of them.
  */
 const IS_BUILT = 'LOCKSTEP_BUILT';
 
@@ -86,7 +119,9 @@ export function isBuilt(): boolean {
   return !import.meta.url.endsWith('.ts') || process.env[IS_BUILT] !== undefined;
 }
 
-/** Returns the built module for a source file, or `undefined` if the build may be missing or stale. */
+/**
+ * Returns the built module for a source file, or `undefined` if the build may be missing or stale.
+ */
 function compiled(source: URL): URL | undefined {
   const module = source.href.replace(/\.ts$/, '.js');
   if (!import.meta.url.endsWith('.ts')) return new URL(module);
@@ -94,7 +129,10 @@ function compiled(source: URL): URL | undefined {
   return isBuilt() ? new URL(module.replace(root, `${root}dist/`)) : undefined;
 }
 
-/** Returns the URL from which a thread loads a module of this package. @param source as for `nodeArgs` */
+/**
+ * Returns the URL from which a thread loads a module of this package.
+ * @param source as for `nodeArgs`
+ */
 export function moduleAddress(source: URL): string {
   return (compiled(source) ?? source).href;
 }
@@ -102,13 +140,22 @@ export function moduleAddress(source: URL): string {
 /** Resolves the TypeScript loader from this package, because the file to load may be elsewhere. */
 const tsx = (): string => createRequire(import.meta.url).resolve('tsx');
 
-/** Returns Node's arguments for running a module. @param source the URL of its `.ts` file, relative to the caller's `import.meta.url` */
+/**
+ * Returns Node's arguments for running a module.
+ * @param source the URL of its `.ts` file, relative to the caller's `import.meta.url`
+ */
 export function nodeArgs(source: URL): readonly string[] {
   const module = compiled(source);
-  return module === undefined ? ['--import', pathToFileURL(tsx()).href, fileURLToPath(source)] : [fileURLToPath(module)];
+  return module === undefined
+    ? ['--import', pathToFileURL(tsx()).href, fileURLToPath(source)]
+    : [fileURLToPath(module)];
 }
 
-/** Returns the URL for a thread to run. It registers the loader if needed, because threads do not inherit it. @param source as for `nodeArgs` */
+/**
+ * Returns the URL for a thread to run. It registers the loader if needed, because threads do not
+ * inherit it.
+ * @param source as for `nodeArgs`
+ */
 export function threadProgram(source: URL): URL {
   const module = compiled(source);
   if (module !== undefined) return module;
@@ -119,12 +166,21 @@ export function threadProgram(source: URL): URL {
 }
 
 /** Starts a thread with as much memory as this one may have. */
-export function startThread(program: URL, workerData: unknown, limits: ResourceLimits = {}): Worker {
+export function startThread(
+  program: URL,
+  workerData: unknown,
+  limits: ResourceLimits = {},
+): Worker {
   const maxOldGenerationSizeMb = Math.floor(getHeapStatistics().heap_size_limit / 2 ** 20);
-  return new Worker(threadProgram(program), { workerData, resourceLimits: { stackSizeMb: STACK_MB, maxOldGenerationSizeMb, ...limits } });
+  return new Worker(threadProgram(program), {
+    workerData,
+    resourceLimits: { stackSizeMb: STACK_MB, maxOldGenerationSizeMb, ...limits },
+  });
 }
 
-/** Milliseconds until helper threads are started, because short jobs end before a thread is ready. */
+/**
+ * Milliseconds until helper threads are started, because short jobs end before a thread is ready.
+ */
 export const ALONE = 300;
 
 /** The broadcast channel on which the main thread learns that a helper has died. */
@@ -136,7 +192,8 @@ export interface Helper {
 }
 
 /**
- * Starts a helper thread. It reports through a port, so that this thread can poll it without returning to the event loop.
+ * Starts a helper thread. It reports through a port, so that this thread can poll it without
+ * returning to the event loop.
  * @param program its source file, which reads `start` and `port` from its `workerData`
  */
 export function startHelper(program: URL, start: unknown): Helper {
@@ -154,7 +211,8 @@ export function startHelper(program: URL, start: unknown): Helper {
 
 /** Passes a helper's pending messages to `take`. */
 export function hearHelper<Message>({ port }: Helper, take: (message: Message) => void): void {
-  for (let m = receiveMessageOnPort(port); m !== undefined; m = receiveMessageOnPort(port)) take(m.message);
+  for (let m = receiveMessageOnPort(port); m !== undefined; m = receiveMessageOnPort(port))
+    take(m.message);
 }
 
 /** Terminates a helper at once. */
@@ -172,7 +230,10 @@ export class Interrupted extends Error {
 }
 
 /** Runs `work` with a signal that aborts within 50 ms after `isStopped` becomes true. */
-export async function withAbortSignal<T>(isStopped: () => boolean, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+export async function withAbortSignal<T>(
+  isStopped: () => boolean,
+  work: (signal: AbortSignal) => Promise<T>,
+): Promise<T> {
   const controller = new AbortController();
   const timer = setInterval(() => isStopped() && controller.abort(), 50);
   try {

@@ -2,13 +2,25 @@
 
 import { type Model, orUndefined, type Source } from '../checker/index.ts';
 import { GZIP } from '../support/index.ts';
-import { APALACHE_JSON, APALACHE_MODULE, openApalacheJson, openApalacheModules } from './apalache.ts';
+import {
+  APALACHE_JSON,
+  APALACHE_MODULE,
+  openApalacheJson,
+  openApalacheModules,
+} from './apalache.ts';
 import { JsonParser } from './itf/json.ts';
 import { jsonError } from './itf/scanner.ts';
 import { isAuxiliary, KnownTexts, openItfTrace } from './itf/trace.ts';
 import { plainLog } from './log.ts';
 import { openJsonDump, openJsonLines, openJsonSequence } from './tlc-json.ts';
-import { COUNTEREXAMPLE, openCounterexamples, openSequences, openSimulations, SEQUENCE, SIMULATION } from './tlc-modules.ts';
+import {
+  COUNTEREXAMPLE,
+  openCounterexamples,
+  openSequences,
+  openSimulations,
+  SEQUENCE,
+  SIMULATION,
+} from './tlc-modules.ts';
 import { isOutput, openOutput, showsNoBehaviour } from './tlc-output.ts';
 import type { OpenTrace, RecordedTrace } from './trace.ts';
 
@@ -24,11 +36,13 @@ export interface NoTrace {
 /**
  * Parses the traces in a file, detecting the format from the content. The supported formats are:
  * - ITF and newline-delimited JSON
- * - TLC's output (also inside a CI log), the files of `-dumpTrace` and `-simulate`, and `_TTrace` modules
+ * - TLC's output (also inside a CI log), the files of `-dumpTrace` and `-simulate`, and `_TTrace`
+ *   modules
  * - Apalache's `.tla`, `.json` and `MC.out` files
  * @param path the name of the file in messages
  * @returns at least one trace; pass each to `decodeTrace`
- * @throws TlaError `usage`, with path, line and column, for a damaged trace or a format that contains no states
+ * @throws TlaError `usage`, with path, line and column, for a damaged trace or a format that
+ *   contains no states
  */
 export function openTraces(text: string, path: string): readonly OpenTrace[] {
   const format = formatOf(text);
@@ -38,12 +52,23 @@ export function openTraces(text: string, path: string): readonly OpenTrace[] {
   throw jsonError(path, text, 0, format.reason);
 }
 
-/** Decodes a trace's values for a model, so that `replay` can use it. @throws TlaError `usage` for a value that the model lacks */
+/**
+ * Decodes a trace's values for a model, so that `replay` can use it.
+ * @throws TlaError `usage` for a value that the model lacks
+ */
 export function decodeTrace(trace: OpenTrace, { heap, modelValues, module }: Model): RecordedTrace {
-  return trace.decode({ heap, modelValues, variables: new Set(module.variables.map(({ name }) => name)), texts: new KnownTexts() });
+  return trace.decode({
+    heap,
+    modelValues,
+    variables: new Set(module.variables.map(({ name }) => name)),
+    texts: new KnownTexts(),
+  });
 }
 
-/** Explains why `openTraces` would find no trace in a text. Returns undefined if the text is a trace, even a damaged one. */
+/**
+ * Explains why `openTraces` would find no trace in a text. Returns undefined if the text is a
+ * trace, even a damaged one.
+ */
 export function whyNoTrace(text: string): NoTrace | undefined {
   const format = formatOf(text);
   return typeof format === 'function' ? undefined : format;
@@ -55,11 +80,15 @@ const USE_DUMP = 'use -dumpTrace json or tla';
 const USE_BEHAVIOURS = `${USE_DUMP} for a counterexample, or -simulate file=PREFIX,num=N for random behaviours`;
 
 const UNKNOWN: NoTrace = {
-  reason: "this is not a trace: traces are ITF, TLC's output, or the trace files of TLC or Apalache",
+  reason:
+    "this is not a trace: traces are ITF, TLC's output, or the trace files of TLC or Apalache",
   holdsTrace: false,
 };
 
-const NO_BEHAVIOUR: NoTrace = { reason: `TLC's output shows no behaviour; ${USE_BEHAVIOURS}`, holdsTrace: false };
+const NO_BEHAVIOUR: NoTrace = {
+  reason: `TLC's output shows no behaviour; ${USE_BEHAVIOURS}`,
+  holdsTrace: false,
+};
 
 function unreadable(reason: string): NoTrace {
   return { reason, holdsTrace: true };
@@ -71,18 +100,45 @@ const FORMATS: readonly (readonly [RegExp, Reader | NoTrace])[] = [
   [COUNTEREXAMPLE, openCounterexamples],
   [SEQUENCE, openSequences],
   [APALACHE_MODULE, openApalacheModules],
-  [/^\s*-{4,} MODULE \w+_TTrace/, unreadable('this _TTrace module of TLC contains no states; it may be truncated')],
-  [/^.*\r?\n\s*\{\s*"(#meta|vars|counterexample)"/, unreadable('this JSON trace has other text before it; remove that text')],
-  [/^_next\(_idx\) ==/m, unreadable(`this is a file of -dumpTrace tlcaction, which lists actions but no states; ${USE_DUMP}`)],
-  [/^\s*digraph MyGraph \{/, unreadable(`this is a file of -dumpTrace dot, which does not name the variables; ${USE_DUMP}`)],
+  [
+    /^\s*-{4,} MODULE \w+_TTrace/,
+    unreadable('this _TTrace module of TLC contains no states; it may be truncated'),
+  ],
+  [
+    /^.*\r?\n\s*\{\s*"(#meta|vars|counterexample)"/,
+    unreadable('this JSON trace has other text before it; remove that text'),
+  ],
+  [
+    /^_next\(_idx\) ==/m,
+    unreadable(
+      `this is a file of -dumpTrace tlcaction, which lists actions but no states; ${USE_DUMP}`,
+    ),
+  ],
+  [
+    /^\s*digraph MyGraph \{/,
+    unreadable(`this is a file of -dumpTrace dot, which does not name the variables; ${USE_DUMP}`),
+  ],
   [
     /^\s*(strict )?digraph DiskGraph/,
-    { reason: `this is the state graph of -dump dot, not a behaviour; ${USE_BEHAVIOURS}`, holdsTrace: false },
+    {
+      reason: `this is the state graph of -dump dot, not a behaviour; ${USE_BEHAVIOURS}`,
+      holdsTrace: false,
+    },
   ],
-  [/^\s*State 1:\s/, { reason: `this is the list of all states of -dump, not a behaviour; ${USE_BEHAVIOURS}`, holdsTrace: false }],
+  [
+    /^\s*State 1:\s/,
+    {
+      reason: `this is the list of all states of -dump, not a behaviour; ${USE_BEHAVIOURS}`,
+      holdsTrace: false,
+    },
+  ],
   [
     /# APALACHE version: /,
-    { reason: "this is Apalache's log, which contains no states; use the .itf.json files in its output folder", holdsTrace: false },
+    {
+      reason:
+        "this is Apalache's log, which contains no states; use the .itf.json files in its output folder",
+      holdsTrace: false,
+    },
   ],
 ];
 
@@ -103,7 +159,9 @@ function textFormat(text: string): Reader | NoTrace {
   return FORMATS.find(([pattern]) => text.search(pattern) >= 0)?.[1] ?? UNKNOWN;
 }
 
-/** Detects a JSON format from the keys of the first object, and from whether another object follows. */
+/**
+ * Detects a JSON format from the keys of the first object, and from whether another object follows.
+ */
 function jsonReader(text: string): Reader | undefined {
   if (/^\s*\[\s*\{\s*"/.test(text)) return openJsonSequence;
   if (!/^\s*\{/.test(text)) return undefined;

@@ -1,7 +1,8 @@
 /**
- * Reads the traces that TLC writes as JSON. That format is lossy: sets and sequences both become arrays, and model values and
- * function keys become strings. Values are therefore matched instead of decoded. A state of the specification matches if TLC could
- * have written it as this JSON, so no type information is needed.
+ * Reads the traces that TLC writes as JSON. That format is lossy: sets and sequences both become
+ * arrays, and model values and function keys become strings. Values are therefore matched instead
+ * of decoded. A state of the specification matches if TLC could have written it as this JSON, so no
+ * type information is needed.
  */
 
 import {
@@ -21,7 +22,14 @@ import {
 import { attempt, getOrCompute, pairUp } from '../support/index.ts';
 import { canonicalJson, type JsonNode, member, parseJson, parseJsonLines } from './itf/json.ts';
 import { refuse } from './itf/scanner.ts';
-import { digitsOf, functionEntries, int32Of, recordOf, scalarOf, sequenceItems } from './itf/values.ts';
+import {
+  digitsOf,
+  functionEntries,
+  int32Of,
+  recordOf,
+  scalarOf,
+  sequenceItems,
+} from './itf/values.ts';
 import { type NodeParts, openCounterexample, openSequence } from './tlc-text.ts';
 import {
   type Decoding,
@@ -45,7 +53,8 @@ const lossy: Decoding<JsonNode> = (source, model) => {
 const JSON_PARTS: NodeParts<JsonNode> = {
   items: (node) => (node.kind === 'array' ? node.items : undefined),
   fields: (node) => (node.kind === 'object' ? node.entries : undefined),
-  integer: (node) => (node.kind === 'number' && /^\d+$/.test(node.text) ? Number(node.text) : undefined),
+  integer: (node) =>
+    node.kind === 'number' && /^\d+$/.test(node.text) ? Number(node.text) : undefined,
   string: (node) => (node.kind === 'string' ? node.value : undefined),
   text: canonicalJson,
   decoding: lossy,
@@ -63,16 +72,20 @@ export function openJsonSequence(source: Source): OpenTrace {
 }
 
 /**
- * Opens newline-delimited JSON with one state per line. The field `_action` may contain the action's name or TLC's record for it.
+ * Opens newline-delimited JSON with one state per line. The field `_action` may contain the
+ * action's name or TLC's record for it.
  * @throws TlaError `usage`
  */
 export function openJsonLines(source: Source): OpenTrace {
-  const states = parseJsonLines(source.text, source.path).map((node, index): WrittenState<JsonNode> => {
-    if (node.kind !== 'object') refuse(source, node, 'a line must be an object with the variables of a state');
-    const values = new Map([...node.entries].filter(([name]) => name !== ACTION));
-    const action = index === 0 ? undefined : actionOf(source, node.entries.get(ACTION));
-    return { at: node.at, index, action, values };
-  });
+  const states = parseJsonLines(source.text, source.path).map(
+    (node, index): WrittenState<JsonNode> => {
+      if (node.kind !== 'object')
+        refuse(source, node, 'a line must be an object with the variables of a state');
+      const values = new Map([...node.entries].filter(([name]) => name !== ACTION));
+      const action = index === 0 ? undefined : actionOf(source, node.entries.get(ACTION));
+      return { at: node.at, index, action, values };
+    },
+  );
   return openStates(source, states, undefined, lossy);
 }
 
@@ -83,7 +96,10 @@ function actionOf(source: Source, node: JsonNode | undefined): WrittenAction<Jso
   return { name: name.value, parameters: [] };
 }
 
-/** The notation of one JSON trace. It assigns an id to each distinct JSON value, and matches TLA+ values against those. */
+/**
+ * The notation of one JSON trace. It assigns an id to each distinct JSON value, and matches TLA+
+ * values against those.
+ */
 class LossyJson implements Notation {
   private readonly source: Source;
   private readonly model: TraceModel;
@@ -97,7 +113,10 @@ class LossyJson implements Notation {
     this.model = model;
   }
 
-  /** Returns the id of a JSON value. @throws TlaError `usage` for JSON that TLC would never write */
+  /**
+   * Returns the id of a JSON value.
+   * @throws TlaError `usage` for JSON that TLC would never write
+   */
   idOf(node: JsonNode): number {
     return getOrCompute(this.numbers, canonicalJson(node), () => {
       this.validate(node);
@@ -116,7 +135,8 @@ class LossyJson implements Notation {
   valueLike(told: number, like: Id): Id {
     const node = this.nodes[told];
     if (node === undefined) return like;
-    // The guess may fail, for example on a set of incomparable elements. The raw JSON is still useful in a report.
+    // The guess may fail, for example on a set of incomparable elements. The raw JSON is still
+    // useful in a report.
     return attempt(() => this.read(node, like)) ?? this.model.heap.str(canonicalJson(node));
   }
 
@@ -140,10 +160,15 @@ class LossyJson implements Notation {
     switch (heap.kind(value)) {
       case K_SEQ:
         return (
-          node.kind === 'array' && node.items.length === heap.len(value) && node.items.every((x, i) => this.fits(x, heap.fnValue(value, i)))
+          node.kind === 'array' &&
+          node.items.length === heap.len(value) &&
+          node.items.every((x, i) => this.fits(x, heap.fnValue(value, i)))
         );
       case K_SET:
-        return node.kind === 'array' && pairUp(elementsOf(heap, value), node.items, (x, item) => this.fits(item, x));
+        return (
+          node.kind === 'array' &&
+          pairUp(elementsOf(heap, value), node.items, (x, item) => this.fits(item, x))
+        );
       case K_REC:
       case K_FN:
         return node.kind === 'object' && this.fitsFunction(node.entries, value);
@@ -161,7 +186,10 @@ class LossyJson implements Notation {
     });
   }
 
-  /** Finds the entry for a key that TLC formats differently, such as a set with its elements in another order. */
+  /**
+   * Finds the entry for a key that TLC formats differently, such as a set with its elements in
+   * another order.
+   */
   private entryOf(entries: ReadonlyMap<string, JsonNode>, key: Id): JsonNode | undefined {
     for (const [text, node] of entries) if (this.keyValue(text) === key) return node;
     return undefined;
@@ -191,7 +219,9 @@ class LossyJson implements Notation {
         return heap.int(Number(node.text));
       case 'string': {
         const isString = like !== undefined && heap.kind(like) === K_STR;
-        return modelValues.has(node.value) && !isString ? heap.model(node.value) : heap.str(node.value);
+        return modelValues.has(node.value) && !isString
+          ? heap.model(node.value)
+          : heap.str(node.value);
       }
       case 'array':
         return this.readArray(node.items, like);
@@ -204,7 +234,9 @@ class LossyJson implements Notation {
     const { heap } = this.model;
     if (like !== undefined && heap.isSet(like) && heap.isEnumerable(like)) {
       const elements = elementsOf(heap, heap.norm(like));
-      const values = items.map((item) => this.read(item, elements.find((x) => this.fits(item, x)) ?? elements[0]));
+      const values = items.map((item) =>
+        this.read(item, elements.find((x) => this.fits(item, x)) ?? elements[0]),
+      );
       return setOf(heap, values);
     }
     const similar = like !== undefined && heap.isSeq(like) ? sequenceItems(heap, like) : [];
@@ -215,12 +247,19 @@ class LossyJson implements Notation {
   private readObject(entries: ReadonlyMap<string, JsonNode>, like: Id | undefined): Id {
     const { heap } = this.model;
     const kind = like === undefined ? undefined : heap.kind(like);
-    const similar = like !== undefined && (kind === K_REC || kind === K_FN) ? functionEntries(heap, like) : [];
+    const similar =
+      like !== undefined && (kind === K_REC || kind === K_FN) ? functionEntries(heap, like) : [];
     const values = new Map(similar.map(([key, value]) => [keyText(heap, key), value]));
-    const read = ([key, node]: readonly [string, JsonNode]): readonly [string, Id] => [key, this.read(node, values.get(key))];
+    const read = ([key, node]: readonly [string, JsonNode]): readonly [string, Id] => [
+      key,
+      this.read(node, values.get(key)),
+    ];
     const fields = [...entries].map(read);
     if (kind !== K_FN) return recordOf(heap, new Map(fields));
-    return functionOf(heap, new Map(fields.map(([key, value]) => [this.keyValue(key) ?? heap.str(key), value])));
+    return functionOf(
+      heap,
+      new Map(fields.map(([key, value]) => [this.keyValue(key) ?? heap.str(key), value])),
+    );
   }
 }
 

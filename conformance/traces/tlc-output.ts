@@ -1,4 +1,7 @@
-/** Reads the counterexamples in TLC's console output, with or without `-tool`. Apalache's `MC.out` files imitate the output of `-tool`. */
+/**
+ * Reads the counterexamples in TLC's console output, with or without `-tool`. Apalache's `MC.out`
+ * files imitate the output of `-tool`.
+ */
 
 import type { Source } from '../checker/index.ts';
 import { openApalacheStates } from './apalache.ts';
@@ -18,20 +21,28 @@ const HEADING = new RegExp(String.raw`^[ \t]*(?:${NUMBERED}|${BACK}|${INITIAL})$
 
 const BANNER = /^[ \t]*(?:TLC2 Version |@!@!@STARTMSG )/m;
 
-/** Returns true for TLC's output, or for an excerpt that contains the first state of a behaviour. */
+/**
+ * Returns true for TLC's output, or for an excerpt that contains the first state of a behaviour.
+ */
 export function isOutput(text: string): boolean {
   return BANNER.test(text) || /^[ \t]*State 1: </m.test(text);
 }
 
 /** Returns true if every run in the output finished without printing a behaviour. */
 export function showsNoBehaviour(text: string): boolean {
-  return text.search(HEADING) < 0 && !/The (following )?behavior (up to|constitutes)/.test(text) && unfinishedRun(text) === undefined;
+  return (
+    text.search(HEADING) < 0 &&
+    !/The (following )?behavior (up to|constitutes)/.test(text) &&
+    unfinishedRun(text) === undefined
+  );
 }
 
 /** Returns the offset at which the first unfinished run of TLC breaks off, if there is one. */
 function unfinishedRun(text: string): number | undefined {
   let isRunning = false;
-  for (const { index, 1: start } of text.matchAll(/^[ \t]*(?:(TLC2 Version )|Finished(?: in |\. \())/gm)) {
+  for (const { index, 1: start } of text.matchAll(
+    /^[ \t]*(?:(TLC2 Version )|Finished(?: in |\. \())/gm,
+  )) {
     if (isRunning && start !== undefined) return index;
     isRunning = start !== undefined;
   }
@@ -44,17 +55,28 @@ interface Behaviour {
 }
 
 /**
- * Opens the behaviours in TLC's output. There may be several, from `-continue` or from several runs. @throws TlaError `usage` if
- * there is none
+ * Opens the behaviours in TLC's output. There may be several, from `-continue` or from several
+ * runs.
+ * @throws TlaError `usage` if there is none
  */
 export function openOutput(source: Source): readonly OpenTrace[] {
   const { path, text } = source;
   const cut = unfinishedRun(text);
-  if (cut !== undefined) throw jsonError(path, text, cut, "TLC's output ends before TLC did; it may be truncated");
+  if (cut !== undefined)
+    throw jsonError(path, text, cut, "TLC's output ends before TLC did; it may be truncated");
   const behaviours = behavioursOf(source);
-  if (behaviours.length === 0) throw jsonError(path, text, 0, 'the output lacks the states of its behaviour; it may be truncated');
-  if (/^[ \t]*Created by Apalache /m.test(text)) return behaviours.map(({ states }) => openApalacheStates(source, states));
-  return behaviours.map(({ states, loop }) => openStates(source, completed(source, states), loop, tlaText));
+  if (behaviours.length === 0)
+    throw jsonError(
+      path,
+      text,
+      0,
+      'the output lacks the states of its behaviour; it may be truncated',
+    );
+  if (/^[ \t]*Created by Apalache /m.test(text))
+    return behaviours.map(({ states }) => openApalacheStates(source, states));
+  return behaviours.map(({ states, loop }) =>
+    openStates(source, completed(source, states), loop, tlaText),
+  );
 }
 
 function behavioursOf(source: Source): readonly Behaviour[] {
@@ -67,16 +89,24 @@ function behavioursOf(source: Source): readonly Behaviour[] {
     const wayBack = backHow ?? /^ Back to state:?(.*)/.exec(how)?.[1];
     const action = (): WrittenAction<TlaNode> | undefined => {
       const written = wayBack ?? how;
-      return written.trim() === '' ? undefined : printedAction(new ValueReader(source, end - written.length));
+      return written.trim() === ''
+        ? undefined
+        : printedAction(new ValueReader(source, end - written.length));
     };
     if (index === 0 && wayBack === undefined) behaviours.push({ states: [] });
     const last = behaviours.at(-1);
-    if (last === undefined) throw jsonError(source.path, source.text, at, `the behaviour begins with state ${index + 1}`);
+    if (last === undefined)
+      throw jsonError(source.path, source.text, at, `the behaviour begins with state ${index + 1}`);
     if (wayBack !== undefined) last.loop = { at, to: index, action: action() };
     // A "Stuttering" heading has no state after it.
     else if (how.trim() !== 'Stuttering') {
       const reader = new ValueReader(source, end);
-      last.states.push({ at, index, action: index === 0 ? undefined : action(), ...stateAt(source, reader) });
+      last.states.push({
+        at,
+        index,
+        action: index === 0 ? undefined : action(),
+        ...stateAt(source, reader),
+      });
       if (tool !== undefined) reader.need('@!@!@ENDMSG');
     }
   }

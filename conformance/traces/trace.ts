@@ -1,4 +1,7 @@
-/** The types that all trace readers share, and the checks that turn a list of parsed states into a trace. */
+/**
+ * The types that all trace readers share, and the checks that turn a list of parsed states into a
+ * trace.
+ */
 
 import type { Heap, Id, Source } from '../checker/index.ts';
 import { getOrCompute } from '../support/index.ts';
@@ -18,13 +21,16 @@ export interface TraceModel {
 }
 
 /**
- * Interprets the values of a trace in a lossy format, where the same text can mean several values. Such a trace contains the
- * notation's own ids instead of heap ids.
+ * Interprets the values of a trace in a lossy format, where the same text can mean several values.
+ * Such a trace contains the notation's own ids instead of heap ids.
  */
 export interface Notation {
   /** Returns true if the heap value could have been written as the trace's value `told`. */
   matches(told: number, value: Id): boolean;
-  /** Converts a value of the trace to a heap value, using the similar value `like` to resolve ambiguities. */
+  /**
+   * Converts a value of the trace to a heap value, using the similar value `like` to resolve
+   * ambiguities.
+   */
   valueLike(told: number, like: Id): Id;
   toText(told: number): string;
 }
@@ -40,7 +46,10 @@ export interface RecordedTrace extends ItfTrace {
 export interface OpenTrace {
   /** The names to which each state gives a value. */
   readonly vars: readonly string[];
-  /** The names in `vars` that may be a tool's own variables or constants. Decoding drops them unless the specification declares them. */
+  /**
+   * The names in `vars` that may be a tool's own variables or constants. Decoding drops them unless
+   * the specification declares them.
+   */
   readonly extras: readonly string[];
   /** The line of the file on which each state begins, counted from 1. */
   readonly lines: readonly number[];
@@ -75,10 +84,14 @@ export interface WrittenLoop<N> {
 }
 
 /** Creates the decoder of a format's values for one model. */
-export type Decoding<N> = (source: Source, model: TraceModel) => { readonly value: (node: N) => Id; readonly notation?: Notation };
+export type Decoding<N> = (
+  source: Source,
+  model: TraceModel,
+) => { readonly value: (node: N) => Id; readonly notation?: Notation };
 
 /**
- * Builds a trace from parsed states. A lasso gets one more state, which repeats the first state of the loop.
+ * Builds a trace from parsed states. A lasso gets one more state, which repeats the first state of
+ * the loop.
  * @throws TlaError `usage` if a state is missing, or its variables differ from the first state's
  */
 export function openStates<N>(
@@ -92,7 +105,8 @@ export function openStates<N>(
   if (first === undefined) refuse(source, { at: 0 }, 'the trace has no state');
   const vars = [...first.values.keys()];
   written.forEach((state, i) => {
-    if (state.index !== i) refuse(source, state, `this is state ${state.index + 1}, where state ${i + 1} is expected`);
+    if (state.index !== i)
+      refuse(source, state, `this is state ${state.index + 1}, where state ${i + 1} is expected`);
     checkVariables(source, state, vars);
   });
   const states = loop === undefined ? written : [...written, loopState(source, written, loop)];
@@ -106,17 +120,29 @@ export function openStates<N>(
     const decoded = states.map(
       ({ index, action, values }): ItfState => ({
         index,
-        action: action === undefined ? undefined : { name: action.name, parameters: action.parameters.map(value) },
+        action:
+          action === undefined
+            ? undefined
+            : { name: action.name, parameters: action.parameters.map(value) },
         values: kept.flatMap((name) => values.get(name) ?? []).map(once),
       }),
     );
-    return { vars: kept, lines, states: decoded, loop: undefined, description: undefined, ...(notation === undefined ? {} : { notation }) };
+    return {
+      vars: kept,
+      lines,
+      states: decoded,
+      loop: undefined,
+      description: undefined,
+      ...(notation === undefined ? {} : { notation }),
+    };
   };
   return { vars, extras, lines, decode };
 }
 
 /** Splits the states of concatenated files into separate behaviours. */
-export function splitAtFirstStates<N>(states: readonly WrittenState<N>[]): readonly (readonly WrittenState<N>[])[] {
+export function splitAtFirstStates<N>(
+  states: readonly WrittenState<N>[],
+): readonly (readonly WrittenState<N>[])[] {
   const starts = [0, ...states.flatMap(({ index }, i) => (index === 0 && i > 0 ? [i] : []))];
   return starts.map((start, i) => states.slice(start, starts[i + 1]));
 }
@@ -124,13 +150,24 @@ export function splitAtFirstStates<N>(states: readonly WrittenState<N>[]): reado
 function checkVariables<N>(source: Source, state: WrittenState<N>, vars: readonly string[]): void {
   const here = [...state.values.keys()];
   const missing = vars.find((name) => !state.values.has(name));
-  if (missing !== undefined) refuse(source, state, `state ${state.index + 1} lacks ${missing}; the file may be truncated`);
+  if (missing !== undefined)
+    refuse(source, state, `state ${state.index + 1} lacks ${missing}; the file may be truncated`);
   const unknown = here.find((name) => !vars.includes(name));
-  if (unknown !== undefined) refuse(source, state, `state ${state.index + 1} has the variable ${unknown}, which the first one lacks`);
+  if (unknown !== undefined)
+    refuse(
+      source,
+      state,
+      `state ${state.index + 1} has the variable ${unknown}, which the first one lacks`,
+    );
 }
 
-function loopState<N>(source: Source, states: readonly WrittenState<N>[], loop: WrittenLoop<N>): WrittenState<N> {
+function loopState<N>(
+  source: Source,
+  states: readonly WrittenState<N>[],
+  loop: WrittenLoop<N>,
+): WrittenState<N> {
   const target = states[loop.to];
-  if (target === undefined) refuse(source, loop, `the trace goes back to state ${loop.to + 1}, which it does not have`);
+  if (target === undefined)
+    refuse(source, loop, `the trace goes back to state ${loop.to + 1}, which it does not have`);
   return { at: loop.at, index: states.length, action: loop.action, values: target.values };
 }

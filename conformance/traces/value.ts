@@ -1,9 +1,18 @@
 /**
- * Parses TLA+ values as TLC prints them: integers, strings, booleans, model values, sets, intervals, tuples, records and functions.
- * The module parser is not used, because traces contain many values and it would nest the `@@` of a large function thousands deep.
+ * Parses TLA+ values as TLC prints them: integers, strings, booleans, model values, sets,
+ * intervals, tuples, records and functions. The module parser is not used, because traces contain
+ * many values and it would nest the `@@` of a large function thousands deep.
  */
 
-import { functionOf, type Heap, type Id, type Source, sequenceOf, setOf, TlaError } from '../checker/index.ts';
+import {
+  functionOf,
+  type Heap,
+  type Id,
+  type Source,
+  sequenceOf,
+  setOf,
+  TlaError,
+} from '../checker/index.ts';
 import { hasInvalidBytes, NOT_UTF8 } from '../support/index.ts';
 import { refuse, Scanner } from './itf/scanner.ts';
 import { decodeName, int32Of, recordOf } from './itf/values.ts';
@@ -47,10 +56,14 @@ export function textOfNode(node: TlaNode): string {
 }
 
 /**
- * Converts Apalache's `SetAsFun({<<key, value>>})` to a function and `Variant("Tag", value)` to a record. Returns undefined for other
- * calls.
+ * Converts Apalache's `SetAsFun({<<key, value>>})` to a function and `Variant("Tag", value)` to a
+ * record. Returns undefined for other calls.
  */
-export function apalacheCall(at: number, name: string, [first, second]: readonly TlaNode[]): TlaNode | undefined {
+export function apalacheCall(
+  at: number,
+  name: string,
+  [first, second]: readonly TlaNode[],
+): TlaNode | undefined {
   if (name === 'Variant' && first?.k === 'str' && second !== undefined)
     return { k: 'record', at, fields: new Map([[first.value, second]]) };
   if (name !== 'SetAsFun' || first?.k !== 'set') return undefined;
@@ -64,14 +77,26 @@ export function apalacheCall(at: number, name: string, [first, second]: readonly
 /** A TLA+ identifier. It may begin with a digit. */
 export const NAME: RegExp = /[\p{L}\p{Nd}_]*\p{L}[\p{L}\p{Nd}_]*/uy;
 const INTEGER = /-?\d+(?![\p{L}\p{Nd}_])/uy;
-const ESCAPES: Readonly<Record<string, string>> = { '"': '"', '\\': '\\', t: '\t', n: '\n', f: '\f', r: '\r' };
+const ESCAPES: Readonly<Record<string, string>> = {
+  '"': '"',
+  '\\': '\\',
+  t: '\t',
+  n: '\n',
+  f: '\f',
+  r: '\r',
+};
 
-/** Reads values from a text, one after another. Every error is a TlaError of class 'usage' with path, line and column. */
+/**
+ * Reads values from a text, one after another. Every error is a TlaError of class 'usage' with
+ * path, line and column.
+ */
 export class ValueReader extends Scanner {
   value(): TlaNode {
     return this.nested(() => {
       const from = this.single();
-      return from.k === 'int' && this.take('..') ? { k: 'interval', at: from.at, from, to: this.single() } : from;
+      return from.k === 'int' && this.take('..')
+        ? { k: 'interval', at: from.at, from, to: this.single() }
+        : from;
     });
   }
 
@@ -93,10 +118,16 @@ export class ValueReader extends Scanner {
     const word = this.match(NAME) ?? this.expected('a value');
     if (word === 'TRUE' || word === 'FALSE') return { k: 'bool', at, value: word === 'TRUE' };
     if (word === 'SUBSET' || word === 'UNION')
-      this.fail('this large set is printed as a formula; use -dumpTrace json, which lists its elements', at);
+      this.fail(
+        'this large set is printed as a formula; use -dumpTrace json, which lists its elements',
+        at,
+      );
     if (this.text[this.at] !== '(') return { k: 'name', at, name: word };
     this.at++;
-    return apalacheCall(at, word, this.list(')')) ?? this.fail(`${word}(...) does not give a value that can be read`, at);
+    return (
+      apalacheCall(at, word, this.list(')')) ??
+      this.fail(`${word}(...) does not give a value that can be read`, at)
+    );
   }
 
   private string(start: number): string {
@@ -104,8 +135,10 @@ export class ValueReader extends Scanner {
     let value = '';
     for (;;) {
       const c = text[this.at++];
-      if (c === '"') return hasInvalidBytes(value) ? this.fail(`this string ${NOT_UTF8}`, start) : value;
-      if (c === undefined || c === '\n') this.fail('this string is not closed; the file may be truncated', start);
+      if (c === '"')
+        return hasInvalidBytes(value) ? this.fail(`this string ${NOT_UTF8}`, start) : value;
+      if (c === undefined || c === '\n')
+        this.fail('this string is not closed; the file may be truncated', start);
       value += c === '\\' ? this.escaped() : c;
     }
   }
@@ -114,7 +147,8 @@ export class ValueReader extends Scanner {
   private escaped(): string {
     const { text } = this;
     const digits = /^u([0-9a-f]{4})/.exec(text.slice(this.at, this.at + 5))?.[1];
-    if (digits === undefined) return ESCAPES[text[this.at++] ?? ''] ?? this.fail('invalid escape in a string', this.at - 2);
+    if (digits === undefined)
+      return ESCAPES[text[this.at++] ?? ''] ?? this.fail('invalid escape in a string', this.at - 2);
     this.at += 5;
     return String.fromCharCode(Number.parseInt(digits, 16));
   }
@@ -123,7 +157,8 @@ export class ValueReader extends Scanner {
     const fields = new Map<string, TlaNode>();
     do {
       const name = this.match(NAME) ?? this.expected('the name of a field');
-      if (fields.has(name)) this.fail(`the field ${name} occurs twice in this record`, this.at - name.length);
+      if (fields.has(name))
+        this.fail(`the field ${name} occurs twice in this record`, this.at - name.length);
       this.need('|->');
       fields.set(name, this.value());
     } while (this.take(','));
@@ -157,7 +192,10 @@ export interface ValueContext {
   readonly quotesModelValues?: boolean;
 }
 
-/** Converts a parsed value to a heap value. @throws TlaError `usage` for an unknown model value or a set of incomparable elements */
+/**
+ * Converts a parsed value to a heap value.
+ * @throws TlaError `usage` for an unknown model value or a set of incomparable elements
+ */
 export function decodeTla(context: ValueContext, node: TlaNode): Id {
   const mark = context.heap.begin();
   try {
@@ -171,14 +209,17 @@ export function decodeTla(context: ValueContext, node: TlaNode): Id {
 
 function decode(context: ValueContext, node: TlaNode): Id {
   const { heap } = context;
-  const items = (nodes: readonly TlaNode[]): readonly Id[] => nodes.map((item) => decode(context, item));
+  const items = (nodes: readonly TlaNode[]): readonly Id[] =>
+    nodes.map((item) => decode(context, item));
   switch (node.k) {
     case 'int':
       return heap.int(int32Of(context.source, node, node.text));
     case 'bool':
       return node.value ? 2 : 0;
     case 'str':
-      return context.quotesModelValues === true ? decodeName(heap, context.modelValues, node.value) : heap.str(node.value);
+      return context.quotesModelValues === true
+        ? decodeName(heap, context.modelValues, node.value)
+        : heap.str(node.value);
     case 'name':
       if (context.modelValues?.has(node.name) === false)
         return refuse(context.source, node, `${node.name} is not a model value of this model`);
@@ -188,7 +229,10 @@ function decode(context: ValueContext, node: TlaNode): Id {
     case 'tuple':
       return sequenceOf(heap, items(node.items));
     case 'record':
-      return recordOf(heap, new Map([...node.fields].map(([name, value]) => [name, decode(context, value)])));
+      return recordOf(
+        heap,
+        new Map([...node.fields].map(([name, value]) => [name, decode(context, value)])),
+      );
     case 'function':
       return decodeFunction(context, node.pairs);
     case 'interval':
@@ -196,19 +240,29 @@ function decode(context: ValueContext, node: TlaNode): Id {
   }
 }
 
-function decodeFunction(context: ValueContext, pairs: readonly (readonly [TlaNode, TlaNode])[]): Id {
+function decodeFunction(
+  context: ValueContext,
+  pairs: readonly (readonly [TlaNode, TlaNode])[],
+): Id {
   const values = new Map<Id, Id>();
   for (const [key, value] of pairs) {
     const x = decode(context, key);
-    // `f @@ g` would keep the left value, but TLC never repeats a key, so a repeated key means that the trace is damaged.
-    if (values.has(x)) return refuse(context.source, key, `the key ${context.heap.toText(x)} occurs twice in this function`);
+    // `f @@ g` would keep the left value, but TLC never repeats a key, so a repeated key means that
+    // the trace is damaged.
+    if (values.has(x))
+      return refuse(
+        context.source,
+        key,
+        `the key ${context.heap.toText(x)} occurs twice in this function`,
+      );
     values.set(x, decode(context, value));
   }
   return functionOf(context.heap, values);
 }
 
 function decodeInterval(context: ValueContext, from: TlaNode, to: TlaNode): Id {
-  if (from.k !== 'int' || to.k !== 'int') return refuse(context.source, to, 'an interval has two integers');
+  if (from.k !== 'int' || to.k !== 'int')
+    return refuse(context.source, to, 'an interval has two integers');
   const a = int32Of(context.source, from, from.text);
   const b = int32Of(context.source, to, to.text);
   const set = context.heap.interval(a, b);

@@ -4,12 +4,25 @@ export { checkFolderJob, errorRow, type FolderJob, type Row } from './check/fold
 export { simulationWords } from './check/limited.ts';
 export { withInnerNames } from './check/names.ts';
 export { type Parsed, parseEach } from './check/parse.ts';
-export { type CheckFlags, type CheckTask, pickFlags, seededCommand, TLC_PORT } from './check/question.ts';
+export {
+  type CheckFlags,
+  type CheckTask,
+  pickFlags,
+  seededCommand,
+  TLC_PORT,
+} from './check/question.ts';
 export { checkTask, taskInputs } from './check/task.ts';
 export { vacuityProblem } from './check/vacuity.ts';
 export { claim, MAX_LISTED_MODELS, total, wordOf } from './conform/claim.ts';
 export { conformReport } from './conform/findings.ts';
-export { cacheEntries, compareAll, longestFirst, type Observer, replayAll, replayJobCount } from './conform/jobs.ts';
+export {
+  cacheEntries,
+  compareAll,
+  longestFirst,
+  type Observer,
+  replayAll,
+  replayJobCount,
+} from './conform/jobs.ts';
 export { catalogueFor, isBindingFile, isBindingPath, isOwnModel } from './conform/load.ts';
 export {
   byModel,
@@ -28,16 +41,41 @@ export {
   warningsOf,
 } from './conform/model-report.ts';
 export type { Difference, Field, Outcome } from './crosscheck/compare.ts';
-export { type Absent, modelsNamed, openEngines, repeatArguments, SIZES, type Size } from './crosscheck/models-node.ts';
-export { type CrosscheckVerdict, crosscheck, overall, type Report, type Subject } from './crosscheck/run.ts';
+export {
+  type Absent,
+  modelsNamed,
+  openEngines,
+  repeatArguments,
+  SIZES,
+  type Size,
+} from './crosscheck/models-node.ts';
+export {
+  type CrosscheckVerdict,
+  crosscheck,
+  overall,
+  type Report,
+  type Subject,
+} from './crosscheck/run.ts';
 export { saveConfig } from './first-run/config-edits.ts';
 export { type ExistingTools, existingTools, type Mention } from './first-run/existing-tools.ts';
 export { parseTargets } from './first-run/parse-targets.ts';
-export { type Obstacle, PROPOSAL_KINDS, type Proposal, type TrialContext } from './first-run/proposals.ts';
+export {
+  type Obstacle,
+  PROPOSAL_KINDS,
+  type Proposal,
+  type TrialContext,
+} from './first-run/proposals.ts';
 export { type Trial, type TrialHost, tryModels, withProposals } from './first-run/trials.ts';
 export { projectFrom } from './init/from-spec.ts';
 export { LANGUAGES, type Language, libraryFor } from './init/language.ts';
-export { APPLICATION, EXAMPLES, type Example, filesOf, type ProjectFile, writeProject } from './init/project.ts';
+export {
+  APPLICATION,
+  EXAMPLES,
+  type Example,
+  filesOf,
+  type ProjectFile,
+  writeProject,
+} from './init/project.ts';
 export { raftProject } from './init/raft.ts';
 export { survey } from './init/survey.ts';
 export { addParseRows, PATH as WORKFLOW_PATH, workflowFor } from './init/workflow.ts';
@@ -51,7 +89,15 @@ export type { StepOutcome } from './review/examples-node.ts';
 export type { ModelChange, ModelReview } from './review/job.ts';
 export type { Counterpart, Side } from './review/places-node.ts';
 export type { ReviewWatcher } from './review/request.ts';
-export { type ActionChange, changesOf, defaultEntryIn, type Review, type ReviewVerdict, runReview, verdictOf } from './review/run-node.ts';
+export {
+  type ActionChange,
+  changesOf,
+  defaultEntryIn,
+  type Review,
+  type ReviewVerdict,
+  runReview,
+  verdictOf,
+} from './review/run-node.ts';
 export { askApalache } from './tla-to-ts/apalache-node.ts';
 export { generateTypes, missingType } from './tla-to-ts/emit.ts';
 export { runAsTlc } from './tlc/run.ts';

@@ -15,7 +15,9 @@ const parts = [
   { text: 'API', link: '/api/index.html', target: '_self' },
 ];
 
-const tla = JSON.parse(readFileSync(new URL('../../scripts/site/tla.tmLanguage.json', import.meta.url), 'utf8'));
+const tla = JSON.parse(
+  readFileSync(new URL('../../scripts/site/tla.tmLanguage.json', import.meta.url), 'utf8'),
+);
 
 export default defineConfig({
   title: 'Lockstep',
@@ -34,10 +36,12 @@ export default defineConfig({
     publicDir: apart,
     plugins: [
       {
-        // What renders the pages imports vue: from here, where it is installed, not from where a document stands.
+        // What renders the pages imports vue: from here, where it is installed, not from where a
+        // document stands.
         name: 'vue-of-the-site',
         enforce: 'pre',
-        resolveId: (source, _, { ssr }) => (ssr === true && /^vue(\/|$)/.test(source) ? { id: source, external: true } : null),
+        resolveId: (source, _, { ssr }) =>
+          ssr === true && /^vue(\/|$)/.test(source) ? { id: source, external: true } : null,
       },
     ],
   },
@@ -47,7 +51,8 @@ export default defineConfig({
     config: (md) => {
       // Vue would read a set of sets, such as {{s1}, {s2}}, as an expression.
       md.core.ruler.push('literal-code', ({ tokens }) => {
-        for (const token of tokens.flatMap(({ children }) => children ?? [])) if (token.type === 'code_inline') token.attrSet('v-pre', '');
+        for (const token of tokens.flatMap(({ children }) => children ?? []))
+          if (token.type === 'code_inline') token.attrSet('v-pre', '');
       });
       md.core.ruler.push('links-of-the-repository', ({ tokens, env }) => {
         // The index of the search renders the pages, too, and needs no links.
@@ -65,7 +70,9 @@ export default defineConfig({
   },
   themeConfig: {
     search: { provider: 'local' },
-    nav: parts.filter(({ link }) => URL.canParse(link) || existsSync(`${apart}${link.replace(/#.*/, '')}`)),
+    nav: parts.filter(
+      ({ link }) => URL.canParse(link) || existsSync(`${apart}${link.replace(/#.*/, '')}`),
+    ),
     sidebar: contents(root).map(({ items, ...section }) => ({ ...section, items: [...items] })),
     outline: { level: [2, 3] },
     docFooter: { prev: false, next: false },

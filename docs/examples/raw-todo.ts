@@ -1,4 +1,6 @@
-/** A replicated to-do list on the low level of the library. docs/library.md explains how to run it. */
+/**
+ * A replicated to-do list on the low level of the library. docs/library.md explains how to run it.
+ */
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import * as fs from 'node:fs';
@@ -10,24 +12,33 @@ import { createRawNode, type Message, type Ready } from 'lockstep-consensus/repl
 const [name = 'a'] = process.argv.slice(2);
 const ports: Record<string, number> = { a: 7001, b: 7002, c: 7003 };
 
-// Transport. The port is taken first, so that a second process of this name ends before it touches the files.
+// Transport. The port is taken first, so that a second process of this name ends before it touches
+// the files.
 const server = createServer((request, response) => {
   const received = text(request).then((body) => node.receive(JSON.parse(body)));
-  received.then(work, (error) => console.error(`bad message: ${error}`)).finally(() => response.end());
+  received
+    .then(work, (error) => console.error(`bad message: ${error}`))
+    .finally(() => response.end());
 });
 await once(server.listen(ports[name], '127.0.0.1'), 'listening');
 function send(message: Message): void {
-  const request = { method: 'POST', body: JSON.stringify(message), signal: AbortSignal.timeout(5000) };
+  const request = {
+    method: 'POST',
+    body: JSON.stringify(message),
+    signal: AbortSignal.timeout(5000),
+  };
   fetch(`http://127.0.0.1:${ports[message.to]}`, request).catch(() => {}); // The protocol repeats what is lost.
 }
 
-// Storage. One line holds one write, so a write is all or nothing. Each start compacts the file into one line.
+// Storage. One line holds one write, so a write is all or nothing. Each start compacts the file
+// into one line.
 const file = `${name}.store`;
 const stored = new Map<string, string>();
 const lines = fs.existsSync(file) ? fs.readFileSync(file, 'utf8').trimEnd().split('\n') : [];
 for (const [n, line] of lines.entries()) {
   try {
-    for (const { key, value } of JSON.parse(line)) value === undefined ? stored.delete(key) : stored.set(key, value);
+    for (const { key, value } of JSON.parse(line))
+      value === undefined ? stored.delete(key) : stored.set(key, value);
   } catch (error) {
     if (n === 0 || n < lines.length - 1) throw error; // A crash can tear only the last appended line.
   }
@@ -69,7 +80,8 @@ function work(): void {
     const { applied, first } = node.status();
     if (applied - first >= 100) node.snapshot(applied, JSON.stringify(items));
   }
-  if (role !== node.status().role) console.log(`${name} (process ${process.pid}): ${node.status().role}`);
+  if (role !== node.status().role)
+    console.log(`${name} (process ${process.pid}): ${node.status().role}`);
   role = node.status().role;
 }
 setInterval(() => {

@@ -1,4 +1,6 @@
-/** Keeps one comment of a pull request up to date. https://docs.github.com/en/rest/issues/comments */
+/**
+ * Keeps one comment of a pull request up to date. https://docs.github.com/en/rest/issues/comments
+ */
 import { createHash } from 'node:crypto';
 
 /** GitHub rejects a comment of more than 65,536 characters. */
@@ -17,17 +19,24 @@ const OLD_MARKER = '<!-- lockstep review -->';
 /**
  * Creates the comment, or replaces the one that an earlier run wrote.
  * @param {PullRequest} pull
- * @param {readonly string[]} identity tells this use of the action from others in the same pull request
+ * @param {readonly string[]} identity tells this use of the action from others in the same pull
+ *   request
  * @param {string} text
  */
 export async function writeComment(pull, identity, text) {
   const marker = `<!-- lockstep ${createHash('sha256').update(JSON.stringify(identity)).digest('hex').slice(0, 16)} -->`;
   const whole = `${marker}\n${text}`;
-  const body = whole.length <= MAX_LENGTH ? whole : whole.slice(0, whole.lastIndexOf('\n', MAX_LENGTH - CUT.length)) + CUT;
+  const body =
+    whole.length <= MAX_LENGTH
+      ? whole
+      : whole.slice(0, whole.lastIndexOf('\n', MAX_LENGTH - CUT.length)) + CUT;
   const issues = `repos/${pull.repository}/issues`;
   const comments = await ownComments(pull, `${issues}/${pull.number}/comments`);
-  const [earlier] = [marker, OLD_MARKER].flatMap((start) => comments.filter((comment) => comment.body?.startsWith(start)));
-  if (earlier === undefined) await request(pull, 'POST', `${issues}/${pull.number}/comments`, { body });
+  const [earlier] = [marker, OLD_MARKER].flatMap((start) =>
+    comments.filter((comment) => comment.body?.startsWith(start)),
+  );
+  if (earlier === undefined)
+    await request(pull, 'POST', `${issues}/${pull.number}/comments`, { body });
   else await request(pull, 'PATCH', `${issues}/comments/${earlier.id}`, { body });
 }
 
@@ -46,7 +55,9 @@ async function ownComments(pull, path) {
     const found = await request(pull, 'GET', `${path}?per_page=${PER_PAGE}&page=${page}`);
     comments.push(...JSON.parse(found));
   }
-  return comments.filter(({ user }) => (me === undefined ? user?.type === 'Bot' : user?.login === JSON.parse(me).login));
+  return comments.filter(({ user }) =>
+    me === undefined ? user?.type === 'Bot' : user?.login === JSON.parse(me).login,
+  );
 }
 
 /**
@@ -59,11 +70,16 @@ async function ownComments(pull, path) {
 async function request({ api, token }, method, path, content) {
   const response = await fetch(`${api}/${path}`, {
     method,
-    headers: { accept: 'application/vnd.github+json', authorization: `Bearer ${token}`, 'content-type': 'application/json' },
+    headers: {
+      accept: 'application/vnd.github+json',
+      authorization: `Bearer ${token}`,
+      'content-type': 'application/json',
+    },
     body: content === undefined ? null : JSON.stringify(content),
     signal: AbortSignal.timeout(30_000),
   });
   const text = await response.text();
-  if (!response.ok) throw new Error(`GitHub answered ${method} ${path} with status ${response.status}`);
+  if (!response.ok)
+    throw new Error(`GitHub answered ${method} ${path} with status ${response.status}`);
   return text;
 }

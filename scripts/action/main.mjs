@@ -1,5 +1,6 @@
 /**
- * The GitHub action (action.yml). It is JavaScript without dependencies, because a runner neither installs nor builds an action.
+ * The GitHub action (action.yml). It is JavaScript without dependencies, because a runner neither
+ * installs nor builds an action.
  * https://docs.github.com/en/actions/reference/workflows-and-actions/metadata-syntax
  */
 import { spawnSync } from 'node:child_process';
@@ -10,7 +11,8 @@ import { writeComment } from './comment.mjs';
 
 const { env } = process;
 const input = (/** @type {string} */ name) => (env[`INPUT_${name.toUpperCase()}`] ?? '').trim();
-const textOf = (/** @type {string} */ file) => (existsSync(file) ? readFileSync(file, 'utf8') : undefined);
+const textOf = (/** @type {string} */ file) =>
+  existsSync(file) ? readFileSync(file, 'utf8') : undefined;
 
 /**
  * Appends to a file of the runner.
@@ -29,7 +31,8 @@ function annotate(level, message) {
   console.log(`::${level} title=Lockstep::${message.replace(/[%\r\n]/g, encodeURIComponent)}`);
 }
 
-const messageOf = (/** @type {unknown} */ error) => (error instanceof Error ? error.message : String(error));
+const messageOf = (/** @type {unknown} */ error) =>
+  error instanceof Error ? error.message : String(error);
 
 /** Makes a folder that no earlier step of the job has used. @param {string} name */
 function newFolder(name) {
@@ -51,17 +54,27 @@ function runLockstep() {
   // A file of an earlier run must not pass for this run's result.
   for (const file of [markdown, summary]) rmSync(file, { force: true });
   // Reports would print the path of the action's own copy, which exists only on the runner.
-  const passed = { ...(isOwnCopy && { LOCKSTEP_COMMAND: 'lockstep' }), ...env, INPUT_TOKEN: undefined };
-  const { status, signal, error } = spawnSync(program, words, { cwd, env: passed, stdio: ['ignore', 'inherit', 'inherit'] });
+  const passed = {
+    ...(isOwnCopy && { LOCKSTEP_COMMAND: 'lockstep' }),
+    ...env,
+    INPUT_TOKEN: undefined,
+  };
+  const { status, signal, error } = spawnSync(program, words, {
+    cwd,
+    env: passed,
+    stdio: ['ignore', 'inherit', 'inherit'],
+  });
   if (error !== undefined) throw new Error(`${program} could not be started: ${error.message}`);
   const ending = status === null ? `was stopped by ${signal}` : `ended with exit code ${status}`;
-  if (!existsSync(sarif)) throw new Error(`Lockstep ${ending}, and wrote no report. The log of the step shows why.`);
+  if (!existsSync(sarif))
+    throw new Error(`Lockstep ${ending}, and wrote no report. The log of the step shows why.`);
 
   append('GITHUB_OUTPUT', `report=${report}\nsarif=${sarif}`);
   process.stdout.write(textOf(annotations) ?? '');
   // A review that fails writes no comment, but its report explains the failure.
   const review = run === 'review' ? (textOf(markdown) ?? textOf(summary)) : undefined;
-  if (run === 'review' && review === undefined) throw new Error(`Lockstep ${ending}, and wrote no review. The log of the step shows why.`);
+  if (run === 'review' && review === undefined)
+    throw new Error(`Lockstep ${ending}, and wrote no review. The log of the step shows why.`);
   if (status !== 0) annotate('error', `lockstep ${run} ${ending}.`);
   return { code: status ?? 1, markdown: review };
 }
@@ -72,26 +85,49 @@ function outcome() {
     return runLockstep();
   } catch (error) {
     annotate('error', messageOf(error));
-    const escaped = messageOf(error).replace(/[&<>\n\r]/g, (character) => `&#${character.charCodeAt(0)};`);
+    const escaped = messageOf(error).replace(
+      /[&<>\n\r]/g,
+      (character) => `&#${character.charCodeAt(0)};`,
+    );
     return { code: 1, markdown: `### Lockstep: nothing was checked\n\n<pre>${escaped}</pre>\n` };
   }
 }
 
 /** @param {string} markdown */
 async function comment(markdown) {
-  const { GITHUB_API_URL: api = '', GITHUB_REPOSITORY: repository = '', GITHUB_WORKFLOW = '', GITHUB_JOB = '' } = env;
-  const { number, head } = JSON.parse(readFileSync(env.GITHUB_EVENT_PATH ?? '', 'utf8')).pull_request;
-  const identity = [GITHUB_WORKFLOW, GITHUB_JOB, ...['working-directory', 'base', 'arguments'].map(input)];
-  await writeComment({ api, repository, number, token: input('token') }, identity, `${markdown}\n\n<sub>Commit ${head.sha}</sub>`);
+  const {
+    GITHUB_API_URL: api = '',
+    GITHUB_REPOSITORY: repository = '',
+    GITHUB_WORKFLOW = '',
+    GITHUB_JOB = '',
+  } = env;
+  const { number, head } = JSON.parse(
+    readFileSync(env.GITHUB_EVENT_PATH ?? '', 'utf8'),
+  ).pull_request;
+  const identity = [
+    GITHUB_WORKFLOW,
+    GITHUB_JOB,
+    ...['working-directory', 'base', 'arguments'].map(input),
+  ];
+  await writeComment(
+    { api, repository, number, token: input('token') },
+    identity,
+    `${markdown}\n\n<sub>Commit ${head.sha}</sub>`,
+  );
 }
 
 const { code, markdown } = outcome();
 process.exitCode = code;
 if (markdown !== undefined) {
   append('GITHUB_STEP_SUMMARY', markdown);
-  if (input('run') === 'review' && input('comment').toLowerCase() === 'true' && env.GITHUB_EVENT_NAME === 'pull_request')
+  if (
+    input('run') === 'review' &&
+    input('comment').toLowerCase() === 'true' &&
+    env.GITHUB_EVENT_NAME === 'pull_request'
+  )
     await comment(markdown).catch((error) => {
-      const need = 'A comment needs the permission pull-requests: write, which a pull request from a fork does not get.';
+      const need =
+        'A comment needs the permission pull-requests: write, which a pull request from a fork does not get.';
       annotate(
         'warning',
         `The review is only in the summary of the job, and an earlier comment may be out of date. ${messageOf(error)}. ${need}`,

@@ -1,4 +1,7 @@
-/** The models in which our specifications are compared with their authors' specifications. docs/authors.md describes the mappings. */
+/**
+ * The models in which our specifications are compared with their authors' specifications.
+ * docs/authors.md describes the mappings.
+ */
 
 /** The right side of each constant in a configuration, such as `= 2` or `<- Majorities`. */
 type Constants = Readonly<Record<string, string>>;
@@ -23,18 +26,25 @@ export interface Mapping {
   readonly checks: readonly Check[];
 }
 
-const modelValues = (...names: readonly string[]): Constants => Object.fromEntries(names.map((name) => [name, `= ${name}`]));
+const modelValues = (...names: readonly string[]): Constants =>
+  Object.fromEntries(names.map((name) => [name, `= ${name}`]));
 
 /** A check that a named difference is real: the mapping must fail without it. */
 function without(name: string, violates: string, model: Omit<Check, 'title'> = {}): Check {
-  return { ...model, title: `without the difference ${name}`, constants: { ...model.constants, Forbidden: `= {"${name}"}` }, violates };
+  return {
+    ...model,
+    title: `without the difference ${name}`,
+    constants: { ...model.constants, Forbidden: `= {"${name}"}` },
+    violates,
+  };
 }
 
 const paxos: Mapping = {
   theirs: 'Paxos',
   module: 'PaxosToLamport',
   folder: 'paxos',
-  formulas: 'SPECIFICATION Spec PROPERTY RefinesLamport CONSTANTS Ballot <- [TheirPaxos] OurBallots None <- [TheirPaxos] OurNone',
+  formulas:
+    'SPECIFICATION Spec PROPERTY RefinesLamport CONSTANTS Ballot <- [TheirPaxos] OurBallots None <- [TheirPaxos] OurNone',
   constants: {
     ...modelValues('p1', 'p2', 'v1', 'v2', 'None'),
     Value: '= {v1, v2}',
@@ -48,11 +58,20 @@ const paxos: Mapping = {
   },
   checks: [
     { title: 'three acceptors and three ballots' },
-    { title: 'bug: a proposer ignores the reported votes', constants: { Proposable: '<- IgnoresVotes' }, violates: 'RefinesLamport' },
+    {
+      title: 'bug: a proposer ignores the reported votes',
+      constants: { Proposable: '<- IgnoresVotes' },
+      violates: 'RefinesLamport',
+    },
   ],
 };
 
-const THREE = { Server: '= {s1, s2, s3}', InitVoters: '= {s1, s2, s3}', MaxIndex: '= 0', MaxDelayed: '= 0' };
+const THREE = {
+  Server: '= {s1, s2, s3}',
+  InitVoters: '= {s1, s2, s3}',
+  MaxIndex: '= 0',
+  MaxDelayed: '= 0',
+};
 const REELECTED = { Electable: '<- OneTwice', MaxIndex: '= 2', MaxDelayed: '= 0' };
 
 const raft: Mapping = {
@@ -84,12 +103,25 @@ const raft: Mapping = {
   checks: [
     { title: 'two servers, two terms and one delayed message' },
     { title: 'three servers and two terms', constants: THREE },
-    { title: 'three servers and three terms without restarts', constants: { ...THREE, Electable: '<- ThreeTerms', Crashable: '= {}' } },
+    {
+      title: 'three servers and three terms without restarts',
+      constants: { ...THREE, Electable: '<- ThreeTerms', Crashable: '= {}' },
+    },
     { title: 'a leader that is elected twice', constants: REELECTED },
-    ...['VoteAtOnce', 'NoOp', 'IgnoreStaleResponse', 'KeepCommitIndex'].map((name) => without(name, 'StatesAgree')),
+    ...['VoteAtOnce', 'NoOp', 'IgnoreStaleResponse', 'KeepCommitIndex'].map((name) =>
+      without(name, 'StatesAgree'),
+    ),
     without('SkipBack', 'StatesAgree', { constants: REELECTED }),
-    { title: 'bug: a voter does not compare logs', constants: { UpToDate: '<- AnyLogWins' }, violates: 'StatesAgree' },
-    { title: 'bug: one server is a quorum', constants: { IsQuorum: '<- OneIsQuorum' }, violates: 'OngaroFollows' },
+    {
+      title: 'bug: a voter does not compare logs',
+      constants: { UpToDate: '<- AnyLogWins' },
+      violates: 'StatesAgree',
+    },
+    {
+      title: 'bug: one server is a quorum',
+      constants: { IsQuorum: '<- OneIsQuorum' },
+      violates: 'OngaroFollows',
+    },
     {
       title: 'bug: a leader counts replicas of an old entry',
       constants: { ...REELECTED, Committable: '<- CountsOldEntries' },
@@ -115,12 +147,29 @@ const mongo: Mapping = {
   },
   checks: [
     { title: 'three members, two terms and two entries' },
-    { title: 'three members, three terms and one entry', constants: { MaxTerm: '= 3', MaxLength: '= 1' } },
-    ...['SlowElection', 'CommitFromReports', 'OldSource', 'CatchUp', 'Batch', 'StepDown', 'OldTerm'].map((name) =>
-      without(name, 'FollowsMongo'),
-    ),
-    { title: 'bug: a report counts in a later term', constants: { Report: '<- ReportInAnyTerm' }, violates: 'FollowsMongo' },
-    { title: 'bug: a member rolls back for an older log', constants: { Rollback: '<- RollbackToOlder' }, violates: 'FollowsMongo' },
+    {
+      title: 'three members, three terms and one entry',
+      constants: { MaxTerm: '= 3', MaxLength: '= 1' },
+    },
+    ...[
+      'SlowElection',
+      'CommitFromReports',
+      'OldSource',
+      'CatchUp',
+      'Batch',
+      'StepDown',
+      'OldTerm',
+    ].map((name) => without(name, 'FollowsMongo')),
+    {
+      title: 'bug: a report counts in a later term',
+      constants: { Report: '<- ReportInAnyTerm' },
+      violates: 'FollowsMongo',
+    },
+    {
+      title: 'bug: a member rolls back for an older log',
+      constants: { Rollback: '<- RollbackToOlder' },
+      violates: 'FollowsMongo',
+    },
   ],
 };
 
@@ -128,7 +177,16 @@ const mongo: Mapping = {
 export const mappings: Readonly<Record<string, Mapping>> = { paxos, raft, mongo };
 
 export function configOf(mapping: Mapping, check: Check): string {
-  const constants = Object.entries({ ...mapping.constants, ...check.constants }).map(([name, value]) => `    ${name} ${value}`);
+  const constants = Object.entries({ ...mapping.constants, ...check.constants }).map(
+    ([name, value]) => `    ${name} ${value}`,
+  );
   const verdict = check.violates === undefined ? 'holds' : `violates ${check.violates}`;
-  return [`\\* expect: ${verdict}`, mapping.formulas, 'CONSTANTS', ...constants, 'CHECK_DEADLOCK FALSE', ''].join('\n');
+  return [
+    `\\* expect: ${verdict}`,
+    mapping.formulas,
+    'CONSTANTS',
+    ...constants,
+    'CHECK_DEADLOCK FALSE',
+    '',
+  ].join('\n');
 }

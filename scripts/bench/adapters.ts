@@ -1,4 +1,7 @@
-/** Measures how fast `lockstep conform` drives an adapter in a child process. docs/benchmarks.md describes the method. */
+/**
+ * Measures how fast `lockstep conform` drives an adapter in a child process. docs/benchmarks.md
+ * describes the method.
+ */
 import { execFileSync } from 'node:child_process';
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -32,7 +35,11 @@ function build(bin: string, folder: string): string {
   for (const language of LANGUAGES) run(process.execPath, bin, 'init', '--language', language);
   run('go', 'build', '.');
   run('cargo', 'build', '--quiet', '--release', '--target-dir', 'target');
-  return [run('go', 'env', 'GOVERSION'), run('rustc', '--version').replace(/ \(.*/, ''), run('python3', '--version')].join(', ');
+  return [
+    run('go', 'env', 'GOVERSION'),
+    run('rustc', '--version').replace(/ \(.*/, ''),
+    run('python3', '--version'),
+  ].join(', ');
 }
 
 interface Result {
@@ -48,15 +55,28 @@ interface Row {
 
 async function conform(bin: string, folder: string, command: readonly string[]): Promise<Result> {
   writeFileSync(join(folder, 'binding.json'), JSON.stringify({ spec: 'Counters.tla', command }));
-  const { exit, stdout, stderr, cost } = await runProcess(process.execPath, [bin, 'conform', '--workers', '1', '--json'], folder);
-  const { models }: { readonly models?: readonly { readonly transitions: number }[] } = JSON.parse(stdout || '{}');
+  const { exit, stdout, stderr, cost } = await runProcess(
+    process.execPath,
+    [bin, 'conform', '--workers', '1', '--json'],
+    folder,
+  );
+  const { models }: { readonly models?: readonly { readonly transitions: number }[] } = JSON.parse(
+    stdout || '{}',
+  );
   const transitions = models?.[0]?.transitions;
-  if (exit !== 0 || transitions === undefined) throw new Error(`conform failed with ${command.join(' ')}:\n${stdout}${stderr}`);
+  if (exit !== 0 || transitions === undefined)
+    throw new Error(`conform failed with ${command.join(' ')}:\n${stdout}${stderr}`);
   return { seconds: cost.wall, transitions };
 }
 
-/** The runner sends every language the same requests, so one recording gives the number of steps for all. */
-async function countSteps(bin: string, folder: string): Promise<{ readonly replay: number; readonly copy: number }> {
+/**
+ * The runner sends every language the same requests, so one recording gives the number of steps for
+ * all.
+ */
+async function countSteps(
+  bin: string,
+  folder: string,
+): Promise<{ readonly replay: number; readonly copy: number }> {
   await conform(bin, folder, ['sh', '-c', 'tee -a requests.jsonl | ./counters']);
   const steps = { replay: 0, copy: 0 };
   for (const line of readFileSync(join(folder, 'requests.jsonl'), 'utf8').trim().split('\n')) {
@@ -69,15 +89,24 @@ async function countSteps(bin: string, folder: string): Promise<{ readonly repla
 }
 
 /** Runs the benchmark in an empty folder, and returns its conditions and table as Markdown. */
-export async function adapterFigures(bin: string, folder: string, rounds: number, conditions: readonly string[]): Promise<string> {
+export async function adapterFigures(
+  bin: string,
+  folder: string,
+  rounds: number,
+  conditions: readonly string[],
+): Promise<string> {
   const versions = build(bin, folder);
   const steps = await countSteps(bin, folder);
-  const rows = LANGUAGES.flatMap((language) => (['replay', 'copy'] as const).map((mode): Row => ({ language, mode, runs: [] })));
+  const rows = LANGUAGES.flatMap((language) =>
+    (['replay', 'copy'] as const).map((mode): Row => ({ language, mode, runs: [] })),
+  );
   for (let round = 1; round <= rounds; round += 1)
-    for (const { language, mode, runs } of rows) runs.push(await conform(bin, folder, [...COMMANDS[language], mode]));
+    for (const { language, mode, runs } of rows)
+      runs.push(await conform(bin, folder, [...COMMANDS[language], mode]));
   const counts = new Set(rows.flatMap(({ runs }) => runs.map(({ transitions }) => transitions)));
   const [transitions] = counts;
-  if (transitions === undefined || counts.size > 1) throw new Error(`The runs compared different numbers of transitions: ${[...counts]}`);
+  if (transitions === undefined || counts.size > 1)
+    throw new Error(`The runs compared different numbers of transitions: ${[...counts]}`);
   const whole = (n: number): string => Math.round(n).toLocaleString('en-US');
   const table = rows.map(({ language, mode, runs }) => {
     const seconds = median(runs.map((run) => run.seconds));

@@ -1,4 +1,7 @@
-/** Times whole `conform` processes of this build and of another clone, on the default models that both have. */
+/**
+ * Times whole `conform` processes of this build and of another clone, on the default models that
+ * both have.
+ */
 import { execFileSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
@@ -31,12 +34,20 @@ interface Runs {
 }
 
 async function defaultModels(root: string): Promise<readonly string[]> {
-  if (!existsSync(join(root, LIBRARY))) throw new Error(`${root} is not built. Run there: npm ci && npm run build`);
-  const { bindings }: { readonly bindings: readonly AnyBinding[] } = await import(pathToFileURL(join(root, LIBRARY)).href);
-  return bindings.flatMap((binding) => binding.models.filter(isDefault).map(({ name }) => `${titleOf(binding)}/${name}`));
+  if (!existsSync(join(root, LIBRARY)))
+    throw new Error(`${root} is not built. Run there: npm ci && npm run build`);
+  const { bindings }: { readonly bindings: readonly AnyBinding[] } = await import(
+    pathToFileURL(join(root, LIBRARY)).href
+  );
+  return bindings.flatMap((binding) =>
+    binding.models.filter(isDefault).map(({ name }) => `${titleOf(binding)}/${name}`),
+  );
 }
 
-/** A module that exports a build's bindings with only these models, because `--model` takes a single name. */
+/**
+ * A module that exports a build's bindings with only these models, because `--model` takes a single
+ * name.
+ */
 function selection(root: string, folder: string, names: readonly string[]): string {
   return `import { anyBinding, bindings } from ${JSON.stringify(pathToFileURL(join(root, LIBRARY)).href)};
 const names = ${JSON.stringify(names)};
@@ -51,14 +62,25 @@ export default bindings.flatMap((any) => any.open((binding) => {
 async function conform(root: string, folder: string, names: readonly string[]): Promise<Run> {
   const file = join(folder, 'binding.mjs');
   writeFileSync(file, selection(root, folder, names));
-  const args = [join(root, 'dist/conformance/cli/main.js'), 'conform', file, '--workers', '1', '--json'];
+  const args = [
+    join(root, 'dist/conformance/cli/main.js'),
+    'conform',
+    file,
+    '--workers',
+    '1',
+    '--json',
+  ];
   const { stdout, stderr, cost } = await runProcess(process.execPath, args, root);
   const { models = [] }: { readonly models?: readonly Compared[] } = JSON.parse(stdout || '{}');
   // The exit code does not decide, because a selection of models need not take every action.
-  const failed = names.filter((name) => models.find((model) => model.name === name)?.verdict !== 'identical');
-  if (failed.length > 0) throw new Error(`These models did not pass in ${root}: ${failed.join(', ')}\n${stderr}`);
+  const failed = names.filter(
+    (name) => models.find((model) => model.name === name)?.verdict !== 'identical',
+  );
+  if (failed.length > 0)
+    throw new Error(`These models did not pass in ${root}: ${failed.join(', ')}\n${stderr}`);
   const { cpu, rss } = cost;
-  if (cpu === undefined || rss === undefined) throw new Error('Processor time and memory can only be measured on Linux');
+  if (cpu === undefined || rss === undefined)
+    throw new Error('Processor time and memory can only be measured on Linux');
   console.error(`${root}: ${cpu.toFixed(1)} s`);
   return { models, cpu, rss };
 }
@@ -69,7 +91,8 @@ function transitionsOf(models: readonly Compared[]): string {
 
 /** The models of the first run that have other counts in the second. */
 function differing(run: Run | undefined, other: Run | undefined): readonly Compared[] {
-  const isSame = (a: Compared, b: Compared): boolean => a.name === b.name && a.states === b.states && a.transitions === b.transitions;
+  const isSame = (a: Compared, b: Compared): boolean =>
+    a.name === b.name && a.states === b.states && a.transitions === b.transitions;
   return run?.models.filter((a) => !other?.models.some((b) => isSame(a, b))) ?? [];
 }
 
@@ -82,7 +105,8 @@ function countsText({ theirs: [theirs], ours: [ours] }: Runs): string {
 }
 
 function row(root: string, runs: readonly Run[], reference: readonly Run[]): string {
-  if (runs.some((run) => differing(run, runs[0]).length > 0)) throw new Error(`The rounds in ${root} gave different counts`);
+  if (runs.some((run) => differing(run, runs[0]).length > 0))
+    throw new Error(`The rounds in ${root} gave different counts`);
   const seconds = (of: readonly Run[]): number => median(of.map(({ cpu }) => cpu));
   const cells = [
     execFileSync('git', ['rev-parse', '--short', 'HEAD'], { cwd: root, encoding: 'utf8' }).trim(),
@@ -107,7 +131,10 @@ interface Plan {
 }
 
 /** Runs the benchmark, and returns its conditions and table as Markdown. */
-export async function conformFigures({ root, clone, scratch, rounds, only, every }: Plan, conditions: readonly string[]): Promise<string> {
+export async function conformFigures(
+  { root, clone, scratch, rounds, only, every }: Plan,
+  conditions: readonly string[],
+): Promise<string> {
   const theirs = await defaultModels(clone);
   const ours = await defaultModels(root);
   const common = ours.filter((name) => theirs.includes(name));

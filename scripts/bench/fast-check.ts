@@ -1,4 +1,7 @@
-/** Times Lockstep and fast-check's model tests on bugs in published libraries. docs/benchmarks.md describes the method. */
+/**
+ * Times Lockstep and fast-check's model tests on bugs in published libraries. docs/benchmarks.md
+ * describes the method.
+ */
 import { execFileSync } from 'node:child_process';
 import { cpSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -28,12 +31,18 @@ type Tool = (typeof TOOLS)[number];
 
 const ARGUMENTS: Readonly<Record<Tool, (library: string, seed: number) => readonly string[]>> = {
   fastCheck: (library, seed) => ['run-fast-check.mjs', library, String(seed)],
-  command: (library) => ['node_modules/lockstep-consensus/bin/lockstep.mjs', 'conform', `${library}/binding.mjs`],
+  command: (library) => [
+    'node_modules/lockstep-consensus/bin/lockstep.mjs',
+    'conform',
+    `${library}/binding.mjs`,
+  ],
   script: (library) => ['run-lockstep.mjs', library],
 };
 
 /** The output is checked too, because a script that crashes also exits with 1. */
-const EXPECTED: Readonly<Record<Tool, Readonly<Record<Release, readonly [exit: number, output: RegExp]>>>> = {
+const EXPECTED: Readonly<
+  Record<Tool, Readonly<Record<Release, readonly [exit: number, output: RegExp]>>>
+> = {
   fastCheck: { buggy: [1, /Property failed.*AssertionError/s], fixed: [0, /Property passed/] },
   command: { buggy: [20, /path there/], fixed: [0, /tested/i] },
   script: { buggy: [1, /path there/], fixed: [0, /tested/i] },
@@ -50,8 +59,14 @@ interface Row {
 
 function install(root: string, folder: string, release: Release): void {
   cpSync(SOURCES, folder, { recursive: true });
-  const dependencies = { 'fast-check': FAST_CHECK, ...Object.fromEntries(LIBRARIES.map((library) => [library.name, library[release]])) };
-  writeFileSync(join(folder, 'package.json'), JSON.stringify({ private: true, type: 'module', dependencies }));
+  const dependencies = {
+    'fast-check': FAST_CHECK,
+    ...Object.fromEntries(LIBRARIES.map((library) => [library.name, library[release]])),
+  };
+  writeFileSync(
+    join(folder, 'package.json'),
+    JSON.stringify({ private: true, type: 'module', dependencies }),
+  );
   execFileSync('npm', ['install', '--ignore-scripts', '--no-audit', '--no-fund'], { cwd: folder });
   symlinkSync(root, join(folder, 'node_modules/lockstep-consensus'));
 }
@@ -59,16 +74,28 @@ function install(root: string, folder: string, release: Release): void {
 /** @throws Error if the model never finds the bug, or rejects the fix */
 function failingSeeds(scratch: string, name: string, release: Release): readonly number[] {
   const args = ['--no-warnings', 'failing-seeds.mjs', name, String(SEEDS)];
-  const seeds: readonly number[] = JSON.parse(execFileSync(process.execPath, args, { cwd: join(scratch, release), encoding: 'utf8' }));
-  if ((seeds.length === 0) !== (release === 'fixed')) throw new Error(`fast-check fails the ${release} ${name} with ${seeds.length} seeds`);
+  const seeds: readonly number[] = JSON.parse(
+    execFileSync(process.execPath, args, { cwd: join(scratch, release), encoding: 'utf8' }),
+  );
+  if ((seeds.length === 0) !== (release === 'fixed'))
+    throw new Error(`fast-check fails the ${release} ${name} with ${seeds.length} seeds`);
   return seeds;
 }
 
 /** @throws Error if the run has another result than expected */
-async function time(scratch: string, { library, release, failing }: Row, tool: Tool, round: number): Promise<number> {
+async function time(
+  scratch: string,
+  { library, release, failing }: Row,
+  tool: Tool,
+  round: number,
+): Promise<number> {
   // A seed that misses the bug has no time to find it.
   const args = ARGUMENTS[tool](library.name, failing[round % failing.length] ?? round + 1);
-  const { exit, stdout, stderr, cost } = await runProcess(process.execPath, args, join(scratch, release));
+  const { exit, stdout, stderr, cost } = await runProcess(
+    process.execPath,
+    args,
+    join(scratch, release),
+  );
   const [code, output] = EXPECTED[tool][release];
   if (exit === code && output.test(stdout + stderr)) return cost.wall;
   throw new Error(
@@ -77,7 +104,8 @@ async function time(scratch: string, { library, release, failing }: Row, tool: T
 }
 
 function table(title: string, rows: readonly Row[]): string {
-  const ratio = ({ seconds }: Row, tool: Tool): number => median(seconds[tool]) / median(seconds.fastCheck);
+  const ratio = ({ seconds }: Row, tool: Tool): number =>
+    median(seconds[tool]) / median(seconds.fastCheck);
   const ours = ['command', 'script'] as const;
   const lines = rows.map((row) => [
     `${row.library.name} ${row.library[row.release]}`,
@@ -85,7 +113,12 @@ function table(title: string, rows: readonly Row[]): string {
     median(row.seconds.fastCheck).toFixed(2),
     ...ours.flatMap((tool) => [median(row.seconds[tool]).toFixed(2), ratio(row, tool).toFixed(1)]),
   ]);
-  const medians = ['median', '', '', ...ours.flatMap((tool) => ['', median(rows.map((row) => ratio(row, tool))).toFixed(1)])];
+  const medians = [
+    'median',
+    '',
+    '',
+    ...ours.flatMap((tool) => ['', median(rows.map((row) => ratio(row, tool))).toFixed(1)]),
+  ];
   return [
     `| ${title} | fast-check, failing seeds | fast-check, s | \`conform\`, s | ratio | \`expectLockstep\`, s | ratio |`,
     '|---|---:|---:|---:|---:|---:|---:|',
@@ -93,8 +126,16 @@ function table(title: string, rows: readonly Row[]): string {
   ].join('\n');
 }
 
-/** Runs the benchmark in an empty folder, and returns its conditions and tables as Markdown. @param root the built package */
-export async function fastCheckFigures(root: string, scratch: string, rounds: number, conditions: readonly string[]): Promise<string> {
+/**
+ * Runs the benchmark in an empty folder, and returns its conditions and tables as Markdown.
+ * @param root the built package
+ */
+export async function fastCheckFigures(
+  root: string,
+  scratch: string,
+  rounds: number,
+  conditions: readonly string[],
+): Promise<string> {
   for (const release of RELEASES) install(root, join(scratch, release), release);
   const rows = RELEASES.flatMap((release) =>
     LIBRARIES.map((library): Row => {

@@ -1,11 +1,30 @@
-/** The models that are measured. Other people's models are read from clones, because they are not part of this repository. */
+/**
+ * The models that are measured. Other people's models are read from clones, because they are not
+ * part of this repository.
+ */
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type Derived, type Edit, INDUSTRIAL, PROGRESS, TEMPORAL, VANLIGHTLY } from './derived-models.ts';
+import {
+  type Derived,
+  type Edit,
+  INDUSTRIAL,
+  PROGRESS,
+  TEMPORAL,
+  VANLIGHTLY,
+} from './derived-models.ts';
 import { LONG, type PublicModel, SHORT } from './public-models.ts';
 
-export const GROUPS = ['industrial', 'long', 'public', 'vanlightly', 'ours', 'workers', 'temporal', 'growth'] as const;
+export const GROUPS = [
+  'industrial',
+  'long',
+  'public',
+  'vanlightly',
+  'ours',
+  'workers',
+  'temporal',
+  'growth',
+] as const;
 export type Group = (typeof GROUPS)[number];
 
 export interface Task {
@@ -46,12 +65,24 @@ const OWN: readonly Task[] = [
   own('workers', 'Paxos large', 'paxos/MCPaxos', 'models/MCPaxos_large'),
 ];
 
-/** All models, in the order of their groups. @param scratch the folder for derived configurations */
-export function tasks({ examples, vanlightly, industrial }: Clones, scratch: string): readonly Task[] {
+/**
+ * All models, in the order of their groups.
+ * @param scratch the folder for derived configurations
+ */
+export function tasks(
+  { examples, vanlightly, industrial }: Clones,
+  scratch: string,
+): readonly Task[] {
   const all = [
     ...(examples === undefined ? [] : exampleTasks(join(examples, 'specifications'), scratch)),
-    ...(vanlightly === undefined ? [] : VANLIGHTLY.flatMap((model) => derivedTasks(model, join(vanlightly, 'specifications'), scratch))),
-    ...(industrial === undefined ? [] : INDUSTRIAL.flatMap((model) => derivedTasks(model, industrial, scratch))),
+    ...(vanlightly === undefined
+      ? []
+      : VANLIGHTLY.flatMap((model) =>
+          derivedTasks(model, join(vanlightly, 'specifications'), scratch),
+        )),
+    ...(industrial === undefined
+      ? []
+      : INDUSTRIAL.flatMap((model) => derivedTasks(model, industrial, scratch))),
     ...OWN,
     ...derivedTasks(PROGRESS, join(repository, 'spec'), scratch),
   ];
@@ -59,25 +90,44 @@ export function tasks({ examples, vanlightly, industrial }: Clones, scratch: str
 }
 
 function exampleTasks(folder: string, scratch: string): readonly Task[] {
-  const task = ({ name, module, config = basename(module), violated = false }: PublicModel, length: 'short' | 'long'): Task => {
+  const task = (
+    { name, module, config = basename(module), violated = false }: PublicModel,
+    length: 'short' | 'long',
+  ): Task => {
     const spec = join(folder, `${module}.tla`);
-    return { group: 'public', name, spec, cfg: join(spec, '..', `${config}.cfg`), length, violated };
+    return {
+      group: 'public',
+      name,
+      spec,
+      cfg: join(spec, '..', `${config}.cfg`),
+      length,
+      violated,
+    };
   };
   // Nine resource managers give more than ten million states.
   const cfg = join(scratch, 'TwoPhase9.cfg');
-  writeFileSync(cfg, 'CONSTANT RM = {r1, r2, r3, r4, r5, r6, r7, r8, r9}\nINVARIANT TPTypeOK\nSPECIFICATION TPSpec\n');
+  writeFileSync(
+    cfg,
+    'CONSTANT RM = {r1, r2, r3, r4, r5, r6, r7, r8, r9}\nINVARIANT TPTypeOK\nSPECIFICATION TPSpec\n',
+  );
   return [
     ...SHORT.map((model) => task(model, 'short')),
     ...LONG.map((model) => task(model, 'long')),
     ...TEMPORAL.flatMap((model) => derivedTasks(model, folder, scratch)),
-    { group: 'workers', name: 'TwoPhase 9', spec: join(folder, 'transaction_commit/TwoPhase.tla'), cfg },
+    {
+      group: 'workers',
+      name: 'TwoPhase 9',
+      spec: join(folder, 'transaction_commit/TwoPhase.tla'),
+      cfg,
+    },
   ];
 }
 
 function edit(path: string, edits: readonly Edit[]): void {
   for (const [pattern, replacement] of edits) {
     const text = readFileSync(path, 'utf8');
-    if (!pattern.test(text)) throw new Error(`${basename(path)} has changed: it has no line that matches ${pattern}`);
+    if (!pattern.test(text))
+      throw new Error(`${basename(path)} has changed: it has no line that matches ${pattern}`);
     writeFileSync(path, text.replace(pattern, replacement));
   }
 }
@@ -85,7 +135,10 @@ function edit(path: string, edits: readonly Edit[]): void {
 /** The sizes at which the group `growth` stops a search. */
 const SIZES: readonly number[] = [150_000, 1_500_000];
 
-/** Edits a copy of the model's folder. An unchanged module is read in place, because its manifest may name libraries beside the folder. */
+/**
+ * Edits a copy of the model's folder. An unchanged module is read in place, because its manifest
+ * may name libraries beside the folder.
+ */
 function derivedTasks(
   { group, name, module, config = basename(module), edits, moduleEdits = [] }: Derived,
   clone: string,
@@ -98,7 +151,11 @@ function derivedTasks(
   edit(task.spec, moduleEdits);
   edit(task.cfg, edits);
   return group === 'growth'
-    ? SIZES.map((maxStates) => ({ ...task, name: `${name} to ${maxStates.toLocaleString('en')}`, maxStates }))
+    ? SIZES.map((maxStates) => ({
+        ...task,
+        name: `${name} to ${maxStates.toLocaleString('en')}`,
+        maxStates,
+      }))
     : [task];
 }
 

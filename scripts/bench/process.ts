@@ -26,13 +26,19 @@ export interface Ended {
   readonly cost: Cost;
 }
 
-/** The processor seconds of all children that have ended. Sampling the running child would miss the end of a short run. */
+/**
+ * The processor seconds of all children that have ended. Sampling the running child would miss the
+ * end of a short run.
+ */
 function childSeconds(): number | undefined {
-  // Fields 16 and 17 are their ticks in user and system mode. The name before them may contain spaces, but ends with a parenthesis.
+  // Fields 16 and 17 are their ticks in user and system mode. The name before them may contain
+  // spaces, but ends with a parenthesis.
   const fields = readProc('self/stat')
     ?.replace(/^.*\) /, '')
     .split(' ');
-  return fields === undefined ? undefined : (Number(fields[13]) + Number(fields[14])) / TICKS_PER_SECOND;
+  return fields === undefined
+    ? undefined
+    : (Number(fields[13]) + Number(fields[14])) / TICKS_PER_SECOND;
 }
 
 function peakBytes(pid: number | undefined): number | undefined {
@@ -48,10 +54,14 @@ function readProc(path: string): string | undefined {
   }
 }
 
-/** Runs a program to its end and collects what it prints. Runs must not overlap. Rejects if the program cannot be started. */
+/**
+ * Runs a program to its end and collects what it prints. Runs must not overlap. Rejects if the
+ * program cannot be started.
+ */
 export function runProcess(command: string, args: readonly string[], cwd: string): Promise<Ended> {
   return new Promise((done, fail) => {
-    // Node would read these certificates at every start, although no measured program uses the network.
+    // Node would read these certificates at every start, although no measured program uses the
+    // network.
     const env = { ...process.env, NODE_EXTRA_CA_CERTS: undefined };
     const before = childSeconds();
     const started = performance.now();
@@ -86,17 +96,24 @@ export function runProcess(command: string, args: readonly string[], cwd: string
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
-/** Describes the processor, memory and OS. The kernel's build suffix is omitted, because it identifies the builder. */
+/**
+ * Describes the processor, memory and OS. The kernel's build suffix is omitted, because it
+ * identifies the builder.
+ */
 export function machineText(): string {
   const processor = cpus()[0]?.model ?? 'unknown processor';
   const memory = Math.round(totalmem() / 2 ** 30);
   return `${processor}, ${availableParallelism()} threads, ${memory} GB, ${type()} ${release().split('-')[0]}`;
 }
 
-/** Returns a function that reports the share of CPU time that the hypervisor has stolen since this call. It needs Linux. */
+/**
+ * Returns a function that reports the share of CPU time that the hypervisor has stolen since this
+ * call. It needs Linux.
+ */
 export function watchSteal(): () => number {
   // The first line counts the ticks in each state, and the eighth state is steal (proc_stat(5)).
-  const ticks = (): readonly number[] => readFileSync('/proc/stat', 'utf8').split(/\s+/, 9).slice(1).map(Number);
+  const ticks = (): readonly number[] =>
+    readFileSync('/proc/stat', 'utf8').split(/\s+/, 9).slice(1).map(Number);
   const before = ticks();
   return () => {
     const spent = ticks().map((now, state) => now - (before[state] ?? 0));
@@ -106,5 +123,8 @@ export function watchSteal(): () => number {
 
 /** The short hash of HEAD. */
 export function commitText(): string {
-  return execFileSync('git', ['rev-parse', '--short', 'HEAD'], { cwd: root, encoding: 'utf8' }).trim();
+  return execFileSync('git', ['rev-parse', '--short', 'HEAD'], {
+    cwd: root,
+    encoding: 'utf8',
+  }).trim();
 }

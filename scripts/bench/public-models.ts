@@ -1,4 +1,7 @@
-/** The measured models of https://github.com/tlaplus/Examples. The two lists are fixed, so that summaries of different measurements are comparable. */
+/**
+ * The measured models of https://github.com/tlaplus/Examples. The two lists are fixed, so that
+ * summaries of different measurements are comparable.
+ */
 
 export interface PublicModel {
   readonly name: string;
@@ -27,7 +30,11 @@ export const SHORT: readonly PublicModel[] = [
 export const LONG: readonly PublicModel[] = [
   { name: 'Barriers', module: 'barriers/Barriers' },
   { name: 'SchedulingAllocator', module: 'allocator/SchedulingAllocator' },
-  { name: 'MCReachabilityTestAllGraphs', module: 'MisraReachability/MCReachabilityTest', config: 'MCReachabilityTestAllGraphs' },
+  {
+    name: 'MCReachabilityTestAllGraphs',
+    module: 'MisraReachability/MCReachabilityTest',
+    config: 'MCReachabilityTestAllGraphs',
+  },
   { name: 'nbacg_guer01', module: 'nbacg_guer01/nbacg_guer01' },
   { name: 'SimpleRegular', module: 'TeachingConcurrency/SimpleRegular' },
   { name: 'SingleLaneBridge', module: 'SingleLaneBridge/MC' },
@@ -40,7 +47,11 @@ export const LONG: readonly PublicModel[] = [
   { name: 'VoteProof', module: 'byzpaxos/VoteProof' },
   { name: 'MCKVsnap', module: 'KeyValueStore/MCKVsnap' },
   { name: 'MCParReach', module: 'MisraReachability/MCParReach' },
-  { name: 'ElevatorLivenessMedium', module: 'MultiCarElevator/Elevator', config: 'ElevatorLivenessMedium' },
+  {
+    name: 'ElevatorLivenessMedium',
+    module: 'MultiCarElevator/Elevator',
+    config: 'ElevatorLivenessMedium',
+  },
   {
     name: 'MCCheckpointCoordinationFailure',
     module: 'CheckpointCoordination/MCCheckpointCoordination',
@@ -49,7 +60,11 @@ export const LONG: readonly PublicModel[] = [
   },
   { name: 'MCLamportMutex', module: 'lamport_mutex/MCLamportMutex' },
   { name: 'MCNanoMedium', module: 'NanoBlockchain/MCNano', config: 'MCNanoMedium' },
-  { name: 'MultiPaxos_MC_small', module: 'MultiPaxos-SMR/MultiPaxos_MC', config: 'MultiPaxos_MC_small' },
+  {
+    name: 'MultiPaxos_MC_small',
+    module: 'MultiPaxos-SMR/MultiPaxos_MC',
+    config: 'MultiPaxos_MC_small',
+  },
   { name: 'MCEWD687a', module: 'ewd687a/MCEWD687a' },
   { name: 'dijkstra-mutex', module: 'dijkstra-mutex/DijkstraMutex.toolbox/LSpec-model/MC' },
 ];

@@ -1,4 +1,7 @@
-/** Measures the steps per second of the Raft kit, beside another build. docs/benchmarks.md describes the method. */
+/**
+ * Measures the steps per second of the Raft kit, beside another build. docs/benchmarks.md describes
+ * the method.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,12 +23,20 @@ function starter(clone: string, folder: string, options: readonly string[]): Pro
   execFileSync(process.execPath, [bin, 'init', '--raft', ...options, folder]);
   mkdirSync(join(folder, 'node_modules'));
   symlinkSync(clone, join(folder, 'node_modules/lockstep-consensus'));
-  execFileSync(process.execPath, [bin, 'conform', '--mode', 'simulate', '--walks', '1', '--seed', '1'], { cwd: folder });
+  execFileSync(
+    process.execPath,
+    [bin, 'conform', '--mode', 'simulate', '--walks', '1', '--seed', '1'],
+    { cwd: folder },
+  );
   return { bin, folder, seconds: [], steps: 0 };
 }
 
 async function conform(project: Project): Promise<void> {
-  const { exit, stdout, stderr, cost } = await runProcess(process.execPath, [project.bin, 'conform', '--json'], project.folder);
+  const { exit, stdout, stderr, cost } = await runProcess(
+    process.execPath,
+    [project.bin, 'conform', '--json'],
+    project.folder,
+  );
   if (exit !== 0) throw new Error(`conform failed in ${project.folder}:\n${stdout}${stderr}`);
   project.steps = JSON.parse(stdout).models[0].transitions;
   project.seconds.push(cost.wall);
@@ -42,15 +53,24 @@ export async function kitFigures(
   rounds: number,
   conditions: readonly string[],
 ): Promise<string> {
-  const commit = execFileSync('git', ['rev-parse', '--short', 'HEAD'], { cwd: clone, encoding: 'utf8' }).trim();
+  const commit = execFileSync('git', ['rev-parse', '--short', 'HEAD'], {
+    cwd: clone,
+    encoding: 'utf8',
+  }).trim();
   const rows: string[] = [];
   for (const [language, options] of Object.entries(LANGUAGES)) {
     const theirs = starter(clone, join(scratch, `theirs-${language}`), options);
     const ours = starter(root, join(scratch, `ours-${language}`), options);
-    for (let round = 1; round <= rounds; round += 1) for (const project of [theirs, ours]) await conform(project);
+    for (let round = 1; round <= rounds; round += 1)
+      for (const project of [theirs, ours]) await conform(project);
     for (const project of [theirs, ours]) {
       const speed = `${(rateOf(project) / rateOf(theirs)).toFixed(1)}x`;
-      const figures = [whole(project.steps), median(project.seconds).toFixed(1), whole(rateOf(project)), speed];
+      const figures = [
+        whole(project.steps),
+        median(project.seconds).toFixed(1),
+        whole(rateOf(project)),
+        speed,
+      ];
       rows.push(`| ${language} | ${project === ours ? 'this' : commit} | ${figures.join(' | ')} |`);
     }
   }

@@ -30,7 +30,8 @@ function earlierRuns(path: string | undefined, conditions: readonly string[]): r
   if (path === undefined || !existsSync(path)) return [];
   const before = readMeasured(path);
   const other = before.conditions.find((line) => !conditions.includes(line));
-  if (other !== undefined) throw new Error(`${path} holds runs made under other conditions (${other}); name another file`);
+  if (other !== undefined)
+    throw new Error(`${path} holds runs made under other conditions (${other}); name another file`);
   return before.runs;
 }
 
@@ -63,28 +64,43 @@ export interface Plan {
 }
 
 /**
- * In each round, every engine runs each of its models once, and the order of the engines alternates. A model that fails is dropped, and the others go on.
+ * In each round, every engine runs each of its models once, and the order of the engines
+ * alternates. A model that fails is dropped, and the others go on.
  * @returns the new and the earlier runs, and a description of each failure
  */
-export async function measure(plan: Plan): Promise<Measured & { readonly failures: readonly string[] }> {
+export async function measure(
+  plan: Plan,
+): Promise<Measured & { readonly failures: readonly string[] }> {
   const { tasks, engines, rounds, commit, conditions, path, report } = plan;
   const runs = [...earlierRuns(path, conditions)];
   const failures = new Map<Task, string>();
   const runOnce = async (task: Task, engine: Engine, round: number): Promise<void> => {
     const same = runs.filter((run) => run.group === task.group && run.task === task.name);
     if (same.some((run) => run.engine === engine.name && run.round === round)) return;
-    const run: Run = { group: task.group, task: task.name, engine: engine.name, round, commit, ...(await engine.run(task)) };
-    const wrong = same.map((other) => contradiction(run, other)).find((words) => words !== undefined);
+    const run: Run = {
+      group: task.group,
+      task: task.name,
+      engine: engine.name,
+      round,
+      commit,
+      ...(await engine.run(task)),
+    };
+    const wrong = same
+      .map((other) => contradiction(run, other))
+      .find((words) => words !== undefined);
     if (wrong !== undefined) throw new Error(wrong);
     runs.push(run);
     if (path !== undefined) save(path, { conditions, runs });
-    report(`round ${round} of ${rounds}: ${task.name}, ${engine.name}: ${run.cost.wall.toFixed(2)} s`);
+    report(
+      `round ${round} of ${rounds}: ${task.name}, ${engine.name}: ${run.cost.wall.toFixed(2)} s`,
+    );
   };
   for (let round = 1; round <= rounds; round++) {
     for (const task of tasks.filter((task) => !failures.has(task))) {
       const fit = engines.filter((engine) => enginesOf(task.group).includes(engine.name));
       try {
-        for (const engine of round % 2 === 1 ? fit : fit.toReversed()) await runOnce(task, engine, round);
+        for (const engine of round % 2 === 1 ? fit : fit.toReversed())
+          await runOnce(task, engine, round);
       } catch (error) {
         failures.set(task, messageOf(error));
         report(`FAILED: ${messageOf(error)}`);
@@ -116,7 +132,10 @@ export function median(values: readonly number[]): number {
   return sorted.length % 2 === 1 ? upper : (upper + (sorted[half - 1] ?? Number.NaN)) / 2;
 }
 
-function medianOf(runs: readonly Run[], pick: (run: Run) => number | undefined): number | undefined {
+function medianOf(
+  runs: readonly Run[],
+  pick: (run: Run) => number | undefined,
+): number | undefined {
   const values = runs.map(pick).filter((v) => v !== undefined);
   return values.length === 0 ? undefined : median(values);
 }

@@ -19,14 +19,18 @@ export function replaceFigures(document: string, figures: string, script = 'benc
   const line = begin(script);
   const from = document.indexOf(line);
   const to = document.indexOf(END, from);
-  if (from < 0 || to < from) throw new Error(`The document has no place for figures, between ${line} and ${END}`);
+  if (from < 0 || to < from)
+    throw new Error(`The document has no place for figures, between ${line} and ${END}`);
   return `${document.slice(0, from + line.length)}\n\n${figures.trim()}\n\n${document.slice(to)}`;
 }
 
 /** The tables of all models that have runs. */
 export function figuresText(tasks: readonly Task[], { runs, conditions }: Measured): string {
-  const lines = tasks.map((task): Line => ({ task, by: byEngine(task, runs) })).filter(({ by }) => by.size > 0);
-  const of = (...groups: readonly Group[]): readonly Line[] => lines.filter(({ task }) => groups.includes(task.group));
+  const lines = tasks
+    .map((task): Line => ({ task, by: byEngine(task, runs) }))
+    .filter(({ by }) => by.size > 0);
+  const of = (...groups: readonly Group[]): readonly Line[] =>
+    lines.filter(({ task }) => groups.includes(task.group));
   const commits = `Measured at commit ${[...new Set(runs.map(({ commit }) => commit))].join(', ')}`;
   const sections = [
     ['Conditions', [...conditions, commits].map((line) => `- ${line}`).join('\n')],
@@ -37,7 +41,9 @@ export function figuresText(tasks: readonly Task[], { runs, conditions }: Measur
     ['Temporal properties', workersTable(of('temporal'))],
     ['Ten times the states', growthTable(of('growth'))],
   ] as const;
-  return sections.flatMap(([title, text]) => (text === '' ? [] : [`### ${title}`, text])).join('\n\n');
+  return sections
+    .flatMap(([title, text]) => (text === '' ? [] : [`### ${title}`, text]))
+    .join('\n\n');
 }
 
 function byEngine(task: Task, runs: readonly Run[]): ReadonlyMap<string, Figures> {
@@ -50,10 +56,19 @@ function byEngine(task: Task, runs: readonly Run[]): ReadonlyMap<string, Figures
   );
 }
 
-/** A Markdown table with `words` text columns followed by numeric columns. It is empty if there are no rows. */
-function table(words: number, heading: readonly string[], rows: readonly (readonly string[])[]): string {
+/**
+ * A Markdown table with `words` text columns followed by numeric columns. It is empty if there are
+ * no rows.
+ */
+function table(
+  words: number,
+  heading: readonly string[],
+  rows: readonly (readonly string[])[],
+): string {
   if (rows.length === 0) return '';
-  const widths = heading.map((title, column) => Math.max(4, title.length, ...rows.map((row) => row[column]?.length ?? 0)));
+  const widths = heading.map((title, column) =>
+    Math.max(4, title.length, ...rows.map((row) => row[column]?.length ?? 0)),
+  );
   const text = (cells: readonly string[]): string =>
     `| ${cells.map((cell, n) => (n < words ? cell.padEnd(widths[n] ?? 0) : cell.padStart(widths[n] ?? 0))).join(' | ')} |`;
   const rule = `|${widths.map((width, n) => (n < words ? '-'.repeat(width + 2) : `${'-'.repeat(width + 1)}:`)).join('|')}|`;
@@ -62,15 +77,20 @@ function table(words: number, heading: readonly string[], rows: readonly (readon
 
 function summaryTable(tasks: readonly Task[], lines: readonly Line[]): string {
   const rows = (['short', 'long'] as const).flatMap((length) => {
-    const measured = lines.filter((line) => line.task.length === length && ratio(line, THEIRS, OURS) !== undefined);
+    const measured = lines.filter(
+      (line) => line.task.length === length && ratio(line, THEIRS, OURS) !== undefined,
+    );
     if (measured.length === 0) return [];
     const all = tasks.filter((task) => task.length === length).length;
-    const ratios = (of: 'wall' | 'cpu'): readonly number[] => measured.flatMap((line) => ratio(line, THEIRS, OURS, of) ?? []);
+    const ratios = (of: 'wall' | 'cpu'): readonly number[] =>
+      measured.flatMap((line) => ratio(line, THEIRS, OURS, of) ?? []);
     const least = Math.min(...ratios('wall'));
     const slowest = measured.find((line) => ratio(line, THEIRS, OURS) === least)?.task.name;
     const count = measured.length === all ? all : `${measured.length} of the ${all}`;
     const medians = [median(ratios('wall')), median(ratios('cpu'))].map((n) => times(n));
-    return [[`${count} ${length} models`, ...medians, `${times(least)} (${slowest})`, rounds(measured)]];
+    return [
+      [`${count} ${length} models`, ...medians, `${times(least)} (${slowest})`, rounds(measured)],
+    ];
   });
   return table(1, ['models', 'median ratio', 'median CPU ratio', 'least ratio', 'rounds'], rows);
 }
@@ -89,7 +109,15 @@ function speedTable(lines: readonly Line[]): string {
   ]);
   return table(
     1,
-    ['model', 'distinct states', ...headings(engines, 's'), 'ratio', 'CPU ratio', ...headings(engines, 'MB'), 'rounds'],
+    [
+      'model',
+      'distinct states',
+      ...headings(engines, 's'),
+      'ratio',
+      'CPU ratio',
+      ...headings(engines, 'MB'),
+      'rounds',
+    ],
     rows,
   );
 }
@@ -104,7 +132,18 @@ function workersTable(lines: readonly Line[]): string {
     ...engines.map((name) => megabytes(line.by.get(name)?.rss)),
     rounds([line]),
   ]);
-  return table(1, ['model', 'distinct states', ...headings(engines, 's'), 'ratio', ...headings(engines, 'MB'), 'rounds'], rows);
+  return table(
+    1,
+    [
+      'model',
+      'distinct states',
+      ...headings(engines, 's'),
+      'ratio',
+      ...headings(engines, 'MB'),
+      'rounds',
+    ],
+    rows,
+  );
 }
 
 function headings(engines: readonly string[], unit: string): readonly string[] {
@@ -123,11 +162,20 @@ function growthTable(lines: readonly Line[]): string {
       rounds([line]),
     ];
   });
-  return table(1, ['model and states', 's', 'MB', 'µs per state', 'bytes per state', 'rounds'], rows);
+  return table(
+    1,
+    ['model and states', 's', 'MB', 'µs per state', 'bytes per state', 'rounds'],
+    rows,
+  );
 }
 
 /** How many times as long one engine took as another. */
-function ratio({ by }: Line, slow: string, fast: string, of: 'wall' | 'cpu' = 'wall'): number | undefined {
+function ratio(
+  { by }: Line,
+  slow: string,
+  fast: string,
+  of: 'wall' | 'cpu' = 'wall',
+): number | undefined {
   return quotient(by.get(slow)?.[of], by.get(fast)?.[of]);
 }
 

@@ -5,7 +5,10 @@ import { filesOf, protocolOf } from '../../conformance/explorer/session/catalogu
 import { type BrokenState, pathOf, type ReportedBug, subjectOf, violates } from './states.ts';
 
 interface Goal extends Omit<BrokenState, 'path'> {
-  /** The steps to take, if the model is too large to search or its shortest path is hard to understand. */
+  /**
+   * The steps to take, if the model is too large to search or its shortest path is hard to
+   * understand.
+   */
   readonly scenario?: readonly string[];
   /** How many of its steps follow the first violation, to show the harm. Default: 0. */
   readonly after?: number;
@@ -13,7 +16,10 @@ interface Goal extends Omit<BrokenState, 'path'> {
 
 /** The steps in which s3 elects a leader. */
 function election(leader: string, term: number, hasPreVote = false): readonly string[] {
-  const exchange = (call: string): readonly string[] => [`Handle${call}Request(s3, ${leader})`, `Handle${call}Response(${leader}, s3)`];
+  const exchange = (call: string): readonly string[] => [
+    `Handle${call}Request(s3, ${leader})`,
+    `Handle${call}Response(${leader}, s3)`,
+  ];
   return [
     `Timeout(${leader})`,
     ...(hasPreVote ? [...exchange('RequestPreVote'), `BecomeCandidate(${leader})`] : []),
@@ -29,7 +35,10 @@ const append = (leader: string, follower: string): readonly string[] => [
   `HandleAppendEntriesResponse(${leader}, ${follower})`,
 ];
 
-/** The logs of s1 and s2 differ at index 2. A pipelined request is lost, s1 rejects the next one, and s2 commits index 2 alone. */
+/**
+ * The logs of s1 and s2 differ at index 2. A pipelined request is lost, s1 rejects the next one,
+ * and s2 commits index 2 alone.
+ */
 const REJECTION_COUNTS: readonly string[] = [
   ...election('s1', 1, true),
   'UpdateTerm(s2, 1)',
@@ -76,7 +85,10 @@ const takeOver = (primary: string, term: number): readonly string[] => [
   `WriteFirstEntry(${primary})`,
 ];
 
-const ask = (i: string, source: string): readonly string[] => [`PullEntries(${i})`, `HandlePullEntriesRequest(${source}, ${i})`];
+const ask = (i: string, source: string): readonly string[] => [
+  `PullEntries(${i})`,
+  `HandlePullEntriesRequest(${source}, ${i})`,
+];
 
 /** @param term the source's term, if it is new to the member */
 const follow = (i: string, source: string, term?: number): readonly string[] => [
@@ -92,7 +104,10 @@ const commit = (primary: string): readonly string[] => [
   `AdvanceCommitPoint(${primary})`,
 ];
 
-/** s4 learns from s1 that index 2 is committed before it has that entry, and then pulls another entry for index 2 from the old primary s2. */
+/**
+ * s4 learns from s1 that index 2 is committed before it has that entry, and then pulls another
+ * entry for index 2 from the old primary s2.
+ */
 const STALE_BRANCH: readonly string[] = [
   ...takeOver('s1', 1),
   ...follow('s2', 's1', 1),
@@ -107,7 +122,10 @@ const STALE_BRANCH: readonly string[] = [
   ...follow('s4', 's2'),
 ];
 
-/** s1 must roll back two entries. It learns the commit point after the first, so the other one counts as committed. */
+/**
+ * s1 must roll back two entries. It learns the commit point after the first, so the other one
+ * counts as committed.
+ */
 const HALF_ROLLED_BACK: readonly string[] = [
   ...takeOver('s1', 1),
   'ClientRequest(s1, v1)',
@@ -121,22 +139,50 @@ const HALF_ROLLED_BACK: readonly string[] = [
   'Rollback(s1, s2)',
 ];
 
-/** The bugs for which the catalogue's model has no clear counterexample, or whose property only the code has. */
+/**
+ * The bugs for which the catalogue's model has no clear counterexample, or whose property only the
+ * code has.
+ */
 const GOALS: Readonly<Record<string, Goal>> = {
-  'raft/R21': { model: 'AckOwnLastIndex_story', property: 'CommittedIsDurable', scenario: WHOLE_LOG_ACKNOWLEDGED },
+  'raft/R21': {
+    model: 'AckOwnLastIndex_story',
+    property: 'CommittedIsDurable',
+    scenario: WHOLE_LOG_ACKNOWLEDGED,
+  },
   'raft/R22': { model: 'three_walks', property: 'CommittedIsDurable', scenario: REJECTION_COUNTS },
-  'raft/R25': { model: 'NextIndexAboveMatchIndex_bug', property: 'NextIndexAboveMatchIndex', scenario: REJECTION_REPEATS },
-  'pull-raft/P6': { model: 'NoRollbackBehindCommitPoint_bug', property: 'NoRollbackBehindCommitPoint' },
-  'pull-raft/P7': { model: 'StaleBranch_story', property: 'CommitPointIsCommitted', scenario: STALE_BRANCH, after: 4 },
-  'pull-raft/P14': { model: 'RollbackLearns_story', property: 'CommitPointInLog', scenario: HALF_ROLLED_BACK },
+  'raft/R25': {
+    model: 'NextIndexAboveMatchIndex_bug',
+    property: 'NextIndexAboveMatchIndex',
+    scenario: REJECTION_REPEATS,
+  },
+  'pull-raft/P6': {
+    model: 'NoRollbackBehindCommitPoint_bug',
+    property: 'NoRollbackBehindCommitPoint',
+  },
+  'pull-raft/P7': {
+    model: 'StaleBranch_story',
+    property: 'CommitPointIsCommitted',
+    scenario: STALE_BRANCH,
+    after: 4,
+  },
+  'pull-raft/P14': {
+    model: 'RollbackLearns_story',
+    property: 'CommitPointInLog',
+    scenario: HALF_ROLLED_BACK,
+  },
 };
 
 function goalOf(library: Library, { key, protocol, mutant }: ReportedBug): Goal {
-  const listed = library.protocols.find(({ name }) => name === protocol)?.mutants.find(({ id }) => id === mutant.id);
+  const listed = library.protocols
+    .find(({ name }) => name === protocol)
+    ?.mutants.find(({ id }) => id === mutant.id);
   return GOALS[key] ?? { model: listed?.model ?? '', property: mutant.breaks };
 }
 
-/** Follows the model checker's counterexample in the mutant. This works if the model plants the same bug in the specification. */
+/**
+ * Follows the model checker's counterexample in the mutant. This works if the model plants the same
+ * bug in the specification.
+ */
 async function counterexample(
   library: Library,
   texts: Texts,
@@ -148,24 +194,44 @@ async function counterexample(
   const files = [...texts].map(([path, text]) => ({ path, text }));
   const checked = await library.check({ kind: 'spec', module: spec, config, files }, () => true);
   const trace = checked.counterexample?.itf;
-  return trace === undefined ? undefined : session.load({ path: 'counterexample.itf.json', text: trace }).catch(() => undefined);
+  return trace === undefined
+    ? undefined
+    : session.load({ path: 'counterexample.itf.json', text: trace }).catch(() => undefined);
 }
 
-/** Takes the named steps. One name can stand for several steps, so it tries each until the property is violated at the end, and not before the last `after` steps. */
-async function followed(session: Session, path: Path, scenario: readonly string[], property: string, after = 0): Promise<Path | undefined> {
+/**
+ * Takes the named steps. One name can stand for several steps, so it tries each until the property
+ * is violated at the end, and not before the last `after` steps.
+ */
+async function followed(
+  session: Session,
+  path: Path,
+  scenario: readonly string[],
+  property: string,
+  after = 0,
+): Promise<Path | undefined> {
   const view = await session.view(path);
   const [next, ...rest] = scenario;
   if (next === undefined) return violates(view, property) ? path : undefined;
   if (violates(view, property) && scenario.length > after) return undefined;
   for (const [step, { action, parameters, side }] of view.steps.entries()) {
     if (side === 'spec' || `${action}(${parameters.join(', ')})` !== next) continue;
-    const found = await followed(session, { ...path, steps: [...path.steps, step] }, rest, property, after);
+    const found = await followed(
+      session,
+      { ...path, steps: [...path.steps, step] },
+      rest,
+      property,
+      after,
+    );
     if (found !== undefined) return found;
   }
   return undefined;
 }
 
-/** Searches the states of the mutant, which is much slower than the model checker and works only for invariants. */
+/**
+ * Searches the states of the mutant, which is much slower than the model checker and works only for
+ * invariants.
+ */
 async function searched(session: Session, property: string): Promise<Path | undefined> {
   for (const { path } of await session.initial()) {
     const result = await session.search(path, `~${property}`, () => true);
@@ -174,14 +240,20 @@ async function searched(session: Session, property: string): Promise<Path | unde
   return undefined;
 }
 
-/** Prefers a story's path, then a scenario, and searches only if the stored path no longer fits. @throws Error if none of them violates the property */
+/**
+ * Prefers a story's path, then a scenario, and searches only if the stored path no longer fits.
+ * @throws Error if none of them violates the property
+ */
 export async function findBrokenState(
   library: Library,
   texts: Texts,
   bug: ReportedBug,
   stored: BrokenState | undefined,
 ): Promise<BrokenState> {
-  const story = library.tours.find(({ subject: s }) => s.kind === 'model' && s.protocol === bug.protocol && s.mutant === bug.mutant.id);
+  const story = library.tours.find(
+    ({ subject: s }) =>
+      s.kind === 'model' && s.protocol === bug.protocol && s.mutant === bug.mutant.id,
+  );
   const goal = goalOf(library, bug);
   const model = story?.subject.kind === 'model' ? story.subject.model : goal.model;
   const { property, scenario } = goal;
@@ -199,7 +271,10 @@ export async function findBrokenState(
   for (const source of sources) {
     const path = await source();
     const view = path && (await session.view(path).catch(() => undefined));
-    if (view !== undefined && violates(view, property)) return { model, property, path: [view.path.initial, ...view.path.steps].join('.') };
+    if (view !== undefined && violates(view, property))
+      return { model, property, path: [view.path.initial, ...view.path.steps].join('.') };
   }
-  throw new Error(`${bug.key} does not violate ${property} in the model ${model}. Name another model or property in GOALS.`);
+  throw new Error(
+    `${bug.key} does not violate ${property} in the model ${model}. Name another model or property in GOALS.`,
+  );
 }

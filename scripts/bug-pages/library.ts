@@ -7,10 +7,17 @@ import type { Library } from '../../conformance/explorer/api/types.ts';
 import { createLibrary } from '../../conformance/explorer/session/library.ts';
 
 export function builtTexts(folder: string, name: 'specifications' | 'code'): Texts {
-  return new Map(Object.entries<string>(JSON.parse(gunzipSync(readFileSync(join(folder, `${name}.json.gz`))).toString())));
+  return new Map(
+    Object.entries<string>(
+      JSON.parse(gunzipSync(readFileSync(join(folder, `${name}.json.gz`))).toString()),
+    ),
+  );
 }
 
 export function builtLibrary(folder: string): Promise<Library> {
   const code = builtTexts(folder, 'code');
-  return createLibrary({ specifications: async () => builtTexts(folder, 'specifications'), code: async () => code });
+  return createLibrary({
+    specifications: async () => builtTexts(folder, 'specifications'),
+    code: async () => code,
+  });
 }

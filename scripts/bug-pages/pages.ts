@@ -3,19 +3,38 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { runnerImport } from 'vite';
-import { BUG_DATA, type BugPage, descriptionOf, pageFileOf, previewFileOf } from '../../conformance/explorer/api/bug-page.ts';
+import {
+  BUG_DATA,
+  type BugPage,
+  descriptionOf,
+  pageFileOf,
+  previewFileOf,
+} from '../../conformance/explorer/api/bug-page.ts';
 import { formatLink, formatSubject } from '../../conformance/explorer/api/link.ts';
 import type { Library } from '../../conformance/explorer/api/types.ts';
 import { xmlAttribute } from '../../conformance/support/text/escape.ts';
 import { messageOf } from '../../conformance/support/text/message.ts';
 import { builtLibrary } from './library.ts';
-import { type BrokenState, pathOf, type ReportedBug, reportedBugs, storedStates, subjectOf, violates } from './states.ts';
+import {
+  type BrokenState,
+  pathOf,
+  type ReportedBug,
+  reportedBugs,
+  storedStates,
+  subjectOf,
+  violates,
+} from './states.ts';
 
 type Prerender = (library: Library, bug: BugPage) => Promise<string>;
 
-const PRERENDER = fileURLToPath(new URL('../../conformance/explorer/page/prerender.tsx', import.meta.url));
+const PRERENDER = fileURLToPath(
+  new URL('../../conformance/explorer/page/prerender.tsx', import.meta.url),
+);
 
-/** Replaces the part of the match that follows the pattern's group. @throws Error if the template lacks the pattern */
+/**
+ * Replaces the part of the match that follows the pattern's group.
+ * @throws Error if the template lacks the pattern
+ */
 function fill(html: string, pattern: RegExp, content: string): string {
   if (!pattern.test(html)) throw new Error(`index.html has no match for ${pattern}`);
   return html.replace(pattern, (_, before: string) => `${before}${content}`);
@@ -31,27 +50,45 @@ function pageOf(template: string, bug: BugPage, picture: string | undefined): st
     'og:image:alt': `The servers and their logs in the broken state: ${report.title}`,
   };
   let html = fill(template, /(<title>)[^<]*/, xmlAttribute(`${report.title} | Lockstep`));
-  for (const [name, text] of Object.entries(tags)) html = fill(html, new RegExp(`(="${name}" content=")[^"]*`), xmlAttribute(text));
+  for (const [name, text] of Object.entries(tags))
+    html = fill(html, new RegExp(`(="${name}" content=")[^"]*`), xmlAttribute(text));
   const data = `<script type="application/json" id="${BUG_DATA}">${JSON.stringify(bug).replaceAll('<', '\\u003c')}</script>`;
   html = fill(html, /(<body>)/, data);
-  return picture === undefined ? html : fill(html, /(<div id="page")><p class="opening">[^<]*<\/p>/, ` data-starting>${picture}`);
+  return picture === undefined
+    ? html
+    : fill(html, /(<div id="page")><p class="opening">[^<]*<\/p>/, ` data-starting>${picture}`);
 }
 
-/** Returns a library that reuses one session for all reports of the bug. @throws Error if the path no longer violates the property */
-async function libraryFor(library: Library, bug: ReportedBug, state: BrokenState): Promise<Library> {
+/**
+ * Returns a library that reuses one session for all reports of the bug.
+ * @throws Error if the path no longer violates the property
+ */
+async function libraryFor(
+  library: Library,
+  bug: ReportedBug,
+  state: BrokenState,
+): Promise<Library> {
   const session = await library.open(subjectOf(bug, state.model));
-  if (!violates(await session.view(pathOf(state)), state.property)) throw new Error(`Its path no longer violates ${state.property}.`);
+  if (!violates(await session.view(pathOf(state)), state.property))
+    throw new Error(`Its path no longer violates ${state.property}.`);
   return { ...library, open: async () => session };
 }
 
-/** People edit a protocol and then explore it, so a missing or outdated path must not fail the build. The tests catch both. */
+/**
+ * People edit a protocol and then explore it, so a missing or outdated path must not fail the
+ * build. The tests catch both.
+ */
 function warn({ key }: ReportedBug, reason: string): undefined {
-  console.error(`The page of ${key} cannot show its broken state. ${reason} Run npm run bug-pages.`);
+  console.error(
+    `The page of ${key} cannot show its broken state. ${reason} Run npm run bug-pages.`,
+  );
 }
 
 /** @param folder the built explorer */
 export async function writeBugPages(folder: string): Promise<void> {
-  const { module } = await runnerImport<{ readonly prerender: Prerender }>(PRERENDER, { logLevel: 'warn' });
+  const { module } = await runnerImport<{ readonly prerender: Prerender }>(PRERENDER, {
+    logLevel: 'warn',
+  });
   const template = readFileSync(join(folder, 'index.html'), 'utf8');
   const library = await builtLibrary(folder);
   const states = storedStates();
@@ -60,11 +97,21 @@ export async function writeBugPages(folder: string): Promise<void> {
     if (state === undefined) continue;
     const path = pathOf(state);
     const subject = await formatSubject(subjectOf(bug, state.model));
-    const link = formatLink({ subject, trail: { path, at: path.steps.length, marks: [] }, state: undefined, story: undefined });
-    const opened = await libraryFor(library, bug, state).catch((error: unknown) => warn(bug, messageOf(error)));
+    const link = formatLink({
+      subject,
+      trail: { path, at: path.steps.length, marks: [] },
+      state: undefined,
+      story: undefined,
+    });
+    const opened = await libraryFor(library, bug, state).catch((error: unknown) =>
+      warn(bug, messageOf(error)),
+    );
     for (const report of bug.reports) {
       const page: BugPage = { report, link, isStale: opened === undefined };
-      writeFileSync(join(folder, pageFileOf(report)), pageOf(template, page, opened && (await module.prerender(opened, page))));
+      writeFileSync(
+        join(folder, pageFileOf(report)),
+        pageOf(template, page, opened && (await module.prerender(opened, page))),
+      );
     }
   }
 }

@@ -8,7 +8,10 @@ import { crop, hashOf, type Preview, PUBLIC, previews, staticTab } from './previ
 const WIDTH = 1200;
 const HEIGHT = 630;
 
-/** Link previews are shown small, so each image uses the largest of these scales at which everything fits. */
+/**
+ * Link previews are shown small, so each image uses the largest of these scales at which everything
+ * fits.
+ */
 const SCALES: readonly number[] = [1.5, 1.25, 1];
 
 const STYLE = `
@@ -24,12 +27,17 @@ async function fits(tab: Page, address: string, preview: Preview, scale: number)
   await tab.goto(new URL(preview.page, address).href);
   await crop(tab, preview);
   await tab.addStyleTag({ content: STYLE });
-  if ((await tab.locator('.failure').count()) === 0) throw new Error(`${preview.page} shows no failure.`);
+  if ((await tab.locator('.failure').count()) === 0)
+    throw new Error(`${preview.page} shows no failure.`);
   const stage = await tab.locator('.stage').boundingBox();
   return stage !== null && stage.y + stage.height <= size.height;
 }
 
-async function screenshot(tabs: ReadonlyMap<number, Page>, address: string, preview: Preview): Promise<string> {
+async function screenshot(
+  tabs: ReadonlyMap<number, Page>,
+  address: string,
+  preview: Preview,
+): Promise<string> {
   for (const [scale, tab] of tabs) {
     if (!(await fits(tab, address, preview, scale))) continue;
     const image = compressed(await tab.screenshot());
@@ -39,8 +47,14 @@ async function screenshot(tabs: ReadonlyMap<number, Page>, address: string, prev
   throw new Error(`The servers of ${preview.page} do not fit into ${WIDTH} by ${HEIGHT} pixels.`);
 }
 
-/** Writes the images, and returns their hashes by file name. @param address the URL of the built explorer */
-export async function takePreviews(browser: Browser, address: string): Promise<Readonly<Record<string, string>>> {
+/**
+ * Writes the images, and returns their hashes by file name.
+ * @param address the URL of the built explorer
+ */
+export async function takePreviews(
+  browser: Browser,
+  address: string,
+): Promise<Readonly<Record<string, string>>> {
   const tabs = new Map<number, Page>();
   for (const scale of SCALES) tabs.set(scale, await staticTab(browser, scale));
   mkdirSync(new URL('previews', PUBLIC), { recursive: true });

@@ -24,7 +24,9 @@ export const STATES_FILE: URL = new URL('states.json', import.meta.url);
 
 export const reportedBugs: readonly ReportedBug[] = catalogues.flatMap(({ protocol, mutants }) =>
   mutants.flatMap((mutant) =>
-    mutant.reports === undefined ? [] : { key: `${protocol}/${mutant.id}`, protocol, mutant, reports: mutant.reports },
+    mutant.reports === undefined
+      ? []
+      : { key: `${protocol}/${mutant.id}`, protocol, mutant, reports: mutant.reports },
   ),
 );
 

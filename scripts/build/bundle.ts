@@ -19,10 +19,19 @@ export interface Sources {
   readonly packages: readonly string[];
 }
 
-/** These are not bundled. The page is built separately, and the templates of `lockstep init` are shipped as source. */
-const APART: readonly string[] = ['conformance/explorer/page/', 'conformance/workflows/init/templates/'];
+/**
+ * These are not bundled. The page is built separately, and the templates of `lockstep init` are
+ * shipped as source.
+ */
+const APART: readonly string[] = [
+  'conformance/explorer/page/',
+  'conformance/workflows/init/templates/',
+];
 
-/** The command without its process. The entry point (`mainModule`) and scripts/doc-commands.ts load it. */
+/**
+ * The command without its process. The entry point (`mainModule`) and scripts/doc-commands.ts load
+ * it.
+ */
 const COMMAND = 'conformance/cli/run.ts';
 
 /** Assets that are copied from other packages, so that users need not install those packages. */
@@ -41,9 +50,13 @@ export function readSources(root: string): Sources {
   const addressed = [...modules].flatMap(([path, text]) => addressedBy(path, text));
   return {
     modules,
-    exported: Object.values(manifest.exports).flatMap((target) => (typeof target === 'string' ? [] : [sourceOf(target.default)])),
+    exported: Object.values(manifest.exports).flatMap((target) =>
+      typeof target === 'string' ? [] : [sourceOf(target.default)],
+    ),
     programs: [...new Set([COMMAND, ...addressed.filter((path) => path.endsWith('.ts'))])],
-    assets: addressed.filter((path) => !path.endsWith('.ts')).map((path) => [path, BORROWED[path] ?? path]),
+    assets: addressed
+      .filter((path) => !path.endsWith('.ts'))
+      .map((path) => [path, BORROWED[path] ?? path]),
     packages: Object.keys(manifest.dependencies),
   };
 }
@@ -60,7 +73,9 @@ function modulesBelow(root: string, part: string): readonly (readonly [string, s
 /** The files that a module references as `new URL('./thread.ts', import.meta.url)`. */
 export function addressedBy(path: string, text: string): readonly string[] {
   const named = text.matchAll(/new URL\('(\.[^']+)', import\.meta\.url\)/g);
-  return [...named].map(([, name = '']) => posix.join(posix.dirname(path), name)).filter((name) => /\.\w+$/.test(name));
+  return [...named]
+    .map(([, name = '']) => posix.join(posix.dirname(path), name))
+    .filter((name) => /\.\w+$/.test(name));
 }
 
 /** `./dist/src/core/index.js` is made from `src/core/index.ts`. */
@@ -69,14 +84,21 @@ function sourceOf(target: string): string {
 }
 
 /** A module and its transitive static imports. */
-export function loadedWith(modules: ReadonlyMap<string, string>, path: string): ReadonlySet<string> {
+export function loadedWith(
+  modules: ReadonlyMap<string, string>,
+  path: string,
+): ReadonlySet<string> {
   const found = new Set([path]);
   for (const module of found)
-    for (const { names, from } of takenBy(modules, module)) for (const { name } of names) found.add(originOf(modules, from, name));
+    for (const { names, from } of takenBy(modules, module))
+      for (const { name } of names) found.add(originOf(modules, from, name));
   return found;
 }
 
-/** The module that defines a name. The bundler skips re-exports, so importing from an index file does not load all of its modules. */
+/**
+ * The module that defines a name. The bundler skips re-exports, so importing from an index file
+ * does not load all of its modules.
+ */
 function originOf(modules: ReadonlyMap<string, string>, module: string, name: string): string {
   for (const { isExport, names, from } of takenBy(modules, module)) {
     const handed = isExport ? names.find((n) => n.as === name) : undefined;
@@ -94,7 +116,9 @@ interface Taken {
 
 /** The imports and re-exports of a module. */
 function takenBy(modules: ReadonlyMap<string, string>, module: string): readonly Taken[] {
-  const statements = (modules.get(module) ?? '').matchAll(/^(import|export) (?!type\b)([^;]*?) from '(\.[^']+)'/gm);
+  const statements = (modules.get(module) ?? '').matchAll(
+    /^(import|export) (?!type\b)([^;]*?) from '(\.[^']+)'/gm,
+  );
   return [...statements].map(([, word, clause = '', from = '']) => ({
     isExport: word === 'export',
     from: posix.join(posix.dirname(module), from),
@@ -124,13 +148,23 @@ export function declarations({ modules, exported }: Sources): ReadonlyMap<string
   return files;
 }
 
-/** Imports each name from the module that declares it. A folder's entry point also leads to types that users lack, such as Node's. */
-function bypassEntryPoints(modules: ReadonlyMap<string, string>, path: string, text: string): string {
+/**
+ * Imports each name from the module that declares it. A folder's entry point also leads to types
+ * that users lack, such as Node's.
+ */
+function bypassEntryPoints(
+  modules: ReadonlyMap<string, string>,
+  path: string,
+  text: string,
+): string {
   const folder = posix.dirname(path);
-  const statement = /^((?:import|export)(?: type)?) \{ ([^}]*) \} from "(\.[^"]*\/index(?:-node)?\.ts)";$/gm;
+  const statement =
+    /^((?:import|export)(?: type)?) \{ ([^}]*) \} from "(\.[^"]*\/index(?:-node)?\.ts)";$/gm;
   return text.replace(statement, (_, keyword: string, names: string, from: string) => {
     const entry = posix.join(folder, from);
-    const lists = [...(modules.get(entry) ?? '').matchAll(/^export (?:type )?\{([^}]*)\} from '(\.[^']+)'/gm)];
+    const lists = [
+      ...(modules.get(entry) ?? '').matchAll(/^export (?:type )?\{([^}]*)\} from '(\.[^']+)'/gm),
+    ];
     const lines = names.split(', ').map((name) => {
       const listed = new RegExp(`(^|,)\\s*(type )?${name.replace(/^type | as .*/g, '')}\\s*(,|$)`);
       const origin = lists.find(([, list = '']) => listed.test(list))?.[2] ?? posix.basename(entry);
@@ -142,7 +176,8 @@ function bypassEntryPoints(modules: ReadonlyMap<string, string>, path: string, t
 
 /** Needs no other module, because every export has an explicit type. */
 function declarationOf(path: string, text: string | undefined): string {
-  if (text === undefined) throw new Error(`${path} is exported, or imported by what is, and does not exist`);
+  if (text === undefined)
+    throw new Error(`${path} is exported, or imported by what is, and does not exist`);
   const { code, errors } = isolatedDeclarationSync(path, text);
   const [first] = errors;
   if (first !== undefined) throw new Error(`${path}: ${first.message}\n${first.codeframe ?? ''}`);
@@ -157,7 +192,8 @@ const DIST = '__dist';
 const HELPERS = /rolldown\/runtime/;
 
 /**
- * Keeps each module's `import.meta.url` at its unbundled value, so that relative paths to threads, styles and package.json still work.
+ * Keeps each module's `import.meta.url` at its unbundled value, so that relative paths to threads,
+ * styles and package.json still work.
  * @param isGiven whether the loader supplies the URL of `dist/`
  */
 export function ownAddresses(root: string, isGiven = false): Plugin {
@@ -176,50 +212,73 @@ export function ownAddresses(root: string, isGiven = false): Plugin {
     intro({ fileName, moduleIds }) {
       if (isGiven || !moduleIds.some((id) => asking.has(id))) return '';
       const up = posix.relative(posix.dirname(fileName), '') || '.';
-      // A user's CommonJS bundle has no `import.meta.url`. It must still load, because most programs need none of the package's files.
+      // A user's CommonJS bundle has no `import.meta.url`. It must still load, because most
+      // programs need none of the package's files.
       return `const ${DIST} = new URL('${up}/', import.meta.url ?? 'file:///dev/null/bundle/chunks/').href;`;
     },
   };
 }
 
 /**
- * Defines `require` in the files whose CommonJS packages call it. Rolldown would define it among its helpers, which every entry point loads, so that none
- * would run in a browser or in a CommonJS bundle.
+ * Defines `require` in the files whose CommonJS packages call it. Rolldown would define it among
+ * its helpers, which every entry point loads, so that none would run in a browser or in a CommonJS
+ * bundle.
  */
 const localRequire: Plugin = {
   name: 'local-require',
   transform: {
     filter: { id: HELPERS },
-    handler: (code) => ({ code: code.replace(/import \{ createRequire \} from ['"]node:module['"];/, ''), map: null }),
+    handler: (code) => ({
+      code: code.replace(/import \{ createRequire \} from ['"]node:module['"];/, ''),
+      map: null,
+    }),
   },
   intro({ modules }) {
-    const isNeeded = Object.entries(modules).some(([id, { code }]) => id.includes('node_modules') && /\brequire\(/.test(code ?? ''));
-    return isNeeded ? "import { createRequire as __requireAt } from 'node:module'; const require = __requireAt(import.meta.url);" : '';
+    const isNeeded = Object.entries(modules).some(
+      ([id, { code }]) => id.includes('node_modules') && /\brequire\(/.test(code ?? ''),
+    );
+    return isNeeded
+      ? "import { createRequire as __requireAt } from 'node:module'; const require = __requireAt(import.meta.url);"
+      : '';
   },
 };
 
-/** The command line, and the modules that read its files and write its reports. They stay out of the chunks that the library loads. */
+/**
+ * The command line, and the modules that read its files and write its reports. They stay out of the
+ * chunks that the library loads.
+ */
 const ofCommandLine = (path: string): boolean =>
   /^conformance\/(cli\/|workflows\/check\/|runner\/project\/|support\/shards)/.test(path) ||
   /^conformance\/runner\/report\/(finding|github|junit|coverage|colors|\w+-node)\.ts$/.test(path);
 
-/** Groups modules into chunks, because loading another file costs as much as compiling many functions. No group imports a later group. */
+/**
+ * Groups modules into chunks, because loading another file costs as much as compiling many
+ * functions. No group imports a later group.
+ */
 function groupsOf(root: string, modules: ReadonlyMap<string, string>): CodeSplittingGroup[] {
   const [command, check, server] = ['run', 'commands/check', 'commands/node'].map((name) =>
     loadedWith(modules, `conformance/cli/${name}.ts`),
   );
-  // What a server shares with `check` counts as basic, so that a server starts without loading the checker.
-  const isBasic = (path: string): boolean => command?.has(path) === true || (check?.has(path) === true && server?.has(path) === true);
-  // These entry points run in a browser, so their modules must not share a file with a module that needs Node.
+  // What a server shares with `check` counts as basic, so that a server starts without loading the
+  // checker.
+  const isBasic = (path: string): boolean =>
+    command?.has(path) === true || (check?.has(path) === true && server?.has(path) === true);
+  // These entry points run in a browser, so their modules must not share a file with a module that
+  // needs Node.
   const portable = new Set(
-    ['index', 'checker/published', 'traces/itf/index'].flatMap((part) => [...loadedWith(modules, `conformance/${part}.ts`)]),
+    ['index', 'checker/published', 'traces/itf/index'].flatMap((part) => [
+      ...loadedWith(modules, `conformance/${part}.ts`),
+    ]),
   );
   const groups: Readonly<Record<string, (path: string) => boolean>> = {
     'portable-basics': (path) => isBasic(path) && portable.has(path),
     basics: (path) => isBasic(path) && !ofCommandLine(path),
-    // This must precede the groups that import the engine's index, because a group absorbs everything that its modules import.
+    // This must precede the groups that import the engine's index, because a group absorbs
+    // everything that its modules import.
     engine: (path) => path.startsWith('conformance/checker/'),
-    'portable-search': (path) => path.startsWith('conformance/traces/itf/') || (check?.has(path) === true && portable.has(path)),
+    'portable-search': (path) =>
+      path.startsWith('conformance/traces/itf/') ||
+      (check?.has(path) === true && portable.has(path)),
     command: isBasic,
     search: (path) => check?.has(path) === true && !ofCommandLine(path),
     check: (path) => check?.has(path) === true,
@@ -232,24 +291,41 @@ function groupsOf(root: string, modules: ReadonlyMap<string, string>): CodeSplit
 }
 
 /** The licences of the bundled packages, which must accompany their code. */
-function licences(root: string, moduleIds: readonly string[]): ReadonlyMap<string, string | Uint8Array> {
-  const names = new Set(moduleIds.flatMap((id) => /\/node_modules\/((?:@[^/]+\/)?[^/]+)\//.exec(id.replaceAll('\\', '/'))?.[1] ?? []));
+function licences(
+  root: string,
+  moduleIds: readonly string[],
+): ReadonlyMap<string, string | Uint8Array> {
+  const names = new Set(
+    moduleIds.flatMap(
+      (id) => /\/node_modules\/((?:@[^/]+\/)?[^/]+)\//.exec(id.replaceAll('\\', '/'))?.[1] ?? [],
+    ),
+  );
   const textIn = (folder: string): Uint8Array =>
-    readFileSync(join(folder, readdirSync(folder).find((file) => /^LICENSE/.test(file)) ?? 'LICENSE'));
-  return new Map([...names].map((name) => [`chunks/${name}.LICENSE`, textIn(join(root, 'node_modules', name))]));
+    readFileSync(
+      join(folder, readdirSync(folder).find((file) => /^LICENSE/.test(file)) ?? 'LICENSE'),
+    );
+  return new Map(
+    [...names].map((name) => [`chunks/${name}.LICENSE`, textIn(join(root, 'node_modules', name))]),
+  );
 }
 
 /**
- * TypeScript's API, unmodified, with its licences and the declarations of ECMAScript's library, which it reads from its own folder.
- * As a dependency it would be 24 MB, and its `tsc` could replace the user's.
+ * TypeScript's API, unmodified, with its licences and the declarations of ECMAScript's library,
+ * which it reads from its own folder. As a dependency it would be 24 MB, and its `tsc` could
+ * replace the user's.
  */
 export function compilerFiles(root: string): ReadonlyMap<string, Uint8Array> {
-  const read = (path: string): Uint8Array => readFileSync(join(root, 'node_modules/typescript', path));
-  const libraries = readdirSync(join(root, 'node_modules/typescript/lib')).filter((name) => /^lib\.(es|decorators)/.test(name));
+  const read = (path: string): Uint8Array =>
+    readFileSync(join(root, 'node_modules/typescript', path));
+  const libraries = readdirSync(join(root, 'node_modules/typescript/lib')).filter((name) =>
+    /^lib\.(es|decorators)/.test(name),
+  );
   return new Map([
     ['typescript/typescript.cjs', read('lib/typescript.js')],
     ...libraries.map((name) => [`typescript/${name}`, read(`lib/${name}`)] as const),
-    ...['LICENSE.txt', 'ThirdPartyNoticeText.txt'].map((name) => [`typescript/${name}`, read(name)] as const),
+    ...['LICENSE.txt', 'ThirdPartyNoticeText.txt'].map(
+      (name) => [`typescript/${name}`, read(name)] as const,
+    ),
   ]);
 }
 
@@ -260,9 +336,15 @@ export async function bundle(
 ): Promise<ReadonlyMap<string, string | Uint8Array>> {
   const build = await rolldown({
     cwd: root,
-    input: Object.fromEntries([...new Set([...exported, ...programs])].map((path) => [path.replace(/\.ts$/, ''), join(root, path)])),
+    input: Object.fromEntries(
+      [...new Set([...exported, ...programs])].map((path) => [
+        path.replace(/\.ts$/, ''),
+        join(root, path),
+      ]),
+    ),
     platform: 'node',
-    // Runtime dependencies stay external. The other packages are bundled, because every command loads them, and separate files would take twice as long.
+    // Runtime dependencies stay external. The other packages are bundled, because every command
+    // loads them, and separate files would take twice as long.
     external: [...packages],
     plugins: [ownAddresses(root), localRequire],
     // The checker compiles specifications to functions at run time.
@@ -279,7 +361,9 @@ export async function bundle(
   });
   await build.close();
   return new Map([
-    ...output.map((file) => [file.fileName, file.type === 'chunk' ? file.code : file.source] as const),
+    ...output.map(
+      (file) => [file.fileName, file.type === 'chunk' ? file.code : file.source] as const,
+    ),
     ...licences(root, [
       ...output.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : [])),
       ...assets.map(([, from]) => join(root, from)),
@@ -288,14 +372,21 @@ export async function bundle(
   ]);
 }
 
-/** The entry point as one file, because each further module delays every command. It shares only plain data with the other files. */
+/**
+ * The entry point as one file, because each further module delays every command. It shares only
+ * plain data with the other files.
+ */
 export async function mainModule(root: string): Promise<string> {
   const build = await rolldown({
     cwd: root,
     input: { 'conformance/cli/main': join(root, 'conformance/cli/main.ts') },
     platform: 'node',
     plugins: [
-      { name: 'command-apart', resolveId: (source) => (source === './run.ts' ? { id: './run.js', external: 'absolute' } : undefined) },
+      {
+        name: 'command-apart',
+        resolveId: (source) =>
+          source === './run.ts' ? { id: './run.js', external: 'absolute' } : undefined,
+      },
       ownAddresses(root),
     ],
     makeAbsoluteExternalsRelative: false,
@@ -306,16 +397,18 @@ export async function mainModule(root: string): Promise<string> {
 }
 
 /**
- * `check` as one script for the main thread (conformance/cli/first-thread.ts), because V8's code cache works only for scripts. If a run needs anything else,
- * the command restarts in a worker thread.
+ * `check` as one script for the main thread (conformance/cli/first-thread.ts), because V8's code
+ * cache works only for scripts. If a run needs anything else, the command restarts in a worker
+ * thread.
  */
 
 /** `check`, and the modules that it needs to report a violation. */
 const OF_CHECK: readonly string[] = ['./commands/check.ts', './check-links.ts'];
 
 /**
- * Makes those imports static, and excludes all other dynamic imports. The bundler would turn the constants of a module that loads later into
- * variables, which V8 reads from memory in the search's inner loops.
+ * Makes those imports static, and excludes all other dynamic imports. The bundler would turn the
+ * constants of a module that loads later into variables, which V8 reads from memory in the search's
+ * inner loops.
  */
 const onlyCheck: Plugin = {
   name: 'only-check',
@@ -324,10 +417,13 @@ const onlyCheck: Plugin = {
     handler: (code) =>
       OF_CHECK.reduce((text, path, i) => {
         const call = `import('${path}')`;
-        return text.includes(call) ? `import * as loaded${i} from '${path}';${text.replaceAll(call, `Promise.resolve(loaded${i})`)}` : text;
+        return text.includes(call)
+          ? `import * as loaded${i} from '${path}';${text.replaceAll(call, `Promise.resolve(loaded${i})`)}`
+          : text;
       }, code),
   },
-  resolveId: (source, _, { kind }) => (kind === 'dynamic-import' ? { id: source, external: true } : undefined),
+  resolveId: (source, _, { kind }) =>
+    kind === 'dynamic-import' ? { id: source, external: true } : undefined,
 };
 
 /** Builds the script, which starts with a hash of its contents. */
@@ -347,9 +443,13 @@ export async function smallScript(root: string, packages: readonly string[]): Pr
   });
   await build.close();
   // One character outside of Latin-1 would double the size of the whole text in memory.
-  const code = output[0].code.replace(/[\u0080-\uffff]/g, (c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`);
+  const code = output[0].code.replace(
+    /[\u0080-\uffff]/g,
+    (c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`,
+  );
   // The script has no such globals, so every command would silently restart in a thread.
   const [missing] = /\b__(?:dirname|filename)\b/.exec(code) ?? [];
-  if (missing !== undefined) throw new Error(`small.cjs asks for ${missing}: take it from import.meta.url`);
+  if (missing !== undefined)
+    throw new Error(`small.cjs asks for ${missing}: take it from import.meta.url`);
   return `/*${createHash('sha256').update(code).digest('hex').slice(0, 16)}*/${code}`;
 }

@@ -1,9 +1,13 @@
-/** Lets one process at a time write a build's output. Parallel tests, for example, may each find the explorer out of date. */
+/**
+ * Lets one process at a time write a build's output. Parallel tests, for example, may each find the
+ * explorer out of date.
+ */
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const codeOf = (error: unknown): unknown => (error instanceof Error && 'code' in error ? error.code : undefined);
+const codeOf = (error: unknown): unknown =>
+  error instanceof Error && 'code' in error ? error.code : undefined;
 
 function tryLock(file: string): boolean {
   try {
@@ -33,7 +37,8 @@ export async function withLock(file: string, work: () => Promise<void>): Promise
   mkdirSync(dirname(file), { recursive: true });
   const deadline = Date.now() + MAX_WAIT_MS;
   while (!tryLock(file)) {
-    if (Date.now() > deadline) throw new Error(`Another build holds ${file}. If none is running, delete that file.`);
+    if (Date.now() > deadline)
+      throw new Error(`Another build holds ${file}. If none is running, delete that file.`);
     if (isAbandoned(file)) rmSync(file, { force: true });
     else await sleep(100);
   }

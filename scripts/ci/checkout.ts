@@ -5,7 +5,10 @@ import { join } from 'node:path';
 import { sha256 } from '../../conformance/support/inputs.ts';
 
 export interface Checkout {
-  /** The mode and digest of each file that is tracked, or untracked and not ignored. The paths are sorted. */
+  /**
+   * The mode and digest of each file that is tracked, or untracked and not ignored. The paths are
+   * sorted.
+   */
   readonly files: ReadonlyMap<string, string>;
   /** The same for the last commit. */
   readonly committed: ReadonlyMap<string, string>;
@@ -21,13 +24,23 @@ function gitEntries(root: string, args: readonly string[]): readonly string[] {
 export function readCheckout(root: string): Checkout {
   const git = (...args: readonly string[]): readonly string[] => gitEntries(root, args);
   const files = new Map<string, string>();
-  for (const path of git('ls-files', '-z', '--cached', '--others', '--exclude-standard').toSorted()) {
+  for (const path of git(
+    'ls-files',
+    '-z',
+    '--cached',
+    '--others',
+    '--exclude-standard',
+  ).toSorted()) {
     const file = join(root, path);
     const stats = lstatSync(file, { throwIfNoEntry: false });
     if (stats === undefined) continue;
     if (stats.isSymbolicLink()) files.set(path, `link ${readlinkSync(file)}`);
     // Like git, this keeps only the executable bit, because the other bits depend on the umask.
-    else if (stats.isFile()) files.set(path, `${stats.mode & 0o100 ? 'executable' : 'file'} ${sha256(readFileSync(file))}`);
+    else if (stats.isFile())
+      files.set(
+        path,
+        `${stats.mode & 0o100 ? 'executable' : 'file'} ${sha256(readFileSync(file))}`,
+      );
     // Git does not list the files of a nested repository, so it counts as changed in every run.
     else files.set(path, `folder ${Math.random()}`);
   }
@@ -43,16 +56,25 @@ export function headOf(root: string): string {
 }
 
 export interface Changes {
-  /** The files of the working tree that were added, edited or deleted. A moved file has both its paths. */
+  /**
+   * The files of the working tree that were added, edited or deleted. A moved file has both its
+   * paths.
+   */
   readonly paths: readonly string[];
   readonly commits: number;
 }
 
 /** Returns `undefined` if the clone lacks the commit, for example because it is shallow. */
 export function changesSince(root: string, commit: string): Changes | undefined {
-  if (spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: root }).status !== 0) return undefined;
+  if (spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: root }).status !== 0)
+    return undefined;
   const edited = gitEntries(root, ['diff', '-z', '--name-only', '--no-renames', commit, '--']);
   const untracked = gitEntries(root, ['ls-files', '-z', '--others', '--exclude-standard']);
-  const commits = Number(execFileSync('git', ['rev-list', '--count', `${commit}..HEAD`], { cwd: root, encoding: 'utf8' }));
+  const commits = Number(
+    execFileSync('git', ['rev-list', '--count', `${commit}..HEAD`], {
+      cwd: root,
+      encoding: 'utf8',
+    }),
+  );
   return { paths: [...edited, ...untracked], commits };
 }

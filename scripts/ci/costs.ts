@@ -23,14 +23,23 @@ export function readCosts(root: string): Costs {
   return JSON.parse(readFileSync(join(root, COSTS_FILE), 'utf8'));
 }
 
-export function writeCosts(root: string, { commit, steps, tests, models, specifications }: Costs): void {
+export function writeCosts(
+  root: string,
+  { commit, steps, tests, models, specifications }: Costs,
+): void {
   const tidy = (seconds: Seconds): Seconds =>
     Object.fromEntries(
       Object.entries(seconds)
         .toSorted(([a], [b]) => (a < b ? -1 : 1))
         .map(([name, n]) => [name, Math.round(10 * n) / 10]),
     );
-  const costs: Costs = { commit, steps: tidy(steps), tests: tidy(tests), models: tidy(models), specifications: tidy(specifications) };
+  const costs: Costs = {
+    commit,
+    steps: tidy(steps),
+    tests: tidy(tests),
+    models: tidy(models),
+    specifications: tidy(specifications),
+  };
   writeFileSync(join(root, COSTS_FILE), `${JSON.stringify(costs, null, 2)}\n`);
 }
 

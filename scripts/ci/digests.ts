@@ -1,10 +1,15 @@
-/** Computes the digest of each reusable check's inputs. A check depends on every file, apart from the few kinds that it cannot read. */
+/**
+ * Computes the digest of each reusable check's inputs. A check depends on every file, apart from
+ * the few kinds that it cannot read.
+ */
 import { sha256 } from '../../conformance/support/inputs.ts';
 import type { Checkout } from './checkout.ts';
 import { COSTS_FILE } from './costs.ts';
 import { isManual, isSlowTest, isTest } from './paths.ts';
 
-/** The steps of the full run that are reused as a whole. Each slow test file is reused separately. */
+/**
+ * The steps of the full run that are reused as a whole. Each slow test file is reused separately.
+ */
 export const STEPS: readonly string[] = ['simulate', 'package', 'guards', 'documents'];
 
 export interface Digests {
@@ -24,8 +29,10 @@ function isInputOf(unit: string, path: string): boolean {
 
 export function digestsOf(checkout: Checkout, tools: Readonly<Record<string, string>>): Digests {
   // The full run rewrites the costs, and would otherwise invalidate its own results.
-  const listed = (files: ReadonlyMap<string, string>, isInput: (path: string) => boolean): readonly unknown[] =>
-    [...files].filter(([path]) => path !== COSTS_FILE && isInput(path));
+  const listed = (
+    files: ReadonlyMap<string, string>,
+    isInput: (path: string) => boolean,
+  ): readonly unknown[] => [...files].filter(([path]) => path !== COSTS_FILE && isInput(path));
   const digestOf = (unit: string): string => {
     const isInput = (path: string): boolean => isInputOf(unit, path);
     // The package is built from the last commit, and checked by the scripts of the working tree.

@@ -1,4 +1,7 @@
-/** A vitest reporter that writes the number of unhandled errors to the file CI_ERRORS, because the JSON report leaves them out. */
+/**
+ * A vitest reporter that writes the number of unhandled errors to the file CI_ERRORS, because the
+ * JSON report leaves them out.
+ */
 import { writeFileSync } from 'node:fs';
 import type { Reporter } from 'vitest/node';
 

@@ -1,18 +1,44 @@
-/** The steps of `.ci/run --full`. Coverage, vacuity and pairs hold only over all models or seeds, so only this run requires them. */
+/**
+ * The steps of `.ci/run --full`. Coverage, vacuity and pairs hold only over all models or seeds, so
+ * only this run requires them.
+ */
 import { join } from 'node:path';
 import { isSlowTest } from './paths.ts';
-import { checkStep, codeScanning, LANGUAGES, LOCKSTEP, reportingStep, type Selection, type Step } from './plan.ts';
+import {
+  checkStep,
+  codeScanning,
+  LANGUAGES,
+  LOCKSTEP,
+  reportingStep,
+  type Selection,
+  type Step,
+} from './plan.ts';
 
-/** @param reused the steps and slow tests that have passed with the same inputs @param modelCache the folder for `--cache` */
-export function selectFull(files: readonly string[], reused: ReadonlySet<string>, modelCache: string | undefined): Selection {
+/**
+ * @param reused the steps and slow tests that have passed with the same inputs
+ * @param modelCache the folder for `--cache`
+ */
+export function selectFull(
+  files: readonly string[],
+  reused: ReadonlySet<string>,
+  modelCache: string | undefined,
+): Selection {
   const cached = (name: string, args: readonly string[]): Step =>
-    reportingStep(name, modelCache === undefined ? args : [...args, '--cache', join(modelCache, name)]);
+    reportingStep(
+      name,
+      modelCache === undefined ? args : [...args, '--cache', join(modelCache, name)],
+    );
   // The long steps come first, so that the short ones can fill the idle processor at the end.
   const steps: readonly Step[] = [
     LANGUAGES,
     cached('models', ['check', 'spec/', '--fail-on-vacuity']),
     cached('mutate', ['mutate', '--workers', '1', '--verdicts-only']),
-    checkStep('simulate', [...LOCKSTEP, ...'simulate --seeds 100 --nodes mixed --workers 1 --require-coverage --require-pairs'.split(' ')]),
+    checkStep('simulate', [
+      ...LOCKSTEP,
+      ...'simulate --seeds 100 --nodes mixed --workers 1 --require-coverage --require-pairs'.split(
+        ' ',
+      ),
+    ]),
     checkStep('package', ['npm', 'run', '-s', 'package-check', '--', '--built']),
     checkStep('guards', ['npx', 'tsx', 'scripts/guards.ts', '--check']),
     checkStep('documents', ['npm', 'run', '-s', 'doc-commands']),

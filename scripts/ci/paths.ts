@@ -7,4 +7,5 @@ export const isSlowTest = (path: string): boolean => /^test\/.*\.slow\.test\.ts$
 export const isManual = (path: string): boolean => /^(docs\/|(spec\/.*|[^/]*)\.md$)/.test(path);
 
 /** The files that `.ci/languages` checks or is configured by. */
-export const isOtherLanguage = (path: string): boolean => /\.(go|rs|py|toml)$|(^|\/)go\.(mod|sum)$|^\.ci\/languages$/.test(path);
+export const isOtherLanguage = (path: string): boolean =>
+  /\.(go|rs|py|toml)$|(^|\/)go\.(mod|sum)$|^\.ci\/languages$/.test(path);

@@ -1,6 +1,16 @@
 /** The record of passed checks, with one file for each digest. Several runs can share it. */
 import { randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { sha256 } from '../../conformance/support/inputs.ts';
 
@@ -11,7 +21,10 @@ export interface Result {
   readonly skipped: readonly string[];
 }
 
-/** The number of entries that each folder keeps. A run adds about 200 results and one cache of models, and uses four tools. */
+/**
+ * The number of entries that each folder keeps. A run adds about 200 results and one cache of
+ * models, and uses four tools.
+ */
 const LIMITS: Readonly<Record<string, number>> = { results: 5000, models: 8, tools: 12 };
 
 function markUsed(path: string): void {
@@ -63,7 +76,8 @@ export class PassRecord {
       const entries = (existsSync(folder) ? readdirSync(folder) : [])
         .map((entry) => join(folder, entry))
         .map((path) => ({ path, used: statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0 }));
-      for (const { path } of entries.toSorted((a, b) => b.used - a.used).slice(limit)) rmSync(path, { recursive: true, force: true });
+      for (const { path } of entries.toSorted((a, b) => b.used - a.used).slice(limit))
+        rmSync(path, { recursive: true, force: true });
     }
   }
 }

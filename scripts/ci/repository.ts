@@ -16,14 +16,24 @@ function commandCount(page: string): number {
 }
 
 /** @param lastFullRun a commit */
-export function readRepository(root: string, files: readonly string[], lastFullRun: string): Repository {
-  const pages = markdownFiles(root).map((path) => [path, commandCount(readFileSync(join(root, path), 'utf8'))] as const);
+export function readRepository(
+  root: string,
+  files: readonly string[],
+  lastFullRun: string,
+): Repository {
+  const pages = markdownFiles(root).map(
+    (path) => [path, commandCount(readFileSync(join(root, path), 'utf8'))] as const,
+  );
   const models = selectWithWide({ bindings, root }, undefined, 'exhaustive');
   return {
     head: headOf(root),
     files,
     changes: changesSince(root, lastFullRun),
-    models: models.map(({ name, binding, wide }) => ({ name, binding: titleOf(binding), isWide: wide !== undefined })),
+    models: models.map(({ name, binding, wide }) => ({
+      name,
+      binding: titleOf(binding),
+      isWide: wide !== undefined,
+    })),
     pages: Object.fromEntries(pages.filter(([, count]) => count > 0)),
   };
 }

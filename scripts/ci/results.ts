@@ -7,10 +7,16 @@ import type { Result } from './record.ts';
 interface TestFile {
   readonly name: string;
   readonly status: string;
-  readonly assertionResults: readonly { readonly status: string; readonly meta?: { readonly skipped?: string } }[];
+  readonly assertionResults: readonly {
+    readonly status: string;
+    readonly meta?: { readonly skipped?: string };
+  }[];
 }
 
-/** No result counts unless these steps passed, because the checks would have run without their programs. */
+/**
+ * No result counts unless these steps passed, because the checks would have run without their
+ * programs.
+ */
 const SET_UP: readonly string[] = ['install', 'select', 'build', 'page'];
 
 /** The text of a report, or '' if the run did not write it. */
@@ -33,18 +39,28 @@ export function passedUnits(root: string, out: string): ReadonlyMap<string, Resu
   const read = (name: string): string => reportIn(out, name);
   const steps = [...passedSteps(out).keys()];
   if (!SET_UP.every((name) => steps.includes(name))) return new Map();
-  // An unhandled error may belong to any file, and so may a failure of vitest that the report does not explain.
-  const files: readonly TestFile[] = read('slow.errors') === '0' ? JSON.parse(read('slow.json') || '{"testResults":[]}').testResults : [];
-  const isExplained = steps.includes('slow-tests') || files.some(({ status }) => status === 'failed');
+  // An unhandled error may belong to any file, and so may a failure of vitest that the report does
+  // not explain.
+  const files: readonly TestFile[] =
+    read('slow.errors') === '0'
+      ? JSON.parse(read('slow.json') || '{"testResults":[]}').testResults
+      : [];
+  const isExplained =
+    steps.includes('slow-tests') || files.some(({ status }) => status === 'failed');
   return new Map([
     ...steps.map((name) => [name, { passed: 1, skipped: [] }] as const),
-    ...(isExplained ? files : []).flatMap((file) => resultOf(file).map((result) => [relative(root, file.name), result] as const)),
+    ...(isExplained ? files : []).flatMap((file) =>
+      resultOf(file).map((result) => [relative(root, file.name), result] as const),
+    ),
   ]);
 }
 
 function resultOf({ status, assertionResults: tests }: TestFile): readonly Result[] {
   const passed = tests.filter((test) => test.status === 'passed').length;
-  const skipped = tests.flatMap((test) => (test.status === 'skipped' ? (test.meta?.skipped ?? []) : []));
-  const isComplete = status === 'passed' && tests.length > 0 && passed + skipped.length === tests.length;
+  const skipped = tests.flatMap((test) =>
+    test.status === 'skipped' ? (test.meta?.skipped ?? []) : [],
+  );
+  const isComplete =
+    status === 'passed' && tests.length > 0 && passed + skipped.length === tests.length;
   return isComplete && !skipped.includes('no TLC') ? [{ passed, skipped }] : [];
 }

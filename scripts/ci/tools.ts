@@ -14,9 +14,15 @@ export function describeTools(env: NodeJS.ProcessEnv): Readonly<Record<string, s
     const { status, stdout, stderr } = spawnSync(program, args, { env, encoding: 'utf8' });
     return status === 0 ? `${stdout}${stderr}`.trim() : 'missing';
   };
-  const digest = (file: string): string => (existsSync(file) ? sha256(readFileSync(file)) : 'missing');
+  const digest = (file: string): string =>
+    existsSync(file) ? sha256(readFileSync(file)) : 'missing';
   // test/conformance/engines/real.ts looks in the same places.
-  const browsers = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome', '/snap/bin/chromium'];
+  const browsers = [
+    '/usr/bin/chromium',
+    '/usr/bin/chromium-browser',
+    '/usr/bin/google-chrome',
+    '/snap/bin/chromium',
+  ];
   const pythons = [env.PYTHON ?? 'python3', '/usr/bin/python3'];
   return {
     host: `${process.platform} ${process.arch}, ${availableParallelism()} processors, user ${process.getuid?.()}`,
@@ -29,10 +35,25 @@ export function describeTools(env: NodeJS.ProcessEnv): Readonly<Record<string, s
     cargo: output('cargo', '--version'),
     python: output('python3', '--version'),
     pytest: output('pytest', '--version'),
-    redis: ['redis-server', 'redis-cli', 'redis-benchmark'].map((program) => output(program, '--version')).join(', '),
-    'redis-py': pythons.map((python) => output(python, '-c', 'import redis; print(redis.__version__)')).join(', '),
-    chromium: output(env.CHROMIUM_PATH || (browsers.find((path) => existsSync(path)) ?? 'chromium'), '--version'),
-    unshare: output('unshare', '--map-root-user', '--net', '--pid', '--mount-proc', '--kill-child', 'true'),
+    redis: ['redis-server', 'redis-cli', 'redis-benchmark']
+      .map((program) => output(program, '--version'))
+      .join(', '),
+    'redis-py': pythons
+      .map((python) => output(python, '-c', 'import redis; print(redis.__version__)'))
+      .join(', '),
+    chromium: output(
+      env.CHROMIUM_PATH || (browsers.find((path) => existsSync(path)) ?? 'chromium'),
+      '--version',
+    ),
+    unshare: output(
+      'unshare',
+      '--map-root-user',
+      '--net',
+      '--pid',
+      '--mount-proc',
+      '--kill-child',
+      'true',
+    ),
     tlc: digest(env.TLA2TOOLS_JAR ?? ''),
     apalache: digest(join(env.APALACHE_HOME ?? '', 'lib/apalache.jar')),
     ...Object.fromEntries(

@@ -1,4 +1,7 @@
-/** One member of `bench-large-state`, in its own process. It answers each order of its parent with a report. */
+/**
+ * One member of `bench-large-state`, in its own process. It answers each order of its parent with a
+ * report.
+ */
 import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -9,7 +12,8 @@ const { replicate }: typeof import('../../src/node/library/index.ts') = await im
 );
 
 /** What the parent passes as the only argument, in JSON. */
-export interface Setup extends Pick<MemberOptions, 'name' | 'members' | 'address' | 'data' | 'protocol'> {
+export interface Setup
+  extends Pick<MemberOptions, 'name' | 'members' | 'address' | 'data' | 'protocol'> {
   readonly state: 'json' | 'map';
   /** The length of each record's text. */
   readonly length: number;
@@ -23,7 +27,10 @@ export type Order =
 /** Times are in milliseconds, and cover the period since the last report. */
 export interface Report {
   readonly longestPause: number;
-  /** The most CPU time that the main thread used in one pause, which other programs hardly affect. It is 0 except on Linux. */
+  /**
+   * The most CPU time that the main thread used in one pause, which other programs hardly affect.
+   * It is 0 except on Linux.
+   */
   readonly longestWork: number;
   readonly longestWrite: number;
   readonly megabytes: number;
@@ -43,11 +50,17 @@ const pages: StateMachine<readonly (readonly Item[])[], Put> = {
 
 const map: StateMachine<Map<string, string>, Put> = {
   initial: new Map(),
-  apply: (texts, [, items]) => ({ state: items.reduce((all, { id, text }) => all.set(`key:${id}`, text), texts) }),
-  codec: { state: { encode: (texts) => [...texts], decode: (pairs: [string, string][]) => new Map(pairs) } },
+  apply: (texts, [, items]) => ({
+    state: items.reduce((all, { id, text }) => all.set(`key:${id}`, text), texts),
+  }),
+  codec: {
+    state: { encode: (texts) => [...texts], decode: (pairs: [string, string][]) => new Map(pairs) },
+  },
 };
 
-const cpuTime = existsSync(SCHEDULER) ? () => Number.parseInt(readFileSync(SCHEDULER, 'utf8'), 10) / 1e6 : () => 0;
+const cpuTime = existsSync(SCHEDULER)
+  ? () => Number.parseInt(readFileSync(SCHEDULER, 'utf8'), 10) / 1e6
+  : () => 0;
 let longest = { longestPause: 0, longestWork: 0, longestWrite: 0 };
 let last = { time: performance.now(), cpu: cpuTime() };
 setInterval(() => {
@@ -59,7 +72,8 @@ setInterval(() => {
 
 const { state, length, ...place }: Setup = JSON.parse(process.argv[2] ?? '');
 const options = { ...place, timeout: 300_000 };
-const member: Pick<Member<Iterable<unknown>, Put>, 'submit' | 'read' | 'addMember'> = state === 'map'
+const member: Pick<Member<Iterable<unknown>, Put>, 'submit' | 'read' | 'addMember'> = state ===
+'map'
   ? await replicate({ ...map, ...options })
   : await replicate({ ...pages, ...options });
 let isWriting = false;
@@ -67,7 +81,10 @@ let writing = Promise.resolve();
 
 async function put(page: number): Promise<void> {
   const text = randomBytes(PAGE * length).toString('base64');
-  const items = Array.from({ length: PAGE }, (_, n) => ({ id: page * PAGE + n, text: text.slice(n * length, (n + 1) * length) }));
+  const items = Array.from({ length: PAGE }, (_, n) => ({
+    id: page * PAGE + n,
+    text: text.slice(n * length, (n + 1) * length),
+  }));
   const began = performance.now();
   await member.submit([page, items]);
   longest.longestWrite = Math.max(longest.longestWrite, performance.now() - began);
@@ -84,7 +101,8 @@ function digest(all: Iterable<unknown>): string {
 }
 
 async function obey(order: Order): Promise<Partial<Report>> {
-  if (order.type === 'fill') for (let page = 0; page * PAGE < order.records; page++) await put(page);
+  if (order.type === 'fill')
+    for (let page = 0; page * PAGE < order.records; page++) await put(page);
   if (order.type === 'add') await member.addMember(order.name, order.address);
   if (order.type === 'read') await member.read(() => 0);
   if (order.type === 'keepWriting') writing = keepWriting();

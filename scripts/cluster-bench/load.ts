@@ -2,7 +2,10 @@ import { once } from 'node:events';
 import { connect } from 'node:http2';
 import { RedisClient } from '../nemesis/cluster/redis-client.ts';
 
-/** A closed-loop load generator. Each client has its own connection and sends one operation at a time. */
+/**
+ * A closed-loop load generator. Each client has its own connection and sends one operation at a
+ * time.
+ */
 
 /** A connection that does one operation at a time. */
 export interface Client {
@@ -38,7 +41,10 @@ export function keyOf(n: number): string {
 }
 
 /** All keys of a load with their values, in groups of this size. */
-export function* pairsOf({ keys, valueLength }: Load, size: number): Generator<readonly (readonly [string, string])[]> {
+export function* pairsOf(
+  { keys, valueLength }: Load,
+  size: number,
+): Generator<readonly (readonly [string, string])[]> {
   const value = 'x'.repeat(valueLength);
   for (let first = 0; first < keys; first += size)
     yield Array.from({ length: Math.min(size, keys - first) }, (_, n) => [keyOf(first + n), value]);
@@ -48,21 +54,41 @@ function quantile(sorted: Float64Array, q: number): number {
   return sorted[Math.min(sorted.length - 1, Math.floor(q * sorted.length))] ?? Number.NaN;
 }
 
-/** Runs a load. @param connect creates the n-th client, on one of `nodes` nodes @throws Error as soon as an operation fails */
-export async function run(load: Load, connect: (n: number) => Promise<Client>, nodes: number): Promise<Figures> {
+/**
+ * Runs a load.
+ * @param connect creates the n-th client, on one of `nodes` nodes
+ * @throws Error as soon as an operation fails
+ */
+export async function run(
+  load: Load,
+  connect: (n: number) => Promise<Client>,
+  nodes: number,
+): Promise<Figures> {
   // Followers are slower and the leader is unknown, so a single client takes turns at each node.
   const places = load.clients < nodes ? nodes : 1;
   let times: readonly number[] = [];
   for (let place = 0; place < places; place++) {
-    const part = { ...load, seconds: load.seconds / places, warmUpSeconds: load.warmUpSeconds / places };
+    const part = {
+      ...load,
+      seconds: load.seconds / places,
+      warmUpSeconds: load.warmUpSeconds / places,
+    };
     times = times.concat(await timesOf(part, (n) => connect(n + place)));
   }
   const sorted = Float64Array.from(times).sort();
-  return { rate: times.length / load.seconds, p50: quantile(sorted, 0.5), p99: quantile(sorted, 0.99), operations: times.length };
+  return {
+    rate: times.length / load.seconds,
+    p50: quantile(sorted, 0.5),
+    p99: quantile(sorted, 0.99),
+    operations: times.length,
+  };
 }
 
 /** The latency of each operation that started and ended in the measured period. */
-async function timesOf(load: Load, connect: (n: number) => Promise<Client>): Promise<readonly number[]> {
+async function timesOf(
+  load: Load,
+  connect: (n: number) => Promise<Client>,
+): Promise<readonly number[]> {
   const clients = await Promise.all(Array.from({ length: load.clients }, (_, n) => connect(n)));
   const value = 'x'.repeat(load.valueLength);
   const begin = performance.now() + load.warmUpSeconds * 1000;
@@ -87,8 +113,9 @@ async function timesOf(load: Load, connect: (n: number) => Promise<Client>): Pro
 }
 
 /**
- * A client of etcd's gRPC interface (etcdserverpb.KV, Put and Range), on node:http2 alone. Each message has only two byte fields, so this client
- * encodes protobuf's wire format (https://protobuf.dev/programming-guides/encoding) and gRPC's five-byte frame without a library.
+ * A client of etcd's gRPC interface (etcdserverpb.KV, Put and Range), on node:http2 alone. Each
+ * message has only two byte fields, so this client encodes protobuf's wire format
+ * (https://protobuf.dev/programming-guides/encoding) and gRPC's five-byte frame without a library.
  */
 
 function varint(n: number): Buffer {
@@ -135,7 +162,9 @@ export async function etcdClient(port: number): Promise<Client> {
       stream.on('error', reject);
       stream.on('data', () => {});
       stream.on('close', () =>
-        status === '0' ? resolve() : reject(new Error(`etcd answered ${method} with gRPC status ${status || 'none'}`)),
+        status === '0'
+          ? resolve()
+          : reject(new Error(`etcd answered ${method} with gRPC status ${status || 'none'}`)),
       );
       stream.end(frame(message));
     });
@@ -160,5 +189,9 @@ export async function respClient(port: number): Promise<Client> {
     if (reply === undefined) throw new Error(`the node on port ${port} closed the connection`);
     if (reply.type === 'error') throw new Error(`${reply.code} ${reply.message}`);
   };
-  return { put: (key, value) => ask('SET', key, value), get: (key) => ask('GET', key), close: () => client.close() };
+  return {
+    put: (key, value) => ask('SET', key, value),
+    get: (key) => ask('GET', key),
+    close: () => client.close(),
+  };
 }

@@ -1,4 +1,7 @@
-/** One member of the library's benchmark, in its own process. It answers each order of its parent with a number. */
+/**
+ * One member of the library's benchmark, in its own process. It answers each order of its parent
+ * with a number.
+ */
 import type { StateMachine } from '../../src/node/library/index.ts';
 import { type Load, pairsOf, run } from './load.ts';
 
@@ -16,14 +19,20 @@ export interface Setup {
 }
 
 /** The answers are the number of keys, the commands per second, and the peak memory in bytes. */
-export type Order = { readonly type: 'fill' | 'rate'; readonly load: Load } | { readonly type: 'peak' };
+export type Order =
+  | { readonly type: 'fill' | 'rate'; readonly load: Load }
+  | { readonly type: 'peak' };
 
 type Pairs = readonly (readonly [key: string, value: string])[];
 
 const { state, ...place }: Setup = JSON.parse(process.argv[2] ?? '');
 
 /** @param group the number of keys in each command that fills the state */
-async function serve<S>(machine: StateMachine<S, Pairs>, sizeOf: (state: S) => number, group: number): Promise<void> {
+async function serve<S>(
+  machine: StateMachine<S, Pairs>,
+  sizeOf: (state: S) => number,
+  group: number,
+): Promise<void> {
   const member = await replicate({ ...machine, ...place, timeout: 60_000 });
   const client = {
     put: (key: string, value: string) => member.submit([[key, value]]),
@@ -44,7 +53,9 @@ async function serve<S>(machine: StateMachine<S, Pairs>, sizeOf: (state: S) => n
 const initial = new SortedMap<string>();
 const sorted: StateMachine<typeof initial, Pairs> = {
   initial,
-  apply: (values, pairs) => ({ state: pairs.reduce((map, [key, value]) => map.with(key, value), values) }),
+  apply: (values, pairs) => ({
+    state: pairs.reduce((map, [key, value]) => map.with(key, value), values),
+  }),
 };
 const plain: StateMachine<Readonly<Record<string, string>>, Pairs> = {
   initial: {},

@@ -10,7 +10,10 @@ const PROGRAM = fileURLToPath(new URL('../../dist/conformance/cli/main.js', impo
 
 export const SERVERS: readonly number[] = [0, 1, 2];
 
-/** Processes of `lockstep node`, which can be stopped and measured one by one. Measuring memory needs Linux. */
+/**
+ * Processes of `lockstep node`, which can be stopped and measured one by one. Measuring memory
+ * needs Linux.
+ */
 export class Servers {
   private readonly folder: string;
   private readonly protocol: string;
@@ -20,7 +23,12 @@ export class Servers {
   private readonly stopped: Set<number> = new Set();
 
   /** @param folder is removed at the end @param port the first of 30 ports */
-  constructor(folder: string, protocol: string, port: number, names: readonly string[] = SERVERS.map((n) => `n${n}`)) {
+  constructor(
+    folder: string,
+    protocol: string,
+    port: number,
+    names: readonly string[] = SERVERS.map((n) => `n${n}`),
+  ) {
     this.folder = folder;
     this.protocol = protocol;
     this.port = port;
@@ -36,7 +44,12 @@ export class Servers {
     const name = this.name(server);
     const peers = this.names.map((peer, n) => `${peer}=127.0.0.1:${this.port + n}`).join(',');
     const own = ['--name', name, '--data', join(this.folder, name), '--protocol', this.protocol];
-    const ports = ['--resp-port', `${this.respPort(server)}`, '--http-port', `${this.port + 20 + server}`];
+    const ports = [
+      '--resp-port',
+      `${this.respPort(server)}`,
+      '--http-port',
+      `${this.port + 20 + server}`,
+    ];
     const args = [...node, PROGRAM, 'node', '--peers', peers, ...own, ...ports, ...command];
     this.stopped.delete(server);
     void this.nodes.relaunch({ name, args, log: join(this.folder, `${name}.log`) });
@@ -66,11 +79,22 @@ export class Servers {
   }
 
   /** Returns the body of a successful response. @throws Error if the server has ended by itself */
-  async ask(server: number, path: string, method: string = 'GET', body?: object): Promise<string | undefined> {
+  async ask(
+    server: number,
+    path: string,
+    method: string = 'GET',
+    body?: object,
+  ): Promise<string | undefined> {
     if (this.nodes.life(this.name(server)).is === 'down' && !this.stopped.has(server))
       throw new Error(`${this.name(server)} has ended:\n${this.log(server).slice(-3000)}`);
-    const json = body && { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } };
-    const response = await fetch(`http://127.0.0.1:${this.port + 20 + server}${path}`, { method, ...json }).catch(() => undefined);
+    const json = body && {
+      body: JSON.stringify(body),
+      headers: { 'content-type': 'application/json' },
+    };
+    const response = await fetch(`http://127.0.0.1:${this.port + 20 + server}${path}`, {
+      method,
+      ...json,
+    }).catch(() => undefined);
     const text = await response?.text().catch(() => undefined);
     return response?.ok === true ? text : undefined;
   }
@@ -80,7 +104,9 @@ export class Servers {
   }
 
   async leader(): Promise<number> {
-    const roles = await Promise.all(this.names.map(async (_, server) => (await this.group(server)).role));
+    const roles = await Promise.all(
+      this.names.map(async (_, server) => (await this.group(server)).role),
+    );
     return Math.max(0, roles.indexOf('leader'));
   }
 
@@ -95,12 +121,17 @@ export class Servers {
   /** The resident memory in bytes, or 0 if the server is down. `VmHWM` gives its peak. */
   memory(server: number, field: 'VmRSS' | 'VmHWM' = 'VmRSS'): number {
     const file = `/proc/${this.pid(server)}/status`;
-    return existsSync(file) ? 1024 * Number(new RegExp(`${field}:\\s*(\\d+)`).exec(readFileSync(file, 'utf8'))?.[1] ?? 0) : 0;
+    return existsSync(file)
+      ? 1024 * Number(new RegExp(`${field}:\\s*(\\d+)`).exec(readFileSync(file, 'utf8'))?.[1] ?? 0)
+      : 0;
   }
 
   /** The size of the data folder, in bytes. */
   disk(server: number): number {
     const data = join(this.folder, this.name(server));
-    return readdirSync(data).reduce((sum, file) => sum + (statSync(join(data, file), { throwIfNoEntry: false })?.size ?? 0), 0);
+    return readdirSync(data).reduce(
+      (sum, file) => sum + (statSync(join(data, file), { throwIfNoEntry: false })?.size ?? 0),
+      0,
+    );
   }
 }

@@ -8,11 +8,15 @@ import { tryPort } from '../../conformance/clusters/local/nodes.ts';
 import { type Client, etcdClient, respClient } from './load.ts';
 
 /**
- * Starts the measured clusters, and runs the third-party load generators redis-benchmark and `etcdctl check perf`. Both generators are cheap, whereas load.ts
- * spends more on an etcd client than on a Redis client.
+ * Starts the measured clusters, and runs the third-party load generators redis-benchmark and
+ * `etcdctl check perf`. Both generators are cheap, whereas load.ts spends more on an etcd client
+ * than on a Redis client.
  */
 
-/** The clients, key bytes and value bytes of `etcdctl check perf --load l`. All systems get this load. */
+/**
+ * The clients, key bytes and value bytes of `etcdctl check perf --load l`. All systems get this
+ * load.
+ */
 export const TOOL_LOAD = { clients: 500, key: 276, value: 1024 } as const;
 
 /** The number of writes per redis-benchmark process. */
@@ -25,10 +29,14 @@ async function output(program: string, args: readonly string[]): Promise<string>
   return said;
 }
 
-/** Extracts a number from a program's output. @throws Error with the end of the output if there is none */
+/**
+ * Extracts a number from a program's output.
+ * @throws Error with the end of the output if there is none
+ */
 function numberIn(said: string, pattern: RegExp, program: string): number {
   const found = Number(pattern.exec(said)?.[1]);
-  if (!Number.isFinite(found)) throw new Error(`${program} said no rate, but: ${said.trim().slice(-500)}`);
+  if (!Number.isFinite(found))
+    throw new Error(`${program} said no rate, but: ${said.trim().slice(-500)}`);
   return found;
 }
 
@@ -37,9 +45,24 @@ export async function redisBenchmark(ports: readonly number[]): Promise<number> 
   const clients = String(Math.ceil(TOOL_LOAD.clients / ports.length));
   // Twelve digits take the place of __rand_int__.
   const key = `${'k'.repeat(TOOL_LOAD.key - 12)}__rand_int__`;
-  const load = ['-c', clients, '-n', String(WRITES), '-r', '1000000000', '--csv', 'SET', key, 'x'.repeat(TOOL_LOAD.value)];
-  const all = await Promise.all(ports.map((port) => output('redis-benchmark', ['-p', String(port), ...load])));
-  return all.map((said) => numberIn(said, /^"SET[^"]*","([\d.]+)"/m, 'redis-benchmark')).reduce((a, b) => a + b, 0);
+  const load = [
+    '-c',
+    clients,
+    '-n',
+    String(WRITES),
+    '-r',
+    '1000000000',
+    '--csv',
+    'SET',
+    key,
+    'x'.repeat(TOOL_LOAD.value),
+  ];
+  const all = await Promise.all(
+    ports.map((port) => output('redis-benchmark', ['-p', String(port), ...load])),
+  );
+  return all
+    .map((said) => numberIn(said, /^"SET[^"]*","([\d.]+)"/m, 'redis-benchmark'))
+    .reduce((a, b) => a + b, 0);
 }
 
 /** etcd's own measurement: it takes a minute. @returns writes a second */
@@ -64,7 +87,10 @@ export interface Running {
 
 export interface System {
   readonly name: string;
-  /** Writes per second, as measured by the third-party load generator. @throws Error if it is not installed */
+  /**
+   * Writes per second, as measured by the third-party load generator.
+   * @throws Error if it is not installed
+   */
   toolRate(ports: readonly number[]): Promise<number>;
   /** @param data an empty folder */
   start(data: string): Promise<Running>;
@@ -79,11 +105,18 @@ export async function freePorts(count: number): Promise<number> {
   throw new Error(`there are no ${count} free ports in a row`);
 }
 
-/** Sends an order, if there is one, and waits for the member's next message. @throws Error if the member ends first */
-export function askMember<Order extends object, Answer>(child: ChildProcess, order?: Order): Promise<Answer> {
+/**
+ * Sends an order, if there is one, and waits for the member's next message.
+ * @throws Error if the member ends first
+ */
+export function askMember<Order extends object, Answer>(
+  child: ChildProcess,
+  order?: Order,
+): Promise<Answer> {
   if (order !== undefined) child.send(order);
   return new Promise((resolve, reject) => {
-    const ended = (code: number | null): void => reject(new Error(`the member ${child.spawnargs.at(-1)} ended with ${code}`));
+    const ended = (code: number | null): void =>
+      reject(new Error(`the member ${child.spawnargs.at(-1)} ended with ${code}`));
     child.once('exit', ended).once('message', (answer: Answer) => {
       child.off('exit', ended);
       resolve(answer);
@@ -97,7 +130,10 @@ export async function stopped(child: ChildProcess): Promise<void> {
   await once(child, 'exit');
 }
 
-/** Waits until each node acknowledges a write. @throws Error after a minute or if a node exits, and then stops all nodes */
+/**
+ * Waits until each node acknowledges a write.
+ * @throws Error after a minute or if a node exits, and then stops all nodes
+ */
 async function serving(
   name: string,
   children: readonly ChildProcess[],
@@ -123,7 +159,11 @@ async function serving(
       await sleep(100);
     }
   }
-  return { connect, ports: [first, first + 1, first + 2], stop: () => Promise.all(children.map(stopped)) };
+  return {
+    connect,
+    ports: [first, first + 1, first + 2],
+    stop: () => Promise.all(children.map(stopped)),
+  };
 }
 
 /** The suffix of a protocol name that turns on lease reads. */
@@ -139,7 +179,19 @@ export function lockstep(bin: string, called: string): System {
     toolRate: redisBenchmark,
     start: async (data) => {
       const first = await freePorts(NODES);
-      const args = [bin, 'cluster', '--nodes', `${NODES}`, '--protocol', protocol, '--data', data, '--resp-port', `${first}`, ...reads];
+      const args = [
+        bin,
+        'cluster',
+        '--nodes',
+        `${NODES}`,
+        '--protocol',
+        protocol,
+        '--data',
+        data,
+        '--resp-port',
+        `${first}`,
+        ...reads,
+      ];
       const child = spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'pipe'] });
       let said = '';
       child.stderr.on('data', (text: Buffer) => {
@@ -156,7 +208,10 @@ export function etcdVersion(program: string): string | undefined {
   return status === 0 ? stdout.split('\n')[0]?.replace('Version: ', '') : undefined;
 }
 
-/** A cluster of etcd, with its defaults: every write is on the disk of a majority before it is acknowledged. */
+/**
+ * A cluster of etcd, with its defaults: every write is on the disk of a majority before it is
+ * acknowledged.
+ */
 export function etcd(program: string): System {
   return {
     name: 'etcd',
@@ -178,8 +233,19 @@ export function etcd(program: string): System {
           '--initial-advertise-peer-urls',
           peer(n),
         ];
-        const cluster = ['--initial-cluster', all, '--initial-cluster-state', 'new', '--log-level', 'error'];
-        return spawn(program, ['--name', `e${n}`, '--data-dir', join(data, `e${n}`), ...urls, ...cluster], { stdio: 'ignore' });
+        const cluster = [
+          '--initial-cluster',
+          all,
+          '--initial-cluster-state',
+          'new',
+          '--log-level',
+          'error',
+        ];
+        return spawn(
+          program,
+          ['--name', `e${n}`, '--data-dir', join(data, `e${n}`), ...urls, ...cluster],
+          { stdio: 'ignore' },
+        );
       });
       return serving('etcd', children, first, etcdClient);
     },

@@ -4,7 +4,9 @@ import { RedisClient } from '../nemesis/cluster/redis-client.ts';
 import { connected, keyOf } from './load.ts';
 import { SERVERS, type Servers } from './nodes.ts';
 
-/** Clients that write a large data set. Values are random Base64, so that compression gains little. */
+/**
+ * Clients that write a large data set. Values are random Base64, so that compression gains little.
+ */
 
 export interface DataSet {
   readonly keys: number;
@@ -26,9 +28,11 @@ export async function fill(port: number, { keys, valueLength }: DataSet): Promis
     const client = await connected(port);
     while (next < keys) {
       const words: string[] = [];
-      for (const end = Math.min(keys, next + perCommand); next < end; next++) words.push(keyOf(next), randomValue(valueLength));
+      for (const end = Math.min(keys, next + perCommand); next < end; next++)
+        words.push(keyOf(next), randomValue(valueLength));
       const reply = await client.ask('MSET', ...words);
-      if (reply?.type !== 'text') throw new Error(`a write was answered with ${JSON.stringify(reply)}`);
+      if (reply?.type !== 'text')
+        throw new Error(`a write was answered with ${JSON.stringify(reply)}`);
     }
     client.close();
   };
@@ -40,13 +44,19 @@ const CLIENTS = 50;
 /** What the clients have seen. */
 export interface Seen {
   readonly perSecond: number;
-  /** The longest time from a write's scheduled moment to its acknowledgement, in milliseconds, including retries. */
+  /**
+   * The longest time from a write's scheduled moment to its acknowledgement, in milliseconds,
+   * including retries.
+   */
   readonly longest: number;
   /** Writes whose outcome the client could not know. They were repeated. */
   readonly unknown: number;
 }
 
-/** Fifty clients that overwrite random keys at a fixed rate. A client whose write fails repeats it at the next server. */
+/**
+ * Fifty clients that overwrite random keys at a fixed rate. A client whose write fails repeats it
+ * at the next server.
+ */
 export class Writers {
   private readonly nodes: Servers;
   private readonly data: DataSet;
@@ -61,7 +71,9 @@ export class Writers {
   constructor(nodes: Servers, data: DataSet, rate: number, servers: readonly number[] = SERVERS) {
     this.nodes = nodes;
     this.data = data;
-    this.running = Array.from({ length: CLIENTS }, (_, n) => this.run(n, (1000 * CLIENTS) / rate, servers[n % servers.length] ?? 0));
+    this.running = Array.from({ length: CLIENTS }, (_, n) =>
+      this.run(n, (1000 * CLIENTS) / rate, servers[n % servers.length] ?? 0),
+    );
   }
 
   async stop(): Promise<Seen> {
@@ -77,10 +89,12 @@ export class Writers {
     const all = [...this.written];
     let lost = 0;
     while (all.length > 0) {
-      const checks = all.splice(0, Math.ceil(100_000 / this.data.valueLength)).map(async ([key, value]) => {
-        const reply = await client.ask('GET', key);
-        if (reply?.type !== 'text' || reply.text !== value) lost += 1;
-      });
+      const checks = all
+        .splice(0, Math.ceil(100_000 / this.data.valueLength))
+        .map(async ([key, value]) => {
+          const reply = await client.ask('GET', key);
+          if (reply?.type !== 'text' || reply.text !== value) lost += 1;
+        });
       await Promise.all(checks);
     }
     client.close();
@@ -91,7 +105,11 @@ export class Writers {
     const { counts, data } = this;
     let server = first;
     let client = await RedisClient.open(this.nodes.respPort(server));
-    for (let due = performance.now() + (gap * number) / CLIENTS; !this.isOver; due = gap > 0 ? due + gap : performance.now()) {
+    for (
+      let due = performance.now() + (gap * number) / CLIENTS;
+      !this.isOver;
+      due = gap > 0 ? due + gap : performance.now()
+    ) {
       if (due > performance.now()) await sleep(due - performance.now());
       const key = keyOf(number + CLIENTS * Math.floor((Math.random() * data.keys) / CLIENTS));
       const value = randomValue(data.valueLength);
@@ -99,7 +117,8 @@ export class Writers {
         const isSent = client?.isOpen === true;
         const reply = await client?.ask('SET', key, value);
         if (reply?.type === 'text') break;
-        if (reply === undefined ? isSent : reply.type === 'error' && reply.code === 'UNKNOWN') counts.unknown += 1;
+        if (reply === undefined ? isSent : reply.type === 'error' && reply.code === 'UNKNOWN')
+          counts.unknown += 1;
         client?.close();
         server = (server + 1) % SERVERS.length;
         client = await RedisClient.open(this.nodes.respPort(server));

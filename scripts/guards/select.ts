@@ -5,15 +5,27 @@ import type { GeneratedMutant } from '../../conformance/mutation/code/generate.t
 /** The properties and the validation of outside data are not actions. */
 const WITHOUT_ACTIONS = /\/(invariants|progress|decode)\.ts$/;
 
-/** Returns the ids of the mutants that delete a guard or an operand, except for the ones that known.ts explains. */
-export function guardsOf(mutants: readonly GeneratedMutant[], { equivalent = [], surviving = [] }: KnownMutants): readonly string[] {
+/**
+ * Returns the ids of the mutants that delete a guard or an operand, except for the ones that
+ * known.ts explains.
+ */
+export function guardsOf(
+  mutants: readonly GeneratedMutant[],
+  { equivalent = [], surviving = [] }: KnownMutants,
+): readonly string[] {
   const explained = new Set([...equivalent, ...surviving].map(({ id }) => id));
   return mutants
-    .filter(({ id, file }) => /-no-(guard|operand)-\w+$/.test(id) && !WITHOUT_ACTIONS.test(file) && !explained.has(id))
+    .filter(
+      ({ id, file }) =>
+        /-no-(guard|operand)-\w+$/.test(id) && !WITHOUT_ACTIONS.test(file) && !explained.has(id),
+    )
     .map(({ id }) => id);
 }
 
-/** The fields of `mutate --generated --json` that the check reads. Mutants of functions that no model runs are not listed. */
+/**
+ * The fields of `mutate --generated --json` that the check reads. Mutants of functions that no
+ * model runs are not listed.
+ */
 export interface MutateResult {
   readonly mutants: readonly {
     readonly id: string;

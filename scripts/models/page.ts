@@ -1,4 +1,7 @@
-/** Renders the model lists in the manual from the manifests, the configuration files and the bindings. */
+/**
+ * Renders the model lists in the manual from the manifests, the configuration files and the
+ * bindings.
+ */
 import { readFileSync } from 'node:fs';
 import { basename, dirname, join, posix } from 'node:path';
 import { bindings } from '../../conformance/bindings/index.ts';
@@ -11,26 +14,41 @@ import { type ApalacheEntry, apalacheOf, type ModelEntry, modelsOf, root } from 
 type Row = readonly string[];
 
 function table(header: Row, rows: readonly Row[]): string {
-  const line = (cells: Row): string => `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
+  const line = (cells: Row): string =>
+    `| ${cells.map((cell) => cell.replaceAll('|', '\\|')).join(' | ')} |`;
   return [line(header), `|${'---|'.repeat(header.length)}`, ...rows.map(line)].join('\n');
 }
 
 const count = (n: number | undefined): string => n?.toLocaleString('en-US') ?? '';
 const code = (text: string): string => `\`${text}\``;
-const configText = (folder: string, config: string): string => readFileSync(join(root, folder, config), 'utf8');
+const configText = (folder: string, config: string): string =>
+  readFileSync(join(root, folder, config), 'utf8');
 
-/** The lines of a configuration that set a constant or replace an operator, by name. Declarations of model values, such as `s1 = s1`, are left out. */
+/**
+ * The lines of a configuration that set a constant or replace an operator, by name. Declarations of
+ * model values, such as `s1 = s1`, are left out.
+ */
 function settingsOf(folder: string, config: string): ReadonlyMap<string, string> {
-  const lines = configText(folder, config).matchAll(/^(?:CONSTANTS?)? +((\w+) (?:=|<-) *(.*?)) *(?:\\\*.*)?$/gm);
-  return new Map([...lines].flatMap(([, line = '', name = '', value]) => (name === value ? [] : [[name, line]])));
+  const lines = configText(folder, config).matchAll(
+    /^(?:CONSTANTS?)? +((\w+) (?:=|<-) *(.*?)) *(?:\\\*.*)?$/gm,
+  );
+  return new Map(
+    [...lines].flatMap(([, line = '', name = '', value]) => (name === value ? [] : [[name, line]])),
+  );
 }
 
 function constraintsOf(folder: string, config: string): readonly string[] {
-  const { constraints, actionConstraints } = parseConfig({ path: config, text: configText(folder, config) });
+  const { constraints, actionConstraints } = parseConfig({
+    path: config,
+    text: configText(folder, config),
+  });
   return [...constraints, ...actionConstraints].map(({ name }) => name);
 }
 
-/** For each constant that all of the models set, the setting that more than half of them share. The servers always stay in the rows. */
+/**
+ * For each constant that all of the models set, the setting that more than half of them share. The
+ * servers always stay in the rows.
+ */
 function usualSettings(all: readonly ReadonlyMap<string, string>[]): ReadonlySet<string> {
   const isUsual = ([name, line]: readonly [string, string]): boolean =>
     !SERVERS.includes(name) &&
@@ -47,7 +65,9 @@ function conformNames(folder: string, config: string): string {
   const names = bindings
     .filter(({ spec }) => basename(dirname(spec)) === folder)
     .flatMap((binding) =>
-      binding.models.filter((m) => m.config === config).map((m) => ({ ...m, name: code(`${titleOf(binding)}/${m.name}`) })),
+      binding.models
+        .filter((m) => m.config === config)
+        .map((m) => ({ ...m, name: code(`${titleOf(binding)}/${m.name}`) })),
     );
   return names.map((m) => (isDefault(m) ? `**${m.name}**` : m.name)).join(', ');
 }
@@ -57,23 +77,56 @@ function moduleSection(folder: string, module: string, models: readonly ModelEnt
   const start = ({ config }: ModelEntry): Row => [
     `[${code(basename(config))}](${config})`,
     (purposeOf(configText(folder, config)) ?? '').replaceAll('<', '&lt;'),
-    [...settingsOf(folder, config).values()].flatMap((line) => (usual.has(line) ? [] : [code(line)])).join(', '),
+    [...settingsOf(folder, config).values()]
+      .flatMap((line) => (usual.has(line) ? [] : [code(line)]))
+      .join(', '),
     constraintsOf(folder, config).map(code).join(', '),
   ];
   const tlc = (m: ModelEntry): string => (m.tlcSeconds === undefined ? 'no' : 'yes');
   const passing = models
     .filter((m) => m.result === 'ok')
-    .map((m) => [...start(m), count(m.generated), count(m.distinct), count(m.depth), tlc(m), conformNames(folder, m.config)]);
-  const failing = models.filter((m) => m.result !== 'ok').map((m) => [...start(m), code(m.violates ?? ''), count(m.trace), tlc(m)]);
+    .map((m) => [
+      ...start(m),
+      count(m.generated),
+      count(m.distinct),
+      count(m.depth),
+      tlc(m),
+      conformNames(folder, m.config),
+    ]);
+  const failing = models
+    .filter((m) => m.result !== 'ok')
+    .map((m) => [...start(m), code(m.violates ?? ''), count(m.trace), tlc(m)]);
   return [
     `## ${module}.tla`,
-    ...(usual.size === 0 ? [] : [`Unless a row sets another value: ${[...usual].sort().map(code).join(', ')}.`]),
+    ...(usual.size === 0
+      ? []
+      : [`Unless a row sets another value: ${[...usual].sort().map(code).join(', ')}.`]),
     ...(passing.length === 0
       ? []
-      : [table(['model', 'purpose', 'constants', 'constraints', 'generated', 'distinct', 'depth', 'TLC', 'conform'], passing)]),
+      : [
+          table(
+            [
+              'model',
+              'purpose',
+              'constants',
+              'constraints',
+              'generated',
+              'distinct',
+              'depth',
+              'TLC',
+              'conform',
+            ],
+            passing,
+          ),
+        ]),
     ...(failing.length === 0
       ? []
-      : [table(['bug model', 'fault', 'constants', 'constraints', 'violates', 'trace length', 'TLC'], failing)]),
+      : [
+          table(
+            ['bug model', 'fault', 'constants', 'constraints', 'violates', 'trace length', 'TLC'],
+            failing,
+          ),
+        ]),
   ].join('\n\n');
 }
 
@@ -114,7 +167,10 @@ function pairCell(pairs: readonly FeaturePair[], row: string, column: string): s
 function mixedTable(features: readonly string[], mixed: readonly FeaturePair[]): readonly string[] {
   const settings = [...new Set(mixed.map(({ features: [setting] }) => setting))];
   if (settings.length === 0) return [];
-  const rows = features.map((feature) => [feature, ...settings.map((setting) => pairCell(mixed, feature, setting))]);
+  const rows = features.map((feature) => [
+    feature,
+    ...settings.map((setting) => pairCell(mixed, feature, setting)),
+  ]);
   return [
     'Each server chooses the following settings for itself. A model counts if it has the feature, and its servers can differ in the setting.',
     table(['feature', ...settings.map(code)], rows),
@@ -137,7 +193,9 @@ function pairsSection({ title, features, pairs, mixed, apart }: Coverage): strin
       features.map((a, i) => [`${i + 1}. ${a}`, ...columns.map((b) => pairCell(pairs, a, b))]),
     ),
     ...mixedTable(features, mixed),
-    ...(reasons.length === 0 ? [] : [table(['pairs without an exhaustive model', 'reason'], reasons)]),
+    ...(reasons.length === 0
+      ? []
+      : [table(['pairs without an exhaustive model', 'reason'], reasons)]),
   ].join('\n\n');
 }
 
@@ -181,8 +239,10 @@ const PROTOCOLS: Readonly<Record<string, string>> = {
 /** The number of elements of the set that a configuration assigns to one of these constants. */
 function setSize(folder: string, config: string, names: readonly string[]): number {
   const settings = settingsOf(folder, config);
-  const [, elements] = /\{(.*)\}/.exec(names.map((name) => settings.get(name) ?? '').join('')) ?? [];
-  if (elements === undefined) throw new Error(`spec/${folder}/${config} assigns no set to ${names.join(' or ')}`);
+  const [, elements] =
+    /\{(.*)\}/.exec(names.map((name) => settings.get(name) ?? '').join('')) ?? [];
+  if (elements === undefined)
+    throw new Error(`spec/${folder}/${config} assigns no set to ${names.join(' or ')}`);
   return elements.match(/\w+/g)?.length ?? 0;
 }
 
@@ -191,10 +251,21 @@ export function defaultModelsTable(): string {
   const rows = Object.entries(PROTOCOLS).map(([folder, title]) => {
     const configs = bindings
       .filter(({ spec }) => basename(dirname(spec)) === folder)
-      .flatMap(({ models }) => models.filter(({ size }) => size === 'default').map(({ config }) => config));
+      .flatMap(({ models }) =>
+        models.filter(({ size }) => size === 'default').map(({ config }) => config),
+      );
     const servers = configs.map((config) => setSize(folder, config, SERVERS));
-    const sizes = [(n: number) => n < 3, (n: number) => n === 3, (n: number) => n > 3].map((test) => count(servers.filter(test).length));
-    return [`[${title}](spec/${folder}/README.md)`, `[${configs.length}](spec/${folder}/MODELS.md)`, ...sizes];
+    const sizes = [(n: number) => n < 3, (n: number) => n === 3, (n: number) => n > 3].map((test) =>
+      count(servers.filter(test).length),
+    );
+    return [
+      `[${title}](spec/${folder}/README.md)`,
+      `[${configs.length}](spec/${folder}/MODELS.md)`,
+      ...sizes,
+    ];
   });
-  return table(['protocol', 'exhaustive default models', 'with 1 or 2 servers', 'with 3', 'with 4 or more'], rows);
+  return table(
+    ['protocol', 'exhaustive default models', 'with 1 or 2 servers', 'with 3', 'with 4 or more'],
+    rows,
+  );
 }

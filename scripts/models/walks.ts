@@ -1,4 +1,6 @@
-/** Lists the configurations that the bindings use for random walks, and those for guided behaviours. */
+/**
+ * Lists the configurations that the bindings use for random walks, and those for guided behaviours.
+ */
 import { posix } from 'node:path';
 import { bindings } from '../../conformance/bindings/index.ts';
 import { titleOf } from '../../conformance/runner/compare/binding.ts';
@@ -18,9 +20,14 @@ export interface WalkModel {
   readonly guided?: true;
 }
 
-/** A step binding may name the code's actions, so the names from all of the protocol's bindings are used. */
+/**
+ * A step binding may name the code's actions, so the names from all of the protocol's bindings are
+ * used.
+ */
 function rareActions(protocol: string): readonly string[] {
-  const models = bindings.filter((binding) => binding.protocol === protocol).flatMap((binding) => binding.models);
+  const models = bindings
+    .filter((binding) => binding.protocol === protocol)
+    .flatMap((binding) => binding.models);
   return [...new Set(models.flatMap(({ walks }) => walks?.rare ?? []))];
 }
 
@@ -59,8 +66,23 @@ export function guidedModels(): readonly WalkModel[] {
 }
 
 /** The arguments of `lockstep` that check a model's properties in random behaviours. */
-export function simulationArguments({ spec, config, depth, rare, guided }: WalkModel, runs: number, seed: number): readonly string[] {
-  const args = ['check', spec, '--config', config, '--simulate', String(runs), '--depth', String(depth), '--seed', String(seed)];
+export function simulationArguments(
+  { spec, config, depth, rare, guided }: WalkModel,
+  runs: number,
+  seed: number,
+): readonly string[] {
+  const args = [
+    'check',
+    spec,
+    '--config',
+    config,
+    '--simulate',
+    String(runs),
+    '--depth',
+    String(depth),
+    '--seed',
+    String(seed),
+  ];
   if (guided === true) return [...args, '--guided'];
   return rare.length === 0 ? args : [...args, '--rare', rare.join(',')];
 }

@@ -27,7 +27,13 @@ export function commandOf(op: KeyOp): readonly string[] {
     case 'exists':
       return ['EXISTS', op.key];
     case 'set':
-      return ['SET', op.key, op.value, ...(op.when === undefined ? [] : [op.when === 'absent' ? 'NX' : 'XX']), ...(op.old ? ['GET'] : [])];
+      return [
+        'SET',
+        op.key,
+        op.value,
+        ...(op.when === undefined ? [] : [op.when === 'absent' ? 'NX' : 'XX']),
+        ...(op.old ? ['GET'] : []),
+      ];
     case 'delete':
       return [op.old ? 'GETDEL' : 'DEL', op.key];
     case 'increment':
@@ -38,18 +44,25 @@ export function commandOf(op: KeyOp): readonly string[] {
 }
 
 /**
- * Interprets a reply. An `unknown` operation may or may not take effect, and one that is `not done` never will.
+ * Interprets a reply. An `unknown` operation may or may not take effect, and one that is `not done`
+ * never will.
  * @throws Error for a reply that does not fit the command
  */
-export function responseOf(op: KeyOp, reply: Reply | undefined): KeyResponse | 'unknown' | 'not done' {
-  const isValue = op.type === 'get' || ((op.type === 'set' || op.type === 'delete') && op.old === true);
+export function responseOf(
+  op: KeyOp,
+  reply: Reply | undefined,
+): KeyResponse | 'unknown' | 'not done' {
+  const isValue =
+    op.type === 'get' || ((op.type === 'set' || op.type === 'delete') && op.old === true);
   if (reply === undefined) return 'unknown';
   switch (reply.type) {
     case 'error':
       if (reply.code === 'UNKNOWN') return 'unknown';
       return reply.code === 'CLUSTERDOWN' ? 'not done' : { type: 'error', message: reply.message };
     case 'integer':
-      return op.type === 'increment' ? { type: 'integer', value: reply.value } : { type: 'done', changed: reply.value === 1 };
+      return op.type === 'increment'
+        ? { type: 'integer', value: reply.value }
+        : { type: 'done', changed: reply.value === 1 };
     case 'nothing':
       return isValue ? { type: 'value', value: null } : { type: 'done', changed: false };
     case 'text':
@@ -59,13 +72,19 @@ export function responseOf(op: KeyOp, reply: Reply | undefined): KeyResponse | '
   }
 }
 
-/** Every n-th client only reads. A writer would abandon an isolated leader before that leader could serve a stale read. */
+/**
+ * Every n-th client only reads. A writer would abandon an isolated leader before that leader could
+ * serve a stale read.
+ */
 const READERS = 4;
 
 type Outcome = 'answered' | 'unknown' | 'not done';
 
 export class Clients {
-  /** All operations in order of invocation, including pending ones. `undefined` marks an operation that had no effect. */
+  /**
+   * All operations in order of invocation, including pending ones. `undefined` marks an operation
+   * that had no effect.
+   */
   private readonly operations: (Operation<KeyOp, KeyResponse> | undefined)[] = [];
   private readonly options: ClientsOptions;
   private readonly work: Work = new Work();
@@ -110,10 +129,17 @@ export class Clients {
       ports.map(async (port, n) => {
         const connection = await RedisClient.open(port);
         const own = keys.filter((_, k) => k % ports.length === n);
-        const outcomes = await Promise.all(own.map((key) => this.ask(connection, `reader ${n + 1}`, { type: 'get', key }, 60_000)));
+        const outcomes = await Promise.all(
+          own.map((key) => this.ask(connection, `reader ${n + 1}`, { type: 'get', key }, 60_000)),
+        );
         connection?.close();
         const missing = outcomes.findIndex((outcome) => outcome !== 'answered');
-        if (missing >= 0) throw new Problem('liveness', `the key ${own[missing]} could not be read in the end`, 'clients');
+        if (missing >= 0)
+          throw new Problem(
+            'liveness',
+            `the key ${own[missing]} could not be read in the end`,
+            'clients',
+          );
       }),
     );
     return keys.length;
@@ -122,7 +148,8 @@ export class Clients {
   private async run(n: number): Promise<void> {
     const { ports, pause, patience, seed } = this.options;
     const random = randomOf(seed, `client ${n}`);
-    const next = (): KeyOp => (n % READERS === 0 ? this.work.read(random) : this.work.next(random, n));
+    const next = (): KeyOp =>
+      n % READERS === 0 ? this.work.read(random) : this.work.next(random, n);
     let lives = 1;
     let server = n % ports.length;
     let connection: RedisClient | undefined;
@@ -143,7 +170,12 @@ export class Clients {
   }
 
   /** Performs an operation and records it. */
-  private async ask(connection: RedisClient | undefined, client: string, op: KeyOp, patience: number): Promise<Outcome> {
+  private async ask(
+    connection: RedisClient | undefined,
+    client: string,
+    op: KeyOp,
+    patience: number,
+  ): Promise<Outcome> {
     const asked = performance.now();
     const place = this.operations.push({ client, op, asked }) - 1;
     const late = setTimeout(() => connection?.close(), patience);

@@ -10,7 +10,16 @@ import { drift, partition } from './faults/network.ts';
 import { kill, pause } from './faults/processes.ts';
 
 /** The faults, which are defined in `faults/`. */
-const FAULTS: readonly Fault[] = [kill, pause, partition, drift, diskFull, corrupt, absent, members];
+const FAULTS: readonly Fault[] = [
+  kill,
+  pause,
+  partition,
+  drift,
+  diskFull,
+  corrupt,
+  absent,
+  members,
+];
 
 const PROGRAM = fileURLToPath(new URL('../../dist/conformance/cli/main.js', import.meta.url));
 
@@ -50,7 +59,9 @@ export interface Options {
   readonly keep: boolean;
   readonly json: boolean;
   /** Runs the unmodified servers, or the bugs with these ids (all if empty). */
-  readonly mode: 'clusters' | { readonly bugs: 'mutants' | 'planted'; readonly ids: readonly string[] };
+  readonly mode:
+    | 'clusters'
+    | { readonly bugs: 'mutants' | 'planted'; readonly ids: readonly string[] };
 }
 
 export class UsageError extends Error {}
@@ -71,7 +82,8 @@ function faultsOf(list: string): readonly Fault[] {
 
 function oneOf<T extends string>(name: string, text: string, known: readonly T[]): T {
   const found = known.find((one) => one === text);
-  if (found === undefined) throw new UsageError(`--${name}: there is no ${JSON.stringify(text)}, but ${known.join(', ')}`);
+  if (found === undefined)
+    throw new UsageError(`--${name}: there is no ${JSON.stringify(text)}, but ${known.join(', ')}`);
   return found;
 }
 
@@ -94,24 +106,42 @@ export function optionsOf(args: readonly string[], anySeed: () => number): Optio
     planted: flag,
     help: flag,
   };
-  const { values, positionals } = parsed(() => parseArgs({ args: [...args], options, allowPositionals: true }));
+  const { values, positionals } = parsed(() =>
+    parseArgs({ args: [...args], options, allowPositionals: true }),
+  );
   if (values.help) return undefined;
   const bugs = values.mutants ? 'mutants' : values.planted ? 'planted' : undefined;
-  if (bugs === undefined && positionals.length > 0) throw new UsageError(`unexpected: ${positionals.join(' ')}`);
-  const faults = values.faults === undefined ? FAULTS.filter(({ leavesGaps }) => !leavesGaps) : faultsOf(values.faults);
+  if (bugs === undefined && positionals.length > 0)
+    throw new UsageError(`unexpected: ${positionals.join(' ')}`);
+  const faults =
+    values.faults === undefined
+      ? FAULTS.filter(({ leavesGaps }) => !leavesGaps)
+      : faultsOf(values.faults);
   const { protocol = 'all', rounds, seed, port = '24000', 'time-limit': timeLimit } = values;
   return {
-    protocols: protocol === 'all' ? PROTOCOLS : [protocolName(protocol) ?? oneOf('protocol', protocol, PROTOCOLS)],
-    rounds: rounds === undefined ? (timeLimit === undefined ? 20 : Number.POSITIVE_INFINITY) : numberOf('rounds', rounds, 1, 1e6),
+    protocols:
+      protocol === 'all'
+        ? PROTOCOLS
+        : [protocolName(protocol) ?? oneOf('protocol', protocol, PROTOCOLS)],
+    rounds:
+      rounds === undefined
+        ? timeLimit === undefined
+          ? 20
+          : Number.POSITIVE_INFINITY
+        : numberOf('rounds', rounds, 1, 1e6),
     faults,
     seed: seed === undefined ? anySeed() : numberOf('seed', seed, 0, 2 ** 31 - 1),
-    timeLimit: timeLimit === undefined ? Number.POSITIVE_INFINITY : numberOf('time-limit', timeLimit, 1, 1e6),
+    timeLimit:
+      timeLimit === undefined
+        ? Number.POSITIVE_INFINITY
+        : numberOf('time-limit', timeLimit, 1, 1e6),
     recovery: numberOf('recovery', values.recovery ?? '180', 1, 1e6),
     port: numberOf('port', port, 1024, 65_000),
     program: resolve(values.program ?? PROGRAM),
     keep: values.keep,
     json: values.json,
-    mode: bugs === undefined ? 'clusters' : { bugs, ids: positionals.flatMap((ids) => ids.split(',')) },
+    mode:
+      bugs === undefined ? 'clusters' : { bugs, ids: positionals.flatMap((ids) => ids.split(',')) },
   };
 }
 

@@ -1,4 +1,6 @@
-/** One run: starts a cluster and clients, injects faults in turn, and checks the clients' history. */
+/**
+ * One run: starts a cluster and clients, injects faults in turn, and checks the clients' history.
+ */
 import { execFile } from 'node:child_process';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -45,7 +47,9 @@ export interface RunReport {
   readonly writes: number;
   readonly unanswered: number;
   readonly keys: number;
-  /** The number of validated actions in the trace logs, and the time taken. Undefined without logs. */
+  /**
+   * The number of validated actions in the trace logs, and the time taken. Undefined without logs.
+   */
   readonly explained: Explained | undefined;
   readonly seconds: number;
   readonly problems: readonly { readonly by: Witness; readonly message: string }[];
@@ -80,8 +84,14 @@ function ended(args: readonly string[]): Promise<Ended> {
 /** @throws Problem if the history is not linearizable */
 function judge(history: History): void {
   const { verdict, violations, incomplete } = judgeHistory(keyValueModel, history);
-  if (verdict === 'violation') throw new Problem('safety', violations.map(violationText).join('\n\n'), 'clients');
-  if (incomplete.length > 0) throw new Problem('incomplete', `the search did not end for these keys: ${incomplete.join(', ')}`, 'clients');
+  if (verdict === 'violation')
+    throw new Problem('safety', violations.map(violationText).join('\n\n'), 'clients');
+  if (incomplete.length > 0)
+    throw new Problem(
+      'incomplete',
+      `the search did not end for these keys: ${incomplete.join(', ')}`,
+      'clients',
+    );
 }
 
 class Run {
@@ -108,10 +118,23 @@ class Run {
     const spares = faults.some(({ hasSpares }) => hasSpares) ? SPARES : 0;
     const args = (server: number): ServerArgs => {
       const all = faults.map((fault) => fault.args?.(server, protocol));
-      return { node: all.flatMap((each) => each?.node ?? []), command: all.flatMap((each) => each?.command ?? []) };
+      return {
+        node: all.flatMap((each) => each?.node ?? []),
+        command: all.flatMap((each) => each?.command ?? []),
+      };
     };
     const nodes = Math.max(NODES, ...faults.map(({ servers = 0 }) => servers));
-    this.cluster = new Cluster({ program, protocol, folder, port, nodes, spares, args, traces: this.traces, died });
+    this.cluster = new Cluster({
+      program,
+      protocol,
+      folder,
+      port,
+      nodes,
+      spares,
+      args,
+      traces: this.traces,
+      died,
+    });
   }
 
   async run(): Promise<RunReport> {
@@ -133,23 +156,41 @@ class Run {
       rounds: this.rounds,
       seed: this.options.seed,
       operations: history.length,
-      writes: history.filter(({ op, answer }) => answer !== undefined && op.type !== 'get' && op.type !== 'exists').length,
+      writes: history.filter(
+        ({ op, answer }) => answer !== undefined && op.type !== 'get' && op.type !== 'exists',
+      ).length,
       unanswered: history.filter(({ answer }) => answer === undefined).length,
       keys: new Set(history.map(({ op }) => op.key)).size,
       explained: this.explained,
       seconds: (performance.now() - this.began) / 1000,
       problems: problems.map(({ by, message }) => ({ by, message })),
     };
-    if (problems.length > 0 || this.options.keep) return { ...report, folder: this.leave(report, history) };
+    if (problems.length > 0 || this.options.keep)
+      return { ...report, folder: this.leave(report, history) };
     rmSync(this.options.folder, { recursive: true, force: true });
     return report;
   }
 
   /** Validates the logs of all servers against the specification. */
   private async validated(): Promise<readonly Problem[]> {
-    const { status, stdout, stderr } = await ended([COMMAND, 'validate', ...this.cluster.traces(), '--json']);
-    if (status === 20) return [new Problem('safety', `The trace logs are no behaviour of the specification: ${stdout}`, 'logs')];
-    if (status !== 0) return [new Problem('incomplete', `The trace logs could not be judged: ${stdout}${stderr}`, 'logs')];
+    const { status, stdout, stderr } = await ended([
+      COMMAND,
+      'validate',
+      ...this.cluster.traces(),
+      '--json',
+    ]);
+    if (status === 20)
+      return [
+        new Problem(
+          'safety',
+          `The trace logs are no behaviour of the specification: ${stdout}`,
+          'logs',
+        ),
+      ];
+    if (status !== 0)
+      return [
+        new Problem('incomplete', `The trace logs could not be judged: ${stdout}${stderr}`, 'logs'),
+      ];
     const { events, seconds } = JSON.parse(stdout);
     this.explained = { events, seconds };
     return [];
@@ -162,9 +203,19 @@ class Run {
     for (const server of cluster.servers) cluster.start(server);
     await this.served();
     const ports = cluster.servers.map((server) => cluster.respPort(server));
-    const clients = new Clients({ count: CLIENTS, ports, seed: options.seed, patience: 2000, pause: 20 });
+    const clients = new Clients({
+      count: CLIENTS,
+      ports,
+      seed: options.seed,
+      patience: 2000,
+      pause: 20,
+    });
     this.clients = clients;
-    for (let page = 0; this.rounds < options.rounds && performance.now() < options.until; this.rounds++) {
+    for (
+      let page = 0;
+      this.rounds < options.rounds && performance.now() < options.until;
+      this.rounds++
+    ) {
       if (this.rounds % PAGE === 0) {
         clients.turnPage();
         page = clients.count;
@@ -179,7 +230,10 @@ class Run {
     judge(history);
     if (history.every(({ answer, client }) => answer === undefined || client.startsWith('reader')))
       throw new Problem('liveness', 'no operation was answered', 'clients');
-    if (this.rounds === 0 || (this.rounds < options.rounds && options.rounds < Number.POSITIVE_INFINITY))
+    if (
+      this.rounds === 0 ||
+      (this.rounds < options.rounds && options.rounds < Number.POSITIVE_INFINITY)
+    )
       throw new Problem('incomplete', `the time was up after ${this.rounds} rounds`);
   }
 
@@ -214,14 +268,18 @@ class Run {
       }
       return '';
     });
-    this.note(`all serve; each listened/served after so many ms: ${(await Promise.all(steps)).join(', ')}`);
+    this.note(
+      `all serve; each listened/served after so many ms: ${(await Promise.all(steps)).join(', ')}`,
+    );
   }
 
   /** Describes an unresponsive server, with the status of all servers. */
   private async missing(server: number): Promise<string> {
     const { cluster, options } = this;
     const views = await Promise.all(
-      cluster.servers.map(async (one) => `${cluster.name(one)}: ${(await cluster.view(one)) ?? 'no answer'}`),
+      cluster.servers.map(
+        async (one) => `${cluster.name(one)}: ${(await cluster.view(one)) ?? 'no answer'}`,
+      ),
     );
     return `${cluster.name(server)} did not serve within ${options.recovery} s after the last fault had ended\n${views.join('\n')}`;
   }
@@ -244,7 +302,10 @@ class Run {
   /** Saves the report and the history beside the servers' data and logs. */
   private leave(report: object, history: History): string {
     const { folder } = this.options;
-    writeFileSync(join(folder, 'history.ndjson'), history.map((o) => `${JSON.stringify(o)}\n`).join(''));
+    writeFileSync(
+      join(folder, 'history.ndjson'),
+      history.map((o) => `${JSON.stringify(o)}\n`).join(''),
+    );
     writeFileSync(join(folder, 'faults.txt'), `${this.lines.join('\n')}\n`);
     writeFileSync(join(folder, 'report.json'), `${JSON.stringify(report, undefined, 2)}\n`);
     return folder;

@@ -1,4 +1,7 @@
-/** The clients' workload. It uses few keys, so that operations conflict, and unique values, so that each read identifies its write. */
+/**
+ * The clients' workload. It uses few keys, so that operations conflict, and unique values, so that
+ * each read identifies its write.
+ */
 import type { KeyOp, KeyResponse } from '../../src/node/store/kv/operations.ts';
 import type { Random } from '../../src/replica/random.ts';
 
@@ -47,7 +50,9 @@ export class Work {
       case 4:
         return { type: 'set', key, value };
       case 5:
-        return seen === null ? { type: 'set', key, value, when: 'absent' } : { type: 'compareAndSet', key, expected: seen, value };
+        return seen === null
+          ? { type: 'set', key, value, when: 'absent' }
+          : { type: 'compareAndSet', key, expected: seen, value };
       case 6:
         return { type: 'delete', key, old: true };
       case 7:

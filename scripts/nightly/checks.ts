@@ -1,4 +1,7 @@
-/** Lists the checks of a nightly run. They come from the manifests, the bindings and the catalogues, so a new model needs no entry here. */
+/**
+ * Lists the checks of a nightly run. They come from the manifests, the bindings and the catalogues,
+ * so a new model needs no entry here.
+ */
 import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { bindings } from '../../conformance/bindings/index.ts';
@@ -8,7 +11,10 @@ import { type BoundModel, titleOf } from '../../conformance/runner/compare/bindi
 import { packageRoot } from '../../conformance/runner/project/folder.ts';
 import { folderOfProtocol } from '../../conformance/support/package.ts';
 import { DEPTH } from '../../conformance/support/random.ts';
-import { modelsNamed, repeatArguments } from '../../conformance/workflows/crosscheck/models-node.ts';
+import {
+  modelsNamed,
+  repeatArguments,
+} from '../../conformance/workflows/crosscheck/models-node.ts';
 import type { Subject } from '../../conformance/workflows/crosscheck/run.ts';
 import { PROTOCOLS } from '../../src/replica/protocols/index.ts';
 import { folders } from '../models/manifest.ts';
@@ -56,7 +62,9 @@ export function allChecks(settings: Settings): readonly Check[] {
   const subjects = modelsNamed(packageRoot(), folders, { size: 'all' });
   const models = subjects.filter(({ run }) => run === undefined);
   // Every push checks the small models, with `lockstep check spec/`.
-  const small = new Set(modelsNamed(packageRoot(), folders, { size: 'small' }).map(({ name }) => name));
+  const small = new Set(
+    modelsNamed(packageRoot(), folders, { size: 'small' }).map(({ name }) => name),
+  );
   return [
     ...models.filter(({ name }) => !small.has(name)).map((model) => modelCheck('check', model)),
     ...[...walkModels(), ...guidedModels()].map((model) => propertyWalks(model, settings)),
@@ -74,14 +82,27 @@ export function allChecks(settings: Settings): readonly Check[] {
 /** The check uses one thread, because the depth and the counts at a violation vary with more. */
 function modelCheck(part: 'check' | 'tlc', { name, spec, config, expected }: Subject): Check {
   if (expected === undefined) throw new Error(`The manifest records no result for ${name}`);
-  const args = ['check', relative(packageRoot(), spec), '--config', relative(packageRoot(), config)];
+  const args = [
+    'check',
+    relative(packageRoot(), spec),
+    '--config',
+    relative(packageRoot(), config),
+  ];
   const judge = byModelRecord(expected);
-  return part === 'tlc' ? { part, name, args: [...args, '--engine', 'tlc'], needs: 'tlc', judge } : { part, name, args, judge };
+  return part === 'tlc'
+    ? { part, name, args: [...args, '--engine', 'tlc'], needs: 'tlc', judge }
+    : { part, name, args, judge };
 }
 
 /** `conform` checks no properties, so the checker also simulates the models for walks. */
 function propertyWalks(model: WalkModel, { seed, walks }: Settings): Check {
-  return { part: 'check', name: model.name, seed, args: simulationArguments(model, walks, seed), judge: byExitCode };
+  return {
+    part: 'check',
+    name: model.name,
+    seed,
+    args: simulationArguments(model, walks, seed),
+    judge: byExitCode,
+  };
 }
 
 function conformChecks({ seed, walks }: Settings): readonly Check[] {
@@ -92,7 +113,9 @@ function conformChecks({ seed, walks }: Settings): readonly Check[] {
       const check = { part: 'conform', name, args, judge: byExitCode } as const;
       if (model.size !== 'walks') return model.size === 'large' ? [check] : [];
       const sizes = ['--walks', String(walks), '--depth', String(model.walks?.depth ?? DEPTH)];
-      return [{ ...check, seed, args: [...args, '--mode', 'simulate', ...sizes, '--seed', String(seed)] }];
+      return [
+        { ...check, seed, args: [...args, '--mode', 'simulate', ...sizes, '--seed', String(seed)] },
+      ];
     }),
   );
 }
@@ -108,10 +131,19 @@ function wideChecks({ seed }: Settings): readonly Check[] {
 /** A step of etcd runs in a child process and is much slower, so etcd gets a tenth of the walks. */
 function etcdWalks({ seed, walks }: Settings): readonly Check[] {
   const binding = 'conformance/bindings/etcd/binding.json';
-  const { models }: { readonly models: readonly BoundModel[] } = JSON.parse(readFileSync(join(packageRoot(), binding), 'utf8'));
+  const { models }: { readonly models: readonly BoundModel[] } = JSON.parse(
+    readFileSync(join(packageRoot(), binding), 'utf8'),
+  );
   return models.flatMap(({ name, walks: own }): readonly Check[] => {
     if (own === undefined) return [];
-    const sizes = ['--walks', String(Math.ceil(walks / 10)), '--depth', String(own.depth), '--seed', String(seed)];
+    const sizes = [
+      '--walks',
+      String(Math.ceil(walks / 10)),
+      '--depth',
+      String(own.depth),
+      '--seed',
+      String(seed),
+    ];
     const args = ['conform', binding, '--model', name, '--mode', 'simulate', ...sizes];
     return [{ part: 'conform', name: `raft/etcd/${name}`, seed, args, judge: byExitCode }];
   });
@@ -119,19 +151,42 @@ function etcdWalks({ seed, walks }: Settings): readonly Check[] {
 
 /** These libraries have no known bug, so a report is probably a false alarm of the Raft kit. */
 function otherRafts({ seed, walks }: Settings): readonly Check[] {
-  return ['etcd/binding', 'etcd/features', 'etcd/hooks', 'raft-rs/binding', 'raft-rs/features'].map((name) => {
-    const binding = `conformance/bindings/other-rafts/${name}.json`;
-    const args = ['conform', binding, '--mode', 'simulate', '--walks', String(walks), '--seed', String(seed)];
-    return { part: 'conform', name: `raft/kit/${name}`, seed, args, judge: byExitCode };
-  });
+  return ['etcd/binding', 'etcd/features', 'etcd/hooks', 'raft-rs/binding', 'raft-rs/features'].map(
+    (name) => {
+      const binding = `conformance/bindings/other-rafts/${name}.json`;
+      const args = [
+        'conform',
+        binding,
+        '--mode',
+        'simulate',
+        '--walks',
+        String(walks),
+        '--seed',
+        String(seed),
+      ];
+      return { part: 'conform', name: `raft/kit/${name}`, seed, args, judge: byExitCode };
+    },
+  );
 }
 
 function simulation(protocol: string, { seed, seeds }: Settings): Check {
-  const args = ['simulate', protocol, '--seed', String(seed), '--seeds', String(seeds), '--nodes', 'mixed'];
+  const args = [
+    'simulate',
+    protocol,
+    '--seed',
+    String(seed),
+    '--seeds',
+    String(seeds),
+    '--nodes',
+    'mixed',
+  ];
   return { part: 'simulate', name: protocol, seed, args, judge: bySimulation };
 }
 
-/** A protocol that servers run has up to a thousand generated mutants, so they are split into this many checks. */
+/**
+ * A protocol that servers run has up to a thousand generated mutants, so they are split into this
+ * many checks.
+ */
 const MUTANT_SHARDS = 4;
 
 /** The mutants of the catalogues are left out, because every push runs them. */
@@ -145,7 +200,9 @@ function mutationChecks(): readonly Check[] {
       judge: byExitCode,
     });
     const generated = PROTOCOLS.some((name) => name === protocol)
-      ? Array.from({ length: MUTANT_SHARDS }, (_, i) => check(`generated/${i + 1}`, '--generated', '--shard', `${i + 1}/${MUTANT_SHARDS}`))
+      ? Array.from({ length: MUTANT_SHARDS }, (_, i) =>
+          check(`generated/${i + 1}`, '--generated', '--shard', `${i + 1}/${MUTANT_SHARDS}`),
+        )
       : [check('generated', '--generated')];
     return [...generated, check('specification', '--specification')];
   });
@@ -155,5 +212,7 @@ function apalacheCheck(subject: Subject): readonly Check[] {
   if (subject.run === undefined) return [];
   const args = repeatArguments(packageRoot(), subject, 'apalache', []);
   const name = subject.name.replace('/apalache/', '/');
-  return [{ part: 'apalache', name, args, needs: 'apalache', judge: byApalacheRecord(subject.run) }];
+  return [
+    { part: 'apalache', name, args, needs: 'apalache', judge: byApalacheRecord(subject.run) },
+  ];
 }

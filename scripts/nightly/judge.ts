@@ -11,7 +11,10 @@ export interface Output {
 
 export interface Failure {
   readonly reason: string;
-  /** For a simulation: the seed that failed, and the arguments of `lockstep` that run only that seed. */
+  /**
+   * For a simulation: the seed that failed, and the arguments of `lockstep` that run only that
+   * seed.
+   */
   readonly narrowed?: { readonly seed: number; readonly args: readonly string[] };
 }
 
@@ -34,22 +37,34 @@ interface SimulationDocument {
   readonly verdict: string;
   readonly failure?: {
     readonly command: string;
-    readonly failure: { readonly seed: number; readonly property: string; readonly message: string };
+    readonly failure: {
+      readonly seed: number;
+      readonly property: string;
+      readonly message: string;
+    };
   } | null;
 }
 
-export const byExitCode: Judge = { json: false, failureOf: (output) => (output.code === 0 ? undefined : exitFailure(output)) };
+export const byExitCode: Judge = {
+  json: false,
+  failureOf: (output) => (output.code === 0 ? undefined : exitFailure(output)),
+};
 
 export const bySimulation: Judge = byDocument(({ verdict, failure: story }: SimulationDocument) => {
-  if (story === undefined || story === null) return verdict === 'ok' ? undefined : { reason: `the verdict is ${verdict}` };
+  if (story === undefined || story === null)
+    return verdict === 'ok' ? undefined : { reason: `the verdict is ${verdict}` };
   const { seed, property, message } = story.failure;
-  return { reason: `${property}: ${message}`, narrowed: { seed, args: story.command.split(' ').slice(1) } };
+  return {
+    reason: `${property}: ${message}`,
+    narrowed: { seed, args: story.command.split(' ').slice(1) },
+  };
 });
 
 /** The exit code does not decide, because a bug model must violate its property. */
 export function byModelRecord(expected: Expected): Judge {
   // At a liveness violation, the counts and the trace depend on when the engine looks for cycles.
-  const counts = expected.verdict === 'liveness' ? [] : (['generated', 'distinct', 'depth', 'trace'] as const);
+  const counts =
+    expected.verdict === 'liveness' ? [] : (['generated', 'distinct', 'depth', 'trace'] as const);
   return byDocument((document: CheckDocument) => {
     const found = { ...document, trace: document.trace?.states.length };
     // TLC does not name the temporal property that is violated.
@@ -57,7 +72,10 @@ export function byModelRecord(expected: Expected): Judge {
     const fields = ['verdict' as const, ...(unnamed ? [] : ['property' as const]), ...counts];
     const differences = fields
       .filter((field) => expected[field] !== undefined && found[field] !== expected[field])
-      .map((field) => `${field} is ${found[field] ?? 'missing'}, but the manifest has ${expected[field]}`);
+      .map(
+        (field) =>
+          `${field} is ${found[field] ?? 'missing'}, but the manifest has ${expected[field]}`,
+      );
     if (differences.length > 0) return { reason: differences.join('; ') };
     // The part `check` covers the temporal properties that TLC cannot confirm.
     return document.unchecked === undefined ? incompleteness(document) : undefined;
@@ -67,14 +85,22 @@ export function byModelRecord(expected: Expected): Judge {
 export function byApalacheRecord({ result, length, byName }: Run): Judge {
   return byDocument((document: CheckDocument) => {
     const { verdict, bound, property = 'an unnamed invariant' } = document;
-    if (verdict !== result) return { reason: `verdict is ${verdict}, but the manifest has ${result}` };
-    if (verdict === 'ok') return bound === length ? incompleteness(document) : { reason: `${bound ?? 0} of ${length} steps were checked` };
-    return byName.inv?.includes(property) === true ? undefined : { reason: `${property} is violated, which the run does not check` };
+    if (verdict !== result)
+      return { reason: `verdict is ${verdict}, but the manifest has ${result}` };
+    if (verdict === 'ok')
+      return bound === length
+        ? incompleteness(document)
+        : { reason: `${bound ?? 0} of ${length} steps were checked` };
+    return byName.inv?.includes(property) === true
+      ? undefined
+      : { reason: `${property} is violated, which the run does not check` };
   });
 }
 
 function incompleteness(document: CheckDocument): Failure | undefined {
-  return document.verdict === 'ok' && !coversProperties(document) ? { reason: 'the check is incomplete' } : undefined;
+  return document.verdict === 'ok' && !coversProperties(document)
+    ? { reason: 'the check is incomplete' }
+    : undefined;
 }
 
 /** A command that crashed or reported an error has failed, whatever the manifest expects. */
@@ -84,7 +110,9 @@ function byDocument<D>(failureOf: (document: D) => Failure | undefined): Judge {
     failureOf(output) {
       try {
         const document = JSON.parse(output.stdout);
-        return document.verdict === undefined || document.verdict === 'error' ? exitFailure(output) : failureOf(document);
+        return document.verdict === undefined || document.verdict === 'error'
+          ? exitFailure(output)
+          : failureOf(document);
       } catch (error) {
         if (error instanceof SyntaxError) return exitFailure(output);
         throw error;

@@ -54,22 +54,44 @@ function shard(text: string): Shard {
 export function optionsOf(argv: readonly string[]): Options {
   const count = wholeNumber(1, 1_000_000);
   const options = new Command('npm run nightly --')
-    .description('Runs the checks that are too slow for every push. A failure does not stop the other checks.')
+    .description(
+      'Runs the checks that are too slow for every push. A failure does not stop the other checks.',
+    )
     .addOption(new Option('--part <name>', 'run only this part').choices(PARTS))
-    .addOption(new Option('--protocol <name>', 'run only the checks of this folder of spec/').choices(folders))
+    .addOption(
+      new Option('--protocol <name>', 'run only the checks of this folder of spec/').choices(
+        folders,
+      ),
+    )
     .option('--only <name>', 'run only the checks with this name, such as raft/deep')
     .option('--shard <i/n>', 'split the selected checks into n shards, and run shard i', shard)
     .option('--list', 'print the selected checks instead of running them')
     .addOption(
-      new Option('--seed <n>', 'the seed of the random walks, and the first seed of the simulations')
+      new Option(
+        '--seed <n>',
+        'the seed of the random walks, and the first seed of the simulations',
+      )
         .argParser(wholeNumber(0, MAX_SEED))
         .default(seedOfDay(new Date()), 'a new one each day'),
     )
     .option('--seeds <n>', 'simulated clusters per protocol', count, SEEDS)
     .option('--walks <n>', 'random walks per model', count, WALKS)
-    .option('--workers <n>', 'threads for conform, simulate and mutate (default: one per CPU core)', count)
-    .option('--time-limit <s>', 'seconds after which a check is stopped and fails', wholeNumber(1, MAX_TIME_LIMIT), TIME_LIMIT)
-    .option('--out <dir>', 'the folder that keeps the seed, trace and output of each failure', 'nightly-failures')
+    .option(
+      '--workers <n>',
+      'threads for conform, simulate and mutate (default: one per CPU core)',
+      count,
+    )
+    .option(
+      '--time-limit <s>',
+      'seconds after which a check is stopped and fails',
+      wholeNumber(1, MAX_TIME_LIMIT),
+      TIME_LIMIT,
+    )
+    .option(
+      '--out <dir>',
+      'the folder that keeps the seed, trace and output of each failure',
+      'nightly-failures',
+    )
     .option('--json', 'print one JSON document on stdout')
     .addHelpText('after', DETAILS)
     .parse(argv, { from: 'user' })

@@ -37,11 +37,16 @@ export interface RunOptions {
 }
 
 /** Runs the checks one after another. A failure does not stop the others. */
-export async function* runChecks(checks: readonly Check[], options: RunOptions, onStart: (check: Check) => void): AsyncGenerator<Result> {
+export async function* runChecks(
+  checks: readonly Check[],
+  options: RunOptions,
+  onStart: (check: Check) => void,
+): AsyncGenerator<Result> {
   const missing = await missingTools(checks);
   for (const check of checks) {
     const { part, name, needs, args } = check;
-    const reason = options.signal?.aborted === true ? 'the run was interrupted' : needs && missing.get(needs);
+    const reason =
+      options.signal?.aborted === true ? 'the run was interrupted' : needs && missing.get(needs);
     if (reason === undefined) onStart(check);
     yield reason === undefined
       ? await runCheck(check, options)
@@ -55,30 +60,46 @@ async function missingTools(checks: readonly Check[]): Promise<ReadonlyMap<strin
   // A wrong TLA2TOOLS_JAR or APALACHE_HOME throws, and each check then reports that error.
   const opened = await Promise.allSettled(needed.map((tool) => openEngines([tool])));
   const absent = opened.flatMap((one) => (one.status === 'fulfilled' ? one.value.absent : []));
-  return new Map(absent.filter(({ failed }) => !failed).map(({ name, why }) => [name, `${name} is missing: ${why}`]));
+  return new Map(
+    absent
+      .filter(({ failed }) => !failed)
+      .map(({ name, why }) => [name, `${name} is missing: ${why}`]),
+  );
 }
 
 async function runCheck(check: Check, options: RunOptions): Promise<Result> {
   const { part, name, args, seed, judge } = check;
   const started = performance.now();
-  const folder = join(options.out, [part, ...name.split('/'), ...(seed === undefined ? [] : [seed])].join('-'));
+  const folder = join(
+    options.out,
+    [part, ...name.split('/'), ...(seed === undefined ? [] : [seed])].join('-'),
+  );
   rmSync(folder, { recursive: true, force: true });
   mkdirSync(folder, { recursive: true });
   const output = await lockstep([...args, ...extraArguments(check, folder, options)], options);
   const seconds = roundSeconds((performance.now() - started) / 1000);
   const result = { part, name, seed, repeat: repeatLine(args), seconds };
   const isInterrupted = options.signal?.aborted === true;
-  const failure: Failure | undefined = output.stopped ? { reason: `no result after ${options.timeLimit} s` } : judge.failureOf(output);
+  const failure: Failure | undefined = output.stopped
+    ? { reason: `no result after ${options.timeLimit} s` }
+    : judge.failureOf(output);
   if (failure === undefined || isInterrupted) {
     rmSync(folder, { recursive: true });
-    return isInterrupted ? { ...result, verdict: 'not run', reason: 'the run was interrupted' } : { ...result, verdict: 'passed' };
+    return isInterrupted
+      ? { ...result, verdict: 'not run', reason: 'the run was interrupted' }
+      : { ...result, verdict: 'passed' };
   }
   const { reason, narrowed } = failure;
   // Logs of all seeds would be too large, so the failed seed runs again to write them.
-  if (narrowed !== undefined) await lockstep([...narrowed.args, '--trace', join(folder, 'trace')], options);
-  const only = narrowed === undefined ? {} : { seed: narrowed.seed, repeat: repeatLine(narrowed.args) };
+  if (narrowed !== undefined)
+    await lockstep([...narrowed.args, '--trace', join(folder, 'trace')], options);
+  const only =
+    narrowed === undefined ? {} : { seed: narrowed.seed, repeat: repeatLine(narrowed.args) };
   const failed: Result = { ...result, ...only, verdict: 'failed', reason, folder };
-  writeFileSync(join(folder, 'failure.txt'), `${part} ${name}: ${failureLines(failed).join('\n')}\n`);
+  writeFileSync(
+    join(folder, 'failure.txt'),
+    `${part} ${name}: ${failureLines(failed).join('\n')}\n`,
+  );
   writeFileSync(join(folder, judge.json ? 'stdout.json' : 'stdout.txt'), output.stdout);
   writeFileSync(join(folder, 'stderr.txt'), output.stderr);
   return failed;
@@ -93,10 +114,15 @@ export function repeatLine(args: readonly string[]): string {
 }
 
 /** The options that do not change the result. */
-function extraArguments({ args, judge }: Check, folder: string, { workers }: RunOptions): readonly string[] {
+function extraArguments(
+  { args, judge }: Check,
+  folder: string,
+  { workers }: RunOptions,
+): readonly string[] {
   const [command] = args;
   // `check --simulate` would write every behaviour. Its output contains the one that fails.
-  const writesTrace = command === 'conform' || (command === 'check' && !args.includes('--simulate'));
+  const writesTrace =
+    command === 'conform' || (command === 'check' && !args.includes('--simulate'));
   return [
     ...(judge.json ? ['--json'] : []),
     ...(writesTrace ? ['--trace-out', join(folder, 'trace.itf.json')] : []),
@@ -112,17 +138,32 @@ async function lockstep(
   { program, timeLimit, signal }: RunOptions,
 ): Promise<Output & { readonly stopped: boolean }> {
   const env = { ...process.env, NO_COLOR: '1', FORCE_COLOR: '0' };
-  const child = spawn(process.execPath, [...program, ...args], { cwd: packageRoot(), env, stdio: ['ignore', 'pipe', 'pipe'] });
+  const child = spawn(process.execPath, [...program, ...args], {
+    cwd: packageRoot(),
+    env,
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
   const stop = (): void => {
     child.kill('SIGTERM');
     setTimeout(() => child.kill('SIGKILL'), GRACE_MS).unref();
   };
   const timer = setTimeout(stop, timeLimit * 1000);
   signal?.addEventListener('abort', stop);
-  const closed = new Promise<number | null>((resolve, reject) => child.on('close', resolve).on('error', reject));
+  const closed = new Promise<number | null>((resolve, reject) =>
+    child.on('close', resolve).on('error', reject),
+  );
   try {
-    const [stdout, stderr, code] = await Promise.all([text(child.stdout), text(child.stderr), closed]);
-    return { code: code ?? 1, stdout, stderr: code === null ? `killed by ${child.signalCode}\n${stderr}` : stderr, stopped: child.killed };
+    const [stdout, stderr, code] = await Promise.all([
+      text(child.stdout),
+      text(child.stderr),
+      closed,
+    ]);
+    return {
+      code: code ?? 1,
+      stdout,
+      stderr: code === null ? `killed by ${child.signalCode}\n${stderr}` : stderr,
+      stopped: child.killed,
+    };
   } finally {
     clearTimeout(timer);
     signal?.removeEventListener('abort', stop);

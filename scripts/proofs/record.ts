@@ -1,4 +1,7 @@
-/** The record of the modules with which each proof last passed. `npm run proofs` writes it, and `npm run proofs-unchanged` compares it. */
+/**
+ * The record of the modules with which each proof last passed. `npm run proofs` writes it, and
+ * `npm run proofs-unchanged` compares it.
+ */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { digestOf } from './digest.ts';
@@ -10,11 +13,16 @@ type Digests = Readonly<Record<string, string>>;
 export const RECORD: string = fileURLToPath(new URL('./passed.json', import.meta.url));
 
 export function readRecord(path: string): ReadonlyMap<string, Digests> {
-  const record: Readonly<Record<string, Digests>> = existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : {};
+  const record: Readonly<Record<string, Digests>> = existsSync(path)
+    ? JSON.parse(readFileSync(path, 'utf8'))
+    : {};
   return new Map(Object.entries(record));
 }
 
-/** Records that a proof passed with these modules, and drops the entries of proofs that no longer exist. */
+/**
+ * Records that a proof passed with these modules, and drops the entries of proofs that no longer
+ * exist.
+ */
 export function recordPass(path: string, proof: string, modules: Modules): void {
   const record = new Map(readRecord(path)).set(proof, digestsOf(modules));
   const entries = [...proofs.keys()].toSorted().map((name) => [name, record.get(name)]);
@@ -22,11 +30,16 @@ export function recordPass(path: string, proof: string, modules: Modules): void 
 }
 
 function digestsOf(modules: Modules): Digests {
-  return Object.fromEntries(Object.entries(modules).map(([name, text]) => [name, digestOf(name, text)]));
+  return Object.fromEntries(
+    Object.entries(modules).map(([name, text]) => [name, digestOf(name, text)]),
+  );
 }
 
 /** Describes each difference between the record and the current modules of each proof. */
-export function differences(record: ReadonlyMap<string, Digests>, current: ReadonlyMap<string, Modules>): readonly string[] {
+export function differences(
+  record: ReadonlyMap<string, Digests>,
+  current: ReadonlyMap<string, Modules>,
+): readonly string[] {
   const stale = [...current].flatMap(([proof, modules]) => {
     const before = record.get(proof);
     const now = digestsOf(modules);
@@ -36,5 +49,11 @@ export function differences(record: ReadonlyMap<string, Digests>, current: Reado
     return changed.map((name) => `${name}.tla has changed since ${proof} last passed. ${command}`);
   });
   const removed = [...record.keys()].filter((proof) => !current.has(proof));
-  return [...stale, ...removed.map((proof) => `${proof} has a record, but no longer exists. Delete its entry, or run: npm run proofs`)];
+  return [
+    ...stale,
+    ...removed.map(
+      (proof) =>
+        `${proof} has a record, but no longer exists. Delete its entry, or run: npm run proofs`,
+    ),
+  ];
 }

@@ -1,4 +1,7 @@
-/** Guards that the proofs must depend on. A proof that passes without one of them proves less than it seems to. */
+/**
+ * Guards that the proofs must depend on. A proof that passes without one of them proves less than
+ * it seems to.
+ */
 export interface Removal {
   /** The rule that the guard enforces. */
   readonly rule: string;
@@ -20,7 +23,12 @@ export const REMOVALS: Readonly<Record<string, readonly Removal[]>> = {
       replacement: 'm.slot = s',
       lemma: 'PromiseIsKept',
     },
-    { rule: 'a leader adopts the highest vote', module: 'MultiPaxos', guard: 'y.bal > x.bal', lemma: 'HigherIsHighest' },
+    {
+      rule: 'a leader adopts the highest vote',
+      module: 'MultiPaxos',
+      guard: 'y.bal > x.bal',
+      lemma: 'HigherIsHighest',
+    },
   ],
   OneChange_proofs: [
     {
@@ -32,8 +40,18 @@ export const REMOVALS: Readonly<Record<string, readonly Removal[]>> = {
     },
   ],
   Paxos_proofs: [
-    { rule: 'an acceptor keeps its promise', module: 'Paxos', guard: 'b >= maxBal[a]', lemma: 'InvNext' },
-    { rule: 'a proposer adopts the highest vote', module: 'Paxos', guard: 'n.maxVBal <= m.maxVBal', lemma: 'ProposalIsSafe' },
+    {
+      rule: 'an acceptor keeps its promise',
+      module: 'Paxos',
+      guard: 'b >= maxBal[a]',
+      lemma: 'InvNext',
+    },
+    {
+      rule: 'a proposer adopts the highest vote',
+      module: 'Paxos',
+      guard: 'n.maxVBal <= m.maxVBal',
+      lemma: 'ProposalIsSafe',
+    },
   ],
   PullLog_proofs: [
     {
@@ -43,7 +61,12 @@ export const REMOVALS: Readonly<Record<string, readonly Removal[]>> = {
       replacement: 'TRUE\n',
       lemma: 'ReportsAreInTerm',
     },
-    { rule: 'a voter refuses an older log', module: 'PullLog', guard: '~ Newer(LastPosition(i), s.position)', lemma: 'OldEntryIsKept' },
+    {
+      rule: 'a voter refuses an older log',
+      module: 'PullLog',
+      guard: '~ Newer(LastPosition(i), s.position)',
+      lemma: 'OldEntryIsKept',
+    },
     {
       rule: 'a primary commits in its own term',
       module: 'PullLog',
@@ -128,8 +151,18 @@ export const REMOVALS: Readonly<Record<string, readonly Removal[]>> = {
       guard: 'TermAt(i, n) = m.lastIncludedTerm',
       lemma: 'InstallStep',
     },
-    { rule: 'a server votes once per term', module: 'Raft', guard: 'votedFor[i] \\in {Nil, j}', lemma: 'VoteStep' },
-    { rule: 'a leader commits in its own term', module: 'Raft', guard: 'TermAt(i, n) = currentTerm[i]', lemma: 'CommittableIs' },
+    {
+      rule: 'a server votes once per term',
+      module: 'Raft',
+      guard: 'votedFor[i] \\in {Nil, j}',
+      lemma: 'VoteStep',
+    },
+    {
+      rule: 'a leader commits in its own term',
+      module: 'Raft',
+      guard: 'TermAt(i, n) = currentTerm[i]',
+      lemma: 'CommittableIs',
+    },
     {
       rule: 'a follower commits only entries that it has compared',
       module: 'Raft',
@@ -139,6 +172,11 @@ export const REMOVALS: Readonly<Record<string, readonly Removal[]>> = {
     },
   ],
   RaftLog_proofs: [
-    { rule: 'a follower checks the previous term', module: 'RaftLog', guard: 'TermAt(s, m) = TermAt(r, m)', lemma: 'MadeOfTaken' },
+    {
+      rule: 'a follower checks the previous term',
+      module: 'RaftLog',
+      guard: 'TermAt(s, m) = TermAt(r, m)',
+      lemma: 'MadeOfTaken',
+    },
   ],
 };

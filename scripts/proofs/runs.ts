@@ -28,7 +28,8 @@ export const proofs: ReadonlyMap<string, string> = new Map(
 /** Parses a proof, and returns it with the modules of spec/ that it uses. */
 export function modulesOf(proof: string): Modules {
   const path = proofs.get(proof);
-  if (path === undefined) throw new Error(`There is no proof ${proof}. The proofs are: ${[...proofs.keys()].join(', ')}`);
+  if (path === undefined)
+    throw new Error(`There is no proof ${proof}. The proofs are: ${[...proofs.keys()].join(', ')}`);
   const { spec, read } = findModule(root, path, {});
   const modules = { [proof]: spec.text };
   loadModule(spec, (name, from) => {
@@ -36,13 +37,17 @@ export function modulesOf(proof: string): Modules {
     if (source !== undefined) modules[name] = source.text;
     return source;
   });
-  // tlapm cannot expand a LOCAL definition inside an instance. Exporting the definition does not change its meaning.
-  return 'SequenceMaps' in modules ? replaced(modules, 'SequenceMaps', 'LOCAL INSTANCE Apalache', 'INSTANCE Apalache') : modules;
+  // tlapm cannot expand a LOCAL definition inside an instance. Exporting the definition does not
+  // change its meaning.
+  return 'SequenceMaps' in modules
+    ? replaced(modules, 'SequenceMaps', 'LOCAL INSTANCE Apalache', 'INSTANCE Apalache')
+    : modules;
 }
 
 function replaced(modules: Modules, name: string, text: string, replacement: string): Modules {
   const parts = modules[name]?.split(text) ?? [];
-  if (parts.length !== 2) throw new Error(`${name}.tla must contain "${text}" exactly once. Update scripts/proofs/.`);
+  if (parts.length !== 2)
+    throw new Error(`${name}.tla must contain "${text}" exactly once. Update scripts/proofs/.`);
   return { ...modules, [name]: parts.join(replacement) };
 }
 
@@ -50,7 +55,8 @@ function replaced(modules: Modules, name: string, text: string, replacement: str
 function linesOf(text: string, lemma: string): readonly string[] {
   const lines = text.split('\n');
   const first = lines.findIndex((line) => line.startsWith(`LEMMA ${lemma} ==`));
-  if (first === -1) throw new Error(`There is no lemma ${lemma}. Update scripts/proofs/removals.ts.`);
+  if (first === -1)
+    throw new Error(`There is no lemma ${lemma}. Update scripts/proofs/removals.ts.`);
   return [first + 1, lines.indexOf('', first)].map(String);
 }
 
@@ -70,9 +76,18 @@ export function runsOf(proof: string): readonly [Run, ...Run[]] {
   return [{ title: proof, modules, args, expected: 'proved' }, ...removals];
 }
 
-/** tlapm's summary if the run ended as expected. The exit code is not enough, because an interrupted tlapm exits with 0. */
-export function summaryIfExpected(expected: Run['expected'], exitCode: number | null, output: string): string | undefined {
-  const summary = output.match(/All [1-9]\d* obligations? proved|\d+\/\d+ obligations? failed/g)?.at(-1);
+/**
+ * tlapm's summary if the run ended as expected. The exit code is not enough, because an interrupted
+ * tlapm exits with 0.
+ */
+export function summaryIfExpected(
+  expected: Run['expected'],
+  exitCode: number | null,
+  output: string,
+): string | undefined {
+  const summary = output
+    .match(/All [1-9]\d* obligations? proved|\d+\/\d+ obligations? failed/g)
+    ?.at(-1);
   const [code, word] = expected === 'proved' ? [0, 'proved'] : [10, 'failed'];
   return exitCode === code && summary?.endsWith(word) ? summary : undefined;
 }

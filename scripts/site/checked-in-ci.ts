@@ -1,4 +1,7 @@
-/** The documented commands that CI runs anyway: a plain check of a small model in spec/, and `conform PROTOCOL`. */
+/**
+ * The documented commands that CI runs anyway: a plain check of a small model in spec/, and
+ * `conform PROTOCOL`.
+ */
 import { bindings } from '../../conformance/bindings/index.ts';
 import { EXIT } from '../../conformance/cli/shared/host.ts';
 import { folders, modelsOf } from '../models/manifest.ts';
@@ -8,7 +11,13 @@ import { argumentsOf } from './commands.ts';
 const checks = folders.flatMap((folder) =>
   modelsOf(folder)
     .filter(({ mark }) => mark === undefined)
-    .map(({ module, config, result }) => [`check spec/${folder}/${module}.tla --config spec/${folder}/${config}`, EXIT[result]] as const),
+    .map(
+      ({ module, config, result }) =>
+        [
+          `check spec/${folder}/${module}.tla --config spec/${folder}/${config}`,
+          EXIT[result],
+        ] as const,
+    ),
 );
 
 const codes: ReadonlyMap<string, number> = new Map([

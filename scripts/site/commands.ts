@@ -1,12 +1,13 @@
 /**
- * Extracts the shell commands from a document. Each is run, unless a marker above its block gives a reason:
+ * Extracts the shell commands from a document. Each is run, unless a marker above its block gives a
+ * reason:
  *
  *     <!-- not run: needs Java -->                        the whole block
  *     <!-- not run "mutate raft": takes two minutes -->   the lines with this text
  *     <!-- run by test/docs/a.test.ts -->                 that test runs the block, because it needs several processes
  *
- * A command must exit with 0, or with the code in its comment (`# exit 12: ...`). A block below `<!-- file: NAME -->` is saved as a file for the page's
- * commands.
+ * A command must exit with 0, or with the code in its comment (`# exit 12: ...`). A block below
+ * `<!-- file: NAME -->` is saved as a file for the page's commands.
  */
 
 export interface Command {
@@ -34,7 +35,8 @@ const MARK = /^<!-- not run((?: ?,? ?"[^"]+")*): (.*?) -->$/gm;
 const RUNNABLE = /^(?:(?:npm run lockstep --|npx lockstep|lockstep) [^|;&]*(?: && |$))+$/;
 
 /** Strips the launcher from a Lockstep command, and returns any other command unchanged. */
-export const argumentsOf = (command: string): string => command.replace(/^(?:npm run lockstep --|npx lockstep|lockstep) /, '');
+export const argumentsOf = (command: string): string =>
+  command.replace(/^(?:npm run lockstep --|npx lockstep|lockstep) /, '');
 
 interface Mark {
   readonly texts: readonly string[];
@@ -45,8 +47,12 @@ function commandsOf(block: string, first: number, marks: readonly Mark[]): reado
   return block.split('\n').flatMap((text, n) => {
     const [, line = '', comment = ''] = /^(.*?)(?:\s+#(.*)|\s*)$/.exec(text) ?? [];
     if (line === '' || line.startsWith('#')) return [];
-    const mark = marks.find(({ texts }) => texts.length === 0 || texts.some((part) => line.includes(part)));
-    return [{ line, exit: Number(/^ exit (\d+)/.exec(comment)?.[1] ?? 0), why: mark?.why, at: first + n }];
+    const mark = marks.find(
+      ({ texts }) => texts.length === 0 || texts.some((part) => line.includes(part)),
+    );
+    return [
+      { line, exit: Number(/^ exit (\d+)/.exec(comment)?.[1] ?? 0), why: mark?.why, at: first + n },
+    ];
   });
 }
 
@@ -57,11 +63,16 @@ export interface Block {
   readonly file: string | undefined;
 }
 
-const fileIn = (markers: string): string | undefined => /^<!-- file: (.*?) -->$/m.exec(markers)?.[1];
+const fileIn = (markers: string): string | undefined =>
+  /^<!-- file: (.*?) -->$/m.exec(markers)?.[1];
 
 /** The fenced blocks of a document. */
 export function blocksOf(document: string): readonly Block[] {
-  return [...document.matchAll(BLOCK)].map(([, above = '', language = '', text = '']) => ({ language, text, file: fileIn(above) }));
+  return [...document.matchAll(BLOCK)].map(([, above = '', language = '', text = '']) => ({
+    language,
+    text,
+    file: fileIn(above),
+  }));
 }
 
 /** Matches a command in an indented block, which would never be run. */
@@ -72,7 +83,13 @@ export function pageCommands(document: string): Page {
   const files: Record<string, string> = {};
   const commands: Command[] = [];
   const wrong: string[] = [];
-  for (const { 0: whole, 1: above = '', 2: language = '', 3: block = '', index } of document.matchAll(BLOCK)) {
+  for (const {
+    0: whole,
+    1: above = '',
+    2: language = '',
+    3: block = '',
+    index,
+  } of document.matchAll(BLOCK)) {
     const file = fileIn(above);
     if (file !== undefined) files[file] = block;
     if (!/^(?:sh|bash|shell|console)$/.test(language)) continue;
@@ -82,15 +99,21 @@ export function pageCommands(document: string): Page {
     }));
     const first = document.slice(0, index + whole.indexOf('```')).split('\n').length + 1;
     const [, test] = /^<!-- run by (.*?) -->$/m.exec(above) ?? [];
-    const found = commandsOf(block, first, marks).map((one) => (test === undefined ? one : { ...one, why: `${test} runs them`, test }));
+    const found = commandsOf(block, first, marks).map((one) =>
+      test === undefined ? one : { ...one, why: `${test} runs them`, test },
+    );
     for (const text of marks.flatMap(({ texts }) => texts))
-      if (!found.some(({ line }) => line.includes(text))) wrong.push(`${first}: no command has "${text}"`);
+      if (!found.some(({ line }) => line.includes(text)))
+        wrong.push(`${first}: no command has "${text}"`);
     for (const { line, why, at } of found)
-      if (why === undefined && !RUNNABLE.test(line)) wrong.push(`${at}: ${line}: cannot be run here, and does not say why`);
+      if (why === undefined && !RUNNABLE.test(line))
+        wrong.push(`${at}: ${line}: cannot be run here, and does not say why`);
     commands.push(...found);
   }
   const rest = document.replace(BLOCK, (whole) => whole.replace(/[^\n]/g, ''));
   for (const { 0: line, index } of rest.matchAll(INDENTED))
-    wrong.push(`${rest.slice(0, index).split('\n').length}: ${line.trim()}: is in no block of its own`);
+    wrong.push(
+      `${rest.slice(0, index).split('\n').length}: ${line.trim()}: is in no block of its own`,
+    );
   return { files, commands, wrong };
 }

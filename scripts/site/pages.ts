@@ -2,8 +2,8 @@ import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 
 /**
- * Maps the repository's documents and links to paths on the site. VitePress renders README.md, docs/ and the pages of spec/ in place, so the same files can be
- * read in the repository.
+ * Maps the repository's documents and links to paths on the site. VitePress renders README.md,
+ * docs/ and the pages of spec/ in place, so the same files can be read in the repository.
  */
 
 /** The documents that are pages, each with its path on the site. */
@@ -24,7 +24,9 @@ export function pageOf(path: string): string | undefined {
   return found === undefined ? undefined : path.replace(found[0], found[1]);
 }
 
-/** The anchor of a heading, as GitHub makes it: links in the documents have to work in both places. */
+/**
+ * The anchor of a heading, as GitHub makes it: links in the documents have to work in both places.
+ */
 export function slug(heading: string): string {
   return heading
     .trim()
@@ -35,7 +37,10 @@ export function slug(heading: string): string {
 
 export interface SiteLink {
   readonly href: string;
-  /** Not rendered by VitePress: a page that shows a source file, or a part of the site that another program makes. */
+  /**
+   * Not rendered by VitePress: a page that shows a source file, or a part of the site that another
+   * program makes.
+   */
   readonly apart: boolean;
 }
 
@@ -44,7 +49,8 @@ const LOCAL_EXPLORER = 'http://localhost:4747/';
 
 /** Rewrites a document's link for the site. Throws if the target does not exist. */
 export function siteLink(root: string, document: string, href: string): SiteLink {
-  if (href.startsWith(LOCAL_EXPLORER)) return { href: href.replace(LOCAL_EXPLORER, '/explorer/index.html'), apart: true };
+  if (href.startsWith(LOCAL_EXPLORER))
+    return { href: href.replace(LOCAL_EXPLORER, '/explorer/index.html'), apart: true };
   if (/^(?:[a-z]+:|#)/.test(href)) return { href, apart: false };
   const [path = '', anchor] = href.split('#');
   const target = posix.join(posix.dirname(document), path).replace(/\/$/, '');
@@ -53,7 +59,10 @@ export function siteLink(root: string, document: string, href: string): SiteLink
   const found = statSync(join(root, target), { throwIfNoEntry: false });
   if (found === undefined) throw new Error(`${document}: ${href} is not there`);
   if (page !== undefined) return { href: `/${page}${hash}`, apart: false };
-  return { href: `/source/${target}${found.isDirectory() ? '/index' : ''}.html${hash}`, apart: true };
+  return {
+    href: `/source/${target}${found.isDirectory() ? '/index' : ''}.html${hash}`,
+    apart: true,
+  };
 }
 
 /** The site's base path from SITE_BASE, such as `/` or `/name/`. */
@@ -66,7 +75,10 @@ export function siteBase(): string {
 /** The folders that contain documents. Installed and built files in them are skipped. */
 const FOLDERS: readonly string[] = ['docs', 'spec', 'test'];
 
-/** All Markdown files of the repository, as paths from its root. SKILL.md is left out, because it repeats a page. */
+/**
+ * All Markdown files of the repository, as paths from its root. SKILL.md is left out, because it
+ * repeats a page.
+ */
 export function markdownFiles(root: string): readonly string[] {
   const below = (folder: string): readonly string[] =>
     readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
@@ -74,7 +86,10 @@ export function markdownFiles(root: string): readonly string[] {
       const path = `${folder}/${entry.name}`;
       return entry.isDirectory() ? below(path) : path.endsWith('.md') ? [path] : [];
     });
-  return [...readdirSync(root).filter((name) => name.endsWith('.md') && name !== 'SKILL.md'), ...FOLDERS.flatMap(below)].sort();
+  return [
+    ...readdirSync(root).filter((name) => name.endsWith('.md') && name !== 'SKILL.md'),
+    ...FOLDERS.flatMap(below),
+  ].sort();
 }
 
 /** A document without its blocks of code, which have no headings and no links. */
@@ -94,9 +109,13 @@ export function anchors(document: string): readonly string[] {
 }
 
 /** The target of an inline link or picture, of a link definition, or of an HTML link or picture. */
-const TARGET = /(?<=\]\()[^()\s]+(?=(?: "[^"]*")?\))|(?<=^\[[^\]^\n]+\]: )\S+|(?<=<(?:a|img) [^>]*\b(?:href|src)=")[^"]+/gm;
+const TARGET =
+  /(?<=\]\()[^()\s]+(?=(?: "[^"]*")?\))|(?<=^\[[^\]^\n]+\]: )\S+|(?<=<(?:a|img) [^>]*\b(?:href|src)=")[^"]+/gm;
 
-/** The broken links of a document. External links are not followed, and `relink` checks line numbers. */
+/**
+ * The broken links of a document. External links are not followed, and `relink` checks line
+ * numbers.
+ */
 export function deadLinks(document: string, folder: string): readonly string[] {
   return [...prose(document).matchAll(TARGET)].flatMap(([link]) => {
     if (/^[a-z]+:/.test(link)) return [];
@@ -104,7 +123,9 @@ export function deadLinks(document: string, folder: string): readonly string[] {
     const file = join(folder, path);
     if (!existsSync(file)) return [link];
     if (anchor === undefined || /^L\d+$/.test(anchor)) return [];
-    return anchors(path === '' ? document : readFileSync(file, 'utf8')).includes(anchor) ? [] : [link];
+    return anchors(path === '' ? document : readFileSync(file, 'utf8')).includes(anchor)
+      ? []
+      : [link];
   });
 }
 
@@ -128,7 +149,12 @@ export interface Section {
 
 /** Documents by their path in the repository, with a shorter title where the heading is long. */
 const SECTIONS: Readonly<Record<string, readonly (readonly [path: string, title?: string])[]>> = {
-  Start: [['README.md', 'Overview'], ['docs/getting-started.md'], ['docs/glossary.md'], ['docs/cli.md', 'Command reference']],
+  Start: [
+    ['README.md', 'Overview'],
+    ['docs/getting-started.md'],
+    ['docs/glossary.md'],
+    ['docs/cli.md', 'Command reference'],
+  ],
   'Learn the protocols': [
     ['docs/stories.md'],
     ['spec/basic/README.md'],
@@ -200,14 +226,19 @@ function heading(root: string, path: string): string {
 function entry(root: string, path: string, title?: string): Entry {
   const page = pageOf(path);
   if (page === undefined) throw new Error(`${path} is no page of the site`);
-  return { text: title ?? heading(root, path), link: `/${page.replace(/(^|\/)index\.md$/, '$1').replace(/\.md$/, '')}` };
+  return {
+    text: title ?? heading(root, path),
+    link: `/${page.replace(/(^|\/)index\.md$/, '$1').replace(/\.md$/, '')}`,
+  };
 }
 
 /** The other pages in a protocol's folder: its models and its features. */
 function featurePages(root: string, readme: string): readonly string[] {
   if (!readme.startsWith('spec/')) return [];
   const folder = posix.dirname(readme);
-  const names = readdirSync(join(root, folder)).filter((name) => name.endsWith('.md') && name !== 'README.md');
+  const names = readdirSync(join(root, folder)).filter(
+    (name) => name.endsWith('.md') && name !== 'README.md',
+  );
   return names.sort().map((name) => `${folder}/${name}`);
 }
 
@@ -217,11 +248,19 @@ export function contents(root: string): readonly Section[] {
     text,
     // All three paths then fit on the screen. The current page's section opens by itself.
     collapsed: text !== 'Start',
-    items: items.flatMap(([path, title]) => [entry(root, path, title), ...featurePages(root, path).map((page) => entry(root, page))]),
+    items: items.flatMap(([path, title]) => [
+      entry(root, path, title),
+      ...featurePages(root, path).map((page) => entry(root, page)),
+    ]),
   }));
   const listed = Object.entries(LISTED).map(([text, folder]) => {
-    const pages = readdirSync(join(root, folder)).filter((name) => name.endsWith('.md') && name !== 'README.md');
-    const items = [entry(root, `${folder}/README.md`), ...pages.sort().map((name) => entry(root, `${folder}/${name}`))];
+    const pages = readdirSync(join(root, folder)).filter(
+      (name) => name.endsWith('.md') && name !== 'README.md',
+    );
+    const items = [
+      entry(root, `${folder}/README.md`),
+      ...pages.sort().map((name) => entry(root, `${folder}/${name}`)),
+    ];
     return { text, collapsed: true, items };
   });
   return [
@@ -230,9 +269,14 @@ export function contents(root: string): readonly Section[] {
     {
       text: 'The project',
       collapsed: true,
-      items: ['docs/benchmarks.md', 'docs/architecture.md', 'docs/development.md', 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md'].map(
-        (path) => entry(root, path),
-      ),
+      items: [
+        'docs/benchmarks.md',
+        'docs/architecture.md',
+        'docs/development.md',
+        'CHANGELOG.md',
+        'CONTRIBUTING.md',
+        'SECURITY.md',
+      ].map((path) => entry(root, path)),
     },
   ];
 }

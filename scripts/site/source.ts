@@ -1,6 +1,7 @@
 /**
- * Renders source files as pages, so that links from the manual and the API point to the version that the site was built from. The pages are static HTML, in
- * which `#L12` highlights a line without a script.
+ * Renders source files as pages, so that links from the manual and the API point to the version
+ * that the site was built from. The pages are static HTML, in which `#L12` highlights a line
+ * without a script.
  */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
@@ -20,16 +21,23 @@ pre>span{display:block;min-width:max-content;padding-right:1.2em;scroll-margin-t
 pre a{display:inline-block;width:4.5em;margin-right:1.2em;text-align:right;color:var(--dim);text-decoration:none;user-select:none}
 .c{color:var(--dim)}.s{color:var(--s)}.k{color:var(--k)}`;
 
-const escaped = (text: string): string => text.replace(/&/g, '&amp;').replace(/</g, '&lt;').replace(/"/g, '&quot;');
+const escaped = (text: string): string =>
+  text.replace(/&/g, '&amp;').replace(/</g, '&lt;').replace(/"/g, '&quot;');
 
 /** Highlights the text. Tokens are split at line ends, because each line is its own element. */
 function marked(path: string, text: string): string {
-  const tokens = /\.(?:tla|cfg)$/.test(path) ? TOKENS.tla : /\.[mc]?ts$/.test(path) ? TOKENS.ts : undefined;
+  const tokens = /\.(?:tla|cfg)$/.test(path)
+    ? TOKENS.tla
+    : /\.[mc]?ts$/.test(path)
+      ? TOKENS.ts
+      : undefined;
   if (tokens === undefined) return escaped(text);
   let html = '';
   let done = 0;
   for (const token of text.matchAll(tokens)) {
-    const [kind] = Object.entries(token.groups ?? {}).find(([, found]) => found !== undefined) ?? [''];
+    const [kind] = Object.entries(token.groups ?? {}).find(([, found]) => found !== undefined) ?? [
+      '',
+    ];
     const lines = escaped(token[0]).split('\n');
     html += `${escaped(text.slice(done, token.index))}${lines.map((line) => `<span class="${kind}">${line}</span>`).join('\n')}`;
     done = token.index + token[0].length;
@@ -39,7 +47,12 @@ function marked(path: string, text: string): string {
 
 function page(base: string, path: string, body: string): string {
   const folders = path.split('/').slice(0, -1);
-  const up = folders.map((name, n) => `<a href="${base}source/${folders.slice(0, n + 1).join('/')}/index.html">${name}</a>/`).join('');
+  const up = folders
+    .map(
+      (name, n) =>
+        `<a href="${base}source/${folders.slice(0, n + 1).join('/')}/index.html">${name}</a>/`,
+    )
+    .join('');
   const head = `<meta charset="utf-8"><meta name="viewport" content="width=device-width"><title>${path}</title><style>${STYLE}</style>`;
   return `<!doctype html><html lang="en"><head>${head}</head><body><header><a href="${base}">Lockstep</a> &nbsp; ${up}${posix.basename(path)}</header>${body}</body></html>\n`;
 }
@@ -47,19 +60,31 @@ function page(base: string, path: string, body: string): string {
 /** The page of one file. */
 export function sourcePage(base: string, path: string, text: string): string {
   const lines = marked(path, text.replace(/\n$/, '')).split('\n');
-  const numbered = lines.map((line, n) => `<span id="L${n + 1}"><a href="#L${n + 1}">${n + 1}</a>${line}</span>`);
+  const numbered = lines.map(
+    (line, n) => `<span id="L${n + 1}"><a href="#L${n + 1}">${n + 1}</a>${line}</span>`,
+  );
   return page(base, path, `<pre>${numbered.join('')}</pre>`);
 }
 
-/** Writes the pages of all files in some folders, and a list for each folder. @returns how many files */
-export function writeSources(root: string, out: string, base: string, folders: readonly string[]): number {
+/**
+ * Writes the pages of all files in some folders, and a list for each folder.
+ * @returns how many files
+ */
+export function writeSources(
+  root: string,
+  out: string,
+  base: string,
+  folders: readonly string[],
+): number {
   let files = 0;
   const write = (path: string, html: string): void => {
     mkdirSync(dirname(join(out, path)), { recursive: true });
     writeFileSync(join(out, path), html);
   };
   const folder = (path: string): void => {
-    const entries = readdirSync(join(root, path), { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1));
+    const entries = readdirSync(join(root, path), { withFileTypes: true }).sort((a, b) =>
+      a.name < b.name ? -1 : 1,
+    );
     const items = entries.map((entry) => {
       const target = `${entry.name}${entry.isDirectory() ? '/index' : ''}.html`;
       return `<li><a href="${target}">${entry.name}${entry.isDirectory() ? '/' : ''}</a></li>`;

@@ -1,6 +1,7 @@
 /**
- * The house rules that can be checked automatically. Each reads one file and returns its violations as `line: message`. Rules about code use the syntax tree,
- * so comments and strings may mention forbidden constructs.
+ * The house rules that can be checked automatically. Each reads one file and returns its violations
+ * as `line: message`. Rules about code use the syntax tree, so comments and strings may mention
+ * forbidden constructs.
  */
 import ts from 'typescript';
 
@@ -17,7 +18,8 @@ export interface Rule {
 }
 
 const isCode = (path: string): boolean => /\.(tsx?|mjs|cjs)$/.test(path);
-const isPure = (path: string): boolean => path.startsWith('src/') && !path.startsWith('src/node/') && isCode(path);
+const isPure = (path: string): boolean =>
+  path.startsWith('src/') && !path.startsWith('src/node/') && isCode(path);
 /** The loop of a replica has no I/O, but keeps its state in objects. */
 const isFunctional = (path: string): boolean => isPure(path) && !path.startsWith('src/replica/');
 const isTest = (path: string): boolean => path.startsWith('test/') && isCode(path);
@@ -34,7 +36,8 @@ type Report = (node: ts.Node, message: string) => void;
 const parsed = new WeakMap<TidyFile, ts.SourceFile>();
 
 function parse(file: TidyFile): ts.SourceFile {
-  const known = parsed.get(file) ?? ts.createSourceFile(file.path, file.text, ts.ScriptTarget.ESNext, true);
+  const known =
+    parsed.get(file) ?? ts.createSourceFile(file.path, file.text, ts.ScriptTarget.ESNext, true);
   parsed.set(file, known);
   return known;
 }
@@ -44,7 +47,9 @@ function walk(file: TidyFile, visit: (node: ts.Node, report: Report) => void): r
   const source = parse(file);
   const found: string[] = [];
   const report: Report = (node, message) => {
-    found.push(`${source.getLineAndCharacterOfPosition(node.getStart(source)).line + 1}: ${message}`);
+    found.push(
+      `${source.getLineAndCharacterOfPosition(node.getStart(source)).line + 1}: ${message}`,
+    );
   };
   const go = (node: ts.Node): void => {
     visit(node, report);
@@ -71,27 +76,37 @@ function checkAny(file: TidyFile): readonly string[] {
 function checkNonNull(file: TidyFile): readonly string[] {
   return walk(file, (node, report) => {
     if (ts.isNonNullExpression(node)) report(node, '`!` hides a case that can happen');
-    const definite = (ts.isVariableDeclaration(node) || ts.isPropertyDeclaration(node)) && node.exclamationToken !== undefined;
+    const definite =
+      (ts.isVariableDeclaration(node) || ts.isPropertyDeclaration(node)) &&
+      node.exclamationToken !== undefined;
     if (definite) report(node, '`!:` hides a variable that is not set');
   });
 }
 
-/** Allows `as const`, which only narrows a type, and the engine's `typed[i] as number` for an index that is known to be in bounds. */
+/**
+ * Allows `as const`, which only narrows a type, and the engine's `typed[i] as number` for an index
+ * that is known to be in bounds.
+ */
 function isHonestCast(file: TidyFile, type: ts.TypeNode): boolean {
   if (ts.isTypeReferenceNode(type) && type.typeName.getText() === 'const') return true;
-  return /^conformance\/(checker|engines\/embedded)\//.test(file.path) && type.kind === ts.SyntaxKind.NumberKeyword;
+  return (
+    /^conformance\/(checker|engines\/embedded)\//.test(file.path) &&
+    type.kind === ts.SyntaxKind.NumberKeyword
+  );
 }
 
 function checkCasts(file: TidyFile): readonly string[] {
   return walk(file, (node, report) => {
     if (!ts.isAsExpression(node) && !ts.isTypeAssertionExpression(node)) return;
-    if (!isHonestCast(file, node.type)) report(node, `a cast to ${node.type.getText()} silences the compiler`);
+    if (!isHonestCast(file, node.type))
+      report(node, `a cast to ${node.type.getText()} silences the compiler`);
   });
 }
 
 function checkObjectCalls(file: TidyFile): readonly string[] {
   return walk(file, (node, report) => {
-    if (ts.isCallExpression(node) && node.expression.getText() === 'Object') report(node, '`Object(x)` returns `any`, so it is a cast');
+    if (ts.isCallExpression(node) && node.expression.getText() === 'Object')
+      report(node, '`Object(x)` returns `any`, so it is a cast');
   });
 }
 
@@ -103,8 +118,22 @@ function checkSilencers(file: TidyFile): readonly string[] {
   );
 }
 
-const TEST_CALLS: ReadonlySet<string> = new Set(['it', 'test', 'describe', 'suite', 'bench', 'context']);
-const TEST_EVASIONS: ReadonlySet<string> = new Set(['skip', 'only', 'todo', 'fails', 'skipIf', 'runIf']);
+const TEST_CALLS: ReadonlySet<string> = new Set([
+  'it',
+  'test',
+  'describe',
+  'suite',
+  'bench',
+  'context',
+]);
+const TEST_EVASIONS: ReadonlySet<string> = new Set([
+  'skip',
+  'only',
+  'todo',
+  'fails',
+  'skipIf',
+  'runIf',
+]);
 
 /** The only file that may skip tests. It reports the missing program. */
 const SKIPS_ALOUD = 'test/conformance/engines/real.ts';
@@ -116,21 +145,34 @@ function checkSkipped(file: TidyFile): readonly string[] {
       report(node, `${node.text}: every test runs, or it is deleted`);
     if (!ts.isPropertyAccessExpression(node) || !TEST_EVASIONS.has(node.name.text)) return;
     const base = /^\w+/.exec(node.expression.getText())?.[0] ?? '';
-    if (TEST_CALLS.has(base) || /^(ctx|t)$/.test(base)) report(node, `.${node.name.text}: every test runs, or it is deleted`);
+    if (TEST_CALLS.has(base) || /^(ctx|t)$/.test(base))
+      report(node, `.${node.name.text}: every test runs, or it is deleted`);
   });
 }
 
-/** A test's own limit fails on a slow host. `vi.waitFor` always has one, because it ignores vitest.config.ts. */
+/**
+ * A test's own limit fails on a slow host. `vi.waitFor` always has one, because it ignores
+ * vitest.config.ts.
+ */
 function checkTimeouts(file: TidyFile): readonly string[] {
   const isLimit = (argument: ts.Expression): boolean =>
     ts.isNumericLiteral(argument) ||
-    (ts.isObjectLiteralExpression(argument) && argument.properties.some(({ name }) => name?.getText() === 'timeout'));
+    (ts.isObjectLiteralExpression(argument) &&
+      argument.properties.some(({ name }) => name?.getText() === 'timeout'));
   return walk(file, (node, report) => {
     if (!ts.isCallExpression(node)) return;
     const callee = node.expression.getText();
-    const takesLimit = /^(it|test|describe|(before|after)(All|Each))\b|^expect\s*\.poll$/.test(callee);
-    if (/^vi\.(waitFor|waitUntil|setConfig)$/.test(callee) || (takesLimit && node.arguments.some(isLimit)))
-      report(node, 'a timeout of its own: wait with expect.poll, and leave the limits to vitest.config.ts');
+    const takesLimit = /^(it|test|describe|(before|after)(All|Each))\b|^expect\s*\.poll$/.test(
+      callee,
+    );
+    if (
+      /^vi\.(waitFor|waitUntil|setConfig)$/.test(callee) ||
+      (takesLimit && node.arguments.some(isLimit))
+    )
+      report(
+        node,
+        'a timeout of its own: wait with expect.poll, and leave the limits to vitest.config.ts',
+      );
   });
 }
 
@@ -149,16 +191,30 @@ function isFreeName(node: ts.Identifier, declared: ReadonlySet<string>): boolean
   if (declared.has(node.text)) return false;
   if (ts.isPropertyAccessExpression(parent) && parent.name === node) return false;
   if (ts.isQualifiedName(parent) && parent.right === node) return false;
-  if ((ts.isPropertyAssignment(parent) || ts.isPropertySignature(parent) || ts.isMethodSignature(parent)) && parent.name === node)
+  if (
+    (ts.isPropertyAssignment(parent) ||
+      ts.isPropertySignature(parent) ||
+      ts.isMethodSignature(parent)) &&
+    parent.name === node
+  )
     return false;
-  return !(ts.isBindingElement(parent) && parent.propertyName === node) && !ts.isImportSpecifier(parent) && !ts.isExportSpecifier(parent);
+  return (
+    !(ts.isBindingElement(parent) && parent.propertyName === node) &&
+    !ts.isImportSpecifier(parent) &&
+    !ts.isExportSpecifier(parent)
+  );
 }
 
 function declaredNames(file: TidyFile): ReadonlySet<string> {
   const names = new Set<string>();
   walk(file, (node) => {
-    const declares = ts.isParameter(node) || ts.isVariableDeclaration(node) || ts.isBindingElement(node) || ts.isFunctionDeclaration(node);
-    if (declares && node.name !== undefined && ts.isIdentifier(node.name)) names.add(node.name.text);
+    const declares =
+      ts.isParameter(node) ||
+      ts.isVariableDeclaration(node) ||
+      ts.isBindingElement(node) ||
+      ts.isFunctionDeclaration(node);
+    if (declares && node.name !== undefined && ts.isIdentifier(node.name))
+      names.add(node.name.text);
   });
   return names;
 }
@@ -166,11 +222,18 @@ function declaredNames(file: TidyFile): ReadonlySet<string> {
 function checkPurity(file: TidyFile): readonly string[] {
   const declared = declaredNames(file);
   return walk(file, (node, report) => {
-    if (ts.isStringLiteral(node) && node.text.startsWith('node:') && ts.isImportDeclaration(node.parent))
+    if (
+      ts.isStringLiteral(node) &&
+      node.text.startsWith('node:') &&
+      ts.isImportDeclaration(node.parent)
+    )
       report(node, `${node.text} is of Node`);
-    if (ts.isMetaProperty(node) && node.keywordToken === ts.SyntaxKind.ImportKeyword) report(node, 'import.meta is of the runtime');
-    if (ts.isCallExpression(node) && node.expression.kind === ts.SyntaxKind.ImportKeyword) report(node, 'import() is a promise');
-    if (ts.isPropertyAccessExpression(node) && node.getText() === 'Math.random') report(node, 'randomness is an input');
+    if (ts.isMetaProperty(node) && node.keywordToken === ts.SyntaxKind.ImportKeyword)
+      report(node, 'import.meta is of the runtime');
+    if (ts.isCallExpression(node) && node.expression.kind === ts.SyntaxKind.ImportKeyword)
+      report(node, 'import() is a promise');
+    if (ts.isPropertyAccessExpression(node) && node.getText() === 'Math.random')
+      report(node, 'randomness is an input');
     if (ts.isIdentifier(node) && IMPURE.has(node.text) && isFreeName(node, declared))
       report(node, `${node.text}: time, chance and the world are inputs`);
   });
@@ -178,9 +241,12 @@ function checkPurity(file: TidyFile): readonly string[] {
 
 function checkNoClassNoPromise(file: TidyFile): readonly string[] {
   return walk(file, (node, report) => {
-    if (ts.isClassLike(node)) report(node, 'no classes: a state is data, a transition is a function');
-    if (node.kind === ts.SyntaxKind.AsyncKeyword || ts.isAwaitExpression(node)) report(node, 'no async: a transition is one step');
-    if (ts.isIdentifier(node) && node.text === 'Promise') report(node, 'no promises: a transition is one step');
+    if (ts.isClassLike(node))
+      report(node, 'no classes: a state is data, a transition is a function');
+    if (node.kind === ts.SyntaxKind.AsyncKeyword || ts.isAwaitExpression(node))
+      report(node, 'no async: a transition is one step');
+    if (ts.isIdentifier(node) && node.text === 'Promise')
+      report(node, 'no promises: a transition is one step');
   });
 }
 
@@ -188,11 +254,13 @@ function checkNoClassNoPromise(file: TidyFile): readonly string[] {
 function checkReadonly(file: TidyFile): readonly string[] {
   return walk(file, (node, report) => {
     if (!ts.isPropertySignature(node) && !ts.isIndexSignatureDeclaration(node)) return;
-    const isReadonly = node.modifiers?.some((modifier) => modifier.kind === ts.SyntaxKind.ReadonlyKeyword) ?? false;
+    const isReadonly =
+      node.modifiers?.some((modifier) => modifier.kind === ts.SyntaxKind.ReadonlyKeyword) ?? false;
     if (!isReadonly) report(node, `${node.getText()} is not readonly`);
     const type = node.type;
     if (type === undefined) return;
-    if (ts.isArrayTypeNode(type) || ts.isTupleTypeNode(type)) report(node, `${node.getText()}: the array is not readonly`);
+    if (ts.isArrayTypeNode(type) || ts.isTupleTypeNode(type))
+      report(node, `${node.getText()}: the array is not readonly`);
     if (ts.isTypeReferenceNode(type) && /^(Map|Set|Array)$/.test(type.typeName.getText()))
       report(node, `${node.getText()}: the collection is not readonly`);
   });
@@ -209,34 +277,57 @@ function checkImmer(file: TidyFile): readonly string[] {
 }
 
 // Written in pieces, so that this file does not contain what it forbids.
-const MACHINE_PATH = new RegExp(`(?<![\\w.:~})-])/(${['wo' + 'rk', 'ho' + 'me', 'ro' + 'ot', 'Us' + 'ers'].join('|')})/[\\w.@-]+`);
+const MACHINE_PATH = new RegExp(
+  `(?<![\\w.:~})-])/(${['wo' + 'rk', 'ho' + 'me', 'ro' + 'ot', 'Us' + 'ers'].join('|')})/[\\w.@-]+`,
+);
 const LOCAL_HOST = new RegExp(
   `\\b(${['artifac' + 'tory', 'nex' + 'us\\d*', 'verdac' + 'cio', 'pkgs\\.dev\\.azure', 'npm\\.pkg\\.git' + 'hub'].join('|')})[\\w.-]*\\.[a-z]{2,}\\b`,
   'i',
 );
 const REGISTRY =
   /(?:^\s*(?:@[\w-]+:)?registry\s*=|"(?:resolved|registry)":\s*"|--registry[= ])\s*(?!https:\/\/registry\.npmjs\.org\/)(?:https?:\/\/\S*)/;
-const UNFINISHED = new RegExp(`\\b(${['TO' + 'DO', 'FIX' + 'ME', 'XX' + 'X', 'HA' + 'CK'].join('|')})\\b`);
+const UNFINISHED = new RegExp(
+  `\\b(${['TO' + 'DO', 'FIX' + 'ME', 'XX' + 'X', 'HA' + 'CK'].join('|')})\\b`,
+);
 
 const everywhere = (): boolean => true;
 
 export const RULES: readonly Rule[] = [
   { name: 'no any', applies: isCode, check: checkAny },
   { name: 'no non-null assertion', applies: isCode, check: checkNonNull },
-  { name: 'no silencing cast', applies: (path) => isCode(path) && !isTest(path) && !CAST_HELPERS.includes(path), check: checkCasts },
+  {
+    name: 'no silencing cast',
+    applies: (path) => isCode(path) && !isTest(path) && !CAST_HELPERS.includes(path),
+    check: checkCasts,
+  },
   { name: 'no call of Object', applies: isCode, check: checkObjectCalls },
   { name: 'no comment silences a tool', applies: isCode, check: checkSilencers },
   { name: 'no test is skipped or run alone', applies: isTest, check: checkSkipped },
   { name: 'no test has its own timeout', applies: isTest, check: checkTimeouts },
-  { name: 'nothing is left unfinished', applies: everywhere, check: (file) => grep(file, UNFINISHED, 'unfinished') },
+  {
+    name: 'nothing is left unfinished',
+    applies: everywhere,
+    check: (file) => grep(file, UNFINISHED, 'unfinished'),
+  },
   { name: 'src is pure', applies: isPure, check: checkPurity },
   { name: 'src has no class and no promise', applies: isFunctional, check: checkNoClassNoPromise },
   { name: 'src is readonly', applies: isFunctional, check: checkReadonly },
-  { name: 'immer is imported once', applies: (path) => isCode(path) && path !== 'src/core/immer.ts', check: checkImmer },
-  { name: 'no path of one machine', applies: everywhere, check: (file) => grep(file, MACHINE_PATH, 'a path of one machine') },
+  {
+    name: 'immer is imported once',
+    applies: (path) => isCode(path) && path !== 'src/core/immer.ts',
+    check: checkImmer,
+  },
+  {
+    name: 'no path of one machine',
+    applies: everywhere,
+    check: (file) => grep(file, MACHINE_PATH, 'a path of one machine'),
+  },
   {
     name: 'no registry but the public one',
     applies: everywhere,
-    check: (file) => [...grep(file, REGISTRY, 'a registry'), ...grep(file, LOCAL_HOST, 'a registry')],
+    check: (file) => [
+      ...grep(file, REGISTRY, 'a registry'),
+      ...grep(file, LOCAL_HOST, 'a registry'),
+    ],
   },
 ];

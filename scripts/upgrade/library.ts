@@ -25,7 +25,14 @@ class Members {
   async start(name: string, clone: string): Promise<void> {
     const { protocol, folder, port, to, version } = this.plan;
     const members = Object.fromEntries(NAMES.map((one, n) => [one, `127.0.0.1:${port + n}`]));
-    const setup: Setup = { clone, version: clone === to ? version : 1, name, members, protocol, data: join(folder, name) };
+    const setup: Setup = {
+      clone,
+      version: clone === to ? version : 1,
+      name,
+      members,
+      protocol,
+      data: join(folder, name),
+    };
     const child = fork(new URL('./member.ts', import.meta.url), [JSON.stringify(setup)]);
     this.children.set(name, child);
     let hasWritten = false;
@@ -52,7 +59,8 @@ class Members {
 
   /** @throws Error if any member has ended by itself */
   async until(what: string, holds: () => boolean): Promise<void> {
-    const dead = (): string | undefined => [...this.children].find(([, child]) => !child.connected)?.[0];
+    const dead = (): string | undefined =>
+      [...this.children].find(([, child]) => !child.connected)?.[0];
     await until(what, async () => holds() || dead() !== undefined);
     if (dead() !== undefined) throw new Error(`${dead()} has ended by itself`);
   }
@@ -80,12 +88,20 @@ async function faultsIn(members: Members, { version }: Plan): Promise<readonly s
   await Promise.all(NAMES.map((name) => members.ask(name, 'finish')));
   const answers = await Promise.all(NAMES.map((name) => members.ask(name, 'read')));
   const state = answers[0]?.state;
-  const robbed = [...members.acknowledged].filter(([writer, n]) => (state?.counts[writer] ?? 0) < n);
+  const robbed = [...members.acknowledged].filter(
+    ([writer, n]) => (state?.counts[writer] ?? 0) < n,
+  );
   return [
     ...(robbed.length > 0 ? [`${robbed.length} writers lost acknowledged commands`] : []),
-    ...(state?.misplaced === 0 ? [] : [`${state?.misplaced} commands followed a lost or repeated one`]),
-    ...(answers.every((answer) => isDeepStrictEqual(answer?.state, state)) ? [] : ['the members have different states']),
-    ...(answers.every((answer) => answer?.version === version) ? [] : ['the state was not migrated']),
+    ...(state?.misplaced === 0
+      ? []
+      : [`${state?.misplaced} commands followed a lost or repeated one`]),
+    ...(answers.every((answer) => isDeepStrictEqual(answer?.state, state))
+      ? []
+      : ['the members have different states']),
+    ...(answers.every((answer) => answer?.version === version)
+      ? []
+      : ['the state was not migrated']),
     ...identityFaults(answers.map((answer) => answer?.clusterId)),
   ];
 }
@@ -97,5 +113,8 @@ export async function upgradeLibrary(plan: Plan): Promise<Outcome> {
     .catch((error) => [String(error)]);
   await Promise.all(NAMES.map((name) => members.end(name, 'SIGKILL')));
   const total = [...members.acknowledged.values()].reduce((sum, n) => sum + n, 0);
-  return { summary: `${total} commands acknowledged${plan.version > 1 ? ', with a change of codecs' : ''}`, faults };
+  return {
+    summary: `${total} commands acknowledged${plan.version > 1 ? ', with a change of codecs' : ''}`,
+    faults,
+  };
 }

@@ -1,4 +1,7 @@
-/** Clients that run every Redis command on named keys, clients that count, and a reference server that gets the commands that were acknowledged. */
+/**
+ * Clients that run every Redis command on named keys, clients that count, and a reference server
+ * that gets the commands that were acknowledged.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { Redis, ReplyError } from 'ioredis';
@@ -19,16 +22,25 @@ interface Pass {
   unknown?: Command | undefined;
 }
 
-/** A client that never sends a command again, because the second one could hide the loss of the first. */
+/**
+ * A client that never sends a command again, because the second one could hide the loss of the
+ * first.
+ */
 export async function connect(port: number): Promise<Redis> {
-  const once = { retryStrategy: () => null, maxRetriesPerRequest: 0, enableReadyCheck: false, disableClientInfo: true };
+  const once = {
+    retryStrategy: () => null,
+    maxRetriesPerRequest: 0,
+    enableReadyCheck: false,
+    disableClientInfo: true,
+  };
   const redis = new Redis({ host: '127.0.0.1', port, protocol: 2, lazyConnect: true, ...once });
   redis.on('error', () => {});
   await redis.connect();
   return redis;
 }
 
-const call = (redis: Redis, [name = '', ...args]: Command): Promise<unknown> => redis.call(name, ...args);
+const call = (redis: Redis, [name = '', ...args]: Command): Promise<unknown> =>
+  redis.call(name, ...args);
 
 export class Load {
   readonly passes: Pass[] = [];
@@ -36,7 +48,9 @@ export class Load {
   refused = 0;
   /** How many passes had every command acknowledged. */
   whole = 0;
-  /** How many increments of counters were acknowledged, and how many of them a later reply lacked. */
+  /**
+   * How many increments of counters were acknowledged, and how many of them a later reply lacked.
+   */
   increments = 0;
   lost = 0;
   private readonly counters: Map<string, number> = new Map();
@@ -63,7 +77,10 @@ export class Load {
     }
   }
 
-  /** Sees a loss at once. The data at the end may not show it, because an upgraded server applies the entries that it once skipped. */
+  /**
+   * Sees a loss at once. The data at the end may not show it, because an upgraded server applies
+   * the entries that it once skipped.
+   */
   private async count(redis: Redis, key: string): Promise<void> {
     while (!this.isOver) {
       const value = await redis.incr(key);
@@ -80,7 +97,12 @@ export class Load {
     for (const line of ALL) {
       if (this.isOver) return;
       const words = line.replaceAll('@', pass.prefix).split(' ');
-      const effect = line === 'EXEC' ? ['INCR', `${pass.prefix}s`] : TRANSACTION.includes(line) ? undefined : words;
+      const effect =
+        line === 'EXEC'
+          ? ['INCR', `${pass.prefix}s`]
+          : TRANSACTION.includes(line)
+            ? undefined
+            : words;
       try {
         await call(redis, words);
         answered += 1;
@@ -88,8 +110,10 @@ export class Load {
       } catch (error) {
         const { message } = error instanceof Error ? error : new Error(String(error));
         if (message.includes('log format')) this.refused += 1;
-        else if (!(error instanceof ReplyError) || message.startsWith('UNKNOWN')) return void Object.assign(pass, { unknown: effect });
-        // Later commands would meet other data than in the recorded order, and some of them would then choose at random.
+        else if (!(error instanceof ReplyError) || message.startsWith('UNKNOWN'))
+          return void Object.assign(pass, { unknown: effect });
+        // Later commands would meet other data than in the recorded order, and some of them would
+        // then choose at random.
         else if (message.startsWith('CLUSTERDOWN')) return;
       }
     }
@@ -100,7 +124,10 @@ export class Load {
 /** The commands give absolute times as this one. */
 const YEAR_2100 = 4_102_444_800_000;
 
-/** The keys by the prefix of their pass. A time that was given as "from now on" depends on the clock, so only its presence counts. */
+/**
+ * The keys by the prefix of their pass. A time that was given as "from now on" depends on the
+ * clock, so only its presence counts.
+ */
 function byPass(contents: Contents): ReadonlyMap<string, Contents> {
   const passes = new Map<string, Contents>();
   for (const [encoded, [type, value, expires]] of Object.entries(contents)) {
@@ -112,14 +139,27 @@ function byPass(contents: Contents): ReadonlyMap<string, Contents> {
   return passes;
 }
 
-/** Runs the acknowledged commands on an empty reference server. @returns the passes whose keys differ in the cluster */
-export async function differing(passes: readonly Pass[], cluster: Redis, reference: Redis): Promise<readonly Pass[]> {
+/**
+ * Runs the acknowledged commands on an empty reference server.
+ * @returns the passes whose keys differ in the cluster
+ */
+export async function differing(
+  passes: readonly Pass[],
+  cluster: Redis,
+  reference: Redis,
+): Promise<readonly Pass[]> {
   const found = byPass(await contentsOf(cluster));
-  const differAfter = async (some: readonly Pass[], commands: (pass: Pass) => readonly Command[]): Promise<readonly Pass[]> => {
-    for (const pass of some) await Promise.allSettled(commands(pass).map((command) => call(reference, command)));
+  const differAfter = async (
+    some: readonly Pass[],
+    commands: (pass: Pass) => readonly Command[],
+  ): Promise<readonly Pass[]> => {
+    for (const pass of some)
+      await Promise.allSettled(commands(pass).map((command) => call(reference, command)));
     const expected = byPass(await contentsOf(reference));
     return some.filter(({ prefix }) => !isDeepStrictEqual(found.get(prefix), expected.get(prefix)));
   };
   // A command of unknown outcome may have run.
-  return differAfter(await differAfter(passes, (pass) => pass.acknowledged), ({ unknown }) => (unknown ? [unknown] : []));
+  return differAfter(await differAfter(passes, (pass) => pass.acknowledged), ({ unknown }) =>
+    unknown ? [unknown] : [],
+  );
 }

@@ -1,7 +1,9 @@
 /**
- * Upgrades real clusters one server at a time under load, and checks that no acknowledged write is lost: `npm run upgrade-check -- --from CLONE`,
- * where CLONE is a built clone of an earlier release. Runs take turns among the protocols; the seed decides the order, the signals and the leaders.
- * The clusters run the store, or with `--library` a program that uses `replicate`. With odd seeds, that program also changes its codec.
+ * Upgrades real clusters one server at a time under load, and checks that no acknowledged write is
+ * lost: `npm run upgrade-check -- --from CLONE`, where CLONE is a built clone of an earlier
+ * release. Runs take turns among the protocols; the seed decides the order, the signals and the
+ * leaders. The clusters run the store, or with `--library` a program that uses `replicate`. With
+ * odd seeds, that program also changes its codec.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -30,15 +32,18 @@ const { values } = parseArgs({
 });
 
 const programOf = (clone: string): string => resolve(clone, 'dist/conformance/cli/main.js');
-const urlOf = (cluster: Cluster, server: number): string => `http://127.0.0.1:${cluster.httpPort(server)}`;
+const urlOf = (cluster: Cluster, server: number): string =>
+  `http://127.0.0.1:${cluster.httpPort(server)}`;
 
 async function untilServing(cluster: Cluster, server: number): Promise<void> {
-  const read = (): Promise<Response | undefined> => fetch(`${urlOf(cluster, server)}/kv/none`).catch(() => undefined);
+  const read = (): Promise<Response | undefined> =>
+    fetch(`${urlOf(cluster, server)}/kv/none`).catch(() => undefined);
   await until(`${cluster.name(server)} serves`, async () => (await read())?.status === 404);
 }
 
 /**
- * Tries to get a leader of the version that `to` runs. f39d29c knows transfers only in Raft, so a leader that stays is restarted.
+ * Tries to get a leader of the version that `to` runs. f39d29c knows transfers only in Raft, so a
+ * leader that stays is restarted.
  * @param old the servers that are not upgraded yet
  */
 async function moveLeader(cluster: Cluster, to: number, old: readonly number[]): Promise<void> {
@@ -49,7 +54,10 @@ async function moveLeader(cluster: Cluster, to: number, old: readonly number[]):
     if (leader === undefined) continue;
     if (old.includes(leader) === old.includes(to)) return;
     if (attempt === 0)
-      await fetch(`${urlOf(cluster, leader)}/leader`, { ...request, body: JSON.stringify({ server: cluster.name(to), group: 0 }) });
+      await fetch(`${urlOf(cluster, leader)}/leader`, {
+        ...request,
+        body: JSON.stringify({ server: cluster.name(to), group: 0 }),
+      });
     else {
       await cluster.end(leader);
       await untilServing(cluster, to);
@@ -80,23 +88,39 @@ async function upgrade(cluster: Cluster, load: Load, random: Random): Promise<vo
 /** The keys in a server's own copy of the store: a backup is made from that copy. */
 async function copyOf(cluster: Cluster, server: number): Promise<string> {
   const response = await fetch(`${urlOf(cluster, server)}/backup`);
-  if (!response.ok) throw new Error(`${cluster.name(server)} makes no backup: ${await response.text()}`);
+  if (!response.ok)
+    throw new Error(`${cluster.name(server)} makes no backup: ${await response.text()}`);
   return (await response.text()).split('\n').slice(1, -2).toSorted().join('\n');
 }
 
 /** What is wrong with the data after the upgrade. */
 async function faultsIn(cluster: Cluster, load: Load, folder: string): Promise<readonly string[]> {
-  const copies = new Set(await Promise.all(cluster.servers.map((server) => copyOf(cluster, server))));
-  const statuses = await Promise.all(cluster.servers.map(async (server) => (await fetch(`${urlOf(cluster, server)}/status`)).json()));
+  const copies = new Set(
+    await Promise.all(cluster.servers.map((server) => copyOf(cluster, server))),
+  );
+  const statuses = await Promise.all(
+    cluster.servers.map(async (server) => (await fetch(`${urlOf(cluster, server)}/status`)).json()),
+  );
   const peers = { alone: `127.0.0.1:${Number(values.port) - 1}` };
-  const node = await startNode({ self: 'alone', peers, data: join(folder, 'reference'), respPort: 0, httpPort: 0 });
-  const [actual, reference] = await Promise.all([connect(cluster.respPort(0)), connect(node.respPort)]);
+  const node = await startNode({
+    self: 'alone',
+    peers,
+    data: join(folder, 'reference'),
+    respPort: 0,
+    httpPort: 0,
+  });
+  const [actual, reference] = await Promise.all([
+    connect(cluster.respPort(0)),
+    connect(node.respPort),
+  ]);
   try {
     const wrong = await differing(load.passes, actual, reference);
     return [
       ...(load.lost > 0 ? [`${load.lost} acknowledged increments were lost`] : []),
       ...(copies.size > 1 ? ['the servers have different data'] : []),
-      ...(wrong.length > 0 ? [`${wrong.length} of ${load.passes.length} passes lost or gained writes`] : []),
+      ...(wrong.length > 0
+        ? [`${wrong.length} of ${load.passes.length} passes lost or gained writes`]
+        : []),
       ...identityFaults(statuses.map((status) => read.peek(status, 'clusterId'))),
     ];
   } finally {
@@ -124,8 +148,14 @@ async function upgradeStore({ from, protocol, folder, port, random }: Plan): Pro
     faults.push(String(error));
   }
   await Promise.all([load.stop(), cluster.close()]);
-  const acknowledged = load.passes.reduce((sum, pass) => sum + pass.acknowledged.length, load.increments);
-  return { summary: `${acknowledged} commands acknowledged, ${load.refused} refused for their format`, faults };
+  const acknowledged = load.passes.reduce(
+    (sum, pass) => sum + pass.acknowledged.length,
+    load.increments,
+  );
+  return {
+    summary: `${acknowledged} commands acknowledged, ${load.refused} refused for their format`,
+    faults,
+  };
 }
 
 /** @returns whether the run passed */
@@ -142,13 +172,17 @@ async function run(from: string, seed: number): Promise<boolean> {
     random: randomOf(seed, 'upgrade'),
   };
   const { summary, faults } = await (values.library ? upgradeLibrary : upgradeStore)(plan);
-  const outcome = faults.length === 0 ? 'nothing lost, one cluster id' : `FAILED: ${faults.join('; ')}; the data is in ${folder}`;
+  const outcome =
+    faults.length === 0
+      ? 'nothing lost, one cluster id'
+      : `FAILED: ${faults.join('; ')}; the data is in ${folder}`;
   console.log(`seed ${seed}, ${protocol}: ${summary}; ${outcome}`);
   if (faults.length === 0) rmSync(folder, { recursive: true, force: true });
   return faults.length === 0;
 }
 
-if (values.from === undefined) throw new Error('--from names a built clone of the release to upgrade from');
+if (values.from === undefined)
+  throw new Error('--from names a built clone of the release to upgrade from');
 const runs = Number(values.runs);
 let passed = 0;
 for (let n = 0; n < runs; n++) if (await run(values.from, Number(values.seed) + n)) passed += 1;

@@ -1,4 +1,7 @@
-/** A process with one member of any release, and writers that report each acknowledged command to the parent. */
+/**
+ * A process with one member of any release, and writers that report each acknowledged command to
+ * the parent.
+ */
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type * as Library from '../../src/node/library/index.ts';
@@ -39,7 +42,9 @@ const WRITERS = 8;
 const PADDING = 'x'.repeat(2000);
 
 const { clone, version, ...options }: Setup = JSON.parse(process.argv[2] ?? '');
-const { replicate }: typeof Library = await import(pathToFileURL(resolve(clone, 'dist/src/node/library/index.js')).href);
+const { replicate }: typeof Library = await import(
+  pathToFileURL(resolve(clone, 'dist/src/node/library/index.js')).href
+);
 const report = (message: Report): void => void process.send?.(message);
 const initial: State = { counts: {}, misplaced: 0, hash: 0 };
 process.on('disconnect', () => process.exit());
@@ -48,13 +53,26 @@ const first = {
   apply: ({ counts, misplaced, hash }: State, { writer, n }: Command) => {
     const count = (counts[writer] ?? 0) + 1;
     return {
-      state: { counts: { ...counts, [writer]: count }, misplaced: misplaced + Number(count !== n), hash: (31 * hash + n) % 1_000_003 },
+      state: {
+        counts: { ...counts, [writer]: count },
+        misplaced: misplaced + Number(count !== n),
+        hash: (31 * hash + n) % 1_000_003,
+      },
     };
   },
 };
 const negated = (command: Command): Command => ({ ...command, n: -command.n });
-const changes = version === 1 ? {} : { version, previous: first, codec: { command: { encode: negated, decode: negated } } };
-const member = await replicate({ ...options, ...first, ...changes, timeout: 60_000, log: () => {} });
+const changes =
+  version === 1
+    ? {}
+    : { version, previous: first, codec: { command: { encode: negated, decode: negated } } };
+const member = await replicate({
+  ...options,
+  ...first,
+  ...changes,
+  timeout: 60_000,
+  log: () => {},
+});
 
 let isOver = false;
 const writers = Array.from({ length: WRITERS }, async (_, k) => {

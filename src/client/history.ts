@@ -1,5 +1,12 @@
 import { at, insert, none, type Observer } from '../core/index.ts';
-import type { Answered, Client, ClientAction, ClientHistory, ClientSystem, Serial } from './types.ts';
+import type {
+  Answered,
+  Client,
+  ClientAction,
+  ClientHistory,
+  ClientSystem,
+  Serial,
+} from './types.ts';
 
 /** The history variables of ClientSessions.tla. Only properties read them; no process does. */
 
@@ -15,13 +22,19 @@ export function clientOf(s: ClientSystem, name: string): Client {
   return found;
 }
 
-/** ClientSessions!Ask: records a new operation, which must be ordered after every response that any client has received so far. */
+/**
+ * ClientSessions!Ask: records a new operation, which must be ordered after every response that any
+ * client has received so far.
+ */
 function Ask(h: ClientHistory, client: string, serial: Serial): ClientHistory {
   const after = h.answers.reduce((most, a) => Math.max(most, a.response), 0);
   return { ...h, asked: insert(h.asked, { client, serial, after }) };
 }
 
-/** The history's part of ClientSessions!ReceiveAnswer: records an answer if the client was waiting for it. */
+/**
+ * The history's part of ClientSessions!ReceiveAnswer: records an answer if the client was waiting
+ * for it.
+ */
 function remember(h: ClientHistory, before: Client, a: Answered): ClientHistory {
   if (!before.outstanding.some((o) => o.serial === a.serial)) return h;
   const answers = insert(h.answers, a);

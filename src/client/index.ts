@@ -1,4 +1,7 @@
-/** Client sessions, which let a replicated log execute each command exactly once: spec/client/ClientSessions.tla as pure functions. */
+/**
+ * Client sessions, which let a replicated log execute each command exactly once:
+ * spec/client/ClientSessions.tla as pure functions.
+ */
 export * as actions from './actions.ts';
 export { clientObserver, initHistory } from './history.ts';
 export {
@@ -7,10 +10,26 @@ export {
   type StepProperty,
   stepProperties,
 } from './invariants.ts';
-export { answer, commandRequest, EntryOf, readRequest, registerReply, registerRequest, sessionExpired } from './messages.ts';
+export {
+  answer,
+  commandRequest,
+  EntryOf,
+  readRequest,
+  registerReply,
+  registerRequest,
+  sessionExpired,
+} from './messages.ts';
 export { client } from './next.ts';
 export { list, NextServer, protocol } from './protocol.ts';
-export { type Applied, ApplyEntry, InitMachine, IsDiscarded, IsDuplicate, IsPending, TableReplies } from './sessions.ts';
+export {
+  type Applied,
+  ApplyEntry,
+  InitMachine,
+  IsDiscarded,
+  IsDuplicate,
+  IsPending,
+  TableReplies,
+} from './sessions.ts';
 export {
   type Answer,
   type Answered,

@@ -12,7 +12,10 @@ import type {
   Time,
 } from './types.ts';
 
-/** Constructors for the messages of ClientSessions.tla. `compare` depends on the order of fields, so messages are built only here. */
+/**
+ * Constructors for the messages of ClientSessions.tla. `compare` depends on the order of fields, so
+ * messages are built only here.
+ */
 
 /** `RegisterRequest(c)`. */
 export function registerRequest(client: string): RegisterRequest {
@@ -20,7 +23,13 @@ export function registerRequest(client: string): RegisterRequest {
 }
 
 /** `CommandRequest(c, i, n, l, op)`. */
-export function commandRequest<O>(client: string, session: Index, serial: Serial, lowest: Serial, op: O): CommandRequest<O> {
+export function commandRequest<O>(
+  client: string,
+  session: Index,
+  serial: Serial,
+  lowest: Serial,
+  op: O,
+): CommandRequest<O> {
   return { type: 'CommandRequest', client, session, serial, lowest, op };
 }
 

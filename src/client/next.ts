@@ -11,13 +11,16 @@ import {
 } from './types.ts';
 
 /**
- * ClientSessions!Next: lists the instances of each action, and maps each one to a step of a process. Messages come from the network;
- * all other parameters range over constants, as in the specification. Only the guards decide whether an action is enabled.
+ * ClientSessions!Next: lists the instances of each action, and maps each one to a step of a
+ * process. Messages come from the network; all other parameters range over constants, as in the
+ * specification. Only the guards decide whether an action is enabled.
  */
 
 /** `Serial`: the numbers of all operations. */
 function serials({ clients, bounds: { writes, reads } }: ClientModelConfig): readonly number[] {
-  return [...new Set(clients.flatMap((c) => [...(writes[c] ?? []), ...(reads[c] ?? [])]))].sort((a, b) => a - b);
+  return [...new Set(clients.flatMap((c) => [...(writes[c] ?? []), ...(reads[c] ?? [])]))].sort(
+    (a, b) => a - b,
+  );
 }
 
 /** Every instance of every action that does not need a message, in the order of Next. */
@@ -65,7 +68,9 @@ export function deliveries(config: ClientModelConfig, m: Message): readonly Clie
   return [...receiveActions(config, m), { type: 'Lose', m }];
 }
 
-/** Maps an action to the process that takes it. The action itself serves as that process's input. */
+/**
+ * Maps an action to the process that takes it. The action itself serves as that process's input.
+ */
 export function move(_: ClientModelConfig, action: ClientAction): Move<ProcessInput, Message> {
   switch (action.type) {
     case 'Lose':
@@ -92,8 +97,18 @@ export function move(_: ClientModelConfig, action: ClientAction): Move<ProcessIn
   }
 }
 
-/** The system of clients and the cluster. Its network has at most one copy of each message, like the set `msgs`. */
-export const client: Assembly<ClientModelConfig, ProcessState, ProcessInput, Message, ProcessDurable, ClientAction> = {
+/**
+ * The system of clients and the cluster. Its network has at most one copy of each message, like the
+ * set `msgs`.
+ */
+export const client: Assembly<
+  ClientModelConfig,
+  ProcessState,
+  ProcessInput,
+  Message,
+  ProcessDurable,
+  ClientAction
+> = {
   protocol,
   network: 'once',
   processes: (c) => [CLUSTER, ...c.clients],

@@ -1,8 +1,9 @@
 import type { Observed, System } from '../core/index.ts';
 
 /**
- * The types of spec/client/ClientSessions.tla, with the same names. The table shows where each variable of the specification is in
- * a `ClientSystem` `s`. The process `CLUSTER` represents the log and its servers.
+ * The types of spec/client/ClientSessions.tla, with the same names. The table shows where each
+ * variable of the specification is in a `ClientSystem` `s`. The process `CLUSTER` represents the
+ * log and its servers.
  *
  * | ClientSessions.tla | code                                  | differences in form                                   |
  * |--------------------|---------------------------------------|-------------------------------------------------------|
@@ -18,8 +19,8 @@ import type { Observed, System } from '../core/index.ts';
  * | `asked`            | `s.history.asked`                     | a sorted list                                         |
  * | `answers`          | `s.history.answers`                   | a sorted list                                         |
  *
- * The application supplies three types, which must be plain data: `O` is an operation, `R` is a response, and `V` is the value of
- * the state machine.
+ * The application supplies three types, which must be plain data: `O` is an operation, `R` is a
+ * response, and `V` is the value of the state machine.
  */
 
 /** A position in the log, starting at 1. */
@@ -40,7 +41,10 @@ export const CLUSTER = 'cluster';
 /** The application's state machine, which the session layer wraps. It must be deterministic. */
 export interface StateMachine<V, O, R> {
   readonly init: V;
-  /** Executes a command. `time` is the latest time of any entry so far, so it never decreases and is the same on all servers. */
+  /**
+   * Executes a command. `time` is the latest time of any entry so far, so it never decreases and is
+   * the same on all servers.
+   */
   execute(value: V, op: O, time?: Time): { readonly value: V; readonly response: R };
   /** Answers a read without changing the value. */
   query(value: V, op: O, time?: Time): R;
@@ -52,7 +56,10 @@ export interface RegisterRequest {
   readonly client: string;
 }
 
-/** A client submits a command. `lowest` confirms that it no longer waits for answers to lower serial numbers. */
+/**
+ * A client submits a command. `lowest` confirms that it no longer waits for answers to lower serial
+ * numbers.
+ */
 export interface CommandRequest<O> {
   readonly type: 'CommandRequest';
   readonly client: string;
@@ -151,7 +158,10 @@ export interface SessionConfig<V, O, R> {
   readonly machine: StateMachine<V, O, R>;
   /** A session expires after this much time without a command. */
   readonly timeout: Time;
-  /** If true, the state machine skips commands that it has already executed. Turn it off only to demonstrate the resulting bug. */
+  /**
+   * If true, the state machine skips commands that it has already executed. Turn it off only to
+   * demonstrate the resulting bug.
+   */
   readonly filters: boolean;
 }
 
@@ -168,7 +178,10 @@ export interface Bounds {
 export interface ClientConfig {
   /** The maximum number of outstanding operations per client. */
   readonly window: number;
-  /** If true, a client resends unanswered requests. Turn it off only to demonstrate the resulting bug. */
+  /**
+   * If true, a client resends unanswered requests. Turn it off only to demonstrate the resulting
+   * bug.
+   */
   readonly retries: boolean;
   readonly bounds?: Bounds;
 }
@@ -201,7 +214,10 @@ export interface ClientState<O> {
   readonly outstanding: readonly Outstanding<O>[];
 }
 
-/** The state that a client must keep on disk. A client without a disk needs a new name after every restart. */
+/**
+ * The state that a client must keep on disk. A client without a disk needs a new name after every
+ * restart.
+ */
 export interface ClientDurable {
   readonly role: 'client';
   readonly next: Serial;
@@ -242,7 +258,10 @@ export type ProcessState = Cluster | Client;
 export type ProcessDurable = Cluster | ClientDurable;
 export type ClientSystem = System<ProcessState, Message>;
 
-/** An operation that a client started. `after` is the highest response that any client had received at that time. */
+/**
+ * An operation that a client started. `after` is the highest response that any client had received
+ * at that time.
+ */
 export interface Asked {
   readonly client: string;
   readonly serial: Serial;
@@ -288,7 +307,10 @@ export type ClusterInput =
 
 export type ProcessInput = ClientInput | ClusterInput;
 
-/** The actions of the whole system. `c` names the client, and `m` is the message that is received or lost. */
+/**
+ * The actions of the whole system. `c` names the client, and `m` is the message that is received or
+ * lost.
+ */
 export type ClientAction =
   | (ClientInput & { readonly c: string })
   | (Extract<ClusterInput, { readonly m: unknown }> & { readonly c: string })

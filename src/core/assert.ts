@@ -1,6 +1,6 @@
 /**
- * Assertions and casts. A failed assertion is always a bug in the program, never bad input. Every cast in src/ is in this file, with
- * the reason why it is safe.
+ * Assertions and casts. A failed assertion is always a bug in the program, never bad input. Every
+ * cast in src/ is in this file, with the reason why it is safe.
  */
 
 /** Throws if a condition that callers must guarantee is false. */
@@ -18,7 +18,10 @@ export function asRecord(value: object): Readonly<Record<string, unknown>> {
   return value as Readonly<Record<string, unknown>>;
 }
 
-/** Like `asRecord`, for a value of any type. `null` and `undefined` have no properties. A primitive stays one, so do not use `in` on the result. */
+/**
+ * Like `asRecord`, for a value of any type. `null` and `undefined` have no properties. A primitive
+ * stays one, so do not use `in` on the result.
+ */
 export function propertiesOf(value: unknown): Readonly<Record<string, unknown>> {
   return asRecord(value ?? {});
 }
@@ -28,7 +31,10 @@ export function asRead<T>(value: object): T {
   return value as T;
 }
 
-/** Restores the type of an application's value after it passed through JSON or the library. Only the application could check that type. */
+/**
+ * Restores the type of an application's value after it passed through JSON or the library. Only the
+ * application could check that type.
+ */
 export function asGiven<T>(value: unknown): T {
   return value as T;
 }

@@ -1,11 +1,19 @@
 import { asRecord, assert } from './assert.ts';
 
 /**
- * Immutable collections as plain data. A helper that changes nothing returns its argument, so a checker can see by identity which
- * parts of a state a step left alone.
+ * Immutable collections as plain data. A helper that changes nothing returns its argument, so a
+ * checker can see by identity which parts of a state a step left alone.
  */
 
-const RANK: readonly string[] = ['undefined', 'null', 'boolean', 'number', 'string', 'array', 'object'];
+const RANK: readonly string[] = [
+  'undefined',
+  'null',
+  'boolean',
+  'number',
+  'string',
+  'array',
+  'object',
+];
 
 /** Values of different types are ordered by type. */
 function rank(value: unknown): number {
@@ -29,15 +37,17 @@ function compareObjects(a: object, b: object): number {
 }
 
 /**
- * A total order on plain data, for `Array.prototype.sort`. Zero means deeply equal, so a set can be stored as a sorted array. Objects
- * are compared key by key in insertion order, so all objects of one type must list their keys in the same order.
+ * A total order on plain data, for `Array.prototype.sort`. Zero means deeply equal, so a set can be
+ * stored as a sorted array. Objects are compared key by key in insertion order, so all objects of
+ * one type must list their keys in the same order.
  */
 export function compare(a: unknown, b: unknown): number {
   if (a === b) return 0;
   if (typeof a === 'number' && typeof b === 'number') return a - b;
   if (typeof a === 'string' && typeof b === 'string') return a < b ? -1 : 1;
   if (typeof a === 'boolean' && typeof b === 'boolean') return a ? 1 : -1;
-  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return rank(a) - rank(b);
+  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null)
+    return rank(a) - rank(b);
   if (Array.isArray(a) !== Array.isArray(b)) return rank(a) - rank(b);
   return compareObjects(a, b);
 }
@@ -51,12 +61,18 @@ export function none<T>(): readonly T[] {
 }
 
 /** The function `[x \in keys |-> value(x)]` of TLA+, as an object. */
-export function mapOf<V>(keys: readonly string[], value: (key: string) => V): Readonly<Record<string, V>> {
+export function mapOf<V>(
+  keys: readonly string[],
+  value: (key: string) => V,
+): Readonly<Record<string, V>> {
   return Object.fromEntries(keys.map((key) => [key, value(key)]));
 }
 
 /** `[k \in DOMAIN map |-> f(map[k])]`. */
-export function mapValues<T, U>(map: Readonly<Record<string, T>>, f: (value: T) => U): Readonly<Record<string, U>> {
+export function mapValues<T, U>(
+  map: Readonly<Record<string, T>>,
+  f: (value: T) => U,
+): Readonly<Record<string, U>> {
   return Object.fromEntries(Object.entries(map).map(([key, value]) => [key, f(value)]));
 }
 
@@ -68,7 +84,11 @@ export function at<V>(map: Readonly<Record<string, V>>, key: string): V {
 }
 
 /** `[map EXCEPT ![key] = value]`. */
-export function except<V>(map: Readonly<Record<string, V>>, key: string, value: V): Readonly<Record<string, V>> {
+export function except<V>(
+  map: Readonly<Record<string, V>>,
+  key: string,
+  value: V,
+): Readonly<Record<string, V>> {
   if (map[key] === value) return map;
   // This runs in every step, and `{ ...map, [key]: value }` is several times slower.
   const copy: Record<string, V> = { ...map };
@@ -118,13 +138,18 @@ export function insertCopy<T>(sorted: readonly T[], value: T): readonly T[] {
   return sorted.toSpliced(position(sorted, value), 0, value);
 }
 
-/** Removes one copy of `value`, compared by identity. Returns the same list if it contains no copy. */
+/**
+ * Removes one copy of `value`, compared by identity. Returns the same list if it contains no copy.
+ */
 export function removeCopy<T>(sorted: readonly T[], value: T): readonly T[] {
   const index = sorted.indexOf(value);
   return index < 0 ? sorted : sorted.toSpliced(index, 1);
 }
 
-/** Returns `before` if the two objects are shallowly equal, and `after` otherwise. Unchanged data thus keeps its identity. */
+/**
+ * Returns `before` if the two objects are shallowly equal, and `after` otherwise. Unchanged data
+ * thus keeps its identity.
+ */
 export function same<T extends object>(before: T, after: T): T {
   const left = asRecord(before);
   const right = asRecord(after);
@@ -141,7 +166,9 @@ export function update<T extends object>(before: T, changes: Partial<T>): T {
   return before;
 }
 
-/** Memoizes `f` by the identity of its argument. A cached result lives as long as the argument does. */
+/**
+ * Memoizes `f` by the identity of its argument. A cached result lives as long as the argument does.
+ */
 export function kept<K extends object, V extends object>(f: (x: K) => V): (x: K) => V {
   const known = new WeakMap<K, V>();
   return (x) => {
@@ -154,5 +181,10 @@ export function kept<K extends object, V extends object>(f: (x: K) => V): (x: K)
   };
 }
 
-/** Sorts names and removes duplicates. Decoders accept sets only in this form, and a configuration may list its servers in any order. */
-export const sortedSet: (names: readonly string[]) => readonly string[] = kept((names) => names.reduce<readonly string[]>(insert, none()));
+/**
+ * Sorts names and removes duplicates. Decoders accept sets only in this form, and a configuration
+ * may list its servers in any order.
+ */
+export const sortedSet: (names: readonly string[]) => readonly string[] = kept((names) =>
+  names.reduce<readonly string[]>(insert, none()),
+);

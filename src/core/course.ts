@@ -1,28 +1,46 @@
 /**
- * Combinators for handling an event. A running process reacts to one event with a sequence of actions. Each of them is an action of
- * the specification, so the specification's properties also hold for the whole sequence.
+ * Combinators for handling an event. A running process reacts to one event with a sequence of
+ * actions. Each of them is an action of the specification, so the specification's properties also
+ * hold for the whole sequence.
  */
 import type { Outcome, Step } from './types.ts';
 
-/** The result of an event: the new state, the messages to send, and the actions taken, in order. A refused event takes no actions. */
+/**
+ * The result of an event: the new state, the messages to send, and the actions taken, in order. A
+ * refused event takes no actions.
+ */
 export interface Taken<S, M, I> extends Step<S, M> {
   readonly taken: readonly I[];
 }
 
-/** One stage of handling an event. It takes the result so far and may extend it with more actions. */
+/**
+ * One stage of handling an event. It takes the result so far and may extend it with more actions.
+ */
 export type Course<S, M, I> = (run: Taken<S, M, I>) => Taken<S, M, I>;
 
 /** Takes an action if it is enabled. @param step applies an action to a state */
-export function take<S, M, I>(step: (state: S, input: I) => Outcome<S, M>, input: I): Course<S, M, I> {
+export function take<S, M, I>(
+  step: (state: S, input: I) => Outcome<S, M>,
+  input: I,
+): Course<S, M, I> {
   return (run) => {
     const outcome = step(run.state, input);
     if (outcome === undefined) return run;
-    return { state: outcome.state, send: [...run.send, ...outcome.send], taken: [...run.taken, input] };
+    return {
+      state: outcome.state,
+      send: [...run.send, ...outcome.send],
+      taken: [...run.taken, input],
+    };
   };
 }
 
-/** Repeats an action until it is no longer enabled. The time is linear in the number of repetitions. */
-export function takeAll<S, M, I>(step: (state: S, input: I) => Outcome<S, M>, input: I): Course<S, M, I> {
+/**
+ * Repeats an action until it is no longer enabled. The time is linear in the number of repetitions.
+ */
+export function takeAll<S, M, I>(
+  step: (state: S, input: I) => Outcome<S, M>,
+  input: I,
+): Course<S, M, I> {
   return (run) => {
     const send = [...run.send];
     const taken = [...run.taken];
@@ -37,7 +55,10 @@ export function takeAll<S, M, I>(step: (state: S, input: I) => Outcome<S, M>, in
 }
 
 /** Runs a stage only if the state at that point meets the condition. */
-export function when<S, M, I>(condition: (state: S) => boolean, course: Course<S, M, I>): Course<S, M, I> {
+export function when<S, M, I>(
+  condition: (state: S) => boolean,
+  course: Course<S, M, I>,
+): Course<S, M, I> {
   return (run) => (condition(run.state) ? course(run) : run);
 }
 
@@ -55,11 +76,16 @@ export function andThen<S, M, I>(first: Course<S, M, I>, second: Course<S, M, I>
 }
 
 /** Returns `undefined` (refused) if the event took no action and left the state unchanged. */
-export function unlessIdle<S, T extends { readonly state: S; readonly taken: readonly unknown[] }>(before: S, result: T): T | undefined {
+export function unlessIdle<S, T extends { readonly state: S; readonly taken: readonly unknown[] }>(
+  before: S,
+  result: T,
+): T | undefined {
   return result.taken.length === 0 && result.state === before ? undefined : result;
 }
 
 /** Returns `undefined` (refused) if the event took no action. */
-export function unlessRefused<T extends { readonly taken: readonly unknown[] }>(result: T): T | undefined {
+export function unlessRefused<T extends { readonly taken: readonly unknown[] }>(
+  result: T,
+): T | undefined {
   return result.taken.length === 0 ? undefined : result;
 }

@@ -1,8 +1,8 @@
 import { type Draft as DraftOf, Immer } from 'immer';
 
 /**
- * The only import of immer. Automatic freezing is off, because it costs more than the update itself and the tests deep-freeze their
- * inputs anyway.
+ * The only import of immer. Automatic freezing is off, because it costs more than the update itself
+ * and the tests deep-freeze their inputs anyway.
  */
 const immer = new Immer({ autoFreeze: false });
 
@@ -12,5 +12,8 @@ export const produce: Immer['produce'] = immer.produce;
 /** The mutable view of a state that `produce` passes to its callback. */
 export type Draft<T> = DraftOf<T>;
 
-/** Lets a recipe assign a readonly value, such as the result of `insert`, to a field of the draft. It changes only the type. */
+/**
+ * Lets a recipe assign a readonly value, such as the result of `insert`, to a field of the draft.
+ * It changes only the type.
+ */
 export { castDraft } from 'immer';

@@ -18,7 +18,17 @@ export {
   update,
   within,
 } from './collections.ts';
-export { andThen, type Course, inTurn, type Taken, take, takeAll, unlessIdle, unlessRefused, when } from './course.ts';
+export {
+  andThen,
+  type Course,
+  inTurn,
+  type Taken,
+  take,
+  takeAll,
+  unlessIdle,
+  unlessRefused,
+  when,
+} from './course.ts';
 export { castDraft, type Draft, produce } from './immer.ts';
 export { append, changedPlaces, finder, items, type List, replaced, spliced } from './list.ts';
 export { moveOf, received } from './move.ts';
@@ -26,4 +36,16 @@ export { observerOfActions, observerOfEvents } from './observers.ts';
 export type { Reader } from './read.ts';
 export * as read from './read.ts';
 export { type TypeTest, typeTest } from './type-test.ts';
-export type { Assembly, Model, Move, Network, Observed, Observer, Outcome, Protocol, Step, System, Tagged } from './types.ts';
+export type {
+  Assembly,
+  Model,
+  Move,
+  Network,
+  Observed,
+  Observer,
+  Outcome,
+  Protocol,
+  Step,
+  System,
+  Tagged,
+} from './types.ts';

@@ -1,4 +1,7 @@
-/** The checks on an operator's request that are the same in every protocol. Each protocol adds its own, such as when a learner has caught up. */
+/**
+ * The checks on an operator's request that are the same in every protocol. Each protocol adds its
+ * own, such as when a learner has caught up.
+ */
 import { compare, insert } from './collections.ts';
 
 /** The servers of a cluster. Both lists are sorted. */
@@ -7,7 +10,10 @@ export interface MemberLists {
   readonly learners: readonly string[];
 }
 
-/** An operator's request to change the members. `ChangeVoters` replaces all voters at once, and keeps the other learners. */
+/**
+ * An operator's request to change the members. `ChangeVoters` replaces all voters at once, and
+ * keeps the other learners.
+ */
 export type MemberChange =
   | { readonly type: 'AddLearner' | 'AddServer' | 'RemoveServer'; readonly j: string }
   | { readonly type: 'ChangeVoters'; readonly voters: readonly string[] };
@@ -16,17 +22,26 @@ export type MemberChange =
  * Returns the members after a change, or a sentence that says why the change is refused.
  * @param servers all servers that can take part
  */
-export function changeMembers(now: MemberLists, change: MemberChange, servers: readonly string[]): MemberLists | string {
+export function changeMembers(
+  now: MemberLists,
+  change: MemberChange,
+  servers: readonly string[],
+): MemberLists | string {
   if (change.type === 'ChangeVoters') return withVoters(now, change.voters);
   const { voters, learners } = now;
   const { type, j } = change;
-  if (type === 'AddServer') return voters.includes(j) ? `${j} has a vote already` : withVoters(now, [...voters, j]);
+  if (type === 'AddServer')
+    return voters.includes(j) ? `${j} has a vote already` : withVoters(now, [...voters, j]);
   if (type === 'AddLearner') {
     if (isMember(now, j)) return `${j} is a member already`;
-    return servers.includes(j) ? { voters, learners: insert(learners, j) } : `it does not know a server ${j}`;
+    return servers.includes(j)
+      ? { voters, learners: insert(learners, j) }
+      : `it does not know a server ${j}`;
   }
   if (voters.includes(j)) return withVoters(now, without(voters, [j]));
-  return learners.includes(j) ? { voters, learners: without(learners, [j]) } : `${j} is not a member`;
+  return learners.includes(j)
+    ? { voters, learners: without(learners, [j]) }
+    : `${j} is not a member`;
 }
 
 function withVoters(now: MemberLists, wanted: readonly string[]): MemberLists | string {
@@ -34,7 +49,9 @@ function withVoters(now: MemberLists, wanted: readonly string[]): MemberLists | 
   const outsider = wanted.find((j) => !isMember(now, j));
   if (outsider !== undefined) return `add ${outsider} as a learner first`;
   const voters = wanted.reduce<readonly string[]>(insert, []);
-  return compare(voters, now.voters) === 0 ? 'they are the voters already' : { voters, learners: without(now.learners, voters) };
+  return compare(voters, now.voters) === 0
+    ? 'they are the voters already'
+    : { voters, learners: without(now.learners, voters) };
 }
 
 function isMember({ voters, learners }: MemberLists, j: string): boolean {
@@ -46,12 +63,19 @@ function without(names: readonly string[], others: readonly string[]): readonly 
 }
 
 /** Says why `leader` cannot hand over to `j`. Returns `undefined` if `j` is another voter. */
-export function whyNoSuccessor(leader: string, voters: readonly string[], j: string): string | undefined {
+export function whyNoSuccessor(
+  leader: string,
+  voters: readonly string[],
+  j: string,
+): string | undefined {
   if (j === leader) return `${j} leads already`;
   return voters.includes(j) ? undefined : `${j} has no vote`;
 }
 
 /** The refusal for a server that lacks entries, with the counts if the leader knows them. */
-export function notCaughtUp(j: string, entries?: { readonly has: number; readonly needs: number }): string {
+export function notCaughtUp(
+  j: string,
+  entries?: { readonly has: number; readonly needs: number },
+): string {
   return `${j} has not caught up${entries === undefined ? '' : `: it has ${entries.has} of ${entries.needs} entries`}`;
 }

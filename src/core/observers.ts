@@ -4,10 +4,16 @@ import { type ActionOf, isRestart } from './move.ts';
 import type { Observer, Outcome, System, Tagged } from './types.ts';
 
 /**
- * Returns the history after process `i` has moved from `before` to `after`. Returns `undefined` if the history rules out the input,
- * such as a request that a client makes only once.
+ * Returns the history after process `i` has moved from `before` to `after`. Returns `undefined` if
+ * the history rules out the input, such as a request that a client makes only once.
  */
-export type Remember<S, I, H> = (history: H, i: string, input: I, before: S, after: S) => H | undefined;
+export type Remember<S, I, H> = (
+  history: H,
+  i: string,
+  input: I,
+  before: S,
+  after: S,
+) => H | undefined;
 
 /** Builds an observer for a system in which each step is one action. */
 export function observerOfActions<S, M, I extends Tagged, H>(
@@ -17,12 +23,21 @@ export function observerOfActions<S, M, I extends Tagged, H>(
   return {
     init,
     next: (h, before, action, after) =>
-      isRestart(action) ? h : remember(h, action.i, action, at(before.processes, action.i), at(after.processes, action.i)),
+      isRestart(action)
+        ? h
+        : remember(
+            h,
+            action.i,
+            action,
+            at(before.processes, action.i),
+            at(after.processes, action.i),
+          ),
   };
 }
 
 /**
- * Builds an observer for a system in which each step is an event. It records every action that the event causes.
+ * Builds an observer for a system in which each step is an event. It records every action that the
+ * event causes.
  * @param plan returns the actions that an event causes, in order
  * @param step applies one action
  */

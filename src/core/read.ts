@@ -3,21 +3,32 @@ import { compare } from './collections.ts';
 import type { Tagged } from './types.ts';
 
 /**
- * Validators for untrusted data. Each reader returns a deep copy of its input, or `undefined` if the input does not have exactly the
- * expected shape. Readers never call getters or read inherited properties.
+ * Validators for untrusted data. Each reader returns a deep copy of its input, or `undefined` if
+ * the input does not have exactly the expected shape. Readers never call getters or read inherited
+ * properties.
  */
 
 /** Validates and copies one value. Returns `undefined` if the value is invalid. */
 export type Reader<T> = (x: unknown) => T | undefined;
 
-/** Tests for a plain object. It may come from another realm, as the result of `structuredClone` does in a test runner's sandbox. */
+/**
+ * Tests for a plain object. It may come from another realm, as the result of `structuredClone` does
+ * in a test runner's sandbox.
+ */
 function isPlain(x: unknown): x is object {
   if (typeof x !== 'object' || x === null || Array.isArray(x)) return false;
   const prototype: unknown = Object.getPrototypeOf(x);
-  return prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null;
+  return (
+    prototype === Object.prototype ||
+    prototype === null ||
+    Object.getPrototypeOf(prototype) === null
+  );
 }
 
-/** Returns the values of the named fields, or `undefined` unless the object has exactly these own data properties. */
+/**
+ * Returns the values of the named fields, or `undefined` unless the object has exactly these own
+ * data properties.
+ */
 export function fieldsOf(x: unknown, names: readonly string[]): readonly unknown[] | undefined {
   if (!isPlain(x)) return undefined;
   if (Reflect.ownKeys(x).length !== names.length) return undefined;
@@ -32,10 +43,13 @@ export function fieldsOf(x: unknown, names: readonly string[]): readonly unknown
 
 /** Returns the value of an own data property, without calling a getter. */
 export function peek(x: unknown, name: string): unknown {
-  return typeof x === 'object' && x !== null ? Object.getOwnPropertyDescriptor(x, name)?.value : undefined;
+  return typeof x === 'object' && x !== null
+    ? Object.getOwnPropertyDescriptor(x, name)?.value
+    : undefined;
 }
 
-export const index: Reader<number> = (x) => (typeof x === 'number' && Number.isSafeInteger(x) && x >= 0 ? x + 0 : undefined);
+export const index: Reader<number> = (x) =>
+  typeof x === 'number' && Number.isSafeInteger(x) && x >= 0 ? x + 0 : undefined;
 export const text: Reader<string> = (x) => (typeof x === 'string' ? x : undefined);
 export const name: Reader<string> = (x) => (typeof x === 'string' && x !== '' ? x : undefined);
 export const flag: Reader<boolean> = (x) => (typeof x === 'boolean' ? x : undefined);
@@ -58,9 +72,16 @@ export function maybe<T>(element: Reader<T>): Reader<T | undefined> {
 /** A reader for each field of an object. The copy gets its fields in this order. */
 type Fields<T> = { readonly [K in keyof T]: Reader<T[K]> };
 
-/** Reads the fields of an object into a copy of `start`. The object must have exactly these fields and `known` additional ones. */
+/**
+ * Reads the fields of an object into a copy of `start`. The object must have exactly these fields
+ * and `known` additional ones.
+ */
 function fieldReader<T extends object>(fields: Fields<T>, known: number, start: object): Reader<T> {
-  const readers = Object.entries<Reader<unknown>>(fields).map(([key, reader]) => ({ key, reader, isMaybe: maybes.has(reader) }));
+  const readers = Object.entries<Reader<unknown>>(fields).map(([key, reader]) => ({
+    key,
+    reader,
+    isMaybe: maybes.has(reader),
+  }));
   const count = readers.length + known;
   // The template has every field, because overwriting a property is faster than adding one.
   const all = { ...start, ...Object.fromEntries(readers.map(({ key }) => [key, undefined])) };
@@ -91,17 +112,25 @@ export function tagged<T extends Tagged>(
   },
 ): Reader<T> {
   const readers = new Map<unknown, Reader<T>>(
-    Object.entries<Fields<object>>(kinds).map(([type, fields]) => [type, fieldReader<T>(asRead(fields), 1, { type })]),
+    Object.entries<Fields<object>>(kinds).map(([type, fields]) => [
+      type,
+      fieldReader<T>(asRead(fields), 1, { type }),
+    ]),
   );
   return (x) => readers.get(peek(x, 'type'))?.(x);
 }
 
-/** Like `reader`, but a missing field `key` counts as `undefined`, because JSON omits fields with that value. */
+/**
+ * Like `reader`, but a missing field `key` counts as `undefined`, because JSON omits fields with
+ * that value.
+ */
 export function omittable<T>(key: string, reader: Reader<T>): Reader<T> {
   return (x) => {
     if (!isPlain(x) || Object.hasOwn(x, key)) return reader(x);
     // Descriptors are copied instead of values, so that no getter runs.
-    return reader(Object.defineProperties({ [key]: undefined }, Object.getOwnPropertyDescriptors(x)));
+    return reader(
+      Object.defineProperties({ [key]: undefined }, Object.getOwnPropertyDescriptors(x)),
+    );
   };
 }
 
@@ -164,6 +193,8 @@ export function record<T>(element: Reader<T>): Reader<Readonly<Record<string, T>
 }
 
 /** Returns true if no value is `undefined`. */
-export function all<T extends readonly unknown[]>(values: T): values is T & { readonly [K in keyof T]: Exclude<T[K], undefined> } {
+export function all<T extends readonly unknown[]>(
+  values: T,
+): values is T & { readonly [K in keyof T]: Exclude<T[K], undefined> } {
   return !values.includes(undefined);
 }

@@ -1,9 +1,12 @@
 /**
- * The types that all protocols share. A protocol is a few pure functions from a state and an input to the next state and the messages
- * to send. All nondeterminism comes from the inputs.
+ * The types that all protocols share. A protocol is a few pure functions from a state and an input
+ * to the next state and the messages to send. All nondeterminism comes from the inputs.
  */
 
-/** An input of a process or an action of a system. Its `type` is the name that the specification uses. */
+/**
+ * An input of a process or an action of a system. Its `type` is the name that the specification
+ * uses.
+ */
 export interface Tagged {
   readonly type: string;
 }
@@ -12,7 +15,10 @@ export interface Tagged {
 export interface Step<S, M> {
   readonly state: S;
   readonly send: readonly M[];
-  /** If set, the received message stays in flight, because the step reacted to it without consuming it. */
+  /**
+   * If set, the received message stays in flight, because the step reacted to it without consuming
+   * it.
+   */
   readonly keep?: true;
 }
 
@@ -20,32 +26,44 @@ export interface Step<S, M> {
 export type Outcome<S, M> = Step<S, M> | undefined;
 
 /**
- * The code of a protocol's processes. If there are several kinds of process, `S` is the union of their states.
+ * The code of a protocol's processes. If there are several kinds of process, `S` is the union of
+ * their states.
  *
- * The driver writes `durable(state)` to disk whenever it changes, and only then sends the messages in `send`. A crash before the
- * write therefore undoes the whole step, and no action has to decide what to persist.
+ * The driver writes `durable(state)` to disk whenever it changes, and only then sends the messages
+ * in `send`. A crash before the write therefore undoes the whole step, and no action has to decide
+ * what to persist.
  */
 export interface Protocol<C, S, I extends Tagged, M, D> {
   init(config: C, self: string): S;
   step(config: C, self: string, state: S, input: I): Outcome<S, M>;
   /**
-   * The part of a state that must survive a crash. The result is plain data at any size, so `JSON.stringify` and `structuredClone` accept
-   * it. A long log is copied into an array, which takes time proportional to its length; an unchanged log gives the same array again.
+   * The part of a state that must survive a crash. The result is plain data at any size, so
+   * `JSON.stringify` and `structuredClone` accept it. A long log is copied into an array, which
+   * takes time proportional to its length; an unchanged log gives the same array again.
    */
   durable(state: S): D;
   /** The state of a process that restarts from the result of `durable`. */
   restart(config: C, self: string, durable: D): S;
 }
 
-/** A system as a model checker sees it: the initial states, the possible actions, and the effect of each action. */
+/**
+ * A system as a model checker sees it: the initial states, the possible actions, and the effect of
+ * each action.
+ */
 export interface Model<S, A extends Tagged> {
   init(): readonly S[];
-  /** Returns every action instance that the specification's Next ranges over, enabled or not. `next` checks the guards. */
+  /**
+   * Returns every action instance that the specification's Next ranges over, enabled or not. `next`
+   * checks the guards.
+   */
   actions(state: S): Iterable<A>;
   next(state: S, action: A): S | undefined;
 }
 
-/** The messages in flight, with one element per copy. They are sorted, so networks with the same messages are deeply equal. */
+/**
+ * The messages in flight, with one element per copy. They are sorted, so networks with the same
+ * messages are deeply equal.
+ */
 export type Network<M> = readonly M[];
 
 /** The state of a system: the state of each process, by name, and the network. */
@@ -54,13 +72,22 @@ export interface System<S, M> {
   readonly network: Network<M>;
 }
 
-/** Describes how to perform one action of the specification: which process gets which input, or what the network does. */
+/**
+ * Describes how to perform one action of the specification: which process gets which input, or what
+ * the network does.
+ */
 export type Move<I, M> =
   /** The process acts without receiving a message, for example on a timeout or a client request. */
   | { readonly kind: 'act'; readonly at: string; readonly input: I }
-  /** The process receives the first message that `input` accepts. The action is disabled if no such message is in flight. */
+  /**
+   * The process receives the first message that `input` accepts. The action is disabled if no such
+   * message is in flight.
+   */
   | { readonly kind: 'receive'; readonly at: string; readonly input: (message: M) => I | undefined }
-  /** The process receives exactly this message. The action is disabled if the message is not in flight. */
+  /**
+   * The process receives exactly this message. The action is disabled if the message is not in
+   * flight.
+   */
   | { readonly kind: 'deliver'; readonly at: string; readonly message: M; readonly input: I }
   /** The process reads all messages in flight without consuming them. */
   | { readonly kind: 'gather'; readonly at: string; readonly input: (inFlight: Network<M>) => I }
@@ -72,7 +99,8 @@ export type Move<I, M> =
   | { readonly kind: 'duplicate'; readonly message: (message: M) => boolean };
 
 /**
- * Everything needed to build a system from a protocol: its processes, its actions and its kind of network.
+ * Everything needed to build a system from a protocol: its processes, its actions and its kind of
+ * network.
  *
  * - `set`: a message stays in flight and can be delivered any number of times.
  * - `bag`: each delivery removes one copy, unless the step sets `keep`.
@@ -84,7 +112,10 @@ export interface Assembly<C, S, I extends Tagged, M, D, A extends Tagged> {
   processes(config: C): readonly string[];
   /** Returns the actions whose parameters depend only on the configuration. */
   actions(config: C): readonly A[];
-  /** Returns the actions that a message in flight makes possible. Different messages may yield equal actions. */
+  /**
+   * Returns the actions that a message in flight makes possible. Different messages may yield equal
+   * actions.
+   */
   deliveries?(config: C, message: M): readonly A[];
   move(config: C, action: A): Move<I, M>;
 }
@@ -93,8 +124,9 @@ export interface Assembly<C, S, I extends Tagged, M, D, A extends Tagged> {
 export type Observed<S, H> = S & { readonly history: H };
 
 /**
- * Maintains history variables, which properties refer to but no process can read. An observer affects the system in only one way: it
- * can rule out a step, such as a request that a client makes only once.
+ * Maintains history variables, which properties refer to but no process can read. An observer
+ * affects the system in only one way: it can rule out a step, such as a request that a client makes
+ * only once.
  */
 export interface Observer<S, A extends Tagged, H> {
   init(): H;

@@ -1,9 +1,18 @@
 /** The `members` namespace of earlier releases. */
 export { decode } from './decode.ts';
 export { multiPaxosObserver, multiPaxosStepObserver } from './history.ts';
-export { GoOnProposing, HandOver, type MembershipRequest as Change, membersAfter as changed, Retire } from './members.ts';
+export {
+  GoOnProposing,
+  HandOver,
+  type MembershipRequest as Change,
+  membersAfter as changed,
+  Retire,
+} from './members.ts';
 export { delivered } from './messages.ts';
-export { multiPaxosMembers as multiPaxos, multiPaxosMembersStep as multiPaxosStep } from './next.ts';
+export {
+  multiPaxosMembers as multiPaxos,
+  multiPaxosMembersStep as multiPaxosStep,
+} from './next.ts';
 export { protocol } from './protocol.ts';
 export {
   isFromRemovedReplica as IsFromOutside,

@@ -1,10 +1,19 @@
 import { items, type Reader, read } from '../core/index.ts';
 import { Base } from './log.ts';
-import type { Entry, Members, MultiPaxosDurable, MultiPaxosMessage, Snapshot, SnapshotChunk, SnapshotMessage, Vote } from './types.ts';
+import type {
+  Entry,
+  Members,
+  MultiPaxosDurable,
+  MultiPaxosMessage,
+  Snapshot,
+  SnapshotChunk,
+  SnapshotMessage,
+  Vote,
+} from './types.ts';
 
 /**
- * Decoders for untrusted data, such as the result of `JSON.parse`. A decoder returns a copy that shares nothing with its input, or
- * `undefined` if a field is missing, unknown or invalid.
+ * Decoders for untrusted data, such as the result of `JSON.parse`. A decoder returns a copy that
+ * shares nothing with its input, or `undefined` if a field is missing, unknown or invalid.
  */
 
 const { either, flag, index, is, list, name, names, object, tagged, text, where } = read;
@@ -23,12 +32,19 @@ const members: Reader<Members> = where(
 
 const entry = either<Entry>(
   object<Entry>({ type: is('value'), value: text }),
-  object<Required<Extract<Entry, { readonly type: 'value' }>>>({ type: is('value'), value: text, members }),
+  object<Required<Extract<Entry, { readonly type: 'value' }>>>({
+    type: is('value'),
+    value: text,
+    members,
+  }),
   object<Entry>({ type: is('noop') }),
 );
 
 /** A vote has a ballot and a value, and a gap has neither. */
-const vote = either<Vote>(object<Required<Vote>>({ bal: positive, val: entry }), object<Vote>({ bal: is(0) }));
+const vote = either<Vote>(
+  object<Required<Vote>>({ bal: positive, val: entry }),
+  object<Vote>({ bal: is(0) }),
+);
 
 /** A log of votes never ends with a gap. */
 const votes: Reader<readonly Vote[]> = (x) => {
@@ -47,21 +63,40 @@ const durable = either<MultiPaxosDurable>(
 );
 
 /**
- * Checks and copies the result of `protocol.durable`, either as it is or after JSON or `structuredClone`. Pass the copy to
- * `protocol.restart`. Returns `undefined` if the data is not a valid durable state. In a valid state, no vote has a ballot
- * above `maxBal`, and every committed slot has a vote or is in the snapshot.
+ * Checks and copies the result of `protocol.durable`, either as it is or after JSON or
+ * `structuredClone`. Pass the copy to `protocol.restart`. Returns `undefined` if the data is not a
+ * valid durable state. In a valid state, no vote has a ballot above `maxBal`, and every committed
+ * slot has a vote or is in the snapshot.
  */
 export const decodeDurable: Reader<MultiPaxosDurable> = where(durable, (d) => {
   const known = d.commit - Base(d);
-  return known >= 0 && known <= d.votes.length && items(d.votes).every((v, n) => v.bal <= d.maxBal && (v.bal > 0 || n >= known));
+  return (
+    known >= 0 &&
+    known <= d.votes.length &&
+    items(d.votes).every((v, n) => v.bal <= d.maxBal && (v.bal > 0 || n >= known))
+  );
 });
 
-const snapshotMessage = { type: is('Snapshot'), to: name, from: name, slot: positive, machine: list(text) } as const;
-const chunk = { type: is('SnapshotChunk'), to: name, from: name, slot: positive, offset: index, data: list(text), done: flag } as const;
+const snapshotMessage = {
+  type: is('Snapshot'),
+  to: name,
+  from: name,
+  slot: positive,
+  machine: list(text),
+} as const;
+const chunk = {
+  type: is('SnapshotChunk'),
+  to: name,
+  from: name,
+  slot: positive,
+  offset: index,
+  data: list(text),
+  done: flag,
+} as const;
 
 /**
- * Checks and copies a message, either as it was sent or after JSON or `structuredClone`. Returns `undefined` if the data is not a valid
- * message.
+ * Checks and copies a message, either as it was sent or after JSON or `structuredClone`. Returns
+ * `undefined` if the data is not a valid message.
  */
 export const decode: Reader<MultiPaxosMessage> = either<MultiPaxosMessage>(
   tagged<Exclude<MultiPaxosMessage, SnapshotMessage | SnapshotChunk>>({

@@ -25,7 +25,9 @@ import type {
   Slot,
 } from './types.ts';
 
-/** The history variables of MultiPaxos.tla. Properties refer to them, but replicas cannot read them. */
+/**
+ * The history variables of MultiPaxos.tla. Properties refer to them, but replicas cannot read them.
+ */
 
 /** MultiPaxos!Init for the history variables. */
 export function initHistory(c: MultiPaxosModelConfig): MultiPaxosHistory {
@@ -33,12 +35,18 @@ export function initHistory(c: MultiPaxosModelConfig): MultiPaxosHistory {
 }
 
 /** Adds the votes that are new in `after` to `cast`. */
-function withVotes(cast: readonly Cast[], i: string, before: MultiPaxosState, after: MultiPaxosState): readonly Cast[] {
+function withVotes(
+  cast: readonly Cast[],
+  i: string,
+  before: MultiPaxosState,
+  after: MultiPaxosState,
+): readonly Cast[] {
   let result = cast;
   for (const n of changedPlaces(before.votes, after.votes)) {
     const slot = Base(after) + n + 1;
     const vote = VoteOf(after, slot);
-    // `changedPlaces` compares by identity, and a model that caches its steps may return equal copies of the old votes.
+    // `changedPlaces` compares by identity, and a model that caches its steps may return equal
+    // copies of the old votes.
     if (compare(vote, VoteOf(before, slot)) === 0) continue;
     const { bal, val } = vote;
     if (val !== undefined) result = insert(result, { acc: i, slot, bal, val });
@@ -47,21 +55,23 @@ function withVotes(cast: readonly Cast[], i: string, before: MultiPaxosState, af
 }
 
 /**
- * MultiPaxos!CommittedBy: the committed log after a leader commits up to slot n. A conflicting entry is overwritten, so that the properties
- * detect it. That includes the slots that the leader had committed before, because it may have learned a wrong value as a follower.
+ * MultiPaxos!CommittedBy: the committed log after a leader commits up to slot n. A conflicting
+ * entry is overwritten, so that the properties detect it. That includes the slots that the leader
+ * had committed before, because it may have learned a wrong value as a follower.
  */
 function CommittedBy(s: MultiPaxosState, n: Slot, committed: readonly Entry[]): readonly Entry[] {
   let result = committed;
   for (let k = Base(s) + 1; k <= n; k++) {
     const { val } = VoteOf(s, k);
-    if (val !== undefined && compare(result[k - 1], val) !== 0) result = result.toSpliced(k - 1, 1, val);
+    if (val !== undefined && compare(result[k - 1], val) !== 0)
+      result = result.toSpliced(k - 1, 1, val);
   }
   return result;
 }
 
 /**
- * The history after replica i took one action from `before` to `after`. Returns `undefined` for a repeated read, because clients use each
- * ID once.
+ * The history after replica i took one action from `before` to `after`. Returns `undefined` for a
+ * repeated read, because clients use each ID once.
  */
 export function remember(
   h: MultiPaxosHistory,
@@ -74,8 +84,11 @@ export function remember(
   switch (input.type) {
     case 'Phase2b': {
       const { slot, bal, val } = input.m;
-      // The replica does not store a vote for a slot in its snapshot, so that vote is taken from the message.
-      return slot <= Base(before) ? update(h, { cast: insert(h.cast, { acc: i, slot, bal, val }) }) : voted();
+      // The replica does not store a vote for a slot in its snapshot, so that vote is taken from
+      // the message.
+      return slot <= Base(before)
+        ? update(h, { cast: insert(h.cast, { acc: i, slot, bal, val }) })
+        : voted();
     }
     case 'BecomeLeader':
     case 'GoOnProposing':
@@ -85,19 +98,25 @@ export function remember(
       return update(h, { committed: CommittedBy(before, after.commit, h.committed) });
     case 'ClientRead':
     case 'FollowerRead':
-      return h.asked[input.r] === -1 ? { ...h, asked: except(h.asked, input.r, h.committed.length) } : undefined;
+      return h.asked[input.r] === -1
+        ? { ...h, asked: except(h.asked, input.r, h.committed.length) }
+        : undefined;
     default:
       return h;
   }
 }
 
 /** Tracks the history variables of a system whose steps are actions. */
-export function multiPaxosObserver(c: MultiPaxosModelConfig): Observer<MultiPaxosSystem, MultiPaxosAction, MultiPaxosHistory> {
+export function multiPaxosObserver(
+  c: MultiPaxosModelConfig,
+): Observer<MultiPaxosSystem, MultiPaxosAction, MultiPaxosHistory> {
   return observerOfActions(() => initHistory(c), remember);
 }
 
 /** Tracks the history variables of a system whose steps are events. */
-export function multiPaxosStepObserver(c: MultiPaxosModelConfig): Observer<MultiPaxosSystem, MultiPaxosStepAction, MultiPaxosHistory> {
+export function multiPaxosStepObserver(
+  c: MultiPaxosModelConfig,
+): Observer<MultiPaxosSystem, MultiPaxosStepAction, MultiPaxosHistory> {
   return observerOfEvents(
     () => initHistory(c),
     remember,

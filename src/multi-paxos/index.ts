@@ -2,7 +2,14 @@
 export * as actions from './actions.ts';
 export { decode, decodeDurable } from './decode.ts';
 export { initHistory, multiPaxosObserver, multiPaxosStepObserver } from './history.ts';
-export { Chosen, type Invariant, invariants, type StepProperty, snapshotInvariants, stepProperties } from './invariants.ts';
+export {
+  Chosen,
+  type Invariant,
+  invariants,
+  type StepProperty,
+  snapshotInvariants,
+  stepProperties,
+} from './invariants.ts';
 export {
   Base,
   Electorates,
@@ -21,7 +28,13 @@ export {
   VoteOf,
   VotersAt,
 } from './log.ts';
-export { GoOnProposing, HandOver, type MembershipRequest, membersAfter, Retire } from './members.ts';
+export {
+  GoOnProposing,
+  HandOver,
+  type MembershipRequest,
+  membersAfter,
+  Retire,
+} from './members.ts';
 export { delivered, delivery, isBetweenReplicas, sender } from './messages.ts';
 export {
   multiPaxos,

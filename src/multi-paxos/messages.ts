@@ -23,7 +23,10 @@ import type {
   Vote,
 } from './types.ts';
 
-/** Builds and routes messages. Each message is built in a single place, so that its fields always have the same order. */
+/**
+ * Builds and routes messages. Each message is built in a single place, so that its fields always
+ * have the same order.
+ */
 
 /** MultiPaxos!Msg1a. */
 export function msg1a(to: string, bal: Ballot, first: Slot): Msg1a {
@@ -31,7 +34,13 @@ export function msg1a(to: string, bal: Ballot, first: Slot): Msg1a {
 }
 
 /** MultiPaxos!Msg1b. */
-export function msg1b(to: string, from: string, bal: Ballot, first: Slot, votes: readonly Vote[]): Msg1b {
+export function msg1b(
+  to: string,
+  from: string,
+  bal: Ballot,
+  first: Slot,
+  votes: readonly Vote[],
+): Msg1b {
   return { type: '1b', to, from, bal, first, votes };
 }
 
@@ -51,7 +60,13 @@ export function heartbeat(to: string, bal: Ballot, commit: Slot, round: number):
 }
 
 /** MultiPaxos!HeartbeatReply. */
-export function heartbeatReply(to: string, from: string, bal: Ballot, round: number, missing: Slot): HeartbeatReply {
+export function heartbeatReply(
+  to: string,
+  from: string,
+  bal: Ballot,
+  round: number,
+  missing: Slot,
+): HeartbeatReply {
   return { type: 'HeartbeatReply', to, from, bal, round, missing };
 }
 
@@ -69,16 +84,33 @@ export function snapshotChunk(
   offset: number,
 ): SnapshotChunk {
   const data = machine.slice(offset, offset + (c.chunkSize ?? machine.length));
-  return { type: 'SnapshotChunk', to, from, ...rest, offset, data, done: offset + data.length >= machine.length };
+  return {
+    type: 'SnapshotChunk',
+    to,
+    from,
+    ...rest,
+    offset,
+    data,
+    done: offset + data.length >= machine.length,
+  };
 }
 
 /** Builds one message for each replica except i. */
-export function toOthers<M>(c: MultiPaxosConfig, i: string, message: (j: string) => M): readonly M[] {
+export function toOthers<M>(
+  c: MultiPaxosConfig,
+  i: string,
+  message: (j: string) => M,
+): readonly M[] {
   return c.replicas.filter((j) => j !== i).map(message);
 }
 
 /** The accept requests for the leader's own votes in the slots from `first` to `last`. */
-export function requests(to: string, s: MultiPaxosState, first: Slot, last: Slot): readonly Msg2a[] {
+export function requests(
+  to: string,
+  s: MultiPaxosState,
+  first: Slot,
+  last: Slot,
+): readonly Msg2a[] {
   const sent: Msg2a[] = [];
   for (let slot = Math.max(first, Base(s) + 1); slot <= Math.min(last, LastSlot(s)); slot++) {
     const { val } = VoteOf(s, slot);
@@ -87,14 +119,23 @@ export function requests(to: string, s: MultiPaxosState, first: Slot, last: Slot
   return sent;
 }
 
-/** The sender of a message. Requests have no `from` field, because they come from the owner of their ballot. */
+/**
+ * The sender of a message. Requests have no `from` field, because they come from the owner of their
+ * ballot.
+ */
 export function sender(c: MultiPaxosConfig, m: ReplicaMessage): string | undefined {
   return 'from' in m ? m.from : Owner(c, m.bal);
 }
 
-/** Whether both the sender and the receiver are known replicas. No action handles any other message. */
+/**
+ * Whether both the sender and the receiver are known replicas. No action handles any other message.
+ */
 export function isBetweenReplicas(c: MultiPaxosConfig, m: MultiPaxosMessage): m is ReplicaMessage {
-  return m.type !== 'ReadResponse' && c.replicas.includes(m.to) && c.replicas.includes(sender(c, m) ?? '');
+  return (
+    m.type !== 'ReadResponse' &&
+    c.replicas.includes(m.to) &&
+    c.replicas.includes(sender(c, m) ?? '')
+  );
 }
 
 /** The input that handles a message. */
@@ -120,7 +161,10 @@ export function asksForSlots(m: ReplicaMessage): m is Msg1a | HeartbeatReply {
   return m.type === '1a' || m.type === 'HeartbeatReply';
 }
 
-/** All inputs that a message in flight makes possible. `HandOver` adds none, because a replica may start a ballot at any time. */
+/**
+ * All inputs that a message in flight makes possible. `HandOver` adds none, because a replica may
+ * start a ballot at any time.
+ */
 export function delivered(c: MultiPaxosConfig, m: MultiPaxosMessage): readonly MultiPaxosInput[] {
   if (!isBetweenReplicas(c, m) || m.type === 'HandOver') return none();
   return asksForSlots(m) ? [{ type: 'SendSnapshot', m }, delivery(m)] : [delivery(m)];

@@ -12,26 +12,50 @@ import type {
 } from './types.ts';
 
 /**
- * The domains of Next in each of the four specifications, first for single actions and then for the events of running replicas. All
- * assemblies run the same code. They differ only in which actions or events a model checker tries.
+ * The domains of Next in each of the four specifications, first for single actions and then for the
+ * events of running replicas. All assemblies run the same code. They differ only in which actions
+ * or events a model checker tries.
  */
 
 type Config = MultiPaxosModelConfig;
-type OfActions = Assembly<Config, MultiPaxosState, MultiPaxosInput, MultiPaxosMessage, MultiPaxosDurable, MultiPaxosAction>;
-type OfEvents = Assembly<Config, MultiPaxosState, MultiPaxosEvent, MultiPaxosMessage, MultiPaxosDurable, MultiPaxosStepAction>;
+type OfActions = Assembly<
+  Config,
+  MultiPaxosState,
+  MultiPaxosInput,
+  MultiPaxosMessage,
+  MultiPaxosDurable,
+  MultiPaxosAction
+>;
+type OfEvents = Assembly<
+  Config,
+  MultiPaxosState,
+  MultiPaxosEvent,
+  MultiPaxosMessage,
+  MultiPaxosDurable,
+  MultiPaxosStepAction
+>;
 
 /** For each replica, one action of each type. */
-function forReplicas<T extends string>(c: Config, ...types: readonly T[]): readonly { readonly type: T; readonly i: string }[] {
+function forReplicas<T extends string>(
+  c: Config,
+  ...types: readonly T[]
+): readonly { readonly type: T; readonly i: string }[] {
   return c.replicas.flatMap((i) => types.map((type) => ({ type, i })));
 }
 
-/** For each replica, one action of this type for each set of replicas that it may have heard from. Without `checkQuorum`, one set is enough. */
+/**
+ * For each replica, one action of this type for each set of replicas that it may have heard from.
+ * Without `checkQuorum`, one set is enough.
+ */
 function forHeard<T extends string>(
   c: Config,
   type: T,
 ): readonly { readonly type: T; readonly i: string; readonly heard: readonly string[] }[] {
   const names = c.checkQuorum === true ? c.replicas : [];
-  const sets = names.reduce<readonly (readonly string[])[]>((all, j) => all.flatMap((set) => [set, [...set, j]]), [[]]);
+  const sets = names.reduce<readonly (readonly string[])[]>(
+    (all, j) => all.flatMap((set) => [set, [...set, j]]),
+    [[]],
+  );
   return forReplicas(c, type).flatMap((a) => sets.map((heard) => ({ ...a, heard })));
 }
 
@@ -94,7 +118,10 @@ export const multiPaxosExtended: OfActions = {
     ...forReplicas(c, 'FollowerRead').flatMap((a) => c.reads.map((r) => ({ ...a, r }))),
     ...forReplicas(c, 'RequestReadIndexes', 'AnswerFollowerReads'),
   ],
-  deliveries: (c, m) => [...deliveriesOf(c, m), ...(m.type === 'HeartbeatReply' ? [{ type: 'SendRetained', i: m.to, m } as const] : [])],
+  deliveries: (c, m) => [
+    ...deliveriesOf(c, m),
+    ...(m.type === 'HeartbeatReply' ? [{ type: 'SendRetained', i: m.to, m } as const] : []),
+  ],
 };
 
 /** Running replicas, with the events that MultiPaxos.tla covers. */
@@ -121,13 +148,23 @@ export const multiPaxosSnapshotsStep: OfEvents = {
 
 const CHANGES = ['TransferLeadership', 'AddLearner', 'AddServer', 'RemoveServer'] as const;
 
-/** Running replicas that also take snapshots and change their membership. The options of MultiPaxosExtended.tla add no events. */
+/**
+ * Running replicas that also take snapshots and change their membership. The options of
+ * MultiPaxosExtended.tla add no events.
+ */
 export const multiPaxosMembersStep: OfEvents = {
   ...multiPaxosStep,
   actions: (c) => [
     // Membership changes come from operators, so clients submit only the other commands.
-    ...multiPaxosSnapshotsStep.actions({ ...c, values: c.values.filter((v) => c.bounds.changes?.[v] === undefined) }),
-    ...c.replicas.flatMap((i) => c.replicas.flatMap((j) => CHANGES.map((type) => ({ type, i, j })))),
-    ...forReplicas(c, 'ChangeVoters').flatMap((a) => Object.values(c.bounds.changes ?? {}).map((voters) => ({ ...a, voters }))),
+    ...multiPaxosSnapshotsStep.actions({
+      ...c,
+      values: c.values.filter((v) => c.bounds.changes?.[v] === undefined),
+    }),
+    ...c.replicas.flatMap((i) =>
+      c.replicas.flatMap((j) => CHANGES.map((type) => ({ type, i, j }))),
+    ),
+    ...forReplicas(c, 'ChangeVoters').flatMap((a) =>
+      Object.values(c.bounds.changes ?? {}).map((voters) => ({ ...a, voters })),
+    ),
   ],
 };

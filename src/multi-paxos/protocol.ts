@@ -14,7 +14,14 @@ import { GoOnProposing, HandOver, Retire } from './members.ts';
 import { AnswerReads, ClientRead, StartReadRound } from './reads.ts';
 import { SendRetained } from './retained.ts';
 import { InstallSnapshot, SendSnapshot, TakeSnapshot } from './snapshots.ts';
-import type { MultiPaxosConfig, MultiPaxosDurable, MultiPaxosInput, MultiPaxosMessage, MultiPaxosState, Vote } from './types.ts';
+import type {
+  MultiPaxosConfig,
+  MultiPaxosDurable,
+  MultiPaxosInput,
+  MultiPaxosMessage,
+  MultiPaxosState,
+  Vote,
+} from './types.ts';
 
 const is: TypeTest<MultiPaxosInput> = typeTest();
 
@@ -23,7 +30,10 @@ export function init(): MultiPaxosState {
   return actions.Restart({ maxBal: 0, votes: none(), commit: 0 });
 }
 
-/** Applies one action to replica i. The caller must check that a message comes from a replica, as Next does in the specification. */
+/**
+ * Applies one action to replica i. The caller must check that a message comes from a replica, as
+ * Next does in the specification.
+ */
 export function step(
   c: MultiPaxosConfig,
   i: string,
@@ -66,16 +76,25 @@ export function step(
 }
 
 /**
- * The variables that must be on disk before the messages of a step are sent. `votes` is the state's own `List`, so the call takes constant
- * time and `changedPlaces` finds the changes quickly. Use `protocol.durable` to get plain data.
+ * The variables that must be on disk before the messages of a step are sent. `votes` is the state's
+ * own `List`, so the call takes constant time and `changedPlaces` finds the changes quickly. Use
+ * `protocol.durable` to get plain data.
  */
 export function sharedDurable(s: MultiPaxosState): MultiPaxosDurable {
-  return { maxBal: s.maxBal, votes: s.votes, commit: s.commit, ...(s.snapshot && { snapshot: s.snapshot }) };
+  return {
+    maxBal: s.maxBal,
+    votes: s.votes,
+    commit: s.commit,
+    ...(s.snapshot && { snapshot: s.snapshot }),
+  };
 }
 
 const arrayOf = cachedItems<Vote>();
 
-/** The same variables as plain data: `votes` is an array at any length. `decodeDurable` accepts the result, also after JSON. */
+/**
+ * The same variables as plain data: `votes` is an array at any length. `decodeDurable` accepts the
+ * result, also after JSON.
+ */
 export function durable(s: MultiPaxosState): MultiPaxosDurable {
   const d = sharedDurable(s);
   return { ...d, votes: arrayOf(d.votes) };
@@ -87,7 +106,13 @@ export function restart(_: MultiPaxosConfig, __: string, d: MultiPaxosDurable): 
 }
 
 /** MultiPaxos as a `Protocol`, for drivers and model checkers. */
-export const protocol: Protocol<MultiPaxosConfig, MultiPaxosState, MultiPaxosInput, MultiPaxosMessage, MultiPaxosDurable> = {
+export const protocol: Protocol<
+  MultiPaxosConfig,
+  MultiPaxosState,
+  MultiPaxosInput,
+  MultiPaxosMessage,
+  MultiPaxosDurable
+> = {
   init,
   step,
   durable,

@@ -1,11 +1,19 @@
 import { items, none, type Outcome } from '../core/index.ts';
 import { Base, unlessEmpty } from './log.ts';
 import { msg2a } from './messages.ts';
-import type { Entry, HeartbeatReply, MultiPaxosConfig, MultiPaxosMessage, MultiPaxosState, Slot } from './types.ts';
+import type {
+  Entry,
+  HeartbeatReply,
+  MultiPaxosConfig,
+  MultiPaxosMessage,
+  MultiPaxosState,
+  Slot,
+} from './types.ts';
 
 /**
- * The part of spec/multi-paxos/MultiPaxosExtended.tla that keeps decided values behind a snapshot. See spec/multi-paxos/extended.md.
- * Lockstep's servers do not use this option (spec/storage/snapshot-files.md).
+ * The part of spec/multi-paxos/MultiPaxosExtended.tla that keeps decided values behind a snapshot.
+ * See spec/multi-paxos/extended.md. Lockstep's servers do not use this option
+ * (spec/storage/snapshot-files.md).
  */
 
 /** MultiPaxosExtended!RetainedBase: the slot before the retained slots. */
@@ -13,7 +21,10 @@ export function RetainedBase(s: MultiPaxosState): Slot {
   return Base(s) - (s.retained?.length ?? 0);
 }
 
-/** MultiPaxosExtended!Retain: the last `maxRetained` values up to the last committed slot, or `undefined` if there are none. */
+/**
+ * MultiPaxosExtended!Retain: the last `maxRetained` values up to the last committed slot, or
+ * `undefined` if there are none.
+ */
 export function Retain(s: MultiPaxosState, maxRetained: number): readonly Entry[] | undefined {
   const decided = items(s.votes.slice(0, s.commit - Base(s))).flatMap(({ val }) => val ?? []);
   const all = [...(s.retained ?? none()), ...decided];
@@ -21,13 +32,19 @@ export function Retain(s: MultiPaxosState, maxRetained: number): readonly Entry[
 }
 
 /**
- * MultiPaxosExtended!SendRetained. The leader proposes retained values again to a follower that is missing them. `HandleHeartbeatReply`
- * sends the slots after the snapshot.
+ * MultiPaxosExtended!SendRetained. The leader proposes retained values again to a follower that is
+ * missing them. `HandleHeartbeatReply` sends the slots after the snapshot.
  */
-export function SendRetained(c: MultiPaxosConfig, s: MultiPaxosState, m: HeartbeatReply): Outcome<MultiPaxosState, MultiPaxosMessage> {
+export function SendRetained(
+  c: MultiPaxosConfig,
+  s: MultiPaxosState,
+  m: HeartbeatReply,
+): Outcome<MultiPaxosState, MultiPaxosMessage> {
   if (m.bal !== s.maxBal) return undefined;
   if (s.phase !== 'lead') return undefined;
   if (m.missing <= RetainedBase(s) || m.missing > Base(s)) return undefined;
-  const missed = (s.retained ?? none()).slice(m.missing - RetainedBase(s) - 1).slice(0, c.maxEntries);
+  const missed = (s.retained ?? none())
+    .slice(m.missing - RetainedBase(s) - 1)
+    .slice(0, c.maxEntries);
   return { state: s, send: missed.map((val, n) => msg2a(m.from, s.maxBal, m.missing + n, val)) };
 }

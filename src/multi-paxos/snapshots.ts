@@ -15,7 +15,10 @@ import type {
   Vote,
 } from './types.ts';
 
-/** The actions that spec/multi-paxos/MultiPaxosSnapshots.tla adds. See spec/multi-paxos/snapshots.md. */
+/**
+ * The actions that spec/multi-paxos/MultiPaxosSnapshots.tla adds. See
+ * spec/multi-paxos/snapshots.md.
+ */
 
 type Result = Outcome<MultiPaxosState, MultiPaxosMessage>;
 
@@ -35,45 +38,76 @@ function Forget(s: MultiPaxosState, n: Slot): List<Vote> {
 }
 
 /**
- * MultiPaxosSnapshots!TakeSnapshot and MultiPaxosMembers!TakeSettledSnapshot. The replica replaces its committed slots with its state
- * machine. It waits until all changes of voters have taken effect, because a snapshot does not record the slot of a change. It also waits
- * until `best` is empty, because `best` must start at the same slot as `votes`. That guard also excludes every candidate.
+ * MultiPaxosSnapshots!TakeSnapshot and MultiPaxosMembers!TakeSettledSnapshot. The replica replaces
+ * its committed slots with its state machine. It waits until all changes of voters have taken
+ * effect, because a snapshot does not record the slot of a change. It also waits until `best` is
+ * empty, because `best` must start at the same slot as `votes`. That guard also excludes every
+ * candidate.
  */
-export function TakeSnapshot(c: MultiPaxosConfig, i: string, s: MultiPaxosState, machine?: readonly Value[]): Result {
+export function TakeSnapshot(
+  c: MultiPaxosConfig,
+  i: string,
+  s: MultiPaxosState,
+  machine?: readonly Value[],
+): Result {
   if (!within(c.bounds?.compacting, i)) return undefined;
   if (s.commit <= Base(s)) return undefined;
   if (!IsSettled(c, s)) return undefined;
   if (s.best.length > 0) return undefined;
   const members = LastChange(s);
-  const snapshot: Snapshot = { slot: s.commit, machine: machine ?? MachineAt(s, s.commit), ...(members && { members }) };
+  const snapshot: Snapshot = {
+    slot: s.commit,
+    machine: machine ?? MachineAt(s, s.commit),
+    ...(members && { members }),
+  };
   return {
-    state: { ...s, snapshot, votes: Forget(s, s.commit), ...(c.maxRetained !== undefined && { retained: Retain(s, c.maxRetained) }) },
+    state: {
+      ...s,
+      snapshot,
+      votes: Forget(s, s.commit),
+      ...(c.maxRetained !== undefined && { retained: Retain(s, c.maxRetained) }),
+    },
     send: none(),
   };
 }
 
 /**
- * MultiPaxosSnapshots!SendSnapshot. The replica sends its snapshot to a candidate or a follower that asks about a slot in it.
- * MultiPaxosExtended!DoSendSnapshot: a follower gets no snapshot if the slot is retained. With `chunkSize`, only the first chunk is sent.
+ * MultiPaxosSnapshots!SendSnapshot. The replica sends its snapshot to a candidate or a follower
+ * that asks about a slot in it. MultiPaxosExtended!DoSendSnapshot: a follower gets no snapshot if
+ * the slot is retained. With `chunkSize`, only the first chunk is sent.
  */
-export function SendSnapshot(c: MultiPaxosConfig, i: string, s: MultiPaxosState, m: Msg1a | HeartbeatReply): Result {
-  const isLagging = m.type === '1a' ? m.first <= Base(s) : m.missing > 0 && m.missing <= RetainedBase(s);
+export function SendSnapshot(
+  c: MultiPaxosConfig,
+  i: string,
+  s: MultiPaxosState,
+  m: Msg1a | HeartbeatReply,
+): Result {
+  const isLagging =
+    m.type === '1a' ? m.first <= Base(s) : m.missing > 0 && m.missing <= RetainedBase(s);
   if (!isLagging) return undefined;
   const to = sender(c, m);
   if (to === undefined || s.snapshot === undefined) return undefined;
-  if (c.chunkSize !== undefined) return { state: s, send: [snapshotChunk(c, to, i, s.snapshot, 0)] };
+  if (c.chunkSize !== undefined)
+    return { state: s, send: [snapshotChunk(c, to, i, s.snapshot, 0)] };
   return { state: s, send: [{ type: 'Snapshot', to, from: i, ...s.snapshot }] };
 }
 
 /**
- * MultiPaxosSnapshots!InstallSnapshot. A snapshot beyond the replica's last committed slot replaces its log up to that point. A candidate
- * gives up its ballot. A leader ignores snapshots, because it commits those slots itself.
- * MultiPaxosExtended!ForgetPartial: the replica drops its retained slots and its partial snapshots.
+ * MultiPaxosSnapshots!InstallSnapshot. A snapshot beyond the replica's last committed slot replaces
+ * its log up to that point. A candidate gives up its ballot. A leader ignores snapshots, because it
+ * commits those slots itself. MultiPaxosExtended!ForgetPartial: the replica drops its retained
+ * slots and its partial snapshots.
  */
-export function InstallSnapshot(s: MultiPaxosState, { type: _, to: __, from: ___, ...snapshot }: SnapshotMessage): Result {
+export function InstallSnapshot(
+  s: MultiPaxosState,
+  { type: _, to: __, from: ___, ...snapshot }: SnapshotMessage,
+): Result {
   const { slot } = snapshot;
   if (s.phase === 'lead') return undefined;
   if (slot <= s.commit) return undefined;
   const { incoming: _incoming, retained: _retained, ...kept } = s;
-  return { state: { ...kept, snapshot, commit: slot, votes: Forget(s, slot), ...StepDown }, send: none() };
+  return {
+    state: { ...kept, snapshot, commit: slot, votes: Forget(s, slot), ...StepDown },
+    send: none(),
+  };
 }

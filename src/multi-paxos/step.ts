@@ -1,43 +1,76 @@
 import { match } from 'ts-pattern';
-import { andThen, type Course as CourseOf, compare, inTurn, none, type Taken as TakenBy, take as takeAction, when } from '../core/index.ts';
+import {
+  andThen,
+  type Course as CourseOf,
+  compare,
+  inTurn,
+  none,
+  type Taken as TakenBy,
+  take as takeAction,
+  when,
+} from '../core/index.ts';
 import { Electorates, IsPrepareQuorum, IsQuorum, Newest, Owner } from './log.ts';
 import { type MembershipRequest, membersAfter, Retire } from './members.ts';
 import { asksForSlots, delivery, isBetweenReplicas, sender } from './messages.ts';
 import { protocol } from './protocol.ts';
-import type { Members, MultiPaxosConfig, MultiPaxosInput, MultiPaxosMessage, MultiPaxosState, Value } from './types.ts';
+import type {
+  Members,
+  MultiPaxosConfig,
+  MultiPaxosInput,
+  MultiPaxosMessage,
+  MultiPaxosState,
+  Value,
+} from './types.ts';
 
 /**
- * A running replica handles one event at a time, and takes all actions that follow from it. It changes its state only through actions of
- * the specification, so the specification's safety properties also hold for running replicas.
+ * A running replica handles one event at a time, and takes all actions that follow from it. It
+ * changes its state only through actions of the specification, so the specification's safety
+ * properties also hold for running replicas.
  */
 
-/** An event at a running replica: a message, a timeout, or a request from a client or an operator. */
+/**
+ * An event at a running replica: a message, a timeout, or a request from a client or an operator.
+ */
 export type MultiPaxosEvent =
   | { readonly type: 'Receive'; readonly m: MultiPaxosMessage }
   | { readonly type: 'ElectionTimeout' | 'HeartbeatTimeout' }
   | { readonly type: 'ClientRequest'; readonly v: Value; readonly members?: Members }
   | { readonly type: 'ClientRead'; readonly r: string }
   | { readonly type: 'TakeSnapshot'; readonly machine?: readonly Value[] }
-  /** For `checkQuorum`. `heard` lists the replicas that a leader has heard from during the last election timeout. */
+  /**
+   * For `checkQuorum`. `heard` lists the replicas that a leader has heard from during the last
+   * election timeout.
+   */
   | { readonly type: 'QuorumTimeout'; readonly heard: readonly string[] }
   | MembershipRequest;
 
 /** An event at replica `i`, or a crash and restart of that replica. */
-export type MultiPaxosStepAction = ({ readonly i: string } & MultiPaxosEvent) | { readonly type: 'Restart'; readonly i: string };
+export type MultiPaxosStepAction =
+  | ({ readonly i: string } & MultiPaxosEvent)
+  | { readonly type: 'Restart'; readonly i: string };
 
-/** The state after an event, the messages to send, and the actions that were taken, in order. A refused event takes no actions. */
+/**
+ * The state after an event, the messages to send, and the actions that were taken, in order. A
+ * refused event takes no actions.
+ */
 export type Taken = TakenBy<MultiPaxosState, MultiPaxosMessage, MultiPaxosInput>;
 
 type Actions = CourseOf<MultiPaxosState, MultiPaxosMessage, MultiPaxosInput>;
 
 const nothing: Actions = (run) => run;
 
-/** Takes an action if it is enabled. A dispatch costs more than most actions, so callers use `when` to skip hopeless attempts. */
+/**
+ * Takes an action if it is enabled. A dispatch costs more than most actions, so callers use `when`
+ * to skip hopeless attempts.
+ */
 function take(c: MultiPaxosConfig, i: string, input: MultiPaxosInput): Actions {
   return takeAction((s) => protocol.step(c, i, s, input), input);
 }
 
-/** Takes the actions that another action may have enabled, and announces a new leader or a new commit with a heartbeat. */
+/**
+ * Takes the actions that another action may have enabled, and announces a new leader or a new
+ * commit with a heartbeat.
+ */
 function advance(c: MultiPaxosConfig, i: string): Actions {
   const lead = when((s) => s.phase === 'prepare', take(c, i, { type: 'BecomeLeader' }));
   const commit = when((s) => s.acks.length > 0, take(c, i, { type: 'Commit' }));
@@ -51,7 +84,11 @@ function takeAndAdvance(c: MultiPaxosConfig, i: string, input: MultiPaxosInput):
 }
 
 /** Starts a ballot if the replica's state at that point meets the condition. */
-function startBallotIf(c: MultiPaxosConfig, i: string, condition: (s: MultiPaxosState) => boolean): Actions {
+function startBallotIf(
+  c: MultiPaxosConfig,
+  i: string,
+  condition: (s: MultiPaxosState) => boolean,
+): Actions {
   return when(condition, (run) => takeAndAdvance(c, i, { type: 'Phase1a' })(run));
 }
 
@@ -61,8 +98,9 @@ function isVoter(c: MultiPaxosConfig, s: MultiPaxosState, j: string): boolean {
 }
 
 /**
- * Whether replica i may run for election. A learner or a replica that has not joined yet may not, unless it is already collecting promises.
- * A removed replica may, because it can be the only one that knows the new members.
+ * Whether replica i may run for election. A learner or a replica that has not joined yet may not,
+ * unless it is already collecting promises. A removed replica may, because it can be the only one
+ * that knows the new members.
  */
 export function mayRunForElection(c: MultiPaxosConfig, i: string, s: MultiPaxosState): boolean {
   const { learners } = Newest(c, s);
@@ -70,10 +108,15 @@ export function mayRunForElection(c: MultiPaxosConfig, i: string, s: MultiPaxosS
 }
 
 /**
- * Whether a message is a prepare request from a removed replica, which the receiver ignores. The request is not ignored if its sender has
- * committed more than the receiver, or if the sender owns the highest ballot, because a removed leader leads until another replica takes over.
+ * Whether a message is a prepare request from a removed replica, which the receiver ignores. The
+ * request is not ignored if its sender has committed more than the receiver, or if the sender owns
+ * the highest ballot, because a removed leader leads until another replica takes over.
  */
-export function isFromRemovedReplica(c: MultiPaxosConfig, s: MultiPaxosState, m: MultiPaxosMessage): boolean {
+export function isFromRemovedReplica(
+  c: MultiPaxosConfig,
+  s: MultiPaxosState,
+  m: MultiPaxosMessage,
+): boolean {
   if (m.type !== '1a' || m.first > s.commit + 1) return false;
   const { voters, learners } = Newest(c, s);
   const from = sender(c, m) ?? '';
@@ -81,38 +124,66 @@ export function isFromRemovedReplica(c: MultiPaxosConfig, s: MultiPaxosState, m:
 }
 
 /**
- * A non-voter may have promised a ballot that only it and a removed replica know about. It then has to reject the leader and every
- * candidate, so it starts a higher ballot to make them aware of it.
+ * A non-voter may have promised a ballot that only it and a removed replica know about. It then has
+ * to reject the leader and every candidate, so it starts a higher ballot to make them aware of it.
  */
 function revealBallot(c: MultiPaxosConfig, i: string, m: MultiPaxosMessage): Actions {
   if (m.type !== 'Heartbeat' && m.type !== '1a') return nothing;
   return startBallotIf(c, i, (s) => m.bal < s.maxBal && s.phase === 'idle' && !isVoter(c, s, i));
 }
 
-/** Passes a message to the actions that handle it. `before` is the state in which the message arrived. */
-function handle(c: MultiPaxosConfig, i: string, before: MultiPaxosState, m: MultiPaxosMessage): Actions {
+/**
+ * Passes a message to the actions that handle it. `before` is the state in which the message
+ * arrived.
+ */
+function handle(
+  c: MultiPaxosConfig,
+  i: string,
+  before: MultiPaxosState,
+  m: MultiPaxosMessage,
+): Actions {
   if (!isBetweenReplicas(c, m)) return nothing;
   if (m.type === 'Snapshot' || m.type === 'SnapshotChunk') {
-    // A candidate that installs a snapshot retries at once, because its request was refused only for slots that the snapshot covers.
-    // If it would now win alone, it waits for its timeout, which a server with an old folder ignores.
+    // A candidate that installs a snapshot retries at once, because its request was refused only
+    // for slots that the snapshot covers. If it would now win alone, it waits for its timeout,
+    // which a server with an old folder ignores.
     const winsAlone = (s: MultiPaxosState): boolean => IsPrepareQuorum(c, [i], Newest(c, s).voters);
-    const retry = startBallotIf(c, i, (s) => before.phase === 'prepare' && s.phase === 'idle' && !winsAlone(s));
+    const retry = startBallotIf(
+      c,
+      i,
+      (s) => before.phase === 'prepare' && s.phase === 'idle' && !winsAlone(s),
+    );
     return andThen(take(c, i, delivery(m)), retry);
   }
   const handled = takeAndAdvance(c, i, delivery(m));
   if (!asksForSlots(m)) return handled;
   const sendSnapshot = take(c, i, { type: 'SendSnapshot', m });
   if (m.type === '1a') return inTurn(sendSnapshot, handled);
-  return m.missing === 0 ? handled : inTurn(sendSnapshot, take(c, i, { type: 'SendRetained', m }), handled);
+  return m.missing === 0
+    ? handled
+    : inTurn(sendSnapshot, take(c, i, { type: 'SendRetained', m }), handled);
 }
 
-function receive(c: MultiPaxosConfig, i: string, before: MultiPaxosState, m: MultiPaxosMessage): Actions {
+function receive(
+  c: MultiPaxosConfig,
+  i: string,
+  before: MultiPaxosState,
+  m: MultiPaxosMessage,
+): Actions {
   if (isFromRemovedReplica(c, before, m) || m.to !== i) return nothing;
   // A handover counts only if its sender still owns the highest ballot.
   if (m.type === 'HandOver')
-    return startBallotIf(c, i, (s) => Owner(c, m.bal) === m.from && m.bal === s.maxBal && mayRunForElection(c, i, s));
+    return startBallotIf(
+      c,
+      i,
+      (s) => Owner(c, m.bal) === m.from && m.bal === s.maxBal && mayRunForElection(c, i, s),
+    );
   // A leader that a non-voter has outbid starts its next ballot at once.
-  const regainLead = startBallotIf(c, i, (s) => m.type === '1a' && before.phase === 'lead' && !isVoter(c, s, sender(c, m) ?? ''));
+  const regainLead = startBallotIf(
+    c,
+    i,
+    (s) => m.type === '1a' && before.phase === 'lead' && !isVoter(c, s, sender(c, m) ?? ''),
+  );
   return inTurn(revealBallot(c, i, m), andThen(handle(c, i, before, m), regainLead));
 }
 
@@ -121,24 +192,42 @@ function requestReadIndexes(c: MultiPaxosConfig, i: string): Actions {
 }
 
 /**
- * Queues a read. A leader that is a quorum by itself starts the round at once, because it needs no replies. A follower asks its leader for
- * the read index.
+ * Queues a read. A leader that is a quorum by itself starts the round at once, because it needs no
+ * replies. A follower asks its leader for the read index.
  */
 function read(c: MultiPaxosConfig, i: string, r: string): Actions {
   const confirm = IsQuorum(c, [i]) ? take(c, i, { type: 'StartReadRound' }) : nothing;
   const asLeader = andThen(take(c, i, { type: 'ClientRead', r }), inTurn(confirm, advance(c, i)));
-  return inTurn(asLeader, andThen(take(c, i, { type: 'FollowerRead', r }), requestReadIndexes(c, i)));
+  return inTurn(
+    asLeader,
+    andThen(take(c, i, { type: 'FollowerRead', r }), requestReadIndexes(c, i)),
+  );
 }
 
-/** Proposes a membership change, unless the leader refuses it. Its command is empty, except in a model that has a name for the change. */
-function changeMembers(c: MultiPaxosConfig, i: string, s: MultiPaxosState, change: MembershipRequest): Actions {
+/**
+ * Proposes a membership change, unless the leader refuses it. Its command is empty, except in a
+ * model that has a name for the change.
+ */
+function changeMembers(
+  c: MultiPaxosConfig,
+  i: string,
+  s: MultiPaxosState,
+  change: MembershipRequest,
+): Actions {
   const members = membersAfter(c, i, s, change);
   if (typeof members === 'string') return nothing;
-  const named = Object.entries(c.bounds?.changes ?? {}).find(([, voters]) => compare(voters, members.voters) === 0);
+  const named = Object.entries(c.bounds?.changes ?? {}).find(
+    ([, voters]) => compare(voters, members.voters) === 0,
+  );
   return takeAndAdvance(c, i, { type: 'Propose', v: named?.[0] ?? '', members });
 }
 
-function actionsForEvent(c: MultiPaxosConfig, i: string, s: MultiPaxosState, event: MultiPaxosEvent): Actions {
+function actionsForEvent(
+  c: MultiPaxosConfig,
+  i: string,
+  s: MultiPaxosState,
+  event: MultiPaxosEvent,
+): Actions {
   return match(event)
     .with({ type: 'Receive' }, ({ m }) => receive(c, i, s, m))
     .with({ type: 'ElectionTimeout' }, () => startBallotIf(c, i, () => mayRunForElection(c, i, s)))
@@ -151,41 +240,66 @@ function actionsForEvent(c: MultiPaxosConfig, i: string, s: MultiPaxosState, eve
         requestReadIndexes(c, i),
       ),
     )
-    .with({ type: 'ClientRequest' }, (request) => takeAndAdvance(c, i, { ...request, type: 'Propose' }))
+    .with({ type: 'ClientRequest' }, (request) =>
+      takeAndAdvance(c, i, { ...request, type: 'Propose' }),
+    )
     .with({ type: 'ClientRead' }, ({ r }) => read(c, i, r))
     .with({ type: 'TakeSnapshot' }, (input) => take(c, i, input))
     .with({ type: 'QuorumTimeout' }, ({ heard }) => take(c, i, { type: 'LoseQuorum', heard }))
     .with({ type: 'TransferLeadership' }, ({ j }) => take(c, i, { type: 'HandOver', j }))
-    .with({ type: 'AddLearner' }, { type: 'AddServer' }, { type: 'RemoveServer' }, { type: 'ChangeVoters' }, (change) =>
-      changeMembers(c, i, s, change),
+    .with(
+      { type: 'AddLearner' },
+      { type: 'AddServer' },
+      { type: 'RemoveServer' },
+      { type: 'ChangeVoters' },
+      (change) => changeMembers(c, i, s, change),
     )
     .exhaustive();
 }
 
-/** Proposes more of the reported votes again, and commits them at once if the leader is a quorum by itself. */
+/**
+ * Proposes more of the reported votes again, and commits them at once if the leader is a quorum by
+ * itself.
+ */
 function continueRecovery(c: MultiPaxosConfig, i: string): Actions {
-  return andThen(take(c, i, { type: 'GoOnProposing' }), andThen(take(c, i, { type: 'Commit' }), take(c, i, { type: 'Heartbeat' })));
+  return andThen(
+    take(c, i, { type: 'GoOnProposing' }),
+    andThen(take(c, i, { type: 'Commit' }), take(c, i, { type: 'Heartbeat' })),
+  );
 }
 
 /** A leader that has lost its vote hands over to a voter that is caught up, and steps down. */
 function retire(c: MultiPaxosConfig, i: string, s: MultiPaxosState): Actions {
   if (Retire(c, i, s) === undefined) return nothing;
   const j = Newest(c, s).voters.find((name) => s.reading.current?.includes(name));
-  return j === undefined ? nothing : inTurn(take(c, i, { type: 'HandOver', j }), take(c, i, { type: 'Retire' }));
+  return j === undefined
+    ? nothing
+    : inTurn(take(c, i, { type: 'HandOver', j }), take(c, i, { type: 'Retire' }));
 }
 
 /** Takes the actions that a membership change needs next, until none is enabled. */
 function advanceMembership(c: MultiPaxosConfig, i: string, run: Taken): Taken {
   const { state, taken } = run;
-  const asLeader = (): Actions => (state.best.length > 0 ? continueRecovery(c, i) : retire(c, i, state));
+  const asLeader = (): Actions =>
+    state.best.length > 0 ? continueRecovery(c, i) : retire(c, i, state);
   // Committing a change of voters ends the leader's ballot, so it starts the next one at once.
-  const next = state.phase === 'lead' ? asLeader() : startBallotIf(c, i, () => taken.at(-1)?.type === 'Commit');
+  const next =
+    state.phase === 'lead'
+      ? asLeader()
+      : startBallotIf(c, i, () => taken.at(-1)?.type === 'Commit');
   const after = next(run);
   return after === run ? run : advanceMembership(c, i, after);
 }
 
-/** Handles one event at replica i. The function is pure, and is defined for every state and event. */
-export function step(c: MultiPaxosConfig, i: string, state: MultiPaxosState, event: MultiPaxosEvent): Taken {
+/**
+ * Handles one event at replica i. The function is pure, and is defined for every state and event.
+ */
+export function step(
+  c: MultiPaxosConfig,
+  i: string,
+  state: MultiPaxosState,
+  event: MultiPaxosEvent,
+): Taken {
   const start: Taken = { state, send: none(), taken: none() };
   const run = actionsForEvent(c, i, state, event)(start);
   if (run === start) return run;
@@ -194,6 +308,11 @@ export function step(c: MultiPaxosConfig, i: string, state: MultiPaxosState, eve
 }
 
 /** The actions of the specification that an event leads to, in order. */
-export function plan(c: MultiPaxosConfig, i: string, state: MultiPaxosState, event: MultiPaxosEvent): readonly MultiPaxosInput[] {
+export function plan(
+  c: MultiPaxosConfig,
+  i: string,
+  state: MultiPaxosState,
+  event: MultiPaxosEvent,
+): readonly MultiPaxosInput[] {
   return step(c, i, state, event).taken;
 }

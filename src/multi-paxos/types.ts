@@ -1,8 +1,9 @@
 import type { List, Observed, System } from '../core/index.ts';
 
 /**
- * The data types of MultiPaxos, named as in spec/multi-paxos/MultiPaxos.tla. The table maps each variable of the specification to the code,
- * where `s` is an `ObservedMultiPaxos`. Sets are sorted arrays without duplicates.
+ * The data types of MultiPaxos, named as in spec/multi-paxos/MultiPaxos.tla. The table maps each
+ * variable of the specification to the code, where `s` is an `ObservedMultiPaxos`. Sets are sorted
+ * arrays without duplicates.
  *
  * | MultiPaxos.tla | code                      | difference in form                                 |
  * |----------------|---------------------------|----------------------------------------------------|
@@ -19,15 +20,18 @@ import type { List, Observed, System } from '../core/index.ts';
  * | `committed`    | `s.history.committed`     |                                                    |
  * | `asked`        | `s.history.asked`         |                                                    |
  *
- * Slots count from 1, as in the specification, so `votes[0]` is the vote in slot 1. Ballots also count from 1, and 0 means no ballot.
+ * Slots count from 1, as in the specification, so `votes[0]` is the vote in slot 1. Ballots also
+ * count from 1, and 0 means no ballot.
  *
- * With snapshots (MultiPaxosSnapshots.tla), a state also contains `snapshot`, and `votes` and `best` start after the snapshot's slot.
- * The variable `copies` corresponds to the `Snapshot` messages in `s.network`.
+ * With snapshots (MultiPaxosSnapshots.tla), a state also contains `snapshot`, and `votes` and
+ * `best` start after the snapshot's slot. The variable `copies` corresponds to the `Snapshot`
+ * messages in `s.network`.
  *
- * With membership changes (MultiPaxosMembers.tla), `current[i]` and `heard[i]` are stored in `s.processes[i].reading`, and each command in
- * `Change` has a `members` field.
+ * With membership changes (MultiPaxosMembers.tla), `current[i]` and `heard[i]` are stored in
+ * `s.processes[i].reading`, and each command in `Change` has a `members` field.
  *
- * The variables of MultiPaxosExtended.tla are optional fields of a state, except that `relayed[i]` is the field `from` of the pending reads.
+ * The variables of MultiPaxosExtended.tla are optional fields of a state, except that `relayed[i]`
+ * is the field `from` of the pending reads.
  */
 
 /** A ballot number. It encodes a round and the replica that owns the ballot. */
@@ -50,7 +54,10 @@ export type Entry =
   | {
       readonly type: 'value';
       readonly value: Value;
-      /** Present if the command is a membership change. The state machine does not execute such a command. */
+      /**
+       * Present if the command is a membership change. The state machine does not execute such a
+       * command.
+       */
       readonly members?: Members;
     }
   | { readonly type: 'noop'; readonly members?: undefined };
@@ -73,7 +80,9 @@ export interface Vote {
 export interface WaitingRead {
   readonly read: string;
   readonly index: Slot;
-  /** The follower that asked the leader for this read's index. Absent for the leader's own reads. */
+  /**
+   * The follower that asked the leader for this read's index. Absent for the leader's own reads.
+   */
   readonly from?: string;
 }
 
@@ -93,9 +102,15 @@ export interface Reading {
   readonly round: number;
   /** The replicas that confirmed in this round that they have seen no higher ballot. */
   readonly acks: readonly string[];
-  /** The replicas that have recently reported that they are caught up. Absent if there are none, or if `alpha` is not set. */
+  /**
+   * The replicas that have recently reported that they are caught up. Absent if there are none, or
+   * if `alpha` is not set.
+   */
   readonly current?: readonly string[];
-  /** The replicas in `current` that have reported since the leader's last commit. Absent if there are none. */
+  /**
+   * The replicas in `current` that have reported since the leader's last commit. Absent if there
+   * are none.
+   */
   readonly heard?: readonly string[];
 }
 
@@ -119,23 +134,43 @@ export interface MultiPaxosBounds {
 export interface MultiPaxosConfig {
   /** `Replica`: all known replicas. */
   readonly replicas: readonly string[];
-  /** `Order`: the initial replicas that may lead. They own the ballots in turn, so the list must be the same everywhere and never change. */
+  /**
+   * `Order`: the initial replicas that may lead. They own the ballots in turn, so the list must be
+   * the same everywhere and never change.
+   */
   readonly order: readonly string[];
-  /** `MaxEntries`: the most slots that a leader resends at once to a replica that is behind. Default: no limit. */
+  /**
+   * `MaxEntries`: the most slots that a leader resends at once to a replica that is behind.
+   * Default: no limit.
+   */
   readonly maxEntries?: number;
-  /** `AcceptSize`: how many replicas must accept a value before it is chosen. Default: a majority. */
+  /**
+   * `AcceptSize`: how many replicas must accept a value before it is chosen. Default: a majority.
+   */
   readonly acceptSize?: number;
-  /** `PrepareSize`: how many promises a leader needs. Default: `acceptSize`. The two sizes must add up to more than the number of replicas. */
+  /**
+   * `PrepareSize`: how many promises a leader needs. Default: `acceptSize`. The two sizes must add
+   * up to more than the number of replicas.
+   */
   readonly prepareSize?: number;
-  /** `Alpha`: a membership change in slot s takes effect in slot s + alpha. Without it, the membership is fixed. */
+  /**
+   * `Alpha`: a membership change in slot s takes effect in slot s + alpha. Without it, the
+   * membership is fixed.
+   */
   readonly alpha?: number;
   /** `FirstVoters`: the initial voters, if the membership can change. */
   readonly voters?: readonly string[];
-  /** `CheckQuorum`: a leader gives up its ballot when a `QuorumTimeout` says that it has heard from no quorum. Default: false. */
+  /**
+   * `CheckQuorum`: a leader gives up its ballot when a `QuorumTimeout` says that it has heard from
+   * no quorum. Default: false.
+   */
   readonly checkQuorum?: boolean;
   /** `FollowerReads`: a replica that follows a leader accepts reads. Default: false. */
   readonly followerReads?: boolean;
-  /** `ChunkSize`: the most commands of a snapshot in one message, at least 1. Default: a snapshot is sent in one piece. */
+  /**
+   * `ChunkSize`: the most commands of a snapshot in one message, at least 1. Default: a snapshot is
+   * sent in one piece.
+   */
   readonly chunkSize?: number;
   /** `MaxRetained`: how many slots a replica keeps in memory behind its snapshot. Default: 0. */
   readonly maxRetained?: number;
@@ -151,8 +186,9 @@ export interface MultiPaxosModelConfig extends MultiPaxosConfig {
 }
 
 /**
- * The state that survives a crash. Without `maxBal` and `votes`, a replica could break a promise, reuse a ballot or lose a chosen value.
- * Without `commit`, it would have to learn the whole log again.
+ * The state that survives a crash. Without `maxBal` and `votes`, a replica could break a promise,
+ * reuse a ballot or lose a chosen value. Without `commit`, it would have to learn the whole log
+ * again.
  */
 export interface MultiPaxosDurable {
   readonly maxBal: Ballot;
@@ -173,7 +209,10 @@ export interface MultiPaxosState extends MultiPaxosDurable {
   /** For each proposed slot after `commit`, the replicas that accepted the proposal. */
   readonly acks: readonly (readonly string[])[];
   readonly reading: Reading;
-  /** The reads for which this follower has no read index yet. This list and the next three are `undefined` while they are empty. */
+  /**
+   * The reads for which this follower has no read index yet. This list and the next three are
+   * `undefined` while they are empty.
+   */
   readonly asking?: readonly string[] | undefined;
   /** The reads that this replica answers once it has committed their index. */
   readonly waiting?: readonly WaitingRead[] | undefined;
@@ -228,7 +267,10 @@ export interface HeartbeatMsg {
   readonly round: number;
 }
 
-/** Confirms that the sender has seen no higher ballot. `missing` is the first committed slot that the sender lacks, or 0 if it is caught up. */
+/**
+ * Confirms that the sender has seen no higher ballot. `missing` is the first committed slot that
+ * the sender lacks, or 0 if it is caught up.
+ */
 export interface HeartbeatReply {
   readonly type: 'HeartbeatReply';
   readonly to: string;
@@ -331,7 +373,10 @@ export interface Cast {
 export interface MultiPaxosHistory {
   readonly cast: readonly Cast[];
   readonly committed: readonly Entry[];
-  /** For each read, the number of committed slots when it was requested, or -1 if it has not been requested yet. */
+  /**
+   * For each read, the number of committed slots when it was requested, or -1 if it has not been
+   * requested yet.
+   */
   readonly asked: Readonly<Record<string, number>>;
 }
 
@@ -340,9 +385,21 @@ export type MultiPaxosSystem = System<MultiPaxosState, MultiPaxosMessage>;
 /** A whole system with its history. This corresponds to one state of the specification. */
 export type ObservedMultiPaxos = Observed<MultiPaxosSystem, MultiPaxosHistory>;
 
-/** An input for one replica. `type` names an action of the specification, and the other fields are the action's parameters. */
+/**
+ * An input for one replica. `type` names an action of the specification, and the other fields are
+ * the action's parameters.
+ */
 export type MultiPaxosInput =
-  | { readonly type: 'Phase1a' | 'BecomeLeader' | 'Resend' | 'Commit' | 'Heartbeat' | 'StartReadRound' | 'AnswerReads' }
+  | {
+      readonly type:
+        | 'Phase1a'
+        | 'BecomeLeader'
+        | 'Resend'
+        | 'Commit'
+        | 'Heartbeat'
+        | 'StartReadRound'
+        | 'AnswerReads';
+    }
   | { readonly type: 'Propose'; readonly v: Value; readonly members?: Members }
   | { readonly type: 'ClientRead'; readonly r: string }
   /** `heard` lists the replicas that the leader has heard from during the last election timeout. */
@@ -354,13 +411,18 @@ export type MultiPaxosInput =
 
 /** The inputs that MultiPaxosSnapshots.tla adds. */
 export type SnapshotInput =
-  /** A server passes `machine`, a shorter list of commands that has the same effect as all executed commands. */
+  /**
+   * A server passes `machine`, a shorter list of commands that has the same effect as all executed
+   * commands.
+   */
   | { readonly type: 'TakeSnapshot'; readonly machine?: readonly Value[] }
   | { readonly type: 'SendSnapshot'; readonly m: Msg1a | HeartbeatReply }
   | { readonly type: 'InstallSnapshot'; readonly m: SnapshotMessage };
 
 /** The inputs that MultiPaxosMembers.tla adds. */
-export type MembersInput = { readonly type: 'GoOnProposing' | 'Retire' } | { readonly type: 'HandOver'; readonly j: string };
+export type MembersInput =
+  | { readonly type: 'GoOnProposing' | 'Retire' }
+  | { readonly type: 'HandOver'; readonly j: string };
 
 /** The inputs that MultiPaxosExtended.tla adds. */
 export type ExtendedInput =
@@ -382,7 +444,20 @@ export type Delivery =
   | { readonly type: 'HandleHeartbeatReply'; readonly m: HeartbeatReply }
   | Extract<SnapshotInput, { readonly type: 'InstallSnapshot' }>
   | { readonly type: 'Phase1a'; readonly m: HandOverMessage }
-  | Extract<ExtendedInput, { readonly type: 'HandleReadIndexRequest' | 'HandleReadIndexResponse' | 'SendChunk' | 'ReceiveChunk' }>;
+  | Extract<
+      ExtendedInput,
+      {
+        readonly type:
+          | 'HandleReadIndexRequest'
+          | 'HandleReadIndexResponse'
+          | 'SendChunk'
+          | 'ReceiveChunk';
+      }
+    >;
 
-/** An action of the whole system: an input for replica `i`, or a crash and restart of that replica. */
-export type MultiPaxosAction = ({ readonly i: string } & MultiPaxosInput) | { readonly type: 'Restart'; readonly i: string };
+/**
+ * An action of the whole system: an input for replica `i`, or a crash and restart of that replica.
+ */
+export type MultiPaxosAction =
+  | ({ readonly i: string } & MultiPaxosInput)
+  | { readonly type: 'Restart'; readonly i: string };

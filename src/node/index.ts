@@ -1,10 +1,22 @@
-/** Runs a replicated application in a process with its own disk and connections. Also exports the key-value store behind `lockstep node`. */
+/**
+ * Runs a replicated application in a process with its own disk and connections. Also exports the
+ * key-value store behind `lockstep node`.
+ */
 
 export type { NewVoters, Runnable } from '../replica/contract/runnable.ts';
 export { PROTOCOLS, type ProtocolName, withProtocol } from '../replica/protocols/index.ts';
 export type { Application, Loader, LogFormats } from './server/contract/application.ts';
 export { OptionError, type ServerOptions } from './server/contract/options.ts';
-export type { Change, FormatStatus, GroupStatus, Result, Server, SessionRequest, Settings, Status } from './server/contract/server.ts';
+export type {
+  Change,
+  FormatStatus,
+  GroupStatus,
+  Result,
+  Server,
+  SessionRequest,
+  Settings,
+  Status,
+} from './server/contract/server.ts';
 export { createServer } from './server/create-server.ts';
 export { StoreError } from './server/disk/identity.ts';
 export { type RunningServer, startServer } from './server/start.ts';

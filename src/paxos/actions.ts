@@ -18,9 +18,10 @@ import {
 } from './types.ts';
 
 /**
- * The actions of spec/paxos/Paxos.tla, with the same names and in the same order. Each guard is one early `return undefined`, and each
- * `EXCEPT` is one assignment in `produce`. An action that handles a message takes it as a parameter, and the caller checks that the message
- * is in flight. Section numbers refer to Leslie Lamport, "Paxos Made Simple" (2001).
+ * The actions of spec/paxos/Paxos.tla, with the same names and in the same order. Each guard is one
+ * early `return undefined`, and each `EXCEPT` is one assignment in `produce`. An action that
+ * handles a message takes it as a parameter, and the caller checks that the message is in flight.
+ * Section numbers refer to Leslie Lamport, "Paxos Made Simple" (2001).
  */
 
 type ProposerResult = Outcome<ProposerState, PaxosMessage>;
@@ -28,8 +29,8 @@ type AcceptorResult = Outcome<AcceptorState, PaxosMessage>;
 type LearnerResult = Outcome<LearnerState, PaxosMessage>;
 
 /**
- * Paxos!Phase1a, section 2.2, phase 1(a). The proposer starts one of its own ballots, higher than any that it started before. It discards
- * its promises, because they were for a lower ballot.
+ * Paxos!Phase1a, section 2.2, phase 1(a). The proposer starts one of its own ballots, higher than
+ * any that it started before. It discards its promises, because they were for a lower ballot.
  */
 export function Phase1a(c: PaxosConfig, p: string, s: ProposerState, b: Ballot): ProposerResult {
   if (c.owner[b] !== p) return undefined;
@@ -43,8 +44,8 @@ export function Phase1a(c: PaxosConfig, p: string, s: ProposerState, b: Ballot):
 }
 
 /**
- * Paxos!Phase1b, section 2.2, phase 1(b). If the ballot is the highest that it has seen, the acceptor promises to accept no lower one, and
- * reports its latest vote.
+ * Paxos!Phase1b, section 2.2, phase 1(b). If the ballot is the highest that it has seen, the
+ * acceptor promises to accept no lower one, and reports its latest vote.
  */
 export function Phase1b(a: string, s: AcceptorState, m: Msg1a): AcceptorResult {
   if (m.bal <= s.maxBal) return undefined;
@@ -60,8 +61,9 @@ function Promised(s: ProposerState): readonly string[] {
 }
 
 /**
- * Paxos!ReceivePromise, section 2.2, between the phases. A promise counts only for the ballot that is being prepared, because promises for
- * different ballots do not form a quorum. Once a quorum has promised, further promises are ignored.
+ * Paxos!ReceivePromise, section 2.2, between the phases. A promise counts only for the ballot that
+ * is being prepared, because promises for different ballots do not form a quorum. Once a quorum has
+ * promised, further promises are ignored.
  */
 export function ReceivePromise(c: PaxosConfig, s: ProposerState, m: Msg1b): ProposerResult {
   if (s.phase !== 'prepare') return undefined;
@@ -75,12 +77,15 @@ export function ReceivePromise(c: PaxosConfig, s: ProposerState, m: Msg1b): Prop
 
 /** Paxos!HighestVotes: the promises that report a vote at the highest reported ballot. */
 function HighestVotes(s: ProposerState): readonly Msg1b[] {
-  return s.promises.filter((m) => m.maxVBal !== NO_BALLOT && s.promises.every((n) => n.maxVBal <= m.maxVBal));
+  return s.promises.filter(
+    (m) => m.maxVBal !== NO_BALLOT && s.promises.every((n) => n.maxVBal <= m.maxVBal),
+  );
 }
 
 /**
- * Paxos!Proposable, section 2.2: the rule that makes Paxos safe. If any promise reports a vote, the proposer must propose the value with
- * the highest ballot, because it may have been chosen. Otherwise it may propose any of its inputs.
+ * Paxos!Proposable, section 2.2: the rule that makes Paxos safe. If any promise reports a vote, the
+ * proposer must propose the value with the highest ballot, because it may have been chosen.
+ * Otherwise it may propose any of its inputs.
  */
 function Proposable(c: PaxosConfig, p: string, s: ProposerState): readonly (Value | undefined)[] {
   const votes = HighestVotes(s);
@@ -88,8 +93,9 @@ function Proposable(c: PaxosConfig, p: string, s: ProposerState): readonly (Valu
 }
 
 /**
- * Paxos!Phase2a, section 2.2, phase 2(a). With promises from a quorum, the proposer asks the acceptors to accept a value. It then discards
- * the promises, because it must never propose a second value at the same ballot.
+ * Paxos!Phase2a, section 2.2, phase 2(a). With promises from a quorum, the proposer asks the
+ * acceptors to accept a value. It then discards the promises, because it must never propose a
+ * second value at the same ballot.
  */
 export function Phase2a(c: PaxosConfig, p: string, s: ProposerState, v: Value): ProposerResult {
   if (!HasPrepareQuorum(c, Promised(s))) return undefined;
@@ -102,8 +108,8 @@ export function Phase2a(c: PaxosConfig, p: string, s: ProposerState, v: Value): 
 }
 
 /**
- * Paxos!Phase2b, section 2.2, phase 2(b). The acceptor accepts unless it has promised a higher ballot. It also raises `maxBal`, so that it
- * accepts no lower ballot afterwards.
+ * Paxos!Phase2b, section 2.2, phase 2(b). The acceptor accepts unless it has promised a higher
+ * ballot. It also raises `maxBal`, so that it accepts no lower ballot afterwards.
  */
 export function Phase2b(a: string, s: AcceptorState, m: Msg2a): AcceptorResult {
   if (m.bal < s.maxBal) return undefined;
@@ -116,10 +122,16 @@ export function Phase2b(a: string, s: AcceptorState, m: Msg2a): AcceptorResult {
 }
 
 /**
- * Paxos!Learn, section 2.3. The learner learns v once a quorum has accepted it at ballot b. `heard` contains all messages that have reached
- * the learner, and only acceptances of v at b count.
+ * Paxos!Learn, section 2.3. The learner learns v once a quorum has accepted it at ballot b. `heard`
+ * contains all messages that have reached the learner, and only acceptances of v at b count.
  */
-export function Learn(c: PaxosConfig, s: LearnerState, heard: readonly PaxosMessage[], b: Ballot, v: Value): LearnerResult {
+export function Learn(
+  c: PaxosConfig,
+  s: LearnerState,
+  heard: readonly PaxosMessage[],
+  b: Ballot,
+  v: Value,
+): LearnerResult {
   if (!HasQuorum(c, AcceptedBy(heard, b, v))) return undefined;
   const state = produce(s, (next) => {
     next.learned = v;
@@ -128,19 +140,25 @@ export function Learn(c: PaxosConfig, s: LearnerState, heard: readonly PaxosMess
 }
 
 /**
- * Paxos!RestartProposer, section 2.5. The proposer remembers only its highest ballot. It abandons that ballot, because it no longer knows
- * whether it has already proposed a value in it.
+ * Paxos!RestartProposer, section 2.5. The proposer remembers only its highest ballot. It abandons
+ * that ballot, because it no longer knows whether it has already proposed a value in it.
  */
 export function RestartProposer(d: ProposerDurable): ProposerState {
   return { role: 'proposer', bal: d.bal, phase: 'idle', promises: none() };
 }
 
-/** Paxos!RestartAcceptor, section 2.5. The acceptor's whole state is durable, so a restart changes nothing. */
+/**
+ * Paxos!RestartAcceptor, section 2.5. The acceptor's whole state is durable, so a restart changes
+ * nothing.
+ */
 export function RestartAcceptor(d: AcceptorDurable): AcceptorState {
   return d;
 }
 
-/** Paxos!RestartLearner, section 2.3. The learner forgets the value, and can learn it from the acceptors again. */
+/**
+ * Paxos!RestartLearner, section 2.3. The learner forgets the value, and can learn it from the
+ * acceptors again.
+ */
 export function RestartLearner(): LearnerState {
   return { role: 'learner', learned: undefined };
 }

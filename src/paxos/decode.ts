@@ -10,8 +10,8 @@ import {
 } from './types.ts';
 
 /**
- * Decoders for untrusted data, such as the result of `JSON.parse`. A decoder returns a copy that shares nothing with its input, or
- * `undefined` if a field is missing, unknown or invalid.
+ * Decoders for untrusted data, such as the result of `JSON.parse`. A decoder returns a copy that
+ * shares nothing with its input, or `undefined` if a field is missing, unknown or invalid.
  */
 
 const { either, index, is, maybe, name, object, omittable, tagged, text, where } = read;
@@ -19,16 +19,24 @@ const { either, index, is, maybe, name, object, omittable, tagged, text, where }
 const ballotOrNone: Reader<Ballot> = (x) => (x === NO_BALLOT ? NO_BALLOT : index(x));
 const lastVote = { maxVBal: ballotOrNone, maxVal: maybe(text) };
 
-/** An acceptor has a value if and only if it has voted. Without this check, a lost `maxVal` would look like one that JSON omitted. */
+/**
+ * An acceptor has a value if and only if it has voted. Without this check, a lost `maxVal` would
+ * look like one that JSON omitted.
+ */
 function isWholeVote(vote: Pick<AcceptorDurable, 'maxVBal' | 'maxVal'>): boolean {
   return (vote.maxVBal === NO_BALLOT) === (vote.maxVal === undefined);
 }
 
-const acceptor = object<AcceptorDurable>({ role: is('acceptor'), maxBal: ballotOrNone, ...lastVote });
+const acceptor = object<AcceptorDurable>({
+  role: is('acceptor'),
+  maxBal: ballotOrNone,
+  ...lastVote,
+});
 
 /**
- * Checks and copies the result of `protocol.durable`, either as it is or after JSON or `structuredClone`. Pass the copy to
- * `protocol.restart`. Returns `undefined` if the data is not a valid durable state.
+ * Checks and copies the result of `protocol.durable`, either as it is or after JSON or
+ * `structuredClone`. Pass the copy to `protocol.restart`. Returns `undefined` if the data is not a
+ * valid durable state.
  */
 export const decodeDurable: Reader<PaxosDurable> = either<PaxosDurable>(
   object<ProposerDurable>({ role: is('proposer'), bal: ballotOrNone }),
@@ -44,7 +52,10 @@ const message = tagged<PaxosMessage>({
 });
 
 /**
- * Checks and copies a message, either as it was sent or after JSON or `structuredClone`. Returns `undefined` if the data is not a valid
- * message.
+ * Checks and copies a message, either as it was sent or after JSON or `structuredClone`. Returns
+ * `undefined` if the data is not a valid message.
  */
-export const decode: Reader<PaxosMessage> = where(either(message, omittable('maxVal', message)), (m) => m.type !== '1b' || isWholeVote(m));
+export const decode: Reader<PaxosMessage> = where(
+  either(message, omittable('maxVal', message)),
+  (m) => m.type !== '1b' || isWholeVote(m),
+);

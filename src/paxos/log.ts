@@ -1,6 +1,9 @@
 import type { Ballot, PaxosConfig, PaxosMessage, Value } from './types.ts';
 
-/** The operators of Paxos.tla on quorums, which the actions and the invariants share. Paxos decides one value, so it has no log. */
+/**
+ * The operators of Paxos.tla on quorums, which the actions and the invariants share. Paxos decides
+ * one value, so it has no log.
+ */
 
 /** Paxos!HasQuorum: whether `S` contains a quorum that can choose a value. */
 export function HasQuorum(c: PaxosConfig, S: readonly string[]): boolean {
@@ -13,8 +16,8 @@ export function HasPrepareQuorum(c: PaxosConfig, S: readonly string[]): boolean 
 }
 
 /**
- * Paxos!AcceptedBy: the acceptors that reported accepting v at ballot b. Votes for the same value at different ballots do not form a
- * quorum.
+ * Paxos!AcceptedBy: the acceptors that reported accepting v at ballot b. Votes for the same value
+ * at different ballots do not form a quorum.
  */
 export function AcceptedBy(heard: readonly PaxosMessage[], b: Ballot, v: Value): readonly string[] {
   const result: string[] = [];

@@ -1,28 +1,67 @@
 import { match } from 'ts-pattern';
 import type { Outcome, Protocol } from '../core/index.ts';
-import { Learn, Phase1a, Phase1b, Phase2a, Phase2b, ReceivePromise, RestartAcceptor, RestartLearner, RestartProposer } from './actions.ts';
-import { NO_BALLOT, type PaxosDurable, type PaxosInput, type PaxosMessage, type PaxosModelConfig, type PaxosState } from './types.ts';
+import {
+  Learn,
+  Phase1a,
+  Phase1b,
+  Phase2a,
+  Phase2b,
+  ReceivePromise,
+  RestartAcceptor,
+  RestartLearner,
+  RestartProposer,
+} from './actions.ts';
+import {
+  NO_BALLOT,
+  type PaxosDurable,
+  type PaxosInput,
+  type PaxosMessage,
+  type PaxosModelConfig,
+  type PaxosState,
+} from './types.ts';
 
 /** Paxos!Init for one process, which has not started, promised, accepted or learned anything. */
 export function init(c: PaxosModelConfig, self: string): PaxosState {
   if (c.proposers.includes(self)) return RestartProposer({ role: 'proposer', bal: NO_BALLOT });
-  if (c.acceptors.includes(self)) return RestartAcceptor({ role: 'acceptor', maxBal: NO_BALLOT, maxVBal: NO_BALLOT, maxVal: undefined });
+  if (c.acceptors.includes(self))
+    return RestartAcceptor({
+      role: 'acceptor',
+      maxBal: NO_BALLOT,
+      maxVBal: NO_BALLOT,
+      maxVal: undefined,
+    });
   return RestartLearner();
 }
 
 /** Applies one action to a process. An input for another role is not enabled. */
-export function step(c: PaxosModelConfig, self: string, s: PaxosState, input: PaxosInput): Outcome<PaxosState, PaxosMessage> {
+export function step(
+  c: PaxosModelConfig,
+  self: string,
+  s: PaxosState,
+  input: PaxosInput,
+): Outcome<PaxosState, PaxosMessage> {
   return match(input)
-    .with({ type: 'Phase1a' }, ({ b }) => (s.role === 'proposer' ? Phase1a(c, self, s, b) : undefined))
+    .with({ type: 'Phase1a' }, ({ b }) =>
+      s.role === 'proposer' ? Phase1a(c, self, s, b) : undefined,
+    )
     .with({ type: 'Phase1b' }, ({ m }) => (s.role === 'acceptor' ? Phase1b(self, s, m) : undefined))
-    .with({ type: 'ReceivePromise' }, ({ m }) => (s.role === 'proposer' ? ReceivePromise(c, s, m) : undefined))
-    .with({ type: 'Phase2a' }, ({ v }) => (s.role === 'proposer' ? Phase2a(c, self, s, v) : undefined))
+    .with({ type: 'ReceivePromise' }, ({ m }) =>
+      s.role === 'proposer' ? ReceivePromise(c, s, m) : undefined,
+    )
+    .with({ type: 'Phase2a' }, ({ v }) =>
+      s.role === 'proposer' ? Phase2a(c, self, s, v) : undefined,
+    )
     .with({ type: 'Phase2b' }, ({ m }) => (s.role === 'acceptor' ? Phase2b(self, s, m) : undefined))
-    .with({ type: 'Learn' }, ({ heard, b, v }) => (s.role === 'learner' ? Learn(c, s, heard, b, v) : undefined))
+    .with({ type: 'Learn' }, ({ heard, b, v }) =>
+      s.role === 'learner' ? Learn(c, s, heard, b, v) : undefined,
+    )
     .exhaustive();
 }
 
-/** The variables that must be on disk before the messages of a step are sent. `decodeDurable` accepts the result, also after JSON. */
+/**
+ * The variables that must be on disk before the messages of a step are sent. `decodeDurable`
+ * accepts the result, also after JSON.
+ */
 export function durable(s: PaxosState): PaxosDurable {
   return match(s)
     .with({ role: 'proposer' }, ({ role, bal }) => ({ role, bal }))
@@ -41,4 +80,10 @@ export function restart(_: PaxosModelConfig, __: string, d: PaxosDurable): Paxos
 }
 
 /** Paxos as a `Protocol`, for drivers and model checkers. */
-export const protocol: Protocol<PaxosModelConfig, PaxosState, PaxosInput, PaxosMessage, PaxosDurable> = { init, step, durable, restart };
+export const protocol: Protocol<
+  PaxosModelConfig,
+  PaxosState,
+  PaxosInput,
+  PaxosMessage,
+  PaxosDurable
+> = { init, step, durable, restart };

@@ -1,8 +1,8 @@
 import type { System } from '../core/index.ts';
 
 /**
- * The data types of Paxos, named as in spec/paxos/Paxos.tla. The table maps each variable of the specification to the code, where `s` is a
- * `PaxosSystem`.
+ * The data types of Paxos, named as in spec/paxos/Paxos.tla. The table maps each variable of the
+ * specification to the code, where `s` is a `PaxosSystem`.
  *
  * | Paxos.tla     | code                      | difference in form                         |
  * |---------------|---------------------------|--------------------------------------------|
@@ -15,7 +15,8 @@ import type { System } from '../core/index.ts';
  * | `learned[l]`  | `s.processes[l].learned`  | `None` is `undefined`                      |
  * | `msgs`        | `s.network`               | a set is a sorted array without duplicates |
  *
- * Messages have the same fields as in the specification, and its constants are in the configuration. Process names and values are strings.
+ * Messages have the same fields as in the specification, and its constants are in the
+ * configuration. Process names and values are strings.
  */
 
 /** A proposal number. `NO_BALLOT` is lower than every ballot. */
@@ -29,7 +30,10 @@ export const NO_BALLOT: Ballot = -1;
 
 /** The constants that the protocol itself uses. */
 export interface PaxosConfig {
-  /** `Quorum`: the sets of acceptors that can choose a value. Each one must intersect every prepare quorum. */
+  /**
+   * `Quorum`: the sets of acceptors that can choose a value. Each one must intersect every prepare
+   * quorum.
+   */
   readonly quorums: readonly (readonly string[])[];
   /** `PrepareQuorum`: the sets of acceptors whose promises allow a proposal. Default: `quorums`. */
   readonly prepareQuorums?: readonly (readonly string[])[];
@@ -54,7 +58,10 @@ export interface Msg1a {
   readonly bal: Ballot;
 }
 
-/** The response to a prepare request, section 2.2, phase 1(b): a promise, and the highest proposal accepted so far. */
+/**
+ * The response to a prepare request, section 2.2, phase 1(b): a promise, and the highest proposal
+ * accepted so far.
+ */
 export interface Msg1b {
   readonly type: '1b';
   readonly acc: string;
@@ -87,7 +94,10 @@ export interface ProposerDurable {
   readonly bal: Ballot;
 }
 
-/** An acceptor stores its whole state. Otherwise a crash could make it break a promise or lose a chosen value. */
+/**
+ * An acceptor stores its whole state. Otherwise a crash could make it break a promise or lose a
+ * chosen value.
+ */
 export interface AcceptorDurable {
   readonly role: 'acceptor';
   readonly maxBal: Ballot;
@@ -125,9 +135,16 @@ export type PaxosInput =
   | { readonly type: 'ReceivePromise'; readonly m: Msg1b }
   | { readonly type: 'Phase2a'; readonly v: Value }
   | { readonly type: 'Phase2b'; readonly m: Msg2a }
-  | { readonly type: 'Learn'; readonly heard: readonly PaxosMessage[]; readonly b: Ballot; readonly v: Value };
+  | {
+      readonly type: 'Learn';
+      readonly heard: readonly PaxosMessage[];
+      readonly b: Ballot;
+      readonly v: Value;
+    };
 
-/** An action of the whole system, with the name and the parameters that it has in the specification. */
+/**
+ * An action of the whole system, with the name and the parameters that it has in the specification.
+ */
 export type PaxosAction =
   | { readonly type: 'Phase1a'; readonly p: string; readonly b: Ballot }
   | { readonly type: 'Phase1b'; readonly a: string; readonly b: Ballot }

@@ -1,13 +1,29 @@
 /**
- * The actions of spec/pull-raft/PullRaft.tla, one function each, with the same names and in the same order. Each guard is an early `return
- * undefined`, in the order of the conjuncts. An action that handles a message takes it as a parameter, and the caller checks that the
- * message is addressed to this member. The extensions other than cursors are in leadership.ts, reads.ts, snapshots.ts and members.ts.
+ * The actions of spec/pull-raft/PullRaft.tla, one function each, with the same names and in the
+ * same order. Each guard is an early `return undefined`, in the order of the conjuncts. An action
+ * that handles a message takes it as a parameter, and the caller checks that the message is
+ * addressed to this member. The extensions other than cursors are in leadership.ts, reads.ts,
+ * snapshots.ts and members.ts.
  *
- * "The paper" is Siyuan Zhou and Shuai Mu, "Fault-Tolerant Replication with Pull-Based Consensus in MongoDB" (NSDI 2021). SERVER numbers
- * are tickets in MongoDB's tracker. "Raft" is Diego Ongaro and John Ousterhout, "In Search of an Understandable Consensus Algorithm"
- * (extended version, 2014). "Thesis" is Diego Ongaro, "Consensus: Bridging Theory and Practice" (2014).
+ * "The paper" is Siyuan Zhou and Shuai Mu, "Fault-Tolerant Replication with Pull-Based Consensus in
+ * MongoDB" (NSDI 2021). SERVER numbers are tickets in MongoDB's tracker. "Raft" is Diego Ongaro and
+ * John Ousterhout, "In Search of an Understandable Consensus Algorithm" (extended version, 2014).
+ * "Thesis" is Diego Ongaro, "Consensus: Bridging Theory and Practice" (2014).
  */
-import { append, castDraft, except, insert, mapOf, none, produce, type Step, same, spliced, update, within } from '../core/index.ts';
+import {
+  append,
+  castDraft,
+  except,
+  insert,
+  mapOf,
+  none,
+  produce,
+  type Step,
+  same,
+  spliced,
+  update,
+  within,
+} from '../core/index.ts';
 import {
   Agrees,
   Allowed,
@@ -62,8 +78,9 @@ import type {
 export const NoReading: Reading = { queue: none(), batch: none(), round: 0, acks: none() };
 
 /**
- * PullRaft!UpdateTerm, Raft section 5.1, and SERVER-22136. A member that sees a higher term adopts it and becomes a secondary. The message
- * is handled afterwards, so a report with a newer term deposes a primary before the primary can count it.
+ * PullRaft!UpdateTerm, Raft section 5.1, and SERVER-22136. A member that sees a higher term adopts
+ * it and becomes a secondary. The message is handled afterwards, so a report with a newer term
+ * deposes a primary before the primary can count it.
  */
 export function UpdateTerm(s: PullRaftState, t: Term): PullRaftOutcome {
   if (t <= s.currentTerm) return undefined;
@@ -80,26 +97,52 @@ export function UpdateTerm(s: PullRaftState, t: Term): PullRaftOutcome {
 
 // Elections follow Raft, section 5.2.
 
-/** PullRaft!MayStand: any voter may run for election, unless the bounds of a model exclude it from the next term. */
+/**
+ * PullRaft!MayStand: any voter may run for election, unless the bounds of a model exclude it from
+ * the next term.
+ */
 export function MayStand(c: PullRaftConfig, i: string, s: PullRaftState): boolean {
-  return c.voters.includes(i) && (c.bounds === undefined || within(c.bounds.electable[s.currentTerm] ?? none(), i));
+  return (
+    c.voters.includes(i) &&
+    (c.bounds === undefined || within(c.bounds.electable[s.currentTerm] ?? none(), i))
+  );
 }
 
-/** The vote requests that candidate i sends to the other voters. `s` is its state after the action. */
-function askForVotes(c: PullRaftConfig, i: string, s: PullRaftState, dryRun: boolean): readonly PullRaftMessage[] {
+/**
+ * The vote requests that candidate i sends to the other voters. `s` is its state after the action.
+ */
+function askForVotes(
+  c: PullRaftConfig,
+  i: string,
+  s: PullRaftState,
+  dryRun: boolean,
+): readonly PullRaftMessage[] {
   return c.voters.filter((j) => j !== i).map((j) => requestVoteRequest(i, s, j, dryRun));
 }
 
-/** PullRaft!StartElection: the member becomes a candidate in the next term, votes for itself, and asks the others. */
-export function StartElection(c: PullRaftConfig, i: string, s: PullRaftState): Step<PullRaftState, PullRaftMessage> {
-  const state: PullRaftState = { ...s, currentTerm: s.currentTerm + 1, votedFor: i, state: 'Candidate', votesGranted: [i] };
+/**
+ * PullRaft!StartElection: the member becomes a candidate in the next term, votes for itself, and
+ * asks the others.
+ */
+export function StartElection(
+  c: PullRaftConfig,
+  i: string,
+  s: PullRaftState,
+): Step<PullRaftState, PullRaftMessage> {
+  const state: PullRaftState = {
+    ...s,
+    currentTerm: s.currentTerm + 1,
+    votedFor: i,
+    state: 'Candidate',
+    votesGranted: [i],
+  };
   return { state, send: askForVotes(c, i, state, false) };
 }
 
 /**
- * PullRaft!Timeout, Raft section 5.2, and thesis 9.6. The member has not heard from a primary for a while, so it runs for election. In a
- * dry run it first asks whether it would win, without raising its term, so that a member that was cut off does not depose the primary when
- * it returns.
+ * PullRaft!Timeout, Raft section 5.2, and thesis 9.6. The member has not heard from a primary for a
+ * while, so it runs for election. In a dry run it first asks whether it would win, without raising
+ * its term, so that a member that was cut off does not depose the primary when it returns.
  */
 export function Timeout(c: PullRaftConfig, i: string, s: PullRaftState): PullRaftOutcome {
   if (!MayStand(c, i, s)) return undefined;
@@ -110,10 +153,15 @@ export function Timeout(c: PullRaftConfig, i: string, s: PullRaftState): PullRaf
 }
 
 /**
- * PullRaft!HandleRequestVoteRequest, Raft sections 5.2 and 5.4.1. A member grants one vote per term, to a candidate whose log and
- * configuration are at least as new as its own. A vote in a dry run is not recorded.
+ * PullRaft!HandleRequestVoteRequest, Raft sections 5.2 and 5.4.1. A member grants one vote per
+ * term, to a candidate whose log and configuration are at least as new as its own. A vote in a dry
+ * run is not recorded.
  */
-export function HandleRequestVoteRequest(i: string, s: PullRaftState, m: RequestVoteRequest): PullRaftOutcome {
+export function HandleRequestVoteRequest(
+  i: string,
+  s: PullRaftState,
+  m: RequestVoteRequest,
+): PullRaftOutcome {
   if (m.term > s.currentTerm) return undefined;
   const isFree = m.dryRun || s.votedFor === undefined || s.votedFor === m.from;
   const mayVote = isFree && !NewerConfig(Id(s.config), Id(m.config));
@@ -123,10 +171,13 @@ export function HandleRequestVoteRequest(i: string, s: PullRaftState, m: Request
 }
 
 /**
- * PullRaft!HandleRequestVoteResponse, Raft section 5.2. A candidate counts a vote only in the term in which it was granted. Votes from a
- * dry run count only in a dry run.
+ * PullRaft!HandleRequestVoteResponse, Raft section 5.2. A candidate counts a vote only in the term
+ * in which it was granted. Votes from a dry run count only in a dry run.
  */
-export function HandleRequestVoteResponse(s: PullRaftState, m: RequestVoteResponse): PullRaftOutcome {
+export function HandleRequestVoteResponse(
+  s: PullRaftState,
+  m: RequestVoteResponse,
+): PullRaftOutcome {
   if (m.term !== s.currentTerm) return undefined;
   if (s.state !== (m.dryRun ? 'DryRunCandidate' : 'Candidate')) return undefined;
   if (!m.voteGranted) return undefined;
@@ -134,25 +185,33 @@ export function HandleRequestVoteResponse(s: PullRaftState, m: RequestVoteRespon
 }
 
 /**
- * PullRaft!BecomePrimary, Raft section 5.2, and the paper. A candidate with a majority of the votes becomes primary. It keeps its sync
- * source so that it can catch up, and forgets the other members' positions because they are from older terms.
+ * PullRaft!BecomePrimary, Raft section 5.2, and the paper. A candidate with a majority of the votes
+ * becomes primary. It keeps its sync source so that it can catch up, and forgets the other members'
+ * positions because they are from older terms.
  */
 export function BecomePrimary(c: PullRaftConfig, s: PullRaftState): PullRaftOutcome {
   if (s.state !== 'Candidate') return undefined;
   if (!IsQuorum(c, s.votesGranted)) return undefined;
-  return { state: { ...s, state: 'Primary', votesGranted: none(), lastPosition: NoPositions(c) }, send: none() };
+  return {
+    state: { ...s, state: 'Primary', votesGranted: none(), lastPosition: NoPositions(c) },
+    send: none(),
+  };
 }
 
 // Writing.
 
 /**
- * PullRaft!WriteFirstEntry, the paper, and Raft section 8. The primary ends its catch-up and stops pulling. It writes a no-op, because it
- * must commit an entry of its own term before it knows which entries are committed.
+ * PullRaft!WriteFirstEntry, the paper, and Raft section 8. The primary ends its catch-up and stops
+ * pulling. It writes a no-op, because it must commit an entry of its own term before it knows which
+ * entries are committed.
  */
 export function WriteFirstEntry(s: PullRaftState): PullRaftOutcome {
   if (s.state !== 'Primary') return undefined;
   if (LastTerm(s) === s.currentTerm) return undefined;
-  return { state: { ...s, log: append(s.log, { term: s.currentTerm }), syncSource: undefined, cursor: -1 }, send: none() };
+  return {
+    state: { ...s, log: append(s.log, { term: s.currentTerm }), syncSource: undefined, cursor: -1 },
+    send: none(),
+  };
 }
 
 /** PullRaft!ClientRequest, Raft section 5.3. The primary appends a client's command to its log. */
@@ -165,10 +224,15 @@ export function ClientRequest(c: PullRaftConfig, s: PullRaftState, v: Value): Pu
 // Pulling. Any member may ask any other for the entries that follow its own log.
 
 /**
- * PullRaft!ChooseSyncSource, the paper. The member chooses j as its sync source. Any choice is allowed, because safety must not depend on
- * it. A primary that accepts writes has no sync source.
+ * PullRaft!ChooseSyncSource, the paper. The member chooses j as its sync source. Any choice is
+ * allowed, because safety must not depend on it. A primary that accepts writes has no sync source.
  */
-export function ChooseSyncSource(c: PullRaftConfig, i: string, s: PullRaftState, j: string): PullRaftOutcome {
+export function ChooseSyncSource(
+  c: PullRaftConfig,
+  i: string,
+  s: PullRaftState,
+  j: string,
+): PullRaftOutcome {
   if (Writable(s)) return undefined;
   if (j === i || !within(c.bounds?.syncFrom[i], j)) return undefined;
   if (s.syncSource === j) return undefined;
@@ -176,8 +240,8 @@ export function ChooseSyncSource(c: PullRaftConfig, i: string, s: PullRaftState,
 }
 
 /**
- * PullRaft!PullEntries, the paper. The member asks its sync source for entries, starting at the index of its own last entry. It will
- * compare the first entry of the response and append the rest.
+ * PullRaft!PullEntries, the paper. The member asks its sync source for entries, starting at the
+ * index of its own last entry. It will compare the first entry of the response and append the rest.
  */
 export function PullEntries(i: string, s: PullRaftState): PullRaftOutcome {
   if (s.syncSource === undefined) return undefined;
@@ -185,18 +249,28 @@ export function PullEntries(i: string, s: PullRaftState): PullRaftOutcome {
 }
 
 /**
- * PullRaft!HandlePullEntriesRequest, the paper, and PullRaftInitialSync!SyncHandlePullEntriesRequest. A member answers every query,
- * regardless of terms and roles. It sends its snapshot if it has compacted the requested entries.
+ * PullRaft!HandlePullEntriesRequest, the paper, and
+ * PullRaftInitialSync!SyncHandlePullEntriesRequest. A member answers every query, regardless of
+ * terms and roles. It sends its snapshot if it has compacted the requested entries.
  */
-export function HandlePullEntriesRequest(c: PullRaftConfig, i: string, s: PullRaftState, m: PullEntriesRequest): PullRaftOutcome {
+export function HandlePullEntriesRequest(
+  c: PullRaftConfig,
+  i: string,
+  s: PullRaftState,
+  m: PullEntriesRequest,
+): PullRaftOutcome {
   return { state: s, send: [pullEntriesResponse(c, i, s, m.from, m.index, m.exclusive)] };
 }
 
 /**
- * PullRaft!HandlePullEntriesResponse, the paper. The logs match, so the member appends the new entries and learns its source's commit
- * point.
+ * PullRaft!HandlePullEntriesResponse, the paper. The logs match, so the member appends the new
+ * entries and learns its source's commit point.
  */
-export function HandlePullEntriesResponse(c: PullRaftConfig, s: PullRaftState, m: PullEntriesResponse): PullRaftOutcome {
+export function HandlePullEntriesResponse(
+  c: PullRaftConfig,
+  s: PullRaftState,
+  m: PullEntriesResponse,
+): PullRaftOutcome {
   if (!Current(c, s, m)) return undefined;
   if (!Allowed(c, m)) return undefined;
   if (!Agrees(s, m)) return undefined;
@@ -207,11 +281,16 @@ export function HandlePullEntriesResponse(c: PullRaftConfig, s: PullRaftState, m
 }
 
 /**
- * PullRaft!Rollback, the paper, and SERVER-27403 and SERVER-54374. The logs diverge and the source's log is newer, so the member removes
- * its last entry. It also leaves its source and abandons any election, and it does not learn a commit point. The action repeats until the
- * logs match. A primary never rolls back.
+ * PullRaft!Rollback, the paper, and SERVER-27403 and SERVER-54374. The logs diverge and the
+ * source's log is newer, so the member removes its last entry. It also leaves its source and
+ * abandons any election, and it does not learn a commit point. The action repeats until the logs
+ * match. A primary never rolls back.
  */
-export function Rollback(c: PullRaftConfig, s: PullRaftState, m: PullEntriesResponse): PullRaftOutcome {
+export function Rollback(
+  c: PullRaftConfig,
+  s: PullRaftState,
+  m: PullEntriesResponse,
+): PullRaftOutcome {
   if (!Current(c, s, m)) return undefined;
   if (!Allowed(c, m)) return undefined;
   if (m.exclusive) return undefined;
@@ -230,8 +309,16 @@ export function Rollback(c: PullRaftConfig, s: PullRaftState, m: PullEntriesResp
   return { state, send: none() };
 }
 
-/** PullRaft!LeaveSyncSource, the paper, and SERVER-27403. The member leaves a sync source that is of no use to it. */
-export function LeaveSyncSource(c: PullRaftConfig, i: string, s: PullRaftState, m: PullEntriesResponse): PullRaftOutcome {
+/**
+ * PullRaft!LeaveSyncSource, the paper, and SERVER-27403. The member leaves a sync source that is of
+ * no use to it.
+ */
+export function LeaveSyncSource(
+  c: PullRaftConfig,
+  i: string,
+  s: PullRaftState,
+  m: PullEntriesResponse,
+): PullRaftOutcome {
   if (!Current(c, s, m)) return undefined;
   if (!Useless(c, i, s, m)) return undefined;
   return { state: { ...s, syncSource: undefined, cursor: -1 }, send: none() };
@@ -240,8 +327,8 @@ export function LeaveSyncSource(c: PullRaftConfig, i: string, s: PullRaftState, 
 // Positions and the commit point.
 
 /**
- * PullRaft!UpdatePosition, the paper. The member reports its own position to its sync source, and forwards the positions that other
- * members have reported to it.
+ * PullRaft!UpdatePosition, the paper. The member reports its own position to its sync source, and
+ * forwards the positions that other members have reported to it.
  */
 export function UpdatePosition(c: PullRaftConfig, i: string, s: PullRaftState): PullRaftOutcome {
   if (s.syncSource === undefined) return undefined;
@@ -249,10 +336,16 @@ export function UpdatePosition(c: PullRaftConfig, i: string, s: PullRaftState): 
 }
 
 /**
- * PullRaft!HandleUpdatePositionRequest, the paper, and SERVER-22136. The member keeps the newest known position of every other member. A
- * report with a newer term waits for UpdateTerm, so the member adopts that term before it forwards or counts the positions.
+ * PullRaft!HandleUpdatePositionRequest, the paper, and SERVER-22136. The member keeps the newest
+ * known position of every other member. A report with a newer term waits for UpdateTerm, so the
+ * member adopts that term before it forwards or counts the positions.
  */
-export function HandleUpdatePositionRequest(c: PullRaftConfig, i: string, s: PullRaftState, m: UpdatePositionRequest): PullRaftOutcome {
+export function HandleUpdatePositionRequest(
+  c: PullRaftConfig,
+  i: string,
+  s: PullRaftState,
+  m: UpdatePositionRequest,
+): PullRaftOutcome {
   if (m.term > s.currentTerm) return undefined;
   const merged = mapOf(c.servers, (k) => {
     const known = s.lastPosition[k] ?? NoPosition;
@@ -262,8 +355,9 @@ export function HandleUpdatePositionRequest(c: PullRaftConfig, i: string, s: Pul
 }
 
 /**
- * The maximum of PullRaft!Committable: the highest uncommitted index that a majority has reported. Only entries of the primary's own term
- * are committed by counting. Earlier entries are committed with them.
+ * The maximum of PullRaft!Committable: the highest uncommitted index that a majority has reported.
+ * Only entries of the primary's own term are committed by counting. Earlier entries are committed
+ * with them.
  */
 function Committable(c: PullRaftConfig, i: string, s: PullRaftState): Index | undefined {
   for (let n = LastIndex(s); n > s.commitPoint.index; n--) {
@@ -272,8 +366,15 @@ function Committable(c: PullRaftConfig, i: string, s: PullRaftState): Index | un
   return undefined;
 }
 
-/** PullRaft!AdvanceCommitPoint, the paper, and Raft section 5.4.2. The primary commits the entries that a majority has reported. */
-export function AdvanceCommitPoint(c: PullRaftConfig, i: string, s: PullRaftState): PullRaftOutcome {
+/**
+ * PullRaft!AdvanceCommitPoint, the paper, and Raft section 5.4.2. The primary commits the entries
+ * that a majority has reported.
+ */
+export function AdvanceCommitPoint(
+  c: PullRaftConfig,
+  i: string,
+  s: PullRaftState,
+): PullRaftOutcome {
   if (s.state !== 'Primary') return undefined;
   const n = Committable(c, i, s);
   if (n === undefined) return undefined;
@@ -283,37 +384,57 @@ export function AdvanceCommitPoint(c: PullRaftConfig, i: string, s: PullRaftStat
 // Heartbeats, which also carry positions and the commit point.
 
 /**
- * PullRaft!LearnByHeartbeat, SERVER-27123. The member learns the sender's position. It learns the sender's commit point only if that has
- * the term of its own last entry, because otherwise the two logs may have diverged. Its commit point never passes the end of its log.
+ * PullRaft!LearnByHeartbeat, SERVER-27123. The member learns the sender's position. It learns the
+ * sender's commit point only if that has the term of its own last entry, because otherwise the two
+ * logs may have diverged. Its commit point never passes the end of its log.
  */
-function LearnByHeartbeat(s: PullRaftState, m: HeartbeatRequest | HeartbeatResponse): PullRaftState {
+function LearnByHeartbeat(
+  s: PullRaftState,
+  m: HeartbeatRequest | HeartbeatResponse,
+): PullRaftState {
   return produce(s, (next) => {
     // A draft cannot set the key `__proto__`, which is a valid name for a member.
-    next.lastPosition = except(s.lastPosition, m.from, MaxPosition(s.lastPosition[m.from] ?? NoPosition, m.position));
-    if (m.commitPoint.term === LastTerm(s)) next.commitPoint = MaxPosition(s.commitPoint, MinPosition(m.commitPoint, LastPosition(s)));
+    next.lastPosition = except(
+      s.lastPosition,
+      m.from,
+      MaxPosition(s.lastPosition[m.from] ?? NoPosition, m.position),
+    );
+    if (m.commitPoint.term === LastTerm(s))
+      next.commitPoint = MaxPosition(s.commitPoint, MinPosition(m.commitPoint, LastPosition(s)));
   });
 }
 
 /** PullRaft!Heartbeat, the paper. The member sends a heartbeat to another member j. */
-export function Heartbeat(c: PullRaftConfig, i: string, s: PullRaftState, j: string): PullRaftOutcome {
+export function Heartbeat(
+  c: PullRaftConfig,
+  i: string,
+  s: PullRaftState,
+  j: string,
+): PullRaftOutcome {
   if (!within(c.bounds?.heartbeating, i)) return undefined;
   if (j === i) return undefined;
   return { state: s, send: [heartbeatRequest(i, s, j)] };
 }
 
 /**
- * PullRaft!HandleHeartbeatRequest, the paper, and SERVER-27123. The member learns from the heartbeat. Its response describes its state
- * before that. It confirms no round of an older term, because the sender may be primary again, and may use the same number for a later round.
+ * PullRaft!HandleHeartbeatRequest, the paper, and SERVER-27123. The member learns from the
+ * heartbeat. Its response describes its state before that. It confirms no round of an older term,
+ * because the sender may be primary again, and may use the same number for a later round.
  */
-export function HandleHeartbeatRequest(i: string, s: PullRaftState, m: HeartbeatRequest): PullRaftOutcome {
+export function HandleHeartbeatRequest(
+  i: string,
+  s: PullRaftState,
+  m: HeartbeatRequest,
+): PullRaftOutcome {
   if (m.term > s.currentTerm) return undefined;
   const round = m.term === s.currentTerm ? m.round : 0;
   return { state: LearnByHeartbeat(s, m), send: [heartbeatResponse(i, s, m.from, round)] };
 }
 
 /**
- * PullRaft!HandleHeartbeatResponse, the paper, and thesis 6.4. The member learns from the response. A response in the primary's term also
- * confirms, for its round of reads, that the primary still leads.
+ * PullRaft!HandleHeartbeatResponse, the paper, and thesis 6.4. The member learns from the response.
+ * A response in the primary's term also confirms, for its round of reads, that the primary still
+ * leads.
  */
 export function HandleHeartbeatResponse(s: PullRaftState, m: HeartbeatResponse): PullRaftOutcome {
   if (m.term > s.currentTerm) return undefined;
@@ -326,18 +447,19 @@ export function HandleHeartbeatResponse(s: PullRaftState, m: HeartbeatResponse):
 }
 
 /**
- * PullRaft!MayHaveLost. A primary may send an entry while it is still writing it to disk, so a crash can lose an entry that others have. A
- * member that may have been primary in its current term therefore counts a restart as a rollback, which makes the others compare logs with
- * it again.
+ * PullRaft!MayHaveLost. A primary may send an entry while it is still writing it to disk, so a
+ * crash can lose an entry that others have. A member that may have been primary in its current term
+ * therefore counts a restart as a rollback, which makes the others compare logs with it again.
  */
 function MayHaveLost(c: PullRaftConfig, i: string | undefined, d: PullRaftDurable): boolean {
   return c.cursor && i !== undefined && d.votedFor === i && LastTerm(d) === d.currentTerm;
 }
 
 /**
- * PullRaft!Restart, Raft Figure 2, and PullRaftInitialSync!SyncRestart. The member restarts with only its durable state. Its commit point
- * falls back to its snapshot.
- * @param i the member's name. It may be omitted if the member never sends an entry before that entry is on its disk.
+ * PullRaft!Restart, Raft Figure 2, and PullRaftInitialSync!SyncRestart. The member restarts with
+ * only its durable state. Its commit point falls back to its snapshot.
+ * @param i the member's name. It may be omitted if the member never sends an entry before that
+ *   entry is on its disk.
  */
 export function Restart(c: PullRaftConfig, d: PullRaftDurable, i?: string): PullRaftState {
   const { snapshot, config } = d;
@@ -361,8 +483,8 @@ export function Restart(c: PullRaftConfig, d: PullRaftDurable, i?: string): Pull
 // Cursors, which are an extension.
 
 /**
- * PullRaft!GetMore, the paper (MongoDB's getMore). A member with a cursor asks for the entries after its last one, without comparing the
- * logs again.
+ * PullRaft!GetMore, the paper (MongoDB's getMore). A member with a cursor asks for the entries
+ * after its last one, without comparing the logs again.
  */
 export function GetMore(c: PullRaftConfig, i: string, s: PullRaftState): PullRaftOutcome {
   if (!c.cursor) return undefined;

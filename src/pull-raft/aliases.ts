@@ -1,4 +1,7 @@
-/** The contents of the deprecated namespaces `members` and `membersStep`, and `decodeConfig`. Only index.ts exports them. */
+/**
+ * The contents of the deprecated namespaces `members` and `membersStep`, and `decodeConfig`. Only
+ * index.ts exports them.
+ */
 import { decode } from './decode.ts';
 import { isConfigMessage } from './messages.ts';
 import type { ConfigRequest, ConfigResponse } from './types.ts';
@@ -23,7 +26,11 @@ export {
   whyNotNow,
   whyRefused,
 } from './step.ts';
-export type { PullRaftAction as Action, PullRaftInput as Input, PullRaftMessage as Message } from './types.ts';
+export type {
+  PullRaftAction as Action,
+  PullRaftInput as Input,
+  PullRaftMessage as Message,
+} from './types.ts';
 
 /** @deprecated Use `decode`, which accepts every message. */
 export function decodeConfig(x: unknown): ConfigRequest | ConfigResponse | undefined {

@@ -23,6 +23,12 @@ export {
   WriteFirstEntry,
 } from './actions.ts';
 export * from './leadership.ts';
-export { BringConfig, HandleConfigRequest, HandleConfigResponse, Reconfigure, SendConfig } from './members.ts';
+export {
+  BringConfig,
+  HandleConfigRequest,
+  HandleConfigResponse,
+  Reconfigure,
+  SendConfig,
+} from './members.ts';
 export { AnswerReads, ClientRead, StartReadRound } from './reads.ts';
 export { InitialSync, TakeSnapshot } from './snapshots.ts';

@@ -20,8 +20,9 @@ import {
 import type { Index } from './types.ts';
 
 /**
- * Arbiters, which vote but store no data, and members that may not run for election (priority 0). This is
- * spec/pull-raft/PullLogArbiters.tla under the same names, and it extends the model in reconfig.ts. No server runs it.
+ * Arbiters, which vote but store no data, and members that may not run for election (priority 0).
+ * This is spec/pull-raft/PullLogArbiters.tla under the same names, and it extends the model in
+ * reconfig.ts. No server runs it.
  */
 
 /** The constants of the specification. */
@@ -36,7 +37,10 @@ type ChangeMembersAction = {
   readonly standing: readonly string[];
 };
 type StepDownAction = { readonly type: 'StepDown'; readonly i: string };
-export type Action = Exclude<WithoutArbiters, { readonly type: 'Reconfigure' }> | ChangeMembersAction | StepDownAction;
+export type Action =
+  | Exclude<WithoutArbiters, { readonly type: 'Reconfigure' }>
+  | ChangeMembersAction
+  | StepDownAction;
 
 type Acted = ReplicaSet | undefined;
 
@@ -44,7 +48,10 @@ function isArbiter({ arbiters }: ArbitersConfig, i: string): boolean {
   return arbiters.includes(i);
 }
 
-/** PullLogArbiters!candidates: the members that may run for election, according to member i's configuration. */
+/**
+ * PullLogArbiters!candidates: the members that may run for election, according to member i's
+ * configuration.
+ */
 function candidatesOf(s: ReplicaSet, i: string): readonly string[] {
   return at(s.members, i).config.candidates ?? none();
 }
@@ -54,27 +61,32 @@ export function Elect(c: ArbitersConfig, s: ReplicaSet, i: string, Q: readonly s
   return candidatesOf(s, i).includes(i) ? BecomePrimary(c, s, i, Q) : undefined;
 }
 
-/** PullLogArbiters!StepDown. The primary steps down without changing its term, even if no other member has its log. */
+/**
+ * PullLogArbiters!StepDown. The primary steps down without changing its term, even if no other
+ * member has its log.
+ */
 export function StepDown(s: ReplicaSet, i: string): Acted {
   return at(s.members, i).state === 'Primary' ? having(s, i, { state: 'Secondary' }) : undefined;
 }
 
-/** PullLogArbiters!PullData. A member that is not an arbiter copies the next entry from member j. */
+/**
+ * PullLogArbiters!PullData. A member that is not an arbiter copies the next entry from member j.
+ */
 export function PullData(c: ArbitersConfig, s: ReplicaSet, i: string, j: string): Acted {
   return isArbiter(c, i) ? undefined : Pull(s, i, j);
 }
 
 /**
- * PullLogArbiters!MayFewCommit: both quorum conditions hold, so no older configuration can elect a primary and none was elected in a newer
- * term.
+ * PullLogArbiters!MayFewCommit: both quorum conditions hold, so no older configuration can elect a
+ * primary and none was elected in a newer term.
  */
 function MayFewCommit(s: ReplicaSet, i: string): boolean {
   return ConfigIsHeld(s, i) && TermIsHeld(s, i);
 }
 
 /**
- * PullLogArbiters!IsHeldByData: true if a majority has the primary's log up to index n. While `MayFewCommit` holds, it is enough that all
- * members with data have it.
+ * PullLogArbiters!IsHeldByData: true if a majority has the primary's log up to index n. While
+ * `MayFewCommit` holds, it is enough that all members with data have it.
  */
 function IsHeldByData(c: ArbitersConfig): typeof IsHeld {
   return (s, i, n) => {
@@ -84,13 +96,24 @@ function IsHeldByData(c: ArbitersConfig): typeof IsHeld {
   };
 }
 
-/** PullLogArbiters!CommitData. The primary commits its log up to index n. The entry at n must be from its own term. */
+/**
+ * PullLogArbiters!CommitData. The primary commits its log up to index n. The entry at n must be
+ * from its own term.
+ */
 export function CommitData(c: ArbitersConfig, s: ReplicaSet, i: string, n: Index): Acted {
   return Commit(s, i, n, IsHeldByData(c));
 }
 
-/** PullLogArbiters!ChangeMembers. The primary changes the members, or which of them may run for election. It may not exclude itself. */
-export function ChangeMembers(c: ArbitersConfig, s: ReplicaSet, i: string, { members, standing }: Omit<ChangeMembersAction, 'i'>): Acted {
+/**
+ * PullLogArbiters!ChangeMembers. The primary changes the members, or which of them may run for
+ * election. It may not exclude itself.
+ */
+export function ChangeMembers(
+  c: ArbitersConfig,
+  s: ReplicaSet,
+  i: string,
+  { members, standing }: Omit<ChangeMembersAction, 'i'>,
+): Acted {
   const { state, config, currentTerm: term } = at(s.members, i);
   if (state !== 'Primary') return undefined;
   if (config.version >= c.maxVersion) return undefined;
@@ -103,7 +126,9 @@ export function ChangeMembers(c: ArbitersConfig, s: ReplicaSet, i: string, { mem
   if (!ConfigIsHeld(s, i)) return undefined;
   if (!TermIsHeld(s, i)) return undefined;
   if (!LogIsHeld(s, i, IsHeldByData(c))) return undefined;
-  return having(s, i, { config: { members, candidates: standing, version: config.version + 1, term } });
+  return having(s, i, {
+    config: { members, candidates: standing, version: config.version + 1, term },
+  });
 }
 
 function actionsOf(c: ArbitersConfig, base: readonly WithoutArbiters[]): readonly Action[] {
@@ -112,13 +137,22 @@ function actionsOf(c: ArbitersConfig, base: readonly WithoutArbiters[]): readonl
     ...base.flatMap((a) => (a.type === 'Reconfigure' ? [] : [a])),
     ...c.servers.map((i) => ({ type: 'StepDown', i }) as const),
     ...c.servers.flatMap((i) =>
-      sets.flatMap((members) => sets.map((standing) => ({ type: 'ChangeMembers', i, members, standing }) as const)),
+      sets.flatMap((members) =>
+        sets.map((standing) => ({ type: 'ChangeMembers', i, members, standing }) as const),
+      ),
     ),
   ];
 }
 
-/** The function that takes an action. `replicaSet` caches it, because a search tries every action in every state. */
-function transition(c: ArbitersConfig, base: Model<ReplicaSet, WithoutArbiters>, action: Action): (s: ReplicaSet) => Acted {
+/**
+ * The function that takes an action. `replicaSet` caches it, because a search tries every action in
+ * every state.
+ */
+function transition(
+  c: ArbitersConfig,
+  base: Model<ReplicaSet, WithoutArbiters>,
+  action: Action,
+): (s: ReplicaSet) => Acted {
   return match(action)
     .returnType<(s: ReplicaSet) => Acted>()
     .with({ type: 'ChangeMembers' }, (change) => (s) => ChangeMembers(c, s, change.i, change))
@@ -146,7 +180,13 @@ function transition(c: ArbitersConfig, base: Model<ReplicaSet, WithoutArbiters>,
         (s) =>
           CommitData(c, s, i, n),
     )
-    .with({ type: 'UpdateTerm' }, { type: 'Write' }, { type: 'Rollback' }, { type: 'TakeConfig' }, (same) => (s) => base.next(s, same))
+    .with(
+      { type: 'UpdateTerm' },
+      { type: 'Write' },
+      { type: 'Rollback' },
+      { type: 'TakeConfig' },
+      (same) => (s) => base.next(s, same),
+    )
     .exhaustive();
 }
 
@@ -156,7 +196,12 @@ export function replicaSet(c: ArbitersConfig): Model<ReplicaSet, Action> {
   const candidates = c.initMembers.filter((i) => !isArbiter(c, i));
   const init = base
     .init()
-    .map((s) => c.servers.reduce((all, i) => having(all, i, { config: { ...at(all.members, i).config, candidates } }), s));
+    .map((s) =>
+      c.servers.reduce(
+        (all, i) => having(all, i, { config: { ...at(all.members, i).config, candidates } }),
+        s,
+      ),
+    );
   const actions = actionsOf(
     c,
     init.flatMap((s) => [...base.actions(s)]),

@@ -12,8 +12,8 @@ import type {
 } from './types.ts';
 
 /**
- * Decoders for untrusted data, such as the result of `JSON.parse`. A decoder returns a copy that shares nothing with its input, or
- * `undefined` if a field is missing, unknown or invalid.
+ * Decoders for untrusted data, such as the result of `JSON.parse`. A decoder returns a copy that
+ * shares nothing with its input, or `undefined` if a field is missing, unknown or invalid.
  */
 
 const { all, fieldsOf, flag, index, list, name, names, omittable, peek, record, text } = read;
@@ -54,7 +54,9 @@ const snapshot: Reader<PullRaftSnapshot> = (x) => {
   const [last, machine] = found;
   if (!hasRetained) return { position: last, machine };
   const kept = retained(fields[2]);
-  const fits = kept?.entries.at(-1)?.term === last.term && kept.after.index + kept.entries.length === last.index;
+  const fits =
+    kept?.entries.at(-1)?.term === last.term &&
+    kept.after.index + kept.entries.length === last.index;
   return fits ? { position: last, machine, retained: kept } : undefined;
 };
 
@@ -68,30 +70,50 @@ const configId: Reader<ConfigId> = (x) => {
 /** A configuration has at least one voter, and no member is both a voter and a learner. */
 const memberConfig: Reader<MemberConfig> = (x) => {
   const fields = fieldsOf(x, ['voters', 'learners', 'version', 'term']) ?? [];
-  const found = [names(fields[0]), names(fields[1]), configId({ version: fields[2], term: fields[3] })] as const;
+  const found = [
+    names(fields[0]),
+    names(fields[1]),
+    configId({ version: fields[2], term: fields[3] }),
+  ] as const;
   if (!all(found)) return undefined;
   const [voters, learners, id] = found;
-  return voters.length > 0 && learners.every((j) => !voters.includes(j)) ? { voters, learners, ...id } : undefined;
+  return voters.length > 0 && learners.every((j) => !voters.includes(j))
+    ? { voters, learners, ...id }
+    : undefined;
 };
 
 function durableFields(x: unknown): PullRaftDurable | undefined {
   const hasSnapshot = peek(x, 'snapshot') !== undefined;
   const hasConfig = peek(x, 'config') !== undefined;
   const keys = ['currentTerm', 'votedFor', 'log', 'rollbackId'];
-  const fields = fieldsOf(x, [...keys, ...(hasSnapshot ? ['snapshot'] : []), ...(hasConfig ? ['config'] : [])]) ?? [];
+  const fields =
+    fieldsOf(x, [
+      ...keys,
+      ...(hasSnapshot ? ['snapshot'] : []),
+      ...(hasConfig ? ['config'] : []),
+    ]) ?? [];
   const found = [index(fields[0]), entries(fields[2]), index(fields[3])] as const;
   const votedFor = name(fields[1]);
   if (!all(found) || (votedFor === undefined && fields[1] !== undefined)) return undefined;
   const [currentTerm, log, rollbackId] = found;
   const taken = hasSnapshot ? snapshot(fields[4]) : undefined;
   const config = hasConfig ? memberConfig(fields.at(-1)) : undefined;
-  if (hasSnapshot !== (taken !== undefined) || hasConfig !== (config !== undefined)) return undefined;
-  return { currentTerm, votedFor, log, rollbackId, ...(taken && { snapshot: taken }), ...(config && { config }) };
+  if (hasSnapshot !== (taken !== undefined) || hasConfig !== (config !== undefined))
+    return undefined;
+  return {
+    currentTerm,
+    votedFor,
+    log,
+    rollbackId,
+    ...(taken && { snapshot: taken }),
+    ...(config && { config }),
+  };
 }
 
 /**
- * Checks and copies the result of `protocol.durable`, either as it is or after JSON or `structuredClone`. Pass the copy to
- * `protocol.restart`. Returns `undefined` if the data is not a valid durable state.
+ * Checks and copies the result of `protocol.durable`, either as it is or after JSON or
+ * `structuredClone`. Pass the copy to `protocol.restart`. Returns `undefined` if the data is not a
+ * valid durable state.
  */
 export const decodeDurable: Reader<PullRaftDurable> = omittable('votedFor', durableFields);
 
@@ -105,7 +127,10 @@ interface Head {
 }
 
 /** Reads a message that has exactly the common fields and the fields in `rest`. */
-function partsOf(x: unknown, rest: readonly string[]): { readonly head: Head; readonly rest: readonly unknown[] } | undefined {
+function partsOf(
+  x: unknown,
+  rest: readonly string[],
+): { readonly head: Head; readonly rest: readonly unknown[] } | undefined {
   const fields = fieldsOf(x, [...HEAD, ...rest]) ?? [];
   const found = [name(fields[1]), name(fields[2]), index(fields[3])] as const;
   if (!all(found)) return undefined;
@@ -115,11 +140,19 @@ function partsOf(x: unknown, rest: readonly string[]): { readonly head: Head; re
 
 function requestVoteRequest(x: unknown): PullRaftMessage | undefined {
   const hasConfig = peek(x, 'config') !== undefined;
-  const { head, rest } = partsOf(x, ['dryRun', 'position', ...(hasConfig ? ['config'] : [])]) ?? { rest: [] };
+  const { head, rest } = partsOf(x, ['dryRun', 'position', ...(hasConfig ? ['config'] : [])]) ?? {
+    rest: [],
+  };
   const found = [flag(rest[0]), position(rest[1])] as const;
   const config = hasConfig ? configId(rest[2]) : undefined;
   if (head === undefined || !all(found) || hasConfig !== (config !== undefined)) return undefined;
-  return { type: 'RequestVoteRequest', ...head, dryRun: found[0], position: found[1], ...(config && { config }) };
+  return {
+    type: 'RequestVoteRequest',
+    ...head,
+    dryRun: found[0],
+    position: found[1],
+    ...(config && { config }),
+  };
 }
 
 function requestVoteResponse(x: unknown): PullRaftMessage | undefined {
@@ -140,7 +173,15 @@ function pullEntriesRequest(x: unknown): PullRaftMessage | undefined {
 function pullEntriesResponse(x: unknown): PullRaftMessage | undefined {
   const hasSource = peek(x, 'syncSource') !== undefined;
   const hasSnapshot = peek(x, 'snapshot') !== undefined;
-  const keys = ['index', 'exclusive', 'entries', 'position', 'commitPoint', 'rollbackId', 'primary'];
+  const keys = [
+    'index',
+    'exclusive',
+    'entries',
+    'position',
+    'commitPoint',
+    'rollbackId',
+    'primary',
+  ];
   const more = [...(hasSource ? ['syncSource'] : []), ...(hasSnapshot ? ['snapshot'] : [])];
   const { head, rest } = partsOf(x, [...keys, ...more]) ?? { rest: [] };
   const answer = [index(rest[0]), flag(rest[1]), entries(rest[2])] as const;
@@ -148,11 +189,26 @@ function pullEntriesResponse(x: unknown): PullRaftMessage | undefined {
   if (head === undefined || !all(answer) || !all(metadata)) return undefined;
   const [at, exclusive, found] = answer;
   const [last, commitPoint, rollbackId, primary] = metadata;
-  const known = { index: at, exclusive, entries: found, position: last, commitPoint, rollbackId, primary };
+  const known = {
+    index: at,
+    exclusive,
+    entries: found,
+    position: last,
+    commitPoint,
+    rollbackId,
+    primary,
+  };
   const syncSource = hasSource ? name(rest[7]) : undefined;
   const taken = hasSnapshot ? snapshot(rest.at(-1)) : undefined;
-  if (hasSource !== (syncSource !== undefined) || hasSnapshot !== (taken !== undefined)) return undefined;
-  return { type: 'PullEntriesResponse', ...head, ...known, ...(syncSource && { syncSource }), ...(taken && { snapshot: taken }) };
+  if (hasSource !== (syncSource !== undefined) || hasSnapshot !== (taken !== undefined))
+    return undefined;
+  return {
+    type: 'PullEntriesResponse',
+    ...head,
+    ...known,
+    ...(syncSource && { syncSource }),
+    ...(taken && { snapshot: taken }),
+  };
 }
 
 function updatePositionRequest(x: unknown): PullRaftMessage | undefined {
@@ -162,7 +218,10 @@ function updatePositionRequest(x: unknown): PullRaftMessage | undefined {
   return { type: 'UpdatePositionRequest', ...head, positions: found };
 }
 
-function heartbeat(x: unknown, type: 'HeartbeatRequest' | 'HeartbeatResponse'): PullRaftMessage | undefined {
+function heartbeat(
+  x: unknown,
+  type: 'HeartbeatRequest' | 'HeartbeatResponse',
+): PullRaftMessage | undefined {
   const { head, rest } = partsOf(x, ['position', 'commitPoint', 'round']) ?? { rest: [] };
   const found = [position(rest[0]), position(rest[1]), index(rest[2])] as const;
   if (head === undefined || !all(found)) return undefined;
@@ -195,8 +254,8 @@ function configResponse(x: unknown): PullRaftMessage | undefined {
 }
 
 /**
- * Checks and copies a message, either as it was sent or after JSON or `structuredClone`. Returns `undefined` if the data is not a valid
- * message.
+ * Checks and copies a message, either as it was sent or after JSON or `structuredClone`. Returns
+ * `undefined` if the data is not a valid message.
  */
 export function decode(x: unknown): PullRaftMessage | undefined {
   return match(peek(x, 'type'))

@@ -12,7 +12,13 @@ import {
   update,
 } from '../core/index.ts';
 import { Base } from './log.ts';
-import { type PullRaftEvent, type PullRaftStepAction, plan, type RunningMember, runningProtocol } from './step.ts';
+import {
+  type PullRaftEvent,
+  type PullRaftStepAction,
+  plan,
+  type RunningMember,
+  runningProtocol,
+} from './step.ts';
 import type {
   CommittedEntry,
   Entry,
@@ -33,14 +39,23 @@ type RunningSystem = System<RunningMember, PullRaftMessage>;
 
 /** PullRaft!Init, for the history variables. */
 export function initHistory(c: PullRaftModelConfig): PullRaftHistory {
-  return { elections: none(), written: c.bounds.electable.map(() => none()), committed: none(), asked: mapOf(c.reads, () => -1) };
+  return {
+    elections: none(),
+    written: c.bounds.electable.map(() => none()),
+    committed: none(),
+    asked: mapOf(c.reads, () => -1),
+  };
 }
 
 /**
- * PullRaft!CommittedBy: the committed entries after a primary commits up to index n. A conflicting entry replaces the recorded one, so
- * that the invariants can detect the conflict.
+ * PullRaft!CommittedBy: the committed entries after a primary commits up to index n. A conflicting
+ * entry replaces the recorded one, so that the invariants can detect the conflict.
  */
-function CommittedBy(s: PullRaftState, n: Index, committed: readonly CommittedEntry[]): readonly CommittedEntry[] {
+function CommittedBy(
+  s: PullRaftState,
+  n: Index,
+  committed: readonly CommittedEntry[],
+): readonly CommittedEntry[] {
   let result = committed;
   const base = Base(s);
   for (const [place, entry] of s.log.slice(0, n - base).entries()) {
@@ -52,12 +67,20 @@ function CommittedBy(s: PullRaftState, n: Index, committed: readonly CommittedEn
   return result;
 }
 
-/** A member's whole log. The entries that its snapshot covers are committed, so they are taken from the history. */
+/**
+ * A member's whole log. The entries that its snapshot covers are committed, so they are taken from
+ * the history.
+ */
 function wholeLog(s: PullRaftState, committed: readonly CommittedEntry[]): readonly Entry[] {
-  return Base(s) === 0 ? items(s.log) : [...committed.slice(0, Base(s)).map(({ entry }) => entry), ...items(s.log)];
+  return Base(s) === 0
+    ? items(s.log)
+    : [...committed.slice(0, Base(s)).map(({ entry }) => entry), ...items(s.log)];
 }
 
-/** The history after member i has taken an action. It is `undefined` if a read's name is reused, which clients never do. */
+/**
+ * The history after member i has taken an action. It is `undefined` if a read's name is reused,
+ * which clients never do.
+ */
 function remember(
   h: PullRaftHistory,
   i: string,
@@ -67,27 +90,44 @@ function remember(
 ): PullRaftHistory | undefined {
   switch (input.type) {
     case 'BecomePrimary':
-      return update(h, { elections: insert(h.elections, { term: before.currentTerm, primary: i }) });
+      return update(h, {
+        elections: insert(h.elections, { term: before.currentTerm, primary: i }),
+      });
     case 'WriteFirstEntry':
     case 'ClientRequest':
-      return { ...h, written: h.written.with(before.currentTerm - 1, wholeLog(after, h.committed)) };
+      return {
+        ...h,
+        written: h.written.with(before.currentTerm - 1, wholeLog(after, h.committed)),
+      };
     case 'AdvanceCommitPoint':
       return update(h, { committed: CommittedBy(before, after.commitPoint.index, h.committed) });
     case 'ClientRead':
-      return h.asked[input.r] === -1 ? { ...h, asked: except(h.asked, input.r, h.committed.length) } : undefined;
+      return h.asked[input.r] === -1
+        ? { ...h, asked: except(h.asked, input.r, h.committed.length) }
+        : undefined;
     default:
       return h;
   }
 }
 
 /** Maintains the history variables for a system with one action per step. */
-export function pullRaftObserver(c: PullRaftModelConfig): Observer<PullRaftSystem, PullRaftAction, PullRaftHistory> {
+export function pullRaftObserver(
+  c: PullRaftModelConfig,
+): Observer<PullRaftSystem, PullRaftAction, PullRaftHistory> {
   return observerOfActions(() => initHistory(c), remember);
 }
 
 /** Maintains the history variables for a system of running members, with one event per step. */
-export function pullRaftStepObserver(c: PullRaftModelConfig): Observer<RunningSystem, PullRaftStepAction, PullRaftHistory> {
-  return observerOfEvents<RunningMember, PullRaftMessage, PullRaftInput, PullRaftEvent, PullRaftHistory>(
+export function pullRaftStepObserver(
+  c: PullRaftModelConfig,
+): Observer<RunningSystem, PullRaftStepAction, PullRaftHistory> {
+  return observerOfEvents<
+    RunningMember,
+    PullRaftMessage,
+    PullRaftInput,
+    PullRaftEvent,
+    PullRaftHistory
+  >(
     () => initHistory(c),
     remember,
     (i, state, event: PullRaftEvent) => plan(c, i, state, event),

@@ -64,5 +64,7 @@ export * as members from './aliases.ts';
 /** @deprecated Use `step`, `runningProtocol` and `pullRaftMembersStep`. */
 export * as membersStep from './aliases.ts';
 export { decodeConfig } from './aliases.ts';
-/** @deprecated Use `protocol`, `actions`, `step`, `pullRaftSnapshots` and `pullRaftSnapshotsStep`. */
+/**
+ * @deprecated Use `protocol`, `actions`, `step`, `pullRaftSnapshots` and `pullRaftSnapshotsStep`.
+ */
 export * as initialSync from './aliases-initial-sync.ts';

@@ -15,8 +15,9 @@ import type {
 } from './types.ts';
 
 /**
- * The invariants and action properties of spec/pull-raft/PullRaft.tla, under the same names, for checking states of the code. They apply
- * to systems without snapshots or membership changes. The refinements are checked only on the specifications.
+ * The invariants and action properties of spec/pull-raft/PullRaft.tla, under the same names, for
+ * checking states of the code. They apply to systems without snapshots or membership changes. The
+ * refinements are checked only on the specifications.
  */
 
 // PullRaft!TypeOK: the values that each variable may have in a model.
@@ -47,7 +48,9 @@ function setsOf(c: PullRaftModelConfig): Sets {
     isTerm,
     isServer,
     isIndex,
-    isRound: upTo(c.distinctRounds === true ? 2 ** 30 + 1024 * (c.reads.length + 1) : c.reads.length),
+    isRound: upTo(
+      c.distinctRounds === true ? 2 ** 30 + 1024 * (c.reads.length + 1) : c.reads.length,
+    ),
     isPosition: (x) => x !== undefined && isTerm(x.term) && isIndex(x.index),
     isEntry: (x) => isTerm(x.term) && (x.value === undefined || c.values.includes(x.value)),
     isRead: (x) => c.reads.includes(x),
@@ -55,7 +58,10 @@ function setsOf(c: PullRaftModelConfig): Sets {
   };
 }
 
-/** Checks the fields that depend on the type of a message. PullRaft.tla has no configuration messages. */
+/**
+ * Checks the fields that depend on the type of a message. PullRaft.tla has no configuration
+ * messages.
+ */
 function isBody(c: PullRaftModelConfig, v: Sets, message: PullRaftMessage): boolean {
   return match(message)
     .with({ type: 'RequestVoteRequest' }, (m) => v.isPosition(m.position))
@@ -63,9 +69,17 @@ function isBody(c: PullRaftModelConfig, v: Sets, message: PullRaftMessage): bool
     .with({ type: 'PullEntriesRequest' }, (m) => m.term === 0 && v.isIndex(m.index))
     .with({ type: 'PullEntriesResponse' }, (m) => {
       const points = v.isPosition(m.position) && v.isPosition(m.commitPoint);
-      return v.isIndex(m.index) && m.entries.every(v.isEntry) && points && isNat(m.rollbackId) && v.isNobodyOrServer(m.syncSource);
+      return (
+        v.isIndex(m.index) &&
+        m.entries.every(v.isEntry) &&
+        points &&
+        isNat(m.rollbackId) &&
+        v.isNobodyOrServer(m.syncSource)
+      );
     })
-    .with({ type: 'UpdatePositionRequest' }, (m) => c.servers.every((j) => v.isPosition(m.positions[j])))
+    .with({ type: 'UpdatePositionRequest' }, (m) =>
+      c.servers.every((j) => v.isPosition(m.positions[j])),
+    )
     .with(
       { type: 'HeartbeatRequest' },
       { type: 'HeartbeatResponse' },
@@ -81,8 +95,12 @@ function isMessage(c: PullRaftModelConfig, v: Sets, m: PullRaftMessage): boolean
   return isReceiver && v.isServer(m.from) && v.isTerm(m.term) && isBody(c, v, m);
 }
 
-/** Caches the check of each message, because a message stays in the network of every later state. */
-const checked = kept((c: PullRaftModelConfig) => kept((m: PullRaftMessage) => ({ isValid: isMessage(c, setsOf(c), m) })));
+/**
+ * Caches the check of each message, because a message stays in the network of every later state.
+ */
+const checked = kept((c: PullRaftModelConfig) =>
+  kept((m: PullRaftMessage) => ({ isValid: isMessage(c, setsOf(c), m) })),
+);
 
 function isState(c: PullRaftModelConfig, v: Sets, s: PullRaftState, i: string): boolean {
   const { queue, batch, round, acks } = s.reading;
@@ -124,9 +142,17 @@ export function TypeOK(c: PullRaftModelConfig, s: ObservedPullRaft): boolean {
 export type Invariant = (c: PullRaftModelConfig, s: ObservedPullRaft) => boolean;
 
 /** A property of a step, from `s` to `t`. */
-export type StepProperty = (c: PullRaftModelConfig, s: ObservedPullRaft, t: ObservedPullRaft) => boolean;
+export type StepProperty = (
+  c: PullRaftModelConfig,
+  s: ObservedPullRaft,
+  t: ObservedPullRaft,
+) => boolean;
 
-function eachMember(c: PullRaftModelConfig, s: ObservedPullRaft, holds: (state: PullRaftState) => boolean): boolean {
+function eachMember(
+  c: PullRaftModelConfig,
+  s: ObservedPullRaft,
+  holds: (state: PullRaftState) => boolean,
+): boolean {
   return c.servers.every((i) => holds(at(s.processes, i)));
 }
 
@@ -143,17 +169,23 @@ function eachStep(
 /** True if both logs have at least n entries and agree on the first n. */
 function agreeUpTo(n: Index, a: PullRaftState, b: PullRaftState): boolean {
   if (a.log === b.log) return n <= LastIndex(a);
-  return n <= LastIndex(a) && n <= LastIndex(b) && compare(a.log.slice(0, n), b.log.slice(0, n)) === 0;
+  return (
+    n <= LastIndex(a) && n <= LastIndex(b) && compare(a.log.slice(0, n), b.log.slice(0, n)) === 0
+  );
 }
 
 /** At most one primary is elected in a term. */
 export const ElectionSafety: Invariant = (_, s) =>
-  s.history.elections.every((e) => s.history.elections.every((f) => e.term !== f.term || e.primary === f.primary));
+  s.history.elections.every((e) =>
+    s.history.elections.every((f) => e.term !== f.term || e.primary === f.primary),
+  );
 
 /** If two logs have an entry with the same index and term, they are identical up to that entry. */
 export const LogMatching: Invariant = (c, s) =>
   eachMember(c, s, (a) =>
-    eachMember(c, s, (b) => items(a.log).every(({ term }, k) => b.log.at(k)?.term !== term || agreeUpTo(k + 1, a, b))),
+    eachMember(c, s, (b) =>
+      items(a.log).every(({ term }, k) => b.log.at(k)?.term !== term || agreeUpTo(k + 1, a, b)),
+    ),
   );
 
 /** Every log is a prefix of the log that the primary of its last term wrote. */
@@ -166,14 +198,18 @@ export const LogsAreWritten: Invariant = (c, s) =>
 
 /** True if the member has the entry that was committed at index k. */
 function Holds(s: ObservedPullRaft, state: PullRaftState, k: Index): boolean {
-  return k <= LastIndex(state) && compare(state.log.at(k - 1), s.history.committed[k - 1]?.entry) === 0;
+  return (
+    k <= LastIndex(state) && compare(state.log.at(k - 1), s.history.committed[k - 1]?.entry) === 0
+  );
 }
 
 /** An entry that was committed in a term is in the log of every primary of a higher term. */
 export const LeaderCompleteness: Invariant = (c, s) =>
   eachMember(c, s, (state) => {
     if (state.state !== 'Primary') return true;
-    return s.history.committed.every(({ term }, k) => term >= state.currentTerm || Holds(s, state, k + 1));
+    return s.history.committed.every(
+      ({ term }, k) => term >= state.currentTerm || Holds(s, state, k + 1),
+    );
   });
 
 /** Every quorum contains a member that has each committed entry. */
@@ -190,7 +226,9 @@ export const CommitPointInLog: Invariant = (c, s) =>
     return p.index <= LastIndex(state) && compare(p, LastOf(state.log.slice(0, p.index))) === 0;
   });
 
-/** Every entry up to a member's commit point is the entry that a primary committed at that index. */
+/**
+ * Every entry up to a member's commit point is the entry that a primary committed at that index.
+ */
 export const CommitPointIsCommitted: Invariant = (c, s) =>
   eachMember(c, s, (state) => {
     const { index } = state.commitPoint;
@@ -198,13 +236,22 @@ export const CommitPointIsCommitted: Invariant = (c, s) =>
     return s.history.committed.slice(0, index).every((_, k) => Holds(s, state, k + 1));
   });
 
-/** A read sees only committed entries, including every entry that was committed before the read was requested. */
+/**
+ * A read sees only committed entries, including every entry that was committed before the read was
+ * requested.
+ */
 export const ReadsAreLinearizable: Invariant = (_, s) => {
   const { asked, committed } = s.history;
-  return s.network.every((m) => m.type !== 'ReadResponse' || (at(asked, m.read) <= m.index && m.index <= committed.length));
+  return s.network.every(
+    (m) =>
+      m.type !== 'ReadResponse' || (at(asked, m.read) <= m.index && m.index <= committed.length),
+  );
 };
 
-/** Only candidates have votes, and only primaries have reads. No member pulls from itself, and a writable primary pulls from nobody. */
+/**
+ * Only candidates have votes, and only primaries have reads. No member pulls from itself, and a
+ * writable primary pulls from nobody.
+ */
 export const StateHasItsOwn: Invariant = (c, s) =>
   c.servers.every((i) => {
     const member = at(s.processes, i);
@@ -212,24 +259,49 @@ export const StateHasItsOwn: Invariant = (c, s) =>
     const { queue, batch, round, acks } = member.reading;
     const isRead = queue.length + batch.length + round + acks.length > 0;
     const isWritable = state === 'Primary' && LastTerm(member) === currentTerm;
-    if (votesGranted.length > 0 && state !== 'DryRunCandidate' && state !== 'Candidate') return false;
-    return (!isRead || state === 'Primary') && (syncSource === undefined || (syncSource !== i && !isWritable));
+    if (votesGranted.length > 0 && state !== 'DryRunCandidate' && state !== 'Candidate')
+      return false;
+    return (
+      (!isRead || state === 'Primary') &&
+      (syncSource === undefined || (syncSource !== i && !isWritable))
+    );
   });
 
-/** Every vote, read acknowledgement and cursor that a member holds comes from a response that was sent to it. */
+/**
+ * Every vote, read acknowledgement and cursor that a member holds comes from a response that was
+ * sent to it.
+ */
 export const CountedHaveAnswered: Invariant = (c, s) =>
   c.servers.every((i) => {
     const { state, currentTerm, votesGranted, reading, syncSource, cursor } = at(s.processes, i);
     const answers = s.network.filter((m) => m.to === i && m.term === currentTerm);
     const isDryRun = state === 'DryRunCandidate';
     const hasVoted = (j: string): boolean =>
-      answers.some((m) => m.type === 'RequestVoteResponse' && m.from === j && m.voteGranted && m.dryRun === isDryRun);
+      answers.some(
+        (m) =>
+          m.type === 'RequestVoteResponse' &&
+          m.from === j &&
+          m.voteGranted &&
+          m.dryRun === isDryRun,
+      );
     const hasReplied = (j: string): boolean =>
-      answers.some((m) => m.type === 'HeartbeatResponse' && m.from === j && m.round === reading.round);
+      answers.some(
+        (m) => m.type === 'HeartbeatResponse' && m.from === j && m.round === reading.round,
+      );
     const isCompared =
       cursor === -1 ||
-      s.network.some((m) => m.type === 'PullEntriesResponse' && m.to === i && m.from === syncSource && m.rollbackId === cursor);
-    return isCompared && votesGranted.every((j) => j === i || hasVoted(j)) && reading.acks.every((j) => j === i || hasReplied(j));
+      s.network.some(
+        (m) =>
+          m.type === 'PullEntriesResponse' &&
+          m.to === i &&
+          m.from === syncSource &&
+          m.rollbackId === cursor,
+      );
+    return (
+      isCompared &&
+      votesGranted.every((j) => j === i || hasVoted(j)) &&
+      reading.acks.every((j) => j === i || hasReplied(j))
+    );
   });
 
 /** The type of request that each type of response answers. */
@@ -239,9 +311,13 @@ const Requested: Partial<Readonly<Record<PullRaftMessage['type'], PullRaftMessag
   HeartbeatResponse: 'HeartbeatRequest',
 };
 
-/** Every response answers a request from its receiver, and its term is at least the request's term. It confirms only a round of its own term. */
+/**
+ * Every response answers a request from its receiver, and its term is at least the request's term.
+ * It confirms only a round of its own term.
+ */
 export const ResponsesHaveRequests: Invariant = (_, s) => {
-  // Index the oldest term by type, sender and receiver, because a long walk sends too many messages for a nested search.
+  // Index the oldest term by type, sender and receiver, because a long walk sends too many messages
+  // for a nested search.
   const asked = new Map<string, Term>();
   for (const m of s.network) {
     const key = `${m.type} ${m.from} ${m.to}`;
@@ -249,17 +325,30 @@ export const ResponsesHaveRequests: Invariant = (_, s) => {
     if (m.type === 'HeartbeatRequest') asked.set(`${key} ${m.term} ${m.round}`, m.term);
   }
   return s.network.every((m) => {
-    if (m.type === 'HeartbeatResponse' && m.round > 0) return asked.has(`HeartbeatRequest ${m.to} ${m.from} ${m.term} ${m.round}`);
+    if (m.type === 'HeartbeatResponse' && m.round > 0)
+      return asked.has(`HeartbeatRequest ${m.to} ${m.from} ${m.term} ${m.round}`);
     const type = Requested[m.type];
-    return type === undefined || (asked.get(`${type} ${m.to} ${m.from}`) ?? Number.POSITIVE_INFINITY) <= m.term;
+    return (
+      type === undefined ||
+      (asked.get(`${type} ${m.to} ${m.from}`) ?? Number.POSITIVE_INFINITY) <= m.term
+    );
   });
 };
 
 /** True if the message reports this position for member j. */
 function reports(m: PullRaftMessage, j: string, { term, index }: Position): boolean {
-  if (m.type !== 'UpdatePositionRequest' && m.type !== 'HeartbeatRequest' && m.type !== 'HeartbeatResponse') return false;
+  if (
+    m.type !== 'UpdatePositionRequest' &&
+    m.type !== 'HeartbeatRequest' &&
+    m.type !== 'HeartbeatResponse'
+  )
+    return false;
   const position = m.type === 'UpdatePositionRequest' ? m.positions[j] : m.position;
-  return position?.index === index && position.term === term && (m.type === 'UpdatePositionRequest' || m.from === j);
+  return (
+    position?.index === index &&
+    position.term === term &&
+    (m.type === 'UpdatePositionRequest' || m.from === j)
+  );
 }
 
 /** Every position that a member knows was reported to it, in its current term or an earlier one. */
@@ -268,14 +357,19 @@ export const PositionsAreReported: Invariant = (c, s) =>
     const { currentTerm, lastPosition } = at(s.processes, i);
     return c.servers.every((j) => {
       const known = at(lastPosition, j);
-      return !Newer(known, NoPosition) || s.network.some((m) => reports(m, j, known) && m.to === i && m.term <= currentTerm);
+      return (
+        !Newer(known, NoPosition) ||
+        s.network.some((m) => reports(m, j, known) && m.to === i && m.term <= currentTerm)
+      );
     });
   });
 
 /** The first entry of each term is a no-op, and all other entries are clients' commands. */
 export const TermsBeginWithNoOp: Invariant = (c, s) =>
   eachMember(c, s, ({ log }) =>
-    items(log).every(({ term, value }, k) => (value === undefined) === (k === 0 || log.at(k - 1)?.term !== term)),
+    items(log).every(
+      ({ term, value }, k) => (value === undefined) === (k === 0 || log.at(k - 1)?.term !== term),
+    ),
   );
 
 /** A primary with waiting reads knows every entry that was committed in an older term. */
@@ -292,11 +386,15 @@ export const ReadsWaitOnce: Invariant = (c, s) => {
     return [...queue, ...batch];
   });
   if (waiting.length === 0) return true;
-  return new Set(waiting).size === waiting.length && s.network.every((m) => m.type !== 'ReadResponse' || !waiting.includes(m.read));
+  return (
+    new Set(waiting).size === waiting.length &&
+    s.network.every((m) => m.type !== 'ReadResponse' || !waiting.includes(m.read))
+  );
 };
 
 /** A member's term never decreases, even after a crash. */
-export const MonotonicTerm: StepProperty = (c, s, t) => eachStep(c, s, t, (before, after) => after.currentTerm >= before.currentTerm);
+export const MonotonicTerm: StepProperty = (c, s, t) =>
+  eachStep(c, s, t, (before, after) => after.currentTerm >= before.currentTerm);
 
 /** A member never changes its vote within a term. */
 export const VoteIsFinal: StepProperty = (c, s, t) =>
@@ -306,8 +404,8 @@ export const VoteIsFinal: StepProperty = (c, s, t) =>
   });
 
 /**
- * With dry runs, a member raises its term only if a majority would elect it, a primary has handed over to it, or it has seen that term in
- * a message.
+ * With dry runs, a member raises its term only if a majority would elect it, a primary has handed
+ * over to it, or it has seen that term in a message.
  */
 export const TermNeedsMajority: StepProperty = (c, s, t) =>
   !c.dryRun ||
@@ -315,7 +413,8 @@ export const TermNeedsMajority: StepProperty = (c, s, t) =>
     const before = at(s.processes, i);
     const { currentTerm } = at(t.processes, i);
     if (currentTerm <= before.currentTerm) return true;
-    const isHandover = (m: PullRaftMessage): boolean => m.type === 'StepUpRequest' && m.term === before.currentTerm;
+    const isHandover = (m: PullRaftMessage): boolean =>
+      m.type === 'StepUpRequest' && m.term === before.currentTerm;
     if (s.network.some((m) => m.to === i && (m.term === currentTerm || isHandover(m)))) return true;
     return before.state === 'DryRunCandidate' && IsQuorum(c, before.votesGranted);
   });
@@ -327,7 +426,10 @@ export const MonotonicCommitPoint: StepProperty = (c, s, t) =>
     const after = at(t.processes, i);
     if (!Newer(before.commitPoint, after.commitPoint)) return true;
     const restarted = protocol.restart(c, i, protocol.durable(before));
-    return c.bounds.crashable.includes(i) && compare({ ...s, processes: { ...s.processes, [i]: restarted } }, t) === 0;
+    return (
+      c.bounds.crashable.includes(i) &&
+      compare({ ...s, processes: { ...s.processes, [i]: restarted } }, t) === 0
+    );
   });
 
 /** The positions that a primary knows never move back while it is primary. */
@@ -339,9 +441,18 @@ export const MonotonicLastPosition: StepProperty = (c, s, t) =>
 
 /** A member never rolls back an entry at or before its commit point. */
 export const NoRollbackBehindCommitPoint: StepProperty = (c, s, t) =>
-  eachStep(c, s, t, (before, after) => before.log === after.log || agreeUpTo(before.commitPoint.index, before, after));
+  eachStep(
+    c,
+    s,
+    t,
+    (before, after) =>
+      before.log === after.log || agreeUpTo(before.commitPoint.index, before, after),
+  );
 
-/** A primary only appends to its log. After its first entry, it appends only entries of its own term. */
+/**
+ * A primary only appends to its log. After its first entry, it appends only entries of its own
+ * term.
+ */
 export const PrimaryAppendOnly: StepProperty = (c, s, t) =>
   eachStep(c, s, t, (before, after) => {
     if (before.state !== 'Primary' || after.state !== 'Primary') return true;
@@ -351,27 +462,39 @@ export const PrimaryAppendOnly: StepProperty = (c, s, t) =>
   });
 
 /** True if member i's sync source has sent it a response that satisfies `is`. */
-function sourceHasSent(s: ObservedPullRaft, i: string, is: (m: PullEntriesResponse) => boolean): boolean {
+function sourceHasSent(
+  s: ObservedPullRaft,
+  i: string,
+  is: (m: PullEntriesResponse) => boolean,
+): boolean {
   const { syncSource } = at(s.processes, i);
-  return s.network.some((m) => m.type === 'PullEntriesResponse' && m.to === i && m.from === syncSource && is(m));
+  return s.network.some(
+    (m) => m.type === 'PullEntriesResponse' && m.to === i && m.from === syncSource && is(m),
+  );
 }
 
 /**
- * A member appends only entries that it wrote or that its sync source sent. Without chaining, the source must be a primary. With
- * `sourceTermChecked`, the source must be in the member's term.
+ * A member appends only entries that it wrote or that its sync source sent. Without chaining, the
+ * source must be a primary. With `sourceTermChecked`, the source must be in the member's term.
  */
 export const EntriesAreFromSource: StepProperty = (c, s, t) =>
   c.servers.every((i) => {
     const { log, currentTerm } = at(t.processes, i);
-    if (log.length <= LastIndex(at(s.processes, i)) || compare(s.history.written, t.history.written) !== 0) return true;
+    if (
+      log.length <= LastIndex(at(s.processes, i)) ||
+      compare(s.history.written, t.history.written) !== 0
+    )
+      return true;
     return sourceHasSent(s, i, (m) => {
-      if ((!c.chaining && !m.primary) || (c.sourceTermChecked && m.term !== currentTerm)) return false;
+      if ((!c.chaining && !m.primary) || (c.sourceTermChecked && m.term !== currentTerm))
+        return false;
       return items(m.entries).some((entry) => compare(entry, log.at(-1)) === 0);
     });
   });
 
 /**
- * A member rolls back an entry only if its sync source has a newer log without that entry. Without chaining, the source must be a primary.
+ * A member rolls back an entry only if its sync source has a newer log without that entry. Without
+ * chaining, the source must be a primary.
  */
 export const RollbackIsForNewer: StepProperty = (c, s, t) =>
   c.servers.every((i) => {
@@ -380,7 +503,10 @@ export const RollbackIsForNewer: StepProperty = (c, s, t) =>
     if (LastIndex(at(t.processes, i)) >= last.index) return true;
     return sourceHasSent(s, i, ({ position, primary }) => {
       if (!c.chaining && !primary) return false;
-      const other = last.index <= position.index ? s.history.written[position.term - 1]?.at(last.index - 1) : undefined;
+      const other =
+        last.index <= position.index
+          ? s.history.written[position.term - 1]?.at(last.index - 1)
+          : undefined;
       return Newer(position, last) && compare(other, before.log.at(-1)) !== 0;
     });
   });
@@ -392,22 +518,39 @@ export const StatesInOrder: StepProperty = (c, s, t) =>
     return after !== 'Primary' || before === 'Candidate';
   });
 
-/** A primary hands over only to a voter whose log is up to date, unless that member has moved on to another term. */
+/**
+ * A primary hands over only to a voter whose log is up to date, unless that member has moved on to
+ * another term.
+ */
 export const TransferIsToEqual: StepProperty = (c, s, t) =>
   t.network.every((m) => {
-    if (m.type !== 'StepUpRequest' || s.network.some((sent) => sent.type === m.type && compare(sent, m) === 0)) return true;
+    if (
+      m.type !== 'StepUpRequest' ||
+      s.network.some((sent) => sent.type === m.type && compare(sent, m) === 0)
+    )
+      return true;
     const primary = at(s.processes, m.from);
     const other = at(s.processes, m.to);
-    return other.currentTerm !== m.term || (c.voters.includes(m.to) && !Newer(LastOf(primary.log), LastOf(other.log)));
+    return (
+      other.currentTerm !== m.term ||
+      (c.voters.includes(m.to) && !Newer(LastOf(primary.log), LastOf(other.log)))
+    );
   });
 
 /** A primary keeps each read until it answers it or steps down. */
 export const NoReadIsLost: StepProperty = (c, s, t) => {
-  const waiting = ({ reading }: PullRaftState): readonly string[] => [...reading.queue, ...reading.batch];
-  const isAnswered = (read: string): boolean => t.network.some((m) => m.type === 'ReadResponse' && m.read === read);
+  const waiting = ({ reading }: PullRaftState): readonly string[] => [
+    ...reading.queue,
+    ...reading.batch,
+  ];
+  const isAnswered = (read: string): boolean =>
+    t.network.some((m) => m.type === 'ReadResponse' && m.read === read);
   return eachStep(c, s, t, (before, after) => {
     const still = waiting(after);
-    return after.state !== 'Primary' || waiting(before).every((read) => still.includes(read) || isAnswered(read));
+    return (
+      after.state !== 'Primary' ||
+      waiting(before).every((read) => still.includes(read) || isAnswered(read))
+    );
   });
 };
 

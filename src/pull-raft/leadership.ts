@@ -1,30 +1,52 @@
-/** The actions of spec/pull-raft/PullRaft.tla for dry runs, handover and CheckQuorum. actions.ts lists the sources. */
+/**
+ * The actions of spec/pull-raft/PullRaft.tla for dry runs, handover and CheckQuorum. actions.ts
+ * lists the sources.
+ */
 import { compare, none, within } from '../core/index.ts';
 import { MayStand, NoReading, StartElection } from './actions.ts';
 import { IsQuorum, LastPosition, Writable } from './log.ts';
 import { stepUpRequest } from './messages.ts';
 import type { PullRaftConfig, PullRaftOutcome, PullRaftState, StepUpRequest } from './types.ts';
 
-/** PullRaft!BecomeCandidate, thesis 9.6. The dry run has succeeded, so the member starts the real election. */
+/**
+ * PullRaft!BecomeCandidate, thesis 9.6. The dry run has succeeded, so the member starts the real
+ * election.
+ */
 export function BecomeCandidate(c: PullRaftConfig, i: string, s: PullRaftState): PullRaftOutcome {
   if (s.state !== 'DryRunCandidate') return undefined;
   if (!IsQuorum(c, s.votesGranted)) return undefined;
   return StartElection(c, i, s);
 }
 
-/** PullRaft!StepDown, the paper, and thesis 3.10. The primary steps down and tells j, which has its whole log, to run for election. */
-export function StepDown(c: PullRaftConfig, i: string, s: PullRaftState, j: string): PullRaftOutcome {
+/**
+ * PullRaft!StepDown, the paper, and thesis 3.10. The primary steps down and tells j, which has its
+ * whole log, to run for election.
+ */
+export function StepDown(
+  c: PullRaftConfig,
+  i: string,
+  s: PullRaftState,
+  j: string,
+): PullRaftOutcome {
   if (!Writable(s)) return undefined;
   if (!within(c.bounds?.successor, j) || !c.voters.includes(j) || j === i) return undefined;
   if (compare(s.lastPosition[j], LastPosition(s)) !== 0) return undefined;
-  return { state: { ...s, state: 'Secondary', reading: NoReading }, send: [stepUpRequest(i, s, j)] };
+  return {
+    state: { ...s, state: 'Secondary', reading: NoReading },
+    send: [stepUpRequest(i, s, j)],
+  };
 }
 
 /**
- * PullRaft!HandleStepUpRequest, the paper, and thesis 3.10. The member runs for election without a dry run, because the primary of its
- * term has asked it to.
+ * PullRaft!HandleStepUpRequest, the paper, and thesis 3.10. The member runs for election without a
+ * dry run, because the primary of its term has asked it to.
  */
-export function HandleStepUpRequest(c: PullRaftConfig, i: string, s: PullRaftState, m: StepUpRequest): PullRaftOutcome {
+export function HandleStepUpRequest(
+  c: PullRaftConfig,
+  i: string,
+  s: PullRaftState,
+  m: StepUpRequest,
+): PullRaftOutcome {
   if (m.term !== s.currentTerm) return undefined;
   if (s.state !== 'Secondary') return undefined;
   if (!MayStand(c, i, s)) return undefined;
@@ -32,13 +54,22 @@ export function HandleStepUpRequest(c: PullRaftConfig, i: string, s: PullRaftSta
 }
 
 /**
- * PullRaft!LoseQuorum, thesis 6.2, as in MongoDB. During the last election timeout, the primary has heard only from the members in `heard`.
- * They are not a majority, so it steps down, and its heartbeats no longer prevent an election. It keeps its term and its vote. A member
- * gives up a dry run that has found no majority in the same way.
+ * PullRaft!LoseQuorum, thesis 6.2, as in MongoDB. During the last election timeout, the primary has
+ * heard only from the members in `heard`. They are not a majority, so it steps down, and its
+ * heartbeats no longer prevent an election. It keeps its term and its vote. A member gives up a dry
+ * run that has found no majority in the same way.
  */
-export function LoseQuorum(c: PullRaftConfig, i: string, s: PullRaftState, heard: readonly string[]): PullRaftOutcome {
+export function LoseQuorum(
+  c: PullRaftConfig,
+  i: string,
+  s: PullRaftState,
+  heard: readonly string[],
+): PullRaftOutcome {
   if (c.checkQuorum !== true) return undefined;
   if (s.state !== 'Primary' && s.state !== 'DryRunCandidate') return undefined;
   if (IsQuorum(c, [...heard, i])) return undefined;
-  return { state: { ...s, state: 'Secondary', reading: NoReading, votesGranted: none() }, send: none() };
+  return {
+    state: { ...s, state: 'Secondary', reading: NoReading, votesGranted: none() },
+    send: none(),
+  };
 }

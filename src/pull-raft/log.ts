@@ -20,9 +20,14 @@ import type {
 /** PullRaft!NoPosition: the position of an empty log. */
 export const NoPosition: Position = { term: 0, index: 0 };
 
-const noPositionsOf = kept((servers: readonly string[]): PositionMap => mapOf(servers, () => NoPosition));
+const noPositionsOf = kept(
+  (servers: readonly string[]): PositionMap => mapOf(servers, () => NoPosition),
+);
 
-/** PullRaft!NoPositions: no member's position is known. The result is cached, so all members share one object. */
+/**
+ * PullRaft!NoPositions: no member's position is known. The result is cached, so all members share
+ * one object.
+ */
 export function NoPositions(c: PullRaftConfig): PositionMap {
   return noPositionsOf(c.servers);
 }
@@ -32,7 +37,10 @@ export function Newer(p: Position, q: Position): boolean {
   return p.term > q.term || (p.term === q.term && p.index > q.index);
 }
 
-/** PullRaft!MaxPosition. It returns `p` if both are equal, so that an unchanged state keeps its identity. */
+/**
+ * PullRaft!MaxPosition. It returns `p` if both are equal, so that an unchanged state keeps its
+ * identity.
+ */
 export function MaxPosition(p: Position, q: Position): Position {
   return Newer(q, p) ? q : p;
 }
@@ -53,12 +61,18 @@ export function LastOf(entries: List<Entry>): Position {
   return last === undefined ? NoPosition : { term: last.term, index: entries.length };
 }
 
-/** PullRaftInitialSync!base: the last index that the member's snapshot covers, or 0 without a snapshot. */
+/**
+ * PullRaftInitialSync!base: the last index that the member's snapshot covers, or 0 without a
+ * snapshot.
+ */
 export function Base(s: PullRaftDurable): Index {
   return s.snapshot?.position.index ?? 0;
 }
 
-/** The entries that a member has kept behind its snapshot. `after.index` is PullRaftInitialSync!Oldest. */
+/**
+ * The entries that a member has kept behind its snapshot. `after.index` is
+ * PullRaftInitialSync!Oldest.
+ */
 export function Retained({ snapshot }: PullRaftDurable): RetainedEntries {
   return snapshot?.retained ?? { after: snapshot?.position ?? NoPosition, entries: none() };
 }
@@ -81,16 +95,29 @@ export function LastTerm(s: PullRaftDurable): Term {
 /** PullRaft!LastPosition: the position of the last entry. */
 export function LastPosition(s: PullRaftDurable): Position {
   const last = s.log.at(-1);
-  return last === undefined ? (s.snapshot?.position ?? NoPosition) : { term: last.term, index: LastIndex(s) };
+  return last === undefined
+    ? (s.snapshot?.position ?? NoPosition)
+    : { term: last.term, index: LastIndex(s) };
 }
 
-/** PullRaft!Positions: the last known position of every member. Member i takes its own position from its log. */
+/**
+ * PullRaft!Positions: the last known position of every member. Member i takes its own position from
+ * its log.
+ */
 export function Positions(i: string, s: PullRaftState): PositionMap {
   return except(s.lastPosition, i, LastPosition(s));
 }
 
-/** PullRaft!Reported: the members that have reported a position in the primary's term, at index n or later. */
-export function Reported(c: PullRaftConfig, i: string, s: PullRaftState, n: Index): readonly string[] {
+/**
+ * PullRaft!Reported: the members that have reported a position in the primary's term, at index n or
+ * later.
+ */
+export function Reported(
+  c: PullRaftConfig,
+  i: string,
+  s: PullRaftState,
+  n: Index,
+): readonly string[] {
   const positions = Positions(i, s);
   return c.servers.filter((j) => {
     const p = positions[j] ?? NoPosition;
@@ -98,22 +125,33 @@ export function Reported(c: PullRaftConfig, i: string, s: PullRaftState, n: Inde
   });
 }
 
-/** PullRaft!Writable: a primary accepts writes once it has written the first entry of its term. Until then it may catch up. */
+/**
+ * PullRaft!Writable: a primary accepts writes once it has written the first entry of its term.
+ * Until then it may catch up.
+ */
 export function Writable(s: PullRaftState): boolean {
   return s.state === 'Primary' && LastTerm(s) === s.currentTerm;
 }
 
-/** PullRaft!HasCommittedInTerm: a primary knows all committed entries only after it has committed an entry of its own term. */
+/**
+ * PullRaft!HasCommittedInTerm: a primary knows all committed entries only after it has committed an
+ * entry of its own term.
+ */
 export function HasCommittedInTerm(s: PullRaftState): boolean {
   return s.commitPoint.term === s.currentTerm;
 }
 
-/** PullRaft!Current: true if m carries entries and answers the query that the member would send now. */
+/**
+ * PullRaft!Current: true if m carries entries and answers the query that the member would send now.
+ */
 export function Current(c: PullRaftConfig, s: PullRaftState, m: PullEntriesResponse): boolean {
   return m.snapshot === undefined && IsAnswer(c, s, m);
 }
 
-/** True if m comes from the member's sync source and answers the query that the member would send now. */
+/**
+ * True if m comes from the member's sync source and answers the query that the member would send
+ * now.
+ */
 export function IsAnswer(c: PullRaftConfig, s: PullRaftState, m: PullEntriesResponse): boolean {
   if (m.term > s.currentTerm) return false;
   if (s.syncSource !== m.from) return false;
@@ -128,8 +166,9 @@ export function Allowed(c: PullRaftConfig, m: PullEntriesResponse): boolean {
 }
 
 /**
- * PullRaft!Agrees: true if the source has the member's last entry. A new query compares the first entry of m. A continued query only
- * checks that the source has not rolled back since that comparison.
+ * PullRaft!Agrees: true if the source has the member's last entry. A new query compares the first
+ * entry of m. A continued query only checks that the source has not rolled back since that
+ * comparison.
  */
 export function Agrees(s: PullRaftState, m: PullEntriesResponse): boolean {
   if (m.exclusive) return m.rollbackId === s.cursor;
@@ -142,9 +181,11 @@ export function Appended(s: PullRaftState, m: PullEntriesResponse): List<Entry> 
 }
 
 /**
- * PullRaft!LearnedFrom: the commit point that a member learns from its source. `last` is the end of the member's log, which is a prefix of
- * the source's log. The result never exceeds `last` (SERVER-39831). The member learns nothing while its last term is older than the commit
- * point's term, because a log that forked between those terms would look newer and could still cause a rollback.
+ * PullRaft!LearnedFrom: the commit point that a member learns from its source. `last` is the end of
+ * the member's log, which is a prefix of the source's log. The result never exceeds `last`
+ * (SERVER-39831). The member learns nothing while its last term is older than the commit point's
+ * term, because a log that forked between those terms would look newer and could still cause a
+ * rollback.
  */
 export function LearnedFrom(m: PullEntriesResponse, last: Position): Position {
   return m.commitPoint.term <= last.term ? MinPosition(m.commitPoint, last) : NoPosition;
@@ -154,10 +195,17 @@ export function LearnedFrom(m: PullEntriesResponse, last: Position): Position {
  * PullRaft!Useless: true if the member should leave its sync source, for one of these reasons.
  * - The member may not pull from that source.
  * - The source has rolled back during the query.
- * - The logs diverge, but the member cannot roll back, because it is primary or the source is not ahead (SERVER-27403).
- * - The source is not ahead and will not get ahead, because it is not primary and pulls from nobody or from this member.
+ * - The logs diverge, but the member cannot roll back, because it is primary or the source is not
+ *   ahead (SERVER-27403).
+ * - The source is not ahead and will not get ahead, because it is not primary and pulls from nobody
+ *   or from this member.
  */
-export function Useless(c: PullRaftConfig, i: string, s: PullRaftState, m: PullEntriesResponse): boolean {
+export function Useless(
+  c: PullRaftConfig,
+  i: string,
+  s: PullRaftState,
+  m: PullEntriesResponse,
+): boolean {
   const ahead = Newer(m.position, LastPosition(s));
   if (!Allowed(c, m)) return true;
   if (m.exclusive && !Agrees(s, m)) return true;
@@ -178,18 +226,23 @@ export function IsMajority(S: readonly string[], members: readonly string[]): bo
 }
 
 /**
- * Configurations!Overlap: true if every majority of `before` intersects every majority of `after`. `needed` is the smallest number of
- * common members that a majority contains. Two majorities must intersect if together they need more common members than exist.
+ * Configurations!Overlap: true if every majority of `before` intersects every majority of `after`.
+ * `needed` is the smallest number of common members that a majority contains. Two majorities must
+ * intersect if together they need more common members than exist.
  */
 export function Overlap(before: readonly string[], after: readonly string[]): boolean {
   const common = countIn(before, after);
-  const needed = (members: readonly string[]): number => Math.max(0, Math.floor(members.length / 2) + 1 - (members.length - common));
+  const needed = (members: readonly string[]): number =>
+    Math.max(0, Math.floor(members.length / 2) + 1 - (members.length - common));
   return needed(before) + needed(after) > common;
 }
 
 const FIRST: ConfigId = { version: 1, term: 0 };
 
-/** PullRaftReconfig!Id: the version and term of a configuration. `undefined` means the first configuration. */
+/**
+ * PullRaftReconfig!Id: the version and term of a configuration. `undefined` means the first
+ * configuration.
+ */
 export function Id(c: ConfigId | undefined): ConfigId {
   return c === undefined ? FIRST : { version: c.version, term: c.term };
 }
@@ -200,10 +253,19 @@ export function ConfigOf(c: PullRaftConfig, s: PullRaftState): MemberConfig {
 }
 
 const withMembers = kept((c: PullRaftConfig) =>
-  kept(({ voters, learners }: MemberConfig): PullRaftConfig => ({ ...c, voters, members: [...voters, ...learners] })),
+  kept(
+    ({ voters, learners }: MemberConfig): PullRaftConfig => ({
+      ...c,
+      voters,
+      members: [...voters, ...learners],
+    }),
+  ),
 );
 
-/** PullRaftReconfig!Voters: the constants, with the voters of the member's current configuration in place of the first voters. */
+/**
+ * PullRaftReconfig!Voters: the constants, with the voters of the member's current configuration in
+ * place of the first voters.
+ */
 export function among(c: PullRaftConfig, { config }: PullRaftState): PullRaftConfig {
   return config === undefined ? c : withMembers(c)(config);
 }

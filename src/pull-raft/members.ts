@@ -1,19 +1,43 @@
 /**
- * Membership changes: the actions that spec/pull-raft/PullRaftReconfig.tla adds. The other actions need no change, because `protocol.step`
- * passes them the voters of the member's current configuration. reconfig.ts names the paper.
+ * Membership changes: the actions that spec/pull-raft/PullRaftReconfig.tla adds. The other actions
+ * need no change, because `protocol.step` passes them the voters of the member's current
+ * configuration. reconfig.ts names the paper.
  */
 import { compare, insert, none, within } from '../core/index.ts';
-import { among, ConfigOf, HasCommittedInTerm, Id, IsMajority, IsQuorum, NewerConfig, Overlap, Reported } from './log.ts';
-import type { ConfigRequest, ConfigResponse, MemberConfig, Members, PullRaftConfig, PullRaftOutcome, PullRaftState } from './types.ts';
+import {
+  among,
+  ConfigOf,
+  HasCommittedInTerm,
+  Id,
+  IsMajority,
+  IsQuorum,
+  NewerConfig,
+  Overlap,
+  Reported,
+} from './log.ts';
+import type {
+  ConfigRequest,
+  ConfigResponse,
+  MemberConfig,
+  Members,
+  PullRaftConfig,
+  PullRaftOutcome,
+  PullRaftState,
+} from './types.ts';
 
 /** The member with a new configuration, which only the members in `heldBy` have confirmed. */
-function withConfig(s: PullRaftState, config: MemberConfig, heldBy: readonly string[]): PullRaftState {
+function withConfig(
+  s: PullRaftState,
+  config: MemberConfig,
+  heldBy: readonly string[],
+): PullRaftState {
   return { ...s, config, heldBy };
 }
 
 /**
- * PullRaftReconfig!BringConfig. The primary stamps its configuration with its own term, which makes it newer than any configuration of an
- * earlier primary. The paper does this during the election. Here it may happen later, but before the primary changes the members.
+ * PullRaftReconfig!BringConfig. The primary stamps its configuration with its own term, which makes
+ * it newer than any configuration of an earlier primary. The paper does this during the election.
+ * Here it may happen later, but before the primary changes the members.
  */
 export function BringConfig(c: PullRaftConfig, i: string, s: PullRaftState): PullRaftOutcome {
   const config = ConfigOf(c, s);
@@ -22,21 +46,32 @@ export function BringConfig(c: PullRaftConfig, i: string, s: PullRaftState): Pul
   return { state: withConfig(s, { ...config, term: s.currentTerm }, [i]), send: none() };
 }
 
-/** PullRaftReconfig!ConfigIsHeld, the paper's two quorum conditions: a majority has this configuration and is in the primary's term. */
+/**
+ * PullRaftReconfig!ConfigIsHeld, the paper's two quorum conditions: a majority has this
+ * configuration and is in the primary's term.
+ */
 export function ConfigIsHeld({ config, heldBy = none(), currentTerm }: PullRaftState): boolean {
   return config?.term === currentTerm && IsMajority(heldBy, config.voters);
 }
 
 /**
- * PullRaftReconfig!LogIsHeld, the paper's log condition: the commit point is in the primary's term, and a majority of the current voters
- * has reached it.
+ * PullRaftReconfig!LogIsHeld, the paper's log condition: the commit point is in the primary's term,
+ * and a majority of the current voters has reached it.
  */
 export function LogIsHeld(c: PullRaftConfig, i: string, s: PullRaftState): boolean {
   return HasCommittedInTerm(s) && IsQuorum(among(c, s), Reported(c, i, s, s.commitPoint.index));
 }
 
-/** PullRaftReconfig!Reconfigure, as in the paper. The primary changes the voters and learners. It may remove itself. */
-export function Reconfigure(c: PullRaftConfig, i: string, s: PullRaftState, { voters, learners }: Members): PullRaftOutcome {
+/**
+ * PullRaftReconfig!Reconfigure, as in the paper. The primary changes the voters and learners. It
+ * may remove itself.
+ */
+export function Reconfigure(
+  c: PullRaftConfig,
+  i: string,
+  s: PullRaftState,
+  { voters, learners }: Members,
+): PullRaftOutcome {
   const config = ConfigOf(c, s);
   if (s.state !== 'Primary') return undefined;
   if (config.version >= (c.bounds?.maxVersion ?? Number.POSITIVE_INFINITY)) return undefined;
@@ -45,13 +80,24 @@ export function Reconfigure(c: PullRaftConfig, i: string, s: PullRaftState, { vo
   if (!Overlap(config.voters, voters)) return undefined;
   if (!ConfigIsHeld(s)) return undefined;
   if (!LogIsHeld(c, i, s)) return undefined;
-  return { state: withConfig(s, { voters, learners, version: config.version + 1, term: s.currentTerm }, [i]), send: none() };
+  return {
+    state: withConfig(s, { voters, learners, version: config.version + 1, term: s.currentTerm }, [
+      i,
+    ]),
+    send: none(),
+  };
 }
 
 /**
- * PullRaftReconfig!SendConfig. The member sends its configuration to j. The first configuration is not sent, because every member has it.
+ * PullRaftReconfig!SendConfig. The member sends its configuration to j. The first configuration is
+ * not sent, because every member has it.
  */
-export function SendConfig(c: PullRaftConfig, i: string, s: PullRaftState, j: string): PullRaftOutcome {
+export function SendConfig(
+  c: PullRaftConfig,
+  i: string,
+  s: PullRaftState,
+  j: string,
+): PullRaftOutcome {
   const { currentTerm: term, config } = s;
   if (!within(c.bounds?.heartbeating, i)) return undefined;
   if (j === i) return undefined;
@@ -60,20 +106,44 @@ export function SendConfig(c: PullRaftConfig, i: string, s: PullRaftState, j: st
 }
 
 /**
- * PullRaftReconfig!HandleConfigRequest. A member that is not primary adopts a newer configuration. It also abandons any election, because
- * its votes came from the old voters. The response names the configuration that the member now has.
+ * PullRaftReconfig!HandleConfigRequest. A member that is not primary adopts a newer configuration.
+ * It also abandons any election, because its votes came from the old voters. The response names the
+ * configuration that the member now has.
  */
-export function HandleConfigRequest(i: string, s: PullRaftState, m: ConfigRequest): PullRaftOutcome {
+export function HandleConfigRequest(
+  i: string,
+  s: PullRaftState,
+  m: ConfigRequest,
+): PullRaftOutcome {
   if (m.term > s.currentTerm) return undefined;
   const isTaken = s.state !== 'Primary' && NewerConfig(m.config, Id(s.config));
-  const state: PullRaftState = isTaken ? { ...withConfig(s, m.config, none()), state: 'Secondary', votesGranted: none() } : s;
-  return { state, send: [{ type: 'ConfigResponse', to: m.from, from: i, term: s.currentTerm, config: Id(state.config) }] };
+  const state: PullRaftState = isTaken
+    ? { ...withConfig(s, m.config, none()), state: 'Secondary', votesGranted: none() }
+    : s;
+  return {
+    state,
+    send: [
+      {
+        type: 'ConfigResponse',
+        to: m.from,
+        from: i,
+        term: s.currentTerm,
+        config: Id(state.config),
+      },
+    ],
+  };
 }
 
-/** PullRaftReconfig!HandleConfigResponse. The member records that the sender has the same configuration and the same term. */
+/**
+ * PullRaftReconfig!HandleConfigResponse. The member records that the sender has the same
+ * configuration and the same term.
+ */
 export function HandleConfigResponse(s: PullRaftState, m: ConfigResponse): PullRaftOutcome {
   if (m.term !== s.currentTerm) return undefined;
   if (compare(m.config, Id(s.config)) !== 0) return undefined;
   const { heldBy = none() } = s;
-  return { state: heldBy.includes(m.from) ? s : { ...s, heldBy: insert(heldBy, m.from) }, send: none() };
+  return {
+    state: heldBy.includes(m.from) ? s : { ...s, heldBy: insert(heldBy, m.from) },
+    send: none(),
+  };
 }

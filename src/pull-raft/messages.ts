@@ -23,23 +23,49 @@ import type {
 } from './types.ts';
 
 /**
- * The messages, and the actions that handle them. Each message has one constructor, because `compare` depends on the order of fields. In a
- * constructor, `s` is the state of the sender i.
+ * The messages, and the actions that handle them. Each message has one constructor, because
+ * `compare` depends on the order of fields. In a constructor, `s` is the state of the sender i.
  */
 
-/** PullRaft!RequestVoteRequest and PullRaftReconfig!VoteRequest. `s` is the state after the action, so it has the new term. */
-export function requestVoteRequest(i: string, s: PullRaftState, j: string, dryRun: boolean): RequestVoteRequest {
-  const m: RequestVoteRequest = { type: 'RequestVoteRequest', to: j, from: i, term: s.currentTerm, dryRun, position: LastPosition(s) };
+/**
+ * PullRaft!RequestVoteRequest and PullRaftReconfig!VoteRequest. `s` is the state after the action,
+ * so it has the new term.
+ */
+export function requestVoteRequest(
+  i: string,
+  s: PullRaftState,
+  j: string,
+  dryRun: boolean,
+): RequestVoteRequest {
+  const m: RequestVoteRequest = {
+    type: 'RequestVoteRequest',
+    to: j,
+    from: i,
+    term: s.currentTerm,
+    dryRun,
+    position: LastPosition(s),
+  };
   return s.config === undefined ? m : { ...m, config: Id(s.config) };
 }
 
 /** PullRaft!RequestVoteResponse. */
-export function requestVoteResponse(i: string, s: PullRaftState, j: string, dryRun: boolean, voteGranted: boolean): RequestVoteResponse {
+export function requestVoteResponse(
+  i: string,
+  s: PullRaftState,
+  j: string,
+  dryRun: boolean,
+  voteGranted: boolean,
+): RequestVoteResponse {
   return { type: 'RequestVoteResponse', to: j, from: i, term: s.currentTerm, dryRun, voteGranted };
 }
 
 /** PullRaft!PullEntriesRequest. Unlike Raft's AppendEntries, it carries no term. */
-export function pullEntriesRequest(i: string, s: PullRaftState, j: string, exclusive: boolean): PullEntriesRequest {
+export function pullEntriesRequest(
+  i: string,
+  s: PullRaftState,
+  j: string,
+  exclusive: boolean,
+): PullEntriesRequest {
   return { type: 'PullEntriesRequest', to: j, from: i, term: 0, index: LastIndex(s), exclusive };
 }
 
@@ -49,16 +75,24 @@ function between(list: List<Entry>, before: Index, n: Index, last: Index): reado
 }
 
 /**
- * PullRaftInitialSync!EntriesResponse: the entries from index n to `last`. The entry before the oldest one that the member has is sent
- * without its value, which is enough because the receiver only compares its term.
+ * PullRaftInitialSync!EntriesResponse: the entries from index n to `last`. The entry before the
+ * oldest one that the member has is sent without its value, which is enough because the receiver
+ * only compares its term.
  */
 function entriesFrom(s: PullRaftState, n: Index, last: Index): readonly Entry[] {
   const { after, entries } = Retained(s);
   const compared = n === after.index ? [{ term: after.term }] : [];
-  return [...compared, ...between(entries, after.index, n, last), ...between(s.log, Base(s), n, last)];
+  return [
+    ...compared,
+    ...between(entries, after.index, n, last),
+    ...between(s.log, Base(s), n, last),
+  ];
 }
 
-/** PullRaft!PullEntriesResponse, or PullRaftInitialSync!SnapshotResponse if the requested entries have been compacted. */
+/**
+ * PullRaft!PullEntriesResponse, or PullRaftInitialSync!SnapshotResponse if the requested entries
+ * have been compacted.
+ */
 export function pullEntriesResponse(
   c: PullRaftConfig,
   i: string,
@@ -72,14 +106,33 @@ export function pullEntriesResponse(
   const last = Math.min(index + (c.maxEntries ?? LastIndex(s)), LastIndex(s));
   const snapshot = index < Retained(s).after.index ? s.snapshot : undefined;
   const entries: readonly Entry[] = snapshot === undefined ? entriesFrom(s, first, last) : none();
-  const answer = { type: 'PullEntriesResponse', to: j, from: i, term, index, exclusive, entries } as const;
-  const metadata = { position: LastPosition(s), commitPoint, rollbackId, primary: s.state === 'Primary' };
-  const whole = syncSource === undefined ? { ...answer, ...metadata } : { ...answer, ...metadata, syncSource };
+  const answer = {
+    type: 'PullEntriesResponse',
+    to: j,
+    from: i,
+    term,
+    index,
+    exclusive,
+    entries,
+  } as const;
+  const metadata = {
+    position: LastPosition(s),
+    commitPoint,
+    rollbackId,
+    primary: s.state === 'Primary',
+  };
+  const whole =
+    syncSource === undefined ? { ...answer, ...metadata } : { ...answer, ...metadata, syncSource };
   return snapshot === undefined ? whole : { ...whole, snapshot };
 }
 
 /** PullRaft!UpdatePositionRequest. */
-export function updatePositionRequest(c: PullRaftConfig, i: string, s: PullRaftState, j: string): UpdatePositionRequest {
+export function updatePositionRequest(
+  c: PullRaftConfig,
+  i: string,
+  s: PullRaftState,
+  j: string,
+): UpdatePositionRequest {
   const term = c.positionTerm ? s.currentTerm : 0;
   return { type: 'UpdatePositionRequest', to: j, from: i, term, positions: Positions(i, s) };
 }
@@ -88,13 +141,34 @@ export function updatePositionRequest(c: PullRaftConfig, i: string, s: PullRaftS
 export function heartbeatRequest(i: string, s: PullRaftState, j: string): HeartbeatRequest {
   const { currentTerm: term, commitPoint, reading } = s;
   const { round } = reading;
-  return { type: 'HeartbeatRequest', to: j, from: i, term, position: LastPosition(s), commitPoint, round };
+  return {
+    type: 'HeartbeatRequest',
+    to: j,
+    from: i,
+    term,
+    position: LastPosition(s),
+    commitPoint,
+    round,
+  };
 }
 
 /** PullRaft!HeartbeatResponse. */
-export function heartbeatResponse(i: string, s: PullRaftState, j: string, round: number): HeartbeatResponse {
+export function heartbeatResponse(
+  i: string,
+  s: PullRaftState,
+  j: string,
+  round: number,
+): HeartbeatResponse {
   const { currentTerm: term, commitPoint } = s;
-  return { type: 'HeartbeatResponse', to: j, from: i, term, position: LastPosition(s), commitPoint, round };
+  return {
+    type: 'HeartbeatResponse',
+    to: j,
+    from: i,
+    term,
+    position: LastPosition(s),
+    commitPoint,
+    round,
+  };
 }
 
 /** PullRaft!StepUpRequest. */
@@ -112,12 +186,18 @@ export function isConfigMessage(m: PullRaftMessage): m is ConfigRequest | Config
   return m.type === 'ConfigRequest' || m.type === 'ConfigResponse';
 }
 
-/** True if both the sender and the receiver are servers of the replica set. A member ignores any other message. */
+/**
+ * True if both the sender and the receiver are servers of the replica set. A member ignores any
+ * other message.
+ */
 export function isBetweenMembers(c: PullRaftConfig, m: PullRaftMessage): m is MemberMessage {
   return m.type !== 'ReadResponse' && c.servers.includes(m.to) && c.servers.includes(m.from);
 }
 
-/** The inputs that can handle a message. A sync source's response has several, and their guards decide which one applies. */
+/**
+ * The inputs that can handle a message. A sync source's response has several, and their guards
+ * decide which one applies.
+ */
 export function inputs(message: MemberMessage): readonly Delivery[] {
   return match(message)
     .returnType<readonly Delivery[]>()

@@ -1,18 +1,46 @@
 /**
- * The whole system for each specification: the domains of the quantifiers in its Next. Actions that handle a message come from the
- * network, and the others from the constants. Only an action's guards decide whether it is enabled.
+ * The whole system for each specification: the domains of the quantifiers in its Next. Actions that
+ * handle a message come from the network, and the others from the constants. Only an action's
+ * guards decide whether it is enabled.
  */
 import { type Assembly, insert, moveOf, none, received, unlessIdle } from '../core/index.ts';
 import type { MemberChange } from '../core/members.ts';
 import { inputs, isBetweenMembers } from './messages.ts';
 import { protocol } from './protocol.ts';
 import { subsets } from './reconfig.ts';
-import { type PullRaftEvent, type PullRaftStepAction, type RunningMember, runningProtocol, step } from './step.ts';
-import type { PullRaftAction, PullRaftDurable, PullRaftInput, PullRaftMessage, PullRaftModelConfig, PullRaftState } from './types.ts';
+import {
+  type PullRaftEvent,
+  type PullRaftStepAction,
+  type RunningMember,
+  runningProtocol,
+  step,
+} from './step.ts';
+import type {
+  PullRaftAction,
+  PullRaftDurable,
+  PullRaftInput,
+  PullRaftMessage,
+  PullRaftModelConfig,
+  PullRaftState,
+} from './types.ts';
 
 type Config = PullRaftModelConfig;
-type Actions<A extends PullRaftAction> = Assembly<Config, PullRaftState, PullRaftInput, PullRaftMessage, PullRaftDurable, A>;
-type Events<A extends PullRaftStepAction> = Assembly<Config, RunningMember, PullRaftEvent, PullRaftMessage, PullRaftDurable, A>;
+type Actions<A extends PullRaftAction> = Assembly<
+  Config,
+  PullRaftState,
+  PullRaftInput,
+  PullRaftMessage,
+  PullRaftDurable,
+  A
+>;
+type Events<A extends PullRaftStepAction> = Assembly<
+  Config,
+  RunningMember,
+  PullRaftEvent,
+  PullRaftMessage,
+  PullRaftDurable,
+  A
+>;
 
 const FEATURE_ACTIONS = [
   'TakeSnapshot',
@@ -25,7 +53,10 @@ const FEATURE_ACTIONS = [
 ] as const;
 
 /** An action of PullRaft.tla, which has neither snapshots nor membership changes. */
-export type CoreAction = Exclude<PullRaftAction, { readonly type: (typeof FEATURE_ACTIONS)[number] }>;
+export type CoreAction = Exclude<
+  PullRaftAction,
+  { readonly type: (typeof FEATURE_ACTIONS)[number] }
+>;
 
 /** An event that is not a membership change. */
 export type SnapshotsEvent = Exclude<PullRaftStepAction, MemberChange>;
@@ -38,27 +69,47 @@ function isCore(action: PullRaftAction): action is CoreAction {
 }
 
 /** The action of this type for each member i. */
-function each<const T>({ servers }: Config, type: T): readonly { readonly type: T; readonly i: string }[] {
+function each<const T>(
+  { servers }: Config,
+  type: T,
+): readonly { readonly type: T; readonly i: string }[] {
   return servers.map((i) => ({ type, i }));
 }
 
 /** The action of this type for each pair of members i and j. */
-function pairs<const T>(c: Config, type: T): readonly { readonly type: T; readonly i: string; readonly j: string }[] {
+function pairs<const T>(
+  c: Config,
+  type: T,
+): readonly { readonly type: T; readonly i: string; readonly j: string }[] {
   return each(c, type).flatMap((action) => c.servers.map((j) => ({ ...action, j })));
 }
 
-/** The action of this type for each member i and each set of members. Without CheckQuorum, one set shows that the action is disabled. */
-function eachHeard<const T>(c: Config, type: T): readonly { readonly type: T; readonly i: string; readonly heard: readonly string[] }[] {
+/**
+ * The action of this type for each member i and each set of members. Without CheckQuorum, one set
+ * shows that the action is disabled.
+ */
+function eachHeard<const T>(
+  c: Config,
+  type: T,
+): readonly { readonly type: T; readonly i: string; readonly heard: readonly string[] }[] {
   const sets = subsets(c.checkQuorum === true ? c.servers : none());
   return each(c, type).flatMap((action) => sets.map((heard) => ({ ...action, heard })));
 }
 
-/** The sets of voters that an operator may request. Several memberships can have the same voters. */
+/**
+ * The sets of voters that an operator may request. Several memberships can have the same voters.
+ */
 function wantedVoters({ bounds }: Config): readonly (readonly string[])[] {
-  return (bounds.wanted ?? none()).reduce<readonly (readonly string[])[]>((sets, { voters }) => insert(sets, voters), none());
+  return (bounds.wanted ?? none()).reduce<readonly (readonly string[])[]>(
+    (sets, { voters }) => insert(sets, voters),
+    none(),
+  );
 }
 
-/** The actions that a message enables. Its receiver can adopt its term, if it has one, and can handle it. */
+/**
+ * The actions that a message enables. Its receiver can adopt its term, if it has one, and can
+ * handle it.
+ */
 function deliveries(c: Config, m: PullRaftMessage): readonly PullRaftAction[] {
   if (!isBetweenMembers(c, m)) return [];
   const handled = inputs(m).map((input) => ({ ...input, i: m.to, j: m.from }));
@@ -93,7 +144,11 @@ export const pullRaft: Actions<CoreAction> = {
   move: (c, action: PullRaftAction) => {
     if (action.type !== 'UpdateTerm') return moveOf<PullRaftMessage, PullRaftInput>(c, action);
     // UpdateTerm needs any message with that term to be in flight.
-    return { kind: 'receive', at: action.i, input: (m) => (m.to === action.i && m.term === action.t ? action : undefined) };
+    return {
+      kind: 'receive',
+      at: action.i,
+      input: (m) => (m.to === action.i && m.term === action.t ? action : undefined),
+    };
   },
 };
 
@@ -110,7 +165,9 @@ export const pullRaftMembers: Actions<PullRaftAction> = {
   actions: (c) => [
     ...pullRaftSnapshots.actions(c),
     ...each(c, 'BringConfig'),
-    ...each(c, 'Reconfigure').flatMap((action) => (c.bounds.wanted ?? none()).map((wanted) => ({ ...action, wanted }))),
+    ...each(c, 'Reconfigure').flatMap((action) =>
+      (c.bounds.wanted ?? none()).map((wanted) => ({ ...action, wanted })),
+    ),
     ...pairs(c, 'SendConfig'),
   ],
 };
@@ -121,7 +178,9 @@ export const pullRaftStep: Events<CoreEvent> = {
   network: 'set',
   processes: (c) => c.servers,
   actions: (c) => [
-    ...c.servers.flatMap((i) => (['ElectionTimeout', 'HeartbeatTimeout'] as const).map((type) => ({ type, i }))),
+    ...c.servers.flatMap((i) =>
+      (['ElectionTimeout', 'HeartbeatTimeout'] as const).map((type) => ({ type, i })),
+    ),
     ...each(c, 'ClientRequest').flatMap((event) => c.values.map((v) => ({ ...event, v }))),
     ...each(c, 'ClientRead').flatMap((event) => c.reads.map((r) => ({ ...event, r }))),
     ...pairs(c, 'TransferLeadership'),
@@ -132,13 +191,18 @@ export const pullRaftStep: Events<CoreEvent> = {
   move: moveOf<PullRaftMessage, PullRaftEvent>,
 };
 
-/** A system of running members that also take snapshots. It corresponds to PullRaftInitialSync.tla. */
+/**
+ * A system of running members that also take snapshots. It corresponds to PullRaftInitialSync.tla.
+ */
 export const pullRaftSnapshotsStep: Events<SnapshotsEvent> = {
   ...pullRaftStep,
   actions: (c) => [...pullRaftStep.actions(c), ...each(c, 'TakeSnapshot')],
 };
 
-/** A system of running members that also take snapshots and change their membership. It corresponds to PullRaftReconfig.tla. */
+/**
+ * A system of running members that also take snapshots and change their membership. It corresponds
+ * to PullRaftReconfig.tla.
+ */
 export const pullRaftMembersStep: Events<PullRaftStepAction> = {
   ...pullRaftStep,
   actions: (c) => [
@@ -146,6 +210,8 @@ export const pullRaftMembersStep: Events<PullRaftStepAction> = {
     ...pairs(c, 'AddLearner'),
     ...pairs(c, 'AddServer'),
     ...pairs(c, 'RemoveServer'),
-    ...each(c, 'ChangeVoters').flatMap((event) => wantedVoters(c).map((voters) => ({ ...event, voters }))),
+    ...each(c, 'ChangeVoters').flatMap((event) =>
+      wantedVoters(c).map((voters) => ({ ...event, voters })),
+    ),
   ],
 };

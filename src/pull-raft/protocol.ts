@@ -7,25 +7,48 @@ import { among } from './log.ts';
 import * as members from './members.ts';
 import * as reads from './reads.ts';
 import * as snapshots from './snapshots.ts';
-import type { Entry, PullRaftConfig, PullRaftDurable, PullRaftInput, PullRaftMessage, PullRaftOutcome, PullRaftState } from './types.ts';
+import type {
+  Entry,
+  PullRaftConfig,
+  PullRaftDurable,
+  PullRaftInput,
+  PullRaftMessage,
+  PullRaftOutcome,
+  PullRaftState,
+} from './types.ts';
 
 const is: TypeTest<PullRaftInput> = typeTest();
 
-/** PullRaft!Init, for one member: a secondary in term 0, with an empty log and without a sync source. */
+/**
+ * PullRaft!Init, for one member: a secondary in term 0, with an empty log and without a sync
+ * source.
+ */
 export function init(c: PullRaftConfig): PullRaftState {
   return actions.Restart(c, { currentTerm: 0, votedFor: undefined, log: none(), rollbackId: 0 });
 }
 
-/** Applies one input to member i. As in the specification, Next checks that the servers named in an input exist. */
-export function step(constants: PullRaftConfig, i: string, s: PullRaftState, input: PullRaftInput): PullRaftOutcome {
+/**
+ * Applies one input to member i. As in the specification, Next checks that the servers named in an
+ * input exist.
+ */
+export function step(
+  constants: PullRaftConfig,
+  i: string,
+  s: PullRaftState,
+  input: PullRaftInput,
+): PullRaftOutcome {
   const c = among(constants, s);
   // The most frequent inputs come first, because `match` tries its arms in order.
   // Three inputs share one member of the union, and only patterns let `exhaustive` tell them apart.
   return match(input)
     .when(is('HandlePullEntriesRequest'), ({ m }) => actions.HandlePullEntriesRequest(c, i, s, m))
-    .with({ type: 'HandlePullEntriesResponse' }, ({ m }) => actions.HandlePullEntriesResponse(c, s, m))
+    .with({ type: 'HandlePullEntriesResponse' }, ({ m }) =>
+      actions.HandlePullEntriesResponse(c, s, m),
+    )
     .when(is('UpdatePosition'), () => actions.UpdatePosition(c, i, s))
-    .when(is('HandleUpdatePositionRequest'), ({ m }) => actions.HandleUpdatePositionRequest(c, i, s, m))
+    .when(is('HandleUpdatePositionRequest'), ({ m }) =>
+      actions.HandleUpdatePositionRequest(c, i, s, m),
+    )
     .when(is('GetMore'), () => actions.GetMore(c, i, s))
     .when(is('AdvanceCommitPoint'), () => actions.AdvanceCommitPoint(c, i, s))
     .when(is('ClientRequest'), ({ v }) => actions.ClientRequest(c, s, v))
@@ -60,8 +83,9 @@ export function step(constants: PullRaftConfig, i: string, s: PullRaftState, inp
 }
 
 /**
- * The variables that must be on disk before the messages of a step are sent. `log` is the state's own `List`, so the call takes constant
- * time and `changedPlaces` finds the changes quickly. Use `protocol.durable` to get plain data.
+ * The variables that must be on disk before the messages of a step are sent. `log` is the state's
+ * own `List`, so the call takes constant time and `changedPlaces` finds the changes quickly. Use
+ * `protocol.durable` to get plain data.
  */
 export function sharedDurable(s: PullRaftState): PullRaftDurable {
   const { currentTerm, votedFor, log, rollbackId, snapshot, config } = s;
@@ -72,7 +96,10 @@ export function sharedDurable(s: PullRaftState): PullRaftDurable {
 
 const arrayOf = cachedItems<Entry>();
 
-/** The same variables as plain data: `log` is an array at any length. `decodeDurable` accepts the result, also after JSON. */
+/**
+ * The same variables as plain data: `log` is an array at any length. `decodeDurable` accepts the
+ * result, also after JSON.
+ */
 export function durable(s: PullRaftState): PullRaftDurable {
   const d = sharedDurable(s);
   return { ...d, log: arrayOf(d.log) };
@@ -84,7 +111,13 @@ export function restart(c: PullRaftConfig, i: string, d: PullRaftDurable): PullR
 }
 
 /** Pull-based Raft for one member, with one action per step. */
-export const protocol: Protocol<PullRaftConfig, PullRaftState, PullRaftInput, PullRaftMessage, PullRaftDurable> = {
+export const protocol: Protocol<
+  PullRaftConfig,
+  PullRaftState,
+  PullRaftInput,
+  PullRaftMessage,
+  PullRaftDurable
+> = {
   init,
   step,
   durable,

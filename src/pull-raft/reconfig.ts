@@ -1,12 +1,24 @@
 import { match } from 'ts-pattern';
-import { at, compare, countIn, except, insert, kept, type Model, mapOf, none } from '../core/index.ts';
+import {
+  at,
+  compare,
+  countIn,
+  except,
+  insert,
+  kept,
+  type Model,
+  mapOf,
+  none,
+} from '../core/index.ts';
 import { IsMajority, NewerConfig, Overlap } from './log.ts';
 import type { Election, Index, Term } from './types.ts';
 
 /**
- * Membership changes at the level of logs: spec/pull-raft/PullLogReconfig.tla, under the same names. This model has no messages, so each
- * action reads and changes the whole replica set. Servers run members.ts instead. "The paper" is William Schultz, Siyuan Zhou, Ian Dardik
- * and Stavros Tripakis, "Design and Analysis of a Logless Dynamic Reconfiguration Protocol" (OPODIS 2021).
+ * Membership changes at the level of logs: spec/pull-raft/PullLogReconfig.tla, under the same
+ * names. This model has no messages, so each action reads and changes the whole replica set.
+ * Servers run members.ts instead. "The paper" is William Schultz, Siyuan Zhou, Ian Dardik and
+ * Stavros Tripakis, "Design and Analysis of a Logless Dynamic Reconfiguration Protocol" (OPODIS
+ * 2021).
  */
 
 /** The members of the replica set. A configuration is stored outside the log. */
@@ -53,7 +65,11 @@ export interface ReconfigConfig {
 
 export type Action =
   | { readonly type: 'BecomePrimary'; readonly i: string; readonly Q: readonly string[] }
-  | { readonly type: 'UpdateTerm' | 'Pull' | 'Rollback' | 'TakeConfig'; readonly i: string; readonly j: string }
+  | {
+      readonly type: 'UpdateTerm' | 'Pull' | 'Rollback' | 'TakeConfig';
+      readonly i: string;
+      readonly j: string;
+    }
   | { readonly type: 'Write'; readonly i: string }
   | { readonly type: 'Commit'; readonly i: string; readonly n: Index }
   | { readonly type: 'Reconfigure'; readonly i: string; readonly members: readonly string[] };
@@ -85,13 +101,27 @@ export function having(s: ReplicaSet, i: string, change: Partial<Member>): Repli
   return { ...s, members: except(s.members, i, { ...at(s.members, i), ...change }) };
 }
 
-/** PullLogReconfig!MayVote: a voter's log and configuration must not be newer than the candidate's. */
+/**
+ * PullLogReconfig!MayVote: a voter's log and configuration must not be newer than the candidate's.
+ */
 function MayVote(voter: Member, candidate: Member, t: Term): boolean {
-  return voter.currentTerm < t && !NewerLog(voter, candidate) && !NewerConfig(voter.config, candidate.config);
+  return (
+    voter.currentTerm < t &&
+    !NewerLog(voter, candidate) &&
+    !NewerConfig(voter.config, candidate.config)
+  );
 }
 
-/** PullLogReconfig!BecomePrimary, as in the paper. A majority Q of its configuration elects member i, which stamps that configuration with its new term. */
-export function BecomePrimary(c: ReconfigConfig, s: ReplicaSet, i: string, Q: readonly string[]): Acted {
+/**
+ * PullLogReconfig!BecomePrimary, as in the paper. A majority Q of its configuration elects member
+ * i, which stamps that configuration with its new term.
+ */
+export function BecomePrimary(
+  c: ReconfigConfig,
+  s: ReplicaSet,
+  i: string,
+  Q: readonly string[],
+): Acted {
   const member = at(s.members, i);
   const { config } = member;
   const t = member.currentTerm + 1;
@@ -101,7 +131,8 @@ export function BecomePrimary(c: ReconfigConfig, s: ReplicaSet, i: string, Q: re
   if (!Q.every((j) => MayVote(at(s.members, j), member, t))) return undefined;
   const members = mapOf(c.servers, (j): Member => {
     const other = at(s.members, j);
-    if (j === i) return { ...other, currentTerm: t, state: 'Primary', config: { ...config, term: t } };
+    if (j === i)
+      return { ...other, currentTerm: t, state: 'Primary', config: { ...config, term: t } };
     return Q.includes(j) ? { ...other, currentTerm: t, state: 'Secondary' } : other;
   });
   return { ...s, members, elections: insert(s.elections, { term: t, primary: i }) };
@@ -122,7 +153,9 @@ export function Write(c: ReconfigConfig, s: ReplicaSet, i: string): Acted {
   return having(s, i, { log: [...log, currentTerm] });
 }
 
-/** PullLogReconfig!Pull. Member i copies the next entry from member j, whose log extends its own. */
+/**
+ * PullLogReconfig!Pull. Member i copies the next entry from member j, whose log extends its own.
+ */
 export function Pull(s: ReplicaSet, i: string, j: string): Acted {
   const member = at(s.members, i);
   const source = at(s.members, j);
@@ -134,7 +167,10 @@ export function Pull(s: ReplicaSet, i: string, j: string): Acted {
   return having(s, i, { log: [...log, next] });
 }
 
-/** PullLogReconfig!Rollback. Member i removes its last entry, because the newer log of member j does not contain it. */
+/**
+ * PullLogReconfig!Rollback. Member i removes its last entry, because the newer log of member j does
+ * not contain it.
+ */
 export function Rollback(s: ReplicaSet, i: string, j: string): Acted {
   const member = at(s.members, i);
   const source = at(s.members, j);
@@ -149,26 +185,42 @@ export function Rollback(s: ReplicaSet, i: string, j: string): Acted {
 /** The members in the primary's term that hold its log up to index n. */
 export function holders(s: ReplicaSet, i: string, n: Index): readonly string[] {
   const primary = at(s.members, i);
-  return primary.config.members.filter((j) => at(s.members, j).currentTerm === primary.currentTerm && Holds(at(s.members, j), primary, n));
+  return primary.config.members.filter(
+    (j) =>
+      at(s.members, j).currentTerm === primary.currentTerm && Holds(at(s.members, j), primary, n),
+  );
 }
 
-/** PullLogReconfig!IsHeld: true if a majority of the primary's members is in its term and has its log up to index n. */
+/**
+ * PullLogReconfig!IsHeld: true if a majority of the primary's members is in its term and has its
+ * log up to index n.
+ */
 export function IsHeld(s: ReplicaSet, i: string, n: Index): boolean {
   return IsMajority(holders(s, i, n), at(s.members, i).config.members);
 }
 
-/** PullLogReconfig!Commit. The primary commits its log up to index n. The entry at n must be from its own term. */
+/**
+ * PullLogReconfig!Commit. The primary commits its log up to index n. The entry at n must be from
+ * its own term.
+ */
 export function Commit(s: ReplicaSet, i: string, n: Index, isHeld: typeof IsHeld = IsHeld): Acted {
   const { state, log, currentTerm: term } = at(s.members, i);
   if (state !== 'Primary') return undefined;
   if (log[n - 1] !== term) return undefined;
   if (!isHeld(s, i, n)) return undefined;
-  return { ...s, committed: log.slice(0, n).reduce((all, entry, k) => insert(all, { term, index: k + 1, entry }), s.committed) };
+  return {
+    ...s,
+    committed: log
+      .slice(0, n)
+      .reduce((all, entry, k) => insert(all, { term, index: k + 1, entry }), s.committed),
+  };
 }
 
 // Configurations.
 
-/** PullLogReconfig!TakeConfig, as in the paper. Member i adopts the newer configuration of member j. */
+/**
+ * PullLogReconfig!TakeConfig, as in the paper. Member i adopts the newer configuration of member j.
+ */
 export function TakeConfig(s: ReplicaSet, i: string, j: string): Acted {
   const { config } = at(s.members, j);
   if (at(s.members, i).state !== 'Secondary') return undefined;
@@ -176,7 +228,10 @@ export function TakeConfig(s: ReplicaSet, i: string, j: string): Acted {
   return having(s, i, { config });
 }
 
-/** PullLogReconfig!ConfigIsHeld, the first quorum condition: a majority of the members has this configuration. */
+/**
+ * PullLogReconfig!ConfigIsHeld, the first quorum condition: a majority of the members has this
+ * configuration.
+ */
 export function ConfigIsHeld(s: ReplicaSet, i: string): boolean {
   const { config } = at(s.members, i);
   return IsMajority(
@@ -185,7 +240,10 @@ export function ConfigIsHeld(s: ReplicaSet, i: string): boolean {
   );
 }
 
-/** PullLogReconfig!TermIsHeld, the second quorum condition: a majority of the members is in the primary's term. */
+/**
+ * PullLogReconfig!TermIsHeld, the second quorum condition: a majority of the members is in the
+ * primary's term.
+ */
 export function TermIsHeld(s: ReplicaSet, i: string): boolean {
   const { config, currentTerm } = at(s.members, i);
   return IsMajority(
@@ -195,8 +253,8 @@ export function TermIsHeld(s: ReplicaSet, i: string): boolean {
 }
 
 /**
- * PullLogReconfig!LogIsHeld, the log condition: if any entry is committed, the primary has committed in its own term, and a majority of
- * this configuration has those entries.
+ * PullLogReconfig!LogIsHeld, the log condition: if any entry is committed, the primary has
+ * committed in its own term, and a majority of this configuration has those entries.
  */
 export function LogIsHeld(s: ReplicaSet, i: string, isHeld: typeof IsHeld = IsHeld): boolean {
   const { currentTerm } = at(s.members, i);
@@ -206,7 +264,12 @@ export function LogIsHeld(s: ReplicaSet, i: string, isHeld: typeof IsHeld = IsHe
 }
 
 /** PullLogReconfig!Reconfigure, as in the paper. The primary changes the members. */
-export function Reconfigure(c: ReconfigConfig, s: ReplicaSet, i: string, members: readonly string[]): Acted {
+export function Reconfigure(
+  c: ReconfigConfig,
+  s: ReplicaSet,
+  i: string,
+  members: readonly string[],
+): Acted {
   const { state, config, currentTerm: term } = at(s.members, i);
   if (state !== 'Primary') return undefined;
   if (config.version >= c.maxVersion) return undefined;
@@ -231,13 +294,20 @@ function actionsOf(c: ReconfigConfig): readonly Action[] {
     ...servers.map((i) => ({ type: 'Write', i }) as const),
     ...pairs('Pull'),
     ...pairs('Rollback'),
-    ...servers.flatMap((i) => Array.from({ length: c.maxIndex }, (_, k) => ({ type: 'Commit', i, n: k + 1 }) as const)),
+    ...servers.flatMap((i) =>
+      Array.from({ length: c.maxIndex }, (_, k) => ({ type: 'Commit', i, n: k + 1 }) as const),
+    ),
     ...pairs('TakeConfig'),
-    ...servers.flatMap((i) => sets.map((members) => ({ type: 'Reconfigure', i, members }) as const)),
+    ...servers.flatMap((i) =>
+      sets.map((members) => ({ type: 'Reconfigure', i, members }) as const),
+    ),
   ];
 }
 
-/** The function that takes an action. `replicaSet` caches it, because a search tries every action in every state. */
+/**
+ * The function that takes an action. `replicaSet` caches it, because a search tries every action in
+ * every state.
+ */
 function transition(c: ReconfigConfig, action: Action): (s: ReplicaSet) => Acted {
   return match(action)
     .returnType<(s: ReplicaSet) => Acted>()
@@ -295,21 +365,33 @@ function transition(c: ReconfigConfig, action: Action): (s: ReplicaSet) => Acted
 /** The invariants of PullLogReconfig.tla, with its names. */
 export const invariants: Readonly<Record<string, (s: ReplicaSet) => boolean>> = {
   /** At most one primary is elected in a term, even by different configurations. */
-  ElectionSafety: ({ elections }) => elections.every((e) => elections.every((f) => e.term !== f.term || e.primary === f.primary)),
-  /** If two logs have an entry with the same index and term, they are identical up to that entry. */
+  ElectionSafety: ({ elections }) =>
+    elections.every((e) => elections.every((f) => e.term !== f.term || e.primary === f.primary)),
+  /**
+   * If two logs have an entry with the same index and term, they are identical up to that entry.
+   */
   LogMatching: ({ members }) =>
     Object.values(members).every((a) =>
       Object.values(members).every((b) =>
-        a.log.every((_, k) => !Holds(b, a, k + 1) || compare(a.log.slice(0, k + 1), b.log.slice(0, k + 1)) === 0),
+        a.log.every(
+          (_, k) =>
+            !Holds(b, a, k + 1) || compare(a.log.slice(0, k + 1), b.log.slice(0, k + 1)) === 0,
+        ),
       ),
     ),
-  /** An entry that was committed in a term is in the log of every primary of a higher term, across all membership changes. */
+  /**
+   * An entry that was committed in a term is in the log of every primary of a higher term, across
+   * all membership changes.
+   */
   LeaderCompleteness: ({ members, committed }) =>
     Object.values(members).every(
-      ({ state, currentTerm, log }) => state !== 'Primary' || committed.every((x) => x.term >= currentTerm || log[x.index - 1] === x.entry),
+      ({ state, currentTerm, log }) =>
+        state !== 'Primary' ||
+        committed.every((x) => x.term >= currentTerm || log[x.index - 1] === x.entry),
     ),
   /** At most one entry is committed at each index. */
-  CommitsAgree: ({ committed }) => committed.every((x) => committed.every((y) => x.index !== y.index || x.entry === y.entry)),
+  CommitsAgree: ({ committed }) =>
+    committed.every((x) => committed.every((y) => x.index !== y.index || x.entry === y.entry)),
 };
 
 /** The replica set as a model that can be explored. */
@@ -317,7 +399,10 @@ export function replicaSet(c: ReconfigConfig): Model<ReplicaSet, Action> {
   const actions = actionsOf(c);
   const transitionOf = kept((action: Action) => transition(c, action));
   const config: Configuration = { members: c.initMembers, version: 1, term: 0 };
-  const members = mapOf(c.servers, (): Member => ({ currentTerm: 0, state: 'Secondary', log: none(), config }));
+  const members = mapOf(
+    c.servers,
+    (): Member => ({ currentTerm: 0, state: 'Secondary', log: none(), config }),
+  );
   return {
     init: () => [{ members, elections: none(), committed: none() }],
     actions: () => actions,

@@ -1,7 +1,13 @@
 /** Log compaction and initial sync: the actions of spec/pull-raft/PullRaftInitialSync.tla. */
 import { none, within } from '../core/index.ts';
 import { Allowed, Base, IsAnswer, Retained } from './log.ts';
-import type { PullEntriesResponse, PullRaftConfig, PullRaftOutcome, PullRaftState, RetainedEntries } from './types.ts';
+import type {
+  PullEntriesResponse,
+  PullRaftConfig,
+  PullRaftOutcome,
+  PullRaftState,
+  RetainedEntries,
+} from './types.ts';
 
 /** The last `count` entries of `known`. */
 function lastOf(known: RetainedEntries, count: number): RetainedEntries {
@@ -9,27 +15,66 @@ function lastOf(known: RetainedEntries, count: number): RetainedEntries {
   const last = known.entries[dropped - 1];
   return last === undefined
     ? known
-    : { after: { term: last.term, index: known.after.index + dropped }, entries: known.entries.slice(dropped) };
+    : {
+        after: { term: last.term, index: known.after.index + dropped },
+        entries: known.entries.slice(dropped),
+      };
 }
 
-/** PullRaftInitialSync!TakeSnapshot. The member replaces the entries up to its commit point with a snapshot. */
-export function TakeSnapshot(c: PullRaftConfig, i: string, s: PullRaftState, machine?: readonly string[]): PullRaftOutcome {
+/**
+ * PullRaftInitialSync!TakeSnapshot. The member replaces the entries up to its commit point with a
+ * snapshot.
+ */
+export function TakeSnapshot(
+  c: PullRaftConfig,
+  i: string,
+  s: PullRaftState,
+  machine?: readonly string[],
+): PullRaftOutcome {
   if (!within(c.bounds?.compacting, i)) return undefined;
   if (s.commitPoint.index <= Base(s)) return undefined;
   const { commitPoint: position } = s;
   const covered = position.index - Base(s);
-  const serialized = machine ?? [...(s.snapshot?.machine ?? none()), ...s.log.slice(0, covered).map((entry) => JSON.stringify(entry))];
+  const serialized = machine ?? [
+    ...(s.snapshot?.machine ?? none()),
+    ...s.log.slice(0, covered).map((entry) => JSON.stringify(entry)),
+  ];
   const { maxRetained = 0 } = c;
   const { after, entries } = Retained(s);
-  const kept = maxRetained === 0 ? {} : { retained: lastOf({ after, entries: [...entries, ...s.log.slice(0, covered)] }, maxRetained) };
-  return { state: { ...s, log: s.log.slice(covered), snapshot: { position, machine: serialized, ...kept } }, send: none() };
+  const kept =
+    maxRetained === 0
+      ? {}
+      : {
+          retained: lastOf(
+            { after, entries: [...entries, ...s.log.slice(0, covered)] },
+            maxRetained,
+          ),
+        };
+  return {
+    state: {
+      ...s,
+      log: s.log.slice(covered),
+      snapshot: { position, machine: serialized, ...kept },
+    },
+    send: none(),
+  };
 }
 
-/** PullRaftInitialSync!InitialSync. The member replaces its log with its sync source's snapshot. It keeps its term and its vote. */
-export function InitialSync(c: PullRaftConfig, s: PullRaftState, m: PullEntriesResponse): PullRaftOutcome {
+/**
+ * PullRaftInitialSync!InitialSync. The member replaces its log with its sync source's snapshot. It
+ * keeps its term and its vote.
+ */
+export function InitialSync(
+  c: PullRaftConfig,
+  s: PullRaftState,
+  m: PullEntriesResponse,
+): PullRaftOutcome {
   const { snapshot } = m;
   if (snapshot === undefined) return undefined;
   if (!IsAnswer(c, s, m)) return undefined;
   if (!Allowed(c, m)) return undefined;
-  return { state: { ...s, log: none(), snapshot, commitPoint: snapshot.position, cursor: -1 }, send: none() };
+  return {
+    state: { ...s, log: none(), snapshot, commitPoint: snapshot.position, cursor: -1 },
+    send: none(),
+  };
 }

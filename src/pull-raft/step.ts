@@ -1,15 +1,20 @@
 /**
- * A running member. It turns each event into a sequence of the specification's actions, so every safety property of the specification also
- * holds for it. The specification leaves some choices open, and this file makes them:
+ * A running member. It turns each event into a sequence of the specification's actions, so every
+ * safety property of the specification also holds for it. The specification leaves some choices
+ * open, and this file makes them:
  *
- * - Only a primary sends heartbeats. A member pulls from their sender, unless sources.ts chooses a secondary.
- * - A query from a member that is up to date waits until there are new entries (MongoDB's awaitData).
- * - A new primary writes its first entry immediately. It does not catch up, because uncommitted entries may be lost.
- * - No configuration is sent before the first membership change. After that, every new primary stamps its configuration with its term and
- *   sends it to the members.
- * - A member sends its configuration to a candidate that has an older one, so removed members also learn of a change.
- * - The primary carries out a membership change in as many steps as it needs. If it is deposed first, the operator must ask again. A
- *   primary that removes itself hands over at the end.
+ * - Only a primary sends heartbeats. A member pulls from their sender, unless sources.ts chooses a
+ *   secondary.
+ * - A query from a member that is up to date waits until there are new entries (MongoDB's
+ *   awaitData).
+ * - A new primary writes its first entry immediately. It does not catch up, because uncommitted
+ *   entries may be lost.
+ * - No configuration is sent before the first membership change. After that, every new primary
+ *   stamps its configuration with its term and sends it to the members.
+ * - A member sends its configuration to a candidate that has an older one, so removed members also
+ *   learn of a change.
+ * - The primary carries out a membership change in as many steps as it needs. If it is deposed
+ *   first, the operator must ask again. A primary that removes itself hands over at the end.
  */
 import { match } from 'ts-pattern';
 import { sortedSet } from '../core/collections.ts';
@@ -63,7 +68,10 @@ import type {
   Value,
 } from './types.ts';
 
-/** A running member: its state in the specification, and some bookkeeping that does not affect safety. */
+/**
+ * A running member: its state in the specification, and some bookkeeping that does not affect
+ * safety.
+ */
 export interface RunningMember extends PullRaftState {
   /** The primary of the member's term, if the member has received a heartbeat from it. */
   readonly primary: string | undefined;
@@ -82,13 +90,18 @@ export type PullRaftEvent =
   | { readonly type: 'ClientRequest'; readonly v: Value }
   | { readonly type: 'ClientRead'; readonly r: string }
   | { readonly type: 'TransferLeadership'; readonly j: string }
-  /** For `checkQuorum`. `heard` lists the members that a primary has heard from during the last election timeout. */
+  /**
+   * For `checkQuorum`. `heard` lists the members that a primary has heard from during the last
+   * election timeout.
+   */
   | { readonly type: 'QuorumTimeout'; readonly heard: readonly string[] }
   | { readonly type: 'TakeSnapshot'; readonly machine?: readonly string[] }
   | MemberChange;
 
 /** An event of the whole system, which happens to member `i`. */
-export type PullRaftStepAction = ({ readonly i: string } & PullRaftEvent) | { readonly type: 'Restart'; readonly i: string };
+export type PullRaftStepAction =
+  | ({ readonly i: string } & PullRaftEvent)
+  | { readonly type: 'Restart'; readonly i: string };
 
 /** The state after an event, the messages to send, and the actions that were taken, in order. */
 export type Taken = TakenBy<RunningMember, PullRaftMessage, PullRaftInput>;
@@ -98,15 +111,31 @@ type Course = CourseOf<RunningMember, PullRaftMessage, PullRaftInput>;
 
 const ignore: Course = (run) => run;
 
-/** Carries the result of an action over to a running member. The member forgets the primary when its term changes. */
-function running(s: RunningMember, outcome: PullRaftOutcome): Outcome<RunningMember, PullRaftMessage> {
+/**
+ * Carries the result of an action over to a running member. The member forgets the primary when its
+ * term changes.
+ */
+function running(
+  s: RunningMember,
+  outcome: PullRaftOutcome,
+): Outcome<RunningMember, PullRaftMessage> {
   if (outcome === undefined) return undefined;
   const { state, send } = outcome;
   if (state === s) return { state: s, send };
-  return { state: { ...state, primary: state.currentTerm === s.currentTerm ? s.primary : undefined, waiting: s.waiting }, send };
+  return {
+    state: {
+      ...state,
+      primary: state.currentTerm === s.currentTerm ? s.primary : undefined,
+      waiting: s.waiting,
+    },
+    send,
+  };
 }
 
-/** Takes an action if it is enabled. A dispatch costs more than most actions, so callers use `when` to skip hopeless attempts. */
+/**
+ * Takes an action if it is enabled. A dispatch costs more than most actions, so callers use `when`
+ * to skip hopeless attempts.
+ */
 function take(c: PullRaftConfig, i: string, input: PullRaftInput): Course {
   return takeIfEnabled((s) => running(s, protocol.step(c, i, s, input)), input);
 }
@@ -131,9 +160,13 @@ function isUpToDate(s: RunningMember, m: PullEntriesRequest): boolean {
   return m.exclusive && m.index === LastIndex(s);
 }
 
-/** Under load, a member that leaves the primary is slightly ahead of its new source. So its first query may wait too. */
+/**
+ * Under load, a member that leaves the primary is slightly ahead of its new source. So its first
+ * query may wait too.
+ */
 function mayWait(c: PullRaftConfig, s: RunningMember, m: PullEntriesRequest): boolean {
-  const isEarly = c.sources !== undefined && s.state !== 'Primary' && !m.exclusive && m.index > LastIndex(s);
+  const isEarly =
+    c.sources !== undefined && s.state !== 'Primary' && !m.exclusive && m.index > LastIndex(s);
   return isEarly || isUpToDate(s, m);
 }
 
@@ -143,21 +176,40 @@ function answerWaiting(c: PullRaftConfig, i: string, stays: typeof isUpToDate): 
     const due = run.state.waiting.filter((m) => !stays(run.state, m));
     if (due.length === 0) return run;
     const waiting = run.state.waiting.filter((m) => !due.includes(m));
-    return inTurn(...due.map((m) => sendEntries(c, i, m)))({ ...run, state: { ...run.state, waiting } });
+    return inTurn(...due.map((m) => sendEntries(c, i, m)))({
+      ...run,
+      state: { ...run.state, waiting },
+    });
   };
 }
 
-/** PullRaftReconfigRecovery!VotersKnowConfig. A configuration from an older term is about to be stamped with the current term. */
+/**
+ * PullRaftReconfigRecovery!VotersKnowConfig. A configuration from an older term is about to be
+ * stamped with the current term.
+ */
 function votersKnowConfig(s: PullRaftState): boolean {
   return s.config?.term !== s.currentTerm || ConfigIsHeld(s);
 }
 
-/** A primary commits nothing until the requested voters are in force and know it. That also lets them reach its commit point under load. */
-export function mayCommit(c: PullRaftConfig, s: PullRaftState & Pick<RunningMember, 'wanted'>): boolean {
-  return s.state === 'Primary' && votersKnowConfig(s) && (s.wanted === undefined || compare(s.wanted.voters, ConfigOf(c, s).voters) === 0);
+/**
+ * A primary commits nothing until the requested voters are in force and know it. That also lets
+ * them reach its commit point under load.
+ */
+export function mayCommit(
+  c: PullRaftConfig,
+  s: PullRaftState & Pick<RunningMember, 'wanted'>,
+): boolean {
+  return (
+    s.state === 'Primary' &&
+    votersKnowConfig(s) &&
+    (s.wanted === undefined || compare(s.wanted.voters, ConfigOf(c, s).voters) === 0)
+  );
 }
 
-/** Takes the actions that the last change may have enabled, because no later event would trigger them. */
+/**
+ * Takes the actions that the last change may have enabled, because no later event would trigger
+ * them.
+ */
 function settle(c: PullRaftConfig, i: string): Course {
   const lead = andThen(take(c, i, { type: 'BecomePrimary' }), (run) =>
     inTurn(take(c, i, { type: 'WriteFirstEntry' }), heartbeats(c, i))(run),
@@ -165,13 +217,18 @@ function settle(c: PullRaftConfig, i: string): Course {
   return inTurn(
     when((s) => s.state === 'DryRunCandidate', take(c, i, { type: 'BecomeCandidate' })),
     when((s) => s.state === 'Candidate', lead),
-    when((s) => mayCommit(c, s) && s.commitPoint.index < LastIndex(s), take(c, i, { type: 'AdvanceCommitPoint' })),
+    when(
+      (s) => mayCommit(c, s) && s.commitPoint.index < LastIndex(s),
+      take(c, i, { type: 'AdvanceCommitPoint' }),
+    ),
     when((s) => s.reading.batch.length > 0, take(c, i, { type: 'AnswerReads' })),
     answerWaiting(c, i, (s, m) => mayWait(c, s, m)),
   );
 }
 
-/** Asks the sync source for entries. It continues the query if the logs have already been compared. */
+/**
+ * Asks the sync source for entries. It continues the query if the logs have already been compared.
+ */
 function pull(c: PullRaftConfig, i: string): Course {
   return (run) => take(c, i, { type: run.state.cursor === -1 ? 'PullEntries' : 'GetMore' })(run);
 }
@@ -195,8 +252,9 @@ function follow(c: PullRaftConfig, i: string, j: string): Course {
 }
 
 /**
- * Handles entries from the sync source. If the logs match, the member reports any progress and asks for more. Otherwise it rolls back or
- * leaves the source, and starts a new query if the source is the current primary or is ahead.
+ * Handles entries from the sync source. If the logs match, the member reports any progress and asks
+ * for more. Otherwise it rolls back or leaves the source, and starts a new query if the source is
+ * the current primary or is ahead.
  */
 function receiveEntries(c: PullRaftConfig, i: string, m: PullEntriesResponse): Course {
   return (run) => {
@@ -216,18 +274,27 @@ function receiveEntries(c: PullRaftConfig, i: string, m: PullEntriesResponse): C
 
 /** Installs a snapshot, reports the new position, and asks for the entries that follow. */
 function installSnapshot(c: PullRaftConfig, i: string, m: PullEntriesResponse): Course {
-  const resume = inTurn(take(c, i, { type: 'UpdatePosition' }), take(c, i, { type: 'PullEntries' }));
+  const resume = inTurn(
+    take(c, i, { type: 'UpdatePosition' }),
+    take(c, i, { type: 'PullEntries' }),
+  );
   return andThen(take(c, i, { type: 'InitialSync', m }), resume);
 }
 
-/** Handles a response. If its sender is a better source, the member switches first, and reports so that the new chain knows of it. */
+/**
+ * Handles a response. If its sender is a better source, the member switches first, and reports so
+ * that the new chain knows of it.
+ */
 function receiveResponse(c: PullRaftConfig, i: string, m: PullEntriesResponse): Course {
   const use = m.snapshot === undefined ? receiveEntries(c, i, m) : installSnapshot(c, i, m);
   return (run) => {
     if (!shouldSwitch(c, i, run.state, m)) return use(run);
     const begin = m.index === LastIndex(run.state) ? use : pull(c, i);
     const introduce = when((s) => s.log === run.state.log, report(c, i));
-    return andThen(take(c, i, { type: 'ChooseSyncSource', j: m.from }), inTurn(begin, introduce))(run);
+    return andThen(
+      take(c, i, { type: 'ChooseSyncSource', j: m.from }),
+      inTurn(begin, introduce),
+    )(run);
   };
 }
 
@@ -240,9 +307,10 @@ function receiveReport(c: PullRaftConfig, i: string, m: UpdatePositionRequest): 
 }
 
 /**
- * Handles a heartbeat. If it is in the member's term, its sender is the primary, so the member ends its dry run. It pulls from the primary
- * unless it has a working source that it prefers. A member whose log has diverged from the primary's could wait forever for more entries, so
- * it compares the logs again.
+ * Handles a heartbeat. If it is in the member's term, its sender is the primary, so the member ends
+ * its dry run. It pulls from the primary unless it has a working source that it prefers. A member
+ * whose log has diverged from the primary's could wait forever for more entries, so it compares the
+ * logs again.
  */
 function receiveHeartbeat(c: PullRaftConfig, i: string, m: HeartbeatRequest): Course {
   return andThen(take(c, i, { type: 'HandleHeartbeatRequest', m }), (run) => {
@@ -250,10 +318,20 @@ function receiveHeartbeat(c: PullRaftConfig, i: string, m: HeartbeatRequest): Co
     if (m.term !== state.currentTerm) return run;
     const isForked = m.position.term > LastTerm(state) && m.position.index <= LastIndex(state);
     const isKnown = state.primary === m.from;
-    const known = { ...run, state: afterHeartbeat(c, isKnown ? state : { ...state, primary: m.from }) };
+    const known = {
+      ...run,
+      state: afterHeartbeat(c, isKnown ? state : { ...state, primary: m.from }),
+    };
     const choose = isKnown && keepsSource(c, i, state) ? ignore : follow(c, i, m.from);
-    const endDryRun = state.state === 'DryRunCandidate' ? take(c, i, { type: 'LoseQuorum', heard: none() }) : ignore;
-    return inTurn(endDryRun, choose, isForked ? take(c, i, { type: 'PullEntries' }) : ignore)(known);
+    const endDryRun =
+      state.state === 'DryRunCandidate'
+        ? take(c, i, { type: 'LoseQuorum', heard: none() })
+        : ignore;
+    return inTurn(
+      endDryRun,
+      choose,
+      isForked ? take(c, i, { type: 'PullEntries' }) : ignore,
+    )(known);
   });
 }
 
@@ -265,30 +343,46 @@ function handle(c: PullRaftConfig, i: string, message: MemberMessage): Course {
     .with({ type: 'PullEntriesResponse' }, (m) => settled(receiveResponse(c, i, m)))
     .with({ type: 'UpdatePositionRequest' }, (m) => settled(receiveReport(c, i, m)))
     .with({ type: 'HeartbeatRequest' }, (m) => settled(receiveHeartbeat(c, i, m)))
-    .with({ type: 'HeartbeatResponse' }, { type: 'RequestVoteRequest' }, { type: 'RequestVoteResponse' }, { type: 'StepUpRequest' }, (m) =>
-      settled(inTurn(...inputs(m).map((input) => take(c, i, input)))),
+    .with(
+      { type: 'HeartbeatResponse' },
+      { type: 'RequestVoteRequest' },
+      { type: 'RequestVoteResponse' },
+      { type: 'StepUpRequest' },
+      (m) => settled(inTurn(...inputs(m).map((input) => take(c, i, input)))),
     )
     .with({ type: 'ConfigRequest' }, (m) => receiveConfig(c, i, m))
-    .with({ type: 'ConfigResponse' }, (m) => andThen(take(c, i, { type: 'HandleConfigResponse', m }), settle(c, i)))
+    .with({ type: 'ConfigResponse' }, (m) =>
+      andThen(take(c, i, { type: 'HandleConfigResponse', m }), settle(c, i)),
+    )
     .exhaustive();
 }
 
-/** Adopts the term of a message and then handles it. A message from a stranger, or for another member, is dropped. */
+/**
+ * Adopts the term of a message and then handles it. A message from a stranger, or for another
+ * member, is dropped.
+ */
 function receive(c: PullRaftConfig, i: string, m: PullRaftMessage): Course {
   if (!isBetweenMembers(c, m) || m.to !== i) return ignore;
-  const updateTerm = when((s) => m.term > s.currentTerm, take(c, i, { type: 'UpdateTerm', t: m.term }));
+  const updateTerm = when(
+    (s) => m.term > s.currentTerm,
+    take(c, i, { type: 'UpdateTerm', t: m.term }),
+  );
   return inTurn(updateTerm, handle(c, i, m));
 }
 
-/** Queues a read. A primary that is the only voter answers immediately, because it needs no confirmation. */
+/**
+ * Queues a read. A primary that is the only voter answers immediately, because it needs no
+ * confirmation.
+ */
 function read(c: PullRaftConfig, i: string, r: string): Course {
   const alone = IsQuorum(c, [i]) ? take(c, i, { type: 'StartReadRound' }) : ignore;
   return andThen(take(c, i, { type: 'ClientRead', r }), inTurn(alone, settle(c, i)));
 }
 
 /**
- * Repeats the query, because it may have been lost or the source may have restarted. At a review, the member also queries its candidates.
- * Only a sync source can be queried, so it chooses each candidate in turn, and then its source again.
+ * Repeats the query, because it may have been lost or the source may have restarted. At a review,
+ * the member also queries its candidates. Only a sync source can be queried, so it chooses each
+ * candidate in turn, and then its source again.
  */
 function queryAgain(c: PullRaftConfig, i: string): Course {
   return (run) => {
@@ -300,50 +394,84 @@ function queryAgain(c: PullRaftConfig, i: string): Course {
   };
 }
 
-/** A primary sends heartbeats. Any other member answers the first queries that still wait, and queries again. */
+/**
+ * A primary sends heartbeats. Any other member answers the first queries that still wait, and
+ * queries again.
+ */
 function onHeartbeatTimeout(c: PullRaftConfig, i: string): Course {
   const lead = inTurn(take(c, i, { type: 'StartReadRound' }), heartbeats(c, i), settle(c, i));
-  return (run) => (run.state.state === 'Primary' ? lead : inTurn(answerWaiting(c, i, isUpToDate), queryAgain(c, i)))(run);
+  return (run) =>
+    (run.state.state === 'Primary'
+      ? lead
+      : inTurn(answerWaiting(c, i, isUpToDate), queryAgain(c, i)))(run);
 }
 
 // Membership changes.
 
 /** True if the event is a request for a membership change. */
 export function isChange(event: PullRaftEvent): event is MemberChange {
-  return event.type === 'AddLearner' || event.type === 'AddServer' || event.type === 'RemoveServer' || event.type === 'ChangeVoters';
+  return (
+    event.type === 'AddLearner' ||
+    event.type === 'AddServer' ||
+    event.type === 'RemoveServer' ||
+    event.type === 'ChangeVoters'
+  );
 }
 
-/** Explains why the primary cannot begin any membership change now, or returns `undefined` if it can. */
+/**
+ * Explains why the primary cannot begin any membership change now, or returns `undefined` if it
+ * can.
+ */
 export function whyNotNow(c: PullRaftConfig, i: string, s: RunningMember): string | undefined {
   if (s.wanted !== undefined) return 'the previous change is not complete yet';
   if (!HasCommittedInTerm(s)) return 'it has committed nothing in its term yet';
   if (!votersKnowConfig(s)) return 'a majority has not confirmed yet who the members are';
-  return LogIsHeld(c, i, s) ? undefined : 'a majority of the voters has not reported yet what is committed';
+  return LogIsHeld(c, i, s)
+    ? undefined
+    : 'a majority of the voters has not reported yet what is committed';
 }
 
-/** A learner counts as caught up if it is at most this many full responses behind. Under load it is always somewhat behind. */
+/**
+ * A learner counts as caught up if it is at most this many full responses behind. Under load it is
+ * always somewhat behind.
+ */
 const MAX_RESPONSES_BEHIND = 64;
 
 /** Returns the members after a change, or the reason why the primary refuses it. */
-function changed(c: PullRaftConfig, i: string, s: RunningMember, change: MemberChange): Members | string {
+function changed(
+  c: PullRaftConfig,
+  i: string,
+  s: RunningMember,
+  change: MemberChange,
+): Members | string {
   const { voters, learners } = ConfigOf(c, s);
   const members = whyNotNow(c, i, s) ?? changeMembers({ voters, learners }, change, c.servers);
   if (typeof members === 'string') return members;
   const { index } = s.commitPoint;
-  const caughtUp = [...voters, ...Reported(c, i, s, index - MAX_RESPONSES_BEHIND * (c.maxEntries ?? 0))];
+  const caughtUp = [
+    ...voters,
+    ...Reported(c, i, s, index - MAX_RESPONSES_BEHIND * (c.maxEntries ?? 0)),
+  ];
   const behind = members.voters.find((j) => !caughtUp.includes(j));
-  return behind === undefined ? members : notCaughtUp(behind, { has: s.lastPosition[behind]?.index ?? 0, needs: index });
+  return behind === undefined
+    ? members
+    : notCaughtUp(behind, { has: s.lastPosition[behind]?.index ?? 0, needs: index });
 }
 
 /** Explains why the primary refuses a change, or returns `undefined` if it accepts the change. */
-export function whyRefused(c: PullRaftConfig, i: string, s: RunningMember, change: MemberChange): string | undefined {
+export function whyRefused(
+  c: PullRaftConfig,
+  i: string,
+  s: RunningMember,
+  change: MemberChange,
+): string | undefined {
   const members = changed(c, i, s, change);
   return typeof members === 'string' ? members : undefined;
 }
 
 /**
- * The next configuration on the way to `wanted`. This is `wanted` itself if the majorities overlap. Otherwise one voter is added or
- * removed.
+ * The next configuration on the way to `wanted`. This is `wanted` itself if the majorities overlap.
+ * Otherwise one voter is added or removed.
  */
 export function nextMembers({ voters, learners }: Members, wanted: Members): Members {
   if (Overlap(voters, wanted.voters)) return wanted;
@@ -358,18 +486,26 @@ export function nextMembers({ voters, learners }: Members, wanted: Members): Mem
 }
 
 /**
- * PullRaftReconfigRecovery!NewVotersHoldLog. A change waits until a majority of the next voters has the committed entries, because one old
- * folder among them could otherwise lose an entry.
+ * PullRaftReconfigRecovery!NewVotersHoldLog. A change waits until a majority of the next voters has
+ * the committed entries, because one old folder among them could otherwise lose an entry.
  */
 function awaitsNewVoters(c: PullRaftConfig, i: string, s: RunningMember): boolean {
-  return s.wanted !== undefined && !IsMajority(Reported(c, i, s, s.commitPoint.index), nextMembers(ConfigOf(c, s), s.wanted).voters);
+  return (
+    s.wanted !== undefined &&
+    !IsMajority(
+      Reported(c, i, s, s.commitPoint.index),
+      nextMembers(ConfigOf(c, s), s.wanted).voters,
+    )
+  );
 }
 
 /** Sends the configuration to `names`, and a heartbeat to every current member. */
 function announce(c: PullRaftConfig, i: string, names: readonly string[]): Course {
   return (run) => {
     const configs = names.map((j) => take(c, i, { type: 'SendConfig', j }));
-    const beats = allMembers(ConfigOf(c, run.state)).map((j) => take(c, i, { type: 'Heartbeat', j }));
+    const beats = allMembers(ConfigOf(c, run.state)).map((j) =>
+      take(c, i, { type: 'Heartbeat', j }),
+    );
     return inTurn(...configs, ...beats)(run);
   };
 }
@@ -382,15 +518,20 @@ function withoutWanted({ wanted: _, ...state }: RunningMember): RunningMember {
   return state;
 }
 
-/** Takes the next step of a membership change. It also lets a new primary stamp its configuration with its term. */
+/**
+ * Takes the next step of a membership change. It also lets a new primary stamp its configuration
+ * with its term.
+ */
 function advanceChange(c: PullRaftConfig, i: string): Course {
   return (run) => {
     const { state } = run;
     const { wanted } = state;
     if (wanted === undefined && state.config === undefined) return run;
-    if (state.state !== 'Primary') return wanted === undefined ? run : { ...run, state: withoutWanted(state) };
+    if (state.state !== 'Primary')
+      return wanted === undefined ? run : { ...run, state: withoutWanted(state) };
     const config = ConfigOf(c, state);
-    if (config.term < state.currentTerm) return andThen(take(c, i, { type: 'BringConfig' }), announce(c, i, allMembers(config)))(run);
+    if (config.term < state.currentTerm)
+      return andThen(take(c, i, { type: 'BringConfig' }), announce(c, i, allMembers(config)))(run);
     if (wanted === undefined || awaitsNewVoters(c, i, state)) return run;
     const { voters, learners } = config;
     if (compare([voters, learners], [wanted.voters, wanted.learners]) === 0) {
@@ -404,7 +545,10 @@ function advanceChange(c: PullRaftConfig, i: string): Course {
     const told = [...new Set([...allMembers(config), ...allMembers(next)])];
     // The new voters may already have reported an entry or confirmed a read.
     const settleAmongNew: Course = (changed) => settle(among(c, changed.state), i)(changed);
-    return andThen(take(c, i, { type: 'Reconfigure', wanted: next }), inTurn(announce(c, i, told), settleAmongNew))(run);
+    return andThen(
+      take(c, i, { type: 'Reconfigure', wanted: next }),
+      inTurn(announce(c, i, told), settleAmongNew),
+    )(run);
   };
 }
 
@@ -420,43 +564,60 @@ function advanceChangeFully(c: PullRaftConfig, i: string): Course {
 }
 
 /**
- * Handles a configuration. A primary does not adopt it. If the primary still has the first configuration, it stamps that one with its
- * term, which overrides the change that an earlier primary left unfinished.
+ * Handles a configuration. A primary does not adopt it. If the primary still has the first
+ * configuration, it stamps that one with its term, which overrides the change that an earlier
+ * primary left unfinished.
  */
 function receiveConfig(c: PullRaftConfig, i: string, m: ConfigRequest): Course {
   const override = andThen(take(c, i, { type: 'BringConfig' }), announce(c, i, c.voters));
-  return inTurn(take(c, i, { type: 'HandleConfigRequest', m }), (run) => (run.state.config === undefined ? override(run) : run));
+  return inTurn(take(c, i, { type: 'HandleConfigRequest', m }), (run) =>
+    run.state.config === undefined ? override(run) : run,
+  );
 }
 
-/** Records the requested members, unless the change is refused. `advanceChange` then carries it out. */
+/**
+ * Records the requested members, unless the change is refused. `advanceChange` then carries it out.
+ */
 function requestChange(c: PullRaftConfig, i: string, change: MemberChange): Course {
   return (run) => {
     const wanted = changed(c, i, run.state, change);
     if (typeof wanted === 'string') return run;
     const after = advanceChangeFully(c, i)({ ...run, state: { ...run.state, wanted } });
     if (after.taken.length > 0) return after;
-    // An event without actions counts as refused, so a change that has to wait begins with heartbeats.
+    // An event without actions counts as refused, so a change that has to wait begins with
+    // heartbeats.
     const waiting = awaitsNewVoters(c, i, after.state) ? announce(c, i, none())(after) : after;
     return waiting.taken.length === 0 ? run : waiting;
   };
 }
 
 /**
- * Runs after each event once the membership has changed. A primary resends its configuration until every member has confirmed it. A member
- * sends its configuration to a candidate with an older one, and to a primary whose configuration it has not received yet. A member without
- * a vote cannot run for election, so its election timeout only makes it forget the primary.
+ * Runs after each event once the membership has changed. A primary resends its configuration until
+ * every member has confirmed it. A member sends its configuration to a candidate with an older one,
+ * and to a primary whose configuration it has not received yet. A member without a vote cannot run
+ * for election, so its election timeout only makes it forget the primary.
  */
 function spreadConfig(c: PullRaftConfig, i: string, event: PullRaftEvent): Course {
   return (run) => {
     const { config, state, currentTerm, heldBy = none() } = run.state;
     if (config === undefined) return run;
-    const sendTo = (names: readonly string[]): Taken => inTurn(...names.map((j) => take(c, i, { type: 'SendConfig', j })))(run);
-    const replyIf = (isNeeded: boolean, j: string): Taken => (isNeeded && c.servers.includes(j) ? sendTo([j]) : run);
+    const sendTo = (names: readonly string[]): Taken =>
+      inTurn(...names.map((j) => take(c, i, { type: 'SendConfig', j })))(run);
+    const replyIf = (isNeeded: boolean, j: string): Taken =>
+      isNeeded && c.servers.includes(j) ? sendTo([j]) : run;
     return match(event)
-      .with({ type: 'HeartbeatTimeout' }, () => (state === 'Primary' ? sendTo(allMembers(config).filter((j) => !heldBy.includes(j))) : run))
-      .with({ type: 'ElectionTimeout' }, () => (config.voters.includes(i) ? run : { ...run, state: { ...run.state, primary: undefined } }))
-      .with({ m: { type: 'RequestVoteRequest' } }, ({ m }) => replyIf(NewerConfig(config, Id(m.config)), m.from))
-      .with({ m: { type: 'HeartbeatRequest' } }, ({ m }) => replyIf(m.term === currentTerm && config.term < currentTerm, m.from))
+      .with({ type: 'HeartbeatTimeout' }, () =>
+        state === 'Primary' ? sendTo(allMembers(config).filter((j) => !heldBy.includes(j))) : run,
+      )
+      .with({ type: 'ElectionTimeout' }, () =>
+        config.voters.includes(i) ? run : { ...run, state: { ...run.state, primary: undefined } },
+      )
+      .with({ m: { type: 'RequestVoteRequest' } }, ({ m }) =>
+        replyIf(NewerConfig(config, Id(m.config)), m.from),
+      )
+      .with({ m: { type: 'HeartbeatRequest' } }, ({ m }) =>
+        replyIf(m.term === currentTerm && config.term < currentTerm, m.from),
+      )
       .otherwise(() => run);
   };
 }
@@ -471,21 +632,39 @@ function actionsForEvent(c: PullRaftConfig, i: string, event: PullRaftEvent): Co
     .with({ type: 'ClientRead' }, ({ r }) => read(c, i, r))
     .with({ type: 'ElectionTimeout' }, () => andThen(take(c, i, { type: 'Timeout' }), settle(c, i)))
     .with({ type: 'HeartbeatTimeout' }, () => onHeartbeatTimeout(c, i))
-    .with({ type: 'TransferLeadership' }, ({ j }) => (c.servers.includes(j) ? take(c, i, { type: 'StepDown', j }) : ignore))
+    .with({ type: 'TransferLeadership' }, ({ j }) =>
+      c.servers.includes(j) ? take(c, i, { type: 'StepDown', j }) : ignore,
+    )
     .with({ type: 'QuorumTimeout' }, ({ heard }) => take(c, i, { type: 'LoseQuorum', heard }))
     .with({ type: 'TakeSnapshot' }, (snapshot) => take(c, i, snapshot))
     .when(isChange, (change) => requestChange(c, i, change))
     .exhaustive();
 }
 
-/** Applies one event to a running member. It is a pure function, and accepts any event in any state. */
-export function step(constants: PullRaftConfig, i: string, state: RunningMember, event: PullRaftEvent): Taken {
+/**
+ * Applies one event to a running member. It is a pure function, and accepts any event in any state.
+ */
+export function step(
+  constants: PullRaftConfig,
+  i: string,
+  state: RunningMember,
+  event: PullRaftEvent,
+): Taken {
   const c = among(constants, state);
-  return inTurn(actionsForEvent(c, i, event), spreadConfig(c, i, event), advanceChangeFully(c, i))({ state, send: none(), taken: none() });
+  return inTurn(
+    actionsForEvent(c, i, event),
+    spreadConfig(c, i, event),
+    advanceChangeFully(c, i),
+  )({ state, send: none(), taken: none() });
 }
 
 /** The actions of the specification that an event causes, in order. */
-export function plan(c: PullRaftConfig, i: string, state: RunningMember, event: PullRaftEvent): readonly PullRaftInput[] {
+export function plan(
+  c: PullRaftConfig,
+  i: string,
+  state: RunningMember,
+  event: PullRaftEvent,
+): readonly PullRaftInput[] {
   return step(c, i, state, event).taken;
 }
 
@@ -493,8 +672,17 @@ function started(s: PullRaftState): RunningMember {
   return { ...s, primary: undefined, waiting: none() };
 }
 
-/** A running member as a `Protocol` with one action per step. Trace logs use it to find the states between the actions of an event. */
-export const runningProtocol: Protocol<PullRaftConfig, RunningMember, PullRaftInput, PullRaftMessage, PullRaftDurable> = {
+/**
+ * A running member as a `Protocol` with one action per step. Trace logs use it to find the states
+ * between the actions of an event.
+ */
+export const runningProtocol: Protocol<
+  PullRaftConfig,
+  RunningMember,
+  PullRaftInput,
+  PullRaftMessage,
+  PullRaftDurable
+> = {
   init: (c, i) => started(protocol.init(c, i)),
   step: (c, i, s, input) => running(s, protocol.step(c, i, s, input)),
   durable: protocol.durable,

@@ -1,15 +1,19 @@
 import type { List, Observed, Outcome, System } from '../core/index.ts';
 
 /**
- * The data of pull-based Raft, under the names of spec/pull-raft/PullRaft.tla. In an `ObservedPullRaft` named `s`, the variable `x[i]` of
- * the specification is `s.processes[i].x`, `msgs` is `s.network`, and the history variables are in `s.history`. The constants are in
+ * The data of pull-based Raft, under the names of spec/pull-raft/PullRaft.tla. In an
+ * `ObservedPullRaft` named `s`, the variable `x[i]` of the specification is `s.processes[i].x`,
+ * `msgs` is `s.network`, and the history variables are in `s.history`. The constants are in
  * `PullRaftConfig`. The code represents some values differently:
  *
  * - A set is a sorted array without duplicates.
  * - `Nil` is `undefined`. In a message the field is omitted, as with the `value` of a no-op.
- * - Arrays count from 0, so the entry with index `k` is `log[k - 1]`, or `log[k - 1 - base]` after a snapshot.
- * - `base[i]` of PullRaftInitialSync.tla is the index of the snapshot's position, or 0 without a snapshot.
- * - `config` and `heldBy` of PullRaftReconfig.tla are omitted while the member has the first configuration.
+ * - Arrays count from 0, so the entry with index `k` is `log[k - 1]`, or `log[k - 1 - base]` after
+ *   a snapshot.
+ * - `base[i]` of PullRaftInitialSync.tla is the index of the snapshot's position, or 0 without a
+ *   snapshot.
+ * - `config` and `heldBy` of PullRaftReconfig.tla are omitted while the member has the first
+ *   configuration.
  */
 
 /** A term number. Term 0 precedes the first election. */
@@ -21,7 +25,9 @@ export type Index = number;
 /** A client's command. */
 export type Value = string;
 
-/** `Entry(t, value)`: a client's command. An entry without a value is the no-op of a new primary. */
+/**
+ * `Entry(t, value)`: a client's command. An entry without a value is the no-op of a new primary.
+ */
 export interface Entry {
   readonly term: Term;
   readonly value?: Value;
@@ -36,7 +42,10 @@ export interface Position {
 /** The last known position of each member. */
 export type PositionMap = Readonly<Record<string, Position>>;
 
-/** The last entries that a snapshot covers. They are kept so that a slightly slow member needs no initial sync. */
+/**
+ * The last entries that a snapshot covers. They are kept so that a slightly slow member needs no
+ * initial sync.
+ */
 export interface RetainedEntries {
   /** The position before the first of these entries. */
   readonly after: Position;
@@ -66,7 +75,10 @@ export interface Members {
   readonly learners: readonly string[];
 }
 
-/** A configuration, which is stored outside the log. Its term is the term of the primary that made it (PullRaftReconfig.tla). */
+/**
+ * A configuration, which is stored outside the log. Its term is the term of the primary that made
+ * it (PullRaftReconfig.tla).
+ */
 export interface MemberConfig extends ConfigId, Members {}
 
 /** `reading[i]`: the reads that wait on a primary. */
@@ -96,7 +108,9 @@ export interface PullRaftBounds {
   readonly compacting?: readonly string[];
   /** `Wanted`: the memberships that an operator may request. The default is none. */
   readonly wanted?: readonly Members[];
-  /** `MaxVersion`: the highest version of a configuration. The first configuration has version 1. */
+  /**
+   * `MaxVersion`: the highest version of a configuration. The first configuration has version 1.
+   */
   readonly maxVersion?: number;
 }
 
@@ -104,34 +118,61 @@ export interface PullRaftBounds {
 export interface PullRaftConfig {
   /** `Server`: the members of the replica set. */
   readonly servers: readonly string[];
-  /** `Voter`: the voters of the first configuration. The other members replicate the log, but do not count towards a quorum. */
+  /**
+   * `Voter`: the voters of the first configuration. The other members replicate the log, but do not
+   * count towards a quorum.
+   */
   readonly voters: readonly string[];
   /** The members that receive a running primary's heartbeats. The default is all servers. */
   readonly members?: readonly string[];
-  /** UpdatePosition carries the sender's term (SERVER-22136). Turn this off only to see how committed entries get lost. */
+  /**
+   * UpdatePosition carries the sender's term (SERVER-22136). Turn this off only to see how
+   * committed entries get lost.
+   */
   readonly positionTerm: boolean;
-  /** A member ignores responses from a sync source in an older term. The paper does not require this. */
+  /**
+   * A member ignores responses from a sync source in an older term. The paper does not require
+   * this.
+   */
   readonly sourceTermChecked: boolean;
   /** A member may pull from a secondary. */
   readonly chaining: boolean;
-  /** How a running member chooses among the secondaries. This needs `chaining` and `cursor`. By default, it chooses only the primary. */
+  /**
+   * How a running member chooses among the secondaries. This needs `chaining` and `cursor`. By
+   * default, it chooses only the primary.
+   */
   readonly sources?: {
-    /** The members to pull from instead of the primary, best first. A member ignores the names from its own name on. */
+    /**
+     * The members to pull from instead of the primary, best first. A member ignores the names from
+     * its own name on.
+     */
     readonly preferred: readonly string[];
     /** The number of heartbeat timeouts between two reviews of the source. */
     readonly interval: number;
   };
   /** A member asks whether it would be elected before it raises its term. */
   readonly dryRun: boolean;
-  /** A member may continue a query after the last entry that it received, without comparing the logs again. */
+  /**
+   * A member may continue a query after the last entry that it received, without comparing the logs
+   * again.
+   */
   readonly cursor: boolean;
-  /** A primary steps down when a `QuorumTimeout` says that it has heard from no majority. The default is false. */
+  /**
+   * A primary steps down when a `QuorumTimeout` says that it has heard from no majority. The
+   * default is false.
+   */
   readonly checkQuorum?: boolean;
-  /** Rounds of reads have different numbers in different terms. A primary needs this while some members run an earlier release. The default is false. */
+  /**
+   * Rounds of reads have different numbers in different terms. A primary needs this while some
+   * members run an earlier release. The default is false.
+   */
   readonly distinctRounds?: boolean;
   /** `MaxEntries`: the maximum number of new entries in one response. The default is no limit. */
   readonly maxEntries?: number;
-  /** `MaxRetained`: how many of the entries that a snapshot covers are kept with it. The default is 0, which servers use. Older releases reject such snapshots. */
+  /**
+   * `MaxRetained`: how many of the entries that a snapshot covers are kept with it. The default is
+   * 0, which servers use. Older releases reject such snapshots.
+   */
   readonly maxRetained?: number;
   readonly bounds?: PullRaftBounds;
 }
@@ -165,12 +206,18 @@ export interface PullRaftState extends PullRaftDurable {
   readonly votesGranted: readonly string[];
   /** The member from which this one pulls, and to which it reports. */
   readonly syncSource: string | undefined;
-  /** The source's `rollbackId` when the logs were last compared, or -1 if there is no query to continue. */
+  /**
+   * The source's `rollbackId` when the logs were last compared, or -1 if there is no query to
+   * continue.
+   */
   readonly cursor: number;
   readonly commitPoint: Position;
   readonly lastPosition: PositionMap;
   readonly reading: Reading;
-  /** The members that have confirmed, in the term of `config`, that they have `config`. It is present whenever `config` is. */
+  /**
+   * The members that have confirmed, in the term of `config`, that they have `config`. It is
+   * present whenever `config` is.
+   */
   readonly heldBy?: readonly string[];
 }
 
@@ -195,7 +242,9 @@ export interface RequestVoteResponse {
   readonly voteGranted: boolean;
 }
 
-/** Asks for the entries from `index` on, or after `index` if `exclusive` is set. It carries no term. */
+/**
+ * Asks for the entries from `index` on, or after `index` if `exclusive` is set. It carries no term.
+ */
 export interface PullEntriesRequest {
   readonly type: 'PullEntriesRequest';
   readonly to: string;
@@ -255,7 +304,9 @@ export interface StepUpRequest {
   readonly term: Term;
 }
 
-/** Carries the sender's configuration (PullRaftReconfig.tla). The first configuration is never sent. */
+/**
+ * Carries the sender's configuration (PullRaftReconfig.tla). The first configuration is never sent.
+ */
 export interface ConfigRequest {
   readonly type: 'ConfigRequest';
   readonly to: string;
@@ -317,7 +368,10 @@ export interface PullRaftHistory {
   /** The longest log of each term's primary, starting with term 1. */
   readonly written: readonly (readonly Entry[])[];
   readonly committed: readonly CommittedEntry[];
-  /** The number of committed entries when each read was requested, or -1 if it has not been requested yet. */
+  /**
+   * The number of committed entries when each read was requested, or -1 if it has not been
+   * requested yet.
+   */
   readonly asked: Readonly<Record<string, number>>;
 }
 
@@ -326,18 +380,30 @@ export type PullRaftSystem = System<PullRaftState, PullRaftMessage>;
 /** A whole system with its history, which corresponds to a state of the specification. */
 export type ObservedPullRaft = Observed<PullRaftSystem, PullRaftHistory>;
 
-/** An input that is not a message: a timeout, a request, or a step that the member takes by itself. */
+/**
+ * An input that is not a message: a timeout, a request, or a step that the member takes by itself.
+ */
 type LocalInput =
   | { readonly type: 'Timeout' | 'BecomeCandidate' | 'BecomePrimary' }
   | { readonly type: 'UpdateTerm'; readonly t: Term }
-  | { readonly type: 'WriteFirstEntry' | 'PullEntries' | 'GetMore' | 'UpdatePosition' | 'AdvanceCommitPoint' }
+  | {
+      readonly type:
+        | 'WriteFirstEntry'
+        | 'PullEntries'
+        | 'GetMore'
+        | 'UpdatePosition'
+        | 'AdvanceCommitPoint';
+    }
   | { readonly type: 'ClientRequest'; readonly v: Value }
   | { readonly type: 'ChooseSyncSource' | 'Heartbeat' | 'StepDown'; readonly j: string }
   | { readonly type: 'ClientRead'; readonly r: string }
   | { readonly type: 'StartReadRound' | 'AnswerReads' }
   /** `heard` lists the members that the primary has heard from during the last election timeout. */
   | { readonly type: 'LoseQuorum'; readonly heard: readonly string[] }
-  /** A server passes its serialized state machine as `machine`. Without it, the snapshot contains the entries themselves. */
+  /**
+   * A server passes its serialized state machine as `machine`. Without it, the snapshot contains
+   * the entries themselves.
+   */
   | { readonly type: 'TakeSnapshot'; readonly machine?: readonly string[] }
   | { readonly type: 'BringConfig' }
   | { readonly type: 'Reconfigure'; readonly wanted: Members }
@@ -348,7 +414,10 @@ export type Delivery =
   | { readonly type: 'HandleRequestVoteRequest'; readonly m: RequestVoteRequest }
   | { readonly type: 'HandleRequestVoteResponse'; readonly m: RequestVoteResponse }
   | { readonly type: 'HandlePullEntriesRequest'; readonly m: PullEntriesRequest }
-  | { readonly type: 'HandlePullEntriesResponse' | 'Rollback' | 'LeaveSyncSource'; readonly m: PullEntriesResponse }
+  | {
+      readonly type: 'HandlePullEntriesResponse' | 'Rollback' | 'LeaveSyncSource';
+      readonly m: PullEntriesResponse;
+    }
   | { readonly type: 'HandleUpdatePositionRequest'; readonly m: UpdatePositionRequest }
   | { readonly type: 'HandleHeartbeatRequest'; readonly m: HeartbeatRequest }
   | { readonly type: 'HandleHeartbeatResponse'; readonly m: HeartbeatResponse }
@@ -357,17 +426,23 @@ export type Delivery =
   | { readonly type: 'HandleConfigRequest'; readonly m: ConfigRequest }
   | { readonly type: 'HandleConfigResponse'; readonly m: ConfigResponse };
 
-/** Every input of one member. `type` names an action of the specification, and the other fields are its parameters. */
+/**
+ * Every input of one member. `type` names an action of the specification, and the other fields are
+ * its parameters.
+ */
 export type PullRaftInput = LocalInput | Delivery;
 
 /**
- * An action of the whole system, in which member `i` acts. An action that handles a message from `j` also carries the message, because
- * several may be in flight and each gives a different step.
+ * An action of the whole system, in which member `i` acts. An action that handles a message from
+ * `j` also carries the message, because several may be in flight and each gives a different step.
  */
 export type PullRaftAction =
   | ({ readonly i: string } & LocalInput)
   | ({ readonly i: string; readonly j: string } & Delivery)
   | { readonly type: 'Restart'; readonly i: string };
 
-/** The result of an action: the member's next state and the messages to send, or `undefined` if the action is not enabled. */
+/**
+ * The result of an action: the member's next state and the messages to send, or `undefined` if the
+ * action is not enabled.
+ */
 export type PullRaftOutcome = Outcome<PullRaftState, PullRaftMessage>;

@@ -1,14 +1,26 @@
 /**
- * Figure 2: the actions in Part 1 of spec/raft/Raft.tla, one function for each, with the same names and in the same order.
- * The extensions are in leadership.ts, reads.ts, snapshots.ts and members.ts.
+ * Figure 2: the actions in Part 1 of spec/raft/Raft.tla, one function for each, with the same names
+ * and in the same order. The extensions are in leadership.ts, reads.ts, snapshots.ts and
+ * members.ts.
  *
- * Each guard is one early `return undefined`, in the order of the conjuncts. `c` holds the constants, and `s` is the state of server `i`.
- * Where the specification says `\E m \in msgs`, the function takes `m`, and the caller must pass a message that was sent to this server.
+ * Each guard is one early `return undefined`, in the order of the conjuncts. `c` holds the
+ * constants, and `s` is the state of server `i`. Where the specification says `\E m \in msgs`, the
+ * function takes `m`, and the caller must pass a message that was sent to this server.
  *
- * "Figure 2" and "section 5.2" refer to Diego Ongaro and John Ousterhout, "In Search of an Understandable Consensus Algorithm" (extended
- * version, 2014). "Thesis 6.4" refers to Diego Ongaro, "Consensus: Bridging Theory and Practice" (2014).
+ * "Figure 2" and "section 5.2" refer to Diego Ongaro and John Ousterhout, "In Search of an
+ * Understandable Consensus Algorithm" (extended version, 2014). "Thesis 6.4" refers to Diego
+ * Ongaro, "Consensus: Bridging Theory and Practice" (2014).
  */
-import { append, castDraft, compare, insert, none, produce, update, within } from '../core/index.ts';
+import {
+  append,
+  castDraft,
+  compare,
+  insert,
+  none,
+  produce,
+  update,
+  within,
+} from '../core/index.ts';
 import {
   Base,
   Committable,
@@ -30,7 +42,12 @@ import {
   StopLeading,
   UpToDate,
 } from './log.ts';
-import { appendEntriesRequest, appendEntriesResponse, voteRequest, voteResponse } from './messages.ts';
+import {
+  appendEntriesRequest,
+  appendEntriesResponse,
+  voteRequest,
+  voteResponse,
+} from './messages.ts';
 import type {
   AppendEntriesRequest,
   AppendEntriesResponse,
@@ -46,8 +63,8 @@ import type {
 } from './types.ts';
 
 /**
- * Raft!UpdateTerm, Figure 2, all servers. A server that sees a higher term in a message adopts that term and becomes a follower. The
- * message stays in the network, and another action handles it.
+ * Raft!UpdateTerm, Figure 2, all servers. A server that sees a higher term in a message adopts that
+ * term and becomes a follower. The message stays in the network, and another action handles it.
  */
 export function UpdateTerm(c: RaftConfig, s: RaftState, t: Term): RaftOutcome {
   if (t <= s.currentTerm) return undefined;
@@ -70,7 +87,10 @@ function otherElectors(i: string, s: RaftState): readonly string[] {
   return Electors(Config(s)).filter((j) => j !== i);
 }
 
-/** Raft!StartElection, Figure 2, candidates. The server becomes a candidate in the next term, votes for itself, and requests votes. */
+/**
+ * Raft!StartElection, Figure 2, candidates. The server becomes a candidate in the next term, votes
+ * for itself, and requests votes.
+ */
 export function StartElection(i: string, s: RaftState): RaftOutcome {
   const state: RaftState = {
     ...s,
@@ -80,12 +100,16 @@ export function StartElection(i: string, s: RaftState): RaftOutcome {
     leaderId: undefined,
     votesGranted: [i],
   };
-  return { state, send: otherElectors(i, s).map((j) => voteRequest('RequestVoteRequest', i, state, j)) };
+  return {
+    state,
+    send: otherElectors(i, s).map((j) => voteRequest('RequestVoteRequest', i, state, j)),
+  };
 }
 
 /**
- * Raft!Timeout, section 5.2 and thesis 9.6. The election timer runs out. With PreVote, the server first asks whether it would be elected
- * and keeps its term, so that a server that was cut off does not depose the leader when it returns.
+ * Raft!Timeout, section 5.2 and thesis 9.6. The election timer runs out. With PreVote, the server
+ * first asks whether it would be elected and keeps its term, so that a server that was cut off does
+ * not depose the leader when it returns.
  */
 export function Timeout(c: RaftConfig, i: string, s: RaftState): RaftOutcome {
   if (!MayStand(c, i, s)) return undefined;
@@ -94,14 +118,22 @@ export function Timeout(c: RaftConfig, i: string, s: RaftState): RaftOutcome {
   if (!c.preVote) return StartElection(i, s);
   const votesGranted = compare(s.votesGranted, [i]) === 0 ? s.votesGranted : [i];
   const state = update(s, { state: 'PreCandidate', leaderId: undefined, votesGranted });
-  return { state, send: otherElectors(i, s).map((j) => voteRequest('RequestPreVoteRequest', i, state, j)) };
+  return {
+    state,
+    send: otherElectors(i, s).map((j) => voteRequest('RequestPreVoteRequest', i, state, j)),
+  };
 }
 
 /**
- * Raft!HandleRequestVoteRequest, Figure 2, RequestVote, receiver. The server (1) refuses a request from an old term, and (2) votes for at
- * most one candidate per term, whose log must be up to date. The caller restarts the election timer after a vote.
+ * Raft!HandleRequestVoteRequest, Figure 2, RequestVote, receiver. The server (1) refuses a request
+ * from an old term, and (2) votes for at most one candidate per term, whose log must be up to date.
+ * The caller restarts the election timer after a vote.
  */
-export function HandleRequestVoteRequest(i: string, s: RaftState, m: VoteRequest<'RequestVoteRequest'>): RaftOutcome {
+export function HandleRequestVoteRequest(
+  i: string,
+  s: RaftState,
+  m: VoteRequest<'RequestVoteRequest'>,
+): RaftOutcome {
   if (m.term > s.currentTerm) return undefined;
   const mayVote = s.votedFor === undefined || s.votedFor === m.candidateId;
   const granted = m.term === s.currentTerm && mayVote && UpToDate(s, m.lastLogIndex, m.lastLogTerm);
@@ -109,8 +141,14 @@ export function HandleRequestVoteRequest(i: string, s: RaftState, m: VoteRequest
   return { state, send: [voteResponse('RequestVoteResponse', i, s, m.candidateId, granted)] };
 }
 
-/** Raft!HandleRequestVoteResponse, section 5.2. A candidate counts a vote that was given in its current term. */
-export function HandleRequestVoteResponse(s: RaftState, m: VoteResponse<'RequestVoteResponse'>): RaftOutcome {
+/**
+ * Raft!HandleRequestVoteResponse, section 5.2. A candidate counts a vote that was given in its
+ * current term.
+ */
+export function HandleRequestVoteResponse(
+  s: RaftState,
+  m: VoteResponse<'RequestVoteResponse'>,
+): RaftOutcome {
   if (m.term !== s.currentTerm) return undefined;
   if (s.state !== 'Candidate') return undefined;
   if (!m.voteGranted) return undefined;
@@ -118,9 +156,10 @@ export function HandleRequestVoteResponse(s: RaftState, m: VoteResponse<'Request
 }
 
 /**
- * Raft!BecomeLeader, Figure 2, candidates. A candidate with a majority of the votes becomes leader. It guesses that the other logs equal
- * its own (nextIndex), but counts no entry as replicated yet (matchIndex). It appends a no-op, because it only learns which entries are
- * committed by committing an entry of its own term (section 8).
+ * Raft!BecomeLeader, Figure 2, candidates. A candidate with a majority of the votes becomes leader.
+ * It guesses that the other logs equal its own (nextIndex), but counts no entry as replicated yet
+ * (matchIndex). It appends a no-op, because it only learns which entries are committed by
+ * committing an entry of its own term (section 8).
  */
 export function BecomeLeader(c: RaftConfig, i: string, s: RaftState): RaftOutcome {
   if (s.state !== 'Candidate') return undefined;
@@ -140,21 +179,31 @@ export function BecomeLeader(c: RaftConfig, i: string, s: RaftState): RaftOutcom
 // Replication, section 5.3, and commitment, section 5.4.2.
 
 /**
- * Raft!ClientRequest, Figure 2, leaders. The leader appends a client's command to its log. It accepts no commands during a leadership
- * transfer (thesis 3.10).
+ * Raft!ClientRequest, Figure 2, leaders. The leader appends a client's command to its log. It
+ * accepts no commands during a leadership transfer (thesis 3.10).
  */
 export function ClientRequest(c: RaftConfig, s: RaftState, v: Value): RaftOutcome {
   if (s.state !== 'Leader') return undefined;
   if (s.transferee !== undefined) return undefined;
   if (c.bounds !== undefined && LastIndex(s) >= c.bounds.maxIndex) return undefined;
-  return { state: { ...s, log: append(s.log, { term: s.currentTerm, type: 'value', value: v }) }, send: none() };
+  return {
+    state: { ...s, log: append(s.log, { term: s.currentTerm, type: 'value', value: v }) },
+    send: none(),
+  };
 }
 
 /**
- * Raft!AppendEntries, section 5.3. The leader sends j as many entries from nextIndex on as fit in a request. With pipelining, the caller
- * may ask for only `n` entries (Raft!Lengths). A request without entries is a heartbeat.
+ * Raft!AppendEntries, section 5.3. The leader sends j as many entries from nextIndex on as fit in a
+ * request. With pipelining, the caller may ask for only `n` entries (Raft!Lengths). A request
+ * without entries is a heartbeat.
  */
-export function AppendEntries(c: RaftConfig, i: string, s: RaftState, j: string, n?: number): RaftOutcome {
+export function AppendEntries(
+  c: RaftConfig,
+  i: string,
+  s: RaftState,
+  j: string,
+  n?: number,
+): RaftOutcome {
   if (s.state !== 'Leader') return undefined;
   if (j === i || !Members(s).includes(j)) return undefined;
   const first = nextIndexOf(s, j);
@@ -173,14 +222,23 @@ export function AppendEntries(c: RaftConfig, i: string, s: RaftState, j: string,
 }
 
 /**
- * Raft!HandleAppendEntriesRequest, Figure 2, AppendEntries, receiver. The server (1) rejects a request from an old term. Otherwise it
- * follows the sender, even if it was a candidate (section 5.2). (2) If the consistency check fails, it replies with a hint where the logs
- * may match. If the check passes, it (3, 4) merges the entries and (5) advances commitIndex, but not past the entries of this request.
- * commitIndex never decreases, because the request may be an old one.
+ * Raft!HandleAppendEntriesRequest, Figure 2, AppendEntries, receiver. The server (1) rejects a
+ * request from an old term. Otherwise it follows the sender, even if it was a candidate (section
+ * 5.2). (2) If the consistency check fails, it replies with a hint where the logs may match. If the
+ * check passes, it (3, 4) merges the entries and (5) advances commitIndex, but not past the entries
+ * of this request. commitIndex never decreases, because the request may be an old one.
  */
-export function HandleAppendEntriesRequest(i: string, s: RaftState, m: AppendEntriesRequest): RaftOutcome {
+export function HandleAppendEntriesRequest(
+  i: string,
+  s: RaftState,
+  m: AppendEntriesRequest,
+): RaftOutcome {
   if (m.term > s.currentTerm) return undefined;
-  if (m.term < s.currentTerm) return { state: s, send: [appendEntriesResponse(i, s, m.leaderId, false, m.prevLogIndex, 0, 0)] };
+  if (m.term < s.currentTerm)
+    return {
+      state: s,
+      send: [appendEntriesResponse(i, s, m.leaderId, false, m.prevLogIndex, 0, 0)],
+    };
   const follower = update(s, { state: 'Follower', leaderId: m.leaderId, votesGranted: none() });
   if (LogOk(s, m)) {
     const last = m.prevLogIndex + m.entries.length;
@@ -190,23 +248,33 @@ export function HandleAppendEntriesRequest(i: string, s: RaftState, m: AppendEnt
     return { state: update(follower, { log, commitIndex }), send: [reply] };
   }
   const hint = Math.min(m.prevLogIndex - 1, LastIndex(s));
-  return { state: follower, send: [appendEntriesResponse(i, s, m.leaderId, false, m.prevLogIndex, hint, m.round)] };
+  return {
+    state: follower,
+    send: [appendEntriesResponse(i, s, m.leaderId, false, m.prevLogIndex, hint, m.round)],
+  };
 }
 
 /**
- * Raft!IsBehind, thesis 10.2.2. Follower j has rejected a request whose prevLogIndex was `prev`. True if that rejection is not stale.
- * Without pipelining, only the latest request counts. With it, every unacknowledged request counts, because one lost request makes j
- * reject all later ones.
+ * Raft!IsBehind, thesis 10.2.2. Follower j has rejected a request whose prevLogIndex was `prev`.
+ * True if that rejection is not stale. Without pipelining, only the latest request counts. With it,
+ * every unacknowledged request counts, because one lost request makes j reject all later ones.
  */
 function IsBehind(c: Pipelining, s: RaftState, j: string, prev: Index): boolean {
-  return IsPipelined(c, s, j) ? matchIndexOf(s, j) < prev && prev < nextIndexOf(s, j) : prev === nextIndexOf(s, j) - 1;
+  return IsPipelined(c, s, j)
+    ? matchIndexOf(s, j) < prev && prev < nextIndexOf(s, j)
+    : prev === nextIndexOf(s, j) - 1;
 }
 
 /**
- * Raft!HandleAppendEntriesResponse, Figure 2, leaders. A success advances matchIndex and nextIndex. A rejection that is not stale moves
- * nextIndex back to where the logs may match. Either reply also confirms the leader for the current round of reads (thesis 6.4).
+ * Raft!HandleAppendEntriesResponse, Figure 2, leaders. A success advances matchIndex and nextIndex.
+ * A rejection that is not stale moves nextIndex back to where the logs may match. Either reply also
+ * confirms the leader for the current round of reads (thesis 6.4).
  */
-export function HandleAppendEntriesResponse(s: RaftState, m: AppendEntriesResponse, c: Pipelining = {}): RaftOutcome {
+export function HandleAppendEntriesResponse(
+  s: RaftState,
+  m: AppendEntriesResponse,
+  c: Pipelining = {},
+): RaftOutcome {
   if (m.term !== s.currentTerm) return undefined;
   if (s.state !== 'Leader') return undefined;
   const j = m.from;
@@ -217,7 +285,8 @@ export function HandleAppendEntriesResponse(s: RaftState, m: AppendEntriesRespon
     } else if (IsBehind(c, s, j, m.prevLogIndex)) {
       next.nextIndex[j] = Math.max(m.matchIndex, matchIndexOf(s, j)) + 1;
     }
-    if (s.reading.batch.length > 0 && m.round === s.reading.round) next.reading.acks = castDraft(insert(s.reading.acks, j));
+    if (s.reading.batch.length > 0 && m.round === s.reading.round)
+      next.reading.acks = castDraft(insert(s.reading.acks, j));
   });
   return { state, send: none() };
 }
@@ -230,7 +299,10 @@ export function AdvanceCommitIndex(i: string, s: RaftState): RaftOutcome {
   return { state: { ...s, commitIndex: n }, send: none() };
 }
 
-/** Raft!Apply, Figure 2, all servers. The server applies the next committed entry to its state machine. */
+/**
+ * Raft!Apply, Figure 2, all servers. The server applies the next committed entry to its state
+ * machine.
+ */
 export function Apply(c: RaftConfig, i: string, s: RaftState): RaftOutcome {
   if (!within(c.bounds?.applying, i)) return undefined;
   if (s.lastApplied >= s.commitIndex) return undefined;
@@ -243,8 +315,8 @@ export function Apply(c: RaftConfig, i: string, s: RaftState): RaftOutcome {
 // Crash and restart.
 
 /**
- * Raft!Restart, Figure 2, persistent and volatile state. The server restarts with only its durable state. commitIndex is volatile, so it
- * starts again at the end of the snapshot.
+ * Raft!Restart, Figure 2, persistent and volatile state. The server restarts with only its durable
+ * state. commitIndex is volatile, so it starts again at the end of the snapshot.
  */
 export function Restart(c: RaftConfig, d: RaftDurable): RaftState {
   return {

@@ -1,4 +1,7 @@
-/** The deprecated `joint` namespace. Joint consensus is part of the main exports, so these are only other names for them. */
+/**
+ * The deprecated `joint` namespace. Joint consensus is part of the main exports, so these are only
+ * other names for them.
+ */
 export { raftObserver, raftStepObserver } from './history.ts';
 export { type RaftStepAction as StepAction, raft, raftStep } from './next.ts';
 export { protocol } from './protocol.ts';

@@ -1,13 +1,37 @@
 /**
- * Decoders for untrusted data, such as the result of `JSON.parse`. A decoder returns a copy that shares nothing with its input, or
- * `undefined` if a field is missing, unknown or invalid.
+ * Decoders for untrusted data, such as the result of `JSON.parse`. A decoder returns a copy that
+ * shares nothing with its input, or `undefined` if a field is missing, unknown or invalid.
  */
 import { match } from 'ts-pattern';
 import { type Reader, read } from '../core/index.ts';
 import { Electors } from './log.ts';
-import type { AppendEntriesResponse, Configuration, Entry, Index, RaftDurable, RaftMessage, Snapshot, Term, VoteRequest } from './types.ts';
+import type {
+  AppendEntriesResponse,
+  Configuration,
+  Entry,
+  Index,
+  RaftDurable,
+  RaftMessage,
+  Snapshot,
+  Term,
+  VoteRequest,
+} from './types.ts';
 
-const { either, flag, index, is, list, maybe, name, names, object, omittable, tagged, text, where } = read;
+const {
+  either,
+  flag,
+  index,
+  is,
+  list,
+  maybe,
+  name,
+  names,
+  object,
+  omittable,
+  tagged,
+  text,
+  where,
+} = read;
 
 /** A server cannot be both a voter and a learner. */
 const configuration = where(
@@ -32,23 +56,44 @@ function isPosition(at: Index, term: Term): boolean {
   return at > 0 || term === 0;
 }
 
-const snapshot = where(object<Snapshot>({ lastIncludedIndex: index, lastIncludedTerm: index, config: configuration, machine }), (found) =>
-  isPosition(found.lastIncludedIndex, found.lastIncludedTerm),
+const snapshot = where(
+  object<Snapshot>({
+    lastIncludedIndex: index,
+    lastIncludedTerm: index,
+    config: configuration,
+    machine,
+  }),
+  (found) => isPosition(found.lastIncludedIndex, found.lastIncludedTerm),
 );
 
 /**
- * Checks and copies the result of `protocol.durable`, either as it is or after JSON or `structuredClone`. Pass the copy to
- * `protocol.restart`. Returns `undefined` if the data is not a valid durable state.
+ * Checks and copies the result of `protocol.durable`, either as it is or after JSON or
+ * `structuredClone`. Pass the copy to `protocol.restart`. Returns `undefined` if the data is not a
+ * valid durable state.
  */
 export const decodeDurable: Reader<RaftDurable> = omittable(
   'votedFor',
   object<RaftDurable>({ currentTerm: index, votedFor: maybe(name), log: entries, snapshot }),
 );
 
-const voteRequest = { to: name, term: index, candidateId: name, lastLogIndex: index, lastLogTerm: index };
+const voteRequest = {
+  to: name,
+  term: index,
+  candidateId: name,
+  lastLogIndex: index,
+  lastLogTerm: index,
+};
 const voteResponse = { to: name, term: index, from: name, voteGranted: flag };
 
-const appendEntriesResponse = { to: name, term: index, from: name, success: flag, prevLogIndex: index, matchIndex: index, round: index };
+const appendEntriesResponse = {
+  to: name,
+  term: index,
+  from: name,
+  success: flag,
+  prevLogIndex: index,
+  matchIndex: index,
+  round: index,
+};
 
 /** The two messages to which a server with leases adds a field. */
 type WithLeases =
@@ -100,20 +145,47 @@ const plainMessage = tagged<RaftMessage>({
     data: machine,
     done: flag,
   },
-  SnapshotChunkResponse: { to: name, term: index, from: name, lastIncludedIndex: index, offset: index },
+  SnapshotChunkResponse: {
+    to: name,
+    term: index,
+    from: name,
+    lastIncludedIndex: index,
+    offset: index,
+  },
 });
 
 /**
- * Checks and copies a message, either as it was sent or after JSON or `structuredClone`. Returns `undefined` if the data is not a valid
- * message.
+ * Checks and copies a message, either as it was sent or after JSON or `structuredClone`. Returns
+ * `undefined` if the data is not a valid message.
  */
-export const decode: Reader<RaftMessage> = where(either<RaftMessage>(plainMessage, messageWithLeases), (m) =>
-  match(m)
-    .with({ type: 'AppendEntriesRequest' }, (m) => isPosition(m.prevLogIndex, m.prevLogTerm))
-    .with({ type: 'AppendEntriesResponse' }, { type: 'InstallSnapshotResponse' }, { type: 'ReadResponse' }, () => true)
-    .with({ type: 'InstallSnapshotRequest' }, { type: 'SnapshotChunkRequest' }, (m) => isPosition(m.lastIncludedIndex, m.lastIncludedTerm))
-    .with({ type: 'RequestPreVoteRequest' }, { type: 'RequestVoteRequest' }, (m) => isPosition(m.lastLogIndex, m.lastLogTerm))
-    .with({ type: 'RequestPreVoteResponse' }, { type: 'RequestVoteResponse' }, { type: 'TimeoutNowRequest' }, () => true)
-    .with({ type: 'ReadIndexRequest' }, { type: 'ReadIndexResponse' }, { type: 'SnapshotChunkResponse' }, () => true)
-    .exhaustive(),
+export const decode: Reader<RaftMessage> = where(
+  either<RaftMessage>(plainMessage, messageWithLeases),
+  (m) =>
+    match(m)
+      .with({ type: 'AppendEntriesRequest' }, (m) => isPosition(m.prevLogIndex, m.prevLogTerm))
+      .with(
+        { type: 'AppendEntriesResponse' },
+        { type: 'InstallSnapshotResponse' },
+        { type: 'ReadResponse' },
+        () => true,
+      )
+      .with({ type: 'InstallSnapshotRequest' }, { type: 'SnapshotChunkRequest' }, (m) =>
+        isPosition(m.lastIncludedIndex, m.lastIncludedTerm),
+      )
+      .with({ type: 'RequestPreVoteRequest' }, { type: 'RequestVoteRequest' }, (m) =>
+        isPosition(m.lastLogIndex, m.lastLogTerm),
+      )
+      .with(
+        { type: 'RequestPreVoteResponse' },
+        { type: 'RequestVoteResponse' },
+        { type: 'TimeoutNowRequest' },
+        () => true,
+      )
+      .with(
+        { type: 'ReadIndexRequest' },
+        { type: 'ReadIndexResponse' },
+        { type: 'SnapshotChunkResponse' },
+        () => true,
+      )
+      .exhaustive(),
 );

@@ -1,6 +1,6 @@
 /**
- * The state that spec/raft/RaftExtended.tla adds, and how it follows the actions of Raft.tla. The new actions are in follower-reads.ts,
- * retained.ts and chunks.ts.
+ * The state that spec/raft/RaftExtended.tla adds, and how it follows the actions of Raft.tla. The
+ * new actions are in follower-reads.ts, retained.ts and chunks.ts.
  */
 import { items, none, type Step, update } from '../core/index.ts';
 import { Base, forEveryServer, nextIndexOf, TermAt } from './log.ts';
@@ -14,7 +14,10 @@ const NoExtended: Extended = {
   retained: { prevTerm: 0, entries: none() },
 };
 
-/** A server without the options has no `extended`, but it still handles the messages of a server that has them. */
+/**
+ * A server without the options has no `extended`, but it still handles the messages of a server
+ * that has them.
+ */
 export function extendedOf(s: RaftState): Extended {
   return s.extended ?? NoExtended;
 }
@@ -24,7 +27,10 @@ export function withExtended(s: RaftState, changes: Partial<Extended>): RaftStat
   return update(s, { extended: update(extendedOf(s), changes) });
 }
 
-/** RaftExtended!ExtendedInit and XRestart. All of the new state is volatile, so a server starts without any. */
+/**
+ * RaftExtended!ExtendedInit and XRestart. All of the new state is volatile, so a server starts
+ * without any.
+ */
 export function started(c: RaftConfig, s: RaftState): RaftState {
   const isOn = c.followerReads === true || (c.chunkSize ?? 0) > 0 || (c.maxRetained ?? 0) > 0;
   return isOn ? withExtended(s, { offsets: forEveryServer(c, 0) }) : s;
@@ -41,26 +47,37 @@ export function RetainedTermAt(s: RaftState, k: Index): Term {
   return TermAt(s, k) ?? entries[k - RetainedBase(s) - 1]?.term ?? prevTerm;
 }
 
-/** RaftExtended!NeedsSnapshot. True if j needs an entry that the leader has neither in its log nor among its retained entries. */
+/**
+ * RaftExtended!NeedsSnapshot. True if j needs an entry that the leader has neither in its log nor
+ * among its retained entries.
+ */
 export function NeedsSnapshot(s: RaftState, j: string): boolean {
   return nextIndexOf(s, j) <= RetainedBase(s);
 }
 
 /**
- * RaftExtended!Retain: the retained entries once the snapshot ends at index n. A snapshot from the leader ends after commitIndex. Nothing
- * is retained behind it, because the server's entries may be missing or wrong there.
+ * RaftExtended!Retain: the retained entries once the snapshot ends at index n. A snapshot from the
+ * leader ends after commitIndex. Nothing is retained behind it, because the server's entries may be
+ * missing or wrong there.
  */
 function Retain({ maxRetained = 0 }: RaftConfig, s: RaftState, n: Index): Extended['retained'] {
   if (maxRetained === 0 || n > s.commitIndex) return NoExtended.retained;
-  const entries = [...extendedOf(s).retained.entries, ...items(s.log.slice(0, n - Base(s)))].slice(-maxRetained);
+  const entries = [...extendedOf(s).retained.entries, ...items(s.log.slice(0, n - Base(s)))].slice(
+    -maxRetained,
+  );
   return { prevTerm: RetainedTermAt(s, n - entries.length), entries };
 }
 
 /**
- * RaftExtended!Upkeep, after an action has led from `before` to `result`. A new term ends a follower's reads and its partial snapshot,
- * because the next leader may encode the same state differently. Offsets refer to one snapshot of one leader.
+ * RaftExtended!Upkeep, after an action has led from `before` to `result`. A new term ends a
+ * follower's reads and its partial snapshot, because the next leader may encode the same state
+ * differently. Offsets refer to one snapshot of one leader.
  */
-export function Upkeep(c: RaftConfig, before: RaftState, result: Step<RaftState, RaftMessage>): Step<RaftState, RaftMessage> {
+export function Upkeep(
+  c: RaftConfig,
+  before: RaftState,
+  result: Step<RaftState, RaftMessage>,
+): Step<RaftState, RaftMessage> {
   const after = result.state;
   if (after.extended === undefined) return result;
   const { asking, waiting, incoming, offsets, retained } = after.extended;

@@ -1,10 +1,34 @@
 /** The history variables of Raft.tla. The properties read them, but no server stores them. */
-import { compare, except, insert, mapOf, none, type Observer, observerOfActions, observerOfEvents, update } from '../core/index.ts';
+import {
+  compare,
+  except,
+  insert,
+  mapOf,
+  none,
+  type Observer,
+  observerOfActions,
+  observerOfEvents,
+  update,
+} from '../core/index.ts';
 import { Base, EntryAt } from './log.ts';
-import type { RaftExtendedAction, RaftExtendedStepAction, RaftLeaseAction, RaftStepAction } from './next.ts';
+import type {
+  RaftExtendedAction,
+  RaftExtendedStepAction,
+  RaftLeaseAction,
+  RaftStepAction,
+} from './next.ts';
 import { protocol } from './protocol.ts';
 import { plan, type RaftEvent } from './step.ts';
-import type { CommittedEntry, Index, RaftAction, RaftHistory, RaftInput, RaftModelConfig, RaftState, RaftSystem } from './types.ts';
+import type {
+  CommittedEntry,
+  Index,
+  RaftAction,
+  RaftHistory,
+  RaftInput,
+  RaftModelConfig,
+  RaftState,
+  RaftSystem,
+} from './types.ts';
 
 /** Raft!Init, for the history variables: no elections, no committed entries and no reads. */
 export function initHistory(c: RaftModelConfig): RaftHistory {
@@ -12,10 +36,15 @@ export function initHistory(c: RaftModelConfig): RaftHistory {
 }
 
 /**
- * Raft!CommittedBy: the history `committed` after a leader commits up to index n. An entry that differs is overwritten, so that the
- * properties notice a leader that commits a different entry at a committed index.
+ * Raft!CommittedBy: the history `committed` after a leader commits up to index n. An entry that
+ * differs is overwritten, so that the properties notice a leader that commits a different entry at
+ * a committed index.
  */
-export function CommittedBy(s: RaftState, n: Index, committed: readonly CommittedEntry[]): readonly CommittedEntry[] {
+export function CommittedBy(
+  s: RaftState,
+  n: Index,
+  committed: readonly CommittedEntry[],
+): readonly CommittedEntry[] {
   let result = committed;
   for (let k = Base(s) + 1; k <= n; k++) {
     const known = committed[k - 1];
@@ -27,10 +56,16 @@ export function CommittedBy(s: RaftState, n: Index, committed: readonly Committe
 }
 
 /**
- * The history after server i takes one action. Returns `undefined` for a read whose name was already used, because clients never reuse a
- * name.
+ * The history after server i takes one action. Returns `undefined` for a read whose name was
+ * already used, because clients never reuse a name.
  */
-function remember(h: RaftHistory, i: string, input: RaftInput, before: RaftState, after: RaftState): RaftHistory | undefined {
+function remember(
+  h: RaftHistory,
+  i: string,
+  input: RaftInput,
+  before: RaftState,
+  after: RaftState,
+): RaftHistory | undefined {
   switch (input.type) {
     case 'BecomeLeader':
       return update(h, { elections: insert(h.elections, { term: before.currentTerm, leader: i }) });
@@ -39,7 +74,9 @@ function remember(h: RaftHistory, i: string, input: RaftInput, before: RaftState
     case 'ClientRead':
     case 'LeaseRead':
     case 'FollowerRead':
-      return h.asked[input.r] === -1 ? { ...h, asked: except(h.asked, input.r, h.committed.length) } : undefined;
+      return h.asked[input.r] === -1
+        ? { ...h, asked: except(h.asked, input.r, h.committed.length) }
+        : undefined;
     default:
       return h;
   }
@@ -51,22 +88,30 @@ export function raftObserver(c: RaftModelConfig): Observer<RaftSystem, RaftActio
 }
 
 /** Tracks the history variables for `raftLease`. */
-export function raftLeaseObserver(c: RaftModelConfig): Observer<RaftSystem, RaftLeaseAction, RaftHistory> {
+export function raftLeaseObserver(
+  c: RaftModelConfig,
+): Observer<RaftSystem, RaftLeaseAction, RaftHistory> {
   return observerOfActions(() => initHistory(c), remember);
 }
 
 /** Tracks the history variables for `raftExtended`. */
-export function raftExtendedObserver(c: RaftModelConfig): Observer<RaftSystem, RaftExtendedAction, RaftHistory> {
+export function raftExtendedObserver(
+  c: RaftModelConfig,
+): Observer<RaftSystem, RaftExtendedAction, RaftHistory> {
   return observerOfActions(() => initHistory(c), remember);
 }
 
 /** Tracks the history variables for `raftStep`, by replaying the actions of each event. */
-export function raftStepObserver(c: RaftModelConfig): Observer<RaftSystem, RaftStepAction, RaftHistory> {
+export function raftStepObserver(
+  c: RaftModelConfig,
+): Observer<RaftSystem, RaftStepAction, RaftHistory> {
   return raftExtendedStepObserver(c);
 }
 
 /** The same for `raftExtendedStep`. */
-export function raftExtendedStepObserver(c: RaftModelConfig): Observer<RaftSystem, RaftExtendedStepAction, RaftHistory> {
+export function raftExtendedStepObserver(
+  c: RaftModelConfig,
+): Observer<RaftSystem, RaftExtendedStepAction, RaftHistory> {
   return observerOfEvents(
     () => initHistory(c),
     remember,

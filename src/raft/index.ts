@@ -13,7 +13,13 @@ export {
   raftObserver,
   raftStepObserver,
 } from './history.ts';
-export { type Invariant, invariants, leaseInvariants, type StepProperty, stepProperties } from './invariants.ts';
+export {
+  type Invariant,
+  invariants,
+  leaseInvariants,
+  type StepProperty,
+  stepProperties,
+} from './invariants.ts';
 export {
   Base,
   Config,
@@ -56,7 +62,10 @@ export type * from './types.ts';
 
 // Names from earlier releases.
 
-/** @deprecated Use `protocol`, `step`, `raft` and the other exports of the same names, which include joint consensus. */
+/**
+ * @deprecated Use `protocol`, `step`, `raft` and the other exports of the same names, which include
+ *   joint consensus.
+ */
 export * as joint from './aliases.ts';
 
 /** @deprecated Use `RaftInput`. */

@@ -1,13 +1,38 @@
 /**
- * The invariants and action properties of spec/raft/Raft.tla and RaftLease.tla, under the same names, for checking the code in tests and
- * simulations. The refinement properties are missing, because they relate two specifications.
+ * The invariants and action properties of spec/raft/Raft.tla and RaftLease.tla, under the same
+ * names, for checking the code in tests and simulations. The refinement properties are missing,
+ * because they relate two specifications.
  */
 import { match } from 'ts-pattern';
 import { at, compare, items, within } from '../core/index.ts';
 import { leaseOf, NoLease } from './leases.ts';
-import { Base, Config, ConfigAt, Decides, Electors, EntryAt, IsJoint, LastIndex, LastTerm, NoSnapshot, TermAt, Voters } from './log.ts';
+import {
+  Base,
+  Config,
+  ConfigAt,
+  Decides,
+  Electors,
+  EntryAt,
+  IsJoint,
+  LastIndex,
+  LastTerm,
+  NoSnapshot,
+  TermAt,
+  Voters,
+} from './log.ts';
 import { protocol } from './protocol.ts';
-import type { Configuration, Entry, Index, ObservedRaft, RaftMessage, RaftModelConfig, RaftState, Snapshot, Term, Value } from './types.ts';
+import type {
+  Configuration,
+  Entry,
+  Index,
+  ObservedRaft,
+  RaftMessage,
+  RaftModelConfig,
+  RaftState,
+  Snapshot,
+  Term,
+  Value,
+} from './types.ts';
 
 /** Membership tests for the sets of the specification, such as `Terms` and `Indexes`. */
 interface Sets {
@@ -46,7 +71,12 @@ function isEntry(v: Sets, x: Entry): boolean {
 }
 
 function isSnapshot(v: Sets, x: Snapshot): boolean {
-  return v.isIndex(x.lastIncludedIndex) && v.isTerm(x.lastIncludedTerm) && isConfiguration(v, x.config) && x.machine.every(v.isValue);
+  return (
+    v.isIndex(x.lastIncludedIndex) &&
+    v.isTerm(x.lastIncludedTerm) &&
+    isConfiguration(v, x.config) &&
+    x.machine.every(v.isValue)
+  );
 }
 
 /** Checks the fields that depend on the type of the message. */
@@ -54,29 +84,51 @@ function isBody(v: Sets, m: RaftMessage): boolean {
   return match(m)
     .with({ type: 'AppendEntriesRequest' }, (m) => {
       const previous = v.isIndex(m.prevLogIndex) && v.isTerm(m.prevLogTerm);
-      return v.isServer(m.leaderId) && previous && m.entries.every((x) => isEntry(v, x)) && v.isIndex(m.leaderCommit) && v.isRound(m.round);
+      return (
+        v.isServer(m.leaderId) &&
+        previous &&
+        m.entries.every((x) => isEntry(v, x)) &&
+        v.isIndex(m.leaderCommit) &&
+        v.isRound(m.round)
+      );
     })
     .with(
       { type: 'AppendEntriesResponse' },
-      (m) => v.isServer(m.from) && v.isIndex(m.prevLogIndex) && v.isIndex(m.matchIndex) && v.isRound(m.round),
+      (m) =>
+        v.isServer(m.from) &&
+        v.isIndex(m.prevLogIndex) &&
+        v.isIndex(m.matchIndex) &&
+        v.isRound(m.round),
     )
     .with(
       { type: 'RequestPreVoteRequest' },
       { type: 'RequestVoteRequest' },
       (m) => v.isServer(m.candidateId) && v.isIndex(m.lastLogIndex) && v.isTerm(m.lastLogTerm),
     )
-    .with({ type: 'RequestPreVoteResponse' }, { type: 'RequestVoteResponse' }, (m) => v.isServer(m.from))
-    .with({ type: 'InstallSnapshotRequest' }, (m) => v.isServer(m.leaderId) && isSnapshot(v, { ...m, ...m.data }))
+    .with({ type: 'RequestPreVoteResponse' }, { type: 'RequestVoteResponse' }, (m) =>
+      v.isServer(m.from),
+    )
+    .with(
+      { type: 'InstallSnapshotRequest' },
+      (m) => v.isServer(m.leaderId) && isSnapshot(v, { ...m, ...m.data }),
+    )
     .with({ type: 'InstallSnapshotResponse' }, (m) => v.isServer(m.from) && v.isIndex(m.matchIndex))
     .with({ type: 'TimeoutNowRequest' }, (m) => v.isServer(m.leaderId))
     .with({ type: 'ReadResponse' }, (m) => v.isRead(m.read) && v.isIndex(m.index))
     .with({ type: 'ReadIndexRequest' }, (m) => v.isServer(m.from) && v.isRead(m.read))
-    .with({ type: 'ReadIndexResponse' }, (m) => v.isServer(m.from) && v.isRead(m.read) && v.isIndex(m.index))
+    .with(
+      { type: 'ReadIndexResponse' },
+      (m) => v.isServer(m.from) && v.isRead(m.read) && v.isIndex(m.index),
+    )
     .with(
       { type: 'SnapshotChunkRequest' },
-      (m) => v.isServer(m.leaderId) && isSnapshot(v, { ...m, machine: m.data }) && v.isIndex(m.offset),
+      (m) =>
+        v.isServer(m.leaderId) && isSnapshot(v, { ...m, machine: m.data }) && v.isIndex(m.offset),
     )
-    .with({ type: 'SnapshotChunkResponse' }, (m) => v.isServer(m.from) && v.isIndex(m.lastIncludedIndex) && v.isIndex(m.offset))
+    .with(
+      { type: 'SnapshotChunkResponse' },
+      (m) => v.isServer(m.from) && v.isIndex(m.lastIncludedIndex) && v.isIndex(m.offset),
+    )
     .exhaustive();
 }
 
@@ -134,27 +186,43 @@ function range(first: Index, last: Index): readonly Index[] {
   return Array.from({ length: Math.max(0, last - first + 1) }, (_, n) => first + n);
 }
 
-function eachServer(c: RaftModelConfig, s: ObservedRaft, holds: (state: RaftState, i: string) => boolean): boolean {
+function eachServer(
+  c: RaftModelConfig,
+  s: ObservedRaft,
+  holds: (state: RaftState, i: string) => boolean,
+): boolean {
   return c.servers.every((i) => holds(at(s.processes, i), i));
 }
 
 /** True if `holds` accepts the states before and after the step, for every server. */
-function eachStep(c: RaftModelConfig, s: ObservedRaft, t: ObservedRaft, holds: (before: RaftState, after: RaftState) => boolean): boolean {
+function eachStep(
+  c: RaftModelConfig,
+  s: ObservedRaft,
+  t: ObservedRaft,
+  holds: (before: RaftState, after: RaftState) => boolean,
+): boolean {
   return c.servers.every((i) => holds(at(s.processes, i), at(t.processes, i)));
 }
 
 /** Figure 3: at most one leader is elected in a term. */
 export const ElectionSafety: Invariant = (_, s) =>
-  s.history.elections.every((e) => s.history.elections.every((f) => e.term !== f.term || e.leader === f.leader));
+  s.history.elections.every((e) =>
+    s.history.elections.every((f) => e.term !== f.term || e.leader === f.leader),
+  );
 
-/** Figure 3: if two logs contain an entry with the same index and term, they are identical up to that index. */
+/**
+ * Figure 3: if two logs contain an entry with the same index and term, they are identical up to
+ * that index.
+ */
 export const LogMatching: Invariant = (c, s) =>
   eachServer(c, s, (a) =>
     eachServer(c, s, (b) => {
       const first = Math.max(Base(a), Base(b)) + 1;
       const agree = (k: Index): boolean => compare(EntryAt(a, k), EntryAt(b, k)) === 0;
       const last = Math.min(LastIndex(a), LastIndex(b));
-      return range(first, last).every((n) => TermAt(a, n) !== TermAt(b, n) || range(first, n).every(agree));
+      return range(first, last).every(
+        (n) => TermAt(a, n) !== TermAt(b, n) || range(first, n).every(agree),
+      );
     }),
   );
 
@@ -162,25 +230,38 @@ export const LogMatching: Invariant = (c, s) =>
 export const TermsGrow: Invariant = (c, s) =>
   eachServer(c, s, (state) => {
     const grows = (n: Index): boolean => (TermAt(state, n - 1) ?? 0) <= (TermAt(state, n) ?? 0);
-    return range(Base(state) + 1, LastIndex(state)).every(grows) && LastTerm(state) <= state.currentTerm;
+    return (
+      range(Base(state) + 1, LastIndex(state)).every(grows) && LastTerm(state) <= state.currentTerm
+    );
   });
 
-/** True if the server has the entry that was committed at index k, in its log or in its snapshot. */
+/**
+ * True if the server has the entry that was committed at index k, in its log or in its snapshot.
+ */
 function Holds(s: ObservedRaft, state: RaftState, k: Index): boolean {
   if (k <= Base(state)) return true;
-  return k <= LastIndex(state) && compare(EntryAt(state, k), s.history.committed[k - 1]?.entry) === 0;
+  return (
+    k <= LastIndex(state) && compare(EntryAt(state, k), s.history.committed[k - 1]?.entry) === 0
+  );
 }
 
-/** Figure 3: an entry that was committed in a term is in the logs of the leaders of all higher terms. */
+/**
+ * Figure 3: an entry that was committed in a term is in the logs of the leaders of all higher
+ * terms.
+ */
 export const LeaderCompleteness: Invariant = (c, s) =>
   eachServer(c, s, (state) => {
     if (state.state !== 'Leader') return true;
-    return s.history.committed.every(({ term }, k) => term >= state.currentTerm || Holds(s, state, k + 1));
+    return s.history.committed.every(
+      ({ term }, k) => term >= state.currentTerm || Holds(s, state, k + 1),
+    );
   });
 
 /** The commands among the first n committed entries. */
 function CommandsUpTo(s: ObservedRaft, n: Index): readonly Value[] {
-  return s.history.committed.slice(0, n).flatMap(({ entry }) => (entry.type === 'value' ? [entry.value] : []));
+  return s.history.committed
+    .slice(0, n)
+    .flatMap(({ entry }) => (entry.type === 'value' ? [entry.value] : []));
 }
 
 /** Figure 3: no two servers apply different entries at the same index. */
@@ -195,7 +276,9 @@ export const StateMachineSafety: Invariant = (c, s) =>
 
 /** The last configuration among the first n committed entries. */
 function CommittedConfig(c: RaftModelConfig, s: ObservedRaft, n: Index): Configuration {
-  const last = s.history.committed.slice(0, n).findLast(({ entry }) => entry.type === 'config')?.entry;
+  const last = s.history.committed
+    .slice(0, n)
+    .findLast(({ entry }) => entry.type === 'config')?.entry;
   return last?.type === 'config' ? last.config : NoSnapshot(c).config;
 }
 
@@ -219,32 +302,58 @@ export const CommittedIsDurable: Invariant = (c, s) => {
 
 /** Figure 2: a leader never resends an entry that the follower has acknowledged. */
 export const NextIndexAboveMatchIndex: Invariant = (c, s) =>
-  eachServer(c, s, (state) => state.state !== 'Leader' || c.servers.every((j) => at(state.nextIndex, j) > at(state.matchIndex, j)));
+  eachServer(
+    c,
+    s,
+    (state) =>
+      state.state !== 'Leader' ||
+      c.servers.every((j) => at(state.nextIndex, j) > at(state.matchIndex, j)),
+  );
 
-/** The answer to a read includes every entry that was committed when the client sent it, and no uncommitted entry. */
+/**
+ * The answer to a read includes every entry that was committed when the client sent it, and no
+ * uncommitted entry.
+ */
 export const ReadsAreLinearizable: Invariant = (_, s) => {
   const { asked, committed } = s.history;
-  return s.network.every((m) => m.type !== 'ReadResponse' || (at(asked, m.read) <= m.index && m.index <= committed.length));
+  return s.network.every(
+    (m) =>
+      m.type !== 'ReadResponse' || (at(asked, m.read) <= m.index && m.index <= committed.length),
+  );
 };
 
-/** Only candidates and pre-candidates hold votes, and only leaders hold matchIndex, reads and a transferee. */
+/**
+ * Only candidates and pre-candidates hold votes, and only leaders hold matchIndex, reads and a
+ * transferee.
+ */
 export const StateHasItsOwn: Invariant = (c, s) =>
   eachServer(c, s, ({ state, votesGranted, transferee, reading, matchIndex }) => {
     const { queue, batch, round, acks } = reading;
     const isRead = queue.length + batch.length + round + acks.length > 0;
-    const leads = transferee !== undefined || isRead || c.servers.some((j) => at(matchIndex, j) !== 0);
-    return (votesGranted.length === 0 || state === 'PreCandidate' || state === 'Candidate') && (!leads || state === 'Leader');
+    const leads =
+      transferee !== undefined || isRead || c.servers.some((j) => at(matchIndex, j) !== 0);
+    return (
+      (votesGranted.length === 0 || state === 'PreCandidate' || state === 'Candidate') &&
+      (!leads || state === 'Leader')
+    );
   });
 
-/** Every vote, matchIndex and read confirmation that a server counts comes from a reply in its current term. */
+/**
+ * Every vote, matchIndex and read confirmation that a server counts comes from a reply in its
+ * current term.
+ */
 export const CountedHaveAnswered: Invariant = (c, s) =>
   eachServer(c, s, ({ state, currentTerm, votesGranted, matchIndex, reading }, i) => {
     const answers = s.network.filter((m) => m.to === i && m.term === currentTerm);
     const vote = state === 'PreCandidate' ? 'RequestPreVoteResponse' : 'RequestVoteResponse';
-    const hasVoted = (j: string): boolean => answers.some((m) => m.type === vote && m.from === j && m.voteGranted);
-    const holds = (j: string): boolean => answers.some((m) => 'matchIndex' in m && m.from === j && m.matchIndex === at(matchIndex, j));
+    const hasVoted = (j: string): boolean =>
+      answers.some((m) => m.type === vote && m.from === j && m.voteGranted);
+    const holds = (j: string): boolean =>
+      answers.some((m) => 'matchIndex' in m && m.from === j && m.matchIndex === at(matchIndex, j));
     const hasReplied = (j: string): boolean =>
-      answers.some((m) => m.type === 'AppendEntriesResponse' && m.from === j && m.round === reading.round);
+      answers.some(
+        (m) => m.type === 'AppendEntriesResponse' && m.from === j && m.round === reading.round,
+      );
     return (
       votesGranted.every((j) => j === i || hasVoted(j)) &&
       c.servers.every((j) => at(matchIndex, j) === 0 || holds(j)) &&
@@ -252,15 +361,22 @@ export const CountedHaveAnswered: Invariant = (c, s) =>
     );
   });
 
-/** Section 5.2: only the elected leader of a term appends entries, sends a leader's requests, and has followers in that term. */
+/**
+ * Section 5.2: only the elected leader of a term appends entries, sends a leader's requests, and
+ * has followers in that term.
+ */
 export const OnlyLeadersLead: Invariant = (c, s) => {
   const { elections } = s.history;
-  const leads = (leaderId: string, term: Term): boolean => elections.some((e) => e.term === term && e.leader === leaderId);
+  const leads = (leaderId: string, term: Term): boolean =>
+    elections.some((e) => e.term === term && e.leader === leaderId);
   const isLed = (m: RaftMessage): boolean => !('leaderId' in m) || leads(m.leaderId, m.term);
   const isElected = (term: Term | undefined): boolean => elections.some((e) => e.term === term);
-  const isAppended = (state: RaftState): boolean => range(Base(state) + 1, LastIndex(state)).every((n) => isElected(TermAt(state, n)));
+  const isAppended = (state: RaftState): boolean =>
+    range(Base(state) + 1, LastIndex(state)).every((n) => isElected(TermAt(state, n)));
   const follows = ({ state, leaderId, currentTerm }: RaftState, i: string): boolean =>
-    leaderId === undefined ? state !== 'Leader' : leads(leaderId, currentTerm) && (state !== 'Leader' || leaderId === i);
+    leaderId === undefined
+      ? state !== 'Leader'
+      : leads(leaderId, currentTerm) && (state !== 'Leader' || leaderId === i);
   return s.network.every(isLed) && eachServer(c, s, isAppended) && eachServer(c, s, follows);
 };
 
@@ -272,10 +388,15 @@ const Requested: Partial<Readonly<Record<RaftMessage['type'], RaftMessage['type'
   InstallSnapshotResponse: 'InstallSnapshotRequest',
 };
 
-/** Section 5.1: every response goes to a server that sent a matching request, in the same or an earlier term. */
+/**
+ * Section 5.1: every response goes to a server that sent a matching request, in the same or an
+ * earlier term.
+ */
 export const ResponsesHaveRequests: Invariant = (_, s) => {
-  const sender = (m: RaftMessage): string | undefined => ('candidateId' in m ? m.candidateId : 'leaderId' in m ? m.leaderId : undefined);
-  // The lowest term for each type, sender and receiver. A long walk sends too many messages to search all of them for each response.
+  const sender = (m: RaftMessage): string | undefined =>
+    'candidateId' in m ? m.candidateId : 'leaderId' in m ? m.leaderId : undefined;
+  // The lowest term for each type, sender and receiver. A long walk sends too many messages to
+  // search all of them for each response.
   const asked = new Map<string, Term>();
   for (const m of s.network) {
     const key = `${m.type} ${sender(m)} ${m.to}`;
@@ -285,27 +406,35 @@ export const ResponsesHaveRequests: Invariant = (_, s) => {
   return s.network.every((m) => {
     if (!('from' in m)) return true;
     const round = m.type === 'AppendEntriesResponse' && m.round > 0 ? ` ${m.term} ${m.round}` : '';
-    return (asked.get(`${Requested[m.type]} ${m.to} ${m.from}${round}`) ?? Number.POSITIVE_INFINITY) <= m.term;
+    return (
+      (asked.get(`${Requested[m.type]} ${m.to} ${m.from}${round}`) ?? Number.POSITIVE_INFINITY) <=
+      m.term
+    );
   });
 };
 
 /** True if thesis 4.1 or 4.3 allows the change from `old` to `next`. */
 function IsChange(c: RaftModelConfig, old: Configuration, next: Configuration): boolean {
   const changed = c.servers.filter(
-    (j) => old.voters.includes(j) !== next.voters.includes(j) || old.learners.includes(j) !== next.learners.includes(j),
+    (j) =>
+      old.voters.includes(j) !== next.voters.includes(j) ||
+      old.learners.includes(j) !== next.learners.includes(j),
   );
   if (IsJoint(old)) return changed.length === 0 && !IsJoint(next);
   return IsJoint(next) ? compare(next.outgoing, old.voters) === 0 : changed.length === 1;
 }
 
 /**
- * Thesis 4.1, 4.2.1 and 4.3: each configuration entry changes one server, starts a joint configuration, or ends one. Every new voter was a
- * learner before. The previous change is committed, and so is an entry of the same term, unless the change ends a joint configuration.
+ * Thesis 4.1, 4.2.1 and 4.3: each configuration entry changes one server, starts a joint
+ * configuration, or ends one. Every new voter was a learner before. The previous change is
+ * committed, and so is an entry of the same term, unless the change ends a joint configuration.
  */
 export const OneChangeAtATime: Invariant = (c, s) =>
   eachServer(c, s, (state) => {
     const { committed } = s.history;
-    const configs = range(Base(state) + 1, LastIndex(state)).filter((n) => EntryAt(state, n)?.type === 'config');
+    const configs = range(Base(state) + 1, LastIndex(state)).filter(
+      (n) => EntryAt(state, n)?.type === 'config',
+    );
     return configs.every((n) => {
       const old = ConfigAt(state, n - 1);
       const next = ConfigAt(state, n);
@@ -316,26 +445,34 @@ export const OneChangeAtATime: Invariant = (c, s) =>
         voters.length > 0 &&
         voters.every((j) => hasLearned(j) && !learners.includes(j)) &&
         configs.every((k) => k >= n || (k <= committed.length && Holds(s, state, k))) &&
-        (IsJoint(old) || committed.slice(0, n - 1).some(({ entry }) => entry.term === TermAt(state, n)))
+        (IsJoint(old) ||
+          committed.slice(0, n - 1).some(({ entry }) => entry.term === TermAt(state, n)))
       );
     });
   });
 
-/** Thesis 4.2.1 and 4.2.2: a candidate is a voter in some configuration in its log, or its leader sent it TimeoutNow. */
+/**
+ * Thesis 4.2.1 and 4.2.2: a candidate is a voter in some configuration in its log, or its leader
+ * sent it TimeoutNow.
+ */
 export const OnlyVotersStand: Invariant = (c, s) =>
   eachServer(c, s, (state, i) => {
     if (state.state !== 'PreCandidate' && state.state !== 'Candidate') return true;
-    if (range(Base(state), LastIndex(state)).some((n) => Electors(ConfigAt(state, n)).includes(i))) return true;
-    return s.network.some((m) => m.type === 'TimeoutNowRequest' && m.to === i && m.term < state.currentTerm);
+    if (range(Base(state), LastIndex(state)).some((n) => Electors(ConfigAt(state, n)).includes(i)))
+      return true;
+    return s.network.some(
+      (m) => m.type === 'TimeoutNowRequest' && m.to === i && m.term < state.currentTerm,
+    );
   });
 
 /** A server's term never decreases, not even in a crash. */
-export const MonotonicTerm: StepProperty = (c, s, t) => eachStep(c, s, t, (before, after) => after.currentTerm >= before.currentTerm);
+export const MonotonicTerm: StepProperty = (c, s, t) =>
+  eachStep(c, s, t, (before, after) => after.currentTerm >= before.currentTerm);
 
 /**
- * Thesis 9.6: with PreVote, a server raises its term only after a majority has granted the PreVote, after TimeoutNow, or after it saw that
- * term in a message. This holds for single actions but not for events, because one event can both count the last PreVote and start the
- * election.
+ * Thesis 9.6: with PreVote, a server raises its term only after a majority has granted the PreVote,
+ * after TimeoutNow, or after it saw that term in a message. This holds for single actions but not
+ * for events, because one event can both count the last PreVote and start the election.
  */
 export const TermNeedsMajority: StepProperty = (c, s, t) =>
   !c.preVote ||
@@ -343,8 +480,10 @@ export const TermNeedsMajority: StepProperty = (c, s, t) =>
     const before = at(s.processes, i);
     const { currentTerm } = at(t.processes, i);
     if (currentTerm <= before.currentTerm) return true;
-    const isTimeoutNow = (m: RaftMessage): boolean => m.type === 'TimeoutNowRequest' && m.term === before.currentTerm;
-    if (s.network.some((m) => m.to === i && (m.term === currentTerm || isTimeoutNow(m)))) return true;
+    const isTimeoutNow = (m: RaftMessage): boolean =>
+      m.type === 'TimeoutNowRequest' && m.term === before.currentTerm;
+    if (s.network.some((m) => m.to === i && (m.term === currentTerm || isTimeoutNow(m))))
+      return true;
     return before.state === 'PreCandidate' && Decides(before.votesGranted, Config(before));
   });
 
@@ -363,7 +502,10 @@ function isRestart(c: RaftModelConfig, s: ObservedRaft, t: ObservedRaft, i: stri
 
 /** commitIndex decreases only in a restart. */
 export const MonotonicCommitIndex: StepProperty = (c, s, t) =>
-  c.servers.every((i) => at(t.processes, i).commitIndex >= at(s.processes, i).commitIndex || isRestart(c, s, t, i));
+  c.servers.every(
+    (i) =>
+      at(t.processes, i).commitIndex >= at(s.processes, i).commitIndex || isRestart(c, s, t, i),
+  );
 
 /** matchIndex never decreases while a server is leader. */
 export const MonotonicMatchIndex: StepProperty = (c, s, t) =>
@@ -372,7 +514,9 @@ export const MonotonicMatchIndex: StepProperty = (c, s, t) =>
     return c.servers.every((j) => at(after.matchIndex, j) >= at(before.matchIndex, j));
   });
 
-/** Section 5.3: nextIndex decreases only after a rejection in the current term that is not stale. */
+/**
+ * Section 5.3: nextIndex decreases only after a rejection in the current term that is not stale.
+ */
 export const NextIndexBackOnRefusal: StepProperty = (c, s, t) =>
   c.servers.every((i) => {
     const before = at(s.processes, i);
@@ -382,8 +526,16 @@ export const NextIndexBackOnRefusal: StepProperty = (c, s, t) =>
       const next = at(before.nextIndex, j);
       const first = c.pipelining === true ? at(before.matchIndex, j) + 1 : next - 1;
       const isRefusal = (m: RaftMessage): boolean =>
-        m.type === 'AppendEntriesResponse' && m.to === i && m.from === j && !m.success && first <= m.prevLogIndex && m.prevLogIndex < next;
-      return at(after.nextIndex, j) >= next || s.network.some((m) => isRefusal(m) && m.term === before.currentTerm);
+        m.type === 'AppendEntriesResponse' &&
+        m.to === i &&
+        m.from === j &&
+        !m.success &&
+        first <= m.prevLogIndex &&
+        m.prevLogIndex < next;
+      return (
+        at(after.nextIndex, j) >= next ||
+        s.network.some((m) => isRefusal(m) && m.term === before.currentTerm)
+      );
     });
   });
 
@@ -393,10 +545,17 @@ export const OnlyLeadersCommit: StepProperty = (c, s, t) =>
   c.servers.some((i) => {
     const before = at(s.processes, i);
     const after = at(t.processes, i);
-    return before.state === 'Leader' && after.commitIndex > before.commitIndex && TermAt(after, after.commitIndex) === after.currentTerm;
+    return (
+      before.state === 'Leader' &&
+      after.commitIndex > before.commitIndex &&
+      TermAt(after, after.commitIndex) === after.currentTerm
+    );
   });
 
-/** Figure 3: a leader never overwrites or deletes entries in its log. Moving entries into a snapshot is allowed. */
+/**
+ * Figure 3: a leader never overwrites or deletes entries in its log. Moving entries into a snapshot
+ * is allowed.
+ */
 export const LeaderAppendOnly: StepProperty = (c, s, t) =>
   eachStep(c, s, t, (before, after) => {
     if (before.state !== 'Leader' || after.state !== 'Leader') return true;
@@ -406,8 +565,9 @@ export const LeaderAppendOnly: StepProperty = (c, s, t) =>
   });
 
 /**
- * Figure 4: only a candidate becomes leader, and a leader can only become a follower. It does so when it sees a later term, when it
- * restarts, when its own removal is committed (thesis 4.2.2), or, with CheckQuorum, when it needs others for a quorum (thesis 6.2).
+ * Figure 4: only a candidate becomes leader, and a leader can only become a follower. It does so
+ * when it sees a later term, when it restarts, when its own removal is committed (thesis 4.2.2),
+ * or, with CheckQuorum, when it needs others for a quorum (thesis 6.2).
  */
 export const StatesInOrder: StepProperty = (c, s, t) =>
   c.servers.every((i) => {
@@ -418,16 +578,24 @@ export const StatesInOrder: StepProperty = (c, s, t) =>
     if (after.state !== 'Follower') return false;
     if (after.currentTerm > before.currentTerm) return true;
     if (c.checkQuorum === true && !Decides([i], Config(before))) return true;
-    return !Electors(CommittedConfig(c, t, t.history.committed.length)).includes(i) || isRestart(c, s, t, i);
+    return (
+      !Electors(CommittedConfig(c, t, t.history.committed.length)).includes(i) ||
+      isRestart(c, s, t, i)
+    );
   });
 
-/** Thesis 4.2.1: a new voter has every entry up to the leader's commitIndex, so that it does not delay commits. */
+/**
+ * Thesis 4.2.1: a new voter has every entry up to the leader's commitIndex, so that it does not
+ * delay commits.
+ */
 export const VotersHaveCaughtUp: StepProperty = (c, s, t) =>
   eachStep(c, s, t, (before, after) => {
     if (before.state !== 'Leader' || before.log === after.log) return true;
     const voters = Voters(before);
     const added = Voters(after).filter((j) => !voters.includes(j));
-    return added.every((j) => range(1, before.commitIndex).every((k) => Holds(s, at(s.processes, j), k)));
+    return added.every((j) =>
+      range(1, before.commitIndex).every((k) => Holds(s, at(s.processes, j), k)),
+    );
   });
 
 /** Thesis 3.10: the leader's log does not grow during a transfer. */
@@ -437,22 +605,39 @@ export const TransferStopsRequests: StepProperty = (c, s, t) =>
     return !isHandingOver || LastIndex(after) === LastIndex(before);
   });
 
-/** Thesis 3.10: a leader sends TimeoutNow only to a voter that has its whole log, unless that server is already in another term. */
+/**
+ * Thesis 3.10: a leader sends TimeoutNow only to a voter that has its whole log, unless that server
+ * is already in another term.
+ */
 export const TransferIsToEqual: StepProperty = (_, s, t) =>
   t.network.every((m) => {
-    if (m.type !== 'TimeoutNowRequest' || s.network.some((sent) => sent.type === m.type && compare(sent, m) === 0)) return true;
+    if (
+      m.type !== 'TimeoutNowRequest' ||
+      s.network.some((sent) => sent.type === m.type && compare(sent, m) === 0)
+    )
+      return true;
     const leader = at(s.processes, m.leaderId);
     const other = at(s.processes, m.to);
-    return other.currentTerm !== m.term || (Voters(leader).includes(m.to) && LastIndex(other) >= LastIndex(leader));
+    return (
+      other.currentTerm !== m.term ||
+      (Voters(leader).includes(m.to) && LastIndex(other) >= LastIndex(leader))
+    );
   });
 
-/** A leader keeps each read that it has accepted until it answers the read or stops being leader. */
+/**
+ * A leader keeps each read that it has accepted until it answers the read or stops being leader.
+ */
 export const NoReadIsLost: StepProperty = (c, s, t) => {
-  const waiting = ({ reading }: RaftState): readonly string[] => [...reading.queue, ...reading.batch].map(({ read }) => read);
-  const isAnswered = (read: string): boolean => t.network.some((m) => m.type === 'ReadResponse' && m.read === read);
+  const waiting = ({ reading }: RaftState): readonly string[] =>
+    [...reading.queue, ...reading.batch].map(({ read }) => read);
+  const isAnswered = (read: string): boolean =>
+    t.network.some((m) => m.type === 'ReadResponse' && m.read === read);
   return eachStep(c, s, t, (before, after) => {
     const still = waiting(after);
-    return after.state !== 'Leader' || waiting(before).every((read) => still.includes(read) || isAnswered(read));
+    return (
+      after.state !== 'Leader' ||
+      waiting(before).every((read) => still.includes(read) || isAnswered(read))
+    );
   });
 };
 
@@ -497,7 +682,11 @@ export const stepProperties: Readonly<Record<string, StepProperty>> = {
 export const leaseInvariants: Readonly<Record<string, (s: ObservedRaft) => boolean>> = {
   /** While a lease lasts, no leader is elected in a later term. */
   LeaseIsAlone: ({ processes, history }) =>
-    Object.values(processes).every((s) => leaseOf(s).left === 0 || history.elections.every((e) => e.term <= s.currentTerm)),
+    Object.values(processes).every(
+      (s) => leaseOf(s).left === 0 || history.elections.every((e) => e.term <= s.currentTerm),
+    ),
   OnlyLeadersHaveLeases: ({ processes }) =>
-    Object.values(processes).every((s) => s.state === 'Leader' || compare(leaseOf(s), NoLease) === 0),
+    Object.values(processes).every(
+      (s) => s.state === 'Leader' || compare(leaseOf(s), NoLease) === 0,
+    ),
 };

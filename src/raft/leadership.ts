@@ -1,13 +1,30 @@
 /** The actions of spec/raft/Raft.tla for PreVote, leadership transfer and CheckQuorum. */
 import { insert, none, update, within } from '../core/index.ts';
 import { StartElection } from './actions.ts';
-import { Config, Decides, LastIndex, MayBeNeeded, MayStand, StopLeading, UpToDate, Voters } from './log.ts';
+import {
+  Config,
+  Decides,
+  LastIndex,
+  MayBeNeeded,
+  MayStand,
+  StopLeading,
+  UpToDate,
+  Voters,
+} from './log.ts';
 import { timeoutNowRequest, voteResponse } from './messages.ts';
-import type { RaftConfig, RaftOutcome, RaftState, TimeoutNowRequest, VoteRequest, VoteResponse } from './types.ts';
+import type {
+  RaftConfig,
+  RaftOutcome,
+  RaftState,
+  TimeoutNowRequest,
+  VoteRequest,
+  VoteResponse,
+} from './types.ts';
 
 /**
- * Raft!ForgetLeader, thesis 4.2.2 and 9.6. The election timer runs out on a server that is not a voter in its own log. The server forgets
- * its leader, because it would otherwise refuse every PreVote, and a candidate with a newer configuration may need its vote.
+ * Raft!ForgetLeader, thesis 4.2.2 and 9.6. The election timer runs out on a server that is not a
+ * voter in its own log. The server forgets its leader, because it would otherwise refuse every
+ * PreVote, and a candidate with a newer configuration may need its vote.
  */
 export function ForgetLeader(c: RaftConfig, i: string, s: RaftState): RaftOutcome {
   if (!c.preVote) return undefined;
@@ -17,7 +34,10 @@ export function ForgetLeader(c: RaftConfig, i: string, s: RaftState): RaftOutcom
   return { state: update(s, { leaderId: undefined }), send: none() };
 }
 
-/** Raft!BecomeCandidate, thesis 9.6. A majority has granted the PreVote, so the server starts the real election. */
+/**
+ * Raft!BecomeCandidate, thesis 9.6. A majority has granted the PreVote, so the server starts the
+ * real election.
+ */
 export function BecomeCandidate(i: string, s: RaftState): RaftOutcome {
   if (s.state !== 'PreCandidate') return undefined;
   if (!Decides(s.votesGranted, Config(s))) return undefined;
@@ -25,24 +45,38 @@ export function BecomeCandidate(i: string, s: RaftState): RaftOutcome {
 }
 
 /**
- * Raft!HandleRequestPreVoteRequest, thesis 9.6. The server grants a PreVote if it knows no leader and the sender's log is up to date. Its
- * state does not change, because a PreVote is not a promise.
+ * Raft!HandleRequestPreVoteRequest, thesis 9.6. The server grants a PreVote if it knows no leader
+ * and the sender's log is up to date. Its state does not change, because a PreVote is not a
+ * promise.
  */
-export function HandleRequestPreVoteRequest(i: string, s: RaftState, m: VoteRequest<'RequestPreVoteRequest'>): RaftOutcome {
+export function HandleRequestPreVoteRequest(
+  i: string,
+  s: RaftState,
+  m: VoteRequest<'RequestPreVoteRequest'>,
+): RaftOutcome {
   if (m.term > s.currentTerm) return undefined;
-  const granted = m.term === s.currentTerm && s.leaderId === undefined && UpToDate(s, m.lastLogIndex, m.lastLogTerm);
+  const granted =
+    m.term === s.currentTerm &&
+    s.leaderId === undefined &&
+    UpToDate(s, m.lastLogIndex, m.lastLogTerm);
   return { state: s, send: [voteResponse('RequestPreVoteResponse', i, s, m.candidateId, granted)] };
 }
 
 /** Raft!HandleRequestPreVoteResponse, thesis 9.6. A pre-candidate counts a PreVote. */
-export function HandleRequestPreVoteResponse(s: RaftState, m: VoteResponse<'RequestPreVoteResponse'>): RaftOutcome {
+export function HandleRequestPreVoteResponse(
+  s: RaftState,
+  m: VoteResponse<'RequestPreVoteResponse'>,
+): RaftOutcome {
   if (m.term !== s.currentTerm) return undefined;
   if (s.state !== 'PreCandidate') return undefined;
   if (!m.voteGranted) return undefined;
   return { state: update(s, { votesGranted: insert(s.votesGranted, m.from) }), send: none() };
 }
 
-/** Raft!TransferLeadership, thesis 3.10. The leader chooses j as its successor and stops accepting commands. */
+/**
+ * Raft!TransferLeadership, thesis 3.10. The leader chooses j as its successor and stops accepting
+ * commands.
+ */
 export function TransferLeadership(c: RaftConfig, i: string, s: RaftState, j: string): RaftOutcome {
   if (s.state !== 'Leader') return undefined;
   if (!within(c.bounds?.transferable, j)) return undefined;
@@ -51,21 +85,35 @@ export function TransferLeadership(c: RaftConfig, i: string, s: RaftState, j: st
   return { state: { ...s, transferee: j }, send: none() };
 }
 
-/** Raft!SendTimeoutNow, thesis 3.10. Once the successor has the whole log, the leader tells it to start an election. */
+/**
+ * Raft!SendTimeoutNow, thesis 3.10. Once the successor has the whole log, the leader tells it to
+ * start an election.
+ */
 export function SendTimeoutNow(i: string, s: RaftState, j: string): RaftOutcome {
   if (s.transferee !== j) return undefined;
   if (s.matchIndex[j] !== LastIndex(s)) return undefined;
   return { state: s, send: [timeoutNowRequest(i, s, j)] };
 }
 
-/** Raft!AbortTransfer, thesis 3.10. The transfer took too long, so the leader accepts commands again. */
+/**
+ * Raft!AbortTransfer, thesis 3.10. The transfer took too long, so the leader accepts commands
+ * again.
+ */
 export function AbortTransfer(s: RaftState): RaftOutcome {
   if (s.transferee === undefined) return undefined;
   return { state: { ...s, transferee: undefined }, send: none() };
 }
 
-/** Raft!HandleTimeoutNowRequest, thesis 3.10. The server starts an election without PreVote, because its leader asked for it. */
-export function HandleTimeoutNowRequest(c: RaftConfig, i: string, s: RaftState, m: TimeoutNowRequest): RaftOutcome {
+/**
+ * Raft!HandleTimeoutNowRequest, thesis 3.10. The server starts an election without PreVote, because
+ * its leader asked for it.
+ */
+export function HandleTimeoutNowRequest(
+  c: RaftConfig,
+  i: string,
+  s: RaftState,
+  m: TimeoutNowRequest,
+): RaftOutcome {
   if (m.term !== s.currentTerm) return undefined;
   if (s.state !== 'Follower') return undefined;
   if (!MayStand(c, i, s)) return undefined;
@@ -73,12 +121,21 @@ export function HandleTimeoutNowRequest(c: RaftConfig, i: string, s: RaftState, 
 }
 
 /**
- * Raft!LoseQuorum, thesis 6.2. During the last election timeout, the leader has heard only from the servers in `heard`. They are not a
- * quorum, so it steps down, and its heartbeats no longer prevent an election. It keeps its term and its vote.
+ * Raft!LoseQuorum, thesis 6.2. During the last election timeout, the leader has heard only from the
+ * servers in `heard`. They are not a quorum, so it steps down, and its heartbeats no longer prevent
+ * an election. It keeps its term and its vote.
  */
-export function LoseQuorum(c: RaftConfig, i: string, s: RaftState, heard: readonly string[]): RaftOutcome {
+export function LoseQuorum(
+  c: RaftConfig,
+  i: string,
+  s: RaftState,
+  heard: readonly string[],
+): RaftOutcome {
   if (c.checkQuorum !== true) return undefined;
   if (s.state !== 'Leader') return undefined;
   if (Decides([...heard, i], Config(s))) return undefined;
-  return { state: { ...s, state: 'Follower', leaderId: undefined, ...StopLeading(c) }, send: none() };
+  return {
+    state: { ...s, state: 'Follower', leaderId: undefined, ...StopLeading(c) },
+    send: none(),
+  };
 }

@@ -1,5 +1,19 @@
-/** The operators of Raft.tla that are not actions. Most of them read entries, terms and configurations from a server's log and snapshot. */
-import { compare, countIn, finder, insert, kept, type List, mapOf, none, spliced, within } from '../core/index.ts';
+/**
+ * The operators of Raft.tla that are not actions. Most of them read entries, terms and
+ * configurations from a server's log and snapshot.
+ */
+import {
+  compare,
+  countIn,
+  finder,
+  insert,
+  kept,
+  type List,
+  mapOf,
+  none,
+  spliced,
+  within,
+} from '../core/index.ts';
 import type {
   AppendEntriesRequest,
   Configuration,
@@ -23,12 +37,18 @@ export function LastIndex(s: RaftDurable): Index {
   return Base(s) + s.log.length;
 }
 
-/** Raft!EntryAt: the entry at index k, or `undefined` if k is in the snapshot or past the end of the log. */
+/**
+ * Raft!EntryAt: the entry at index k, or `undefined` if k is in the snapshot or past the end of the
+ * log.
+ */
 export function EntryAt(s: RaftDurable, k: Index): Entry | undefined {
   return k > Base(s) ? s.log.at(k - Base(s) - 1) : undefined;
 }
 
-/** Raft!TermAt: the term at index k, or `undefined` if k is outside `Base .. LastIndex`. Index 0 has term 0. */
+/**
+ * Raft!TermAt: the term at index k, or `undefined` if k is outside `Base .. LastIndex`. Index 0 has
+ * term 0.
+ */
 export function TermAt(s: RaftDurable, k: Index): Term | undefined {
   return k === Base(s) ? s.snapshot.lastIncludedTerm : EntryAt(s, k)?.term;
 }
@@ -39,8 +59,8 @@ export function LastTerm(s: RaftDurable): Term {
 }
 
 /**
- * Raft!UpToDate, section 5.4.1. True if a candidate's log is at least as up to date as this server's log. The later last term wins, and
- * with equal terms the longer log wins.
+ * Raft!UpToDate, section 5.4.1. True if a candidate's log is at least as up to date as this
+ * server's log. The later last term wins, and with equal terms the longer log wins.
  */
 export function UpToDate(s: RaftDurable, lastLogIndex: Index, lastLogTerm: Term): boolean {
   if (lastLogTerm > LastTerm(s)) return true;
@@ -48,8 +68,8 @@ export function UpToDate(s: RaftDurable, lastLogIndex: Index, lastLogTerm: Term)
 }
 
 /**
- * Raft!LogOk, section 5.3, the consistency check. True if the server has the entry that precedes the new ones. Entries in the snapshot are
- * committed, so they always match.
+ * Raft!LogOk, section 5.3, the consistency check. True if the server has the entry that precedes
+ * the new ones. Entries in the snapshot are committed, so they always match.
  */
 export function LogOk(s: RaftDurable, m: AppendEntriesRequest): boolean {
   if (m.prevLogIndex < Base(s)) return true;
@@ -65,8 +85,9 @@ export function Conflict(s: RaftDurable, m: AppendEntriesRequest): boolean {
 }
 
 /**
- * Raft!Merged, Figure 2, AppendEntries, receiver, (3) and (4). The new entries replace the log after prevLogIndex. If the log already
- * contains all of them, it stays as it is, because the request may be an old one.
+ * Raft!Merged, Figure 2, AppendEntries, receiver, (3) and (4). The new entries replace the log
+ * after prevLogIndex. If the log already contains all of them, it stays as it is, because the
+ * request may be an old one.
  */
 export function Merged(s: RaftDurable, m: AppendEntriesRequest): List<Entry> {
   if (!Conflict(s, m) && m.prevLogIndex + m.entries.length <= LastIndex(s)) return s.log;
@@ -76,14 +97,25 @@ export function Merged(s: RaftDurable, m: AppendEntriesRequest): List<Entry> {
 
 // Configurations and quorums.
 
-/** Raft!NoSnapshot: the empty snapshot that every server starts with. It holds the initial configuration. */
+/**
+ * Raft!NoSnapshot: the empty snapshot that every server starts with. It holds the initial
+ * configuration.
+ */
 export function NoSnapshot(c: RaftConfig): Snapshot {
-  return { lastIncludedIndex: 0, lastIncludedTerm: 0, config: initialConfiguration(c), machine: none() };
+  return {
+    lastIncludedIndex: 0,
+    lastIncludedTerm: 0,
+    config: initialConfiguration(c),
+    machine: none(),
+  };
 }
 
 /** The result is cached, so that all servers share one object. */
 const initialConfiguration = kept(
-  (c: RaftConfig): Configuration => ({ voters: c.initVoters.toSorted(compare), learners: c.initLearners.toSorted(compare) }),
+  (c: RaftConfig): Configuration => ({
+    voters: c.initVoters.toSorted(compare),
+    learners: c.initLearners.toSorted(compare),
+  }),
 );
 
 /** Raft!IsQuorum. True if S contains a majority of the voters. Other servers in S do not count. */
@@ -99,15 +131,20 @@ export function IsJoint(config: Configuration): boolean {
 
 /** Raft!Electors: the voters of a configuration, including the outgoing voters of a joint one. */
 export function Electors(config: Configuration): readonly string[] {
-  return config.outgoing === undefined ? config.voters : config.outgoing.reduce<readonly string[]>(insert, config.voters);
+  return config.outgoing === undefined
+    ? config.voters
+    : config.outgoing.reduce<readonly string[]>(insert, config.voters);
 }
 
 /**
- * Raft!Decides, thesis 4.3. True if S is a quorum of the configuration. A joint configuration needs a majority of the old voters and a
- * majority of the new voters, so that neither group can decide alone.
+ * Raft!Decides, thesis 4.3. True if S is a quorum of the configuration. A joint configuration needs
+ * a majority of the old voters and a majority of the new voters, so that neither group can decide
+ * alone.
  */
 export function Decides(S: readonly string[], config: Configuration): boolean {
-  return IsQuorum(S, config.voters) && (config.outgoing === undefined || IsQuorum(S, config.outgoing));
+  return (
+    IsQuorum(S, config.voters) && (config.outgoing === undefined || IsQuorum(S, config.outgoing))
+  );
 }
 
 /** The positions of the configuration entries in a log, counted from 0. */
@@ -147,14 +184,18 @@ export function ConfigIsCommitted(s: RaftState): boolean {
   return ConfigIndexes(s).every((n) => n <= s.commitIndex);
 }
 
-/** Raft!MayStand. True if the bounds of a model let the server run for election in the next term. Always true without bounds. */
+/**
+ * Raft!MayStand. True if the bounds of a model let the server run for election in the next term.
+ * Always true without bounds.
+ */
 export function MayStand(c: RaftConfig, i: string, s: RaftState): boolean {
   return c.bounds === undefined || within(c.bounds.electable[s.currentTerm] ?? none(), i);
 }
 
 /**
- * Raft!MayBeNeeded, thesis 4.2.2 and Figure 4.6. True if the server is a voter, or if its removal is not committed yet. A removed server
- * must still run for election until then, because its log may be the only one that a majority would vote for.
+ * Raft!MayBeNeeded, thesis 4.2.2 and Figure 4.6. True if the server is a voter, or if its removal
+ * is not committed yet. A removed server must still run for election until then, because its log
+ * may be the only one that a majority would vote for.
  */
 export function MayBeNeeded(i: string, s: RaftState): boolean {
   if (Electors(Config(s)).includes(i)) return true;
@@ -163,8 +204,8 @@ export function MayBeNeeded(i: string, s: RaftState): boolean {
 }
 
 /**
- * Raft!HasCommittedInTerm, section 8. True if the leader has committed an entry of its own term. Only then does its commitIndex cover every
- * committed entry.
+ * Raft!HasCommittedInTerm, section 8. True if the leader has committed an entry of its own term.
+ * Only then does its commitIndex cover every committed entry.
  */
 export function HasCommittedInTerm(s: RaftState): boolean {
   return TermAt(s, s.commitIndex) === s.currentTerm;
@@ -172,7 +213,10 @@ export function HasCommittedInTerm(s: RaftState): boolean {
 
 // The leader's view of the other logs.
 
-/** `nextIndex[i][j]`. A server that was added to `c.servers` after the election has the initial value, which the leader's own entry keeps. */
+/**
+ * `nextIndex[i][j]`. A server that was added to `c.servers` after the election has the initial
+ * value, which the leader's own entry keeps.
+ */
 export function nextIndexOf(s: RaftState, j: string): Index {
   return s.nextIndex[j] ?? s.nextIndex[s.leaderId ?? j] ?? 1;
 }
@@ -185,8 +229,9 @@ export function matchIndexOf(s: RaftState, j: string): Index {
 export type Pipelining = Pick<RaftConfig, 'pipelining'>;
 
 /**
- * Raft!IsPipelined, thesis 10.2.2. True if the leader sends entries to j without waiting for replies. Pipelining starts only after j has
- * acknowledged an entry, because until then the leader does not know where their logs match.
+ * Raft!IsPipelined, thesis 10.2.2. True if the leader sends entries to j without waiting for
+ * replies. Pipelining starts only after j has acknowledged an entry, because until then the leader
+ * does not know where their logs match.
  */
 export function IsPipelined(c: Pipelining, s: RaftState, j: string): boolean {
   return c.pipelining === true && matchIndexOf(s, j) > 0;
@@ -198,8 +243,9 @@ function Agree(i: string, s: RaftState, n: Index): readonly string[] {
 }
 
 /**
- * The highest index in Raft!Committable, section 5.4.2, or `undefined` if that set is empty. A leader counts replicas only for entries of
- * its own term (Figure 8 shows why). Earlier entries are committed together with them.
+ * The highest index in Raft!Committable, section 5.4.2, or `undefined` if that set is empty. A
+ * leader counts replicas only for entries of its own term (Figure 8 shows why). Earlier entries are
+ * committed together with them.
  */
 export function Committable(i: string, s: RaftState): Index | undefined {
   for (let n = LastIndex(s); n > Math.max(s.commitIndex, Base(s)); n--) {
@@ -208,13 +254,16 @@ export function Committable(i: string, s: RaftState): Index | undefined {
   return undefined;
 }
 
-const constantMaps = kept((_: readonly string[]) => new Map<Index, Readonly<Record<string, Index>>>());
+const constantMaps = kept(
+  (_: readonly string[]) => new Map<Index, Readonly<Record<string, Index>>>(),
+);
 
 /** `[j \in Server |-> n]`. The result is cached, because most servers hold the same values. */
 export function forEveryServer(c: RaftConfig, n: Index): Readonly<Record<string, Index>> {
   const cache = constantMaps(c.servers);
   const map = cache.get(n) ?? mapOf(c.servers, () => n);
-  // A server may be called `__proto__`, and immer can assign to that key only in an object without a prototype.
+  // A server may be called `__proto__`, and immer can assign to that key only in an object without
+  // a prototype.
   if (c.servers.includes('__proto__')) Object.setPrototypeOf(map, null);
   cache.set(n, map);
   return map;
@@ -223,7 +272,17 @@ export function forEveryServer(c: RaftConfig, n: Index): Readonly<Record<string,
 /** Raft!NoReading: the `reading` of a new leader, and of every server that is not a leader. */
 const NoReading: Reading = { queue: none(), batch: none(), round: 0, acks: none() };
 
-/** Raft!StopLeading, Figure 2, "reinitialized after election": the initial values of the variables that only a leader uses. */
-export function StopLeading(c: RaftConfig): Pick<RaftState, 'nextIndex' | 'matchIndex' | 'transferee' | 'reading'> {
-  return { nextIndex: forEveryServer(c, 1), matchIndex: forEveryServer(c, 0), transferee: undefined, reading: NoReading };
+/**
+ * Raft!StopLeading, Figure 2, "reinitialized after election": the initial values of the variables
+ * that only a leader uses.
+ */
+export function StopLeading(
+  c: RaftConfig,
+): Pick<RaftState, 'nextIndex' | 'matchIndex' | 'transferee' | 'reading'> {
+  return {
+    nextIndex: forEveryServer(c, 1),
+    matchIndex: forEveryServer(c, 0),
+    transferee: undefined,
+    reading: NoReading,
+  };
 }

@@ -1,4 +1,7 @@
-/** The actions of spec/raft/Raft.tla for membership changes: one server at a time (thesis 4.1), and joint consensus (thesis 4.3). */
+/**
+ * The actions of spec/raft/Raft.tla for membership changes: one server at a time (thesis 4.1), and
+ * joint consensus (thesis 4.3).
+ */
 import { append, insert, none, within } from '../core/index.ts';
 import {
   Config,
@@ -15,9 +18,9 @@ import {
 import type { Configuration, RaftConfig, RaftOutcome, RaftState } from './types.ts';
 
 /**
- * Raft!MayReconfigure, thesis 4.1. The previous change must be committed, so that the majorities of all configurations in use overlap.
- * The leader must also have committed an entry of its own term. Otherwise two leaders could each make a change that the other one
- * does not know.
+ * Raft!MayReconfigure, thesis 4.1. The previous change must be committed, so that the majorities of
+ * all configurations in use overlap. The leader must also have committed an entry of its own term.
+ * Otherwise two leaders could each make a change that the other one does not know.
  */
 function MayReconfigure(c: RaftConfig, s: RaftState): boolean {
   if (s.state !== 'Leader') return false;
@@ -30,12 +33,18 @@ function MayReconfigure(c: RaftConfig, s: RaftState): boolean {
 
 /** Raft!Reconfigure, thesis 4.1. A new configuration takes effect as soon as it is in the log. */
 function Reconfigure(s: RaftState, config: Configuration): RaftOutcome {
-  return { state: { ...s, log: append(s.log, { term: s.currentTerm, type: 'config', config }) }, send: none() };
+  return {
+    state: { ...s, log: append(s.log, { term: s.currentTerm, type: 'config', config }) },
+    send: none(),
+  };
 }
 
 // One server at a time.
 
-/** Raft!AddLearner, thesis 4.2.1. A new server joins as a learner, which receives the log but does not vote. */
+/**
+ * Raft!AddLearner, thesis 4.2.1. A new server joins as a learner, which receives the log but does
+ * not vote.
+ */
 export function AddLearner(c: RaftConfig, s: RaftState, j: string): RaftOutcome {
   if (!MayReconfigure(c, s)) return undefined;
   if (Members(s).includes(j)) return undefined;
@@ -47,32 +56,48 @@ export function AddServer(c: RaftConfig, s: RaftState, j: string): RaftOutcome {
   if (!MayReconfigure(c, s)) return undefined;
   if (!Config(s).learners.includes(j)) return undefined;
   if (matchIndexOf(s, j) < s.commitIndex) return undefined;
-  return Reconfigure(s, { voters: insert(Voters(s), j), learners: Config(s).learners.filter((k) => k !== j) });
+  return Reconfigure(s, {
+    voters: insert(Voters(s), j),
+    learners: Config(s).learners.filter((k) => k !== j),
+  });
 }
 
-/** Raft!RemoveServer, thesis 4.1. The leader removes a voter or a learner. It may remove itself, but not the last voter. */
+/**
+ * Raft!RemoveServer, thesis 4.1. The leader removes a voter or a learner. It may remove itself, but
+ * not the last voter.
+ */
 export function RemoveServer(c: RaftConfig, s: RaftState, j: string): RaftOutcome {
   if (!MayReconfigure(c, s)) return undefined;
   if (!within(c.bounds?.removable, j)) return undefined;
   if (!Members(s).includes(j)) return undefined;
   const { voters, learners } = Config(s);
   if (voters.length === 1 && voters.includes(j)) return undefined;
-  return Reconfigure(s, { voters: voters.filter((k) => k !== j), learners: learners.filter((k) => k !== j) });
+  return Reconfigure(s, {
+    voters: voters.filter((k) => k !== j),
+    learners: learners.filter((k) => k !== j),
+  });
 }
 
-/** Raft!Retire, thesis 4.2.2. A leader that was removed steps down once the configuration without it is committed. */
+/**
+ * Raft!Retire, thesis 4.2.2. A leader that was removed steps down once the configuration without it
+ * is committed.
+ */
 export function Retire(c: RaftConfig, i: string, s: RaftState): RaftOutcome {
   if (s.state !== 'Leader') return undefined;
   if (Electors(Config(s)).includes(i)) return undefined;
   if (!ConfigIsCommitted(s)) return undefined;
-  return { state: { ...s, state: 'Follower', leaderId: undefined, ...StopLeading(c) }, send: none() };
+  return {
+    state: { ...s, state: 'Follower', leaderId: undefined, ...StopLeading(c) },
+    send: none(),
+  };
 }
 
 // Joint consensus.
 
 /**
- * Raft!ChangeVoters, thesis 4.3. The leader appends a joint configuration, in which the old and the new voters decide together. Each added
- * voter must have caught up. Only a learner can have done so, because the leader sends entries only to members.
+ * Raft!ChangeVoters, thesis 4.3. The leader appends a joint configuration, in which the old and the
+ * new voters decide together. Each added voter must have caught up. Only a learner can have done
+ * so, because the leader sends entries only to members.
  */
 export function ChangeVoters(c: RaftConfig, s: RaftState, voters: readonly string[]): RaftOutcome {
   if (!MayReconfigure(c, s)) return undefined;
@@ -83,10 +108,17 @@ export function ChangeVoters(c: RaftConfig, s: RaftState, voters: readonly strin
   if (!removed.every((j) => within(c.bounds?.removable, j))) return undefined;
   if (!added.every((j) => matchIndexOf(s, j) >= s.commitIndex)) return undefined;
   const sorted = voters.reduce<readonly string[]>(insert, none());
-  return Reconfigure(s, { voters: sorted, learners: learners.filter((j) => !voters.includes(j)), outgoing: old });
+  return Reconfigure(s, {
+    voters: sorted,
+    learners: learners.filter((j) => !voters.includes(j)),
+    outgoing: old,
+  });
 }
 
-/** Raft!LeaveJoint, thesis 4.3. Once the joint configuration is committed, the leader appends one with only the new voters. */
+/**
+ * Raft!LeaveJoint, thesis 4.3. Once the joint configuration is committed, the leader appends one
+ * with only the new voters.
+ */
 export function LeaveJoint(s: RaftState): RaftOutcome {
   if (s.state !== 'Leader') return undefined;
   if (s.transferee !== undefined) return undefined;

@@ -1,6 +1,7 @@
 /**
- * The constructors of Raft's messages. Each message is built in one place, because `compare` needs equal messages to have their fields in
- * the same order. Server `i`, whose state is `s`, sends the message to server `j`.
+ * The constructors of Raft's messages. Each message is built in one place, because `compare` needs
+ * equal messages to have their fields in the same order. Server `i`, whose state is `s`, sends the
+ * message to server `j`.
  */
 import { match } from 'ts-pattern';
 import { LastIndex, LastTerm, TermAt } from './log.ts';
@@ -26,14 +27,23 @@ import type {
   VoteResponse,
 } from './types.ts';
 
-/** Raft!VoteRequest. `s` is the state after the action, because the request carries the new term. */
+/**
+ * Raft!VoteRequest. `s` is the state after the action, because the request carries the new term.
+ */
 export function voteRequest<T extends 'RequestVoteRequest' | 'RequestPreVoteRequest'>(
   type: T,
   i: string,
   s: RaftState,
   j: string,
 ): VoteRequest<T> {
-  return { type, to: j, term: s.currentTerm, candidateId: i, lastLogIndex: LastIndex(s), lastLogTerm: LastTerm(s) };
+  return {
+    type,
+    to: j,
+    term: s.currentTerm,
+    candidateId: i,
+    lastLogIndex: LastIndex(s),
+    lastLogTerm: LastTerm(s),
+  };
 }
 
 /** Raft!VoteResponse. */
@@ -58,7 +68,17 @@ export function appendEntriesRequest(
   const { currentTerm: term, commitIndex: leaderCommit, reading } = s;
   const { round } = reading;
   const prevLogTerm = TermAt(s, prevLogIndex) ?? 0;
-  return { type: 'AppendEntriesRequest', to: j, term, leaderId: i, prevLogIndex, prevLogTerm, entries, leaderCommit, round };
+  return {
+    type: 'AppendEntriesRequest',
+    to: j,
+    term,
+    leaderId: i,
+    prevLogIndex,
+    prevLogTerm,
+    entries,
+    leaderCommit,
+    round,
+  };
 }
 
 /** Raft!AppendEntriesResponse. */
@@ -71,18 +91,40 @@ export function appendEntriesResponse(
   matchIndex: Index,
   round: number,
 ): AppendEntriesResponse {
-  return { type: 'AppendEntriesResponse', to: j, term: s.currentTerm, from: i, success, prevLogIndex, matchIndex, round };
+  return {
+    type: 'AppendEntriesResponse',
+    to: j,
+    term: s.currentTerm,
+    from: i,
+    success,
+    prevLogIndex,
+    matchIndex,
+    round,
+  };
 }
 
 /** Raft!InstallSnapshotRequest. */
 export function installSnapshotRequest(i: string, s: RaftState, j: string): InstallSnapshotRequest {
   const { lastIncludedIndex, lastIncludedTerm, config, machine } = s.snapshot;
   const data = { config, machine };
-  return { type: 'InstallSnapshotRequest', to: j, term: s.currentTerm, leaderId: i, lastIncludedIndex, lastIncludedTerm, data };
+  return {
+    type: 'InstallSnapshotRequest',
+    to: j,
+    term: s.currentTerm,
+    leaderId: i,
+    lastIncludedIndex,
+    lastIncludedTerm,
+    data,
+  };
 }
 
 /** Raft!InstallSnapshotResponse. */
-export function installSnapshotResponse(i: string, s: RaftState, j: string, matchIndex: Index): InstallSnapshotResponse {
+export function installSnapshotResponse(
+  i: string,
+  s: RaftState,
+  j: string,
+  matchIndex: Index,
+): InstallSnapshotResponse {
   return { type: 'InstallSnapshotResponse', to: j, term: s.currentTerm, from: i, matchIndex };
 }
 
@@ -97,40 +139,101 @@ export function readResponse(read: string, index: Index): ReadResponse {
 }
 
 /** RaftExtended!ReadIndexRequest. */
-export function readIndexRequest(i: string, s: RaftState, j: string, read: string): ReadIndexRequest {
+export function readIndexRequest(
+  i: string,
+  s: RaftState,
+  j: string,
+  read: string,
+): ReadIndexRequest {
   return { type: 'ReadIndexRequest', to: j, term: s.currentTerm, from: i, read };
 }
 
 /** RaftExtended!ReadIndexResponse. */
-export function readIndexResponse(i: string, s: RaftState, j: string, read: string, index: Index): ReadIndexResponse {
+export function readIndexResponse(
+  i: string,
+  s: RaftState,
+  j: string,
+  read: string,
+  index: Index,
+): ReadIndexResponse {
   return { type: 'ReadIndexResponse', to: j, term: s.currentTerm, from: i, read, index };
 }
 
-/** RaftExtended!SnapshotChunkRequest: at most `size` values of the snapshot, after the first `offset` values. */
-export function snapshotChunkRequest(i: string, s: RaftState, j: string, offset: number, size: number): SnapshotChunkRequest {
+/**
+ * RaftExtended!SnapshotChunkRequest: at most `size` values of the snapshot, after the first
+ * `offset` values.
+ */
+export function snapshotChunkRequest(
+  i: string,
+  s: RaftState,
+  j: string,
+  offset: number,
+  size: number,
+): SnapshotChunkRequest {
   const { lastIncludedIndex, lastIncludedTerm, config, machine } = s.snapshot;
-  const chunk = { offset, data: machine.slice(offset, offset + size), done: offset + size >= machine.length };
-  return { type: 'SnapshotChunkRequest', to: j, term: s.currentTerm, leaderId: i, lastIncludedIndex, lastIncludedTerm, config, ...chunk };
+  const chunk = {
+    offset,
+    data: machine.slice(offset, offset + size),
+    done: offset + size >= machine.length,
+  };
+  return {
+    type: 'SnapshotChunkRequest',
+    to: j,
+    term: s.currentTerm,
+    leaderId: i,
+    lastIncludedIndex,
+    lastIncludedTerm,
+    config,
+    ...chunk,
+  };
 }
 
 /** RaftExtended!SnapshotChunkResponse. */
-export function snapshotChunkResponse(i: string, s: RaftState, j: string, lastIncludedIndex: Index, offset: number): SnapshotChunkResponse {
-  return { type: 'SnapshotChunkResponse', to: j, term: s.currentTerm, from: i, lastIncludedIndex, offset };
+export function snapshotChunkResponse(
+  i: string,
+  s: RaftState,
+  j: string,
+  lastIncludedIndex: Index,
+  offset: number,
+): SnapshotChunkResponse {
+  return {
+    type: 'SnapshotChunkResponse',
+    to: j,
+    term: s.currentTerm,
+    from: i,
+    lastIncludedIndex,
+    offset,
+  };
 }
 
-/** The server that sent a message. It is the parameter `j` of the action that handles the message. */
+/**
+ * The server that sent a message. It is the parameter `j` of the action that handles the message.
+ */
 export function sender(m: ServerMessage): string {
   return match(m)
-    .with({ type: 'AppendEntriesRequest' }, { type: 'InstallSnapshotRequest' }, { type: 'TimeoutNowRequest' }, (m) => m.leaderId)
+    .with(
+      { type: 'AppendEntriesRequest' },
+      { type: 'InstallSnapshotRequest' },
+      { type: 'TimeoutNowRequest' },
+      (m) => m.leaderId,
+    )
     .with({ type: 'AppendEntriesResponse' }, { type: 'InstallSnapshotResponse' }, (m) => m.from)
     .with({ type: 'RequestPreVoteRequest' }, { type: 'RequestVoteRequest' }, (m) => m.candidateId)
     .with({ type: 'RequestPreVoteResponse' }, { type: 'RequestVoteResponse' }, (m) => m.from)
-    .with({ type: 'ReadIndexRequest' }, { type: 'ReadIndexResponse' }, { type: 'SnapshotChunkResponse' }, (m) => m.from)
+    .with(
+      { type: 'ReadIndexRequest' },
+      { type: 'ReadIndexResponse' },
+      { type: 'SnapshotChunkResponse' },
+      (m) => m.from,
+    )
     .with({ type: 'SnapshotChunkRequest' }, (m) => m.leaderId)
     .exhaustive();
 }
 
-/** True if both the sender and the receiver of a message are in `c.servers`. No action handles any other message. */
+/**
+ * True if both the sender and the receiver of a message are in `c.servers`. No action handles any
+ * other message.
+ */
 export function isBetweenServers(c: RaftConfig, m: RaftMessage): m is ServerMessage {
   return m.type !== 'ReadResponse' && c.servers.includes(m.to) && c.servers.includes(sender(m));
 }
@@ -145,7 +248,10 @@ export function delivery(m: ServerMessage): Delivery {
     .with({ type: 'RequestVoteRequest' }, (m) => ({ type: 'HandleRequestVoteRequest', m }))
     .with({ type: 'RequestVoteResponse' }, (m) => ({ type: 'HandleRequestVoteResponse', m }))
     .with({ type: 'InstallSnapshotRequest' }, (m) => ({ type: 'HandleInstallSnapshotRequest', m }))
-    .with({ type: 'InstallSnapshotResponse' }, (m) => ({ type: 'HandleInstallSnapshotResponse', m }))
+    .with({ type: 'InstallSnapshotResponse' }, (m) => ({
+      type: 'HandleInstallSnapshotResponse',
+      m,
+    }))
     .with({ type: 'TimeoutNowRequest' }, (m) => ({ type: 'HandleTimeoutNowRequest', m }))
     .with({ type: 'ReadIndexRequest' }, (m) => ({ type: 'HandleReadIndexRequest', m }))
     .with({ type: 'ReadIndexResponse' }, (m) => ({ type: 'HandleReadIndexResponse', m }))

@@ -1,6 +1,7 @@
 /**
- * The domains of the quantifiers in `Next`, which turn single servers into a whole system. As in the specification, the domains are
- * constants, except that messages come from the network. Only the guards decide whether an action is enabled.
+ * The domains of the quantifiers in `Next`, which turn single servers into a whole system. As in
+ * the specification, the domains are constants, except that messages come from the network. Only
+ * the guards decide whether an action is enabled.
  */
 import { type Assembly, type Move, moveOf, received, unlessRefused } from '../core/index.ts';
 import { delivery, isBetweenServers, sender } from './messages.ts';
@@ -18,14 +19,23 @@ import type {
   TimedInput,
 } from './types.ts';
 
-/** An action of RaftLease.tla that one server takes. `Elapse` is missing, because time passes for all servers at once. */
-export type RaftLeaseAction = RaftAction | { readonly type: 'LeaseRead'; readonly i: string; readonly r: string };
+/**
+ * An action of RaftLease.tla that one server takes. `Elapse` is missing, because time passes for
+ * all servers at once.
+ */
+export type RaftLeaseAction =
+  | RaftAction
+  | { readonly type: 'LeaseRead'; readonly i: string; readonly r: string };
 
 /** An event at running server `i`, or its crash. */
-export type RaftStepAction = ({ readonly i: string } & Exclude<RaftEvent, TimedInput>) | { readonly type: 'Restart'; readonly i: string };
+export type RaftStepAction =
+  | ({ readonly i: string } & Exclude<RaftEvent, TimedInput>)
+  | { readonly type: 'Restart'; readonly i: string };
 
 /** An action of RaftExtended.tla that one server takes. */
-export type RaftExtendedAction = RaftLeaseAction | ({ readonly i: string } & Exclude<ExtendedInput, Delivery>);
+export type RaftExtendedAction =
+  | RaftLeaseAction
+  | ({ readonly i: string } & Exclude<ExtendedInput, Delivery>);
 
 /** An event at a running server that may have leases. */
 export type RaftExtendedStepAction = RaftStepAction | Extract<RaftLeaseAction, TimedInput>;
@@ -35,10 +45,16 @@ function shorterLengths(c: RaftModelConfig): readonly number[] {
   return c.pipelining === true ? Array.from({ length: c.maxEntries ?? 0 }, (_, n) => n) : [];
 }
 
-/** `SUBSET Server`: the sets of servers that a leader may have heard from. Without CheckQuorum, one set shows that the action is disabled. */
+/**
+ * `SUBSET Server`: the sets of servers that a leader may have heard from. Without CheckQuorum, one
+ * set shows that the action is disabled.
+ */
 function heardSets(c: RaftModelConfig): readonly (readonly string[])[] {
   const servers = c.checkQuorum === true ? c.servers : [];
-  return servers.reduce<readonly (readonly string[])[]>((sets, j) => sets.flatMap((set) => [set, [...set, j]]), [[]]);
+  return servers.reduce<readonly (readonly string[])[]>(
+    (sets, j) => sets.flatMap((set) => [set, [...set, j]]),
+    [[]],
+  );
 }
 
 /** Every instance of every action that does not need a message, in the order of Raft!Next. */
@@ -76,8 +92,12 @@ function actions(c: RaftModelConfig): readonly RaftAction[] {
   ];
 }
 
-function voterChanges(c: RaftModelConfig): readonly Extract<RaftAction, { readonly type: 'ChangeVoters' }>[] {
-  return c.servers.flatMap((i) => (c.bounds.newVoters ?? []).map((voters) => ({ type: 'ChangeVoters', i, voters }) as const));
+function voterChanges(
+  c: RaftModelConfig,
+): readonly Extract<RaftAction, { readonly type: 'ChangeVoters' }>[] {
+  return c.servers.flatMap((i) =>
+    (c.bounds.newVoters ?? []).map((voters) => ({ type: 'ChangeVoters', i, voters }) as const),
+  );
 }
 
 /** The two actions that a message allows: its receiver adopts the term, or handles the message. */
@@ -89,15 +109,31 @@ function deliveries(c: RaftModelConfig, m: RaftMessage): readonly RaftAction[] {
   ];
 }
 
-/** `UpdateTerm` needs any message with its term. Every other action names its message, if it has one. */
+/**
+ * `UpdateTerm` needs any message with its term. Every other action names its message, if it has
+ * one.
+ */
 function move(c: RaftModelConfig, action: RaftExtendedAction): Move<RaftInput, RaftMessage> {
   if (action.type !== 'UpdateTerm') return moveOf<RaftMessage, RaftInput>(c, action);
   const { i, t } = action;
-  return { kind: 'receive', at: i, input: (m) => (m.to === i && m.term === t ? action : undefined) };
+  return {
+    kind: 'receive',
+    at: i,
+    input: (m) => (m.to === i && m.term === t ? action : undefined),
+  };
 }
 
-/** Raft!Next. Pass this to `systemModel` to get a whole system. The network is a set, like `msgs`. */
-export const raft: Assembly<RaftModelConfig, RaftState, RaftInput, RaftMessage, RaftDurable, RaftAction> = {
+/**
+ * Raft!Next. Pass this to `systemModel` to get a whole system. The network is a set, like `msgs`.
+ */
+export const raft: Assembly<
+  RaftModelConfig,
+  RaftState,
+  RaftInput,
+  RaftMessage,
+  RaftDurable,
+  RaftAction
+> = {
   protocol,
   network: 'set',
   processes: (c) => c.servers,
@@ -107,7 +143,14 @@ export const raft: Assembly<RaftModelConfig, RaftState, RaftInput, RaftMessage, 
 };
 
 /** RaftLease!TimedNext, without `Elapse`. */
-export const raftLease: Assembly<RaftModelConfig, RaftState, RaftInput, RaftMessage, RaftDurable, RaftLeaseAction> = {
+export const raftLease: Assembly<
+  RaftModelConfig,
+  RaftState,
+  RaftInput,
+  RaftMessage,
+  RaftDurable,
+  RaftLeaseAction
+> = {
   ...raft,
   actions: (c) => [...actions(c), ...forEachRead(c, 'LeaseRead')],
 };
@@ -128,19 +171,31 @@ function extendedActions(c: RaftModelConfig): readonly RaftExtendedAction[] {
     ...c.servers.map((i) => ({ type: 'SendReadIndexes', i }) as const),
     ...c.servers.map((i) => ({ type: 'AnswerFollowerReads', i }) as const),
     ...pairs.map((pair) => ({ type: 'AppendRetained', ...pair }) as const),
-    ...shorterLengths(c).flatMap((n) => pairs.map((pair) => ({ type: 'AppendRetained', ...pair, n }) as const)),
+    ...shorterLengths(c).flatMap((n) =>
+      pairs.map((pair) => ({ type: 'AppendRetained', ...pair, n }) as const),
+    ),
     ...pairs.map((pair) => ({ type: 'SendSnapshotChunk', ...pair }) as const),
   ];
 }
 
 /** RaftExtended!ExtendedNext, without `Elapse`. */
-export const raftExtended: Assembly<RaftModelConfig, RaftState, RaftInput, RaftMessage, RaftDurable, RaftExtendedAction> = {
+export const raftExtended: Assembly<
+  RaftModelConfig,
+  RaftState,
+  RaftInput,
+  RaftMessage,
+  RaftDurable,
+  RaftExtendedAction
+> = {
   ...raft,
   actions: (c) => [...extendedActions(c), ...raftLease.actions(c)],
   move,
 };
 
-/** The limits that a model tries for a heartbeat with pipelining: send nothing, or send one server fewer entries than fit. */
+/**
+ * The limits that a model tries for a heartbeat with pipelining: send nothing, or send one server
+ * fewer entries than fit.
+ */
 function entryLimits(c: RaftModelConfig): readonly EntryLimits[] {
   if (c.pipelining !== true) return [];
   return [{}, ...c.servers.flatMap((j) => shorterLengths(c).map((n) => ({ [j]: n })))];
@@ -149,22 +204,40 @@ function entryLimits(c: RaftModelConfig): readonly EntryLimits[] {
 /** Every event that does not need a message. */
 function events(c: RaftModelConfig): readonly RaftStepAction[] {
   const { servers, values, reads, bounds } = c;
-  const withoutParameter = ['ElectionTimeout', 'HeartbeatTimeout', 'TakeSnapshot', 'AbortTransfer'] as const;
+  const withoutParameter = [
+    'ElectionTimeout',
+    'HeartbeatTimeout',
+    'TakeSnapshot',
+    'AbortTransfer',
+  ] as const;
   const withServer = ['AddLearner', 'AddServer', 'RemoveServer', 'TransferLeadership'] as const;
   return [
     ...servers.flatMap((i) => withoutParameter.map((type) => ({ type, i }))),
-    ...servers.flatMap((i) => entryLimits(c).map((entries) => ({ type: 'HeartbeatTimeout', i, entries }) as const)),
+    ...servers.flatMap((i) =>
+      entryLimits(c).map((entries) => ({ type: 'HeartbeatTimeout', i, entries }) as const),
+    ),
     ...servers.flatMap((i) => values.map((v) => ({ type: 'ClientRequest', i, v }) as const)),
     ...servers.flatMap((i) => reads.map((r) => ({ type: 'ClientRead', i, r }) as const)),
     ...servers.flatMap((i) => withServer.flatMap((type) => servers.map((j) => ({ type, i, j })))),
     ...bounds.crashable.map((i) => ({ type: 'Restart', i }) as const),
     ...voterChanges(c),
-    ...heardSets(c).flatMap((heard) => servers.map((i) => ({ type: 'QuorumTimeout', i, heard }) as const)),
+    ...heardSets(c).flatMap((heard) =>
+      servers.map((i) => ({ type: 'QuorumTimeout', i, heard }) as const),
+    ),
   ];
 }
 
-/** A system of running servers. Each step is one event, with all the actions that follow from it. */
-export const raftStep: Assembly<RaftModelConfig, RaftState, RaftEvent, RaftMessage, RaftDurable, RaftStepAction> = {
+/**
+ * A system of running servers. Each step is one event, with all the actions that follow from it.
+ */
+export const raftStep: Assembly<
+  RaftModelConfig,
+  RaftState,
+  RaftEvent,
+  RaftMessage,
+  RaftDurable,
+  RaftStepAction
+> = {
   protocol: { ...protocol, step: (c, i, s, event) => unlessRefused(step(c, i, s, event)) },
   network: 'set',
   processes: (c) => c.servers,
@@ -174,7 +247,14 @@ export const raftStep: Assembly<RaftModelConfig, RaftState, RaftEvent, RaftMessa
 };
 
 /** Running servers that also get reads by lease. */
-export const raftExtendedStep: Assembly<RaftModelConfig, RaftState, RaftEvent, RaftMessage, RaftDurable, RaftExtendedStepAction> = {
+export const raftExtendedStep: Assembly<
+  RaftModelConfig,
+  RaftState,
+  RaftEvent,
+  RaftMessage,
+  RaftDurable,
+  RaftExtendedStepAction
+> = {
   ...raftStep,
   actions: (c) => [...events(c), ...forEachRead(c, 'LeaseRead')],
   move: moveOf<RaftMessage, RaftEvent>,

@@ -1,4 +1,7 @@
-/** Raft as a `Protocol`: the initial state, the durable state, and the dispatch from inputs to actions. */
+/**
+ * Raft as a `Protocol`: the initial state, the durable state, and the dispatch from inputs to
+ * actions.
+ */
 import { match } from 'ts-pattern';
 import { none, type Protocol, type TypeTest, typeTest } from '../core/index.ts';
 import { cachedItems } from '../core/list.ts';
@@ -9,17 +12,36 @@ import * as followers from './follower-reads.ts';
 import * as timed from './leases.ts';
 import { NoSnapshot } from './log.ts';
 import { AppendRetained } from './retained.ts';
-import type { Entry, RaftConfig, RaftDurable, RaftInput, RaftMessage, RaftOutcome, RaftState } from './types.ts';
+import type {
+  Entry,
+  RaftConfig,
+  RaftDurable,
+  RaftInput,
+  RaftMessage,
+  RaftOutcome,
+  RaftState,
+} from './types.ts';
 
 const is: TypeTest<RaftInput> = typeTest();
 
 /** Raft!Init, for one server: a follower in term 0, with an empty log. */
 export function init(c: RaftConfig): RaftState {
-  const state = actions.Restart(c, { currentTerm: 0, votedFor: undefined, log: none(), snapshot: NoSnapshot(c) });
-  return started(c, c.leases === undefined ? state : { ...state, promise: 0, lease: timed.NoLease });
+  const state = actions.Restart(c, {
+    currentTerm: 0,
+    votedFor: undefined,
+    log: none(),
+    snapshot: NoSnapshot(c),
+  });
+  return started(
+    c,
+    c.leases === undefined ? state : { ...state, promise: 0, lease: timed.NoLease },
+  );
 }
 
-/** Runs the action that an input names. As in the specification, the caller must make sure that the servers named in an input exist. */
+/**
+ * Runs the action that an input names. As in the specification, the caller must make sure that the
+ * servers named in an input exist.
+ */
 export function step(c: RaftConfig, i: string, s: RaftState, input: RaftInput): RaftOutcome {
   const result = dispatch(c, i, s, input);
   return result && Upkeep(c, s, result);
@@ -32,10 +54,14 @@ function dispatch(c: RaftConfig, i: string, s: RaftState, input: RaftInput): Raf
   return match(input)
     .when(is('AppendEntries'), ({ j, n }) => actions.AppendEntries(c, i, s, j, n))
     .when(is('HandleAppendEntriesRequest'), ({ m }) =>
-      leases ? timed.TimedHandleAppendEntriesRequest(leases, i, s, m) : actions.HandleAppendEntriesRequest(i, s, m),
+      leases
+        ? timed.TimedHandleAppendEntriesRequest(leases, i, s, m)
+        : actions.HandleAppendEntriesRequest(i, s, m),
     )
     .when(is('HandleAppendEntriesResponse'), ({ m }) =>
-      leases ? timed.TimedHandleAppendEntriesResponse(c, leases, s, m) : actions.HandleAppendEntriesResponse(s, m, c),
+      leases
+        ? timed.TimedHandleAppendEntriesResponse(c, leases, s, m)
+        : actions.HandleAppendEntriesResponse(s, m, c),
     )
     .when(is('Apply'), () => actions.Apply(c, i, s))
     .when(is('AdvanceCommitIndex'), () => actions.AdvanceCommitIndex(i, s))
@@ -43,36 +69,58 @@ function dispatch(c: RaftConfig, i: string, s: RaftState, input: RaftInput): Raf
     .when(is('Timeout'), () => (leases ? timed.TimedTimeout(c, i, s) : actions.Timeout(c, i, s)))
     .when(is('ForgetLeader'), () => actions.ForgetLeader(c, i, s))
     .when(is('BecomeCandidate'), () => actions.BecomeCandidate(i, s))
-    .when(is('UpdateTerm'), ({ t }) => (leases ? timed.TimedUpdateTerm(c, s, t) : actions.UpdateTerm(c, s, t)))
+    .when(is('UpdateTerm'), ({ t }) =>
+      leases ? timed.TimedUpdateTerm(c, s, t) : actions.UpdateTerm(c, s, t),
+    )
     .when(is('HandleRequestPreVoteRequest'), ({ m }) =>
-      leases ? timed.TimedHandleRequestPreVoteRequest(i, s, m) : actions.HandleRequestPreVoteRequest(i, s, m),
+      leases
+        ? timed.TimedHandleRequestPreVoteRequest(i, s, m)
+        : actions.HandleRequestPreVoteRequest(i, s, m),
     )
     .when(is('HandleRequestPreVoteResponse'), ({ m }) => actions.HandleRequestPreVoteResponse(s, m))
     .when(is('HandleRequestVoteRequest'), ({ m }) =>
-      leases ? timed.TimedHandleRequestVoteRequest(i, s, m) : actions.HandleRequestVoteRequest(i, s, m),
+      leases
+        ? timed.TimedHandleRequestVoteRequest(i, s, m)
+        : actions.HandleRequestVoteRequest(i, s, m),
     )
     .when(is('HandleRequestVoteResponse'), ({ m }) => actions.HandleRequestVoteResponse(s, m))
     .when(is('BecomeLeader'), () => actions.BecomeLeader(c, i, s))
     .when(is('ClientRead'), ({ r }) => actions.ClientRead(s, r))
-    .when(is('StartReadRound'), () => (leases ? timed.TimedStartReadRound(leases, i, s) : actions.StartReadRound(i, s)))
+    .when(is('StartReadRound'), () =>
+      leases ? timed.TimedStartReadRound(leases, i, s) : actions.StartReadRound(i, s),
+    )
     .when(is('AnswerReads'), () => (leases ? timed.TimedAnswerReads(s) : actions.AnswerReads(s)))
     .when(is('TakeSnapshot'), ({ machine }) => actions.TakeSnapshot(c, i, s, machine))
-    .when(is('InstallSnapshot'), ({ j }) => ((c.chunkSize ?? 0) === 0 ? actions.InstallSnapshot(i, s, j) : undefined))
-    .when(is('HandleInstallSnapshotRequest'), ({ m }) => actions.HandleInstallSnapshotRequest(i, s, m))
-    .when(is('HandleInstallSnapshotResponse'), ({ m }) => actions.HandleInstallSnapshotResponse(s, m))
+    .when(is('InstallSnapshot'), ({ j }) =>
+      (c.chunkSize ?? 0) === 0 ? actions.InstallSnapshot(i, s, j) : undefined,
+    )
+    .when(is('HandleInstallSnapshotRequest'), ({ m }) =>
+      actions.HandleInstallSnapshotRequest(i, s, m),
+    )
+    .when(is('HandleInstallSnapshotResponse'), ({ m }) =>
+      actions.HandleInstallSnapshotResponse(s, m),
+    )
     .when(is('AddLearner'), ({ j }) => actions.AddLearner(c, s, j))
     .when(is('AddServer'), ({ j }) => timed.TimedReconfigure(actions.AddServer(c, s, j)))
     .when(is('RemoveServer'), ({ j }) => timed.TimedReconfigure(actions.RemoveServer(c, s, j)))
     .when(is('Retire'), () => (leases ? timed.TimedRetire(c, i, s) : actions.Retire(c, i, s)))
     .when(is('TransferLeadership'), ({ j }) => actions.TransferLeadership(c, i, s, j))
-    .when(is('SendTimeoutNow'), ({ j }) => (leases ? timed.TimedSendTimeoutNow(i, s, j) : actions.SendTimeoutNow(i, s, j)))
+    .when(is('SendTimeoutNow'), ({ j }) =>
+      leases ? timed.TimedSendTimeoutNow(i, s, j) : actions.SendTimeoutNow(i, s, j),
+    )
     .when(is('AbortTransfer'), () => actions.AbortTransfer(s))
     .when(is('HandleTimeoutNowRequest'), ({ m }) =>
-      leases ? timed.TimedHandleTimeoutNowRequest(c, i, s, m) : actions.HandleTimeoutNowRequest(c, i, s, m),
+      leases
+        ? timed.TimedHandleTimeoutNowRequest(c, i, s, m)
+        : actions.HandleTimeoutNowRequest(c, i, s, m),
     )
-    .when(is('ChangeVoters'), ({ voters }) => timed.TimedReconfigure(actions.ChangeVoters(c, s, voters)))
+    .when(is('ChangeVoters'), ({ voters }) =>
+      timed.TimedReconfigure(actions.ChangeVoters(c, s, voters)),
+    )
     .when(is('LeaveJoint'), () => timed.TimedReconfigure(actions.LeaveJoint(s)))
-    .when(is('LoseQuorum'), ({ heard }) => (leases ? timed.TimedLoseQuorum(c, i, s, heard) : actions.LoseQuorum(c, i, s, heard)))
+    .when(is('LoseQuorum'), ({ heard }) =>
+      leases ? timed.TimedLoseQuorum(c, i, s, heard) : actions.LoseQuorum(c, i, s, heard),
+    )
     .when(is('LeaseRead'), ({ r }) => timed.LeaseRead(s, r))
     .when(is('Elapse'), ({ d }) => timed.Elapse(s, d))
     .when(is('FollowerRead'), ({ r }) => followers.FollowerRead(c, i, s, r))
@@ -89,8 +137,9 @@ function dispatch(c: RaftConfig, i: string, s: RaftState, input: RaftInput): Raf
 }
 
 /**
- * The variables that must be on disk before the messages of a step are sent. `log` is the state's own `List`, so the call takes constant
- * time and `changedPlaces` finds the changes quickly. Use `protocol.durable` to get plain data.
+ * The variables that must be on disk before the messages of a step are sent. `log` is the state's
+ * own `List`, so the call takes constant time and `changedPlaces` finds the changes quickly. Use
+ * `protocol.durable` to get plain data.
  */
 export function sharedDurable(s: RaftState): RaftDurable {
   return { currentTerm: s.currentTerm, votedFor: s.votedFor, log: s.log, snapshot: s.snapshot };
@@ -98,7 +147,10 @@ export function sharedDurable(s: RaftState): RaftDurable {
 
 const arrayOf = cachedItems<Entry>();
 
-/** The durable variables as plain data, in which `log` is always an array. `decodeDurable` accepts the result, also after JSON. */
+/**
+ * The durable variables as plain data, in which `log` is always an array. `decodeDurable` accepts
+ * the result, also after JSON.
+ */
 export function durable(s: RaftState): RaftDurable {
   const d = sharedDurable(s);
   return { ...d, log: arrayOf(d.log) };
@@ -110,4 +162,9 @@ export function restart(c: RaftConfig, i: string, d: RaftDurable): RaftState {
 }
 
 /** One Raft server, which takes one action of the specification per step. */
-export const protocol: Protocol<RaftConfig, RaftState, RaftInput, RaftMessage, RaftDurable> = { init, step, durable, restart };
+export const protocol: Protocol<RaftConfig, RaftState, RaftInput, RaftMessage, RaftDurable> = {
+  init,
+  step,
+  durable,
+  restart,
+};

@@ -1,6 +1,7 @@
 /**
- * The action of spec/raft/RaftExtended.tla for entries that a server keeps behind its snapshot. extended.ts decides which entries those are.
- * Lockstep's servers do not use this option (spec/storage/snapshot-files.md).
+ * The action of spec/raft/RaftExtended.tla for entries that a server keeps behind its snapshot.
+ * extended.ts decides which entries those are. Lockstep's servers do not use this option
+ * (spec/storage/snapshot-files.md).
  */
 import { produce } from '../core/index.ts';
 import { extendedOf, NeedsSnapshot, RetainedBase, RetainedTermAt } from './extended.ts';
@@ -9,10 +10,17 @@ import { appendEntriesRequest } from './messages.ts';
 import type { RaftConfig, RaftOutcome, RaftState } from './types.ts';
 
 /**
- * RaftExtended!AppendRetained. The leader sends j retained entries, in an ordinary AppendEntries request. The request ends at the snapshot's
- * last entry at the latest. With pipelining, the caller may ask for only `n` entries.
+ * RaftExtended!AppendRetained. The leader sends j retained entries, in an ordinary AppendEntries
+ * request. The request ends at the snapshot's last entry at the latest. With pipelining, the caller
+ * may ask for only `n` entries.
  */
-export function AppendRetained(c: RaftConfig, i: string, s: RaftState, j: string, n?: number): RaftOutcome {
+export function AppendRetained(
+  c: RaftConfig,
+  i: string,
+  s: RaftState,
+  j: string,
+  n?: number,
+): RaftOutcome {
   if (s.state !== 'Leader') return undefined;
   if (j === i || !Members(s).includes(j)) return undefined;
   const first = nextIndexOf(s, j);
@@ -21,7 +29,10 @@ export function AppendRetained(c: RaftConfig, i: string, s: RaftState, j: string
   const fitting = unsent.slice(0, c.maxEntries);
   const length = c.pipelining === true ? (n ?? fitting.length) : fitting.length;
   if (length > fitting.length) return undefined;
-  const request = { ...appendEntriesRequest(i, s, j, first - 1, fitting.slice(0, length)), prevLogTerm: RetainedTermAt(s, first - 1) };
+  const request = {
+    ...appendEntriesRequest(i, s, j, first - 1, fitting.slice(0, length)),
+    prevLogTerm: RetainedTermAt(s, first - 1),
+  };
   const state = produce(s, (next) => {
     if (IsPipelined(c, s, j)) next.nextIndex[j] = first + length;
   });

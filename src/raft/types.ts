@@ -1,6 +1,7 @@
 /**
- * Raft's configuration, state, messages and inputs, with the names of spec/raft/Raft.tla. The table maps the variables of the
- * specification to an `ObservedRaft` called `s`. Sets are sorted arrays without duplicates.
+ * Raft's configuration, state, messages and inputs, with the names of spec/raft/Raft.tla. The table
+ * maps the variables of the specification to an `ObservedRaft` called `s`. Sets are sorted arrays
+ * without duplicates.
  *
  * | Raft.tla          | code                              | difference in representation                               |
  * |-------------------|-----------------------------------|------------------------------------------------------------|
@@ -23,10 +24,12 @@
  * | `committed`       | `s.history.committed`             | positions start at 0                                       |
  * | `asked`           | `s.history.asked`                 |                                                            |
  *
- * With leases (spec/raft/RaftLease.tla), a server also has `promise` and `lease`, and `permitted` is the set of messages in `s.network`
- * that have that flag. The variables of spec/raft/RaftExtended.tla are the fields of a server's `extended`.
+ * With leases (spec/raft/RaftLease.tla), a server also has `promise` and `lease`, and `permitted`
+ * is the set of messages in `s.network` that have that flag. The variables of
+ * spec/raft/RaftExtended.tla are the fields of a server's `extended`.
  *
- * Messages have the same fields as in the specification. A `ReadResponse` goes to a client, so it omits `to` instead of using `Nil`.
+ * Messages have the same fields as in the specification. A `ReadResponse` goes to a client, so it
+ * omits `to` instead of using `Nil`.
  */
 import type { List, Observed, Outcome, System } from '../core/index.ts';
 
@@ -39,11 +42,17 @@ export type Index = number;
 /** A command for the state machine. */
 export type Value = string;
 
-/** The members of a cluster, as sorted lists. Voters elect and commit, and learners only receive the log. */
+/**
+ * The members of a cluster, as sorted lists. Voters elect and commit, and learners only receive the
+ * log.
+ */
 export interface Configuration {
   readonly voters: readonly string[];
   readonly learners: readonly string[];
-  /** Only in a joint configuration: the previous voters, who decide together with the new ones (thesis 4.3). */
+  /**
+   * Only in a joint configuration: the previous voters, who decide together with the new ones
+   * (thesis 4.3).
+   */
   readonly outgoing?: readonly string[];
 }
 
@@ -119,8 +128,8 @@ export interface RaftBounds {
 }
 
 /**
- * The times of RaftLease.tla, in units of a server's own clock. In spite of clock drift, `leaseTime` must run out on every clock no later
- * than `electionTimeout` runs out on any other.
+ * The times of RaftLease.tla, in units of a server's own clock. In spite of clock drift,
+ * `leaseTime` must run out on every clock no later than `electionTimeout` runs out on any other.
  */
 export interface LeaseTimes {
   /** How long a server refuses to vote after it has heard from a leader. */
@@ -137,29 +146,50 @@ export interface RaftConfig {
   readonly initLearners: readonly string[];
   /** A server asks whether it would be elected before it raises its term (thesis 9.6). */
   readonly preVote: boolean;
-  /** A leader appends a no-op at the start of its term (section 8). Reads and membership changes wait for a commit in that term. */
+  /**
+   * A leader appends a no-op at the start of its term (section 8). Reads and membership changes
+   * wait for a commit in that term.
+   */
   readonly noOp: boolean;
   /**
-   * A leader sends entries without waiting for replies (thesis 10.2.2). The caller then controls the flow: `step` sends entries only on
-   * a `HeartbeatTimeout`, within the limits of that event. Default: false.
+   * A leader sends entries without waiting for replies (thesis 10.2.2). The caller then controls
+   * the flow: `step` sends entries only on a `HeartbeatTimeout`, within the limits of that event.
+   * Default: false.
    */
   readonly pipelining?: boolean | undefined;
-  /** A leader steps down when a `QuorumTimeout` says that it has heard from no quorum (thesis 6.2). Default: false. */
+  /**
+   * A leader steps down when a `QuorumTimeout` says that it has heard from no quorum (thesis 6.2).
+   * Default: false.
+   */
   readonly checkQuorum?: boolean | undefined;
-  /** `MaxEntries`: the largest number of entries in one AppendEntries request. Default: no limit. */
+  /**
+   * `MaxEntries`: the largest number of entries in one AppendEntries request. Default: no limit.
+   */
   readonly maxEntries?: number;
   /**
-   * Shortens the list of applied values when a snapshot is taken. It must be a pure function. It is not called if the `TakeSnapshot`
-   * input has a `machine`, which is the preferred way to do this.
+   * Shortens the list of applied values when a snapshot is taken. It must be a pure function. It is
+   * not called if the `TakeSnapshot` input has a `machine`, which is the preferred way to do this.
    */
   readonly condense?: (machine: readonly Value[]) => readonly Value[];
-  /** Turns on leases, during which a leader answers reads without a round of heartbeats (thesis 6.4.1). Default: off. */
+  /**
+   * Turns on leases, during which a leader answers reads without a round of heartbeats (thesis
+   * 6.4.1). Default: off.
+   */
   readonly leases?: LeaseTimes;
-  /** Followers and learners accept reads, and ask the leader only for a read index (thesis 6.4). Default: false. */
+  /**
+   * Followers and learners accept reads, and ask the leader only for a read index (thesis 6.4).
+   * Default: false.
+   */
   readonly followerReads?: boolean | undefined;
-  /** The largest number of values of a snapshot's `machine` in one message (Figure 13). Default: 0, which sends a snapshot in one piece. */
+  /**
+   * The largest number of values of a snapshot's `machine` in one message (Figure 13). Default: 0,
+   * which sends a snapshot in one piece.
+   */
   readonly chunkSize?: number | undefined;
-  /** How many entries a server keeps in memory behind its snapshot, for followers that are slightly behind. Default: 0. */
+  /**
+   * How many entries a server keeps in memory behind its snapshot, for followers that are slightly
+   * behind. Default: 0.
+   */
   readonly maxRetained?: number | undefined;
   readonly bounds?: RaftBounds;
 }
@@ -196,7 +226,9 @@ export interface Extended {
   readonly asking: readonly string[];
   /** On a follower: the reads that it answers once it has applied their index. */
   readonly waiting: readonly WaitingRead[];
-  /** On a follower: the last index of the snapshot that it is receiving, or 0, and the data so far. */
+  /**
+   * On a follower: the last index of the snapshot that it is receiving, or 0, and the data so far.
+   */
   readonly incoming: { readonly index: Index; readonly data: List<Value> };
   /** On a leader: how many values of its snapshot each follower has reported to have. */
   readonly offsets: Readonly<Record<string, number>>;
@@ -234,7 +266,10 @@ export interface VoteRequest<T extends 'RequestVoteRequest' | 'RequestPreVoteReq
   readonly candidateId: string;
   readonly lastLogIndex: Index;
   readonly lastLogTerm: Term;
-  /** Only with leases: the leader chose this candidate as its successor, so promises do not block the vote (thesis 4.2.3). */
+  /**
+   * Only with leases: the leader chose this candidate as its successor, so promises do not block
+   * the vote (thesis 4.2.3).
+   */
   readonly permitted?: true;
 }
 
@@ -247,7 +282,10 @@ export interface VoteResponse<T extends 'RequestVoteResponse' | 'RequestPreVoteR
   readonly voteGranted: boolean;
 }
 
-/** The arguments of the AppendEntries RPC. `round` is the leader's current round of reads (thesis 6.4). */
+/**
+ * The arguments of the AppendEntries RPC. `round` is the leader's current round of reads (thesis
+ * 6.4).
+ */
 export interface AppendEntriesRequest {
   readonly type: 'AppendEntriesRequest';
   readonly to: string;
@@ -261,8 +299,9 @@ export interface AppendEntriesRequest {
 }
 
 /**
- * The results of the AppendEntries RPC. On success, `matchIndex` is the last index at which the logs match. On a rejection, it is a hint
- * where they may match, and `prevLogIndex` identifies the rejected request.
+ * The results of the AppendEntries RPC. On success, `matchIndex` is the last index at which the
+ * logs match. On a rejection, it is a hint where they may match, and `prevLogIndex` identifies the
+ * rejected request.
  */
 export interface AppendEntriesResponse {
   readonly type: 'AppendEntriesResponse';
@@ -273,7 +312,10 @@ export interface AppendEntriesResponse {
   readonly prevLogIndex: Index;
   readonly matchIndex: Index;
   readonly round: number;
-  /** Only with leases: how long the sender refuses to vote after it has heard from its leader, by its own clock. */
+  /**
+   * Only with leases: how long the sender refuses to vote after it has heard from its leader, by
+   * its own clock.
+   */
   readonly promise?: number;
 }
 
@@ -288,7 +330,10 @@ export interface InstallSnapshotRequest {
   readonly data: { readonly config: Configuration; readonly machine: readonly Value[] };
 }
 
-/** The results of the InstallSnapshot RPC. `matchIndex` is the last index of the snapshot, or 0 on a rejection. */
+/**
+ * The results of the InstallSnapshot RPC. `matchIndex` is the last index of the snapshot, or 0 on a
+ * rejection.
+ */
 export interface InstallSnapshotResponse {
   readonly type: 'InstallSnapshotResponse';
   readonly to: string;
@@ -314,7 +359,10 @@ export interface ReadResponse {
   readonly index: Index;
 }
 
-/** A follower asks its leader for the index that it must apply before it answers a read (thesis 6.4). */
+/**
+ * A follower asks its leader for the index that it must apply before it answers a read (thesis
+ * 6.4).
+ */
 export interface ReadIndexRequest {
   readonly type: 'ReadIndexRequest';
   readonly to: string;
@@ -333,7 +381,10 @@ export interface ReadIndexResponse {
   readonly index: Index;
 }
 
-/** The arguments of the InstallSnapshot RPC for one chunk (Figure 13). `data` follows the first `offset` values of the snapshot's `machine`. */
+/**
+ * The arguments of the InstallSnapshot RPC for one chunk (Figure 13). `data` follows the first
+ * `offset` values of the snapshot's `machine`.
+ */
 export interface SnapshotChunkRequest {
   readonly type: 'SnapshotChunkRequest';
   readonly to: string;
@@ -347,7 +398,10 @@ export interface SnapshotChunkRequest {
   readonly done: boolean;
 }
 
-/** The follower has `offset` values of this snapshot. A complete snapshot is acknowledged by an `InstallSnapshotResponse` instead. */
+/**
+ * The follower has `offset` values of this snapshot. A complete snapshot is acknowledged by an
+ * `InstallSnapshotResponse` instead.
+ */
 export interface SnapshotChunkResponse {
   readonly type: 'SnapshotChunkResponse';
   readonly to: string;
@@ -392,7 +446,10 @@ export interface CommittedEntry {
 export interface RaftHistory {
   readonly elections: readonly Election[];
   readonly committed: readonly CommittedEntry[];
-  /** For each read, the number of committed entries when the client sent it, or -1 if it was not sent yet. */
+  /**
+   * For each read, the number of committed entries when the client sent it, or -1 if it was not
+   * sent yet.
+   */
   readonly asked: Readonly<Record<string, number>>;
 }
 
@@ -401,16 +458,27 @@ export type RaftSystem = System<RaftState, RaftMessage>;
 /** A whole system with its history. This corresponds to one state of the specification. */
 export type ObservedRaft = Observed<RaftSystem, RaftHistory>;
 
-/** The next state of a server and the messages to send, or `undefined` if the action is not enabled. */
+/**
+ * The next state of a server and the messages to send, or `undefined` if the action is not enabled.
+ */
 export type RaftOutcome = Outcome<RaftState, RaftMessage>;
 
-/** An input of one server. `type` names an action of the specification, and the other fields are its parameters. */
+/**
+ * An input of one server. `type` names an action of the specification, and the other fields are its
+ * parameters.
+ */
 export type RaftInput =
   // Elections.
   | { readonly type: 'Timeout' | 'ForgetLeader' | 'BecomeCandidate' | 'BecomeLeader' }
   | { readonly type: 'UpdateTerm'; readonly t: Term }
-  | { readonly type: 'HandleRequestPreVoteRequest'; readonly m: VoteRequest<'RequestPreVoteRequest'> }
-  | { readonly type: 'HandleRequestPreVoteResponse'; readonly m: VoteResponse<'RequestPreVoteResponse'> }
+  | {
+      readonly type: 'HandleRequestPreVoteRequest';
+      readonly m: VoteRequest<'RequestPreVoteRequest'>;
+    }
+  | {
+      readonly type: 'HandleRequestPreVoteResponse';
+      readonly m: VoteResponse<'RequestPreVoteResponse'>;
+    }
   | { readonly type: 'HandleRequestVoteRequest'; readonly m: VoteRequest<'RequestVoteRequest'> }
   | { readonly type: 'HandleRequestVoteResponse'; readonly m: VoteResponse<'RequestVoteResponse'> }
   // Replication. `n` is the number of entries to send; the default is as many as fit.
@@ -436,7 +504,8 @@ export type RaftInput =
   | { readonly type: 'TransferLeadership' | 'SendTimeoutNow'; readonly j: string }
   | { readonly type: 'AbortTransfer' }
   | { readonly type: 'HandleTimeoutNowRequest'; readonly m: TimeoutNowRequest }
-  // CheckQuorum. `heard` lists the servers that the leader has heard from during the last election timeout.
+  // CheckQuorum. `heard` lists the servers that the leader has heard from during the last election
+  // timeout.
   | { readonly type: 'LoseQuorum'; readonly heard: readonly string[] }
   // Leases.
   | TimedInput
@@ -456,20 +525,31 @@ export type ExtendedInput =
   | { readonly type: 'HandleSnapshotChunkRequest'; readonly m: SnapshotChunkRequest }
   | { readonly type: 'HandleSnapshotChunkResponse'; readonly m: SnapshotChunkResponse };
 
-/** The inputs that only a server with leases needs: a read by lease, and the time `d` that has passed on its clock. */
-export type TimedInput = { readonly type: 'LeaseRead'; readonly r: string } | { readonly type: 'Elapse'; readonly d: number };
+/**
+ * The inputs that only a server with leases needs: a read by lease, and the time `d` that has
+ * passed on its clock.
+ */
+export type TimedInput =
+  | { readonly type: 'LeaseRead'; readonly r: string }
+  | { readonly type: 'Elapse'; readonly d: number };
 
 /** An input that hands a message to the action that handles it. */
 export type Delivery = Extract<RaftInput, { readonly m: object }>;
 
 /**
- * An action of Raft.tla, with the parameter names of the specification. An action that handles a message also carries that message,
- * because several messages may fit the same parameters, and each of them is a different step.
+ * An action of Raft.tla, with the parameter names of the specification. An action that handles a
+ * message also carries that message, because several messages may fit the same parameters, and each
+ * of them is a different step.
  */
 export type RaftAction =
   | ({ readonly i: string } & Exclude<RaftInput, Delivery | TimedInput | ExtendedInput>)
   | ({ readonly i: string; readonly j: string } & Delivery)
   | { readonly type: 'Restart'; readonly i: string };
 
-/** The inputs of a replica, which also takes the action of RaftRejoin.tla (src/replica/protocols/raft.ts). */
-export type ReplicaInput = RaftInput | { readonly type: 'ForgetProgress'; readonly m: AppendEntriesResponse };
+/**
+ * The inputs of a replica, which also takes the action of RaftRejoin.tla
+ * (src/replica/protocols/raft.ts).
+ */
+export type ReplicaInput =
+  | RaftInput
+  | { readonly type: 'ForgetProgress'; readonly m: AppendEntriesResponse };

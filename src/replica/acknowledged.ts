@@ -4,8 +4,8 @@ import type { Outgoing, Replica } from './replica.ts';
 const MAX_KEPT = 1024;
 
 /**
- * Drops the entries that their receiver has acknowledged. MultiPaxos resends an open slot to all replicas, and answers a request for one
- * missing slot with the following slots too.
+ * Drops the entries that their receiver has acknowledged. MultiPaxos resends an open slot to all
+ * replicas, and answers a request for one missing slot with the following slots too.
  */
 export class Acknowledged {
   private readonly replica: Replica;
@@ -28,11 +28,15 @@ export class Acknowledged {
     this.names.delete(server);
   }
 
-  /** Filters the messages of one step. The entry that a server has asked for is always sent, because the server may have lost its disk. */
+  /**
+   * Filters the messages of one step. The entry that a server has asked for is always sent, because
+   * the server may have lost its disk.
+   */
   needed(messages: readonly Outgoing[]): readonly Outgoing[] {
     if (this.names.size === 0) return messages;
     const requested = messages.find(({ missed }) => missed !== undefined);
-    const isKnown = ({ to, m }: Outgoing): boolean => this.names.get(to)?.has(this.replica.payloadOf(m)?.name ?? '') === true;
+    const isKnown = ({ to, m }: Outgoing): boolean =>
+      this.names.get(to)?.has(this.replica.payloadOf(m)?.name ?? '') === true;
     return messages.filter((message) => message === requested || !isKnown(message));
   }
 }

@@ -1,4 +1,7 @@
-/** This server and the others have committed different entries. The server must stop, because it would otherwise overwrite its own. */
+/**
+ * This server and the others have committed different entries. The server must stop, because it
+ * would otherwise overwrite its own.
+ */
 export class DivergedError extends Error {
   constructor(evidence: string) {
     super(

@@ -2,7 +2,10 @@ import type { ReplicaEvent, View } from './contract/runnable.ts';
 import { Delays } from './delays.ts';
 import type { Delay } from './links/signals.ts';
 
-/** A replica's timers: election timeouts, a leader's contact with its majority, and the clock for leases. */
+/**
+ * A replica's timers: election timeouts, a leader's contact with its majority, and the clock for
+ * leases.
+ */
 
 /** A replica's source of time and randomness. */
 export interface Clock {
@@ -33,29 +36,47 @@ export function membersOf(view: View): readonly string[] {
 
 /** The random part of an election timeout, as a fraction of the minimum. */
 const SPREAD = 0.5;
-/** When several servers are about to run for election, their starts are staggered by this fraction of an election timeout. */
+/**
+ * When several servers are about to run for election, their starts are staggered by this fraction
+ * of an election timeout.
+ */
 const TURN = 1 / 16;
-/** How many failed elections are retried quickly. After that the full timeout applies, because the other servers may be down or slow. */
+/**
+ * How many failed elections are retried quickly. After that the full timeout applies, because the
+ * other servers may be down or slow.
+ */
 const QUICK_RETRIES = 1;
 /** An election gets the time of this many writes to the disk before it is retried. */
 const ELECTION_WRITES = 4;
-/** A server is absent after an election timeout and this many heartbeats of silence. A repeated request comes sooner (see `Mail`). */
+/**
+ * A server is absent after an election timeout and this many heartbeats of silence. A repeated
+ * request comes sooner (see `Mail`).
+ */
 const ABSENT_BEATS = 15;
 
 /**
- * All timers of one replica. Election timeouts are random, so that candidates rarely collide (Raft, section 5.2). After a collision,
- * or a leader's notice that it hears no majority, servers run in a fixed order.
+ * All timers of one replica. Election timeouts are random, so that candidates rarely collide (Raft,
+ * section 5.2). After a collision, or a leader's notice that it hears no majority, servers run in a
+ * fixed order.
  */
 export class Timers {
   private readonly timing: Timing;
   private readonly clock: Clock;
-  /** When each server last sent a message. A leader needs this for CheckQuorum (Ongaro's dissertation, 6.2). */
+  /**
+   * When each server last sent a message. A leader needs this for CheckQuorum (Ongaro's
+   * dissertation, 6.2).
+   */
   private readonly heardAt: Map<string, number> = new Map();
   /** When each server was first heard after an absence. */
   private readonly returnedAt: Map<string, number> = new Map();
-  /** When the leader began to wait for the others, because it was elected or its process was paused. */
+  /**
+   * When the leader began to wait for the others, because it was elected or its process was paused.
+   */
   private waitsSince = 0;
-  /** When the election timer was last reset, when it ends, and how often it has ended since a leader was heard. */
+  /**
+   * When the election timer was last reset, when it ends, and how often it has ended since a leader
+   * was heard.
+   */
   private resetAt = 0;
   private deadline = 0;
   private attempts = 0;
@@ -68,7 +89,10 @@ export class Timers {
   private ledAt: number = Number.NEGATIVE_INFINITY;
   /** The busy links of a leader's followers. */
   private readonly followerDelays: Delays;
-  /** Set if a busy link has paused the election timer since it was last reset, with the times of the first and the last packet. */
+  /**
+   * Set if a busy link has paused the election timer since it was last reset, with the times of the
+   * first and the last packet.
+   */
   private hold: { readonly delays: Delays; readonly since: number; until: number } | undefined;
 
   constructor(timing: Timing, clock: Clock, view: View) {
@@ -84,8 +108,8 @@ export class Timers {
 
   /**
    * Returns the timeout events that are due.
-   * @param period the expected milliseconds since the last tick. A longer gap means that the process was paused, and does not count as the leader's
-   * silence.
+   * @param period the expected milliseconds since the last tick. A longer gap means that the
+   *   process was paused, and does not count as the leader's silence.
    */
   due(beat: boolean, period: number, view: View): readonly ReplicaEvent<never>[] {
     const now = this.clock.now();
@@ -95,7 +119,8 @@ export class Timers {
       this.waitsSince = now;
     }
     this.tickedAt = now;
-    const events: ReplicaEvent<never>[] = beat && !this.waitsForLink(now, view) ? [{ type: 'HeartbeatTimeout' }] : [];
+    const events: ReplicaEvent<never>[] =
+      beat && !this.waitsForLink(now, view) ? [{ type: 'HeartbeatTimeout' }] : [];
     if (this.transferEnds !== undefined && now >= this.transferEnds) {
       this.transferEnds = undefined;
       events.push({ type: 'AbortTransfer' });
@@ -119,20 +144,25 @@ export class Timers {
   heard(from: string): void {
     const now = this.clock.now();
     const silence = now - (this.heardAt.get(from) ?? Number.NEGATIVE_INFINITY);
-    if (silence > this.timing.election + ABSENT_BEATS * this.timing.heartbeat) this.returnedAt.set(from, now);
+    if (silence > this.timing.election + ABSENT_BEATS * this.timing.heartbeat)
+      this.returnedAt.set(from, now);
     this.heardAt.set(from, now);
     this.followerDelays.heard(from);
   }
 
   /** Whether a server was absent until less than half an election timeout ago. */
   hasJustReturned(server: string): boolean {
-    return this.clock.now() - (this.returnedAt.get(server) ?? Number.NEGATIVE_INFINITY) < this.timing.election / 2;
+    return (
+      this.clock.now() - (this.returnedAt.get(server) ?? Number.NEGATIVE_INFINITY) <
+      this.timing.election / 2
+    );
   }
 
   /**
-   * The link with a peer is moving a large message, behind which heartbeats and replies wait. That time does not count as the peer's
-   * silence. Without a leader any peer counts, because a promise of MultiPaxos may be large too. This only delays timeouts, which is always
-   * safe: leases and reads depend on the protocol's own messages.
+   * The link with a peer is moving a large message, behind which heartbeats and replies wait. That
+   * time does not count as the peer's silence. Without a leader any peer counts, because a promise
+   * of MultiPaxos may be large too. This only delays timeouts, which is always safe: leases and
+   * reads depend on the protocol's own messages.
    */
   delayed(peer: string, delay: Delay, { role, leader = peer }: View): void {
     const now = this.clock.now();
@@ -148,24 +178,40 @@ export class Timers {
     this.hold.until = now;
   }
 
-  /** Records a message from the leader, or a vote for a candidate. Either restarts the election timer. */
+  /**
+   * Records a message from the leader, or a vote for a candidate. Either restarts the election
+   * timer.
+   */
   led(): void {
     this.ledAt = this.clock.now();
     this.restart();
   }
 
-  /** Whether this server leads, or has recently heard from a leader other than `rival`. If so, `rival` should not run for election. */
+  /**
+   * Whether this server leads, or has recently heard from a leader other than `rival`. If so,
+   * `rival` should not run for election.
+   */
   hasLeader({ role, leader }: View, rival: string): boolean {
-    return role === 'leader' || (leader !== undefined && leader !== rival && this.clock.now() - this.ledAt < this.timing.election);
+    return (
+      role === 'leader' ||
+      (leader !== undefined &&
+        leader !== rival &&
+        this.clock.now() - this.ledAt < this.timing.election)
+    );
   }
 
-  /** Whether a message from `server` arrived within the last election timeout, and after `since`. */
+  /**
+   * Whether a message from `server` arrived within the last election timeout, and after `since`.
+   */
   hears(server: string, since: number = Number.NEGATIVE_INFINITY): boolean {
     const at = this.heardAt.get(server) ?? Number.NEGATIVE_INFINITY;
     return at > since && this.clock.now() - at < this.timing.election;
   }
 
-  /** The other voters that a leader has heard during the last election timeout, or `undefined` if it is too early to judge. */
+  /**
+   * The other voters that a leader has heard during the last election timeout, or `undefined` if it
+   * is too early to judge.
+   */
   heardVoters(view: View): readonly string[] | undefined {
     if (this.clock.now() - this.waitsSince < this.timing.election) return undefined;
     return electors(view)
@@ -179,14 +225,23 @@ export class Timers {
     this.reset(now);
   }
 
-  /** Delays this server's own candidacy. Unlike after `restart`, it still supports others if its leader is silent. */
+  /**
+   * Delays this server's own candidacy. Unlike after `restart`, it still supports others if its
+   * leader is silent.
+   */
   abstain(): void {
     this.deadline = Math.max(this.deadline, this.clock.now() + this.randomTimeout());
   }
 
-  /** A new term took this long to write. The votes and the new leader's first entry probably wait for disks that are just as slow. */
+  /**
+   * A new term took this long to write. The votes and the new leader's first entry probably wait
+   * for disks that are just as slow.
+   */
   wroteTerm(milliseconds: number): void {
-    this.deadline = Math.max(this.deadline, this.clock.now() + ELECTION_WRITES * Math.min(milliseconds, this.timing.election));
+    this.deadline = Math.max(
+      this.deadline,
+      this.clock.now() + ELECTION_WRITES * Math.min(milliseconds, this.timing.election),
+    );
   }
 
   /** Brings the election forward, because there is no working leader. */
@@ -199,7 +254,11 @@ export class Timers {
 
   /** Whether this server's leader has been silent for an election timeout. */
   missesLeader({ role, leader }: View): boolean {
-    return role !== 'leader' && leader !== undefined && this.clock.now() - this.resetAt >= this.timing.election;
+    return (
+      role !== 'leader' &&
+      leader !== undefined &&
+      this.clock.now() - this.resetAt >= this.timing.election
+    );
   }
 
   /** Records that this server has become the leader. */
@@ -207,14 +266,18 @@ export class Timers {
     this.waitsSince = this.clock.now();
   }
 
-  /** Starts the deadline of a leadership transfer, which is one election timeout (Ongaro's dissertation, 3.10). */
+  /**
+   * Starts the deadline of a leadership transfer, which is one election timeout (Ongaro's
+   * dissertation, 3.10).
+   */
   handsOver(): void {
     this.transferEnds = this.clock.now() + this.timing.election;
   }
 
   /**
-   * Returns the whole milliseconds since the last call, or 0 if leases are off. Call it at the start of a turn, after all of the turn's input has arrived.
-   * So a promise counts from after the message that caused it, and a lease is checked after the read that it confirms has arrived.
+   * Returns the whole milliseconds since the last call, or 0 if leases are off. Call it at the
+   * start of a turn, after all of the turn's input has arrived. So a promise counts from after the
+   * message that caused it, and a lease is checked after the read that it confirms has arrived.
    */
   elapsedForLeases(): number {
     if (this.timing.leaseReads !== true) return 0;
@@ -227,10 +290,18 @@ export class Timers {
     return new Delays(this.timing.heartbeat + this.timing.election / 2);
   }
 
-  /** A follower skips its own heartbeat timeouts during a long delay, or pull-based Raft would fetch the same entries from other members. */
+  /**
+   * A follower skips its own heartbeat timeouts during a long delay, or pull-based Raft would fetch
+   * the same entries from other members.
+   */
   private waitsForLink(now: number, { role }: View): boolean {
     const { hold, timing } = this;
-    return role !== 'leader' && hold !== undefined && hold.until - hold.since > timing.heartbeat && now - hold.until < timing.election / 2;
+    return (
+      role !== 'leader' &&
+      hold !== undefined &&
+      hold.until - hold.since > timing.heartbeat &&
+      now - hold.until < timing.election / 2
+    );
   }
 
   private postpone(milliseconds: number): void {

@@ -2,9 +2,10 @@ import type { Follower, ReplicaEvent, View } from './contract/runnable.ts';
 import type { Replica } from './replica.ts';
 
 /**
- * Flow control for a leader's entries, modelled on etcd's Raft (https://github.com/etcd-io/raft, tracker/progress.go). A follower gets one request at a
- * time until it confirms an entry, and then a bounded number in flight. A snapshot is sent alone. Heartbeats continue when the window is full, and their
- * replies reveal lost requests.
+ * Flow control for a leader's entries, modelled on etcd's Raft (https://github.com/etcd-io/raft,
+ * tracker/progress.go). A follower gets one request at a time until it confirms an entry, and then
+ * a bounded number in flight. A snapshot is sent alone. Heartbeats continue when the window is
+ * full, and their replies reveal lost requests.
  */
 
 /** The limits on unconfirmed requests to one follower, in number and in characters. */
@@ -62,44 +63,82 @@ export class Flow {
   }
 
   /** Returns the event that sends heartbeats and new entries, if any are due. */
-  due(replica: Pick<Replica, 'followers' | 'value'>, view: View, now: number): ReplicaEvent<never> | undefined {
+  due(
+    replica: Pick<Replica, 'followers' | 'value'>,
+    view: View,
+    now: number,
+  ): ReplicaEvent<never> | undefined {
     const { isBeat } = this;
     this.isBeat = false;
     if (!isBeat && view.role !== 'leader') return undefined;
     const followers = replica.followers();
     if (followers === undefined) return isBeat ? { type: 'HeartbeatTimeout' } : undefined;
-    const entries = this.entries(followers, view, (k) => replica.value(k)?.length ?? 1, isBeat, now);
-    return isBeat || Object.keys(entries).length > 0 ? { type: 'HeartbeatTimeout', entries } : undefined;
+    const entries = this.entries(
+      followers,
+      view,
+      (k) => replica.value(k)?.length ?? 1,
+      isBeat,
+      now,
+    );
+    return isBeat || Object.keys(entries).length > 0
+      ? { type: 'HeartbeatTimeout', entries }
+      : undefined;
   }
 
   /**
    * Returns how many entries to send to each follower. Unlisted followers are sent nothing.
    * @param isBeat whether a heartbeat is due
    */
-  entries(followers: readonly Follower[], log: Log, lengthOf: LengthOf, isBeat: boolean, now: number): Readonly<Record<string, number>> {
+  entries(
+    followers: readonly Follower[],
+    log: Log,
+    lengthOf: LengthOf,
+    isBeat: boolean,
+    now: number,
+  ): Readonly<Record<string, number>> {
     const all: Record<string, number> = {};
     for (const follower of followers) {
-      const inflight = this.inflights.get(follower.server) ?? { sent: [], isAsked: false, snapshot: undefined };
+      const inflight = this.inflights.get(follower.server) ?? {
+        sent: [],
+        isAsked: false,
+        snapshot: undefined,
+      };
       this.inflights.set(follower.server, inflight);
-      const n = follower.next < log.first ? this.snapshot(inflight, log, now) : this.next(inflight, follower, log, lengthOf);
+      const n =
+        follower.next < log.first
+          ? this.snapshot(inflight, log, now)
+          : this.next(inflight, follower, log, lengthOf);
       if (n !== undefined) all[follower.server] = n;
       else if (isBeat && follower.next >= log.first) all[follower.server] = 0;
     }
     return all;
   }
 
-  /** Handles a follower that needs the snapshot. Returns 0 to send the snapshot now, and `undefined` to wait. */
+  /**
+   * Handles a follower that needs the snapshot. Returns 0 to send the snapshot now, and `undefined`
+   * to wait.
+   */
   private snapshot(inflight: Inflight, { first }: Log, now: number): number | undefined {
     const { snapshot } = inflight;
-    if (snapshot?.first === first && now - snapshot.at < this.heartbeat * SNAPSHOT_RETRY) return undefined;
+    if (snapshot?.first === first && now - snapshot.at < this.heartbeat * SNAPSHOT_RETRY)
+      return undefined;
     inflight.snapshot = { first, at: now };
     inflight.sent = [];
     return 0;
   }
 
-  /** Returns how many entries fit into the next request, or `undefined` if no request should be sent. */
-  private next(inflight: Inflight, { next, match }: Follower, log: Log, lengthOf: LengthOf): number | undefined {
-    // Requests up to `match` are confirmed. Requests from `next` on were refused, and will be resent.
+  /**
+   * Returns how many entries fit into the next request, or `undefined` if no request should be
+   * sent.
+   */
+  private next(
+    inflight: Inflight,
+    { next, match }: Follower,
+    log: Log,
+    lengthOf: LengthOf,
+  ): number | undefined {
+    // Requests up to `match` are confirmed. Requests from `next` on were refused, and will be
+    // resent.
     if (inflight.sent.some(({ last }) => last <= match || last >= next))
       inflight.sent = inflight.sent.filter(({ last }) => match < last && last < next);
     if (next > log.last || (match === 0 && inflight.isAsked)) return undefined;

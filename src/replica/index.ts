@@ -1,4 +1,7 @@
-/** Consensus without I/O: one interface to Raft, pull-based Raft and MultiPaxos, for programs with their own storage and transport. See docs/library.md. */
+/**
+ * Consensus without I/O: one interface to Raft, pull-based Raft and MultiPaxos, for programs with
+ * their own storage and transport. See docs/library.md.
+ */
 
 export type { Role, View } from './contract/runnable.ts';
 export type { Acceptance, ClusterChange, Message, Refusal } from './loop.ts';

@@ -1,12 +1,25 @@
 import type { NewVoters, ReplicaEvent } from './contract/runnable.ts';
 
-/** Finds the membership changes after which too few voters would be up. The cluster could not even undo such a change. */
+/**
+ * Finds the membership changes after which too few voters would be up. The cluster could not even
+ * undo such a change.
+ */
 
-/** A change of the members or of the leader. With `force`, the leader accepts it even if the voters that it hears would be no quorum afterwards. */
-export type ClusterChange = (Extract<ReplicaEvent<never>, { readonly j: string }> | NewVoters) & { readonly force?: boolean };
+/**
+ * A change of the members or of the leader. With `force`, the leader accepts it even if the voters
+ * that it hears would be no quorum afterwards.
+ */
+export type ClusterChange = (Extract<ReplicaEvent<never>, { readonly j: string }> | NewVoters) & {
+  readonly force?: boolean;
+};
 
-/** Returns the voters after a change, or `undefined` if they stay the same or none would be left. */
-export function votersAfter(change: ClusterChange, voters: readonly string[]): readonly string[] | undefined {
+/**
+ * Returns the voters after a change, or `undefined` if they stay the same or none would be left.
+ */
+export function votersAfter(
+  change: ClusterChange,
+  voters: readonly string[],
+): readonly string[] | undefined {
   const after = new Set(change.type === 'ChangeVoters' ? change.voters : voters);
   if (change.type === 'AddServer') after.add(change.j);
   if (change.type === 'RemoveServer') after.delete(change.j);
@@ -16,10 +29,16 @@ export function votersAfter(change: ClusterChange, voters: readonly string[]): r
 
 /** The number of voters that can both elect a leader and commit. */
 export function quorumSize(voters: number, acceptQuorum: number | undefined): number {
-  return acceptQuorum === undefined ? Math.floor(voters / 2) + 1 : Math.max(acceptQuorum, voters + 1 - acceptQuorum);
+  return acceptQuorum === undefined
+    ? Math.floor(voters / 2) + 1
+    : Math.max(acceptQuorum, voters + 1 - acceptQuorum);
 }
 
-export function whyNoQuorum(voters: readonly string[], isUp: (name: string) => boolean, acceptQuorum?: number): string | undefined {
+export function whyNoQuorum(
+  voters: readonly string[],
+  isUp: (name: string) => boolean,
+  acceptQuorum?: number,
+): string | undefined {
   const silent = voters.filter((name) => !isUp(name));
   const needed = quorumSize(voters.length, acceptQuorum);
   if (silent.length === 0 || voters.length - silent.length >= needed) return undefined;

@@ -17,8 +17,9 @@ import type { Change } from './records.ts';
 import type { Handled, Outgoing, Replica } from './replica.ts';
 
 /**
- * The loop of one replica, for any protocol and without I/O. Ticks, messages and proposals go in. `ready` says what to write, send and apply, and
- * `advance` reports that the write is done. The server (src/node/server/requests/group.ts) and `createRawNode` both drive this class.
+ * The loop of one replica, for any protocol and without I/O. Ticks, messages and proposals go in.
+ * `ready` says what to write, send and apply, and `advance` reports that the write is done. The
+ * server (src/node/server/requests/group.ts) and `createRawNode` both drive this class.
  */
 
 export type { Body, ClusterChange, Message };
@@ -30,14 +31,20 @@ export interface Refusal {
   readonly leader: string | undefined;
 }
 
-/** The leader has accepted a request. It takes effect only when it is committed, and a new leader may drop it before that. */
+/**
+ * The leader has accepted a request. It takes effect only when it is committed, and a new leader
+ * may drop it before that.
+ */
 export interface Acceptance {
   readonly accepted: true;
   /** The last index of the log, after the request. */
   readonly index: number;
 }
 
-/** A committed entry. It has no value if it is the protocol's own, such as a no-op or a change of members. */
+/**
+ * A committed entry. It has no value if it is the protocol's own, such as a no-op or a change of
+ * members.
+ */
 export interface Committed {
   readonly index: number;
   readonly value: string | undefined;
@@ -58,7 +65,9 @@ export interface Turn<T> {
 }
 
 /** A read of the caller, or one that the loop makes to be sure that it still leads. */
-type Reader<T> = ({ readonly token: T } | { readonly confirm: () => void }) & { readonly atFollower?: boolean };
+type Reader<T> = ({ readonly token: T } | { readonly confirm: () => void }) & {
+  readonly atFollower?: boolean;
+};
 
 /** An input that waits for the next turn. */
 type Queued =
@@ -67,7 +76,10 @@ type Queued =
   | { readonly type: 'Forget'; readonly server: string }
   | { readonly type: 'Resign' };
 
-/** The maximum total length of the entries to apply in one turn. The limit keeps a replica responsive while it catches up. */
+/**
+ * The maximum total length of the entries to apply in one turn. The limit keeps a replica
+ * responsive while it catches up.
+ */
 const MAX_APPLIED = 16_384;
 
 export class Loop<T> {
@@ -83,10 +95,16 @@ export class Loop<T> {
   private readonly poll: Poll = new Poll();
   private readonly readers: Readers<Reader<T>> = new Readers();
   private readonly run: string;
-  /** Ticks and messages wait for the next turn, so a leader never counts an acknowledgement before its own write of the entry is durable. */
+  /**
+   * Ticks and messages wait for the next turn, so a leader never counts an acknowledgement before
+   * its own write of the entry is durable.
+   */
   private events: Queued[] = [];
   private limits: Limits = NO_LIMITS;
-  /** Each server's last election message that was not expected yet. It is kept because MultiPaxos sends it only once. */
+  /**
+   * Each server's last election message that was not expected yet. It is kept because MultiPaxos
+   * sends it only once.
+   */
   private readonly early: Map<string, Queued> = new Map();
   private current: View;
   private phase: 'idle' | 'taken' | 'writing' = 'idle';
@@ -96,7 +114,10 @@ export class Loop<T> {
   private reads = 0;
   private remover: string | undefined;
 
-  /** @param run begins the names of reads. With follower reads, it must differ at each start, or a late reply could answer a new read. */
+  /**
+   * @param run begins the names of reads. With follower reads, it must differ at each start, or a
+   *   late reply could answer a new read.
+   */
   constructor(replica: Replica, timing: Timing, clock: Clock, run: string = timing.self) {
     [this.replica, this.timing, this.clock, this.run] = [replica, timing, clock, run];
     this.current = replica.view();
@@ -128,18 +149,26 @@ export class Loop<T> {
     return this.phase === 'writing';
   }
 
-  /** The leader that said that this replica is no longer a member, if no leader has been heard since. */
+  /**
+   * The leader that said that this replica is no longer a member, if no leader has been heard
+   * since.
+   */
   get removedBy(): string | undefined {
     return this.remover;
   }
 
-  /** The view for operators. It shows a removed replica as a learner, although its protocol still considers it a candidate. */
+  /**
+   * The view for operators. It shows a removed replica as a learner, although its protocol still
+   * considers it a candidate.
+   */
   status(): View {
     const view = this.current;
-    // MultiPaxos takes the owner of its stored ballot for the leader, and no timeout corrects that while the replica takes no part.
+    // MultiPaxos takes the owner of its stored ballot for the leader, and no timeout corrects that
+    // while the replica takes no part.
     if (!this.limits.takesPart && view.role !== 'leader') return { ...view, leader: undefined };
     if (this.remover === undefined) return view;
-    const others = (names: readonly string[]): readonly string[] => names.filter((name) => name !== this.timing.self);
+    const others = (names: readonly string[]): readonly string[] =>
+      names.filter((name) => name !== this.timing.self);
     const { voters, learners, outgoing } = view;
     return {
       ...view,
@@ -153,7 +182,8 @@ export class Loop<T> {
   /** Time has passed. See `Timers.due`. */
   tick(beat: boolean, period: number): void {
     if (!this.limits.takesPart) this.timers.restart();
-    for (const event of this.timers.due(beat, period, this.current)) if (event.type !== 'Receive') this.events.push(event);
+    for (const event of this.timers.due(beat, period, this.current))
+      if (event.type !== 'Receive') this.events.push(event);
   }
 
   limit(limits: Limits): void {
@@ -165,7 +195,8 @@ export class Loop<T> {
 
   /** Brings the election forward if no voter was heard during the last election timeout. */
   hurryIfLeaderless(): void {
-    if (!electors(this.current).some((name) => this.timers.hears(name))) this.timers.hurry(this.current);
+    if (!electors(this.current).some((name) => this.timers.hears(name)))
+      this.timers.hurry(this.current);
   }
 
   /** See `Recoverable.forget`. It takes effect after the messages that have already arrived. */
@@ -188,7 +219,8 @@ export class Loop<T> {
       this.events.push({ type: 'Receive', m: body.m, from });
     } else if (body.kind === 'removed') this.remover = from;
     // With leases, a replica that heard this leader has promised to wait.
-    else if (this.current.leader === from && this.timing.leaseReads !== true) this.timers.hurry(this.current);
+    else if (this.current.leader === from && this.timing.leaseReads !== true)
+      this.timers.hurry(this.current);
   }
 
   /** See `Timers.delayed`. */
@@ -199,28 +231,43 @@ export class Loop<T> {
   /** Appends a value to the log. */
   propose(value: string): Acceptance | Refusal {
     if (this.handle({ type: 'ClientRequest', v: value }).taken) return this.accepted();
-    return this.refusal('it is new, is handing over, or has too many entries that are not committed');
+    return this.refusal(
+      'it is new, is handing over, or has too many entries that are not committed',
+    );
   }
 
-  /** Explains why this leader would hear no quorum during or after a change. @param since only later messages count */
+  /**
+   * Explains why this leader would hear no quorum during or after a change.
+   * @param since only later messages count
+   */
   whyNoQuorum(change: ClusterChange, since?: number): string | undefined {
     const { role, voters } = this.current;
-    const after = role === 'leader' && change.force !== true ? votersAfter(change, voters) : undefined;
-    const isUp = (name: string): boolean => name === this.timing.self || this.timers.hears(name, since);
+    const after =
+      role === 'leader' && change.force !== true ? votersAfter(change, voters) : undefined;
+    const isUp = (name: string): boolean =>
+      name === this.timing.self || this.timers.hears(name, since);
     const stages = after === undefined ? [] : this.replica.stages(change, after);
-    return stages.map((stage) => whyNoQuorum(stage, isUp, this.timing.acceptQuorum)).findLast((why) => why !== undefined);
+    return stages
+      .map((stage) => whyNoQuorum(stage, isUp, this.timing.acceptQuorum))
+      .findLast((why) => why !== undefined);
   }
 
   change(wanted: ClusterChange): Acceptance | Refusal {
     const danger = this.whyNoQuorum(wanted);
     if (danger !== undefined) return this.refusal(danger);
     const { force: _, ...change } = wanted;
-    if (!this.handle(change).taken) return this.refusal(this.replica.whyRefused(change) ?? 'its protocol does not support this change');
+    if (!this.handle(change).taken)
+      return this.refusal(
+        this.replica.whyRefused(change) ?? 'its protocol does not support this change',
+      );
     if (change.type === 'TransferLeadership') this.timers.handsOver();
     return this.accepted();
   }
 
-  /** Asks for a linearizable read. The token comes back in a later turn. @param atFollower whether a follower may serve the read */
+  /**
+   * Asks for a linearizable read. The token comes back in a later turn.
+   * @param atFollower whether a follower may serve the read
+   */
   read(token: T, atFollower = false): void {
     this.readers.add({ token, atFollower });
   }
@@ -239,18 +286,28 @@ export class Loop<T> {
   }
 
   /**
-   * Replaces the entries that were handed out with a snapshot, and returns it. Returns `undefined` if committed entries are still to be handed out, or
-   * if nothing is new.
+   * Replaces the entries that were handed out with a snapshot, and returns it. Returns `undefined`
+   * if committed entries are still to be handed out, or if nothing is new.
    */
   takeSnapshot(machine: () => readonly string[]): MachineAt | undefined {
-    if (this.handedOut !== this.current.commit || !this.handle({ type: 'TakeSnapshot', machine: machine() }).taken) return undefined;
+    if (
+      this.handedOut !== this.current.commit ||
+      !this.handle({ type: 'TakeSnapshot', machine: machine() }).taken
+    )
+      return undefined;
     this.look();
     const at = this.replica.machineAt();
-    assert(at === undefined || at.index === this.handedOut, 'a snapshot has the machine of another index');
+    assert(
+      at === undefined || at.index === this.handedOut,
+      'a snapshot has the machine of another index',
+    );
     return at;
   }
 
-  /** Handles the queued ticks and messages. `ready` also does this, but calling it earlier lets proposals in the same turn see the newest view. */
+  /**
+   * Handles the queued ticks and messages. `ready` also does this, but calling it earlier lets
+   * proposals in the same turn see the newest view.
+   */
   takeEvents(): void {
     assert(this.phase !== 'writing', 'a turn begins before the disk has the last one');
     if (this.phase === 'taken') return;
@@ -282,13 +339,18 @@ export class Loop<T> {
     if (this.current.leader !== undefined) this.remover = undefined;
   }
 
-  /** Ends the turn, and returns its work. @param applies if false, committed entries wait for a later turn */
+  /**
+   * Ends the turn, and returns its work.
+   * @param applies if false, committed entries wait for a later turn
+   */
   ready(applies = true): Turn<T> {
     this.takeEvents();
     this.phase = 'writing';
     this.writeBeganAt = this.clock.now();
     const wasReading = this.readers.hasOpenRead;
-    const refusedReads = this.offerReads().flatMap((reader) => ('token' in reader ? [reader.token] : []));
+    const refusedReads = this.offerReads().flatMap((reader) =>
+      'token' in reader ? [reader.token] : [],
+    );
     this.look();
     if (this.replica.awaitsRound() ?? (this.readers.hasOpenRead && !wasReading)) this.flow.beat();
     const replication = this.flow.due(this.replica, this.current, this.clock.now());
@@ -296,7 +358,11 @@ export class Loop<T> {
     this.look();
     const { snapshot, apply } = applies ? this.committed() : { snapshot: undefined, apply: [] };
     const reads = this.dueReads();
-    const { sendNow, sendAfterWrite } = this.mail.take(this.timing.self, this.current, this.clock.now());
+    const { sendNow, sendAfterWrite } = this.mail.take(
+      this.timing.self,
+      this.current,
+      this.clock.now(),
+    );
     const write = [...this.replica.changes(), ...this.earlierPromise.changes()];
     return { sendNow, write, sendAfterWrite, snapshot, apply, reads, refusedReads };
   }
@@ -308,7 +374,8 @@ export class Loop<T> {
     this.replica.written();
     if (this.current.term === this.writtenTerm) return;
     this.writtenTerm = this.current.term;
-    // The requests or the vote of this election leave only now, so a timeout during the write must not end it.
+    // The requests or the vote of this election leave only now, so a timeout during the write must
+    // not end it.
     this.events = this.events.filter(({ type }) => type !== 'ElectionTimeout');
     this.timers.wroteTerm(this.clock.now() - this.writeBeganAt);
   }
@@ -322,7 +389,11 @@ export class Loop<T> {
   refusal(whyNotNow: string): Refusal {
     const { role, leader } = this.current;
     const reason = leader === undefined ? 'no leader is known' : `${leader} leads`;
-    return { accepted: false, reason: role === 'leader' ? `the leader cannot do that now: ${whyNotNow}` : reason, leader };
+    return {
+      accepted: false,
+      reason: role === 'leader' ? `the leader cannot do that now: ${whyNotNow}` : reason,
+      leader,
+    };
   }
 
   private accepted(): Acceptance {
@@ -330,7 +401,10 @@ export class Loop<T> {
     return { accepted: true, index: this.current.last };
   }
 
-  /** Handles a message, unless the limits forbid it. @throws DivergedError if it replaces a committed entry, before that reaches the disk */
+  /**
+   * Handles a message, unless the limits forbid it.
+   * @throws DivergedError if it replaces a committed entry, before that reaches the disk
+   */
   private deliver(event: Extract<Queued, { readonly type: 'Receive' }>): void {
     const { replica, limits } = this;
     const polled = decodePoll(event.m);
@@ -339,7 +413,8 @@ export class Loop<T> {
     const { term, commit, voters } = this.current;
     const isFree = limits.takesPart && limits.candidates === 'all' && limits.floor < term;
     if (!isFree && !admits(limits, replica.view().term, event.from, replica.terms(event.m))) {
-      if (limits.expected !== undefined && replica.terms(event.m).election !== undefined) this.early.set(event.from, event);
+      if (limits.expected !== undefined && replica.terms(event.m).election !== undefined)
+        this.early.set(event.from, event);
       return;
     }
     if (this.earlierPromise.isRunning && replica.terms(event.m).election !== undefined) return;
@@ -347,19 +422,25 @@ export class Loop<T> {
     this.collect(replica.handle(event, event.from));
     this.acknowledged.heard(event.from, event.m);
     // The permission to campaign was given for the previous voters, so it must be renewed.
-    if (limits.candidates !== 'all' && replica.view().voters.join() !== voters.join()) this.limits = { ...limits, mayCampaign: false };
+    if (limits.candidates !== 'all' && replica.view().voters.join() !== voters.join())
+      this.limits = { ...limits, mayCampaign: false };
     const isSame = replica.value(commit) === value;
     if (isSame && value !== undefined) return;
     const { first, last } = replica.view();
     if (commit >= first && (!isSame || commit > last))
-      throw new DivergedError(`the leader lacks the committed entry ${commit}, so other servers must have lost data`);
+      throw new DivergedError(
+        `the leader lacks the committed entry ${commit}, so other servers must have lost data`,
+      );
   }
 
   private get mayCampaign(): boolean {
     return this.limits.takesPart && this.limits.mayCampaign && !this.earlierPromise.isRunning;
   }
 
-  /** Forgets a silent leader, so that the replica supports the first candidate. The timeout's messages are discarded. */
+  /**
+   * Forgets a silent leader, so that the replica supports the first candidate. The timeout's
+   * messages are discarded.
+   */
   private forgetLeader(): void {
     const wouldWinAlone = electors(this.current).join() === this.timing.self;
     if (this.mayCampaign || !wouldWinAlone) this.replica.handle({ type: 'ElectionTimeout' });
@@ -377,16 +458,20 @@ export class Loop<T> {
   private deliverPoll(from: string, m: PollMessage): void {
     if (m.type === 'Support') return this.poll.count(from, m);
     const view = this.replica.view();
-    // A replica that is already in a later term cannot follow this leader, so it needs the election.
+    // A replica that is already in a later term cannot follow this leader, so it needs the
+    // election.
     const isNeeded = m.term > view.term || !this.timers.hasLeader(view, from);
-    // A candidate that cannot get this replica's vote would only raise its term, and keep ahead of the one that can win.
+    // A candidate that cannot get this replica's vote would only raise its term, and keep ahead of
+    // the one that can win.
     const isRemoved = !isMember(view, from) && m.commit <= view.commit && view.leader !== from;
-    if (isNeeded && !isRemoved && mayVoteFor(this.limits, from)) this.mail.notify(from, { kind: 'protocol', m: { ...m, type: 'Support' } });
+    if (isNeeded && !isRemoved && mayVoteFor(this.limits, from))
+      this.mail.notify(from, { kind: 'protocol', m: { ...m, type: 'Support' } });
   }
 
   private campaignIfSupported(): void {
     const { poll } = this;
-    if (!poll.isOpen || !(poll.hasLeadersSupport || this.replica.wouldElect(poll.supporters))) return;
+    if (!poll.isOpen || !(poll.hasLeadersSupport || this.replica.wouldElect(poll.supporters)))
+      return;
     poll.close();
     if (this.mayCampaign) this.handle({ type: 'ElectionTimeout' });
   }
@@ -396,8 +481,10 @@ export class Loop<T> {
   }
 
   private collect(handled: Handled): Handled {
-    for (const message of this.acknowledged.needed(handled.send)) if (!this.withholds(message)) this.mail.add(message);
-    if (this.poll.isOpen && (handled.restartsTimer || this.replica.view().role === 'leader')) this.poll.close();
+    for (const message of this.acknowledged.needed(handled.send))
+      if (!this.withholds(message)) this.mail.add(message);
+    if (this.poll.isOpen && (handled.restartsTimer || this.replica.view().role === 'leader'))
+      this.poll.close();
     // A candidate's vote for itself does not restart its timer.
     if (handled.restartsTimer && this.replica.view().role !== 'candidate') this.timers.led();
     for (const { read, index } of handled.reads) this.readers.answer(read, index);
@@ -406,8 +493,13 @@ export class Loop<T> {
 
   private withholds({ to, m, invitesElection }: Outgoing): boolean {
     if (invitesElection === true) return this.timers.hasLeader(this.replica.view(), to);
-    // After a partition, a member of pull-based Raft asks everyone for the same entries. It asks again if it still hears no leader.
-    return this.current.syncSource !== undefined && this.timers.hasJustReturned(to) && isLong(m, SIZES.packet);
+    // After a partition, a member of pull-based Raft asks everyone for the same entries. It asks
+    // again if it still hears no leader.
+    return (
+      this.current.syncSource !== undefined &&
+      this.timers.hasJustReturned(to) &&
+      isLong(m, SIZES.packet)
+    );
   }
 
   /** Refreshes the view, and reacts to its changes. */
@@ -428,11 +520,15 @@ export class Loop<T> {
     if (after.voters !== before.voters || after.learners !== before.learners) this.meetMembers();
   }
 
-  /** Lets a leader step down if it hears no quorum. It then tells the other voters, so that they need not wait for their election timeouts. */
+  /**
+   * Lets a leader step down if it hears no quorum. It then tells the other voters, so that they
+   * need not wait for their election timeouts.
+   */
   private checkQuorum(): void {
     const heard = this.timers.heardVoters(this.current);
     if (heard === undefined || !this.collect(this.replica.checkQuorum(heard)).taken) return;
-    for (const to of electors(this.current)) if (to !== this.timing.self) this.mail.notify(to, { kind: 'deaf' });
+    for (const to of electors(this.current))
+      if (to !== this.timing.self) this.mail.notify(to, { kind: 'deaf' });
     this.look();
   }
 
@@ -440,32 +536,48 @@ export class Loop<T> {
     for (const name of membersOf(this.current)) this.replica.meet(name);
   }
 
-  /** Passes the waiting readers to the protocol, and returns the refused ones. A new leader keeps its readers until it can accept reads. */
+  /**
+   * Passes the waiting readers to the protocol, and returns the refused ones. A new leader keeps
+   * its readers until it can accept reads.
+   */
   private offerReads(): readonly Reader<T>[] {
     const { readers } = this;
     const hasLeader = this.timers.hasLeader(this.current, this.timing.self);
     if (!hasLeader) readers.startOver();
-    if (!readers.needsRead || (readers.hasOpenRead && this.replica.awaitsRound() === undefined)) return [];
+    if (!readers.needsRead || (readers.hasOpenRead && this.replica.awaitsRound() === undefined))
+      return [];
     if (this.current.role === 'leader') {
-      if (this.timing.leaseReads !== true || !this.startRead('LeaseRead')) this.startRead('ClientRead');
+      if (this.timing.leaseReads !== true || !this.startRead('LeaseRead'))
+        this.startRead('ClientRead');
       return [];
     }
     const refused = readers.remove(({ atFollower }) => !hasLeader || atFollower !== true);
-    return readers.needsRead && !this.startRead('ClientRead') ? refused.concat(readers.remove(() => true)) : refused;
+    return readers.needsRead && !this.startRead('ClientRead')
+      ? refused.concat(readers.remove(() => true))
+      : refused;
   }
 
-  /** Returns whether the protocol has accepted a read. A leader's names are unique because it never leads in the same term after a restart. */
+  /**
+   * Returns whether the protocol has accepted a read. A leader's names are unique because it never
+   * leads in the same term after a restart.
+   */
   private startRead(type: 'ClientRead' | 'LeaseRead'): boolean {
     this.reads += 1;
     const r = `${this.run}.${this.replica.view().term}.${this.reads}`;
-    const handled = type === 'LeaseRead' ? this.replica.timed({ type, r }) : this.replica.handle({ type, r });
+    const handled =
+      type === 'LeaseRead' ? this.replica.timed({ type, r }) : this.replica.handle({ type, r });
     if (handled.taken) this.readers.accepted(r);
     return this.collect(handled).taken;
   }
 
   /** Starts a read round with the next heartbeat, so that the replies renew the lease. */
   private renewLease(): void {
-    if (this.timing.leaseReads === true && this.replica.view().role === 'leader' && !this.readers.hasOpenRead) this.startRead('ClientRead');
+    if (
+      this.timing.leaseReads === true &&
+      this.replica.view().role === 'leader' &&
+      !this.readers.hasOpenRead
+    )
+      this.startRead('ClientRead');
   }
 
   private committed(): Pick<Turn<T>, 'snapshot' | 'apply'> {

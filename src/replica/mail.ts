@@ -4,9 +4,20 @@ import type { Outgoing } from './replica.ts';
 
 /** The body of a message between replicas. */
 export type Body =
-  /** A message of the protocol. `isPatient`: no client waits for it, so other messages may overtake it. `takesSignals`: see raw-links.ts. */
-  | { readonly kind: 'protocol'; readonly m: unknown; readonly isPatient?: true; readonly takesSignals?: true }
-  /** From a leader. `removed`: the receiver is no longer a member. `deaf`: the sender has stepped down for lack of a quorum, so the others need a new leader. */
+  /**
+   * A message of the protocol. `isPatient`: no client waits for it, so other messages may overtake
+   * it. `takesSignals`: see raw-links.ts.
+   */
+  | {
+      readonly kind: 'protocol';
+      readonly m: unknown;
+      readonly isPatient?: true;
+      readonly takesSignals?: true;
+    }
+  /**
+   * From a leader. `removed`: the receiver is no longer a member. `deaf`: the sender has stepped
+   * down for lack of a quorum, so the others need a new leader.
+   */
   | { readonly kind: 'removed' | 'deaf' };
 
 /** A message for another replica. It is plain JSON data. */
@@ -18,13 +29,22 @@ export interface Message {
 
 /** The maximum number of heavy messages to a server that has not answered. */
 const MAX_HEAVY = 4;
-/** A snapshot is resent only after this many times `patience`, because it is slow to send and to load. */
+/**
+ * A snapshot is resent only after this many times `patience`, because it is slow to send and to
+ * load.
+ */
 const SNAPSHOT_RETRY = 20;
 
-/** An identical request is resent only after this many times `patience`, because its reply may be large. */
+/**
+ * An identical request is resent only after this many times `patience`, because its reply may be
+ * large.
+ */
 const QUESTION_RETRY = 10;
 
-/** The maximum total length of missed entries in flight to one server. The server could not write more any faster. */
+/**
+ * The maximum total length of missed entries in flight to one server. The server could not write
+ * more any faster.
+ */
 const MAX_MISSED = 2 ** 21;
 
 /** A missed entry that is in flight. */
@@ -47,8 +67,9 @@ interface Silence {
 }
 
 /**
- * Collects a turn's messages, and drops the redundant ones. At each turn a leader may resend everything that a follower has not confirmed, so a slow follower would otherwise get the
- * same entries or snapshot hundreds of times.
+ * Collects a turn's messages, and drops the redundant ones. At each turn a leader may resend
+ * everything that a follower has not confirmed, so a slow follower would otherwise get the same
+ * entries or snapshot hundreds of times.
  */
 export class Mail {
   private readonly outgoing: Outgoing[] = [];
@@ -62,7 +83,10 @@ export class Mail {
   private term = 0;
   private first = 1;
 
-  /** @param patience milliseconds after which a server that does not answer is sent heavy messages again */
+  /**
+   * @param patience milliseconds after which a server that does not answer is sent heavy messages
+   *   again
+   */
   constructor(patience: number) {
     this.patience = patience;
   }
@@ -77,10 +101,19 @@ export class Mail {
   }
 
   /** Ends the turn, and returns the messages that are worth sending. */
-  take(from: string, { term, first }: View, now: number): Record<'sendNow' | 'sendAfterWrite', readonly Message[]> {
+  take(
+    from: string,
+    { term, first }: View,
+    now: number,
+  ): Record<'sendNow' | 'sendAfterWrite', readonly Message[]> {
     const sendNow: Message[] = [];
     const sendAfterWrite = this.notices.splice(0).map((notice) => ({ from, ...notice }));
-    for (const { to, m, isEarly, missed } of this.sorted(this.outgoing.splice(0), now, term, first)) {
+    for (const { to, m, isEarly, missed } of this.sorted(
+      this.outgoing.splice(0),
+      now,
+      term,
+      first,
+    )) {
       const body: Body = { kind: 'protocol', m, ...(missed !== undefined && { isPatient: true }) };
       (isEarly ? sendNow : sendAfterWrite).push({ from, to, body });
     }
@@ -93,14 +126,22 @@ export class Mail {
   }
 
   /**
-   * Selects the messages of a turn that are worth sending. A new term invalidates the missed entries and the requests in flight.
-   * @param first the index after the snapshot. A new snapshot is sent at once, or a follower of a busy leader would always get one that is outdated.
+   * Selects the messages of a turn that are worth sending. A new term invalidates the missed
+   * entries and the requests in flight.
+   * @param first the index after the snapshot. A new snapshot is sent at once, or a follower of a
+   *   busy leader would always get one that is outdated.
    */
-  sorted(messages: readonly Outgoing[], now: number, term: number = this.term, first: number = this.first): readonly Outgoing[] {
+  sorted(
+    messages: readonly Outgoing[],
+    now: number,
+    term: number = this.term,
+    first: number = this.first,
+  ): readonly Outgoing[] {
     if (term !== this.term) for (const inFlight of [this.missed, this.questions]) inFlight.clear();
     if (first !== this.first) this.snapshots.clear();
     [this.term, this.first] = [term, first];
-    if (messages.every((m) => m.replaceable === undefined && m.missed === undefined)) return messages;
+    if (messages.every((m) => m.replaceable === undefined && m.missed === undefined))
+      return messages;
     const last = new Map<string, Outgoing>();
     const kindOf = ({ to, replaceable }: Outgoing): string =>
       replaceable === 'question' || replaceable === 'snapshot' ? `${replaceable} ${to}` : to;
@@ -108,11 +149,16 @@ export class Mail {
     const missed = this.missedToSend(messages, now);
     return messages.filter((m) => {
       if (m.missed !== undefined) return missed.has(m);
-      return m.replaceable === undefined || (last.get(kindOf(m)) === m && this.isWorthSending(m, now));
+      return (
+        m.replaceable === undefined || (last.get(kindOf(m)) === m && this.isWorthSending(m, now))
+      );
     });
   }
 
-  /** Selects the missed entries to send. A lagging server asks for them at every heartbeat, so entries in flight are resent only once they must have been lost. */
+  /**
+   * Selects the missed entries to send. A lagging server asks for them at every heartbeat, so
+   * entries in flight are resent only once they must have been lost.
+   */
   private missedToSend(messages: readonly Outgoing[], now: number): ReadonlySet<Outgoing> {
     const chosen = new Set<Outgoing>();
     const firsts = new Map<string, number>();
@@ -121,9 +167,15 @@ export class Mail {
       if (index === undefined) continue;
       const first = Math.min(index, firsts.get(to) ?? index);
       firsts.set(to, first);
-      const onTheWay = (this.missed.get(to) ?? []).filter((x) => x.index >= first && now - x.at < this.patience * QUESTION_RETRY);
+      const onTheWay = (this.missed.get(to) ?? []).filter(
+        (x) => x.index >= first && now - x.at < this.patience * QUESTION_RETRY,
+      );
       this.missed.set(to, onTheWay);
-      if (onTheWay.some((x) => x.index === index) || onTheWay.reduce((sum, x) => sum + x.length, 0) >= MAX_MISSED) continue;
+      if (
+        onTheWay.some((x) => x.index === index) ||
+        onTheWay.reduce((sum, x) => sum + x.length, 0) >= MAX_MISSED
+      )
+        continue;
       this.missed.set(to, [...onTheWay, { index, length: lengthOf(m.m), at: now }]);
       chosen.add(m);
     }
@@ -139,7 +191,11 @@ export class Mail {
       return true;
     }
     if (replaceable === 'snapshot') {
-      if (now - (this.snapshots.get(to) ?? Number.NEGATIVE_INFINITY) < this.patience * SNAPSHOT_RETRY) return false;
+      if (
+        now - (this.snapshots.get(to) ?? Number.NEGATIVE_INFINITY) <
+        this.patience * SNAPSHOT_RETRY
+      )
+        return false;
       this.snapshots.set(to, now);
       return true;
     }

@@ -7,8 +7,9 @@ export function isMember(view: View, server: string): boolean {
 }
 
 /**
- * Tells removed servers of their removal. A leader sends only to members, so a removed follower would otherwise run for election for ever. Before it
- * sends the notice, the leader confirms that it still leads and that the removal is committed.
+ * Tells removed servers of their removal. A leader sends only to members, so a removed follower
+ * would otherwise run for election for ever. Before it sends the notice, the leader confirms that
+ * it still leads and that the removal is committed.
  */
 export class Outsiders {
   private readonly view: () => View;
@@ -17,8 +18,15 @@ export class Outsiders {
   /** For each server, the term in which a pending confirmation began. */
   private readonly asking: Map<string, number> = new Map();
 
-  /** @param survey calls back once leadership is confirmed and all earlier commits are applied, and never if that fails */
-  constructor(view: () => View, survey: (tell: () => void) => void, tell: (server: string) => void) {
+  /**
+   * @param survey calls back once leadership is confirmed and all earlier commits are applied, and
+   *   never if that fails
+   */
+  constructor(
+    view: () => View,
+    survey: (tell: () => void) => void,
+    tell: (server: string) => void,
+  ) {
     [this.view, this.survey, this.tell] = [view, survey, tell];
   }
 

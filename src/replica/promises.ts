@@ -3,7 +3,10 @@ import { parsed } from '../core/json.ts';
 import type { Clock, Timing } from './elections.ts';
 import { type Change, type Key, type Records, recordsOf } from './records.ts';
 
-/** The record of how long a replica's promises not to vote last, in milliseconds. Earlier releases ignore it. */
+/**
+ * The record of how long a replica's promises not to vote last, in milliseconds. Earlier releases
+ * ignore it.
+ */
 export interface StoredPromise {
   readonly key: Key;
   readonly length: number;
@@ -13,14 +16,17 @@ const RECORD = 100;
 
 /** @throws Error if the record is damaged */
 export function storedPromise(group: number, records: Records): StoredPromise {
-  const length = read.index(parsed(recordsOf('meta', records).find(([key]) => key.index === RECORD)?.[1] ?? '0'));
-  if (length === undefined) throw new Error(`the election timeout of group ${group} on the disk is not a number`);
+  const length = read.index(
+    parsed(recordsOf('meta', records).find(([key]) => key.index === RECORD)?.[1] ?? '0'),
+  );
+  if (length === undefined)
+    throw new Error(`the election timeout of group ${group} on the disk is not a number`);
   return { key: { group, part: 'meta', index: RECORD }, length };
 }
 
 /**
- * Keeps the last promise of a replica that restarts without leases or with a shorter election timeout, because a leader's lease may still rest on
- * that promise (spec/raft/LeaseRestart.tla).
+ * Keeps the last promise of a replica that restarts without leases or with a shorter election
+ * timeout, because a leader's lease may still rest on that promise (spec/raft/LeaseRestart.tla).
  */
 export class EarlierPromise {
   private readonly clock: Pick<Clock, 'now'>;
@@ -38,7 +44,10 @@ export class EarlierPromise {
     return this.ends !== undefined && this.clock.now() < this.ends;
   }
 
-  /** LeaseRestart!Store. The record changes only after the wait, because the replica may restart again. */
+  /**
+   * LeaseRestart!Store. The record changes only after the wait, because the replica may restart
+   * again.
+   */
   changes(): readonly Change[] {
     return this.isRunning ? [] : this.unwritten.splice(0);
   }

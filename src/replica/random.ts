@@ -1,4 +1,7 @@
-/** Seeded pseudo-random numbers. They use only integer arithmetic, so they are the same on every platform. */
+/**
+ * Seeded pseudo-random numbers. They use only integer arithmetic, so they are the same on every
+ * platform.
+ */
 
 /** A stream of random numbers. Streams with the same seed but different names are independent. */
 export interface Random {
@@ -22,7 +25,10 @@ function mixed(seed: number, name: string): number {
   return (h ^ (h >>> 16)) >>> 0;
 }
 
-/** Creates the stream for a seed and a name. The generator is sfc32 from Chris Doty-Humphrey's PractRand. */
+/**
+ * Creates the stream for a seed and a name. The generator is sfc32 from Chris Doty-Humphrey's
+ * PractRand.
+ */
 export function randomOf(seed: number, name: string): Random {
   let a = mixed(seed, name);
   let b = mixed(seed, `${name}'`);

@@ -1,6 +1,7 @@
 /**
- * Puts a raw node's messages through its `Links`. The caller's transport has no handshake, so every message says that its sender
- * understands signals. A signal travels like a message of the protocol, which an earlier release ignores.
+ * Puts a raw node's messages through its `Links`. The caller's transport has no handshake, so every
+ * message says that its sender understands signals. A signal travels like a message of the
+ * protocol, which an earlier release ignores.
  */
 import { read } from '../core/index.ts';
 import { Links } from './links/links.ts';
@@ -12,13 +13,20 @@ import type { Replica } from './replica.ts';
 /** Validates the body of a message. The protocol validates its contents. */
 export function readBody(x: unknown): Body | undefined {
   const kind = read.peek(x, 'kind');
-  if (kind === 'protocol') return { kind, m: read.peek(x, 'm'), ...(read.peek(x, 'takesSignals') === true && { takesSignals: true }) };
+  if (kind === 'protocol')
+    return {
+      kind,
+      m: read.peek(x, 'm'),
+      ...(read.peek(x, 'takesSignals') === true && { takesSignals: true }),
+    };
   return kind === 'removed' || kind === 'deaf' ? { kind } : undefined;
 }
 
 function bodyOf(item: Body | Signal<Body>): Body {
   if (item.kind === 'protocol') return { ...item, takesSignals: true };
-  return item.kind === 'removed' || item.kind === 'deaf' ? item : { kind: 'protocol', m: item, takesSignals: true };
+  return item.kind === 'removed' || item.kind === 'deaf'
+    ? item
+    : { kind: 'protocol', m: item, takesSignals: true };
 }
 
 export class RawLinks {
@@ -28,13 +36,20 @@ export class RawLinks {
   private readonly outgoing: Message[] = [];
   private tickAt = 0;
 
-  constructor(self: string, election: number, now: () => number, loop: Loop<string>, replica: Replica) {
+  constructor(
+    self: string,
+    election: number,
+    now: () => number,
+    loop: Loop<string>,
+    replica: Replica,
+  ) {
     this.loop = loop;
     this.links = new Links<Body>({
       sizes: SIZES,
       election,
       now,
-      // Nothing else tells two runs of a raw node apart: its clock and its default random numbers start again.
+      // Nothing else tells two runs of a raw node apart: its clock and its default random numbers
+      // start again.
       originOf: hashOf,
       payloadOf: (body) => (body.kind === 'protocol' ? replica.payloadOf(body.m) : undefined),
       takesSignals: (peer) => this.takesSignals.get(peer) === true,
@@ -53,13 +68,17 @@ export class RawLinks {
 
   receive(from: string, body: Body): void {
     if (body.kind === 'protocol') this.takesSignals.set(from, body.takesSignals === true);
-    const bodies = body.kind === 'protocol' && isSignal(body.m) ? this.links.receive(from, body.m).map(readBody) : [body];
+    const bodies =
+      body.kind === 'protocol' && isSignal(body.m)
+        ? this.links.receive(from, body.m).map(readBody)
+        : [body];
     for (const one of bodies) if (one !== undefined) this.loop.receive(from, one);
   }
 
   /**
-   * Returns what the transport must carry, including packets of earlier calls. So data that waits for a write must be passed last in its
-   * turn. Its remaining packets then leave in later turns, which begin after the write.
+   * Returns what the transport must carry, including packets of earlier calls. So data that waits
+   * for a write must be passed last in its turn. Its remaining packets then leave in later turns,
+   * which begin after the write.
    */
   send(messages: readonly Message[]): readonly Message[] {
     for (const { to, body } of messages) this.links.send(to, [body]);

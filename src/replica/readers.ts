@@ -1,10 +1,13 @@
-/** Each read costs the protocol time in proportion to its queue, so further readers wait and then share one read. */
+/**
+ * Each read costs the protocol time in proportion to its queue, so further readers wait and then
+ * share one read.
+ */
 const MAX_OPEN = 4;
 
 /**
- * Remembers who waits for each read of the protocol. The protocol's own queue decides which round confirms a read, and at which index.
- * Readers may share a read that begins after they have arrived, because its answer is recent enough for all of them
- * (spec/client/SharedReads.tla).
+ * Remembers who waits for each read of the protocol. The protocol's own queue decides which round
+ * confirms a read, and at which index. Readers may share a read that begins after they have
+ * arrived, because its answer is recent enough for all of them (spec/client/SharedReads.tla).
  */
 export class Readers<T> {
   private arrived: T[] = [];

@@ -20,7 +20,10 @@ import { type StoredPromise, storedPromise } from './promises.ts';
 import { type Change, difference, Pieces, type Records, recordsOf, storedOf } from './records.ts';
 import type { Tracer } from './trace/tracer.ts';
 
-/** A running replica. It holds its protocol's state, and tracks which part of that state is on the disk. */
+/**
+ * A running replica. It holds its protocol's state, and tracks which part of that state is on the
+ * disk.
+ */
 
 /** A message for another server, as plain data. */
 export interface Outgoing {
@@ -46,7 +49,10 @@ export interface Handled {
   readonly restartsTimer: boolean;
 }
 
-/** A replica of any protocol: the public members of the class, which mention none of the protocol's types. */
+/**
+ * A replica of any protocol: the public members of the class, which mention none of the protocol's
+ * types.
+ */
 export type Replica = Omit<ProtocolReplica<never, never, never, never, never>, never>;
 
 const NOTHING: Handled = { taken: false, send: [], reads: [], restartsTimer: false };
@@ -80,7 +86,10 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
   private config: C;
   private state: S;
   private onDisk: Stored | undefined;
-  /** The state that is on the disk. Comparing it by identity skips the diff after events that change nothing. */
+  /**
+   * The state that is on the disk. Comparing it by identity skips the diff after events that change
+   * nothing.
+   */
   private writtenState: S | undefined;
   /** The state that will be on the disk when the pending write completes. */
   private writingState: S | undefined;
@@ -95,10 +104,12 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     const durable = stored === undefined ? undefined : runnable.restored(config, stored);
     if (stored !== undefined && durable === undefined)
       throw new Error(`what is on the disk for group ${group} is no state of ${runnable.name}`);
-    const state = durable === undefined ? runnable.init(config, self) : runnable.restart(config, self, durable);
+    const state =
+      durable === undefined ? runnable.init(config, self) : runnable.restart(config, self, durable);
     this.state = state;
     const own = this.stored(state);
-    // The replica's own objects are used, because `difference` compares by identity. `meta` is the stored one, because a restart may change it.
+    // The replica's own objects are used, because `difference` compares by identity. `meta` is the
+    // stored one, because a restart may change it.
     this.onDisk = stored && { ...own, meta: stored.meta };
     this.viewed = { state, view: runnable.view(config, self, state) };
     this.storedPromise = storedPromise(group, records);
@@ -113,18 +124,22 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
   handle(event: ReplicaEvent<unknown> | NewVoters, from?: string): Handled {
     const { runnable, self, group, tracer } = this.p;
     if (event.type === 'ChangeVoters')
-      return this.take(runnable.newVoters?.step(this.config, self, this.state, event), (before, result) =>
-        tracer?.newVoters?.(group, before, event, result),
+      return this.take(
+        runnable.newVoters?.step(this.config, self, this.state, event),
+        (before, result) => tracer?.newVoters?.(group, before, event, result),
       );
     if (event.type === 'AddLearner' && this.isNew(event.j)) {
-      // MultiPaxos refuses a name whose ballots belong to another one. Such a name must stay unknown.
-      if (runnable.step(this.configWith(event.j), self, this.state, event).taken.length === 0) return NOTHING;
+      // MultiPaxos refuses a name whose ballots belong to another one. Such a name must stay
+      // unknown.
+      if (runnable.step(this.configWith(event.j), self, this.state, event).taken.length === 0)
+        return NOTHING;
       this.meet(event.j);
     }
     if (event.type !== 'Receive') return this.step(event);
     const m = runnable.decode(event.m);
     if (m === undefined) return NOTHING;
-    if (from !== undefined && (runnable.impliedSender?.(this.config, m) ?? from) !== from) return NOTHING;
+    if (from !== undefined && (runnable.impliedSender?.(this.config, m) ?? from) !== from)
+      return NOTHING;
     for (const name of runnable.mentioned?.(m) ?? []) this.meet(name);
     return this.step({ type: 'Receive', m });
   }
@@ -132,31 +147,44 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
   /** Handles a time-related event. It does nothing if the protocol has no leases. */
   timed(event: TimedEvent): Handled {
     const { runnable, self, group, tracer } = this.p;
-    return this.take(runnable.timed?.(this.config, self, this.state, event), (before, result) => tracer?.timed?.(group, before, result));
+    return this.take(runnable.timed?.(this.config, self, this.state, event), (before, result) =>
+      tracer?.timed?.(group, before, result),
+    );
   }
 
   /** See `Runnable.checkQuorum`. It does nothing if the protocol lacks that method. */
   checkQuorum(heard: readonly string[]): Handled {
     const { runnable, self, group, tracer } = this.p;
-    return this.take(runnable.checkQuorum?.(this.config, self, this.state, heard), (before, result) =>
-      tracer?.timed?.(group, before, result),
+    return this.take(
+      runnable.checkQuorum?.(this.config, self, this.state, heard),
+      (before, result) => tracer?.timed?.(group, before, result),
     );
   }
 
   /** See `Runnable.whyRefused`. */
   whyRefused(event: ReplicaEvent<never> | NewVoters): string | undefined {
     const { runnable, self } = this.p;
-    if (event.type === 'ChangeVoters') return runnable.newVoters?.whyRefused(this.state, event, this.config, self);
-    const config = event.type === 'AddLearner' && this.isNew(event.j) ? this.configWith(event.j) : this.config;
+    if (event.type === 'ChangeVoters')
+      return runnable.newVoters?.whyRefused(this.state, event, this.config, self);
+    const config =
+      event.type === 'AddLearner' && this.isNew(event.j) ? this.configWith(event.j) : this.config;
     return runnable.whyRefused?.(self, this.state, event, config);
   }
 
-  /** The sets of voters through which a change leads to the voters `to`. There are none if the protocol refuses the change. */
-  stages(change: ReplicaEvent<never> | NewVoters, to: readonly string[]): readonly (readonly string[])[] {
+  /**
+   * The sets of voters through which a change leads to the voters `to`. There are none if the
+   * protocol refuses the change.
+   */
+  stages(
+    change: ReplicaEvent<never> | NewVoters,
+    to: readonly string[],
+  ): readonly (readonly string[])[] {
     const { runnable, self } = this.p;
     const { config, state } = this;
     const trial =
-      change.type === 'ChangeVoters' ? runnable.newVoters?.step(config, self, state, change) : runnable.step(config, self, state, change);
+      change.type === 'ChangeVoters'
+        ? runnable.newVoters?.step(config, self, state, change)
+        : runnable.step(config, self, state, change);
     if (trial === undefined || trial.taken.length === 0) return [];
     return runnable.newVoters?.stages?.(this.view().voters, to) ?? [to];
   }
@@ -167,23 +195,33 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
   }
 
   /**
-   * From now on the replica exchanges messages with this server, if it accepts servers that were not listed. This is no step of the
-   * specification, which knows all servers from the start and may lose their messages.
+   * From now on the replica exchanges messages with this server, if it accepts servers that were
+   * not listed. This is no step of the specification, which knows all servers from the start and
+   * may lose their messages.
    */
   meet(server: string): void {
     if (!this.isNew(server)) return;
     this.config = this.configWith(server);
     this.servers = [...this.servers, server].toSorted();
-    // The view is refreshed because MultiPaxos derives the leader from the ballot and the known names.
-    this.viewed = { state: this.state, view: this.p.runnable.view(this.config, this.p.self, this.state) };
+    // The view is refreshed because MultiPaxos derives the leader from the ballot and the known
+    // names.
+    this.viewed = {
+      state: this.state,
+      view: this.p.runnable.view(this.config, this.p.self, this.state),
+    };
     this.p.tracer?.unlisted?.(this.p.group, server);
     this.p.tracer?.knows?.(this.p.group, this.servers);
   }
 
-  /** The servers to poll before an election. Returns `undefined` if the protocol needs no poll, or the replica may not run. */
+  /**
+   * The servers to poll before an election. Returns `undefined` if the protocol needs no poll, or
+   * the replica may not run.
+   */
   toPoll(): readonly string[] | undefined {
     const { runnable, self } = this.p;
-    return runnable.poll?.mayRun(this.config, self, this.state) === true ? this.servers.filter((name) => name !== self) : undefined;
+    return runnable.poll?.mayRun(this.config, self, this.state) === true
+      ? this.servers.filter((name) => name !== self)
+      : undefined;
   }
 
   /** See `Runnable.poll`. */
@@ -214,7 +252,9 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
 
   /** See `Recoverable` for this method and the next two. */
   terms(m: unknown): Terms {
-    return this.p.runnable.recovery?.terms(m) ?? { term: undefined, election: undefined, isGrant: false };
+    return (
+      this.p.runnable.recovery?.terms(m) ?? { term: undefined, election: undefined, isGrant: false }
+    );
   }
 
   rank(): Rank {
@@ -247,22 +287,28 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
   /** Returns the changes to write. They must be written before the next call. */
   changes(): readonly Change[] {
     const { state, writtenState: written, pieces } = this;
-    const isWritten = state === written || (written !== undefined && this.p.runnable.maySkip?.(written, state) === true);
+    const isWritten =
+      state === written ||
+      (written !== undefined && this.p.runnable.maySkip?.(written, state) === true);
     this.writingState = isWritten ? written : state;
-    const changes = isWritten ? [] : difference(this.p.group, this.onDisk, this.stored(state), pieces);
+    const changes = isWritten
+      ? []
+      : difference(this.p.group, this.onDisk, this.stored(state), pieces);
     return [...changes, ...pieces.changes()];
   }
 
   /** The changes are on the disk. */
   written(): void {
     const { writingState } = this;
-    if (writingState !== undefined && writingState !== this.writtenState) this.onDisk = this.stored(writingState);
+    if (writingState !== undefined && writingState !== this.writtenState)
+      this.onDisk = this.stored(writingState);
     this.writtenState = writingState;
   }
 
   view(): View {
     const { state } = this;
-    if (this.viewed.state !== state) this.viewed = { state, view: this.p.runnable.view(this.config, this.p.self, state) };
+    if (this.viewed.state !== state)
+      this.viewed = { state, view: this.p.runnable.view(this.config, this.p.self, state) };
     return this.viewed.view;
   }
 
@@ -275,7 +321,9 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
   }
 
   private isNew(server: string): boolean {
-    return this.p.acceptsUnlisted && !this.servers.includes(server) && whyNoName(server) === undefined;
+    return (
+      this.p.acceptsUnlisted && !this.servers.includes(server) && whyNoName(server) === undefined
+    );
   }
 
   private configWith(server: string): C {
@@ -289,10 +337,15 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
 
   private step(event: ReplicaEvent<M>): Handled {
     const { runnable, self, group, tracer } = this.p;
-    return this.take(runnable.step(this.config, self, this.state, event), (before, result) => tracer?.event(group, before, event, result));
+    return this.take(runnable.step(this.config, self, this.state, event), (before, result) =>
+      tracer?.event(group, before, event, result),
+    );
   }
 
-  private take(result: Taken<S, M, I> | undefined, trace: (before: S, result: Taken<S, M, I>) => void): Handled {
+  private take(
+    result: Taken<S, M, I> | undefined,
+    trace: (before: S, result: Taken<S, M, I>) => void,
+  ): Handled {
     if (result === undefined) return NOTHING;
     const before = this.state;
     trace(before, result);
@@ -315,14 +368,24 @@ class ProtocolReplica<C, S, M, I extends Tagged, D> implements Replica {
     if (to === undefined) return undefined;
     const replaceable = runnable.isQuestion?.(m) === true ? 'question' : runnable.replaceable(m);
     const isEarly = runnable.leavesEarly?.(m, this.writtenState, this.state) === true;
-    return { to, m, replaceable, isEarly, missed: runnable.missed?.(m, this.state), invitesElection: runnable.invitesElection?.(m) };
+    return {
+      to,
+      m,
+      replaceable,
+      isEarly,
+      missed: runnable.missed?.(m, this.state),
+      invitesElection: runnable.invitesElection?.(m),
+    };
   }
 }
 
 /**
  * Starts a replica from its records, or as a new replica if there are none.
- * @throws Error if the records are invalid, because a replica that has lost its vote or its log must not take part
+ * @throws Error if the records are invalid, because a replica that has lost its vote or its log
+ *   must not take part
  */
-export function openReplica<C, S, M, I extends Tagged, D>(parts: ReplicaParts<C, S, M, I, D>): Replica {
+export function openReplica<C, S, M, I extends Tagged, D>(
+  parts: ReplicaParts<C, S, M, I, D>,
+): Replica {
   return new ProtocolReplica(parts);
 }

@@ -1,6 +1,7 @@
 /**
- * Models of storage under crashes: a virtual disk on which a crash keeps any part of the unsynced data, two file layouts on that
- * disk, and the core of Raft on such disks. The specifications are in spec/storage.
+ * Models of storage under crashes: a virtual disk on which a crash keeps any part of the unsynced
+ * data, two file layouts on that disk, and the core of Raft on such disks. The specifications are
+ * in spec/storage.
  */
 export {
   type Blocks,

@@ -18,17 +18,27 @@ import {
 import { afterStep, duplicate, emptyNetwork, inFlight, lose } from './network.ts';
 
 /**
- * Turns a protocol into a model of a system, with named processes, a network, and restarts. Each action of the system is one step of
- * one process or of the network.
+ * Turns a protocol into a model of a system, with named processes, a network, and restarts. Each
+ * action of the system is one step of one process or of the network.
  */
 
 /** Replaces one process and the network. Returns the same system if neither has changed. */
-function update<S, M>(system: System<S, M>, name: string, state: S, network: Network<M>): System<S, M> {
+function update<S, M>(
+  system: System<S, M>,
+  name: string,
+  state: S,
+  network: Network<M>,
+): System<S, M> {
   const processes = except(system.processes, name, state);
-  return processes === system.processes && network === system.network ? system : { processes, network };
+  return processes === system.processes && network === system.network
+    ? system
+    : { processes, network };
 }
 
-/** Returns the state of a process after it restarts from its durable state. This is the same object if nothing was lost. */
+/**
+ * Returns the state of a process after it restarts from its durable state. This is the same object
+ * if nothing was lost.
+ */
 export function restarted<C, S extends object, I extends Tagged, M, D>(
   protocol: Protocol<C, S, I, M, D>,
   config: C,
@@ -39,8 +49,8 @@ export function restarted<C, S extends object, I extends Tagged, M, D>(
 }
 
 /**
- * Crashes and restarts a process, which loses everything but its durable state. One step is enough for both, because other processes
- * cannot tell a crashed process from a slow one.
+ * Crashes and restarts a process, which loses everything but its durable state. One step is enough
+ * for both, because other processes cannot tell a crashed process from a slow one.
  */
 export function restart<C, S extends object, I extends Tagged, M, D>(
   protocol: Protocol<C, S, I, M, D>,
@@ -62,7 +72,9 @@ export function perform<C, S extends object, I extends Tagged, M, D, A extends T
   const { protocol, network: kind } = assembly;
   const stepProcess = (name: string, input: I, received?: M): System<S, M> | undefined => {
     const step = protocol.step(config, name, at(system.processes, name), input);
-    return step && update(system, name, step.state, afterStep(kind, system.network, step, received));
+    return (
+      step && update(system, name, step.state, afterStep(kind, system.network, step, received))
+    );
   };
   switch (move.kind) {
     case 'act':
@@ -83,11 +95,15 @@ export function perform<C, S extends object, I extends Tagged, M, D, A extends T
       return restart(protocol, config, system, move.at);
     case 'lose': {
       const message = system.network.find(move.message);
-      return message === undefined ? undefined : { ...system, network: lose(system.network, message) };
+      return message === undefined
+        ? undefined
+        : { ...system, network: lose(system.network, message) };
     }
     case 'duplicate': {
       const message = system.network.find(move.message);
-      return message === undefined ? undefined : { ...system, network: duplicate(system.network, message) };
+      return message === undefined
+        ? undefined
+        : { ...system, network: duplicate(system.network, message) };
     }
     default:
       return unreachable(move);
@@ -95,11 +111,20 @@ export function perform<C, S extends object, I extends Tagged, M, D, A extends T
 }
 
 /** Returns the initial state of a system. */
-export function initial<C, S, I extends Tagged, M, D, A extends Tagged>(assembly: Assembly<C, S, I, M, D, A>, config: C): System<S, M> {
-  return { processes: mapOf(assembly.processes(config), (name) => assembly.protocol.init(config, name)), network: emptyNetwork() };
+export function initial<C, S, I extends Tagged, M, D, A extends Tagged>(
+  assembly: Assembly<C, S, I, M, D, A>,
+  config: C,
+): System<S, M> {
+  return {
+    processes: mapOf(assembly.processes(config), (name) => assembly.protocol.init(config, name)),
+    network: emptyNetwork(),
+  };
 }
 
-/** Memoizes `f` for arguments that are objects. This pays off because a message stays in flight for many steps. */
+/**
+ * Memoizes `f` for arguments that are objects. This pays off because a message stays in flight for
+ * many steps.
+ */
 function perObject<X, Y>(f: (x: X) => Y): (x: X) => Y {
   const known = new WeakMap<object, Y>();
   return (x) => {
@@ -117,7 +142,9 @@ export function systemModel<C, S extends object, I extends Tagged, M, D, A exten
 ): Model<System<S, M>, A> {
   const constant = assembly.actions(config);
   const arrivals = perObject((message: M) =>
-    (assembly.deliveries?.(config, message) ?? none<A>()).map((action) => [JSON.stringify(action), action] as const),
+    (assembly.deliveries?.(config, message) ?? none<A>()).map(
+      (action) => [JSON.stringify(action), action] as const,
+    ),
   );
   return {
     init: () => [initial(assembly, config)],
@@ -127,7 +154,10 @@ export function systemModel<C, S extends object, I extends Tagged, M, D, A exten
   };
 }
 
-/** Adds history variables to a model. A step that changes neither the system nor the history returns the same state object. */
+/**
+ * Adds history variables to a model. A step that changes neither the system nor the history returns
+ * the same state object.
+ */
 export function observed<S, M, A extends Tagged, H>(
   model: Model<System<S, M>, A>,
   observer: Observer<System<S, M>, A, H>,
@@ -141,7 +171,9 @@ export function observed<S, M, A extends Tagged, H>(
       const history = observer.next(state.history, state, action, after);
       if (history === undefined) return undefined;
       // The fields are listed because a spread would cost as much as the rest of the step.
-      return after === state && history === state.history ? state : { processes: after.processes, network: after.network, history };
+      return after === state && history === state.history
+        ? state
+        : { processes: after.processes, network: after.network, history };
     },
   };
 }

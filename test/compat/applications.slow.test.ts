@@ -1,4 +1,7 @@
-/** The programs in each release's manual and templates that start servers. Only their ports are replaced, because the fixed ports may be in use. */
+/**
+ * The programs in each release's manual and templates that start servers. Only their ports are
+ * replaced, because the fixed ports may be in use.
+ */
 import { basename, dirname, join, relative } from 'node:path';
 import { expect, it, type TestContext } from 'vitest';
 import { Folder } from '../conformance/cli/support.ts';
@@ -16,7 +19,11 @@ async function placed({ main, files }: Application, ctx: TestContext) {
   project.install();
   const { [main]: source = '', ...others } = files;
   const running = await project.place(basename(main), source, 'raft');
-  new Folder(running.cwd).write(Object.fromEntries(Object.entries(others).map(([path, text]) => [relative(dirname(main), path), text])));
+  new Folder(running.cwd).write(
+    Object.fromEntries(
+      Object.entries(others).map(([path, text]) => [relative(dirname(main), path), text]),
+    ),
+  );
   return { ...running, project };
 }
 
@@ -24,7 +31,10 @@ it.for(titled(APPLICATIONS.filter(({ prints }) => prints !== undefined)))(
   '%s still prints the documented output and exits',
   async ([, application], ctx) => {
     const { cwd } = await placed(application, ctx);
-    expect(runIn(cwd, [process.execPath, application.main])).toMatchObject({ code: 0, out: application.prints });
+    expect(runIn(cwd, [process.execPath, application.main])).toMatchObject({
+      code: 0,
+      out: application.prints,
+    });
   },
 );
 
@@ -40,7 +50,10 @@ it.for(titled(APPLICATIONS.filter(({ prints }) => prints === undefined)))(
     expect(await askLeader(others, 'list')).toEqual(["[ 'milk' ]"]);
     if (application.main !== 'raw-todo.ts') return;
     await project.killAll();
-    const { code, out, err } = await project.run(['validate', ...NAMES.map((name) => join(cwd, `${name}.ndjson`))]);
+    const { code, out, err } = await project.run([
+      'validate',
+      ...NAMES.map((name) => join(cwd, `${name}.ndjson`)),
+    ]);
     expect(code, out + err).toBe(0);
   },
 );

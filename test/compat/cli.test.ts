@@ -10,16 +10,26 @@ import { RELEASES } from './releases.ts';
 /** The releases share cases, and each is run once. */
 const answered = new Map<object, Answer>();
 
-/** Any valid temporal counterexample will do, so its middle states may change. tlc-counterexamples.test.ts checks their validity. */
+/**
+ * Any valid temporal counterexample will do, so its middle states may change.
+ * tlc-counterexamples.test.ts checks their validity.
+ */
 function promised(lines: Answer['lines']): Answer['lines'] {
   if (!lines?.some((line) => /^Error: Temporal|STARTMSG 2116:/.test(line))) return lines;
   const end = lines.findIndex((line) => /: Stuttering$|STARTMSG 2218:/.test(line));
-  const [, second = end] = lines.flatMap((line, i) => (/^State \d+: <|STARTMSG 2217:/.test(line) ? [i] : []));
-  return lines.filter((_, i) => i < second || i >= end).map((line) => line.replace(/^State \d+: Stuttering/, 'Stuttering'));
+  const [, second = end] = lines.flatMap((line, i) =>
+    /^State \d+: <|STARTMSG 2217:/.test(line) ? [i] : [],
+  );
+  return lines
+    .filter((_, i) => i < second || i >= end)
+    .map((line) => line.replace(/^State \d+: Stuttering/, 'Stuttering'));
 }
 
 describe.each(RELEASES)('%s', (release) => {
-  const { commands, answers }: { readonly commands: CommandLine; readonly answers: readonly Answer[] } = JSON.parse(
+  const {
+    commands,
+    answers,
+  }: { readonly commands: CommandLine; readonly answers: readonly Answer[] } = JSON.parse(
     gunzipSync(readFileSync(new URL(`./cli/${release}.gz`, import.meta.url))).toString(),
   );
 
@@ -46,16 +56,25 @@ it('comparing two versions of the CLI reports a removed command or option as a b
   const old: CommandLine = {
     run: {
       arguments: [{ takes: 'maybe', several: true }],
-      options: { '--to': { takes: 'value', default: 1 }, '--as': { takes: 'value', choices: ['a', 'b'] }, '--all': { takes: 'nothing' } },
+      options: {
+        '--to': { takes: 'value', default: 1 },
+        '--as': { takes: 'value', choices: ['a', 'b'] },
+        '--all': { takes: 'nothing' },
+      },
     },
   };
   const broken: CommandLine = {
     run: {
       arguments: [{ takes: 'value' }, { takes: 'value' }],
-      options: { '--to': { takes: 'value', default: 2 }, '--as': { takes: 'maybe', choices: ['a', 'c'] } },
+      options: {
+        '--to': { takes: 'value', default: 2 },
+        '--as': { takes: 'maybe', choices: ['a', 'c'] },
+      },
     },
   };
-  expect(brokenIn(old, { ...old, more: { arguments: [{ takes: 'value' }], options: {} } })).toEqual([]);
+  expect(brokenIn(old, { ...old, more: { arguments: [{ takes: 'value' }], options: {} } })).toEqual(
+    [],
+  );
   expect(brokenIn(old, {})).toEqual(['run is gone']);
   expect(brokenIn(old, broken)).toEqual([
     'run, argument 1, took maybe, and takes value',

@@ -1,6 +1,6 @@
 /**
- * The Redis commands of 13ecaca0 on named keys, in an order that works, each with the reply that it gave (`|` ends a line of the reply). Keys begin
- * with `@`.
+ * The Redis commands of 13ecaca0 on named keys, in an order that works, each with the reply that it
+ * gave (`|` ends a line of the reply). Keys begin with `@`.
  */
 export const COMMANDS: readonly (readonly [command: string, reply: string])[] = [
   ['SET @s 1', '+OK'],
@@ -146,12 +146,18 @@ export const COMMANDS: readonly (readonly [command: string, reply: string])[] = 
   ['XREVRANGE @x + - COUNT 1', '*1|*2|$3|3-1|*2|$1|f|$1|3'],
   ['XREAD COUNT 1 STREAMS @x 2-1', '*1|*2|$2|@x|*1|*2|$3|3-1|*2|$1|f|$1|3'],
   ['XGROUP CREATE @x g 0', '+OK'],
-  ['XREADGROUP GROUP g c1 STREAMS @x >', '*1|*2|$2|@x|*2|*2|$3|2-1|*2|$1|f|$1|2|*2|$3|3-1|*2|$1|f|$1|3'],
+  [
+    'XREADGROUP GROUP g c1 STREAMS @x >',
+    '*1|*2|$2|@x|*2|*2|$3|2-1|*2|$1|f|$1|2|*2|$3|3-1|*2|$1|f|$1|3',
+  ],
   ['XACK @x g 2-1', ':1'],
   ['XCLAIM @x g c2 0 3-1 JUSTID', '*1|$3|3-1'],
   ['XAUTOCLAIM @x g c3 0 0 JUSTID', '*3|$3|0-0|*1|$3|3-1|*0'],
   ['XPENDING @x g', '*4|:1|$3|3-1|$3|3-1|*1|*2|$2|c3|$1|1'],
-  ['XINFO GROUPS @x', '*1|*12|$4|name|$1|g|$9|consumers|:3|$7|pending|:1|$17|last-delivered-id|$3|3-1|$12|entries-read|$-1|$3|lag|$-1'],
+  [
+    'XINFO GROUPS @x',
+    '*1|*12|$4|name|$1|g|$9|consumers|:3|$7|pending|:1|$17|last-delivered-id|$3|3-1|$12|entries-read|$-1|$3|lag|$-1',
+  ],
   ["EVAL return(redis.call('INCR',KEYS[1])) 1 @script", ':1'],
   ["EVAL_RO return(redis.call('GET',KEYS[1])) 1 @script", '$1|1'],
   ['SCRIPT LOAD return(7)', '$40|bc70ae583496ef68242126e5f723b4224435af02'],

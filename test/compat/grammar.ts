@@ -1,4 +1,7 @@
-/** The two WebAssembly files that a program passes to `loadGrammarFrom`. Each is empty if its package is not installed. */
+/**
+ * The two WebAssembly files that a program passes to `loadGrammarFrom`. Each is empty if its
+ * package is not installed.
+ */
 import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 
@@ -12,7 +15,10 @@ async function bytesOf(file: string): Promise<Uint8Array> {
   }
 }
 
-export async function grammarFiles(): Promise<{ readonly runtime: Uint8Array; readonly grammar: Uint8Array }> {
+export async function grammarFiles(): Promise<{
+  readonly runtime: Uint8Array;
+  readonly grammar: Uint8Array;
+}> {
   const [runtime, grammar] = await Promise.all([
     bytesOf('web-tree-sitter/web-tree-sitter.wasm'),
     bytesOf('@tlaplus/tree-sitter-tlaplus/tree-sitter-tlaplus.wasm'),

@@ -1,4 +1,7 @@
-/** The projects that `lockstep init --raft` wrote in each release, with that release's copies of the adapter libraries. */
+/**
+ * The projects that `lockstep init --raft` wrote in each release, with that release's copies of the
+ * adapter libraries.
+ */
 import { it } from 'vitest';
 import { realToolchain } from '../conformance/engines/real.ts';
 import { FIGURE_8, withBugOfReadme } from '../conformance/workflows/init/figure-8.ts';
@@ -8,7 +11,10 @@ import { examplesOf, SCHEDULES, titled } from './examples/released.ts';
 
 const projects = examplesOf('kit');
 
-/** Runs the README's commands with fewer schedules. Then it plants the README's bug, because an old adapter must still show a violation. */
+/**
+ * Runs the README's commands with fewer schedules. Then it plants the README's bug, because an old
+ * adapter must still show a violation.
+ */
 function shortened({ files, steps }: Example): readonly Step[] {
   const read = (path: string): string => files[path] ?? '';
   const bindingWith = (options: object): Example['files'] => ({
@@ -16,7 +22,11 @@ function shortened({ files, steps }: Example): readonly Step[] {
   });
   const broken = { ...withBugOfReadme(read), ...bindingWith({ runs: 1, schedules: [FIGURE_8] }) };
   return [
-    ...steps.map((step) => ({ ...step, files: bindingWith({ runs: SCHEDULES }), prints: 'no violation' })),
+    ...steps.map((step) => ({
+      ...step,
+      files: bindingWith({ runs: SCHEDULES }),
+      prints: 'no violation',
+    })),
     { files: broken, line: 'lockstep conform', exit: 12, prints: 'LeaderCompleteness is violated' },
   ];
 }
@@ -26,7 +36,13 @@ it.for(titled(projects.filter(({ language }) => language === undefined)))(
   ([, example]) => follow(example),
 );
 
-it.for(titled(projects.flatMap(({ language, ...project }) => (language === undefined ? [] : [{ ...project, language }]))))(
+it.for(
+  titled(
+    projects.flatMap(({ language, ...project }) =>
+      language === undefined ? [] : [{ ...project, language }],
+    ),
+  ),
+)(
   'the project of %s still passes, and fails with the bug that its README suggests',
   ([, example], ctx) => {
     realToolchain(ctx, example.language);

@@ -26,12 +26,15 @@ export interface State {
   readonly holder: string | undefined;
   readonly waiting: readonly string[];
 }
-export type Action = { readonly type: 'Acquire'; readonly c: string } | { readonly type: 'Release'; readonly c: string };
+export type Action =
+  | { readonly type: 'Acquire'; readonly c: string }
+  | { readonly type: 'Release'; readonly c: string };
 
 /** @param forgets plants a bug: a holder that requests the lock again waits for itself */
 export function lockBinding(forgets: boolean): Binding<State, Action, 'holder' | 'waiting'> {
   const next = ({ holder, waiting }: State, { type, c }: Action): State | undefined => {
-    if (type === 'Release') return holder === c ? { holder: waiting[0], waiting: waiting.slice(1) } : undefined;
+    if (type === 'Release')
+      return holder === c ? { holder: waiting[0], waiting: waiting.slice(1) } : undefined;
     if (waiting.includes(c) || (holder === c && !forgets)) return undefined;
     return holder === undefined ? { holder: c, waiting } : { holder, waiting: [...waiting, c] };
   };
@@ -41,7 +44,11 @@ export function lockBinding(forgets: boolean): Binding<State, Action, 'holder' |
     models: [{ name: 'default', config: 'FairLock.cfg', size: 'default' }],
     code: (constant) => ({
       init: () => [{ holder: undefined, waiting: [] }],
-      actions: () => asNames(constant('Client')).flatMap((c) => [{ type: 'Acquire', c } as const, { type: 'Release', c } as const]),
+      actions: () =>
+        asNames(constant('Client')).flatMap((c) => [
+          { type: 'Acquire', c } as const,
+          { type: 'Release', c } as const,
+        ]),
       next,
     }),
     refinement: (t) => ({

@@ -3,4 +3,7 @@ import { it } from 'vitest';
 import { follow } from './examples/follow.ts';
 import { examplesOf, titled } from './examples/released.ts';
 
-it.for(titled(examplesOf('command')))('lockstep %s still gives the documented exit code', ([, example]) => follow(example));
+it.for(titled(examplesOf('command')))(
+  'lockstep %s still gives the documented exit code',
+  ([, example]) => follow(example),
+);

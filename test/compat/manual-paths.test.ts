@@ -1,4 +1,7 @@
-/** manual-paths.txt lists the files that commands in the manuals of the releases name. Those commands must still find them. */
+/**
+ * manual-paths.txt lists the files that commands in the manuals of the releases name. Those
+ * commands must still find them.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -1,6 +1,7 @@
 /**
- * The data that the library of d55e0be5 wrote. Its clusters were upgraded from version 1 to version 2 of the state machine, with a snapshot of each.
- * Then d was added, c was removed, b changed its address, and all members were killed after further commands.
+ * The data that the library of d55e0be5 wrote. Its clusters were upgraded from version 1 to version
+ * 2 of the state machine, with a snapshot of each. Then d was added, c was removed, b changed its
+ * address, and all members were killed after further commands.
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -40,19 +41,39 @@ const CLUSTER_IDS = {
 
 async function restored(source: string, machine: typeof second = second): Promise<unknown> {
   const data = mkdtempSync(join(scratch, 'restored'));
-  const member = await restore(source, { ...machine, ...QUIET, name: 'z', members: await addresses('z'), cluster: 'restored', data });
+  const member = await restore(source, {
+    ...machine,
+    ...QUIET,
+    name: 'z',
+    members: await addresses('z'),
+    cluster: 'restored',
+    data,
+  });
   return member.read((state) => [summary(state), member.version]).finally(() => member.stop());
 }
 
 describe.each(PROTOCOLS)('%s', (protocol) => {
   it('a cluster starts with its state, voters, version and id, at new addresses', async () => {
     const data = unpacked(`replicate-${protocol}`);
-    const options = { ...second, ...QUIET, members: await addresses('abcd'), protocol, cluster: 'samples', bootstrap: false };
-    const all = await Promise.all(VOTERS.map((name) => replicate({ ...options, name, data: join(data, name) })));
+    const options = {
+      ...second,
+      ...QUIET,
+      members: await addresses('abcd'),
+      protocol,
+      cluster: 'samples',
+      bootstrap: false,
+    };
+    const all = await Promise.all(
+      VOTERS.map((name) => replicate({ ...options, name, data: join(data, name) })),
+    );
     try {
       for (const member of all) {
         expect(await member.read(summary)).toEqual(LAST);
-        expect([member.status.voters.toSorted(), member.version, member.clusterId]).toEqual([VOTERS, 2, CLUSTER_IDS[protocol]]);
+        expect([member.status.voters.toSorted(), member.version, member.clusterId]).toEqual([
+          VOTERS,
+          2,
+          CLUSTER_IDS[protocol],
+        ]);
       }
       expect(await all[2]?.submit({ n: 1 })).toBe(22);
     } finally {
@@ -62,23 +83,39 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
 
   it("a survivor's folder is restored, unless its digests show that apply() has changed", async () => {
     const folder = join(unpacked(`replicate-${protocol}`), 'a');
-    const changed: typeof second = { ...second, apply: (state, command) => ({ ...second.apply(state, command), result: -1 }) };
+    const changed: typeof second = {
+      ...second,
+      apply: (state, command) => ({ ...second.apply(state, command), result: -1 }),
+    };
     await expect(restored(folder, changed)).rejects.toThrow(DivergenceError);
     expect(await restored(folder)).toEqual([LAST, 2]);
   });
 
   it('raw nodes start from records with a snapshot and a change of members, and accept a new value', () => {
-    const all = rawCluster(protocol, JSON.parse(readFileSync(join(unpacked('raw'), `${protocol}.json`), 'utf8')));
+    const all = rawCluster(
+      protocol,
+      JSON.parse(readFileSync(join(unpacked('raw'), `${protocol}.json`), 'utf8')),
+    );
     runFor(all, 10_000);
     all.find(({ node }) => node.status().role === 'leader')?.node.propose('three');
     runFor(all, 3000);
-    const found = all.map(({ name, values, node }) => [name, values, node.status().voters.toSorted()]);
+    const found = all.map(({ name, values, node }) => [
+      name,
+      values,
+      node.status().voters.toSorted(),
+    ]);
     expect(found).toEqual(VOTERS.map((name) => [name, ['one é', 'two', 'three'], VOTERS]));
   });
 
   it('trace logs with a removal still pass validation', async () => {
     const logs = ['a', 'b', 'c'].map((name) => `${protocol}-${name}.ndjson`);
-    const { code, out } = await new Folder(unpacked('trace')).run(['validate', ...logs, '--json', '--workers', '1']);
+    const { code, out } = await new Folder(unpacked('trace')).run([
+      'validate',
+      ...logs,
+      '--json',
+      '--workers',
+      '1',
+    ]);
     const events = { raft: 189, 'pull-raft': 314, 'multi-paxos': 365 }[protocol];
     expect([code, JSON.parse(out)]).toMatchObject([0, { verdict: 'explained', protocol, events }]);
   });
@@ -88,15 +125,28 @@ it.each([
   [1, FIRST],
   [2, LAST],
 ])('an exported snapshot of version %i is restored', async (version, expected) => {
-  expect(await restored(join(unpacked('exported'), `version-${version}.snapshot`))).toEqual([expected, 2]);
+  expect(await restored(join(unpacked('exported'), `version-${version}.snapshot`))).toEqual([
+    expected,
+    2,
+  ]);
 });
 
 describe('a sole member', () => {
   async function optionsFor(name: string) {
-    return { ...secondAlone, ...QUIET, name: 'z', members: await addresses('z'), cluster: 'single', data: join(unpacked('single'), name) };
+    return {
+      ...secondAlone,
+      ...QUIET,
+      name: 'z',
+      members: await addresses('z'),
+      cluster: 'single',
+      data: join(unpacked('single'), name),
+    };
   }
 
-  async function stateAfterStart(options: Awaited<ReturnType<typeof optionsFor>>, bootstrap?: false): Promise<Summary> {
+  async function stateAfterStart(
+    options: Awaited<ReturnType<typeof optionsFor>>,
+    bootstrap?: false,
+  ): Promise<Summary> {
     const member = await replicate({ ...options, ...(bootstrap === false && { bootstrap }) });
     return member.read(summary).finally(() => member.stop());
   }

@@ -1,12 +1,19 @@
 /**
- * The data of 8a0980c2 and later releases is read whole. Their servers were killed after a snapshot and further commands.
- * stored-library.slow.test.ts reads the library's data of d55e0be5.
+ * The data of 8a0980c2 and later releases is read whole. Their servers were killed after a snapshot
+ * and further commands. stored-library.slow.test.ts reads the library's data of d55e0be5.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
-import { DivergenceError, PROTOCOLS, RejectedError, replicate, restore, SortedMap } from 'lockstep-consensus';
+import {
+  DivergenceError,
+  PROTOCOLS,
+  RejectedError,
+  replicate,
+  restore,
+  SortedMap,
+} from 'lockstep-consensus';
 import type { RunningNode } from 'lockstep-consensus/node';
 import { afterAll, describe, expect, it } from 'vitest';
 import { Folder } from '../conformance/cli/support.ts';
@@ -21,7 +28,10 @@ const unpacked = (release: string, name: string): string => unpackedIn(scratch, 
 const initial = { count: 0, hash: 7, notes: {} };
 
 /** The hash depends on every command, and on their order. */
-function apply({ count, hash, notes }: typeof initial, { n, note, padding = '' }: { n: number; note?: string; padding?: string }) {
+function apply(
+  { count, hash, notes }: typeof initial,
+  { n, note, padding = '' }: { n: number; note?: string; padding?: string },
+) {
   if (n < 0) throw new RejectedError('negative');
   const state = {
     count: count + 1,
@@ -31,25 +41,39 @@ function apply({ count, hash, notes }: typeof initial, { n, note, padding = '' }
   return { state, result: state.count };
 }
 
-it.each(PROTOCOLS)('a %s cluster recovers its state from data folders that release 8a0980c2 wrote', async (protocol) => {
-  const data = unpacked('8a0980c2', `replicate-${protocol}`);
-  const options = { ...QUIET, initial, apply, members: await addresses('abcd') };
-  const all = await Promise.all([...'abd'].map((name) => replicate({ ...options, name, data: join(data, name) })));
-  try {
-    const state = { count: 30, hash: 967_166, notes: { n0: 'before the snapshot: é€😀', n23: 'four voters', n29: 'last' } };
-    for (const member of all) expect([await member.read(), member.status.voters]).toEqual([state, [...'abd']]);
-    expect(await all[2]?.submit({ n: 1 })).toBe(31);
-  } finally {
-    await Promise.all(all.map((member) => member.stop()));
-  }
-});
+it.each(PROTOCOLS)(
+  'a %s cluster recovers its state from data folders that release 8a0980c2 wrote',
+  async (protocol) => {
+    const data = unpacked('8a0980c2', `replicate-${protocol}`);
+    const options = { ...QUIET, initial, apply, members: await addresses('abcd') };
+    const all = await Promise.all(
+      [...'abd'].map((name) => replicate({ ...options, name, data: join(data, name) })),
+    );
+    try {
+      const state = {
+        count: 30,
+        hash: 967_166,
+        notes: { n0: 'before the snapshot: é€😀', n23: 'four voters', n29: 'last' },
+      };
+      for (const member of all)
+        expect([await member.read(), member.status.voters]).toEqual([state, [...'abd']]);
+      expect(await all[2]?.submit({ n: 1 })).toBe(31);
+    } finally {
+      await Promise.all(all.map((member) => member.stop()));
+    }
+  },
+);
 
 describe("the library's data from release bb10dfab, which migrated the notes to a SortedMap", () => {
   const mapped = { ...initial, notes: new SortedMap<{ text: unknown }>() };
   const second = {
     ...QUIET,
     version: 2,
-    previous: { initial, apply: (state: typeof initial, command: { n: number }) => apply(state, { ...command, padding: '' }) },
+    previous: {
+      initial,
+      apply: (state: typeof initial, command: { n: number }) =>
+        apply(state, { ...command, padding: '' }),
+    },
     migrate: (state: typeof initial) => ({
       ...state,
       notes: new SortedMap(Object.entries(state.notes).map(([key, text]) => [key, { text }])),
@@ -57,42 +81,70 @@ describe("the library's data from release bb10dfab, which migrated the notes to 
     initial: mapped,
     apply(before: typeof mapped, { n, note }: { n: number; note?: string }) {
       const { state, result } = apply(before, { n });
-      return { state: { ...state, notes: note ? before.notes.with(`n${n}`, { text: note }) : before.notes }, result };
+      return {
+        state: {
+          ...state,
+          notes: note ? before.notes.with(`n${n}`, { text: note }) : before.notes,
+        },
+        result,
+      };
     },
   };
-  const summary = ({ count, hash, notes }: typeof mapped) => [count, hash, notes.size, notes.get('n29')?.text];
+  const summary = ({ count, hash, notes }: typeof mapped) => [
+    count,
+    hash,
+    notes.size,
+    notes.get('n29')?.text,
+  ];
   const LAST = [317, 653_851, 303, 'last'];
 
   async function restored(source: string, machine = second): Promise<unknown> {
     const data = mkdtempSync(join(scratch, 'restored'));
-    const member = await restore(source, { ...machine, name: 'z', members: await addresses('z'), cluster: 'restored', data });
+    const member = await restore(source, {
+      ...machine,
+      name: 'z',
+      members: await addresses('z'),
+      cluster: 'restored',
+      data,
+    });
     return member.read(summary).finally(() => member.stop());
   }
 
   it.each(PROTOCOLS)('a %s cluster starts from snapshots of both versions', async (protocol) => {
     const data = unpacked('bb10dfab', `replicate-${protocol}`);
     const options = { ...second, members: await addresses('abcd'), cluster: 'samples' };
-    const all = await Promise.all([...'abd'].map((name) => replicate({ ...options, name, data: join(data, name) })));
+    const all = await Promise.all(
+      [...'abd'].map((name) => replicate({ ...options, name, data: join(data, name) })),
+    );
     try {
-      for (const member of all) expect([await member.read(summary), member.version]).toEqual([LAST, 2]);
+      for (const member of all)
+        expect([await member.read(summary), member.version]).toEqual([LAST, 2]);
       expect(await all[2]?.submit({ n: 1 })).toBe(318);
     } finally {
       await Promise.all(all.map((member) => member.stop()));
     }
   });
 
-  it.each(PROTOCOLS)('a %s folder is restored, unless its digests show that apply() has changed', async (protocol) => {
-    const folder = join(unpacked('bb10dfab', `replicate-${protocol}`), 'a');
-    const changed: typeof second = { ...second, apply: (state, command) => ({ ...second.apply(state, command), result: -1 }) };
-    await expect(restored(folder, changed)).rejects.toThrow(DivergenceError);
-    expect(await restored(folder)).toEqual(LAST);
-  });
+  it.each(PROTOCOLS)(
+    'a %s folder is restored, unless its digests show that apply() has changed',
+    async (protocol) => {
+      const folder = join(unpacked('bb10dfab', `replicate-${protocol}`), 'a');
+      const changed: typeof second = {
+        ...second,
+        apply: (state, command) => ({ ...second.apply(state, command), result: -1 }),
+      };
+      await expect(restored(folder, changed)).rejects.toThrow(DivergenceError);
+      expect(await restored(folder)).toEqual(LAST);
+    },
+  );
 
   it.each([
     [1, [10, 87_776, 1, undefined]],
     [2, LAST],
   ])('an exported snapshot of version %i is restored', async (version, expected) => {
-    expect(await restored(join(unpacked('bb10dfab', 'exported'), `version-${version}.snapshot`))).toEqual(expected);
+    expect(
+      await restored(join(unpacked('bb10dfab', 'exported'), `version-${version}.snapshot`)),
+    ).toEqual(expected);
   });
 });
 
@@ -122,7 +174,9 @@ async function expectReplies(node: RunningNode | undefined, replies: object): Pr
 }
 
 /** The cluster ids that were noted when the samples were written. */
-const STORE_IDS: Readonly<Record<string, string>> = { d55e0be5: '00000000000002-baed32c332b35b213b464c34' };
+const STORE_IDS: Readonly<Record<string, string>> = {
+  d55e0be5: '00000000000002-baed32c332b35b213b464c34',
+};
 
 describe.each(['8a0980c2', 'bb10dfab', 'd55e0be5'])('release %s', (release) => {
   it('store servers can read Redis keys of every data type from data folders that the release wrote', () =>
@@ -139,7 +193,9 @@ describe.each(['8a0980c2', 'bb10dfab', 'd55e0be5'])('release %s', (release) => {
   ])('a backup that the release wrote can still be restored (contents: %s)', (name, replies) =>
     withServers(join(scratch, release, name), ['n1'], async ([node]) => {
       const restore = ['restore', `${name}.ndjson.gz`, `http://127.0.0.1:${node?.httpPort}`];
-      expect(await new Folder(unpacked(release, 'backups')).run(restore)).toMatchObject({ code: 0 });
+      expect(await new Folder(unpacked(release, 'backups')).run(restore)).toMatchObject({
+        code: 0,
+      });
       await expectReplies(node, replies);
     }),
   );
@@ -153,11 +209,23 @@ describe.each(['8a0980c2', 'bb10dfab', 'd55e0be5'])('release %s', (release) => {
       '--resume',
       '--json',
     ]);
-    expect([code, JSON.parse(out)]).toMatchObject([0, { verdict: 'ok', generated: 27_385, distinct: 6964, depth: 61 }]);
+    expect([code, JSON.parse(out)]).toMatchObject([
+      0,
+      { verdict: 'ok', generated: 27_385, distinct: 6964, depth: 61 },
+    ]);
   });
 });
 
 it('a cache that release d55e0be5 wrote may be ignored, but does not change the answer', async () => {
-  const { code, out } = await new Folder(unpacked('d55e0be5', 'cache')).run(['check', 'Grid.tla', '--cache', 'saved', '--json']);
-  expect([code, JSON.parse(out)]).toMatchObject([0, { verdict: 'ok', generated: 27_385, distinct: 6964, depth: 61 }]);
+  const { code, out } = await new Folder(unpacked('d55e0be5', 'cache')).run([
+    'check',
+    'Grid.tla',
+    '--cache',
+    'saved',
+    '--json',
+  ]);
+  expect([code, JSON.parse(out)]).toMatchObject([
+    0,
+    { verdict: 'ok', generated: 27_385, distinct: 6964, depth: 61 },
+  ]);
 });

@@ -1,4 +1,6 @@
-/** The server folders, trace logs, backups and checkpoints of the releases must load without loss. */
+/**
+ * The server folders, trace logs, backups and checkpoints of the releases must load without loss.
+ */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
@@ -17,7 +19,8 @@ beforeAll(() => {
   // The data of later releases has a test file of its own.
   for (const release of RELEASES.slice(0, 2)) {
     const folder = new URL(`./stored/${release}/`, import.meta.url);
-    for (const name of readdirSync(folder)) unpack(readFileSync(new URL(name, folder)), join(scratch, release, basename(name, '.gz')));
+    for (const name of readdirSync(folder))
+      unpack(readFileSync(new URL(name, folder)), join(scratch, release, basename(name, '.gz')));
   }
 });
 afterAll(() => rmSync(scratch, { recursive: true, force: true }));
@@ -50,9 +53,16 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
           expect([key, await submit(node, op)]).toEqual([key, { type: 'value', value }]);
         }
       }
-      expect(await submit(nodes[1], { type: 'increment', key: 'count', by: 1 })).toEqual({ type: 'integer', value: 67 });
+      expect(await submit(nodes[1], { type: 'increment', key: 'count', by: 1 })).toEqual({
+        type: 'integer',
+        value: 67,
+      });
       const [status] = nodes.map((node) => node.server.status());
-      expect([status?.protocol, status?.members, status?.groups.map(({ from }) => from)]).toEqual([protocol, NAMES, ['', 'm']]);
+      expect([status?.protocol, status?.members, status?.groups.map(({ from }) => from)]).toEqual([
+        protocol,
+        NAMES,
+        ['', 'm'],
+      ]);
     }));
 
   it('servers recover all keys from data folders that release 13ecaca0 wrote', async () => {
@@ -71,15 +81,31 @@ it.each([
   ['13ecaca0', 'raft', 309],
   ['13ecaca0', 'pull-raft', 296],
   ['13ecaca0', 'multi-paxos', 236],
-])('trace logs written by release %s with protocol %s still pass validation', async (release, protocol, events) => {
-  const { code, out } = await new Folder(join(scratch, release, protocol)).run(['validate', 'traces', '--json', '--workers', '1']);
-  expect([code, JSON.parse(out)]).toEqual([0, expect.objectContaining({ verdict: 'explained', protocol, events })]);
-});
+])(
+  'trace logs written by release %s with protocol %s still pass validation',
+  async (release, protocol, events) => {
+    const { code, out } = await new Folder(join(scratch, release, protocol)).run([
+      'validate',
+      'traces',
+      '--json',
+      '--workers',
+      '1',
+    ]);
+    expect([code, JSON.parse(out)]).toEqual([
+      0,
+      expect.objectContaining({ verdict: 'explained', protocol, events }),
+    ]);
+  },
+);
 
 const STRINGS: Contents = {
   [btoa('greeting')]: ['string', btoa('hello'), -1],
   [btoa('bytes\xff')]: ['string', btoa('\0\xff'), -1],
-  [Buffer.from('grüße').toString('base64')]: ['string', Buffer.from('☃').toString('base64'), 4_102_444_800_000],
+  [Buffer.from('grüße').toString('base64')]: [
+    'string',
+    Buffer.from('☃').toString('base64'),
+    4_102_444_800_000,
+  ],
 };
 
 const STRUCTURES: Contents = {
@@ -104,7 +130,9 @@ it.each([
 ])('a stored backup of format version %i can still be restored', (version, contents) =>
   withServers(join(scratch, `restored-${version}`), ['n1'], async ([node]) => {
     const restore = ['restore', `${version}.ndjson`, `http://127.0.0.1:${node?.httpPort}`];
-    expect(await new Folder(join(scratch, '13ecaca0', 'backups')).run(restore)).toMatchObject({ code: 0 });
+    expect(await new Folder(join(scratch, '13ecaca0', 'backups')).run(restore)).toMatchObject({
+      code: 0,
+    });
     expect(await contentsAt(node)).toEqual(contents);
   }),
 );
@@ -112,9 +140,25 @@ it.each([
 it.each([
   ['f39d29c', 816, { distinct: 9261, generated: 26_461, depth: 61 }],
   ['13ecaca0', 19_600, { distinct: 226_981, generated: 669_781, depth: 181 }],
-])('the model checker resumes a search from a checkpoint that release %s wrote', async (release, saved, counts) => {
-  const folder = new Folder(join(scratch, release, 'checkpoint'));
-  expect(JSON.parse(folder.read('saved/checkpoint.json'))).toMatchObject({ format: 1, tally: { distinct: saved } });
-  const { code, out } = await folder.run(['check', 'Jugs.tla', '--checkpoint', 'saved', '--resume', '--json']);
-  expect([code, JSON.parse(out)]).toEqual([0, expect.objectContaining({ verdict: 'ok', ...counts })]);
-});
+])(
+  'the model checker resumes a search from a checkpoint that release %s wrote',
+  async (release, saved, counts) => {
+    const folder = new Folder(join(scratch, release, 'checkpoint'));
+    expect(JSON.parse(folder.read('saved/checkpoint.json'))).toMatchObject({
+      format: 1,
+      tally: { distinct: saved },
+    });
+    const { code, out } = await folder.run([
+      'check',
+      'Jugs.tla',
+      '--checkpoint',
+      'saved',
+      '--resume',
+      '--json',
+    ]);
+    expect([code, JSON.parse(out)]).toEqual([
+      0,
+      expect.objectContaining({ verdict: 'ok', ...counts }),
+    ]);
+  },
+);

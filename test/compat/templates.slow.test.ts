@@ -1,4 +1,7 @@
-/** The later versions of the TypeScript projects of `lockstep init`, with their own commands and tests. */
+/**
+ * The later versions of the TypeScript projects of `lockstep init`, with their own commands and
+ * tests.
+ */
 import { it } from 'vitest';
 import { follow } from './examples/follow.ts';
 import { examplesOf, isOldest, titled } from './examples/released.ts';

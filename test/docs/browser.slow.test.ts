@@ -6,8 +6,14 @@ import { expect, test } from 'vitest';
 import type * as Replica from '../../src/replica/index.ts';
 import { realChromium } from '../conformance/engines/real.ts';
 
-/** Runs in the page, so it uses nothing of this file. @returns for each protocol, what each of three replicas has applied */
-function runClusters({ createRawNode, PROTOCOLS }: typeof Replica): Record<string, readonly string[][]> {
+/**
+ * Runs in the page, so it uses nothing of this file.
+ * @returns for each protocol, what each of three replicas has applied
+ */
+function runClusters({
+  createRawNode,
+  PROTOCOLS,
+}: typeof Replica): Record<string, readonly string[][]> {
   const members = ['a', 'b', 'c'];
   const results = PROTOCOLS.map((protocol) => {
     const nodes = members.map((name) => createRawNode({ name, members, protocol }));
@@ -33,13 +39,27 @@ function runClusters({ createRawNode, PROTOCOLS }: typeof Replica): Record<strin
 test('a cluster of three replicas runs inside Chromium and reaches agreement, with each protocol', async (ctx) => {
   const executablePath = realChromium(ctx);
   const input = fileURLToPath(new URL('../../src/replica/index.ts', import.meta.url));
-  const [{ code, imports }] = (await build({ input, platform: 'browser', write: false, output: { format: 'iife', name: 'replica' } }))
-    .output;
+  const [{ code, imports }] = (
+    await build({
+      input,
+      platform: 'browser',
+      write: false,
+      output: { format: 'iife', name: 'replica' },
+    })
+  ).output;
   expect(imports).toEqual([]);
-  const browser = await chromium.launch({ executablePath, args: ['--no-sandbox'], timeout: 120_000 });
+  const browser = await chromium.launch({
+    executablePath,
+    args: ['--no-sandbox'],
+    timeout: 120_000,
+  });
   ctx.onTestFinished(() => browser.close());
   const page = await browser.newPage();
   await page.addScriptTag({ content: code });
   const all = [['milk'], ['milk'], ['milk']];
-  expect(await page.evaluate(`(${runClusters})(replica)`)).toEqual({ raft: all, 'pull-raft': all, 'multi-paxos': all });
+  expect(await page.evaluate(`(${runClusters})(replica)`)).toEqual({
+    raft: all,
+    'pull-raft': all,
+    'multi-paxos': all,
+  });
 });

@@ -1,6 +1,6 @@
 /**
- * Checks that each documented command is runnable or gives a reason to skip it, and that the command reference is current. CI runs the commands with
- * `scripts/doc-commands.ts`.
+ * Checks that each documented command is runnable or gives a reason to skip it, and that the
+ * command reference is current. CI runs the commands with `scripts/doc-commands.ts`.
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -18,14 +18,19 @@ const pages = markdownFiles(root).flatMap((path) => {
 });
 
 describe('the commands of the documents', () => {
-  it.each(pages)('every shell command on the manual page %s can be run by the tests, or is marked with a reason to skip it', (_, page) => {
-    expect(page.wrong).toEqual([]);
-  });
+  it.each(pages)(
+    'every shell command on the manual page %s can be run by the tests, or is marked with a reason to skip it',
+    (_, page) => {
+      expect(page.wrong).toEqual([]);
+    },
+  );
 
   it('the manual contains more than 50 commands, and most of them are run', () => {
     const all = pages.flatMap(([, { commands }]) => commands);
     expect(all.length).toBeGreaterThan(50);
-    expect(all.filter(({ why, test }) => why === undefined || test !== undefined).length).toBeGreaterThan(all.length / 2);
+    expect(
+      all.filter(({ why, test }) => why === undefined || test !== undefined).length,
+    ).toBeGreaterThan(all.length / 2);
   });
 
   it("the manual's parser extracts a page's shell commands with their files, skip markers and exit codes", () => {
@@ -54,11 +59,14 @@ describe('the commands of the documents', () => {
 
   it('the manual check reports a command in an indented code block, because the tests would never run it', () => {
     const page = 'Text:\n\n    lockstep check A.tla\n\n```ts\nf(\n    lockstep );\n```\n';
-    expect(pageCommands(page).wrong).toEqual(['3: lockstep check A.tla: is in no block of its own']);
+    expect(pageCommands(page).wrong).toEqual([
+      '3: lockstep check A.tla: is in no block of its own',
+    ]);
   });
 
   it('a shell command in the manual is flagged if the tests cannot run it and the page gives no reason', () => {
-    const page = '<!-- not run "java": needs Java -->\n```sh\nredis-cli get a\nlockstep check A.tla | tee log\n```\n';
+    const page =
+      '<!-- not run "java": needs Java -->\n```sh\nredis-cli get a\nlockstep check A.tla | tee log\n```\n';
     expect(pageCommands(page).wrong).toEqual([
       '3: no command has "java"',
       '3: redis-cli get a: cannot be run here, and does not say why',

@@ -1,4 +1,7 @@
-/** The README's demonstration, run as printed in a copy of the sources: delete a guard, compare, and open the difference in a browser. */
+/**
+ * The README's demonstration, run as printed in a copy of the sources: delete a guard, compare, and
+ * open the difference in a browser.
+ */
 
 import { spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, readFileSync, symlinkSync } from 'node:fs';
@@ -26,7 +29,15 @@ function inReadme(pattern: RegExp): string {
 }
 
 function copySources(): void {
-  for (const path of ['conformance', 'scripts', 'spec', 'src', 'package.json', 'package-lock.json', 'tsconfig.json'])
+  for (const path of [
+    'conformance',
+    'scripts',
+    'spec',
+    'src',
+    'package.json',
+    'package-lock.json',
+    'tsconfig.json',
+  ])
     cpSync(join(root, path), join(clone.path, path), { recursive: true });
   symlinkSync(join(root, 'node_modules'), join(clone.path, 'node_modules'));
   // --open must not start the developer's browser.
@@ -39,15 +50,27 @@ function copySources(): void {
 test("following the README's demo, which deletes a guard from Raft's code, shows the forbidden step in the browser", async (ctx) => {
   copySources();
   const compare = () =>
-    spawnSync(inReadme(/^npm ci && (npm run lockstep -- conform .*)$/m), { shell: true, cwd: clone.path, env, encoding: 'utf8' });
-  expect(compare().stdout).toContain(inReadme(/```text\n(IDENTICAL .*?)\n```/s).replaceAll('\n', ' '));
+    spawnSync(inReadme(/^npm ci && (npm run lockstep -- conform .*)$/m), {
+      shell: true,
+      cwd: clone.path,
+      env,
+      encoding: 'utf8',
+    });
+  expect(compare().stdout).toContain(
+    inReadme(/```text\n(IDENTICAL .*?)\n```/s).replaceAll('\n', ' '),
+  );
   const file = inReadme(/Delete the last guard from `(.*?)`/);
   clone.write({ [file]: clone.read(file).replace(`  ${inReadme(/^(if .*)\n```/m)}\n`, '') });
-  // The catalogue has a mutant that deletes this guard, and the page must say that it no longer fits.
+  // The catalogue has a mutant that deletes this guard, and the page must say that it no longer
+  // fits.
   const paxos = 'src/paxos/actions.ts';
-  clone.write({ [paxos]: clone.read(paxos).replace('  if (m.bal !== s.bal) return undefined;\n', '') });
+  clone.write({
+    [paxos]: clone.read(paxos).replace('  if (m.bal !== s.bal) return undefined;\n', ''),
+  });
   const compared = compare();
-  for (const part of inReadme(/Delete the last guard[\s\S]*?```text\n([\s\S]*?)See it/).split('  ...\n'))
+  for (const part of inReadme(/Delete the last guard[\s\S]*?```text\n([\s\S]*?)See it/).split(
+    '  ...\n',
+  ))
     expect(compared.stdout).toContain(part);
   const see = inReadme(/^See it: (.*)$/m);
   expect(compared.stdout).toContain(`\nSee it: ${see}\n`);
@@ -55,17 +78,27 @@ test("following the README's demo, which deletes a guard from Raft's code, shows
 
   const terminal = new Terminal(ctx, `${see} --port 0`, { cwd: clone.path, env });
   await terminal.shows(/Building the explorer's page|http:/);
-  expect(terminal.screen, 'the first explore says that it builds, before it has a URL').not.toContain('http:');
+  expect(
+    terminal.screen,
+    'the first explore says that it builds, before it has a URL',
+  ).not.toContain('http:');
   await terminal.shows(/Press Ctrl-C/);
-  const [address = ''] = /http:\S+/.exec(terminal.screen.replace(/\nPress Ctrl-C.*/s, '').replaceAll('\n', '')) ?? [];
-  const browser = await chromium.launch({ executablePath: realChromium(ctx), args: ['--no-sandbox'], timeout: 120_000 });
+  const [address = ''] =
+    /http:\S+/.exec(terminal.screen.replace(/\nPress Ctrl-C.*/s, '').replaceAll('\n', '')) ?? [];
+  const browser = await chromium.launch({
+    executablePath: realChromium(ctx),
+    args: ['--no-sandbox'],
+    timeout: 120_000,
+  });
   ctx.onTestFinished(() => browser.close());
   const page = await browser.newPage();
   const shown = () => expect.poll(() => page.locator('body').textContent());
   await page.goto(address);
   await shown().toContain('18 of 18 HandleAppendEntriesResponse(s1, s2)');
   await shown().toMatch(/AdvanceCommitIndex s1\s*code only/);
-  await shown().toContain('The code takes the step AdvanceCommitIndex(s1), which the specification does not allow');
+  await shown().toContain(
+    'The code takes the step AdvanceCommitIndex(s1), which the specification does not allow',
+  );
   await page.goto(new URL('/#paxos/small/X8', address).href);
   await shown().toContain('does not fit src/paxos/actions.ts');
   // The commands on the page must work in a clone too.

@@ -16,9 +16,14 @@ interface Service {
 
 it('the deployment files use only CLI options that exist, and publish ports only on localhost', async () => {
   const known = Object.keys((await commandLine()).node?.options ?? {});
-  const { services } = parse(read('compose.yaml'), { merge: true }) as { readonly services: Readonly<Record<string, Service>> };
-  const start = /^ExecStart=lockstep node (.*)$/m.exec(read('lockstep@.service'))?.[1]?.split(' ') ?? [];
-  const entry = JSON.parse(/^ENTRYPOINT (.*)$/m.exec(read('Containerfile'))?.[1] ?? '') as readonly string[];
+  const { services } = parse(read('compose.yaml'), { merge: true }) as {
+    readonly services: Readonly<Record<string, Service>>;
+  };
+  const start =
+    /^ExecStart=lockstep node (.*)$/m.exec(read('lockstep@.service'))?.[1]?.split(' ') ?? [];
+  const entry = JSON.parse(
+    /^ENTRYPOINT (.*)$/m.exec(read('Containerfile'))?.[1] ?? '',
+  ) as readonly string[];
   expect(entry.slice(0, 2)).toEqual(['lockstep', 'node']);
   for (const words of [start, entry, ...Object.values(services).map(({ command }) => command)]) {
     const options = words.filter((word) => word.startsWith('--'));
@@ -48,6 +53,9 @@ it('the Kubernetes manifest for distributed TLC passes only options that `lockst
   const options = commandOf('Job').filter((word) => word.startsWith('--'));
   expect(options).toContain('--distributed');
   expect(options.filter((option) => !known.includes(option))).toEqual([]);
-  const printed = workerCommand({ host: 'tlc-server', port: 10_997 }).replace('"$(hostname)"', '$(POD_IP)');
+  const printed = workerCommand({ host: 'tlc-server', port: 10_997 }).replace(
+    '"$(hostname)"',
+    '$(POD_IP)',
+  );
   expect(commandOf('Deployment').join(' ')).toBe(printed);
 });

@@ -12,12 +12,19 @@ export async function leaderOf(terminals: readonly Terminal[]): Promise<Terminal
 
 const interrupted = new WeakSet<Terminal>();
 
-/** Types lines into the leader, and returns its answers. It starts again after a change of leader, so the lines must be safe to repeat. */
-export async function askLeader(terminals: readonly Terminal[], ...lines: readonly string[]): Promise<readonly string[]> {
+/**
+ * Types lines into the leader, and returns its answers. It starts again after a change of leader,
+ * so the lines must be safe to repeat.
+ */
+export async function askLeader(
+  terminals: readonly Terminal[],
+  ...lines: readonly string[]
+): Promise<readonly string[]> {
   const leader = await leaderOf(terminals);
   const { output } = leader;
   const begin = output.length;
-  const isDeposed = (): boolean => output.slice(begin).some((line) => /^refused|\(process \d+\)/.test(line));
+  const isDeposed = (): boolean =>
+    output.slice(begin).some((line) => /^refused|\(process \d+\)/.test(line));
   if (interrupted.delete(leader)) {
     // Late answers to the earlier attempt arrive before the answer to this command.
     const marker = randomUUID();
@@ -33,5 +40,7 @@ export async function askLeader(terminals: readonly Terminal[], ...lines: readon
 }
 
 /** The item is removed first, so that a retry cannot add it twice. */
-export const addOnce = async (terminals: readonly Terminal[], item: string): Promise<string | undefined> =>
-  (await askLeader(terminals, `done ${item}`, `add ${item}`))[1];
+export const addOnce = async (
+  terminals: readonly Terminal[],
+  item: string,
+): Promise<string | undefined> => (await askLeader(terminals, `done ${item}`, `add ${item}`))[1];

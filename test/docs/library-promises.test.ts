@@ -1,6 +1,7 @@
 /**
- * library-promises.txt lists the promises of docs/library.md with their tests. An entry has quotes, which begin with `> ` and omit link targets and
- * bold marks, and then titles of tests, or `no promise: REASON`.
+ * library-promises.txt lists the promises of docs/library.md with their tests. An entry has quotes,
+ * which begin with `> ` and omit link targets and bold marks, and then titles of tests, or
+ * `no promise: REASON`.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
@@ -23,7 +24,9 @@ function passagesOf(page: string): readonly string[] {
 }
 
 function titlesIn(source: string): readonly string[] {
-  return [...source.matchAll(/(?:\bit|\btest|\))\(\s*(['"`])(.+?)\1,\s*(?:async )?\(/g)].map(([, , title = '']) => title);
+  return [...source.matchAll(/(?:\bit|\btest|\))\(\s*(['"`])(.+?)\1,\s*(?:async )?\(/g)].map(
+    ([, , title = '']) => title,
+  );
 }
 
 function problemsOf(page: string, table: string, titles: readonly string[]): readonly string[] {
@@ -39,8 +42,12 @@ function problemsOf(page: string, table: string, titles: readonly string[]): rea
   const tests = entries.flat().filter((line) => !isQuote(line) && !line.startsWith('no promise: '));
   const text = plain(page);
   return [
-    ...quotes.filter((quote) => text.split(quote).length !== 2).map((quote) => `not exactly once on the page: ${quote}`),
-    ...entries.filter((lines) => lines.every(isQuote)).map(([quote]) => `no test is listed: ${quote}`),
+    ...quotes
+      .filter((quote) => text.split(quote).length !== 2)
+      .map((quote) => `not exactly once on the page: ${quote}`),
+    ...entries
+      .filter((lines) => lines.every(isQuote))
+      .map(([quote]) => `no test is listed: ${quote}`),
     ...tests.filter((title) => !titles.includes(title)).map((title) => `no such test: ${title}`),
     ...passagesOf(page)
       .filter((passage) => !quotes.some((quote) => passage.includes(quote)))
@@ -49,14 +56,25 @@ function problemsOf(page: string, table: string, titles: readonly string[]): rea
 }
 
 it('every passage of docs/library.md has an entry in library-promises.txt, and its quotes and tests exist', () => {
-  const files = readdirSync(new URL('..', import.meta.url), { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'));
+  const files = readdirSync(new URL('..', import.meta.url), {
+    recursive: true,
+    encoding: 'utf8',
+  }).filter((file) => file.endsWith('.ts'));
   const titles = files.flatMap((file) => titlesIn(read(`../${file}`)));
-  expect(problemsOf(read('../../docs/library.md'), read('library-promises.txt'), titles)).toEqual([]);
+  expect(problemsOf(read('../../docs/library.md'), read('library-promises.txt'), titles)).toEqual(
+    [],
+  );
 });
 
 it('the check of promises reports a changed quote, an entry without tests, a skipped test and a new list item', () => {
   const titles = titlesIn("it('runs', () => {}); it.skip('skipped', () => {});");
-  expect(problemsOf('# Title\n\n- one\n- two\n- three\n', '> one\n> gone\nruns\nskipped\n\n> two', titles)).toEqual([
+  expect(
+    problemsOf(
+      '# Title\n\n- one\n- two\n- three\n',
+      '> one\n> gone\nruns\nskipped\n\n> two',
+      titles,
+    ),
+  ).toEqual([
     'not exactly once on the page: gone',
     'no test is listed: > two',
     'no such test: skipped',

@@ -1,6 +1,7 @@
 /**
- * The examples of docs/library.md and the README, and the project of `lockstep init --example replicated-list`, run as a reader runs them. To save
- * time, each runs with one protocol.
+ * The examples of docs/library.md and the README, and the project of
+ * `lockstep init --example replicated-list`, run as a reader runs them. To save time, each runs
+ * with one protocol.
  */
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, readFileSync } from 'node:fs';
@@ -11,11 +12,17 @@ import { compiled } from '../conformance/cli/compile.ts';
 import { addOnce, askLeader, leaderOf } from './leader.ts';
 import { Project } from './project.ts';
 
-const pageOf = (path: string) => pageCommands(readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8'));
+const pageOf = (path: string) =>
+  pageCommands(readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8'));
 const page = pageOf('docs/library.md');
 const rawTodo = readFileSync(new URL('../../docs/examples/raw-todo.ts', import.meta.url), 'utf8');
-const files: Readonly<Record<string, string>> = { ...page.files, ...pageOf('README.md').files, 'raw-todo.ts': rawTodo };
-const example = (name: string): string => files[name] ?? expect.fail(`No page has the file ${name}`);
+const files: Readonly<Record<string, string>> = {
+  ...page.files,
+  ...pageOf('README.md').files,
+  'raw-todo.ts': rawTodo,
+};
+const example = (name: string): string =>
+  files[name] ?? expect.fail(`No page has the file ${name}`);
 const NAMES = ['a', 'b', 'c'];
 
 const project = new Project();
@@ -30,7 +37,9 @@ afterAll(() => project.remove());
 test('the TypeScript examples pass a strict type check', () => {
   const { files: checked, complaints } = compiled(project.path);
   expect(complaints).toEqual([]);
-  expect(checked).toEqual(expect.arrayContaining(['todo.ts', 'raw-todo.ts', 'upgrade.test.ts', 'my-list/src/main.ts']));
+  expect(checked).toEqual(
+    expect.arrayContaining(['todo.ts', 'raw-todo.ts', 'upgrade.test.ts', 'my-list/src/main.ts']),
+  );
 });
 
 test('the three main code examples in docs/library.md stay within 15, 30 and 100 lines', () => {
@@ -43,7 +52,11 @@ test('the three main code examples in docs/library.md stay within 15, 30 and 100
 });
 
 test('the shell commands that docs/library.md says this test file covers match the list in this file', () => {
-  expect(page.commands.filter((command) => command.test === 'test/docs/library.slow.test.ts').map(({ line }) => line)).toEqual([
+  expect(
+    page.commands
+      .filter((command) => command.test === 'test/docs/library.slow.test.ts')
+      .map(({ line }) => line),
+  ).toEqual([
     'node --import tsx todo.ts a',
     'node --import tsx todo.ts d 127.0.0.1:7004',
     'node --import tsx raw-todo.ts a',
@@ -53,17 +66,28 @@ test('the shell commands that docs/library.md says this test file covers match t
 
 test('the example tests in docs/library.md pass, as do the tests of a project created by `lockstep init`', () => {
   const vitest = join(project.path, 'node_modules/vitest/vitest.mjs');
-  const { stdout, stderr } = spawnSync(process.execPath, [vitest, 'run', '--reporter=json', 'upgrade', 'my-list'], {
-    cwd: project.path,
-    encoding: 'utf8',
-  });
+  const { stdout, stderr } = spawnSync(
+    process.execPath,
+    [vitest, 'run', '--reporter=json', 'upgrade', 'my-list'],
+    {
+      cwd: project.path,
+      encoding: 'utf8',
+    },
+  );
   expect(JSON.parse(stdout), stdout + stderr).toMatchObject({ success: true, numPassedTests: 10 });
 });
 
 test("the README's example prints the documented output and exits", async () => {
   const { cwd } = await project.place('readme.mjs', example('readme.mjs'), 'pull-raft');
-  const ran = spawnSync(process.execPath, ['readme.mjs'], { cwd, encoding: 'utf8', timeout: 600_000 });
-  expect(ran).toMatchObject({ status: 0, stdout: `${/console\.log.* \/\/ (.*)/.exec(example('readme.mjs'))?.[1]}\n` });
+  const ran = spawnSync(process.execPath, ['readme.mjs'], {
+    cwd,
+    encoding: 'utf8',
+    timeout: 600_000,
+  });
+  expect(ran).toMatchObject({
+    status: 0,
+    stdout: `${/console\.log.* \/\/ (.*)/.exec(example('readme.mjs'))?.[1]}\n`,
+  });
 });
 
 test('a failure ends the process unless the member has a listener for errors', async () => {
@@ -73,7 +97,9 @@ test('a failure ends the process unless the member has a listener for errors', a
     if (data === 'listening') a.on('error', () => console.log('failed'));
     await a.submit(1).catch(() => {});`;
   const { cwd } = await project.place('failing.mjs', program, 'raft');
-  const runs = ['listening', 'deaf'].map((data) => spawnSync(process.execPath, ['failing.mjs', data], { cwd, encoding: 'utf8' }));
+  const runs = ['listening', 'deaf'].map((data) =>
+    spawnSync(process.execPath, ['failing.mjs', data], { cwd, encoding: 'utf8' }),
+  );
   expect(runs).toMatchObject([
     { status: 0, stdout: 'failed\n' },
     { status: 1, stderr: expect.stringContaining('ApplyError') },
@@ -113,13 +139,18 @@ test('the raw-todo.ts example survives kill -9 and a torn write, and its trace l
   expect(new Set(answers)).toEqual(new Set(['tea is not on the list']));
   expect(await addOnce(others, 'bread')).toBe("[ 'milk', 'bread' ]");
   start(leader.name);
-  await expect.poll(() => readFileSync(join(cwd, `${leader.name}.store`), 'utf8')).toMatch(/"snapshot\/.*bread/s);
+  await expect
+    .poll(() => readFileSync(join(cwd, `${leader.name}.store`), 'utf8'))
+    .toMatch(/"snapshot\/.*bread/s);
 
   await project.killAll();
   const again = NAMES.map((name) => start(name));
   expect(await askLeader(again, 'list')).toEqual(["[ 'milk', 'bread' ]"]);
   await project.killAll();
-  const { code, out, err } = await project.run(['validate', ...NAMES.map((name) => join(cwd, `${name}.ndjson`))]);
+  const { code, out, err } = await project.run([
+    'validate',
+    ...NAMES.map((name) => join(cwd, `${name}.ndjson`)),
+  ]);
   expect(code, out + err).toBe(0);
 });
 
@@ -128,7 +159,10 @@ test('a project created by init has the library as a runtime dependency, and sta
   expect(out).toContain('  npm test\n  npm start a ');
   const { scripts, dependencies, devDependencies } = JSON.parse(project.read('other/package.json'));
   const own = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8'));
-  expect(dependencies).toEqual({ 'lockstep-consensus': expect.stringMatching(/^file:/), tsx: own.devDependencies.tsx });
+  expect(dependencies).toEqual({
+    'lockstep-consensus': expect.stringMatching(/^file:/),
+    tsx: own.devDependencies.tsx,
+  });
   expect(devDependencies).not.toHaveProperty('lockstep-consensus');
   expect(scripts.start).toBe('node --import tsx src/main.ts');
 

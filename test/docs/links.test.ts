@@ -16,15 +16,26 @@ describe('links in the documents', () => {
 
   it('every test, script and tool source that a page names by its path exists', () => {
     const named = files.flatMap(
-      (path) => readFileSync(`${root}/${path}`, 'utf8').match(/(?<=`)(?:conformance|scripts|test\/[\w-]+)\/[\w./-]+(?=`)/g) ?? [],
+      (path) =>
+        readFileSync(`${root}/${path}`, 'utf8').match(
+          /(?<=`)(?:conformance|scripts|test\/[\w-]+)\/[\w./-]+(?=`)/g,
+        ) ?? [],
     );
     expect(named).not.toEqual([]);
-    expect(named.filter((path) => !path.includes('PROTOCOL') && !existsSync(`${root}/${path}`))).toEqual([]);
+    expect(
+      named.filter((path) => !path.includes('PROTOCOL') && !existsSync(`${root}/${path}`)),
+    ).toEqual([]);
   });
 
   it('the link check includes the README, docs/ and spec/, but not node_modules', () => {
     expect(files).toEqual(
-      expect.arrayContaining(['README.md', 'CHANGELOG.md', 'docs/adr/README.md', 'docs/cli.md', 'spec/raft/README.md']),
+      expect.arrayContaining([
+        'README.md',
+        'CHANGELOG.md',
+        'docs/adr/README.md',
+        'docs/cli.md',
+        'spec/raft/README.md',
+      ]),
     );
     expect(files.some((path) => path.includes('node_modules'))).toBe(false);
   });
@@ -32,7 +43,8 @@ describe('links in the documents', () => {
 
 describe('the link checker', () => {
   it('the link check reports links to missing files and headings', () => {
-    const links = '[a](no.md) [b](README.md#no) [c](README.md#questions-and-answers) [d](https://example.org/x) [e](#here)';
+    const links =
+      '[a](no.md) [b](README.md#no) [c](README.md#questions-and-answers) [d](https://example.org/x) [e](#here)';
     expect(deadLinks(links, `${root}/docs/notes`)).toEqual(['no.md', 'README.md#no', '#here']);
     expect(deadLinks(`${links}\n## Here`, `${root}/docs/notes`)).toEqual(['no.md', 'README.md#no']);
   });
@@ -41,9 +53,14 @@ describe('the link checker', () => {
     const folder = new Folder();
     ctx.onTestFinished(() => folder.remove());
     folder.write({
-      'docs/a.md': '# Here\n[a](#here) [b](../test/b.ts "title") [![c](c.png)](a.md) <img src="d.png">\n\n[e]: e.md',
+      'docs/a.md':
+        '# Here\n[a](#here) [b](../test/b.ts "title") [![c](c.png)](a.md) <img src="d.png">\n\n[e]: e.md',
       'templates/README.md': '[a](../docs/a.md#gone)',
-      'dist/main.js': JSON.stringify(['See docs/f.md.', 'see "Here" in docs/a.md', 'see "Gone" in docs/a.md']),
+      'dist/main.js': JSON.stringify([
+        'See docs/f.md.',
+        'see "Here" in docs/a.md',
+        'see "Gone" in docs/a.md',
+      ]),
     });
     expect(deadReferences(folder.path)).toEqual([
       'dist/main.js: "Gone" in docs/a.md',
@@ -54,7 +71,8 @@ describe('the link checker', () => {
   });
 
   it('the link check derives heading anchors as GitHub does', () => {
-    const page = '# One, two: `three`\n## [Four](x.md) & five\n## Same\n## Same\n```sh\n# no heading\n```';
+    const page =
+      '# One, two: `three`\n## [Four](x.md) & five\n## Same\n## Same\n```sh\n# no heading\n```';
     expect(anchors(page)).toEqual(['one-two-three', 'four--five', 'same', 'same-1']);
   });
 });

@@ -10,7 +10,10 @@ import { Folder } from '../conformance/cli/support.ts';
 
 const own = (path: string): string => fileURLToPath(new URL(`../../${path}`, import.meta.url));
 
-/** A running example. It prints its role when that changes, and one line for each line that is typed. */
+/**
+ * A running example. It prints its role when that changes, and one line for each line that is
+ * typed.
+ */
 export class Terminal {
   readonly name: string;
   role = '';
@@ -23,7 +26,10 @@ export class Terminal {
 
   constructor(cwd: string, file: string, name: string, args: readonly string[]) {
     this.name = name;
-    this.child = spawn(process.execPath, ['--import', 'tsx', file, name, ...args], { cwd, env: { ...process.env, FORCE_COLOR: '0' } });
+    this.child = spawn(process.execPath, ['--import', 'tsx', file, name, ...args], {
+      cwd,
+      env: { ...process.env, FORCE_COLOR: '0' },
+    });
     this.ended = once(this.child, 'close');
     this.child.stderr.on('data', (text) => {
       this.errors += text;
@@ -68,7 +74,8 @@ export class Project extends Folder {
     this.write({ 'package.json': JSON.stringify({ type: 'module' }) });
     mkdirSync(join(this.path, 'node_modules'));
     symlinkSync(own(''), join(this.path, 'node_modules/lockstep-consensus'));
-    for (const tool of ['tsx', 'vitest']) symlinkSync(own(`node_modules/${tool}`), join(this.path, 'node_modules', tool));
+    for (const tool of ['tsx', 'vitest'])
+      symlinkSync(own(`node_modules/${tool}`), join(this.path, 'node_modules', tool));
   }
 
   /** Saves an example with free ports, and with this protocol. */
@@ -76,7 +83,9 @@ export class Project extends Folder {
     if (!source.includes("protocol: 'raft'")) throw new Error(`${file} does not name its protocol`);
     const [spare, ...ports] = await new Ports().any(4);
     const cwd = mkdtempSync(join(this.path, 'run-'));
-    const text = source.replace(/\b700([123])\b/g, (_, n) => String(ports[n - 1])).replace("protocol: 'raft'", `protocol: '${protocol}'`);
+    const text = source
+      .replace(/\b700([123])\b/g, (_, n) => String(ports[n - 1]))
+      .replace("protocol: 'raft'", `protocol: '${protocol}'`);
     writeFileSync(join(cwd, file), text);
     const start = (name: string, ...args: readonly string[]): Terminal => {
       const terminal = new Terminal(cwd, file, name, args);

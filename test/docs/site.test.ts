@@ -10,14 +10,20 @@ describe('the contents', () => {
   it('the table of contents of the docs site lists every page exactly once', () => {
     const pages = markdownFiles(root).flatMap((path) => pageOf(path) ?? []);
     const links = contents(root).flatMap(({ items }) => items.map(({ link }) => link));
-    expect([...links].sort()).toEqual(pages.map((page) => `/${page.replace(/(?:^|(?<=\/))index\.md$|\.md$/, '')}`).sort());
+    expect([...links].sort()).toEqual(
+      pages.map((page) => `/${page.replace(/(?:^|(?<=\/))index\.md$|\.md$/, '')}`).sort(),
+    );
   });
 });
 
 describe('siteLink', () => {
   it.each([
     ['README.md', 'docs/adr/README.md', '/adr/index.md'],
-    ['docs/notes/flp.md', '../../spec/paxos/README.md#duelling-proposers', '/spec/paxos/index.md#duelling-proposers'],
+    [
+      'docs/notes/flp.md',
+      '../../spec/paxos/README.md#duelling-proposers',
+      '/spec/paxos/index.md#duelling-proposers',
+    ],
     ['spec/raft/README.md', '../../README.md', '/index.md'],
     ['spec/raft/README.md', 'Raft.tla#L12', '/source/spec/raft/Raft.tla.html#L12'],
     ['README.md', 'src/raft', '/source/src/raft/index.html'],
@@ -31,14 +37,18 @@ describe('siteLink', () => {
   );
 
   it('building the docs site fails on a link to a missing file', () => {
-    expect(() => siteLink(root, 'README.md', 'docs/no.md')).toThrow('README.md: docs/no.md is not there');
+    expect(() => siteLink(root, 'README.md', 'docs/no.md')).toThrow(
+      'README.md: docs/no.md is not there',
+    );
   });
 });
 
 describe('sourcePage', () => {
   it('the docs site renders a source file as one syntax-highlighted HTML element per line', () => {
     const page = sourcePage('/x/', 'spec/a/A.tla', '(* one\n   two < 3 *)\nInit == "a"\n');
-    const lines = [...page.matchAll(/<span id="L(\d+)">.*?<\/a>(.*?)<\/span>(?=<span id|<\/pre>)/g)].map(([, n, text]) => [n, text]);
+    const lines = [
+      ...page.matchAll(/<span id="L(\d+)">.*?<\/a>(.*?)<\/span>(?=<span id|<\/pre>)/g),
+    ].map(([, n, text]) => [n, text]);
     expect(lines).toEqual([
       ['1', '<span class="c">(* one</span>'],
       ['2', '<span class="c">   two &lt; 3 *)</span>'],

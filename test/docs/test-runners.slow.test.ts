@@ -1,4 +1,7 @@
-/** Follows docs/test-runners.md with the built package. Each runner must give each binding the same verdict. */
+/**
+ * Follows docs/test-runners.md with the built package. Each runner must give each binding the same
+ * verdict.
+ */
 import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,7 +11,8 @@ import { Folder, spec } from '../conformance/cli/support.ts';
 
 const own = (path: string): string => fileURLToPath(new URL(`../../${path}`, import.meta.url));
 const page = readFileSync(own('docs/test-runners.md'), 'utf8');
-const quoted = (pattern: RegExp): string => pattern.exec(page)?.[0] ?? expect.fail(`The page lacks ${pattern}`);
+const quoted = (pattern: RegExp): string =>
+  pattern.exec(page)?.[0] ?? expect.fail(`The page lacks ${pattern}`);
 
 const BINDINGS = `
 import { readFile } from 'node:fs/promises';
@@ -80,12 +84,21 @@ const PASSING = {
   outside: 'tested',
 };
 const FAILING = {
-  ...Object.fromEntries(['hiddenBug', 'clonedPureBug', 'clockBug', 'raceBug'].map((name) => [name, /spec: .*Dial\.tla/])),
-  ...Object.fromEntries(['rejection', 'immediate', 'tick', 'timer', 'file', 'kit'].map((name) => [name, /planted/])),
+  ...Object.fromEntries(
+    ['hiddenBug', 'clonedPureBug', 'clockBug', 'raceBug'].map((name) => [
+      name,
+      /spec: .*Dial\.tla/,
+    ]),
+  ),
+  ...Object.fromEntries(
+    ['rejection', 'immediate', 'tick', 'timer', 'file', 'kit'].map((name) => [name, /planted/]),
+  ),
   importedTimerBug: /different states|A real timer has started/,
 };
 
-/** The outcomes go into files, because a runner also fails a test by itself for an unhandled error. */
+/**
+ * The outcomes go into files, because a runner also fails a test by itself for an unhandled error.
+ */
 const testsFor = (runner: string, from: string): string => `
 import { writeFileSync } from 'node:fs';
 import { test } from '${from}';
@@ -105,11 +118,17 @@ for (const [name, binding] of Object.entries(bindings)) record(name, async () =>
 
 const project = new Folder();
 const shell = (line: string) =>
-  spawnSync(line, { cwd: project.path, shell: true, encoding: 'utf8', env: { ...process.env, NO_COLOR: '1' } });
+  spawnSync(line, {
+    cwd: project.path,
+    shell: true,
+    encoding: 'utf8',
+    env: { ...process.env, NO_COLOR: '1' },
+  });
 afterAll(() => project.remove());
 
 beforeAll(() => {
-  const trace = (...values: readonly number[]): string => JSON.stringify({ vars: ['x'], states: values.map((x) => ({ x })) });
+  const trace = (...values: readonly number[]): string =>
+    JSON.stringify({ vars: ['x'], states: values.map((x) => ({ x })) });
   project.write({
     'package.json': '{ "type": "module" }',
     'jest.lockstep.mjs': quoted(/^\/\/ jest\.lockstep\.mjs[^`]*/m),
@@ -120,23 +139,42 @@ beforeAll(() => {
   const dial = spec('Dial', "Init == x = 0\nTurn == x' = (x + 1) % 3\nNext == Turn");
   new Folder(join(project.path, 'my model (v2)')).write({ ...dial, 'binding.ts': BINDINGS });
   // Jest has about 300 packages, which would slow down every installation of this repository.
-  expect(shell(`${quoted(/^npm install .*/m)} --prefer-offline --ignore-scripts --no-audit`)).toMatchObject({ status: 0 });
+  expect(
+    shell(`${quoted(/^npm install .*/m)} --prefer-offline --ignore-scripts --no-audit`),
+  ).toMatchObject({ status: 0 });
   // A link would not do, because runners treat the files outside node_modules as the project's own.
   for (const part of ['package.json', 'dist/conformance', 'dist/src', 'dist/chunks', 'spec'])
-    cpSync(own(part), join(project.path, 'node_modules/lockstep-consensus', part), { recursive: true });
+    cpSync(own(part), join(project.path, 'node_modules/lockstep-consensus', part), {
+      recursive: true,
+    });
   for (const name of ['tsx', 'vitest', 'immer', 'immutable', 'ts-pattern', 'jiti', '@noble'])
     symlinkSync(own(`node_modules/${name}`), join(project.path, 'node_modules', name));
 });
 
 test.each([
-  ['jest', '@jest/globals', 'a.lockstep.ts', `${quoted(/^node --experimental.*/m)} --verbose --testTimeout 600000 --cacheDirectory .cache`],
-  ['vitest', 'vitest', 'b.test.ts', 'node node_modules/vitest/vitest.mjs run b.test.ts --reporter verbose --testTimeout 0'],
+  [
+    'jest',
+    '@jest/globals',
+    'a.lockstep.ts',
+    `${quoted(/^node --experimental.*/m)} --verbose --testTimeout 600000 --cacheDirectory .cache`,
+  ],
+  [
+    'vitest',
+    'vitest',
+    'b.test.ts',
+    'node node_modules/vitest/vitest.mjs run b.test.ts --reporter verbose --testTimeout 0',
+  ],
   ['node', 'node:test', 'lock.test.ts', quoted(/node --import tsx[^`]*/)],
 ])('%s passes correct code, and reports each planted bug', (runner, from, file, line) => {
   project.write({ [file]: testsFor(runner, from) });
   const { stdout, stderr } = shell(line);
   expect(stdout + stderr).toMatch(/^\s*(✓|✔|ok) .*good\.itf\.json/m);
-  for (const [name, outcome] of Object.entries({ ...PASSING, replay: '2 steps', refusal: 'state 2' }))
+  for (const [name, outcome] of Object.entries({
+    ...PASSING,
+    replay: '2 steps',
+    refusal: 'state 2',
+  }))
     expect.soft(project.read(`${runner}-${name}`), name).toBe(outcome);
-  for (const [name, report] of Object.entries(FAILING)) expect.soft(project.read(`${runner}-${name}`), name).toMatch(report);
+  for (const [name, report] of Object.entries(FAILING))
+    expect.soft(project.read(`${runner}-${name}`), name).toMatch(report);
 });

@@ -1,16 +1,32 @@
-/** Tests how the benchmark schedules and saves runs, compares state counts, and computes its tables. */
+/**
+ * Tests how the benchmark schedules and saves runs, compares state counts, and computes its tables.
+ */
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type Counts, type Engine, OURS, peerCounts, THEIRS, TWO_WORKERS, tlcCounts } from '../../scripts/bench/engines.ts';
+import {
+  type Counts,
+  type Engine,
+  OURS,
+  peerCounts,
+  THEIRS,
+  TWO_WORKERS,
+  tlcCounts,
+} from '../../scripts/bench/engines.ts';
 import { type Task, tasks } from '../../scripts/bench/models.ts';
 import { contradiction, figuresOf, measure, median, type Run } from '../../scripts/bench/runs.ts';
 import { figuresText, replaceFigures } from '../../scripts/bench/tables.ts';
 
 const counts: Counts = { generated: 4000, distinct: 1000, depth: 7 };
 
-const task = (name: string): Task => ({ group: 'public', name, spec: `${name}.tla`, cfg: `${name}.cfg`, length: 'short' });
+const task = (name: string): Task => ({
+  group: 'public',
+  name,
+  spec: `${name}.tla`,
+  cfg: `${name}.cfg`,
+  length: 'short',
+});
 
 const run = (engine: string, wall: number, change: Partial<Run> = {}): Run => ({
   group: 'public',
@@ -24,12 +40,18 @@ const run = (engine: string, wall: number, change: Partial<Run> = {}): Run => ({
 });
 
 describe('median', () => {
-  it('the median of an odd number of values is the middle value', () => expect(median([10, 9, 100])).toBe(10));
-  it('the median of an even count is the mean of the middle two', () => expect(median([4, 1, 2, 100])).toBe(3));
+  it('the median of an odd number of values is the middle value', () =>
+    expect(median([10, 9, 100])).toBe(10));
+  it('the median of an even count is the mean of the middle two', () =>
+    expect(median([4, 1, 2, 100])).toBe(3));
   it('the median of an empty list is NaN', () => expect(median([])).toBeNaN());
 
   it('the benchmark takes the median of each measurement separately, and ignores missing values', () => {
-    const runs = [run(OURS, 3), run(OURS, 1), run(OURS, 2, { cost: { wall: 2, cpu: undefined, rss: 9e6 } })];
+    const runs = [
+      run(OURS, 3),
+      run(OURS, 1),
+      run(OURS, 2, { cost: { wall: 2, cpu: undefined, rss: 9e6 } }),
+    ];
     expect(figuresOf(runs)).toEqual({ wall: 2, cpu: 4, rss: 3e6, distinct: 1000, runs: 3 });
     expect(figuresOf([])).toBeUndefined();
   });
@@ -54,7 +76,9 @@ describe('tlcCounts', () => {
 });
 
 it("the benchmark reads another checker's state count, or returns undefined if it prints none", () => {
-  expect(peerCounts('Explored 12 distinct states\nDone: 9,104 unique states, 14 s').distinct).toBe(9104);
+  expect(peerCounts('Explored 12 distinct states\nDone: 9,104 unique states, 14 s').distinct).toBe(
+    9104,
+  );
   expect(peerCounts('No error.').distinct).toBeUndefined();
 });
 
@@ -70,7 +94,9 @@ describe('two runs of a model', () => {
   );
 
   it('the benchmark reports no mismatch for a state count that only one of two runs prints', () => {
-    expect(contradiction(run(OURS, 1), run('peer', 1, { counts: { ...counts, generated: undefined } }))).toBeUndefined();
+    expect(
+      contradiction(run(OURS, 1), run('peer', 1, { counts: { ...counts, generated: undefined } })),
+    ).toBeUndefined();
   });
 });
 
@@ -96,7 +122,15 @@ describe('measuring', () => {
   it('the benchmark runs the model checkers in turn, and alternates their order between rounds', async () => {
     const calls: string[] = [];
     const engines = [engine(OURS, calls), engine(THEIRS, calls), engine(TWO_WORKERS, calls)];
-    await measure({ tasks: [task('A'), task('B')], engines, rounds: 2, commit, conditions, path: undefined, report });
+    await measure({
+      tasks: [task('A'), task('B')],
+      engines,
+      rounds: 2,
+      commit,
+      conditions,
+      path: undefined,
+      report,
+    });
     const first = [`${OURS} A`, `${THEIRS} A`, `${OURS} B`, `${THEIRS} B`];
     expect(calls).toEqual([...first, `${THEIRS} A`, `${OURS} A`, `${THEIRS} B`, `${OURS} B`]);
   });
@@ -106,17 +140,37 @@ describe('measuring', () => {
     const calls: string[] = [];
     const stopping: Engine = { name: THEIRS, run: () => Promise.reject(new Error('stopped')) };
     const plan = { tasks: [task('A')], rounds: 2, commit, conditions, path, report };
-    expect((await measure({ ...plan, engines: [engine(OURS, calls), stopping] })).failures).toEqual(['stopped']);
+    expect((await measure({ ...plan, engines: [engine(OURS, calls), stopping] })).failures).toEqual(
+      ['stopped'],
+    );
     expect(existsSync(path)).toBe(true);
-    const { runs } = await measure({ ...plan, engines: [engine(OURS, calls), engine(THEIRS, calls)] });
+    const { runs } = await measure({
+      ...plan,
+      engines: [engine(OURS, calls), engine(THEIRS, calls)],
+    });
     expect(calls).toEqual([`${OURS} A`, `${THEIRS} A`, `${THEIRS} A`, `${OURS} A`]);
-    expect(runs.map((r) => `${r.engine} ${r.round}`)).toEqual([`${OURS} 1`, `${THEIRS} 1`, `${THEIRS} 2`, `${OURS} 2`]);
-    expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual({ conditions, runs: JSON.parse(JSON.stringify(runs)) });
+    expect(runs.map((r) => `${r.engine} ${r.round}`)).toEqual([
+      `${OURS} 1`,
+      `${THEIRS} 1`,
+      `${THEIRS} 2`,
+      `${OURS} 2`,
+    ]);
+    expect(JSON.parse(readFileSync(path, 'utf8'))).toEqual({
+      conditions,
+      runs: JSON.parse(JSON.stringify(runs)),
+    });
   });
 
   it('the benchmark refuses to append to results that were measured on another machine', async () => {
     const path = join(folder, 'runs.json');
-    const plan = { tasks: [task('A')], engines: [engine(OURS, [])], rounds: 1, commit, path, report };
+    const plan = {
+      tasks: [task('A')],
+      engines: [engine(OURS, [])],
+      rounds: 1,
+      commit,
+      path,
+      report,
+    };
     await measure({ ...plan, conditions });
     await expect(measure({ ...plan, conditions: ['another machine'] })).rejects.toThrow(
       'holds runs made under other conditions (a machine)',
@@ -126,7 +180,10 @@ describe('measuring', () => {
   it('the benchmark drops a model whose counts differ between engines, and continues with the other models', async () => {
     const right = engine(THEIRS, []);
     const wrong = engine(THEIRS, [], { ...counts, distinct: 999 });
-    const engines = [engine(OURS, []), { name: THEIRS, run: (model: Task) => (model.name === 'A' ? wrong : right).run(model) }];
+    const engines = [
+      engine(OURS, []),
+      { name: THEIRS, run: (model: Task) => (model.name === 'A' ? wrong : right).run(model) },
+    ];
     const { runs, failures } = await measure({
       tasks: [task('A'), task('B')],
       engines,
@@ -136,7 +193,9 @@ describe('measuring', () => {
       path: undefined,
       report,
     });
-    expect(failures).toEqual([expect.stringContaining(`A: ${THEIRS} says distinct 999, ${OURS} says 1000`)]);
+    expect(failures).toEqual([
+      expect.stringContaining(`A: ${THEIRS} says distinct 999, ${OURS} says 1000`),
+    ]);
     expect(runs.map((r) => r.task).join('')).toBe('ABBBB');
   });
 
@@ -168,38 +227,90 @@ describe('the tables', () => {
     run(OURS, ours, { task: name }),
     run(THEIRS, theirs, { task: name, cost: { wall: theirs, cpu: 3 * theirs, rss: 1 } }),
   ];
-  const text = (models: readonly Task[], runs: readonly Run[]): string => figuresText(models, { runs, conditions: ['a machine'] });
+  const text = (models: readonly Task[], runs: readonly Run[]): string =>
+    figuresText(models, { runs, conditions: ['a machine'] });
 
   it("the benchmark's result table shows the speedup over TLC for each model", () => {
     const big = { group: 'workers', task: 'Big' } as const;
-    const runs = [...pair('Ring', 2, 30), run(OURS, 4, { round: 2, commit: 'def' }), run(OURS, 9, big), run(TWO_WORKERS, 5, big)];
+    const runs = [
+      ...pair('Ring', 2, 30),
+      run(OURS, 4, { round: 2, commit: 'def' }),
+      run(OURS, 9, big),
+      run(TWO_WORKERS, 5, big),
+    ];
     const page = text([task('Ring'), { ...task('Big'), group: 'workers' }], runs);
-    expect(rowOf(page, 'Each model')).toEqual(['Ring', '1,000', '3.00', '30.00', '10.0', '15.0', '3', '0', '1 to 2']);
-    expect(rowOf(page, 'Two workers')).toEqual(['Big', '1,000', '9.00', '5.00', '1.80', '9', '5', '1']);
+    expect(rowOf(page, 'Each model')).toEqual([
+      'Ring',
+      '1,000',
+      '3.00',
+      '30.00',
+      '10.0',
+      '15.0',
+      '3',
+      '0',
+      '1 to 2',
+    ]);
+    expect(rowOf(page, 'Two workers')).toEqual([
+      'Big',
+      '1,000',
+      '9.00',
+      '5.00',
+      '1.80',
+      '9',
+      '5',
+      '1',
+    ]);
     expect(page).toContain('- a machine\n- Measured at commit abc, def');
   });
 
   it('the benchmark divides time and memory by the number of distinct states', () => {
     const page = text([{ ...task('Ring'), group: 'growth' }], [run(OURS, 2, { group: 'growth' })]);
-    expect(rowOf(page, 'Ten times the states')).toEqual(['Ring', '2.00', '2', '2000.0', '2,000', '1']);
+    expect(rowOf(page, 'Ten times the states')).toEqual([
+      'Ring',
+      '2.00',
+      '2',
+      '2000.0',
+      '2,000',
+      '1',
+    ]);
   });
 
   it('the benchmark summary lists short-running and long-running models separately', () => {
-    const models: readonly Task[] = [task('A'), task('B'), task('C'), { ...task('D'), length: 'long' }];
-    const page = text(models, [...pair('A', 1, 20), ...pair('B', 1, 2), ...pair('C', 2, 8), ...pair('D', 1, 1)]);
-    expect(rowOf(page, 'Summary of the public models')).toEqual(['3 short models', '4.0', '6.0', '2.0 (B)', '1']);
+    const models: readonly Task[] = [
+      task('A'),
+      task('B'),
+      task('C'),
+      { ...task('D'), length: 'long' },
+    ];
+    const page = text(models, [
+      ...pair('A', 1, 20),
+      ...pair('B', 1, 2),
+      ...pair('C', 2, 8),
+      ...pair('D', 1, 1),
+    ]);
+    expect(rowOf(page, 'Summary of the public models')).toEqual([
+      '3 short models',
+      '4.0',
+      '6.0',
+      '2.0 (B)',
+      '1',
+    ]);
     expect(page).toContain('| 1 long models ');
   });
 
   it("the benchmark's summary counts only the models that were measured with both Lockstep and TLC", () => {
-    const page = text([task('Ring'), task('Half'), task('Never')], [...pair('Ring', 1, 2), run(OURS, 1, { task: 'Half' })]);
+    const page = text(
+      [task('Ring'), task('Half'), task('Never')],
+      [...pair('Ring', 1, 2), run(OURS, 1, { task: 'Half' })],
+    );
     expect(rowOf(page, 'Summary of the public models')[0]).toBe('1 of the 3 short models');
     expect(page).not.toContain('Never');
     expect(page).not.toContain('### Two workers');
   });
 
   it('writing benchmark results into a Markdown page replaces only the text between the two marker comments', () => {
-    const page = '# Title\n<!-- figures: written by `npm run bench -- --write` -->\nold\n<!-- end of the figures -->\nbelow\n';
+    const page =
+      '# Title\n<!-- figures: written by `npm run bench -- --write` -->\nold\n<!-- end of the figures -->\nbelow\n';
     const written = replaceFigures(page, 'new');
     expect(written).toContain('# Title\n');
     expect(written).toContain('-->\n\nnew\n\n<!--');
@@ -218,5 +329,7 @@ describe('the tables', () => {
 /** The cells of the first row under a heading. */
 function rowOf(text: string, heading: string): readonly string[] {
   const [, section = ''] = text.split(`### ${heading}\n\n`);
-  return (section.split('\n')[2] ?? '').split('|').flatMap((cell) => (cell.trim() === '' ? [] : [cell.trim()]));
+  return (section.split('\n')[2] ?? '')
+    .split('|')
+    .flatMap((cell) => (cell.trim() === '' ? [] : [cell.trim()]));
 }

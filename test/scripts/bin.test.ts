@@ -5,7 +5,9 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { Folder } from '../conformance/cli/support.ts';
 
-function cloneWith(prepare: string): () => { readonly status: number | null; readonly stdout: string; readonly stderr: string } {
+function cloneWith(
+  prepare: string,
+): () => { readonly status: number | null; readonly stdout: string; readonly stderr: string } {
   const clone = new Folder();
   onTestFinished(() => clone.remove());
   clone.write({
@@ -13,7 +15,8 @@ function cloneWith(prepare: string): () => { readonly status: number | null; rea
     'scripts/build.ts': '',
     'scripts/prepare.mjs': prepare,
   });
-  return () => spawnSync(process.execPath, [join(clone.path, 'bin/lockstep.mjs')], { encoding: 'utf8' });
+  return () =>
+    spawnSync(process.execPath, [join(clone.path, 'bin/lockstep.mjs')], { encoding: 'utf8' });
 }
 
 test('in an unbuilt clone, the lockstep command builds itself on first use only, and prints the build output on stderr', () => {
@@ -27,5 +30,8 @@ console.log('building');`);
 });
 
 test('if the automatic build fails, the lockstep command prints the commands to run the build again', () => {
-  expect(cloneWith('process.exit(1);')()).toMatchObject({ status: 1, stderr: expect.stringContaining('npm ci && npm run build') });
+  expect(cloneWith('process.exit(1);')()).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining('npm ci && npm run build'),
+  });
 });

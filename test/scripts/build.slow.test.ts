@@ -1,4 +1,7 @@
-/** The build strips types without checking them, so the type checker must see every module. Bundling must not change how modules behave. */
+/**
+ * The build strips types without checking them, so the type checker must see every module. Bundling
+ * must not change how modules behave.
+ */
 
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,7 +9,13 @@ import { dirname, join, posix, sep } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import ts from 'typescript';
 import { afterAll, describe, expect, it } from 'vitest';
-import { bundle, declarations, loadedWith, mainModule, readSources } from '../../scripts/build/bundle.ts';
+import {
+  bundle,
+  declarations,
+  loadedWith,
+  mainModule,
+  readSources,
+} from '../../scripts/build/bundle.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 
@@ -18,7 +27,9 @@ function readFor(folder: string): readonly string[] {
       throw new Error(ts.flattenDiagnosticMessageText(messageText, '\n'));
     },
   };
-  return ts.getParsedCommandLineOfConfigFile(join(folder, 'tsconfig.json'), {}, host)?.fileNames ?? [];
+  return (
+    ts.getParsedCommandLineOfConfigFile(join(folder, 'tsconfig.json'), {}, host)?.fileNames ?? []
+  );
 }
 
 /** The page is built separately, and the templates are shipped as source. */
@@ -40,28 +51,43 @@ it.each([
 
 it("when the build traces a file's imports, it follows a re-exported name to its defining module and skips the re-exporting one", () => {
   const modules = new Map([
-    ['a/main.ts', "import { type All, one as first } from './door.ts';\nimport type { Two } from './two.ts';\n"],
+    [
+      'a/main.ts',
+      "import { type All, one as first } from './door.ts';\nimport type { Two } from './two.ts';\n",
+    ],
     ['a/door.ts', "export { one } from './deep/one.ts';\nexport { two } from './two.ts';\n"],
     ['a/deep/one.ts', "import { three } from '../three.ts';\n"],
   ]);
-  expect([...loadedWith(modules, 'a/main.ts')]).toEqual(['a/main.ts', 'a/deep/one.ts', 'a/three.ts']);
+  expect([...loadedWith(modules, 'a/main.ts')]).toEqual([
+    'a/main.ts',
+    'a/deep/one.ts',
+    'a/three.ts',
+  ]);
 });
 
 it('the built entry point is small, and the server command does not load the model checker', async () => {
   const files = await bundle(root, readSources(root));
   const imported = (name: string): readonly string[] =>
-    [...String(files.get(name)).matchAll(/^(?:import|export) (?:.* from )?"([^"]+)";$/gm)].map(([, from = '']) => from);
+    [...String(files.get(name)).matchAll(/^(?:import|export) (?:.* from )?"([^"]+)";$/gm)].map(
+      ([, from = '']) => from,
+    );
   // The entry point is one file, which loads the command only when it runs in the main thread.
   const main = await mainModule(root);
-  expect([...main.matchAll(/(?:from |import\()"([^"]+)"/g)].map(([, from]) => from).filter((from) => !from?.startsWith('node:'))).toEqual([
-    './run.js',
-  ]);
+  expect(
+    [...main.matchAll(/(?:from |import\()"([^"]+)"/g)]
+      .map(([, from]) => from)
+      .filter((from) => !from?.startsWith('node:')),
+  ).toEqual(['./run.js']);
   expect(main.length).toBeLessThan(30_000);
   // A server must not load the model checker.
   const loaded = new Set(['conformance/cli/run.js', 'chunks/node.js']);
-  for (const name of loaded) for (const from of imported(name)) if (from.startsWith('.')) loaded.add(posix.join(posix.dirname(name), from));
+  for (const name of loaded)
+    for (const from of imported(name))
+      if (from.startsWith('.')) loaded.add(posix.join(posix.dirname(name), from));
   expect(loaded).toContain('chunks/command.js');
-  expect([...loaded].filter((name) => String(files.get(name)).includes('LockstepServer'))).toHaveLength(1);
+  expect(
+    [...loaded].filter((name) => String(files.get(name)).includes('LockstepServer')),
+  ).toHaveLength(1);
   expect(loaded).not.toContain('chunks/engine.js');
   expect(String(files.get('chunks/engine.js')).length).toBeGreaterThan(100_000);
 });
@@ -77,8 +103,18 @@ describe('a small package', () => {
     }
   };
   write(place, [
-    ['package.json', JSON.stringify({ type: 'module', dependencies: {}, exports: { './one': { default: './dist/src/one.js' } } })],
-    ['src/one.ts', "export { Shared } from './deep/shared.ts';\nexport type { Told } from './told.ts';\n"],
+    [
+      'package.json',
+      JSON.stringify({
+        type: 'module',
+        dependencies: {},
+        exports: { './one': { default: './dist/src/one.js' } },
+      }),
+    ],
+    [
+      'src/one.ts',
+      "export { Shared } from './deep/shared.ts';\nexport type { Told } from './told.ts';\n",
+    ],
     ['src/told.ts', 'export interface Told { readonly a: number }\n'],
     [
       'src/deep/shared.ts',
@@ -92,7 +128,8 @@ describe('a small package', () => {
   it('three bundled entry points that import the same class share a single copy of it', async () => {
     const files = await bundle(place, readSources(place));
     write(join(place, 'dist'), files);
-    const load = (name: string): Promise<Readonly<Record<string, unknown>>> => import(pathToFileURL(join(place, 'dist', name)).href);
+    const load = (name: string): Promise<Readonly<Record<string, unknown>>> =>
+      import(pathToFileURL(join(place, 'dist', name)).href);
     const one = await load('src/one.js');
     const command = await load('conformance/cli/run.js');
     const thread = await load('src/deep/thread.js');
@@ -105,6 +142,10 @@ describe('a small package', () => {
   });
 
   it("the build emits .d.ts files only for modules that the package's exports reach", () => {
-    expect([...declarations(readSources(place)).keys()].sort()).toEqual(['src/deep/shared.d.ts', 'src/one.d.ts', 'src/told.d.ts']);
+    expect([...declarations(readSources(place)).keys()].sort()).toEqual([
+      'src/deep/shared.d.ts',
+      'src/one.d.ts',
+      'src/told.d.ts',
+    ]);
   });
 });

@@ -1,4 +1,7 @@
-/** `.ci/tlc`, with shell scripts in place of Java, curl and Maven. Each fake jar is a word, and its digest is pinned in a copy of the script. */
+/**
+ * `.ci/tlc`, with shell scripts in place of Java, curl and Maven. Each fake jar is a word, and its
+ * digest is pinned in a copy of the script.
+ */
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -19,13 +22,22 @@ beforeEach(() => {
   home = temporaryFolder();
   const tlc = { version: '1.7.4', sha256: digest('release'), url: 'file:///unused' };
   write('clone/conformance/engines/tools/tools.lock.json', JSON.stringify({ tlc }));
-  write('clone/.ci/tlc', SCRIPT.replace(/^artifact_digest=.*/m, `artifact_digest=${digest('artifact')}`));
+  write(
+    'clone/.ci/tlc',
+    SCRIPT.replace(/^artifact_digest=.*/m, `artifact_digest=${digest('artifact')}`),
+  );
   write('bin/java', '#!/bin/sh\nexit "$JAVA_EXIT"\n');
-  write('bin/curl', '#!/bin/sh\nwhile [ "$1" != --output ]; do shift; done\n[ -n "$CURL" ] && printf "$CURL" >"$2"\n');
+  write(
+    'bin/curl',
+    '#!/bin/sh\nwhile [ "$1" != --output ]; do shift; done\n[ -n "$CURL" ] && printf "$CURL" >"$2"\n',
+  );
   write('bin/mvn', '#!/bin/sh\n[ -n "$MAVEN" ] && printf "$MAVEN" >tlatools.jar\n');
 });
 
-/** Returns the jar that the script provides, if it succeeds. `CURL` and `MAVEN` are the downloads, which fail by default. */
+/**
+ * Returns the jar that the script provides, if it succeeds. `CURL` and `MAVEN` are the downloads,
+ * which fail by default.
+ */
 function provided(variables: Readonly<Record<string, string>> = {}): string | undefined {
   const PATH = `${join(home, 'bin')}:${process.env.PATH}`;
   const env = { PATH, HOME: home, CI_TOOLS: join(home, 'tools'), JAVA_EXIT: '0', ...variables };
@@ -43,9 +55,12 @@ it.each([
   ['the artifact has another digest', { MAVEN: 'other' }, undefined],
   ['no download works', {}, undefined],
   ['Java does not start', { CURL: 'release', JAVA_EXIT: '1' }, undefined],
-])("CI's TLC is the pinned release, or else the pinned Maven artifact, or else the step fails (%s)", (_, variables, jar) => {
-  expect(provided(variables)).toBe(jar);
-});
+])(
+  "CI's TLC is the pinned release, or else the pinned Maven artifact, or else the step fails (%s)",
+  (_, variables, jar) => {
+    expect(provided(variables)).toBe(jar);
+  },
+);
 
 it("CI's TLC comes from TLA2TOOLS_JAR or an installation only if that jar is the pinned release", () => {
   for (const [text, jar] of [

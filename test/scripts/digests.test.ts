@@ -12,12 +12,19 @@ const protocols = Object.keys(original.protocols);
 
 function changedBy(path: string): readonly string[] {
   expect(modules.has(path)).toBe(true);
-  const edited = buildRecord(root, new Map([...modules, [path, `${modules.get(path)}\nedited();`]]));
-  return edited.engine === original.engine ? protocols.filter((name) => edited.protocols[name] !== original.protocols[name]) : ['engine'];
+  const edited = buildRecord(
+    root,
+    new Map([...modules, [path, `${modules.get(path)}\nedited();`]]),
+  );
+  return edited.engine === original.engine
+    ? protocols.filter((name) => edited.protocols[name] !== original.protocols[name])
+    : ['engine'];
 }
 
 it('the build has a digest for every protocol', () => {
-  expect(new Set(protocols)).toEqual(new Set([...bindings, ...catalogues].map(({ protocol }) => folderOfProtocol(protocol))));
+  expect(new Set(protocols)).toEqual(
+    new Set([...bindings, ...catalogues].map(({ protocol }) => folderOfProtocol(protocol))),
+  );
 });
 
 it.each([

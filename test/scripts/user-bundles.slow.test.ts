@@ -17,7 +17,14 @@ afterAll(() => rmSync(scratch, { recursive: true, force: true }));
 
 async function bundled(contents: string, options: BuildOptions): Promise<string> {
   const stdin = { contents, resolveDir: root };
-  const { outputFiles } = await build({ ...options, stdin, bundle: true, write: false, tsconfigRaw: {}, logLevel: 'silent' });
+  const { outputFiles } = await build({
+    ...options,
+    stdin,
+    bundle: true,
+    write: false,
+    tsconfigRaw: {},
+    logLevel: 'silent',
+  });
   return outputFiles[0]?.text ?? '';
 }
 
@@ -50,14 +57,33 @@ it.each([
 ] as const)(
   "a user's program can still run a cluster member and the key-value store after it is bundled and minified (format %s)",
   async (format, file) => {
-    writeFileSync(join(scratch, file), await bundled(SERVERS, { platform: 'node', format, minify: true }));
+    writeFileSync(
+      join(scratch, file),
+      await bundled(SERVERS, { platform: 'node', format, minify: true }),
+    );
     const [port] = await new Ports().any(1);
-    const out = execFileSync(process.execPath, [file, `127.0.0.1:${port}`, format], { cwd: scratch, encoding: 'utf8' });
-    expect(out.trim().split('\n')).toEqual(['one', 'onetwo', expect.stringContaining('mark that package as external'), ':1']);
+    const out = execFileSync(process.execPath, [file, `127.0.0.1:${port}`, format], {
+      cwd: scratch,
+      encoding: 'utf8',
+    });
+    expect(out.trim().split('\n')).toEqual([
+      'one',
+      'onetwo',
+      expect.stringContaining('mark that package as external'),
+      ':1',
+    ]);
   },
 );
 
-const NEED_NODE = ['.', './node', './live', './raft-kit', './vitest', './apalache', './package.json'];
+const NEED_NODE = [
+  '.',
+  './node',
+  './live',
+  './raft-kit',
+  './vitest',
+  './apalache',
+  './package.json',
+];
 const PORTABLE = Object.keys(manifest.exports).filter((path) => !NEED_NODE.includes(path));
 
 const PAGE = `
@@ -82,10 +108,17 @@ const PAGE = `
 
 it("the package's browser-compatible entry points load in Chromium, where three replicas of each protocol commit a value", async (ctx) => {
   const script = await bundled(PAGE, { platform: 'browser' });
-  const browser = await chromium.launch({ executablePath: realChromium(ctx), args: ['--no-sandbox'] });
+  const browser = await chromium.launch({
+    executablePath: realChromium(ctx),
+    args: ['--no-sandbox'],
+  });
   try {
     const page = await browser.newPage();
-    const applied = ['raft', 'pull-raft', 'multi-paxos'].map((value) => ({ a: value, b: value, c: value }));
+    const applied = ['raft', 'pull-raft', 'multi-paxos'].map((value) => ({
+      a: value,
+      b: value,
+      c: value,
+    }));
     expect(await page.evaluate(`${script}; [loaded, applied]`)).toEqual([PORTABLE.length, applied]);
   } finally {
     await browser.close();

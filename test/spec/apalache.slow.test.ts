@@ -1,6 +1,7 @@
 /**
- * Checks the Apalache runs in the manifests. Their modules must define the operators that they name, and each inductive
- * invariant needs three passing runs and one failing run. If Apalache is installed, the runs are also executed.
+ * Checks the Apalache runs in the manifests. Their modules must define the operators that they
+ * name, and each inductive invariant needs three passing runs and one failing run. If Apalache is
+ * installed, the runs are also executed.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,14 +15,20 @@ const FIELDS = ['module', 'name', 'args', 'result', 'cpuSeconds', 'note'];
 const OPTIONS = ['cinit', 'init', 'next', 'length', 'inv', 'features', 'noDeadlock'];
 
 function source(folder: string, name: string): Source | undefined {
-  const found = [folder, 'consensus'].find((place) => readdirSync(join(root, place)).includes(`${name}.tla`));
+  const found = [folder, 'consensus'].find((place) =>
+    readdirSync(join(root, place)).includes(`${name}.tla`),
+  );
   if (found === undefined) return undefined;
   const path = join(root, found, `${name}.tla`);
   return { path, text: readFileSync(path, 'utf8') };
 }
 
 /** The operators in `wanted` that a module neither defines nor inherits. */
-async function undefinedIn(folder: string, name: string, wanted: readonly string[]): Promise<readonly string[]> {
+async function undefinedIn(
+  folder: string,
+  name: string,
+  wanted: readonly string[],
+): Promise<readonly string[]> {
   const module = source(folder, name);
   if (module === undefined) return wanted;
   const resolved = loadModule(module, (imported) => source(folder, imported));
@@ -38,7 +45,9 @@ const withRuns = folders.filter((folder) => apalacheOf(folder).length > 0);
 
 describe.each(withRuns)('spec/%s under Apalache', (folder) => {
   const runs = apalacheOf(folder);
-  const modules = readdirSync(join(root, folder)).flatMap((file) => /^(AP\w+)\.tla$/.exec(file)?.[1] ?? []);
+  const modules = readdirSync(join(root, folder)).flatMap(
+    (file) => /^(AP\w+)\.tla$/.exec(file)?.[1] ?? [],
+  );
 
   it('every Apalache module has a run in the manifest, and run names are unique', () => {
     expect([...new Set(runs.map((run) => run.module))].sort()).toEqual(modules.sort());
@@ -63,12 +72,33 @@ describe.each(withRuns)('spec/%s under Apalache', (folder) => {
       realApalache(ctx);
       const { module, args, result } = run;
       const ran = await new Folder(root).run([
-        ...['check', `${folder}/${module}.tla`, '--engine', 'apalache', '--json', '--length', String(args.length)],
-        ...['--cinit', args.cinit, '--init', args.init, '--next', args.next, '--inv', args.inv.join(',')],
+        ...[
+          'check',
+          `${folder}/${module}.tla`,
+          '--engine',
+          'apalache',
+          '--json',
+          '--length',
+          String(args.length),
+        ],
+        ...[
+          '--cinit',
+          args.cinit,
+          '--init',
+          args.init,
+          '--next',
+          args.next,
+          '--inv',
+          args.inv.join(','),
+        ],
         ...(args.features === undefined ? [] : ['--features', args.features.join(',')]),
         ...(args.noDeadlock === true ? ['--no-deadlock'] : []),
       ]);
-      const { verdict, property, bound }: Partial<Record<'verdict' | 'property' | 'bound', unknown>> = JSON.parse(ran.out);
+      const {
+        verdict,
+        property,
+        bound,
+      }: Partial<Record<'verdict' | 'property' | 'bound', unknown>> = JSON.parse(ran.out);
       expect([ran.err, verdict]).toEqual(['', result]);
       if (result === 'ok') expect(bound).toBe(args.length);
       else expect(args.inv).toContain(property);
@@ -84,16 +114,34 @@ it.for([
   [`${TEMPLATES}/replay/spec/Election.tla`],
   [`${TEMPLATES}/two-phase-commit/spec/TwoPhaseCommit.tla`],
   ['storage/MCPageStore.tla'],
-  ['multi-paxos/MCMultiPaxos.tla', '--config', 'multi-paxos/models/MCMultiPaxos_small.cfg', '--features', 'no-rows', '--inv', 'Agreement'],
+  [
+    'multi-paxos/MCMultiPaxos.tla',
+    '--config',
+    'multi-paxos/models/MCMultiPaxos_small.cfg',
+    '--features',
+    'no-rows',
+    '--inv',
+    'Agreement',
+  ],
 ])('Apalache finds no error in the first two steps of the model %s', async (args, ctx) => {
   realApalache(ctx);
-  const { out } = await new Folder(root).run(['check', ...args, '--engine', 'apalache', '--length', '2', '--json']);
+  const { out } = await new Folder(root).run([
+    'check',
+    ...args,
+    '--engine',
+    'apalache',
+    '--length',
+    '2',
+    '--json',
+  ]);
   expect(JSON.parse(out)).toMatchObject({ verdict: 'ok', bound: 2 });
 });
 
 describe('an inductive invariant', () => {
   const all = withRuns.flatMap((folder) => apalacheOf(folder));
-  const modules = [...new Set(all.filter((run) => run.args.inv.includes('IndInv')).map((run) => run.module))];
+  const modules = [
+    ...new Set(all.filter((run) => run.args.inv.includes('IndInv')).map((run) => run.module)),
+  ];
 
   it.each(modules)(
     'manifest.json lists Apalache runs for both the base case and the inductive step of the invariant in module %s',
@@ -101,9 +149,15 @@ describe('an inductive invariant', () => {
       const runs = all.filter((run) => run.module === module);
       const steps = ({ args }: ApalacheEntry): boolean => args.init !== 'Init' && args.length === 1;
       const ok = runs.filter((run) => run.result === 'ok');
-      expect(ok.some(({ args }) => args.init === 'Init' && args.length === 0 && args.inv.includes('IndInv'))).toBe(true);
+      expect(
+        ok.some(
+          ({ args }) => args.init === 'Init' && args.length === 0 && args.inv.includes('IndInv'),
+        ),
+      ).toBe(true);
       expect(ok.some((run) => steps(run) && run.args.inv.includes('IndInv'))).toBe(true);
-      expect(ok.some(({ args }) => args.init !== 'Init' && !args.inv.includes('IndInv'))).toBe(true);
+      expect(ok.some(({ args }) => args.init !== 'Init' && !args.inv.includes('IndInv'))).toBe(
+        true,
+      );
       expect(runs.some((run) => steps(run) && run.result === 'safety')).toBe(true);
     },
   );

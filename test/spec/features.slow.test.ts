@@ -1,4 +1,7 @@
-/** Bugs hide where two features meet, and in settings that only running servers use. The default models must cover both, and their pages show it. */
+/**
+ * Bugs hide where two features meet, and in settings that only running servers use. The default
+ * models must cover both, and their pages show it.
+ */
 import { readFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -31,19 +34,35 @@ it('a Raft setting such as preVote is reported as untested if no TLA+ model turn
   const { unexercised } = await coverageOf({ ...raftFeatures, sources });
   expect(unexercised).toContain('preVote: no model turns it on');
   expect(unexercised).toContainEqual(
-    expect.stringMatching(/^the default server: no model has these settings; raft\/step\/\w+ differs in /),
+    expect.stringMatching(
+      /^the default server: no model has these settings; raft\/step\/\w+ differs in /,
+    ),
   );
 });
 
 it('leases during a change of members are a gap if all servers of those models have the same settings', async () => {
   const sources = raftFeatures.sources.slice(0, 1).map((source) => ({
     ...source,
-    binding: { ...source.binding, models: source.binding.models.filter(({ name }) => name === 'together' || name === 'handover') },
+    binding: {
+      ...source.binding,
+      models: source.binding.models.filter(
+        ({ name }) => name === 'together' || name === 'handover',
+      ),
+    },
   }));
   const gaps = gapsOf(await coverageOf({ ...raftFeatures, sources }));
-  expect(gaps).toEqual(expect.arrayContaining(['leaseReads, joint consensus', 'election, membership', 'clockDrift, transfer']));
-  for (const pair of ['joint consensus, leases', 'leaseReads, transfer']) expect(gaps).not.toContain(pair);
-  expect(gapsOf(await coverageOf({ ...raftFeatures, sources, mixes: {} }))).toContain('leaseReads, transfer');
+  expect(gaps).toEqual(
+    expect.arrayContaining([
+      'leaseReads, joint consensus',
+      'election, membership',
+      'clockDrift, transfer',
+    ]),
+  );
+  for (const pair of ['joint consensus, leases', 'leaseReads, transfer'])
+    expect(gaps).not.toContain(pair);
+  expect(gapsOf(await coverageOf({ ...raftFeatures, sources, mixes: {} }))).toContain(
+    'leaseReads, transfer',
+  );
 });
 
 it.each([...modelPages(all)].map(([path, text]) => [relative('.', path), text]))(
@@ -56,9 +75,15 @@ it.each([...modelPages(all)].map(([path, text]) => [relative('.', path), text]))
 it('the generated models page lists each model’s constants, its state counts and whether it runs by default', () => {
   const rows = modelsPage('paxos', []).split('\n');
   const row = (config: string) => rows.find((line) => line.startsWith(`| [\`${config}\`]`));
-  expect(row('MCPaxos_small.cfg')).toMatch(/`Acceptor = \{a1, a2, a3\}`.* \| 72,831 \| 6,521 \| 22 \| yes \| \*\*`paxos\/small`\*\* \|$/);
+  expect(row('MCPaxos_small.cfg')).toMatch(
+    /`Acceptor = \{a1, a2, a3\}`.* \| 72,831 \| 6,521 \| 22 \| yes \| \*\*`paxos\/small`\*\* \|$/,
+  );
   expect(row('MCPaxos.cfg')).toMatch(/ \| `paxos\/default` \|$/);
   expect(row('Paxos_Agreement_bug.cfg')).toContain('| `Agreement` | 17 |');
-  expect(modelsPage('raft', [])).toMatch(/^\| \[`MCRaft_figure8.cfg`\].* \| `AppendsBound`, `RefusalsBound`, `OthersVote` \| /m);
-  expect(defaultModelsTable()).toMatch(/\[\d+\]\(spec\/paxos\/MODELS.md\) \| \d+ \| [1-9]\d* \| \d+ \|/);
+  expect(modelsPage('raft', [])).toMatch(
+    /^\| \[`MCRaft_figure8.cfg`\].* \| `AppendsBound`, `RefusalsBound`, `OthersVote` \| /m,
+  );
+  expect(defaultModelsTable()).toMatch(
+    /\[\d+\]\(spec\/paxos\/MODELS.md\) \| \d+ \| [1-9]\d* \| \d+ \|/,
+  );
 });

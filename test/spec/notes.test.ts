@@ -1,6 +1,6 @@
 /**
- * Checks that the commands in docs/notes name existing models, and that their documented exit codes match the expected
- * verdicts. `lockstep check spec/` confirms the verdicts of the small models.
+ * Checks that the commands in docs/notes name existing models, and that their documented exit codes
+ * match the expected verdicts. `lockstep check spec/` confirms the verdicts of the small models.
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -13,7 +13,13 @@ const notes = join(root, 'docs/notes');
 const pages = readdirSync(notes).filter((name) => name.endsWith('.md'));
 const text = (name: string): string => readFileSync(join(notes, name), 'utf8');
 
-const EXIT: Readonly<Record<ModelEntry['result'], number>> = { ok: 0, assumption: 10, deadlock: 11, safety: 12, liveness: 13 };
+const EXIT: Readonly<Record<ModelEntry['result'], number>> = {
+  ok: 0,
+  assumption: 10,
+  deadlock: 11,
+  safety: 12,
+  liveness: 13,
+};
 
 interface Command {
   readonly argv: readonly string[];
@@ -23,25 +29,32 @@ interface Command {
 
 /** The commands of a page. */
 function commands(page: string): readonly Command[] {
-  return [...page.matchAll(/^npx lockstep ([^#\n]*)(?:#(?: exit (\d+))?.*)?$/gm)].map(([, line = '', exit]) => ({
-    argv: line.trim().split(/\s+/),
-    exit: exit === undefined ? undefined : Number(exit),
-  }));
+  return [...page.matchAll(/^npx lockstep ([^#\n]*)(?:#(?: exit (\d+))?.*)?$/gm)].map(
+    ([, line = '', exit]) => ({
+      argv: line.trim().split(/\s+/),
+      exit: exit === undefined ? undefined : Number(exit),
+    }),
+  );
 }
 
 /** The entry of the manifest for a `check`, or why there is none. */
 function entryOf({ argv }: Command): ModelEntry | string {
   const [, spec = '', option, config = ''] = argv;
-  if (option !== '--config' || argv.length !== 4) return `not \`check SPEC --config FILE\`: ${argv.join(' ')}`;
+  if (option !== '--config' || argv.length !== 4)
+    return `not \`check SPEC --config FILE\`: ${argv.join(' ')}`;
   if (!existsSync(join(root, spec))) return `${spec} is not there`;
   if (!existsSync(join(root, config))) return `${config} is not there`;
   const folder = folders.find((name) => dirname(spec) === `spec/${name}`);
   const entry = modelsOf(folder ?? '').find((model) => config === `spec/${folder}/${model.config}`);
   if (entry === undefined) return `${config} is in no manifest`;
-  return spec === `spec/${folder}/${entry.module}.tla` ? entry : `${config} is a model of ${entry.module}`;
+  return spec === `spec/${folder}/${entry.module}.tla`
+    ? entry
+    : `${config} is a model of ${entry.module}`;
 }
 
-const all = pages.flatMap((name) => commands(text(name)).map((command) => [command.argv.join(' '), command] as const));
+const all = pages.flatMap((name) =>
+  commands(text(name)).map((command) => [command.argv.join(' '), command] as const),
+);
 const checks = all.filter(([, { argv }]) => argv[0] === 'check');
 
 describe.each(pages.filter((name) => name !== 'README.md'))('docs/notes/%s', (name) => {
@@ -53,23 +66,28 @@ describe.each(pages.filter((name) => name !== 'README.md'))('docs/notes/%s', (na
 });
 
 describe('the commands of docs/notes', () => {
-  it.each(checks)('the exit code that a page in docs/notes gives for the command `%s` matches the manifest', (_, command) => {
-    const entry = entryOf(command);
-    expect(typeof entry === 'string' ? entry : EXIT[entry.result]).toBe(command.exit);
-  });
+  it.each(checks)(
+    'the exit code that a page in docs/notes gives for the command `%s` matches the manifest',
+    (_, command) => {
+      const entry = entryOf(command);
+      expect(typeof entry === 'string' ? entry : EXIT[entry.result]).toBe(command.exit);
+    },
+  );
 
   it('the commands on the pages in docs/notes are check, conform or mutate, and name only existing protocols', () => {
     for (const [, { argv }] of all) {
       const [kind = '', protocol = ''] = argv;
       expect(['check', 'conform', 'mutate']).toContain(kind);
-      if (kind !== 'check') expect(existsSync(join(root, 'conformance/bindings', protocol)), protocol).toBe(true);
+      if (kind !== 'check')
+        expect(existsSync(join(root, 'conformance/bindings', protocol)), protocol).toBe(true);
     }
     expect(checks.length).toBeGreaterThan(15);
   });
 });
 
 describe('the helpers of this file', () => {
-  const page = 'npx lockstep check spec/a/A.tla --config spec/a/A.cfg  # exit 12: no\nnpx lockstep conform a # yes';
+  const page =
+    'npx lockstep check spec/a/A.tla --config spec/a/A.cfg  # exit 12: no\nnpx lockstep conform a # yes';
 
   it('the parser for pages in docs/notes extracts each lockstep command with the exit code that the page gives for it', () => {
     expect(commands(page)).toEqual([
@@ -80,11 +98,18 @@ describe('the helpers of this file', () => {
   });
 
   it('a documented command is flagged if its .cfg file is missing or belongs to another module', () => {
-    const check = (spec: string, config: string): Command => ({ argv: ['check', spec, '--config', config], exit: 0 });
+    const check = (spec: string, config: string): Command => ({
+      argv: ['check', spec, '--config', config],
+      exit: 0,
+    });
     expect(entryOf(check('spec/paxos/MCPaxos.tla', 'spec/paxos/bugs/Paxos_TypeOK_bug.cfg'))).toBe(
       'spec/paxos/bugs/Paxos_TypeOK_bug.cfg is a model of MCPaxosBug',
     );
-    expect(entryOf(check('spec/paxos/MCPaxos.tla', 'spec/paxos/No.cfg'))).toBe('spec/paxos/No.cfg is not there');
-    expect(entryOf(check('spec/paxos/MCPaxos.tla', 'spec/paxos/MCPaxos.cfg'))).toMatchObject({ result: 'ok' });
+    expect(entryOf(check('spec/paxos/MCPaxos.tla', 'spec/paxos/No.cfg'))).toBe(
+      'spec/paxos/No.cfg is not there',
+    );
+    expect(entryOf(check('spec/paxos/MCPaxos.tla', 'spec/paxos/MCPaxos.cfg'))).toMatchObject({
+      result: 'ok',
+    });
   });
 });

@@ -27,7 +27,11 @@ Zenon == TRUE (*{ by (prover:"zenon") }*)
     ['a comment line is removed', '\\* The first rule.\n', ''],
     ['comments are added inside a list', '/\\ x\n', '/\\ x \\* why\n\n(* two\n   lines *)\n'],
     ['a nested comment is reworded', 'nested *) two', 'inner *) three'],
-    ['a comment is added beside a pragma', '}*)\n', '}*)\n\\* A pragma looks like (*{ this }*).\n(* or (*{ this }*) *)\n'],
+    [
+      'a comment is added beside a pragma',
+      '}*)\n',
+      '}*)\n\\* A pragma looks like (*{ this }*).\n(* or (*{ this }*) *)\n',
+    ],
     ['text is added before the module', '---- MODULE', 'A title\n---- MODULE'],
   ])("a module's digest stays the same if only its comments change (%s)", (_, from, to) => {
     expect(changes(from, to)).toBe(false);
@@ -50,16 +54,18 @@ Zenon == TRUE (*{ by (prover:"zenon") }*)
 describe('the comparison with the record', () => {
   const proof = 'PullRaft_proofs';
   const modules = modulesOf(proof);
-  const digests = Object.fromEntries(Object.entries(modules).map(([name, text]) => [name, digestOf(name, text)]));
+  const digests = Object.fromEntries(
+    Object.entries(modules).map(([name, text]) => [name, digestOf(name, text)]),
+  );
   const record = new Map([[proof, digests]]);
   const withPullRaft = (from: string, to: string) =>
     new Map([[proof, { ...modules, PullRaft: modules.PullRaft?.replace(from, to) ?? '' }]]);
   const command = 'Run: npm run proofs -- PullRaft_proofs';
 
   it('a bug in PullRaft.tla makes its proof stale, and the message names the module and the command', () => {
-    expect(differences(record, withPullRaft('THEN m.rollbackId = cursor[i]', 'THEN TRUE'))).toEqual([
-      `PullRaft.tla has changed since PullRaft_proofs last passed. ${command}`,
-    ]);
+    expect(differences(record, withPullRaft('THEN m.rollbackId = cursor[i]', 'THEN TRUE'))).toEqual(
+      [`PullRaft.tla has changed since PullRaft_proofs last passed. ${command}`],
+    );
   });
 
   it('a new comment in PullRaft.tla does not make its proof stale', () => {
@@ -69,12 +75,20 @@ describe('the comparison with the record', () => {
   it('a proof is stale if it uses one module more or less than its record lists', () => {
     const { PullLog: _, ...fewer } = digests;
     const current = new Map([[proof, modules]]);
-    expect(differences(new Map([[proof, fewer]]), current)).toEqual([expect.stringMatching(/^PullLog\.tla has changed/)]);
-    expect(differences(new Map([[proof, { ...digests, Old: '0' }]]), current)).toEqual([expect.stringMatching(/^Old\.tla has changed/)]);
+    expect(differences(new Map([[proof, fewer]]), current)).toEqual([
+      expect.stringMatching(/^PullLog\.tla has changed/),
+    ]);
+    expect(differences(new Map([[proof, { ...digests, Old: '0' }]]), current)).toEqual([
+      expect.stringMatching(/^Old\.tla has changed/),
+    ]);
   });
 
   it('a proof without a record is reported, and so is a record without a proof', () => {
-    expect(differences(new Map(), new Map([[proof, modules]]))).toEqual([`PullRaft_proofs has no record of a pass. ${command}`]);
-    expect(differences(record, new Map())).toEqual([expect.stringMatching(/^PullRaft_proofs has a record, but no longer exists/)]);
+    expect(differences(new Map(), new Map([[proof, modules]]))).toEqual([
+      `PullRaft_proofs has no record of a pass. ${command}`,
+    ]);
+    expect(differences(record, new Map())).toEqual([
+      expect.stringMatching(/^PullRaft_proofs has a record, but no longer exists/),
+    ]);
   });
 });

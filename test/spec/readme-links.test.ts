@@ -1,4 +1,7 @@
-/** Checks that links in the manual point to the lines that they quote. `npm run readme-links` repairs them. */
+/**
+ * Checks that links in the manual point to the lines that they quote. `npm run readme-links`
+ * repairs them.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -30,7 +33,10 @@ describe('docs/raft-and-pull-raft.md', () => {
       .join('\n');
   const sides = [
     { spec: textOf('spec/raft', /^Raft\.tla$/), code: textOf('src/raft', /\.ts$/) },
-    { spec: textOf('spec/pull-raft', /^(PullRaft\w*|Configurations)\.tla$/), code: textOf('src/pull-raft', /\.ts$/) },
+    {
+      spec: textOf('spec/pull-raft', /^(PullRaft\w*|Configurations)\.tla$/),
+      code: textOf('src/pull-raft', /\.ts$/),
+    },
   ];
 
   it.each(rows)(
@@ -40,7 +46,9 @@ describe('docs/raft-and-pull-raft.md', () => {
       for (const [n, { spec, code }] of sides.entries()) {
         const names = /\((`.*`)\)/.exec(cells[n] ?? '')?.[1]?.match(/\w+/g) ?? [];
         expect(names).not.toEqual([]);
-        expect(names.filter((name) => !new RegExp(`^${name}(\\(.*\\))? ==`, 'm').test(spec))).toEqual([]);
+        expect(
+          names.filter((name) => !new RegExp(`^${name}(\\(.*\\))? ==`, 'm').test(spec)),
+        ).toEqual([]);
         expect(names.filter((name) => !code.includes(`function ${name}(`))).toEqual([]);
       }
     },
@@ -64,9 +72,16 @@ describe('links to lines', () => {
     '    /\\ c',
     '====',
   ].join('\n');
-  const ts = ['/** vote(i) is c */', 'export function vote(i: string): boolean {', '  // c || d', '  return c || d;', '}'].join('\n');
+  const ts = [
+    '/** vote(i) is c */',
+    'export function vote(i: string): boolean {',
+    '  // c || d',
+    '  return c || d;',
+    '}',
+  ].join('\n');
   const files: Readonly<Record<string, string>> = { 'A.tla': tla, '../a.ts': ts };
-  const broken = (readme: string): readonly string[] => relink(readme, (path) => files[path]).broken;
+  const broken = (readme: string): readonly string[] =>
+    relink(readme, (path) => files[path]).broken;
 
   it('the README link checker finds the line number of a quoted snippet inside the named TLA+ operator or TypeScript function', () => {
     expect(lineOf('A.tla', tla, 'Vote', 'a[i] = 1')).toBe(4);
@@ -84,15 +99,22 @@ describe('links to lines', () => {
   });
 
   it('a README link that quotes source code is reported as broken if the quote matches no line or several lines', () => {
-    expect(broken('`Vote` [`a[i] = 2`](A.tla#L4)')).toEqual(['Vote in A.tla has no line with `a[i] = 2`']);
-    expect(broken('`Vote` [`/\\`](A.tla#L4)')).toEqual(['Vote in A.tla has more than one line with `/\\`']);
+    expect(broken('`Vote` [`a[i] = 2`](A.tla#L4)')).toEqual([
+      'Vote in A.tla has no line with `a[i] = 2`',
+    ]);
+    expect(broken('`Vote` [`/\\`](A.tla#L4)')).toEqual([
+      'Vote in A.tla has more than one line with `/\\`',
+    ]);
     expect(broken('`Voted` [`c`](A.tla#L4)')).toEqual(['A.tla does not define Voted']);
     expect(broken('`Vote` [`c`](B.tla#L4)')).toEqual(['B.tla is not there']);
     expect(broken('[the vote](A.tla#L4)')).toHaveLength(1);
   });
 
-  it.each(['spec/raft/README.md', 'spec/pull-raft/README.md'])('the page %s has more than 40 links to source lines', (name) => {
-    const path = new Map(named).get(name) ?? '';
-    expect(relink(readFileSync(path, 'utf8'), readFrom(path)).links).toBeGreaterThan(40);
-  });
+  it.each(['spec/raft/README.md', 'spec/pull-raft/README.md'])(
+    'the page %s has more than 40 links to source lines',
+    (name) => {
+      const path = new Map(named).get(name) ?? '';
+      expect(relink(readFileSync(path, 'utf8'), readFrom(path)).links).toBeGreaterThan(40);
+    },
+  );
 });

@@ -1,4 +1,7 @@
-/** Tests that every message decoder must pass, with valid messages, corrupted messages and arbitrary data. */
+/**
+ * Tests that every message decoder must pass, with valid messages, corrupted messages and arbitrary
+ * data.
+ */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Tagged } from '../../src/core/index.ts';
@@ -12,7 +15,11 @@ export interface Decoding<M extends Tagged> {
   readonly anyMessage: fc.Arbitrary<M>;
 }
 
-export function testDecoding<M extends Tagged>({ decode, isMessage, anyMessage }: Decoding<M>): void {
+export function testDecoding<M extends Tagged>({
+  decode,
+  isMessage,
+  anyMessage,
+}: Decoding<M>): void {
   it('decodes every well-formed message to the value that was sent', () => {
     fc.assert(
       fc.property(anyMessage, (m) => {
@@ -27,14 +34,19 @@ export function testDecoding<M extends Tagged>({ decode, isMessage, anyMessage }
   it('rejects each of 100,000 corrupted messages, or decodes it to a valid message equal to the input', () => {
     const count = { refused: 0, read: 0 };
     fc.assert(
-      fc.property(anyMessage, fc.array(anyChange, { minLength: 10, maxLength: 10, size: 'max' }), (m, changes) => {
-        for (const change of changes) {
-          const x = mutated(m, change);
-          const decoded = decode(x);
-          if (!understood(x, decoded, isMessage)) throw new Error(`${change.join(' ')}: ${JSON.stringify(decoded)}`);
-          count[decoded === undefined ? 'refused' : 'read'] += 1;
-        }
-      }),
+      fc.property(
+        anyMessage,
+        fc.array(anyChange, { minLength: 10, maxLength: 10, size: 'max' }),
+        (m, changes) => {
+          for (const change of changes) {
+            const x = mutated(m, change);
+            const decoded = decode(x);
+            if (!understood(x, decoded, isMessage))
+              throw new Error(`${change.join(' ')}: ${JSON.stringify(decoded)}`);
+            count[decoded === undefined ? 'refused' : 'read'] += 1;
+          }
+        },
+      ),
       { numRuns: 10_000 },
     );
     // Some mutations leave the message valid, such as reversing a list of one item.

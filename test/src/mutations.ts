@@ -1,4 +1,6 @@
-/** Corrupts messages. A decoder must reject a corrupted message, or decode it without altering it. */
+/**
+ * Corrupts messages. A decoder must reject a corrupted message, or decode it without altering it.
+ */
 import fc from 'fast-check';
 
 /** The value and all objects nested in it. */
@@ -83,7 +85,8 @@ const mutations: readonly Mutation[] = [
   (part) => (Array.isArray(part) ? part.reverse() : undefined),
   (part) => (Array.isArray(part) ? part.push(...part) : undefined),
   (part) => (Array.isArray(part) ? Reflect.set(part, 'length', part.length + 1) : undefined),
-  (part, _, value) => (Array.isArray(part) ? part.unshift(value) : Reflect.set(part, 'type', value)),
+  (part, _, value) =>
+    Array.isArray(part) ? part.unshift(value) : Reflect.set(part, 'type', value),
 ];
 
 /** Whether `decoded` has exactly the fields and values of `x`. Treats 0 and -0 as equal. */
@@ -91,19 +94,31 @@ function says(decoded: unknown, x: unknown): boolean {
   if (typeof decoded !== 'object' || decoded === null) return decoded === x;
   if (typeof x !== 'object' || x === null) return false;
   const keys = Reflect.ownKeys(decoded);
-  if (Array.isArray(decoded) !== Array.isArray(x) || keys.length !== Reflect.ownKeys(x).length) return false;
-  return keys.every((key) => says(Reflect.get(decoded, key), Object.getOwnPropertyDescriptor(x, key)?.value));
+  if (Array.isArray(decoded) !== Array.isArray(x) || keys.length !== Reflect.ownKeys(x).length)
+    return false;
+  return keys.every((key) =>
+    says(Reflect.get(decoded, key), Object.getOwnPropertyDescriptor(x, key)?.value),
+  );
 }
 
 /** Whether the decoder either rejected `x` or returned a valid message equal to `x`. */
-export function understood(x: unknown, decoded: unknown, isMessage: (x: unknown) => boolean): boolean {
+export function understood(
+  x: unknown,
+  decoded: unknown,
+  isMessage: (x: unknown) => boolean,
+): boolean {
   return decoded === undefined || (isMessage(decoded) && says(decoded, x));
 }
 
 /** One corruption, as indexes that select the object, its key, the mutation and the new value. */
 export type Change = readonly [part: number, key: number, mutation: number, value: number];
 
-export const anyChange: fc.Arbitrary<Change> = fc.tuple(fc.nat(99), fc.nat(99), fc.nat(mutations.length - 1), fc.nat(junk.length - 1));
+export const anyChange: fc.Arbitrary<Change> = fc.tuple(
+  fc.nat(99),
+  fc.nat(99),
+  fc.nat(mutations.length - 1),
+  fc.nat(junk.length - 1),
+);
 
 /** A copy of the message with one thing wrong. */
 export function mutated(m: object, [n, k, mutation, value]: Change): unknown {
@@ -115,7 +130,14 @@ export function mutated(m: object, [n, k, mutation, value]: Change): unknown {
   return x;
 }
 
-const options = { withDate: true, withMap: true, withSet: true, withNullPrototype: true, withSparseArray: true, withBigInt: true };
+const options = {
+  withDate: true,
+  withMap: true,
+  withSet: true,
+  withNullPrototype: true,
+  withSparseArray: true,
+  withBigInt: true,
+};
 export const anything: fc.Arbitrary<unknown> = fc.anything({
   ...options,
   withTypedArray: true,
@@ -131,13 +153,18 @@ export function typed(message: fc.Arbitrary<{ readonly type: string }>): fc.Arbi
 /** Every path to a value in the data. */
 export function paths(x: unknown): readonly (readonly string[])[] {
   if (typeof x !== 'object' || x === null) return [[]];
-  return [[], ...Object.entries(x).flatMap(([key, value]) => paths(value).map((rest) => [key, ...rest]))];
+  return [
+    [],
+    ...Object.entries(x).flatMap(([key, value]) => paths(value).map((rest) => [key, ...rest])),
+  ];
 }
 
 /** The data with another value at a path. */
 export function replaced(x: unknown, path: readonly string[], value: unknown): unknown {
   const [key, ...rest] = path;
   if (key === undefined || typeof x !== 'object' || x === null) return value;
-  const entries = Object.entries(x).map(([k, v]) => [k, k === key ? replaced(v, rest, value) : v] as const);
+  const entries = Object.entries(x).map(
+    ([k, v]) => [k, k === key ? replaced(v, rest, value) : v] as const,
+  );
   return Array.isArray(x) ? entries.map(([, v]) => v) : Object.fromEntries(entries);
 }

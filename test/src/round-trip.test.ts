@@ -11,21 +11,40 @@ import { EncodedCluster, type Event, type Message, type Subject } from './round-
 /** A list is an array up to 64 items, and is stored in chunks of 32 beyond that. */
 const LENGTHS = [63, 64, 65, 96, 97, 2049];
 
-/** Four servers in any order, including names that are properties of every object, and names that objects sort as numbers. */
-const anyServers = fc.shuffledSubarray(['__proto__', 'constructor', 'toJSON', 'length', '10', '9', 'n "1"', 'ü'], {
-  minLength: 4,
-  maxLength: 4,
-});
+/**
+ * Four servers in any order, including names that are properties of every object, and names that
+ * objects sort as numbers.
+ */
+const anyServers = fc.shuffledSubarray(
+  ['__proto__', 'constructor', 'toJSON', 'length', '10', '9', 'n "1"', 'ü'],
+  {
+    minLength: 4,
+    maxLength: 4,
+  },
+);
 const anyValue = fc.oneof(fc.constantFrom('', 'null', '\ud800', '\n\0'), fc.string());
 
 const FAULTS = ['crash', 'cut off', 'heal', 'ElectionTimeout', 'TakeSnapshot'] as const;
-const REQUESTS = ['write', 'ClientRead', 'AddLearner', 'AddServer', 'RemoveServer', 'ChangeVoters', 'TransferLeadership'] as const;
+const REQUESTS = [
+  'write',
+  'ClientRead',
+  'AddLearner',
+  'AddServer',
+  'RemoveServer',
+  'ChangeVoters',
+  'TransferLeadership',
+] as const;
 
 /** What happens, and the number of the server that it concerns. */
 type Operation = readonly [kind: (typeof FAULTS | typeof REQUESTS)[number], server: number];
-const anyOperation: fc.Arbitrary<Operation> = fc.tuple(fc.constantFrom(...FAULTS, ...REQUESTS), fc.nat(3));
+const anyOperation: fc.Arbitrary<Operation> = fc.tuple(
+  fc.constantFrom(...FAULTS, ...REQUESTS),
+  fc.nat(3),
+);
 
-/** Server 2 begins far behind. This sequence makes every protocol send each of its message types. */
+/**
+ * Server 2 begins far behind. This sequence makes every protocol send each of its message types.
+ */
 const TOUR: readonly Operation[] = [
   ['ElectionTimeout', 2],
   ['ElectionTimeout', 0],
@@ -55,11 +74,20 @@ interface Scenario {
 function request(kind: (typeof REQUESTS)[number], j: string, { servers, value }: Scenario): Event {
   if (kind === 'write') return { type: 'ClientRequest', v: value };
   if (kind === 'ClientRead') return { type: kind, r: value };
-  return kind === 'ChangeVoters' ? { type: kind, voters: servers.filter((name) => name !== j) } : { type: kind, j };
+  return kind === 'ChangeVoters'
+    ? { type: kind, voters: servers.filter((name) => name !== j) }
+    : { type: kind, j };
 }
 
-/** Builds a log of the given length on two of three voters, then performs the operations and checks every server that changes. */
-function play<C, S, M extends Message, D>(subject: Subject<C, S, M, D>, scenario: Scenario, seen: (value: M | D) => void): void {
+/**
+ * Builds a log of the given length on two of three voters, then performs the operations and checks
+ * every server that changes.
+ */
+function play<C, S, M extends Message, D>(
+  subject: Subject<C, S, M, D>,
+  scenario: Scenario,
+  seen: (value: M | D) => void,
+): void {
   const { servers, value, length, operations } = scenario;
   const [first = '', , behind = ''] = servers;
   const cluster = new EncodedCluster(subject, servers, servers.slice(0, 3), seen);
@@ -68,13 +96,19 @@ function play<C, S, M extends Message, D>(subject: Subject<C, S, M, D>, scenario
     for (const [i, state] of cluster.states) {
       const before = checked.get(i);
       // Checking a long log takes time, so a long log is checked only when it has changed.
-      if (before === undefined || subject.log(before) !== subject.log(state) || subject.log(state).length < 100) cluster.restarted(i);
+      if (
+        before === undefined ||
+        subject.log(before) !== subject.log(state) ||
+        subject.log(state).length < 100
+      )
+        cluster.restarted(i);
       checked.set(i, state);
     }
   };
   cluster.cutOff.add(behind);
   cluster.on(first, { type: 'ElectionTimeout' });
-  for (let n = subject.log(cluster.state(first)).length; n < length; n++) cluster.on(first, { type: 'ClientRequest', v: value }, false);
+  for (let n = subject.log(cluster.state(first)).length; n < length; n++)
+    cluster.on(first, { type: 'ClientRequest', v: value }, false);
   expect(subject.log(cluster.state(first)).length).toBe(length);
   check();
   cluster.cutOff.clear();
@@ -91,7 +125,10 @@ function play<C, S, M extends Message, D>(subject: Subject<C, S, M, D>, scenario
   }
 }
 
-/** Names the features of a value: its type, its fields at any depth, and the fields that hold more than 64 items. */
+/**
+ * Names the features of a value: its type, its fields at any depth, and the fields that hold more
+ * than 64 items.
+ */
 function features(value: unknown, found: Set<string>): void {
   if (typeof value !== 'object' || value === null) return;
   for (const [key, part] of Object.entries(Array.isArray(value) ? value.slice(-3) : value)) {
@@ -101,13 +138,28 @@ function features(value: unknown, found: Set<string>): void {
   }
 }
 
-/** @param expected the features that the tour must reach, so that the test cannot pass by doing nothing */
-function testRoundTrips<C, S, M extends Message, D>(subject: Subject<C, S, M, D>, expected: readonly string[]): void {
+/**
+ * @param expected the features that the tour must reach, so that the test cannot pass by doing
+ *   nothing
+ */
+function testRoundTrips<C, S, M extends Message, D>(
+  subject: Subject<C, S, M, D>,
+  expected: readonly string[],
+): void {
   it.each(LENGTHS)(
     'in a run with random faults, messages and durable state are unchanged by encoding and decoding (log length: %i)',
     (length) => {
-      const operations = fc.array(anyOperation, { minLength: 1, maxLength: length > 100 ? 2 : 12, size: 'max' });
-      const scenarios = fc.record({ servers: anyServers, value: anyValue, length: fc.constant(length), operations });
+      const operations = fc.array(anyOperation, {
+        minLength: 1,
+        maxLength: length > 100 ? 2 : 12,
+        size: 'max',
+      });
+      const scenarios = fc.record({
+        servers: anyServers,
+        value: anyValue,
+        length: fc.constant(length),
+        operations,
+      });
       fc.assert(
         fc.property(scenarios, (scenario) => play(subject, scenario, () => undefined)),
         { numRuns: length > 100 ? 1 : 3 },
@@ -117,7 +169,11 @@ function testRoundTrips<C, S, M extends Message, D>(subject: Subject<C, S, M, D>
 
   it('every message type is unchanged by encoding and decoding, even with empty commands and server names such as "__proto__"', () => {
     const found = new Set<string>();
-    play(subject, { servers: ['z', '__proto__', '10', '9'], value: '', length: 70, operations: TOUR }, (x) => features(x, found));
+    play(
+      subject,
+      { servers: ['z', '__proto__', '10', '9'], value: '', length: 70, operations: TOUR },
+      (x) => features(x, found),
+    );
     expect(expected.filter((feature) => !found.has(feature))).toEqual([]);
   });
 
@@ -133,16 +189,33 @@ function testRoundTrips<C, S, M extends Message, D>(subject: Subject<C, S, M, D>
   });
 }
 
-const RAFT = ['RequestVoteRequest', 'RequestVoteResponse', 'AppendEntriesResponse', 'InstallSnapshotRequest', 'InstallSnapshotResponse'];
+const RAFT = [
+  'RequestVoteRequest',
+  'RequestVoteResponse',
+  'AppendEntriesResponse',
+  'InstallSnapshotRequest',
+  'InstallSnapshotResponse',
+];
 const LONG = ['long log', 'long entries', 'long machine'];
 
 describe.each([
   ['Raft', {}, ['RequestPreVoteRequest', 'RequestPreVoteResponse']],
-  ['Raft with leases', { preVote: false, leases: { electionTimeout: 10, leaseTime: 5 } }, ['promise', 'permitted']],
+  [
+    'Raft with leases',
+    { preVote: false, leases: { electionTimeout: 10, leaseTime: 5 } },
+    ['promise', 'permitted'],
+  ],
 ])('%s', (_, options, more) => {
   testRoundTrips<raft.RaftConfig, raft.RaftState, raft.RaftMessage, raft.RaftDurable>(
     {
-      config: (servers, initVoters) => ({ servers, initVoters, initLearners: [], preVote: true, noOp: true, ...options }),
+      config: (servers, initVoters) => ({
+        servers,
+        initVoters,
+        initLearners: [],
+        preVote: true,
+        noOp: true,
+        ...options,
+      }),
       protocol: raft.protocol,
       step: raft.step,
       decode: raft.decode,
@@ -155,9 +228,23 @@ describe.each([
 });
 
 describe('pull-based Raft', () => {
-  const pairs = ['RequestVote', 'PullEntries', 'Heartbeat', 'Config'].flatMap((name) => [`${name}Request`, `${name}Response`]);
-  const options = { positionTerm: true, sourceTermChecked: false, chaining: true, dryRun: true, cursor: true };
-  testRoundTrips<pullRaft.PullRaftConfig, pullRaft.RunningMember, pullRaft.PullRaftMessage, pullRaft.PullRaftDurable>(
+  const pairs = ['RequestVote', 'PullEntries', 'Heartbeat', 'Config'].flatMap((name) => [
+    `${name}Request`,
+    `${name}Response`,
+  ]);
+  const options = {
+    positionTerm: true,
+    sourceTermChecked: false,
+    chaining: true,
+    dryRun: true,
+    cursor: true,
+  };
+  testRoundTrips<
+    pullRaft.PullRaftConfig,
+    pullRaft.RunningMember,
+    pullRaft.PullRaftMessage,
+    pullRaft.PullRaftDurable
+  >(
     {
       config: (servers, voters) => ({ servers, voters, members: voters, ...options }),
       protocol: pullRaft.runningProtocol,
@@ -172,7 +259,12 @@ describe('pull-based Raft', () => {
 });
 
 describe('MultiPaxos', () => {
-  testRoundTrips<multiPaxos.MultiPaxosConfig, multiPaxos.MultiPaxosState, multiPaxos.members.Message, multiPaxos.MultiPaxosDurable>(
+  testRoundTrips<
+    multiPaxos.MultiPaxosConfig,
+    multiPaxos.MultiPaxosState,
+    multiPaxos.members.Message,
+    multiPaxos.MultiPaxosDurable
+  >(
     {
       config: (replicas, voters) => ({ replicas, voters, order: replicas, alpha: 2 }),
       protocol: multiPaxos.members.protocol,
@@ -202,25 +294,34 @@ describe('MultiPaxos', () => {
 /** Every function named `durable` that can be reached from an export. */
 function durables(exported: unknown): readonly unknown[] {
   if (typeof exported !== 'object' || exported === null) return [];
-  return Object.entries(exported).flatMap(([key, value]) => (key === 'durable' ? [value] : durables(value)));
+  return Object.entries(exported).flatMap(([key, value]) =>
+    key === 'durable' ? [value] : durables(value),
+  );
 }
 
 it.each([
   ['Raft', raft],
   ['pull-based Raft', pullRaft],
   ['MultiPaxos', multiPaxos],
-])('all exported variants of a protocol share one function that selects the state to store on disk (protocol: %s)', (_, exported) => {
-  expect(durables(exported).length).toBeGreaterThan(3);
-  expect(new Set(durables(exported))).toEqual(new Set([exported.protocol.durable]));
-});
+])(
+  'all exported variants of a protocol share one function that selects the state to store on disk (protocol: %s)',
+  (_, exported) => {
+    expect(durables(exported).length).toBeGreaterThan(3);
+    expect(new Set(durables(exported))).toEqual(new Set([exported.protocol.durable]));
+  },
+);
 
-it.each(PROTOCOLS)('a %s server finds the entries to write to disk without copying its whole log', (name) => {
-  withProtocol(name, (runnable) => {
-    const c = runnable.config(['a'], (machine) => machine, ['a']);
-    let { state } = runnable.step(c, 'a', runnable.init(c, 'a'), { type: 'ElectionTimeout' });
-    for (let n = 0; n < 70; n++) ({ state } = runnable.step(c, 'a', state, { type: 'ClientRequest', v: 'x' }));
-    const { log } = runnable.stored(runnable.durable(state));
-    expect(log.length).toBeGreaterThanOrEqual(70);
-    expect(Object.values(propertiesOf(state))).toContain(log);
-  });
-});
+it.each(PROTOCOLS)(
+  'a %s server finds the entries to write to disk without copying its whole log',
+  (name) => {
+    withProtocol(name, (runnable) => {
+      const c = runnable.config(['a'], (machine) => machine, ['a']);
+      let { state } = runnable.step(c, 'a', runnable.init(c, 'a'), { type: 'ElectionTimeout' });
+      for (let n = 0; n < 70; n++)
+        ({ state } = runnable.step(c, 'a', state, { type: 'ClientRequest', v: 'x' }));
+      const { log } = runnable.stored(runnable.durable(state));
+      expect(log.length).toBeGreaterThanOrEqual(70);
+      expect(Object.values(propertiesOf(state))).toContain(log);
+    });
+  },
+);

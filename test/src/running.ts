@@ -1,4 +1,6 @@
-/** A test cluster that delivers every message immediately and in order, unless a process is cut off. */
+/**
+ * A test cluster that delivers every message immediately and in order, unless a process is cut off.
+ */
 import { expect } from 'vitest';
 import type { Tagged, Taken } from '../../src/core/index.ts';
 import { deepFreeze } from './freeze.ts';
@@ -12,7 +14,14 @@ export interface Steps<C, S, M, I extends Tagged, E, D> {
   plan(c: C, i: string, state: S, event: E): readonly I[];
 }
 
-export class RunningCluster<C, S, M extends { readonly to?: string | undefined }, I extends Tagged, E, D> {
+export class RunningCluster<
+  C,
+  S,
+  M extends { readonly to?: string | undefined },
+  I extends Tagged,
+  E,
+  D,
+> {
   readonly states: Map<string, S>;
   /** What happened, one line for each action. */
   readonly story: string[] = [];
@@ -22,7 +31,11 @@ export class RunningCluster<C, S, M extends { readonly to?: string | undefined }
   private readonly c: C;
   private readonly steps: Steps<C, S, M, I, E | { readonly type: 'Receive'; readonly m: M }, D>;
 
-  constructor(c: C, names: readonly string[], steps: Steps<C, S, M, I, E | { readonly type: 'Receive'; readonly m: M }, D>) {
+  constructor(
+    c: C,
+    names: readonly string[],
+    steps: Steps<C, S, M, I, E | { readonly type: 'Receive'; readonly m: M }, D>,
+  ) {
     [this.c, this.steps] = [c, steps];
     this.states = new Map(names.map((i) => [i, deepFreeze(steps.init(c, i))]));
   }
@@ -35,16 +48,24 @@ export class RunningCluster<C, S, M extends { readonly to?: string | undefined }
 
   /** Handles an event and all messages that follow from it. */
   on(i: string, event: E): void {
-    const waiting: (readonly [string, E | { readonly type: 'Receive'; readonly m: M }])[] = [[i, event]];
+    const waiting: (readonly [string, E | { readonly type: 'Receive'; readonly m: M }])[] = [
+      [i, event],
+    ];
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
       const [self, what] = next;
-      const { state, send, taken } = this.steps.step(this.c, self, this.state(self), deepFreeze(what));
+      const { state, send, taken } = this.steps.step(
+        this.c,
+        self,
+        this.state(self),
+        deepFreeze(what),
+      );
       expect(this.steps.plan(this.c, self, this.state(self), what)).toEqual(taken);
       this.states.set(self, deepFreeze(state));
       this.story.push(...taken.map((input) => `${self} ${this.told(input)}`));
       for (const m of send) {
         if (m.to === undefined) this.toClients.push(m);
-        else if (!this.cutOff.has(m.to) && !this.cutOff.has(self)) waiting.push([m.to, { type: 'Receive', m }]);
+        else if (!this.cutOff.has(m.to) && !this.cutOff.has(self))
+          waiting.push([m.to, { type: 'Receive', m }]);
       }
     }
   }

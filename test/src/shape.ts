@@ -32,7 +32,10 @@ export const is =
 
 /** An array without holes or extra properties. */
 export const list = (element: Test): Test =>
-  remembering((x) => Array.isArray(x) && Reflect.ownKeys(x).length === x.length + 1 && x.every((e) => element(e)));
+  remembering(
+    (x) =>
+      Array.isArray(x) && Reflect.ownKeys(x).length === x.length + 1 && x.every((e) => element(e)),
+  );
 
 /** A strictly ascending array, which is how sets are stored. */
 export const ordered = (key: (x: unknown) => string): Test =>
@@ -51,7 +54,11 @@ export function record(shape: Shape): Test {
 /** A map from names to data of one kind. */
 export const mapTo = (value: Test): Test =>
   remembering(
-    (x) => typeof x === 'object' && x !== null && !Array.isArray(x) && Object.entries(x).every(([key, v]) => isName(key) && value(v)),
+    (x) =>
+      typeof x === 'object' &&
+      x !== null &&
+      !Array.isArray(x) &&
+      Object.entries(x).every(([key, v]) => isName(key) && value(v)),
   );
 
 export const both =
@@ -70,10 +77,16 @@ export const names: Test = both(list(isName), ordered(String));
 /** A message of one of these types. A type may have several shapes. */
 export function messageOf(types: Readonly<Record<string, Shape | readonly Shape[]>>): Test {
   const tests = new Map(
-    Object.entries(types).map(([type, shapes]) => [type, either(...[shapes].flat().map((shape) => record({ type: is(type), ...shape })))]),
+    Object.entries(types).map(([type, shapes]) => [
+      type,
+      either(...[shapes].flat().map((shape) => record({ type: is(type), ...shape }))),
+    ]),
   );
   return (x) => {
-    const type: unknown = typeof x === 'object' && x !== null ? Object.getOwnPropertyDescriptor(x, 'type')?.value : undefined;
+    const type: unknown =
+      typeof x === 'object' && x !== null
+        ? Object.getOwnPropertyDescriptor(x, 'type')?.value
+        : undefined;
     return typeof type === 'string' && tests.get(type)?.(x) === true;
   };
 }

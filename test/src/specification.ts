@@ -22,14 +22,19 @@ export function specification(name: string): Specification {
   return {
     next: [...disjuncts.matchAll(/: (\w+)\(/g)].map((match) => match[1] ?? ''),
     position: (operator) => text.search(new RegExp(`^${operator}(\\(.*\\))? ==`, 'm')),
-    parameters: (operator) => new RegExp(`^${operator}\\((.*)\\) ==`, 'm').exec(text)?.[1]?.split(', ') ?? [],
+    parameters: (operator) =>
+      new RegExp(`^${operator}\\((.*)\\) ==`, 'm').exec(text)?.[1]?.split(', ') ?? [],
   };
 }
 
 /** The properties that `spec/PATH.cfg` checks, in order, except the refinements. */
 export function properties(path: string): readonly string[] {
-  const text = /^INVARIANTS\n((?: {4}\w+\n)+)PROPERTIES\n((?: {4}\w+\n)+)/m.exec(read(`spec/${path}.cfg`));
-  const names = [...`${text?.[1]}${text?.[2]}`.matchAll(/^ {4}(\w+)$/gm)].map((match) => match[1] ?? '');
+  const text = /^INVARIANTS\n((?: {4}\w+\n)+)PROPERTIES\n((?: {4}\w+\n)+)/m.exec(
+    read(`spec/${path}.cfg`),
+  );
+  const names = [...`${text?.[1]}${text?.[2]}`.matchAll(/^ {4}(\w+)$/gm)].map(
+    (match) => match[1] ?? '',
+  );
   return names.filter((name) => !name.startsWith('Refines'));
 }
 

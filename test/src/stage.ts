@@ -1,6 +1,6 @@
 /**
- * Runs a whole system one action at a time, and checks every property after each step. Sent messages stay in the
- * network, so they can be delivered late or twice.
+ * Runs a whole system one action at a time, and checks every property after each step. Sent
+ * messages stay in the network, so they can be delivered late or twice.
  */
 import { expect } from 'vitest';
 import { type Model, type Network, none, type Tagged } from '../../src/core/index.ts';
@@ -23,7 +23,11 @@ export function startOf<S>(model: Model<S, Tagged>): S {
 }
 
 /** The base class of each protocol's scenario helpers. */
-export class Stage<S extends { readonly network: Network<M> }, A extends Tagged, M extends Tagged & { readonly to?: string | undefined }> {
+export class Stage<
+  S extends { readonly network: Network<M> },
+  A extends Tagged,
+  M extends Tagged & { readonly to?: string | undefined },
+> {
   state: S;
   private readonly script: Script<S, A, M>;
 
@@ -50,15 +54,19 @@ export class Stage<S extends { readonly network: Network<M> }, A extends Tagged,
   /** The one message that an action sends. */
   send(action: A): M {
     const [only, ...others] = this.act(action);
-    if (only === undefined || others.length > 0) throw new Error(`not one message: ${JSON.stringify(action)}`);
+    if (only === undefined || others.length > 0)
+      throw new Error(`not one message: ${JSON.stringify(action)}`);
     return only;
   }
 
   /** Finds the only sent message with this type, receiver and fields. */
   sent(type: M['type'], to: string, fields: Readonly<Record<string, unknown>> = {}): M {
-    const fits = this.state.network.filter((m) => m.type === type && m.to === to && expect.objectContaining(fields).asymmetricMatch(m));
+    const fits = this.state.network.filter(
+      (m) => m.type === type && m.to === to && expect.objectContaining(fields).asymmetricMatch(m),
+    );
     const [only, ...others] = fits;
-    if (only === undefined || others.length > 0) throw new Error(`${fits.length} messages: ${type} to ${to}`);
+    if (only === undefined || others.length > 0)
+      throw new Error(`${fits.length} messages: ${type} to ${to}`);
     return only;
   }
 }

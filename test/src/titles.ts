@@ -7,7 +7,9 @@ export function titles(text: string): readonly string[] {
   const found: string[] = [];
   const go = (node: ts.Node, around: string): void => {
     const isCall = ts.isCallExpression(node) && node.arguments.length > 1;
-    const callee = isCall ? /^(describe|it|test)\b/.exec(node.expression.getText())?.[1] : undefined;
+    const callee = isCall
+      ? /^(describe|it|test)\b/.exec(node.expression.getText())?.[1]
+      : undefined;
     if (!isCall || callee === undefined) return ts.forEachChild(node, (child) => go(child, around));
     const title = node.arguments[0];
     const chain = `${around}${title !== undefined && ts.isStringLiteralLike(title) ? title.text : ''}`;
@@ -25,12 +27,17 @@ export function unnamed(text: string, named: RegExp): readonly string[] {
 
 /** The source of each test file in a folder, except the files in `beside`. */
 export function testsIn(folder: URL, beside: readonly string[]): ReadonlyMap<string, string> {
-  const names = readdirSync(folder).filter((name) => name.endsWith('.test.ts') && !beside.includes(name));
+  const names = readdirSync(folder).filter(
+    (name) => name.endsWith('.test.ts') && !beside.includes(name),
+  );
   return new Map(names.map((name) => [name, readFileSync(new URL(name, folder), 'utf8')]));
 }
 
 /** The functions that no test calls. */
-export function uncalled(functions: readonly string[], texts: ReadonlyMap<string, string>): readonly string[] {
+export function uncalled(
+  functions: readonly string[],
+  texts: ReadonlyMap<string, string>,
+): readonly string[] {
   const all = [...texts.values()].join('\n');
   return functions.filter((name) => !new RegExp(`\\b${name}\\(`).test(all));
 }

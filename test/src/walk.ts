@@ -32,8 +32,8 @@ export interface Walks<S, A extends Tagged> {
   readonly steps: number;
   readonly numRuns: number;
   /**
-   * The message that an action handles. If given, walks prefer recent messages, because old messages stay in the
-   * network and would crowd them out.
+   * The message that an action handles. If given, walks prefer recent messages, because old
+   * messages stay in the network and would crowd them out.
    */
   readonly messageOf?: (action: A) => object | undefined;
 }
@@ -51,7 +51,10 @@ function byTypeOf<A extends Tagged>(actions: Iterable<A>): ReadonlyMap<string, r
   return byType;
 }
 
-/** Picks an enabled action that changes the state. Picks the type first, so that types with few instances get their turn. */
+/**
+ * Picks an enabled action that changes the state. Picks the type first, so that types with few
+ * instances get their turn.
+ */
 function stepOf<S, A extends Tagged>(
   m: Model<S, A>,
   weights: Weights,
@@ -61,7 +64,9 @@ function stepOf<S, A extends Tagged>(
 ): readonly [A, S] | undefined {
   const byType = byTypeOf(m.actions(s));
   for (const actions of byType.values()) for (const action of actions) isLatest(action);
-  const types = [...byType.keys()].flatMap((type) => Array.from({ length: weights[type] ?? 10 }, () => type));
+  const types = [...byType.keys()].flatMap((type) =>
+    Array.from({ length: weights[type] ?? 10 }, () => type),
+  );
   const tried = (action: A | undefined): readonly [A, S] | undefined => {
     const next = action === undefined ? undefined : m.next(s, action);
     return action === undefined || next === undefined || next === s ? undefined : [action, next];
@@ -80,8 +85,14 @@ function stepOf<S, A extends Tagged>(
   return left[roll(left.length)];
 }
 
-/** Runs the walks and counts the actions by type. A failure prints every step, so that it can become a scenario test. */
-export function walk<S, A extends Tagged>(walks: Walks<S, A>, seed = SEED): ReadonlyMap<string, number> {
+/**
+ * Runs the walks and counts the actions by type. A failure prints every step, so that it can become
+ * a scenario test.
+ */
+export function walk<S, A extends Tagged>(
+  walks: Walks<S, A>,
+  seed = SEED,
+): ReadonlyMap<string, number> {
   const { model, weights, violated, steps, numRuns, messageOf } = walks;
   const fired = new Map<string, number>();
   const start = walks.from ?? startOf(model);
@@ -105,7 +116,10 @@ export function walk<S, A extends Tagged>(walks: Walks<S, A>, seed = SEED): Read
         story.push(action);
         fired.set(action.type, (fired.get(action.type) ?? 0) + 1);
         const names = violated(s, deepFreeze(next));
-        if (names.length > 0) throw new Error(`${names.join(', ')} after\n${story.map((a) => JSON.stringify(a)).join('\n')}`);
+        if (names.length > 0)
+          throw new Error(
+            `${names.join(', ')} after\n${story.map((a) => JSON.stringify(a)).join('\n')}`,
+          );
         s = next;
       }
     }),
@@ -118,14 +132,19 @@ export function walk<S, A extends Tagged>(walks: Walks<S, A>, seed = SEED): Read
 const BATCHES = 10;
 
 /**
- * Repeats walks until each type has fired more than `often` times, or the batches run out. Callers should check the
- * counts, because walks that do nothing also satisfy every property.
+ * Repeats walks until each type has fired more than `often` times, or the batches run out. Callers
+ * should check the counts, because walks that do nothing also satisfy every property.
  */
-export function walkUntil<S, A extends Tagged>(walks: Walks<S, A>, types: readonly string[], often: number): ReadonlyMap<string, number> {
+export function walkUntil<S, A extends Tagged>(
+  walks: Walks<S, A>,
+  types: readonly string[],
+  often: number,
+): ReadonlyMap<string, number> {
   const fired = new Map<string, number>();
   let batches = 0;
   do {
-    for (const [type, n] of walk(walks, SEED + batches)) fired.set(type, (fired.get(type) ?? 0) + n);
+    for (const [type, n] of walk(walks, SEED + batches))
+      fired.set(type, (fired.get(type) ?? 0) + n);
     batches += 1;
   } while (batches < BATCHES && types.some((type) => (fired.get(type) ?? 0) <= often));
   return fired;

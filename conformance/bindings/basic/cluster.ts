@@ -1,7 +1,19 @@
-/** What the two basic bindings share: a cluster of servers, and its state as the variables of the specification. */
+/**
+ * What the two basic bindings share: a cluster of servers, and its state as the variables of the
+ * specification.
+ */
 import type { Message as PullMessage, State as Server } from '../../../src/basic/pull-raft.ts';
 import type { Message as RaftMessage } from '../../../src/basic/raft.ts';
-import { type Assembly, at, type Model, mapValues, moveOf, type Outcome, type System, type Tagged } from '../../../src/core/index.ts';
+import {
+  type Assembly,
+  at,
+  type Model,
+  mapValues,
+  moveOf,
+  type Outcome,
+  type System,
+  type Tagged,
+} from '../../../src/core/index.ts';
 import {
   asNames,
   asNumber,
@@ -18,7 +30,9 @@ import { rememberingModel } from '../system/model.ts';
 type Message = RaftMessage | PullMessage;
 
 /** An input for server i, or its restart. */
-export type Action<I> = ({ readonly i: string } & I) | { readonly type: 'Restart'; readonly i: string };
+export type Action<I> =
+  | ({ readonly i: string } & I)
+  | { readonly type: 'Restart'; readonly i: string };
 
 export interface Code<S, M, I> {
   Init(id: string, servers: readonly string[]): S;
@@ -29,12 +43,19 @@ export interface Code<S, M, I> {
 /** All that a server could try. The guards of the code decide what is enabled. */
 export interface Inputs<M, I> {
   /** The inputs that need no message. */
-  own(servers: readonly string[], values: readonly string[], indexes: readonly number[]): readonly I[];
+  own(
+    servers: readonly string[],
+    values: readonly string[],
+    indexes: readonly number[],
+  ): readonly I[];
   /** The inputs that read this message. */
   of(m: M): readonly I[];
 }
 
-/** Builds the system that a model describes. As in the specification, the network is the set of all messages ever sent. */
+/**
+ * Builds the system that a model describes. As in the specification, the network is the set of all
+ * messages ever sent.
+ */
 export function cluster<S extends Server, M extends Message, I extends Tagged & { readonly m?: M }>(
   code: Code<S, M, I>,
   inputs: Inputs<M, I>,
@@ -55,7 +76,10 @@ export function cluster<S extends Server, M extends Message, I extends Tagged & 
     processes: () => servers,
     actions: (lastIndex) => {
       const own = inputs.own(servers, values, [...Array(lastIndex + 1).keys()]);
-      return servers.flatMap((i): readonly Action<I>[] => [{ type: 'Restart', i }, ...own.map((input) => ({ ...input, i }))]);
+      return servers.flatMap((i): readonly Action<I>[] => [
+        { type: 'Restart', i },
+        ...own.map((input) => ({ ...input, i })),
+      ]);
     },
     deliveries: (_, m) => inputs.of(m).map((input) => ({ ...input, i: m.to })),
     move: moveOf,
@@ -66,7 +90,9 @@ export function cluster<S extends Server, M extends Message, I extends Tagged & 
   const reaching = (i: string, n: number): readonly Action<I>[] => {
     const known = beyond.get(`${i} ${n}`);
     if (known !== undefined) return known;
-    const found = inputs.own(servers, values, [n]).flatMap((input) => ('n' in input ? [{ ...input, i }] : []));
+    const found = inputs
+      .own(servers, values, [n])
+      .flatMap((input) => ('n' in input ? [{ ...input, i }] : []));
     beyond.set(`${i} ${n}`, found);
     return found;
   };
@@ -75,14 +101,19 @@ export function cluster<S extends Server, M extends Message, I extends Tagged & 
     actions: (s) => {
       const all = [...model.actions(s)];
       // In a wide model or the explorer, a log can outgrow the bounds.
-      for (const i of servers) for (let n = maxIndex + 1; n <= at(s.processes, i).log.length; n++) all.push(...reaching(i, n));
+      for (const i of servers)
+        for (let n = maxIndex + 1; n <= at(s.processes, i).log.length; n++)
+          all.push(...reaching(i, n));
       return all;
     },
     next: (s, action) => model.next(s, action),
   };
 }
 
-/** Names the step of the specification for an action. Its parameters are the server, and then the other server or the command. */
+/**
+ * Names the step of the specification for an action. Its parameters are the server, and then the
+ * other server or the command.
+ */
 export function stepOf(
   t: Tla,
   { type, i, j, m, v }: Tagged & Readonly<{ i: string; j?: string; m?: Message; v?: string }>,
@@ -91,15 +122,30 @@ export function stepOf(
   return [{ name: type, parameters: (second === undefined ? [i] : [i, second]).map(t.model) }];
 }
 
-/** Computes each variable that the specifications share. `ofPart` skips the work if that part of the system has not changed. */
-export function variables(t: Tla, servers: readonly string[]): Refinement<System<Server, Message>, Tagged, string>['variables'] {
+/**
+ * Computes each variable that the specifications share. `ofPart` skips the work if that part of the
+ * system has not changed.
+ */
+export function variables(
+  t: Tla,
+  servers: readonly string[],
+): Refinement<System<Server, Message>, Tagged, string>['variables'] {
   const processes = (s: System<Server, Message>) => s.processes;
-  const each = (f: (s: Server) => TlaValue) => ofPart(processes, (all) => t.fn(servers, (i) => f(at(all, i))));
-  const entries = t.cached((log: Server['log']) => t.seq(log.map((e) => t.record({ term: t.int(e.term), value: t.model(e.value) }))));
+  const each = (f: (s: Server) => TlaValue) =>
+    ofPart(processes, (all) => t.fn(servers, (i) => f(at(all, i))));
+  const entries = t.cached((log: Server['log']) =>
+    t.seq(log.map((e) => t.record({ term: t.int(e.term), value: t.model(e.value) }))),
+  );
   const field = (x: number | boolean | Server['log']) =>
     typeof x === 'number' ? t.int(x) : typeof x === 'boolean' ? t.bool(x) : entries(x);
   const message = t.cached(({ type, from, to, term, body }: Message) =>
-    t.record({ type: t.str(type), from: t.model(from), to: t.model(to), term: t.int(term), body: t.record(mapValues(body, field)) }),
+    t.record({
+      type: t.str(type),
+      from: t.model(from),
+      to: t.model(to),
+      term: t.int(term),
+      body: t.record(mapValues(body, field)),
+    }),
   );
   return {
     currentTerm: each((s) => t.int(s.currentTerm)),
@@ -117,11 +163,23 @@ export function variables(t: Tla, servers: readonly string[]): Refinement<System
   };
 }
 
-/** Lists the configurations spec/basic/models/MODULE_NAME.cfg. The named ones are searched completely, and two larger ones at random. */
+/**
+ * Lists the configurations spec/basic/models/MODULE_NAME.cfg. The named ones are searched
+ * completely, and two larger ones at random.
+ */
 export function models(module: string, names: readonly string[]): readonly BoundModel[] {
   const walks = { count: 4, depth: 120, rare: ['Restart', 'Timeout'] };
   return [
-    ...names.map((name): BoundModel => ({ name, config: `models/${module}_${name}.cfg`, size: 'default' })),
-    ...['walks', 'walks_even'].map((name): BoundModel => ({ name, config: `models/${module}_${name}.cfg`, size: 'walks', walks })),
+    ...names.map(
+      (name): BoundModel => ({ name, config: `models/${module}_${name}.cfg`, size: 'default' }),
+    ),
+    ...['walks', 'walks_even'].map(
+      (name): BoundModel => ({
+        name,
+        config: `models/${module}_${name}.cfg`,
+        size: 'walks',
+        walks,
+      }),
+    ),
   ];
 }

@@ -39,7 +39,10 @@ const raft: readonly Mutant[] = [
     in: 'AdvanceCommitIndex',
     guard: 'TermAt(s, n) !== s.currentTerm',
     model: 'terms',
-    story: { spec: 'spec/basic/MCBasicRaft.tla', config: 'spec/basic/models/MCBasicRaft_figure8.cfg' },
+    story: {
+      spec: 'spec/basic/MCBasicRaft.tla',
+      config: 'spec/basic/models/MCBasicRaft_figure8.cfg',
+    },
   },
   control('B3', RAFT),
 ];

@@ -1,9 +1,20 @@
-/** Binds spec/basic/BasicRaft.tla to its code. It uses only what the package exports, so you can copy it for your own code. */
+/**
+ * Binds spec/basic/BasicRaft.tla to its code. It uses only what the package exports, so you can
+ * copy it for your own code.
+ */
 import type { Input, Message, State } from '../../../src/basic/raft.ts';
 import * as original from '../../../src/basic/raft.ts';
 import { at, match, type System } from '../../../src/core/index.ts';
 import { asNames, type Binding } from '../../runner/index.ts';
-import { type Action, type Code, cluster, type Inputs, models, stepOf, variables } from './cluster.ts';
+import {
+  type Action,
+  type Code,
+  cluster,
+  type Inputs,
+  models,
+  stepOf,
+  variables,
+} from './cluster.ts';
 
 export const inputs: Inputs<Message, Input> = {
   own: (servers, values, indexes) => [
@@ -20,18 +31,33 @@ function handlers(message: Message): readonly Input[] {
     .with({ type: 'RequestVote' }, (m) => [{ type: 'HandleRequestVote', m }])
     .with({ type: 'RequestVoteResponse' }, (m) => [{ type: 'HandleRequestVoteResponse', m }])
     .with({ type: 'AppendEntries' }, (m) =>
-      (['ReturnToFollower', 'RejectAppendEntries', 'AcceptAppendEntries'] as const).map((type) => ({ type, m })),
+      (['ReturnToFollower', 'RejectAppendEntries', 'AcceptAppendEntries'] as const).map((type) => ({
+        type,
+        m,
+      })),
     )
     .with({ type: 'AppendEntriesResponse' }, (m) => [{ type: 'HandleAppendEntriesResponse', m }])
     .exhaustive();
 }
 
 /** @param code the mutation runner passes a mutant */
-export function basicRaftBinding(code: Code<State, Message, Input> = original): Binding<System<State, Message>, Action<Input>> {
+export function basicRaftBinding(
+  code: Code<State, Message, Input> = original,
+): Binding<System<State, Message>, Action<Input>> {
   return {
     protocol: 'basic-raft',
     spec: 'spec/basic/MCBasicRaft.tla',
-    models: models('MCBasicRaft', ['small', 'alone', 'votes', 'old_vote', 'logs', 'terms', 'again', 'conflict', 'stale']),
+    models: models('MCBasicRaft', [
+      'small',
+      'alone',
+      'votes',
+      'old_vote',
+      'logs',
+      'terms',
+      'again',
+      'conflict',
+      'stale',
+    ]),
     code: (constant) => cluster(code, inputs, constant),
     refinement: (t, constant) => {
       const servers = asNames(constant('Server'));
@@ -39,7 +65,8 @@ export function basicRaftBinding(code: Code<State, Message, Input> = original): 
       return {
         variables: {
           ...variables(t, servers),
-          nextIndex: (s) => t.fn(servers, (i) => t.fn(servers, (j) => t.int(at(at(s.processes, i).nextIndex, j)))),
+          nextIndex: (s) =>
+            t.fn(servers, (i) => t.fn(servers, (j) => t.int(at(at(s.processes, i).nextIndex, j)))),
         },
         actions: {
           Restart: step,

@@ -68,19 +68,28 @@ export function clientConfig(constant: (name: string) => Plain): ClientModelConf
   };
 }
 
-function variables(t: Tla, { clients, servers }: ClientModelConfig): Readonly<Record<Variable, Abstraction<ObservedClients>>> {
+function variables(
+  t: Tla,
+  { clients, servers }: ClientModelConfig,
+): Readonly<Record<Variable, Abstraction<ObservedClients>>> {
   const op = t.cached((x: Op) => t.record(scalarFields(t, x)));
-  const withOp = (x: Entry<Op> | Message): TlaValue => t.record({ ...scalarFields(t, x), ...('op' in x && { op: op(x.op) }) });
+  const withOp = (x: Entry<Op> | Message): TlaValue =>
+    t.record({ ...scalarFields(t, x), ...('op' in x && { op: op(x.op) }) });
   const message = t.cached(withOp);
   const entry = t.cached(withOp);
   const log = t.cached((x: readonly Entry<Op>[]) => t.seq(x.map(entry)));
-  const session = t.cached((x: Session<number>) => t.record({ ...scalarFields(t, x), responses: recordSet(t, x.responses) }));
+  const session = t.cached((x: Session<number>) =>
+    t.record({ ...scalarFields(t, x), responses: recordSet(t, x.responses) }),
+  );
   const none = session({ id: NO_SESSION, lowest: 0, responses: [], active: 0 });
   const machine = t.cached((x: Machine<readonly Op[], number>) => {
-    const sessions = t.fn(clients, (c) => (Object.hasOwn(x.sessions, c) ? session(at(x.sessions, c)) : none));
+    const sessions = t.fn(clients, (c) =>
+      Object.hasOwn(x.sessions, c) ? session(at(x.sessions, c)) : none,
+    );
     return t.record({ time: t.int(x.time), sessions, value: t.seq(x.value.map(op)) });
   });
-  const cluster = (read: (s: Cluster) => TlaValue): Abstraction<ObservedClients> => ofPart(clusterOf, read);
+  const cluster = (read: (s: Cluster) => TlaValue): Abstraction<ObservedClients> =>
+    ofPart(clusterOf, read);
   /** Maps one field of every client to a variable, which is a function over the clients. */
   const field = (read: (s: Client) => TlaValue): Abstraction<ObservedClients> =>
     ofPart(processesOf, (all) => t.fn(clients, (c) => read(clientOf(all, c))));
@@ -133,13 +142,17 @@ export function clientBinding(
     protocol: 'client',
     spec: 'spec/client/MCClientSessions.tla',
     models,
-    code: (constant): Model<ObservedClients, ClientAction> => observedModel(assembly, clientConfig(constant), clientObserver),
+    code: (constant): Model<ObservedClients, ClientAction> =>
+      observedModel(assembly, clientConfig(constant), clientObserver),
     refinement: (t, constant) => ({
       variables: variables(t, clientConfig(constant)),
       actions: sameActions(t, ACTIONS),
       properties: productionProperties(code, clientConfig(constant)),
     }),
-    source: (name) => (name === 'Lose' ? { file: 'src/system/network.ts', name: 'lose' } : { file: 'src/client/actions.ts', name }),
+    source: (name) =>
+      name === 'Lose'
+        ? { file: 'src/system/network.ts', name: 'lose' }
+        : { file: 'src/client/actions.ts', name },
   };
   return withDeepModels(binding, runs, deepModels);
 }

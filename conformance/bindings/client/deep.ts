@@ -24,5 +24,9 @@ export const runs: Readonly<Record<string, Run>> = {
 export const deepModels: readonly DeepModel[] = [
   { name: 'long' },
   { name: 'crowd' },
-  { name: 'long_walks', config: 'models/MCClientSessionsDeep_walks.cfg', walks: { count: 8, depth: 200 } },
+  {
+    name: 'long_walks',
+    config: 'models/MCClientSessionsDeep_walks.cfg',
+    walks: { count: 8, depth: 200 },
+  },
 ];

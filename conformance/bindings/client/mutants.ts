@@ -32,7 +32,8 @@ const ofTheServers: readonly Mutant[] = [
     file: ACTIONS,
     in: 'Apply',
     find: 'ApplyEntry(c, at(s.machine, server), entry, index)',
-    replace: 'ApplyEntry(c, at(s.machine, server), server === s.leader ? entry : { ...entry, time: entry.time + 1 }, index)',
+    replace:
+      'ApplyEntry(c, at(s.machine, server), server === s.leader ? entry : { ...entry, time: entry.time + 1 }, index)',
     story: bugStory('SessionAgreement'),
   },
   {
@@ -43,7 +44,8 @@ const ofTheServers: readonly Mutant[] = [
     file: SESSIONS,
     in: 'ApplyCommand',
     find: 'Unknown(m, e)',
-    replace: 'Execute(c, withSession(m, e.client, { id: e.session, lowest: 0, responses: none(), active: m.time }), e)',
+    replace:
+      'Execute(c, withSession(m, e.client, { id: e.session, lowest: 0, responses: none(), active: m.time }), e)',
     model: 'both',
     story: bugStory('OnTheFly'),
   },
@@ -78,7 +80,8 @@ const ofTheServers: readonly Mutant[] = [
     file: SESSIONS,
     in: 'ApplyCommand',
     find: 'Repeat(m, e)',
-    replace: '{ ...Repeat(m, e), reply: answer(e.client, e.serial, c.machine.execute(m.value, e.op).response) }',
+    replace:
+      '{ ...Repeat(m, e), reply: answer(e.client, e.serial, c.machine.execute(m.value, e.op).response) }',
     story: bugStory('SameSerialSameResponse'),
   },
   {
@@ -254,9 +257,15 @@ const { LogHasNoDuplicates: _, ...always } = invariants;
 
 /** The mutants C1 to C20 of clients. C17 is the control. */
 export const clientMutants: Catalogue = {
-  ...boundByModels('client', (code?: typeof import('../../../src/client/index.ts')) => clientBinding(code?.client, code?.actions), {
-    properties: (constant) => propertiesOf(clientConfig(constant), { invariants: always, stepProperties }),
-  }),
+  ...boundByModels(
+    'client',
+    (code?: typeof import('../../../src/client/index.ts')) =>
+      clientBinding(code?.client, code?.actions),
+    {
+      properties: (constant) =>
+        propertiesOf(clientConfig(constant), { invariants: always, stepProperties }),
+    },
+  ),
   entry: 'src/client/index.ts',
   mutants: [...ofTheServers, ...ofTheClient, ...ofTheApplication],
 };

@@ -1,5 +1,10 @@
 /** Finds the processes of the checked system by their roles. */
-import { CLUSTER, type Client, type Cluster, type ObservedClients } from '../../../src/client/index.ts';
+import {
+  CLUSTER,
+  type Client,
+  type Cluster,
+  type ObservedClients,
+} from '../../../src/client/index.ts';
 import { at } from '../../../src/core/index.ts';
 
 /** The log and its servers. */

@@ -1,4 +1,7 @@
-/** Generates states of the client protocol, whose tables, entries and messages are all about the same few sessions and serial numbers. */
+/**
+ * Generates states of the client protocol, whose tables, entries and messages are all about the
+ * same few sessions and serial numbers.
+ */
 import {
   CLUSTER,
   type Client,
@@ -34,15 +37,27 @@ interface Scene {
   readonly config: ClientModelConfig;
   readonly now: number;
   readonly works: readonly Work[];
-  /** The clients that send most of the requests. They are few, so that requests meet their duplicates. */
+  /**
+   * The clients that send most of the requests. They are few, so that requests meet their
+   * duplicates.
+   */
   readonly busy: readonly Work[];
 }
 
-function workOf(draw: Draw, { bounds, window }: ClientModelConfig, client: string, most: number): Work {
+function workOf(
+  draw: Draw,
+  { bounds, window }: ClientModelConfig,
+  client: string,
+  most: number,
+): Work {
   const all = [...at(bounds.writes, client), ...at(bounds.reads, client)].sort((a, b) => a - b);
   const count = 1 + upTo(draw, Math.min(most, window, all.length - 1));
   const first = draw.below(all.length - count + 1);
-  return { client, session: 1 + belowBoundary(draw) + draw.below(3), serials: all.slice(first, first + count) };
+  return {
+    client,
+    session: 1 + belowBoundary(draw) + draw.below(3),
+    serials: all.slice(first, first + count),
+  };
 }
 
 /** Mostly the client's session, and sometimes the one before or after it. */
@@ -63,7 +78,10 @@ function response(draw: Draw): number {
   return belowBoundary(draw) + draw.below(6);
 }
 
-/** A session is never active later than its machine's time, and the code's bound on the earliest session relies on that. */
+/**
+ * A session is never active later than its machine's time, and the code's bound on the earliest
+ * session relies on that.
+ */
 function session({ draw, config: { timeout } }: Scene, work: Work, time: number): Session<number> {
   const lowest = draw.oneIn(8) ? 0 : lowestOf(draw, work);
   const missing = times(draw.below(4), () => serialOf(draw, work));
@@ -77,8 +95,12 @@ function session({ draw, config: { timeout } }: Scene, work: Work, time: number)
 function machine(scene: Scene, applied: number): Machine<readonly Op[], number> {
   const { draw, now, works } = scene;
   const time = Math.max(0, now - draw.below(2));
-  const registered = works.filter(() => !draw.oneIn(6)).sort((a, b) => (a.client < b.client ? -1 : 1));
-  const sessions = Object.fromEntries(registered.map((work) => [work.client, session(scene, work, time)]));
+  const registered = works
+    .filter(() => !draw.oneIn(6))
+    .sort((a, b) => (a.client < b.client ? -1 : 1));
+  const sessions = Object.fromEntries(
+    registered.map((work) => [work.client, session(scene, work, time)]),
+  );
   const { client } = draw.pick(works);
   return { time, sessions, value: times(upTo(draw, applied), (k) => ({ client, number: k + 1 })) };
 }
@@ -90,13 +112,21 @@ function someone({ draw, works, busy }: Scene): Work {
 function command(draw: Draw, work: Work): Omit<CommandRequest<Op>, 'type' | 'client'> {
   const serial = serialOf(draw, work);
   const lowest = Math.min(serial, lowestOf(draw, work));
-  return { session: sessionId(draw, work), serial, lowest, op: { client: work.client, number: serial } };
+  return {
+    session: sessionId(draw, work),
+    serial,
+    lowest,
+    op: { client: work.client, number: serial },
+  };
 }
 
 function entry(scene: Scene): Entry<Op> {
   const { draw, now, config } = scene;
   const work = someone(scene);
-  const time = Math.max(0, now + draw.pick([0, 0, 0, 1, 1, 2, -2, config.timeout - 1, config.timeout, -config.timeout]));
+  const time = Math.max(
+    0,
+    now + draw.pick([0, 0, 0, 1, 1, 2, -2, config.timeout - 1, config.timeout, -config.timeout]),
+  );
   if (draw.oneIn(5)) return { type: 'register', client: work.client, time };
   return { type: 'command', client: work.client, time, ...command(draw, work) };
 }
@@ -123,18 +153,42 @@ function clientState({ draw, config }: Scene, work: Work): Client {
   const outstanding = serials
     .slice(0, -1)
     .filter((serial) => !answered.includes(serial))
-    .map((serial) => ({ serial, kind: reads.includes(serial) ? 'read' : 'command', op: { client, number: serial } }) as const);
-  return { role: 'client', session: draw.oneIn(5) ? NO_SESSION : work.session, next: Math.max(...serials), outstanding };
+    .map(
+      (serial) =>
+        ({
+          serial,
+          kind: reads.includes(serial) ? 'read' : 'command',
+          op: { client, number: serial },
+        }) as const,
+    );
+  return {
+    role: 'client',
+    session: draw.oneIn(5) ? NO_SESSION : work.session,
+    next: Math.max(...serials),
+    outstanding,
+  };
 }
 
 /** A copy of the request that an entry was made from. */
 function requestOf(e: Entry<Op>): Message {
   if (e.type === 'register') return { type: 'RegisterRequest', client: e.client };
-  return { type: 'CommandRequest', client: e.client, session: e.session, serial: e.serial, lowest: e.lowest, op: e.op };
+  return {
+    type: 'CommandRequest',
+    client: e.client,
+    session: e.session,
+    serial: e.serial,
+    lowest: e.lowest,
+    op: e.op,
+  };
 }
 
-/** Copies of the entries at the ends of the leader's unapplied entries, and of those next to them. */
-function duplicates({ draw }: Scene, { log, suffix, applied, leader }: Cluster): readonly Message[] {
+/**
+ * Copies of the entries at the ends of the leader's unapplied entries, and of those next to them.
+ */
+function duplicates(
+  { draw }: Scene,
+  { log, suffix, applied, leader }: Cluster,
+): readonly Message[] {
   const entries = [...log, ...suffix];
   const ends = [at(applied, leader), log.length, entries.length];
   return ends.flatMap((end) => entries[end - draw.below(2)] ?? []).map(requestOf);
@@ -167,7 +221,11 @@ function history(scene: Scene): ClientHistory {
 
 const MESSAGES = 14;
 
-export function observedClients(draw: Draw, config: ClientModelConfig, code: Model<ObservedClients, ClientAction>): ObservedClients {
+export function observedClients(
+  draw: Draw,
+  config: ClientModelConfig,
+  code: Model<ObservedClients, ClientAction>,
+): ObservedClients {
   const most = draw.pick([2, 4, 4, 12, 12, 40, 80]);
   const length = upTo(draw, Math.min(config.bounds.maxLog, draw.pick([3, 6, 12, 12, 36, 80])));
   const works = config.clients.map((client) => workOf(draw, config, client, most));
@@ -175,9 +233,22 @@ export function observedClients(draw: Draw, config: ClientModelConfig, code: Mod
   const scene = { draw, config, now, works, busy: times(2, () => draw.pick(works)) };
   const servers = cluster(scene, length);
   const clients = Object.fromEntries(works.map((work) => [work.client, clientState(scene, work)]));
-  const network = asNetwork([...duplicates(scene, servers), ...times(MESSAGES, () => message(scene))]);
-  const invented: ObservedClients = { processes: { [CLUSTER]: servers, ...clients }, network, history: history(scene) };
-  // The code keeps a hidden bound for each table that it has made, so some tables must come from the code.
-  const appliers = times(draw.below(4), () => draw.pick([servers.leader, draw.pick(config.servers)]));
-  return appliers.reduce((state, s) => attempt(() => code.next(state, { type: 'Apply', s })) ?? state, invented);
+  const network = asNetwork([
+    ...duplicates(scene, servers),
+    ...times(MESSAGES, () => message(scene)),
+  ]);
+  const invented: ObservedClients = {
+    processes: { [CLUSTER]: servers, ...clients },
+    network,
+    history: history(scene),
+  };
+  // The code keeps a hidden bound for each table that it has made, so some tables must come from
+  // the code.
+  const appliers = times(draw.below(4), () =>
+    draw.pick([servers.leader, draw.pick(config.servers)]),
+  );
+  return appliers.reduce(
+    (state, s) => attempt(() => code.next(state, { type: 'Apply', s })) ?? state,
+    invented,
+  );
 }

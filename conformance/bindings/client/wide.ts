@@ -12,7 +12,10 @@ function cluster(size: number): readonly string[] {
   return ['Server', 'Electable', 'Crashable'].map((name) => `${name} = ${setOf('s', size)}`);
 }
 
-/** Each request is appended once for each time, so `Time` is small. The entries of a generated state have other times too. */
+/**
+ * Each request is appended once for each time, so `Time` is small. The entries of a generated state
+ * have other times too.
+ */
 const models: readonly WideModel[] = [
   {
     name: 'wide_window',

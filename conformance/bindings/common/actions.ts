@@ -20,26 +20,34 @@ export function specStepWith(t: Tla, name: string, ...parameters: readonly Param
 }
 
 /** A table with the same entry for each of these actions. */
-export function actionTable<K extends string, F>(names: readonly K[], entry: F): Readonly<Record<K, F>> {
+export function actionTable<K extends string, F>(
+  names: readonly K[],
+  entry: F,
+): Readonly<Record<K, F>> {
   return mapOf(names, () => entry);
 }
 
 /**
- * The table for code whose actions have the specification's names, and a field for each parameter. The binding does not compile if the
- * code has another action, or lacks such a field.
+ * The table for code whose actions have the specification's names, and a field for each parameter.
+ * The binding does not compile if the code has another action, or lacks such a field.
  * @param actions the names of each action's parameters, in order
  */
 export function sameActions<const T extends Readonly<Record<string, readonly string[]>>>(
   t: Tla,
   actions: T,
-): { readonly [K in keyof T]: (a: Readonly<Record<T[K][number], Parameter>>) => readonly SpecStep[] } {
+): {
+  readonly [K in keyof T]: (a: Readonly<Record<T[K][number], Parameter>>) => readonly SpecStep[];
+} {
   const entry = (name: string) => (a: Readonly<Record<string, Parameter>>) => [
     specStepWith(t, name, ...at(actions, name).map((field) => at(a, field))),
   ];
   return asGiven(mapOf(Object.keys(actions), entry));
 }
 
-/** An action of server `i`. It has at most one more parameter, which is a server, a term, a value, a read or a set of servers. */
+/**
+ * An action of server `i`. It has at most one more parameter, which is a server, a term, a value, a
+ * read or a set of servers.
+ */
 export interface ServerAction {
   readonly type: string;
   readonly i: string;
@@ -51,11 +59,16 @@ export interface ServerAction {
   readonly heard?: readonly string[];
 }
 
-/** Maps an action to the specification's step with the same name and parameters, such as `UpdateTerm(s1, 2)`. */
+/**
+ * Maps an action to the specification's step with the same name and parameters, such as
+ * `UpdateTerm(s1, 2)`.
+ */
 export function specStepOf(t: Tla): StepOf<ServerAction> {
   return (a) => {
     const second = a.heard ?? a.voters ?? a.t ?? a.j ?? a.v ?? a.r;
-    return second === undefined ? specStepWith(t, a.type, a.i) : specStepWith(t, a.type, a.i, second);
+    return second === undefined
+      ? specStepWith(t, a.type, a.i)
+      : specStepWith(t, a.type, a.i, second);
   };
 }
 
@@ -65,7 +78,10 @@ export interface Named<A, N extends string = string> {
   readonly action: A;
 }
 
-/** Gives the code's actions their names `N` in the specification of a feature, which wraps the actions of the module that it extends. */
+/**
+ * Gives the code's actions their names `N` in the specification of a feature, which wraps the
+ * actions of the module that it extends.
+ */
 export interface Renaming<N extends string> {
   model<S, A extends Tagged>(code: Model<S, A>): Model<S, Named<A, N>>;
   stepOf<A extends Tagged>(original: StepOf<A>): StepOf<A>;
@@ -75,7 +91,11 @@ export interface Renaming<N extends string> {
   runs(runs: Readonly<Record<string, Run>>, unwrapped?: string): Readonly<Record<string, Run>>;
 }
 
-function renaming<N extends string>(names: readonly N[], nameOf: (type: string) => N, group?: N): Renaming<N> {
+function renaming<N extends string>(
+  names: readonly N[],
+  nameOf: (type: string) => N,
+  group?: N,
+): Renaming<N> {
   const named = <A extends Tagged>(action: A) => ({ type: nameOf(action.type), action });
   return {
     model: <S, A extends Tagged>(code: Model<S, A>): Model<S, Named<A, N>> => {
@@ -90,25 +110,39 @@ function renaming<N extends string>(names: readonly N[], nameOf: (type: string) 
       const name = nameOf(action.type);
       return { name, parameters: name === group ? [] : original(action).parameters };
     },
-    table: <A>(specStep: StepOf<A>) => actionTable(names, ({ action }: Named<A>) => [specStep(action)]),
+    table: <A>(specStep: StepOf<A>) =>
+      actionTable(names, ({ action }: Named<A>) => [specStep(action)]),
     runs: (runs, unwrapped) => {
-      const pattern = (action: ActionPattern): ActionPattern => (action.type === unwrapped ? action : named(action));
-      return mapValues(runs, (run) => run.map((step) => ('type' in step ? pattern(step) : step.map(pattern))));
+      const pattern = (action: ActionPattern): ActionPattern =>
+        action.type === unwrapped ? action : named(action);
+      return mapValues(runs, (run) =>
+        run.map((step) => ('type' in step ? pattern(step) : step.map(pattern))),
+      );
     },
   };
 }
 
-/** For a specification that has its own names for some actions, and joins all others in the action `group`, which has no parameters. */
-export function grouped<N extends string>(names: Readonly<Record<string, N>>, group: N): Renaming<N> {
+/**
+ * For a specification that has its own names for some actions, and joins all others in the action
+ * `group`, which has no parameters.
+ */
+export function grouped<N extends string>(
+  names: Readonly<Record<string, N>>,
+  group: N,
+): Renaming<N> {
   return renaming([...Object.values(names), group], (type) => names[type] ?? group, group);
 }
 
-/** For a specification that puts a prefix before the name of each action, except for the actions that it adds. */
+/**
+ * For a specification that puts a prefix before the name of each action, except for the actions
+ * that it adds.
+ */
 export function prefixed<P extends string, K extends string, Added extends string>(
   prefix: P,
   all: readonly K[],
   added: readonly Added[],
 ): Renaming<Added | `${P}${Exclude<K, Added>}`> {
-  const nameOf = (type: string) => added.find((name) => name === type) ?? asGiven<`${P}${Exclude<K, Added>}`>(prefix + type);
+  const nameOf = (type: string) =>
+    added.find((name) => name === type) ?? asGiven<`${P}${Exclude<K, Added>}`>(prefix + type);
   return renaming(all.map(nameOf), nameOf);
 }

@@ -1,6 +1,7 @@
 /**
- * Caches for the bindings of running servers. A rule about one server is evaluated once for each state of that server and each event. So
- * a rule must depend only on its arguments and the model's constants, and may read no outer variable that changes.
+ * Caches for the bindings of running servers. A rule about one server is evaluated once for each
+ * state of that server and each event. So a rule must depend only on its arguments and the model's
+ * constants, and may read no outer variable that changes.
  */
 import { at, kept, mapOf, none, type Observer, type System } from '../../../src/core/index.ts';
 import type { SpecStep } from '../../runner/index.ts';
@@ -16,10 +17,12 @@ interface Event {
 export const MEMBER_CHANGES = ['AddLearner', 'AddServer', 'RemoveServer', 'ChangeVoters'] as const;
 
 /**
- * Memoizes `f` by the identity of the process state and the event, so `f` must be pure. This works well with `rememberingModel`,
- * which interns process states.
+ * Memoizes `f` by the identity of the process state and the event, so `f` must be pure. This works
+ * well with `rememberingModel`, which interns process states.
  */
-function perEvent<S extends object, E extends Event, V extends object>(f: (process: S, event: E) => V): (process: S, event: E) => V {
+function perEvent<S extends object, E extends Event, V extends object>(
+  f: (process: S, event: E) => V,
+): (process: S, event: E) => V {
   const known = kept((_: S) => new Map<E, V>());
   return (process, event) => {
     const answers = known(process);
@@ -33,14 +36,17 @@ function perEvent<S extends object, E extends Event, V extends object>(f: (proce
 }
 
 /**
- * Caches an observer's results by process state, event and history. The observer sees only the event's own process, so nothing else
- * can affect its result.
+ * Caches an observer's results by process state, event and history. The observer sees only the
+ * event's own process, so nothing else can affect its result.
  */
 export function rememberingObserver<S extends object, M, E extends Event, H>(
   observer: Observer<System<S, M>, E, H>,
 ): Observer<System<S, M>, E, H> {
   const known = perEvent<S, E, Map<H, H | undefined>>(() => new Map());
-  const alone = ({ processes }: System<S, M>, i: string): System<S, M> => ({ processes: { [i]: at(processes, i) }, network: none() });
+  const alone = ({ processes }: System<S, M>, i: string): System<S, M> => ({
+    processes: { [i]: at(processes, i) },
+    network: none(),
+  });
   return {
     init: () => observer.init(),
     next: (history, before, event, after) => {
@@ -58,7 +64,9 @@ export function rememberingObserver<S extends object, M, E extends Event, H>(
 export type Planned<P, A> = (a: A, from: Processes<P>) => readonly SpecStep[];
 
 /** @param plan returns the steps that the code says it takes for an event */
-export function plannedByServer<P extends object, A extends Event>(plan: (before: P, a: A) => readonly SpecStep[]): Planned<P, A> {
+export function plannedByServer<P extends object, A extends Event>(
+  plan: (before: P, a: A) => readonly SpecStep[],
+): Planned<P, A> {
   const known = perEvent(plan);
   return (a, from) => known(at(from.processes, a.i), a);
 }
@@ -66,7 +74,10 @@ export function plannedByServer<P extends object, A extends Event>(plan: (before
 type ServerRule<P, A, V = boolean> = (a: A, after: P, before: P) => V;
 type SystemRule<P, A, V = boolean> = (a: A, to: Processes<P>, from: Processes<P>) => V;
 
-/** All answers are dropped after this many. A random walk seldom returns to a state, so keeping them would only cost memory. */
+/**
+ * All answers are dropped after this many. A random walk seldom returns to a state, so keeping them
+ * would only cost memory.
+ */
 const CAPACITY = 1 << 12;
 
 /** Unlike `perEvent`, this also depends on the server's state after the event. */
@@ -86,12 +97,20 @@ function byServer<P, A extends Event, V>(rule: ServerRule<P, A, V>): SystemRule<
   };
 }
 
-/** Makes a binding's `owed`. Only the list is reused: whether a step is enabled also depends on the messages and the history. */
-export function owedByServer<P, A extends Event, O>(owed: ServerRule<P, A, readonly O[]>): SystemRule<P, A, readonly O[]> {
+/**
+ * Makes a binding's `owed`. Only the list is reused: whether a step is enabled also depends on the
+ * messages and the history.
+ */
+export function owedByServer<P, A extends Event, O>(
+  owed: ServerRule<P, A, readonly O[]>,
+): SystemRule<P, A, readonly O[]> {
   return byServer((a, after, before) => Object.freeze(owed(a, after, before)));
 }
 
-/** Makes a binding's `properties`. @param judged computes what the rules look at, or undefined if they do not apply to the event */
+/**
+ * Makes a binding's `properties`.
+ * @param judged computes what the rules look at, or undefined if they do not apply to the event
+ */
 export function propertiesByServer<P, A extends Event, T>(
   judged: ServerRule<P, A, T | undefined>,
   rules: Readonly<Record<string, (subject: T) => boolean>>,
@@ -102,9 +121,17 @@ export function propertiesByServer<P, A extends Event, T>(
     return subject === undefined ? [] : names.filter((name) => !at(rules, name)(subject));
   });
   // The runner asks all properties about one step before it goes on.
-  let last: { readonly a: A; readonly to: Processes<P>; readonly from: Processes<P>; readonly broken: readonly string[] } | undefined;
+  let last:
+    | {
+        readonly a: A;
+        readonly to: Processes<P>;
+        readonly from: Processes<P>;
+        readonly broken: readonly string[];
+      }
+    | undefined;
   return mapOf(names, (name) => (a, to, from) => {
-    if (last === undefined || last.a !== a || last.to !== to || last.from !== from) last = { a, to, from, broken: brokenBy(a, to, from) };
+    if (last === undefined || last.a !== a || last.to !== to || last.from !== from)
+      last = { a, to, from, broken: brokenBy(a, to, from) };
     return !last.broken.includes(name);
   });
 }

@@ -1,6 +1,7 @@
 /**
- * Deep initial states. A search from the empty state never gets to a log of eleven entries, so these models start at the end of a scripted
- * run. `npm run deep-starts` checks each run against the specification, and records its last state in a TLA+ module.
+ * Deep initial states. A search from the empty state never gets to a log of eleven entries, so
+ * these models start at the end of a scripted run. `npm run deep-starts` checks each run against
+ * the specification, and records its last state in a TLA+ module.
  */
 import { compare, type Model, type Tagged } from '../../../src/core/index.ts';
 import { TlaError } from '../../checker/index.ts';
@@ -10,10 +11,16 @@ import { type ListedModel, modelsOf } from './models.ts';
 /** Matches the actions that have these fields. A nested object matches in the same way. */
 export type ActionPattern = { readonly type: string; readonly [field: string]: unknown };
 
-/** A pattern takes the first matching action that changes the state. A list of patterns takes such actions until none is left. */
+/**
+ * A pattern takes the first matching action that changes the state. A list of patterns takes such
+ * actions until none is left.
+ */
 export type Run = readonly (ActionPattern | readonly ActionPattern[])[];
 
-/** A default model that starts after a run. Its configuration has `INIT DeepInit`, and `Start = "NAME"` with the name of the run. */
+/**
+ * A default model that starts after a run. Its configuration has `INIT DeepInit`, and
+ * `Start = "NAME"` with the name of the run.
+ */
 export type DeepModel = Pick<ListedModel, 'name' | 'config' | 'walks'>;
 
 /** The code of a deep model. */
@@ -26,11 +33,21 @@ export interface DeepCode<S, A extends Tagged> extends Model<S, A> {
 const MAX_REPEATS = 1000;
 
 function matches(pattern: unknown, value: unknown): boolean {
-  if (typeof pattern !== 'object' || pattern === null || typeof value !== 'object' || value === null) return pattern === value;
+  if (
+    typeof pattern !== 'object' ||
+    pattern === null ||
+    typeof value !== 'object' ||
+    value === null
+  )
+    return pattern === value;
   return Object.entries(pattern).every(([key, part]) => matches(part, Reflect.get(value, key)));
 }
 
-function after<S, A extends Tagged>(code: Model<S, A>, state: S, patterns: readonly ActionPattern[]): S | undefined {
+function after<S, A extends Tagged>(
+  code: Model<S, A>,
+  state: S,
+  patterns: readonly ActionPattern[],
+): S | undefined {
   for (const pattern of patterns)
     for (const action of code.actions(state)) {
       const next = matches(pattern, action) ? code.next(state, action) : undefined;
@@ -47,14 +64,18 @@ function statesOf<S, A extends Tagged>(code: Model<S, A>, run: Run): readonly S[
     return next !== undefined && states.push(next) > 0;
   };
   for (const [i, step] of run.entries()) {
-    const fail = (why: string): Error => new Error(`step ${i + 1} of the run ${why}: ${JSON.stringify(step)}`);
+    const fail = (why: string): Error =>
+      new Error(`step ${i + 1} of the run ${why}: ${JSON.stringify(step)}`);
     if (!take('type' in step ? [step] : step)) throw fail('is not enabled');
-    for (let n = 0; !('type' in step) && take(step); n++) if (n > MAX_REPEATS) throw fail('does not end');
+    for (let n = 0; !('type' in step) && take(step); n++)
+      if (n > MAX_REPEATS) throw fail('does not end');
   }
   return states;
 }
 
-/** The name of the run that a model starts after. Only the modules of deep models declare `Start`. */
+/**
+ * The name of the run that a model starts after. Only the modules of deep models declare `Start`.
+ */
 export function startOf(constant: (name: string) => Plain): string | undefined {
   try {
     return String(constant('Start'));
@@ -64,7 +85,9 @@ export function startOf(constant: (name: string) => Plain): string | undefined {
   }
 }
 
-/** Adds deep models to a binding. Their module is the binding's, with `Deep` at the end of its name. */
+/**
+ * Adds deep models to a binding. Their module is the binding's, with `Deep` at the end of its name.
+ */
 export function withDeepModels<S, A extends Tagged, V extends string>(
   binding: Binding<S, A, V>,
   runs: Readonly<Record<string, Run>>,
@@ -82,7 +105,12 @@ export function withDeepModels<S, A extends Tagged, V extends string>(
       const steps = runs[start];
       if (steps === undefined) throw new TlaError('usage', `The binding has no run named ${start}`);
       const run = (): readonly S[] => statesOf(code, steps);
-      return { run, init: () => run().slice(-1), actions: (s) => code.actions(s), next: (s, action) => code.next(s, action) };
+      return {
+        run,
+        init: () => run().slice(-1),
+        actions: (s) => code.actions(s),
+        next: (s, action) => code.next(s, action),
+      };
     },
   };
 }

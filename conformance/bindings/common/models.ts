@@ -2,7 +2,10 @@
 import type { Story } from '../../mutation/index.ts';
 import type { BoundModel } from '../../runner/index.ts';
 
-/** By default, a model has the configuration `models/STEM_NAME.cfg`, and the size `default`, or `walks` if it sets `walks`. */
+/**
+ * By default, a model has the configuration `models/STEM_NAME.cfg`, and the size `default`, or
+ * `walks` if it sets `walks`.
+ */
 export type ListedModel = Pick<BoundModel, 'name'> & Partial<BoundModel>;
 
 export function modelsOf(stem: string, models: readonly ListedModel[]): readonly BoundModel[] {
@@ -15,6 +18,13 @@ export function modelsOf(stem: string, models: readonly ListedModel[]): readonly
 }
 
 /** Finds the model in which a module has the same bug as a mutant, and violates the property. */
-export function bugStories(folder: string, module: string, root: string = `MC${module}Bug`): (name: string) => Story {
-  return (name) => ({ spec: `spec/${folder}/${root}.tla`, config: `spec/${folder}/bugs/${module}_${name}_bug.cfg` });
+export function bugStories(
+  folder: string,
+  module: string,
+  root: string = `MC${module}Bug`,
+): (name: string) => Story {
+  return (name) => ({
+    spec: `spec/${folder}/${root}.tla`,
+    config: `spec/${folder}/bugs/${module}_${name}_bug.cfg`,
+  });
 }

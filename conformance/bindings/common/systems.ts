@@ -1,6 +1,15 @@
 /** Code that the bindings of all message-passing protocols share. */
 
-import { at, kept, mapOf, type Network, none, type Observed, type System, type Tagged } from '../../../src/core/index.ts';
+import {
+  at,
+  kept,
+  mapOf,
+  type Network,
+  none,
+  type Observed,
+  type System,
+  type Tagged,
+} from '../../../src/core/index.ts';
 import {
   type Abstraction,
   type HelperCall,
@@ -17,7 +26,8 @@ export interface Processes<P> {
   readonly processes: Readonly<Record<string, P>>;
 }
 
-// These functions select a part of a state. Variables that use the same function are computed together.
+// These functions select a part of a state. Variables that use the same function are computed
+// together.
 
 export function processesOf<P>(s: { readonly processes: P }): P {
   return s.processes;
@@ -32,13 +42,20 @@ export function historyOf<H>(s: { readonly history: H }): H {
 }
 
 /**
- * Computes the variable `[i \in names |-> value(processes[i])]`. It converts only the processes that differ from those of its
- * last call, because the successors of a state share most of their processes and variables.
+ * Computes the variable `[i \in names |-> value(processes[i])]`. It converts only the processes
+ * that differ from those of its last call, because the successors of a state share most of their
+ * processes and variables.
  */
-export function perProcess<P>(t: Tla, names: readonly string[], value: (p: P) => TlaValue): Abstraction<Processes<P>> {
-  const last = names.map((name): { readonly name: string; process: P | undefined; value: TlaValue } => {
-    return { name, process: undefined, value: t.bool(false) };
-  });
+export function perProcess<P>(
+  t: Tla,
+  names: readonly string[],
+  value: (p: P) => TlaValue,
+): Abstraction<Processes<P>> {
+  const last = names.map(
+    (name): { readonly name: string; process: P | undefined; value: TlaValue } => {
+      return { name, process: undefined, value: t.bool(false) };
+    },
+  );
   const byName = Object.fromEntries(last.map((entry) => [entry.name, entry]));
   let result: TlaValue | undefined;
   return ofPart(processesOf<Processes<P>['processes']>, (all) => {
@@ -55,7 +72,10 @@ export function perProcess<P>(t: Tla, names: readonly string[], value: (p: P) =>
   });
 }
 
-/** Marks a step that the server must take once. It need not repeat the step, even if the step is still enabled. */
+/**
+ * Marks a step that the server must take once. It need not repeat the step, even if the step is
+ * still enabled.
+ */
 export function once(step: SpecStep): OwedStep<never> {
   return { name: step.name, parameters: step.parameters, unless: [step] };
 }
@@ -64,16 +84,30 @@ export function once(step: SpecStep): OwedStep<never> {
 export function owedIn<M>(
   network: Network<M>,
   ...steps: readonly OwedStep<never>[]
-): readonly (Omit<OwedStep<never>, 'replacing'> & { readonly replacing: { readonly network: Network<M> } })[] {
+): readonly (Omit<OwedStep<never>, 'replacing'> & {
+  readonly replacing: { readonly network: Network<M> };
+})[] {
   const replacing = { network };
   // The fields are listed, because a spread that adds a field is slow.
-  return steps.map(({ name, parameters, unless = none() }) => ({ name, parameters, unless, replacing }));
+  return steps.map(({ name, parameters, unless = none() }) => ({
+    name,
+    parameters,
+    unless,
+    replacing,
+  }));
 }
 
-// To explain a divergence, the runner evaluates a protocol's helper functions on the acting process and on the message that it receives.
+// To explain a divergence, the runner evaluates a protocol's helper functions on the acting process
+// and on the message that it receives.
 
-/** Evaluates a function of the code that is also a definition of the specification. `a` is an action or event of process `i`. */
-export type Helper<P, M> = (s: Processes<P>, a: { readonly i: string; readonly m?: M }) => readonly HelperCall[];
+/**
+ * Evaluates a function of the code that is also a definition of the specification. `a` is an action
+ * or event of process `i`.
+ */
+export type Helper<P, M> = (
+  s: Processes<P>,
+  a: { readonly i: string; readonly m?: M },
+) => readonly HelperCall[];
 
 /** Constructors of helpers, one for each kind of parameter list. */
 interface Asked<P, M extends Tagged> {
@@ -84,15 +118,28 @@ interface Asked<P, M extends Tagged> {
     type: K,
     is: (p: P, m: Extract<M, { readonly type: K }>, i: string) => TlaValue,
   ) => Helper<P, M>;
-  /** For a definition of the form `Helper(S, ...more)`. It is evaluated on one set of processes of each size. */
-  readonly ofSets: (all: readonly string[], more: readonly TlaValue[], is: (S: readonly string[]) => boolean) => readonly HelperCall[];
+  /**
+   * For a definition of the form `Helper(S, ...more)`. It is evaluated on one set of processes of
+   * each size.
+   */
+  readonly ofSets: (
+    all: readonly string[],
+    more: readonly TlaValue[],
+    is: (S: readonly string[]) => boolean,
+  ) => readonly HelperCall[];
 }
 
-function isOf<M extends Tagged, K extends M['type']>(m: M | undefined, type: K): m is Extract<M, { readonly type: K }> {
+function isOf<M extends Tagged, K extends M['type']>(
+  m: M | undefined,
+  type: K,
+): m is Extract<M, { readonly type: K }> {
   return m?.type === type;
 }
 
-/** Creates the constructors of helpers. @param message converts a message to a value of the specification */
+/**
+ * Creates the constructors of helpers.
+ * @param message converts a message to a value of the specification
+ */
 export function asked<P, M extends Tagged>(t: Tla, message: (m: M) => TlaValue): Asked<P, M> {
   return {
     ofProcess:
@@ -110,7 +157,8 @@ export function asked<P, M extends Tagged>(t: Tla, message: (m: M) => TlaValue):
   };
 }
 
-// A running server must ignore messages from unknown senders and messages for other servers. A model never delivers such messages.
+// A running server must ignore messages from unknown senders and messages for other servers. A
+// model never delivers such messages.
 
 /** A server name that no model uses. */
 const STRANGER = 'stranger';
@@ -123,8 +171,10 @@ interface Received<M> {
 }
 
 /**
- * Returns the messages that each server must ignore in a state: one from an unknown sender, and one for another server.
- * @param message builds a message that the server would act on if the sender and the recipient were right
+ * Returns the messages that each server must ignore in a state: one from an unknown sender, and one
+ * for another server.
+ * @param message builds a message that the server would act on if the sender and the recipient were
+ *   right
  * @param more builds further messages that the server must ignore
  */
 export function strangersOf<P extends object, M, H>(
@@ -135,9 +185,19 @@ export function strangersOf<P extends object, M, H>(
   const known = mapOf(servers, (i) =>
     kept((p: P): readonly { readonly network: Network<M>; readonly action: Received<M> }[] => {
       const others = servers.filter((j) => j !== i).slice(0, 1);
-      const sent = [message(i, STRANGER, p), ...others.map((j) => message(j, j, p)), ...more.map((make) => make(i, p))];
+      const sent = [
+        message(i, STRANGER, p),
+        ...others.map((j) => message(j, j, p)),
+        ...more.map((make) => make(i, p)),
+      ];
       return sent.map((m) => ({ network: [m], action: { type: 'Receive', i, m } }));
     }),
   );
-  return (s) => servers.flatMap((i) => at(known, i)(at(s.processes, i)).map(({ network, action }) => ({ in: { ...s, network }, action })));
+  return (s) =>
+    servers.flatMap((i) =>
+      at(
+        known,
+        i,
+      )(at(s.processes, i)).map(({ network, action }) => ({ in: { ...s, network }, action })),
+    );
 }

@@ -4,11 +4,16 @@ import { none } from '../../../src/core/index.ts';
 import type { Tla, TlaValue } from '../../runner/index.ts';
 
 /**
- * Converts the fields that are numbers, booleans or strings. A string is a model value, except in the field `type`. The caller must add
- * all other fields, or the record will differ from the specification's.
+ * Converts the fields that are numbers, booleans or strings. A string is a model value, except in
+ * the field `type`. The caller must add all other fields, or the record will differ from the
+ * specification's.
  * @param omitted the fields that the specification's record does not have
  */
-export function scalarFields(t: Tla, x: object, omitted: readonly string[] = none()): Record<string, TlaValue> {
+export function scalarFields(
+  t: Tla,
+  x: object,
+  omitted: readonly string[] = none(),
+): Record<string, TlaValue> {
   const fields: Record<string, TlaValue> = {};
   for (const name in x) {
     if (omitted.includes(name)) continue;

@@ -1,4 +1,6 @@
-/** What the wide models of all protocols share: names, numbers near boundaries, and related logs. */
+/**
+ * What the wide models of all protocols share: names, numbers near boundaries, and related logs.
+ */
 import { compare, insert, type System } from '../../../src/core/index.ts';
 import type { Draw } from '../../runner/index.ts';
 
@@ -12,7 +14,10 @@ export function setOf(prefix: string, count: number): string {
 }
 
 /** The function `lose` of a binding whose state is a `System`. */
-export function withoutOld<S extends System<unknown, object>>(state: S, isOld: (message: object) => boolean): S {
+export function withoutOld<S extends System<unknown, object>>(
+  state: S,
+  isOld: (message: object) => boolean,
+): S {
   const network = state.network.filter((m) => !isOld(m));
   return network.length === state.network.length ? state : { ...state, network };
 }
@@ -20,7 +25,9 @@ export function withoutOld<S extends System<unknown, object>>(state: S, isOld: (
 /** A sorted subset, whose size is as likely to be small, about half, or large. */
 export function subset(draw: Draw, all: readonly string[]): readonly string[] {
   const rest = [...all];
-  const size = draw.oneIn(2) ? Math.floor(all.length / 2) + draw.below(2) : draw.below(all.length + 1);
+  const size = draw.oneIn(2)
+    ? Math.floor(all.length / 2) + draw.below(2)
+    : draw.below(all.length + 1);
   return times(Math.min(size, all.length), () => rest.splice(draw.below(rest.length), 1))
     .flat()
     .reduce<readonly string[]>(insert, []);
@@ -31,7 +38,10 @@ export function upTo(draw: Draw, n: number): number {
   return Math.max(0, n - draw.below(draw.oneIn(2) ? n + 1 : 3));
 }
 
-/** A number just below a point where numbers get another digit or no longer fit in a byte or two, so that counting up crosses it. */
+/**
+ * A number just below a point where numbers get another digit or no longer fit in a byte or two, so
+ * that counting up crosses it.
+ */
 export function belowBoundary(draw: Draw): number {
   return Math.max(0, draw.pick([0, 0, 0, 10, 10, 100, 2 ** 8, 2 ** 16]) - draw.below(5));
 }
@@ -51,8 +61,9 @@ export interface Forks<E> {
 }
 
 /**
- * Invents up to six terms. Each leader continues a prefix of an earlier log, so the logs agree up to some index and then fork, as real logs do.
- * Most are short, many have about ten entries, and a few are longer than the 64 entries at which a `List` is split into chunks.
+ * Invents up to six terms. Each leader continues a prefix of an earlier log, so the logs agree up
+ * to some index and then fork, as real logs do. Most are short, many have about ten entries, and a
+ * few are longer than the 64 entries at which a `List` is split into chunks.
  */
 export function reigns<E>(draw: Draw, { leaders, after, entry }: Forks<E>): readonly Reign<E>[] {
   const most = draw.pick([2, 3, 3, 5, 5, 5, 9, 9, 9, 18, 50]);
@@ -60,13 +71,19 @@ export function reigns<E>(draw: Draw, { leaders, after, entry }: Forks<E>): read
   for (let left = 1 + draw.below(6); left > 0; left--) {
     const term = (found.at(-1)?.term ?? after()) + 1 + draw.below(2);
     const old = found.at(-1 - draw.below(Math.min(3, found.length)))?.log ?? [];
-    const log = [...old.slice(0, upTo(draw, old.length)), ...times(draw.below(most + 1), () => entry(term))];
+    const log = [
+      ...old.slice(0, upTo(draw, old.length)),
+      ...times(draw.below(most + 1), () => entry(term)),
+    ];
     found.push({ term, leader: draw.pick(leaders), log });
   }
   return found;
 }
 
-/** The length of the common prefix of two logs from `reigns`, which share the objects of their common entries. */
+/**
+ * The length of the common prefix of two logs from `reigns`, which share the objects of their
+ * common entries.
+ */
 export function sharedLength<E>(a: readonly E[], b: readonly E[]): number {
   const fork = a.findIndex((entry, k) => entry !== b[k]);
   return fork < 0 ? a.length : fork;
@@ -77,7 +94,10 @@ export interface Standing<E> extends Reign<E> {
   readonly leads: boolean;
 }
 
-/** Most servers are in the last term. A leader has its whole log, and any other server has a prefix of the log of its term or an earlier one. */
+/**
+ * Most servers are in the last term. A leader has its whole log, and any other server has a prefix
+ * of the log of its term or an earlier one.
+ */
 export function standing<E>(draw: Draw, all: readonly Reign<E>[], i: string): Standing<E> {
   const own = all.findLastIndex(({ leader }) => leader === i);
   const isLeader = own >= 0 && !draw.oneIn(own === all.length - 1 ? 8 : 2);

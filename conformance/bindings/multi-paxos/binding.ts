@@ -1,6 +1,17 @@
-/** Binds spec/multi-paxos/MultiPaxos.tla to src/multi-paxos, variable by variable and action by action. */
+/**
+ * Binds spec/multi-paxos/MultiPaxos.tla to src/multi-paxos, variable by variable and action by
+ * action.
+ */
 import { asGiven } from '../../../src/core/assert.ts';
-import { type Assembly, assert, at, items, type List, none, type Tagged } from '../../../src/core/index.ts';
+import {
+  type Assembly,
+  assert,
+  at,
+  items,
+  type List,
+  none,
+  type Tagged,
+} from '../../../src/core/index.ts';
 import type {
   Cast,
   Entry,
@@ -45,7 +56,10 @@ import { readModels } from './reads.ts';
 export type Module = typeof code;
 
 /** The functions that correspond to operators of the specification. */
-export type Operators = Pick<Module, 'Owner' | 'IsQuorum' | 'IsPrepareQuorum' | 'VoteAt' | 'Put' | 'Higher' | 'NoVote'>;
+export type Operators = Pick<
+  Module,
+  'Owner' | 'IsQuorum' | 'IsPrepareQuorum' | 'VoteAt' | 'Put' | 'Higher' | 'NoVote'
+>;
 
 /** The actions that MultiPaxosExtended.tla adds. They have the same names in the code. */
 export const EXTENDED_ACTIONS = [
@@ -62,17 +76,28 @@ export const EXTENDED_ACTIONS = [
 export const CORE_ACTIONS: readonly (keyof typeof ACTIONS)[] = asGiven(Object.keys(ACTIONS));
 
 /** The actions of snapshots and membership changes. */
-export const FEATURE_ACTIONS = ['TakeSnapshot', 'SendSnapshot', 'InstallSnapshot', 'GoOnProposing', 'HandOver', 'Retire'] as const;
+export const FEATURE_ACTIONS = [
+  'TakeSnapshot',
+  'SendSnapshot',
+  'InstallSnapshot',
+  'GoOnProposing',
+  'HandOver',
+  'Retire',
+] as const;
 
 /** An action of MultiPaxos.tla. */
 type CoreAction = Exclude<MultiPaxosAction, SnapshotInput | MembersInput | ExtendedInput>;
 
-/** Narrows an assembly's action type for a specification that lacks some actions, and fails if the assembly offers one of them. */
+/**
+ * Narrows an assembly's action type for a specification that lacks some actions, and fails if the
+ * assembly offers one of them.
+ */
 export function excluding<C, S, I extends Tagged, M, D, A extends Tagged, K extends A['type']>(
   assembly: Assembly<C, S, I, M, D, A>,
   types: readonly K[],
 ): Assembly<C, S, I, M, D, Exclude<A, { readonly type: K }>> {
-  const isAllowed = (a: A): a is Exclude<A, { readonly type: K }> => !types.some((type) => type === a.type);
+  const isAllowed = (a: A): a is Exclude<A, { readonly type: K }> =>
+    !types.some((type) => type === a.type);
   const checked = (all: readonly A[]): readonly Exclude<A, { readonly type: K }>[] => {
     assert(all.every(isAllowed), `the specification has none of ${types.join(', ')}`);
     return all;
@@ -84,7 +109,10 @@ export function excluding<C, S, I extends Tagged, M, D, A extends Tagged, K exte
   };
 }
 
-/** The operators of the specification that the code also has as functions. A report uses them to locate a difference. */
+/**
+ * The operators of the specification that the code also has as functions. A report uses them to
+ * locate a difference.
+ */
 export function multiPaxosHelpers(
   t: Tla,
   c: MultiPaxosModelConfig,
@@ -93,28 +121,45 @@ export function multiPaxosHelpers(
   const v = encoders(t);
   const { ofSets } = asked<MultiPaxosState, MultiPaxosMessage>(t, v.message);
   return {
-    Owner: () => Array.from({ length: c.bounds.maxBallot }, (_, n) => ({ of: [t.int(n + 1)], is: t.model(own.Owner(c, n + 1) ?? 'None') })),
+    Owner: () =>
+      Array.from({ length: c.bounds.maxBallot }, (_, n) => ({
+        of: [t.int(n + 1)],
+        is: t.model(own.Owner(c, n + 1) ?? 'None'),
+      })),
     IsQuorum: () => ofSets(c.replicas, [], (S) => own.IsQuorum(c, S)),
     IsPrepareQuorum: () => ofSets(c.replicas, [], (S) => own.IsPrepareQuorum(c, S)),
     VoteAt: (s, { i }) => {
       const { votes } = at(s.processes, i);
-      return [...items(votes), undefined].map((_, n) => ({ of: [v.votes(votes), t.int(n + 1)], is: v.vote(own.VoteAt(votes, n + 1)) }));
+      return [...items(votes), undefined].map((_, n) => ({
+        of: [v.votes(votes), t.int(n + 1)],
+        is: v.vote(own.VoteAt(votes, n + 1)),
+      }));
     },
     Put: (s, { i, m }) => {
       if (m?.type !== '2a') return [];
       const { votes } = at(s.processes, i);
       const vote = { bal: m.bal, val: m.val };
-      return [{ of: [v.votes(votes), t.int(m.slot), v.vote(vote)], is: v.votes(own.Put(votes, m.slot, vote)) }];
+      return [
+        {
+          of: [v.votes(votes), t.int(m.slot), v.vote(vote)],
+          is: v.votes(own.Put(votes, m.slot, vote)),
+        },
+      ];
     },
     Higher: (s, { i, m }) => {
       const reported = m?.type === '1b' ? items(m.votes) : [];
       const known = [own.NoVote, ...items(at(s.processes, i).best)];
-      return known.flatMap((x) => reported.map((y) => ({ of: [v.vote(x), v.vote(y)], is: v.vote(own.Higher(x, y)) })));
+      return known.flatMap((x) =>
+        reported.map((y) => ({ of: [v.vote(x), v.vote(y)], is: v.vote(own.Higher(x, y)) })),
+      );
     },
   };
 }
 
-/** Builds the configuration of the code from the constants of the specification. A quorum size is left out if it is the default. */
+/**
+ * Builds the configuration of the code from the constants of the specification. A quorum size is
+ * left out if it is the default.
+ */
 export function multiPaxosConfig(constant: (name: string) => Plain): MultiPaxosModelConfig {
   const replicas = asNames(constant('Replica'));
   const acceptSize = asNumber(constant('AcceptSize'));
@@ -130,7 +175,9 @@ export function multiPaxosConfig(constant: (name: string) => Plain): MultiPaxosM
     checkQuorum: constant('CheckQuorum') === true,
     bounds: {
       maxBallot: asNumber(constant('MaxBallot')),
-      input: Object.fromEntries([...asMap(constant('Input'))].map(([i, values]) => [asName(i), asNames(values)])),
+      input: Object.fromEntries(
+        [...asMap(constant('Input'))].map(([i, values]) => [asName(i), asNames(values)]),
+      ),
       maxSlot: asNumber(constant('MaxSlot')),
       crashable: asNames(constant('Crashable')),
     },
@@ -154,7 +201,12 @@ export function encoders(t: Tla): Encoders {
   const votes = t.cached((x: List<Vote>) => t.seq(items(x).map(vote)));
   const message = t.cached((m: MultiPaxosMessage) => {
     if (m.type === 'Snapshot')
-      return t.record({ to: t.model(m.to), from: t.model(m.from), slot: t.int(m.slot), machine: t.seq(m.machine.map(t.model)) });
+      return t.record({
+        to: t.model(m.to),
+        from: t.model(m.from),
+        slot: t.int(m.slot),
+        machine: t.seq(m.machine.map(t.model)),
+      });
     const fields = scalarFields(t, m);
     fields.to = t.model(m.to ?? 'Client');
     if (m.type === '1b') fields.votes = votes(m.votes);
@@ -165,7 +217,10 @@ export function encoders(t: Tla): Encoders {
   return { entry, vote, votes, message };
 }
 
-/** The parameters of an action after the replica. An action that handles a message takes them from the message. */
+/**
+ * The parameters of an action after the replica. An action that handles a message takes them from
+ * the message.
+ */
 function parameters(t: Tla, c: MultiPaxosConfig, a: MultiPaxosAction): readonly TlaValue[] {
   switch (a.type) {
     case 'Propose':
@@ -202,40 +257,64 @@ export function multiPaxosSpecStep(t: Tla, c: MultiPaxosConfig): ToSpecStep {
 }
 
 /** A variable that maps each replica to a value computed from its state. */
-export function perReplica(t: Tla, c: MultiPaxosConfig, value: (p: MultiPaxosState) => TlaValue): Abstraction<ObservedMultiPaxos> {
+export function perReplica(
+  t: Tla,
+  c: MultiPaxosConfig,
+  value: (p: MultiPaxosState) => TlaValue,
+): Abstraction<ObservedMultiPaxos> {
   return perProcess(t, c.replicas, value);
 }
 
 /** Computes each variable of MultiPaxos.tla from a state of the code. */
-export function multiPaxosVariables(t: Tla, c: MultiPaxosModelConfig): Readonly<Record<Variable, Abstraction<ObservedMultiPaxos>>> {
+export function multiPaxosVariables(
+  t: Tla,
+  c: MultiPaxosModelConfig,
+): Readonly<Record<Variable, Abstraction<ObservedMultiPaxos>>> {
   const v = encoders(t);
   const names = t.cached((x: readonly string[]) => t.set(x.map(t.model)));
   const acks = t.cached((x: readonly (readonly string[])[]) => t.seq(x.map(names)));
   /** The specification keeps an empty vote for each slot that a snapshot has replaced. */
   const padded = (log: List<Vote>, base: number): TlaValue =>
-    base === 0 ? v.votes(log) : v.votes([...Array.from({ length: base }, () => code.NoVote), ...items(log)]);
-  const cast = t.cached((x: Cast) => t.record({ acc: t.model(x.acc), slot: t.int(x.slot), bal: t.int(x.bal), val: v.entry(x.val) }));
+    base === 0
+      ? v.votes(log)
+      : v.votes([...Array.from({ length: base }, () => code.NoVote), ...items(log)]);
+  const cast = t.cached((x: Cast) =>
+    t.record({ acc: t.model(x.acc), slot: t.int(x.slot), bal: t.int(x.bal), val: v.entry(x.val) }),
+  );
   const votesCast = t.cached((x: readonly Cast[]) => t.set(x.map(cast)));
   const entries = t.cached((x: readonly Entry[]) => t.seq(x.map(v.entry)));
-  const waiting = t.cached((x: readonly WaitingRead[]) => t.set(x.map((q) => t.record({ read: t.model(q.read), index: t.int(q.index) }))));
-  const reading = t.cached((x: Reading) =>
-    t.record({ queue: waiting(x.queue), batch: waiting(x.batch), round: t.int(x.round), acks: names(x.acks) }),
+  const waiting = t.cached((x: readonly WaitingRead[]) =>
+    t.set(x.map((q) => t.record({ read: t.model(q.read), index: t.int(q.index) }))),
   );
-  const asked = t.cached((x: MultiPaxosHistory['asked']) => t.fn(c.reads, (r) => t.int(x[r] ?? -1)));
+  const reading = t.cached((x: Reading) =>
+    t.record({
+      queue: waiting(x.queue),
+      batch: waiting(x.batch),
+      round: t.int(x.round),
+      acks: names(x.acks),
+    }),
+  );
+  const asked = t.cached((x: MultiPaxosHistory['asked']) =>
+    t.fn(c.reads, (r) => t.int(x[r] ?? -1)),
+  );
   return {
     maxBal: perReplica(t, c, (p) => t.int(p.maxBal)),
     votes: perReplica(t, c, (p) => padded(p.votes, code.Base(p))),
     commit: perReplica(t, c, (p) => t.int(p.commit)),
     phase: perReplica(t, c, (p) => t.str(p.phase)),
     promised: perReplica(t, c, (p) => names(p.promised)),
-    best: perReplica(t, c, (p) => padded(p.best, p.phase === 'prepare' || p.best.length > 0 ? code.Base(p) : 0)),
+    best: perReplica(t, c, (p) =>
+      padded(p.best, p.phase === 'prepare' || p.best.length > 0 ? code.Base(p) : 0),
+    ),
     acks: perReplica(t, c, (p) => acks(p.acks)),
     reading: perReplica(t, c, (p) => reading(p.reading)),
     cast: ofPart(historyOf<MultiPaxosHistory>, (h) => votesCast(h.cast)),
     committed: ofPart(historyOf<MultiPaxosHistory>, (h) => entries(h.committed)),
     asked: ofPart(historyOf<MultiPaxosHistory>, (h) => asked(h.asked)),
     // Snapshots in flight are in a separate variable, `copies`.
-    msgs: ofPart(networkOf, (network) => t.set(network.filter((m) => m.type !== 'Snapshot').map(v.message))),
+    msgs: ofPart(networkOf, (network) =>
+      t.set(network.filter((m) => m.type !== 'Snapshot').map(v.message)),
+    ),
   };
 }
 
@@ -254,7 +333,10 @@ const multiPaxosModels = modelsOf('MCMultiPaxos', [
   { name: 'ballots', size: 'large' },
   { name: 'slots', size: 'large' },
   { name: 'walks', size: 'walks' },
-  { name: 'walks_five', walks: { count: 1, depth: 150, rare: ['Phase1a', 'Restart', 'LoseQuorum'] } },
+  {
+    name: 'walks_five',
+    walks: { count: 1, depth: 150, rare: ['Phase1a', 'Restart', 'LoseQuorum'] },
+  },
 ]);
 
 /** The file that contains an action of the code. */
@@ -264,10 +346,15 @@ export function fileOf(action: string): string {
   if (action === 'SendRetained') return 'src/multi-paxos/retained.ts';
   if (/Read/.test(action)) return 'src/multi-paxos/reads.ts';
   if (/Snapshot/.test(action)) return 'src/multi-paxos/snapshots.ts';
-  return /GoOnProposing|HandOver|Retire/.test(action) ? 'src/multi-paxos/members.ts' : 'src/multi-paxos/actions.ts';
+  return /GoOnProposing|HandOver|Retire/.test(action)
+    ? 'src/multi-paxos/members.ts'
+    : 'src/multi-paxos/actions.ts';
 }
 
-/** The binding of MultiPaxos. The mutation runner passes a mutated `assembly`, and the module that contains it. */
+/**
+ * The binding of MultiPaxos. The mutation runner passes a mutated `assembly`, and the module that
+ * contains it.
+ */
 export function multiPaxosBinding(
   assembly: typeof code.multiPaxos = code.multiPaxos,
   own: Operators = code,

@@ -8,14 +8,21 @@ function at(type: string, replicas: readonly string[]): readonly ActionPattern[]
 
 /** Replica i starts a ballot, and leads with the promises of these replicas. */
 function elect(i: string, ...others: readonly string[]): Run {
-  return [{ type: 'Phase1a', i }, [...at('Phase1b', others), { type: 'ReceivePromise', i }], { type: 'BecomeLeader', i }];
+  return [
+    { type: 'Phase1a', i },
+    [...at('Phase1b', others), { type: 'ReceivePromise', i }],
+    { type: 'BecomeLeader', i },
+  ];
 }
 
 function propose(i: string, ...values: readonly string[]): Run {
   return values.map((v) => ({ type: 'Propose', i, v }));
 }
 
-/** These followers accept and learn all proposals of leader i. The messages to other replicas are lost. */
+/**
+ * These followers accept and learn all proposals of leader i. The messages to other replicas are
+ * lost.
+ */
 function replicate(i: string, ...followers: readonly string[]): Run {
   const deliveries = [
     ...at('Phase2b', followers),
@@ -30,8 +37,14 @@ function replicate(i: string, ...followers: readonly string[]): Run {
 
 export const coreRuns: Readonly<Record<string, Run>> = {
   // r1 has proposed two commands. r3 has accepted the second one, and r2 is starting a ballot.
-  duel: [...elect('r1', 'r3'), ...propose('r1', 'v2', 'v1'), { type: 'Phase2b', i: 'r3', m: { slot: 2 } }, { type: 'Phase1a', i: 'r2' }],
-  // r1 leads again, and has committed the command of r2. r3 still has the vote that it gave r1 for another command.
+  duel: [
+    ...elect('r1', 'r3'),
+    ...propose('r1', 'v2', 'v1'),
+    { type: 'Phase2b', i: 'r3', m: { slot: 2 } },
+    { type: 'Phase1a', i: 'r2' },
+  ],
+  // r1 leads again, and has committed the command of r2. r3 still has the vote that it gave r1 for
+  // another command.
   returned: [
     ...elect('r1', 'r3', 'r4'),
     ...propose('r1', 'v1'),
@@ -42,7 +55,11 @@ export const coreRuns: Readonly<Record<string, Run>> = {
     { type: 'Phase2b', i: 'r4', m: { bal: 2 } },
     { type: 'Phase1b', i: 'r1' },
     ...elect('r1', 'r4', 'r5'),
-    [...at('Phase2b', ['r2', 'r4', 'r5']), { type: 'ReceiveAccepted', i: 'r1' }, { type: 'Commit', i: 'r1' }],
+    [
+      ...at('Phase2b', ['r2', 'r4', 'r5']),
+      { type: 'ReceiveAccepted', i: 'r1' },
+      { type: 'Commit', i: 'r1' },
+    ],
   ],
 };
 
@@ -57,7 +74,10 @@ const sixSlots: Run = [
   ...replicate('r1', 'r2', 'r3'),
 ];
 
-/** r1 and r2 have committed eleven slots, and r3 six. The snapshot of r1 ends at slot 9, and the snapshot of r2 at slot 11. */
+/**
+ * r1 and r2 have committed eleven slots, and r3 six. The snapshot of r1 ends at slot 9, and the
+ * snapshot of r2 at slot 11.
+ */
 const behind: Run = [
   ...sixSlots,
   ...propose('r1', 'v1', 'v1', 'v2'),
@@ -81,7 +101,8 @@ export const extendedRuns: Readonly<Record<string, Run>> = {
   ],
   // r3 has started a ballot, and both of the others must answer with a snapshot.
   candidate: [...behind, { type: 'Phase1a', i: 'r3' }],
-  // r3 leads with the promise of r1. The first chunk of the snapshot with which r2 answered is still on its way.
+  // r3 leads with the promise of r1. The first chunk of the snapshot with which r2 answered is
+  // still on its way.
   overtaken: [
     ...sixSlots,
     ...propose('r1', 'v2'),
@@ -91,7 +112,8 @@ export const extendedRuns: Readonly<Record<string, Run>> = {
     { type: 'SendSnapshot', i: 'r2' },
     at('Lose', ['r1', 'r2']),
   ],
-  // r2 has taken over and committed a command. r1 still believes that it leads, and r3 has accepted the command but not learned it.
+  // r2 has taken over and committed a command. r1 still believes that it leads, and r3 has accepted
+  // the command but not learned it.
   stale: [
     ...elect('r1', 'r3'),
     [{ type: 'Lose' }],
@@ -100,7 +122,8 @@ export const extendedRuns: Readonly<Record<string, Run>> = {
     [{ type: 'Phase2b', i: 'r3' }, { type: 'ReceiveAccepted' }, { type: 'Commit' }],
     [{ type: 'Lose' }],
   ],
-  // r3 has become a voter, and r1 has proposed to remove it again before that change is in effect. All have accepted the proposals.
+  // r3 has become a voter, and r1 has proposed to remove it again before that change is in effect.
+  // All have accepted the proposals.
   undo: [
     ...elect('r1', 'r2'),
     ...replicate('r1', 'r2', 'r3'),
@@ -111,7 +134,8 @@ export const extendedRuns: Readonly<Record<string, Run>> = {
     [{ type: 'Phase2b' }, { type: 'ReceiveAccepted' }],
     [{ type: 'Lose' }],
   ],
-  // Two changes are pending, so the middle slot of the window has other voters than the first and the last. r1 is starting a ballot.
+  // Two changes are pending, so the middle slot of the window has other voters than the first and
+  // the last. r1 is starting a ballot.
   detour: [
     ...elect('r1', 'r2'),
     ...replicate('r1', 'r2', 'r3'),
@@ -119,7 +143,8 @@ export const extendedRuns: Readonly<Record<string, Run>> = {
     ...replicate('r1', 'r2', 'r3'),
     { type: 'Phase1a', i: 'r1' },
   ],
-  // Slot 10 has made r4 and r5 voters, from slot 13 on. r1 has a new ballot, and has proposed no-ops and a command up to that slot.
+  // Slot 10 has made r4 and r5 voters, from slot 13 on. r1 has a new ballot, and has proposed
+  // no-ops and a command up to that slot.
   five: [
     ...elect('r1', 'r2'),
     ...[0, 1, 2].flatMap(() => [...propose('r1', 'v1', 'v2', 'v2'), ...replicate('r1', ...OTHERS)]),
@@ -144,10 +169,14 @@ export const extendedDeepModels: readonly DeepModel[] = [
 ];
 
 /** Running replicas receive all messages except the replies to heartbeats. */
-const deliveries: readonly ActionPattern[] = ['2a', '2b', 'Heartbeat', '1a', '1b'].map((type) => ({ type: 'Receive', m: { type } }));
+const deliveries: readonly ActionPattern[] = ['2a', '2b', 'Heartbeat', '1a', '1b'].map((type) => ({
+  type: 'Receive',
+  m: { type },
+}));
 
 export const stepRuns: Readonly<Record<string, Run>> = {
-  // r1 has added r3 as a learner, and has removed itself. It leads until it hears that the voter r2 is caught up.
+  // r1 has added r3 as a learner, and has removed itself. It leads until it hears that the voter r2
+  // is caught up.
   removed: [
     { type: 'ElectionTimeout', i: 'r1' },
     deliveries,

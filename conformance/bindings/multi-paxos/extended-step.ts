@@ -1,4 +1,7 @@
-/** Binds running replicas to MultiPaxosExtended.tla. The models include the exact settings of servers, with their ballots by name. */
+/**
+ * Binds running replicas to MultiPaxosExtended.tla. The models include the exact settings of
+ * servers, with their ballots by name.
+ */
 import { at, mapOf, mapValues, none } from '../../../src/core/index.ts';
 import type {
   MultiPaxosInput,
@@ -18,7 +21,15 @@ import { once, owedIn, strangersOf } from '../common/systems.ts';
 import { observedModel } from '../system/model.ts';
 import type { Module, ToSpecStep } from './binding.ts';
 import { stepDeepModels, stepRuns } from './deep.ts';
-import { type ExtendedVariable, extendedConfig, extendedSpecStep, extendedVariables, type Lose, loseStep, lossy } from './extended.ts';
+import {
+  type ExtendedVariable,
+  extendedConfig,
+  extendedSpecStep,
+  extendedVariables,
+  type Lose,
+  loseStep,
+  lossy,
+} from './extended.ts';
 import { commandsFor, eventProperties, isIgnored, membershipProperties } from './running.ts';
 import { coreEvents, MEMBERSHIP_EVENTS, plannedSteps } from './step.ts';
 
@@ -26,8 +37,17 @@ type Action = MultiPaxosStepAction | Lose;
 type Table = Refinement<ObservedMultiPaxos, Action, ExtendedVariable>;
 type Owed = OwedStep<ObservedMultiPaxos>;
 
-/** The actions that no later event would trigger, so a replica must take them as soon as they are enabled. */
-const FOLLOW_UPS = ['BecomeLeader', 'GoOnProposing', 'Commit', 'AnswerReads', 'AnswerFollowerReads'] as const;
+/**
+ * The actions that no later event would trigger, so a replica must take them as soon as they are
+ * enabled.
+ */
+const FOLLOW_UPS = [
+  'BecomeLeader',
+  'GoOnProposing',
+  'Commit',
+  'AnswerReads',
+  'AnswerFollowerReads',
+] as const;
 
 /** What an event has changed. An accepted read changes the history. */
 type Changed = 'nothing' | 'system' | 'history';
@@ -42,13 +62,20 @@ function askedFor(
   switch (a.type) {
     case 'Receive':
       if (isIgnored(c, before, a.m)) return none();
-      return [...code.delivered(c, a.m), ...(a.m.type === 'HeartbeatReply' ? [{ type: 'SendRetained', m: a.m } as const] : [])];
+      return [
+        ...code.delivered(c, a.m),
+        ...(a.m.type === 'HeartbeatReply' ? [{ type: 'SendRetained', m: a.m } as const] : []),
+      ];
     case 'HeartbeatTimeout':
       return [{ type: 'StartReadRound' }, { type: 'Resend' }, { type: 'RequestReadIndexes' }];
     case 'ClientRequest':
       return [{ type: 'Propose', v: a.v }];
     case 'ClientRead':
-      return [a, { type: 'FollowerRead', r: a.r }, ...(changed !== 'history' ? [] : [{ type: 'RequestReadIndexes' } as const])];
+      return [
+        a,
+        { type: 'FollowerRead', r: a.r },
+        ...(changed !== 'history' ? [] : [{ type: 'RequestReadIndexes' } as const]),
+      ];
     case 'TakeSnapshot':
       return [a];
     case 'QuorumTimeout':
@@ -62,12 +89,18 @@ function askedFor(
 
 function owedSteps(c: MultiPaxosModelConfig, specStep: ToSpecStep): NonNullable<Table['owed']> {
   const followUps = mapOf(c.replicas, (i) => FOLLOW_UPS.map((type) => specStep({ type, i })));
-  const after = (changed: Changed): NonNullable<Refinement<ObservedMultiPaxos, MultiPaxosStepAction, string>['owed']> =>
+  const after = (
+    changed: Changed,
+  ): NonNullable<Refinement<ObservedMultiPaxos, MultiPaxosStepAction, string>['owed']> =>
     owedByServer((a, _, before): readonly Owed[] => {
-      const steps = askedFor(c, a, before, changed).map((input) => once(specStep({ ...input, i: a.i })));
-      // The network contains only the message that was received, so that a step counts even if its messages are already in flight.
+      const steps = askedFor(c, a, before, changed).map((input) =>
+        once(specStep({ ...input, i: a.i })),
+      );
+      // The network contains only the message that was received, so that a step counts even if its
+      // messages are already in flight.
       const network = a.type === 'Receive' ? [a.m] : none<MultiPaxosMessage>();
-      const asked = a.type === 'Receive' || a.type === 'HeartbeatTimeout' ? owedIn(network, ...steps) : steps;
+      const asked =
+        a.type === 'Receive' || a.type === 'HeartbeatTimeout' ? owedIn(network, ...steps) : steps;
       return changed === 'nothing' ? asked : [...asked, ...at(followUps, a.i)];
     });
   const owedIf = { nothing: after('nothing'), system: after('system'), history: after('history') };
@@ -78,16 +111,28 @@ function owedSteps(c: MultiPaxosModelConfig, specStep: ToSpecStep): NonNullable<
   };
 }
 
-/** Builds a promise that starts outside the receiver's log. No replica sends such a promise, and merging it would shift the slots. */
+/**
+ * Builds a promise that starts outside the receiver's log. No replica sends such a promise, and
+ * merging it would shift the slots.
+ */
 function misplacedPromise(
   c: MultiPaxosModelConfig,
   first: (s: MultiPaxosState) => number,
 ): (to: string, s: MultiPaxosState) => MultiPaxosMessage {
-  return (to, s) => ({ type: '1b', to, from: c.replicas.findLast((j) => j !== to) ?? to, bal: s.maxBal, first: first(s), votes: [] });
+  return (to, s) => ({
+    type: '1b',
+    to,
+    from: c.replicas.findLast((j) => j !== to) ?? to,
+    bal: s.maxBal,
+    first: first(s),
+    votes: [],
+  });
 }
 
 /** The properties are about replicas, so they hold trivially when the network loses messages. */
-function exceptLosses(properties: ReturnType<typeof eventProperties>): NonNullable<Table['properties']> {
+function exceptLosses(
+  properties: ReturnType<typeof eventProperties>,
+): NonNullable<Table['properties']> {
   return mapValues(properties, (holds) => (a, to, from) => a.type === 'Lose' || holds(a, to, from));
 }
 
@@ -104,7 +149,9 @@ const models = modelsOf('MCMultiPaxosExtended_step', [
 ]);
 
 /** The binding of running replicas with all options. */
-export function multiPaxosExtendedStepBinding(own: Module = code): Binding<ObservedMultiPaxos, Action, ExtendedVariable> {
+export function multiPaxosExtendedStepBinding(
+  own: Module = code,
+): Binding<ObservedMultiPaxos, Action, ExtendedVariable> {
   const binding: Binding<ObservedMultiPaxos, Action, ExtendedVariable> = {
     protocol: 'multi-paxos',
     part: 'extended/step',
@@ -113,7 +160,11 @@ export function multiPaxosExtendedStepBinding(own: Module = code): Binding<Obser
     models,
     code: (constant) => {
       const config = extendedConfig(constant);
-      const system = observedModel(own.multiPaxosMembersStep, config, rememberingObserver(own.multiPaxosStepObserver(config)));
+      const system = observedModel(
+        own.multiPaxosMembersStep,
+        config,
+        rememberingObserver(own.multiPaxosStepObserver(config)),
+      );
       return lossy(system, config, asNumber(constant('MaxInbox')));
     },
     refinement: (t, constant): Table => {
@@ -129,10 +180,18 @@ export function multiPaxosExtendedStepBinding(own: Module = code): Binding<Obser
           Lose: loseStep(t),
         },
         owed: owedSteps(config, specStep),
-        properties: exceptLosses({ ...membershipProperties(config, own), ...eventProperties(config, own) }),
+        properties: exceptLosses({
+          ...membershipProperties(config, own),
+          ...eventProperties(config, own),
+        }),
         strangers: strangersOf(
           config.replicas,
-          (to, from): MultiPaxosMessage => ({ type: 'ReadIndexRequest', to, from, read: 'unknown' }),
+          (to, from): MultiPaxosMessage => ({
+            type: 'ReadIndexRequest',
+            to,
+            from,
+            read: 'unknown',
+          }),
           misplacedPromise(config, (s) => code.Base(s)),
           misplacedPromise(config, (s) => code.Base(s) + s.best.length + 2),
         ),

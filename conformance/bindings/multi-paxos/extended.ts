@@ -1,12 +1,24 @@
 /**
- * Binds spec/multi-paxos/MultiPaxosExtended.tla to the actions of src/multi-paxos. It covers every feature, and its network loses
- * messages, so the largest walks and the deep models are here. extended-step.ts does the same for running replicas.
+ * Binds spec/multi-paxos/MultiPaxosExtended.tla to the actions of src/multi-paxos. It covers every
+ * feature, and its network loses messages, so the largest walks and the deep models are here.
+ * extended-step.ts does the same for running replicas.
  */
 import { type Model, none, type Tagged } from '../../../src/core/index.ts';
-import type { MultiPaxosAction, MultiPaxosModelConfig, ObservedMultiPaxos } from '../../../src/multi-paxos/index.ts';
+import type {
+  MultiPaxosAction,
+  MultiPaxosModelConfig,
+  ObservedMultiPaxos,
+} from '../../../src/multi-paxos/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
 import type { PartialSnapshot } from '../../../src/multi-paxos/types.ts';
-import { type Abstraction, asNumber, type Binding, type Plain, type SpecStep, type Tla } from '../../runner/index.ts';
+import {
+  type Abstraction,
+  asNumber,
+  type Binding,
+  type Plain,
+  type SpecStep,
+  type Tla,
+} from '../../runner/index.ts';
 import { type Named, prefixed, specStepWith } from '../common/actions.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { modelsOf } from '../common/models.ts';
@@ -26,9 +38,18 @@ import {
 import { extendedDeepModels, extendedRuns } from './deep.ts';
 import { type MembersVariable, membersConfig, membersVariables } from './members.ts';
 
-export type ExtendedVariable = MembersVariable | 'asking' | 'waiting' | 'relayed' | 'incoming' | 'retained';
+export type ExtendedVariable =
+  | MembersVariable
+  | 'asking'
+  | 'waiting'
+  | 'relayed'
+  | 'incoming'
+  | 'retained';
 
-/** Builds the configuration from the constants of MultiPaxosExtended.tla. An option that is off is left out, as in a server. */
+/**
+ * Builds the configuration from the constants of MultiPaxosExtended.tla. An option that is off is
+ * left out, as in a server.
+ */
 export function extendedConfig(constant: (name: string) => Plain): MultiPaxosModelConfig {
   const chunkSize = asNumber(constant('ChunkSize'));
   const maxRetained = asNumber(constant('MaxRetained'));
@@ -41,15 +62,22 @@ export function extendedConfig(constant: (name: string) => Plain): MultiPaxosMod
 }
 
 /** Computes each variable of MultiPaxosExtended.tla from a state of the code. */
-export function extendedVariables(t: Tla, c: MultiPaxosModelConfig): Readonly<Record<ExtendedVariable, Abstraction<ObservedMultiPaxos>>> {
+export function extendedVariables(
+  t: Tla,
+  c: MultiPaxosModelConfig,
+): Readonly<Record<ExtendedVariable, Abstraction<ObservedMultiPaxos>>> {
   const { entry } = encoders(t);
-  const relayed = ({ read, from }: code.WaitingRead) => (from === undefined ? [] : [{ read, from }]);
-  const incoming = (x: PartialSnapshot) => t.record({ ...scalarFields(t, x), machine: t.seq(x.machine.map(t.model)) });
+  const relayed = ({ read, from }: code.WaitingRead) =>
+    from === undefined ? [] : [{ read, from }];
+  const incoming = (x: PartialSnapshot) =>
+    t.record({ ...scalarFields(t, x), machine: t.seq(x.machine.map(t.model)) });
   return {
     ...membersVariables(t, c),
     asking: perReplica(t, c, (p) => t.set((p.asking ?? none()).map(t.model))),
     waiting: perReplica(t, c, (p) => recordSet(t, p.waiting)),
-    relayed: perReplica(t, c, ({ reading: { queue, batch } }) => recordSet(t, [...queue, ...batch].flatMap(relayed))),
+    relayed: perReplica(t, c, ({ reading: { queue, batch } }) =>
+      recordSet(t, [...queue, ...batch].flatMap(relayed)),
+    ),
     incoming: perReplica(t, c, (p) => t.set((p.incoming ?? none()).map(incoming))),
     retained: perReplica(t, c, (p) => t.seq((p.retained ?? none()).map(entry))),
   };
@@ -88,9 +116,15 @@ export function loseStep(t: Tla): (a: Lose) => readonly SpecStep[] {
 }
 
 type Added = (typeof EXTENDED_ACTIONS)[number];
-type Action = Named<MultiPaxosAction, Added | `Do${Exclude<MultiPaxosAction['type'], Added>}`> | Lose;
+type Action =
+  | Named<MultiPaxosAction, Added | `Do${Exclude<MultiPaxosAction['type'], Added>}`>
+  | Lose;
 
-const names = prefixed('Do', [...CORE_ACTIONS, ...FEATURE_ACTIONS, ...EXTENDED_ACTIONS], EXTENDED_ACTIONS);
+const names = prefixed(
+  'Do',
+  [...CORE_ACTIONS, ...FEATURE_ACTIONS, ...EXTENDED_ACTIONS],
+  EXTENDED_ACTIONS,
+);
 
 /** An action that handles a message has only the replica as its parameter. */
 export function extendedSpecStep(t: Tla, c: MultiPaxosModelConfig): ToSpecStep {
@@ -112,7 +146,9 @@ const models = modelsOf('MCMultiPaxosExtended', [
 ]);
 
 /** The binding of MultiPaxos with all its options. */
-export function multiPaxosExtendedBinding(own: Module = code): Binding<ObservedMultiPaxos, Action, ExtendedVariable> {
+export function multiPaxosExtendedBinding(
+  own: Module = code,
+): Binding<ObservedMultiPaxos, Action, ExtendedVariable> {
   const binding: Binding<ObservedMultiPaxos, Action, ExtendedVariable> = {
     protocol: 'multi-paxos',
     part: 'extended',
@@ -125,7 +161,10 @@ export function multiPaxosExtendedBinding(own: Module = code): Binding<ObservedM
     },
     refinement: (t, constant) => {
       const config = extendedConfig(constant);
-      return { variables: extendedVariables(t, config), actions: { ...names.table(extendedSpecStep(t, config)), Lose: loseStep(t) } };
+      return {
+        variables: extendedVariables(t, config),
+        actions: { ...names.table(extendedSpecStep(t, config)), Lose: loseStep(t) },
+      };
     },
     source: (type) => ({ file: fileOf(type), name: type.replace(/^Do/, '') }),
   };

@@ -1,6 +1,14 @@
-/** Binds spec/multi-paxos/MultiPaxosMembers.tla to src/multi-paxos, for single actions and for running replicas. */
+/**
+ * Binds spec/multi-paxos/MultiPaxosMembers.tla to src/multi-paxos, for single actions and for
+ * running replicas.
+ */
 import { at, mapOf, none } from '../../../src/core/index.ts';
-import type { MultiPaxosAction, MultiPaxosMessage, MultiPaxosModelConfig, ObservedMultiPaxos } from '../../../src/multi-paxos/index.ts';
+import type {
+  MultiPaxosAction,
+  MultiPaxosMessage,
+  MultiPaxosModelConfig,
+  ObservedMultiPaxos,
+} from '../../../src/multi-paxos/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
 import { multiPaxos as server } from '../../../src/replica/protocols/multi-paxos.ts';
 import {
@@ -28,16 +36,25 @@ import { coreEvents, MEMBERSHIP_EVENTS, plannedSteps } from './step.ts';
 export type MembersVariable = SnapshotVariable | 'current' | 'heard';
 
 /**
- * Builds the configuration from the constants of MultiPaxosMembers.tla, with the function that a server uses. A model then replaces only
- * the order of leaders and the two limits that a server fixes, and adds its bounds.
+ * Builds the configuration from the constants of MultiPaxosMembers.tla, with the function that a
+ * server uses. A model then replaces only the order of leaders and the two limits that a server
+ * fixes, and adds its bounds.
  */
 export function membersConfig(constant: (name: string) => Plain): MultiPaxosModelConfig {
   const { acceptSize: _, prepareSize: __, ...model } = snapshotsConfig(constant);
   const voters = asNames(constant('FirstVoters'));
   const quorum = asNumber(constant('AcceptQuorum'));
-  const changes = Object.fromEntries([...asMap(constant('Change'))].map(([v, wanted]) => [asName(v), asNames(wanted)]));
+  const changes = Object.fromEntries(
+    [...asMap(constant('Change'))].map(([v, wanted]) => [asName(v), asNames(wanted)]),
+  );
   return {
-    ...server.config(voters, (machine) => machine, model.replicas, undefined, quorum === 0 ? undefined : quorum),
+    ...server.config(
+      voters,
+      (machine) => machine,
+      model.replicas,
+      undefined,
+      quorum === 0 ? undefined : quorum,
+    ),
     ...model,
     alpha: asNumber(constant('Alpha')),
     bounds: { ...model.bounds, changes, successors: asNames(constant('Successor')) },
@@ -45,7 +62,10 @@ export function membersConfig(constant: (name: string) => Plain): MultiPaxosMode
 }
 
 /** Computes each variable of MultiPaxosMembers.tla from a state of the code. */
-export function membersVariables(t: Tla, c: MultiPaxosModelConfig): Readonly<Record<MembersVariable, Abstraction<ObservedMultiPaxos>>> {
+export function membersVariables(
+  t: Tla,
+  c: MultiPaxosModelConfig,
+): Readonly<Record<MembersVariable, Abstraction<ObservedMultiPaxos>>> {
   const nameSet = (x: readonly string[] = none()): TlaValue => t.set(x.map(t.model));
   return {
     ...snapshotsVariables(t, c),
@@ -54,7 +74,10 @@ export function membersVariables(t: Tla, c: MultiPaxosModelConfig): Readonly<Rec
   };
 }
 
-/** The names that MultiPaxosMembers.tla gives to the actions that depend on the voters. All other actions are called `AsBefore`. */
+/**
+ * The names that MultiPaxosMembers.tla gives to the actions that depend on the voters. All other
+ * actions are called `AsBefore`.
+ */
 const NAMES = {
   BecomeLeader: 'BecomeLeaderOfVoters',
   GoOnProposing: 'GoOnProposing',
@@ -92,11 +115,15 @@ const membersModels = modelsOf('MCMultiPaxosMembers', [
 
 function sourceOf(type: Name): { readonly file: string; readonly name: string } {
   const [name] = Object.entries(NAMES).find(([, inSpec]) => inSpec === type) ?? [];
-  return name === undefined ? { file: 'src/multi-paxos/protocol.ts', name: 'step' } : { file: fileOf(name), name };
+  return name === undefined
+    ? { file: 'src/multi-paxos/protocol.ts', name: 'step' }
+    : { file: fileOf(name), name };
 }
 
 /** The binding of MultiPaxos with membership changes. */
-export function membersBinding(own: Module = code): Binding<ObservedMultiPaxos, Named<MultiPaxosAction, Name>, MembersVariable> {
+export function membersBinding(
+  own: Module = code,
+): Binding<ObservedMultiPaxos, Named<MultiPaxosAction, Name>, MembersVariable> {
   return {
     protocol: 'multi-paxos',
     part: 'members',
@@ -104,18 +131,25 @@ export function membersBinding(own: Module = code): Binding<ObservedMultiPaxos, 
     models: membersModels,
     code: (constant) => {
       const config = membersConfig(constant);
-      return names.model(observedModel(own.multiPaxosMembers, config, code.multiPaxosObserver(config)));
+      return names.model(
+        observedModel(own.multiPaxosMembers, config, code.multiPaxosObserver(config)),
+      );
     },
     refinement: (t, constant) => {
       const config = membersConfig(constant);
-      return { variables: membersVariables(t, config), actions: names.table(membersSpecStep(t, config)) };
+      return {
+        variables: membersVariables(t, config),
+        actions: names.table(membersSpecStep(t, config)),
+      };
     },
     source: sourceOf,
   };
 }
 
 /** The binding of running replicas with membership changes. */
-export function membersStepBinding(own: Module = code): Binding<ObservedMultiPaxos, code.MultiPaxosStepAction, MembersVariable> {
+export function membersStepBinding(
+  own: Module = code,
+): Binding<ObservedMultiPaxos, code.MultiPaxosStepAction, MembersVariable> {
   return {
     protocol: 'multi-paxos',
     part: 'members/step',
@@ -130,36 +164,59 @@ export function membersStepBinding(own: Module = code): Binding<ObservedMultiPax
     ]),
     code: (constant) => {
       const config = membersConfig(constant);
-      return observedModel(own.multiPaxosMembersStep, config, rememberingObserver(own.multiPaxosStepObserver(config)));
+      return observedModel(
+        own.multiPaxosMembersStep,
+        config,
+        rememberingObserver(own.multiPaxosStepObserver(config)),
+      );
     },
     refinement: (t, constant) => {
       const config = membersConfig(constant);
       const specStep = membersSpecStep(t, config);
       const planned = plannedSteps(config, own, specStep);
       const followUpsOf = mapOf(config.replicas, (i) =>
-        (['BecomeLeader', 'GoOnProposing', 'Commit', 'AnswerReads'] as const).map((type) => specStep({ type, i })),
+        (['BecomeLeader', 'GoOnProposing', 'Commit', 'AnswerReads'] as const).map((type) =>
+          specStep({ type, i }),
+        ),
       );
       return {
         variables: membersVariables(t, config),
-        actions: { ...coreEvents(planned, specStep), TakeSnapshot: planned, ...actionTable(MEMBERSHIP_EVENTS, planned) },
-        // A replica must take the requested action if it is enabled, and then every action that no later event would trigger.
+        actions: {
+          ...coreEvents(planned, specStep),
+          TakeSnapshot: planned,
+          ...actionTable(MEMBERSHIP_EVENTS, planned),
+        },
+        // A replica must take the requested action if it is enabled, and then every action that no
+        // later event would trigger.
         owed: owedByServer((event, _, before): readonly OwedStep<ObservedMultiPaxos>[] => {
           const { type, i, ...a } = event;
           const followUps = at(followUpsOf, i);
           if (event.type === 'Receive' && event.m.type === 'HeartbeatReply') {
             const heard = specStep({ type: 'HandleHeartbeatReply', i, m: event.m });
-            // The replica has received only this message, so the others are removed from the network.
+            // The replica has received only this message, so the others are removed from the
+            // network.
             return [...owedIn([event.m], once(heard)), ...followUps];
           }
           if (event.type === 'QuorumTimeout') return [specStep({ ...event, type: 'LoseQuorum' })];
           if (type === 'TakeSnapshot') return [...followUps, once(specStep({ type, i }))];
           if ('v' in a) return [...followUps, once(specStep({ type: 'Propose', i, v: a.v }))];
-          if (type === 'TransferLeadership' && 'j' in a) return [...followUps, once(specStep({ type: 'HandOver', i, j: a.j }))];
-          const changes = commandsFor(config, event, before).map((v) => specStep({ type: 'Propose', i, v }));
+          if (type === 'TransferLeadership' && 'j' in a)
+            return [...followUps, once(specStep({ type: 'HandOver', i, j: a.j }))];
+          const changes = commandsFor(config, event, before).map((v) =>
+            specStep({ type: 'Propose', i, v }),
+          );
           return [...followUps, ...changes.map((step) => ({ ...step, unless: changes }))];
         }),
         properties: { ...membershipProperties(config, own), ...eventProperties(config, own) },
-        strangers: strangersOf(config.replicas, (to, from, { maxBal }): MultiPaxosMessage => ({ type: 'HandOver', to, from, bal: maxBal })),
+        strangers: strangersOf(
+          config.replicas,
+          (to, from, { maxBal }): MultiPaxosMessage => ({
+            type: 'HandOver',
+            to,
+            from,
+            bal: maxBal,
+          }),
+        ),
       };
     },
     source: () => ({ file: 'src/multi-paxos/step.ts', name: 'step' }),

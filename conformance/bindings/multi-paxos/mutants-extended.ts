@@ -1,4 +1,7 @@
-/** Plausible bugs in follower reads, snapshots in chunks and retained slots, as edits to src/multi-paxos. */
+/**
+ * Plausible bugs in follower reads, snapshots in chunks and retained slots, as edits to
+ * src/multi-paxos.
+ */
 import { type Bound, boundByModels, type Catalogue, type Mutant } from '../../mutation/index.ts';
 import { bugStories } from '../common/models.ts';
 import { multiPaxosExtendedBinding } from './extended.ts';
@@ -72,7 +75,8 @@ const mutants: readonly Mutant[] = [
     file: 'src/multi-paxos/retained.ts',
     in: 'SendRetained',
     find: "if (m.bal !== s.maxBal) return undefined; if (s.phase !== 'lead') return undefined;",
-    replace: "if (s.phase !== 'lead') return undefined;\n  if (m.bal !== s.maxBal) return undefined;",
+    replace:
+      "if (s.phase !== 'lead') return undefined;\n  if (m.bal !== s.maxBal) return undefined;",
     model: 'small',
     control: true,
   },
@@ -80,11 +84,20 @@ const mutants: readonly Mutant[] = [
 
 const extended = boundByModels('multi-paxos/extended', multiPaxosExtendedBinding, {
   limits: { states: 10_000, walks: 0, steps: 0 },
-  // The code's invariants assume fixed voters, so the bug models in `story` show which property each mutant violates.
+  // The code's invariants assume fixed voters, so the bug models in `story` show which property
+  // each mutant violates.
   properties: () => ({ states: {}, steps: {} }),
 });
 
-export const extendedBounds: readonly Bound[] = [extended, boundByModels('multi-paxos/extended/step', multiPaxosExtendedStepBinding)];
+export const extendedBounds: readonly Bound[] = [
+  extended,
+  boundByModels('multi-paxos/extended/step', multiPaxosExtendedStepBinding),
+];
 
 /** The mutants Y1 to Y6 of the options of MultiPaxos. Y6 is the control. */
-export const multiPaxosExtendedMutants: Catalogue = { ...extended, entry: 'src/multi-paxos/index.ts', mutants, beside: 'multi-paxos' };
+export const multiPaxosExtendedMutants: Catalogue = {
+  ...extended,
+  entry: 'src/multi-paxos/index.ts',
+  mutants,
+  beside: 'multi-paxos',
+};

@@ -154,11 +154,20 @@ const mutants: readonly Mutant[] = [
 
 const members = boundByModels('multi-paxos/members', membersBinding, {
   limits: { states: 10_000, walks: 0, steps: 0 },
-  // The code's invariants assume fixed voters, so the bug models in `story` show which property each mutant violates.
+  // The code's invariants assume fixed voters, so the bug models in `story` show which property
+  // each mutant violates.
   properties: () => ({ states: {}, steps: {} }),
 });
 
-export const membersBounds: readonly Bound[] = [members, boundByModels('multi-paxos/members/step', membersStepBinding)];
+export const membersBounds: readonly Bound[] = [
+  members,
+  boundByModels('multi-paxos/members/step', membersStepBinding),
+];
 
 /** The mutants W1 to W12 of MultiPaxos with membership changes. W10 is the control. */
-export const multiPaxosMembersMutants: Catalogue = { ...members, entry: 'src/multi-paxos/index.ts', mutants, beside: 'multi-paxos' };
+export const multiPaxosMembersMutants: Catalogue = {
+  ...members,
+  entry: 'src/multi-paxos/index.ts',
+  mutants,
+  beside: 'multi-paxos',
+};

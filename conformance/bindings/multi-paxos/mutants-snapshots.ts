@@ -7,7 +7,13 @@ import {
   snapshotInvariants,
   stepProperties,
 } from '../../../src/multi-paxos/index.ts';
-import { type Bound, boundByModels, type Catalogue, type Mutant, propertiesOf } from '../../mutation/index.ts';
+import {
+  type Bound,
+  boundByModels,
+  type Catalogue,
+  type Mutant,
+  propertiesOf,
+} from '../../mutation/index.ts';
 import { bugStories } from '../common/models.ts';
 import { snapshotsBinding, snapshotsConfig, snapshotsStepBinding } from './snapshots.ts';
 
@@ -26,7 +32,14 @@ const mutants: readonly Mutant[] = [
     file: ACTIONS,
     in: 'Phase1b',
     guard: 'm.first <= Base(s)',
-    also: [{ file: ACTIONS, in: 'Phase1b', find: 'm.first - Base(s) - 1', replace: 'Math.max(0, m.first - Base(s) - 1)' }],
+    also: [
+      {
+        file: ACTIONS,
+        in: 'Phase1b',
+        find: 'm.first - Base(s) - 1',
+        replace: 'Math.max(0, m.first - Base(s) - 1)',
+      },
+    ],
     model: 'asks',
     story: story('Agreement'),
   },
@@ -104,12 +117,23 @@ const mutants: readonly Mutant[] = [
 const snapshots = boundByModels('multi-paxos/snapshots', snapshotsBinding, {
   limits: { states: 10_000, walks: 0, steps: 0 },
   properties: (constant) => {
-    const core = propertiesOf<MultiPaxosModelConfig, ObservedMultiPaxos, Tagged>(snapshotsConfig(constant), { invariants, stepProperties });
+    const core = propertiesOf<MultiPaxosModelConfig, ObservedMultiPaxos, Tagged>(
+      snapshotsConfig(constant),
+      { invariants, stepProperties },
+    );
     return { ...core, states: { ...core.states, ...snapshotInvariants } };
   },
 });
 
-export const snapshotsBounds: readonly Bound[] = [snapshots, boundByModels('multi-paxos/snapshots/step', snapshotsStepBinding)];
+export const snapshotsBounds: readonly Bound[] = [
+  snapshots,
+  boundByModels('multi-paxos/snapshots/step', snapshotsStepBinding),
+];
 
 /** The mutants N1 to N7 of MultiPaxos with snapshots. N7 is the control. */
-export const multiPaxosSnapshotsMutants: Catalogue = { ...snapshots, entry: 'src/multi-paxos/index.ts', mutants, beside: 'multi-paxos' };
+export const multiPaxosSnapshotsMutants: Catalogue = {
+  ...snapshots,
+  entry: 'src/multi-paxos/index.ts',
+  mutants,
+  beside: 'multi-paxos',
+};

@@ -286,11 +286,16 @@ const reads: readonly Mutant[] = [
 
 const core = boundByModels('multi-paxos', (own?: Module) => multiPaxosBinding(own?.multiPaxos), {
   limits: { states: 50_000, walks: 300, steps: 40 },
-  properties: (constant) => propertiesOf(multiPaxosConfig(constant), { invariants, stepProperties }),
+  properties: (constant) =>
+    propertiesOf(multiPaxosConfig(constant), { invariants, stepProperties }),
 });
 
-/** Running replicas are judged by their models alone, because no property describes a skipped step. */
-const step = boundByModels('multi-paxos/step', (own?: Module) => multiPaxosStepBinding(own?.multiPaxosStep, own));
+/**
+ * Running replicas are judged by their models alone, because no property describes a skipped step.
+ */
+const step = boundByModels('multi-paxos/step', (own?: Module) =>
+  multiPaxosStepBinding(own?.multiPaxosStep, own),
+);
 
 /** The mutants of MultiPaxos: M1 to M11 are X1 to X11 of Paxos, M12 is the control. */
 export const multiPaxosMutants: Catalogue = {

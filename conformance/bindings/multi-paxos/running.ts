@@ -1,7 +1,8 @@
 /**
- * The rules of running replicas. The specifications allow more than a running replica does, so properties fix the rest: which change a
- * leader proposes, when a replica starts a ballot, when a leader steps down, and when it sends heartbeats. They repeat the rules of
- * src/multi-paxos/step.ts independently, so that a mutant of that file cannot change them.
+ * The rules of running replicas. The specifications allow more than a running replica does, so
+ * properties fix the rest: which change a leader proposes, when a replica starts a ballot, when a
+ * leader steps down, and when it sends heartbeats. They repeat the rules of src/multi-paxos/step.ts
+ * independently, so that a mutant of that file cannot change them.
  */
 import { at, compare } from '../../../src/core/index.ts';
 import type {
@@ -14,7 +15,16 @@ import type {
   ObservedMultiPaxos,
   Taken,
 } from '../../../src/multi-paxos/index.ts';
-import { actions, Base, Electorates, IsSettled, LastSlot, Newest, Owner, VoteOf } from '../../../src/multi-paxos/index.ts';
+import {
+  actions,
+  Base,
+  Electorates,
+  IsSettled,
+  LastSlot,
+  Newest,
+  Owner,
+  VoteOf,
+} from '../../../src/multi-paxos/index.ts';
 import { IsPrepareQuorum } from '../../../src/multi-paxos/log.ts';
 import type { Refinement } from '../../runner/index.ts';
 import { propertiesByServer } from '../common/by-server.ts';
@@ -30,7 +40,8 @@ function wanted(now: Members, a: Action): Members | undefined {
     voters: [...voters].sort(),
     learners: learners.filter((j) => !voters.includes(j)).sort(),
   });
-  const others = (names: readonly string[], j: string): readonly string[] => names.filter((name) => name !== j);
+  const others = (names: readonly string[], j: string): readonly string[] =>
+    names.filter((name) => name !== j);
   switch (a.type) {
     case 'AddLearner':
       return isMember(a.j) ? undefined : among(now.voters, [...now.learners, a.j]);
@@ -39,7 +50,9 @@ function wanted(now: Members, a: Action): Members | undefined {
     case 'RemoveServer':
       return isMember(a.j) ? among(others(now.voters, a.j), others(now.learners, a.j)) : undefined;
     case 'ChangeVoters':
-      return a.voters.every(isMember) && compare([...a.voters].sort(), now.voters) !== 0 ? among(a.voters, now.learners) : undefined;
+      return a.voters.every(isMember) && compare([...a.voters].sort(), now.voters) !== 0
+        ? among(a.voters, now.learners)
+        : undefined;
     default:
       return undefined;
   }
@@ -52,20 +65,30 @@ function between(first: number, last: number): readonly number[] {
 
 /** Whether the replica is a leader with no change in progress. */
 function mayChange(c: MultiPaxosModelConfig, s: MultiPaxosState): boolean {
-  const isOpen = between(s.commit, LastSlot(s)).some((slot) => VoteOf(s, slot).val?.members !== undefined);
+  const isOpen = between(s.commit, LastSlot(s)).some(
+    (slot) => VoteOf(s, slot).val?.members !== undefined,
+  );
   return s.phase === 'lead' && s.best.length === 0 && !isOpen && IsSettled(c, s);
 }
 
 /** The members that a leader must propose for an event, or `undefined` if it must refuse. */
 function granted(c: MultiPaxosModelConfig, a: Action, s: MultiPaxosState): Members | undefined {
   const members = wanted(Newest(c, s), a);
-  return members !== undefined && members.voters.length >= (c.acceptSize ?? 1) && mayChange(c, s) ? members : undefined;
+  return members !== undefined && members.voters.length >= (c.acceptSize ?? 1) && mayChange(c, s)
+    ? members
+    : undefined;
 }
 
 /** The model's commands that a leader may propose for an operator's request. */
-export function commandsFor(c: MultiPaxosModelConfig, a: Action, s: MultiPaxosState): readonly string[] {
+export function commandsFor(
+  c: MultiPaxosModelConfig,
+  a: Action,
+  s: MultiPaxosState,
+): readonly string[] {
   const voters = s.phase === 'lead' ? granted(c, a, s)?.voters : undefined;
-  return Object.entries(c.bounds.changes ?? {}).flatMap(([v, named]) => (compare(named, voters) === 0 ? [v] : []));
+  return Object.entries(c.bounds.changes ?? {}).flatMap(([v, named]) =>
+    compare(named, voters) === 0 ? [v] : [],
+  );
 }
 
 /** One replica's view of another. */
@@ -81,9 +104,18 @@ function statusOf(c: MultiPaxosModelConfig, s: MultiPaxosState, j: string): Stat
   return { isVoter, isKnown: isVoter || [...voters, ...learners, Owner(c, s.maxBal)].includes(j) };
 }
 
-/** Whether a message is a prepare request from a removed replica that has not committed more than the receiver. */
-export function isIgnored(c: MultiPaxosModelConfig, s: MultiPaxosState, m: MultiPaxosMessage): boolean {
-  return m.type === '1a' && m.first <= s.commit + 1 && !statusOf(c, s, Owner(c, m.bal) ?? '').isKnown;
+/**
+ * Whether a message is a prepare request from a removed replica that has not committed more than
+ * the receiver.
+ */
+export function isIgnored(
+  c: MultiPaxosModelConfig,
+  s: MultiPaxosState,
+  m: MultiPaxosMessage,
+): boolean {
+  return (
+    m.type === '1a' && m.first <= s.commit + 1 && !statusOf(c, s, Owner(c, m.bal) ?? '').isKnown
+  );
 }
 
 /** Whether a replica must answer a prepare request with a promise. */
@@ -92,7 +124,12 @@ function mustPromise(c: MultiPaxosModelConfig, s: MultiPaxosState, m: Msg1a): bo
 }
 
 /** Whether an event gives a replica a reason to run for election. */
-function isReasonToRun(c: MultiPaxosModelConfig, a: Action, s: MultiPaxosState, after: MultiPaxosState): boolean {
+function isReasonToRun(
+  c: MultiPaxosModelConfig,
+  a: Action,
+  s: MultiPaxosState,
+  after: MultiPaxosState,
+): boolean {
   const { isVoter } = statusOf(c, s, a.i);
   const wasRemoved = s.commit > 0 && !Newest(c, s).learners.includes(a.i);
   const mayLead = s.phase !== 'lead' && (isVoter || wasRemoved || s.phase === 'prepare');
@@ -106,30 +143,49 @@ function isReasonToRun(c: MultiPaxosModelConfig, a: Action, s: MultiPaxosState, 
     // This non-voter has promised a higher ballot, and no voter will tell the leader about it.
     case 'Heartbeat':
       return s.phase === 'idle' && m.bal < s.maxBal && !isVoter;
-    // Either a non-voter has outbid this leader, or a candidate does not know about the higher ballot that this non-voter promised.
+    // Either a non-voter has outbid this leader, or a candidate does not know about the higher
+    // ballot that this non-voter promised.
     case '1a':
-      if (s.phase === 'lead') return mustPromise(c, s, m) && !statusOf(c, s, Owner(c, m.bal) ?? '').isVoter;
+      if (s.phase === 'lead')
+        return mustPromise(c, s, m) && !statusOf(c, s, Owner(c, m.bal) ?? '').isVoter;
       return s.phase === 'idle' && m.bal < s.maxBal && !isVoter && !isIgnored(c, s, m);
-    // This candidate has installed a snapshot, and asks again for the slots after it, unless it would win alone.
+    // This candidate has installed a snapshot, and asks again for the slots after it, unless it
+    // would win alone.
     case 'Snapshot':
     case 'SnapshotChunk':
-      return s.phase === 'prepare' && after.commit > s.commit && !IsPrepareQuorum(c, [a.i], Newest(c, after).voters);
+      return (
+        s.phase === 'prepare' &&
+        after.commit > s.commit &&
+        !IsPrepareQuorum(c, [a.i], Newest(c, after).voters)
+      );
     default:
       return false;
   }
 }
 
 /** Whether a leader has committed a slot that changes the voters of the next slots. */
-function hasNewVoters(c: MultiPaxosModelConfig, a: Action, before: MultiPaxosState, after: MultiPaxosState): boolean {
+function hasNewVoters(
+  c: MultiPaxosModelConfig,
+  a: Action,
+  before: MultiPaxosState,
+  after: MultiPaxosState,
+): boolean {
   const isOutbid = a.type === 'Receive' && 'bal' in a.m && a.m.bal > before.maxBal;
   // A candidate may learn of new voters from a snapshot. `isReasonToRun` covers that case.
-  const isSnapshot = a.type === 'Receive' && (a.m.type === 'Snapshot' || a.m.type === 'SnapshotChunk');
-  return before.phase !== 'idle' && !isOutbid && !isSnapshot && compare(Electorates(c, before), Electorates(c, after)) !== 0;
+  const isSnapshot =
+    a.type === 'Receive' && (a.m.type === 'Snapshot' || a.m.type === 'SnapshotChunk');
+  return (
+    before.phase !== 'idle' &&
+    !isOutbid &&
+    !isSnapshot &&
+    compare(Electorates(c, before), Electorates(c, after)) !== 0
+  );
 }
 
 /**
- * Whether every replica, including one that joined later, picks its lowest ballot above the highest that it has seen. Models reach only the
- * low ballots that are assigned by position in `order`, so this also tries the ballots that are assigned by name.
+ * Whether every replica, including one that joined later, picks its lowest ballot above the highest
+ * that it has seen. Models reach only the low ballots that are assigned by position in `order`, so
+ * this also tries the ballots that are assigned by name.
  */
 function haveBallots(own: Module, { bounds: _, ...c }: MultiPaxosModelConfig): boolean {
   const [first = ''] = c.replicas;
@@ -142,21 +198,36 @@ function haveBallots(own: Module, { bounds: _, ...c }: MultiPaxosModelConfig): b
   if (own.actions.Phase1a(closed, 'n', start) !== undefined) return false;
   const isLeast = (j: string, seen: number): boolean => {
     const b = own.actions.Phase1a(open, j, { ...start, maxBal: seen })?.state.maxBal ?? 0;
-    const least = order.includes(j) && seen < FIRST_BY_NAME - order.length ? seen : Math.max(seen, FIRST_BY_NAME - 1);
-    return b > seen && own.Owner(open, b) === j && !between(least, b - 1).some((other) => own.Owner(open, other) === j);
+    const least =
+      order.includes(j) && seen < FIRST_BY_NAME - order.length
+        ? seen
+        : Math.max(seen, FIRST_BY_NAME - 1);
+    return (
+      b > seen &&
+      own.Owner(open, b) === j &&
+      !between(least, b - 1).some((other) => own.Owner(open, other) === j)
+    );
   };
   return (
     order.every((j, place) => own.PlaceOf(open, j) === place) &&
-    replicas.every((j) => [0, 7, FIRST_BY_NAME - 1, FIRST_BY_NAME, FIRST_BY_NAME + 1000].every((seen) => isLeast(j, seen)))
+    replicas.every((j) =>
+      [0, 7, FIRST_BY_NAME - 1, FIRST_BY_NAME, FIRST_BY_NAME + 1000].every((seen) =>
+        isLeast(j, seen),
+      ),
+    )
   );
 }
 
-/** Whether prepare quorums and accept quorums intersect for every `acceptSize`. With fixed members, `prepareSize` applies as it is. */
+/**
+ * Whether prepare quorums and accept quorums intersect for every `acceptSize`. With fixed members,
+ * `prepareSize` applies as it is.
+ */
 function haveQuorums(own: Module, c: MultiPaxosModelConfig): boolean {
   const voters = ['a', 'b', 'c', 'd'];
   const sizes = between(0, voters.length);
   const { alpha: _, ...fixed } = c;
-  const elects = (config: MultiPaxosModelConfig, n: number): boolean => own.IsPrepareQuorum(config, voters.slice(0, n), voters);
+  const elects = (config: MultiPaxosModelConfig, n: number): boolean =>
+    own.IsPrepareQuorum(config, voters.slice(0, n), voters);
   return sizes.every((acceptSize) =>
     sizes.every(
       (n) =>
@@ -180,11 +251,20 @@ type Properties = NonNullable<Refinement<ObservedMultiPaxos, Action, string>['pr
  * @param own the module to check
  */
 export function membershipProperties(c: MultiPaxosModelConfig, own: Module): Properties {
-  const change = (a: Action, after: MultiPaxosState, before: MultiPaxosState): Change | undefined =>
-    a.type === 'Restart' ? undefined : { a, after, before };
+  const change = (
+    a: Action,
+    after: MultiPaxosState,
+    before: MultiPaxosState,
+  ): Change | undefined => (a.type === 'Restart' ? undefined : { a, after, before });
   return propertiesByServer(change, {
-    /** Checks ballots and quorum sizes that no bounded model reaches. The result does not depend on the state, so it is checked only at first elections. */
-    IsForAnyMembers: ({ a, before }) => a.type !== 'ElectionTimeout' || before.maxBal > 0 || (haveBallots(own, c) && haveQuorums(own, c)),
+    /**
+     * Checks ballots and quorum sizes that no bounded model reaches. The result does not depend on
+     * the state, so it is checked only at first elections.
+     */
+    IsForAnyMembers: ({ a, before }) =>
+      a.type !== 'ElectionTimeout' ||
+      before.maxBal > 0 ||
+      (haveBallots(own, c) && haveQuorums(own, c)),
     /** A leader proposes exactly the requested change, and only one change at a time. */
     MakesTheChange: ({ a, after, before }) => {
       if (a.type === 'Receive' || LastSlot(after) === LastSlot(before)) return true;
@@ -193,25 +273,49 @@ export function membershipProperties(c: MultiPaxosModelConfig, own: Module): Pro
     },
     /** A replica starts a ballot if and only if it has a reason to. */
     StandsForAReason: ({ a, after, before }) => {
-      const seen = a.type === 'Receive' && a.m.type === '1a' ? Math.max(a.m.bal, before.maxBal) : before.maxBal;
+      const seen =
+        a.type === 'Receive' && a.m.type === '1a'
+          ? Math.max(a.m.bal, before.maxBal)
+          : before.maxBal;
       const runs = after.maxBal > before.maxBal && Owner(c, after.maxBal) === a.i;
       const isReason = isReasonToRun(c, a, before, after) || hasNewVoters(c, a, before, after);
-      return runs === (isReason && actions.Phase1a(c, a.i, { ...before, phase: 'idle', maxBal: seen }) !== undefined);
+      return (
+        runs ===
+        (isReason &&
+          actions.Phase1a(c, a.i, { ...before, phase: 'idle', maxBal: seen }) !== undefined)
+      );
     },
-    /** A replica ignores a prepare request from a removed replica, unless that replica has committed more. */
+    /**
+     * A replica ignores a prepare request from a removed replica, unless that replica has committed
+     * more.
+     */
     HearsMembers: ({ a, after, before }) => {
       if (a.type !== 'Receive' || a.m.type !== '1a' || a.m.bal <= before.maxBal) return true;
       return after.maxBal >= a.m.bal === mustPromise(c, before, a.m);
     },
-    /** A leader without a vote steps down exactly when it has proposed all reported votes again and a voter can take over. */
+    /**
+     * A leader without a vote steps down exactly when it has proposed all reported votes again and
+     * a voter can take over.
+     */
     LeadsWhileItMust: ({ a, after, before }) => {
-      const isAnswer = a.type === 'Receive' && a.m.type === 'HeartbeatReply' && a.m.bal === before.maxBal && a.m.missing === 0;
-      const current = [...((after.phase === 'lead' ? after : before).reading.current ?? []), ...(isAnswer ? [a.m.from] : [])];
+      const isAnswer =
+        a.type === 'Receive' &&
+        a.m.type === 'HeartbeatReply' &&
+        a.m.bal === before.maxBal &&
+        a.m.missing === 0;
+      const current = [
+        ...((after.phase === 'lead' ? after : before).reading.current ?? []),
+        ...(isAnswer ? [a.m.from] : []),
+      ];
       const { voters } = Newest(c, after);
-      const hasSuccessor = !voters.includes(a.i) && IsSettled(c, after) && voters.some((j) => current.includes(j));
+      const hasSuccessor =
+        !voters.includes(a.i) && IsSettled(c, after) && voters.some((j) => current.includes(j));
       if (after.phase === 'lead') return !hasSuccessor || after.best.length > 0;
       const hasEnded =
-        after.phase === 'idle' && before.phase !== 'idle' && after.maxBal === before.maxBal && after.commit === before.commit;
+        after.phase === 'idle' &&
+        before.phase !== 'idle' &&
+        after.maxBal === before.maxBal &&
+        after.commit === before.commit;
       return !hasEnded || hasSuccessor || a.type === 'QuorumTimeout';
     },
   });
@@ -227,11 +331,19 @@ function acceptSize(c: MultiPaxosModelConfig, voters: readonly string[]): number
  * @param own the module to check
  */
 export function eventProperties(c: MultiPaxosModelConfig, own: Module): Properties {
-  const handle = (a: Action, after: MultiPaxosState, before: MultiPaxosState): (Change & { readonly result: Taken }) | undefined =>
+  const handle = (
+    a: Action,
+    after: MultiPaxosState,
+    before: MultiPaxosState,
+  ): (Change & { readonly result: Taken }) | undefined =>
     a.type === 'Restart' ? undefined : { a, after, before, result: own.step(c, a.i, before, a) };
-  const count = ({ taken }: Taken, type: string): number => taken.filter((input) => input.type === type).length;
+  const count = ({ taken }: Taken, type: string): number =>
+    taken.filter((input) => input.type === type).length;
   const ofReplica = propertiesByServer(handle, {
-    /** A replica sends heartbeats when it becomes the leader, when it commits, and when its timer expires. The last one is up to date. */
+    /**
+     * A replica sends heartbeats when it becomes the leader, when it commits, and when its timer
+     * expires. The last one is up to date.
+     */
     AnnouncesProgress: ({ a, result, before }) => {
       const { state, send } = result;
       const isBeat = a.type === 'HeartbeatTimeout' && before.phase === 'lead';
@@ -239,26 +351,40 @@ export function eventProperties(c: MultiPaxosModelConfig, own: Module): Properti
       const sent = send.filter((m) => m.type === 'Heartbeat');
       const last = sent.at(-1);
       const isUpToDate =
-        last === undefined || (last.commit === state.commit && (state.phase !== 'lead' || last.round === state.reading.round));
+        last === undefined ||
+        (last.commit === state.commit &&
+          (state.phase !== 'lead' || last.round === state.reading.round));
       return sent.length === due * (c.replicas.length - 1) && isUpToDate;
     },
     /** A round of reads waits for the next heartbeat, unless the leader is a quorum by itself. */
     BatchesReads: ({ a, result, before }) => {
       if (a.type === 'HeartbeatTimeout') return true;
-      const isAlone = count(result, 'ClientRead') > 0 && before.reading.batch.length === 0 && acceptSize(c, c.replicas) === 1;
+      const isAlone =
+        count(result, 'ClientRead') > 0 &&
+        before.reading.batch.length === 0 &&
+        acceptSize(c, c.replicas) === 1;
       return count(result, 'StartReadRound') === Number(isAlone);
     },
     /** A leader steps down exactly when it hears no quorum of one of its voter sets. */
     ChecksItsQuorum: ({ a, result: { state }, before }) => {
       if (a.type !== 'QuorumTimeout' || before.phase !== 'lead') return true;
       const isHeard = (j: string): boolean => j === a.i || a.heard.includes(j);
-      const isCutOff = Electorates(c, before).some((voters) => voters.filter(isHeard).length < acceptSize(c, voters));
+      const isCutOff = Electorates(c, before).some(
+        (voters) => voters.filter(isHeard).length < acceptSize(c, voters),
+      );
       return state.phase === (isCutOff && c.checkQuorum === true ? 'idle' : 'lead');
     },
-    /** A leader hands over when it retires, unless the model forbids that successor. Otherwise it does so only at an operator's request. */
+    /**
+     * A leader hands over when it retires, unless the model forbids that successor. Otherwise it
+     * does so only at an operator's request.
+     */
     HandsOver: ({ a, result }) => {
       const missing = count(result, 'Retire') - count(result, 'HandOver');
-      return a.type === 'TransferLeadership' || missing === 0 || (missing === 1 && compare(c.bounds.successors, c.replicas) !== 0);
+      return (
+        a.type === 'TransferLeadership' ||
+        missing === 0 ||
+        (missing === 1 && compare(c.bounds.successors, c.replicas) !== 0)
+      );
     },
     /** A server has no bounds, so it proposes every command that a model does. */
     ProposesWithoutBounds: ({ a, result, before }) => {
@@ -270,15 +396,23 @@ export function eventProperties(c: MultiPaxosModelConfig, own: Module): Properti
     StoresTheMachine: ({ a, result: { state }, before }) => {
       if (a.type !== 'TakeSnapshot' || state.snapshot === before.snapshot) return true;
       const machine = ['condensed'];
-      return own.step(c, a.i, before, { type: 'TakeSnapshot', machine }).state.snapshot?.machine === machine;
+      return (
+        own.step(c, a.i, before, { type: 'TakeSnapshot', machine }).state.snapshot?.machine ===
+        machine
+      );
     },
   });
   return {
     ...ofReplica,
-    /** A replica knows the members of the last change that it has committed. The specification has no learners, so it cannot check them. */
+    /**
+     * A replica knows the members of the last change that it has committed. The specification has
+     * no learners, so it cannot check them.
+     */
     KnowsTheMembers: (a, { processes, history }) => {
       const s = at(processes, a.i);
-      const last = history.committed.findLast(({ members }, n) => n < s.commit && members !== undefined);
+      const last = history.committed.findLast(
+        ({ members }, n) => n < s.commit && members !== undefined,
+      );
       return compare(own.Newest(c, s), last?.members ?? { voters: c.voters, learners: [] }) === 0;
     },
   };

@@ -1,6 +1,6 @@
 /**
- * Binds running replicas (src/multi-paxos/step.ts) to MultiPaxos.tla. Each event corresponds to a sequence of the specification's actions,
- * which the code reports through `plan`.
+ * Binds running replicas (src/multi-paxos/step.ts) to MultiPaxos.tla. Each event corresponds to a
+ * sequence of the specification's actions, which the code reports through `plan`.
  */
 import { at, mapOf, type Observer } from '../../../src/core/index.ts';
 import type {
@@ -16,7 +16,12 @@ import type {
 } from '../../../src/multi-paxos/index.ts';
 import * as code from '../../../src/multi-paxos/index.ts';
 import type { Binding, OwedStep, Refinement } from '../../runner/index.ts';
-import { owedByServer, type Planned, plannedByServer, rememberingObserver } from '../common/by-server.ts';
+import {
+  owedByServer,
+  type Planned,
+  plannedByServer,
+  rememberingObserver,
+} from '../common/by-server.ts';
 import { modelsOf } from '../common/models.ts';
 import { once, owedIn, strangersOf } from '../common/systems.ts';
 import { observedModel } from '../system/model.ts';
@@ -31,30 +36,61 @@ import {
 } from './binding.ts';
 import type { Variable } from './generated.ts';
 
-/** These models allow more heartbeats than the others, because a running replica sends one whenever it becomes the leader or commits. */
+/**
+ * These models allow more heartbeats than the others, because a running replica sends one whenever
+ * it becomes the leader or commits.
+ */
 const models = modelsOf('MCMultiPaxos_step', [
   { name: 'pair', config: 'models/MCMultiPaxos_step.cfg' },
   { name: 'slots', size: 'large' },
-  { name: 'walks', walks: { count: 1, depth: 120, rare: ['ElectionTimeout', 'Restart', 'QuorumTimeout'] } },
+  {
+    name: 'walks',
+    walks: { count: 1, depth: 120, rare: ['ElectionTimeout', 'Restart', 'QuorumTimeout'] },
+  },
 ]);
 
 /** The events that only MultiPaxosMembers.tla covers. */
-export const MEMBERSHIP_EVENTS = ['TransferLeadership', 'AddLearner', 'AddServer', 'RemoveServer', 'ChangeVoters'] as const;
+export const MEMBERSHIP_EVENTS = [
+  'TransferLeadership',
+  'AddLearner',
+  'AddServer',
+  'RemoveServer',
+  'ChangeVoters',
+] as const;
 
 /** An event that MultiPaxos.tla covers. */
-type CoreEvent = Exclude<MultiPaxosStepAction, { readonly type: 'TakeSnapshot' | (typeof MEMBERSHIP_EVENTS)[number] }>;
+type CoreEvent = Exclude<
+  MultiPaxosStepAction,
+  { readonly type: 'TakeSnapshot' | (typeof MEMBERSHIP_EVENTS)[number] }
+>;
 type Table = Refinement<ObservedMultiPaxos, CoreEvent, Variable>;
 type PlannedEvent = Planned<MultiPaxosState, { readonly i: string } & MultiPaxosEvent>;
 
-/** The functions that the binding calls. Method syntax lets a module with fewer events, as in earlier releases, match this type. */
+/**
+ * The functions that the binding calls. Method syntax lets a module with fewer events, as in
+ * earlier releases, match this type.
+ */
 interface Running extends Operators {
-  plan(c: MultiPaxosModelConfig, i: string, s: MultiPaxosState, event: MultiPaxosEvent): readonly MultiPaxosInput[];
-  multiPaxosStepObserver(c: MultiPaxosModelConfig): Observer<MultiPaxosSystem, MultiPaxosStepAction, MultiPaxosHistory>;
+  plan(
+    c: MultiPaxosModelConfig,
+    i: string,
+    s: MultiPaxosState,
+    event: MultiPaxosEvent,
+  ): readonly MultiPaxosInput[];
+  multiPaxosStepObserver(
+    c: MultiPaxosModelConfig,
+  ): Observer<MultiPaxosSystem, MultiPaxosStepAction, MultiPaxosHistory>;
 }
 
 /** Maps an event to the steps of the specification that the code says it takes. */
-export function plannedSteps(config: MultiPaxosModelConfig, own: Readonly<Running>, specStep: ToSpecStep): PlannedEvent {
-  return plannedByServer((before, a) => own.plan(config, a.i, before, a).map((input) => specStep({ ...input, i: a.i })));
+export function plannedSteps(
+  config: MultiPaxosModelConfig,
+  own: Readonly<Running>,
+  specStep: ToSpecStep,
+): PlannedEvent {
+  return plannedByServer((before, a) =>
+    own.plan(config, a.i, before, a).map((input) => specStep({ ...input, i: a.i })),
+  );
 }
 
 /** The rows of the action table that all three specifications share. */
@@ -71,19 +107,27 @@ export function coreEvents(planned: PlannedEvent, specStep: ToSpecStep): Table['
 }
 
 /**
- * The steps that a replica must take for an event, although the specification only allows them. The replica must take the action that the
- * event asks for, and then every action that no later event would trigger.
+ * The steps that a replica must take for an event, although the specification only allows them. The
+ * replica must take the action that the event asks for, and then every action that no later event
+ * would trigger.
  */
-function owedSteps(config: MultiPaxosModelConfig, specStep: ToSpecStep): NonNullable<Table['owed']> {
+function owedSteps(
+  config: MultiPaxosModelConfig,
+  specStep: ToSpecStep,
+): NonNullable<Table['owed']> {
   const followUps = mapOf(config.replicas, (i) =>
-    (['BecomeLeader', 'Commit', 'Heartbeat', 'AnswerReads'] as const).map((type) => specStep({ type, i })),
+    (['BecomeLeader', 'Commit', 'Heartbeat', 'AnswerReads'] as const).map((type) =>
+      specStep({ type, i }),
+    ),
   );
   const asked = (a: CoreEvent): readonly OwedStep<ObservedMultiPaxos>[] => {
     const { i } = a;
     switch (a.type) {
       case 'Receive':
         // The replica has received only this message, so the others are removed from the network.
-        return code.isBetweenReplicas(config, a.m) ? owedIn([a.m], once(specStep({ ...code.delivery(a.m), i }))) : [];
+        return code.isBetweenReplicas(config, a.m)
+          ? owedIn([a.m], once(specStep({ ...code.delivery(a.m), i })))
+          : [];
       case 'ElectionTimeout':
         return [once(specStep({ type: 'Phase1a', i }))];
       case 'HeartbeatTimeout':
@@ -104,7 +148,10 @@ function farAhead(to: string, { maxBal, votes }: MultiPaxosState): MultiPaxosMes
   return { type: '2a', to, bal: maxBal + 1, slot: votes.length + 1_000_001, val: { type: 'noop' } };
 }
 
-/** The binding of running replicas. The mutation runner passes a mutated `assembly`, and the module that contains it. */
+/**
+ * The binding of running replicas. The mutation runner passes a mutated `assembly`, and the module
+ * that contains it.
+ */
 export function multiPaxosStepBinding(
   assembly: typeof code.multiPaxosStep = code.multiPaxosStep,
   own: Readonly<Running> = code,
@@ -129,7 +176,14 @@ export function multiPaxosStepBinding(
         owed: owedSteps(config, specStep),
         strangers: strangersOf(
           config.replicas,
-          (to, from, { maxBal }): MultiPaxosMessage => ({ type: '1b', to, from, bal: maxBal, first: 1, votes: [] }),
+          (to, from, { maxBal }): MultiPaxosMessage => ({
+            type: '1b',
+            to,
+            from,
+            bal: maxBal,
+            first: 1,
+            votes: [],
+          }),
           farAhead,
         ),
         helpers: multiPaxosHelpers(t, config, own),

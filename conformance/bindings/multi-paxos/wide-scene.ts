@@ -1,9 +1,18 @@
 /**
- * What the replicas and messages of a generated state have in common: a few ballots, and the decided log. This file repeats the rules for
- * owners and voters, so that a fault in the code's rules cannot hide itself by changing the states.
+ * What the replicas and messages of a generated state have in common: a few ballots, and the
+ * decided log. This file repeats the rules for owners and voters, so that a fault in the code's
+ * rules cannot hide itself by changing the states.
  */
 import { compare, insert, none } from '../../../src/core/index.ts';
-import type { Ballot, Entry, Members, MultiPaxosModelConfig, Slot, Snapshot, Vote } from '../../../src/multi-paxos/index.ts';
+import type {
+  Ballot,
+  Entry,
+  Members,
+  MultiPaxosModelConfig,
+  Slot,
+  Snapshot,
+  Vote,
+} from '../../../src/multi-paxos/index.ts';
 import type { Draw } from '../../runner/index.ts';
 import { belowBoundary, subset, times, upTo } from '../common/wide.ts';
 
@@ -36,19 +45,31 @@ const ROUND_SIZE = 2 ** 8;
 
 /** NamedBallots!NamedOwner, which is undefined for a place that no replica has. */
 function ownersOf({ order, replicas }: MultiPaxosModelConfig): (bal: Ballot) => string | undefined {
-  const hash = (name: string): number => [...name].reduce((sum, x) => (31 * sum + x.charCodeAt(0)) % (ROUND_SIZE - order.length), 0);
-  const places = replicas.map((name) => (order.includes(name) ? order.indexOf(name) : order.length + hash(name)));
-  return (bal) => (bal < FIRST_BY_NAME ? order[(bal - 1) % order.length] : replicas[places.indexOf(bal % ROUND_SIZE)]);
+  const hash = (name: string): number =>
+    [...name].reduce((sum, x) => (31 * sum + x.charCodeAt(0)) % (ROUND_SIZE - order.length), 0);
+  const places = replicas.map((name) =>
+    order.includes(name) ? order.indexOf(name) : order.length + hash(name),
+  );
+  return (bal) =>
+    bal < FIRST_BY_NAME
+      ? order[(bal - 1) % order.length]
+      : replicas[places.indexOf(bal % ROUND_SIZE)];
 }
 
-/** About two ballots for each replica. Later members own only ballots by name, so most states have those. */
+/**
+ * About two ballots for each replica. Later members own only ballots by name, so most states have
+ * those.
+ */
 function ballotsOf(draw: Draw, c: MultiPaxosModelConfig): readonly Owned[] {
   const { maxBallot } = c.bounds;
   const ownerOf = ownersOf(c);
   const isByName = maxBallot > FIRST_BY_NAME && draw.below(3) > 0;
-  const byName = (): Ballot => FIRST_BY_NAME - 1 - draw.below(c.order.length + 2) + ROUND_SIZE * draw.pick([0, 0, 1, 255]);
+  const byName = (): Ballot =>
+    FIRST_BY_NAME - 1 - draw.below(c.order.length + 2) + ROUND_SIZE * draw.pick([0, 0, 1, 255]);
   const count = 2 * (isByName ? c.replicas : c.order).length + 2;
-  const before = isByName ? byName() : Math.min(belowBoundary(draw), Math.max(0, maxBallot - count));
+  const before = isByName
+    ? byName()
+    : Math.min(belowBoundary(draw), Math.max(0, maxBallot - count));
   const found: Owned[] = [];
   for (let bal = before + 1; found.length < count && bal <= maxBallot; bal++) {
     const owner = ownerOf(bal);
@@ -58,7 +79,9 @@ function ballotsOf(draw: Draw, c: MultiPaxosModelConfig): readonly Owned[] {
 }
 
 function commandOf(draw: Draw, { values, bounds }: MultiPaxosModelConfig): Entry {
-  return draw.oneIn(6) ? NO_OP : { type: 'value', value: draw.pick(values.filter((v) => bounds.changes?.[v] === undefined)) };
+  return draw.oneIn(6)
+    ? NO_OP
+    : { type: 'value', value: draw.pick(values.filter((v) => bounds.changes?.[v] === undefined)) };
 }
 
 /** A change of members, if the model has any. */
@@ -67,10 +90,17 @@ function changeOf(draw: Draw, c: MultiPaxosModelConfig): Entry {
   if (changes.length === 0) return commandOf(draw, c);
   const [value, voters] = draw.pick(changes);
   const others = c.replicas.filter((j) => !voters.includes(j));
-  return { type: 'value', value, members: { voters, learners: draw.oneIn(2) ? subset(draw, others) : others } };
+  return {
+    type: 'value',
+    value,
+    members: { voters, learners: draw.oneIn(2) ? subset(draw, others) : others },
+  };
 }
 
-/** Most logs are short, many have about ten slots, and a few are longer than the 64 items at which a `List` is split into chunks. */
+/**
+ * Most logs are short, many have about ten slots, and a few are longer than the 64 items at which a
+ * `List` is split into chunks.
+ */
 const SPANS = [2, 3, 3, 4, 4, 6, 6, 6, 12, 12, 20, 40, 72];
 
 /** A log may start with no-ops up to here, which gives a snapshot a large slot at little cost. */
@@ -82,28 +112,53 @@ export function sceneOf(draw: Draw, c: MultiPaxosModelConfig): Scene {
   const isFar = maxSlot > FAR_SLOT + span && draw.oneIn(16);
   const length = Math.min(span + draw.below(span) - draw.below(3), maxSlot - 1, 80);
   const changeOneIn = draw.pick([0, 0, 2 * span, span, 3]);
-  const entry = (): Entry => (changeOneIn > 0 && draw.oneIn(changeOneIn) ? changeOf : commandOf)(draw, c);
-  // Most logs start with a change, so that the voters vary. Many end with changes that have not taken effect yet.
-  const pending = times(draw.pick([0, 0, 1, 2, 4]), () => length - 1 - draw.below(Math.min(length, c.alpha ?? 0)));
+  const entry = (): Entry =>
+    (changeOneIn > 0 && draw.oneIn(changeOneIn) ? changeOf : commandOf)(draw, c);
+  // Most logs start with a change, so that the voters vary. Many end with changes that have not
+  // taken effect yet.
+  const pending = times(
+    draw.pick([0, 0, 1, 2, 4]),
+    () => length - 1 - draw.below(Math.min(length, c.alpha ?? 0)),
+  );
   const changes = draw.below(4) > 0 ? [0, ...pending] : pending;
-  const entries = times(Math.max(0, length), (n) => (changes.includes(n) ? changeOf(draw, c) : entry()));
+  const entries = times(Math.max(0, length), (n) =>
+    changes.includes(n) ? changeOf(draw, c) : entry(),
+  );
   const decided = [...times(isFar ? FAR_SLOT - upTo(draw, span) : 0, () => NO_OP), ...entries];
-  return { c, draw, ballots: ballotsOf(draw, c), decided, span, reads: c.reads.slice(draw.below(2)), entry };
+  return {
+    c,
+    draw,
+    ballots: ballotsOf(draw, c),
+    decided,
+    span,
+    reads: c.reads.slice(draw.below(2)),
+    entry,
+  };
 }
 
 /** A number close to one of these, within the limits. */
 export function near(draw: Draw, points: readonly number[], least: number, most: number): number {
-  return Math.max(least, Math.min(most, draw.pick(points) + draw.pick([0, 0, 0, 1, -1, 1, -1, 2, -2])));
+  return Math.max(
+    least,
+    Math.min(most, draw.pick(points) + draw.pick([0, 0, 0, 1, -1, 1, -1, 2, -2])),
+  );
 }
 
 /** The snapshot of the decided log after a slot. */
 export function snapshotAt({ decided }: Scene, slot: Slot): Snapshot {
   const covered = decided.slice(0, slot);
   const members = covered.findLast((entry) => entry.members !== undefined)?.members;
-  return { slot, machine: covered.flatMap((entry) => (entry.type === 'value' ? [entry.value] : [])), ...(members && { members }) };
+  return {
+    slot,
+    machine: covered.flatMap((entry) => (entry.type === 'value' ? [entry.value] : [])),
+    ...(members && { members }),
+  };
 }
 
-/** A replica's view of the log: the last slot of its snapshot, and its entries from the first slot on. */
+/**
+ * A replica's view of the log: the last slot of its snapshot, and its entries from the first slot
+ * on.
+ */
 export interface View {
   readonly base: Slot;
   readonly entries: readonly (Entry | undefined)[];
@@ -145,11 +200,18 @@ function among(names: readonly string[], voters: readonly string[]): readonly st
   return names.filter((j) => voters.includes(j));
 }
 
-export function hasQuorums(names: readonly string[], electorates: Electorates, size: QuorumSize): boolean {
+export function hasQuorums(
+  names: readonly string[],
+  electorates: Electorates,
+  size: QuorumSize,
+): boolean {
   return electorates.every((voters) => among(names, voters).length >= size(voters));
 }
 
-/** Replica i, some non-voters, and just enough voters for a quorum of each set. If `isShort`, one set lacks one voter where that is possible. */
+/**
+ * Replica i, some non-voters, and just enough voters for a quorum of each set. If `isShort`, one
+ * set lacks one voter where that is possible.
+ */
 export function nearQuorums(
   { c, draw }: Scene,
   i: string,
@@ -161,9 +223,11 @@ export function nearQuorums(
   let names = insert(subset(draw, outsiders), i);
   const fill = (voters: readonly string[], count: number, barred: readonly string[]): void => {
     const free = voters.filter((j) => !names.includes(j) && !barred.includes(j));
-    while (free.length > 0 && among(names, voters).length < count) names = free.splice(draw.below(free.length), 1).reduce(insert, names);
+    while (free.length > 0 && among(names, voters).length < count)
+      names = free.splice(draw.below(free.length), 1).reduce(insert, names);
   };
-  // The other sets are filled from outside the short one, so that it is the only one without a quorum.
+  // The other sets are filled from outside the short one, so that it is the only one without a
+  // quorum.
   const short = isShort ? draw.pick(electorates) : none<string>();
   fill(short, size(short) - 1, none());
   for (const voters of electorates) fill(voters, size(voters), short);
@@ -171,10 +235,16 @@ export function nearQuorums(
 }
 
 /**
- * Votes for the slots after `after`, at ballots up to `most`. They come in runs at one ballot, with gaps and with values that were not
- * decided. The last one is never a gap, because a log only grows to hold a vote.
+ * Votes for the slots after `after`, at ballots up to `most`. They come in runs at one ballot, with
+ * gaps and with values that were not decided. The last one is never a gap, because a log only grows
+ * to hold a vote.
  */
-export function votesAfter(scene: Scene, after: Slot, count: number, most: Ballot): readonly Vote[] {
+export function votesAfter(
+  scene: Scene,
+  after: Slot,
+  count: number,
+  most: Ballot,
+): readonly Vote[] {
   const { c, draw, decided } = scene;
   const length = most === 0 ? 0 : Math.max(0, Math.min(count, c.bounds.maxSlot - after));
   const runLength = draw.pick([2, 4, length + 1]);

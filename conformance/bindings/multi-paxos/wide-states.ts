@@ -1,24 +1,41 @@
-/** The generated states of MultiPaxos. One generator serves all bindings, and the configuration says which features a state may use. */
+/**
+ * The generated states of MultiPaxos. One generator serves all bindings, and the configuration says
+ * which features a state may use.
+ */
 import { compare, insert, mapOf, none } from '../../../src/core/index.ts';
-import type { Cast, Entry, MultiPaxosModelConfig, ObservedMultiPaxos, ReplicaMessage } from '../../../src/multi-paxos/index.ts';
+import type {
+  Cast,
+  Entry,
+  MultiPaxosModelConfig,
+  ObservedMultiPaxos,
+  ReplicaMessage,
+} from '../../../src/multi-paxos/index.ts';
 import type { Draw } from '../../runner/index.ts';
 import { asNetwork } from '../common/wide.ts';
 import { inboxOf } from './wide-messages.ts';
 import { anyReplica, type Replica, restingReplica } from './wide-replicas.ts';
 import { type Scene, sceneOf } from './wide-scene.ts';
 
-/** The history has every vote that a replica holds. Only the votes that a proposal repeats matter to a step, so the others are left out. */
-function repeatedVotes({ i, base, state }: Replica, inbox: readonly ReplicaMessage[]): readonly Cast[] {
+/**
+ * The history has every vote that a replica holds. Only the votes that a proposal repeats matter to
+ * a step, so the others are left out.
+ */
+function repeatedVotes(
+  { i, base, state }: Replica,
+  inbox: readonly ReplicaMessage[],
+): readonly Cast[] {
   return inbox.flatMap((m) => {
     if (m.type !== '2a' || m.slot <= base) return [];
     const { slot, bal, val } = m;
-    return compare(state.votes.at(slot - base - 1), { bal, val }) === 0 ? [{ acc: i, slot, bal, val }] : [];
+    return compare(state.votes.at(slot - base - 1), { bal, val }) === 0
+      ? [{ acc: i, slot, bal, val }]
+      : [];
   });
 }
 
 /**
- * The history's log, which may disagree with the replicas' committed slots, as it would after a fault. It keeps the changes of members,
- * because the property `KnowsTheMembers` reads them there.
+ * The history's log, which may disagree with the replicas' committed slots, as it would after a
+ * fault. It keeps the changes of members, because the property `KnowsTheMembers` reads them there.
  */
 function committedOf({ draw, decided, entry }: Scene): readonly Entry[] {
   if (!draw.oneIn(3)) return decided;
@@ -30,17 +47,30 @@ function committedOf({ draw, decided, entry }: Scene): readonly Entry[] {
 
 function stateOf(scene: Scene, replicas: readonly Replica[], messages: number): ObservedMultiPaxos {
   const { c, decided, reads } = scene;
-  const served = replicas.map((replica) => ({ replica, inbox: inboxOf(scene, replica, messages / replicas.length) }));
-  const cast = served.flatMap(({ replica, inbox }) => repeatedVotes(replica, inbox)).reduce<readonly Cast[]>(insert, none());
+  const served = replicas.map((replica) => ({
+    replica,
+    inbox: inboxOf(scene, replica, messages / replicas.length),
+  }));
+  const cast = served
+    .flatMap(({ replica, inbox }) => repeatedVotes(replica, inbox))
+    .reduce<readonly Cast[]>(insert, none());
   return {
     processes: Object.fromEntries(replicas.map(({ i, state }) => [i, state])),
     network: asNetwork(served.flatMap(({ inbox }) => inbox)),
-    history: { cast, committed: committedOf(scene), asked: mapOf(c.reads, (r) => (reads.includes(r) ? decided.length : -1)) },
+    history: {
+      cast,
+      committed: committedOf(scene),
+      asked: mapOf(c.reads, (r) => (reads.includes(r) ? decided.length : -1)),
+    },
   };
 }
 
 /** A state for the bindings of single actions. */
-export function anyState(draw: Draw, c: MultiPaxosModelConfig, messages: number): ObservedMultiPaxos {
+export function anyState(
+  draw: Draw,
+  c: MultiPaxosModelConfig,
+  messages: number,
+): ObservedMultiPaxos {
   const scene = sceneOf(draw, c);
   return stateOf(
     scene,
@@ -50,7 +80,11 @@ export function anyState(draw: Draw, c: MultiPaxosModelConfig, messages: number)
 }
 
 /** A state of running replicas between two events. */
-export function restingState(draw: Draw, c: MultiPaxosModelConfig, messages: number): ObservedMultiPaxos {
+export function restingState(
+  draw: Draw,
+  c: MultiPaxosModelConfig,
+  messages: number,
+): ObservedMultiPaxos {
   const scene = sceneOf(draw, c);
   return stateOf(
     scene,
@@ -59,10 +93,15 @@ export function restingState(draw: Draw, c: MultiPaxosModelConfig, messages: num
   );
 }
 
-/** The heartbeats with which the leaders have announced their ballots, their commits and their rounds. */
+/**
+ * The heartbeats with which the leaders have announced their ballots, their commits and their
+ * rounds.
+ */
 export function announcements({ processes }: ObservedMultiPaxos): readonly ReplicaMessage[] {
   return Object.entries(processes).flatMap(([i, { phase, maxBal, commit, reading }]) => {
     const others = phase === 'lead' ? Object.keys(processes).filter((j) => j !== i) : [];
-    return others.map((to) => ({ type: 'Heartbeat', to, bal: maxBal, commit, round: reading.round }) as const);
+    return others.map(
+      (to) => ({ type: 'Heartbeat', to, bal: maxBal, commit, round: reading.round }) as const,
+    );
   });
 }

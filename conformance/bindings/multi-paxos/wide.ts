@@ -1,10 +1,17 @@
 /**
- * The wide models of MultiPaxos. Most of the time goes to MultiPaxosExtended.tla. It covers every feature, and its Next does not range over
- * ballots and slots, so only there can they be large.
+ * The wide models of MultiPaxos. Most of the time goes to MultiPaxosExtended.tla. It covers every
+ * feature, and its Next does not range over ballots and slots, so only there can they be large.
  */
 import { compare } from '../../../src/core/index.ts';
 import type { MultiPaxosModelConfig, ObservedMultiPaxos } from '../../../src/multi-paxos/index.ts';
-import type { Draw, Plain, StateArbitrary, StateTools, Wide, WideModel } from '../../runner/index.ts';
+import type {
+  Draw,
+  Plain,
+  StateArbitrary,
+  StateTools,
+  Wide,
+  WideModel,
+} from '../../runner/index.ts';
 import { asNetwork, setOf, times, withoutOld } from '../common/wide.ts';
 import { multiPaxosConfig } from './binding.ts';
 import { extendedConfig } from './extended.ts';
@@ -14,15 +21,21 @@ import { announcements, anyState, restingState } from './wide-states.ts';
 
 /** The generator does not use the code's actions, so this type suits every binding. */
 interface MultiPaxosWide extends Pick<Wide<ObservedMultiPaxos, never>, 'models' | 'lose'> {
-  states(tools: Omit<StateTools<ObservedMultiPaxos, never>, 'code'>): StateArbitrary<ObservedMultiPaxos>;
+  states(
+    tools: Omit<StateTools<ObservedMultiPaxos, never>, 'code'>,
+  ): StateArbitrary<ObservedMultiPaxos>;
 }
 
-/** The attempts to make a message for one state. A message costs little, and each one tests a handler. */
+/**
+ * The attempts to make a message for one state. A message costs little, and each one tests a
+ * handler.
+ */
 const MESSAGES = 48;
 
 /**
- * Two specifications have one name for most of their actions. An event that takes several of those actions is matched against all their
- * sequences, so the cost grows with a power of the number of messages.
+ * Two specifications have one name for most of their actions. An event that takes several of those
+ * actions is matched against all their sequences, so the cost grows with a power of the number of
+ * messages.
  */
 const FEW_MESSAGES = 6;
 
@@ -44,12 +57,21 @@ function wideOf(
   };
 }
 
-/** Gives `Replica` and these constants the set of all replicas. Generated replicas are all alike, so it is enough that one crashes. */
+/**
+ * Gives `Replica` and these constants the set of all replicas. Generated replicas are all alike, so
+ * it is enough that one crashes.
+ */
 function replicas(count: number, ...more: readonly string[]): readonly string[] {
-  return [...['Replica', ...more].map((name) => `${name} = ${setOf('r', count)}`), 'Crashable = {r1}'];
+  return [
+    ...['Replica', ...more].map((name) => `${name} = ${setOf('r', count)}`),
+    'Crashable = {r1}',
+  ];
 }
 
-/** The constants of a cluster whose first voters own the low ballots, as on servers, and whose voters can have any number. */
+/**
+ * The constants of a cluster whose first voters own the low ballots, as on servers, and whose
+ * voters can have any number.
+ */
 function cluster(count: number, voters: number, reads: number): readonly string[] {
   const changes = times(2 * count - 1, (k) => `c${k + 1}`);
   return [
@@ -74,48 +96,82 @@ const RARE_CHANGES = [...RARE_EVENTS, 'TransferLeadership', 'ChangeVoters', 'Rem
 const RARE_ACTIONS = ['Phase1a', 'Restart', 'LoseQuorum'];
 const RARE_EXTENDED = [...RARE_ACTIONS.map((type) => `Do${type}`), 'Lose'];
 
-/** A run of a large cluster commits next to nothing within its budget, so the runs are left to the smaller clusters. */
+/**
+ * A run of a large cluster commits next to nothing within its budget, so the runs are left to the
+ * smaller clusters.
+ */
 const NO_RUNS = { count: 0, depth: 0 };
 
 const SERVER = 'models/MCMultiPaxosExtended_step_server.cfg';
 
-export const multiPaxosExtendedStepWide: MultiPaxosWide = wideOf(extendedConfig, restingState, MESSAGES, [
-  {
-    name: 'wide_server',
-    config: SERVER,
-    constants: [...cluster(5, 4, 4), 'Alpha = 32', 'MaxEntries = 16', 'FollowerReads = TRUE'],
-    far: NO_RUNS,
-    generated: 38,
-  },
-  {
-    name: 'wide_options',
-    config: SERVER,
-    constants: [...cluster(4, 3, 4), 'AcceptQuorum = 2', 'FollowerReads = TRUE', 'ChunkSize = 3', 'MaxRetained = 4'],
-    far: { count: 1, depth: 240, rare: [...RARE_CHANGES, 'Lose'] },
-    generated: 40,
-  },
-]);
+export const multiPaxosExtendedStepWide: MultiPaxosWide = wideOf(
+  extendedConfig,
+  restingState,
+  MESSAGES,
+  [
+    {
+      name: 'wide_server',
+      config: SERVER,
+      constants: [...cluster(5, 4, 4), 'Alpha = 32', 'MaxEntries = 16', 'FollowerReads = TRUE'],
+      far: NO_RUNS,
+      generated: 38,
+    },
+    {
+      name: 'wide_options',
+      config: SERVER,
+      constants: [
+        ...cluster(4, 3, 4),
+        'AcceptQuorum = 2',
+        'FollowerReads = TRUE',
+        'ChunkSize = 3',
+        'MaxRetained = 4',
+      ],
+      far: { count: 1, depth: 240, rare: [...RARE_CHANGES, 'Lose'] },
+      generated: 40,
+    },
+  ],
+);
 
 export const multiPaxosExtendedWide: MultiPaxosWide = wideOf(extendedConfig, anyState, MESSAGES, [
   {
     name: 'wide_nine',
     config: SERVER,
     // With `CheckQuorum`, each replica would have an action for each of 512 sets.
-    constants: [...cluster(9, 7, 5), 'Alpha = 4', 'MaxEntries = 5', 'CheckQuorum = FALSE', 'ChunkSize = 2', 'MaxRetained = 11'],
+    constants: [
+      ...cluster(9, 7, 5),
+      'Alpha = 4',
+      'MaxEntries = 5',
+      'CheckQuorum = FALSE',
+      'ChunkSize = 2',
+      'MaxRetained = 11',
+    ],
     far: NO_RUNS,
     generated: 48,
   },
   {
     name: 'wide_flexible',
     config: SERVER,
-    constants: [...cluster(6, 6, 7), 'Alpha = 11', 'MaxEntries = 3', 'AcceptQuorum = 3', 'FollowerReads = TRUE', 'MaxRetained = 2'],
+    constants: [
+      ...cluster(6, 6, 7),
+      'Alpha = 11',
+      'MaxEntries = 3',
+      'AcceptQuorum = 3',
+      'FollowerReads = TRUE',
+      'MaxRetained = 2',
+    ],
     far: NO_RUNS,
     generated: 40,
   },
   {
     name: 'wide_runs',
     config: SERVER,
-    constants: [...cluster(3, 3, 4), 'Input <- OneEach', 'FollowerReads = TRUE', 'ChunkSize = 2', 'MaxRetained = 1'],
+    constants: [
+      ...cluster(3, 3, 4),
+      'Input <- OneEach',
+      'FollowerReads = TRUE',
+      'ChunkSize = 2',
+      'MaxRetained = 1',
+    ],
     far: { count: 1, depth: 200, rare: RARE_EXTENDED },
     generated: 0,
   },
@@ -127,7 +183,12 @@ export const membersWide: MultiPaxosWide = wideOf(membersConfig, anyState, MESSA
   {
     name: 'wide',
     config: MEMBERS,
-    constants: [...replicas(4, 'Compacting', 'Successor'), `FirstVoters = ${setOf('r', 4)}`, 'Change <- LearnsAndVotes', 'MaxBallot = 6'],
+    constants: [
+      ...replicas(4, 'Compacting', 'Successor'),
+      `FirstVoters = ${setOf('r', 4)}`,
+      'Change <- LearnsAndVotes',
+      'MaxBallot = 6',
+    ],
     far: { count: 1, depth: 40, rare: RARE_ACTIONS },
     generated: 35,
   },
@@ -137,7 +198,14 @@ export const membersStepWide: MultiPaxosWide = wideOf(membersConfig, restingStat
   {
     name: 'wide',
     config: MEMBERS,
-    constants: ['Crashable = {r1}', 'Read = {q1, q2}', 'Change <- TwoOrThree', 'Alpha = 1', 'MaxBallot = 6', 'MaxSlot = 8'],
+    constants: [
+      'Crashable = {r1}',
+      'Read = {q1, q2}',
+      'Change <- TwoOrThree',
+      'Alpha = 1',
+      'MaxBallot = 6',
+      'MaxSlot = 8',
+    ],
     far: { count: 1, depth: 24, rare: RARE_CHANGES },
     generated: 40,
   },
@@ -156,9 +224,20 @@ export const snapshotsWide: MultiPaxosWide = wideOf(snapshotsConfig, anyState, M
   },
 ]);
 
-export const snapshotsStepWide: MultiPaxosWide = wideOf(snapshotsConfig, restingState, FEW_MESSAGES, [
-  { name: 'wide', config: SNAPSHOTS, constants: PAIR, far: { count: 1, depth: 24, rare: RARE_EVENTS }, generated: 10 },
-]);
+export const snapshotsStepWide: MultiPaxosWide = wideOf(
+  snapshotsConfig,
+  restingState,
+  FEW_MESSAGES,
+  [
+    {
+      name: 'wide',
+      config: SNAPSHOTS,
+      constants: PAIR,
+      far: { count: 1, depth: 24, rare: RARE_EVENTS },
+      generated: 10,
+    },
+  ],
+);
 
 const CORE = 'models/MCMultiPaxos_step_walks.cfg';
 
@@ -179,7 +258,10 @@ export const multiPaxosWide: MultiPaxosWide = wideOf(multiPaxosConfig, anyState,
   },
 ]);
 
-/** This binding owes a heartbeat after any event, unless the same heartbeat is in flight. So its states have those, and never lose them. */
+/**
+ * This binding owes a heartbeat after any event, unless the same heartbeat is in flight. So its
+ * states have those, and never lose them.
+ */
 const announcedState: StateOf = (draw, c, messages) => {
   const state = restingState(draw, c, messages);
   return { ...state, network: asNetwork([...state.network, ...announcements(state)]) };

@@ -32,17 +32,24 @@ import { rememberingModel } from '../system/model.ts';
 import { deepModels, runs } from './deep.ts';
 import { ACTIONS, type Variable } from './generated.ts';
 
-/** TLA+ lists the smallest sets first, but a user may list quorums in any order. So the code gets a list that starts in the middle. */
+/**
+ * TLA+ lists the smallest sets first, but a user may list quorums in any order. So the code gets a
+ * list that starts in the middle.
+ */
 function fromTheMiddle<T>(items: readonly T[]): readonly T[] {
   const middle = Math.floor(items.length / 2);
   return [...items.slice(middle), ...items.slice(0, middle)];
 }
 
 /**
- * Builds the configuration of the code from the constants of the specification, as a user would. Majorities come from the code's own
- * function, and `prepareQuorums` is left out unless it differs from `quorums`.
+ * Builds the configuration of the code from the constants of the specification, as a user would.
+ * Majorities come from the code's own function, and `prepareQuorums` is left out unless it differs
+ * from `quorums`.
  */
-export function paxosConfig(constant: (name: string) => Plain, majoritiesOf: typeof majorities = majorities): PaxosModelConfig {
+export function paxosConfig(
+  constant: (name: string) => Plain,
+  majoritiesOf: typeof majorities = majorities,
+): PaxosModelConfig {
   const acceptors = asNames(constant('Acceptor'));
   const quorums = asSets(constant('Quorum'));
   const prepareQuorums = asSets(constant('PrepareQuorum'));
@@ -54,9 +61,13 @@ export function paxosConfig(constant: (name: string) => Plain, majoritiesOf: typ
     values: asNames(constant('Value')),
     ballots: asNumbers(constant('Ballot')),
     quorums: areMajorities ? majoritiesOf(acceptors) : fromTheMiddle(quorums),
-    ...(compare(prepareQuorums, quorums) !== 0 && { prepareQuorums: fromTheMiddle(prepareQuorums) }),
+    ...(compare(prepareQuorums, quorums) !== 0 && {
+      prepareQuorums: fromTheMiddle(prepareQuorums),
+    }),
     owner: Object.fromEntries([...asMap(constant('Owner'))].map(([b, p]) => [b, asName(p)])),
-    input: Object.fromEntries([...asMap(constant('Input'))].map(([p, values]) => [p, asNames(values)])),
+    input: Object.fromEntries(
+      [...asMap(constant('Input'))].map(([p, values]) => [p, asNames(values)]),
+    ),
   };
 }
 
@@ -66,18 +77,31 @@ function hasRole<R extends PaxosState['role']>(p: PaxosState | undefined, role: 
   return p?.role === role;
 }
 
-function inRole<R extends PaxosState['role']>(all: PaxosSystem['processes'], name: string, role: R): InRole<R> {
+function inRole<R extends PaxosState['role']>(
+  all: PaxosSystem['processes'],
+  name: string,
+  role: R,
+): InRole<R> {
   const p = all[name];
   if (!hasRole(p, role)) throw new Error(`${name} does not have the role ${role}`);
   return p;
 }
 
-function refinement(t: Tla, config: PaxosModelConfig): Refinement<PaxosSystem, PaxosAction, Variable> {
+function refinement(
+  t: Tla,
+  config: PaxosModelConfig,
+): Refinement<PaxosSystem, PaxosAction, Variable> {
   const value = (v: string | undefined): TlaValue => t.model(v ?? 'None');
-  const message = t.cached((m: PaxosMessage) => t.record({ ...scalarFields(t, m), ...(m.type === '1b' && { maxVal: value(m.maxVal) }) }));
+  const message = t.cached((m: PaxosMessage) =>
+    t.record({ ...scalarFields(t, m), ...(m.type === '1b' && { maxVal: value(m.maxVal) }) }),
+  );
   const set = t.cached((ms: readonly PaxosMessage[]) => t.set(ms.map(message)));
   /** A variable that maps each process of one role to a field of its state. */
-  const field = <R extends PaxosState['role']>(who: readonly string[], role: R, f: (p: InRole<R>) => TlaValue): Abstraction<PaxosSystem> =>
+  const field = <R extends PaxosState['role']>(
+    who: readonly string[],
+    role: R,
+    f: (p: InRole<R>) => TlaValue,
+  ): Abstraction<PaxosSystem> =>
     ofPart(processesOf, (all) => t.fn(who, (name) => f(inRole(all, name, role))));
   const { proposers, acceptors, learners } = config;
   return {
@@ -113,7 +137,8 @@ export function paxosBinding(
       { name: 'default', config: 'MCPaxos.cfg', size: 'large' },
       { name: 'large', size: 'large' },
     ]),
-    code: (constant): Model<PaxosSystem, PaxosAction> => rememberingModel(assembly, paxosConfig(constant, majoritiesOf)),
+    code: (constant): Model<PaxosSystem, PaxosAction> =>
+      rememberingModel(assembly, paxosConfig(constant, majoritiesOf)),
     refinement: (t, constant) => refinement(t, paxosConfig(constant)),
     source: (name) => ({ file: 'src/paxos/actions.ts', name }),
   };

@@ -131,9 +131,13 @@ const mutants: readonly Mutant[] = [
   },
 ];
 
-const core = boundByModels('paxos', (own?: typeof import('../../../src/paxos/index.ts')) => paxosBinding(own?.paxos, own?.majorities), {
-  properties: (constant) => propertiesOf(paxosConfig(constant), { invariants, stepProperties }),
-});
+const core = boundByModels(
+  'paxos',
+  (own?: typeof import('../../../src/paxos/index.ts')) => paxosBinding(own?.paxos, own?.majorities),
+  {
+    properties: (constant) => propertiesOf(paxosConfig(constant), { invariants, stepProperties }),
+  },
+);
 
 /** The mutants X1 to X12 of Paxos; X12 is the control. */
 export const paxosMutants: Catalogue = {

@@ -16,14 +16,22 @@ import { asSets, type Draw, type Wide, type WideModel } from '../../runner/index
 import { asNetwork, setOf, subset, times, upTo, withoutOld } from '../common/wide.ts';
 import { paxosConfig } from './binding.ts';
 
-/** Next has several instances for each ballot and acceptor, so a model has only a few ballots, which lie around boundaries. */
+/**
+ * Next has several instances for each ballot and acceptor, so a model has only a few ballots, which
+ * lie around boundaries.
+ */
 const LOW = 'Ballot = {0, 1, 2, 9, 10, 11}';
 const HIGH = 'Ballot = {0, 9, 10, 65535, 65536, 65537}';
 const SPREAD = 'Ballot = {0, 2, 10, 100, 255, 256, 65536, 65540}';
 
 const TWO_PROPOSERS = ['Proposer = {p1, p2}', 'Owner <- InTurn'];
 
-function model(name: string, acceptors: number, generated: number, constants: readonly string[]): WideModel {
+function model(
+  name: string,
+  acceptors: number,
+  generated: number,
+  constants: readonly string[],
+): WideModel {
   return {
     name: `wide_${name}`,
     config: 'models/MCPaxos_walks.cfg',
@@ -38,17 +46,32 @@ const models: readonly WideModel[] = [
   model('4', 4, 70, [SPREAD, 'Input <- OneEach']),
   model('6', 6, 40, [HIGH, ...TWO_PROPOSERS]),
   model('9', 9, 40, [LOW, ...TWO_PROPOSERS]),
-  model('flexible', 8, 35, [HIGH, ...TWO_PROPOSERS, 'Quorum <- AnyTwo', 'PrepareQuorum <- AllButOne']),
+  model('flexible', 8, 35, [
+    HIGH,
+    ...TWO_PROPOSERS,
+    'Quorum <- AnyTwo',
+    'PrepareQuorum <- AllButOne',
+  ]),
   model('uneven', 7, 35, [LOW, ...TWO_PROPOSERS, 'Quorum <- Uneven', 'Input <- OneEach']),
 ];
 
-/** The constants. The quorums are those of the specification, because the code's own majorities are under test. */
+/**
+ * The constants. The quorums are those of the specification, because the code's own majorities are
+ * under test.
+ */
 interface Setting extends PaxosModelConfig {
   readonly prepareQuorums: PaxosModelConfig['quorums'];
 }
 
-/** A quorum, a set that lacks one of its members, or any set. Quorums are mostly minimal, so that every member counts. */
-function nearQuorum(draw: Draw, { acceptors }: Setting, quorums: Setting['quorums']): readonly string[] {
+/**
+ * A quorum, a set that lacks one of its members, or any set. Quorums are mostly minimal, so that
+ * every member counts.
+ */
+function nearQuorum(
+  draw: Draw,
+  { acceptors }: Setting,
+  quorums: Setting['quorums'],
+): readonly string[] {
   if (draw.oneIn(5)) return subset(draw, acceptors);
   const drawn = draw.pick(quorums);
   const within = quorums.filter((Q) => Q.every((a) => drawn.includes(a)));
@@ -59,7 +82,10 @@ function nearQuorum(draw: Draw, { acceptors }: Setting, quorums: Setting['quorum
 
 type Vote = Pick<AcceptorState, 'maxVBal' | 'maxVal'>;
 
-/** A vote in one of the ballots, or none. Two votes in one ballot may differ, which shows whether the code looks at both. */
+/**
+ * A vote in one of the ballots, or none. Two votes in one ballot may differ, which shows whether
+ * the code looks at both.
+ */
 function vote(draw: Draw, c: Setting, ballots: readonly Ballot[]): Vote {
   if (ballots.length === 0 || draw.oneIn(4)) return { maxVBal: NO_BALLOT, maxVal: undefined };
   return { maxVBal: draw.pick(ballots), maxVal: draw.pick(c.values) };
@@ -71,24 +97,38 @@ function acceptor(draw: Draw, c: Setting): AcceptorState {
   return { role: 'acceptor', maxBal, ...vote(draw, c, seen) };
 }
 
-/** The promises for a ballot. An acceptor promises a ballot only once, and the code's Next relies on that to find the message. */
+/**
+ * The promises for a ballot. An acceptor promises a ballot only once, and the code's Next relies on
+ * that to find the message.
+ */
 function promisesFor(draw: Draw, c: Setting, bal: Ballot): readonly Msg1b[] {
   const earlier = c.ballots.filter((b) => b < bal);
   // Sometimes nobody has voted, or only a few, so that one promise decides the value.
   const voters = draw.oneIn(2) ? c.acceptors : times(draw.below(3), () => draw.pick(c.acceptors));
-  return c.acceptors.map((acc) => ({ type: '1b', acc, bal, ...vote(draw, c, voters.includes(acc) ? earlier : []) }));
+  return c.acceptors.map((acc) => ({
+    type: '1b',
+    acc,
+    bal,
+    ...vote(draw, c, voters.includes(acc) ? earlier : []),
+  }));
 }
 
 function proposer(draw: Draw, c: Setting, p: string, promised: readonly Msg1b[]): ProposerState {
   const own = [NO_BALLOT, ...c.ballots.filter((b) => c.owner[b] === p)];
   const bal = own[upTo(draw, own.length - 1)] ?? NO_BALLOT;
-  if (bal === NO_BALLOT || draw.oneIn(8)) return { role: 'proposer', bal, phase: 'idle', promises: [] };
+  if (bal === NO_BALLOT || draw.oneIn(8))
+    return { role: 'proposer', bal, phase: 'idle', promises: [] };
   const heard = nearQuorum(draw, c, c.prepareQuorums);
-  const promises = promised.filter((m) => m.bal === bal && heard.includes(m.acc)).reduce<readonly Msg1b[]>(insert, []);
+  const promises = promised
+    .filter((m) => m.bal === bal && heard.includes(m.acc))
+    .reduce<readonly Msg1b[]>(insert, []);
   return { role: 'proposer', bal, phase: 'prepare', promises };
 }
 
-/** About a quorum accepts one value. The others accept another value, or the same value in another ballot, and must not count. */
+/**
+ * About a quorum accepts one value. The others accept another value, or the same value in another
+ * ballot, and must not count.
+ */
 function acceptances(draw: Draw, c: Setting): readonly PaxosMessage[] {
   const bal = draw.pick(c.ballots);
   const val = draw.pick(c.values);
@@ -96,7 +136,11 @@ function acceptances(draw: Draw, c: Setting): readonly PaxosMessage[] {
   return c.acceptors.flatMap((acc): readonly PaxosMessage[] => {
     if (agreeing.includes(acc)) return [{ type: '2b', acc, bal, val }];
     if (draw.oneIn(2)) return [];
-    return [draw.oneIn(2) ? { type: '2b', acc, bal: draw.pick(c.ballots), val } : { type: '2b', acc, bal, val: draw.pick(c.values) }];
+    return [
+      draw.oneIn(2)
+        ? { type: '2b', acc, bal: draw.pick(c.ballots), val }
+        : { type: '2b', acc, bal, val: draw.pick(c.values) },
+    ];
   });
 }
 
@@ -104,12 +148,18 @@ function system(draw: Draw, c: Setting): PaxosSystem {
   const promised = c.ballots.flatMap((b) => promisesFor(draw, c, b));
   const proposers = mapOf(c.proposers, (p) => proposer(draw, c, p, promised));
   const acceptors = mapOf(c.acceptors, () => acceptor(draw, c));
-  const learners = mapOf(c.learners, (): LearnerState => ({ role: 'learner', learned: draw.pick([undefined, ...c.values]) }));
+  const learners = mapOf(
+    c.learners,
+    (): LearnerState => ({ role: 'learner', learned: draw.pick([undefined, ...c.values]) }),
+  );
   const current = Object.values(proposers).map(({ bal }) => bal);
   const network = asNetwork<PaxosMessage>([
     ...times(2, () => ({ type: '1a', bal: draw.pick(c.ballots) }) as const),
     ...promised.filter((m) => draw.oneIn(current.includes(m.bal) ? 2 : 8)),
-    ...times(2, () => ({ type: '2a', bal: draw.pick(c.ballots), val: draw.pick(c.values) }) as const),
+    ...times(
+      2,
+      () => ({ type: '2a', bal: draw.pick(c.ballots), val: draw.pick(c.values) }) as const,
+    ),
     ...times(2, () => acceptances(draw, c)).flat(),
   ]);
   return { processes: { ...proposers, ...acceptors, ...learners }, network };
@@ -119,7 +169,11 @@ export const paxosWide: Wide<PaxosSystem, PaxosAction> = {
   models,
   lose: withoutOld,
   states: ({ constant, drawn }) => {
-    const setting = { ...paxosConfig(constant), quorums: asSets(constant('Quorum')), prepareQuorums: asSets(constant('PrepareQuorum')) };
+    const setting = {
+      ...paxosConfig(constant),
+      quorums: asSets(constant('Quorum')),
+      prepareQuorums: asSets(constant('PrepareQuorum')),
+    };
     return drawn((draw) => system(draw, setting));
   },
 };

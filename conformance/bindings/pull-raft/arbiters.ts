@@ -4,7 +4,12 @@ import { arbiters, type reconfig } from '../../../src/pull-raft/index.ts';
 import { asNames, type Binding, ofPart, type Plain } from '../../runner/index.ts';
 import { grouped, type Named, specStepOf, specStepWith } from '../common/actions.ts';
 import { modelsOf } from '../common/models.ts';
-import { membersOf, pullRaftReconfigBinding, type ReconfigVariable, reconfigConfig } from './reconfig.ts';
+import {
+  membersOf,
+  pullRaftReconfigBinding,
+  type ReconfigVariable,
+  reconfigConfig,
+} from './reconfig.ts';
 
 /** The specification's names for the code's actions. It groups all other actions as `AsBefore`. */
 const NAMES = {
@@ -53,14 +58,17 @@ export function pullRaftArbitersBinding(
       return {
         variables: {
           ...pullRaftReconfigBinding().refinement(t, constant).variables,
-          candidates: ofPart(membersOf, (all) => t.fn(servers, (i) => nameSet(at(all, i).config.candidates ?? none()))),
+          candidates: ofPart(membersOf, (all) =>
+            t.fn(servers, (i) => nameSet(at(all, i).config.candidates ?? none())),
+          ),
         },
         actions: names.table(specStep),
       };
     },
     source: (name) => {
       if (name === 'AsBefore') return { file: 'src/pull-raft/reconfig.ts', name: 'transition' };
-      if (name === 'TakeCandidates') return { file: 'src/pull-raft/reconfig.ts', name: 'TakeConfig' };
+      if (name === 'TakeCandidates')
+        return { file: 'src/pull-raft/reconfig.ts', name: 'TakeConfig' };
       return { file: 'src/pull-raft/arbiters.ts', name };
     },
   };

@@ -1,4 +1,7 @@
-/** Binds src/pull-raft to spec/pull-raft/PullRaft.tla. The bindings of the features reuse this mapping of states and messages. */
+/**
+ * Binds src/pull-raft to spec/pull-raft/PullRaft.tla. The bindings of the features reuse this
+ * mapping of states and messages.
+ */
 import { type Assembly, at, items, kept, type List, type Model } from '../../../src/core/index.ts';
 import type {
   CommittedEntry,
@@ -47,8 +50,14 @@ export type Code = typeof code;
 
 type PullRaftHelper = Helper<PullRaftState, PullRaftMessage>;
 
-/** The operators that both sides define. A report evaluates them to find the cause of a difference. */
-export function pullRaftHelpers(t: Tla, c: PullRaftModelConfig, own: Code): Readonly<Record<string, PullRaftHelper>> {
+/**
+ * The operators that both sides define. A report evaluates them to find the cause of a difference.
+ */
+export function pullRaftHelpers(
+  t: Tla,
+  c: PullRaftModelConfig,
+  own: Code,
+): Readonly<Record<string, PullRaftHelper>> {
   const v = values(t, c);
   const { ofProcess, ofMessage, ofSets } = asked<PullRaftState, PullRaftMessage>(t, v.message);
   /** Applies `is` to the member's commit point and each position that it knows, in both orders. */
@@ -57,7 +66,10 @@ export function pullRaftHelpers(t: Tla, c: PullRaftModelConfig, own: Code): Read
     (s, { i }) => {
       const { lastPosition, commitPoint } = at(s.processes, i);
       const pairs = c.servers.map((j) => [at(lastPosition, j), commitPoint] as const);
-      return [...pairs, ...pairs.map(([p, q]) => [q, p] as const)].map(([p, q]) => ({ of: [v.position(p), v.position(q)], is: is(p, q) }));
+      return [...pairs, ...pairs.map(([p, q]) => [q, p] as const)].map(([p, q]) => ({
+        of: [v.position(p), v.position(q)],
+        is: is(p, q),
+      }));
     };
   return {
     Newer: ofPositions((p, q) => t.bool(own.Newer(p, q))),
@@ -93,7 +105,9 @@ export function pullRaftConfig(constant: (name: string) => Plain): PullRaftModel
     maxEntries: asNumber(constant('MaxEntries')),
     bounds: {
       electable: asSets(constant('Electable')),
-      syncFrom: Object.fromEntries([...asMap(constant('SyncFrom'))].map(([i, sources]) => [i, asNames(sources)])),
+      syncFrom: Object.fromEntries(
+        [...asMap(constant('SyncFrom'))].map(([i, sources]) => [i, asNames(sources)]),
+      ),
       heartbeating: asNames(constant('Heartbeating')),
       crashable: asNames(constant('Crashable')),
       successor: asNames(constant('Successor')),
@@ -115,8 +129,9 @@ interface Values {
 }
 
 /** In a model, a snapshot contains the entries themselves, as JSON. */
-export const entriesIn: (snapshot: PullRaftSnapshot) => readonly Entry[] = kept(({ machine }: PullRaftSnapshot): readonly Entry[] =>
-  machine.map((text): Entry => JSON.parse(text)),
+export const entriesIn: (snapshot: PullRaftSnapshot) => readonly Entry[] = kept(
+  ({ machine }: PullRaftSnapshot): readonly Entry[] =>
+    machine.map((text): Entry => JSON.parse(text)),
 );
 
 export function values(t: Tla, { servers }: PullRaftModelConfig): Values {
@@ -124,12 +139,16 @@ export function values(t: Tla, { servers }: PullRaftModelConfig): Values {
   const name = (x: string | undefined): TlaValue => (x === undefined ? nil : t.model(x));
   const names = t.cached((x: readonly string[]) => t.set(x.map(t.model)));
   const entry = t.cached((x: Entry) => t.record({ term: t.int(x.term), value: name(x.value) }));
-  const position = t.cached((x: Position) => t.record({ term: t.int(x.term), index: t.int(x.index) }));
+  const position = t.cached((x: Position) =>
+    t.record({ term: t.int(x.term), index: t.int(x.index) }),
+  );
   const positions = t.cached((x: PositionMap) => t.fn(servers, (j) => position(at(x, j))));
   const log = t.cached((x: List<Entry>) => t.seq(items(x).map(entry)));
   const snapshot = t.cached((x: PullRaftSnapshot) => t.seq(entriesIn(x).map(entry)));
   const configId = (x: ConfigId) => ({ version: t.int(x.version), term: t.int(x.term) });
-  const config = t.cached((x: MemberConfig) => t.record({ voters: names(x.voters), learners: names(x.learners), ...configId(x) }));
+  const config = t.cached((x: MemberConfig) =>
+    t.record({ voters: names(x.voters), learners: names(x.learners), ...configId(x) }),
+  );
   const message = t.cached((m: PullRaftMessage) => {
     const fields = scalarFields(t, m);
     fields.to = name(m.to);
@@ -152,7 +171,11 @@ export function values(t: Tla, { servers }: PullRaftModelConfig): Values {
 export type Variables<V extends string> = Readonly<Record<V, Abstraction<ObservedPullRaft>>>;
 
 /** A variable that has one value for each member. */
-export function perMember(t: Tla, { servers }: PullRaftModelConfig, value: (p: PullRaftState) => TlaValue): Abstraction<ObservedPullRaft> {
+export function perMember(
+  t: Tla,
+  { servers }: PullRaftModelConfig,
+  value: (p: PullRaftState) => TlaValue,
+): Abstraction<ObservedPullRaft> {
   return perProcess(t, servers, value);
 }
 
@@ -160,18 +183,26 @@ export function perMember(t: Tla, { servers }: PullRaftModelConfig, value: (p: P
 export function pullRaftVariables(t: Tla, config: PullRaftModelConfig): Variables<Variable> {
   const v = values(t, config);
   const reading = t.cached((x: Reading) =>
-    t.record({ queue: v.names(x.queue), batch: v.names(x.batch), round: t.int(x.round), acks: v.names(x.acks) }),
+    t.record({
+      queue: v.names(x.queue),
+      batch: v.names(x.batch),
+      round: t.int(x.round),
+      acks: v.names(x.acks),
+    }),
   );
   const logAfter = kept((snapshot: PullRaftSnapshot) =>
     t.cached((x: List<Entry>) => t.seq([...entriesIn(snapshot), ...items(x)].map(v.entry))),
   );
-  const log = (p: PullRaftState): TlaValue => (p.snapshot === undefined ? v.log(p.log) : logAfter(p.snapshot)(p.log));
+  const log = (p: PullRaftState): TlaValue =>
+    p.snapshot === undefined ? v.log(p.log) : logAfter(p.snapshot)(p.log);
   const elections = t.cached((x: readonly Election[]) => recordSet(t, x));
   const written = t.cached((x: readonly (readonly Entry[])[]) => t.seq(x.map(v.log)));
   const committed = t.cached((x: readonly CommittedEntry[]) =>
     t.seq(x.map((e) => t.record({ entry: v.entry(e.entry), term: t.int(e.term) }))),
   );
-  const asked = t.cached((x: Readonly<Record<string, number>>) => t.fn(config.reads, (r) => t.int(x[r] ?? -1)));
+  const asked = t.cached((x: Readonly<Record<string, number>>) =>
+    t.fn(config.reads, (r) => t.int(x[r] ?? -1)),
+  );
   return {
     currentTerm: perMember(t, config, (p) => t.int(p.currentTerm)),
     votedFor: perMember(t, config, (p) => v.name(p.votedFor)),
@@ -241,7 +272,10 @@ const FILES: Partial<Readonly<Record<string, string>>> = {
   HandleConfigResponse: 'members',
 };
 
-/** Finds the function of an action. The specifications of the features add a prefix to the actions that they take over. */
+/**
+ * Finds the function of an action. The specifications of the features add a prefix to the actions
+ * that they take over.
+ */
 export function source(action: string): { readonly file: string; readonly name: string } {
   const name = action.replace(/^(Sync|Config)/, '');
   return { file: `src/pull-raft/${FILES[name] ?? 'actions'}.ts`, name };
@@ -249,7 +283,14 @@ export function source(action: string): { readonly file: string; readonly name: 
 
 /** The whole system with its history variables, one action per step. */
 export function systemOf<A extends PullRaftAction>(
-  assembly: Assembly<PullRaftModelConfig, PullRaftState, PullRaftInput, PullRaftMessage, PullRaftDurable, A>,
+  assembly: Assembly<
+    PullRaftModelConfig,
+    PullRaftState,
+    PullRaftInput,
+    PullRaftMessage,
+    PullRaftDurable,
+    A
+  >,
   config: PullRaftModelConfig,
 ): Model<ObservedPullRaft, A> {
   return observedModel(assembly, config, code.pullRaftObserver(config));
@@ -264,7 +305,11 @@ export function pullRaftBinding(own: Code = code): Binding<ObservedPullRaft, Cor
     code: (constant) => systemOf(own.pullRaft, pullRaftConfig(constant)),
     refinement: (t, constant) => {
       const config = pullRaftConfig(constant);
-      return { variables: pullRaftVariables(t, config), actions: sameActions(t, ACTIONS), helpers: pullRaftHelpers(t, config, own) };
+      return {
+        variables: pullRaftVariables(t, config),
+        actions: sameActions(t, ACTIONS),
+        helpers: pullRaftHelpers(t, config, own),
+      };
     },
     source,
   };

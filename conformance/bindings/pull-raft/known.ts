@@ -6,78 +6,139 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
   'pull-raft': {
     equivalent: [
       ...alike(SAVES_DISPATCH, ['settle-no-operand-23ytw', 'mayCommit-no-operand-42xs6']),
-      { id: 'Appended-one-added-26kex', reason: 'The splice starts at the end of the log, so no later entry could be kept.' },
-      { id: 'isBetweenMembers-no-operand-up5uh', reason: 'The operand only narrows the type, because a ReadResponse has no receiver.' },
-      ...alike('UpdateTerm is only tried for a message with that receiver and term, and messages stay in flight.', [
-        'pullRaft-no-operand-lp2le',
-        'pullRaft-no-operand-y9la8',
-      ]),
+      {
+        id: 'Appended-one-added-26kex',
+        reason: 'The splice starts at the end of the log, so no later entry could be kept.',
+      },
+      {
+        id: 'isBetweenMembers-no-operand-up5uh',
+        reason: 'The operand only narrows the type, because a ReadResponse has no receiver.',
+      },
+      ...alike(
+        'UpdateTerm is only tried for a message with that receiver and term, and messages stay in flight.',
+        ['pullRaft-no-operand-lp2le', 'pullRaft-no-operand-y9la8'],
+      ),
       ...alike(BOUNDS, ['MayStand-no-operand-6yyui', 'ClientRequest-no-operand-g8lwl']),
-      { id: 'EntryAt-compare-ghptu', reason: 'No action looks up the last entry of the snapshot, because it is already committed.' },
+      {
+        id: 'EntryAt-compare-ghptu',
+        reason:
+          'No action looks up the last entry of the snapshot, because it is already committed.',
+      },
       {
         id: 'Rollback-no-guard-z6fkc',
-        reason: 'The guard only narrows the type. Every log extends the empty log, so the last guard refuses.',
+        reason:
+          'The guard only narrows the type. Every log extends the empty log, so the last guard refuses.',
       },
-      { id: 'Holds-no-operand-schua', reason: 'The actions only ask for an index that the second log has, but callers of IsHeld may not.' },
-      { id: 'StepDown-no-operand-5y96e', reason: 'A member has no position for itself, unless it receives a heartbeat in its own name.' },
+      {
+        id: 'Holds-no-operand-schua',
+        reason:
+          'The actions only ask for an index that the second log has, but callers of IsHeld may not.',
+      },
+      {
+        id: 'StepDown-no-operand-5y96e',
+        reason:
+          'A member has no position for itself, unless it receives a heartbeat in its own name.',
+      },
       {
         id: 'Committable-no-operand-1nwd8',
-        reason: 'The highest index that a majority has reported in a term belongs to an entry of that term.',
+        reason:
+          'The highest index that a majority has reported in a term belongs to an entry of that term.',
       },
-      { id: 'GetMore-no-guard-8wyni', reason: 'If cursors are turned off in a model, no member gets one, so the next guard refuses.' },
-      { id: 'GetMore-no-guard-6a7t6', reason: 'The guard only narrows the type, because a member with a cursor has a sync source.' },
+      {
+        id: 'GetMore-no-guard-8wyni',
+        reason:
+          'If cursors are turned off in a model, no member gets one, so the next guard refuses.',
+      },
+      {
+        id: 'GetMore-no-guard-6a7t6',
+        reason:
+          'The guard only narrows the type, because a member with a cursor has a sync source.',
+      },
       {
         id: 'running-keep-field-ihbsh',
-        reason: 'Only the types need the field, because an action keeps the fields that it does not know.',
+        reason:
+          'Only the types need the field, because an action keeps the fields that it does not know.',
       },
-      { id: 'InitialSync-no-guard-ub1r7', reason: 'The guard narrows the type. The action is only tried for a response with a snapshot.' },
+      {
+        id: 'InitialSync-no-guard-ub1r7',
+        reason:
+          'The guard narrows the type. The action is only tried for a response with a snapshot.',
+      },
       { id: 'Restart-keep-field-uw1fq', reason: 'A missing heldBy is read as the empty set.' },
-      { id: 'started-keep-field-nrhey', reason: 'A missing field is read as undefined, which is the intended value.' },
-      { id: 'Timeout-old-value-vqqbk', reason: 'A dry run changes no field that a vote request carries.' },
-      { id: 'Committable-off-by-one-7opff', reason: 'There is no entry after the last index, so the loop skips it.' },
+      {
+        id: 'started-keep-field-nrhey',
+        reason: 'A missing field is read as undefined, which is the intended value.',
+      },
+      {
+        id: 'Timeout-old-value-vqqbk',
+        reason: 'A dry run changes no field that a vote request carries.',
+      },
+      {
+        id: 'Committable-off-by-one-7opff',
+        reason: 'There is no entry after the last index, so the loop skips it.',
+      },
       {
         id: 'Overlap-no-bound-4s6su',
-        reason: 'If one majority needs no common member, the other cannot need more than all of them, so the result is false either way.',
+        reason:
+          'If one majority needs no common member, the other cannot need more than all of them, so the result is false either way.',
       },
       ...alike('The end of a slice is cut to the length of the log anyway.', [
         'pullEntriesResponse-no-bound-gjshf',
         'pullEntriesResponse-off-by-one-a2b9x',
         'pullEntriesResponse-off-by-one-3aurn',
       ]),
-      { id: 'Reconfigure-same-field-qfhus', reason: 'ConfigIsHeld requires that the configuration already has the current term.' },
+      {
+        id: 'Reconfigure-same-field-qfhus',
+        reason: 'ConfigIsHeld requires that the configuration already has the current term.',
+      },
       ...alike('One of the two logs has an entry at that index, and Holds is then symmetric.', [
         'Pull-swap-arguments-fnmqf',
         'Rollback-swap-arguments-1xuwa',
         'holders-swap-arguments-t7kyz',
       ]),
-      ...alike('The two stages commute. Only the order of the sent messages differs, and the network may reorder them anyway.', [
-        'settle-swap-stages-hy80n',
-        'receiveEntries-swap-stages-n7mmt',
-        'installSnapshot-swap-stages-suyy1',
-        'onHeartbeatTimeout-swap-stages-oiyuc',
-      ]),
+      ...alike(
+        'The two stages commute. Only the order of the sent messages differs, and the network may reorder them anyway.',
+        [
+          'settle-swap-stages-hy80n',
+          'receiveEntries-swap-stages-n7mmt',
+          'installSnapshot-swap-stages-suyy1',
+          'onHeartbeatTimeout-swap-stages-oiyuc',
+        ],
+      ),
       {
         id: 'advanceChange-old-value-otynq',
-        reason: 'The next configuration contains all wanted members, and its other members are in the current one.',
+        reason:
+          'The next configuration contains all wanted members, and its other members are in the current one.',
       },
-      { id: 'isCore-quantifier-9xusg', reason: 'The system of PullRaft.tla never sends the messages of snapshots or membership changes.' },
+      {
+        id: 'isCore-quantifier-9xusg',
+        reason:
+          'The system of PullRaft.tla never sends the messages of snapshots or membership changes.',
+      },
     ],
     surviving: [
       {
         id: 'mayCommit-no-operand-lgsfa',
-        reason: 'It matters if an entry is replicated during the last step of a change. The mutant commits it later, which is safe.',
+        reason:
+          'It matters if an entry is replicated during the last step of a change. The mutant commits it later, which is safe.',
       },
-      ...alike('It changes only which sync source a member chooses, and the specification allows any. sources.test.ts tests the choice.', [
-        'receiveEntries-no-operand-7e0se',
-        'receiveEntries-no-operand-3rjkt',
-        'receiveHeartbeat-no-operand-0qwal',
-        'receiveHeartbeat-no-operand-i9typ',
-      ]),
+      ...alike(
+        'It changes only which sync source a member chooses, and the specification allows any. sources.test.ts tests the choice.',
+        [
+          'receiveEntries-no-operand-7e0se',
+          'receiveEntries-no-operand-3rjkt',
+          'receiveHeartbeat-no-operand-0qwal',
+          'receiveHeartbeat-no-operand-i9typ',
+        ],
+      ),
       ...alike(
         'It matters if logs diverge in a chain. A query then waits longer, which the specification allows. sources.test.ts tests that.',
         ['mayWait-no-operand-dcs89', 'mayWait-no-operand-lgw48'],
       ),
-      { id: 'EntryAt-no-guard-xb1q5', reason: 'It matters if a caller asks for a compacted entry. No action does.' },
+      {
+        id: 'EntryAt-no-guard-xb1q5',
+        reason: 'It matters if a caller asks for a compacted entry. No action does.',
+      },
       {
         id: 'isBetweenMembers-no-operand-ozxf9',
         reason:
@@ -95,7 +156,8 @@ export const pullRaftKnown: Readonly<Record<string, KnownMutants>> = {
       },
       {
         id: 'receiveReport-old-value-amsq6',
-        reason: 'It matters only to trace logs, which would omit the handling of a report that contains nothing new.',
+        reason:
+          'It matters only to trace logs, which would omit the handling of a report that contains nothing new.',
       },
       {
         id: 'advanceChange-swap-stages-ik6nm',

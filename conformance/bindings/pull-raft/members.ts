@@ -1,8 +1,24 @@
-/** Binds membership changes to spec/pull-raft/PullRaftReconfig.tla, action by action and event by event. */
+/**
+ * Binds membership changes to spec/pull-raft/PullRaftReconfig.tla, action by action and event by
+ * event.
+ */
 import { none } from '../../../src/core/index.ts';
-import type { Members, ObservedPullRaft, PullRaftMessage, PullRaftModelConfig, PullRaftStepAction } from '../../../src/pull-raft/index.ts';
+import type {
+  Members,
+  ObservedPullRaft,
+  PullRaftMessage,
+  PullRaftModelConfig,
+  PullRaftStepAction,
+} from '../../../src/pull-raft/index.ts';
 import * as code from '../../../src/pull-raft/index.ts';
-import { asMaps, asNames, asNumber, type Binding, type Plain, type Tla } from '../../runner/index.ts';
+import {
+  asMaps,
+  asNames,
+  asNumber,
+  type Binding,
+  type Plain,
+  type Tla,
+} from '../../runner/index.ts';
 import { actionTable, type Named, prefixed, type StepOf, specStepOf } from '../common/actions.ts';
 import { MEMBER_CHANGES } from '../common/by-server.ts';
 import { withDeepModels } from '../common/deep.ts';
@@ -20,20 +36,34 @@ const SPEC = 'spec/pull-raft/MCPullRaftReconfig.tla';
 
 type MembersVariable = SyncVariable | 'config' | 'heldBy';
 
-const ADDED = ['BringConfig', 'Reconfigure', 'SendConfig', 'HandleConfigRequest', 'HandleConfigResponse'];
+const ADDED = [
+  'BringConfig',
+  'Reconfigure',
+  'SendConfig',
+  'HandleConfigRequest',
+  'HandleConfigResponse',
+];
 const names = prefixed('Config', [...SYNC_ACTIONS, ...ADDED], ADDED);
 
 function membersStepOf(t: Tla): StepOf<code.PullRaftAction> {
   const specStep = specStepOf(t);
-  const members = (x: Members) => t.record({ voters: t.set(x.voters.map(t.model)), learners: t.set(x.learners.map(t.model)) });
-  return names.stepOf((a) => (a.type === 'Reconfigure' ? { name: a.type, parameters: [t.model(a.i), members(a.wanted)] } : specStep(a)));
+  const members = (x: Members) =>
+    t.record({ voters: t.set(x.voters.map(t.model)), learners: t.set(x.learners.map(t.model)) });
+  return names.stepOf((a) =>
+    a.type === 'Reconfigure'
+      ? { name: a.type, parameters: [t.model(a.i), members(a.wanted)] }
+      : specStep(a),
+  );
 }
 
 /** Reads the model's constants into the code's configuration. */
 export function pullRaftMembersConfig(constant: (name: string) => Plain): PullRaftModelConfig {
   const config = pullRaftSyncConfig(constant);
   const wanted = asMaps(constant('Wanted')).map(
-    (x): Members => ({ voters: asNames(x.get('voters') ?? none()), learners: asNames(x.get('learners') ?? none()) }),
+    (x): Members => ({
+      voters: asNames(x.get('voters') ?? none()),
+      learners: asNames(x.get('learners') ?? none()),
+    }),
   );
   const bounds = { ...config.bounds, wanted, maxVersion: asNumber(constant('MaxVersion')) };
   const voters = asNames(constant('InitVoter'));
@@ -53,7 +83,9 @@ function variables(t: Tla, c: PullRaftModelConfig): Variables<MembersVariable> {
 }
 
 /** The binding of PullRaftReconfig.tla, action by action. */
-export function pullRaftMembersBinding(own: Code = code): Binding<ObservedPullRaft, Named<code.PullRaftAction>, MembersVariable> {
+export function pullRaftMembersBinding(
+  own: Code = code,
+): Binding<ObservedPullRaft, Named<code.PullRaftAction>, MembersVariable> {
   const binding: Binding<ObservedPullRaft, Named<code.PullRaftAction>, MembersVariable> = {
     protocol: 'pull-raft',
     part: 'members',
@@ -70,7 +102,10 @@ export function pullRaftMembersBinding(own: Code = code): Binding<ObservedPullRa
       { name: 'walks', walks: { count: 3, depth: 180 } },
     ]),
     code: (constant) => names.model(systemOf(own.pullRaftMembers, pullRaftMembersConfig(constant))),
-    refinement: (t, constant) => ({ variables: variables(t, pullRaftMembersConfig(constant)), actions: names.table(membersStepOf(t)) }),
+    refinement: (t, constant) => ({
+      variables: variables(t, pullRaftMembersConfig(constant)),
+      actions: names.table(membersStepOf(t)),
+    }),
     source,
   };
   return withDeepModels(binding, names.runs(membersRuns), [
@@ -82,7 +117,9 @@ export function pullRaftMembersBinding(own: Code = code): Binding<ObservedPullRa
 }
 
 /** The binding of PullRaftReconfig.tla, event by event. */
-export function pullRaftMembersStepBinding(own: Code = code): Binding<Running, PullRaftStepAction, MembersVariable> {
+export function pullRaftMembersStepBinding(
+  own: Code = code,
+): Binding<Running, PullRaftStepAction, MembersVariable> {
   const binding: Binding<Running, PullRaftStepAction, MembersVariable> = {
     protocol: 'pull-raft',
     part: 'members-step',
@@ -94,23 +131,40 @@ export function pullRaftMembersStepBinding(own: Code = code): Binding<Running, P
       { name: 'leaves' },
       { name: 'walks', walks: { count: 4, depth: 80 } },
     ]),
-    code: (constant) => runningSystemOf(own.pullRaftMembersStep, pullRaftMembersConfig(constant), own),
+    code: (constant) =>
+      runningSystemOf(own.pullRaftMembersStep, pullRaftMembersConfig(constant), own),
     refinement: (t, constant) => {
       const config = pullRaftMembersConfig(constant);
       const specStep = membersStepOf(t);
       const planned = plannedSteps(config, own, specStep);
       return {
         variables: variables(t, config),
-        actions: { ...coreEvents(planned), TakeSnapshot: planned, ...actionTable(MEMBER_CHANGES, planned) },
+        actions: {
+          ...coreEvents(planned),
+          TakeSnapshot: planned,
+          ...actionTable(MEMBER_CHANGES, planned),
+        },
         properties: runningProperties(config, own, MEMBERS_RULES),
         strangers: strangersOf(
           config.servers,
           (to, from, { currentTerm }): PullRaftMessage => {
-            const changed = { voters: [to], learners: none<string>(), version: 9, term: currentTerm + 1 };
+            const changed = {
+              voters: [to],
+              learners: none<string>(),
+              version: 9,
+              term: currentTerm + 1,
+            };
             return { type: 'ConfigRequest', to, from, term: currentTerm + 1, config: changed };
           },
           (to, { currentTerm: term }) => {
-            return { type: 'RequestVoteRequest', to, from: 'somebody', term, dryRun: false, position: { term: 0, index: 0 } };
+            return {
+              type: 'RequestVoteRequest',
+              to,
+              from: 'somebody',
+              term,
+              dryRun: false,
+              position: { term: 0, index: 0 },
+            };
           },
         ),
         owed: owedSteps(config, specStep),
@@ -121,7 +175,15 @@ export function pullRaftMembersStepBinding(own: Code = code): Binding<Running, P
   return withDeepModels(binding, membersStepRuns, [
     { name: 'unaware', config: 'models/MCPullRaftReconfigDeep_step_unaware.cfg' },
     { name: 'lagging', config: 'models/MCPullRaftReconfigDeep_step_lagging.cfg' },
-    { name: 'chained', config: 'models/MCPullRaftReconfigDeep_step_chained.cfg', walks: { count: 6, depth: 40 } },
-    { name: 'grown', config: 'models/MCPullRaftReconfigDeep_step_grown.cfg', walks: { count: 5, depth: 45 } },
+    {
+      name: 'chained',
+      config: 'models/MCPullRaftReconfigDeep_step_chained.cfg',
+      walks: { count: 6, depth: 40 },
+    },
+    {
+      name: 'grown',
+      config: 'models/MCPullRaftReconfigDeep_step_grown.cfg',
+      walks: { count: 5, depth: 45 },
+    },
   ]);
 }

@@ -118,7 +118,8 @@ const mutants: readonly Mutant[] = [
     file: MEMBERS,
     in: 'Reconfigure',
     find: 'if (!ConfigIsHeld(s)) return undefined; if (!LogIsHeld(c, i, s)) return undefined;',
-    replace: 'if (!LogIsHeld(c, i, s)) return undefined;\n  if (!ConfigIsHeld(s)) return undefined;',
+    replace:
+      'if (!LogIsHeld(c, i, s)) return undefined;\n  if (!ConfigIsHeld(s)) return undefined;',
     model: 'small',
     control: true,
   },
@@ -126,7 +127,15 @@ const mutants: readonly Mutant[] = [
 
 const members = boundByModels('pull-raft/members', pullRaftMembersBinding);
 
-export const membersBounds: readonly Bound[] = [members, boundByModels('pull-raft/members-step', pullRaftMembersStepBinding)];
+export const membersBounds: readonly Bound[] = [
+  members,
+  boundByModels('pull-raft/members-step', pullRaftMembersStepBinding),
+];
 
 /** The mutants D1 to D10. D8 is the control. */
-export const pullRaftMembersMutants: Catalogue = { ...members, entry: 'src/pull-raft/index.ts', mutants, beside: 'pull-raft' };
+export const pullRaftMembersMutants: Catalogue = {
+  ...members,
+  entry: 'src/pull-raft/index.ts',
+  mutants,
+  beside: 'pull-raft',
+};

@@ -1,4 +1,6 @@
-/** Bugs in the two models without messages, as changes to src/pull-raft/reconfig.ts and arbiters.ts. */
+/**
+ * Bugs in the two models without messages, as changes to src/pull-raft/reconfig.ts and arbiters.ts.
+ */
 import type { Tagged } from '../../../src/core/index.ts';
 import { reconfig } from '../../../src/pull-raft/index.ts';
 import { type Bound, boundByModels, type Catalogue, type Mutant } from '../../mutation/index.ts';
@@ -24,7 +26,12 @@ const ofChanges: readonly Mutant[] = [
     find: 'config: { ...config, term: t }',
     replace: 'config',
     also: [
-      { file: RECONFIG, in: 'Reconfigure', find: 'version: config.version + 1, term', replace: 'version: config.version + 1, term: 0' },
+      {
+        file: RECONFIG,
+        in: 'Reconfigure',
+        find: 'version: config.version + 1, term',
+        replace: 'version: config.version + 1, term: 0',
+      },
     ],
     model: 'three',
     story: reconfigStory('WithoutTerm'),
@@ -81,7 +88,8 @@ const ofChanges: readonly Mutant[] = [
     file: RECONFIG,
     in: 'Reconfigure',
     find: 'if (!ConfigIsHeld(s, i)) return undefined; if (!TermIsHeld(s, i)) return undefined;',
-    replace: 'if (!TermIsHeld(s, i)) return undefined;\n  if (!ConfigIsHeld(s, i)) return undefined;',
+    replace:
+      'if (!TermIsHeld(s, i)) return undefined;\n  if (!ConfigIsHeld(s, i)) return undefined;',
     model: 'alone',
     control: true,
   },
@@ -139,19 +147,37 @@ const ofArbiters: readonly Mutant[] = [
   },
 ];
 
-/** Binds one of the two models. The search for a violated invariant visits at most `states` states. */
-function bound<A extends Tagged>(protocol: string, states: number, bind: (own?: Code) => Binding<reconfig.ReplicaSet, A>): Bound {
+/**
+ * Binds one of the two models. The search for a violated invariant visits at most `states` states.
+ */
+function bound<A extends Tagged>(
+  protocol: string,
+  states: number,
+  bind: (own?: Code) => Binding<reconfig.ReplicaSet, A>,
+): Bound {
   const limits = { states, walks: 0, steps: 0 };
-  return boundByModels(protocol, bind, { limits, properties: () => ({ states: reconfig.invariants, steps: {} }) });
+  return boundByModels(protocol, bind, {
+    limits,
+    properties: () => ({ states: reconfig.invariants, steps: {} }),
+  });
 }
 
-const changes = bound('pull-raft/reconfig', 20_000, (own) => pullRaftReconfigBinding(own?.reconfig));
-const arbiters = bound('pull-raft/arbiters', 30_000, (own) => pullRaftArbitersBinding(own?.arbiters));
+const changes = bound('pull-raft/reconfig', 20_000, (own) =>
+  pullRaftReconfigBinding(own?.reconfig),
+);
+const arbiters = bound('pull-raft/arbiters', 30_000, (own) =>
+  pullRaftArbitersBinding(own?.arbiters),
+);
 
 export const reconfigBounds: readonly Bound[] = [changes, arbiters];
 
 /** The mutants C1 to C6. C6 is the control. */
-export const pullRaftReconfigMutants: Catalogue = { ...changes, entry: 'src/pull-raft/index.ts', mutants: ofChanges, beside: 'pull-raft' };
+export const pullRaftReconfigMutants: Catalogue = {
+  ...changes,
+  entry: 'src/pull-raft/index.ts',
+  mutants: ofChanges,
+  beside: 'pull-raft',
+};
 
 /** The mutants A1 to A4. A4 is the control. */
 export const pullRaftArbitersMutants: Catalogue = {

@@ -97,7 +97,15 @@ const mutants: readonly Mutant[] = [
 
 const sync = boundByModels('pull-raft/initial-sync', pullRaftSyncBinding);
 
-export const snapshotsBounds: readonly Bound[] = [sync, boundByModels('pull-raft/initial-sync-step', pullRaftSyncStepBinding)];
+export const snapshotsBounds: readonly Bound[] = [
+  sync,
+  boundByModels('pull-raft/initial-sync-step', pullRaftSyncStepBinding),
+];
 
 /** The mutants I1 to I8. I7 is the control. */
-export const pullRaftSyncMutants: Catalogue = { ...sync, entry: 'src/pull-raft/index.ts', mutants, beside: 'pull-raft' };
+export const pullRaftSyncMutants: Catalogue = {
+  ...sync,
+  entry: 'src/pull-raft/index.ts',
+  mutants,
+  beside: 'pull-raft',
+};

@@ -1,7 +1,21 @@
-/** Bugs that implementations of pull-based Raft have had or could have, as changes to src/pull-raft. */
+/**
+ * Bugs that implementations of pull-based Raft have had or could have, as changes to src/pull-raft.
+ */
 import { mapValues } from '../../../src/core/index.ts';
-import { type CoreAction, invariants, type ObservedPullRaft, progress, stepProperties } from '../../../src/pull-raft/index.ts';
-import { boundByModels, type Catalogue, type Mutant, type Properties, type Story } from '../../mutation/index.ts';
+import {
+  type CoreAction,
+  invariants,
+  type ObservedPullRaft,
+  progress,
+  stepProperties,
+} from '../../../src/pull-raft/index.ts';
+import {
+  boundByModels,
+  type Catalogue,
+  type Mutant,
+  type Properties,
+  type Story,
+} from '../../mutation/index.ts';
 import type { Plain } from '../../runner/index.ts';
 import { bugStories } from '../common/models.ts';
 import { pullRaftBinding, pullRaftConfig } from './binding.ts';
@@ -15,7 +29,10 @@ const bugStory = bugStories('pull-raft', 'PullRaft');
 
 /** A model of the correct specification. */
 function modelStory(name: string): Story {
-  return { spec: 'spec/pull-raft/MCPullRaft.tla', config: `spec/pull-raft/models/MCPullRaft_${name}.cfg` };
+  return {
+    spec: 'spec/pull-raft/MCPullRaft.tla',
+    config: `spec/pull-raft/models/MCPullRaft_${name}.cfg`,
+  };
 }
 
 const ACTIONS = 'src/pull-raft/actions.ts';
@@ -70,7 +87,12 @@ const mutants: readonly Mutant[] = [
     find: 'MaxPosition(known, m.positions[k] ?? NoPosition)',
     replace: '(m.positions[k] ?? NoPosition)',
     also: [
-      { file: ACTIONS, in: 'BecomePrimary', find: 'votesGranted: none(), lastPosition: NoPositions(c)', replace: 'votesGranted: none()' },
+      {
+        file: ACTIONS,
+        in: 'BecomePrimary',
+        find: 'votesGranted: none(), lastPosition: NoPositions(c)',
+        replace: 'votesGranted: none()',
+      },
     ],
     model: 'pair',
     story: bugStory('MonotonicLastPosition'),
@@ -158,7 +180,9 @@ const mutants: readonly Mutant[] = [
     in: 'PullEntries',
     find: 'pullEntriesRequest(i, s, s.syncSource, false)',
     replace: 'pullEntriesRequest(i, s, s.syncSource, true)',
-    also: [{ file: LOG, in: 'Agrees', find: 'm.rollbackId', replace: 's.cursor === -1 || m.rollbackId' }],
+    also: [
+      { file: LOG, in: 'Agrees', find: 'm.rollbackId', replace: 's.cursor === -1 || m.rollbackId' },
+    ],
     model: 'small',
     story: bugStory('LogsAreWritten'),
   },
@@ -183,7 +207,12 @@ const mutants: readonly Mutant[] = [
     find: 'syncSource: undefined, cursor: -1',
     replace: 'cursor: -1',
     also: [
-      { file: LOG, in: 'IsAnswer', guard: 'm.index !== LastIndex(s)', condition: "s.state !== 'Primary' && m.index !== LastIndex(s)" },
+      {
+        file: LOG,
+        in: 'IsAnswer',
+        guard: 'm.index !== LastIndex(s)',
+        condition: "s.state !== 'Primary' && m.index !== LastIndex(s)",
+      },
     ],
     model: 'pair',
     story: bugStory('PrimaryAppendOnly'),
@@ -220,7 +249,8 @@ const mutants: readonly Mutant[] = [
     file: ACTIONS,
     in: 'UpdatePosition',
     find: 'return { state: s, send: [updatePositionRequest(c, i, s, s.syncSource)] };',
-    replace: 'const report = updatePositionRequest(c, i, s, s.syncSource);\n  return { state: s, send: [report, { ...report }] };',
+    replace:
+      'const report = updatePositionRequest(c, i, s, s.syncSource);\n  return { state: s, send: [report, { ...report }] };',
     model: 'pair',
     control: true,
   },
@@ -260,8 +290,12 @@ const mutants: readonly Mutant[] = [
   },
 ];
 
-/** The properties of PullRaft.tla and src/pull-raft/progress.ts, for a model with these constants. */
-export function pullRaftProperties(constant: (name: string) => Plain): Properties<ObservedPullRaft, CoreAction> {
+/**
+ * The properties of PullRaft.tla and src/pull-raft/progress.ts, for a model with these constants.
+ */
+export function pullRaftProperties(
+  constant: (name: string) => Plain,
+): Properties<ObservedPullRaft, CoreAction> {
   const c = pullRaftConfig(constant);
   return {
     states: mapValues(invariants, (holds) => (s) => holds(c, s)),
@@ -281,5 +315,10 @@ export const pullRaftMutants: Catalogue = {
   ...core,
   entry: 'src/pull-raft/index.ts',
   mutants,
-  others: [boundByModels('pull-raft/step', pullRaftStepBinding), ...snapshotsBounds, ...reconfigBounds, ...membersBounds],
+  others: [
+    boundByModels('pull-raft/step', pullRaftStepBinding),
+    ...snapshotsBounds,
+    ...reconfigBounds,
+    ...membersBounds,
+  ],
 };

@@ -1,4 +1,7 @@
-/** The models for src/pull-raft/reads.ts. This feature is part of PullRaft.tla, so binding.ts maps its state and actions. */
+/**
+ * The models for src/pull-raft/reads.ts. This feature is part of PullRaft.tla, so binding.ts maps
+ * its state and actions.
+ */
 import type { ListedModel } from '../common/models.ts';
 
 export const readModels: readonly ListedModel[] = [

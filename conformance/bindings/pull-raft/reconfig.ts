@@ -1,12 +1,30 @@
-/** Binds src/pull-raft/reconfig.ts to spec/pull-raft/PullLogReconfig.tla, which models membership changes without messages. */
+/**
+ * Binds src/pull-raft/reconfig.ts to spec/pull-raft/PullLogReconfig.tla, which models membership
+ * changes without messages.
+ */
 import { at } from '../../../src/core/index.ts';
 import { reconfig } from '../../../src/pull-raft/index.ts';
-import { type Abstraction, asNames, asNumber, asSets, type Binding, ofPart, type Plain, type TlaValue } from '../../runner/index.ts';
+import {
+  type Abstraction,
+  asNames,
+  asNumber,
+  asSets,
+  type Binding,
+  ofPart,
+  type Plain,
+  type TlaValue,
+} from '../../runner/index.ts';
 import { sameActions } from '../common/actions.ts';
 import { modelsOf } from '../common/models.ts';
 import { recordSet } from '../common/values.ts';
 
-export type ReconfigVariable = 'currentTerm' | 'state' | 'log' | 'config' | 'elections' | 'committed';
+export type ReconfigVariable =
+  | 'currentTerm'
+  | 'state'
+  | 'log'
+  | 'config'
+  | 'elections'
+  | 'committed';
 
 export function reconfigConfig(constant: (name: string) => Plain): reconfig.ReconfigConfig {
   return {
@@ -19,7 +37,9 @@ export function reconfigConfig(constant: (name: string) => Plain): reconfig.Reco
 }
 
 /** @param own the module under test, which may be a mutant */
-export function pullRaftReconfigBinding(own: typeof reconfig = reconfig): Binding<reconfig.ReplicaSet, reconfig.Action, ReconfigVariable> {
+export function pullRaftReconfigBinding(
+  own: typeof reconfig = reconfig,
+): Binding<reconfig.ReplicaSet, reconfig.Action, ReconfigVariable> {
   return {
     protocol: 'pull-raft',
     part: 'reconfig',

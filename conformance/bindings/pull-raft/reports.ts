@@ -1,8 +1,16 @@
 /** Public reports of bugs that the mutants of pull-based Raft reproduce. */
 import type { BugReport } from '../../mutation/index.ts';
 
-function ticket(number: number, text: Pick<BugReport, 'title' | 'summary' | 'difference'>): BugReport {
-  return { id: `mongodb-${number}`, label: `SERVER-${number}`, url: `https://jira.mongodb.org/browse/SERVER-${number}`, ...text };
+function ticket(
+  number: number,
+  text: Pick<BugReport, 'title' | 'summary' | 'difference'>,
+): BugReport {
+  return {
+    id: `mongodb-${number}`,
+    label: `SERVER-${number}`,
+    url: `https://jira.mongodb.org/browse/SERVER-${number}`,
+    ...text,
+  };
 }
 
 export const server22136: BugReport = ticket(22136, {
@@ -25,12 +33,14 @@ export const server39831: BugReport = ticket(39831, {
 
 export const server27403: BugReport = ticket(27403, {
   title: 'MongoDB could roll back to an older log',
-  summary: "A member rolled back when its log differed from its sync source's, even if the source's log was the older one.",
+  summary:
+    "A member rolled back when its log differed from its sync source's, even if the source's log was the older one.",
 });
 
 export const server54374: BugReport = ticket(54374, {
   title: 'MongoDB advanced the commit point during a rollback',
   summary:
     'A member accepted a newer commit point from a heartbeat while it was rolling back. The ticket reports a race with the storage engine.',
-  difference: 'Here the commit point comes from the sync source, and covers an entry that the member has yet to roll back.',
+  difference:
+    'Here the commit point comes from the sync source, and covers an entry that the member has yet to roll back.',
 });

@@ -1,4 +1,7 @@
-/** The rules that a running member follows during membership changes. The specification leaves open when it takes each action. */
+/**
+ * The rules that a running member follows during membership changes. The specification leaves open
+ * when it takes each action.
+ */
 import { match } from 'ts-pattern';
 import { at, compare, none, within } from '../../../src/core/index.ts';
 import type { MemberChange } from '../../../src/core/members.ts';
@@ -38,12 +41,22 @@ function madeBy({ taken }: Handled): readonly Members[] {
 }
 
 /** True if the message suggests that its sender has not seen the member's configuration. */
-function needsConfig(m: PullRaftMessage, { config }: RunningMember, { currentTerm }: RunningMember): boolean {
+function needsConfig(
+  m: PullRaftMessage,
+  { config }: RunningMember,
+  { currentTerm }: RunningMember,
+): boolean {
   if (config === undefined) return false;
-  // A primary that has not sent a configuration of its own term may not know the member's configuration.
+  // A primary that has not sent a configuration of its own term may not know the member's
+  // configuration.
   if (m.type === 'HeartbeatRequest') return m.term === currentTerm && config.term < currentTerm;
-  const { version, term } = (m.type === 'RequestVoteRequest' && m.config) || { version: 1, term: 0 };
-  return m.type === 'RequestVoteRequest' && compare([config.term, config.version], [term, version]) > 0;
+  const { version, term } = (m.type === 'RequestVoteRequest' && m.config) || {
+    version: 1,
+    term: 0,
+  };
+  return (
+    m.type === 'RequestVoteRequest' && compare([config.term, config.version], [term, version]) > 0
+  );
 }
 
 /** The members to which a member must send its configuration during an event. */
@@ -53,21 +66,36 @@ function configReceivers(c: PullRaftModelConfig, handled: Handled): readonly str
   // A change goes to all old and new members, and is repeated to each member until it confirms.
   if (took(handled, 'BringConfig') || took(handled, 'Reconfigure'))
     return [...asks, ...[ConfigOf(c, before), ...madeBy(handled)].flatMap(allMembers)];
-  if (a.type !== 'HeartbeatTimeout' || before.state !== 'Primary' || before.config === undefined) return asks;
+  if (a.type !== 'HeartbeatTimeout' || before.state !== 'Primary' || before.config === undefined)
+    return asks;
   return without(allMembers(before.config), before.heldBy ?? none());
 }
 
 /** PullRaftReconfigRecovery!NewVotersHoldLog, for the next step towards `goal`. */
-function newVotersHoldLog(c: PullRaftModelConfig, i: string, s: RunningMember, goal: Members): boolean {
-  return IsMajority(Reported(c, i, s, s.commitPoint.index), nextMembers(ConfigOf(c, s), goal).voters);
+function newVotersHoldLog(
+  c: PullRaftModelConfig,
+  i: string,
+  s: RunningMember,
+  goal: Members,
+): boolean {
+  return IsMajority(
+    Reported(c, i, s, s.commitPoint.index),
+    nextMembers(ConfigOf(c, s), goal).voters,
+  );
 }
 
 /** True if the primary's own state allows it to begin this change. */
-function canBegin(c: PullRaftModelConfig, i: string, s: RunningMember, change: MemberChange): boolean {
+function canBegin(
+  c: PullRaftModelConfig,
+  i: string,
+  s: RunningMember,
+  change: MemberChange,
+): boolean {
   const { voters, learners, version, term } = ConfigOf(c, s);
   const { currentTerm, lastPosition, commitPoint } = s;
   const isOld = term < currentTerm;
-  const isReady = s.state === 'Primary' && s.wanted === undefined && HasCommittedInTerm(s) && LogIsHeld(c, i, s);
+  const isReady =
+    s.state === 'Primary' && s.wanted === undefined && HasCommittedInTerm(s) && LogIsHeld(c, i, s);
   const mustWait = !newVotersHoldLog(c, i, s, requested({ voters, learners }, change));
   const isInBounds = mustWait ? within(c.bounds.heartbeating, i) : version !== c.bounds.maxVersion;
   if (!isReady || !(isOld || (isInBounds && ConfigIsHeld(s)))) return false;
@@ -79,10 +107,16 @@ function canBegin(c: PullRaftModelConfig, i: string, s: RunningMember, change: M
   return match(change)
     .with({ type: 'AddLearner' }, ({ j }) => !voters.includes(j) && !learners.includes(j))
     .with({ type: 'AddServer' }, ({ j }) => mayVote(j))
-    .with({ type: 'RemoveServer' }, ({ j }) => learners.includes(j) || (voters.includes(j) && voters.length > 1))
+    .with(
+      { type: 'RemoveServer' },
+      ({ j }) => learners.includes(j) || (voters.includes(j) && voters.length > 1),
+    )
     .with(
       { type: 'ChangeVoters' },
-      (all) => all.voters.length > 0 && compare(all.voters, voters) !== 0 && without(all.voters, voters).every(mayVote),
+      (all) =>
+        all.voters.length > 0 &&
+        compare(all.voters, voters) !== 0 &&
+        without(all.voters, voters).every(mayVote),
     )
     .exhaustive();
 }
@@ -91,9 +125,18 @@ function canBegin(c: PullRaftModelConfig, i: string, s: RunningMember, change: M
 function requested({ voters, learners }: Members, change: MemberChange): Members {
   return match(change)
     .with({ type: 'AddLearner' }, ({ j }) => ({ voters, learners: [...learners, j].toSorted() }))
-    .with({ type: 'AddServer' }, ({ j }) => ({ voters: [...voters, j].toSorted(), learners: without(learners, [j]) }))
-    .with({ type: 'RemoveServer' }, ({ j }) => ({ voters: without(voters, [j]), learners: without(learners, [j]) }))
-    .with({ type: 'ChangeVoters' }, (all) => ({ voters: all.voters, learners: without(learners, all.voters) }))
+    .with({ type: 'AddServer' }, ({ j }) => ({
+      voters: [...voters, j].toSorted(),
+      learners: without(learners, [j]),
+    }))
+    .with({ type: 'RemoveServer' }, ({ j }) => ({
+      voters: without(voters, [j]),
+      learners: without(learners, [j]),
+    }))
+    .with({ type: 'ChangeVoters' }, (all) => ({
+      voters: all.voters,
+      learners: without(learners, all.voters),
+    }))
     .exhaustive();
 }
 
@@ -103,14 +146,16 @@ function goalOf(c: PullRaftModelConfig, { a, before, taken }: Handled): Members 
 }
 
 /**
- * True if `next` is the right step from `now` towards `goal`. That is the goal itself if the majorities overlap. Otherwise one voter is
- * removed if there are too many, or else added, and every other member of the goal is kept as a learner.
+ * True if `next` is the right step from `now` towards `goal`. That is the goal itself if the
+ * majorities overlap. Otherwise one voter is removed if there are too many, or else added, and
+ * every other member of the goal is kept as a learner.
  */
 function isStepTowards(now: Members, next: Members, goal: Members): boolean {
   if (Overlap(now.voters, goal.voters)) return isSame(next, goal);
   const added = without(next.voters, now.voters);
   const removed = without(now.voters, next.voters);
-  const isCloser = added.every((j) => goal.voters.includes(j)) && removed.every((j) => !goal.voters.includes(j));
+  const isCloser =
+    added.every((j) => goal.voters.includes(j)) && removed.every((j) => !goal.voters.includes(j));
   const counts = now.voters.length > goal.voters.length ? [0, 1] : [1, 0];
   const learners = without([...new Set([...now.learners, ...allMembers(goal)])], next.voters);
   const sorted = { voters: next.voters.toSorted(), learners: learners.toSorted() };
@@ -120,20 +165,30 @@ function isStepTowards(now: Members, next: Members, goal: Members): boolean {
 /** The rules that the binding of PullRaftReconfig.tla checks in addition to those of running.ts. */
 export const MEMBERS_RULES: Readonly<Record<string, Rule>> = {
   /** A primary begins a change if it can, and refuses it otherwise. */
-  BeginsWhatItCan: (c, { a, before, state }) => !isChange(a) || canBegin(c, a.i, before, a) === (state !== before),
+  BeginsWhatItCan: (c, { a, before, state }) =>
+    !isChange(a) || canBegin(c, a.i, before, a) === (state !== before),
   /** Every new configuration is a step towards the requested members. */
   ChangesAsRequested: (c, handled) => {
     const goal = goalOf(c, handled);
     const made = madeBy(handled);
-    return made.every((next, n) => goal !== undefined && isStepTowards(made[n - 1] ?? ConfigOf(c, handled.before), next, goal));
+    return made.every(
+      (next, n) =>
+        goal !== undefined && isStepTowards(made[n - 1] ?? ConfigOf(c, handled.before), next, goal),
+    );
   },
-  /** A primary remembers a request until a majority has confirmed the requested members. If it has removed itself, it remembers it longer. */
+  /**
+   * A primary remembers a request until a majority has confirmed the requested members. If it has
+   * removed itself, it remembers it longer.
+   */
   RemembersTheRequest: (c, handled) => {
     const { a, state } = handled;
     const goal = goalOf(c, handled);
     if (goal === undefined || state.state !== 'Primary') return state.wanted === undefined;
-    const isDone = isSame(ConfigOf(c, state), goal) && ConfigIsHeld(state) && goal.voters.includes(a.i);
-    return isDone ? state.wanted === undefined : state.wanted !== undefined && isSame(state.wanted, goal);
+    const isDone =
+      isSame(ConfigOf(c, state), goal) && ConfigIsHeld(state) && goal.voters.includes(a.i);
+    return isDone
+      ? state.wanted === undefined
+      : state.wanted !== undefined && isSame(state.wanted, goal);
   },
   /** A primary takes the next step of a change as soon as it can. */
   PursuesWhatIsWanted: (c, { a, state }) => {
@@ -146,16 +201,22 @@ export const MEMBERS_RULES: Readonly<Record<string, Rule>> = {
       !newVotersHoldLog(c, a.i, state, wanted)
     );
   },
-  /** A primary changes the voters only if a majority of the new voters has the committed entries, and commits nothing until they confirm. */
+  /**
+   * A primary changes the voters only if a majority of the new voters has the committed entries,
+   * and commits nothing until they confirm.
+   */
   WaitsForNewVoters: (c, handled) => {
     const { a, before, state, taken } = handled;
     const changedAt = taken.findLastIndex(({ type }) => type === 'Reconfigure');
     const commits = taken.flatMap(({ type }, n) => (type === 'AdvanceCommitPoint' ? [n] : []));
-    // The confirmation that allows a change of the learners may also allow a commit, which then comes first.
+    // The confirmation that allows a change of the learners may also allow a commit, which then
+    // comes first.
     const keepsVoters = compare(goalOf(c, handled)?.voters, ConfigOf(c, before).voters) === 0;
     if (!keepsVoters && commits.some((n) => n < changedAt)) return false;
-    const isWaiting = state.wanted !== undefined && compare(state.wanted.voters, ConfigOf(c, state).voters) !== 0;
-    const isUnconfirmed = state.state === 'Primary' && state.config !== undefined && !ConfigIsHeld(state);
+    const isWaiting =
+      state.wanted !== undefined && compare(state.wanted.voters, ConfigOf(c, state).voters) !== 0;
+    const isUnconfirmed =
+      state.state === 'Primary' && state.config !== undefined && !ConfigIsHeld(state);
     if ((isWaiting || isUnconfirmed) && commits.some((n) => n > changedAt)) return false;
     return !took(handled, 'Reconfigure') || state.state !== 'Primary' || LogIsHeld(c, a.i, state);
   },
@@ -165,14 +226,19 @@ export const MEMBERS_RULES: Readonly<Record<string, Rule>> = {
     if (state.state !== 'Primary') return true;
     const hears = a.type === 'Receive' && a.m.type === 'ConfigRequest';
     return (
-      state.config?.term === (hears || before.config !== undefined || goalOf(c, handled) !== undefined ? state.currentTerm : undefined)
+      state.config?.term ===
+      (hears || before.config !== undefined || goalOf(c, handled) !== undefined
+        ? state.currentTerm
+        : undefined)
     );
   },
   /** A member sends its configuration to exactly the members that need it. */
   TellsWhoHasToKnow: (c, handled) => {
     const { a, taken } = handled;
     const told = taken.flatMap((input) => (input.type === 'SendConfig' ? [input.j] : []));
-    const due = within(c.bounds.heartbeating, a.i) ? without(configReceivers(c, handled), [a.i]) : [];
+    const due = within(c.bounds.heartbeating, a.i)
+      ? without(configReceivers(c, handled), [a.i])
+      : [];
     return compare([...new Set(told)].toSorted(), [...new Set(due)].toSorted()) === 0;
   },
 };

@@ -1,9 +1,20 @@
 /**
- * The rules that every running member follows, in all three bindings of src/pull-raft/step.ts. The specification only says which steps are
- * allowed, so without these rules, code that did nothing would pass.
+ * The rules that every running member follows, in all three bindings of src/pull-raft/step.ts. The
+ * specification only says which steps are allowed, so without these rules, code that did nothing
+ * would pass.
  */
 import { match, P } from 'ts-pattern';
-import { at, compare, kept, mapOf, mapValues, none, type Observed, type System, within } from '../../../src/core/index.ts';
+import {
+  at,
+  compare,
+  kept,
+  mapOf,
+  mapValues,
+  none,
+  type Observed,
+  type System,
+  within,
+} from '../../../src/core/index.ts';
 import {
   ConfigIsHeld,
   ConfigOf,
@@ -48,14 +59,30 @@ function heartbeatReceivers(c: PullRaftModelConfig, { config }: RunningMember): 
 
 /** True if the message shows that its sender is the primary of the member's term. */
 function isOfPrimary(m: PullRaftMessage, { currentTerm }: RunningMember): boolean {
-  return m.term === currentTerm && (m.type === 'HeartbeatRequest' || (m.type === 'PullEntriesResponse' && m.primary));
+  return (
+    m.term === currentTerm &&
+    (m.type === 'HeartbeatRequest' || (m.type === 'PullEntriesResponse' && m.primary))
+  );
 }
 
-/** True if m is a query that waits for new entries after event a. A secondary keeps a query beyond its log only until its next timeout. */
-function waits(c: PullRaftModelConfig, a: PullRaftStepAction, m: PullRaftMessage, s: RunningMember): boolean {
+/**
+ * True if m is a query that waits for new entries after event a. A secondary keeps a query beyond
+ * its log only until its next timeout.
+ */
+function waits(
+  c: PullRaftModelConfig,
+  a: PullRaftStepAction,
+  m: PullRaftMessage,
+  s: RunningMember,
+): boolean {
   if (m.type !== 'PullEntriesRequest') return false;
   if (m.exclusive) return m.index === LastIndex(s);
-  return c.sources !== undefined && a.type !== 'HeartbeatTimeout' && s.state !== 'Primary' && m.index > LastIndex(s);
+  return (
+    c.sources !== undefined &&
+    a.type !== 'HeartbeatTimeout' &&
+    s.state !== 'Primary' &&
+    m.index > LastIndex(s)
+  );
 }
 
 function isPreferred(c: PullRaftModelConfig, j: string | undefined): boolean {
@@ -76,113 +103,207 @@ export function took({ taken }: Handled, type: PullRaftInput['type']): boolean {
   return taken.some((input) => input.type === type);
 }
 
-/** True if the primary's heartbeat shows that the member's log has diverged. A continued query would then wait for ever. */
+/**
+ * True if the primary's heartbeat shows that the member's log has diverged. A continued query would
+ * then wait for ever.
+ */
 function learnsOfFork({ a, state }: Handled): boolean {
-  if (a.type !== 'Receive' || a.m.type !== 'HeartbeatRequest' || !isOfPrimary(a.m, state)) return false;
+  if (a.type !== 'Receive' || a.m.type !== 'HeartbeatRequest' || !isOfPrimary(a.m, state))
+    return false;
   return a.m.position.term > LastTerm(state) && a.m.position.index <= LastIndex(state);
 }
 
 /** True if the member has switched to the sender of a response. */
 function switches(handled: Handled): boolean {
   const { a, before } = handled;
-  return a.type === 'Receive' && a.m.type === 'PullEntriesResponse' && a.m.from !== before.syncSource && took(handled, 'ChooseSyncSource');
+  return (
+    a.type === 'Receive' &&
+    a.m.type === 'PullEntriesResponse' &&
+    a.m.from !== before.syncSource &&
+    took(handled, 'ChooseSyncSource')
+  );
 }
 
 /** The rules for every event except a restart. */
 const RULES: Readonly<Record<string, Rule>> = {
-  /** A member learns the primary from a heartbeat. It forgets the primary when its term changes, or, without a vote, at a timeout. */
+  /**
+   * A member learns the primary from a heartbeat. It forgets the primary when its term changes, or,
+   * without a vote, at a timeout.
+   */
   KnowsThePrimary: (_, { a, before, state }) => {
-    if (a.type === 'Receive' && a.m.type === 'HeartbeatRequest' && isOfPrimary(a.m, state)) return state.primary === a.m.from;
+    if (a.type === 'Receive' && a.m.type === 'HeartbeatRequest' && isOfPrimary(a.m, state))
+      return state.primary === a.m.from;
     const isLost = a.type === 'ElectionTimeout' && state.config?.voters.includes(a.i) === false;
-    return state.primary === (state.currentTerm === before.currentTerm && !isLost ? before.primary : undefined);
+    return (
+      state.primary ===
+      (state.currentTerm === before.currentTerm && !isLost ? before.primary : undefined)
+    );
   },
-  /** A member keeps exactly the queries of up-to-date members waiting, and only the latest query of each. */
+  /**
+   * A member keeps exactly the queries of up-to-date members waiting, and only the latest query of
+   * each.
+   */
   OthersWaitForMore: (c, { a, before, state }) => {
     const asked = a.type === 'Receive' && waits(c, a, a.m, state) ? [a.m] : [];
     const others = before.waiting.filter((m) => asked.every(({ from }) => from !== m.from));
     const waiting = [...others.filter((m) => waits(c, a, m, state)), ...asked];
-    return state.waiting.length === waiting.length && waiting.every((m) => state.waiting.some((known) => compare(known, m) === 0));
+    return (
+      state.waiting.length === waiting.length &&
+      waiting.every((m) => state.waiting.some((known) => compare(known, m) === 0))
+    );
   },
-  /** A member answers a query only if the query has just arrived or has been waiting, and does not wait any longer. */
+  /**
+   * A member answers a query only if the query has just arrived or has been waiting, and does not
+   * wait any longer.
+   */
   AnswersWhatWasAsked: (c, { a, before, state, taken }) => {
-    const asked = [...before.waiting, ...(a.type === 'Receive' ? [a.m] : [])].filter((m) => !waits(c, a, m, state));
-    return taken.every((input) => input.type !== 'HandlePullEntriesRequest' || asked.some((m) => compare(m, input.m) === 0));
+    const asked = [...before.waiting, ...(a.type === 'Receive' ? [a.m] : [])].filter(
+      (m) => !waits(c, a, m, state),
+    );
+    return taken.every(
+      (input) =>
+        input.type !== 'HandlePullEntriesRequest' || asked.some((m) => compare(m, input.m) === 0),
+    );
   },
-  /** A member chooses the primary. With `sources`, it also chooses a member that has answered and is ahead or preferred. */
+  /**
+   * A member chooses the primary. With `sources`, it also chooses a member that has answered and is
+   * ahead or preferred.
+   */
   ChoosesUsefulSources: (c, { a, before, state, taken }) => {
     const chosen = taken.flatMap((input) => (input.type === 'ChooseSyncSource' ? [input.j] : []));
     if (chosen.length === 0) return true;
     // A review only queries the candidates.
-    if (a.type === 'HeartbeatTimeout') return c.sources !== undefined && [undefined, state.syncSource].includes(before.syncSource);
+    if (a.type === 'HeartbeatTimeout')
+      return c.sources !== undefined && [undefined, state.syncSource].includes(before.syncSource);
     if (a.type !== 'Receive' || chosen.some((j) => j !== a.m.from)) return false;
     if (isOfPrimary(a.m, state)) return true;
     if (c.sources === undefined || a.m.type !== 'PullEntriesResponse') return false;
     return Newer(a.m.position, LastPosition(before)) || isPreferred(c, a.m.from);
   },
-  /** A member starts a query exactly when it has to compare logs, or when its previous query may have been lost. */
+  /**
+   * A member starts a query exactly when it has to compare logs, or when its previous query may
+   * have been lost.
+   */
   StartsQueries: (_, handled) => {
     const { a, before, state } = handled;
     const repeats = a.type === 'HeartbeatTimeout' && before.cursor === -1;
-    const hasNewSource = took(handled, 'ChooseSyncSource') && !took(handled, 'HandlePullEntriesResponse');
+    const hasNewSource =
+      took(handled, 'ChooseSyncSource') && !took(handled, 'HandlePullEntriesResponse');
     const isDue = repeats || hasNewSource || took(handled, 'InitialSync') || learnsOfFork(handled);
     return took(handled, 'PullEntries') === (isDue && state.syncSource !== undefined);
   },
   /** A member continues its query exactly when the query was answered or may have been lost. */
   ContinuesQueries: (_, handled) => {
-    const isDue = handled.a.type === 'HeartbeatTimeout' || took(handled, 'HandlePullEntriesResponse');
+    const isDue =
+      handled.a.type === 'HeartbeatTimeout' || took(handled, 'HandlePullEntriesResponse');
     return took(handled, 'GetMore') === (isDue && handled.state.cursor !== -1);
   },
-  /** A member reports to its sync source exactly when its log has grown, a report has told it something new, or it has switched. */
+  /**
+   * A member reports to its sync source exactly when its log has grown, a report has told it
+   * something new, or it has switched.
+   */
   ReportsNews: (_, handled) => {
     const { before, state } = handled;
-    const isTold = took(handled, 'HandleUpdatePositionRequest') && compare(state.lastPosition, before.lastPosition) !== 0;
-    const isDue = isTold || LastIndex(state) > LastIndex(before) || (switches(handled) && !took(handled, 'Rollback'));
+    const isTold =
+      took(handled, 'HandleUpdatePositionRequest') &&
+      compare(state.lastPosition, before.lastPosition) !== 0;
+    const isDue =
+      isTold ||
+      LastIndex(state) > LastIndex(before) ||
+      (switches(handled) && !took(handled, 'Rollback'));
     return took(handled, 'UpdatePosition') === (isDue && state.syncSource !== undefined);
   },
-  /** A primary sends heartbeats to exactly its members: when it is elected, when its timer expires, and at each step of a change. */
+  /**
+   * A primary sends heartbeats to exactly its members: when it is elected, when its timer expires,
+   * and at each step of a change.
+   */
   SendsHeartbeats: (c, handled) => {
     const { a, before, state, send } = handled;
-    const isChanging = took(handled, 'BringConfig') || took(handled, 'Reconfigure') || (isChange(a) && state !== before);
-    const isDue = isChanging || took(handled, 'BecomePrimary') || (a.type === 'HeartbeatTimeout' && before.state === 'Primary');
+    const isChanging =
+      took(handled, 'BringConfig') ||
+      took(handled, 'Reconfigure') ||
+      (isChange(a) && state !== before);
+    const isDue =
+      isChanging ||
+      took(handled, 'BecomePrimary') ||
+      (a.type === 'HeartbeatTimeout' && before.state === 'Primary');
     const due = (s: RunningMember): readonly string[] =>
-      isDue && within(c.bounds.heartbeating, a.i) ? heartbeatReceivers(c, s).filter((j) => j !== a.i) : [];
+      isDue && within(c.bounds.heartbeating, a.i)
+        ? heartbeatReceivers(c, s).filter((j) => j !== a.i)
+        : [];
     const told = send.flatMap((m) => (m.type === 'HeartbeatRequest' ? [m.to] : []));
-    return due(state).every((j) => told.includes(j)) && told.every((j) => due(state).includes(j) || due(before).includes(j));
+    return (
+      due(state).every((j) => told.includes(j)) &&
+      told.every((j) => due(state).includes(j) || due(before).includes(j))
+    );
   },
-  /** Queries, reports and heartbeats describe the member's log and round of reads as they are after the event. */
+  /**
+   * Queries, reports and heartbeats describe the member's log and round of reads as they are after
+   * the event.
+   */
   SendsNothingOutdated: (_, { a, state, send }) =>
     send.every((message) =>
       match(message)
         .with(
           { type: 'PullEntriesRequest' },
-          (m) => m.index === LastIndex(state) && (m.to === state.syncSource || a.type === 'HeartbeatTimeout'),
+          (m) =>
+            m.index === LastIndex(state) &&
+            (m.to === state.syncSource || a.type === 'HeartbeatTimeout'),
         )
-        .with({ type: 'UpdatePositionRequest' }, (m) => compare(m.positions[a.i], LastPosition(state)) === 0)
+        .with(
+          { type: 'UpdatePositionRequest' },
+          (m) => compare(m.positions[a.i], LastPosition(state)) === 0,
+        )
         .with({ type: 'HeartbeatRequest' }, (m) => compare(m.position, LastPosition(state)) === 0)
         .otherwise(() => true),
     ) &&
-    (state.state !== 'Primary' || send.every((m) => m.type !== 'HeartbeatRequest' || m.round === state.reading.round)),
-  /** A round of reads starts with the next heartbeats. It starts at once if the primary is the only voter. */
+    (state.state !== 'Primary' ||
+      send.every((m) => m.type !== 'HeartbeatRequest' || m.round === state.reading.round)),
+  /**
+   * A round of reads starts with the next heartbeats. It starts at once if the primary is the only
+   * voter.
+   */
   StartsReadRounds: (c, handled) => {
     const { a, before } = handled;
     const isAlone = compare(ConfigOf(c, before).voters, [a.i]) === 0;
-    const isDue = a.type === 'HeartbeatTimeout' ? before.reading.queue.length > 0 : isAlone && took(handled, 'ClientRead');
+    const isDue =
+      a.type === 'HeartbeatTimeout'
+        ? before.reading.queue.length > 0
+        : isAlone && took(handled, 'ClientRead');
     return took(handled, 'StartReadRound') === (isDue && before.reading.batch.length === 0);
   },
-  /** A primary hands over only when it is asked to, or when a majority has confirmed a configuration in which it has no vote. */
+  /**
+   * A primary hands over only when it is asked to, or when a majority has confirmed a configuration
+   * in which it has no vote.
+   */
   HandsOverForAReason: (_, { a, state, taken }) => {
     const isRemoved = state.config?.voters.includes(a.i) === false && ConfigIsHeld(state);
-    return taken.every((input) => input.type !== 'StepDown' || isRemoved || (a.type === 'TransferLeadership' && input.j === a.j));
+    return taken.every(
+      (input) =>
+        input.type !== 'StepDown' ||
+        isRemoved ||
+        (a.type === 'TransferLeadership' && input.j === a.j),
+    );
   },
-  /** A primary checks its majority only when that timer expires, and counts exactly the members that it has heard. */
+  /**
+   * A primary checks its majority only when that timer expires, and counts exactly the members that
+   * it has heard.
+   */
   CountsWhomItHeard: (_, { a, before, taken }) =>
     before.state !== 'Primary' ||
-    taken.every((input) => input.type !== 'LoseQuorum' || (a.type === 'QuorumTimeout' && compare(input.heard, a.heard) === 0)),
+    taken.every(
+      (input) =>
+        input.type !== 'LoseQuorum' ||
+        (a.type === 'QuorumTimeout' && compare(input.heard, a.heard) === 0),
+    ),
   /** A member gives up its dry run when it hears from the primary, and for no other message. */
   EndsDryRuns: (c, handled) => {
     const { a, before } = handled;
-    if (a.type !== 'Receive' || before.state !== 'DryRunCandidate' || c.checkQuorum !== true) return true;
-    return took(handled, 'LoseQuorum') === (a.m.type === 'HeartbeatRequest' && isOfPrimary(a.m, before));
+    if (a.type !== 'Receive' || before.state !== 'DryRunCandidate' || c.checkQuorum !== true)
+      return true;
+    return (
+      took(handled, 'LoseQuorum') === (a.m.type === 'HeartbeatRequest' && isOfPrimary(a.m, before))
+    );
   },
 };
 
@@ -192,23 +313,42 @@ export function runningProperties(
   own: Code,
   more: Readonly<Record<string, Rule>> = {},
 ): Readonly<Record<string, (a: PullRaftStepAction, to: Running, from: Running) => boolean>> {
-  const handle = (a: PullRaftStepAction, _: RunningMember, before: RunningMember): Handled | undefined =>
+  const handle = (
+    a: PullRaftStepAction,
+    _: RunningMember,
+    before: RunningMember,
+  ): Handled | undefined =>
     a.type === 'Restart' ? undefined : { a, before, ...own.step(config, a.i, before, a) };
-  const rules = mapValues({ ...RULES, ...more }, (holds) => (handled: Handled) => holds(config, handled));
+  const rules = mapValues(
+    { ...RULES, ...more },
+    (holds) => (handled: Handled) => holds(config, handled),
+  );
   return {
     ...propertiesByServer(handle, rules),
     /** A restart erases the bookkeeping that the specification lacks. */
     RestartsAfresh: (a, to) => {
       const { primary, waiting, wanted, review } = at(to.processes, a.i);
-      return a.type !== 'Restart' || (primary === undefined && waiting.length === 0 && wanted === undefined && review === undefined);
+      return (
+        a.type !== 'Restart' ||
+        (primary === undefined &&
+          waiting.length === 0 &&
+          wanted === undefined &&
+          review === undefined)
+      );
     },
   };
 }
 
-/** A member must take these actions as soon as they are enabled, because no later event would trigger them. */
+/**
+ * A member must take these actions as soon as they are enabled, because no later event would
+ * trigger them.
+ */
 const AT_ONCE = ['BecomeCandidate', 'BecomePrimary', 'WriteFirstEntry', 'AnswerReads'] as const;
 
-/** The steps that a member must take for an event: what the event asks for, and then every enabled action in `AT_ONCE`. */
+/**
+ * The steps that a member must take for an event: what the event asks for, and then every enabled
+ * action in `AT_ONCE`.
+ */
 export function owedSteps(
   config: PullRaftModelConfig,
   specStep: StepOf<PullRaftAction>,
@@ -216,7 +356,9 @@ export function owedSteps(
   const settled = mapOf(config.servers, (i) => AT_ONCE.map((type) => specStep({ type, i })));
   /** The actions that can handle a message. The receiver must take one of them. */
   const answers = kept((m: PullRaftMessage): readonly Owed[] => {
-    const steps = isBetweenMembers(config, m) ? inputs(m).map((input) => specStep(actionOf(m.to, input))) : [];
+    const steps = isBetweenMembers(config, m)
+      ? inputs(m).map((input) => specStep(actionOf(m.to, input)))
+      : [];
     // Only this message has been delivered, so the others are hidden.
     return owedIn([m], ...steps.map((step) => ({ ...step, unless: steps })));
   });
@@ -228,22 +370,50 @@ export function owedSteps(
     const { i, m } = a;
     // A member that has left the primary, for example to roll back, must choose it again.
     const hasLeft = before.syncSource === m.from && after.syncSource === undefined;
-    const follows = m.type === 'PullEntriesResponse' ? hasLeft : !isPreferred(config, after.syncSource);
+    const follows =
+      m.type === 'PullEntriesResponse' ? hasLeft : !isPreferred(config, after.syncSource);
     return [
       specStep({ type: 'UpdateTerm', i, t: m.term }),
       ...(waits(config, a, m, after) ? [] : answers(m)),
-      ...(follows && isOfPrimary(m, after) ? [specStep({ type: 'ChooseSyncSource', i, j: m.from })] : []),
+      ...(follows && isOfPrimary(m, after)
+        ? [specStep({ type: 'ChooseSyncSource', i, j: m.from })]
+        : []),
     ];
   };
-  const asked = (action: PullRaftStepAction, after: RunningMember, before: RunningMember): readonly Owed[] =>
+  const asked = (
+    action: PullRaftStepAction,
+    after: RunningMember,
+    before: RunningMember,
+  ): readonly Owed[] =>
     match(action)
       .with({ type: 'Receive' }, (a) => received(a, after, before))
       .with({ type: 'ElectionTimeout' }, ({ i }) => [once(specStep({ type: 'Timeout', i }))])
-      .with({ type: 'TransferLeadership' }, ({ i, j }) => [once(specStep({ type: 'StepDown', i, j }))])
-      .with({ type: 'QuorumTimeout' }, ({ i, heard }) => [specStep({ type: 'LoseQuorum', i, heard })])
-      .with({ type: 'ClientRequest' }, { type: 'ClientRead' }, { type: 'TakeSnapshot' }, { type: 'Restart' }, (a) => [once(specStep(a))])
+      .with({ type: 'TransferLeadership' }, ({ i, j }) => [
+        once(specStep({ type: 'StepDown', i, j })),
+      ])
+      .with({ type: 'QuorumTimeout' }, ({ i, heard }) => [
+        specStep({ type: 'LoseQuorum', i, heard }),
+      ])
+      .with(
+        { type: 'ClientRequest' },
+        { type: 'ClientRead' },
+        { type: 'TakeSnapshot' },
+        { type: 'Restart' },
+        (a) => [once(specStep(a))],
+      )
       // The properties say what these events require.
-      .with({ type: P.union('HeartbeatTimeout', 'AddLearner', 'AddServer', 'RemoveServer', 'ChangeVoters') }, () => none<Owed>())
+      .with(
+        {
+          type: P.union(
+            'HeartbeatTimeout',
+            'AddLearner',
+            'AddServer',
+            'RemoveServer',
+            'ChangeVoters',
+          ),
+        },
+        () => none<Owed>(),
+      )
       .exhaustive();
   return owedByServer((a: PullRaftStepAction, after: RunningMember, before): readonly Owed[] => {
     const { i } = a;
@@ -256,7 +426,9 @@ export function owedSteps(
       ...asked(a, after, before),
       ...at(settled, i),
       ...(mayCommit ? [specStep({ type: 'AdvanceCommitPoint', i })] : []),
-      ...(isDone && !wanted.voters.includes(i) ? wanted.voters.map((j) => specStep({ type: 'StepDown', i, j })) : []),
+      ...(isDone && !wanted.voters.includes(i)
+        ? wanted.voters.map((j) => specStep({ type: 'StepDown', i, j }))
+        : []),
       ...before.waiting.filter((m) => !waits(config, a, m, after)).flatMap(answers),
     ];
   });

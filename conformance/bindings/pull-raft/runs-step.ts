@@ -28,7 +28,10 @@ function follow(i: string, j: string): Run {
 
 /** Member j confirms this version of the configuration of primary i. */
 function confirm(i: string, j: string, version: number): Run {
-  return [receive(j, i, 'ConfigRequest', { config: { version } }), receive(i, j, 'ConfigResponse', { config: { version } })];
+  return [
+    receive(j, i, 'ConfigRequest', { config: { version } }),
+    receive(i, j, 'ConfigResponse', { config: { version } }),
+  ];
 }
 
 /** s1 leads, and has committed 10 entries with s2. */
@@ -36,7 +39,8 @@ const led: Run = [...elect('s1', 's2'), ...write('s1', '122121113'), ...follow('
 
 /** The runs of PullRaft.tla. */
 export const coreStepRuns: Readonly<Record<string, Run>> = {
-  // s3 has 10 entries and waits for more from s1. s1 has written two more, and s2 has been elected without them.
+  // s3 has 10 entries and waits for more from s1. s1 has written two more, and s2 has been elected
+  // without them.
   forked: [
     ...led,
     ...follow('s1', 's3'),
@@ -45,7 +49,8 @@ export const coreStepRuns: Readonly<Record<string, Run>> = {
     receive('s3', 's1', 'PullEntriesResponse', { index: 10 }),
     { type: 'ElectionTimeout', i: 's2' },
   ],
-  // s3 has pulled entries of term 1 after it voted for s2. The response that shows the fork is in flight, and s3 has moved on to term 3.
+  // s3 has pulled entries of term 1 after it voted for s2. The response that shows the fork is in
+  // flight, and s3 has moved on to term 3.
   outdated: [
     ...elect('s1', 's2'),
     ...write('s1', '1'),
@@ -80,7 +85,8 @@ export const membersStepRuns: Readonly<Record<string, Run>> = {
     ...follow('s1', 's4'),
     ...follow('s1', 's5'),
   ],
-  // The only voter has two learners. s3 prefers s2 and has queried it, and s1 has just sent a new entry to s2.
+  // The only voter has two learners. s3 prefers s2 and has queried it, and s1 has just sent a new
+  // entry to s2.
   chained: [
     { type: 'ElectionTimeout', i: 's1' },
     ...['s2', 's3'].flatMap((j) => [{ type: 'AddLearner', i: 's1', j }, ...follow('s1', j)]),
@@ -92,7 +98,8 @@ export const membersStepRuns: Readonly<Record<string, Run>> = {
   ],
   // s1 has begun to add a learner, and s2 has been elected before it heard of that.
   unaware: [...led, { type: 'AddLearner', i: 's1', j: 's4' }, ...elect('s2', 's3')],
-  // The only voter has committed 65 entries, and its learner has one. With one more entry, the learner is too far behind to get a vote.
+  // The only voter has committed 65 entries, and its learner has one. With one more entry, the
+  // learner is too far behind to get a vote.
   lagging: [
     { type: 'ElectionTimeout', i: 's1' },
     { type: 'AddLearner', i: 's1', j: 's2' },

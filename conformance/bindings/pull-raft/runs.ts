@@ -1,4 +1,7 @@
-/** The scripted runs that the deep models of pull-based Raft start after, action by action. runs-step.ts has those of running members. */
+/**
+ * The scripted runs that the deep models of pull-based Raft start after, action by action.
+ * runs-step.ts has those of running members.
+ */
 import type { Run } from '../common/deep.ts';
 
 /** Member j answers the request of candidate i, and i counts the vote. */
@@ -15,7 +18,12 @@ function adopt(i: string, t: number): Run {
 
 /** Candidate i gets the vote of j, and writes its first entry. */
 function win(i: string, j: string, term: number): Run {
-  return [...adopt(j, term), ...vote(i, j, { term, dryRun: false }), { type: 'BecomePrimary', i }, { type: 'WriteFirstEntry', i }];
+  return [
+    ...adopt(j, term),
+    ...vote(i, j, { term, dryRun: false }),
+    { type: 'BecomePrimary', i },
+    { type: 'WriteFirstEntry', i },
+  ];
 }
 
 function elect(i: string, j: string, term: number): Run {
@@ -23,7 +31,12 @@ function elect(i: string, j: string, term: number): Run {
 }
 
 function electAfterDryRun(i: string, j: string, term: number): Run {
-  return [{ type: 'Timeout', i }, ...vote(i, j, { term: term - 1, dryRun: true }), { type: 'BecomeCandidate', i }, ...win(i, j, term)];
+  return [
+    { type: 'Timeout', i },
+    ...vote(i, j, { term: term - 1, dryRun: true }),
+    { type: 'BecomeCandidate', i },
+    ...win(i, j, term),
+  ];
 }
 
 /** Primary i writes commands. Each digit n stands for the command vn. */
@@ -35,7 +48,10 @@ function choose(i: string, j: string): Run {
   return [{ type: 'ChooseSyncSource', i, j }];
 }
 
-/** Member i, whose log ends at this index, sends a query, and its source j answers. The response stays in flight. */
+/**
+ * Member i, whose log ends at this index, sends a query, and its source j answers. The response
+ * stays in flight.
+ */
 function query(i: string, j: string, index: number): Run {
   return [
     { type: 'PullEntries', i },
@@ -45,12 +61,19 @@ function query(i: string, j: string, index: number): Run {
 
 /** Member i appends one response of j for each of these indexes. */
 function pull(i: string, j: string, ...indexes: readonly number[]): Run {
-  return indexes.flatMap((index) => [...query(i, j, index), { type: 'HandlePullEntriesResponse', i, j, m: { index } }]);
+  return indexes.flatMap((index) => [
+    ...query(i, j, index),
+    { type: 'HandlePullEntriesResponse', i, j, m: { index } },
+  ]);
 }
 
 /** Member j reports its position, and primary i commits. */
 function commit(i: string, j: string): Run {
-  return [{ type: 'UpdatePosition', i: j }, [{ type: 'HandleUpdatePositionRequest', i, j }], { type: 'AdvanceCommitPoint', i }];
+  return [
+    { type: 'UpdatePosition', i: j },
+    [{ type: 'HandleUpdatePositionRequest', i, j }],
+    { type: 'AdvanceCommitPoint', i },
+  ];
 }
 
 function snapshot(i: string): Run {
@@ -79,13 +102,21 @@ function reconfigure(i: string, voters: readonly string[], learners: readonly st
     {
       type: 'Reconfigure',
       i,
-      wanted: { voters: { ...voters, length: voters.length }, learners: { ...learners, length: learners.length } },
+      wanted: {
+        voters: { ...voters, length: voters.length },
+        learners: { ...learners, length: learners.length },
+      },
     },
   ];
 }
 
 /** s1 leads in term 1, and has committed its first entry with s2. */
-const led: Run = [...elect('s1', 's2', 1), ...choose('s2', 's1'), ...pull('s2', 's1', 0), ...commit('s1', 's2')];
+const led: Run = [
+  ...elect('s1', 's2', 1),
+  ...choose('s2', 's1'),
+  ...pull('s2', 's1', 0),
+  ...commit('s1', 's2'),
+];
 
 /** The runs of PullRaft.tla. */
 export const coreRuns: Readonly<Record<string, Run>> = {
@@ -118,7 +149,8 @@ export const coreRuns: Readonly<Record<string, Run>> = {
     ...pull('s3', 's2', 0),
     ...commit('s2', 's3'),
   ],
-  // Figure 8 of the Raft paper. s1 leads in term 3, a majority has its entries of term 1, and s2 has an entry of term 2.
+  // Figure 8 of the Raft paper. s1 leads in term 3, a majority has its entries of term 1, and s2
+  // has an entry of term 2.
   figure8: [
     ...elect('s1', 's3', 1),
     ...write('s1', '1'),
@@ -144,7 +176,10 @@ const compacted: Run = [
   ...snapshot('s1'),
 ];
 
-/** s1 has 11 entries and its second snapshot, at index 9. s2 has a snapshot at index 2 and 7 more entries. s3 has only the first entry. */
+/**
+ * s1 has 11 entries and its second snapshot, at index 9. s2 has a snapshot at index 2 and 7 more
+ * entries. s3 has only the first entry.
+ */
 const behind: Run = [
   ...compacted,
   ...write('s1', '2212111'),
@@ -159,7 +194,8 @@ const behind: Run = [
 export const syncRuns: Readonly<Record<string, Run>> = {
   behind,
   behind_walks: behind,
-  // s1 has a snapshot at index 2, and has since been elected again and has committed up to index 4 with s2. s3 has one entry.
+  // s1 has a snapshot at index 2, and has since been elected again and has committed up to index 4
+  // with s2. s3 has one entry.
   retained: [
     ...compacted,
     { type: 'LoseQuorum', i: 's1' },
@@ -173,8 +209,9 @@ export const syncRuns: Readonly<Record<string, Run>> = {
 };
 
 /**
- * s1 has taken a snapshot, added the learners s4 and s5, and written two more commands. s2 has then been elected without the second one,
- * so both lead. A snapshot and the new configuration are on their way to s4.
+ * s1 has taken a snapshot, added the learners s4 and s5, and written two more commands. s2 has then
+ * been elected without the second one, so both lead. A snapshot and the new configuration are on
+ * their way to s4.
  * @param commands the commands in the snapshot
  * @param pulls the indexes from which s2 pulls them
  */
@@ -208,7 +245,8 @@ export const membersRuns: Readonly<Record<string, Run>> = {
   five: five('12212111', [0]),
   five_walks: five('12212111', [0]),
   five_short: five('2', [0, 1]),
-  // s1 was the only voter, and has added s2 and s3. s2 has since been elected and has committed, but s1 does not know that.
+  // s1 was the only voter, and has added s2 and s3. s2 has since been elected and has committed,
+  // but s1 does not know that.
   stale: [
     { type: 'Timeout', i: 's1' },
     { type: 'BecomePrimary', i: 's1' },

@@ -1,4 +1,6 @@
-/** Binds snapshots to spec/pull-raft/PullRaftInitialSync.tla, action by action and event by event. */
+/**
+ * Binds snapshots to spec/pull-raft/PullRaftInitialSync.tla, action by action and event by event.
+ */
 import { at, compare, kept } from '../../../src/core/index.ts';
 import type {
   ObservedPullRaft,
@@ -14,7 +16,16 @@ import { type Named, prefixed, specStepOf } from '../common/actions.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { modelsOf } from '../common/models.ts';
 import { strangersOf } from '../common/systems.ts';
-import { type Code, entriesIn, perMember, pullRaftConfig, pullRaftVariables, source, systemOf, type Variables } from './binding.ts';
+import {
+  type Code,
+  entriesIn,
+  perMember,
+  pullRaftConfig,
+  pullRaftVariables,
+  source,
+  systemOf,
+  type Variables,
+} from './binding.ts';
 import { ACTIONS, type Variable } from './generated.ts';
 import { owedSteps, type Running, runningProperties } from './running.ts';
 import { syncRuns } from './runs.ts';
@@ -39,26 +50,39 @@ export function pullRaftSyncConfig(constant: (name: string) => Plain): PullRaftM
 
 /** The variables of PullRaftInitialSync.tla. */
 export function syncVariables(t: Tla, config: PullRaftModelConfig): Variables<SyncVariable> {
-  return { ...pullRaftVariables(t, config), base: perMember(t, config, (p) => t.int(code.Base(p))) };
+  return {
+    ...pullRaftVariables(t, config),
+    base: perMember(t, config, (p) => t.int(code.Base(p))),
+  };
 }
 
 /**
- * Tests whether a member's snapshot has the position and the retained entries that its state machine implies. The specification's variables
- * show neither, so a fault in them would otherwise appear only when a later query asks for that very entry.
+ * Tests whether a member's snapshot has the position and the retained entries that its state
+ * machine implies. The specification's variables show neither, so a fault in them would otherwise
+ * appear only when a later query asks for that very entry.
  */
 function snapshotFits({ maxRetained = 0 }: PullRaftModelConfig): (s: PullRaftState) => boolean {
   const judged = kept((snapshot: PullRaftSnapshot): { readonly fits: boolean } => {
     const all = entriesIn(snapshot);
-    const positionAt = (index: number): code.Position => ({ term: all[index - 1]?.term ?? 0, index });
+    const positionAt = (index: number): code.Position => ({
+      term: all[index - 1]?.term ?? 0,
+      index,
+    });
     const oldest = Math.max(0, all.length - maxRetained);
-    const retained = maxRetained === 0 ? undefined : { after: positionAt(oldest), entries: all.slice(oldest) };
-    return { fits: compare([snapshot.position, snapshot.retained], [positionAt(all.length), retained]) === 0 };
+    const retained =
+      maxRetained === 0 ? undefined : { after: positionAt(oldest), entries: all.slice(oldest) };
+    return {
+      fits:
+        compare([snapshot.position, snapshot.retained], [positionAt(all.length), retained]) === 0,
+    };
   });
   return ({ snapshot }) => snapshot === undefined || judged(snapshot).fits;
 }
 
 /** The binding of PullRaftInitialSync.tla, action by action. */
-export function pullRaftSyncBinding(own: Code = code): Binding<ObservedPullRaft, Named<code.PullRaftAction>, SyncVariable> {
+export function pullRaftSyncBinding(
+  own: Code = code,
+): Binding<ObservedPullRaft, Named<code.PullRaftAction>, SyncVariable> {
   const binding: Binding<ObservedPullRaft, Named<code.PullRaftAction>, SyncVariable> = {
     protocol: 'pull-raft',
     part: 'initial-sync',
@@ -80,7 +104,9 @@ export function pullRaftSyncBinding(own: Code = code): Binding<ObservedPullRaft,
       return {
         variables: syncVariables(t, config),
         actions: names.table(names.stepOf(specStepOf(t))),
-        properties: { SnapshotFitsItsEntries: ({ action }, to) => fits(at(to.processes, action.i)) },
+        properties: {
+          SnapshotFitsItsEntries: ({ action }, to) => fits(at(to.processes, action.i)),
+        },
       };
     },
     source,
@@ -94,14 +120,17 @@ export function pullRaftSyncBinding(own: Code = code): Binding<ObservedPullRaft,
 }
 
 /** The binding of PullRaftInitialSync.tla, event by event. */
-export function pullRaftSyncStepBinding(own: Code = code): Binding<Running, SnapshotsEvent, SyncVariable> {
+export function pullRaftSyncStepBinding(
+  own: Code = code,
+): Binding<Running, SnapshotsEvent, SyncVariable> {
   const binding: Binding<Running, SnapshotsEvent, SyncVariable> = {
     protocol: 'pull-raft',
     part: 'initial-sync-step',
     relation: 'refines',
     spec: SPEC,
     models: modelsOf('MCPullRaftInitialSync', [{ name: 'step' }]),
-    code: (constant) => runningSystemOf(own.pullRaftSnapshotsStep, pullRaftSyncConfig(constant), own),
+    code: (constant) =>
+      runningSystemOf(own.pullRaftSnapshotsStep, pullRaftSyncConfig(constant), own),
     refinement: (t, constant) => {
       const config = pullRaftSyncConfig(constant);
       const specStep = names.stepOf(specStepOf(t));
@@ -112,7 +141,15 @@ export function pullRaftSyncStepBinding(own: Code = code): Binding<Running, Snap
         actions: { ...coreEvents(planned), TakeSnapshot: planned },
         strangers: strangersOf(config.servers, (to, from, { currentTerm }): PullRaftMessage => {
           const position = { term: 1, index: 1 };
-          const answer = { index: 0, exclusive: false, entries: [], position, commitPoint: position, rollbackId: 0, primary: true };
+          const answer = {
+            index: 0,
+            exclusive: false,
+            entries: [],
+            position,
+            commitPoint: position,
+            rollbackId: 0,
+            primary: true,
+          };
           return {
             type: 'PullEntriesResponse',
             to,
@@ -123,12 +160,18 @@ export function pullRaftSyncStepBinding(own: Code = code): Binding<Running, Snap
           };
         }),
         owed: owedSteps(config, specStep),
-        properties: runningProperties(config, own, { SnapshotFitsItsEntries: (_, { state }) => fits(state) }),
+        properties: runningProperties(config, own, {
+          SnapshotFitsItsEntries: (_, { state }) => fits(state),
+        }),
       };
     },
     source: () => ({ file: 'src/pull-raft/step.ts', name: 'step' }),
   };
   return withDeepModels(binding, syncStepRuns, [
-    { name: 'walks', config: 'models/MCPullRaftInitialSyncDeep_step_walks.cfg', walks: { count: 3, depth: 40 } },
+    {
+      name: 'walks',
+      config: 'models/MCPullRaftInitialSyncDeep_step_walks.cfg',
+      walks: { count: 3, depth: 40 },
+    },
   ]);
 }

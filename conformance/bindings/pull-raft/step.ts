@@ -1,6 +1,6 @@
 /**
- * Binds running members (src/pull-raft/step.ts) to spec/pull-raft/PullRaft.tla. Each event corresponds to the sequence of actions that
- * `plan` returns for it, which may be empty.
+ * Binds running members (src/pull-raft/step.ts) to spec/pull-raft/PullRaft.tla. Each event
+ * corresponds to the sequence of actions that `plan` returns for it, which may be empty.
  */
 import type { Assembly, Model } from '../../../src/core/index.ts';
 import type {
@@ -26,7 +26,10 @@ import type { Variable } from './generated.ts';
 import { actionOf, owedSteps, type Running, runningProperties } from './running.ts';
 import { coreStepRuns } from './runs-step.ts';
 
-/** One event sends several messages, so these models have higher bounds on messages. They still have fewer states. */
+/**
+ * One event sends several messages, so these models have higher bounds on messages. They still have
+ * fewer states.
+ */
 const models = modelsOf('MCPullRaft_step', [
   { name: 'pulling', config: 'models/MCPullRaft_step.cfg' },
   { name: 'reads' },
@@ -40,21 +43,33 @@ type Table = Refinement<Running, CoreEvent, Variable>;
 
 /** The whole system of running members, one event per step. */
 export function runningSystemOf<A extends PullRaftStepAction>(
-  assembly: Assembly<PullRaftModelConfig, RunningMember, PullRaftEvent, PullRaftMessage, PullRaftDurable, A>,
+  assembly: Assembly<
+    PullRaftModelConfig,
+    RunningMember,
+    PullRaftEvent,
+    PullRaftMessage,
+    PullRaftDurable,
+    A
+  >,
   config: PullRaftModelConfig,
   own: Code,
 ): Model<Running, A> {
   return observedModel(assembly, config, rememberingObserver(own.pullRaftStepObserver(config)));
 }
 
-/** Maps an event to the actions that the code plans for it. `specStep` names each action in the specification. */
+/**
+ * Maps an event to the actions that the code plans for it. `specStep` names each action in the
+ * specification.
+ */
 export function plannedSteps(
   c: PullRaftModelConfig,
   own: Code,
   specStep: StepOf<PullRaftAction>,
 ): Planned<RunningMember, PullRaftStepAction> {
   return plannedByServer((before, a) =>
-    a.type === 'Restart' ? [specStep(a)] : own.plan(c, a.i, before, a).map((input) => specStep(actionOf(a.i, input))),
+    a.type === 'Restart'
+      ? [specStep(a)]
+      : own.plan(c, a.i, before, a).map((input) => specStep(actionOf(a.i, input))),
   );
 }
 
@@ -89,7 +104,14 @@ export function pullRaftStepBinding(own: Code = code): Binding<Running, CoreEven
         owed: owedSteps(config, specStepOf(t)),
         properties: runningProperties(config, own),
         strangers: strangersOf(config.servers, (to, from, { currentTerm }): PullRaftMessage => {
-          return { type: 'RequestVoteRequest', to, from, term: currentTerm + 1, dryRun: false, position: { term: 0, index: 0 } };
+          return {
+            type: 'RequestVoteRequest',
+            to,
+            from,
+            term: currentTerm + 1,
+            dryRun: false,
+            position: { term: 0, index: 0 },
+          };
         }),
         helpers: pullRaftHelpers(t, config, own),
       };
@@ -98,6 +120,10 @@ export function pullRaftStepBinding(own: Code = code): Binding<Running, CoreEven
   };
   return withDeepModels(binding, coreStepRuns, [
     { name: 'outdated', config: 'models/MCPullRaftDeep_step_outdated.cfg' },
-    { name: 'forked', config: 'models/MCPullRaftDeep_step_forked.cfg', walks: { count: 4, depth: 45 } },
+    {
+      name: 'forked',
+      config: 'models/MCPullRaftDeep_step_forked.cfg',
+      walks: { count: 4, depth: 45 },
+    },
   ]);
 }

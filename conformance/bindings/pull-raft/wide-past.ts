@@ -1,8 +1,25 @@
-/** The past that the members of a generated state share, and the values that are drawn close to it. */
+/**
+ * The past that the members of a generated state share, and the values that are drawn close to it.
+ */
 import { sortedSet } from '../../../src/core/collections.ts';
-import type { Entry, MemberConfig, Members, Position, PullRaftModelConfig, PullRaftSnapshot } from '../../../src/pull-raft/index.ts';
+import type {
+  Entry,
+  MemberConfig,
+  Members,
+  Position,
+  PullRaftModelConfig,
+  PullRaftSnapshot,
+} from '../../../src/pull-raft/index.ts';
 import type { Draw } from '../../runner/index.ts';
-import { belowBoundary, type Reign, reigns, sharedLength, subset, times, upTo } from '../common/wide.ts';
+import {
+  belowBoundary,
+  type Reign,
+  reigns,
+  sharedLength,
+  subset,
+  times,
+  upTo,
+} from '../common/wide.ts';
 
 export type Log = readonly Entry[];
 
@@ -11,13 +28,19 @@ export interface Past {
   readonly reigns: readonly Reign<Entry>[];
   /** The log of the last primary. */
   readonly trunk: Log;
-  /** The committed part of the trunk. The history supplies the entries of a snapshot, so every snapshot must lie within it. */
+  /**
+   * The committed part of the trunk. The history supplies the entries of a snapshot, so every
+   * snapshot must lie within it.
+   */
   readonly committed: Log;
   /** The configurations that primaries have made, oldest first. */
   readonly configs: readonly MemberConfig[];
 }
 
-/** The history has a place for each term of the model. The reigns take up to 12 terms, and candidates and messages take the rest. */
+/**
+ * The history has a place for each term of the model. The reigns take up to 12 terms, and
+ * candidates and messages take the rest.
+ */
 const TERMS_NEEDED = 16;
 
 /** A learner may get a vote if it lacks at most this many committed entries. */
@@ -25,14 +48,23 @@ export function allowedLag({ maxEntries = 0 }: PullRaftModelConfig): number {
   return 64 * maxEntries;
 }
 
-/** The number of entries that all logs begin with. Long logs are rare, because the specification has the entries of a snapshot too. */
+/**
+ * The number of entries that all logs begin with. Long logs are rare, because the specification has
+ * the entries of a snapshot too.
+ */
 function commonLength(draw: Draw, c: PullRaftModelConfig): number {
   const mayLag = c.bounds.wanted !== undefined && allowedLag(c) < 2 ** 8;
   if (mayLag && draw.oneIn(4)) return allowedLag(c) + 2;
-  return Math.max(0, draw.pick([0, 0, 0, 0, 4, 4, 4, 9, 9, 9, 9, 18, 31, 31, 63, 63, 63, 254]) - draw.below(3));
+  return Math.max(
+    0,
+    draw.pick([0, 0, 0, 0, 4, 4, 4, 9, 9, 9, 9, 18, 31, 31, 63, 63, 63, 254]) - draw.below(3),
+  );
 }
 
-/** The k-th of many entries. They take no choices, so that a long log stays quick to shrink, but neighbours differ. */
+/**
+ * The k-th of many entries. They take no choices, so that a long log stays quick to shrink, but
+ * neighbours differ.
+ */
 export function commandAt({ values }: PullRaftModelConfig, term: number, k: number): Entry {
   const value = values[k % (values.length + 1)];
   return value === undefined ? { term } : { term, value };
@@ -42,12 +74,19 @@ export function pastOf(draw: Draw, c: PullRaftModelConfig): Past {
   const common = commonLength(draw, c);
   const highest = c.bounds.electable.length - TERMS_NEEDED;
   const after = (): number =>
-    Math.max(0, Math.min(highest, draw.pick([0, 10, 10, 100, 2 ** 8, highest, highest, highest])) - draw.below(5));
-  const entry = (term: number): Entry => (draw.oneIn(6) ? { term } : { term, value: draw.pick(c.values) });
+    Math.max(
+      0,
+      Math.min(highest, draw.pick([0, 10, 10, 100, 2 ** 8, highest, highest, highest])) -
+        draw.below(5),
+    );
+  const entry = (term: number): Entry =>
+    draw.oneIn(6) ? { term } : { term, value: draw.pick(c.values) };
   const leaders = c.bounds.wanted === undefined ? c.voters : c.servers;
   const forks = reigns(draw, { leaders, after, entry });
   const first = forks[0]?.term ?? 1;
-  const start = times(common, (k) => commandAt(c, Math.max(1, first - Math.floor((common - k) / 3)), k));
+  const start = times(common, (k) =>
+    commandAt(c, Math.max(1, first - Math.floor((common - k) / 3)), k),
+  );
   const all = forks.map((reign) => ({ ...reign, log: [...start, ...reign.log] }));
   const trunk = all.at(-1)?.log ?? [];
   const configs = c.bounds.wanted === undefined || draw.oneIn(6) ? [] : configsOf(draw, c, all);
@@ -55,7 +94,11 @@ export function pastOf(draw: Draw, c: PullRaftModelConfig): Past {
 }
 
 /** A later term may have a lower version, because its primary may have missed a change. */
-function configsOf(draw: Draw, c: PullRaftModelConfig, all: Past['reigns']): readonly MemberConfig[] {
+function configsOf(
+  draw: Draw,
+  c: PullRaftModelConfig,
+  all: Past['reigns'],
+): readonly MemberConfig[] {
   const version = 1 + belowBoundary(draw);
   const made: MemberConfig[] = [];
   for (const { term, leader } of all.slice(-3)) {
@@ -63,7 +106,12 @@ function configsOf(draw: Draw, c: PullRaftModelConfig, all: Past['reigns']): rea
     for (let k = 0, count = 1 + draw.below(2); k < count; k++) {
       const { voters, learners } = membersNear(draw, c, made.at(-1));
       const withLeader = draw.oneIn(6) ? voters : sortedSet([...voters, leader]);
-      made.push({ voters: withLeader, learners: without(learners, withLeader), version: first + k, term });
+      made.push({
+        voters: withLeader,
+        learners: without(learners, withLeader),
+        version: first + k,
+        term,
+      });
     }
   }
   return made;
@@ -76,18 +124,28 @@ export function without(names: readonly string[], others: readonly string[]): re
 /** A sorted subset with this many names, or with all of them. */
 export function some(draw: Draw, names: readonly string[], count: number): readonly string[] {
   const rest = [...names];
-  return sortedSet(times(Math.min(count, names.length), () => rest.splice(draw.below(rest.length), 1)).flat());
+  return sortedSet(
+    times(Math.min(count, names.length), () => rest.splice(draw.below(rest.length), 1)).flat(),
+  );
 }
 
 /** A set that is not empty, and that differs from `names` in one or two servers. */
-export function changedSlightly(draw: Draw, servers: readonly string[], names: readonly string[]): readonly string[] {
+export function changedSlightly(
+  draw: Draw,
+  servers: readonly string[],
+  names: readonly string[],
+): readonly string[] {
   const flipped = some(draw, servers, 1 + draw.below(2));
   const changed = servers.filter((j) => names.includes(j) !== flipped.includes(j));
   return changed.length === 0 ? names : changed;
 }
 
 /** Any members, or ones that are close to `old`. */
-export function membersNear(draw: Draw, { servers, bounds }: PullRaftModelConfig, old: Members | undefined): Members {
+export function membersNear(
+  draw: Draw,
+  { servers, bounds }: PullRaftModelConfig,
+  old: Members | undefined,
+): Members {
   const voters =
     old === undefined || draw.oneIn(2)
       ? changedSlightly(draw, servers, draw.pick(bounds.wanted ?? []).voters)
@@ -109,7 +167,10 @@ export function positionIn(log: Log, index: number = log.length): Position {
   return { term: log[index - 1]?.term ?? 0, index };
 }
 
-/** A position that is equal to p or just beside it, one whose term and index compare in opposite ways, or one from a related log. */
+/**
+ * A position that is equal to p or just beside it, one whose term and index compare in opposite
+ * ways, or one from a related log.
+ */
 export function positionNear(draw: Draw, past: Past, p: Position): Position {
   const { term, index } = p;
   const kind = draw.below(7);
@@ -128,7 +189,15 @@ export function snapshotLimit(past: Past, log: Log): number {
 
 export function snapshotOf({ c }: Past, log: Log, base: number): PullRaftSnapshot {
   const { maxRetained = 0 } = c;
-  const snapshot = { position: positionIn(log, base), machine: log.slice(0, base).map((entry) => JSON.stringify(entry)) };
+  const snapshot = {
+    position: positionIn(log, base),
+    machine: log.slice(0, base).map((entry) => JSON.stringify(entry)),
+  };
   const oldest = Math.max(0, base - maxRetained);
-  return maxRetained === 0 ? snapshot : { ...snapshot, retained: { after: positionIn(log, oldest), entries: log.slice(oldest, base) } };
+  return maxRetained === 0
+    ? snapshot
+    : {
+        ...snapshot,
+        retained: { after: positionIn(log, oldest), entries: log.slice(oldest, base) },
+      };
 }

@@ -1,24 +1,51 @@
-/** The generated states of the two bindings without messages, in which each action reads the whole replica set. */
+/**
+ * The generated states of the two bindings without messages, in which each action reads the whole
+ * replica set.
+ */
 import { sortedSet } from '../../../src/core/collections.ts';
 import { mapOf, none } from '../../../src/core/index.ts';
 import type { reconfig } from '../../../src/pull-raft/index.ts';
 import type { Draw } from '../../runner/index.ts';
-import { asNetwork, belowBoundary, type Reign, reigns, subset, times, upTo } from '../common/wide.ts';
+import {
+  asNetwork,
+  belowBoundary,
+  type Reign,
+  reigns,
+  subset,
+  times,
+  upTo,
+} from '../common/wide.ts';
 import { changedSlightly, majorityOf, some, without } from './wide-past.ts';
 
-/** `arbiters` is undefined for the specification that has none, whose configurations have no candidates either. */
+/**
+ * `arbiters` is undefined for the specification that has none, whose configurations have no
+ * candidates either.
+ */
 export interface Constants extends reconfig.ReconfigConfig {
   readonly arbiters?: readonly string[];
 }
 
-function configWith(draw: Draw, c: Constants, leader: string, { members, version, term }: reconfig.Configuration): reconfig.Configuration {
+function configWith(
+  draw: Draw,
+  c: Constants,
+  leader: string,
+  { members, version, term }: reconfig.Configuration,
+): reconfig.Configuration {
   const all = sortedSet([...members, leader]);
   if (c.arbiters === undefined) return { members: all, version, term };
   const data = without(all, c.arbiters);
-  return { members: all, candidates: draw.oneIn(2) ? sortedSet([...subset(draw, data), leader]) : data, version, term };
+  return {
+    members: all,
+    candidates: draw.oneIn(2) ? sortedSet([...subset(draw, data), leader]) : data,
+    version,
+    term,
+  };
 }
 
-/** The last primary's configuration, and older ones. The version and the term identify a configuration. */
+/**
+ * The last primary's configuration, and older ones. The version and the term identify a
+ * configuration.
+ */
 function configsOf(
   draw: Draw,
   c: Constants,
@@ -36,21 +63,44 @@ function configsOf(
 }
 
 /**
- * The entries up to about the index that a majority holds, and sometimes an older term's commits. With arbiters only the last three are
- * recorded, because the specification's cost doubles with each.
+ * The entries up to about the index that a majority holds, and sometimes an older term's commits.
+ * With arbiters only the last three are recorded, because the specification's cost doubles with
+ * each.
  */
-function commitsOf(draw: Draw, c: Constants, all: readonly Reign<number>[], held: number): readonly reconfig.Commit[] {
+function commitsOf(
+  draw: Draw,
+  c: Constants,
+  all: readonly Reign<number>[],
+  held: number,
+): readonly reconfig.Commit[] {
   const commitsIn = ({ term, log }: Reign<number>): readonly reconfig.Commit[] => {
-    const entries = log.slice(0, draw.pick([held, held, held, held + 1, held + 1, upTo(draw, held)]));
-    return entries.map((entry, k) => ({ term, index: k + 1, entry })).slice(c.arbiters === undefined ? 0 : -3);
+    const entries = log.slice(
+      0,
+      draw.pick([held, held, held, held + 1, held + 1, upTo(draw, held)]),
+    );
+    return entries
+      .map((entry, k) => ({ term, index: k + 1, entry }))
+      .slice(c.arbiters === undefined ? 0 : -3);
   };
-  return asNetwork([...all.slice(-2, -1).filter(() => draw.oneIn(2)), ...all.slice(-1).filter(() => !draw.oneIn(8))].flatMap(commitsIn));
+  return asNetwork(
+    [
+      ...all.slice(-2, -1).filter(() => draw.oneIn(2)),
+      ...all.slice(-1).filter(() => !draw.oneIn(8)),
+    ].flatMap(commitsIn),
+  );
 }
 
-/** Each of the last primary's quorum conditions is met by its own set of members, which is just a majority, or one less, or larger. */
+/**
+ * Each of the last primary's quorum conditions is met by its own set of members, which is just a
+ * majority, or one less, or larger.
+ */
 export function replicaSetOf(draw: Draw, c: Constants): reconfig.ReplicaSet {
   const { servers, arbiters = none<string>() } = c;
-  const all = reigns(draw, { leaders: without(servers, arbiters), after: () => draw.below(10), entry: (term) => term });
+  const all = reigns(draw, {
+    leaders: without(servers, arbiters),
+    after: () => draw.below(10),
+    entry: (term) => term,
+  });
   const last = draw.pick(all.slice(-1));
   const { term, leader, log: trunk } = last;
   const configs = configsOf(draw, c, last);
@@ -79,7 +129,10 @@ export function replicaSetOf(draw: Draw, c: Constants): reconfig.ReplicaSet {
   };
   const members = mapOf(servers, (i): reconfig.Member => {
     const currentTerm = inTerm.includes(i) ? term : term + draw.pick([-1, -1, 1]);
-    const leads = i === leader ? !draw.oneIn(10) : currentTerm < term && currentTerm > 0 && !arbiters.includes(i) && draw.oneIn(6);
+    const leads =
+      i === leader
+        ? !draw.oneIn(10)
+        : currentTerm < term && currentTerm > 0 && !arbiters.includes(i) && draw.oneIn(6);
     const config = withConfig.includes(i) ? current : draw.pick(configs.slice(1));
     return { currentTerm, state: leads ? 'Primary' : 'Secondary', log: logOf(i), config };
   });

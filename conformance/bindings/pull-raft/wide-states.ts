@@ -1,6 +1,19 @@
 /** The generated states of the bindings that have messages. */
-import { assert, compare, mapOf, none, type Observed, type System } from '../../../src/core/index.ts';
-import type { PullRaftHistory, PullRaftMessage, PullRaftModelConfig, PullRaftState, RunningMember } from '../../../src/pull-raft/index.ts';
+import {
+  assert,
+  compare,
+  mapOf,
+  none,
+  type Observed,
+  type System,
+} from '../../../src/core/index.ts';
+import type {
+  PullRaftHistory,
+  PullRaftMessage,
+  PullRaftModelConfig,
+  PullRaftState,
+  RunningMember,
+} from '../../../src/pull-raft/index.ts';
 import { Random } from '../../checker/index.ts';
 import type { Draw } from '../../runner/index.ts';
 import { asNetwork, times, withoutOld } from '../common/wide.ts';
@@ -15,12 +28,17 @@ export type AnyMember = PullRaftState & Partial<Pick<RunningMember, 'waiting'>>;
 
 export type MemberOf<S extends AnyMember> = (draw: Draw, past: Past, i: string) => Member<S>;
 
-/** Most of a state's cost is in the actions without a message, so it pays to give each member several. */
+/**
+ * Most of a state's cost is in the actions without a message, so it pays to give each member
+ * several.
+ */
 const MESSAGES_PER_MEMBER = 8;
 
 const SEEDS = 2 ** 12;
 
-/** No action reads `elections` or `written`, so they start empty. A read that waits has been asked. */
+/**
+ * No action reads `elections` or `written`, so they start empty. A read that waits has been asked.
+ */
 function historyOf({ c, committed, reigns }: Past, members: readonly Member[]): PullRaftHistory {
   const waiting = members.flatMap(({ s }) => [...s.reading.queue, ...s.reading.batch]);
   const term = reigns.at(-1)?.term ?? 0;
@@ -32,8 +50,14 @@ function historyOf({ c, committed, reigns }: Past, members: readonly Member[]): 
   };
 }
 
-/** The specification answers a query only if it is in flight, so a query that waits at a member is never lost. */
-export function withoutOldMessages<S extends AnyMember>(state: State<S>, isOld: (message: object) => boolean): State<S> {
+/**
+ * The specification answers a query only if it is in flight, so a query that waits at a member is
+ * never lost.
+ */
+export function withoutOldMessages<S extends AnyMember>(
+  state: State<S>,
+  isOld: (message: object) => boolean,
+): State<S> {
   const waiting = Object.values(state.processes).flatMap((s) => s.waiting ?? none());
   return withoutOld(state, (m) => isOld(m) && waiting.every((query) => compare(query, m) !== 0));
 }
@@ -51,10 +75,16 @@ function drawFrom(seed: number): Draw {
 }
 
 /**
- * One choice decides a member and its messages, and the choice 0 leaves it in its initial state. A difference needs only one member, so
- * shrinking soon clears the others, and then has only the few choices of the past to try.
+ * One choice decides a member and its messages, and the choice 0 leaves it in its initial state. A
+ * difference needs only one member, so shrinking soon clears the others, and then has only the few
+ * choices of the past to try.
  */
-export function stateOf<S extends AnyMember>(draw: Draw, c: PullRaftModelConfig, initial: State<S>, memberOf: MemberOf<S>): State<S> {
+export function stateOf<S extends AnyMember>(
+  draw: Draw,
+  c: PullRaftModelConfig,
+  initial: State<S>,
+  memberOf: MemberOf<S>,
+): State<S> {
   const seeds = mapOf(c.servers, () => draw.below(SEEDS));
   const past = pastOf(draw, c);
   const count = c.servers.length === 1 ? 0 : MESSAGES_PER_MEMBER;
@@ -63,7 +93,13 @@ export function stateOf<S extends AnyMember>(draw: Draw, c: PullRaftModelConfig,
     .map(([i, seed]) => {
       const own = drawFrom(seed);
       const member = memberOf(own, past, i);
-      return { member, messages: [...times(count, () => messageTo(own, past, member)), ...(member.s.waiting ?? [])] };
+      return {
+        member,
+        messages: [
+          ...times(count, () => messageTo(own, past, member)),
+          ...(member.s.waiting ?? []),
+        ],
+      };
     });
   const members = parts.map(({ member }) => member);
   return {

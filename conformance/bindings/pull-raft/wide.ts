@@ -1,5 +1,13 @@
-/** The wide models of pull-based Raft. Each model costs a compilation, so the bindings share the sizes and the switches between them. */
-import type { PullRaftModelConfig, PullRaftState, RunningMember, reconfig } from '../../../src/pull-raft/index.ts';
+/**
+ * The wide models of pull-based Raft. Each model costs a compilation, so the bindings share the
+ * sizes and the switches between them.
+ */
+import type {
+  PullRaftModelConfig,
+  PullRaftState,
+  RunningMember,
+  reconfig,
+} from '../../../src/pull-raft/index.ts';
 import { asNames, type Plain, type Wide, type WideModel } from '../../runner/index.ts';
 import { setOf, times } from '../common/wide.ts';
 import { pullRaftConfig } from './binding.ts';
@@ -9,7 +17,13 @@ import { pullRaftSyncConfig } from './snapshots.ts';
 import { memberOf } from './wide-members.ts';
 import { runningMemberOf } from './wide-running.ts';
 import { replicaSetOf } from './wide-sets.ts';
-import { type AnyMember, type MemberOf, type State, stateOf, withoutOldMessages } from './wide-states.ts';
+import {
+  type AnyMember,
+  type MemberOf,
+  type State,
+  stateOf,
+  withoutOldMessages,
+} from './wide-states.ts';
 
 /** The constants of a model by name. A text that starts with `<-` names a definition. */
 type Constants = Readonly<Record<string, string | number | boolean>>;
@@ -21,7 +35,10 @@ function assignments(constants: Constants): readonly string[] {
   });
 }
 
-/** The configuration that the models of a specification start from, and their constants with a given set of servers. */
+/**
+ * The configuration that the models of a specification start from, and their constants with a given
+ * set of servers.
+ */
 interface Family {
   readonly config: string;
   readonly constants: (all: string) => Constants;
@@ -65,7 +82,10 @@ const MEMBERS: Family = {
   constants: (all) => ({ ...SYNC.constants(all), ...CHANGING }),
 };
 
-/** A member that takes single actions would otherwise change its source all the time, and a far run would commit nothing. */
+/**
+ * A member that takes single actions would otherwise change its source all the time, and a far run
+ * would commit nothing.
+ */
 const ONE_SOURCE: Constants = { SyncFrom: '<- TowardsFirst' };
 
 interface Size {
@@ -77,7 +97,11 @@ interface Size {
 }
 
 /** @param rare the actions that undo progress */
-function models({ config, constants }: Family, rare: readonly string[], ...sizes: readonly Size[]): readonly WideModel[] {
+function models(
+  { config, constants }: Family,
+  rare: readonly string[],
+  ...sizes: readonly Size[]
+): readonly WideModel[] {
   return sizes.map((size) => ({
     name: `wide_${size.servers}`,
     config,
@@ -88,15 +112,32 @@ function models({ config, constants }: Family, rare: readonly string[], ...sizes
 }
 
 /** Heartbeats undo nothing, but they are always possible, and would crowd out elections. */
-const RARE_ACTIONS = ['Restart', 'Timeout', 'StepDown', 'LoseQuorum', 'LeaveSyncSource', 'Heartbeat'];
-const RARE_EVENTS = ['Restart', 'ElectionTimeout', 'TransferLeadership', 'QuorumTimeout', 'HeartbeatTimeout'];
+const RARE_ACTIONS = [
+  'Restart',
+  'Timeout',
+  'StepDown',
+  'LoseQuorum',
+  'LeaveSyncSource',
+  'Heartbeat',
+];
+const RARE_EVENTS = [
+  'Restart',
+  'ElectionTimeout',
+  'TransferLeadership',
+  'QuorumTimeout',
+  'HeartbeatTimeout',
+];
 
 /** The generators do not run the code, so they need no type of actions. */
 type WideOf<S> = Wide<State<S>, never>;
 
 type ConfigOf = (constant: (name: string) => Plain) => PullRaftModelConfig;
 
-function wide<S extends AnyMember>(configOf: ConfigOf, member: MemberOf<S>, all: readonly WideModel[]): WideOf<S> {
+function wide<S extends AnyMember>(
+  configOf: ConfigOf,
+  member: MemberOf<S>,
+  all: readonly WideModel[],
+): WideOf<S> {
   return {
     models: all,
     lose: withoutOldMessages,
@@ -109,7 +150,10 @@ function wide<S extends AnyMember>(configOf: ConfigOf, member: MemberOf<S>, all:
 
 const actingMemberOf: MemberOf<PullRaftState> = (draw, past, i) => memberOf(draw, past, i, false);
 
-/** Only a small cluster can afford terms beyond 2^10, where the numbers of rounds wrap around, and batches that are longer than a chunk. */
+/**
+ * Only a small cluster can afford terms beyond 2^10, where the numbers of rounds wrap around, and
+ * batches that are longer than a chunk.
+ */
 export const pullRaftWide: WideOf<PullRaftState> = wide(
   pullRaftConfig,
   actingMemberOf,
@@ -117,7 +161,12 @@ export const pullRaftWide: WideOf<PullRaftState> = wide(
     servers: 2,
     depth: 60,
     generated: 60,
-    constants: { LastElection: 1040, Read: setOf('r', 40), MaxEntries: 70, SourceTermChecked: true },
+    constants: {
+      LastElection: 1040,
+      Read: setOf('r', 40),
+      MaxEntries: 70,
+      SourceTermChecked: true,
+    },
   }),
 );
 
@@ -128,7 +177,12 @@ export const pullRaftStepWide: WideOf<RunningMember> = wide(
     servers: 8,
     depth: 100,
     generated: 10,
-    constants: { Voter: setOf('s', 7), Crashable: '{s1, s8}', DryRun: false, DistinctRounds: false },
+    constants: {
+      Voter: setOf('s', 7),
+      Crashable: '{s1, s8}',
+      DryRun: false,
+      DistinctRounds: false,
+    },
   }),
 );
 
@@ -139,7 +193,13 @@ export const pullRaftSyncWide: WideOf<PullRaftState> = wide(
     servers: 4,
     depth: 160,
     generated: 30,
-    constants: { ...ONE_SOURCE, Voter: setOf('s', 3), MaxRetained: 3, MaxEntries: 5, PositionTerm: false },
+    constants: {
+      ...ONE_SOURCE,
+      Voter: setOf('s', 3),
+      MaxRetained: 3,
+      MaxEntries: 5,
+      PositionTerm: false,
+    },
   }),
 );
 
@@ -150,12 +210,20 @@ export const pullRaftSyncStepWide: WideOf<RunningMember> = wide(
     SYNC,
     RARE_EVENTS,
     { servers: 1, depth: 80, generated: 12, constants: { MaxRetained: 33 } },
-    { servers: 3, depth: 120, generated: 24, constants: { MaxRetained: 10, Cursor: false, Chaining: false, Read: setOf('r', 12) } },
+    {
+      servers: 3,
+      depth: 120,
+      generated: 24,
+      constants: { MaxRetained: 10, Cursor: false, Chaining: false, Read: setOf('r', 12) },
+    },
   ),
 );
 
 /** Voters of every number from 1 to 9, from both ends of the servers. */
-const VOTER_SETS = times(9, (k) => `${setOf('s', k + 1)}, {${times(k + 1, (n) => `s${9 - n}`).join(', ')}}`);
+const VOTER_SETS = times(
+  9,
+  (k) => `${setOf('s', k + 1)}, {${times(k + 1, (n) => `s${9 - n}`).join(', ')}}`,
+);
 
 export const pullRaftMembersWide: WideOf<PullRaftState> = wide(
   pullRaftMembersConfig,
@@ -166,7 +234,8 @@ export const pullRaftMembersWide: WideOf<PullRaftState> = wide(
     generated: 26,
     constants: {
       ...ONE_SOURCE,
-      // One voter needs no messages to commit, so even a short far run changes the members. Generated states have any number of voters.
+      // One voter needs no messages to commit, so even a short far run changes the members.
+      // Generated states have any number of voters.
       InitVoter: '{s1}',
       Wanted: '<- SomeOfAll',
       VoterSets: `{${VOTER_SETS.join(', ')}}`,
@@ -176,7 +245,10 @@ export const pullRaftMembersWide: WideOf<PullRaftState> = wide(
   }),
 );
 
-/** A running primary may pass through any membership, and the specification has a step for each. So these models have at most six servers. */
+/**
+ * A running primary may pass through any membership, and the specification has a step for each. So
+ * these models have at most six servers.
+ */
 export const pullRaftMembersStepWide: WideOf<RunningMember> = wide(
   pullRaftMembersConfig,
   runningMemberOf,
@@ -185,11 +257,19 @@ export const pullRaftMembersStepWide: WideOf<RunningMember> = wide(
     RARE_EVENTS,
     { servers: 4, depth: 120, generated: 26, constants: {} },
     // With short responses, a learner can be too far behind for a vote.
-    { servers: 6, depth: 100, generated: 20, constants: { InitVoter: setOf('s', 5), MaxEntries: 2, Crashable: '{s1, s6}' } },
+    {
+      servers: 6,
+      depth: 100,
+      generated: 20,
+      constants: { InitVoter: setOf('s', 5), MaxEntries: 2, Crashable: '{s1, s6}' },
+    },
   ),
 );
 
-const RECONFIG: Family = { config: 'models/MCPullLogReconfig_walks.cfg', constants: (all) => ({ Server: all, ...CHANGING }) };
+const RECONFIG: Family = {
+  config: 'models/MCPullLogReconfig_walks.cfg',
+  constants: (all) => ({ Server: all, ...CHANGING }),
+};
 
 export const pullRaftReconfigWide: Wide<reconfig.ReplicaSet, never> = {
   models: models(RECONFIG, ['BecomePrimary'], {
@@ -202,12 +282,18 @@ export const pullRaftReconfigWide: Wide<reconfig.ReplicaSet, never> = {
 };
 
 export const pullRaftArbitersWide: Wide<reconfig.ReplicaSet, never> = {
-  models: models({ ...RECONFIG, config: 'models/MCPullLogArbiters_walks.cfg' }, ['Elect', 'StepDown'], {
-    servers: 5,
-    depth: 40,
-    generated: 50,
-    constants: { InitMembers: setOf('s', 4), Arbiter: '{s2, s4}' },
-  }),
+  models: models(
+    { ...RECONFIG, config: 'models/MCPullLogArbiters_walks.cfg' },
+    ['Elect', 'StepDown'],
+    {
+      servers: 5,
+      depth: 40,
+      generated: 50,
+      constants: { InitMembers: setOf('s', 4), Arbiter: '{s2, s4}' },
+    },
+  ),
   states: ({ constant, drawn }) =>
-    drawn((draw) => replicaSetOf(draw, { ...reconfigConfig(constant), arbiters: asNames(constant('Arbiter')) })),
+    drawn((draw) =>
+      replicaSetOf(draw, { ...reconfigConfig(constant), arbiters: asNames(constant('Arbiter')) }),
+    ),
 };

@@ -45,14 +45,23 @@ import { readModels } from './reads.ts';
 import { snapshotModels } from './snapshots.ts';
 import { raftWalks } from './walks.ts';
 
-/** The exports of src/raft that a binding of Raft.tla needs. A caller may pass a copy from an earlier release. */
+/**
+ * The exports of src/raft that a binding of Raft.tla needs. A caller may pass a copy from an
+ * earlier release.
+ */
 export type RaftCode = {
-  readonly [K in Exclude<keyof typeof code, 'extendedOf' | `raftExtended${string}`>]: K extends 'actions'
+  readonly [K in Exclude<
+    keyof typeof code,
+    'extendedOf' | `raftExtended${string}`
+  >]: K extends 'actions'
     ? { readonly [A in Exclude<keyof typeof code.actions, 'LoseQuorum'>]: (typeof code.actions)[A] }
     : (typeof code)[K];
 };
 
-/** The actions of Raft.tla. `RaftAction` also has those that handle the messages of RaftExtended.tla, which no server sends here. */
+/**
+ * The actions of Raft.tla. `RaftAction` also has those that handle the messages of
+ * RaftExtended.tla, which no server sends here.
+ */
 type BasicAction = Exclude<RaftAction, code.ExtendedInput>;
 
 function isBasic(a: RaftAction): a is BasicAction {
@@ -110,7 +119,10 @@ export function values(t: Tla): Values {
     return t.record(outgoing === undefined ? members : { ...members, outgoing: names(outgoing) });
   });
   const entry = t.cached((x: Entry) =>
-    t.record({ ...scalarFields(t, x), ...(x.type === 'config' && { config: configuration(x.config) }) }),
+    t.record({
+      ...scalarFields(t, x),
+      ...(x.type === 'config' && { config: configuration(x.config) }),
+    }),
   );
   const log = t.cached((x: List<Entry>) => t.seq(items(x).map(entry)));
   const machine = t.cached((x: List<string>) => t.seq(items(x).map(t.model)));
@@ -120,7 +132,10 @@ export function values(t: Tla): Values {
     fields.to = name(m.to);
     if (m.type === 'AppendEntriesRequest') fields.entries = log(m.entries);
     if (m.type === 'InstallSnapshotRequest')
-      fields.data = t.record({ config: configuration(m.data.config), machine: machine(m.data.machine) });
+      fields.data = t.record({
+        config: configuration(m.data.config),
+        machine: machine(m.data.machine),
+      });
     if (m.type === 'SnapshotChunkRequest') {
       fields.config = configuration(m.config);
       fields.data = machine(m.data);
@@ -131,21 +146,37 @@ export function values(t: Tla): Values {
 }
 
 /** Computes each variable of the specification from a state of the code. */
-export function raftVariables(t: Tla, { servers, reads }: RaftModelConfig): Readonly<Record<Variable, Abstraction<ObservedRaft>>> {
+export function raftVariables(
+  t: Tla,
+  { servers, reads }: RaftModelConfig,
+): Readonly<Record<Variable, Abstraction<ObservedRaft>>> {
   const v = values(t);
   const perServer = (value: (p: RaftState) => TlaValue) => perProcess(t, servers, value);
   const snapshot = t.cached((x: Snapshot) =>
-    t.record({ ...scalarFields(t, x), config: v.configuration(x.config), machine: v.machine(x.machine) }),
+    t.record({
+      ...scalarFields(t, x),
+      config: v.configuration(x.config),
+      machine: v.machine(x.machine),
+    }),
   );
-  const indexes = t.cached((x: Readonly<Record<string, Index>>) => t.fn(servers, (j) => t.int(x[j] ?? -1)));
+  const indexes = t.cached((x: Readonly<Record<string, Index>>) =>
+    t.fn(servers, (j) => t.int(x[j] ?? -1)),
+  );
   const reading = t.cached((x: Reading) =>
-    t.record({ queue: v.reads(x.queue), batch: v.reads(x.batch), round: t.int(x.round), acks: v.names(x.acks) }),
+    t.record({
+      queue: v.reads(x.queue),
+      batch: v.reads(x.batch),
+      round: t.int(x.round),
+      acks: v.names(x.acks),
+    }),
   );
   const elections = t.cached((x: readonly Election[]) => recordSet(t, x));
   const committed = t.cached((x: readonly CommittedEntry[]) =>
     t.seq(x.map((e) => t.record({ entry: v.entry(e.entry), term: t.int(e.term) }))),
   );
-  const asked = t.cached((x: Readonly<Record<string, number>>) => t.fn(reads, (r) => t.int(x[r] ?? -1)));
+  const asked = t.cached((x: Readonly<Record<string, number>>) =>
+    t.fn(reads, (r) => t.int(x[r] ?? -1)),
+  );
   return {
     currentTerm: perServer((p) => t.int(p.currentTerm)),
     votedFor: perServer((p) => v.name(p.votedFor)),
@@ -218,7 +249,8 @@ export function boundStory(name: string): Story {
 
 /** The file that implements an action. */
 export function sourceOf(name: string): { readonly file: string; readonly name: string } {
-  if (/PreVote|ForgetLeader|BecomeCandidate|Transfer|TimeoutNow|LoseQuorum/.test(name)) return { file: 'src/raft/leadership.ts', name };
+  if (/PreVote|ForgetLeader|BecomeCandidate|Transfer|TimeoutNow|LoseQuorum/.test(name))
+    return { file: 'src/raft/leadership.ts', name };
   if (/Learner|Server|Voters|Joint|Retire/.test(name)) return { file: 'src/raft/members.ts', name };
   if (/Snapshot/.test(name)) return { file: 'src/raft/snapshots.ts', name };
   if (/Read/.test(name)) return { file: 'src/raft/reads.ts', name };
@@ -230,14 +262,24 @@ export function sourceOf(name: string): { readonly file: string; readonly name: 
  * @param assembly the code to check
  * @param own the module that `assembly` comes from, which may be a mutant
  */
-export function raftBinding(assembly: typeof raft = raft, own: RaftCode = code): Binding<ObservedRaft, BasicAction, Variable> {
+export function raftBinding(
+  assembly: typeof raft = raft,
+  own: RaftCode = code,
+): Binding<ObservedRaft, BasicAction, Variable> {
   const binding: Binding<ObservedRaft, BasicAction, Variable> = {
     protocol: 'raft',
     spec: 'spec/raft/MCRaft.tla',
     models: raftModels,
     code: (constant): Model<ObservedRaft, BasicAction> => {
       const config = raftConfig(constant);
-      const basic: Assembly<RaftModelConfig, RaftState, RaftInput, RaftMessage, RaftDurable, BasicAction> = {
+      const basic: Assembly<
+        RaftModelConfig,
+        RaftState,
+        RaftInput,
+        RaftMessage,
+        RaftDurable,
+        BasicAction
+      > = {
         ...assembly,
         actions: (c) => assembly.actions(c).filter(isBasic),
         deliveries: (c, m) => assembly.deliveries?.(c, m).filter(isBasic) ?? [],
@@ -246,7 +288,11 @@ export function raftBinding(assembly: typeof raft = raft, own: RaftCode = code):
     },
     refinement: (t, constant) => {
       const config = raftConfig(constant);
-      return { variables: raftVariables(t, config), actions: sameActions(t, ACTIONS), helpers: raftHelpers(t, own) };
+      return {
+        variables: raftVariables(t, config),
+        actions: sameActions(t, ACTIONS),
+        helpers: raftHelpers(t, own),
+      };
     },
     source: sourceOf,
   };
@@ -254,13 +300,18 @@ export function raftBinding(assembly: typeof raft = raft, own: RaftCode = code):
 }
 
 /** @deprecated Use `raftBinding`, which includes joint consensus. */
-export function jointRaftBinding(own: RaftCode = code): Binding<ObservedRaft, BasicAction, Variable> {
+export function jointRaftBinding(
+  own: RaftCode = code,
+): Binding<ObservedRaft, BasicAction, Variable> {
   return raftBinding(own.joint.raft, own);
 }
 
 type RaftHelper = Helper<RaftState, RaftMessage>;
 
-/** Evaluates operators of Raft.tla in the code, so that the report of a difference can name the operator that disagrees. */
+/**
+ * Evaluates operators of Raft.tla in the code, so that the report of a difference can name the
+ * operator that disagrees.
+ */
 export function raftHelpers(t: Tla, own: RaftCode): Readonly<Record<string, RaftHelper>> {
   const v = values(t);
   const { ofProcess, ofMessage, ofSets } = asked<RaftState, RaftMessage>(t, v.message);
@@ -268,7 +319,10 @@ export function raftHelpers(t: Tla, own: RaftCode): Readonly<Record<string, Raft
     (is: (p: RaftState, k: number) => TlaValue): RaftHelper =>
     (s, { i }) => {
       const p = at(s.processes, i);
-      const indexes = Array.from({ length: p.log.length + 1 }, (_, n) => p.snapshot.lastIncludedIndex + n);
+      const indexes = Array.from(
+        { length: p.log.length + 1 },
+        (_, n) => p.snapshot.lastIncludedIndex + n,
+      );
       return indexes.map((k) => ({ of: [t.model(i), t.int(k)], is: is(p, k) }));
     };
   return {
@@ -293,7 +347,12 @@ export function raftHelpers(t: Tla, own: RaftCode): Readonly<Record<string, Raft
     UpToDate: (s, { i, m }) => {
       if (m?.type !== 'RequestVoteRequest' && m?.type !== 'RequestPreVoteRequest') return [];
       const { lastLogIndex: index, lastLogTerm: term } = m;
-      return [{ of: [t.model(i), t.int(index), t.int(term)], is: t.bool(own.UpToDate(at(s.processes, i), index, term)) }];
+      return [
+        {
+          of: [t.model(i), t.int(index), t.int(term)],
+          is: t.bool(own.UpToDate(at(s.processes, i), index, term)),
+        },
+      ];
     },
     LogOk: ofMessage('AppendEntriesRequest', (p, m) => t.bool(own.LogOk(p, m))),
     Conflict: ofMessage('AppendEntriesRequest', (p, m) => t.bool(own.Conflict(p, m))),

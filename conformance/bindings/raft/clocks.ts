@@ -11,7 +11,10 @@ export interface Elapse {
 
 /** `[servers -> rates]`. */
 function functions(servers: readonly string[], rates: readonly number[]): readonly Elapse['d'][] {
-  return servers.reduce<readonly Elapse['d'][]>((all, i) => all.flatMap((d) => rates.map((rate) => ({ ...d, [i]: rate }))), [{}]);
+  return servers.reduce<readonly Elapse['d'][]>(
+    (all, i) => all.flatMap((d) => rates.map((rate) => ({ ...d, [i]: rate }))),
+    [{}],
+  );
 }
 
 function isElapse<A extends Tagged>(action: A | Elapse): action is Elapse {
@@ -19,7 +22,8 @@ function isElapse<A extends Tagged>(action: A | Elapse): action is Elapse {
 }
 
 /**
- * The whole system, with `Elapse` as one action of all servers together. Without any rates, time does not pass.
+ * The whole system, with `Elapse` as one action of all servers together. Without any rates, time
+ * does not pass.
  * @param advance returns the state of a server after its clock has advanced by `d`
  */
 export function withClocks<A extends Tagged>(

@@ -92,7 +92,8 @@ export const runs: Readonly<Record<string, Run>> = {
   ],
   five: joined,
   five_reads: joined,
-  // Figure 8 (c) of the paper: s1 leads in term 3, and has copied its entry of term 1 to a majority. s2 has an entry of term 2 there.
+  // Figure 8 (c) of the paper: s1 leads in term 3, and has copied its entry of term 1 to a
+  // majority. s2 has an entry of term 2 there.
   figure8: [
     ...elect('s1', 1, 's3'),
     ...request('s1', 'v1'),
@@ -112,7 +113,8 @@ export const runs: Readonly<Record<string, Run>> = {
     ...elect('s2', 2, 's3'),
     ...request('s2', 'v2'),
   ],
-  // s2 has replaced s1, and has committed its first entry. While a read waits, it has told s1 to take over again.
+  // s2 has replaced s1, and has committed its first entry. While a read waits, it has told s1 to
+  // take over again.
   second: [
     ...preVoteAndElect('s1', 1, 's3'),
     { type: 'UpdateTerm', i: 's2' },
@@ -135,7 +137,8 @@ export const runs: Readonly<Record<string, Run>> = {
     ...commit('s2', 's1'),
     { type: 'RemoveServer', i: 's2', j: 's2' },
   ],
-  // s1 has 64 entries, with a change of members at index 40. With one more, the code stores the log in chunks.
+  // s1 has 64 entries, with a change of members at index 40. With one more, the code stores the log
+  // in chunks.
   chunked: [
     ...elect('s1', 1),
     ...request('s1', ...commands(38)),
@@ -145,7 +148,11 @@ export const runs: Readonly<Record<string, Run>> = {
     [{ type: 'Apply', i: 's1' }],
   ],
   // s1 leads in term 9 and has 9 entries, so that the next term and the next index have two digits.
-  late: [...Array.from({ length: 8 }, () => ({ type: 'Timeout', i: 's1' })), ...elect('s1', 9, 's2'), ...request('s1', ...commands(8))],
+  late: [
+    ...Array.from({ length: 8 }, () => ({ type: 'Timeout', i: 's1' })),
+    ...elect('s1', 9, 's2'),
+    ...request('s1', ...commands(8)),
+  ],
 };
 
 export const deepModels: readonly DeepModel[] = [
@@ -164,12 +171,17 @@ export const deepModels: readonly DeepModel[] = [
 /** Running servers i and j exchange messages until nothing changes any more. */
 function exchange(i: string, j: string): Run {
   const from = (to: string, sender: string): readonly ActionPattern[] =>
-    ['candidateId', 'leaderId', 'from'].map((field) => ({ type: 'Receive', i: to, m: { [field]: sender } }));
+    ['candidateId', 'leaderId', 'from'].map((field) => ({
+      type: 'Receive',
+      i: to,
+      m: { [field]: sender },
+    }));
   return [[...from(j, i), ...from(i, j)]];
 }
 
 export const stepRuns: Readonly<Record<string, Run>> = {
-  // s2 has compacted what it got from s1, and has just been elected. s3 has nothing, so it needs that snapshot.
+  // s2 has compacted what it got from s1, and has just been elected. s3 has nothing, so it needs
+  // that snapshot.
   successor: [
     { type: 'ElectionTimeout', i: 's1' },
     ...exchange('s1', 's2'),
@@ -183,4 +195,6 @@ export const stepRuns: Readonly<Record<string, Run>> = {
   ],
 };
 
-export const deepStepModels: readonly DeepModel[] = [{ name: 'successor', config: 'models/MCRaftDeep_step_successor.cfg' }];
+export const deepStepModels: readonly DeepModel[] = [
+  { name: 'successor', config: 'models/MCRaftDeep_step_successor.cfg' },
+];

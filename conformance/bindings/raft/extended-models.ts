@@ -6,7 +6,8 @@ import { commit, compact, elect, preVoteAndElect, replicate, request } from './d
 import { raftWalks } from './walks.ts';
 
 export const extendedRuns: Readonly<Record<string, Run>> = {
-  // s1 leads, and s1 and s2 know that four entries are committed. s1 has applied three of them, and s2 all. s3 has only the first.
+  // s1 leads, and s1 and s2 know that four entries are committed. s1 has applied three of them, and
+  // s2 all. s3 has only the first.
   behind: [
     ...elect('s1', 1, 's3'),
     ...replicate('s1', 's3'),
@@ -17,7 +18,8 @@ export const extendedRuns: Readonly<Record<string, Run>> = {
     ...Array.from({ length: 3 }, () => ({ type: 'Apply', i: 's1' })),
     [{ type: 'Apply', i: 's2' }],
   ],
-  // s1 and s2 both lead. s2 has committed an entry in the second term, while the learner s4 still follows s1.
+  // s1 and s2 both lead. s2 has committed an entry in the second term, while the learner s4 still
+  // follows s1.
   deposed: [
     ...elect('s1', 1, 's3'),
     ...replicate('s1', 's2', 's3'),
@@ -28,7 +30,8 @@ export const extendedRuns: Readonly<Record<string, Run>> = {
     ...replicate('s2', 's3'),
     ...commit('s2'),
   ],
-  // The only voter has queued a read of the learner with read index 1, and has then committed and sent a second entry.
+  // The only voter has queued a read of the learner with read index 1, and has then committed and
+  // sent a second entry.
   asked: [
     ...elect('s1', 1),
     ...commit('s1'),
@@ -41,9 +44,16 @@ export const extendedRuns: Readonly<Record<string, Run>> = {
     ...commit('s1'),
     ...replicate('s1', 's2'),
   ],
-  // With PreVote, s1 leads and has a snapshot of two commands. s2 has voted for s1, and has heard nothing since.
-  unheard: [...preVoteAndElect('s1', 1, 's2'), ...request('s1', 'v1', 'v2'), ...commit('s1', 's3'), ...compact('s1')],
-  // The only voter has committed five entries and applied four. The learner has acknowledged the first.
+  // With PreVote, s1 leads and has a snapshot of two commands. s2 has voted for s1, and has heard
+  // nothing since.
+  unheard: [
+    ...preVoteAndElect('s1', 1, 's2'),
+    ...request('s1', 'v1', 'v2'),
+    ...commit('s1', 's3'),
+    ...compact('s1'),
+  ],
+  // The only voter has committed five entries and applied four. The learner has acknowledged the
+  // first.
   ahead: [
     ...elect('s1', 1),
     ...replicate('s1', 's2'),
@@ -65,7 +75,11 @@ export const extendedDeepModels: readonly DeepModel[] = [
   { name: 'chunks_prevote' },
   { name: 'retained_only' },
   { name: 'retained' },
-  { name: 'walks_behind', config: 'models/MCRaftExtendedDeep_walks.cfg', walks: raftWalks(4, 70, RARE) },
+  {
+    name: 'walks_behind',
+    config: 'models/MCRaftExtendedDeep_walks.cfg',
+    walks: raftWalks(4, 70, RARE),
+  },
 ];
 
 export const extendedModels: readonly BoundModel[] = modelsOf('MCRaftExtended', [

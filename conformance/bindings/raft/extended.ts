@@ -1,4 +1,7 @@
-/** The binding between spec/raft/RaftExtended.tla and src/raft: follower reads, snapshots in chunks and retained entries. */
+/**
+ * The binding between spec/raft/RaftExtended.tla and src/raft: follower reads, snapshots in chunks
+ * and retained entries.
+ */
 import type { Model } from '../../../src/core/index.ts';
 import * as code from '../../../src/raft/index.ts';
 import {
@@ -11,7 +14,13 @@ import {
   type Tla,
   type TlaValue,
 } from '../../runner/index.ts';
-import { type Named, prefixed, type ServerAction, type StepOf, specStepOf } from '../common/actions.ts';
+import {
+  type Named,
+  prefixed,
+  type ServerAction,
+  type StepOf,
+  specStepOf,
+} from '../common/actions.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { perProcess } from '../common/systems.ts';
 import { observedModel } from '../system/model.ts';
@@ -39,7 +48,10 @@ const FILES: Readonly<Record<string, string>> = {
   HandleSnapshotChunkResponse: 'chunks',
 } satisfies Readonly<Record<code.ExtendedInput['type'], string>>;
 
-/** Builds the code's configuration from the constants of a model. An option that is off is left out, as it is by default. */
+/**
+ * Builds the code's configuration from the constants of a model. An option that is off is left out,
+ * as it is by default.
+ */
 export function raftExtendedConfig(constant: (name: string) => Plain): code.RaftModelConfig {
   return {
     ...(constant('Leases') === true ? raftLeaseConfig(constant) : raftConfig(constant)),
@@ -68,13 +80,22 @@ export function elapseStep(t: Tla, servers: readonly string[], a: Elapse): SpecS
 }
 
 /** Computes each variable of the specification from a state of the code. */
-export function extendedVariables(t: Tla, config: code.RaftModelConfig): Readonly<Record<Variable, Abstraction<code.ObservedRaft>>> {
+export function extendedVariables(
+  t: Tla,
+  config: code.RaftModelConfig,
+): Readonly<Record<Variable, Abstraction<code.ObservedRaft>>> {
   const v = values(t);
   const field = <K extends keyof code.Extended>(key: K, value: (x: code.Extended[K]) => TlaValue) =>
     perProcess(t, config.servers, (p: code.RaftState) => value(code.extendedOf(p)[key]));
-  const incoming = t.cached((x: code.Extended['incoming']) => t.record({ index: t.int(x.index), data: v.machine(x.data) }));
-  const offsets = t.cached((x: code.Extended['offsets']) => t.fn(config.servers, (j) => t.int(x[j] ?? 0)));
-  const retained = t.cached((x: code.Extended['retained']) => t.record({ prevTerm: t.int(x.prevTerm), entries: v.log(x.entries) }));
+  const incoming = t.cached((x: code.Extended['incoming']) =>
+    t.record({ index: t.int(x.index), data: v.machine(x.data) }),
+  );
+  const offsets = t.cached((x: code.Extended['offsets']) =>
+    t.fn(config.servers, (j) => t.int(x[j] ?? 0)),
+  );
+  const retained = t.cached((x: code.Extended['retained']) =>
+    t.record({ prevTerm: t.int(x.prevTerm), entries: v.log(x.entries) }),
+  );
   return {
     ...leaseVariables(t, config),
     asking: field('asking', v.names),
@@ -86,7 +107,9 @@ export function extendedVariables(t: Tla, config: code.RaftModelConfig): Readonl
 }
 
 /** Binds RaftExtended.tla to src/raft. `own` is the code to check, which may be a mutant. */
-export function raftExtendedBinding(own: typeof code = code): Binding<code.ObservedRaft, Action, Variable> {
+export function raftExtendedBinding(
+  own: typeof code = code,
+): Binding<code.ObservedRaft, Action, Variable> {
   const binding: Binding<code.ObservedRaft, Action, Variable> = {
     protocol: 'raft',
     part: 'extended',
@@ -106,7 +129,9 @@ export function raftExtendedBinding(own: typeof code = code): Binding<code.Obser
     refinement: (t, constant) => {
       const config = raftExtendedConfig(constant);
       const specStep = extendedStepOf(t);
-      const actions = names.table((a: Action['action']) => (a.type === 'Elapse' ? elapseStep(t, config.servers, a) : specStep(a)));
+      const actions = names.table((a: Action['action']) =>
+        a.type === 'Elapse' ? elapseStep(t, config.servers, a) : specStep(a),
+      );
       return { variables: extendedVariables(t, config), actions };
     },
     source: (type) => {

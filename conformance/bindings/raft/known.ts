@@ -1,5 +1,13 @@
 /** The generated mutants of src/raft that no model catches. */
-import { alike, BOUNDS, type KnownMutants, NOBODY, OFFERED_EVENTS, SAVES_DISPATCH, SHORT_LOGS } from '../common/known.ts';
+import {
+  alike,
+  BOUNDS,
+  type KnownMutants,
+  NOBODY,
+  OFFERED_EVENTS,
+  SAVES_DISPATCH,
+  SHORT_LOGS,
+} from '../common/known.ts';
 
 /** The lists, by catalogue. */
 export const raftKnown: Readonly<Record<string, KnownMutants>> = {
@@ -19,39 +27,72 @@ export const raftKnown: Readonly<Record<string, KnownMutants>> = {
       },
       {
         id: 'EntryAt-compare-xur3o',
-        reason: 'No caller asks for the last entry of the snapshot, because TermAt handles that index itself.',
+        reason:
+          'No caller asks for the last entry of the snapshot, because TermAt handles that index itself.',
       },
-      ...alike('The last entry of a snapshot is committed, so every leader has the same entry there.', [
-        'LogOk-compare-c05a5',
-        'Conflict-compare-5fj0l',
-      ]),
-      { id: 'Conflict-no-operand-z5c40', reason: 'New entries that extend the log replace its end, with or without a conflict.' },
-      { id: 'Merged-compare-4e0xz', reason: 'Entries that end where the log ends, without a conflict, replace equal entries.' },
+      ...alike(
+        'The last entry of a snapshot is committed, so every leader has the same entry there.',
+        ['LogOk-compare-c05a5', 'Conflict-compare-5fj0l'],
+      ),
+      {
+        id: 'Conflict-no-operand-z5c40',
+        reason: 'New entries that extend the log replace its end, with or without a conflict.',
+      },
+      {
+        id: 'Merged-compare-4e0xz',
+        reason: 'Entries that end where the log ends, without a conflict, replace equal entries.',
+      },
       { id: 'BecomeLeader-keep-field-1n724', reason: 'StopLeading has already reset matchIndex.' },
-      ...alike(BOUNDS, ['MayStand-no-operand-eu9e7', 'MayReconfigure-no-operand-7amgd', 'ClientRequest-no-operand-agpt7']),
-      { id: 'AppendEntries-no-guard-kclm8', reason: 'The guard protects against a faulty follower, and the models have none.' },
-      ...alike('The guard is for the compiler. A committed entry is always in the log or in the snapshot.', [
-        'Apply-no-guard-t7zp6',
-        'TakeSnapshot-no-guard-fql0j',
+      ...alike(BOUNDS, [
+        'MayStand-no-operand-eu9e7',
+        'MayReconfigure-no-operand-7amgd',
+        'ClientRequest-no-operand-agpt7',
       ]),
+      {
+        id: 'AppendEntries-no-guard-kclm8',
+        reason: 'The guard protects against a faulty follower, and the models have none.',
+      },
+      ...alike(
+        'The guard is for the compiler. A committed entry is always in the log or in the snapshot.',
+        ['Apply-no-guard-t7zp6', 'TakeSnapshot-no-guard-fql0j'],
+      ),
       {
         id: 'isBetweenServers-no-operand-hns9w',
         reason: 'The test is for the compiler. A ReadResponse has no receiver among the servers.',
       },
-      ...alike('The action exists only because of a matching message, and no message is consumed.', [
-        'move-no-operand-6s9s7',
-        'move-no-operand-eri47',
+      ...alike(
+        'The action exists only because of a matching message, and no message is consumed.',
+        ['move-no-operand-6s9s7', 'move-no-operand-eri47'],
+      ),
+      ...alike(
+        'The next line returns undefined too. The explorer needs the guard to show why the action is not enabled.',
+        ['TimedTimeout-no-guard-gefw7', 'TimedHandleRequestPreVoteRequest-no-guard-0xmb1'],
+      ),
+      {
+        id: 'Timeout-old-value-7uf4s',
+        reason:
+          'A PreVote changes neither the term nor the log, which are all that the request reads.',
+      },
+      {
+        id: 'Conflict-off-by-one-g2a2h',
+        reason: 'New entries that extend the log replace its end, with or without a conflict.',
+      },
+      ...alike('The log has no entry past its last index.', [
+        'Config-off-by-one-c6wjt',
+        'Committable-off-by-one-5elm4',
       ]),
-      ...alike('The next line returns undefined too. The explorer needs the guard to show why the action is not enabled.', [
-        'TimedTimeout-no-guard-gefw7',
-        'TimedHandleRequestPreVoteRequest-no-guard-0xmb1',
-      ]),
-      { id: 'Timeout-old-value-7uf4s', reason: 'A PreVote changes neither the term nor the log, which are all that the request reads.' },
-      { id: 'Conflict-off-by-one-g2a2h', reason: 'New entries that extend the log replace its end, with or without a conflict.' },
-      ...alike('The log has no entry past its last index.', ['Config-off-by-one-c6wjt', 'Committable-off-by-one-5elm4']),
-      { id: 'Committable-no-bound-u0at3', reason: 'commitIndex is never below the end of the snapshot.' },
-      { id: 'HandleSnapshotChunkRequest-one-added-22cre', reason: 'Any position at or past the end of a list appends to it.' },
-      { id: 'actions-swap-arguments-zv4lp', reason: 'The list has every pair of servers either way.' },
+      {
+        id: 'Committable-no-bound-u0at3',
+        reason: 'commitIndex is never below the end of the snapshot.',
+      },
+      {
+        id: 'HandleSnapshotChunkRequest-one-added-22cre',
+        reason: 'Any position at or past the end of a list appends to it.',
+      },
+      {
+        id: 'actions-swap-arguments-zv4lp',
+        reason: 'The list has every pair of servers either way.',
+      },
       ...alike('The field repeats the inherited function, only to give it a wider type.', [
         'raftExtended-keep-field-oxpfn',
         'raftExtendedStep-keep-field-diavw',
@@ -64,19 +105,22 @@ export const raftKnown: Readonly<Record<string, KnownMutants>> = {
         'heartbeat-swap-stages-7j3i2',
         'actionsForEvent-swap-stages-gq2ck',
       ]),
-      ...alike('The mutant only changes when the empty field `extended` is created. Reads and chunks create it when they need it.', [
-        'started-no-operand-7e4hm',
-        'started-no-operand-nbg8r',
-        'started-compare-4cl4g',
-        'started-compare-wwr1h',
-        'started-compare-j6b9t',
-      ]),
+      ...alike(
+        'The mutant only changes when the empty field `extended` is created. Reads and chunks create it when they need it.',
+        [
+          'started-no-operand-7e4hm',
+          'started-no-operand-nbg8r',
+          'started-compare-4cl4g',
+          'started-compare-wwr1h',
+          'started-compare-j6b9t',
+        ],
+      ),
     ],
     surviving: [
-      ...alike('The specification allows both orders. They differ in the commit index that a request carries, if the same event commits.', [
-        'propose-swap-stages-9kd4e',
-        'receive-swap-stages-kvtr3',
-      ]),
+      ...alike(
+        'The specification allows both orders. They differ in the commit index that a request carries, if the same event commits.',
+        ['propose-swap-stages-9kd4e', 'receive-swap-stages-kvtr3'],
+      ),
       {
         id: 'settle-swap-stages-txhwp',
         reason:
@@ -89,11 +133,15 @@ export const raftKnown: Readonly<Record<string, KnownMutants>> = {
       },
       { id: 'raftExtendedStep-keep-field-y17t5', reason: OFFERED_EVENTS },
       { id: 'durable-keep-field-nef4d', reason: SHORT_LOGS },
-      { id: 'TakeSnapshot-keep-field-qxh2s', reason: 'The specification does not condense the state machine. The snapshot tests do.' },
+      {
+        id: 'TakeSnapshot-keep-field-qxh2s',
+        reason: 'The specification does not condense the state machine. The snapshot tests do.',
+      },
       { id: 'isBetweenServers-no-operand-gn3kq', reason: NOBODY },
       {
         id: 'entryLimits-compare-jz0mr',
-        reason: 'The models then never limit the entries of a heartbeat, so they only check fewer events.',
+        reason:
+          'The models then never limit the entries of a heartbeat, so they only check fewer events.',
       },
     ],
   },

@@ -1,6 +1,6 @@
 /**
- * The binding between spec/raft/RaftLease.tla and src/raft/leases.ts. The specification calls every step that does not involve time
- * `Untimed`. The binding of Raft.tla checks those steps one by one.
+ * The binding between spec/raft/RaftLease.tla and src/raft/leases.ts. The specification calls every
+ * step that does not involve time `Untimed`. The binding of Raft.tla checks those steps one by one.
  */
 import { at, type Model, mapOf } from '../../../src/core/index.ts';
 import {
@@ -11,7 +11,17 @@ import {
   raftLease,
   raftLeaseObserver,
 } from '../../../src/raft/index.ts';
-import { asMap, asNames, asNumber, asNumbers, type Binding, ofPart, type Plain, type Refinement, type Tla } from '../../runner/index.ts';
+import {
+  asMap,
+  asNames,
+  asNumber,
+  asNumbers,
+  type Binding,
+  ofPart,
+  type Plain,
+  type Refinement,
+  type Tla,
+} from '../../runner/index.ts';
 import { grouped, type Named, specStepOf, specStepWith } from '../common/actions.ts';
 import { modelsOf } from '../common/models.ts';
 import { networkOf, processesOf } from '../common/systems.ts';
@@ -48,22 +58,35 @@ const NAMES = {
 type Name = (typeof NAMES)[keyof typeof NAMES] | 'Untimed';
 const names = grouped<Name>(NAMES, 'Untimed');
 
-type Action = Named<RaftLeaseAction, Exclude<Name, 'TimedReconfigure'>> | Named<RaftLeaseAction, 'TimedReconfigure'> | Elapse;
+type Action =
+  | Named<RaftLeaseAction, Exclude<Name, 'TimedReconfigure'>>
+  | Named<RaftLeaseAction, 'TimedReconfigure'>
+  | Elapse;
 type Table = Refinement<ObservedRaft, Action, Variable>;
 
 /** Builds the code's configuration from the constants of a model. */
 export function raftLeaseConfig(constant: (name: string) => Plain): RaftModelConfig {
   const config = raftConfig(constant);
-  const own = (name: string, i: string): number => asNumber(at(Object.fromEntries(asMap(constant(name))), i));
-  const leaseTimes = mapOf(config.servers, (i) => ({ electionTimeout: own('TimeoutOf', i), leaseTime: own('LeaseTimeOf', i) }));
+  const own = (name: string, i: string): number =>
+    asNumber(at(Object.fromEntries(asMap(constant(name))), i));
+  const leaseTimes = mapOf(config.servers, (i) => ({
+    electionTimeout: own('TimeoutOf', i),
+    leaseTime: own('LeaseTimeOf', i),
+  }));
   return {
     ...config,
-    leases: { electionTimeout: asNumber(constant('ElectionTimeout')), leaseTime: asNumber(constant('LeaseTime')) },
+    leases: {
+      electionTimeout: asNumber(constant('ElectionTimeout')),
+      leaseTime: asNumber(constant('LeaseTime')),
+    },
     bounds: { ...config.bounds, promising: asNames(constant('Promising')), leaseTimes },
   };
 }
 
-/** MCRaftLease!Led: s1 is leader, its first entry is committed and on every disk, and the network is empty. */
+/**
+ * MCRaftLease!Led: s1 is leader, its first entry is committed and on every disk, and the network is
+ * empty.
+ */
 function led({ servers }: RaftModelConfig, s: ObservedRaft): ObservedRaft {
   const entry = { term: 1, type: 'noop' } as const;
   const leading = {
@@ -76,8 +99,16 @@ function led({ servers }: RaftModelConfig, s: ObservedRaft): ObservedRaft {
   const all = { currentTerm: 1, votedFor: 's1', leaderId: 's1', log: [entry] };
   return {
     ...s,
-    processes: mapOf(servers, (i) => ({ ...at(s.processes, i), ...all, ...(i === 's1' ? leading : {}) })),
-    history: { ...s.history, elections: [{ term: 1, leader: 's1' }], committed: [{ entry, term: 1 }] },
+    processes: mapOf(servers, (i) => ({
+      ...at(s.processes, i),
+      ...all,
+      ...(i === 's1' ? leading : {}),
+    })),
+    history: {
+      ...s.history,
+      elections: [{ term: 1, leader: 's1' }],
+      committed: [{ entry, term: 1 }],
+    },
   };
 }
 
@@ -90,7 +121,12 @@ function timedModel(
 ): Model<ObservedRaft, Action> {
   const servers = observedModel(assembly, config, raftLeaseObserver(config));
   const named = names.model(servers);
-  const timed = withClocks(named, config.servers, rates, (i, p, d) => assembly.protocol.step(config, i, p, { type: 'Elapse', d })?.state);
+  const timed = withClocks(
+    named,
+    config.servers,
+    rates,
+    (i, p, d) => assembly.protocol.step(config, i, p, { type: 'Elapse', d })?.state,
+  );
   return { ...timed, init: () => timed.init().map((s) => (startsLed ? led(config, s) : s)) };
 }
 
@@ -107,15 +143,21 @@ function steps(t: Tla, { servers }: RaftModelConfig): Table['actions'] {
 export function leaseVariables(t: Tla, config: RaftModelConfig): Table['variables'] {
   const { servers } = config;
   const { message } = values(t);
-  const lease = t.cached((x: Lease) => t.record({ left: t.int(x.left), claim: t.int(x.claim), yielded: t.bool(x.yielded) }));
+  const lease = t.cached((x: Lease) =>
+    t.record({ left: t.int(x.left), claim: t.int(x.claim), yielded: t.bool(x.yielded) }),
+  );
   const missing = config.leases === undefined ? 0 : -1;
   const none: Lease = { left: missing, claim: missing, yielded: false };
   return {
     ...raftVariables(t, config),
-    promise: ofPart(processesOf, (all) => t.fn(servers, (i) => t.int(at(all, i).promise ?? missing))),
+    promise: ofPart(processesOf, (all) =>
+      t.fn(servers, (i) => t.int(at(all, i).promise ?? missing)),
+    ),
     lease: ofPart(processesOf, (all) => t.fn(servers, (i) => lease(at(all, i).lease ?? none))),
     permitted: ofPart(networkOf, (network) =>
-      t.set(network.filter((m) => m.type === 'RequestVoteRequest' && m.permitted === true).map(message)),
+      t.set(
+        network.filter((m) => m.type === 'RequestVoteRequest' && m.permitted === true).map(message),
+      ),
     ),
   };
 }
@@ -144,17 +186,28 @@ const raftLeaseModels = modelsOf('MCRaftLease', [
 ]);
 
 /** Binds RaftLease.tla to src/raft. `assembly` is the code to check, which may be a mutant. */
-export function raftLeaseBinding(assembly: typeof raftLease = raftLease): Binding<ObservedRaft, Action, Variable> {
+export function raftLeaseBinding(
+  assembly: typeof raftLease = raftLease,
+): Binding<ObservedRaft, Action, Variable> {
   return {
     protocol: 'raft',
     part: 'lease',
     spec: 'spec/raft/MCRaftLease.tla',
     models: raftLeaseModels,
-    code: (constant) => timedModel(assembly, raftLeaseConfig(constant), asNumbers(constant('Rates')), constant('StartsLed') === true),
+    code: (constant) =>
+      timedModel(
+        assembly,
+        raftLeaseConfig(constant),
+        asNumbers(constant('Rates')),
+        constant('StartsLed') === true,
+      ),
     refinement: (t, constant): Table => {
       const config = raftLeaseConfig(constant);
       return { variables: leaseVariables(t, config), actions: steps(t, config) };
     },
-    source: (name) => (name === 'Untimed' ? { file: 'src/raft/protocol.ts', name: 'step' } : { file: 'src/raft/leases.ts', name }),
+    source: (name) =>
+      name === 'Untimed'
+        ? { file: 'src/raft/protocol.ts', name: 'step' }
+        : { file: 'src/raft/leases.ts', name },
   };
 }

@@ -97,7 +97,8 @@ export const leaseMutants: readonly Mutant[] = [
     file: LEASES,
     in: 'LeaseRead',
     find: 'if (leaseOf(s).left === 0) return undefined; if (s.commitIndex !== s.lastApplied) return undefined;',
-    replace: 'if (s.commitIndex !== s.lastApplied) return undefined;\n  if (leaseOf(s).left === 0) return undefined;',
+    replace:
+      'if (s.commitIndex !== s.lastApplied) return undefined;\n  if (leaseOf(s).left === 0) return undefined;',
     model: 'handover',
     control: true,
   },

@@ -1,4 +1,6 @@
-/** Bugs in membership changes that implementations of Raft had, or could have, as edits to src/raft. */
+/**
+ * Bugs in membership changes that implementations of Raft had, or could have, as edits to src/raft.
+ */
 import type { Mutant } from '../../mutation/index.ts';
 import { bugStory } from './binding.ts';
 import { singleServerChanges } from './reports.ts';
@@ -55,7 +57,14 @@ export const memberMutants: readonly Mutant[] = [
     replace:
       'const kept = ConfigIndexes({ ...s, log }).length < ConfigIndexes(s).length ? { kept: Config(s) } : {};\n  return { state: update(follower, { log, commitIndex, ...kept }), send: [reply] };',
     imports: { './log.ts': ['ConfigIndexes'] },
-    also: [{ file: LOG, in: 'Config', find: 'ConfigAt(s, LastIndex(s))', replace: 's.kept ?? ConfigAt(s, LastIndex(s))' }],
+    also: [
+      {
+        file: LOG,
+        in: 'Config',
+        find: 'ConfigAt(s, LastIndex(s))',
+        replace: 's.kept ?? ConfigAt(s, LastIndex(s))',
+      },
+    ],
     model: 'reverted',
   },
   {

@@ -12,7 +12,8 @@ export const snapshotMutants: readonly Mutant[] = [
     file: 'src/raft/actions.ts',
     in: 'AppendEntries',
     find: 'if (first <= Base(s)) return undefined;',
-    replace: 'if (first <= Base(s)) return { state: s, send: [appendEntriesRequest(i, s, j, Base(s), none())] };',
+    replace:
+      'if (first <= Base(s)) return { state: s, send: [appendEntriesRequest(i, s, j, Base(s), none())] };',
     model: 'small',
   },
   {

@@ -1,7 +1,19 @@
 /** Bugs that implementations of Raft had, or could have, as edits to src/raft. */
 import { mapValues } from '../../../src/core/index.ts';
-import { invariants, leaseInvariants, type ObservedRaft, progress, type RaftAction, stepProperties } from '../../../src/raft/index.ts';
-import { boundByModels, type Catalogue, type Mutant, type Properties } from '../../mutation/index.ts';
+import {
+  invariants,
+  leaseInvariants,
+  type ObservedRaft,
+  progress,
+  type RaftAction,
+  stepProperties,
+} from '../../../src/raft/index.ts';
+import {
+  boundByModels,
+  type Catalogue,
+  type Mutant,
+  type Properties,
+} from '../../mutation/index.ts';
 import type { Plain } from '../../runner/index.ts';
 import { boundStory, bugStory, modelStory, raftBinding, raftConfig } from './binding.ts';
 import { raftExtendedBinding, raftExtendedConfig } from './extended.ts';
@@ -12,7 +24,18 @@ import { extendedMutants } from './mutants-extended.ts';
 import { leaseMutants } from './mutants-leases.ts';
 import { memberMutants } from './mutants-members.ts';
 import { snapshotMutants } from './mutants-snapshots.ts';
-import { ccf3723, ccf5325, ccf5674, ccf5991, ccf6001, ccf8094, logCabin44, pySyncObj169, raftos26, xraft33 } from './reports.ts';
+import {
+  ccf3723,
+  ccf5325,
+  ccf5674,
+  ccf5991,
+  ccf6001,
+  ccf8094,
+  logCabin44,
+  pySyncObj169,
+  raftos26,
+  xraft33,
+} from './reports.ts';
 import { raftStepBinding } from './step.ts';
 
 const ACTIONS = 'src/raft/actions.ts';
@@ -43,7 +66,12 @@ const coreMutants: readonly Mutant[] = [
     find: 'update(s, { votesGranted: insert(s.votesGranted, m.from) })',
     replace: '{ ...s, votesGranted: [...s.votesGranted, m.from] }',
     also: [
-      { file: ACTIONS, in: 'BecomeLeader', guard: 's.votesGranted', condition: '2 * s.votesGranted.length <= Config(s).voters.length' },
+      {
+        file: ACTIONS,
+        in: 'BecomeLeader',
+        guard: 's.votesGranted',
+        condition: '2 * s.votesGranted.length <= Config(s).voters.length',
+      },
     ],
     story: modelStory('four'),
     model: 'four',
@@ -123,7 +151,8 @@ const coreMutants: readonly Mutant[] = [
     file: LOG,
     in: 'UpToDate',
     find: 'if (lastLogTerm > LastTerm(s)) return true; return lastLogTerm === LastTerm(s) && lastLogIndex >= LastIndex(s);',
-    replace: 'if (lastLogIndex > LastIndex(s)) return true;\n  return lastLogIndex === LastIndex(s) && lastLogTerm >= LastTerm(s);',
+    replace:
+      'if (lastLogIndex > LastIndex(s)) return true;\n  return lastLogIndex === LastIndex(s) && lastLogTerm >= LastTerm(s);',
     model: 'terms',
     story: bugStory('LeaderCompleteness'),
   },
@@ -159,7 +188,8 @@ const coreMutants: readonly Mutant[] = [
     replace: "(s.leaderId === undefined || s.state === 'Leader')",
     model: 'refused',
   },
-  // https://github.com/hashicorp/raft/issues/666 reports this missing check, but its authors withdrew the claim that it is unsafe there.
+  // https://github.com/hashicorp/raft/issues/666 reports this missing check, but its authors
+  // withdrew the claim that it is unsafe there.
   {
     id: 'R13',
     title: "the term of a heartbeat's response ignored",
@@ -197,7 +227,13 @@ const coreMutants: readonly Mutant[] = [
     file: 'src/raft/leadership.ts',
     in: 'HandleTimeoutNowRequest',
     guard: 'm.term !== s.currentTerm',
-    also: [{ file: 'src/raft/leadership.ts', in: 'HandleTimeoutNowRequest', guard: "s.state !== 'Follower'" }],
+    also: [
+      {
+        file: 'src/raft/leadership.ts',
+        in: 'HandleTimeoutNowRequest',
+        guard: "s.state !== 'Follower'",
+      },
+    ],
     story: boundStory('handover'),
     model: 'transfer_rival',
   },
@@ -234,7 +270,8 @@ const coreMutants: readonly Mutant[] = [
     file: LOG,
     in: 'Merged',
     guard: 'm.entries.length',
-    condition: 'm.entries.length > 0 && !Conflict(s, m) && m.prevLogIndex + m.entries.length <= LastIndex(s)',
+    condition:
+      'm.entries.length > 0 && !Conflict(s, m) && m.prevLogIndex + m.entries.length <= LastIndex(s)',
     model: 'small',
     story: bugStory('HeartbeatTruncates'),
   },
@@ -375,7 +412,9 @@ const coreMutants: readonly Mutant[] = [
     in: 'UpdateTerm',
     find: 'StopLeading(c)',
     replace: 'StopLeading(c),\n    matchIndex: s.matchIndex',
-    also: [{ file: ACTIONS, in: 'BecomeLeader', find: 'forEveryServer(c, 0)', replace: 's.matchIndex' }],
+    also: [
+      { file: ACTIONS, in: 'BecomeLeader', find: 'forEveryServer(c, 0)', replace: 's.matchIndex' },
+    ],
     model: 'pair',
     story: modelStory('terms'),
   },
@@ -398,7 +437,8 @@ const coreMutants: readonly Mutant[] = [
     file: ACTIONS,
     in: 'HandleAppendEntriesResponse',
     find: 'if (m.success) {',
-    replace: 'if (!m.success) next.log = s.log.slice(0, Math.max(0, m.matchIndex - Base(s))); if (m.success) {',
+    replace:
+      'if (!m.success) next.log = s.log.slice(0, Math.max(0, m.matchIndex - Base(s))); if (m.success) {',
     model: 'small',
   },
   {
@@ -496,7 +536,9 @@ const coreMutants: readonly Mutant[] = [
 type Code = typeof import('../../../src/raft/index.ts');
 
 /** The properties of Raft.tla and src/raft/progress.ts, for a model with these constants. */
-export function raftProperties(constant: (name: string) => Plain): Properties<ObservedRaft, RaftAction> {
+export function raftProperties(
+  constant: (name: string) => Plain,
+): Properties<ObservedRaft, RaftAction> {
   const c = raftConfig(constant);
   return {
     states: mapValues({ ...invariants, ...progress.states }, (holds) => (s) => holds(c, s)),
@@ -511,7 +553,10 @@ const core = boundByModels('raft', (own?: Code) => raftBinding(own?.raft, own), 
   properties: raftProperties,
 });
 
-/** Running servers. Only the comparison with the specification judges their mutants, because the properties describe single actions. */
+/**
+ * Running servers. Only the comparison with the specification judges their mutants, because the
+ * properties describe single actions.
+ */
 const step = boundByModels('raft/step', (own?: Code) => raftStepBinding(own?.raftStep, own));
 
 /** Servers with leases. */
@@ -519,7 +564,13 @@ const lease = boundByModels('raft/lease', (own?: Code) => raftLeaseBinding(own?.
   limits: { states: 10_000, walks: 0, steps: 0 },
   properties: (constant) => {
     const c = raftLeaseConfig(constant);
-    return { states: { ...mapValues(invariants, (holds) => (s: ObservedRaft) => holds(c, s)), ...leaseInvariants }, steps: {} };
+    return {
+      states: {
+        ...mapValues(invariants, (holds) => (s: ObservedRaft) => holds(c, s)),
+        ...leaseInvariants,
+      },
+      steps: {},
+    };
   },
 });
 
@@ -533,7 +584,9 @@ const extended = boundByModels('raft/extended', (own?: Code) => raftExtendedBind
     return { states: mapValues(others, (holds) => (s: ObservedRaft) => holds(c, s)), steps: {} };
   },
 });
-const extendedStep = boundByModels('raft/extended-step', (own?: Code) => raftExtendedStepBinding(own));
+const extendedStep = boundByModels('raft/extended-step', (own?: Code) =>
+  raftExtendedStepBinding(own),
+);
 
 /** The mutants R1 to R56 of Raft, of which R44 is the control. */
 export const raftMutants: Catalogue = {
@@ -546,7 +599,20 @@ export const raftMutants: Catalogue = {
 };
 
 /** The mutants L1 to L11 of Raft with leases, of which L9 is the control. */
-export const raftLeaseMutants: Catalogue = { ...lease, entry: 'src/raft/index.ts', mutants: leaseMutants, beside: 'raft' };
+export const raftLeaseMutants: Catalogue = {
+  ...lease,
+  entry: 'src/raft/index.ts',
+  mutants: leaseMutants,
+  beside: 'raft',
+};
 
-/** The mutants E1 to E11 of follower reads, chunks and retained entries, of which E11 is the control. */
-export const raftExtendedMutants: Catalogue = { ...extended, entry: 'src/raft/index.ts', mutants: extendedMutants, beside: 'raft' };
+/**
+ * The mutants E1 to E11 of follower reads, chunks and retained entries, of which E11 is the
+ * control.
+ */
+export const raftExtendedMutants: Catalogue = {
+  ...extended,
+  entry: 'src/raft/index.ts',
+  mutants: extendedMutants,
+  beside: 'raft',
+};

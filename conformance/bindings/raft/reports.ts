@@ -89,7 +89,8 @@ export const ccf3723: BugReport = {
   title: "CCF let a stale rejection undo a leader's progress",
   summary:
     'While a leader searched for the last entry that it shared with a follower, a second rejection overwrote the result of the first. The two could get stuck.',
-  difference: 'Here the leader goes back to entries that the follower has acknowledged, which wastes messages but loses no data.',
+  difference:
+    'Here the leader goes back to entries that the follower has acknowledged, which wastes messages but loses no data.',
 };
 
 export const singleServerChanges: BugReport = {

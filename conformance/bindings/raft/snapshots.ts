@@ -1,4 +1,7 @@
-/** The models for src/raft/snapshots.ts. This feature is part of Raft.tla, so binding.ts maps its state and actions. */
+/**
+ * The models for src/raft/snapshots.ts. This feature is part of Raft.tla, so binding.ts maps its
+ * state and actions.
+ */
 import type { ListedModel } from '../common/models.ts';
 
 export const snapshotModels: readonly ListedModel[] = [

@@ -1,6 +1,6 @@
 /**
- * The binding between spec/raft/Raft.tla and running servers (src/raft/step.ts). Each event is a sequence of actions of the specification,
- * and `plan` reports which ones.
+ * The binding between spec/raft/Raft.tla and running servers (src/raft/step.ts). Each event is a
+ * sequence of actions of the specification, and `plan` reports which ones.
  */
 import { match } from 'ts-pattern';
 import { at, find, kept, type Model, mapOf } from '../../../src/core/index.ts';
@@ -23,7 +23,12 @@ import {
 import { Committable, ConfigIndexes } from '../../../src/raft/log.ts';
 import type { Binding, OwedStep, Refinement, Stranger } from '../../runner/index.ts';
 import { actionTable, type ServerAction, type StepOf, specStepOf } from '../common/actions.ts';
-import { MEMBER_CHANGES, owedByServer, plannedByServer, rememberingObserver } from '../common/by-server.ts';
+import {
+  MEMBER_CHANGES,
+  owedByServer,
+  plannedByServer,
+  rememberingObserver,
+} from '../common/by-server.ts';
 import { withDeepModels } from '../common/deep.ts';
 import { modelsOf } from '../common/models.ts';
 import { once, owedIn, strangersOf } from '../common/systems.ts';
@@ -51,11 +56,18 @@ type Table = Omit<Refinement<ObservedRaft, RaftStepAction, Variable>, 'strangers
 };
 
 /** Adds the parameters `i` and `j` of the specification to an input. */
-function actionOf(i: string, input: RaftInput): RaftInput & { readonly i: string; readonly j?: string } {
+function actionOf(
+  i: string,
+  input: RaftInput,
+): RaftInput & { readonly i: string; readonly j?: string } {
   return 'm' in input ? { ...input, i, j: sender(input.m) } : { ...input, i };
 }
 
-function steps(specStep: StepOf<ServerAction>, config: RaftModelConfig, own: RaftCode): Table['actions'] {
+function steps(
+  specStep: StepOf<ServerAction>,
+  config: RaftModelConfig,
+  own: RaftCode,
+): Table['actions'] {
   const planned = plannedByServer((server: RaftState, a: { readonly i: string } & RaftEvent) =>
     own.plan(config, a.i, server, a).map((input) => specStep(actionOf(a.i, input))),
   );
@@ -76,62 +88,109 @@ function steps(specStep: StepOf<ServerAction>, config: RaftModelConfig, own: Raf
 
 /** True if the leader knows, after this message, that voter j has its whole log. */
 function isCaughtUp(j: string, { m }: Received, before: RaftState, after: RaftState): boolean {
-  const isSuccess = m.type === 'InstallSnapshotResponse' || (m.type === 'AppendEntriesResponse' && m.success);
+  const isSuccess =
+    m.type === 'InstallSnapshotResponse' || (m.type === 'AppendEntriesResponse' && m.success);
   const acknowledged = isSuccess && m.from === j ? m.matchIndex : 0;
   return Math.max(acknowledged, before.matchIndex[j] ?? 0) === LastIndex(after);
 }
 
-/** A search interns its messages, so the first test mostly decides. Those of a generated state are equal only by value. */
+/**
+ * A search interns its messages, so the first test mostly decides. Those of a generated state are
+ * equal only by value.
+ */
 function isIn(network: ObservedRaft['network'], m: RaftMessage): boolean {
   return network.includes(m) || find(network, m) !== undefined;
 }
 
-function newRequests(to: ObservedRaft, from: ObservedRaft): readonly Extract<RaftMessage, { readonly type: 'AppendEntriesRequest' }>[] {
+function newRequests(
+  to: ObservedRaft,
+  from: ObservedRaft,
+): readonly Extract<RaftMessage, { readonly type: 'AppendEntriesRequest' }>[] {
   if (to.network === from.network) return [];
-  return to.network.flatMap((m) => (m.type === 'AppendEntriesRequest' && !isIn(from.network, m) ? [m] : []));
+  return to.network.flatMap((m) =>
+    m.type === 'AppendEntriesRequest' && !isIn(from.network, m) ? [m] : [],
+  );
 }
 
 function properties({ bounds }: RaftModelConfig): NonNullable<Table['properties']> {
   return {
-    /** A removed leader sends TimeoutNow to the first voter that has its whole log. The specification would let it just step down. */
+    /**
+     * A removed leader sends TimeoutNow to the first voter that has its whole log. The
+     * specification would let it just step down.
+     */
     HandsOverWhenRemoved: (a, to, from) => {
       const before = at(from.processes, a.i);
       const after = at(to.processes, a.i);
-      const isRemoved = before.state === 'Leader' && after.state === 'Follower' && after.currentTerm === before.currentTerm;
+      const isRemoved =
+        before.state === 'Leader' &&
+        after.state === 'Follower' &&
+        after.currentTerm === before.currentTerm;
       if (a.type !== 'Receive' || !isRemoved || before.transferee !== undefined) return true;
       const next = Voters(after).find((j) => isCaughtUp(j, a, before, after));
       if (next === undefined || !bounds.transferable.includes(next)) return true;
-      return to.network.some((m) => m.type === 'TimeoutNowRequest' && m.to === next && m.leaderId === a.i && m.term === after.currentTerm);
+      return to.network.some(
+        (m) =>
+          m.type === 'TimeoutNowRequest' &&
+          m.to === next &&
+          m.leaderId === a.i &&
+          m.term === after.currentTerm,
+      );
     },
-    /** RaftRecovery!CoversConfig: a leader's commit includes the configuration by which it has counted. */
+    /**
+     * RaftRecovery!CoversConfig: a leader's commit includes the configuration by which it has
+     * counted.
+     */
     CommitsCoverConfig: (a, to, from) => {
       const before = at(from.processes, a.i);
       const { state, commitIndex } = at(to.processes, a.i);
-      return state !== 'Leader' || commitIndex === before.commitIndex || ConfigIndexes(before).every((n) => n <= commitIndex);
+      return (
+        state !== 'Leader' ||
+        commitIndex === before.commitIndex ||
+        ConfigIndexes(before).every((n) => n <= commitIndex)
+      );
     },
     /** A leader that stays in office starts a transfer only on request. */
     HandsOverWhenAsked: (a, to, from) =>
-      a.type === 'TransferLeadership' || at(to.processes, a.i).transferee === undefined || at(from.processes, a.i).transferee !== undefined,
-    /** A heartbeat keeps to the caller's limits, which control the flow. It carries the round that it starts, or reads would wait longer. */
+      a.type === 'TransferLeadership' ||
+      at(to.processes, a.i).transferee === undefined ||
+      at(from.processes, a.i).transferee !== undefined,
+    /**
+     * A heartbeat keeps to the caller's limits, which control the flow. It carries the round that
+     * it starts, or reads would wait longer.
+     */
     HeartbeatsFollowTheEvent: (a, to, from) =>
       a.type !== 'HeartbeatTimeout' ||
       newRequests(to, from).every((m) => {
         const limit = a.entries === undefined ? Number.POSITIVE_INFINITY : (a.entries[m.to] ?? -1);
         return m.entries.length <= limit && m.round === at(to.processes, a.i).reading.round;
       }),
-    /** A leader does not answer a reply with an empty request, because the two servers would then never stop. */
+    /**
+     * A leader does not answer a reply with an empty request, because the two servers would then
+     * never stop.
+     */
     RepliesEndTheExchange: (a, to, from) =>
-      a.type !== 'Receive' || a.m.type !== 'AppendEntriesResponse' || newRequests(to, from).every((m) => m.entries.length > 0),
+      a.type !== 'Receive' ||
+      a.m.type !== 'AppendEntriesResponse' ||
+      newRequests(to, from).every((m) => m.entries.length > 0),
   };
 }
 
-/** A server must take these actions as soon as they are enabled, because no later event triggers them. */
+/**
+ * A server must take these actions as soon as they are enabled, because no later event triggers
+ * them.
+ */
 const AT_ONCE = ['BecomeCandidate', 'BecomeLeader', 'Apply', 'AnswerReads', 'LeaveJoint', 'Retire'];
 
-/** The actions by which a leader brings a follower up to date. At most one of them is enabled at a time. */
+/**
+ * The actions by which a leader brings a follower up to date. At most one of them is enabled at a
+ * time.
+ */
 const REPLICATION = ['AppendEntries', 'InstallSnapshot'];
 
-/** Adapts the binding to a module that extends Raft.tla, and that may add actions to `AT_ONCE` and `REPLICATION`. */
+/**
+ * Adapts the binding to a module that extends Raft.tla, and that may add actions to `AT_ONCE` and
+ * `REPLICATION`.
+ */
 export interface Dialect {
   readonly specStep: StepOf<ServerAction>;
   readonly atOnce?: readonly string[];
@@ -140,16 +199,19 @@ export interface Dialect {
 }
 
 /**
- * The actions that a server must take for an event. The specification only says which actions are allowed. A running server must take the
- * action that the event asks for, and then those in `AT_ONCE`. Without pipelining, a leader must also send new entries, and send more to a
- * follower that has replied and is still behind. With pipelining, the heartbeat event names the receivers.
+ * The actions that a server must take for an event. The specification only says which actions are
+ * allowed. A running server must take the action that the event asks for, and then those in
+ * `AT_ONCE`. Without pipelining, a leader must also send new entries, and send more to a follower
+ * that has replied and is still behind. With pipelining, the heartbeat event names the receivers.
  */
 function owedSteps(dialect: Dialect, config: RaftModelConfig): NonNullable<Table['owed']> {
   const { servers, pipelining = false } = config;
   const { specStep } = dialect;
   const replication = mapOf(servers, (i) =>
     mapOf(servers, (j) => {
-      const unless = [...REPLICATION, ...(dialect.replication ?? [])].map((type) => specStep({ type, i, j }));
+      const unless = [...REPLICATION, ...(dialect.replication ?? [])].map((type) =>
+        specStep({ type, i, j }),
+      );
       return unless.map((step): Owed => ({ ...step, unless }));
     }),
   );
@@ -161,44 +223,81 @@ function owedSteps(dialect: Dialect, config: RaftModelConfig): NonNullable<Table
   const commits = mapOf(servers, (i) => specStep({ type: 'AdvanceCommitIndex', i }));
   // The server has received only this message, so the others must not create obligations.
   const heard = kept((m: Parameters<typeof delivery>[0]) =>
-    owedIn<RaftMessage>([m], specStep({ type: 'UpdateTerm', i: m.to, t: m.term }), once(specStep(actionOf(m.to, delivery(m))))),
+    owedIn<RaftMessage>(
+      [m],
+      specStep({ type: 'UpdateTerm', i: m.to, t: m.term }),
+      once(specStep(actionOf(m.to, delivery(m)))),
+    ),
   );
   const received = ({ i, m }: Received, after: RaftState): readonly Owed[] => {
     if (!isBetweenServers(config, m)) return [];
     const { state, currentTerm, nextIndex } = after;
     const isReply = m.type === 'AppendEntriesResponse' || m.type === 'InstallSnapshotResponse';
-    const isBehind = state === 'Leader' && m.term === currentTerm && at(nextIndex, sender(m)) <= LastIndex(after);
+    const isBehind =
+      state === 'Leader' && m.term === currentTerm && at(nextIndex, sender(m)) <= LastIndex(after);
     const owed = heard(m);
-    return isReply && isBehind && !pipelining ? [...owed, ...at(at(replication, i), sender(m))] : owed;
+    return isReply && isBehind && !pipelining
+      ? [...owed, ...at(at(replication, i), sender(m))]
+      : owed;
   };
   const requested = kept((a: Exclude<RaftStepAction, Received>) =>
     match<typeof a, readonly Owed[]>(a)
-      .with({ type: 'ElectionTimeout' }, ({ i }) => [once(specStep({ type: 'Timeout', i })), specStep({ type: 'ForgetLeader', i })])
+      .with({ type: 'ElectionTimeout' }, ({ i }) => [
+        once(specStep({ type: 'Timeout', i })),
+        specStep({ type: 'ForgetLeader', i }),
+      ])
       .with({ type: 'HeartbeatTimeout' }, ({ i, entries }) => {
         const receivers = servers.filter((j) => entries === undefined || Object.hasOwn(entries, j));
-        return [specStep({ type: 'StartReadRound', i }), ...receivers.flatMap((j) => at(at(replication, i), j))];
+        return [
+          specStep({ type: 'StartReadRound', i }),
+          ...receivers.flatMap((j) => at(at(replication, i), j)),
+        ];
       })
-      .with({ type: 'QuorumTimeout' }, ({ i, heard }) => [specStep({ type: 'LoseQuorum', i, heard })])
+      .with({ type: 'QuorumTimeout' }, ({ i, heard }) => [
+        specStep({ type: 'LoseQuorum', i, heard }),
+      ])
       .otherwise(() => [once(specStep(a))]),
   );
   return owedByServer((a: RaftStepAction, after: RaftState, before): readonly Owed[] => {
-    const hasNewEntries = !pipelining && after.state === 'Leader' && (before.state !== 'Leader' || LastIndex(after) > LastIndex(before));
-    const coversConfig = ConfigIndexes(after).every((n) => n <= (Committable(a.i, after) ?? after.commitIndex));
+    const hasNewEntries =
+      !pipelining &&
+      after.state === 'Leader' &&
+      (before.state !== 'Leader' || LastIndex(after) > LastIndex(before));
+    const coversConfig = ConfigIndexes(after).every(
+      (n) => n <= (Committable(a.i, after) ?? after.commitIndex),
+    );
     const commit = coversConfig ? [at(commits, a.i)] : [];
     const caused = a.type === 'Receive' ? received(a, after) : requested(a);
     const more = dialect.moreOwed?.(a, after, before) ?? [];
-    return [...caused, ...commit, ...at(settled, a.i), ...(hasNewEntries ? at(toAll, a.i) : []), ...more];
+    return [
+      ...caused,
+      ...commit,
+      ...at(settled, a.i),
+      ...(hasNewEntries ? at(toAll, a.i) : []),
+      ...more,
+    ];
   });
 }
 
 /** Everything in the binding except the variables. */
-export function eventRules(dialect: Dialect, config: RaftModelConfig, own: RaftCode): Omit<Table, 'variables'> {
+export function eventRules(
+  dialect: Dialect,
+  config: RaftModelConfig,
+  own: RaftCode,
+): Omit<Table, 'variables'> {
   return {
     actions: steps(dialect.specStep, config, own),
     owed: owedSteps(dialect, config),
     properties: properties(config),
     strangers: strangersOf(config.servers, (to, candidateId, { currentTerm }): RaftMessage => {
-      return { type: 'RequestVoteRequest', to, term: currentTerm + 1, candidateId, lastLogIndex: 0, lastLogTerm: 0 };
+      return {
+        type: 'RequestVoteRequest',
+        to,
+        term: currentTerm + 1,
+        candidateId,
+        lastLogIndex: 0,
+        lastLogTerm: 0,
+      };
     }),
   };
 }
@@ -236,6 +335,8 @@ export function raftStepBinding(
 }
 
 /** @deprecated Use `raftStepBinding`, which includes joint consensus. */
-export function jointRaftStepBinding(own: RaftCode = code): Binding<ObservedRaft, RaftStepAction, Variable> {
+export function jointRaftStepBinding(
+  own: RaftCode = code,
+): Binding<ObservedRaft, RaftStepAction, Variable> {
   return raftStepBinding(own.joint.raftStep, { ...own, ...own.joint });
 }

@@ -1,6 +1,14 @@
-/** Generates the states of all bindings of Raft. The constants of a model decide which features a state has. */
+/**
+ * Generates the states of all bindings of Raft. The constants of a model decide which features a
+ * state has.
+ */
 import { mapOf, none } from '../../../src/core/index.ts';
-import type { CommittedEntry, ObservedRaft, RaftModelConfig, ServerMessage } from '../../../src/raft/index.ts';
+import type {
+  CommittedEntry,
+  ObservedRaft,
+  RaftModelConfig,
+  ServerMessage,
+} from '../../../src/raft/index.ts';
 import type { Draw } from '../../runner/index.ts';
 import { asNetwork, times } from '../common/wide.ts';
 import { messageFor } from './wide-messages.ts';
@@ -11,29 +19,51 @@ import { type Scene, type Server, serverOf, timesOf } from './wide-servers.ts';
 const MESSAGES = 28;
 
 /**
- * Raft!CommittedBy needs a history that covers every snapshot. A model whose indexes go beyond this one must replace it with
- * MCRaft!CommittedAfterGap, because such a history would cost more than the rest of the state.
+ * Raft!CommittedBy needs a history that covers every snapshot. A model whose indexes go beyond this
+ * one must replace it with MCRaft!CommittedAfterGap, because such a history would cost more than
+ * the rest of the state.
  */
 export const MAX_RECORDED_INDEX = 250;
 
-function committed({ draw, c, past }: Scene, servers: readonly Server[]): readonly CommittedEntry[] {
+function committed(
+  { draw, c, past }: Scene,
+  servers: readonly Server[],
+): readonly CommittedEntry[] {
   const { lastIncludedIndex: first, lastIncludedTerm: term } = past.origin;
   if (c.bounds.maxIndex > MAX_RECORDED_INDEX && first > 0) return none();
   const base = Math.max(...servers.map(({ state }) => state.snapshot.lastIncludedIndex));
   const { line, state } = draw.pick(servers.filter((server) => endOf(past, server.line) >= base));
-  const known = between(past, line, first, near(draw, [state.commitIndex], base, endOf(past, line)));
-  return [...times(first, () => ({ term, type: 'noop' }) as const), ...known].map((entry) => ({ entry, term: entry.term }));
+  const known = between(
+    past,
+    line,
+    first,
+    near(draw, [state.commitIndex], base, endOf(past, line)),
+  );
+  return [...times(first, () => ({ term, type: 'noop' }) as const), ...known].map((entry) => ({
+    entry,
+    term: entry.term,
+  }));
 }
 
 /**
- * RaftLease.tla permits all requests of one election or none, so the flag depends only on the candidate and the term. That includes the
- * requests of a term that the candidate has not reached, because a TimeoutNow may yet start that election.
+ * RaftLease.tla permits all requests of one election or none, so the flag depends only on the
+ * candidate and the term. That includes the requests of a term that the candidate has not reached,
+ * because a TimeoutNow may yet start that election.
  */
-function withPermits({ draw, c }: Scene, servers: readonly Server[], messages: readonly ServerMessage[]): readonly ServerMessage[] {
+function withPermits(
+  { draw, c }: Scene,
+  servers: readonly Server[],
+  messages: readonly ServerMessage[],
+): readonly ServerMessage[] {
   const promising = servers.filter(({ id }) => timesOf(c, id) !== undefined);
-  const since = new Map(promising.map(({ id, state }) => [id, draw.oneIn(4) ? 0 : state.currentTerm + 1]));
+  const since = new Map(
+    promising.map(({ id, state }) => [id, draw.oneIn(4) ? 0 : state.currentTerm + 1]),
+  );
   return messages.map((m) =>
-    m.type === 'RequestVoteRequest' && m.term >= (since.get(m.candidateId) ?? Number.POSITIVE_INFINITY) ? { ...m, permitted: true } : m,
+    m.type === 'RequestVoteRequest' &&
+    m.term >= (since.get(m.candidateId) ?? Number.POSITIVE_INFINITY)
+      ? { ...m, permitted: true }
+      : m,
   );
 }
 
@@ -48,6 +78,10 @@ export function raftState(draw: Draw, c: RaftModelConfig, isSettled: boolean): O
   return {
     processes: Object.fromEntries(servers.map(({ id, state }) => [id, state])),
     network: asNetwork(withPermits(scene, servers, messages)),
-    history: { elections: none(), committed: committed(scene, servers), asked: mapOf(c.reads, (r) => (r === fresh ? -1 : 0)) },
+    history: {
+      elections: none(),
+      committed: committed(scene, servers),
+      asked: mapOf(c.reads, (r) => (r === fresh ? -1 : 0)),
+    },
   };
 }

@@ -1,7 +1,17 @@
-/** The wide models of Raft's five bindings. A generated configuration has any number of voters, so few sizes of `Server` are needed. */
+/**
+ * The wide models of Raft's five bindings. A generated configuration has any number of voters, so
+ * few sizes of `Server` are needed.
+ */
 import type { Tagged } from '../../../src/core/index.ts';
 import type { ObservedRaft, RaftModelConfig } from '../../../src/raft/index.ts';
-import type { FarRuns, Plain, StateArbitrary, StateTools, Wide, WideModel } from '../../runner/index.ts';
+import type {
+  FarRuns,
+  Plain,
+  StateArbitrary,
+  StateTools,
+  Wide,
+  WideModel,
+} from '../../runner/index.ts';
 import { setOf, withoutOld } from '../common/wide.ts';
 import { raftConfig } from './binding.ts';
 import { raftExtendedConfig } from './extended.ts';
@@ -19,12 +29,19 @@ function far(depth: number, rare: readonly string[]): FarRuns {
 }
 
 /**
- * In far runs, the first `voters` vote, the next server is a learner, and any others may join. Generated servers are all alike, so it is
- * enough that a few may crash, take over or be removed. Those actions are almost always enabled, and would take most of the time.
+ * In far runs, the first `voters` vote, the next server is a learner, and any others may join.
+ * Generated servers are all alike, so it is enough that a few may crash, take over or be removed.
+ * Those actions are almost always enabled, and would take most of the time.
  */
 function cluster(servers: number, voters: number): readonly string[] {
   const all = setOf('s', servers);
-  const newVoters = ['{s2}', '{s1, s3}', setOf('s', Math.ceil(servers / 2)), setOf('s', servers - 1), all];
+  const newVoters = [
+    '{s2}',
+    '{s1, s3}',
+    setOf('s', Math.ceil(servers / 2)),
+    setOf('s', servers - 1),
+    all,
+  ];
   return [
     ...['Server', 'Applying', 'Compacting'].map((name) => `${name} = ${all}`),
     'Crashable = {s1}',
@@ -44,12 +61,23 @@ const MANY_READS = `Read = ${setOf('r', 12)}`;
 /** Each term is an action of every server, so only small clusters have many. */
 const SOME_TERMS = 'Electable <- AnyoneFor26Terms';
 const MANY_TERMS = 'Electable <- AnyoneFor260Terms';
-/** Pipelining has an action for each length of a batch, and CheckQuorum for each set of servers. Without them, both can be large. */
+/**
+ * Pipelining has an action for each length of a batch, and CheckQuorum for each set of servers.
+ * Without them, both can be large.
+ */
 const UNPIPELINED = ['Pipelining = FALSE', 'CheckQuorum = FALSE'];
 
-/** Times like those of real servers, which count milliseconds. `Elapse` has an action for each combination of the servers' rates. */
+/**
+ * Times like those of real servers, which count milliseconds. `Elapse` has an action for each
+ * combination of the servers' rates.
+ */
 function leases(servers: number, rates: string): readonly string[] {
-  return [`Promising = ${setOf('s', servers)}`, 'ElectionTimeout = 300', 'LeaseTime = 270', `Rates = ${rates}`];
+  return [
+    `Promising = ${setOf('s', servers)}`,
+    'ElectionTimeout = 300',
+    'LeaseTime = 270',
+    `Rates = ${rates}`,
+  ];
 }
 
 const MIXED_TIMES = ['TimeoutOf <- ShorterOnSecond', 'LeaseTimeOf <- ShorterLeaseOnSecond'];
@@ -74,7 +102,8 @@ function wide(
   };
 }
 
-// All these configurations have the settings of `lockstep node`: PreVote, the no-op, pipelining and CheckQuorum.
+// All these configurations have the settings of `lockstep node`: PreVote, the no-op, pipelining and
+// CheckQuorum.
 const PLAIN = 'models/MCRaft_step_walks.cfg';
 const TIMED = 'models/MCRaftLease_walks.cfg';
 const EXTENDED = 'models/MCRaftExtended_walks.cfg';
@@ -83,14 +112,29 @@ export const raftWide: RaftWide = wide(raftConfig, { isSettled: false }, [
   {
     name: 'wide_9',
     config: PLAIN,
-    constants: [...cluster(9, 2), ...LARGE_INDEXES, ...UNPIPELINED, SOME_TERMS, TWO_VALUES, 'MaxEntries = 40'],
+    constants: [
+      ...cluster(9, 2),
+      ...LARGE_INDEXES,
+      ...UNPIPELINED,
+      SOME_TERMS,
+      TWO_VALUES,
+      'MaxEntries = 40',
+    ],
     far: far(160, RARE_ACTIONS),
     generated: 70,
   },
   {
     name: 'wide_4',
     config: PLAIN,
-    constants: [...cluster(4, 3), ...RECORDED, SOME_TERMS, MANY_READS, 'MaxEntries = 11', 'PreVote = FALSE', 'NoOp = FALSE'],
+    constants: [
+      ...cluster(4, 3),
+      ...RECORDED,
+      SOME_TERMS,
+      MANY_READS,
+      'MaxEntries = 11',
+      'PreVote = FALSE',
+      'NoOp = FALSE',
+    ],
     far: far(200, RARE_ACTIONS),
     generated: 70,
   },
@@ -156,7 +200,15 @@ export const raftExtendedStepWide: RaftWide = wide(raftExtendedConfig, { isSettl
   {
     name: 'wide_5',
     config: EXTENDED,
-    constants: [...cluster(5, 2), ...LARGE_INDEXES, ...leases(5, '{90}'), SOME_TERMS, TWO_VALUES, 'ChunkSize = 0', 'MaxRetained = 0'],
+    constants: [
+      ...cluster(5, 2),
+      ...LARGE_INDEXES,
+      ...leases(5, '{90}'),
+      SOME_TERMS,
+      TWO_VALUES,
+      'ChunkSize = 0',
+      'MaxRetained = 0',
+    ],
     far: far(100, RARE_EVENTS),
     generated: 40,
   },

@@ -1,6 +1,15 @@
-/** Maps the three parts of src/storage to their specifications: the log file, the page store and Raft on disk. */
+/**
+ * Maps the three parts of src/storage to their specifications: the log file, the page store and
+ * Raft on disk.
+ */
 import { at, type Model } from '../../../src/core/index.ts';
-import { type Blocks, logFile, pageStore, raftOnDisk, storageModel } from '../../../src/storage/index.ts';
+import {
+  type Blocks,
+  logFile,
+  pageStore,
+  raftOnDisk,
+  storageModel,
+} from '../../../src/storage/index.ts';
 import {
   type Abstraction,
   asNames,
@@ -19,9 +28,18 @@ import { withDeepModels } from '../common/deep.ts';
 import { modelsOf } from '../common/models.ts';
 import { historyOf } from '../common/systems.ts';
 import { logFileDeepModels, logFileRuns, raftOnDiskDeepModels, raftOnDiskRuns } from './deep.ts';
-import { ACTIONS as LOG_FILE_ACTIONS, type Variable as LogFileVariable } from './generated-log-file.ts';
-import { ACTIONS as PAGE_STORE_ACTIONS, type Variable as PageStoreVariable } from './generated-page-store.ts';
-import { ACTIONS as RAFT_ON_DISK_ACTIONS, type Variable as RaftOnDiskVariable } from './generated-raft-on-disk.ts';
+import {
+  ACTIONS as LOG_FILE_ACTIONS,
+  type Variable as LogFileVariable,
+} from './generated-log-file.ts';
+import {
+  ACTIONS as PAGE_STORE_ACTIONS,
+  type Variable as PageStoreVariable,
+} from './generated-page-store.ts';
+import {
+  ACTIONS as RAFT_ON_DISK_ACTIONS,
+  type Variable as RaftOnDiskVariable,
+} from './generated-raft-on-disk.ts';
 
 function fileOf<F>(s: { readonly file: F }): F {
   return s.file;
@@ -40,12 +58,21 @@ export function logFileConfig(constant: (name: string) => Plain): logFile.LogFil
   };
 }
 
-function logFileRefinement(t: Tla, { blocks }: logFile.LogFileConfig): Refinement<LogFileState, LogFileAction, LogFileVariable> {
+function logFileRefinement(
+  t: Tla,
+  { blocks }: logFile.LogFileConfig,
+): Refinement<LogFileState, LogFileAction, LogFileVariable> {
   const content = (v: logFile.Content): TlaValue => t.model(v ?? (v === null ? 'Garbage' : 'None'));
-  const record = t.cached((r: logFile.LogRecord) => t.record({ value: content(r.value), mark: t.int(r.mark) }));
-  const places = t.cached((file: Blocks<logFile.LogRecord>) => t.seq(blocks.map((b) => record(file[b] ?? logFile.EMPTY))));
+  const record = t.cached((r: logFile.LogRecord) =>
+    t.record({ value: content(r.value), mark: t.int(r.mark) }),
+  );
+  const places = t.cached((file: Blocks<logFile.LogRecord>) =>
+    t.seq(blocks.map((b) => record(file[b] ?? logFile.EMPTY))),
+  );
   const values = t.cached((log: readonly logFile.Content[]) => t.seq(log.map(content)));
-  const machine = t.cached((m: logFile.Machine) => t.record({ state: values(m.state), index: t.int(m.index) }));
+  const machine = t.cached((m: logFile.Machine) =>
+    t.record({ state: values(m.state), index: t.int(m.index) }),
+  );
   const numbers = t.cached((all: readonly number[]) => t.set(all.map(t.int)));
   return {
     variables: {
@@ -66,7 +93,9 @@ function logFileRefinement(t: Tla, { blocks }: logFile.LogFileConfig): Refinemen
 }
 
 /** Binds the log file. The mutation runner passes a mutant as `code`. */
-export function logFileBinding(code: typeof logFile.logFile = logFile.logFile): Binding<LogFileState, LogFileAction, LogFileVariable> {
+export function logFileBinding(
+  code: typeof logFile.logFile = logFile.logFile,
+): Binding<LogFileState, LogFileAction, LogFileVariable> {
   const binding: Binding<LogFileState, LogFileAction, LogFileVariable> = {
     protocol: 'storage',
     part: 'log-file',
@@ -79,7 +108,8 @@ export function logFileBinding(code: typeof logFile.logFile = logFile.logFile): 
       { name: 'walks', walks: { count: 20, depth: 60 } },
       { name: 'large', size: 'large' },
     ]),
-    code: (constant): Model<LogFileState, LogFileAction> => storageModel(code, logFileConfig(constant)),
+    code: (constant): Model<LogFileState, LogFileAction> =>
+      storageModel(code, logFileConfig(constant)),
     refinement: (t, constant) => logFileRefinement(t, logFileConfig(constant)),
     source: (name) => ({ file: 'src/storage/log-file/actions.ts', name }),
   };
@@ -106,7 +136,9 @@ function pageStoreRefinement(
   t: Tla,
   { blocks }: pageStore.PageStoreConfig,
 ): Refinement<PageStoreState, PageStoreAction, PageStoreVariable> {
-  const pages = t.cached((file: Blocks<number>) => t.map(blocks.map((b) => [t.int(b), t.int(file[b] ?? pageStore.NOTHING)] as const)));
+  const pages = t.cached((file: Blocks<number>) =>
+    t.map(blocks.map((b) => [t.int(b), t.int(file[b] ?? pageStore.NOTHING)] as const)),
+  );
   const numbers = t.cached((all: readonly number[]) => t.set(all.map(t.int)));
   return {
     variables: {
@@ -142,7 +174,8 @@ export function pageStoreBinding(
       { name: 'walks', walks: { count: 4, depth: 200 } },
       { name: 'large', size: 'large' },
     ]),
-    code: (constant): Model<PageStoreState, PageStoreAction> => storageModel(code, pageStoreConfig(constant)),
+    code: (constant): Model<PageStoreState, PageStoreAction> =>
+      storageModel(code, pageStoreConfig(constant)),
     refinement: (t, constant) => pageStoreRefinement(t, pageStoreConfig(constant)),
     source: (name) => ({ file: 'src/storage/page-store/actions.ts', name }),
   };
@@ -176,7 +209,9 @@ function raftOnDiskRefinement(
       (s) => s.servers,
       (all) => t.fn(servers, (i) => f(at(all, i))),
     );
-  const sent = t.cached((v: raftOnDisk.SentVote) => t.seq([t.model(v.voter), t.int(v.term), t.model(v.candidate)]));
+  const sent = t.cached((v: raftOnDisk.SentVote) =>
+    t.seq([t.model(v.voter), t.int(v.term), t.model(v.candidate)]),
+  );
   const known = t.cached((a: raftOnDisk.SentAck) => t.seq([t.model(a.server), t.int(a.term)]));
   return {
     variables: {
@@ -223,7 +258,8 @@ export function raftOnDiskBinding(
       { name: 'rivals', size: 'large' },
       { name: 'terms', size: 'large' },
     ]),
-    code: (constant): Model<RaftOnDiskState, RaftOnDiskAction> => storageModel(code, raftOnDiskConfig(constant)),
+    code: (constant): Model<RaftOnDiskState, RaftOnDiskAction> =>
+      storageModel(code, raftOnDiskConfig(constant)),
     refinement: (t, constant) => raftOnDiskRefinement(t, raftOnDiskConfig(constant)),
     source: (name) => ({ file: 'src/storage/raft-on-disk/actions.ts', name }),
   };

@@ -39,9 +39,16 @@ function leadInTermNine(...voters: readonly string[]): Run {
   ];
 }
 
-export const raftOnDiskRuns: Readonly<Record<string, Run>> = { unsynced: leadInTermNine('s3'), five: leadInTermNine('s3', 's4') };
+export const raftOnDiskRuns: Readonly<Record<string, Run>> = {
+  unsynced: leadInTermNine('s3'),
+  five: leadInTermNine('s3', 's4'),
+};
 
 export const raftOnDiskDeepModels: readonly DeepModel[] = [
   { name: 'takeover' },
-  { name: 'five-walks', config: 'models/MCRaftOnDiskDeep_walks.cfg', walks: { count: 25, depth: 160 } },
+  {
+    name: 'five-walks',
+    config: 'models/MCRaftOnDiskDeep_walks.cfg',
+    walks: { count: 25, depth: 160 },
+  },
 ];

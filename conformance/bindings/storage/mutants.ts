@@ -1,7 +1,14 @@
 /** Bugs that storage engines had or could have, as edits to src/storage. */
 import { logFile, pageStore, raftOnDisk } from '../../../src/storage/index.ts';
 import { boundByModels, type Catalogue, type Mutant, propertiesOf } from '../../mutation/index.ts';
-import { logFileBinding, logFileConfig, pageStoreBinding, pageStoreConfig, raftOnDiskBinding, raftOnDiskConfig } from './binding.ts';
+import {
+  logFileBinding,
+  logFileConfig,
+  pageStoreBinding,
+  pageStoreConfig,
+  raftOnDiskBinding,
+  raftOnDiskConfig,
+} from './binding.ts';
 
 const LOG_ACTIONS = 'src/storage/log-file/actions.ts';
 const LOG_RECORDS = 'src/storage/log-file/types.ts';
@@ -79,7 +86,8 @@ const ofLogFile: readonly Mutant[] = [
     file: LOG_ACTIONS,
     in: 'Saved',
     find: 's.memory',
-    replace: 'compare(s.page.state, s.memory.state) === 0 ? s.memory : { state: s.memory.state, index: s.page.index }',
+    replace:
+      'compare(s.page.state, s.memory.state) === 0 ? s.memory : { state: s.memory.state, index: s.page.index }',
   },
   {
     id: 'S9',
@@ -156,7 +164,10 @@ const ofRaft: readonly Mutant[] = [
     file: RAFT_ACTIONS,
     in: 'Reply',
     guard: '!VoteIsDurable(p)',
-    story: { spec: 'spec/storage/MCRaftOnDisk.tla', config: 'spec/storage/models/MCRaftOnDisk_rivals.cfg' },
+    story: {
+      spec: 'spec/storage/MCRaftOnDisk.tla',
+      config: 'spec/storage/models/MCRaftOnDisk_rivals.cfg',
+    },
   },
   {
     id: 'S15',
@@ -185,24 +196,36 @@ const ofRaft: readonly Mutant[] = [
 /** One catalogue for each part of storage. Each has a control. */
 export const storageMutants: readonly Catalogue[] = [
   {
-    ...boundByModels('storage/log-file', (code: typeof logFile = logFile) => logFileBinding(code.logFile), {
-      properties: (constant) => propertiesOf(logFileConfig(constant), logFile),
-    }),
+    ...boundByModels(
+      'storage/log-file',
+      (code: typeof logFile = logFile) => logFileBinding(code.logFile),
+      {
+        properties: (constant) => propertiesOf(logFileConfig(constant), logFile),
+      },
+    ),
     entry: 'src/storage/log-file/index.ts',
     mutants: ofLogFile,
   },
   {
-    ...boundByModels('storage/page-store', (code: typeof pageStore = pageStore) => pageStoreBinding(code.pageStore), {
-      properties: (constant) => propertiesOf(pageStoreConfig(constant), pageStore),
-    }),
+    ...boundByModels(
+      'storage/page-store',
+      (code: typeof pageStore = pageStore) => pageStoreBinding(code.pageStore),
+      {
+        properties: (constant) => propertiesOf(pageStoreConfig(constant), pageStore),
+      },
+    ),
     entry: 'src/storage/page-store/index.ts',
     mutants: ofPageStore,
   },
   {
-    ...boundByModels('storage/raft-on-disk', (code: typeof raftOnDisk = raftOnDisk) => raftOnDiskBinding(code.raftOnDisk), {
-      properties: (constant) => propertiesOf(raftOnDiskConfig(constant), raftOnDisk),
-      limits: { states: 30_000, walks: 300, steps: 40 },
-    }),
+    ...boundByModels(
+      'storage/raft-on-disk',
+      (code: typeof raftOnDisk = raftOnDisk) => raftOnDiskBinding(code.raftOnDisk),
+      {
+        properties: (constant) => propertiesOf(raftOnDiskConfig(constant), raftOnDisk),
+        limits: { states: 30_000, walks: 300, steps: 40 },
+      },
+    ),
     entry: 'src/storage/raft-on-disk/index.ts',
     mutants: ofRaft,
   },

@@ -7,7 +7,10 @@ import { logFileConfig } from './binding.ts';
 const CONFIG = 'models/MCLogFile_walks.cfg';
 const RARE = ['Crash', 'SyncFails', 'Rot'];
 
-/** Next has 4^n instances of each fault for n open blocks, so only a few are open. The other dirty blocks are lost in a fault. */
+/**
+ * Next has 4^n instances of each fault for n open blocks, so only a few are open. The other dirty
+ * blocks are lost in a fault.
+ */
 const models: readonly WideModel[] = [
   {
     name: 'wide_mapped',
@@ -41,34 +44,76 @@ function written(draw: Draw, { values }: logFile.LogFileConfig, length: number):
   });
 }
 
-/** The records after a fault. A few are missing, often in open blocks or next to the highest mark, which decides whether to refuse. */
-function damaged(draw: Draw, { blocks, openBlocks = blocks }: logFile.LogFileConfig, records: Records): Records {
+/**
+ * The records after a fault. A few are missing, often in open blocks or next to the highest mark,
+ * which decides whether to refuse.
+ */
+function damaged(
+  draw: Draw,
+  { blocks, openBlocks = blocks }: logFile.LogFileConfig,
+  records: Records,
+): Records {
   const marked = records.at(-1)?.mark ?? 0;
-  const holes = times(draw.below(4), () => draw.pick([marked + draw.below(3), upTo(draw, records.length), draw.pick(openBlocks)]));
+  const holes = times(draw.below(4), () =>
+    draw.pick([marked + draw.below(3), upTo(draw, records.length), draw.pick(openBlocks)]),
+  );
   return records.map((record, k) => (holes.includes(k + 1) ? draw.pick([TORN, EMPTY]) : record));
 }
 
 function state(draw: Draw, c: logFile.LogFileConfig): State {
   const records = written(draw, c, upTo(draw, draw.pick([12, c.blocks.length, c.blocks.length])));
-  const status = draw.pick(['up', 'up', 'up', 'down', 'down', 'down', 'repair', 'failed', 'refused'] as const);
-  const blocks = (all: Records): State['file']['disk'] => Object.fromEntries(c.blocks.map((b) => [b, all[b - 1] ?? EMPTY]));
-  const values = (count: number): readonly logFile.Content[] => records.slice(0, count).map(({ value }) => value);
+  const status = draw.pick([
+    'up',
+    'up',
+    'up',
+    'down',
+    'down',
+    'down',
+    'repair',
+    'failed',
+    'refused',
+  ] as const);
+  const blocks = (all: Records): State['file']['disk'] =>
+    Object.fromEntries(c.blocks.map((b) => [b, all[b - 1] ?? EMPTY]));
+  const values = (count: number): readonly logFile.Content[] =>
+    records.slice(0, count).map(({ value }) => value);
   const machine = (index: number): logFile.Machine => ({ state: values(index), index });
   const length = status === 'repair' ? upTo(draw, records.length) : records.length;
   const synced = status === 'repair' ? length : upTo(draw, length);
   const applied = upTo(draw, Math.min(length, draw.pick([synced + 1, length])));
   const page = machine(upTo(draw, applied));
-  const history = { wrote: values(records.length), acked: values(upTo(draw, synced)), rotten: draw.oneIn(6) };
+  const history = {
+    wrote: values(records.length),
+    acked: values(upTo(draw, synced)),
+    rotten: draw.oneIn(6),
+  };
   if (status === 'down' || status === 'refused') {
     const disk = blocks(damaged(draw, c, records));
-    return { file: { cache: disk, disk, dirty: [] }, status, length: 0, synced: 0, memory: page, page, history };
+    return {
+      file: { cache: disk, disk, dirty: [] },
+      status,
+      length: 0,
+      synced: 0,
+      memory: page,
+      page,
+      history,
+    };
   }
-  // A repair erases the records after the log. The kernel may have written some of the unsynced blocks.
+  // A repair erases the records after the log. The kernel may have written some of the unsynced
+  // blocks.
   const cache = blocks(records.slice(0, length));
   const dirty = c.blocks.filter((b) => b > synced && b <= records.length && !draw.oneIn(6));
   const isOnDisk = (b: number): boolean => (b <= length ? !dirty.includes(b) : dirty.includes(b));
   const disk = blocks(records.map((record, k) => (isOnDisk(k + 1) ? record : EMPTY)));
-  return { file: { cache, disk, dirty }, status, length, synced, memory: machine(applied), page, history };
+  return {
+    file: { cache, disk, dirty },
+    status,
+    length,
+    synced,
+    memory: machine(applied),
+    page,
+    history,
+  };
 }
 
 export const logFileWide: Wide<State, logFile.LogFileAction> = {

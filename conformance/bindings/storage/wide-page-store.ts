@@ -9,9 +9,17 @@ function model(name: string, generated: number, constants: readonly string[]): W
   return { name, config: 'models/MCPageStore_walks.cfg', constants, far, generated };
 }
 
-/** Recovery looks at every transaction up to `MaxTxn`, so numbers around 2^16 would cost too much. */
+/**
+ * Recovery looks at every transaction up to `MaxTxn`, so numbers around 2^16 would cost too much.
+ */
 const models: readonly WideModel[] = [
-  model('wide_two_syncs', 80, ['MaxTxn = 260', 'DataPages = 2', 'Mapped = FALSE', 'DataSync = TRUE', 'Checksummed = FALSE']),
+  model('wide_two_syncs', 80, [
+    'MaxTxn = 260',
+    'DataPages = 2',
+    'Mapped = FALSE',
+    'DataSync = TRUE',
+    'Checksummed = FALSE',
+  ]),
   model('wide_checksum', 130, ['MaxTxn = 260', 'DataPages = 2', 'DataSync = TRUE']),
   model('wide_no_sync', 40, ['MaxTxn = 260', 'MetaSync = FALSE']),
 ];
@@ -27,17 +35,40 @@ function writerOf({ dataPages }: pageStore.PageStoreConfig, b: number, last: num
 }
 
 function state(draw: Draw, c: pageStore.PageStoreConfig): State {
-  const last = Math.max(0, draw.pick([2, 10, 10, 100, 256, 256, c.maxTxn - 1]) + draw.pick([0, 0, -1, 1]));
-  const status = draw.pick(['up', 'up', 'up', 'down', 'down', 'down', 'down', 'failed', 'refused'] as const);
-  const pages = (content: (b: number) => number): State['file']['disk'] => Object.fromEntries(c.blocks.map((b) => [b, content(b)]));
+  const last = Math.max(
+    0,
+    draw.pick([2, 10, 10, 100, 256, 256, c.maxTxn - 1]) + draw.pick([0, 0, -1, 1]),
+  );
+  const status = draw.pick([
+    'up',
+    'up',
+    'up',
+    'down',
+    'down',
+    'down',
+    'down',
+    'failed',
+    'refused',
+  ] as const);
+  const pages = (content: (b: number) => number): State['file']['disk'] =>
+    Object.fromEntries(c.blocks.map((b) => [b, content(b)]));
   // Most pages are up to date. The others are torn, or have missed a write or two, or every write.
-  const disk = pages((b) => (draw.oneIn(6) ? NOTHING : writerOf(c, b, last - draw.pick([0, 0, 0, 0, 0, 1, 2, last]))));
+  const disk = pages((b) =>
+    draw.oneIn(6) ? NOTHING : writerOf(c, b, last - draw.pick([0, 0, 0, 0, 0, 1, 2, last])),
+  );
   const history = { acked: upTo(draw, last), rotten: draw.oneIn(6) };
-  if (status === 'down' || status === 'refused') return { file: { cache: disk, disk, dirty: [] }, status, phase: 'idle', txn: 0, history };
+  if (status === 'down' || status === 'refused')
+    return { file: { cache: disk, disk, dirty: [] }, status, phase: 'idle', txn: 0, history };
   const phase = draw.pick(['idle', 'data', 'synced', 'meta', 'durable'] as const);
   const cache = pages((b) => writerOf(c, b, last));
   const dirty = c.blocks.filter((b) => cache[b] !== disk[b]);
-  return { file: { cache, disk, dirty }, status, phase, txn: Math.max(0, last - Number(phase !== 'idle')), history };
+  return {
+    file: { cache, disk, dirty },
+    status,
+    phase,
+    txn: Math.max(0, last - Number(phase !== 'idle')),
+    history,
+  };
 }
 
 export const pageStoreWide: Wide<State, pageStore.PageStoreAction> = {

@@ -5,12 +5,25 @@ import type { Draw, Wide, WideModel } from '../../runner/index.ts';
 import { belowBoundary, setOf, subset, times } from '../common/wide.ts';
 import { raftOnDiskConfig } from './binding.ts';
 
-/** Next has instances for each pair of a server and a contender, so a large cluster has few contenders. */
-function model(servers: number, contenders: string, oneRecord: 'TRUE' | 'FALSE', generated: number): WideModel {
+/**
+ * Next has instances for each pair of a server and a contender, so a large cluster has few
+ * contenders.
+ */
+function model(
+  servers: number,
+  contenders: string,
+  oneRecord: 'TRUE' | 'FALSE',
+  generated: number,
+): WideModel {
   return {
     name: `wide_${servers}`,
     config: 'models/MCRaftOnDisk_walks.cfg',
-    constants: [`Server = ${setOf('s', servers)}`, `Contender = ${contenders}`, `OneRecord = ${oneRecord}`, 'MaxTerm = 65538'],
+    constants: [
+      `Server = ${setOf('s', servers)}`,
+      `Contender = ${contenders}`,
+      `OneRecord = ${oneRecord}`,
+      'MaxTerm = 65538',
+    ],
     far: { count: 1, depth: 100, rare: ['Timeout', 'Crash'] },
     generated,
   };
@@ -36,20 +49,33 @@ function content(draw: Draw, c: Config, latest: number): raftOnDisk.Content {
 
 function server(draw: Draw, c: Config, i: string, latest: number): raftOnDisk.Server {
   const memory = content(draw, c, latest);
-  const role = c.contenders.includes(i) ? draw.pick(['Follower', 'Candidate', 'Candidate', 'Leader', 'Leader'] as const) : 'Follower';
+  const role = c.contenders.includes(i)
+    ? draw.pick(['Follower', 'Candidate', 'Candidate', 'Leader', 'Leader'] as const)
+    : 'Follower';
   if (!draw.oneIn(2)) return { memory, disk: memory, dirty: [], role };
   const written = PARTS.filter(() => draw.oneIn(2));
-  const dirty = PARTS.filter((part) => written.includes(c.oneRecord && part === 'vote' ? 'term' : part));
+  const dirty = PARTS.filter((part) =>
+    written.includes(c.oneRecord && part === 'vote' ? 'term' : part),
+  );
   const old = content(draw, c, memory.term - 1);
-  const source = (part: raftOnDisk.Part): raftOnDisk.Content => (dirty.includes(part) ? old : memory);
-  return { memory, disk: { term: source('term').term, vote: source('vote').vote, entry: source('entry').entry }, dirty, role };
+  const source = (part: raftOnDisk.Part): raftOnDisk.Content =>
+    dirty.includes(part) ? old : memory;
+  return {
+    memory,
+    disk: { term: source('term').term, vote: source('vote').vote, entry: source('entry').entry },
+    dirty,
+    role,
+  };
 }
 
 function sorted<T>(all: readonly T[]): readonly T[] {
   return all.reduce<readonly T[]>(insert, []);
 }
 
-/** Each contender has votes, and each term has acknowledgements, from about half of the servers. Those of other terms must not count. */
+/**
+ * Each contender has votes, and each term has acknowledgements, from about half of the servers.
+ * Those of other terms must not count.
+ */
 function state(draw: Draw, c: Config): State {
   const latest = Math.min(c.maxTerm, belowBoundary(draw) + 1 + draw.below(3));
   const terms = [latest, latest - 1];

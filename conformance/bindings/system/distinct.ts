@@ -23,7 +23,10 @@ interface Entry<T, K> {
 export class Distinct<T, K> {
   private readonly byHash: Map<number, Entry<T, K>> = new Map();
   private readonly own: Map<T, K> = new Map();
-  /** The hashes of nested objects, because a new value shares most of them with the value that it was made from. */
+  /**
+   * The hashes of nested objects, because a new value shares most of them with the value that it
+   * was made from.
+   */
   private readonly hashes: Map<object, number> = new Map();
   private readonly make: (value: T, id: number) => K;
 
@@ -35,9 +38,11 @@ export class Distinct<T, K> {
   of(value: T): K {
     const found = this.own.get(value);
     if (found !== undefined) return found;
-    const hash = typeof value === 'object' && value !== null ? this.contentHash(value) : this.hash(value);
+    const hash =
+      typeof value === 'object' && value !== null ? this.contentHash(value) : this.hash(value);
     const other = this.byHash.get(hash);
-    for (let entry = other; entry !== undefined; entry = entry.other) if (isEqual(entry.value, value)) return entry.known;
+    for (let entry = other; entry !== undefined; entry = entry.other)
+      if (isEqual(entry.value, value)) return entry.known;
     const known = this.make(value, this.own.size);
     this.byHash.set(hash, { value, known, other });
     this.own.set(value, known);
@@ -67,7 +72,10 @@ export class Distinct<T, K> {
   }
 }
 
-/** The data of an object. Maps, sets and objects with a `toJSON` method do not keep it in their fields. */
+/**
+ * The data of an object. Maps, sets and objects with a `toJSON` method do not keep it in their
+ * fields.
+ */
 function contentOf(x: object): unknown {
   if (Array.isArray(x)) return x;
   if (x instanceof Map || x instanceof Set) return [...x];
@@ -75,22 +83,33 @@ function contentOf(x: object): unknown {
   return typeof toJSON === 'function' ? toJSON.call(x) : x;
 }
 
-/** Deep equality. Fields and entries must also be in the same order, because code can observe it. */
+/**
+ * Deep equality. Fields and entries must also be in the same order, because code can observe it.
+ */
 function isEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;
   if (Array.isArray(a) || Array.isArray(b))
-    return Array.isArray(a) && Array.isArray(b) && a.length === b.length && a.every((item, i) => isEqual(item, b[i]));
+    return (
+      Array.isArray(a) &&
+      Array.isArray(b) &&
+      a.length === b.length &&
+      a.every((item, i) => isEqual(item, b[i]))
+    );
   if (Object.getPrototypeOf(a) !== Object.getPrototypeOf(b)) return false;
   const content = contentOf(a);
   if (content !== a) return isEqual(content, contentOf(b));
   const names = Object.keys(a);
   const others = Object.keys(b);
-  return names.length === others.length && names.every((name, i) => name === others[i] && isEqual(asRecord(a)[name], asRecord(b)[name]));
+  return (
+    names.length === others.length &&
+    names.every((name, i) => name === others[i] && isEqual(asRecord(a)[name], asRecord(b)[name]))
+  );
 }
 
 function textHash(text: string): number {
   let hash = 0;
-  for (let i = 0; i < text.length; i++) hash = (Math.imul(hash, 31) + text.charCodeAt(i)) & HASH_MASK;
+  for (let i = 0; i < text.length; i++)
+    hash = (Math.imul(hash, 31) + text.charCodeAt(i)) & HASH_MASK;
   return hash;
 }

@@ -1,4 +1,7 @@
-/** A faster model of a system, which caches steps because a search meets the same processes and networks many times. */
+/**
+ * A faster model of a system, which caches steps because a search meets the same processes and
+ * networks many times.
+ */
 import {
   type Assembly,
   kept,
@@ -27,22 +30,40 @@ interface ProcessActions<A> {
   readonly actions: readonly A[];
 }
 
-/** The actions that a message in flight makes possible: its deliveries (`own`), and actions that it may share with other messages. */
+/**
+ * The actions that a message in flight makes possible: its deliveries (`own`), and actions that it
+ * may share with other messages.
+ */
 interface Arrival<A> {
   readonly own: readonly ProcessActions<A>[];
   readonly common: readonly A[];
 }
 
-/** Like `systemModel`, but caches every step, and omits actions that are known to be disabled. States and messages must be plain data. */
-export function rememberingModel<C, S extends object, I extends Tagged, M extends object, D, A extends Tagged>(
-  assembly: Assembly<C, S, I, M, D, A>,
-  config: C,
-): Model<System<S, M>, A> {
+/**
+ * Like `systemModel`, but caches every step, and omits actions that are known to be disabled.
+ * States and messages must be plain data.
+ */
+export function rememberingModel<
+  C,
+  S extends object,
+  I extends Tagged,
+  M extends object,
+  D,
+  A extends Tagged,
+>(assembly: Assembly<C, S, I, M, D, A>, config: C): Model<System<S, M>, A> {
   return new SystemModel(assembly, config);
 }
 
 /** A `rememberingModel` with the history variables of its specification. */
-export function observedModel<C, S extends object, I extends Tagged, M extends object, D, A extends Tagged, H>(
+export function observedModel<
+  C,
+  S extends object,
+  I extends Tagged,
+  M extends object,
+  D,
+  A extends Tagged,
+  H,
+>(
   assembly: Assembly<C, S, I, M, D, A>,
   config: C,
   observer: Observer<NoInfer<System<S, M>>, NoInfer<A>, H>,
@@ -50,14 +71,21 @@ export function observedModel<C, S extends object, I extends Tagged, M extends o
   return observed(rememberingModel(assembly, config), observer);
 }
 
-class SystemModel<C, S extends object, I extends Tagged, M extends object, D, A extends Tagged> implements Model<System<S, M>, A> {
+class SystemModel<C, S extends object, I extends Tagged, M extends object, D, A extends Tagged>
+  implements Model<System<S, M>, A>
+{
   private readonly assembly: Assembly<C, S, I, M, D, A>;
   private readonly config: C;
-  /** The actions that depend only on the configuration. `own` has each process's local actions and restarts; `others` has the rest. */
+  /**
+   * The actions that depend only on the configuration. `own` has each process's local actions and
+   * restarts; `others` has the rest.
+   */
   private readonly own: readonly ProcessActions<A>[];
   private readonly others: readonly A[];
   private memory: Memory<S, I, M, A>;
-  /** Interns the actions that several messages can yield, so that duplicates are identical objects. */
+  /**
+   * Interns the actions that several messages can yield, so that duplicates are identical objects.
+   */
   private readonly common: Distinct<A, A> = new Distinct((action) => action);
 
   constructor(assembly: Assembly<C, S, I, M, D, A>, config: C) {
@@ -70,7 +98,9 @@ class SystemModel<C, S extends object, I extends Tagged, M extends object, D, A 
       return move.kind === 'act' || move.kind === 'restart' ? move.at : undefined;
     };
     this.others = constant.filter((action) => actorOf(action) === undefined);
-    this.own = assembly.processes(config).map((name) => ({ name, actions: constant.filter((action) => actorOf(action) === name) }));
+    this.own = assembly
+      .processes(config)
+      .map((name) => ({ name, actions: constant.filter((action) => actorOf(action) === name) }));
   }
 
   init(): readonly System<S, M>[] {
@@ -81,10 +111,12 @@ class SystemModel<C, S extends object, I extends Tagged, M extends object, D, A 
   actions({ processes, network }: System<S, M>): readonly A[] {
     const { memory } = this;
     const out: A[] = [...this.others];
-    for (const { name, actions } of this.own) for (const action of memory.open(processes, name, actions)) out.push(action);
+    for (const { name, actions } of this.own)
+      for (const action of memory.open(processes, name, actions)) out.push(action);
     if (this.assembly.deliveries === undefined) return out;
     const { own, common } = this.arrivalsIn(network);
-    for (const { name, actions } of own) for (const action of memory.open(processes, name, actions)) out.push(action);
+    for (const { name, actions } of own)
+      for (const action of memory.open(processes, name, actions)) out.push(action);
     out.push(...common);
     return out;
   }
@@ -101,7 +133,8 @@ class SystemModel<C, S extends object, I extends Tagged, M extends object, D, A 
       case 'receive':
         for (const message of system.network) {
           const input = move.input(message);
-          if (input !== undefined) return this.turn(system, move.at, action, input, message, message);
+          if (input !== undefined)
+            return this.turn(system, move.at, action, input, message, message);
         }
         return undefined;
       case 'gather':
@@ -116,17 +149,32 @@ class SystemModel<C, S extends object, I extends Tagged, M extends object, D, A 
     }
   }
 
-  /** Takes one step of a process, from the cache if possible. Returns the same system if nothing changes. */
-  private turn(system: System<S, M>, name: string, action: A, input?: I, source?: object, received?: M): System<S, M> | undefined {
+  /**
+   * Takes one step of a process, from the cache if possible. Returns the same system if nothing
+   * changes.
+   */
+  private turn(
+    system: System<S, M>,
+    name: string,
+    action: A,
+    input?: I,
+    source?: object,
+    received?: M,
+  ): System<S, M> | undefined {
     if (this.memory.size > CAPACITY) this.memory = this.emptyMemory();
     const { memory, assembly } = this;
     const turn = memory.turn(system.processes, name, action, input, source);
     if (turn === undefined) return undefined;
     const { step } = turn;
-    const processes = turn.processes === memory.same(system.processes) ? system.processes : turn.processes;
+    const processes =
+      turn.processes === memory.same(system.processes) ? system.processes : turn.processes;
     const network =
-      assembly.network === 'set' ? memory.send(system.network, step.send) : afterStep(assembly.network, system.network, step, received);
-    return processes === system.processes && network === system.network ? system : { processes, network };
+      assembly.network === 'set'
+        ? memory.send(system.network, step.send)
+        : afterStep(assembly.network, system.network, step, received);
+    return processes === system.processes && network === system.network
+      ? system
+      : { processes, network };
   }
 
   private emptyMemory(): Memory<S, I, M, A> {
@@ -145,9 +193,14 @@ class SystemModel<C, S extends object, I extends Tagged, M extends object, D, A 
     const all = this.assembly.deliveries?.(this.config, message) ?? none<A>();
     const own = this.assembly
       .processes(this.config)
-      .map((name) => ({ name, actions: all.filter((action) => isDelivery(this.move(action), name)) }))
+      .map((name) => ({
+        name,
+        actions: all.filter((action) => isDelivery(this.move(action), name)),
+      }))
       .filter(({ actions }) => actions.length > 0);
-    const common = all.filter((action) => this.move(action).kind !== 'deliver').map((action) => this.common.of(action));
+    const common = all
+      .filter((action) => this.move(action).kind !== 'deliver')
+      .map((action) => this.common.of(action));
     return { own, common };
   });
 

@@ -1,9 +1,20 @@
-import { assert, at, insert, type Network, none, type Outcome, type Step, type System, type Tagged } from '../../../src/core/index.ts';
+import {
+  assert,
+  at,
+  insert,
+  type Network,
+  none,
+  type Outcome,
+  type Step,
+  type System,
+  type Tagged,
+} from '../../../src/core/index.ts';
 import { Distinct, HASH_MASK, scrambled } from './distinct.ts';
 
 /**
- * Caches for searching a system. The same process, message or network occurs in thousands of states, so equal values are interned and
- * each step is computed once. This affects only object identity, because steps are pure functions.
+ * Caches for searching a system. The same process, message or network occurs in thousands of
+ * states, so equal values are interned and each step is computed once. This affects only object
+ * identity, because steps are pure functions.
  */
 
 /** The processes of a system, by name. */
@@ -11,11 +22,16 @@ type Processes<S> = System<S, unknown>['processes'];
 
 /** The cached outcome of one action of one process. */
 interface CachedStep<S, I, M, A> {
-  /** The input, and the message or network that it was built from. The outcome is reused if either is the same object. */
+  /**
+   * The input, and the message or network that it was built from. The outcome is reused if either
+   * is the same object.
+   */
   readonly input: I | undefined;
   readonly source: object | undefined;
   /** The step and the process's new state. Undefined if the action is disabled. */
-  readonly result: { readonly step: Step<S, M>; readonly process: KnownProcess<S, I, M, A> } | undefined;
+  readonly result:
+    | { readonly step: Step<S, M>; readonly process: KnownProcess<S, I, M, A> }
+    | undefined;
 }
 
 /** The cache for one state of one process. */
@@ -73,10 +89,15 @@ export class Memory<S, I, M, A extends Tagged> {
   private lastNetwork: KnownNetwork<M> | undefined;
 
   /** @param step computes one step of a process; an undefined input means a restart */
-  constructor(names: readonly string[], step: (name: string, state: S, input: I | undefined) => Outcome<S, M>) {
+  constructor(
+    names: readonly string[],
+    step: (name: string, state: S, input: I | undefined) => Outcome<S, M>,
+  ) {
     this.names = names;
     this.step = step;
-    this.processes = new Distinct((state, id) => this.counted({ id, state, done: new Map(), enabled: new Map() }));
+    this.processes = new Distinct((state, id) =>
+      this.counted({ id, state, done: new Map(), enabled: new Map() }),
+    );
     this.messages = new Distinct((message, id) => this.counted({ hash: scrambled(id), message }));
   }
 
@@ -90,8 +111,17 @@ export class Memory<S, I, M, A extends Tagged> {
     return this.of(processes).all;
   }
 
-  /** Returns the result of a process's action, or `undefined` if it is disabled. An undefined `input` means a restart. */
-  turn(processes: Processes<S>, name: string, action: A, input: I | undefined, source: object | undefined): Turn<S, I, M, A> | undefined {
+  /**
+   * Returns the result of a process's action, or `undefined` if it is disabled. An undefined
+   * `input` means a restart.
+   */
+  turn(
+    processes: Processes<S>,
+    name: string,
+    action: A,
+    input: I | undefined,
+    source: object | undefined,
+  ): Turn<S, I, M, A> | undefined {
     const here = this.of(processes);
     const known = here.turns.get(action);
     if (known !== undefined && isSame(known.done, input, source)) return known;
@@ -104,7 +134,10 @@ export class Memory<S, I, M, A extends Tagged> {
     }
     const { result } = done;
     if (result === undefined) return undefined;
-    const after = result.process === process ? here : this.joined(here.each.with(this.names.indexOf(name), result.process));
+    const after =
+      result.process === process
+        ? here
+        : this.joined(here.each.with(this.names.indexOf(name), result.process));
     const turn = this.counted({ done, processes: after.all, step: result.step });
     here.turns.set(action, turn);
     return turn;
@@ -112,7 +145,14 @@ export class Memory<S, I, M, A extends Tagged> {
 
   private interned(step: Step<S, M>): CachedStep<S, I, M, A>['result'] {
     const process = this.processes.of(step.state);
-    return { step: { ...step, state: process.state, send: step.send.map((m) => this.messages.of(m).message) }, process };
+    return {
+      step: {
+        ...step,
+        state: process.state,
+        send: step.send.map((m) => this.messages.of(m).message),
+      },
+      process,
+    };
   }
 
   private process({ each }: KnownProcesses<S, I, M, A>, name: string): KnownProcess<S, I, M, A> {
@@ -121,7 +161,10 @@ export class Memory<S, I, M, A extends Tagged> {
     return process;
   }
 
-  /** Filters out the actions that are known to be disabled. Each action must have the same input on every call. */
+  /**
+   * Filters out the actions that are known to be disabled. Each action must have the same input on
+   * every call.
+   */
   open(processes: Processes<S>, name: string, actions: readonly A[]): readonly A[] {
     const { done, enabled } = this.process(this.of(processes), name);
     const found = enabled.get(actions);
@@ -137,7 +180,10 @@ export class Memory<S, I, M, A extends Tagged> {
     return rest;
   }
 
-  /** Adds messages to a network of the kind `set`, and interns the result. @param sent the messages of a turn, which are interned */
+  /**
+   * Adds messages to a network of the kind `set`, and interns the result.
+   * @param sent the messages of a turn, which are interned
+   */
   send(network: Network<M>, sent: readonly M[]): Network<M> {
     if (sent.length === 0) return network;
     const known = this.network(network);
@@ -158,13 +204,17 @@ export class Memory<S, I, M, A extends Tagged> {
       hash = (hash + this.messages.of(m).hash) & HASH_MASK;
     }
     if (added.length === 0) return known;
-    return this.found(hash, known.network, added) ?? this.stored(hash, added.reduce(insert, known.network));
+    return (
+      this.found(hash, known.network, added) ??
+      this.stored(hash, added.reduce(insert, known.network))
+    );
   }
 
   private of(processes: Processes<S>): KnownProcesses<S, I, M, A> {
     if (this.lastProcesses?.all !== processes)
       this.lastProcesses =
-        this.knownProcesses.get(processes) ?? this.joined(this.names.map((name) => this.processes.of(at(processes, name))));
+        this.knownProcesses.get(processes) ??
+        this.joined(this.names.map((name) => this.processes.of(at(processes, name))));
     return this.lastProcesses;
   }
 
@@ -172,7 +222,8 @@ export class Memory<S, I, M, A extends Tagged> {
     let hash = 0;
     for (const { id } of each) hash = scrambled(hash + id);
     const other = this.processesByHash.get(hash);
-    for (let known = other; known !== undefined; known = known.other) if (known.each.every((p, k) => p === each[k])) return known;
+    for (let known = other; known !== undefined; known = known.other)
+      if (known.each.every((p, k) => p === each[k])) return known;
     const all: Record<string, S> = {};
     each.forEach(({ state }, k) => {
       all[this.names[k] ?? ''] = state;
@@ -184,7 +235,8 @@ export class Memory<S, I, M, A extends Tagged> {
   }
 
   private network(network: Network<M>): KnownNetwork<M> {
-    if (this.lastNetwork?.network !== network) this.lastNetwork = this.knownNetworks.get(network) ?? this.known(network);
+    if (this.lastNetwork?.network !== network)
+      this.lastNetwork = this.knownNetworks.get(network) ?? this.known(network);
     return this.lastNetwork;
   }
 
@@ -203,14 +255,22 @@ export class Memory<S, I, M, A extends Tagged> {
   }
 
   private stored(hash: number, network: Network<M>): KnownNetwork<M> {
-    const known = this.counted({ network, hash, after: new Map(), other: this.networksByHash.get(hash) });
+    const known = this.counted({
+      network,
+      hash,
+      after: new Map(),
+      other: this.networksByHash.get(hash),
+    });
     this.networksByHash.set(hash, known);
     this.knownNetworks.set(network, known);
     return known;
   }
 }
 
-/** Returns true if `network` has exactly the messages of `base` and `added`, which have none in common. All messages must be interned. */
+/**
+ * Returns true if `network` has exactly the messages of `base` and `added`, which have none in
+ * common. All messages must be interned.
+ */
 function isUnion<M>(network: Network<M>, base: Network<M>, added: readonly M[]): boolean {
   if (network.length !== base.length + added.length) return false;
   let matched = 0;

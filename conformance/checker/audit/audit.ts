@@ -10,15 +10,25 @@ import type { Named } from '../semantics/model.ts';
 import { type AuditMode, type AuditSummary, mergeAudits, Opinion } from './opinion.ts';
 import { Sample } from './sample.ts';
 
-/** In a sample, this many steps of a state have their constraints and properties audited, and also the first step of each action. */
+/**
+ * In a sample, this many steps of a state have their constraints and properties audited, and also
+ * the first step of each action.
+ */
 const SAMPLED_STEPS = 3;
 
 /** @param hasPassed whether the search has found the properties true wherever it calls the audit */
-export function auditOf(program: Program, mode: AuditMode = 'sample', hasPassed = true): Audit | undefined {
+export function auditOf(
+  program: Program,
+  mode: AuditMode = 'sample',
+  hasPassed = true,
+): Audit | undefined {
   return mode === 'off' ? undefined : new Audit(program, mode, hasPassed);
 }
 
-/** Takes every generated state. With new closures as methods, V8 would stop inlining the search's own sink. */
+/**
+ * Takes every generated state. With new closures as methods, V8 would stop inlining the search's
+ * own sink.
+ */
 class Repeater implements Sink {
   action = -1;
   readonly steps = false;
@@ -53,11 +63,19 @@ export class Audit {
     this.mode = mode;
     this.hasPassed = hasPassed;
     this.sample = new Sample(program.instances);
-    this.opinion = new Opinion(program.model, mode, 'lazy', mode === 'all' ? MemoizingInterpreter : Interpreter);
+    this.opinion = new Opinion(
+      program.model,
+      mode,
+      'lazy',
+      mode === 'all' ? MemoizingInterpreter : Interpreter,
+    );
   }
 
   get summary(): AuditSummary {
-    return mergeAudits([{ states: this.states, unevaluated: this.opinion.unevaluated }, ...this.others]);
+    return mergeAudits([
+      { states: this.states, unevaluated: this.opinion.unevaluated },
+      ...this.others,
+    ]);
   }
 
   /** Adds the audit of another thread. */
@@ -65,7 +83,10 @@ export class Audit {
     this.others.push(summary);
   }
 
-  /** Whether to audit the state whose steps `sample` has just seen. @param generated the states that the search has generated so far */
+  /**
+   * Whether to audit the state whose steps `sample` has just seen.
+   * @param generated the states that the search has generated so far
+   */
   wants(level: number, generated: number): boolean {
     return this.mode === 'all' || this.sample.includes(level, generated, this.opinion.u.work);
   }
@@ -77,7 +98,10 @@ export class Audit {
     this.opinion.u.work = 0;
   }
 
-  /** With `all`, audits the invariants of the next state at once, because a search may stop before it expands that state. */
+  /**
+   * With `all`, audits the invariants of the next state at once, because a search may stop before
+   * it expands that state.
+   */
   found(): void {
     if (this.mode !== 'all' || this.program.invariants.length === 0) return;
     this.seesAllFound = true;
@@ -86,7 +110,8 @@ export class Audit {
 
   private invariants(now: State): void {
     if (now === undefined || !this.hasPassed) return;
-    for (const invariant of this.program.invariants) this.opinion.expect(invariant, true, { now, next: undefined });
+    for (const invariant of this.program.invariants)
+      this.opinion.expect(invariant, true, { now, next: undefined });
   }
 
   /** Audits the program's current state: its invariants, its successors, and the steps to them. */
@@ -109,7 +134,12 @@ export class Audit {
   }
 
   /** Audits the value that other compiled code gave a formula, in a state or in a step. */
-  formula(formula: Named, value: boolean, state: readonly number[], successor: readonly number[]): void {
+  formula(
+    formula: Named,
+    value: boolean,
+    state: readonly number[],
+    successor: readonly number[],
+  ): void {
     const [now, next] = [state, successor].map((values) => this.opinion.state(values));
     if (now !== undefined && next !== undefined) this.opinion.expect(formula, value, { now, next });
   }
@@ -123,9 +153,12 @@ export class Audit {
       expected.set(opinion.key(state), state);
       return false;
     };
-    const outcome = opinion.ask(formula, () => opinion.interpreter.someState(formula.x, now ?? 'start', add));
+    const outcome = opinion.ask(formula, () =>
+      opinion.interpreter.someState(formula.x, now ?? 'start', add),
+    );
     if (outcome === undefined && (now === undefined || !this.hasPassed)) return;
-    const stepTo = (state: State): Step => (now === undefined ? { now: state, next: undefined } : { now, next: state });
+    const stepTo = (state: State): Step =>
+      now === undefined ? { now: state, next: undefined } : { now, next: state };
     const found = new Set<string>();
     const fresh = new Set(sample.fresh);
     const stride = this.mode === 'all' ? 1 : Math.ceil((expected.size + 1) / SAMPLED_STEPS);
@@ -135,14 +168,20 @@ export class Audit {
       isComparable &&= next !== undefined;
       if (next === undefined) return;
       const key = opinion.key(next);
-      if (isComparable && !expected.has(key)) opinion.disagree(formula, 'TRUE', 'FALSE', stepTo(next));
+      if (isComparable && !expected.has(key))
+        opinion.disagree(formula, 'TRUE', 'FALSE', stepTo(next));
       const isFresh = fresh.delete(instance);
-      if (isFresh || (!found.has(key) && (found.size + this.states) % stride === 0)) this.step(now, next, isFresh);
+      if (isFresh || (!found.has(key) && (found.size + this.states) % stride === 0))
+        this.step(now, next, isFresh);
       found.add(key);
     };
-    if (this.compiled(formula, () => this.repeat(generate, take)) === undefined) return opinion.skip(formula, 'an evaluation error');
-    if (outcome instanceof NoValue) opinion.disagree(formula, 'no error', outcome, { now, next: undefined });
-    for (const [key, state] of expected) if (isComparable && !found.has(key)) opinion.disagree(formula, 'FALSE', 'TRUE', stepTo(state));
+    if (this.compiled(formula, () => this.repeat(generate, take)) === undefined)
+      return opinion.skip(formula, 'an evaluation error');
+    if (outcome instanceof NoValue)
+      opinion.disagree(formula, 'no error', outcome, { now, next: undefined });
+    for (const [key, state] of expected)
+      if (isComparable && !found.has(key))
+        opinion.disagree(formula, 'FALSE', 'TRUE', stepTo(state));
   }
 
   /** Audits the formulas that the search evaluates for the program's next state. */
@@ -157,20 +196,27 @@ export class Audit {
         if (value !== undefined) opinion.expect(predicate, value, step);
         return value === true;
       };
-    const isKept = program.constraints.every(holds(there)) && (now === undefined || program.actionConstraints.every(holds({ now, next })));
+    const isKept =
+      program.constraints.every(holds(there)) &&
+      (now === undefined || program.actionConstraints.every(holds({ now, next })));
     if (isKept && model.view !== undefined && view !== undefined) {
       const id = this.compiled(model.view, view);
       const value = id === undefined ? undefined : opinion.ask(model.view, () => opinion.value(id));
-      if (value !== undefined && !(value instanceof NoValue)) opinion.expect(model.view, value, there);
+      if (value !== undefined && !(value instanceof NoValue))
+        opinion.expect(model.view, value, there);
     }
     if (!this.hasPassed) return;
     // A state outside the constraints never becomes the current one.
     if (!isKept || isFresh) program.invariants.every(holds(there));
     if (now === undefined) program.impliedInits.every(holds(there));
-    else for (const property of program.impliedActions) opinion.expect(property, true, { now, next });
+    else
+      for (const property of program.impliedActions) opinion.expect(property, true, { now, next });
   }
 
-  /** Evaluates a compiled formula again. It may fail here, because a run does not need every formula in every step. */
+  /**
+   * Evaluates a compiled formula again. It may fail here, because a run does not need every formula
+   * in every step.
+   */
   private compiled<T>(formula: Named, evaluate: () => T): T | undefined {
     const { heap } = this.program.model;
     const { sp } = heap;

@@ -1,12 +1,35 @@
-/** Asks the reference interpreter about the states of a compiled model, and keeps a record of what it could not answer. */
+/**
+ * Asks the reference interpreter about the states of a compiled model, and keeps a record of what
+ * it could not answer.
+ */
 import { formatLoc, isStackOverflow } from '../common/errors.ts';
 import { prefixOf } from '../common/source-text.ts';
 import { Interpreter } from '../reference/interpreter.ts';
 import type { State, Step } from '../reference/names.ts';
-import { attempt, giveUp, NoValue, OutOfReach, type Reading, sequence, Universe, type Value } from '../reference/values.ts';
+import {
+  attempt,
+  giveUp,
+  NoValue,
+  OutOfReach,
+  type Reading,
+  sequence,
+  Universe,
+  type Value,
+} from '../reference/values.ts';
 import type { X } from '../semantics/ir.ts';
 import type { Model, Named } from '../semantics/model.ts';
-import { Heap, K_BOOL, K_FN, K_INT, K_LONG, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../values/heap.ts';
+import {
+  Heap,
+  K_BOOL,
+  K_FN,
+  K_INT,
+  K_LONG,
+  K_MODEL,
+  K_REC,
+  K_SEQ,
+  K_SET,
+  K_STR,
+} from '../values/heap.ts';
 
 /** How many states are evaluated again by the reference interpreter. */
 export type AuditMode = 'sample' | 'all' | 'off';
@@ -21,8 +44,13 @@ export interface AuditSummary {
 }
 
 export function mergeAudits(audits: readonly AuditSummary[]): AuditSummary {
-  const unevaluated = new Map(audits.flatMap((audit) => audit.unevaluated.map((entry) => [entry.name, entry])));
-  return { states: audits.reduce((sum, { states }) => sum + states, 0), unevaluated: [...unevaluated.values()] };
+  const unevaluated = new Map(
+    audits.flatMap((audit) => audit.unevaluated.map((entry) => [entry.name, entry])),
+  );
+  return {
+    states: audits.reduce((sum, { states }) => sum + states, 0),
+    unevaluated: [...unevaluated.values()],
+  };
 }
 
 /** The compiler and the interpreter disagree, so the run has no verdict. */
@@ -47,13 +75,21 @@ export class Opinion {
   private readonly heap: Heap;
   private readonly mode: 'sample' | 'all';
   private readonly obstacles: Map<string, string> = new Map();
-  /** For each formula, the work that led to answers, minus the work that was wasted. Below zero, a sample abandons the formula. */
+  /**
+   * For each formula, the work that led to answers, minus the work that was wasted. Below zero, a
+   * sample abandons the formula.
+   */
   private readonly balances: Map<X, number> = new Map();
   private readonly converted: Map<number, Value> = new Map();
   private keptBytes = 0;
   private readonly texts: WeakMap<object, string> = new WeakMap();
 
-  constructor(model: Model, mode: 'sample' | 'all', reading: Reading = 'lazy', Kind: typeof Interpreter = Interpreter) {
+  constructor(
+    model: Model,
+    mode: 'sample' | 'all',
+    reading: Reading = 'lazy',
+    Kind: typeof Interpreter = Interpreter,
+  ) {
     const { heap, values, module } = model;
     this.heap = heap;
     this.mode = mode;
@@ -87,7 +123,8 @@ export class Opinion {
       this.skip(formula, error instanceof OutOfReach ? error.message : 'too deep a recursion');
       // A sample cannot afford to waste that much in each state.
       const wasted = u.work - before;
-      if (this.mode === 'sample' && wasted > MAX_WORK.sample / 2) this.balances.set(formula.x, balance - wasted);
+      if (this.mode === 'sample' && wasted > MAX_WORK.sample / 2)
+        this.balances.set(formula.x, balance - wasted);
       return undefined;
     } finally {
       u.limit = Infinity;
@@ -97,14 +134,28 @@ export class Opinion {
   /** Demands that a formula has the value that the compiled code gave it. @throws AuditFailure */
   expect(formula: Named, compiled: Value, step: Step): void {
     const evaluate = typeof compiled === 'boolean' ? 'holds' : 'value';
-    const found = this.ask(formula, () => this.u.show(this.interpreter[evaluate](formula.x, undefined, step)));
-    if (found !== undefined && found !== this.text(compiled)) this.disagree(formula, this.text(compiled), found, step);
+    const found = this.ask(formula, () =>
+      this.u.show(this.interpreter[evaluate](formula.x, undefined, step)),
+    );
+    if (found !== undefined && found !== this.text(compiled))
+      this.disagree(formula, this.text(compiled), found, step);
   }
 
-  disagree({ name, x }: Named, compiled: string, interpreted: string | NoValue, { now, next }: Step): never {
-    const cut = (text: string): string => (text.length > MAX_TEXT ? `${prefixOf(text, MAX_TEXT)} ...` : text);
+  disagree(
+    { name, x }: Named,
+    compiled: string,
+    interpreted: string | NoValue,
+    { now, next }: Step,
+  ): never {
+    const cut = (text: string): string =>
+      text.length > MAX_TEXT ? `${prefixOf(text, MAX_TEXT)} ...` : text;
     const lines = (state: State, prime: string): readonly string[] =>
-      state === undefined ? [] : [...lines(state.rest, prime), `  ${state.variable.name}${prime} = ${cut(this.text(state.value))}`];
+      state === undefined
+        ? []
+        : [
+            ...lines(state.rest, prime),
+            `  ${state.variable.name}${prime} = ${cut(this.text(state.value))}`,
+          ];
     const report = [
       `Lockstep's compiler and its reference interpreter disagree about ${name} (${formatLoc(x.loc)}), so there is no verdict.`,
       `  compiler:    ${cut(compiled)}`,
@@ -121,7 +172,10 @@ export class Opinion {
       .join(' | ');
   }
 
-  /** Converts the values of the variables. It returns undefined, with a note, if they are too large to write out. */
+  /**
+   * Converts the values of the variables. It returns undefined, with a note, if they are too large
+   * to write out.
+   */
   state(ids: readonly number[]): State {
     const { u } = this;
     if (this.mode === 'sample' && this.obstacles.has(STATES)) return undefined;
@@ -187,7 +241,11 @@ export class Opinion {
         return sequence(parts(heap.len(id), (i) => heap.at(id, i + 1)));
       case K_FN:
       case K_REC:
-        return { k: 'table', keys: this.u.list(this.value(heap.domain(id))), values: parts(heap.fnSize(id), (i) => heap.fnValue(id, i)) };
+        return {
+          k: 'table',
+          keys: this.u.list(this.value(heap.domain(id))),
+          values: parts(heap.fnSize(id), (i) => heap.fnValue(id, i)),
+        };
       default:
         return giveUp('too large a value');
     }

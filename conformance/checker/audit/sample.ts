@@ -1,7 +1,13 @@
-/** Chooses the states to audit. It counts work instead of time, so that one thread always chooses the same states. */
+/**
+ * Chooses the states to audit. It counts work instead of time, so that one thread always chooses
+ * the same states.
+ */
 import type { ActionInstance } from '../compile/actions/split.ts';
 
-/** Every run may spend FREE_WORK on the interpreter, plus one unit for every STATES_PER_UNIT generated states. */
+/**
+ * Every run may spend FREE_WORK on the interpreter, plus one unit for every STATES_PER_UNIT
+ * generated states.
+ */
 const FREE_WORK = 30_000;
 const STATES_PER_UNIT = 20;
 /** Beyond this depth, the audited levels are further and further apart. */
@@ -10,7 +16,10 @@ const DENSE_LEVELS = 64;
 const DENSE_WORK = 1_000_000;
 
 export class Sample {
-  /** The next level to audit, and then 1 for each action instance that has been audited. Threads may share it, because a race only adds a state. */
+  /**
+   * The next level to audit, and then 1 for each action instance that has been audited. Threads may
+   * share it, because a race only adds a state.
+   */
   marks: Int32Array;
   /** The action instances that first took a step in the current state. */
   readonly fresh: number[] = [];
@@ -41,11 +50,15 @@ export class Sample {
     });
   }
 
-  /** Whether to audit the current state, because it has a new action, starts a level, or fits the budget. */
+  /**
+   * Whether to audit the current state, because it has a new action, starts a level, or fits the
+   * budget.
+   */
   includes(level: number, generated: number, work: number): boolean {
     this.seen += 1;
     const unpaid = work - generated / STATES_PER_UNIT;
-    if (level >= (this.marks[0] ?? 0)) this.marks[0] = level + 1 + Math.floor(level / (unpaid > DENSE_WORK ? 2 : DENSE_LEVELS));
+    if (level >= (this.marks[0] ?? 0))
+      this.marks[0] = level + 1 + Math.floor(level / (unpaid > DENSE_WORK ? 2 : DENSE_LEVELS));
     else if (this.fresh.length === 0 && (this.seen < this.due || unpaid > FREE_WORK)) return false;
     // The gaps grow, or the first states would use up the free work.
     this.due = this.seen + Math.min(this.seen / 16, 1000);

@@ -1,4 +1,7 @@
-/** Gives an account of a step: its innermost action, what it read and changed, and why a model does not allow it. */
+/**
+ * Gives an account of a step: its innermost action, what it read and changed, and why a model does
+ * not allow it.
+ */
 import { nth } from '../common/cast.ts';
 import type { Loc } from '../common/errors.ts';
 import { bindLet, type Term } from '../reference/names.ts';
@@ -39,12 +42,23 @@ export interface Objection {
   readonly name: StepName | undefined;
   /** The parts that the false guards read. */
   readonly reads: readonly Part[];
-  readonly misses: readonly { readonly loc: Loc; readonly changes: readonly Change[]; readonly grounds: readonly Ground[] }[];
+  readonly misses: readonly {
+    readonly loc: Loc;
+    readonly changes: readonly Change[];
+    readonly grounds: readonly Ground[];
+  }[];
 }
 
-/** A step that an instantiated specification does not allow, with the values of that specification's variables. */
+/**
+ * A step that an instantiated specification does not allow, with the values of that specification's
+ * variables.
+ */
 export interface Unrefined extends Objection {
-  readonly mapped: readonly { readonly name: string; readonly before: string; readonly after: string }[];
+  readonly mapped: readonly {
+    readonly name: string;
+    readonly before: string;
+    readonly after: string;
+  }[];
 }
 
 /** An alternative of the next-state relation, with the calls and witnesses that lead to it. */
@@ -57,7 +71,9 @@ export const isVague = (label: string): boolean => /Next$/.test(label);
 function boxOf(x: X): { readonly action: X; readonly sub: X } | undefined {
   if (x.k === 'boxAction') return x;
   const [action, rest] = x.k === 'prim' && x.op === '\\/' && x.args.length === 2 ? x.args : [];
-  return action !== undefined && rest?.k === 'prim' && rest.op === 'UNCHANGED' ? { action, sub: nth(rest.args, 0) } : undefined;
+  return action !== undefined && rest?.k === 'prim' && rest.op === 'UNCHANGED'
+    ? { action, sub: nth(rest.args, 0) }
+    : undefined;
 }
 
 export class Accounts {
@@ -86,12 +102,17 @@ export class Accounts {
       if (fit === undefined) return undefined;
       const before = reader.valuesOf(fitter.step.now);
       const after = reader.valuesOf(fitter.step.next);
-      const changes = variables.flatMap(({ name }, i) => changesOf(u, name, nth(before, i), nth(after, i), false));
-      // An update of one entry mentions the whole variable, but does not depend on its other entries.
+      const changes = variables.flatMap(({ name }, i) =>
+        changesOf(u, name, nth(before, i), nth(after, i), false),
+      );
+      // An update of one entry mentions the whole variable, but does not depend on its other
+      // entries.
       const isUpdated = ([name, key]: Part): boolean =>
         key === undefined && changes.some(({ part }) => part[0] === name && part.length > 1);
       const reads = fit.conjuncts.flatMap((term) =>
-        reader.reads(term, fitter.step).filter((part) => !(reader.isAction(term) && isUpdated(part))),
+        reader
+          .reads(term, fitter.step)
+          .filter((part) => !(reader.isAction(term) && isUpdated(part))),
       );
       return {
         name: fit.cost === 0 ? this.innermost(fitter, fit, step.name) : undefined,
@@ -99,14 +120,23 @@ export class Accounts {
         changes,
         taken: fit.taken.map(({ part, value }) => ({ part, text: brief(u, value) })),
         guards: fit.conjuncts.flatMap((term) => {
-          const value = reader.isAction(term) ? undefined : reader.value(term.x, term.env, fitter.step);
-          return value === true ? reader.text(term) : value === false ? `~(${reader.text(term)})` : [];
+          const value = reader.isAction(term)
+            ? undefined
+            : reader.value(term.x, term.env, fitter.step);
+          return value === true
+            ? reader.text(term)
+            : value === false
+              ? `~(${reader.text(term)})`
+              : [];
         }),
       };
     });
   }
 
-  /** Whether any action allows the step, or the step changes nothing. Undefined if that cannot be evaluated. */
+  /**
+   * Whether any action allows the step, or the step changes nothing. Undefined if that cannot be
+   * evaluated.
+   */
   allows(step: Taken): boolean | undefined {
     const { next } = this.reader.model;
     if (step.before.every((value, i) => value === step.after[i])) return true;
@@ -115,7 +145,9 @@ export class Accounts {
 
   /** Why the action with the step's label does not allow the step. */
   objection(step: Taken): Objection | undefined {
-    return this.ask(step, (fitter) => this.objectionOf(fitter, this.labelled(fitter, step), step.name));
+    return this.ask(step, (fitter) =>
+      this.objectionOf(fitter, this.labelled(fitter, step), step.name),
+    );
   }
 
   /** Undefined unless the property is another module's specification, and the step violates it. */
@@ -129,27 +161,45 @@ export class Accounts {
       );
       if (violated === undefined) return undefined;
       const { action, variables } = violated;
-      const objection = this.objectionOf(fitter, this.ways(fitter, { ...action, calls: [], taken: [] }), 'Next');
+      const objection = this.objectionOf(
+        fitter,
+        this.ways(fitter, { ...action, calls: [], taken: [] }),
+        'Next',
+      );
       const mapped = variables.map((term) => {
-        const text = (now: typeof fitter.step.now): string => brief(reader.u, reader.value(term.x, term.env, { now, next: undefined }));
-        return { name: reader.text(term), before: text(fitter.step.now), after: text(fitter.step.next) };
+        const text = (now: typeof fitter.step.now): string =>
+          brief(reader.u, reader.value(term.x, term.env, { now, next: undefined }));
+        return {
+          name: reader.text(term),
+          before: text(fitter.step.now),
+          after: text(fitter.step.next),
+        };
       });
       return objection && { ...objection, mapped };
     });
   }
 
-  /** The false `[Next]_vars` of an instance, which may stand below quantifiers, as with one instance per slot. */
-  private abstractIn(fitter: Fitter, terms: readonly Term[]): { readonly action: Term; readonly variables: readonly Term[] } | undefined {
+  /**
+   * The false `[Next]_vars` of an instance, which may stand below quantifiers, as with one instance
+   * per slot.
+   */
+  private abstractIn(
+    fitter: Fitter,
+    terms: readonly Term[],
+  ): { readonly action: Term; readonly variables: readonly Term[] } | undefined {
     const { reader, step } = fitter;
     const term = terms.find((one) => !reader.holds(one.x, one.env, step));
     if (term === undefined) return undefined;
     const { x, env } = reader.names.behind(term.x, term.env);
-    if (x.k === 'quant' && x.q === 'A') return this.abstractIn(fitter, reader.instances(x, env, step));
+    if (x.k === 'quant' && x.q === 'A')
+      return this.abstractIn(fitter, reader.instances(x, env, step));
     const box = boxOf(x);
     if (box === undefined) return undefined;
     const action = { x: box.action, env };
     const variables = variablesIn(reader, { x: box.sub, env });
-    return variables.some((variable) => mappedVariables.has(variable.x)) ? { action, variables } : this.abstractIn(fitter, [action]);
+    return variables.some((variable) => mappedVariables.has(variable.x))
+      ? { action, variables }
+      : this.abstractIn(fitter, [action]);
   }
 
   private ask<T>({ before, after }: Taken, question: (fitter: Fitter) => T): T | undefined {
@@ -164,23 +214,32 @@ export class Accounts {
       changes: miss.changes ?? [],
       grounds: new Grounds(fitter, miss).all(),
     }));
-    const reads = fit.misses.flatMap(({ term, changes }) => (changes === undefined ? this.reader.reads(term, fitter.step) : []));
+    const reads = fit.misses.flatMap(({ term, changes }) =>
+      changes === undefined ? this.reader.reads(term, fitter.step) : [],
+    );
     return { name: this.innermost(fitter, fit, label), reads, misses };
   }
 
   private nearest(fitter: Fitter, ways: readonly Way[], limit?: number): Fit | undefined {
     const { term, fit } = fitter.nearest(ways, limit) ?? {};
-    return term && fit && { ...fit, calls: [...term.calls, ...fit.calls], taken: [...term.taken, ...fit.taken] };
+    return (
+      term &&
+      fit && { ...fit, calls: [...term.calls, ...fit.calls], taken: [...term.taken, ...fit.taken] }
+    );
   }
 
   /** The alternatives of Next that have the step's label, or all if none has it. */
   private labelled(fitter: Fitter, { name, parameters }: Taken): readonly Way[] {
     const { reader } = this;
     const { next } = reader.model;
-    const ways = next === undefined ? [] : this.ways(fitter, { x: next.x, env: undefined, calls: [], taken: [] });
+    const ways =
+      next === undefined
+        ? []
+        : this.ways(fitter, { x: next.x, env: undefined, calls: [], taken: [] });
     const wanted = parameters.map((id) => brief(reader.u, reader.fromHeap(id))).join();
     const isIt = (call: Entered): boolean =>
-      this.isCalled(call, name) && (wanted === '' || this.nameOf(fitter, call).parameters.join() === wanted);
+      this.isCalled(call, name) &&
+      (wanted === '' || this.nameOf(fitter, call).parameters.join() === wanted);
     const own = ways.filter(({ calls }) => calls.some(isIt));
     return own.length > 0 ? own : ways;
   }
@@ -193,21 +252,36 @@ export class Accounts {
     const { x, env, calls, taken } = way;
     const { reader } = this;
     reader.u.spend();
-    if (x.k === 'prim' && x.op === '\\/') return x.args.flatMap((arg) => this.ways(fitter, { ...way, x: arg }, true));
-    if (x.k === 'let') return this.ways(fitter, { ...way, x: x.body, env: bindLet(x, env) }, isChosen);
+    if (x.k === 'prim' && x.op === '\\/')
+      return x.args.flatMap((arg) => this.ways(fitter, { ...way, x: arg }, true));
+    if (x.k === 'let')
+      return this.ways(fitter, { ...way, x: x.body, env: bindLet(x, env) }, isChosen);
     if (x.k === 'quant' && x.q === 'E') {
       const bodies = attempt(() => reader.instances(x, env, fitter.step));
       if (bodies instanceof NoValue || bodies.length === 0) return [way];
-      return bodies.flatMap((body) => this.ways(fitter, { ...body, calls, taken: [...taken, ...fitter.takenBy(x, env, body)] }, isChosen));
+      return bodies.flatMap((body) =>
+        this.ways(
+          fitter,
+          { ...body, calls, taken: [...taken, ...fitter.takenBy(x, env, body)] },
+          isChosen,
+        ),
+      );
     }
     const body = reader.names.unfold(x, env);
     if (x.k !== 'call' || body === undefined) return [way];
-    return this.ways(fitter, { x: body.x, env: body.env, taken, calls: [...calls, { x, env, isChosen, isPartial: false }] });
+    return this.ways(fitter, {
+      x: body.x,
+      env: body.env,
+      taken,
+      calls: [...calls, { x, env, isChosen, isPartial: false }],
+    });
   }
 
   /** A helper such as `Send(m)` is only a part of a step, so it does not name the step. */
   private innermost(fitter: Fitter, { calls }: Fit, label: string): StepName | undefined {
-    const below = calls.slice(calls.findIndex((call) => this.isCalled(call, label)) + 1).filter(({ x }) => !isVague(x.op.name));
+    const below = calls
+      .slice(calls.findIndex((call) => this.isCalled(call, label)) + 1)
+      .filter(({ x }) => !isVague(x.op.name));
     const isUnnamed = isVague(label) || label === this.reader.model.next?.name;
     const call =
       below.findLast(({ isChosen, isPartial }) => isChosen && !isPartial) ??
@@ -218,7 +292,11 @@ export class Accounts {
   private nameOf({ reader, step }: Fitter, { x: { op, args }, env }: Entered): StepName {
     const parameters = args
       .slice(op.k === 'op' ? op.instanceParams : 0)
-      .map((arg) => (arg.k === 'opArg' ? arg.op.name : (ifPossible(() => brief(reader.u, reader.value(arg, env, step))) ?? '?')));
+      .map((arg) =>
+        arg.k === 'opArg'
+          ? arg.op.name
+          : (ifPossible(() => brief(reader.u, reader.value(arg, env, step))) ?? '?'),
+      );
     return { action: op.name, parameters };
   }
 }

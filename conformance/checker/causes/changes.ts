@@ -2,7 +2,10 @@
 import { nth } from '../common/cast.ts';
 import { isSequence, kindOf, type Table, type Universe, type Value } from '../reference/values.ts';
 
-/** The name of a variable, then the keys that select a part of it. An element of a set is its own key. */
+/**
+ * The name of a variable, then the keys that select a part of it. An element of a set is its own
+ * key.
+ */
 export type Part = readonly string[];
 
 export function overlap(a: Part, b: Part): boolean {
@@ -38,15 +41,29 @@ export function brief(u: Universe, value: Value): string {
   const texts = table.values.map((item) => brief(u, item));
   if (isSequence(table)) return `<<${texts.join(', ')}>>`;
   const tag = tagOf(table);
-  const fields = table.keys.map((key, i) => `${typeof key === 'string' ? key : brief(u, key)}: ${texts[i]}`);
+  const fields = table.keys.map(
+    (key, i) => `${typeof key === 'string' ? key : brief(u, key)}: ${texts[i]}`,
+  );
   return `${table.values[tag] ?? ''}[${fields.filter((_, i) => i !== tag).join(', ')}]`;
 }
 
-/** @param pairs whether two sets that differ in a few records of one kind are compared by the fields of those records */
-export function changesOf(u: Universe, variable: string, first: Value, second: Value, pairs: boolean): readonly Change[] {
-  const text = (value: Value | undefined): string | undefined => (value === undefined ? undefined : brief(u, value));
-  const byKey = (keys: readonly Value[], values: readonly Value[] = keys): ReadonlyMap<string, Value> =>
-    new Map(keys.map((key, i) => [u.show(key), nth(values, i)]));
+/**
+ * @param pairs whether two sets that differ in a few records of one kind are compared by the fields
+ *   of those records
+ */
+export function changesOf(
+  u: Universe,
+  variable: string,
+  first: Value,
+  second: Value,
+  pairs: boolean,
+): readonly Change[] {
+  const text = (value: Value | undefined): string | undefined =>
+    value === undefined ? undefined : brief(u, value);
+  const byKey = (
+    keys: readonly Value[],
+    values: readonly Value[] = keys,
+  ): ReadonlyMap<string, Value> => new Map(keys.map((key, i) => [u.show(key), nth(values, i)]));
 
   const inSets = (part: Part, name: string, a: Value, b: Value): readonly Change[] => {
     const left = byKey(u.list(a));
@@ -55,7 +72,13 @@ export function changesOf(u: Universe, variable: string, first: Value, second: V
     const added = [...right].filter(([key]) => !left.has(key));
     const [, x] = gone[0] ?? [];
     const [key = '', y] = added[0] ?? [];
-    if (pairs && gone.length === added.length && isRecord(x) && isRecord(y) && x.keys.join() === y.keys.join())
+    if (
+      pairs &&
+      gone.length === added.length &&
+      isRecord(x) &&
+      isRecord(y) &&
+      x.keys.join() === y.keys.join()
+    )
       return within([...part, key], String(y.values[tagOf(y)] ?? `(element of ${name})`), x, y);
     const common = { name, left: undefined, right: undefined, isElement: true };
     return [
@@ -68,17 +91,29 @@ export function changesOf(u: Universe, variable: string, first: Value, second: V
     const left = byKey(f.keys, f.values);
     const right = byKey(g.keys, g.values);
     return [...byKey([...f.keys, ...g.keys])].flatMap(([id, key]) =>
-      within([...part, id], typeof key === 'string' ? `${name}.${key}` : `${name}[${text(key)}]`, left.get(id), right.get(id)),
+      within(
+        [...part, id],
+        typeof key === 'string' ? `${name}.${key}` : `${name}[${text(key)}]`,
+        left.get(id),
+        right.get(id),
+      ),
     );
   };
 
-  const within = (part: Part, name: string, a: Value | undefined, b: Value | undefined): readonly Change[] => {
+  const within = (
+    part: Part,
+    name: string,
+    a: Value | undefined,
+    b: Value | undefined,
+  ): readonly Change[] => {
     if (a === b) return [];
     if (a !== undefined && b !== undefined && kindOf(a) === kindOf(b)) {
       if (kindOf(a) === 'set') return inSets(part, name, a, b);
       if (kindOf(a) === 'function') return inTables(part, name, u.table(a), u.table(b));
     }
-    return text(a) === text(b) ? [] : [{ part, name, left: text(a), right: text(b), isElement: false }];
+    return text(a) === text(b)
+      ? []
+      : [{ part, name, left: text(a), right: text(b), isElement: false }];
   };
 
   return within([variable], variable, first, second);

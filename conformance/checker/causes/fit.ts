@@ -1,4 +1,7 @@
-/** Finds the way through an action that comes nearest to a given step: its disjuncts, its witnesses, and the conjuncts that are false. */
+/**
+ * Finds the way through an action that comes nearest to a given step: its disjuncts, its witnesses,
+ * and the conjuncts that are false.
+ */
 import { nth } from '../common/cast.ts';
 import { bindLet, type Env, type Step, type Term } from '../reference/names.ts';
 import { attempt, NoValue, type Value } from '../reference/values.ts';
@@ -6,7 +9,10 @@ import { mappedVariables, type X, type XOf } from '../semantics/ir.ts';
 import { type Change, changesOf, type Part } from './changes.ts';
 import type { Reader } from './reader.ts';
 
-/** A conjunct that the step does not satisfy. Without `changes`, it is a guard. On the left of a change is the action's value. */
+/**
+ * A conjunct that the step does not satisfy. Without `changes`, it is a guard. On the left of a
+ * change is the action's value.
+ */
 export interface Miss {
   readonly term: Term;
   readonly changes?: readonly Change[];
@@ -34,10 +40,20 @@ export interface Fit {
 }
 
 /**
- * A way with the step's effects and a false guard is nearer than a way with other effects. A false `m.to = i` means that `m` is simply
- * another message, and an error is usually the consequence of a false guard.
+ * A way with the step's effects and a false guard is nearer than a way with other effects. A false
+ * `m.to = i` means that `m` is simply another message, and an error is usually the consequence of a
+ * false guard.
  */
-const COST = { error: 0.9, guard: 1, branch: 1.2, value: 2, eachValue: 0.1, unchanged: 3, noWitness: 5, otherMessage: 10 } as const;
+const COST = {
+  error: 0.9,
+  guard: 1,
+  branch: 1.2,
+  value: 2,
+  eachValue: 0.1,
+  unchanged: 3,
+  noWitness: 5,
+  otherMessage: 10,
+} as const;
 
 const EXACT: Fit = { cost: 0, misses: [], conjuncts: [], calls: [], taken: [] };
 
@@ -52,7 +68,12 @@ function joined(a: Fit, b: Partial<Fit>): Fit {
   };
 }
 
-const missed = (term: Term, cost: number): Fit => ({ ...EXACT, cost, misses: [{ term }], conjuncts: [term] });
+const missed = (term: Term, cost: number): Fit => ({
+  ...EXACT,
+  cost,
+  misses: [{ term }],
+  conjuncts: [term],
+});
 
 /** The variables in a tuple such as `vars`. */
 export function variablesIn(reader: Reader, term: Term): readonly Term[] {
@@ -80,7 +101,10 @@ export class Fitter {
   }
 
   /** The first of the terms with the lowest cost. */
-  nearest<T extends Term>(terms: readonly T[], limit: number = Infinity): { readonly term: T; readonly fit: Fit } | undefined {
+  nearest<T extends Term>(
+    terms: readonly T[],
+    limit: number = Infinity,
+  ): { readonly term: T; readonly fit: Fit } | undefined {
     let best: { readonly term: T; readonly fit: Fit } | undefined;
     for (const term of terms) {
       const fit = this.fit(term, Math.min(limit, best?.fit.cost ?? limit));
@@ -90,13 +114,21 @@ export class Fitter {
     return best;
   }
 
-  /** The witness of the `\E` at `term` as an element of a variable. @param body the quantifier's body for that witness */
+  /**
+   * The witness of the `\E` at `term` as an element of a variable.
+   * @param body the quantifier's body for that witness
+   */
   takenBy({ bounds }: XOf<'quant'>, env: Env, body: Term): Fit['taken'] {
     const { reader, step } = this;
     return bounds.flatMap(({ syms, tuple, set }) => {
-      const part = reader.partOf({ x: set.k === 'prim' && set.op === 'DOMAIN' ? nth(set.args, 0) : set, env }, step);
+      const part = reader.partOf(
+        { x: set.k === 'prim' && set.op === 'DOMAIN' ? nth(set.args, 0) : set, env },
+        step,
+      );
       if (part === undefined || tuple) return [];
-      const values = syms.map((sym) => reader.value({ k: 'ref', sym, loc: set.loc }, body.env, step));
+      const values = syms.map((sym) =>
+        reader.value({ k: 'ref', sym, loc: set.loc }, body.env, step),
+      );
       return values.map((value) => ({ part: [...part, reader.u.show(value)], value }));
     });
   }
@@ -121,18 +153,27 @@ export class Fitter {
   private all(terms: readonly Term[], limit: number): Fit {
     let fit = EXACT;
     for (const term of terms) if (fit.cost <= limit) fit = joined(fit, this.fit(term, limit));
-    const isShared = fit.calls.length > 0 && terms.filter((term) => this.reader.isAction(term)).length > 1;
-    return isShared ? { ...fit, calls: fit.calls.map((call) => ({ ...call, isPartial: true })) } : fit;
+    const isShared =
+      fit.calls.length > 0 && terms.filter((term) => this.reader.isAction(term)).length > 1;
+    return isShared
+      ? { ...fit, calls: fit.calls.map((call) => ({ ...call, isPartial: true })) }
+      : fit;
   }
 
   private exists(x: XOf<'quant'>, env: Env, limit: number): Fit {
     const term = { x, env };
     const isAction = this.reader.isAction(term);
-    const best = this.nearest(this.reader.instances(x, env, this.step), isAction ? limit : Infinity);
+    const best = this.nearest(
+      this.reader.instances(x, env, this.step),
+      isAction ? limit : Infinity,
+    );
     if (best === undefined) return missed(term, isAction ? COST.noWitness : COST.guard);
     if (!isAction && best.fit.cost >= COST.otherMessage) return missed(term, COST.guard);
     const taken = this.takenBy(x, env, best.term);
-    const fit = joined(best.fit, { taken, conjuncts: taken.length > 0 ? [] : x.bounds.map(({ set }) => ({ x: set, env })) });
+    const fit = joined(best.fit, {
+      taken,
+      conjuncts: taken.length > 0 ? [] : x.bounds.map(({ set }) => ({ x: set, env })),
+    });
     return isAction || fit.cost === 0 ? fit : { ...fit, cost: COST.guard, misses: [{ term }] };
   }
 
@@ -142,14 +183,19 @@ export class Fitter {
     if (body === undefined) return undefined;
     const fit = this.fit(body, limit);
     // The name of a guard says more than its parts.
-    if (!this.reader.isAction(term)) return { ...fit, misses: fit.misses.length === 0 ? [] : [{ term }] };
-    return x.k === 'call' ? { ...fit, calls: [{ x, env, isChosen: false, isPartial: false }, ...fit.calls] } : fit;
+    if (!this.reader.isAction(term))
+      return { ...fit, misses: fit.misses.length === 0 ? [] : [{ term }] };
+    return x.k === 'call'
+      ? { ...fit, calls: [{ x, env, isChosen: false, isPartial: false }, ...fit.calls] }
+      : fit;
   }
 
   /** If the step fits the other branch, the condition counts as its false guard. */
   private branches(x: XOf<'if'>, env: Env, limit: number): Fit {
     const condition = { x: x.cond, env };
-    const [right, wrong] = this.reader.holds(x.cond, env, this.step) ? [x.then, x.else] : [x.else, x.then];
+    const [right, wrong] = this.reader.holds(x.cond, env, this.step)
+      ? [x.then, x.else]
+      : [x.else, x.then];
     const fit = joined({ ...EXACT, conjuncts: [condition] }, this.fit({ x: right, env }, limit));
     if (fit.cost <= COST.branch || limit < COST.branch) return fit;
     const other = joined(missed(condition, COST.branch), this.fit({ x: wrong, env }, limit));
@@ -160,7 +206,13 @@ export class Fitter {
     const changed = variablesIn(this.reader, kept)
       .map((variable) => this.changes(variable, variable))
       .filter(({ length }) => length > 0);
-    return changed.length === 0 ? EXACT : { ...EXACT, cost: COST.unchanged * changed.length, misses: [{ term, changes: changed.flat() }] };
+    return changed.length === 0
+      ? EXACT
+      : {
+          ...EXACT,
+          cost: COST.unchanged * changed.length,
+          misses: [{ term, changes: changed.flat() }],
+        };
   }
 
   /** Compares the value of an expression with the next value of a variable. */
@@ -177,7 +229,10 @@ export class Fitter {
     const [left, right] = x.k === 'prim' && x.op === '=' ? x.args : [];
     if (left?.k === 'prim' && left.op === "'" && right !== undefined) {
       const changes = this.changes({ x: nth(left.args, 0), env }, { x: right, env });
-      return { ...missed(term, COST.value + COST.eachValue * changes.length), misses: [{ term, changes }] };
+      return {
+        ...missed(term, COST.value + COST.eachValue * changes.length),
+        misses: [{ term, changes }],
+      };
     }
     const isAddress = left?.k === 'dot' && this.reader.reads(term, this.step).length === 0;
     return missed(term, isAddress ? COST.otherMessage : COST.guard);
@@ -185,5 +240,8 @@ export class Fitter {
 }
 
 function chosen(fit: Fit): Fit {
-  return { ...fit, calls: fit.calls.map((call, i) => (i === 0 ? { ...call, isChosen: true } : call)) };
+  return {
+    ...fit,
+    calls: fit.calls.map((call, i) => (i === 0 ? { ...call, isChosen: true } : call)),
+  };
 }

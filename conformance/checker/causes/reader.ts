@@ -1,4 +1,7 @@
-/** The reference interpreter with what explanations need: a limit on work, texts of expressions, and a record of the parts that they read. */
+/**
+ * The reference interpreter with what explanations need: a limit on work, texts of expressions, and
+ * a record of the parts that they read.
+ */
 import { Opinion } from '../audit/opinion.ts';
 import { isStackOverflow } from '../common/errors.ts';
 import { writtenText } from '../common/source-text.ts';
@@ -11,15 +14,21 @@ import type { Model } from '../semantics/model.ts';
 import type { Heap, Id } from '../values/heap.ts';
 import type { Part } from './changes.ts';
 
-/** The limit counts work and not time, so that a link shows the same explanation on every machine. */
+/**
+ * The limit counts work and not time, so that a link shows the same explanation on every machine.
+ */
 const MAX_WORK = 2_000_000;
 
-/** Returns undefined if the interpreter finds no value or gives up, because an explanation must not hide the failure that it explains. */
+/**
+ * Returns undefined if the interpreter finds no value or gives up, because an explanation must not
+ * hide the failure that it explains.
+ */
 export function ifPossible<T>(work: () => T): T | undefined {
   try {
     return work();
   } catch (error) {
-    if (error instanceof NoValue || error instanceof OutOfReach || isStackOverflow(error)) return undefined;
+    if (error instanceof NoValue || error instanceof OutOfReach || isStackOverflow(error))
+      return undefined;
     throw error;
   }
 }
@@ -35,8 +44,13 @@ export class Reader extends Interpreter {
     const states = new Opinion({ ...model, heap, values: new Map() }, 'all');
     const { u } = states;
     // Each heap has its own order of names.
-    const sorted = (value: Value): Value => (kindOf(value) === 'set' ? u.set(u.list(value).map(sorted)) : value);
-    super(u, new Map([...model.values].map(([sym, id]) => [sym, sorted(own.value(id))])), model.module.variables);
+    const sorted = (value: Value): Value =>
+      kindOf(value) === 'set' ? u.set(u.list(value).map(sorted)) : value;
+    super(
+      u,
+      new Map([...model.values].map(([sym, id]) => [sym, sorted(own.value(id))])),
+      model.module.variables,
+    );
     this.model = model;
     this.states = states;
   }
@@ -44,7 +58,8 @@ export class Reader extends Interpreter {
   /** Answers a question about a step, unless that takes too much work. */
   ask<T>(before: readonly Id[], after: readonly Id[], question: (step: Step) => T): T | undefined {
     this.u.limit = this.u.work + MAX_WORK;
-    const state = (ids: readonly Id[]): Step['now'] => this.stateOf(ids.map((id) => this.fromHeap(id)));
+    const state = (ids: readonly Id[]): Step['now'] =>
+      this.stateOf(ids.map((id) => this.fromHeap(id)));
     return ifPossible(() => question({ now: state(before), next: state(after) }));
   }
 
@@ -56,21 +71,36 @@ export class Reader extends Interpreter {
     return levelOf(x) > 1 || levelOf(this.names.behind(x, env).x) > 1;
   }
 
-  /** The source of an expression, in which a bound name with a short value is replaced by that value. */
+  /**
+   * The source of an expression, in which a bound name with a short value is replaced by that
+   * value.
+   */
   text({ x, env }: Term): string {
     // A substituted name has the location of its INSTANCE.
     const name =
-      x.k === 'ref' && x.sym.k === 'const' ? x.sym.name : x.k === 'call' && x.isRedrawn ? x.replaces?.name : mappedVariables.get(x);
+      x.k === 'ref' && x.sym.k === 'const'
+        ? x.sym.name
+        : x.k === 'call' && x.isRedrawn
+          ? x.replaces?.name
+          : mappedVariables.get(x);
     const written = name ?? writtenText(x.loc).replace(/^(\/\\|\\\/) /, '');
-    return written.replace(/"[^"]*"|[.\\]\w+|\w+(?: \|->)?/g, (word) => this.boundText(word, env) ?? word);
+    return written.replace(
+      /"[^"]*"|[.\\]\w+|\w+(?: \|->)?/g,
+      (word) => this.boundText(word, env) ?? word,
+    );
   }
 
   private boundText(name: string, env: Env): string | undefined {
     if (env === undefined) return undefined;
     const { sym, meaning, outer } = env;
     if (sym.name !== name) return this.boundText(name, outer);
-    if ('value' in meaning) return /set|function|boolean/.test(kindOf(meaning.value)) ? undefined : this.u.show(meaning.value);
-    return 'x' in meaning && meaning.x.k === 'ref' ? this.boundText(meaning.x.sym.name, meaning.env) : undefined;
+    if ('value' in meaning)
+      return /set|function|boolean/.test(kindOf(meaning.value))
+        ? undefined
+        : this.u.show(meaning.value);
+    return 'x' in meaning && meaning.x.k === 'ref'
+      ? this.boundText(meaning.x.sym.name, meaning.env)
+      : undefined;
   }
 
   /** The part of a variable that an expression selects, if it does nothing else. */
@@ -95,7 +125,10 @@ export class Reader extends Interpreter {
 
   override value(x: X, env: Env, step: Step): Value {
     const { record } = this;
-    const part = record !== undefined && record.step.now === step.now ? this.partOf({ x, env }, step) : undefined;
+    const part =
+      record !== undefined && record.step.now === step.now
+        ? this.partOf({ x, env }, step)
+        : undefined;
     if (part === undefined) return super.value(x, env, step);
     record?.parts.push(part);
     this.record = undefined;

@@ -1,13 +1,18 @@
 /**
- * The error type for everything that the user can fix: a file, a specification, a configuration or a failed evaluation. Any other exception is a bug in the
- * engine.
+ * The error type for everything that the user can fix: a file, a specification, a configuration or
+ * a failed evaluation. Any other exception is a bug in the engine.
  */
 
-/** A source file. `path` is shown to the user, and `text` is kept so that errors can quote the line. */
+/**
+ * A source file. `path` is shown to the user, and `text` is kept so that errors can quote the line.
+ */
 export interface Source {
   readonly path: string;
   readonly text: string;
-  /** True for a module that was taken from Lockstep's own specifications, because the user has none of that name. */
+  /**
+   * True for a module that was taken from Lockstep's own specifications, because the user has none
+   * of that name.
+   */
   readonly isShipped?: boolean;
 }
 
@@ -28,18 +33,25 @@ export function withTabs(loc: Loc): Loc {
   if (!text.includes('\t')) return loc;
   const lines = text.split('\n');
   const column = (line: number, col: number): number =>
-    [...(lines[line - 1] ?? '').slice(0, col - 1)].reduce((at, c) => (c === '\t' ? at + TAB - (at % TAB) : at + 1), 0) + 1;
+    [...(lines[line - 1] ?? '').slice(0, col - 1)].reduce(
+      (at, c) => (c === '\t' ? at + TAB - (at % TAB) : at + 1),
+      0,
+    ) + 1;
   return { ...loc, col: column(loc.line, loc.col), endCol: column(loc.endLine, loc.endCol) };
 }
 
 /**
- * The class of an error, which decides the exit code (see `exitCodeOf`). `usage` is a missing file or a wrong option. `parse` is a wrong
- * syntax, name, arity or level. `config` is a configuration that does not fit the module. `evaluation` is a failure at run time, such as an
- * overflow or 1 = "a". `unsupported` is a construct that the engine does not implement.
+ * The class of an error, which decides the exit code (see `exitCodeOf`). `usage` is a missing file
+ * or a wrong option. `parse` is a wrong syntax, name, arity or level. `config` is a configuration
+ * that does not fit the module. `evaluation` is a failure at run time, such as an overflow or 1 =
+ * "a". `unsupported` is a construct that the engine does not implement.
  */
 export type ErrorClass = 'usage' | 'parse' | 'config' | 'evaluation' | 'unsupported';
 
-/** An error with its location. `message` is one sentence, and `render()` adds the location, the source line and a caret. */
+/**
+ * An error with its location. `message` is one sentence, and `render()` adds the location, the
+ * source line and a caret.
+ */
 export class TlaError extends Error {
   readonly errorClass: ErrorClass;
   /** The location. An evaluation error gets it from the innermost expression that has one. */
@@ -55,10 +67,15 @@ export class TlaError extends Error {
     this.feature = feature;
   }
 
-  /** Formats this error and all errors found with it: `file:line:col: message`, the source line and a caret. */
+  /**
+   * Formats this error and all errors found with it: `file:line:col: message`, the source line and
+   * a caret.
+   */
   render(): string {
     return allOf(this)
-      .map(({ loc, message }) => (loc === undefined ? message : `${formatLoc(loc)}: ${message}\n${caretLines(loc)}`))
+      .map(({ loc, message }) =>
+        loc === undefined ? message : `${formatLoc(loc)}: ${message}\n${caretLines(loc)}`,
+      )
       .join('\n');
   }
 }
@@ -81,7 +98,10 @@ export function formatLoc(loc: Loc): string {
   return `${loc.source.path}:${loc.line}:${loc.col}`;
 }
 
-/** Runs `f`. If it throws an evaluation error without a location, the error gets the location from `place`. */
+/**
+ * Runs `f`. If it throws an evaluation error without a location, the error gets the location from
+ * `place`.
+ */
 export function withPlace<T>(f: () => T, place: () => Loc | undefined): T {
   try {
     return f();
@@ -107,24 +127,34 @@ export function isStackOverflow(e: unknown): boolean {
   return e instanceof RangeError && /call stack/.test(e.message);
 }
 
-/** Runs a pass over a module, and turns a stack overflow into an error that says the module is nested too deeply. */
+/**
+ * Runs a pass over a module, and turns a stack overflow into an error that says the module is
+ * nested too deeply.
+ */
 export function withinStack<T>(pass: () => T, place: () => Loc | undefined): T {
   try {
     return pass();
   } catch (e) {
     if (!isStackOverflow(e)) throw e;
-    const message = 'this module is nested too deeply, or a chain of operators or definitions is too long for the stack';
+    const message =
+      'this module is nested too deeply, or a chain of operators or definitions is too long for the stack';
     const error = new TlaError('unsupported', message, place(), 'deep nesting');
     error.cause = e;
     throw error;
   }
 }
 
-/** Converts an exception from evaluation into an error for the user. A stack overflow counts as endless recursion; other exceptions give undefined. */
+/**
+ * Converts an exception from evaluation into an error for the user. A stack overflow counts as
+ * endless recursion; other exceptions give undefined.
+ */
 export function evaluationError(e: unknown): TlaError | undefined {
   if (e instanceof TlaError) return e;
   if (!isStackOverflow(e)) return undefined;
-  const error = new TlaError('evaluation', 'The evaluation is nested too deeply; a recursive definition may have no end');
+  const error = new TlaError(
+    'evaluation',
+    'The evaluation is nested too deeply; a recursive definition may have no end',
+  );
   error.cause = e;
   return error;
 }
@@ -132,7 +162,10 @@ export function evaluationError(e: unknown): TlaError | undefined {
 /** A longer line is shortened to the part around the error. */
 const MAX_LINE = 400;
 
-/** Returns the first source line of a location, with a line of carets under it that marks the region. */
+/**
+ * Returns the first source line of a location, with a line of carets under it that marks the
+ * region.
+ */
 export function caretLines(loc: Loc): string {
   const whole = loc.source.text.split(/\r?\n/)[loc.line - 1] ?? '';
   const from = whole.length > MAX_LINE ? Math.max(0, loc.col - 1 - MAX_LINE / 4) : 0;
@@ -144,7 +177,10 @@ export function caretLines(loc: Loc): string {
   return `${gutter}${line}\n${' '.repeat(gutter.length)}${lead}${'^'.repeat(Math.max(1, end - col))}`;
 }
 
-/** TLC's exit code for a class of error; `unsupported` counts as a specification that could not be parsed (150). */
+/**
+ * TLC's exit code for a class of error; `unsupported` counts as a specification that could not be
+ * parsed (150).
+ */
 export function exitCodeOf(errorClass: ErrorClass): number {
   switch (errorClass) {
     case 'usage':

@@ -11,7 +11,10 @@ export function getOrCompute<K, V>(
   return value;
 }
 
-/** Memoizes a function over a graph with cycles, such as recursive definitions. A node that is met again while it is open counts as `neutral`. */
+/**
+ * Memoizes a function over a graph with cycles, such as recursive definitions. A node that is met
+ * again while it is open counts as `neutral`.
+ */
 export class RecursiveMemo<K extends object, V> {
   private readonly compute: (key: K) => V;
   private readonly neutral: V;

@@ -16,11 +16,16 @@ export function codeOf({ source, line, col, endLine, endCol }: Loc): string {
   lines.set(source, all);
   const region = all
     .slice(line - 1, endLine)
-    .map((text, n) => text.slice(n === 0 ? col - 1 : 0, line + n === endLine ? endCol - 1 : undefined));
+    .map((text, n) =>
+      text.slice(n === 0 ? col - 1 : 0, line + n === endLine ? endCol - 1 : undefined),
+    );
   return withoutComments(region.join('\n'));
 }
 
-/** The start of a string, up to `length` code units. It never ends with half of a surrogate pair, which strict JSON parsers reject. */
+/**
+ * The start of a string, up to `length` code units. It never ends with half of a surrogate pair,
+ * which strict JSON parsers reject.
+ */
 export function prefixOf(text: string, length: number): string {
   return text.slice(0, length).replace(/[\ud800-\udbff]$/, '');
 }

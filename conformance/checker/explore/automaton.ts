@@ -1,7 +1,8 @@
 /**
- * Builds the automaton of a temporal formula. A behaviour satisfies the formula exactly if some run over it visits each accepting set infinitely often. The
- * construction follows R. Gerth, D. Peled, M. Vardi and P. Wolper, "Simple On-the-fly Automatic Verification of Linear Temporal Logic" (1995), for formulas of
- * [] and <>. Subformulas without temporal operators are not split.
+ * Builds the automaton of a temporal formula. A behaviour satisfies the formula exactly if some run
+ * over it visits each accepting set infinitely often. The construction follows R. Gerth, D. Peled,
+ * M. Vardi and P. Wolper, "Simple On-the-fly Automatic Verification of Linear Temporal Logic"
+ * (1995), for formulas of [] and <>. Subformulas without temporal operators are not split.
  */
 import type { Formula } from '../compile/program/temporal.ts';
 
@@ -35,7 +36,9 @@ export function subformulas(f: Formula): readonly Formula[] {
 
 /** Splits a formula at these connectives, for example into its conjuncts. */
 export function splitAt(f: Formula, ...connectives: readonly ('and' | 'or')[]): readonly Formula[] {
-  return 'parts' in f && connectives.includes(f.k) ? f.parts.flatMap((part) => splitAt(part, ...connectives)) : [f];
+  return 'parts' in f && connectives.includes(f.k)
+    ? f.parts.flatMap((part) => splitAt(part, ...connectives))
+    : [f];
 }
 
 /** Whether a formula depends only on the current step. */
@@ -43,7 +46,10 @@ export function isImmediate(f: Formula): boolean {
   return f.k !== 'always' && f.k !== 'eventually' && operandsOf(f).every(isImmediate);
 }
 
-/** A node under construction, with its unprocessed formulas and its obligations for this step and the next. */
+/**
+ * A node under construction, with its unprocessed formulas and its obligations for this step and
+ * the next.
+ */
 interface Draft {
   readonly todo: readonly Formula[];
   readonly now: ReadonlySet<string>;
@@ -71,14 +77,21 @@ export function automatonOf(formula: Formula): Automaton {
     return found;
   };
   const initial = nodesFor([formula]);
-  for (let n = 0; n < drafts.length; n++) nextOf[n] = nodesFor([...(drafts[n]?.next.values() ?? [])]);
+  for (let n = 0; n < drafts.length; n++)
+    nextOf[n] = nodesFor([...(drafts[n]?.next.values() ?? [])]);
   const eventualities = subformulas(formula).filter((f) => f.k === 'eventually');
   const promises = new Map(eventualities.map((f) => [keyOf(f), keyOf(f.body)]));
   return {
-    nodes: drafts.map((d, n) => ({ must: d.must, next: nextOf[n] ?? [], isFree: d.now.size === 0 })),
+    nodes: drafts.map((d, n) => ({
+      must: d.must,
+      next: nextOf[n] ?? [],
+      isFree: d.now.size === 0,
+    })),
     initial,
     // A node is accepting for `<>g` if it does not require `<>g`, or if g holds in it.
-    accepting: [...promises].map(([promise, body]) => drafts.map((d) => !d.now.has(promise) || d.now.has(body))),
+    accepting: [...promises].map(([promise, body]) =>
+      drafts.map((d) => !d.now.has(promise) || d.now.has(body)),
+    ),
   };
 }
 
@@ -100,7 +113,10 @@ function expand(draft: Draft): readonly Draft[] {
     case 'always':
       return expand({ ...draft, todo: [f.body, ...todo], now, next: later() });
     case 'eventually':
-      return [...expand({ ...draft, todo: [f.body, ...todo], now }), ...expand({ ...draft, todo, now, next: later() })];
+      return [
+        ...expand({ ...draft, todo: [f.body, ...todo], now }),
+        ...expand({ ...draft, todo, now, next: later() }),
+      ];
     default:
       return [];
   }
@@ -142,7 +158,10 @@ export function casesOf(f: Formula): readonly Case[] | undefined {
   }
 }
 
-/** Counts TLC's branches of a formula: the groups of cases that differ only in their conditions on cycles. Undefined if there are too many cases. */
+/**
+ * Counts TLC's branches of a formula: the groups of cases that differ only in their conditions on
+ * cycles. Undefined if there are too many cases.
+ */
 export function countBranches(formula: Formula): number | undefined {
   // TLC treats each occurrence of an atom as another atom.
   const occurrences = new Map<Formula, number>();
@@ -150,19 +169,23 @@ export function countBranches(formula: Formula): number | undefined {
     if (!occurrences.has(atom)) occurrences.set(atom, occurrences.size);
     return String(occurrences.get(atom));
   };
-  const keys = casesOf(formula)?.map((one) => keyOf({ k: 'and', parts: one.filter((f) => !isOfCycles(f)) }, occurrenceKey));
+  const keys = casesOf(formula)?.map((one) =>
+    keyOf({ k: 'and', parts: one.filter((f) => !isOfCycles(f)) }, occurrenceKey),
+  );
   return keys && new Set(keys).size;
 }
 
 /**
- * Automata for the cases of a formula that a finite prefix can decide. TLC checks these during the search, and the cases that involve
- * fairness afterwards.
+ * Automata for the cases of a formula that a finite prefix can decide. TLC checks these during the
+ * search, and the cases that involve fairness afterwards.
  */
 export function decidedEarly(formulas: readonly Formula[]): readonly Automaton[] {
   // With fairness, every case depends on cycles, so skip the costly expansion.
   if (formulas.some((f) => casesOf(f)?.every((one) => one.some(isOfCycles)))) return [];
   const cases = casesOf({ k: 'and', parts: formulas }) ?? [];
-  const automata = cases.filter((one) => !one.some(isOfCycles)).map((parts) => automatonOf({ k: 'and', parts }));
+  const automata = cases
+    .filter((one) => !one.some(isOfCycles))
+    .map((parts) => automatonOf({ k: 'and', parts }));
   return automata.filter(({ nodes }) => nodes.some(({ isFree }) => isFree));
 }
 
@@ -174,7 +197,8 @@ function joined(parts: readonly (readonly Case[] | undefined)[]): readonly Case[
     if (cases === undefined) return undefined;
     for (const one of cases) {
       const [first] = one;
-      if (one.length === 1 && first?.k === 'always' && first.body.k === 'eventually') often.push(first.body.body);
+      if (one.length === 1 && first?.k === 'always' && first.body.k === 'eventually')
+        often.push(first.body.body);
       else all.push(one);
     }
   }
@@ -182,15 +206,21 @@ function joined(parts: readonly (readonly Case[] | undefined)[]): readonly Case[
   return [...all, [{ k: 'always', body: { k: 'eventually', body: { k: 'or', parts: often } } }]];
 }
 
-/** Whether a formula has the form `[]<>P` or `<>[]P`, which does not depend on any finite prefix. */
+/**
+ * Whether a formula has the form `[]<>P` or `<>[]P`, which does not depend on any finite prefix.
+ */
 function isOfCycles(f: Formula): boolean {
   return infinitelyOften(f) !== undefined || inTheEndAlways(f) !== undefined;
 }
 
 export function infinitelyOften(f: Formula): Formula | undefined {
-  return f.k === 'always' && f.body.k === 'eventually' && isImmediate(f.body.body) ? f.body.body : undefined;
+  return f.k === 'always' && f.body.k === 'eventually' && isImmediate(f.body.body)
+    ? f.body.body
+    : undefined;
 }
 
 export function inTheEndAlways(f: Formula): Formula | undefined {
-  return f.k === 'eventually' && f.body.k === 'always' && isImmediate(f.body.body) ? f.body.body : undefined;
+  return f.k === 'eventually' && f.body.k === 'always' && isImmediate(f.body.body)
+    ? f.body.body
+    : undefined;
 }

@@ -1,6 +1,7 @@
 /**
- * The graph of all behaviours: states by number, the steps between them, and which atoms of the temporal formulas are true of each.
- * A step that changes nothing is always possible, so it is the first edge of every state.
+ * The graph of all behaviours: states by number, the steps between them, and which atoms of the
+ * temporal formulas are true of each. A step that changes nothing is always possible, so it is the
+ * first edge of every state.
  */
 
 import { nth } from '../common/cast.ts';
@@ -16,13 +17,22 @@ const MIN_CAPACITY = 1 << 12;
 /** Whether the constraints may cut off a step to a state that satisfied them before. */
 export function cutsStepsToKnown(model: Model): boolean {
   const { constraints, actionConstraints, possible = [] } = model;
-  return actionConstraints.length + possible.length > 0 || constraints.some(({ x }) => analysisOf(model).dependsOnRun(x));
+  return (
+    actionConstraints.length + possible.length > 0 ||
+    constraints.some(({ x }) => analysisOf(model).dependsOnRun(x))
+  );
 }
 
-/** A set of edges of the graph, with one bit for each edge. Bits beyond the last edge have no meaning. */
+/**
+ * A set of edges of the graph, with one bit for each edge. Bits beyond the last edge have no
+ * meaning.
+ */
 export type EdgeSet = Int32Array;
 
-/** Some states with their edges, in the format of `BehaviourGraph`. A state's number is the target of its first edge. */
+/**
+ * Some states with their edges, in the format of `BehaviourGraph`. A state's number is the target
+ * of its first edge.
+ */
 export interface GraphPiece {
   readonly first: Int32Array;
   readonly to: Int32Array;
@@ -58,7 +68,10 @@ class TestSet {
   }
 }
 
-/** The state graph. Edges are stored in the order in which states are expanded, starting with state 0. */
+/**
+ * The state graph. Edges are stored in the order in which states are expanded, starting with state
+ * 0.
+ */
 export class BehaviourGraph {
   /** Where the edges of each state begin; those of state n end where those of n + 1 begin. */
   first: Int32Array = new Int32Array(MIN_CAPACITY);
@@ -69,12 +82,18 @@ export class BehaviourGraph {
   /** One more than the largest state that an edge leads to. */
   found = 0;
   edges = 0;
-  /** For every 32 edges, one word for each test. A test of a state has the same bit on all edges from that state. */
+  /**
+   * For every 32 edges, one word for each test. A test of a state has the same bit on all edges
+   * from that state.
+   */
   private bits = new Int32Array(MIN_CAPACITY);
   private readonly tests: readonly Test[];
   private readonly testOf: readonly number[];
   private readonly isExact: boolean;
-  /** The tests that are evaluated for states and for steps, that hold for stuttering, and that follow from the steps of each action instance. */
+  /**
+   * The tests that are evaluated for states and for steps, that hold for stuttering, and that
+   * follow from the steps of each action instance.
+   */
   private readonly ofStates: Test[] = [];
   private readonly ofSteps: Test[] = [];
   private readonly ofStutter: number[] = [];
@@ -110,7 +129,10 @@ export class BehaviourGraph {
     this.open = [...this.ofSteps];
   }
 
-  /** Starts recording the steps of the program's current state. Its number `n` is the next one, unless the graph is `cut` into pieces. */
+  /**
+   * Starts recording the steps of the program's current state. Its number `n` is the next one,
+   * unless the graph is `cut` into pieces.
+   */
   begin(n: number): void {
     this.current = n;
     this.addState();
@@ -131,11 +153,18 @@ export class BehaviourGraph {
     if (this.states >= this.first.length) this.first = doubled(this.first);
   }
 
-  /** Empties the graph. @returns its states, if any, except for one whose expansion was abandoned */
+  /**
+   * Empties the graph.
+   * @returns its states, if any, except for one whose expansion was abandoned
+   */
   cut(): GraphPiece | undefined {
     const states = this.current < 0 ? this.states : this.states - 1;
     const words = ((this.edges + 31) >> 5) * this.tests.length;
-    const piece = { first: this.first.slice(0, states + 1), to: this.to.slice(0, this.first[states]), bits: this.bits.slice(0, words) };
+    const piece = {
+      first: this.first.slice(0, states + 1),
+      to: this.to.slice(0, this.first[states]),
+      bits: this.bits.slice(0, words),
+    };
     this.bits.fill(0, 0, words);
     this.states = 0;
     this.edges = 0;
@@ -143,7 +172,9 @@ export class BehaviourGraph {
     return states === 0 ? undefined : piece;
   }
 
-  /** Copies the state at position `i` of a piece. Its edges must already use this graph's numbers. */
+  /**
+   * Copies the state at position `i` of a piece. Its edges must already use this graph's numbers.
+   */
   append(piece: GraphPiece, i: number): void {
     const begin = piece.first[i] ?? 0;
     const end = piece.first[i + 1] ?? 0;
@@ -159,13 +190,18 @@ export class BehaviourGraph {
       const mask = ~(-2 << (count - 1));
       for (let k = 0; k < tests; k++) {
         const word = (to >> 5) * tests + k;
-        bits[word] = (bits[word] ?? 0) | ((((piece.bits[(from >> 5) * tests + k] ?? 0) >> (from & 31)) & mask) << (to & 31));
+        bits[word] =
+          (bits[word] ?? 0) |
+          ((((piece.bits[(from >> 5) * tests + k] ?? 0) >> (from & 31)) & mask) << (to & 31));
       }
       from += count;
     }
   }
 
-  /** An error is left for `end` to raise again, because an error in one of the state's steps comes first. */
+  /**
+   * An error is left for `end` to raise again, because an error in one of the state's steps comes
+   * first.
+   */
   private tryStateTests(): boolean {
     try {
       this.testState();
@@ -188,8 +224,9 @@ export class BehaviourGraph {
   }
 
   /**
-   * Finishes the current state, after all of its steps were taken. TLC evaluates the tests of a state at this point, and trace specifications rely on
-   * it: they ask whether a state without successors has left the queue empty (`TLCGet("queue")`).
+   * Finishes the current state, after all of its steps were taken. TLC evaluates the tests of a
+   * state at this point, and trace specifications rely on it: they ask whether a state without
+   * successors has left the queue empty (`TLCGet("queue")`).
    */
   end(): void {
     if (!this.isStateTested) this.testState();
@@ -210,21 +247,33 @@ export class BehaviourGraph {
     for (const { holds, index } of this.shown) for (let i = 0; i < others; i++) holds(index);
   }
 
-  /** Records a step to a known state, if that is possible before the program has completed the state. @returns whether it was */
+  /**
+   * Records a step to a known state, if that is possible before the program has completed the
+   * state.
+   * @returns whether it was
+   */
   stepToKnown(target: number, action: number): boolean {
     if (!this.isExact || (this.asksChanges.size > 0 && this.asksChanges.has(action))) return false;
-    if (this.openCount > 0 && target !== this.current && this.edgeTo(target, this.edges) < 0) return false;
+    if (this.openCount > 0 && target !== this.current && this.edgeTo(target, this.edges) < 0)
+      return false;
     this.step(target, action);
     return true;
   }
 
-  /** Notes a step that the constraints cut off, because its action is still enabled. The program's next state is complete. */
+  /**
+   * Notes a step that the constraints cut off, because its action is still enabled. The program's
+   * next state is complete.
+   */
   cutOff(action: number): void {
     for (const test of this.ofInstance[action] ?? [])
-      if (test.kind === 'state' && this.admits(test) && test.holds(test.index)) this.held.add(test.number);
+      if (test.kind === 'state' && this.admits(test) && test.holds(test.index))
+        this.held.add(test.number);
   }
 
-  /** Records the step by an action instance to the program's next state, which has the number `target`. */
+  /**
+   * Records the step by an action instance to the program's next state, which has the number
+   * `target`.
+   */
   step(target: number, action = -1): void {
     if (!this.isExact) return this.inexactStep(target);
     const isStutter = target === this.current;
@@ -234,11 +283,13 @@ export class BehaviourGraph {
       edge = this.add(target);
       if (!isStutter) this.testStep(edge);
     }
-    const derived = isStutter || action >= this.ofInstance.length ? undefined : this.ofInstance[action];
+    const derived =
+      isStutter || action >= this.ofInstance.length ? undefined : this.ofInstance[action];
     if (derived === undefined) return;
     for (let i = 0; i < derived.length; i++) {
       const test = derived[i];
-      if (test === undefined || !this.admits(test) || !(test.seesAll || test.holds(test.index))) continue;
+      if (test === undefined || !this.admits(test) || !(test.seesAll || test.holds(test.index)))
+        continue;
       if (test.kind === 'state') this.held.add(test.number);
       else this.mark(test.number, edge);
     }
@@ -250,7 +301,8 @@ export class BehaviourGraph {
     this.unmark(edge);
     this.testStep(edge);
     for (let other = this.edgeTo(target, edge); other >= 0; other = this.edgeTo(target, other)) {
-      if (this.ofSteps.some(({ number: k }) => this.isMarked(k, other) !== this.isMarked(k, edge))) continue;
+      if (this.ofSteps.some(({ number: k }) => this.isMarked(k, other) !== this.isMarked(k, edge)))
+        continue;
       this.unmark(edge);
       this.edges = edge;
       this.first[this.states] = edge;
@@ -266,7 +318,10 @@ export class BehaviourGraph {
     }
   }
 
-  /** The last recorded step of the current state to a target that comes before the edge `before`, or -1. */
+  /**
+   * The last recorded step of the current state to a target that comes before the edge `before`,
+   * or -1.
+   */
   private edgeTo(target: number, before: number): number {
     const { to } = this;
     const stutter = this.first[this.states - 1] ?? 0;
@@ -274,7 +329,10 @@ export class BehaviourGraph {
     return -1;
   }
 
-  /** Adds an edge from the current state. If it leads to the same state, it gets the bits of stuttering. */
+  /**
+   * Adds an edge from the current state. If it leads to the same state, it gets the bits of
+   * stuttering.
+   */
   private add(target: number): number {
     const edge = this.edges;
     if (edge === this.to.length) this.to = doubled(this.to);
@@ -283,7 +341,8 @@ export class BehaviourGraph {
     if (target >= this.found) this.found = target + 1;
     this.edges = edge + 1;
     this.first[this.states] = edge + 1;
-    if (target === this.current) for (let i = 0; i < this.ofStutter.length; i++) this.mark(this.ofStutter[i] ?? 0, edge);
+    if (target === this.current)
+      for (let i = 0; i < this.ofStutter.length; i++) this.mark(this.ofStutter[i] ?? 0, edge);
     return edge;
   }
 
@@ -293,14 +352,18 @@ export class BehaviourGraph {
 
   private unmark(edge: number): void {
     const at = (edge >> 5) * this.tests.length;
-    for (const { number: k } of this.ofSteps) this.bits[at + k] = (this.bits[at + k] ?? 0) & ~(1 << (edge & 31));
+    for (const { number: k } of this.ofSteps)
+      this.bits[at + k] = (this.bits[at + k] ?? 0) & ~(1 << (edge & 31));
   }
 
   private isMarked(test: number, edge: number): boolean {
     return get(this.bits, (edge >> 5) * this.tests.length + test, edge & 31);
   }
 
-  /** The steps that actions take from a state are the edges from `begins(state)` up to `ends(state)`, exclusive. Step -1 means stuttering. */
+  /**
+   * The steps that actions take from a state are the edges from `begins(state)` up to
+   * `ends(state)`, exclusive. Step -1 means stuttering.
+   */
   begins(state: number): number {
     return (this.first[state] ?? 0) + 1;
   }
@@ -321,7 +384,10 @@ export class BehaviourGraph {
     return this.isMarked(test, step < 0 ? (this.first[state] ?? 0) : step);
   }
 
-  /** The edges for which a formula without temporal operators holds. It is evaluated for 32 edges at a time. */
+  /**
+   * The edges for which a formula without temporal operators holds. It is evaluated for 32 edges at
+   * a time.
+   */
   where(f: Formula): EdgeSet {
     const words = new Int32Array((this.edges + 31) >> 5);
     this.join(words, f, false);
@@ -330,13 +396,23 @@ export class BehaviourGraph {
 
   /** Intersects or unites a set with the edges of a formula. */
   private join(words: EdgeSet, f: Formula, intersects: boolean): void {
-    if (f.k === 'atom') joinWords(words, this.bits, this.testOf[f.atom] ?? 0, this.tests.length, f.negated ? -1 : 0, intersects);
+    if (f.k === 'atom')
+      joinWords(
+        words,
+        this.bits,
+        this.testOf[f.atom] ?? 0,
+        this.tests.length,
+        f.negated ? -1 : 0,
+        intersects,
+      );
     else if (f.k === 'const') {
       if (f.value !== intersects) words.fill(f.value ? -1 : 0);
-    } else if (!('parts' in f)) throw new Error('internal: a temporal operator in what is to hold of one step');
+    } else if (!('parts' in f))
+      throw new Error('internal: a temporal operator in what is to hold of one step');
     else {
       const isAnd = f.k === 'and';
-      const inner = isAnd === intersects ? words : new Int32Array(words.length).fill(isAnd ? -1 : 0);
+      const inner =
+        isAnd === intersects ? words : new Int32Array(words.length).fill(isAnd ? -1 : 0);
       for (const part of f.parts) this.join(inner, part, isAnd);
       if (inner !== words) joinWords(words, inner, 0, 1, 0, intersects);
     }
@@ -365,8 +441,18 @@ export class BehaviourGraph {
   }
 }
 
-/** Intersects or unites `words` with every `stride`th word of `other`, whose bits in `flip` are inverted. */
-export function joinWords(words: EdgeSet, other: Int32Array, offset: number, stride: number, flip: number, intersects: boolean): void {
+/**
+ * Intersects or unites `words` with every `stride`th word of `other`, whose bits in `flip` are
+ * inverted.
+ */
+export function joinWords(
+  words: EdgeSet,
+  other: Int32Array,
+  offset: number,
+  stride: number,
+  flip: number,
+  intersects: boolean,
+): void {
   for (let i = 0, at = offset; i < words.length; i++, at += stride) {
     const mine = words[i] ?? 0;
     const theirs = (other[at] ?? 0) ^ flip;
@@ -374,7 +460,10 @@ export function joinWords(words: EdgeSet, other: Int32Array, offset: number, str
   }
 }
 
-/** Tracks all runs of an automaton while the graph grows, so that a prefix that already satisfies the formula is found at once. */
+/**
+ * Tracks all runs of an automaton while the graph grows, so that a prefix that already satisfies
+ * the formula is found at once.
+ */
 export class GrowingRuns {
   private readonly graph: BehaviourGraph;
   private readonly automaton: Automaton;
@@ -388,7 +477,10 @@ export class GrowingRuns {
     this.words = Math.ceil(automaton.nodes.length / 32);
   }
 
-  /** Advances the runs after a state was expanded. @returns whether a run has reached a node that accepts everything */
+  /**
+   * Advances the runs after a state was expanded.
+   * @returns whether a run has reached a node that accepts everything
+   */
   goOn(isInitial: boolean): boolean {
     const { nodes, initial } = this.automaton;
     const last = this.graph.states - 1;

@@ -1,6 +1,6 @@
 /**
- * Breadth-first search over a compiled model, with the same order and counts as TLC with one worker. It stops at the first violation, whose trace is therefore
- * a shortest one.
+ * Breadth-first search over a compiled model, with the same order and counts as TLC with one
+ * worker. It stops at the first violation, whose trace is therefore a shortest one.
  */
 import { compileProgram, type Program } from '../compile/program/program.ts';
 import { withoutProperties } from '../semantics/model.ts';
@@ -18,13 +18,18 @@ export interface SearchOptions extends ExpandOptions {
   /** Stop, incomplete, after this many levels. */
   readonly maxDepth: number;
   readonly onProgress: ((p: Progress) => void) | undefined;
-  /** If given, the search continues after a violation and reports each one with its trace. This works only on one thread. */
+  /**
+   * If given, the search continues after a violation and reports each one with its trace. This
+   * works only on one thread.
+   */
   readonly onViolation?: ((stop: Stop, trace: Trace | undefined) => void) | undefined;
   readonly countDegrees?: boolean | undefined;
   /** Whether to look for cycles that violate a temporal property after the search. */
   readonly cycles?: 'at the end' | 'never' | undefined;
   /** Called once the initial states have been computed without a violation. */
-  readonly onInitial?: ((found: { readonly generated: number; readonly distinct: number }) => void) | undefined;
+  readonly onInitial?:
+    | ((found: { readonly generated: number; readonly distinct: number }) => void)
+    | undefined;
 }
 
 /** A finished search. */
@@ -35,7 +40,11 @@ export interface Explored {
 }
 
 /** The specification ended the search, which is not a violation. */
-export const ENDED: Stop = { verdict: 'ok', message: 'the specification ended the search by TLCSet("exit", TRUE)', at: -1 };
+export const ENDED: Stop = {
+  verdict: 'ok',
+  message: 'the specification ended the search by TLCSet("exit", TRUE)',
+  at: -1,
+};
 
 /** Below this collision probability, the fingerprints are not scanned. */
 const NEGLIGIBLE = 1e-10;
@@ -45,7 +54,10 @@ const PROGRESS_EVERY = 1024;
 /** The number of states that are expanded between pauses. */
 const PART = 64;
 
-/** Whether a stopped search had found a state of the next level. As in TLC, the reported depth is that of the last new state. */
+/**
+ * Whether a stopped search had found a state of the next level. As in TLC, the reported depth is
+ * that of the last new state.
+ */
 export function reachedNextLevel(stop: Stop | undefined, foundOthers: boolean): boolean {
   if (stop === undefined || stop.fresh === true) return stop !== undefined;
   const isExpanding = stop.at >= 0 && (stop.verdict === 'deadlock' || stop.verdict === 'error');
@@ -79,8 +91,13 @@ export class Search implements Explored {
     this.program = program;
     this.options = options;
     const { onViolation, witness } = options;
-    const hears = onViolation === undefined ? witness : { ...witness, violation: (stop: Stop) => void this.violations.push(stop) };
-    this.expander = new Expander(program, { ...options, witness: hears }, this.visited, { push: (p) => this.following.push(p) });
+    const hears =
+      onViolation === undefined
+        ? witness
+        : { ...witness, violation: (stop: Stop) => void this.violations.push(stop) };
+    this.expander = new Expander(program, { ...options, witness: hears }, this.visited, {
+      push: (p) => this.following.push(p),
+    });
   }
 
   /** Runs the search to its end. */
@@ -134,7 +151,14 @@ export class Search implements Explored {
     let { row } = this;
     for (let i = from; i < to; i++) {
       const n = this.firstOfLevel + i;
-      this.stop = expander.expand(current.rows, row, n, visited.fingerprintA(n), visited.fingerprintB(n), this.depth);
+      this.stop = expander.expand(
+        current.rows,
+        row,
+        n,
+        visited.fingerprintA(n),
+        visited.fingerprintB(n),
+        this.depth,
+      );
       if (this.violations.length > 0) this.tell();
       if (this.stop !== undefined) return this.takeOthers(this.stop, row, n);
       row += expander.length;
@@ -150,15 +174,22 @@ export class Search implements Explored {
       if (i % PROGRESS_EVERY === 0 && options.onProgress !== undefined) {
         const queue = current.count - i + this.following.count;
         const seconds = (performance.now() - started) / 1000;
-        options.onProgress({ generated: expander.generated, distinct: visited.count, depth: this.depth, queue, seconds });
+        options.onProgress({
+          generated: expander.generated,
+          distinct: visited.count,
+          depth: this.depth,
+          queue,
+          seconds,
+        });
       }
     }
     this.row = row;
   }
 
   /**
-   * After an evaluation error in an invariant, TLC expands the state again to explain it. The failing successor is known by then, so TLC reaches the other
-   * successors. They are checked and count as distinct states, but not as generated states.
+   * After an evaluation error in an invariant, TLC expands the state again to explain it. The
+   * failing successor is known by then, so TLC reaches the other successors. They are checked and
+   * count as distinct states, but not as generated states.
    */
   private takeOthers(stop: Stop, row: number, n: number): void {
     const { current, visited, expander } = this;
@@ -167,19 +198,32 @@ export class Search implements Explored {
     const { generated, initial, taken, found } = expander;
     const before = { generated, initial, taken: taken.slice(), found: found.slice() };
     const { run } = this.program.model;
-    const other = run.aside(() => expander.expand(current.rows, row, n, visited.fingerprintA(n), visited.fingerprintB(n), this.depth));
+    const other = run.aside(() =>
+      expander.expand(
+        current.rows,
+        row,
+        n,
+        visited.fingerprintA(n),
+        visited.fingerprintB(n),
+        this.depth,
+      ),
+    );
     expander.resume({ ...before, distinct: expander.distinct });
     if (other?.verdict === 'error') this.other = other;
   }
 
   private tell(): void {
-    for (const stop of this.violations.splice(0)) this.options.onViolation?.(stop, this.trace(stop));
+    for (const stop of this.violations.splice(0))
+      this.options.onViolation?.(stop, this.trace(stop));
     this.program.setSink(this.expander);
   }
 
   private swap(): void {
     this.firstOfLevel += this.current.count;
-    this.frontierBytes = Math.max(this.frontierBytes, this.current.bytes() + this.following.bytes());
+    this.frontierBytes = Math.max(
+      this.frontierBytes,
+      this.current.bytes() + this.following.bytes(),
+    );
     [this.current, this.following] = [this.following, this.current];
     this.following.clear();
     if (this.current.count > 0) this.levels.push(this.current.count);
@@ -192,14 +236,22 @@ export class Search implements Explored {
     const over = this.complete || this.stop !== undefined;
     const deeper = !over && visited.count > this.firstOfLevel + current.count ? 1 : 0;
     const queue = over ? this.queue : this.waiting;
-    return { generated, distinct: visited.count, initial, queue, diameter: Math.max(1, depth + deeper) };
+    return {
+      generated,
+      distinct: visited.count,
+      initial,
+      queue,
+      diameter: Math.max(1, depth + deeper),
+    };
   }
 
   /** As in TLC, an initial state is queued before it is checked, and a successor afterwards. */
   private get waiting(): number {
     const { expanding } = this.expander;
     if (this.complete) return 0;
-    return expanding < 0 ? this.visited.count : this.firstOfLevel + this.current.count - expanding - 1 + this.following.count;
+    return expanding < 0
+      ? this.visited.count
+      : this.firstOfLevel + this.current.count - expanding - 1 + this.following.count;
   }
 
   /** States that were found but not expanded. */
@@ -207,7 +259,10 @@ export class Search implements Explored {
     if (this.complete) return 0;
     // The current state counts too, unless its expansion finished.
     const { expanding } = this.expander;
-    return Math.max(0, this.visited.count - Math.max(0, this.stop === ENDED ? expanding + 1 : expanding));
+    return Math.max(
+      0,
+      this.visited.count - Math.max(0, this.stop === ENDED ? expanding + 1 : expanding),
+    );
   }
 
   behaviour(numbers: readonly number[]): Trace['states'] {
@@ -217,7 +272,8 @@ export class Search implements Explored {
   /** The smallest distance between two fingerprints. */
   private closest(): number | undefined {
     const { count, fpA, fpB } = this.visited;
-    if (!this.complete || collisionProbability(this.expander.generated, count) < NEGLIGIBLE) return undefined;
+    if (!this.complete || collisionProbability(this.expander.generated, count) < NEGLIGIBLE)
+      return undefined;
     const fingerprints = new BigUint64Array(count);
     const halves = new Int32Array(fingerprints.buffer);
     for (let n = 0; n < count; n++) {
@@ -235,8 +291,11 @@ export class Search implements Explored {
 
   private degrees(): ReadonlyMap<number, number> {
     const { parent, count } = this.visited;
-    // The state that was being expanded when the search stopped is not counted, unless its steps were taken again.
-    const expanded = this.complete ? count : Math.max(0, this.expander.expanding + (this.judged === Infinity ? 0 : 1));
+    // The state that was being expanded when the search stopped is not counted, unless its steps
+    // were taken again.
+    const expanded = this.complete
+      ? count
+      : Math.max(0, this.expander.expanding + (this.judged === Infinity ? 0 : 1));
     const found = new Int32Array(expanded);
     for (let n = 0; n < Math.min(count, this.judged); n++) {
       const from = parent[n] ?? -1;
@@ -247,14 +306,20 @@ export class Search implements Explored {
     return degrees;
   }
 
-  /** The behaviour up to the current state. A second program rebuilds it, because the first is in the middle of a step. */
+  /**
+   * The behaviour up to the current state. A second program rebuilds it, because the first is in
+   * the middle of a step.
+   */
   private leading(): readonly (readonly number[])[] {
     const { expanding } = this.expander;
     if (expanding < 0) return [];
     const { model, layout } = this.program;
     const program = this.second ?? compileProgram(withoutProperties(model), layout);
     this.second = program;
-    const canonical = this.options.permutations.length > 0 ? new Canonical(program, this.options.permutations) : undefined;
+    const canonical =
+      this.options.permutations.length > 0
+        ? new Canonical(program, this.options.permutations)
+        : undefined;
     const { run } = model;
     const { level, action, ended, statistics, behaviour, chance } = run;
     run.chance = chance.copy();
@@ -277,13 +342,24 @@ export class Search implements Explored {
       depth: this.depth,
       queue: this.queue,
       complete: this.complete,
-      memory: { visited: this.visited.bytes(), frontier: this.frontierBytes, values: program.model.heap.bytes(), disk: 0 },
+      memory: {
+        visited: this.visited.bytes(),
+        frontier: this.frontierBytes,
+        values: program.model.heap.bytes(),
+        disk: 0,
+      },
       trace: this.trace(this.stop),
       ...(coverage && { coverage }),
       levels: this.levels,
       waiting: this.waiting,
       ...(options.countDegrees && { degrees: this.degrees() }),
-      ...(other?.error && { otherError: { error: other.error, trace: this.trace(other), isOfAction: other.last === undefined } }),
+      ...(other?.error && {
+        otherError: {
+          error: other.error,
+          trace: this.trace(other),
+          isOfAction: other.last === undefined,
+        },
+      }),
       ...(closest === undefined ? {} : { closest }),
     };
   }

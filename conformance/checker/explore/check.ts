@@ -1,4 +1,7 @@
-/** Model checking: assumptions, then the search, on a layout that is learned from a sample of the states. */
+/**
+ * Model checking: assumptions, then the search, on a layout that is learned from a sample of the
+ * states.
+ */
 
 import { auditOf } from '../audit/audit.ts';
 import type { AuditMode } from '../audit/opinion.ts';
@@ -22,7 +25,13 @@ import { confirmed } from './confirm.ts';
 import type { Witness } from './expand.ts';
 import { type InParts, whole } from './parts.ts';
 import { LostPath } from './paths.ts';
-import { type ActionLabel, type CheckResult, emptyResult, type Progress, type Trace } from './result.ts';
+import {
+  type ActionLabel,
+  type CheckResult,
+  emptyResult,
+  type Progress,
+  type Trace,
+} from './result.ts';
 import { layoutWithoutProperties, learnLayout, Samples } from './sampling.ts';
 import { Steps } from './stepper.ts';
 import { permutationsOf, symmetricLayout } from './symmetry.ts';
@@ -35,7 +44,10 @@ export interface CheckOptions {
   readonly maxDepth?: number;
   /** Overrides CHECK_DEADLOCK. */
   readonly checkDeadlock?: boolean;
-  /** How states are stored. The default is `learned`; `plain` uses one slot per variable. The result is the same. */
+  /**
+   * How states are stored. The default is `learned`; `plain` uses one slot per variable. The result
+   * is the same.
+   */
   readonly layout?: 'learned' | 'plain' | Layout;
   readonly onProgress?: (p: Progress) => void;
   /** Where TLC's Print and PrintT write. */
@@ -44,7 +56,10 @@ export interface CheckOptions {
   readonly coverage?: Counted;
   /** Warn about properties that hold without being tested (`CheckResult.vacuity`). */
   readonly vacuity?: boolean;
-  /** How many states the reference interpreter evaluates again. Default: `sample`. A disagreement throws `AuditFailure`. */
+  /**
+   * How many states the reference interpreter evaluates again. Default: `sample`. A disagreement
+   * throws `AuditFailure`.
+   */
   readonly audit?: AuditMode | undefined;
   /** The seed for RandomElement and the other random operators. Default: 0. */
   readonly seed?: number;
@@ -54,7 +69,10 @@ export interface CheckOptions {
   readonly budget?: Budget;
   /** Observes each step of a search on one thread. It forces the plain layout. */
   readonly witness?: Witness;
-  /** If given, the search continues after a safety violation and reports each one with its trace. The verdict ignores these violations. */
+  /**
+   * If given, the search continues after a safety violation and reports each one with its trace.
+   * The verdict ignores these violations.
+   */
   readonly onViolation?: SearchOptions['onViolation'];
   /** Count how many new states each state leads to. */
   readonly countDegrees?: boolean;
@@ -62,28 +80,41 @@ export interface CheckOptions {
   readonly cycles?: SearchOptions['cycles'];
   /** Has no effect. It once selected the same temporal counterexample as TLC. @deprecated */
   readonly showAsTlc?: object | undefined;
-  /** Called when the assumptions hold and the search starts. `onInitial` follows once the initial states are known, unless threads check only safety. */
+  /**
+   * Called when the assumptions hold and the search starts. `onInitial` follows once the initial
+   * states are known, unless threads check only safety.
+   */
   readonly onSearch?: () => void;
   readonly onInitial?: SearchOptions['onInitial'];
 }
 
 /** The options of the searches of one check. */
-type Settings = CheckOptions & Pick<SearchOptions, 'watch' | 'checkDeadlock'> & { readonly explore: Explore | undefined };
+type Settings = CheckOptions &
+  Pick<SearchOptions, 'watch' | 'checkDeadlock'> & { readonly explore: Explore | undefined };
 
 /** Explores the states of a compiled model. */
 export type Explore = (program: Program, options: SearchOptions) => Explored;
 
 /**
- * Checks a model. Evaluation errors are part of the result, and errors in the specification are thrown.
+ * Checks a model. Evaluation errors are part of the result, and errors in the specification are
+ * thrown.
  * @param explore runs the search. The default is breadth-first in this thread.
  * @throws TlaError
  */
-export function checkModel(model: Model, options: CheckOptions = {}, explore?: Explore): CheckResult {
+export function checkModel(
+  model: Model,
+  options: CheckOptions = {},
+  explore?: Explore,
+): CheckResult {
   return whole(checkInParts(model, options, explore));
 }
 
 /** Like `checkModel`, but pauses regularly (see `InParts`). */
-export function* checkInParts(model: Model, options: CheckOptions = {}, explore?: Explore): InParts<CheckResult> {
+export function* checkInParts(
+  model: Model,
+  options: CheckOptions = {},
+  explore?: Explore,
+): InParts<CheckResult> {
   const started = performance.now();
   const seconds = (): number => (performance.now() - started) / 1000;
   const checkDeadlock = options.checkDeadlock ?? model.checkDeadlock;
@@ -92,22 +123,46 @@ export function* checkInParts(model: Model, options: CheckOptions = {}, explore?
   if (early !== undefined) return confirmed(model, early, options.audit);
   options.onSearch?.();
   const watch = options.vacuity === true ? new Watch(model) : undefined;
-  const found = yield* (joinsStates(model) ? withAllStates : explored)(model, { ...options, checkDeadlock, watch, explore });
-  const result = confirmed(model, withPostconditions(model, { ...found, seconds: seconds() }, seconds, options.onPrint), options.audit);
+  const found = yield* (joinsStates(model) ? withAllStates : explored)(model, {
+    ...options,
+    checkDeadlock,
+    watch,
+    explore,
+  });
+  const result = confirmed(
+    model,
+    withPostconditions(model, { ...found, seconds: seconds() }, seconds, options.onPrint),
+    options.audit,
+  );
   if (watch === undefined || result.verdict !== 'ok' || result.distinct === 0) return result;
-  return { ...result, vacuity: vacuityWarnings(model, result.complete ? watch : undefined), testedParts: testedParts(model, watch) };
+  return {
+    ...result,
+    vacuity: vacuityWarnings(model, result.complete ? watch : undefined),
+    testedParts: testedParts(model, watch),
+  };
 }
 
-/** Whether the model has temporal properties and merges states by SYMMETRY or VIEW. A cycle of merged states may not be a real cycle. */
+/**
+ * Whether the model has temporal properties and merges states by SYMMETRY or VIEW. A cycle of
+ * merged states may not be a real cycle.
+ */
 export function joinsStates(model: Model): boolean {
-  return model.liveness.length > 0 && (model.symmetry !== undefined || joiningView(model) !== undefined);
+  return (
+    model.liveness.length > 0 && (model.symmetry !== undefined || joiningView(model) !== undefined)
+  );
 }
 
-/** The search without the VIEW may be infinite, so it stops once it exceeds both this many states and this multiple of the VIEW's count. */
+/**
+ * The search without the VIEW may be infinite, so it stops once it exceeds both this many states
+ * and this multiple of the VIEW's count.
+ */
 const BEHIND_VIEW = 5000;
 const TIMES_VIEW = 100;
 
-/** Checks safety and counts states with SYMMETRY and VIEW, and then checks temporal properties on the unreduced graph. */
+/**
+ * Checks safety and counts states with SYMMETRY and VIEW, and then checks temporal properties on
+ * the unreduced graph.
+ */
 function* withAllStates(model: Model, options: Settings): InParts<CheckResult> {
   const { run, liveness } = model;
   const view = joiningView(model);
@@ -115,24 +170,39 @@ function* withAllStates(model: Model, options: Settings): InParts<CheckResult> {
   const { coverage: _, onInitial: __, witness: ___, onViolation: ____, ...others } = options;
   // The first search has already printed the output.
   const again = { ...others, onPrint: () => {} };
-  // As in TLC, a violating path of merged states ends this search. The code below checks whether the path is real.
+  // As in TLC, a violating path of merged states ends this search. The code below checks whether
+  // the path is real.
   let joined = yield* explored(plain, { ...options, cycles: 'never' });
-  const isMet = joined.verdict === 'safety' && liveness.some(({ name }) => name === joined.property);
+  const isMet =
+    joined.verdict === 'safety' && liveness.some(({ name }) => name === joined.property);
   if (!isMet && (!joined.complete || joined.verdict !== 'ok')) return joined;
   let { statistics } = run;
   const { maxStates = Infinity } = options;
-  const limit = view === undefined ? maxStates : Math.min(maxStates, Math.max(BEHIND_VIEW, TIMES_VIEW * joined.distinct));
-  const apart = { ...plain, symmetry: undefined, view: view === undefined ? model.view : undefined };
+  const limit =
+    view === undefined
+      ? maxStates
+      : Math.min(maxStates, Math.max(BEHIND_VIEW, TIMES_VIEW * joined.distinct));
+  const apart = {
+    ...plain,
+    symmetry: undefined,
+    view: view === undefined ? model.view : undefined,
+  };
   let all = yield* explored(apart, { ...again, maxStates: limit });
   if (all.verdict === 'incomplete' && limit < maxStates) {
-    run.warn('view', `Temporal properties were judged on states that are the same to VIEW ${view?.name}: there is no end of the others`);
+    run.warn(
+      'view',
+      `Temporal properties were judged on states that are the same to VIEW ${view?.name}: there is no end of the others`,
+    );
     all = yield* amongViews(explored(plain, again));
   } else if (isMet && all.verdict === 'ok') {
     joined = yield* explored({ ...plain, liveness: [] }, again);
     statistics = run.statistics;
   }
   const { verdict, property, message, error, trace, complete, vacuous, properties } = all;
-  const more = { ...(vacuous === undefined ? {} : { vacuous }), ...(properties === undefined ? {} : { properties }) };
+  const more = {
+    ...(vacuous === undefined ? {} : { vacuous }),
+    ...(properties === undefined ? {} : { properties }),
+  };
   run.statistics = statistics;
   return { ...joined, verdict, property, message, error, trace, complete, ...more };
 }
@@ -168,7 +238,11 @@ function* explored(model: Model, options: Settings): InParts<CheckResult> {
   // A restart with another layout would report steps twice.
   const isWitnessed = options.witness !== undefined || options.onViolation !== undefined;
   const wanted = isWitnessed ? 'plain' : options.layout;
-  const isPlain = options.explore === undefined && permutations.length === 0 && (wanted ?? 'learned') === 'learned' && !hasEffects(model);
+  const isPlain =
+    options.explore === undefined &&
+    permutations.length === 0 &&
+    (wanted ?? 'learned') === 'learned' &&
+    !hasEffects(model);
   const first = isPlain
     ? (layoutWithoutProperties(model) ?? (yield* firstStates(model, options, search)))
     : firstLayout(model, permutations, wanted);
@@ -177,7 +251,10 @@ function* explored(model: Model, options: Settings): InParts<CheckResult> {
   for (;;) {
     model.run.restore();
     try {
-      const program = compileProgram(model, layout, { ...options, temporal: model.liveness.length > 0 });
+      const program = compileProgram(model, layout, {
+        ...options,
+        temporal: model.liveness.length > 0,
+      });
       return yield* searched(program, search, options);
     } catch (e) {
       if (!(e instanceof LayoutMismatch)) throw e;
@@ -187,16 +264,27 @@ function* explored(model: Model, options: Settings): InParts<CheckResult> {
 }
 
 /**
- * Searches the first states with one slot per variable. If a model has no other states, that is the whole search, and it is compiled only once.
+ * Searches the first states with one slot per variable. If a model has no other states, that is the
+ * whole search, and it is compiled only once.
  * @returns the result, or the layout for the search of all states
  */
-function* firstStates(model: Model, options: Settings, search: SearchOptions): InParts<CheckResult | Layout> {
+function* firstStates(
+  model: Model,
+  options: Settings,
+  search: SearchOptions,
+): InParts<CheckResult | Layout> {
   // Output is held back, because a restarted search would print it twice.
   const said: (() => void)[] = [];
   const samples = new Samples(model);
   const onPrint = (text: string): void => void said.push(() => options.onPrint?.(text));
-  const onInitial: SearchOptions['onInitial'] = (found) => void said.push(() => options.onInitial?.(found));
-  const program = compileProgram(model, samples.plain, { ...options, ...samples.compiled, onPrint, temporal: model.liveness.length > 0 });
+  const onInitial: SearchOptions['onInitial'] = (found) =>
+    void said.push(() => options.onInitial?.(found));
+  const program = compileProgram(model, samples.plain, {
+    ...options,
+    ...samples.compiled,
+    onPrint,
+    temporal: model.liveness.length > 0,
+  });
   const result = yield* searched(program, { ...search, ...samples.options, onInitial }, options);
   if (result.verdict === 'incomplete' && result.message === undefined) {
     samples.walk(program);
@@ -207,22 +295,40 @@ function* firstStates(model: Model, options: Settings, search: SearchOptions): I
 }
 
 /** Runs the search and builds its result. @throws LayoutMismatch */
-function* searched(program: Program, options: SearchOptions, { audit: mode, explore }: Settings): InParts<CheckResult> {
-  const audit = auditOf(program, mode, options.onViolation === undefined && options.witness?.violation === undefined);
+function* searched(
+  program: Program,
+  options: SearchOptions,
+  { audit: mode, explore }: Settings,
+): InParts<CheckResult> {
+  const audit = auditOf(
+    program,
+    mode,
+    options.onViolation === undefined && options.witness?.violation === undefined,
+  );
   const search = { ...options, audit };
   const run = (all: SearchOptions): InParts<Explored> => breadthFirst(program, all, explore);
   const result =
-    program.temporal === undefined ? (yield* run(search)).result() : yield* withLiveness(program, program.temporal, search, run);
+    program.temporal === undefined
+      ? (yield* run(search)).result()
+      : yield* withLiveness(program, program.temporal, search, run);
   return { ...result, ...(audit && { audit: audit.summary }) };
 }
 
-function firstLayout(model: Model, permutations: readonly Permutation[], wanted: CheckOptions['layout']): Layout {
+function firstLayout(
+  model: Model,
+  permutations: readonly Permutation[],
+  wanted: CheckOptions['layout'],
+): Layout {
   if (typeof wanted === 'object') return wanted;
   const layout = wanted === 'plain' ? plainLayout(model.module) : learnLayout(model);
   return permutations.length > 0 ? symmetricLayout(model, layout, permutations) : layout;
 }
 
-function* breadthFirst(program: Program, options: SearchOptions, explore: Explore | undefined): InParts<Explored> {
+function* breadthFirst(
+  program: Program,
+  options: SearchOptions,
+  explore: Explore | undefined,
+): InParts<Explored> {
   if (explore !== undefined) return explore(program, options);
   const search = new Search(program, options);
   yield* search.parts();
@@ -230,11 +336,16 @@ function* breadthFirst(program: Program, options: SearchOptions, explore: Explor
 }
 
 /**
- * Returns the result if no search is needed, because an assumption fails or the model has no behaviour. The caller must have started the
- * model's run, which keeps the registers that assumptions set.
+ * Returns the result if no search is needed, because an assumption fails or the model has no
+ * behaviour. The caller must have started the model's run, which keeps the registers that
+ * assumptions set.
  * @throws TlaError
  */
-export function withoutSearch(model: Model, seconds: () => number, onPrint: Print = () => {}): CheckResult | undefined {
+export function withoutSearch(
+  model: Model,
+  seconds: () => number,
+  onPrint: Print = () => {},
+): CheckResult | undefined {
   model.run.specification = () => {
     const { instances } = compileProgram(withoutProperties(model), plainLayout(model.module));
     return specificationOf(
@@ -247,16 +358,27 @@ export function withoutSearch(model: Model, seconds: () => number, onPrint: Prin
   if (failed !== undefined) return { ...emptyResult('assumption', seconds()), ...failed };
   model.run.save();
   if (model.init !== undefined) return undefined;
-  return withPostconditions(model, { ...emptyResult('ok', seconds()), complete: true }, seconds, onPrint);
+  return withPostconditions(
+    model,
+    { ...emptyResult('ok', seconds()), complete: true },
+    seconds,
+    onPrint,
+  );
 }
 
 type Print = (text: string) => void;
 
 /** Evaluates the postconditions and adds their outcome to the result. */
-export function withPostconditions<R extends CheckResult>(model: Model, result: R, seconds: () => number, onPrint: Print = () => {}): R {
+export function withPostconditions<R extends CheckResult>(
+  model: Model,
+  result: R,
+  seconds: () => number,
+  onPrint: Print = () => {},
+): R {
   const { trace, verdict } = result;
   if (model.postconditions.length === 0 || (verdict !== 'ok' && trace === undefined)) return result;
-  if (trace === undefined) return { ...result, ...postconditionsAfter(model, result, onPrint), seconds: seconds() };
+  if (trace === undefined)
+    return { ...result, ...postconditionsAfter(model, result, onPrint), seconds: seconds() };
   try {
     const failed = postconditionsAfter(model, result, onPrint);
     if (failed?.message !== undefined) model.run.warn('postcondition', failed.message);
@@ -268,7 +390,11 @@ export function withPostconditions<R extends CheckResult>(model: Model, result: 
 }
 
 /** The first postcondition that fails for the result of a search. */
-export function postconditionsAfter(model: Model, found: CheckResult, onPrint: Print): ReturnType<typeof judged> {
+export function postconditionsAfter(
+  model: Model,
+  found: CheckResult,
+  onPrint: Print,
+): ReturnType<typeof judged> {
   const { run } = model;
   const { generated, distinct, initial, queue, depth, trace } = found;
   run.level = 0;
@@ -280,7 +406,9 @@ export function postconditionsAfter(model: Model, found: CheckResult, onPrint: P
   return judged(model, model.postconditions, 'postcondition', onPrint);
 }
 
-/** The first formula that is false or cannot be evaluated. As in TLC, both give the same verdict. */
+/**
+ * The first formula that is false or cannot be evaluated. As in TLC, both give the same verdict.
+ */
 export function judged(
   model: Model,
   formulas: readonly Named[],
@@ -288,11 +416,18 @@ export function judged(
   onPrint: Print,
 ): Pick<CheckResult, 'verdict' | 'property' | 'message' | 'error'> | undefined {
   const name = (x: Named): string =>
-    what === 'postcondition' ? `Postcondition ${x.name}` : `Assumption ${x.name.replace(/^assumption /, '')}`;
+    what === 'postcondition'
+      ? `Postcondition ${x.name}`
+      : `Assumption ${x.name.replace(/^assumption /, '')}`;
   for (const formula of formulas) {
     try {
       if (isTrue(model, formula, what, onPrint)) continue;
-      return { verdict: 'assumption', property: formula.name, message: `${name(formula)} is false`, error: undefined };
+      return {
+        verdict: 'assumption',
+        property: formula.name,
+        message: `${name(formula)} is false`,
+        error: undefined,
+      };
     } catch (error) {
       if (!(error instanceof TlaError) || error.errorClass !== 'evaluation') throw error;
       const message = `${name(formula)} cannot be evaluated: ${error.message}`;
@@ -302,13 +437,18 @@ export function judged(
   return undefined;
 }
 
-/** Converts a trace to the value of TLCExt's `CounterExample`, which is a graph of numbered states. */
+/**
+ * Converts a trace to the value of TLCExt's `CounterExample`, which is a graph of numbered states.
+ */
 export function counterexampleOf(model: Model, { variables, states, loop, back }: Trace): number {
   const { heap } = model;
   const steps = new Steps(model);
-  const nodes = states.map(({ values }, i) => sequenceOf(heap, [heap.int(i + 1), stateRecord(heap, variables, values)]));
+  const nodes = states.map(({ values }, i) =>
+    sequenceOf(heap, [heap.int(i + 1), stateRecord(heap, variables, values)]),
+  );
   const step = (from: number, action: ActionLabel | undefined, to: number): number => {
-    const taken = action && steps.action(states[from]?.values ?? [], states[to]?.values ?? [], action.name);
+    const taken =
+      action && steps.action(states[from]?.values ?? [], states[to]?.values ?? [], action.name);
     return actionOf({ action: action && taken && { ...action, loc: placeOfAction(taken) } }, heap);
   };
   const last = states.length - 1;
@@ -316,7 +456,8 @@ export function counterexampleOf(model: Model, { variables, states, loop, back }
   const edges = taken.map((one, i) => sequenceOf(heap, [nodes[i] ?? 0, one, nodes[i + 1] ?? 0]));
   if (loop !== undefined) {
     // If the last state stutters forever, TLC repeats the step that led to it.
-    const closing = back === undefined ? (taken.at(-1) ?? step(last, undefined, last)) : step(last, back, loop);
+    const closing =
+      back === undefined ? (taken.at(-1) ?? step(last, undefined, last)) : step(last, back, loop);
     edges.push(sequenceOf(heap, [nodes[last] ?? 0, closing, nodes[loop] ?? 0]));
   }
   return recordOf(heap, { action: setOf(heap, edges), state: setOf(heap, nodes) });

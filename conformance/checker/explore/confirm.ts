@@ -1,4 +1,7 @@
-/** Confirms the verdict of a finished run with the reference interpreter: its assumptions, and its counterexample or error. */
+/**
+ * Confirms the verdict of a finished run with the reference interpreter: its assumptions, and its
+ * counterexample or error.
+ */
 import { type AuditMode, mergeAudits, Opinion } from '../audit/opinion.ts';
 import { NO_STEP, type State, type Step } from '../reference/names.ts';
 import { holdsOnLasso } from '../reference/temporal.ts';
@@ -7,13 +10,19 @@ import { actionProperties, type Model, type Named } from '../semantics/model.ts'
 import type { CheckResult } from './result.ts';
 
 /** Returns the result with its audit completed. @throws AuditFailure */
-export function confirmed<R extends CheckResult>(model: Model, result: R, mode: AuditMode = 'sample'): R {
+export function confirmed<R extends CheckResult>(
+  model: Model,
+  result: R,
+  mode: AuditMode = 'sample',
+): R {
   if (mode === 'off') return result;
   const { verdict, property, error } = result;
   const opinion = new Opinion(model, mode);
-  const failed = verdict === 'assumption' ? model.assumes.find(({ name }) => name === property) : undefined;
+  const failed =
+    verdict === 'assumption' ? model.assumes.find(({ name }) => name === property) : undefined;
   for (const assumption of model.assumes) {
-    if (assumption !== failed || error === undefined) opinion.expect(assumption, assumption !== failed, NO_STEP);
+    if (assumption !== failed || error === undefined)
+      opinion.expect(assumption, assumption !== failed, NO_STEP);
     if (assumption === failed) break;
   }
   if (verdict === 'ok') {
@@ -27,19 +36,34 @@ export function confirmed<R extends CheckResult>(model: Model, result: R, mode: 
     ...(result.audit === undefined ? [] : [result.audit]),
     { states: 0, unevaluated: [...opinion.unevaluated, ...open] },
   ]);
-  return { ...result, audit: isViolation ? { ...audit, confirmed: open.length === 0 && result.trace !== undefined } : audit };
+  return {
+    ...result,
+    audit: isViolation
+      ? { ...audit, confirmed: open.length === 0 && result.trace !== undefined }
+      : audit,
+  };
 }
 
 /** @returns what the interpreter could not evaluate */
-function confirmCounterexample(model: Model, { verdict, property, trace }: CheckResult, opinion: Opinion): Opinion['unevaluated'] {
+function confirmCounterexample(
+  model: Model,
+  { verdict, property, trace }: CheckResult,
+  opinion: Opinion,
+): Opinion['unevaluated'] {
   const { init, next } = model;
   const { interpreter } = opinion;
   const states = trace?.states.map(({ values }) => opinion.state(values)) ?? [];
-  if (trace === undefined || init === undefined || next === undefined || states.includes(undefined)) return opinion.unevaluated;
+  if (trace === undefined || init === undefined || next === undefined || states.includes(undefined))
+    return opinion.unevaluated;
   const demand = (formula: Named, claim: boolean, step: Step, evaluate: () => boolean): void => {
     const found = opinion.ask(formula, evaluate);
     if (found !== undefined && found !== claim)
-      opinion.disagree(formula, opinion.u.show(claim), found instanceof NoValue ? found : opinion.u.show(found), step);
+      opinion.disagree(
+        formula,
+        opinion.u.show(claim),
+        found instanceof NoValue ? found : opinion.u.show(found),
+        step,
+      );
   };
   const last = { now: states.at(-1), next: undefined };
   // Under a VIEW, a cycle may return to a state that only looks like an earlier one.
@@ -49,16 +73,25 @@ function confirmCounterexample(model: Model, { verdict, property, trace }: Check
     const before = states[i - 1];
     const key = opinion.key(state);
     if (before !== undefined && opinion.key(before) === key) return;
-    const [formula, step] = before === undefined ? [init, { now: state, next: undefined }] : [next, { now: before, next: state }];
-    demand(formula, true, step, () => interpreter.someState(formula.x, before ?? 'start', (found) => opinion.key(found) === key));
+    const [formula, step] =
+      before === undefined
+        ? [init, { now: state, next: undefined }]
+        : [next, { now: before, next: state }];
+    demand(formula, true, step, () =>
+      interpreter.someState(formula.x, before ?? 'start', (found) => opinion.key(found) === key),
+    );
   });
   if (verdict === 'deadlock') {
-    demand({ ...next, name: `ENABLED ${next.name}` }, false, last, () => interpreter.someState(next.x, last.now, () => true));
+    demand({ ...next, name: `ENABLED ${next.name}` }, false, last, () =>
+      interpreter.someState(next.x, last.now, () => true),
+    );
     return opinion.unevaluated;
   }
   // A property may have several parts, and one of them must be false.
   const partsOf = (formulas: readonly Named[], holds: (formula: Named) => boolean) =>
-    formulas.filter(({ name }) => name === property).map((formula) => ({ formula, holds: () => holds(formula) }));
+    formulas
+      .filter(({ name }) => name === property)
+      .map((formula) => ({ formula, holds: () => holds(formula) }));
   const at =
     (step: Step) =>
     ({ x }: Named): boolean =>
@@ -74,36 +107,57 @@ function confirmCounterexample(model: Model, { verdict, property, trace }: Check
   else opinion.skip(formula, 'a cycle under a VIEW');
   if (isClosed && verdict === 'liveness')
     for (const x of model.fairness)
-      demand({ name: 'the fairness condition', x }, true, last, () => holdsOnLasso(interpreter, x, states, loop));
+      demand({ name: 'the fairness condition', x }, true, last, () =>
+        holdsOnLasso(interpreter, x, states, loop),
+      );
   return opinion.unevaluated;
 }
 
 /** Requires that eager evaluation also fails somewhere near the end of the trace. */
 function confirmError(model: Model, { error, trace }: CheckResult): void {
   const { init, next, view } = model;
-  // The interpreter knows neither the engine's limits nor the other places where an error can arise.
-  const isLimit = error?.errorClass !== 'evaluation' || /too (large|deep|many)|infinite|Cannot list/.test(error.message);
+  // The interpreter knows neither the engine's limits nor the other places where an error can
+  // arise.
+  const isLimit =
+    error?.errorClass !== 'evaluation' ||
+    /too (large|deep|many)|infinite|Cannot list/.test(error.message);
   const mayBeElsewhere =
-    model.liveness.length + (model.possible?.length ?? 0) > 0 || (model.symmetry !== undefined && error?.message.includes('compare'));
+    model.liveness.length + (model.possible?.length ?? 0) > 0 ||
+    (model.symmetry !== undefined && error?.message.includes('compare'));
   if (isLimit || mayBeElsewhere || init === undefined || next === undefined) return;
   const opinion = new Opinion(model, 'all', 'eager');
   const { interpreter, u } = opinion;
   const evaluateAll = (from: State): void => {
-    const ofStates = [...model.constraints, ...model.invariants, ...(from === undefined ? model.impliedInits : [])];
-    const ofSteps = from === undefined ? [] : [...model.actionConstraints, ...actionProperties(model)];
+    const ofStates = [
+      ...model.constraints,
+      ...model.invariants,
+      ...(from === undefined ? model.impliedInits : []),
+    ];
+    const ofSteps =
+      from === undefined ? [] : [...model.actionConstraints, ...actionProperties(model)];
     interpreter.someState((from === undefined ? init : next).x, from ?? 'start', (state) => {
       opinion.key(state);
-      for (const { x } of ofStates) interpreter.holds(x, undefined, { now: state, next: undefined });
-      if (view !== undefined) u.show(interpreter.value(view.x, undefined, { now: state, next: undefined }));
+      for (const { x } of ofStates)
+        interpreter.holds(x, undefined, { now: state, next: undefined });
+      if (view !== undefined)
+        u.show(interpreter.value(view.x, undefined, { now: state, next: undefined }));
       for (const { x } of ofSteps) interpreter.holds(x, undefined, { now: from, next: state });
       return false;
     });
   };
-  const states = [undefined, ...(trace?.states.slice(-2).map(({ values }) => opinion.state(values)) ?? [])].slice(-2);
+  const states = [
+    undefined,
+    ...(trace?.states.slice(-2).map(({ values }) => opinion.state(values)) ?? []),
+  ].slice(-2);
   const outcome = opinion.ask(next, () => states.map(evaluateAll));
   if (Array.isArray(outcome) && opinion.unevaluated.length === 0)
-    opinion.disagree({ name: 'an expression', x: { ...next.x, loc: error.loc ?? next.x.loc } }, error.message, 'no error', {
-      now: states.at(-1),
-      next: undefined,
-    });
+    opinion.disagree(
+      { name: 'an expression', x: { ...next.x, loc: error.loc ?? next.x.loc } },
+      error.message,
+      'no error',
+      {
+        now: states.at(-1),
+        next: undefined,
+      },
+    );
 }

@@ -1,7 +1,19 @@
-/** Finds the entries of variables that a part of a formula reads, such as `pc[2]` for `pc[i] = "cs"` where i is 2. */
+/**
+ * Finds the entries of variables that a part of a formula reads, such as `pc[2]` for `pc[i] = "cs"`
+ * where i is 2.
+ */
 
 import { orUndefined } from '../common/errors.ts';
-import { type Arg, bodyOf, forEachChild, type OpSym, type ParamSym, type VarSym, type X, type XOf } from '../semantics/ir.ts';
+import {
+  type Arg,
+  bodyOf,
+  forEachChild,
+  type OpSym,
+  type ParamSym,
+  type VarSym,
+  type X,
+  type XOf,
+} from '../semantics/ir.ts';
 import type { Heap, Id } from '../values/heap.ts';
 import { type Explainer, inCall, inLet, type Place } from './explain.ts';
 
@@ -18,15 +30,27 @@ interface Use extends Omit<Entry, 'variable'> {
   readonly place: Place;
 }
 
-/** After this many calls, each definition is read only once more, because the number of calls can grow exponentially. */
+/**
+ * After this many calls, each definition is read only once more, because the number of calls can
+ * grow exponentially.
+ */
 const MAX_CALLS = 200;
-/** Each key that is not a literal or a witness needs a compiled program. Later keys count as unknown. */
+/**
+ * Each key that is not a literal or a witness needs a compiled program. Later keys count as
+ * unknown.
+ */
 const MAX_EVALUATIONS = 24;
 
-/** Collects entries. If a key has no single value, as under a quantifier, the whole function counts as read. */
+/**
+ * Collects entries. If a key has no single value, as under a quantifier, the whole function counts
+ * as read.
+ */
 export class Entries {
   private readonly found: Map<string, Entry> = new Map();
-  private readonly seen: readonly [unprimed: Set<OpSym>, primed: Set<OpSym>] = [new Set(), new Set()];
+  private readonly seen: readonly [unprimed: Set<OpSym>, primed: Set<OpSym>] = [
+    new Set(),
+    new Set(),
+  ];
   private readonly explainer: Explainer;
   private readonly heap: Heap;
   private calls = 0;
@@ -52,14 +76,17 @@ export class Entries {
         if (x.op.k === 'op') this.visitOnce(x.op, whole);
         return;
       case 'ref':
-        if (x.sym.k === 'var') this.add({ variable: x.sym, keys: use.keys, isPrimed: use.isPrimed });
+        if (x.sym.k === 'var')
+          this.add({ variable: x.sym, keys: use.keys, isPrimed: use.isPrimed });
         if (x.sym.k === 'param') this.visitName(x.sym, use);
         return;
       case 'dot':
         this.visit(x.rec, { ...use, keys: [this.heap.str(x.field), ...use.keys] });
         return;
       case 'fcnApply': {
-        const key = this.explainer.analysis.isClosedConstant(x.fn) ? undefined : this.keyOf(x.arg, use);
+        const key = this.explainer.analysis.isClosedConstant(x.fn)
+          ? undefined
+          : this.keyOf(x.arg, use);
         this.visit(x.fn, key === undefined ? whole : { ...use, keys: [key, ...use.keys] });
         this.visit(x.arg, whole);
         return;
@@ -71,9 +98,11 @@ export class Entries {
         this.visitCall(x, use);
         return;
       default:
-        if (x.k === 'prim' && x.op === "'") forEachChild(x, (child) => this.visit(child, { ...use, isPrimed: true }));
+        if (x.k === 'prim' && x.op === "'")
+          forEachChild(x, (child) => this.visit(child, { ...use, isPrimed: true }));
         else forEachChild(x, (child) => this.visit(child, whole));
-        if (x.k === 'prim' && x.op === 'UNCHANGED') forEachChild(x, (child) => this.visit(child, { ...whole, isPrimed: true }));
+        if (x.k === 'prim' && x.op === 'UNCHANGED')
+          forEachChild(x, (child) => this.visit(child, { ...whole, isPrimed: true }));
     }
   }
 
@@ -81,18 +110,23 @@ export class Entries {
     this.found.set([entry.variable.index, entry.isPrimed, ...entry.keys].join(), entry);
   }
 
-  /** A parameter reads what its argument reads. The witness m of `\A m \in msgs` is an element of that variable. */
+  /**
+   * A parameter reads what its argument reads. The witness m of `\A m \in msgs` is an element of
+   * that variable.
+   */
   private visitName(sym: ParamSym, use: Use): void {
     const meaning = use.place.meanings.get(sym);
     if (meaning === undefined) return;
     if ('arg' in meaning) this.visit(meaning.arg, { ...use, place: meaning.place });
-    else if (isSelection(meaning.set)) this.visit(meaning.set, { place: meaning.place, keys: [meaning.witness], isPrimed: false });
+    else if (isSelection(meaning.set))
+      this.visit(meaning.set, { place: meaning.place, keys: [meaning.witness], isPrimed: false });
   }
 
   private visitCall(x: XOf<'call'>, use: Use): void {
     const op = this.explainer.definitionOf(x);
     const isEntered = op !== undefined && !op.recursive && ++this.calls <= MAX_CALLS;
-    for (const arg of x.args) if (!isEntered || arg.k === 'opArg') this.visit(arg, { ...use, keys: [] });
+    for (const arg of x.args)
+      if (!isEntered || arg.k === 'opArg') this.visit(arg, { ...use, keys: [] });
     if (isEntered) this.visit(bodyOf(op), { ...use, place: inCall(x, op, use.place) });
     else if (op !== undefined) this.visitOnce(op, use);
   }
@@ -111,9 +145,14 @@ export class Entries {
     if (x.k === 'str') return this.heap.str(x.value);
     const meaning = x.k === 'ref' && x.sym.k === 'param' ? place.meanings.get(x.sym) : undefined;
     if (meaning !== undefined && 'witness' in meaning) return meaning.witness;
-    if (meaning !== undefined && meaning.arg.k !== 'opArg') return this.keyOf(meaning.arg, { ...use, place: meaning.place });
+    if (meaning !== undefined && meaning.arg.k !== 'opArg')
+      return this.keyOf(meaning.arg, { ...use, place: meaning.place });
     if (!this.isKnown(x, place) || this.evaluations-- <= 0) return undefined;
-    return orUndefined(() => this.explainer.valueOf(place.around(isPrimed ? { k: 'prim', op: "'", args: [x], loc: x.loc } : x)));
+    return orUndefined(() =>
+      this.explainer.valueOf(
+        place.around(isPrimed ? { k: 'prim', op: "'", args: [x], loc: x.loc } : x),
+      ),
+    );
   }
 
   /** Whether every parameter in an expression has one value. */
@@ -122,7 +161,9 @@ export class Entries {
     return this.explainer.analysis.free(x).every((sym) => {
       if (sym.k === 'op') return true;
       const meaning = place.meanings.get(sym);
-      return meaning !== undefined && ('witness' in meaning || this.isKnown(meaning.arg, meaning.place));
+      return (
+        meaning !== undefined && ('witness' in meaning || this.isKnown(meaning.arg, meaning.place))
+      );
     });
   }
 }

@@ -1,6 +1,7 @@
 /**
- * Checks each generated state in TLC's order: whether it is new, satisfies the constraints, or violates a property. New states are then queued. The search
- * provides the visited set and the queue, and decides which thread expands each state.
+ * Checks each generated state in TLC's order: whether it is new, satisfies the constraints, or
+ * violates a property. New states are then queued. The search provides the visited set and the
+ * queue, and decides which thread expands each state.
  */
 
 import type { Audit } from '../audit/audit.ts';
@@ -37,7 +38,10 @@ export interface Stop {
   readonly property?: string;
   readonly message?: string;
   readonly error?: TlaError;
-  /** The number of the last state of the trace, or -1 if the trace is only the state in the program's T buffers. */
+  /**
+   * The number of the last state of the trace, or -1 if the trace is only the state in the
+   * program's T buffers.
+   */
   readonly at: number;
   /** The violating successor of `at`, which has no number because it is not in the table. */
   readonly last?: readonly number[];
@@ -66,8 +70,19 @@ class Halt extends Error {
 
 /** Callbacks that observe a running search. */
 export interface Witness {
-  /** Called for each step to a state within the constraints. `from` and `to` are state numbers, and `from` is -1 for an initial state. */
-  step?(program: Program, step: { readonly from: number; readonly to: number; readonly action: number; readonly isNew: boolean }): void;
+  /**
+   * Called for each step to a state within the constraints. `from` and `to` are state numbers, and
+   * `from` is -1 for an initial state.
+   */
+  step?(
+    program: Program,
+    step: {
+      readonly from: number;
+      readonly to: number;
+      readonly action: number;
+      readonly isNew: boolean;
+    },
+  ): void;
   /** Called for each violation. If it is given, the search continues afterwards. */
   violation?(stop: Stop): void;
 }
@@ -79,16 +94,25 @@ export interface ExpandOptions {
   readonly isExhaustive?: boolean | undefined;
   /** If given, all steps are recorded here. */
   readonly graph?: BehaviourGraph | undefined;
-  /** Called after each state of the graph has been expanded. @returns the reason to stop the search, if any */
+  /**
+   * Called after each state of the graph has been expanded.
+   * @returns the reason to stop the search, if any
+   */
   readonly onExpanded?: ((n: number) => Stop | undefined) | undefined;
   readonly witness?: Witness | undefined;
   /** If given, it records which parts of the properties were tested. */
   readonly watch?: Watch | undefined;
   /** The audit of the same program. */
   readonly audit?: Audit | undefined;
-  /** Stop, incomplete, in the middle of a state's successors or of the initial states, when more states than this were found. */
+  /**
+   * Stop, incomplete, in the middle of a state's successors or of the initial states, when more
+   * states than this were found.
+   */
   readonly enough?: number;
-  /** Stop, incomplete, when the initial predicate or the steps from one state alone have found more states than this. */
+  /**
+   * Stop, incomplete, when the initial predicate or the steps from one state alone have found more
+   * states than this.
+   */
   readonly maxStates?: number;
   /** Called with the values of every state that is found; used to learn a layout. */
   readonly onState?: (values: readonly number[]) => void;
@@ -104,17 +128,40 @@ export interface Tally {
   readonly found: ArrayLike<number>;
 }
 
-/** The verdict and the counts of a search or simulation. The counts of each action's instances are summed. */
-export function resultOf({ instances }: Program, tally: Tally, stop: Omit<Stop, 'at'> = { verdict: 'ok' }): CheckResult {
+/**
+ * The verdict and the counts of a search or simulation. The counts of each action's instances are
+ * summed.
+ */
+export function resultOf(
+  { instances }: Program,
+  tally: Tally,
+  stop: Omit<Stop, 'at'> = { verdict: 'ok' },
+): CheckResult {
   const actions = new Map<string, Coverage>();
   instances.forEach(({ name }, i) => {
     const { generated = 0, distinct = 0 } = actions.get(name) ?? {};
-    actions.set(name, { name, generated: generated + nth(tally.taken, i), distinct: distinct + nth(tally.found, i) });
+    actions.set(name, {
+      name,
+      generated: generated + nth(tally.taken, i),
+      distinct: distinct + nth(tally.found, i),
+    });
   });
   const { verdict, property, message, error } = stop;
   const { generated, distinct, initial } = tally;
-  const counts = { generated, distinct, initial, collisionProbability: collisionProbability(generated, distinct) };
-  return { ...emptyResult(verdict, 0), property, message, error, ...counts, actions: [...actions.values()] };
+  const counts = {
+    generated,
+    distinct,
+    initial,
+    collisionProbability: collisionProbability(generated, distinct),
+  };
+  return {
+    ...emptyResult(verdict, 0),
+    property,
+    message,
+    error,
+    ...counts,
+    actions: [...actions.values()],
+  };
 }
 
 /** Receives the states that a program generates, and checks and queues the new ones. */
@@ -142,7 +189,10 @@ export class Expander implements Sink {
   private readonly eager: boolean;
   /** Does every generated state, also a known one, have to be completed? */
   private readonly whole: boolean;
-  /** Under SYMMETRY or VIEW, the plain fingerprints of recorded states. They spare a repeated state the search for its representative. */
+  /**
+   * Under SYMMETRY or VIEW, the plain fingerprints of recorded states. They spare a repeated state
+   * the search for its representative.
+   */
   private recent: Recent | undefined;
   /** `recent` is used once more states than this have been generated per distinct state. */
   private readonly repeats: number;
@@ -167,17 +217,28 @@ export class Expander implements Sink {
     this.waiting = waiting;
     const { constraints, actionConstraints, view, model } = program;
     const { permutations, isExhaustive } = options;
-    this.canonical = permutations.length > 0 || view !== undefined ? new Canonical(program, permutations, isExhaustive) : undefined;
+    this.canonical =
+      permutations.length > 0 || view !== undefined
+        ? new Canonical(program, permutations, isExhaustive)
+        : undefined;
     this.steps = program.impliedActions.length > 0;
     this.observer = options.watch?.observer(program);
     this.audit = options.audit;
     this.isWitnessed = options.witness?.step !== undefined;
-    // TLC evaluates constraints on known states too. We skip that unless it has a visible effect, or may fail for this step.
+    // TLC evaluates constraints on known states too. We skip that unless it has a visible effect,
+    // or may fail for this step.
     const isWatched = this.isWitnessed || constraintsShow(model) || actionConstraints.length > 0;
-    this.whole = this.canonical !== undefined || isWatched || (options.graph !== undefined && cutsStepsToKnown(model));
-    const canSkip = this.canonical?.evaluatesView === false && !isWatched && options.graph === undefined;
+    this.whole =
+      this.canonical !== undefined ||
+      isWatched ||
+      (options.graph !== undefined && cutsStepsToKnown(model));
+    const canSkip =
+      this.canonical?.evaluatesView === false && !isWatched && options.graph === undefined;
     this.repeats = canSkip ? Heap.thresholdsOf(model.heap).repeatedStates : Infinity;
-    this.eager = this.whole || options.graph !== undefined || constraints.length + actionConstraints.length > 0;
+    this.eager =
+      this.whole ||
+      options.graph !== undefined ||
+      constraints.length + actionConstraints.length > 0;
     this.enough = options.enough ?? Infinity;
     this.maxStates = options.maxStates ?? Infinity;
     this.taken = new Float64Array(program.instances.length);
@@ -198,7 +259,10 @@ export class Expander implements Sink {
     // A state that was recorded satisfies the constraints.
     if (this.eager) {
       const known = this.known.find(fpA, fpB);
-      return known < 0 || (this.action >= 0 && this.options.graph?.stepToKnown(known, this.action) === false);
+      return (
+        known < 0 ||
+        (this.action >= 0 && this.options.graph?.stepToKnown(known, this.action) === false)
+      );
     }
     this.newState = this.record();
     return this.newState >= 0;
@@ -224,26 +288,37 @@ export class Expander implements Sink {
       n = this.record();
       this.newState = n;
     }
-    // Measuring a state puts its messages in order, which fails if a new one cannot be compared with the others.
+    // Measuring a state puts its messages in order, which fails if a new one cannot be compared
+    // with the others.
     if (!inModel) program.rowLength();
     if (this.isWitnessed && inModel) this.witnessed(n);
-    // As TLC does, invariants are checked on states outside of the constraints too, but these are not explored.
+    // As TLC does, invariants are checked on states outside of the constraints too, but these are
+    // not explored.
     if (n !== -1) this.check(n);
     if (this.action >= 0) this.checkStep(n);
     if (n >= 0) this.enqueue(n);
     const { graph } = this.options;
     if (graph === undefined || this.action < 0) return;
-    if (inModel) graph.step(n >= 0 ? n : this.known.find(this.fingerprintA, this.fingerprintB), this.action);
+    if (inModel)
+      graph.step(n >= 0 ? n : this.known.find(this.fingerprintA, this.fingerprintB), this.action);
     else graph.cutOff(this.action);
   }
 
   private witnessed(n: number): void {
     const { witness } = this.options;
     const to = n >= 0 ? n : this.known.find(this.fingerprintA, this.fingerprintB);
-    witness?.step?.(this.program, { from: this.action < 0 ? -1 : this.expanding, to, action: this.action, isNew: n >= 0 });
+    witness?.step?.(this.program, {
+      from: this.action < 0 ? -1 : this.expanding,
+      to,
+      action: this.action,
+      isNew: n >= 0,
+    });
   }
 
-  /** Checks a new state with the number `n`. If `n` is -1, the state is known and only the step is checked. */
+  /**
+   * Checks a new state with the number `n`. If `n` is -1, the state is known and only the step is
+   * checked.
+   */
   private accept(n: number): void {
     if (n >= 0) this.check(n);
     if (this.steps && this.action >= 0) this.checkStep(n);
@@ -262,15 +337,18 @@ export class Expander implements Sink {
     if (this.action >= 0) this.found[this.action] = (this.found[this.action] as number) + 1;
     this.waiting.push(this.program, n, this.fingerprintA, this.fingerprintB);
     this.newState = -1;
-    if (this.distinct > this.most) throw new Halt({ ...limitReached(this.maxStates, 'distinct states'), fresh: true });
+    if (this.distinct > this.most)
+      throw new Halt({ ...limitReached(this.maxStates, 'distinct states'), fresh: true });
   }
 
   private check(n: number): void {
     const violated = firstFalse(this.program.invariants);
-    if (violated !== undefined) this.halt(`Invariant ${violated.name} is violated`, violated.name, n);
+    if (violated !== undefined)
+      this.halt(`Invariant ${violated.name} is violated`, violated.name, n);
     if (this.action < 0) {
       const implied = firstFalse(this.program.impliedInits);
-      if (implied !== undefined) this.halt(`Property ${implied.name} is violated by the initial state`, implied.name, n);
+      if (implied !== undefined)
+        this.halt(`Property ${implied.name} is violated by the initial state`, implied.name, n);
     }
     this.audit?.found();
     this.observer?.state(this.action < 0, n >= 0);
@@ -278,13 +356,20 @@ export class Expander implements Sink {
 
   private checkStep(n: number): void {
     const violated = firstFalse(this.program.impliedActions);
-    if (violated !== undefined) this.halt(`Action property ${violated.name} is violated`, violated.name, n);
+    if (violated !== undefined)
+      this.halt(`Action property ${violated.name} is violated`, violated.name, n);
     this.observer?.step();
   }
 
   private halt(message: string, property: string, n: number): void {
     const last = { last: this.program.readT(), action: this.action, fresh: n !== -1 };
-    const stop: Stop = { verdict: 'safety', message, property, at: n >= 0 && this.action < 0 ? -1 : this.expanding, ...last };
+    const stop: Stop = {
+      verdict: 'safety',
+      message,
+      property,
+      at: n >= 0 && this.action < 0 ? -1 : this.expanding,
+      ...last,
+    };
     const { witness } = this.options;
     if (witness?.violation === undefined) throw new Halt(stop);
     witness.violation(stop);
@@ -303,15 +388,26 @@ export class Expander implements Sink {
     }
   }
 
-  /** Expands the state with the number `n`, whose row starts at `offset`. @returns the reason to stop the search, if any */
-  expand(rows: Int32Array, offset: number, n: number, a: number, b: number, level: number): Stop | undefined {
+  /**
+   * Expands the state with the number `n`, whose row starts at `offset`.
+   * @returns the reason to stop the search, if any
+   */
+  expand(
+    rows: Int32Array,
+    offset: number,
+    n: number,
+    a: number,
+    b: number,
+    level: number,
+  ): Stop | undefined {
     const { program, options } = this;
     this.expanding = n;
     this.length = program.load(rows, offset, a, b);
     program.model.run.enter(level, this.print);
     Heap.forget(program.model.heap);
     // Under SYMMETRY or VIEW, `a` and `b` are not the row's fingerprint. Only `recent` needs that.
-    if (this.recent === undefined && this.generated > this.repeats * (this.distinct + FIRST_STATES)) this.recent = new Recent();
+    if (this.recent === undefined && this.generated > this.repeats * (this.distinct + FIRST_STATES))
+      this.recent = new Recent();
     if (this.recent !== undefined) program.rehash();
     this.successors = 0;
     this.most = this.distinct + this.maxStates;
@@ -324,7 +420,9 @@ export class Expander implements Sink {
       return this.stopFor(e);
     }
     const violated = options.onExpanded?.(n);
-    return this.successors === 0 && options.checkDeadlock ? { verdict: 'deadlock', message: 'Deadlock reached', at: n } : violated;
+    return this.successors === 0 && options.checkDeadlock
+      ? { verdict: 'deadlock', message: 'Deadlock reached', at: n }
+      : violated;
   }
 
   /** Converts what generated code threw into the reason to stop, or throws it again. */
@@ -335,7 +433,9 @@ export class Expander implements Sink {
     const loc = this.program.position();
     if (loc !== undefined) error.loc ??= loc;
     const stop: Stop = { verdict: 'error', message: error.message, error, at: this.expanding };
-    return this.newState < 0 ? stop : { ...stop, last: this.program.readT(), action: this.action, fresh: true };
+    return this.newState < 0
+      ? stop
+      : { ...stop, last: this.program.readT(), action: this.action, fresh: true };
   }
 
   /** Continues from the counts of an earlier search. */

@@ -8,7 +8,17 @@ import type { Budget } from '../compile/generator/gen.ts';
 import { setOf } from '../compile/natives/support.ts';
 import { compileProgram, loadValues } from '../compile/program/program.ts';
 import { plainLayout } from '../compile/runtime/layout.ts';
-import { type Arg, type Binder, bodyOf, type ConstSym, definition, type OpSym, type ParamSym, type X, type XOf } from '../semantics/ir.ts';
+import {
+  type Arg,
+  type Binder,
+  bodyOf,
+  type ConstSym,
+  definition,
+  type OpSym,
+  type ParamSym,
+  type X,
+  type XOf,
+} from '../semantics/ir.ts';
 import { actionProperties, type Model, type Named, onlyDefinitions } from '../semantics/model.ts';
 import { asExpression } from '../semantics/unfolding.ts';
 import { FALSE, type Heap, type Id, K_FN, K_LONG, K_REC, K_SEQ, K_SET } from '../values/heap.ts';
@@ -20,7 +30,9 @@ export interface Reason {
   /** The formula's source text, on one line. */
   readonly formula: string;
   readonly loc: Loc;
-  /** The value of the part. It can be true, as `A(p)` is when `~(\E p \in P : A(p))` is violated. */
+  /**
+   * The value of the part. It can be true, as `A(p)` is when `~(\E p \in P : A(p))` is violated.
+   */
   readonly value: boolean;
   /** The values of the bound variables around the part, as TLA+ text. */
   readonly names: readonly { readonly name: string; readonly value: string }[];
@@ -32,15 +44,24 @@ interface Violation extends Pick<CheckResult, 'verdict' | 'property' | 'error'> 
 }
 
 /**
- * The parts of a violated invariant, property or assumption that make it false, from the outermost definition to the innermost formula. The
- * list is empty if they are unknown, as for a liveness violation.
+ * The parts of a violated invariant, property or assumption that make it false, from the outermost
+ * definition to the innermost formula. The list is empty if they are unknown, as for a liveness
+ * violation.
  */
-export function reasonsOf(model: Model, { verdict, property, error, states: path }: Violation): readonly Reason[] {
+export function reasonsOf(
+  model: Model,
+  { verdict, property, error, states: path }: Violation,
+): readonly Reason[] {
   if (error !== undefined || (verdict !== 'safety' && verdict !== 'assumption')) return [];
   const [last, before = last] = [...path].reverse();
   // Initial-state properties apply only to a trace of one state.
-  const states = [...model.invariants, ...(path.length === 1 ? model.impliedInits : []), ...model.assumes];
-  const named = (formulas: readonly Named[]): readonly Named[] => formulas.filter(({ name }) => name === property);
+  const states = [
+    ...model.invariants,
+    ...(path.length === 1 ? model.impliedInits : []),
+    ...model.assumes,
+  ];
+  const named = (formulas: readonly Named[]): readonly Named[] =>
+    formulas.filter(({ name }) => name === property);
   model.run.level = path.length;
   model.run.behaviour = () => path;
   try {
@@ -48,9 +69,11 @@ export function reasonsOf(model: Model, { verdict, property, error, states: path
     const ofStep = new Explainer(model, before, last);
     // A name may have several formulas; those that are true have no reasons.
     for (const { x } of named(states)) if (ofState.valueOf(x) === FALSE) return ofState.parts(x);
-    for (const { x } of named(actionProperties(model))) if (ofStep.valueOf(x) === FALSE) return ofStep.parts(x);
+    for (const { x } of named(actionProperties(model)))
+      if (ofStep.valueOf(x) === FALSE) return ofStep.parts(x);
   } catch (error) {
-    // A subformula may fail or overflow the stack when it is evaluated alone. The violation is then reported without a reason.
+    // A subformula may fail or overflow the stack when it is evaluated alone. The violation is then
+    // reported without a reason.
     if (!(error instanceof TlaError) && !(error instanceof RangeError)) throw error;
   }
   return [];
@@ -66,8 +89,14 @@ export interface Place {
   readonly meanings: ReadonlyMap<ParamSym, Meaning>;
 }
 
-/** The argument of a parameter, or the witness of a quantifier with its set. `place` is the scope of the argument or the set. */
-type Meaning = { readonly place: Place } & ({ readonly arg: Arg } | { readonly witness: Id; readonly set: X });
+/**
+ * The argument of a parameter, or the witness of a quantifier with its set. `place` is the scope of
+ * the argument or the set.
+ */
+type Meaning = { readonly place: Place } & (
+  | { readonly arg: Arg }
+  | { readonly witness: Id; readonly set: X }
+);
 
 export const TOP: Place = { around: (part) => part, names: [], meanings: new Map() };
 
@@ -81,7 +110,10 @@ export function inCall(x: XOf<'call'>, op: OpSym, place: Place): Place {
   return {
     around: (part) => place.around({ ...x, op: { ...op, body: part } }),
     names: op.params.filter(({ arity }) => arity === 0),
-    meanings: new Map([...place.meanings, ...op.params.map((sym, i): [ParamSym, Meaning] => [sym, { arg: nth(x.args, i), place }])]),
+    meanings: new Map([
+      ...place.meanings,
+      ...op.params.map((sym, i): [ParamSym, Meaning] => [sym, { arg: nth(x.args, i), place }]),
+    ]),
   };
 }
 
@@ -96,7 +128,9 @@ export interface Culprit {
 const ASKED = '$asked';
 /** Longer formulas are truncated. */
 const MAX_TEXT = 160;
-/** The explanation ends at a part this deep, because each level evaluates everything below it again. */
+/**
+ * The explanation ends at a part this deep, because each level evaluates everything below it again.
+ */
 const MAX_DEPTH = 64;
 
 export class Explainer {
@@ -108,8 +142,16 @@ export class Explainer {
   /** The witnesses of the quantifiers. */
   private readonly constants: Map<ConstSym, number> = new Map();
 
-  /** @param now the values of the variables, @param next those of the next state; none for constant formulas */
-  constructor(model: Model, now: readonly number[] | undefined, next: readonly number[] | undefined, budget?: Budget) {
+  /**
+   * @param now the values of the variables,
+   * @param next those of the next state; none for constant formulas
+   */
+  constructor(
+    model: Model,
+    now: readonly number[] | undefined,
+    next: readonly number[] | undefined,
+    budget?: Budget,
+  ) {
     this.model = onlyDefinitions(model);
     this.now = now;
     this.next = next;
@@ -121,9 +163,17 @@ export class Explainer {
   valueOf(x: X): number {
     const op = operator(ASKED, [], x, false);
     const { module, values } = this.model;
-    const lookup = (name: string): ReturnType<typeof module.lookup> => (name === ASKED ? op : module.lookup(name));
-    const model = { ...this.model, module: { ...module, lookup }, values: new Map([...values, ...this.constants]) };
-    const program = compileProgram(model, plainLayout(module), { calls: { actions: [], values: [ASKED], next: [] }, budget: this.budget });
+    const lookup = (name: string): ReturnType<typeof module.lookup> =>
+      name === ASKED ? op : module.lookup(name);
+    const model = {
+      ...this.model,
+      module: { ...module, lookup },
+      values: new Map([...values, ...this.constants]),
+    };
+    const program = compileProgram(model, plainLayout(module), {
+      calls: { actions: [], values: [ASKED], next: [] },
+      budget: this.budget,
+    });
     if (this.now !== undefined) loadValues(program, this.now);
     if (this.next !== undefined) program.assign(this.next);
     return program.value(ASKED);
@@ -132,7 +182,8 @@ export class Explainer {
   /** The subformulas that make a formula false. */
   parts(x: X): readonly Reason[] {
     const all = [...this.culprits(x)];
-    // The reasons are the definitions on the way and the innermost part. A call at the location of its body only supplies arguments.
+    // The reasons are the definitions on the way and the innermost part. A call at the location of
+    // its body only supplies arguments.
     const isReason = (at: Culprit, inner: Culprit | undefined): boolean =>
       inner === undefined || (at.x.k === 'call' && at.x !== x && at.x.loc !== inner.x.loc);
     return all.filter((at, i) => isReason(at, all[i + 1])).map((culprit) => this.reason(culprit));
@@ -163,19 +214,27 @@ export class Explainer {
       case 'let':
         return { x: x.body, value, place: inLet(x, place) };
       case 'if':
-        return this.first([x.cond], true, place) === undefined ? { x: x.else, value, place } : { x: x.then, value, place };
+        return this.first([x.cond], true, place) === undefined
+          ? { x: x.else, value, place }
+          : { x: x.then, value, place };
       case 'boxAction':
         return { x: x.action, value, place };
       case 'call': {
         const op = this.definitionOf(x);
-        return op === undefined || op.recursive ? undefined : { x: bodyOf(op), value, place: inCall(x, op, place) };
+        return op === undefined || op.recursive
+          ? undefined
+          : { x: bodyOf(op), value, place: inCall(x, op, place) };
       }
       default:
         return undefined;
     }
   }
 
-  private withinPrimitive({ op, args }: XOf<'prim'>, value: boolean, place: Place): Culprit | undefined {
+  private withinPrimitive(
+    { op, args }: XOf<'prim'>,
+    value: boolean,
+    place: Place,
+  ): Culprit | undefined {
     const [left, right] = args;
     if (op === '/\\') return value ? undefined : this.first(args, false, place);
     if (op === '\\/') return value ? this.first(args, true, place) : undefined;
@@ -190,9 +249,15 @@ export class Explainer {
   private first(formulas: readonly X[], value: boolean, place: Place): Culprit | undefined {
     const { loc } = nth(formulas, 0);
     const position = (i: number): X => ({ k: 'num', value: BigInt(i), loc });
-    // One expression asks for all of them, because each question is compiled with everything around it.
+    // One expression asks for all of them, because each question is compiled with everything around
+    // it.
     const arms = formulas.map((f, i) => ({ guard: value ? f : negated(f), value: position(i) }));
-    const x = formulas[this.model.heap.intVal(this.valueOf(place.around({ k: 'case', arms, other: position(formulas.length), loc })))];
+    const x =
+      formulas[
+        this.model.heap.intVal(
+          this.valueOf(place.around({ k: 'case', arms, other: position(formulas.length), loc })),
+        )
+      ];
     return x && { x, value, place };
   }
 
@@ -200,12 +265,21 @@ export class Explainer {
   private witness(x: XOf<'quant'>, value: boolean, place: Place): Culprit {
     const not = (body: X): X => (value ? body : negated(body));
     let at = place;
-    const bounds = x.bounds.flatMap((bound) => (bound.tuple ? [bound] : bound.syms.map((sym): Binder => ({ ...bound, syms: [sym] }))));
+    const bounds = x.bounds.flatMap((bound) =>
+      bound.tuple ? [bound] : bound.syms.map((sym): Binder => ({ ...bound, syms: [sym] })),
+    );
     for (const [i, { syms, tuple, set }] of bounds.entries()) {
       const rest = bounds.slice(i + 1);
-      const body: X = rest.length === 0 ? not(x.body) : { k: 'quant', q: 'E', bounds: rest, body: not(x.body), loc: x.loc };
+      const body: X =
+        rest.length === 0
+          ? not(x.body)
+          : { k: 'quant', q: 'E', bounds: rest, body: not(x.body), loc: x.loc };
       const found = this.valueOf(at.around({ k: 'choose', syms, tuple, set, body, loc: x.loc }));
-      at = syms.reduce((outer, sym, n) => this.bound(outer, sym, tuple ? this.model.heap.fnValue(found, n) : found, set), at);
+      at = syms.reduce(
+        (outer, sym, n) =>
+          this.bound(outer, sym, tuple ? this.model.heap.fnValue(found, n) : found, set),
+        at,
+      );
     }
     return { x: x.body, value, place: at };
   }
@@ -232,23 +306,36 @@ export class Explainer {
   }
 
   private reason({ x, value, place }: Culprit): Reason {
-    const text = (sym: ParamSym): string => this.model.heap.toText(this.valueOf(place.around({ k: 'ref', sym, loc: x.loc })));
+    const text = (sym: ParamSym): string =>
+      this.model.heap.toText(this.valueOf(place.around({ k: 'ref', sym, loc: x.loc })));
     const names = place.names.map((sym) => ({ name: sym.name, value: text(sym) }));
     const misfit = value ? undefined : this.misfit(x, place);
     if (misfit === undefined) return { formula: textAt(x.loc), loc: x.loc, value, names };
     const found = this.model.heap.toText(misfit.value);
     // The path of a set element is already its value.
     const told = found === misfit.path ? [] : [{ name: misfit.path, value: found }];
-    return { formula: `${misfit.path} \\in ${textAt(misfit.set.loc)}`, loc: x.loc, value, names: [...names, ...told] };
+    return {
+      formula: `${misfit.path} \\in ${textAt(misfit.set.loc)}`,
+      loc: x.loc,
+      value,
+      names: [...names, ...told],
+    };
   }
 
   /** For a false `x \in S` or `x \subseteq S`, the offending part of x, unless that is x itself. */
   misfit(x: X, place: Place): Misfit | undefined {
-    const [left, right] = x.k === 'prim' && (x.op === '\\in' || x.op === '\\subseteq') ? x.args : [];
+    const [left, right] =
+      x.k === 'prim' && (x.op === '\\in' || x.op === '\\subseteq') ? x.args : [];
     if (x.k !== 'prim' || left === undefined || right === undefined) return undefined;
-    const set: X = x.op === '\\in' ? right : { k: 'prim', op: 'SUBSET', args: [right], loc: right.loc };
+    const set: X =
+      x.op === '\\in' ? right : { k: 'prim', op: 'SUBSET', args: [right], loc: right.loc };
     return orUndefined(() => {
-      const whole: Misfit = { path: textAt(left.loc), keys: [], value: this.valueOf(place.around(left)), set };
+      const whole: Misfit = {
+        path: textAt(left.loc),
+        keys: [],
+        value: this.valueOf(place.around(left)),
+        set,
+      };
       const found = this.smallestMisfit(whole, place);
       return found.path === whole.path ? undefined : found;
     });
@@ -256,8 +343,12 @@ export class Explainer {
 
   /** The smallest part of a value that keeps it from being an element of its set. */
   private smallestMisfit(whole: Misfit, place: Place): Misfit {
-    const op = whole.set.k === 'call' && whole.set.args.length === 0 ? this.definitionOf(whole.set) : undefined;
-    if (op !== undefined && !op.recursive) return this.smallestMisfit({ ...whole, set: bodyOf(op) }, place);
+    const op =
+      whole.set.k === 'call' && whole.set.args.length === 0
+        ? this.definitionOf(whole.set)
+        : undefined;
+    if (op !== undefined && !op.recursive)
+      return this.smallestMisfit({ ...whole, set: bodyOf(op) }, place);
     for (const { parts, set } of memberships(this.model.heap, whole)) {
       const values = parts.map(({ value }) => value);
       const found = values.length === 0 ? undefined : this.outside(values, set, place);
@@ -274,7 +365,9 @@ export class Explainer {
     const all = this.constant('values', setOf(heap, values), loc);
     const sym: ParamSym = { k: 'param', name: 'value', arity: 0, loc };
     const body: X = { k: 'prim', op: '\\notin', args: [{ k: 'ref', sym, loc }, set], loc };
-    const found = this.valueOf(place.around({ k: 'setFilter', bound: { syms: [sym], tuple: false, set: all }, body, loc }));
+    const found = this.valueOf(
+      place.around({ k: 'setFilter', bound: { syms: [sym], tuple: false, set: all }, body, loc }),
+    );
     return heap.size(found) === 0 ? undefined : heap.elem(found, 0);
   }
 }
@@ -294,9 +387,15 @@ export function textAt(loc: Loc, max: number = MAX_TEXT): string {
   return text.length > max ? `${prefixOf(text, max - 3)}...` : text;
 }
 
-/** The part of a value that keeps it out of a set. For a function and [P -> S], that is an entry outside S. */
+/**
+ * The part of a value that keeps it out of a set. For a function and [P -> S], that is an entry
+ * outside S.
+ */
 export interface Misfit {
-  /** The path to the part as TLA+ text, such as `votes[p1].term`. An element of a set is shown as its value. */
+  /**
+   * The path to the part as TLA+ text, such as `votes[p1].term`. An element of a set is shown as
+   * its value.
+   */
   readonly path: string;
   /** The keys on that path. An element of a set is its own key. */
   readonly keys: readonly Id[];
@@ -308,20 +407,28 @@ export interface Misfit {
 type Part = Omit<Misfit, 'set'>;
 
 /** The groups of a value's parts, each with the set that its parts must be in. */
-function memberships(heap: Heap, whole: Misfit): readonly { readonly parts: readonly Part[]; readonly set: X }[] {
+function memberships(
+  heap: Heap,
+  whole: Misfit,
+): readonly { readonly parts: readonly Part[]; readonly set: X }[] {
   const { path, set } = whole;
   const parts = partsOf(heap, whole);
   switch (set.k) {
     case 'fcnSet':
       return [{ parts, set: set.to }];
     case 'recordSet':
-      return set.fields.map(({ name, value }) => ({ parts: parts.filter((part) => part.path === `${path}.${name}`), set: value }));
+      return set.fields.map(({ name, value }) => ({
+        parts: parts.filter((part) => part.path === `${path}.${name}`),
+        set: value,
+      }));
     case 'times':
       return set.items.map((item, i) => ({ parts: parts.slice(i, i + 1), set: item }));
     case 'prim':
       return set.op === 'SUBSET' ? [{ parts: elementsOf(heap, whole), set: nth(set.args, 0) }] : [];
     case 'call':
-      return set.op.k === 'op' && set.op.native === 'Sequences!Seq' ? [{ parts, set: asExpression(nth(set.args, 0)) }] : [];
+      return set.op.k === 'op' && set.op.native === 'Sequences!Seq'
+        ? [{ parts, set: asExpression(nth(set.args, 0)) }]
+        : [];
     default:
       return [];
   }
@@ -337,13 +444,19 @@ function partsOf(heap: Heap, { path, keys, value }: Part): readonly Part[] {
       value: heap.fnValue(value, i),
     }));
   if (kind !== K_FN && kind !== K_REC) return [];
-  return heap
-    .shapeFields(heap.domain(value))
-    .map((key, i) => ({ path: `${path}${selectorText(heap, key, kind === K_REC)}`, keys: [...keys, key], value: heap.fnValue(value, i) }));
+  return heap.shapeFields(heap.domain(value)).map((key, i) => ({
+    path: `${path}${selectorText(heap, key, kind === K_REC)}`,
+    keys: [...keys, key],
+    value: heap.fnValue(value, i),
+  }));
 }
 
 function elementsOf(heap: Heap, { keys, value }: Part): readonly Part[] {
   if (heap.kind(value) !== K_SET) return [];
   const elements = Array.from({ length: heap.size(value) }, (_, i) => heap.elem(value, i));
-  return elements.map((element) => ({ path: heap.toText(element), keys: [...keys, element], value: element }));
+  return elements.map((element) => ({
+    path: heap.toText(element),
+    keys: [...keys, element],
+    value: element,
+  }));
 }

@@ -1,6 +1,7 @@
 /**
- * The fair components of a graph: the largest strongly connected sets of edges in which a cycle can meet all conditions. Components come from
- * Tarjan's algorithm (1972). One that misses a condition loses the edges that oblige it, and is searched again (Emerson and Lei, 1987).
+ * The fair components of a graph: the largest strongly connected sets of edges in which a cycle can
+ * meet all conditions. Components come from Tarjan's algorithm (1972). One that misses a condition
+ * loses the edges that oblige it, and is searched again (Emerson and Lei, 1987).
  */
 
 import { nth } from '../common/cast.ts';
@@ -45,7 +46,11 @@ const DONE = 0x3fffffff;
 export const PART: number = 1 << 14;
 
 /** @returns whether `onFair` stopped the search */
-export function* fairComponents(graph: Digraph, demands: Demands, onFair: OnFair): InParts<boolean> {
+export function* fairComponents(
+  graph: Digraph,
+  demands: Demands,
+  onFair: OnFair,
+): InParts<boolean> {
   const finder = new Finder(graph, demands, onFair);
   while (finder.advance()) yield;
   return finder.isStopped;
@@ -61,12 +66,18 @@ class Finder {
   /** The entered nodes whose component is not known yet. */
   private readonly stack: Int32Array;
   private top = 0;
-  /** Three words for each node on the depth-first path: the node, its next edge, and the lowest index that it reaches. */
+  /**
+   * Three words for each node on the depth-first path: the node, its next edge, and the lowest
+   * index that it reaches.
+   */
   private readonly path: Int32Array;
   private depth = 0;
   /** The edges within the component at hand. */
   private readonly inner: Int32Array;
-  /** The nodes that are being searched, or undefined for all nodes. `next` counts the ones that were tried as roots. */
+  /**
+   * The nodes that are being searched, or undefined for all nodes. `next` counts the ones that were
+   * tried as roots.
+   */
   private roots: Int32Array | undefined = undefined;
   private next = 0;
   /** Components that have lost edges. */
@@ -97,7 +108,8 @@ class Finder {
     const { index, roots } = this;
     const count = roots === undefined ? this.graph.count : roots.length;
     while (this.next < count) {
-      // Most edges lead to later nodes. Starting with the last node keeps the paths short, and reads memory in order.
+      // Most edges lead to later nodes. Starting with the last node keeps the paths short, and
+      // reads memory in order.
       const node = roots === undefined ? count - 1 - this.next : (roots[this.next] ?? 0);
       this.next += 1;
       if (index[node] !== 0) continue;
@@ -120,7 +132,9 @@ class Finder {
     this.depth = depth + 3;
   }
 
-  /** Follows the edges of the last node of the path, until one leads to a new node or none is left. */
+  /**
+   * Follows the edges of the last node of the path, until one leads to a new node or none is left.
+   */
   private visit(): void {
     const { path, index } = this;
     const { first, to, usable, count } = this.graph;
@@ -156,7 +170,8 @@ class Finder {
       this.judge(stack.subarray(base, top), inner.subarray(0, count));
   }
 
-  // Each long loop has its own function, because V8 optimizes a running loop and would deoptimize at the code after it.
+  // Each long loop has its own function, because V8 optimizes a running loop and would deoptimize
+  // at the code after it.
 
   /** Lists the edges within the component in `inner`. @returns their number */
   private innerEdges(base: number): number {

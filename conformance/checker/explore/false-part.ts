@@ -1,4 +1,7 @@
-/** The one part of a violated property that best shows the violation, with the entries of variables that it reads. */
+/**
+ * The one part of a violated property that best shows the violation, with the entries of variables
+ * that it reads.
+ */
 
 import type { Loc } from '../common/errors.ts';
 import type { Budget } from '../compile/generator/gen.ts';
@@ -18,26 +21,42 @@ export interface FalsePart extends Omit<Reason, 'names'> {
   readonly within: Loc;
 }
 
-/** The values of the variables before and after a step. In an initial state, `before` is undefined. */
+/**
+ * The values of the variables before and after a step. In an initial state, `before` is undefined.
+ */
 interface Step {
   readonly before: readonly Id[] | undefined;
   readonly after: readonly Id[];
 }
 
 /**
- * Explains why an invariant is false after a step, or an action property in the step. If the budget runs out or an inner part cannot be
- * evaluated, the result is a larger part. It is undefined if the property holds.
+ * Explains why an invariant is false after a step, or an action property in the step. If the budget
+ * runs out or an inner part cannot be evaluated, the result is a larger part. It is undefined if
+ * the property holds.
  * @throws if the property itself cannot be evaluated within the budget
  */
-export function falsePartOf(model: Model, property: string, { before, after }: Step, budget: Budget): FalsePart | undefined {
+export function falsePartOf(
+  model: Model,
+  property: string,
+  { before, after }: Step,
+  budget: Budget,
+): FalsePart | undefined {
   const ofState = new Explainer(model, after, after, budget);
   const ofStep = new Explainer(model, before, after, budget);
   const formulas = [
-    ...[...model.invariants, ...(before === undefined ? model.impliedInits : [])].map((named) => ({ ...named, explainer: ofState })),
-    ...(before === undefined ? [] : actionProperties(model)).map((named) => ({ ...named, explainer: ofStep })),
+    ...[...model.invariants, ...(before === undefined ? model.impliedInits : [])].map((named) => ({
+      ...named,
+      explainer: ofState,
+    })),
+    ...(before === undefined ? [] : actionProperties(model)).map((named) => ({
+      ...named,
+      explainer: ofStep,
+    })),
   ];
   // A property may consist of several formulas.
-  const violated = formulas.find(({ name, x, explainer }) => name === property && explainer.valueOf(x) === FALSE);
+  const violated = formulas.find(
+    ({ name, x, explainer }) => name === property && explainer.valueOf(x) === FALSE,
+  );
   if (violated === undefined) return undefined;
   const culprits: Culprit[] = [];
   attempt(() => {
@@ -51,34 +70,64 @@ export function falsePartOf(model: Model, property: string, { before, after }: S
   return wholePartOf(model, violated.x);
 }
 
-/** A whole formula as its own false part. Temporal properties have no smaller one, because no single state makes them false. */
+/**
+ * A whole formula as its own false part. Temporal properties have no smaller one, because no single
+ * state makes them false.
+ */
 export function wholePartOf(model: Model, x: X): FalsePart {
   const explainer = new Explainer(model, undefined, undefined);
-  const { loc } = (x.k === 'call' && x.args.length === 0 ? explainer.definitionOf(x)?.body : undefined) ?? x;
+  const { loc } =
+    (x.k === 'call' && x.args.length === 0 ? explainer.definitionOf(x)?.body : undefined) ?? x;
   const entries = new Entries(explainer, model.heap, 0).of(x, TOP);
-  return { formula: textAt(loc), loc, value: false, names: [], witnesses: [], entries, within: loc };
+  return {
+    formula: textAt(loc),
+    loc,
+    value: false,
+    names: [],
+    witnesses: [],
+    entries,
+    within: loc,
+  };
 }
 
 /** Describes the last of the culprits. */
-function partOf(model: Model, explainer: Explainer, culprits: readonly Culprit[]): FalsePart | undefined {
+function partOf(
+  model: Model,
+  explainer: Explainer,
+  culprits: readonly Culprit[],
+): FalsePart | undefined {
   const culprit = culprits.at(-1);
   if (culprit === undefined) return undefined;
   const { x, value, place } = culprit;
   const { loc } = x;
   const names = place.names
     .filter((sym) => explainer.analysis.mentions(x, sym))
-    .map((sym) => ({ name: sym.name, value: explainer.valueOf(place.around({ k: 'ref', sym, loc })) }));
-  const witnesses = [...place.meanings.values()].flatMap((meaning) => ('witness' in meaning ? [meaning.witness] : []));
+    .map((sym) => ({
+      name: sym.name,
+      value: explainer.valueOf(place.around({ k: 'ref', sym, loc })),
+    }));
+  const witnesses = [...place.meanings.values()].flatMap((meaning) =>
+    'witness' in meaning ? [meaning.witness] : [],
+  );
   const within = culprits.findLast((_, i) => culprits[i - 1]?.x.k === 'call')?.x.loc ?? loc;
   const entries = new Entries(explainer, model.heap);
   const [left] = x.k === 'prim' ? x.args : [];
-  const misfit = value || left === undefined || !isSelection(left) ? undefined : explainer.misfit(x, place);
+  const misfit =
+    value || left === undefined || !isSelection(left) ? undefined : explainer.misfit(x, place);
   const part = { loc, value, names, witnesses, within };
-  if (misfit === undefined || left === undefined) return { ...part, formula: textAt(loc), entries: entries.of(x, place) };
-  return { ...part, formula: `${misfit.path} \\in ${textAt(misfit.set.loc)}`, entries: entries.of(left, place, misfit.keys) };
+  if (misfit === undefined || left === undefined)
+    return { ...part, formula: textAt(loc), entries: entries.of(x, place) };
+  return {
+    ...part,
+    formula: `${misfit.path} \\in ${textAt(misfit.set.loc)}`,
+    entries: entries.of(left, place, misfit.keys),
+  };
 }
 
-/** A part may fail by itself although the whole formula does not, and the explanation must not hide the violation. */
+/**
+ * A part may fail by itself although the whole formula does not, and the explanation must not hide
+ * the violation.
+ */
 function attempt<T>(run: () => T): T | undefined {
   try {
     return run();

@@ -1,13 +1,21 @@
 /**
- * Checks that every fair behaviour satisfies a temporal property. A counterexample is a fair, accepting cycle in the product of the state graph with the
- * automaton of the negated property.
+ * Checks that every fair behaviour satisfies a temporal property. A counterexample is a fair,
+ * accepting cycle in the product of the state graph with the automaton of the negated property.
  */
 
 import { compileProgram } from '../compile/program/program.ts';
 import type { Formula } from '../compile/program/temporal.ts';
 import { plainLayout } from '../compile/runtime/layout.ts';
 import { type Model, withoutProperties } from '../semantics/model.ts';
-import { automatonOf, countBranches, decidedEarly, infinitelyOften, inTheEndAlways, splitAt, subformulas } from './automaton.ts';
+import {
+  automatonOf,
+  countBranches,
+  decidedEarly,
+  infinitelyOften,
+  inTheEndAlways,
+  splitAt,
+  subformulas,
+} from './automaton.ts';
 import { type BehaviourGraph, type EdgeSet, joinWords, set } from './behaviour-graph.ts';
 import { type Demands, type Digraph, fairComponents } from './fair-components.ts';
 import type { InParts } from './parts.ts';
@@ -27,7 +35,10 @@ interface Question {
   readonly others: readonly Formula[];
 }
 
-/** The fair behaviours of a graph, as far as it has been recorded. Its fair components are found once, for all properties. */
+/**
+ * The fair behaviours of a graph, as far as it has been recorded. Its fair components are found
+ * once, for all properties.
+ */
 export class FairBehaviours {
   private readonly graph: BehaviourGraph;
   private readonly initial: number;
@@ -44,9 +55,13 @@ export class FairBehaviours {
     this.fairness = this.with({ each: [], alone: graph.where(TRUE) }, this.assumed.conditions);
   }
 
-  /** Whether a fair behaviour satisfies the formula. Each disjunct is asked on its own, which keeps the automata small. */
+  /**
+   * Whether a fair behaviour satisfies the formula. Each disjunct is asked on its own, which keeps
+   * the automata small.
+   */
   *allow(formula: Formula): InParts<boolean> {
-    for (const one of splitAt(formula, 'or')) if (yield* this.answer(questionOf([one]))) return true;
+    for (const one of splitAt(formula, 'or'))
+      if (yield* this.answer(questionOf([one]))) return true;
     return false;
   }
 
@@ -54,7 +69,11 @@ export class FairBehaviours {
   *lasso(formula: Formula): InParts<Lasso | undefined> {
     if (!(yield* this.allow(formula))) return undefined;
     const { conditions, others } = questionOf([formula]);
-    const product = new Product(this.graph, automatonOf(conjunction([...this.assumed.others, ...others])), yield* this.usable(conditions));
+    const product = new Product(
+      this.graph,
+      automatonOf(conjunction([...this.assumed.others, ...others])),
+      yield* this.usable(conditions),
+    );
     return yield* product.nearestLasso(this.initial, this.with(this.fairness, conditions));
   }
 
@@ -64,12 +83,21 @@ export class FairBehaviours {
     if (usable.every((word) => word === 0)) return false;
     const rest = [...this.assumed.others, ...others].filter((f) => !isConstant(f, true));
     const demands = this.with(this.fairness, conditions);
-    if (rest.length === 0) return yield* fairComponents(subgraph(graph, usable), demands, () => true);
+    if (rest.length === 0)
+      return yield* fairComponents(subgraph(graph, usable), demands, () => true);
     // Every state is reachable, so <>F holds of a behaviour if F holds of one that starts anywhere.
     const formula = conjunction(rest);
-    const product = new Product(graph, automatonOf(formula.k === 'eventually' ? formula.body : formula), usable);
+    const product = new Product(
+      graph,
+      automatonOf(formula.k === 'eventually' ? formula.body : formula),
+      usable,
+    );
     if (!product.mayAccept()) return false;
-    return yield* fairComponents(yield* product.explore(formula.k === 'eventually' ? graph.states : this.initial), demands, () => true);
+    return yield* fairComponents(
+      yield* product.explore(formula.k === 'eventually' ? graph.states : this.initial),
+      demands,
+      () => true,
+    );
   }
 
   /** The edges that a fair cycle may use if it is to meet these conditions, too. */
@@ -78,7 +106,9 @@ export class FairBehaviours {
     this.fairEdges ??= yield* this.onFairCycles();
     const usable = graph.where({
       k: 'and',
-      parts: conditions.flatMap(({ often, then }) => (isConstant(then, false) ? [negation(often)] : [])),
+      parts: conditions.flatMap(({ often, then }) =>
+        isConstant(then, false) ? [negation(often)] : [],
+      ),
     });
     joinWords(usable, this.fairEdges, 0, 1, 0, true);
     return usable;
@@ -96,7 +126,10 @@ export class FairBehaviours {
 
   private with(demands: Demands, conditions: readonly Condition[]): Demands {
     const { graph } = this;
-    const alone = graph.where({ k: 'and', parts: conditions.map(({ often, then }) => ({ k: 'or', parts: [negation(often), then] })) });
+    const alone = graph.where({
+      k: 'and',
+      parts: conditions.map(({ often, then }) => ({ k: 'or', parts: [negation(often), then] })),
+    });
     joinWords(alone, demands.alone, 0, 1, 0, true);
     const more = conditions.map(({ often, then }) => ({
       often: isConstant(often, true) ? undefined : graph.where(often),
@@ -106,14 +139,26 @@ export class FairBehaviours {
   }
 }
 
-/** The expanded states, with the edges of a set between them. A search of the result changes the set. */
+/**
+ * The expanded states, with the edges of a set between them. A search of the result changes the
+ * set.
+ */
 function subgraph({ states, first, to }: BehaviourGraph, usable: EdgeSet): Digraph {
-  return { count: states, first, to, usable, over: undefined, places: new Int32Array(0), accepting: [] };
+  return {
+    count: states,
+    first,
+    to,
+    usable,
+    over: undefined,
+    places: new Int32Array(0),
+    accepting: [],
+  };
 }
 
 /**
- * The shortest path from one of the first `initial` states that violates a property however it continues, which makes it a safety
- * violation. Returns undefined if only an infinite behaviour shows the violation.
+ * The shortest path from one of the first `initial` states that violates a property however it
+ * continues, which makes it a safety violation. Returns undefined if only an infinite behaviour
+ * shows the violation.
  */
 export function violationWithin(
   graph: BehaviourGraph,
@@ -128,8 +173,14 @@ export function violationWithin(
   return paths.sort((a, b) => a.length - b.length)[0];
 }
 
-/** Whether a formula holds for one infinite behaviour, regardless of the specification's fairness. */
-export function isTrueOf(graph: BehaviourGraph, { prefix, cycle }: Lasso, formula: Formula): boolean {
+/**
+ * Whether a formula holds for one infinite behaviour, regardless of the specification's fairness.
+ */
+export function isTrueOf(
+  graph: BehaviourGraph,
+  { prefix, cycle }: Lasso,
+  formula: Formula,
+): boolean {
   const states = [...prefix, ...cycle];
   const loop = prefix.length - 1;
   const after = (at: number): number => (at + 1 < states.length ? at + 1 : loop);
@@ -155,7 +206,9 @@ export function isTrueOf(graph: BehaviourGraph, { prefix, cycle }: Lasso, formul
   return holds(formula, 0);
 }
 
-/** []<>P, <>[]P, and <>[]P \/ []<>Q, are conditions on cycles; for the rest there is an automaton. */
+/**
+ * []<>P, <>[]P, and <>[]P \/ []<>Q, are conditions on cycles; for the rest there is an automaton.
+ */
 function questionOf(formulas: readonly Formula[]): Question {
   const conditions: Condition[] = [];
   const others: Formula[] = [];
@@ -209,21 +262,35 @@ function negation(f: Formula): Formula {
   }
 }
 
-/** The number of branches in which TLC checks the temporal properties. It is 0 if they are trivially true, and undefined if there are too many cases. */
+/**
+ * The number of branches in which TLC checks the temporal properties. It is 0 if they are trivially
+ * true, and undefined if there are too many cases.
+ */
 export function branchesOf(model: Model): number | undefined {
   const { liveness } = model;
-  const program = compileProgram({ ...withoutProperties(model), liveness }, plainLayout(model.module), { temporal: 'as TLC' });
+  const program = compileProgram(
+    { ...withoutProperties(model), liveness },
+    plainLayout(model.module),
+    { temporal: 'as TLC' },
+  );
   const { temporal } = program;
   if (temporal === undefined) return undefined;
   const wrong: Formula = { k: 'or', parts: temporal.negated.map(({ formula }) => formula) };
   return countBranches({ k: 'and', parts: [...temporal.fairness, wrong] });
 }
 
-/** Whether only a cycle can violate this property. For other properties, a finite path is a counterexample. */
+/**
+ * Whether only a cycle can violate this property. For other properties, a finite path is a
+ * counterexample.
+ */
 export function isViolatedByCycles(model: Model, property: string): boolean {
   const { temporal } = compileProgram(model, plainLayout(model.module), { temporal: true });
   const formula = temporal?.negated.find(({ name }) => name === property)?.formula;
   if (formula === undefined) return true;
-  const promisesForEver = (f: Formula): boolean => f.k === 'eventually' && subformulas(f).some(({ k }) => k === 'always');
-  return splitAt(formula, 'and', 'or').some((f) => infinitelyOften(f) !== undefined) || subformulas(formula).some(promisesForEver);
+  const promisesForEver = (f: Formula): boolean =>
+    f.k === 'eventually' && subformulas(f).some(({ k }) => k === 'always');
+  return (
+    splitAt(formula, 'and', 'or').some((f) => infinitelyOften(f) !== undefined) ||
+    subformulas(formula).some(promisesForEver)
+  );
 }

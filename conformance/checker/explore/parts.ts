@@ -1,6 +1,6 @@
 /**
- * A long computation that pauses regularly, so that the caller can do other work, such as handling a signal, and then resume it. Each part
- * is short unless a single evaluation is slow.
+ * A long computation that pauses regularly, so that the caller can do other work, such as handling
+ * a signal, and then resume it. Each part is short unless a single evaluation is slow.
  */
 export type InParts<T> = Generator<undefined, T, undefined>;
 

@@ -13,12 +13,26 @@ export interface Reached {
   path(n: number): number[];
 }
 
-/** The trace that shows why a search stopped. It is rebuilt by running the model along the recorded path. */
-export function traceOf(program: Program, reached: Reached, canonical: Canonical | undefined, stop: Stop | undefined): Trace | undefined {
+/**
+ * The trace that shows why a search stopped. It is rebuilt by running the model along the recorded
+ * path.
+ */
+export function traceOf(
+  program: Program,
+  reached: Reached,
+  canonical: Canonical | undefined,
+  stop: Stop | undefined,
+): Trace | undefined {
   if (stop === undefined || (stop.at < 0 && stop.last === undefined)) return undefined;
   const states = stop.at < 0 ? [] : behaviourOf(program, reached, canonical, reached.path(stop.at));
-  const tail = stop.last === undefined ? [] : [{ values: stop.last, action: labelOf(program, stop.action ?? -1) }];
-  return { variables: program.model.module.variables.map((v) => v.name), states: [...states, ...tail] };
+  const tail =
+    stop.last === undefined
+      ? []
+      : [{ values: stop.last, action: labelOf(program, stop.action ?? -1) }];
+  return {
+    variables: program.model.module.variables.map((v) => v.name),
+    states: [...states, ...tail],
+  };
 }
 
 /** Rebuilds the states with these numbers, and the actions between them. */
@@ -36,7 +50,10 @@ export function behaviourOf(
     return numbers.map((n, level) => {
       // Random operators are seeded from the current state.
       if (level > 0) run.enter(level, fingerprintOf(program));
-      state = regenerate(program, canonical, state, { a: reached.fingerprintA(n), b: reached.fingerprintB(n) });
+      state = regenerate(program, canonical, state, {
+        a: reached.fingerprintA(n),
+        b: reached.fingerprintB(n),
+      });
       return { values: state.values, action: labelOf(program, state.action) };
     });
   });
@@ -61,7 +78,10 @@ export function lassoTrace(
   return { variables, states: found.slice(0, -1), loop, back: found.at(-1)?.action };
 }
 
-/** Thrown if no behaviour passes through the recorded states, which can happen when VIEW or SYMMETRY merges states. */
+/**
+ * Thrown if no behaviour passes through the recorded states, which can happen when VIEW or SYMMETRY
+ * merges states.
+ */
 export class LostPath extends Error {}
 
 /** The label of an action instance. The initial predicate, whose number is -1, has none. */
@@ -80,8 +100,17 @@ interface Regenerated {
 
 type Fingerprint = Pick<Canonical, 'a' | 'b'>;
 
-/** Generates the successors of `from`, or the initial states, and returns the first state with the wanted fingerprint. @throws LostPath */
-function regenerate(program: Program, canonical: Canonical | undefined, from: Regenerated | undefined, wanted: Fingerprint): Regenerated {
+/**
+ * Generates the successors of `from`, or the initial states, and returns the first state with the
+ * wanted fingerprint.
+ * @throws LostPath
+ */
+function regenerate(
+  program: Program,
+  canonical: Canonical | undefined,
+  from: Regenerated | undefined,
+  wanted: Fingerprint,
+): Regenerated {
   let plain = wanted;
   let found: Regenerated | undefined;
   const sink: Sink = {
@@ -110,6 +139,7 @@ function regenerate(program: Program, canonical: Canonical | undefined, from: Re
     program.load(from.row, 0, from.plain.a, from.plain.b);
     program.next();
   }
-  if (found === undefined) throw new LostPath('internal: a recorded state could not be generated again');
+  if (found === undefined)
+    throw new LostPath('internal: a recorded state could not be generated again');
   return found;
 }

@@ -1,4 +1,7 @@
-/** The product of the state graph with an automaton, as arrays, and the paths and cycles in it that are shown as counterexamples. */
+/**
+ * The product of the state graph with an automaton, as arrays, and the paths and cycles in it that
+ * are shown as counterexamples.
+ */
 
 import { doubled } from '../values/storage.ts';
 import type { Automaton } from './automaton.ts';
@@ -10,7 +13,10 @@ import type { InParts } from './parts.ts';
 export interface Lasso {
   /** From an initial state to the cycle's first state. */
   readonly prefix: readonly number[];
-  /** The rest of the cycle, without repeating its first state. If it is empty, that state stutters forever. */
+  /**
+   * The rest of the cycle, without repeating its first state. If it is empty, that state stutters
+   * forever.
+   */
   readonly cycle: readonly number[];
 }
 
@@ -56,14 +62,23 @@ export class Product {
     this.over = new Int32Array(graph.edges + 1);
   }
 
-  /** Whether the automaton allows a kept edge in each of its accepting sets. If not, the product has no accepting cycle. */
+  /**
+   * Whether the automaton allows a kept edge in each of its accepting sets. If not, the product has
+   * no accepting cycle.
+   */
   mayAccept(): boolean {
     const { kept, allowed, automaton } = this;
     const isUsable = allowed.map((set) => set.some((word, i) => (word & (kept[i] ?? 0)) !== 0));
-    return isUsable.includes(true) && automaton.accepting.every((set) => set.some((is, place) => is && isUsable[place]));
+    return (
+      isUsable.includes(true) &&
+      automaton.accepting.every((set) => set.some((is, place) => is && isUsable[place]))
+    );
   }
 
-  /** The shortest path from one of the first `initial` states to a node from which every run is accepted. */
+  /**
+   * The shortest path from one of the first `initial` states to a node from which every run is
+   * accepted.
+   */
   pathToFree(initial: number): readonly number[] | undefined {
     const { nodes } = this.automaton;
     this.begin(initial);
@@ -114,7 +129,8 @@ export class Product {
     const { first, states } = this.graph;
     const allowed = this.allowed[place];
     if (allowed === undefined || state >= states) return false;
-    for (let edge = first[state] ?? 0; edge < (first[state + 1] ?? 0); edge++) if (get(allowed, 0, edge)) return false;
+    for (let edge = first[state] ?? 0; edge < (first[state + 1] ?? 0); edge++)
+      if (get(allowed, 0, edge)) return false;
     return true;
   }
 
@@ -190,9 +206,12 @@ export class Product {
     // Skip a demand that the cycle already meets.
     const goBy = (is: (t: Taken) => boolean): void => void (cycle.some(is) || goOn(is));
     for (const set of this.automaton.accepting) goBy(({ from }) => set[places[from] ?? 0] === true);
-    for (const { then } of demands.each) if (meets(edges, over, then)) goBy(({ edge }) => get(then, 0, over[edge] ?? 0));
+    for (const { then } of demands.each)
+      if (meets(edges, over, then)) goBy(({ edge }) => get(then, 0, over[edge] ?? 0));
     if (cycle.length === 0 || at !== start) goOn(({ edge }) => to[edge] === start);
-    const round = [start, ...cycle.map(({ edge }) => to[edge] ?? 0)].map((node) => states[node] ?? 0);
+    const round = [start, ...cycle.map(({ edge }) => to[edge] ?? 0)].map(
+      (node) => states[node] ?? 0,
+    );
     // The last one is the cycle's first state again.
     return { prefix: this.pathTo(start), cycle: withoutRepetition(round).slice(1, -1) };
   }

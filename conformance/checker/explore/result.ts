@@ -2,10 +2,23 @@
 
 import type { AuditSummary } from '../audit/opinion.ts';
 import type { Loc, TlaError } from '../common/errors.ts';
-import type { ActionCoverage, AlternativeCoverage, Counted, Decides, GuardCoverage } from '../compile/actions/guards.ts';
+import type {
+  ActionCoverage,
+  AlternativeCoverage,
+  Counted,
+  Decides,
+  GuardCoverage,
+} from '../compile/actions/guards.ts';
 
 /** TLC's verdicts, and `incomplete` for a limit that was reached. */
-export type Verdict = 'ok' | 'assumption' | 'deadlock' | 'safety' | 'liveness' | 'incomplete' | 'error';
+export type Verdict =
+  | 'ok'
+  | 'assumption'
+  | 'deadlock'
+  | 'safety'
+  | 'liveness'
+  | 'incomplete'
+  | 'error';
 
 /** A step's label. Parameter values are ids of the model's heap. */
 export interface ActionLabel {
@@ -13,11 +26,20 @@ export interface ActionLabel {
   readonly parameters: readonly { readonly name: string; readonly value: number }[];
 }
 
-/** A behaviour: values are ids of the model's heap, one for each variable, in the order of `variables`. */
+/**
+ * A behaviour: values are ids of the model's heap, one for each variable, in the order of
+ * `variables`.
+ */
 export interface Trace {
   readonly variables: readonly string[];
-  readonly states: readonly { readonly values: readonly number[]; readonly action: ActionLabel | undefined }[];
-  /** For an infinite behaviour, the index of the state that follows the last one. It may be the last state itself. */
+  readonly states: readonly {
+    readonly values: readonly number[];
+    readonly action: ActionLabel | undefined;
+  }[];
+  /**
+   * For an infinite behaviour, the index of the state that follows the last one. It may be the last
+   * state itself.
+   */
   readonly loop?: number;
   /** The action that closes the loop, or undefined if the last state stutters. */
   readonly back?: ActionLabel | undefined;
@@ -33,15 +55,19 @@ export interface Coverage {
 /** A property that holds, although all or a part of it was never tested. */
 export interface VacuityWarning {
   /**
-   * `premise`: the left side of `=>` or `~>` was never true, or the v of `[A]_v` never changed. `empty-set`: the set of a
-   * quantifier was always empty. `constant`: the property follows from the constants. `fairness`: it follows from the fairness.
-   * `undecided`: it is not known whether a part was tested.
+   * `premise`: the left side of `=>` or `~>` was never true, or the v of `[A]_v` never changed.
+   * `empty-set`: the set of a quantifier was always empty. `constant`: the property follows from
+   * the constants. `fairness`: it follows from the fairness. `undecided`: it is not known whether a
+   * part was tested.
    */
   readonly kind: 'premise' | 'empty-set' | 'constant' | 'fairness' | 'undecided';
   readonly property: string;
   readonly message: string;
   readonly loc: Loc;
-  /** For `premise` and `empty-set`: opaque ids of the untested parts, and whether another part of the property was tested. */
+  /**
+   * For `premise` and `empty-set`: opaque ids of the untested parts, and whether another part of
+   * the property was tested.
+   */
   readonly parts?: readonly string[];
   readonly isPartial?: boolean;
 }
@@ -64,26 +90,50 @@ export interface CheckResult {
   readonly initial: number;
   readonly actions: readonly Coverage[];
   readonly collisionProbability: number;
-  /** Bytes of the visited set, the frontier at its largest, the interned values, and of what went to disk. */
-  readonly memory: { readonly visited: number; readonly frontier: number; readonly values: number; readonly disk: number };
+  /**
+   * Bytes of the visited set, the frontier at its largest, the interned values, and of what went to
+   * disk.
+   */
+  readonly memory: {
+    readonly visited: number;
+    readonly frontier: number;
+    readonly values: number;
+    readonly disk: number;
+  };
   readonly trace: Trace | undefined;
   /** The coverage of the actions and their guards, if it was requested. */
   readonly coverage?: readonly ActionCoverage[];
   /** How many states each level has, from the initial ones on, if they were counted. */
   readonly levels?: readonly number[];
-  /** The states in the queue at the end, counted as TLC does: without the current state and a violating one. */
+  /**
+   * The states in the queue at the end, counted as TLC does: without the current state and a
+   * violating one.
+   */
   readonly waiting?: number;
-  /** If requested, the distribution of out-degrees: how many states led to each number of new states. */
+  /**
+   * If requested, the distribution of out-degrees: how many states led to each number of new
+   * states.
+   */
   readonly degrees?: ReadonlyMap<number, number>;
-  /** If degrees were requested and there are many states, the smallest distance between two fingerprints. */
+  /**
+   * If degrees were requested and there are many states, the smallest distance between two
+   * fingerprints.
+   */
   readonly closest?: number;
   /** All temporal properties that the counterexample violates, where there are several. */
   readonly properties?: readonly string[];
   /** A property that the deadlocked state also violates. */
   readonly besides?: Pick<CheckResult, 'verdict' | 'property' | 'properties' | 'trace'>;
-  /** After an evaluation error in an invariant, TLC continues with the state's other successors. This is a further error among them. */
-  readonly otherError?: { readonly error: TlaError; readonly trace: Trace | undefined; readonly isOfAction: boolean } | undefined;
-  /** The temporal properties that hold only because no fair behaviour stays within the constraints. */
+  /**
+   * After an evaluation error in an invariant, TLC continues with the state's other successors.
+   * This is a further error among them.
+   */
+  readonly otherError?:
+    | { readonly error: TlaError; readonly trace: Trace | undefined; readonly isOfAction: boolean }
+    | undefined;
+  /**
+   * The temporal properties that hold only because no fair behaviour stays within the constraints.
+   */
   readonly vacuous?: readonly string[];
   /** The vacuity warnings, if they were requested and the verdict is `ok`. */
   readonly vacuity?: readonly VacuityWarning[];
@@ -122,23 +172,39 @@ export interface Progress {
   readonly seconds: number;
 }
 
-/** Adds up the coverage of several models of one specification. Guards are matched by their location. */
-export function mergeCoverage(runs: readonly (readonly ActionCoverage[])[]): readonly ActionCoverage[] {
-  const placeOf = ({ via = [], at }: GuardCoverage | AlternativeCoverage): string => [...via, at].join(' ');
+/**
+ * Adds up the coverage of several models of one specification. Guards are matched by their
+ * location.
+ */
+export function mergeCoverage(
+  runs: readonly (readonly ActionCoverage[])[],
+): readonly ActionCoverage[] {
+  const placeOf = ({ via = [], at }: GuardCoverage | AlternativeCoverage): string =>
+    [...via, at].join(' ');
   const both = (a: ActionCoverage, b: ActionCoverage): ActionCoverage => {
     const all = [...(a.alternatives ?? []), ...(b.alternatives ?? [])];
     return {
       name: a.name,
       fired: a.fired + b.fired,
       ...((a.lowerBounds ?? b.lowerBounds) && { lowerBounds: true }),
-      guards: mergedBy([...a.guards, ...b.guards], (guard) => `${placeOf(guard)} ${guard.kind}`, sum),
-      ...(all.length === 0 ? {} : { alternatives: mergedBy(all, placeOf, (p, q) => ({ ...q, fired: p.fired + q.fired })) }),
+      guards: mergedBy(
+        [...a.guards, ...b.guards],
+        (guard) => `${placeOf(guard)} ${guard.kind}`,
+        sum,
+      ),
+      ...(all.length === 0
+        ? {}
+        : { alternatives: mergedBy(all, placeOf, (p, q) => ({ ...q, fired: p.fired + q.fired })) }),
     };
   };
   return mergedBy(runs.flat(), ({ name }) => name, both);
 }
 
-function mergedBy<T>(items: readonly T[], keyOf: (item: T) => string, merge: (a: T, b: T) => T): readonly T[] {
+function mergedBy<T>(
+  items: readonly T[],
+  keyOf: (item: T) => string,
+  merge: (a: T, b: T) => T,
+): readonly T[] {
   const found = new Map<string, T>();
   for (const item of items) {
     const known = found.get(keyOf(item));
@@ -148,14 +214,22 @@ function mergedBy<T>(items: readonly T[], keyOf: (item: T) => string, merge: (a:
 }
 
 /** The alternatives that never fired, in an action that did. */
-export function deadAlternatives({ fired, alternatives = [] }: ActionCoverage): readonly AlternativeCoverage[] {
+export function deadAlternatives({
+  fired,
+  alternatives = [],
+}: ActionCoverage): readonly AlternativeCoverage[] {
   return fired === 0 ? [] : alternatives.filter((one) => one.fired === 0);
 }
 
 function sum(a: GuardCoverage, b: GuardCoverage): GuardCoverage {
   const either = [a.decides, b.decides];
   const decides = DECIDES.find((d) => either.includes(d));
-  return { ...b, true: a.true + b.true, false: a.false + b.false, ...(decides === undefined ? {} : { decides }) };
+  return {
+    ...b,
+    true: a.true + b.true,
+    false: a.false + b.false,
+    ...(decides === undefined ? {} : { decides }),
+  };
 }
 
 /** The strongest result comes first. */
@@ -170,7 +244,10 @@ export interface CoverageSummary {
   readonly both: number;
   /** Guards that never prevented anything in this run. */
   readonly idle: number;
-  /** Whether there is at least one action, every action and alternative fired, and every guard was both true and false. */
+  /**
+   * Whether there is at least one action, every action and alternative fired, and every guard was
+   * both true and false.
+   */
   readonly full: boolean;
 }
 
@@ -185,13 +262,17 @@ export function summarizeCoverage(actions: readonly ActionCoverage[]): CoverageS
     guards: guards.length,
     both,
     idle: guards.filter((g) => g.decides === 'never').length,
-    full: actions.length > 0 && fired === actions.length && both === guards.length && actions.flatMap(deadAlternatives).length === 0,
+    full:
+      actions.length > 0 &&
+      fired === actions.length &&
+      both === guards.length &&
+      actions.flatMap(deadAlternatives).length === 0,
   };
 }
 
 /**
- * The required coverage. `true` requires every action and both outcomes of every guard. `'decisive'` also requires that each guard is the
- * only false one somewhere.
+ * The required coverage. `true` requires every action and both outcomes of every guard.
+ * `'decisive'` also requires that each guard is the only false one somewhere.
  */
 export type CoverageDemand = boolean | 'decisive';
 
@@ -222,7 +303,10 @@ export function wantsCoverage(flags: CoverageFlags): boolean {
  * The coverage to collect for these flags. `--coverage` prints a table, so it collects everything.
  * @param required what to collect if only `--require-coverage` asks for coverage
  */
-export function countedFor(flags: CoverageFlags & { readonly report?: string }, required: Counted = true): Counted {
+export function countedFor(
+  flags: CoverageFlags & { readonly report?: string },
+  required: Counted = true,
+): Counted {
   if (flags.coverage === true || demandOf(flags) === 'decisive') return 'decisive';
   return flags.report !== undefined || (wantsCoverage(flags) && required);
 }

@@ -1,4 +1,7 @@
-/** Applies the permutations of a SYMMETRY to rows, without building the values of flattened variables. */
+/**
+ * Applies the permutations of a SYMMETRY to rows, without building the values of flattened
+ * variables.
+ */
 import { nth } from '../common/cast.ts';
 import { elementsOf } from '../compile/generator/state.ts';
 import type { Program } from '../compile/program/program.ts';
@@ -35,7 +38,10 @@ export class RowGroup {
     return permutation === undefined ? value : this.heap.permute(value, permutation);
   }
 
-  /** The terms of a row's fingerprint under each of these permutations. Each permutation has two sums. */
+  /**
+   * The terms of a row's fingerprint under each of these permutations. Each permutation has two
+   * sums.
+   */
   fingerprints(permutations: readonly number[]): Terms {
     const { heap } = this;
     return (cell, value, out, at) => {
@@ -71,7 +77,10 @@ export class RowGroup {
     out[1] = b;
   }
 
-  /** A few permutations that generate the group: one for each first value that is moved, and each image of it. */
+  /**
+   * A few permutations that generate the group: one for each first value that is moved, and each
+   * image of it.
+   */
   generators(): readonly number[] {
     const found = new Map<string, number>();
     for (const p of this.all) {
@@ -81,38 +90,63 @@ export class RowGroup {
     return [...found.values()];
   }
 
-  /** The first permutation that gives these variables their least values in TLC's order. It compares only until one permutation is left. */
+  /**
+   * The first permutation that gives these variables their least values in TLC's order. It compares
+   * only until one permutation is left.
+   */
   least(row: Int32Array, variables: readonly number[]): number {
     const { shapes, base } = this.layout;
     let tied = this.all;
     for (const v of variables) {
       if (tied.length === 1) break;
       const shape = nth(shapes, v);
-      if (shape.k === 'set') tied = this.bySegment(tied, segmentOf(this.layout, row, v), shape.pairs === true);
+      if (shape.k === 'set')
+        tied = this.bySegment(tied, segmentOf(this.layout, row, v), shape.pairs === true);
       for (let slot = nth(base, v); slot < nth(base, v) + shape.size && tied.length > 1; slot++)
-        tied = this.keepLeast(tied, (p) => this.image(row[this.sourcesOf(p)[slot] as number] as number, p));
+        tied = this.keepLeast(tied, (p) =>
+          this.image(row[this.sourcesOf(p)[slot] as number] as number, p),
+        );
     }
     return nth(tied, 0);
   }
 
-  /** TLC compares sets by their sorted elements, and functions by their domains and then their values. */
-  private bySegment(candidates: readonly number[], elements: Int32Array, isFunction: boolean): readonly number[] {
+  /**
+   * TLC compares sets by their sorted elements, and functions by their domains and then their
+   * values.
+   */
+  private bySegment(
+    candidates: readonly number[],
+    elements: Int32Array,
+    isFunction: boolean,
+  ): readonly number[] {
     const { heap } = this;
     if (elements.length === 0) return candidates;
     const keyOf = (element: number): number => (isFunction ? heap.at(element, 1) : element);
     const lesser = (x: number, y: number): number => (heap.cmp(x, y) <= 0 ? x : y);
     // The least element often decides, which saves the sorting.
     const keys = Array.from(elements, keyOf);
-    let tied = this.keepLeast(candidates, (p) => keys.map((key) => this.image(key, p)).reduce(lesser));
+    let tied = this.keepLeast(candidates, (p) =>
+      keys.map((key) => this.image(key, p)).reduce(lesser),
+    );
     if (tied.length === 1) return tied;
-    const sorted = new Map(tied.map((p) => [p, Array.from(elements, (e) => this.image(e, p)).sort((x, y) => heap.cmp(x, y))]));
+    const sorted = new Map(
+      tied.map((p) => [
+        p,
+        Array.from(elements, (e) => this.image(e, p)).sort((x, y) => heap.cmp(x, y)),
+      ]),
+    );
     const at = (p: number, i: number): number => nth(sorted.get(p) ?? [], i);
-    for (let i = 1; i < elements.length && tied.length > 1; i++) tied = this.keepLeast(tied, (p) => keyOf(at(p, i)));
-    for (let i = 0; isFunction && i < elements.length && tied.length > 1; i++) tied = this.keepLeast(tied, (p) => at(p, i));
+    for (let i = 1; i < elements.length && tied.length > 1; i++)
+      tied = this.keepLeast(tied, (p) => keyOf(at(p, i)));
+    for (let i = 0; isFunction && i < elements.length && tied.length > 1; i++)
+      tied = this.keepLeast(tied, (p) => at(p, i));
     return tied;
   }
 
-  private keepLeast(candidates: readonly number[], valueUnder: (p: number) => number): readonly number[] {
+  private keepLeast(
+    candidates: readonly number[],
+    valueUnder: (p: number) => number,
+  ): readonly number[] {
     let kept: number[] = [];
     let least = 0;
     for (const p of candidates) {

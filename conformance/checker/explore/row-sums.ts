@@ -1,20 +1,32 @@
-/** Sums over the cells of a row, updated from the cells that a step changes. A cell is a slot, or an element of a segment. */
+/**
+ * Sums over the cells of a row, updated from the cells that a step changes. A cell is a slot, or an
+ * element of a segment.
+ */
 import { nth } from '../common/cast.ts';
 import type { Program } from '../compile/program/program.ts';
 import type { Buffers } from '../compile/runtime/buffers.ts';
 import type { Segment } from '../compile/runtime/segment.ts';
 import { Heap, NONE } from '../values/heap.ts';
 
-/** Writes a cell's term for each sum, from `out[at]` on. `cell` is a slot, or for a segment the number of slots plus its variable. */
+/**
+ * Writes a cell's term for each sum, from `out[at]` on. `cell` is a slot, or for a segment the
+ * number of slots plus its variable.
+ */
 export type Terms = (cell: number, value: number, out: Int32Array, at: number) => void;
 
 /** The cache starts with 2 to this power entries. */
 const FIRST_BITS = 8;
-/** The most words in the cache for a single fingerprint, whose terms cost less to compute than to fetch from main memory. */
+/**
+ * The most words in the cache for a single fingerprint, whose terms cost less to compute than to
+ * fetch from main memory.
+ */
 const SMALL_CACHE = 2 ** 14;
 /** Words before the terms of a cache entry: the cell plus 1, and the value. */
 const KEY = 2;
-/** How far an element of the previous segment is searched for in the new one. Missing it only costs time. */
+/**
+ * How far an element of the previous segment is searched for in the new one. Missing it only costs
+ * time.
+ */
 const LOOKAHEAD = 8;
 
 /** A summed segment, and the elements that it has in `base`. */
@@ -28,7 +40,10 @@ interface Summed {
 export class RowSums {
   private readonly state: Buffers;
   private readonly terms: Terms;
-  /** Three words for each summed variable that has slots: the variable, and the start and end of its slots. */
+  /**
+   * Three words for each summed variable that has slots: the variable, and the start and end of its
+   * slots.
+   */
   private readonly ranges: Int32Array;
   private readonly segments: readonly Summed[];
   /** The sums of one state, usually the current one, and its slots. */
@@ -46,20 +61,35 @@ export class RowSums {
   private misses = 0;
 
   /** @param variables the variables whose cells are summed @param width the number of sums */
-  constructor({ layout, model, state }: Program, variables: readonly number[], width: number, terms: Terms) {
+  constructor(
+    { layout, model, state }: Program,
+    variables: readonly number[],
+    width: number,
+    terms: Terms,
+  ) {
     const { base, shapes, slots } = layout;
     this.state = state;
     this.terms = terms;
     const flat = variables.filter((v) => nth(shapes, v).size > 0);
-    this.ranges = Int32Array.from(flat.flatMap((v) => [v, nth(base, v), nth(base, v) + nth(shapes, v).size]));
+    this.ranges = Int32Array.from(
+      flat.flatMap((v) => [v, nth(base, v), nth(base, v) + nth(shapes, v).size]),
+    );
     this.segments = state.segments
       .filter(({ variable }) => variables.includes(variable))
-      .map((segment) => ({ segment, cell: slots + segment.variable, elements: new Int32Array(16), count: 0 }));
+      .map((segment) => ({
+        segment,
+        cell: slots + segment.variable,
+        elements: new Int32Array(16),
+        count: 0,
+      }));
     this.base = new Int32Array(width);
     this.slots = new Int32Array(slots);
     this.sums = new Int32Array(width);
     this.stride = KEY + width;
-    const words = Math.min(Heap.thresholdsOf(model.heap).cachedTerms, width <= 2 ? SMALL_CACHE : Infinity);
+    const words = Math.min(
+      Heap.thresholdsOf(model.heap).cachedTerms,
+      width <= 2 ? SMALL_CACHE : Infinity,
+    );
     this.maxBits = Math.max(1, Math.floor(Math.log2(words / this.stride)));
     this.bits = Math.min(FIRST_BITS, this.maxBits);
     this.cache = new Int32Array(this.stride << this.bits);
@@ -77,7 +107,8 @@ export class RowSums {
     for (let i = 0; i < ranges.length; i += 3) {
       if (changed[ranges[i] as number] === 0) continue;
       for (let k = ranges[i + 1] as number; k < (ranges[i + 2] as number); k++)
-        if (currentSlots[k] !== nextSlots[k]) this.replace(sums, k, currentSlots[k] as number, nextSlots[k] as number);
+        if (currentSlots[k] !== nextSlots[k])
+          this.replace(sums, k, currentSlots[k] as number, nextSlots[k] as number);
     }
     for (const { segment, cell } of this.segments) {
       const { changes } = segment;
@@ -87,7 +118,10 @@ export class RowSums {
     return sums;
   }
 
-  /** Makes `base` the sums of the current or the next state. Successive states are alike, so only their differences are summed. */
+  /**
+   * Makes `base` the sums of the current or the next state. Successive states are alike, so only
+   * their differences are summed.
+   */
   private rebase(isCurrent: boolean): void {
     const { state, base, slots, ranges, segments } = this;
     if (!this.isValid) {
@@ -114,7 +148,9 @@ export class RowSums {
     if (isCurrent) this.baseOf = state.currentVersion;
   }
 
-  /** Both lists are in the same order, so one pass finds the elements that were added and removed. */
+  /**
+   * Both lists are in the same order, so one pass finds the elements that were added and removed.
+   */
   private rebaseSegment(summed: Summed, next: Int32Array, end: number): void {
     const { base } = this;
     const { cell, elements, count } = summed;
@@ -142,9 +178,18 @@ export class RowSums {
     const { cache } = this;
     const from = this.entryOf(cell, old);
     const to = this.entryOf(cell, value);
-    if (cache[from] === cell + 1 && cache[from + 1] === old && cache[to] === cell + 1 && cache[to + 1] === value) {
+    if (
+      cache[from] === cell + 1 &&
+      cache[from + 1] === old &&
+      cache[to] === cell + 1 &&
+      cache[to + 1] === value
+    ) {
       for (let i = 0; i < sums.length; i++)
-        sums[i] = ((sums[i] as number) + (cache[to + KEY + i] as number) - (cache[from + KEY + i] as number)) | 0;
+        sums[i] =
+          ((sums[i] as number) +
+            (cache[to + KEY + i] as number) -
+            (cache[from + KEY + i] as number)) |
+          0;
       return;
     }
     if (old !== NONE) this.add(sums, cell, old, -1);
@@ -156,14 +201,21 @@ export class RowSums {
     if (this.cache[at] !== cell + 1 || this.cache[at + 1] !== value) at = this.enter(cell, value);
     const { cache } = this;
     at += KEY;
-    for (let i = 0; i < sums.length; i++) sums[i] = ((sums[i] as number) + Math.imul(sign, cache[at + i] as number)) | 0;
+    for (let i = 0; i < sums.length; i++)
+      sums[i] = ((sums[i] as number) + Math.imul(sign, cache[at + i] as number)) | 0;
   }
 
   private entryOf(cell: number, value: number): number {
-    return Math.imul(Math.imul(value ^ Math.imul(cell, 0x2c1b3c6d), 0x9e3779b1) >>> (32 - this.bits), this.stride);
+    return Math.imul(
+      Math.imul(value ^ Math.imul(cell, 0x2c1b3c6d), 0x9e3779b1) >>> (32 - this.bits),
+      this.stride,
+    );
   }
 
-  /** Computes the terms of a cell and replaces a cache entry with them. The cache grows while it misses often. */
+  /**
+   * Computes the terms of a cell and replaces a cache entry with them. The cache grows while it
+   * misses often.
+   */
   private enter(cell: number, value: number): number {
     if (this.bits < this.maxBits && ++this.misses > 2 << this.bits) {
       this.bits = Math.min(this.bits + 2, this.maxBits);

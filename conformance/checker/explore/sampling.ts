@@ -12,9 +12,18 @@ import { Search, type SearchOptions } from './bfs.ts';
 import { Expander, type Waiting } from './expand.ts';
 import { Frontier, Visited } from './visited.ts';
 
-const UNLIMITED = { maxStates: Infinity, maxDepth: Infinity, checkDeadlock: false, permutations: [], onProgress: undefined } as const;
+const UNLIMITED = {
+  maxStates: Infinity,
+  maxDepth: Infinity,
+  checkDeadlock: false,
+  permutations: [],
+  onProgress: undefined,
+} as const;
 
-/** A walk may go deeper than the search, where values can grow exponentially. These limit its loop iterations and its heap growth. */
+/**
+ * A walk may go deeper than the search, where values can grow exponentially. These limit its loop
+ * iterations and its heap growth.
+ */
 const MAX_WALK_ROUNDS = 2 ** 19;
 const MAX_WALK_BYTES = 2 ** 22;
 
@@ -46,18 +55,29 @@ export class Samples {
     const { variables } = model.module;
     this.plain = plainLayout({ variables });
     this.values = variables.map(() => new Set());
-    this.options = { enough: Heap.thresholdsOf(model.heap).sampledStates, onState: (values) => this.add(values) };
+    this.options = {
+      enough: Heap.thresholdsOf(model.heap).sampledStates,
+      onState: (values) => this.add(values),
+    };
   }
 
   private add(values: readonly number[]): void {
     for (let v = 0; v < values.length; v++) this.values[v]?.add(values[v] as number);
   }
 
-  /** Adds the states along a deep walk. It evaluates no properties, and leaves no trace in the run. */
+  /**
+   * Adds the states along a deep walk. It evaluates no properties, and leaves no trace in the run.
+   */
   walk(program: Program): WalkEnd {
     const { heap, run } = this.model;
     const warnings = [...run.warnings];
-    const steps: Program = { ...program, invariants: [], impliedInits: [], impliedActions: [], view: undefined };
+    const steps: Program = {
+      ...program,
+      invariants: [],
+      impliedInits: [],
+      impliedActions: [],
+      view: undefined,
+    };
     run.restore();
     this.rounds = MAX_WALK_ROUNDS;
     try {
@@ -65,7 +85,8 @@ export class Samples {
       return Heap.withoutNewNames(heap, () => new Walk(steps, (values) => this.add(values)).run());
     } catch (error) {
       // The search reports the error if it gets there.
-      if ([NewName, TooMuchWork, TlaError, RangeError].some((kind) => error instanceof kind)) return 'stopped';
+      if ([NewName, TooMuchWork, TlaError, RangeError].some((kind) => error instanceof kind))
+        return 'stopped';
       throw error;
     } finally {
       this.rounds = Infinity;
@@ -90,8 +111,8 @@ interface Branch {
 class EnoughSuccessors extends Error {}
 
 /**
- * A search that always expands the newest state of the action that it has followed least. Rare actions, which give variables their late
- * shapes, thus occur within a few steps.
+ * A search that always expands the newest state of the action that it has followed least. Rare
+ * actions, which give variables their late shapes, thus occur within a few steps.
  */
 class Walk implements Waiting {
   private readonly program: Program;
@@ -119,7 +140,16 @@ class Walk implements Waiting {
       if (state === undefined) return this.isPartial ? 'enough' : 'exhausted';
       const { n, offset, level } = state;
       this.level = level;
-      const fails = this.fails(() => expander.expand(frontier.rows, offset, n, visited.fingerprintA(n), visited.fingerprintB(n), level));
+      const fails = this.fails(() =>
+        expander.expand(
+          frontier.rows,
+          offset,
+          n,
+          visited.fingerprintA(n),
+          visited.fingerprintB(n),
+          level,
+        ),
+      );
       if (fails || heap.bytes() > maxBytes) return 'stopped';
     }
     return 'enough';
@@ -149,13 +179,17 @@ class Walk implements Waiting {
   private next(): Branch['states'][number] | undefined {
     let rarest: Branch | undefined;
     for (const branch of this.branches.values())
-      if (branch.states.length > 0 && branch.expanded < (rarest?.expanded ?? Infinity)) rarest = branch;
+      if (branch.states.length > 0 && branch.expanded < (rarest?.expanded ?? Infinity))
+        rarest = branch;
     if (rarest !== undefined) rarest.expanded += 1;
     return rarest?.states.pop();
   }
 }
 
-/** Learns a layout from some states. A model with side effects gets the plain layout, so that its effects do not happen twice. */
+/**
+ * Learns a layout from some states. A model with side effects gets the plain layout, so that its
+ * effects do not happen twice.
+ */
 export function learnLayout(model: Model): Layout {
   if (hasEffects(model)) return plainLayout(model.module);
   const samples = new Samples(model);
@@ -167,17 +201,29 @@ export function learnLayout(model: Model): Layout {
   return samples.layout();
 }
 
-/** Learns a layout without compiling the properties. Returns undefined for a small specification, or if the model may have few states. */
+/**
+ * Learns a layout without compiling the properties. Returns undefined for a small specification, or
+ * if the model may have few states.
+ */
 export function layoutWithoutProperties(model: Model): Layout | undefined {
   const weights = weightsOf(analysisOf(model));
   const formulas: readonly X[] = [
-    ...[...(model.next === undefined ? [] : [model.next]), ...model.invariants, ...model.liveness].map(({ x }) => x),
+    ...[
+      ...(model.next === undefined ? [] : [model.next]),
+      ...model.invariants,
+      ...model.liveness,
+    ].map(({ x }) => x),
     ...model.impliedActions.map(({ action }) => action),
     ...(model.liveness.length > 0 ? model.fairness : []),
   ];
-  if (formulas.reduce((sum, x) => sum + weights.of(x), 0) <= Heap.thresholdsOf(model.heap).smallSpecification) return undefined;
+  if (
+    formulas.reduce((sum, x) => sum + weights.of(x), 0) <=
+    Heap.thresholdsOf(model.heap).smallSpecification
+  )
+    return undefined;
   const samples = new Samples(model);
-  return samples.walk(compileProgram(withoutProperties(model), samples.plain, samples.compiled)) === 'enough'
+  return samples.walk(compileProgram(withoutProperties(model), samples.plain, samples.compiled)) ===
+    'enough'
     ? samples.layout()
     : undefined;
 }

@@ -1,6 +1,7 @@
 /**
- * Finds a state's representative in a large symmetry group without trying every permutation. Each model value gets a signature: a hash of the places
- * where it occurs, in which the other permuted values are anonymous. Only the permutations that sort the values by signature are tried.
+ * Finds a state's representative in a large symmetry group without trying every permutation. Each
+ * model value gets a signature: a hash of the places where it occurs, in which the other permuted
+ * values are anonymous. Only the permutations that sort the values by signature are tried.
  */
 import { nth } from '../common/cast.ts';
 import { elementsOf } from '../compile/generator/state.ts';
@@ -31,8 +32,14 @@ export class Signatures {
   /** For each permuted value, a hash that it shares with all its images. */
   private readonly anonymous: ReadonlyMap<number, number>;
   /** For each slot, its variable and the keys that lead to it. */
-  private readonly paths: readonly { readonly variable: number; readonly keys: readonly number[] }[];
-  /** The permutation that swaps only the values i < j, at `i * values.length + j`, or 0 if the group has none. */
+  private readonly paths: readonly {
+    readonly variable: number;
+    readonly keys: readonly number[];
+  }[];
+  /**
+   * The permutation that swaps only the values i < j, at `i * values.length + j`, or 0 if the group
+   * has none.
+   */
   private readonly swaps: Int32Array;
   /** For each value, the first value that can be swapped with it without changing the state. */
   private readonly twins: Int32Array;
@@ -47,22 +54,32 @@ export class Signatures {
     this.group = group;
     this.variables = variables;
     this.root = { depth: 0, value: -1, permutations: all, children: undefined };
-    const orbitHash = (value: number): number => all.reduce((h, p) => Math.min(h, heap.hashOfA(group.image(value, p))), Infinity);
+    const orbitHash = (value: number): number =>
+      all.reduce((h, p) => Math.min(h, heap.hashOfA(group.image(value, p))), Infinity);
     this.anonymous = new Map(values.map((value) => [value, orbitHash(value)]));
-    this.paths = group.layout.shapes.flatMap((shape, variable) => keysOfSlots(shape).map((keys) => ({ variable, keys })));
+    this.paths = group.layout.shapes.flatMap((shape, variable) =>
+      keysOfSlots(shape).map((keys) => ({ variable, keys })),
+    );
     this.swaps = new Int32Array(values.length ** 2);
     for (const p of all) {
       const [x, y, third] = values.filter((value) => group.image(value, p) !== value);
-      if (x !== undefined && y !== undefined && third === undefined) this.swaps[values.indexOf(x) * values.length + values.indexOf(y)] = p;
+      if (x !== undefined && y !== undefined && third === undefined)
+        this.swaps[values.indexOf(x) * values.length + values.indexOf(y)] = p;
     }
     this.twins = new Int32Array(values.length);
     this.signatures = new RowSums(program, variables, values.length, (cell, value, out, at) => {
       for (let i = 0; i < values.length; i++)
-        out[at + i] = mixA(this.hash(value, values[i] as number), this.place(cell, values[i] as number));
+        out[at + i] = mixA(
+          this.hash(value, values[i] as number),
+          this.place(cell, values[i] as number),
+        );
     });
   }
 
-  /** Writes to `out` a fingerprint that exactly the permutations of the next state share. `row` is that state's row. */
+  /**
+   * Writes to `out` a fingerprint that exactly the permutations of the next state share. `row` is
+   * that state's row.
+   */
   fingerprint(row: Int32Array, out: Int32Array): void {
     this.sums = this.signatures.ofNext();
     this.findTwins(row);
@@ -88,7 +105,10 @@ export class Signatures {
     }
   }
 
-  /** Moves a value with the least signature to the next place, in each way that can give a different state. */
+  /**
+   * Moves a value with the least signature to the next place, in each way that can give a different
+   * state.
+   */
   private descend(branch: Branch, row: Int32Array, out: Int32Array): void {
     if (branch.permutations.length === 1) return this.offer(row, nth(branch.permutations, 0), out);
     const { sums } = this;
@@ -134,30 +154,40 @@ export class Signatures {
   /** The hash of a cell's position, as the value `self` sees it. */
   private place(cell: number, self: number): number {
     const path = this.paths[cell];
-    return path === undefined ? cell : path.keys.reduce((h, key) => mixB(this.hash(key, self), h), path.variable);
+    return path === undefined
+      ? cell
+      : path.keys.reduce((h, key) => mixB(this.hash(key, self), h), path.variable);
   }
 
   /** The hash of a value, as `self` sees it. It stays the same if both are permuted. */
   private hash(id: number, self: number): number {
     const { heap } = this.group;
     if (heap.kind(id) < K_MODEL) return heap.hashOfA(id);
-    if (heap.kind(id) === K_MODEL) return id === self ? SELF : (this.anonymous.get(id) ?? heap.hashOfA(id));
+    if (heap.kind(id) === K_MODEL)
+      return id === self ? SELF : (this.anonymous.get(id) ?? heap.hashOfA(id));
     const value = heap.norm(id);
     const kind = heap.kind(value);
     let sum = kind;
     if (kind === K_SET) {
-      for (let i = 0; i < heap.size(value); i++) sum = (sum + mixB(this.hash(heap.elem(value, i), self), 0)) | 0;
+      for (let i = 0; i < heap.size(value); i++)
+        sum = (sum + mixB(this.hash(heap.elem(value, i), self), 0)) | 0;
     } else if (kind === K_SEQ || kind === K_LONG) {
-      for (let i = 1; i <= heap.len(value); i++) sum = (sum + mixB(this.hash(heap.at(value, i), self), i)) | 0;
+      for (let i = 1; i <= heap.len(value); i++)
+        sum = (sum + mixB(this.hash(heap.at(value, i), self), i)) | 0;
     } else if (kind === K_FN || kind === K_REC) {
       const keys = heap.domain(value);
       for (let i = 0; i < heap.size(keys); i++)
-        sum = (sum + mixB(this.hash(heap.fnValue(value, i), self), this.hash(heap.elem(keys, i), self))) | 0;
+        sum =
+          (sum +
+            mixB(this.hash(heap.fnValue(value, i), self), this.hash(heap.elem(keys, i), self))) |
+          0;
     }
     return sum;
   }
 }
 
 function keysOfSlots(shape: Shape): readonly (readonly number[])[] {
-  return shape.k === 'atom' ? [[]] : elementsOf(shape).flatMap(({ key, elem }) => keysOfSlots(elem).map((keys) => [key, ...keys]));
+  return shape.k === 'atom'
+    ? [[]]
+    : elementsOf(shape).flatMap(({ key, elem }) => keysOfSlots(elem).map((keys) => [key, ...keys]));
 }

@@ -1,6 +1,7 @@
 /**
- * Generates random behaviours, to check models that are too large to search and to produce traces for replay. Invariants are checked on every generated state,
- * including the successors that are not taken.
+ * Generates random behaviours, to check models that are too large to search and to produce traces
+ * for replay. Invariants are checked on every generated state, including the successors that are
+ * not taken.
  */
 
 import { type Audit, auditOf } from '../audit/audit.ts';
@@ -15,28 +16,48 @@ import { resultOf } from './expand.ts';
 import type { CheckResult, Trace } from './result.ts';
 import { withProgram } from './stepper.ts';
 import { Visited } from './visited.ts';
-import { isLast, isSampled, labelled, type Run, Transcript, Walker, type WalkOptions } from './walker.ts';
+import {
+  isLast,
+  isSampled,
+  labelled,
+  type Run,
+  Transcript,
+  Walker,
+  type WalkOptions,
+} from './walker.ts';
 
-export interface SimulateOptions extends Pick<CheckOptions, 'checkDeadlock' | 'onProgress' | 'onPrint' | 'coverage' | 'audit'> {
+export interface SimulateOptions
+  extends Pick<CheckOptions, 'checkDeadlock' | 'onProgress' | 'onPrint' | 'coverage' | 'audit'> {
   /** The number of behaviours. */
   readonly runs: number;
   /** The maximum number of steps in one behaviour. */
   readonly depth: number;
   /** The same seed gives the same behaviours. */
   readonly seed: number;
-  /** The names of actions to take seldom. Crashes and timeouts, for example, otherwise undo progress as fast as it is made. */
+  /**
+   * The names of actions to take seldom. Crashes and timeouts, for example, otherwise undo progress
+   * as fast as it is made.
+   */
   readonly rare?: readonly string[] | undefined;
-  /** Steers the behaviours to rare situations, in one thread. Each behaviour takes much longer. Default: false. */
+  /**
+   * Steers the behaviours to rare situations, in one thread. Each behaviour takes much longer.
+   * Default: false.
+   */
   readonly guided?: boolean | undefined;
   /** Keep the behaviours for the result. */
   readonly keep?: boolean;
   /** No new behaviour starts after this many seconds. Default: no limit. */
   readonly seconds?: number | undefined;
-  /** Skips the parts of properties that constrain the initial state, as TLC does. Default: false. */
+  /**
+   * Skips the parts of properties that constrain the initial state, as TLC does. Default: false.
+   */
   readonly skipsInitial?: boolean;
 }
 
-/** The result of a simulation. `ok` means only that no violation was found, so `complete` is false unless there was nothing to explore. */
+/**
+ * The result of a simulation. `ok` means only that no violation was found, so `complete` is false
+ * unless there was nothing to explore.
+ */
 export interface SimulateResult extends CheckResult {
   readonly simulation: { readonly runs: number; readonly depth: number; readonly seed: number };
   /** The behaviours, if they were to be kept. */
@@ -47,7 +68,10 @@ export interface SimulateResult extends CheckResult {
 
 /** The threads that run the behaviours of a simulation. */
 export interface Crew {
-  /** Runs `count` behaviours, starting with number `first`, and returns them in order. Those after one that ends the simulation may be missing. */
+  /**
+   * Runs `count` behaviours, starting with number `first`, and returns them in order. Those after
+   * one that ends the simulation may be missing.
+   */
   round(first: number, count: number): readonly Run[];
   /** States generated so far. */
   generated(): number;
@@ -55,7 +79,9 @@ export interface Crew {
   close(): void;
 }
 
-/** The inputs for making a `Crew`: this thread's walker, its visited states and a progress callback. */
+/**
+ * The inputs for making a `Crew`: this thread's walker, its visited states and a progress callback.
+ */
 export interface Duty {
   readonly program: Program;
   readonly options: WalkOptions;
@@ -68,11 +94,16 @@ type Gather = (duty: Duty) => Crew;
 
 /**
  * Runs random behaviours of a model. Evaluation errors are part of the result.
- * @param gather makes the threads that run the behaviours, which does not change the result. The default is this thread alone, and a model
- * that uses registers or random operators always runs so.
+ * @param gather makes the threads that run the behaviours, which does not change the result. The
+ *   default is this thread alone, and a model that uses registers or random operators always runs
+ *   so.
  * @throws TlaError
  */
-export function simulateModel(model: Model, options: SimulateOptions, gather: Gather = alone): SimulateResult {
+export function simulateModel(
+  model: Model,
+  options: SimulateOptions,
+  gather: Gather = alone,
+): SimulateResult {
   const started = performance.now();
   const seconds = (): number => (performance.now() - started) / 1000;
   const { runs, depth, seed } = options;
@@ -80,27 +111,49 @@ export function simulateModel(model: Model, options: SimulateOptions, gather: Ga
   const ordered = usesRegisters(model) || usesChance(model) || hasEffects(model);
   const { guided = false } = options;
   if (guided && ordered)
-    throw usageError('guided behaviours repeat steps, so the specification must use no registers, random operators or side effects');
-  // A behaviour must not depend on earlier behaviours, even through the order of the strings that they created.
+    throw usageError(
+      'guided behaviours repeat steps, so the specification must use no registers, random operators or side effects',
+    );
+  // A behaviour must not depend on earlier behaviours, even through the order of the strings that
+  // they created.
   if (!ordered) model.heap.sealNames();
   model.run.start({ mode: 'simulate', checkDeadlock, seed, depth, traces: runs });
   const early = withoutSearch(model, seconds, options.onPrint);
-  if (early !== undefined) return { ...confirmed(model, early, options.audit), simulation: { runs: 0, depth, seed }, behaviours: [] };
+  if (early !== undefined)
+    return {
+      ...confirmed(model, early, options.audit),
+      simulation: { runs: 0, depth, seed },
+      behaviours: [],
+    };
   const transcript = new Transcript(options.onPrint ?? (() => {}));
   const result = withProgram(
     model,
     (program) => {
       transcript.restart();
-      const simulation = new Simulation(program, options, transcript, seconds, ordered || guided ? undefined : gather);
+      const simulation = new Simulation(
+        program,
+        options,
+        transcript,
+        seconds,
+        ordered || guided ? undefined : gather,
+      );
       try {
         return simulation.run(runs);
       } finally {
         simulation.crew.close();
       }
     },
-    { coverage: options.coverage, temporal: model.liveness.length > 0 && 'walks', onPrint: (text) => transcript.print(text) },
+    {
+      coverage: options.coverage,
+      temporal: model.liveness.length > 0 && 'walks',
+      onPrint: (text) => transcript.print(text),
+    },
   );
-  return confirmed(model, withPostconditions(model, result, seconds, options.onPrint), options.audit);
+  return confirmed(
+    model,
+    withPostconditions(model, result, seconds, options.onPrint),
+    options.audit,
+  );
 }
 
 /** How often the clock is read, in steps. */
@@ -125,7 +178,12 @@ export function every(n: number, act: () => void): () => void {
 }
 
 /** Runs a round of behaviours in this thread. @param look is called at every step */
-export function walkAlone(walker: Walker, first: number, count: number, look: () => void): readonly Run[] {
+export function walkAlone(
+  walker: Walker,
+  first: number,
+  count: number,
+  look: () => void,
+): readonly Run[] {
   const goesOn = (): boolean => {
     look();
     return true;
@@ -141,8 +199,9 @@ export function walkAlone(walker: Walker, first: number, count: number, look: ()
 }
 
 /**
- * The maximum number of behaviours in a round. Behaviours prefer states that earlier rounds did not visit. Within a round they are independent, so
- * threads can run them in parallel. With registers or random operators, a round has one behaviour.
+ * The maximum number of behaviours in a round. Behaviours prefer states that earlier rounds did not
+ * visit. Within a round they are independent, so threads can run them in parallel. With registers
+ * or random operators, a round has one behaviour.
  */
 const ROUND = 128;
 
@@ -171,7 +230,13 @@ class Simulation {
   /** A lower bound on the number of states. */
   private atLeast = 0;
 
-  constructor(program: Program, options: SimulateOptions, transcript: Transcript, seconds: () => number, gather: Gather | undefined) {
+  constructor(
+    program: Program,
+    options: SimulateOptions,
+    transcript: Transcript,
+    seconds: () => number,
+    gather: Gather | undefined,
+  ) {
     this.program = program;
     this.options = options;
     this.transcript = transcript;
@@ -179,13 +244,36 @@ class Simulation {
     this.taken = new Float64Array(program.instances.length);
     this.found = new Float64Array(program.instances.length);
     this.guards = new Float64Array(program.guardCounts?.length ?? 0);
-    const { depth, seed, rare, guided, keep = false, checkDeadlock = program.model.checkDeadlock, skipsInitial = false } = options;
+    const {
+      depth,
+      seed,
+      rare,
+      guided,
+      keep = false,
+      checkDeadlock = program.model.checkDeadlock,
+      skipsInitial = false,
+    } = options;
     this.audit = auditOf(program, options.audit);
-    const walkOptions = { depth, seed, rare, guided, keep, checkDeadlock, skipsInitial, audit: this.audit?.mode };
+    const walkOptions = {
+      depth,
+      seed,
+      rare,
+      guided,
+      keep,
+      checkDeadlock,
+      skipsInitial,
+      audit: this.audit?.mode,
+    };
     const { known } = this;
     this.walker = new Walker(program, walkOptions, known, transcript);
     this.round = gather === undefined ? 1 : ROUND;
-    const duty = { program, options: walkOptions, known, walker: this.walker, report: () => this.report() };
+    const duty = {
+      program,
+      options: walkOptions,
+      known,
+      walker: this.walker,
+      report: () => this.report(),
+    };
     this.crew = (gather ?? alone)(duty);
   }
 
@@ -232,7 +320,10 @@ class Simulation {
     if (this.audit !== undefined && run.end === undefined) this.auditRun(this.audit, run);
   }
 
-  /** This thread audits the behaviours of all threads, so that their number does not change the sample. */
+  /**
+   * This thread audits the behaviours of all threads, so that their number does not change the
+   * sample.
+   */
   private auditRun(audit: Audit, { index, states, instances }: Run): void {
     if (index === 0) audit.initial();
     // The last state was not expanded.
@@ -246,7 +337,13 @@ class Simulation {
   private report(): void {
     const { known, walker, depth } = this;
     this.atLeast = Math.max(this.atLeast, known.count + walker.fresh);
-    this.options.onProgress?.({ generated: this.crew.generated(), distinct: this.atLeast, depth, queue: 0, seconds: this.seconds() });
+    this.options.onProgress?.({
+      generated: this.crew.generated(),
+      distinct: this.atLeast,
+      depth,
+      queue: 0,
+      seconds: this.seconds(),
+    });
   }
 
   /** The statistics for TLCGet during behaviour number `traces`, counted from 1. */
@@ -254,7 +351,15 @@ class Simulation {
     const { known, walker, crew, depth } = this;
     const initial = walker.initial ?? this.initial;
     const simulated = { steps: walker.actionsTaken, ...this.lengths(Math.max(1, traces - 1)) };
-    return { generated: crew.generated(), distinct: known.count + walker.fresh, initial, queue: 0, diameter: depth, traces, simulated };
+    return {
+      generated: crew.generated(),
+      distinct: known.count + walker.fresh,
+      initial,
+      queue: 0,
+      diameter: depth,
+      traces,
+      simulated,
+    };
   }
 
   private lengths(runs: number): NonNullable<SimulateResult['lengths']> {
@@ -264,7 +369,10 @@ class Simulation {
 
   private trace(run: Run): Trace {
     const { program } = this;
-    return { variables: program.model.module.variables.map((v) => v.name), states: labelled(program, run) };
+    return {
+      variables: program.model.module.variables.map((v) => v.name),
+      states: labelled(program, run),
+    };
   }
 
   /** @param last the behaviour that ended the simulation */
@@ -272,12 +380,18 @@ class Simulation {
     const { generated, known, depth, initial, taken, found, options } = this;
     const coverage = this.program.coverage(this.guards);
     return {
-      ...resultOf(this.program, { generated, distinct: known.count, initial, taken, found }, last?.end),
+      ...resultOf(
+        this.program,
+        { generated, distinct: known.count, initial, taken, found },
+        last?.end,
+      ),
       // A collision hides no state from a simulation.
       collisionProbability: 0,
       seconds: this.seconds(),
       depth,
-      trace: last?.end?.trace ?? (last?.end === undefined || last.states.length === 0 ? undefined : this.trace(last)),
+      trace:
+        last?.end?.trace ??
+        (last?.end === undefined || last.states.length === 0 ? undefined : this.trace(last)),
       simulation: { runs, depth: options.depth, seed: options.seed },
       behaviours: this.behaviours,
       ...(this.audit && { audit: this.audit.summary }),

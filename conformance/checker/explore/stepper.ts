@@ -1,11 +1,20 @@
-/** Single steps of a specification: load a state and list its labelled successors. `conform`, `replay` and the explorer use this. */
+/**
+ * Single steps of a specification: load a state and list its labelled successors. `conform`,
+ * `replay` and the explorer use this.
+ */
 
 import { nth } from '../common/cast.ts';
 import { evaluationError, TlaError } from '../common/errors.ts';
 import type { ActionInstance } from '../compile/actions/split.ts';
 import { elementsOf } from '../compile/natives/support.ts';
 import { createGen, evaluateConstant } from '../compile/program/evaluate.ts';
-import { compileProgram, loadValues, type Program, type ProgramOptions, type Sink } from '../compile/program/program.ts';
+import {
+  compileProgram,
+  loadValues,
+  type Program,
+  type ProgramOptions,
+  type Sink,
+} from '../compile/program/program.ts';
 import { type Layout, LayoutMismatch, plainLayout, widened } from '../compile/runtime/layout.ts';
 import type { X } from '../semantics/ir.ts';
 import { type Model, type Named, onlyDefinitions, withoutProperties } from '../semantics/model.ts';
@@ -21,8 +30,15 @@ export interface Successor {
   readonly values: readonly number[];
 }
 
-/** Runs `body` with a program for the model; starts again with a plainer layout when a value does not fit. */
-export function withProgram<T>(model: Model, body: (program: Program) => T, options: ProgramOptions = {}): T {
+/**
+ * Runs `body` with a program for the model; starts again with a plainer layout when a value does
+ * not fit.
+ */
+export function withProgram<T>(
+  model: Model,
+  body: (program: Program) => T,
+  options: ProgramOptions = {},
+): T {
   return new KeptProgram(model, options).run(body);
 }
 
@@ -41,19 +57,26 @@ export class KeptProgram {
   }
 
   /**
-   * A program for states that arrive as values, such as the states of code. It uses the plain layout, so no search has to learn one first.
-   * Each step is slower, but this is faster overall for up to some ten thousand states.
+   * A program for states that arrive as values, such as the states of code. It uses the plain
+   * layout, so no search has to learn one first. Each step is slower, but this is faster overall
+   * for up to some ten thousand states.
    */
   static ofValues(model: Model, options: ProgramOptions = {}): KeptProgram {
     return new KeptProgram(model, options, plainLayout(model.module));
   }
 
-  /** A program that only tests whether states satisfy a model's constraints. It has no actions or properties. */
+  /**
+   * A program that only tests whether states satisfy a model's constraints. It has no actions or
+   * properties.
+   */
   static ofBounds(model: Model): KeptProgram {
     return KeptProgram.ofValues({ ...withoutProperties(model), next: undefined });
   }
 
-  /** Runs `body` with the program; starts again, with one of a plainer layout, when a value does not fit. */
+  /**
+   * Runs `body` with the program; starts again, with one of a plainer layout, when a value does not
+   * fit.
+   */
   run<T>(body: (program: Program) => T): T {
     for (;;) {
       this.model.run.restore();
@@ -83,17 +106,28 @@ export function successorsOf(program: Program, values: readonly number[]): reado
   return found;
 }
 
-/** The values of the initial states, including those that violate a constraint. The program's sink is replaced. */
+/**
+ * The values of the initial states, including those that violate a constraint. The program's sink
+ * is replaced.
+ */
 export function initialStatesOf(program: Program): readonly (readonly number[])[] {
   const found: (readonly number[])[] = [];
-  program.setSink({ action: -1, steps: false, offer: () => true, take: () => found.push(program.readT()) });
+  program.setSink({
+    action: -1,
+    steps: false,
+    offer: () => true,
+    take: () => found.push(program.readT()),
+  });
   program.init();
   return found;
 }
 
 class LimitReached extends Error {}
 
-/** Generates the initial states for `sink`, and stops after `limit` + 1 different ones. @returns whether there are more than `limit` */
+/**
+ * Generates the initial states for `sink`, and stops after `limit` + 1 different ones.
+ * @returns whether there are more than `limit`
+ */
 export function initUpTo(program: Program, limit: number, sink: Sink): boolean {
   const seen = new Visited();
   const offer = (a: number, b: number): boolean => {
@@ -110,14 +144,24 @@ export function initUpTo(program: Program, limit: number, sink: Sink): boolean {
   return seen.count > limit;
 }
 
-/** The value of a constant, or of a constant definition without arguments. @throws TlaError `usage` if the module has no such name */
+/**
+ * The value of a constant, or of a constant definition without arguments.
+ * @throws TlaError `usage` if the module has no such name
+ */
 export function constantValue(model: Model, name: string): number {
   const sym = model.module.lookup(name);
   if (sym === undefined || sym.k === 'var')
-    throw new TlaError('usage', `Module ${model.module.name} has no constant or definition ${name}`);
-  if ((sym.k === 'op' ? sym.params.length : sym.arity) > 0) throw new TlaError('usage', `${name} is an operator, so it has no value`);
+    throw new TlaError(
+      'usage',
+      `Module ${model.module.name} has no constant or definition ${name}`,
+    );
+  if ((sym.k === 'op' ? sym.params.length : sym.arity) > 0)
+    throw new TlaError('usage', `${name} is an operator, so it has no value`);
   const { loc } = sym;
-  const value = sym.k === 'const' ? model.values.get(sym) : evaluated(model, { k: 'call', op: sym, args: [], loc });
+  const value =
+    sym.k === 'const'
+      ? model.values.get(sym)
+      : evaluated(model, { k: 'call', op: sym, args: [], loc });
   if (value === undefined) throw new TlaError('usage', `${name} has no constant value`);
   return value;
 }
@@ -141,7 +185,11 @@ export class Steps {
   }
 
   /** @param name of the action, where it is known */
-  action(before: readonly number[], after: readonly number[], name?: string): ActionInstance | undefined {
+  action(
+    before: readonly number[],
+    after: readonly number[],
+    name?: string,
+  ): ActionInstance | undefined {
     const { program } = this;
     const { instances } = program;
     const leads = (i: number): boolean => {
@@ -159,7 +207,9 @@ export class Steps {
       }
       return isFound;
     };
-    const found = program.model.run.aside(() => instances.find((one, i) => (name === undefined || one.name === name) && leads(i)));
+    const found = program.model.run.aside(() =>
+      instances.find((one, i) => (name === undefined || one.name === name) && leads(i)),
+    );
     // A random step may not be reproducible.
     return found ?? instances.find((one) => one.name === name);
   }
@@ -172,8 +222,9 @@ type Shown = ReadonlyMap<string, number>;
 const FAILED = '_ALIASEvalError';
 
 /**
- * Applies the configuration's ALIAS to each state of a trace. As in TLC, the successor of the last state is the start of the loop, or else
- * that state itself. If the alias fails or is not a record, the state shows its variables.
+ * Applies the configuration's ALIAS to each state of a trace. As in TLC, the successor of the last
+ * state is the start of the loop, or else that state itself. If the alias fails or is not a record,
+ * the state shows its variables.
  */
 export function aliased(model: Model, trace: Trace): Trace {
   const { alias } = model;
@@ -189,11 +240,17 @@ export function aliased(model: Model, trace: Trace): Trace {
     return fieldsOf(heap, found) ?? plain;
   });
   const names = new Set(shown.flatMap((state) => [...state.keys()]));
-  const order = written(alias.x).find((fields) => fields.length === names.size && fields.every((name) => names.has(name))) ?? [];
+  const order =
+    written(alias.x).find(
+      (fields) => fields.length === names.size && fields.every((name) => names.has(name)),
+    ) ?? [];
   const variables = [...new Set([...order, ...names])];
   // All states of a trace need the same fields, so a missing field is shown as `_`.
   const missing = heap.model('_');
-  const states = trace.states.map((state, i) => ({ ...state, values: variables.map((name) => shown[i]?.get(name) ?? missing) }));
+  const states = trace.states.map((state, i) => ({
+    ...state,
+    values: variables.map((name) => shown[i]?.get(name) ?? missing),
+  }));
   return { ...trace, variables, states };
 }
 
@@ -213,8 +270,15 @@ function written(x: X): readonly (readonly string[])[] {
   }
 }
 
-/** Evaluates the alias for a state at `level` and its successor. A string result is an error message. */
-type Evaluate = (values: readonly number[], next: readonly number[], level: number) => number | string;
+/**
+ * Evaluates the alias for a state at `level` and its successor. A string result is an error
+ * message.
+ */
+type Evaluate = (
+  values: readonly number[],
+  next: readonly number[],
+  level: number,
+) => number | string;
 
 function evaluator(model: Model, alias: Named): Evaluate {
   const attempt = <T>(f: () => T): T | string => {
@@ -226,7 +290,9 @@ function evaluator(model: Model, alias: Named): Evaluate {
     }
   };
   const options = { calls: { actions: [], values: [alias.name], next: [] } };
-  const program: Program | string = attempt(() => compileProgram(onlyDefinitions(model), plainLayout(model.module), options));
+  const program: Program | string = attempt(() =>
+    compileProgram(onlyDefinitions(model), plainLayout(model.module), options),
+  );
   if (typeof program === 'string') return () => program;
   return (values, next, level) => {
     loadValues(program, values);

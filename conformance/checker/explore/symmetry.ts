@@ -16,7 +16,10 @@ import { Signatures } from './signatures.ts';
 /** Nine model values have fewer permutations. All of them are kept in memory. */
 const MAX_PERMUTATIONS = 1_000_000;
 
-/** The permutations that a model's SYMMETRY names, closed under composition, without the identity. Empty: no symmetry. */
+/**
+ * The permutations that a model's SYMMETRY names, closed under composition, without the identity.
+ * Empty: no symmetry.
+ */
 export function permutationsOf(model: Model): readonly Permutation[] {
   const { symmetry, heap } = model;
   if (symmetry === undefined) return [];
@@ -29,14 +32,22 @@ export function permutationsOf(model: Model): readonly Permutation[] {
   const modelValue = (value: number): number =>
     heap.kind(value) === K_MODEL ? value : refuse('permutes values that are not model values');
   const permutation = (f: number): Permutation =>
-    new Map(elementsOf(heap, heap.domain(f)).map((key, i) => [modelValue(key), modelValue(heap.fnValue(f, i))]));
+    new Map(
+      elementsOf(heap, heap.domain(f)).map((key, i) => [
+        modelValue(key),
+        modelValue(heap.fnValue(f, i)),
+      ]),
+    );
   const generators = elementsOf(heap, heap.norm(set)).map(permutation);
-  return closure(generators) ?? refuse(`has more than ${MAX_PERMUTATIONS} permutations. Make it smaller`);
+  return (
+    closure(generators) ?? refuse(`has more than ${MAX_PERMUTATIONS} permutations. Make it smaller`)
+  );
 }
 
 /**
- * All products of the generators except the identity, or undefined if there are too many. Only generators that are no product of earlier
- * ones are multiplied: `Permutations(S)` needs fewer than S has elements.
+ * All products of the generators except the identity, or undefined if there are too many. Only
+ * generators that are no product of earlier ones are multiplied: `Permutations(S)` needs fewer than
+ * S has elements.
  */
 function closure(generators: readonly Permutation[]): readonly Permutation[] | undefined {
   const values = [...new Set(generators.flatMap((p) => [...p].flat()))];
@@ -51,18 +62,26 @@ function closure(generators: readonly Permutation[]): readonly Permutation[] | u
     needed.push(generator);
     // The loop also visits the products that it adds.
     for (const p of group) {
-      for (const g of needed) group.add(String.fromCharCode(...values.map((_, i) => g.charCodeAt(p.charCodeAt(i)))));
+      for (const g of needed)
+        group.add(String.fromCharCode(...values.map((_, i) => g.charCodeAt(p.charCodeAt(i)))));
       if (group.size > MAX_PERMUTATIONS) return undefined;
     }
   }
-  return [...group].slice(1).map((p) => new Map(values.map((value, i) => [value, nth(values, p.charCodeAt(i))])));
+  return [...group]
+    .slice(1)
+    .map((p) => new Map(values.map((value, i) => [value, nth(values, p.charCodeAt(i))])));
 }
 
 /** A layout in which every flattened domain is closed under the permutations. */
-export function symmetricLayout(model: Model, layout: Layout, permutations: readonly Permutation[]): Layout {
+export function symmetricLayout(
+  model: Model,
+  layout: Layout,
+  permutations: readonly Permutation[],
+): Layout {
   const { heap } = model;
   const fits = (s: Shape): boolean => {
-    if (s.k === 'fn') return permutations.every((p) => heap.permute(s.dom, p) === s.dom) && fits(s.elem);
+    if (s.k === 'fn')
+      return permutations.every((p) => heap.permute(s.dom, p) === s.dom) && fits(s.elem);
     return s.k !== 'rec' || s.elems.every(fits);
   };
   return layoutOf(layout.shapes.map((s) => (fits(s) ? s : ATOM)));
@@ -77,24 +96,34 @@ export class Canonical {
   b = 0;
   private readonly program: Program;
   private readonly group: RowGroup;
-  /** The VIEW, if it has to be evaluated. One that only lists variables is fingerprinted from their cells. */
+  /**
+   * The VIEW, if it has to be evaluated. One that only lists variables is fingerprinted from their
+   * cells.
+   */
   private readonly view: (() => number) | undefined;
   private readonly variables: readonly number[];
   /** The variables that identify a state. */
   private readonly shown: readonly number[];
   /** Their fingerprints under all permutations, or their signatures if the group is large. */
   private readonly orbit: RowSums | Signatures | undefined;
-  /** The fingerprints, under the identity and the group's generators, of the hidden variables that can decide which permutation is the least. */
+  /**
+   * The fingerprints, under the identity and the group's generators, of the hidden variables that
+   * can decide which permutation is the least.
+   */
   private readonly hidden: RowSums | undefined;
   private readonly out: Int32Array = new Int32Array(2);
   private row: Int32Array = new Int32Array(256);
 
-  /** @param isExhaustive always evaluates the VIEW and tries all permutations, which gives the fingerprints in checkpoints of format 1 */
+  /**
+   * @param isExhaustive always evaluates the VIEW and tries all permutations, which gives the
+   *   fingerprints in checkpoints of format 1
+   */
   constructor(program: Program, permutations: readonly Permutation[], isExhaustive = false) {
     const { model } = program;
     const group = new RowGroup(program, permutations);
     const view = program.view && model.view;
-    const listed = view === undefined || isExhaustive ? undefined : variablesListed(analysisOf(model), view.x);
+    const listed =
+      view === undefined || isExhaustive ? undefined : variablesListed(analysisOf(model), view.x);
     this.program = program;
     this.group = group;
     this.view = listed === undefined ? program.view : undefined;
@@ -102,12 +131,14 @@ export class Canonical {
     const shown = this.variables.filter((v) => listed?.includes(v) ?? true);
     this.shown = shown;
     if (this.view !== undefined) return;
-    const isLarge = !isExhaustive && permutations.length > Heap.thresholdsOf(model.heap).summedPermutations;
+    const isLarge =
+      !isExhaustive && permutations.length > Heap.thresholdsOf(model.heap).summedPermutations;
     const fingerprints = (variables: readonly number[], under: readonly number[]): RowSums =>
       new RowSums(program, variables, 2 * under.length, group.fingerprints(under));
     this.orbit = isLarge ? new Signatures(program, group, shown) : fingerprints(shown, group.all);
     const hidden = this.variables.filter((v) => !shown.includes(v) && v < (shown.at(-1) ?? 0));
-    if (hidden.length > 0 && permutations.length > 0) this.hidden = fingerprints(hidden, [0, ...group.generators()]);
+    if (hidden.length > 0 && permutations.length > 0)
+      this.hidden = fingerprints(hidden, [0, ...group.generators()]);
   }
 
   /** Whether the VIEW is evaluated. Then it may print, or give the same state different views. */
@@ -119,7 +150,12 @@ export class Canonical {
   compute(): void {
     const { orbit, out } = this;
     if (orbit === undefined) return this.evaluateView();
-    if (this.hidden !== undefined && !areEqual(this.hidden.ofNext()) && this.takeDisplacedView(this.nextRow())) return;
+    if (
+      this.hidden !== undefined &&
+      !areEqual(this.hidden.ofNext()) &&
+      this.takeDisplacedView(this.nextRow())
+    )
+      return;
     if (orbit instanceof RowSums) this.takeLeast(orbit.ofNext());
     else {
       orbit.fingerprint(this.nextRow(), out);
@@ -150,13 +186,17 @@ export class Canonical {
   /** As in TLC, the view is taken of the permutation with the least variable values. */
   private evaluateView(): void {
     const { group } = this;
-    const view = group.image(this.view?.() ?? 0, group.all.length === 1 ? 0 : group.least(this.nextRow(), this.variables));
+    const view = group.image(
+      this.view?.() ?? 0,
+      group.all.length === 1 ? 0 : group.least(this.nextRow(), this.variables),
+    );
     this.a = group.heap.hashOfA(view);
     this.b = group.heap.hashOfB(view);
   }
 
   /**
-   * Hidden variables can make TLC choose a permutation whose view is not the least one. TLC counts that view as a state of its own.
+   * Hidden variables can make TLC choose a permutation whose view is not the least one. TLC counts
+   * that view as a state of its own.
    * @returns whether this is the case, and the fingerprint was set
    */
   private takeDisplacedView(row: Int32Array): boolean {
@@ -178,14 +218,18 @@ function areEqual(sums: Int32Array): boolean {
   return true;
 }
 
-/** The variables of an expression that consists only of variables, tuples and records. Otherwise undefined. */
+/**
+ * The variables of an expression that consists only of variables, tuples and records. Otherwise
+ * undefined.
+ */
 function variablesListed(analysis: Analysis, x: X): readonly number[] | undefined {
   if (x.k === 'ref') return x.sym.k === 'var' ? [x.sym.index] : undefined;
   if (x.k === 'call') {
     const body = x.args.length === 0 ? analysis.inlined(x.op) : undefined;
     return body && variablesListed(analysis, body);
   }
-  const parts = x.k === 'tuple' ? x.items : x.k === 'record' ? x.fields.map(({ value }) => value) : undefined;
+  const parts =
+    x.k === 'tuple' ? x.items : x.k === 'record' ? x.fields.map(({ value }) => value) : undefined;
   const lists = parts?.map((part) => variablesListed(analysis, part));
   return lists?.every((list) => list !== undefined) ? lists.flat() : undefined;
 }

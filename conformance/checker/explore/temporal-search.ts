@@ -1,4 +1,7 @@
-/** The search of a model with temporal properties: it records the graph of states and judges the properties on it. */
+/**
+ * The search of a model with temporal properties: it records the graph of states and judges the
+ * properties on it.
+ */
 
 import { analysisOf } from '../compile/analysis/analysis.ts';
 import type { Program } from '../compile/program/program.ts';
@@ -16,12 +19,19 @@ import { lassoTrace } from './paths.ts';
 import type { Lasso } from './product.ts';
 import type { CheckResult } from './result.ts';
 
-/** A VIEW that reads TLCGet("level"), as in TLC's trace files, tells equal states apart. A search without it would lose behaviours. */
+/**
+ * A VIEW that reads TLCGet("level"), as in TLC's trace files, tells equal states apart. A search
+ * without it would lose behaviours.
+ */
 export function joiningView(model: Model): Model['view'] {
   const { view } = model;
   const isLevel = (x: X): boolean =>
-    x.k === 'call' && x.op.name === 'TLCGet' && x.args.some((key) => key.k === 'str' && key.value === 'level');
-  return view !== undefined && analysisOf(model).deep(view.x, new WeakMap(), isLevel) ? undefined : view;
+    x.k === 'call' &&
+    x.op.name === 'TLCGet' &&
+    x.args.some((key) => key.k === 'str' && key.value === 'level');
+  return view !== undefined && analysisOf(model).deep(view.x, new WeakMap(), isLevel)
+    ? undefined
+    : view;
 }
 
 /** Runs a search that records the graph, and checks the temporal properties on it. */
@@ -43,10 +53,15 @@ export function* withLiveness(
     roots = found.distinct;
     options.onInitial?.(found);
   };
-  const search = yield* explore(isRecorded ? { ...options, graph, onInitial, onExpanded: (n) => judge.stop(roots, n) } : options);
+  const search = yield* explore(
+    isRecorded
+      ? { ...options, graph, onInitial, onExpanded: (n) => judge.stop(roots, n) }
+      : options,
+  );
   const result = search.result();
   // A search that was ended early may already contain a cycle that violates a property.
-  const fair = result.verdict === 'ok' && options.cycles !== 'never' ? yield* judge.judge(roots) : undefined;
+  const fair =
+    result.verdict === 'ok' && options.cycles !== 'never' ? yield* judge.judge(roots) : undefined;
   const { found } = judge;
   if (found !== undefined) {
     const { name, behaviour } = found;
@@ -58,7 +73,9 @@ export function* withLiveness(
     }
     const trace = lassoTrace(program, behaviour, (numbers) => search.behaviour(numbers));
     const whole = 'prefix' in behaviour ? behaviour : { prefix: behaviour, cycle: [] };
-    const alike = temporal.negated.filter((one) => one.name === name || isTrueOf(graph, whole, one.formula)).map((one) => one.name);
+    const alike = temporal.negated
+      .filter((one) => one.name === name || isTrueOf(graph, whole, one.formula))
+      .map((one) => one.name);
     const more = alike.length > 1 ? { properties: [...new Set(alike)] } : {};
     const violation = { ...violationOf(alike[0] ?? name, 'prefix' in behaviour), ...more, trace };
     return { ...result, ...(result.verdict === 'deadlock' ? { besides: violation } : violation) };
@@ -70,20 +87,34 @@ export function* withLiveness(
   return { ...result, ...(isVacuous ? { vacuous: liveness.map(({ name }) => name) } : {}) };
 }
 
-export function violationOf(property: string, isOfCycles: boolean): Required<Pick<Stop, 'verdict' | 'property' | 'message'>> {
-  return { verdict: isOfCycles ? 'liveness' : 'safety', property, message: `Property ${property} is violated` };
+export function violationOf(
+  property: string,
+  isOfCycles: boolean,
+): Required<Pick<Stop, 'verdict' | 'property' | 'message'>> {
+  return {
+    verdict: isOfCycles ? 'liveness' : 'safety',
+    property,
+    message: `Property ${property} is violated`,
+  };
 }
 
 /** Temporal properties are judged again when the graph has grown by this factor. */
 const JUDGED_AGAIN = 4;
 
-/** Checks temporal properties while the graph grows: finite violations at once, and cycles periodically. */
+/**
+ * Checks temporal properties while the graph grows: finite violations at once, and cycles
+ * periodically.
+ */
 class TemporalJudge {
   /** A violated property with its counterexample. */
   found: { readonly name: string; readonly behaviour: Lasso | readonly number[] } | undefined;
   private readonly temporal: Temporal;
   private readonly graph: BehaviourGraph;
-  private readonly watched: readonly { readonly name: string; readonly formula: Formula; readonly runs: GrowingRuns }[];
+  private readonly watched: readonly {
+    readonly name: string;
+    readonly formula: Formula;
+    readonly runs: GrowingRuns;
+  }[];
   private due: number;
 
   /** @param due the number of expanded states at the first check for cycles */
@@ -92,7 +123,11 @@ class TemporalJudge {
     this.temporal = temporal;
     this.graph = graph;
     this.watched = temporal.negated.flatMap(({ name, formula }) =>
-      decidedEarly([...temporal.fairness, formula]).map((automaton) => ({ name, formula, runs: new GrowingRuns(graph, automaton) })),
+      decidedEarly([...temporal.fairness, formula]).map((automaton) => ({
+        name,
+        formula,
+        runs: new GrowingRuns(graph, automaton),
+      })),
     );
   }
 
@@ -108,12 +143,19 @@ class TemporalJudge {
     if (at !== graph.states - 1) return undefined;
     const violated = watched.find(({ runs }) => runs.goOn(at < roots));
     const path = violated && violationWithin(graph, roots, temporal.fairness, violated.formula);
-    if (violated !== undefined && path !== undefined) this.found = { name: violated.name, behaviour: path };
+    if (violated !== undefined && path !== undefined)
+      this.found = { name: violated.name, behaviour: path };
     else if (graph.states === this.due) {
       this.due *= JUDGED_AGAIN;
       whole(this.judge(roots));
     }
-    return this.found && { ...violationOf(this.found.name, 'prefix' in this.found.behaviour), at, fresh: false };
+    return (
+      this.found && {
+        ...violationOf(this.found.name, 'prefix' in this.found.behaviour),
+        at,
+        fresh: false,
+      }
+    );
   }
 
   /** Looks for a cycle that violates a property. */

@@ -1,4 +1,7 @@
-/** The states that a search has reached, as fingerprints, and those that it still has to expand, as rows. */
+/**
+ * The states that a search has reached, as fingerprints, and those that it still has to expand, as
+ * rows.
+ */
 
 import type { Program } from '../compile/program/program.ts';
 import { doubled } from '../values/storage.ts';
@@ -9,8 +12,10 @@ const MIN_CAPACITY = 1 << 4;
 const RECENT = 1 << 15;
 
 /**
- * An open-addressing table of fingerprints. Every state also has its parent's number, so that a path can be found again. The bits of an entry within
- * the mask are a state's number plus 1. The others are bits of its fingerprint, so that a lookup rarely reads the fingerprint of another state.
+ * An open-addressing table of fingerprints. Every state also has its parent's number, so that a
+ * path can be found again. The bits of an entry within the mask are a state's number plus 1. The
+ * others are bits of its fingerprint, so that a lookup rarely reads the fingerprint of another
+ * state.
  */
 export class Visited {
   /** Fingerprints and parents by state number. */
@@ -92,7 +97,9 @@ export class Visited {
   }
 }
 
-/** The fingerprints that were seen last. It forgets a fingerprint when another one takes its place. */
+/**
+ * The fingerprints that were seen last. It forgets a fingerprint when another one takes its place.
+ */
 export class Recent {
   private readonly words: Int32Array = new Int32Array(2 * RECENT);
 

@@ -1,4 +1,7 @@
-/** Generates random behaviours. Each returns a record, so that the results of several threads can be merged. */
+/**
+ * Generates random behaviours. Each returns a record, so that the results of several threads can be
+ * merged.
+ */
 
 import type { AuditMode } from '../audit/opinion.ts';
 import { nth } from '../common/cast.ts';
@@ -23,7 +26,9 @@ export interface WalkOptions {
   readonly depth: number;
   readonly seed: number;
   readonly checkDeadlock: boolean;
-  /** Returns the states of every behaviour, not only of one that ends with a violation or an error. */
+  /**
+   * Returns the states of every behaviour, not only of one that ends with a violation or an error.
+   */
   readonly keep: boolean;
   /** Skips the parts of properties that constrain the initial state. */
   readonly skipsInitial: boolean;
@@ -35,7 +40,10 @@ export interface WalkOptions {
   readonly audit?: AuditMode | undefined;
 }
 
-/** Whether a sample may take any state of this behaviour. From the others, it takes only the first step of each action. */
+/**
+ * Whether a sample may take any state of this behaviour. From the others, it takes only the first
+ * step of each action.
+ */
 export function isSampled(index: number): boolean {
   return index < 16 || index % 16 === 0;
 }
@@ -51,7 +59,10 @@ export interface End extends Pick<Stop, 'verdict' | 'message' | 'property' | 'er
   readonly trace?: Trace | undefined;
 }
 
-/** The record of one simulated behaviour. Action instances and guards have the same numbers in every thread, but values are ids in the walker's heap. */
+/**
+ * The record of one simulated behaviour. Action instances and guards have the same numbers in every
+ * thread, but values are ids in the walker's heap.
+ */
 export interface Run {
   readonly index: number;
   readonly generated: number;
@@ -65,7 +76,10 @@ export interface Run {
   readonly instances: readonly number[];
   /** The values of these states. Empty unless they are needed. */
   readonly states: readonly (readonly number[])[];
-  /** The two halves of the fingerprint of each state that the behaviour went through; a last one that violates a property has none. */
+  /**
+   * The two halves of the fingerprint of each state that the behaviour went through; a last one
+   * that violates a property has none.
+   */
   readonly fingerprints: Int32Array;
   /** The output that was held back. */
   readonly prints: readonly string[];
@@ -83,7 +97,10 @@ export function isLast(run: Run): boolean {
   return run.end !== undefined || run.enough || run.thrown !== undefined;
 }
 
-/** The output of Print. If the program has to start again, lines that were already printed are not repeated. */
+/**
+ * The output of Print. If the program has to start again, lines that were already printed are not
+ * repeated.
+ */
 export class Transcript {
   private readonly out: (text: string) => void;
   private spoken = 0;
@@ -127,12 +144,21 @@ interface Candidate extends Arrival {
   readonly offset: number;
 }
 
-function planned(candidates: readonly Candidate[], step: Arrival | undefined): Candidate | undefined {
-  return step && candidates.find((c) => c.instance === step.instance && c.fpA === step.fpA && c.fpB === step.fpB);
+function planned(
+  candidates: readonly Candidate[],
+  step: Arrival | undefined,
+): Candidate | undefined {
+  return (
+    step &&
+    candidates.find((c) => c.instance === step.instance && c.fpA === step.fpA && c.fpB === step.fpB)
+  );
 }
 
 /** The states of a behaviour, each with the action that led to it. */
-export function labelled(program: Program, { instances, states }: Pick<Run, 'instances' | 'states'>): Trace['states'] {
+export function labelled(
+  program: Program,
+  { instances, states }: Pick<Run, 'instances' | 'states'>,
+): Trace['states'] {
   return states.map((values, i) => ({ values, action: labelOf(program, instances[i] ?? -1) }));
 }
 
@@ -161,13 +187,17 @@ export class Walker implements Sink {
   initial: number | undefined;
   private readonly program: Program;
   private readonly options: WalkOptions;
-  /** The visited states, which behaviours try to avoid. The caller adds to them between behaviours. */
+  /**
+   * The visited states, which behaviours try to avoid. The caller adds to them between behaviours.
+   */
   private readonly known: Visited;
   private readonly transcript: Transcript;
   private rows: Frontier = new Frontier();
   private candidates: Candidate[] = [];
   /** The initial states. As in TLC they are generated once. */
-  private start: { readonly rows: Frontier; readonly candidates: readonly Candidate[]; readonly count: number } | undefined;
+  private start:
+    | { readonly rows: Frontier; readonly candidates: readonly Candidate[]; readonly count: number }
+    | undefined;
   private guide: Guide | undefined;
   private current: Behaviour;
   private readonly everTaken: Set<number> = new Set();
@@ -188,7 +218,8 @@ export class Walker implements Sink {
   offer(fpA: number, fpB: number): boolean {
     this.passed(1);
     this.successors += 1;
-    if (this.action >= 0) this.current.taken[this.action] = (this.current.taken[this.action] ?? 0) + 1;
+    if (this.action >= 0)
+      this.current.taken[this.action] = (this.current.taken[this.action] ?? 0) + 1;
     this.fingerprintA = fpA;
     this.fingerprintB = fpB;
     return true;
@@ -215,7 +246,12 @@ export class Walker implements Sink {
     this.judged = -1;
     if (!inModel) return;
     if (this.action >= 0 && !all(program.actionConstraints)) return;
-    this.candidates.push({ offset: rows.top, instance: this.action, fpA: this.fingerprintA, fpB: this.fingerprintB });
+    this.candidates.push({
+      offset: rows.top,
+      instance: this.action,
+      fpA: this.fingerprintA,
+      fpB: this.fingerprintB,
+    });
     rows.push(program);
   }
 
@@ -238,17 +274,23 @@ export class Walker implements Sink {
     return counts;
   }
 
-  /** The value of TLCGet("action") after this instance. The initial predicate counts as an action. */
+  /**
+   * The value of TLCGet("action") after this instance. The initial predicate counts as an action.
+   */
   private stepTaken(instance: number): StepTaken | undefined {
     const { init } = this.program.model;
     if (instance >= 0 || init === undefined) return this.program.instances[instance];
     const { x, name } = init;
-    return { name, parameters: [], loc: x.k === 'call' && x.op.k === 'op' ? (x.op.body ?? x).loc : x.loc };
+    return {
+      name,
+      parameters: [],
+      loc: x.k === 'call' && x.op.k === 'op' ? (x.op.body ?? x).loc : x.loc,
+    };
   }
 
   /**
-   * Runs behaviour number `index`. It depends only on the seed, the index and the known states, unless the model uses registers or random
-   * operators.
+   * Runs behaviour number `index`. It depends only on the seed, the index and the known states,
+   * unless the model uses registers or random operators.
    * @param hold whether to hold back printed output
    * @param goesOn is called at every step, and returns whether to continue
    * @returns undefined if `goesOn` stopped it
@@ -269,7 +311,9 @@ export class Walker implements Sink {
     const { generated, taken, instances, states, fingerprints } = this.current;
     const before = this.everTaken.size;
     for (const instance of instances) this.everTaken.add(instance);
-    const isAudited = options.audit === 'all' || (options.audit === 'sample' && (isSampled(index) || this.everTaken.size > before));
+    const isAudited =
+      options.audit === 'all' ||
+      (options.audit === 'sample' && (isSampled(index) || this.everTaken.size > before));
     const told = options.keep || outcome.end !== undefined || isAudited;
     return {
       index,
@@ -291,9 +335,12 @@ export class Walker implements Sink {
       this.program.setSink(this);
       const start = this.start ?? this.initialStates(index === 0);
       const outcome = this.behaviour(start, Random.forRun(this.options.seed, index), goesOn);
-      return outcome === undefined || outcome.end !== undefined ? outcome : { end: temporalViolation(this.program, this.current) };
+      return outcome === undefined || outcome.end !== undefined
+        ? outcome
+        : { end: temporalViolation(this.program, this.current) };
     } catch (error) {
-      if (error instanceof Violation) return { end: { verdict: 'safety', message: error.message, property: error.property } };
+      if (error instanceof Violation)
+        return { end: { verdict: 'safety', message: error.message, property: error.property } };
       const failure = evaluationError(error);
       if (failure !== undefined) {
         failure.loc ??= this.program.position();
@@ -304,7 +351,10 @@ export class Walker implements Sink {
     }
   }
 
-  /** @param isTold whether to print and count, which only the first behaviour does, on whichever thread it runs */
+  /**
+   * @param isTold whether to print and count, which only the first behaviour does, on whichever
+   *   thread it runs
+   */
   private initialStates(isTold: boolean): NonNullable<Walker['start']> {
     const { program, transcript } = this;
     const { run } = program.model;
@@ -322,7 +372,11 @@ export class Walker implements Sink {
     return this.start;
   }
 
-  private behaviour(start: NonNullable<Walker['start']>, random: Random, goesOn: () => boolean): Outcome | undefined {
+  private behaviour(
+    start: NonNullable<Walker['start']>,
+    random: Random,
+    goesOn: () => boolean,
+  ): Outcome | undefined {
     const { program, options } = this;
     const { run } = program.model;
     run.behaviour = () => this.current.states;
@@ -342,7 +396,8 @@ export class Walker implements Sink {
       run.level = this.current.states.length;
       run.action = this.stepTaken(instance);
       program.next();
-      if (this.successors === 0 && options.checkDeadlock) return { end: { verdict: 'deadlock', message: 'Deadlock reached' } };
+      if (this.successors === 0 && options.checkDeadlock)
+        return { end: { verdict: 'deadlock', message: 'Deadlock reached' } };
       if (run.ended) break;
       // The guide has tried enough random steps beyond its route.
       if (route.length > 0 && this.current.states.length > route.length + BEYOND_ROUTE) break;
@@ -351,10 +406,17 @@ export class Walker implements Sink {
     return {};
   }
 
-  /** Asks the guide for a route. Its excursions count as generated states, but they print nothing and add nothing to the coverage. */
+  /**
+   * Asks the guide for a route. Its excursions count as generated states, but they print nothing
+   * and add nothing to the coverage.
+   */
   private plan({ rows }: Frontier, { offset, ...arrival }: Candidate): readonly Arrival[] {
     const { program, transcript, options } = this;
-    const initial = { ...arrival, depth: 0, row: rows.slice(offset, offset + program.load(rows, offset, arrival.fpA, arrival.fpB)) };
+    const initial = {
+      ...arrival,
+      depth: 0,
+      row: rows.slice(offset, offset + program.load(rows, offset, arrival.fpA, arrival.fpB)),
+    };
     this.guide ??= new Guide(program, initial, options.depth, Random.forRun(options.seed, -1));
     const { held } = transcript;
     const { checked } = this.guide;
@@ -372,8 +434,12 @@ export class Walker implements Sink {
     const { rare = [] } = this.options;
     const name = (c: Candidate): string => program.instances[c.instance]?.name ?? '';
     const changes = (c: Candidate): boolean => c.fpA !== from.fpA || c.fpB !== from.fpB;
-    const fresh = (c: Candidate): boolean => this.known.find(c.fpA, c.fpB) < 0 && this.current.visited.find(c.fpA, c.fpB) < 0;
-    const common = rare.length === 0 || random.below(RARITY) === 0 ? [] : candidates.filter((c) => !rare.includes(name(c)) && changes(c));
+    const fresh = (c: Candidate): boolean =>
+      this.known.find(c.fpA, c.fpB) < 0 && this.current.visited.find(c.fpA, c.fpB) < 0;
+    const common =
+      rare.length === 0 || random.below(RARITY) === 0
+        ? []
+        : candidates.filter((c) => !rare.includes(name(c)) && changes(c));
     return random.step(common.length > 0 ? common : candidates, { name, changes, fresh });
   }
 
@@ -381,7 +447,8 @@ export class Walker implements Sink {
     this.current.instances.push(instance);
     this.current.states.push(this.program.readS());
     this.current.fingerprints.push(fpA, fpB);
-    if (this.current.visited.add(fpA, fpB, -1) >= 0 && this.known.find(fpA, fpB) < 0) this.fresh += 1;
+    if (this.current.visited.add(fpA, fpB, -1) >= 0 && this.known.find(fpA, fpB) < 0)
+      this.fresh += 1;
   }
 
   private clear(): void {
@@ -392,8 +459,9 @@ export class Walker implements Sink {
 }
 
 /**
- * Checks the temporal properties, and overwrites the program's states. A finite behaviour represents the infinite behaviours that repeat one of
- * its cycles or stutter in one of its states. Being cut off is not a violation.
+ * Checks the temporal properties, and overwrites the program's states. A finite behaviour
+ * represents the infinite behaviours that repeat one of its cycles or stutter in one of its states.
+ * Being cut off is not a violation.
  */
 function temporalViolation(program: Program, behaviour: Behaviour): End | undefined {
   const { temporal } = program;
@@ -420,12 +488,18 @@ function temporalViolation(program: Program, behaviour: Behaviour): End | undefi
     const lasso = whole(fair.lasso(formula));
     if (lasso === undefined) continue;
     const path = violationWithin(graph, 1, temporal.fairness, formula);
-    return { ...violationOf(name, path === undefined), trace: lassoTrace(program, path ?? lasso, statesOf) };
+    return {
+      ...violationOf(name, path === undefined),
+      trace: lassoTrace(program, path ?? lasso, statesOf),
+    };
   }
   return undefined;
 }
 
-/** One of the different states of a behaviour, with the level at which it first occurs and the steps that leave it. */
+/**
+ * One of the different states of a behaviour, with the level at which it first occurs and the steps
+ * that leave it.
+ */
 interface Node {
   readonly number: number;
   readonly values: readonly number[];

@@ -324,4 +324,12 @@ ReplaceAllSubSeqs(r, s, t) ==
 =============================================================================
 `;
 
-export const COLLECTIONS: readonly string[] = [BAGS, BAGS_EXT, FINITE_SETS_EXT, FOLDS, FUNCTIONS, RELATION, SEQUENCES_EXT];
+export const COLLECTIONS: readonly string[] = [
+  BAGS,
+  BAGS_EXT,
+  FINITE_SETS_EXT,
+  FOLDS,
+  FUNCTIONS,
+  RELATION,
+  SEQUENCES_EXT,
+];

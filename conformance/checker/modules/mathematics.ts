@@ -171,11 +171,19 @@ QuorumSystem(S) ==
 =============================================================================
 `;
 
-export const MATHEMATICS: readonly string[] = [BITWISE, COMBINATORICS, DYADIC_RATIONALS, GRAPHS, UNDIRECTED_GRAPHS, VECTOR_CLOCKS, QUORUM];
+export const MATHEMATICS: readonly string[] = [
+  BITWISE,
+  COMBINATORICS,
+  DYADIC_RATIONALS,
+  GRAPHS,
+  UNDIRECTED_GRAPHS,
+  VECTOR_CLOCKS,
+  QUORUM,
+];
 
 /**
- * Stubs of the theorem modules, so that specifications that extend them resolve. They contain only the imports and operators, because a model needs no
- * theorems.
+ * Stubs of the theorem modules, so that specifications that extend them resolve. They contain only
+ * the imports and operators, because a model needs no theorems.
  */
 
 const WELL_FOUNDED = String.raw`
@@ -255,7 +263,14 @@ export const PROOFS: readonly string[] = [
   FINITE_SET_THEOREMS,
   BAGS_THEOREMS,
   passing('SequenceTheorems', 'Sequences', 'Functions'),
-  passing('SequencesExtTheorems', 'Sequences', 'SequencesExt', 'Functions', 'Integers', 'WellFoundedInduction'),
+  passing(
+    'SequencesExtTheorems',
+    'Sequences',
+    'SequencesExt',
+    'Functions',
+    'Integers',
+    'WellFoundedInduction',
+  ),
   passing('FunctionTheorems', 'Functions', 'Integers', 'FiniteSets'),
   passing('FiniteSetsExtTheorems', 'FiniteSetsExt', 'FiniteSets', 'Integers'),
   passing('GraphTheorems', 'Graphs', 'Sequences'),

@@ -1,6 +1,7 @@
 /**
- * The modules of the model checkers, and the modules for files, processes, randomness and drawings. All operators are declared, so that specifications resolve.
- * Using an unimplemented operator is an error.
+ * The modules of the model checkers, and the modules for files, processes, randomness and drawings.
+ * All operators are declared, so that specifications resolve. Using an unimplemented operator is an
+ * error.
  */
 
 const APALACHE = String.raw`

@@ -1,4 +1,7 @@
-/** Steps become actions: a program counter says which is next, calls and returns change a stack, and a `while` becomes an `if`. */
+/**
+ * Steps become actions: a program counter says which is next, calls and returns change a stack, and
+ * a `while` becomes an `if`.
+ */
 import { Expression, inserted, type NewWord } from './expression.ts';
 import { Mistake, NOWHERE, type Place } from './mistake.ts';
 import {
@@ -15,7 +18,9 @@ import {
   type Step,
 } from './tree.ts';
 
-/** The actions of an algorithm, and the form of the algorithm from which its checksum is computed. */
+/**
+ * The actions of an algorithm, and the form of the algorithm from which its checksum is computed.
+ */
 export interface Exploded {
   readonly actions: Algorithm<Step>;
   readonly left: Algorithm<Step>;
@@ -41,14 +46,21 @@ type Branching = Extract<Statement, { kind: 'if' | 'either' }>;
 /** Splits an algorithm into its actions. @param hasCounter whether there is a program counter */
 export function explode(algorithm: Algorithm<Step>, hasCounter: boolean): Exploded {
   const { procedures, processes, body } = algorithm;
-  const exploder = (procedure?: string): Exploder => new Exploder(procedures, hasCounter, procedure);
-  const newProcedures = procedures.map((procedure) => exploder(procedure.name).steps(procedure.body, 'Error'));
+  const exploder = (procedure?: string): Exploder =>
+    new Exploder(procedures, hasCounter, procedure);
+  const newProcedures = procedures.map((procedure) =>
+    exploder(procedure.name).steps(procedure.body, 'Error'),
+  );
   const newProcesses = processes?.map((process) => exploder().steps(process.body, 'Done'));
   const newBody = exploder().steps(body, 'Done');
   const side = (which: 'actions' | 'left'): Algorithm<Step> => ({
     ...algorithm,
-    procedures: procedures.map((procedure, i): Procedure<Step> => ({ ...procedure, body: newProcedures[i]?.[which] ?? [] })),
-    processes: processes?.map((process, i): Process<Step> => ({ ...process, body: newProcesses?.[i]?.[which] ?? [] })),
+    procedures: procedures.map(
+      (procedure, i): Procedure<Step> => ({ ...procedure, body: newProcedures[i]?.[which] ?? [] }),
+    ),
+    processes: processes?.map(
+      (process, i): Process<Step> => ({ ...process, body: newProcesses?.[i]?.[which] ?? [] }),
+    ),
     body: newBody[which],
   });
   return { actions: side('actions'), left: side('left') };
@@ -62,7 +74,11 @@ class Exploder {
   /** Code after an infinite loop never becomes an action. */
   private isReached: boolean = true;
 
-  constructor(procedures: readonly Procedure<Step>[], hasCounter: boolean, current: string | undefined) {
+  constructor(
+    procedures: readonly Procedure<Step>[],
+    hasCounter: boolean,
+    current: string | undefined,
+  ) {
     this.current = current;
     this.procedures = procedures;
     this.hasCounter = hasCounter;
@@ -71,7 +87,10 @@ class Exploder {
   /** @param next the label after the last step */
   steps(steps: readonly Step[], next: string): ExplodedSteps {
     const found = steps.map((step, i) => this.step(step, steps[i + 1]?.label ?? next));
-    return { actions: found.flatMap(({ actions }) => actions), left: found.flatMap(({ left }) => left) };
+    return {
+      actions: found.flatMap(({ actions }) => actions),
+      left: found.flatMap(({ left }) => left),
+    };
   }
 
   private step(step: Step, next: string): ExplodedSteps {
@@ -79,10 +98,18 @@ class Exploder {
     if (first?.kind === 'while') return this.loop(step, first, rest, next);
     const { statements, more, left } = this.sequence(step.statements, next);
     const action: Step = { ...step, statements: [atLabel(step.label), ...statements] };
-    return { actions: this.hasCounter ? [action, ...more] : more, left: [{ ...step, statements: this.leftOf(left) }] };
+    return {
+      actions: this.hasCounter ? [action, ...more] : more,
+      left: [{ ...step, statements: this.leftOf(left) }],
+    };
   }
 
-  private loop(step: Step, loop: Extract<Statement, { kind: 'while' }>, rest: readonly Statement[], next: string): ExplodedSteps {
+  private loop(
+    step: Step,
+    loop: Extract<Statement, { kind: 'while' }>,
+    rest: readonly Statement[],
+    next: string,
+  ): ExplodedSteps {
     const body = this.sequence(loop.body.first, loop.body.steps[0]?.label ?? step.label);
     const isEndless = isTrue(loop.test);
     const wasReached = this.isReached;
@@ -100,7 +127,10 @@ class Exploder {
     };
     const action: Step = {
       ...step,
-      statements: [...(this.hasCounter ? [atLabel(step.label)] : []), ...(isEndless ? body.statements : [branch])],
+      statements: [
+        ...(this.hasCounter ? [atLabel(step.label)] : []),
+        ...(isEndless ? body.statements : [branch]),
+      ],
     };
     const below = this.steps(loop.body.steps, step.label);
     const left: Statement = { ...loop, body: block(this.leftOf(body.left), below.left) };
@@ -118,14 +148,19 @@ class Exploder {
   /** Translates statements that continue at `next` unless they jump elsewhere. */
   private sequence(statements: readonly Statement[], next: string): ExplodedStatements {
     const found = this.last(statements, next);
-    return found.needsJump ? { ...found, statements: [...found.statements, jump(next)], needsJump: false } : found;
+    return found.needsJump
+      ? { ...found, statements: [...found.statements, jump(next)], needsJump: false }
+      : found;
   }
 
   /** Only the last statement of a step can jump. */
   private last(statements: readonly Statement[], next: string): ExplodedStatements {
     const before = statements.slice(0, -1);
     const last = statements.at(-1);
-    const moved = (instead: readonly Statement[], left: Statement | undefined = last): ExplodedStatements => ({
+    const moved = (
+      instead: readonly Statement[],
+      left: Statement | undefined = last,
+    ): ExplodedStatements => ({
       statements: [...before, ...instead],
       more: [],
       needsJump: false,
@@ -157,22 +192,39 @@ class Exploder {
     }
   }
 
-  private branches(branching: Branching, before: readonly Statement[], next: string): ExplodedStatements {
+  private branches(
+    branching: Branching,
+    before: readonly Statement[],
+    next: string,
+  ): ExplodedStatements {
     if (branching.isBroken) return this.broken(branching, before, next);
     const found = blocksOf(branching).map(({ first }) => this.last(first, next));
     const needsJump = found.every((one) => one.needsJump);
-    const clauses = found.map((one) => block(one.needsJump && !needsJump ? [...one.statements, jump(next)] : one.statements));
+    const clauses = found.map((one) =>
+      block(one.needsJump && !needsJump ? [...one.statements, jump(next)] : one.statements),
+    );
     const statements = [...before, withBlocks(branching, clauses)];
     return { statements, more: found.flatMap(({ more }) => more), needsJump, left: statements };
   }
 
-  /** Translates a branch that contains labels. Each clause jumps to its first label, or to `next`. */
-  private broken(branching: Branching, before: readonly Statement[], next: string): ExplodedStatements {
+  /**
+   * Translates a branch that contains labels. Each clause jumps to its first label, or to `next`.
+   */
+  private broken(
+    branching: Branching,
+    before: readonly Statement[],
+    next: string,
+  ): ExplodedStatements {
     const blocks = blocksOf(branching);
-    const begun = (block: Block): ExplodedStatements => this.sequence(block.first, block.steps[0]?.label ?? next);
-    // Errors are reported in the order of the Java translator, which starts both clauses of an `if` first.
+    const begun = (block: Block): ExplodedStatements =>
+      this.sequence(block.first, block.steps[0]?.label ?? next);
+    // Errors are reported in the order of the Java translator, which starts both clauses of an `if`
+    // first.
     const firsts = branching.kind === 'if' ? blocks.map(begun) : [];
-    const found = blocks.map((block, i) => ({ first: firsts[i] ?? begun(block), below: this.steps(block.steps, next) }));
+    const found = blocks.map((block, i) => ({
+      first: firsts[i] ?? begun(block),
+      below: this.steps(block.steps, next),
+    }));
     const within = found.flatMap(({ first }) => first.more);
     const more =
       branching.kind === 'if'
@@ -180,7 +232,9 @@ class Exploder {
         : found.flatMap(({ first, below }) => [...first.more, ...below.actions]);
     const instead = found.map(({ first }) => block(first.statements));
     // In the Java translator's tree, a clause that starts with a label stays empty.
-    const left = found.map(({ first, below }, i) => block(blocks[i]?.first.length === 0 ? [] : first.statements, below.left));
+    const left = found.map(({ first, below }, i) =>
+      block(blocks[i]?.first.length === 0 ? [] : first.statements, below.left),
+    );
     return {
       statements: [...before, { ...withBlocks(branching, instead), isBroken: false }],
       more,
@@ -191,20 +245,32 @@ class Exploder {
 
   private procedure(name: string, at: Place): Procedure<Step> {
     const found = this.procedures.find((procedure) => procedure.name === name);
-    if (found === undefined) throw new Mistake(`There is no procedure ${name}, or something else has its name`, at);
+    if (found === undefined)
+      throw new Mistake(`There is no procedure ${name}, or something else has its name`, at);
     return found;
   }
 
-  /** Pushes a stack frame with the saved variables and the return label, and enters the procedure. */
+  /**
+   * Pushes a stack frame with the saved variables and the return label, and enters the procedure.
+   */
   private call({ to, args }: Call, next: string, at: Place): readonly Statement[] {
     const procedure = this.procedure(to, at);
     const frame = frameOf(procedure, [['string', next]], inserted('\\o stack'));
     return this.entered(procedure, args, [assignment('stack', frame, at)], at);
   }
 
-  private entered(procedure: Procedure<Step>, args: readonly Expression[], first: readonly Assignment[], at: Place): readonly Statement[] {
+  private entered(
+    procedure: Procedure<Step>,
+    args: readonly Expression[],
+    first: readonly Assignment[],
+    at: Place,
+  ): readonly Statement[] {
     const { name, params, declarations, body } = procedure;
-    if (params.length !== args.length) throw new Mistake(`The procedure ${name} takes ${params.length} arguments, not ${args.length}`, at);
+    if (params.length !== args.length)
+      throw new Mistake(
+        `The procedure ${name} takes ${params.length} arguments, not ${args.length}`,
+        at,
+      );
     const given = params.map((param, i) => assignment(param.name, args[i] ?? Expression.EMPTY, at));
     return [
       { kind: 'assign', at, label: '', parts: [...first, ...given] },
@@ -224,7 +290,10 @@ class Exploder {
   }
 
   /** A tail call, which returns to the caller of the current procedure. */
-  private callReturn({ to, args, from }: Extract<Call, { kind: 'callReturn' }>, at: Place): readonly Statement[] {
+  private callReturn(
+    { to, args, from }: Extract<Call, { kind: 'callReturn' }>,
+    at: Place,
+  ): readonly Statement[] {
     if (from === undefined) throw new Mistake('There is a "return" outside procedures', at);
     const caller = this.procedure(from, at);
     const procedure = this.procedure(to, at);
@@ -237,21 +306,33 @@ class Exploder {
 
 function withBlocks<S extends Branching>(branching: S, blocks: readonly Block[]): S {
   const [then = block([]), otherwise = block([])] = blocks;
-  return branching.kind === 'if' ? { ...branching, then, else: otherwise } : { ...branching, clauses: blocks };
+  return branching.kind === 'if'
+    ? { ...branching, then, else: otherwise }
+    : { ...branching, clauses: blocks };
 }
 
-const topField = (field: string): readonly NewWord[] => [...inserted('Head ( stack ) .'), ['name', field]];
+const topField = (field: string): readonly NewWord[] => [
+  ...inserted('Head ( stack ) .'),
+  ['name', field],
+];
 
 function fromStack(field: string): Expression {
   return Expression.of([topField(field)]);
 }
 
 /** `<<[ procedure |-> "P", pc |-> ..., and the variables ]>> \o stack`, a line for each field. */
-function frameOf({ name, declarations, params }: Procedure<Step>, pc: readonly NewWord[], below: readonly NewWord[]): Expression {
+function frameOf(
+  { name, declarations, params }: Procedure<Step>,
+  pc: readonly NewWord[],
+  below: readonly NewWord[],
+): Expression {
   const fields: (readonly [string, readonly NewWord[]])[] = [
     ['procedure', [['string', name]]],
     ['pc', pc],
-    ...[...declarations, ...params].map((variable): [string, readonly NewWord[]] => [variable.name, [['name', variable.name]]]),
+    ...[...declarations, ...params].map((variable): [string, readonly NewWord[]] => [
+      variable.name,
+      [['name', variable.name]],
+    ]),
   ];
   const lines = fields.map(([field, value], i): readonly NewWord[] => [
     ...(i === 0 ? inserted('<< [') : []),
@@ -260,7 +341,9 @@ function frameOf({ name, declarations, params }: Procedure<Step>, pc: readonly N
     ...value,
     ...inserted(i < fields.length - 1 ? ',' : '] >>'),
   ]);
-  return Expression.of([...lines, below].map((line, i) => placed(line, i === 0 || i === fields.length ? 1 : 6)));
+  return Expression.of(
+    [...lines, below].map((line, i) => placed(line, i === 0 || i === fields.length ? 1 : 6)),
+  );
 }
 
 /** Lays out a line of a stack frame, with the arrows aligned. */
@@ -311,7 +394,9 @@ function isTrue(test: Expression): boolean {
 /** Sorts the parts of each assignment by the translated names of their variables. */
 function sorted(statements: readonly Statement[]): readonly Statement[] {
   const within = ({ first, steps }: Block): Block => block(sorted(first), steps);
-  return statements.map((one) => (one.kind === 'assign' ? { ...one, parts: sortedParts(one.parts) } : mapBlocks(one, within)));
+  return statements.map((one) =>
+    one.kind === 'assign' ? { ...one, parts: sortedParts(one.parts) } : mapBlocks(one, within),
+  );
 }
 
 export function sortedParts(parts: readonly Assignment[]): readonly Assignment[] {

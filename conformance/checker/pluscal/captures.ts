@@ -1,4 +1,7 @@
-/** The translator replaces names without regard to their scope, so two things with one name become one. */
+/**
+ * The translator replaces names without regard to their scope, so two things with one name become
+ * one.
+ */
 import type { Expression, Mention } from './expression.ts';
 import type { Finding } from './mistake.ts';
 import { boundNames } from './parsed.ts';
@@ -19,14 +22,23 @@ interface Usage {
 
 type MacroCall = Extract<Statement, { kind: 'macro' }>;
 
-/** Finds names that a macro or a binder captures. @param declared the constants and definitions that the algorithm can use */
-export function captures({ algorithm, macros }: Parsed, declared: readonly string[]): readonly Finding[] {
+/**
+ * Finds names that a macro or a binder captures.
+ * @param declared the constants and definitions that the algorithm can use
+ */
+export function captures(
+  { algorithm, macros }: Parsed,
+  declared: readonly string[],
+): readonly Finding[] {
   const variables = variablesOf(algorithm);
   const global = new Set([...declared, ...variables.map(({ name }) => name)]);
   const usages = new Usages(macros);
   const parts = [...algorithm.procedures, ...(algorithm.processes ?? [])];
   const statements = allStatements([...algorithm.body, ...parts.flatMap(({ body }) => body)]);
-  const bound = [...usages.within(statements).bound, ...variables.flatMap(({ value }) => boundNames(value))];
+  const bound = [
+    ...usages.within(statements).bound,
+    ...variables.flatMap(({ value }) => boundNames(value)),
+  ];
   const hiding = bound.flatMap(({ text, at }): readonly Finding[] => {
     const variable = variables.find(({ name }) => name === text);
     if (variable === undefined) return [];
@@ -38,19 +50,41 @@ export function captures({ algorithm, macros }: Parsed, declared: readonly strin
     ];
   });
   const inCalls = (body: readonly Statement[]): readonly Finding[] =>
-    usages.calls(body).flatMap(({ call, macro }) => [...ofArguments(call, macro, usages), ...ofParameters(macro, usages, global)]);
+    usages
+      .calls(body)
+      .flatMap(({ call, macro }) => [
+        ...ofArguments(call, macro, usages),
+        ...ofParameters(macro, usages, global),
+      ]);
   // A macro that is never called does no harm.
-  return [...hiding, ...[statements, ...usages.called().map(({ written }) => allStatements(written))].flatMap(inCalls)];
+  return [
+    ...hiding,
+    ...[statements, ...usages.called().map(({ written }) => allStatements(written))].flatMap(
+      inCalls,
+    ),
+  ];
 }
 
 /** A parameter replaces every occurrence of its name, also in the macros that the macro calls. */
-function ofParameters({ name, params, written }: Macro, usages: Usages, global: ReadonlySet<string>): readonly Finding[] {
+function ofParameters(
+  { name, params, written }: Macro,
+  usages: Usages,
+  global: ReadonlySet<string>,
+): readonly Finding[] {
   const inner = usages.calls(allStatements(written)).map(({ macro }) => usages.of(macro));
   const own = allStatements(written)
     .flatMap(bindersOf)
     .filter(({ isWith }) => isWith);
-  const others = [...own, ...inner.flatMap(({ bound, free }) => [...bound, ...free.filter(({ text }) => global.has(text))])];
-  return others.filter(({ text }) => params.includes(text)).map(({ text, at }) => ({ at, message: replacedText(text, name) }));
+  const others = [
+    ...own,
+    ...inner.flatMap(({ bound, free }) => [
+      ...bound,
+      ...free.filter(({ text }) => global.has(text)),
+    ]),
+  ];
+  return others
+    .filter(({ text }) => params.includes(text))
+    .map(({ text, at }) => ({ at, message: replacedText(text, name) }));
 }
 
 function replacedText(name: string, macro: string): string {
@@ -63,10 +97,17 @@ function ofArguments({ args }: MacroCall, macro: Macro, usages: Usages): readonl
   return usages.of(macro).bound.flatMap(({ text, at }): readonly Finding[] => {
     if (!params.includes(text))
       return used.has(text)
-        ? [{ at, message: `${text} is bound here and captures the ${text} in an argument of macro ${name}. Rename one` }]
+        ? [
+            {
+              at,
+              message: `${text} is bound here and captures the ${text} in an argument of macro ${name}. Rename one`,
+            },
+          ]
         : [];
     // A name as the argument renames the bound name and its uses alike.
-    return /^\d*[A-Za-z]\w*$/.test(args[params.indexOf(text)]?.single ?? '') ? [] : [{ at, message: replacedText(text, name) }];
+    return /^\d*[A-Za-z]\w*$/.test(args[params.indexOf(text)]?.single ?? '')
+      ? []
+      : [{ at, message: replacedText(text, name) }];
   });
 }
 
@@ -76,7 +117,8 @@ function freeNames(expression: Expression): readonly Mention[] {
 }
 
 function bindersOf(statement: Statement): readonly Binder[] {
-  const own = statement.kind === 'with' ? [{ text: statement.name, at: statement.at, isWith: true }] : [];
+  const own =
+    statement.kind === 'with' ? [{ text: statement.name, at: statement.at, isWith: true }] : [];
   return [
     ...own,
     ...expressionsOf(statement)
@@ -98,9 +140,13 @@ class Usages {
     return [...this.known.keys()];
   }
 
-  calls(statements: readonly Statement[]): readonly { readonly call: MacroCall; readonly macro: Macro }[] {
+  calls(
+    statements: readonly Statement[],
+  ): readonly { readonly call: MacroCall; readonly macro: Macro }[] {
     return statements.flatMap((call) =>
-      call.kind === 'macro' ? this.macros.filter(({ name }) => name === call.name).map((macro) => ({ call, macro })) : [],
+      call.kind === 'macro'
+        ? this.macros.filter(({ name }) => name === call.name).map((macro) => ({ call, macro }))
+        : [],
     );
   }
 
@@ -114,16 +160,28 @@ class Usages {
   }
 
   within(statements: readonly Statement[]): Usage {
-    const inner = [...new Set(this.calls(statements).map(({ macro }) => macro))].map((macro) => ({ ...this.of(macro), macro }));
+    const inner = [...new Set(this.calls(statements).map(({ macro }) => macro))].map((macro) => ({
+      ...this.of(macro),
+      macro,
+    }));
     const bound = [
       ...statements.flatMap(bindersOf),
       // A bound name that is a parameter gets the name of the argument.
-      ...inner.flatMap(({ bound: all, macro }) => all.filter(({ text, isWith }) => isWith || !macro.params.includes(text))),
+      ...inner.flatMap(({ bound: all, macro }) =>
+        all.filter(({ text, isWith }) => isWith || !macro.params.includes(text)),
+      ),
     ];
     const targets = statements.flatMap((one) =>
       one.kind === 'assign' ? one.parts.map(({ variable, at }) => ({ text: variable, at })) : [],
     );
-    const free = [...targets, ...statements.flatMap(expressionsOf).flatMap(freeNames), ...inner.flatMap((usage) => usage.free)];
-    return { bound: [...new Set(bound)], free: [...new Set(free)].filter(({ text }) => !bound.some((one) => one.text === text)) };
+    const free = [
+      ...targets,
+      ...statements.flatMap(expressionsOf).flatMap(freeNames),
+      ...inner.flatMap((usage) => usage.free),
+    ];
+    return {
+      bound: [...new Set(bound)],
+      free: [...new Set(free)].filter(({ text }) => !bound.some((one) => one.text === text)),
+    };
   }
 }

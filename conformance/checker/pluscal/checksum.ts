@@ -1,9 +1,20 @@
 /**
- * The checksums of a translation and of its algorithm. The algorithm's tree is serialized exactly as in the Java translator, so that each translator accepts
- * the other's translations as up to date.
+ * The checksums of a translation and of its algorithm. The algorithm's tree is serialized exactly
+ * as in the Java translator, so that each translator accepts the other's translations as up to
+ * date.
  */
 import type { Expression } from './expression.ts';
-import type { Algorithm, Assignment, Block, Call, Declaration, Procedure, Process, Statement, Step } from './tree.ts';
+import type {
+  Algorithm,
+  Assignment,
+  Block,
+  Call,
+  Declaration,
+  Procedure,
+  Process,
+  Statement,
+  Step,
+} from './tree.ts';
 
 const TABLE: readonly number[] = Array.from({ length: 256 }, (_, n) => {
   let value = n;
@@ -14,11 +25,15 @@ const TABLE: readonly number[] = Array.from({ length: 256 }, (_, n) => {
 /** CRC-32 of a text in UTF-8, as a hexadecimal number. */
 export function checksum(text: string): string {
   let sum = 0xffffffff;
-  for (const byte of new TextEncoder().encode(text)) sum = (sum >>> 8) ^ (TABLE[(sum ^ byte) & 0xff] ?? 0);
+  for (const byte of new TextEncoder().encode(text))
+    sum = (sum >>> 8) ^ (TABLE[(sum ^ byte) & 0xff] ?? 0);
   return ((sum ^ 0xffffffff) >>> 0).toString(16);
 }
 
-/** Serializes the tree of an algorithm for its checksum. @param isEarly whether an option requests a version before 1.5, which has no fairness */
+/**
+ * Serializes the tree of an algorithm for its checksum.
+ * @param isEarly whether an option requests a version before 1.5, which has no fairness
+ */
 export function treeText(algorithm: Algorithm<Step>, isEarly: boolean): string {
   const { name, declarations, definitions, procedures, processes, body } = algorithm;
   const gap = processes === undefined ? ' ' : '';
@@ -28,7 +43,9 @@ export function treeText(algorithm: Algorithm<Step>, isEarly: boolean): string {
     `${list(` decls${gap} |-> `, declarations, declarationText)},`,
     ` defs${gap}  |-> ${expressionText(definitions)},`,
     `${list(` prcds${gap} |-> `, procedures, (one) => procedureText(one, isEarly))},`,
-    processes === undefined ? list(' body  |-> ', body, stepText) : list(' procs |-> ', processes, (one) => processText(one, isEarly)),
+    processes === undefined
+      ? list(' body  |-> ', body, stepText)
+      : list(' procs |-> ', processes, (one) => processText(one, isEarly)),
   );
   return text.replaceAll(BREAK, '\n');
 }
@@ -79,7 +96,10 @@ function stepText({ label, statements }: Step): string {
 }
 
 function assignmentText({ variable, index, value }: Assignment): string {
-  return record(`lhs |-> [var |-> "${variable}", sub |-> ${expressionText(index)}],`, ` rhs |-> ${expressionText(value)}`);
+  return record(
+    `lhs |-> [var |-> "${variable}", sub |-> ${expressionText(index)}],`,
+    ` rhs |-> ${expressionText(value)}`,
+  );
 }
 
 function statementText(statement: Statement): string {
@@ -108,7 +128,10 @@ function statementText(statement: Statement): string {
     case 'when':
     case 'print':
     case 'assert':
-      return record(`type |-> "${statement.kind}", `, ` exp |-> ${expressionText(statement.value)}`);
+      return record(
+        `type |-> "${statement.kind}", `,
+        ` exp |-> ${expressionText(statement.value)}`,
+      );
     case 'skip':
       return '[type |-> "skip"]';
     case 'return':
@@ -122,7 +145,12 @@ function statementText(statement: Statement): string {
   }
 }
 
-function ifText({ test, then, else: otherwise, isBroken }: Extract<Statement, { kind: 'if' }>): string {
+function ifText({
+  test,
+  then,
+  else: otherwise,
+  isBroken,
+}: Extract<Statement, { kind: 'if' }>): string {
   if (!isBroken)
     return record(
       'type    |-> "if", ',
@@ -144,7 +172,8 @@ function ifText({ test, then, else: otherwise, isBroken }: Extract<Statement, { 
 function eitherText({ clauses, isBroken }: Extract<Statement, { kind: 'either' }>): string {
   const clauseText = ({ first, steps }: Block): string =>
     `${list('[unlabOr |-> ', first, statementText)},${BREAK}${list(' labOr   |-> ', steps, stepText)}]${BREAK}`;
-  if (isBroken) return record('type    |-> "labelEither",', list(' clauses |-> ', clauses, clauseText)) + BREAK;
+  if (isBroken)
+    return record('type    |-> "labelEither",', list(' clauses |-> ', clauses, clauseText)) + BREAK;
   const texts = clauses.map(({ first }) => list('', first, statementText));
   return record('type |-> "either", ', `${aligned(' ors  |-> << ', texts.join(`, ${BREAK}`))} >>`);
 }
@@ -152,19 +181,30 @@ function eitherText({ clauses, isBroken }: Extract<Statement, { kind: 'either' }
 function callText(call: Call): string {
   const type = `type     |-> "${call.kind}",`;
   const to = ` to       |-> "${call.to}",`;
-  if (call.kind === 'call') return record(type, ' returnTo |-> "",', to, list(' args     |-> ', call.args, expressionText));
-  const next = call.kind === 'callReturn' ? ` from     |-> "${call.from}",` : ` after    |-> "${call.after}",`;
+  if (call.kind === 'call')
+    return record(type, ' returnTo |-> "",', to, list(' args     |-> ', call.args, expressionText));
+  const next =
+    call.kind === 'callReturn' ? ` from     |-> "${call.from}",` : ` after    |-> "${call.after}",`;
   // The line after the arguments keeps their indentation.
   const heading = 'args     |-> ';
-  return record(type, next, to, list(heading, call.args, expressionText)) + BREAK + ' '.repeat(heading.length);
+  return (
+    record(type, next, to, list(heading, call.args, expressionText)) +
+    BREAK +
+    ' '.repeat(heading.length)
+  );
 }
 
 function signText(isEqual: boolean): string {
   return isEqual ? '"="' : '"\\\\in"';
 }
 
-function labelsText({ minus, plus, calls }: Pick<Procedure<Step>, 'minus' | 'plus' | 'calls'>): string {
-  const quoted = (names: readonly string[]): string => `<<${names.map((name) => `"${name}"`).join(', ')}>>`;
+function labelsText({
+  minus,
+  plus,
+  calls,
+}: Pick<Procedure<Step>, 'minus' | 'plus' | 'calls'>): string {
+  const quoted = (names: readonly string[]): string =>
+    `<<${names.map((name) => `"${name}"`).join(', ')}>>`;
   return `minusLabels |-> ${quoted(minus)}, plusLabels |->${quoted(plus)}, proceduresCalled |->${quoted(calls)},`;
 }
 

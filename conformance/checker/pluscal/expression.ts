@@ -1,6 +1,7 @@
 /**
- * Expressions with their layout. If a replacement is longer than the name, the rest of the line shifts. Each later line shifts with the word above its start,
- * so that junction lists stay aligned.
+ * Expressions with their layout. If a replacement is longer than the name, the rest of the line
+ * shifts. Each later line shifts with the word above its start, so that junction lists stay
+ * aligned.
  */
 import type { Token, WordKind } from './lexer.ts';
 import { Mistake, type Origin, type Place, type Span, spanAt } from './mistake.ts';
@@ -14,7 +15,10 @@ interface Word {
   origin: Origin;
 }
 
-/** `own` is a per-process variable that the translator inserted. `initial` is the default value of an uninitialized variable. */
+/**
+ * `own` is a per-process variable that the translator inserted. `initial` is the default value of
+ * an uninitialized variable.
+ */
 type Kind = Exclude<WordKind, 'end'> | 'own' | 'initial';
 
 /** The word that a line is aligned to, and its column at the last alignment. */
@@ -30,7 +34,10 @@ interface Position {
 
 export type NewWord = readonly [kind: Kind, text: string, column?: number, at?: Place];
 
-/** The words of a text that the translator inserts, which are separated by spaces. `pc` and `stack` are its own variables. */
+/**
+ * The words of a text that the translator inserts, which are separated by spaces. `pc` and `stack`
+ * are its own variables.
+ */
 export function inserted(text: string): readonly NewWord[] {
   return text.split(' ').map((word) => {
     if (word === 'pc' || word === 'stack') return ['own', word];
@@ -83,7 +90,8 @@ export class Expression {
     const lines: NewWord[][] = [];
     for (const { kind, text, line, column } of tokens) {
       while (lines.length <= line - first.line) lines.push([]);
-      if (kind !== 'end') lines.at(-1)?.push([kind, text, column, { line: line + 1, col: column + 1 }]);
+      if (kind !== 'end')
+        lines.at(-1)?.push([kind, text, column, { line: line + 1, col: column + 1 }]);
     }
     return Expression.of(lines);
   }
@@ -113,7 +121,8 @@ export class Expression {
     while (position !== undefined) {
       const word = this.wordAt(position);
       const skipped = this.fieldLength(position);
-      if (skipped === 0 && word?.at !== undefined && word.kind !== 'string') found.push({ text: word.text, at: word.at });
+      if (skipped === 0 && word?.at !== undefined && word.kind !== 'string')
+        found.push({ text: word.text, at: word.at });
       position = this.after(position, Math.max(1, skipped));
     }
     return found;
@@ -128,7 +137,8 @@ export class Expression {
   texts(): readonly string[] {
     return this.lines.map((line, i) => {
       const anchor = this.anchors[i];
-      let text = anchor === undefined ? '' : ' '.repeat(Math.max(0, anchor.word.column - anchor.column));
+      let text =
+        anchor === undefined ? '' : ' '.repeat(Math.max(0, anchor.word.column - anchor.column));
       let end = 0;
       for (const word of line) {
         text += ' '.repeat(Math.max(0, word.column - end)) + wordText(word);
@@ -169,15 +179,22 @@ export class Expression {
     return result;
   }
 
-  /** A copy in which names are replaced by expressions. Field names stay. @param brackets puts parentheses around a replacement of several words */
+  /**
+   * A copy in which names are replaced by expressions. Field names stay.
+   * @param brackets puts parentheses around a replacement of several words
+   */
   with(replacements: ReadonlyMap<string, Expression>, brackets: boolean): Expression {
     const result = this.copy();
     let at: Position | undefined = result.lines.length === 0 ? undefined : { line: 0, index: 0 };
     while (at !== undefined) {
       const word = result.wordAt(at);
       const skipped = result.fieldLength(at);
-      const replacement = skipped > 0 || word?.kind === 'string' ? undefined : replacements.get(word?.text ?? '');
-      at = replacement === undefined ? result.after(at, Math.max(1, skipped)) : result.replace(at, replacement, brackets);
+      const replacement =
+        skipped > 0 || word?.kind === 'string' ? undefined : replacements.get(word?.text ?? '');
+      at =
+        replacement === undefined
+          ? result.after(at, Math.max(1, skipped))
+          : result.replace(at, replacement, brackets);
     }
     return result;
   }
@@ -205,7 +222,8 @@ export class Expression {
     const last = result.lines.at(-1);
     const end = last?.at(-1);
     // A string's quotes are not counted, which affects only the alignment of later lines.
-    if (end !== undefined) last?.push({ kind: 'symbol', text: ']', column: end.column + end.text.length, origin: [] });
+    if (end !== undefined)
+      last?.push({ kind: 'symbol', text: ']', column: end.column + end.text.length, origin: [] });
     return result;
   }
 
@@ -228,11 +246,15 @@ export class Expression {
     const { lines } = this;
     while (lines[0]?.length === 0) lines.shift();
     while (lines.at(-1)?.length === 0) lines.pop();
-    const least = Math.min(...lines.flatMap(([first]) => (first === undefined ? [] : [first.column])));
+    const least = Math.min(
+      ...lines.flatMap(([first]) => (first === undefined ? [] : [first.column])),
+    );
     for (const word of lines.flat()) word.column -= least;
     this.anchors = lines.map(([first], i) => {
       if (first === undefined) return undefined;
-      const above = lines.slice(0, i).findLast((line) => (line[0]?.column ?? Number.POSITIVE_INFINITY) <= first.column);
+      const above = lines
+        .slice(0, i)
+        .findLast((line) => (line[0]?.column ?? Number.POSITIVE_INFINITY) <= first.column);
       if (above === undefined) return undefined;
       const beyond = above.findIndex((word) => word.column > first.column);
       const word = above[(beyond < 0 ? above.length : beyond) - 1];
@@ -246,7 +268,10 @@ export class Expression {
       const anchor = this.anchors[i];
       if (anchor === undefined) return;
       const shift = anchor.word.column - anchor.column;
-      if (shift < 0) throw new Mistake('An expression of several lines would lose its layout, because a name in it becomes shorter');
+      if (shift < 0)
+        throw new Mistake(
+          'An expression of several lines would lose its layout, because a name in it becomes shorter',
+        );
       anchor.column = anchor.word.column;
       for (const word of line) word.column += shift;
     });
@@ -277,7 +302,9 @@ export class Expression {
     if (word.text !== '[' && word.text !== ',') return 0;
     const second = this.after(at, 2);
     const sign = second === undefined ? undefined : this.wordAt(second);
-    return sign !== undefined && sign.kind !== 'string' && [':', '|->', '↦'].includes(sign.text) ? 3 : 0;
+    return sign !== undefined && sign.kind !== 'string' && [':', '|->', '↦'].includes(sign.text)
+      ? 3
+      : 0;
   }
 
   /** @returns the place after the replacement */
@@ -298,7 +325,12 @@ export class Expression {
     const { single } = other;
     word.at = other.lines[0]?.[0]?.at ?? word.at;
     const last = single === undefined ? this.insert(at.line, line, word, whole, brackets) : at.line;
-    if (single !== undefined) Object.assign(word, { text: single, kind: other.lines[0]?.[0]?.kind, origin: whole.lines[0]?.[0]?.origin });
+    if (single !== undefined)
+      Object.assign(word, {
+        text: single,
+        kind: other.lines[0]?.[0]?.kind,
+        origin: whole.lines[0]?.[0]?.origin,
+      });
     const lastLine = this.lines[last] ?? line;
     const index = lastLine.length - 1;
     const end = lastLine[index];
@@ -310,7 +342,13 @@ export class Expression {
   }
 
   /** Replaces the last word of a line with several words. @returns the line where they end */
-  private insert(at: number, line: Word[], word: Word, other: Expression, brackets: boolean): number {
+  private insert(
+    at: number,
+    line: Word[],
+    word: Word,
+    other: Expression,
+    brackets: boolean,
+  ): number {
     const [first = [], ...below] = other.lines;
     for (const moved of first) moved.column += word.column + (brackets ? 1 : 0);
     if (brackets) {
@@ -327,7 +365,12 @@ export class Expression {
     const lastLine = this.lines[at + below.length] ?? line;
     const last = lastLine.at(-1);
     if (brackets && last !== undefined)
-      lastLine.push({ kind: 'symbol', text: ')', column: last.column + widthOf(last), origin: word.origin });
+      lastLine.push({
+        kind: 'symbol',
+        text: ')',
+        column: last.column + widthOf(last),
+        origin: word.origin,
+      });
     return at + below.length;
   }
 

@@ -56,7 +56,8 @@ export class FormulaWriter {
     output.span = undefined;
     const unchanged = scope.variables.filter((variable) => !changes.has(variable));
     this.unchanged(`${indent}${and}`, unchanged);
-    if (unchanged.length === 0 && statements.length === 1) this.withoutList(firstLine, begin.length);
+    if (unchanged.length === 0 && statements.length === 1)
+      this.withoutList(firstLine, begin.length);
     output.line();
   }
 
@@ -69,11 +70,20 @@ export class FormulaWriter {
       const { text, origins } = line;
       const at = i === firstLine ? column : 0;
       if (text.length > and.length)
-        lines[i] = { ...line, text: text.slice(0, at) + text.slice(at + and.length), origins: origins.toSpliced(at, and.length) };
+        lines[i] = {
+          ...line,
+          text: text.slice(0, at) + text.slice(at + and.length),
+          origins: origins.toSpliced(at, and.length),
+        };
     }
   }
 
-  private list(statements: readonly Statement[], changes: Changes, first: string, others: string): void {
+  private list(
+    statements: readonly Statement[],
+    changes: Changes,
+    first: string,
+    others: string,
+  ): void {
     statements.forEach((statement, i) => {
       this.statement(statement, changes, i === 0 ? first : others);
     });
@@ -126,9 +136,11 @@ export class FormulaWriter {
       const [first] = group;
       if (first === undefined) return;
       const { variable } = first;
-      if (!this.scope.variables.includes(variable)) throw new Mistake(`There is no variable ${variable} to assign to`, first.at);
+      if (!this.scope.variables.includes(variable))
+        throw new Mistake(`There is no variable ${variable} to assign to`, first.at);
       const isTwice = group.length > 1 && group.some(({ index }) => index.isEmpty);
-      if (changes.has(variable) || isTwice) throw new Mistake(`A step assigns to ${variable} twice`, statement.at);
+      if (changes.has(variable) || isTwice)
+        throw new Mistake(`A step assigns to ${variable} twice`, statement.at);
       if (i > 0) {
         output.end();
         output.add(spaces(before.length));
@@ -202,7 +214,9 @@ export class FormulaWriter {
     for (const variable of [...inThen, ...inElse]) changes.add(variable);
   }
 
-  /** The variables that one branch assigns and another does not, in the order of their declarations. */
+  /**
+   * The variables that one branch assigns and another does not, in the order of their declarations.
+   */
   private onlyIn(branch: Changes, other: Changes): readonly string[] {
     return this.scope.variables.filter((variable) => branch.has(variable) && !other.has(variable));
   }
@@ -210,7 +224,8 @@ export class FormulaWriter {
   private unchanged(before: string, names: readonly string[]): void {
     const [only = ''] = names;
     const begin = `${before}UNCHANGED << `;
-    if (names.length > 1) this.output.names(begin, wrapped(names, this.scope.width - begin.length), ' >>');
+    if (names.length > 1)
+      this.output.names(begin, wrapped(names, this.scope.width - begin.length), ' >>');
     else if (names.length === 1) this.output.line(before + unchangedOne(only));
   }
 
@@ -244,7 +259,11 @@ export class FormulaWriter {
     this.list(body, changes, body.length > 1 ? indent + and : indent, indent + and);
   }
 
-  private assert({ value, at }: Of<'when' | 'print' | 'assert'>, changes: Changes, before: string): void {
+  private assert(
+    { value, at }: Of<'when' | 'print' | 'assert'>,
+    changes: Changes,
+    before: string,
+  ): void {
     const { output } = this;
     output.add(`${before}Assert(`);
     const indent = spaces(output.column);
@@ -260,7 +279,10 @@ export class FormulaWriter {
   }
 }
 
-/** A statement up to the end of its own expression. An assignment has a span for each of its parts instead. */
+/**
+ * A statement up to the end of its own expression. An assignment has a span for each of its parts
+ * instead.
+ */
 function spanOf(statement: Statement): Span | undefined {
   if (statement.kind === 'with') return statement.span;
   if (statement.kind === 'skip') return spanAt(statement.at, 'skip'.length);
@@ -274,7 +296,10 @@ function grouped(parts: readonly Assignment[]): readonly (readonly Assignment[])
   return [...variables].map((variable) => parts.filter((part) => part.variable === variable));
 }
 
-/** Rewrites an expression for use in an action. Assigned variables get a prime, and process variables get the index of their process. */
+/**
+ * Rewrites an expression for use in an action. Assigned variables get a prime, and process
+ * variables get the index of their process.
+ */
 export function inState(
   expression: Expression,
   { hasProcesses, indexed }: Scope,
@@ -284,7 +309,9 @@ export function inState(
   const forms = new Map<string, Expression>();
   for (const { kind, text } of expression.words()) {
     const isPrimed = kind === 'name' && changes?.has(text) === true;
-    const isIndexed = index !== undefined && (kind === 'own' || (hasProcesses && kind === 'name' && indexed.has(text)));
+    const isIndexed =
+      index !== undefined &&
+      (kind === 'own' || (hasProcesses && kind === 'name' && indexed.has(text)));
     if ((!isPrimed && !isIndexed) || forms.has(text)) continue;
     const name = Expression.line([[kind, text], ...(isPrimed ? ([['symbol', "'"]] as const) : [])]);
     forms.set(text, isIndexed ? index.normalized().following(name) : name);

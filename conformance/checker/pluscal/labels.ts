@@ -1,6 +1,15 @@
 /** Adds the labels that an algorithm needs, and splits it into steps at its labels. */
 import { Mistake, type Place } from './mistake.ts';
-import { allStatements, type Block, block, blocksOf, mapBlocks, type Procedure, type Statement, type Step } from './tree.ts';
+import {
+  allStatements,
+  type Block,
+  block,
+  blocksOf,
+  mapBlocks,
+  type Procedure,
+  type Statement,
+  type Step,
+} from './tree.ts';
 
 /** A label that the algorithm needs but does not have. */
 export interface AddedLabel {
@@ -20,7 +29,10 @@ interface OpenStep {
   readonly isOver: boolean;
 }
 
-/** The labelling rules of PlusCal. Each one comes with the error for breaking it inside a `with`, which cannot contain labels. */
+/**
+ * The labelling rules of PlusCal. Each one comes with the error for breaking it inside a `with`,
+ * which cannot contain labels.
+ */
 const RULES = {
   given: 'There is a label within a "with"',
   afterJump: 'A statement follows a call, a return or a label within a "with"',
@@ -28,9 +40,18 @@ const RULES = {
   reassigned: 'A variable is assigned to twice within a "with"',
 } as const;
 
-const JUMPS: ReadonlySet<Statement['kind']> = new Set(['call', 'callGoto', 'callReturn', 'return', 'goto']);
+const JUMPS: ReadonlySet<Statement['kind']> = new Set([
+  'call',
+  'callGoto',
+  'callReturn',
+  'return',
+  'goto',
+]);
 
-/** Adds missing labels to the parts of an algorithm. The numbering continues from one part to the next. */
+/**
+ * Adds missing labels to the parts of an algorithm. The numbering continues from one part to the
+ * next.
+ */
 export class Labeller {
   readonly added: AddedLabel[] = [];
   private readonly labels = new Map<Statement, string>();
@@ -39,17 +60,27 @@ export class Labeller {
   private readonly procedures: readonly Procedure<Statement>[];
   private next: number = 1;
 
-  constructor(known: ReadonlySet<string>, root: string, procedures: readonly Procedure<Statement>[]) {
+  constructor(
+    known: ReadonlySet<string>,
+    root: string,
+    procedures: readonly Procedure<Statement>[],
+  ) {
     this.known = known;
     this.root = root;
     this.procedures = procedures;
   }
 
-  /** Labels a body and groups it into steps. @param procedure the procedure that the body belongs to, if any */
+  /**
+   * Labels a body and groups it into steps.
+   * @param procedure the procedure that the body belongs to, if any
+   */
   steps(statements: readonly Statement[], procedure: string | undefined): readonly Step[] {
     this.label(statements, { isInWith: false, procedure }, { assigned: NONE, isOver: true });
-    const returning = allStatements(statements).find(({ kind }) => kind === 'return' || kind === 'callReturn');
-    if (procedure === undefined && returning !== undefined) throw new Mistake('There is a "return" outside procedures', returning.at);
+    const returning = allStatements(statements).find(
+      ({ kind }) => kind === 'return' || kind === 'callReturn',
+    );
+    if (procedure === undefined && returning !== undefined)
+      throw new Mistake('There is a "return" outside procedures', returning.at);
     return this.grouped(statements);
   }
 
@@ -72,26 +103,52 @@ export class Labeller {
       const rule = this.ruleFor(statement, step, where.procedure);
       if (rule !== undefined && where.isInWith) throw new Mistake(RULES[rule], statement.at);
       if (rule !== undefined) this.need(statement);
-      return this.after(statement, where, rule === undefined ? step.assigned : NONE, start.assigned);
+      return this.after(
+        statement,
+        where,
+        rule === undefined ? step.assigned : NONE,
+        start.assigned,
+      );
     }, start);
   }
 
   /** The reason why a statement begins a new step, if it does. */
-  private ruleFor(statement: Statement, { assigned, isOver }: OpenStep, procedure: string | undefined): keyof typeof RULES | undefined {
+  private ruleFor(
+    statement: Statement,
+    { assigned, isOver }: OpenStep,
+    procedure: string | undefined,
+  ): keyof typeof RULES | undefined {
     if (statement.label !== '') return 'given';
     if (isOver) return 'afterJump';
     if (statement.kind === 'while') return 'loop';
     return overlap(assigned, this.assignedBy(statement, procedure)) ? 'reassigned' : undefined;
   }
 
-  /** Labels the statements inside a statement, and returns the step that is open after it. @param atStart the variables assigned before its sequence */
-  private after(statement: Statement, where: Where, assigned: Variables, atStart: Variables): OpenStep {
-    const inside = (statements: readonly Statement[], given: Variables, isInWith: boolean = where.isInWith): OpenStep => {
-      const end = this.label(statements, { ...where, isInWith }, { assigned: given, isOver: false });
+  /**
+   * Labels the statements inside a statement, and returns the step that is open after it.
+   * @param atStart the variables assigned before its sequence
+   */
+  private after(
+    statement: Statement,
+    where: Where,
+    assigned: Variables,
+    atStart: Variables,
+  ): OpenStep {
+    const inside = (
+      statements: readonly Statement[],
+      given: Variables,
+      isInWith: boolean = where.isInWith,
+    ): OpenStep => {
+      const end = this.label(
+        statements,
+        { ...where, isInWith },
+        { assigned: given, isOver: false },
+      );
       return { ...end, isOver: end.isOver || statements.some((one) => this.labelOf(one) !== '') };
     };
     if (statement.kind === 'with') {
-      // pcal.trans compares the body with `atStart` instead of `assigned`, and the labels must come out the same.
+      // pcal.trans compares the body with `atStart` instead of `assigned`, and the labels must come
+      // out the same.
       const body = inside(statement.body, where.isInWith ? atStart : NONE, true);
       if (where.isInWith || !overlap(atStart, body.assigned)) return body;
       this.need(statement);
@@ -100,19 +157,31 @@ export class Labeller {
     const branches = blocksOf(statement).map(({ first }) => inside(first, assigned));
     if (statement.kind === 'while') return { assigned: NONE, isOver: false };
     return {
-      assigned: union(branches.length > 0 ? branches.map((end) => end.assigned) : [assigned, this.assignedBy(statement, where.procedure)]),
+      assigned: union(
+        branches.length > 0
+          ? branches.map((end) => end.assigned)
+          : [assigned, this.assignedBy(statement, where.procedure)],
+      ),
       isOver: JUMPS.has(statement.kind) || branches.some((end) => end.isOver),
     };
   }
 
-  /** Calls and returns assign the stack. Returns and recursive calls also assign the variables of procedures. */
+  /**
+   * Calls and returns assign the stack. Returns and recursive calls also assign the variables of
+   * procedures.
+   */
   private assignedBy(statement: Statement, procedure: string | undefined): Variables {
-    if (statement.kind === 'assign') return new Set(statement.parts.map(({ variable }) => variable));
+    if (statement.kind === 'assign')
+      return new Set(statement.parts.map(({ variable }) => variable));
     const isCall = statement.kind === 'call' || statement.kind === 'callGoto';
     const isReturn = statement.kind === 'return' || statement.kind === 'callReturn';
     if (!isCall && !isReturn) return NONE;
     const isOwn = isReturn || (isCall && statement.to === procedure);
-    const own = isOwn ? this.procedures.flatMap(({ params, declarations }) => [...params, ...declarations].map(({ name }) => name)) : [];
+    const own = isOwn
+      ? this.procedures.flatMap(({ params, declarations }) =>
+          [...params, ...declarations].map(({ name }) => name),
+        )
+      : [];
     return new Set(['stack', ...own]);
   }
 
@@ -121,7 +190,8 @@ export class Labeller {
     const steps: (Step & { readonly statements: Statement[] })[] = [];
     for (const statement of statements) {
       const label = this.labelOf(statement);
-      if (label !== '' || steps.length === 0) steps.push({ label, at: statement.at, statements: [] });
+      if (label !== '' || steps.length === 0)
+        steps.push({ label, at: statement.at, statements: [] });
       steps.at(-1)?.statements.push(this.within(statement));
     }
     return steps;
@@ -166,12 +236,21 @@ export interface Course {
   readonly canEnd: boolean;
 }
 
-/** Analyses a body. If its only step is `while (TRUE)`, it never ends and needs no program counter. */
+/**
+ * Analyses a body. If its only step is `while (TRUE)`, it never ends and needs no program counter.
+ */
 export function courseOf([step, second]: readonly Step[]): Course {
   const [loop, after] = step?.statements ?? [];
   if (loop === undefined) return { needsCounter: false, canEnd: false };
-  if (second !== undefined || after !== undefined || loop.kind !== 'while' || loop.test.single !== 'TRUE')
+  if (
+    second !== undefined ||
+    after !== undefined ||
+    loop.kind !== 'while' ||
+    loop.test.single !== 'TRUE'
+  )
     return { needsCounter: true, canEnd: true };
-  const isSplit = loop.body.steps.length > 0 || loop.body.first.some((s) => (s.kind === 'if' || s.kind === 'either') && s.isBroken);
+  const isSplit =
+    loop.body.steps.length > 0 ||
+    loop.body.first.some((s) => (s.kind === 'if' || s.kind === 'either') && s.isBroken);
   return { needsCounter: isSplit, canEnd: false };
 }

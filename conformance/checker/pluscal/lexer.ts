@@ -1,4 +1,6 @@
-/** The lexer of PlusCal. It has the tokens of TLA+ plus `;`, and treats statement keywords as names. */
+/**
+ * The lexer of PlusCal. It has the tokens of TLA+ plus `;`, and treats statement keywords as names.
+ */
 import { prefixOf } from '../common/source-text.ts';
 import { symbolAt } from '../syntax/operators.ts';
 import { Mistake } from './mistake.ts';
@@ -92,7 +94,10 @@ export class Lexer {
     }
   }
 
-  private wordAt(text: string, at: number): readonly [kind: WordKind, text: string, length?: number] {
+  private wordAt(
+    text: string,
+    at: number,
+  ): readonly [kind: WordKind, text: string, length?: number] {
     const first = text.charAt(at);
     const match = (pattern: RegExp): RegExpExecArray | null => {
       pattern.lastIndex = at;
@@ -115,11 +120,18 @@ export class Lexer {
     const named = match(NAMED_SYMBOL)?.[0];
     // PlusCal has no `::` token, so it is read as two colons.
     const symbol = symbolAt(text, at)?.text.replace(/^::$/, ':');
-    if (symbol !== undefined && (named === undefined || named === symbol) && !/^(-{3}|={3})/.test(text.slice(at, at + 3)))
+    if (
+      symbol !== undefined &&
+      (named === undefined || named === symbol) &&
+      !/^(-{3}|={3})/.test(text.slice(at, at + 3))
+    )
       return ['symbol', symbol];
-    throw new Mistake(`Nothing in an algorithm begins with ${JSON.stringify(prefixOf(text.slice(at), 3).trim())}`, {
-      line: this.line + 1,
-      col: at + 1,
-    });
+    throw new Mistake(
+      `Nothing in an algorithm begins with ${JSON.stringify(prefixOf(text.slice(at), 3).trim())}`,
+      {
+        line: this.line + 1,
+        col: at + 1,
+      },
+    );
   }
 }

@@ -1,20 +1,39 @@
 /** Macros: each call becomes the statements of the macro, with the arguments for the parameters. */
 import type { Expression } from './expression.ts';
 import { Mistake, type Place } from './mistake.ts';
-import { type Assignment, type Block, block, type Macro, mapBlocks, mapExpressions, type Statement } from './tree.ts';
+import {
+  type Assignment,
+  type Block,
+  block,
+  type Macro,
+  mapBlocks,
+  mapExpressions,
+  type Statement,
+} from './tree.ts';
 
 type Arguments = ReadonlyMap<string, Expression>;
 
-export function expandMacros(statements: readonly Statement[], macros: readonly Macro[]): readonly Statement[] {
+export function expandMacros(
+  statements: readonly Statement[],
+  macros: readonly Macro[],
+): readonly Statement[] {
   const within = ({ first }: Block): Block => block(expandMacros(first, macros));
-  return statements.flatMap((statement) => (statement.kind === 'macro' ? expanded(statement, macros) : mapBlocks(statement, within)));
+  return statements.flatMap((statement) =>
+    statement.kind === 'macro' ? expanded(statement, macros) : mapBlocks(statement, within),
+  );
 }
 
-function expanded(call: Extract<Statement, { kind: 'macro' }>, macros: readonly Macro[]): readonly Statement[] {
+function expanded(
+  call: Extract<Statement, { kind: 'macro' }>,
+  macros: readonly Macro[],
+): readonly Statement[] {
   const macro = macros.findLast(({ name }) => name === call.name);
   if (macro === undefined) throw new Mistake(`There is no macro ${call.name}`, call.at);
   if (macro.params.length !== call.args.length)
-    throw new Mistake(`The macro ${call.name} takes ${macro.params.length} arguments, not ${call.args.length}`, call.at);
+    throw new Mistake(
+      `The macro ${call.name} takes ${macro.params.length} arguments, not ${call.args.length}`,
+      call.at,
+    );
   const args: Arguments = new Map(call.args.map((arg, i) => [macro.params[i] ?? '', arg]));
   const [first, ...others] = macro.body.map((statement) => filled(statement, args, call.at));
   return first === undefined ? [] : [{ ...first, label: call.label }, ...others];
@@ -24,8 +43,14 @@ function expanded(call: Extract<Statement, { kind: 'macro' }>, macros: readonly 
 function filled(statement: Statement, args: Arguments, call: Place): Statement {
   const at: Place = { line: statement.at.line, col: statement.at.col, call };
   if (statement.kind === 'assign')
-    return { ...statement, at, parts: statement.parts.map((part) => assigned(part, args, { ...part.at, call })) };
-  const own = mapExpressions({ ...statement, at }, (expression) => expression.normalized().with(args, true));
+    return {
+      ...statement,
+      at,
+      parts: statement.parts.map((part) => assigned(part, args, { ...part.at, call })),
+    };
+  const own = mapExpressions({ ...statement, at }, (expression) =>
+    expression.normalized().with(args, true),
+  );
   return mapBlocks(own, ({ first }) => block(first.map((inner) => filled(inner, args, call))));
 }
 
@@ -36,7 +61,17 @@ function assigned(part: Assignment, args: Arguments, at: Place): Assignment {
   const target = args.get(part.variable);
   const [first] = target?.words() ?? [];
   if (target === undefined || first === undefined) return { ...part, at, value, index };
-  if (first.kind !== 'name') throw new Mistake(`A macro would assign to ${JSON.stringify(first.text)}, which is no variable`, at);
+  if (first.kind !== 'name')
+    throw new Mistake(
+      `A macro would assign to ${JSON.stringify(first.text)}, which is no variable`,
+      at,
+    );
   const rest = target.withoutFirst();
-  return { ...part, at, value, variable: first.text, index: rest.isEmpty ? index : index.isEmpty ? rest : index.following(rest) };
+  return {
+    ...part,
+    at,
+    value,
+    variable: first.text,
+    index: rest.isEmpty ? index : index.isEmpty ? rest : index.following(rest),
+  };
 }

@@ -18,8 +18,9 @@ export interface Span {
 }
 
 /**
- * Where a piece of a translation comes from, from the outside in. For an argument of a macro, these are the statement, the parameter in that
- * statement, and the word in the argument. It is empty for what the translator made up.
+ * Where a piece of a translation comes from, from the outside in. For an argument of a macro, these
+ * are the statement, the parameter in that statement, and the word in the argument. It is empty for
+ * what the translator made up.
  */
 export type Origin = readonly Span[];
 

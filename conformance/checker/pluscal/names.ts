@@ -1,4 +1,7 @@
-/** Gives each variable, label, procedure and process a unique name, because TLA+ has a single namespace. */
+/**
+ * Gives each variable, label, procedure and process a unique name, because TLA+ has a single
+ * namespace.
+ */
 import { Expression } from './expression.ts';
 import { Mistake, NOWHERE, type Place } from './mistake.ts';
 import {
@@ -15,7 +18,15 @@ import {
 } from './tree.ts';
 
 /** In the order in which names are changed: global variables keep theirs. */
-const KINDS = ['Global variable', 'Label', 'Procedure', 'Process', 'Process variable', 'Procedure variable', 'Parameter'] as const;
+const KINDS = [
+  'Global variable',
+  'Label',
+  'Procedure',
+  'Process',
+  'Process variable',
+  'Procedure variable',
+  'Parameter',
+] as const;
 type Kind = (typeof KINDS)[number];
 
 interface Entry {
@@ -50,14 +61,16 @@ class Names {
     if (procedures.length > 0) this.add('Global variable', 'stack', '', '', NOWHERE);
     this.addVariables('Global variable', declarations, '', 'process');
     for (const [i, { name, at, declarations: own, params, body: steps }] of procedures.entries()) {
-      if (procedures.findIndex((p) => p.name === name) < i) throw new Mistake(`The procedure ${name} is defined twice`, at);
+      if (procedures.findIndex((p) => p.name === name) < i)
+        throw new Mistake(`The procedure ${name} is defined twice`, at);
       this.add('Procedure', name, '', 'procedure', at);
       this.addVariables('Procedure variable', own, name, 'procedure');
       this.addVariables('Parameter', params, name, 'procedure');
       this.addSteps(steps, name, 'procedure');
     }
     for (const [i, { name, at, declarations: own, body: steps }] of (processes ?? []).entries()) {
-      if (processes?.findIndex((p) => p.name === name) !== i) throw new Mistake(`The process ${name} is defined twice`, at);
+      if (processes?.findIndex((p) => p.name === name) !== i)
+        throw new Mistake(`The process ${name} is defined twice`, at);
       this.add('Process', name, '', 'process', at);
       this.addVariables('Process variable', own, name, 'process');
       this.addSteps(steps, name, 'process');
@@ -70,20 +83,29 @@ class Names {
     const isTaken = this.entries.some(
       (e) =>
         e.name === name &&
-        (isLocal ? e.context === context || (e.kind === 'Global variable' && e.context === '') : e.kind === kind && e.context === context),
+        (isLocal
+          ? e.context === context || (e.kind === 'Global variable' && e.context === '')
+          : e.kind === kind && e.context === context),
     );
     if (!isTaken) this.entries.push({ kind, name, context, contextKind, at, newName: name });
     return !isTaken;
   }
 
-  private addVariables(kind: Kind, declarations: readonly Declaration[], context: string, contextKind: string): void {
+  private addVariables(
+    kind: Kind,
+    declarations: readonly Declaration[],
+    context: string,
+    contextKind: string,
+  ): void {
     for (const { name, at } of declarations)
-      if (!this.add(kind, name, context, contextKind, at)) throw new Mistake(`There is another variable ${name}`, at);
+      if (!this.add(kind, name, context, contextKind, at))
+        throw new Mistake(`There is another variable ${name}`, at);
   }
 
   private addSteps(steps: readonly Step[], context: string, contextKind: string): void {
     for (const { label, at, statements } of steps) {
-      if (!this.add('Label', label, context, contextKind, at)) throw new Mistake(`There is another label ${label}`, at);
+      if (!this.add('Label', label, context, contextKind, at))
+        throw new Mistake(`There is another label ${label}`, at);
       this.addLabels(statements, context, contextKind);
     }
   }
@@ -101,8 +123,17 @@ class Names {
     for (const [number, kind] of KINDS.entries())
       for (const entry of this.entries) {
         if (entry.kind !== kind) continue;
-        for (let length = 1; number > 0 && this.entries.filter((e) => e.newName === entry.newName).length > 1; length++)
-          entry.newName += length === 1 ? '_' : length > entry.context.length + 1 ? number : entry.context.charAt(length - 2);
+        for (
+          let length = 1;
+          number > 0 && this.entries.filter((e) => e.newName === entry.newName).length > 1;
+          length++
+        )
+          entry.newName +=
+            length === 1
+              ? '_'
+              : length > entry.context.length + 1
+                ? number
+                : entry.context.charAt(length - 2);
         if (entry.newName !== entry.name) report.push(changeText(entry));
       }
     return report;
@@ -110,7 +141,8 @@ class Names {
 
   checkDefault(): void {
     const taken = this.entries.find(({ name }) => name === 'defaultInitValue');
-    if (taken !== undefined) throw new Mistake('The translation needs the name defaultInitValue itself', taken.at);
+    if (taken !== undefined)
+      throw new Mistake('The translation needs the name defaultInitValue itself', taken.at);
   }
 
   has(kind: Kind, name: string, context: string): boolean {
@@ -118,12 +150,17 @@ class Names {
   }
 
   of(kind: Kind, name: string, context: string): string {
-    return this.entries.find((e) => e.name === name && e.context === context && e.kind === kind)?.newName ?? name;
+    return (
+      this.entries.find((e) => e.name === name && e.context === context && e.kind === kind)
+        ?.newName ?? name
+    );
   }
 
   ofVariable(name: string, context: string): string {
     const entry = this.entries.find((e) => e.name === name && e.context === context);
-    return entry === undefined || ['Label', 'Procedure', 'Process'].includes(entry.kind) ? name : entry.newName;
+    return entry === undefined || ['Label', 'Procedure', 'Process'].includes(entry.kind)
+      ? name
+      : entry.newName;
   }
 }
 
@@ -137,21 +174,35 @@ function renamedAlgorithm(algorithm: Algorithm<Step>, names: Names): Algorithm<S
   const declarations = global.declarations(algorithm.declarations);
   const procedures = algorithm.procedures.map((procedure) => {
     const renamer = new Renamer(names, procedure.name);
-    return { ...renamer.part(procedure, 'Procedure'), params: renamer.declarations(procedure.params) };
+    return {
+      ...renamer.part(procedure, 'Procedure'),
+      params: renamer.declarations(procedure.params),
+    };
   });
-  if (algorithm.processes === undefined) return { ...algorithm, declarations, procedures, body: global.steps(algorithm.body) };
+  if (algorithm.processes === undefined)
+    return { ...algorithm, declarations, procedures, body: global.steps(algorithm.body) };
   return {
     ...algorithm,
     declarations,
-    procedures: procedures.map((procedure) => ({ ...procedure, calls: calledBy(procedure.name, procedures) })),
+    procedures: procedures.map((procedure) => ({
+      ...procedure,
+      calls: calledBy(procedure.name, procedures),
+    })),
     processes: algorithm.processes.map((process) => ({
       ...new Renamer(names, process.name).part(process, 'Process'),
-      calls: [...new Set([...process.calls, ...process.calls.flatMap((call) => calledBy(call, procedures))])],
+      calls: [
+        ...new Set([
+          ...process.calls,
+          ...process.calls.flatMap((call) => calledBy(call, procedures)),
+        ]),
+      ],
     })),
   };
 }
 
-/** The procedures that a procedure calls, directly or indirectly, in the order of their definitions. */
+/**
+ * The procedures that a procedure calls, directly or indirectly, in the order of their definitions.
+ */
 function calledBy(caller: string, procedures: readonly Procedure<Step>[]): readonly string[] {
   const calls = new Map(procedures.map((procedure) => [procedure.name, procedure.calls]));
   const found = new Set(calls.get(caller));
@@ -182,11 +233,19 @@ class Renamer {
   }
 
   declarations(declarations: readonly Declaration[]): readonly Declaration[] {
-    return declarations.map((one) => ({ ...one, name: this.names.ofVariable(one.name, this.context), value: this.expression(one.value) }));
+    return declarations.map((one) => ({
+      ...one,
+      name: this.names.ofVariable(one.name, this.context),
+      value: this.expression(one.value),
+    }));
   }
 
   steps(steps: readonly Step[]): readonly Step[] {
-    return steps.map((step) => ({ ...step, label: this.label(step.label), statements: step.statements.map((one) => this.statement(one)) }));
+    return steps.map((step) => ({
+      ...step,
+      label: this.label(step.label),
+      statements: step.statements.map((one) => this.statement(one)),
+    }));
   }
 
   private label(label: string): string {
@@ -203,8 +262,13 @@ class Renamer {
   }
 
   private statement(statement: Statement): Statement {
-    const own = mapExpressions(this.withTargets(statement), (expression) => this.expression(expression));
-    return mapBlocks(own, ({ first, steps }) => ({ first: first.map((inner) => this.statement(inner)), steps: this.steps(steps) }));
+    const own = mapExpressions(this.withTargets(statement), (expression) =>
+      this.expression(expression),
+    );
+    return mapBlocks(own, ({ first, steps }) => ({
+      first: first.map((inner) => this.statement(inner)),
+      steps: this.steps(steps),
+    }));
   }
 
   /** Renames the variables that a statement assigns, or the procedure or label that it leads to. */
@@ -230,6 +294,11 @@ class Renamer {
 
   private assignment(part: Assignment): Assignment {
     const variable = this.names.ofVariable(part.variable, this.context);
-    return { ...part, variable, index: this.expression(part.index), value: this.expression(part.value) };
+    return {
+      ...part,
+      variable,
+      index: this.expression(part.index),
+      value: this.expression(part.value),
+    };
   }
 }

@@ -48,9 +48,11 @@ export class Output {
         this.push();
         this.add(indent);
       }
-      for (const origin of expression.origins(i, text)) this.origins.push(this.span === undefined ? origin : [this.span, ...origin]);
+      for (const origin of expression.origins(i, text))
+        this.origins.push(this.span === undefined ? origin : [this.span, ...origin]);
       this.current += text;
-      for (const { text: word, at } of expression.wordLines()[i] ?? []) if (at !== undefined) this.words.push({ text: word, at });
+      for (const { text: word, at } of expression.wordLines()[i] ?? [])
+        if (at !== undefined) this.words.push({ text: word, at });
     }
   }
 
@@ -67,7 +69,12 @@ export class Output {
   }
 
   private push(): void {
-    this.lines.push({ text: this.current, words: this.words, statement: this.statement, origins: this.origins });
+    this.lines.push({
+      text: this.current,
+      words: this.words,
+      statement: this.statement,
+      origins: this.origins,
+    });
     this.origins = [];
     this.current = '';
     this.words = [];

@@ -1,4 +1,7 @@
-/** Reads an algorithm in either syntax: with braces, as in C, or with `begin` and `end`, as in Pascal. */
+/**
+ * Reads an algorithm in either syntax: with braces, as in C, or with `begin` and `end`, as in
+ * Pascal.
+ */
 import { Expression } from './expression.ts';
 import { expandMacros } from './macros.ts';
 import { Mistake, type Place, type Span, spanAt } from './mistake.ts';
@@ -55,7 +58,10 @@ export class Parser {
   private hasGoto: boolean = false;
   private hasGotoDone: boolean = false;
   private hasDefault: boolean = false;
-  /** The lists of the last procedure or process. As in the Java translator, later code adds to them, which affects the checksum. */
+  /**
+   * The lists of the last procedure or process. As in the Java translator, later code adds to them,
+   * which affects the checksum.
+   */
   private part = newPart();
 
   constructor(reader: Reader, fairness: Fairness, mayHaveFairBody: boolean) {
@@ -80,12 +86,22 @@ export class Parser {
     if (isFairBody) reader.skip('+');
     if (processes === undefined) this.begin();
     const body = processes === undefined ? this.statements() : [];
-    const algorithm: Algorithm<Statement> = { name, declarations, definitions, procedures, processes, body };
+    const algorithm: Algorithm<Statement> = {
+      name,
+      declarations,
+      definitions,
+      procedures,
+      processes,
+      body,
+    };
     const { labels, fairLabel, hasGoto, hasGotoDone, hasDefault } = this;
     return { algorithm, macros, labels, fairLabel, hasGoto, hasGotoDone, hasDefault, isFairBody };
   }
 
-  /** Reads the end of the algorithm. This is a separate step, because the Java translator reports other errors before an error here. */
+  /**
+   * Reads the end of the algorithm. This is a separate step, because the Java translator reports
+   * other errors before an error here.
+   */
   end(hasProcesses: boolean): void {
     if (this.isBraced && !hasProcesses) this.reader.expect('}');
     this.endOf('algorithm');
@@ -227,7 +243,17 @@ export class Parser {
     const heading = this.isBraced ? { from: start, to: spanAt(reader.place, 1).to } : written;
     const declarations = reader.isNext('begin', '{') ? [] : this.declarations();
     const body = this.body('process');
-    return { name, at, isEqual, id: id.withoutOrigins(), heading, fairness, declarations, body, ...this.part };
+    return {
+      name,
+      at,
+      isEqual,
+      id: id.withoutOrigins(),
+      heading,
+      fairness,
+      declarations,
+      body,
+      ...this.part,
+    };
   }
 
   private statements(): readonly Statement[] {
@@ -238,7 +264,8 @@ export class Parser {
       if (this.isBraced && reader.isNext('{')) found.push(...this.braces(label));
       else found.push(this.statement(label));
     }
-    if (this.isBraced && found.length === 0) reader.fail('There are no statements between the braces');
+    if (this.isBraced && found.length === 0)
+      reader.fail('There are no statements between the braces');
     return found;
   }
 
@@ -256,7 +283,8 @@ export class Parser {
     reader.expect('}');
     reader.semicolon();
     if (first === undefined) return [];
-    if (label !== '' && first.label !== '') throw new Mistake(`A statement has two labels: ${label} and ${first.label}`, first.at);
+    if (label !== '' && first.label !== '')
+      throw new Mistake(`A statement has two labels: ${label} and ${first.label}`, first.at);
     return [label === '' ? first : { ...first, label }, ...others];
   }
 
@@ -265,7 +293,12 @@ export class Parser {
     const { reader } = this;
     reader.isNext();
     const colon = reader.peek(1).text;
-    if (STATEMENT_WORDS.has(reader.peek().text) || reader.peek(1).kind === 'string' || !/^:(?!=)/.test(colon)) return '';
+    if (
+      STATEMENT_WORDS.has(reader.peek().text) ||
+      reader.peek(1).kind === 'string' ||
+      !/^:(?!=)/.test(colon)
+    )
+      return '';
     const label = reader.take();
     const from = reader.place;
     if (this.isInMacro) reader.fail('A macro cannot have labels');
@@ -309,7 +342,9 @@ export class Parser {
       case 'while':
         return this.whileStatement(label);
       default:
-        return reader.peek(1).text.startsWith('(') && reader.peek(1).kind === 'symbol' ? this.macroCall(label) : this.assignment(label);
+        return reader.peek(1).text.startsWith('(') && reader.peek(1).kind === 'symbol'
+          ? this.macroCall(label)
+          : this.assignment(label);
     }
   }
 
@@ -332,10 +367,19 @@ export class Parser {
     let otherwise: readonly Statement[] = [];
     if (!this.isBraced && reader.isNext('elsif')) otherwise = [this.ifStatement('', 'elsif')];
     else if (reader.skip('else')) otherwise = this.clause();
-    else if (!this.isBraced && !reader.isNext('end')) reader.fail('Expected "else", "elsif" or "end"');
+    else if (!this.isBraced && !reader.isNext('end'))
+      reader.fail('Expected "else", "elsif" or "end"');
     if (word === 'if') this.endStatement('if');
     if (then.length + otherwise.length === 0) reader.fail('An "if" has no statement');
-    return { kind: 'if', at, label, test, then: block(then), else: block(otherwise), isBroken: false };
+    return {
+      kind: 'if',
+      at,
+      label,
+      test,
+      then: block(then),
+      else: block(otherwise),
+      isBroken: false,
+    };
   }
 
   private either(label: string): Statement {
@@ -399,7 +443,9 @@ export class Parser {
     const word = reader.take();
     const at = reader.place;
     reader.semicolon();
-    return word === 'skip' ? { kind: 'skip', at, label } : { kind: 'return', at, label, from: this.procedure };
+    return word === 'skip'
+      ? { kind: 'skip', at, label }
+      : { kind: 'return', at, label, from: this.procedure };
   }
 
   private args(): readonly Expression[] {

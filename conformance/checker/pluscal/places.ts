@@ -1,4 +1,7 @@
-/** Traces expressions in a translation back to the algorithm, by translating again and comparing the result with the file. */
+/**
+ * Traces expressions in a translation back to the algorithm, by translating again and comparing the
+ * result with the file.
+ */
 import type { Loc, Source } from '../common/errors.ts';
 import { aligned, definitionsOf, isOptional, type Piece } from './alignment.ts';
 import { type Origin, type Place, type Span, spanAt } from './mistake.ts';
@@ -14,11 +17,14 @@ interface Traced extends Piece {
 }
 
 /**
- * Returns a function from the location of an expression in the file's translation to its location in the algorithm. That function gives
- * `'generated'` for what the translator made up, and undefined outside the translation and where it does not match the algorithm.
+ * Returns a function from the location of an expression in the file's translation to its location
+ * in the algorithm. That function gives `'generated'` for what the translator made up, and
+ * undefined outside the translation and where it does not match the algorithm.
  * @returns undefined for a file without an algorithm and a translation
  */
-export function algorithmPlaces(source: Source): ((loc: Loc) => Loc | 'generated' | undefined) | undefined {
+export function algorithmPlaces(
+  source: Source,
+): ((loc: Loc) => Loc | 'generated' | undefined) | undefined {
   if (!/--(fair\s+)?algorithm/.test(source.text)) return undefined;
   const lines = linesOf(source.text);
   const current = translatable(lines, { label: true });
@@ -29,18 +35,38 @@ export function algorithmPlaces(source: Source): ((loc: Loc) => Loc | 'generated
   const first = begin + 2;
   const last = begin + 1 + length;
   // Before version 1.5, every translation had a program counter.
-  const isEarly = !current.read.shape.hasCounter && lines.slice(first - 1, last).some((line) => /\bpc' =/.test(line));
-  const analysed = (isEarly ? translatable(lines, { label: true, version: 1400 }) : undefined) ?? current;
+  const isEarly =
+    !current.read.shape.hasCounter &&
+    lines.slice(first - 1, last).some((line) => /\bpc' =/.test(line));
+  const analysed =
+    (isEarly ? translatable(lines, { label: true, version: 1400 }) : undefined) ?? current;
   const tokens = traced(definitionsOf(lines, first, last), analysed);
   // Places were counted without the translation, which may stand above the algorithm.
   const shift = begin < start ? length : 0;
-  const column = ({ line, col }: Place): number => columnWithTabs(lines[line + shift - 1] ?? '', col);
+  const column = ({ line, col }: Place): number =>
+    columnWithTabs(lines[line + shift - 1] ?? '', col);
   return (loc) => {
-    if (loc.source.path !== source.path || loc.line < first || loc.endLine > last || tokens.length === 0) return undefined;
-    const span = spanOfAll(tokens.filter((token) => !isBefore(token, loc) && isBefore(token, { line: loc.endLine, col: loc.endCol })));
+    if (
+      loc.source.path !== source.path ||
+      loc.line < first ||
+      loc.endLine > last ||
+      tokens.length === 0
+    )
+      return undefined;
+    const span = spanOfAll(
+      tokens.filter(
+        (token) => !isBefore(token, loc) && isBefore(token, { line: loc.endLine, col: loc.endCol }),
+      ),
+    );
     if (span === undefined || span === 'generated') return span;
     const { from, to } = span;
-    return { source, line: from.line + shift, col: column(from), endLine: to.line + shift, endCol: column(to) };
+    return {
+      source,
+      line: from.line + shift,
+      col: column(from),
+      endLine: to.line + shift,
+      endCol: column(to),
+    };
   };
 }
 
@@ -56,13 +82,24 @@ function columnWithTabs(line: string, col: number): number {
   return count + 1;
 }
 
-function traced(inFile: ReadonlyMap<string, readonly Piece[]>, analysed: Analysed): readonly Traced[] {
+function traced(
+  inFile: ReadonlyMap<string, readonly Piece[]>,
+  analysed: Analysed,
+): readonly Traced[] {
   const written = linesOfTranslation(analysed);
-  const fresh = definitionsOf(['---- MODULE M ----', ...written.map(({ text }) => text), '===='], 2, written.length + 1);
-  const isNextAnAction = !analysed.read.shape.hasCounter && analysed.actions.processes === undefined;
+  const fresh = definitionsOf(
+    ['---- MODULE M ----', ...written.map(({ text }) => text), '===='],
+    2,
+    written.length + 1,
+  );
+  const isNextAnAction =
+    !analysed.read.shape.hasCounter && analysed.actions.processes === undefined;
   return [...inFile].flatMap(([name, pieces]): readonly Traced[] => {
     if (name === 'Spec') return tracedFairness(pieces, analysed);
-    if (/^(vars|ProcSet|Terminating|Termination)$/.test(name) || (name === 'Next' && !isNextAnAction))
+    if (
+      /^(vars|ProcSet|Terminating|Termination)$/.test(name) ||
+      (name === 'Next' && !isNextAnAction)
+    )
       return pieces.map((piece) => ({ ...piece, origin: [], followsGap: false }));
     const others = fresh.get(name) ?? [];
     const matches = aligned(pieces, others);
@@ -73,17 +110,31 @@ function traced(inFile: ReadonlyMap<string, readonly Piece[]>, analysed: Analyse
       if (other === undefined) return { ...piece, origin: undefined, followsGap: false };
       const followsGap = !others.slice(next, index).every(isOptional);
       next = index + 1;
-      return { ...piece, origin: written[other.line - 2]?.origins[other.col - 1] ?? [], followsGap };
+      return {
+        ...piece,
+        origin: written[other.line - 2]?.origins[other.col - 1] ?? [],
+        followsGap,
+      };
     });
   });
 }
 
-/** Fairness may come from an option on the translator's command line, so it is traced by the names of its actions. */
+/**
+ * Fairness may come from an option on the translator's command line, so it is traced by the names
+ * of its actions.
+ */
 function tracedFairness(pieces: readonly Piece[], { actions, file }: Analysed): readonly Traced[] {
   const { procedures, processes = [] } = actions;
   const keyword = file.isFair ? '--fair' : '--algorithm';
-  const algorithm = spanAt({ line: file.line + 1, col: file.column + 1 - keyword.length }, keyword.length);
-  const labels = new Map([...procedures, ...processes].flatMap(({ plus, plusSpans }) => plus.map((label, i) => [label, plusSpans[i]])));
+  const algorithm = spanAt(
+    { line: file.line + 1, col: file.column + 1 - keyword.length },
+    keyword.length,
+  );
+  const labels = new Map(
+    [...procedures, ...processes].flatMap(({ plus, plusSpans }) =>
+      plus.map((label, i) => [label, plusSpans[i]]),
+    ),
+  );
   let heading: Span | undefined;
   const originOf = (formula: readonly Piece[]): Origin | undefined => {
     for (const { text } of formula) {
@@ -93,7 +144,11 @@ function tracedFairness(pieces: readonly Piece[], { actions, file }: Analysed): 
       heading = process?.heading ?? heading;
       if (heading !== undefined && label !== undefined) return [heading, label];
       // A procedure is as fair as the process that calls it, whose formula comes first.
-      if (heading !== undefined && (process !== undefined || procedures.some(({ name }) => name === text))) return [heading];
+      if (
+        heading !== undefined &&
+        (process !== undefined || procedures.some(({ name }) => name === text))
+      )
+        return [heading];
     }
     return undefined;
   };
@@ -120,16 +175,24 @@ function afterParentheses(pieces: readonly Piece[], start: number): number {
 
 /** The smallest part of the algorithm that accounts for all of these tokens. */
 function spanOfAll(tokens: readonly Traced[]): Span | 'generated' | undefined {
-  const origins = tokens.flatMap(({ origin }) => (origin === undefined || origin.length === 0 ? [] : [origin]));
+  const origins = tokens.flatMap(({ origin }) =>
+    origin === undefined || origin.length === 0 ? [] : [origin],
+  );
   const needed = tokens.filter((token) => !isOptional(token));
-  const isMatch = needed.every(({ origin }) => origin !== undefined) && !tokens.slice(1).some(({ followsGap }) => followsGap);
+  const isMatch =
+    needed.every(({ origin }) => origin !== undefined) &&
+    !tokens.slice(1).some(({ followsGap }) => followsGap);
   const [first] = origins;
-  if (first === undefined) return isMatch || /^(pc|stack)$/.test(needed[0]?.text ?? '') ? 'generated' : undefined;
+  if (first === undefined)
+    return isMatch || /^(pc|stack)$/.test(needed[0]?.text ?? '') ? 'generated' : undefined;
   if (!isMatch) return undefined;
   const depth = first.findIndex((span, i) => origins.some((origin) => origin[i] !== span));
   if (depth < 0) return first.at(-1);
   if (origins.some((origin) => origin.length === depth)) return first[depth - 1];
   return origins
     .flatMap((origin) => origin[depth] ?? [])
-    .reduce((all, { from, to }) => ({ from: isBefore(from, all.from) ? from : all.from, to: isBefore(all.to, to) ? to : all.to }));
+    .reduce((all, { from, to }) => ({
+      from: isBefore(from, all.from) ? from : all.from,
+      to: isBefore(all.to, to) ? to : all.to,
+    }));
 }

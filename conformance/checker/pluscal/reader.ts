@@ -15,7 +15,9 @@ const CLOSING = words(') ] } >> ⟩ >>_ ]_ ⟩_');
 const QUANTIFIER = words('\\A ∀ \\E ∃');
 
 /** Before these words a semicolon may be left out... */
-const NEEDS_NO_SEMICOLON = words('end begin else elsif or do macro procedure process fair define } {');
+const NEEDS_NO_SEMICOLON = words(
+  'end begin else elsif or do macro procedure process fair define } {',
+);
 /** ...and before these it was forgotten. */
 const NEEDS_SEMICOLON = words('if either while with call return goto print assert skip');
 
@@ -45,13 +47,21 @@ export class Reader {
 
   isNext(...texts: readonly string[]): boolean {
     const { kind, text } = this.peek();
-    if (kind === 'end') throw new Mistake('The file ends within the algorithm; perhaps a comment is not closed', this.place);
+    if (kind === 'end')
+      throw new Mistake(
+        'The file ends within the algorithm; perhaps a comment is not closed',
+        this.place,
+      );
     return texts.includes(text);
   }
 
   take(): string {
     const token = this.peek();
-    if (token.kind === 'end') throw new Mistake('The file ends within the algorithm; perhaps a comment is not closed', this.place);
+    if (token.kind === 'end')
+      throw new Mistake(
+        'The file ends within the algorithm; perhaps a comment is not closed',
+        this.place,
+      );
     this.index++;
     this.last = token;
     return token.text;
@@ -72,7 +82,8 @@ export class Reader {
   semicolon(): void {
     const { text } = this.peek();
     if (NEEDS_NO_SEMICOLON.has(text)) return;
-    if (NEEDS_SEMICOLON.has(text)) throw new Mistake(`A semicolon is missing before "${text}"`, this.nextPlace);
+    if (NEEDS_SEMICOLON.has(text))
+      throw new Mistake(`A semicolon is missing before "${text}"`, this.nextPlace);
     this.expect(';');
   }
 
@@ -102,8 +113,13 @@ export class Reader {
       const isWord = ENDS_EXPRESSION.has(text) && !(kind === 'name' && BEFORE_FIELD.has(before));
       const isSign = depth === 0 && ((text === ',' && !isBinding) || text === ')' || text === '}');
       if (!isText && (isWord || isSign)) {
-        if (depth > 0) throw new Mistake(`A bracket is still open before "${text}"`, placeOf(token));
-        if (isBinding) throw new Mistake(`A quantifier without its colon stands before "${text}"`, placeOf(token));
+        if (depth > 0)
+          throw new Mistake(`A bracket is still open before "${text}"`, placeOf(token));
+        if (isBinding)
+          throw new Mistake(
+            `A quantifier without its colon stands before "${text}"`,
+            placeOf(token),
+          );
         return Expression.fromTokens(tokens);
       }
       if (!isText && OPENING.has(text)) depth++;

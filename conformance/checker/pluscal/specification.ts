@@ -1,4 +1,7 @@
-/** The translation of an algorithm: variables, `Init`, an action for each step, `Next`, `Spec` and `Termination`, laid out as by the Java translator. */
+/**
+ * The translation of an algorithm: variables, `Init`, an action for each step, `Next`, `Spec` and
+ * `Termination`, laid out as by the Java translator.
+ */
 import { Expression } from './expression.ts';
 import { type Actor, FormulaWriter, inState, type Scope } from './formulas.ts';
 import { Mistake } from './mistake.ts';
@@ -18,8 +21,13 @@ export class SpecificationWriter {
 
   constructor(algorithm: Algorithm<Step>, shape: Shape) {
     const { declarations, procedures, processes } = algorithm;
-    const ofProcedures = procedures.flatMap((procedure) => [...procedure.params, ...procedure.declarations]);
-    const ofSets = (processes ?? []).flatMap((process) => (process.isEqual ? [] : process.declarations));
+    const ofProcedures = procedures.flatMap((procedure) => [
+      ...procedure.params,
+      ...procedure.declarations,
+    ]);
+    const ofSets = (processes ?? []).flatMap((process) =>
+      process.isEqual ? [] : process.declarations,
+    );
     const names = (all: readonly Declaration[]): readonly string[] => all.map(({ name }) => name);
     this.algorithm = algorithm;
     this.shape = shape;
@@ -47,7 +55,10 @@ export class SpecificationWriter {
     if (processes !== undefined) this.processSet(processes);
     this.init();
     for (const procedure of procedures) {
-      this.actions(procedure.body, procedure.name, { self: processes && SELF, isSet: processes !== undefined });
+      this.actions(procedure.body, procedure.name, {
+        self: processes && SELF,
+        isSet: processes !== undefined,
+      });
       this.disjunction(procedure, processes !== undefined);
     }
     for (const process of processes ?? []) {
@@ -60,7 +71,9 @@ export class SpecificationWriter {
     for (const line of fairnessOf(algorithm, shape)) output.line(line);
     output.line();
     if (shape.hasCounter && shape.canEnd) {
-      output.line(`Termination == <>(${processes === undefined ? 'pc' : '\\A self \\in ProcSet: pc[self]'} = "Done")`);
+      output.line(
+        `Termination == <>(${processes === undefined ? 'pc' : '\\A self \\in ProcSet: pc[self]'} = "Done")`,
+      );
       output.line();
     }
     return output.lines;
@@ -77,7 +90,10 @@ export class SpecificationWriter {
     if (shape.hasDefault) output.line('CONSTANT defaultInitValue');
     if (definitions.isEmpty) this.declare(scope.variables);
     else {
-      const shared = declarations.length + (shape.hasCounter ? 1 : 0) + (algorithm.procedures.length > 0 ? 1 : 0);
+      const shared =
+        declarations.length +
+        (shape.hasCounter ? 1 : 0) +
+        (algorithm.procedures.length > 0 ? 1 : 0);
       this.declare(scope.variables.slice(0, shared));
       output.line();
       output.line('(* define statement *)');
@@ -132,11 +148,18 @@ export class SpecificationWriter {
     const { output, algorithm, shape } = this;
     const { declarations, procedures, processes } = algorithm;
     const groups = [
-      { title: 'Global variables', all: declarations, write: (one: Declaration) => this.initial(one) },
+      {
+        title: 'Global variables',
+        all: declarations,
+        write: (one: Declaration) => this.initial(one),
+      },
       ...procedures.map(({ name, params, declarations: own }) => ({
         title: `Procedure ${name}`,
         all: [...params, ...own],
-        write: (one: Declaration) => (processes === undefined ? this.initial(one) : this.initialOfEach(one, '[ self \\in ProcSet |-> ')),
+        write: (one: Declaration) =>
+          processes === undefined
+            ? this.initial(one)
+            : this.initialOfEach(one, '[ self \\in ProcSet |-> '),
       })),
       ...(processes ?? []).map((process) => ({
         title: `Process ${process.name}`,
@@ -154,7 +177,9 @@ export class SpecificationWriter {
     output.span = undefined;
     let before = `${groups.length > 0 ? INIT : 'Init == '}/\\ `;
     if (procedures.length > 0) {
-      output.line(`${before}stack = ${processes === undefined ? '<< >>' : '[self \\in ProcSet |-> << >>]'}`);
+      output.line(
+        `${before}stack = ${processes === undefined ? '<< >>' : '[self \\in ProcSet |-> << >>]'}`,
+      );
       before = `${INIT}/\\ `;
     }
     if (shape.hasCounter) this.initialCounter(before);
@@ -180,8 +205,10 @@ export class SpecificationWriter {
     const { output } = this;
     output.add(`${INIT}/\\ ${name} `);
     if (process.isEqual) output.add(isEqual ? '= ' : '\\in ', value);
-    else if (isEqual) output.add('= [self \\in ', process.id, ' |-> ', inState(value, this.scope, SELF_INDEX), ']');
-    else output.add('\\in [', process.id, ' -> ', inState(value, this.scope, anyOf(process.id)), ']');
+    else if (isEqual)
+      output.add('= [self \\in ', process.id, ' |-> ', inState(value, this.scope, SELF_INDEX), ']');
+    else
+      output.add('\\in [', process.id, ' -> ', inState(value, this.scope, anyOf(process.id)), ']');
     output.end();
   }
 
@@ -248,7 +275,8 @@ export class SpecificationWriter {
     sets.forEach(({ name, id }) => {
       const texts = id.texts();
       texts.forEach((text, j) => {
-        const begin = j === 0 ? `${before}(\\E self \\in ` : spaces(before.length + '(\\E self \\in '.length);
+        const begin =
+          j === 0 ? `${before}(\\E self \\in ` : spaces(before.length + '(\\E self \\in '.length);
         output.line(`${begin}${text}${j === texts.length - 1 ? `: ${name}(self))` : ''}`);
       });
       before = indent;
@@ -260,7 +288,8 @@ export class SpecificationWriter {
   private terminating(): void {
     const { output } = this;
     output.line('(* Allow infinite stuttering to prevent deadlock on termination. *)');
-    if (this.algorithm.processes === undefined) output.line('Terminating == pc = "Done" /\\ UNCHANGED vars');
+    if (this.algorithm.processes === undefined)
+      output.line('Terminating == pc = "Done" /\\ UNCHANGED vars');
     else {
       output.line('Terminating == /\\ \\A self \\in ProcSet: pc[self] = "Done"');
       output.line(`${spaces('Terminating == '.length)}/\\ UNCHANGED vars`);
@@ -325,12 +354,17 @@ interface ProcessFairness {
   readonly called: readonly Formulas[];
 }
 
-function fairnessOf(algorithm: Algorithm<Step>, { fairness, isFair, width }: Shape): readonly string[] {
+function fairnessOf(
+  algorithm: Algorithm<Step>,
+  { fairness, isFair, width }: Shape,
+): readonly string[] {
   const { processes } = algorithm;
   const hasProcesses = processes !== undefined;
   if (fairness === 'nof' || (!hasProcesses && fairness === '')) return [`Spec == ${SAFETY}`];
   const isNextFair = fairness === 'wfNext' || isFair || !hasProcesses;
-  const fair = (processes ?? []).filter((process) => process.fairness !== 'unfair').map((process) => ofProcess(process, algorithm));
+  const fair = (processes ?? [])
+    .filter((process) => process.fairness !== 'unfair')
+    .map((process) => ofProcess(process, algorithm));
   if (!isNextFair && fair.length === 0) return [`Spec == ${SAFETY}`];
   return [
     `${BEGIN}${SAFETY}`,
@@ -346,23 +380,40 @@ function ofProcess(process: Process<Step>, { procedures }: Algorithm<Step>): Pro
   const [only = ''] = set;
   const self = isEqual && set.length === 1 ? only : 'self';
   const begin = isEqual ? 'LET self == ' : '\\A self \\in ';
-  const lines = set.map((line, i) => `${i === 0 ? begin : spaces(begin.length)}${line}${i === set.length - 1 && !isEqual ? ' : ' : ''}`);
+  const lines = set.map(
+    (line, i) =>
+      `${i === 0 ? begin : spaces(begin.length)}${line}${i === set.length - 1 && !isEqual ? ' : ' : ''}`,
+  );
   const argument = isEqual ? '' : '(self)';
   return {
     prefix: !isEqual ? lines : set.length > 1 ? [...lines, 'IN '] : [],
     own: formulas(kind, process, self, `${name}${argument}`, argument),
     called: calls.flatMap((call) =>
-      procedures.filter((p) => p.name === call).map((procedure) => formulas(kind, procedure, self, `${call}(${self})`, `(${self})`)),
+      procedures
+        .filter((p) => p.name === call)
+        .map((procedure) => formulas(kind, procedure, self, `${call}(${self})`, `(${self})`)),
     ),
   };
 }
 
-function formulas(kind: 'WF' | 'SF', { minus, plus }: Part, self: string, action: string, argument: string): Formulas {
+function formulas(
+  kind: 'WF' | 'SF',
+  { minus, plus }: Part,
+  self: string,
+  action: string,
+  argument: string,
+): Formulas {
   const labels = minus.map((label) => `"${label}"`).join(', ');
-  const except = minus.length === 0 ? '' : `(pc[${self}] ${minus.length === 1 ? `# ${labels}` : `\\notin {${labels}}`}) /\\ `;
+  const except =
+    minus.length === 0
+      ? ''
+      : `(pc[${self}] ${minus.length === 1 ? `# ${labels}` : `\\notin {${labels}}`}) /\\ `;
   return {
     weak: `${kind}_vars(${except}${action})`,
-    strong: kind === 'SF' || plus.length === 0 ? undefined : plus.map((label) => `SF_vars(${label}${argument})`).join(' /\\ '),
+    strong:
+      kind === 'SF' || plus.length === 0
+        ? undefined
+        : plus.map((label) => `SF_vars(${label}${argument})`).join(' /\\ '),
   };
 }
 
@@ -376,7 +427,10 @@ function laidOut({ prefix, own, called }: ProcessFairness, width: number): strin
   const last = prefix.at(-1) ?? '';
   // A prefix of one line does not count here.
   const length =
-    (prefix.length > 1 ? last.length : 0) + own.weak.length + (own.strong?.length ?? 0) + called.map(onOneLine).join('').length;
+    (prefix.length > 1 ? last.length : 0) +
+    own.weak.length +
+    (own.strong?.length ?? 0) +
+    called.map(onOneLine).join('').length;
   const longest = Math.max(length, ...prefix.slice(0, -1).map((line) => line.length));
   if (column + longest <= width || (own.strong === undefined && called.length === 0))
     return begin + [own, ...called].map(onOneLine).join(' /\\ ');

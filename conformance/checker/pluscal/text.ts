@@ -1,4 +1,7 @@
-/** The file around an algorithm: where it begins, its options, and the comments that its translation goes between. */
+/**
+ * The file around an algorithm: where it begins, its options, and the comments that its translation
+ * goes between.
+ */
 import { Mistake, type Place } from './mistake.ts';
 
 /** The lines of a file, with the positions of its algorithm and its translation. */
@@ -26,13 +29,16 @@ const CHECKSUMS =
 export function untabbed(lines: readonly string[]): readonly string[] {
   return lines.map((line) => {
     let result = '';
-    for (const part of line.split(/(\t)/)) result += part === '\t' ? ' '.repeat(8 - (result.length % 8)) : part;
+    for (const part of line.split(/(\t)/))
+      result += part === '\t' ? ' '.repeat(8 - (result.length % 8)) : part;
     return `${result} `;
   });
 }
 
 /** The words of `PlusCal options (...)`, and where they begin. */
-export function optionsIn(lines: readonly string[]): { readonly words: readonly string[]; readonly place: Place } | undefined {
+export function optionsIn(
+  lines: readonly string[],
+): { readonly words: readonly string[]; readonly place: Place } | undefined {
   const text = lines.join('\n');
   const found = /(?<=^|[ \n])PlusCal(?![A-Za-z_])[^ \n]*[ \n]+(options(?!\w)\s*)/.exec(text);
   if (found === null) return undefined;
@@ -45,7 +51,12 @@ export function optionsIn(lines: readonly string[]): { readonly words: readonly 
 }
 
 /** The index of the first line at or after `from` that contains two words in a row, or -1. */
-export function lineWith(lines: readonly string[], first: string, second: string, from: number = 0): number {
+export function lineWith(
+  lines: readonly string[],
+  first: string,
+  second: string,
+  from: number = 0,
+): number {
   return lines.findIndex((line, i) => {
     const at = line.indexOf(first);
     if (i < from || at < 0) return false;
@@ -61,7 +72,11 @@ export function locate(original: readonly string[]): Located {
   let translation = lineWith(plain, 'BEGIN', 'TRANSLATION');
   if (translation >= 0) {
     const end = lineWith(plain, 'END', 'TRANSLATION', translation + 1);
-    if (end < 0) throw new Mistake('The translation has no END TRANSLATION', { line: translation + 1, col: 1 });
+    if (end < 0)
+      throw new Mistake('The translation has no END TRANSLATION', {
+        line: translation + 1,
+        col: 1,
+      });
     for (const all of [lines, plain]) all.splice(translation + 1, end - translation - 1);
   }
   const line = plain.findIndex((text) => /--(algorithm|fair)/.test(text));
@@ -72,7 +87,12 @@ export function locate(original: readonly string[]): Located {
   const column = text.indexOf(begin) + begin.length;
   if (translation < 0) {
     translation = endOfComment(plain, line, column) + 1;
-    lines.splice(translation, 0, `${BEGIN} (chksum(pcal) = "ffffffff" /\\ chksum(tla) = "ffffffff")`, END);
+    lines.splice(
+      translation,
+      0,
+      `${BEGIN} (chksum(pcal) = "ffffffff" /\\ chksum(tla) = "ffffffff")`,
+      END,
+    );
     plain.splice(translation, 0, BEGIN, END);
   }
   return { lines, plain: withoutComments(plain, line, column), line, column, isFair, translation };
@@ -90,15 +110,25 @@ function endOfComment(lines: readonly string[], line: number, column: number): n
       if (depth > 0) continue;
       const rest = text.slice(bracket.lastIndex).trim();
       if (rest !== '' && !rest.startsWith('\\*'))
-        throw new Mistake('The translation needs the line after the comment of the algorithm', { line: i + 1, col: bracket.lastIndex + 1 });
+        throw new Mistake('The translation needs the line after the comment of the algorithm', {
+          line: i + 1,
+          col: bracket.lastIndex + 1,
+        });
       return i;
     }
   }
-  throw new Mistake('The algorithm is not in a comment that ends', { line: line + 1, col: column + 1 });
+  throw new Mistake('The algorithm is not in a comment that ends', {
+    line: line + 1,
+    col: column + 1,
+  });
 }
 
 /** Replaces the algorithm's comments with spaces, and drops the rest of its last line. */
-function withoutComments(lines: readonly string[], first: number, column: number): readonly string[] {
+function withoutComments(
+  lines: readonly string[],
+  first: number,
+  column: number,
+): readonly string[] {
   const result = [...lines];
   let depth = 0;
   const part = /\(\*|\*\)|\\\*|"(?:[^"\\]|\\.)*"?|./g;
@@ -121,7 +151,10 @@ function withoutComments(lines: readonly string[], first: number, column: number
         plain += ' '.repeat(width);
       } else if (found === '\\*') break;
       else if (found.startsWith('"') && !/^"(?:[^"\\]|\\.)*"$/.test(found))
-        throw new Mistake('A string does not end on its line', { line: i + 1, col: plain.length + 1 });
+        throw new Mistake('A string does not end on its line', {
+          line: i + 1,
+          col: plain.length + 1,
+        });
       else plain += found;
     }
     result[i] = `${plain} `;
@@ -130,7 +163,10 @@ function withoutComments(lines: readonly string[], first: number, column: number
 }
 
 /** The checksums in the first line of a translation, if any. */
-export function checksumsIn(line: string): { readonly pcal: string | undefined; readonly tla: string | undefined } {
+export function checksumsIn(line: string): {
+  readonly pcal: string | undefined;
+  readonly tla: string | undefined;
+} {
   const [, , , pcal, , , , tla] = CHECKSUMS.exec(line) ?? [];
   return { pcal, tla };
 }

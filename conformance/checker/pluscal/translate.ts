@@ -1,4 +1,7 @@
-/** PlusCal: an algorithm in a comment of a module becomes formulas below it, byte for byte as pcal.trans 1.12 writes them. */
+/**
+ * PlusCal: an algorithm in a comment of a module becomes formulas below it, byte for byte as
+ * pcal.trans 1.12 writes them.
+ */
 import { type Loc, type Source, TlaError } from '../common/errors.ts';
 import { explode } from './actions.ts';
 import { checksum, treeText } from './checksum.ts';
@@ -10,7 +13,15 @@ import type { Line } from './output.ts';
 import { type Parsed, Parser } from './parser.ts';
 import { Reader } from './reader.ts';
 import { SpecificationWriter } from './specification.ts';
-import { checksumsIn, type Located, lineWith, locate, optionsIn, untabbed, withChecksums } from './text.ts';
+import {
+  checksumsIn,
+  type Located,
+  lineWith,
+  locate,
+  optionsIn,
+  untabbed,
+  withChecksums,
+} from './text.ts';
 import type { Algorithm, Shape, Statement, Step } from './tree.ts';
 
 export interface Translation {
@@ -26,7 +37,11 @@ export interface Translation {
   readonly hasDefault: boolean;
 }
 
-/** Translates the PlusCal algorithm in a file. @param words options as on the command line of the Java translator @throws TlaError */
+/**
+ * Translates the PlusCal algorithm in a file.
+ * @param words options as on the command line of the Java translator
+ * @throws TlaError
+ */
 export function translatePlusCal(source: Source, words: readonly string[] = []): Translation {
   let isReading = false;
   try {
@@ -39,7 +54,10 @@ export function translatePlusCal(source: Source, words: readonly string[] = []):
     const { message, place } = error;
     // Code that the translator inserted has no location.
     const loc = place === undefined || place.line === 0 ? undefined : locOf(source, place);
-    const where = place?.call === undefined ? message : `${message}, in the macro called at ${placeText(place.call)}`;
+    const where =
+      place?.call === undefined
+        ? message
+        : `${message}, in the macro called at ${placeText(place.call)}`;
     throw new TlaError('parse', where, loc);
   }
 }
@@ -58,9 +76,15 @@ export function locOf({ path, text }: Source, { line, col }: Place): Loc {
 function translate(text: string, given: PlusCalOptions): Translation {
   const lines = linesOf(text);
   const { file, read, options, report, actions, pcal } = analysed(lines, given);
-  const translation = new SpecificationWriter(actions, read.shape).lines(report).map((line) => line.text);
+  const translation = new SpecificationWriter(actions, read.shape)
+    .lines(report)
+    .map((line) => line.text);
   const result = [...file.lines];
-  result[file.translation] = withChecksums(result[file.translation] ?? '', pcal, checksum(translation.join('')));
+  result[file.translation] = withChecksums(
+    result[file.translation] ?? '',
+    pcal,
+    checksum(translation.join('')),
+  );
   result.splice(file.translation + 1, 0, ...translation);
   return {
     text: result.map((line) => `${line}\n`).join(''),
@@ -112,14 +136,22 @@ function readAlgorithm({ plain, line, column, isFair }: Located, options: PlusCa
   const reader = new Reader(plain, line, column);
   if (isFair) reader.expect('algorithm');
   const { fairness } = options;
-  const parser = new Parser(reader, fairness === 'wf' || fairness === 'sf' ? fairness : 'unfair', options.version === 1500);
+  const parser = new Parser(
+    reader,
+    fairness === 'wf' || fairness === 'sf' ? fairness : 'unfair',
+    options.version === 1500,
+  );
   const parsed = parser.parse();
   const { algorithm, labels: known } = parsed;
   const { procedures, processes } = algorithm;
   const labeller = new Labeller(known, options.labelRoot, procedures);
-  const steps = processes === undefined ? oneProcess(parsed, parser, labeller) : severalProcesses(parsed, parser, labeller);
+  const steps =
+    processes === undefined
+      ? oneProcess(parsed, parser, labeller)
+      : severalProcesses(parsed, parser, labeller);
   const { added } = labeller;
-  const areMissing = added.length > 0 && !options.label && (processes !== undefined || known.size > 0);
+  const areMissing =
+    added.length > 0 && !options.label && (processes !== undefined || known.size > 0);
   if (areMissing) throw missing(added);
   const shape: Shape = {
     ...courseOfAll(parsed, steps, options.version < 1500),
@@ -134,12 +166,19 @@ function readAlgorithm({ plain, line, column, isFair }: Located, options: PlusCa
 
 function missing(labels: readonly AddedLabel[]): Mistake {
   const [first, ...others] = labels;
-  const also = others.length === 0 ? '' : `; others are missing at ${others.map(({ at }) => placeText(at)).join('; ')}`;
+  const also =
+    others.length === 0
+      ? ''
+      : `; others are missing at ${others.map(({ at }) => placeText(at)).join('; ')}`;
   return new Mistake(`A label is missing (the option -label adds it)${also}`, first?.at);
 }
 
 /** Mistakes are found in the order of the Java translator, so that the first one is the same. */
-function oneProcess({ algorithm, macros }: Parsed, parser: Parser, labeller: Labeller): Algorithm<Step> {
+function oneProcess(
+  { algorithm, macros }: Parsed,
+  parser: Parser,
+  labeller: Labeller,
+): Algorithm<Step> {
   checkMacros(macros);
   const body = expandMacros(algorithm.body, macros);
   const procedures = algorithm.procedures.map((procedure) => ({
@@ -147,15 +186,31 @@ function oneProcess({ algorithm, macros }: Parsed, parser: Parser, labeller: Lab
     body: labeller.steps(expandMacros(procedure.body, macros), procedure.name),
   }));
   parser.end(false);
-  return { ...algorithm, procedures, processes: undefined, body: labeller.steps(body, procedures.at(-1)?.name) };
+  return {
+    ...algorithm,
+    procedures,
+    processes: undefined,
+    body: labeller.steps(body, procedures.at(-1)?.name),
+  };
 }
 
-function severalProcesses({ algorithm, macros }: Parsed, parser: Parser, labeller: Labeller): Algorithm<Step> {
+function severalProcesses(
+  { algorithm, macros }: Parsed,
+  parser: Parser,
+  labeller: Labeller,
+): Algorithm<Step> {
   parser.end(true);
   checkMacros(macros);
-  const steps = (body: readonly Statement[], procedure?: string): readonly Step[] => labeller.steps(expandMacros(body, macros), procedure);
-  const processes = algorithm.processes?.map((process) => ({ ...process, body: steps(process.body) }));
-  const procedures = algorithm.procedures.map((procedure) => ({ ...procedure, body: steps(procedure.body, procedure.name) }));
+  const steps = (body: readonly Statement[], procedure?: string): readonly Step[] =>
+    labeller.steps(expandMacros(body, macros), procedure);
+  const processes = algorithm.processes?.map((process) => ({
+    ...process,
+    body: steps(process.body),
+  }));
+  const procedures = algorithm.procedures.map((procedure) => ({
+    ...procedure,
+    body: steps(procedure.body, procedure.name),
+  }));
   return { ...algorithm, procedures, processes, body: [] };
 }
 
@@ -169,11 +224,18 @@ function courseOfAll(
   { procedures, processes, body }: Algorithm<Step>,
   isEarly: boolean,
 ): Pick<Shape, 'hasCounter' | 'canEnd'> {
-  const courses = processes === undefined ? [courseOf(body)] : processes.map((process) => courseOf(process.body));
+  const courses =
+    processes === undefined ? [courseOf(body)] : processes.map((process) => courseOf(process.body));
   const { fairLabel, hasGoto, hasGotoDone } = parsed;
   return {
-    hasCounter: isEarly || procedures.length > 0 || fairLabel !== undefined || hasGoto || courses.some(({ needsCounter }) => needsCounter),
-    canEnd: hasGotoDone || (isEarly && processes === undefined) || courses.every(({ canEnd }) => canEnd),
+    hasCounter:
+      isEarly ||
+      procedures.length > 0 ||
+      fairLabel !== undefined ||
+      hasGoto ||
+      courses.some(({ needsCounter }) => needsCounter),
+    canEnd:
+      hasGotoDone || (isEarly && processes === undefined) || courses.every(({ canEnd }) => canEnd),
   };
 }
 
@@ -183,7 +245,11 @@ export interface TranslationState {
   /** There is an algorithm without any translation. */
   readonly isMissing: boolean;
   /** What has changed since the algorithm was translated. */
-  readonly changed: 'the algorithm' | 'the translation' | 'the algorithm and its translation' | undefined;
+  readonly changed:
+    | 'the algorithm'
+    | 'the translation'
+    | 'the algorithm and its translation'
+    | undefined;
 }
 
 const CURRENT: TranslationState = { isMissing: false, changed: undefined };
@@ -201,14 +267,22 @@ export function translationState(text: string): TranslationState {
   const last = lineWith(plain, 'END', 'TRANSLATION', begin + 1);
   if (begin < 0 || last < 0) return { ...CURRENT, isMissing: begin < 0 && last < 0 };
   const { pcal, tla } = checksumsIn(plain[begin] ?? '');
-  const isNewTranslation = tla !== undefined && tla !== checksum(lines.slice(begin + 1, last).join(''));
+  const isNewTranslation =
+    tla !== undefined && tla !== checksum(lines.slice(begin + 1, last).join(''));
   const isNewAlgorithm = pcal !== undefined && pcal !== translatable(lines)?.pcal;
-  if (isNewAlgorithm) return { ...CURRENT, changed: isNewTranslation ? 'the algorithm and its translation' : 'the algorithm' };
+  if (isNewAlgorithm)
+    return {
+      ...CURRENT,
+      changed: isNewTranslation ? 'the algorithm and its translation' : 'the algorithm',
+    };
   return isNewTranslation ? { ...CURRENT, changed: 'the translation' } : CURRENT;
 }
 
 /** Analyses an algorithm, or returns undefined if it has an error. */
-export function translatable(lines: readonly string[], options: Partial<PlusCalOptions> = {}): Analysed | undefined {
+export function translatable(
+  lines: readonly string[],
+  options: Partial<PlusCalOptions> = {},
+): Analysed | undefined {
   try {
     return analysed(lines, { ...DEFAULTS, ...options });
   } catch (error) {
@@ -227,12 +301,19 @@ export function linesOfTranslation({ actions, read, report }: Analysed): readonl
   }
 }
 
-// The generated configuration goes above this line, and the user's additions below it are preserved.
+// The generated configuration goes above this line, and the user's additions below it are
+// preserved.
 
 const DELIMITER = '\\* Add statements after this line.';
 
-/** The configuration file for a translation. @param before the text of the existing configuration, if any */
-export function configurationOf({ options, hasDefault }: Pick<Translation, 'options' | 'hasDefault'>, before: string | undefined): string {
+/**
+ * The configuration file for a translation.
+ * @param before the text of the existing configuration, if any
+ */
+export function configurationOf(
+  { options, hasDefault }: Pick<Translation, 'options' | 'hasDefault'>,
+  before: string | undefined,
+): string {
   const lines = before === undefined ? [DELIMITER] : linesOf(before);
   const delimiter = lines.findIndex((line) => line.includes(DELIMITER));
   const kept = delimiter < 0 ? [DELIMITER, ...lines] : lines.slice(delimiter);
@@ -242,10 +323,13 @@ export function configurationOf({ options, hasDefault }: Pick<Translation, 'opti
     ...kept,
   ];
   const hasSpecification = result.some((line) => /^(?:(?!\\\*).)*SPECIFICATION/.test(line));
-  return [...(hasSpecification ? [] : ['SPECIFICATION Spec']), ...result].map((line) => `${line}\n`).join('');
+  return [...(hasSpecification ? [] : ['SPECIFICATION Spec']), ...result]
+    .map((line) => `${line}\n`)
+    .join('');
 }
 
-// Options of a translation, on the command line with a dash, and in the file without: `PlusCal options (wf, label)`.
+// Options of a translation, on the command line with a dash, and in the file without:
+// `PlusCal options (wf, label)`.
 
 interface PlusCalOptions {
   /** `wf`, `sf`: of all processes; `wfNext`: of the whole algorithm. */
@@ -280,8 +364,15 @@ const DEFAULTS: PlusCalOptions = {
 /** The options that need a dash even inside a file, as in the Java translator. */
 const DASHED: ReadonlySet<string> = new Set(['nocfg', 'noold', 'lineWidth']);
 
-/** Parses options on top of the earlier ones. @param place their location, if they come from a file */
-function withOptions(before: PlusCalOptions, words: readonly string[], place?: Place): PlusCalOptions {
+/**
+ * Parses options on top of the earlier ones.
+ * @param place their location, if they come from a file
+ */
+function withOptions(
+  before: PlusCalOptions,
+  words: readonly string[],
+  place?: Place,
+): PlusCalOptions {
   let options = before;
   let fairness: PlusCalOptions['fairness'] | undefined;
   const fail = (message: string): never => {
@@ -291,13 +382,15 @@ function withOptions(before: PlusCalOptions, words: readonly string[], place?: P
     const word = words[i] ?? '';
     const name = word.replace(/^-/, '');
     const value = (): string => words[++i] ?? fail(`The option ${word} needs a value`);
-    if (name === word && (place === undefined || DASHED.has(name))) fail(`There is no option ${word}; -${word} has a dash`);
+    if (name === word && (place === undefined || DASHED.has(name)))
+      fail(`There is no option ${word}; -${word} has a dash`);
     switch (name) {
       case 'wf':
       case 'sf':
       case 'wfNext':
       case 'nof':
-        if (fairness !== undefined) fail('The fairness options (wf, sf, wfNext, nof) exclude each other');
+        if (fairness !== undefined)
+          fail('The fairness options (wf, sf, wfNext, nof) exclude each other');
         fairness = name;
         break;
       case 'termination':
@@ -333,15 +426,21 @@ function withOptions(before: PlusCalOptions, words: readonly string[], place?: P
 type Fail = (message: string) => never;
 
 function labelRootOf(text: string, fail: Fail): string {
-  return /^[a-zA-Z][a-zA-Z0-9_]*$/.test(text) ? text : fail(`Labels cannot begin with ${JSON.stringify(text)}`);
+  return /^[a-zA-Z][a-zA-Z0-9_]*$/.test(text)
+    ? text
+    : fail(`Labels cannot begin with ${JSON.stringify(text)}`);
 }
 
 function lineWidthOf(text: string, fail: Fail): number {
-  return /^\d+$/.test(text) && Number(text) >= 60 ? Number(text) : fail('The option lineWidth needs a whole number, 60 or more');
+  return /^\d+$/.test(text) && Number(text) >= 60
+    ? Number(text)
+    : fail('The option lineWidth needs a whole number, 60 or more');
 }
 
 function versionOf(text: string, fail: Fail): number {
   const [, whole = '', part = ''] = /^(\d+)(?:\.(\d{0,3}))?$/.exec(text) ?? [];
   const version = Number(whole + part.padEnd(3, '0'));
-  return whole !== '' && version <= DEFAULTS.version ? version : fail(`There is no version ${text} of PlusCal`);
+  return whole !== '' && version <= DEFAULTS.version
+    ? version
+    : fail(`There is no version ${text} of PlusCal`);
 }

@@ -2,7 +2,10 @@
 import type { Expression } from './expression.ts';
 import type { Place, Span } from './mistake.ts';
 
-/** A variable with its initial value or its set of initial values. Without either, it starts as `defaultInitValue`. */
+/**
+ * A variable with its initial value or its set of initial values. Without either, it starts as
+ * `defaultInitValue`.
+ */
 export interface Declaration {
   readonly name: string;
   readonly isEqual: boolean;
@@ -20,7 +23,10 @@ export interface Assignment {
   readonly span: Span | undefined;
 }
 
-/** A list of statements. Those in `first` continue the current step, and each label starts a new step. */
+/**
+ * A list of statements. Those in `first` continue the current step, and each label starts a new
+ * step.
+ */
 export interface Block {
   readonly first: readonly Statement[];
   readonly steps: readonly Step[];
@@ -35,7 +41,13 @@ export interface Step {
 export type Statement = { readonly at: Place; readonly label: string } & (
   | { readonly kind: 'assign'; readonly parts: readonly Assignment[] }
   /** `isBroken` means that the statement contains labels, and so spans several steps. */
-  | { readonly kind: 'if'; readonly test: Expression; readonly then: Block; readonly else: Block; readonly isBroken: boolean }
+  | {
+      readonly kind: 'if';
+      readonly test: Expression;
+      readonly then: Block;
+      readonly else: Block;
+      readonly isBroken: boolean;
+    }
   | { readonly kind: 'either'; readonly clauses: readonly Block[]; readonly isBroken: boolean }
   | { readonly kind: 'while'; readonly test: Expression; readonly body: Block }
   | {
@@ -58,8 +70,18 @@ export type Statement = { readonly at: Place; readonly label: string } & (
 /** A call, and what follows it in the same step: `return`, or `goto` a label. */
 export type Call =
   | { readonly kind: 'call'; readonly to: string; readonly args: readonly Expression[] }
-  | { readonly kind: 'callReturn'; readonly to: string; readonly args: readonly Expression[]; readonly from: string | undefined }
-  | { readonly kind: 'callGoto'; readonly to: string; readonly args: readonly Expression[]; readonly after: string };
+  | {
+      readonly kind: 'callReturn';
+      readonly to: string;
+      readonly args: readonly Expression[];
+      readonly from: string | undefined;
+    }
+  | {
+      readonly kind: 'callGoto';
+      readonly to: string;
+      readonly args: readonly Expression[];
+      readonly after: string;
+    };
 
 export interface Macro {
   readonly name: string;
@@ -100,7 +122,10 @@ export interface Process<B> extends Part {
   readonly body: readonly B[];
 }
 
-/** A PlusCal algorithm. @typeParam B the elements of a body: statements after parsing, and steps after labelling */
+/**
+ * A PlusCal algorithm. @typeParam B the elements of a body: statements after parsing, and steps
+ * after labelling
+ */
 export interface Algorithm<B> {
   readonly name: string;
   readonly declarations: readonly Declaration[];
@@ -165,14 +190,21 @@ export function mapBlocks(statement: Statement, map: (inner: Block) => Block): S
 }
 
 /** Copies a statement that is no assignment, and maps its own expressions. */
-export function mapExpressions(statement: Statement, map: (expression: Expression) => Expression): Statement {
+export function mapExpressions(
+  statement: Statement,
+  map: (expression: Expression) => Expression,
+): Statement {
   if ('args' in statement) return { ...statement, args: statement.args.map(map) };
   if ('test' in statement) return { ...statement, test: map(statement.test) };
   return 'value' in statement ? { ...statement, value: map(statement.value) } : statement;
 }
 
 /** The bodies of the procedures, of the processes and of the algorithm itself. */
-export function bodiesOf<B>({ procedures, processes = [], body }: Algorithm<B>): readonly (readonly B[])[] {
+export function bodiesOf<B>({
+  procedures,
+  processes = [],
+  body,
+}: Algorithm<B>): readonly (readonly B[])[] {
   return [...[...procedures, ...processes].map((part) => part.body), body];
 }
 
@@ -187,14 +219,19 @@ export function allStatements(body: readonly (Statement | Step)[]): readonly Sta
 
 /** The expressions directly in a statement, excluding nested statements. */
 export function expressionsOf(statement: Statement): readonly Expression[] {
-  if (statement.kind === 'assign') return statement.parts.flatMap(({ index, value }) => [index, value]);
+  if (statement.kind === 'assign')
+    return statement.parts.flatMap(({ index, value }) => [index, value]);
   if ('args' in statement) return statement.args;
   if ('test' in statement) return [statement.test];
   return 'value' in statement ? [statement.value] : [];
 }
 
 /** All variables and parameters. */
-export function variablesOf({ declarations, procedures, processes = [] }: Algorithm<unknown>): readonly Declaration[] {
+export function variablesOf({
+  declarations,
+  procedures,
+  processes = [],
+}: Algorithm<unknown>): readonly Declaration[] {
   return [
     ...declarations,
     ...procedures.flatMap(({ params }) => params),

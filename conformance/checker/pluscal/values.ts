@@ -4,15 +4,29 @@ import type { Expression } from './expression.ts';
 import type { Finding, Place } from './mistake.ts';
 import { needsParentheses } from './output.ts';
 import { formulaOf, unprimedNames } from './parsed.ts';
-import { type Algorithm, allStatements, blocksOf, bodiesOf, type Declaration, expressionsOf, type Statement, type Step } from './tree.ts';
+import {
+  type Algorithm,
+  allStatements,
+  blocksOf,
+  bodiesOf,
+  type Declaration,
+  expressionsOf,
+  type Statement,
+  type Step,
+} from './tree.ts';
 
 /** The variables that a step has assigned to so far, and where. */
 type Assigned = ReadonlyMap<string, Place>;
 
 /** After an assignment, the translation primes the variable, but not a definition that reads it. */
-export function oldValues(actions: Algorithm<Step>, definitions: readonly Unit[]): readonly Finding[] {
+export function oldValues(
+  actions: Algorithm<Step>,
+  definitions: readonly Unit[],
+): readonly Finding[] {
   const uses = new Map(
-    definitions.flatMap((unit) => (unit.k === 'opDef' || unit.k === 'fcnDef' ? [[unit.name, unprimedNames(unit)] as const] : [])),
+    definitions.flatMap((unit) =>
+      unit.k === 'opDef' || unit.k === 'fcnDef' ? [[unit.name, unprimedNames(unit)] as const] : [],
+    ),
   );
   const found: Finding[] = [];
   const read = (expression: Expression, assigned: Assigned): void => {
@@ -31,16 +45,23 @@ export function oldValues(actions: Algorithm<Step>, definitions: readonly Unit[]
   };
   const after = (before: Assigned, statement: Statement): Assigned => {
     for (const expression of expressionsOf(statement)) read(expression, before);
-    const own = statement.kind === 'assign' ? statement.parts.map(({ variable, at }) => [variable, at] as const) : [];
-    return new Map([...before, ...own, ...blocksOf(statement).flatMap(({ first }) => [...first.reduce(after, before)])]);
+    const own =
+      statement.kind === 'assign'
+        ? statement.parts.map(({ variable, at }) => [variable, at] as const)
+        : [];
+    return new Map([
+      ...before,
+      ...own,
+      ...blocksOf(statement).flatMap(({ first }) => [...first.reduce(after, before)]),
+    ]);
   };
   for (const { statements } of bodiesOf(actions).flat()) statements.reduce(after, new Map());
   return found;
 }
 
 /**
- * Finds values that lack parentheses in the translation. The translator looks only at a value's first line, and adds none for the variables
- * of a single process.
+ * Finds values that lack parentheses in the translation. The translator looks only at a value's
+ * first line, and adds none for the variables of a single process.
  */
 export function missingParentheses(actions: Algorithm<Step>): readonly Finding[] {
   const { declarations, procedures, processes } = actions;
@@ -51,8 +72,12 @@ export function missingParentheses(actions: Algorithm<Step>): readonly Finding[]
   const names = new Set([...plain, ...ofSingles].map(({ name }) => name));
   const assignments = allStatements(bodiesOf(actions).flat())
     .flatMap((statement) => (statement.kind === 'assign' ? statement.parts : []))
-    .flatMap(({ variable: name, index, value, at }) => (index.isEmpty && names.has(name) ? [{ name, value, at }] : []));
-  const long = [...plain, ...assignments].filter(({ value }) => value.wordLines().length > 1 && !needsParentheses(value));
+    .flatMap(({ variable: name, index, value, at }) =>
+      index.isEmpty && names.has(name) ? [{ name, value, at }] : [],
+    );
+  const long = [...plain, ...assignments].filter(
+    ({ value }) => value.wordLines().length > 1 && !needsParentheses(value),
+  );
   return [...long, ...ofSingles].flatMap(({ name, value, at }): readonly Finding[] => {
     const formula = formulaOf('v = ', value);
     if (formula === undefined || (formula.k === 'apply' && formula.name === '=')) return [];
@@ -65,7 +90,10 @@ export function missingParentheses(actions: Algorithm<Step>): readonly Finding[]
   });
 }
 
-/** `v \in S` of a set of processes becomes one set of functions, so `S` cannot differ between the processes. */
+/**
+ * `v \in S` of a set of processes becomes one set of functions, so `S` cannot differ between the
+ * processes.
+ */
 export function sharedChoices({ processes = [] }: Algorithm<Step>): readonly Finding[] {
   const within = (own: readonly Declaration[]): readonly Finding[] =>
     own.flatMap(({ name, isEqual, value }) =>

@@ -1,13 +1,33 @@
 /**
- * Evaluates expressions by their definitions in "Specifying Systems", chapter 16. As in TLC, conjunctions, disjunctions and quantifiers go
- * from left to right, and CHOOSE takes the first element that fits.
+ * Evaluates expressions by their definitions in "Specifying Systems", chapter 16. As in TLC,
+ * conjunctions, disjunctions and quantifiers go from left to right, and CHOOSE takes the first
+ * element that fits.
  */
 import { nth } from '../common/cast.ts';
 import type { Arg, Binder, Callee, ExceptUpdate, ParamSym, X, XOf } from '../semantics/ir.ts';
 import { fieldTests } from './field-tests.ts';
 import { type Argument, LIBRARY, STRING } from './library.ts';
-import { bind, bindLet, type Configuration, type Env, Names, NO_STEP, type Step, type Term, valueIn } from './names.ts';
-import { filter, functions, intersection, isSubset, type Operand, product, subsets, union } from './sets.ts';
+import {
+  bind,
+  bindLet,
+  type Configuration,
+  type Env,
+  Names,
+  NO_STEP,
+  type Step,
+  type Term,
+  valueIn,
+} from './names.ts';
+import {
+  filter,
+  functions,
+  intersection,
+  isSubset,
+  type Operand,
+  product,
+  subsets,
+  union,
+} from './sets.ts';
 import {
   asBoolean,
   asFunction,
@@ -53,7 +73,9 @@ export abstract class Evaluator {
       case 'bool':
         return x.value;
       case 'ref':
-        return x.sym.k === 'var' ? (valueIn(step.now, x.sym) ?? fail(`${x.sym.name} ${UNASSIGNED}`)) : this.call(x.sym, x, env, step);
+        return x.sym.k === 'var'
+          ? (valueIn(step.now, x.sym) ?? fail(`${x.sym.name} ${UNASSIGNED}`))
+          : this.call(x.sym, x, env, step);
       case 'call':
         return this.call(x.op, x, env, step);
       case 'prim':
@@ -80,7 +102,14 @@ export abstract class Evaluator {
     const { u } = this;
     switch (x.k) {
       case 'quant':
-        if (x.q === 'E') return this.someBinding(x.bounds, env, step, (inner) => this.holds(x.body, inner, step), x.body);
+        if (x.q === 'E')
+          return this.someBinding(
+            x.bounds,
+            env,
+            step,
+            (inner) => this.holds(x.body, inner, step),
+            x.body,
+          );
         return !this.someBinding(x.bounds, env, step, (inner) => !this.holds(x.body, inner, step));
       case 'choose':
         for (const item of u.elements(this.value(x.set ?? fail('a CHOOSE has no set'), env, step)))
@@ -90,18 +119,28 @@ export abstract class Evaluator {
         return sequence(x.items.map((item) => this.value(item, env, step)));
       case 'record': {
         const fields = [...x.fields].sort((a, b) => u.compare(a.name, b.name));
-        return { k: 'table', keys: fields.map(({ name }) => name), values: fields.map(({ value }) => this.value(value, env, step)) };
+        return {
+          k: 'table',
+          keys: fields.map(({ name }) => name),
+          values: fields.map(({ value }) => this.value(value, env, step)),
+        };
       }
       case 'fcn':
         return this.function(x, env, step);
       case 'except':
-        return x.updates.reduce((f, update) => this.update(f, update, 0, env, step), this.value(x.fn, env, step));
+        return x.updates.reduce(
+          (f, update) => this.update(f, update, 0, env, step),
+          this.value(x.fn, env, step),
+        );
       case 'setEnum':
       case 'setMap':
-        return u.set(this.members(x, env, step).map((member) => this.value(member.x, member.env, step)));
+        return u.set(
+          this.members(x, env, step).map((member) => this.value(member.x, member.env, step)),
+        );
       case 'setFilter': {
         const mayHold = fieldTests(this, x.bound, x.body, env);
-        const holds = (item: Value): boolean => mayHold(item) && this.holds(x.body, this.bindPattern(env, x.bound, item), step);
+        const holds = (item: Value): boolean =>
+          mayHold(item) && this.holds(x.body, this.bindPattern(env, x.bound, item), step);
         return filter(u, asSet(this.value(x.bound.set, env, step)), holds);
       }
       case 'times':
@@ -204,7 +243,9 @@ export abstract class Evaluator {
   }
 
   private members(x: XOf<'setEnum' | 'setMap'>, env: Env, step: Step): readonly Term[] {
-    return x.k === 'setEnum' ? x.items.map((item) => ({ x: item, env })) : this.instances(x, env, step);
+    return x.k === 'setEnum'
+      ? x.items.map((item) => ({ x: item, env }))
+      : this.instances(x, env, step);
   }
 
   /** The body, once for each binding of the names. */
@@ -215,10 +256,17 @@ export abstract class Evaluator {
   }
 
   /**
-   * Tries the bindings of the names until `test` returns true. As in TLC, the first name changes fastest.
+   * Tries the bindings of the names until `test` returns true. As in TLC, the first name changes
+   * fastest.
    * @param condition what `test` evaluates, if it does nothing where that is false
    */
-  protected someBinding(bounds: readonly Binder[], env: Env, step: Step, test: (env: Env) => boolean | undefined, condition?: X): boolean {
+  protected someBinding(
+    bounds: readonly Binder[],
+    env: Env,
+    step: Step,
+    test: (env: Env) => boolean | undefined,
+    condition?: X,
+  ): boolean {
     const sets = bounds.map(({ set }) => this.operand(set, env, step));
     const from = (i: number, inner: Env): boolean => {
       this.u.spend();
@@ -232,7 +280,11 @@ export abstract class Evaluator {
     return from(bounds.length - 1, env);
   }
 
-  private bindPattern(env: Env, { syms, tuple }: Pick<Binder, 'syms' | 'tuple'>, value: Value): Env {
+  private bindPattern(
+    env: Env,
+    { syms, tuple }: Pick<Binder, 'syms' | 'tuple'>,
+    value: Value,
+  ): Env {
     if (!tuple) return bind(env, nth(syms, 0), value);
     const parts = this.u.items(value);
     if (parts.length !== syms.length) fail('a tuple does not fit its pattern');
@@ -241,16 +293,23 @@ export abstract class Evaluator {
 
   branch(x: XOf<'if' | 'case'>, env: Env, step: Step): X {
     if (x.k === 'if') return this.holds(x.cond, env, step) ? x.then : x.else;
-    return x.arms.find(({ guard }) => this.holds(guard, env, step))?.value ?? x.other ?? fail('no arm of a CASE applies');
+    return (
+      x.arms.find(({ guard }) => this.holds(guard, env, step))?.value ??
+      x.other ??
+      fail('no arm of a CASE applies')
+    );
   }
 
   protected isUnchanged(x: X, env: Env, step: Step): boolean {
     const term = this.names.behind(x, env);
-    if (term.x.k === 'tuple' && !this.u.isEager) return term.x.items.every((item) => this.isUnchanged(item, term.env, step));
+    if (term.x.k === 'tuple' && !this.u.isEager)
+      return term.x.items.every((item) => this.isUnchanged(item, term.env, step));
     const before = this.value(x, env, step);
     const after = this.value(x, env, { now: step.next, next: undefined });
     // A value that has changed its type has changed, although the two cannot be compared.
-    return this.u.isEager ? this.u.equal(after, before) : before === after || this.u.show(before) === this.u.show(after);
+    return this.u.isEager
+      ? this.u.equal(after, before)
+      : before === after || this.u.show(before) === this.u.show(after);
   }
 
   private call(sym: Callee, x: X, env: Env, step: Step): Value {
@@ -262,7 +321,9 @@ export abstract class Evaluator {
     const { op } = meaning;
     if (op.k !== 'op') return giveUp(op.name);
     const builtIn = LIBRARY[op.native ?? ''] ?? giveUp(op.name);
-    const args = (x.k === 'call' ? x.args.slice(op.instanceParams) : []).map((arg) => this.argument(arg, env, step));
+    const args = (x.k === 'call' ? x.args.slice(op.instanceParams) : []).map((arg) =>
+      this.argument(arg, env, step),
+    );
     return Reflect.apply(builtIn, undefined, [this.u, ...args]);
   }
 
@@ -284,17 +345,30 @@ export abstract class Evaluator {
     return (...values) => {
       const params = values.map((): ParamSym => ({ k: 'param', name: '_', arity: 0, loc }));
       const inner = params.reduce((outer, sym, i) => bind(outer, sym, nth(values, i)), env);
-      return this.value({ k: 'call', op, args: params.map((sym) => ({ k: 'ref', sym, loc })), loc }, inner, step);
+      return this.value(
+        { k: 'call', op, args: params.map((sym) => ({ k: 'ref', sym, loc })), loc },
+        inner,
+        step,
+      );
     };
   }
 
   /** The domain of a function, and the binding of its names for a key. */
-  protected signature({ bounds }: XOf<'fcn'>, env: Env, step: Step): { domain: ReturnType<Operand>; envOf: (key: Value) => Env } {
+  protected signature(
+    { bounds }: XOf<'fcn'>,
+    env: Env,
+    step: Step,
+  ): { domain: ReturnType<Operand>; envOf: (key: Value) => Env } {
     const sets = bounds.map(({ set }) => this.operand(set, env, step));
-    const parts = (key: Value): readonly Value[] => (bounds.length === 1 ? [key] : this.u.items(key));
+    const parts = (key: Value): readonly Value[] =>
+      bounds.length === 1 ? [key] : this.u.items(key);
     return {
       domain: bounds.length === 1 ? nth(sets, 0)() : product(this.u, sets),
-      envOf: (key) => parts(key).reduce((outer: Env, part, i) => this.bindPattern(outer, nth(bounds, i), part), env),
+      envOf: (key) =>
+        parts(key).reduce(
+          (outer: Env, part, i) => this.bindPattern(outer, nth(bounds, i), part),
+          env,
+        ),
     };
   }
 
@@ -317,7 +391,10 @@ export abstract class Evaluator {
     return u.table(f);
   }
 
-  /** Applies an update of EXCEPT from selector `i` on. As in TLC, a key outside the domain changes nothing. */
+  /**
+   * Applies an update of EXCEPT from selector `i` on. As in TLC, a key outside the domain changes
+   * nothing.
+   */
   private update(old: Value, update: ExceptUpdate, i: number, env: Env, step: Step): Value {
     const { u } = this;
     const selector = update.path[i];
@@ -325,10 +402,17 @@ export abstract class Evaluator {
     const f = asFunction(old);
     const key = selector.k === 'field' ? selector.name : this.value(selector.arg, env, step);
     const part = u.find(f, key);
-    if (part === undefined && u.isEager && f.k === 'table' && kindOf(key) !== kindOf(f.keys[0] ?? 1)) fail('a key has the wrong type');
+    if (
+      part === undefined &&
+      u.isEager &&
+      f.k === 'table' &&
+      kindOf(key) !== kindOf(f.keys[0] ?? 1)
+    )
+      fail('a key has the wrong type');
     if (part === undefined) return f;
     const value = this.update(part, update, i + 1, env, step);
-    if (f.k === 'lazyFunction') return { ...f, at: (other: Value) => (u.equal(other, key) ? value : f.at(other)) };
+    if (f.k === 'lazyFunction')
+      return { ...f, at: (other: Value) => (u.equal(other, key) ? value : f.at(other)) };
     const position = u.indexOf(f.keys, key);
     return { ...f, values: f.values.map((other, n) => (n === position ? value : other)) };
   }

@@ -1,12 +1,16 @@
 /**
- * In our message-passing models, most of the interpreter's work would go into conditions such as `m.type = "Ack" /\ m.to = i /\ ...`, once
- * for each message. Here their first conjuncts are read once for all messages. The comparisons, their order and their errors stay the same.
+ * In our message-passing models, most of the interpreter's work would go into conditions such as
+ * `m.type = "Ack" /\ m.to = i /\ ...`, once for each message. Here their first conjuncts are read
+ * once for all messages. The comparisons, their order and their errors stay the same.
  */
 import type { Binder, X } from '../semantics/ir.ts';
 import type { Env, Names } from './names.ts';
 import type { Universe, Value } from './values.ts';
 
-/** About the work of interpreting a test. A sample has a budget of work, so counting less would enlarge it instead of saving time. */
+/**
+ * About the work of interpreting a test. A sample has a budget of work, so counting less would
+ * enlarge it instead of saving time.
+ */
 const WORK = 6;
 
 const always = (): boolean => true;
@@ -22,7 +26,10 @@ export function fieldTests(
   const tests: { readonly field: string; readonly value: Value }[] = [];
   const givenValue = (x: X): Value | undefined => {
     if (x.k === 'str') return x.value;
-    const meaning = x.k === 'ref' && x.sym.k !== 'var' && x.sym !== element ? names.meaningOf(x.sym, env) : undefined;
+    const meaning =
+      x.k === 'ref' && x.sym.k !== 'var' && x.sym !== element
+        ? names.meaningOf(x.sym, env)
+        : undefined;
     return meaning !== undefined && 'value' in meaning ? meaning.value : undefined;
   };
   /** @returns whether the formula consists only of such tests */
@@ -30,7 +37,8 @@ export function fieldTests(
     if (x.k !== 'prim') return false;
     if (x.op === '/\\') return x.args.every(collect);
     const [left, right] = x.args;
-    if (x.op !== '=' || left?.k !== 'dot' || left.rec.k !== 'ref' || left.rec.sym !== element) return false;
+    if (x.op !== '=' || left?.k !== 'dot' || left.rec.k !== 'ref' || left.rec.sym !== element)
+      return false;
     const value = right && givenValue(right);
     if (value !== undefined) tests.push({ field: left.field, value });
     return value !== undefined;

@@ -1,4 +1,7 @@
-/** The built-in operators of the reference interpreter. It gives up on the others, most of which depend on the run, on files or on chance. */
+/**
+ * The built-in operators of the reference interpreter. It gives up on the others, most of which
+ * depend on the run, on files or on chance.
+ */
 import { nth } from '../common/cast.ts';
 import { filter, infinite, interval, sequences, subsets } from './sets.ts';
 import {
@@ -33,11 +36,14 @@ const comparison =
     f(asNumber(a()), asNumber(b()));
 const bitwise = (f: (a: number, b: number) => number): BuiltIn =>
   arithmetic((a, b) => (a < 0 || b < 0 ? giveUp('negative bits') : f(a, b)));
-const sum = (numbers: readonly Value[]): number => int32(numbers.reduce<number>((total, n) => total + asNumber(n), 0));
+const sum = (numbers: readonly Value[]): number =>
+  int32(numbers.reduce<number>((total, n) => total + asNumber(n), 0));
 
 const NAT = infinite((value) => asNumber(value) >= 0);
 const INT = infinite((value) => Number.isInteger(asNumber(value)));
-export const STRING: Value = infinite((value) => typeof value === 'string' || fail('a string is needed'));
+export const STRING: Value = infinite(
+  (value) => typeof value === 'string' || fail('a string is needed'),
+);
 
 /** TLC treats a string as a sequence in some operators. */
 const lengthOf = (u: Universe, s: Value): number => (typeof s === 'string' ? s : u.items(s)).length;
@@ -50,16 +56,22 @@ function subSeq(u: Universe, s: Value, from: number, to: number): Value {
 }
 
 function concat(u: Universe, s: Value, t: Value): Value {
-  return typeof s === 'string' && typeof t === 'string' ? s + t : sequence([...u.items(s), ...u.items(t)]);
+  return typeof s === 'string' && typeof t === 'string'
+    ? s + t
+    : sequence([...u.items(s), ...u.items(t)]);
 }
 
 function orders(u: Universe, items: readonly Value[]): readonly (readonly Value[])[] {
   u.spend(items.length + 1);
   if (items.length === 0) return [[]];
-  return items.flatMap((first, i) => orders(u, items.toSpliced(i, 1)).map((rest) => [first, ...rest]));
+  return items.flatMap((first, i) =>
+    orders(u, items.toSpliced(i, 1)).map((rest) => [first, ...rest]),
+  );
 }
 
-/** An insertion sort, as in TLC. That decides the result if `before` is not a strict total order. */
+/**
+ * An insertion sort, as in TLC. That decides the result if `before` is not a strict total order.
+ */
 function sort(items: readonly Value[], before: Argument): Table {
   const sorted: Value[] = [];
   for (const item of items) {
@@ -70,14 +82,19 @@ function sort(items: readonly Value[], before: Argument): Table {
   return sequence(sorted);
 }
 
-const fold = (items: readonly Value[], op: Argument, base: Argument): Value => items.reduce((result, item) => op(item, result), base());
-const foldLeft = (items: readonly Value[], op: Argument, base: Argument): Value => items.reduce((result, item) => op(result, item), base());
-const keysOf = (u: Universe, all: readonly Value[]): Value => u.set(all.flatMap((f) => u.list(domainOf(asFunction(f)))));
-const only = (items: readonly Value[]): Value => (items.length === 1 ? nth(items, 0) : fail('exactly one element must fit'));
+const fold = (items: readonly Value[], op: Argument, base: Argument): Value =>
+  items.reduce((result, item) => op(item, result), base());
+const foldLeft = (items: readonly Value[], op: Argument, base: Argument): Value =>
+  items.reduce((result, item) => op(result, item), base());
+const keysOf = (u: Universe, all: readonly Value[]): Value =>
+  u.set(all.flatMap((f) => u.list(domainOf(asFunction(f)))));
+const only = (items: readonly Value[]): Value =>
+  items.length === 1 ? nth(items, 0) : fail('exactly one element must fit');
 
 const isBag = (u: Universe, b: Value): boolean =>
   kindOf(b) === 'function' && u.table(b).values.every((n) => typeof n === 'number' && n > 0);
-const asBag = (u: Universe, b: Value): Table => (isBag(u, b) ? u.table(b) : fail('a bag is needed'));
+const asBag = (u: Universe, b: Value): Table =>
+  isBag(u, b) ? u.table(b) : fail('a bag is needed');
 const copies = (u: Universe, item: Value, bag: Value): number => asNumber(u.find(bag, item) ?? 0);
 const bagSum = (u: Universe, bags: readonly Value[]): Table =>
   u.tabulate(keysOf(u, bags), (item) => sum(bags.map((bag) => copies(u, item, bag))));
@@ -89,17 +106,28 @@ function bagDifference(u: Universe, a: Value, b: Value): Table {
 }
 
 /** The function from each image under `f` to a summary of the keys that have that image. */
-function grouped(u: Universe, keys: readonly Value[], f: Argument, summary: (group: readonly Value[]) => Value): Table {
-  return u.tabulate(u.set(keys.map((key) => f(key))), (image) => summary(keys.filter((key) => u.equal(f(key), image))));
+function grouped(
+  u: Universe,
+  keys: readonly Value[],
+  f: Argument,
+  summary: (group: readonly Value[]) => Value,
+): Table {
+  return u.tabulate(u.set(keys.map((key) => f(key))), (image) =>
+    summary(keys.filter((key) => u.equal(f(key), image))),
+  );
 }
 
 export const LIBRARY: Readonly<Record<string, BuiltIn>> = {
   'Naturals!+': arithmetic((a, b) => a + b),
   'Naturals!-': arithmetic((a, b) => a - b),
   'Naturals!*': arithmetic((a, b) => a * b),
-  'Naturals!^': arithmetic((a, b) => (b < 0 || (a === 0 && b === 0) ? fail('a power is undefined') : Math.round(a ** b))),
+  'Naturals!^': arithmetic((a, b) =>
+    b < 0 || (a === 0 && b === 0) ? fail('a power is undefined') : Math.round(a ** b),
+  ),
   'Naturals!\\div': arithmetic((a, b) => (b === 0 ? fail('a divisor is 0') : Math.floor(a / b))),
-  'Naturals!%': arithmetic((a, b) => (b <= 0 ? fail('a divisor is not positive') : a - b * Math.floor(a / b))),
+  'Naturals!%': arithmetic((a, b) =>
+    b <= 0 ? fail('a divisor is not positive') : a - b * Math.floor(a / b),
+  ),
   'Naturals!<': comparison((a, b) => a < b),
   'Naturals!>': comparison((a, b) => a > b),
   'Naturals!<=': comparison((a, b) => a <= b),
@@ -112,11 +140,14 @@ export const LIBRARY: Readonly<Record<string, BuiltIn>> = {
   'Sequences!Seq': (u, set) => sequences(u, set()),
   'Sequences!Len': (u, s) => lengthOf(u, s()),
   'Sequences!Head': (u, s) => u.items(s())[0] ?? fail('an empty sequence has no head'),
-  'Sequences!Tail': (u, s) => subSeq(u, s(), 2, lengthOf(u, s()) || fail('an empty sequence has no tail')),
-  'Sequences!Append': (u, s, item) => (typeof s() === 'string' ? giveUp('Append to a string') : sequence([...u.items(s()), item()])),
+  'Sequences!Tail': (u, s) =>
+    subSeq(u, s(), 2, lengthOf(u, s()) || fail('an empty sequence has no tail')),
+  'Sequences!Append': (u, s, item) =>
+    typeof s() === 'string' ? giveUp('Append to a string') : sequence([...u.items(s()), item()]),
   'Sequences!\\o': (u, s, t) => concat(u, s(), t()),
   'Sequences!SubSeq': (u, s, from, to) => subSeq(u, s(), asNumber(from()), asNumber(to())),
-  'Sequences!SelectSeq': (u, s, test) => sequence(u.items(s()).filter((item) => asBoolean(test(item)))),
+  'Sequences!SelectSeq': (u, s, test) =>
+    sequence(u.items(s()).filter((item) => asBoolean(test(item)))),
   'FiniteSets!Cardinality': (u, set) => u.list(set()).length,
   // TLC also calls a function finite.
   'FiniteSets!IsFiniteSet': (u, set) =>
@@ -125,11 +156,14 @@ export const LIBRARY: Readonly<Record<string, BuiltIn>> = {
       : isFiniteSet(asSet(set())) || (set() !== NAT && set() !== INT && giveUp('an infinite set')),
 
   'TLC!:>': (_, key, value) => ({ k: 'table', keys: [key()], values: [value()] }),
-  'TLC!@@': (u, f, g) => u.tabulate(keysOf(u, [f(), g()]), (key) => u.find(f(), key) ?? u.apply(g(), key)),
-  'TLC!Permutations': (u, set) => u.set(orders(u, u.list(set())).map((values) => ({ k: 'table', keys: u.list(set()), values }))),
+  'TLC!@@': (u, f, g) =>
+    u.tabulate(keysOf(u, [f(), g()]), (key) => u.find(f(), key) ?? u.apply(g(), key)),
+  'TLC!Permutations': (u, set) =>
+    u.set(orders(u, u.list(set())).map((values) => ({ k: 'table', keys: u.list(set()), values }))),
   'TLC!SortSeq': (u, s, before) => sort(u.items(s()), before),
   // How TLC prints a collection depends on how it was written.
-  'TLC!ToString': (u, value) => (/^[\w" ,<>-]*$/.test(u.show(value())) ? u.show(value()) : giveUp('ToString')),
+  'TLC!ToString': (u, value) =>
+    /^[\w" ,<>-]*$/.test(u.show(value())) ? u.show(value()) : giveUp('ToString'),
   'TLC!TLCEval': (_, value) => value(),
   'TLC!Assert': (_, condition) => asBoolean(condition()) || fail('an assertion is false'),
   'TLC!Print': (_, _text, value) => value(),
@@ -144,12 +178,16 @@ export const LIBRARY: Readonly<Record<string, BuiltIn>> = {
     u.isEager
       ? bagDifference(u, a(), b()).keys.length === 0
       : u.table(a()).keys.every((item) => copies(u, item, a()) <= copies(u, item, b())),
-  'Bags!BagUnion': (u, set) => (u.list(set()).length === 1 ? only(u.list(set())) : bagSum(u, u.list(set()))),
+  'Bags!BagUnion': (u, set) =>
+    u.list(set()).length === 1 ? only(u.list(set())) : bagSum(u, u.list(set())),
   'Bags!BagCardinality': (u, b) => sum(asBag(u, b()).values),
-  'Bags!BagOfAll': (u, f, b) => grouped(u, u.table(b()).keys, f, (group) => sum(group.map((item) => copies(u, item, b())))),
+  'Bags!BagOfAll': (u, f, b) =>
+    grouped(u, u.table(b()).keys, f, (group) => sum(group.map((item) => copies(u, item, b())))),
   'BagsExt!FoldBag': (u, op, base, b) =>
     foldLeft(
-      asBag(u, b()).keys.flatMap((item) => u.list(interval(u, 1, copies(u, item, b()))).map(() => item)),
+      asBag(u, b()).keys.flatMap((item) =>
+        u.list(interval(u, 1, copies(u, item, b()))).map(() => item),
+      ),
       op,
       base,
     ),
@@ -161,8 +199,10 @@ export const LIBRARY: Readonly<Record<string, BuiltIn>> = {
 
   'Folds!Folded': (_, set) => asSet(set()),
   'FiniteSetsExt!FoldSet': (u, op, base, set) => fold(u.list(set()), op, base),
-  'FiniteSetsExt!Quantify': (u, set, test) => u.list(set()).filter((item) => asBoolean(test(item))).length,
-  'FiniteSetsExt!ChooseUnique': (u, set, test) => only(u.list(set()).filter((item) => asBoolean(test(item)))),
+  'FiniteSetsExt!Quantify': (u, set, test) =>
+    u.list(set()).filter((item) => asBoolean(test(item))).length,
+  'FiniteSetsExt!ChooseUnique': (u, set, test) =>
+    only(u.list(set()).filter((item) => asBoolean(test(item)))),
   'FiniteSetsExt!kSubset': (u, k, set) =>
     filter(
       u,
@@ -172,13 +212,16 @@ export const LIBRARY: Readonly<Record<string, BuiltIn>> = {
       ),
       (part) => u.list(part).length === asNumber(k()),
     ),
-  'FiniteSetsExt!Max': (u, set) => u.list(set()).map(asNumber).at(-1) ?? fail('an empty set has no maximum'),
-  'FiniteSetsExt!Min': (u, set) => u.list(set()).map(asNumber).at(0) ?? fail('an empty set has no minimum'),
+  'FiniteSetsExt!Max': (u, set) =>
+    u.list(set()).map(asNumber).at(-1) ?? fail('an empty set has no maximum'),
+  'FiniteSetsExt!Min': (u, set) =>
+    u.list(set()).map(asNumber).at(0) ?? fail('an empty set has no minimum'),
   'Functions!IsInjective': (u, f) =>
     kindOf(f()) === 'set'
       ? giveUp('IsInjective of a set')
       : u.table(f()).values.every((a, i, all) => all.slice(0, i).every((b) => !u.equal(a, b))),
-  'Functions!AntiFunction': (u, f) => grouped(u, u.table(f()).keys, (key) => u.apply(f(), key), only),
+  'Functions!AntiFunction': (u, f) =>
+    grouped(u, u.table(f()).keys, (key) => u.apply(f(), key), only),
   'Functions!FoldFunction': (u, op, base, f) => fold(u.table(f()).values, op, base),
   'Functions!FoldFunctionOnSet': (u, op, base, f, set) =>
     fold(
@@ -190,6 +233,8 @@ export const LIBRARY: Readonly<Record<string, BuiltIn>> = {
   'SequencesExt!SetToSeqs': (u, set) => u.set(orders(u, u.list(set())).map(sequence)),
   'SequencesExt!FoldLeft': (u, op, base, s) => foldLeft(u.items(s()), op, base),
   'SequencesExt!FoldRight': (u, op, s, base) => fold([...u.items(s())].reverse(), op, base),
-  'SequencesExt!FoldLeftDomain': (u, op, base, s) => foldLeft(sequence(u.items(s())).keys, op, base),
-  'SequencesExt!FoldRightDomain': (u, op, s, base) => fold([...sequence(u.items(s())).keys].reverse(), op, base),
+  'SequencesExt!FoldLeftDomain': (u, op, base, s) =>
+    foldLeft(sequence(u.items(s())).keys, op, base),
+  'SequencesExt!FoldRightDomain': (u, op, s, base) =>
+    fold([...sequence(u.items(s())).keys].reverse(), op, base),
 };

@@ -1,4 +1,7 @@
-/** Speeds up an audit of all states, in which most formulas meet the same values of their own variables many times. */
+/**
+ * Speeds up an audit of all states, in which most formulas meet the same values of their own
+ * variables many times.
+ */
 import type { VarSym, X } from '../semantics/ir.ts';
 import { Interpreter } from './interpreter.ts';
 import { assign, type Env, type State, type Step, valueIn } from './names.ts';
@@ -7,7 +10,10 @@ import type { Value } from './values.ts';
 /** All answers are dropped when their tree has this many nodes. */
 const MAX_NODES = 200_000;
 
-/** A tree of answers. A path consists of a formula and the values of its variables, which are compared by identity. */
+/**
+ * A tree of answers. A path consists of a formula and the values of its variables, which are
+ * compared by identity.
+ */
 interface Answers {
   answer?: boolean;
   below?: Map<X | Value | undefined, Answers>;
@@ -20,7 +26,9 @@ interface Reads {
 }
 
 const isStep = (x: X): boolean =>
-  x.k === 'boxAction' || x.k === 'angleAction' || (x.k === 'prim' && (x.op === "'" || x.op === 'UNCHANGED'));
+  x.k === 'boxAction' ||
+  x.k === 'angleAction' ||
+  (x.k === 'prim' && (x.op === "'" || x.op === 'UNCHANGED'));
 const isSearch = (x: X): boolean => x.k === 'prim' && (x.op === 'ENABLED' || x.op === '\\cdot');
 
 function only(variables: readonly VarSym[], state: State): State {
@@ -31,8 +39,9 @@ function only(variables: readonly VarSym[], state: State): State {
 }
 
 /**
- * Remembers the truth of formulas that have no local names. A formula is evaluated with only the variables that lead to its answer, so an
- * overlooked variable causes an error instead of a stale answer.
+ * Remembers the truth of formulas that have no local names. A formula is evaluated with only the
+ * variables that lead to its answer, so an overlooked variable causes an error instead of a stale
+ * answer.
  */
 export class MemoizingInterpreter extends Interpreter {
   private readonly reads: Map<X, Reads | undefined> = new Map();
@@ -49,7 +58,10 @@ export class MemoizingInterpreter extends Interpreter {
     let at = this.child(this.answers, x);
     for (const variable of reads.now) at = this.child(at, valueIn(step.now, variable));
     for (const variable of reads.next) at = this.child(at, valueIn(step.next, variable));
-    at.answer ??= super.holds(x, env, { now: only(reads.now, step.now), next: only(reads.next, step.next) });
+    at.answer ??= super.holds(x, env, {
+      now: only(reads.now, step.now),
+      next: only(reads.next, step.next),
+    });
     return at.answer;
   }
 
@@ -64,13 +76,18 @@ export class MemoizingInterpreter extends Interpreter {
     return child;
   }
 
-  /** Returns undefined for a formula that searches for states, because a search needs all variables. */
+  /**
+   * Returns undefined for a formula that searches for states, because a search needs all variables.
+   */
   private readsOf(x: X): Reads | undefined {
     if (!this.reads.has(x)) {
       const parts = [...this.names.partsOf(x)];
       const symbols = new Set(parts.map((part) => part.k === 'ref' && part.sym));
       const now = this.variables.filter((variable) => symbols.has(variable));
-      this.reads.set(x, parts.some(isSearch) ? undefined : { now, next: parts.some(isStep) ? now : [] });
+      this.reads.set(
+        x,
+        parts.some(isSearch) ? undefined : { now, next: parts.some(isStep) ? now : [] },
+      );
     }
     return this.reads.get(x);
   }

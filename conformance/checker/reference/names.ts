@@ -1,4 +1,7 @@
-/** What names mean to the reference interpreter. An argument stays an expression, so that a prime on the parameter reaches it. */
+/**
+ * What names mean to the reference interpreter. An argument stays an expression, so that a prime on
+ * the parameter reaches it.
+ */
 import { nth } from '../common/cast.ts';
 import { getOrCompute } from '../common/memo.ts';
 import {
@@ -17,12 +20,25 @@ import { Rewriter } from '../semantics/rewrite.ts';
 import type { Value } from './values.ts';
 
 /** The variables that have a value, as a list. */
-export type State = { readonly variable: VarSym; readonly value: Value; readonly rest: State; readonly size: number } | undefined;
+export type State =
+  | {
+      readonly variable: VarSym;
+      readonly value: Value;
+      readonly rest: State;
+      readonly size: number;
+    }
+  | undefined;
 
-export const assign = (rest: State, variable: VarSym, value: Value): State => ({ variable, value, rest, size: (rest?.size ?? 0) + 1 });
+export const assign = (rest: State, variable: VarSym, value: Value): State => ({
+  variable,
+  value,
+  rest,
+  size: (rest?.size ?? 0) + 1,
+});
 
 export function valueIn(state: State, variable: VarSym): Value | undefined {
-  for (let at = state; at !== undefined; at = at.rest) if (at.variable === variable) return at.value;
+  for (let at = state; at !== undefined; at = at.rest)
+    if (at.variable === variable) return at.value;
   return undefined;
 }
 
@@ -40,12 +56,23 @@ export interface Term {
   readonly env: Env;
   /** Whether it reads no variable. */
   readonly isConstant?: boolean;
-  /** Its value in one step. Without this, a recursion would evaluate its arguments exponentially often. */
+  /**
+   * Its value in one step. Without this, a recursion would evaluate its arguments exponentially
+   * often.
+   */
   known?: (Step & { readonly value: Value }) | undefined;
 }
 
-/** All terms that names stand for have the same fields, because V8 is slow to tell more than four shapes apart. */
-const termOf = (x: X, env: Env, isConstant = false): Term & { env: Env } => ({ x, env, isConstant, known: undefined });
+/**
+ * All terms that names stand for have the same fields, because V8 is slow to tell more than four
+ * shapes apart.
+ */
+const termOf = (x: X, env: Env, isConstant = false): Term & { env: Env } => ({
+  x,
+  env,
+  isConstant,
+  known: undefined,
+});
 
 interface Operator {
   readonly op: Callee;
@@ -55,28 +82,47 @@ interface Operator {
 type Meaning = { readonly value: Value } | Term | Operator;
 
 /** The local names, starting with the innermost. */
-export type Env = { readonly sym: Callee; readonly meaning: Meaning; readonly outer: Env } | undefined;
+export type Env =
+  | { readonly sym: Callee; readonly meaning: Meaning; readonly outer: Env }
+  | undefined;
 
-export const bind = (outer: Env, sym: Callee, value: Value): Env => ({ sym, meaning: { value }, outer });
+export const bind = (outer: Env, sym: Callee, value: Value): Env => ({
+  sym,
+  meaning: { value },
+  outer,
+});
 
 /** The definitions of a LET see each other. */
 export function bindLet({ defs }: XOf<'let'>, outer: Env): Env {
-  const meanings = defs.map((op) => (op.params.length === 0 && op.body !== undefined ? termOf(op.body, outer) : { op, env: outer }));
-  const env = defs.reduce<Env>((rest, sym, i) => ({ sym, meaning: nth(meanings, i), outer: rest }), outer);
+  const meanings = defs.map((op) =>
+    op.params.length === 0 && op.body !== undefined ? termOf(op.body, outer) : { op, env: outer },
+  );
+  const env = defs.reduce<Env>(
+    (rest, sym, i) => ({ sym, meaning: nth(meanings, i), outer: rest }),
+    outer,
+  );
   for (const meaning of meanings) meaning.env = env;
   return env;
 }
 
 const rewriters = new WeakMap<OwnAction, Map<string, Rewriter>>();
 
-/** The action of an ENABLED and the arguments around it, with the instance's variables in place of their substitutes. */
+/**
+ * The action of an ENABLED and the arguments around it, with the instance's variables in place of
+ * their substitutes.
+ */
 export function inOwnTerms(names: Names, own: OwnAction, env: Env): Term {
   const renamed = own.values
     .map((value) => names.behind(value, env).x)
     .map((x) => (x.k === 'ref' && x.sym.k === 'var' ? x.sym : undefined));
-  const restore = (x: X, sym = ownVariable(own, renamed, x)): X | undefined => sym && { k: 'ref', sym, loc: x.loc };
+  const restore = (x: X, sym = ownVariable(own, renamed, x)): X | undefined =>
+    sym && { k: 'ref', sym, loc: x.loc };
   const known = getOrCompute(rewriters, own, () => new Map());
-  const rewriter = getOrCompute(known, renamed.map((v) => v?.name).join(), () => new Rewriter((x) => restore(x)));
+  const rewriter = getOrCompute(
+    known,
+    renamed.map((v) => v?.name).join(),
+    () => new Rewriter((x) => restore(x)),
+  );
   const copies = new Map<Env, Env>();
   const copy = (at: Env): Env => {
     if (at === undefined || copies.has(at)) return copies.get(at);
@@ -84,13 +130,22 @@ export function inOwnTerms(names: Names, own: OwnAction, env: Env): Term {
     const node = { ...at, sym: rewriter.definition(at.sym) };
     copies.set(at, node);
     const { meaning } = at;
-    if ('x' in meaning) node.meaning = { x: rewriter.expression(meaning.x), env: copy(meaning.env) };
-    else if ('op' in meaning) node.meaning = { op: rewriter.definition(meaning.op), env: copy(meaning.env) };
+    if ('x' in meaning)
+      node.meaning = { x: rewriter.expression(meaning.x), env: copy(meaning.env) };
+    else if ('op' in meaning)
+      node.meaning = { op: rewriter.definition(meaning.op), env: copy(meaning.env) };
     node.outer = copy(at.outer);
     return node;
   };
   const { action, sub } = own;
-  return { x: searched({ ...own, action: rewriter.expression(action), sub: sub && rewriter.expression(sub) }), env: copy(env) };
+  return {
+    x: searched({
+      ...own,
+      action: rewriter.expression(action),
+      sub: sub && rewriter.expression(sub),
+    }),
+    env: copy(env),
+  };
 }
 
 /** The values of the constants. */
@@ -117,10 +172,15 @@ export class Names {
     return meaning;
   }
 
-  /** The expression behind a name or a call. It is undefined for values, built-in operators and all other expressions. */
+  /**
+   * The expression behind a name or a call. It is undefined for values, built-in operators and all
+   * other expressions.
+   */
   unfold(x: X, env: Env): Term | undefined {
     const sym = x.k === 'call' ? x.op : x.k === 'ref' ? x.sym : undefined;
-    return sym === undefined || sym.k === 'var' ? undefined : this.enter(this.meaningOf(sym, env), x, env);
+    return sym === undefined || sym.k === 'var'
+      ? undefined
+      : this.enter(this.meaningOf(sym, env), x, env);
   }
 
   /** Like `unfold`, for a name or call whose symbol has this meaning. */
@@ -131,7 +191,10 @@ export class Names {
     const args = x.k === 'call' ? x.args : [];
     return {
       x: op.body,
-      env: op.params.reduce<Env>((outer, sym, i) => ({ sym, meaning: this.argument(nth(args, i), env), outer }), meaning.env),
+      env: op.params.reduce<Env>(
+        (outer, sym, i) => ({ sym, meaning: this.argument(nth(args, i), env), outer }),
+        meaning.env,
+      ),
     };
   }
 
@@ -143,14 +206,16 @@ export class Names {
 
   private argument(arg: Arg, env: Env): Meaning {
     if (arg.k === 'opArg') return this.meaningOf(arg.op, env);
-    const passedOn = arg.k === 'ref' && arg.sym.k === 'param' ? this.meaningOf(arg.sym, env) : undefined;
+    const passedOn =
+      arg.k === 'ref' && arg.sym.k === 'param' ? this.meaningOf(arg.sym, env) : undefined;
     return passedOn !== undefined && 'value' in passedOn ? passedOn : termOf(arg, env);
   }
 
   private global(op: Callee): Meaning {
     const value = this.config.get(op);
     if (value !== undefined) return { value };
-    if (op.k !== 'op' || op.native !== undefined || op.body === undefined || op.params.length > 0) return { op, env: undefined };
+    if (op.k !== 'op' || op.native !== undefined || op.body === undefined || op.params.length > 0)
+      return { op, env: undefined };
     return termOf(op.body, undefined, !this.readsVariable(op.body));
   }
 
@@ -166,7 +231,8 @@ export class Names {
     for (const part of parts) {
       yield part;
       forEachChild(part, (child) => parts.add(child));
-      for (const op of calledBy(part)) if (op.k === 'op' && op.body !== undefined) parts.add(op.body);
+      for (const op of calledBy(part))
+        if (op.k === 'op' && op.body !== undefined) parts.add(op.body);
     }
   }
 }

@@ -22,7 +22,11 @@ import {
 /** A set that is evaluated when it is needed. */
 export type Operand = () => SetValue;
 
-function lazySet(has: LazySet['has'], generate: LazySet['generate'], isFiniteNow: () => boolean): LazySet {
+function lazySet(
+  has: LazySet['has'],
+  generate: LazySet['generate'],
+  isFiniteNow: () => boolean,
+): LazySet {
   return { k: 'lazySet', has, generate, isFinite: once(isFiniteNow) };
 }
 
@@ -51,7 +55,10 @@ export function interval(u: Universe, low: number, high: number): LazySet {
 function combinations<T>(u: Universe, lists: readonly (readonly T[])[]): readonly (readonly T[])[] {
   if (lists.some((list) => list.length === 0)) return [];
   u.spend(lists.reduce((count, list) => count * list.length, lists.length));
-  return lists.reduce<readonly (readonly T[])[]>((starts, list) => starts.flatMap((start) => list.map((item) => [...start, item])), [[]]);
+  return lists.reduce<readonly (readonly T[])[]>(
+    (starts, list) => starts.flatMap((start) => list.map((item) => [...start, item])),
+    [[]],
+  );
 }
 
 export function isSubset(u: Universe, part: Value, whole: () => Value): boolean {
@@ -72,16 +79,28 @@ export function subsets(u: Universe, base: Operand): LazySet {
   );
 }
 
-/** The functions that map each key of the domain into its own range. This covers `[S -> T]`, sets of records, and products. */
-export function functions(u: Universe, domain: () => Value, range: (key: Value) => SetValue): LazySet {
+/**
+ * The functions that map each key of the domain into its own range. This covers `[S -> T]`, sets of
+ * records, and products.
+ */
+export function functions(
+  u: Universe,
+  domain: () => Value,
+  range: (key: Value) => SetValue,
+): LazySet {
   const has = (value: Value): boolean => {
     if (isUntyped(value)) return false;
     const f = u.table(value);
     // TLC may compare keys and values before it notices that the domains differ.
-    if (u.isEager) for (const key of f.keys) if (u.has(domain(), key)) u.has(range(key), u.apply(f, key));
-    return u.equal(domainOf(f), domain()) && f.keys.every((key, i) => u.has(range(key), nth(f.values, i)));
+    if (u.isEager)
+      for (const key of f.keys) if (u.has(domain(), key)) u.has(range(key), u.apply(f, key));
+    return (
+      u.equal(domainOf(f), domain()) &&
+      f.keys.every((key, i) => u.has(range(key), nth(f.values, i)))
+    );
   };
-  const hasEmptyRange = (): boolean => !u.isEager && u.list(domain()).some((key) => attempt(() => u.list(range(key)).length) === 0);
+  const hasEmptyRange = (): boolean =>
+    !u.isEager && u.list(domain()).some((key) => attempt(() => u.list(range(key)).length) === 0);
   const generate = (): readonly Table[] => {
     const keys = u.list(domain());
     if (hasEmptyRange()) return [];
@@ -108,7 +127,11 @@ export function product(u: Universe, factors: readonly Operand[]): LazySet {
 }
 
 export function sequences(u: Universe, base: Value): LazySet {
-  return infinite((value) => (u.isEager || isSequence(u.table(value))) && u.items(value).every((item) => u.has(base, item)));
+  return infinite(
+    (value) =>
+      (u.isEager || isSequence(u.table(value))) &&
+      u.items(value).every((item) => u.has(base, item)),
+  );
 }
 
 /** An eager reading lists a finite set at once, to meet all its errors. */
@@ -135,7 +158,8 @@ export function filter(u: Universe, base: SetValue, test: (value: Value) => bool
 export function intersection(u: Universe, a: SetValue, b: Operand): LazySet {
   const generate = (): readonly Value[] => {
     if (attempt(b) instanceof NoValue && u.list(a).length === 0) return [];
-    const [listed, other] = a.k !== 'set' && (b().k === 'set' || !isFiniteSet(a)) ? [b(), a] : [a, b()];
+    const [listed, other] =
+      a.k !== 'set' && (b().k === 'set' || !isFiniteSet(a)) ? [b(), a] : [a, b()];
     return u.list(listed).filter((item) => u.has(other, item));
   };
   return evaluated(

@@ -5,8 +5,16 @@ import type { Interpreter } from './interpreter.ts';
 import { bindLet, type Env, type State } from './names.ts';
 import { giveUp } from './values.ts';
 
-/** Whether the formula holds for the behaviour that passes through `states`, and then repeats those from `loop` on for ever. */
-export function holdsOnLasso(interpreter: Interpreter, formula: X, states: readonly State[], loop: number): boolean {
+/**
+ * Whether the formula holds for the behaviour that passes through `states`, and then repeats those
+ * from `loop` on for ever.
+ */
+export function holdsOnLasso(
+  interpreter: Interpreter,
+  formula: X,
+  states: readonly State[],
+  loop: number,
+): boolean {
   const positions = states.map((_, i) => i);
   const cycle = positions.slice(loop);
   const future = (i: number): readonly number[] => positions.slice(Math.min(i, loop));
@@ -24,11 +32,16 @@ export function holdsOnLasso(interpreter: Interpreter, formula: X, states: reado
       case 'let':
         return holds(x.body, bindLet(x, env), i);
       case 'quant':
-        return interpreter.instances(x, env, step)[x.q === 'A' ? 'every' : 'some']((term) => holds(term.x, term.env, i));
+        return interpreter
+          .instances(x, env, step)
+          [x.q === 'A' ? 'every' : 'some']((term) => holds(term.x, term.env, i));
       case 'fairness': {
         const taken: X = { ...x, k: 'angleAction' };
         const enabled: X = { k: 'prim', op: 'ENABLED', args: [taken], own: x.own, loc: x.loc };
-        return !cycle[x.strong ? 'some' : 'every']((j) => holds(enabled, env, j)) || cycle.some((j) => holds(taken, env, j));
+        return (
+          !cycle[x.strong ? 'some' : 'every']((j) => holds(enabled, env, j)) ||
+          cycle.some((j) => holds(taken, env, j))
+        );
       }
       default: {
         const inner = interpreter.names.unfold(x, env);

@@ -1,15 +1,28 @@
-/** The values of the reference interpreter. Sequences are functions on 1..n, and records are functions on strings. */
+/**
+ * The values of the reference interpreter. Sequences are functions on 1..n, and records are
+ * functions on strings.
+ */
 import { nth } from '../common/cast.ts';
 
 /** The expression has no value. TLC reports an evaluation error for it. */
 export class NoValue extends Error {}
 
-/** The interpreter gave up, which says nothing about the expression. The message names the obstacle. */
+/**
+ * The interpreter gave up, which says nothing about the expression. The message names the obstacle.
+ */
 export class OutOfReach extends Error {}
 
-export type Value = boolean | number | string | { readonly k: 'model'; readonly name: string } | SetValue | FunctionValue;
+export type Value =
+  | boolean
+  | number
+  | string
+  | { readonly k: 'model'; readonly name: string }
+  | SetValue
+  | FunctionValue;
 export type SetValue = { readonly k: 'set'; readonly items: readonly Value[] } | LazySet;
-export type FunctionValue = Table | { readonly k: 'lazyFunction'; readonly domain: SetValue; readonly at: (key: Value) => Value };
+export type FunctionValue =
+  | Table
+  | { readonly k: 'lazyFunction'; readonly domain: SetValue; readonly at: (key: Value) => Value };
 
 /** A function with ordered keys. */
 export interface Table {
@@ -30,7 +43,11 @@ export interface LazySet {
 
 export function kindOf(value: Value): string {
   if (typeof value !== 'object') return typeof value;
-  return value.k === 'model' ? 'model value' : value.k === 'set' || value.k === 'lazySet' ? 'set' : 'function';
+  return value.k === 'model'
+    ? 'model value'
+    : value.k === 'set' || value.k === 'lazySet'
+      ? 'set'
+      : 'function';
 }
 
 export function fail(message: string): never {
@@ -56,29 +73,43 @@ export function once<T>(compute: () => T): () => T {
   return () => (value ??= compute());
 }
 
-const wrongKind = (wanted: string, value: Value): never => fail(`a ${wanted} is needed, not a ${kindOf(value)}`);
+const wrongKind = (wanted: string, value: Value): never =>
+  fail(`a ${wanted} is needed, not a ${kindOf(value)}`);
 
-export const asBoolean = (v: Value): boolean => (typeof v === 'boolean' ? v : wrongKind('boolean', v));
+export const asBoolean = (v: Value): boolean =>
+  typeof v === 'boolean' ? v : wrongKind('boolean', v);
 export const asNumber = (v: Value): number => (typeof v === 'number' ? v : wrongKind('number', v));
-export const asSet = (v: Value): SetValue => (typeof v === 'object' && (v.k === 'set' || v.k === 'lazySet') ? v : wrongKind('set', v));
+export const asSet = (v: Value): SetValue =>
+  typeof v === 'object' && (v.k === 'set' || v.k === 'lazySet') ? v : wrongKind('set', v);
 export const asFunction = (v: Value): FunctionValue =>
-  typeof v === 'object' && (v.k === 'table' || v.k === 'lazyFunction') ? v : wrongKind('function', v);
+  typeof v === 'object' && (v.k === 'table' || v.k === 'lazyFunction')
+    ? v
+    : wrongKind('function', v);
 
-export const int32 = (n: number): number => (n >= -(2 ** 31) && n < 2 ** 31 ? n + 0 : fail('a number does not fit into 32 bits'));
-export const sequence = (values: readonly Value[]): Table => ({ k: 'table', keys: values.map((_, i) => i + 1), values });
+export const int32 = (n: number): number =>
+  n >= -(2 ** 31) && n < 2 ** 31 ? n + 0 : fail('a number does not fit into 32 bits');
+export const sequence = (values: readonly Value[]): Table => ({
+  k: 'table',
+  keys: values.map((_, i) => i + 1),
+  values,
+});
 export const isSequence = ({ keys }: Table): boolean => keys.every((key, i) => key === i + 1);
 export const isFiniteSet = (set: SetValue): boolean => set.k === 'set' || set.isFinite();
-export const domainOf = (f: FunctionValue): SetValue => (f.k === 'table' ? { k: 'set', items: f.keys } : f.domain);
+export const domainOf = (f: FunctionValue): SetValue =>
+  f.k === 'table' ? { k: 'set', items: f.keys } : f.domain;
 
-const modelName = (v: Value): string | undefined => (typeof v === 'object' && v.k === 'model' ? v.name : undefined);
+const modelName = (v: Value): string | undefined =>
+  typeof v === 'object' && v.k === 'model' ? v.name : undefined;
 /** A model value such as `a_1` has the type `a`. */
 const typeOf = (name: string): string => (name.length > 2 && name[1] === '_' ? name.charAt(0) : '');
 /** Whether it is a model value without a type. Only those can be compared with everything. */
-export const isUntyped = (v: Value): boolean => typeof v === 'object' && v.k === 'model' && typeOf(v.name) === '';
+export const isUntyped = (v: Value): boolean =>
+  typeof v === 'object' && v.k === 'model' && typeOf(v.name) === '';
 
 /**
- * TLA+ leaves open whether an error counts in a part that cannot affect the result, and TLC is not consistent about it. A `lazy` reading
- * skips such parts of sets and functions, and an `eager` one evaluates them. Where both have a value, it is the same.
+ * TLA+ leaves open whether an error counts in a part that cannot affect the result, and TLC is not
+ * consistent about it. A `lazy` reading skips such parts of sets and functions, and an `eager` one
+ * evaluates them. Where both have a value, it is the same.
  */
 export type Reading = 'lazy' | 'eager';
 
@@ -93,7 +124,8 @@ export class Universe {
   work = 0;
   /** The interpreter gives up when `work` exceeds this. */
   limit: number = Infinity;
-  private readonly texts: WeakMap<object, { readonly text: string; readonly work: number }> = new WeakMap();
+  private readonly texts: WeakMap<object, { readonly text: string; readonly work: number }> =
+    new WeakMap();
   private readonly rank: (name: string) => number;
 
   /** @param rank orders strings and model values, which decides what CHOOSE returns */
@@ -107,24 +139,36 @@ export class Universe {
     this.work += work;
   }
 
-  /** TLC's order: model values come first, and collections are ordered by size, then by their first difference. */
+  /**
+   * TLC's order: model values come first, and collections are ordered by size, then by their first
+   * difference.
+   */
   compare(a: Value, b: Value): number {
     if (a === b) return 0;
     this.spend();
-    if (typeof a === 'string' && typeof b === 'string') return this.rank(a) - this.rank(b) || (a < b ? -1 : 1);
+    if (typeof a === 'string' && typeof b === 'string')
+      return this.rank(a) - this.rank(b) || (a < b ? -1 : 1);
     if (typeof a !== 'object' && typeof a === typeof b) return Number(a) - Number(b);
     const kind = kindOf(a);
-    if (kind !== kindOf(b)) return isUntyped(a) ? -1 : isUntyped(b) ? 1 : fail(`a ${kind} cannot be compared with a ${kindOf(b)}`);
+    if (kind !== kindOf(b))
+      return isUntyped(a)
+        ? -1
+        : isUntyped(b)
+          ? 1
+          : fail(`a ${kind} cannot be compared with a ${kindOf(b)}`);
     if (kind === 'set') return this.compareLists(this.list(a), this.list(b));
     if (kind === 'function') return this.compareTables(this.table(a), this.table(b));
     const x = modelName(a) ?? '';
     const y = modelName(b) ?? '';
-    return typeOf(x) === typeOf(y) || isUntyped(a) || isUntyped(b) ? this.compare(x, y) : fail(`${x} and ${y} have different types`);
+    return typeOf(x) === typeOf(y) || isUntyped(a) || isUntyped(b)
+      ? this.compare(x, y)
+      : fail(`${x} and ${y} have different types`);
   }
 
   private compareTables(f: Table, g: Table): number {
     const isRecord = ({ keys }: Table): boolean => typeof keys[0] === 'string';
-    if (this.isEager && f.keys.length > 0 && g.keys.length > 0 && isRecord(f) !== isRecord(g)) fail('only one function is a record');
+    if (this.isEager && f.keys.length > 0 && g.keys.length > 0 && isRecord(f) !== isRecord(g))
+      fail('only one function is a record');
     return this.compareLists(f.keys, g.keys) || this.compareLists(f.values, g.values);
   }
 
@@ -155,7 +199,10 @@ export class Universe {
 
   set(values: Iterable<Value>): SetValue {
     const sorted = [...values].sort((a, b) => this.compare(a, b));
-    return { k: 'set', items: sorted.filter((value, i) => i === 0 || !this.equal(nth(sorted, i - 1), value)) };
+    return {
+      k: 'set',
+      items: sorted.filter((value, i) => i === 0 || !this.equal(nth(sorted, i - 1), value)),
+    };
   }
 
   /** The elements of a set, in order. */
@@ -181,7 +228,8 @@ export class Universe {
     const found = attempt(() => set.has(value));
     if (!(found instanceof NoValue)) return found;
     if (this.isEager || !set.isFinite()) throw found;
-    // A rule may reject the value's type although no element is compared with it, for example because the set is empty.
+    // A rule may reject the value's type although no element is compared with it, for example
+    // because the set is empty.
     return this.indexOf(this.list(set), value) >= 0;
   }
 
@@ -225,12 +273,14 @@ export class Universe {
     // A known text counts as the same work, so that a sample stays the same size.
     this.spend(known?.work ?? 0);
     const text = known?.text ?? this.showCollection(value);
-    if (known === undefined && text.length <= SHORT_TEXT) this.texts.set(value, { text, work: this.work - before });
+    if (known === undefined && text.length <= SHORT_TEXT)
+      this.texts.set(value, { text, work: this.work - before });
     return text;
   }
 
   private showCollection(value: SetValue | FunctionValue): string {
-    const shown = (values: readonly Value[]): readonly string[] => values.map((item) => this.show(item));
+    const shown = (values: readonly Value[]): readonly string[] =>
+      values.map((item) => this.show(item));
     if (kindOf(value) === 'set') return `{${shown(this.list(value)).join(', ')}}`;
     const f = this.table(value);
     const values = shown(f.values);

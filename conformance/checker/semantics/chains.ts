@@ -1,6 +1,7 @@
 /**
- * Long chains of one associative infix operator, such as `a @@ b @@ c`. As written they are as deep as they are long, and each partial result is a
- * new value, so time and memory would be quadratic. They are regrouped; the operands are still evaluated from left to right.
+ * Long chains of one associative infix operator, such as `a @@ b @@ c`. As written they are as deep
+ * as they are long, and each partial result is a new value, so time and memory would be quadratic.
+ * They are regrouped; the operands are still evaluated from left to right.
  */
 import { nth } from '../common/cast.ts';
 import type { Loc } from '../common/errors.ts';
@@ -11,11 +12,20 @@ import type { Scope } from './scope.ts';
 /** Shorter chains stay as they are written, so that errors name the same expressions as in TLC. */
 const MIN_OPERANDS = 32;
 
-const ASSOCIATIVE: ReadonlySet<string> = new Set(['/\\', '\\/', '\\cup', 'TLC!@@', 'Sequences!\\o']);
+const ASSOCIATIVE: ReadonlySet<string> = new Set([
+  '/\\',
+  '\\/',
+  '\\cup',
+  'TLC!@@',
+  'Sequences!\\o',
+]);
 
 const written = new WeakMap<X, X>();
 
-/** Returns an expression with the grouping of its source text. Subexpression names and operator replacements in a configuration depend on that grouping. */
+/**
+ * Returns an expression with the grouping of its source text. Subexpression names and operator
+ * replacements in a configuration depend on that grouping.
+ */
 export function asWritten(x: X): X {
   return written.get(x) ?? x;
 }
@@ -27,8 +37,15 @@ export function balanced<T>(items: readonly T[], join: (left: T, right: T) => T)
   return join(balanced(items.slice(0, half), join), balanced(items.slice(half), join));
 }
 
-/** Resolves a long chain of one operator, such as `a + b + c + ...`. Returns undefined for any other expression. */
-export function resolveChain(e: ExprOf<'apply'>, scope: Scope, resolve: (operand: Expr) => X): X | undefined {
+/**
+ * Resolves a long chain of one operator, such as `a + b + c + ...`. Returns undefined for any other
+ * expression.
+ */
+export function resolveChain(
+  e: ExprOf<'apply'>,
+  scope: Scope,
+  resolve: (operand: Expr) => X,
+): X | undefined {
   const { name } = e;
   if (!isLink(e.args[0], name)) return undefined;
   const entry = ASSOCIATIVE.has(name) ? undefined : scope.lookup(name);
@@ -40,13 +57,17 @@ export function resolveChain(e: ExprOf<'apply'>, scope: Scope, resolve: (operand
   links.reverse();
   const sources = [nth(nth(links, 0).args, 0), ...links.map(({ args }) => nth(args, 1))];
   const operands = sources.map((source) => ({ x: resolve(source), loc: source.loc }));
-  const node = (args: readonly X[], loc: Loc): X => (op === undefined ? { k: 'prim', op: name, args, loc } : { k: 'call', op, args, loc });
+  const node = (args: readonly X[], loc: Loc): X =>
+    op === undefined ? { k: 'prim', op: name, args, loc } : { k: 'call', op, args, loc };
   const join = (left: Operand, right: Operand): Operand => {
     const loc = { ...left.loc, endLine: right.loc.endLine, endCol: right.loc.endCol };
     return { x: node([left.x, right.x], loc), loc };
   };
   const args = operands.map(({ x }) => x);
-  const whole = name === '/\\' || name === '\\/' ? node(args, e.loc) : { ...balanced(operands, join).x, loc: e.loc };
+  const whole =
+    name === '/\\' || name === '\\/'
+      ? node(args, e.loc)
+      : { ...balanced(operands, join).x, loc: e.loc };
   written.set(
     whole,
     links.reduce((left, { loc }, i) => node([left, nth(args, i + 1)], loc), nth(args, 0)),

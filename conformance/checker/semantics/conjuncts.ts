@@ -7,11 +7,17 @@ import { closed, entered, levelIn, operatorIn, renamed, type Scope } from './unf
 export interface Conjunct extends Named {
   /** Whether the conjunct is inside a quantifier, as in `\A p \in P : Copy(p)!Spec`. */
   readonly isOfMany: boolean;
-  /** Wraps a part of the conjunct in the definitions and quantifiers around it, so that it can be evaluated alone. */
+  /**
+   * Wraps a part of the conjunct in the definitions and quantifiers around it, so that it can be
+   * evaluated alone.
+   */
   close(part: X): X;
 }
 
-/** The kind of a conjunct: it constrains the first state, every state or every step, or it is some other temporal formula. */
+/**
+ * The kind of a conjunct: it constrains the first state, every state or every step, or it is some
+ * other temporal formula.
+ */
 export type Kind = 'initial' | 'invariant' | 'steps' | 'temporal';
 
 export function kindOf({ x, close }: Pick<Conjunct, 'x' | 'close'>): Kind {
@@ -32,21 +38,45 @@ export function stepsOf({ x }: Conjunct): XOf<'boxAction'> | undefined {
   return always?.k === 'boxAction' ? always : undefined;
 }
 
-/** Names that are less informative than the caller's name. `Spec` usually belongs to a refined specification. */
+/**
+ * Names that are less informative than the caller's name. `Spec` usually belongs to a refined
+ * specification.
+ */
 const NAMELESS: ReadonlySet<string> = new Set(['LAMBDA', 'Spec']);
 
-/** Splits a formula into its conjuncts. @param throughSets whether to split inside `\A p \in P : ...`, where P is constant */
+/**
+ * Splits a formula into its conjuncts.
+ * @param throughSets whether to split inside `\A p \in P : ...`, where P is constant
+ */
 export function conjunctsOf({ name, x }: Named, throughSets: boolean): readonly Conjunct[] {
-  const visit = (part: X, scope: Scope, quantifiers: readonly XOf<'quant'>[], via: string): readonly Conjunct[] => {
-    if (part.k === 'prim' && part.op === '/\\') return part.args.flatMap((a) => visit(a, scope, quantifiers, via));
-    const close = (y: X): X => quantifiers.reduceRight((body, q) => ({ ...q, body }), closed(y, scope));
+  const visit = (
+    part: X,
+    scope: Scope,
+    quantifiers: readonly XOf<'quant'>[],
+    via: string,
+  ): readonly Conjunct[] => {
+    if (part.k === 'prim' && part.op === '/\\')
+      return part.args.flatMap((a) => visit(a, scope, quantifiers, via));
+    const close = (y: X): X =>
+      quantifiers.reduceRight((body, q) => ({ ...q, body }), closed(y, scope));
     const whole: Conjunct = { name: via, x: part, isOfMany: quantifiers.length > 0, close };
     if (part.k !== 'ref' && levelIn(part, scope) <= 1) return [whole];
     const inner = entered(part, scope);
     const called = part.k === 'call' ? operatorIn(part.op, scope).op.name : via;
-    if (inner !== undefined) return visit(inner.x, inner.scope, quantifiers, NAMELESS.has(called) ? via : called);
-    if (!throughSets || part.k !== 'quant' || part.q !== 'A' || part.bounds.some((b) => levelIn(b.set, scope) > 0)) return [whole];
-    const bounds = part.bounds.map((b) => ({ ...b, syms: b.syms.map((sym) => ({ ...sym })), set: closed(b.set, scope) }));
+    if (inner !== undefined)
+      return visit(inner.x, inner.scope, quantifiers, NAMELESS.has(called) ? via : called);
+    if (
+      !throughSets ||
+      part.k !== 'quant' ||
+      part.q !== 'A' ||
+      part.bounds.some((b) => levelIn(b.set, scope) > 0)
+    )
+      return [whole];
+    const bounds = part.bounds.map((b) => ({
+      ...b,
+      syms: b.syms.map((sym) => ({ ...sym })),
+      set: closed(b.set, scope),
+    }));
     const within = renamed(
       part.bounds.flatMap((b) => b.syms),
       bounds.flatMap((b) => b.syms),

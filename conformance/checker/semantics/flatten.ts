@@ -1,6 +1,6 @@
 /**
- * Applies a configuration's overrides to a module. In the result, a call names the definition that it runs, and only constants have configured
- * values. No later pass knows of overrides.
+ * Applies a configuration's overrides to a module. In the result, a call names the definition that
+ * it runs, and only constants have configured values. No later pass knows of overrides.
  */
 import { type Loc, TlaError } from '../common/errors.ts';
 import { asWritten } from './chains.ts';
@@ -30,11 +30,16 @@ export function flatten(module: ResolvedModule, overrides: Overrides): ResolvedM
   if (overrides.isEmpty) return module;
   const copier = new Copier(module, overrides);
   const meant = (op: OpSym): OpSym => copier.finished(copier.operator(op));
-  const given = overrides.replacements.filter(({ sym }) => sym.k === 'const').map(({ by }) => copier.finished(copier.copy(by)));
+  const given = overrides.replacements
+    .filter(({ sym }) => sym.k === 'const')
+    .map(({ by }) => copier.finished(copier.copy(by)));
   const flat: ResolvedModule = {
     ...module,
     written: module,
-    assumes: module.assumes.map(({ name, body }) => ({ name, body: copier.finished(copier.expression(body)) })),
+    assumes: module.assumes.map(({ name, body }) => ({
+      name,
+      body: copier.finished(copier.expression(body)),
+    })),
     definitions: module.definitions.filter((op) => overrides.of(op)?.k !== 'op').map(meant),
     // TLC evaluates the replacements of constants first, which shows if they print.
     allDefinitions: [...new Set([...given, ...module.allDefinitions.map(meant)])],
@@ -93,11 +98,16 @@ class Copier {
   }
 
   /** The operator that a name stands for, within an instance or outside of all. */
-  operator<T extends Callee>(sym: T, instance: Instance | undefined = originOf(sym)?.instance): T | OpSym {
+  operator<T extends Callee>(
+    sym: T,
+    instance: Instance | undefined = originOf(sym)?.instance,
+  ): T | OpSym {
     const by = sym.k === 'param' ? undefined : this.overrides.of(sym);
     if (sym.k === 'param' || by === undefined) return sym.k === 'op' ? this.copy(sym) : sym;
     if (by.k === 'op') return this.within(instance).copy(by);
-    const known = this.operators.get(sym) ?? definition(sym.name, ownParameters(sym), { k: 'ref', sym: by, loc: sym.loc }, sym.loc);
+    const known =
+      this.operators.get(sym) ??
+      definition(sym.name, ownParameters(sym), { k: 'ref', sym: by, loc: sym.loc }, sym.loc);
     this.operators.set(sym, known);
     return known;
   }
@@ -121,7 +131,8 @@ class Copier {
   expression(x: X): X {
     const known = this.expressions.get(x);
     if (known !== undefined) return known;
-    const copy = x.k === 'ref' ? this.reference(x) : x.k === 'call' ? this.call(x) : this.withParts(x);
+    const copy =
+      x.k === 'ref' ? this.reference(x) : x.k === 'call' ? this.call(x) : this.withParts(x);
     this.expressions.set(x, copy);
     const variable = mappedVariables.get(x);
     if (variable !== undefined) mappedVariables.set(copy, variable);
@@ -130,7 +141,10 @@ class Copier {
 
   private withParts(x: X): X {
     // LET and `self` name a definition, and do not use it.
-    return mapParts(x, { part: (y) => this.expression(y), callee: (op) => (op.k === 'op' ? this.copy(op) : op) });
+    return mapParts(x, {
+      part: (y) => this.expression(y),
+      callee: (op) => (op.k === 'op' ? this.copy(op) : op),
+    });
   }
 
   private reference(x: XOf<'ref'>): X {
@@ -154,22 +168,36 @@ class Copier {
     if (by?.k === 'const') return { k: 'ref', sym: by, loc, replaces: op };
     // The replacement of an associative operator need not be associative.
     if (by !== undefined && asWritten(x) !== x) return this.expression(asWritten(x));
-    // A replacement belongs to the root module, so it does not take the arguments of the instances around the original.
-    const args = (by === undefined ? x.args : x.args.slice(x.args.length - by.params.length)).map((arg) => {
-      if (arg.k !== 'opArg') return this.expression(arg);
-      const isReplaced = arg.op.k !== 'param' && this.overrides.of(arg.op) !== undefined;
-      return { ...arg, op: this.operator(this.substituted(arg.op)), ...(isReplaced && { replaces: arg.op }) };
-    });
-    return { k: 'call', op: this.operator(op, callers.get(x)), args, loc, ...(by && { replaces: op }) };
+    // A replacement belongs to the root module, so it does not take the arguments of the instances
+    // around the original.
+    const args = (by === undefined ? x.args : x.args.slice(x.args.length - by.params.length)).map(
+      (arg) => {
+        if (arg.k !== 'opArg') return this.expression(arg);
+        const isReplaced = arg.op.k !== 'param' && this.overrides.of(arg.op) !== undefined;
+        return {
+          ...arg,
+          op: this.operator(this.substituted(arg.op)),
+          ...(isReplaced && { replaces: arg.op }),
+        };
+      },
+    );
+    return {
+      k: 'call',
+      op: this.operator(op, callers.get(x)),
+      args,
+      loc,
+      ...(by && { replaces: op }),
+    };
   }
 
   /**
-   * The copier for a replacement within an instance. If the root module extends a module that is also instantiated, then TLC applies the
-   * instance's substitutions to the replacement too.
+   * The copier for a replacement within an instance. If the root module extends a module that is
+   * also instantiated, then TLC applies the instance's substitutions to the replacement too.
    */
   private within(instance: Instance | undefined): Copier {
     const { module, root } = this;
-    const isChanged = (sym: ConstSym | VarSym): boolean => substituteIn(instance, sym) !== undefined;
+    const isChanged = (sym: ConstSym | VarSym): boolean =>
+      substituteIn(instance, sym) !== undefined;
     if (instance === undefined) return this;
     const known = root.inner.get(instance);
     if (known !== undefined) return known === root ? this : known;
@@ -185,7 +213,9 @@ class Copier {
     throw new TlaError('unsupported', message, substitute.loc, 'replacement in an instance');
   }
 
-  /** Whether a replacement uses what it replaces, as in `Next <- Mine` with `Mine == Next /\ x < 3`. */
+  /**
+   * Whether a replacement uses what it replaces, as in `Next <- Mine` with `Mine == Next /\ x < 3`.
+   */
   private becomesRecursive(op: OpSym): boolean {
     if (!this.overrides.replacements.some(({ by }) => by === op)) return false;
     const parts = new Set(op.body === undefined ? [] : [op.body]);
@@ -208,11 +238,20 @@ function isCallee(substitute: X | Callee): substitute is Callee {
 }
 
 function isClosedSubstitute(substitute: X | Callee, loc: Loc): boolean {
-  return freeIn(isCallee(substitute) ? { k: 'call', op: substitute, args: [], loc } : substitute).size === 0;
+  return (
+    freeIn(isCallee(substitute) ? { k: 'call', op: substitute, args: [], loc } : substitute)
+      .size === 0
+  );
 }
 
-/** What the innermost instance that declares a symbol of the root module substitutes for it, unless that is the symbol itself. */
-function substituteIn(instance: Instance | undefined, sym: ConstSym | VarSym): X | Callee | undefined {
+/**
+ * What the innermost instance that declares a symbol of the root module substitutes for it, unless
+ * that is the symbol itself.
+ */
+function substituteIn(
+  instance: Instance | undefined,
+  sym: ConstSym | VarSym,
+): X | Callee | undefined {
   const found = instance?.substitutes.get(sym.loc);
   if (found === undefined) return instance && substituteIn(instance.outer, sym);
   return (found.k === 'ref' ? found.sym : found) === sym ? undefined : found;

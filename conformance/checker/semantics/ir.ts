@@ -1,6 +1,7 @@
 /**
- * The resolved form of a specification: every name is a symbol object, every INSTANCE is expanded into definitions of its
- * own, infix symbols of the language proper are `prim` nodes. The compiler reads only this.
+ * The resolved form of a specification: every name is a symbol object, every INSTANCE is expanded
+ * into definitions of its own, infix symbols of the language proper are `prim` nodes. The compiler
+ * reads only this.
  */
 import { type Loc, TlaError } from '../common/errors.ts';
 
@@ -20,7 +21,10 @@ export interface VarSym {
   readonly loc: Loc;
 }
 
-/** An operator's parameter or a bound variable; `arity` > 0 only for operator parameters that are operators. */
+/**
+ * An operator's parameter or a bound variable; `arity` > 0 only for operator parameters that are
+ * operators.
+ */
 export interface ParamSym {
   readonly k: 'param';
   readonly name: string;
@@ -28,7 +32,10 @@ export interface ParamSym {
   readonly loc: Loc;
 }
 
-/** A definition. For an operator of a standard module, `native` names the built-in implementation, which takes precedence over the body. */
+/**
+ * A definition. For an operator of a standard module, `native` names the built-in implementation,
+ * which takes precedence over the body.
+ */
 export interface OpSym {
   readonly k: 'op';
   readonly name: string;
@@ -39,7 +46,9 @@ export interface OpSym {
   readonly instanceParams: number;
   body: X | undefined;
   native: string | undefined;
-  /** Computes a native operator that a tool has added to a formula. Its arguments may be lazy sets. */
+  /**
+   * Computes a native operator that a tool has added to a formula. Its arguments may be lazy sets.
+   */
   readonly host?: (...values: number[]) => number;
   /** Its body may reach itself: compiled to a JavaScript function, never inlined. */
   recursive: boolean;
@@ -72,7 +81,10 @@ export interface Binder {
 }
 
 export interface ExceptUpdate {
-  readonly path: readonly ({ readonly k: 'index'; readonly arg: X } | { readonly k: 'field'; readonly name: string })[];
+  readonly path: readonly (
+    | { readonly k: 'index'; readonly arg: X }
+    | { readonly k: 'field'; readonly name: string }
+  )[];
   /** The symbol that stands for `@` in `value`. */
   readonly at: ParamSym;
   readonly value: X;
@@ -80,27 +92,41 @@ export interface ExceptUpdate {
 }
 
 /**
- * The action of ENABLED, WF or SF in an instance that does more than rename variables. The instance's variables have next values of their own,
- * whatever is substituted for them (Specifying Systems, 17.8).
+ * The action of ENABLED, WF or SF in an instance that does more than rename variables. The
+ * instance's variables have next values of their own, whatever is substituted for them (Specifying
+ * Systems, 17.8).
  */
 export interface OwnAction {
   readonly action: X;
   /** The subscript, for fairness. */
   readonly sub: X | undefined;
   readonly variables: readonly VarSym[];
-  /** The expressions that are substituted for the variables. Each use of a variable is this very node. */
+  /**
+   * The expressions that are substituted for the variables. Each use of a variable is this very
+   * node.
+   */
   readonly values: readonly X[];
 }
 
 /**
- * The instance's variable that a node stands for. As in TLC, a variable that is only renamed is the same inside and outside.
+ * The instance's variable that a node stands for. As in TLC, a variable that is only renamed is the
+ * same inside and outside.
  * @param renamed for each substitute, the variable that it is, if any
  */
-export function ownVariable({ variables, values }: OwnAction, renamed: readonly (VarSym | undefined)[], x: X): VarSym | undefined {
-  return variables[values.indexOf(x)] ?? (x.k === 'ref' && x.sym.k === 'var' ? variables[renamed.indexOf(x.sym)] : undefined);
+export function ownVariable(
+  { variables, values }: OwnAction,
+  renamed: readonly (VarSym | undefined)[],
+  x: X,
+): VarSym | undefined {
+  return (
+    variables[values.indexOf(x)] ??
+    (x.k === 'ref' && x.sym.k === 'var' ? variables[renamed.indexOf(x.sym)] : undefined)
+  );
 }
 
-/** The substitutes that an ENABLED, WF or SF may evaluate, even if only an argument mentions them. */
+/**
+ * The substitutes that an ENABLED, WF or SF may evaluate, even if only an argument mentions them.
+ */
 export function substitutesOf(x: X): readonly X[] {
   return (x.k === 'prim' || x.k === 'fairness' ? x.own?.values : undefined) ?? [];
 }
@@ -111,9 +137,10 @@ export function searched({ action, sub }: OwnAction): X {
 }
 
 /**
- * Resolved expressions. `prim` operators: see `PRIMITIVES` in scope.ts; `/\` and `\/` take any number of arguments. If the configuration has
- * overridden a name, `replaces` is the name that the text has. It never changes a value, but it names actions and properties, so reports,
- * bindings and `validate` depend on it.
+ * Resolved expressions. `prim` operators: see `PRIMITIVES` in scope.ts; `/\` and `\/` take any
+ * number of arguments. If the configuration has overridden a name, `replaces` is the name that the
+ * text has. It never changes a value, but it names actions and properties, so reports, bindings and
+ * `validate` depend on it.
  */
 export type X = { readonly loc: Loc; readonly replaces?: Callee } & (
   | { readonly k: 'num'; readonly value: bigint }
@@ -124,10 +151,18 @@ export type X = { readonly loc: Loc; readonly replaces?: Callee } & (
       readonly k: 'call';
       readonly op: Callee;
       readonly args: readonly Arg[];
-      /** Set if the random operators in the definition are evaluated at each use, as TLC does where it stands for a constant. */
+      /**
+       * Set if the random operators in the definition are evaluated at each use, as TLC does where
+       * it stands for a constant.
+       */
       readonly isRedrawn?: true;
     }
-  | { readonly k: 'prim'; readonly op: string; readonly args: readonly X[]; readonly own?: OwnAction | undefined }
+  | {
+      readonly k: 'prim';
+      readonly op: string;
+      readonly args: readonly X[];
+      readonly own?: OwnAction | undefined;
+    }
   | { readonly k: 'fcnApply'; readonly fn: X; readonly arg: X }
   | { readonly k: 'dot'; readonly rec: X; readonly field: string }
   | { readonly k: 'tuple'; readonly items: readonly X[] }
@@ -135,14 +170,41 @@ export type X = { readonly loc: Loc; readonly replaces?: Callee } & (
   | { readonly k: 'setEnum'; readonly items: readonly X[] }
   | { readonly k: 'setFilter'; readonly bound: Binder; readonly body: X }
   | { readonly k: 'setMap'; readonly bounds: readonly Binder[]; readonly body: X }
-  | { readonly k: 'fcn'; readonly bounds: readonly Binder[]; readonly body: X; readonly self: OpSym | undefined }
+  | {
+      readonly k: 'fcn';
+      readonly bounds: readonly Binder[];
+      readonly body: X;
+      readonly self: OpSym | undefined;
+    }
   | { readonly k: 'fcnSet'; readonly from: X; readonly to: X }
-  | { readonly k: 'record'; readonly fields: readonly { readonly name: string; readonly value: X }[] }
-  | { readonly k: 'recordSet'; readonly fields: readonly { readonly name: string; readonly value: X }[] }
+  | {
+      readonly k: 'record';
+      readonly fields: readonly { readonly name: string; readonly value: X }[];
+    }
+  | {
+      readonly k: 'recordSet';
+      readonly fields: readonly { readonly name: string; readonly value: X }[];
+    }
   | { readonly k: 'except'; readonly fn: X; readonly updates: readonly ExceptUpdate[] }
-  | { readonly k: 'quant'; readonly q: 'A' | 'E'; readonly bounds: readonly Binder[]; readonly body: X }
-  | { readonly k: 'unboundedQuant'; readonly q: 'A' | 'E' | 'AA' | 'EE'; readonly syms: readonly ParamSym[]; readonly body: X }
-  | { readonly k: 'choose'; readonly syms: readonly ParamSym[]; readonly tuple: boolean; readonly set: X | undefined; readonly body: X }
+  | {
+      readonly k: 'quant';
+      readonly q: 'A' | 'E';
+      readonly bounds: readonly Binder[];
+      readonly body: X;
+    }
+  | {
+      readonly k: 'unboundedQuant';
+      readonly q: 'A' | 'E' | 'AA' | 'EE';
+      readonly syms: readonly ParamSym[];
+      readonly body: X;
+    }
+  | {
+      readonly k: 'choose';
+      readonly syms: readonly ParamSym[];
+      readonly tuple: boolean;
+      readonly set: X | undefined;
+      readonly body: X;
+    }
   | { readonly k: 'if'; readonly cond: X; readonly then: X; readonly else: X }
   | {
       readonly k: 'case';
@@ -154,7 +216,13 @@ export type X = { readonly loc: Loc; readonly replaces?: Callee } & (
   | { readonly k: 'let'; readonly defs: readonly OpSym[]; readonly body: X }
   | { readonly k: 'boxAction'; readonly action: X; readonly sub: X }
   | { readonly k: 'angleAction'; readonly action: X; readonly sub: X }
-  | { readonly k: 'fairness'; readonly strong: boolean; readonly action: X; readonly sub: X; readonly own?: OwnAction | undefined }
+  | {
+      readonly k: 'fairness';
+      readonly strong: boolean;
+      readonly action: X;
+      readonly sub: X;
+      readonly own?: OwnAction | undefined;
+    }
 );
 
 /** A formula with the name that reports use. */
@@ -163,14 +231,33 @@ export interface Named {
   readonly x: X;
 }
 
-/** The expressions that an INSTANCE substitutes for variables, with the names of those variables. Only explanations need them. */
+/**
+ * The expressions that an INSTANCE substitutes for variables, with the names of those variables.
+ * Only explanations need them.
+ */
 export const mappedVariables: WeakMap<X, string> = new WeakMap();
 
 export type XOf<K extends X['k']> = Extract<X, { readonly k: K }>;
 
 /** A definition that the checker makes, and the user did not write. */
-export function definition(name: string, params: readonly ParamSym[], body: X | undefined, loc: Loc): OpSym {
-  return { k: 'op', name, module: '', loc, params, instanceParams: 0, body, native: undefined, recursive: false, captures: false };
+export function definition(
+  name: string,
+  params: readonly ParamSym[],
+  body: X | undefined,
+  loc: Loc,
+): OpSym {
+  return {
+    k: 'op',
+    name,
+    module: '',
+    loc,
+    params,
+    instanceParams: 0,
+    body,
+    native: undefined,
+    recursive: false,
+    captures: false,
+  };
 }
 
 /** Makes an argument that passes a parameter on. */
@@ -190,11 +277,17 @@ export interface ResolvedModule {
   readonly constants: readonly ConstSym[];
   readonly variables: readonly VarSym[];
   readonly assumes: readonly { readonly name: string | undefined; readonly body: X }[];
-  /** Names visible in the module (its own, extended, instantiated without a name); `Inst!Op` under that text. */
+  /**
+   * Names visible in the module (its own, extended, instantiated without a name); `Inst!Op` under
+   * that text.
+   */
   lookup(name: string): OpSym | ConstSym | VarSym | undefined;
   /** Definitions of this module in textual order (its own only). */
   readonly definitions: readonly OpSym[];
-  /** The definitions of this module and of those that it extends or instantiates unchanged. Each module follows its dependencies. */
+  /**
+   * The definitions of this module and of those that it extends or instantiates unchanged. Each
+   * module follows its dependencies.
+   */
   readonly allDefinitions: readonly OpSym[];
   /** Names of all modules that were read, the root first. */
   readonly modules: readonly string[];
@@ -204,11 +297,17 @@ export interface ResolvedModule {
   has(module: string): boolean;
   /** The definition of a name in one of the specification's modules, if it has one. */
   definitionIn(module: string, name: string): OpSym | undefined;
-  /** Identifiers and strings in the order in which TLC first meets them, which is also how it sorts strings (see names.ts). */
+  /**
+   * Identifiers and strings in the order in which TLC first meets them, which is also how it sorts
+   * strings (see names.ts).
+   */
   readonly names: readonly string[];
   /** Declarations and definitions that are ignored because an earlier one has the same name. */
   readonly duplicates?: readonly Duplicate[];
-  /** In a model: the module without the configuration's overrides, from which other models can be built. */
+  /**
+   * In a model: the module without the configuration's overrides, from which other models can be
+   * built.
+   */
   readonly written?: ResolvedModule;
   /** In a model: the lines `name <- by` that have been applied, for reports. */
   readonly replacements?: readonly { readonly name: string; readonly by: string }[];
@@ -221,7 +320,10 @@ export interface Duplicate {
   readonly statement: 'extends' | 'instance' | 'declaration';
 }
 
-/** Calls `f` on each direct subexpression (bodies of called operators are not entered; LET definitions and LAMBDAs are). */
+/**
+ * Calls `f` on each direct subexpression (bodies of called operators are not entered; LET
+ * definitions and LAMBDAs are).
+ */
 export function forEachChild(x: X, f: (child: X) => void): void {
   const children = childrenOf(x);
   // An index is much faster than an iterator until V8 has optimized the code.
@@ -244,7 +346,9 @@ function childrenOf(x: X): readonly (X | undefined)[] {
     case 'ref':
       return [];
     case 'call':
-      return x.args.map((a) => (a.k !== 'opArg' ? a : a.op.k === 'op' && a.op.captures ? a.op.body : undefined));
+      return x.args.map((a) =>
+        a.k !== 'opArg' ? a : a.op.k === 'op' && a.op.captures ? a.op.body : undefined,
+      );
     case 'prim':
       return x.args;
     case 'fcnApply':
@@ -267,7 +371,13 @@ function childrenOf(x: X): readonly (X | undefined)[] {
     case 'recordSet':
       return x.fields.map((field) => field.value);
     case 'except':
-      return [x.fn, ...x.updates.flatMap((u) => [...u.path.flatMap((s) => (s.k === 'index' ? [s.arg] : [])), u.value])];
+      return [
+        x.fn,
+        ...x.updates.flatMap((u) => [
+          ...u.path.flatMap((s) => (s.k === 'index' ? [s.arg] : [])),
+          u.value,
+        ]),
+      ];
     case 'unboundedQuant':
       return [x.body];
     case 'choose':
@@ -293,14 +403,17 @@ export function calledBody(x: X): X | undefined {
 /** An expression, its subexpressions and the bodies that they call, depth first and each once. */
 export function reachedFrom(x: X, seen: Set<X> = new Set()): ReadonlySet<X> {
   seen.add(x);
-  for (const part of [...childrenOf(x), calledBody(x)]) if (part !== undefined && !seen.has(part)) reachedFrom(part, seen);
+  for (const part of [...childrenOf(x), calledBody(x)])
+    if (part !== undefined && !seen.has(part)) reachedFrom(part, seen);
   return seen;
 }
 
 /** The operators that a node calls or passes on. */
 export function calledBy(x: X): readonly Callee[] {
   if (x.k !== 'call') return [];
-  return x.args.some((a) => a.k === 'opArg') ? [x.op, ...x.args.flatMap((a) => (a.k === 'opArg' ? [a.op] : []))] : [x.op];
+  return x.args.some((a) => a.k === 'opArg')
+    ? [x.op, ...x.args.flatMap((a) => (a.k === 'opArg' ? [a.op] : []))]
+    : [x.op];
 }
 
 /** The symbols that a node binds. */
@@ -321,18 +434,26 @@ export function boundBy(x: X): readonly (ParamSym | OpSym)[] {
     case 'let':
       return x.defs.flatMap((d) => [d, ...d.params]);
     case 'call':
-      return x.args.some((a) => a.k === 'opArg') ? x.args.flatMap((a) => (a.k === 'opArg' && a.op.k === 'op' ? a.op.params : [])) : [];
+      return x.args.some((a) => a.k === 'opArg')
+        ? x.args.flatMap((a) => (a.k === 'opArg' && a.op.k === 'op' ? a.op.params : []))
+        : [];
     default:
       return [];
   }
 }
 
-/** Whether a LET defines it. Other definitions that use the names around them, such as a LAMBDA, are defined where they stand. */
+/**
+ * Whether a LET defines it. Other definitions that use the names around them, such as a LAMBDA, are
+ * defined where they stand.
+ */
 export function isLocal(op: Callee): boolean {
   return op.k === 'op' && op.captures && op.name !== 'LAMBDA';
 }
 
-/** The parameters, bound variables and LET definitions of its surroundings that an expression mentions. */
+/**
+ * The parameters, bound variables and LET definitions of its surroundings that an expression
+ * mentions.
+ */
 export function freeIn(x: X): ReadonlySet<ParamSym | OpSym> {
   const free = new Set<ParamSym | OpSym>();
   const add = (part: X | undefined, bound: readonly Callee[] = []): void => {
@@ -357,7 +478,10 @@ export function freeIn(x: X): ReadonlySet<ParamSym | OpSym> {
   return free;
 }
 
-/** Whether an expression binds every parameter and local definition that it uses, so that it means the same in any scope. */
+/**
+ * Whether an expression binds every parameter and local definition that it uses, so that it means
+ * the same in any scope.
+ */
 export function isClosed(x: X): boolean {
   return freeIn(x).size === 0;
 }
@@ -379,41 +503,61 @@ export function withDefinitions(x: X, isKnown: (op: OpSym) => boolean = () => tr
   return defs.size === 0 ? x : { k: 'let', defs: [...defs], body: x, loc: x.loc };
 }
 
-/** Substitutes arguments for parameters, by wrapping the expression in a new definition and calling that. Parameters without an argument are unchanged. */
+/**
+ * Substitutes arguments for parameters, by wrapping the expression in a new definition and calling
+ * that. Parameters without an argument are unchanged.
+ */
 export function withArguments(x: X, argumentOf: (sym: ParamSym) => Arg | undefined): X {
   const params = [...freeIn(x)].filter((sym) => sym.k === 'param');
   const given = params.map(argumentOf);
   if (given.every((a) => a === undefined)) return x;
   const [first] = given;
-  if (x.k === 'ref' && first !== undefined && first.k !== 'opArg' && !mappedVariables.has(x)) return first;
+  if (x.k === 'ref' && first !== undefined && first.k !== 'opArg' && !mappedVariables.has(x))
+    return first;
   const { loc } = x;
-  return { k: 'call', op: definition('LAMBDA', params, x, loc), args: params.map((sym, i) => given[i] ?? passedOn(sym, loc)), loc };
+  return {
+    k: 'call',
+    op: definition('LAMBDA', params, x, loc),
+    args: params.map((sym, i) => given[i] ?? passedOn(sym, loc)),
+    loc,
+  };
 }
 
 /** The error for a variable that is evaluated without a state. */
 export function withoutValue({ name, loc }: Pick<VarSym, 'name' | 'loc'>): TlaError {
-  return new TlaError('evaluation', `The variable ${name} has no value here, because there is no current state`, loc);
+  return new TlaError(
+    'evaluation',
+    `The variable ${name} has no value here, because there is no current state`,
+    loc,
+  );
 }
 
 /** The first variable in an expression or in the definitions that it calls, with its location. */
 export function variableIn(x: X): { readonly name: string; readonly loc: Loc } | undefined {
-  for (const part of reachedFrom(x)) if (part.k === 'ref' && part.sym.k === 'var') return { name: part.sym.name, loc: part.loc };
+  for (const part of reachedFrom(x))
+    if (part.k === 'ref' && part.sym.k === 'var') return { name: part.sym.name, loc: part.loc };
   return undefined;
 }
 
 /**
- * Wraps a set or function that is substituted for a variable in a hidden definition. The expression appears at each use of the variable,
- * and a definition's value is computed only once per state.
+ * Wraps a set or function that is substituted for a variable in a hidden definition. The expression
+ * appears at each use of the variable, and a definition's value is computed only once per state.
  */
 export function asDefinition(body: X): X {
   if (!isCollection(body) || !isClosed(body)) return body;
   const { loc } = body;
-  return { k: 'call', op: { ...definition('WITH', [], body, loc), substitute: true }, args: [], loc };
+  return {
+    k: 'call',
+    op: { ...definition('WITH', [], body, loc), substitute: true },
+    args: [],
+    loc,
+  };
 }
 
 /** Is it written as a set or a function? */
 function isCollection(x: X): boolean {
-  if (x.k === 'prim') return x.op === '\\cup' || x.op === '\\cap' || x.op === '\\' || x.op === 'UNION';
+  if (x.k === 'prim')
+    return x.op === '\\cup' || x.op === '\\cap' || x.op === '\\' || x.op === 'UNION';
   if (x.k === 'let') return isCollection(x.body);
   return x.k === 'setFilter' || x.k === 'setMap' || x.k === 'fcn';
 }

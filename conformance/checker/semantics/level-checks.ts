@@ -1,6 +1,18 @@
-/** SANY's level checks (Specifying Systems, 17.2), which reject ill-formed temporal formulas and double primes. */
+/**
+ * SANY's level checks (Specifying Systems, 17.2), which reject ill-formed temporal formulas and
+ * double primes.
+ */
 import type { Loc } from '../common/errors.ts';
-import { type ConstSym, calledBy, forEachChild, type OpSym, reachedFrom, type VarSym, type X, type XOf } from './ir.ts';
+import {
+  type ConstSym,
+  calledBy,
+  forEachChild,
+  type OpSym,
+  reachedFrom,
+  type VarSym,
+  type X,
+  type XOf,
+} from './ir.ts';
 import { levelOf, levelOfOperator, primes } from './levels.ts';
 import { type Entry, LevelError, type Mistakes } from './scope.ts';
 
@@ -9,7 +21,11 @@ const TEMPORAL: ReadonlySet<string> = new Set(['~>', '-+->']);
 const LOGICAL: ReadonlySet<string> = new Set(['/\\', '\\/', '=>', '<=>']);
 
 const LEVELS: readonly string[] = ['constants', 'states', 'steps', 'behaviours'];
-const SUBSCRIPTED = { boxAction: '[A]_v', angleAction: '<<A>>_v', fairness: 'WF_v(A) or SF_v(A)' } as const;
+const SUBSCRIPTED = {
+  boxAction: '[A]_v',
+  angleAction: '<<A>>_v',
+  fairness: 'WF_v(A) or SF_v(A)',
+} as const;
 
 /** Checks the levels of resolved definitions and assumptions. @throws TlaError `parse` */
 export function checkLevels(
@@ -22,13 +38,16 @@ export function checkLevels(
     else if (x.k === 'call') checkCall(x);
     else if (x.k === 'boxAction' || x.k === 'angleAction' || x.k === 'fairness') {
       if (levelOf(x.sub) > 1) fail(`The subscript of ${SUBSCRIPTED[x.k]} has a prime`, x.loc);
-      if (levelOf(x.action) === 3) fail(`The A of ${SUBSCRIPTED[x.k]} is a temporal formula`, x.loc);
+      if (levelOf(x.action) === 3)
+        fail(`The A of ${SUBSCRIPTED[x.k]} is a temporal formula`, x.loc);
     } else if (x.k === 'quant' && levelOf(x) === 3) {
       const bound = x.bounds.find((b) => levelOf(b.set) === 2);
-      if (bound !== undefined) fail('The set of a quantified temporal formula has a prime', bound.set.loc);
+      if (bound !== undefined)
+        fail('The set of a quantified temporal formula has a prime', bound.set.loc);
     }
   };
-  const kept = (f: () => void): void => (mistakes === undefined ? f() : mistakes.keeping(f, undefined));
+  const kept = (f: () => void): void =>
+    mistakes === undefined ? f() : mistakes.keeping(f, undefined);
   const visit = (x: X): void => {
     kept(() => check(x));
     forEachChild(x, visit);
@@ -37,7 +56,10 @@ export function checkLevels(
   for (const { body } of assumptions) {
     visit(body);
     const level = levelOf(body);
-    if (level > 0 && !asksTlc(body)) kept(() => fail(`An assumption is about constants, and this one is about ${LEVELS[level]}`, body.loc));
+    if (level > 0 && !asksTlc(body))
+      kept(() =>
+        fail(`An assumption is about constants, and this one is about ${LEVELS[level]}`, body.loc),
+      );
   }
 }
 
@@ -53,8 +75,9 @@ export function checkPrimes(definitions: readonly OpSym[]): void {
 }
 
 /**
- * Checks the levels of the expressions that an INSTANCE substitutes. In a module with variables, each must have the level of its
- * declaration. In a constant module, any level is allowed unless it makes an assumption temporal.
+ * Checks the levels of the expressions that an INSTANCE substitutes. In a module with variables,
+ * each must have the level of its declaration. In a constant module, any level is allowed unless it
+ * makes an assumption temporal.
  * @throws TlaError `parse`
  */
 export function checkSubstitutions(
@@ -67,7 +90,12 @@ export function checkSubstitutions(
   if (isConstant && assumptions.every(({ body }) => levelOf(body) < 3)) return;
   for (const [sym, entry] of declared) {
     const most = sym.k === 'var' ? 1 : isConstant ? 2 : 0;
-    const level = entry.k === 'subst' ? levelOf(entry.value) : entry.k === 'substOp' && entry.op.k === 'op' ? levelOfOperator(entry.op) : 0;
+    const level =
+      entry.k === 'subst'
+        ? levelOf(entry.value)
+        : entry.k === 'substOp' && entry.op.k === 'op'
+          ? levelOfOperator(entry.op)
+          : 0;
     if (level <= most) continue;
     fail(
       `INSTANCE ${module}: the replacement for ${sym.name} must ${['be constant', 'not contain a prime', 'not be temporal'][most]}`,
@@ -76,9 +104,14 @@ export function checkSubstitutions(
   }
 }
 
-/** Whether it calls an operator of module TLC, whose arguments may not affect its level, as with Print. */
+/**
+ * Whether it calls an operator of module TLC, whose arguments may not affect its level, as with
+ * Print.
+ */
 function asksTlc(x: X): boolean {
-  return [...reachedFrom(x)].some((part) => part.k === 'call' && part.op.k === 'op' && part.op.native?.startsWith('TLC'));
+  return [...reachedFrom(x)].some(
+    (part) => part.k === 'call' && part.op.k === 'op' && part.op.native?.startsWith('TLC'),
+  );
 }
 
 function fail(message: string, loc: Loc): never {
@@ -86,17 +119,21 @@ function fail(message: string, loc: Loc): never {
 }
 
 function checkPrimitive({ op, args, loc }: XOf<'prim'>): void {
-  if ((op === 'ENABLED' || op === '\\cdot') && args.some((a) => levelOf(a) === 3)) fail(`${op} is applied to a temporal formula`, loc);
+  if ((op === 'ENABLED' || op === '\\cdot') && args.some((a) => levelOf(a) === 3))
+    fail(`${op} is applied to a temporal formula`, loc);
   const isPrime = op === "'" || op === 'UNCHANGED';
   const action = args.find((a) => (isPrime ? levelOf(a) >= 2 : levelOf(a) === 2));
   if (action === undefined) return;
   if (op === "'") fail('This expression is primed, but it already contains a prime', loc);
   if (op === 'UNCHANGED') fail('The argument of UNCHANGED already contains a prime', loc);
-  if (op === '[]' && action.k !== 'boxAction' && action.k !== 'let') fail('[] is applied to an action that is not of the form [A]_v', loc);
+  if (op === '[]' && action.k !== 'boxAction' && action.k !== 'let')
+    fail('[] is applied to an action that is not of the form [A]_v', loc);
   if (op === '<>' && action.k !== 'angleAction' && action.k !== 'let')
     fail('<> is applied to an action that is not of the form <<A>>_v', loc);
-  if (TEMPORAL.has(op)) fail(`${op} takes state predicates and temporal formulas, not actions`, loc);
-  if (LOGICAL.has(op) && args.some((a) => levelOf(a) === 3)) fail(`${op} joins an action and a temporal formula`, loc);
+  if (TEMPORAL.has(op))
+    fail(`${op} takes state predicates and temporal formulas, not actions`, loc);
+  if (LOGICAL.has(op) && args.some((a) => levelOf(a) === 3))
+    fail(`${op} joins an action and a temporal formula`, loc);
 }
 
 function checkCall({ op, args, loc }: XOf<'call'>): void {

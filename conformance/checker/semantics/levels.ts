@@ -1,9 +1,23 @@
-/** Levels of expressions (Specifying Systems, 17.2): 0 constant, 1 state, 2 action, 3 temporal. They are computed once all names are resolved. */
+/**
+ * Levels of expressions (Specifying Systems, 17.2): 0 constant, 1 state, 2 action, 3 temporal. They
+ * are computed once all names are resolved.
+ */
 import { nth } from '../common/cast.ts';
 import { RecursiveMemo } from '../common/memo.ts';
-import { boundBy, type Callee, forEachChild, type OpSym, type ParamSym, type X, type XOf } from './ir.ts';
+import {
+  boundBy,
+  type Callee,
+  forEachChild,
+  type OpSym,
+  type ParamSym,
+  type X,
+  type XOf,
+} from './ir.ts';
 
-/** The level of an expression is the highest of `level` and the levels of the arguments for `params`. */
+/**
+ * The level of an expression is the highest of `level` and the levels of the arguments for
+ * `params`.
+ */
 interface Level {
   readonly level: number;
   /** The free parameters that count. One that occurs only under ENABLED does not. */
@@ -22,10 +36,15 @@ const LEAST_LEVELS: ReadonlyMap<string, number> = new Map([
 const levels = new WeakMap<X, Level>();
 let memo = new RecursiveMemo(compute, CONSTANT, levels);
 
-/** The level of an expression. @param ofParameter the level of a free parameter's argument, which is otherwise constant */
+/**
+ * The level of an expression.
+ * @param ofParameter the level of a free parameter's argument, which is otherwise constant
+ */
 export function levelOf(x: X, ofParameter?: (sym: ParamSym) => number): number {
   const { level, params } = whole(x);
-  return ofParameter === undefined ? level : params.reduce((most, sym) => Math.max(most, ofParameter(sym)), level);
+  return ofParameter === undefined
+    ? level
+    : params.reduce((most, sym) => Math.max(most, ofParameter(sym)), level);
 }
 
 /** The level of a definition's body (0 for operators of the standard modules). */
@@ -48,12 +67,19 @@ function join(a: Level, b: Level): Level {
   if (a === CONSTANT || b === CONSTANT) return a === CONSTANT ? b : a;
   const union = (one: Level['params'], other: Level['params']): Level['params'] =>
     other.length === 0 ? one : [...new Set([...one, ...other])];
-  return { level: Math.max(a.level, b.level), params: union(a.params, b.params), primed: union(a.primed, b.primed) };
+  return {
+    level: Math.max(a.level, b.level),
+    params: union(a.params, b.params),
+    primed: union(a.primed, b.primed),
+  };
 }
 
 function without(of: Level, bound: readonly Callee[]): Level {
-  const free = (syms: Level['params']): Level['params'] => syms.filter((sym) => !bound.includes(sym));
-  return bound.length === 0 || of === CONSTANT ? of : { level: of.level, params: free(of.params), primed: free(of.primed) };
+  const free = (syms: Level['params']): Level['params'] =>
+    syms.filter((sym) => !bound.includes(sym));
+  return bound.length === 0 || of === CONSTANT
+    ? of
+    : { level: of.level, params: free(of.params), primed: free(of.primed) };
 }
 
 function compute(x: X): Level {
@@ -68,7 +94,8 @@ function compute(x: X): Level {
   const op = x.k === 'prim' ? x.op : x.k === 'unboundedQuant' ? x.q : x.k;
   // ENABLED A is a state predicate, whatever A is.
   if (op === 'ENABLED') return { ...STATE, primed: parts.primed };
-  // An instance may substitute a constant for a variable. A parameter, however, may stand for a variable.
+  // An instance may substitute a constant for a variable. A parameter, however, may stand for a
+  // variable.
   if ((op === "'" || op === 'UNCHANGED') && (parts.level > 0 || parts.params.length > 0))
     return join(parts, { level: 2, params: [], primed: parts.params });
   const level = LEAST_LEVELS.get(op);
@@ -78,17 +105,25 @@ function compute(x: X): Level {
 function ofCall({ op, args }: XOf<'call'>): Level {
   const own = ofOperator(op);
   // Every argument counts if the body is unknown, built in, or still open because it is recursive.
-  const body = op.k === 'op' && op.body !== undefined && op.native === undefined ? levels.get(op.body) : undefined;
+  const body =
+    op.k === 'op' && op.body !== undefined && op.native === undefined
+      ? levels.get(op.body)
+      : undefined;
   return args.reduce((sum, arg, i) => {
     const given = arg.k === 'opArg' ? ofOperator(arg.op) : memo.of(arg);
     if (body === undefined || op.k !== 'op' || op.recursive) return join(sum, given);
     const param = nth(op.params, i);
     const counted = body.params.includes(param) ? given : { ...CONSTANT, primed: given.primed };
-    return join(join(sum, counted), body.primed.includes(param) ? { ...CONSTANT, primed: given.params } : CONSTANT);
+    return join(
+      join(sum, counted),
+      body.primed.includes(param) ? { ...CONSTANT, primed: given.params } : CONSTANT,
+    );
   }, own);
 }
 
 function ofOperator(op: Callee): Level {
   if (op.k === 'param') return { ...CONSTANT, params: [op] };
-  return op.k === 'const' || op.body === undefined ? CONSTANT : without(memo.of(op.body), op.params);
+  return op.k === 'const' || op.body === undefined
+    ? CONSTANT
+    : without(memo.of(op.body), op.params);
 }

@@ -24,9 +24,15 @@ export interface Model {
   readonly heap: Heap;
   /** The state of the run that the specification can read and change, such as TLC's registers. */
   readonly run: Run;
-  /** The values of the constants. A definition that the configuration gives a value has become a constant too. */
+  /**
+   * The values of the constants. A definition that the configuration gives a value has become a
+   * constant too.
+   */
   readonly values: ReadonlyMap<ConstSym, number>;
-  /** Always empty, like the next two, because the formulas already call the replacements. @deprecated */
+  /**
+   * Always empty, like the next two, because the formulas already call the
+   * replacements. @deprecated
+   */
   readonly replaced: ReadonlyMap<Callee, OpSym>;
   readonly replacedIn: ReadonlyMap<string, OpSym>;
   readonly replacedWithin: ReadonlyMap<string, OpSym>;
@@ -55,7 +61,10 @@ export interface Model {
   readonly checkDeadlock: boolean;
 }
 
-/** Applies a configuration to a module. @throws TlaError `config` if it names something that does not exist or does not fit */
+/**
+ * Applies a configuration to a module.
+ * @throws TlaError `config` if it names something that does not exist or does not fit
+ */
 export function buildModel(module: ResolvedModule, config: Config, heap: Heap): Model {
   return withinStack(
     () => modelOf(module.written ?? module, config, heap),
@@ -67,8 +76,10 @@ function modelOf(written: ResolvedModule, config: Config, heap: Heap): Model {
   registerNames(written, config, heap);
   const overrides = new Overrides(written, config, heap);
   const module = flatten(written, overrides);
-  const named = (names: readonly CfgName[], what: string): Named[] => names.map((n) => ({ name: n.name, x: operator(module, n, what) }));
-  const one = (n: CfgName | undefined, what: string): Named | undefined => (n === undefined ? undefined : named([n], what)[0]);
+  const named = (names: readonly CfgName[], what: string): Named[] =>
+    names.map((n) => ({ name: n.name, x: operator(module, n, what) }));
+  const one = (n: CfgName | undefined, what: string): Named | undefined =>
+    n === undefined ? undefined : named([n], what)[0];
   const invariants = named(config.invariants, 'invariant');
   invariants.forEach((inv, i) => {
     if (levelOf(inv.x) > 1)
@@ -81,7 +92,8 @@ function modelOf(written: ResolvedModule, config: Config, heap: Heap): Model {
   const behaviour = behaviourOf(module, config);
   const implied = impliedBy(module, named(config.properties, 'property'));
   const possible = named(config.possible, 'possible');
-  if (config.symmetry.length > 1) throw new TlaError('config', 'More than one SYMMETRY is given', config.symmetry[1]?.loc);
+  if (config.symmetry.length > 1)
+    throw new TlaError('config', 'More than one SYMMETRY is given', config.symmetry[1]?.loc);
   return {
     module,
     heap,
@@ -91,10 +103,13 @@ function modelOf(written: ResolvedModule, config: Config, heap: Heap): Model {
     modelValues: overrides.modelValues,
     warnings: [
       ...(module.duplicates ?? []).map(
-        ({ name, loc }) => `${formatLoc(loc)}: this introduces ${name} a second time; the first one is used`,
+        ({ name, loc }) =>
+          `${formatLoc(loc)}: this introduces ${name} a second time; the first one is used`,
       ),
       ...overrides.warnings,
-      ...config.periodic.map(({ name, loc }) => `${formatLoc(loc)}: _PERIODIC ${name} is never evaluated`),
+      ...config.periodic.map(
+        ({ name, loc }) => `${formatLoc(loc)}: _PERIODIC ${name} is never evaluated`,
+      ),
     ],
     assumes: module.assumes.map((a, i) => ({ name: a.name ?? `assumption ${i + 1}`, x: a.body })),
     ...behaviour,
@@ -111,23 +126,43 @@ function modelOf(written: ResolvedModule, config: Config, heap: Heap): Model {
   };
 }
 
-/** Checks that a formula is constant (0) or at most a state function (1). @throws TlaError `config` otherwise */
+/**
+ * Checks that a formula is constant (0) or at most a state function (1).
+ * @throws TlaError `config` otherwise
+ */
 function upTo<T extends Named | undefined>(level: 0 | 1, part: T, what: string): T {
   if (part === undefined || levelOf(part.x) <= level) return part;
-  throw new TlaError('config', `The ${what} ${part.name} ${level === 0 ? 'is not constant' : 'is about more than one state'}`, part.x.loc);
+  throw new TlaError(
+    'config',
+    `The ${what} ${part.name} ${level === 0 ? 'is not constant' : 'is about more than one state'}`,
+    part.x.loc,
+  );
 }
 
 /** The formula `[A]_v` of each action property. */
 export function actionProperties({ impliedActions }: Model): readonly Named[] {
-  return impliedActions.map(({ name, action, sub }) => ({ name, x: { k: 'boxAction', action, sub, loc: action.loc } }));
+  return impliedActions.map(({ name, action, sub }) => ({
+    name,
+    x: { k: 'boxAction', action, sub, loc: action.loc },
+  }));
 }
 
 /** Removes all properties from a model, for callers that only need its steps. */
 export function withoutProperties(model: Model): Model {
-  return { ...model, invariants: [], impliedInits: [], impliedActions: [], liveness: [], possible: [] };
+  return {
+    ...model,
+    invariants: [],
+    impliedInits: [],
+    impliedActions: [],
+    liveness: [],
+    possible: [],
+  };
 }
 
-/** Whether the model has any behaviour to explore. The Toolbox evaluates an expression with a model whose initial predicate is FALSE. */
+/**
+ * Whether the model has any behaviour to explore. The Toolbox evaluates an expression with a model
+ * whose initial predicate is FALSE.
+ */
 export function hasBehaviour({ init }: Model): boolean {
   return init !== undefined && !isFalse(init.x);
 }
@@ -136,8 +171,16 @@ function isFalse(x: X, seen: Set<X> = new Set()): boolean {
   if (seen.has(x)) return false;
   seen.add(x);
   if (x.k === 'call')
-    return x.op.k === 'op' && x.args.length === 0 && !x.op.recursive && x.op.body !== undefined && isFalse(x.op.body, seen);
-  return x.k === 'bool' ? !x.value : x.k === 'prim' && x.op === '/\\' && x.args.some((a) => isFalse(a, seen));
+    return (
+      x.op.k === 'op' &&
+      x.args.length === 0 &&
+      !x.op.recursive &&
+      x.op.body !== undefined &&
+      isFalse(x.op.body, seen)
+    );
+  return x.k === 'bool'
+    ? !x.value
+    : x.k === 'prim' && x.op === '/\\' && x.args.some((a) => isFalse(a, seen));
 }
 
 /** Fixes the order of strings and model values: the configuration's come first. */
@@ -154,10 +197,17 @@ function registerNames(module: ResolvedModule, config: Config, heap: Heap): void
 /** The expression that a configuration entry names: a definition without arguments. */
 function operator(module: ResolvedModule, n: CfgName, what: string): X {
   const sym = module.lookup(n.name);
-  if (sym === undefined) throw new TlaError('config', `The ${what} ${n.name} is not defined in module ${module.name}`, n.loc);
-  if (sym.k === 'var') throw new TlaError('config', `The ${what} ${n.name} is a variable, not a definition`, n.loc);
+  if (sym === undefined)
+    throw new TlaError(
+      'config',
+      `The ${what} ${n.name} is not defined in module ${module.name}`,
+      n.loc,
+    );
+  if (sym.k === 'var')
+    throw new TlaError('config', `The ${what} ${n.name} is a variable, not a definition`, n.loc);
   if (sym.k === 'const') return { k: 'ref', sym, loc: n.loc };
-  if (sym.params.length > 0) throw new TlaError('config', `The ${what} ${n.name} takes arguments`, n.loc);
+  if (sym.params.length > 0)
+    throw new TlaError('config', `The ${what} ${n.name} takes arguments`, n.loc);
   return { k: 'call', op: sym, args: [], loc: sym.loc };
 }
 
@@ -167,13 +217,20 @@ function behaviourOf(module: ResolvedModule, config: Config): Behaviour {
   const { specification } = config;
   if (specification !== undefined) {
     if (config.init !== undefined || config.next !== undefined)
-      throw new TlaError('config', 'The configuration has both SPECIFICATION and INIT or NEXT', specification.loc);
+      throw new TlaError(
+        'config',
+        'The configuration has both SPECIFICATION and INIT or NEXT',
+        specification.loc,
+      );
     const spec = operator(module, specification, 'specification');
     return specificationOf(specification, spec, module.variables.length > 0);
   }
-  if (config.init === undefined && config.next === undefined) return { init: undefined, next: undefined, vars: undefined, fairness: [] };
-  if (config.init === undefined) throw new TlaError('config', 'The configuration has NEXT without INIT', config.next?.loc);
-  if (config.next === undefined) throw new TlaError('config', 'The configuration has INIT without NEXT', config.init.loc);
+  if (config.init === undefined && config.next === undefined)
+    return { init: undefined, next: undefined, vars: undefined, fairness: [] };
+  if (config.init === undefined)
+    throw new TlaError('config', 'The configuration has NEXT without INIT', config.next?.loc);
+  if (config.next === undefined)
+    throw new TlaError('config', 'The configuration has INIT without NEXT', config.init.loc);
   const init = { name: config.init.name, x: operator(module, config.init, 'initial predicate') };
   const next = { name: config.next.name, x: operator(module, config.next, 'next-state relation') };
   return { init, next, vars: undefined, fairness: [] };
@@ -190,24 +247,47 @@ function specificationOf(name: CfgName, spec: X, hasVariables: boolean): Behavio
     const step = stepsOf(conjunct);
     // As in TLC, it has to be written `x = TRUE`.
     if (x.k === 'ref' && x.sym.k === 'var')
-      throw new TlaError('config', `The specification ${name.name} has a conjunct that is a variable: ${x.sym.name}`, x.loc);
+      throw new TlaError(
+        'config',
+        `The specification ${name.name} has a conjunct that is a variable: ${x.sym.name}`,
+        x.loc,
+      );
     if (kindOf(conjunct) === 'initial') inits.push(close(x));
     else if (step === undefined) {
       checkConjunct(name, conjunct);
       fairness.push(close(x));
     } else {
       if (next !== undefined)
-        throw new TlaError('config', `The specification ${name.name} has more than one next-state relation`, name.loc);
+        throw new TlaError(
+          'config',
+          `The specification ${name.name} has more than one next-state relation`,
+          name.loc,
+        );
       const action = close(step.action);
-      next = { name: action.k === 'call' && action.op.name !== 'LAMBDA' ? (action.replaces ?? action.op).name : 'Next', x: action };
+      next = {
+        name:
+          action.k === 'call' && action.op.name !== 'LAMBDA'
+            ? (action.replaces ?? action.op).name
+            : 'Next',
+        x: action,
+      };
       vars = close(step.sub);
     }
   }
   // Assumptions may be all there is to check.
-  if (inits.length === 0 && !hasVariables) return { init: undefined, next: undefined, vars: undefined, fairness: [] };
-  if (inits.length === 0) throw new TlaError('config', `The specification ${name.name} has no initial predicate`, name.loc);
+  if (inits.length === 0 && !hasVariables)
+    return { init: undefined, next: undefined, vars: undefined, fairness: [] };
+  if (inits.length === 0)
+    throw new TlaError(
+      'config',
+      `The specification ${name.name} has no initial predicate`,
+      name.loc,
+    );
   const [first] = inits;
-  const init: X = inits.length === 1 && first !== undefined ? first : { k: 'prim', op: '/\\', args: inits, loc: spec.loc };
+  const init: X =
+    inits.length === 1 && first !== undefined
+      ? first
+      : { k: 'prim', op: '/\\', args: inits, loc: spec.loc };
   return { init: { name: 'Init', x: init }, next, vars, fairness };
 }
 
@@ -220,7 +300,11 @@ function checkConjunct(name: CfgName, { x, close }: Conjunct): void {
     throw new TlaError('unsupported', message, x.loc, '[]P in a specification');
   }
   if (levelOf(close(x)) < 3)
-    throw new TlaError('config', `The specification ${name.name} has a conjunct that is an action, not a temporal formula`, x.loc);
+    throw new TlaError(
+      'config',
+      `The specification ${name.name} has a conjunct that is an action, not a temporal formula`,
+      x.loc,
+    );
 }
 
 interface Implied {
@@ -230,7 +314,10 @@ interface Implied {
   readonly liveness: Named[];
 }
 
-/** Sorts the conjuncts of properties, as TLC does, into initial predicates, invariants, action properties and the rest. */
+/**
+ * Sorts the conjuncts of properties, as TLC does, into initial predicates, invariants, action
+ * properties and the rest.
+ */
 export function impliedBy({ variables }: ResolvedModule, properties: readonly Named[]): Implied {
   const into: Implied = { invariants: [], impliedInits: [], impliedActions: [], liveness: [] };
   for (const conjunct of properties.flatMap((property) => conjunctsOf(property, true))) {
@@ -241,10 +328,15 @@ export function impliedBy({ variables }: ResolvedModule, properties: readonly Na
     if (kind === 'initial') into.impliedInits.push({ name, x: close(x) });
     else if (kind === 'invariant') into.invariants.push({ name, x: close(always) });
     else if (step === undefined) into.liveness.push({ name, x: close(x) });
-    else if (!isOfMany) into.impliedActions.push({ name, action: close(step.action), sub: close(step.sub) });
+    else if (!isOfMany)
+      into.impliedActions.push({ name, action: close(step.action), sub: close(step.sub) });
     else {
       // A step that changes no variable leaves every subscript alone.
-      const sub: X = { k: 'tuple', items: variables.map((sym) => ({ k: 'ref', sym, loc: x.loc })), loc: x.loc };
+      const sub: X = {
+        k: 'tuple',
+        items: variables.map((sym) => ({ k: 'ref', sym, loc: x.loc })),
+        loc: x.loc,
+      };
       into.impliedActions.push({ name, action: close(step), sub });
     }
   }
@@ -253,5 +345,12 @@ export function impliedBy({ variables }: ResolvedModule, properties: readonly Na
 
 /** A model without behaviour and properties, in which only single expressions are evaluated. */
 export function onlyDefinitions(model: Model): Model {
-  return { ...withoutProperties(model), init: undefined, next: undefined, view: undefined, constraints: [], actionConstraints: [] };
+  return {
+    ...withoutProperties(model),
+    init: undefined,
+    next: undefined,
+    view: undefined,
+    constraints: [],
+    actionConstraints: [],
+  };
 }

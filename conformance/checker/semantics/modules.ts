@@ -1,5 +1,15 @@
-/** Module resolution: EXTENDS, INSTANCE (with substitution, parameters, LOCAL), nested modules, the standard modules. */
-import { formatLoc, type Loc, type Source, TlaError, withinStack, withOthers } from '../common/errors.ts';
+/**
+ * Module resolution: EXTENDS, INSTANCE (with substitution, parameters, LOCAL), nested modules, the
+ * standard modules.
+ */
+import {
+  formatLoc,
+  type Loc,
+  type Source,
+  TlaError,
+  withinStack,
+  withOthers,
+} from '../common/errors.ts';
 import { LENT, NATIVE_DEFINITIONS, NATIVE_MODULES, STANDARD_SOURCES } from '../modules/index.ts';
 import type { InstanceOf, Module, Unit } from '../syntax/ast.ts';
 import { parseModule, parseModules } from '../syntax/parser.ts';
@@ -19,14 +29,29 @@ import { checkLevels, checkSubstitutions } from './level-checks.ts';
 import { namesInOrder } from './names.ts';
 import { copied, type Instance, originOf, type Statement, written } from './origins.ts';
 import { type ResolveContext, Resolver } from './resolve.ts';
-import { declareRecursive, definitionIn, type Entry, Mistakes, nativeEntries, paramSym, Scope, Unreadable } from './scope.ts';
+import {
+  declareRecursive,
+  definitionIn,
+  type Entry,
+  Mistakes,
+  nativeEntries,
+  paramSym,
+  Scope,
+  Unreadable,
+} from './scope.ts';
 import { Substitutions } from './substitutions.ts';
 
-/** Returns the text of the module `name`, which the module in `from` refers to, or undefined if it is not found. */
+/**
+ * Returns the text of the module `name`, which the module in `from` refers to, or undefined if it
+ * is not found.
+ */
 export type ModuleReader = (name: string, from: Source) => Source | undefined;
 
-/** The remedy for a missing module. Not every command has the option, so the comment comes first. */
-export const LIBRARY_ADVICE = 'add the comment \\* library: ./FOLDER to the configuration, or run check with --library FOLDER';
+/**
+ * The remedy for a missing module. Not every command has the option, so the comment comes first.
+ */
+export const LIBRARY_ADVICE =
+  'add the comment \\* library: ./FOLDER to the configuration, or run check with --library FOLDER';
 
 /** Declarations collected for one context (the root, or one instance). */
 interface Context {
@@ -65,7 +90,10 @@ interface ModuleScope {
   readonly nested: Map<string, { module: Module; scope: Scope }>;
 }
 
-/** Parses and resolves a module and all modules that it extends or instantiates. @throws TlaError */
+/**
+ * Parses and resolves a module and all modules that it extends or instantiates.
+ * @throws TlaError
+ */
 export function loadModule(source: Source, read: ModuleReader): ResolvedModule {
   const root = parseModule(source);
   const resolve = (loader: Loader): ResolvedModule =>
@@ -76,8 +104,10 @@ export function loadModule(source: Source, read: ModuleReader): ResolvedModule {
   try {
     return resolve(new Loader(read, root.source));
   } catch (error) {
-    if (!(error instanceof TlaError) || error.errorClass !== 'parse' || error instanceof Unreadable) throw error;
-    // Resolve again to collect all errors. The first pass does not, so that correct modules load quickly.
+    if (!(error instanceof TlaError) || error.errorClass !== 'parse' || error instanceof Unreadable)
+      throw error;
+    // Resolve again to collect all errors. The first pass does not, so that correct modules load
+    // quickly.
     const mistakes = new Mistakes();
     mistakes.keeping(() => resolve(new Loader(read, root.source, mistakes)), undefined);
     const [first, ...others] = mistakes.all();
@@ -100,7 +130,10 @@ class Loader {
   private readonly scopes: Map<string, Scope> = new Map();
   /** Texts that came from the engine's own library. */
   private readonly standard: Set<Source> = new Set();
-  /** The definitions and theorems of the user's modules, in every instance. Their levels are checked at the end. */
+  /**
+   * The definitions and theorems of the user's modules, in every instance. Their levels are checked
+   * at the end.
+   */
   private readonly formulas: Pick<OpSym, 'body'>[] = [];
   /** Keyed by name and location, because a module is resolved once for each of its instances. */
   private readonly duplicates: Map<string, Duplicate> = new Map();
@@ -119,7 +152,8 @@ class Loader {
   }
 
   private ignore(name: string, loc: Loc, statement: Duplicate['statement']): void {
-    if (!this.standard.has(loc.source)) this.duplicates.set(`${name} ${formatLoc(loc)}`, { name, loc, statement });
+    if (!this.standard.has(loc.source))
+      this.duplicates.set(`${name} ${formatLoc(loc)}`, { name, loc, statement });
   }
 
   root(module: Module): ResolvedModule {
@@ -154,23 +188,33 @@ class Loader {
   }
 
   /**
-   * The parsed text of a module that another one names. As in TLC, a file beside the specification comes before the library,
-   * also for a module that the library itself names.
+   * The parsed text of a module that another one names. As in TLC, a file beside the specification
+   * comes before the library, also for a module that the library itself names.
    */
   private load(name: string, from: Source, loc: Loc): Module {
     const known = this.parsed.get(name);
     if (known !== undefined) return known;
-    const source = this.read(name, this.standard.has(from) ? this.rootSource : from) ?? this.library(name);
+    const source =
+      this.read(name, this.standard.has(from) ? this.rootSource : from) ?? this.library(name);
     const beside = source === undefined ? this.besideRoot(name) : undefined;
     if (beside !== undefined) return beside;
     if (source === undefined) {
       const searched = `looked beside ${from.path} and among the standard modules`;
-      throw new Unreadable('parse', `Cannot find module ${name} (${searched}). If it is in another folder, ${LIBRARY_ADVICE}`, loc);
+      throw new Unreadable(
+        'parse',
+        `Cannot find module ${name} (${searched}). If it is in another folder, ${LIBRARY_ADVICE}`,
+        loc,
+      );
     }
     const module = this.parse(source);
     // A cached parse result may refer to a different Source object.
     if (this.standard.has(source)) this.standard.add(module.source);
-    if (module.name !== name) throw new Unreadable('parse', `File ${source.path} holds module ${module.name}, not ${name}`, module.loc);
+    if (module.name !== name)
+      throw new Unreadable(
+        'parse',
+        `File ${source.path} holds module ${module.name}, not ${name}`,
+        module.loc,
+      );
     this.parsed.set(name, module);
     return module;
   }
@@ -180,14 +224,18 @@ class Loader {
       return parseModule(source);
     } catch (error) {
       if (!(error instanceof TlaError)) throw error;
-      throw Object.assign(new Unreadable(error.errorClass, error.message, error.loc, error.feature), { cause: error.cause });
+      throw Object.assign(
+        new Unreadable(error.errorClass, error.message, error.loc, error.feature),
+        { cause: error.cause },
+      );
     }
   }
 
   /** A module that stands in the root's file, after the root. */
   private besideRoot(name: string): Module | undefined {
     if (!new RegExp(`MODULE\\s+${name}\\b`).test(this.rootSource.text)) return undefined;
-    for (const module of parseModules(this.rootSource).slice(1)) if (!this.parsed.has(module.name)) this.parsed.set(module.name, module);
+    for (const module of parseModules(this.rootSource).slice(1))
+      if (!this.parsed.has(module.name)) this.parsed.set(module.name, module);
     return this.parsed.get(name);
   }
 
@@ -203,20 +251,32 @@ class Loader {
   private module(module: Module, ctx: Context, outer: Scope | undefined): ModuleScope {
     if (this.reading.includes(module)) {
       const names = [...this.reading, module].map(({ name }) => name);
-      throw new TlaError('parse', `Circular dependency among modules: ${names.join(' -> ')}`, module.loc);
+      throw new TlaError(
+        'parse',
+        `Circular dependency among modules: ${names.join(' -> ')}`,
+        module.loc,
+      );
     }
     this.reading.push(module);
     if (!this.used.includes(module.name)) this.used.push(module.name);
-    const resolved: ModuleScope = { scope: new Scope(outer, this.mistakes), definitions: [], nested: new Map() };
+    const resolved: ModuleScope = {
+      scope: new Scope(outer, this.mistakes),
+      definitions: [],
+      nested: new Map(),
+    };
     const isFirst = !this.scopes.has(module.name);
     if (isFirst) this.scopes.set(module.name, resolved.scope);
     for (const ext of module.extends) this.extend(ext.name, resolved, ctx, module, ext.loc);
     const declared = new Map<string, OpSym>();
-    for (const unit of module.units) this.kept(() => this.unit(unit, module, resolved, ctx, declared));
+    for (const unit of module.units)
+      this.kept(() => this.unit(unit, module, resolved, ctx, declared));
     for (const [name, op] of declared)
-      resolved.scope.refuse(new TlaError('parse', `${name} is declared RECURSIVE but not defined`, op.loc));
+      resolved.scope.refuse(
+        new TlaError('parse', `${name} is declared RECURSIVE but not defined`, op.loc),
+      );
     this.reading.pop();
-    if (isFirst && (ctx.substitution === undefined || this.declaresNothing(module.name))) this.all.push(...resolved.definitions);
+    if (isFirst && (ctx.substitution === undefined || this.declaresNothing(module.name)))
+      this.all.push(...resolved.definitions);
     return resolved;
   }
 
@@ -224,7 +284,8 @@ class Loader {
     const native = NATIVE_MODULES.get(name);
     const isLent = this.standard.has(from.source) && LENT.get(from.name)?.includes(name) === true;
     const add = (n: string, e: Entry): void => {
-      if (!into.scope.import(n, isLent && e.k === 'op' ? { ...e, lent: true } : e, loc, 'extends')) this.ignore(n, loc, 'extends');
+      if (!into.scope.import(n, isLent && e.k === 'op' ? { ...e, lent: true } : e, loc, 'extends'))
+        this.ignore(n, loc, 'extends');
     };
     if (native !== undefined) {
       for (const [n, e] of nativeEntries(name, native, this.natives)) add(n, e);
@@ -233,23 +294,40 @@ class Loader {
     const nested = into.nested.get(name);
     let resolved = ctx.modules.get(name);
     if (resolved === undefined) {
-      resolved = this.module(nested?.module ?? this.load(name, from.source, loc), ctx, nested?.scope);
+      resolved = this.module(
+        nested?.module ?? this.load(name, from.source, loc),
+        ctx,
+        nested?.scope,
+      );
       ctx.modules.set(name, resolved);
     }
     for (const [n, e] of resolved.scope.names) if (!e.local) add(n, e);
     for (const [n, m] of resolved.nested) into.nested.set(n, m);
   }
 
-  private unit(unit: Unit, module: Module, into: ModuleScope, ctx: Context, declared: Map<string, OpSym>): void {
+  private unit(
+    unit: Unit,
+    module: Module,
+    into: ModuleScope,
+    ctx: Context,
+    declared: Map<string, OpSym>,
+  ): void {
     const { scope } = into;
     this.place = unit.loc;
     const rctx = this.resolveContext(module, into, ctx);
     switch (unit.k) {
       case 'constants':
-        for (const d of unit.decls) this.declare(scope, ctx, { k: 'const', name: d.name, arity: d.arity, loc: d.loc });
+        for (const d of unit.decls)
+          this.declare(scope, ctx, { k: 'const', name: d.name, arity: d.arity, loc: d.loc });
         return;
       case 'variables':
-        for (const d of unit.decls) this.declare(scope, ctx, { k: 'var', name: d.name, index: ctx.variables.length, loc: d.loc });
+        for (const d of unit.decls)
+          this.declare(scope, ctx, {
+            k: 'var',
+            name: d.name,
+            index: ctx.variables.length,
+            loc: d.loc,
+          });
         return;
       case 'recursive':
         for (const d of unit.decls) declared.set(d.name, declareRecursive(d, scope, rctx, false));
@@ -264,11 +342,22 @@ class Loader {
         into.definitions.push(op);
         // As in SANY, a RECURSIVE operator is exported even if its definition is LOCAL.
         if (!declared.delete(unit.name))
-          scope.define(unit.name, { k: 'op', op, prefix: ctx.instanceParams, local: unit.local }, unit.nameLoc);
+          scope.define(
+            unit.name,
+            { k: 'op', op, prefix: ctx.instanceParams, local: unit.local },
+            unit.nameLoc,
+          );
         return;
       }
       case 'moduleDef':
-        if (!scope.import(unit.name, this.namedInstance(unit, module, into, ctx), unit.nameLoc, 'instance'))
+        if (
+          !scope.import(
+            unit.name,
+            this.namedInstance(unit, module, into, ctx),
+            unit.nameLoc,
+            'instance',
+          )
+        )
           this.ignore(unit.name, unit.loc, 'instance');
         return;
       case 'instance':
@@ -309,13 +398,21 @@ class Loader {
       instance: ctx.instance,
       instanceParams: ctx.instanceParams,
       own: (action, sub) => ownAction(ctx, action, sub),
-      instantiate: (unit, scope) => scope.define(unit.name, this.namedInstance(unit, module, { ...into, scope }, ctx), unit.nameLoc),
+      instantiate: (unit, scope) =>
+        scope.define(
+          unit.name,
+          this.namedInstance(unit, module, { ...into, scope }, ctx),
+          unit.nameLoc,
+        ),
     };
   }
 
   /** Declares a name as a symbol of the root context, or as its substitute in an instance. */
   private declare(scope: Scope, ctx: Context, sym: ConstSym | VarSym): void {
-    if (scope.declares(sym.name, sym)) return ctx.substitution === undefined ? this.ignore(sym.name, sym.loc, 'declaration') : undefined;
+    if (scope.declares(sym.name, sym))
+      return ctx.substitution === undefined
+        ? this.ignore(sym.name, sym.loc, 'declaration')
+        : undefined;
     if (ctx.substitution !== undefined) {
       const entry = replacedBy(ctx, ctx.substitution(sym), sym);
       if (entry.k === 'subst' || entry.k === 'substOp')
@@ -332,13 +429,22 @@ class Loader {
     else ctx.variables.push(sym);
   }
 
-  private namedInstance(unit: Extract<Unit, { k: 'moduleDef' }>, module: Module, into: ModuleScope, ctx: Context): Entry {
+  private namedInstance(
+    unit: Extract<Unit, { k: 'moduleDef' }>,
+    module: Module,
+    into: ModuleScope,
+    ctx: Context,
+  ): Entry {
     const params = unit.params.map(paramSym);
     const scope = new Scope(into.scope);
     scope.bind(params);
     let prefix = ctx.instanceParams;
-    let inner = this.instance(unit.instance, module, { ...into, scope }, ctx, [...prefix, ...params]);
-    // In a LET, the substitutes may use the names that are bound around it. These become parameters of the instance.
+    let inner = this.instance(unit.instance, module, { ...into, scope }, ctx, [
+      ...prefix,
+      ...params,
+    ]);
+    // In a LET, the substitutes may use the names that are bound around it. These become parameters
+    // of the instance.
     const around = inner.uses.filter((sym) => !prefix.includes(sym) && !params.includes(sym));
     if (around.length > 0) {
       prefix = [...prefix, ...around];
@@ -346,19 +452,43 @@ class Loader {
     }
     const statement = { loc: unit.loc, module: module.name, instance: ctx.instance };
     const isSubstituted = !this.declaresNothing(unit.instance.module);
-    const entries = new Map([...inner.entries].map(([name, e]) => [name, seenFromOutside(e, statement, () => isSubstituted)]));
-    return { k: 'instance', prefix, params, entries, module: unit.instance.module, local: unit.local };
+    const entries = new Map(
+      [...inner.entries].map(([name, e]) => [
+        name,
+        seenFromOutside(e, statement, () => isSubstituted),
+      ]),
+    );
+    return {
+      k: 'instance',
+      prefix,
+      params,
+      entries,
+      module: unit.instance.module,
+      local: unit.local,
+    };
   }
 
-  private unnamedInstance(unit: Extract<Unit, { k: 'instance' }>, module: Module, into: ModuleScope, ctx: Context): void {
+  private unnamedInstance(
+    unit: Extract<Unit, { k: 'instance' }>,
+    module: Module,
+    into: ModuleScope,
+    ctx: Context,
+  ): void {
     const statement = { loc: unit.loc, module: module.name, instance: ctx.instance };
     // To instantiate a module that declares nothing is to extend it, unless the instance is local.
     const isSubstituted = (op: OpSym): boolean =>
-      !this.declaresNothing(unit.instance.module) && !this.declaresNothing(originOf(op)?.home ?? op.module);
-    for (const [name, inner] of this.instance(unit.instance, module, into, ctx, ctx.instanceParams).entries) {
-      const e = seenFromOutside(inner, statement, (op) => isSubstituted(op) || (unit.local ? false : undefined));
+      !this.declaresNothing(unit.instance.module) &&
+      !this.declaresNothing(originOf(op)?.home ?? op.module);
+    for (const [name, inner] of this.instance(unit.instance, module, into, ctx, ctx.instanceParams)
+      .entries) {
+      const e = seenFromOutside(
+        inner,
+        statement,
+        (op) => isSubstituted(op) || (unit.local ? false : undefined),
+      );
       const isNew = into.scope.names.get(name) === undefined;
-      if (!into.scope.import(name, { ...e, local: unit.local }, unit.loc, 'instance')) this.ignore(name, unit.loc, 'instance');
+      if (!into.scope.import(name, { ...e, local: unit.local }, unit.loc, 'instance'))
+        this.ignore(name, unit.loc, 'instance');
       if (isNew && e.k === 'op' && e.op.native === undefined) into.definitions.push(e.op);
     }
   }
@@ -370,7 +500,10 @@ class Loader {
     return !declares && module.extends.every((e) => this.declaresNothing(e.name));
   }
 
-  /** The definitions of an instantiated module, with its declared names replaced, and the parameters that the substitutes use. */
+  /**
+   * The definitions of an instantiated module, with its declared names replaced, and the parameters
+   * that the substitutes use.
+   */
   private instance(
     instance: InstanceOf,
     module: Module,
@@ -378,7 +511,11 @@ class Loader {
     ctx: Context,
     instanceParams: readonly ParamSym[],
   ): { readonly entries: ReadonlyMap<string, Entry>; readonly uses: readonly ParamSym[] } {
-    const substitutions = new Substitutions(instance, into.scope, this.resolveContext(module, into, ctx));
+    const substitutions = new Substitutions(
+      instance,
+      into.scope,
+      this.resolveContext(module, into, ctx),
+    );
     const native = NATIVE_MODULES.get(instance.module);
     if (native !== undefined) {
       substitutions.finish();
@@ -392,31 +529,65 @@ class Loader {
       instanceParams,
     });
     const resolved = this.module(target, inner, nested?.scope);
-    this.instances.push(() => checkSubstitutions(instance.module, substitutions.declared, inner.assumes, instance.loc));
+    this.instances.push(() =>
+      checkSubstitutions(instance.module, substitutions.declared, inner.assumes, instance.loc),
+    );
     // Declarations are not exported.
     const declaredNames = substitutions.finish();
-    const entries = new Map([...resolved.scope.names].filter(([name, e]) => !e.local && !declaredNames.has(name)));
+    const entries = new Map(
+      [...resolved.scope.names].filter(([name, e]) => !e.local && !declaredNames.has(name)),
+    );
     return { entries, uses: [...substitutions.uses] };
   }
 }
 
 /** The name of an assumption or theorem stands for its formula. */
-function defineFact({ name, loc }: Extract<Unit, { k: 'assume' | 'theorem' }>, body: X, scope: Scope, ctx: ResolveContext): void {
+function defineFact(
+  { name, loc }: Extract<Unit, { k: 'assume' | 'theorem' }>,
+  body: X,
+  scope: Scope,
+  ctx: ResolveContext,
+): void {
   if (name === undefined) return;
   const op: OpSym = { ...definitionIn(ctx, name, [], loc), body, isFact: true };
-  scope.define(name, { k: 'op', op: written(op, ctx.instance), prefix: ctx.instanceParams, local: false }, loc);
+  scope.define(
+    name,
+    { k: 'op', op: written(op, ctx.instance), prefix: ctx.instanceParams, local: false },
+    loc,
+  );
 }
 
 /** The entry for a name such as `Op` or `I!J!Op`. */
 function entryAt(names: ReadonlyMap<string, Entry> | undefined, path: string): Entry | undefined {
   const [first = '', ...rest] = path.split('!');
-  return names?.get(path) ?? rest.reduce((at, part) => (at?.k === 'instance' ? at.entries.get(part) : undefined), names?.get(first));
+  return (
+    names?.get(path) ??
+    rest.reduce(
+      (at, part) => (at?.k === 'instance' ? at.entries.get(part) : undefined),
+      names?.get(first),
+    )
+  );
 }
 
-/** An instance's entry as the instantiating module sees it. @param isSubstituted returns undefined for a definition that is not copied at all */
-function seenFromOutside(e: Entry, statement: Statement, isSubstituted: (op: OpSym) => boolean | undefined): Entry {
+/**
+ * An instance's entry as the instantiating module sees it.
+ * @param isSubstituted returns undefined for a definition that is not copied at all
+ */
+function seenFromOutside(
+  e: Entry,
+  statement: Statement,
+  isSubstituted: (op: OpSym) => boolean | undefined,
+): Entry {
   if (e.k === 'instance')
-    return { ...e, entries: new Map([...e.entries].map(([name, inner]) => [name, seenFromOutside(inner, statement, isSubstituted)])) };
+    return {
+      ...e,
+      entries: new Map(
+        [...e.entries].map(([name, inner]) => [
+          name,
+          seenFromOutside(inner, statement, isSubstituted),
+        ]),
+      ),
+    };
   const how = e.k === 'op' ? isSubstituted(e.op) : undefined;
   return e.k !== 'op' || how === undefined ? e : { ...e, op: copied(e.op, statement, how) };
 }
@@ -429,14 +600,25 @@ function replacedBy({ replaced }: Context, entry: Entry, sym: ConstSym | VarSym)
   if (known !== undefined) return { ...entry, value: known.value };
   // Two variables with one substitute still need a node each.
   const isTaken = replaced.some(({ value }) => value === entry.value);
-  const value: X = isTaken ? { k: 'let', defs: [], body: entry.value, loc: entry.value.loc } : asDefinition(entry.value);
+  const value: X = isTaken
+    ? { k: 'let', defs: [], body: entry.value, loc: entry.value.loc }
+    : asDefinition(entry.value);
   mappedVariables.set(value, sym.name);
   replaced.push({ sym: { ...sym, index: replaced.length }, value });
   return { ...entry, value };
 }
 
 function ownAction({ replaced }: Context, action: X, sub: X | undefined): OwnAction | undefined {
-  const renamed = new Set(replaced.flatMap(({ value }) => (value.k === 'ref' && value.sym.k === 'var' ? [value.sym] : [])));
+  const renamed = new Set(
+    replaced.flatMap(({ value }) =>
+      value.k === 'ref' && value.sym.k === 'var' ? [value.sym] : [],
+    ),
+  );
   if (renamed.size === replaced.length) return undefined;
-  return { action, sub, variables: replaced.map(({ sym }) => sym), values: replaced.map(({ value }) => value) };
+  return {
+    action,
+    sub,
+    variables: replaced.map(({ sym }) => sym),
+    values: replaced.map(({ value }) => value),
+  };
 }

@@ -1,7 +1,8 @@
 /**
- * Reproduces the order in which TLC interns names. TLC sorts strings and model values in that order, and identifiers, keywords and strings share one table. So
- * the result of CHOOSE depends on where else a word occurs. The configuration comes first, then the words of the modules, breadth-first from the root, and then
- * their strings, each module after its imports.
+ * Reproduces the order in which TLC interns names. TLC sorts strings and model values in that
+ * order, and identifiers, keywords and strings share one table. So the result of CHOOSE depends on
+ * where else a word occurs. The configuration comes first, then the words of the modules,
+ * breadth-first from the root, and then their strings, each module after its imports.
  */
 import type { Module } from '../syntax/ast.ts';
 import { ESCAPES, endOfComment } from '../syntax/tokens.ts';
@@ -16,17 +17,73 @@ interface Words {
 }
 
 /** Words that TLC knows before it reads anything. */
-const FIRST: readonly string[] = ['STRING', 'FALSE', 'TRUE', 'BOOLEAN', 'SUBSET', 'UNION', 'DOMAIN', 'ENABLED', 'UNCHANGED'];
+const FIRST: readonly string[] = [
+  'STRING',
+  'FALSE',
+  'TRUE',
+  'BOOLEAN',
+  'SUBSET',
+  'UNION',
+  'DOMAIN',
+  'ENABLED',
+  'UNCHANGED',
+];
 
-/** The field names of the records that TLCGet returns. TLC registers these strings only when it first returns such a record, which affects their order. */
+/**
+ * The field names of the records that TLCGet returns. TLC registers these strings only when it
+ * first returns such a record, which affects their order.
+ */
 export const FIELDS: readonly string[] = [
-  ...['exit', 'pause', 'config', 'spec', 'coverage', 'action', 'install', 'id', 'behavior', 'all', 'all:named'],
+  ...[
+    'exit',
+    'pause',
+    'config',
+    'spec',
+    'coverage',
+    'action',
+    'install',
+    'id',
+    'behavior',
+    'all',
+    'all:named',
+  ],
   ...['mode', 'deadlock', 'seed', 'fingerprint', 'worker', 'traces', 'depth', 'aril', 'sched'],
   ...['revision', 'timestamp', 'date', 'count', 'tag', 'calver'],
-  ...['impliedinits', 'impliedactions', 'invariants', 'impliedtemporals', 'temporals', 'actions', 'inits', 'variables'],
-  ...['actionconstraints', 'constraints', 'level', 'stats', 'duration', 'generated', 'diameter', 'distinct', 'initial', 'queue'],
+  ...[
+    'impliedinits',
+    'impliedactions',
+    'invariants',
+    'impliedtemporals',
+    'temporals',
+    'actions',
+    'inits',
+    'variables',
+  ],
+  ...[
+    'actionconstraints',
+    'constraints',
+    'level',
+    'stats',
+    'duration',
+    'generated',
+    'diameter',
+    'distinct',
+    'initial',
+    'queue',
+  ],
   ...['retries', 'distinctvalues', 'levelmean', 'levelvariance'],
-  ...['beginLine', 'beginColumn', 'endLine', 'endColumn', 'module', 'name', 'location', 'context', 'parameters', '_action'],
+  ...[
+    'beginLine',
+    'beginColumn',
+    'endLine',
+    'endColumn',
+    'module',
+    'name',
+    'location',
+    'context',
+    'parameters',
+    '_action',
+  ],
 ];
 
 /** The module that TLC adds to the imports of every specification, for its traces. */
@@ -90,7 +147,10 @@ const STANDARD: ReadonlyMap<string, Words> = new Map([
 ]);
 
 /** Returns all names in the order in which TLC sorts them. `find` returns a loaded module. */
-export function namesInOrder(root: Module, find: (name: string) => Module | undefined): readonly string[] {
+export function namesInOrder(
+  root: Module,
+  find: (name: string) => Module | undefined,
+): readonly string[] {
   const known = new Map<string, Words>();
   const wordsOf = (name: string): Words | undefined => {
     const old = known.get(name);
@@ -147,8 +207,10 @@ function scan(found: readonly string[]): Words {
     else if (first === '=' && token.length > 1) {
       depth--;
       if (depth === 0) break;
-    } else if (first === '"') strings.push(token.slice(1, -1).replace(/\\(.)/gs, (_, c: string) => ESCAPES[c] ?? c));
-    else if (token.charAt(2) === '_' && /^(?:WF|SF)_./.test(token)) words.push(token.slice(0, 3), token.slice(3));
+    } else if (first === '"')
+      strings.push(token.slice(1, -1).replace(/\\(.)/gs, (_, c: string) => ESCAPES[c] ?? c));
+    else if (token.charAt(2) === '_' && /^(?:WF|SF)_./.test(token))
+      words.push(token.slice(0, 3), token.slice(3));
     else if (/\w/.test(first)) words.push(token);
   }
   return { imports: importsOf(found), words, strings };
@@ -172,7 +234,9 @@ function tokens(text: string): readonly string[] {
 /** The modules that a text names, those that it extends first. */
 function importsOf(found: readonly string[]): readonly string[] {
   const plain = found.map((t) => (t.startsWith('"') ? '""' : t)).join(' ');
-  const extended = [...plain.matchAll(/\bEXTENDS ((?:\w+ , )*\w+)/g)].flatMap((m) => (m[1] ?? '').split(' , '));
+  const extended = [...plain.matchAll(/\bEXTENDS ((?:\w+ , )*\w+)/g)].flatMap((m) =>
+    (m[1] ?? '').split(' , '),
+  );
   const instances = [...plain.matchAll(/\bINSTANCE (\w+)/g)].map((m) => m[1] ?? '');
   return [...new Set([...extended, ...instances])];
 }

@@ -1,8 +1,18 @@
-/** Reads the CONSTANT lines of a configuration, and tells what each constant and definition stands for. */
+/**
+ * Reads the CONSTANT lines of a configuration, and tells what each constant and definition stands
+ * for.
+ */
 import { formatLoc, type Loc, TlaError } from '../common/errors.ts';
 import type { CfgValue, Config } from '../syntax/ast.ts';
 import type { Heap } from '../values/heap.ts';
-import { type ConstSym, definition, type OpSym, type ParamSym, type ResolvedModule, type X } from './ir.ts';
+import {
+  type ConstSym,
+  definition,
+  type OpSym,
+  type ParamSym,
+  type ResolvedModule,
+  type X,
+} from './ir.ts';
 import { originOf } from './origins.ts';
 import { argumentCount } from './substitutions.ts';
 
@@ -13,7 +23,10 @@ type Assignment = Config['assignments'][number];
 export type Override = OpSym | ConstSym;
 
 export class Overrides {
-  /** The values of the declared constants, and of those that stand for the other values in the configuration. */
+  /**
+   * The values of the declared constants, and of those that stand for the other values in the
+   * configuration.
+   */
   readonly values: Map<ConstSym, number> = new Map();
   readonly modelValues: Set<string> = new Set();
   readonly warnings: string[] = [];
@@ -31,11 +44,17 @@ export class Overrides {
     this.heap = heap;
     // As in TLC, `<-` wins over `=`, and a line for one module sees the effect of the other lines.
     for (const line of config.assignments) this.assign(line, config);
-    for (const line of config.replacements) if (line.module === undefined) this.replace(line, config);
-    for (const line of config.replacements) if (line.module !== undefined) this.replace(line, config);
+    for (const line of config.replacements)
+      if (line.module === undefined) this.replace(line, config);
+    for (const line of config.replacements)
+      if (line.module !== undefined) this.replace(line, config);
     const missing = module.constants.find((c) => !this.values.has(c) && !this.ofNode.has(c));
     if (missing !== undefined)
-      throw new TlaError('config', `The configuration gives no value to the constant ${missing.name}`, configPlace(config));
+      throw new TlaError(
+        'config',
+        `The configuration gives no value to the constant ${missing.name}`,
+        configPlace(config),
+      );
   }
 
   get isEmpty(): boolean {
@@ -45,13 +64,19 @@ export class Overrides {
   of(sym: ConstSym | OpSym): Override | undefined {
     if (sym.k === 'const') return this.ofNode.get(sym);
     const origin = originOf(sym);
-    return origin && (this.ofNode.get(origin.node) ?? origin.bodies.map((body) => this.ofBody.get(body)).find((by) => by !== undefined));
+    return (
+      origin &&
+      (this.ofNode.get(origin.node) ??
+        origin.bodies.map((body) => this.ofBody.get(body)).find((by) => by !== undefined))
+    );
   }
 
   private assign(line: Assignment, config: Config): void {
     const sym = this.named(line);
     const ignore = (why: string): void =>
-      void this.warnings.push(`${formatLoc(line.loc)}: the configuration gives a value to ${line.name}${why}; it is ignored`);
+      void this.warnings.push(
+        `${formatLoc(line.loc)}: the configuration gives a value to ${line.name}${why}; it is ignored`,
+      );
     const isOfRoot = (line.module ?? this.module.name) === this.module.name;
     // As in TLC, a value for an unknown name is ignored.
     if (sym === undefined) {
@@ -59,7 +84,9 @@ export class Overrides {
       else if (this.module.lookup(line.name) !== undefined || !declaresModelValue(line, config))
         ignore(`, which is no constant or definition of module ${this.module.name}`);
     } else if (line.args !== undefined) {
-      const rows = config.assignments.filter((a) => a.args !== undefined && a.name === line.name && a.module === line.module);
+      const rows = config.assignments.filter(
+        (a) => a.args !== undefined && a.name === line.name && a.module === line.module,
+      );
       if (rows[0] === line) this.set(line, sym, this.table(line, rows));
     } else if (sym.k === 'const' && sym.arity === 0) this.values.set(sym, this.valueOf(line.value));
     else if (!isOfRoot && sym.k === 'op' && sym.native !== undefined)
@@ -75,27 +102,46 @@ export class Overrides {
     const sym = this.named(line);
     const found = this.module.lookup(line.by) ?? builtIn(line, sym);
     if (found === undefined || found.k === 'var')
-      return refuse(`replaces ${name} by ${line.by}, which module ${this.module.name} does not define`);
+      return refuse(
+        `replaces ${name} by ${line.by}, which module ${this.module.name} does not define`,
+      );
     if (sym === undefined && (line.module ?? this.module.name) === this.module.name)
-      return refuse(`gives a value to ${name}, which is no constant or definition of module ${this.module.name}`);
-    if (sym === undefined) return refuse(`replaces ${name} of module ${line.module}, which does not define it`);
+      return refuse(
+        `gives a value to ${name}, which is no constant or definition of module ${this.module.name}`,
+      );
+    if (sym === undefined)
+      return refuse(`replaces ${name} of module ${line.module}, which does not define it`);
     if (replacements.some((other) => other.module === line.module && other.name === line.by))
       return refuse(`replaces ${name} by ${line.by}, which is replaced itself`);
-    const by = this.ofNode.get(found.k === 'const' ? found : (originOf(found)?.node ?? '')) ?? found;
+    const by =
+      this.ofNode.get(found.k === 'const' ? found : (originOf(found)?.node ?? '')) ?? found;
     if (sym.k === 'const' && this.values.delete(sym))
-      this.warnings.push(`${formatLoc(loc)}: the configuration replaces ${name}, so the value that it gives to ${name} is ignored`);
+      this.warnings.push(
+        `${formatLoc(loc)}: the configuration replaces ${name}, so the value that it gives to ${name} is ignored`,
+      );
     if (by.k === 'op') return this.set(line, sym, by);
-    const value = this.values.get(by) ?? refuse(`replaces ${name} by ${line.by}, a constant without a value`);
+    const value =
+      this.values.get(by) ?? refuse(`replaces ${name} by ${line.by}, a constant without a value`);
     if (sym.k === 'const' && sym.arity === 0) this.values.set(sym, value);
     else this.set(line, sym, this.constant(line, value));
   }
 
-  /** The constant or definition that a line is about. With `[Mod]`, it is the one that this module sees. */
+  /**
+   * The constant or definition that a line is about. With `[Mod]`, it is the one that this module
+   * sees.
+   */
   private named({ name, module: part, loc }: Line): ConstSym | OpSym | undefined {
     const { module } = this;
     if (part !== undefined && !module.has(part))
-      throw new TlaError('config', `The configuration names module ${part}, which the specification does not use`, loc);
-    const sym = part === undefined || part === module.name ? module.lookup(name) : module.definitionIn(part, name);
+      throw new TlaError(
+        'config',
+        `The configuration names module ${part}, which the specification does not use`,
+        loc,
+      );
+    const sym =
+      part === undefined || part === module.name
+        ? module.lookup(name)
+        : module.definitionIn(part, name);
     return sym?.k === 'var' ? undefined : sym;
   }
 
@@ -105,19 +151,39 @@ export class Overrides {
       this.replacements.push({ ...line, sym, by });
     }
     const { node = '', bodies: [body = ''] = [] } = originOf(sym) ?? {};
-    if (sym.k === 'const' || line.module === undefined) this.ofNode.set(sym.k === 'const' ? sym : node, by);
+    if (sym.k === 'const' || line.module === undefined)
+      this.ofNode.set(sym.k === 'const' ? sym : node, by);
     else this.ofBody.set(body, by);
   }
 
-  /** The operator that lines such as `Op(1) = v` and `Op(2) = w` define. The first matching line wins. */
+  /**
+   * The operator that lines such as `Op(1) = v` and `Op(2) = w` define. The first matching line
+   * wins.
+   */
   private table(first: Assignment, rows: readonly Assignment[]): OpSym {
     const { name, loc } = first;
     const params = parameters(first.args?.length ?? 0, loc);
-    const value = (given: CfgValue): X => ({ k: 'ref', sym: this.constant(first, this.valueOf(given)), loc });
+    const value = (given: CfgValue): X => ({
+      k: 'ref',
+      sym: this.constant(first, this.valueOf(given)),
+      loc,
+    });
     const arms = rows.map(({ args = [], value: result, loc: place }) => {
-      if (args.length !== params.length) throw new TlaError('config', `${name} has values for different numbers of arguments`, place);
-      const isEqual = (arg: CfgValue, sym: ParamSym): X => ({ k: 'prim', op: '=', args: [value(arg), { k: 'ref', sym, loc }], loc });
-      const guards = params.flatMap((sym, i) => args.slice(i, i + 1).map((arg) => isEqual(arg, sym)));
+      if (args.length !== params.length)
+        throw new TlaError(
+          'config',
+          `${name} has values for different numbers of arguments`,
+          place,
+        );
+      const isEqual = (arg: CfgValue, sym: ParamSym): X => ({
+        k: 'prim',
+        op: '=',
+        args: [value(arg), { k: 'ref', sym, loc }],
+        loc,
+      });
+      const guards = params.flatMap((sym, i) =>
+        args.slice(i, i + 1).map((arg) => isEqual(arg, sym)),
+      );
       return { guard: { k: 'prim', op: '/\\', args: guards, loc }, value: value(result) } as const;
     });
     const none = `The configuration gives the operator ${name} no value for these arguments`;
@@ -164,15 +230,26 @@ export function ownParameters(sym: ConstSym | OpSym): readonly ParamSym[] {
   return sym.k === 'op' ? sym.params.slice(sym.instanceParams) : parameters(sym.arity, sym.loc);
 }
 
-/** Wraps a built-in value, as in `C <- TRUE`, in a definition. As in TLC, an operator gets that value for all arguments. */
-function builtIn({ by, loc }: Config['replacements'][number], sym: ConstSym | OpSym | undefined): OpSym | undefined {
+/**
+ * Wraps a built-in value, as in `C <- TRUE`, in a definition. As in TLC, an operator gets that
+ * value for all arguments.
+ */
+function builtIn(
+  { by, loc }: Config['replacements'][number],
+  sym: ConstSym | OpSym | undefined,
+): OpSym | undefined {
   const isTruth = by === 'TRUE' || by === 'FALSE';
   if (!isTruth && by !== 'BOOLEAN' && by !== 'STRING') return undefined;
-  const body: X = isTruth ? { k: 'bool', value: by === 'TRUE', loc } : { k: 'prim', op: by, args: [], loc };
+  const body: X = isTruth
+    ? { k: 'bool', value: by === 'TRUE', loc }
+    : { k: 'prim', op: by, args: [], loc };
   return definition(by, sym === undefined ? [] : ownParameters(sym), body, loc);
 }
 
-/** Checks that `Name <- By` in a configuration keeps the number and the kinds of the arguments. @throws TlaError `config` */
+/**
+ * Checks that `Name <- By` in a configuration keeps the number and the kinds of the arguments.
+ * @throws TlaError `config`
+ */
 function checkSignature({ name, loc }: Line, sym: ConstSym | OpSym, by: OpSym): void {
   // The replacement of `I!Op` may take the arguments of I too.
   const takesAll = sym.k === 'op' && name.includes('!') && sym.params.length === by.params.length;
@@ -184,7 +261,8 @@ function checkSignature({ name, loc }: Line, sym: ConstSym | OpSym, by: OpSym): 
       `${name} has ${argumentCount(arities.length)}, but ${by.name}, which is to replace it, has ${argumentCount(length)}`,
       loc,
     );
-  const kind = (arity = 0): string => (arity === 0 ? 'a value' : `an operator with ${argumentCount(arity)}`);
+  const kind = (arity = 0): string =>
+    arity === 0 ? 'a value' : `an operator with ${argumentCount(arity)}`;
   for (const [i, { arity }] of by.params.entries()) {
     if (arity === arities[i]) continue;
     throw new TlaError(
@@ -196,12 +274,17 @@ function checkSignature({ name, loc }: Line, sym: ConstSym | OpSym, by: OpSym): 
 }
 
 /**
- * Whether a line such as `w1 = w1` only declares a model value. Another line must use that value or a numbered sibling, as in `Writers = {w2}`,
- * because the name may otherwise be a misspelled definition.
+ * Whether a line such as `w1 = w1` only declares a model value. Another line must use that value or
+ * a numbered sibling, as in `Writers = {w2}`, because the name may otherwise be a misspelled
+ * definition.
  */
 function declaresModelValue({ name, value }: Assignment, { assignments }: Config): boolean {
   const stem = (text: string): string => text.replace(/\d+$/, '#');
   const isOwnName = (left: string, v: CfgValue): boolean => v.k === 'model' && v.name === left;
-  const uses = (v: CfgValue): boolean => (v.k === 'set' ? v.items.some(uses) : v.k === 'model' && stem(v.name) === stem(name));
-  return isOwnName(name, value) && assignments.some((a) => !isOwnName(a.name, a.value) && [a.value, ...(a.args ?? [])].some(uses));
+  const uses = (v: CfgValue): boolean =>
+    v.k === 'set' ? v.items.some(uses) : v.k === 'model' && stem(v.name) === stem(name);
+  return (
+    isOwnName(name, value) &&
+    assignments.some((a) => !isOwnName(a.name, a.value) && [a.value, ...(a.args ?? [])].some(uses))
+  );
 }

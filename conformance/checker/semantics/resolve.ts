@@ -39,7 +39,9 @@ import { labelled, selected, unsupportedName } from './subexpressions.ts';
 export interface ResolveContext {
   readonly moduleName: string;
   readonly instance: Instance | undefined;
-  /** Parameters of the instance being expanded; they lead the parameters of every definition in it. */
+  /**
+   * Parameters of the instance being expanded; they lead the parameters of every definition in it.
+   */
   readonly instanceParams: readonly ParamSym[];
   /** Describes the action of ENABLED, WF or SF, if the instance does more than rename variables. */
   own(action: X, sub: X | undefined): OwnAction | undefined;
@@ -47,7 +49,10 @@ export interface ResolveContext {
   instantiate(unit: Extract<Unit, { k: 'moduleDef' }>, scope: Scope): void;
 }
 
-/** Resolves the expressions of one module. Its methods throw a TlaError `parse` for unknown names and wrong arities. */
+/**
+ * Resolves the expressions of one module. Its methods throw a TlaError `parse` for unknown names
+ * and wrong arities.
+ */
 export class Resolver {
   private readonly ctx: ResolveContext;
   private readonly at: ParamSym[] = [];
@@ -56,8 +61,16 @@ export class Resolver {
     this.ctx = ctx;
   }
 
-  /** Resolves a definition's parameters and body into a new symbol, or into the one that RECURSIVE has declared. */
-  definition(unit: Extract<Unit, { k: 'opDef' | 'fcnDef' }>, scope: Scope, captures: boolean, declared: OpSym | undefined): OpSym {
+  /**
+   * Resolves a definition's parameters and body into a new symbol, or into the one that RECURSIVE
+   * has declared.
+   */
+  definition(
+    unit: Extract<Unit, { k: 'opDef' | 'fcnDef' }>,
+    scope: Scope,
+    captures: boolean,
+    declared: OpSym | undefined,
+  ): OpSym {
     const { ctx } = this;
     const own = unit.k === 'opDef' ? unit.params.map(paramSym) : [];
     if (declared !== undefined && declared.params.length - declared.instanceParams !== own.length) {
@@ -66,8 +79,10 @@ export class Resolver {
       scope.refuse(new TlaError('parse', what, unit.nameLoc));
     }
     const op: OpSym = { ...definitionIn(ctx, unit.name, own, unit.nameLoc), captures };
-    // A RECURSIVE declaration already handed out a symbol: it becomes the definition, with the real parameters.
-    const target: OpSym = declared === undefined ? op : Object.assign(declared, { params: op.params, loc: op.loc });
+    // A RECURSIVE declaration already handed out a symbol: it becomes the definition, with the real
+    // parameters.
+    const target: OpSym =
+      declared === undefined ? op : Object.assign(declared, { params: op.params, loc: op.loc });
     const inner = new Scope(scope);
     inner.bind(own);
     const same = inner.names.get(unit.name);
@@ -75,19 +90,31 @@ export class Resolver {
     if (unit.k === 'opDef') {
       target.body = this.expr(unit.body, inner);
     } else if (ctx.instanceParams.length > 0 && declared === undefined) {
-      // The function depends on the instance's arguments and may be recursive, so each use gets its own copy in a LET.
+      // The function depends on the instance's arguments and may be recursive, so each use gets its
+      // own copy in a LET.
       const { loc } = unit;
-      target.body = this.letIn({ k: 'let', defs: [unit], body: { k: 'id', name: unit.name, loc }, loc }, scope);
+      target.body = this.letIn(
+        { k: 'let', defs: [unit], body: { k: 'id', name: unit.name, loc }, loc },
+        scope,
+      );
     } else {
       inner.names.set(unit.name, { k: 'op', op: target, prefix: ctx.instanceParams, local: true });
       const { bounds, scope: bodyScope } = this.bounds(unit.bounds, inner);
-      target.body = { k: 'fcn', bounds, body: this.expr(unit.body, bodyScope), self: target, loc: unit.loc };
+      target.body = {
+        k: 'fcn',
+        bounds,
+        body: this.expr(unit.body, bodyScope),
+        self: target,
+        loc: unit.loc,
+      };
     }
     return target;
   }
 
   expr(e: Expr, s: Scope): X {
-    return s.mistakes === undefined ? this.plain(e, s) : s.mistakes.keeping(() => this.plain(e, s), nothing(e.loc));
+    return s.mistakes === undefined
+      ? this.plain(e, s)
+      : s.mistakes.keeping(() => this.plain(e, s), nothing(e.loc));
   }
 
   private plain(e: Expr, s: Scope): X {
@@ -98,7 +125,12 @@ export class Resolver {
       case 'bool':
         return { ...e };
       case 'real':
-        throw new TlaError('unsupported', `The real number ${e.text} cannot be evaluated`, loc, 'real numbers');
+        throw new TlaError(
+          'unsupported',
+          `The real number ${e.text} cannot be evaluated`,
+          loc,
+          'real numbers',
+        );
       case 'builtinSet':
         return { k: 'prim', op: e.name, args: [], loc };
       case 'id':
@@ -115,7 +147,13 @@ export class Resolver {
       case 'junction':
         return { k: 'prim', op: e.op, args: e.items.map((i) => this.expr(i, s)), loc };
       case 'if':
-        return { k: 'if', cond: this.expr(e.cond, s), then: this.expr(e.then, s), else: this.expr(e.else, s), loc };
+        return {
+          k: 'if',
+          cond: this.expr(e.cond, s),
+          then: this.expr(e.then, s),
+          else: this.expr(e.else, s),
+          loc,
+        };
       case 'case':
         return {
           k: 'case',
@@ -139,7 +177,14 @@ export class Resolver {
       case 'fairness': {
         const sub = this.expr(e.sub, s);
         const action = this.expr(e.action, s);
-        return { k: 'fairness', strong: e.strong, sub, action, own: this.ctx.own(action, sub), loc };
+        return {
+          k: 'fairness',
+          strong: e.strong,
+          sub,
+          action,
+          own: this.ctx.own(action, sub),
+          loc,
+        };
       }
       case 'tuple':
       case 'times':
@@ -154,7 +199,11 @@ export class Resolver {
       case 'record':
       case 'recordSet':
         checkFields(e.fields, s);
-        return { k: e.k, fields: e.fields.map((f) => ({ name: f.name, value: this.expr(f.value, s) })), loc };
+        return {
+          k: e.k,
+          fields: e.fields.map((f) => ({ name: f.name, value: this.expr(f.value, s) })),
+          loc,
+        };
       case 'setFilter': {
         const { bounds, scope } = this.bounds([e.bound], s);
         return { k: 'setFilter', bound: nth(bounds, 0), body: this.expr(e.body, scope), loc };
@@ -165,7 +214,9 @@ export class Resolver {
         const { bounds, scope } = this.bounds(e.bounds, s);
         const body = this.expr(e.body, scope);
         if (e.k === 'quant') return { k: 'quant', q: e.q, bounds, body, loc };
-        return e.k === 'fcn' ? { k: 'fcn', bounds, body, self: undefined, loc } : { k: 'setMap', bounds, body, loc };
+        return e.k === 'fcn'
+          ? { k: 'fcn', bounds, body, self: undefined, loc }
+          : { k: 'setMap', bounds, body, loc };
       }
       case 'unboundedQuant': {
         const inner = new Scope(s);
@@ -176,16 +227,30 @@ export class Resolver {
         const set = e.set === undefined ? undefined : this.expr(e.set, s);
         const inner = new Scope(s);
         const syms = this.pattern(e.pattern, inner);
-        return { k: 'choose', syms, tuple: e.pattern.k === 'tuplePattern', set, body: this.expr(e.body, inner), loc };
+        return {
+          k: 'choose',
+          syms,
+          tuple: e.pattern.k === 'tuplePattern',
+          set,
+          body: this.expr(e.body, inner),
+          loc,
+        };
       }
       case 'except':
-        return { k: 'except', fn: this.expr(e.fn, s), updates: e.updates.map((u) => this.update(u, s)), loc };
+        return {
+          k: 'except',
+          fn: this.expr(e.fn, s),
+          updates: e.updates.map((u) => this.update(u, s)),
+          loc,
+        };
     }
   }
 
   private update(u: ExprOf<'except'>['updates'][number], s: Scope): ExceptUpdate {
     const path = u.path.map((p) =>
-      p.k === 'field' ? { k: 'field' as const, name: p.name } : { k: 'index' as const, arg: this.index(p.args, s, p.loc) },
+      p.k === 'field'
+        ? { k: 'field' as const, name: p.name }
+        : { k: 'index' as const, arg: this.index(p.args, s, p.loc) },
     );
     const at: ParamSym = { k: 'param', name: '@', arity: 0, loc: u.loc };
     this.at.push(at);
@@ -208,17 +273,28 @@ export class Resolver {
   }
 
   private pattern(p: Pattern, scope: Scope): readonly ParamSym[] {
-    return p.k === 'name' ? [this.bind(p.name, p.loc, scope)] : p.names.map((n) => this.bind(n.name, n.loc, scope));
+    return p.k === 'name'
+      ? [this.bind(p.name, p.loc, scope)]
+      : p.names.map((n) => this.bind(n.name, n.loc, scope));
   }
 
   /** Bound sets are resolved outside of the names that they bind. */
-  private bounds(bounds: readonly Bound[], outer: Scope): { bounds: readonly Binder[]; scope: Scope } {
+  private bounds(
+    bounds: readonly Bound[],
+    outer: Scope,
+  ): { bounds: readonly Binder[]; scope: Scope } {
     const scope = new Scope(outer);
-    const sets = bounds.map((b, i) => (i > 0 && bounds[i - 1]?.set === b.set ? undefined : this.expr(b.set, outer)));
+    const sets = bounds.map((b, i) =>
+      i > 0 && bounds[i - 1]?.set === b.set ? undefined : this.expr(b.set, outer),
+    );
     const out: Binder[] = [];
     bounds.forEach((b, i) => {
       const set = sets[i] ?? nth(out, i - 1).set;
-      out.push({ syms: this.pattern(b.pattern, scope), tuple: b.pattern.k === 'tuplePattern', set });
+      out.push({
+        syms: this.pattern(b.pattern, scope),
+        tuple: b.pattern.k === 'tuplePattern',
+        set,
+      });
     });
     return { bounds: out, scope };
   }
@@ -227,7 +303,8 @@ export class Resolver {
     const scope = new Scope(s);
     const declared = new Map<string, OpSym>();
     const defs: OpSym[] = [];
-    // Instance parameters are captured like any other name here, so LET definitions do not carry them.
+    // Instance parameters are captured like any other name here, so LET definitions do not carry
+    // them.
     const ctx = { ...this.ctx, instanceParams: [] };
     for (const unit of e.defs) {
       if (unit.k === 'recursive') {
@@ -236,7 +313,8 @@ export class Resolver {
         const inner = new Resolver(ctx);
         inner.at.push(...this.at);
         const op = inner.definition(unit, scope, true, declared.get(unit.name));
-        if (!declared.has(unit.name)) scope.define(unit.name, { k: 'op', op, prefix: [], local: true }, unit.nameLoc);
+        if (!declared.has(unit.name))
+          scope.define(unit.name, { k: 'op', op, prefix: [], local: true }, unit.nameLoc);
         defs.push(op);
       } else if (unit.k === 'moduleDef') {
         this.ctx.instantiate(unit, scope);
@@ -252,22 +330,37 @@ export class Resolver {
     if (arity === undefined) return this.name(e.name, e.args, s, e.loc);
     if (e.args.length !== arity) throw arityError(e.name, arity, e.args.length, e.loc);
     const args = e.args.map((a) => this.expr(a, s));
-    return { k: 'prim', op: e.name, args, loc: e.loc, ...(e.name === 'ENABLED' && { own: this.ctx.own(nth(args, 0), undefined) }) };
+    return {
+      k: 'prim',
+      op: e.name,
+      args,
+      loc: e.loc,
+      ...(e.name === 'ENABLED' && { own: this.ctx.own(nth(args, 0), undefined) }),
+    };
   }
 
   /** A name with its arguments. */
   private name(name: string, args: readonly Expr[], s: Scope, loc: Loc): X {
     const entry = s.lookup(name);
     // `[A]_TRUE`: a subscript is read as a name.
-    if (entry === undefined && (name === 'TRUE' || name === 'FALSE')) return { k: 'bool', value: name === 'TRUE', loc };
+    if (entry === undefined && (name === 'TRUE' || name === 'FALSE'))
+      return { k: 'bool', value: name === 'TRUE', loc };
     if (entry === undefined) throw unknown(name, loc);
     return this.reference(name, entry, [], args, s, loc);
   }
 
-  private reference(name: string, entry: Entry, given: readonly Arg[], args: readonly Expr[], s: Scope, loc: Loc): X {
+  private reference(
+    name: string,
+    entry: Entry,
+    given: readonly Arg[],
+    args: readonly Expr[],
+    s: Scope,
+    loc: Loc,
+  ): X {
     switch (entry.k) {
       case 'sym':
-        if (entry.sym.k !== 'var' && entry.sym.arity > 0) return this.callee(entry.sym, name, args, s, loc);
+        if (entry.sym.k !== 'var' && entry.sym.arity > 0)
+          return this.callee(entry.sym, name, args, s, loc);
         if (args.length > 0) throw arityError(name, 0, args.length, loc);
         return { k: 'ref', sym: entry.sym, loc };
       case 'op': {
@@ -286,18 +379,26 @@ export class Resolver {
   }
 
   private callee(op: Callee, name: string, args: readonly Expr[], s: Scope, loc: Loc): X {
-    const params = op.k === 'op' ? op.params : Array.from({ length: op.arity }, () => ({ arity: 0 }));
+    const params =
+      op.k === 'op' ? op.params : Array.from({ length: op.arity }, () => ({ arity: 0 }));
     return this.call(op, this.args(name, params, args, s, loc), loc);
   }
 
   private call(op: Callee, args: readonly Arg[], loc: Loc): X {
     const x: X = { k: 'call', op, args, loc };
     const { instance } = this.ctx;
-    if (instance !== undefined && (op.k === 'const' || (op.k === 'op' && op.body === undefined))) callers.set(x, instance);
+    if (instance !== undefined && (op.k === 'const' || (op.k === 'op' && op.body === undefined)))
+      callers.set(x, instance);
     return x;
   }
 
-  private args(name: string, params: readonly { readonly arity: number }[], args: readonly Expr[], s: Scope, loc: Loc): readonly Arg[] {
+  private args(
+    name: string,
+    params: readonly { readonly arity: number }[],
+    args: readonly Expr[],
+    s: Scope,
+    loc: Loc,
+  ): readonly Arg[] {
     if (args.length !== params.length) throw arityError(name, params.length, args.length, loc);
     return args.map((a, i) => this.argument(a, nth(params, i).arity, s));
   }
@@ -305,23 +406,33 @@ export class Resolver {
   private argument(a: Expr, arity: number, s: Scope): Arg {
     const { loc } = a;
     if (arity === 0) {
-      if (a.k === 'lambda') throw new TlaError('parse', 'Expected an expression, but found an operator', loc);
+      if (a.k === 'lambda')
+        throw new TlaError('parse', 'Expected an expression, but found an operator', loc);
       return this.expr(a, s);
     }
-    if (a.k === 'lambda' && a.params.length !== arity) throw arityError('LAMBDA', arity, a.params.length, loc);
+    if (a.k === 'lambda' && a.params.length !== arity)
+      throw arityError('LAMBDA', arity, a.params.length, loc);
     const op = this.operator(a, s);
     if (op !== undefined && isOperator(op, arity)) return { k: 'opArg', op, loc };
     if (a.k === 'id' && s.lookup(a.name) === undefined) throw unknown(a.name, loc);
     const expected = `An operator of ${arity} argument${arity === 1 ? '' : 's'} is expected`;
-    throw new TlaError('parse', a.k === 'id' ? `${expected}; \`${a.name}' is none` : `${expected} here`, loc);
+    throw new TlaError(
+      'parse',
+      a.k === 'id' ? `${expected}; \`${a.name}' is none` : `${expected} here`,
+      loc,
+    );
   }
 
-  /** The operator that an argument or a substitute stands for, or undefined if it is an expression. */
+  /**
+   * The operator that an argument or a substitute stands for, or undefined if it is an expression.
+   */
   operator(e: Expr, s: Scope): Callee | undefined {
     if (e.k === 'path') return this.operatorOf(e.steps, s);
     if (e.k === 'id') {
       const arity = PRIMITIVES.get(e.name);
-      return arity === undefined ? operatorIn(s.lookup(e.name), e.loc) : primitiveAsOperator(e.name, arity, e.loc);
+      return arity === undefined
+        ? operatorIn(s.lookup(e.name), e.loc)
+        : primitiveAsOperator(e.name, arity, e.loc);
     }
     if (e.k !== 'lambda') return undefined;
     const inner = new Scope(s);
@@ -343,10 +454,17 @@ export class Resolver {
   private labelParameter(name: string, s: Scope, loc: Loc): ParamSym {
     const entry = s.lookup(name);
     if (entry?.k === 'sym' && entry.sym.k === 'param') return entry.sym;
-    throw new TlaError('parse', `The parameter ${name} of a label is no variable that is bound around it`, loc);
+    throw new TlaError(
+      'parse',
+      `The parameter ${name} of a label is no variable that is bound around it`,
+      loc,
+    );
   }
 
-  /** The index at which a path's subexpression selectors start, which is after its first step that is not an instance. */
+  /**
+   * The index at which a path's subexpression selectors start, which is after its first step that
+   * is not an instance.
+   */
   private selectorsOf(steps: readonly PathStep[], s: Scope): number {
     let entry = s.lookup(nth(steps, 0).name);
     for (let i = 1; i < steps.length; i++) {
@@ -358,19 +476,29 @@ export class Resolver {
 
   private subexpression(steps: readonly PathStep[], at: number, s: Scope, loc: Loc): X {
     const first = nth(steps, 0);
-    const whole = at === 1 ? this.name(first.name, first.args, s, loc) : this.path(steps.slice(0, at), s, loc);
+    const whole =
+      at === 1 ? this.name(first.name, first.args, s, loc) : this.path(steps.slice(0, at), s, loc);
     if (whole.k !== 'call' || whole.op.k !== 'op') throw unsupportedName(nameOf(steps), loc);
-    const { op, args } = selected(whole.op, steps.slice(at), nameOf(steps), (arg, { arity }) => this.argument(arg, arity, s));
+    const { op, args } = selected(whole.op, steps.slice(at), nameOf(steps), (arg, { arity }) =>
+      this.argument(arg, arity, s),
+    );
     return { ...whole, op, args: [...whole.args, ...args] };
   }
 
-  /** `I!Op`, and `Op!@!2`: the operator that a path without arguments names; undefined where it is an expression. */
+  /**
+   * `I!Op`, and `Op!@!2`: the operator that a path without arguments names; undefined where it is
+   * an expression.
+   */
   private operatorOf(steps: readonly PathStep[], s: Scope): Callee | undefined {
     const at = this.selectorsOf(steps, s);
     const { entry, given } = this.walk(steps.slice(0, at), s);
-    if (entry.k !== 'op' || steps.slice(at - 1).some((step) => step.args.length > 0)) return undefined;
+    if (entry.k !== 'op' || steps.slice(at - 1).some((step) => step.args.length > 0))
+      return undefined;
     const prefix = prefixOf(entry, given, nth(steps, 0).loc);
-    const op = at === steps.length ? entry.op : selected(entry.op, steps.slice(at), nameOf(steps), undefined).op;
+    const op =
+      at === steps.length
+        ? entry.op
+        : selected(entry.op, steps.slice(at), nameOf(steps), undefined).op;
     return op.params.length === prefix.length ? undefined : withPrefix(op, prefix);
   }
 
@@ -394,8 +522,14 @@ export class Resolver {
 }
 
 /** The arguments for the instances around a definition. A built-in operator takes none. */
-function prefixOf({ op, prefix }: Extract<Entry, { k: 'op' }>, given: readonly Arg[], loc: Loc): readonly Arg[] {
-  return given.length > 0 ? given.slice(0, op.instanceParams) : prefix.map((sym) => passedOn(sym, loc));
+function prefixOf(
+  { op, prefix }: Extract<Entry, { k: 'op' }>,
+  given: readonly Arg[],
+  loc: Loc,
+): readonly Arg[] {
+  return given.length > 0
+    ? given.slice(0, op.instanceParams)
+    : prefix.map((sym) => passedOn(sym, loc));
 }
 
 function nameOf(steps: readonly PathStep[]): string {

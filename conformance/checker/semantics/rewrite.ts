@@ -1,5 +1,17 @@
-/** Edits the resolved form of a specification. Definitions that lead to an edit are copied, so the original stays as it was. */
-import { type Arg, type Binder, type Callee, calledBy, type OpSym, type OwnAction, subexpressionsOf, type X } from './ir.ts';
+/**
+ * Edits the resolved form of a specification. Definitions that lead to an edit are copied, so the
+ * original stays as it was.
+ */
+import {
+  type Arg,
+  type Binder,
+  type Callee,
+  calledBy,
+  type OpSym,
+  type OwnAction,
+  subexpressionsOf,
+  type X,
+} from './ir.ts';
 
 /** Returns the replacement of an expression, or undefined to keep it. */
 export type Edit = (x: X) => X | undefined;
@@ -13,7 +25,10 @@ function hasBody(op: OpSym): op is OpSym & { readonly body: X } {
   return op.body !== undefined && op.native === undefined;
 }
 
-/** Applies one edit. Expressions without an edit keep their identity, which tells the unchanged actions from the changed ones. */
+/**
+ * Applies one edit. Expressions without an edit keep their identity, which tells the unchanged
+ * actions from the changed ones.
+ */
 export class Rewriter {
   private readonly definitionOf: DefinitionOf;
   private readonly edit: Edit;
@@ -37,7 +52,9 @@ export class Rewriter {
     return this.copies.get(op);
   }
 
-  /** Returns the edited copy of a definition, or the callee itself if the edit does not affect it. */
+  /**
+   * Returns the edited copy of a definition, or the callee itself if the edit does not affect it.
+   */
   definition<T extends Callee>(callee: T): T | OpSym {
     const op = this.definitionOf(callee);
     if (op === undefined || !this.isAffected(op)) return callee;
@@ -61,7 +78,9 @@ export class Rewriter {
       return this.affected.get(op) ?? containsEdit(op.body);
     };
     const containsEdit = (x: X): boolean =>
-      this.edit(x) !== undefined || calledBy(x).some(leadsToEdit) || subexpressionsOf(x).some(containsEdit);
+      this.edit(x) !== undefined ||
+      calledBy(x).some(leadsToEdit) ||
+      subexpressionsOf(x).some(containsEdit);
     const result = leadsToEdit(root);
     for (const op of result ? [root] : seen) this.affected.set(op, result);
     return result;
@@ -90,7 +109,12 @@ interface Mapping {
 export function mapParts(x: X, { part, callee }: Mapping): X {
   const bound = (b: Binder): Binder => ({ ...b, set: part(b.set) });
   const argument = (a: Arg): Arg => (a.k === 'opArg' ? { ...a, op: callee(a.op) } : part(a));
-  const own = (o: OwnAction): OwnAction => ({ ...o, action: part(o.action), sub: o.sub && part(o.sub), values: o.values.map(part) });
+  const own = (o: OwnAction): OwnAction => ({
+    ...o,
+    action: part(o.action),
+    sub: o.sub && part(o.sub),
+    values: o.values.map(part),
+  });
   switch (x.k) {
     case 'num':
     case 'str':
@@ -115,7 +139,12 @@ export function mapParts(x: X, { part, callee }: Mapping): X {
     case 'quant':
       return { ...x, bounds: x.bounds.map(bound), body: part(x.body) };
     case 'fcn':
-      return { ...x, bounds: x.bounds.map(bound), body: part(x.body), self: x.self && callee(x.self) };
+      return {
+        ...x,
+        bounds: x.bounds.map(bound),
+        body: part(x.body),
+        self: x.self && callee(x.self),
+      };
     case 'fcnSet':
       return { ...x, from: part(x.from), to: part(x.to) };
     case 'record':
@@ -127,7 +156,9 @@ export function mapParts(x: X, { part, callee }: Mapping): X {
         fn: part(x.fn),
         updates: x.updates.map((update) => ({
           ...update,
-          path: update.path.map((step) => (step.k === 'index' ? { ...step, arg: part(step.arg) } : step)),
+          path: update.path.map((step) =>
+            step.k === 'index' ? { ...step, arg: part(step.arg) } : step,
+          ),
           value: part(update.value),
         })),
       };
@@ -138,7 +169,11 @@ export function mapParts(x: X, { part, callee }: Mapping): X {
     case 'if':
       return { ...x, cond: part(x.cond), then: part(x.then), else: part(x.else) };
     case 'case':
-      return { ...x, arms: x.arms.map((arm) => ({ guard: part(arm.guard), value: part(arm.value) })), other: x.other && part(x.other) };
+      return {
+        ...x,
+        arms: x.arms.map((arm) => ({ guard: part(arm.guard), value: part(arm.value) })),
+        other: x.other && part(x.other),
+      };
     case 'let':
       return { ...x, defs: x.defs.map(callee), body: part(x.body) };
     case 'boxAction':

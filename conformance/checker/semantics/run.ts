@@ -1,4 +1,7 @@
-/** The checker state that a specification can read and change: TLC's registers, statistics and random numbers. All generated code of a model shares one Run. */
+/**
+ * The checker state that a specification can read and change: TLC's registers, statistics and
+ * random numbers. All generated code of a model shares one Run.
+ */
 import { type Loc, TlaError } from '../common/errors.ts';
 import { Chance } from '../values/chance.ts';
 import { definition, type Named, type OpSym, type ParamSym, type X } from './ir.ts';
@@ -15,8 +18,15 @@ export interface Statistics {
   readonly diameter: number;
   /** Behaviours so far; in a simulation only. */
   readonly traces?: number;
-  /** In a simulation: how often each action was taken in this behaviour, and the lengths of earlier behaviours. */
-  readonly simulated?: { readonly steps: ReadonlyMap<string, number>; readonly mean: number; readonly variance: number };
+  /**
+   * In a simulation: how often each action was taken in this behaviour, and the lengths of earlier
+   * behaviours.
+   */
+  readonly simulated?: {
+    readonly steps: ReadonlyMap<string, number>;
+    readonly mean: number;
+    readonly variance: number;
+  };
 }
 
 /** The mode and settings of a run. */
@@ -46,17 +56,35 @@ export interface Outside {
 }
 
 /** A mode for opening a file to write, named as in Java's StandardOpenOption. */
-export type OpenOption = 'WRITE' | 'APPEND' | 'CREATE' | 'CREATE_NEW' | 'TRUNCATE_EXISTING' | 'SPARSE' | 'SYNC' | 'DSYNC';
+export type OpenOption =
+  | 'WRITE'
+  | 'APPEND'
+  | 'CREATE'
+  | 'CREATE_NEW'
+  | 'TRUNCATE_EXISTING'
+  | 'SPARSE'
+  | 'SYNC'
+  | 'DSYNC';
 
 /** The side effects that a specification may have if the user allows I/O. */
 export interface Effects {
-  /** Writes a file. With `how.folders`, it also creates the missing parent folders. @throws TlaError `evaluation` */
+  /**
+   * Writes a file. With `how.folders`, it also creates the missing parent folders.
+   * @throws TlaError `evaluation`
+   */
   write(
     path: string,
     content: string | Uint8Array,
-    how: { readonly open: readonly OpenOption[]; readonly folders?: boolean; readonly compressed?: boolean },
+    how: {
+      readonly open: readonly OpenOption[];
+      readonly folders?: boolean;
+      readonly compressed?: boolean;
+    },
   ): void;
-  /** Runs a program to its end. `environment` is added to that of this process. @throws TlaError `evaluation` where it cannot be started */
+  /**
+   * Runs a program to its end. `environment` is added to that of this process.
+   * @throws TlaError `evaluation` where it cannot be started
+   */
   execute(
     command: readonly string[],
     environment: Readonly<Record<string, string>>,
@@ -78,13 +106,22 @@ export class EarlyWarning extends Error {}
 /** The mutable state of the current run, such as its options and TLC's registers. */
 export class Run {
   options: RunOptions = { mode: 'bfs', checkDeadlock: true, seed: 0 };
-  /** TLC's registers, keyed by number or by a name that starts with "s:" or "-D". The values are ids in the model's heap. */
+  /**
+   * TLC's registers, keyed by number or by a name that starts with "s:" or "-D". The values are ids
+   * in the model's heap.
+   */
   registers: Map<number | string, number> = new Map();
   /** How often each predicate of `_POSSIBLE` was true. */
   readonly possible: Map<string, number> = new Map();
-  /** The random values of parameterless definitions and of TLCEval expressions, which are drawn only once. */
+  /**
+   * The random values of parameterless definitions and of TLCEval expressions, which are drawn only
+   * once.
+   */
   readonly drawn: Map<OpSym | X, number | undefined> = new Map();
-  /** The values of parameterless definitions that print, so that they print only once. The value is undefined if evaluation failed. */
+  /**
+   * The values of parameterless definitions that print, so that they print only once. The value is
+   * undefined if evaluation failed.
+   */
   readonly printed: Map<OpSym | X, number | undefined> = new Map();
   chance: Chance = new Chance(0n);
   /** The level of the current state; 0 where there is none. */
@@ -101,7 +138,10 @@ export class Run {
   behaviour: () => readonly (readonly number[])[] = () => [];
   /** The violation that was found, as a value, while postconditions are evaluated. */
   counterexample: number | undefined;
-  /** The number of the polynomial of TLC's fingerprints, for the operators that show them (TLC's option -fp). */
+  /**
+   * The number of the polynomial of TLC's fingerprints, for the operators that show them (TLC's
+   * option -fp).
+   */
   polynomial = 0;
   /** Java's system properties from the command line of `lockstep tlc`. */
   properties: ReadonlyMap<string, string> = new Map();
@@ -149,19 +189,28 @@ export class Run {
     this.leave();
   }
 
-  /** Moves to a new current state at this level. @param fingerprint computes that state's fingerprint, which only random operators need */
+  /**
+   * Moves to a new current state at this level.
+   * @param fingerprint computes that state's fingerprint, which only random operators need
+   */
   enter(level: number, fingerprint: () => bigint): void {
     this.level = level;
     this.chance.forState(fingerprint);
   }
 
-  /** Called before the initial states are computed. With `again`, the random choices of the first time are repeated. */
+  /**
+   * Called before the initial states are computed. With `again`, the random choices of the first
+   * time are repeated.
+   */
   begin(again: boolean): void {
     if (again && this.first !== undefined) this.chance = this.first.copy();
     else this.first = this.chance.copy();
   }
 
-  /** Runs `work` without visible effects: nothing is printed, and registers and counts are restored afterwards. */
+  /**
+   * Runs `work` without visible effects: nothing is printed, and registers and counts are restored
+   * afterwards.
+   */
   aside<T>(work: () => T): T {
     const { registers, isQuiet } = this;
     const possible = [...this.possible];
@@ -193,26 +242,38 @@ export class Run {
   }
 }
 
-// `_POSSIBLE` counts each predicate in every state or step, and requires it to be true at least once.
+// `_POSSIBLE` counts each predicate in every state or step, and requires it to be true at least
+// once.
 
 /** Wraps each predicate so that it counts the times that it holds, and always returns TRUE. */
 export function counted(predicates: readonly Named[]): readonly Named[] {
   return predicates.map(({ name, x }) => {
     if (levelOf(x) > 2)
-      throw new TlaError('config', `The possible ${name} is a temporal formula: only states and steps can be counted`, x.loc);
+      throw new TlaError(
+        'config',
+        `The possible ${name} is a temporal formula: only states and steps can be counted`,
+        x.loc,
+      );
     return { name, x: computed('_Track', x, x.loc, { k: 'str', value: name, loc: x.loc }) };
   });
 }
 
 /** For each predicate, makes a check that it held at least once. */
 export function witnessed(predicates: readonly Named[]): readonly Named[] {
-  return predicates.map(({ name, x }) => ({ name, x: computed('_CheckName', { k: 'str', value: name, loc: x.loc }, x.loc) }));
+  return predicates.map(({ name, x }) => ({
+    name,
+    x: computed('_CheckName', { k: 'str', value: name, loc: x.loc }, x.loc),
+  }));
 }
 
 /** The call of an operator of module _Possible, which the specification need not extend. */
 function computed(name: string, first: X, loc: X['loc'], ...others: readonly X[]): X {
   const args = [first, ...others];
   const params = args.map((_, i): ParamSym => ({ k: 'param', name: `a${i + 1}`, arity: 0, loc }));
-  const op: OpSym = { ...definition(name, params, undefined, loc), module: '_Possible', native: `_Possible!${name}` };
+  const op: OpSym = {
+    ...definition(name, params, undefined, loc),
+    module: '_Possible',
+    native: `_Possible!${name}`,
+  };
   return { k: 'call', op, args, loc };
 }

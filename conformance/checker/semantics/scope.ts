@@ -3,16 +3,39 @@ import { formatLoc, type Loc, type Source, TlaError } from '../common/errors.ts'
 import { NATIVE_MODULES, type NativeModule } from '../modules/index.ts';
 import type { Param } from '../syntax/ast.ts';
 import { operatorOfSymbol } from '../syntax/operators.ts';
-import { type Arg, type Callee, type ConstSym, definition, type OpSym, type ParamSym, passedOn, type VarSym, type X } from './ir.ts';
+import {
+  type Arg,
+  type Callee,
+  type ConstSym,
+  definition,
+  type OpSym,
+  type ParamSym,
+  passedOn,
+  type VarSym,
+  type X,
+} from './ir.ts';
 import { isSameDefinition, written } from './origins.ts';
 
 const OF_LOGIC = ['/\\', '\\/', '=>', '<=>', '~', '=', '/='];
-const OF_SETS = ['\\in', '\\notin', '\\subseteq', '\\cup', '\\cap', '\\', 'SUBSET', 'UNION', 'DOMAIN'];
+const OF_SETS = [
+  '\\in',
+  '\\notin',
+  '\\subseteq',
+  '\\cup',
+  '\\cap',
+  '\\',
+  'SUBSET',
+  'UNION',
+  'DOMAIN',
+];
 const OF_TIME = ["'", 'UNCHANGED', 'ENABLED', '\\cdot', '[]', '<>', '~>', '-+->'];
 
 /** Operators of the language itself, with their arities (`/\` and `\/` lists take any number). */
 export const PRIMITIVES: ReadonlyMap<string, number> = new Map(
-  [...OF_LOGIC, ...OF_SETS, ...OF_TIME].map((symbol) => [symbol, operatorOfSymbol.get(symbol)?.fixity === 'infix' ? 2 : 1]),
+  [...OF_LOGIC, ...OF_SETS, ...OF_TIME].map((symbol) => [
+    symbol,
+    operatorOfSymbol.get(symbol)?.fixity === 'infix' ? 2 : 1,
+  ]),
 );
 
 /** A parameter symbol of a declaration. */
@@ -27,15 +50,27 @@ interface Within {
 
 /** Binds and returns the placeholder for a `RECURSIVE Op(_)` declaration. */
 export function declareRecursive(p: Param, scope: Scope, ctx: Within, isInLet: boolean): OpSym {
-  const own = Array.from({ length: p.arity }, (_, i): ParamSym => ({ k: 'param', name: `_${i + 1}`, arity: 0, loc: p.loc }));
+  const own = Array.from(
+    { length: p.arity },
+    (_, i): ParamSym => ({ k: 'param', name: `_${i + 1}`, arity: 0, loc: p.loc }),
+  );
   const op = { ...definitionIn(ctx, p.name, own, p.loc), recursive: true, captures: isInLet };
   scope.define(p.name, { k: 'op', op, prefix: ctx.instanceParams, local: isInLet }, p.loc);
   return op;
 }
 
 /** A definition of the module that is being resolved. It has no body yet. */
-export function definitionIn({ moduleName, instanceParams }: Within, name: string, own: readonly ParamSym[], loc: Loc): OpSym {
-  return { ...definition(name, [...instanceParams, ...own], undefined, loc), module: moduleName, instanceParams: instanceParams.length };
+export function definitionIn(
+  { moduleName, instanceParams }: Within,
+  name: string,
+  own: readonly ParamSym[],
+  loc: Loc,
+): OpSym {
+  return {
+    ...definition(name, [...instanceParams, ...own], undefined, loc),
+    module: moduleName,
+    instanceParams: instanceParams.length,
+  };
 }
 
 /** How many arguments an operator takes. */
@@ -43,15 +78,29 @@ export function arityOf(op: Callee): number {
   return op.k === 'op' ? op.params.length : op.arity;
 }
 
-/** Whether an operator can be passed where one with `arity` value parameters is expected. A higher-order operator never can. */
+/**
+ * Whether an operator can be passed where one with `arity` value parameters is expected. A
+ * higher-order operator never can.
+ */
 export function isOperator(op: Callee, arity: number): boolean {
   return arityOf(op) === arity && (op.k !== 'op' || op.params.every((param) => param.arity === 0));
 }
 
-/** Wraps a built-in operator such as `\cup` in a definition, so that it can be passed as an argument. */
+/**
+ * Wraps a built-in operator such as `\cup` in a definition, so that it can be passed as an
+ * argument.
+ */
 export function primitiveAsOperator(name: string, arity: number, loc: Loc): OpSym {
-  const params = Array.from({ length: arity }, (_, i): ParamSym => ({ k: 'param', name: `p${i}`, arity: 0, loc }));
-  const body: X = { k: 'prim', op: name, args: params.map((sym): X => ({ k: 'ref', sym, loc })), loc };
+  const params = Array.from(
+    { length: arity },
+    (_, i): ParamSym => ({ k: 'param', name: `p${i}`, arity: 0, loc }),
+  );
+  const body: X = {
+    k: 'prim',
+    op: name,
+    args: params.map((sym): X => ({ k: 'ref', sym, loc })),
+    loc,
+  };
   return definition(name, params, body, loc);
 }
 
@@ -75,19 +124,30 @@ export function arityError(name: string, expected: number, given: number, loc: L
 /** The meaning of a name in a scope. */
 export type Entry =
   | { readonly k: 'sym'; readonly sym: ConstSym | VarSym | ParamSym; readonly local: boolean }
-  /** A definition. `prefix` lists the parameters of the enclosing instance, which every reference from inside passes on. */
+  /**
+   * A definition. `prefix` lists the parameters of the enclosing instance, which every reference
+   * from inside passes on.
+   */
   | {
       readonly k: 'op';
       readonly op: OpSym;
       readonly prefix: readonly ParamSym[];
       readonly local: boolean;
-      /** Whether only some versions of a standard module re-export it. It is visible, but may be redefined. */
+      /**
+       * Whether only some versions of a standard module re-export it. It is visible, but may be
+       * redefined.
+       */
       readonly lent?: boolean;
     }
-  /** A constant or variable of an instantiated module: the expression or operator that is put in its place. */
+  /**
+   * A constant or variable of an instantiated module: the expression or operator that is put in its
+   * place.
+   */
   | { readonly k: 'subst'; readonly value: X; readonly local: boolean }
   | { readonly k: 'substOp'; readonly op: Callee; readonly local: boolean }
-  /** `I(p) == INSTANCE M`: a name space. `prefix`: the parameters of the instance that it stands in. */
+  /**
+   * `I(p) == INSTANCE M`: a name space. `prefix`: the parameters of the instance that it stands in.
+   */
   | {
       readonly k: 'instance';
       readonly prefix: readonly ParamSym[];
@@ -97,7 +157,10 @@ export type Entry =
       readonly local: boolean;
     };
 
-/** An error in the levels of an expression, such as priming an action. As in SANY, it is reported only if all names resolve. */
+/**
+ * An error in the levels of an expression, such as priming an action. As in SANY, it is reported
+ * only if all names resolve.
+ */
 export class LevelError extends TlaError {
   constructor(message: string, loc: Loc) {
     super('parse', message, loc);
@@ -106,7 +169,11 @@ export class LevelError extends TlaError {
 
 export function redefinition(name: string, loc: Loc, old: Entry): TlaError {
   const first = placeOf(old);
-  return new TlaError('parse', `${name} has been introduced before${first === undefined ? '' : ` at ${formatLoc(first)}`}`, loc);
+  return new TlaError(
+    'parse',
+    `${name} has been introduced before${first === undefined ? '' : ` at ${formatLoc(first)}`}`,
+    loc,
+  );
 }
 
 /** Collects errors, so that all of them can be reported together. */
@@ -115,7 +182,10 @@ export class Mistakes {
   private readonly levels: TlaError[] = [];
   private readonly seen: Set<string> = new Set();
 
-  /** Runs `f`. If it throws an error in the specification, this records the error and returns `instead`. */
+  /**
+   * Runs `f`. If it throws an error in the specification, this records the error and returns
+   * `instead`.
+   */
   keeping<T>(f: () => T, instead: T): T {
     try {
       return f();
@@ -141,10 +211,14 @@ export class Mistakes {
 }
 
 /** Checks that the fields of a record have distinct names. */
-export function checkFields(fields: readonly { readonly name: string; readonly value: { readonly loc: Loc } }[], scope: Scope): void {
+export function checkFields(
+  fields: readonly { readonly name: string; readonly value: { readonly loc: Loc } }[],
+  scope: Scope,
+): void {
   const seen = new Set<string>();
   for (const { name, value } of fields) {
-    if (seen.has(name)) scope.refuse(new TlaError('parse', `The field ${name} is given twice`, value.loc));
+    if (seen.has(name))
+      scope.refuse(new TlaError('parse', `The field ${name} is given twice`, value.loc));
     seen.add(name);
   }
 }
@@ -154,7 +228,10 @@ export function nothing(loc: Loc): X {
   return { k: 'bool', value: true, loc };
 }
 
-/** The error for a module that is missing or cannot be parsed. Resolution cannot continue, because its names are unknown. */
+/**
+ * The error for a module that is missing or cannot be parsed. Resolution cannot continue, because
+ * its names are unknown.
+ */
 export class Unreadable extends TlaError {}
 
 /** A scope. A name is looked up here first, and then in the enclosing scopes. */
@@ -192,8 +269,14 @@ export class Scope {
     return entry === undefined || isLent(entry) ? this.outer?.taken(name) : entry;
   }
 
-  /** Whether a constant or variable is already declared, here or in an extended module. As in SANY, the first declaration counts. */
-  declares(name: string, { k, arity = 0 }: { readonly k: 'const' | 'var'; readonly arity?: number }): boolean {
+  /**
+   * Whether a constant or variable is already declared, here or in an extended module. As in SANY,
+   * the first declaration counts.
+   */
+  declares(
+    name: string,
+    { k, arity = 0 }: { readonly k: 'const' | 'var'; readonly arity?: number },
+  ): boolean {
     const old = this.taken(name);
     if (old !== undefined && isSubstitute(old)) return this.names.has(name);
     return old?.k === 'sym' && old.sym.k === k && (old.sym.k === 'var' || old.sym.arity === arity);
@@ -204,7 +287,8 @@ export class Scope {
     if (PRIMITIVES.has(name) && entry.k === 'op')
       return this.refuse(new TlaError('parse', `${name} is built in and cannot be defined`, loc));
     const old = this.taken(name);
-    if (old !== undefined && !(isSubstitute(old) && isSubstitute(entry))) return this.refuse(redefinition(name, loc, old));
+    if (old !== undefined && !(isSubstitute(old) && isSubstitute(entry)))
+      return this.refuse(redefinition(name, loc, old));
     this.names.set(name, entry);
   }
 
@@ -214,8 +298,9 @@ export class Scope {
   }
 
   /**
-   * Binds a name that EXTENDS or INSTANCE imports. As in SANY, the first of two definitions wins. A clash is an error only if the names are of different
-   * kinds or, with INSTANCE, have different arities.
+   * Binds a name that EXTENDS or INSTANCE imports. As in SANY, the first of two definitions wins. A
+   * clash is an error only if the names are of different kinds or, with INSTANCE, have different
+   * arities.
    * @returns false if an earlier definition hides this one
    */
   import(name: string, entry: Entry, loc: Loc, how: 'extends' | 'instance'): boolean {
@@ -240,12 +325,16 @@ const isLent = (e: Entry): boolean => e.k === 'op' && e.lent === true;
 
 /** Whether an earlier entry takes the place of an imported one. */
 function staysFor(old: Entry, entry: Entry, how: 'extends' | 'instance'): boolean {
-  if (old.k === 'op' && entry.k === 'op') return how === 'extends' || ownArity(old) === ownArity(entry);
-  if (old.k === 'instance' && entry.k === 'instance') return old.params.length === entry.params.length;
+  if (old.k === 'op' && entry.k === 'op')
+    return how === 'extends' || ownArity(old) === ownArity(entry);
+  if (old.k === 'instance' && entry.k === 'instance')
+    return old.params.length === entry.params.length;
   if (old.k === 'sym' && entry.k === 'sym') return old.sym === entry.sym;
   if (isSubstitute(old)) return isSubstitute(entry);
-  // The instance extends the same module as the outer scope, so its declarations refer to the outer ones.
-  if (old.k === 'sym' && entry.k === 'subst') return entry.value.k === 'ref' && entry.value.sym === old.sym;
+  // The instance extends the same module as the outer scope, so its declarations refer to the outer
+  // ones.
+  if (old.k === 'sym' && entry.k === 'subst')
+    return entry.value.k === 'ref' && entry.value.sym === old.sym;
   return old.k === 'sym' && entry.k === 'substOp' && entry.op === old.sym;
 }
 
@@ -262,22 +351,38 @@ function placeOf(e: Entry): Loc | undefined {
 /** The operator that a name stands for, if it takes arguments. */
 export function operatorIn(entry: Entry | undefined, loc: Loc): Callee | undefined {
   if (entry?.k === 'substOp') return entry.op;
-  if (entry?.k === 'sym') return entry.sym.k !== 'var' && entry.sym.arity > 0 ? entry.sym : undefined;
+  if (entry?.k === 'sym')
+    return entry.sym.k !== 'var' && entry.sym.arity > 0 ? entry.sym : undefined;
   if (entry?.k !== 'op' || entry.op.params.length === entry.prefix.length) return undefined;
   const prefix = entry.prefix.map((sym) => passedOn(sym, loc));
   return withPrefix(entry.op, prefix);
 }
 
-/** Fills in the instance's arguments for an operator of a parameterized instance, so that the operator can be passed as an argument. */
+/**
+ * Fills in the instance's arguments for an operator of a parameterized instance, so that the
+ * operator can be passed as an argument.
+ */
 export function withPrefix(op: OpSym, prefix: readonly Arg[]): OpSym {
   if (prefix.length === 0) return op;
   const params = op.params.slice(prefix.length).map((p): ParamSym => ({ ...p }));
-  const body: X = { k: 'call', op, args: [...prefix, ...params.map((sym) => passedOn(sym, sym.loc))], loc: op.loc };
+  const body: X = {
+    k: 'call',
+    op,
+    args: [...prefix, ...params.map((sym) => passedOn(sym, sym.loc))],
+    loc: op.loc,
+  };
   return lambda(op.module, params, body, op.loc);
 }
 
-/** The operators of a standard module. Each has one symbol, however often the module is extended. @param known the cache of earlier results */
-export function nativeEntries(name: string, module: NativeModule, known: Map<string, Map<string, Entry>>): ReadonlyMap<string, Entry> {
+/**
+ * The operators of a standard module. Each has one symbol, however often the module is extended.
+ * @param known the cache of earlier results
+ */
+export function nativeEntries(
+  name: string,
+  module: NativeModule,
+  known: Map<string, Map<string, Entry>>,
+): ReadonlyMap<string, Entry> {
   const before = known.get(name);
   if (before !== undefined) return before;
   const entries = new Map<string, Entry>();
@@ -288,8 +393,14 @@ export function nativeEntries(name: string, module: NativeModule, known: Map<str
   const source: Source = { path: `${name}.tla`, text: '' };
   const loc: Loc = { source, line: 1, col: 1, endLine: 1, endCol: 1 };
   for (const o of module.operators) {
-    const params = o.params.map((arity, i): ParamSym => ({ k: 'param', name: `a${i + 1}`, arity, loc }));
-    const op = { ...definition(o.name, params, undefined, loc), module: name, native: `${name}!${o.name}` };
+    const params = o.params.map(
+      (arity, i): ParamSym => ({ k: 'param', name: `a${i + 1}`, arity, loc }),
+    );
+    const op = {
+      ...definition(o.name, params, undefined, loc),
+      module: name,
+      native: `${name}!${o.name}`,
+    };
     entries.set(o.name, { k: 'op', op: written(op, undefined), prefix: [], local: false });
   }
   known.set(name, entries);

@@ -1,11 +1,21 @@
 /**
- * Names of parts of definitions: `Op(a)!2!1`, `Op!label`, `Op!(x)` (TLA+ version 2, "naming subexpressions"). Each such
- * name becomes a definition of its own, with the parameters of the whole definition and those that are bound on the way to the part.
+ * Names of parts of definitions: `Op(a)!2!1`, `Op!label`, `Op!(x)` (TLA+ version 2, "naming
+ * subexpressions"). Each such name becomes a definition of its own, with the parameters of the
+ * whole definition and those that are bound on the way to the part.
  */
 import { TlaError } from '../common/errors.ts';
 import type { Expr, PathStep } from '../syntax/ast.ts';
 import { asWritten } from './chains.ts';
-import { type Arg, type Binder, forEachChild, type OpSym, type ParamSym, subexpressionsOf, type X, type XOf } from './ir.ts';
+import {
+  type Arg,
+  type Binder,
+  forEachChild,
+  type OpSym,
+  type ParamSym,
+  subexpressionsOf,
+  type X,
+  type XOf,
+} from './ir.ts';
 import { arityError } from './scope.ts';
 
 /** The label of an expression. */
@@ -37,12 +47,17 @@ interface Part {
   readonly isArm?: true;
 }
 
-/** Resolves the arguments along the path. Undefined if the name is used as an operator, which takes them later. */
+/**
+ * Resolves the arguments along the path. Undefined if the name is used as an operator, which takes
+ * them later.
+ */
 type Resolve = ((arg: Expr, param: ParamSym) => Arg) | undefined;
 
 /**
- * Makes a definition of the subexpression that `steps` select, and returns it with the arguments that the steps give its last parameters.
- * @throws TlaError `parse` if the steps select nothing, or `unsupported` for a built-in definition or a recursive LET definition
+ * Makes a definition of the subexpression that `steps` select, and returns it with the arguments
+ * that the steps give its last parameters.
+ * @throws TlaError `parse` if the steps select nothing, or `unsupported` for a built-in definition
+ *   or a recursive LET definition
  */
 export function selected(
   op: OpSym,
@@ -50,7 +65,8 @@ export function selected(
   name: string,
   resolve: Resolve,
 ): { readonly op: OpSym; readonly args: readonly Arg[] } {
-  const nothing = (loc: X['loc']): TlaError => new TlaError('parse', `${name} names no part of a definition`, loc);
+  const nothing = (loc: X['loc']): TlaError =>
+    new TlaError('parse', `${name} names no part of a definition`, loc);
   if (op.body === undefined) throw unsupportedName(name, steps[0]?.loc ?? op.loc);
   let part: Part = { x: op.body, lets: [], params: [], args: [] };
   for (const step of steps) {
@@ -59,12 +75,20 @@ export function selected(
     part = next;
   }
   if (part.isArm) throw nothing(part.x.loc);
-  const body = part.lets.reduceRight<X>((inner, { defs, loc }) => ({ k: 'let', defs, body: inner, loc }), part.x);
+  const body = part.lets.reduceRight<X>(
+    (inner, { defs, loc }) => ({ k: 'let', defs, body: inner, loc }),
+    part.x,
+  );
   return { op: { ...op, name, params: [...op.params, ...part.params], body }, args: part.args };
 }
 
 export function unsupportedName(name: string, loc: X['loc']): TlaError {
-  return new TlaError('unsupported', `The subexpression name ${name} is not supported yet`, loc, 'subexpression names');
+  return new TlaError(
+    'unsupported',
+    `The subexpression name ${name} is not supported yet`,
+    loc,
+    'subexpression names',
+  );
 }
 
 const SIDES: ReadonlyMap<string, number> = new Map(Object.entries({ '<<': 1, '>>': 2 }));
@@ -75,7 +99,9 @@ function select(part: Part, step: PathStep, resolve: Resolve): Part | undefined 
   const inner = x.k === 'let' ? { ...rest, lets: [...part.lets, x] } : rest;
   if (step.name === '' || step.name === '@') {
     const bound = 'syms' in x ? x.syms : bindersOf(x).flatMap((b) => b.syms);
-    return bound.length === 0 || !('body' in x) ? undefined : given({ ...rest, x: x.body }, '!', bound, step, resolve);
+    return bound.length === 0 || !('body' in x)
+      ? undefined
+      : given({ ...rest, x: x.body }, '!', bound, step, resolve);
   }
   const place = /^\d+$/.test(step.name) ? Number(step.name) : SIDES.get(step.name);
   if (place !== undefined) {
@@ -89,21 +115,50 @@ function select(part: Part, step: PathStep, resolve: Resolve): Part | undefined 
   if (x.k === 'let' && local?.body !== undefined) {
     // A definition uses those before it.
     const lets = [...part.lets, { ...x, defs: x.defs.slice(0, x.defs.indexOf(local)) }];
-    return given({ ...rest, lets, x: local.body }, step.name, local.params.slice(local.instanceParams), step, resolve);
+    return given(
+      { ...rest, lets, x: local.body },
+      step.name,
+      local.params.slice(local.instanceParams),
+      step,
+      resolve,
+    );
   }
   const own = labels.get(x);
   const open = own === undefined || own === part.via;
-  const found = open ? find(x, step.name, part.lets) : own.name === step.name ? { x, label: own, lets: part.lets } : undefined;
+  const found = open
+    ? find(x, step.name, part.lets)
+    : own.name === step.name
+      ? { x, label: own, lets: part.lets }
+      : undefined;
   if (found !== undefined)
-    return { ...given({ ...rest, x: found.x, lets: found.lets }, step.name, found.label.params, step, resolve), via: found.label };
+    return {
+      ...given(
+        { ...rest, x: found.x, lets: found.lets },
+        step.name,
+        found.label.params,
+        step,
+        resolve,
+      ),
+      via: found.label,
+    };
   if (!/^\w+$/.test(step.name)) return undefined;
   throw new TlaError('parse', `Cannot find the label \`${step.name}'`, step.loc);
 }
 
 /** The part with parameters that the step gives values to. */
-function given(part: Part, name: string, params: readonly ParamSym[], { args, loc }: PathStep, resolve: Resolve): Part {
-  if (resolve !== undefined && params.length !== args.length) throw arityError(name, params.length, args.length, loc);
-  const values = resolve === undefined ? [] : params.flatMap((param, i) => args.slice(i, i + 1).map((arg) => resolve(arg, param)));
+function given(
+  part: Part,
+  name: string,
+  params: readonly ParamSym[],
+  { args, loc }: PathStep,
+  resolve: Resolve,
+): Part {
+  if (resolve !== undefined && params.length !== args.length)
+    throw arityError(name, params.length, args.length, loc);
+  const values =
+    resolve === undefined
+      ? []
+      : params.flatMap((param, i) => args.slice(i, i + 1).map((arg) => resolve(arg, param)));
   return { ...part, params: [...part.params, ...params], args: [...part.args, ...values] };
 }
 
@@ -113,11 +168,19 @@ function bindersOf(x: X): readonly Binder[] {
 
 /** The arms of a CASE, each as its guard and its value. */
 function armsOf({ arms, other, loc }: XOf<'case'>): readonly X[] {
-  const last = other === undefined ? [] : [{ guard: { k: 'bool', value: true, loc } as const, value: other }];
-  return [...arms, ...last].map(({ guard, value }) => ({ k: 'tuple', items: [guard, value], loc: value.loc }));
+  const last =
+    other === undefined ? [] : [{ guard: { k: 'bool', value: true, loc } as const, value: other }];
+  return [...arms, ...last].map(({ guard, value }) => ({
+    k: 'tuple',
+    items: [guard, value],
+    loc: value.loc,
+  }));
 }
 
-/** The operands of an expression, in the order of their selectors. The operands of a binder are its sets. */
+/**
+ * The operands of an expression, in the order of their selectors. The operands of a binder are its
+ * sets.
+ */
 function operands(x: X): readonly X[] {
   switch (x.k) {
     case 'call':
@@ -148,7 +211,11 @@ function operands(x: X): readonly X[] {
 }
 
 /** Looks for a label, but not below another one. */
-function find(x: X, name: string, lets: Part['lets']): { x: X; label: Label; lets: Part['lets'] } | undefined {
+function find(
+  x: X,
+  name: string,
+  lets: Part['lets'],
+): { x: X; label: Label; lets: Part['lets'] } | undefined {
   let found: ReturnType<typeof find>;
   forEachChild(x, (child) => {
     if (found !== undefined) return;

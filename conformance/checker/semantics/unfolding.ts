@@ -35,7 +35,11 @@ export interface Argument {
   readonly outer: Scope;
 }
 
-export type Scope = undefined | Bound | Argument | { readonly k: 'let'; readonly x: XOf<'let'>; readonly outer: Scope };
+export type Scope =
+  | undefined
+  | Bound
+  | Argument
+  | { readonly k: 'let'; readonly x: XOf<'let'>; readonly outer: Scope };
 
 export function bindingOf(scope: Scope, sym: ParamSym): Bound | Argument | undefined {
   for (let s = scope; s !== undefined; s = s.outer) if (s.k !== 'let' && s.sym === sym) return s;
@@ -53,25 +57,46 @@ export function levelIn(x: X, scope: Scope): number {
   });
 }
 
-/** The body of a LET or of a called definition, or the argument of a parameter, with its scope. It is undefined for other expressions. */
+/**
+ * The body of a LET or of a called definition, or the argument of a parameter, with its scope. It
+ * is undefined for other expressions.
+ */
 export function entered(x: X, scope: Scope): { readonly x: X; readonly scope: Scope } | undefined {
   if (x.k === 'let') return { x: x.body, scope: { k: 'let', x, outer: scope } };
   if (x.k === 'ref') {
     const found = x.sym.k === 'param' ? bindingOf(scope, x.sym) : undefined;
-    return found?.k === 'argument' && found.arg.k !== 'opArg' ? { x: found.arg, scope: found.within } : undefined;
+    return found?.k === 'argument' && found.arg.k !== 'opArg'
+      ? { x: found.arg, scope: found.within }
+      : undefined;
   }
   if (x.k !== 'call') return undefined;
   const { op, home } = operatorIn(x.op, scope);
-  if (op.k !== 'op' || op.body === undefined || op.native !== undefined || op.recursive) return undefined;
+  if (op.k !== 'op' || op.body === undefined || op.native !== undefined || op.recursive)
+    return undefined;
   return { x: op.body, scope: applied(op.params, x.args, scope, home) };
 }
 
-function applied(params: readonly ParamSym[], args: readonly Arg[], within: Scope, home: Scope): Scope {
-  return params.reduce<Scope>((outer, sym, i) => ({ k: 'argument', sym, arg: nth(args, i), within, outer }), home);
+function applied(
+  params: readonly ParamSym[],
+  args: readonly Arg[],
+  within: Scope,
+  home: Scope,
+): Scope {
+  return params.reduce<Scope>(
+    (outer, sym, i) => ({ k: 'argument', sym, arg: nth(args, i), within, outer }),
+    home,
+  );
 }
 
-/** Gives bound names new symbols. Otherwise a helper that is used inside itself would capture its own names. */
-export function renamed(params: readonly ParamSym[], fresh: readonly ParamSym[], scope: Scope): Scope {
+/**
+ * Gives bound names new symbols. Otherwise a helper that is used inside itself would capture its
+ * own names.
+ */
+export function renamed(
+  params: readonly ParamSym[],
+  fresh: readonly ParamSym[],
+  scope: Scope,
+): Scope {
   return applied(
     params,
     fresh.map((sym) => passedOn(sym, sym.loc)),
@@ -80,16 +105,26 @@ export function renamed(params: readonly ParamSym[], fresh: readonly ParamSym[],
   );
 }
 
-/** The operator behind a parameter. Its body sees the names of the place that passed it, and not those of the call. */
-export function operatorIn(op: Callee, scope: Scope): { readonly op: Callee; readonly home: Scope } {
+/**
+ * The operator behind a parameter. Its body sees the names of the place that passed it, and not
+ * those of the call.
+ */
+export function operatorIn(
+  op: Callee,
+  scope: Scope,
+): { readonly op: Callee; readonly home: Scope } {
   const found = op.k === 'param' ? bindingOf(scope, op) : undefined;
-  return found?.k === 'argument' && found.arg.k === 'opArg' ? operatorIn(found.arg.op, found.within) : { op, home: scope };
+  return found?.k === 'argument' && found.arg.k === 'opArg'
+    ? operatorIn(found.arg.op, found.within)
+    : { op, home: scope };
 }
 
 /** The argument that a parameter stands for, or else the expression itself. */
 export function meaningOf(x: X, scope: Scope): X {
   const found = x.k === 'ref' && x.sym.k === 'param' ? bindingOf(scope, x.sym) : undefined;
-  return found?.k === 'argument' && found.arg.k !== 'opArg' ? meaningOf(found.arg, found.within) : x;
+  return found?.k === 'argument' && found.arg.k !== 'opArg'
+    ? meaningOf(found.arg, found.within)
+    : x;
 }
 
 /** For analyses, an operator argument counts as a call. */
@@ -97,10 +132,14 @@ export function asExpression(arg: Arg): X {
   return arg.k === 'opArg' ? { k: 'call', op: arg.op, args: [], loc: arg.loc } : arg;
 }
 
-/** Wraps an expression in the definitions and arguments that it uses, so that it needs no scope. Names from `renamed` stay free. */
+/**
+ * Wraps an expression in the definitions and arguments that it uses, so that it needs no scope.
+ * Names from `renamed` stay free.
+ */
 export function closed(x: X, scope: Scope): X {
   if (scope === undefined || isClosed(x)) return x;
-  if (x.k === 'call' && x.op.k === 'op' && !x.op.captures) return { ...x, args: x.args.map((arg) => closedArgument(arg, scope)) };
+  if (x.k === 'call' && x.op.k === 'op' && !x.op.captures)
+    return { ...x, args: x.args.map((arg) => closedArgument(arg, scope)) };
   return withArguments(withDefinitions(x), (sym) => argumentOf(sym, scope));
 }
 
@@ -117,6 +156,16 @@ function closedArgument(arg: Arg, scope: Scope): Arg {
   if (op.k === 'param') return argumentOf(op, scope) ?? arg;
   if (op.k === 'const' || !op.captures) return arg;
   const params = op.params.map((sym) => ({ ...sym }));
-  const body: X = isLocal(op) ? { k: 'call', op, args: params.map((sym) => passedOn(sym, loc)), loc } : bodyOf(op);
-  return { ...arg, op: lambda(op.module, params, closed(body, isLocal(op) ? scope : renamed(op.params, params, scope)), op.loc) };
+  const body: X = isLocal(op)
+    ? { k: 'call', op, args: params.map((sym) => passedOn(sym, loc)), loc }
+    : bodyOf(op);
+  return {
+    ...arg,
+    op: lambda(
+      op.module,
+      params,
+      closed(body, isLocal(op) ? scope : renamed(op.params, params, scope)),
+      op.loc,
+    ),
+  };
 }

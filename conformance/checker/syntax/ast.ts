@@ -1,4 +1,7 @@
-/** The abstract syntax of TLA+ modules, from `parseModule`. Names are not resolved yet, operators keep their symbols, and every node has a location. */
+/**
+ * The abstract syntax of TLA+ modules, from `parseModule`. Names are not resolved yet, operators
+ * keep their symbols, and every node has a location.
+ */
 import type { Loc, Source } from '../common/errors.ts';
 
 export interface PlacedName {
@@ -16,7 +19,10 @@ export type Pattern =
   | { readonly k: 'name'; readonly name: string; readonly loc: Loc }
   | { readonly k: 'tuplePattern'; readonly names: readonly PlacedName[]; readonly loc: Loc };
 
-/** `x, y \in S` is two bounds with the same `set` node; `<<x, y>> \in S` is one with a tuple pattern. */
+/**
+ * `x, y \in S` is two bounds with the same `set` node; `<<x, y>> \in S` is one with a tuple
+ * pattern.
+ */
 export interface Bound {
   readonly pattern: Pattern;
   readonly set: Expr;
@@ -27,7 +33,10 @@ export type Selector =
   | { readonly k: 'index'; readonly args: readonly Expr[]; readonly loc: Loc }
   | { readonly k: 'field'; readonly name: string; readonly loc: Loc };
 
-/** One step of `A!B(x)!C`: a name with its arguments, or a subexpression selector (`1`, `<<`, `>>`, `:`, `@`; `!(a, b)` is a step named ''). */
+/**
+ * One step of `A!B(x)!C`: a name with its arguments, or a subexpression selector (`1`, `<<`, `>>`,
+ * `:`, `@`; `!(a, b)` is a step named '').
+ */
 export interface PathStep {
   readonly name: string;
   readonly args: readonly Expr[];
@@ -35,11 +44,13 @@ export interface PathStep {
 }
 
 /**
- * Expressions. Operators written infix, prefix or postfix are `apply` nodes whose `name` is the ONE canonical ASCII
- * symbol: `/\`, `\/`, `=>`, `<=>`, `~`, `=`, `/=` (also `#`), `\in`, `\notin`, `\subseteq`, `\cup` (also `\union`), `\cap`,
- * `\`, `+`, `-`, `-.` (negation), `*`, `/`, `\div`, `%`, `^`, `..`, `<`, `>`, `<=` (also `=<`, `\leq`), `>=`, `'` (prime), `^+`,
- * `^*`, `^#`, `SUBSET`, `UNION`, `DOMAIN`, `UNCHANGED`, `ENABLED`, `[]`, `<>`, `~>`, `-+->`, `\cdot`, `\o` (also `\circ`), `@@`, `:>`, `(+)` (also `\oplus`), ...
- * Unicode forms are mapped to them too. `\X` is the node `times`.
+ * Expressions. Operators written infix, prefix or postfix are `apply` nodes whose `name` is the ONE
+ * canonical ASCII symbol: `/\`, `\/`, `=>`, `<=>`, `~`, `=`, `/=` (also `#`), `\in`, `\notin`,
+ * `\subseteq`, `\cup` (also `\union`), `\cap`, `\`, `+`, `-`, `-.` (negation), `*`, `/`, `\div`,
+ * `%`, `^`, `..`, `<`, `>`, `<=` (also `=<`, `\leq`), `>=`, `'` (prime), `^+`, `^*`, `^#`,
+ * `SUBSET`, `UNION`, `DOMAIN`, `UNCHANGED`, `ENABLED`, `[]`, `<>`, `~>`, `-+->`, `\cdot`, `\o`
+ * (also `\circ`), `@@`, `:>`, `(+)` (also `\oplus`), ... Unicode forms are mapped to them too. `\X`
+ * is the node `times`.
  */
 export type Expr = { readonly loc: Loc } & (
   | { readonly k: 'num'; readonly value: bigint } // decimal, \b, \o, \h
@@ -60,25 +71,59 @@ export type Expr = { readonly loc: Loc } & (
   | { readonly k: 'setMap'; readonly bounds: readonly Bound[]; readonly body: Expr }
   | { readonly k: 'fcn'; readonly bounds: readonly Bound[]; readonly body: Expr }
   | { readonly k: 'fcnSet'; readonly from: Expr; readonly to: Expr }
-  | { readonly k: 'record'; readonly fields: readonly { readonly name: string; readonly value: Expr }[] }
-  | { readonly k: 'recordSet'; readonly fields: readonly { readonly name: string; readonly value: Expr }[] }
+  | {
+      readonly k: 'record';
+      readonly fields: readonly { readonly name: string; readonly value: Expr }[];
+    }
+  | {
+      readonly k: 'recordSet';
+      readonly fields: readonly { readonly name: string; readonly value: Expr }[];
+    }
   | {
       readonly k: 'except';
       readonly fn: Expr;
-      readonly updates: readonly { readonly path: readonly Selector[]; readonly value: Expr; readonly loc: Loc }[];
+      readonly updates: readonly {
+        readonly path: readonly Selector[];
+        readonly value: Expr;
+        readonly loc: Loc;
+      }[];
     }
-  | { readonly k: 'quant'; readonly q: 'A' | 'E'; readonly bounds: readonly Bound[]; readonly body: Expr }
-  | { readonly k: 'unboundedQuant'; readonly q: 'A' | 'E' | 'AA' | 'EE'; readonly names: readonly PlacedName[]; readonly body: Expr }
-  | { readonly k: 'choose'; readonly pattern: Pattern; readonly set: Expr | undefined; readonly body: Expr }
+  | {
+      readonly k: 'quant';
+      readonly q: 'A' | 'E';
+      readonly bounds: readonly Bound[];
+      readonly body: Expr;
+    }
+  | {
+      readonly k: 'unboundedQuant';
+      readonly q: 'A' | 'E' | 'AA' | 'EE';
+      readonly names: readonly PlacedName[];
+      readonly body: Expr;
+    }
+  | {
+      readonly k: 'choose';
+      readonly pattern: Pattern;
+      readonly set: Expr | undefined;
+      readonly body: Expr;
+    }
   | { readonly k: 'if'; readonly cond: Expr; readonly then: Expr; readonly else: Expr }
-  | { readonly k: 'case'; readonly arms: readonly { readonly guard: Expr; readonly value: Expr }[]; readonly other: Expr | undefined }
+  | {
+      readonly k: 'case';
+      readonly arms: readonly { readonly guard: Expr; readonly value: Expr }[];
+      readonly other: Expr | undefined;
+    }
   | { readonly k: 'let'; readonly defs: readonly Unit[]; readonly body: Expr }
   | { readonly k: 'junction'; readonly op: '/\\' | '\\/'; readonly items: readonly Expr[] } // a bulleted list
   | { readonly k: 'lambda'; readonly params: readonly Param[]; readonly body: Expr }
   | { readonly k: 'boxAction'; readonly action: Expr; readonly sub: Expr } // [A]_v
   | { readonly k: 'angleAction'; readonly action: Expr; readonly sub: Expr } // <<A>>_v
   | { readonly k: 'fairness'; readonly strong: boolean; readonly sub: Expr; readonly action: Expr } // WF_v(A), SF_v(A)
-  | { readonly k: 'label'; readonly name: string; readonly params: readonly string[]; readonly body: Expr }
+  | {
+      readonly k: 'label';
+      readonly name: string;
+      readonly params: readonly string[];
+      readonly body: Expr;
+    }
 );
 
 export type ExprOf<K extends Expr['k']> = Extract<Expr, { readonly k: K }>;
@@ -103,14 +148,21 @@ export interface Head {
   readonly nameLoc: Loc;
 }
 
-/** The units of a module, and of LET (where only recursive, opDef, fcnDef and moduleDef occur). Proofs are skipped. */
+/**
+ * The units of a module, and of LET (where only recursive, opDef, fcnDef and moduleDef occur).
+ * Proofs are skipped.
+ */
 export type Unit = { readonly loc: Loc } & (
   | { readonly k: 'constants'; readonly decls: readonly Param[] }
   | { readonly k: 'variables'; readonly decls: readonly PlacedName[] }
   | { readonly k: 'recursive'; readonly decls: readonly Param[] }
   | (Head & { readonly k: 'opDef'; readonly params: readonly Param[]; readonly body: Expr }) // also `a (+) b == e`, named "(+)"
   | (Head & { readonly k: 'fcnDef'; readonly bounds: readonly Bound[]; readonly body: Expr }) // f[x \in S] == e
-  | (Head & { readonly k: 'moduleDef'; readonly params: readonly Param[]; readonly instance: InstanceOf }) // I(x) == INSTANCE M WITH ...
+  | (Head & {
+      readonly k: 'moduleDef';
+      readonly params: readonly Param[];
+      readonly instance: InstanceOf;
+    }) // I(x) == INSTANCE M WITH ...
   | { readonly k: 'instance'; readonly local: boolean; readonly instance: InstanceOf } // INSTANCE M WITH ...
   | { readonly k: 'assume'; readonly name: string | undefined; readonly body: Expr | undefined } // body undefined: ASSUME ... PROVE
   | { readonly k: 'theorem'; readonly name: string | undefined; readonly body: Expr | undefined }
@@ -151,7 +203,12 @@ export interface Config {
     readonly loc: Loc;
   }[];
   /** `C <- Op` and `C <-[Mod] Op` */
-  readonly replacements: readonly { readonly name: string; readonly module: string | undefined; readonly by: string; readonly loc: Loc }[];
+  readonly replacements: readonly {
+    readonly name: string;
+    readonly module: string | undefined;
+    readonly by: string;
+    readonly loc: Loc;
+  }[];
 }
 
 export type CfgName = PlacedName;

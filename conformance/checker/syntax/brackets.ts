@@ -1,7 +1,23 @@
-/** Parses the text after an opening bracket: sets, functions, records, tuples, and actions with subscripts. */
+/**
+ * Parses the text after an opening bracket: sets, functions, records, tuples, and actions with
+ * subscripts.
+ */
 import type { Bound, Expr, ExprOf, PathStep, Pattern, Selector } from './ast.ts';
 import { readArguments, readBounds, readNamed, takeName, takeWord } from './names.ts';
-import { close, commaList, expect, fail, isToken, lastTaken, placeFrom, type Reader, sees, spanOf, takes, tokenAt } from './reader.ts';
+import {
+  close,
+  commaList,
+  expect,
+  fail,
+  isToken,
+  lastTaken,
+  placeFrom,
+  type Reader,
+  sees,
+  spanOf,
+  takes,
+  tokenAt,
+} from './reader.ts';
 import type { Token } from './tokens.ts';
 
 /** `{}`, `{a, b}`, `{x \in S : P}`, `{e : x \in S}` */
@@ -50,7 +66,8 @@ function readBracket(r: Reader, open: Token): Expr {
   const first = r.expr(r);
   if (sees(r, '|->') || sees(r, ',')) {
     const bound = asBound(first, start);
-    if (bound !== undefined) return readFunction(r, open, takes(r, ',') ? [bound, ...readBounds(r)] : [bound]);
+    if (bound !== undefined)
+      return readFunction(r, open, takes(r, ',') ? [bound, ...readBounds(r)] : [bound]);
   }
   if (takes(r, '->')) {
     const to = r.expr(r);
@@ -62,7 +79,8 @@ function readBracket(r: Reader, open: Token): Expr {
     close(r, open, ']');
     return { k: 'except', fn: first, updates, loc: placeFrom(r, open) };
   }
-  if (takes(r, ']_')) return { k: 'boxAction', action: first, sub: readSubscript(r), loc: placeFrom(r, open) };
+  if (takes(r, ']_'))
+    return { k: 'boxAction', action: first, sub: readSubscript(r), loc: placeFrom(r, open) };
   return fail(r, `->, |->, EXCEPT or ]_ for the [ in line ${open.line}`);
 }
 
@@ -83,7 +101,10 @@ function readFields(r: Reader, open: Token, k: 'record' | 'recordSet', between: 
   return { k, fields, loc: placeFrom(r, open) };
 }
 
-/** Reinterprets `x \in S` or `<<x, y>> \in S` as a bound. @param start the first token, because a bound cannot be in parentheses */
+/**
+ * Reinterprets `x \in S` or `<<x, y>> \in S` as a bound.
+ * @param start the first token, because a bound cannot be in parentheses
+ */
 function asBound(e: Expr, start: Token): Bound | undefined {
   if (e.k !== 'apply' || e.name !== '\\in' || start.text === '(') return undefined;
   const [left, set] = e.args;
@@ -94,7 +115,9 @@ function asBound(e: Expr, start: Token): Bound | undefined {
 function asPattern(e: Expr): Pattern | undefined {
   if (e.k === 'id') return { k: 'name', name: e.name, loc: e.loc };
   if (e.k !== 'tuple' || e.items.length === 0) return undefined;
-  const names = e.items.flatMap((item) => (item.k === 'id' ? [{ name: item.name, loc: item.loc }] : []));
+  const names = e.items.flatMap((item) =>
+    item.k === 'id' ? [{ name: item.name, loc: item.loc }] : [],
+  );
   return names.length === e.items.length ? { k: 'tuplePattern', names, loc: e.loc } : undefined;
 }
 
@@ -133,12 +156,16 @@ function readParentheses(r: Reader, open: Token): Expr {
 
 /** Reads the subscript after `]_` or `>>_`, which is a name or a bracketed expression. */
 function readSubscript(r: Reader): Expr {
-  return readBracketed(r) ?? (tokenAt(r).kind === 'word' ? readNamed(r) : fail(r, 'a name or something in brackets'));
+  return (
+    readBracketed(r) ??
+    (tokenAt(r).kind === 'word' ? readNamed(r) : fail(r, 'a name or something in brackets'))
+  );
 }
 
 function readBracketed(r: Reader): Expr | undefined {
   const open = tokenAt(r);
-  const read = open.kind === 'symbol' && open.column > r.bullet ? BRACKETS.get(open.text) : undefined;
+  const read =
+    open.kind === 'symbol' && open.column > r.bullet ? BRACKETS.get(open.text) : undefined;
   if (read === undefined) return undefined;
   r.at++;
   return read(r, open);
@@ -148,7 +175,8 @@ function readBracketed(r: Reader): Expr | undefined {
 export function readFairness(r: Reader, first: Token): Expr {
   const strong = first.text === 'SF_';
   const bracketed = readBracketed(r);
-  const { sub, action } = bracketed === undefined ? readNamedSubscript(r) : { sub: bracketed, action: undefined };
+  const { sub, action } =
+    bracketed === undefined ? readNamedSubscript(r) : { sub: bracketed, action: undefined };
   return { k: 'fairness', strong, sub, action: action ?? readAction(r), loc: placeFrom(r, first) };
 }
 
@@ -164,15 +192,25 @@ function readNamedSubscript(r: Reader): { readonly sub: Expr; readonly action: E
     const name = takeName(r);
     const args = readArguments(r);
     const isInner = sees(r, '!') || sees(r, '(');
-    const step = { name: name.text, args: isInner ? args : [], loc: isInner ? placeFrom(r, name) : spanOf(r, name, name) };
+    const step = {
+      name: name.text,
+      args: isInner ? args : [],
+      loc: isInner ? placeFrom(r, name) : spanOf(r, name, name),
+    };
     const last = isInner ? lastTaken(r) : name;
     steps.push(step);
     if (takes(r, '!')) continue;
     const loc = spanOf(r, first, last);
-    const single: Expr = step.args.length === 0 ? { k: 'id', name: step.name, loc } : { k: 'apply', name: step.name, args: step.args, loc };
+    const single: Expr =
+      step.args.length === 0
+        ? { k: 'id', name: step.name, loc }
+        : { k: 'apply', name: step.name, args: step.args, loc };
     const sub: Expr = steps.length === 1 ? single : { k: 'path', steps, loc };
     const [action] = args;
     if (isInner || action === undefined) return { sub, action: undefined };
-    return { sub, action: args.length === 1 ? action : fail(r, 'a single action in the parentheses') };
+    return {
+      sub,
+      action: args.length === 1 ? action : fail(r, 'a single action in the parentheses'),
+    };
   }
 }

@@ -1,4 +1,7 @@
-/** Parses configuration files as TLC does. Any token is accepted as a definition's name, and an invalid name is later reported as undefined. */
+/**
+ * Parses configuration files as TLC does. Any token is accepted as a definition's name, and an
+ * invalid name is later reported as undefined.
+ */
 
 import { nth } from '../common/cast.ts';
 import { type Loc, type Source, TlaError } from '../common/errors.ts';
@@ -11,7 +14,8 @@ import { endOfComment, lengthOf, refuseInvalidBytes } from './tokens.ts';
 /** The place from one offset of a text to another. */
 function placer(source: Source): (start: number, end: number) => Loc {
   const lineStarts = [0];
-  for (let at = source.text.indexOf('\n'); at >= 0; at = source.text.indexOf('\n', at + 1)) lineStarts.push(at + 1);
+  for (let at = source.text.indexOf('\n'); at >= 0; at = source.text.indexOf('\n', at + 1))
+    lineStarts.push(at + 1);
   const lineOf = (offset: number): number => lineStarts.findLastIndex((start) => start <= offset);
   return (start, end) => {
     const from = lineOf(start);
@@ -38,7 +42,10 @@ const lexemes: readonly (readonly [CfgToken['kind'] | 'blank', RegExp])[] = [
   ['word', /[0-9_]*[A-Za-z][A-Za-z0-9_]*/y],
   ['number', /[0-9]+|\\[bB][01]+|\\[oO][0-7]+|\\[hH][0-9A-Fa-f]+/y],
   ['string', /"(?:[^"\\\n\r]|\\[ntrf\\"])*"/y],
-  ['symbol', /<-|\([-+./]\)|\(\\X\)|\\[A-Za-z]+|\/\\|\\\/|\[\]|[()[\]{},!]|[-+*/\\<>=~|&^:.#$%@'?_]+/y],
+  [
+    'symbol',
+    /<-|\([-+./]\)|\(\\X\)|\\[A-Za-z]+|\/\\|\\\/|\[\]|[()[\]{},!]|[-+*/\\<>=~|&^:.#$%@'?_]+/y,
+  ],
   ['symbol', /[\u2100-\u2aff\u00ac\u00d7\u00f7\u2016\u203c\u207a]/y],
 ];
 
@@ -55,16 +62,22 @@ export function cfgTokens(source: Source): readonly CfgToken[] {
     }
     const token = lexemeAt(text, at);
     const character = String.fromCodePoint(text.codePointAt(at) ?? 0);
-    if (token === undefined || token.kind === 'string') refuseInvalidBytes(token?.text ?? character, 'config', placeOf(at, at + 1));
-    if (token === undefined) return fail(placeOf(at, at + character.length), `${character} does not begin a token`);
-    if (token.kind !== 'blank') tokens.push({ kind: token.kind, text: token.text, loc: placeOf(at, at + token.text.length) });
+    if (token === undefined || token.kind === 'string')
+      refuseInvalidBytes(token?.text ?? character, 'config', placeOf(at, at + 1));
+    if (token === undefined)
+      return fail(placeOf(at, at + character.length), `${character} does not begin a token`);
+    if (token.kind !== 'blank')
+      tokens.push({ kind: token.kind, text: token.text, loc: placeOf(at, at + token.text.length) });
     at += token.text.length;
   }
   tokens.push({ kind: 'end', text: '', loc: placeOf(text.length, text.length) });
   return tokens;
 }
 
-function lexemeAt(text: string, at: number): { readonly kind: CfgToken['kind'] | 'blank'; readonly text: string } | undefined {
+function lexemeAt(
+  text: string,
+  at: number,
+): { readonly kind: CfgToken['kind'] | 'blank'; readonly text: string } | undefined {
   for (const [kind, pattern] of lexemes) {
     const length = lengthOf(pattern, text, at);
     if (length !== undefined) return { kind, text: text.slice(at, at + length) };
@@ -72,11 +85,30 @@ function lexemeAt(text: string, at: number): { readonly kind: CfgToken['kind'] |
   return undefined;
 }
 
-/** Sections that name one definition. `_RL_REWARD` is for TLC's reinforcement-learning simulation, which Lockstep does not offer. */
-const singles: ReadonlySet<string> = new Set(['INIT', 'NEXT', 'SPECIFICATION', 'VIEW', 'ALIAS', 'SYMMETRY', '_PERIODIC', '_RL_REWARD']);
+/**
+ * Sections that name one definition. `_RL_REWARD` is for TLC's reinforcement-learning simulation,
+ * which Lockstep does not offer.
+ */
+const singles: ReadonlySet<string> = new Set([
+  'INIT',
+  'NEXT',
+  'SPECIFICATION',
+  'VIEW',
+  'ALIAS',
+  'SYMMETRY',
+  '_PERIODIC',
+  '_RL_REWARD',
+]);
 
 /** Sections that name any number of definitions, and may occur again. */
-const lists: ReadonlySet<string> = new Set(['INVARIANT', 'PROPERTY', 'CONSTRAINT', 'ACTION_CONSTRAINT', 'POSTCONDITION', '_POSSIBLE']);
+const lists: ReadonlySet<string> = new Set([
+  'INVARIANT',
+  'PROPERTY',
+  'CONSTRAINT',
+  'ACTION_CONSTRAINT',
+  'POSTCONDITION',
+  '_POSSIBLE',
+]);
 
 const singularOf: ReadonlyMap<string, string> = new Map([
   ['CONSTANTS', 'CONSTANT'],
@@ -87,7 +119,13 @@ const singularOf: ReadonlyMap<string, string> = new Map([
   ['POSTCONDITIONS', 'POSTCONDITION'],
 ]);
 
-const keywords: ReadonlySet<string> = new Set([...singles, ...lists, ...singularOf.keys(), 'CONSTANT', 'CHECK_DEADLOCK']);
+const keywords: ReadonlySet<string> = new Set([
+  ...singles,
+  ...lists,
+  ...singularOf.keys(),
+  'CONSTANT',
+  'CHECK_DEADLOCK',
+]);
 
 /** The tokens, and the sections parsed so far. */
 interface Draft {
@@ -104,7 +142,14 @@ interface Draft {
 export function parseConfig(file: Source): Config {
   const source = configInModuleFile(file) ?? file;
   const tokens = cfgTokens(source);
-  const draft: Draft = { tokens, at: 0, sections: new Map(), assignments: [], replacements: [], checkDeadlock: undefined };
+  const draft: Draft = {
+    tokens,
+    at: 0,
+    sections: new Map(),
+    assignments: [],
+    replacements: [],
+    checkDeadlock: undefined,
+  };
   while (peek(draft).kind !== 'end') readSection(draft);
   const names = (keyword: string): readonly CfgName[] => draft.sections.get(keyword) ?? [];
   return {
@@ -154,7 +199,8 @@ function shown(token: CfgToken): string {
 }
 
 function expect(draft: Draft, text: string): void {
-  if (!accept(draft, text)) fail(peek(draft).loc, `${text} is expected here, not ${shown(peek(draft))}`);
+  if (!accept(draft, text))
+    fail(peek(draft).loc, `${text} is expected here, not ${shown(peek(draft))}`);
 }
 
 function atKeyword(draft: Draft): boolean {
@@ -169,7 +215,11 @@ function readSection(draft: Draft): void {
   else if (singles.has(section)) readSingle(draft, keyword);
   else if (section === 'CONSTANT') while (!atKeyword(draft)) readConstant(draft);
   else if (keyword.text === 'CHECK_DEADLOCK') readCheckDeadlock(draft, keyword);
-  else fail(keyword.loc, `a keyword such as CONSTANTS or INVARIANT is expected here, not ${shown(keyword)}`);
+  else
+    fail(
+      keyword.loc,
+      `a keyword such as CONSTANTS or INVARIANT is expected here, not ${shown(keyword)}`,
+    );
 }
 
 function readName(draft: Draft, what: string): CfgName {
@@ -187,22 +237,29 @@ function readSingle(draft: Draft, keyword: CfgToken): void {
 function readList(draft: Draft, section: string, keyword: CfgToken): void {
   const names = draft.sections.get(section) ?? [];
   draft.sections.set(section, names);
-  while (!atKeyword(draft)) names.push(readName(draft, `a name or the next keyword after ${keyword.text}`));
+  while (!atKeyword(draft))
+    names.push(readName(draft, `a name or the next keyword after ${keyword.text}`));
 }
 
 function readCheckDeadlock(draft: Draft, keyword: CfgToken): void {
   const value = take(draft);
-  if (value.text !== 'TRUE' && value.text !== 'FALSE') fail(value.loc, `TRUE or FALSE is expected here, not ${shown(value)}`);
+  if (value.text !== 'TRUE' && value.text !== 'FALSE')
+    fail(value.loc, `TRUE or FALSE is expected here, not ${shown(value)}`);
   if (draft.checkDeadlock !== undefined) fail(keyword.loc, 'CHECK_DEADLOCK is given twice');
   draft.checkDeadlock = value.text === 'TRUE';
 }
 
-/** `C = v`, `C = [Mod] v`, `C <- Op`, `C <-[Mod] Op`, `Op(1, 2) = v`; the left side may be a path such as `A!B!C`, or an operator symbol. */
+/**
+ * `C = v`, `C = [Mod] v`, `C <- Op`, `C <-[Mod] Op`, `Op(1, 2) = v`; the left side may be a path
+ * such as `A!B!C`, or an operator symbol.
+ */
 function readConstant(draft: Draft): void {
   const first = take(draft);
-  const symbolOnly = first.kind === 'symbol' && peek(draft).text !== '<-' && peek(draft).text !== '='; // left over from the previous entry
+  const symbolOnly =
+    first.kind === 'symbol' && peek(draft).text !== '<-' && peek(draft).text !== '='; // left over from the previous entry
   let name =
-    (symbolOnly ? undefined : definedName(first)) ?? fail(first.loc, `the name of a constant is expected here, not ${shown(first)}`);
+    (symbolOnly ? undefined : definedName(first)) ??
+    fail(first.loc, `the name of a constant is expected here, not ${shown(first)}`);
   let { loc } = first;
   while (accept(draft, '!')) {
     const step = readName(draft, 'a name after !');
@@ -215,9 +272,16 @@ function readConstant(draft: Draft): void {
     return;
   }
   const args = accept(draft, '(') ? readItems(draft, ')') : undefined;
-  if (!accept(draft, '=')) fail(peek(draft).loc, `= or <- is expected after ${name}, not ${shown(peek(draft))}`);
+  if (!accept(draft, '='))
+    fail(peek(draft).loc, `= or <- is expected after ${name}, not ${shown(peek(draft))}`);
   const module = readModule(draft);
-  draft.assignments.push({ name, module, ...(args === undefined ? {} : { args }), value: readValue(draft), loc });
+  draft.assignments.push({
+    name,
+    module,
+    ...(args === undefined ? {} : { args }),
+    value: readValue(draft),
+    loc,
+  });
 }
 
 /** The name of a definition is a word or an operator symbol. */
@@ -235,7 +299,8 @@ function readModule(draft: Draft): string | undefined {
 
 function readReplacement(draft: Draft): string {
   const token = take(draft);
-  if (token.kind === 'end') fail(token.loc, `the name of a definition is expected after <-, not ${shown(token)}`);
+  if (token.kind === 'end')
+    fail(token.loc, `the name of a definition is expected after <-, not ${shown(token)}`);
   return definedName(token) ?? token.text;
 }
 
@@ -253,34 +318,48 @@ function readValue(draft: Draft): CfgValue {
         ? { k: 'bool', value: token.text === 'TRUE' }
         : { k: 'model', name: token.text };
     case 'symbol':
-      if (token.text === '{') return { k: 'set', items: accept(draft, '}') ? [] : readItems(draft, '}') };
+      if (token.text === '{')
+        return { k: 'set', items: accept(draft, '}') ? [] : readItems(draft, '}') };
       // TLC rejects negative numbers here, but Apalache accepts them and they are unambiguous.
-      if (token.text === '-' && peek(draft).kind === 'number') return { k: 'num', value: -readInt(take(draft)) };
+      if (token.text === '-' && peek(draft).kind === 'number')
+        return { k: 'num', value: -readInt(take(draft)) };
       break;
     case 'end':
       break;
   }
-  return fail(token.loc, `a value (a number, a string, TRUE, FALSE, a model value or a set) is expected here, not ${shown(token)}`);
+  return fail(
+    token.loc,
+    `a value (a number, a string, TRUE, FALSE, a model value or a set) is expected here, not ${shown(token)}`,
+  );
 }
 
 function readInt(token: CfgToken): bigint {
   if (token.text.startsWith('\\')) return fail(token.loc, 'a number is written in decimal here');
   const value = BigInt(token.text);
-  return value <= greatestInt ? value : fail(token.loc, `${token.text} is greater than ${greatestInt}`);
+  return value <= greatestInt
+    ? value
+    : fail(token.loc, `${token.text} is greater than ${greatestInt}`);
 }
 
 function readItems(draft: Draft, end: string): readonly CfgValue[] {
   const items: CfgValue[] = [];
   do items.push(readValue(draft));
   while (accept(draft, ','));
-  if (!accept(draft, end)) fail(peek(draft).loc, `, or ${end} is expected here, not ${shown(peek(draft))}`);
+  if (!accept(draft, end))
+    fail(peek(draft).loc, `, or ${end} is expected here, not ${shown(peek(draft))}`);
   return items;
 }
 
-/** Extracts the section `---- CONFIG Name ----` from `Name.tla`. The text before it is replaced by spaces, so that locations stay correct. */
+/**
+ * Extracts the section `---- CONFIG Name ----` from `Name.tla`. The text before it is replaced by
+ * spaces, so that locations stay correct.
+ */
 export function configInModuleFile({ path, text }: Source): Source | undefined {
   const name = /([^\\/]*)\.tla$/.exec(path)?.[1];
-  const head = name === undefined ? undefined : [...text.matchAll(CONFIG_HEADER)].find((found) => found[1] === name);
+  const head =
+    name === undefined
+      ? undefined
+      : [...text.matchAll(CONFIG_HEADER)].find((found) => found[1] === name);
   if (head === undefined) return undefined;
   const start = head.index + head[0].length;
   const [section = ''] = text.slice(start).split(/^={4,}/m, 1);

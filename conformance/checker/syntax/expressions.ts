@@ -1,8 +1,21 @@
-/** Expressions: literals, other operands by the token that they begin with, and the operators between them. */
+/**
+ * Expressions: literals, other operands by the token that they begin with, and the operators
+ * between them.
+ */
 import { type Loc, TlaError } from '../common/errors.ts';
 import type { Expr, ExprOf, Unit } from './ast.ts';
 import { BRACKETS, readFairness } from './brackets.ts';
-import { afterNames, isName, isOperator, readBounds, readNamed, readPattern, readPlacedName, readSymbolCall, takeWord } from './names.ts';
+import {
+  afterNames,
+  isName,
+  isOperator,
+  readBounds,
+  readNamed,
+  readPattern,
+  readPlacedName,
+  readSymbolCall,
+  takeWord,
+} from './names.ts';
 import { type Operator, operatorOfSymbol } from './operators.ts';
 import {
   afterBrackets,
@@ -34,13 +47,22 @@ function valueOfString(r: Reader, token: Token): string {
     .replace(/\\(.)/gsu, (sequence, letter: string, offset: number) => {
       const decoded = ESCAPES[letter];
       if (decoded !== undefined) return decoded;
-      const place = { ...spanOf(r, token, token), col: token.col + 1 + offset, endCol: token.col + 1 + offset + sequence.length };
-      throw new TlaError('parse', `${sequence} is not an escape of TLA+ strings; \\\\ \\" \\n \\t \\r \\f are`, place);
+      const place = {
+        ...spanOf(r, token, token),
+        col: token.col + 1 + offset,
+        endCol: token.col + 1 + offset + sequence.length,
+      };
+      throw new TlaError(
+        'parse',
+        `${sequence} is not an escape of TLA+ strings; \\\\ \\" \\n \\t \\r \\f are`,
+        place,
+      );
     });
 }
 
-// Chains of operators and operands, such as `a + b * c'`. Each operator has a precedence range. The neighbour with the higher range binds the operand between
-// them, and overlapping ranges are an error.
+// Chains of operators and operands, such as `a + b * c'`. Each operator has a precedence range. The
+// neighbour with the higher range binds the operand between them, and overlapping ranges are an
+// error.
 
 /** An operand from its first to its last token, parentheses included. */
 interface Operand {
@@ -68,12 +90,21 @@ function applyPostfix(r: Reader, chain: Chain, right: Pending): void {
   const { expr, first } = popOperand(chain);
   const { token } = right;
   const loc = spanOf(r, first, token);
-  chain.operands.push({ expr: { k: 'apply', name: right.op.symbol, args: [expr], loc }, first, last: token });
+  chain.operands.push({
+    expr: { k: 'apply', name: right.op.symbol, args: [expr], loc },
+    first,
+    last: token,
+  });
 }
 
 /** Reduces the operators on the left that bind tighter. */
 function settle(r: Reader, chain: Chain, right: Pending): void {
-  for (let left = chain.operators.at(-1); left !== undefined && !shifts(r, left, right); left = chain.operators.at(-1)) reduce(r, chain);
+  for (
+    let left = chain.operators.at(-1);
+    left !== undefined && !shifts(r, left, right);
+    left = chain.operators.at(-1)
+  )
+    reduce(r, chain);
 }
 
 /** Whether the operand between the two belongs to the right one. */
@@ -108,19 +139,26 @@ function reduce(r: Reader, chain: Chain): void {
   const right = popOperand(chain);
   if (fixity === 'prefix') {
     const loc = spanOf(r, pending.token, right.last);
-    chain.operands.push({ expr: { k: 'apply', name: symbol, args: [right.expr], loc }, first: pending.token, last: right.last });
+    chain.operands.push({
+      expr: { k: 'apply', name: symbol, args: [right.expr], loc },
+      first: pending.token,
+      last: right.last,
+    });
     return;
   }
   const left = popOperand(chain);
   const loc = spanOf(r, left.first, right.last);
   const expr: Expr =
-    symbol === '\\X' ? product(chain, left.expr, right.expr, loc) : { k: 'apply', name: symbol, args: [left.expr, right.expr], loc };
+    symbol === '\\X'
+      ? product(chain, left.expr, right.expr, loc)
+      : { k: 'apply', name: symbol, args: [left.expr, right.expr], loc };
   chain.operands.push({ expr, first: left.first, last: right.last });
 }
 
 /** `S \X T \X U` without parentheses is one product of three. */
 function product(chain: Chain, left: Expr, right: Expr, loc: Loc): Expr {
-  const items = left.k === 'times' && chain.products.has(left) ? [...left.items, right] : [left, right];
+  const items =
+    left.k === 'times' && chain.products.has(left) ? [...left.items, right] : [left, right];
   const result: Expr = { k: 'times', items, loc };
   chain.products.add(result);
   return result;
@@ -135,7 +173,10 @@ export function readExpr(r: Reader): Expr {
     chain.operands.push({ expr: readOperand(r, chain), first, last: lastTaken(r) });
     readSuffixes(r, chain);
     const token = tokenAt(r);
-    const op = token.kind === 'symbol' && token.column > r.bullet ? operatorOfSymbol.get(token.text) : undefined;
+    const op =
+      token.kind === 'symbol' && token.column > r.bullet
+        ? operatorOfSymbol.get(token.text)
+        : undefined;
     if (op?.fixity !== 'infix') break;
     r.at++;
     settle(r, chain, { op, token });
@@ -155,7 +196,8 @@ function readPrefixes(r: Reader, chain: Chain): void {
     r.at++;
     const left = chain.operators.at(-1);
     // `a * -b`: a minus sign right after an operator that binds tighter is a conflict, too.
-    if (left !== undefined && op.symbol === '-.' && left.op.low > op.high) conflict(r, left, { op, token });
+    if (left !== undefined && op.symbol === '-.' && left.op.low > op.high)
+      conflict(r, left, { op, token });
     chain.operators.push({ op, token });
   }
 }
@@ -184,7 +226,11 @@ function readSuffixes(r: Reader, chain: Chain): void {
     if (token.text !== '[' && token.text !== '.') return;
     const operand = popOperand(chain);
     r.at++;
-    chain.operands.push({ expr: readPart(r, operand.expr, operand.first, token), first: operand.first, last: lastTaken(r) });
+    chain.operands.push({
+      expr: readPart(r, operand.expr, operand.first, token),
+      first: operand.first,
+      last: lastTaken(r),
+    });
   }
 }
 
@@ -228,7 +274,9 @@ function readOperand(r: Reader, chain: Chain): Expr {
     if (kind === 'number') {
       r.at++;
       const loc = placeFrom(r, token);
-      return text.includes('.') ? { k: 'real', text, loc } : { k: 'num', value: valueOfNumber(text), loc };
+      return text.includes('.')
+        ? { k: 'real', text, loc }
+        : { k: 'num', value: valueOfNumber(text), loc };
     }
     if (kind === 'string') {
       r.at++;
@@ -243,7 +291,8 @@ function readOperand(r: Reader, chain: Chain): Expr {
       if (text === '/\\' || text === '\\/') return readJunction(r, token, text);
       if (isOperator(token) && isToken(tokenAt(r, 1), '(')) return readSymbolCall(r);
     }
-    if (isName(token) || (kind === 'step' && r.level > 0 && /^<[\d*]+>\w+$/.test(text))) return readNamed(r);
+    if (isName(token) || (kind === 'step' && r.level > 0 && /^<[\d*]+>\w+$/.test(text)))
+      return readNamed(r);
   }
   const left = chain.operators.at(-1)?.token;
   return fail(r, left === undefined ? 'an expression' : `an operand of ${left.text}`);

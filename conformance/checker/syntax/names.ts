@@ -1,8 +1,24 @@
-/** Parses constructs that start with a name: declarations, bound variables, calls, labels, and paths such as `Inst!Op(x)` and `Op!1!<<`. */
+/**
+ * Parses constructs that start with a name: declarations, bound variables, calls, labels, and paths
+ * such as `Inst!Op(x)` and `Op!1!<<`.
+ */
 import { TlaError } from '../common/errors.ts';
 import type { Bound, Expr, Param, PathStep, Pattern } from './ast.ts';
 import { operatorOfSymbol } from './operators.ts';
-import { afterBrackets, close, commaList, expect, fail, isToken, placeFrom, type Reader, sees, spanOf, takes, tokenAt } from './reader.ts';
+import {
+  afterBrackets,
+  close,
+  commaList,
+  expect,
+  fail,
+  isToken,
+  placeFrom,
+  type Reader,
+  sees,
+  spanOf,
+  takes,
+  tokenAt,
+} from './reader.ts';
 import type { Token } from './tokens.ts';
 
 const reservedWords: ReadonlySet<string> = new Set(
@@ -24,7 +40,11 @@ export function isName(token: Token): boolean {
 export function takeName(r: Reader, what = 'a name'): Token {
   const token = takeWord(r, what);
   if (reservedWords.has(token.text))
-    throw new TlaError('parse', `${token.text} is a reserved word and cannot be a name`, spanOf(r, token, token));
+    throw new TlaError(
+      'parse',
+      `${token.text} is a reserved word and cannot be a name`,
+      spanOf(r, token, token),
+    );
   return token;
 }
 
@@ -32,7 +52,11 @@ export function takeName(r: Reader, what = 'a name'): Token {
 export function takeNewName(r: Reader): Token {
   const token = takeName(r);
   if (builtinValues.has(token.text))
-    throw new TlaError('parse', `${token.text} is built in and cannot be defined`, spanOf(r, token, token));
+    throw new TlaError(
+      'parse',
+      `${token.text} is built in and cannot be defined`,
+      spanOf(r, token, token),
+    );
   return token;
 }
 
@@ -56,7 +80,10 @@ export function isOperator({ kind, text }: Token): boolean {
   return (kind === 'symbol' || kind === 'word') && operatorOfSymbol.has(text);
 }
 
-/** Whether a definition such as `d ==`, `f[x \in S] ==` or `a + b ==` starts `ahead` tokens after the next token. */
+/**
+ * Whether a definition such as `d ==`, `f[x \in S] ==` or `a + b ==` starts `ahead` tokens after
+ * the next token.
+ */
 export function beginsDefinition(r: Reader, ahead = 0): boolean {
   const isDefinedAs = (at: number): boolean => isToken(tokenAt(r, at), '==');
   const first = tokenAt(r, ahead);
@@ -65,7 +92,10 @@ export function beginsDefinition(r: Reader, ahead = 0): boolean {
   const next = tokenAt(r, ahead + 1);
   if (isToken(next, '==')) return true;
   if (isToken(next, '(') || isToken(next, '[')) return isDefinedAs(afterBrackets(r, ahead + 1));
-  return isOperator(next) && (isDefinedAs(ahead + 2) || (isName(tokenAt(r, ahead + 2)) && isDefinedAs(ahead + 3)));
+  return (
+    isOperator(next) &&
+    (isDefinedAs(ahead + 2) || (isName(tokenAt(r, ahead + 2)) && isDefinedAs(ahead + 3)))
+  );
 }
 
 /** A parameter or a declared constant: `x`, `Op(_, _)`, `_ + _`, `-. _`, `_^+`. */
@@ -124,7 +154,10 @@ function readSingle(r: Reader): Pattern {
   return { k: 'name', ...readPlacedName(r) };
 }
 
-/** Reads `x, y \in S, <<z, w>> \in T`. Each pattern gets its own bound, so `x` and `y` share the set `S`. */
+/**
+ * Reads `x, y \in S, <<z, w>> \in T`. Each pattern gets its own bound, so `x` and `y` share the set
+ * `S`.
+ */
 export function readBounds(r: Reader): Bound[] {
   return commaList(r, readGroup).flat();
 }
@@ -136,7 +169,10 @@ function readGroup(r: Reader): readonly Bound[] {
   return patterns.map((pattern) => ({ pattern, set }));
 }
 
-/** Reads an argument or the right side of a substitution: an expression, an operator symbol or a LAMBDA. */
+/**
+ * Reads an argument or the right side of a substitution: an expression, an operator symbol or a
+ * LAMBDA.
+ */
 export function readArgument(r: Reader): Expr {
   const first = tokenAt(r);
   if (takes(r, 'LAMBDA')) {
@@ -157,7 +193,8 @@ const AFTER_UNIT =
 /** Whether the next token, the symbol of an operator, has no operands. */
 function standsAlone(r: Reader, { text }: Token): boolean {
   const next = tokenAt(r, 1);
-  if (next.kind === 'end' || next.kind === 'line' || isToken(next, ',') || isToken(next, ')')) return true;
+  if (next.kind === 'end' || next.kind === 'line' || isToken(next, ',') || isToken(next, ')'))
+    return true;
   if (text === '/\\' || text === '\\/') return false;
   if (text !== '-' && operatorOfSymbol.get(text)?.fixity !== 'prefix') return !isToken(next, '(');
   return beginsDefinition(r, 1) || (next.kind === 'word' && AFTER_UNIT.test(next.text));
@@ -172,7 +209,10 @@ export function readArguments(r: Reader): readonly Expr[] {
   return args;
 }
 
-/** Reads `x`, `Op(a)`, `Inst(a)!Op(b)` or `lab(x) :: e`. The number of a proof step also counts as a name. */
+/**
+ * Reads `x`, `Op(a)`, `Inst(a)!Op(b)` or `lab(x) :: e`. The number of a proof step also counts as a
+ * name.
+ */
 export function readNamed(r: Reader): Expr {
   const first = tokenAt(r);
   r.at++;
@@ -181,7 +221,9 @@ export function readNamed(r: Reader): Expr {
   const loc = placeFrom(r, first);
   if (sees(r, '!')) return readSteps(r, first, { name, args, loc });
   if (takes(r, '::')) {
-    const params = args.map((a) => (a.k === 'id' ? a.name : fail(r, 'a label with nothing but names in its parentheses')));
+    const params = args.map((a) =>
+      a.k === 'id' ? a.name : fail(r, 'a label with nothing but names in its parentheses'),
+    );
     return { k: 'label', name, params, body: r.expr(r), loc: placeFrom(r, first) };
   }
   return args.length === 0 ? { k: 'id', name, loc } : { k: 'apply', name, args, loc };
@@ -193,7 +235,9 @@ export function readSymbolCall(r: Reader): Expr {
   r.at++;
   const args = readArguments(r);
   const loc = placeFrom(r, first);
-  return sees(r, '!') ? readSteps(r, first, { name: first.text, args, loc }) : { k: 'apply', name: first.text, args, loc };
+  return sees(r, '!')
+    ? readSteps(r, first, { name: first.text, args, loc })
+    : { k: 'apply', name: first.text, args, loc };
 }
 
 function readSteps(r: Reader, first: Token, start: PathStep): Expr {
@@ -209,7 +253,8 @@ function readStep(r: Reader): PathStep {
   const first = tokenAt(r);
   const selects = first.kind === 'number' || (first.kind === 'symbol' && selectors.has(first.text));
   if (sees(r, '(')) return { name: '', args: readArguments(r), loc: placeFrom(r, first) };
-  if (first.column <= r.bullet || !(selects || isOperator(first) || isName(first))) takeName(r, 'the name of a definition or of its part');
+  if (first.column <= r.bullet || !(selects || isOperator(first) || isName(first)))
+    takeName(r, 'the name of a definition or of its part');
   else r.at++;
   const args = selects ? [] : readArguments(r);
   return { name: first.text, args, loc: placeFrom(r, first) };

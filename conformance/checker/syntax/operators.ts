@@ -1,6 +1,7 @@
 /**
- * The symbols of TLA+: for each operator the range of precedence and the associativity that TLA+ gives it, and for each way to write a symbol
- * its canonical ASCII form. Two ranges that overlap are a conflict, which parentheses must settle.
+ * The symbols of TLA+: for each operator the range of precedence and the associativity that TLA+
+ * gives it, and for each way to write a symbol its canonical ASCII form. Two ranges that overlap
+ * are a conflict, which parentheses must settle.
  */
 
 export type Fixity = 'prefix' | 'infix' | 'postfix';
@@ -15,7 +16,10 @@ export interface Operator {
   readonly leftAssociative: boolean;
 }
 
-/** Fixity, range of precedence, associativity, symbols: the table on page 271 of "Specifying Systems". */
+/**
+ * Fixity, range of precedence, associativity, symbols: the table on page 271 of "Specifying
+ * Systems".
+ */
 const rows: readonly (readonly [Fixity, number, number, 'left' | 'none', string])[] = [
   ['prefix', 4, 4, 'none', '~'],
   ['prefix', 4, 15, 'none', 'ENABLED UNCHANGED [] <>'],
@@ -25,8 +29,20 @@ const rows: readonly (readonly [Fixity, number, number, 'left' | 'none', string]
   ['infix', 1, 1, 'none', '=>'],
   ['infix', 2, 2, 'none', '<=> ~> -+->'],
   ['infix', 3, 3, 'left', '/\\ \\/'],
-  ['infix', 5, 5, 'none', ':= ::= = /= < > <= >= |- |= -| =| \\in \\notin \\subset \\supset \\subseteq \\supseteq'],
-  ['infix', 5, 5, 'none', '\\approx \\asymp \\cong \\doteq \\gg \\ll \\prec \\succ \\preceq \\succeq \\propto \\sim \\simeq'],
+  [
+    'infix',
+    5,
+    5,
+    'none',
+    ':= ::= = /= < > <= >= |- |= -| =| \\in \\notin \\subset \\supset \\subseteq \\supseteq',
+  ],
+  [
+    'infix',
+    5,
+    5,
+    'none',
+    '\\approx \\asymp \\cong \\doteq \\gg \\ll \\prec \\succ \\preceq \\succeq \\propto \\sim \\simeq',
+  ],
   ['infix', 5, 5, 'none', '\\sqsubset \\sqsupset \\sqsubseteq \\sqsupseteq'],
   ['infix', 5, 14, 'left', '\\cdot'],
   ['infix', 6, 6, 'left', '@@'],
@@ -47,10 +63,15 @@ const rows: readonly (readonly [Fixity, number, number, 'left' | 'none', string]
   ['infix', 14, 14, 'none', '^ ^^'],
 ];
 
-/** The operator for each canonical symbol. Each symbol has one fixity, because negation is written `-.`. */
+/**
+ * The operator for each canonical symbol. Each symbol has one fixity, because negation is written
+ * `-.`.
+ */
 export const operatorOfSymbol: ReadonlyMap<string, Operator> = new Map(
   rows.flatMap(([fixity, low, high, assoc, symbols]) =>
-    symbols.split(' ').map((symbol) => [symbol, { symbol, fixity, low, high, leftAssociative: assoc === 'left' }]),
+    symbols
+      .split(' ')
+      .map((symbol) => [symbol, { symbol, fixity, low, high, leftAssociative: assoc === 'left' }]),
   ),
 );
 
@@ -87,7 +108,9 @@ export function canonicalSymbol(text: string): string | undefined {
   return operatorOfSymbol.has(symbol) ? symbol : undefined;
 }
 
-const punctuation = '( ) [ ] { } , : ! . @ ]_ >>_ << >> -> <- |-> :: == \\A \\E \\AA \\EE'.split(' ');
+const punctuation = '( ) [ ] { } , : ! . @ ]_ >>_ << >> -> <- |-> :: == \\A \\E \\AA \\EE'.split(
+  ' ',
+);
 
 /** A spelling of a symbol with its canonical form. */
 interface Spelling {

@@ -7,11 +7,17 @@ import { outsideLists, type Reader, spanOf, tokenAt } from './reader.ts';
 import { nextModule, tokensOf } from './tokens.ts';
 import { readDefinition, readModule } from './units.ts';
 
-/** Recently parsed modules, by path and text, because the models of a specification share most modules. */
+/**
+ * Recently parsed modules, by path and text, because the models of a specification share most
+ * modules.
+ */
 const parsed = new Map<string, Module>();
 const MAX_PARSED = 64;
 
-/** Parses the first module of a file, and ignores the text around it, as TLA+ requires. @throws TlaError if the text is not a valid module */
+/**
+ * Parses the first module of a file, and ignores the text around it, as TLA+ requires.
+ * @throws TlaError if the text is not a valid module
+ */
 export function parseModule(source: Source): Module {
   const key = `${source.path}\n${source.isShipped}\n${source.text}`;
   const known = parsed.get(key);
@@ -35,12 +41,24 @@ export function parseModules(source: Source): readonly Module[] {
 
 function noModule(source: Source): never {
   const loc = { source, line: 1, col: 1, endLine: 1, endCol: 1 };
-  throw new TlaError('parse', 'the file contains no module: a module starts with ---- MODULE Name ---- and ends with ====', loc);
+  throw new TlaError(
+    'parse',
+    'the file contains no module: a module starts with ---- MODULE Name ---- and ends with ====',
+    loc,
+  );
 }
 
 function parseAt(source: Source, start: number): { readonly module: Module; readonly end: number } {
   const tokens = tokensOf(source, start);
-  const r: Reader = { source, tokens, at: 0, bullet: outsideLists, level: 0, expr: readExpr, definition: readDefinition };
+  const r: Reader = {
+    source,
+    tokens,
+    at: 0,
+    bullet: outsideLists,
+    level: 0,
+    expr: readExpr,
+    definition: readDefinition,
+  };
   const module = withinStack(
     () => readModule(r),
     () => spanOf(r, tokenAt(r), tokenAt(r)),

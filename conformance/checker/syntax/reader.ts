@@ -1,4 +1,7 @@
-/** The parser's token cursor and syntax errors. The parser does not backtrack, so it reports the first unexpected token. */
+/**
+ * The parser's token cursor and syntax errors. The parser does not backtrack, so it reports the
+ * first unexpected token.
+ */
 import type { Loc, Source } from '../common/errors.ts';
 import { TlaError } from '../common/errors.ts';
 import type { Expr, Unit } from './ast.ts';
@@ -10,18 +13,25 @@ export interface Reader {
   readonly tokens: readonly Token[];
   /** The number of the next token. */
   at: number;
-  /** The column of the innermost bulleted list. The tokens of an item must be to the right of it. */
+  /**
+   * The column of the innermost bulleted list. The tokens of an item must be to the right of it.
+   */
   bullet: number;
   /** The level of the innermost proof. It is 0 outside proofs, where step numbers are not names. */
   level: number;
-  /** The parsers for expressions and definitions. They are passed in here to avoid circular imports. */
+  /**
+   * The parsers for expressions and definitions. They are passed in here to avoid circular imports.
+   */
   readonly expr: (r: Reader) => Expr;
   readonly definition: (r: Reader, local: Token | undefined) => Unit;
 }
 
 export const outsideLists = -1;
 
-/** Returns the token `ahead` positions after the next one. Past the end of the text, it returns the last token. */
+/**
+ * Returns the token `ahead` positions after the next one. Past the end of the text, it returns the
+ * last token.
+ */
 export function tokenAt(r: Reader, ahead = 0): Token {
   const token = r.tokens[r.at + ahead] ?? r.tokens.at(-1);
   if (token === undefined) throw new Error('a module has a token');
@@ -36,7 +46,10 @@ export function isToken(token: Token, text: string): boolean {
 const openers: ReadonlySet<string> = new Set(['(', '[', '{', '<<']);
 const closers: ReadonlySet<string> = new Set([')', ']', '}', '>>', ']_', '>>_']);
 
-/** Returns the offset of the token after the one at `ahead`. If that one opens a bracket, the whole bracket is skipped. */
+/**
+ * Returns the offset of the token after the one at `ahead`. If that one opens a bracket, the whole
+ * bracket is skipped.
+ */
 export function afterBrackets(r: Reader, ahead: number): number {
   let depth = 0;
   for (;;) {
@@ -52,7 +65,11 @@ export function afterBrackets(r: Reader, ahead: number): number {
 /** Whether the next token is this symbol or word, and belongs to the list that is being read. */
 export function sees(r: Reader, text: string): boolean {
   const token = tokenAt(r);
-  return token.text === text && token.column > r.bullet && (token.kind === 'symbol' || token.kind === 'word');
+  return (
+    token.text === text &&
+    token.column > r.bullet &&
+    (token.kind === 'symbol' || token.kind === 'word')
+  );
 }
 
 /** Consumes the next token if it is this symbol or word. */
@@ -62,7 +79,10 @@ export function takes(r: Reader, text: string): boolean {
   return true;
 }
 
-/** Consumes the next token, which must be this symbol or word. @param why is appended to the error message */
+/**
+ * Consumes the next token, which must be this symbol or word.
+ * @param why is appended to the error message
+ */
 export function expect(r: Reader, text: string, why = ''): Token {
   const token = tokenAt(r);
   if (!takes(r, text)) fail(r, `${text === ':' ? 'a colon' : text}${why}`);
@@ -92,7 +112,13 @@ export function lastTaken(r: Reader): Token {
 }
 
 export function spanOf({ source }: Reader, first: Token, last: Token): Loc {
-  return { source, line: first.line, col: first.col, endLine: last.line, endCol: last.col + last.length };
+  return {
+    source,
+    line: first.line,
+    col: first.col,
+    endLine: last.line,
+    endCol: last.col + last.length,
+  };
 }
 
 /** The source text of a token. */
@@ -100,7 +126,10 @@ export function written({ source }: Reader, token: Token): string {
   return source.text.slice(token.start, token.start + token.length);
 }
 
-/** Throws a syntax error at the next token. @param expected describes the expected token, such as `a name` */
+/**
+ * Throws a syntax error at the next token.
+ * @param expected describes the expected token, such as `a name`
+ */
 export function fail(r: Reader, expected: string): never {
   const token = tokenAt(r);
   const head = isToken(token, '==') ? definedBefore(r) : undefined;
@@ -111,7 +140,11 @@ export function fail(r: Reader, expected: string): never {
   if (token.kind === 'end' && token.length === 0) {
     const { endLine, endCol } = placeFrom(r, lastTaken(r));
     const loc = { source: r.source, line: endLine, col: endCol, endLine, endCol };
-    throw new TlaError('parse', 'the module has no end: ==== is missing, or something before it', loc);
+    throw new TlaError(
+      'parse',
+      'the module has no end: ==== is missing, or something before it',
+      loc,
+    );
   }
   const text = written(r, token);
   const message =
@@ -121,7 +154,10 @@ export function fail(r: Reader, expected: string): never {
   throw new TlaError('parse', message, spanOf(r, token, token));
 }
 
-/** The name that the next token, a ==, defines. After a missing operand on the previous line, that name was read as the operand. */
+/**
+ * The name that the next token, a ==, defines. After a missing operand on the previous line, that
+ * name was read as the operand.
+ */
 function definedBefore(r: Reader): Token | undefined {
   let at = r.at - 1;
   if (closers.has(r.tokens[at]?.text ?? '')) {
@@ -141,8 +177,11 @@ function described({ kind }: Token, text: string, expected: string): string {
   if (kind === 'line') return 'the line ---- is';
   if (kind === 'end') return 'the end of the module (====) is';
   // `x<-1` holds an arrow.
-  const holdsOperator = kind === 'symbol' && text.length > 1 && text !== '==' && operatorOfSymbol.has(text.charAt(0));
-  return holdsOperator && expected.startsWith('an operator') ? `${text} is one symbol and` : `${text} is`;
+  const holdsOperator =
+    kind === 'symbol' && text.length > 1 && text !== '==' && operatorOfSymbol.has(text.charAt(0));
+  return holdsOperator && expected.startsWith('an operator')
+    ? `${text} is one symbol and`
+    : `${text} is`;
 }
 
 function hint({ text }: Token, expected: string): string {

@@ -1,12 +1,16 @@
-/** The tokens of a module, as SANY splits them: each symbol is as long as it can be, comments are left out, columns count tabs. */
+/**
+ * The tokens of a module, as SANY splits them: each symbol is as long as it can be, comments are
+ * left out, columns count tabs.
+ */
 import type { ErrorClass, Loc, Source } from '../common/errors.ts';
 import { TlaError } from '../common/errors.ts';
 import { symbolAt } from './operators.ts';
 
 export interface Token {
   /**
-   * `word`: a name or a reserved word. `step`: the number of a proof's step. `line`: ---- between units or before MODULE. `end`: the ==== of a
-   * module, or the end of the text. `strange`: a character that begins no token.
+   * `word`: a name or a reserved word. `step`: the number of a proof's step. `line`: ---- between
+   * units or before MODULE. `end`: the ==== of a module, or the end of the text. `strange`: a
+   * character that begins no token.
    */
   readonly kind: 'word' | 'number' | 'string' | 'symbol' | 'step' | 'line' | 'end' | 'strange';
   /** The canonical form of a symbol, or the source text of any other token. */
@@ -36,7 +40,14 @@ const header = /-{4,} *MODULE/g;
 const string = /"(?:[^"\\\n]|\\.)*"/y;
 
 /** The characters that follow a backslash in a string, and their meanings. */
-export const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', r: '\r', f: '\f', '"': '"', '\\': '\\' };
+export const ESCAPES: Readonly<Record<string, string>> = {
+  n: '\n',
+  t: '\t',
+  r: '\r',
+  f: '\f',
+  '"': '"',
+  '\\': '\\',
+};
 
 /** The tokens other than strings and operators, in order of preference. */
 const LEXEMES: readonly { readonly kind: Token['kind']; readonly pattern: RegExp }[] = [
@@ -56,16 +67,31 @@ export function nextModule(text: string, from: number): number | undefined {
   header.lastIndex = from;
   for (let found = header.exec(text); found !== null; found = header.exec(text)) {
     // After the first module, a header may be commented out, as in TLC's trace files.
-    if (from === 0 || !text.slice(text.lastIndexOf('\n', found.index) + 1, found.index).includes('\\*')) return found.index;
+    if (
+      from === 0 ||
+      !text.slice(text.lastIndexOf('\n', found.index) + 1, found.index).includes('\\*')
+    )
+      return found.index;
   }
   return undefined;
 }
 
-/** Splits the module at an offset into tokens. The last token has the kind `end`, and text after the module is not read. */
+/**
+ * Splits the module at an offset into tokens. The last token has the kind `end`, and text after the
+ * module is not read.
+ */
 export function tokensOf(source: Source, from: number): readonly Token[] {
   const { text } = source;
   const lineStart = text.lastIndexOf('\n', from - 1) + 1;
-  const lexer: Lexer = { source, text, tokens: [], at: lineStart, line: text.slice(0, from).split('\n').length, lineStart, shift: 0 };
+  const lexer: Lexer = {
+    source,
+    text,
+    tokens: [],
+    at: lineStart,
+    line: text.slice(0, from).split('\n').length,
+    lineStart,
+    shift: 0,
+  };
   // Text before the module on its first line counts for the columns.
   while (lexer.at < from) skipCharacter(lexer);
   let depth = 0;
@@ -76,7 +102,8 @@ export function tokensOf(source: Source, from: number): readonly Token[] {
     if (token.kind === 'end') {
       depth--;
       if (depth <= 0 || token.length === 0) return lexer.tokens;
-    } else if (token.kind === 'line' && /^ *MODULE/.test(text.slice(lexer.at, lexer.at + 40))) depth++;
+    } else if (token.kind === 'line' && /^ *MODULE/.test(text.slice(lexer.at, lexer.at + 40)))
+      depth++;
   }
 }
 
@@ -99,7 +126,14 @@ function skipBlank(lexer: Lexer): void {
   for (;;) {
     const code = text.charCodeAt(lexer.at);
     if (code === 32) lexer.at++;
-    else if (code === 10 || code === 9 || code === 13 || (code > 127 && /\s/.test(text.charAt(lexer.at))) || code === 11 || code === 12)
+    else if (
+      code === 10 ||
+      code === 9 ||
+      code === 13 ||
+      (code > 127 && /\s/.test(text.charAt(lexer.at))) ||
+      code === 11 ||
+      code === 12
+    )
       skipCharacter(lexer);
     else if (code === 92 && text.charCodeAt(lexer.at + 1) === 42) {
       const end = text.indexOf('\n', lexer.at);
@@ -111,9 +145,14 @@ function skipBlank(lexer: Lexer): void {
 
 function skipComment(lexer: Lexer): void {
   const end = endOfComment(lexer.text, lexer.at);
-  if (end === undefined) throw new TlaError('parse', 'this comment is never closed', placeOf(lexer, 2));
+  if (end === undefined)
+    throw new TlaError('parse', 'this comment is never closed', placeOf(lexer, 2));
   // Only the tabs on its last line matter.
-  for (let at = lexer.text.indexOf('\n', lexer.at); at >= 0 && at < end; at = lexer.text.indexOf('\n', lexer.at)) {
+  for (
+    let at = lexer.text.indexOf('\n', lexer.at);
+    at >= 0 && at < end;
+    at = lexer.text.indexOf('\n', lexer.at)
+  ) {
     lexer.at = at;
     skipCharacter(lexer);
   }
@@ -143,7 +182,15 @@ function take(lexer: Lexer, kind: Token['kind'], length: number, text?: string):
   if (kind === 'string') while (lexer.at < start + length) skipCharacter(lexer);
   else lexer.at += length;
   const col = start - lineStart + 1;
-  return { kind, text: text ?? lexer.text.slice(start, start + length), start, length, line, col, column: col + shift };
+  return {
+    kind,
+    text: text ?? lexer.text.slice(start, start + length),
+    start,
+    length,
+    line,
+    col,
+    column: col + shift,
+  };
 }
 
 function nextToken(lexer: Lexer): Token {
@@ -169,9 +216,17 @@ function stringAt(lexer: Lexer): Token {
   return token;
 }
 
-/** Refuses bytes that are not UTF-8, which the decoder passes on as lone surrogates. Only comments may contain them, because their meaning is unknown. */
+/**
+ * Refuses bytes that are not UTF-8, which the decoder passes on as lone surrogates. Only comments
+ * may contain them, because their meaning is unknown.
+ */
 export function refuseInvalidBytes(text: string, errorClass: ErrorClass, loc: Loc): void {
-  if (/\p{Surrogate}/u.test(text)) throw new TlaError(errorClass, 'this contains bytes that are not UTF-8; save the file as UTF-8', loc);
+  if (/\p{Surrogate}/u.test(text))
+    throw new TlaError(
+      errorClass,
+      'this contains bytes that are not UTF-8; save the file as UTF-8',
+      loc,
+    );
 }
 
 function unclosed(lexer: Lexer): never {

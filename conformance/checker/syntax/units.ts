@@ -1,4 +1,7 @@
-/** Modules, and the units that they consist of: declarations, definitions, instances, theorems with their proofs. */
+/**
+ * Modules, and the units that they consist of: declarations, definitions, instances, theorems with
+ * their proofs.
+ */
 import { TlaError } from '../common/errors.ts';
 import type { Expr, Head, InstanceOf, Module, Param, Substitution, Unit } from './ast.ts';
 import {
@@ -17,7 +20,20 @@ import {
   takeWord,
 } from './names.ts';
 import { operatorOfSymbol } from './operators.ts';
-import { close, commaList, expect, fail, isToken, lastTaken, placeFrom, type Reader, sees, spanOf, takes, tokenAt } from './reader.ts';
+import {
+  close,
+  commaList,
+  expect,
+  fail,
+  isToken,
+  lastTaken,
+  placeFrom,
+  type Reader,
+  sees,
+  spanOf,
+  takes,
+  tokenAt,
+} from './reader.ts';
 import type { Token } from './tokens.ts';
 
 /** Reads a module, nested ones included, from its line ---- MODULE to its ====. */
@@ -51,14 +67,18 @@ function readModuleName(r: Reader): Module['extends'][number] {
 function readUnit(r: Reader): Unit | undefined {
   const first = tokenAt(r);
   if (first.kind === 'line') {
-    if (isToken(tokenAt(r, 1), 'MODULE')) return { k: 'module', module: readModule(r), loc: placeFrom(r, first) };
+    if (isToken(tokenAt(r, 1), 'MODULE'))
+      return { k: 'module', module: readModule(r), loc: placeFrom(r, first) };
     r.at++;
     return undefined;
   }
   const begins = (...words: readonly string[]): boolean => words.some((word) => takes(r, word));
-  if (begins('VARIABLE', 'VARIABLES')) return { k: 'variables', decls: commaList(r, readPlacedName), loc: placeFrom(r, first) };
-  if (begins('CONSTANT', 'CONSTANTS')) return { k: 'constants', decls: commaList(r, readParam), loc: placeFrom(r, first) };
-  if (begins('ASSUME', 'ASSUMPTION', 'AXIOM')) return { k: 'assume', name: optionalName(r), body: r.expr(r), loc: placeFrom(r, first) };
+  if (begins('VARIABLE', 'VARIABLES'))
+    return { k: 'variables', decls: commaList(r, readPlacedName), loc: placeFrom(r, first) };
+  if (begins('CONSTANT', 'CONSTANTS'))
+    return { k: 'constants', decls: commaList(r, readParam), loc: placeFrom(r, first) };
+  if (begins('ASSUME', 'ASSUMPTION', 'AXIOM'))
+    return { k: 'assume', name: optionalName(r), body: r.expr(r), loc: placeFrom(r, first) };
   if (begins('THEOREM', 'LEMMA', 'PROPOSITION', 'COROLLARY')) return readTheorem(r, first);
   if (begins('USE')) return readUsed(r);
   if (begins('HIDE')) return readHidden(r);
@@ -79,18 +99,35 @@ function readTheorem(r: Reader, first: Token): Unit {
   return { k: 'theorem', name, body, loc: placeFrom(r, first) };
 }
 
-/** Reads a definition or another unit that is also allowed in LET. @param local the LOCAL token before it, if any */
+/**
+ * Reads a definition or another unit that is also allowed in LET.
+ * @param local the LOCAL token before it, if any
+ */
 export function readDefinition(r: Reader, local: Token | undefined): Unit {
   const begin = r.at;
   const first = tokenAt(r);
   const start = local ?? first;
   const isLocal = local !== undefined;
-  if (takes(r, 'RECURSIVE')) return { k: 'recursive', decls: commaList(r, readParam), loc: placeFrom(r, start) };
-  if (takes(r, 'INSTANCE')) return { k: 'instance', local: isLocal, instance: readInstance(r, first), loc: placeFrom(r, start) };
-  const named = (name: Token): Head => ({ local: isLocal, name: name.text, nameLoc: spanOf(r, name, name) });
+  if (takes(r, 'RECURSIVE'))
+    return { k: 'recursive', decls: commaList(r, readParam), loc: placeFrom(r, start) };
+  if (takes(r, 'INSTANCE'))
+    return {
+      k: 'instance',
+      local: isLocal,
+      instance: readInstance(r, first),
+      loc: placeFrom(r, start),
+    };
+  const named = (name: Token): Head => ({
+    local: isLocal,
+    name: name.text,
+    nameLoc: spanOf(r, name, name),
+  });
   if (!isName(first) && operatorOfSymbol.get(first.text)?.fixity !== 'prefix') return notAUnit(r);
   const next = tokenAt(r, 1);
-  if (isOperator(first) || (isOperator(next) && operatorOfSymbol.get(next.text)?.fixity !== 'prefix')) {
+  if (
+    isOperator(first) ||
+    (isOperator(next) && operatorOfSymbol.get(next.text)?.fixity !== 'prefix')
+  ) {
     const { symbol, params } = readSymbolHead(r);
     expectBody(r, begin);
     return { k: 'opDef', ...named(symbol), params, body: r.expr(r), loc: placeFrom(r, start) };
@@ -108,7 +145,13 @@ export function readDefinition(r: Reader, local: Token | undefined): Unit {
   expectBody(r, begin);
   const instance = tokenAt(r);
   if (takes(r, 'INSTANCE'))
-    return { k: 'moduleDef', ...named(name), params, instance: readInstance(r, instance), loc: placeFrom(r, start) };
+    return {
+      k: 'moduleDef',
+      ...named(name),
+      params,
+      instance: readInstance(r, instance),
+      loc: placeFrom(r, start),
+    };
   return { k: 'opDef', ...named(name), params, body: r.expr(r), loc: placeFrom(r, start) };
 }
 
@@ -137,7 +180,10 @@ function notAUnit(r: Reader): never {
   const token = tokenAt(r);
   if (token.kind === 'word' && isToken(tokenAt(r, 1), '==')) takeName(r);
   const beginsLine = token.line !== lastTaken(r).line;
-  return fail(r, isToken(token, '==') && beginsLine ? 'a name before ==' : 'an operator or the next definition');
+  return fail(
+    r,
+    isToken(token, '==') && beginsLine ? 'a name before ==' : 'an operator or the next definition',
+  );
 }
 
 function readInstance(r: Reader, first: Token): InstanceOf {
@@ -153,7 +199,8 @@ function readSubstitution(r: Reader): Substitution {
   return { name: name.text, value: readArgument(r), loc: placeFrom(r, first) };
 }
 
-// The engine ignores proofs. They are still parsed, to find where each one ends and to report syntax errors.
+// The engine ignores proofs. They are still parsed, to find where each one ends and to report
+// syntax errors.
 
 const leaves: ReadonlySet<string> = new Set(['PROOF', 'BY', 'OBVIOUS', 'OMITTED']);
 
@@ -195,14 +242,18 @@ function readSteps(r: Reader, withWord: boolean): void {
   while (!sees(r, 'QED')) {
     readStep(r);
     const step = tokenAt(r);
-    if (step.kind !== 'step' || levelOf(r, step.text) !== level) fail(r, 'the next step of this proof, the last of which is QED');
+    if (step.kind !== 'step' || levelOf(r, step.text) !== level)
+      fail(r, 'the next step of this proof, the last of which is QED');
     r.at++;
   }
   r.at++;
   if (proofBegins(r)) readProof(r);
 }
 
-/** Reads the facts and definitions of BY, USE or HIDE. `check` is called for each fact that is not a module. */
+/**
+ * Reads the facts and definitions of BY, USE or HIDE. `check` is called for each fact that is not a
+ * module.
+ */
 function readFacts(r: Reader, check: (fact: Expr) => void = () => {}): void {
   const fact = (): void => {
     if (takes(r, 'MODULE')) takeWord(r, 'the name of a module');

@@ -1,8 +1,17 @@
-/** Finds the formula that an evaluation error came from. TLC's exit code depends on it, but a search does not record it. */
+/**
+ * Finds the formula that an evaluation error came from. TLC's exit code depends on it, but a search
+ * does not record it.
+ */
 import { evaluationError, type Loc } from '../common/errors.ts';
 import type { ActionInstance } from '../compile/actions/split.ts';
 import { assignments } from '../compile/natives/intervals.ts';
-import { compileProgram, loadValues, type Predicate, type Program, type Sink } from '../compile/program/program.ts';
+import {
+  compileProgram,
+  loadValues,
+  type Predicate,
+  type Program,
+  type Sink,
+} from '../compile/program/program.ts';
 import { plainLayout } from '../compile/runtime/layout.ts';
 import type { Trace } from '../explore/result.ts';
 import type { Model } from '../semantics/model.ts';
@@ -14,13 +23,21 @@ export interface Failure {
   readonly name?: string;
   /** Whether the action failed before it produced any state. */
   readonly isDeadEnd?: boolean;
-  /** The state in which the formula failed, if the trace does not contain it. An initial state has no action. */
-  readonly state?: { readonly action: ActionInstance | undefined; readonly values: readonly number[] };
+  /**
+   * The state in which the formula failed, if the trace does not contain it. An initial state has
+   * no action.
+   */
+  readonly state?: {
+    readonly action: ActionInstance | undefined;
+    readonly values: readonly number[];
+  };
 }
 
 /**
- * Repeats the end of a trace that led to an evaluation error, or generates the initial states if there is no trace.
- * @returns undefined if nothing fails, which means that the error was in a temporal formula, a view or a symmetry
+ * Repeats the end of a trace that led to an evaluation error, or generates the initial states if
+ * there is no trace.
+ * @returns undefined if nothing fails, which means that the error was in a temporal formula, a view
+ *   or a symmetry
  */
 export function failureIn(model: Model, trace: Trace | undefined): Failure | undefined {
   const program = compileProgram(model, plainLayout(model.module));
@@ -30,7 +47,10 @@ export function failureIn(model: Model, trace: Trace | undefined): Failure | und
     loadValues(program, previous ?? last);
     program.assign(last);
     const inLast = failedFormula(program, previous !== undefined);
-    if (inLast !== undefined) return previous === undefined ? { ...inLast, state: { action: undefined, values: last } } : inLast;
+    if (inLast !== undefined)
+      return previous === undefined
+        ? { ...inLast, state: { action: undefined, values: last } }
+        : inLast;
     loadValues(program, last);
     return failureWhile(program, () => program.next());
   });
@@ -39,7 +59,9 @@ export function failureIn(model: Model, trace: Trace | undefined): Failure | und
 /** Whether a location is a set literal that the initial predicate assigns to a variable. */
 export function isInitialSet({ module, init }: Model, loc: Loc | undefined): boolean {
   return module.variables.some((v) =>
-    assignments(v, init?.x, false).some(({ x, isChoice }) => !isChoice && x.k === 'setEnum' && x.loc === loc),
+    assignments(v, init?.x, false).some(
+      ({ x, isChoice }) => !isChoice && x.k === 'setEnum' && x.loc === loc,
+    ),
   );
 }
 
@@ -54,7 +76,10 @@ function failureWhile(program: Program, generate: () => void): Failure | undefin
     take() {
       isDeadEnd = false;
       const failure = failedFormula(program, sink.action >= 0);
-      first ??= failure && { ...failure, state: { action: program.instances[sink.action], values: program.readT() } };
+      first ??= failure && {
+        ...failure,
+        state: { action: program.instances[sink.action], values: program.readT() },
+      };
     },
   };
   program.setSink(sink);

@@ -1,4 +1,7 @@
-/** Labels the actions of instantiated modules as TLC does: with the name of the imported operator and the location of the INSTANCE statement. */
+/**
+ * Labels the actions of instantiated modules as TLC does: with the name of the imported operator
+ * and the location of the INSTANCE statement.
+ */
 import { type Loc, orUndefined } from '../common/errors.ts';
 import type { ActionInstance } from '../compile/actions/split.ts';
 import { calledBody, type OpSym, reachedFrom, subexpressionsOf, type X } from '../semantics/ir.ts';
@@ -40,14 +43,21 @@ export class InstanceActions {
   /** The INSTANCE statement that the whole specification comes from, as in `Spec == Inner!Spec`. */
   private ofSpecification(next: X): Unit | undefined {
     const { module, vars } = this.model;
-    if (vars === undefined || next.k !== 'call' || next.op.k !== 'op' || next.loc.source === this.units[0]?.loc.source) return undefined;
+    if (
+      vars === undefined ||
+      next.k !== 'call' ||
+      next.op.k !== 'op' ||
+      next.loc.source === this.units[0]?.loc.source
+    )
+      return undefined;
     const { name, loc, module: from } = next.op;
     if (this.names.includes(from)) return undefined;
     const text = this.units[0]?.loc.source.text ?? '';
     // If the module is instantiated several times, take the instance that the text uses.
     return this.units.find((unit) => {
       if (unit.k === 'instance') return module.lookup(name)?.loc === loc;
-      if (unit.k !== 'moduleDef' || module.lookup(`${unit.name}!${name}`)?.loc !== loc) return false;
+      if (unit.k !== 'moduleDef' || module.lookup(`${unit.name}!${name}`)?.loc !== loc)
+        return false;
       return new RegExp(`\\b${unit.name}(\\(.*\\))?!`).test(text);
     });
   }
@@ -58,9 +68,12 @@ export class InstanceActions {
     seen.add(x);
     const from = x.k === 'call' && x.op.k === 'op' ? this.unitOf(x.op) : undefined;
     if (from !== undefined && x.k === 'call' && x.op.k === 'op') {
-      // TLC expands a call only if its arguments are constant. Otherwise it prints the location of the call.
+      // TLC expands a call only if its arguments are constant. Otherwise it prints the location of
+      // the call.
       const isWhole = x.args.some((arg) => arg.k !== 'opArg' && levelOf(arg) > 0);
-      const hasAction = [...reachedFrom(x)].some((part) => part === action.x || part === action.root);
+      const hasAction = [...reachedFrom(x)].some(
+        (part) => part === action.x || part === action.root,
+      );
       return hasAction ? { ...from, op: x.op, loc: isWhole ? x.loc : from.unit.loc } : undefined;
     }
     for (const part of [calledBody(x), ...subexpressionsOf(x)]) {
@@ -73,8 +86,12 @@ export class InstanceActions {
   private unitOf(op: OpSym): Pick<Found, 'unit' | 'prefix'> | undefined {
     const { module } = this.model;
     for (const unit of this.units) {
-      if (unit.k === 'moduleDef' && module.lookup(`${unit.name}!${op.name}`) === op) return { unit, prefix: `${unit.name}!` };
-      const isFrom = unit.k === 'instance' && unit.instance.module === op.module && !this.names.includes(op.module);
+      if (unit.k === 'moduleDef' && module.lookup(`${unit.name}!${op.name}`) === op)
+        return { unit, prefix: `${unit.name}!` };
+      const isFrom =
+        unit.k === 'instance' &&
+        unit.instance.module === op.module &&
+        !this.names.includes(op.module);
       if (isFrom && module.lookup(op.name) === op) return { unit, prefix: '' };
     }
     return undefined;

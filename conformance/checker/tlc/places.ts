@@ -8,7 +8,13 @@ export interface Span extends Pick<Loc, 'line' | 'col' | 'endLine' | 'endCol'> {
 /** Converts a location to TLC's conventions: tabs are expanded, and the end column is inclusive. */
 export function spanOf(loc: Loc): Span {
   const { source, line, col, endLine, endCol } = withTabs(loc);
-  return { line, col, endLine, endCol: endCol - 1, module: source.path.replace(/^.*[\\/]|\.tla$/g, '') };
+  return {
+    line,
+    col,
+    endLine,
+    endCol: endCol - 1,
+    module: source.path.replace(/^.*[\\/]|\.tla$/g, ''),
+  };
 }
 
 /** Formats a location, for example `line 5, col 8 to line 5, col 73 of module Counter`. */

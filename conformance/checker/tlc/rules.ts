@@ -1,4 +1,7 @@
-/** Checks that `lockstep tlc` adds to those of the engine, because TLC rejects these configurations or warns about them. */
+/**
+ * Checks that `lockstep tlc` adds to those of the engine, because TLC rejects these configurations
+ * or warns about them.
+ */
 import { type Loc, orUndefined, TlaError } from '../common/errors.ts';
 import { Analysis } from '../compile/analysis/analysis.ts';
 import { judged } from '../explore/check.ts';
@@ -33,25 +36,41 @@ export class RuleViolation extends TlaError {
 }
 
 /** Receives a warning about something that is legal but probably not intended. */
-type Warn = (kind: 'constantInvariant' | 'stateProperty' | 'tautologous' | 'subscript' | 'unknownSubscript', message: string) => void;
+type Warn = (
+  kind: 'constantInvariant' | 'stateProperty' | 'tautologous' | 'subscript' | 'unknownSubscript',
+  message: string,
+) => void;
 
 /**
  * Applies the rules in TLC's order, because the first violation decides the exit code.
- * @returns the model without its axioms, which TLC does not check, and without its constant invariants, which are evaluated once here
+ * @returns the model without its axioms, which TLC does not check, and without its constant
+ *   invariants, which are evaluated once here
  * @throws RuleViolation
  */
-export function withTlcRules(model: Model, config: Config, warn: Warn, onPrint: (text: string) => void): Model {
+export function withTlcRules(
+  model: Model,
+  config: Config,
+  warn: Warn,
+  onPrint: (text: string) => void,
+): Model {
   checkReplacements(model, config);
   for (const invariant of config.invariants) rejectValue(model, invariant, 'invariant');
   const hasInit = checkBehaviour(model, config) || model.init !== undefined;
   for (const property of config.properties) {
     const body = bodyNamed(model, property.name);
-    if (!rejectValue(model, property, 'property') && body !== undefined) checkConjuncts(model, body, 'property');
+    if (!rejectValue(model, property, 'property') && body !== undefined)
+      checkConjuncts(model, body, 'property');
   }
-  const hasWork = config.invariants.length + config.properties.length + model.module.variables.length > 0;
-  if (!hasInit && hasWork) throw new RuleViolation('noInit', 'The configuration gives no initial predicate: add SPECIFICATION or INIT');
+  const hasWork =
+    config.invariants.length + config.properties.length + model.module.variables.length > 0;
+  if (!hasInit && hasWork)
+    throw new RuleViolation(
+      'noInit',
+      'The configuration gives no initial predicate: add SPECIFICATION or INIT',
+    );
   if (hasInit && model.next === undefined) throw withoutNext(config);
-  for (const constraint of [...config.constraints, ...config.actionConstraints]) rejectValue(model, constraint, 'constraint');
+  for (const constraint of [...config.constraints, ...config.actionConstraints])
+    rejectValue(model, constraint, 'constraint');
   rejectConstant(model, config.view, 'view');
   const invariants = withoutConstantInvariants(model, config, warn, onPrint);
   if (model.vars !== undefined) checkSubscript(model, model.vars, warn);
@@ -59,16 +78,26 @@ export function withTlcRules(model: Model, config: Config, warn: Warn, onPrint: 
   return { ...model, invariants, assumes: model.assumes.filter(({ x }) => !isAxiom(x.loc)) };
 }
 
-/** The error for a model without a next-state relation. Its exit code depends on whether there is anything to check. */
+/**
+ * The error for a model without a next-state relation. Its exit code depends on whether there is
+ * anything to check.
+ */
 export function withoutNext({ invariants, properties }: Config): RuleViolation {
   const rule = invariants.length + properties.length > 0 ? 'noNext' : 'noNextState';
-  return new RuleViolation(rule, 'The configuration gives an initial predicate but no next-state relation');
+  return new RuleViolation(
+    rule,
+    'The configuration gives an initial predicate but no next-state relation',
+  );
 }
 
-/** The parser treats AXIOM like ASSUME, so this looks for the last such keyword before the formula. */
+/**
+ * The parser treats AXIOM like ASSUME, so this looks for the last such keyword before the formula.
+ */
 function isAxiom({ source, line, col }: Loc): boolean {
   const lines = source.text.split('\n').slice(0, line);
-  const before = lines.map((text, i) => (i === line - 1 ? text.slice(0, col - 1) : text)).join('\n');
+  const before = lines
+    .map((text, i) => (i === line - 1 ? text.slice(0, col - 1) : text))
+    .join('\n');
   return (before.match(/\b(?:ASSUME|ASSUMPTION|AXIOM)\b/g) ?? []).at(-1) === 'AXIOM';
 }
 
@@ -78,18 +107,37 @@ function bodyNamed({ module }: Model, name: string): X | undefined {
 }
 
 /** Keys of TLCGet whose values change during a search. */
-const SEARCH_KEYS: ReadonlySet<string> = new Set(['diameter', 'distinct', 'generated', 'queue', 'level', 'action']);
+const SEARCH_KEYS: ReadonlySet<string> = new Set([
+  'diameter',
+  'distinct',
+  'generated',
+  'queue',
+  'level',
+  'action',
+]);
 
 function checkReplacements(model: Model, { replacements }: Config): void {
   for (const { name, by, loc } of replacements) {
     const body = bodyNamed(model, by);
-    const [key] = body?.k === 'call' && body.op.k === 'op' && body.op.native === 'TLC!TLCGet' ? body.args : [];
-    if (model.module.constants.some((c) => c.name === name) && key?.k === 'str' && SEARCH_KEYS.has(key.value))
-      throw new RuleViolation('notConstant', `The configuration replaces the constant ${name} by ${by}, which is not constant`, loc);
+    const [key] =
+      body?.k === 'call' && body.op.k === 'op' && body.op.native === 'TLC!TLCGet' ? body.args : [];
+    if (
+      model.module.constants.some((c) => c.name === name) &&
+      key?.k === 'str' &&
+      SEARCH_KEYS.has(key.value)
+    )
+      throw new RuleViolation(
+        'notConstant',
+        `The configuration replaces the constant ${name} by ${by}, which is not constant`,
+        loc,
+      );
   }
 }
 
-/** The printed value of a constant or a constant definition. Like TLC, this skips definitions that are only a number or a string. */
+/**
+ * The printed value of a constant or a constant definition. Like TLC, this skips definitions that
+ * are only a number or a string.
+ */
 function valueNamed(model: Model, name: string): string | undefined {
   const sym = model.module.lookup(name);
   if (sym?.k === 'const') return constantText(model, { k: 'ref', sym, loc: sym.loc });
@@ -106,17 +154,30 @@ function constantText(model: Model, x: X): string | undefined {
   return value === undefined ? undefined : model.heap.toText(value);
 }
 
-/** Rejects a formula whose value is a constant other than TRUE. @returns whether it is the constant TRUE */
+/**
+ * Rejects a formula whose value is a constant other than TRUE.
+ * @returns whether it is the constant TRUE
+ */
 function rejectValue(model: Model, { name, loc }: CfgName, role: string): boolean {
   const value = valueNamed(model, name);
-  if (value !== undefined && value !== 'TRUE') throw new RuleViolation('hasValue', `The ${role} ${name} is always ${value}`, loc);
+  if (value !== undefined && value !== 'TRUE')
+    throw new RuleViolation('hasValue', `The ${role} ${name} is always ${value}`, loc);
   return value !== undefined;
 }
 
-function rejectConstant(model: Model, entry: CfgName | undefined, role: string, rule: Rule = 'isConstant'): void {
+function rejectConstant(
+  model: Model,
+  entry: CfgName | undefined,
+  role: string,
+  rule: Rule = 'isConstant',
+): void {
   const value = entry && valueNamed(model, entry.name);
   if (entry !== undefined && value !== undefined)
-    throw new RuleViolation(rule, `The ${role} ${entry.name} is always ${value}, but it must depend on the variables`, entry.loc);
+    throw new RuleViolation(
+      rule,
+      `The ${role} ${entry.name} is always ${value}, but it must depend on the variables`,
+      entry.loc,
+    );
 }
 
 /** @returns whether the configuration gives an initial predicate */
@@ -129,32 +190,58 @@ function checkBehaviour(model: Model, { specification, init, next }: Config): bo
   return body !== undefined && checkConjuncts(model, body, 'specification');
 }
 
-/** Rejects a conjunct that names a constant other than TRUE. @returns whether some conjunct is a state predicate */
+/**
+ * Rejects a conjunct that names a constant other than TRUE.
+ * @returns whether some conjunct is a state predicate
+ */
 function checkConjuncts(model: Model, x: X, role: 'specification' | 'property'): boolean {
   if (x.k === 'let') return checkConjuncts(model, x.body, role);
-  if (x.k === 'prim' && x.op === '/\\') return x.args.map((part) => checkConjuncts(model, part, role)).includes(true);
+  if (x.k === 'prim' && x.op === '/\\')
+    return x.args.map((part) => checkConjuncts(model, part, role)).includes(true);
   if (role === 'specification' && x.k === 'ref' && x.sym.k === 'var')
-    throw new RuleViolation('isNoSpecification', `The variable ${x.sym.name} cannot be a conjunct of the specification`, x.loc);
-  const isName = x.k === 'bool' || (x.k === 'ref' && x.sym.k !== 'param') || (x.k === 'call' && x.args.length === 0);
+    throw new RuleViolation(
+      'isNoSpecification',
+      `The variable ${x.sym.name} cannot be a conjunct of the specification`,
+      x.loc,
+    );
+  const isName =
+    x.k === 'bool' ||
+    (x.k === 'ref' && x.sym.k !== 'param') ||
+    (x.k === 'call' && x.args.length === 0);
   const value = isName ? constantText(model, x) : undefined;
   if (value === 'TRUE') return false;
   if (value !== undefined)
-    throw new RuleViolation(value === 'FALSE' ? 'isFalse' : 'isNoSpecification', `A conjunct of the ${role} is always ${value}`, x.loc);
+    throw new RuleViolation(
+      value === 'FALSE' ? 'isFalse' : 'isNoSpecification',
+      `A conjunct of the ${role} is always ${value}`,
+      x.loc,
+    );
   const op = x.k === 'call' && x.op.k === 'op' && !x.op.recursive ? x.op : undefined;
   return levelOf(x) <= 1 || (op?.body !== undefined && checkConjuncts(model, op.body, role));
 }
 
-function withoutConstantInvariants(model: Model, config: Config, warn: Warn, onPrint: (text: string) => void): Model['invariants'] {
+function withoutConstantInvariants(
+  model: Model,
+  config: Config,
+  warn: Warn,
+  onPrint: (text: string) => void,
+): Model['invariants'] {
   const analysis = new Analysis(model);
   return model.invariants.filter((invariant) => {
     const { name, x } = invariant;
-    const body = config.invariants.some((one) => one.name === name) ? bodyNamed(model, name) : undefined;
+    const body = config.invariants.some((one) => one.name === name)
+      ? bodyNamed(model, name)
+      : undefined;
     if (body === undefined || levelOf(body) > 0 || analysis.dependsOnRun(x)) return true;
     const failed = judged(model, [invariant], 'assumption', onPrint);
     // An evaluation error is left for the search to report.
     if (failed?.error !== undefined) return true;
-    if (failed !== undefined) throw new RuleViolation('hasValue', `The invariant ${name} is always FALSE`, body.loc);
-    warn('constantInvariant', `The invariant ${name} uses no variable, so it is evaluated only once. Consider an ASSUME instead`);
+    if (failed !== undefined)
+      throw new RuleViolation('hasValue', `The invariant ${name} is always FALSE`, body.loc);
+    warn(
+      'constantInvariant',
+      `The invariant ${name} uses no variable, so it is evaluated only once. Consider an ASSUME instead`,
+    );
     return false;
   });
 }
@@ -162,12 +249,20 @@ function withoutConstantInvariants(model: Model, config: Config, warn: Warn, onP
 /** The v in [][Next]_v should be a tuple of all variables. */
 function checkSubscript({ module }: Model, subscript: X, warn: Warn): void {
   if (isCircular(subscript, []))
-    throw new RuleViolation('stackOverflow', 'The configuration makes the v in [][Next]_v refer to itself', subscript.loc);
+    throw new RuleViolation(
+      'stackOverflow',
+      'The configuration makes the v in [][Next]_v refer to itself',
+      subscript.loc,
+    );
   const found = new Set<string>();
   if (!collectVariables(subscript, found))
-    return warn('unknownSubscript', 'The v in [][Next]_v is not a tuple of variables, so some variable may be missing from it');
+    return warn(
+      'unknownSubscript',
+      'The v in [][Next]_v is not a tuple of variables, so some variable may be missing from it',
+    );
   for (const { name } of module.variables)
-    if (!found.has(name)) warn('subscript', `The variable ${name} is missing from the v in [][Next]_v`);
+    if (!found.has(name))
+      warn('subscript', `The variable ${name} is missing from the v in [][Next]_v`);
 }
 
 function isCircular(x: X, callers: readonly OpSym[]): boolean {
@@ -176,7 +271,10 @@ function isCircular(x: X, callers: readonly OpSym[]): boolean {
   return op?.body !== undefined && (callers.includes(op) || isCircular(op.body, [...callers, op]));
 }
 
-/** Collects the variables of nested tuples. @returns false if they contain a parameter, a number or a string */
+/**
+ * Collects the variables of nested tuples.
+ * @returns false if they contain a parameter, a number or a string
+ */
 function collectVariables(x: X, into: Set<string>): boolean {
   switch (x.k) {
     case 'ref':
@@ -185,7 +283,12 @@ function collectVariables(x: X, into: Set<string>): boolean {
     case 'tuple':
       return x.items.every((item) => collectVariables(item, into));
     case 'call':
-      return x.op.k !== 'op' || x.op.body === undefined || levelOf(x) === 0 || collectVariables(x.op.body, into);
+      return (
+        x.op.k !== 'op' ||
+        x.op.body === undefined ||
+        levelOf(x) === 0 ||
+        collectVariables(x.op.body, into)
+      );
     case 'let':
       return collectVariables(x.body, into);
     default:
@@ -198,17 +301,30 @@ function checkProperties(model: Model, { specification, properties }: Config, wa
   for (const { name } of properties) {
     const body = bodyNamed(model, name);
     if (body !== undefined && levelOf(body) === 1)
-      warn('stateProperty', `The property ${name} is a state predicate, so it covers the initial states only. INVARIANT covers all states`);
+      warn(
+        'stateProperty',
+        `The property ${name} is a state predicate, so it covers the initial states only. INVARIANT covers all states`,
+      );
   }
   const [property, ...others] = properties;
   const spec = specification && bodyNamed(model, specification.name);
-  if (spec === undefined || property === undefined || others.length > 0 || model.fairness.length === 0) return;
+  if (
+    spec === undefined ||
+    property === undefined ||
+    others.length > 0 ||
+    model.fairness.length === 0
+  )
+    return;
   const definition = model.module.lookup(property.name);
   const hasNoOtherFairness = (x: X): boolean => {
     if (x.k === 'prim' && x.op === '/\\') return x.args.every(hasNoOtherFairness);
-    if (x.k === 'call' && x.op.k === 'op' && x.op.body !== undefined) return x.op === definition || hasNoOtherFairness(x.op.body);
+    if (x.k === 'call' && x.op.k === 'op' && x.op.body !== undefined)
+      return x.op === definition || hasNoOtherFairness(x.op.body);
     return levelOf(x) < 3 || (x.k === 'prim' && x.op === '[]' && x.args[0]?.k === 'boxAction');
   };
   if (hasNoOtherFairness(spec))
-    warn('tautologous', `The property ${property.name} cannot fail, because the specification assumes it as its fairness condition`);
+    warn(
+      'tautologous',
+      `The property ${property.name} cannot fail, because the specification assumes it as its fairness condition`,
+    );
 }

@@ -1,4 +1,7 @@
-/** Prints the values of a state as TLC does, which keeps sets such as `1..3` and `SUBSET S` in the form in which they were assigned. */
+/**
+ * Prints the values of a state as TLC does, which keeps sets such as `1..3` and `SUBSET S` in the
+ * form in which they were assigned.
+ */
 import { orUndefined } from '../common/errors.ts';
 import { assignments, shortText, textWriter } from '../compile/natives/intervals.ts';
 import { createGen } from '../compile/program/evaluate.ts';
@@ -7,7 +10,10 @@ import { levelOf } from '../semantics/levels.ts';
 import type { Model } from '../semantics/model.ts';
 import { K_LAZY } from '../values/heap.ts';
 
-/** Returns a function that prints the value of the variable at an index. The engine stores sets as lists, so their form is inferred from the assignments. */
+/**
+ * Returns a function that prints the value of the variable at an index. The engine stores sets as
+ * lists, so their form is inferred from the assignments.
+ */
 export function variableWriter(model: Model): (index: number, value: number) => string {
   const { heap, module, init, next } = model;
   const g = createGen(model, plainLayout(module));

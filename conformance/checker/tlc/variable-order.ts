@@ -1,6 +1,7 @@
 /**
- * The order in which TLC prints the variables of a state. TLC takes them from a Java hash table of all names in the module, so the order depends on the
- * variables' names and on the size of that table.
+ * The order in which TLC prints the variables of a state. TLC takes them from a Java hash table of
+ * all names in the module, so the order depends on the variables' names and on the size of that
+ * table.
  */
 import type { Source } from '../common/errors.ts';
 import { NATIVE_MODULES, STANDARD_SOURCES } from '../modules/index.ts';
@@ -18,10 +19,20 @@ interface Entry {
 /** The number of built-in operators, which are in the table from the start. */
 const BUILT_IN = 72;
 
-/** Sorts the names of the variables. @param find returns the source of a module that is not a standard module */
-export function inTlcOrder(variables: readonly string[], spec: Source, find: Find): readonly string[] {
+/**
+ * Sorts the names of the variables.
+ * @param find returns the source of a module that is not a standard module
+ */
+export function inTlcOrder(
+  variables: readonly string[],
+  spec: Source,
+  find: Find,
+): readonly string[] {
   const names = new Names(find);
-  const all = [...Array.from({ length: BUILT_IN }, (_, n) => `$${n}`), ...names.of(parseModule(spec)).map(({ name }) => name)];
+  const all = [
+    ...Array.from({ length: BUILT_IN }, (_, n) => `$${n}`),
+    ...names.of(parseModule(spec)).map(({ name }) => name),
+  ];
   const wanted = new Set(variables);
   const sorted = tableOrder(all).filter((name) => wanted.has(name));
   return sorted.length === wanted.size ? sorted : variables;
@@ -41,7 +52,12 @@ class Names {
   of(module: Module): readonly Entry[] {
     const from = module.source.path;
     const own = module.units.flatMap((unit) => this.ofUnit(unit, from));
-    return unique([...module.extends.flatMap(({ name }) => this.named(name, from).filter(({ isLocal }) => !isLocal)), ...own]);
+    return unique([
+      ...module.extends.flatMap(({ name }) =>
+        this.named(name, from).filter(({ isLocal }) => !isLocal),
+      ),
+      ...own,
+    ]);
   }
 
   private ofUnit(unit: Unit, from: string): readonly Entry[] {
@@ -55,7 +71,10 @@ class Names {
       case 'fcnDef':
         return [defined(unit.name, unit.local)];
       case 'moduleDef':
-        return [...this.instance(unit.instance.module, from, `${unit.name}!`, unit.local), defined(unit.name, unit.local)];
+        return [
+          ...this.instance(unit.instance.module, from, `${unit.name}!`, unit.local),
+          defined(unit.name, unit.local),
+        ];
       case 'instance':
         return this.instance(unit.instance.module, from, '', unit.local);
       case 'assume':
@@ -66,7 +85,12 @@ class Names {
     }
   }
 
-  private instance(module: string, from: string, prefix: string, isLocal: boolean): readonly Entry[] {
+  private instance(
+    module: string,
+    from: string,
+    prefix: string,
+    isLocal: boolean,
+  ): readonly Entry[] {
     return this.named(module, from)
       .filter((entry) => !entry.isLocal && !entry.isDeclared)
       .map(({ name }) => defined(prefix + name, isLocal));
@@ -100,7 +124,10 @@ function unique(entries: readonly Entry[]): readonly Entry[] {
   return [...new Map(entries.map((entry) => [entry.name, entry])).values()];
 }
 
-/** Inserts the keys into a model of `java.util.Hashtable`, and returns them in reverse iteration order. */
+/**
+ * Inserts the keys into a model of `java.util.Hashtable`, and returns them in reverse iteration
+ * order.
+ */
 function tableOrder(keys: readonly string[]): readonly string[] {
   let buckets: string[][] = Array.from({ length: 11 }, () => []);
   let count = 0;

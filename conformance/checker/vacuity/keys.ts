@@ -1,8 +1,18 @@
-/** Gives expressions keys. Two expressions with the same key have the same value, but two with the same value may have different keys. */
+/**
+ * Gives expressions keys. Two expressions with the same key have the same value, but two with the
+ * same value may have different keys.
+ */
 
 import { getOrCompute } from '../common/memo.ts';
 import type { Gen } from '../compile/generator/gen.ts';
-import { type Arg, boundBy, type Callee, type ParamSym, type X, type XOf } from '../semantics/ir.ts';
+import {
+  type Arg,
+  boundBy,
+  type Callee,
+  type ParamSym,
+  type X,
+  type XOf,
+} from '../semantics/ir.ts';
 import { bindingOf, entered, type Scope } from '../semantics/unfolding.ts';
 
 /** The variables of the enclosing quantifiers, outermost first. */
@@ -34,7 +44,8 @@ export class Keys {
   }
 
   private text(x: X, scope: Scope, bound: Bound): string {
-    const list = (xs: readonly X[], inner: Bound = bound): string => xs.map((y) => this.of(y, scope, inner)).join();
+    const list = (xs: readonly X[], inner: Bound = bound): string =>
+      xs.map((y) => this.of(y, scope, inner)).join();
     switch (x.k) {
       case 'num':
       case 'str':
@@ -55,7 +66,9 @@ export class Keys {
       case 'setEnum':
         return `${x.k} ${list(x.items)}`;
       case 'quant': {
-        const binders = x.bounds.map(({ syms, tuple, set }) => `${syms.length} ${tuple} ${list([set])}`);
+        const binders = x.bounds.map(
+          ({ syms, tuple, set }) => `${syms.length} ${tuple} ${list([set])}`,
+        );
         return `${x.q} ${binders.join()} ${list([x.body], [...bound, ...boundBy(x)])}`;
       }
       default:
@@ -66,7 +79,8 @@ export class Keys {
   private call(x: XOf<'call'>, scope: Scope, bound: Bound): string {
     const { op } = x;
     const inner = entered(x, scope);
-    if (inner !== undefined && (inner.x.k === 'call' || inner.x.k === 'ref')) return this.text(inner.x, inner.scope, bound);
+    if (inner !== undefined && (inner.x.k === 'call' || inner.x.k === 'ref'))
+      return this.text(inner.x, inner.scope, bound);
     if (op.k !== 'op' || op.captures) return this.node(x, scope, bound);
     return `call ${this.number(op)} ${x.args.map((arg) => this.argument(arg, scope, bound)).join()}`;
   }
@@ -89,7 +103,9 @@ export class Keys {
     const found = bindingOf(scope, sym);
     if (found === undefined) return `free ${this.number(sym)}`;
     if (found.k === 'value') return `value ${found.value}`;
-    return found.arg.k === 'opArg' ? `operator ${this.number(found)}` : this.text(found.arg, found.within, bound);
+    return found.arg.k === 'opArg'
+      ? `operator ${this.number(found)}`
+      : this.text(found.arg, found.within, bound);
   }
 
   /** An operator argument gets a new key each time, because it may capture anything. */

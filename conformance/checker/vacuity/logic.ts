@@ -1,12 +1,20 @@
 /**
- * Translates properties and fairness into propositional temporal logic. Constant parts are evaluated, and every other part becomes an atom. Parts with
- * the same text and arguments share an atom.
+ * Translates properties and fairness into propositional temporal logic. Constant parts are
+ * evaluated, and every other part becomes an atom. Parts with the same text and arguments share an
+ * atom.
  */
 import { nth } from '../common/cast.ts';
 import { getOrCompute } from '../common/memo.ts';
 import { nativeOf } from '../compile/analysis/forms.ts';
 import type { Gen } from '../compile/generator/gen.ts';
-import { always, both, either, eventually, type Formula, TemporalCompiler } from '../compile/program/temporal.ts';
+import {
+  always,
+  both,
+  either,
+  eventually,
+  type Formula,
+  TemporalCompiler,
+} from '../compile/program/temporal.ts';
 import { constantIn, someArgument } from '../compile/program/temporal-scope.ts';
 import type { X, XOf } from '../semantics/ir.ts';
 import { bindingOf, entered, type Scope } from '../semantics/unfolding.ts';
@@ -31,20 +39,27 @@ export class Logic {
   private readonly enabledKeys: Set<string> = new Set();
   private parts = 0;
 
-  /** @param alwaysEnabled the expressions `<<A>>_v` that may be assumed to be enabled in every state */
+  /**
+   * @param alwaysEnabled the expressions `<<A>>_v` that may be assumed to be enabled in every state
+   */
   constructor(g: Gen, alwaysEnabled: ReadonlySet<X>) {
     this.g = g;
     this.keys = new Keys(g);
     this.alwaysEnabled = alwaysEnabled;
   }
 
-  /** Whether `test` holds for the negation of each conjunct of a state predicate or an action. It stops at the first failure. */
+  /**
+   * Whether `test` holds for the negation of each conjunct of a state predicate or an action. It
+   * stops at the first failure.
+   */
   everyNegatedConjunct(x: X, scope: Scope, test: (negated: Formula) => boolean): boolean {
     if (++this.parts > MAX_PARTS) return false;
     if (!this.isConstant(x, scope)) {
-      if (x.k === 'prim' && x.op === '/\\') return x.args.every((y) => this.everyNegatedConjunct(y, scope, test));
+      if (x.k === 'prim' && x.op === '/\\')
+        return x.args.every((y) => this.everyNegatedConjunct(y, scope, test));
       if (x.k === 'boxAction') return this.everyNegatedConjunct(x.action, scope, test);
-      if (x.k === 'quant' && x.q === 'A') return this.hasEmptyBound(x, scope) || this.everyNegatedConjunct(x.body, scope, test);
+      if (x.k === 'quant' && x.q === 'A')
+        return this.hasEmptyBound(x, scope) || this.everyNegatedConjunct(x.body, scope, test);
       const inner = entered(x, scope);
       if (inner !== undefined) return this.everyNegatedConjunct(inner.x, inner.scope, test);
     }
@@ -63,7 +78,10 @@ export class Logic {
         if (this.alwaysEnabled.has(y)) this.enabledKeys.add(this.keys.ofStep(y, scope));
         return add((not) => this.taken(y, scope, not));
       },
-      fairness: (y, scope) => ({ enabled: add((not) => this.enabled(y, scope, not)), taken: add((not) => this.taken(y, scope, not)) }),
+      fairness: (y, scope) => ({
+        enabled: add((not) => this.enabled(y, scope, not)),
+        taken: add((not) => this.taken(y, scope, not)),
+      }),
     });
     const translated = (f: Formula): Formula => {
       if (f.k === 'const') return f;
@@ -77,14 +95,20 @@ export class Logic {
 
   private enabled(x: Subscripted, scope: Scope, negated: boolean): Formula {
     // ENABLED in an instance means something else than ENABLED of the substituted action.
-    const key = x.k === 'fairness' && x.own !== undefined ? this.keys.of(x, scope) : this.keys.ofStep(x, scope);
+    const key =
+      x.k === 'fairness' && x.own !== undefined
+        ? this.keys.of(x, scope)
+        : this.keys.ofStep(x, scope);
     return this.enabledKeys.has(key) ? constant(!negated) : this.atom(`enabled ${key}`, negated);
   }
 
   /** A step of an action implies that the action is enabled. */
   private taken({ action, sub, loc }: Subscripted, scope: Scope, negated: boolean): Formula {
     const step = { k: 'angleAction', action, sub, loc } as const;
-    const parts = [this.atom(`taken ${this.keys.ofStep(step, scope)}`, negated), this.enabled(step, scope, negated)];
+    const parts = [
+      this.atom(`taken ${this.keys.ofStep(step, scope)}`, negated),
+      this.enabled(step, scope, negated),
+    ];
     return negated ? either(parts) : both(parts);
   }
 
@@ -97,8 +121,15 @@ export class Logic {
 
   /** The logical structure of a predicate, if it has any. */
   private split(x: X, scope: Scope, negated: boolean): Formula | undefined {
-    if (x.k === 'quant') return this.hasEmptyBound(x, scope) ? constant((x.q === 'A') !== negated) : undefined;
-    if (x.k === 'if') return this.choice(x.cond, scope, this.predicate(x.then, scope, negated), this.predicate(x.else, scope, negated));
+    if (x.k === 'quant')
+      return this.hasEmptyBound(x, scope) ? constant((x.q === 'A') !== negated) : undefined;
+    if (x.k === 'if')
+      return this.choice(
+        x.cond,
+        scope,
+        this.predicate(x.then, scope, negated),
+        this.predicate(x.else, scope, negated),
+      );
     if (this.isReflexive(x, scope)) return constant(!negated);
     if (x.k === 'prim') return this.primitive(x, scope, negated);
     const inner = entered(x, scope);
@@ -107,7 +138,8 @@ export class Logic {
 
   private primitive(x: XOf<'prim'>, scope: Scope, negated: boolean): Formula | undefined {
     const part = (i: number, not: boolean): Formula => this.predicate(nth(x.args, i), scope, not);
-    const join = (isAnd: boolean, parts: readonly Formula[]): Formula => (isAnd === negated ? either(parts) : both(parts));
+    const join = (isAnd: boolean, parts: readonly Formula[]): Formula =>
+      isAnd === negated ? either(parts) : both(parts);
     switch (x.op) {
       case '/\\':
       case '\\/':
@@ -123,7 +155,9 @@ export class Logic {
         return this.choice(nth(x.args, 0), scope, part(1, negated), part(1, !negated));
       case 'ENABLED': {
         const action = nth(x.args, 0);
-        return action.k === 'angleAction' && x.own === undefined ? this.enabled(action, scope, negated) : undefined;
+        return action.k === 'angleAction' && x.own === undefined
+          ? this.enabled(action, scope, negated)
+          : undefined;
       }
       default: {
         const op = OPPOSITES[x.op];
@@ -133,14 +167,24 @@ export class Logic {
   }
 
   private choice(condition: X, scope: Scope, yes: Formula, no: Formula): Formula {
-    return either([both([this.predicate(condition, scope, false), yes]), both([this.predicate(condition, scope, true), no])]);
+    return either([
+      both([this.predicate(condition, scope, false), yes]),
+      both([this.predicate(condition, scope, true), no]),
+    ]);
   }
 
   private isReflexive(x: X, scope: Scope): boolean {
     if (x.k !== 'prim' && x.k !== 'call') return false;
     const name = x.k === 'prim' ? x.op : nativeOf(x);
     const [a, b] = x.args;
-    if (!REFLEXIVE.has(name) || a === undefined || b === undefined || a.k === 'opArg' || b.k === 'opArg') return false;
+    if (
+      !REFLEXIVE.has(name) ||
+      a === undefined ||
+      b === undefined ||
+      a.k === 'opArg' ||
+      b.k === 'opArg'
+    )
+      return false;
     return this.keys.of(a, scope) === this.keys.of(b, scope);
   }
 
@@ -157,7 +201,8 @@ export class Logic {
   private isConstant(x: X, scope: Scope): boolean {
     const { analysis } = this.g;
     const isOpen = (y: X, at: Scope): boolean =>
-      !analysis.isStable(y) || analysis.parameters(y).some((sym) => sym.k === 'param' && bindingOf(at, sym) === undefined);
+      !analysis.isStable(y) ||
+      analysis.parameters(y).some((sym) => sym.k === 'param' && bindingOf(at, sym) === undefined);
     return !someArgument(analysis, x, scope, isOpen);
   }
 

@@ -1,4 +1,7 @@
-/** Looks for witnesses during a search. Each one is compiled when it is first needed, and is evaluated only until it is found. */
+/**
+ * Looks for witnesses during a search. Each one is compiled when it is first needed, and is
+ * evaluated only until it is found.
+ */
 import { objectAt } from '../common/cast.ts';
 import { getOrCompute } from '../common/memo.ts';
 import { analysisOf } from '../compile/analysis/analysis.ts';
@@ -10,7 +13,10 @@ import type { X } from '../semantics/ir.ts';
 import { Heap, NONE } from '../values/heap.ts';
 import type { Time, Witness } from './witnesses.ts';
 
-/** `unknown` means that the search resumed a checkpoint without this witness. A witness is `dropped` if it has effects, or if evaluating it fails. */
+/**
+ * `unknown` means that the search resumed a checkpoint without this witness. A witness is `dropped`
+ * if it has effects, or if evaluating it fails.
+ */
 export const STATUSES = ['absent', 'unknown', 'found', 'dropped'] as const;
 export type Status = (typeof STATUSES)[number];
 export const FOUND: number = STATUSES.indexOf('found');
@@ -25,7 +31,10 @@ interface Sought {
   readonly subscripted: Int32Array;
   isAbsent: (() => boolean) | undefined;
   evaluations: number;
-  /** The stamp of the last state in which it was absent for a step that changed none of its variables. */
+  /**
+   * The stamp of the last state in which it was absent for a step that changed none of its
+   * variables.
+   */
   stillAt: number;
 }
 
@@ -51,13 +60,25 @@ export class Observer {
     this.changed = program.state.changed;
     this.all = witnesses.map((witness, index): Sought => {
       const { absent, subscript } = witness;
-      if (analysis.shows(absent) || (subscript !== undefined && analysis.shows(subscript))) statuses[index] = DROPPED;
+      if (analysis.shows(absent) || (subscript !== undefined && analysis.shows(subscript)))
+        statuses[index] = DROPPED;
       const variables = Int32Array.from(analysis.variables(absent));
-      const subscripted = Int32Array.from(subscript === undefined ? [] : analysis.variables(subscript));
-      return { index, witness, variables, subscripted, isAbsent: undefined, evaluations: 0, stillAt: -1 };
+      const subscripted = Int32Array.from(
+        subscript === undefined ? [] : analysis.variables(subscript),
+      );
+      return {
+        index,
+        witness,
+        variables,
+        subscripted,
+        isAbsent: undefined,
+        evaluations: 0,
+        stillAt: -1,
+      };
     });
     this.update();
-    // The program skips a step to a known state if it cannot violate an action property, but such a step can be a witness.
+    // The program skips a step to a known state if it cannot violate an action property, but such a
+    // step can be a witness.
     const { moves } = program.state;
     if (this.steps.length > 0) program.state.moves = () => this.steps.length > 0 || moves();
   }
@@ -77,8 +98,10 @@ export class Observer {
     let isAnyOver = false;
     for (let i = 0; i < due.length; i++) {
       const one = objectAt(due, i);
-      // A witness that was absent in the predecessor is still absent if none of its variables has changed.
-      if ((isInitial || this.changes(one.variables)) && (isExplored || !one.witness.isTemporal)) this.seek(one);
+      // A witness that was absent in the predecessor is still absent if none of its variables has
+      // changed.
+      if ((isInitial || this.changes(one.variables)) && (isExplored || !one.witness.isTemporal))
+        this.seek(one);
       isAnyOver ||= !this.isMissing(one.index);
     }
     return isAnyOver;
@@ -92,18 +115,29 @@ export class Observer {
       const one = objectAt(steps, i);
       // All steps from one state that change none of its variables give the same answer.
       const isStill = !this.changes(one.variables);
-      if (!(isStill && one.stillAt === stamp) && this.changes(one.subscripted) && this.seek(one) && isStill) one.stillAt = stamp;
+      if (
+        !(isStill && one.stillAt === stamp) &&
+        this.changes(one.subscripted) &&
+        this.seek(one) &&
+        isStill
+      )
+        one.stillAt = stamp;
       isAnyOver ||= !this.isMissing(one.index);
     }
     return isAnyOver;
   }
 
-  /** Selects the witnesses to evaluate. A witness waits until the witnesses that it implies have been found. */
+  /**
+   * Selects the witnesses to evaluate. A witness waits until the witnesses that it implies have
+   * been found.
+   */
   private update(): void {
     const { statuses } = this;
     const missing = this.all.filter(({ index }) => this.isMissing(index));
-    const isNext = ({ witness: { implied } }: Sought): boolean => implied.every((outer) => statuses[outer] === FOUND);
-    const at = (time: Time): readonly Sought[] => missing.filter((one) => one.witness.time === time && isNext(one));
+    const isNext = ({ witness: { implied } }: Sought): boolean =>
+      implied.every((outer) => statuses[outer] === FOUND);
+    const at = (time: Time): readonly Sought[] =>
+      missing.filter((one) => one.witness.time === time && isNext(one));
     this.initial = at('initial');
     this.states = at('state');
     this.steps = at('step');
@@ -115,7 +149,8 @@ export class Observer {
 
   private changes(variables: Int32Array): boolean {
     const { changed } = this;
-    for (let i = 0; i < variables.length; i++) if (changed[variables[i] as number] !== 0) return true;
+    for (let i = 0; i < variables.length; i++)
+      if (changed[variables[i] as number] !== 0) return true;
     return false;
   }
 
@@ -130,7 +165,8 @@ export class Observer {
     const isAbsent = one.isAbsent === undefined ? NONE : this.tried(one.isAbsent);
     if (isAbsent === true) return true;
     const isStuttering = isAbsent === NONE ? NONE : this.tried(() => this.isStuttering(witness));
-    if (isStuttering !== true && this.isMissing(index)) this.statuses[index] = isStuttering === NONE ? DROPPED : FOUND;
+    if (isStuttering !== true && this.isMissing(index))
+      this.statuses[index] = isStuttering === NONE ? DROPPED : FOUND;
     return false;
   }
 
@@ -151,13 +187,16 @@ export class Observer {
     if (absent.k === 'bool') return () => absent.value;
     // Most sets are constants, and need no code.
     const set = kind === 'set' ? program.constant(part) : undefined;
-    if (set !== undefined && heap.isSet(set) && heap.isSettled(set) && heap.size(set) > 0) return () => false;
+    if (set !== undefined && heap.isSet(set) && heap.isSettled(set) && heap.size(set) > 0)
+      return () => false;
     return program.predicate(absent, time === 'step' ? 'S' : 'T', isOptimized);
   }
 
   private isStuttering({ subscript }: Witness): boolean {
     if (subscript === undefined) return false;
-    const test = getOrCompute(this.stutters, subscript, () => this.program.predicate(unchangedOf(subscript), 'S', false));
+    const test = getOrCompute(this.stutters, subscript, () =>
+      this.program.predicate(unchangedOf(subscript), 'S', false),
+    );
     return test();
   }
 }

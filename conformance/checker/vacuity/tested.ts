@@ -1,4 +1,7 @@
-/** Tells which parts of the properties a search has tested, so that the models of a folder can complement each other. */
+/**
+ * Tells which parts of the properties a search has tested, so that the models of a folder can
+ * complement each other.
+ */
 import { formatLoc } from '../common/errors.ts';
 import { analysisOf } from '../compile/analysis/analysis.ts';
 import type { X } from '../semantics/ir.ts';
@@ -8,8 +11,9 @@ import type { Watch } from './watch.ts';
 import type { Subformula, Witness } from './witnesses.ts';
 
 /**
- * Returns a function that identifies a part of a property in every model that checks the property. Models may differ in their constants, but
- * a part becomes another part if the configuration overrides one of its formulas about the variables.
+ * Returns a function that identifies a part of a property in every model that checks the property.
+ * Models may differ in their constants, but a part becomes another part if the configuration
+ * overrides one of its formulas about the variables.
  */
 export function partIdIn(model: Model): (witness: Witness) => string {
   const analysis = analysisOf(model);
@@ -18,7 +22,8 @@ export function partIdIn(model: Model): (witness: Witness) => string {
     [x, ...(x.k === 'call' ? x.args.filter((a) => a.k === 'opArg') : [])].flatMap((use) => {
       const { replaces } = use;
       if (replaces?.k !== 'op' || levelOfOperator(replaces) === 0) return [];
-      const value = use.k === 'ref' && use.sym.k === 'const' ? model.values.get(use.sym) : undefined;
+      const value =
+        use.k === 'ref' && use.sym.k === 'const' ? model.values.get(use.sym) : undefined;
       const { loc } = use.k === 'call' || use.k === 'opArg' ? use.op : use;
       return `${replaces.name} <- ${value === undefined ? formatLoc(loc) : model.heap.toText(value)}`;
     });
@@ -33,14 +38,25 @@ export function partIdIn(model: Model): (witness: Witness) => string {
     return [...found];
   };
   return ({ property, kind, time, calls, part, absent }) =>
-    [property, kind, time, ...[...calls, part].map(({ loc }) => formatLoc(loc)), ...overridesIn(absent)].join(' ');
+    [
+      property,
+      kind,
+      time,
+      ...[...calls, part].map(({ loc }) => formatLoc(loc)),
+      ...overridesIn(absent),
+    ].join(' ');
 }
 
-/** The ids of the tested parts. A helper that uses its argument twice has two witnesses with one id, and needs both. */
+/**
+ * The ids of the tested parts. A helper that uses its argument twice has two witnesses with one id,
+ * and needs both.
+ */
 export function testedParts(model: Model, watch: Watch): readonly string[] {
   const partId = partIdIn(model);
   const { all } = watch.witnesses;
-  const untested = new Set(all.filter(({ outer }, n) => !areFound(watch, [...outer, n])).map(partId));
+  const untested = new Set(
+    all.filter(({ outer }, n) => !areFound(watch, [...outer, n])).map(partId),
+  );
   return all.map(partId).filter((id) => !untested.has(id));
 }
 
@@ -49,10 +65,13 @@ export function isPartlyTested(watch: Watch, property: string): boolean {
   const isTested = ({ kind, outer, operands }: Subformula): boolean => {
     if (kind === 'constant' || !areFound(watch, outer)) return false;
     // One vacuous alternative makes the whole choice true.
-    if (kind === 'choice') return operands.every((operand) => operand.kind === 'constant' || isTested(operand));
+    if (kind === 'choice')
+      return operands.every((operand) => operand.kind === 'constant' || isTested(operand));
     return operands.length === 0 || operands.some(isTested);
   };
-  return watch.witnesses.formulas.some((formula) => formula.property === property && isTested(formula));
+  return watch.witnesses.formulas.some(
+    (formula) => formula.property === property && isTested(formula),
+  );
 }
 
 function areFound(watch: Watch, witnesses: readonly number[]): boolean {

@@ -9,7 +9,9 @@ import { type Witness, type Witnesses, witnessesOf } from './witnesses.ts';
 /** The status of each witness, as a checkpoint stores it. */
 export type SavedWitnesses = Readonly<Record<string, Status>>;
 
-/** The witnesses of a model, and which of them have been found. All searches of one check share it. */
+/**
+ * The witnesses of a model, and which of them have been found. All searches of one check share it.
+ */
 export class Watch {
   readonly witnesses: Witnesses;
   private statuses: Uint8Array;
@@ -33,16 +35,24 @@ export class Watch {
   }
 
   save(): SavedWitnesses {
-    return Object.fromEntries(this.witnesses.all.map((witness, n) => [keyOf(witness, n), this.status(n)]));
+    return Object.fromEntries(
+      this.witnesses.all.map((witness, n) => [keyOf(witness, n), this.status(n)]),
+    );
   }
 
   restore(saved: SavedWitnesses = {}): void {
-    this.statuses.set(this.witnesses.all.map((witness, n) => STATUSES.indexOf(saved[keyOf(witness, n)] ?? 'unknown')));
+    this.statuses.set(
+      this.witnesses.all.map((witness, n) =>
+        STATUSES.indexOf(saved[keyOf(witness, n)] ?? 'unknown'),
+      ),
+    );
   }
 
   /** An observer for one search with this program. It is undefined if nothing is left to find. */
   observer(program: Program): Observer | undefined {
-    return this.statuses.some((status) => status < FOUND) ? new Observer(program, this.witnesses.all, this.statuses) : undefined;
+    return this.statuses.some((status) => status < FOUND)
+      ? new Observer(program, this.witnesses.all, this.statuses)
+      : undefined;
   }
 }
 

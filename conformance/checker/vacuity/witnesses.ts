@@ -1,6 +1,7 @@
 /**
- * Finds the parts of the properties that can be vacuous, and derives a witness for each. The witness of `\A x \in S : P => Q` is a state in which
- * P is true for some x. If the search finds none, Q was never tested.
+ * Finds the parts of the properties that can be vacuous, and derives a witness for each. The
+ * witness of `\A x \in S : P => Q` is a state in which P is true for some x. If the search finds
+ * none, Q was never tested.
  */
 
 import { decisiveVariables } from '../compile/actions/possible.ts';
@@ -18,8 +19,9 @@ export type Time = 'initial' | 'state' | 'step';
 
 export interface Witness {
   /**
-   * `=>` and `~>` need a true premise, `set` needs an element, and `subscript` needs a step that changes the v of `[A]_v`. The other two are
-   * never reported: `branch` needs its conditions to hold, and `disabled` needs a state in which the action of `<<A>>_v` is disabled.
+   * `=>` and `~>` need a true premise, `set` needs an element, and `subscript` needs a step that
+   * changes the v of `[A]_v`. The other two are never reported: `branch` needs its conditions to
+   * hold, and `disabled` needs a state in which the action of `<<A>>_v` is disabled.
    */
   readonly kind: '=>' | '~>' | 'set' | 'subscript' | 'branch' | 'disabled';
   readonly property: string;
@@ -28,9 +30,13 @@ export interface Witness {
   /** A closed formula that is false where the witness is found. */
   readonly absent: X;
   readonly time: Time;
-  /** For a step, the subscript of the action property. A step that does not change it is no witness. */
+  /**
+   * For a step, the subscript of the action property. A step that does not change it is no witness.
+   */
   readonly subscript: X | undefined;
-  /** Whether it belongs to a temporal property, which sees only the states within the constraints. */
+  /**
+   * Whether it belongs to a temporal property, which sees only the states within the constraints.
+   */
   readonly isTemporal: boolean;
   /** The numbers of the witnesses of all enclosing parts. */
   readonly outer: readonly number[];
@@ -69,7 +75,11 @@ interface Frame {
 }
 
 /** Where a part of a property stands. */
-interface Place extends Pick<Witness, 'property' | 'time' | 'subscript' | 'isTemporal' | 'outer' | 'implied' | 'calls'> {
+interface Place
+  extends Pick<
+    Witness,
+    'property' | 'time' | 'subscript' | 'isTemporal' | 'outer' | 'implied' | 'calls'
+  > {
   readonly scope: Scope;
   readonly frames: readonly Frame[];
   /** The operands of the enclosing subformula, to which the part is added. */
@@ -87,7 +97,8 @@ export function witnessesOf(model: Model, analysis: Analysis): Witnesses {
   const finder = new Finder(analysis);
   for (const invariant of model.invariants) finder.property(invariant, 'state', false);
   for (const predicate of model.impliedInits) finder.property(predicate, 'initial', false);
-  for (const { name, action, sub } of model.impliedActions) finder.property({ name, x: action }, 'step', false, sub);
+  for (const { name, action, sub } of model.impliedActions)
+    finder.property({ name, x: action }, 'step', false, sub);
   for (const formula of model.liveness) finder.property(formula, 'initial', true);
   return finder;
 }
@@ -110,15 +121,39 @@ class Finder implements Witnesses {
   property({ name, x }: Named, time: Time, isTemporal: boolean, subscript?: X): void {
     this.visits = 0;
     this.first = this.all.length;
-    const outside = { subscript, scope: undefined, frames: [], outer: [], implied: [], calls: [], operands: this.formulas };
-    const at: Place = { ...outside, property: name, time, isTemporal, isNegated: false, isAlternative: false, isInBranch: false };
-    this.visit(x, subscript === undefined ? at : inside(at, [this.add('subscript', subscript, never(x), at)]));
+    const outside = {
+      subscript,
+      scope: undefined,
+      frames: [],
+      outer: [],
+      implied: [],
+      calls: [],
+      operands: this.formulas,
+    };
+    const at: Place = {
+      ...outside,
+      property: name,
+      time,
+      isTemporal,
+      isNegated: false,
+      isAlternative: false,
+      isInBranch: false,
+    };
+    this.visit(
+      x,
+      subscript === undefined ? at : inside(at, [this.add('subscript', subscript, never(x), at)]),
+    );
   }
 
   private visit(x: X, place: Place): void {
     const at: Place = { ...place, operands: [] };
-    if (++this.visits > MAX_VISITS || this.all.length - this.first > MAX_WITNESSES) return void this.truncated.add(at.property);
-    const kind = this.analysis.isClosedConstant(x) ? 'constant' : isChoice(x, at) ? 'choice' : 'other';
+    if (++this.visits > MAX_VISITS || this.all.length - this.first > MAX_WITNESSES)
+      return void this.truncated.add(at.property);
+    const kind = this.analysis.isClosedConstant(x)
+      ? 'constant'
+      : isChoice(x, at)
+        ? 'choice'
+        : 'other';
     place.operands.push({ kind, property: at.property, outer: at.outer, operands: at.operands });
     if (kind === 'constant') return;
     switch (x.k) {
@@ -176,9 +211,12 @@ class Finder implements Witnesses {
     // `~\E x \in S : TRUE` only states that S is empty.
     if (x.body.k === 'bool' || (!isForAll && at.time === 'step')) return;
     const frames = [...at.frames, { wrap: (body: X): X => ({ ...x, q: 'A', body }) }];
-    if (!isForAll) return this.visit(x.body, { ...at, frames, isAlternative: true, isInBranch: true });
-    // `P => ~\E x \in S : Q` often says that S has been cleared by then, so an empty S is the expected case.
-    if (at.isNegated && isGuarded(at)) return this.visit(x.body, { ...at, frames, isInBranch: true });
+    if (!isForAll)
+      return this.visit(x.body, { ...at, frames, isAlternative: true, isInBranch: true });
+    // `P => ~\E x \in S : Q` often says that S has been cleared by then, so an empty S is the
+    // expected case.
+    if (at.isNegated && isGuarded(at))
+      return this.visit(x.body, { ...at, frames, isInBranch: true });
     const place = this.reached(at, x);
     const sets = x.bounds.map((bound) => {
       const absent: X = { ...x, q: 'A', bounds: [bound], body: never(x) };
@@ -193,16 +231,24 @@ class Finder implements Witnesses {
     const inner = x.k === 'call' && x.op.k === 'param' ? undefined : entered(x, at.scope);
     if (inner === undefined || isStandardText(inner.x.loc.source.text)) return;
     const calls = x.k === 'call' && x.op.name !== 'LAMBDA' ? [...at.calls, x] : at.calls;
-    this.visit(inner.x, { ...at, scope: inner.scope, calls, frames: [...at.frames, { wrap: (part) => this.bound(part, x) }] });
+    this.visit(inner.x, {
+      ...at,
+      scope: inner.scope,
+      calls,
+      frames: [...at.frames, { wrap: (part) => this.bound(part, x) }],
+    });
   }
 
   /** Binds the names that a part takes from the LET or the call around it. */
   private bound(part: X, around: X): X {
     const free = this.analysis.free(part);
-    if (around.k === 'let') return around.defs.some((d) => free.includes(d)) ? { ...around, body: part } : part;
+    if (around.k === 'let')
+      return around.defs.some((d) => free.includes(d)) ? { ...around, body: part } : part;
     const op = around.k === 'call' ? around.op : undefined;
-    if (around.k !== 'call' || op?.k !== 'op' || !op.params.some((p) => free.includes(p))) return part;
-    // The copy is a local definition, because a part that was passed as an argument uses the caller's names.
+    if (around.k !== 'call' || op?.k !== 'op' || !op.params.some((p) => free.includes(p)))
+      return part;
+    // The copy is a local definition, because a part that was passed as an argument uses the
+    // caller's names.
     const copy: OpSym = { ...op, name: 'WITNESS', module: '', body: part, captures: true };
     return { k: 'let', defs: [copy], body: { ...around, op: copy }, loc: around.loc };
   }
@@ -211,12 +257,16 @@ class Finder implements Witnesses {
     if (at.time !== 'step' || at.isNegated) return;
     const place = this.reached(at, sub);
     const same = unchangedOf(sub);
-    this.visit(action, this.guarded(inside(place, [this.add('subscript', sub, same, place)]), not(same)));
+    this.visit(
+      action,
+      this.guarded(inside(place, [this.add('subscript', sub, same, place)]), not(same)),
+    );
   }
 
   /** `[]<><<A>>_v` restates `WF_v(A)` if A has no guard and always changes v. */
   private angleAction(x: XOf<'angleAction'>, at: Place): void {
-    if (!at.isTemporal || at.isNegated || decisiveVariables(this.analysis, x.action)?.length !== 0) return;
+    if (!at.isTemporal || at.isNegated || decisiveVariables(this.analysis, x.action)?.length !== 0)
+      return;
     const frames = at.frames.filter(({ guard }) => guard === undefined);
     this.add('disabled', x, prim('ENABLED', [x]), { ...at, frames, outer: [], implied: [] });
   }
@@ -247,16 +297,29 @@ class Finder implements Witnesses {
 
   private guarded(at: Place, condition: X): Place {
     const varies = someArgument(this.analysis, condition, at.scope, (y) => this.analysis.varies(y));
-    return { ...at, frames: [...at.frames, { wrap: (body) => prim('=>', [condition, body]), guard: varies ? 'varying' : 'constant' }] };
+    return {
+      ...at,
+      frames: [
+        ...at.frames,
+        { wrap: (body) => prim('=>', [condition, body]), guard: varies ? 'varying' : 'constant' },
+      ],
+    };
   }
 
   private branch(at: Place, condition: X): Place {
-    return this.isTemporal(condition, at) ? at : { ...this.guarded(at, condition), isInBranch: true };
+    return this.isTemporal(condition, at)
+      ? at
+      : { ...this.guarded(at, condition), isInBranch: true };
   }
 
-  /** Adds the witness of a branch. The parts of a branch that is never reached are not reported, because the fault is not in them. */
+  /**
+   * Adds the witness of a branch. The parts of a branch that is never reached are not reported,
+   * because the fault is not in them.
+   */
   private reached(at: Place, part: X): Place {
-    return at.isInBranch ? { ...inside(at, [this.add('branch', part, never(part), at)]), isInBranch: false } : at;
+    return at.isInBranch
+      ? { ...inside(at, [this.add('branch', part, never(part), at)]), isInBranch: false }
+      : at;
   }
 
   /** Adds a witness. @returns its number */
@@ -264,7 +327,19 @@ class Finder implements Witnesses {
     const { property, time, subscript, isTemporal, outer, implied, calls, frames } = at;
     const absent = frames.reduceRight((body, { wrap }) => wrap(body), formula);
     return (
-      this.all.push({ kind, property, part, absent, time, subscript, isTemporal, outer, implied, isGuarded: isGuarded(at), calls }) - 1
+      this.all.push({
+        kind,
+        property,
+        part,
+        absent,
+        time,
+        subscript,
+        isTemporal,
+        outer,
+        implied,
+        isGuarded: isGuarded(at),
+        calls,
+      }) - 1
     );
   }
 }
@@ -284,5 +359,10 @@ function inside(at: Place, witnesses: readonly number[]): Place {
 
 /** The place under a temporal operator. Conditions on an earlier state do not apply there. */
 function later(at: Place): Place {
-  return { ...at, time: 'state', implied: [], frames: at.frames.filter(({ guard }) => guard !== 'varying') };
+  return {
+    ...at,
+    time: 'state',
+    implied: [],
+    frames: at.frames.filter(({ guard }) => guard !== 'varying'),
+  };
 }

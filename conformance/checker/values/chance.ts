@@ -1,6 +1,6 @@
 /**
- * Seeded random numbers. `Chance` matches TLC for operators such as RandomElement, and `Random` picks the steps of simulations. A seed's sequence must never
- * change, because reports quote seeds.
+ * Seeded random numbers. `Chance` matches TLC for operators such as RandomElement, and `Random`
+ * picks the steps of simulations. A seed's sequence must never change, because reports quote seeds.
  */
 import { getOrCompute } from '../common/memo.ts';
 
@@ -45,7 +45,10 @@ export class Chance {
     return this.state >> BigInt(48 - n);
   }
 
-  /** Reseeds the generator from a state's fingerprint, as TLC does, so that a state always has the same successors. */
+  /**
+   * Reseeds the generator from a state's fingerprint, as TLC does, so that a state always has the
+   * same successors.
+   */
   forState(fingerprint: () => bigint): void {
     this.fresh = true;
     this.key = fingerprint;
@@ -64,7 +67,10 @@ function scrambled(seed: bigint): bigint {
   return (seed ^ MULTIPLIER) & MASK;
 }
 
-/** The primes among which TLC draws one for each subset: all from the first to the last of its table (tlc2.util.RandomGenerator). */
+/**
+ * The primes among which TLC draws one for each subset: all from the first to the last of its table
+ * (tlc2.util.RandomGenerator).
+ */
 const PRIMES = { first: 1_277_011, last: 1_295_953 } as const;
 let primes: readonly number[] | undefined;
 
@@ -75,19 +81,23 @@ function factorsOf(n: number): readonly number[] {
 }
 
 /**
- * Draws the indexes of `k` elements from a set of `n`. It uses a full-period linear congruential generator, as TLC's RandomSubset does
- * (tlc2.value.impl.EnumerableValue).
+ * Draws the indexes of `k` elements from a set of `n`. It uses a full-period linear congruential
+ * generator, as TLC's RandomSubset does (tlc2.value.impl.EnumerableValue).
  */
 export function someOf(chance: Chance, k: number, n: number): readonly number[] {
   if (n === 0) return [];
   let modulus = Math.max(n, 9);
   let factors = factorsOf(modulus);
   // The modulus needs a repeated prime factor other than 2.
-  while (modulus % 4 === 0 || new Set(factors).size === factors.length) factors = factorsOf(++modulus);
-  const multiplier = BigInt([...new Set(factors)].reduce((product, factor) => product * factor, 1) + 1);
-  primes ??= Array.from({ length: PRIMES.last - PRIMES.first + 1 }, (_, i) => PRIMES.first + i).filter(
-    (one) => factorsOf(one).length === 1,
+  while (modulus % 4 === 0 || new Set(factors).size === factors.length)
+    factors = factorsOf(++modulus);
+  const multiplier = BigInt(
+    [...new Set(factors)].reduce((product, factor) => product * factor, 1) + 1,
   );
+  primes ??= Array.from(
+    { length: PRIMES.last - PRIMES.first + 1 },
+    (_, i) => PRIMES.first + i,
+  ).filter((one) => factorsOf(one).length === 1);
   let at = BigInt(chance.below(n));
   const increment = BigInt(primes[Math.floor(chance.double() * primes.length)] ?? PRIMES.first);
   return Array.from({ length: Math.min(k, n) }, () => {
@@ -106,13 +116,19 @@ const NOVELTY = 4;
 /** The properties of a step that influence the random choice among steps. */
 export interface StepViews<T> {
   readonly name: (step: T) => string;
-  /** Whether the step leads to a different state. If not, it is taken only when no other step is possible. */
+  /**
+   * Whether the step leads to a different state. If not, it is taken only when no other step is
+   * possible.
+   */
   readonly changes: (step: T) => boolean;
   /** Whether the step leads to a state that has not been visited. */
   readonly fresh: (step: T) => boolean;
 }
 
-/** A seeded random number generator (mulberry32). Do not change the algorithm, because the seeds in old reports would no longer repeat their runs. */
+/**
+ * A seeded random number generator (mulberry32). Do not change the algorithm, because the seeds in
+ * old reports would no longer repeat their runs.
+ */
 export class Random {
   private state: number;
 
@@ -134,19 +150,26 @@ export class Random {
   }
 
   /**
-   * Picks a step, preferring one to an unvisited state, because uniform choice keeps returning to a few states. It draws an action name
-   * first and then one of its steps, so that an action with many parameters does not crowd out the others.
+   * Picks a step, preferring one to an unvisited state, because uniform choice keeps returning to a
+   * few states. It draws an action name first and then one of its steps, so that an action with
+   * many parameters does not crowd out the others.
    */
   step<T>(steps: readonly T[], views: StepViews<T>): T | undefined {
     const unseen = this.below(NOVELTY) === 0 ? [] : steps.filter(views.fresh);
     const moving = unseen.length > 0 ? unseen : steps.filter(views.changes);
     const byName = new Map<string, T[]>();
-    for (const step of moving.length > 0 ? moving : steps) getOrCompute(byName, views.name(step), () => []).push(step);
+    for (const step of moving.length > 0 ? moving : steps)
+      getOrCompute(byName, views.name(step), () => []).push(step);
     return this.pick(this.pick([...byName.values()]) ?? []);
   }
 
-  /** A separate generator for run number `index`, which does not depend on the lengths of other runs. */
+  /**
+   * A separate generator for run number `index`, which does not depend on the lengths of other
+   * runs.
+   */
   static forRun(seed: number, index: number): Random {
-    return new Random(Math.imul(seed ^ Math.imul(index + 1, 0x9e3779b1), 0x85ebca6b) ^ (seed >>> 13));
+    return new Random(
+      Math.imul(seed ^ Math.imul(index + 1, 0x9e3779b1), 0x85ebca6b) ^ (seed >>> 13),
+    );
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Cursors enumerate a lazy set without building it, for quantifiers and CHOOSE. They follow TLC's order, which is the order of `cmp` if the operands are
- * explicit sets.
+ * Cursors enumerate a lazy set without building it, for quantifiers and CHOOSE. They follow TLC's
+ * order, which is the order of `cmp` if the operands are explicit sets.
  */
 
 import { type Id, K_SET, NONE } from './kinds.ts';
@@ -53,7 +53,8 @@ export function unionCursor(heap: HeapSets, cursors: readonly Cursor[], limit: n
   let count = 0;
   const next = (): Id => {
     let least = NONE;
-    for (const { head } of sources) if (head !== NONE && (least === NONE || heap.cmp(head, least) < 0)) least = head;
+    for (const { head } of sources)
+      if (head !== NONE && (least === NONE || heap.cmp(head, least) < 0)) least = head;
     if (least === NONE) return NONE;
     if (++count > limit) fail(`The union is too large to list: it has more than ${limit} elements`);
     for (const source of sources) if (source.head === least) source.head = source.cursor.next();
@@ -62,7 +63,10 @@ export function unionCursor(heap: HeapSets, cursors: readonly Cursor[], limit: n
   return { next };
 }
 
-/** The subsets of an explicit set: by size, and among those of one size lexicographically. @param size only the subsets of this size */
+/**
+ * The subsets of an explicit set: by size, and among those of one size lexicographically.
+ * @param size only the subsets of this size
+ */
 export function subsetCursor(heap: HeapSets, set: Id, size?: number): Cursor {
   const n = heap.size(set);
   const largest = Math.min(size ?? n, n);
@@ -89,7 +93,10 @@ export function subsetCursor(heap: HeapSets, set: Id, size?: number): Cursor {
   return { next };
 }
 
-/** The functions on `keys` whose i-th value comes from the i-th set; the last value varies fastest. With the keys `NONE`, they are sequences. */
+/**
+ * The functions on `keys` whose i-th value comes from the i-th set; the last value varies fastest.
+ * With the keys `NONE`, they are sequences.
+ */
 export function productCursor(heap: HeapSets, keys: Id, sets: readonly Id[]): Cursor {
   const at = new Int32Array(sets.length);
   let isDone = sets.some((set) => heap.size(set) === 0);

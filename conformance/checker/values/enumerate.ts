@@ -2,7 +2,15 @@
  * From lazy sets to explicit ones.
  */
 
-import { type Cursor, filterCursor, ListCursor, productCursor, rangeCursor, subsetCursor, unionCursor } from './cursors.ts';
+import {
+  type Cursor,
+  filterCursor,
+  ListCursor,
+  productCursor,
+  rangeCursor,
+  subsetCursor,
+  unionCursor,
+} from './cursors.ts';
 import {
   type Id,
   K_LAZY,
@@ -39,9 +47,12 @@ export abstract class HeapEnumerate extends HeapSizes {
   /** Sets that `isListable` found too large. */
   private readonly tooLarge: Set<Id> = new Set();
   /** A cache of the sets 1..n, or `NONE`. */
-  private readonly initial: Int32Array = new Int32Array(this.thresholds.listedInterval + 1).fill(NONE);
+  private readonly initial: Int32Array = new Int32Array(this.thresholds.listedInterval + 1).fill(
+    NONE,
+  );
 
-  // ---- constructors -----------------------------------------------------------------------------------------------------
+  // ----
+  // constructors -----------------------------------------------------------------------------------------------------
 
   /** The set a..b, for JavaScript integers a and b: explicit when it is small, else lazy. */
   interval(a: number, b: number): Id {
@@ -51,7 +62,8 @@ export abstract class HeapEnumerate extends HeapSizes {
     }
     const size = b - a + 1;
     if (size <= 0) return this.emptySet;
-    if (size > this.thresholds.listedInterval) return this.made(L_INTERVAL, this.int(a), this.int(b));
+    if (size > this.thresholds.listedInterval)
+      return this.made(L_INTERVAL, this.int(a), this.int(b));
     const base = this.begin();
     for (let i = a; i <= b; i++) this.push(this.int(i));
     const id = this.intern(K_SET, base);
@@ -64,10 +76,14 @@ export abstract class HeapEnumerate extends HeapSizes {
     return this.made(L_SUBSET, s);
   }
 
-  /** [s -> t]. An empty domain gives exactly one function, and otherwise an empty range gives none. */
+  /**
+   * [s -> t]. An empty domain gives exactly one function, and otherwise an empty range gives none.
+   */
   fcnSet(s: Id, t: Id): Id {
     if (s === this.emptySet) return this.made(K_SET, this.emptySeq);
-    return t === this.emptySet && this.kind(s) === K_SET ? this.emptySet : this.made(L_FCNSET, s, t);
+    return t === this.emptySet && this.kind(s) === K_SET
+      ? this.emptySet
+      : this.made(L_FCNSET, s, t);
   }
 
   /** [f1: S1, ...], for the sets `st[base .. sp)` in the order of the shape; pops them. */
@@ -101,11 +117,17 @@ export abstract class HeapEnumerate extends HeapSizes {
   private deferrals = 0;
 
   /**
-   * A lazy subset of `set`, or a lazy function on it, where `set` cannot be enumerated. `f` gives the membership or the value for an
-   * element.
-   * @param constant caches the id of a constant expression between states, so that it is listed only once
+   * A lazy subset of `set`, or a lazy function on it, where `set` cannot be enumerated. `f` gives
+   * the membership or the value for an element.
+   * @param constant caches the id of a constant expression between states, so that it is listed
+   *   only once
    */
-  protected defer(kind: typeof L_FILTER | typeof L_FUNCTION, set: Id, f: (x: Id) => Id, constant: { id?: Id } = {}): Id {
+  protected defer(
+    kind: typeof L_FILTER | typeof L_FUNCTION,
+    set: Id,
+    f: (x: Id) => Id,
+    constant: { id?: Id } = {},
+  ): Id {
     constant.id ??= this.made(kind, set, this.int(++this.deferrals));
     const { id } = constant;
     this.deferred.set(id, f);
@@ -115,10 +137,15 @@ export abstract class HeapEnumerate extends HeapSizes {
   /** Evaluates a value from `defer` for one element. */
   protected ask(id: Id, x: Id): Id {
     const f = this.deferred.get(id);
-    return f === undefined ? fail(`internal: ${this.toText(id)} was kept for longer than its state`) : f(x);
+    return f === undefined
+      ? fail(`internal: ${this.toText(id)} was kept for longer than its state`)
+      : f(x);
   }
 
-  /** Whether a value comes from `defer` or contains one that does. Such values are valid for one state only. */
+  /**
+   * Whether a value comes from `defer` or contains one that does. Such values are valid for one
+   * state only.
+   */
   protected isDeferred(id: Id): boolean {
     if (this.isSettled(id)) return false;
     if (this.kindOf(id) === L_FILTER || this.kindOf(id) === L_FUNCTION) return true;
@@ -150,7 +177,8 @@ export abstract class HeapEnumerate extends HeapSizes {
     if (deferred.size > DEFERRED) deferred.clear();
   }
 
-  // ---- enumeration ------------------------------------------------------------------------------------------------------
+  // ----
+  // enumeration ------------------------------------------------------------------------------------------------------
 
   norm(id: Id): Id {
     if ((id & 1) !== 0 || this.kindOf(id) < K_LAZY) return id;
@@ -164,11 +192,15 @@ export abstract class HeapEnumerate extends HeapSizes {
   private enumerate(id: Id): Id {
     const kind = this.kind(id);
     if (kind === L_CUP) return this.union(this.norm(this.part(id, 0)), this.norm(this.part(id, 1)));
-    if (kind === L_FUNCTION && this.sizeBound(this.part(id, 0)) < Infinity) return this.tabulate(id);
+    if (kind === L_FUNCTION && this.sizeBound(this.part(id, 0)) < Infinity)
+      return this.tabulate(id);
     return this.listed(id, this.listingBound(kind)) ?? this.refuse(id, this.listingBound(kind));
   }
 
-  /** The explicit form of a lazy set, or undefined if it has more than `bound` elements or too many candidates. */
+  /**
+   * The explicit form of a lazy set, or undefined if it has more than `bound` elements or too many
+   * candidates.
+   */
   private listed(id: Id, bound: number): Id | undefined {
     const most = isSelection(this.kind(id)) ? this.thresholds.maxTested : bound;
     const estimate = this.sizeBound(id);
@@ -187,7 +219,9 @@ export abstract class HeapEnumerate extends HeapSizes {
   private refuse(id: Id, bound: number): never {
     const { maxTested } = this.thresholds;
     if (!isSelection(this.kind(id)) || this.candidates(id) <= maxTested) return tooMany(bound);
-    return fail(`The set is too large to filter: more than ${maxTested} elements would have to be tested`);
+    return fail(
+      `The set is too large to filter: more than ${maxTested} elements would have to be tested`,
+    );
   }
 
   /** As `sizeBound`, but operands of unknown size are listed and counted where that is possible. */
@@ -195,14 +229,22 @@ export abstract class HeapEnumerate extends HeapSizes {
     return this.sizeFrom(id, (operand) => this.closeSize(operand));
   }
 
-  /** The exact size of a finite set that can be listed, and an upper bound above the limit for other sets. */
+  /**
+   * The exact size of a finite set that can be listed, and an upper bound above the limit for other
+   * sets.
+   */
   protected closeSize(id: Id): number {
     const kind = this.kind(id);
     if (kind === K_SET) return this.words(id);
-    return (kind === L_CUP || isSelection(kind)) && this.isListable(id) ? this.words(this.norm(id)) : this.candidates(id);
+    return (kind === L_CUP || isSelection(kind)) && this.isListable(id)
+      ? this.words(this.norm(id))
+      : this.candidates(id);
   }
 
-  /** Whether `norm` stays within the limits. Unlike `isEnumerable`, this tries to list the set if its form leaves that open. */
+  /**
+   * Whether `norm` stays within the limits. Unlike `isEnumerable`, this tries to list the set if
+   * its form leaves that open.
+   */
   private isListable(id: Id): boolean {
     const kind = this.kind(id);
     if (kind === L_FUNCTION) return this.closeSize(this.part(id, 0)) <= this.thresholds.maxPowerSet;
@@ -210,7 +252,8 @@ export abstract class HeapEnumerate extends HeapSizes {
     const bound = this.listingBound(kind);
     if (kind === K_SET || estimate <= bound || this.explicit.has(id)) return true;
     if (estimate === Infinity || this.tooLarge.has(id)) return false;
-    if (kind === L_CUP) return this.isListable(this.part(id, 0)) && this.isListable(this.part(id, 1));
+    if (kind === L_CUP)
+      return this.isListable(this.part(id, 0)) && this.isListable(this.part(id, 1));
     if (!isSelection(kind)) return this.candidates(id) <= bound;
     const set = this.listed(id, bound);
     if (set === undefined) this.tooLarge.add(id);
@@ -222,15 +265,18 @@ export abstract class HeapEnumerate extends HeapSizes {
   private tabulate(f: Id): Id {
     const set = this.part(f, 0);
     const bound = this.thresholds.maxPowerSet;
-    const domain = this.isListable(set) ? this.norm(set) : (this.listed(set, bound) ?? this.refuse(set, bound));
+    const domain = this.isListable(set)
+      ? this.norm(set)
+      : (this.listed(set, bound) ?? this.refuse(set, bound));
     const base = this.begin();
-    for (let i = 0; i < this.words(domain); i++) this.push(this.settle(this.ask(f, this.elem(domain, i))));
+    for (let i = 0; i < this.words(domain); i++)
+      this.push(this.settle(this.ask(f, this.elem(domain, i))));
     return this.fnFrom(domain, base);
   }
 
   /**
-   * Enumerates a lazy set if possible, so that it can be part of another value. As in TLC, an infinite set such as Nat stays lazy, but no
-   * state may contain it (`unlisted`).
+   * Enumerates a lazy set if possible, so that it can be part of another value. As in TLC, an
+   * infinite set such as Nat stays lazy, but no state may contain it (`unlisted`).
    */
   protected settle(id: Id): Id {
     if ((id & 1) !== 0 || this.kindOf(id) < K_LAZY) return id;
@@ -246,7 +292,10 @@ export abstract class HeapEnumerate extends HeapSizes {
     return kind === L_SUBSET || kind === L_KSUBSET ? maxPowerSet : maxSet;
   }
 
-  /** The elements one by one, in TLC's order. Throws when the set cannot be enumerated, or is not a set. */
+  /**
+   * The elements one by one, in TLC's order. Throws when the set cannot be enumerated, or is not a
+   * set.
+   */
   cursor(s: Id): Cursor {
     const kind = this.kind(s);
     const known = kind === K_SET ? s : this.explicit.get(s);
@@ -272,7 +321,8 @@ export abstract class HeapEnumerate extends HeapSizes {
       case L_DIFF:
         return filterCursor(this.cursor(first), (x) => !this.has(this.part(s, 1), x));
       case L_FILTER:
-        if (this.sizeBound(first) < Infinity) return filterCursor(this.cursor(first), (x) => this.ask(s, x) === TRUE);
+        if (this.sizeBound(first) < Infinity)
+          return filterCursor(this.cursor(first), (x) => this.ask(s, x) === TRUE);
         return fail(`Cannot filter ${this.toText(first)}, because it cannot be listed`);
       default:
         return fail(`Cannot list the elements of ${this.toText(s)}`);
@@ -280,8 +330,10 @@ export abstract class HeapEnumerate extends HeapSizes {
   }
 
   private unionCursor(s: Id): Cursor {
-    if (this.isEnumerable(s) || this.sizeBound(s) === Infinity) return new ListCursor(this, this.norm(s));
-    const members = (id: Id): Id[] => (this.kind(id) === L_CUP ? this.parts(id).flatMap(members) : [id]);
+    if (this.isEnumerable(s) || this.sizeBound(s) === Infinity)
+      return new ListCursor(this, this.norm(s));
+    const members = (id: Id): Id[] =>
+      this.kind(id) === L_CUP ? this.parts(id).flatMap(members) : [id];
     const cursors = members(s).map((member) => this.cursor(member));
     return unionCursor(this, cursors, this.isListable(s) ? Infinity : this.thresholds.maxUnionWalk);
   }
@@ -292,7 +344,9 @@ export abstract class HeapEnumerate extends HeapSizes {
   }
 
   private notListable(s: Id, part: Id): never {
-    return fail(`Cannot list the elements of ${this.toText(s)}, because ${this.toText(part)} cannot be listed`);
+    return fail(
+      `Cannot list the elements of ${this.toText(s)}, because ${this.toText(part)} cannot be listed`,
+    );
   }
 
   private functionCursor(s: Id): Cursor {
@@ -308,20 +362,26 @@ export abstract class HeapEnumerate extends HeapSizes {
   /** The operands of a product from word `first` on, as explicit sets. */
   private factors(s: Id, first: number): readonly Id[] {
     const sets = this.parts(s).slice(first);
-    return sets.map((set) => (this.sizeBound(set) === Infinity ? this.notListable(s, set) : this.norm(set)));
+    return sets.map((set) =>
+      this.sizeBound(set) === Infinity ? this.notListable(s, set) : this.norm(set),
+    );
   }
 
   private capCursor(s: Id): Cursor {
     const a = this.part(s, 0);
     const b = this.part(s, 1);
-    const [walked, tested] = this.isEnumerable(a) || this.sizeBound(a) <= this.sizeBound(b) ? [a, b] : [b, a];
-    if (this.sizeBound(walked) < Infinity) return filterCursor(this.cursor(walked), (x) => this.has(tested, x));
-    return fail(`Cannot list the intersection of ${this.toText(a)} and ${this.toText(b)}, because neither can be listed`);
+    const [walked, tested] =
+      this.isEnumerable(a) || this.sizeBound(a) <= this.sizeBound(b) ? [a, b] : [b, a];
+    if (this.sizeBound(walked) < Infinity)
+      return filterCursor(this.cursor(walked), (x) => this.has(tested, x));
+    return fail(
+      `Cannot list the intersection of ${this.toText(a)} and ${this.toText(b)}, because neither can be listed`,
+    );
   }
 
   /**
-   * Calls `f` with the elements in TLC's order until it returns true; returns whether it did. Throws when the set
-   * cannot be enumerated.
+   * Calls `f` with the elements in TLC's order until it returns true; returns whether it did.
+   * Throws when the set cannot be enumerated.
    */
   forEachElem(s: Id, f: (x: Id) => boolean): boolean {
     const cursor = this.cursor(s);
@@ -329,7 +389,10 @@ export abstract class HeapEnumerate extends HeapSizes {
     return false;
   }
 
-  /** Cardinality(s), without listing the set where possible. Throws unless `s` is a finite set, and on overflow. */
+  /**
+   * Cardinality(s), without listing the set where possible. Throws unless `s` is a finite set, and
+   * on overflow.
+   */
   cardinality(s: Id): number {
     const kind = this.kind(s);
     if (kind === K_SET) return this.words(s);
@@ -338,11 +401,16 @@ export abstract class HeapEnumerate extends HeapSizes {
     }
     if (kind === L_CUP || isSelection(kind)) return this.words(this.norm(s));
     const size = this.sizeFrom(s, (operand) => this.cardinality(operand));
-    return size <= MAX_INT ? size : fail(`${this.toText(s)} has too many elements to count in 32 bits`);
+    return size <= MAX_INT
+      ? size
+      : fail(`${this.toText(s)} has too many elements to count in 32 bits`);
   }
 }
 
-/** The elements of such a set are found by testing the elements of an operand, so its size is not known in advance. */
+/**
+ * The elements of such a set are found by testing the elements of an operand, so its size is not
+ * known in advance.
+ */
 function isSelection(kind: number): boolean {
   return kind === L_CAP || kind === L_DIFF || kind === L_FILTER;
 }

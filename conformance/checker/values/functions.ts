@@ -1,8 +1,22 @@
 /**
- * Functions, sequences and records. A function is kept in exactly one of three forms (see kinds.ts), which its domain decides.
+ * Functions, sequences and records. A function is kept in exactly one of three forms (see
+ * kinds.ts), which its domain decides.
  */
 
-import { BLOCK, HEADER_BITS, type Id, K_FN, K_LONG, K_REC, K_SEQ, K_SET, K_STR, KIND_MASK, L_FUNCTION, NONE } from './kinds.ts';
+import {
+  BLOCK,
+  HEADER_BITS,
+  type Id,
+  K_FN,
+  K_LONG,
+  K_REC,
+  K_SEQ,
+  K_SET,
+  K_STR,
+  KIND_MASK,
+  L_FUNCTION,
+  NONE,
+} from './kinds.ts';
 import { HeapLazy } from './lazy.ts';
 import { fail } from './storage.ts';
 
@@ -10,31 +24,36 @@ import { fail } from './storage.ts';
 const ONE = 3;
 
 export abstract class HeapFunctions extends HeapLazy {
-  // ---- building ---------------------------------------------------------------------------------------------------------
+  // ----
+  // building ---------------------------------------------------------------------------------------------------------
 
-  /** The record of this shape with the values `st[base .. sp)`, in the order of the shape; pops them. */
+  /**
+   * The record of this shape with the values `st[base .. sp)`, in the order of the shape; pops
+   * them.
+   */
   recFrom(shape: Id, base: number): Id {
     return shape === this.emptySet ? this.emptySeq : this.internKeyed(K_REC, shape, base);
   }
 
   /**
-   * The function with this domain and the values `st[base .. sp)`, in the order of the domain; pops them. Raises an error if the
-   * domain cannot be enumerated.
+   * The function with this domain and the values `st[base .. sp)`, in the order of the domain; pops
+   * them. Raises an error if the domain cannot be enumerated.
    */
   fnFrom(domain: Id, base: number): Id {
     const keys = this.norm(domain);
     const n = this.words(keys);
     if (n === 0) return this.emptySeq;
     const first = this.elem(keys, 0);
-    // The domain is ordered: its first and last element tell whether it is 1..n, or consists of strings only.
+    // The domain is ordered: its first and last element tell whether it is 1..n, or consists of
+    // strings only.
     if (first === ONE && this.elem(keys, n - 1) === ((n << 1) | 1)) return this.seqFrom(base);
     const isRecord = (first & 1) === 0 && this.kindOf(first) === K_STR;
     return this.internKeyed(isRecord ? K_REC : K_FN, keys, base);
   }
 
   /**
-   * The shape of a record with these field names, which is the set of the names. A record stores its fields in the order of its shape, and
-   * `recFrom` expects that order.
+   * The shape of a record with these field names, which is the set of the names. A record stores
+   * its fields in the order of its shape, and `recFrom` expects that order.
    */
   shape(names: readonly string[]): Id {
     const base = this.begin();
@@ -64,7 +83,8 @@ export abstract class HeapFunctions extends HeapLazy {
     return (id & 1) === 0 && this.kindOf(id) === K_REC ? this.part(id, 0) : -1;
   }
 
-  // ---- functions --------------------------------------------------------------------------------------------------------
+  // ----
+  // functions --------------------------------------------------------------------------------------------------------
 
   /** Whether the value is a function: a sequence or a record too. */
   isFn(id: Id): boolean {
@@ -88,7 +108,10 @@ export abstract class HeapFunctions extends HeapLazy {
     return fail(`DOMAIN needs a function, not ${this.toText(f)}`);
   }
 
-  /** The index of the value of `f` at `x` within the payload, or -1 when `x` is not in the domain. `f` is a function. */
+  /**
+   * The index of the value of `f` at `x` within the payload, or -1 when `x` is not in the domain.
+   * `f` is a function.
+   */
   private slotOf(f: Id, x: Id): number {
     const { arena } = this;
     const o = this.offset(f);
@@ -121,18 +144,24 @@ export abstract class HeapFunctions extends HeapLazy {
       const kind = header & KIND_MASK;
       if (kind === K_SEQ) {
         const i = x >> 1;
-        if ((x & 1) !== 0 && i > 0 && i <= header >>> HEADER_BITS) return arena[at + BLOCK - 1 + i] as number;
-      } else if ((kind === K_FN || kind === K_REC) && header >>> HEADER_BITS <= this.thresholds.linearDomain) {
+        if ((x & 1) !== 0 && i > 0 && i <= header >>> HEADER_BITS)
+          return arena[at + BLOCK - 1 + i] as number;
+      } else if (
+        (kind === K_FN || kind === K_REC) &&
+        header >>> HEADER_BITS <= this.thresholds.linearDomain
+      ) {
         const keys = this.offset(arena[at + BLOCK] as number);
         const n = (header >>> HEADER_BITS) - 1;
-        for (let i = 0; i < n; i++) if (arena[keys + i] === x) return arena[at + BLOCK + 1 + i] as number;
+        for (let i = 0; i < n; i++)
+          if (arena[keys + i] === x) return arena[at + BLOCK + 1 + i] as number;
       }
     }
     return this.applySlow(f, x);
   }
 
   private applySlow(f: Id, x: Id): Id {
-    if (!this.isFn(f) && !this.isAsked(f)) return fail(`${this.toText(f)} is not a function, so it cannot be applied`);
+    if (!this.isFn(f) && !this.isAsked(f))
+      return fail(`${this.toText(f)} is not a function, so it cannot be applied`);
     const value = this.applyOr(f, x);
     return value === NONE ? this.notInDomain(f, x) : value;
   }
@@ -156,7 +185,10 @@ export abstract class HeapFunctions extends HeapLazy {
     return fail(`${this.toText(x)} is outside the domain of ${this.toText(f)}`);
   }
 
-  /** [f EXCEPT ![x] = v]. As in TLC, `f` itself when `x` is not in its domain. Throws when `f` is not a function. */
+  /**
+   * [f EXCEPT ![x] = v]. As in TLC, `f` itself when `x` is not in its domain. Throws when `f` is
+   * not a function.
+   */
   except(f: Id, x: Id, v: Id): Id {
     if (!this.isFn(f)) {
       if (!this.isAsked(f)) return fail(`EXCEPT needs a function, not ${this.toText(f)}`);
@@ -174,13 +206,15 @@ export abstract class HeapFunctions extends HeapLazy {
     const header = (r & 1) === 0 ? (arena[at] as number) : 0;
     if ((header & KIND_MASK) === K_REC) {
       const keys = ((arena[at + BLOCK] as number) << 1) + BLOCK - 1;
-      for (let i = 1; i < header >>> HEADER_BITS; i++) if (arena[keys + i] === field) return arena[at + BLOCK + i] as number;
+      for (let i = 1; i < header >>> HEADER_BITS; i++)
+        if (arena[keys + i] === field) return arena[at + BLOCK + i] as number;
     }
     return this.fieldSlow(r, field);
   }
 
   private fieldSlow(r: Id, field: Id): Id {
-    if (this.kind(r) === K_REC) return fail(`The record ${this.toText(r)} has no field ${this.toText(field)}`);
+    if (this.kind(r) === K_REC)
+      return fail(`The record ${this.toText(r)} has no field ${this.toText(field)}`);
     if (this.isFn(r)) return this.apply(r, field);
     return fail(`${this.toText(r)} is not a record, so it has no field ${this.toText(field)}`);
   }
@@ -229,9 +263,12 @@ export abstract class HeapFunctions extends HeapLazy {
     return this.fnFrom(domain, base);
   }
 
-  // ---- sequences --------------------------------------------------------------------------------------------------------
+  // ----
+  // sequences --------------------------------------------------------------------------------------------------------
 
-  /** Len(s), as a JavaScript number; of a string too, as in TLC. Throws when `s` is not a sequence. */
+  /**
+   * Len(s), as a JavaScript number; of a string too, as in TLC. Throws when `s` is not a sequence.
+   */
   len(s: Id): number {
     const kind = this.kind(s);
     if (kind === K_SEQ) return this.words(s);
@@ -240,12 +277,17 @@ export abstract class HeapFunctions extends HeapLazy {
     return fail(`Len needs a sequence as its argument, not ${this.toText(s)}`);
   }
 
-  /** Element `i` of a sequence, from 1. Throws when `s` is not a sequence or has no such element. */
+  /**
+   * Element `i` of a sequence, from 1. Throws when `s` is not a sequence or has no such element.
+   */
   at(s: Id, i: number): Id {
     const kind = this.kind(s);
-    if (kind === K_SEQ) return i > 0 && i <= this.words(s) ? this.part(s, i - 1) : this.notInDomain(s, this.int(i));
+    if (kind === K_SEQ)
+      return i > 0 && i <= this.words(s) ? this.part(s, i - 1) : this.notInDomain(s, this.int(i));
     if (kind !== K_LONG) return this.apply(s, this.int(i));
-    return i > 0 && i <= this.lengthOf(s) ? this.itemOf(s, i - 1) : this.notInDomain(s, this.int(i));
+    return i > 0 && i <= this.lengthOf(s)
+      ? this.itemOf(s, i - 1)
+      : this.notInDomain(s, this.int(i));
   }
 
   /** Append(s, v). */
@@ -261,8 +303,11 @@ export abstract class HeapFunctions extends HeapLazy {
       if (t === this.emptySeq) return s;
       return this.joined(s, t);
     }
-    if (this.kind(s) === K_STR && this.kind(t) === K_STR) return this.str(this.strVal(s) + this.strVal(t));
-    return fail(`\\o needs two sequences or two strings, not ${this.toText(s)} and ${this.toText(t)}`);
+    if (this.kind(s) === K_STR && this.kind(t) === K_STR)
+      return this.str(this.strVal(s) + this.strVal(t));
+    return fail(
+      `\\o needs two sequences or two strings, not ${this.toText(s)} and ${this.toText(t)}`,
+    );
   }
 
   /** Head(s). */
@@ -276,7 +321,9 @@ export abstract class HeapFunctions extends HeapLazy {
   tail(s: Id): Id {
     if (this.kind(s) === K_STR) {
       const text = this.strVal(s);
-      return text === '' ? fail('Tail needs a sequence that is not empty') : this.str(text.slice(1));
+      return text === ''
+        ? fail('Tail needs a sequence that is not empty')
+        : this.str(text.slice(1));
     }
     if (!this.isSeq(s)) return fail(`Tail needs a sequence as its argument, not ${this.toText(s)}`);
     if (s === this.emptySeq) return fail('Tail needs a sequence that is not empty');
@@ -291,7 +338,8 @@ export abstract class HeapFunctions extends HeapLazy {
     }
     if (m > n) return isString ? this.str('') : this.emptySeq;
     const length = this.len(s);
-    if (m < 1 || n > length) fail(`SubSeq: the index ${m < 1 || m > length ? m : n} is outside ${this.toText(s)}`);
+    if (m < 1 || n > length)
+      fail(`SubSeq: the index ${m < 1 || m > length ? m : n} is outside ${this.toText(s)}`);
     if (isString) return this.str(this.strVal(s).slice(m - 1, n));
     if (m === 1 && n === length) return s;
     return this.between(s, m - 1, n);

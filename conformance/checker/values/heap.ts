@@ -1,10 +1,11 @@
 /**
- * The values of TLA+: every value is an integer id into one interned heap, so that equal values have equal ids. See kinds.ts for
- * the forms and store.ts for the storage; the methods are spread over the layers scalars, order, sets, enumerate, lazy, functions.
+ * The values of TLA+: every value is an integer id into one interned heap, so that equal values
+ * have equal ids. See kinds.ts for the forms and store.ts for the storage; the methods are spread
+ * over the layers scalars, order, sets, enumerate, lazy, functions.
  *
- * Building values: `const mark = h.begin(); h.push(a); h.push(b); const set = h.setFrom(mark)`. Values may be built between two
- * pushes. Every error is a TlaError of class 'evaluation' without a location. An error leaves the stack as it was:
- * whoever catches it resets `sp`.
+ * Building values: `const mark = h.begin(); h.push(a); h.push(b); const set = h.setFrom(mark)`.
+ * Values may be built between two pushes. Every error is a TlaError of class 'evaluation' without a
+ * location. An error leaves the stack as it was: whoever catches it resets `sp`.
  */
 import { HeapFunctions } from './functions.ts';
 import { Images } from './images.ts';
@@ -36,10 +37,12 @@ import {
   NONE,
 } from './kinds.ts';
 
-// Text of values, on one line as TLC prints it (tlc2.value.impl.*.toString). One difference: TLC prints a set that was written as 1..3 in that form, and
-// here it is {1, 2, 3}.
+// Text of values, on one line as TLC prints it (tlc2.value.impl.*.toString). One difference: TLC
+// prints a set that was written as 1..3 in that form, and here it is {1, 2, 3}.
 
-/** TLC prints the elements of a lazy set with fewer elements than this (tlc2.TLCGlobals.enumBound). */
+/**
+ * TLC prints the elements of a lazy set with fewer elements than this (tlc2.TLCGlobals.enumBound).
+ */
 const EXPAND_BOUND = 2000;
 
 const ESCAPES: Readonly<Record<string, string>> = {
@@ -56,7 +59,9 @@ function quoted(text: string): string {
   return `"${text.replace(/["\\\t\n\f\r]/g, (c) => ESCAPES[c] ?? c)}"`;
 }
 
-/** Whether TLC takes a string for a field name when it prints a function over strings as a record. */
+/**
+ * Whether TLC takes a string for a field name when it prints a function over strings as a record.
+ */
 function isFieldName(text: string): boolean {
   return /^[\p{L}\p{Nd}_]*$/u.test(text) && /\p{L}/u.test(text) && !/^[WS]F_./.test(text);
 }
@@ -86,21 +91,31 @@ function valueText(heap: HeapFunctions, id: Id): string {
 }
 
 function elements(heap: HeapFunctions, id: Id): string {
-  if (heap.kind(id) === K_LONG) return Array.from({ length: heap.len(id) }, (_, i) => valueText(heap, heap.at(id, i + 1))).join(', ');
+  if (heap.kind(id) === K_LONG)
+    return Array.from({ length: heap.len(id) }, (_, i) => valueText(heap, heap.at(id, i + 1))).join(
+      ', ',
+    );
   const o = heap.offset(id);
-  return Array.from(heap.arena.subarray(o, o + heap.size(id)), (part) => valueText(heap, part)).join(', ');
+  return Array.from(heap.arena.subarray(o, o + heap.size(id)), (part) =>
+    valueText(heap, part),
+  ).join(', ');
 }
 
 function functionText(heap: HeapFunctions, id: Id): string {
   const keys = heap.domain(id);
-  const pairs = heap.shapeFields(keys).map((key, i) => [key, valueText(heap, heap.fnValue(id, i))] as const);
+  const pairs = heap
+    .shapeFields(keys)
+    .map((key, i) => [key, valueText(heap, heap.fnValue(id, i))] as const);
   if (heap.kind(id) === K_REC && pairs.every(([key]) => isFieldName(heap.strVal(key)))) {
     return `[${pairs.map(([key, value]) => `${heap.strVal(key)} |-> ${value}`).join(', ')}]`;
   }
   return `(${pairs.map(([key, value]) => `${valueText(heap, key)} :> ${value}`).join(' @@ ')})`;
 }
 
-/** The explicit set, when it is small. Printing never fails: TLC, too, falls back to the symbolic form. */
+/**
+ * The explicit set, when it is small. Printing never fails: TLC, too, falls back to the symbolic
+ * form.
+ */
 function expanded(heap: HeapFunctions, id: Id): Id | undefined {
   const mark = heap.begin();
   try {
@@ -126,7 +141,9 @@ function lazyText(heap: HeapFunctions, id: Id, kind: number): string {
     case L_FCNSET:
       return `[${first} -> ${second}]`;
     case L_RECSET: {
-      const names = heap.shapeFields(heap.arena[heap.offset(id)] as number).map((name) => heap.strVal(name));
+      const names = heap
+        .shapeFields(heap.arena[heap.offset(id)] as number)
+        .map((name) => heap.strVal(name));
       return `[${names.map((name, i) => `${name}: ${texts[i + 1] ?? ''}`).join(', ')}]`;
     }
     case L_PROD:
@@ -144,23 +161,38 @@ function lazyText(heap: HeapFunctions, id: Id, kind: number): string {
     case L_DIFF:
       return `${first} \\ ${second}`;
     default:
-      return kind === L_NAT ? 'Nat' : kind === L_STRING ? 'STRING' : id === heap.intSet ? 'Int' : 'ANY';
+      return kind === L_NAT
+        ? 'Nat'
+        : kind === L_STRING
+          ? 'STRING'
+          : id === heap.intSet
+            ? 'Int'
+            : 'ANY';
   }
 }
 
 export * from './kinds.ts';
 
-/** A permutation of model values. Reuse the object, because it is the key under which permuted values are cached. */
+/**
+ * A permutation of model values. Reuse the object, because it is the key under which permuted
+ * values are cached.
+ */
 export type Permutation = ReadonlyMap<Id, Id>;
 
 export class Heap extends HeapFunctions {
-  private readonly images: Images = new Images(this.thresholds.tabledPermutations, () => this.extent() >> 2);
+  private readonly images: Images = new Images(
+    this.thresholds.tabledPermutations,
+    () => this.extent() >> 2,
+  );
 
   toText(id: Id): string {
     return valueText(this, id);
   }
 
-  /** The value with every model value replaced by its image; model values that `perm` does not name stay. */
+  /**
+   * The value with every model value replaced by its image; model values that `perm` does not name
+   * stay.
+   */
   permute(id: Id, perm: Permutation): Id {
     if ((id & 1) !== 0 || this.kindOf(id) < K_MODEL) return id;
     if (this.kindOf(id) === K_MODEL) return perm.get(id) ?? id;
@@ -179,7 +211,8 @@ export class Heap extends HeapFunctions {
         return this.setFrom(base);
       case K_SEQ:
       case K_LONG:
-        for (let i = 0; i < this.lengthOf(id); i++) this.push(this.permute(this.itemOf(id, i), perm));
+        for (let i = 0; i < this.lengthOf(id); i++)
+          this.push(this.permute(this.itemOf(id, i), perm));
         return this.seqFrom(base);
       case K_REC:
         this.push(this.domain(id));

@@ -1,12 +1,16 @@
 /** Remembers the images of values under permutations. */
 import { type Id, NONE } from './kinds.ts';
 
-/** The shared cache has 2 to this power entries: the number of a permutation, a value, and its image. */
+/**
+ * The shared cache has 2 to this power entries: the number of a permutation, a value, and its
+ * image.
+ */
 const CACHE_BITS = 22;
 
 /**
- * The first permutations get a table with an entry for every value of the heap. That is the fastest way, but eight model values have 40,320
- * permutations, and their tables would not fit into memory. So the later permutations share a cache of fixed size.
+ * The first permutations get a table with an entry for every value of the heap. That is the fastest
+ * way, but eight model values have 40,320 permutations, and their tables would not fit into memory.
+ * So the later permutations share a cache of fixed size.
  */
 export class Images {
   /** For each permutation, its table (an image plus 1, or 0), or its number in the cache. */
@@ -15,7 +19,10 @@ export class Images {
   private readonly entries: () => number;
   private permutations = 0;
   private cache: Int32Array = new Int32Array(0);
-  /** The last permutation that was looked up, and its table. All parts of a state are permuted in a row. */
+  /**
+   * The last permutation that was looked up, and its table. All parts of a state are permuted in a
+   * row.
+   */
   private last: object | undefined;
   private lastTable: Int32Array | number | undefined;
 
@@ -60,7 +67,9 @@ export class Images {
     const known = this.tables.get(permutation);
     if (typeof known === 'number' || (known !== undefined && id >> 1 < known.length)) return known;
     const isCached = known === undefined && ++this.permutations > this.maxTables;
-    const table = isCached ? this.permutations : new Int32Array(Math.max((known?.length ?? 512) * 2, this.entries()));
+    const table = isCached
+      ? this.permutations
+      : new Int32Array(Math.max((known?.length ?? 512) * 2, this.entries()));
     if (known !== undefined && typeof table !== 'number') table.set(known);
     this.tables.set(permutation, table);
     this.last = undefined;
@@ -69,6 +78,10 @@ export class Images {
 }
 
 function slotOf(permutation: number, id: Id): number {
-  // The images of one value under successive permutations are neighbours, because they are asked for in this order.
-  return (((Math.imul(id, 0x9e3779b1) >>> (32 - CACHE_BITS)) + permutation) & ((1 << CACHE_BITS) - 1)) * 3;
+  // The images of one value under successive permutations are neighbours, because they are asked
+  // for in this order.
+  return (
+    (((Math.imul(id, 0x9e3779b1) >>> (32 - CACHE_BITS)) + permutation) & ((1 << CACHE_BITS) - 1)) *
+    3
+  );
 }

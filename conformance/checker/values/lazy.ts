@@ -1,6 +1,7 @@
 /**
- * Membership in lazy sets, decided by structure without enumerating them, and the set algebra where an operand is lazy. As in
- * TLC, a union, intersection or difference with a lazy operand is itself lazy unless one side decides it.
+ * Membership in lazy sets, decided by structure without enumerating them, and the set algebra where
+ * an operand is lazy. As in TLC, a union, intersection or difference with a lazy operand is itself
+ * lazy unless one side decides it.
  */
 
 import { HeapEnumerate } from './enumerate.ts';
@@ -34,7 +35,8 @@ import {
 import { fail } from './storage.ts';
 
 export abstract class HeapLazy extends HeapEnumerate {
-  // ---- membership -------------------------------------------------------------------------------------------------------
+  // ----
+  // membership -------------------------------------------------------------------------------------------------------
 
   protected hasLazy(set: Id, x: Id): boolean {
     const kind = this.kind(set);
@@ -74,7 +76,10 @@ export abstract class HeapLazy extends HeapEnumerate {
     }
   }
 
-  /** Handles an `x` of the wrong kind for the set. As in TLC, that is an error unless `x` is an untyped model value. */
+  /**
+   * Handles an `x` of the wrong kind for the set. As in TLC, that is an error unless `x` is an
+   * untyped model value.
+   */
   private notMember(set: Id, x: Id): boolean {
     return this.isUntypedModel(x) ? false : this.wrongKind(this.toText(set), x);
   }
@@ -140,7 +145,9 @@ export abstract class HeapLazy extends HeapEnumerate {
 
   private inSeqSet(set: Id, x: Id): boolean {
     const kind = this.kind(x);
-    return kind === K_SEQ || kind === K_LONG ? this.allItemsIn(this.part(set, 0), x) : this.notMember(set, x);
+    return kind === K_SEQ || kind === K_LONG
+      ? this.allItemsIn(this.part(set, 0), x)
+      : this.notMember(set, x);
   }
 
   private allItemsIn(range: Id, s: Id): boolean {
@@ -149,13 +156,17 @@ export abstract class HeapLazy extends HeapEnumerate {
     return true;
   }
 
-  /** As in TLC, an explicit operand is tested first, so `-1 \in [a : S] \cup {-1}` raises no type error. */
+  /**
+   * As in TLC, an explicit operand is tested first, so `-1 \in [a : S] \cup {-1}` raises no type
+   * error.
+   */
   private inUnion(a: Id, b: Id, x: Id): boolean {
     const [first, second] = this.isExplicit(b) ? [b, a] : [a, b];
     return this.has(first, x) || this.has(second, x);
   }
 
-  // ---- algebra ----------------------------------------------------------------------------------------------------------
+  // ----
+  // algebra ----------------------------------------------------------------------------------------------------------
 
   /** Enumerates an interval, because TLC computes with intervals eagerly. */
   private operand(s: Id): Id {
@@ -213,16 +224,21 @@ export abstract class HeapLazy extends HeapEnumerate {
     let all = this.emptySet;
     for (let i = 0; i < this.words(sets); i++) {
       const part = this.elem(sets, i);
-      if (!this.isSet(part)) fail(`UNION needs a set of sets, but one element is ${this.toText(part)}`);
+      if (!this.isSet(part))
+        fail(`UNION needs a set of sets, but one element is ${this.toText(part)}`);
       all = this.union(all, part);
     }
     return all;
   }
 
-  /** The union of the sets `st[base .. sp)`; pops them. Unlike `bigUnion`, it needs no order of these sets, which may be too large to list. */
+  /**
+   * The union of the sets `st[base .. sp)`; pops them. Unlike `bigUnion`, it needs no order of
+   * these sets, which may be too large to list.
+   */
   protected unionFrom(base: number): Id {
     const sets = Array.from(this.st.subarray(base, this.sp));
-    if (sets.reduce((size, set) => size + this.sizeBound(set), 0) <= this.thresholds.maxSet) return this.bigUnion(this.setFrom(base));
+    if (sets.reduce((size, set) => size + this.sizeBound(set), 0) <= this.thresholds.maxSet)
+      return this.bigUnion(this.setFrom(base));
     this.sp = base;
     return sets.reduce((all, set) => this.union(all, set), this.emptySet);
   }
@@ -230,7 +246,8 @@ export abstract class HeapLazy extends HeapEnumerate {
   protected subseteqLazy(a: Id, b: Id): boolean {
     const kind = this.kind(a);
     if (kind === L_INTERVAL) return this.intervalIncluded(a, b);
-    if (kind === L_SUBSET && this.kind(b) === L_SUBSET) return this.subseteq(this.part(a, 0), this.part(b, 0));
+    if (kind === L_SUBSET && this.kind(b) === L_SUBSET)
+      return this.subseteq(this.part(a, 0), this.part(b, 0));
     if (kind !== K_SET && (kind < K_LAZY || (kind >= L_SEQ && kind <= L_ANY))) {
       fail(`The left side of \\subseteq must be a set that can be listed, not ${this.toText(a)}`);
     }

@@ -1,12 +1,14 @@
 /**
- * Equality and order, as TLC defines them (tlc2.value.impl.*.equals and compareTo). The order decides in which sequence sets are
- * enumerated and so what CHOOSE returns; both throw when the values are not comparable.
+ * Equality and order, as TLC defines them (tlc2.value.impl.*.equals and compareTo). The order
+ * decides in which sequence sets are enumerated and so what CHOOSE returns; both throw when the
+ * values are not comparable.
  *
- * Equal values have equal ids. So two functions or sets with different ids differ, and the only question left is whether TLC would
- * raise an error while it finds out: that depends on the first part in which they differ.
+ * Equal values have equal ids. So two functions or sets with different ids differ, and the only
+ * question left is whether TLC would raise an error while it finds out: that depends on the first
+ * part in which they differ.
  *
- * One thing TLC distinguishes and the heap does not: a record and a function over strings. Comparing either with a sequence or
- * another function is done as for a record.
+ * One thing TLC distinguishes and the heap does not: a record and a function over strings.
+ * Comparing either with a sequence or another function is done as for a record.
  */
 
 import {
@@ -36,7 +38,9 @@ import {
 import { HeapScalars } from './scalars.ts';
 import { fail } from './storage.ts';
 
-/** Nat, Int, STRING, Any and Seq(S): TLC's user-defined sets, which compare only with one another. */
+/**
+ * Nat, Int, STRING, Any and Seq(S): TLC's user-defined sets, which compare only with one another.
+ */
 function isSpecialSet(kind: number): boolean {
   return kind >= L_SEQ && kind <= L_ANY;
 }
@@ -53,7 +57,8 @@ export abstract class HeapOrder extends HeapScalars {
     return this.isSeq(f) ? this.lengthOf(f) : this.words(f) - 1;
   }
 
-  // ---- order ------------------------------------------------------------------------------------------------------------
+  // ----
+  // order ------------------------------------------------------------------------------------------------------------
 
   /** Negative, 0 or positive, in TLC's order. Throws when the two values are not comparable. */
   cmp(a: Id, b: Id): number {
@@ -63,7 +68,8 @@ export abstract class HeapOrder extends HeapScalars {
   }
 
   /**
-   * The common case, without recursion: two values of the same form, down to different scalars of one kind.
+   * The common case, without recursion: two values of the same form, down to different scalars of
+   * one kind.
    * @returns their order, or 0 in any other case
    */
   private cmpAlike(first: Id, second: Id): number {
@@ -78,8 +84,11 @@ export abstract class HeapOrder extends HeapScalars {
       let j = (b << 1) + BLOCK;
       // The payload of a name is its index, its rank, and its type.
       if (kind === K_STR || kind === K_MODEL)
-        return arena[i + 2] === arena[j + 2] ? (arena[i + 1] as number) - (arena[j + 1] as number) : 0;
-      if (kind < K_SET || kind > K_REC || (kind >= K_FN && arena[i] !== arena[j])) return kind === K_BOOL ? a - b : 0;
+        return arena[i + 2] === arena[j + 2]
+          ? (arena[i + 1] as number) - (arena[j + 1] as number)
+          : 0;
+      if (kind < K_SET || kind > K_REC || (kind >= K_FN && arena[i] !== arena[j]))
+        return kind === K_BOOL ? a - b : 0;
       while (arena[i] === arena[j]) {
         i++;
         j++;
@@ -96,7 +105,11 @@ export abstract class HeapOrder extends HeapScalars {
       const kind = this.kindOf(a);
       const oa = this.offset(a);
       const ob = this.offset(b);
-      if (kind === K_SET || kind === K_SEQ || ((kind === K_REC || kind === K_FN) && arena[oa] === arena[ob])) {
+      if (
+        kind === K_SET ||
+        kind === K_SEQ ||
+        ((kind === K_REC || kind === K_FN) && arena[oa] === arena[ob])
+      ) {
         return this.cmpWords(oa, ob, this.words(a));
       }
     }
@@ -135,7 +148,9 @@ export abstract class HeapOrder extends HeapScalars {
     }
   }
 
-  /** By the rank of the name, and alphabetically among names that came after the others were sealed. */
+  /**
+   * By the rank of the name, and alphabetically among names that came after the others were sealed.
+   */
   private cmpNames(a: Id, b: Id): number {
     const ra = this.part(a, 1);
     const rb = this.part(b, 1);
@@ -143,7 +158,10 @@ export abstract class HeapOrder extends HeapScalars {
     return this.nameOf(a) < this.nameOf(b) ? -1 : 1;
   }
 
-  /** Untyped model values come before everything else; typed ones compare only with model values of their type and untyped ones. */
+  /**
+   * Untyped model values come before everything else; typed ones compare only with model values of
+   * their type and untyped ones.
+   */
   private cmpModels(a: Id, ka: number, b: Id, kb: number): number {
     const ta = ka === K_MODEL ? this.modelType(a) : 0;
     const tb = kb === K_MODEL ? this.modelType(b) : 0;
@@ -168,7 +186,8 @@ export abstract class HeapOrder extends HeapScalars {
     if (ka === K_REC && kb !== K_REC && b !== this.emptySeq) this.notComparable(a, b);
     const bySize = this.fnSize(a) - this.fnSize(b);
     if (bySize !== 0) return bySize;
-    if (this.isSeq(a) !== this.isSeq(b)) return this.isSeq(a) ? this.cmpSeqKeys(b, 1) : this.cmpSeqKeys(a, -1);
+    if (this.isSeq(a) !== this.isSeq(b))
+      return this.isSeq(a) ? this.cmpSeqKeys(b, 1) : this.cmpSeqKeys(a, -1);
     // The first part is the domain.
     if (!this.isSeq(a)) return this.cmpParts(a, b);
     const i = this.firstDifference(a, b);
@@ -191,7 +210,8 @@ export abstract class HeapOrder extends HeapScalars {
 
   private cmpLazy(a: Id, ka: number, b: Id, kb: number): number {
     if (isSpecialSet(ka)) return this.cmpSpecial(a, ka, b, kb);
-    if (isSpecialSet(kb) || (ka < K_LAZY && ka !== K_SET && kb !== L_FUNCTION)) return this.notComparable(a, b);
+    if (isSpecialSet(kb) || (ka < K_LAZY && ka !== K_SET && kb !== L_FUNCTION))
+      return this.notComparable(a, b);
     if (ka === L_SUBSET && kb === L_SUBSET && !(this.isEnumerable(a) && this.isEnumerable(b))) {
       return this.cmp(this.part(a, 0), this.part(b, 0));
     }
@@ -202,14 +222,17 @@ export abstract class HeapOrder extends HeapScalars {
     if (ka === kb && ka === L_SEQ) return this.cmp(this.part(a, 0), this.part(b, 0));
     if (ka === L_NAT && kb === L_INT) return -1;
     if (ka === L_INT && kb === L_NAT) return 1;
-    return isSpecialSet(kb) ? fail(`Cannot compare the infinite sets ${this.toText(a)} and ${this.toText(b)}`) : this.notComparable(a, b);
+    return isSpecialSet(kb)
+      ? fail(`Cannot compare the infinite sets ${this.toText(a)} and ${this.toText(b)}`)
+      : this.notComparable(a, b);
   }
 
   private notComparable(a: Id, b: Id): never {
     return fail(`Cannot compare ${this.toText(a)} with ${this.toText(b)}`);
   }
 
-  // ---- equality ---------------------------------------------------------------------------------------------------------
+  // ----
+  // equality ---------------------------------------------------------------------------------------------------------
 
   /** Whether two values are equal. Throws when they are not comparable, such as 1 = "a". */
   eq(a: Id, b: Id): boolean {
@@ -223,7 +246,8 @@ export abstract class HeapOrder extends HeapScalars {
     const ka = this.kind(a);
     const kb = this.kind(b);
     if (ka === kb && ka >= K_SET && ka <= K_REC) return this.eqParts(a, b);
-    if ((ka >= K_LAZY || kb >= K_LAZY) && ka !== K_MODEL && kb !== K_MODEL) return this.eqLazy(a, ka, b, kb);
+    if ((ka >= K_LAZY || kb >= K_LAZY) && ka !== K_MODEL && kb !== K_MODEL)
+      return this.eqLazy(a, ka, b, kb);
     return this.cmpOther(a, b) === 0;
   }
 
@@ -236,11 +260,19 @@ export abstract class HeapOrder extends HeapScalars {
 
   private eqLazy(a: Id, ka: number, b: Id, kb: number): boolean {
     if (isSpecialSet(ka)) return this.cmpSpecial(a, ka, b, kb) === 0;
-    if (isSpecialSet(kb) || (ka < K_LAZY && ka !== K_SET && kb !== L_FUNCTION)) return this.notComparable(a, b);
+    if (isSpecialSet(kb) || (ka < K_LAZY && ka !== K_SET && kb !== L_FUNCTION))
+      return this.notComparable(a, b);
     if (ka === kb && ka === L_SUBSET) return this.eqParts(a, b);
-    // Different operands give different sets, unless an empty one leaves no element, or only the empty function.
-    const isLarge = (ka === L_PROD || ka === L_RECSET) && !(this.isEnumerable(a) && this.isEnumerable(b));
-    if (ka === kb && (ka === L_FCNSET || isLarge) && Math.max(this.closeSize(a), this.closeSize(b)) > 1) return this.eqParts(a, b);
+    // Different operands give different sets, unless an empty one leaves no element, or only the
+    // empty function.
+    const isLarge =
+      (ka === L_PROD || ka === L_RECSET) && !(this.isEnumerable(a) && this.isEnumerable(b));
+    if (
+      ka === kb &&
+      (ka === L_FCNSET || isLarge) &&
+      Math.max(this.closeSize(a), this.closeSize(b)) > 1
+    )
+      return this.eqParts(a, b);
     return this.eq(this.norm(a), this.norm(b));
   }
 

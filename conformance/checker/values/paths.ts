@@ -8,5 +8,7 @@ export function isPlainName(text: string): boolean {
 
 /** `.term` for a field of a record, and `["a b"]` for any other key. */
 export function selectorText(heap: Heap, key: Id, isRecord: boolean): string {
-  return isRecord && heap.kind(key) === K_STR && isPlainName(heap.strVal(key)) ? `.${heap.strVal(key)}` : `[${heap.toText(key)}]`;
+  return isRecord && heap.kind(key) === K_STR && isPlainName(heap.strVal(key))
+    ? `.${heap.strVal(key)}`
+    : `[${heap.toText(key)}]`;
 }

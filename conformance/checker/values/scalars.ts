@@ -2,7 +2,20 @@
  * Scalars: integers, booleans, strings, model values.
  */
 
-import { FALSE, type Id, K_INT, K_MODEL, K_SEQ, K_SET, K_STR, L_ANY, L_INT, L_NAT, L_STRING, TRUE } from './kinds.ts';
+import {
+  FALSE,
+  type Id,
+  K_INT,
+  K_MODEL,
+  K_SEQ,
+  K_SET,
+  K_STR,
+  L_ANY,
+  L_INT,
+  L_NAT,
+  L_STRING,
+  TRUE,
+} from './kinds.ts';
 import { locked, NAMES_END, NAMES_LOCK, type SharedValues } from './shared.ts';
 import { fail } from './storage.ts';
 import { THRESHOLDS, type Thresholds } from './thresholds.ts';
@@ -85,17 +98,20 @@ export abstract class HeapScalars extends HeapTrees {
   }
 
   /**
-   * Registers a name and so fixes its place in the order. TLC orders strings and model values by the moment at which the text
-   * first entered its table of names, which in effect is the order in which the parser met it (util.UniqueString.compareTo);
-   * it is not alphabetical. Strings, model values, identifiers and field names share that table. So the front end registers
-   * the names in the order of parsing, and `str` and `model` register what is new.
+   * Registers a name and so fixes its place in the order. TLC orders strings and model values by
+   * the moment at which the text first entered its table of names, which in effect is the order in
+   * which the parser met it (util.UniqueString.compareTo); it is not alphabetical. Strings, model
+   * values, identifiers and field names share that table. So the front end registers the names in
+   * the order of parsing, and `str` and `model` register what is new.
    */
   name(text: string): number {
     const known = this.nameIndex.get(text);
     if (known !== undefined) return known;
     if (this.refusesNames) throw new NewName(text);
     const { area } = this;
-    return area === undefined ? this.addName(text) : locked(area.control, NAMES_LOCK, () => this.addShared(area, text));
+    return area === undefined
+      ? this.addName(text)
+      : locked(area.control, NAMES_LOCK, () => this.addShared(area, text));
   }
 
   /** Runs `work` without letting it change the order of names. @throws NewName */
@@ -176,14 +192,17 @@ export abstract class HeapScalars extends HeapTrees {
   }
 
   /**
-   * Makes strings that are created later sort after all others, alphabetically. Otherwise they would sort by creation time, as in TLC,
-   * which differs between threads.
+   * Makes strings that are created later sort after all others, alphabetically. Otherwise they
+   * would sort by creation time, as in TLC, which differs between threads.
    */
   sealNames(): void {
     this.sealed = true;
   }
 
-  /** The number that orders a string or model value. Names with the same number are in alphabetical order. */
+  /**
+   * The number that orders a string or model value. Names with the same number are in alphabetical
+   * order.
+   */
   static rankOf(heap: HeapScalars, text: string): number {
     return heap.ranks[heap.nameIndex.get(text) ?? -1] ?? SEALED_RANK;
   }
@@ -202,7 +221,10 @@ export abstract class HeapScalars extends HeapTrees {
     return fail(`A string is expected here, but the value is ${this.toText(id)}`);
   }
 
-  /** The model value of this name; it is typed when the name starts with a character and an underscore, as in `a_1`. */
+  /**
+   * The model value of this name; it is typed when the name starts with a character and an
+   * underscore, as in `a_1`.
+   */
   model(text: string): Id {
     const known = this.modelIds.get(text);
     if (known !== undefined) return known;
@@ -223,16 +245,24 @@ export abstract class HeapScalars extends HeapTrees {
     const index = this.name(text);
     this.push(index);
     this.push(this.ranks[index] ?? SEALED_RANK);
-    this.push(kind === K_MODEL && text.length > 2 && text.charAt(1) === '_' ? text.charCodeAt(0) : 0);
+    this.push(
+      kind === K_MODEL && text.length > 2 && text.charAt(1) === '_' ? text.charCodeAt(0) : 0,
+    );
     return this.intern(kind, base);
   }
 
-  /** The type of a model value: the code of the character before the underscore, or 0 when it is untyped. */
+  /**
+   * The type of a model value: the code of the character before the underscore, or 0 when it is
+   * untyped.
+   */
   modelType(id: Id): number {
     return this.arena[this.offset(id) + 2] as number;
   }
 
-  /** Whether the value is a model value without a type: it equals only itself, and may be compared with everything. */
+  /**
+   * Whether the value is a model value without a type: it equals only itself, and may be compared
+   * with everything.
+   */
   isUntypedModel(id: Id): boolean {
     return (id & 1) === 0 && this.kindOf(id) === K_MODEL && this.modelType(id) === 0;
   }

@@ -30,7 +30,8 @@ export abstract class HeapSets extends HeapOrder {
     return super.bytes() + this.cache.byteLength + this.scratch.byteLength;
   }
 
-  // ---- building ---------------------------------------------------------------------------------------------------------
+  // ----
+  // building ---------------------------------------------------------------------------------------------------------
 
   /** The set of the values `st[base .. sp)`, in any order, with duplicates; pops them. */
   setFrom(base: number): Id {
@@ -48,7 +49,10 @@ export abstract class HeapSets extends HeapOrder {
     return this.intern(K_SET, base);
   }
 
-  /** As `setFrom`, for values that are already in order and without duplicates, such as {x \in S : P(x)} for an explicit S. */
+  /**
+   * As `setFrom`, for values that are already in order and without duplicates, such as {x \in S :
+   * P(x)} for an explicit S.
+   */
   setFromSorted(base: number): Id {
     return this.intern(K_SET, base);
   }
@@ -64,11 +68,15 @@ export abstract class HeapSets extends HeapOrder {
   }
 
   private isSorted(base: number): boolean {
-    for (let i = base + 1; i < this.sp; i++) if (this.cmp(this.st[i] as number, this.st[i - 1] as number) < 0) return false;
+    for (let i = base + 1; i < this.sp; i++)
+      if (this.cmp(this.st[i] as number, this.st[i - 1] as number) < 0) return false;
     return true;
   }
 
-  /** Insertion that drops duplicates on the way; values that are in order already cost one comparison each. */
+  /**
+   * Insertion that drops duplicates on the way; values that are in order already cost one
+   * comparison each.
+   */
   private insertionSort(base: number): void {
     const { sp } = this;
     let end = base + 1;
@@ -81,7 +89,10 @@ export abstract class HeapSets extends HeapOrder {
     this.sp = end;
   }
 
-  /** Inserts `x`, which comes before `st[end - 1]`, into the ordered `st[base .. end)`, if it is new; returns the new end. */
+  /**
+   * Inserts `x`, which comes before `st[end - 1]`, into the ordered `st[base .. end)`, if it is
+   * new; returns the new end.
+   */
   private insert(base: number, end: number, x: Id): number {
     let low = base;
     let high = end - 1;
@@ -137,7 +148,8 @@ export abstract class HeapSets extends HeapOrder {
     this.sp = end;
   }
 
-  // ---- access -----------------------------------------------------------------------------------------------------------
+  // ----
+  // access -----------------------------------------------------------------------------------------------------------
 
   /** Whether the value is a set, explicit or lazy. */
   isSet(id: Id): boolean {
@@ -148,8 +160,10 @@ export abstract class HeapSets extends HeapOrder {
 
   /** The number of elements of an explicit set, or of a sequence. */
   size(set: Id): number {
-    // The words of a lazy set are its operands. A caller that took them for elements would give a wrong verdict.
-    if (this.kindOf(set) >= K_LAZY) throw new Error('internal: a lazy set was read as a list of elements');
+    // The words of a lazy set are its operands. A caller that took them for elements would give a
+    // wrong verdict.
+    if (this.kindOf(set) >= K_LAZY)
+      throw new Error('internal: a lazy set was read as a list of elements');
     return this.words(set);
   }
 
@@ -158,7 +172,10 @@ export abstract class HeapSets extends HeapOrder {
     return this.arena[this.offset(set) + i] as number;
   }
 
-  /** The index of an element in an explicit set, or -1. Throws when `x` cannot be compared with an element. */
+  /**
+   * The index of an element in an explicit set, or -1. Throws when `x` cannot be compared with an
+   * element.
+   */
   posIn(set: Id, x: Id): number {
     const { arena } = this;
     const o = this.offset(set);
@@ -174,7 +191,10 @@ export abstract class HeapSets extends HeapOrder {
     return this.search(set, o, n, x);
   }
 
-  /** Returns -1 for an absent `x`, or throws if it is incomparable. The last element of an ordered set usually has the kind of all. */
+  /**
+   * Returns -1 for an absent `x`, or throws if it is incomparable. The last element of an ordered
+   * set usually has the kind of all.
+   */
   private absent(set: Id, o: number, n: number, x: Id): number {
     const last = this.arena[o + n - 1] as number;
     if ((x & last & 1) !== 0) return -1;
@@ -185,11 +205,15 @@ export abstract class HeapSets extends HeapOrder {
     return this.search(set, o, n, x);
   }
 
-  /** Binary search, with a cache of the results: the comparisons, and so the errors, are those of TLC. */
+  /**
+   * Binary search, with a cache of the results: the comparisons, and so the errors, are those of
+   * TLC.
+   */
   private search(set: Id, o: number, n: number, x: Id): number {
     const slot = this.cacheSlot(OP_POSITION, set, x);
     const { cache } = this;
-    if (cache[slot] === OP_POSITION && cache[slot + 1] === set && cache[slot + 2] === x) return cache[slot + 3] as number;
+    if (cache[slot] === OP_POSITION && cache[slot + 1] === set && cache[slot + 2] === x)
+      return cache[slot + 3] as number;
     let low = 0;
     let high = n;
     while (low < high) {
@@ -217,13 +241,17 @@ export abstract class HeapSets extends HeapOrder {
     return result;
   }
 
-  /** x \in set, for explicit and lazy sets; a lazy set is not enumerated. Throws for incomparable values, and when `set` is not a set. */
+  /**
+   * x \in set, for explicit and lazy sets; a lazy set is not enumerated. Throws for incomparable
+   * values, and when `set` is not a set.
+   */
   has(set: Id, x: Id): boolean {
     if ((set & 1) === 0 && this.kindOf(set) === K_SET) return this.posIn(set, x) >= 0;
     return this.hasLazy(set, x);
   }
 
-  // ---- algebra ----------------------------------------------------------------------------------------------------------
+  // ----
+  // algebra ----------------------------------------------------------------------------------------------------------
 
   private bothExplicit(a: Id, b: Id): boolean {
     return ((a | b) & 1) === 0 && this.kindOf(a) === K_SET && this.kindOf(b) === K_SET;
@@ -233,7 +261,8 @@ export abstract class HeapSets extends HeapOrder {
   add(set: Id, x: Id): Id {
     const slot = this.cacheSlot(OP_ADD, set, x);
     const { cache } = this;
-    if (cache[slot] === OP_ADD && cache[slot + 1] === set && cache[slot + 2] === x) return cache[slot + 3] as number;
+    if (cache[slot] === OP_ADD && cache[slot + 1] === set && cache[slot + 2] === x)
+      return cache[slot + 3] as number;
     if (this.posIn(set, x) >= 0) return this.remember(slot, OP_ADD, set, x, set);
     const base = this.sp;
     const n = this.words(set);
@@ -254,7 +283,8 @@ export abstract class HeapSets extends HeapOrder {
   remove(set: Id, x: Id): Id {
     const slot = this.cacheSlot(OP_REMOVE, set, x);
     const { cache } = this;
-    if (cache[slot] === OP_REMOVE && cache[slot + 1] === set && cache[slot + 2] === x) return cache[slot + 3] as number;
+    if (cache[slot] === OP_REMOVE && cache[slot + 1] === set && cache[slot + 2] === x)
+      return cache[slot + 3] as number;
     const at = this.posIn(set, x);
     if (at < 0) return this.remember(slot, OP_REMOVE, set, x, set);
     const base = this.sp;
@@ -275,7 +305,8 @@ export abstract class HeapSets extends HeapOrder {
     if (n === 1) return this.add(b, this.elem(a, 0));
     const slot = this.cacheSlot(OP_UNION, a, b);
     const { cache } = this;
-    if (cache[slot] === OP_UNION && cache[slot + 1] === a && cache[slot + 2] === b) return cache[slot + 3] as number;
+    if (cache[slot] === OP_UNION && cache[slot + 1] === a && cache[slot + 2] === b)
+      return cache[slot + 3] as number;
     return this.remember(slot, OP_UNION, a, b, this.merge(a, n, b, m));
   }
 
@@ -314,7 +345,8 @@ export abstract class HeapSets extends HeapOrder {
   private filtered(op: number, a: Id, b: Id): Id {
     const slot = this.cacheSlot(op, a, b);
     const { cache } = this;
-    if (cache[slot] === op && cache[slot + 1] === a && cache[slot + 2] === b) return cache[slot + 3] as number;
+    if (cache[slot] === op && cache[slot + 1] === a && cache[slot + 2] === b)
+      return cache[slot + 3] as number;
     const base = this.sp;
     const n = this.words(a);
     for (let i = 0; i < n; i++) {

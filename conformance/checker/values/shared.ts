@@ -1,12 +1,17 @@
 /**
- * Puts a heap's arena, intern table and names in shared memory, so that an id means the same value in every thread. Buffers are reserved at their maximum size,
- * because the system allocates only the pages that are touched.
+ * Puts a heap's arena, intern table and names in shared memory, so that an id means the same value
+ * in every thread. Buffers are reserved at their maximum size, because the system allocates only
+ * the pages that are touched.
  */
 
-// The gate is a stop-the-world lock. A thread that must replace a shared structure closes it, works alone, and reopens it. The other threads poll the gate at
-// safe points, which costs one read, and then reload the structures.
+// The gate is a stop-the-world lock. A thread that must replace a shared structure closes it, works
+// alone, and reopens it. The other threads poll the gate at safe points, which costs one read, and
+// then reload the structures.
 
-/** The gate's words: whether it is closed, the number of threads inside, and the number of replacements. */
+/**
+ * The gate's words: whether it is closed, the number of threads inside, and the number of
+ * replacements.
+ */
 const CLOSED = 0;
 const INSIDE = 1;
 const EPOCH = 2;
@@ -48,7 +53,10 @@ export class Gate {
     Atomics.notify(this.words, INSIDE);
   }
 
-  /** A safe point, at which a thread that asked for exclusive access may run. @returns whether one did, in which case structures may have been replaced */
+  /**
+   * A safe point, at which a thread that asked for exclusive access may run.
+   * @returns whether one did, in which case structures may have been replaced
+   */
   poll(): boolean {
     if (this.words[CLOSED] === 0) return false;
     this.leave();
@@ -69,7 +77,8 @@ export class Gate {
     }
     Atomics.sub(words, INSIDE, 1);
     try {
-      for (let n = Atomics.load(words, INSIDE); n !== 0; n = Atomics.load(words, INSIDE)) Atomics.wait(words, INSIDE, n, LOOK);
+      for (let n = Atomics.load(words, INSIDE); n !== 0; n = Atomics.load(words, INSIDE))
+        Atomics.wait(words, INSIDE, n, LOOK);
       this.refresh();
       if (needed()) {
         work();
@@ -116,7 +125,10 @@ const MOST = 2 ** 32 - 4096;
 const LEAST = 2 ** 24;
 const NAMES_BYTES = 2 ** 26;
 
-/** Allocates shared memory. If the system refuses, it halves the size and tries again. @param bytes the size to try first */
+/**
+ * Allocates shared memory. If the system refuses, it halves the size and tries again.
+ * @param bytes the size to try first
+ */
 export function reserve(bytes: number): SharedArrayBuffer {
   for (let size = Math.min(bytes, MOST); ; size = Math.floor(size / 8192) * 4096) {
     try {
@@ -127,7 +139,10 @@ export function reserve(bytes: number): SharedArrayBuffer {
   }
 }
 
-/** Allocates the empty buffers of a shared heap. @param bytes the size of the arena, and also of the space for tables */
+/**
+ * Allocates the empty buffers of a shared heap.
+ * @param bytes the size of the arena, and also of the space for tables
+ */
 export function reserveValues(bytes: number): SharedValues {
   return {
     arena: reserve(bytes),
@@ -159,7 +174,8 @@ export function imageOf(values: SharedValues): ValuesImage {
 }
 
 /**
- * Replaces the heap's values by an image. The image must start with the current values, so that they keep their ids.
+ * Replaces the heap's values by an image. The image must start with the current values, so that
+ * they keep their ids.
  * @returns false, and changes nothing, if it does not
  */
 export function restoreValues(values: SharedValues, image: ValuesImage): boolean {

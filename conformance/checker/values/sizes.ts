@@ -19,12 +19,20 @@ import { fail } from './storage.ts';
 
 export abstract class HeapSizes extends HeapSets {
   isEnumerable(id: Id): boolean {
-    return this.sizeBound(id) <= (this.kind(id) === L_INTERVAL ? this.thresholds.maxInterval : this.thresholds.maxSet);
+    return (
+      this.sizeBound(id) <=
+      (this.kind(id) === L_INTERVAL ? this.thresholds.maxInterval : this.thresholds.maxSet)
+    );
   }
 
-  /** An upper bound for the number of elements, exact without \cup, \cap, \ and filters. Infinity if it is not a set, or infinite. */
+  /**
+   * An upper bound for the number of elements, exact without \cup, \cap, \ and filters. Infinity if
+   * it is not a set, or infinite.
+   */
   sizeBound(id: Id): number {
-    return this.kind(id) === K_SET ? this.words(id) : this.sizeFrom(id, (operand) => this.sizeBound(operand));
+    return this.kind(id) === K_SET
+      ? this.words(id)
+      : this.sizeFrom(id, (operand) => this.sizeBound(operand));
   }
 
   /** The bound for a lazy set, given the sizes of its operands. */
@@ -45,7 +53,9 @@ export abstract class HeapSizes extends HeapSets {
         const factors = this.parts(id)
           .slice(kind === L_RECSET ? 1 : 0)
           .map(sizeOf);
-        return factors.includes(Infinity) ? Infinity : factors.reduce((product, factor) => finite(product * factor), 1);
+        return factors.includes(Infinity)
+          ? Infinity
+          : factors.reduce((product, factor) => finite(product * factor), 1);
       }
       case L_CUP: {
         const a = operand(0);
@@ -62,7 +72,10 @@ export abstract class HeapSizes extends HeapSets {
     }
   }
 
-  /** IsFiniteSet(s). As in TLC, a function counts as finite. Throws for other values that are not sets. */
+  /**
+   * IsFiniteSet(s). As in TLC, a function counts as finite. Throws for other values that are not
+   * sets.
+   */
   isFiniteSet(s: Id): boolean {
     const kind = this.kind(s);
     if (kind >= K_SET && kind < K_LAZY) return true;
@@ -78,7 +91,8 @@ export abstract class HeapSizes extends HeapSets {
         return this.isFiniteSet(this.part(s, 0)) && this.isFiniteSet(this.part(s, 1));
       case L_RECSET:
       case L_PROD:
-        for (let i = kind === L_RECSET ? 1 : 0; i < this.words(s); i++) if (!this.isFiniteSet(this.part(s, i))) return false;
+        for (let i = kind === L_RECSET ? 1 : 0; i < this.words(s); i++)
+          if (!this.isFiniteSet(this.part(s, i))) return false;
         return true;
       case L_CAP:
         if (this.isFiniteSet(this.part(s, 0)) || this.isFiniteSet(this.part(s, 1))) return true;
@@ -88,7 +102,10 @@ export abstract class HeapSizes extends HeapSets {
         if (this.isFiniteSet(this.part(s, 1))) return false;
         return fail(`Cannot decide whether ${this.toText(s)} is finite`);
       case L_FILTER:
-        return this.isFiniteSet(this.part(s, 0)) || fail(`Cannot decide whether ${this.toText(s)} is finite`);
+        return (
+          this.isFiniteSet(this.part(s, 0)) ||
+          fail(`Cannot decide whether ${this.toText(s)} is finite`)
+        );
       default:
         return false;
     }

@@ -1,19 +1,43 @@
 /**
- * The storage of the heap: every value is interned once (hash-consing), so equal values have equal ids and equality is `===`.
+ * The storage of the heap: every value is interned once (hash-consing), so equal values have equal
+ * ids and equality is `===`.
  *
- * Layout: one array of words. A value with id `i` is the block at `arena[2 * i]`: four words (the header, which is
- * `length << HEADER_BITS | kind`; the slot hash; the two halves of the content hash), then its payload, filled up to a multiple of
- * four words. So the id leads straight to everything that is known about the value, mostly within one cache line.
+ * Layout: one array of words. A value with id `i` is the block at `arena[2 * i]`: four words (the
+ * header, which is `length << HEADER_BITS | kind`; the slot hash; the two halves of the content
+ * hash), then its payload, filled up to a multiple of four words. So the id leads straight to
+ * everything that is known about the value, mostly within one cache line.
  *
- * The slot hash is computed from the ids in the payload: it is cheap, finds the value in the intern table, and depends on the order
- * in which values came in. The content hash is the same in every run and in every worker. Both are sums of a contribution for each
- * word: so EXCEPT and Append update the slot hash by the difference, and the content hash of a set or a function does not depend on
- * the order of its elements.
+ * The slot hash is computed from the ids in the payload: it is cheap, finds the value in the intern
+ * table, and depends on the order in which values came in. The content hash is the same in every
+ * run and in every worker. Both are sums of a contribution for each word: so EXCEPT and Append
+ * update the slot hash by the difference, and the content hash of a set or a function does not
+ * depend on the order of its elements.
  */
 
 import { TlaError } from '../common/errors.ts';
-import { BLOCK, HEADER_BITS, type Id, K_BOOL, K_INT, K_LAZY, K_LONG, K_MODEL, K_SEQ, K_SET, K_STR, KIND_MASK } from './kinds.ts';
-import { ARENA_TOP, Gate, reserveValues, type SharedValues, TABLE_BITS, UNSETTLED, VALUES } from './shared.ts';
+import {
+  BLOCK,
+  HEADER_BITS,
+  type Id,
+  K_BOOL,
+  K_INT,
+  K_LAZY,
+  K_LONG,
+  K_MODEL,
+  K_SEQ,
+  K_SET,
+  K_STR,
+  KIND_MASK,
+} from './kinds.ts';
+import {
+  ARENA_TOP,
+  Gate,
+  reserveValues,
+  type SharedValues,
+  TABLE_BITS,
+  UNSETTLED,
+  VALUES,
+} from './shared.ts';
 import type { Thresholds } from './thresholds.ts';
 
 // The mixing functions of the two hashes (see store.ts).
@@ -22,7 +46,10 @@ export const POSITION: number = 0x9e3779b1 | 0;
 export const HEADER_MIX = 0x27d4eb2f;
 export const FIBONACCI: number = 0x9e3779b1 | 0;
 
-/** The contribution of one payload word to the slot hash; `salt` is the position times POSITION, or 0 in sets. */
+/**
+ * The contribution of one payload word to the slot hash; `salt` is the position times POSITION, or
+ * 0 in sets.
+ */
 export function slotMix(word: number, salt: number): number {
   const x = Math.imul(word ^ salt, 0x85ebca6b);
   const y = Math.imul(x ^ (x >>> 15), 0xc2b2ae35);
@@ -76,7 +103,10 @@ export abstract class HeapStorage {
   /** The number of values. */
   count = 0;
 
-  /** The building stack. Replaced when it grows. After an error that escapes, set `sp` back to 0 (or to the saved mark). */
+  /**
+   * The building stack. Replaced when it grows. After an error that escapes, set `sp` back to 0 (or
+   * to the saved mark).
+   */
   st: Int32Array;
   sp = 0;
 
@@ -90,12 +120,19 @@ export abstract class HeapStorage {
   protected tableShift: number = 32 - 5;
   private outA = 0;
   private outB = 0;
-  /** Values that contain a set which cannot be enumerated, such as [a |-> Nat]. Nearly always empty. */
+  /**
+   * Values that contain a set which cannot be enumerated, such as [a |-> Nat]. Nearly always empty.
+   */
   protected readonly unsettled: Set<Id> = new Set();
   /** Whether any such value has been created. No state may contain one. */
   protected unlisted = false;
-  /** Set if the values are shared between threads. Then `top` and `limit` bound this thread's part of the arena. */
-  protected shared: { readonly buffers: SharedValues; readonly control: Int32Array; readonly gate: Gate } | undefined;
+  /**
+   * Set if the values are shared between threads. Then `top` and `limit` bound this thread's part
+   * of the arena.
+   */
+  protected shared:
+    | { readonly buffers: SharedValues; readonly control: Int32Array; readonly gate: Gate }
+    | undefined;
   private limit = 0;
 
   /** @param buffers the shared values of another thread, to attach to */
@@ -127,7 +164,8 @@ export abstract class HeapStorage {
     return !heap.unlisted;
   }
 
-  // ---- access -----------------------------------------------------------------------------------------------------------
+  // ----
+  // access -----------------------------------------------------------------------------------------------------------
 
   kind(id: Id): number {
     return (id & 1) !== 0 ? K_INT : (this.arena[id << 1] as number) & KIND_MASK;
@@ -138,12 +176,18 @@ export abstract class HeapStorage {
     return (this.arena[id << 1] as number) & KIND_MASK;
   }
 
-  /** Start of the payload in `arena`. The elements of an explicit set, and of a sequence, are `arena[offset .. offset + size)`. */
+  /**
+   * Start of the payload in `arena`. The elements of an explicit set, and of a sequence, are
+   * `arena[offset .. offset + size)`.
+   */
   offset(id: Id): number {
     return (id << 1) + BLOCK;
   }
 
-  /** The number of payload words. For a set or sequence it is the number of elements, and for other functions the number of values plus one. */
+  /**
+   * The number of payload words. For a set or sequence it is the number of elements, and for other
+   * functions the number of values plus one.
+   */
   protected words(id: Id): number {
     return (this.arena[id << 1] as number) >>> HEADER_BITS;
   }
@@ -170,13 +214,18 @@ export abstract class HeapStorage {
     const { shared } = this;
     if (shared === undefined) return this.unsettled.size === 0 || !this.unsettled.has(id);
     // Another thread may have made the value.
-    return shared.control[UNSETTLED] === 0 || this.kindOf(id) < K_SET || this.partsSettled(this.offset(id), this.words(id));
+    return (
+      shared.control[UNSETTLED] === 0 ||
+      this.kindOf(id) < K_SET ||
+      this.partsSettled(this.offset(id), this.words(id))
+    );
   }
 
   /** The bytes that values take. */
   bytes(): number {
     const { shared } = this;
-    if (shared === undefined) return this.arena.byteLength + this.table.byteLength + this.st.byteLength;
+    if (shared === undefined)
+      return this.arena.byteLength + this.table.byteLength + this.st.byteLength;
     // The earlier, smaller tables add up to the size of the current one.
     return this.extent() * 4 + this.table.byteLength * 2;
   }
@@ -186,11 +235,12 @@ export abstract class HeapStorage {
     return this.shared === undefined ? this.top : Atomics.load(this.shared.control, ARENA_TOP);
   }
 
-  // ---- sharing ----------------------------------------------------------------------------------------------------------
+  // ----
+  // sharing ----------------------------------------------------------------------------------------------------------
 
   /**
-   * Moves the values to shared memory, where other threads can attach to them. A thread must enter the gate before it creates values, and
-   * this thread enters it here.
+   * Moves the values to shared memory, where other threads can attach to them. A thread must enter
+   * the gate before it creates values, and this thread enters it here.
    * @param bytes the maximum size
    */
   share(bytes: number): SharedValues {
@@ -244,8 +294,16 @@ export abstract class HeapStorage {
     this.tableShift = 32 - bits;
   }
 
-  /** Like `create`, for a shared heap. If two threads create the same value, the first one's id wins. */
-  protected createShared(shared: NonNullable<HeapStorage['shared']>, header: number, base: number, hash: number): Id {
+  /**
+   * Like `create`, for a shared heap. If two threads create the same value, the first one's id
+   * wins.
+   */
+  protected createShared(
+    shared: NonNullable<HeapStorage['shared']>,
+    header: number,
+    base: number,
+    hash: number,
+  ): Id {
     const { control, gate } = shared;
     gate.poll();
     if (Atomics.load(control, VALUES) * 3 > this.tableMask) {
@@ -265,7 +323,8 @@ export abstract class HeapStorage {
     }
     Atomics.add(control, VALUES, 1);
     const kind = header & KIND_MASK;
-    if (kind >= K_SET && kind < K_LAZY && !this.partsSettled(at + BLOCK, n)) Atomics.add(control, UNSETTLED, 1);
+    if (kind >= K_SET && kind < K_LAZY && !this.partsSettled(at + BLOCK, n))
+      Atomics.add(control, UNSETTLED, 1);
     return id;
   }
 
@@ -296,7 +355,10 @@ export abstract class HeapStorage {
     return at;
   }
 
-  /** Publishes a complete block in the shared table. @returns its id, or the id of an equal value that is already there */
+  /**
+   * Publishes a complete block in the shared table.
+   * @returns its id, or the id of an equal value that is already there
+   */
   private claim(id: Id): Id {
     const { arena, table, tableMask } = this;
     const at = id << 1;
@@ -321,7 +383,8 @@ export abstract class HeapStorage {
     }
   }
 
-  // ---- building ---------------------------------------------------------------------------------------------------------
+  // ----
+  // building ---------------------------------------------------------------------------------------------------------
 
   /** Marks the start of a new value on the building stack. */
   begin(): number {
@@ -401,7 +464,8 @@ export abstract class HeapStorage {
     }
   }
 
-  // ---- content hashes ---------------------------------------------------------------------------------------------------
+  // ---- content
+  // hashes ---------------------------------------------------------------------------------------------------
 
   /** Leaves the content hash of the payload `arena[o .. o + n)` in `outA`, `outB`. */
   private hashContent(kind: number, o: number, n: number): void {
@@ -413,12 +477,21 @@ export abstract class HeapStorage {
     } else if (kind === K_SET) {
       for (let i = 0; i < n; i++) this.mixIn(arena[o + i] as number, 0x632be5ab, 0x1d872b41);
     } else if (kind === K_SEQ || kind >= K_LONG) {
-      for (let i = 0; i < n; i++) this.mixIn(arena[o + i] as number, Math.imul(i + 1, POSITION), Math.imul(i + 1, HEADER_MIX));
+      for (let i = 0; i < n; i++)
+        this.mixIn(
+          arena[o + i] as number,
+          Math.imul(i + 1, POSITION),
+          Math.imul(i + 1, HEADER_MIX),
+        );
     } else {
       const keys = this.offset(arena[o] as number);
       for (let i = 1; i < n; i++) {
         const key = arena[keys + i - 1] as number;
-        this.mixIn(arena[o + i] as number, Math.imul(this.hashOfA(key), 0x9e3779b1), Math.imul(this.hashOfB(key), 0x85ebca77));
+        this.mixIn(
+          arena[o + i] as number,
+          Math.imul(this.hashOfA(key), 0x9e3779b1),
+          Math.imul(this.hashOfB(key), 0x85ebca77),
+        );
       }
     }
   }
@@ -442,8 +515,8 @@ export abstract class HeapStorage {
   }
 
   /**
-   * Adds the contribution of a part under a key: a bijection of its 64 bits (three Feistel rounds), so that two parts that
-   * agree in one half of the hash still differ in both halves afterwards.
+   * Adds the contribution of a part under a key: a bijection of its 64 bits (three Feistel rounds),
+   * so that two parts that agree in one half of the hash still differ in both halves afterwards.
    */
   private mixIn(part: Id, keyA: number, keyB: number): void {
     let u = (this.hashOfA(part) + keyA) | 0;

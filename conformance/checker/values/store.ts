@@ -1,17 +1,23 @@
-/** Interning: equal payloads get one id. States and values are looked up here millions of times a second. */
+/**
+ * Interning: equal payloads get one id. States and values are looked up here millions of times a
+ * second.
+ */
 
 import { BLOCK, HEADER_BITS, type Id, K_LAZY, K_SET, KIND_MASK, NONE } from './kinds.ts';
 import { FIBONACCI, HEADER_MIX, HeapStorage, POSITION, slotMix } from './storage.ts';
 
 export abstract class HeapStore extends HeapStorage {
-  /** The explicit set of a lazy one; every other value unchanged. Raises an error if the set cannot be enumerated. */
+  /**
+   * The explicit set of a lazy one; every other value unchanged. Raises an error if the set cannot
+   * be enumerated.
+   */
   abstract norm(id: Id): Id;
   /** Whether `norm` would succeed: the set is finite and within the bound on the size of sets. */
   abstract isEnumerable(id: Id): boolean;
 
   /**
-   * The value of this kind whose payload is `st[base .. sp)`; pops them. For the modules of the heap: the payload must be in
-   * canonical form already.
+   * The value of this kind whose payload is `st[base .. sp)`; pops them. For the modules of the
+   * heap: the payload must be in canonical form already.
    */
   intern(kind: number, base: number): Id {
     const { st, arena, table, tableMask } = this;
@@ -50,7 +56,10 @@ export abstract class HeapStore extends HeapStorage {
     return this.intern(kind, base);
   }
 
-  /** The set with the elements `st[base .. sp)` in any order, or `NONE` if it is new or an element is given twice. The hash of a set needs no order. */
+  /**
+   * The set with the elements `st[base .. sp)` in any order, or `NONE` if it is new or an element
+   * is given twice. The hash of a set needs no order.
+   */
   protected knownSet(base: number): Id {
     const { st, sp, arena, table, tableMask } = this;
     const header = ((sp - base) << HEADER_BITS) | K_SET;
@@ -165,7 +174,10 @@ export abstract class HeapStore extends HeapStorage {
     return this.create(header, base, hash);
   }
 
-  /** Stores the payload `st[base ..]` as a new value, unless it contains a lazy set that must be enumerated first. */
+  /**
+   * Stores the payload `st[base ..]` as a new value, unless it contains a lazy set that must be
+   * enumerated first.
+   */
   private create(header: number, base: number, hash: number): Id {
     const kind = header & KIND_MASK;
     const n = header >>> HEADER_BITS;
@@ -185,7 +197,10 @@ export abstract class HeapStore extends HeapStorage {
     return id;
   }
 
-  /** Replaces lazy sets in `st[base .. sp)` by the explicit ones where possible, so that equal values get equal ids. */
+  /**
+   * Replaces lazy sets in `st[base .. sp)` by the explicit ones where possible, so that equal
+   * values get equal ids.
+   */
   private enumerateParts(base: number): boolean {
     let replaced = false;
     for (let i = base; i < this.sp; i++) {

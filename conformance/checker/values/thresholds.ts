@@ -1,6 +1,7 @@
 /**
- * The sizes at which the engine changes a representation or an algorithm. A heap carries them to the compiler, the search and other threads.
- * No answer may depend on them, except that a model is refused beyond a limit. The differential tests lower them, so that small models cross each one.
+ * The sizes at which the engine changes a representation or an algorithm. A heap carries them to
+ * the compiler, the search and other threads. No answer may depend on them, except that a model is
+ * refused beyond a limit. The differential tests lower them, so that small models cross each one.
  */
 export interface Thresholds {
   /** An interval with more elements is stored as its two ends. */
@@ -15,7 +16,10 @@ export interface Thresholds {
   readonly flatSequence: number;
   /** The nodes of that tree have `2 ** treeBits` children. */
   readonly treeBits: number;
-  /** The arena and the building stack start with this many words, and double when they are full. At least 8. */
+  /**
+   * The arena and the building stack start with this many words, and double when they are full. At
+   * least 8.
+   */
   readonly initialWords: number;
   /** This many permutations get a table of images each. The others share a cache. */
   readonly tabledPermutations: number;
@@ -24,20 +28,34 @@ export interface Thresholds {
   readonly maxSet: number;
   /** The same limit for `SUBSET S`, which TLC counts before it lists it. */
   readonly maxPowerSet: number;
-  /** The same limit for intervals, which TLC does not limit. They take four bytes per element here. */
+  /**
+   * The same limit for intervals, which TLC does not limit. They take four bytes per element here.
+   */
   readonly maxInterval: number;
-  /** A filter, intersection or difference is listed only if it has at most this many candidates. Each candidate stays in memory. */
+  /**
+   * A filter, intersection or difference is listed only if it has at most this many candidates.
+   * Each candidate stays in memory.
+   */
   readonly maxTested: number;
   /** A quantifier gives up after this many elements of a union that is too large to list. */
   readonly maxUnionWalk: number;
 
-  /** A model with more states gets a learned layout. The sample takes at most this many initial states, or successors of one state. */
+  /**
+   * A model with more states gets a learned layout. The sample takes at most this many initial
+   * states, or successors of one state.
+   */
   readonly sampledStates: number;
   /** The walk that samples states for the layout expands this many states. */
   readonly sampledSteps: number;
-  /** If the actions and properties have more nodes after inlining, the search does not start before the layout is known. */
+  /**
+   * If the actions and properties have more nodes after inlining, the search does not start before
+   * the layout is known.
+   */
   readonly smallSpecification: number;
-  /** A variable that needs more slots gets only one, because copying them would cost more than interning. */
+  /**
+   * A variable that needs more slots gets only one, because copying them would cost more than
+   * interning.
+   */
   readonly maxSlots: number;
   /** A set variable with more different samples gets a segment. */
   readonly segmentSamples: number;
@@ -54,12 +72,18 @@ export interface Thresholds {
   readonly cachedReads: number;
   /** An expression that is estimated to take fewer nanoseconds gets no cache. */
   readonly cachedCost: number;
-  /** An action or expression may miss its cache this often before the misses must be paid for by hits. */
+  /**
+   * An action or expression may miss its cache this often before the misses must be paid for by
+   * hits.
+   */
   readonly cacheMisses: number;
 
   /** A larger constant set is not listed during compilation. */
   readonly listedConstant: number;
-  /** Generated code has a loop or a search for more slots or elements, and one statement for each below that. */
+  /**
+   * Generated code has a loop or a search for more slots or elements, and one statement for each
+   * below that.
+   */
   readonly unrolled: number;
   /** A smaller definition is evaluated at each use instead of once per state. */
   readonly sharedDefinition: number;
@@ -69,22 +93,36 @@ export interface Thresholds {
   readonly inlinedRest: number;
   /** `[x \in S |-> e][a]` builds the function if `e` is larger. */
   readonly inlinedFunction: number;
-  /** A definition or argument with more nodes after inlining becomes a function that keeps its results. */
+  /**
+   * A definition or argument with more nodes after inlining becomes a function that keeps its
+   * results.
+   */
   readonly inlinedDefinition: number;
   /** Within one action, such a definition is inlined this often before it becomes a function. */
   readonly inlinedAction: number;
-  /** More arms of a `CASE` or `ELSE IF` chain, and more guards in a row, become a sequence of tests instead of nested blocks. */
+  /**
+   * More arms of a `CASE` or `ELSE IF` chain, and more guards in a row, become a sequence of tests
+   * instead of nested blocks.
+   */
   readonly nestedArms: number;
   /** Below more nested rests of an action, branches that set different variables share one rest. */
   readonly separateRests: number;
   /** An `EXCEPT` with more updates stores only its final result. */
   readonly separateUpdates: number;
 
-  /** With more permutations, model values are sorted instead of trying them all. Changing this needs a new checkpoint format. */
+  /**
+   * With more permutations, model values are sorted instead of trying them all. Changing this needs
+   * a new checkpoint format.
+   */
   readonly summedPermutations: number;
-  /** The most words in a cache of the terms that slots and elements add to permuted fingerprints. */
+  /**
+   * The most words in a cache of the terms that slots and elements add to permuted fingerprints.
+   */
   readonly cachedTerms: number;
-  /** Under SYMMETRY or VIEW, repeated states are recognised by their plain fingerprints if more states than this are generated per distinct state. */
+  /**
+   * Under SYMMETRY or VIEW, repeated states are recognised by their plain fingerprints if more
+   * states than this are generated per distinct state.
+   */
   readonly repeatedStates: number;
   /** Temporal properties are first judged after this many states. */
   readonly firstCycleCheck: number;
@@ -92,9 +130,14 @@ export interface Thresholds {
   readonly witnessEvaluations: number;
   /** The words in a block of the shared queue. A larger state takes several blocks. */
   readonly queueBlock: number;
-  /** A thread shares its block with an idle thread if this many states are left in it. At least 2. */
+  /**
+   * A thread shares its block with an idle thread if this many states are left in it. At least 2.
+   */
   readonly splitRows: number;
-  /** The number of fingerprints that a thread reserves at once, and the fewest that go to disk at once. */
+  /**
+   * The number of fingerprints that a thread reserves at once, and the fewest that go to disk at
+   * once.
+   */
   readonly fingerprintChunk: number;
 }
 

@@ -1,13 +1,27 @@
 /**
- * Copies values between the heaps of threads that share no memory. Each value is packed once, after its parts. Both heaps must order names alike, so that their
- * canonical forms agree.
+ * Copies values between the heaps of threads that share no memory. Each value is packed once, after
+ * its parts. Both heaps must order names alike, so that their canonical forms agree.
  */
 import type { Heap } from './heap.ts';
-import { K_BOOL, K_FN, K_INT, K_LAZY, K_LONG, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from './kinds.ts';
+import {
+  K_BOOL,
+  K_FN,
+  K_INT,
+  K_LAZY,
+  K_LONG,
+  K_MODEL,
+  K_REC,
+  K_SEQ,
+  K_SET,
+  K_STR,
+} from './kinds.ts';
 
 /** Values as plain data. */
 export interface PackedValues {
-  /** For each value: its kind, its number of words, and those words. They are references for a composite value, and the data itself for a scalar. */
+  /**
+   * For each value: its kind, its number of words, and those words. They are references for a
+   * composite value, and the data itself for a scalar.
+   */
   readonly words: Int32Array;
   readonly names: readonly string[];
 }
@@ -23,7 +37,11 @@ export class ValuePacker {
     this.heap = heap;
   }
 
-  /** Adds a value. @returns its reference in the packed form: the id itself for a small integer, and an even number otherwise */
+  /**
+   * Adds a value.
+   * @returns its reference in the packed form: the id itself for a small integer, and an even
+   *   number otherwise
+   */
   add(id: number): number {
     if ((id & 1) !== 0) return id;
     const known = this.known.get(id);
@@ -40,7 +58,8 @@ export class ValuePacker {
     const kind = heap.kind(id);
     if (kind === K_BOOL) return [kind, 1, id];
     if (kind === K_INT) return [kind, 1, heap.intVal(id)];
-    if (kind === K_STR || kind === K_MODEL) return [kind, 1, names.push(kind === K_STR ? heap.strVal(id) : heap.modelName(id)) - 1];
+    if (kind === K_STR || kind === K_MODEL)
+      return [kind, 1, names.push(kind === K_STR ? heap.strVal(id) : heap.modelName(id)) - 1];
     if (kind >= K_LAZY) throw new Error('internal: a set that is not enumerated stands in a state');
     return [kind, heap.size(id), ...heap.parts(id).map((part) => this.add(part))];
   }
@@ -50,10 +69,17 @@ export class ValuePacker {
   }
 }
 
-/** Recreates packed values in a heap. @returns a function from a packed reference to the value's id */
-export function unpackValues(heap: Heap, { words, names }: PackedValues): (reference: number) => number {
+/**
+ * Recreates packed values in a heap.
+ * @returns a function from a packed reference to the value's id
+ */
+export function unpackValues(
+  heap: Heap,
+  { words, names }: PackedValues,
+): (reference: number) => number {
   const ids: number[] = [];
-  const find = (reference: number): number => ((reference & 1) !== 0 ? reference : (ids[reference >> 1] as number));
+  const find = (reference: number): number =>
+    (reference & 1) !== 0 ? reference : (ids[reference >> 1] as number);
   const word = (at: number): number => words[at] as number;
   for (let at = 0; at < words.length; at += 2 + word(at + 1)) {
     const kind = word(at);
@@ -77,5 +103,7 @@ function composed(heap: Heap, kind: number, parts: readonly number[]): number {
   if (kind === K_SET) return heap.setFrom(base);
   if (kind === K_SEQ) return heap.seqFrom(base);
   if (kind === K_LONG) return heap.intern(K_LONG, base);
-  return kind === K_REC ? heap.recFrom(parts[0] as number, base) : heap.fnFrom(parts[0] as number, base);
+  return kind === K_REC
+    ? heap.recFrom(parts[0] as number, base)
+    : heap.fnFrom(parts[0] as number, base);
 }

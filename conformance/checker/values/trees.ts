@@ -1,15 +1,21 @@
 /**
- * Stores long sequences as trees. A flat sequence is copied by each Append, which is too slow for a real server's log of thousands of entries. With `lists` on,
- * a sequence of more than `flatSequence` elements consists of a tree of full blocks, their number, and a tail of 1 to `width` elements. Append usually copies
- * only the tail. Reading, replacing and taking a prefix take logarithmic time, and similar logs share most blocks.
+ * Stores long sequences as trees. A flat sequence is copied by each Append, which is too slow for a
+ * real server's log of thousands of entries. With `lists` on, a sequence of more than
+ * `flatSequence` elements consists of a tree of full blocks, their number, and a tail of 1 to
+ * `width` elements. Append usually copies only the tail. Reading, replacing and taking a prefix
+ * take logarithmic time, and similar logs share most blocks.
  *
- * Blocks and inner nodes are sequences themselves. Only the last node of each level may be partial, and the tree has minimal height. Its shape therefore
- * depends only on the number of blocks, and equal sequences have equal ids.
+ * Blocks and inner nodes are sequences themselves. Only the last node of each level may be partial,
+ * and the tree has minimal height. Its shape therefore depends only on the number of blocks, and
+ * equal sequences have equal ids.
  */
 import { type Id, K_LONG, K_SEQ } from './kinds.ts';
 import { HeapStore } from './store.ts';
 
-/** The words of a node: the tree, the number of its blocks (an integer of TLA+), and the elements that follow. */
+/**
+ * The words of a node: the tree, the number of its blocks (an integer of TLA+), and the elements
+ * that follow.
+ */
 const TREE = 0;
 const BLOCKS = 1;
 const REST = 2;
@@ -34,13 +40,16 @@ export abstract class HeapTrees extends HeapStore {
 
   /** The number of elements of a sequence in either form. */
   protected lengthOf(s: Id): number {
-    return this.kindOf(s) === K_LONG ? this.blocksOf(s) * this.width + this.words(s) - REST : this.words(s);
+    return this.kindOf(s) === K_LONG
+      ? this.blocksOf(s) * this.width + this.words(s) - REST
+      : this.words(s);
   }
 
   /** Block `n` of a long sequence, or its ancestor `level` levels up. */
   private block(s: Id, n: number, level = 0): Id {
     let at = this.part(s, TREE);
-    for (let k = this.heightOf(this.blocksOf(s)) - 1; k >= level; k--) at = this.part(at, (n >> (this.bits * k)) & (this.width - 1));
+    for (let k = this.heightOf(this.blocksOf(s)) - 1; k >= level; k--)
+      at = this.part(at, (n >> (this.bits * k)) & (this.width - 1));
     return at;
   }
 
@@ -49,7 +58,9 @@ export abstract class HeapTrees extends HeapStore {
     if (this.kindOf(s) !== K_LONG) return this.part(s, i);
     const n = i >> this.bits;
     const m = this.blocksOf(s);
-    return n < m ? this.part(this.block(s, n), i & (this.width - 1)) : this.part(s, REST + i - m * this.width);
+    return n < m
+      ? this.part(this.block(s, n), i & (this.width - 1))
+      : this.part(s, REST + i - m * this.width);
   }
 
   /** Pushes the elements `from .. to - 1`. */
@@ -103,7 +114,8 @@ export abstract class HeapTrees extends HeapStore {
 
   /** The sequence with one more element. */
   protected extended(s: Id, word: Id): Id {
-    if (!this.lists || this.lengthOf(s) < this.thresholds.flatSequence) return this.internAppended(s, word);
+    if (!this.lists || this.lengthOf(s) < this.thresholds.flatSequence)
+      return this.internAppended(s, word);
     const isLong = this.kindOf(s) === K_LONG;
     if (isLong && this.words(s) < REST + this.width) return this.internAppended(s, word);
     const base = this.begin();
@@ -166,7 +178,10 @@ export abstract class HeapTrees extends HeapStore {
     return this.intern(K_SEQ, base);
   }
 
-  /** A long sequence up to its last full block. Successive versions of a growing sequence share that prefix. */
+  /**
+   * A long sequence up to its last full block. Successive versions of a growing sequence share that
+   * prefix.
+   */
   beginningOf(s: Id): Id {
     return this.beginning(s, this.blocksOf(s) * this.width);
   }
@@ -196,16 +211,28 @@ export abstract class HeapTrees extends HeapStore {
   /** A long sequence with the element at index `i`, from 0, replaced. */
   protected replacedIn(s: Id, i: number, word: Id): Id {
     const blocks = this.blocksOf(s);
-    if (i >= blocks * this.width) return this.internReplaced(s, REST + i - blocks * this.width, word);
-    return this.internReplaced(s, TREE, this.replacedBelow(this.part(s, TREE), this.heightOf(blocks), i, word));
+    if (i >= blocks * this.width)
+      return this.internReplaced(s, REST + i - blocks * this.width, word);
+    return this.internReplaced(
+      s,
+      TREE,
+      this.replacedBelow(this.part(s, TREE), this.heightOf(blocks), i, word),
+    );
   }
 
   private replacedBelow(node: Id, height: number, i: number, word: Id): Id {
     const at = (i >> (this.bits * height)) & (this.width - 1);
-    return this.internReplaced(node, at, height === 0 ? word : this.replacedBelow(this.part(node, at), height - 1, i, word));
+    return this.internReplaced(
+      node,
+      at,
+      height === 0 ? word : this.replacedBelow(this.part(node, at), height - 1, i, word),
+    );
   }
 
-  /** The position, from 0, of the first element in which two different long sequences of the same length differ. */
+  /**
+   * The position, from 0, of the first element in which two different long sequences of the same
+   * length differ.
+   */
   protected firstDifference(a: Id, b: Id): number {
     const blocks = this.blocksOf(a);
     let x = this.part(a, TREE);

@@ -1,11 +1,27 @@
-/** `lockstep backup` writes all keys and values of a running cluster to one file; `lockstep restore` writes them into another. */
+/**
+ * `lockstep backup` writes all keys and values of a running cluster to one file; `lockstep restore`
+ * writes them into another.
+ */
 
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { replaceBackup } from '../../../src/node/server/disk/backup-file.ts';
-import { BackupError, type Head, isFirst, readBackup, readHead } from '../../../src/node/store/backup/backup.ts';
+import {
+  BackupError,
+  type Head,
+  isFirst,
+  readBackup,
+  readHead,
+} from '../../../src/node/store/backup/backup.ts';
 import { usageError } from '../../checker/index.ts';
-import { commandLine, contents, nodeAt, Writer, withNode, writeThrough } from '../../clusters/index.ts';
+import {
+  commandLine,
+  contents,
+  nodeAt,
+  Writer,
+  withNode,
+  writeThrough,
+} from '../../clusters/index.ts';
 import { bytes, counted, duration, grouped, stopwatch } from '../../support/index.ts';
 import { checkOutput, Interrupted, lockstepCommand, reason } from '../../support/index-node.ts';
 import { liveLine, steadyLine, timeLeft } from '../print/progress.ts';
@@ -19,7 +35,8 @@ interface Flags {
   readonly json?: boolean;
 }
 
-const PASSWORD_HELP = 'read the password from this file; put the user name in the URL, as in http://name@127.0.0.1:6480';
+const PASSWORD_HELP =
+  'read the password from this file; put the user name in the URL, as in http://name@127.0.0.1:6480';
 
 const BACKUP_EXAMPLE = `
 Examples:
@@ -36,11 +53,16 @@ export function registerBackup(program: Command, host: Host): void {
       'Writes a consistent snapshot of all keys and values to one file. You can connect to any node, and the cluster keeps serving clients.',
     )
     .argument('<url>', 'the HTTP URL of any node')
-    .option('--output <file>', 'the file to write (default: lockstep-TIME.ndjson.gz in the current folder)')
+    .option(
+      '--output <file>',
+      'the file to write (default: lockstep-TIME.ndjson.gz in the current folder)',
+    )
     .option('--password-file <file>', PASSWORD_HELP)
     .addOption(jsonOption())
     .addHelpText('after', BACKUP_EXAMPLE)
-    .action(async (url: string, flags: Flags) => host.exit(await backup(host, nodeAt(host.io.cwd, url, flags.passwordFile), flags)));
+    .action(async (url: string, flags: Flags) =>
+      host.exit(await backup(host, nodeAt(host.io.cwd, url, flags.passwordFile), flags)),
+    );
 }
 
 /** The current time in UTC for a file name, such as `20261221-170501`. */
@@ -65,12 +87,20 @@ async function backup(host: Host, url: URL, flags: Flags): Promise<number> {
   ).finally(() => line.end());
   const seconds = line.seconds();
   if (json)
-    io.out(`${JSON.stringify({ verdict: 'ok', file: output, ...head, bytes: size.bytes, seconds, command: commandLine(host.argv) })}\n`);
-  else io.out(`${counted(head.keys, 'key')}, ${bytes(size.bytes)} in ${duration(seconds)}: ${output}\n`);
+    io.out(
+      `${JSON.stringify({ verdict: 'ok', file: output, ...head, bytes: size.bytes, seconds, command: commandLine(host.argv) })}\n`,
+    );
+  else
+    io.out(
+      `${counted(head.keys, 'key')}, ${bytes(size.bytes)} in ${duration(seconds)}: ${output}\n`,
+    );
   return EXIT.ok;
 }
 
-async function* counting(source: AsyncIterable<Buffer>, size: { bytes: number }): AsyncGenerator<Buffer> {
+async function* counting(
+  source: AsyncIterable<Buffer>,
+  size: { bytes: number },
+): AsyncGenerator<Buffer> {
   for await (const piece of source) {
     size.bytes += piece.length;
     yield piece;
@@ -90,7 +120,10 @@ export function registerRestore(program: Command, host: Host): void {
     .description('Loads a backup into a running cluster, using ordinary client writes.')
     .argument('<file>', 'a file that lockstep backup wrote')
     .argument('<url>', 'the HTTP URL of any node')
-    .option('--overwrite', 'allow a cluster that is not empty; keys in the backup are overwritten, and other keys are kept')
+    .option(
+      '--overwrite',
+      'allow a cluster that is not empty; keys in the backup are overwritten, and other keys are kept',
+    )
     .option('--password-file <file>', PASSWORD_HELP)
     .addOption(jsonOption())
     .addHelpText('after', RESTORE_EXAMPLE)
@@ -104,20 +137,30 @@ async function check(io: Io, file: string): Promise<Head> {
   const line = liveLine(io);
   try {
     return await readBackup(
-      contents(resolve(io.cwd, file), (part) => line.show(`checks the file: ${Math.floor(part * 100)} %`)),
+      contents(resolve(io.cwd, file), (part) =>
+        line.show(`checks the file: ${Math.floor(part * 100)} %`),
+      ),
       () => {
         if (io.interrupted()) throw new Interrupted();
       },
     );
   } catch (error) {
-    if (error instanceof BackupError) throw usageError(`${file} cannot be restored: ${error.message}`);
-    throw error instanceof Error && 'code' in error ? usageError(`${file} cannot be read: ${reason(error)}`) : error;
+    if (error instanceof BackupError)
+      throw usageError(`${file} cannot be restored: ${error.message}`);
+    throw error instanceof Error && 'code' in error
+      ? usageError(`${file} cannot be read: ${reason(error)}`)
+      : error;
   } finally {
     line.clear();
   }
 }
 
-async function restore(host: Host, file: string, url: URL, { overwrite = false, json = false }: Flags): Promise<number> {
+async function restore(
+  host: Host,
+  file: string,
+  url: URL,
+  { overwrite = false, json = false }: Flags,
+): Promise<number> {
   const { io } = host;
   const { keys } = await check(io, file);
   const line = keyLine(io, () => []);
@@ -141,13 +184,19 @@ async function restore(host: Host, file: string, url: URL, { overwrite = false, 
     }
   }).finally(() => line.end());
   const seconds = line.seconds();
-  if (json) io.out(`${JSON.stringify({ verdict: 'ok', file, keys, seconds, command: commandLine(host.argv) })}\n`);
+  if (json)
+    io.out(
+      `${JSON.stringify({ verdict: 'ok', file, keys, seconds, command: commandLine(host.argv) })}\n`,
+    );
   else io.out(`${counted(keys, 'key')} restored in ${duration(seconds)}\n`);
   return EXIT.ok;
 }
 
 /** A progress line that counts keys. @param more further parts of the line */
-function keyLine(io: Io, more: () => readonly string[]): { add(keys: number, total: number): void; seconds(): number; end(): void } {
+function keyLine(
+  io: Io,
+  more: () => readonly string[],
+): { add(keys: number, total: number): void; seconds(): number; end(): void } {
   const seconds = stopwatch();
   const left = timeLeft();
   let done = 0;
@@ -155,7 +204,11 @@ function keyLine(io: Io, more: () => readonly string[]): { add(keys: number, tot
   const line = steadyLine(io, () =>
     all === 0
       ? 'waiting for the cluster'
-      : [`${grouped(done)} of ${counted(all, 'key')}`, ...more(), ...left(done / all, seconds())].join(' · '),
+      : [
+          `${grouped(done)} of ${counted(all, 'key')}`,
+          ...more(),
+          ...left(done / all, seconds()),
+        ].join(' · '),
   );
   const add = (keys: number, total: number): void => {
     done += keys;

@@ -3,28 +3,52 @@ import { usageError } from '../../checker/index.ts';
 import type { CheckFlags } from '../../workflows/index.ts';
 
 const EMBEDDED_ONLY: readonly string[] = [
-  ...['--max-states', '--memory', '--checkpoint', '--resume', '--shard', '--cache', '--audit', '--rare', '--guided'],
+  ...[
+    '--max-states',
+    '--memory',
+    '--checkpoint',
+    '--resume',
+    '--shard',
+    '--cache',
+    '--audit',
+    '--rare',
+    '--guided',
+  ],
   ...['--allow-io', '--skip-java', '--require-coverage', '--require-decisive', '--fail-on-vacuity'],
 ];
 
 /** @param given the long names of the options on the command line @throws TlaError `usage` */
-export function refuseOptions({ engine, distributed, checkpoint, simulate, guided }: CheckFlags, given: readonly string[]): void {
+export function refuseOptions(
+  { engine, distributed, checkpoint, simulate, guided }: CheckFlags,
+  given: readonly string[],
+): void {
   const refuse = (option: string, why: string): void => {
     if (given.includes(option)) throw usageError(`${option} ${why}`);
   };
   refuse('--include', 'needs a folder in place of the specification');
   if (engine !== 'tlc') refuse('--distributed', 'needs --engine tlc');
-  if (distributed !== true) for (const option of ['--host', '--port']) refuse(option, 'needs --distributed');
-  else if (simulate !== undefined) throw usageError("--simulate: TLC's distributed mode does not support random behaviours");
-  else if (given.includes('--coverage')) throw usageError("--coverage: TLC's distributed mode does not count how often actions are taken");
+  if (distributed !== true)
+    for (const option of ['--host', '--port']) refuse(option, 'needs --distributed');
+  else if (simulate !== undefined)
+    throw usageError("--simulate: TLC's distributed mode does not support random behaviours");
+  else if (given.includes('--coverage'))
+    throw usageError(
+      "--coverage: TLC's distributed mode does not count how often actions are taken",
+    );
   if (engine === 'embedded') {
     refuse('--length', 'is for --engine apalache; use --max-depth to bound a search');
     refuse('--time-limit', 'needs another engine (--engine tlc, apalache)');
     if (simulate !== undefined && (given.includes('--max-states') || given.includes('--max-depth')))
-      throw usageError('--max-states and --max-depth bound a search; use --simulate and --depth to bound random behaviours');
-  } else for (const option of EMBEDDED_ONLY) refuse(option, `works only with the embedded engine, not with --engine ${engine}`);
-  if (engine !== 'apalache') for (const option of ['--cinit', '--features']) refuse(option, 'needs --engine apalache');
-  if (checkpoint === undefined) refuse('--resume', 'needs --checkpoint, the folder with the saved search');
+      throw usageError(
+        '--max-states and --max-depth bound a search; use --simulate and --depth to bound random behaviours',
+      );
+  } else
+    for (const option of EMBEDDED_ONLY)
+      refuse(option, `works only with the embedded engine, not with --engine ${engine}`);
+  if (engine !== 'apalache')
+    for (const option of ['--cinit', '--features']) refuse(option, 'needs --engine apalache');
+  if (checkpoint === undefined)
+    refuse('--resume', 'needs --checkpoint, the folder with the saved search');
   if (simulate === undefined) {
     refuse('--shard', 'needs --simulate: a search cannot be split');
     refuse('--depth', 'needs --simulate');
@@ -33,7 +57,11 @@ export function refuseOptions({ engine, distributed, checkpoint, simulate, guide
   } else {
     refuse('--checkpoint', 'saves a search; to repeat random behaviours, use the same --seed');
     refuse('--memory', 'bounds a search; random behaviours keep no states that could go to disk');
-    if (guided === true) refuse('--rare', 'does not go with --guided, which chooses its own mix of actions');
-    refuse('--fail-on-vacuity', 'needs a search: random behaviours cannot show that a condition is never true');
+    if (guided === true)
+      refuse('--rare', 'does not go with --guided, which chooses its own mix of actions');
+    refuse(
+      '--fail-on-vacuity',
+      'needs a search: random behaviours cannot show that a condition is never true',
+    );
   }
 }

@@ -3,7 +3,14 @@
 import { availableParallelism } from 'node:os';
 import { basename } from 'node:path';
 import { type Command, Option } from 'commander';
-import { demandOf, exitCodeOf, meetsDemand, type Progress, TlaError, wantsCoverage } from '../../checker/index.ts';
+import {
+  demandOf,
+  exitCodeOf,
+  meetsDemand,
+  type Progress,
+  TlaError,
+  wantsCoverage,
+} from '../../checker/index.ts';
 import { type Answer, ENGINE_NAMES, EngineFailure } from '../../engines/index.ts';
 import { stoppedAnswer } from '../../engines/index-node.ts';
 import { hasOverrides, vacuityOf } from '../../runner/index.ts';
@@ -71,9 +78,20 @@ export function registerCheck(program: Command, host: Host): void {
     )
     .argument('<spec>', 'the specification, SPEC.tla, or a folder')
     .option('--config <file>', 'the configuration (default: SPEC.cfg beside the specification)')
-    .option('--parse-only', 'only check the syntax, names and levels of the module, or of all modules in the folder, as SANY does')
-    .option('--max-states <n>', 'stop after this many distinct states; the result is incomplete', positiveInteger('--max-states'))
-    .option('--max-depth <n>', 'stop at this search depth; the result is incomplete', positiveInteger('--max-depth'))
+    .option(
+      '--parse-only',
+      'only check the syntax, names and levels of the module, or of all modules in the folder, as SANY does',
+    )
+    .option(
+      '--max-states <n>',
+      'stop after this many distinct states; the result is incomplete',
+      positiveInteger('--max-states'),
+    )
+    .option(
+      '--max-depth <n>',
+      'stop at this search depth; the result is incomplete',
+      positiveInteger('--max-depth'),
+    )
     .option(
       '--workers <n>',
       'number of threads, or auto for one per CPU core, which is the default for a folder',
@@ -91,9 +109,20 @@ export function registerCheck(program: Command, host: Host): void {
     )
     .option('--resume', 'with --checkpoint: continue the saved search')
     .option('--no-deadlock', 'do not report deadlocks (states with no successor)')
-    .option('--simulate <n>', 'check this many random behaviours instead of all reachable states', positiveInteger('--simulate'))
-    .option('--depth <n>', `with --simulate: steps in each behaviour (default: ${DEPTH})`, positiveInteger('--depth'))
-    .option('--guided', 'with --simulate: steer the behaviours to rare situations, to find bugs that need many steps')
+    .option(
+      '--simulate <n>',
+      'check this many random behaviours instead of all reachable states',
+      positiveInteger('--simulate'),
+    )
+    .option(
+      '--depth <n>',
+      `with --simulate: steps in each behaviour (default: ${DEPTH})`,
+      positiveInteger('--depth'),
+    )
+    .option(
+      '--guided',
+      'with --simulate: steer the behaviours to rare situations, to find bugs that need many steps',
+    )
     .option(
       '--rare <names>',
       'with --simulate: take these actions seldom, such as Crash,Timeout, so that behaviours get further',
@@ -104,16 +133,32 @@ export function registerCheck(program: Command, host: Host): void {
       'random seed for --simulate and RandomElement; the choices do not depend on --workers (default: random)',
       seedOption,
     )
-    .option('--trace-out <file>', 'write the counterexample to this file, in ITF; with --simulate, write all behaviours to this folder')
-    .addOption(new Option('--engine <name>', 'the model checker').choices(ENGINE_NAMES).default('embedded'))
-    .option('--distributed', "with --engine tlc: search with TLC's server and --workers local workers; other machines can join")
+    .option(
+      '--trace-out <file>',
+      'write the counterexample to this file, in ITF; with --simulate, write all behaviours to this folder',
+    )
+    .addOption(
+      new Option('--engine <name>', 'the model checker').choices(ENGINE_NAMES).default('embedded'),
+    )
+    .option(
+      '--distributed',
+      "with --engine tlc: search with TLC's server and --workers local workers; other machines can join",
+    )
     .option(
       '--host <name>',
       'with --distributed: the address of this machine for other workers (default: its host name)',
       hostName('--host'),
     )
-    .option('--port <n>', `with --distributed: the port at which workers join (default: ${TLC_PORT})`, portNumber('--port'))
-    .option('--length <n>', 'with --engine apalache: longest behaviour to check, in steps (default: 10)', naturalNumber('--length'))
+    .option(
+      '--port <n>',
+      `with --distributed: the port at which workers join (default: ${TLC_PORT})`,
+      portNumber('--port'),
+    )
+    .option(
+      '--length <n>',
+      'with --engine apalache: longest behaviour to check, in steps (default: 10)',
+      naturalNumber('--length'),
+    )
     .option(
       '--cinit <name>',
       'with --engine apalache: the operator that initializes the constants, in place of a configuration',
@@ -149,54 +194,97 @@ export function registerCheck(program: Command, host: Host): void {
       'check this property instead of the configured properties; repeatable',
       repeated(operatorName('--property')),
     )
-    .option('--constant <N=value>', "set a constant, such as N=3 or 'S={a, b}'; repeatable", repeated(String))
-    .option('--features <names>', 'with --engine apalache: experimental features, such as no-rows', nameList('--features', 'features'))
+    .option(
+      '--constant <N=value>',
+      "set a constant, such as N=3 or 'S={a, b}'; repeatable",
+      repeated(String),
+    )
+    .option(
+      '--features <names>',
+      'with --engine apalache: experimental features, such as no-rows',
+      nameList('--features', 'features'),
+    )
     .option(
       '--time-limit <seconds>',
       'with TLC, Apalache or a folder: stop a model after this time; the result is incomplete (default for a folder: 600, except for slow models)',
       positiveInteger('--time-limit'),
     )
     .addOption(libraryOption())
-    .option('--allow-io', 'let the specification write files and start programs (CSVWrite, IOExec and others)')
-    .option('--skip-java', "use a module's TLA+ definitions even if a Java class beside it overrides them in TLC")
-    .option('--coverage', 'print how often each action was taken, and how often each guard was true and false')
-    .option('--require-coverage', `exit with ${EXIT.incomplete} unless every action was taken and every guard was both true and false`)
-    .option('--require-decisive', 'like --require-coverage, but each guard must also be the only false guard of its action in some state')
-    .option('--fail-on-vacuity', `exit with ${EXIT.incomplete} if a property holds vacuously, such as P => Q where P is never true`)
+    .option(
+      '--allow-io',
+      'let the specification write files and start programs (CSVWrite, IOExec and others)',
+    )
+    .option(
+      '--skip-java',
+      "use a module's TLA+ definitions even if a Java class beside it overrides them in TLC",
+    )
+    .option(
+      '--coverage',
+      'print how often each action was taken, and how often each guard was true and false',
+    )
+    .option(
+      '--require-coverage',
+      `exit with ${EXIT.incomplete} unless every action was taken and every guard was both true and false`,
+    )
+    .option(
+      '--require-decisive',
+      'like --require-coverage, but each guard must also be the only false guard of its action in some state',
+    )
+    .option(
+      '--fail-on-vacuity',
+      `exit with ${EXIT.incomplete} if a property holds vacuously, such as P => Q where P is never true`,
+    )
     .addOption(auditOption())
     .addOption(
-      new Option('--include <which>', 'with a folder: also check the slow configurations, or all that are left out').choices([
-        'slow',
-        'all',
-      ]),
+      new Option(
+        '--include <which>',
+        'with a folder: also check the slow configurations, or all that are left out',
+      ).choices(['slow', 'all']),
     )
     .addOption(cacheOption())
     .addOption(shardOption())
     .addOption(jsonOption())
     .addOption(reporterOption())
     .addOption(reportOption())
-    .option('--whole-states', 'print every state of a trace in full, not only what each step changed')
+    .option(
+      '--whole-states',
+      'print every state of a trace in full, not only what each step changed',
+    )
     .option('--quiet', 'print only the verdict and the last line')
     .action(async (spec: string, flags: CheckFlags) => {
       // `check Foo` means Foo.tla, even if there is also a folder Foo.
       const isAll = isFolder(host.io.cwd, spec) && !isFile(host.io.cwd, `${spec}.tla`);
-      const given = command.options.filter((option) => command.getOptionValueSource(option.attributeName()) === 'cli');
-      if (flags.parseOnly === true) return host.exit((await import('./check-parse.ts')).checkParsing(host, spec, isAll, flags, given));
+      const given = command.options.filter(
+        (option) => command.getOptionValueSource(option.attributeName()) === 'cli',
+      );
+      if (flags.parseOnly === true)
+        return host.exit(
+          (await import('./check-parse.ts')).checkParsing(host, spec, isAll, flags, given),
+        );
       const run = async (cache?: ResultCache): Promise<number> =>
-        isAll ? (await import('./check-folder.ts')).checkAll(host, spec, flags, given, cache) : check(host, spec, flags, given, cache);
+        isAll
+          ? (await import('./check-folder.ts')).checkAll(host, spec, flags, given, cache)
+          : check(host, spec, flags, given, cache);
       host.exit(await withCache(host.io, flags.cache, run));
     });
   refuseTlcOptions(host, command.options);
 }
 
 /** All engines take the same path: build the task, run the engine, and print its answer. */
-async function check(host: Host, spec: string, given: CheckFlags, options: readonly Option[], cache?: ResultCache): Promise<number> {
+async function check(
+  host: Host,
+  spec: string,
+  given: CheckFlags,
+  options: readonly Option[],
+  cache?: ResultCache,
+): Promise<number> {
   const { io } = host;
   const typed = options.flatMap(({ long }) => long ?? []);
   refuseOptions(given, typed);
   const explorer = hostedExplorer(io.cwd);
   const own = given.engine === 'embedded';
-  const flags = own && given.shard === undefined ? { ...given, seed: given.seed ?? anySeed() } : given;
+  const flags =
+    own && given.shard === undefined ? { ...given, seed: given.seed ?? anySeed() } : given;
   let task: Task | undefined;
   try {
     if (flags.traceOut !== undefined) {
@@ -206,8 +294,14 @@ async function check(host: Host, spec: string, given: CheckFlags, options: reado
     task = await checkTask({ cwd: io.cwd, argv: host.argv }, spec, flags);
     for (const warning of task.warnings) io.err(`Warning: ${warning}\n`);
     const models = [{ spec, config: flags.config }];
-    const keepShare = await beginShare(host, flags.shard, (find) => [find.readByModels(io.cwd, models, flags.library)]);
-    const entry = cache?.entry<Answer>('check', ...taskInputs(io.cwd, task), ...whyNotCached(given));
+    const keepShare = await beginShare(host, flags.shard, (find) => [
+      find.readByModels(io.cwd, models, flags.library),
+    ]);
+    const entry = cache?.entry<Answer>(
+      'check',
+      ...taskInputs(io.cwd, task),
+      ...whyNotCached(given),
+    );
     let hasPrinted = false;
     const answer = entry?.found ?? (await ask(host, task, flags, () => (hasPrinted = true)));
     if (hasPrinted) cache?.note(`${task.files.spec.path} prints values`);
@@ -215,9 +309,19 @@ async function check(host: Host, spec: string, given: CheckFlags, options: reado
     // If the embedded engine fails before the search starts, that is an error of the command.
     if (own && answer.search === undefined && answer.error !== undefined) throw answer.error;
     const choseWorkers = typed.includes('--workers');
-    const advice = own && !choseWorkers && flags.quiet !== true ? workersNote(task.question, answer, availableParallelism()) : undefined;
+    const advice =
+      own && !choseWorkers && flags.quiet !== true
+        ? workersNote(task.question, answer, availableParallelism())
+        : undefined;
     if (advice !== undefined) io.err(`${advice}\n`);
-    return printAnswer(host, task, answer, flags, await explorerOf(task, answer, flags, explorer), keepShare);
+    return printAnswer(
+      host,
+      task,
+      answer,
+      flags,
+      await explorerOf(task, answer, flags, explorer),
+      keepShare,
+    );
   } catch (error) {
     if (error instanceof TlaError && stackOverflow(error.cause)) io.overflowed?.();
     if (error instanceof EngineFailure && own) throw error.cause;
@@ -226,9 +330,12 @@ async function check(host: Host, spec: string, given: CheckFlags, options: reado
       return engineFailed(host, error, flags.json === true);
     }
     if (error instanceof TlaError && own && flags.json === true) {
-      const command = task?.command ?? seededCommand(host.argv, flags.seed ?? 0, flags.simulate !== undefined);
+      const command =
+        task?.command ?? seededCommand(host.argv, flags.seed ?? 0, flags.simulate !== undefined);
       const nothing = stoppedAnswer('', error.message, undefined);
-      io.out(`${JSON.stringify(answerDocument({ ...nothing, verdict: 'error', error }, undefined, command))}\n`);
+      io.out(
+        `${JSON.stringify(answerDocument({ ...nothing, verdict: 'error', error }, undefined, command))}\n`,
+      );
     }
     throw error;
   } finally {
@@ -238,19 +345,32 @@ async function check(host: Host, spec: string, given: CheckFlags, options: reado
 
 /** The reasons why the options rule out a stored result. */
 function whyNotCached({ simulate, seed, traceOut, checkpoint }: CheckFlags): readonly string[] {
-  if (checkpoint !== undefined || (simulate !== undefined && traceOut !== undefined)) return ['the run writes a checkpoint or behaviours'];
+  if (checkpoint !== undefined || (simulate !== undefined && traceOut !== undefined))
+    return ['the run writes a checkpoint or behaviours'];
   return simulate !== undefined && seed === undefined ? [RANDOM_SEED] : [];
 }
 
-async function ask(host: Host, task: Task, flags: CheckFlags, onPrint: () => void): Promise<Answer> {
+async function ask(
+  host: Host,
+  task: Task,
+  flags: CheckFlags,
+  onPrint: () => void,
+): Promise<Answer> {
   const { io } = host;
   const { engine, question } = task;
   const line = progressLine(io, flags.quiet !== true, task.states);
   let spoken = 0;
-  // The embedded engine blocks its thread, so the output for a forced stop has to be prepared in advance.
+  // The embedded engine blocks its thread, so the output for a forced stop has to be prepared in
+  // advance.
   const setLastWords = (progress: Progress | undefined): void => {
     if (engine.name !== 'embedded') return;
-    const stdout = outputOf(host, task, stoppedAnswer(engine.version, 'interrupted', progress), flags, []);
+    const stdout = outputOf(
+      host,
+      task,
+      stoppedAnswer(engine.version, 'interrupted', progress),
+      flags,
+      [],
+    );
     // Saving a large search takes a while. A second Ctrl-C skips it.
     const patience = flags.checkpoint === undefined ? {} : { patience: 10 * 60_000 };
     io.lastWords({ stdout, stderr: '', exitCode: EXIT.incomplete, ...patience });
@@ -281,8 +401,16 @@ async function ask(host: Host, task: Task, flags: CheckFlags, onPrint: () => voi
       ...(io.inParts === undefined ? {} : { inParts: io.inParts }),
     });
     // A search with random choices writes no checkpoint, so the folder may not exist.
-    const saved = answer.message === 'interrupted' && flags.checkpoint !== undefined && isFolder(io.cwd, flags.checkpoint);
-    return saved ? { ...answer, message: `interrupted; --resume continues the search saved in ${flags.checkpoint}` } : answer;
+    const saved =
+      answer.message === 'interrupted' &&
+      flags.checkpoint !== undefined &&
+      isFolder(io.cwd, flags.checkpoint);
+    return saved
+      ? {
+          ...answer,
+          message: `interrupted; --resume continues the search saved in ${flags.checkpoint}`,
+        }
+      : answer;
   } finally {
     line.clear();
   }
@@ -299,17 +427,26 @@ interface Found {
 /** Merges shards. It prints the first violation, or else the result of each shard. */
 export function mergeBehaviours(host: Host, shares: Shares, { json }: JsonFlag): number {
   const found = foundIn<Found>(shares);
-  const bad = found.find(({ exit }) => exit !== EXIT.ok && exit !== EXIT.incomplete) ?? found.find(({ exit }) => exit !== EXIT.ok);
+  const bad =
+    found.find(({ exit }) => exit !== EXIT.ok && exit !== EXIT.incomplete) ??
+    found.find(({ exit }) => exit !== EXIT.ok);
   const shown = bad === undefined ? found : [bad];
   host.io.out(
-    json === true ? `{"shares":[${shown.map(({ document }) => document.trim()).join(',')}]}\n` : shown.map(({ text }) => text).join(''),
+    json === true
+      ? `{"shares":[${shown.map(({ document }) => document.trim()).join(',')}]}\n`
+      : shown.map(({ text }) => text).join(''),
   );
   host.report(joined(found.map(({ report }) => report)));
   return bad?.exit ?? EXIT.ok;
 }
 
 /** A link that opens the last state of a counterexample in the explorer. */
-async function explorerOf({ files }: Task, { trace, property }: Answer, flags: CheckFlags, hosted?: string): Promise<string | undefined> {
+async function explorerOf(
+  { files }: Task,
+  { trace, property }: Answer,
+  flags: CheckFlags,
+  hosted?: string,
+): Promise<string | undefined> {
   if (trace === undefined) return undefined;
   const { linkText, linkToTrace } = await import('./check-links.ts');
   const link = linkToTrace(files, flags, trace, property);
@@ -317,23 +454,45 @@ async function explorerOf({ files }: Task, { trace, property }: Answer, flags: C
 }
 
 /** Prints the answer in all requested forms. @returns the exit code */
-function printAnswer(host: Host, task: Task, found: Answer, flags: CheckFlags, explorer: string | undefined, keepShare: KeepShare): number {
+function printAnswer(
+  host: Host,
+  task: Task,
+  found: Answer,
+  flags: CheckFlags,
+  explorer: string | undefined,
+  keepShare: KeepShare,
+): number {
   const { io } = host;
   const { engine, subject, command } = task;
   const coverageRequired = demandOf(flags);
   const bounded = engine.capabilities.check === 'bounded';
   const report = (): Report =>
-    checkReport(found, subject, { bounded, coverageRequired, failOnVacuity: flags.failOnVacuity, explorer, command });
+    checkReport(found, subject, {
+      bounded,
+      coverageRequired,
+      failOnVacuity: flags.failOnVacuity,
+      explorer,
+      command,
+    });
   if (flags.reporter !== undefined || flags.report !== undefined) host.report(report());
   for (const warning of found.warnings ?? []) io.err(`Warning: ${warning}\n`);
   const answer = wantsCoverage(flags) ? found : withoutCoverage(found);
   const notes = writeTrace(io.cwd, answer, flags);
   if (flags.json === true) for (const note of notes) io.err(`${note}\n`);
   io.out(outputOf(host, task, answer, flags, notes, explorer));
-  const exit = flags.failOnVacuity === true && vacuityOf(answer, subject).length > 0 ? EXIT.incomplete : exitOf(answer, coverageRequired);
+  const exit =
+    flags.failOnVacuity === true && vacuityOf(answer, subject).length > 0
+      ? EXIT.incomplete
+      : exitOf(answer, coverageRequired);
   if (flags.shard !== undefined) {
-    const told = (more: Partial<CheckFlags>): string => outputOf(host, task, answer, { ...flags, ...more }, notes, explorer);
-    const kept: Found = { exit, text: told({ json: false, quiet: exit === EXIT.ok }), document: told({ json: true }), report: report() };
+    const told = (more: Partial<CheckFlags>): string =>
+      outputOf(host, task, answer, { ...flags, ...more }, notes, explorer);
+    const kept: Found = {
+      exit,
+      text: told({ json: false, quiet: exit === EXIT.ok }),
+      document: told({ json: true }),
+      report: report(),
+    };
     keepShare(kept);
   }
   return exit;
@@ -344,7 +503,14 @@ function exitOf({ verdict, error, search }: Answer, required: ReturnType<typeof 
   return verdict === 'error' ? exitCodeOf(error?.errorClass ?? 'evaluation') : EXIT[verdict];
 }
 
-function outputOf({ io }: Host, task: Task, answer: Answer, flags: CheckFlags, notes: readonly string[], explorer?: string): string {
+function outputOf(
+  { io }: Host,
+  task: Task,
+  answer: Answer,
+  flags: CheckFlags,
+  notes: readonly string[],
+  explorer?: string,
+): string {
   const { subject, files, command } = task;
   // The comment is about the model as the configuration has it.
   const isConfigured = !hasOverrides(flags) && flags.deadlock && flags.simulate === undefined;
@@ -359,7 +525,10 @@ function outputOf({ io }: Host, task: Task, answer: Answer, flags: CheckFlags, n
     coverageRequired: demandOf(flags),
     command,
     explorer,
-    notes: expected === undefined || (expected.met === true && flags.quiet === true) ? notes : [...notes, expected.message],
+    notes:
+      expected === undefined || (expected.met === true && flags.quiet === true)
+        ? notes
+        : [...notes, expected.message],
   });
 }
 
@@ -370,18 +539,29 @@ function withoutCoverage(answer: Answer): Answer {
   return { ...answer, search };
 }
 
-/** Writes a counterexample to `--trace-out`. The engine writes random behaviours itself. @returns notes for the user */
-function writeTrace(cwd: string, { trace, kept, search }: Answer, { traceOut, simulate }: CheckFlags): readonly string[] {
+/**
+ * Writes a counterexample to `--trace-out`. The engine writes random behaviours itself.
+ * @returns notes for the user
+ */
+function writeTrace(
+  cwd: string,
+  { trace, kept, search }: Answer,
+  { traceOut, simulate }: CheckFlags,
+): readonly string[] {
   if (traceOut === undefined) return [];
   // An interrupted embedded engine saves no behaviours, and leaves `kept` undefined.
   if (simulate !== undefined && (kept !== undefined || search === undefined)) {
-    if (kept === 0) return [`Nothing was written to ${traceOut}: there is no behaviour${search === undefined ? ' of that length' : ''}`];
+    if (kept === 0)
+      return [
+        `Nothing was written to ${traceOut}: there is no behaviour${search === undefined ? ' of that length' : ''}`,
+      ];
     const what = kept === undefined ? 'The behaviours were' : counted(kept, 'behaviour');
     return [
       `${what} written to ${traceOut}; to replay them in the code: ${shellLine(['conform', '--mode', 'replay', '--traces', traceOut])}`,
     ];
   }
-  if (trace === undefined) return [`No trace was written to ${traceOut}: there is no violation to show`];
+  if (trace === undefined)
+    return [`No trace was written to ${traceOut}: there is no violation to show`];
   writeWhole(cwd, traceOut, writeItfTrace(trace.itf, trace.heap));
   return [`The trace of ${counted(trace.itf.states.length, 'state')} was written to ${traceOut}`];
 }

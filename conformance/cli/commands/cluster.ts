@@ -1,4 +1,7 @@
-/** `lockstep cluster` runs several nodes on this machine. On a terminal it redraws a table and reads keys, and elsewhere it prints a line for each change. */
+/**
+ * `lockstep cluster` runs several nodes on this machine. On a terminal it redraws a table and reads
+ * keys, and elsewhere it prints a line for each change.
+ */
 
 import { execFileSync } from 'node:child_process';
 import { openSync, readFileSync } from 'node:fs';
@@ -7,7 +10,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isatty, ReadStream } from 'node:tty';
 import { type Command, Option } from 'commander';
 import { PROTOCOLS } from '../../../src/replica/protocols/index.ts';
-import { type Cluster, type ClusterOptions, isReady, isServing, look, type Row, startCluster } from '../../clusters/index.ts';
+import {
+  type Cluster,
+  type ClusterOptions,
+  isReady,
+  isServing,
+  look,
+  type Row,
+  startCluster,
+} from '../../clusters/index.ts';
 import { colorsFor } from '../../runner/index-node.ts';
 import { alignColumns, counted, grouped } from '../../support/index.ts';
 import { nodeArgs } from '../../support/index-node.ts';
@@ -24,8 +35,14 @@ export function registerCluster(program: Command, host: Host): void {
       'Runs several nodes on this machine as child processes, which stop when the command stops. Every node serves HTTP and Redis clients, such as redis-cli.',
     )
     .option('--nodes <number>', 'number of nodes (default: 3)', positiveInteger('--nodes'))
-    .addOption(new Option('--protocol <name>', 'the consensus protocol (default: raft)').choices(PROTOCOLS))
-    .option('--groups <number>', 'number of consensus groups that the keys are divided among (default: 1)', positiveInteger('--groups'))
+    .addOption(
+      new Option('--protocol <name>', 'the consensus protocol (default: raft)').choices(PROTOCOLS),
+    )
+    .option(
+      '--groups <number>',
+      'number of consensus groups that the keys are divided among (default: 1)',
+      positiveInteger('--groups'),
+    )
     .option(
       '--data <folder>',
       'store the data in this folder, and reuse any data already there (default: a temporary folder, deleted on exit)',
@@ -36,22 +53,39 @@ export function registerCluster(program: Command, host: Host): void {
       naturalNumber('--resp-port'),
       6380,
     )
-    .option('--http-port <port>', 'HTTP port of the first node (default: --resp-port plus 100)', naturalNumber('--http-port'))
-    .option('--lease-reads', 'Raft only: let the leader serve reads under a lease, without contacting a quorum for each read')
+    .option(
+      '--http-port <port>',
+      'HTTP port of the first node (default: --resp-port plus 100)',
+      naturalNumber('--http-port'),
+    )
+    .option(
+      '--lease-reads',
+      'Raft only: let the leader serve reads under a lease, without contacting a quorum for each read',
+    )
     .option(
       '--accept-quorum <number>',
       'MultiPaxos only: number of nodes that must accept a command (default: a majority)',
       positiveInteger('--accept-quorum'),
     )
     .option('--trace <folder>', "write each node's trace log to this folder, for lockstep validate")
-    .option('--replace <name>', 'with --data: replace this node, whose data folder was lost, with a new node')
-    .option('--json', 'once the cluster is ready, print a JSON document that lists the nodes, including any that failed to start')
+    .option(
+      '--replace <name>',
+      'with --data: replace this node, whose data folder was lost, with a new node',
+    )
+    .option(
+      '--json',
+      'once the cluster is ready, print a JSON document that lists the nodes, including any that failed to start',
+    )
     .action(async (flags: Flags) => host.exit(await run(host, flags)));
 }
 
 async function run(host: Host, flags: Flags): Promise<number> {
   const { io } = host;
-  const cluster = await startCluster(io.cwd, flags, nodeArgs(new URL('../main.ts', import.meta.url)));
+  const cluster = await startCluster(
+    io.cwd,
+    flags,
+    nodeArgs(new URL('../main.ts', import.meta.url)),
+  );
   const session = new Session(io, cluster, flags.json === true);
   return session.run().finally(() => session.end());
 }
@@ -82,14 +116,24 @@ class Session {
     this.json = json;
   }
 
-  /** Watches the nodes until the user quits, or until all of them have failed to start. @returns the exit code */
+  /**
+   * Watches the nodes until the user quits, or until all of them have failed to start.
+   * @returns the exit code
+   */
   async run(): Promise<number> {
     const { io } = this;
-    io.lastWords({ stdout: '', stderr: 'the nodes were killed\n', exitCode: EXIT.internal, patience: 15_000 });
+    io.lastWords({
+      stdout: '',
+      stderr: 'the nodes were killed\n',
+      exitCode: EXIT.internal,
+      patience: 15_000,
+    });
     if (io.live) this.keys = openKeys((key) => this.press(key));
     const { nodes, members, folder } = this.cluster;
     const { protocol } = folder.shape;
-    io.err(`${counted(members.places.length, 'node')} with ${protocol}; data and messages of the nodes are in ${folder.path}\n`);
+    io.err(
+      `${counted(members.places.length, 'node')} with ${protocol}; data and messages of the nodes are in ${folder.path}\n`,
+    );
     for (;;) {
       const rows = await look(members.places, (name) => nodes.life(name), this.rows, POLL_MS);
       this.show(rows);
@@ -111,16 +155,22 @@ class Session {
     await this.cluster.nodes.stop();
     const { path, isTemporary } = this.cluster.folder;
     this.io.err(
-      isTemporary ? `all nodes have stopped; ${path} was removed\n` : `all nodes have stopped; --data ${path} continues with their data\n`,
+      isTemporary
+        ? `all nodes have stopped; ${path} was removed\n`
+        : `all nodes have stopped; --data ${path} continues with their data\n`,
     );
   }
 
   private show(rows: readonly Row[]): void {
-    if (this.io.live) this.redraw([...table(rows, this.io.columns, this.io.colors), ...this.hints()]);
+    if (this.io.live)
+      this.redraw([...table(rows, this.io.columns, this.io.colors), ...this.hints()]);
     else for (const line of changes(this.rows, rows)) this.io.err(`${line}\n`);
   }
 
-  /** Replaces the last table. No line may wrap, because the cursor would then not return to the table's top. */
+  /**
+   * Replaces the last table. No line may wrap, because the cursor would then not return to the
+   * table's top.
+   */
   private redraw(lines: readonly string[]): void {
     const erase = this.height === 0 ? '' : `\u001b[${this.height}A\r\u001b[J`;
     this.height = lines.length;
@@ -129,7 +179,10 @@ class Session {
 
   private hints(): readonly string[] {
     const [first] = this.cluster.members.places;
-    const keys = this.keys === undefined ? 'Ctrl-C ends' : 'k1 kills n1, p1 pauses it, r1 restarts it, x1 replaces it; q quits';
+    const keys =
+      this.keys === undefined
+        ? 'Ctrl-C ends'
+        : 'k1 kills n1, p1 pauses it, r1 restarts it, x1 replaces it; q quits';
     return [`redis-cli -p ${first?.resp}`, `${keys} ${this.verb}`.trimEnd()].flatMap((text) =>
       paragraph(text, this.io.columns - 1).split('\n'),
     );
@@ -144,16 +197,26 @@ class Session {
       const pid = life.is === 'running' ? life.pid : undefined;
       return { name, pid, respPort: resp, httpPort: http };
     });
-    const down = this.rows.flatMap(({ name, life }) => (life.is === 'down' ? [{ name, why: life.why, said: this.lastWords(name) }] : []));
+    const down = this.rows.flatMap(({ name, life }) =>
+      life.is === 'down' ? [{ name, why: life.why, said: this.lastWords(name) }] : [],
+    );
     if (this.json) {
-      const document = { protocol: shape.protocol, groups: shape.groups, data: path, temporary: isTemporary, nodes, down };
+      const document = {
+        protocol: shape.protocol,
+        groups: shape.groups,
+        data: path,
+        temporary: isTemporary,
+        nodes,
+        down,
+      };
       this.io.out(`${JSON.stringify(document)}\n`);
     }
     for (const { name, said } of down) {
       this.io.err(`${name} does not serve: ${said}\n`);
       if (said.includes(LOST)) this.io.err(`--replace ${name} replaces it with a new node\n`);
     }
-    if (!this.io.live) this.io.err(`the cluster serves: redis-cli -p ${this.rows.find(isServing)?.resp}\n`);
+    if (!this.io.live)
+      this.io.err(`the cluster serves: redis-cli -p ${this.rows.find(isServing)?.resp}\n`);
   }
 
   private press(key: string): void {
@@ -181,15 +244,21 @@ class Session {
 
   /** Prints the error of each node, after all of them have failed to start. */
   private failed(): number {
-    for (const { name } of this.cluster.members.places) this.io.err(`${name}: ${this.lastWords(name)}\n`);
+    for (const { name } of this.cluster.members.places)
+      this.io.err(`${name}: ${this.lastWords(name)}\n`);
     return EXIT.internal;
   }
 
-  /** The error with which a node exited: the text after its last timestamped line (plain or JSON), or else the end of its log. */
+  /**
+   * The error with which a node exited: the text after its last timestamped line (plain or JSON),
+   * or else the end of its log.
+   */
   private lastWords(name: string): string {
     const said = readFileSync(join(this.cluster.folder.path, `${name}.log`), 'utf8').trimEnd();
     const lines = said.split('\n');
-    const end = lines.slice(lines.findLastIndex((line) => /^(\{"time":")?\d{4}-\d\d-\d\dT/.test(line)) + 1).join('\n');
+    const end = lines
+      .slice(lines.findLastIndex((line) => /^(\{"time":")?\d{4}-\d\d-\d\dT/.test(line)) + 1)
+      .join('\n');
     return (end === '' ? said : end).slice(-1000);
   }
 }
@@ -225,14 +294,17 @@ function cells(row: Row): readonly string[] {
 /** A line for each node. @param columns the width of the terminal */
 function table(rows: readonly Row[], columns: number, hasColors: boolean): readonly string[] {
   const colors = colorsFor(hasColors);
-  const isNumber = (column: number): boolean => COLUMNS[column] !== 'node' && COLUMNS[column] !== 'role';
+  const isNumber = (column: number): boolean =>
+    COLUMNS[column] !== 'node' && COLUMNS[column] !== 'role';
   // A narrow terminal loses whole columns, from the right.
   const narrowed = (count: number): readonly string[] => {
     const lines = alignColumns(
       [COLUMNS, ...rows.map(cells)].map((row) => row.slice(0, count)),
       isNumber,
     );
-    return count <= MIN_COLUMNS || lines.every((line) => fits(line, columns)) ? lines : narrowed(count - 1);
+    return count <= MIN_COLUMNS || lines.every((line) => fits(line, columns))
+      ? lines
+      : narrowed(count - 1);
   };
   return narrowed(COLUMNS.length).map((text, at) => {
     const fitting = fitted(text, columns);
@@ -249,20 +321,27 @@ function changes(before: readonly Row[], rows: readonly Row[]): readonly string[
   const lines: string[] = [];
   for (const [n, { name, life, said }] of rows.entries()) {
     const old = before[n];
-    if (life.is === 'down' && old?.life.is === 'running') lines.push(`${name} has ended: ${life.why}`);
+    if (life.is === 'down' && old?.life.is === 'running')
+      lines.push(`${name} has ended: ${life.why}`);
     if (said !== undefined && old?.said === undefined) lines.push(`${name} answers`);
     for (const [group, { role, term }] of (said?.groups ?? []).entries()) {
       const was = old?.said?.groups[group];
       if (role !== 'leader' || (was?.role === 'leader' && was.term === term)) continue;
-      lines.push(`${name} leads${(said?.groups.length ?? 0) > 1 ? ` group ${group}` : ''} in term ${term}`);
+      lines.push(
+        `${name} leads${(said?.groups.length ?? 0) > 1 ? ` group ${group}` : ''} in term ${term}`,
+      );
     }
   }
   return lines;
 }
 
-/** Whether this process is in the foreground. The system stops a background process that changes the terminal's settings. */
+/**
+ * Whether this process is in the foreground. The system stops a background process that changes the
+ * terminal's settings.
+ */
 function isInForeground(): boolean {
-  // The program's name may contain anything, so the fields start after it: state, parent, group, session, terminal, foreground group.
+  // The program's name may contain anything, so the fields start after it: state, parent, group,
+  // session, terminal, foreground group.
   const fields = (text: string): readonly string[] =>
     text
       .slice(text.lastIndexOf(')') + 1)
@@ -272,11 +351,17 @@ function isInForeground(): boolean {
     const [, , group, , , foreground] = fields(readFileSync('/proc/self/stat', 'utf8'));
     return group === foreground;
   }
-  const [group, foreground] = fields(execFileSync('ps', ['-o', 'pgid=,tpgid=', '-p', String(process.pid)], { encoding: 'utf8' }));
+  const [group, foreground] = fields(
+    execFileSync('ps', ['-o', 'pgid=,tpgid=', '-p', String(process.pid)], { encoding: 'utf8' }),
+  );
   return group === foreground;
 }
 
-/** Reads keys from /dev/tty, because a worker thread has no stdin. Ctrl-C then arrives as an ordinary key. @returns undefined if there is no terminal */
+/**
+ * Reads keys from /dev/tty, because a worker thread has no stdin. Ctrl-C then arrives as an
+ * ordinary key.
+ * @returns undefined if there is no terminal
+ */
 function openKeys(hear: (key: string) => void): ReadStream | undefined {
   if (process.platform === 'win32') return undefined;
   try {

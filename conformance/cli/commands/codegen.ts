@@ -1,4 +1,7 @@
-/** `lockstep codegen` writes TypeScript types for a specification, from a model or from Apalache's type checker. */
+/**
+ * `lockstep codegen` writes TypeScript types for a specification, from a model or from Apalache's
+ * type checker.
+ */
 
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -7,7 +10,13 @@ import { type Progress, usageError } from '../../checker/index.ts';
 import { EngineFailure } from '../../engines/index.ts';
 import { loadSpec, type SpecOptions } from '../../runner/index-node.ts';
 import { shellWords } from '../../support/index.ts';
-import { checkOutput, Interrupted, readTextFile, shellLine, writeWhole } from '../../support/index-node.ts';
+import {
+  checkOutput,
+  Interrupted,
+  readTextFile,
+  shellLine,
+  writeWhole,
+} from '../../support/index-node.ts';
 import { askApalache, generateTypes, missingType } from '../../workflows/index.ts';
 import { engineFailed } from '../print/check.ts';
 import { progressLine } from '../print/progress.ts';
@@ -24,7 +33,9 @@ interface CodegenFlags extends SpecOptions {
   readonly features?: readonly string[];
 }
 
-/** The default limit on states. A model that only has to show the shapes of values needs far fewer. */
+/**
+ * The default limit on states. A model that only has to show the shapes of values needs far fewer.
+ */
 const DEFAULT_LIMIT = 1_000_000;
 
 export function registerCodegen(program: Command, host: Host): void {
@@ -49,27 +60,39 @@ export function registerCodegen(program: Command, host: Host): void {
       `fail if the model has more than this many distinct states (default: ${DEFAULT_LIMIT})`,
       positiveInteger('--max-states'),
     )
-    .addOption(new Option('--engine <name>', 'the engine that infers the types').choices(['embedded', 'apalache']).default('embedded'))
-    .option('--next <name>', 'with --engine apalache: the next-state relation (default: Next)', operatorName('--next'))
+    .addOption(
+      new Option('--engine <name>', 'the engine that infers the types')
+        .choices(['embedded', 'apalache'])
+        .default('embedded'),
+    )
+    .option(
+      '--next <name>',
+      'with --engine apalache: the next-state relation (default: Next)',
+      operatorName('--next'),
+    )
     .option(
       '--features <names>',
       'with --engine apalache: type checker features to enable, such as no-rows',
       nameList('--features', 'features'),
     )
     .addOption(libraryOption())
-    .action(async (spec: string, flags: CodegenFlags) => host.exit(await codegen(host, spec, flags)));
+    .action(async (spec: string, flags: CodegenFlags) =>
+      host.exit(await codegen(host, spec, flags)),
+    );
 }
 
 async function codegen(host: Host, spec: string, flags: CodegenFlags): Promise<number> {
   const { io } = host;
   const { out } = flags;
-  if (flags.check === true && out === undefined) throw usageError('--check needs --out FILE, the file to be checked');
+  if (flags.check === true && out === undefined)
+    throw usageError('--check needs --out FILE, the file to be checked');
   if (out !== undefined) checkOutput(io.cwd, out);
   refuseOptions(flags);
   const words = argumentsFor(spec, flags);
   let text: string;
   try {
-    // The header must be the same however Lockstep was started, or --check would fail on another machine.
+    // The header must be the same however Lockstep was started, or --check would fail on another
+    // machine.
     text = await typesOf(host, spec, flags, shellWords(['lockstep', ...words]));
   } catch (error) {
     if (!(error instanceof EngineFailure)) throw error;
@@ -87,15 +110,25 @@ async function codegen(host: Host, spec: string, flags: CodegenFlags): Promise<n
 
 /** Rejects the options of the other engine. @throws TlaError `usage` */
 function refuseOptions({ engine, config, live, maxStates, next, features }: CodegenFlags): void {
-  const only = { embedded: { config, live, 'max-states': maxStates }, apalache: { next, features } };
+  const only = {
+    embedded: { config, live, 'max-states': maxStates },
+    apalache: { next, features },
+  };
   const other = engine === 'embedded' ? 'apalache' : 'embedded';
-  for (const [name, value] of Object.entries(only[other])) if (value !== undefined) throw usageError(`--${name} needs --engine ${other}`);
+  for (const [name, value] of Object.entries(only[other]))
+    if (value !== undefined) throw usageError(`--${name} needs --engine ${other}`);
 }
 
-async function typesOf(host: Host, spec: string, flags: CodegenFlags, command: string): Promise<string> {
+async function typesOf(
+  host: Host,
+  spec: string,
+  flags: CodegenFlags,
+  command: string,
+): Promise<string> {
   const { io } = host;
   const { engine, library = [], next = 'Next', features = [], maxStates = DEFAULT_LIMIT } = flags;
-  if (engine === 'apalache') return askApalache(io.cwd, { spec, library, next, features, command }, () => io.interrupted());
+  if (engine === 'apalache')
+    return askApalache(io.cwd, { spec, library, next, features, command }, () => io.interrupted());
   const { model } = await loadSpec(io.cwd, spec, flags);
   const line = progressLine(io, true);
   try {
@@ -103,7 +136,12 @@ async function typesOf(host: Host, spec: string, flags: CodegenFlags, command: s
       line.update(p);
       if (io.interrupted()) throw new Interrupted();
     };
-    return generateTypes(model, [command], { maxStates, onProgress }, flags.live === true ? 'json' : 'collections');
+    return generateTypes(
+      model,
+      [command],
+      { maxStates, onProgress },
+      flags.live === true ? 'json' : 'collections',
+    );
   } finally {
     line.clear();
   }
@@ -132,7 +170,8 @@ function compare(host: Host, path: string, expected: string, command: string): n
   const actual = existsSync(absolute) ? readTextFile(absolute).replaceAll('\r\n', '\n') : undefined;
   // Earlier releases did not write the last types, and their files must still pass.
   const missing = missingType(actual ?? '', expected);
-  if (missing !== undefined) io.err(`Warning: ${path} lacks the type ${missing}. To add it: ${command}\n`);
+  if (missing !== undefined)
+    io.err(`Warning: ${path} lacks the type ${missing}. To add it: ${command}\n`);
   if (actual === expected || missing !== undefined) {
     io.out(`${path} is up to date\n`);
     return EXIT.ok;

@@ -1,4 +1,7 @@
-/** The names of protocols, models and mutants. They are in a module of their own, because loading them would delay every other completion. */
+/**
+ * The names of protocols, models and mutants. They are in a module of their own, because loading
+ * them would delay every other completion.
+ */
 import { bindings, catalogues } from '../../bindings/index.ts';
 import { titleOf } from '../../runner/index.ts';
 
@@ -11,9 +14,17 @@ export function protocols(): readonly string[] {
 export function models(protocol: string | undefined): readonly string[] {
   const all = protocol === undefined || protocol === 'all';
   const own = bindings.filter((b) => all || b.protocol === protocol || titleOf(b) === protocol);
-  return [...new Set(own.flatMap((b) => b.models.map((model) => (all ? `${titleOf(b)}/${model.name}` : model.name))))];
+  return [
+    ...new Set(
+      own.flatMap((b) =>
+        b.models.map((model) => (all ? `${titleOf(b)}/${model.name}` : model.name)),
+      ),
+    ),
+  ];
 }
 
 export function cataloguesOf(protocol?: string): typeof catalogues {
-  return protocol === undefined || protocol === 'all' ? catalogues : catalogues.filter((c) => c.protocol.startsWith(protocol));
+  return protocol === undefined || protocol === 'all'
+    ? catalogues
+    : catalogues.filter((c) => c.protocol.startsWith(protocol));
 }

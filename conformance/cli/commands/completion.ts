@@ -1,6 +1,6 @@
 /**
- * `lockstep completion` prints scripts for shell completion. At every Tab, the script calls this program, which answers from its own
- * definitions of the commands.
+ * `lockstep completion` prints scripts for shell completion. At every Tab, the script calls this
+ * program, which answers from its own definitions of the commands.
  */
 import { Argument, Command, Option } from 'commander';
 import { folderOfProtocol } from '../../support/index-node.ts';
@@ -33,12 +33,25 @@ export function registerCompletion(program: Command, host: Host, define: Definit
 /** Adds the command that the host's command line names. */
 export type Definitions = (program: Command, host: Host) => Promise<void>;
 
-/** The completions, as lines for the scripts. @param words the words after the program's name. The last one is being completed, and may be empty. */
-export async function candidates(host: Host, define: Definitions, words: readonly string[]): Promise<readonly string[]> {
+/**
+ * The completions, as lines for the scripts.
+ * @param words the words after the program's name. The last one is being completed, and may be
+ *   empty.
+ */
+export async function candidates(
+  host: Host,
+  define: Definitions,
+  words: readonly string[],
+): Promise<readonly string[]> {
   const [first = '', ...others] = words;
   const program = new Command('lockstep');
-  await define(program, { ...host, argv: others.length === 0 ? [] : words, io: { ...host.io, colors: false } });
-  if (others.length === 0) return program.commands.map((command) => line(command.name(), command.summary()));
+  await define(program, {
+    ...host,
+    argv: others.length === 0 ? [] : words,
+    io: { ...host.io, colors: false },
+  });
+  if (others.length === 0)
+    return program.commands.map((command) => line(command.name(), command.summary()));
   const command = program.commands.find((c) => c.name() === first);
   return command === undefined ? [] : within(command, first, others);
 }
@@ -48,7 +61,11 @@ function line(value: string, text: string): string {
   return `${value}\t${text.replace(/\n[\s\S]*/, '')}`;
 }
 
-async function within(command: Command, path: string, words: readonly string[]): Promise<readonly string[]> {
+async function within(
+  command: Command,
+  path: string,
+  words: readonly string[],
+): Promise<readonly string[]> {
   const [first = '', ...others] = words;
   const below = command.commands.find((c) => c.name() === first);
   if (below !== undefined && others.length > 0) return within(below, `${path} ${first}`, others);
@@ -57,7 +74,9 @@ async function within(command: Command, path: string, words: readonly string[]):
   for (const word of words.slice(0, -1)) {
     // Bash splits `--option=value` into three words.
     if (word === '=') continue;
-    const takes = command.options.find((option) => option.long === word && (option.required || option.optional));
+    const takes = command.options.find(
+      (option) => option.long === word && (option.required || option.optional),
+    );
     if (takes === undefined && open === undefined && !word.startsWith('-')) operands.push(word);
     open = takes;
   }
@@ -65,16 +84,28 @@ async function within(command: Command, path: string, words: readonly string[]):
   if (open !== undefined) return valuesOf(open, path, operands);
   const [name = '', value] = last.split('=', 2);
   const given = value === undefined ? undefined : command.options.find(({ long }) => long === name);
-  if (given !== undefined) return (await valuesOf(given, path, operands)).filter((v) => !v.startsWith(':')).map((v) => `${name}=${v}`);
+  if (given !== undefined)
+    return (await valuesOf(given, path, operands))
+      .filter((v) => !v.startsWith(':'))
+      .map((v) => `${name}=${v}`);
   if (last.startsWith('-'))
-    return command.options.flatMap((option) => (option.hidden || option.long === undefined ? [] : [line(option.long, option.description)]));
+    return command.options.flatMap((option) =>
+      option.hidden || option.long === undefined ? [] : [line(option.long, option.description)],
+    );
   const { registeredArguments: all } = command;
   const argument = all[operands.length] ?? all.filter((a) => a.variadic).at(-1);
   const subcommands = command.commands.map((c) => line(c.name(), c.summary()));
-  return [...subcommands, ...(argument === undefined ? [] : await valuesOf(argument, path, operands))];
+  return [
+    ...subcommands,
+    ...(argument === undefined ? [] : await valuesOf(argument, path, operands)),
+  ];
 }
 
-async function valuesOf(taker: Argument | Option, path: string, operands: readonly string[]): Promise<readonly string[]> {
+async function valuesOf(
+  taker: Argument | Option,
+  path: string,
+  operands: readonly string[],
+): Promise<readonly string[]> {
   if (taker.argChoices !== undefined) return taker.argChoices.map((choice) => line(choice, ''));
   const names = await NAMES[`${path} ${'flags' in taker ? taker.long : taker.name()}`]?.(operands);
   const files = filesFor(taker);
@@ -94,15 +125,28 @@ export const NAMES: Readonly<Record<string, (before: Operands) => Promise<readon
   'replay --model': async ([protocol]) => (await load()).models(protocol),
   'explore subject': async () => (await load()).protocolNames(),
   'mutate target': async () => (await load()).cataloguesOf().map((c) => c.protocol),
-  'mutate --model': async ([protocol]) => [...new Set((await load()).cataloguesOf(protocol).flatMap((c) => c.models.map((m) => m.name)))],
-  'mutate --only': async ([protocol]) => (await load()).cataloguesOf(protocol).flatMap((c) => c.mutants.map((m) => m.id)),
-  'simulate protocol': async () => ['all', ...(await import('../../../src/replica/protocols/index.ts')).PROTOCOLS],
-  'crosscheck models': async () => ['all', ...new Set((await load()).protocols().map(folderOfProtocol))],
+  'mutate --model': async ([protocol]) => [
+    ...new Set((await load()).cataloguesOf(protocol).flatMap((c) => c.models.map((m) => m.name))),
+  ],
+  'mutate --only': async ([protocol]) =>
+    (await load()).cataloguesOf(protocol).flatMap((c) => c.mutants.map((m) => m.id)),
+  'simulate protocol': async () => [
+    'all',
+    ...(await import('../../../src/replica/protocols/index.ts')).PROTOCOLS,
+  ],
+  'crosscheck models': async () => [
+    'all',
+    ...new Set((await load()).protocols().map(folderOfProtocol)),
+  ],
 };
 
-/** Tells the scripts to complete paths, with `:file tla`, `:file` or `:dir`. Undefined if the argument or option is not a path. */
+/**
+ * Tells the scripts to complete paths, with `:file tla`, `:file` or `:dir`. Undefined if the
+ * argument or option is not a path.
+ */
 function filesFor(taker: Argument | Option): string | undefined {
-  const placeholder = 'flags' in taker ? (/[<[](.*)[>\]]/.exec(taker.flags)?.[1] ?? '') : taker.name();
+  const placeholder =
+    'flags' in taker ? (/[<[](.*)[>\]]/.exec(taker.flags)?.[1] ?? '') : taker.name();
   const name = 'flags' in taker ? taker.long : placeholder;
   if (/^(dir|folder)\b/.test(placeholder)) return ':dir';
   if (/^(spec|subject|models)$/.test(placeholder) || name === '--spec') return ':file tla';
@@ -110,7 +154,10 @@ function filesFor(taker: Argument | Option): string | undefined {
   return /^(file|logs|protocol|target)\b/.test(placeholder) ? ':file' : undefined;
 }
 
-/** A template tag for shell scripts. It keeps backslashes, and turns `%{` into `${`, which JavaScript would interpolate. */
+/**
+ * A template tag for shell scripts. It keeps backslashes, and turns `%{` into `${`, which
+ * JavaScript would interpolate.
+ */
 function script({ raw }: TemplateStringsArray): string {
   return raw.join('').replaceAll('%{', '${');
 }

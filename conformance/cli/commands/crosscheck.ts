@@ -4,7 +4,16 @@ import { type Command, Option } from 'commander';
 import { usageError } from '../../checker/index.ts';
 import { ENGINE_NAMES, type Engine, type EngineName } from '../../engines/index.ts';
 import { colorsFor, isUserProject } from '../../runner/index-node.ts';
-import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds, stopwatch, sumOf } from '../../support/index.ts';
+import {
+  alignColumns,
+  counted,
+  duration,
+  grouped,
+  joinBlocks,
+  roundSeconds,
+  stopwatch,
+  sumOf,
+} from '../../support/index.ts';
 import { lockstepCommand, type Shard, shareOf, shellLine } from '../../support/index-node.ts';
 import {
   type Absent,
@@ -64,9 +73,15 @@ export function registerCrosscheck(program: Command, host: Host): void {
       engineNames,
     )
     .addOption(
-      new Option('--size <size>', 'check the models that the manifests list with this size (default: small and default)').choices(SIZES),
+      new Option(
+        '--size <size>',
+        'check the models that the manifests list with this size (default: small and default)',
+      ).choices(SIZES),
     )
-    .option('--config <file>', 'the configuration, for a single SPEC.tla (default: SPEC.cfg beside it)')
+    .option(
+      '--config <file>',
+      'the configuration, for a single SPEC.tla (default: SPEC.cfg beside it)',
+    )
     .addOption(libraryOption())
     .option(
       '--workers <n>',
@@ -74,19 +89,39 @@ export function registerCrosscheck(program: Command, host: Host): void {
       threadCount('--workers'),
       1,
     )
-    .option('--bound <n>', 'longest behaviour that Apalache checks, in steps', positiveInteger('--bound'), BOUND)
-    .option('--graphs', "also compare the whole state graph with TLC's, unless the model violates a property or is too large")
-    .option('--time-limit <s>', 'time limit in seconds for each engine on each model', positiveInteger('--time-limit'))
-    .addOption(shardOption('split the models into n shards, and check shard i; each shard has its own verdict, and is not merged'))
+    .option(
+      '--bound <n>',
+      'longest behaviour that Apalache checks, in steps',
+      positiveInteger('--bound'),
+      BOUND,
+    )
+    .option(
+      '--graphs',
+      "also compare the whole state graph with TLC's, unless the model violates a property or is too large",
+    )
+    .option(
+      '--time-limit <s>',
+      'time limit in seconds for each engine on each model',
+      positiveInteger('--time-limit'),
+    )
+    .addOption(
+      shardOption(
+        'split the models into n shards, and check shard i; each shard has its own verdict, and is not merged',
+      ),
+    )
     .addOption(jsonOption())
-    .action(async (models: readonly string[], flags: CrosscheckFlags) => host.exit(await run(host, models, flags)));
+    .action(async (models: readonly string[], flags: CrosscheckFlags) =>
+      host.exit(await run(host, models, flags)),
+    );
 }
 
 function engineNames(text: string): readonly EngineName[] {
   const words = text.split(',').filter((word) => word !== '');
   const wrong = words.find((word) => !ENGINE_NAMES.some((name) => name === word));
   if (wrong !== undefined || words.length === 0)
-    throw usageError(`--engines needs names of ${ENGINE_NAMES.join(',')}, not ${JSON.stringify(wrong ?? text)}`);
+    throw usageError(
+      `--engines needs names of ${ENGINE_NAMES.join(',')}, not ${JSON.stringify(wrong ?? text)}`,
+    );
   return ENGINE_NAMES.filter((name) => words.includes(name));
 }
 
@@ -97,14 +132,19 @@ async function run(host: Host, names: readonly string[], flags: CrosscheckFlags)
     throw usageError(
       `Name the specification to check: ${lockstepCommand()} crosscheck SPEC.tla. To check Lockstep's own: ${lockstepCommand()} crosscheck all`,
     );
-  // The split comes before the filter below, so that it does not depend on the engines of a machine.
+  // The split comes before the filter below, so that it does not depend on the engines of a
+  // machine.
   const named = shareOf(modelsNamed(io.cwd, names, flags), flags.shard);
-  if (named.length === 0) throw usageError('This shard is empty, because --shard names more shards than there are models');
+  if (named.length === 0)
+    throw usageError(
+      'This shard is empty, because --shard names more shards than there are models',
+    );
   const { engines, absent } = await openEngines(flags.engines);
   // Runs that need Apalache are skipped without it. Its absence is reported below.
   const symbolic = engines.some(({ name }) => name === 'apalache');
   const subjects = named.filter(({ run }) => symbolic || run === undefined);
-  if (flags.json !== true) for (const { name, why } of absent) io.err(`${name} is not available: ${why}\n`);
+  if (flags.json !== true)
+    for (const { name, why } of absent) io.err(`${name} is not available: ${why}\n`);
   for (const { unsound } of engines) if (unsound !== undefined) io.err(`Warning: ${unsound}\n`);
   const soFar: Report[] = [];
   const summary = (reports: readonly Report[], verdict: CrosscheckVerdict): Summary => ({
@@ -119,8 +159,16 @@ async function run(host: Host, names: readonly string[], flags: CrosscheckFlags)
     command: shellLine(host.argv),
     repeat: (subject, engine) => repeatCommand(io.cwd, subject, engine, flags),
   });
-  const text = (s: Summary): string => (flags.json === true ? `${JSON.stringify(crosscheckDocument(s))}\n` : crosscheckText(s, io.colors));
-  const setLastWords = (): void => io.lastWords({ stdout: text(summary(soFar, 'incomplete')), stderr: '', exitCode: EXIT.incomplete });
+  const text = (s: Summary): string =>
+    flags.json === true
+      ? `${JSON.stringify(crosscheckDocument(s))}\n`
+      : crosscheckText(s, io.colors);
+  const setLastWords = (): void =>
+    io.lastWords({
+      stdout: text(summary(soFar, 'incomplete')),
+      stderr: '',
+      exitCode: EXIT.incomplete,
+    });
   setLastWords();
   let head = '';
   let rest = '';
@@ -152,15 +200,26 @@ async function run(host: Host, names: readonly string[], flags: CrosscheckFlags)
   return exitCode(verdict, reports, absent);
 }
 
-function exitCode(verdict: CrosscheckVerdict, reports: readonly Report[], absent: readonly Absent[]): number {
+function exitCode(
+  verdict: CrosscheckVerdict,
+  reports: readonly Report[],
+  absent: readonly Absent[],
+): number {
   if (verdict === 'disagree') return EXIT.divergence;
-  const failed = absent.some((a) => a.failed) || reports.some((r) => Object.values(r.outcomes).some(({ kind }) => kind === 'failed'));
+  const failed =
+    absent.some((a) => a.failed) ||
+    reports.some((r) => Object.values(r.outcomes).some(({ kind }) => kind === 'failed'));
   if (failed) return EXIT.internal;
   return verdict === 'agree' ? EXIT.ok : EXIT.incomplete;
 }
 
 /** The command that repeats one engine's check of one model. */
-function repeatCommand(cwd: string, subject: Subject, engine: EngineName, flags: CrosscheckFlags): string {
+function repeatCommand(
+  cwd: string,
+  subject: Subject,
+  engine: EngineName,
+  flags: CrosscheckFlags,
+): string {
   const { library, workers, bound } = flags;
   const options = [
     ...library.flatMap((folder) => ['--library', folder]),
@@ -189,23 +248,35 @@ interface Summary extends Pick<CrosscheckFlags, 'workers' | 'bound'> {
 }
 
 function crosscheckDocument(summary: Summary): unknown {
-  const { verdict, reports, engines, absent, planned, workers, bound, seconds, command, repeat } = summary;
+  const { verdict, reports, engines, absent, planned, workers, bound, seconds, command, repeat } =
+    summary;
   return {
     verdict,
     engines: Object.fromEntries([
       ...engines.map(({ name, version, unsound }) => [name, { version, unsound }]),
-      ...absent.map(({ name, why, failed }) => [name, { absent: why, ...(failed ? { failed } : {}) }]),
+      ...absent.map(({ name, why, failed }) => [
+        name,
+        { absent: why, ...(failed ? { failed } : {}) },
+      ]),
     ]),
     models: reports.map(({ subject, verdict: own, outcomes, differences, compared, graph }) => ({
       name: subject.name,
       verdict: own,
-      engines: Object.fromEntries(Object.entries(outcomes).map(([name, outcome]) => [name, outcomeDocument(outcome)])),
+      engines: Object.fromEntries(
+        Object.entries(outcomes).map(([name, outcome]) => [name, outcomeDocument(outcome)]),
+      ),
       compared,
-      ...(graph === undefined ? {} : { graph: 'why' in graph ? { notCompared: graph.why } : graph }),
+      ...(graph === undefined
+        ? {}
+        : { graph: 'why' in graph ? { notCompared: graph.why } : graph }),
       differences,
       record: subject.expected,
-      ...(subject.run === undefined ? {} : { record: { verdict: subject.run.result, bound: subject.run.length } }),
-      ...(differences.length === 0 ? {} : { repeat: Object.fromEntries(engines.map(({ name }) => [name, repeat(subject, name)])) }),
+      ...(subject.run === undefined
+        ? {}
+        : { record: { verdict: subject.run.result, bound: subject.run.length } }),
+      ...(differences.length === 0
+        ? {}
+        : { repeat: Object.fromEntries(engines.map(({ name }) => [name, repeat(subject, name)])) }),
     })),
     planned,
     workers,
@@ -217,8 +288,23 @@ function crosscheckDocument(summary: Summary): unknown {
 
 function outcomeDocument(outcome: Outcome): unknown {
   if (outcome.kind !== 'answer')
-    return { notRun: outcome.why, ...(outcome.kind === 'failed' ? { failed: true, output: outcome.output } : {}) };
-  const { verdict, property, message, error, generated, distinct, depth, complete, bound, seconds, trace } = outcome.answer;
+    return {
+      notRun: outcome.why,
+      ...(outcome.kind === 'failed' ? { failed: true, output: outcome.output } : {}),
+    };
+  const {
+    verdict,
+    property,
+    message,
+    error,
+    generated,
+    distinct,
+    depth,
+    complete,
+    bound,
+    seconds,
+    trace,
+  } = outcome.answer;
   return {
     verdict,
     property,
@@ -241,11 +327,20 @@ function crosscheckText(summary: Summary, color: boolean): string {
   const { reports, engines, command } = summary;
   const names = engines.map(({ name }) => name);
   const head = ['model', 'result', ...names.flatMap((name) => [name, 'distinct', 'depth', 'time'])];
-  const rows = reports.map((report) => [report.subject.name, report.verdict, ...names.flatMap((name) => cells(report.outcomes[name]))]);
-  const [title = '', ...lines] = alignColumns([head, ...rows], (column) => column > 1 && (column - 2) % 4 > 0);
+  const rows = reports.map((report) => [
+    report.subject.name,
+    report.verdict,
+    ...names.flatMap((name) => cells(report.outcomes[name])),
+  ]);
+  const [title = '', ...lines] = alignColumns(
+    [head, ...rows],
+    (column) => column > 1 && (column - 2) % 4 > 0,
+  );
   const paint = { agree: String, disagree: colors.red, incomplete: colors.yellow };
   return joinBlocks([
-    reports.length === 0 ? [] : [colors.bold(title), ...reports.map(({ verdict }, i) => paint[verdict](lines[i] ?? ''))],
+    reports.length === 0
+      ? []
+      : [colors.bold(title), ...reports.map(({ verdict }, i) => paint[verdict](lines[i] ?? ''))],
     reports.flatMap((report) => remarks(report, summary)),
     [`Repeat: ${command}`, `${claim(summary)} (${duration(summary.seconds)})`],
   ]);
@@ -267,25 +362,39 @@ function cells(outcome: Outcome | undefined): readonly string[] {
   const { verdict, distinct, depth, bound, seconds } = outcome.answer;
   const number = (n: number | undefined): string => (n === undefined ? '' : grouped(n));
   // A bounded engine counts steps, not states.
-  const steps = bound !== undefined ? `<= ${bound}` : depth === undefined ? '' : `${grouped(depth)} st.`;
+  const steps =
+    bound !== undefined ? `<= ${bound}` : depth === undefined ? '' : `${grouped(depth)} st.`;
   return [verdict, number(distinct), outcome.bounded ? steps : number(depth), duration(seconds)];
 }
 
-function remarks({ subject, outcomes, differences, graph }: Report, { repeat, engines }: Summary): readonly string[] {
-  const noGraph = graph !== undefined && 'why' in graph ? [`${subject.name}: graphs were not compared: ${graph.why}`] : [];
+function remarks(
+  { subject, outcomes, differences, graph }: Report,
+  { repeat, engines }: Summary,
+): readonly string[] {
+  const noGraph =
+    graph !== undefined && 'why' in graph
+      ? [`${subject.name}: graphs were not compared: ${graph.why}`]
+      : [];
   const words = [...noGraph, ...answersOf(subject, outcomes)];
   if (differences.length === 0) return words;
   const asked = ENGINE_NAMES.filter((name) => outcomes[name]?.kind === 'answer');
   // An engine is no suspect if another source says the same.
   const isAlone = (name: EngineName): boolean =>
     differences.some(({ field, values }) => {
-      const all = Object.assign({}, ...differences.filter((other) => other.field === field).map((other) => other.values), values);
+      const all = Object.assign(
+        {},
+        ...differences.filter((other) => other.field === field).map((other) => other.values),
+        values,
+      );
       return Object.values(all).filter((value) => value === values[name]).length === 1;
     });
   const suspects = engines.filter(({ name, unsound }) => unsound !== undefined && isAlone(name));
   return [
     ...words,
-    ...differences.map((difference) => `${subject.name}: ${FIELD_WORDS[difference.field]} differs: ${differenceText(difference)}`),
+    ...differences.map(
+      (difference) =>
+        `${subject.name}: ${FIELD_WORDS[difference.field]} differs: ${differenceText(difference)}`,
+    ),
     ...suspects.map(({ unsound }) => `${subject.name}: a possible cause: ${unsound}`),
     ...asked.map((name) => `  ${repeat(subject, name)}`),
   ];
@@ -296,18 +405,24 @@ function answersOf(subject: Subject, outcomes: Report['outcomes']): readonly str
   return ENGINE_NAMES.flatMap((name) => {
     const outcome = outcomes[name];
     if (outcome === undefined) return [];
-    if (outcome.kind === 'not run') return [`${subject.name}: ${name} did not run: ${firstLine(outcome.why)}`];
-    if (outcome.kind === 'failed') return [`${subject.name}: ${name} failed: ${outcome.why}`, ...indented(outcome.output)];
+    if (outcome.kind === 'not run')
+      return [`${subject.name}: ${name} did not run: ${firstLine(outcome.why)}`];
+    if (outcome.kind === 'failed')
+      return [`${subject.name}: ${name} failed: ${outcome.why}`, ...indented(outcome.output)];
     const { verdict, message, complete } = outcome.answer;
     const why = firstLine(message ?? 'no known reason');
-    if (verdict === 'ok' && !complete) return [`${subject.name}: ${name} did not check all of it: ${why}`];
+    if (verdict === 'ok' && !complete)
+      return [`${subject.name}: ${name} did not check all of it: ${why}`];
     return verdict === 'incomplete' ? [`${subject.name}: ${name} did not finish: ${why}`] : [];
   });
 }
 
 function differenceText({ values }: Difference): string {
   return Object.entries(values)
-    .map(([source, value]) => `${source === 'record' ? 'the record' : source} says ${typeof value === 'number' ? grouped(value) : value}`)
+    .map(
+      ([source, value]) =>
+        `${source === 'record' ? 'the record' : source} says ${typeof value === 'number' ? grouped(value) : value}`,
+    )
     .join(', ');
 }
 
@@ -321,33 +436,47 @@ function indented(text: string): readonly string[] {
 
 function agreement(reports: readonly Report[]): string {
   const runs = reports.filter(({ subject }) => subject.run !== undefined).length;
-  const graphs = reports.flatMap(({ graph }) => (graph === undefined || 'why' in graph ? [] : [graph]));
+  const graphs = reports.flatMap(({ graph }) =>
+    graph === undefined || 'why' in graph ? [] : [graph],
+  );
   const sum = (f: (graph: (typeof graphs)[number]) => number): string => grouped(sumOf(graphs, f));
   return [
-    ...(runs < reports.length || runs === 0 ? [`the engines agree on ${counted(reports.length - runs, 'model')}`] : []),
-    ...(runs === 0 ? [] : [`Apalache repeats the recorded answers of ${counted(runs, 'run')} that only it can make`]),
+    ...(runs < reports.length || runs === 0
+      ? [`the engines agree on ${counted(reports.length - runs, 'model')}`]
+      : []),
+    ...(runs === 0
+      ? []
+      : [`Apalache repeats the recorded answers of ${counted(runs, 'run')} that only it can make`]),
     ...(graphs.length === 0
       ? []
-      : [`the graphs of ${counted(graphs.length, 'model')} are the same, ${sum((g) => g.states)} states and ${sum((g) => g.steps)} steps`]),
+      : [
+          `the graphs of ${counted(graphs.length, 'model')} are the same, ${sum((g) => g.states)} states and ${sum((g) => g.steps)} steps`,
+        ]),
   ].join(', ');
 }
 
 function deadlockLimit(reports: readonly Report[]): string {
   const { length } = reports.filter(({ subject }) => subject.expected?.verdict === 'deadlock');
-  return length === 0 ? '' : ` Not checked: the states past the expected deadlock of ${counted(length, 'model')}.`;
+  return length === 0
+    ? ''
+    : ` Not checked: the states past the expected deadlock of ${counted(length, 'model')}.`;
 }
 
 function claim(summary: Summary): string {
   const { verdict, reports, engines, absent, planned, workers, bound } = summary;
-  const count = (wanted: CrosscheckVerdict): number => reports.filter((r) => r.verdict === wanted).length;
+  const count = (wanted: CrosscheckVerdict): number =>
+    reports.filter((r) => r.verdict === wanted).length;
   const told = engines.map(({ name, version, unsound, capabilities }) => {
     const answered = reports.filter((r) => r.compared.includes(name)).length;
     const within = capabilities.check === 'bounded' ? ` within ${counted(bound, 'step')}` : '';
     return `${name} ${version} (${answered} of ${counted(planned, 'model')}${within}${unsound === undefined ? '' : '; this version can miss violations'})`;
   });
-  const missing = absent.length === 0 ? '' : ` Not installed: ${absent.map(({ name }) => name).join(', ')}.`;
+  const missing =
+    absent.length === 0 ? '' : ` Not installed: ${absent.map(({ name }) => name).join(', ')}.`;
   const threads =
-    workers === 1 ? '' : ` With ${counted(workers, 'thread')} the depth, and counts at a violation, vary and were not compared.`;
+    workers === 1
+      ? ''
+      : ` With ${counted(workers, 'thread')} the depth, and counts at a violation, vary and were not compared.`;
   const who = `compared: ${told.join(', ')}.${missing}${threads}`;
   switch (verdict) {
     case 'agree':

@@ -1,4 +1,6 @@
-/** `lockstep engines` installs pinned versions of TLC and Apalache, and checks the installed ones. */
+/**
+ * `lockstep engines` installs pinned versions of TLC and Apalache, and checks the installed ones.
+ */
 
 import { dirname, resolve } from 'node:path';
 import { Argument, type Command } from 'commander';
@@ -54,11 +56,21 @@ export function registerEngines(program: Command, host: Host): void {
     .description(
       'Downloads the pinned versions of TLC and Apalache, and verifies their checksums. They are installed in $LOCKSTEP_ENGINES (default: lockstep/engines in $XDG_CACHE_HOME or ~/.cache). The pinned TLC can miss violations. The 1.8.0 pre-release at https://github.com/tlaplus/tlaplus/releases has the fixes, but its file keeps changing, so pin it yourself with --from and --sha256.',
     )
-    .addArgument(new Argument('[tool]', 'the engine to install').choices([...TOOL_NAMES, 'all']).default('all'))
+    .addArgument(
+      new Argument('[tool]', 'the engine to install')
+        .choices([...TOOL_NAMES, 'all'])
+        .default('all'),
+    )
     .option('--from <file>', 'install from this local file or URL; its checksum is still verified')
-    .option('--sha256 <digest>', 'with tlc and --from: install the build with this checksum, and prefer it to the pinned version', digest)
+    .option(
+      '--sha256 <digest>',
+      'with tlc and --from: install the build with this checksum, and prefer it to the pinned version',
+      digest,
+    )
     .addOption(jsonOption())
-    .action(async (tool: ToolName | 'all', flags: InstallFlags) => host.exit(await install(host, tool, flags)));
+    .action(async (tool: ToolName | 'all', flags: InstallFlags) =>
+      host.exit(await install(host, tool, flags)),
+    );
   engines
     .command('doctor')
     .summary('list the installed and missing engines')
@@ -71,47 +83,85 @@ export function registerEngines(program: Command, host: Host): void {
 
 function digest(text: string): string {
   const [, digits] = /^(?:sha256:)?([0-9a-f]{64})$/.exec(text.toLowerCase()) ?? [];
-  if (digits === undefined) throw usageError(`--sha256 needs 64 hexadecimal digits, not ${JSON.stringify(text)}`);
+  if (digits === undefined)
+    throw usageError(`--sha256 needs 64 hexadecimal digits, not ${JSON.stringify(text)}`);
   return digits;
 }
 
-async function install(host: Host, tool: ToolName | 'all', { from, sha256, json = false }: InstallFlags): Promise<number> {
+async function install(
+  host: Host,
+  tool: ToolName | 'all',
+  { from, sha256, json = false }: InstallFlags,
+): Promise<number> {
   const { io } = host;
   if (from !== undefined && tool === 'all')
-    throw usageError(`--from FILE has one tool: name it, as in ${lockstepCommand()} engines install tlc --from FILE`);
-  if (sha256 !== undefined && (tool !== 'tlc' || from === undefined)) throw usageError('--sha256 needs the tool tlc, and --from');
+    throw usageError(
+      `--from FILE has one tool: name it, as in ${lockstepCommand()} engines install tlc --from FILE`,
+    );
+  if (sha256 !== undefined && (tool !== 'tlc' || from === undefined))
+    throw usageError('--sha256 needs the tool tlc, and --from');
   const outcomes: Outcome[] = [];
   for (const name of tool === 'all' ? TOOL_NAMES : [tool]) {
     const pinned = pinnedTools()[name];
-    const outcome = await installOne(host, name, sha256 === undefined ? pinned : ownTlc(sha256, pinned), from);
+    const outcome = await installOne(
+      host,
+      name,
+      sha256 === undefined ? pinned : ownTlc(sha256, pinned),
+      from,
+    );
     if (io.interrupted()) throw new Interrupted();
     outcomes.push(outcome);
     const { version, done, path, message, warnings = [] } = outcome;
     if (done === 'refused') io.err(`${message}\n`);
-    else if (!json) io.out(`${pinned.title} ${version}: ${done}${done === 'already there' ? ', intact' : ''}, in ${path}\n`);
+    else if (!json)
+      io.out(
+        `${pinned.title} ${version}: ${done}${done === 'already there' ? ', intact' : ''}, in ${path}\n`,
+      );
     for (const warning of warnings) io.err(`Warning: ${warning}\n`);
   }
   const refused = outcomes.some(({ done }) => done === 'refused');
-  if (json) io.out(`${JSON.stringify({ verdict: refused ? 'error' : 'ok', tools: outcomes, command: shellLine(host.argv) })}\n`);
+  if (json)
+    io.out(
+      `${JSON.stringify({ verdict: refused ? 'error' : 'ok', tools: outcomes, command: shellLine(host.argv) })}\n`,
+    );
   return refused ? EXIT.usage : EXIT.ok;
 }
 
-async function installOne({ io }: Host, name: ToolName, pinned: PinnedTool, from: string | undefined): Promise<Outcome> {
+async function installOne(
+  { io }: Host,
+  name: ToolName,
+  pinned: PinnedTool,
+  from: string | undefined,
+): Promise<Outcome> {
   const isUrl = from !== undefined && /^https?:\/\//i.test(from);
   const line = liveLine(io);
   try {
-    const { path, done } = await installTool(name, isUrl ? { ...pinned, url: from } : pinned, enginesFolder(process.env), {
-      ...(from === undefined || isUrl ? {} : { from: resolve(io.cwd, from) }),
-      onProgress(received, total) {
-        if (io.live) line.show(`${pinned.title}: ${bytes(received)}${total === undefined ? '' : ` of ${bytes(total)}`}`);
+    const { path, done } = await installTool(
+      name,
+      isUrl ? { ...pinned, url: from } : pinned,
+      enginesFolder(process.env),
+      {
+        ...(from === undefined || isUrl ? {} : { from: resolve(io.cwd, from) }),
+        onProgress(received, total) {
+          if (io.live)
+            line.show(
+              `${pinned.title}: ${bytes(received)}${total === undefined ? '' : ` of ${bytes(total)}`}`,
+            );
+        },
+        onNote(text) {
+          line.clear();
+          io.err(`${text}\n`);
+        },
+        interrupted: () => io.interrupted(),
       },
-      onNote(text) {
-        line.clear();
-        io.err(`${text}\n`);
-      },
-      interrupted: () => io.interrupted(),
-    });
-    return { name, version: pinned.version, path, done, ...(name === 'tlc' ? { warnings: await tlcWarnings(path) } : {}) };
+    );
+    return {
+      name,
+      version: pinned.version,
+      path,
+      done,
+      ...(name === 'tlc' ? { warnings: await tlcWarnings(path) } : {}),
+    };
   } catch (error) {
     if (!(error instanceof InstallError)) throw error;
     return { name, version: pinned.version, done: 'refused', message: error.message };
@@ -122,21 +172,38 @@ async function installOne({ io }: Host, name: ToolName, pinned: PinnedTool, from
 
 /** Tells whether checks will use the TLC in this folder, and whether they can trust it. */
 async function tlcWarnings(folder: string): Promise<readonly string[]> {
-  const { path, origin, warning, problem } = await examineTool('tlc', process.env, await locateJava(process.env));
-  const other = path !== undefined && dirname(path) !== folder && `checks use another TLC, at ${path} (${origin})`;
-  return [other, problem && `TLC does not work: ${problem}`, warning].filter((text) => typeof text === 'string');
+  const { path, origin, warning, problem } = await examineTool(
+    'tlc',
+    process.env,
+    await locateJava(process.env),
+  );
+  const other =
+    path !== undefined &&
+    dirname(path) !== folder &&
+    `checks use another TLC, at ${path} (${origin})`;
+  return [other, problem && `TLC does not work: ${problem}`, warning].filter(
+    (text) => typeof text === 'string',
+  );
 }
 
 async function doctor(host: Host, json: boolean): Promise<number> {
   const { io } = host;
   const findings = await examine(process.env);
   const broken = findings.some(({ state }: Finding) => state === 'broken');
-  if (json) io.out(`${JSON.stringify({ verdict: broken ? 'broken' : 'ok', engines: findings, command: shellLine(host.argv) })}\n`);
+  if (json)
+    io.out(
+      `${JSON.stringify({ verdict: broken ? 'broken' : 'ok', engines: findings, command: shellLine(host.argv) })}\n`,
+    );
   else io.out(doctorText(findings, io.colors));
   return broken ? EXIT.usage : EXIT.ok;
 }
 
-const TITLES: Readonly<Record<Finding['name'], string>> = { embedded: 'embedded engine', java: 'Java', tlc: 'TLC', apalache: 'Apalache' };
+const TITLES: Readonly<Record<Finding['name'], string>> = {
+  embedded: 'embedded engine',
+  java: 'Java',
+  tlc: 'TLC',
+  apalache: 'Apalache',
+};
 
 /** A paragraph for each tool, and a summary line. */
 function doctorText(findings: readonly Finding[], color: boolean): string {
@@ -144,22 +211,38 @@ function doctorText(findings: readonly Finding[], color: boolean): string {
   const paint = { works: colors.green, missing: colors.yellow, broken: colors.red };
   const parts = findings.map((finding) => {
     const { name, state, version } = finding;
-    const word = finding.warning === undefined ? paint[state](state) : colors.yellow('runs, but can miss violations');
+    const word =
+      finding.warning === undefined
+        ? paint[state](state)
+        : colors.yellow('runs, but can miss violations');
     const head = `${colors.bold(TITLES[name])}: ${word}${version === undefined ? '' : `, ${version}`}`;
     return [head, ...details(finding).map((line) => `  ${line}`)].join('\n');
   });
   return `${parts.join('\n')}\n\n${claim(findings)}\n`;
 }
 
-function details({ state, path, origin, checksum, warning, problem, cost, remedy }: Finding): readonly string[] {
+function details({
+  state,
+  path,
+  origin,
+  checksum,
+  warning,
+  problem,
+  cost,
+  remedy,
+}: Finding): readonly string[] {
   return [
     ...(path === undefined
       ? []
-      : [`at ${path}${origin === undefined ? '' : ` (${origin})`}${checksum === undefined ? '' : `; checksum: ${checksum}`}`]),
+      : [
+          `at ${path}${origin === undefined ? '' : ` (${origin})`}${checksum === undefined ? '' : `; checksum: ${checksum}`}`,
+        ]),
     ...(warning === undefined ? [] : [`warning: ${warning}`]),
     ...(problem === undefined ? [] : [`problem: ${problem}`]),
     ...(cost === undefined ? [] : [`without it: ${cost}`]),
-    ...(remedy === undefined ? [] : [`${state === 'broken' ? 'to repair it' : 'to get it'}: ${remedy}`]),
+    ...(remedy === undefined
+      ? []
+      : [`${state === 'broken' ? 'to repair it' : 'to get it'}: ${remedy}`]),
   ];
 }
 
@@ -167,7 +250,10 @@ function claim(findings: readonly Finding[]): string {
   const titled = (wanted: Finding['state']): string =>
     findings
       .filter(({ state }) => state === wanted)
-      .map(({ name, warning }) => `${TITLES[name]}${warning === undefined ? '' : ' (can miss violations)'}`)
+      .map(
+        ({ name, warning }) =>
+          `${TITLES[name]}${warning === undefined ? '' : ' (can miss violations)'}`,
+      )
       .join(', ');
   const broken = titled('broken');
   const missing = titled('missing');

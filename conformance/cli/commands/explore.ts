@@ -1,4 +1,7 @@
-/** `lockstep explore` serves a page for stepping through a protocol or a specification, or writes that page to a folder. */
+/**
+ * `lockstep explore` serves a page for stepping through a protocol or a specification, or writes
+ * that page to a folder.
+ */
 
 import { cpSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -54,46 +57,96 @@ export function registerExplore(program: Command, host: Host): void {
     .description(
       'Serves a local web page that shows the servers, the messages and the enabled steps, with specification and code side by side. The page can also show a specification without code, or the trace logs of a cluster. See docs/explorer.md.',
     )
-    .argument('[subject...]', `${protocolNames().join(', ')}, SPEC.tla, or trace logs (default: choose on the page)`)
+    .argument(
+      '[subject...]',
+      `${protocolNames().join(', ')}, SPEC.tla, or trace logs (default: choose on the page)`,
+    )
     .option('--story <name>', `open a story: ${storyNames().join(', ')}`)
     .option('--without-rule', "with --story, start with the story's rule removed from the code")
     .option('--model <name>', 'the model to open')
-    .option('--mutant <id>', "plant this known bug in the protocol's code, such as R1; lockstep mutate lists the bugs")
+    .option(
+      '--mutant <id>',
+      "plant this known bug in the protocol's code, such as R1; lockstep mutate lists the bugs",
+    )
     .option('--at <state>', 'start in this state; copy the value from a report', stateOption)
-    .option('--differs <step>', 'with --at, show this step as the failure; copy the value from a report')
+    .option(
+      '--differs <step>',
+      'with --at, show this step as the failure; copy the value from a report',
+    )
     .option('--detail <text>', 'with --differs, the text below the headline')
     .option('--config <file>', 'the configuration of SPEC.tla (default: SPEC.cfg beside it)')
     .addOption(libraryOption('folder'))
     .option('--init <name>', 'the initial predicate; overrides the configuration')
     .option('--next <name>', 'the next-state relation; overrides the configuration')
-    .option('--spec <name>', 'a temporal formula, such as Spec, that defines the initial states and the steps')
-    .option('--invariant <name>', 'check this invariant instead of the configured invariants; repeatable', repeated(String))
-    .option('--inv <names>', 'like --invariant, with names separated by commas; repeatable', repeated(nameList('--inv')))
-    .option('--property <name>', 'check this property instead of the configured properties; repeatable', repeated(String))
+    .option(
+      '--spec <name>',
+      'a temporal formula, such as Spec, that defines the initial states and the steps',
+    )
+    .option(
+      '--invariant <name>',
+      'check this invariant instead of the configured invariants; repeatable',
+      repeated(String),
+    )
+    .option(
+      '--inv <names>',
+      'like --invariant, with names separated by commas; repeatable',
+      repeated(nameList('--inv')),
+    )
+    .option(
+      '--property <name>',
+      'check this property instead of the configured properties; repeatable',
+      repeated(String),
+    )
     .option('--constant <N=value>', 'set a constant, such as N=3; repeatable', repeated(String))
-    .option('--port <port>', 'the port to serve the page on; 0 picks a free port', naturalNumber('--port'), PORT)
+    .option(
+      '--port <port>',
+      'the port to serve the page on; 0 picks a free port',
+      naturalNumber('--port'),
+      PORT,
+    )
     .option('--open', 'open the page in the browser')
-    .option('--out <folder>', 'write the page to this folder as a static site, instead of serving it')
-    .action(async (subjects: readonly string[], flags: Flags) => host.exit(await run(host, subjects, flags)));
+    .option(
+      '--out <folder>',
+      'write the page to this folder as a static site, instead of serving it',
+    )
+    .action(async (subjects: readonly string[], flags: Flags) =>
+      host.exit(await run(host, subjects, flags)),
+    );
 }
 
-/** Converts `0.3.1:9f0c...`, or the path alone, into the end of the page's URL. A liveness counterexample adds `:PROPERTY:STEPS`. */
+/**
+ * Converts `0.3.1:9f0c...`, or the path alone, into the end of the page's URL. A liveness
+ * counterexample adds `:PROPERTY:STEPS`.
+ */
 function stateOption(text: string): string {
-  const [, path, state, property, steps] = /^(\d+(?:\.\d+)*)(?::([0-9a-f]{16})(?::(.+):(\d+))?)?$/.exec(text) ?? [];
-  if (path === undefined) throw usageError(`--at needs a state from a report, such as 0.3.1, not ${JSON.stringify(text)}`);
+  const [, path, state, property, steps] =
+    /^(\d+(?:\.\d+)*)(?::([0-9a-f]{16})(?::(.+):(\d+))?)?$/.exec(text) ?? [];
+  if (path === undefined)
+    throw usageError(
+      `--at needs a state from a report, such as 0.3.1, not ${JSON.stringify(text)}`,
+    );
   const [initial = 0, ...taken] = path.split('.').map(Number);
-  const cycle = property === undefined ? undefined : { property, steps: Number(steps), path: { initial, steps: taken } };
+  const cycle =
+    property === undefined
+      ? undefined
+      : { property, steps: Number(steps), path: { initial, steps: taken } };
   return `${formatCycle(cycle)}?path=${path}${state === undefined ? '' : `&state=${state}`}`;
 }
 
-/** The query of the page's URL, which names a state and the step that differs there. @throws TlaError `usage` */
+/**
+ * The query of the page's URL, which names a state and the step that differs there.
+ * @throws TlaError `usage`
+ */
 function queryOf({ at = '', differs, detail }: Flags): string {
   if (differs === undefined && detail !== undefined) throw usageError('--detail needs --differs');
   if (differs === undefined) return at;
   const difference = parseDifference(differs, detail);
   if (difference === undefined)
-    throw usageError(`--differs needs a step from a report, such as 'code-only:Add(3)', not ${JSON.stringify(differs)}`);
-  if (!at.includes('&state=')) throw usageError('--differs needs --at with the whole value from the report');
+    throw usageError(
+      `--differs needs a step from a report, such as 'code-only:Add(3)', not ${JSON.stringify(differs)}`,
+    );
+  if (!at.includes('&state='))
+    throw usageError('--differs needs --at with the whole value from the report');
   return `${at}&${differenceQuery(difference)}`;
 }
 
@@ -103,18 +156,33 @@ interface Wanted {
   readonly made: Made;
 }
 
-/** Serves a generated subject file. It is generated once now, so that errors appear in the terminal and not in the browser. */
+/**
+ * Serves a generated subject file. It is generated once now, so that errors appear in the terminal
+ * and not in the browser.
+ */
 function withSubjectFile(make: () => string, at = ''): Wanted {
   make();
   return { link: `#file/${SUBJECT_FILE}${at}`, made: new Map([[`/${SUBJECT_FILE}`, make]]) };
 }
 
-const SPEC_OPTIONS: readonly (keyof Flags)[] = ['config', 'init', 'next', 'spec', 'invariant', 'inv', 'property', 'constant'];
+const SPEC_OPTIONS: readonly (keyof Flags)[] = [
+  'config',
+  'init',
+  'next',
+  'spec',
+  'invariant',
+  'inv',
+  'property',
+  'constant',
+];
 
 /** Refuses options that would have no effect. @throws TlaError `usage` */
 function refuseOptions(flags: Flags, options: readonly (keyof Flags)[], needed: string): void {
   const given = options.find((option) => flags[option] !== undefined);
-  if (given !== undefined) throw usageError(`--${given} needs ${needed}; the protocols are: ${protocolNames().join(', ')}`);
+  if (given !== undefined)
+    throw usageError(
+      `--${given} needs ${needed}; the protocols are: ${protocolNames().join(', ')}`,
+    );
 }
 
 function wantedBy(host: Host, subjects: readonly string[], flags: Flags): Wanted {
@@ -125,24 +193,37 @@ function wantedBy(host: Host, subjects: readonly string[], flags: Flags): Wanted
   const [subject, ...others] = subjects;
   const isProtocol = bindings.some((binding) => titleOf(binding) === subject);
   if (!isProtocol) refuseOptions(flags, ['model', 'mutant'], 'a protocol');
-  if (isProtocol || subject === undefined || subject.endsWith(LOG)) refuseOptions(flags, SPEC_OPTIONS, 'a specification, SPEC.tla');
+  if (isProtocol || subject === undefined || subject.endsWith(LOG))
+    refuseOptions(flags, SPEC_OPTIONS, 'a specification, SPEC.tla');
   if (story === undefined && withoutRule) throw usageError('--without-rule needs --story');
   if (story !== undefined && (subject !== undefined || at !== ''))
     throw usageError('--story cannot be combined with a subject or with --at');
-  if (subject === undefined) return { link: story === undefined ? '' : storyLink(story, !withoutRule), made: none };
-  if (subjects.every((path) => path.endsWith(LOG) || (isFolder(cwd, path) && logsIn(cwd, path).length > 0))) {
+  if (subject === undefined)
+    return { link: story === undefined ? '' : storyLink(story, !withoutRule), made: none };
+  if (
+    subjects.every(
+      (path) => path.endsWith(LOG) || (isFolder(cwd, path) && logsIn(cwd, path).length > 0),
+    )
+  ) {
     const unused = [...SPEC_OPTIONS, 'at' as const].find((option) => flags[option] !== undefined);
     if (unused !== undefined) host.io.err(`Warning: --${unused} has no effect with trace logs\n`);
     return withSubjectFile(() => logsDocument(cwd, subjects));
   }
-  if (others.length > 0) throw usageError('Name only one protocol or specification; only trace logs (*.ndjson) can be opened together');
+  if (others.length > 0)
+    throw usageError(
+      'Name only one protocol or specification; only trace logs (*.ndjson) can be opened together',
+    );
   const link = protocolLink(subject, model, mutant);
   // A path only makes sense in a given model.
-  if (link !== undefined && at !== '' && model === undefined) throw usageError('--at needs --model, because a state belongs to one model');
-  if (link !== undefined && at.startsWith('/')) throw usageError('--at names a cycle, which needs a specification, SPEC.tla');
+  if (link !== undefined && at !== '' && model === undefined)
+    throw usageError('--at needs --model, because a state belongs to one model');
+  if (link !== undefined && at.startsWith('/'))
+    throw usageError('--at names a cycle, which needs a specification, SPEC.tla');
   if (link !== undefined) return { link: `${link}${at}`, made: none };
   if (!/\.tla$/.test(subject) && !existsSync(resolve(cwd, `${subject}.tla`)))
-    throw usageError(`There is no protocol or specification ${subject}; protocols are: ${protocolNames().join(', ')}`);
+    throw usageError(
+      `There is no protocol or specification ${subject}; protocols are: ${protocolNames().join(', ')}`,
+    );
   return withSubjectFile(() => {
     const now = subjectOf(findModel(cwd, host.argv, subject, flags));
     // A static site must not publish text that the user has removed.
@@ -154,7 +235,10 @@ async function run(host: Host, subjects: readonly string[], flags: Flags): Promi
   const { io } = host;
   const { link, made: subject } = wantedBy(host, subjects, flags);
   // The command may contain a path of this machine, so a static site does not get it.
-  const hosted = JSON.stringify({ url: hostedExplorer(io.cwd), command: flags.out === undefined ? lockstepCommand() : undefined });
+  const hosted = JSON.stringify({
+    url: hostedExplorer(io.cwd),
+    command: flags.out === undefined ? lockstepCommand() : undefined,
+  });
   const made: Made = new Map([...subject, ['/hosted.json', () => hosted]]);
   const folder = pageFolder((text) => io.err(text));
   if (flags.out !== undefined) {
@@ -164,7 +248,9 @@ async function run(host: Host, subjects: readonly string[], flags: Flags): Promi
     cpSync(folder, out, { recursive: true });
     resolvePreviews(out, hostedExplorer(io.cwd));
     for (const [path, make] of made) writeFileSync(join(out, path), make());
-    io.out(`The page is in ${flags.out}; any static web server can host it${link === '' ? '' : `; append ${link} to its URL`}.\n`);
+    io.out(
+      `The page is in ${flags.out}; any static web server can host it${link === '' ? '' : `; append ${link} to its URL`}.\n`,
+    );
     return EXIT.ok;
   }
   const { address, close } = await serve(folder, made, flags.port);

@@ -1,4 +1,7 @@
-/** `lockstep init --ci` shows the swap for an existing TLC command, tries the models, and writes the confirmed settings and a workflow. */
+/**
+ * `lockstep init --ci` shows the swap for an existing TLC command, tries the models, and writes the
+ * confirmed settings and a workflow.
+ */
 
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -33,8 +36,16 @@ export interface TrialFlags {
   readonly trialSeconds: number;
 }
 
-/** Saves the confirmed settings. @returns the workflow to write, or undefined if the existing one stays @throws TlaError `usage`; Interrupted */
-export async function prepareCi(host: Host, folder: string, flags: TrialFlags): Promise<ReturnType<typeof workflowFor> | undefined> {
+/**
+ * Saves the confirmed settings.
+ * @returns the workflow to write, or undefined if the existing one stays
+ * @throws TlaError `usage`; Interrupted
+ */
+export async function prepareCi(
+  host: Host,
+  folder: string,
+  flags: TrialFlags,
+): Promise<ReturnType<typeof workflowFor> | undefined> {
   const { io } = host;
   const { accept = [], trialSeconds: seconds } = flags;
   const { root } = survey(folder);
@@ -48,8 +59,13 @@ export async function prepareCi(host: Host, folder: string, flags: TrialFlags): 
   const inFolder = new Set(repositoryFiles(folder, root));
   const configs = seconds === 0 ? [] : configsToTry(root, inFolder);
   for (const { file } of accept)
-    if (file !== undefined && !configs.some(({ path }) => resolve(root, path) === resolve(io.cwd, file)))
-      io.err(`Warning: --accept has no effect on ${JSON.stringify(file)}, which is not among the configurations to try\n`);
+    if (
+      file !== undefined &&
+      !configs.some(({ path }) => resolve(root, path) === resolve(io.cwd, file))
+    )
+      io.err(
+        `Warning: --accept has no effect on ${JSON.stringify(file)}, which is not among the configurations to try\n`,
+      );
   const files = repositoryFiles(root);
   const tools = existingTools(root, files);
   io.out(swapText(tools));
@@ -58,27 +74,51 @@ export async function prepareCi(host: Host, folder: string, flags: TrialFlags): 
     isAsking ? askAbout(io, obstacle) : acceptedProposal(accept, io.cwd, root, obstacle);
   // A path with a line break would end its comment.
   const modules = files.filter((file) => /^\P{Cc}+\.tla$/u.test(file));
-  if (configs.length > 0) await addSettings(host, { root, modules, tools, seconds }, configs, { confirm, looksAhead: !isAsking });
+  if (configs.length > 0)
+    await addSettings(host, { root, modules, tools, seconds }, configs, {
+      confirm,
+      looksAhead: !isAsking,
+    });
 
   const offersParsing = tools.sany.length > 0 || accept.some(({ kind }) => kind === 'parse');
   const parsed = offersParsing ? await confirmParsing(io, root, inFolder, confirm) : [];
   if (!hasWorkflow) return workflowFor(folder, parsed);
-  io.out(addParseRows(root, parsed) ? `Added check --parse-only to ${WORKFLOW_PATH}\n` : `Left unchanged: ${WORKFLOW_PATH}\n`);
+  io.out(
+    addParseRows(root, parsed)
+      ? `Added check --parse-only to ${WORKFLOW_PATH}\n`
+      : `Left unchanged: ${WORKFLOW_PATH}\n`,
+  );
   return undefined;
 }
 
-/** The configurations that the workflow would check. The survey warns of those that cannot be read. */
+/**
+ * The configurations that the workflow would check. The survey warns of those that cannot be read.
+ */
 function configsToTry(root: string, files: ReadonlySet<string>): readonly Source[] {
   const { models, unusable } = modelsBelow(root, '.');
   return [...models, ...unusable]
     .filter(({ config, mark }) => mark === undefined && files.has(config))
-    .flatMap(({ config }) => orUndefined(() => ({ path: config, text: readText(root, config, 'The configuration') })) ?? []);
+    .flatMap(
+      ({ config }) =>
+        orUndefined(() => ({ path: config, text: readText(root, config, 'The configuration') })) ??
+        [],
+    );
 }
 
-async function addSettings(host: Host, context: TrialContext, configs: readonly Source[], user: Omit<TrialHost, 'run'>): Promise<void> {
+async function addSettings(
+  host: Host,
+  context: TrialContext,
+  configs: readonly Source[],
+  user: Omit<TrialHost, 'run'>,
+): Promise<void> {
   const run: TrialHost['run'] = (jobs, timeLimit) => {
     host.io.out(`Trying ${counted(jobs.length, 'model')}, for at most ${timeLimit} s each.\n\n`);
-    return runJobs(host, jobs, availableParallelism(), { engine: 'embedded', workers: 1, deadlock: true, timeLimit });
+    return runJobs(host, jobs, availableParallelism(), {
+      engine: 'embedded',
+      workers: 1,
+      deadlock: true,
+      timeLimit,
+    });
   };
   const trials = await tryModels(context, configs, { ...user, run });
   const results = trials.map((trial) => save(context.root, trial));
@@ -88,25 +128,51 @@ async function addSettings(host: Host, context: TrialContext, configs: readonly 
 /** A file that cannot be written becomes an obstacle, so that the other files are still saved. */
 function save(root: string, trial: Trial): Trial {
   const { original, confirmed, open } = trial;
-  const why = confirmed.length === 0 ? undefined : saveConfig(root, original, withProposals(original, confirmed).text);
+  const why =
+    confirmed.length === 0
+      ? undefined
+      : saveConfig(root, original, withProposals(original, confirmed).text);
   if (why === undefined) return trial;
-  const finding = [`was not written (${why}), so add these lines yourself:`, ...confirmed.map(({ line }) => line)].join('\n  ');
-  return { ...trial, confirmed: [], open: [{ path: original.path, finding, proposals: [] }, ...open] };
+  const finding = [
+    `was not written (${why}), so add these lines yourself:`,
+    ...confirmed.map(({ line }) => line),
+  ].join('\n  ');
+  return {
+    ...trial,
+    confirmed: [],
+    open: [{ path: original.path, finding, proposals: [] }, ...open],
+  };
 }
 
 /** @returns the paths that the workflow should parse */
-async function confirmParsing(io: Io, root: string, files: ReadonlySet<string>, confirm: TrialHost['confirm']): Promise<readonly string[]> {
-  const paths = [...files].filter((file) => file.endsWith('.tla') && !file.split('/').some((name) => NOT_SEARCHED.test(name)));
+async function confirmParsing(
+  io: Io,
+  root: string,
+  files: ReadonlySet<string>,
+  confirm: TrialHost['confirm'],
+): Promise<readonly string[]> {
+  const paths = [...files].filter(
+    (file) => file.endsWith('.tla') && !file.split('/').some((name) => NOT_SEARCHED.test(name)),
+  );
   const modules = parseEach(root, paths, modelsBelow(root, '.').models);
   for (const { path, error } of modules)
-    if (error !== undefined) io.out(`Warning: ${oneLine(path)} does not parse, so no job is proposed for it: ${error.message}\n`);
+    if (error !== undefined)
+      io.out(
+        `Warning: ${oneLine(path)} does not parse, so no job is proposed for it: ${error.message}\n`,
+      );
   const targets = parseTargets(modules);
   if (targets.length === 0) return [];
   const line = `check --parse-only for ${targets.join(', ')}`;
   const obstacle: Obstacle = {
     path: WORKFLOW_PATH,
     finding: 'a check of the models reads only the modules that they use',
-    proposals: [{ kind: 'parse', line, effect: 'Finds errors of syntax, names and levels in the other modules too.' }],
+    proposals: [
+      {
+        kind: 'parse',
+        line,
+        effect: 'Finds errors of syntax, names and levels in the other modules too.',
+      },
+    ],
   };
   if ((await confirm(obstacle)) !== undefined) return targets;
   io.out(`${obstacleLines(obstacle, 'option').join('\n')}\n\n`);

@@ -1,4 +1,7 @@
-/** Gets the user's confirmation of the proposals of `init --ci`, from `--accept` or from the terminal. */
+/**
+ * Gets the user's confirmation of the proposals of `init --ci`, from `--accept` or from the
+ * terminal.
+ */
 
 import { resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
@@ -13,12 +16,21 @@ export interface Acceptance {
   readonly file: string | undefined;
 }
 
-/** Parses a value of `--accept`, such as `library,violation=spec/Bug.cfg`. @throws TlaError `usage` */
-export function acceptances(text: string, before: readonly Acceptance[] = []): readonly Acceptance[] {
+/**
+ * Parses a value of `--accept`, such as `library,violation=spec/Bug.cfg`.
+ * @throws TlaError `usage`
+ */
+export function acceptances(
+  text: string,
+  before: readonly Acceptance[] = [],
+): readonly Acceptance[] {
   const [, list = text, file] = /^([^=]*)=(.*)$/s.exec(text) ?? [];
   const kinds = list.split(',');
   const unknown = kinds.find((kind) => ![...PROPOSAL_KINDS, 'all'].includes(kind));
-  if (unknown !== undefined) throw usageError(`--accept needs ${PROPOSAL_KINDS.join(', ')} or all, not ${JSON.stringify(unknown)}`);
+  if (unknown !== undefined)
+    throw usageError(
+      `--accept needs ${PROPOSAL_KINDS.join(', ')} or all, not ${JSON.stringify(unknown)}`,
+    );
   return [...before, ...kinds.map((kind) => ({ kind, file }))];
 }
 
@@ -31,9 +43,14 @@ export function acceptedProposal(
 ): Proposal | undefined {
   const among = (accepted: readonly Acceptance[]): Proposal | undefined => {
     const kinds = accepted.map(({ kind }) => kind);
-    return proposals.find(({ kind }) => kinds.includes(kind)) ?? (kinds.includes('all') ? proposals[0] : undefined);
+    return (
+      proposals.find(({ kind }) => kinds.includes(kind)) ??
+      (kinds.includes('all') ? proposals[0] : undefined)
+    );
   };
-  const forFile = given.filter(({ file }) => file !== undefined && resolve(cwd, file) === resolve(root, path));
+  const forFile = given.filter(
+    ({ file }) => file !== undefined && resolve(cwd, file) === resolve(root, path),
+  );
   return among(forFile) ?? among(given.filter(({ file }) => file === undefined));
 }
 
@@ -43,7 +60,9 @@ export async function askAbout(io: Io, obstacle: Obstacle): Promise<Proposal | u
   io.out(`${obstacleLines(obstacle, 'number').join('\n')}\n`);
   const question = proposals.length === 1 ? 'Add it?' : 'Add the first, or which number?';
   for (;;) {
-    const answer = (await io.ask?.(`${question}${counterexample ? ' Type t to see the trace.' : ''} [y/N] `))?.trim();
+    const answer = (
+      await io.ask?.(`${question}${counterexample ? ' Type t to see the trace.' : ''} [y/N] `)
+    )?.trim();
     io.out('\n');
     if (answer === undefined) throw new Interrupted();
     if (/^(no?)?$/i.test(answer)) return undefined;

@@ -1,4 +1,6 @@
-/** `lockstep init` writes a small example project, or a skeleton for the user's own specification. */
+/**
+ * `lockstep init` writes a small example project, or a skeleton for the user's own specification.
+ */
 
 import { resolve } from 'node:path';
 import { type Command, Option } from 'commander';
@@ -47,27 +49,39 @@ export function registerInit(program: Command, host: Host): void {
       ].join(' '),
     )
     .argument('[dir]', 'the project folder; existing files are never overwritten', '.')
-    .addOption(new Option('--example <name>', 'the example to create').choices(Object.keys(EXAMPLES)).default('counter'))
+    .addOption(
+      new Option('--example <name>', 'the example to create')
+        .choices(Object.keys(EXAMPLES))
+        .default('counter'),
+    )
     .addOption(
       new Option(
         '--from <spec>',
         'start from your own SPEC.tla and the configurations beside it, or from a shipped specification such as Raft',
       ).conflicts('example'),
     )
-    .addOption(new Option('--live', 'with --from: write a class and a live binding, for code that is an object with state'))
-    .addOption(new Option('--raft', 'start a project that tests your own Raft').conflicts(['example', 'from']))
+    .addOption(
+      new Option(
+        '--live',
+        'with --from: write a class and a live binding, for code that is an object with state',
+      ),
+    )
+    .addOption(
+      new Option('--raft', 'start a project that tests your own Raft').conflicts([
+        'example',
+        'from',
+      ]),
+    )
     .addOption(
       new Option('--language <name>', 'the language of --raft, or of the adapter library to copy')
         .choices([...LANGUAGES, 'typescript'])
         .conflicts(['example', 'from']),
     )
     .addOption(
-      new Option('--ci', 'write .github/workflows/lockstep.yml for the specifications and bindings in the folder').conflicts([
-        'example',
-        'from',
-        'raft',
-        'language',
-      ]),
+      new Option(
+        '--ci',
+        'write .github/workflows/lockstep.yml for the specifications and bindings in the folder',
+      ).conflicts(['example', 'from', 'raft', 'language']),
     )
     .option(
       '--accept <kinds>',
@@ -91,8 +105,12 @@ async function init(host: Host, dir: string, flags: InitFlags): Promise<string> 
   if (live === true && from === undefined) throw usageError('--live needs --from SPEC');
   const folder = resolve(io.cwd, dir);
   const shown = dir === '.' ? 'this folder' : dir;
-  const enter = folder === io.cwd ? [] : [`cd ${/^[\w./-]+$/.test(dir) ? dir : JSON.stringify(dir)}`];
-  const write = ({ title, files, steps }: ReturnType<typeof libraryFor>, ...notes: readonly string[]): string => {
+  const enter =
+    folder === io.cwd ? [] : [`cd ${/^[\w./-]+$/.test(dir) ? dir : JSON.stringify(dir)}`];
+  const write = (
+    { title, files, steps }: ReturnType<typeof libraryFor>,
+    ...notes: readonly string[]
+  ): string => {
     writeProject(folder, shown, files);
     return written(title, files, notes, [...enter, ...steps]);
   };
@@ -108,18 +126,47 @@ async function init(host: Host, dir: string, flags: InitFlags): Promise<string> 
       raftProject(language ?? 'typescript', folder),
       'README.md suggests a bug to try. The manual has the rest: docs/raft-kit.md',
     );
-  if (language === 'typescript') throw usageError('TypeScript needs no adapter library. Leave out --language, or add --raft');
-  if (language !== undefined) return write(libraryFor(language, folder), 'The manual has a complete example: docs/other-languages.md');
+  if (language === 'typescript')
+    throw usageError('TypeScript needs no adapter library. Leave out --language, or add --raft');
+  if (language !== undefined)
+    return write(
+      libraryFor(language, folder),
+      'The manual has a complete example: docs/other-languages.md',
+    );
   if (from === undefined) {
-    const start = example === APPLICATION ? ['npm start a   # and b and c, each in its own terminal; then type: add milk'] : [];
-    return write({ title: EXAMPLES[example], files: filesOf(example, folder), steps: ['npm install', 'npm test', ...start] });
+    const start =
+      example === APPLICATION
+        ? ['npm start a   # and b and c, each in its own terminal; then type: add milk']
+        : [];
+    return write({
+      title: EXAMPLES[example],
+      files: filesOf(example, folder),
+      steps: ['npm install', 'npm test', ...start],
+    });
   }
   const { title, files, kept, notes, install } = await projectFrom(io.cwd, from, folder, live);
   const left = kept.length === 0 ? [] : [`Left unchanged: ${kept.join(', ')}`];
-  return write({ title, files, steps: [install, 'npx vitest run   # fails, and names the code to write first'] }, ...left, ...notes);
+  return write(
+    {
+      title,
+      files,
+      steps: [install, 'npx vitest run   # fails, and names the code to write first'],
+    },
+    ...left,
+    ...notes,
+  );
 }
 
-function written(title: string, files: readonly Pick<ProjectFile, 'path'>[], notes: readonly string[], steps: readonly string[]): string {
+function written(
+  title: string,
+  files: readonly Pick<ProjectFile, 'path'>[],
+  notes: readonly string[],
+  steps: readonly string[],
+): string {
   const list = files.map(({ path }) => `  ${path}`).sort();
-  return joinBlocks([[`Written: ${title}`, ...list], notes, ['Next:', ...steps.map((step) => `  ${step}`)]]);
+  return joinBlocks([
+    [`Written: ${title}`, ...list],
+    notes,
+    ['Next:', ...steps.map((step) => `  ${step}`)],
+  ]);
 }

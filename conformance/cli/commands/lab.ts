@@ -1,4 +1,7 @@
-/** `lockstep lab` tests a solution of MIT's Raft lab. It writes a binding for the Raft kit, and runs `conform` on it. */
+/**
+ * `lockstep lab` tests a solution of MIT's Raft lab. It writes a binding for the Raft kit, and runs
+ * `conform` on it.
+ */
 
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,7 +20,9 @@ import { type ConformFlags, conform } from './conform.ts';
 
 type Binding = Parameters<typeof raftBinding>[0];
 
-interface LabFlags extends Pick<ConformFlags, 'seed' | 'verbose' | 'json' | 'report'>, Pick<Binding, 'level' | 'accept'> {
+interface LabFlags
+  extends Pick<ConformFlags, 'seed' | 'verbose' | 'json' | 'report'>,
+    Pick<Binding, 'level' | 'accept'> {
   readonly runs?: number;
   readonly schedule?: string;
   readonly prints?: string;
@@ -36,15 +41,34 @@ export function registerLab(program: Command, host: Host): void {
       "Tests a solution of the Raft lab of MIT's 6.5840 or 6.824 with lost and late messages, restarts, snapshots and a slow service. It needs Go 1.25 or later, and changes none of your files.",
     )
     .argument('[folder]', "the Raft's folder, or a folder above it", '.')
-    .option('--runs <n>', `number of schedules to generate (default: ${RUNS})`, positiveInteger('--runs'))
-    .option('--seed <n>', `another seed generates other schedules (default: ${DEFAULT_SEED})`, seedOption)
-    .addOption(new Option('--schedule <steps>', 'run only this schedule from a report').conflicts(['runs', 'seed']))
+    .option(
+      '--runs <n>',
+      `number of schedules to generate (default: ${RUNS})`,
+      positiveInteger('--runs'),
+    )
+    .option(
+      '--seed <n>',
+      `another seed generates other schedules (default: ${DEFAULT_SEED})`,
+      seedOption,
+    )
+    .addOption(
+      new Option('--schedule <steps>', 'run only this schedule from a report').conflicts([
+        'runs',
+        'seed',
+      ]),
+    )
     .option('--prints <file>', 'with --schedule: write what the solution prints to this file')
     .option('--no-snapshots', 'never call Snapshot, for a solution without part D')
     .option('--no-restarts', 'never restart a server, for a solution without part C')
-    .option('--reader <file>', 'a Go file with the method LockstepLog, which adds the rules about logs')
+    .option(
+      '--reader <file>',
+      'a Go file with the method LockstepLog, which adds the rules about logs',
+    )
     .addOption(
-      new Option('--level <level>', 'steps also checks each step, and needs a reader (default: safety)').choices(['safety', 'steps']),
+      new Option(
+        '--level <level>',
+        'steps also checks each step, and needs a reader (default: safety)',
+      ).choices(['safety', 'steps']),
     )
     .option(
       '--accept <rules>',
@@ -55,7 +79,9 @@ export function registerLab(program: Command, host: Host): void {
     .addOption(jsonOption())
     .addOption(reporterOption())
     .addOption(reportOption())
-    .action(async (folder: string, flags: LabFlags) => host.exit(await testLab(host, folder, flags)));
+    .action(async (folder: string, flags: LabFlags) =>
+      host.exit(await testLab(host, folder, flags)),
+    );
 }
 
 /** @returns the exit code @throws TlaError */
@@ -68,17 +94,27 @@ async function testLab(host: Host, folder: string, flags: LabFlags): Promise<num
   io.err(introduction(io, lab, flags));
   const copy = realpathSync(mkdtempSync(join(tmpdir(), 'lockstep-lab-')));
   try {
-    const built = await buildLab(lab, copy, { note: (text) => io.err(`${text}\n`), interrupted: () => io.interrupted() });
+    const built = await buildLab(lab, copy, {
+      note: (text) => io.err(`${text}\n`),
+      interrupted: () => io.interrupted(),
+    });
     const file = join(built.folder, 'lockstep-binding.json');
     writeFileSync(file, JSON.stringify({ ...binding, kit: 'raft', command: [built.program] }));
-    return await conform(host, file, flags.seed === undefined ? flags : { ...flags, mode: 'simulate', walks: flags.runs ?? RUNS });
+    return await conform(
+      host,
+      file,
+      flags.seed === undefined ? flags : { ...flags, mode: 'simulate', walks: flags.runs ?? RUNS },
+    );
   } finally {
     rmSync(copy, { recursive: true, force: true, maxRetries: 5 });
   }
 }
 
 /** The course's fault model. The build supplies the real `command`. */
-function bindingOf(folder: string, { level, accept, restarts, snapshots, reader, schedule, runs = RUNS }: LabFlags): Binding {
+function bindingOf(
+  folder: string,
+  { level, accept, restarts, snapshots, reader, schedule, runs = RUNS }: LabFlags,
+): Binding {
   const commandLine = shellLine([
     'lab',
     ...(folder === '.' ? [] : [folder]),
@@ -94,7 +130,11 @@ function bindingOf(folder: string, { level, accept, restarts, snapshots, reader,
 }
 
 /** @throws TlaError `usage` */
-function labOf({ cwd }: Io, folder: string, { reader, snapshots, level, prints, schedule }: LabFlags): Lab {
+function labOf(
+  { cwd }: Io,
+  folder: string,
+  { reader, snapshots, level, prints, schedule }: LabFlags,
+): Lab {
   if (prints !== undefined && schedule === undefined) throw usageError('--prints needs --schedule');
   const layout = findLayout(cwd, folder);
   const sources = new Map(sourcesIn(layout.raft));
@@ -103,9 +143,12 @@ function labOf({ cwd }: Io, folder: string, { reader, snapshots, level, prints, 
     if (sources.get(basename(reader)) !== text) sources.set('lockstep_reader.go', text);
   }
   const service = serviceFor(sources, snapshots);
-  if (!service.readsLog && reader !== undefined) throw usageError(`The reader ${reader} has no method LockstepLog. See docs/raft-lab.md`);
+  if (!service.readsLog && reader !== undefined)
+    throw usageError(`The reader ${reader} has no method LockstepLog. See docs/raft-lab.md`);
   if (!service.readsLog && level === 'steps')
-    throw usageError('--level steps needs --reader, because its rules are about logs. See docs/raft-lab.md');
+    throw usageError(
+      '--level steps needs --reader, because its rules are about logs. See docs/raft-lab.md',
+    );
   if (prints !== undefined) {
     checkOutput(cwd, prints);
     writeWhole(cwd, prints, '');
@@ -117,7 +160,9 @@ function introduction({ cwd }: Io, { layout, service }: Lab, flags: LabFlags): s
   const lines = [
     `Testing the Raft in ${relative(cwd, layout.raft) || 'this folder'}. The first build can take a minute or two.`,
     ...(flags.snapshots && !service.snapshots
-      ? ['Warning: snapshots are not tested, because Snapshot is missing or empty, or the lab is older than 2021.']
+      ? [
+          'Warning: snapshots are not tested, because Snapshot is missing or empty, or the lab is older than 2021.',
+        ]
       : []),
   ];
   return `${lines.join('\n')}\n`;

@@ -28,7 +28,10 @@ export function registerMerge(program: Command, host: Host): void {
       `Combines the results of a command that several machines ran with --shard. Each machine saves its result in ${SHARDS}, so copy those files into one folder first. The exit code applies to the whole run. It is an error if a shard is missing, or if the shards saw different models, specifications or code.`,
     )
     .argument('[folder]', 'the folder that contains the results of all shards', SHARDS)
-    .option('--json', 'print one JSON document for each run on stdout, and everything else on stderr')
+    .option(
+      '--json',
+      'print one JSON document for each run on stdout, and everything else on stderr',
+    )
     .addOption(reporterOption())
     .addOption(reportOption())
     .action(async (folder: string, flags: JsonFlag) => host.exit(await merge(host, folder, flags)));
@@ -40,9 +43,17 @@ async function merge(host: Host, folder: string, flags: JsonFlag): Promise<numbe
   for (const shares of readShares(host.io.cwd, folder)) {
     const [{ argv }] = shares;
     const load = MERGERS[argv[0] ?? ''];
-    if (load === undefined) throw usageError(`${folder} contains a shard of lockstep ${argv[0]}, which does not support --shard`);
-    const code = (await load(argv))({ ...host, argv, report: (found) => void reports.push(found) }, shares, flags);
-    for (const input of new Set(shares.flatMap(({ seen }) => seen.unknown))) host.io.err(`Not compared between the shards: ${input}\n`);
+    if (load === undefined)
+      throw usageError(
+        `${folder} contains a shard of lockstep ${argv[0]}, which does not support --shard`,
+      );
+    const code = (await load(argv))(
+      { ...host, argv, report: (found) => void reports.push(found) },
+      shares,
+      flags,
+    );
+    for (const input of new Set(shares.flatMap(({ seen }) => seen.unknown)))
+      host.io.err(`Not compared between the shards: ${input}\n`);
     if (exit === EXIT.ok) exit = code;
   }
   const [first, ...others] = reports;

@@ -1,4 +1,7 @@
-/** The part of `lockstep mutate` that plants bugs in code: in a user's project, or in Lockstep's protocols. */
+/**
+ * The part of `lockstep mutate` that plants bugs in code: in a user's project, or in Lockstep's
+ * protocols.
+ */
 
 import { realpathSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
@@ -18,7 +21,13 @@ import {
   type Watcher,
 } from '../../mutation/index-node.ts';
 import { type AnyBinding, titleOf } from '../../runner/index.ts';
-import { hostedExplorer, isChild, modelsOf, selectModels, typedPath } from '../../runner/index-node.ts';
+import {
+  hostedExplorer,
+  isChild,
+  modelsOf,
+  selectModels,
+  typedPath,
+} from '../../runner/index-node.ts';
 import { counted } from '../../support/index.ts';
 import { inOrder, shellLine, withAbortSignal } from '../../support/index-node.ts';
 import { catalogueFor, isBindingFile } from '../../workflows/index.ts';
@@ -28,38 +37,59 @@ import type { beginShare } from '../shared/shards.ts';
 
 const JUDGE = new URL('./mutate-process.ts', import.meta.url);
 
-export type CodeFlags = Omit<Request, 'catalogues' | 'known' | 'protocol'> & { readonly generated?: boolean };
+export type CodeFlags = Omit<Request, 'catalogues' | 'known' | 'protocol'> & {
+  readonly generated?: boolean;
+};
 
-export type CodeResult = MutationResult & { readonly kind: 'known' | 'generated'; readonly isInterrupted?: boolean };
+export type CodeResult = MutationResult & {
+  readonly kind: 'known' | 'generated';
+  readonly isInterrupted?: boolean;
+};
 
 /** The mutants of code or of a specification, ready to run. */
 export interface MutationJob<Result> {
   readonly inputs: Parameters<typeof beginShare>[2];
-  /** `soFar` receives the result to print after a forced stop. `divided` is the list that the shards divide. */
-  run(soFar: (result: Result) => void): Promise<{ readonly result: Result; readonly divided: readonly unknown[] }>;
+  /**
+   * `soFar` receives the result to print after a forced stop. `divided` is the list that the shards
+   * divide.
+   */
+  run(
+    soFar: (result: Result) => void,
+  ): Promise<{ readonly result: Result; readonly divided: readonly unknown[] }>;
 }
 
 /** @throws TlaError `usage` */
 export function codeJob({ io }: Host, protocol: string, flags: CodeFlags): MutationJob<CodeResult> {
   const { cwd } = io;
   const kind = isBindingFile(protocol) || flags.generated === true ? 'generated' : 'known';
-  if (kind === 'known' && flags.since !== undefined) throw usageError('--since needs --generated or --specification');
+  if (kind === 'known' && flags.since !== undefined)
+    throw usageError('--since needs --generated or --specification');
   // A wrong setting is reported now, because it would otherwise look like a failure of a mutant.
   hostedExplorer(cwd);
   const request = { ...flags, catalogues, known, protocol };
   const judge = (watcher: Watcher): Promise<MutationResult> => {
     if (isBindingFile(protocol)) return runBindingFile(cwd, protocol, request, watcher);
-    return kind === 'known' ? runCatalogued(request, JUDGE, watcher) : runGenerated(protocolTargets(request), request, JUDGE, watcher);
+    return kind === 'known'
+      ? runCatalogued(request, JUDGE, watcher)
+      : runGenerated(protocolTargets(request), request, JUDGE, watcher);
   };
   return {
     async inputs(find) {
       if (!isBindingFile(protocol)) return [];
       const catalogue = await catalogueFor(protocol, cwd);
-      return [await find.readByCode(cwd, protocol), ...find.readByBindings(cwd, catalogue, modelsOf(catalogue))];
+      return [
+        await find.readByCode(cwd, protocol),
+        ...find.readByBindings(cwd, catalogue, modelsOf(catalogue)),
+      ];
     },
     async run(soFar) {
-      const result = await withProgress(io, judge, (reports) => soFar({ kind, reports, generated: [], places: [] }));
-      return { result: { ...result, kind, isInterrupted: io.interrupted() }, divided: result.selected ?? [] };
+      const result = await withProgress(io, judge, (reports) =>
+        soFar({ kind, reports, generated: [], places: [] }),
+      );
+      return {
+        result: { ...result, kind, isInterrupted: io.interrupted() },
+        divided: result.selected ?? [],
+      };
     },
   };
 }
@@ -74,13 +104,23 @@ export function mergedCode(shards: readonly [CodeResult, ...CodeResult[]]): Code
   };
 }
 
-async function withProgress<T>(io: Io, judge: (watcher: Watcher) => Promise<T>, soFar: (reports: MutantReport[]) => void): Promise<T> {
+async function withProgress<T>(
+  io: Io,
+  judge: (watcher: Watcher) => Promise<T>,
+  soFar: (reports: MutantReport[]) => void,
+): Promise<T> {
   const reports: MutantReport[] = [];
   let total = 0;
   let activity = 'compiling';
   soFar(reports);
   const line = statusLine(io, (left) =>
-    total === 0 ? [activity] : [`${reports.length} of ${counted(total, 'mutant')}`, ...left(reports.length / total), activity],
+    total === 0
+      ? [activity]
+      : [
+          `${reports.length} of ${counted(total, 'mutant')}`,
+          ...left(reports.length / total),
+          activity,
+        ],
   );
   const watcher: Omit<Watcher, 'signal'> = {
     onSelected(count) {
@@ -105,11 +145,18 @@ async function withProgress<T>(io: Io, judge: (watcher: Watcher) => Promise<T>, 
   }
 }
 
-async function runBindingFile(cwd: string, path: string, request: Request, watcher: Watcher): Promise<MutationResult> {
+async function runBindingFile(
+  cwd: string,
+  path: string,
+  request: Request,
+  watcher: Watcher,
+): Promise<MutationResult> {
   const code = request.cache && (await codeInputs(cwd, path));
   const { bindings } = await catalogueFor(path, cwd);
   if (bindings.some(isRaftBinding))
-    throw usageError(`${path} uses the Raft kit, which has no model for this command. Run: lockstep conform`);
+    throw usageError(
+      `${path} uses the Raft kit, which has no model for this command. Run: lockstep conform`,
+    );
   const foreign = bindings.filter(isChild);
   const native = bindings.filter((binding) => !foreign.includes(binding));
   if (native.length === 0)
@@ -119,7 +166,13 @@ async function runBindingFile(cwd: string, path: string, request: Request, watch
   const file = realpathSync(resolve(cwd, path));
   const root = dirname(file);
   const target = {
-    project: { root, entry: basename(file), isMutated: () => true, isPure: false, exportsBindings: true },
+    project: {
+      root,
+      entry: basename(file),
+      isMutated: () => true,
+      isPure: false,
+      exportsBindings: true,
+    },
     asked: askedOf(native, root, request.model),
     known: {},
     bounds: native.map((binding) => ({ ...binding, protocol: titleOf(binding) })),
@@ -127,16 +180,30 @@ async function runBindingFile(cwd: string, path: string, request: Request, watch
     shown: (source: string) => typedPath(realpathSync(cwd), resolve(root, source)),
   };
   const result = await runGenerated([target], request, JUDGE, watcher);
-  const skipped = foreign.map((binding) => `Left out: the binding ${titleOf(binding)}, which runs its code as another program.`);
+  const skipped = foreign.map(
+    (binding) =>
+      `Left out: the binding ${titleOf(binding)}, which runs its code as another program.`,
+  );
   return { ...result, notes: [...skipped, ...(result.notes ?? [])] };
 }
 
-/** The models that `--model` selects as in `conform`, or else the small models followed by the default ones. @throws TlaError `usage` */
-function askedOf(bindings: readonly AnyBinding[], root: string, name: string | undefined): readonly Asked[] {
+/**
+ * The models that `--model` selects as in `conform`, or else the small models followed by the
+ * default ones.
+ * @throws TlaError `usage`
+ */
+function askedOf(
+  bindings: readonly AnyBinding[],
+  root: string,
+  name: string | undefined,
+): readonly Asked[] {
   const selected = selectModels({ bindings, root }, name, false);
   return bindings.map((binding) => ({
     protocol: titleOf(binding),
-    models: name === undefined ? usualModels(binding, undefined) : selected.filter((s) => s.binding === binding).map((s) => s.model.name),
+    models:
+      name === undefined
+        ? usualModels(binding, undefined)
+        : selected.filter((s) => s.binding === binding).map((s) => s.model.name),
     prefix: bindings.length > 1 ? `${titleOf(binding)}/` : '',
   }));
 }

@@ -1,11 +1,26 @@
-/** The work of the processes in which `lockstep mutate` and `lockstep review` judge mutants of code. */
+/**
+ * The work of the processes in which `lockstep mutate` and `lockstep review` judge mutants of code.
+ */
 import { catalogues } from '../../bindings/index.ts';
-import { endOf, linkInProtocol, linkText, machineFor, protocolNames } from '../../explorer/index.ts';
+import {
+  endOf,
+  linkInProtocol,
+  linkText,
+  machineFor,
+  protocolNames,
+} from '../../explorer/index.ts';
 import { mutantWorker } from '../../mutation/index-node.ts';
 import { hostedExplorer } from '../../runner/index-node.ts';
 
-export const work: ReturnType<typeof mutantWorker> = mutantWorker(catalogues, ({ protocol, id }, model, kept, subject, way) => {
-  if (id === undefined || !protocolNames().includes(protocol)) return undefined;
-  const at = way && kept.run((program) => subject.open(({ mutant }) => endOf(machineFor(program, mutant, true), way)));
-  return linkText(linkInProtocol(protocol, model, id, at), hostedExplorer(process.cwd()));
-});
+export const work: ReturnType<typeof mutantWorker> = mutantWorker(
+  catalogues,
+  ({ protocol, id }, model, kept, subject, way) => {
+    if (id === undefined || !protocolNames().includes(protocol)) return undefined;
+    const at =
+      way &&
+      kept.run((program) =>
+        subject.open(({ mutant }) => endOf(machineFor(program, mutant, true), way)),
+      );
+    return linkText(linkInProtocol(protocol, model, id, at), hostedExplorer(process.cwd()));
+  },
+);

@@ -1,4 +1,7 @@
-/** `lockstep mutate SPEC.tla` checks that the properties of a specification notice small changes to it. */
+/**
+ * `lockstep mutate SPEC.tla` checks that the properties of a specification notice small changes to
+ * it.
+ */
 
 import { basename, join } from 'node:path';
 import { Option } from 'commander';
@@ -6,15 +9,36 @@ import { catalogues } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
 import { makeModel } from '../../engines/index-node.ts';
 import { KINDS, type Kind } from '../../mutation/index.ts';
-import { cataloguesOf, type ModelSetup, mutateSpecification, type SpecRequest, type SpecResult } from '../../mutation/index-node.ts';
+import {
+  cataloguesOf,
+  type ModelSetup,
+  mutateSpecification,
+  type SpecRequest,
+  type SpecResult,
+} from '../../mutation/index-node.ts';
 import { type Overrides, refuseMisspelledOverrides } from '../../runner/index.ts';
-import { entriesOf, findModel, manifestOf, modelsOf, packageRoot, pathsOf, selectModels, typedPath } from '../../runner/index-node.ts';
+import {
+  entriesOf,
+  findModel,
+  manifestOf,
+  modelsOf,
+  packageRoot,
+  pathsOf,
+  selectModels,
+  typedPath,
+} from '../../runner/index-node.ts';
 import { counted, stopwatch } from '../../support/index.ts';
 import { inOrder, isFile } from '../../support/index-node.ts';
 import { catalogueFor, isBindingFile } from '../../workflows/index.ts';
 import { statusLine } from '../print/progress.ts';
 import type { Host } from '../shared/host.ts';
-import { libraryOption, nameList, operatorName, positiveInteger, repeated } from '../shared/options.ts';
+import {
+  libraryOption,
+  nameList,
+  operatorName,
+  positiveInteger,
+  repeated,
+} from '../shared/options.ts';
 import { seedOption } from '../shared/seed.ts';
 import type { MutationJob } from './mutate-code.ts';
 
@@ -31,20 +55,27 @@ export interface SpecFlags extends Overrides, Omit<SpecRequest, 'models'> {
 
 /** The options of `mutate` that apply only to specifications. */
 export function specificationOptions(): readonly Option[] {
-  const operator = (name: string): Option => new Option(`--${name} <name>`, 'as for check').argParser(operatorName(`--${name}`));
-  const operators = (name: string): Option => new Option(`--${name} <name>`, 'as for check').argParser(repeated(operatorName(`--${name}`)));
+  const operator = (name: string): Option =>
+    new Option(`--${name} <name>`, 'as for check').argParser(operatorName(`--${name}`));
+  const operators = (name: string): Option =>
+    new Option(`--${name} <name>`, 'as for check').argParser(repeated(operatorName(`--${name}`)));
   return [
-    new Option('--config <file>', 'the configuration (default: SPEC.cfg); if it is repeated, any of them may kill a mutant').argParser(
-      repeated(String),
+    new Option(
+      '--config <file>',
+      'the configuration (default: SPEC.cfg); if it is repeated, any of them may kill a mutant',
+    ).argParser(repeated(String)),
+    new Option('--kinds <names>', `only these kinds of mutants: ${KINDS.join(', ')}`).argParser(
+      kindsIn,
     ),
-    new Option('--kinds <names>', `only these kinds of mutants: ${KINDS.join(', ')}`).argParser(kindsIn),
     new Option('--modules <names>', 'mutate only these modules').argParser(nameList('--modules')),
-    new Option('--max-states <n>', "the states to search per mutant (default: ten times the original's, and at least 20,000)").argParser(
-      positiveInteger('--max-states'),
-    ),
-    new Option('--time-limit <seconds>', 'stop after this time (default: eight times the time of the check, plus 8 s)').argParser(
-      positiveInteger('--time-limit'),
-    ),
+    new Option(
+      '--max-states <n>',
+      "the states to search per mutant (default: ten times the original's, and at least 20,000)",
+    ).argParser(positiveInteger('--max-states')),
+    new Option(
+      '--time-limit <seconds>',
+      'stop after this time (default: eight times the time of the check, plus 8 s)',
+    ).argParser(positiveInteger('--time-limit')),
     new Option('--whole-states', "print every state of a survivor's path in full"),
     ...['init', 'next', 'spec'].map(operator),
     ...['invariant', 'property'].map(operators),
@@ -52,7 +83,10 @@ export function specificationOptions(): readonly Option[] {
     new Option('--no-deadlock', 'a deadlock kills no mutant'),
     libraryOption(),
     new Option('--seed <n>', 'random seed for RandomElement (default: 0)').argParser(seedOption),
-    new Option('--allow-io', 'let the specification and its mutants write files and start programs'),
+    new Option(
+      '--allow-io',
+      'let the specification and its mutants write files and start programs',
+    ),
     new Option('--skip-java', 'as for check'),
   ].map((option) => option.helpGroup('Options for specifications:'));
 }
@@ -60,21 +94,27 @@ export function specificationOptions(): readonly Option[] {
 function kindsIn(text: string): readonly Kind[] {
   return text.split(',').map((name) => {
     const kind = KINDS.find((known) => known === name.trim());
-    if (kind === undefined) throw usageError(`--kinds takes ${KINDS.join(', ')}, but not ${JSON.stringify(name)}`);
+    if (kind === undefined)
+      throw usageError(`--kinds takes ${KINDS.join(', ')}, but not ${JSON.stringify(name)}`);
     return kind;
   });
 }
 
 /** Whether the argument of `mutate` names a TLA+ module. As for `check`, its suffix is optional. */
 export function isSpecification(cwd: string, argument: string): boolean {
-  const isProtocol = argument === 'all' || catalogues.some(({ protocol }) => protocol.split('/')[0] === argument);
+  const isProtocol =
+    argument === 'all' || catalogues.some(({ protocol }) => protocol.split('/')[0] === argument);
   return /\.tla$/i.test(argument) || (!isProtocol && isFile(cwd, `${argument}.tla`));
 }
 
 export type SpecificationResult = SpecResult & { readonly kind: 'specification' };
 
 /** @param argument a specification, a file with bindings, or one of Lockstep's protocols */
-export async function specificationJob(host: Host, argument: string, flags: SpecFlags): Promise<MutationJob<SpecificationResult>> {
+export async function specificationJob(
+  host: Host,
+  argument: string,
+  flags: SpecFlags,
+): Promise<MutationJob<SpecificationResult>> {
   const { io } = host;
   const elapsed = stopwatch();
   const { files, defaults } = await subjectOf(io.cwd, argument, flags);
@@ -83,7 +123,10 @@ export async function specificationJob(host: Host, argument: string, flags: Spec
   return {
     inputs(find) {
       const read = find.readByModels(io.cwd, files, flags.library);
-      return [read, { files: read.files.map((file) => file.replace(/\.tla$/, '.survivors.json')), unknown: [] }];
+      return [
+        read,
+        { files: read.files.map((file) => file.replace(/\.tla$/, '.survivors.json')), unknown: [] },
+      ];
     },
     async run(setLastWords) {
       let latest: { readonly activity: string; readonly soFar: () => SpecResult } | undefined;
@@ -92,23 +135,34 @@ export async function specificationJob(host: Host, argument: string, flags: Spec
         const decided = reports.filter(({ verdict }) => verdict !== 'incomplete').length;
         if (reports.length === 0) return [latest?.activity ?? 'loading'];
         return decided < reports.length
-          ? [`${decided} of ${counted(reports.length, 'mutant')} decided`, ...left(decided / reports.length)]
+          ? [
+              `${decided} of ${counted(reports.length, 'mutant')} decided`,
+              ...left(decided / reports.length),
+            ]
           : ['all mutants are decided', 'filling in the table'];
       });
       const onProgress = (activity: string, soFar: () => SpecResult): void => {
-        // The check of the original blocks this thread, so the output for a forced stop has to be ready in advance.
+        // The check of the original blocks this thread, so the output for a forced stop has to be
+        // ready in advance.
         if (latest === undefined) setLastWords({ ...soFar(), kind: 'specification' });
         latest = { activity, soFar };
         line.update();
       };
       const watcher = { elapsed, interrupted: () => io.interrupted(), onProgress };
-      const result = await mutateSpecification({ ...defaults, ...flags, models }, watcher).finally(() => line.end());
-      return { result: { ...result, kind: 'specification' }, divided: [models.map(({ name }) => name), result.selected] };
+      const result = await mutateSpecification({ ...defaults, ...flags, models }, watcher).finally(
+        () => line.end(),
+      );
+      return {
+        result: { ...result, kind: 'specification' },
+        divided: [models.map(({ name }) => name), result.selected],
+      };
     },
   };
 }
 
-export function mergedSpecification(shards: readonly [SpecificationResult, ...SpecificationResult[]]): SpecificationResult {
+export function mergedSpecification(
+  shards: readonly [SpecificationResult, ...SpecificationResult[]],
+): SpecificationResult {
   const stops = shards.flatMap(({ stop }) => stop ?? []);
   return {
     ...shards[0],
@@ -125,9 +179,20 @@ interface ModelFiles {
   readonly config: string | undefined;
 }
 
-async function setupOf({ io, argv }: Host, { name, spec, config }: ModelFiles, flags: SpecFlags): Promise<ModelSetup> {
+async function setupOf(
+  { io, argv }: Host,
+  { name, spec, config }: ModelFiles,
+  flags: SpecFlags,
+): Promise<ModelSetup> {
   const files = findModel(io.cwd, argv, spec, { ...flags, config });
-  const { model, sources } = await makeModel(io.cwd, files.spec, files.config, files.read, 0, flags.skipJava);
+  const { model, sources } = await makeModel(
+    io.cwd,
+    files.spec,
+    files.config,
+    files.read,
+    0,
+    flags.skipJava,
+  );
   refuseMisspelledOverrides(model, files.config);
   for (const warning of model.warnings) io.err(`Warning: ${warning}\n`);
   const { deadlock = true, allowIo = false, seed = 0 } = flags;
@@ -143,41 +208,66 @@ interface Subject {
 /** Larger models of Lockstep's protocols take most of the time, and kill few further mutants. */
 const MAX_MODEL_STATES = 6_600;
 
-async function subjectOf(cwd: string, argument: string, { config, model }: SpecFlags): Promise<Subject> {
+async function subjectOf(
+  cwd: string,
+  argument: string,
+  { config, model }: SpecFlags,
+): Promise<Subject> {
   if (isSpecification(cwd, argument)) {
-    if (model !== undefined) throw usageError('--model names a model of a binding; for a specification, use --config');
+    if (model !== undefined)
+      throw usageError('--model names a model of a binding; for a specification, use --config');
     return { files: (config ?? [undefined]).map((one) => ({ spec: argument, config: one })) };
   }
-  if (config !== undefined) throw usageError('--config needs a specification; for a binding, use --model');
+  if (config !== undefined)
+    throw usageError('--config needs a specification; for a binding, use --model');
   if (!isBindingFile(argument)) return protocolSubject(cwd, argument, model);
   const catalogue = await catalogueFor(argument, cwd);
-  const usual = modelsOf(catalogue).filter((one) => one.model.size === 'small' || one.model.size === 'default');
-  const selected = model === undefined && usual.length > 0 ? usual : selectModels(catalogue, model, false);
-  return { files: selected.map((one) => ({ name: one.model.name, ...pathsOf(catalogue, one, cwd) })) };
+  const usual = modelsOf(catalogue).filter(
+    (one) => one.model.size === 'small' || one.model.size === 'default',
+  );
+  const selected =
+    model === undefined && usual.length > 0 ? usual : selectModels(catalogue, model, false);
+  return {
+    files: selected.map((one) => ({ name: one.model.name, ...pathsOf(catalogue, one, cwd) })),
+  };
 }
 
-/** A protocol stands for the small models in its manifest, and for the guards of the modules that its bindings use. */
+/**
+ * A protocol stands for the small models in its manifest, and for the guards of the modules that
+ * its bindings use.
+ */
 function protocolSubject(cwd: string, protocol: string, name: string | undefined): Subject {
   const specs = cataloguesOf({ catalogues, protocol }).map(({ spec }) => spec);
   const moduleOf = (path: string): string => basename(path, '.tla').replace(/^MC|Bug$/g, '');
   const modules = [...new Set(specs.map(moduleOf))];
-  const correct = [...new Set(specs.map((spec) => join(packageRoot(), spec, '..')))].flatMap((folder) =>
-    entriesOf(manifestOf(folder))
-      .filter(
-        ({ size, expected, module }) =>
-          ['small', 'default'].includes(size) && expected?.verdict === 'ok' && modules.includes(moduleOf(module)),
-      )
-      .map((entry) => ({ ...entry, folder, states: entry.expected?.distinct ?? 0 })),
+  const correct = [...new Set(specs.map((spec) => join(packageRoot(), spec, '..')))].flatMap(
+    (folder) =>
+      entriesOf(manifestOf(folder))
+        .filter(
+          ({ size, expected, module }) =>
+            ['small', 'default'].includes(size) &&
+            expected?.verdict === 'ok' &&
+            modules.includes(moduleOf(module)),
+        )
+        .map((entry) => ({ ...entry, folder, states: entry.expected?.distinct ?? 0 })),
   );
   const chosen = correct
-    .filter((entry) => (name === undefined ? entry.states <= MAX_MODEL_STATES : entry.name === name))
+    .filter((entry) =>
+      name === undefined ? entry.states <= MAX_MODEL_STATES : entry.name === name,
+    )
     .sort((a, b) => a.states - b.states);
-  if (chosen.length === 0) throw usageError(`There is no model ${name}; there are: ${correct.map((entry) => entry.name).join(', ')}`);
+  if (chosen.length === 0)
+    throw usageError(
+      `There is no model ${name}; there are: ${correct.map((entry) => entry.name).join(', ')}`,
+    );
   const files = chosen.map(({ name, folder, module, config }) => ({
     name,
     spec: typedPath(cwd, join(folder, `${module}.tla`)),
     config: typedPath(cwd, join(folder, config)),
   }));
   const used = [...new Set(chosen.map(({ module }) => moduleOf(module)))];
-  return { files, defaults: { kinds: ['guard'], modules: used, verdictsOnly: true, timeLimit: Infinity } };
+  return {
+    files,
+    defaults: { kinds: ['guard'], modules: used, verdictsOnly: true, timeLimit: Infinity },
+  };
 }

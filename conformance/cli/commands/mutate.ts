@@ -1,14 +1,28 @@
-/** `lockstep mutate` checks that the lockstep check catches bugs planted in the code, and that a specification's properties notice changes to it. */
+/**
+ * `lockstep mutate` checks that the lockstep check catches bugs planted in the code, and that a
+ * specification's properties notice changes to it.
+ */
 
 import type { Command } from 'commander';
 import { catalogues } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
 import { type MutationVerdict, overall, scoreOf, verdictByScore } from '../../mutation/index.ts';
-import { BINDING_FILES, bindingFileIn, isInLockstep, type Report } from '../../runner/index-node.ts';
+import {
+  BINDING_FILES,
+  bindingFileIn,
+  isInLockstep,
+  type Report,
+} from '../../runner/index-node.ts';
 import { stopwatch } from '../../support/index.ts';
 import { foundIn, lockstepCommand, type Shares, shellLine } from '../../support/index-node.ts';
 import { pageStyle } from '../print/layout.ts';
-import { generatedDocument, generatedText, mutationDocument, mutationReport, mutationText } from '../print/mutation.ts';
+import {
+  generatedDocument,
+  generatedText,
+  mutationDocument,
+  mutationReport,
+  mutationText,
+} from '../print/mutation.ts';
 import { specDocument, specReport, specText } from '../print/spec-mutation.ts';
 import { cacheOption, withCache } from '../shared/cache.ts';
 import { EXIT, type Host } from '../shared/host.ts';
@@ -25,7 +39,9 @@ import {
   specificationOptions,
 } from './mutate-specification.ts';
 
-type MutateFlags = CodeFlags & SpecFlags & JsonFlag & { readonly specification?: boolean; readonly minScore?: number };
+type MutateFlags = CodeFlags &
+  SpecFlags &
+  JsonFlag & { readonly specification?: boolean; readonly minScore?: number };
 
 export function registerMutate(program: Command, host: Host): void {
   const forSpecifications = specificationOptions();
@@ -44,9 +60,18 @@ export function registerMutate(program: Command, host: Host): void {
       '--generated',
       'use generated mutants instead of the catalogue, which is the default for a file of bindings; each makes one small change, such as a deleted guard, an index that is off by one, swapped arguments, or a field that is not updated',
     )
-    .option('--specification', 'mutate the specification of a binding or protocol instead of its code')
-    .option('--since <revision>', "mutate only lines changed since this git revision; it does not apply to a protocol's catalogue")
-    .option('--trust-known', 'with --generated: save time by checking the listed equivalent mutants and known survivors less thoroughly')
+    .option(
+      '--specification',
+      'mutate the specification of a binding or protocol instead of its code',
+    )
+    .option(
+      '--since <revision>',
+      "mutate only lines changed since this git revision; it does not apply to a protocol's catalogue",
+    )
+    .option(
+      '--trust-known',
+      'with --generated: save time by checking the listed equivalent mutants and known survivors less thoroughly',
+    )
     .option(
       '--verdicts-only',
       'save time by not searching for the property that each bug of the catalogue violates, or for the further properties that a mutant of a specification violates',
@@ -56,24 +81,43 @@ export function registerMutate(program: Command, host: Host): void {
       `exit with 0 if at least this share of the mutants is killed, and with ${EXIT.survived} otherwise; equivalent mutants are not counted, and undecided mutants count as not killed`,
       percentage('--min-score'),
     )
-    .option('--workers <n>', 'number of mutants to check in parallel (default: one per CPU core)', positiveInteger('--workers'))
+    .option(
+      '--workers <n>',
+      'number of mutants to check in parallel (default: one per CPU core)',
+      positiveInteger('--workers'),
+    )
     .addOption(cacheOption())
     .addOption(shardOption())
     .addOption(jsonOption())
     .addOption(reporterOption())
     .addOption(reportOption())
-    .action(async (subject: string | undefined, flags: Omit<MutateFlags, 'cache'> & { readonly cache?: string }) => {
-      const target = subject ?? defaultTarget(host.io.cwd, flags.only);
-      if (flags.specification === true && flags.generated === true)
-        throw usageError('--generated and --specification cannot be used together');
-      if (flags.trustKnown === true && flags.generated !== true) throw usageError('--trust-known needs --generated');
-      const specification = flags.specification === true || isSpecification(host.io.cwd, target);
-      if (specification && flags.generated === true) throw usageError('--generated applies only to code');
-      const misplaced = forSpecifications.find((option) => command.getOptionValueSource(option.attributeName()) === 'cli');
-      if (!specification && misplaced !== undefined)
-        throw usageError(`${misplaced.long} applies only to a specification: name one, or add --specification`);
-      host.exit(await withCache(host.io, flags.cache, (cache) => mutate(host, target, { ...flags, specification, cache })));
-    });
+    .action(
+      async (
+        subject: string | undefined,
+        flags: Omit<MutateFlags, 'cache'> & { readonly cache?: string },
+      ) => {
+        const target = subject ?? defaultTarget(host.io.cwd, flags.only);
+        if (flags.specification === true && flags.generated === true)
+          throw usageError('--generated and --specification cannot be used together');
+        if (flags.trustKnown === true && flags.generated !== true)
+          throw usageError('--trust-known needs --generated');
+        const specification = flags.specification === true || isSpecification(host.io.cwd, target);
+        if (specification && flags.generated === true)
+          throw usageError('--generated applies only to code');
+        const misplaced = forSpecifications.find(
+          (option) => command.getOptionValueSource(option.attributeName()) === 'cli',
+        );
+        if (!specification && misplaced !== undefined)
+          throw usageError(
+            `${misplaced.long} applies only to a specification: name one, or add --specification`,
+          );
+        host.exit(
+          await withCache(host.io, flags.cache, (cache) =>
+            mutate(host, target, { ...flags, specification, cache }),
+          ),
+        );
+      },
+    );
   for (const option of forSpecifications) command.addOption(option);
 }
 
@@ -92,9 +136,16 @@ const CODES: Readonly<Record<MutationVerdict, number>> = {
 };
 
 /** The result of a run, or of one shard of it. */
-type Found = (CodeResult | SpecificationResult) & { readonly seconds: number; readonly minScore: number | undefined };
+type Found = (CodeResult | SpecificationResult) & {
+  readonly seconds: number;
+  readonly minScore: number | undefined;
+};
 
-/** In a user's project the default is never Lockstep's own code, because its verdict could be mistaken for the project's. @throws TlaError `usage` */
+/**
+ * In a user's project the default is never Lockstep's own code, because its verdict could be
+ * mistaken for the project's.
+ * @throws TlaError `usage`
+ */
 function defaultTarget(cwd: string, only: MutateFlags['only']): string {
   const file = bindingFileIn(cwd);
   if (file !== undefined) return `./${file}`;
@@ -108,46 +159,74 @@ function defaultTarget(cwd: string, only: MutateFlags['only']): string {
 async function mutate(host: Host, target: string, flags: MutateFlags): Promise<number> {
   const { shard, minScore } = flags;
   const elapsed = stopwatch();
-  const job = flags.specification === true ? await specificationJob(host, target, flags) : codeJob(host, target, flags);
+  const job =
+    flags.specification === true
+      ? await specificationJob(host, target, flags)
+      : codeJob(host, target, flags);
   const keepShare = await beginShare(host, shard, job.inputs);
   const { result, divided } = await job.run((soFar: CodeResult | SpecificationResult) => {
-    const { text } = outputOf(host, { ...soFar, seconds: elapsed(), minScore: undefined }, flags, 'incomplete');
+    const { text } = outputOf(
+      host,
+      { ...soFar, seconds: elapsed(), minScore: undefined },
+      flags,
+      'incomplete',
+    );
     host.io.lastWords({ stdout: text, stderr: '', exitCode: EXIT.incomplete });
   });
   const found = { ...result, seconds: elapsed(), minScore };
   keepShare(found, { of: 'mutants', items: divided });
-  if (shard !== undefined && found.reports.length === 0 && !isInterrupted(found)) return reportEmptyShare(host, shard);
+  if (shard !== undefined && found.reports.length === 0 && !isInterrupted(found))
+    return reportEmptyShare(host, shard);
   return print(host, found, flags);
 }
 
 /** Prints the shards as one run. */
 export function mergeMutation(host: Host, shares: Shares, flags: JsonFlag): number {
   const all = foundIn<Found>(shares);
-  const whole = all[0].kind === 'specification' ? mergedSpecification(foundIn(shares)) : mergedCode(foundIn(shares));
-  const found = { ...whole, minScore: all[0].minScore, seconds: Math.max(...all.map(({ seconds }) => seconds)) };
+  const whole =
+    all[0].kind === 'specification'
+      ? mergedSpecification(foundIn(shares))
+      : mergedCode(foundIn(shares));
+  const found = {
+    ...whole,
+    minScore: all[0].minScore,
+    seconds: Math.max(...all.map(({ seconds }) => seconds)),
+  };
   return print(host, found, { ...flags, wholeStates: host.argv.includes('--whole-states') });
 }
 
 function isInterrupted(found: Found): boolean {
-  return found.kind === 'specification' ? found.stop?.k === 'interrupted' : found.isInterrupted === true;
+  return found.kind === 'specification'
+    ? found.stop?.k === 'interrupted'
+    : found.isInterrupted === true;
 }
 
 /** The verdict that decides the exit code. */
 function verdictOf(found: Found): MutationVerdict {
   const reports = found.reports.filter((r) => r.unloadable !== true);
-  const verdict = found.minScore === undefined ? overall(reports) : verdictByScore(reports, found.minScore);
-  if (verdict === 'false-alarm' || (found.kind !== 'specification' && found.minScore === undefined)) return verdict;
+  const verdict =
+    found.minScore === undefined ? overall(reports) : verdictByScore(reports, found.minScore);
+  if (verdict === 'false-alarm' || (found.kind !== 'specification' && found.minScore === undefined))
+    return verdict;
   return scoreOf(reports) === undefined || isInterrupted(found) ? 'incomplete' : verdict;
 }
 
 type Style = Pick<MutateFlags, 'json' | 'wholeStates'>;
 
 /** @param forced replaces the verdict of the mutants */
-function outputOf({ io, argv }: Host, found: Found, flags: Style, forced?: MutationVerdict): { readonly text: string; report(): Report } {
+function outputOf(
+  { io, argv }: Host,
+  found: Found,
+  flags: Style,
+  forced?: MutationVerdict,
+): { readonly text: string; report(): Report } {
   const style = { ...pageStyle(io), wholeStates: flags.wholeStates === true };
   const command = shellLine(argv);
-  const shown = <Run>(run: Run, asJson: (run: Run) => object, asText: (run: Run, page: typeof style) => string): string =>
-    flags.json === true ? `${JSON.stringify(asJson(run))}\n` : asText(run, style);
+  const shown = <Run>(
+    run: Run,
+    asJson: (run: Run) => object,
+    asText: (run: Run, page: typeof style) => string,
+  ): string => (flags.json === true ? `${JSON.stringify(asJson(run))}\n` : asText(run, style));
   if (found.kind === 'specification') {
     const run = { ...found, command, verdict: forced ?? verdictOf(found) };
     return { text: shown(run, specDocument, specText), report: () => specReport(run) };
@@ -156,8 +235,17 @@ function outputOf({ io, argv }: Host, found: Found, flags: Style, forced?: Mutat
   // A bug of a catalogue is listed even if it does not load.
   const reports = found.kind === 'known' ? found.reports : programs;
   // The printed verdict on code ignores --min-score, which has a line of its own.
-  const run = { ...found, command, reports, noProgram: found.reports.length - reports.length, verdict: forced ?? overall(programs) };
-  const text = found.kind === 'known' ? shown(run, mutationDocument, mutationText) : shown(run, generatedDocument, generatedText);
+  const run = {
+    ...found,
+    command,
+    reports,
+    noProgram: found.reports.length - reports.length,
+    verdict: forced ?? overall(programs),
+  };
+  const text =
+    found.kind === 'known'
+      ? shown(run, mutationDocument, mutationText)
+      : shown(run, generatedDocument, generatedText);
   return { text, report: () => mutationReport({ ...run, reports: programs }) };
 }
 

@@ -6,16 +6,29 @@ import { type Command, Option } from 'commander';
 import { asRecord } from '../../../src/core/assert.ts';
 import { OptionError } from '../../../src/node/server/contract/options.ts';
 import { StoreError } from '../../../src/node/server/disk/identity.ts';
-import { type NodeOptions, type RunningNode, startNode } from '../../../src/node/store/start-node.ts';
+import {
+  type NodeOptions,
+  type RunningNode,
+  startNode,
+} from '../../../src/node/store/start-node.ts';
 import { PROTOCOLS } from '../../../src/replica/protocols/index.ts';
 import { usageError } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
-import { lockstepCommand, readData, readDataFile, readText, withAbortSignal } from '../../support/index-node.ts';
+import {
+  lockstepCommand,
+  readData,
+  readDataFile,
+  readText,
+  withAbortSignal,
+} from '../../support/index-node.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { naturalNumber, positiveInteger } from '../shared/options.ts';
 import { ServerFlags } from '../shared/server-flags.ts';
 
-/** The options that the command line names or gives differently. `users` is the name of a file there. */
+/**
+ * The options that the command line names or gives differently. `users` is the name of a file
+ * there.
+ */
 type Converted = 'self' | 'peers' | 'data' | 'isNew' | 'key' | 'password' | 'tls' | 'tuning';
 
 interface Flags extends Omit<NodeOptions, Converted> {
@@ -54,7 +67,8 @@ Exit codes: 0 after a requested stop; 1 if the server could not start; 70 after 
 /** Parses `n1=host:port,n2=...`. */
 function peerList(text: string): Readonly<Record<string, string>> {
   const pairs = text.split(',').map((pair) => /^([\w.-]+)=(.+:\d+)$/.exec(pair.trim()));
-  if (!pairs.every((pair) => pair !== null)) throw usageError(`--peers needs NAME=HOST:PORT,..., not ${JSON.stringify(text)}`);
+  if (!pairs.every((pair) => pair !== null))
+    throw usageError(`--peers needs NAME=HOST:PORT,..., not ${JSON.stringify(text)}`);
   return Object.fromEntries(pairs.map(([, name = '', address = '']) => [name, address]));
 }
 
@@ -65,53 +79,113 @@ export function registerNode(program: Command, host: Host): void {
   command
     .description('Runs one server of a key-value cluster until it receives SIGTERM or Ctrl-C.')
     .option('--name <name>', 'the name of this server, as listed in --peers')
-    .option('--peers <list>', 'all servers, with the addresses at which they reach each other: NAME=HOST:PORT,...', peerList)
+    .option(
+      '--peers <list>',
+      'all servers, with the addresses at which they reach each other: NAME=HOST:PORT,...',
+      peerList,
+    )
     .option('--data <folder>', 'the folder in which the server stores its data')
-    .option('--resp-port <port>', 'port for Redis clients; 0 picks a free port', naturalNumber('--resp-port'), 0)
-    .option('--http-port <port>', 'HTTP port for status, metrics and administration; 0 picks a free port', naturalNumber('--http-port'), 0)
+    .option(
+      '--resp-port <port>',
+      'port for Redis clients; 0 picks a free port',
+      naturalNumber('--resp-port'),
+      0,
+    )
+    .option(
+      '--http-port <port>',
+      'HTTP port for status, metrics and administration; 0 picks a free port',
+      naturalNumber('--http-port'),
+      0,
+    )
     .option('--host <address>', 'address to serve clients on (default: 127.0.0.1)')
-    .option('--listen <host:port>', "address to listen on for the other servers (default: this server's address in --peers)")
+    .option(
+      '--listen <host:port>',
+      "address to listen on for the other servers (default: this server's address in --peers)",
+    )
     .option('--cluster <name>', 'the name of the cluster (default: lockstep; stored)')
-    .addOption(new Option('--protocol <name>', 'the consensus protocol (default: raft; stored)').choices(PROTOCOLS))
-    .option('--members <names>', 'the initial members of the cluster (default: all peers; stored)', list)
+    .addOption(
+      new Option('--protocol <name>', 'the consensus protocol (default: raft; stored)').choices(
+        PROTOCOLS,
+      ),
+    )
+    .option(
+      '--members <names>',
+      'the initial members of the cluster (default: all peers; stored)',
+      list,
+    )
     .option(
       '--groups <number>',
       'number of consensus groups that the keys are divided among (default: 1; stored)',
       positiveInteger('--groups'),
     )
-    .option('--boundaries <keys>', 'instead of --groups: the keys at which the second and later groups begin (stored)', list)
+    .option(
+      '--boundaries <keys>',
+      'instead of --groups: the keys at which the second and later groups begin (stored)',
+      list,
+    )
     .option(
       '--accept-quorum <number>',
       'MultiPaxos only: number of members that must accept a command (default: a majority; stored)',
       positiveInteger('--accept-quorum'),
     )
-    .option('--new', 'declare that this server has never been in the cluster, so that it starts without waiting for all other servers')
-    .option('--no-bootstrap', 'never found a cluster: an initial member refuses to start with an empty data folder')
+    .option(
+      '--new',
+      'declare that this server has never been in the cluster, so that it starts without waiting for all other servers',
+    )
+    .option(
+      '--no-bootstrap',
+      'never found a cluster: an initial member refuses to start with an empty data folder',
+    )
     .option(
       '--recover-without <names>',
       'servers that are gone for ever: if the data folder is an old copy, recover without them, and lose the writes that only they had',
       list,
     )
-    .option('--sync-from <names>', 'for pull-raft: the servers to pull entries from instead of the leader, best first', list)
-    .option('--key-file <file>', 'a file with a shared secret of at least 16 characters, which the servers use to authenticate each other')
+    .option(
+      '--sync-from <names>',
+      'for pull-raft: the servers to pull entries from instead of the leader, best first',
+      list,
+    )
+    .option(
+      '--key-file <file>',
+      'a file with a shared secret of at least 16 characters, which the servers use to authenticate each other',
+    )
     .option(
       '--tls-cert <file>',
       "this server's certificate; with --tls-key and --tls-ca, the servers connect to each other with mutual TLS",
     )
     .option('--tls-key <file>', 'the private key for --tls-cert')
-    .option('--tls-ca <file>', "the certificate of the CA that signs the servers' certificates; this CA must sign no other certificates")
+    .option(
+      '--tls-ca <file>',
+      "the certificate of the CA that signs the servers' certificates; this CA must sign no other certificates",
+    )
     .option('--users <file>', 'a file of users and their permissions, in Redis ACL format')
     .option('--password-file <file>', 'a file with a password that gives a client full access')
     .option('--insecure', 'allow listening on a non-loopback address without authentication')
-    .option('--heartbeat <ms>', "interval between the leader's heartbeats (default: 100)", positiveInteger('--heartbeat'))
-    .option('--election <ms>', 'minimum election timeout (default: 1000)', positiveInteger('--election'))
+    .option(
+      '--heartbeat <ms>',
+      "interval between the leader's heartbeats (default: 100)",
+      positiveInteger('--heartbeat'),
+    )
+    .option(
+      '--election <ms>',
+      'minimum election timeout (default: 1000)',
+      positiveInteger('--election'),
+    )
     .option(
       '--lease-reads',
       'Raft only: let the leader serve reads under a lease, without contacting a quorum for each read; safe only if clocks stay within --clock-drift',
     )
-    .option('--clock-drift <percent>', 'the most that a clock may run fast or slow (default: 20)', positiveInteger('--clock-drift'))
+    .option(
+      '--clock-drift <percent>',
+      'the most that a clock may run fast or slow (default: 20)',
+      positiveInteger('--clock-drift'),
+    )
     .option('--trace <file>', 'write a trace log to this file, for lockstep validate')
-    .option('--config <file>', 'read options from this JSON file, such as {"resp-port": 6379}; the command line takes precedence')
+    .option(
+      '--config <file>',
+      'read options from this JSON file, such as {"resp-port": 6379}; the command line takes precedence',
+    )
     .addHelpText('after', EXAMPLE)
     .action(async (flags: Flags) => {
       if (flags.config !== undefined) applyConfigFile(command, resolve(host.io.cwd, flags.config));
@@ -120,9 +194,22 @@ export function registerNode(program: Command, host: Host): void {
 }
 
 function optionsOf({ io }: Host, flags: Flags, signal: AbortSignal): NodeOptions {
-  const { name, peers, data, trace, keyFile, users, passwordFile, tlsCert, tlsKey, tlsCa, ...more } = flags;
+  const {
+    name,
+    peers,
+    data,
+    trace,
+    keyFile,
+    users,
+    passwordFile,
+    tlsCert,
+    tlsKey,
+    tlsCa,
+    ...more
+  } = flags;
   const { new: isNew, heartbeat, election, config: _, ...rest } = more;
-  if (name === undefined || peers === undefined || data === undefined) throw usageError('--name, --peers and --data are required');
+  if (name === undefined || peers === undefined || data === undefined)
+    throw usageError('--name, --peers and --data are required');
   const contents = (file: string): string => readText(io.cwd, file, 'The file');
   const files = [tlsCert, tlsKey, tlsCa].filter((file) => file !== undefined).map(contents);
   const [cert, key, ca] = files;
@@ -133,13 +220,20 @@ function optionsOf({ io }: Host, flags: Flags, signal: AbortSignal): NodeOptions
     self: name,
     peers,
     data: resolve(io.cwd, data),
-    ...(cert === undefined || key === undefined || ca === undefined ? {} : { tls: { cert, key, ca } }),
+    ...(cert === undefined || key === undefined || ca === undefined
+      ? {}
+      : { tls: { cert, key, ca } }),
     ...(keyFile === undefined ? {} : { key: readData(io.cwd, keyFile, 'The key file').trim() }),
     ...(users === undefined ? {} : { users: readData(io.cwd, users, 'The users file', /^\s*#/) }),
-    ...(passwordFile === undefined ? {} : { password: readData(io.cwd, passwordFile, 'The password file').replace(/\r?\n$/, '') }),
+    ...(passwordFile === undefined
+      ? {}
+      : { password: readData(io.cwd, passwordFile, 'The password file').replace(/\r?\n$/, '') }),
     ...(trace === undefined ? {} : { trace: resolve(io.cwd, trace) }),
     ...(isNew === undefined ? {} : { isNew }),
-    tuning: { ...(heartbeat === undefined ? {} : { heartbeat }), ...(election === undefined ? {} : { election }) },
+    tuning: {
+      ...(heartbeat === undefined ? {} : { heartbeat }),
+      ...(election === undefined ? {} : { election }),
+    },
     log: (line) => io.err(`${line}\n`),
     signal,
   };
@@ -147,31 +241,49 @@ function optionsOf({ io }: Host, flags: Flags, signal: AbortSignal): NodeOptions
 
 async function serve(host: Host, flags: Flags): Promise<number> {
   const { io } = host;
-  io.lastWords({ stdout: '', stderr: 'the server did not stop in time\n', exitCode: EXIT.internal, patience: PATIENCE_MS });
+  io.lastWords({
+    stdout: '',
+    stderr: 'the server did not stop in time\n',
+    exitCode: EXIT.internal,
+    patience: PATIENCE_MS,
+  });
   const v8 = new ServerFlags();
   try {
-    return await withAbortSignal(io.interrupted, (signal) => run(host, optionsOf(host, flags, signal), signal, v8));
+    return await withAbortSignal(io.interrupted, (signal) =>
+      run(host, optionsOf(host, flags, signal), signal, v8),
+    );
   } finally {
     v8.close();
   }
 }
 
-async function run({ io }: Host, options: NodeOptions, signal: AbortSignal, v8: ServerFlags): Promise<number> {
+async function run(
+  { io }: Host,
+  options: NodeOptions,
+  signal: AbortSignal,
+  v8: ServerFlags,
+): Promise<number> {
   const { self } = options;
   // These lines are not JSON, because scripts for earlier releases parse them.
-  const log = (message: string): void => io.err(`${new Date().toISOString()} ${self}: ${message}\n`);
+  const log = (message: string): void =>
+    io.err(`${new Date().toISOString()} ${self}: ${message}\n`);
   let node: RunningNode;
   try {
     node = await startNode(options);
   } catch (error) {
     if (signal.aborted) return EXIT.ok;
-    if (error instanceof OptionError || error instanceof StoreError) throw usageError(error.message);
-    if (error instanceof Error && 'code' in error) throw usageError(`${self} does not start: ${error.message}`);
+    if (error instanceof OptionError || error instanceof StoreError)
+      throw usageError(error.message);
+    if (error instanceof Error && 'code' in error)
+      throw usageError(`${self} does not start: ${error.message}`);
     throw error;
   }
   v8.loaded();
   log(`serving clients on ports ${node.respPort} (RESP) and ${node.httpPort} (HTTP)`);
-  const failure = await Promise.race([node.failed, signal.aborted ? undefined : once(signal, 'abort').then(() => undefined)]);
+  const failure = await Promise.race([
+    node.failed,
+    signal.aborted ? undefined : once(signal, 'abort').then(() => undefined),
+  ]);
   if (failure !== undefined) {
     io.err(`${self} cannot go on: ${failure.message}\n`);
     return EXIT.internal;
@@ -181,13 +293,19 @@ async function run({ io }: Host, options: NodeOptions, signal: AbortSignal, v8: 
   return EXIT.ok;
 }
 
-/** Converts a JSON value to the syntax of the command line. Lists and objects of strings are joined with commas. */
+/**
+ * Converts a JSON value to the syntax of the command line. Lists and objects of strings are joined
+ * with commas.
+ */
 function argumentText(value: unknown): string | undefined {
   if (typeof value === 'string' || typeof value === 'number') return String(value);
-  if (Array.isArray(value)) return value.every((x) => typeof x === 'string') ? value.join(',') : undefined;
+  if (Array.isArray(value))
+    return value.every((x) => typeof x === 'string') ? value.join(',') : undefined;
   if (typeof value !== 'object' || value === null) return undefined;
   const entries = Object.entries(value);
-  return entries.every(([, x]) => typeof x === 'string') ? entries.map(([name, x]) => `${name}=${x}`).join(',') : undefined;
+  return entries.every(([, x]) => typeof x === 'string')
+    ? entries.map(([name, x]) => `${name}=${x}`).join(',')
+    : undefined;
 }
 
 function parsedOption(option: Option, name: string, value: unknown): unknown {
@@ -198,8 +316,12 @@ function parsedOption(option: Option, name: string, value: unknown): unknown {
   const text = argumentText(value);
   if (text === undefined) throw usageError(`${name} cannot be ${JSON.stringify(value)}`);
   if (option.argChoices !== undefined && !option.argChoices.includes(text))
-    throw usageError(`${name} is one of ${option.argChoices.join(', ')}, not ${JSON.stringify(value)}`);
-  return option.parseArg === undefined || option.argChoices !== undefined ? text : option.parseArg(text, undefined);
+    throw usageError(
+      `${name} is one of ${option.argChoices.join(', ')}, not ${JSON.stringify(value)}`,
+    );
+  return option.parseArg === undefined || option.argChoices !== undefined
+    ? text
+    : option.parseArg(text, undefined);
 }
 
 /**
@@ -214,12 +336,18 @@ function applyConfigFile(command: Command, path: string): void {
   } catch (error) {
     throw usageError(`${path}: ${messageOf(error)}`);
   }
-  if (typeof said !== 'object' || said === null || Array.isArray(said)) throw usageError(`${path} has no object of options`);
+  if (typeof said !== 'object' || said === null || Array.isArray(said))
+    throw usageError(`${path} has no object of options`);
   for (const [name, value] of Object.entries(asRecord(said))) {
     const option = command.options.find(({ long }) => long === `--${name}`);
-    if (option === undefined || name === 'config') throw usageError(`${path}: there is no option ${name}`);
+    if (option === undefined || name === 'config')
+      throw usageError(`${path}: there is no option ${name}`);
     const attribute = option.attributeName();
     if (command.getOptionValueSource(attribute) === 'cli') continue;
-    command.setOptionValueWithSource(attribute, parsedOption(option, `${path}: ${name}`, value), 'config');
+    command.setOptionValueWithSource(
+      attribute,
+      parsedOption(option, `${path}: ${name}`, value),
+      'config',
+    );
   }
 }

@@ -2,7 +2,12 @@
 
 import type { Command } from 'commander';
 import { usageError, warningText } from '../../checker/index.ts';
-import { isChanged, type TranslatedFile, translateFile, writeTranslation } from '../../runner/index-node.ts';
+import {
+  isChanged,
+  type TranslatedFile,
+  translateFile,
+  writeTranslation,
+} from '../../runner/index-node.ts';
 import { lockstepCommand, shellLine } from '../../support/index-node.ts';
 import { EXIT, type Host } from '../shared/host.ts';
 import { jsonOption } from '../shared/options.ts';
@@ -32,17 +37,33 @@ export function registerPcal(program: Command, host: Host): void {
     .option('--sf', 'assume strong fairness for every process')
     .option('--wf-next', 'assume weak fairness for the whole algorithm')
     .option('--nof', 'assume no fairness, even if the algorithm is declared fair')
-    .option('--termination', 'add a termination check to FILE.cfg; implies --wf unless you choose another fairness option')
+    .option(
+      '--termination',
+      'add a termination check to FILE.cfg; implies --wf unless you choose another fairness option',
+    )
     .option('--label', 'add missing labels')
     .option('--label-root <name>', 'prefix for the names of added labels (default: Lbl_)')
     .option('--no-done-disjunct', 'treat a finished algorithm as a deadlock')
-    .option('--line-width <n>', 'wrap lists of names at this column, which must be at least 60 (default: 78)')
+    .option(
+      '--line-width <n>',
+      'wrap lists of names at this column, which must be at least 60 (default: 78)',
+    )
     .option('--nocfg', 'do not write FILE.cfg')
     .option('--noold', 'do not write FILE.old')
-    .option('--check', `write nothing; exit with ${EXIT.divergence} if a translation does not match its algorithm`)
+    .option(
+      '--check',
+      `write nothing; exit with ${EXIT.divergence} if a translation does not match its algorithm`,
+    )
     .addOption(jsonOption())
     .allowUnknownOption()
-    .addHelpText('after', ['', 'Example:', `  ${lockstepCommand()} pcal Spec.tla && ${lockstepCommand()} check Spec.tla`].join('\n'))
+    .addHelpText(
+      'after',
+      [
+        '',
+        'Example:',
+        `  ${lockstepCommand()} pcal Spec.tla && ${lockstepCommand()} check Spec.tla`,
+      ].join('\n'),
+    )
     .action((words: readonly string[], flags: PcalFlags) => host.exit(pcal(host, words, flags)));
 }
 
@@ -65,17 +86,30 @@ function pcal(host: Host, words: readonly string[], flags: PcalFlags): number {
       file: work.path,
       changed: isChanged(work),
       ...(work.config === undefined ? {} : { config: work.config.path }),
-      labels: work.translation.labels.map(({ label, at }) => ({ label, line: at.line, col: at.col })),
+      labels: work.translation.labels.map(({ label, at }) => ({
+        label,
+        line: at.line,
+        col: at.col,
+      })),
       renamed: work.translation.renamed,
-      warnings: work.warnings.map(({ message, loc }) => ({ message, line: loc.line, col: loc.col })),
+      warnings: work.warnings.map(({ message, loc }) => ({
+        message,
+        line: loc.line,
+        col: loc.col,
+      })),
     }));
-    io.out(`${JSON.stringify({ verdict: isStale ? 'stale' : 'ok', files: documents, command: shellLine(host.argv) })}\n`);
+    io.out(
+      `${JSON.stringify({ verdict: isStale ? 'stale' : 'ok', files: documents, command: shellLine(host.argv) })}\n`,
+    );
   }
   return isStale ? EXIT.divergence : EXIT.ok;
 }
 
 /** Separates the Java translator's options from the file names. */
-function sorted(words: readonly string[]): { readonly files: readonly string[]; readonly options: readonly string[] } {
+function sorted(words: readonly string[]): {
+  readonly files: readonly string[];
+  readonly options: readonly string[];
+} {
   const files: string[] = [];
   const options: string[] = [];
   for (let i = 0; i < words.length; i++) {
@@ -88,7 +122,12 @@ function sorted(words: readonly string[]): { readonly files: readonly string[]; 
   return { files, options };
 }
 
-function optionsOf({ check: _check, json: _json, doneDisjunct, ...others }: PcalFlags): readonly string[] {
+function optionsOf({
+  check: _check,
+  json: _json,
+  doneDisjunct,
+  ...others
+}: PcalFlags): readonly string[] {
   return [
     ...(doneDisjunct === false ? ['-noDoneDisjunct'] : []),
     ...Object.entries(others).flatMap(([name, value]) =>
@@ -100,8 +139,13 @@ function optionsOf({ check: _check, json: _json, doneDisjunct, ...others }: Pcal
 function workText(work: TranslatedFile, isCheck: boolean): string {
   const { path, translation, config } = work;
   const changed = isCheck ? 'the translation does not match the algorithm' : 'translated';
-  const labels = translation.labels.map(({ label, at }) => `  label ${label} was added at line ${at.line}, column ${at.col}\n`);
+  const labels = translation.labels.map(
+    ({ label, at }) => `  label ${label} was added at line ${at.line}, column ${at.col}\n`,
+  );
   const names = translation.renamed.map((text) => `  ${text.replace(/^\\\* /, '')}\n`);
-  const written = !isCheck && config !== undefined && config.text !== config.before ? `; ${config.path} was written` : '';
+  const written =
+    !isCheck && config !== undefined && config.text !== config.before
+      ? `; ${config.path} was written`
+      : '';
   return `${path}: ${isChanged(work) ? changed : 'the translation is up to date'}${written}\n${[...labels, ...names].join('')}`;
 }

@@ -40,15 +40,24 @@ export function registerReplay(program: Command, host: Host): void {
     .description(
       'Replays traces from TLC, Apalache, Quint or Lockstep against a specification and its code. In every state of a trace, the specification and the code must allow exactly the same steps. If you give no traces, a model checker first generates random ones. A trace binding needs no specification, and compares the code with the states of ITF traces.',
     )
-    .argument('[binding]', "a file that exports your bindings, one of Lockstep's protocols, or all (default: the same as for conform)")
+    .argument(
+      '[binding]',
+      "a file that exports your bindings, one of Lockstep's protocols, or all (default: the same as for conform)",
+    )
     .argument('[files...]', 'traces, or folders of traces')
     .addOption(
-      new Option('--config <file>', "the configuration that produced the traces (default: the binding's models that match them)").conflicts(
-        'model',
-      ),
+      new Option(
+        '--config <file>',
+        "the configuration that produced the traces (default: the binding's models that match them)",
+      ).conflicts('model'),
     )
     .option('--model <name>', 'use this model of the binding instead of --config')
-    .addOption(new Option('--engine <name>', 'when generating traces: the model checker to use (default: embedded)').choices(ENGINE_NAMES))
+    .addOption(
+      new Option(
+        '--engine <name>',
+        'when generating traces: the model checker to use (default: embedded)',
+      ).choices(ENGINE_NAMES),
+    )
     .option(
       '--walks <n>',
       `when generating traces: number of traces (default: ${RUNS.embedded}; with Apalache, ${RUNS.apalache})`,
@@ -59,16 +68,29 @@ export function registerReplay(program: Command, host: Host): void {
       `when generating traces: steps in each trace (default: ${STEPS.embedded}; with Apalache, ${STEPS.apalache})`,
       positiveInteger('--depth'),
     )
-    .option('--seed <n>', 'when generating traces: random seed; the same seed repeats the same traces (default: random)', seedOption)
-    .option('--trace-out <dir>', 'when generating traces: save them in this folder (default: save them only after a failure)')
-    .option('--workers <n>', 'number of traces to replay in parallel (default: one per CPU core)', positiveInteger('--workers'))
+    .option(
+      '--seed <n>',
+      'when generating traces: random seed; the same seed repeats the same traces (default: random)',
+      seedOption,
+    )
+    .option(
+      '--trace-out <dir>',
+      'when generating traces: save them in this folder (default: save them only after a failure)',
+    )
+    .option(
+      '--workers <n>',
+      'number of traces to replay in parallel (default: one per CPU core)',
+      positiveInteger('--workers'),
+    )
     .option('--coverage', 'print how often each guard of the specification was true and false')
     .option('--verbose', 'also print the bounds of each model, and how often each action was taken')
     .addOption(jsonOption())
     .addOption(reporterOption())
     .addOption(reportOption())
     .addHelpText('after', HELP)
-    .action(async (_: unknown, __: unknown, flags: ReplayFlags, { args }: Command) => host.exit(await replay(host, args, flags)));
+    .action(async (_: unknown, __: unknown, flags: ReplayFlags, { args }: Command) =>
+      host.exit(await replay(host, args, flags)),
+    );
 }
 
 async function replay(host: Host, args: readonly string[], flags: ReplayFlags): Promise<number> {
@@ -77,16 +99,28 @@ async function replay(host: Host, args: readonly string[], flags: ReplayFlags): 
   const binding = bindingIn(io.cwd, args, engine !== undefined);
   const traces = args.slice(binding === undefined ? 0 : 1);
   if (traces.length > 0) {
-    const options = { '--engine': engine, '--walks': walks, '--depth': depth, '--seed': seed, '--trace-out': traceOut };
+    const options = {
+      '--engine': engine,
+      '--walks': walks,
+      '--depth': depth,
+      '--seed': seed,
+      '--trace-out': traceOut,
+    };
     const [option] = Object.entries(options).find(([, value]) => value !== undefined) ?? [];
     if (option !== undefined)
-      throw usageError(`${option} is for generating traces, but ${traces[0]} is named as a trace; leave out one of them`);
+      throw usageError(
+        `${option} is for generating traces, but ${traces[0]} is named as a trace; leave out one of them`,
+      );
     return conform(host, binding, { ...common, traces });
   }
   const argument = binding ?? (await defaultArgument(io, flags, 'replay'));
-  if (engine === 'apalache' && seed !== undefined) throw usageError('Apalache takes no seed; --trace-out DIR keeps its behaviours');
+  if (engine === 'apalache' && seed !== undefined)
+    throw usageError('Apalache takes no seed; --trace-out DIR keeps its behaviours');
   const chosen = seed ?? anySeed();
-  const repeating = seed === undefined && engine !== 'apalache' ? { ...host, argv: [...host.argv, '--seed', String(chosen)] } : host;
+  const repeating =
+    seed === undefined && engine !== 'apalache'
+      ? { ...host, argv: [...host.argv, '--seed', String(chosen)] }
+      : host;
   try {
     const catalogue = await catalogueFor(argument, io.cwd);
     const options = { ...flags, seed: chosen };
@@ -122,22 +156,37 @@ const MAX_BINDING_BYTES = 1 << 20;
 function isJsonBinding(file: string): boolean {
   if (basename(file) === 'binding.json') return true;
   try {
-    const fields = file.endsWith('.json') && statSync(file).size < MAX_BINDING_BYTES ? JSON.parse(readFileSync(file, 'utf8')) : {};
-    return (typeof fields.spec === 'string' || fields.spec === null) && Array.isArray(fields.command);
+    const fields =
+      file.endsWith('.json') && statSync(file).size < MAX_BINDING_BYTES
+        ? JSON.parse(readFileSync(file, 'utf8'))
+        : {};
+    return (
+      (typeof fields.spec === 'string' || fields.spec === null) && Array.isArray(fields.command)
+    );
   } catch {
     // The reader of traces reports the error.
     return false;
   }
 }
 
-/** The first argument, if it names a binding and not a trace. @throws TlaError `usage` if it names neither */
-function bindingIn(cwd: string, [first, ...others]: readonly string[], generates: boolean): string | undefined {
-  if (first === undefined || /\.[cm]?[jt]s$/.test(first) || isJsonBinding(resolve(cwd, first))) return first;
+/**
+ * The first argument, if it names a binding and not a trace.
+ * @throws TlaError `usage` if it names neither
+ */
+function bindingIn(
+  cwd: string,
+  [first, ...others]: readonly string[],
+  generates: boolean,
+): string | undefined {
+  if (first === undefined || /\.[cm]?[jt]s$/.test(first) || isJsonBinding(resolve(cwd, first)))
+    return first;
   const exists = existsSync(resolve(cwd, first));
   // A folder of traces is often named after its protocol.
   if (first === 'all' || bindings.some((b) => b.protocol === first || titleOf(b) === first))
     return exists && others.length === 0 && !generates ? undefined : first;
   if (exists || /[./\\]/.test(first)) return undefined;
   const protocols = [...new Set(bindings.map((b) => b.protocol))].join(', ');
-  throw usageError(`${first} is neither a file or folder of traces nor one of the protocols: ${protocols}, all`);
+  throw usageError(
+    `${first} is neither a file or folder of traces nor one of the protocols: ${protocols}, all`,
+  );
 }

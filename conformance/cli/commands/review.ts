@@ -7,10 +7,23 @@ import { protocolNames } from '../../explorer/index.ts';
 import { bindingsBelow, hostedExplorer, isInLockstep } from '../../runner/index-node.ts';
 import { counted, duration, stopwatch } from '../../support/index.ts';
 import { shellLine, writeWhole } from '../../support/index-node.ts';
-import { defaultEntryIn, type Review, type ReviewVerdict, type ReviewWatcher, runReview, verdictOf } from '../../workflows/index.ts';
+import {
+  defaultEntryIn,
+  type Review,
+  type ReviewVerdict,
+  type ReviewWatcher,
+  runReview,
+  verdictOf,
+} from '../../workflows/index.ts';
 import { pageStyle } from '../print/layout.ts';
 import { type SteadyLine, steadyLine } from '../print/progress.ts';
-import { KINDS, reviewDocument, reviewMarkdown, reviewReport, reviewText } from '../print/review.ts';
+import {
+  KINDS,
+  reviewDocument,
+  reviewMarkdown,
+  reviewReport,
+  reviewText,
+} from '../print/review.ts';
 import { forEachBinding } from '../shared/each-binding.ts';
 import { EXIT, type Host, type Io } from '../shared/host.ts';
 import { jsonOption, naturalNumber, positiveInteger } from '../shared/options.ts';
@@ -35,7 +48,10 @@ const JUDGE = new URL('./mutate-process.ts', import.meta.url);
 /** This exceeds the size of every default model. */
 const MAX_STATES = 250_000;
 
-/** Two cores need about two minutes for all models of Raft, so this limit leaves room for a slower host. */
+/**
+ * Two cores need about two minutes for all models of Raft, so this limit leaves room for a slower
+ * host.
+ */
 const SECONDS = 80;
 const MUTANT_SECONDS = 30;
 
@@ -53,9 +69,21 @@ export function registerReview(program: Command, host: Host): void {
       '--binding <file>',
       'the file with the bindings (default: binding.ts, .mts, .js, .mjs or .json in the current folder, or else every file of bindings below it)',
     )
-    .option('--model <name>', 'run only this model, such as small or raft/small (default: the models that conform runs by default)')
-    .option('--max-states <n>', 'explore at most this many states in a model', positiveInteger('--max-states'), MAX_STATES)
-    .option('--workers <n>', 'number of models to explore in parallel (default: one per CPU core)', positiveInteger('--workers'))
+    .option(
+      '--model <name>',
+      'run only this model, such as small or raft/small (default: the models that conform runs by default)',
+    )
+    .option(
+      '--max-states <n>',
+      'explore at most this many states in a model',
+      positiveInteger('--max-states'),
+      MAX_STATES,
+    )
+    .option(
+      '--workers <n>',
+      'number of models to explore in parallel (default: one per CPU core)',
+      positiveInteger('--workers'),
+    )
     .option(
       '--seconds <n>',
       'time limit for the searches, and again for the wide models and for the walks; the review lists the models that it skipped',
@@ -74,7 +102,10 @@ export function registerReview(program: Command, host: Host): void {
         .hideHelp(),
     )
     .addOption(jsonOption())
-    .option('--markdown <file>', 'also write the review to this file as Markdown, for a pull request comment')
+    .option(
+      '--markdown <file>',
+      'also write the review to this file as Markdown, for a pull request comment',
+    )
     .option(
       '--explorer <url>',
       'URL of a hosted explorer, for links to the examples (default: $LOCKSTEP_EXPLORER, or lockstep.explorer in package.json; without a URL, the review prints commands instead of links)',
@@ -87,8 +118,13 @@ export function registerReview(program: Command, host: Host): void {
     .addOption(reportOption())
     .action(async (change: string | undefined, flags: ReviewFlags) => {
       const files = flags.binding === undefined ? projectFiles(host.io) : [];
-      const each = (one: Host, binding: string): Promise<number> => review(one, change, { ...flags, binding });
-      host.exit(await (files.length === 0 ? review(host, change, flags) : forEachBinding(host, files, ['--binding'], each)));
+      const each = (one: Host, binding: string): Promise<number> =>
+        review(one, change, { ...flags, binding });
+      host.exit(
+        await (files.length === 0
+          ? review(host, change, flags)
+          : forEachBinding(host, files, ['--binding'], each)),
+      );
     });
 }
 
@@ -96,7 +132,9 @@ export function registerReview(program: Command, host: Host): void {
 function projectFiles(io: Io): readonly string[] {
   if (defaultEntryIn(io.cwd) !== undefined || isInLockstep(io.cwd)) return [];
   const { bindings, leftOut } = bindingsBelow(io.cwd);
-  const kits = bindings.filter(({ isKit }) => isKit).map(({ file }) => `${file} is left out, because only conform runs the Raft kit.`);
+  const kits = bindings
+    .filter(({ isKit }) => isKit)
+    .map(({ file }) => `${file} is left out, because only conform runs the Raft kit.`);
   for (const note of [...leftOut, ...kits]) io.err(`Warning: ${note}\n`);
   return bindings.filter(({ isKit }) => !isKit).map(({ file }) => file);
 }
@@ -112,22 +150,53 @@ const CODES: Readonly<Record<ReviewVerdict, number>> = {
 
 async function review(host: Host, change: string | undefined, flags: ReviewFlags): Promise<number> {
   const { io } = host;
-  const { binding, model, maxStates, seconds, mutantSeconds: slipSeconds = flags.slips, workers = availableParallelism() } = flags;
+  const {
+    binding,
+    model,
+    maxStates,
+    seconds,
+    mutantSeconds: slipSeconds = flags.slips,
+    workers = availableParallelism(),
+  } = flags;
   const elapsed = stopwatch();
   const explorer = flags.explorer ?? hostedExplorer(io.cwd);
-  const listed = Object.values(known).flatMap(({ equivalent = [], surviving = [] }) => [...equivalent, ...surviving]);
-  const own = { explored: protocolNames(), known: new Map(listed.map(({ id, reason }) => [id, reason])) };
-  const request = { cwd: io.cwd, change, binding, model, maxStates, seconds, slipSeconds, workers, program: JUDGE, ...own };
+  const listed = Object.values(known).flatMap(({ equivalent = [], surviving = [] }) => [
+    ...equivalent,
+    ...surviving,
+  ]);
+  const own = {
+    explored: protocolNames(),
+    known: new Map(listed.map(({ id, reason }) => [id, reason])),
+  };
+  const request = {
+    cwd: io.cwd,
+    change,
+    binding,
+    model,
+    maxStates,
+    seconds,
+    slipSeconds,
+    workers,
+    program: JUDGE,
+    ...own,
+  };
   const { watcher, end } = progressOf(io);
   const result = await runReview(request, watcher).finally(end);
   const found: Review = { ...result, command: shellLine(host.argv), explorer, seconds: elapsed() };
-  io.out(flags.json === true ? `${JSON.stringify(reviewDocument(found), wellFormed)}\n` : reviewText(found, pageStyle(io)));
+  io.out(
+    flags.json === true
+      ? `${JSON.stringify(reviewDocument(found), wellFormed)}\n`
+      : reviewText(found, pageStyle(io)),
+  );
   host.report(reviewReport(found, flags.exitCode === true));
   if (flags.markdown !== undefined) writeWhole(io.cwd, flags.markdown, reviewMarkdown(found));
   return flags.exitCode === true ? CODES[verdictOf(found)] : EXIT.ok;
 }
 
-/** Source lines may contain bytes that are not UTF-8. They are read as lone surrogates, which strict JSON parsers reject. */
+/**
+ * Source lines may contain bytes that are not UTF-8. They are read as lone surrogates, which strict
+ * JSON parsers reject.
+ */
 function wellFormed(_: string, value: unknown): unknown {
   return typeof value === 'string' ? value.replace(/\p{Surrogate}/gu, '\ufffd') : value;
 }
@@ -143,7 +212,9 @@ function progressOf(io: Io): { readonly watcher: ReviewWatcher; end(): void } {
   let line: SteadyLine | undefined;
   const text = (): string =>
     slipModel === undefined
-      ? [`${done} of ${counted(total, 'model')}`, activity, duration(seconds())].filter((part) => part !== '').join(' · ')
+      ? [`${done} of ${counted(total, 'model')}`, activity, duration(seconds())]
+          .filter((part) => part !== '')
+          .join(' · ')
       : `mutants of the changed lines · ${slipModel}`;
   const watcher: ReviewWatcher = {
     onPlanned(models) {

@@ -1,4 +1,7 @@
-/** `lockstep simulate` runs the servers of src/node in a simulated world, with faults drawn from a seed. */
+/**
+ * `lockstep simulate` runs the servers of src/node in a simulated world, with faults drawn from a
+ * seed.
+ */
 
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -39,7 +42,16 @@ import {
   seeText,
   typedPath,
 } from '../../runner/index-node.ts';
-import { alignColumns, counted, duration, grouped, joinBlocks, roundSeconds, stopwatch, sumOf } from '../../support/index.ts';
+import {
+  alignColumns,
+  counted,
+  duration,
+  grouped,
+  joinBlocks,
+  roundSeconds,
+  stopwatch,
+  sumOf,
+} from '../../support/index.ts';
 import { foundIn, type Shard, type Shares, shellLine } from '../../support/index-node.ts';
 import { statusLine } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
@@ -64,7 +76,10 @@ interface Flags extends Pick<RunOptions, 'steps' | 'nodes' | 'groups' | 'machine
 
 const SEEDS = 100;
 const STEPS = 1000;
-/** By default the logs of one seed in this many are validated, because validation takes about as long as the simulation. */
+/**
+ * By default the logs of one seed in this many are validated, because validation takes about as
+ * long as the simulation.
+ */
 const VALIDATE = 10;
 /** More nodes or groups would only make a run slower. */
 const MAX_NODES = 9;
@@ -85,12 +100,38 @@ export function registerSimulate(program: Command, host: Host): void {
       "Runs the real server code on simulated machines, disks, clocks and networks, and injects faults chosen by a random seed. Checks the specification's properties at every step, and checks that the cluster recovers after the faults stop. See docs/simulation.md.",
     )
     .argument('[protocol]', `${PROTOCOLS.join(', ')}, or all`, 'all')
-    .option('--seeds <n>', `number of seeds (default: ${SEEDS}, or 1 with --seed)`, positiveInteger('--seeds'))
-    .option('--seed <n>', 'the first seed (default: 1); the same seed repeats the same run', seedOption)
-    .option('--steps <n>', 'number of events that the replicas handle before the faults stop', positiveInteger('--steps'), STEPS)
-    .option('--nodes <n>', 'number of servers, or mixed: 5 in every third seed, otherwise 3', nodeCount, 3)
-    .option('--machine <file>', 'run your own state machine for replicate; the file exports machine and command')
-    .option('--groups <n>', 'number of consensus groups that the keys are divided among', positiveInteger('--groups'), 1)
+    .option(
+      '--seeds <n>',
+      `number of seeds (default: ${SEEDS}, or 1 with --seed)`,
+      positiveInteger('--seeds'),
+    )
+    .option(
+      '--seed <n>',
+      'the first seed (default: 1); the same seed repeats the same run',
+      seedOption,
+    )
+    .option(
+      '--steps <n>',
+      'number of events that the replicas handle before the faults stop',
+      positiveInteger('--steps'),
+      STEPS,
+    )
+    .option(
+      '--nodes <n>',
+      'number of servers, or mixed: 5 in every third seed, otherwise 3',
+      nodeCount,
+      3,
+    )
+    .option(
+      '--machine <file>',
+      'run your own state machine for replicate; the file exports machine and command',
+    )
+    .option(
+      '--groups <n>',
+      'number of consensus groups that the keys are divided among',
+      positiveInteger('--groups'),
+      1,
+    )
     .option(
       '--without <kinds>',
       `do not inject these faults and operations; a comma-separated list from ${FAULT_KINDS.join(',')}`,
@@ -103,11 +144,24 @@ export function registerSimulate(program: Command, host: Host): void {
       naturalNumber('--validate'),
       VALIDATE,
     )
-    .option('--trace <dir>', "write the servers' trace logs to this folder, one subfolder per run, for lockstep validate")
-    .option('--require-coverage', 'exit with 21 if one of the counted situations never occurred with a protocol')
-    .option('--require-pairs', 'exit with 21 if a pair of features, operations or faults never overlapped; needs all protocols')
+    .option(
+      '--trace <dir>',
+      "write the servers' trace logs to this folder, one subfolder per run, for lockstep validate",
+    )
+    .option(
+      '--require-coverage',
+      'exit with 21 if one of the counted situations never occurred with a protocol',
+    )
+    .option(
+      '--require-pairs',
+      'exit with 21 if a pair of features, operations or faults never overlapped; needs all protocols',
+    )
     .option('--minimize', 'after a failure, search for a smaller run that fails in the same way')
-    .option('--workers <n>', 'number of seeds to simulate in parallel (default: one per CPU core)', positiveInteger('--workers'))
+    .option(
+      '--workers <n>',
+      'number of seeds to simulate in parallel (default: one per CPU core)',
+      positiveInteger('--workers'),
+    )
     .addOption(shardOption())
     .addOption(jsonOption())
     .addOption(reporterOption())
@@ -122,7 +176,9 @@ function kindList(text: string): readonly FaultKind[] {
   const words = text.split(',');
   const kinds = FAULT_KINDS.filter((kind) => words.includes(kind));
   if (kinds.length === words.length) return kinds;
-  throw usageError(`--without needs kinds of faults, separated by commas, from ${FAULT_KINDS.join(', ')}; not ${JSON.stringify(text)}`);
+  throw usageError(
+    `--without needs kinds of faults, separated by commas, from ${FAULT_KINDS.join(', ')}; not ${JSON.stringify(text)}`,
+  );
 }
 
 /** The options for the first seed of each protocol. */
@@ -132,24 +188,44 @@ function optionsOf(
   machine: string | undefined,
 ): readonly RunOptions[] {
   const named = protocolName(argument);
-  if (named === undefined && argument !== 'all') throw usageError(`There is no protocol ${argument}; there are: ${PROTOCOLS.join(', ')}`);
-  if (nodes !== 'mixed' && nodes > MAX_NODES) throw usageError(`--nodes can be ${MAX_NODES} at most`);
+  if (named === undefined && argument !== 'all')
+    throw usageError(`There is no protocol ${argument}; there are: ${PROTOCOLS.join(', ')}`);
+  if (nodes !== 'mixed' && nodes > MAX_NODES)
+    throw usageError(`--nodes can be ${MAX_NODES} at most`);
   if (groups > MAX_GROUPS) throw usageError(`--groups can be ${MAX_GROUPS} at most`);
-  if (machine !== undefined && groups > 1) throw usageError('--machine needs --groups 1, because replicate has one group');
-  return (named === undefined ? PROTOCOLS : [named]).map((protocol) => ({ protocol, seed, steps, nodes, groups, without, machine }));
+  if (machine !== undefined && groups > 1)
+    throw usageError('--machine needs --groups 1, because replicate has one group');
+  return (named === undefined ? PROTOCOLS : [named]).map((protocol) => ({
+    protocol,
+    seed,
+    steps,
+    nodes,
+    groups,
+    without,
+    machine,
+  }));
 }
 
 async function run(host: Host, argument: string, flags: Flags): Promise<number> {
   const { io } = host;
   const machine = flags.machine === undefined ? undefined : resolve(io.cwd, flags.machine);
   const firsts = optionsOf(argument, flags, machine);
-  if (flags.requirePairs === true && (argument !== 'all' || machine !== undefined || flags.groups > 1 || flags.without.length > 0))
-    throw usageError('--require-pairs needs every feature, so leave out the protocol, --machine, --groups and --without');
-  if (machine !== undefined && !existsSync(machine)) throw usageError(`--machine: there is no file ${machine}`);
+  if (
+    flags.requirePairs === true &&
+    (argument !== 'all' || machine !== undefined || flags.groups > 1 || flags.without.length > 0)
+  )
+    throw usageError(
+      '--require-pairs needs every feature, so leave out the protocol, --machine, --groups and --without',
+    );
+  if (machine !== undefined && !existsSync(machine))
+    throw usageError(`--machine: there is no file ${machine}`);
   if (machine !== undefined) await loadMachine(machine);
   else if (argument === 'all' && isUserProject(io.cwd))
     io.err("Warning: simulate runs Lockstep's own protocols, not the code of this project\n");
-  const logs: LogOptions = { validate: flags.validate, ...(flags.trace === undefined ? {} : { folder: resolve(io.cwd, flags.trace) }) };
+  const logs: LogOptions = {
+    validate: flags.validate,
+    ...(flags.trace === undefined ? {} : { folder: resolve(io.cwd, flags.trace) }),
+  };
   const seeds = flags.seeds ?? (flags.seed === undefined ? SEEDS : 1);
   const jobs = jobsOf(firsts, seeds, logs, flags.shard);
   const keepShare = await beginShare(host, flags.shard, async (find) =>
@@ -157,13 +233,30 @@ async function run(host: Host, argument: string, flags: Flags): Promise<number> 
   );
   const total = sumOf(jobs, (job) => job.seeds);
   const seconds = stopwatch();
-  const tallies = new Map<string, Tally>(firsts.map(({ protocol }) => [protocol, emptyTally(protocol)]));
+  const tallies = new Map<string, Tally>(
+    firsts.map(({ protocol }) => [protocol, emptyTally(protocol)]),
+  );
   const resultOf = (complete: boolean, story?: Story): SimulationResult => {
     const all = [...tallies.values()];
-    const { requireCoverage: requiresCoverage = false, requirePairs: requiresPairs = false } = flags;
+    const { requireCoverage: requiresCoverage = false, requirePairs: requiresPairs = false } =
+      flags;
     // Only the merged shards must cover every situation.
-    const verdict = verdictOf(all, complete, requiresCoverage && flags.shard === undefined, requiresPairs && flags.shard === undefined);
-    return { verdict, tallies: all, complete, requiresCoverage, requiresPairs, seconds: seconds(), command: shellLine(host.argv), story };
+    const verdict = verdictOf(
+      all,
+      complete,
+      requiresCoverage && flags.shard === undefined,
+      requiresPairs && flags.shard === undefined,
+    );
+    return {
+      verdict,
+      tallies: all,
+      complete,
+      requiresCoverage,
+      requiresPairs,
+      seconds: seconds(),
+      command: shellLine(host.argv),
+      story,
+    };
   };
   const line = statusLine(io, (left) => {
     const done = sumOf([...tallies.values()], (t) => t.seeds);
@@ -173,19 +266,36 @@ async function run(host: Host, argument: string, flags: Flags): Promise<number> 
   const onTally = (tally: Tally): void => {
     addTally(tallies, tally);
     line.show();
-    io.lastWords({ stdout: outputOf(host, resultOf(false), flags), stderr: '', exitCode: EXIT.incomplete });
+    io.lastWords({
+      stdout: outputOf(host, resultOf(false), flags),
+      stderr: '',
+      exitCode: EXIT.incomplete,
+    });
   };
-  const complete = await simulateAll(jobs, flags.workers ?? availableParallelism(), onTally, () => io.interrupted()).finally(line.end);
-  const result = resultOf(complete, await storyOf(firsts, [...tallies.values()], flags.minimize === true));
+  const complete = await simulateAll(jobs, flags.workers ?? availableParallelism(), onTally, () =>
+    io.interrupted(),
+  ).finally(line.end);
+  const result = resultOf(
+    complete,
+    await storyOf(firsts, [...tallies.values()], flags.minimize === true),
+  );
   keepShare(result);
-  return flags.shard !== undefined && total === 0 ? reportEmptyShare(host, flags.shard) : printResult(host, result, flags);
+  return flags.shard !== undefined && total === 0
+    ? reportEmptyShare(host, flags.shard)
+    : printResult(host, result, flags);
 }
 
 function outputOf({ io }: Host, result: SimulationResult, { json }: JsonFlag): string {
-  return json === true ? `${JSON.stringify(simulationDocument(result))}\n` : simulationText(result, colorsFor(io.colors));
+  return json === true
+    ? `${JSON.stringify(simulationDocument(result))}\n`
+    : simulationText(result, colorsFor(io.colors));
 }
 
-function printResult(host: Host, result: SimulationResult, flags: JsonFlag & Pick<Flags, 'machine'>): number {
+function printResult(
+  host: Host,
+  result: SimulationResult,
+  flags: JsonFlag & Pick<Flags, 'machine'>,
+): number {
   host.io.out(outputOf(host, result, flags));
   host.report(simulationReport(result, host.io.cwd, flags.machine));
   return CODES[result.verdict];
@@ -193,20 +303,44 @@ function printResult(host: Host, result: SimulationResult, flags: JsonFlag & Pic
 
 /** Prints the shards as one run. */
 export function mergeSimulation(host: Host, shares: Shares, flags: JsonFlag): number {
-  return printResult(host, mergeResults(foundIn<SimulationResult>(shares), shellLine(host.argv)), flags);
+  return printResult(
+    host,
+    mergeResults(foundIn<SimulationResult>(shares), shellLine(host.argv)),
+    flags,
+  );
 }
 
-function simulationDocument({ verdict, tallies, complete, seconds, command, story }: SimulationResult): unknown {
+function simulationDocument({
+  verdict,
+  tallies,
+  complete,
+  seconds,
+  command,
+  story,
+}: SimulationResult): unknown {
   const protocols = tallies.map(({ time, ...t }) => ({ ...t, time: Math.round(time) / 1000 }));
-  return { verdict, complete, protocols, seconds: roundSeconds(seconds), command, failure: story ?? null };
+  return {
+    verdict,
+    complete,
+    protocols,
+    seconds: roundSeconds(seconds),
+    command,
+    failure: story ?? null,
+  };
 }
 
 /** The text report: tables of the runs and their faults, the first failure, and the claim. */
 function simulationText(result: SimulationResult, colors: Colors): string {
   const { tallies, story, command, seconds } = result;
-  const row = (name: string, value: (t: Tally) => number, show = grouped): string[] => [name, ...tallies.map((t) => show(value(t)))];
+  const row = (name: string, value: (t: Tally) => number, show = grouped): string[] => [
+    name,
+    ...tallies.map((t) => show(value(t))),
+  ];
   const table = (title: string, rows: readonly (readonly string[])[]): readonly string[] => {
-    const [head = '', ...lines] = alignColumns([[title, ...tallies.map((t) => t.protocol)], ...rows], (column) => column > 0);
+    const [head = '', ...lines] = alignColumns(
+      [[title, ...tallies.map((t) => t.protocol)], ...rows],
+      (column) => column > 0,
+    );
     return [colors.bold(head), ...lines];
   };
   const runs = table('', [
@@ -231,13 +365,18 @@ function simulationText(result: SimulationResult, colors: Colors): string {
     runs,
     table('faults', faults),
     table('situations', situations),
-    [`${grouped(pairs - missingPairs(tallies).length)} of ${grouped(pairs)} pairs of features, operations and faults overlapped.`],
+    [
+      `${grouped(pairs - missingPairs(tallies).length)} of ${grouped(pairs)} pairs of features, operations and faults overlapped.`,
+    ],
     story === undefined ? [] : storyText(story, colors),
     [`Repeat: ${command}`, `${claim(result)} (${duration(seconds)})`],
   ]);
 }
 
-function storyText({ failure, command, explorer, account }: Story, colors: Colors): readonly string[] {
+function storyText(
+  { failure, command, explorer, account }: Story,
+  colors: Colors,
+): readonly string[] {
   const { property, message, seed, steps } = failure;
   return [
     ...account,
@@ -247,13 +386,21 @@ function storyText({ failure, command, explorer, account }: Story, colors: Color
   ];
 }
 
-function claim({ verdict, tallies, complete, requiresCoverage, requiresPairs }: SimulationResult): string {
+function claim({
+  verdict,
+  tallies,
+  complete,
+  requiresCoverage,
+  requiresPairs,
+}: SimulationResult): string {
   const steps = sumOf(tallies, (t) => t.steps);
   const seeds = sumOf(tallies, (t) => t.seeds);
   const validated = sumOf(tallies, (t) => t.validated);
   const failed = sumOf(tallies, (t) => t.failures.length);
   const bounds = `${counted(steps, 'step')} of ${tallies.map((t) => t.protocol).join(', ')} over ${counted(seeds, 'seed')}`;
-  const missed = tallies.flatMap((t) => (unreached(t).length === 0 ? [] : [`${t.protocol} never reached ${unreached(t).join(', ')}`]));
+  const missed = tallies.flatMap((t) =>
+    unreached(t).length === 0 ? [] : [`${t.protocol} never reached ${unreached(t).join(', ')}`],
+  );
   const apart = requiresPairs ? missingPairs(tallies) : [];
   switch (verdict) {
     case 'ok':
@@ -265,7 +412,8 @@ function claim({ verdict, tallies, complete, requiresCoverage, requiresPairs }: 
     case 'liveness':
       return `Not shown: ${counted(failed, 'seed')} failed, in ${bounds}.`;
     case 'incomplete':
-      if (complete && requiresCoverage && missed.length > 0) return `Not shown: ${missed.join('; ')}, in ${bounds}. Try more seeds.`;
+      if (complete && requiresCoverage && missed.length > 0)
+        return `Not shown: ${missed.join('; ')}, in ${bounds}. Try more seeds.`;
       if (complete && apart.length > 0)
         return `Not shown: ${counted(apart.length, 'pair')} never overlapped, such as ${apart.slice(0, 8).join(', ')}, in ${bounds}. Try more seeds.`;
       return complete
@@ -274,8 +422,15 @@ function claim({ verdict, tallies, complete, requiresCoverage, requiresPairs }: 
   }
 }
 
-/** A finding points to the user's state machine, or else to the specification that the protocol's logs must follow. */
-function simulationReport(result: SimulationResult, cwd: string, machine: string | undefined): Report {
+/**
+ * A finding points to the user's state machine, or else to the specification that the protocol's
+ * logs must follow.
+ */
+function simulationReport(
+  result: SimulationResult,
+  cwd: string,
+  machine: string | undefined,
+): Report {
   const { tallies, complete, command, story, seconds } = result;
   const findings = tallies.map((tally): Finding => {
     const of = { suite: 'simulation', name: tally.protocol, seconds: seconds / tallies.length };
@@ -284,13 +439,24 @@ function simulationReport(result: SimulationResult, cwd: string, machine: string
     const [failure] = tally.failures;
     if (failure !== undefined) {
       const message = `${failure.property}: ${failure.message} (seed ${failure.seed})`;
-      const details = story?.failure.seed === failure.seed ? [...story.account, story.command].join('\n') : '';
+      const details =
+        story?.failure.seed === failure.seed ? [...story.account, story.command].join('\n') : '';
       const explorer = details === '' ? undefined : story?.explorer;
-      return problemFinding(of, 'failed', { rule: failure.kind, message, places, details, explorer });
+      return problemFinding(of, 'failed', {
+        rule: failure.kind,
+        message,
+        places,
+        details,
+        explorer,
+      });
     }
     const lacksPairs = result.requiresPairs && missingPairs(tallies).length > 0;
-    const isShown = result.verdict === 'ok' || (!lacksPairs && verdictOf([tally], complete, result.requiresCoverage) === 'ok');
-    return isShown ? { ...of, verdict: 'passed' } : problemFinding(of, 'error', { rule: 'incomplete', message: claim(result), places });
+    const isShown =
+      result.verdict === 'ok' ||
+      (!lacksPairs && verdictOf([tally], complete, result.requiresCoverage) === 'ok');
+    return isShown
+      ? { ...of, verdict: 'passed' }
+      : problemFinding(of, 'error', { rule: 'incomplete', message: claim(result), places });
   });
   return { findings, claim: claim(result), command };
 }

@@ -1,4 +1,7 @@
-/** `lockstep tlc`: runs the embedded engine behind TLC's command line, for scripts and editors that start TLC. */
+/**
+ * `lockstep tlc`: runs the embedded engine behind TLC's command line, for scripts and editors that
+ * start TLC.
+ */
 
 import type { Command } from 'commander';
 import { lockstepCommand } from '../../support/index-node.ts';
@@ -14,6 +17,11 @@ export function registerTlc(program: Command, host: Host): void {
     .usage("[TLC's options] <spec>")
     .argument('[words...]', "TLC's single-dash options, and the specification")
     .allowUnknownOption()
-    .addHelpText('after', ['', 'Example:', `  ${lockstepCommand()} tlc -workers auto -config Spec.cfg Spec.tla`].join('\n'))
+    .addHelpText(
+      'after',
+      ['', 'Example:', `  ${lockstepCommand()} tlc -workers auto -config Spec.cfg Spec.tla`].join(
+        '\n',
+      ),
+    )
     .action(async () => host.exit(await runAsTlc(host.io, host.argv.slice(1))));
 }

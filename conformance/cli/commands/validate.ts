@@ -2,9 +2,18 @@
 
 import { availableParallelism } from 'node:os';
 import type { Command } from 'commander';
-import { foreignFormats, plainTraceSpecifications, traceSpecifications } from '../../bindings/index.ts';
+import {
+  foreignFormats,
+  plainTraceSpecifications,
+  traceSpecifications,
+} from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
-import { type ConfiguredChecks, propertyTitle, type Unexplained, type ValidationResult } from '../../runner/index.ts';
+import {
+  type ConfiguredChecks,
+  propertyTitle,
+  type Unexplained,
+  type ValidationResult,
+} from '../../runner/index.ts';
 import {
   type Colors,
   colorsFor,
@@ -22,31 +31,58 @@ import {
   seeText,
   validateLogs,
 } from '../../runner/index-node.ts';
-import { counted, duration, grouped, joinBlocks, oneLine, roundSeconds, stopwatch, sumOf, truncate } from '../../support/index.ts';
+import {
+  counted,
+  duration,
+  grouped,
+  joinBlocks,
+  oneLine,
+  roundSeconds,
+  stopwatch,
+  sumOf,
+  truncate,
+} from '../../support/index.ts';
 import { shellLine } from '../../support/index-node.ts';
 import { type PageStyle, pageStyle, verdictLines } from '../print/layout.ts';
 import { statusLine } from '../print/progress.ts';
 import { EXIT, type Host } from '../shared/host.ts';
-import { jsonOption, libraryOption, naturalNumber, positiveInteger, repeated, threadCount } from '../shared/options.ts';
+import {
+  jsonOption,
+  libraryOption,
+  naturalNumber,
+  positiveInteger,
+  repeated,
+  threadCount,
+} from '../shared/options.ts';
 import { reporterOption, reportOption } from '../shared/reporting.ts';
 
-interface ValidateFlags extends Pick<LogsRequest, 'from' | 'spec' | 'config' | 'library' | 'merge'>, OrdinaryOptions {
+interface ValidateFlags
+  extends Pick<LogsRequest, 'from' | 'spec' | 'config' | 'library' | 'merge'>,
+    OrdinaryOptions {
   readonly workers?: number;
   readonly json?: boolean;
 }
 
-/** Collects the values `KEY=VALUE` of a repeatable option. @param form matches a value, with a group for each side */
-function pairs(usage: string, form: RegExp): (text: string, before?: ReadonlyMap<string, string>) => ReadonlyMap<string, string> {
+/**
+ * Collects the values `KEY=VALUE` of a repeatable option.
+ * @param form matches a value, with a group for each side
+ */
+function pairs(
+  usage: string,
+  form: RegExp,
+): (text: string, before?: ReadonlyMap<string, string>) => ReadonlyMap<string, string> {
   return (text, before = new Map()) => {
     const [, key, value = ''] = form.exec(text) ?? [];
-    if (key === undefined || before.has(key)) throw usageError(`Write ${usage}, once for each name, not ${JSON.stringify(text)}`);
+    if (key === undefined || before.has(key))
+      throw usageError(`Write ${usage}, once for each name, not ${JSON.stringify(text)}`);
     return new Map(before).set(key, value);
   };
 }
 
 function milliseconds(text: string): number {
   const [, number] = /^(\d{1,12}(?:\.\d+)?)(?:ms)?$/.exec(text) ?? [];
-  if (number === undefined) throw usageError(`--skew takes milliseconds, such as 5 or 0.5, not ${JSON.stringify(text)}`);
+  if (number === undefined)
+    throw usageError(`--skew takes milliseconds, such as 5 or 0.5, not ${JSON.stringify(text)}`);
   return Number(number);
 }
 
@@ -56,13 +92,22 @@ export function registerValidate(program: Command, host: Host): void {
     .description(
       'Checks that the specification allows the steps recorded in a log. That is either an ordinary JSON log together with --spec (see docs/validate.md), or the trace logs that servers write when started with --trace (see docs/trace-log.md). If the check fails, the command prints the first line that the specification does not allow, and the reason.',
     )
-    .argument('<logs...>', 'ordinary logs, one per run unless --merge is given, or trace logs, one per server, or a folder of them')
+    .argument(
+      '<logs...>',
+      'ordinary logs, one per run unless --merge is given, or trace logs, one per server, or a folder of them',
+    )
     .option(
       '--from <format>',
       `read another implementation's log format: ${Object.keys(foreignFormats).join(', ')}, or the path of your own reader module (see docs/other-logs.md)`,
     )
-    .option('--spec <file>', 'your own specification (default: the specification of the protocol named in the logs)')
-    .option('--config <file>', 'the configuration for --spec (default: SPEC.cfg beside the specification)')
+    .option(
+      '--spec <file>',
+      'your own specification (default: the specification of the protocol named in the logs)',
+    )
+    .option(
+      '--config <file>',
+      'the configuration for --spec (default: SPEC.cfg beside the specification)',
+    )
     .option(
       '--field <name=path>',
       'ordinary logs: read `action`, a parameter, a variable or a part of one from another field, such as action=event.type or role[node]=role; repeatable',
@@ -73,12 +118,32 @@ export function registerValidate(program: Command, host: Host): void {
       'ordinary logs: the action that a logged name stands for, or no action if the name is empty; repeatable',
       pairs('--action LOGGED=NAME', /^(.+)=([^=]*)$/),
     )
-    .option('--ignore <path>', 'ordinary logs: never compare this field; repeatable', repeated(String))
-    .option('--skip-other-messages', 'ordinary logs: skip and count the lines whose action field names no action')
-    .option('--merge', 'ordinary logs: the files are one run, such as one file per server, and their times order their lines')
-    .option('--skew <ms>', 'implies --merge: lines of different files that are this close may come in any order (default: 0)', milliseconds)
-    .option('--time <path>', "implies --merge: the field with a line's time (default: a usual name such as time or ts, or the prefix)")
-    .option('--one-behaviour', 'ordinary logs: check the properties in only one of the behaviours that explain the logs')
+    .option(
+      '--ignore <path>',
+      'ordinary logs: never compare this field; repeatable',
+      repeated(String),
+    )
+    .option(
+      '--skip-other-messages',
+      'ordinary logs: skip and count the lines whose action field names no action',
+    )
+    .option(
+      '--merge',
+      'ordinary logs: the files are one run, such as one file per server, and their times order their lines',
+    )
+    .option(
+      '--skew <ms>',
+      'implies --merge: lines of different files that are this close may come in any order (default: 0)',
+      milliseconds,
+    )
+    .option(
+      '--time <path>',
+      "implies --merge: the field with a line's time (default: a usual name such as time or ts, or the prefix)",
+    )
+    .option(
+      '--one-behaviour',
+      'ordinary logs: check the properties in only one of the behaviours that explain the logs',
+    )
     .option(
       '--unlogged <n>',
       'ordinary logs: allow up to this many unlogged steps before each line (default: 0)',
@@ -98,7 +163,9 @@ export function registerValidate(program: Command, host: Host): void {
     .addOption(jsonOption())
     .addOption(reporterOption())
     .addOption(reportOption())
-    .action(async (logs: readonly string[], flags: ValidateFlags) => host.exit(await validate(host, logs, flags)));
+    .action(async (logs: readonly string[], flags: ValidateFlags) =>
+      host.exit(await validate(host, logs, flags)),
+    );
 }
 
 const CODES: Readonly<Record<ValidationResult['verdict'], number>> = {
@@ -115,29 +182,59 @@ interface ValidateReport extends LogsResult {
   readonly unlogged: number;
   /** In milliseconds. */
   readonly skew: number;
-  /** The command that opens the first unexplained line in the explorer. Undefined if the explorer cannot read these logs. */
+  /**
+   * The command that opens the first unexplained line in the explorer. Undefined if the explorer
+   * cannot read these logs.
+   */
   readonly explorer: string | undefined;
   /** The command that repeats the run. */
   readonly command: string;
 }
 
-async function validate(host: Host, paths: readonly string[], flags: ValidateFlags): Promise<number> {
+async function validate(
+  host: Host,
+  paths: readonly string[],
+  flags: ValidateFlags,
+): Promise<number> {
   const { io } = host;
   if (flags.from !== undefined && flags.spec !== undefined && flags.from !== flags.spec)
-    throw usageError('--from and --spec both name the specification; give your own module to --from');
+    throw usageError(
+      '--from and --spec both name the specification; give your own module to --from',
+    );
   const seconds = stopwatch();
   const explained: number[] = [];
   const line = statusLine(io, () => {
     const total = sumOf(explained, Number);
     return [counted(total, 'action'), `${grouped(total / Math.max(seconds(), 0.001))}/s`];
   });
-  const { field, action, ignore, unlogged, maxStates, skipOtherMessages, skew, time, oneBehaviour } = flags;
+  const {
+    field,
+    action,
+    ignore,
+    unlogged,
+    maxStates,
+    skipOtherMessages,
+    skew,
+    time,
+    oneBehaviour,
+  } = flags;
   const result = await validateLogs({
     ...flags,
-    ordinary: { field, action, ignore, unlogged, maxStates, skipOtherMessages, skew, time, oneBehaviour },
+    ordinary: {
+      field,
+      action,
+      ignore,
+      unlogged,
+      maxStates,
+      skipOtherMessages,
+      skew,
+      time,
+      oneBehaviour,
+    },
     cwd: io.cwd,
     paths,
-    traceSpecifications: flags.config === undefined ? traceSpecifications : plainTraceSpecifications,
+    traceSpecifications:
+      flags.config === undefined ? traceSpecifications : plainTraceSpecifications,
     foreignFormats,
     workers: flags.workers ?? availableParallelism(),
     onProgress(events, group) {
@@ -146,7 +243,8 @@ async function validate(host: Host, paths: readonly string[], flags: ValidateFla
     },
     interrupted: () => io.interrupted(),
   }).finally(line.end);
-  const isShown = result.verdict === 'unexplained' && flags.spec === undefined && flags.from === undefined;
+  const isShown =
+    result.verdict === 'unexplained' && flags.spec === undefined && flags.from === undefined;
   const explorer = isShown ? shellLine(['explore', ...paths, '--open']) : undefined;
   const events = sumOf(result.groups, (g) => g.events);
   const report = {
@@ -158,9 +256,14 @@ async function validate(host: Host, paths: readonly string[], flags: ValidateFla
     explorer,
     command: shellLine(host.argv),
   };
-  for (const text of new Set(result.groups.flatMap(({ warnings }) => warnings))) io.err(`Warning: ${text}\n`);
+  for (const text of new Set(result.groups.flatMap(({ warnings }) => warnings)))
+    io.err(`Warning: ${text}\n`);
   host.report(validateReport(report));
-  io.out(flags.json === true ? `${JSON.stringify(validateDocument(report))}\n` : validateText(report, pageStyle(io)));
+  io.out(
+    flags.json === true
+      ? `${JSON.stringify(validateDocument(report))}\n`
+      : validateText(report, pageStyle(io)),
+  );
   return firstUnexplained(report)?.violated === undefined ? CODES[report.verdict] : EXIT.safety;
 }
 
@@ -174,7 +277,8 @@ function notesOf({ groups, notes = [] }: ValidateReport): readonly string[] {
 }
 
 function validateDocument(report: ValidateReport): unknown {
-  const { verdict, message, protocol, processes, spec, groups, seconds, command, explorer } = report;
+  const { verdict, message, protocol, processes, spec, groups, seconds, command, explorer } =
+    report;
   const at = firstUnexplained(report);
   const unknown = groups.find((g) => g.unknown !== undefined)?.unknown;
   const notes = notesOf(report);
@@ -215,7 +319,9 @@ function validateDocument(report: ValidateReport): unknown {
 const WIDEST = 300;
 
 function cut(text: string): string {
-  return text.length <= WIDEST ? text : `${truncate(text, WIDEST + 3)} (${grouped(text.length)} characters)`;
+  return text.length <= WIDEST
+    ? text
+    : `${truncate(text, WIDEST + 3)} (${grouped(text.length)} characters)`;
 }
 
 /** Prints an unexplained line, with the specification's values and false guards. */
@@ -227,19 +333,28 @@ function unexplainedText(at: Unexplained, colors: Colors): string {
   ]);
   const guards = at.guards.map(({ at: place, text }) => `  ${place}: false here: ${text}`);
   const title = `${colors.bold(`${at.file}:${at.line}`)}: ${colors.red(cut(at.action))}`;
-  const notes = [at.earlierRule, at.advice].flatMap((note) => (note === undefined ? [] : [`  Note: ${oneLine(note)}`]));
-  const others = (at.others ?? []).map((other) => `\nAlso blocked: ${unexplainedText(other, colors)}`);
+  const notes = [at.earlierRule, at.advice].flatMap((note) =>
+    note === undefined ? [] : [`  Note: ${oneLine(note)}`],
+  );
+  const others = (at.others ?? []).map(
+    (other) => `\nAlso blocked: ${unexplainedText(other, colors)}`,
+  );
   return [title, `  ${cut(at.message)}`, ...rows.flat(), ...guards, ...notes, ...others].join('\n');
 }
 
 /** How often each action was taken, in all groups. */
 function actionTable({ groups }: ValidateReport, colors: Colors): string {
   const counts = new Map<string, number>();
-  for (const { actions } of groups) for (const [name, n] of actions) counts.set(name, (counts.get(name) ?? 0) + n);
+  for (const { actions } of groups)
+    for (const [name, n] of actions) counts.set(name, (counts.get(name) ?? 0) + n);
   if (counts.size === 0) return '';
   const left = Math.max('action'.length, ...[...counts.keys()].map((name) => name.length));
-  const line = (name: string, n: string): string => `${oneLine(name).padEnd(left)}  ${n.padStart(12)}`;
-  return [colors.bold(line('action', 'lines')), ...[...counts].map(([name, n]) => line(name, grouped(n)))].join('\n');
+  const line = (name: string, n: string): string =>
+    `${oneLine(name).padEnd(left)}  ${n.padStart(12)}`;
+  return [
+    colors.bold(line('action', 'lines')),
+    ...[...counts].map(([name, n]) => line(name, grouped(n))),
+  ].join('\n');
 }
 
 /** A property counts as checked only if every group has checked it. */
@@ -267,10 +382,14 @@ function list(title: string, items: readonly string[] = []): string {
 function omissionsText({ omissions, verdict, at, unknown }: GroupReport): string {
   if (omissions === undefined) return '';
   const { skippedLines, ignoredFields, unseenVariables, untakenActions } = omissions;
-  const kind = omissions.skippedMessages?.length ? 'without an action of the specification' : 'with neither an action nor a variable';
+  const kind = omissions.skippedMessages?.length
+    ? 'without an action of the specification'
+    : 'with neither an action nor a variable';
   const skipped = skippedLines === 0 ? '' : ` Skipped: ${counted(skippedLines, 'line')} ${kind}.`;
   const soFar = verdict === 'explained' || (at ?? unknown) === undefined ? '' : ' so far';
-  const messages = omissions.skippedMessages?.map((text) => (text === '...' ? 'and others' : JSON.stringify(text)));
+  const messages = omissions.skippedMessages?.map((text) =>
+    text === '...' ? 'and others' : JSON.stringify(text),
+  );
   const lists = [
     list('Skipped messages', messages),
     list('Ignored fields', ignoredFields),
@@ -283,8 +402,16 @@ function omissionsText({ omissions, verdict, at, unknown }: GroupReport): string
   return `${skipped}${lists.join('')}`.trimStart();
 }
 
-function checksClaim({ checked, notChecked, notApplied, falseAssumptions, isOnlyBehaviour }: ConfiguredChecks): string {
-  const where = isOnlyBehaviour ? 'Checked in its states' : 'Checked in this behaviour, but not in others that may explain the logs too';
+function checksClaim({
+  checked,
+  notChecked,
+  notApplied,
+  falseAssumptions,
+  isOnlyBehaviour,
+}: ConfiguredChecks): string {
+  const where = isOnlyBehaviour
+    ? 'Checked in its states'
+    : 'Checked in this behaviour, but not in others that may explain the logs too';
   return `${list(where, checked)}${list('False for the constants of the logs', falseAssumptions)}${list('Not checked', notChecked)}${list('Not applied', notApplied)}`;
 }
 
@@ -292,70 +419,122 @@ function checksClaim({ checked, notChecked, notApplied, falseAssumptions, isOnly
 function validateClaim(report: ValidateReport, colors: Colors): string {
   const { verdict, message, processes, spec, groups, seconds } = report;
   const of = processes.length === 0 ? '' : ` of ${oneLine(processes.join(', '))}`;
-  const [unit, parts] = report.ordinary === undefined ? ['action', 'groups'] : ['line', 'separate runs'];
+  const [unit, parts] =
+    report.ordinary === undefined ? ['action', 'groups'] : ['line', 'separate runs'];
   const size = `${counted(report.events, unit)}${of}${groups.length < 2 ? '' : ` in ${groups.length} ${parts}`}`;
   const isMerged = report.runs?.some((files) => files.length > 1) === true;
-  const order = isMerged ? ` Lines of different files may swap if they are at most ${report.skew} ms apart (--skew).` : '';
-  const gaps = report.unlogged === 0 ? '' : ` Up to ${counted(report.unlogged, 'unlogged step')} may precede each line.`;
+  const order = isMerged
+    ? ` Lines of different files may swap if they are at most ${report.skew} ms apart (--skew).`
+    : '';
+  const gaps =
+    report.unlogged === 0
+      ? ''
+      : ` Up to ${counted(report.unlogged, 'unlogged step')} may precede each line.`;
   const at = firstUnexplained(report);
-  const skips = notesOf(report).length + sumOf(groups, (g) => g.omissions?.skippedLines ?? 0) === 0 ? '' : ' Some input was skipped.';
+  const skips =
+    notesOf(report).length + sumOf(groups, (g) => g.omissions?.skippedLines ?? 0) === 0
+      ? ''
+      : ' Some input was skipped.';
   if (verdict === 'explained')
     return `${colors.green(colors.bold('EXPLAINED'))} The logs are a behaviour of ${spec}: ${size} (${duration(seconds)}).${order}${gaps}${skips}${checksClaim(checksOf(report))} Anything that the logs do not record was not checked.`;
   const explained = `${report.events === 1 ? 'was' : 'were'} explained`;
-  if (verdict === 'incomplete') return `${colors.yellow(colors.bold('INCOMPLETE'))} Not fully checked: ${message}; ${size} ${explained}.`;
+  if (verdict === 'incomplete')
+    return `${colors.yellow(colors.bold('INCOMPLETE'))} Not fully checked: ${message}; ${size} ${explained}.`;
   if (at?.violated !== undefined)
     return `${colors.red(colors.bold('VIOLATED'))} A behaviour of ${spec} explains the logs up to ${at.file}:${at.line}, where ${propertyTitle(at.violated)} does not hold.`;
   return `${colors.red(colors.bold('UNEXPLAINED'))} No behaviour of ${spec} explains ${at?.file}:${at?.line}; ${size} before it ${explained}.${order}${gaps}`;
 }
 
 function validateText(report: ValidateReport, { colors, reading }: PageStyle): string {
-  const unexplained = report.groups.flatMap(({ at }) => (at === undefined ? [] : [unexplainedText(at, colors)]));
+  const unexplained = report.groups.flatMap(({ at }) =>
+    at === undefined ? [] : [unexplainedText(at, colors)],
+  );
   const notes = notesOf(report).map((note) => `Note: ${note}`);
-  const omitted = report.groups.flatMap((g) => (omissionsText(g) === '' ? [] : `${report.ordinary?.[g.group]}: ${omissionsText(g)}`));
-  const last = [...seeText(report.explorer), `Repeat: ${report.command}`, verdictLines(validateClaim(report, colors), reading)];
+  const omitted = report.groups.flatMap((g) =>
+    omissionsText(g) === '' ? [] : `${report.ordinary?.[g.group]}: ${omissionsText(g)}`,
+  );
+  const last = [
+    ...seeText(report.explorer),
+    `Repeat: ${report.command}`,
+    verdictLines(validateClaim(report, colors), reading),
+  ];
   return joinBlocks([...unexplained, actionTable(report, colors), [...omitted, ...notes], last]);
 }
 
 function validateReport(report: ValidateReport): Report {
   return {
-    findings: report.groups.flatMap((g) => [groupFinding(report, g), ...omissionsFinding(report, g)]),
+    findings: report.groups.flatMap((g) => [
+      groupFinding(report, g),
+      ...omissionsFinding(report, g),
+    ]),
     claim: validateClaim(report, colorsFor(false)),
     command: report.command,
     exhibits: () => ({
       ...NO_EXHIBITS,
       actions: report.groups.map(({ group, actions }) => ({
-        of: report.ordinary?.[group] ?? (report.groups.length === 1 ? `the logs of ${report.processes.join(', ')}` : `group ${group}`),
+        of:
+          report.ordinary?.[group] ??
+          (report.groups.length === 1
+            ? `the logs of ${report.processes.join(', ')}`
+            : `group ${group}`),
         actions: [...actions].map(([name, count]) => ({ name, count })),
       })),
     }),
   };
 }
 
-/** A remark, because SARIF and the annotations of a failed run do not contain the claim. Nearly every log omits something, so a pass gets one only for a note. */
+/**
+ * A remark, because SARIF and the annotations of a failed run do not contain the claim. Nearly
+ * every log omits something, so a pass gets one only for a note.
+ */
 function omissionsFinding({ spec, runs }: ValidateReport, group: GroupReport): readonly Finding[] {
   const file = runs?.[group.group]?.[0];
   const message = [omissionsText(group), ...group.notes].join(' ').trim();
-  if (file === undefined || message === '' || (group.verdict === 'explained' && group.notes.length === 0)) return [];
+  if (
+    file === undefined ||
+    message === '' ||
+    (group.verdict === 'explained' && group.notes.length === 0)
+  )
+    return [];
   const of = { suite: spec, name: `left out of ${file}`, seconds: 0 };
-  return [problemFinding(of, 'noted', { rule: 'coverage', message, places: [{ file, line: 1, role: 'log' }] })];
+  return [
+    problemFinding(of, 'noted', {
+      rule: 'coverage',
+      message,
+      places: [{ file, line: 1, role: 'log' }],
+    }),
+  ];
 }
 
-function groupFinding({ protocol, spec, explorer, ordinary }: ValidateReport, report: GroupReport): Finding {
+function groupFinding(
+  { protocol, spec, explorer, ordinary }: ValidateReport,
+  report: GroupReport,
+): Finding {
   const { group, verdict, message, at, unknown, seconds } = report;
   const file = ordinary?.[group];
-  const of = file === undefined ? { suite: `logs of ${protocol}`, name: `group ${group}`, seconds } : { suite: spec, name: file, seconds };
+  const of =
+    file === undefined
+      ? { suite: `logs of ${protocol}`, name: `group ${group}`, seconds }
+      : { suite: spec, name: file, seconds };
   if (verdict === 'explained') return { ...of, verdict: 'passed', output: omissionsText(report) };
   if (at === undefined)
     return problemFinding(of, 'error', {
       rule: 'incomplete',
       message: message ?? 'the check is incomplete',
-      places: [unknown === undefined ? { file: spec, line: 1 } : { file: unknown.file, line: unknown.line, role: 'log' }],
+      places: [
+        unknown === undefined
+          ? { file: spec, line: 1 }
+          : { file: unknown.file, line: unknown.line, role: 'log' },
+      ],
     });
   const places: readonly Place[] = [
     { file: at.file, line: at.line, role: 'log' },
     ...at.guards.map((g) => ({ ...parsePlace(g.at), role: 'specification' })),
   ];
-  const reasons = [`${at.action}: ${at.message}`, ...at.guards.map(({ text }) => `false here: ${text}`)].join('; ');
+  const reasons = [
+    `${at.action}: ${at.message}`,
+    ...at.guards.map(({ text }) => `false here: ${text}`),
+  ].join('; ');
   return problemFinding(of, 'failed', {
     rule: at.violated === undefined ? 'divergence' : 'safety',
     message: at.earlierRule === undefined ? reasons : `${reasons}. ${at.earlierRule}`,

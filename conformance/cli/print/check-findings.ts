@@ -1,4 +1,7 @@
-/** Converts the answer of any engine into findings: one for each property, and one for the search itself. */
+/**
+ * Converts the answer of any engine into findings: one for each property, and one for the search
+ * itself.
+ */
 
 import { basename } from 'node:path';
 import { type CoverageDemand, meetsDemand, summarizeCoverage } from '../../checker/index.ts';
@@ -51,50 +54,103 @@ export function checkReport(answer: Answer, subject: Subject, options: CheckRepo
     ...vacuityFindings(suite, answer, subject, options.failOnVacuity === true),
   ].map((finding) => (answer.cached ? { ...finding, cached: answer.cached } : finding));
   const report = { findings, claim: claimText(answer, subject), command: options.command };
-  return search === undefined ? report : { ...report, exhibits: () => exhibitsOf(answer, search, subject) };
+  return search === undefined
+    ? report
+    : { ...report, exhibits: () => exhibitsOf(answer, search, subject) };
 }
 
 /** The report for an engine that failed. */
-export function failureReport({ engine, message, output }: EngineFailure, module: string, command: string): Report {
+export function failureReport(
+  { engine, message, output }: EngineFailure,
+  module: string,
+  command: string,
+): Report {
   const suite = `${module} by ${ENGINE_TITLES[engine]}`;
-  const finding = problemFinding({ suite, name: 'the run', seconds: 0 }, 'error', { rule: 'engine', message, details: output });
+  const finding = problemFinding({ suite, name: 'the run', seconds: 0 }, 'error', {
+    rule: 'engine',
+    message,
+    details: output,
+  });
   return { findings: [finding], claim: `Not proved for ${module}: ${message}.`, command };
 }
 
-function exhibitsOf(answer: Answer, { coverage, levels = [] }: NonNullable<Answer['search']>, subject: Subject): Exhibits {
+function exhibitsOf(
+  answer: Answer,
+  { coverage, levels = [] }: NonNullable<Answer['search']>,
+  subject: Subject,
+): Exhibits {
   const { verdict, trace, distinct = 0, generated = 0, depth = 0, seconds, actions = [] } = answer;
   const of = subject.module;
   const name = `${of} (${basename(subject.config)})`;
   const bounds = subject.bounds ?? '';
   return {
     ...NO_EXHIBITS,
-    models: [{ name, of, verdict, good: verdict === 'ok', states: distinct, steps: generated, depth, seconds, bounds, levels }],
-    coverage: coverage === undefined ? [] : [{ protocol: of, full: summarizeCoverage(coverage).full, actions: coverage }],
-    actions: coverage === undefined ? [{ of, actions: actions.map((a) => ({ name: a.name, count: a.generated })) }] : [],
+    models: [
+      {
+        name,
+        of,
+        verdict,
+        good: verdict === 'ok',
+        states: distinct,
+        steps: generated,
+        depth,
+        seconds,
+        bounds,
+        levels,
+      },
+    ],
+    coverage:
+      coverage === undefined
+        ? []
+        : [{ protocol: of, full: summarizeCoverage(coverage).full, actions: coverage }],
+    actions:
+      coverage === undefined
+        ? [{ of, actions: actions.map((a) => ({ name: a.name, count: a.generated })) }]
+        : [],
     ways: trace === undefined ? [] : [{ title: name, way: wayOf(trace) }],
   };
 }
 
 function wayOf(trace: NonNullable<Answer['trace']>): SpaceTime {
   const { variables, states } = shownTrace(trace);
-  const steps = states.map(({ action, values }) => ({ label: actionText(trace.heap, action), action, values }));
+  const steps = states.map(({ action, values }) => ({
+    label: actionText(trace.heap, action),
+    action,
+    values,
+  }));
   return spaceTime(trace.heap, variables, steps);
 }
 
-/** One search checks all properties at once, so its time goes to the finding for the search, or to the violated property. */
-function searchFindings(suite: string, answer: Answer, subject: Subject, { bounded, explorer }: CheckReportOptions): readonly Finding[] {
+/**
+ * One search checks all properties at once, so its time goes to the finding for the search, or to
+ * the violated property.
+ */
+function searchFindings(
+  suite: string,
+  answer: Answer,
+  subject: Subject,
+  { bounded, explorer }: CheckReportOptions,
+): readonly Finding[] {
   const { verdict, property, seconds } = answer;
   const search: Item = { name: searchName(subject, bounded), property: undefined };
   const items = itemsOf(answer, subject);
-  const of = (item: Item, time = 0): Pick<Finding, 'suite' | 'name' | 'seconds'> => ({ suite, name: item.name, seconds: time });
+  const of = (item: Item, time = 0): Pick<Finding, 'suite' | 'name' | 'seconds'> => ({
+    suite,
+    name: item.name,
+    seconds: time,
+  });
   const undecided =
     (message: string) =>
     (item: Item): Finding => ({ ...of(item), verdict: 'undecided', message });
   switch (verdict) {
     case 'ok': {
-      const checked = items.filter((item) => covers(answer, item === DEADLOCK ? 'deadlock' : item.name));
+      const checked = items.filter((item) =>
+        covers(answer, item === DEADLOCK ? 'deadlock' : item.name),
+      );
       const passedOver = items.filter((item) => !checked.includes(item));
-      const passed = [search, ...checked].map((item): Finding => ({ ...of(item, item === search ? seconds : 0), verdict: 'passed' }));
+      const passed = [search, ...checked].map(
+        (item): Finding => ({ ...of(item, item === search ? seconds : 0), verdict: 'passed' }),
+      );
       const doubts = (answer.unsound === undefined ? [] : [answer.unsound]).map((message) =>
         problemFinding({ suite, name: 'the version of the engine', seconds: 0 }, 'noted', {
           rule: 'unsound',
@@ -102,23 +158,36 @@ function searchFindings(suite: string, answer: Answer, subject: Subject, { bound
           places: [{ file: subject.spec, line: 1 }],
         }),
       );
-      return [...passed, ...passedOver.map(undecided(`${ENGINE_TITLES[answer.engine]} did not check it`)), ...doubts];
+      return [
+        ...passed,
+        ...passedOver.map(undecided(`${ENGINE_TITLES[answer.engine]} did not check it`)),
+        ...doubts,
+      ];
     }
     case 'incomplete': {
       const problem = problemOf(answer, subject);
-      return [search, ...items].map((item) => problemFinding(of(item, item === search ? seconds : 0), 'error', problem));
+      return [search, ...items].map((item) =>
+        problemFinding(of(item, item === search ? seconds : 0), 'error', problem),
+      );
     }
     case 'error': {
-      const ended = problemFinding(of(search, seconds), 'error', { ...problemOf(answer, subject), explorer });
+      const ended = problemFinding(of(search, seconds), 'error', {
+        ...problemOf(answer, subject),
+        explorer,
+      });
       return [ended, ...items.map(undecided('the search ended with an error'))];
     }
     default: {
-      const known = verdict === 'deadlock' ? DEADLOCK : items.find((item) => item.property === property);
+      const known =
+        verdict === 'deadlock' ? DEADLOCK : items.find((item) => item.property === property);
       const failed = known ?? { name: property ?? verdict, property };
       const others = [search, ...items].filter((item) => item !== failed);
       const unknown = unevaluated(answer, subject);
       return [
-        problemFinding(of(failed, seconds), unknown === undefined ? 'failed' : 'error', { ...problemOf(answer, subject), explorer }),
+        problemFinding(of(failed, seconds), unknown === undefined ? 'failed' : 'error', {
+          ...problemOf(answer, subject),
+          explorer,
+        }),
         ...others.map(undecided(unknown ?? `the search ended at the violation of ${failed.name}`)),
       ];
     }
@@ -131,12 +200,19 @@ function searchName({ wanted, steps }: Subject, bounded: boolean): string {
   return bounded ? 'all behaviours up to a length' : 'all reachable states';
 }
 
-/** The checks of a model. Other engines do not list their assumptions, so only a violated one appears. */
+/**
+ * The checks of a model. Other engines do not list their assumptions, so only a violated one
+ * appears.
+ */
 function itemsOf({ verdict, property }: Answer, { deadlock, wanted }: Subject): readonly Item[] {
   const named = (what: string, names: readonly string[]): readonly Item[] =>
     [...new Set(names)].map((name) => ({ name: `${what} ${name}`, property: name }));
   const violated =
-    verdict === 'assumption' && property !== undefined && wanted?.postconditions.includes(property) !== true ? [property] : [];
+    verdict === 'assumption' &&
+    property !== undefined &&
+    wanted?.postconditions.includes(property) !== true
+      ? [property]
+      : [];
   const assumptions = named('assumption', wanted?.assumptions ?? violated);
   if (wanted === undefined) return assumptions;
   return [
@@ -149,7 +225,10 @@ function itemsOf({ verdict, property }: Answer, { deadlock, wanted }: Subject): 
 }
 
 /** The problem of a search that did not pass. */
-function problemOf(answer: Answer, subject: Subject): Partial<Problem> & Pick<Problem, 'rule' | 'message'> {
+function problemOf(
+  answer: Answer,
+  subject: Subject,
+): Partial<Problem> & Pick<Problem, 'rule' | 'message'> {
   const { verdict, property, error, message, search } = answer;
   const whole: Place = { file: subject.spec, line: 1 };
   const at = (name: string | undefined): readonly Place[] => {
@@ -168,31 +247,51 @@ function problemOf(answer: Answer, subject: Subject): Partial<Problem> & Pick<Pr
   switch (verdict) {
     case 'ok':
     case 'incomplete':
-      return { rule: 'incomplete', message: message ?? 'the search is incomplete', places: [whole] };
+      return {
+        rule: 'incomplete',
+        message: message ?? 'the search is incomplete',
+        places: [whole],
+      };
     case 'error':
       return failure(error?.message ?? message ?? 'the specification cannot be evaluated');
     case 'deadlock': {
       const text = 'Deadlock: a state without a successor is reached';
-      return { rule: verdict, message: text, places: at(subject.wanted?.next), ...detailsOf(answer, subject, undefined) };
+      return {
+        rule: verdict,
+        message: text,
+        places: at(subject.wanted?.next),
+        ...detailsOf(answer, subject, undefined),
+      };
     }
     default: {
-      // The embedded engine's message already contains the error, and the location of the property is more useful.
+      // The embedded engine's message already contains the error, and the location of the property
+      // is more useful.
       const shown = search === undefined ? error : undefined;
       const places = shown?.loc === undefined ? at(property) : [placeAt(shown.loc)];
       const text = message ?? `${property ?? 'a property'} is violated`;
-      // The message has only the innermost reason, which is the most specific. The details list all of them.
+      // The message has only the innermost reason, which is the most specific. The details list all
+      // of them.
       const reasons = (answer.reasons ?? []).map(reasonText);
       const marked = (answer.reasons ?? []).flatMap((reason) =>
         reasonLines(reason, subject.definitionOf(property), COLUMNS, colorsFor(false)),
       );
       const details = detailsOf(answer, subject, shown?.render() ?? marked.join('\n'));
-      return { rule: verdict, message: [text, ...reasons.slice(-1)].join(': '), places, ...details };
+      return {
+        rule: verdict,
+        message: [text, ...reasons.slice(-1)].join(': '),
+        places,
+        ...details,
+      };
     }
   }
 }
 
 /** The steps of the trace, and the full text report. */
-function detailsOf({ trace }: Answer, subject: Subject, error = ''): Pick<Problem, 'trace' | 'details'> {
+function detailsOf(
+  { trace }: Answer,
+  subject: Subject,
+  error = '',
+): Pick<Problem, 'trace' | 'details'> {
   if (trace === undefined) return { trace: [], details: error };
   const shown = shownTrace(trace);
   const steps = shown.states.map(({ action }, i): TraceStep => {
@@ -200,23 +299,48 @@ function detailsOf({ trace }: Answer, subject: Subject, error = ''): Pick<Proble
     const loc = subject.definitionOf(name) ?? (i === 0 ? subject.formulaOf(name) : undefined);
     return { label: actionText(trace.heap, action), place: loc && placeAt(loc) };
   });
-  const text = traceText(trace.heap, shown, { colors: colorsFor(false), columns: COLUMNS }).trimEnd();
+  const text = traceText(trace.heap, shown, {
+    colors: colorsFor(false),
+    columns: COLUMNS,
+  }).trimEnd();
   return { trace: steps, details: [error, text].filter((part) => part !== '').join('\n\n') };
 }
 
 /** With --require-coverage, coverage affects the exit code, so it gets its own finding. */
-function coverageFindings(suite: string, { verdict, search }: Answer, spec: string, coverageRequired: CoverageDemand): readonly Finding[] {
+function coverageFindings(
+  suite: string,
+  { verdict, search }: Answer,
+  spec: string,
+  coverageRequired: CoverageDemand,
+): readonly Finding[] {
   if (coverageRequired === false || verdict !== 'ok') return [];
   const coverage = search?.coverage ?? [];
   const details = (): string => coverageTable(coverage, undefined, colorsFor(false));
   const { full } = summarizeCoverage(coverage);
-  return [coverageFinding(suite, meetsDemand(coverage, coverageRequired), full, [{ file: spec, line: 1 }], details)];
+  return [
+    coverageFinding(
+      suite,
+      meetsDemand(coverage, coverageRequired),
+      full,
+      [{ file: spec, line: 1 }],
+      details,
+    ),
+  ];
 }
 
-function vacuityFindings(suite: string, answer: Answer, subject: Subject, isFailure: boolean): readonly Finding[] {
+function vacuityFindings(
+  suite: string,
+  answer: Answer,
+  subject: Subject,
+  isFailure: boolean,
+): readonly Finding[] {
   return vacuityOf(answer, subject).map((warning) => {
     const { property, loc } = warning;
     const name = `vacuity of ${property}${loc === undefined ? '' : ` at ${loc.line}:${loc.col}`}`;
-    return problemFinding({ suite, name, seconds: 0 }, isFailure ? 'failed' : 'noted', vacuityProblem(warning, subject));
+    return problemFinding(
+      { suite, name, seconds: 0 },
+      isFailure ? 'failed' : 'noted',
+      vacuityProblem(warning, subject),
+    );
   });
 }

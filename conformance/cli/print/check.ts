@@ -1,4 +1,7 @@
-/** Prints the answer of any engine as text and as JSON. Figures that an engine does not report are left out. */
+/**
+ * Prints the answer of any engine as text and as JSON. Figures that an engine does not report are
+ * left out.
+ */
 
 import {
   type ActionLabel,
@@ -10,20 +13,53 @@ import {
   type VacuityWarning,
 } from '../../checker/index.ts';
 import type { Answer, EngineFailure } from '../../engines/index.ts';
-import { claimsOf, claimText, ENGINE_TITLES, inAlgorithm, type Subject, unevaluated, vacuityLine, vacuityOf } from '../../runner/index.ts';
-import { type Colors, colorsFor, coverageLine, coverageTable, seeText } from '../../runner/index-node.ts';
-import { bytes, counted, duration, grouped, joinBlocks, roundSeconds, truncate } from '../../support/index.ts';
+import {
+  claimsOf,
+  claimText,
+  ENGINE_TITLES,
+  inAlgorithm,
+  type Subject,
+  unevaluated,
+  vacuityLine,
+  vacuityOf,
+} from '../../runner/index.ts';
+import {
+  type Colors,
+  colorsFor,
+  coverageLine,
+  coverageTable,
+  seeText,
+} from '../../runner/index-node.ts';
+import {
+  bytes,
+  counted,
+  duration,
+  grouped,
+  joinBlocks,
+  roundSeconds,
+  truncate,
+} from '../../support/index.ts';
 import { type ItfAction, writeItfTrace } from '../../traces/index.ts';
 import { EXIT, errorDocument, type Host } from '../shared/host.ts';
 import { type PageStyle, verdictLines } from './layout.ts';
 import { traceText } from './trace.ts';
 
-/** Bytes per state are only shown from this many states on, because initial allocations distort smaller counts. */
+/**
+ * Bytes per state are only shown from this many states on, because initial allocations distort
+ * smaller counts.
+ */
 const MIN_STATES_FOR_SIZE = 10_000;
 
 function reasonDocument({ formula, value, names, loc }: Reason): object {
   const entries = names.map((one): [string, string] => [one.name, one.value]);
-  return { formula, value, names: Object.fromEntries(entries), file: loc.source.path, line: loc.line, col: loc.col };
+  return {
+    formula,
+    value,
+    names: Object.fromEntries(entries),
+    file: loc.source.path,
+    line: loc.line,
+    col: loc.col,
+  };
 }
 
 function vacuityDocument(warning: VacuityWarning): object {
@@ -49,12 +85,21 @@ const MAX_CONTEXT_LINES = 8;
 const MAX_MARKED_LINES = 12;
 
 /**
- * Shows the expression that makes a property false, underlined in its source, with the values of its bound variables.
+ * Shows the expression that makes a property false, underlined in its source, with the values of
+ * its bound variables.
  * @param property the location of the property
  */
-export function reasonLines(reason: Reason, property: Loc | undefined, columns: number, colors: Colors): readonly string[] {
+export function reasonLines(
+  reason: Reason,
+  property: Loc | undefined,
+  columns: number,
+  colors: Colors,
+): readonly string[] {
   const { loc, value, names } = reason;
-  const isNear = property?.source.path === loc.source.path && property.line <= loc.line && loc.line - property.line <= MAX_CONTEXT_LINES;
+  const isNear =
+    property?.source.path === loc.source.path &&
+    property.line <= loc.line &&
+    loc.line - property.line <= MAX_CONTEXT_LINES;
   const first = isNear ? property.line : loc.line;
   const last = Math.min(loc.endLine, loc.line + MAX_MARKED_LINES - 1);
   const width = String(last).length;
@@ -66,7 +111,8 @@ export function reasonLines(reason: Reason, property: Loc | undefined, columns: 
     if (n < loc.line) return [`${String(n).padStart(width)} | ${truncate(line, room)}`];
     const from = n === loc.line ? loc.col - 1 : line.search(/\S|$/);
     const to = n === loc.endLine ? loc.endCol - 1 : line.length;
-    // A line that is too long first loses the text before the expression, and then the text after it.
+    // A line that is too long first loses the text before the expression, and then the text after
+    // it.
     const start = line.length <= room ? 0 : Math.min(from, Math.max(0, to - room + 6));
     const before = `${start > 0 ? '...' : ''}${line.slice(start, from)}`;
     const after = line.slice(to);
@@ -78,14 +124,41 @@ export function reasonLines(reason: Reason, property: Loc | undefined, columns: 
       `${indent}${' '.repeat(before.length)}${colors.red('^'.repeat(Math.max(1, part.length)))}`,
     ];
   });
-  const values = names.map((one) => `${indent}${one.name} = ${truncate(one.value, Math.max(MAX_VALUE, room))}`);
-  const more = loc.endLine > last ? [`${indent}and ${counted(loc.endLine - last, 'more line')}`] : [];
-  return [`${formatLoc(loc)}: this part is ${value}${names.length === 0 ? '' : ', for'}`, ...values, ...shown, ...more];
+  const values = names.map(
+    (one) => `${indent}${one.name} = ${truncate(one.value, Math.max(MAX_VALUE, room))}`,
+  );
+  const more =
+    loc.endLine > last ? [`${indent}and ${counted(loc.endLine - last, 'more line')}`] : [];
+  return [
+    `${formatLoc(loc)}: this part is ${value}${names.length === 0 ? '' : ', for'}`,
+    ...values,
+    ...shown,
+    ...more,
+  ];
 }
 
 /** The JSON document. @param steps the length of the random behaviours, if there are any */
-export function answerDocument(answer: Answer, steps: number | undefined, command: string, explorer?: string): object {
-  const { engine, version, verdict, property, message, error, complete, bound, actions, trace, seed, exit, search } = answer;
+export function answerDocument(
+  answer: Answer,
+  steps: number | undefined,
+  command: string,
+  explorer?: string,
+): object {
+  const {
+    engine,
+    version,
+    verdict,
+    property,
+    message,
+    error,
+    complete,
+    bound,
+    actions,
+    trace,
+    seed,
+    exit,
+    search,
+  } = answer;
   return {
     verdict,
     ...(engine === 'embedded' ? {} : { engine, version }),
@@ -103,14 +176,22 @@ export function answerDocument(answer: Answer, steps: number | undefined, comman
     message,
     ...(error === undefined ? {} : { error: errorDocument(error) }),
     bound,
-    actions: actions && Object.fromEntries(actions.map((a) => [a.name, { generated: a.generated, distinct: a.distinct }])),
+    actions:
+      actions &&
+      Object.fromEntries(
+        actions.map((a) => [a.name, { generated: a.generated, distinct: a.distinct }]),
+      ),
     ...(search?.coverage === undefined ? {} : { coverage: { actions: search.coverage } }),
     vacuous: search?.vacuous,
     vacuity: search?.vacuity?.map(vacuityDocument),
     audit: search?.audit,
-    ...(search === undefined ? {} : { memory: search.memory, collisionProbability: search.collisionProbability }),
+    ...(search === undefined
+      ? {}
+      : { memory: search.memory, collisionProbability: search.collisionProbability }),
     ...(trace === undefined ? {} : { trace: traceDocument(answer, trace) }),
-    ...(steps === undefined || seed === undefined ? {} : { simulation: { runs: answer.runs ?? null, depth: steps, seed } }),
+    ...(steps === undefined || seed === undefined
+      ? {}
+      : { simulation: { runs: answer.runs ?? null, depth: steps, seed } }),
     distributed: answer.distributed,
     exit,
     explorer,
@@ -120,7 +201,9 @@ export function answerDocument(answer: Answer, steps: number | undefined, comman
 
 function traceDocument({ engine }: Answer, { itf, heap }: NonNullable<Answer['trace']>): unknown {
   // The embedded engine's description repeats the message, which is already in the document.
-  return JSON.parse(writeItfTrace(engine === 'embedded' ? { ...itf, description: undefined } : itf, heap));
+  return JSON.parse(
+    writeItfTrace(engine === 'embedded' ? { ...itf, description: undefined } : itf, heap),
+  );
 }
 
 export interface CheckReportOptions {
@@ -147,21 +230,36 @@ export interface AnswerStyle extends PageStyle, Omit<CheckReportOptions, 'bounde
 
 /** The answer as text. */
 export function answerText(answer: Answer, subject: Subject, style: AnswerStyle): string {
-  const { colors, columns, quiet, wholeStates: whole, coverageRequired, notes, command, explorer, reading } = style;
+  const {
+    colors,
+    columns,
+    quiet,
+    wholeStates: whole,
+    coverageRequired,
+    notes,
+    command,
+    explorer,
+    reading,
+  } = style;
   const { trace, search } = answer;
   const parts = [verdictText(answer, subject, columns, colors)];
   if (!quiet) {
-    if (trace !== undefined) parts.push(traceText(trace.heap, shownTrace(trace), { colors, columns, whole }).trimEnd());
+    if (trace !== undefined)
+      parts.push(traceText(trace.heap, shownTrace(trace), { colors, columns, whole }).trimEnd());
     if (!isEvaluation(answer, subject)) parts.push(countsText(answer), actionsText(answer, colors));
     if (answer.verdict === 'deadlock') parts.push(DEADLOCK_HELP);
   }
   const coverage = search?.coverage ?? (coverageRequired === false ? undefined : []);
   if (coverage !== undefined && !quiet) parts.push(coverageTable(coverage, undefined, colors));
   // Coverage that affects the exit code is printed even with --quiet.
-  else if (coverage !== undefined && coverageRequired !== false) parts.push(coverageLine(coverage, undefined, colors));
+  else if (coverage !== undefined && coverageRequired !== false)
+    parts.push(coverageLine(coverage, undefined, colors));
   const isFailure = style.failOnVacuity === true;
   const label = isFailure ? colors.red('Error') : colors.yellow('Warning');
-  const vacuity = !quiet || isFailure ? vacuityOf(answer, subject).map((warning) => `${label} ${vacuityLine(warning)}`) : [];
+  const vacuity =
+    !quiet || isFailure
+      ? vacuityOf(answer, subject).map((warning) => `${label} ${vacuityLine(warning)}`)
+      : [];
   const last = [
     ...notes,
     ...(quiet ? [] : [...seeText(explorer), `Repeat: ${command}`]),
@@ -172,16 +270,23 @@ export function answerText(answer: Answer, subject: Subject, style: AnswerStyle)
 
 /** Whether the embedded engine evaluated only assumptions. */
 function isEvaluation({ verdict, search }: Answer, { wanted }: Subject): boolean {
-  return search !== undefined && (wanted?.behaves === false || (verdict === 'assumption' && search.initial === 0));
+  return (
+    search !== undefined &&
+    (wanted?.behaves === false || (verdict === 'assumption' && search.initial === 0))
+  );
 }
 
 /** The line with the verdict, followed by the location if there is one. */
 function verdictText(answer: Answer, subject: Subject, columns: number, colors: Colors): string {
   const { verdict, message = '', error, property, search } = answer;
   const violated = colors.red(colors.bold('VIOLATED'));
-  const doubt = answer.unsound === undefined ? '' : `, according to a version of ${ENGINE_TITLES[answer.engine]} that can miss violations`;
+  const doubt =
+    answer.unsound === undefined
+      ? ''
+      : `, according to a version of ${ENGINE_TITLES[answer.engine]} that can miss violations`;
   const unknown = unevaluated(answer, subject);
-  if (unknown !== undefined) return `${colors.red(colors.bold('ERROR'))} ${unknown}\n${error?.render()}`;
+  if (unknown !== undefined)
+    return `${colors.red(colors.bold('ERROR'))} ${unknown}\n${error?.render()}`;
   switch (verdict) {
     case 'ok':
       return `${colors.green(colors.bold('OK'))} ${subject.wanted?.behaves === false ? 'every assumption holds' : `no violation ${lookedAt(answer)}${vacuousText(answer, subject)}`}${doubt}`;
@@ -194,11 +299,18 @@ function verdictText(answer: Answer, subject: Subject, columns: number, colors: 
     case 'assumption':
     case 'safety':
     case 'liveness': {
-      // The embedded engine's message already contains the error, so its violated property is shown instead.
+      // The embedded engine's message already contains the error, so its violated property is shown
+      // instead.
       if (search === undefined && error !== undefined) return `${violated}\n${error.render()}`;
       const place = search === undefined ? undefined : subject.definitionOf(property);
-      const reasons = (answer.reasons ?? []).flatMap((reason) => reasonLines(reason, place, columns, colors));
-      return [`${violated} ${message}`, ...(place === undefined || reasons.length > 0 ? [] : [formatLoc(place)]), ...reasons].join('\n');
+      const reasons = (answer.reasons ?? []).flatMap((reason) =>
+        reasonLines(reason, place, columns, colors),
+      );
+      return [
+        `${violated} ${message}`,
+        ...(place === undefined || reasons.length > 0 ? [] : [formatLoc(place)]),
+        ...reasons,
+      ].join('\n');
     }
   }
 }
@@ -207,7 +319,10 @@ function verdictText(answer: Answer, subject: Subject, columns: number, colors: 
 function vacuousText({ search }: Answer, { wanted }: Subject): string {
   const properties = search?.vacuous ?? [];
   if (properties.length === 0) return '';
-  const claims = claimsOf(wanted && { ...wanted, invariants: [], properties, postconditions: [] }, false);
+  const claims = claimsOf(
+    wanted && { ...wanted, invariants: [], properties, postconditions: [] },
+    false,
+  );
   return `, but no fair behaviour stays within the constraint, so nothing is proved about ${claims}`;
 }
 
@@ -216,13 +331,19 @@ function lookedAt({ complete, bound }: Answer): string {
   return complete ? 'in any reachable state' : 'in any state explored';
 }
 
-/** Converts a trace for printing. Steps without an action get a placeholder, so that only the first state has no label. */
+/**
+ * Converts a trace for printing. Steps without an action get a placeholder, so that only the first
+ * state has no label.
+ */
 export function shownTrace({ itf, back }: NonNullable<Answer['trace']>): Trace {
   const label = (action: ItfAction | undefined): ActionLabel => ({
     name: action?.name ?? '(not named)',
     parameters: (action?.parameters ?? []).map((value, i) => ({ name: String(i), value })),
   });
-  const states = itf.states.map(({ values, action }, i) => ({ values, action: i === 0 ? undefined : label(action) }));
+  const states = itf.states.map(({ values, action }, i) => ({
+    values,
+    action: i === 0 ? undefined : label(action),
+  }));
   const { vars: variables, loop } = itf;
   if (loop === undefined) return { variables, states };
   const stutters = back === undefined && loop === states.length - 1;
@@ -236,18 +357,26 @@ function countsText(answer: Answer): string {
     ...(distinct === undefined ? [] : [`${grouped(distinct)} distinct`]),
     ...(generated === undefined ? [] : [`${grouped(generated)} generated`]),
     ...(search === undefined || search.initial === 0 ? [] : [`${grouped(search.initial)} initial`]),
-    ...(search === undefined || search.queue === 0 ? [] : [`${grouped(search.queue)} not yet expanded`]),
+    ...(search === undefined || search.queue === 0
+      ? []
+      : [`${grouped(search.queue)} not yet expanded`]),
   ];
   const rate =
-    search === undefined || distinct === undefined || seconds === 0 ? '' : ` (${grouped(distinct / seconds)} distinct states per second)`;
+    search === undefined || distinct === undefined || seconds === 0
+      ? ''
+      : ` (${grouped(distinct / seconds)} distinct states per second)`;
   return [
     ...(states.length === 0 ? [] : [row('states', states.join(', '))]),
     ...(depth === undefined ? [] : [row('depth', grouped(depth))]),
     row('time', `${duration(seconds)}${answer.cached ? ' when the result was stored' : rate}`),
     ...(engine === 'embedded' ? [] : [row('engine', `${ENGINE_TITLES[engine]} ${version}`)]),
-    ...(answer.distributed === undefined ? [] : [row('workers', grouped(answer.distributed.workers))]),
+    ...(answer.distributed === undefined
+      ? []
+      : [row('workers', grouped(answer.distributed.workers))]),
     ...memoryText(answer).map((text) => row('memory', text)),
-    ...(search === undefined || !complete ? [] : [row('collision', collisionText(search.collisionProbability))]),
+    ...(search === undefined || !complete
+      ? []
+      : [row('collision', collisionText(search.collisionProbability))]),
   ].join('\n');
 }
 
@@ -256,7 +385,11 @@ function memoryText({ search, distinct = 0 }: Answer): readonly string[] {
   if (search === undefined) return [];
   const { visited, frontier, values } = search.memory;
   const used = visited + frontier + values;
-  return used === 0 ? [] : [`${bytes(used)}${distinct >= MIN_STATES_FOR_SIZE ? ` (${grouped(used / distinct)} bytes per state)` : ''}`];
+  return used === 0
+    ? []
+    : [
+        `${bytes(used)}${distinct >= MIN_STATES_FOR_SIZE ? ` (${grouped(used / distinct)} bytes per state)` : ''}`,
+      ];
 }
 
 function collisionText(p: number): string {
@@ -264,7 +397,10 @@ function collisionText(p: number): string {
   return `${chance}, an optimistic estimate of the probability that two states have the same fingerprint`;
 }
 
-/** The table of actions. After a complete search by the embedded engine, it warns about actions that were never taken. */
+/**
+ * The table of actions. After a complete search by the embedded engine, it warns about actions that
+ * were never taken.
+ */
 function actionsText({ actions = [], search, complete }: Answer, colors: Colors): string {
   if (actions.length === 0) return '';
   const name = Math.max('action'.length, ...actions.map((a) => a.name.length));
@@ -287,7 +423,13 @@ If the system is allowed to stop in this state, use --no-deadlock, or CHECK_DEAD
 /** Reports that TLC or Apalache failed. @returns the exit code */
 export function engineFailed({ io }: Host, error: EngineFailure, json: boolean): number {
   io.err(`${colorsFor(io.colors).red('error:')} ${error.message}\n`);
-  if (error.output !== '') io.err(`The last output of ${ENGINE_TITLES[error.engine]}:\n${error.output.replaceAll(/^/gm, '  ')}\n`);
-  if (json) io.out(`${JSON.stringify({ verdict: 'error', error: { class: 'engine', message: error.message } })}\n`);
+  if (error.output !== '')
+    io.err(
+      `The last output of ${ENGINE_TITLES[error.engine]}:\n${error.output.replaceAll(/^/gm, '  ')}\n`,
+    );
+  if (json)
+    io.out(
+      `${JSON.stringify({ verdict: 'error', error: { class: 'engine', message: error.message } })}\n`,
+    );
   return EXIT.engine;
 }

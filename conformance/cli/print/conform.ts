@@ -1,7 +1,16 @@
 /** Prints the result of `lockstep conform` as text and as JSON. */
 
 import { type Colors, coverageLine, protocolTable } from '../../runner/index-node.ts';
-import { alignColumns, counted, duration, groupBy, grouped, joinBlocks, roundSeconds, sumOf } from '../../support/index.ts';
+import {
+  alignColumns,
+  counted,
+  duration,
+  groupBy,
+  grouped,
+  joinBlocks,
+  roundSeconds,
+  sumOf,
+} from '../../support/index.ts';
 import {
   type ConformReport,
   type ConformVerdict,
@@ -22,50 +31,77 @@ export function conformDocument(report: ConformReport): unknown {
   const { verdict, message, models, task, command } = report;
   return {
     verdict,
-    models: models.map(({ name, relation, result, bounds, traces, divergence, walked, beyond, kit, tracesOnly, cached }) => ({
-      name,
-      bounds,
-      tracesOnly,
-      ...(relation === 'identical' ? {} : { relation }),
-      verdict: result.verdict,
-      complete: result.complete,
-      ...(walked && { seed: walked.seed, walks: walked.walks, walkDepth: walked.depth }),
-      states: result.states,
-      transitions: result.transitions,
-      depth: result.depth,
-      actions: Object.fromEntries(result.actions),
-      sequences: result.sequences,
-      ...(result.oneWay === undefined ? {} : { oneWay: true }),
-      live: result.live,
-      wide: result.wide,
-      beyond: beyond && { divergence: beyond.divergence ?? null },
-      kit,
-      choices: result.choices,
-      unproved: result.unproved,
-      assumed: result.complete ? result.assumed : undefined,
-      sameness: result.sameness,
-      sharedSteps: result.sharedSteps,
-      properties: result.properties,
-      audit: result.audit,
-      violation: result.violation && { ...result.violation, path: result.violation.path.slice(1).map(({ label }) => label ?? null) },
-      seconds: roundSeconds(result.seconds),
-      cached,
-      message: result.message,
-      divergence,
-      traces: traces.length === 0 ? undefined : traces.map(traceDocument),
-    })),
+    models: models.map(
+      ({
+        name,
+        relation,
+        result,
+        bounds,
+        traces,
+        divergence,
+        walked,
+        beyond,
+        kit,
+        tracesOnly,
+        cached,
+      }) => ({
+        name,
+        bounds,
+        tracesOnly,
+        ...(relation === 'identical' ? {} : { relation }),
+        verdict: result.verdict,
+        complete: result.complete,
+        ...(walked && { seed: walked.seed, walks: walked.walks, walkDepth: walked.depth }),
+        states: result.states,
+        transitions: result.transitions,
+        depth: result.depth,
+        actions: Object.fromEntries(result.actions),
+        sequences: result.sequences,
+        ...(result.oneWay === undefined ? {} : { oneWay: true }),
+        live: result.live,
+        wide: result.wide,
+        beyond: beyond && { divergence: beyond.divergence ?? null },
+        kit,
+        choices: result.choices,
+        unproved: result.unproved,
+        assumed: result.complete ? result.assumed : undefined,
+        sameness: result.sameness,
+        sharedSteps: result.sharedSteps,
+        properties: result.properties,
+        audit: result.audit,
+        violation: result.violation && {
+          ...result.violation,
+          path: result.violation.path.slice(1).map(({ label }) => label ?? null),
+        },
+        seconds: roundSeconds(result.seconds),
+        cached,
+        message: result.message,
+        divergence,
+        traces: traces.length === 0 ? undefined : traces.map(traceDocument),
+      }),
+    ),
     message,
     neverTaken: verdict === 'divergent' ? [] : [...report.never, ...(report.outside ?? [])],
     coverage: report.coverage,
     mode: task.mode,
-    ...(task.mode === 'simulate' ? { seed: task.seed, walks: task.walks, walkDepth: task.depth } : {}),
+    ...(task.mode === 'simulate'
+      ? { seed: task.seed, walks: task.walks, walkDepth: task.depth }
+      : {}),
     ...(task.mode === 'wide' ? { seed: task.seed } : {}),
     ...(task.mode === 'replay' ? { leftOut: task.leftOut, generated: task.generated } : {}),
     command,
   };
 }
 
-function traceDocument({ name: file, verdict, steps, message, stateNumber, line, failure }: TraceReport): unknown {
+function traceDocument({
+  name: file,
+  verdict,
+  steps,
+  message,
+  stateNumber,
+  line,
+  failure,
+}: TraceReport): unknown {
   return { file, verdict, steps, message: message ?? null, stateNumber, line, failure };
 }
 
@@ -78,19 +114,31 @@ export interface ConformStyle extends PageStyle {
 }
 
 /** The text report: failures, models, actions, and the claim. */
-export function conformText(report: ConformReport, { colors, columns, reading, verbose, guards }: ConformStyle): string {
+export function conformText(
+  report: ConformReport,
+  { colors, columns, reading, verbose, guards }: ConformStyle,
+): string {
   const { models, command, task } = report;
   const full = verbose || report.verdict !== 'identical';
   const parts = [
-    ...models.filter((m) => detailsOf(m) !== '').map((m) => `${colors.bold(colors.red(m.name))}\n${detailsOf(m).trimEnd()}`),
+    ...models
+      .filter((m) => detailsOf(m) !== '')
+      .map((m) => `${colors.bold(colors.red(m.name))}\n${detailsOf(m).trimEnd()}`),
     ...models.flatMap(warningsOf).map((text) => `${colors.bold(colors.yellow('WARNING'))} ${text}`),
-    full || models.length <= MAX_MODEL_ROWS ? modelTable(report, colors) : bindingTable(report, colors),
+    full || models.length <= MAX_MODEL_ROWS
+      ? modelTable(report, colors)
+      : bindingTable(report, colors),
     ...(verbose || (full && task.mode !== 'replay')
-      ? [actionTable(report, columns, colors), ...models.map((m) => sequenceTable(m, columns, colors))]
+      ? [
+          actionTable(report, columns, colors),
+          ...models.map((m) => sequenceTable(m, columns, colors)),
+        ]
       : []),
     coverageText(report, colors, full || guards),
     leftOutText(task),
-    verbose && models.length > MAX_LISTED_MODELS ? models.map((m) => paragraph(`${m.name}: ${m.bounds}`, reading)).join('\n') : '',
+    verbose && models.length > MAX_LISTED_MODELS
+      ? models.map((m) => paragraph(`${m.name}: ${m.bounds}`, reading)).join('\n')
+      : '',
     `${full ? '' : 'More: --verbose prints each model and action, and --report DIR writes a page.\n'}Repeat: ${command}\n${verdictLines(claim(report, colors), reading)}`,
   ];
   return joinBlocks(parts);
@@ -98,22 +146,36 @@ export function conformText(report: ConformReport, { colors, columns, reading, v
 
 function leftOutText(task: Task): string {
   if (task.mode !== 'replay' || task.leftOut.length === 0) return '';
-  return ['Left out:', ...task.leftOut.map(({ path, reason }) => `  ${path}: ${reason}`)].join('\n');
+  return ['Left out:', ...task.leftOut.map(({ path, reason }) => `  ${path}: ${reason}`)].join(
+    '\n',
+  );
 }
 
-/** A table of guards for each protocol with missing coverage, or for all if `tables` is set. The other protocols get one line each. */
+/**
+ * A table of guards for each protocol with missing coverage, or for all if `tables` is set. The
+ * other protocols get one line each.
+ */
 function coverageText({ coverage = [] }: ConformReport, colors: Colors, tables: boolean): string {
   const seen = coverage.filter((c) => c.full && !tables);
   const missed = coverage.filter((c) => !c.full || tables);
   const lines = seen.map((c) => coverageLine(c.actions, c.protocol, colors)).join('\n');
-  return [...missed.map((c) => protocolTable(c, colors)), lines].filter((part) => part !== '').join('\n\n');
+  return [...missed.map((c) => protocolTable(c, colors)), lines]
+    .filter((part) => part !== '')
+    .join('\n\n');
 }
 
 function modelTable({ models, task }: ConformReport, colors: Colors): string {
   const rows = models.map((model) => {
     const { name, result, walked } = model;
     const { verdict, states, transitions, depth, seconds, message } = result;
-    const cells = [name, wordOf(model), grouped(states), grouped(transitions), String(depth), model.cached ? 'cached' : duration(seconds)];
+    const cells = [
+      name,
+      wordOf(model),
+      grouped(states),
+      grouped(transitions),
+      String(depth),
+      model.cached ? 'cached' : duration(seconds),
+    ];
     const how = isWide(model) ? '  wide' : walked === undefined ? '' : '  random walks';
     return { cells, verdict, note: verdict === 'incomplete' ? `  ${message}` : how };
   });
@@ -135,7 +197,11 @@ function bindingTable({ models, task }: ConformReport, colors: Colors): string {
     const note = Object.entries(notes)
       .map(([what, count]) => (count === 0 ? '' : `  ${count} ${what}`))
       .join('');
-    return { cells: [binding, word, grouped(own.length), ...counts, duration(seconds)], verdict: 'identical', note } as const;
+    return {
+      cells: [binding, word, grouped(own.length), ...counts, duration(seconds)],
+      verdict: 'identical',
+      note,
+    } as const;
   });
   return table(['protocol', 'verdict', 'models', 'states', stepsOf(task), 'time'], rows, colors);
 }
@@ -151,9 +217,15 @@ interface TableRow {
 }
 
 function table(head: readonly string[], rows: readonly TableRow[], colors: Colors): string {
-  const [title = '', ...lines] = alignColumns([head, ...rows.map((r) => r.cells)], (column) => column >= 2);
+  const [title = '', ...lines] = alignColumns(
+    [head, ...rows.map((r) => r.cells)],
+    (column) => column >= 2,
+  );
   const paint = { identical: colors.green, divergent: colors.red, incomplete: colors.yellow };
-  return [colors.bold(title), ...rows.map((r, i) => paint[r.verdict](lines[i] ?? '') + r.note)].join('\n');
+  return [
+    colors.bold(title),
+    ...rows.map((r, i) => paint[r.verdict](lines[i] ?? '') + r.note),
+  ].join('\n');
 }
 
 /** A column of the table of actions: a model, or the models of one binding together. */
@@ -168,7 +240,8 @@ const WIDEST = 100;
 /** One column per model if they fit, and otherwise one per binding. */
 function columnsOf(models: readonly ModelReport[], left: number, most: number): readonly Column[] {
   const each = models.map((m) => ({ title: m.name, models: [m] }));
-  if (each.reduce((width, c) => width + 2 + widthOf(c), left) <= Math.min(most, WIDEST)) return each;
+  if (each.reduce((width, c) => width + 2 + widthOf(c), left) <= Math.min(most, WIDEST))
+    return each;
   return [...groupBy(models, (m) => m.binding)].map(([title, own]) => ({ title, models: own }));
 }
 
@@ -182,7 +255,10 @@ function taken({ models }: Column, name: string): number | undefined {
   return counts.length === 0 ? undefined : sumOf(counts, (n) => n);
 }
 
-/** The table of actions. It warns about actions that were never taken, because they were not compared. */
+/**
+ * The table of actions. It warns about actions that were never taken, because they were not
+ * compared.
+ */
 function actionTable(report: ConformReport, most: number, colors: Colors): string {
   const { models, never, task, verdict } = report;
   // Untaken actions are expected after a divergence and in a replay.
@@ -190,7 +266,11 @@ function actionTable(report: ConformReport, most: number, colors: Colors): strin
   const names = [...new Set(models.flatMap((m) => [...m.result.actions.keys()]))];
   if (names.length === 0) return '';
   const left = Math.max('action'.length, ...names.map((n) => n.length));
-  const tables = filled(columnsOf(models, left, most), (column) => 2 + widthOf(column), most - left).map((columns) => {
+  const tables = filled(
+    columnsOf(models, left, most),
+    (column) => 2 + widthOf(column),
+    most - left,
+  ).map((columns) => {
     const own = names.filter((name) => columns.some((column) => taken(column, name) !== undefined));
     const lines = own.map((name) => {
       const cells = columns.map((column) => {
@@ -201,11 +281,16 @@ function actionTable(report: ConformReport, most: number, colors: Colors): strin
       const missing = models.every((m) => (m.result.actions.get(name) ?? 0) === 0);
       return missing && !quiet ? colors.yellow(`${line}   never taken`) : line;
     });
-    const head = colors.bold(`${'action'.padEnd(left)}  ${columns.map((c) => c.title.padStart(widthOf(c))).join('  ')}`);
+    const head = colors.bold(
+      `${'action'.padEnd(left)}  ${columns.map((c) => c.title.padStart(widthOf(c))).join('  ')}`,
+    );
     return [head, ...lines].join('\n');
   });
   const warning = `${counted(never.length, 'action')} never taken: ${never.join(', ')}. They were not compared.`;
-  return [...tables, ...(never.length === 0 || quiet ? [] : [`${colors.yellow('Warning')} ${warning}`])].join('\n\n');
+  return [
+    ...tables,
+    ...(never.length === 0 || quiet ? [] : [`${colors.yellow('Warning')} ${warning}`]),
+  ].join('\n\n');
 }
 
 /** The maximum number of sequences in the table. */
@@ -215,16 +300,31 @@ const SEQUENCES = 40;
 const MIN_STEPS = 30;
 
 /** Counts the sequences of specification steps that matched a single step of the code. */
-function sequenceTable({ name, result: { sequences = [] } }: ModelReport, columns: number, colors: Colors): string {
+function sequenceTable(
+  { name, result: { sequences = [] } }: ModelReport,
+  columns: number,
+  colors: Colors,
+): string {
   if (sequences.length === 0) return '';
-  const rows = sequences.slice(0, SEQUENCES).map((s) => [s.steps.length === 0 ? '(none)' : s.steps.join('; '), grouped(s.count)] as const);
+  const rows = sequences
+    .slice(0, SEQUENCES)
+    .map((s) => [s.steps.length === 0 ? '(none)' : s.steps.join('; '), grouped(s.count)] as const);
   const head = ['steps of the specification in one step of the code', name] as const;
-  const [widest = 0, right = 0] = [0, 1].map((i) => Math.max(...[head, ...rows].map((r) => r[i]?.length ?? 0)));
+  const [widest = 0, right = 0] = [0, 1].map((i) =>
+    Math.max(...[head, ...rows].map((r) => r[i]?.length ?? 0)),
+  );
   const left = Math.min(widest, Math.max(MIN_STEPS, columns - right - 2));
   const line = ([steps, count]: readonly [string, string]): string => {
     const [first = '', ...others] = paragraph(steps, left).split('\n');
-    return [`${first.padEnd(left)}  ${count.padStart(right)}`, ...others.map((more) => `  ${more}`)].join('\n');
+    return [
+      `${first.padEnd(left)}  ${count.padStart(right)}`,
+      ...others.map((more) => `  ${more}`),
+    ].join('\n');
   };
   const more = sequences.length - rows.length;
-  return [colors.bold(line(head)), ...rows.map(line), ...(more > 0 ? [`and ${grouped(more)} more kinds of sequences`] : [])].join('\n');
+  return [
+    colors.bold(line(head)),
+    ...rows.map(line),
+    ...(more > 0 ? [`and ${grouped(more)} more kinds of sequences`] : []),
+  ].join('\n');
 }

@@ -16,19 +16,35 @@ export function swapText({ tlc, sany }: ExistingTools): string {
     '  + lockstep tlc -cp tla2tools.jar tlc2.TLC OPTIONS Spec.tla',
     "docs/ci.md shows how a runner gets that command. Lockstep's own workflow adds reports and a cache, but does not read your scripts' options.",
   ];
-  const forSany = ['This repository runs SANY:', ...mentionLines(sany), 'Its counterpart is: lockstep check --parse-only Spec.tla'];
-  return tlc.length + sany.length === 0 ? '' : `${joinBlocks([tlc.length === 0 ? [] : forTlc, sany.length === 0 ? [] : forSany])}\n`;
+  const forSany = [
+    'This repository runs SANY:',
+    ...mentionLines(sany),
+    'Its counterpart is: lockstep check --parse-only Spec.tla',
+  ];
+  return tlc.length + sany.length === 0
+    ? ''
+    : `${joinBlocks([tlc.length === 0 ? [] : forTlc, sany.length === 0 ? [] : forSany])}\n`;
 }
 
 function mentionLines(mentions: readonly Mention[]): readonly string[] {
-  const lines = mentions.slice(0, MAX_MENTIONS).map(({ file, line, text }) => `  ${oneLine(file)}:${line}: ${truncate(text, 100)}`);
-  return mentions.length > MAX_MENTIONS ? [...lines, `  and ${counted(mentions.length - MAX_MENTIONS, 'more line')}`] : lines;
+  const lines = mentions
+    .slice(0, MAX_MENTIONS)
+    .map(({ file, line, text }) => `  ${oneLine(file)}:${line}: ${truncate(text, 100)}`);
+  return mentions.length > MAX_MENTIONS
+    ? [...lines, `  and ${counted(mentions.length - MAX_MENTIONS, 'more line')}`]
+    : lines;
 }
 
 /** @param chosenBy whether the user chooses a proposal by typing its number, or with an option */
-export function obstacleLines({ path, finding, proposals }: Obstacle, chosenBy: 'number' | 'option'): readonly string[] {
+export function obstacleLines(
+  { path, finding, proposals }: Obstacle,
+  chosenBy: 'number' | 'option',
+): readonly string[] {
   const choices = proposals.flatMap(({ kind, line, effect }, index) => {
-    const label = chosenBy === 'number' ? `${index + 1}. Add` : `${index === 0 ? '' : 'or '}--accept ${kind} adds`;
+    const label =
+      chosenBy === 'number'
+        ? `${index + 1}. Add`
+        : `${index === 0 ? '' : 'or '}--accept ${kind} adds`;
     return [`  ${label}: ${oneLine(line)}`, `      ${effect}`];
   });
   return [`${oneLine(path)}: ${finding}`, ...choices];
@@ -37,21 +53,36 @@ export function obstacleLines({ path, finding, proposals }: Obstacle, chosenBy: 
 /** @param argv the command, for the advice on how to confirm proposals */
 export function trialsText(trials: readonly Trial[], argv: readonly string[]): string {
   const added = trials.flatMap(({ original, confirmed }) =>
-    confirmed.flatMap(({ line, effect }) => [`Added to ${oneLine(original.path)}: ${oneLine(line)}`, `      ${effect}`]),
+    confirmed.flatMap(({ line, effect }) => [
+      `Added to ${oneLine(original.path)}: ${oneLine(line)}`,
+      `      ${effect}`,
+    ]),
   );
   const blocked = trials.filter(({ open }) => open.length > 0);
-  const obstacles = blocked.map(({ open }) => open.flatMap((obstacle) => obstacleLines(obstacle, 'option')));
-  const kinds = new Set(blocked.flatMap(({ open }) => open.flatMap(({ proposals }) => proposals[0]?.kind ?? [])));
-  const skipped = trials.filter(({ confirmed }) => confirmed.some(({ kind }) => kind === 'skip')).length;
+  const obstacles = blocked.map(({ open }) =>
+    open.flatMap((obstacle) => obstacleLines(obstacle, 'option')),
+  );
+  const kinds = new Set(
+    blocked.flatMap(({ open }) => open.flatMap(({ proposals }) => proposals[0]?.kind ?? [])),
+  );
+  const skipped = trials.filter(({ confirmed }) =>
+    confirmed.some(({ kind }) => kind === 'skip'),
+  ).length;
   const counts = [
     `${grouped(trials.length - blocked.length - skipped)} ready`,
     ...(skipped === 0 ? [] : [`${grouped(skipped)} left out`]),
-    ...(blocked.length === 0 ? [] : [`${grouped(blocked.length)} not ready, so the first run may fail`]),
+    ...(blocked.length === 0
+      ? []
+      : [`${grouped(blocked.length)} not ready, so the first run may fail`]),
   ];
   const advice = [
     'To confirm proposals, run this command on a terminal, or add --accept KIND=FILE.cfg for each one. To take the first proposal everywhere:',
     `  ${shellLine([...argv, '--accept', [...kinds].join(',')])}`,
-    ...(kinds.has('violation') ? ['A violation may be a real bug, so first read its counterexample, which lockstep check prints.'] : []),
+    ...(kinds.has('violation')
+      ? [
+          'A violation may be a real bug, so first read its counterexample, which lockstep check prints.',
+        ]
+      : []),
   ];
   const summary = `Tried ${counted(trials.length, 'configuration')}: ${counts.join(', ')}.`;
   return `${joinBlocks([added, ...obstacles, [summary, ...(kinds.size === 0 ? [] : advice)]])}\n`;

@@ -17,7 +17,11 @@ export function pageStyle({ colors, columns, isRead }: Io): PageStyle {
 }
 
 /** Splits items into rows, each of which takes as many items as fit, and at least one. */
-export function filled<T>(items: readonly T[], widthOf: (item: T) => number, room: number): readonly (readonly T[])[] {
+export function filled<T>(
+  items: readonly T[],
+  widthOf: (item: T) => number,
+  room: number,
+): readonly (readonly T[])[] {
   const rows: T[][] = [];
   let used = 0;
   for (const item of items) {
@@ -34,11 +38,18 @@ export function filled<T>(items: readonly T[], widthOf: (item: T) => number, roo
 /** Wraps a paragraph between words. @param columns undefined leaves it on one line */
 export function paragraph(text: string, columns: number | undefined): string {
   if (columns === undefined) return text;
-  const rows = filled(text.split(' '), (word) => stripVTControlCharacters(word).length + 1, columns + 1);
+  const rows = filled(
+    text.split(' '),
+    (word) => stripVTControlCharacters(word).length + 1,
+    columns + 1,
+  );
   return rows.map((words) => words.join(' ').replace(/^ +/, '')).join('\n');
 }
 
-/** A terminal shows the result, which is the first sentence, above its bounds and limits. Scripts get the whole verdict as the last line. */
+/**
+ * A terminal shows the result, which is the first sentence, above its bounds and limits. Scripts
+ * get the whole verdict as the last line.
+ */
 export function verdictLines(verdict: string, columns: number | undefined): string {
   if (columns === undefined) return verdict;
   const parts = verdict.split(/(?<=\w\)?\.) (.+)/s, 2);
@@ -46,14 +57,21 @@ export function verdictLines(verdict: string, columns: number | undefined): stri
 }
 
 /** Characters that take two columns: East Asian scripts and emoji. */
-const WIDE = /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Emoji_Presentation}\uff01-\uff60]/gu;
+const WIDE =
+  /[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}\p{Emoji_Presentation}\uff01-\uff60]/gu;
 
-/** Whether a line fits without wrapping. The last column stays free, because some terminals wrap as soon as it is filled. */
+/**
+ * Whether a line fits without wrapping. The last column stays free, because some terminals wrap as
+ * soon as it is filled.
+ */
 export function fits(line: string, columns: number): boolean {
   return line.replace(WIDE, '  ').length < columns;
 }
 
-/** Shortens a line of parts, such as `a · b · c`, by leaving out whole parts from the right. The last part, usually the elapsed time, goes last. */
+/**
+ * Shortens a line of parts, such as `a · b · c`, by leaving out whole parts from the right. The
+ * last part, usually the elapsed time, goes last.
+ */
 export function fitted(text: string, columns: number): string {
   const [first = '', ...others] = terminalText(oneLine(text)).split(' · ');
   if (!fits(first, columns)) {

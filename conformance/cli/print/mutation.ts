@@ -2,8 +2,25 @@
 
 import { type MutantReport, type MutationVerdict, overall, scoreOf } from '../../mutation/index.ts';
 import type { GeneratedMutant, MutationResult } from '../../mutation/index-node.ts';
-import { type Colors, cachedText, type Finding, NO_EXHIBITS, problemFinding, type Report, seeText } from '../../runner/index-node.ts';
-import { alignColumns, counted, duration, groupBy, INTERRUPTED, joinBlocks, roundSeconds, sumOf } from '../../support/index.ts';
+import {
+  type Colors,
+  cachedText,
+  type Finding,
+  NO_EXHIBITS,
+  problemFinding,
+  type Report,
+  seeText,
+} from '../../runner/index-node.ts';
+import {
+  alignColumns,
+  counted,
+  duration,
+  groupBy,
+  INTERRUPTED,
+  joinBlocks,
+  roundSeconds,
+  sumOf,
+} from '../../support/index.ts';
 import { type PageStyle, paragraph } from './layout.ts';
 
 /** What the printers need besides the mutants, for code and for specifications. */
@@ -14,40 +31,102 @@ export interface Judged {
   readonly command: string;
 }
 
-/** A run on code. Its reports leave out the generated mutants that cannot be loaded, which `noProgram` counts. */
+/**
+ * A run on code. Its reports leave out the generated mutants that cannot be loaded, which
+ * `noProgram` counts.
+ */
 export interface CodeRun extends MutationResult, Judged {
   readonly noProgram: number;
 }
 
 /** The JSON fields that all kinds of mutants have. */
 export function mutantDocument(report: MutantReport): object {
-  const { id, title, control, verdict, by = null, depth = null, models, states, violation = null, message = null } = report;
-  const outcome = { verdict, by, depth, models, states, violation, seconds: roundSeconds(report.seconds), message };
-  return { id, title, control, ...outcome, reason: report.reason, explorer: report.explorer, cached: report.cached };
+  const {
+    id,
+    title,
+    control,
+    verdict,
+    by = null,
+    depth = null,
+    models,
+    states,
+    violation = null,
+    message = null,
+  } = report;
+  const outcome = {
+    verdict,
+    by,
+    depth,
+    models,
+    states,
+    violation,
+    seconds: roundSeconds(report.seconds),
+    message,
+  };
+  return {
+    id,
+    title,
+    control,
+    ...outcome,
+    reason: report.reason,
+    explorer: report.explorer,
+    cached: report.cached,
+  };
 }
 
-export function mutationDocument({ verdict, reports, seconds, command, minScore }: CodeRun): object {
+export function mutationDocument({
+  verdict,
+  reports,
+  seconds,
+  command,
+  minScore,
+}: CodeRun): object {
   const mutants = reports.map(mutantDocument);
-  return { verdict, mutants, score: scoreOf(reports) ?? null, minScore, seconds: roundSeconds(seconds), command };
+  return {
+    verdict,
+    mutants,
+    score: scoreOf(reports) ?? null,
+    minScore,
+    seconds: roundSeconds(seconds),
+    command,
+  };
 }
 
-/** The last lines: the score if one is required, the command that repeats the run, and the claim. */
-function closing(claimed: string, { reports, command, seconds, minScore }: CodeRun, { reading }: PageStyle): readonly string[] {
+/**
+ * The last lines: the score if one is required, the command that repeats the run, and the claim.
+ */
+function closing(
+  claimed: string,
+  { reports, command, seconds, minScore }: CodeRun,
+  { reading }: PageStyle,
+): readonly string[] {
   const score = scoreOf(reports);
-  const lines = [`Repeat: ${command}`, paragraph(`${claimed}${cachedText(reports, 'mutant')} (${duration(seconds)})`, reading)];
+  const lines = [
+    `Repeat: ${command}`,
+    paragraph(`${claimed}${cachedText(reports, 'mutant')} (${duration(seconds)})`, reading),
+  ];
   if (score === undefined || minScore === undefined) return lines;
-  return [`Score: ${score}%, which ${score >= minScore ? 'reaches' : 'is below'} the required ${minScore}%.`, ...lines];
+  return [
+    `Score: ${score}%, which ${score >= minScore ? 'reaches' : 'is below'} the required ${minScore}%.`,
+    ...lines,
+  ];
 }
 
 /** The text report: a table, remarks on unexpected verdicts, and the claim. */
 export function mutationText(run: CodeRun, style: PageStyle): string {
   const { reports } = run;
   const table = paintedTable(mutationTable(reports, style.columns), reports, style.colors);
-  const words = reports.flatMap((r) => [...remark(r), ...(remark(r).length === 0 ? [] : seeText(r.explorer))]);
+  const words = reports.flatMap((r) => [
+    ...remark(r),
+    ...(remark(r).length === 0 ? [] : seeText(r.explorer)),
+  ]);
   return joinBlocks([table, words, closing(claim(run), run, style)]);
 }
 
-/** The header, and a row for each mutant. On a narrow terminal, the last two columns move below the bug's title. */
+/**
+ * The header, and a row for each mutant. On a narrow terminal, the last two columns move below the
+ * bug's title.
+ */
 function mutationTable(reports: readonly MutantReport[], columns: number): readonly string[] {
   const head = ['mutant', 'bug', 'verdict', 'depth', 'by', 'then breaks'];
   const rows = reports.map((r) => [
@@ -56,25 +135,40 @@ function mutationTable(reports: readonly MutantReport[], columns: number): reado
     `${r.verdict}${r.cached ? ' (cached)' : ''}`,
     r.depth === undefined ? '' : String(r.depth),
     r.by ?? '',
-    r.violation === undefined ? '' : `${r.violation.property} after ${counted(r.violation.depth, 'step')}`,
+    r.violation === undefined
+      ? ''
+      : `${r.violation.property} after ${counted(r.violation.depth, 'step')}`,
   ]);
-  const widths = head.map((h, column) => Math.max(h.length, ...rows.map((row) => row[column]?.length ?? 0)));
+  const widths = head.map((h, column) =>
+    Math.max(h.length, ...rows.map((row) => row[column]?.length ?? 0)),
+  );
   const total = widths.reduce((sum, width) => sum + width + 2, -2);
   if (total <= columns) return alignColumns([head, ...rows], () => false);
   const [first = 0, title = 0, verdict = 0, depth = 0] = widths;
   const bug = Math.min(title, Math.max(20, columns - first - verdict - depth - 6));
   const indent = ' '.repeat(first + 2);
-  return [head, ...rows].map(([id = '', what = '', outcome = '', steps = '', by = '', then = ''], i) => {
-    const [shown = '', ...rest] = paragraph(what, bug).split('\n');
-    const more = i === 0 ? '' : [by, then === '' ? '' : `then breaks ${then}`].filter((part) => part !== '').join('; ');
-    const below = more === '' ? [] : paragraph(more, Math.max(20, columns - indent.length)).split('\n');
-    const line = `${id.padEnd(first)}  ${shown.padEnd(bug)}  ${outcome.padEnd(verdict)}  ${steps}`.trimEnd();
-    return [line, ...rest, ...below].join(`\n${indent}`);
-  });
+  return [head, ...rows].map(
+    ([id = '', what = '', outcome = '', steps = '', by = '', then = ''], i) => {
+      const [shown = '', ...rest] = paragraph(what, bug).split('\n');
+      const more =
+        i === 0
+          ? ''
+          : [by, then === '' ? '' : `then breaks ${then}`].filter((part) => part !== '').join('; ');
+      const below =
+        more === '' ? [] : paragraph(more, Math.max(20, columns - indent.length)).split('\n');
+      const line =
+        `${id.padEnd(first)}  ${shown.padEnd(bug)}  ${outcome.padEnd(verdict)}  ${steps}`.trimEnd();
+      return [line, ...rest, ...below].join(`\n${indent}`);
+    },
+  );
 }
 
 /** Colours a header, and the row of each mutant whose verdict is unexpected. */
-export function paintedTable([head = '', ...rows]: readonly string[], reports: readonly MutantReport[], colors: Colors): readonly string[] {
+export function paintedTable(
+  [head = '', ...rows]: readonly string[],
+  reports: readonly MutantReport[],
+  colors: Colors,
+): readonly string[] {
   const painted = reports.map((report, i) => {
     const row = rows[i] ?? '';
     if (report.verdict === 'incomplete') return colors.yellow(row);
@@ -85,15 +179,23 @@ export function paintedTable([head = '', ...rows]: readonly string[], reports: r
 
 /** The remark on a mutant whose verdict is unexpected. */
 function remark(r: MutantReport): readonly string[] {
-  if (r.verdict === 'incomplete') return [`${r.id} is undecided: ${r.message ?? 'no known reason'}`];
+  if (r.verdict === 'incomplete')
+    return [`${r.id} is undecided: ${r.message ?? 'no known reason'}`];
   if (r.verdict === 'survived')
-    return [`${r.id} survived: the mutated code still takes the same steps as the specification in ${r.models.join(', ')}`];
-  if (r.control && r.verdict === 'killed') return [`${r.id} is a harmless control, but the check failed: ${r.message ?? ''}`];
+    return [
+      `${r.id} survived: the mutated code still takes the same steps as the specification in ${r.models.join(', ')}`,
+    ];
+  if (r.control && r.verdict === 'killed')
+    return [`${r.id} is a harmless control, but the check failed: ${r.message ?? ''}`];
   return [];
 }
 
-function summaryOf(reports: readonly MutantReport[]): { readonly models: string; readonly rest: string } {
-  const count = (wanted: MutantReport['verdict']): number => reports.filter((r) => r.verdict === wanted).length;
+function summaryOf(reports: readonly MutantReport[]): {
+  readonly models: string;
+  readonly rest: string;
+} {
+  const count = (wanted: MutantReport['verdict']): number =>
+    reports.filter((r) => r.verdict === wanted).length;
   const models = [...new Set(reports.flatMap((r) => r.models))].join(', ');
   const rest = `${counted(count('killed'), 'mutant')} killed, ${count('survived')} survived, ${count('equivalent')} equivalent, ${count('incomplete')} undecided`;
   return { models, rest };
@@ -111,7 +213,9 @@ function claim({ verdict, reports }: CodeRun): string {
     case 'false-alarm':
       return `Not shown: the check rejects a harmless change: ${rest}.`;
     case 'incomplete':
-      return reports.length === 0 ? 'Not shown: nothing ran.' : `Not shown: the run did not decide every mutant: ${rest}.`;
+      return reports.length === 0
+        ? 'Not shown: nothing ran.'
+        : `Not shown: the run did not decide every mutant: ${rest}.`;
   }
 }
 
@@ -126,15 +230,30 @@ export function generatedDocument(run: CodeRun): object {
     const { file, line, before, after, why } = byId.get(report.id) ?? {};
     return { ...mutantDocument(report), file, line, before, after, why };
   });
-  const listedButKilled = reports.filter((r) => r.verdict === 'killed' && (r.control || r.reason !== undefined)).map((r) => r.id);
-  return { ...mutationDocument(run), mutants, leftOut: { noProgram, notRun: functionsNotRun(run) }, listedButKilled, notes };
+  const listedButKilled = reports
+    .filter((r) => r.verdict === 'killed' && (r.control || r.reason !== undefined))
+    .map((r) => r.id);
+  return {
+    ...mutationDocument(run),
+    mutants,
+    leftOut: { noProgram, notRun: functionsNotRun(run) },
+    listedButKilled,
+    notes,
+  };
 }
 
 export function generatedText(run: CodeRun, style: PageStyle): string {
   const byId = generatedById(run);
   // The claim counts the mutants that an interruption has left undecided.
-  const remarks = run.reports.filter((r) => r.message !== INTERRUPTED).flatMap((r) => generatedRemark(r, byId.get(r.id), style.colors));
-  return joinBlocks([remarks, leftOutText(run), run.notes ?? [], closing(generatedClaim(run), run, style)]);
+  const remarks = run.reports
+    .filter((r) => r.message !== INTERRUPTED)
+    .flatMap((r) => generatedRemark(r, byId.get(r.id), style.colors));
+  return joinBlocks([
+    remarks,
+    leftOutText(run),
+    run.notes ?? [],
+    closing(generatedClaim(run), run, style),
+  ]);
 }
 
 /** Generated mutants include harmless changes, so a survivor is not called a bug. */
@@ -142,13 +261,18 @@ function generatedClaim(run: CodeRun): string {
   const { verdict, reports } = run;
   const { models, rest } = summaryOf(reports);
   const counts = `${rest}; score ${scoreOf(reports) ?? 100}%`;
-  if (verdict === 'survived') return `Not shown: some mutants pass the lockstep check (models ${models}): ${counts}.`;
+  if (verdict === 'survived')
+    return `Not shown: some mutants pass the lockstep check (models ${models}): ${counts}.`;
   if (verdict !== 'ok' || reports.some((r) => r.verdict !== 'killed')) return claim(run);
   return `Shown: the lockstep check (models ${models}) kills every mutant that was tried: ${counts}.`;
 }
 
 /** The remark on a generated mutant whose verdict is unexpected. */
-function generatedRemark(report: MutantReport, mutant: GeneratedMutant | undefined, colors: Colors): readonly string[] {
+function generatedRemark(
+  report: MutantReport,
+  mutant: GeneratedMutant | undefined,
+  colors: Colors,
+): readonly string[] {
   const { id, title, verdict, control, by = '', message = 'no known reason', reason } = report;
   const lines = (label: string, ...more: readonly string[]): readonly string[] => [
     colors.red(`${label}  ${id}  ${mutant === undefined ? '' : `${mutant.file}:${mutant.line}`}`),
@@ -156,17 +280,25 @@ function generatedRemark(report: MutantReport, mutant: GeneratedMutant | undefin
   ];
   if (verdict === 'equivalent') return [];
   if (verdict === 'incomplete') return lines('undecided', message);
-  if (verdict === 'survived') return reason === undefined ? lines('survived ', by) : lines('known survivor', reason);
-  if (reason !== undefined) return lines('killed   ', `by ${by}, although it is listed as a known survivor: ${reason}`);
+  if (verdict === 'survived')
+    return reason === undefined ? lines('survived ', by) : lines('known survivor', reason);
+  if (reason !== undefined)
+    return lines('killed   ', `by ${by}, although it is listed as a known survivor: ${reason}`);
   const because = mutant?.control === true ? [`listed as equivalent: ${mutant.why}`] : [];
   return control ? lines('not equivalent', by, ...because) : [];
 }
 
 /** The functions that no model runs, so that their mutants were not judged. */
-function functionsNotRun(run: CodeRun): readonly { readonly file: string; readonly function: string; readonly mutants: number }[] {
+function functionsNotRun(
+  run: CodeRun,
+): readonly { readonly file: string; readonly function: string; readonly mutants: number }[] {
   const mutants = run.generated.flatMap(({ elsewhere }) => elsewhere);
   const functions = groupBy(mutants, ({ file, within }) => `${file} ${within}`);
-  return [...functions.values()].map((own) => ({ file: own[0].file, function: own[0].within, mutants: own.length }));
+  return [...functions.values()].map((own) => ({
+    file: own[0].file,
+    function: own[0].within,
+    mutants: own.length,
+  }));
 }
 
 function leftOutText(run: CodeRun): string {
@@ -174,8 +306,12 @@ function leftOutText(run: CodeRun): string {
   const files = groupBy(notRun, ({ file }) => file);
   const count = sumOf(notRun, (f) => f.mutants);
   return [
-    ...(run.noProgram === 0 ? [] : [`Left out: ${counted(run.noProgram, 'mutant')} that do not load.`]),
-    ...(count === 0 ? [] : [`Left out: ${counted(count, 'mutant')} in functions that no model runs:`]),
+    ...(run.noProgram === 0
+      ? []
+      : [`Left out: ${counted(run.noProgram, 'mutant')} that do not load.`]),
+    ...(count === 0
+      ? []
+      : [`Left out: ${counted(count, 'mutant')} in functions that no model runs:`]),
     ...[...files].map(([file, own]) => `  ${file}: ${own.map((f) => f.function).join(', ')}`),
   ].join('\n');
 }
@@ -187,13 +323,24 @@ export function mutationReport(run: CodeRun): Report {
     const { id, title, control, seconds, explorer } = report;
     const of = { suite: 'mutants', name: `${id}: ${title}`, seconds, cached: report.cached };
     const place = places.get(id);
-    const problem = { message: remark(report).join('\n'), places: place === undefined ? [] : [place], explorer };
-    if (report.verdict === 'incomplete') return problemFinding(of, 'error', { rule: 'incomplete', ...problem });
-    if (report.verdict === 'survived') return problemFinding(of, 'failed', { rule: 'mutant-survived', ...problem });
-    if (control && report.verdict === 'killed') return problemFinding(of, 'failed', { rule: 'false-alarm', ...problem });
+    const problem = {
+      message: remark(report).join('\n'),
+      places: place === undefined ? [] : [place],
+      explorer,
+    };
+    if (report.verdict === 'incomplete')
+      return problemFinding(of, 'error', { rule: 'incomplete', ...problem });
+    if (report.verdict === 'survived')
+      return problemFinding(of, 'failed', { rule: 'mutant-survived', ...problem });
+    if (control && report.verdict === 'killed')
+      return problemFinding(of, 'failed', { rule: 'false-alarm', ...problem });
     return { ...of, verdict: 'passed' };
   };
-  return reportWith(run, run.reports.map(finding), `${claim(run)}${cachedText(run.reports, 'mutant')}`);
+  return reportWith(
+    run,
+    run.reports.map(finding),
+    `${claim(run)}${cachedText(run.reports, 'mutant')}`,
+  );
 }
 
 export function reportWith(

@@ -1,4 +1,7 @@
-/** Shows progress on stderr. A terminal gets one line that is rewritten, and a log gets a new line every few seconds. */
+/**
+ * Shows progress on stderr. A terminal gets one line that is rewritten, and a log gets a new line
+ * every few seconds.
+ */
 
 import type { Progress } from '../../checker/index.ts';
 import type { LockstepProgress } from '../../runner/index.ts';
@@ -9,7 +12,10 @@ import { fits, fitted } from './layout.ts';
 
 /** Seconds between two updates. */
 const UPDATE_SECONDS = 0.25;
-/** Without a terminal, the delay before the first line and between later lines, in milliseconds. Both are below 5 seconds. */
+/**
+ * Without a terminal, the delay before the first line and between later lines, in milliseconds.
+ * Both are below 5 seconds.
+ */
 const FIRST_LINE_MS = 3000;
 const NEXT_LINE_MS = 4500;
 
@@ -85,7 +91,12 @@ export function progressLine(io: Io, enabled: boolean, states?: number): Progres
       if (since < UPDATE_SECONDS) return;
       const rate = (p.distinct - (last?.distinct ?? 0)) / since;
       last = p;
-      line.show([...(states === undefined ? [] : left(p.distinct / states, p.seconds)), progressText(p, rate)].join(' · '));
+      line.show(
+        [
+          ...(states === undefined ? [] : left(p.distinct / states, p.seconds)),
+          progressText(p, rate),
+        ].join(' · '),
+      );
     },
     clear: line.clear,
   };
@@ -98,18 +109,29 @@ export function progressText(p: Progress, rate: number): string {
 /** No estimate is given until this fraction of the work is done. */
 const MIN_FRACTION = 0.02;
 
-/** Returns an estimate such as `about 3 min left`, or nothing if it is too early. @param done the fraction of the work that is done */
+/**
+ * Returns an estimate such as `about 3 min left`, or nothing if it is too early.
+ * @param done the fraction of the work that is done
+ */
 export type TimeLeft = (done: number, seconds: number) => readonly string[];
 
-/** Estimates from the second half of the elapsed time, because loading and compiling slow down the first half. */
+/**
+ * Estimates from the second half of the elapsed time, because loading and compiling slow down the
+ * first half.
+ */
 export function timeLeft(): TimeLeft {
   const samples: { readonly done: number; readonly seconds: number }[] = [];
   return (done, seconds) => {
     samples.push({ done, seconds });
     while ((samples[1]?.seconds ?? Number.POSITIVE_INFINITY) <= seconds / 2) samples.shift();
     if (done < MIN_FRACTION || done >= 1 || seconds < 1) return [];
-    const before = samples.find((sample) => sample.done < done && sample.seconds < seconds) ?? { done: 0, seconds: 0 };
-    return [`about ${roughly(((1 - done) * (seconds - before.seconds)) / (done - before.done))} left`];
+    const before = samples.find((sample) => sample.done < done && sample.seconds < seconds) ?? {
+      done: 0,
+      seconds: 0,
+    };
+    return [
+      `about ${roughly(((1 - done) * (seconds - before.seconds)) / (done - before.done))} left`,
+    ];
   };
 }
 
@@ -122,13 +144,18 @@ function roughly(seconds: number): string {
 /** The recorded number of states of each model, by name. */
 export type Searches = ReadonlyMap<string, number | undefined>;
 
-/** Shows the running searches. It also estimates the time left, if most models have a recorded size. */
+/**
+ * Shows the running searches. It also estimates the time left, if most models have a recorded size.
+ */
 export class Board {
   readonly line: SteadyLine;
   private readonly io: Io;
   private readonly searches: Searches;
   /** The latest progress of each search, with its recent number of states per second. */
-  private readonly running: Map<string, (LockstepProgress & { readonly rate: number | undefined }) | undefined> = new Map();
+  private readonly running: Map<
+    string,
+    (LockstepProgress & { readonly rate: number | undefined }) | undefined
+  > = new Map();
   private readonly ended: Set<string> = new Set();
   private readonly seconds: () => number = stopwatch();
   private readonly left: TimeLeft = timeLeft();
@@ -149,7 +176,10 @@ export class Board {
   update(name: string, progress: LockstepProgress | undefined): void {
     const before = this.running.get(name);
     const since = (progress?.seconds ?? 0) - (before?.seconds ?? 0);
-    const rate = progress === undefined || since <= 0 ? undefined : (progress.states - (before?.states ?? 0)) / since;
+    const rate =
+      progress === undefined || since <= 0
+        ? undefined
+        : (progress.states - (before?.states ?? 0)) / since;
     this.running.set(name, progress && { ...progress, rate });
     this.line.update();
   }
@@ -160,25 +190,38 @@ export class Board {
     this.line.show();
   }
 
-  /** For example, `1 of 3 models done · about 20 s left · paxos/default 12,345 states, 9,000/s · raft/default starts · 4.20 s`. */
+  /**
+   * For example, `1 of 3 models done · about 20 s left · paxos/default 12,345 states, 9,000/s ·
+   * raft/default starts · 4.20 s`.
+   */
   private text(): string {
     const { ended, searches, isShort, io } = this;
     const seconds = this.seconds();
     const parts = [...this.running].map(([name, progress]) => {
       if (progress === undefined) return `${name} starts`;
-      if (progress.activity !== undefined) return isShort ? progress.activity : `${name} ${progress.activity}`;
+      if (progress.activity !== undefined)
+        return isShort ? progress.activity : `${name} ${progress.activity}`;
       return `${name} ${counted(progress.states, 'state')}${progress.rate === undefined || isShort ? '' : `, ${grouped(progress.rate)}/s`}`;
     });
     const total = isShort ? `/${grouped(searches.size)}` : ` of ${counted(searches.size, 'model')}`;
-    const text = [`${grouped(ended.size)}${total} done`, ...this.left(this.done(), seconds), ...parts, duration(seconds)].join(' · ');
+    const text = [
+      `${grouped(ended.size)}${total} done`,
+      ...this.left(this.done(), seconds),
+      ...parts,
+      duration(seconds),
+    ].join(' · ');
     if (isShort || !io.live || fits(text, io.columns)) return text;
     this.isShort = true;
     return this.text();
   }
 
-  /** The fraction of the recorded states that is explored, or 0 unless most models have a record. */
+  /**
+   * The fraction of the recorded states that is explored, or 0 unless most models have a record.
+   */
   private done(): number {
-    const known = [...this.searches].flatMap(([name, states]) => (states === undefined ? [] : [{ name, states }]));
+    const known = [...this.searches].flatMap(([name, states]) =>
+      states === undefined ? [] : [{ name, states }],
+    );
     const all = sumOf(known, ({ states }) => states);
     const seen = sumOf(known, ({ name, states }) =>
       this.ended.has(name) ? states : Math.min(states, this.running.get(name)?.states ?? 0),
@@ -191,14 +234,24 @@ export class Board {
  * A steady line of several parts, followed by the time since the start. Empty parts are left out.
  * @param parts is given a function that estimates the time left from the fraction that is done
  */
-export function statusLine(io: Io, parts: (left: (done: number) => readonly string[]) => readonly string[]): SteadyLine {
+export function statusLine(
+  io: Io,
+  parts: (left: (done: number) => readonly string[]) => readonly string[],
+): SteadyLine {
   const seconds = stopwatch();
   const left = timeLeft();
-  return steadyLine(io, () => [...parts((done) => left(done, seconds())), duration(seconds())].filter((part) => part !== '').join(' · '));
+  return steadyLine(io, () =>
+    [...parts((done) => left(done, seconds())), duration(seconds())]
+      .filter((part) => part !== '')
+      .join(' · '),
+  );
 }
 
 /** A line that counts the replayed traces. @param total the number of jobs */
-export function replayLine(io: Io, total: number): SteadyLine & { add(reports: readonly ModelReport[]): void } {
+export function replayLine(
+  io: Io,
+  total: number,
+): SteadyLine & { add(reports: readonly ModelReport[]): void } {
   const sums = { done: 0, traces: 0, steps: 0, failed: 0 };
   const line = statusLine(io, (left) => [
     `${Math.floor(100 * (sums.done / total))} %`,

@@ -1,4 +1,7 @@
-/** Prints the result of `lockstep review` as text, as Markdown for a pull request and as JSON, and converts it into findings. */
+/**
+ * Prints the result of `lockstep review` as text, as Markdown for a pull request and as JSON, and
+ * converts it into findings.
+ */
 
 import { linkText } from '../../explorer/index.ts';
 import {
@@ -55,12 +58,23 @@ export function reviewText(review: Review, { colors, reading }: PageStyle): stri
   const changes = changesOf(review);
   const failures = failuresOf(review);
   const { ofChanges, ofDifference, others } = rulesOf(review, changes.slice(0, IN_FULL));
-  const lines = (rules: readonly RuleExhibit[] = []): readonly string[] => rules.flatMap((rule) => ruleText(rule, colors));
+  const lines = (rules: readonly RuleExhibit[] = []): readonly string[] =>
+    rules.flatMap((rule) => ruleText(rule, colors));
   const parts = [
-    ...changes.map((change, i) => (i < IN_FULL ? changeText(review, change, colors, lines(ofChanges[i])) : headline(change, colors))),
-    ...failures.map((failure, i) => failureText(failure, linkOf(review, failure), colors, lines(i === 0 ? ofDifference : []))),
+    ...changes.map((change, i) =>
+      i < IN_FULL
+        ? changeText(review, change, colors, lines(ofChanges[i]))
+        : headline(change, colors),
+    ),
+    ...failures.map((failure, i) =>
+      failureText(failure, linkOf(review, failure), colors, lines(i === 0 ? ofDifference : [])),
+    ),
     titled('Changed checks', review.checks.map(checkText), colors),
-    titled('Changed definitions', [...lines(others.slice(0, LISTED)), ...more(others.length - LISTED)], colors),
+    titled(
+      'Changed definitions',
+      [...lines(others.slice(0, LISTED)), ...more(others.length - LISTED)],
+      colors,
+    ),
     titled('Mutants of the changed lines', slipLines(review), colors),
     titled('Features that no model combines', apartLines(review), colors),
     besidesText(review),
@@ -77,7 +91,12 @@ function headline({ action, kind, sides, refuted }: ActionChange, colors: Colors
   return `${colors.bold(`${action} ${KINDS[kind]}`)}, ${who}${said}`;
 }
 
-function changeText(review: Review, change: ActionChange, colors: Colors, rules: readonly string[] = []): string {
+function changeText(
+  review: Review,
+  change: ActionChange,
+  colors: Colors,
+  rules: readonly string[] = [],
+): string {
   const { models, model, steps, example } = change;
   const { step, before, after } = example;
   const others = models.length === 1 ? '' : ` and ${counted(models.length - 1, 'other model')}`;
@@ -92,7 +111,10 @@ function changeText(review: Review, change: ActionChange, colors: Colors, rules:
   ].join('\n');
 }
 
-/** Only the end of a test's run is printed, because it may have hundreds of steps. The JSON has all of them. */
+/**
+ * Only the end of a test's run is printed, because it may have hundreds of steps. The JSON has all
+ * of them.
+ */
 const LAST_STEPS = 12;
 /** The maximum length of a variable's line. */
 const WIDTH = 400;
@@ -102,10 +124,15 @@ function whereText({ path, state, isTested }: ActionChange['example']): string {
   if (path.length === 0) return 'In the initial state:';
   const steps = counted(path.length, 'step');
   if (isTested !== true) return `A shortest path there, ${steps}:`;
-  return path.length > LAST_STEPS ? `The end of a run there, which has ${steps}:` : `A run there, ${steps}:`;
+  return path.length > LAST_STEPS
+    ? `The end of a run there, which has ${steps}:`
+    : `A run there, ${steps}:`;
 }
 
-function whereLines({ path, state, isTested }: ActionChange['example'], colors: Colors): readonly string[] {
+function whereLines(
+  { path, state, isTested }: ActionChange['example'],
+  colors: Colors,
+): readonly string[] {
   if (state !== undefined) return state.map((line) => `    ${truncate(line, WIDTH)}`);
   const steps = path.map(({ label, changes }, i) => [
     `  ${String(i + 1).padStart(3)}  ${label}`,
@@ -115,7 +142,12 @@ function whereLines({ path, state, isTested }: ActionChange['example'], colors: 
 }
 
 /** The effects of a step in one version that it does not have in the other. */
-function shown(mark: string, when: string, own: StepOutcome, other: StepOutcome): readonly string[] {
+function shown(
+  mark: string,
+  when: string,
+  own: StepOutcome,
+  other: StepOutcome,
+): readonly string[] {
   if (own === 'same') return [];
   if (own === 'refused') return [`${mark} ${when}: not possible`];
   const lines = own.filter((line) => !other.includes(line));
@@ -124,7 +156,9 @@ function shown(mark: string, when: string, own: StepOutcome, other: StepOutcome)
 }
 
 function cut(lines: readonly string[]): readonly string[] {
-  return lines.length <= LINES ? lines : [...lines.slice(0, LINES - 1), `and ${lines.length - LINES + 1} more`];
+  return lines.length <= LINES
+    ? lines
+    : [...lines.slice(0, LINES - 1), `and ${lines.length - LINES + 1} more`];
 }
 
 /** The URL or command that opens a finding in the explorer. */
@@ -145,7 +179,9 @@ interface Failure extends Pick<ActionChange, 'link'> {
 
 /** The violated properties, each with its shortest path among all models. */
 function violations({ models }: Review): readonly Failure[] {
-  const all = models.flatMap(({ name, violated }) => (violated === undefined ? [] : [{ ...violated, model: name }]));
+  const all = models.flatMap(({ name, violated }) =>
+    violated === undefined ? [] : [{ ...violated, model: name }],
+  );
   return [...groupBy(all, ({ property }) => property)].map(([subject, same]) => {
     const shortest = same.reduce((best, one) => (one.path.length < best.path.length ? one : best));
     return { ...shortest, title: `The specification violates ${subject}`, subject };
@@ -157,10 +193,15 @@ function differences(review: Review): readonly Failure[] {
   const found = differingModel(review);
   if (found?.difference === undefined) return [];
   const { path, step, kind, next, message, link } = found.difference;
-  const isOneSided = (kind === 'spec-only' || kind === 'code-only') && (next.spec === null || next.code === null);
-  const does = isOneSided ? `only the ${next.code === null ? 'specification' : 'code'} takes it` : message;
+  const isOneSided =
+    (kind === 'spec-only' || kind === 'code-only') && (next.spec === null || next.code === null);
+  const does = isOneSided
+    ? `only the ${next.code === null ? 'specification' : 'code'} takes it`
+    : message;
   const title = `Code and specification disagree on ${step ?? 'the initial states'}: ${does}`;
-  return [{ title, subject: step?.split('(')[0], model: found.name, path, link, details: found.details }];
+  return [
+    { title, subject: step?.split('(')[0], model: found.name, path, link, details: found.details },
+  ];
 }
 
 function failuresOf(review: Review): readonly Failure[] {
@@ -175,7 +216,9 @@ function failureText(
 ): string {
   const steps = path.map((label, i) => `${String(i + 1).padStart(3)}  ${label}`);
   const where =
-    details === undefined ? [`In ${model}, after ${counted(path.length, 'step')}:`, ...steps] : [`In ${model}:`, ...details.split('\n')];
+    details === undefined
+      ? [`In ${model}, after ${counted(path.length, 'step')}:`, ...steps]
+      : [`In ${model}:`, ...details.split('\n')];
   const lines = [...where, ...seeText(link), ...rules];
   return [colors.red(title), ...lines.map((line) => (line === '' ? '' : `  ${line}`))].join('\n');
 }
@@ -183,7 +226,9 @@ function failureText(
 function checkText({ subject, change, before, after, models }: CheckChange): string {
   const values = [...new Set([before, after])].filter((value) => value !== null).join(' -> ');
   const what = `was ${change}${values === '' ? '' : ` (${values})`}`;
-  return subject === 'model' ? `A model ${what}: ${models.join(', ')}` : `${subject} ${what} in ${firstFew(models)}`;
+  return subject === 'model'
+    ? `A model ${what}: ${models.join(', ')}`
+    : `${subject} ${what} in ${firstFew(models)}`;
 }
 
 function firstFew(names: readonly string[]): string {
@@ -191,7 +236,9 @@ function firstFew(names: readonly string[]): string {
 }
 
 function titled(title: string, lines: readonly string[], colors: Colors): string {
-  return lines.length === 0 ? '' : [colors.bold(title), ...lines.map((line) => `  ${line}`)].join('\n');
+  return lines.length === 0
+    ? ''
+    : [colors.bold(title), ...lines.map((line) => `  ${line}`)].join('\n');
 }
 
 /** The maximum number of entries in a list. */
@@ -207,16 +254,29 @@ function slipLines({ slips, moreSlips }: Review): readonly string[] {
   const shown = slips.filter((slip) => slip.model !== undefined);
   const known = slips.filter((slip) => slip.model === undefined && slip.by !== undefined);
   const open = slips.filter((slip) => slip.isOpen);
-  const silent = slips.filter((slip) => slip.model === undefined && slip.by === undefined && !slip.isOpen && slip.untried === undefined);
+  const silent = slips.filter(
+    (slip) =>
+      slip.model === undefined &&
+      slip.by === undefined &&
+      !slip.isOpen &&
+      slip.untried === undefined,
+  );
   const untried = slips.filter((slip) => slip.untried !== undefined);
-  const models = [...groupBy(shown, (slip) => slip.model)].map(([name, own]) => `${name} ${own.length}`);
+  const models = [...groupBy(shown, (slip) => slip.model)].map(
+    ([name, own]) => `${name} ${own.length}`,
+  );
   return [
     `${shown.length} of ${counted(slips.length, 'mutant')} killed${models.length === 0 ? '' : `: ${models.join(', ')}`}`,
     ...silent
       .slice(0, LISTED)
-      .map(({ title, file, line, isMet }) => `no model ${isMet ? 'kills' : 'reaches'} this mutant: ${title} (${file}:${line})`),
+      .map(
+        ({ title, file, line, isMet }) =>
+          `no model ${isMet ? 'kills' : 'reaches'} this mutant: ${title} (${file}:${line})`,
+      ),
     ...more(silent.length - LISTED),
-    ...[...groupBy(untried, (slip) => slip.untried)].map(([why, own]) => `${own.length} could not be tried, because ${why}`),
+    ...[...groupBy(untried, (slip) => slip.untried)].map(
+      ([why, own]) => `${own.length} could not be tried, because ${why}`,
+    ),
     ...(known.length === 0 ? [] : [`${known.length} listed as equivalent or as known survivors`]),
     ...(open.length === 0 ? [] : [`${open.length} undecided at the time limit (--mutant-seconds)`]),
     ...(moreSlips === 0 ? [] : [`${moreSlips} more were not tried`]),
@@ -224,7 +284,10 @@ function slipLines({ slips, moreSlips }: Review): readonly string[] {
 }
 
 function apartLines({ apart }: Review): readonly string[] {
-  return apart.map(({ binding, feature, by, never }) => `${binding}: ${feature} (${by}) is never combined with ${never.join(', ')}`);
+  return apart.map(
+    ({ binding, feature, by, never }) =>
+      `${binding}: ${feature} (${by}) is never combined with ${never.join(', ')}`,
+  );
 }
 
 function besidesText({ besides }: Review): string {
@@ -239,14 +302,22 @@ function unread({ models }: Review): readonly string[] {
       why === undefined ? [] : `${title}: ${same.map(({ name }) => name).join(', ')}: ${why}`,
     );
   const partial = models
-    .filter((model) => model.unread === undefined && model.leftOut === undefined && !model.complete && model.refuted === 0)
+    .filter(
+      (model) =>
+        model.unread === undefined &&
+        model.leftOut === undefined &&
+        !model.complete &&
+        model.refuted === 0,
+    )
     .map(({ name, states }) => `${name} (${states.toLocaleString('en-US')} states)`);
   return [
     ...new Set(models.flatMap(({ warnings = [] }) => warnings.map((text) => `Warning: ${text}`))),
     ...lines('Not compared', 'unread'),
     ...lines('Partly compared', 'leftOut'),
     ...lines('Tested, not proved', 'unproved'),
-    ...(partial.length === 0 ? [] : [`Partly explored: ${partial.join(', ')}. --max-states and --seconds set the limits.`]),
+    ...(partial.length === 0
+      ? []
+      : [`Partly explored: ${partial.join(', ')}. --max-states and --seconds set the limits.`]),
   ];
 }
 
@@ -254,12 +325,18 @@ function unread({ models }: Review): readonly string[] {
 function claim(review: Review, colors: Colors = colorsFor(false)): string {
   const { checks, models, notRun } = review;
   const notChecked = [...new Set(models.flatMap((model) => model.notChecked ?? []))];
-  const edited = checks.filter(({ mayWeaken }) => mayWeaken).flatMap((one) => (one.subject === 'model' ? one.models : one.subject));
+  const edited = checks
+    .filter(({ mayWeaken }) => mayWeaken)
+    .flatMap((one) => (one.subject === 'model' ? one.models : one.subject));
   return [
     outcomeText(review, colors),
     ...(edited.length === 0 ? [] : [`The checks changed: ${firstFew([...new Set(edited)])}.`]),
-    ...(verdictOf(review) === 'changed' && models.some((model) => !model.complete) ? ['The comparison is incomplete.'] : []),
-    ...(notChecked.length === 0 ? [] : [`Not checked (use \`lockstep check\`): ${notChecked.join(', ')}.`]),
+    ...(verdictOf(review) === 'changed' && models.some((model) => !model.complete)
+      ? ['The comparison is incomplete.']
+      : []),
+    ...(notChecked.length === 0
+      ? []
+      : [`Not checked (use \`lockstep check\`): ${notChecked.join(', ')}.`]),
     ...(notRun.length === 0 ? [] : [`Not run: ${firstFew(notRun)}.`]),
   ].join(' ');
 }
@@ -269,16 +346,19 @@ function outcomeText(review: Review, colors: Colors): string {
   const compared = models.filter((model) => model.unread === undefined);
   const searched = compared.filter(({ method }) => method === 'search');
   const tested = compared.filter(({ method }) => method !== 'search');
-  const extent = [...(searched.length > 0 ? [sizeText(searched)] : []), ...(tested.length > 0 ? [testsText(tested)] : [])].join(
-    ', and in ',
-  );
+  const extent = [
+    ...(searched.length > 0 ? [sizeText(searched)] : []),
+    ...(tested.length > 0 ? [testsText(tested)] : []),
+  ].join(', and in ');
   const sampled = models.some((model) => model.hasAllOrders === false)
     ? ', and assumes that the order of sets, maps and object keys does not matter, because only a sample of the orders was tried'
     : '';
-  const beyond = tested.length === 0 ? '' : ` Tested, not proved: no change in ${testsText(tested)}.`;
+  const beyond =
+    tested.length === 0 ? '' : ` Tested, not proved: no change in ${testsText(tested)}.`;
   switch (verdictOf(review)) {
     case 'unchanged':
-      if (models.length === 0) return `${colors.green('UNCHANGED')} No model runs anything that changed between ${names.join(' and ')}.`;
+      if (models.length === 0)
+        return `${colors.green('UNCHANGED')} No model runs anything that changed between ${names.join(' and ')}.`;
       if (searched.length === 0 || models.some((model) => model.unproved !== undefined))
         return `${colors.green('UNCHANGED')} No change was found in ${extent}. This is a test, not a proof.`;
       return `${colors.green('UNCHANGED')} No reachable transition changed: ${sizeText(searched)}. The result holds only within the bounds of these models${sampled}.${beyond}`;
@@ -286,31 +366,40 @@ function outcomeText(review: Review, colors: Colors): string {
       const added = firstFew(models.filter(({ isNew }) => isNew).map(({ name }) => name));
       const others = isAllNew(review) ? '' : ' No change was found in the other models.';
       const isTest = tested.length > 0 || models.some((model) => model.unproved !== undefined);
-      const limits = isTest ? 'This is a test, not a proof' : `The result holds only within the bounds of these models${sampled}`;
+      const limits = isTest
+        ? 'This is a test, not a proof'
+        : `The result holds only within the bounds of these models${sampled}`;
       return `${colors.green('NEW')} The binding of ${added} is new, so it has no earlier version.${others} Code and specification agree in ${extent}. ${limits}.`;
     }
     case 'changed':
-      if (compared.length === 0 && changesOf(review).length === 0) return `${colors.yellow('CHANGED')} No steps were compared.`;
-      if (compared.length === 0) return `${colors.yellow('CHANGED')} ${actions(review)}; the code was not compared.`;
+      if (compared.length === 0 && changesOf(review).length === 0)
+        return `${colors.yellow('CHANGED')} No steps were compared.`;
+      if (compared.length === 0)
+        return `${colors.yellow('CHANGED')} ${actions(review)}; the code was not compared.`;
       return `${colors.yellow('CHANGED')} ${actions(review)}; specification and code agree in ${extent}.`;
     case 'refuted': {
       const refuted = models.filter((model) => model.refuted > 0).length;
       const where = `in ${refuted} of ${counted(compared.length, 'model')}`;
       // A test ends at its first difference, before it has compared the versions.
-      const isUncompared = changesOf(review).length === 0 && tested.some((model) => model.refuted > 0);
+      const isUncompared =
+        changesOf(review).length === 0 && tested.some((model) => model.refuted > 0);
       return `${colors.red('REFUTED')} ${isUncompared ? 'Code' : `${actions(review)}, and code`} and specification take different steps ${where}.${broken(review)}`;
     }
     case 'violated':
       return `${colors.red('VIOLATED')} ${actions(review)}${changesOf(review).length === 0 ? '' : ', in both code and specification'}.${broken(review)}`;
     case 'incomplete':
-      if (compared.length === 0) return `${colors.yellow('INCOMPLETE')} Nothing was compared: ${models[0]?.unread}.`;
+      if (compared.length === 0)
+        return `${colors.yellow('INCOMPLETE')} Nothing was compared: ${models[0]?.unread}.`;
       if (isAllNew(review))
         return `${colors.yellow('INCOMPLETE')} The binding is new. Code and specification agree in the explored part of the models: ${extent}.`;
       return `${colors.yellow('INCOMPLETE')} No change was found in the explored part of the models: ${extent}.`;
   }
 }
 
-function sizeText(models: readonly ModelReview[], kinds: string = counted(models.length, 'model')): string {
+function sizeText(
+  models: readonly ModelReview[],
+  kinds: string = counted(models.length, 'model'),
+): string {
   const states = sumOf(models, (m) => m.states);
   const transitions = sumOf(models, (m) => m.transitions);
   return `${kinds}, ${counted(states, 'state')}, ${counted(transitions, 'transition')}`;
@@ -318,7 +407,9 @@ function sizeText(models: readonly ModelReview[], kinds: string = counted(models
 
 function testsText(models: readonly ModelReview[]): string {
   const kinds = [...groupBy(models, ({ method }) => method)].map(([method, { length }]) =>
-    method === 'wide' ? `a sample of ${counted(length, 'wide model')}` : `the walks of ${counted(length, 'model')}`,
+    method === 'wide'
+      ? `a sample of ${counted(length, 'wide model')}`
+      : `the walks of ${counted(length, 'model')}`,
   );
   return sizeText(models, kinds.join(' and '));
 }
@@ -336,7 +427,9 @@ function actions(review: Review): string {
   if (isAllNew(review)) return 'The binding is new';
   const names = [...new Set(changesOf(review).map(({ action }) => action))];
   if (names.length > 0) return `${counted(names.length, 'action')} changed (${names.join(', ')})`;
-  return review.models.some(({ leftOut }) => leftOut !== undefined) ? 'The two versions were not fully compared' : 'No step changed';
+  return review.models.some(({ leftOut }) => leftOut !== undefined)
+    ? 'The two versions were not fully compared'
+    : 'No step changed';
 }
 
 /** The marker by which a later run finds its comment on the pull request. */
@@ -350,23 +443,47 @@ export function reviewMarkdown(review: Review): string {
   const told = changes.map((change, i) => {
     const link = linkOf(review, change);
     const text = changeText(review, { ...change, link: undefined }, plain);
-    const example = [...(link === undefined ? [] : [seeMarkdown(link)]), markdownBlock(text.split('\n').slice(1).join('\n'))];
-    return details(headline(change, plain), [...example, ...(ofChanges[i] ?? []).map(ruleMarkdown)].join('\n\n'), i === 0);
+    const example = [
+      ...(link === undefined ? [] : [seeMarkdown(link)]),
+      markdownBlock(text.split('\n').slice(1).join('\n')),
+    ];
+    return details(
+      headline(change, plain),
+      [...example, ...(ofChanges[i] ?? []).map(ruleMarkdown)].join('\n\n'),
+      i === 0,
+    );
   });
-  const definitions = [...others.slice(0, LISTED).map(ruleMarkdown), ...more(others.length - LISTED)].join('\n\n');
-  const list = (lines: readonly string[]): string => lines.map((line) => `- ${markdownText(line)}`).join('\n');
+  const definitions = [
+    ...others.slice(0, LISTED).map(ruleMarkdown),
+    ...more(others.length - LISTED),
+  ].join('\n\n');
+  const list = (lines: readonly string[]): string =>
+    lines.map((line) => `- ${markdownText(line)}`).join('\n');
   const parts = [
-    ...(review.checks.length === 0 ? [] : [details('Changed checks', list(review.checks.map(checkText)), true)]),
+    ...(review.checks.length === 0
+      ? []
+      : [details('Changed checks', list(review.checks.map(checkText)), true)]),
     ...told,
     ...failuresOf(review).flatMap((failure) => {
       const link = linkOf(review, failure);
-      return [markdownBlock(failureText(failure, undefined, plain)), ...(link === undefined ? [] : [seeMarkdown(link)])];
+      return [
+        markdownBlock(failureText(failure, undefined, plain)),
+        ...(link === undefined ? [] : [seeMarkdown(link)]),
+      ];
     }),
     ...ofDifference.map(ruleMarkdown),
-    ...(others.length === 0 ? [] : [details('Changed definitions', definitions, changes.length === 0)]),
-    ...(review.slips.length === 0 ? [] : [details('Mutants of the changed lines', list(slipLines(review)), false)]),
-    ...(review.apart.length === 0 ? [] : [details('Features that no model combines', list(apartLines(review)), false)]),
-    ...[besidesText(review), ...review.notes, ...unread(review)].filter((text) => text !== '').map(markdownText),
+    ...(others.length === 0
+      ? []
+      : [details('Changed definitions', definitions, changes.length === 0)]),
+    ...(review.slips.length === 0
+      ? []
+      : [details('Mutants of the changed lines', list(slipLines(review)), false)]),
+    ...(review.apart.length === 0
+      ? []
+      : [details('Features that no model combines', list(apartLines(review)), false)]),
+    ...[besidesText(review), ...review.notes, ...unread(review)]
+      .filter((text) => text !== '')
+      .map(markdownText),
     markdownCode(review.command),
   ];
   const head = `${MARK}\n\n### ${markdownText(truncate(claim(review), HEADING))}`;
@@ -387,7 +504,9 @@ function shortened(parts: readonly string[], room: number): readonly string[] {
       return length <= room;
     });
   const kept = fitting.sort(([a], [b]) => a - b).map(([, part]) => part);
-  return kept.length === parts.length ? parts : [...kept, 'This comment is cut off. The HTML report contains the rest.'];
+  return kept.length === parts.length
+    ? parts
+    : [...kept, 'This comment is cut off. The HTML report contains the rest.'];
 }
 
 function details(title: string, body: string, isOpen: boolean): string {
@@ -396,8 +515,24 @@ function details(title: string, body: string, isOpen: boolean): string {
 
 /** The JSON document. */
 export function reviewDocument(review: Review): unknown {
-  const { names, models, checks, notRun, counterparts, slips, moreSlips, apart, besides, notes, seconds, command } = review;
-  const linked = ({ link, ...rest }: Pick<ActionChange, 'link'>): object => ({ ...rest, explorer: linkOf(review, { link }) ?? null });
+  const {
+    names,
+    models,
+    checks,
+    notRun,
+    counterparts,
+    slips,
+    moreSlips,
+    apart,
+    besides,
+    notes,
+    seconds,
+    command,
+  } = review;
+  const linked = ({ link, ...rest }: Pick<ActionChange, 'link'>): object => ({
+    ...rest,
+    explorer: linkOf(review, { link }) ?? null,
+  });
   return {
     verdict: verdictOf(review),
     before: names[0],
@@ -450,7 +585,10 @@ export function reviewReport(review: Review, isFailure: boolean): Report {
       rule: refuted > 0 ? 'divergence' : 'changed',
       message: headline(change, plain),
       places: places.length > 0 ? places : [review.placeOf(model, action)],
-      trace: [...example.path.map(({ label }) => label), example.step].map((label) => ({ label, place: undefined })),
+      trace: [...example.path.map(({ label }) => label), example.step].map((label) => ({
+        label,
+        place: undefined,
+      })),
       details: changeText(review, change, plain),
       explorer: linkOf(review, change),
     });
@@ -476,7 +614,11 @@ export function reviewReport(review: Review, isFailure: boolean): Report {
         ...(failure.details !== undefined && { details: failure.details }),
       });
     if (model.complete && model.unread === undefined) return { ...of, verdict: 'passed' };
-    return problemFinding(of, 'error', { rule: 'incomplete', message: model.unread ?? model.leftOut ?? 'a limit was reached', places });
+    return problemFinding(of, 'error', {
+      rule: 'incomplete',
+      message: model.unread ?? model.leftOut ?? 'a limit was reached',
+      places,
+    });
   });
   return {
     findings: [...findings, ...checks, ...compared],
@@ -488,19 +630,39 @@ export function reviewReport(review: Review, isFailure: boolean): Report {
 
 /** The part of a review that concerns one model. */
 function only(review: Review, model: ModelReview): Review {
-  return { ...review, models: [model], checks: review.checks.filter(({ models }) => models.includes(model.name)) };
+  return {
+    ...review,
+    models: [model],
+    checks: review.checks.filter(({ models }) => models.includes(model.name)),
+  };
 }
 
 function exhibitsOf(review: Review): Exhibits {
   const { ofChanges, ofDifference, others } = rulesOf(review, changesOf(review));
   return {
     ...NO_EXHIBITS,
-    rules: [...ofChanges.flat(), ...ofDifference, ...others].filter(({ sides }) => sides.length > 0),
+    rules: [...ofChanges.flat(), ...ofDifference, ...others].filter(
+      ({ sides }) => sides.length > 0,
+    ),
     models: review.models.map((model) => {
       const { name, binding: of, states, transitions: steps, depth, seconds } = model;
       const verdict = verdictOf(only(review, model));
-      return { name, of, verdict, good: ['unchanged', 'new'].includes(verdict), states, steps, depth, seconds, bounds: '', levels: [] };
+      return {
+        name,
+        of,
+        verdict,
+        good: ['unchanged', 'new'].includes(verdict),
+        states,
+        steps,
+        depth,
+        seconds,
+        bounds: '',
+        levels: [],
+      };
     }),
-    ways: changesOf(review).map(({ action, kind, model, example }) => ({ title: `${action} ${KINDS[kind]} (${model})`, way: example.way })),
+    ways: changesOf(review).map(({ action, kind, model, example }) => ({
+      title: `${action} ${KINDS[kind]} (${model})`,
+      way: example.way,
+    })),
   };
 }

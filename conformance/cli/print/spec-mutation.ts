@@ -11,8 +11,22 @@ import {
   workOf,
 } from '../../mutation/index.ts';
 import type { SpecResult } from '../../mutation/index-node.ts';
-import { type Colors, cachedText, type Finding, problemFinding, type Report } from '../../runner/index-node.ts';
-import { alignColumns, counted, duration, joinBlocks, oneLine, roundSeconds, truncate } from '../../support/index.ts';
+import {
+  type Colors,
+  cachedText,
+  type Finding,
+  problemFinding,
+  type Report,
+} from '../../runner/index-node.ts';
+import {
+  alignColumns,
+  counted,
+  duration,
+  joinBlocks,
+  oneLine,
+  roundSeconds,
+  truncate,
+} from '../../support/index.ts';
 import { type PageStyle, paragraph } from './layout.ts';
 import { type Judged, mutantDocument, paintedTable, reportWith } from './mutation.ts';
 
@@ -29,7 +43,9 @@ const TITLE_WIDTH = 64;
 const STEP_WIDTH = 200;
 
 function rowsOf({ mutants, reports }: SpecResult): readonly Row[] {
-  return mutants.flatMap((mutant, i) => (reports[i] === undefined ? [] : [[mutant, reports[i]] as const]));
+  return mutants.flatMap((mutant, i) =>
+    reports[i] === undefined ? [] : [[mutant, reports[i]] as const],
+  );
 }
 
 export function specDocument(run: SpecRun): object {
@@ -37,9 +53,26 @@ export function specDocument(run: SpecRun): object {
   const mutants = rowsOf(run).map(([{ kind, text, file, line, column }, report]) => {
     const { noticedBy, isExhaustive, path = null } = report;
     const guard = kind === 'guard' ? text : undefined;
-    return { ...mutantDocument(report), noticedBy, isExhaustive, path, kind, text, guard, file, line, column };
+    return {
+      ...mutantDocument(report),
+      noticedBy,
+      isExhaustive,
+      path,
+      kind,
+      text,
+      guard,
+      file,
+      line,
+      column,
+    };
   });
-  const summary = { score: scoreOf(reports) ?? null, hasTable, properties: workOf(properties, reports), leftOut: leftOut(run), notes };
+  const summary = {
+    score: scoreOf(reports) ?? null,
+    hasTable,
+    properties: workOf(properties, reports),
+    leftOut: leftOut(run),
+    notes,
+  };
   return { verdict, ...summary, models, mutants, seconds: roundSeconds(seconds), command };
 }
 
@@ -47,7 +80,8 @@ export function specText(run: SpecRun, style: SpecStyle): string {
   const { colors } = style;
   const rows = rowsOf(run);
   const work = workOf(run.properties, run.reports);
-  const sentences = (lines: readonly string[]): readonly string[] => lines.map((line) => paragraph(oneLine(line), style.reading));
+  const sentences = (lines: readonly string[]): readonly string[] =>
+    lines.map((line) => paragraph(oneLine(line), style.reading));
   return joinBlocks([
     mutantTable(run, run.hasTable ? work : [], colors),
     ...rows.map((row) => remark(row, style, colors)),
@@ -63,7 +97,11 @@ function letterOf(n: number): string {
 }
 
 /** A row for each mutant, and a column for each property. */
-function mutantTable(run: SpecRun, work: readonly PropertyWork[], colors: Colors): readonly string[] {
+function mutantTable(
+  run: SpecRun,
+  work: readonly PropertyWork[],
+  colors: Colors,
+): readonly string[] {
   const rows = rowsOf(run);
   if (rows.length === 0) return [];
   const hasOneFile = rows.every(([{ file }]) => file === rows[0]?.[0].file);
@@ -88,7 +126,8 @@ function cellText({ noticedBy, isExhaustive }: SpecReport, property: string): st
 }
 
 function resultText({ verdict, by, depth = 0, reason }: SpecReport): string {
-  if (verdict === 'killed') return `killed by ${by} ${depth === 0 ? 'in an initial state' : `after ${counted(depth, 'step')}`}`;
+  if (verdict === 'killed')
+    return `killed by ${by} ${depth === 0 ? 'in an initial state' : `after ${counted(depth, 'step')}`}`;
   if (verdict === 'survived' && reason !== undefined) return 'survived, as accepted';
   return verdict === 'incomplete' ? 'undecided' : verdict;
 }
@@ -99,22 +138,35 @@ function remark([mutant, report]: Row, style: SpecStyle, colors: Colors): readon
   const heading = (label: string): string =>
     `${label}  ${oneLine(`${mutant.file}:${mutant.line}`)}  ${oneLine(mutant.title)}  (${mutant.id})`;
   if (verdict === 'incomplete' || (verdict !== 'survived' && reason === undefined)) return [];
-  if (verdict !== 'survived') return [heading(verdict), '  It is listed as a survivor. Remove it from the list.'];
+  if (verdict !== 'survived')
+    return [heading(verdict), '  It is listed as a survivor. Remove it from the list.'];
   if (reason !== undefined) return [heading('accepted'), `  ${oneLine(reason)}`];
-  return [colors.red(heading('survived')), ...survivorLines(report, style.wholeStates).map((line) => `  ${line}`)];
+  return [
+    colors.red(heading('survived')),
+    ...survivorLines(report, style.wholeStates).map((line) => `  ${line}`),
+  ];
 }
 
 const SHOWN: Readonly<Record<Path['shows'], readonly [ofStep: string, ofInitialState: string]>> = {
-  state: ['Only the mutant reaches the last state of this path:', 'Only the mutant has this state, which is initial:'],
+  state: [
+    'Only the mutant reaches the last state of this path:',
+    'Only the mutant has this state, which is initial:',
+  ],
   step: [
     'It reaches no new state, but only the mutant takes the last step of this path:',
     'It reaches no new state, but only the mutant starts in this one:',
   ],
-  lost: ['It reaches no new state, and it lacks the last step of this path:', 'It reaches no new state, and it lacks this initial state:'],
+  lost: [
+    'It reaches no new state, and it lacks the last step of this path:',
+    'It reaches no new state, and it lacks this initial state:',
+  ],
   behaviour: ['Only the mutant allows this behaviour:', 'Only the mutant allows this behaviour:'],
 };
 
-function survivorLines({ by = '', path, models }: SpecReport, wholeStates: boolean): readonly string[] {
+function survivorLines(
+  { by = '', path, models }: SpecReport,
+  wholeStates: boolean,
+): readonly string[] {
   const verdict = `${by.charAt(0).toUpperCase()}${by.slice(1)}.`;
   if (path === undefined) return [verdict];
   const { shows, steps, loop, model } = path;
@@ -127,10 +179,16 @@ function survivorLines({ by = '', path, models }: SpecReport, wholeStates: boole
       truncate(parts.join(', '), STEP_WIDTH),
     ];
     if (action === null) return [row(label, values)];
-    return [row(label, changes), ...(shows === 'state' && n === steps.length - 1 ? [row('last state', values)] : [])];
+    return [
+      row(label, changes),
+      ...(shows === 'state' && n === steps.length - 1 ? [row('last state', values)] : []),
+    ];
   });
   const repeated = steps.length - (loop ?? 0);
-  const end = repeated === 1 ? 'The last state repeats for ever.' : `The last ${repeated} states repeat for ever.`;
+  const end =
+    repeated === 1
+      ? 'The last state repeats for ever.'
+      : `The last ${repeated} states repeat for ever.`;
   const where = models.length > 1 ? ` (model ${model})` : '';
   return [
     `${verdict} ${SHOWN[shows][steps.length === 1 ? 1 : 0]}${where}`,
@@ -139,21 +197,39 @@ function survivorLines({ by = '', path, models }: SpecReport, wholeStates: boole
   ];
 }
 
-function propertyTable(work: readonly PropertyWork[], hasTable: boolean, colors: Colors): readonly string[] {
+function propertyTable(
+  work: readonly PropertyWork[],
+  hasTable: boolean,
+  colors: Colors,
+): readonly string[] {
   if (work.length === 0) return [];
   const rows = hasTable
-    ? [['', 'property', 'kills', 'alone'], ...work.map(({ name, kills, alone }, n) => [letterOf(n), name, String(kills), String(alone)])]
+    ? [
+        ['', 'property', 'kills', 'alone'],
+        ...work.map(({ name, kills, alone }, n) => [
+          letterOf(n),
+          name,
+          String(kills),
+          String(alone),
+        ]),
+      ]
     : [['property', 'kills first'], ...work.map(({ name, kills }) => [name, String(kills)])];
   const [head = '', ...lines] = alignColumns(rows, (column) => column > (hasTable ? 1 : 0));
   return [colors.bold(head), ...lines];
 }
 
 /** The sentence on the properties that no mutant violates. */
-function idleText({ hasTable, reports }: SpecRun, work: readonly PropertyWork[]): readonly string[] {
+function idleText(
+  { hasTable, reports }: SpecRun,
+  work: readonly PropertyWork[],
+): readonly string[] {
   const idle = work.filter(({ name, kills }) => kills === 0 && name !== DEADLOCK);
   if (!hasTable || reports.length === 0 || idle.length === 0) return [];
   const unknown = Math.max(...idle.map((property) => property.unknown));
-  const caveat = unknown === 0 ? '' : `, as far as they were searched: the search of ${counted(unknown, 'mutant')} ended early`;
+  const caveat =
+    unknown === 0
+      ? ''
+      : `, as far as they were searched: the search of ${counted(unknown, 'mutant')} ended early`;
   return [`No mutant is noticed by ${idle.map(({ name }) => name).join(' or ')}${caveat}.`];
 }
 
@@ -161,52 +237,93 @@ function idleText({ hasTable, reports }: SpecRun, work: readonly PropertyWork[])
 function leftOut(run: SpecRun): readonly string[] {
   const { stop } = run;
   const open = rowsOf(run).filter(([, { verdict }]) => verdict === 'incomplete');
-  if (stop === undefined) return open.map(([{ file, line, title }, { message }]) => `Left out: ${file}:${line}, ${title}: ${message}.`);
+  if (stop === undefined)
+    return open.map(
+      ([{ file, line, title }, { message }]) => `Left out: ${file}:${line}, ${title}: ${message}.`,
+    );
   const what =
-    open.length === 0 ? 'the rest of the table' : `the verdict on ${counted(open.length, 'mutant')}, which the table marks as undecided`;
-  if (stop.k === 'time') return [`Left out: ${what}. The time limit of ${duration(stop.seconds)} was reached; --time-limit raises it.`];
-  if (stop.k === 'memory') return [`Left out: ${what}. A thread ran out of memory; --max-states shortens the searches.`];
-  return [run.reports.length === 0 ? 'The run was interrupted.' : `Left out: ${what}. The run was interrupted.`];
+    open.length === 0
+      ? 'the rest of the table'
+      : `the verdict on ${counted(open.length, 'mutant')}, which the table marks as undecided`;
+  if (stop.k === 'time')
+    return [
+      `Left out: ${what}. The time limit of ${duration(stop.seconds)} was reached; --time-limit raises it.`,
+    ];
+  if (stop.k === 'memory')
+    return [`Left out: ${what}. A thread ran out of memory; --max-states shortens the searches.`];
+  return [
+    run.reports.length === 0
+      ? 'The run was interrupted.'
+      : `Left out: ${what}. The run was interrupted.`,
+  ];
 }
 
 function claim({ verdict, reports, models, minScore, stop }: SpecRun): string {
-  if (reports.length === 0) return stop === undefined ? 'Not shown: there is no mutant to run.' : 'Not shown: no mutant ran.';
-  const count = (wanted: SpecReport['verdict']): number => reports.filter((r) => r.verdict === wanted).length;
+  if (reports.length === 0)
+    return stop === undefined
+      ? 'Not shown: there is no mutant to run.'
+      : 'Not shown: no mutant ran.';
+  const count = (wanted: SpecReport['verdict']): number =>
+    reports.filter((r) => r.verdict === wanted).length;
   const errors = reports.filter(({ by }) => by === EVALUATION_ERROR).length;
   const score = scoreOf(reports);
   const killed = `${count('killed')} killed${errors === 0 ? '' : ` (${errors} by ${EVALUATION_ERROR})`}`;
   const counts = `${killed}, ${count('survived')} survived, ${count('equivalent')} equivalent, ${count('incomplete')} undecided`;
   const [model] = models;
-  const bounds = models.length === 1 && model !== undefined ? model.bounds : `Models: ${models.length}.`;
+  const bounds =
+    models.length === 1 && model !== undefined ? model.bounds : `Models: ${models.length}.`;
   const rest = `Of ${counted(reports.length, 'mutant')}, ${counts}. Score: ${score === undefined ? 'none' : `${score}%`}. ${bounds}${cachedText(reports, 'mutant')}`;
-  if (verdict === 'incomplete' && count('incomplete') > 0) return `Not shown: the run did not decide every mutant. ${rest}`;
+  if (verdict === 'incomplete' && count('incomplete') > 0)
+    return `Not shown: the run did not decide every mutant. ${rest}`;
   if (verdict === 'incomplete')
     return `Not shown: ${score === undefined ? 'every mutant is equivalent' : 'the run was interrupted'}. ${rest}`;
   if (minScore !== undefined)
     return `${verdict === 'ok' ? 'Shown: the score reaches' : 'Not shown: the score is below'} ${minScore}%. ${rest}`;
-  const isBounded = !reports.some((r) => r.verdict === 'survived' && r.reason === undefined && r.isExhaustive);
+  const isBounded = !reports.some(
+    (r) => r.verdict === 'survived' && r.reason === undefined && r.isExhaustive,
+  );
   if (verdict !== 'ok')
     return `Not shown: the specification can be changed without violating a property${isBounded ? ' in the states that were searched' : ''}. ${rest}`;
   return `Shown: the check notices every mutant of this run that differs from the original${count('survived') > 0 ? ', except the accepted survivors' : ''}. ${rest}`;
 }
 
-/** A mutant passes if it is killed or equivalent. A survivor is only a remark if it is accepted, or if the required score is reached. */
+/**
+ * A mutant passes if it is killed or equivalent. A survivor is only a remark if it is accepted, or
+ * if the required score is reached.
+ */
 export function specReport(run: SpecRun): Report {
   const isAllowed = run.minScore !== undefined && run.verdict === 'ok';
-  const findings = rowsOf(run).map(([{ id, title, module, file, line, column }, report]): Finding => {
-    const of = { suite: module, name: `${id}: ${title}`, seconds: report.seconds, cached: report.cached };
-    const places = [{ file, line, column }];
-    if (report.verdict === 'incomplete')
-      return problemFinding(of, isAllowed ? 'noted' : 'error', {
-        rule: 'incomplete',
-        message: `${title} is undecided: ${report.message}`,
+  const findings = rowsOf(run).map(
+    ([{ id, title, module, file, line, column }, report]): Finding => {
+      const of = {
+        suite: module,
+        name: `${id}: ${title}`,
+        seconds: report.seconds,
+        cached: report.cached,
+      };
+      const places = [{ file, line, column }];
+      if (report.verdict === 'incomplete')
+        return problemFinding(of, isAllowed ? 'noted' : 'error', {
+          rule: 'incomplete',
+          message: `${title} is undecided: ${report.message}`,
+          places,
+        });
+      if (report.verdict !== 'survived') return { ...of, verdict: 'passed' };
+      const problem = {
+        message: `${title}: ${report.reason ?? report.by}`,
         places,
+        details: survivorLines(report, false).join('\n'),
+      };
+      return problemFinding(of, isAllowed || report.reason !== undefined ? 'noted' : 'failed', {
+        rule: 'mutant-survived',
+        ...problem,
       });
-    if (report.verdict !== 'survived') return { ...of, verdict: 'passed' };
-    const problem = { message: `${title}: ${report.reason ?? report.by}`, places, details: survivorLines(report, false).join('\n') };
-    return problemFinding(of, isAllowed || report.reason !== undefined ? 'noted' : 'failed', { rule: 'mutant-survived', ...problem });
+    },
+  );
+  const below = problemFinding({ suite: 'mutants', name: 'score', seconds: 0 }, 'failed', {
+    rule: 'mutant-survived',
+    message: claim(run),
   });
-  const below = problemFinding({ suite: 'mutants', name: 'score', seconds: 0 }, 'failed', { rule: 'mutant-survived', message: claim(run) });
   const score = run.minScore !== undefined && run.verdict === 'survived' ? [below] : [];
   return reportWith(run, [...findings, ...score], claim(run));
 }

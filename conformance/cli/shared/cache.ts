@@ -8,14 +8,23 @@ import type { Io } from './host.ts';
 export const RANDOM_SEED = 'the seed is random; --seed fixes it';
 
 export function cacheOption(): Option {
-  return new Option('--cache <dir>', 'store results in this folder, and reuse each one while nothing that it depends on has changed');
+  return new Option(
+    '--cache <dir>',
+    'store results in this folder, and reuse each one while nothing that it depends on has changed',
+  );
 }
 
 /** Runs a command with the cache, if the user has named one. @throws TlaError `usage` */
-export async function withCache<T>(io: Io, folder: string | undefined, run: (cache?: ResultCache) => Promise<T>): Promise<T> {
+export async function withCache<T>(
+  io: Io,
+  folder: string | undefined,
+  run: (cache?: ResultCache) => Promise<T>,
+): Promise<T> {
   if (folder === undefined) return run();
   if (folder === '' || isFile(io.cwd, folder))
-    throw usageError(`--cache needs a folder, not ${folder === '' ? 'an empty name' : `the file ${folder}`}`);
+    throw usageError(
+      `--cache needs a folder, not ${folder === '' ? 'an empty name' : `the file ${folder}`}`,
+    );
   const notes: string[] = [];
   const cache = new ResultCache(io.cwd, folder, (why) => notes.push(why));
   try {

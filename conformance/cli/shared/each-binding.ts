@@ -6,14 +6,15 @@ import { shellLine } from '../../support/index-node.ts';
 import { EXIT, type Host } from './host.ts';
 
 /**
- * The options that write a single document, or that name a part of one binding. The cache must read a binding's modules before they load,
- * and an earlier binding may have loaded them.
+ * The options that write a single document, or that name a part of one binding. The cache must read
+ * a binding's modules before they load, and an earlier binding may have loaded them.
  */
 const FOR_ONE_FILE = /^--(json|markdown|report|export|trace-out|shard|model|cache)(?==|$)/;
 
 /**
  * @param option the words before a file's name on the command line
- * @returns the first exit code of a failure. An incomplete run counts last, so that it does not hide a difference.
+ * @returns the first exit code of a failure. An incomplete run counts last, so that it does not
+ *   hide a difference.
  */
 export async function forEachBinding(
   host: Host,
@@ -50,14 +51,21 @@ export async function forEachBinding(
       // One broken binding must not hide the results of the others.
       io.err(`error: ${error.render()}\n`);
       const { errorClass: rule, message } = error;
-      const findings = [problemFinding({ suite: file, name: 'the run', seconds: 0 }, 'error', { rule, message })];
+      const findings = [
+        problemFinding({ suite: file, name: 'the run', seconds: 0 }, 'error', { rule, message }),
+      ];
       reports.push({ findings, claim: `${file} was not checked.`, command: shellLine(argv) });
       codes.push(exitCodeOf(rule));
     }
     io.out('\n');
   }
   host.report(joined(reports));
-  files.forEach((file, i) => io.out(`${file}: ${i < codes.length ? `exit code ${codes[i]}` : 'not run'}\n`));
+  files.forEach((file, i) =>
+    io.out(`${file}: ${i < codes.length ? `exit code ${codes[i]}` : 'not run'}\n`),
+  );
   const isComplete = codes.length === files.length && !codes.includes(EXIT.incomplete);
-  return codes.find((code) => code !== EXIT.ok && code !== EXIT.incomplete) ?? (isComplete ? EXIT.ok : EXIT.incomplete);
+  return (
+    codes.find((code) => code !== EXIT.ok && code !== EXIT.incomplete) ??
+    (isComplete ? EXIT.ok : EXIT.incomplete)
+  );
 }

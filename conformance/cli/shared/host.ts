@@ -1,4 +1,7 @@
-/** The interface between a command and its process: output, interruption and exit codes. Tests provide their own implementation. */
+/**
+ * The interface between a command and its process: output, interruption and exit codes. Tests
+ * provide their own implementation.
+ */
 
 import { allOf, type InParts, type TlaError } from '../../checker/index.ts';
 import type { Report } from '../../runner/index-node.ts';
@@ -13,7 +16,10 @@ export interface Host {
   report(found: Report): void;
 }
 
-/** The exit codes of verdicts and failures. `exitCodeOf` gives the codes for errors in a specification. */
+/**
+ * The exit codes of verdicts and failures. `exitCodeOf` gives the codes for errors in a
+ * specification.
+ */
 export const EXIT = {
   ok: 0,
   usage: 1,
@@ -37,7 +43,10 @@ export const CLEAR = '\r\u001b[2K';
 /** The message for a thread that ran out of memory. */
 export const MORE_MEMORY = 'out of memory; a larger heap: NODE_OPTIONS=--max-old-space-size=<MB>\n';
 
-/** An error as all JSON documents print it. `others` are the further errors that were found in the same pass. */
+/**
+ * An error as all JSON documents print it. `others` are the further errors that were found in the
+ * same pass.
+ */
 export function errorDocument(error: TlaError): object {
   const { errorClass, message, feature, loc } = error;
   const others = allOf(error).filter((one) => one !== error);
@@ -73,12 +82,20 @@ export interface Io {
   readonly live: boolean;
   out(text: string): void;
   err(text: string): void;
-  /** Prints a prompt and reads a line, or returns undefined at Ctrl-C or Ctrl-D. Only `init` has it, and only on a terminal. */
+  /**
+   * Prints a prompt and reads a line, or returns undefined at Ctrl-C or Ctrl-D. Only `init` has it,
+   * and only on a terminal.
+   */
   ask?(prompt: string): Promise<string | undefined>;
-  /** Whether the user asked to stop, with Ctrl-C or SIGTERM. Long computations poll this, and return a partial result. */
+  /**
+   * Whether the user asked to stop, with Ctrl-C or SIGTERM. Long computations poll this, and return
+   * a partial result.
+   */
   interrupted(): boolean;
   lastWords(words: LastWords): void;
-  /** Runs a long computation with pauses for signals. Without it, the computation runs in one piece. */
+  /**
+   * Runs a long computation with pauses for signals. Without it, the computation runs in one piece.
+   */
   inParts?<T>(parts: InParts<T>): Promise<T>;
   /** Reports a stack overflow, so that the command can restart with a larger stack. */
   overflowed?(): void;

@@ -4,10 +4,17 @@ import { availableParallelism } from 'node:os';
 import { Option } from 'commander';
 import { usageError } from '../../checker/index.ts';
 
-/** Parses a comma-separated list of operators (such as `Safe` or `V!Safe`) or of features (such as `no-rows`). */
-export function nameList(option: string, kind: 'operators' | 'features' = 'operators'): (text: string) => readonly string[] {
+/**
+ * Parses a comma-separated list of operators (such as `Safe` or `V!Safe`) or of features (such as
+ * `no-rows`).
+ */
+export function nameList(
+  option: string,
+  kind: 'operators' | 'features' = 'operators',
+): (text: string) => readonly string[] {
   const list = kind === 'operators' ? /^\w+([!,]\w+)*$/ : /^\w[\w-]*(,\w[\w-]*)*$/;
-  return (text) => matching(list, `${option} needs names of ${kind}, separated by commas`)(text).split(',');
+  return (text) =>
+    matching(list, `${option} needs names of ${kind}, separated by commas`)(text).split(',');
 }
 
 function matching(pattern: RegExp, need: string): (text: string) => string {
@@ -55,13 +62,23 @@ export function naturalNumber(option: string): (text: string) => number {
 }
 
 export function percentage(option: string): (text: string) => number {
-  return (text) => integerFrom(0, `${option} needs a whole percentage from 0 to 100`, 100)(text.replace(/(?<=\d)%$/, ''));
+  return (text) =>
+    integerFrom(
+      0,
+      `${option} needs a whole percentage from 0 to 100`,
+      100,
+    )(text.replace(/(?<=\d)%$/, ''));
 }
 
-function integerFrom(least: number, need: string, most: number = Number.MAX_SAFE_INTEGER): (text: string) => number {
+function integerFrom(
+  least: number,
+  need: string,
+  most: number = Number.MAX_SAFE_INTEGER,
+): (text: string) => number {
   return (text) => {
     const n = Number(text);
-    if (!/^\d+$/.test(text) || n < least || n > most) throw usageError(`${need}, not ${JSON.stringify(text)}`);
+    if (!/^\d+$/.test(text) || n < least || n > most)
+      throw usageError(`${need}, not ${JSON.stringify(text)}`);
     return n;
   };
 }
@@ -74,7 +91,8 @@ export function repeated(
 }
 
 export function auditOption(): Option {
-  const description = 'the states that the reference interpreter evaluates again, as a second opinion (default: sample)';
+  const description =
+    'the states that the reference interpreter evaluates again, as a second opinion (default: sample)';
   return new Option('--audit <which>', description).choices(['sample', 'all', 'off']);
 }
 

@@ -1,4 +1,7 @@
-/** Writes the documents that `--reporter` and `--report` ask for. Each file first records a failure, and is replaced with the result when the run ends. */
+/**
+ * Writes the documents that `--reporter` and `--report` ask for. Each file first records a failure,
+ * and is replaced with the result when the run ends.
+ */
 
 import { appendFileSync, statSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
@@ -19,7 +22,16 @@ import {
   summary,
 } from '../../runner/index-node.ts';
 import { attempt, getOrCompute } from '../../support/index.ts';
-import { checkOutput, isRegularFile, makeFolder, pathIn, readTextFile, reason, shellLine, writeWhole } from '../../support/index-node.ts';
+import {
+  checkOutput,
+  isRegularFile,
+  makeFolder,
+  pathIn,
+  readTextFile,
+  reason,
+  shellLine,
+  writeWhole,
+} from '../../support/index-node.ts';
 import { EXIT, type Io, type LastWords } from './host.ts';
 
 /** The environment variables of GitHub Actions. */
@@ -62,22 +74,34 @@ export class Reporting {
   }
 
   /**
-   * Rejects conflicting options, and marks every file as unfinished. If the run is killed, the files then show that, and not an earlier
-   * result.
+   * Rejects conflicting options, and marks every file as unfinished. If the run is killed, the
+   * files then show that, and not an earlier result.
    * @throws TlaError `usage`
    */
   begin(): void {
     const printed = this.wanted.filter((w) => w.file === undefined).map((w) => w.reporter);
     if (printed.length > 1)
-      throw usageError(`Only one reporter can print on stdout, not ${printed.join(' and ')}; --reporter NAME=FILE writes a file`);
+      throw usageError(
+        `Only one reporter can print on stdout, not ${printed.join(' and ')}; --reporter NAME=FILE writes a file`,
+      );
     if (printed.length === 1 && this.argv.includes('--json'))
-      throw usageError(`--json and --reporter ${printed[0]} cannot both print on stdout; --reporter ${printed[0]}=FILE writes a file`);
-    const files = this.wanted.flatMap((w) => w.file ?? []).map((file) => resolve(this.io.cwd, file));
+      throw usageError(
+        `--json and --reporter ${printed[0]} cannot both print on stdout; --reporter ${printed[0]}=FILE writes a file`,
+      );
+    const files = this.wanted
+      .flatMap((w) => w.file ?? [])
+      .map((file) => resolve(this.io.cwd, file));
     const twice = files.find((file, i) => files.indexOf(file) < i);
-    if (twice !== undefined) throw usageError(`Two reporters cannot write to the same file, ${twice}`);
+    if (twice !== undefined)
+      throw usageError(`Two reporters cannot write to the same file, ${twice}`);
     this.begun = true;
-    const { stdout, exitCode } = this.lastWords({ stdout: '', stderr: '', exitCode: EXIT.incomplete });
-    if (this.ownsStdout) this.io.lastWords({ stdout, stderr: 'incomplete: interrupted\n', exitCode, unended: stdout });
+    const { stdout, exitCode } = this.lastWords({
+      stdout: '',
+      stderr: '',
+      exitCode: EXIT.incomplete,
+    });
+    if (this.ownsStdout)
+      this.io.lastWords({ stdout, stderr: 'incomplete: interrupted\n', exitCode, unended: stdout });
     for (const { reporter, file } of this.wanted) {
       if (file === undefined) continue;
       if (REPORT_FILES.some((name) => name === reporter)) makeFolder(this.io.cwd, dirname(file));
@@ -90,7 +114,10 @@ export class Reporting {
     this.found = found;
   }
 
-  /** If a reporter uses stdout, this puts its document there and moves the command's last words to stderr. */
+  /**
+   * If a reporter uses stdout, this puts its document there and moves the command's last words to
+   * stderr.
+   */
   lastWords(words: LastWords): LastWords {
     if (!this.begun || this.printed === undefined) return words;
     const stdout = RENDER[this.printed.reporter](this.unended());
@@ -100,19 +127,30 @@ export class Reporting {
   /** Writes all documents. @throws TlaError `usage` if a file cannot be written */
   end(exitCode: number): void {
     if (!this.begun) return;
-    const report = this.found ?? { findings: [], claim: 'Nothing was reported.', command: shellLine(this.argv) };
-    const run = this.run({ ...report, findings: withoutFalsePass(this.suite, report.findings, exitCode) }, exitCode);
+    const report = this.found ?? {
+      findings: [],
+      claim: 'Nothing was reported.',
+      command: shellLine(this.argv),
+    };
+    const run = this.run(
+      { ...report, findings: withoutFalsePass(this.suite, report.findings, exitCode) },
+      exitCode,
+    );
     for (const wanted of this.wanted) this.write(wanted, run);
     this.summarize(run);
-    for (const { reporter, file } of this.wanted) if (reporter === 'index.html') this.io.err(`Report: ${file}\n`);
+    for (const { reporter, file } of this.wanted)
+      if (reporter === 'index.html') this.io.err(`Report: ${file}\n`);
   }
 
   /** Writes all documents of a failed run. Errors in writing them go to stderr. */
   fail(failure: Failure, exitCode: number): void {
     const run = this.failed(failure, exitCode);
-    // The failure may be a conflict over stdout, so at most one document is printed, and none with --json.
+    // The failure may be a conflict over stdout, so at most one document is printed, and none
+    // with --json.
     const printed = this.argv.includes('--json') ? undefined : this.printed;
-    const writes = this.wanted.filter((w) => w.file !== undefined || w === printed).map((w) => () => this.write(w, run));
+    const writes = this.wanted
+      .filter((w) => w.file !== undefined || w === printed)
+      .map((w) => () => this.write(w, run));
     for (const write of [...writes, () => this.summarize(run)]) {
       try {
         write();
@@ -132,12 +170,25 @@ export class Reporting {
   }
 
   private failed(failure: Failure, exitCode: number): Run {
-    const finding = problemFinding({ suite: this.suite, name: 'the run', seconds: 0 }, 'error', failure);
-    return this.run({ findings: [finding], claim: `Not proved: ${failure.message}.`, command: shellLine(this.argv) }, exitCode);
+    const finding = problemFinding(
+      { suite: this.suite, name: 'the run', seconds: 0 },
+      'error',
+      failure,
+    );
+    return this.run(
+      {
+        findings: [finding],
+        claim: `Not proved: ${failure.message}.`,
+        command: shellLine(this.argv),
+      },
+      exitCode,
+    );
   }
 
   private run(report: Report, exitCode: number): Run {
-    const findings = report.findings.map((finding) => withPlaces(finding, (place) => this.located(place)));
+    const findings = report.findings.map((finding) =>
+      withPlaces(finding, (place) => this.located(place)),
+    );
     return { ...report, findings, title: this.suite, version: this.version, exitCode };
   }
 
@@ -148,23 +199,38 @@ export class Reporting {
 
   private summarize(run: Run): void {
     const { summary } = this.actions;
-    if (summary === undefined || summary === '' || !this.wanted.some((w) => w.reporter === 'github')) return;
+    if (
+      summary === undefined ||
+      summary === '' ||
+      !this.wanted.some((w) => w.reporter === 'github')
+    )
+      return;
     try {
-      appendFileSync(summary, githubSummary(run, statSync(summary, { throwIfNoEntry: false })?.size));
+      appendFileSync(
+        summary,
+        githubSummary(run, statSync(summary, { throwIfNoEntry: false })?.size),
+      );
     } catch (error) {
       throw usageError(`Cannot write the summary ${summary}: ${reason(error)}`);
     }
   }
 
-  /** Makes a path relative to the repository on GitHub Actions, and relative to the current folder elsewhere. */
+  /**
+   * Makes a path relative to the repository on GitHub Actions, and relative to the current folder
+   * elsewhere.
+   */
   private located(place: Place): Place {
     const { cwd } = this.io;
     const { workspace } = this.actions;
-    const root = workspace !== undefined && workspace !== '' && pathIn(workspace, cwd) !== undefined ? workspace : cwd;
+    const root =
+      workspace !== undefined && workspace !== '' && pathIn(workspace, cwd) !== undefined
+        ? workspace
+        : cwd;
     const path = resolve(cwd, place.file);
     const file = pathIn(root, path) === undefined ? path : relative(root, path);
     if (!this.wanted.some(({ reporter }) => reporter === 'sarif')) return { ...place, file };
-    const length = getOrCompute(this.lineLengths, path, () => lineLengthsOf(path))[(place.line ?? 1) - 1] ?? 0;
+    const length =
+      getOrCompute(this.lineLengths, path, () => lineLengthsOf(path))[(place.line ?? 1) - 1] ?? 0;
     return { ...place, file, endColumn: length + 1 };
   }
 }
@@ -173,22 +239,41 @@ export class Reporting {
 const MAX_MARKED_BYTES = 16 * 2 ** 20;
 
 function lineLengthsOf(path: string): readonly number[] {
-  const text = attempt(() => (isRegularFile(path) && statSync(path).size <= MAX_MARKED_BYTES ? readTextFile(path) : undefined));
+  const text = attempt(() =>
+    isRegularFile(path) && statSync(path).size <= MAX_MARKED_BYTES ? readTextFile(path) : undefined,
+  );
   return text?.split(/\r?\n/).map(({ length }) => length) ?? [];
 }
 
-/** Adds an error finding if the findings would look like a pass although nothing was checked or the exit code is not 0. */
-function withoutFalsePass(suite: string, findings: readonly Finding[], exitCode: number): readonly Finding[] {
+/**
+ * Adds an error finding if the findings would look like a pass although nothing was checked or the
+ * exit code is not 0.
+ */
+function withoutFalsePass(
+  suite: string,
+  findings: readonly Finding[],
+  exitCode: number,
+): readonly Finding[] {
   const wrong = findings.some((f) => f.verdict === 'failed' || f.verdict === 'error');
   if (wrong || (exitCode === 0 && findings.some((f) => f.verdict !== 'undecided'))) return findings;
-  const message = exitCode === 0 ? 'nothing was checked' : `the command ended with exit code ${exitCode}`;
-  return [...findings, problemFinding({ suite, name: 'the run', seconds: 0 }, 'error', { rule: 'incomplete', message })];
+  const message =
+    exitCode === 0 ? 'nothing was checked' : `the command ended with exit code ${exitCode}`;
+  return [
+    ...findings,
+    problemFinding({ suite, name: 'the run', seconds: 0 }, 'error', {
+      rule: 'incomplete',
+      message,
+    }),
+  ];
 }
 
 function withPlaces(finding: Finding, f: (place: Place) => Place): Finding {
   if (!('problem' in finding)) return finding;
   const { problem } = finding;
-  const trace = problem.trace.map((step) => ({ ...step, place: step.place === undefined ? undefined : f(step.place) }));
+  const trace = problem.trace.map((step) => ({
+    ...step,
+    place: step.place === undefined ? undefined : f(step.place),
+  }));
   return { ...finding, problem: { ...problem, places: problem.places.map(f), trace } };
 }
 
@@ -216,10 +301,15 @@ export function reportOption(): Option {
 export function reporterOption(): Option {
   const names = REPORTERS.join(', ');
   const description = `write the results in this format (${names}) to the file, or else to stdout with all other output on stderr; repeatable`;
-  return new Option('--reporter <name[=file]>', description).argParser((text: string, before: readonly string[] = []) => {
-    if (parsed(text) === undefined) throw usageError(`--reporter needs ${names}, alone or with =FILE, not ${JSON.stringify(text)}`);
-    return [...before, text];
-  });
+  return new Option('--reporter <name[=file]>', description).argParser(
+    (text: string, before: readonly string[] = []) => {
+      if (parsed(text) === undefined)
+        throw usageError(
+          `--reporter needs ${names}, alone or with =FILE, not ${JSON.stringify(text)}`,
+        );
+      return [...before, text];
+    },
+  );
 }
 
 function parsed(text: string): Wanted | undefined {
@@ -228,15 +318,25 @@ function parsed(text: string): Wanted | undefined {
   return reporter && { reporter, file };
 }
 
-/** Finds the requested documents without Commander, so that a wrong command line can be reported in them too. */
+/**
+ * Finds the requested documents without Commander, so that a wrong command line can be reported in
+ * them too.
+ */
 function wantedBy(argv: readonly string[]): readonly Wanted[] {
   const end = argv.indexOf('--');
   const words = end < 0 ? argv : argv.slice(0, end);
   const given = (option: string): readonly string[] =>
     words.flatMap((word, i) =>
-      word === option ? (words[i + 1] ?? []) : word.startsWith(`${option}=`) ? word.slice(option.length + 1) : [],
+      word === option
+        ? (words[i + 1] ?? [])
+        : word.startsWith(`${option}=`)
+          ? word.slice(option.length + 1)
+          : [],
     );
   const folder = given('--report').at(-1);
-  const report = folder === undefined ? [] : REPORT_FILES.map((reporter) => ({ reporter, file: join(folder, reporter) }));
+  const report =
+    folder === undefined
+      ? []
+      : REPORT_FILES.map((reporter) => ({ reporter, file: join(folder, reporter) }));
   return [...given('--reporter').flatMap((text) => parsed(text) ?? []), ...report];
 }

@@ -3,28 +3,41 @@
 import { availableParallelism } from 'node:os';
 import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 
-/** Optimizes a function after it has run this much bytecode. The flag only exists up to Node.js 20, because later versions count calls instead. */
+/**
+ * Optimizes a function after it has run this much bytecode. The flag only exists up to Node.js 20,
+ * because later versions count calls instead.
+ */
 function optimizeAfter(bytes: number): readonly string[] {
   return Number.parseInt(process.versions.v8, 10) < 12 ? [`--interrupt-budget=${bytes}`] : [];
 }
 
-/** While a server loads its data, its code is compiled at once but optimized late, because the optimizer would compete with loading. */
+/**
+ * While a server loads its data, its code is compiled at once but optimized late, because the
+ * optimizer would compete with loading.
+ */
 export const LOADING: readonly string[] = ['--always-sparkplug', ...optimizeAfter(400_000)];
 
 /** Afterwards it repeats the same work while clients wait, so its code is optimized early. */
 export const OPTIMIZE_EARLY: readonly string[] = optimizeAfter(40_000);
 
-/** V8 would learn to allocate the store's pages as old objects. That helps loading, but under writes most pages are soon replaced by a copy. */
+/**
+ * V8 would learn to allocate the store's pages as old objects. That helps loading, but under writes
+ * most pages are soon replaced by a copy.
+ */
 export const ALLOCATE_YOUNG = '--no-allocation-site-pretenuring';
 
-/** With few cores, a parallel collection of young objects may have to wait for a helper thread that is not running. */
+/**
+ * With few cores, a parallel collection of young objects may have to wait for a helper thread that
+ * is not running.
+ */
 export const SCAVENGE_ALONE = '--no-parallel-scavenge';
 const FEW_CORES = 2;
 
 const MIB = 2 ** 20;
 /**
- * The amount of garbage, in bytes, that a server's heap may contain. It falls from `most` to `least` as the heap approaches `heap`. While a server loads
- * its data it falls only to `loading`, because each collection delays the start.
+ * The amount of garbage, in bytes, that a server's heap may contain. It falls from `most` to
+ * `least` as the heap approaches `heap`. While a server loads its data it falls only to `loading`,
+ * because each collection delays the start.
  */
 const SPARE = { most: 96 * MIB, loading: 64 * MIB, least: 32 * MIB, heap: 224 * MIB } as const;
 /** A large heap is compacted if more bytes than this are unused. */
@@ -32,13 +45,21 @@ const UNUSED = 80 * MIB;
 /** The interval between two adjustments, in milliseconds. */
 const PAUSE = 200;
 
-/** Returns the V8 flags for a heap of which `used` of `total` bytes are in use. Small heaps keep the defaults. */
+/**
+ * Returns the V8 flags for a heap of which `used` of `total` bytes are in use. Small heaps keep the
+ * defaults.
+ */
 function heapFlags(used: number, total: number, isLoading: boolean): string {
-  const spare = Math.min(SPARE.most, Math.max(isLoading ? SPARE.loading : SPARE.least, SPARE.heap - used));
+  const spare = Math.min(
+    SPARE.most,
+    Math.max(isLoading ? SPARE.loading : SPARE.least, SPARE.heap - used),
+  );
   // 0 selects V8's default, which lets the heap grow by half or more between collections.
   const percent = used < SPARE.most / 2 ? 0 : Math.max(8, Math.round((100 * spare) / used));
-  // Continuous overwrites leave gaps all over the heap. V8 closes them only when it optimizes for size, which lengthens its pauses.
-  const isSparse = !isLoading && used > SPARE.heap - SPARE.most && total - used > Math.max(UNUSED, used / 4);
+  // Continuous overwrites leave gaps all over the heap. V8 closes them only when it optimizes for
+  // size, which lengthens its pauses.
+  const isSparse =
+    !isLoading && used > SPARE.heap - SPARE.most && total - used > Math.max(UNUSED, used / 4);
   return `--heap-growing-percent=${percent} --${isSparse ? '' : 'no-'}optimize-for-size`;
 }
 

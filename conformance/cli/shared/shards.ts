@@ -3,21 +3,40 @@
 import { Option } from 'commander';
 import { usageError } from '../../checker/index.ts';
 import type { Finding } from '../../runner/index-node.ts';
-import { type Read, SHARDS, type Shard, type Shares, seenIn, shellLine, withList, writeShare } from '../../support/index-node.ts';
+import {
+  type Read,
+  SHARDS,
+  type Shard,
+  type Shares,
+  seenIn,
+  shellLine,
+  withList,
+  writeShare,
+} from '../../support/index-node.ts';
 import { EXIT, type Host } from './host.ts';
 
-/** The command that repeats a merged run. A random run needs the same number of shards, because the seeds depend on it. */
+/**
+ * The command that repeats a merged run. A random run needs the same number of shards, because the
+ * seeds depend on it.
+ */
 export function repeatedBy({ argv }: Host, [{ shard }]: Shares, isRandom: boolean): string {
   return isRandom && shard.count > 1
     ? `${shellLine([...argv, '--shard'])} I/${shard.count}, with I from 1 to ${shard.count}`
     : shellLine(argv);
 }
 
-/** Reports an empty share, which happens if there are more machines than jobs. @returns the exit code */
+/**
+ * Reports an empty share, which happens if there are more machines than jobs.
+ * @returns the exit code
+ */
 export function reportEmptyShare(host: Host, { index, count }: Shard): number {
   const claim = `Share ${index} of ${count} of this run is empty.`;
   host.io.out(`${claim}\n`);
-  host.report({ findings: [emptyShareFinding(`${index} of ${count}`)], claim, command: shellLine(host.argv) });
+  host.report({
+    findings: [emptyShareFinding(`${index} of ${count}`)],
+    claim,
+    command: shellLine(host.argv),
+  });
   return EXIT.ok;
 }
 
@@ -25,17 +44,37 @@ export function emptyShareFinding(share: string): Finding {
   return { suite: 'shares', name: `${share}, which is empty`, seconds: 0, verdict: 'passed' };
 }
 
-/** Saves this machine's result for `lockstep merge`. The list is what the shards have divided, if the options do not determine it. */
-export type KeepShare = (found: unknown, list?: { readonly of: string; readonly items: readonly unknown[] }) => void;
+/**
+ * Saves this machine's result for `lockstep merge`. The list is what the shards have divided, if
+ * the options do not determine it.
+ */
+export type KeepShare = (
+  found: unknown,
+  list?: { readonly of: string; readonly items: readonly unknown[] },
+) => void;
 
-type Inputs = (find: typeof import('./shard-inputs.ts')) => Promise<readonly Read[]> | readonly Read[];
+type Inputs = (
+  find: typeof import('./shard-inputs.ts'),
+) => Promise<readonly Read[]> | readonly Read[];
 
-/** Records the inputs of a shard. Call it before the run. Without a shard, the result does nothing. */
-export async function beginShare({ io, argv }: Host, shard: Shard | undefined, inputs: Inputs): Promise<KeepShare> {
+/**
+ * Records the inputs of a shard. Call it before the run. Without a shard, the result does nothing.
+ */
+export async function beginShare(
+  { io, argv }: Host,
+  shard: Shard | undefined,
+  inputs: Inputs,
+): Promise<KeepShare> {
   if (shard === undefined) return () => {};
   const seen = seenIn(io.cwd, await inputs(await import('./shard-inputs.ts')));
   return (found, list) => {
-    const file = writeShare(io.cwd, argv, shard, list === undefined ? seen : withList(seen, list.of, list.items), found);
+    const file = writeShare(
+      io.cwd,
+      argv,
+      shard,
+      list === undefined ? seen : withList(seen, list.of, list.items),
+      found,
+    );
     io.err(`Share ${shard.index} of ${shard.count} is in ${file}\n`);
   };
 }
@@ -50,6 +89,8 @@ export function shardOption(
 export function shardFrom(text: string): Shard {
   const [, index, count] = /^(\d+)\/(\d+)$/.exec(text)?.map(Number) ?? [];
   if (index === undefined || count === undefined || index < 1 || index > count)
-    throw usageError(`--shard needs the number of the share and the total, as in 2/4, not ${JSON.stringify(text)}`);
+    throw usageError(
+      `--shard needs the number of the share and the total, as in 2/4, not ${JSON.stringify(text)}`,
+    );
   return { index, count };
 }

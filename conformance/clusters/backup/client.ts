@@ -1,4 +1,7 @@
-/** An HTTP client for a node of a running cluster, and the writer that restores a backup through it with parallel requests. */
+/**
+ * An HTTP client for a node of a running cluster, and the writer that restores a backup through it
+ * with parallel requests.
+ */
 
 import { Agent, type IncomingMessage, request } from 'node:http';
 import { resolve } from 'node:path';
@@ -6,7 +9,13 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { read } from '../../../src/core/index.ts';
 import { parsed } from '../../../src/core/json.ts';
-import { BackupError, isFirst, keyText, type Row, rowText } from '../../../src/node/store/backup/backup.ts';
+import {
+  BackupError,
+  isFirst,
+  keyText,
+  type Row,
+  rowText,
+} from '../../../src/node/store/backup/backup.ts';
 import { usageError } from '../../checker/index.ts';
 import { counted, grouped } from '../../support/index.ts';
 import { Interrupted, readDataFile, reason, shellLine } from '../../support/index-node.ts';
@@ -29,16 +38,23 @@ function nodeUrl(given: string): URL {
   const whole = /^[a-z][a-z0-9+.-]*:\/\//i.test(given) ? given : `http://${given}`;
   const url = URL.canParse(whole) ? new URL(whole) : undefined;
   if (url?.protocol !== 'http:' || url.hostname === '')
-    throw usageError(`${JSON.stringify(given.replace(/:[^:@]*@/, '@'))} is not the HTTP address of a node, such as http://127.0.0.1:6480`);
+    throw usageError(
+      `${JSON.stringify(given.replace(/:[^:@]*@/, '@'))} is not the HTTP address of a node, such as http://127.0.0.1:6480`,
+    );
   return url;
 }
 
-/** The URL of a node, with the password from a file. A file is safer than an argument, because other users can see command lines. */
+/**
+ * The URL of a node, with the password from a file. A file is safer than an argument, because other
+ * users can see command lines.
+ */
 export function nodeAt(cwd: string, given: string, passwordFile: string | undefined): URL {
   const url = nodeUrl(given);
   if (passwordFile === undefined) return url;
   try {
-    url.password = encodeURIComponent(readDataFile(resolve(cwd, passwordFile)).replace(/\r?\n$/, ''));
+    url.password = encodeURIComponent(
+      readDataFile(resolve(cwd, passwordFile)).replace(/\r?\n$/, ''),
+    );
   } catch (error) {
     throw usageError(`${passwordFile} cannot be read: ${reason(error)}`);
   }
@@ -52,7 +68,10 @@ export function commandLine(argv: readonly string[]): string {
 }
 
 async function messageIn(response: IncomingMessage): Promise<string> {
-  return read.text(read.peek(parsed(await text(response)), 'message')) ?? `unexpected status ${response.statusCode}`;
+  return (
+    read.text(read.peek(parsed(await text(response)), 'message')) ??
+    `unexpected status ${response.statusCode}`
+  );
 }
 
 class NodeClient {
@@ -67,8 +86,15 @@ class NodeClient {
   /** @throws RefusedError, or a network error */
   async ask(method: 'GET' | 'POST', path: string, body?: string): Promise<IncomingMessage> {
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      const headers = body === undefined ? {} : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) };
-      const sent = request(new URL(path, this.url), { method, agent: this.agent, headers }, resolve);
+      const headers =
+        body === undefined
+          ? {}
+          : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) };
+      const sent = request(
+        new URL(path, this.url),
+        { method, agent: this.agent, headers },
+        resolve,
+      );
       sent.on('error', reject);
       sent.end(body);
     });
@@ -86,20 +112,34 @@ class NodeClient {
 /** Converts an error of the node, the connection or a file into a message for the user. */
 function explained(error: unknown, url: URL): unknown {
   if (error instanceof RefusedError && error.status === 401)
-    return usageError(`${url.host} refuses: it needs a name and a password (--password-file), or other ones`);
+    return usageError(
+      `${url.host} refuses: it needs a name and a password (--password-file), or other ones`,
+    );
   if (error instanceof RefusedError) return usageError(`${url.host} refuses: ${error.message}`);
-  if (error instanceof BackupError) return usageError(`${url.host} did not send a backup: ${error.message}`);
+  if (error instanceof BackupError)
+    return usageError(`${url.host} did not send a backup: ${error.message}`);
   if (!(error instanceof Error) || !('code' in error)) return error;
   const code = String(error.code);
   // The error of an open file has no path.
-  if (/^E(NOSPC|DQUOT|FBIG|IO|ROFS|STALE)$/.test(code)) return usageError(`the disk with the backup has failed: ${error.message}`);
-  if (code.startsWith('HPE_')) return usageError(`${url.host} does not speak HTTP: is this its port for Redis clients?`);
+  if (/^E(NOSPC|DQUOT|FBIG|IO|ROFS|STALE)$/.test(code))
+    return usageError(`the disk with the backup has failed: ${error.message}`);
+  if (code.startsWith('HPE_'))
+    return usageError(`${url.host} does not speak HTTP: is this its port for Redis clients?`);
   if (code === 'ECONNRESET') return usageError(`${url.host} closed the connection too early`);
-  return 'path' in error ? usageError(`${error.path}: ${reason(error)}`) : usageError(`${url.host} does not answer: ${error.message}`);
+  return 'path' in error
+    ? usageError(`${error.path}: ${reason(error)}`)
+    : usageError(`${url.host} does not answer: ${error.message}`);
 }
 
-/** Runs `work` with a client, and aborts its requests on an interruption. @throws TlaError `usage`, Interrupted */
-export async function withNode<T>(url: URL, interrupted: () => boolean, work: (client: NodeClient) => Promise<T>): Promise<T> {
+/**
+ * Runs `work` with a client, and aborts its requests on an interruption.
+ * @throws TlaError `usage`, Interrupted
+ */
+export async function withNode<T>(
+  url: URL,
+  interrupted: () => boolean,
+  work: (client: NodeClient) => Promise<T>,
+): Promise<T> {
   const client = new NodeClient(url);
   const watching = setInterval(() => interrupted() && client.close(), POLL_MS);
   try {
@@ -112,16 +152,24 @@ export async function withNode<T>(url: URL, interrupted: () => boolean, work: (c
   }
 }
 
-/** The minimum, initial and maximum size of a request, in characters. A request may exceed its size by one row. */
+/**
+ * The minimum, initial and maximum size of a request, in characters. A request may exceed its size
+ * by one row.
+ */
 const REQUEST_SIZE = { least: 10_000, first: 100_000, most: 500_000 } as const;
 const MAX_IN_FLIGHT = 4;
-/** Requests grow if they take less than `QUICK` milliseconds, and shrink above `SLOW`. They must stay short, because servers resend what takes a second. */
+/**
+ * Requests grow if they take less than `QUICK` milliseconds, and shrink above `SLOW`. They must
+ * stay short, because servers resend what takes a second.
+ */
 const QUICK = 250;
 const SLOW = 500;
 /** A request is retried for this many milliseconds, with `PAUSE` between attempts. */
 const RETRY_MS = 60_000;
 const PAUSE = 500;
-/** The time, in milliseconds, after which a node knows the outcome of requests that were in doubt. */
+/**
+ * The time, in milliseconds, after which a node knows the outcome of requests that were in doubt.
+ */
 const SETTLE_MS = 3000;
 
 /** The rows of one request. */
@@ -158,7 +206,13 @@ export class Writer {
     for (const row of rows) {
       // The parts of one structure must be written in order.
       if (!isFirst(row)) await this.finish();
-      this.next ??= { key: row.key, before: this.sent - (isFirst(row) ? 0 : 1), texts: [], keys: 0, length: 0 };
+      this.next ??= {
+        key: row.key,
+        before: this.sent - (isFirst(row) ? 0 : 1),
+        texts: [],
+        keys: 0,
+        length: 0,
+      };
       const text = rowText(row);
       this.next.texts.push(text);
       this.next.length += text.length;
@@ -167,24 +221,35 @@ export class Writer {
     }
   }
 
-  /** Describes which keys a failed restore has written. @param all the number of keys in the file */
+  /**
+   * Describes which keys a failed restore has written.
+   * @param all the number of keys in the file
+   */
   outcome(all: number): string {
     if (this.sent === 0) return 'no key was written';
     const [doubtful = this.next] = this.unconfirmed;
     const written = doubtful?.before ?? this.sent;
-    const parts = [`${grouped(written)} of ${counted(all, 'key')} written, in the order of the file`];
+    const parts = [
+      `${grouped(written)} of ${counted(all, 'key')} written, in the order of the file`,
+    ];
     if (doubtful !== undefined && this.sent > written)
-      parts.push(`the next ${grouped(this.sent - written)}, from ${keyText(doubtful.key)} on, may be missing or incomplete`);
+      parts.push(
+        `the next ${grouped(this.sent - written)}, from ${keyText(doubtful.key)} on, may be missing or incomplete`,
+      );
     if (this.sent < all) parts.push(`the last ${grouped(all - this.sent)} not written`);
     return `${parts.join('; ')}. To finish, run the command again with --overwrite`;
   }
 
-  /** Returns when all rows so far are written, and requests that were in doubt have had time to take effect. */
+  /**
+   * Returns when all rows so far are written, and requests that were in doubt have had time to take
+   * effect.
+   */
   async finish(): Promise<void> {
     await this.flush();
     await Promise.all(this.underWay);
     if (this.failure !== undefined) throw this.failure;
-    // A retried request may run twice, and its second run could overwrite a later part, or a client's later write.
+    // A retried request may run twice, and its second run could overwrite a later part, or a
+    // client's later write.
     if (this.isUncertain) await sleep(SETTLE_MS);
     this.isUncertain = false;
   }
@@ -209,7 +274,10 @@ export class Writer {
     if (this.failure !== undefined) throw this.failure;
   }
 
-  /** Retries until the request succeeds, which is safe because writing the same rows again changes nothing. */
+  /**
+   * Retries until the request succeeds, which is safe because writing the same rows again changes
+   * nothing.
+   */
   private async send(body: string): Promise<void> {
     const end = performance.now() + RETRY_MS;
     for (;;) {

@@ -1,4 +1,7 @@
-/** Reads and writes backup files, compressed or not. Reading also accepts a file that was saved again with another encoding or other line ends. */
+/**
+ * Reads and writes backup files, compressed or not. Reading also accepts a file that was saved
+ * again with another encoding or other line ends.
+ */
 
 import { once } from 'node:events';
 import { createWriteStream, statSync } from 'node:fs';
@@ -9,20 +12,31 @@ import { BackupError } from '../../../src/node/store/backup/backup.ts';
 import { errorCode, hasInvalidBytes, LineDecoder, NOT_UTF8 } from '../../support/index.ts';
 import { isPipe, readPieces } from '../../support/index-node.ts';
 
-/** The longest line, in characters. This only bounds the memory, and `readBackup` enforces the limit of the format. */
+/**
+ * The longest line, in characters. This only bounds the memory, and `readBackup` enforces the limit
+ * of the format.
+ */
 const LONGEST_LINE = 2 ** 27;
 
 /**
- * Yields the bytes as `lockstep backup` wrote them (UTF-8, with LF after each line), so that the checksum matches.
+ * Yields the bytes as `lockstep backup` wrote them (UTF-8, with LF after each line), so that the
+ * checksum matches.
  * @param passed receives the fraction of the file that has been read. It is not called for a pipe.
  */
-export async function* contents(path: string, passed: (part: number) => void): AsyncGenerator<Buffer> {
+export async function* contents(
+  path: string,
+  passed: (part: number) => void,
+): AsyncGenerator<Buffer> {
   const decoder = new LineDecoder();
   let count = 0;
   const encoded = (lines: readonly string[]): Buffer => {
     const invalid = lines.findIndex(hasInvalidBytes);
     if (invalid >= 0)
-      throw new BackupError(count + invalid === 0 ? 'it is not a lockstep backup' : `line ${count + invalid + 1} ${NOT_UTF8}`);
+      throw new BackupError(
+        count + invalid === 0
+          ? 'it is not a lockstep backup'
+          : `line ${count + invalid + 1} ${NOT_UTF8}`,
+      );
     count += lines.length;
     return Buffer.from(lines.map((line) => (line.trim() === '' ? '' : `${line}\n`)).join(''));
   };
@@ -32,7 +46,8 @@ export async function* contents(path: string, passed: (part: number) => void): A
   }
   const lines = decoder.end();
   const last = lines.at(-1) ?? '';
-  // The closing line may have lost its newline. Any other line without a newline is truncated, and `readBackup` reports that.
+  // The closing line may have lost its newline. Any other line without a newline is truncated, and
+  // `readBackup` reports that.
   if (last.includes('"sha256"') && last.trimEnd().endsWith('}')) yield encoded(lines);
   else yield Buffer.concat([encoded(lines.slice(0, -1)), Buffer.from(last.trim())]);
 }
@@ -67,7 +82,9 @@ function isZipped(path: string): boolean {
   return piece?.[0] === 0x1f;
 }
 
-/** The fastest level of gzip takes a fifth of the time, and its files are only a few percent larger. */
+/**
+ * The fastest level of gzip takes a fifth of the time, and its files are only a few percent larger.
+ */
 const LEVEL = 1;
 
 /** Writes a stream to a draft of `replaceBackup`, and passes it on to `use`. */
@@ -78,7 +95,10 @@ export async function writeThrough<T>(
   use: (bytes: AsyncIterable<Buffer>) => Promise<T>,
 ): Promise<T> {
   const input = compresses ? createGzip({ level: LEVEL }) : new PassThrough();
-  const written = promisify(pipeline)(input, createWriteStream(draft, { flags: 'r+', flush: true }));
+  const written = promisify(pipeline)(
+    input,
+    createWriteStream(draft, { flags: 'r+', flush: true }),
+  );
   // This prevents an unhandled rejection. A later `await` still receives the error.
   written.catch(() => {});
   async function* pieces(): AsyncGenerator<Buffer> {

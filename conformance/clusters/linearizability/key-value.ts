@@ -1,4 +1,7 @@
-/** The sequential specification of one key of the key-value store. It shares no code with the store that it checks. */
+/**
+ * The sequential specification of one key of the key-value store. It shares no code with the store
+ * that it checks.
+ */
 import type { KeyOp, KeyResponse } from '../../../src/node/store/kv/operations.ts';
 import type { SequentialModel } from './index.ts';
 
@@ -30,12 +33,15 @@ function effectOf(state: KeyValueState, op: KeyOp): Effect {
     case 'exists':
       return done(state !== null, state);
     case 'set': {
-      const isRefused = (op.when === 'absent' && state !== null) || (op.when === 'present' && state === null);
+      const isRefused =
+        (op.when === 'absent' && state !== null) || (op.when === 'present' && state === null);
       const effect = isRefused ? done(false, state) : done(true, op.value);
       return op.old === true ? { ...effect, response: { type: 'value', value: state } } : effect;
     }
     case 'delete':
-      return op.old === true ? { state: null, response: { type: 'value', value: state } } : done(state !== null, null);
+      return op.old === true
+        ? { state: null, response: { type: 'value', value: state } }
+        : done(state !== null, null);
     case 'compareAndSet':
       return state === op.expected ? done(true, op.value) : done(false, state);
     case 'increment': {
@@ -67,6 +73,9 @@ export const keyValueModel: SequentialModel<KeyValueState, KeyOp, KeyResponse> =
     return response === undefined || isSame(effect.response, response) ? effect.state : undefined;
   },
   isRead: (op, response) =>
-    op.type === 'get' || op.type === 'exists' || response?.type === 'error' || (response?.type === 'done' && !response.changed),
+    op.type === 'get' ||
+    op.type === 'exists' ||
+    response?.type === 'error' ||
+    (response?.type === 'done' && !response.changed),
   key: (op) => op.key,
 };

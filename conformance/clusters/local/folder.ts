@@ -1,4 +1,7 @@
-/** The data folder of a cluster. It contains a folder for each node, and `cluster.json`, which records the settings and the members for the next start. */
+/**
+ * The data folder of a cluster. It contains a folder for each node, and `cluster.json`, which
+ * records the settings and the members for the next start.
+ */
 
 import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -50,12 +53,17 @@ export function openFolder(path: string | undefined, wanted: Partial<Shape>): Fo
     const { nodes = shape.nodes, protocol = shape.protocol, groups = shape.groups } = wanted;
     if (nodes !== shape.nodes || protocol !== shape.protocol || groups !== shape.groups) {
       const is = `${shape.nodes} nodes, ${shape.protocol}, groups: ${shape.groups}`;
-      throw usageError(`${folder} has a different cluster (${is}): leave out those options, or use another folder`);
+      throw usageError(
+        `${folder} has a different cluster (${is}): leave out those options, or use another folder`,
+      );
     }
     return { path: folder, isTemporary, shape };
   }
   const [foreign] = foreignFiles(folder);
-  if (foreign !== undefined) throw usageError(`${folder} has no cluster, but is not empty: it contains ${JSON.stringify(foreign)}`);
+  if (foreign !== undefined)
+    throw usageError(
+      `${folder} has no cluster, but is not empty: it contains ${JSON.stringify(foreign)}`,
+    );
   const shape = { ...DEFAULT, ...wanted };
   writeFileSync(join(folder, FILE), `${JSON.stringify(shape)}\n`);
   return { path: folder, isTemporary, shape };
@@ -75,7 +83,8 @@ interface Membership {
 }
 
 const nameOf = (_: unknown, n: number): string => `n${n + 1}`;
-const without = (names: readonly string[], name: string): readonly string[] => names.filter((other) => other !== name);
+const without = (names: readonly string[], name: string): readonly string[] =>
+  names.filter((other) => other !== name);
 
 function membershipIn(x: unknown, nodes: number): Membership {
   const { index, list, peek, text } = read;
@@ -130,7 +139,8 @@ export class Roster {
 
   /** Records that a node is about to become a voter. From now on its folder must not be lost. */
   votes(name: string): void {
-    if (this.kept.fresh.includes(name)) this.keep({ ...this.kept, fresh: without(this.kept.fresh, name) });
+    if (this.kept.fresh.includes(name))
+      this.keep({ ...this.kept, fresh: without(this.kept.fresh, name) });
   }
 
   /** Records that all changes of members are complete. */

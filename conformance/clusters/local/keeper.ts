@@ -1,6 +1,7 @@
 /**
- * The process that supervises the nodes for `lockstep cluster`. The command cannot clean up if it is killed, so the keeper does. When its
- * channel to the command closes, it kills all nodes, even paused ones, removes a temporary folder, and exits.
+ * The process that supervises the nodes for `lockstep cluster`. The command cannot clean up if it
+ * is killed, so the keeper does. When its channel to the command closes, it kills all nodes, even
+ * paused ones, removes a temporary folder, and exits.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { closeSync, openSync, rmSync } from 'node:fs';
@@ -11,13 +12,17 @@ const [temporary] = process.argv.slice(2);
 const nodes = new Map<string, ChildProcess>();
 
 function say(message: FromKeeper): void {
-  // The channel may close just after the test. The callback ignores that error, because nobody is listening then.
+  // The channel may close just after the test. The callback ignores that error, because nobody is
+  // listening then.
   if (process.connected) process.send?.(message, () => {});
 }
 
 function start({ name, args, log }: Launch): void {
   const output = openSync(log, 'a');
-  const node = spawn(process.execPath, args, { stdio: ['ignore', output, output], windowsHide: true });
+  const node = spawn(process.execPath, args, {
+    stdio: ['ignore', output, output],
+    windowsHide: true,
+  });
   closeSync(output);
   nodes.set(name, node);
   const ended = (how: string): void => {
@@ -34,7 +39,8 @@ async function end(): Promise<void> {
   const gone = running.map((node) => new Promise((resolve) => node.once('exit', resolve)));
   for (const node of running) node.kill('SIGKILL');
   await Promise.all(gone);
-  if (temporary !== undefined) rmSync(temporary, { recursive: true, force: true, maxRetries: 5, retryDelay: 100 });
+  if (temporary !== undefined)
+    rmSync(temporary, { recursive: true, force: true, maxRetries: 5, retryDelay: 100 });
   process.exit(0);
 }
 

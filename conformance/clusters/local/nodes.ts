@@ -1,4 +1,7 @@
-/** Starts and stops the processes of a cluster's nodes, chooses their ports, and replaces a node with a new one. */
+/**
+ * Starts and stops the processes of a cluster's nodes, chooses their ports, and replaces a node
+ * with a new one.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { request } from 'node:http';
@@ -21,7 +24,11 @@ export interface Launch {
 
 export type ToKeeper =
   | ({ readonly k: 'start' } & Launch)
-  | { readonly k: 'signal'; readonly name: string; readonly signal: 'SIGTERM' | 'SIGKILL' | 'SIGSTOP' | 'SIGCONT' };
+  | {
+      readonly k: 'signal';
+      readonly name: string;
+      readonly signal: 'SIGTERM' | 'SIGKILL' | 'SIGSTOP' | 'SIGCONT';
+    };
 
 export type FromKeeper =
   | { readonly k: 'started'; readonly name: string; readonly pid: number }
@@ -37,20 +44,36 @@ export class Nodes {
   private readonly lives: Map<string, ProcessState> = new Map();
   private isEnding = false;
 
-  /** @param temporary a folder to remove when all nodes have ended @param onEnded is called whenever a node ends */
-  constructor(launches: readonly Launch[], temporary: string | undefined, onEnded?: (name: string, how: string) => void) {
+  /**
+   * @param temporary a folder to remove when all nodes have ended
+   * @param onEnded is called whenever a node ends
+   */
+  constructor(
+    launches: readonly Launch[],
+    temporary: string | undefined,
+    onEnded?: (name: string, how: string) => void,
+  ) {
     this.launches = new Map(launches.map((launch) => [launch.name, launch]));
-    const args = [...nodeArgs(new URL('./keeper.ts', import.meta.url)), ...(temporary === undefined ? [] : [temporary])];
-    this.keeper = spawn(process.execPath, args, { stdio: ['ignore', 'ignore', 'inherit', 'ipc'], detached: true, windowsHide: true });
+    const args = [
+      ...nodeArgs(new URL('./keeper.ts', import.meta.url)),
+      ...(temporary === undefined ? [] : [temporary]),
+    ];
+    this.keeper = spawn(process.execPath, args, {
+      stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+      detached: true,
+      windowsHide: true,
+    });
     this.gone = new Promise((resolve) => {
       this.keeper.once('exit', () => resolve());
       this.keeper.once('error', () => resolve());
     });
     void this.gone.then(() => {
-      for (const name of this.launches.keys()) this.lives.set(name, { is: 'down', why: 'its keeper has ended' });
+      for (const name of this.launches.keys())
+        this.lives.set(name, { is: 'down', why: 'its keeper has ended' });
     });
     this.keeper.on('message', (message: FromKeeper) => {
-      if (message.k === 'started') this.lives.set(message.name, { is: 'running', pid: message.pid, isPaused: false });
+      if (message.k === 'started')
+        this.lives.set(message.name, { is: 'running', pid: message.pid, isPaused: false });
       else this.lives.set(message.name, { is: 'down', why: message.how });
       if (message.k === 'ended') onEnded?.(message.name, message.how);
     });
@@ -108,7 +131,8 @@ export class Nodes {
   private signal(name: string, signal: Extract<ToKeeper, { k: 'signal' }>['signal']): void {
     const life = this.life(name);
     if (life.is !== 'running') return;
-    if (signal === 'SIGSTOP' || signal === 'SIGCONT') this.lives.set(name, { ...life, isPaused: signal === 'SIGSTOP' });
+    if (signal === 'SIGSTOP' || signal === 'SIGCONT')
+      this.lives.set(name, { ...life, isPaused: signal === 'SIGSTOP' });
     this.say({ k: 'signal', name, signal });
   }
 
@@ -117,7 +141,10 @@ export class Nodes {
   }
 }
 
-/** Binds a port and releases it again. 0 selects any free port. @returns the port, or undefined if it is in use */
+/**
+ * Binds a port and releases it again. 0 selects any free port.
+ * @returns the port, or undefined if it is in use
+ */
 export async function tryPort(port: number): Promise<number | undefined> {
   const server = createServer().listen(port, '127.0.0.1');
   await once(server, 'listening').catch(() => {});
@@ -165,11 +192,15 @@ export class Ports {
 /** In a rolling restart, the longest wait for a node to serve again. */
 const SERVES_AGAIN_MS = 30_000;
 
-/** Requests a change of members. The response is ignored, because the result shows in the node's status. */
+/**
+ * Requests a change of members. The response is ignored, because the result shows in the node's
+ * status.
+ */
 function ask(port: number, change: object): void {
   const headers = { 'content-type': 'application/json' };
-  const sent = request({ host: '127.0.0.1', port, path: '/members', method: 'POST', headers, agent: false }, (response) =>
-    response.resume(),
+  const sent = request(
+    { host: '127.0.0.1', port, path: '/members', method: 'POST', headers, agent: false },
+    (response) => response.resume(),
   );
   sent.on('error', () => {});
   sent.end(JSON.stringify(change));
@@ -194,7 +225,10 @@ export class Members {
     places: readonly Omit<Place, 'name'>[],
     program: readonly string[],
     trace?: string,
-    { leaseReads, acceptQuorum }: { readonly leaseReads?: true; readonly acceptQuorum?: number } = {},
+    {
+      leaseReads,
+      acceptQuorum,
+    }: { readonly leaseReads?: true; readonly acceptQuorum?: number } = {},
   ) {
     this.folder = folder;
     this.roster = roster;
@@ -216,19 +250,50 @@ export class Members {
   launch({ name, resp, http }: Place): Launch {
     const { path, shape } = this.folder;
     const all = [...this.peers].map(([peer, port]) => `${peer}=127.0.0.1:${port}`).join(',');
-    const data = ['--data', join(path, name), '--resp-port', String(resp), '--http-port', String(http)];
-    const what = ['--protocol', shape.protocol, '--groups', String(shape.groups), '--members', this.roster.members.join(',')];
+    const data = [
+      '--data',
+      join(path, name),
+      '--resp-port',
+      String(resp),
+      '--http-port',
+      String(http),
+    ];
+    const what = [
+      '--protocol',
+      shape.protocol,
+      '--groups',
+      String(shape.groups),
+      '--members',
+      this.roster.members.join(','),
+    ];
     const fresh = this.roster.now.fresh.includes(name) ? ['--new'] : [];
     const log = this.trace === undefined ? [] : ['--trace', join(this.trace, `${name}.ndjson`)];
-    const args = [...this.program, 'node', '--name', name, '--peers', all, ...data, ...what, ...fresh, ...this.more, ...log];
+    const args = [
+      ...this.program,
+      'node',
+      '--name',
+      name,
+      '--peers',
+      all,
+      ...data,
+      ...what,
+      ...fresh,
+      ...this.more,
+      ...log,
+    ];
     return { name, args, log: join(path, `${name}.log`) };
   }
 
   /**
-   * Replaces a node with a new one. The other nodes need its address, so they are restarted one at a time.
+   * Replaces a node with a new one. The other nodes need its address, so they are restarted one at
+   * a time.
    * @param serves whether a node has been seen serving since a given time
    */
-  async replace(nodes: Nodes, old: string, serves: (name: string, since: number) => boolean): Promise<void> {
+  async replace(
+    nodes: Nodes,
+    old: string,
+    serves: (name: string, since: number) => boolean,
+  ): Promise<void> {
     nodes.kill(old);
     const name = this.roster.replace(old);
     const [port = 0] = await this.ports.any(1);
@@ -238,12 +303,17 @@ export class Members {
       if (place.name === name || nodes.life(place.name).is === 'down') continue;
       await nodes.relaunch(this.launch(place));
       const since = performance.now();
-      while (!serves(place.name, since) && performance.now() < since + SERVES_AGAIN_MS) await sleep(50);
+      while (!serves(place.name, since) && performance.now() < since + SERVES_AGAIN_MS)
+        await sleep(50);
     }
-    for (const place of this.current) if (nodes.life(place.name).is === 'down') await nodes.relaunch(this.launch(place));
+    for (const place of this.current)
+      if (nodes.life(place.name).is === 'down') await nodes.relaunch(this.launch(place));
   }
 
-  /** Advances a pending replacement. New nodes are added as learners first, and then one change of voters swaps them for the old nodes. */
+  /**
+   * Advances a pending replacement. New nodes are added as learners first, and then one change of
+   * voters swaps them for the old nodes.
+   */
   settle(rows: readonly Row[]): void {
     const { joining, leaving } = this.roster.now;
     if (joining.length + leaving.length === 0) return;

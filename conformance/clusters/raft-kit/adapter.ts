@@ -10,9 +10,15 @@ export interface RaftWorld<M = unknown> {
   readonly peers: readonly string[];
   /** Sends a copy of a message. */
   readonly send: (to: string, message: M) => void;
-  /** Sends a request, and resolves to the result of the receiver's `deliver`. It rejects after a second of virtual time without a reply. */
+  /**
+   * Sends a request, and resolves to the result of the receiver's `deliver`. It rejects after a
+   * second of virtual time without a reply.
+   */
   readonly call: <R = unknown>(to: string, request: M) => Promise<R>;
-  /** Storage awaits this where real I/O takes time. Meanwhile, the node may get other messages, or crash. */
+  /**
+   * Storage awaits this where real I/O takes time. Meanwhile, the node may get other messages, or
+   * crash.
+   */
   readonly pause: () => Promise<void>;
   /** Storage that keeps only the synced writes in a restart. */
   readonly disk: RaftDisk;
@@ -23,7 +29,10 @@ export interface RaftState {
   readonly term: number | bigint;
   /** `follower`, `precandidate`, `candidate` or `leader`, in any case. */
   readonly role: string;
-  /** The entries after the snapshot. `command` is the string that `submit` received, and anything else for other entries. */
+  /**
+   * The entries after the snapshot. `command` is the string that `submit` received, and anything
+   * else for other entries.
+   */
   readonly log: readonly { readonly term: number | bigint; readonly command?: unknown }[];
   readonly commitIndex: number | bigint;
   /** The number of entries that a snapshot has replaced. */
@@ -41,11 +50,20 @@ export interface RaftAdapter<N, M> {
   create(world: RaftWorld<M>): N | Promise<N>;
   /** If the message came from `world.call`, the result is the reply. */
   deliver(node: N, message: M, from: string): unknown;
-  /** Gives a leader a command. It may throw, reject or never settle, and so may `query`, `transfer`, `compact` and `reconfigure`. */
+  /**
+   * Gives a leader a command. It may throw, reject or never settle, and so may `query`, `transfer`,
+   * `compact` and `reconfigure`.
+   */
   submit(node: N, command: string): unknown;
-  /** Set it if `submit` resolves only once the command is committed, or else to `false`. Any node may then get a command. */
+  /**
+   * Set it if `submit` resolves only once the command is committed, or else to `false`. Any node
+   * may then get a command.
+   */
   readonly acknowledges?: boolean | undefined;
-  /** A linearizable read on any node. It resolves to the last applied command, or to null if there is none. */
+  /**
+   * A linearizable read on any node. It resolves to the last applied command, or to null if there
+   * is none.
+   */
   query?(node: N): string | null | undefined | Promise<string | null | undefined>;
   /** Asks a leader to hand over to another node. */
   transfer?(node: N, to: string): unknown;
@@ -54,9 +72,15 @@ export interface RaftAdapter<N, M> {
   /** Asks a leader to add or remove a voter. */
   reconfigure?(node: N, change: RaftChange): unknown;
   read(node: N): RaftState | Promise<RaftState>;
-  /** Fires the node's next timer, or lets some time pass. Code that uses `setTimeout` or `setInterval` needs no `tick`. */
+  /**
+   * Fires the node's next timer, or lets some time pass. Code that uses `setTimeout` or
+   * `setInterval` needs no `tick`.
+   */
   tick?(node: N): unknown;
-  /** Makes a new node from what a crashed one has stored. The old node's timers never fire, and its messages are lost. */
+  /**
+   * Makes a new node from what a crashed one has stored. The old node's timers never fire, and its
+   * messages are lost.
+   */
   restart?(node: N, world: RaftWorld<M>): N | Promise<N>;
   /** Releases a node's resources at the end of a run. */
   teardown?(node: N): unknown;

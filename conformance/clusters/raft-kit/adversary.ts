@@ -1,6 +1,7 @@
 /**
- * Chooses the steps of a run. Single random steps seldom finish an election, let alone the four of Figure 8. So each move is a small plan, such
- * as "elect this node with these voters, and hold back its first entries". Plans read only the nodes' views, and never a message.
+ * Chooses the steps of a run. Single random steps seldom finish an election, let alone the four of
+ * Figure 8. So each move is a small plan, such as "elect this node with these voters, and hold back
+ * its first entries". Plans read only the nodes' views, and never a message.
  */
 import type { Random } from '../../checker/index.ts';
 import type { Waiting } from '../../runner/index.ts';
@@ -11,7 +12,10 @@ import { HOOKS } from './nodes.ts';
 import type { Step } from './schedule.ts';
 import { isFork, isUpToDate } from './view.ts';
 
-/** Each run draws one of the weights of each move, as in swarm testing. A move with the name of a hook needs that hook, and `pause` needs storage that pauses. */
+/**
+ * Each run draws one of the weights of each move, as in swarm testing. A move with the name of a
+ * hook needs that hook, and `pause` needs storage that pauses.
+ */
 const MOVES = {
   elect: [3, 6],
   duel: [0, 0, 1, 4],
@@ -33,10 +37,14 @@ const MOVES = {
 
 type Move = keyof typeof MOVES;
 
-/** A leader that is cut off gets one of these numbers of timers to step down. Many Rafts never do, so long waits are rare. */
+/**
+ * A leader that is cut off gets one of these numbers of timers to step down. Many Rafts never do,
+ * so long waits are rare.
+ */
 const ISOLATIONS: readonly number[] = [6, 6, 12, 12, 45];
 
-const hasWon = ({ before, after }: Event): boolean => after.state === 'Leader' && before.state !== 'Leader';
+const hasWon = ({ before, after }: Event): boolean =>
+  after.state === 'Leader' && before.state !== 'Leader';
 
 const isMajority = (group: readonly string[], voters: readonly string[]): boolean =>
   2 * voters.filter((name) => group.includes(name)).length > voters.length;
@@ -51,11 +59,15 @@ export class Adversary extends Dice {
     super(random);
     this.cluster = cluster;
     this.names = cluster.setup.names;
-    const missing: readonly string[] = [...HOOKS, 'pause' as const].filter((hook) => !cluster.supports(hook));
+    const missing: readonly string[] = [...HOOKS, 'pause' as const].filter(
+      (hook) => !cluster.supports(hook),
+    );
     this.moves = this.weighted(MOVES, (move) => !missing.includes(move));
     // A change of members is most dangerous while only some nodes know of the one before.
-    const isChanging = new Set(this.names.map((name) => cluster.view(name).members.join())).size > 1;
-    if (isChanging && cluster.supports('reconfigure')) this.moves.push('reconfigure', 'depose', 'depose', 'depose');
+    const isChanging =
+      new Set(this.names.map((name) => cluster.view(name).members.join())).size > 1;
+    if (isChanging && cluster.supports('reconfigure'))
+      this.moves.push('reconfigure', 'depose', 'depose', 'depose');
     this.faults = new FaultInjector(cluster, random);
   }
 
@@ -68,15 +80,21 @@ export class Adversary extends Dice {
     while (cluster.events.length < end && !cluster.isOver) {
       yield* this[this.pick(this.moves)]();
       if (this.chance(70) || cluster.events.length >= end) yield* this.faults.endPauses();
-      if (cluster.warnings.has('OnlyCompleteLogsCanWin') && this.chance(70)) yield* this.electIncomplete();
+      if (cluster.warnings.has('OnlyCompleteLogsCanWin') && this.chance(70))
+        yield* this.electIncomplete();
     }
   }
 
-  /** A node that has just gone wrong may no longer keep the promises that it has sent, or refuse old requests. So both arrive now. */
+  /**
+   * A node that has just gone wrong may no longer keep the promises that it has sent, or refuse old
+   * requests. So both arrive now.
+   */
   *exploit(): Waiting<void> {
     const { cluster } = this;
     const node = cluster.suspect ?? cluster.events.at(-1)?.step.node;
-    const promises = cluster.messages.filter(({ from, status }) => from === node && status === 'sent');
+    const promises = cluster.messages.filter(
+      ({ from, status }) => from === node && status === 'sent',
+    );
     if (this.chance(70)) for (const message of promises.slice(-6)) yield* cluster.take(message);
     if (node !== undefined && this.chance(70)) yield* this.faults.stale(node);
     if (cluster.warnings.has('OnlyCompleteLogsCanWin')) yield* this.electIncomplete();
@@ -88,25 +106,35 @@ export class Adversary extends Dice {
     const { cluster } = this;
     const [newest] = cluster.leaders();
     const others = this.names.filter((name) => name !== newest || this.chance(20));
-    // A former leader whose entries were overwritten may be misled by what it remembers, and by late replies.
-    const overwritten = others.filter((name) => cluster.view(name).log.length < cluster.replicated(name));
+    // A former leader whose entries were overwritten may be misled by what it remembers, and by
+    // late replies.
+    const overwritten = others.filter(
+      (name) => cluster.view(name).log.length < cluster.replicated(name),
+    );
     const node = this.pick(overwritten.length > 0 && this.chance(70) ? overwritten : others);
     yield* this.campaign(node, this.chance(70) ? this.majority(node) : this.group(node));
     // A new leader does not yet know what is committed.
     if (this.moves.includes('reconfigure') && this.chance(50)) yield* this.reconfigure(node);
     if (this.moves.includes('query') && this.chance(40)) yield* this.query(node);
     if (this.chance(60) && cluster.view(node).state === 'Leader') yield* this.submit(node);
-    if (this.chance(overwritten.includes(node) ? 50 : this.faults.odds.late)) yield* this.faults.flood(node);
+    if (this.chance(overwritten.includes(node) ? 50 : this.faults.odds.late))
+      yield* this.faults.flood(node);
   }
 
-  /** Turns a warning into harm: elects a node that lacks a committed entry, with the nodes that may vote for it. */
+  /**
+   * Turns a warning into harm: elects a node that lacks a committed entry, with the nodes that may
+   * vote for it.
+   */
   private *electIncomplete(): Waiting<void> {
     const { cluster } = this;
     for (const node of this.names) {
       const view = cluster.view(node);
-      const voters = this.names.filter((name) => name !== node && isUpToDate(view, cluster.view(name)));
+      const voters = this.names.filter(
+        (name) => name !== node && isUpToDate(view, cluster.view(name)),
+      );
       const canWin = view.members.every((members) => isMajority([node, ...voters], members));
-      if (!canWin || cluster.committed.every(({ term }, at) => view.log[at]?.term === term)) continue;
+      if (!canWin || cluster.committed.every(({ term }, at) => view.log[at]?.term === term))
+        continue;
       if (view.state === 'Leader') yield* cluster.take({ type: 'restart', node });
       yield* this.campaign(node, [node, ...voters]);
       // If the logs are hidden, the loss shows only when the new leader applies something else.
@@ -121,7 +149,8 @@ export class Adversary extends Dice {
     for (let attempt = 0; attempt < 3; attempt++) {
       const since = cluster.messages.length;
       // Voters may ignore candidates until they have timed out themselves.
-      if (attempt === 1 && this.chance(40)) for (const voter of voters.slice(1)) yield* cluster.take({ type: 'timer', node: voter });
+      if (attempt === 1 && this.chance(40))
+        for (const voter of voters.slice(1)) yield* cluster.take({ type: 'timer', node: voter });
       const own = cluster.messages.length;
       yield* this.faults.take({ type: 'timer', node });
       if (this.chance(this.faults.odds.late)) yield* this.faults.late(node);
@@ -129,7 +158,10 @@ export class Adversary extends Dice {
     }
   }
 
-  /** A majority elects another leader and commits entries, while the old leader goes on serving clients. */
+  /**
+   * A majority elects another leader and commits entries, while the old leader goes on serving
+   * clients.
+   */
   private *depose(): Waiting<void> {
     const { cluster } = this;
     const [old] = cluster.leaders();
@@ -153,7 +185,10 @@ export class Adversary extends Dice {
     if (this.chance(40)) yield* this.round({ type: 'timer', node }, [node, old]);
   }
 
-  /** A follower's write outlasts its leader. It ends while the next leader's entries are being written, and then the follower crashes. */
+  /**
+   * A follower's write outlasts its leader. It ends while the next leader's entries are being
+   * written, and then the follower crashes.
+   */
   private *pause(): Waiting<void> {
     const { cluster } = this;
     const [old] = cluster.leaders();
@@ -162,7 +197,9 @@ export class Adversary extends Dice {
     const [, slow = old, next = old] = this.group(old, 2);
     yield* this.round({ type: 'timer', node: old }, this.names);
     yield* this.holdWrite(old, slow, cluster.messages.length);
-    const voters = this.names.filter((name) => name !== slow && isUpToDate(cluster.view(next), cluster.view(name)));
+    const voters = this.names.filter(
+      (name) => name !== slow && isUpToDate(cluster.view(next), cluster.view(name)),
+    );
     const since = cluster.messages.length;
     yield* this.campaign(next, voters);
     if (cluster.view(next).state !== 'Leader') return;
@@ -176,7 +213,10 @@ export class Adversary extends Dice {
     );
   }
 
-  /** Submits a command, and gives a follower the leader's messages from a position on. Each of the follower's writes stays unfinished. */
+  /**
+   * Submits a command, and gives a follower the leader's messages from a position on. Each of the
+   * follower's writes stays unfinished.
+   */
   private *holdWrite(leader: string, follower: string, since: number): Waiting<void> {
     const { cluster } = this;
     yield* cluster.takeAndWait({ type: 'submit', node: leader });
@@ -198,26 +238,40 @@ export class Adversary extends Dice {
   private *isolate(node: string | undefined = this.leader()): Waiting<void> {
     const { cluster } = this;
     if (node === undefined || cluster.view(node).state !== 'Leader') return;
-    for (let left = this.pick(ISOLATIONS); left > 0 && cluster.view(node).state === 'Leader'; left--)
+    for (
+      let left = this.pick(ISOLATIONS);
+      left > 0 && cluster.view(node).state === 'Leader';
+      left--
+    )
       yield* cluster.take({ type: 'timer', node });
     if (cluster.view(node).state !== 'Leader') yield* this.faults.backlog(node);
   }
 
   /** Old replies must not confirm a new read. */
-  private *query(node: string = this.anyNode(), group: readonly string[] = this.group(node)): Waiting<void> {
+  private *query(
+    node: string = this.anyNode(),
+    group: readonly string[] = this.group(node),
+  ): Waiting<void> {
     const since = this.cluster.messages.length;
     yield* this.faults.take({ type: 'query', node });
-    if (this.chance(60)) yield* this.chance(50) ? this.faults.late(node) : this.faults.backlog(node);
+    if (this.chance(60))
+      yield* this.chance(50) ? this.faults.late(node) : this.faults.backlog(node);
     yield* this.spread(node, group, since);
   }
 
-  /** Hands over, and sometimes elects the old leader again, which must have forgotten the handover. */
+  /**
+   * Hands over, and sometimes elects the old leader again, which must have forgotten the handover.
+   */
   private *transfer(): Waiting<void> {
     const node = this.leader();
     if (node === undefined) return;
     const [, other = node, ...rest] = this.group(node);
     if (this.chance(40)) yield* this.submit(node);
-    yield* this.round({ type: 'transfer', node, other }, this.chance(60) ? [node, other, ...rest] : [], hasWon);
+    yield* this.round(
+      { type: 'transfer', node, other },
+      this.chance(60) ? [node, other, ...rest] : [],
+      hasWon,
+    );
     if (this.chance(50)) return;
     yield* this.chance(50) ? this.isolate(node) : this.depose();
     if (this.cluster.view(node).state !== 'Leader') yield* this.campaign(node, this.names);
@@ -228,13 +282,16 @@ export class Adversary extends Dice {
     if (this.chance(20)) yield* this.faults.restart(node);
   }
 
-  /** Asks for a change or two, which reach nobody, a bare majority of the new voters, or everybody. */
+  /**
+   * Asks for a change or two, which reach nobody, a bare majority of the new voters, or everybody.
+   */
   private *reconfigure(node: string | undefined = this.leader()): Waiting<void> {
     const { cluster } = this;
     if (node === undefined) return;
     const since = cluster.messages.length;
     for (let left = this.pick([1, 1, 2]); left > 0; left--) yield* this.change(node);
-    if (this.chance(70)) yield* this.spread(node, this.chance(70) ? this.majority(node) : this.names, since);
+    if (this.chance(70))
+      yield* this.spread(node, this.chance(70) ? this.majority(node) : this.names, since);
   }
 
   private *change(node: string): Waiting<void> {
@@ -243,16 +300,29 @@ export class Adversary extends Dice {
     yield* this.faults.take({ type: removed.includes(other) ? 'add' : 'remove', node, other });
   }
 
-  private *round(step: Step, group: readonly string[], isEnd?: (event: Event) => boolean): Waiting<void> {
+  private *round(
+    step: Step,
+    group: readonly string[],
+    isEnd?: (event: Event) => boolean,
+  ): Waiting<void> {
     const since = this.cluster.messages.length;
     yield* this.faults.take(step);
     yield* this.spread(step.node, group, since, isEnd);
   }
 
-  /** Exchanges messages after a request. A leader that has stayed silent may be waiting for its next heartbeat. */
-  private *spread(node: string, group: readonly string[], since: number, isEnd?: (event: Event) => boolean): Waiting<void> {
+  /**
+   * Exchanges messages after a request. A leader that has stayed silent may be waiting for its next
+   * heartbeat.
+   */
+  private *spread(
+    node: string,
+    group: readonly string[],
+    since: number,
+    isEnd?: (event: Event) => boolean,
+  ): Waiting<void> {
     const { cluster } = this;
-    if (cluster.messages.length === since && cluster.view(node).state === 'Leader') yield* cluster.takeAndWait({ type: 'timer', node });
+    if (cluster.messages.length === since && cluster.view(node).state === 'Leader')
+      yield* cluster.takeAndWait({ type: 'timer', node });
     yield* this.faults.exchange(group, since, isEnd);
   }
 
@@ -260,9 +330,13 @@ export class Adversary extends Dice {
   private *duel(): Waiting<void> {
     const { cluster } = this;
     // Only two nodes that reach the same term compete for the same votes.
-    const termOf = (name: string): number => (cluster.view(name).state === 'Leader' ? Number.NaN : cluster.view(name).term);
-    const pairs = this.names.flatMap((a) => this.names.filter((b) => a !== b && termOf(a) === termOf(b)).map((b) => [a, b]));
-    const rivals = this.random.pick(this.chance(80) ? pairs : []) ?? this.group(this.pick(this.names), 1);
+    const termOf = (name: string): number =>
+      cluster.view(name).state === 'Leader' ? Number.NaN : cluster.view(name).term;
+    const pairs = this.names.flatMap((a) =>
+      this.names.filter((b) => a !== b && termOf(a) === termOf(b)).map((b) => [a, b]),
+    );
+    const rivals =
+      this.random.pick(this.chance(80) ? pairs : []) ?? this.group(this.pick(this.names), 1);
     const since = cluster.messages.length;
     for (const node of rivals) yield* cluster.take({ type: 'timer', node });
     // With PreVote, both rivals need a first round to become candidates.
@@ -276,8 +350,14 @@ export class Adversary extends Dice {
     if (this.chance(this.faults.odds.race > 0 ? 80 : 20)) yield* this.askAtOnce(rivals);
     const isBrief = this.chance(60);
     for (const node of rivals) {
-      const voters = this.names.filter((name) => name === node || (!rivals.includes(name) && this.chance(80)));
-      yield* this.faults.exchange(voters, since, ({ after }) => isBrief && after.state === 'Leader');
+      const voters = this.names.filter(
+        (name) => name === node || (!rivals.includes(name) && this.chance(80)),
+      );
+      yield* this.faults.exchange(
+        voters,
+        since,
+        ({ after }) => isBrief && after.state === 'Leader',
+      );
       if (this.chance(25)) yield* cluster.take({ type: 'restart', node: this.pick(voters) });
       else if (node === rivals[0] && this.chance(15)) yield* this.isolate(node);
     }
@@ -289,9 +369,11 @@ export class Adversary extends Dice {
     const since = cluster.messages.length;
     for (const voter of this.names) {
       const [first, second] = rivals.map((node) => cluster.link(node, voter).at(-1));
-      if (first?.status === 'sent' && second?.status === 'sent') yield* this.faults.race(first, second);
+      if (first?.status === 'sent' && second?.status === 'sent')
+        yield* this.faults.race(first, second);
     }
-    for (const reply of cluster.messages.slice(since)) if (reply.status === 'sent') yield* cluster.take(reply);
+    for (const reply of cluster.messages.slice(since))
+      if (reply.status === 'sent') yield* cluster.take(reply);
   }
 
   /** Lets a leader, which may be a deposed one, reach some of the nodes. */
@@ -301,14 +383,23 @@ export class Adversary extends Dice {
     if (node === undefined) return yield* this.elect();
     // Repairing a log that has diverged is the hardest part of replication.
     const forked = this.names.filter((name) => isFork(cluster.view(name), cluster.view(node)));
-    const group = forked.length > 0 && this.chance(50) ? [node, this.pick(forked)] : this.group(node);
+    const group =
+      forked.length > 0 && this.chance(50) ? [node, this.pick(forked)] : this.group(node);
     const ending = this.pick(['quiet', 'quiet', 'commit', 'append']);
     const isEnd = ({ before, after }: Event): boolean =>
-      ending === 'commit' ? after.commitIndex > before.commitIndex : ending === 'append' && after.log.length !== before.log.length;
+      ending === 'commit'
+        ? after.commitIndex > before.commitIndex
+        : ending === 'append' && after.log.length !== before.log.length;
     const isOfTerm = ({ from, sender }: Message): boolean =>
       from === node && sender.state === 'Leader' && sender.term === cluster.view(node).term;
-    const since = this.chance(35) ? Math.max(0, cluster.messages.findIndex(isOfTerm)) : cluster.messages.length;
-    for (let beats = this.pick([1, 1, 2, 3]); beats > 0 && cluster.view(node).state === 'Leader'; beats--) {
+    const since = this.chance(35)
+      ? Math.max(0, cluster.messages.findIndex(isOfTerm))
+      : cluster.messages.length;
+    for (
+      let beats = this.pick([1, 1, 2, 3]);
+      beats > 0 && cluster.view(node).state === 'Leader';
+      beats--
+    ) {
       yield* this.faults.take({ type: this.chance(20) ? 'submit' : 'timer', node });
       if (yield* this.faults.exchange(group, since, isEnd)) return;
     }
@@ -319,7 +410,8 @@ export class Adversary extends Dice {
     const { cluster } = this;
     const [node] = cluster.leaders();
     if (node === undefined) return;
-    for (let left = 2 + this.random.below(8); left > 0; left--) yield* cluster.take({ type: 'submit', node });
+    for (let left = 2 + this.random.below(8); left > 0; left--)
+      yield* cluster.take({ type: 'submit', node });
     const since = cluster.messages.length;
     yield* cluster.takeAndWait({ type: 'timer', node });
     yield* this.faults.exchange(this.names, since);
@@ -327,7 +419,8 @@ export class Adversary extends Dice {
   }
 
   private *submit(node: string | undefined = this.leader()): Waiting<void> {
-    for (let left = this.pick([1, 1, 1, 2, 4]); node !== undefined && left > 0; left--) yield* this.cluster.take({ type: 'submit', node });
+    for (let left = this.pick([1, 1, 1, 2, 4]); node !== undefined && left > 0; left--)
+      yield* this.cluster.take({ type: 'submit', node });
   }
 
   private *timer(): Waiting<void> {
@@ -345,7 +438,9 @@ export class Adversary extends Dice {
   /** Delivers recent messages in any order. */
   private *shuffle(): Waiting<void> {
     for (let left = 1 + this.random.below(8); left > 0; left--) {
-      const message = this.random.pick(this.cluster.messages.slice(-12).filter(({ status }) => status === 'sent'));
+      const message = this.random.pick(
+        this.cluster.messages.slice(-12).filter(({ status }) => status === 'sent'),
+      );
       if (message !== undefined) yield* this.cluster.take(message);
     }
   }
@@ -356,13 +451,22 @@ export class Adversary extends Dice {
   }
 
   private recentNode(): string {
-    return this.random.pick(this.chance(60) ? this.cluster.events.slice(-2) : [])?.step.node ?? this.pick(this.names);
+    return (
+      this.random.pick(this.chance(60) ? this.cluster.events.slice(-2) : [])?.step.node ??
+      this.pick(this.names)
+    );
   }
 
-  /** A node, followed by some others. Small groups are likelier, because they let the logs diverge. */
-  private group(node: string, others: number = 1 + this.random.below(1 + this.random.below(this.names.length - 1))): readonly string[] {
+  /**
+   * A node, followed by some others. Small groups are likelier, because they let the logs diverge.
+   */
+  private group(
+    node: string,
+    others: number = 1 + this.random.below(1 + this.random.below(this.names.length - 1)),
+  ): readonly string[] {
     const group = [node];
-    while (group.length <= others) group.push(this.pick(this.names.filter((name) => !group.includes(name))));
+    while (group.length <= others)
+      group.push(this.pick(this.names.filter((name) => !group.includes(name))));
     return group;
   }
 
@@ -371,7 +475,8 @@ export class Adversary extends Dice {
     const group = [node];
     for (const voters of this.cluster.view(node).members) {
       const others = voters.filter((name) => name !== without && !group.includes(name));
-      while (others.length > 0 && !isMajority(group, voters)) group.push(...others.splice(this.random.below(others.length), 1));
+      while (others.length > 0 && !isMajority(group, voters))
+        group.push(...others.splice(this.random.below(others.length), 1));
     }
     return group;
   }

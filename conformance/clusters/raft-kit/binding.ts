@@ -1,7 +1,15 @@
 /** `raftBinding`, which binds one node of any Raft. */
 import { usageError } from '../../checker/index.ts';
 import { type AnyBinding, anyBinding, BindingError, suggestion } from '../../runner/index.ts';
-import { ChildDriver, COMMAND, type Command, type FieldRule, FUNCTION, fieldMisfits, TIMEOUT } from '../../runner/index-node.ts';
+import {
+  ChildDriver,
+  COMMAND,
+  type Command,
+  type FieldRule,
+  FUNCTION,
+  fieldMisfits,
+  TIMEOUT,
+} from '../../runner/index-node.ts';
 import type { RaftAdapter } from './adapter.ts';
 import { childNodes } from './child-nodes.ts';
 import type { Faults } from './cluster.ts';
@@ -15,37 +23,51 @@ import { MAX_NODES, parseSchedule, type Schedule } from './schedule.ts';
 export interface RaftOptions {
   /** The name in reports. The default is `my-raft`. */
   readonly protocol?: string | undefined;
-  /** `safety` (the default) checks Figure 3 and progress. `steps` also checks each step against the log-level specification. */
+  /**
+   * `safety` (the default) checks Figure 3 and progress. `steps` also checks each step against the
+   * log-level specification.
+   */
   readonly level?: 'safety' | 'steps' | undefined;
   /** Rules that are counted but do not fail the check. */
   readonly accept?: readonly RaftRule[] | undefined;
-  /** `lossy` (the default) loses, delays, reorders and duplicates messages. `ordered` only loses and delays them, as reconnecting TCP does. */
+  /**
+   * `lossy` (the default) loses, delays, reorders and duplicates messages. `ordered` only loses and
+   * delays them, as reconnecting TCP does.
+   */
   readonly network?: 'lossy' | 'ordered' | undefined;
   /** Set it to false if a lossy network never duplicates a message. */
   readonly duplicates?: boolean | undefined;
   /** Set it to false if the node stores nothing. In JavaScript, restarts also need `restart`. */
   readonly restarts?: boolean | undefined;
   /**
-   * Whether an async handler may start before the previous one has finished. Set it to false if your transport awaits each handler.
-   * If it is not set, a violation that needs an overlap is only a warning.
+   * Whether an async handler may start before the previous one has finished. Set it to false if
+   * your transport awaits each handler. If it is not set, a violation that needs an overlap is only
+   * a warning.
    */
   readonly overlaps?: boolean | undefined;
   /**
-   * Whether the nodes' own timers must bring progress and keep a leader, when all run on one clock (`RecoversInTime` and `LeaderStays`).
-   * If it is not set, a violation of these rules is only a warning.
+   * Whether the nodes' own timers must bring progress and keep a leader, when all run on one clock
+   * (`RecoversInTime` and `LeaderStays`). If it is not set, a violation of these rules is only a
+   * warning.
    */
   readonly sharedClock?: boolean | undefined;
   /** The sizes of the clusters. The default is 3, 4 and 5. */
   readonly nodes?: readonly number[] | undefined;
   /** The number of planned schedules to generate. */
   readonly runs?: number | undefined;
-  /** The number of long schedules for each planned one. The default is from 1/12 to 2, and higher for nodes whose steps are cheap. */
+  /**
+   * The number of long schedules for each planned one. The default is from 1/12 to 2, and higher
+   * for nodes whose steps are cheap.
+   */
   readonly longRatio?: number | undefined;
   /** Schedules from earlier reports, which run first. */
   readonly schedules?: readonly string[] | undefined;
   /** The number of seconds after which a step counts as stuck. The default is 10. */
   readonly timeout?: number | undefined;
-  /** Set by `lockstep lab`, which writes the binding itself. Reports then suggest this command with options, and no edits of the binding. */
+  /**
+   * Set by `lockstep lab`, which writes the binding itself. Reports then suggest this command with
+   * options, and no edits of the binding.
+   */
   readonly commandLine?: string | undefined;
 }
 
@@ -76,17 +98,27 @@ const STEPS = 100;
 const SIZES: readonly number[] = [3, 3, 5, 3, 4, 5];
 
 /** Binds a node `N` with messages `M`. @throws BindingError if a field is missing or misspelled */
-export function raftBinding<N, M = unknown>(options: RaftOptions & (RaftAdapter<N, M> | Command)): RaftBinding {
+export function raftBinding<N, M = unknown>(
+  options: RaftOptions & (RaftAdapter<N, M> | Command),
+): RaftBinding {
   const { protocol = 'my-raft', level = 'safety', accept = [], network, timeout = 10 } = options;
   const isChild = 'command' in options;
-  const misfits = fieldMisfits(options, isChild ? OF_COMMAND : OF_ADAPTER, isChild ? ['command'] : ['create', 'deliver', 'submit', 'read']);
+  const misfits = fieldMisfits(
+    options,
+    isChild ? OF_COMMAND : OF_ADAPTER,
+    isChild ? ['command'] : ['create', 'deliver', 'submit', 'read'],
+  );
   if (misfits.length > 0) throw new BindingError(String(protocol), misfits);
   for (const name of accept)
     if (!RULES.includes(name))
-      throw usageError(`accept names ${name}, which is not a rule of the Raft kit${suggestion(String(name), RULES)}`);
+      throw usageError(
+        `accept names ${name}, which is not a rule of the Raft kit${suggestion(String(name), RULES)}`,
+      );
   const canRestart = isChild || options.restart !== undefined;
-  if (options.restarts === true && !canRestart) throw usageError('restarts needs the function `restart` in the binding');
-  if (options.duplicates === true && network === 'ordered') throw usageError("duplicates needs network: 'lossy'");
+  if (options.restarts === true && !canRestart)
+    throw usageError('restarts needs the function `restart` in the binding');
+  if (options.duplicates === true && network === 'ordered')
+    throw usageError("duplicates needs network: 'lossy'");
   const warnsOfOverlaps = options.overlaps === undefined;
   const kit: Kit = {
     level,
@@ -107,14 +139,39 @@ export function raftBinding<N, M = unknown>(options: RaftOptions & (RaftAdapter<
     commandLine: options.commandLine,
     start: (root) =>
       isChild
-        ? childNodes(new ChildDriver(options.command, { constants: { peers: [] }, actions: [], root, timeout }), options.overlaps === true)
+        ? childNodes(
+            new ChildDriver(options.command, {
+              constants: { peers: [] },
+              actions: [],
+              root,
+              timeout,
+            }),
+            options.overlaps === true,
+          )
         : new InProcessNodes(options, timeout, warnsOfOverlaps),
   };
   const refuse = (): never => {
-    throw usageError(`${protocol} is a binding of the Raft kit, which only \`lockstep conform\` and \`expectLockstep\` can run`);
+    throw usageError(
+      `${protocol} is a binding of the Raft kit, which only \`lockstep conform\` and \`expectLockstep\` can run`,
+    );
   };
-  const model = { name: level, config: '', size: 'walks', walks: { count: options.runs ?? RUNS, depth: STEPS } } as const;
-  return { ...anyBinding({ protocol, spec: specPath(), models: [model], code: refuse, refinement: refuse, source: refuse }), kit };
+  const model = {
+    name: level,
+    config: '',
+    size: 'walks',
+    walks: { count: options.runs ?? RUNS, depth: STEPS },
+  } as const;
+  return {
+    ...anyBinding({
+      protocol,
+      spec: specPath(),
+      models: [model],
+      code: refuse,
+      refinement: refuse,
+      source: refuse,
+    }),
+    kit,
+  };
 }
 
 export function isRaftBinding(binding: AnyBinding): binding is RaftBinding {
@@ -128,9 +185,16 @@ export function withSchedule(binding: AnyBinding, schedule: string): RaftBinding
   return { ...binding, models, kit: { ...binding.kit, schedules: [parseSchedule(schedule)] } };
 }
 
-const oneOf = (...values: readonly unknown[]): FieldRule => [values.join(' or '), (x) => values.includes(x)];
-const isSize = (x: unknown): boolean => Number.isInteger(x) && Number(x) >= 2 && Number(x) <= MAX_NODES;
-const STRINGS: FieldRule = ['a list of strings', (x) => Array.isArray(x) && x.every((item) => typeof item === 'string')];
+const oneOf = (...values: readonly unknown[]): FieldRule => [
+  values.join(' or '),
+  (x) => values.includes(x),
+];
+const isSize = (x: unknown): boolean =>
+  Number.isInteger(x) && Number(x) >= 2 && Number(x) <= MAX_NODES;
+const STRINGS: FieldRule = [
+  'a list of strings',
+  (x) => Array.isArray(x) && x.every((item) => typeof item === 'string'),
+];
 
 const COMMON: Readonly<Record<keyof RaftOptions, FieldRule>> = {
   protocol: ['a name', (x) => typeof x === 'string' && x !== ''],
@@ -141,7 +205,10 @@ const COMMON: Readonly<Record<keyof RaftOptions, FieldRule>> = {
   restarts: oneOf(true, false),
   overlaps: oneOf(true, false),
   sharedClock: oneOf(true, false),
-  nodes: [`a list of numbers from 2 to ${MAX_NODES}`, (x) => Array.isArray(x) && x.length > 0 && x.every(isSize)],
+  nodes: [
+    `a list of numbers from 2 to ${MAX_NODES}`,
+    (x) => Array.isArray(x) && x.length > 0 && x.every(isSize),
+  ],
   runs: ['a whole number', (x) => Number.isSafeInteger(x) && Number(x) >= 0],
   longRatio: ['a number from 0 to 1000', (x) => typeof x === 'number' && x >= 0 && x <= 1000],
   schedules: STRINGS,
@@ -149,5 +216,21 @@ const COMMON: Readonly<Record<keyof RaftOptions, FieldRule>> = {
   commandLine: ['a string', (x) => typeof x === 'string'],
 };
 const OF_COMMAND = { ...COMMON, kit: oneOf('raft'), command: COMMAND };
-const FUNCTIONS = ['create', 'deliver', 'submit', 'read', 'tick', 'restart', 'teardown', 'query', 'transfer', 'compact', 'reconfigure'];
-const OF_ADAPTER = { ...COMMON, acknowledges: oneOf(true, false), ...Object.fromEntries(FUNCTIONS.map((name) => [name, FUNCTION])) };
+const FUNCTIONS = [
+  'create',
+  'deliver',
+  'submit',
+  'read',
+  'tick',
+  'restart',
+  'teardown',
+  'query',
+  'transfer',
+  'compact',
+  'reconfigure',
+];
+const OF_ADAPTER = {
+  ...COMMON,
+  acknowledges: oneOf(true, false),
+  ...Object.fromEntries(FUNCTIONS.map((name) => [name, FUNCTION])),
+};

@@ -8,13 +8,22 @@ type Protocol = Required<Pick<Nodes, 'create' | 'stepAll' | 'content'>>;
 type Request = Parameters<ChildDriver['keep']>[0];
 
 function requestOf(node: string, step: Input): Request {
-  return { node, step: step.type === 'Deliver' ? { ...step, ...typedAs<Fields>(step.message) } : step };
+  return {
+    node,
+    step: step.type === 'Deliver' ? { ...step, ...typedAs<Fields>(step.message) } : step,
+  };
 }
 
-/** The protocol of docs/raft-kit-languages.md. The network carries `message` and `payload` together, and reports show only the first. */
+/**
+ * The protocol of docs/raft-kit-languages.md. The network carries `message` and `payload` together,
+ * and reports show only the first.
+ */
 function jsonProtocol(driver: ChildDriver): Protocol {
   const states = new Map<string, { readonly text: string; readonly variables: Fields }>();
-  function outputOf(node: string, seen: Pick<Output, 'variables' | 'sent'> | Failure): Output | Failure {
+  function outputOf(
+    node: string,
+    seen: Pick<Output, 'variables' | 'sent'> | Failure,
+  ): Output | Failure {
     if ('error' in seen) return seen;
     const { kit, ...variables } = seen.variables;
     const text = JSON.stringify(variables);
@@ -31,7 +40,10 @@ function jsonProtocol(driver: ChildDriver): Protocol {
   return {
     *create(node, names) {
       states.delete(node);
-      return outputOf(node, yield* driver.keep({ node, create: { peers: names.filter((name) => name !== node) } }));
+      return outputOf(
+        node,
+        yield* driver.keep({ node, create: { peers: names.filter((name) => name !== node) } }),
+      );
     },
     *stepAll(steps) {
       const results = yield* driver.keepAll(steps.map(({ name, input }) => requestOf(name, input)));
@@ -46,7 +58,8 @@ export function childNodes(driver: ChildDriver, stallsHandlers = false): Nodes {
   const due = new Map<string, boolean>();
   let protocol = jsonProtocol(driver);
   function noted(name: string | undefined, result: Output | Failure | undefined): Output | Failure {
-    if (name === undefined || result === undefined) throw new Error('internal: the results do not match the steps');
+    if (name === undefined || result === undefined)
+      throw new Error('internal: the results do not match the steps');
     if (!('error' in result)) due.set(name, result.status.due);
     return result;
   }
@@ -56,7 +69,8 @@ export function childNodes(driver: ChildDriver, stallsHandlers = false): Nodes {
     },
     *create(name, names) {
       const version = yield* driver.packedVersion();
-      if (version !== undefined && !(protocol instanceof PackedProtocol)) protocol = new PackedProtocol(driver, version, stallsHandlers);
+      if (version !== undefined && !(protocol instanceof PackedProtocol))
+        protocol = new PackedProtocol(driver, version, stallsHandlers);
       return noted(name, yield* protocol.create(name, names));
     },
     *step(name, input) {

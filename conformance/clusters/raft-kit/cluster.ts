@@ -1,4 +1,7 @@
-/** One run of a cluster: the user's nodes, the network between them, and the rules that each step has broken. */
+/**
+ * One run of a cluster: the user's nodes, the network between them, and the rules that each step
+ * has broken.
+ */
 import { TlaError } from '../../checker/index.ts';
 import type { Failure, Fields, Waiting } from '../../runner/index.ts';
 import { Clients, isRead } from './clients.ts';
@@ -24,7 +27,9 @@ export interface Setup {
   readonly features: Set<Feature>;
   /** The nodes' election timeout in milliseconds, roughly. */
   readonly timeout: number;
-  /** Whether an error of the binding after an overlap fails only its step, and not the whole check. */
+  /**
+   * Whether an error of the binding after an overlap fails only its step, and not the whole check.
+   */
   readonly excusesOverlaps: boolean;
   /** Whether a wait becomes one step for each timer that it fires. */
   readonly splitsWaits?: boolean;
@@ -36,7 +41,10 @@ export interface Setup {
 /** A timer step ticks until the node sends or changes something, but at most this often. */
 const MAX_TICKS = 1000;
 
-/** A lone voter could append, commit and compact an entry in one step, and the kit would never see the entry. */
+/**
+ * A lone voter could append, commit and compact an entry in one step, and the kit would never see
+ * the entry.
+ */
 const MIN_VOTERS = 2;
 
 const NONE: readonly never[] = [];
@@ -46,7 +54,10 @@ class Tracked {
   view: View = UNSTARTED;
   /** The JSON from which `view` was made. */
   variables: Fields | undefined;
-  /** The last view outside a pause. Only this view is judged, because a paused node may be half updated. */
+  /**
+   * The last view outside a pause. Only this view is judged, because a paused node may be half
+   * updated.
+   */
   settled: View = UNSTARTED;
   /** If the log is guessed, the last judged view. */
   certain: View = UNSTARTED;
@@ -74,9 +85,15 @@ export class Cluster {
   readonly committed: readonly Entry[];
   /** The number of steps after which each rule was first broken. */
   readonly broken: Map<RaftRule, number> = new Map();
-  /** Like `broken`, for the second level. It steers the search, so it also has rules that a race may only seem to break. */
+  /**
+   * Like `broken`, for the second level. It steers the search, so it also has rules that a race may
+   * only seem to break.
+   */
   readonly warnings: Map<RaftRule, number> = new Map();
-  /** The node whose step has broken a rule of the second level, until the search has tried to make use of that. */
+  /**
+   * The node whose step has broken a rule of the second level, until the search has tried to make
+   * use of that.
+   */
   suspect: string | undefined;
   /** Set if the search for an order of the clients' requests has reached its limit. */
   hasUncheckedReads = false;
@@ -95,7 +112,10 @@ export class Cluster {
   isTimingUndecided = false;
   /** Says how a rule was broken, where the steps do not show it. */
   readonly explanations: Map<RaftRule, string> = new Map();
-  /** Whether a step was left unfinished. The kit then misses states, so it cannot judge the second level. */
+  /**
+   * Whether a step was left unfinished. The kit then misses states, so it cannot judge the second
+   * level.
+   */
   hasRace = false;
   /** The most places to stall that one step has had. */
   mostStalls = 0;
@@ -121,10 +141,17 @@ export class Cluster {
     const { names, nodes } = this.setup;
     for (const name of names) {
       const output = yield* nodes.create(name, names);
-      if ('error' in output) throw new TlaError('config', `The node ${name} cannot be created or read: ${output.error}`);
+      if ('error' in output)
+        throw new TlaError('config', `The node ${name} cannot be created or read: ${output.error}`);
       this.absorb(name, output, -1);
       this.initial.set(name, this.view(name));
-      this.check({ node: name, event: 'start', view: this.view(name), submitted: 0, confirmed: [] });
+      this.check({
+        node: name,
+        event: 'start',
+        view: this.view(name),
+        submitted: 0,
+        confirmed: [],
+      });
     }
   }
 
@@ -133,7 +160,9 @@ export class Cluster {
   }
 
   supports(feature: Feature): boolean {
-    return this.setup.features.has(feature) && (feature !== 'overlap' || this.setup.faults.overlaps);
+    return (
+      this.setup.features.has(feature) && (feature !== 'overlap' || this.setup.faults.overlaps)
+    );
   }
 
   /** Whether the node is in the middle of a step. */
@@ -152,7 +181,9 @@ export class Cluster {
 
   /** The nodes that believe that they lead, newest term first. */
   leaders(): readonly string[] {
-    return this.setup.names.filter((name) => this.view(name).state === 'Leader').sort((a, b) => this.view(b).term - this.view(a).term);
+    return this.setup.names
+      .filter((name) => this.view(name).state === 'Leader')
+      .sort((a, b) => this.view(b).term - this.view(a).term);
   }
 
   /** The length of the longest log that a node, as a leader, has given to a follower. */
@@ -171,10 +202,13 @@ export class Cluster {
   /** Takes a step, if it is possible now. */
   *take(step: Step): Waiting<Event | undefined> {
     const { node, type } = step;
-    // The rules must see the effects of a timer and of a message apart. Only a schedule that was edited or shrunk could mix them.
+    // The rules must see the effects of a timer and of a message apart. Only a schedule that was
+    // edited or shrunk could mix them.
     const isMixed = type !== 'wait' && (step.after ?? 0) >= this.nextTimer(node);
-    if (step.after !== undefined && (isMixed || !this.supports('time'))) return yield* this.take({ ...step, after: undefined });
-    if (this.setup.splitsWaits && (step.after ?? 0) > this.nextTimer(node)) return yield* this.takeInParts(step);
+    if (step.after !== undefined && (isMixed || !this.supports('time')))
+      return yield* this.take({ ...step, after: undefined });
+    if (this.setup.splitsWaits && (step.after ?? 0) > this.nextTimer(node))
+      return yield* this.takeInParts(step);
     const plain = this.isOver ? undefined : this.prepare(step);
     if (plain === undefined) return undefined;
     const input = step.hold === undefined ? plain : this.withHold(plain, step);
@@ -182,7 +216,12 @@ export class Cluster {
     this.setup.onStep();
     try {
       for (let ticks = type === 'timer' && !this.supports('clock') ? MAX_TICKS : 1; ; ticks--) {
-        const event = this.conclude(step, input, yield* this.setup.nodes.step(node, input), ticks > 1);
+        const event = this.conclude(
+          step,
+          input,
+          yield* this.setup.nodes.step(node, input),
+          ticks > 1,
+        );
         if (event !== undefined) return event;
       }
     } catch (error) {
@@ -193,7 +232,10 @@ export class Cluster {
   /** Like `take` for each step, in as few round trips to an adapter as possible. */
   *takeAll(steps: readonly Step[]): Waiting<readonly Event[]> {
     const first = this.events.length;
-    const mayBatch = this.setup.nodes.stepAll !== undefined && !this.setup.excusesOverlaps && !this.setup.splitsWaits;
+    const mayBatch =
+      this.setup.nodes.stepAll !== undefined &&
+      !this.setup.excusesOverlaps &&
+      !this.setup.splitsWaits;
     const batch: Step[] = [];
     for (const step of steps) {
       if (batch.length > 0 && !this.canJoin(step, batch)) yield* this.takeBatch(batch.splice(0));
@@ -207,18 +249,24 @@ export class Cluster {
   /** Lets a node finish the steps in which it is held. */
   *finish(node: string): Waiting<void> {
     if (this.node(node).isOverlapping) yield* this.take({ type: 'wait', node });
-    for (let left = this.node(node).paused; left > 0; left--) yield* this.take({ type: 'resume', node });
+    for (let left = this.node(node).paused; left > 0; left--)
+      yield* this.take({ type: 'resume', node });
   }
 
-  /** Takes a step. If the node stays silent, it gets a little time, because it may send only after a short timer. */
+  /**
+   * Takes a step. If the node stays silent, it gets a little time, because it may send only after a
+   * short timer.
+   */
   *takeAndWait(step: Step): Waiting<Event | undefined> {
     const event = yield* this.take(step);
-    const later = event?.sent.length === 0 ? yield* this.take({ type: 'wait', node: step.node }) : undefined;
+    const later =
+      event?.sent.length === 0 ? yield* this.take({ type: 'wait', node: step.node }) : undefined;
     return event && later ? { ...event, after: later.after } : event;
   }
 
   breaks(rule: RaftRule, explanation?: string): void {
-    if (explanation !== undefined && !this.broken.has(rule)) this.explanations.set(rule, explanation);
+    if (explanation !== undefined && !this.broken.has(rule))
+      this.explanations.set(rule, explanation);
     if (!this.broken.has(rule)) this.broken.set(rule, this.events.length);
     this.isOver ||= rule === 'NoExceptions' || this.setup.endsAt(rule);
   }
@@ -236,7 +284,10 @@ export class Cluster {
     if (type === 'wait') return after !== undefined;
     if (type === 'timer') return this.supports('clock');
     if (this.messageOf(step) === undefined) return type === 'compact';
-    return after === undefined || (after < this.nextTimer(node) && batch.every((earlier) => earlier.node !== node));
+    return (
+      after === undefined ||
+      (after < this.nextTimer(node) && batch.every((earlier) => earlier.node !== node))
+    );
   }
 
   private *takeBatch(steps: readonly Step[]): Waiting<void> {
@@ -273,23 +324,36 @@ export class Cluster {
     return step.type === 'deliver' ? this.link(step.from, step.node)[step.number - 1] : undefined;
   }
 
-  /** Code that does not expect an overlap may then show a state that the kit cannot read. @throws any other error */
+  /**
+   * Code that does not expect an overlap may then show a state that the kit cannot read.
+   * @throws any other error
+   */
   private excuse(error: unknown): Failure {
     if (!(error instanceof TlaError && error.errorClass === 'config')) throw error;
-    if (!this.setup.excusesOverlaps || !hasOverlap(this.events.map((event) => event.step))) throw error;
+    if (!this.setup.excusesOverlaps || !hasOverlap(this.events.map((event) => event.step)))
+      throw error;
     return { error: error.message };
   }
 
   private withHold(input: Input, { node, hold }: Step): Input {
-    if (hold === 'overlap') return this.setup.faults.overlaps ? { ...input, overlaps: true } : input;
+    if (hold === 'overlap')
+      return this.setup.faults.overlaps ? { ...input, overlaps: true } : input;
     // Only one node pauses at a time, so that every majority has a node that is judged.
     if (this.setup.names.some((name) => name !== node && this.node(name).paused > 0)) return input;
     if (typeof hold === 'number') return { ...input, pause: hold };
     return this.supports('stall') ? { ...input, ...hold } : input;
   }
 
-  /** Records and judges what a node has done. @param mayRepeat whether to return undefined if it has done nothing */
-  private conclude(step: Step, input: Input, output: Output | Failure, mayRepeat: boolean): Event | undefined {
+  /**
+   * Records and judges what a node has done.
+   * @param mayRepeat whether to return undefined if it has done nothing
+   */
+  private conclude(
+    step: Step,
+    input: Input,
+    output: Output | Failure,
+    mayRepeat: boolean,
+  ): Event | undefined {
     const { node, type } = step;
     const tracked = this.node(node);
     const { view: before, settled } = tracked;
@@ -297,23 +361,33 @@ export class Cluster {
     const isFailure = 'error' in output;
     const sent = isFailure ? NONE : this.absorb(node, output, position);
     const heard = isFailure ? NONE : output.status.answers;
-    const answers = heard.length === 0 ? NONE : heard.filter((answer) => this.clients.hear(answer, position));
+    const answers =
+      heard.length === 0 ? NONE : heard.filter((answer) => this.clients.hear(answer, position));
     const misapplied = isFailure ? undefined : output.status.misapplied;
     const isHeld = step.hold !== undefined && (isFailure || isLeftUnfinished(input, output));
-    const isSilent = !isFailure && !isHeld && misapplied === undefined && sent.length + answers.length === 0;
+    const isSilent =
+      !isFailure && !isHeld && misapplied === undefined && sent.length + answers.length === 0;
     if (mayRepeat && isSilent && tracked.view === before) return undefined;
 
-    const confirmed = answers.length === 0 ? NONE : answers.map(({ id }) => id).filter((id) => !isRead(id));
+    const confirmed =
+      answers.length === 0 ? NONE : answers.map(({ id }) => id).filter((id) => !isRead(id));
     const { view: after, settled: view, replicated } = tracked;
     const isNew = type === 'restart' || view !== settled || confirmed.length > 0;
     const event: Event = {
       step: isHeld || step.hold === undefined ? step : { ...step, hold: undefined },
       received: this.messageOf(step),
       sent,
-      request: input.type === 'Submit' ? input.command : input.type === 'Query' ? input.id : undefined,
+      request:
+        input.type === 'Submit' ? input.command : input.type === 'Query' ? input.id : undefined,
       answers,
       observation: isNew
-        ? { node, event: type === 'restart' ? type : 'step', view, submitted: this.clients.commands.length, confirmed }
+        ? {
+            node,
+            event: type === 'restart' ? type : 'step',
+            view,
+            submitted: this.clients.commands.length,
+            confirmed,
+          }
         : undefined,
       before,
       after,
@@ -322,7 +396,8 @@ export class Cluster {
     this.events.push(event);
     this.hasRace ||= isHeld;
 
-    if (misapplied !== undefined) this.breaks('AppliesInOrder', `The state machine of ${node}: ${misapplied}`);
+    if (misapplied !== undefined)
+      this.breaks('AppliesInOrder', `The state machine of ${node}: ${misapplied}`);
     if (isFailure) {
       this.failure = output;
       this.breaks('NoExceptions');
@@ -332,7 +407,10 @@ export class Cluster {
     return event;
   }
 
-  /** Updates the network and the clients for a step. @returns undefined if the step is not possible */
+  /**
+   * Updates the network and the clients for a step.
+   * @returns undefined if the step is not possible
+   */
   private prepare(step: Step): Input | undefined {
     const { faults, names } = this.setup;
     const { type, node, after } = step;
@@ -344,13 +422,19 @@ export class Cluster {
       case 'timer':
         return { type: 'Tick' };
       case 'wait':
-        return after !== undefined || this.isDue(node) || isOverlapping ? { type: 'Wait', after } : undefined;
+        return after !== undefined || this.isDue(node) || isOverlapping
+          ? { type: 'Wait', after }
+          : undefined;
       case 'resume':
         return paused > 0 ? { type: 'Resume' } : undefined;
       case 'submit':
-        return leads || this.supports('acknowledges') ? { type: 'Submit', command: this.clients.ask(type, this.events.length) } : undefined;
+        return leads || this.supports('acknowledges')
+          ? { type: 'Submit', command: this.clients.ask(type, this.events.length) }
+          : undefined;
       case 'query':
-        return this.supports(type) ? { type: 'Query', id: this.clients.ask(type, this.events.length) } : undefined;
+        return this.supports(type)
+          ? { type: 'Query', id: this.clients.ask(type, this.events.length) }
+          : undefined;
       case 'compact':
         return this.supports(type) ? { type: 'Compact' } : undefined;
       case 'transfer':
@@ -359,7 +443,9 @@ export class Cluster {
           : undefined;
       case 'add':
       case 'remove': {
-        const members = names.filter((name) => (name === step.other ? type === 'add' : voters.includes(name)));
+        const members = names.filter((name) =>
+          name === step.other ? type === 'add' : voters.includes(name),
+        );
         const isChange = members.length !== voters.length && members.length >= MIN_VOTERS;
         return this.supports('reconfigure') && leads && isChange
           ? { type: 'Reconfigure', change: type, member: step.other, members }
@@ -384,7 +470,8 @@ export class Cluster {
     const { status, sent = NONE } = output;
     const node = this.node(name);
     if (status.supports !== node.supports)
-      for (const feature of [...status.supports, ...(status.extensions ?? NONE)]) features.add(feature);
+      for (const feature of [...status.supports, ...(status.extensions ?? NONE)])
+        features.add(feature);
     if (status.pauses > 0) features.add('pause');
     node.supports = status.supports;
     node.paused = status.paused;
@@ -397,7 +484,10 @@ export class Cluster {
     }
     return sent.map(({ to, message: body }) => {
       if (!names.includes(to))
-        throw new TlaError('config', `${name} sends a message to ${JSON.stringify(to)}, but the nodes are ${names.join(', ')}`);
+        throw new TlaError(
+          'config',
+          `${name} sends a message to ${JSON.stringify(to)}, but the nodes are ${names.join(', ')}`,
+        );
       const link = this.link(name, to);
       const message: Message = {
         type: 'deliver',
@@ -418,7 +508,8 @@ export class Cluster {
   private updateView(node: Tracked, variables: Fields): void {
     if (node.paused > 0 && variables.term === undefined) return;
     const { log } = node.view;
-    if (variables !== node.variables) node.view = this.reader.read(variables, node.view, this.hasRace ? this.newestLog(node) : log);
+    if (variables !== node.variables)
+      node.view = this.reader.read(variables, node.view, this.hasRace ? this.newestLog(node) : log);
     node.variables = variables;
     if (node.paused > 0) return;
 
@@ -431,8 +522,9 @@ export class Cluster {
   }
 
   /**
-   * Within one pause, a leader may commit entries, compact them and send its snapshot, all unseen. But only one node pauses at a time, so
-   * some other node has shown these entries. By the election restriction, the most up-to-date log then has them too.
+   * Within one pause, a leader may commit entries, compact them and send its snapshot, all unseen.
+   * But only one node pauses at a time, so some other node has shown these entries. By the election
+   * restriction, the most up-to-date log then has them too.
    */
   private newestLog(node: Tracked): readonly Entry[] {
     let newest = node.settled;
@@ -446,14 +538,17 @@ export class Cluster {
     if (broken.length + suspected.length === 0) return;
     for (const rule of PROPERTIES) {
       const isVisible = !this.supports('hiddenLog') || WITHOUT_LOGS.includes(rule);
-      if (isVisible && broken.includes(rule) && !(this.hasRace && isStepRule(rule))) this.breaks(rule);
-      if ((isVisible || this.supports('guessedLog')) && suspected.includes(rule)) this.warn(rule, observation.node);
+      if (isVisible && broken.includes(rule) && !(this.hasRace && isStepRule(rule)))
+        this.breaks(rule);
+      if ((isVisible || this.supports('guessedLog')) && suspected.includes(rule))
+        this.warn(rule, observation.node);
     }
   }
 
   private checkWithoutGuess(observation: Observation): readonly RaftRule[] {
     const node = this.node(observation.node);
-    if (this.monitor === this.guide) this.monitor = new Monitor(this.setup.names, this.clients.commands);
+    if (this.monitor === this.guide)
+      this.monitor = new Monitor(this.setup.names, this.clients.commands);
     node.certain = this.reader.withoutGuess(observation.view, node.certain);
     return this.monitor.observe({ ...observation, view: node.certain });
   }
@@ -461,21 +556,29 @@ export class Cluster {
   private warn(rule: RaftRule, node: string): void {
     if (!isStepRule(rule) && !this.supports('guessedLog')) return;
     // A race makes most rules for steps seem broken.
-    if (this.hasRace && (!isInvariant(rule) || this.setup.names.some((name) => this.isHeld(name)))) return;
+    if (this.hasRace && (!isInvariant(rule) || this.setup.names.some((name) => this.isHeld(name))))
+      return;
     if (this.warnings.has(rule) && isInvariant(rule)) return;
     this.suspect = node;
     if (!this.warnings.has(rule)) this.warnings.set(rule, this.events.length);
   }
 
   private checkReads(): void {
-    const verdict = this.hasUncheckedReads || this.broken.has('ReadsAreLinearizable') ? undefined : this.clients.verdict();
+    const verdict =
+      this.hasUncheckedReads || this.broken.has('ReadsAreLinearizable')
+        ? undefined
+        : this.clients.verdict();
     if (verdict === 'violation') this.breaks('ReadsAreLinearizable');
     this.hasUncheckedReads ||= verdict === 'incomplete';
   }
 }
 
-function isLeftUnfinished({ overlaps, pause, stall }: Input, { status: { pauses, stalls = 0, paused } }: Output): boolean {
-  const isReached = (pause !== undefined && pauses >= pause) || (stall !== undefined && stalls >= stall);
+function isLeftUnfinished(
+  { overlaps, pause, stall }: Input,
+  { status: { pauses, stalls = 0, paused } }: Output,
+): boolean {
+  const isReached =
+    (pause !== undefined && pauses >= pause) || (stall !== undefined && stalls >= stall);
   return overlaps === true || (isReached && paused > 0);
 }
 

@@ -1,4 +1,7 @@
-/** Copies the data that JavaScript nodes send, store and show. Node's general routines would take most of the time of a step. */
+/**
+ * Copies the data that JavaScript nodes send, store and show. Node's general routines would take
+ * most of the time of a step.
+ */
 import { deserialize, serialize } from 'node:v8';
 import { type Fields, type Json, requireFields, toJson, typedAs } from '../../runner/index.ts';
 
@@ -15,13 +18,20 @@ export function copyOf(value: unknown, general: (value: unknown) => unknown = vi
 }
 
 function isScalar(value: unknown): boolean {
-  return typeof value === 'number' || typeof value === 'string' || typeof value === 'boolean' || value === undefined || value === null;
+  return (
+    typeof value === 'number' ||
+    typeof value === 'string' ||
+    typeof value === 'boolean' ||
+    value === undefined ||
+    value === null
+  );
 }
 
 function plainCopy(value: unknown, depth: number): unknown {
   if (isScalar(value) || typeof value === 'bigint') return value;
   if (depth === 0) return NOT_PLAIN;
-  if (Array.isArray(value)) return value.constructor === Array ? arrayCopy(value, depth) : NOT_PLAIN;
+  if (Array.isArray(value))
+    return value.constructor === Array ? arrayCopy(value, depth) : NOT_PLAIN;
   if (!isPlain(value)) return NOT_PLAIN;
 
   const copy: Record<string, unknown> = {};
@@ -50,11 +60,17 @@ function isPlain(value: unknown): value is Readonly<Record<string, unknown>> {
 
 const READ = 'The result of `read`';
 
-/** The result of `read` as JSON. Its lists may be the node's own, so it is valid only until the node's next step. @throws TlaError */
+/**
+ * The result of `read` as JSON. Its lists may be the node's own, so it is valid only until the
+ * node's next step.
+ * @throws TlaError
+ */
 export function variablesOf(state: unknown): Fields {
-  if (!isPlain(state) || state.toJSON !== undefined) return requireFields(toJson(state, READ), READ);
+  if (!isPlain(state) || state.toJSON !== undefined)
+    return requireFields(toJson(state, READ), READ);
   const variables: Record<string, Json> = typedAs({ ...state });
-  for (const name in variables) if (!isReadable(variables[name])) variables[name] = toJson(variables[name], READ);
+  for (const name in variables)
+    if (!isReadable(variables[name])) variables[name] = toJson(variables[name], READ);
   return variables;
 }
 
@@ -63,7 +79,13 @@ function isReadable(field: unknown): boolean {
   if (!Array.isArray(field)) return typeof field === 'string' || Number.isFinite(field);
   for (const item of field) {
     if (typeof item === 'string') continue;
-    if (!isPlain(item) || typeof item.term !== 'number' || !isScalar(item.command) || item.toJSON !== undefined) return false;
+    if (
+      !isPlain(item) ||
+      typeof item.term !== 'number' ||
+      !isScalar(item.command) ||
+      item.toJSON !== undefined
+    )
+      return false;
   }
   return true;
 }

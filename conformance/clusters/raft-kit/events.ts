@@ -33,7 +33,10 @@ export interface Event {
   readonly replicated: number;
 }
 
-/** A formula of the specification that the cluster must reach after the faults, and its value after so many observations. */
+/**
+ * A formula of the specification that the cluster must reach after the faults, and its value after
+ * so many observations.
+ */
 export interface Goal {
   readonly name: 'AllHaveCommitted' | 'AllHaveApplied' | 'HandoverEnds';
   readonly nodes: readonly string[];

@@ -1,4 +1,7 @@
-/** Takes the steps of a plan, and mixes faults into them: lost and late messages, restarts, and races inside a step. */
+/**
+ * Takes the steps of a plan, and mixes faults into them: lost and late messages, restarts, and
+ * races inside a step.
+ */
 import type { Random } from '../../checker/index.ts';
 import type { Waiting } from '../../runner/index.ts';
 import type { Cluster } from './cluster.ts';
@@ -20,10 +23,14 @@ export class Dice {
   }
 
   /** Draws one of the weights of each available choice, and lists the choice that many times. */
-  weighted<T extends string>(weights: Readonly<Record<T, readonly number[]>>, isAvailable: (choice: T) => boolean): T[] {
+  weighted<T extends string>(
+    weights: Readonly<Record<T, readonly number[]>>,
+    isAvailable: (choice: T) => boolean,
+  ): T[] {
     const choices: T[] = [];
     for (const choice in weights)
-      for (let left = isAvailable(choice) ? this.pick(weights[choice]) : 0; left > 0; left--) choices.push(choice);
+      for (let left = isAvailable(choice) ? this.pick(weights[choice]) : 0; left > 0; left--)
+        choices.push(choice);
     return choices;
   }
 
@@ -41,7 +48,9 @@ const MAX_STALL = 12;
 
 export class FaultInjector extends Dice {
   /** The chances, in percent, of each fault at a delivery within a plan. */
-  readonly odds: Readonly<Record<'restart' | 'late' | 'loss' | 'duplicate' | 'race' | 'request', number>>;
+  readonly odds: Readonly<
+    Record<'restart' | 'late' | 'loss' | 'duplicate' | 'race' | 'request', number>
+  >;
   private readonly cluster: Cluster;
 
   constructor(cluster: Cluster, random: Random) {
@@ -57,19 +66,33 @@ export class FaultInjector extends Dice {
     };
   }
 
-  /** Delivers the messages within a group in order, from a position in the list of all messages. @returns whether `isEnd` has ended it */
-  *exchange(group: readonly string[], since: number, isEnd: (event: Event) => boolean = () => false): Waiting<boolean> {
+  /**
+   * Delivers the messages within a group in order, from a position in the list of all messages.
+   * @returns whether `isEnd` has ended it
+   */
+  *exchange(
+    group: readonly string[],
+    since: number,
+    isEnd: (event: Event) => boolean = () => false,
+  ): Waiting<boolean> {
     const { cluster, odds } = this;
     for (let at = since, left = EXCHANGE; at < cluster.messages.length && left > 0; at++) {
       const message = cluster.messages[at];
-      if (message?.status !== 'sent' || !group.includes(message.from) || !group.includes(message.node) || this.chance(odds.loss)) continue;
+      if (
+        message?.status !== 'sent' ||
+        !group.includes(message.from) ||
+        !group.includes(message.node) ||
+        this.chance(odds.loss)
+      )
+        continue;
       left -= 1;
       const event = yield* this.take(message);
       if (this.chance(odds.duplicate)) yield* cluster.take(message);
       if (this.chance(odds.restart)) yield* this.restart(message.node);
       if (this.chance(odds.late)) yield* this.late(message.node);
       const hasNewRole = event?.before.state !== event?.after.state;
-      if (this.chance(hasNewRole ? 3 * odds.request : odds.request)) yield* this.request(message.node);
+      if (this.chance(hasNewRole ? 3 * odds.request : odds.request))
+        yield* this.request(message.node);
       if (event === undefined || isEnd(event)) return true;
     }
     return false;
@@ -80,11 +103,17 @@ export class FaultInjector extends Dice {
     return this.chance(95) ? this.cluster.takeAndWait(step) : this.cluster.take(step);
   }
 
-  /** Lets something else happen to a node before it has finished a step: perhaps a crash, and then `rival` or any other step. */
+  /**
+   * Lets something else happen to a node before it has finished a step: perhaps a crash, and then
+   * `rival` or any other step.
+   */
   *race(step: Step, rival?: Step): Waiting<Event | undefined> {
     const { cluster } = this;
     const { node } = step;
-    const overlaps = step.type === 'deliver' && cluster.supports('overlap') && this.chance(cluster.supports('pause') ? 25 : 70);
+    const overlaps =
+      step.type === 'deliver' &&
+      cluster.supports('overlap') &&
+      this.chance(cluster.supports('pause') ? 25 : 70);
     const event = yield* cluster.take({ ...step, hold: overlaps ? 'overlap' : this.anyHold() });
     // Storage that waits for a short timer leaves the step unfinished too.
     if (event === undefined || !(cluster.isHeld(node) || cluster.isDue(node))) return event;
@@ -92,7 +121,8 @@ export class FaultInjector extends Dice {
     // With a slow disk, the plan goes on while the node waits.
     if (rival === undefined && hasReplied && this.chance(40)) return event;
     if (!overlaps && this.chance(hasReplied ? 60 : 20)) yield* this.restart(node);
-    else if (rival === undefined) for (let left = this.pick([1, 1, 2, 3]); left > 0; left--) yield* this.interfere(node);
+    else if (rival === undefined)
+      for (let left = this.pick([1, 1, 2, 3]); left > 0; left--) yield* this.interfere(node);
     if (rival !== undefined) yield* cluster.take(rival);
     if (this.chance(15)) yield* this.restart(node);
     yield* cluster.finish(node);
@@ -103,7 +133,8 @@ export class FaultInjector extends Dice {
   /** Chooses where to hold a step. The earlier steps show how many places to stall it may have. */
   anyHold(): Step['hold'] {
     const { cluster, random } = this;
-    if (!cluster.supports('stall') || (cluster.supports('pause') && this.chance(50))) return this.pick(PAUSES);
+    if (!cluster.supports('stall') || (cluster.supports('pause') && this.chance(50)))
+      return this.pick(PAUSES);
     return { stall: 1 + random.below(1 + random.below(Math.min(cluster.mostStalls, MAX_STALL))) };
   }
 
@@ -126,27 +157,34 @@ export class FaultInjector extends Dice {
   *backlog(node: string, term: number = this.cluster.view(node).term): Waiting<void> {
     const { cluster } = this;
     // A newer term would reset the state in which the mistake lies.
-    const missed = this.inbox(node).filter(({ status, sender }) => status === 'sent' && sender.term <= term);
+    const missed = this.inbox(node).filter(
+      ({ status, sender }) => status === 'sent' && sender.term <= term,
+    );
     for (const message of missed.slice(-3)) {
       const since = cluster.messages.length;
       yield* cluster.takeAndWait(message);
-      for (const reply of cluster.messages.slice(since)) if (reply.node === message.from) yield* cluster.take(reply);
+      for (const reply of cluster.messages.slice(since))
+        if (reply.node === message.from) yield* cluster.take(reply);
     }
   }
 
   /** Delivers some delayed or duplicated messages to one node. */
   *late(node: string): Waiting<void> {
     const some = this.inbox(node).slice(this.chance(40) ? -4 : 0);
-    for (let left = Math.min(some.length, this.pick([1, 1, 3, 6])); left > 0; left--) yield* this.cluster.take(this.pick(some));
+    for (let left = Math.min(some.length, this.pick([1, 1, 3, 6])); left > 0; left--)
+      yield* this.cluster.take(this.pick(some));
   }
 
   /** Delivers old requests that would harm the node's log if it accepted them. */
   *stale(node: string): Waiting<void> {
     const view = this.cluster.view(node);
-    const harmful = this.inbox(node).filter(({ sender }) => sender.state === 'Leader' && !isUpToDate(sender, view));
+    const harmful = this.inbox(node).filter(
+      ({ sender }) => sender.state === 'Leader' && !isUpToDate(sender, view),
+    );
     const forks = harmful.filter(({ sender }) => isFork(sender, view));
     const some = (forks.length > 0 && this.chance(80) ? forks : harmful).slice(-8);
-    for (let left = Math.min(some.length, 4); left > 0; left--) yield* this.cluster.take(this.pick(some));
+    for (let left = Math.min(some.length, 4); left > 0; left--)
+      yield* this.cluster.take(this.pick(some));
   }
 
   /** Delivers the messages of earlier terms to one node. */
@@ -155,23 +193,33 @@ export class FaultInjector extends Dice {
     yield* this.cluster.takeAll(old.slice(-EXCHANGE));
   }
 
-  /** A client or an operator asks something of a node. Nothing happens if the binding lacks that hook. */
+  /**
+   * A client or an operator asks something of a node. Nothing happens if the binding lacks that
+   * hook.
+   */
   private *request(node: string): Waiting<void> {
     const type = this.pick(['submit', 'query', 'query', 'compact'] as const);
-    if (type !== 'submit' || this.cluster.supports('acknowledges')) yield* this.cluster.take({ type, node });
+    if (type !== 'submit' || this.cluster.supports('acknowledges'))
+      yield* this.cluster.take({ type, node });
   }
 
   private *interfere(node: string): Waiting<void> {
     const { cluster } = this;
     const inbox = this.inbox(node);
-    const fresh = inbox.filter(({ status, sender }) => status === 'sent' && sender.term >= cluster.view(node).term);
-    const message = this.random.pick((fresh.length > 0 && this.chance(80) ? fresh : inbox).slice(-3));
+    const fresh = inbox.filter(
+      ({ status, sender }) => status === 'sent' && sender.term >= cluster.view(node).term,
+    );
+    const message = this.random.pick(
+      (fresh.length > 0 && this.chance(80) ? fresh : inbox).slice(-3),
+    );
     if (message !== undefined && this.chance(70)) yield* cluster.take(message);
     else if (this.chance(50)) yield* this.request(node);
     else yield* cluster.take({ type: this.pick(['timer', 'submit'] as const), node });
   }
 
   private inbox(node: string): readonly Message[] {
-    return this.cluster.messages.filter((message) => message.node === node && this.cluster.canDeliver(message));
+    return this.cluster.messages.filter(
+      (message) => message.node === node && this.cluster.canDeliver(message),
+    );
   }
 }

@@ -1,4 +1,6 @@
-/** Keeps one short run for each broken rule, and decides whether it fails the check or only warns. */
+/**
+ * Keeps one short run for each broken rule, and decides whether it fails the check or only warns.
+ */
 import type { Waiting } from '../../runner/index.ts';
 import type { Cluster } from './cluster.ts';
 import type { Harness } from './harness.ts';
@@ -15,7 +17,10 @@ export interface Found {
 
 /** After a finding, the search looks for other rules in this many more runs. */
 const RUNS_AFTER_FINDING = 300;
-/** A shrunk schedule counts as repeatable if it breaks its rule this many times in a row. A run without progress is long, so once is enough. */
+/**
+ * A shrunk schedule counts as repeatable if it breaks its rule this many times in a row. A run
+ * without progress is long, so once is enough.
+ */
 const CONFIRMATIONS = 3;
 /** The steps for shrinking a finding. Faster nodes get a multiple. */
 const SHRINK_STEPS = 40_000;
@@ -38,7 +43,10 @@ function isStuck({ failure }: Cluster): boolean {
 
 export class Findings {
   readonly found: Map<RaftRule, Found> = new Map();
-  /** The violations that were seen only with overlaps, if the binding does not say whether its handlers can overlap. */
+  /**
+   * The violations that were seen only with overlaps, if the binding does not say whether its
+   * handlers can overlap.
+   */
   readonly foundWithOverlaps: Map<RaftRule, Found> = new Map();
   /** The violations of the rules about time, if the binding has not asked for these rules. */
   readonly foundOnClock: Map<RaftRule, Found> = new Map();
@@ -58,9 +66,13 @@ export class Findings {
     return this.tally.runs >= this.lastFinding + RUNS_AFTER_FINDING;
   }
 
-  /** Whether no run has broken a rule yet. A run without progress is too long to try again and again. */
+  /**
+   * Whether no run has broken a rule yet. A run without progress is too long to try again and
+   * again.
+   */
   isOpen(rule: RaftRule): boolean {
-    const isFound = this.found.has(rule) || this.foundWithOverlaps.has(rule) || this.foundOnClock.has(rule);
+    const isFound =
+      this.found.has(rule) || this.foundWithOverlaps.has(rule) || this.foundOnClock.has(rule);
     return !isFound && !this.tally.counts.has(`accepted ${rule}`);
   }
 
@@ -69,22 +81,32 @@ export class Findings {
     const { kit } = this.harness;
     tally.add(whole, kind === 'long');
     for (const rule of whole.broken.keys()) {
-      const run = this.needsCloserLook(whole, rule) ? yield* this.harness.replay(scheduleOf(whole, rule), rule) : whole;
+      const run = this.needsCloserLook(whole, rule)
+        ? yield* this.harness.replay(scheduleOf(whole, rule), rule)
+        : whole;
       if (!run.broken.has(rule) || this.foundOnClock.has(rule)) continue;
       if (kit.accept.includes(rule)) tally.count(`accepted ${rule}`);
       else if (!this.harness.isReported(rule)) tally.count(`unreported ${rule}`);
       else if (this.found.has(rule)) yield* this.improve(run, rule);
-      else if (isTimed(rule) && kit.sharedClock !== true && kind !== 'saved') yield* this.keep(this.foundOnClock, run, rule);
-      else if (this.harness.overlaps === 'excused' && hasOverlap(scheduleOf(run, rule).steps)) yield* this.excuse(run, rule);
+      else if (isTimed(rule) && kit.sharedClock !== true && kind !== 'saved')
+        yield* this.keep(this.foundOnClock, run, rule);
+      else if (this.harness.overlaps === 'excused' && hasOverlap(scheduleOf(run, rule).steps))
+        yield* this.excuse(run, rule);
       else yield* this.keep(this.found, run, rule);
     }
   }
 
-  /** One wait may fire several timers, whose effects together can look like a wrong step. So a first violation is repeated timer by timer. */
+  /**
+   * One wait may fire several timers, whose effects together can look like a wrong step. So a first
+   * violation is repeated timer by timer.
+   */
   private needsCloserLook(run: Cluster, rule: RaftRule): boolean {
     const isFirst = this.isOpen(rule) && !this.tally.counts.has(`unreported ${rule}`);
     return (
-      isFirst && isStepRule(rule) && this.harness.isDeterministic && eventsUpTo(run, rule).some(({ step }) => step.after !== undefined)
+      isFirst &&
+      isStepRule(rule) &&
+      this.harness.isDeterministic &&
+      eventsUpTo(run, rule).some(({ step }) => step.after !== undefined)
     );
   }
 
@@ -95,10 +117,14 @@ export class Findings {
     const isPromising = known > READABLE_STEPS && 1.5 * length < (this.fullLengths.get(rule) ?? 0);
     if (!isPromising || this.harness.overlaps === 'excused' || isStuck(run)) return;
     const short = yield* this.shortened(run, rule);
-    if (short.isRepeatable && eventsUpTo(short.run, rule).length < known) this.found.set(rule, short);
+    if (short.isRepeatable && eventsUpTo(short.run, rule).length < known)
+      this.found.set(rule, short);
   }
 
-  /** Keeps a violation as a warning, unless it also occurs without the overlaps. Every run is tried, because two bugs may break one rule. */
+  /**
+   * Keeps a violation as a warning, unless it also occurs without the overlaps. Every run is tried,
+   * because two bugs may break one rule.
+   */
   private *excuse(run: Cluster, rule: RaftRule): Waiting<void> {
     const { found, foundWithOverlaps } = this;
     yield* this.recordWithoutOverlaps(run, rule);
@@ -110,7 +136,10 @@ export class Findings {
   }
 
   private *recordWithoutOverlaps(run: Cluster, rule: RaftRule): Waiting<void> {
-    yield* this.record(yield* this.harness.replay(withoutOverlaps(scheduleOf(run, rule))), 'planned');
+    yield* this.record(
+      yield* this.harness.replay(withoutOverlaps(scheduleOf(run, rule))),
+      'planned',
+    );
   }
 
   private *keep(findings: Map<RaftRule, Found>, run: Cluster, rule: RaftRule): Waiting<Found> {
@@ -119,7 +148,8 @@ export class Findings {
     // An interruption while shrinking must not lose the finding.
     findings.set(rule, whole);
     // A warning about time must not cut short the search for violations.
-    if (findings !== this.foundOnClock) this.lastFinding = isStuck(run) ? Number.NEGATIVE_INFINITY : this.tally.runs;
+    if (findings !== this.foundOnClock)
+      this.lastFinding = isStuck(run) ? Number.NEGATIVE_INFINITY : this.tally.runs;
     const short = isStuck(run) ? whole : yield* this.shortened(run, rule);
     findings.set(rule, short);
     return short;
@@ -127,7 +157,12 @@ export class Findings {
 
   private *shortened(failed: Cluster, rule: RaftRule): Waiting<Found> {
     const empty = { size: failed.setup.names.length, steps: [] };
-    const run = yield* shrink(failed, rule, () => this.harness.replay(empty, rule), SHRINK_STEPS * Math.ceil(this.harness.pace / 2));
+    const run = yield* shrink(
+      failed,
+      rule,
+      () => this.harness.replay(empty, rule),
+      SHRINK_STEPS * Math.ceil(this.harness.pace / 2),
+    );
     this.fullLengths.set(rule, eventsUpTo(failed, rule).length);
     this.harness.confirm(run, !isLiveness(rule));
     let again = run;

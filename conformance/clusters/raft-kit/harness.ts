@@ -43,8 +43,9 @@ export class Harness {
   }
 
   /**
-   * How many steps of long runs come with each planned step. Cheaper steps get more, so that a check takes a similar time in all languages.
-   * It is not measured, because the result must not depend on the host.
+   * How many steps of long runs come with each planned step. Cheaper steps get more, so that a
+   * check takes a similar time in all languages. It is not measured, because the result must not
+   * depend on the host.
    */
   get pace(): number {
     const { kit, features } = this;
@@ -57,14 +58,29 @@ export class Harness {
     return !this.kit.accept.includes(rule) && (this.kit.level === 'steps' || !isStepRule(rule));
   }
 
-  /** @param goal the rule at which the run ends. By default, it ends at any reported rule of the first level */
+  /**
+   * @param goal the rule at which the run ends. By default, it ends at any reported rule of the
+   *   first level
+   */
   *replay({ size, steps, down, isOnClock }: Schedule, goal?: RaftRule): Waiting<Cluster> {
     const { nodes, onStep, features, timeout = USUAL_TIMEOUT } = this;
-    const endsAt = (rule: RaftRule): boolean => (goal === undefined ? this.isReported(rule) && !isStepRule(rule) : rule === goal);
-    const faults = this.overlaps === 'none' ? { ...this.kit.faults, overlaps: false } : this.kit.faults;
+    const endsAt = (rule: RaftRule): boolean =>
+      goal === undefined ? this.isReported(rule) && !isStepRule(rule) : rule === goal;
+    const faults =
+      this.overlaps === 'none' ? { ...this.kit.faults, overlaps: false } : this.kit.faults;
     const excusesOverlaps = this.overlaps === 'excused';
     const splitsWaits = goal !== undefined && isStepRule(goal);
-    const run = new Cluster({ names: namesOf(size), nodes, features, faults, timeout, excusesOverlaps, splitsWaits, endsAt, onStep });
+    const run = new Cluster({
+      names: namesOf(size),
+      nodes,
+      features,
+      faults,
+      timeout,
+      excusesOverlaps,
+      splitsWaits,
+      endsAt,
+      onStep,
+    });
     yield* run.start();
     if ((this.kit.sharedClock || isOnClock) && !run.supports('time'))
       throw usageError(
@@ -79,7 +95,8 @@ export class Harness {
   confirm(run: Cluster, isAudited: boolean): void {
     const { judges } = this;
     const { names } = run.setup;
-    if ((judges.get(names.length)?.observed ?? 0) > OBSERVATIONS_PER_JUDGE) judges.delete(names.length);
+    if ((judges.get(names.length)?.observed ?? 0) > OBSERVATIONS_PER_JUDGE)
+      judges.delete(names.length);
     const judge = getOrCompute(judges, names.length, () => new Judge(names, this.audit));
     judge.confirm(run, isAudited && run.events.length < MAX_AUDITED_STEPS);
   }
@@ -87,7 +104,10 @@ export class Harness {
   /** Notices code that is not deterministic. */
   *checkDeterminism({ events, setup, failure }: Cluster): Waiting<void> {
     if (failure !== undefined || !this.isDeterministic) return;
-    const again = yield* this.replay({ size: setup.names.length, steps: events.map(({ step }) => step) });
+    const again = yield* this.replay({
+      size: setup.names.length,
+      steps: events.map(({ step }) => step),
+    });
     this.isDeterministic = events.every((event, at) => isSameEvent(event, again.events[at]));
   }
 }

@@ -1,6 +1,7 @@
 /**
- * Ends the faults, and checks that the cluster then commits a new command on every node that is up. This needs no timers in the nodes,
- * and is kinder than the shared clock of timing.ts: only one timer fires at a time, and a leader has many rounds before another node may time out.
+ * Ends the faults, and checks that the cluster then commits a new command on every node that is up.
+ * This needs no timers in the nodes, and is kinder than the shared clock of timing.ts: only one
+ * timer fires at a time, and a leader has many rounds before another node may time out.
  */
 import { Random } from '../../checker/index.ts';
 import type { Waiting } from '../../runner/index.ts';
@@ -12,14 +13,23 @@ const TIMEOUTS = 20;
 const LEADERS = 8;
 /** At most this many timers count as one timeout. */
 const RETRIES = 50;
-/** A leader gets this many heartbeats, and two more for each entry, because it may repair a log one entry at a time. */
+/**
+ * A leader gets this many heartbeats, and two more for each entry, because it may repair a log one
+ * entry at a time.
+ */
 const HEARTBEATS = 12;
-/** It gets a command after every few heartbeats, because it may drop one, or announce a commit only with the next. */
+/**
+ * It gets a command after every few heartbeats, because it may drop one, or announce a commit only
+ * with the next.
+ */
 const HEARTBEATS_PER_COMMAND = 4;
 /** The deliveries for each node between two timers. Nodes may answer each other for ever. */
 const DELIVERIES = 20;
 
-/** A leader that has once begun a handover gets this many more rounds to give it up, which takes an election timeout or two. */
+/**
+ * A leader that has once begun a handover gets this many more rounds to give it up, which takes an
+ * election timeout or two.
+ */
 const HANDOVER_ROUNDS = 200;
 
 export function hasHandedOver({ events }: Cluster, node: string | undefined): boolean {
@@ -40,10 +50,17 @@ function reaches(cluster: Cluster, name: Goal['name'], nodes: readonly string[])
   const holds = nodes.every((node) => {
     const { applied = [], log, commitIndex, state } = cluster.view(node);
     if (name === 'AllHaveApplied') return commands.some((command) => applied.includes(command));
-    if (name === 'AllHaveCommitted') return log.some(({ value }, at) => at < commitIndex && commands.includes(value));
+    if (name === 'AllHaveCommitted')
+      return log.some(({ value }, at) => at < commitIndex && commands.includes(value));
     return state !== 'Leader' || log.some(({ value }) => commands.includes(value));
   });
-  cluster.goals.set(name, { name, nodes, commands, holds, observed: cluster.monitor.observations.length });
+  cluster.goals.set(name, {
+    name,
+    nodes,
+    commands,
+    holds,
+    observed: cluster.monitor.observations.length,
+  });
   return holds;
 }
 
@@ -51,10 +68,16 @@ function reaches(cluster: Cluster, name: Goal['name'], nodes: readonly string[])
 export function hasRecovered(cluster: Cluster): boolean {
   const names = cluster.setup.names.filter((name) => !cluster.down.includes(name));
   // A node that has been removed gets no entries.
-  const newest = names.map((name) => cluster.view(name)).reduce((a, b) => (b.commitIndex > a.commitIndex ? b : a));
+  const newest = names
+    .map((name) => cluster.view(name))
+    .reduce((a, b) => (b.commitIndex > a.commitIndex ? b : a));
   const voters = names.filter((name) => newest.members[0].includes(name));
   const applies = voters.every((name) => cluster.view(name).applied !== undefined);
-  return !cluster.isOver && voters.length > 0 && reaches(cluster, applies ? 'AllHaveApplied' : 'AllHaveCommitted', voters);
+  return (
+    !cluster.isOver &&
+    voters.length > 0 &&
+    reaches(cluster, applies ? 'AllHaveApplied' : 'AllHaveCommitted', voters)
+  );
 }
 
 export function* heal(cluster: Cluster, down: readonly string[]): Waiting<void> {
@@ -65,12 +88,16 @@ export function* heal(cluster: Cluster, down: readonly string[]): Waiting<void> 
   const names = yield* endFaults(cluster, down);
   const random = new Random(1);
   const unseen = cluster.supports('hiddenLog') ? cluster.oldCommands : 0;
-  const heartbeats = HEARTBEATS + 2 * Math.max(unseen, ...names.map((name) => cluster.view(name).log.length));
+  const heartbeats =
+    HEARTBEATS + 2 * Math.max(unseen, ...names.map((name) => cluster.view(name).log.length));
 
   function* round(type: 'timer' | 'submit', node: string): Waiting<void> {
-    // Nodes may send faster than a round delivers. A real network drops messages then, and does not delay them ever longer.
-    if (cluster.messages.length - next > DELIVERIES * names.length) next = cluster.messages.length - 2 * names.length;
-    // Waiting helps code that batches its messages, and harms code with very short timeouts. So the last attempts do not wait.
+    // Nodes may send faster than a round delivers. A real network drops messages then, and does not
+    // delay them ever longer.
+    if (cluster.messages.length - next > DELIVERIES * names.length)
+      next = cluster.messages.length - 2 * names.length;
+    // Waiting helps code that batches its messages, and harms code with very short timeouts. So the
+    // last attempts do not wait.
     const take = random.below(4) > 0 && mayWait ? 'takeAndWait' : 'take';
     yield* cluster[take]({ type, node });
     for (let left = DELIVERIES * names.length; left > 0; left--) {
@@ -81,7 +108,10 @@ export function* heal(cluster: Cluster, down: readonly string[]): Waiting<void> 
     }
   }
 
-  /** A node's next timer may only repeat a request. So in a cluster without a leader, its timers fire until it changes or stays silent. */
+  /**
+   * A node's next timer may only repeat a request. So in a cluster without a leader, its timers
+   * fire until it changes or stays silent.
+   */
   function* timeOut(node: string, needsLeader: boolean): Waiting<void> {
     const view = cluster.view(node);
     for (let left = needsLeader && cluster.supports('time') ? RETRIES : 1; left > 0; left--) {
@@ -96,21 +126,29 @@ export function* heal(cluster: Cluster, down: readonly string[]): Waiting<void> 
     return cluster.isOver || cluster.hasRecovered;
   };
 
-  /** On a real clock, the heartbeats of a leader that refuses all commands would prevent the election that cures it. */
+  /**
+   * On a real clock, the heartbeats of a leader that refuses all commands would prevent the
+   * election that cures it.
+   */
   function* awaitHandover(leader: string): Waiting<void> {
     for (let beat = 0; beat < HANDOVER_ROUNDS; beat++) {
       if (cluster.isOver || reaches(cluster, 'HandoverEnds', [leader])) return;
       yield* round(beat % HEARTBEATS_PER_COMMAND === 0 ? 'submit' : 'timer', leader);
     }
     const { term, members } = cluster.view(leader);
-    if (members.flat().every((name) => down.includes(name) || cluster.view(name).term === term)) cluster.breaks('HandoverEnds');
+    if (members.flat().every((name) => down.includes(name) || cluster.view(name).term === term))
+      cluster.breaks('HandoverEnds');
   }
 
   for (let timeouts = TIMEOUTS * names.length; timeouts > 0 && leaders < LEADERS; timeouts--) {
     mayWait = 2 * timeouts > TIMEOUTS * names.length && leaders < LEADERS - 2;
     const leader = cluster.leaders().find((name) => names.includes(name));
     let beat = 0;
-    for (; leader !== undefined && beat < heartbeats && cluster.view(leader).state === 'Leader'; beat++) {
+    for (
+      ;
+      leader !== undefined && beat < heartbeats && cluster.view(leader).state === 'Leader';
+      beat++
+    ) {
       if (beat % HEARTBEATS_PER_COMMAND === 0 && beat < HEARTBEATS) yield* round('submit', leader);
       yield* round('timer', leader);
       if (isDone()) return;
@@ -120,7 +158,8 @@ export function* heal(cluster: Cluster, down: readonly string[]): Waiting<void> 
     // A follower may need its own timer to apply entries, or to tell the leader of a newer term.
     const first = random.below(names.length);
     const others = [...names.slice(first), ...names.slice(0, first)];
-    for (const node of beat === heartbeats ? others : others.slice(0, 1)) yield* timeOut(node, leader === undefined);
+    for (const node of beat === heartbeats ? others : others.slice(0, 1))
+      yield* timeOut(node, leader === undefined);
     if (isDone()) return;
   }
   cluster.breaks('Progress');

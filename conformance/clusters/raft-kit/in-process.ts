@@ -6,7 +6,15 @@ import { isAnyError, isAnyPromise, messageOf } from '../../support/index.ts';
 import type { RaftAdapter, RaftWorld } from './adapter.ts';
 import { copyOf, variablesOf } from './copy.ts';
 import { diskOf } from './disk.ts';
-import { type Answer, answerOf, HOOKS, type Input, type Nodes, type Output, type Status } from './nodes.ts';
+import {
+  type Answer,
+  answerOf,
+  HOOKS,
+  type Input,
+  type Nodes,
+  type Output,
+  type Status,
+} from './nodes.ts';
 
 interface Envelope {
   readonly body: unknown;
@@ -53,8 +61,14 @@ function fireTimer(clock: Clock): void {
 }
 
 function looksLikeBug(error: unknown): error is Error {
-  const isOfLanguage = [TypeError, ReferenceError, RangeError, SyntaxError].some((kind) => isAnyError(error, kind));
-  return isOfLanguage || error instanceof TlaError || (isAnyError(error) && error.name === 'AssertionError');
+  const isOfLanguage = [TypeError, ReferenceError, RangeError, SyntaxError].some((kind) =>
+    isAnyError(error, kind),
+  );
+  return (
+    isOfLanguage ||
+    error instanceof TlaError ||
+    (isAnyError(error) && error.name === 'AssertionError')
+  );
 }
 
 export class InProcessNodes<N, M> implements Nodes {
@@ -68,7 +82,10 @@ export class InProcessNodes<N, M> implements Nodes {
   private supports: Status['supports'];
   private readonly extensions: Status['extensions'];
   private readonly excusesOverlaps: boolean;
-  /** The nodes whose teardown may fail, because an overlap that they did not expect may have left work unfinished. */
+  /**
+   * The nodes whose teardown may fail, because an overlap that they did not expect may have left
+   * work unfinished.
+   */
   private readonly excused: WeakSet<Life<N>> = new WeakSet();
   private calls = 0;
   private transportError: TlaError | undefined;
@@ -96,7 +113,9 @@ export class InProcessNodes<N, M> implements Nodes {
     yield* this.remove(name);
     const clock = new Clock(Random.forRun(1, names.indexOf(name)));
     try {
-      return yield* this.observe(yield* this.begin(name, names, clock, new Map(), (world) => this.adapter.create(world)));
+      return yield* this.observe(
+        yield* this.begin(name, names, clock, new Map(), (world) => this.adapter.create(world)),
+      );
     } catch (error) {
       return this.failureOf(error);
     }
@@ -115,10 +134,12 @@ export class InProcessNodes<N, M> implements Nodes {
         if (this.excusesOverlaps) this.excused.add(life);
         return yield* this.observe(life);
       }
-      if (overlapping.length > 0) for (const earlier of overlapping.splice(0)) this.start(life, earlier);
+      if (overlapping.length > 0)
+        for (const earlier of overlapping.splice(0)) this.start(life, earlier);
 
       const time = input.after ?? (input.type === 'Wait' ? WAIT_MS : 0);
-      if (input.type === 'Wait' || (time > 0 && nextTimer(clock) <= time)) yield* this.pass(life, time);
+      if (input.type === 'Wait' || (time > 0 && nextTimer(clock) <= time))
+        yield* this.pass(life, time);
       else clock.now += time;
       if (input.type !== 'Wait') this.start(life, input);
       if (!this.isIdle(work)) yield* this.settle(work);
@@ -149,7 +170,8 @@ export class InProcessNodes<N, M> implements Nodes {
     const life = this.lives.get(name);
     this.lives.delete(name);
     try {
-      if (life !== undefined && this.adapter.teardown) yield* this.finish(life.work, 'teardown', () => this.adapter.teardown?.(life.node));
+      if (life !== undefined && this.adapter.teardown)
+        yield* this.finish(life.work, 'teardown', () => this.adapter.teardown?.(life.node));
     } catch (error) {
       if (life !== undefined && this.excused.has(life)) return;
       throw new TlaError('config', `The teardown of ${name} fails: ${messageOf(error)}`);
@@ -177,7 +199,9 @@ export class InProcessNodes<N, M> implements Nodes {
       overlapping: [],
     };
     const pause = (): Promise<void> =>
-      ++this.pauses.reached === this.pauses.held ? new Promise((resolve) => life.paused.push(resolve)) : Promise.resolve();
+      ++this.pauses.reached === this.pauses.held
+        ? new Promise((resolve) => life.paused.push(resolve))
+        : Promise.resolve();
     const world: RaftWorld<M> = {
       node: name,
       pause,
@@ -188,7 +212,10 @@ export class InProcessNodes<N, M> implements Nodes {
         const id = ++this.calls;
         life.outbox.push({ to, message: { body: this.copied(request), request: id } });
         return new Promise((resolve, reject) => {
-          const timer = clock.set(() => reject(new Error(`the call from ${name} to ${to} got no reply`)), CALL_TIMEOUT_MS);
+          const timer = clock.set(
+            () => reject(new Error(`the call from ${name} to ${to} got no reply`)),
+            CALL_TIMEOUT_MS,
+          );
           life.calls.set(id, (reply) => {
             timer.close();
             resolve(typedAs(reply));
@@ -205,7 +232,9 @@ export class InProcessNodes<N, M> implements Nodes {
     const { adapter } = this;
     const clock = new Clock(old.random);
     clock.now = old.now + 1;
-    return this.begin(name, names, clock, new Map(durable), (world) => (adapter.restart ? adapter.restart(node, world) : node));
+    return this.begin(name, names, clock, new Map(durable), (world) =>
+      adapter.restart ? adapter.restart(node, world) : node,
+    );
   }
 
   /** Lets time pass, and fires the timers that become due. */
@@ -228,12 +257,18 @@ export class InProcessNodes<N, M> implements Nodes {
     });
   }
 
-  /** Most Rafts catch the errors of their transport, so this one is also kept for the end of the step. */
+  /**
+   * Most Rafts catch the errors of their transport, so this one is also kept for the end of the
+   * step.
+   */
   private copied(message: unknown): unknown {
     try {
       return copyOf(message);
     } catch (error) {
-      this.transportError = new TlaError('config', `A message must be data, without functions or promises: ${messageOf(error)}`);
+      this.transportError = new TlaError(
+        'config',
+        `A message must be data, without functions or promises: ${messageOf(error)}`,
+      );
       throw this.transportError;
     }
   }
@@ -244,30 +279,51 @@ export class InProcessNodes<N, M> implements Nodes {
     if (transportError !== undefined) throw transportError;
   }
 
-  /** Calls a hook that may refuse. Its promise may reject with any error, because `fetch` reports a network failure as a TypeError. */
-  private request({ type }: Input, hook: () => unknown, onResult: (result: unknown) => unknown = () => {}): unknown {
+  /**
+   * Calls a hook that may refuse. Its promise may reject with any error, because `fetch` reports a
+   * network failure as a TypeError.
+   */
+  private request(
+    { type }: Input,
+    hook: () => unknown,
+    onResult: (result: unknown) => unknown = () => {},
+  ): unknown {
     const onError = (error: unknown): void => {
       this.refusals.set(type, messageOf(error));
-      if (looksLikeBug(error) && !this.suspectRefusals.has(type)) this.suspectRefusals.set(type, error);
+      if (looksLikeBug(error) && !this.suspectRefusals.has(type))
+        this.suspectRefusals.set(type, error);
     };
     try {
       const result = hook();
       // An object may be a promise of another library.
-      return typeof result === 'object' ? Promise.resolve(result).then(onResult, onError) : onResult(result);
+      return typeof result === 'object'
+        ? Promise.resolve(result).then(onResult, onError)
+        : onResult(result);
     } catch (error) {
-      if (isAnyError(error, TypeError) || error instanceof ReferenceError || error instanceof TlaError) throw error;
+      if (
+        isAnyError(error, TypeError) ||
+        error instanceof ReferenceError ||
+        error instanceof TlaError
+      )
+        throw error;
       return onError(error);
     }
   }
 
-  private handle({ node, work, clock, outbox, calls, answers, paused }: Life<N>, input: Handled): unknown {
+  private handle(
+    { node, work, clock, outbox, calls, answers, paused }: Life<N>,
+    input: Handled,
+  ): unknown {
     const { adapter } = this;
     switch (input.type) {
       case 'Submit':
         return this.request(
           input,
           () => adapter.submit(node, input.command),
-          (result) => adapter.acknowledges && result !== false && answers.push({ id: input.command, value: '' }),
+          (result) =>
+            adapter.acknowledges &&
+            result !== false &&
+            answers.push({ id: input.command, value: '' }),
         );
       case 'Query':
         return this.request(
@@ -281,7 +337,11 @@ export class InProcessNodes<N, M> implements Nodes {
         return this.request(input, () => adapter.compact?.(node));
       case 'Reconfigure':
         return this.request(input, () =>
-          adapter.reconfigure?.(node, { change: input.change, member: input.member, members: input.members }),
+          adapter.reconfigure?.(node, {
+            change: input.change,
+            member: input.member,
+            members: input.members,
+          }),
         );
       case 'Resume':
         return paused.shift()?.();
@@ -296,7 +356,8 @@ export class InProcessNodes<N, M> implements Nodes {
         if (reply !== undefined) return calls.get(reply)?.(message);
         const result = adapter.deliver(node, message, input.from);
         // Only async handlers can overlap.
-        if (work.hasTasks && !this.supports.includes('overlap')) this.supports = [...this.supports, 'overlap'];
+        if (work.hasTasks && !this.supports.includes('overlap'))
+          this.supports = [...this.supports, 'overlap'];
         if (request === undefined) return result;
         return Promise.resolve(result).then((value) =>
           outbox.push({ to: input.from, message: { body: this.copied(value), reply: request } }),
@@ -321,7 +382,15 @@ export class InProcessNodes<N, M> implements Nodes {
 
     const next = Math.max(1, nextTimer(life.clock));
     const { supports, extensions } = this;
-    const status = { supports, extensions, answers: emptied(answers), pauses, paused: paused.length, due: next <= WAIT_MS, next };
+    const status = {
+      supports,
+      extensions,
+      answers: emptied(answers),
+      pauses,
+      paused: paused.length,
+      due: next <= WAIT_MS,
+      next,
+    };
     return { variables, status, sent: emptied(outbox) };
   }
 
@@ -357,11 +426,18 @@ export class InProcessNodes<N, M> implements Nodes {
           work.failure ??= { error };
         },
       );
-      yield* this.tracker.drain(work, this.seconds, () => result === undefined && work.failure === undefined);
+      yield* this.tracker.drain(
+        work,
+        this.seconds,
+        () => result === undefined && work.failure === undefined,
+      );
     }
     if (!this.isIdle(work)) yield* this.settle(work);
     if (result !== undefined) return result.value;
-    throw new TlaError('config', `${what} did not return within ${this.seconds} s. It must not wait for a timer, a leader or another node`);
+    throw new TlaError(
+      'config',
+      `${what} did not return within ${this.seconds} s. It must not wait for a timer, a leader or another node`,
+    );
   }
 
   /** Whether `settle` has nothing to do, as after most steps of synchronous code. */
@@ -369,12 +445,16 @@ export class InProcessNodes<N, M> implements Nodes {
     return !work.hasTasks && work.clock?.hasStep !== true && !this.tracker.hasStrayError;
   }
 
-  /** Lets promises, file operations and timers without delay finish. @throws the error of a promise that nothing handles */
+  /**
+   * Lets promises, file operations and timers without delay finish.
+   * @throws the error of a promise that nothing handles
+   */
   private *settle(work: Work): Waiting<void> {
     const { tracker, seconds } = this;
     this.isSlow ||= work.hasTasks;
     const isBusy = work.hasTasks || tracker.run(work, () => work.clock?.step());
-    if (isBusy && !(yield* tracker.drain(work, seconds, () => false))) throw new Error(`the step did not end within ${seconds} s`);
+    if (isBusy && !(yield* tracker.drain(work, seconds, () => false)))
+      throw new Error(`the step did not end within ${seconds} s`);
     yield* tracker.settle(work, seconds);
   }
 }

@@ -1,4 +1,7 @@
-/** Remembers a short way to each fact that a run has shown, and proposes the least visited ones as the starts of new runs. */
+/**
+ * Remembers a short way to each fact that a run has shown, and proposes the least visited ones as
+ * the starts of new runs.
+ */
 import type { Random } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 import type { Cluster } from './cluster.ts';
@@ -16,7 +19,8 @@ interface Lead {
 /** Each choice compares this many random leads. */
 const DRAWS = 12;
 
-const groupOf = (groups: Map<string, Lead[]>, name: string): Lead[] => getOrCompute(groups, name, () => []);
+const groupOf = (groups: Map<string, Lead[]>, name: string): Lead[] =>
+  getOrCompute(groups, name, () => []);
 
 export class Leads {
   private readonly maxLength: number;
@@ -43,12 +47,20 @@ export class Leads {
     return parseSchedule(rarest.way);
   }
 
-  /** Learning all facts of a long run would take longer than the run. A rule that it breaks may be the only trace of a bug, though. */
+  /**
+   * Learning all facts of a long run would take longer than the run. A rule that it breaks may be
+   * the only trace of a bug, though.
+   */
   learnWarnings(run: Cluster): void {
     for (const [rule, length] of run.isOver ? [] : run.warnings) {
       const event = run.events[length - 1];
       if (event === undefined) continue;
-      this.note(`${rule} ${run.initial.size} ${factOf(event, [])}`, run, length, groupOf(this.warnings, rule));
+      this.note(
+        `${rule} ${run.initial.size} ${factOf(event, [])}`,
+        run,
+        length,
+        groupOf(this.warnings, rule),
+      );
     }
   }
 
@@ -61,7 +73,10 @@ export class Leads {
     }
     if (length < lead.length) {
       lead.length = length;
-      lead.way = scheduleText({ size: initial.size, steps: events.slice(0, length).map(({ step }) => step) });
+      lead.way = scheduleText({
+        size: initial.size,
+        steps: events.slice(0, length).map(({ step }) => step),
+      });
     }
     return lead;
   }
@@ -76,45 +91,75 @@ export class Leads {
       if (!seen.has(fact)) lead.visits += 1;
       seen.add(fact);
     };
-    for (const [position, event] of events.slice(0, Math.min(this.maxLength, events.length - Number(isOver))).entries()) {
+    for (const [position, event] of events
+      .slice(0, Math.min(this.maxLength, events.length - Number(isOver)))
+      .entries()) {
       views.set(event.step.node, event.after);
       hasRace ||= event.step.hold !== undefined;
-      const rules = warnings.size === 0 ? [] : [...warnings].flatMap(([rule, length]) => (length === position + 1 ? [rule] : []));
+      const rules =
+        warnings.size === 0
+          ? []
+          : [...warnings].flatMap(([rule, length]) => (length === position + 1 ? [rule] : []));
       if (mayHaveForgotten(events[position - 1], event))
-        note(`forgot ${factOf(event, [...views.values()])}`, position + 1, groupOf(this.hazards, 'forgot'));
+        note(
+          `forgot ${factOf(event, [...views.values()])}`,
+          position + 1,
+          groupOf(this.hazards, 'forgot'),
+        );
       // A run that starts with a race cannot be judged at the second level.
       if (event.observation === undefined || (hasRace && rules.length === 0)) continue;
       const fact = factOf(event, [...views.values()]);
       note(fact, position + 1, this.situations);
       for (const name of [...rules, ...hazardsOf(event, [...views.values()])])
-        note(`${name} ${fact}`, position + 1, groupOf(rules.length > 0 ? this.warnings : this.hazards, name));
+        note(
+          `${name} ${fact}`,
+          position + 1,
+          groupOf(rules.length > 0 ? this.warnings : this.hazards, name),
+        );
     }
   }
 }
 
 /** Whether a follower has crashed after a reply, and before its write. */
 function mayHaveForgotten(previous: Event | undefined, { step, before }: Event): boolean {
-  const hasReplied = previous?.step.node === step.node && previous.step.hold !== undefined && previous.sent.length > 0;
+  const hasReplied =
+    previous?.step.node === step.node &&
+    previous.step.hold !== undefined &&
+    previous.sent.length > 0;
   return hasReplied && step.type === 'restart' && before.state === 'Follower';
 }
 
 /** Legal situations in which implementations often go wrong. */
-function hazardsOf({ before, after, replicated }: Event, views: readonly View[]): readonly string[] {
+function hazardsOf(
+  { before, after, replicated }: Event,
+  views: readonly View[],
+): readonly string[] {
   const isElected = after.state === 'Leader' && before.state !== 'Leader';
   const forks = isElected ? views.filter((view) => isFork(after, view)) : [];
-  const isOverwritten = after.log.length < replicated && (isElected || after.log.length < before.log.length);
+  const isOverwritten =
+    after.log.length < replicated && (isElected || after.log.length < before.log.length);
   const isUniform = views.every(({ members }) => members === before.members);
-  const configurations = isUniform ? 1 : new Set(views.map(({ members }) => members.join(' '))).size;
+  const configurations = isUniform
+    ? 1
+    : new Set(views.map(({ members }) => members.join(' '))).size;
   const hasNewMembers = after.members !== before.members;
   const needSnapshot =
     after.state === 'Leader' && after.snapshotIndex > 0
-      ? views.filter((view) => view.log[after.snapshotIndex - 1]?.term !== after.log[after.snapshotIndex - 1]?.term)
+      ? views.filter(
+          (view) =>
+            view.log[after.snapshotIndex - 1]?.term !== after.log[after.snapshotIndex - 1]?.term,
+        )
       : [];
   return [
     ...forks.map((view) => relation(after, view)),
     ...(isOverwritten ? [`overwritten ${after.state}`] : []),
-    ...(configurations > 1 && (isElected || hasNewMembers) ? [`${Math.min(configurations, 3)} configurations`] : []),
-    ...needSnapshot.map((view) => `snapshot for a ${view.log.length > after.snapshotIndex ? 'longer' : 'shorter'} log`),
+    ...(configurations > 1 && (isElected || hasNewMembers)
+      ? [`${Math.min(configurations, 3)} configurations`]
+      : []),
+    ...needSnapshot.map(
+      (view) =>
+        `snapshot for a ${view.log.length > after.snapshotIndex ? 'longer' : 'shorter'} log`,
+    ),
   ];
 }
 
@@ -140,6 +185,7 @@ function factOf({ before, after, replicated }: Event, views: readonly View[]): s
 function relation(one: View, other: View): string {
   const a = one.log;
   const b = other.log;
-  if (!isFork(one, other)) return a.length === b.length ? 'equal' : a.length > b.length ? 'ahead' : 'behind';
+  if (!isFork(one, other))
+    return a.length === b.length ? 'equal' : a.length > b.length ? 'ahead' : 'behind';
   return (a.at(-1)?.term ?? 0) > (b.at(-1)?.term ?? 0) ? 'newer fork' : 'older fork';
 }

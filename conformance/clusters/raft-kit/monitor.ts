@@ -1,14 +1,18 @@
 /**
- * Checks the rules of RaftService.tla on each step, far faster than an evaluation of the specification.
+ * Checks the rules of RaftService.tla on each step, far faster than an evaluation of the
+ * specification.
  *
- * A step changes one node. So if a rule held before, only its parts about that node can be false now, and only if the fields that
- * they read have changed. For example, a follower that learns a new commit index needs no check of LogMatching. Equal entries are
- * the same object, and an unchanged log is the same array (see view.ts), so most comparisons are of references.
+ * A step changes one node. So if a rule held before, only its parts about that node can be false
+ * now, and only if the fields that they read have changed. For example, a follower that learns a
+ * new commit index needs no check of LogMatching. Equal entries are the same object, and an
+ * unchanged log is the same array (see view.ts), so most comparisons are of references.
  *
- * This finds the step that first breaks each rule, and may overlook that the rule is still broken later.
+ * This finds the step that first breaks each rule, and may overlook that the rule is still broken
+ * later.
  *
- * The specification stays the authority: `Judge.confirm` evaluates it on every finding and on a sample of the other runs, and it
- * must name the same first step for each rule. monitor.slow.test.ts compares the two on generated histories.
+ * The specification stays the authority: `Judge.confirm` evaluates it on every finding and on a
+ * sample of the other runs, and it must name the same first step for each rule.
+ * monitor.slow.test.ts compares the two on generated histories.
  */
 import type { RaftRule } from './rules.ts';
 import { commonLength, type Entry, isPrefix, isUpToDate, UNSTARTED, type View } from './view.ts';
@@ -57,7 +61,15 @@ export class Monitor {
   /** @param commands the list to which the caller adds each submitted command */
   constructor(names: readonly string[], commands: readonly string[]) {
     const view: View = { ...UNSTARTED, members: [names] };
-    this.servers = names.map((name, position) => ({ name, position, view, ran: -1, votes: NONE, held: names.map(() => 0), changedAt: 0 }));
+    this.servers = names.map((name, position) => ({
+      name,
+      position,
+      view,
+      ran: -1,
+      votes: NONE,
+      held: names.map(() => 0),
+      changedAt: 0,
+    }));
     this.commands = commands;
   }
 
@@ -83,13 +95,15 @@ export class Monitor {
     this.checkApplied(view, before);
     this.checkMembers(server, before);
 
-    if (commitsFirst || view.log !== before.log || view.members !== before.members) this.canIncompleteWin = undefined;
+    if (commitsFirst || view.log !== before.log || view.members !== before.members)
+      this.canIncompleteWin = undefined;
     this.canIncompleteWin ??= this.servers.some((one) => this.canWinIncomplete(one.view));
     this.require('OnlyCompleteLogsCanWin', event === 'start' || !this.canIncompleteWin);
 
     // The rules above read `past` as it was before the step.
     this.remember(server, before);
-    for (const rule of this.broken) if (!this.firstBroken.has(rule)) this.firstBroken.set(rule, observation);
+    for (const rule of this.broken)
+      if (!this.firstBroken.has(rule)) this.firstBroken.set(rule, observation);
     return this.broken;
   }
 
@@ -111,10 +125,14 @@ export class Monitor {
     const { state, term, log } = view;
     if (state !== before.state || term !== before.term) {
       if (state === 'Candidate') this.require('CandidateStartsNewTerm', term > before.term);
-      if (state === 'Leader') this.require('ElectedByMajority', term === before.term && isQuorum(before, votes));
+      if (state === 'Leader')
+        this.require('ElectedByMajority', term === before.term && isQuorum(before, votes));
     }
     this.require('CommitIndexNeverDecreases', view.commitIndex >= before.commitIndex);
-    this.require('SnapshotKeepsApplied', (view.applied ?? NONE).length >= (before.applied ?? NONE).length);
+    this.require(
+      'SnapshotKeepsApplied',
+      (view.applied ?? NONE).length >= (before.applied ?? NONE).length,
+    );
     if (log === before.log) return;
 
     const kept = commonLength(before.log, log);
@@ -124,9 +142,13 @@ export class Monitor {
         'LeaderWritesOwnTerm',
         log.slice(kept).every((entry) => entry.term === term),
       );
-    if (kept < log.length && !leads(view, before)) this.require('FollowerCopiesLeader', isPrefix(log, ofLeader ?? NONE));
+    if (kept < log.length && !leads(view, before))
+      this.require('FollowerCopiesLeader', isPrefix(log, ofLeader ?? NONE));
     if (kept < before.log.length)
-      this.require('DeletesOnlyConflicts', ofLeader !== undefined && kept >= commonLength(before.log, ofLeader));
+      this.require(
+        'DeletesOnlyConflicts',
+        ofLeader !== undefined && kept >= commonLength(before.log, ofLeader),
+      );
   }
 
   private checkRestart(view: View, before: View): void {
@@ -140,9 +162,14 @@ export class Monitor {
     if (!leads(view, before)) return;
 
     const index = this.committed.length;
-    const holders = this.servers.filter((one) => one === server || (held[one.position] ?? 0) >= index);
+    const holders = this.servers.filter(
+      (one) => one === server || (held[one.position] ?? 0) >= index,
+    );
     this.require('CommitsWithMajority', isQuorum(before, holders) || isQuorum(view, holders));
-    this.require('CommitsOwnTerm', view.log[index - 1]?.term === view.term || holders.length === this.servers.length);
+    this.require(
+      'CommitsOwnTerm',
+      view.log[index - 1]?.term === view.term || holders.length === this.servers.length,
+    );
   }
 
   private checkLog(view: View, before: View): void {
@@ -174,25 +201,36 @@ export class Monitor {
       this.require('LeaderCompleteness', this.isComplete(view));
       this.require(
         'AcknowledgedIsKept',
-        this.acknowledged.every(({ term, value }) => term >= view.term || contains(view.log, value)),
+        this.acknowledged.every(
+          ({ term, value }) => term >= view.term || contains(view.log, value),
+        ),
       );
     }
     if (!commitsFirst) return;
     for (const { view: other } of this.servers)
-      if (other.state === 'Leader' && other.term > view.term) this.require('LeaderCompleteness', this.isComplete(other));
+      if (other.state === 'Leader' && other.term > view.term)
+        this.require('LeaderCompleteness', this.isComplete(other));
   }
 
   private isComplete({ log, term }: View): boolean {
-    return this.commitTerms.every((commitTerm, at) => commitTerm >= term || log[at] === this.committed[at]);
+    return this.commitTerms.every(
+      (commitTerm, at) => commitTerm >= term || log[at] === this.committed[at],
+    );
   }
 
   private checkApplied({ log, commitIndex, applied = NONE }: View, before: View): void {
     const { committed } = this;
-    this.require('StateMachineSafety', commonLength(log, committed) >= Math.min(commitIndex, log.length));
+    this.require(
+      'StateMachineSafety',
+      commonLength(log, committed) >= Math.min(commitIndex, log.length),
+    );
     if (applied !== before.applied) {
       for (const { view } of this.servers) {
         const other = view.applied ?? NONE;
-        this.require('StateMachineSafety', commonLength(applied, other) === Math.min(applied.length, other.length));
+        this.require(
+          'StateMachineSafety',
+          commonLength(applied, other) === Math.min(applied.length, other.length),
+        );
       }
     }
     if (this.followsLog(applied)) return;
@@ -204,10 +242,16 @@ export class Monitor {
     const submitted = new Set(this.commands);
     const expected = committed.map(({ value }) => value).filter((value) => submitted.has(value));
     const actual = applied.filter((value) => submitted.has(value));
-    this.require('AppliesInOrder', isPrefix(actual, expected) || isPrefix(actual, [...new Set(expected)]));
+    this.require(
+      'AppliesInOrder',
+      isPrefix(actual, expected) || isPrefix(actual, [...new Set(expected)]),
+    );
   }
 
-  /** The usual case: the applied commands are the first committed entries, without some that no client has submitted. */
+  /**
+   * The usual case: the applied commands are the first committed entries, without some that no
+   * client has submitted.
+   */
   private followsLog(applied: readonly string[]): boolean {
     let matched = 0;
     for (const { value } of this.committed) {
@@ -228,7 +272,10 @@ export class Monitor {
     if (!staysLeader(view, before) || haveSameMembers(view, before)) return;
     const isJoint = view.members.some((voters) => counts(before, voters));
     this.require('OneChangeAtATime', view.commitIndex >= server.changedAt);
-    this.require('CommitsBeforeChange', isJoint || (view.log.slice(0, view.commitIndex).at(-1)?.term ?? 0) === view.term);
+    this.require(
+      'CommitsBeforeChange',
+      isJoint || (view.log.slice(0, view.commitIndex).at(-1)?.term ?? 0) === view.term,
+    );
     server.changedAt = Math.min(before.log.length + 1, view.log.length);
   }
 
@@ -258,13 +305,20 @@ export class Monitor {
 function noteSupport(server: Server, supporter: Server): void {
   const { view, held, votes } = server;
   if (view.state === 'Leader')
-    held[supporter.position] = Math.max(held[supporter.position] ?? 0, commonLength(view.log, supporter.view.log));
+    held[supporter.position] = Math.max(
+      held[supporter.position] ?? 0,
+      commonLength(view.log, supporter.view.log),
+    );
   if (view.state !== 'Candidate' || votes.includes(supporter)) return;
-  if (supporter === server || (supporter.ran !== view.term && isUpToDate(view, supporter.view))) server.votes = [...votes, supporter];
+  if (supporter === server || (supporter.ran !== view.term && isUpToDate(view, supporter.view)))
+    server.votes = [...votes, supporter];
 }
 
 function isQuorum({ members }: View, servers: readonly Server[]): boolean {
-  return members.every((voters) => 2 * servers.reduce((sum, { name }) => sum + Number(voters.includes(name)), 0) > voters.length);
+  return members.every(
+    (voters) =>
+      2 * servers.reduce((sum, { name }) => sum + Number(voters.includes(name)), 0) > voters.length,
+  );
 }
 
 function leads(view: View, before: View): boolean {
@@ -288,5 +342,9 @@ function counts({ members }: View, voters: readonly string[]): boolean {
 }
 
 function haveSameMembers(a: View, b: View): boolean {
-  return a.members === b.members || (a.members.every((voters) => counts(b, voters)) && b.members.every((voters) => counts(a, voters)));
+  return (
+    a.members === b.members ||
+    (a.members.every((voters) => counts(b, voters)) &&
+      b.members.every((voters) => counts(a, voters)))
+  );
 }

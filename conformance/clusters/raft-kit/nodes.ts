@@ -1,7 +1,14 @@
 /** The kit's contract with a node, in any language. */
 import { inspect } from 'node:util';
 import { TlaError } from '../../checker/index.ts';
-import { type Failure, type Fields, isFields, isList, type Json, type Waiting } from '../../runner/index.ts';
+import {
+  type Failure,
+  type Fields,
+  isFields,
+  isList,
+  type Json,
+  type Waiting,
+} from '../../runner/index.ts';
 import { truncate } from '../../support/index.ts';
 
 /** A request to add or remove one voter. */
@@ -43,8 +50,9 @@ type BasicFeature = (typeof HOOKS)[number] | 'pause' | 'overlap' | 'clock';
 const BASIC_FEATURES: readonly BasicFeature[] = [...HOOKS, 'pause', 'overlap', 'clock'];
 
 /**
- * With `time`, the node takes `after` and reports `next`. With `hiddenLog`, it shows only its term, its role and its applied commands.
- * With `guessedLog` too, it adds a guess at its log, which steers the search but is never judged.
+ * With `time`, the node takes `after` and reports `next`. With `hiddenLog`, it shows only its term,
+ * its role and its applied commands. With `guessedLog` too, it adds a guess at its log, which
+ * steers the search but is never judged.
  */
 export type Extension = 'stall' | 'time' | 'hiddenLog' | 'guessedLog';
 
@@ -52,7 +60,10 @@ const EXTENSIONS: readonly Extension[] = ['stall', 'time', 'hiddenLog', 'guessed
 
 export type Feature = BasicFeature | Extension;
 
-/** Acknowledges a command, or answers a read with the last applied command. Otherwise `value` is empty. */
+/**
+ * Acknowledges a command, or answers a read with the last applied command. Otherwise `value` is
+ * empty.
+ */
 export interface Answer {
   readonly id: string;
   readonly value: string;
@@ -61,25 +72,36 @@ export interface Answer {
 /** What the adapter knows about a node after a step. */
 export interface Status {
   readonly supports: readonly BasicFeature[];
-  /** These are apart, because programs written for release 0.3.0 do not expect them in `supports`. */
+  /**
+   * These are apart, because programs written for release 0.3.0 do not expect them in `supports`.
+   */
   readonly extensions?: readonly Extension[] | undefined;
   readonly answers: readonly Answer[];
   /** The number of pauses that the step has reached. */
   readonly pauses: number;
   /** The number of pauses that wait for a `Resume`. */
   readonly paused: number;
-  /** Whether `Wait` would fire a timer. It advances a virtual clock by a few milliseconds, for code that batches its work. */
+  /**
+   * Whether `Wait` would fire a timer. It advances a virtual clock by a few milliseconds, for code
+   * that batches its work.
+   */
   readonly due: boolean;
   /** The milliseconds until the node's next timer, if it has one. */
   readonly next?: number | undefined;
   /** The number of places at which the step could have stalled. */
   readonly stalls?: number | undefined;
-  /** Says how the state machine has received an entry out of order, if the adapter can tell from its index. */
+  /**
+   * Says how the state machine has received an entry out of order, if the adapter can tell from its
+   * index.
+   */
   readonly misapplied?: string | undefined;
 }
 
 export interface Output {
-  /** The result of `read`. It may be empty while the node is paused. If it is the same object as last time, nothing has changed. */
+  /**
+   * The result of `read`. It may be empty while the node is paused. If it is the same object as
+   * last time, nothing has changed.
+   */
   readonly variables: Fields;
   readonly status: Status;
   readonly sent?: readonly { readonly to: string; readonly message?: unknown }[] | undefined;
@@ -89,7 +111,10 @@ export interface Output {
 export interface Nodes {
   /** Describes work that was still running when a step ended. */
   readonly pending: string | undefined;
-  /** Whether the steps in this thread are probably costly, because the nodes use promises or hold resources such as files. */
+  /**
+   * Whether the steps in this thread are probably costly, because the nodes use promises or hold
+   * resources such as files.
+   */
   readonly isSlow?: boolean;
   /** The last error with which a node refused each type of input. */
   readonly refusals?: ReadonlyMap<Input['type'], string>;
@@ -101,7 +126,9 @@ export interface Nodes {
   create(name: string, names: readonly string[]): Waiting<Output | Failure>;
   step(name: string, input: Input): Waiting<Output | Failure>;
   /** Takes several steps in one round trip. The results may end at the first failure. */
-  stepAll?(steps: readonly { readonly name: string; readonly input: Input }[]): Waiting<readonly (Output | Failure)[]>;
+  stepAll?(
+    steps: readonly { readonly name: string; readonly input: Input }[],
+  ): Waiting<readonly (Output | Failure)[]>;
   /** The `due` of the node's last status. */
   isDue(name: string): boolean;
   /** The content of a message, for reports. */
@@ -120,13 +147,18 @@ export function wrong(name: string, expected: string, found: Json | undefined): 
 }
 
 export function natural(name: string, json: Json | undefined): number {
-  const isNatural = typeof json === 'number' && Number.isInteger(json) && json >= 0 && json <= MAX_NUMBER;
-  return isNatural ? json : wrong(name, `a whole number from 0 to ${MAX_NUMBER} (the first entry has index 1)`, json);
+  const isNatural =
+    typeof json === 'number' && Number.isInteger(json) && json >= 0 && json <= MAX_NUMBER;
+  return isNatural
+    ? json
+    : wrong(name, `a whole number from 0 to ${MAX_NUMBER} (the first entry has index 1)`, json);
 }
 
 function positive(name: string, json: Json | undefined): number | undefined {
   if (json === undefined || json === null) return undefined;
-  return typeof json === 'number' && Number.isInteger(json) && json > 0 ? json : wrong(name, 'a whole number above 0', json);
+  return typeof json === 'number' && Number.isInteger(json) && json > 0
+    ? json
+    : wrong(name, 'a whole number above 0', json);
 }
 
 /** Go encodes an empty slice as null. */
@@ -134,10 +166,16 @@ export function list(name: string, json: Json | undefined): readonly Json[] {
   return json === null ? [] : isList(json) ? json : wrong(name, 'a list', json);
 }
 
-export function namesAmong<T extends string>(name: string, json: Json | undefined, known: readonly T[]): readonly T[] {
+export function namesAmong<T extends string>(
+  name: string,
+  json: Json | undefined,
+  known: readonly T[],
+): readonly T[] {
   const given = list(name, json ?? null);
   const found = known.filter((one) => given.includes(one));
-  return found.length === new Set(given).size ? found : wrong(name, `a list of some of ${known.join(', ')}`, json);
+  return found.length === new Set(given).size
+    ? found
+    : wrong(name, `a list of some of ${known.join(', ')}`, json);
 }
 
 /** @throws TlaError */
@@ -152,17 +190,25 @@ export function answerOf(id: string, value: unknown): Answer {
 
 /** Decodes the field `kit` of a child's variables. @throws TlaError */
 export function statusOf(json: Json): Status {
-  const { supports, answers, pauses, paused, due, next, stalls, misapplied, ...rest } = isFields(json)
+  const { supports, answers, pauses, paused, due, next, stalls, misapplied, ...rest } = isFields(
+    json,
+  )
     ? json
     : wrong('kit', 'an object', json);
   for (const name of Object.keys(rest))
-    wrong('each field of kit', 'one of supports, answers, pauses, paused, due, next, stalls, misapplied', name);
+    wrong(
+      'each field of kit',
+      'one of supports, answers, pauses, paused, due, next, stalls, misapplied',
+      name,
+    );
   const features = namesAmong('kit.supports', supports, [...BASIC_FEATURES, ...EXTENSIONS]);
   return {
     supports: BASIC_FEATURES.filter((feature) => features.includes(feature)),
     extensions: EXTENSIONS.filter((feature) => features.includes(feature)),
     answers: list('kit.answers', answers ?? null).map((one) =>
-      isFields(one) ? answerOf(String(one.id), one.value) : wrong('an answer', 'an object with an id', one),
+      isFields(one)
+        ? answerOf(String(one.id), one.value)
+        : wrong('an answer', 'an object with an id', one),
     ),
     pauses: natural('kit.pauses', pauses ?? 0),
     paused: natural('kit.paused', paused ?? 0),

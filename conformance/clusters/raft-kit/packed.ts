@@ -1,10 +1,18 @@
 /**
- * The packed protocol, which only the Go library speaks (raft_wire.go). Each request and reply is a line of fields, separated by tabs.
- * A request is the node, the input's type, its timing and its arguments. A reply is a `Head` in JSON, five fields of the status, and the
- * receiver, number and text of each sent message. The child keeps the messages, so only a report parses their text.
+ * The packed protocol, which only the Go library speaks (raft_wire.go). Each request and reply is a
+ * line of fields, separated by tabs. A request is the node, the input's type, its timing and its
+ * arguments. A reply is a `Head` in JSON, five fields of the status, and the receiver, number and
+ * text of each sent message. The child keeps the messages, so only a report parses their text.
  */
 import { TlaError } from '../../checker/index.ts';
-import { type Failure, type Fields, isList, type Json, typedAs, type Waiting } from '../../runner/index.ts';
+import {
+  type Failure,
+  type Fields,
+  isList,
+  type Json,
+  typedAs,
+  type Waiting,
+} from '../../runner/index.ts';
 import { type ChildDriver, transportError, wrapIntegers } from '../../runner/index-node.ts';
 import { answerOf, type Input, type Output, type Status, statusOf } from './nodes.ts';
 
@@ -15,7 +23,10 @@ const VERSION = 1;
 interface Head extends Partial<Pick<Status, 'supports' | 'answers' | 'misapplied'>> {
   readonly error?: string;
   readonly bindingError?: string;
-  /** Left out if nothing has changed. Its `log` and `applied` follow the kept items of the last state. */
+  /**
+   * Left out if nothing has changed. Its `log` and `applied` follow the kept items of the last
+   * state.
+   */
   readonly state?: Record<string, Json>;
   readonly keptLog?: number;
   readonly keptApplied?: number;
@@ -65,7 +76,11 @@ export class PackedProtocol {
 
   /** @throws TlaError */
   constructor(driver: ChildDriver, version: Json, stallsHandlers: boolean) {
-    if (version !== VERSION) throw new TlaError('config', "The adapter's library is newer than this Lockstep. Update Lockstep");
+    if (version !== VERSION)
+      throw new TlaError(
+        'config',
+        "The adapter's library is newer than this Lockstep. Update Lockstep",
+      );
     this.driver = driver;
     this.stallsHandlers = stallsHandlers;
   }
@@ -78,10 +93,15 @@ export class PackedProtocol {
     return failure ?? this.decode(name, lines[0] ?? '');
   }
 
-  *stepAll(steps: readonly { readonly name: string; readonly input: Input }[]): Waiting<readonly (Output | Failure)[]> {
+  *stepAll(
+    steps: readonly { readonly name: string; readonly input: Input }[],
+  ): Waiting<readonly (Output | Failure)[]> {
     const requests = steps.map(({ name, input }) => requestOf(name, input));
     const first = yield* this.driver.exchange(requests);
-    const { lines, failure } = first.failure !== undefined && steps.length > 1 ? yield* this.isolate(requests, first.failure) : first;
+    const { lines, failure } =
+      first.failure !== undefined && steps.length > 1
+        ? yield* this.isolate(requests, first.failure)
+        : first;
     this.history.push(...requests);
     const results: (Output | Failure)[] = [];
     for (const line of lines) {
@@ -96,8 +116,14 @@ export class PackedProtocol {
     return JSON.parse(wrapIntegers(typedAs<Packet>(message).text));
   }
 
-  /** A child that exits or hangs loses its replies to the whole batch. So a new child repeats the run, and takes that batch step by step. */
-  private *isolate(requests: readonly string[], first: Failure): ReturnType<ChildDriver['exchange']> {
+  /**
+   * A child that exits or hangs loses its replies to the whole batch. So a new child repeats the
+   * run, and takes that batch step by step.
+   */
+  private *isolate(
+    requests: readonly string[],
+    first: Failure,
+  ): ReturnType<ChildDriver['exchange']> {
     const lines: string[] = [];
     for (const request of [...this.history, ...requests]) {
       const { lines: replies, failure } = yield* this.driver.exchange([request]);
@@ -128,7 +154,8 @@ export class PackedProtocol {
       due: fields.next() === 'true',
     };
     const sent: { readonly to: string; readonly message: Packet }[] = [];
-    while (fields.hasMore) sent.push({ to: fields.next(), message: { number: fields.next(), text: fields.next() } });
+    while (fields.hasMore)
+      sent.push({ to: fields.next(), message: { number: fields.next(), text: fields.next() } });
     const state = this.update(name, head);
     return { variables: status.paused > 0 ? NO_STATE : state, status, sent };
   }
@@ -137,7 +164,8 @@ export class PackedProtocol {
     const old = this.states.get(name) ?? NO_STATE;
     if (state === undefined) return old;
     state.log = joined(old.log, keptLog, state.log);
-    if (state.applied !== undefined) state.applied = joined(old.applied, keptApplied, state.applied);
+    if (state.applied !== undefined)
+      state.applied = joined(old.applied, keptApplied, state.applied);
     this.states.set(name, state);
     return state;
   }

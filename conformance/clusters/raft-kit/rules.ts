@@ -35,9 +35,19 @@ export const STEP_RULES = [
 ] as const;
 
 /** The rules of the first level that concern a whole run, and not a state or a step. */
-const RUN_RULES = ['Progress', 'HandoverEnds', 'NoExceptions', 'ReadsAreLinearizable', 'RecoversInTime', 'LeaderStays'] as const;
+const RUN_RULES = [
+  'Progress',
+  'HandoverEnds',
+  'NoExceptions',
+  'ReadsAreLinearizable',
+  'RecoversInTime',
+  'LeaderStays',
+] as const;
 
-export type RaftRule = (typeof SAFETY_RULES)[number] | (typeof RUN_RULES)[number] | (typeof STEP_RULES)[number];
+export type RaftRule =
+  | (typeof SAFETY_RULES)[number]
+  | (typeof RUN_RULES)[number]
+  | (typeof STEP_RULES)[number];
 
 export const RULES: readonly RaftRule[] = [...SAFETY_RULES, ...RUN_RULES, ...STEP_RULES];
 

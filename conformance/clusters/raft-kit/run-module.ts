@@ -1,4 +1,7 @@
-/** Writes a run as a TLA+ module with a single behaviour, which the explorer can show and any model checker can check. */
+/**
+ * Writes a run as a TLA+ module with a single behaviour, which the explorer can show and any model
+ * checker can check.
+ */
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -18,31 +21,50 @@ import type { View } from './view.ts';
 /** A run without progress is shown for this many steps after the faults. */
 const AFTER_FAULTS = 40;
 
-/** Writes the module to a temporary folder. @returns a URL or a command that opens its last state */
+/**
+ * Writes the module to a temporary folder.
+ * @returns a URL or a command that opens its last state
+ */
 export function explorerLink(run: Cluster, rule: RaftRule, cwd: string): string {
   const folder = mkdtempSync(join(tmpdir(), 'lockstep-'));
   const path = join(folder, 'RaftRun.tla');
-  const events = run.events.slice(0, eventsUpTo(run, rule).length + (isLiveness(rule) ? AFTER_FAULTS : 0));
+  const events = run.events.slice(
+    0,
+    eventsUpTo(run, rule).length + (isLiveness(rule) ? AFTER_FAULTS : 0),
+  );
   const rules = PROPERTIES.includes(rule) ? [rule] : [];
   writeFileSync(path, moduleText(run, events));
-  writeFileSync(join(folder, 'RaftRun.cfg'), configText(run.setup.names, rules, 'INIT RunInit NEXT RunNext'));
+  writeFileSync(
+    join(folder, 'RaftRun.cfg'),
+    configText(run.setup.names, rules, 'INIT RunInit NEXT RunNext'),
+  );
   const files = findSpec(cwd, path, {});
-  return linkText(linkInFiles(files, [path], onlyWay(files, run.initial.size + events.length)), hostedExplorer(cwd));
+  return linkText(
+    linkInFiles(files, [path], onlyWay(files, run.initial.size + events.length)),
+    hostedExplorer(cwd),
+  );
 }
 
 /** TLA+ strings have only printable ASCII characters. */
 function quoted(text: string): string {
-  return JSON.stringify(text.replace(/[^ -~]/g, (character) => `<${character.charCodeAt(0).toString(16)}>`));
+  return JSON.stringify(
+    text.replace(/[^ -~]/g, (character) => `<${character.charCodeAt(0).toString(16)}>`),
+  );
 }
 
 const setText = (items: readonly string[]): string => `{${items.join(', ')}}`;
 
 function viewText({ term, state, log, commitIndex, members, applied = [] }: View): string {
-  const entries = log.map((entry) => `[term |-> ${entry.term}, value |-> ${quoted(entry.value)}]`).join(', ');
+  const entries = log
+    .map((entry) => `[term |-> ${entry.term}, value |-> ${quoted(entry.value)}]`)
+    .join(', ');
   return `[term |-> ${term}, state |-> "${state}", log |-> <<${entries}>>, commitIndex |-> ${commitIndex}, applied |-> <<${applied.map(quoted).join(', ')}>>, members |-> ${setText(members.map(setText))}]`;
 }
 
-function moduleText({ clients, monitor, setup: { names, nodes } }: Cluster, events: readonly Event[]): string {
+function moduleText(
+  { clients, monitor, setup: { names, nodes } }: Cluster,
+  events: readonly Event[],
+): string {
   const messageOf = ({ from, node, number, body }: Message): string => {
     const content = nodes.content(body);
     const { type, kind } = asRecord(content ?? {});
@@ -51,7 +73,11 @@ function moduleText({ clients, monitor, setup: { names, nodes } }: Cluster, even
   };
   // Only the messages that arrive later are drawn.
   const inFlight = (position: number): readonly Message[] =>
-    events.slice(position + 1).flatMap(({ received }) => (received !== undefined && received.cause <= position ? [received] : []));
+    events
+      .slice(position + 1)
+      .flatMap(({ received }) =>
+        received !== undefined && received.cause <= position ? [received] : [],
+      );
   const latest = new Map<string, View>();
   let submitted = 0;
   const line = (
@@ -70,15 +96,24 @@ function moduleText({ clients, monitor, setup: { names, nodes } }: Cluster, even
   // These have no guessed logs, unlike the events.
   const judged = [...monitor.observations];
   const lines = [
-    ...judged.splice(0, names.length).map(({ node, view }) => line('start', node, node, { view }, -1)),
+    ...judged
+      .splice(0, names.length)
+      .map(({ node, view }) => line('start', node, node, { view }, -1)),
     ...events.map(({ step, received, observation, after }, position) => {
       const other = 'other' in step ? step.other : (received?.from ?? step.node);
-      return line(step.type, step.node, other, (observation && judged.shift()) ?? { view: latest.get(step.node) ?? after }, position);
+      return line(
+        step.type,
+        step.node,
+        other,
+        (observation && judged.shift()) ?? { view: latest.get(step.node) ?? after },
+        position,
+      );
     }),
   ];
   const own = ['start', ...OF_ONE_NODE];
   const paired = ['deliver', ...OF_TWO_NODES];
-  const actionOf = (type: string): string => (type === 'deliver' ? 'Receive' : type.charAt(0).toUpperCase() + type.slice(1));
+  const actionOf = (type: string): string =>
+    type === 'deliver' ? 'Receive' : type.charAt(0).toUpperCase() + type.slice(1);
   return `---- MODULE RaftRun ----
 EXTENDS RaftService
 CONSTANTS ${names.join(', ')}

@@ -1,7 +1,15 @@
 /** A schedule is the list of steps that repeats a run. Users keep its text in their tests. */
 import { usageError } from '../../checker/index.ts';
 
-export const OF_ONE_NODE = ['timer', 'wait', 'submit', 'restart', 'resume', 'query', 'compact'] as const;
+export const OF_ONE_NODE = [
+  'timer',
+  'wait',
+  'submit',
+  'restart',
+  'resume',
+  'query',
+  'compact',
+] as const;
 export const OF_TWO_NODES = ['transfer', 'add', 'remove'] as const;
 
 export type Step = {
@@ -9,21 +17,27 @@ export type Step = {
   /** The milliseconds that pass on the node's clock before the step. */
   readonly after?: number | undefined;
   /**
-   * Leaves the step unfinished. 2 stops it at its second pause, `{ stall: 2 }` at the second place where a thread can be delayed,
-   * and `overlap` starts it together with the node's next step.
+   * Leaves the step unfinished. 2 stops it at its second pause, `{ stall: 2 }` at the second place
+   * where a thread can be delayed, and `overlap` starts it together with the node's next step.
    */
   readonly hold?: number | { readonly stall: number } | 'overlap' | undefined;
 } & (
   | { readonly type: (typeof OF_ONE_NODE)[number] }
   | { readonly type: (typeof OF_TWO_NODES)[number]; readonly other: string }
-  /** `number` counts the messages from one node to another, from 1. A message that no step delivers is lost. */
+  /**
+   * `number` counts the messages from one node to another, from 1. A message that no step delivers
+   * is lost.
+   */
   | { readonly type: 'deliver'; readonly from: string; readonly number: number }
 );
 
 export interface Schedule {
   readonly size: number;
   readonly steps: readonly Step[];
-  /** Set if the faults then end, and the cluster must make progress. It lists the nodes that stay down. */
+  /**
+   * Set if the faults then end, and the cluster must make progress. It lists the nodes that stay
+   * down.
+   */
   readonly down?: readonly string[] | undefined;
   /** Whether the nodes then run on the shared clock. */
   readonly isOnClock?: boolean | undefined;
@@ -49,7 +63,10 @@ export function hasOverlap(steps: readonly Step[]): boolean {
   return steps.some(({ hold }) => hold === 'overlap');
 }
 
-/** The same schedule, with one handler after the other. A delivery that a restart prevented from starting becomes a lost message. */
+/**
+ * The same schedule, with one handler after the other. A delivery that a restart prevented from
+ * starting becomes a lost message.
+ */
 export function withoutOverlaps(schedule: Schedule): Schedule {
   const steps = schedule.steps.flatMap((step, at, all) => {
     if (step.hold !== 'overlap') return [step];
@@ -61,7 +78,12 @@ export function withoutOverlaps(schedule: Schedule): Schedule {
 
 export function stepText(step: Step): string {
   const { type, node, hold, after } = step;
-  const nodes = type === 'deliver' ? `${step.from}>${node} ${step.number}` : 'other' in step ? `${node} ${step.other}` : node;
+  const nodes =
+    type === 'deliver'
+      ? `${step.from}>${node} ${step.number}`
+      : 'other' in step
+        ? `${node} ${step.other}`
+        : node;
   const time = after === undefined ? '' : ` ${type === 'wait' ? 'for' : 'after'} ${after}`;
   return `${type} ${nodes}${time}${holdText(hold)}`;
 }
@@ -74,19 +96,27 @@ function holdText(hold: Step['hold']): string {
 
 export function scheduleText({ size, steps, down, isOnClock }: Schedule): string {
   const heal = isOnClock ? 'heal on one clock' : 'heal';
-  const end = down === undefined ? [] : [down.length === 0 ? heal : `${heal} without ${down.join(' ')}`];
+  const end =
+    down === undefined ? [] : [down.length === 0 ? heal : `${heal} without ${down.join(' ')}`];
   return [`nodes ${size}`, ...steps.map(stepText), ...end].join('; ');
 }
 
 /** @throws TlaError `usage` */
 export function parseSchedule(text: string): Schedule {
-  const [first = '', ...rest] = text.split(/[;\n]/).flatMap((part) => part.trim().replace(/\s+/g, ' ') || []);
+  const [first = '', ...rest] = text
+    .split(/[;\n]/)
+    .flatMap((part) => part.trim().replace(/\s+/g, ' ') || []);
   const size = Number(/^nodes (\d)$/.exec(first)?.[1]);
   if (!(size >= 2 && size <= MAX_NODES))
-    throw usageError(`A schedule starts with "nodes 2" to "nodes ${MAX_NODES}", not ${JSON.stringify(first)}`);
+    throw usageError(
+      `A schedule starts with "nodes 2" to "nodes ${MAX_NODES}", not ${JSON.stringify(first)}`,
+    );
   const end = /^heal( on one clock)?(?: without (.+))?$/.exec(rest.at(-1) ?? '');
   const down = end === null ? undefined : (end[2]?.split(/[ ,]+/) ?? []);
-  if (down !== undefined && (2 * down.length >= size || !down.every((name) => namesOf(size).includes(name))))
+  if (
+    down !== undefined &&
+    (2 * down.length >= size || !down.every((name) => namesOf(size).includes(name)))
+  )
     throw usageError(`${JSON.stringify(rest.at(-1))} must name a minority of the ${size} nodes`);
   return {
     size,
@@ -100,21 +130,31 @@ export function parseSchedule(text: string): Schedule {
 function parseTiming(text: string): Pick<Step, 'hold' | 'after'> & { readonly plain: string } {
   const [, overlapping] = /^(deliver .+) overlap$/.exec(text) ?? [];
   if (overlapping !== undefined) return { plain: overlapping, hold: 'overlap' };
-  const [, timed = text, kind, number] = /^(?!restart)(.+) (pause|stall) ([1-9]\d*)$/.exec(text) ?? [];
-  const [, plain = timed, time] = /^(deliver .+) after ([1-9]\d{0,8})$/.exec(timed) ?? /^(wait .+) for ([1-9]\d{0,8})$/.exec(timed) ?? [];
+  const [, timed = text, kind, number] =
+    /^(?!restart)(.+) (pause|stall) ([1-9]\d*)$/.exec(text) ?? [];
+  const [, plain = timed, time] =
+    /^(deliver .+) after ([1-9]\d{0,8})$/.exec(timed) ??
+    /^(wait .+) for ([1-9]\d{0,8})$/.exec(timed) ??
+    [];
   const hold = kind === 'stall' ? { stall: Number(number) } : Number(number);
-  return { plain, hold: kind === undefined ? undefined : hold, after: time === undefined ? undefined : Number(time) };
+  return {
+    plain,
+    hold: kind === undefined ? undefined : hold,
+    after: time === undefined ? undefined : Number(time),
+  };
 }
 
 function parseStep(text: string, names: readonly string[]): Step {
   const { plain, hold, after } = parseTiming(text);
   const [, from = '', to = '', number] = /^deliver (\w+) ?> ?(\w+) ([1-9]\d*)$/.exec(plain) ?? [];
-  if (names.includes(from) && names.includes(to)) return { type: 'deliver', from, node: to, number: Number(number), hold, after };
+  if (names.includes(from) && names.includes(to))
+    return { type: 'deliver', from, node: to, number: Number(number), hold, after };
   const [, word, node = '', other = ''] = /^(\w+) (\w+)(?: (\w+))?$/.exec(plain) ?? [];
   const ofOne = OF_ONE_NODE.find((type) => type === word);
   const ofTwo = OF_TWO_NODES.find((type) => type === word);
   if (ofOne && names.includes(node) && other === '') return { type: ofOne, node, hold, after };
-  if (ofTwo && names.includes(node) && names.includes(other)) return { type: ofTwo, node, other, hold };
+  if (ofTwo && names.includes(node) && names.includes(other))
+    return { type: ofTwo, node, other, hold };
   throw usageError(
     `${JSON.stringify(text)} is not a step of ${names.join(', ')}. Steps look like "timer n1", "submit n1 pause 1", "transfer n1 n2" or "deliver n1>n2 1", and the last may be "heal"`,
   );

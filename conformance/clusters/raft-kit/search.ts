@@ -1,9 +1,11 @@
 /**
- * Chooses the schedules of a check. Like the checker's guided search, it returns to the rarest facts that it has seen.
- * A broken rule of the second level is the best lead, even if that level is not reported, because the harm is then only a few moves away.
+ * Chooses the schedules of a check. Like the checker's guided search, it returns to the rarest
+ * facts that it has seen. A broken rule of the second level is the best lead, even if that level is
+ * not reported, because the harm is then only a few moves away.
  *
- * Two kinds of schedules take turns: short planned ones (adversary.ts), and long ones on the shared clock (long-run.ts). monitor.ts checks
- * every step of both, and the specification confirms each finding and a sample of the other runs.
+ * Two kinds of schedules take turns: short planned ones (adversary.ts), and long ones on the shared
+ * clock (long-run.ts). monitor.ts checks every step of both, and the specification confirms each
+ * finding and a sample of the other runs.
  */
 import { type AuditMode, Random } from '../../checker/index.ts';
 import type { Waiting } from '../../runner/index.ts';
@@ -89,18 +91,30 @@ export class Search {
     // An overlap in a saved schedule is never excused, because the user has asked for it.
     for (const schedule of kit.schedules) {
       if (schedule.isOnClock) yield* this.measure();
-      // A saved schedule runs to its end, because it may break another rule before the one that it was saved for.
+      // A saved schedule runs to its end, because it may break another rule before the one that it
+      // was saved for.
       const run = yield* this.harness.replay(schedule, 'NoExceptions');
       this.confirmSample(run, true);
-      if (!run.isOver) this.skipped += sizeOf(schedule.steps) - sizeOf(run.events.slice(0, run.healedAt).map(({ step }) => step));
+      if (!run.isOver)
+        this.skipped +=
+          sizeOf(schedule.steps) -
+          sizeOf(run.events.slice(0, run.healedAt).map(({ step }) => step));
       yield* this.findings.record(run, 'saved');
     }
-    // Overlaps may end most runs early, so the runs that decide the verdict get the whole budget without them.
+    // Overlaps may end most runs early, so the runs that decide the verdict get the whole budget
+    // without them.
     if (kit.warnsOfOverlaps) this.harness.overlaps = 'none';
     yield* this.generate();
-    if (!kit.warnsOfOverlaps || this.found.size > 0 || !this.harness.features.has('overlap') || this.budget.walks === 0) return;
+    if (
+      !kit.warnsOfOverlaps ||
+      this.found.size > 0 ||
+      !this.harness.features.has('overlap') ||
+      this.budget.walks === 0
+    )
+      return;
     this.harness.overlaps = 'excused';
-    // The known features steer the plans. Without them, this search starts with the same plans as that of `overlaps: true`.
+    // The known features steer the plans. Without them, this search starts with the same plans as
+    // that of `overlaps: true`.
     this.harness.features.clear();
     yield* this.generate();
   }
@@ -117,7 +131,8 @@ export class Search {
       if (this.harness.overlaps === 'excused') continue;
       if (n === 0) yield* this.coldStarts();
       const ratio = this.kit.longRatio ?? this.harness.pace / LONG_DEPTH;
-      while (longRuns < (n + 1) * ratio && !findings.areEnough) yield* this.longRun(longRuns++, leads);
+      while (longRuns < (n + 1) * ratio && !findings.areEnough)
+        yield* this.longRun(longRuns++, leads);
     }
   }
 
@@ -149,7 +164,8 @@ export class Search {
     // With hidden logs, a lost entry shows only when the nodes apply another.
     const heals = isSuspect || n % HEAL_EVERY === 0 || run.supports('hiddenLog');
     const down = n % 2 === 0 ? [] : minority(run, random);
-    if (n % HEAL_EVERY === 1 && !isSuspect && this.checksRecovery(run)) yield* healOnClock(run, down, false);
+    if (n % HEAL_EVERY === 1 && !isSuspect && this.checksRecovery(run))
+      yield* healOnClock(run, down, false);
     else if (heals && this.findings.isOpen('Progress')) yield* heal(run, down);
 
     if (n % REPEAT_EVERY === 0) yield* this.harness.checkDeterminism(run);
@@ -166,8 +182,10 @@ export class Search {
     leads.learnWarnings(run);
 
     const down = n % 2 === 0 ? [] : minority(run, random);
-    const watches = n % WATCH_EVERY === 2 && this.findings.isOpen('LeaderStays') && this.hasClock(run);
-    if (watches || (n % HEAL_EVERY !== 1 && this.checksRecovery(run))) yield* healOnClock(run, down, watches);
+    const watches =
+      n % WATCH_EVERY === 2 && this.findings.isOpen('LeaderStays') && this.hasClock(run);
+    if (watches || (n % HEAL_EVERY !== 1 && this.checksRecovery(run)))
+      yield* healOnClock(run, down, watches);
     else if (this.findings.isOpen('Progress')) yield* heal(run, down);
 
     if (n % JUDGE_EVERY === 1) yield* this.harness.checkDeterminism(run);
@@ -190,21 +208,34 @@ export class Search {
     yield* this.findings.record(run, 'long');
   }
 
-  /** Whether the rules about time apply to a run. They add nothing if the cluster is stuck even without a clock. */
+  /**
+   * Whether the rules about time apply to a run. They add nothing if the cluster is stuck even
+   * without a clock.
+   */
   private hasClock(run: Cluster): boolean {
-    const isWanted = this.kit.sharedClock !== false && this.harness.overlaps !== 'excused' && !this.found.has('Progress');
+    const isWanted =
+      this.kit.sharedClock !== false &&
+      this.harness.overlaps !== 'excused' &&
+      !this.found.has('Progress');
     return isWanted && run.supports('time') && !hasRemoval(run);
   }
 
   private checksRecovery(run: Cluster): boolean {
-    return this.hasClock(run) && this.findings.isOpen('RecoversInTime') && this.findings.isOpen('Progress');
+    return (
+      this.hasClock(run) &&
+      this.findings.isOpen('RecoversInTime') &&
+      this.findings.isOpen('Progress')
+    );
   }
 
   /** Learns the nodes' election timeout, which is the unit of all delays and deadlines. */
   private *measure(): Waiting<void> {
     if (this.harness.timeout !== undefined) return;
     const { sizes } = this.kit;
-    const run = yield* this.harness.replay({ size: sizes.find((size) => size > 2) ?? 2, steps: [] });
+    const run = yield* this.harness.replay({
+      size: sizes.find((size) => size > 2) ?? 2,
+      steps: [],
+    });
     this.harness.timeout = run.supports('time') ? yield* measureTimeout(run) : USUAL_TIMEOUT;
     if (run.broken.size > 0) yield* this.findings.record(run, 'long');
   }

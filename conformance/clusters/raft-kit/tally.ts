@@ -26,16 +26,19 @@ export class Tally {
     if (run.isTimingUndecided) this.count('schedules with undecided timing');
     if (run.hasRecovered) this.count('recoveries');
     for (const rule of run.timely) this.count(`held ${rule}`);
-    for (const { value } of run.committed) if (commands.has(value)) this.count('commands committed');
+    for (const { value } of run.committed)
+      if (commands.has(value)) this.count('commands committed');
 
     for (const { step, before, after, answers } of events) {
-      for (const { id } of answers) this.count(isRead(id) ? 'reads answered' : 'commands acknowledged');
+      for (const { id } of answers)
+        this.count(isRead(id) ? 'reads answered' : 'commands acknowledged');
       this.count(step.type);
       this.hasOverlapped ||= step.hold === 'overlap';
       if (after === before) continue;
       this.changes += 1;
       if (after.snapshotIndex > before.snapshotIndex) this.count('snapshots');
-      if (after.state === 'Leader' && after.members[0].length !== before.members[0].length) this.count('changes of members');
+      if (after.state === 'Leader' && after.members[0].length !== before.members[0].length)
+        this.count('changes of members');
       if (after.state === 'Leader' && before.state !== 'Leader') this.count('elections won');
       this.showsCommands ||= after.log.some(({ value }) => commands.has(value));
     }

@@ -1,12 +1,15 @@
 /**
- * Runs a cluster on one shared clock: each timer fires when the node has set it to, and each message arrives after its link's delay.
+ * Runs a cluster on one shared clock: each timer fires when the node has set it to, and each
+ * message arrives after its link's delay.
  *
- * Every node still has a virtual clock of its own, which the timeline moves only when the node has something to do. For example, if n2
- * last ran at 100 ms and a message arrives at 130 ms, the step is `deliver n1>n2 4 after 30`. So a run on the shared clock is an ordinary
- * schedule, which can be saved, shrunk, and continued by the plans. The steps of one instant do not depend on each other's results, so
- * they take a single round trip to an adapter.
+ * Every node still has a virtual clock of its own, which the timeline moves only when the node has
+ * something to do. For example, if n2 last ran at 100 ms and a message arrives at 130 ms, the step
+ * is `deliver n1>n2 4 after 30`. So a run on the shared clock is an ordinary schedule, which can be
+ * saved, shrunk, and continued by the plans. The steps of one instant do not depend on each other's
+ * results, so they take a single round trip to an adapter.
  *
- * For nodes without timers of their own, the timeline imitates Raft's usual timers with `timer` steps.
+ * For nodes without timers of their own, the timeline imitates Raft's usual timers with `timer`
+ * steps.
  */
 import type { Random } from '../../checker/index.ts';
 import type { Waiting } from '../../runner/index.ts';
@@ -20,7 +23,10 @@ export interface Conditions {
   readonly timeout: number;
   /** The least time between two instants. With more, an instant has more steps. */
   readonly grain: number;
-  /** A node whose last timer did nothing may be polling. It is left alone for up to this long, and one wait then fires all its timers. */
+  /**
+   * A node whose last timer did nothing may be polling. It is left alone for up to this long, and
+   * one wait then fires all its timers.
+   */
   readonly slack: number;
   /** Whether each link keeps the order of its messages. */
   readonly isOrdered: boolean;
@@ -82,13 +88,17 @@ export class Timeline {
     if (after !== undefined) yield* this.cluster.take({ type: 'wait', node: name, after });
   }
 
-  /** Moves to the next instant at which something happens, or else to `limit`, and takes its steps. */
+  /**
+   * Moves to the next instant at which something happens, or else to `limit`, and takes its steps.
+   */
   *advance(limit: number): Waiting<readonly Event[]> {
     const { cluster, hosts } = this;
-    for (; this.posted < cluster.messages.length; this.posted++) this.post(cluster.messages[this.posted]);
+    for (; this.posted < cluster.messages.length; this.posted++)
+      this.post(cluster.messages[this.posted]);
 
     let next = limit;
-    for (const host of hosts) if (!host.isDown) next = Math.min(next, this.wakeTime(host), host.inbox[0]?.time ?? limit);
+    for (const host of hosts)
+      if (!host.isDown) next = Math.min(next, this.wakeTime(host), host.inbox[0]?.time ?? limit);
     this.now = Math.max(next, this.now + this.conditions.grain);
 
     const steps: Step[] = [];
@@ -105,7 +115,9 @@ export class Timeline {
     const { inbox, isDown } = this.host(message.node);
     if (isDown) return;
 
-    const previous = this.conditions.isOrdered ? inbox.findLast((one) => one.message.from === message.from) : undefined;
+    const previous = this.conditions.isOrdered
+      ? inbox.findLast((one) => one.message.from === message.from)
+      : undefined;
     const arrival = { time: Math.max(this.now + delay, previous?.time ?? 0), message };
     let at = inbox.length;
     while (at > 0 && (inbox[at - 1]?.time ?? 0) > arrival.time) at--;
@@ -138,13 +150,25 @@ export class Timeline {
     const { name: node, inbox } = host;
     const hasMail = inbox[0] !== undefined && inbox[0].time <= now;
     if ((hasMail ? this.timerTime(host) : this.wakeTime(host)) <= now)
-      steps.push({ type: this.hasTimers ? 'wait' : 'timer', node, after: this.elapse(host), hold: conditions.holdOf?.(node) });
+      steps.push({
+        type: this.hasTimers ? 'wait' : 'timer',
+        node,
+        after: this.elapse(host),
+        hold: conditions.holdOf?.(node),
+      });
 
     for (; inbox[0] !== undefined && inbox[0].time <= now; inbox.shift()) {
       const { message } = inbox[0];
       if (!this.cluster.canDeliver(message)) continue;
       const { from, number } = message;
-      steps.push({ type: 'deliver', node, after: this.elapse(host), hold: conditions.holdOf?.(node, message), from, number });
+      steps.push({
+        type: 'deliver',
+        node,
+        after: this.elapse(host),
+        hold: conditions.holdOf?.(node, message),
+        from,
+        number,
+      });
     }
   }
 
@@ -157,8 +181,13 @@ export class Timeline {
       host.restsUntil = isIdle ? now + slack - random.below(slack / 2) : now;
       return;
     }
-    const hasHeardLeader = received?.sender.state === 'Leader' && received.sender.term === after.term;
+    const hasHeardLeader =
+      received?.sender.state === 'Leader' && received.sender.term === after.term;
     if (step.type !== 'timer' && after.state === before.state && !hasHeardLeader) return;
-    host.restsUntil = now + (after.state === 'Leader' ? Math.ceil(timeout / HEARTBEATS_PER_TIMEOUT) : timeout + random.below(timeout));
+    host.restsUntil =
+      now +
+      (after.state === 'Leader'
+        ? Math.ceil(timeout / HEARTBEATS_PER_TIMEOUT)
+        : timeout + random.below(timeout));
   }
 }

@@ -1,4 +1,6 @@
-/** The rules about time. They hold a cluster without faults to its own timers, on one shared clock. */
+/**
+ * The rules about time. They hold a cluster without faults to its own timers, on one shared clock.
+ */
 import { Random } from '../../checker/index.ts';
 import type { Waiting } from '../../runner/index.ts';
 import type { Cluster } from './cluster.ts';
@@ -13,14 +15,23 @@ const HOUR = 3_600_000;
 
 /** A call from before the end of the faults may take this long to fail. */
 const AFTERMATH = 15_000;
-/** After that, a cluster has this many election timeouts to recover, and two more for each entry that it may have to repair. */
+/**
+ * After that, a cluster has this many election timeouts to recover, and two more for each entry
+ * that it may have to repair.
+ */
 const RECOVERY_TIMEOUTS = 60;
 /** A leader must last for this many election timeouts. */
 const STABLE_TIMEOUTS = 30;
 const MIN_STABLE_TIME = 5000;
-/** This many leaders in a row must fail to last, because one late election may be an effect of the faults. */
+/**
+ * This many leaders in a row must fail to last, because one late election may be an effect of the
+ * faults.
+ */
 const LOST_LEADERS = 3;
-/** Code that polls or chatters may need more steps than this to reach a deadline. The result is then undecided. */
+/**
+ * Code that polls or chatters may need more steps than this to reach a deadline. The result is then
+ * undecided.
+ */
 const MAX_STEPS = 60_000;
 const MAX_MEASURING_STEPS = 20_000;
 
@@ -36,7 +47,10 @@ function healthy(timeout: number, random: Random): Conditions {
   };
 }
 
-/** Lets a new cluster elect a leader, stops that leader, and returns the milliseconds until another node starts a term. */
+/**
+ * Lets a new cluster elect a leader, stops that leader, and returns the milliseconds until another
+ * node starts a term.
+ */
 export function* measureTimeout(cluster: Cluster): Waiting<number> {
   const random = new Random(1);
   const timeline = new Timeline(cluster, healthy(MIN_TIMEOUT, random), random);
@@ -44,7 +58,8 @@ export function* measureTimeout(cluster: Cluster): Waiting<number> {
   function* timeUntil(isDone: () => boolean): Waiting<number | undefined> {
     const start = timeline.now;
     while (!isDone()) {
-      if (cluster.isOver || cluster.events.length > MAX_MEASURING_STEPS || timeline.now >= HOUR) return undefined;
+      if (cluster.isOver || cluster.events.length > MAX_MEASURING_STEPS || timeline.now >= HOUR)
+        return undefined;
       yield* timeline.advance(HOUR);
     }
     return timeline.now - start;
@@ -75,8 +90,15 @@ function newestTerm(cluster: Cluster): number {
   return cluster.setup.names.reduce((newest, name) => Math.max(newest, cluster.view(name).term), 0);
 }
 
-/** Ends the faults, and checks RecoversInTime. @param watches whether to check LeaderStays too, which takes many more steps */
-export function* healOnClock(cluster: Cluster, down: readonly string[], watches: boolean): Waiting<void> {
+/**
+ * Ends the faults, and checks RecoversInTime.
+ * @param watches whether to check LeaderStays too, which takes many more steps
+ */
+export function* healOnClock(
+  cluster: Cluster,
+  down: readonly string[],
+  watches: boolean,
+): Waiting<void> {
   if (cluster.isOver) return;
   const up = yield* endFaults(cluster, down);
   const run = new HealthyRun(cluster, up);
@@ -103,20 +125,30 @@ class HealthyRun {
 
   *recover(): Waiting<void> {
     const { cluster, up, timeline } = this;
-    const entries = Math.max(cluster.clients.commands.length, ...up.map((name) => cluster.view(name).log.length));
+    const entries = Math.max(
+      cluster.clients.commands.length,
+      ...up.map((name) => cluster.view(name).log.length),
+    );
     // A node may have backed off during the faults.
-    const backoff = Math.max(0, ...up.map((name) => cluster.nextTimer(name)).filter((time) => time < HOUR));
+    const backoff = Math.max(
+      0,
+      ...up.map((name) => cluster.nextTimer(name)).filter((time) => time < HOUR),
+    );
     const deadline = AFTERMATH + 4 * backoff + (RECOVERY_TIMEOUTS + 2 * entries) * this.timeout;
 
     while (timeline.now < deadline) {
       if (this.mustStop()) return;
       yield* this.submit();
       const events = yield* timeline.advance(Math.min(deadline, timeline.now + this.timeout));
-      cluster.hasRecovered = events.some(({ observation }) => observation !== undefined) && hasRecovered(cluster);
+      cluster.hasRecovered =
+        events.some(({ observation }) => observation !== undefined) && hasRecovered(cluster);
       if (cluster.hasRecovered) return;
     }
     if (cluster.isOver || hasRecovered(cluster)) return;
-    cluster.breaks('RecoversInTime', `After ${secondsText(timeline.now)} on one clock, some node has still not applied a new command.`);
+    cluster.breaks(
+      'RecoversInTime',
+      `After ${secondsText(timeline.now)} on one clock, some node has still not applied a new command.`,
+    );
   }
 
   *keepLeader(): Waiting<void> {
@@ -130,17 +162,27 @@ class HealthyRun {
       if (lasts || this.mustStop()) return;
     }
     const rise = `from ${firstTerm} to ${newestTerm(cluster)} in ${secondsText(timeline.now - start)}`;
-    cluster.breaks('LeaderStays', `The cluster recovers, but no leader lasts. Without any fault, its term goes ${rise}.`);
+    cluster.breaks(
+      'LeaderStays',
+      `The cluster recovers, but no leader lasts. Without any fault, its term goes ${rise}.`,
+    );
   }
 
   /** Waits for a leader, and then until it has led for long enough or has lost its term. */
   private *leaderLasts(): Waiting<boolean> {
     const { cluster, timeline } = this;
     const span = Math.max(MIN_STABLE_TIME, STABLE_TIMEOUTS * this.timeout);
-    for (const end = timeline.now + span; !hasLeader(cluster) && timeline.now < end && !this.mustStop(); ) yield* timeline.advance(end);
+    for (
+      const end = timeline.now + span;
+      !hasLeader(cluster) && timeline.now < end && !this.mustStop();
+    )
+      yield* timeline.advance(end);
 
     const term = newestTerm(cluster);
-    for (const end = timeline.now + span; hasLeader(cluster) && newestTerm(cluster) === term && !this.mustStop(); ) {
+    for (
+      const end = timeline.now + span;
+      hasLeader(cluster) && newestTerm(cluster) === term && !this.mustStop();
+    ) {
       if (timeline.now >= end) return true;
       // The cluster is idle at first, because commands can hide missing heartbeats.
       if (timeline.now > end - span / 3) yield* this.submit();
@@ -155,10 +197,16 @@ class HealthyRun {
     return cluster.isOver || cluster.isTimingUndecided;
   }
 
-  /** A leader gets a command now and then, because it may drop one, or announce a commit only with the next. */
+  /**
+   * A leader gets a command now and then, because it may drop one, or announce a commit only with
+   * the next.
+   */
   private *submit(): Waiting<void> {
     const { cluster, timeline } = this;
-    const node = timeline.now < this.nextCommand ? undefined : cluster.leaders().find((name) => this.up.includes(name));
+    const node =
+      timeline.now < this.nextCommand
+        ? undefined
+        : cluster.leaders().find((name) => this.up.includes(name));
     if (node === undefined) return;
     // The pauses grow, so that a cluster that is stuck keeps short logs.
     this.nextCommand = timeline.now + Math.max(this.timeout, timeline.now / 8);

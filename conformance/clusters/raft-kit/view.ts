@@ -8,7 +8,10 @@ export interface Entry {
   readonly value: string;
 }
 
-/** What a node shows, as in RaftObserved.tla. The log includes the entries that a snapshot has replaced. */
+/**
+ * What a node shows, as in RaftObserved.tla. The log includes the entries that a snapshot has
+ * replaced.
+ */
 export interface View {
   readonly term: number;
   readonly state: 'Follower' | 'Candidate' | 'Leader';
@@ -20,7 +23,15 @@ export interface View {
   readonly members: readonly [readonly string[], ...(readonly string[])[]];
 }
 
-export const UNSTARTED: View = { term: 0, state: 'Follower', log: [], commitIndex: 0, snapshotIndex: 0, applied: undefined, members: [[]] };
+export const UNSTARTED: View = {
+  term: 0,
+  state: 'Follower',
+  log: [],
+  commitIndex: 0,
+  snapshotIndex: 0,
+  applied: undefined,
+  members: [[]],
+};
 
 /** The length of the longest common prefix. */
 export function commonLength<T>(a: readonly T[], b: readonly T[]): number {
@@ -41,12 +52,26 @@ export function isFork({ log: a }: View, { log: b }: View): boolean {
   return last >= 0 && a[last]?.term !== b[last]?.term;
 }
 
-/** The election restriction: whether the candidate's log is at least as up-to-date as the voter's. */
+/**
+ * The election restriction: whether the candidate's log is at least as up-to-date as the voter's.
+ */
 export function isUpToDate({ log: candidate }: View, { log: voter }: View): boolean {
-  return ((candidate.at(-1)?.term ?? 0) - (voter.at(-1)?.term ?? 0) || candidate.length - voter.length) >= 0;
+  return (
+    ((candidate.at(-1)?.term ?? 0) - (voter.at(-1)?.term ?? 0) ||
+      candidate.length - voter.length) >= 0
+  );
 }
 
-const FIELDS: ReadonlySet<string> = new Set(['term', 'role', 'log', 'commitIndex', 'snapshotIndex', 'applied', 'members', 'oldMembers']);
+const FIELDS: ReadonlySet<string> = new Set([
+  'term',
+  'role',
+  'log',
+  'commitIndex',
+  'snapshotIndex',
+  'applied',
+  'members',
+  'oldMembers',
+]);
 
 /** A pre-candidate has not started a term, so it is still a follower. */
 const ROLES: ReadonlyMap<string, View['state']> = new Map([
@@ -66,8 +91,9 @@ function commandText(json: Json | undefined): string {
 }
 
 /**
- * Makes the views of one cluster. Most steps change little, so a view shares every unchanged part with the node's previous view, and is
- * that same object if nothing has changed. Equal entries are one object too, whichever node shows them.
+ * Makes the views of one cluster. Most steps change little, so a view shares every unchanged part
+ * with the node's previous view, and is that same object if nothing has changed. Equal entries are
+ * one object too, whichever node shows them.
  */
 export class ViewReader {
   private readonly names: readonly string[];
@@ -77,30 +103,45 @@ export class ViewReader {
   private readonly entries: Map<string, Entry[]> = new Map();
   private readonly roles: Map<Json | undefined, View['state']> = new Map();
 
-  /** @param committed the growing list of the committed entries, which stand in for the content of snapshots */
-  constructor(names: readonly string[], features: ReadonlySet<Feature>, committed: readonly Entry[]) {
+  /**
+   * @param committed the growing list of the committed entries, which stand in for the content of
+   *   snapshots
+   */
+  constructor(
+    names: readonly string[],
+    features: ReadonlySet<Feature>,
+    committed: readonly Entry[],
+  ) {
     this.names = names;
     this.features = features;
     this.committed = committed;
     this.everyone = [names];
   }
 
-  /** @param guess stands in for the part of a snapshot that is not yet known to be committed @throws TlaError */
+  /**
+   * @param guess stands in for the part of a snapshot that is not yet known to be committed
+   * @throws TlaError
+   */
   read(variables: Fields, old: View, guess: readonly Entry[]): View {
-    for (const name in variables) if (!FIELDS.has(name)) wrong('each field', `one of ${[...FIELDS].join(', ')}`, name);
+    for (const name in variables)
+      if (!FIELDS.has(name)) wrong('each field', `one of ${[...FIELDS].join(', ')}`, name);
     const isHidden = this.features.has('hiddenLog') && !this.features.has('guessedLog');
     const snapshotIndex = natural('snapshotIndex', variables.snapshotIndex ?? 0);
     const applied =
       variables.applied === undefined && !this.features.has('hiddenLog')
         ? undefined
         : appliedOf(list('applied', variables.applied), old.applied);
-    const log = isHidden ? this.logOfApplied(applied, old) : this.logOf(list('log', variables.log), snapshotIndex, old.log, guess);
+    const log = isHidden
+      ? this.logOfApplied(applied, old)
+      : this.logOf(list('log', variables.log), snapshotIndex, old.log, guess);
     if (applied !== undefined && applied !== old.applied && !this.features.has('hiddenLog'))
       requireCommands(applied.slice(commonLength(applied, old.applied ?? [])), log);
     const members = this.membersOf(variables, old.members);
     const term = natural('term', variables.term);
     const state = this.roles.get(variables.role) ?? this.learnRole(variables.role);
-    const commitIndex = isHidden ? log.length : Math.max(snapshotIndex, natural('commitIndex', variables.commitIndex));
+    const commitIndex = isHidden
+      ? log.length
+      : Math.max(snapshotIndex, natural('commitIndex', variables.commitIndex));
 
     const hasSameLists = log === old.log && applied === old.applied && members === old.members;
     const hasSameIndexes = commitIndex === old.commitIndex && snapshotIndex === old.snapshotIndex;
@@ -116,7 +157,9 @@ export class ViewReader {
 
   private learnRole(role: Json | undefined): View['state'] {
     const name = String(role).replace(/^state|[-_ ]/gi, '');
-    const state = ROLES.get(name.toLowerCase()) ?? wrong('role', `one of ${[...ROLES.keys()].join(', ')}`, role);
+    const state =
+      ROLES.get(name.toLowerCase()) ??
+      wrong('role', `one of ${[...ROLES.keys()].join(', ')}`, role);
     this.roles.set(role, state);
     return state;
   }
@@ -132,21 +175,29 @@ export class ViewReader {
   /** A gap in the log is the node's bug, so it becomes an entry that no leader wrote. */
   private entryOf(json: Json | undefined, old: Entry | undefined): Entry {
     if (json === null) return this.entry(0, 'missing');
-    if (!isFields(json)) return wrong('an entry of the log', 'an object with term and command', json);
+    if (!isFields(json))
+      return wrong('an entry of the log', 'an object with term and command', json);
     const value = commandText(json.command) || 'no-op';
     return old !== undefined && old.term === json.term && old.value === value
       ? old
       : this.entry(natural('the term of an entry', json.term), value);
   }
 
-  private logOf(shown: readonly Json[], snapshotIndex: number, old: readonly Entry[], guess: readonly Entry[]): readonly Entry[] {
+  private logOf(
+    shown: readonly Json[],
+    snapshotIndex: number,
+    old: readonly Entry[],
+    guess: readonly Entry[],
+  ): readonly Entry[] {
     const { committed } = this;
     const length = snapshotIndex + shown.length;
     let changed: Entry[] | undefined;
     for (let at = 0; at < length; at++) {
       // A node may commit and compact an entry in one step, or start from a snapshot.
       const entry =
-        at < snapshotIndex ? (committed[at] ?? guess[at] ?? this.entry(0, 'snapshot')) : this.entryOf(shown[at - snapshotIndex], old[at]);
+        at < snapshotIndex
+          ? (committed[at] ?? guess[at] ?? this.entry(0, 'snapshot'))
+          : this.entryOf(shown[at - snapshotIndex], old[at]);
       if (changed === undefined && entry !== old[at]) changed = old.slice(0, at);
       changed?.push(entry);
     }
@@ -155,12 +206,15 @@ export class ViewReader {
 
   /** All that is known of a hidden log is that it starts with the applied commands. */
   private logOfApplied(applied: View['applied'], old: View): readonly Entry[] {
-    return applied === old.applied ? old.log : (applied ?? []).map((command) => this.entry(0, command));
+    return applied === old.applied
+      ? old.log
+      : (applied ?? []).map((command) => this.entry(0, command));
   }
 
   private membersOf({ members, oldMembers }: Fields, old: View['members']): View['members'] {
     const { names } = this;
-    if (members === undefined && this.features.has('reconfigure')) wrong('members', 'the list of voters', members);
+    if (members === undefined && this.features.has('reconfigure'))
+      wrong('members', 'the list of voters', members);
     if (members === undefined && oldMembers === undefined) return this.everyone;
     const voters = namesAmong('members', members ?? names, names);
     const oldVoters = namesAmong('oldMembers', oldMembers, names);
@@ -180,6 +234,9 @@ function appliedOf(shown: readonly Json[], old: View['applied']): readonly strin
 }
 
 function requireCommands(applied: readonly string[], log: readonly Entry[]): void {
-  const foreign = applied.find((command) => !/^c\d+$/.test(command) && log.every(({ value }) => value !== command));
-  if (foreign !== undefined) wrong('each item of applied', 'a command as it was submitted', foreign);
+  const foreign = applied.find(
+    (command) => !/^c\d+$/.test(command) && log.every(({ value }) => value !== command),
+  );
+  if (foreign !== undefined)
+    wrong('each item of applied', 'a command as it was submitted', foreign);
 }

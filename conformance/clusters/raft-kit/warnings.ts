@@ -16,7 +16,11 @@ export interface RaftWarning {
 const ADVICE =
   'If your transport can start a handler before the previous one has finished, this is a bug: set `overlaps: true` in the binding, and it fails the check. Otherwise set `overlaps: false`.';
 
-export function overlapWarnings({ found, foundWithOverlaps }: Findings, isChild: boolean, cwd: string): readonly RaftWarning[] {
+export function overlapWarnings(
+  { found, foundWithOverlaps }: Findings,
+  isChild: boolean,
+  cwd: string,
+): readonly RaftWarning[] {
   return [...foundWithOverlaps]
     .filter(([rule]) => !found.has(rule))
     .map(([rule, one]) => {
@@ -29,11 +33,19 @@ export function overlapWarnings({ found, foundWithOverlaps }: Findings, isChild:
 const CLOCK_ADVICE =
   'If the binding keeps the timeouts of real use, this is a bug: set `sharedClock: true` in the binding, and it fails the check. Otherwise set `sharedClock: false`.';
 
-export function clockWarnings({ foundOnClock }: Findings, isChild: boolean, cwd: string): readonly RaftWarning[] {
+export function clockWarnings(
+  { foundOnClock }: Findings,
+  isChild: boolean,
+  cwd: string,
+): readonly RaftWarning[] {
   return [...foundOnClock].map(([rule, one]) => {
     const finding = findingOf(rule, one, explorerLink(one.run, rule, cwd));
     const details = `${CLOCK_ADVICE}\n\n${findingText(finding, one.run, isChild)}`;
-    return { message: `the code violates ${rule} when all nodes share one clock`, details, finding };
+    return {
+      message: `the code violates ${rule} when all nodes share one clock`,
+      details,
+      finding,
+    };
   });
 }
 

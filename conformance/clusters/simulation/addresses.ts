@@ -5,8 +5,9 @@ import type { World } from '../../../src/node/server/world/world.ts';
 import type { Cluster, Node } from './cluster.ts';
 
 /**
- * Gives each member an address and a real `Directory`. A message arrives only if its sender dials the address at which the receiver listens. Each
- * message carries its sender's directory, because a connection delivers that first.
+ * Gives each member an address and a real `Directory`. A message arrives only if its sender dials
+ * the address at which the receiver listens. Each message carries its sender's directory, because a
+ * connection delivers that first.
  */
 
 type Addressed = Envelope & { readonly directory?: string };
@@ -34,7 +35,10 @@ export class Addresses {
   /** Starts a member behind its directory. */
   start(self: string, world: World, start: (world: World) => Node): Node {
     // All options list the first members at their first addresses.
-    const options = Object.fromEntries([[self, this.of(self)], ...this.cluster.settings.members.map((name) => [name, `${name}:${PORT}`])]);
+    const options = Object.fromEntries([
+      [self, this.of(self)],
+      ...this.cluster.settings.members.map((name) => [name, `${name}:${PORT}`]),
+    ]);
     const directory = new Directory(this.identityOf(self), options, true);
     const dialled = new Map(Object.entries(options));
     const send: World['send'] = (to, envelopes) => {
@@ -42,14 +46,19 @@ export class Addresses {
       const addressed = envelopes.map((e): Addressed => ({ ...e, directory: text }));
       if (dialled.get(to) === this.of(to)) world.send(to, addressed);
     };
-    // An operator does not move a member while a call of `addMember` with its old address may still arrive.
+    // An operator does not move a member while a call of `addMember` with its old address may still
+    // arrive.
     const introduce = (name: string): void => directory.introduce(name, this.of(name));
     const node = start({ ...world, send, introduce });
-    directory.serve({ add: (name, { host, port }) => dialled.set(name, `${host}:${port}`), announce: () => {} }, node.server);
+    directory.serve(
+      { add: (name, { host, port }) => dialled.set(name, `${host}:${port}`), announce: () => {} },
+      node.server,
+    );
     const merged = new Map<string, string>();
     const receive = (from: string, envelopes: readonly Addressed[]): void => {
       const text = envelopes[0]?.directory ?? '';
-      if (!merged.has(from)) directory.meet({ name: from, store: from, joined: true, clusterId: '' });
+      if (!merged.has(from))
+        directory.meet({ name: from, store: from, joined: true, clusterId: '' });
       if (merged.get(from) !== text) directory.merge(from, JSON.parse(text));
       merged.set(from, text);
       if (directory.admits(from)) node.receive(from, envelopes);
@@ -59,7 +68,16 @@ export class Addresses {
 
   private identityOf(name: string): IdentityStore {
     const { machines } = this.cluster;
-    const fresh = { format: 1, name, store: name, joined: true, agreed: { members: this.cluster.settings.members.join() }, peers: {} };
-    return new IdentityStore(machines.folder(name).identity ?? fresh, (identity) => machines.writeIdentity(name, identity));
+    const fresh = {
+      format: 1,
+      name,
+      store: name,
+      joined: true,
+      agreed: { members: this.cluster.settings.members.join() },
+      peers: {},
+    };
+    return new IdentityStore(machines.folder(name).identity ?? fresh, (identity) =>
+      machines.writeIdentity(name, identity),
+    );
   }
 }

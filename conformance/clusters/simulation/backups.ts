@@ -13,7 +13,10 @@ import { inVersion, LAST_VERSION, type Ticketed } from './versions.ts';
 
 /** An operator who reads exports and the folders of single members, as `restore` does. */
 
-/** The state that a restored cluster begins with. Each call returns a new copy, because `apply` may change it in place. */
+/**
+ * The state that a restored cluster begins with. Each call returns a new copy, because `apply` may
+ * change it in place.
+ */
 export type Backup = () => Box<unknown>;
 
 export class Backups {
@@ -30,14 +33,22 @@ export class Backups {
   }
 
   export(programs: Members): void {
-    programs.export(anyOf(this.cluster.machines.names, this.random) ?? '', (lines) => this.keep(lines));
+    programs.export(anyOf(this.cluster.machines.names, this.random) ?? '', (lines) =>
+      this.keep(lines),
+    );
   }
 
-  /** Reads the folder that a member would leave if it stopped now. It must give the state after that member's whole log. @throws Violation */
+  /**
+   * Reads the folder that a member would leave if it stopped now. It must give the state after that
+   * member's whole log.
+   * @throws Violation
+   */
   salvage(): void {
     const { cluster, random } = this;
     const { machines } = cluster;
-    const idle = machines.names.filter((name) => !machines.isWriting(name) && (groupAt(cluster, name, 0)?.loop.view.last ?? 0) > 0);
+    const idle = machines.names.filter(
+      (name) => !machines.isWriting(name) && (groupAt(cluster, name, 0)?.loop.view.last ?? 0) > 0,
+    );
     const name = anyOf(idle, random) ?? '';
     const replica = groupAt(cluster, name, 0)?.replica;
     if (replica === undefined) return;
@@ -46,8 +57,14 @@ export class Backups {
     const { commit, last } = replica.view();
     const open = Array.from({ length: last - commit }, (_, n) => replica.value(commit + 1 + n));
     // A log of MultiPaxos may have gaps, which no replay describes.
-    const isRight = (cluster.options.protocol === 'multi-paxos' && open.length > 0) || cluster.replayOf(0).leadsTo(commit, open, box);
-    ensure(isRight, 'RestoreKeepsLog', () => `the folder of ${name} gives another state than the ${last} entries of its log`);
+    const isRight =
+      (cluster.options.protocol === 'multi-paxos' && open.length > 0) ||
+      cluster.replayOf(0).leadsTo(commit, open, box);
+    ensure(
+      isRight,
+      'RestoreKeepsLog',
+      () => `the folder of ${name} gives another state than the ${last} entries of its log`,
+    );
     this.keep(linesOf(this.prepared.app.save(box)));
   }
 
@@ -63,7 +80,9 @@ export class Backups {
 
   /** Reads a copy of the folder on another machine. */
   private read(self: string): Box<unknown> {
-    let outcome: Box<unknown> | Error = new Error(`the folder of ${self} was never read to its end`);
+    let outcome: Box<unknown> | Error = new Error(
+      `the folder of ${self} was never read to its end`,
+    );
     const start = (_: string, world: World): { receive(): void } => {
       const { chunks, disk } = world;
       const fail = (cause: unknown): void => {
@@ -72,8 +91,14 @@ export class Backups {
       const done = (box: Box<unknown>): void => {
         outcome = box;
       };
-      const remains = { ...this.cluster.settings, protocol: this.cluster.options.protocol, self, records: disk.read() };
-      if (chunks !== undefined) salvageState({ ...remains, chunks }, salvaging(this.prepared), world, done, fail);
+      const remains = {
+        ...this.cluster.settings,
+        protocol: this.cluster.options.protocol,
+        self,
+        records: disk.read(),
+      };
+      if (chunks !== undefined)
+        salvageState({ ...remains, chunks }, salvaging(this.prepared), world, done, fail);
       return { receive: () => {} };
     };
     const other = new Machines(0, [self], start, { handled: () => {}, ended: () => {} });

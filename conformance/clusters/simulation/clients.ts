@@ -13,9 +13,21 @@ import { keyValueModel } from '../linearizability/key-value.ts';
 import { isEqual } from './checks/disk.ts';
 import { Violation } from './checks/findings.ts';
 import type { Call, Subject } from './checks/replay.ts';
-import { anyOf, type Cluster, countRead, deposedIn, groupAt, leadersOf, type Node, type Workload } from './cluster.ts';
+import {
+  anyOf,
+  type Cluster,
+  countRead,
+  deposedIn,
+  groupAt,
+  leadersOf,
+  type Node,
+  type Workload,
+} from './cluster.ts';
 
-/** Simulated clients of the key-value store. Each client runs one operation at a time, and all operations are recorded in one history. */
+/**
+ * Simulated clients of the key-value store. Each client runs one operation at a time, and all
+ * operations are recorded in one history.
+ */
 
 /** The limit of the linearizability search, per key. */
 const MAX_CONFIGURATIONS = 50_000;
@@ -23,14 +35,19 @@ const RETRY_MS = 10;
 
 type Op = KeyOp | Extract<StoreOp, { readonly type: 'put' }>;
 
-/** The key that expires beside this one, in the same group. Only the `Replay` judges it, because the history's model has no time. */
+/**
+ * The key that expires beside this one, in the same group. Only the `Replay` judges it, because the
+ * history's model has no time.
+ */
 const expiring = (key: string): string => `${key}-expires`;
 
 /** Version 1 of the store knows only the first log format, which has no expiry. */
 export function storeSubject(keys: readonly string[]): Subject<Store, StoreOp, KvResponse> {
   const decode = (x: unknown, version: number): StoreOp | undefined => {
     const op = keyStore.decode(x);
-    return op && formats.of(op) <= version ? withExtras(op, read.peek(x, 'ticket'), read.peek(x, 'padding')) : undefined;
+    return op && formats.of(op) <= version
+      ? withExtras(op, read.peek(x, 'ticket'), read.peek(x, 'padding'))
+      : undefined;
   };
   const all = [...keys, ...keys.map(expiring)];
   return {
@@ -38,9 +55,15 @@ export function storeSubject(keys: readonly string[]): Subject<Store, StoreOp, K
     app: (latest) => ({
       ...keyStore,
       decode: (x) => decode(x, latest),
-      formats: latest === formats.latest ? formats : { ...formats, latest, probe: { type: 'get', key: '' } },
+      formats:
+        latest === formats.latest
+          ? formats
+          : { ...formats, latest, probe: { type: 'get', key: '' } },
     }),
-    contents: (value, time) => Object.fromEntries(all.map((key) => [key, keyStore.machine.query(value, { type: 'get', key }, time)])),
+    contents: (value, time) =>
+      Object.fromEntries(
+        all.map((key) => [key, keyStore.machine.query(value, { type: 'get', key }, time)]),
+      ),
     tickets: (op) => [Number(read.peek(op, 'ticket'))],
     results: (response) => [response],
   };
@@ -74,7 +97,10 @@ interface Session {
 interface Client {
   readonly name: string;
   readonly group: number;
-  /** If true, the client has its own session and retries until it gets an answer. Otherwise the server retries for it until a timeout. */
+  /**
+   * If true, the client has its own session and retries until it gets an answer. Otherwise the
+   * server retries for it until a timeout.
+   */
   readonly ownsSession: boolean;
   /** If true, the client leaves after one operation. */
   readonly isProbe?: boolean;
@@ -105,24 +131,44 @@ export class Clients implements Workload {
     [this.cluster, this.machines, this.keys] = [cluster, cluster.machines, keys];
     this.random = cluster.random('clients');
     const length = cluster.mix.nodes + keys.length;
-    this.clients = Array.from({ length }, (_, n) => this.client(`c${n + 1}`, n % keys.length, n % 3 === 0));
+    this.clients = Array.from({ length }, (_, n) =>
+      this.client(`c${n + 1}`, n % keys.length, n % 3 === 0),
+    );
     for (const client of this.clients) this.scheduleNext(client);
   }
 
   judge(): boolean {
     const keys = this.keys.flat();
-    const history = this.record.flatMap(({ op, ...o }) => (o.isVoid || op.type === 'put' || !keys.includes(op.key) ? [] : { ...o, op }));
-    const { violations, incomplete } = judgeHistory(keyValueModel, history, { limit: MAX_CONFIGURATIONS });
+    const history = this.record.flatMap(({ op, ...o }) =>
+      o.isVoid || op.type === 'put' || !keys.includes(op.key) ? [] : { ...o, op },
+    );
+    const { violations, incomplete } = judgeHistory(keyValueModel, history, {
+      limit: MAX_CONFIGURATIONS,
+    });
     const [first] = violations;
     if (first !== undefined) throw new Violation('safety', 'Linearizable', violationText(first));
     return incomplete.length === 0;
   }
 
-  probe(server: string, group: number, kind: 'read' | 'write', key: string = this.anyOp(group).key): void {
+  probe(
+    server: string,
+    group: number,
+    kind: 'read' | 'write',
+    key: string = this.anyOp(group).key,
+  ): void {
     if (this.isOver || this.machines.process(server) === undefined) return;
-    const client = { ...this.client(`p${this.clients.length + 1}`, group, false), server, isProbe: true };
+    const client = {
+      ...this.client(`p${this.clients.length + 1}`, group, false),
+      server,
+      isProbe: true,
+    };
     this.clients.push(client);
-    this.begin(client, kind === 'read' ? { type: 'get', key } : { type: 'set', key, value: String(++this.values * 1000) });
+    this.begin(
+      client,
+      kind === 'read'
+        ? { type: 'get', key }
+        : { type: 'set', key, value: String(++this.values * 1000) },
+    );
   }
 
   /** The number of clients that are waiting for an answer. */
@@ -150,11 +196,21 @@ export class Clients implements Workload {
   /** Tells the clients that are waiting for a stopped server that no answer will come. */
   ended(server: string): void {
     for (const client of this.clients)
-      if (client.waiting !== undefined && client.server === server) this.onNoAnswer(client, client.waiting);
+      if (client.waiting !== undefined && client.server === server)
+        this.onNoAnswer(client, client.waiting);
   }
 
   private client(name: string, group: number, ownsSession: boolean): Client {
-    return { name, group, ownsSession, session: undefined, sessions: 0, server: this.anyServer(), waiting: undefined, asked: 0 };
+    return {
+      name,
+      group,
+      ownsSession,
+      session: undefined,
+      sessions: 0,
+      server: this.anyServer(),
+      waiting: undefined,
+      asked: 0,
+    };
   }
 
   private anyServer(): string {
@@ -170,20 +226,32 @@ export class Clients implements Workload {
 
   private begin(client: Client, op: Op): void {
     const call = this.cluster.replayOf(client.group).begin(client.name);
-    const sent = withExtras(op, call.ticket, op.type === 'get' ? '' : this.paddingFor(client, call));
+    const sent = withExtras(
+      op,
+      call.ticket,
+      op.type === 'get' ? '' : this.paddingFor(client, call),
+    );
     const asked: Asked = { client: client.name, op, asked: ++this.moment, call, sent };
     client.waiting = asked;
     this.record.push(asked);
     this.ask(client, asked);
   }
 
-  /** A client with its own session sends no large command, because its own retries would count as needless copies. */
+  /**
+   * A client with its own session sends no large command, because its own retries would count as
+   * needless copies.
+   */
   private paddingFor({ ownsSession }: Client, { ticket }: Call): string {
     const { padding, mix } = this.cluster;
-    return padding === undefined || ownsSession ? ' '.repeat(ticket % 5 === 0 ? mix.padding : 0) : padding();
+    return padding === undefined || ownsSession
+      ? ' '.repeat(ticket % 5 === 0 ? mix.padding : 0)
+      : padding();
   }
 
-  /** Picks a random operation. Every written value is unique, so a read identifies the write that it saw. */
+  /**
+   * Picks a random operation. Every written value is unique, so a read identifies the write that it
+   * saw.
+   */
   private anyOp(group: number): Op {
     const { random } = this;
     const keys = this.keys[group] ?? [];
@@ -193,16 +261,27 @@ export class Clients implements Workload {
     const kind = random.below(10);
     if (this.cluster.mix.hasExpiry && random.chance(0.4)) {
       const due = { after: 1 + random.below(this.cluster.mix.pause) };
-      return kind < 6 ? { type: 'get', key: expiring(keys[0] ?? '') } : { type: 'put', key: expiring(keys[0] ?? ''), value, due };
+      return kind < 6
+        ? { type: 'get', key: expiring(keys[0] ?? '') }
+        : { type: 'put', key: expiring(keys[0] ?? ''), value, due };
     }
     if (kind < 4) return { type: 'get', key };
-    if (kind < 6) return { type: 'set', key, value, ...(random.chance(0.2) ? { when: 'absent' as const } : {}) };
+    if (kind < 6)
+      return {
+        type: 'set',
+        key,
+        value,
+        ...(random.chance(0.2) ? { when: 'absent' as const } : {}),
+      };
     if (kind < 8) return { type: 'increment', key, by: 1 };
     const expected = random.chance(0.1) ? null : String(random.below(this.values) * 1000);
     return kind === 8 ? { type: 'compareAndSet', key, expected, value } : { type: 'delete', key };
   }
 
-  /** Sends the operation to the client's server. If that server is down, tries a random one a little later. */
+  /**
+   * Sends the operation to the client's server. If that server is down, tries a random one a little
+   * later.
+   */
   private ask(client: Client, asked: Asked): void {
     if (this.machines.process(client.server) === undefined) {
       this.machines.after(RETRY_MS, () => {
@@ -219,7 +298,12 @@ export class Clients implements Workload {
       if (asked.op.type === 'get') countRead(this.cluster, client.group, client.server);
       if (!client.ownsSession || asked.op.type === 'get')
         server.submit(asked.sent, (result) => isInTime() && this.onResult(client, asked, result));
-      else server.request(client.group, requestOf(client, asked), (result) => isInTime() && this.onReply(client, asked, session, result));
+      else
+        server.request(
+          client.group,
+          requestOf(client, asked),
+          (result) => isInTime() && this.onReply(client, asked, session, result),
+        );
     });
   }
 
@@ -230,8 +314,16 @@ export class Clients implements Workload {
     else this.giveUp(client, asked, result.type === 'timeout');
   }
 
-  /** Handles a reply for a client with its own session. After a failure, the client retries with the same serial number. */
-  private onReply(client: Client, asked: Asked, session: Session | undefined, result: Result<Reply<KvResponse>>): void {
+  /**
+   * Handles a reply for a client with its own session. After a failure, the client retries with the
+   * same serial number.
+   */
+  private onReply(
+    client: Client,
+    asked: Asked,
+    session: Session | undefined,
+    result: Result<Reply<KvResponse>>,
+  ): void {
     if (result.type !== 'done') return this.onNoAnswer(client, asked);
     const { response: reply } = result;
     switch (reply.type) {
@@ -248,15 +340,20 @@ export class Clients implements Workload {
     }
   }
 
-  /** Gives up or retries. A retry prefers a server that knows the newest leader, because the others may have been removed without knowing it. */
+  /**
+   * Gives up or retries. A retry prefers a server that knows the newest leader, because the others
+   * may have been removed without knowing it.
+   */
   private onNoAnswer(client: Client, asked: Asked): void {
     if (!client.ownsSession) return this.giveUp(client, asked, false);
     const { machines, random } = this;
     const [newest] = leadersOf(machines, client.group);
-    const leaderAt = (name: string): string | undefined => groupAt(this.cluster, name, client.group)?.loop.status().leader;
+    const leaderAt = (name: string): string | undefined =>
+      groupAt(this.cluster, name, client.group)?.loop.status().leader;
     const withLeader = machines.names.filter((name) => leaderAt(name) === newest?.name);
     client.server = anyOf(withLeader, random) ?? this.anyServer();
-    // Without a pause, a command that is refused during an upgrade would be repeated thousands of times.
+    // Without a pause, a command that is refused during an upgrade would be repeated thousands of
+    // times.
     const turn = ++client.asked;
     machines.after(RETRY_MS, () => void (client.asked === turn && this.ask(client, asked)));
   }
@@ -269,7 +366,8 @@ export class Clients implements Workload {
     if (op.type === 'get') call.read((contents) => isEqual(read.peek(contents, op.key), response));
     else {
       call.wrote((result) => isEqual(result, response));
-      for (const name of deposedIn(this.cluster, client.group)) this.probe(name, client.group, 'read', op.key);
+      for (const name of deposedIn(this.cluster, client.group))
+        this.probe(name, client.group, 'read', op.key);
     }
     this.scheduleNext(client);
   }
@@ -287,7 +385,10 @@ export class Clients implements Workload {
   }
 }
 
-/** Builds the next request: a registration if the client has no session, and otherwise the command with its serial number. */
+/**
+ * Builds the next request: a registration if the client has no session, and otherwise the command
+ * with its serial number.
+ */
 function requestOf({ name, sessions, session }: Client, { sent: op }: Asked): SessionRequest<Op> {
   if (session === undefined) return { client: `${name}.${sessions}` };
   const { client, id, serial } = session;

@@ -3,7 +3,11 @@ import type { Settings } from '../../../src/node/server/contract/server.ts';
 import type { LockstepServer } from '../../../src/node/server/create-server.ts';
 import type { Directory } from '../../../src/node/server/membership/directory.ts';
 import { type FaultKind, Faults } from '../../../src/node/server/simulation/faults.ts';
-import { type Listener, Machines, type Process } from '../../../src/node/server/simulation/machines.ts';
+import {
+  type Listener,
+  Machines,
+  type Process,
+} from '../../../src/node/server/simulation/machines.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
 import type { View } from '../../../src/replica/contract/runnable.ts';
 import { membersOf } from '../../../src/replica/elections.ts';
@@ -48,7 +52,9 @@ export interface Driver extends Listener {
 
 /** The store's keys in each group. There are only two, because contention finds more bugs. */
 export function keysByGroup(groups: number): readonly (readonly string[])[] {
-  return Array.from({ length: groups }, (_, g) => [0, 1].map((n) => String.fromCharCode(97 + 2 * g + n)));
+  return Array.from({ length: groups }, (_, g) =>
+    [0, 1].map((n) => String.fromCharCode(97 + 2 * g + n)),
+  );
 }
 
 /** A simulated cluster, as its clients, operators and faults see it. */
@@ -69,7 +75,13 @@ export class Cluster {
   padding: (() => string) | undefined;
 
   /** @param restored returns the first state of a restored cluster */
-  constructor(options: ClusterOptions, mix: Mix, subject: Subject<unknown, unknown, unknown>, driver: Driver, restored?: () => unknown) {
+  constructor(
+    options: ClusterOptions,
+    mix: Mix,
+    subject: Subject<unknown, unknown, unknown>,
+    driver: Driver,
+    restored?: () => unknown,
+  ) {
     const { protocol, seed, groups } = options;
     const servers = Array.from({ length: mix.nodes }, (_, n) => `n${n + 1}`);
     const members = servers.slice(0, Math.max(1, mix.nodes - mix.spares));
@@ -77,22 +89,43 @@ export class Cluster {
     const isLibrary = mix.machine !== undefined;
     this.options = options;
     this.mix = mix;
-    this.settings = { ...mix.server, members, servers, boundaries, acceptsUnlisted: isLibrary, followerReads: isLibrary };
+    this.settings = {
+      ...mix.server,
+      members,
+      servers,
+      boundaries,
+      acceptsUnlisted: isLibrary,
+      followerReads: isLibrary,
+    };
     this.isRestoring = restored !== undefined;
     this.findings = new Findings(options.stopsAt);
     this.overlaps = new Overlaps((activity) => driver.began(activity));
-    this.watch = new Watch(groups, members, PROPERTIES[protocol], this.findings, (name, group) => driver.elected(name, group));
+    this.watch = new Watch(groups, members, PROPERTIES[protocol], this.findings, (name, group) =>
+      driver.elected(name, group),
+    );
     this.machines = new Machines(seed, servers, (name, world) => driver.start(name, world), driver);
-    this.faults = new Faults(mix.plan, this.machines, () => leadersOf(this.machines, 0)[0]?.name, this.say);
+    this.faults = new Faults(
+      mix.plan,
+      this.machines,
+      () => leadersOf(this.machines, 0)[0]?.name,
+      this.say,
+    );
     this.faults.onEpisode = (kind, isOver) => this.overlaps.begin(kind, isOver);
-    const shared = { subject, restored, sessionTimeout: mix.server.sessionTimeout, findings: this.findings, now: () => this.machines.now };
+    const shared = {
+      subject,
+      restored,
+      sessionTimeout: mix.server.sessionTimeout,
+      findings: this.findings,
+      now: () => this.machines.now,
+    };
     this.groups = Array.from({ length: groups }, () => {
       const rounds = new ReadRounds(this.findings);
       return { rounds, replay: new Replay({ ...shared, rounds }) };
     });
   }
 
-  readonly say = (text: string): void => this.options.say?.(`${this.machines.now.toFixed(2).padStart(10)} ${text}`);
+  readonly say = (text: string): void =>
+    this.options.say?.(`${this.machines.now.toFixed(2).padStart(10)} ${text}`);
 
   /** Reports a fault or an operator's action, with a test for its end. */
   readonly happened = (kind: FaultKind, text: string, isOver: () => boolean): void => {
@@ -119,7 +152,10 @@ export interface Workload {
   readonly unanswered: number;
   /** The number of calls that wait for an answer. */
   readonly waiting: number;
-  /** Whether promises have settled since the last call. Their callbacks must run before the next event. */
+  /**
+   * Whether promises have settled since the last call. Their callbacks must run before the next
+   * event.
+   */
   takeSettled?(): boolean;
   started?(name: string, node: Node, world: World, version: number): void;
   ended(name: string): void;
@@ -157,7 +193,11 @@ export function groupAt({ machines }: Cluster, name: string, group: number): Gro
 }
 
 /** Whether a group has a leader, and all of that leader's members run and pass the test. */
-export function allMembers(cluster: Cluster, group: number, test: (group: Group, node: Node, leader: Leader) => boolean): boolean {
+export function allMembers(
+  cluster: Cluster,
+  group: number,
+  test: (group: Group, node: Node, leader: Leader) => boolean,
+): boolean {
   const [leader] = leadersOf(cluster.machines, group);
   if (leader === undefined) return false;
   return membersOf(leader).every((name) => {
@@ -167,9 +207,14 @@ export function allMembers(cluster: Cluster, group: number, test: (group: Group,
   });
 }
 
-/** The servers that still consider themselves leaders, although another one was elected in a later term. */
+/**
+ * The servers that still consider themselves leaders, although another one was elected in a later
+ * term.
+ */
 export function deposedIn({ machines, watch }: Cluster, group: number): readonly string[] {
-  return leadersOf(machines, group).flatMap(({ name, term }) => (term < watch.termOf(group) ? [name] : []));
+  return leadersOf(machines, group).flatMap(({ name, term }) =>
+    term < watch.termOf(group) ? [name] : [],
+  );
 }
 
 /** Call it when a read reaches a server. */

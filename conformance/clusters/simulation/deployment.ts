@@ -1,4 +1,7 @@
-import { type EmbeddedApplication, UnreadableError } from '../../../src/node/server/contract/application.ts';
+import {
+  type EmbeddedApplication,
+  UnreadableError,
+} from '../../../src/node/server/contract/application.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
 import type { Random } from '../../../src/replica/random.ts';
 import { getOrCompute } from '../../support/index.ts';
@@ -8,7 +11,10 @@ import { allMembers, anyOf, type Cluster } from './cluster.ts';
 import { type Own, tuningOf } from './mix.ts';
 import { SERVER_FEATURES, type ServerFeature } from './pairs.ts';
 
-/** The program and the settings that each server starts with. An operator changes them one server at a time. */
+/**
+ * The program and the settings that each server starts with. An operator changes them one server at
+ * a time.
+ */
 
 type App = EmbeddedApplication<unknown, unknown, unknown>;
 
@@ -20,9 +26,15 @@ interface Installed {
   hasDigests: boolean;
 }
 
-/** With `slow-apply`, a batch takes a whole slice of work (src/node/server/world/steps.ts), which lasts this many milliseconds. */
+/**
+ * With `slow-apply`, a batch takes a whole slice of work (src/node/server/world/steps.ts), which
+ * lasts this many milliseconds.
+ */
 const SLOW = { steps: 500, time: 10 } as const;
-/** The operator waits this long after the faults before helping a blocked recovery, and keeps the blocking server away for as long again. */
+/**
+ * The operator waits this long after the faults before helping a blocked recovery, and keeps the
+ * blocking server away for as long again.
+ */
 const UNBLOCK_MS = 15_000;
 
 const IS_ON: Readonly<Record<ServerFeature, (settings: Own) => boolean>> = {
@@ -37,7 +49,10 @@ export class Deployment {
   private readonly servers: Map<string, Installed> = new Map();
   /** The settings that the running servers started with. */
   private readonly running: Map<string, Own> = new Map();
-  /** The version that is being rolled out, the highest one that a server has enabled, and the highest one that all voters have had. */
+  /**
+   * The version that is being rolled out, the highest one that a server has enabled, and the
+   * highest one that all voters have had.
+   */
   private target: number;
   private enabled: number;
   private allowed: number;
@@ -48,20 +63,31 @@ export class Deployment {
     [this.cluster, this.subject] = [cluster, subject];
     this.random = cluster.random('deployment');
     [this.enabled, this.allowed] = [version, version];
-    this.target = Math.min(subject.lastVersion, version + Number(cluster.mix.operations.includes('upgrade')));
+    this.target = Math.min(
+      subject.lastVersion,
+      version + Number(cluster.mix.operations.includes('upgrade')),
+    );
   }
 
   of(name: string): Installed {
-    return getOrCompute(this.servers, name, () => ({ version: this.enabled, highest: this.enabled, ...this.drawSettings() }));
+    return getOrCompute(this.servers, name, () => ({
+      version: this.enabled,
+      highest: this.enabled,
+      ...this.drawSettings(),
+    }));
   }
 
   /** The application of a server that starts, and the world in which it takes its time. */
   program(name: string, world: World): { readonly app: App; readonly world: World } {
     const { version, hasDigests } = this.of(name);
     const given = this.subject.app(version);
-    const app = hasDigests || given.digester === undefined ? given : { ...given, digester: { ...given.digester, isOn: false } };
+    const app =
+      hasDigests || given.digester === undefined
+        ? given
+        : { ...given, digester: { ...given.digester, isOn: false } };
     const { executeInSteps } = app;
-    if (!this.cluster.mix.operations.includes('slow-apply') || executeInSteps === undefined) return { app, world };
+    if (!this.cluster.mix.operations.includes('slow-apply') || executeInSteps === undefined)
+      return { app, world };
     this.cluster.happened('slow-apply', `${name} applies commands slowly`, () => false);
     let busyUntil = 0;
     const slowly: typeof executeInSteps = function* (...command) {
@@ -69,7 +95,10 @@ export class Deployment {
       for (let n = 0; n < SLOW.steps; n++) yield;
       return yield* executeInSteps(...command);
     };
-    const soon: World['soon'] = (f) => (this.isOver || busyUntil <= world.now() ? world.soon(f) : world.after(busyUntil - world.now(), f));
+    const soon: World['soon'] = (f) =>
+      this.isOver || busyUntil <= world.now()
+        ? world.soon(f)
+        : world.after(busyUntil - world.now(), f);
     return { app: { ...app, executeInSteps: slowly }, world: { ...world, soon } };
   }
 
@@ -79,7 +108,8 @@ export class Deployment {
     this.running.set(name, settings);
     for (const feature of SERVER_FEATURES) {
       const isOn = IS_ON[feature];
-      if (isOn(settings)) this.cluster.overlaps.last([feature], () => ![...this.running.values()].some(isOn));
+      if (isOn(settings))
+        this.cluster.overlaps.last([feature], () => ![...this.running.values()].some(isOn));
     }
   }
 
@@ -92,11 +122,18 @@ export class Deployment {
     const { cluster } = this;
     const name = anyOf(cluster.machines.names, this.random) ?? '';
     const { settings } = Object.assign(this.of(name), this.drawSettings());
-    cluster.happened('settings', `${name} restarts with ${JSON.stringify(settings)}`, cluster.machines.hasRestarted(name));
+    cluster.happened(
+      'settings',
+      `${name} restarts with ${JSON.stringify(settings)}`,
+      cluster.machines.hasRestarted(name),
+    );
     cluster.machines.crash(name);
   }
 
-  /** Takes the next step of a rolling upgrade, or sometimes a step back. The spare servers usually come last, so that some join with the old version. */
+  /**
+   * Takes the next step of a rolling upgrade, or sometimes a step back. The spare servers usually
+   * come last, so that some join with the old version.
+   */
   upgrade(): void {
     const { cluster, random } = this;
     const { names } = cluster.machines;
@@ -107,7 +144,10 @@ export class Deployment {
     if (name !== undefined) this.install(name, isBack ? this.enabled : this.target);
   }
 
-  /** Returns true if a server was right to stop or to refuse its folder, because the cluster has left its version. It is then upgraded. */
+  /**
+   * Returns true if a server was right to stop or to refuse its folder, because the cluster has
+   * left its version. It is then upgraded.
+   */
   excuses(name: string, error: unknown): boolean {
     const isOutdated = error instanceof UnreadableError && this.of(name).version < this.enabled;
     if (isOutdated) this.install(name, this.target);
@@ -119,12 +159,14 @@ export class Deployment {
     if (this.enabled === this.target) return;
     const { machines, watch, overlaps } = this.cluster;
     const server = machines.process(name)?.server;
-    const voters = server?.groups.flatMap((_, group) => watch.configurationsOf(group).at(-1) ?? []) ?? [];
+    const voters =
+      server?.groups.flatMap((_, group) => watch.configurationsOf(group).at(-1) ?? []) ?? [];
     const lacking = voters.filter((voter) => this.of(voter).highest < this.target);
     if (server !== undefined && lacking.length === 0) this.allowed = this.target;
     const version = server?.format ?? 0;
     if (version <= this.enabled) return;
-    const describe = (): string => `${name} enables version ${version}, but these voters were never upgraded: ${lacking.join(' ')}`;
+    const describe = (): string =>
+      `${name} enables version ${version}, but these voters were never upgraded: ${lacking.join(' ')}`;
     ensure(version <= this.allowed, 'MigrationWaitsForAll', describe);
     this.enabled = version;
     overlaps.begin('migration', () => this.hasMigrated(version));
@@ -134,7 +176,9 @@ export class Deployment {
     return allMembers(
       this.cluster,
       0,
-      ({ machine }, { server }) => (server.format ?? 0) >= version && (this.subject.versionOf?.(machine.value()) ?? version) >= version,
+      ({ machine }, { server }) =>
+        (server.format ?? 0) >= version &&
+        (this.subject.versionOf?.(machine.value()) ?? version) >= version,
     );
   }
 
@@ -169,21 +213,31 @@ export class Deployment {
     const installed = this.of(name);
     if (installed.version === version) return;
     [installed.version, installed.highest] = [version, Math.max(version, installed.highest)];
-    const isUniform = (): boolean => cluster.machines.names.every((other) => this.of(other).version >= target);
+    const isUniform = (): boolean =>
+      cluster.machines.names.every((other) => this.of(other).version >= target);
     cluster.happened('upgrade', `${name} restarts with version ${version}`, isUniform);
     cluster.machines.crash(name);
   }
 
-  /** Election timeouts only grow, because the faults are timed by the shortest one. Leases depend on them. */
+  /**
+   * Election timeouts only grow, because the faults are timed by the shortest one. Leases depend on
+   * them.
+   */
   private drawSettings(): Pick<Installed, 'settings' | 'hasDigests'> {
     const { cluster, random } = this;
     const { server, leaseReads, operations } = cluster.mix;
     const isOwn = operations.includes('settings');
     const mixesLeases = operations.includes('mixed-leases');
-    const election = server.election * (mixesLeases || (isOwn && !leaseReads) ? random.pick([1, 1, 1.5, 2]) : 1);
+    const election =
+      server.election * (mixesLeases || (isOwn && !leaseReads) ? random.pick([1, 1, 1.5, 2]) : 1);
     const tuning = isOwn ? tuningOf(server.election, random) : server;
     return {
-      settings: { ...tuning, election, sessionTimeout: server.sessionTimeout, leaseReads: mixesLeases ? random.chance(0.7) : leaseReads },
+      settings: {
+        ...tuning,
+        election,
+        sessionTimeout: server.sessionTimeout,
+        leaseReads: mixesLeases ? random.chance(0.7) : leaseReads,
+      },
       hasDigests: !isOwn || random.chance(0.8),
     };
   }

@@ -12,16 +12,24 @@ export interface Tally extends Counts {
   readonly faults: Readonly<Record<string, number>>;
   /** How often each of the `SITUATIONS` occurred, even if it never did. */
   readonly situations: Readonly<Record<string, number>>;
-  /** For each pair of features, operations and faults, the number of seeds in which it overlapped. */
+  /**
+   * For each pair of features, operations and faults, the number of seeds in which it overlapped.
+   */
   readonly pairs: Readonly<Record<string, number>>;
   /** The number of seeds in which an old folder came back. */
   readonly rolledBack: number;
-  /** The number of seeds whose logs were validated against the specification. `explained` counts the actions in those logs. */
+  /**
+   * The number of seeds whose logs were validated against the specification. `explained` counts the
+   * actions in those logs.
+   */
   readonly validated: number;
   readonly explained: number;
   /** The seeds whose linearizability check reached its limit. */
   readonly unjudged: readonly number[];
-  /** The seeds that tested nothing, because they had no election, no answered operation, or no fault. */
+  /**
+   * The seeds that tested nothing, because they had no election, no answered operation, or no
+   * fault.
+   */
   readonly idle: readonly number[];
   readonly failures: readonly Failure[];
 }
@@ -37,13 +45,28 @@ export interface Failure extends Found {
 export function emptyTally(protocol: ProtocolName): Tally {
   const none = { seeds: 0, ...totalCounts(), validated: 0, explained: 0 };
   const situations = Object.fromEntries(SITUATIONS.map((name) => [name, 0]));
-  return { protocol, ...none, faults: {}, situations, pairs: {}, rolledBack: 0, unjudged: [], idle: [], failures: [] };
+  return {
+    protocol,
+    ...none,
+    faults: {},
+    situations,
+    pairs: {},
+    rolledBack: 0,
+    unjudged: [],
+    idle: [],
+    failures: [],
+  };
 }
 
-/** Returns the tally of one run. @param explained the number of validated actions, or undefined if the logs were not validated */
+/**
+ * Returns the tally of one run.
+ * @param explained the number of validated actions, or undefined if the logs were not validated
+ */
 export function tallyOf(protocol: ProtocolName, report: RunReport, explained?: number): Tally {
   const { seed, steps, elections, answered, violation } = report;
-  const isIdle = violation === undefined && (elections === 0 || answered === 0 || ![...report.faults.keys()].some(isFault));
+  const isIdle =
+    violation === undefined &&
+    (elections === 0 || answered === 0 || ![...report.faults.keys()].some(isFault));
   return {
     protocol,
     seeds: 1,
@@ -51,8 +74,12 @@ export function tallyOf(protocol: ProtocolName, report: RunReport, explained?: n
     validated: explained === undefined ? 0 : 1,
     explained: explained ?? 0,
     faults: Object.fromEntries(FAULT_KINDS.map((kind) => [kind, report.faults.get(kind) ?? 0])),
-    situations: Object.fromEntries(SITUATIONS.map((name) => [name, report.situations.get(name) ?? 0])),
-    pairs: Object.fromEntries(requiredPairs().map((pair) => [pair, Number(report.pairs.has(pair))])),
+    situations: Object.fromEntries(
+      SITUATIONS.map((name) => [name, report.situations.get(name) ?? 0]),
+    ),
+    pairs: Object.fromEntries(
+      requiredPairs().map((pair) => [pair, Number(report.pairs.has(pair))]),
+    ),
     rolledBack: report.faults.has('old-folder') ? 1 : 0,
     unjudged: report.isUnjudged ? [seed] : [],
     idle: isIdle ? [seed] : [],
@@ -70,7 +97,10 @@ function summed(a: Tally['faults'], b: Tally['faults']): Tally['faults'] {
 
 /** The situations that never occurred. */
 export function unreached({ protocol, situations }: Tally): readonly string[] {
-  return SITUATIONS.filter((name) => situations[name] === 0 && (name !== 'entries-from-follower' || protocol === 'pull-raft'));
+  return SITUATIONS.filter(
+    (name) =>
+      situations[name] === 0 && (name !== 'entries-from-follower' || protocol === 'pull-raft'),
+  );
 }
 
 /** The pairs that overlapped with no protocol. */

@@ -2,9 +2,15 @@ import type { Random } from '../../../src/replica/random.ts';
 import { anyOf, type Cluster, leadersOf } from './cluster.ts';
 import { askLeaders, hasHandedOver } from './operators.ts';
 
-/** The faults `depose` and `re-elect`, which keep terms short. Their timing follows the elections, because faults at random times rarely hit a young term. */
+/**
+ * The faults `depose` and `re-elect`, which keep terms short. Their timing follows the elections,
+ * because faults at random times rarely hit a young term.
+ */
 
-/** A leader is cut off for at most this many election timeouts, because the others may be unable to elect one. */
+/**
+ * A leader is cut off for at most this many election timeouts, because the others may be unable to
+ * elect one.
+ */
 const MAX_EXILE = 4;
 
 export class LeaderFaults {
@@ -30,7 +36,10 @@ export class LeaderFaults {
     if (!this.isOver) this.afterElection?.(leader);
     this.afterElection = undefined;
     cluster.machines.after(delay + election * random.between(0, 1.5), this.mend);
-    this.strikeAfter(group, delay + random.between(0, random.chance(0.15) ? 5 : cluster.mix.leaders.tenure));
+    this.strikeAfter(
+      group,
+      delay + random.between(0, random.chance(0.15) ? 5 : cluster.mix.leaders.tenure),
+    );
   }
 
   end(): void {
@@ -47,7 +56,8 @@ export class LeaderFaults {
       if (this.isOver || turn !== this.turn || kind === undefined || leader === undefined) return;
       this.mend();
       if (kind === 're-elect') this.reElect(group, leader.name, leader.voters);
-      else if (cluster.options.protocol === 'pull-raft' && random.chance(0.5)) this.bridge(leader.name, leader.voters);
+      else if (cluster.options.protocol === 'pull-raft' && random.chance(0.5))
+        this.bridge(leader.name, leader.voters);
       else this.depose(leader.name, leader.voters);
       this.strikeAfter(group, kind === 'depose' ? 2 * MAX_EXILE * election : election / 2);
     });
@@ -58,7 +68,10 @@ export class LeaderFaults {
     const { cluster, random, election } = this;
     const { machines, happened } = cluster;
     const companion = voters.length >= 5 && random.chance(0.5) ? anyOf(voters, random) : undefined;
-    const side = machines.names.filter((name) => name === leader || name === companion || (!voters.includes(name) && random.chance(0.5)));
+    const side = machines.names.filter(
+      (name) =>
+        name === leader || name === companion || (!voters.includes(name) && random.chance(0.5)),
+    );
     const rest = machines.names.filter((name) => !side.includes(name));
     this.mend = this.cut(side, rest);
     // A paused leader does not notice that it has lost its quorum.
@@ -72,8 +85,9 @@ export class LeaderFaults {
   }
 
   /**
-   * Leaves the leader a single link, so that its entries reach the others only through a chain. If those are a majority, they first elect
-   * another leader, which stands still while they pull the old leader's entries. Only the term in their reports then prevents a commit.
+   * Leaves the leader a single link, so that its entries reach the others only through a chain. If
+   * those are a majority, they first elect another leader, which stands still while they pull the
+   * old leader's entries. Only the term in their reports then prevents a commit.
    */
   private bridge(leader: string, voters: readonly string[]): void {
     const { cluster, random, election } = this;
@@ -87,7 +101,8 @@ export class LeaderFaults {
     if (voters.length < 5) return;
     const join = this.cut([middle], rest);
     // Each short pause restarts the leader's wait for its quorum, so it stays in office.
-    for (let n = 1; n < 2 * MAX_EXILE; n++) machines.after((n * election) / 2, () => machines.pause(leader, election / 3));
+    for (let n = 1; n < 2 * MAX_EXILE; n++)
+      machines.after((n * election) / 2, () => machines.pause(leader, election / 3));
     this.afterElection = (next) => {
       happened('depose', `${next} stands still, and ${middle} reaches the others again`, isMended);
       machines.pause(next, election * random.between(0.8, 1.3));
@@ -95,7 +110,10 @@ export class LeaderFaults {
     };
   }
 
-  /** Cuts all links between two sides for a limited time. Returns a function that mends them earlier. */
+  /**
+   * Cuts all links between two sides for a limited time. Returns a function that mends them
+   * earlier.
+   */
   private cut(side: readonly string[], rest: readonly string[]): () => void {
     const { machines } = this.cluster;
     const mend = machines.network.separate(side, rest);
@@ -106,7 +124,10 @@ export class LeaderFaults {
   private reElect(group: number, leader: string, voters: readonly string[]): void {
     const { cluster, random } = this;
     const others = voters.filter((name) => name !== leader);
-    const j = cluster.watch.leadersOf(group).findLast((name) => others.includes(name) && random.chance(0.8)) ?? anyOf(others, random);
+    const j =
+      cluster.watch
+        .leadersOf(group)
+        .findLast((name) => others.includes(name) && random.chance(0.8)) ?? anyOf(others, random);
     if (j === undefined) return;
     cluster.say(`${leader} is asked to hand over to ${j}`);
     askLeaders(cluster, group, { type: 'TransferLeadership', j }, (name) =>

@@ -14,7 +14,15 @@ import type { Addresses } from './addresses.ts';
 import { isSameData } from './checks/disk.ts';
 import { ensure, Violation } from './checks/findings.ts';
 import type { Call, Subject } from './checks/replay.ts';
-import { anyOf, type Cluster, countRead, deposedIn, leadersOf, type Node, type Workload } from './cluster.ts';
+import {
+  anyOf,
+  type Cluster,
+  countRead,
+  deposedIn,
+  leadersOf,
+  type Node,
+  type Workload,
+} from './cluster.ts';
 import type { UserMachine } from './user-machine.ts';
 import { inVersion, LAST_VERSION, type Ticketed, unlabelled } from './versions.ts';
 
@@ -33,14 +41,17 @@ function dataOf(value: unknown, codec: Codec<unknown> | undefined, name: string)
   return data.copy;
 }
 
-export function librarySubject({ machine }: UserMachine): Subject<Box<unknown>, Batch, readonly Outcome[]> {
+export function librarySubject({
+  machine,
+}: UserMachine): Subject<Box<unknown>, Batch, readonly Outcome[]> {
   return {
     lastVersion: LAST_VERSION,
     app: (version) => prepare(inVersion(machine, version)).app,
     versionOf: ({ isLocal, version = 1 }) => (isLocal ? undefined : version),
     contents: ({ state }) => dataOf(unlabelled(state), machine.codec?.state, 'state'),
     tickets: (batch) => batch.flatMap((x) => read.index(read.peek(x, 'ticket')) ?? []),
-    results: (outcomes) => outcomes.map((outcome) => ({ ...outcome, result: unlabelled(outcome.result) })),
+    results: (outcomes) =>
+      outcomes.map((outcome) => ({ ...outcome, result: unlabelled(outcome.result) })),
   };
 }
 
@@ -89,10 +100,16 @@ export class Members implements Workload {
       () => settled,
       () => {},
     );
-    const keepExport = async (path: string, pieces: Iterable<unknown>): Promise<void> => void this.files.set(path, linesOf(pieces));
+    const keepExport = async (path: string, pieces: Iterable<unknown>): Promise<void> =>
+      void this.files.set(path, linesOf(pieces));
     const prepared = prepare(inVersion(this.user.machine, version));
     const timeout = this.cluster.mix.server.gateway.patience;
-    const member: Member = new MemberHandle(name, prepared, { ...host, keepExport, ...(directory && { directory }) }, timeout);
+    const member: Member = new MemberHandle(
+      name,
+      prepared,
+      { ...host, keepExport, ...(directory && { directory }) },
+      timeout,
+    );
     member.on('error', () => {});
     this.members.set(name, member);
     // This read meets a member that is still applying its log.
@@ -108,7 +125,8 @@ export class Members implements Workload {
   }
 
   readAll(): void {
-    for (const { name } of leadersOf(this.cluster.machines, 0)) this.at(name, (member) => this.read(member));
+    for (const { name } of leadersOf(this.cluster.machines, 0))
+      this.at(name, (member) => this.read(member));
   }
 
   probe(name: string, _: number, kind: 'read' | 'write'): void {
@@ -126,8 +144,11 @@ export class Members implements Workload {
       say(`${member.name} is asked for the change ${type} ${j}`);
       try {
         if (type === 'TransferLeadership') return await member.transferLeadership(j, options);
-        if (type === 'AddLearner') return await member.addMember(j, address, { ...options, learner: true });
-        await (type === 'AddServer' ? member.addMember(j, address, options) : member.removeMember(j, options));
+        if (type === 'AddLearner')
+          return await member.addMember(j, address, { ...options, learner: true });
+        await (type === 'AddServer'
+          ? member.addMember(j, address, options)
+          : member.removeMember(j, options));
       } catch (error) {
         return rethrowUnexpected(error);
       }
@@ -135,12 +156,20 @@ export class Members implements Workload {
         .configurationsOf(0)
         .slice(since)
         .some((voters) => voters.includes(j) === (type === 'AddServer'));
-      ensure(isMade, 'AnswerIsCommitted', () => `${member.name} reports that the change ${type} ${j} is made, but it is not committed`);
+      ensure(
+        isMade,
+        'AnswerIsCommitted',
+        () =>
+          `${member.name} reports that the change ${type} ${j} is made, but it is not committed`,
+      );
     });
     return true;
   }
 
-  /** An export must contain a state that a read could have seen. @param load restores that state from the file's lines */
+  /**
+   * An export must contain a state that a read could have seen.
+   * @param load restores that state from the file's lines
+   */
   export(name: string, load: (lines: readonly string[]) => Box<unknown>): void {
     this.at(name, async (member) => {
       let isOver = false;
@@ -159,10 +188,15 @@ export class Members implements Workload {
   }
 
   snapshot(name: string, done: () => void): void {
-    this.at(name, (member) => member.snapshot({ timeout: Number.POSITIVE_INFINITY }).then(done, rethrowUnexpected));
+    this.at(name, (member) =>
+      member.snapshot({ timeout: Number.POSITIVE_INFINITY }).then(done, rethrowUnexpected),
+    );
   }
 
-  /** Restarts a member at another address, and calls `changeAddress` on any members until a call succeeds. */
+  /**
+   * Restarts a member at another address, and calls `changeAddress` on any members until a call
+   * succeeds.
+   */
   move(): void {
     const { cluster, random, moving, addresses } = this;
     const { machines } = cluster;
@@ -182,7 +216,9 @@ export class Members implements Workload {
       };
       this.at(anyOf(machines.names, random) ?? '', async (member) => {
         if (address === addresses.of(name))
-          await member.changeAddress(name, address, { timeout: MOVE_MS / 2 }).then(moved, rethrowUnexpected);
+          await member
+            .changeAddress(name, address, { timeout: MOVE_MS / 2 })
+            .then(moved, rethrowUnexpected);
       });
       machines.after(MOVE_MS, announce);
     };
@@ -221,11 +257,18 @@ export class Members implements Workload {
     });
   }
 
-  private async read(member: Member, look: Look = (stateText) => member.read(stateText)): Promise<void> {
+  private async read(
+    member: Member,
+    look: Look = (stateText) => member.read(stateText),
+  ): Promise<void> {
     const call = this.cluster.replayOf(0).begin(member.name);
     countRead(this.cluster, 0, member.name);
     try {
-      const seen = await look((state) => JSON.stringify(dataOf(unlabelled(state), this.user.machine.codec?.state, 'state')), call);
+      const seen = await look(
+        (state) =>
+          JSON.stringify(dataOf(unlabelled(state), this.user.machine.codec?.state, 'state')),
+        call,
+      );
       call.read((contents) => isSameData(seen, JSON.stringify(contents)));
       this.countAnswer();
     } catch (error) {
@@ -254,7 +297,8 @@ export class Members implements Workload {
     this.countAnswer();
     // The other members may not have applied the command yet.
     const deposed = deposedIn(cluster, 0);
-    for (const name of cluster.machines.names) if (deposed.includes(name) || random.chance(0.1)) this.probe(name, 0, 'read');
+    for (const name of cluster.machines.names)
+      if (deposed.includes(name) || random.chance(0.1)) this.probe(name, 0, 'read');
   }
 
   private countAnswer(): void {

@@ -6,17 +6,21 @@ import type { Random } from '../../../src/replica/random.ts';
 import type { Cluster } from './cluster.ts';
 
 /**
- * The fault `old-folder`. An operator copies the folders of running servers, and later puts copies back on some of the servers. No protocol survives
- * that in general, so the operator keeps to the assumptions of spec/recovery/README.md:
+ * The fault `old-folder`. An operator copies the folders of running servers, and later puts copies
+ * back on some of the servers. No protocol survives that in general, so the operator keeps to the
+ * assumptions of spec/recovery/README.md:
  *
  * - Each committed entry remains with a voter whose folder is intact (`Watch.survivesLossOf`).
  * - For each copy, a voter with an intact folder remembers a write that the copy lacks.
- * - That voter answers in time. If other faults delay it, the operator restarts the server before its check times out.
+ * - That voter answers in time. If other faults delay it, the operator restarts the server before
+ *   its check times out.
  */
 
 /** The number of copies that are kept of each folder. */
 const MAX_COPIES = 4;
-/** The operator restarts a server that is still checking after this fraction of an election timeout. */
+/**
+ * The operator restarts a server that is still checking after this fraction of an election timeout.
+ */
 const IN_TIME = 0.7;
 
 interface Copy {
@@ -35,7 +39,10 @@ export class OldFolders {
   private readonly random: Random;
   private readonly onRollback: (server: string) => void;
   private readonly copies: Map<string, readonly Copy[]> = new Map();
-  /** The servers with an old folder that have not recovered, and whether each has recorded that on its disk. */
+  /**
+   * The servers with an old folder that have not recovered, and whether each has recorded that on
+   * its disk.
+   */
   private readonly victims: Map<string, boolean> = new Map();
   private isOver = false;
 
@@ -79,7 +86,11 @@ export class OldFolders {
     if (hadNoticed === undefined || machines.isWriting(server)) return;
     const groups = machines.process(server)?.server.status().groups;
     const isOld = groups?.some(({ recovery }) => recovery?.noticedBy !== undefined) ?? hadNoticed;
-    if (isOld === hadNoticed || (ledgerOf(machines.folder(server)).own.noticedBy !== undefined) !== isOld) return;
+    if (
+      isOld === hadNoticed ||
+      (ledgerOf(machines.folder(server)).own.noticedBy !== undefined) !== isOld
+    )
+      return;
     if (isOld) this.victims.set(server, true);
     else {
       this.victims.delete(server);
@@ -92,9 +103,15 @@ export class OldFolders {
     for (const name of machines.names) {
       const groups = machines.process(name)?.server.status().groups;
       if (groups === undefined || machines.isWriting(name) || this.random.chance(0.3)) continue;
-      const voters = machines.names.filter((other) => groups.every((view) => electors(view).includes(other)));
+      const voters = machines.names.filter((other) =>
+        groups.every((view) => electors(view).includes(other)),
+      );
       const folder = machines.folder(name);
-      if (folder.records.length > 0) this.copies.set(name, [...(this.copies.get(name) ?? []), { folder, voters }].slice(-MAX_COPIES));
+      if (folder.records.length > 0)
+        this.copies.set(
+          name,
+          [...(this.copies.get(name) ?? []), { folder, voters }].slice(-MAX_COPIES),
+        );
     }
   }
 
@@ -103,16 +120,26 @@ export class OldFolders {
     const { machines, watch, happened } = this.cluster;
     const chosen = machines.names.flatMap((name) => {
       const [first, ...others] = this.copies.get(name) ?? [];
-      return first !== undefined && this.random.chance(0.5) ? [{ name, ...this.random.pick([first, ...others]) }] : [];
+      return first !== undefined && this.random.chance(0.5)
+        ? [{ name, ...this.random.pick([first, ...others]) }]
+        : [];
     });
     const names = chosen.map(({ name }) => name);
     // The witness of an earlier rollback must keep its folder until it has told the victim.
-    const isPending = [...this.victims].some(([name, hasNoticed]) => !hasNoticed && !names.includes(name));
+    const isPending = [...this.victims].some(
+      ([name, hasNoticed]) => !hasNoticed && !names.includes(name),
+    );
     if (isPending || !watch.survivesLossOf(names)) return;
-    const intact = machines.names.filter((name) => !names.includes(name) && !this.victims.has(name));
+    const intact = machines.names.filter(
+      (name) => !names.includes(name) && !this.victims.has(name),
+    );
     const isRemembered = ({ name, folder, voters }: (typeof chosen)[number]): boolean => {
       const { runs } = ledgerOf(folder).own;
-      return intact.some((other) => voters.includes(other) && examine(runs, ledgerOf(machines.folder(other)).memoryOf(name)) !== 'intact');
+      return intact.some(
+        (other) =>
+          voters.includes(other) &&
+          examine(runs, ledgerOf(machines.folder(other)).memoryOf(name)) !== 'intact',
+      );
     };
     if (!chosen.every(isRemembered)) return;
     for (const { name, folder } of chosen) {

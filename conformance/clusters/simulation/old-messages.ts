@@ -7,8 +7,9 @@ import { getOrCompute } from '../../support/index.ts';
 import { anyOf, type Cluster } from './cluster.ts';
 
 /**
- * The faults `hold` and `replay`, which deliver messages when they are most likely to be misunderstood. They know no protocol, and only delay or
- * duplicate messages that were sent over a working link.
+ * The faults `hold` and `replay`, which deliver messages when they are most likely to be
+ * misunderstood. They know no protocol, and only delay or duplicate messages that were sent over a
+ * working link.
  */
 
 /** The messages from one server to another. */
@@ -19,7 +20,9 @@ interface Link {
   readonly sent: Map<string, Envelope[]>;
   /** The type of the last message, until the receiver has sent one back. */
   asked: string | undefined;
-  /** For each type of message in the other direction, the type with which this link last replied. */
+  /**
+   * For each type of message in the other direction, the type with which this link last replied.
+   */
   readonly replies: Map<string, string>;
   /** The messages that are held, and the number of elections that they wait for. */
   held: { readonly envelopes: Envelope[]; readonly until: number; elections: number } | undefined;
@@ -64,7 +67,8 @@ export class OldMessages {
       const link = this.link(self, to);
       const isCut = machines.network.isCut(self, to);
       if (replay > 0) for (const e of envelopes) this.leaves(link, e, isCut);
-      if (!isCut && link.held !== undefined && machines.now < link.held.until) link.held.envelopes.push(...envelopes);
+      if (!isCut && link.held !== undefined && machines.now < link.held.until)
+        link.held.envelopes.push(...envelopes);
       else send(to, envelopes);
     };
   }
@@ -97,14 +101,22 @@ export class OldMessages {
   }
 
   private link(from: string, to: string): Link {
-    const unused = (): Link => ({ from, to, sent: new Map(), asked: undefined, replies: new Map(), held: undefined });
+    const unused = (): Link => ({
+      from,
+      to,
+      sent: new Map(),
+      asked: undefined,
+      replies: new Map(),
+      held: undefined,
+    });
     return getOrCompute(this.links, `${from}>${to}`, unused);
   }
 
   private release(link: Link): void {
     const { machines, settings } = this.cluster;
     const spread = settings.election * this.random.next() ** 3;
-    for (const e of link.held?.envelopes ?? []) machines.deliver(link.from, link.to, JSON.stringify([e]), this.random.between(0, spread));
+    for (const e of link.held?.envelopes ?? [])
+      machines.deliver(link.from, link.to, JSON.stringify([e]), this.random.between(0, spread));
     link.held = undefined;
   }
 
@@ -130,8 +142,11 @@ export class OldMessages {
   private mimicReply(back: Link, type: string, body: unknown): void {
     const usual = this.random.chance(0.6) ? back.sent.get(back.replies.get(type) ?? '') : undefined;
     const all = [...back.sent].flatMap(([other, kept]) => (other === type ? [] : [kept]));
-    const candidates = usual ?? (this.random.chance(0.3) ? (anyOf(all, this.random) ?? []) : all.flat());
-    const numbers = Object.entries(propertiesOf(body)).filter(([, value]) => typeof value === 'number');
+    const candidates =
+      usual ?? (this.random.chance(0.3) ? (anyOf(all, this.random) ?? []) : all.flat());
+    const numbers = Object.entries(propertiesOf(body)).filter(
+      ([, value]) => typeof value === 'number',
+    );
     const scores = candidates.map((e) => likeness(numbers, e));
     const best = Math.max(...scores);
     const closest = candidates.filter((_, n) => scores[n] === best);
@@ -144,14 +159,22 @@ export class OldMessages {
     const { election } = this.cluster.settings;
     const byFrequency = [...link.sent.values()].flatMap((same) => same.map(() => same));
     const kept = anyOf(byFrequency, this.random) ?? [];
-    const singles = [...link.sent.values()].flatMap((same) => (this.random.chance(0.5) ? (anyOf(same, this.random) ?? []) : []));
+    const singles = [...link.sent.values()].flatMap((same) =>
+      this.random.chance(0.5) ? (anyOf(same, this.random) ?? []) : [],
+    );
     for (const e of singles) this.repeat(link, e, this.random.between(0, election));
-    for (const e of kept) if (this.random.chance(BURST / kept.length)) this.repeat(link, e, (election / 4) * this.random.next() ** 2);
+    for (const e of kept)
+      if (this.random.chance(BURST / kept.length))
+        this.repeat(link, e, (election / 4) * this.random.next() ** 2);
   }
 
   private repeat({ from, to }: Link, e: Envelope, delay: number): void {
     const { machines, happened } = this.cluster;
-    happened('replay', `an old ${read.peek(bodyOf(e), 'type')} from ${from} to ${to} is repeated`, machines.hasPassed(delay));
+    happened(
+      'replay',
+      `an old ${read.peek(bodyOf(e), 'type')} from ${from} to ${to} is repeated`,
+      machines.hasPassed(delay),
+    );
     machines.deliver(from, to, JSON.stringify([e]), delay);
   }
 }

@@ -9,8 +9,17 @@ import type { Activity } from './pairs.ts';
 const TASK_PAUSE = 16;
 /** If these were followed by faults as often as the others, a cluster would make no progress. */
 const FREQUENT: readonly Activity[] = ['replay', 'snapshot'];
-const CHANGES = ['AddLearner', 'AddServer', 'RemoveServer', 'TransferLeadership', 'ChangeVoters'] as const;
-/** A leader gives up a handover after its election timeout, which is at least this many milliseconds. */
+const CHANGES = [
+  'AddLearner',
+  'AddServer',
+  'RemoveServer',
+  'TransferLeadership',
+  'ChangeVoters',
+] as const;
+/**
+ * A leader gives up a handover after its election timeout, which is at least this many
+ * milliseconds.
+ */
 const HANDOVER_MS = 150;
 
 /** Returns a test for the end of a handover that begins now. */
@@ -20,21 +29,35 @@ export function hasHandedOver({ machines, watch }: Cluster): () => boolean {
   return () => watch.elections > elections || isLate();
 }
 
-/** Asks every server that considers itself the leader for a change. @param onTaken called for each server that does not refuse */
-export function askLeaders(cluster: Cluster, group: number, change: ClusterChange, onTaken?: (leader: string) => void): void {
+/**
+ * Asks every server that considers itself the leader for a change.
+ * @param onTaken called for each server that does not refuse
+ */
+export function askLeaders(
+  cluster: Cluster,
+  group: number,
+  change: ClusterChange,
+  onTaken?: (leader: string) => void,
+): void {
   const { machines, say, overlaps } = cluster;
   for (const { name } of leadersOf(machines, group))
     machines.tell(name, ({ server }) =>
       server.change(group, change, (refusal) => {
         if (refusal !== undefined) return;
-        if (change.type === 'TransferLeadership') overlaps.begin('handover', hasHandedOver(cluster));
-        say(`${name} takes the change ${change.type} ${'voters' in change ? change.voters.join(', ') : change.j}`);
+        if (change.type === 'TransferLeadership')
+          overlaps.begin('handover', hasHandedOver(cluster));
+        say(
+          `${name} takes the change ${change.type} ${'voters' in change ? change.voters.join(', ') : change.j}`,
+        );
         onTaken?.(name);
       }),
     );
 }
 
-/** Simulated operators. They change the members, transfer the leadership and do their other tasks at any moment. */
+/**
+ * Simulated operators. They change the members, transfer the leadership and do their other tasks at
+ * any moment.
+ */
 export class Operators {
   private readonly cluster: Cluster;
   private readonly random: Random;
@@ -43,7 +66,12 @@ export class Operators {
   private isOver = false;
 
   /** @param tasks the operations that this kind of cluster has */
-  constructor(cluster: Cluster, workload: Workload, random: Random, tasks: { readonly [K in Operation]?: () => void }) {
+  constructor(
+    cluster: Cluster,
+    workload: Workload,
+    random: Random,
+    tasks: { readonly [K in Operation]?: () => void },
+  ) {
     this.cluster = cluster;
     this.random = random;
     this.workload = workload;
@@ -64,11 +92,18 @@ export class Operators {
     if (this.random.chance(0.15)) this.ask(group);
   }
 
-  /** Most activities are so short that they would rarely meet by chance, so another one often follows at once. */
+  /**
+   * Most activities are so short that they would rarely meet by chance, so another one often
+   * follows at once.
+   */
   began(activity: Activity): void {
     const { cluster, random } = this;
     if (!random.chance(cluster.mix.haste * (FREQUENT.includes(activity) ? 0.1 : 1))) return;
-    const task = random.pick([() => cluster.faults.strike(random), () => this.ask(), () => anyOf(this.tasks, random)?.()]);
+    const task = random.pick([
+      () => cluster.faults.strike(random),
+      () => this.ask(),
+      () => anyOf(this.tasks, random)?.(),
+    ]);
     cluster.machines.after(3 * random.next() ** 3, () => void (this.isIdle || task()));
   }
 
@@ -101,10 +136,16 @@ export class Operators {
     const { names } = cluster.machines;
     const nonVoters = names.filter((name) => !voters.includes(name));
     const absent = anyOf(nonVoters, random);
-    const chosen = [...voters, ...learners].filter((name) => learners.includes(name) || random.chance(0.5));
-    if (voters.length > 1 && chosen.length > 0 && random.chance(0.3)) return { type: 'ChangeVoters', voters: chosen.toSorted() };
-    if (absent !== undefined && random.chance(0.6)) return { type: learners.includes(absent) ? 'AddServer' : 'AddLearner', j: absent };
+    const chosen = [...voters, ...learners].filter(
+      (name) => learners.includes(name) || random.chance(0.5),
+    );
+    if (voters.length > 1 && chosen.length > 0 && random.chance(0.3))
+      return { type: 'ChangeVoters', voters: chosen.toSorted() };
+    if (absent !== undefined && random.chance(0.6))
+      return { type: learners.includes(absent) ? 'AddServer' : 'AddLearner', j: absent };
     const type = random.chance(0.2) ? 'RemoveServer' : random.pick(CHANGES);
-    return type === 'ChangeVoters' ? { type, voters: names.filter(() => random.below(3) > 0) } : { type, j: anyOf(names, random) ?? '' };
+    return type === 'ChangeVoters'
+      ? { type, voters: names.filter(() => random.below(3) > 0) }
+      : { type, j: anyOf(names, random) ?? '' };
   }
 }

@@ -2,36 +2,89 @@ import { FAULT_KINDS, type FaultKind } from '../../../src/node/server/simulation
 import { PROTOCOLS, type ProtocolName } from '../../../src/replica/protocols/index.ts';
 import { once } from '../../support/index.ts';
 
-/** Counts which features, operations and faults were under way at the same moment, because most bugs need two of them. */
+/**
+ * Counts which features, operations and faults were under way at the same moment, because most bugs
+ * need two of them.
+ */
 
 /** These last for a whole run. */
-export const FEATURES = ['library', 'store', 'expiry', 'whole-snapshots', 'sync-preferences', 'restored-cluster'] as const;
-/** These are settings of single servers, which an operator changes. Each lasts while a running server has it. */
+export const FEATURES = [
+  'library',
+  'store',
+  'expiry',
+  'whole-snapshots',
+  'sync-preferences',
+  'restored-cluster',
+] as const;
+/**
+ * These are settings of single servers, which an operator changes. Each lasts while a running
+ * server has it.
+ */
 export const SERVER_FEATURES = ['leases', 'pipelining'] as const;
-/** These are observed on the servers. The operator's other actions are among the `FAULT_KINDS`, so that `--without` can leave them out. */
-const OBSERVED = ['election', 'handover', 'add', 'add-again', 'remove', 'replace', 'snapshot', 'install-snapshot', 'migration'] as const;
+/**
+ * These are observed on the servers. The operator's other actions are among the `FAULT_KINDS`, so
+ * that `--without` can leave them out.
+ */
+const OBSERVED = [
+  'election',
+  'handover',
+  'add',
+  'add-again',
+  'remove',
+  'replace',
+  'snapshot',
+  'install-snapshot',
+  'migration',
+] as const;
 
 export type Feature = (typeof FEATURES)[number];
 export type ServerFeature = (typeof SERVER_FEATURES)[number];
-export type Activity = ProtocolName | Feature | ServerFeature | (typeof OBSERVED)[number] | FaultKind;
+export type Activity =
+  | ProtocolName
+  | Feature
+  | ServerFeature
+  | (typeof OBSERVED)[number]
+  | FaultKind;
 
-const ACTIVITIES: readonly Activity[] = [...PROTOCOLS, ...FEATURES, ...SERVER_FEATURES, ...OBSERVED, ...FAULT_KINDS];
+const ACTIVITIES: readonly Activity[] = [
+  ...PROTOCOLS,
+  ...FEATURES,
+  ...SERVER_FEATURES,
+  ...OBSERVED,
+  ...FAULT_KINDS,
+];
 
 /** No activity of the first list can overlap with one of the second. */
 const EXCUSED: readonly (readonly [readonly Activity[], readonly Activity[], reason: string])[] = [
   [PROTOCOLS, PROTOCOLS, 'a cluster has one protocol'],
-  [['leases', 'mixed-leases'], ['pull-raft', 'multi-paxos', 'sync-preferences'], 'only Raft has leases'],
+  [
+    ['leases', 'mixed-leases'],
+    ['pull-raft', 'multi-paxos', 'sync-preferences'],
+    'only Raft has leases',
+  ],
   [['sync-preferences'], ['raft', 'multi-paxos'], 'only pull-based Raft has sync sources'],
-  [['store', 'expiry'], ['library', 'move', 'slow-apply'], 'only the library changes addresses, and applies an entry in several turns'],
-  [['store', 'expiry'], ['export', 'restore', 'restored-cluster'], "the store's backups use its Redis protocol, which is not simulated"],
+  [
+    ['store', 'expiry'],
+    ['library', 'move', 'slow-apply'],
+    'only the library changes addresses, and applies an entry in several turns',
+  ],
+  [
+    ['store', 'expiry'],
+    ['export', 'restore', 'restored-cluster'],
+    "the store's backups use its Redis protocol, which is not simulated",
+  ],
 ];
 
 const pairOf = (a: Activity, b: Activity): string => (a < b ? `${a} + ${b}` : `${b} + ${a}`);
 
 /** The pairs that must overlap in some run. */
 export const requiredPairs: () => readonly string[] = once(() => {
-  const excused = new Set(EXCUSED.flatMap(([first, second]) => first.flatMap((a) => second.map((b) => pairOf(a, b)))));
-  return ACTIVITIES.flatMap((a, n) => ACTIVITIES.slice(n + 1).map((b) => pairOf(a, b))).filter((pair) => !excused.has(pair));
+  const excused = new Set(
+    EXCUSED.flatMap(([first, second]) => first.flatMap((a) => second.map((b) => pairOf(a, b)))),
+  );
+  return ACTIVITIES.flatMap((a, n) => ACTIVITIES.slice(n + 1).map((b) => pairOf(a, b))).filter(
+    (pair) => !excused.has(pair),
+  );
 });
 
 /** The activities of one run. */
@@ -46,7 +99,10 @@ export class Overlaps {
     this.onBegin = onBegin;
   }
 
-  /** Adds long activities, whose start prompts no other activity. By default they last until the faults end. */
+  /**
+   * Adds long activities, whose start prompts no other activity. By default they last until the
+   * faults end.
+   */
   last(activities: readonly Activity[], isOver: () => boolean = () => false): void {
     for (const activity of activities) this.add(activity, isOver);
   }

@@ -1,7 +1,12 @@
 import { asGiven } from '../../../src/core/assert.ts';
 import type { Tagged } from '../../../src/core/index.ts';
 import type { GroupStatus } from '../../../src/node/server/contract/server.ts';
-import { FAULT_KINDS, type FaultKind, isSuddenFault, NOISES } from '../../../src/node/server/simulation/faults.ts';
+import {
+  FAULT_KINDS,
+  type FaultKind,
+  isSuddenFault,
+  NOISES,
+} from '../../../src/node/server/simulation/faults.ts';
 import { DiskFault, type Machines } from '../../../src/node/server/simulation/machines.ts';
 import { realTimers, type World } from '../../../src/node/server/world/world.ts';
 import { withProtocol } from '../../../src/replica/protocols/index.ts';
@@ -12,7 +17,15 @@ import { type Backup, Backups } from './backups.ts';
 import { type Found, foundBy, type Situation, Violation } from './checks/findings.ts';
 import { type Subject, startingWith } from './checks/replay.ts';
 import { Clients, storeSubject } from './clients.ts';
-import { allMembers, Cluster, type ClusterOptions, type Driver, keysByGroup, type Node, type Workload } from './cluster.ts';
+import {
+  allMembers,
+  Cluster,
+  type ClusterOptions,
+  type Driver,
+  keysByGroup,
+  type Node,
+  type Workload,
+} from './cluster.ts';
 import { Deployment } from './deployment.ts';
 import { LeaderFaults } from './leaders.ts';
 import { librarySubject, Members } from './members.ts';
@@ -26,7 +39,9 @@ import { type ServerHooks, Servers } from './servers.ts';
 import { SlowLinks } from './slow-links.ts';
 import { loadMachine } from './user-machine.ts';
 
-/** One simulated run. Its seed determines the settings, the clients, the operators and the faults. */
+/**
+ * One simulated run. Its seed determines the settings, the clients, the operators and the faults.
+ */
 
 export interface RunOptions extends ClusterOptions, ServerHooks {
   /** `mixed` is three or five, depending on the seed. */
@@ -42,7 +57,10 @@ export interface RunOptions extends ClusterOptions, ServerHooks {
 
 /** The counters that add up over several runs. */
 export interface Counts {
-  /** The number of events that the replicas handled. Each event is one or more actions of the specification. */
+  /**
+   * The number of events that the replicas handled. Each event is one or more actions of the
+   * specification.
+   */
   readonly steps: number;
   /** Simulated milliseconds. */
   readonly time: number;
@@ -85,10 +103,16 @@ const MAX_RECOVERY_MS = 60_000;
 const POLL_MS = 10;
 /** The clients stop after this many more operations have been answered. */
 const ANSWERS_AFTER_FAULTS = 8;
-/** Slow links are judged for `length` election timeouts, once the cluster has been calm for `after` of them. */
+/**
+ * Slow links are judged for `length` election timeouts, once the cluster has been calm for `after`
+ * of them.
+ */
 const TRIAL = { after: 2, length: 15 } as const;
 
-/** Runs one seed. If its operator restores a backup, the new cluster runs after the old one, and writes no trace logs. */
+/**
+ * Runs one seed. If its operator restores a backup, the new cluster runs after the old one, and
+ * writes no trace logs.
+ */
 export async function simulate(options: RunOptions): Promise<RunReport> {
   const mix = await mixFor(options);
   const run = new Run(options, mix);
@@ -110,7 +134,9 @@ async function mixFor(options: RunOptions): Promise<Mix> {
   const machine = options.machine === undefined ? sample : await loadMachine(options.machine);
   // Derived versions would change the paths in the errors of a user's machine.
   const isRuledOut = (kind: FaultKind): boolean =>
-    kind === 'upgrade' ? options.machine !== undefined : kind === 'mixed-leases' && protocol !== 'raft';
+    kind === 'upgrade'
+      ? options.machine !== undefined
+      : kind === 'mixed-leases' && protocol !== 'raft';
   return {
     ...mix,
     machine,
@@ -143,7 +169,10 @@ class Run implements Driver {
   private readonly addresses: Addresses | undefined;
   private readonly slowLinks: SlowLinks | undefined;
   private readonly progress: Progress;
-  private readonly servers: Pick<Servers<unknown, unknown, unknown, Tagged, unknown>, 'start' | 'look' | 'rolledBack'>;
+  private readonly servers: Pick<
+    Servers<unknown, unknown, unknown, Tagged, unknown>,
+    'start' | 'look' | 'rolledBack'
+  >;
   private readonly workload: Workload;
   private readonly operators: Operators;
   private readonly oldFolders: OldFolders;
@@ -153,7 +182,9 @@ class Run implements Driver {
   constructor(options: RunOptions, mix: Mix, backup?: Backup) {
     const { machine: user, operations } = mix;
     const keys = keysByGroup(options.groups);
-    const subject = asGiven<Subject<unknown, unknown, unknown>>(user === undefined ? storeSubject(keys.flat()) : librarySubject(user));
+    const subject = asGiven<Subject<unknown, unknown, unknown>>(
+      user === undefined ? storeSubject(keys.flat()) : librarySubject(user),
+    );
     const cluster = new Cluster(options, mix, subject, this, backup);
     this.cluster = cluster;
     this.options = options;
@@ -161,13 +192,20 @@ class Run implements Driver {
     this.random = cluster.random('probes');
     this.progress = new Progress(cluster, (leader) => this.workload.probe(leader, 0, 'read'));
 
-    const version = user === undefined && !operations.includes('upgrade') ? subject.lastVersion : (backup?.().version ?? 1);
+    const version =
+      user === undefined && !operations.includes('upgrade')
+        ? subject.lastVersion
+        : (backup?.().version ?? 1);
     this.deployment = new Deployment(cluster, subject, version);
-    this.addresses = user !== undefined && operations.includes('move') ? new Addresses(cluster) : undefined;
+    this.addresses =
+      user !== undefined && operations.includes('move') ? new Addresses(cluster) : undefined;
     const slowLinks = mix.plan.kinds.includes('slow-link') ? new SlowLinks(cluster) : undefined;
     this.slowLinks = slowLinks;
     cluster.padding = slowLinks && (() => slowLinks.padding());
-    this.servers = withProtocol<Run['servers']>(options.protocol, (runnable, traced) => new Servers(runnable, traced, cluster, options));
+    this.servers = withProtocol<Run['servers']>(
+      options.protocol,
+      (runnable, traced) => new Servers(runnable, traced, cluster, options),
+    );
 
     const programs = user && new Members(cluster, user, this.addresses);
     this.workload = programs ?? new Clients(cluster, keys);
@@ -177,7 +215,11 @@ class Run implements Driver {
     this.operators = new Operators(cluster, this.workload, random, {
       settings: () => this.deployment.retune(),
       upgrade: () => this.deployment.upgrade(),
-      ...(backups && { move: () => programs.move(), export: () => backups.export(programs), restore: () => backups.salvage() }),
+      ...(backups && {
+        move: () => programs.move(),
+        export: () => backups.export(programs),
+        restore: () => backups.salvage(),
+      }),
     });
 
     this.oldFolders = new OldFolders(cluster, (name) => this.servers.rolledBack(name));
@@ -200,8 +242,19 @@ class Run implements Driver {
     if (violation?.kind !== 'safety') violation = findings.deferred ?? violation;
     const { answered, unanswered } = workload;
     const { steps, elections, committed } = watch;
-    const counts = { steps, time: this.cluster.machines.now, elections, committed, answered, unanswered };
-    const reached = { faults: this.cluster.faults.counts, situations: findings.situations, pairs: this.cluster.overlaps.pairs };
+    const counts = {
+      steps,
+      time: this.cluster.machines.now,
+      elections,
+      committed,
+      answered,
+      unanswered,
+    };
+    const reached = {
+      faults: this.cluster.faults.counts,
+      situations: findings.situations,
+      pairs: this.cluster.overlaps.pairs,
+    };
     return { seed: this.options.seed, ...counts, ...reached, isUnjudged, violation };
   }
 
@@ -219,7 +272,12 @@ class Run implements Driver {
 
   ended(name: string, error: Error | undefined): void {
     // Only a disk fault or an outdated version may make a server stop itself.
-    if (error !== undefined && !(error instanceof DiskFault) && !this.deployment.excuses(name, error)) throw error;
+    if (
+      error !== undefined &&
+      !(error instanceof DiskFault) &&
+      !this.deployment.excuses(name, error)
+    )
+      throw error;
     this.cluster.say(`${name} has ended${error === undefined ? '' : `: ${error.message}`}`);
     this.deployment.ended(name);
     this.workload.ended(name);
@@ -227,17 +285,26 @@ class Run implements Driver {
   }
 
   start(name: string, world: World): Node {
-    return this.slowLinks?.start(world, (own) => this.startServer(name, own)) ?? this.startServer(name, world);
+    return (
+      this.slowLinks?.start(world, (own) => this.startServer(name, own)) ??
+      this.startServer(name, world)
+    );
   }
 
   private startServer(name: string, { chunks, ...given }: World): Node {
-    const faulty = { ...given, ...(this.cluster.mix.hasChunks && chunks && { chunks }), send: this.oldMessages.sender(name, given.send) };
+    const faulty = {
+      ...given,
+      ...(this.cluster.mix.hasChunks && chunks && { chunks }),
+      send: this.oldMessages.sender(name, given.send),
+    };
     const { app, world } = this.deployment.program(name, faulty);
     const { settings, version } = this.deployment.of(name);
-    const backup = this.cluster.isRestoring && name === this.cluster.machines.names[0] ? this.backup : undefined;
+    const backup =
+      this.cluster.isRestoring && name === this.cluster.machines.names[0] ? this.backup : undefined;
     this.deployment.started(name);
     this.oldFolders.started(name);
-    const start = (own: World): Node => this.servers.start(name, own, startingWith(app, backup?.()), settings);
+    const start = (own: World): Node =>
+      this.servers.start(name, own, startingWith(app, backup?.()), settings);
     const node = this.addresses?.start(name, world, start) ?? start(world);
     this.workload.started?.(name, node, world, version);
     if (backup !== undefined) this.workload.snapshot?.(name, () => this.open());
@@ -261,7 +328,8 @@ class Run implements Driver {
       ...FEATURES.filter((name) => features[name]),
       ...NOISES.filter((kind) => mix.plan.kinds.includes(kind)),
     ]);
-    if (mix.operations.includes('mixed-leases')) happened('mixed-leases', 'each server has its own settings for leases', () => false);
+    if (mix.operations.includes('mixed-leases'))
+      happened('mixed-leases', 'each server has its own settings for leases', () => false);
     if (mix.hasOldFolders) this.oldFolders.begin();
   }
 
@@ -269,8 +337,10 @@ class Run implements Driver {
     this.oldMessages.elected(name);
     this.leaderFaults.elected(name, group);
     this.operators.elected(group);
-    // A new leader may not know yet what is committed, and its first write makes the state of the old leader stale.
-    for (const kind of ['read', 'write'] as const) if (this.random.chance(0.6)) this.workload.probe(name, group, kind);
+    // A new leader may not know yet what is committed, and its first write makes the state of the
+    // old leader stale.
+    for (const kind of ['read', 'write'] as const)
+      if (this.random.chance(0.6)) this.workload.probe(name, group, kind);
   }
 
   /** Runs events until the condition holds or the simulated time reaches `end`. */
@@ -283,20 +353,36 @@ class Run implements Driver {
     const { machines, faults, watch, happened } = this.cluster;
     if (!this.cluster.isRestoring) this.open();
     const skew = this.cluster.mix.hasExpiry ? 2 * this.cluster.mix.pause : 0;
-    if (skew > 0) for (const name of machines.names) machines.setClock(name, { ahead: this.random.between(-skew, skew) });
+    if (skew > 0)
+      for (const name of machines.names)
+        machines.setClock(name, { ahead: this.random.between(-skew, skew) });
     for (const name of machines.names) machines.boot(name);
-    // A busy cluster can use up its steps before the first fault, so the run waits for that fault if one can come.
-    const awaitsFault = (): boolean => hasSuddenFaults(this.cluster.mix) && ![...faults.counts.keys()].some(isSuddenFault);
+    // A busy cluster can use up its steps before the first fault, so the run waits for that fault
+    // if one can come.
+    const awaitsFault = (): boolean =>
+      hasSuddenFaults(this.cluster.mix) && ![...faults.counts.keys()].some(isSuddenFault);
     await this.advance(MAX_FAULT_MS, () => watch.steps >= this.options.steps && !awaitsFault());
     this.cluster.overlaps.end();
     if (this.cluster.mix.hasBlackout) {
       happened('crash', 'all machines lose their power', () => true);
       for (const name of machines.names) machines.crash(name);
     }
-    for (const source of [this.deployment, faults, this.operators, this.oldFolders, this.oldMessages, this.leaderFaults]) source.end();
+    for (const source of [
+      this.deployment,
+      faults,
+      this.operators,
+      this.oldFolders,
+      this.oldMessages,
+      this.leaderFaults,
+    ])
+      source.end();
   }
 
-  /** Waits after the faults until every client is answered and all members have caught up with the leader. @throws Violation */
+  /**
+   * Waits after the faults until every client is answered and all members have caught up with the
+   * leader.
+   * @throws Violation
+   */
   private async recover(): Promise<void> {
     const { workload, slowLinks } = this;
     const { machines, settings } = this.cluster;
@@ -305,7 +391,11 @@ class Run implements Driver {
     const wait = async (what: string, isDone: () => boolean): Promise<void> => {
       do {
         if (time >= end)
-          throw new Violation('liveness', 'Recovers', `${MAX_RECOVERY_MS / 1000} s after the faults ${what}: ${stateOf(machines)}`);
+          throw new Violation(
+            'liveness',
+            'Recovers',
+            `${MAX_RECOVERY_MS / 1000} s after the faults ${what}: ${stateOf(machines)}`,
+          );
         time += POLL_MS;
         await this.advance(time);
       } while (!isDone());
@@ -329,7 +419,9 @@ class Run implements Driver {
     await wait('clients wait', () => workload.waiting === 0);
     // The target is fixed, because the renewals of short sessions keep the log growing.
     const committed = this.cluster.groups.map((_, g) => this.cluster.watch.committedIn(g));
-    await wait('some servers do not know everything that is committed', () => committed.every((index, g) => agree(this.cluster, g, index)));
+    await wait('some servers do not know everything that is committed', () =>
+      committed.every((index, g) => agree(this.cluster, g, index)),
+    );
     await wait('the members have not migrated', () => this.deployment.hasMigrated());
     workload.readAll();
     await wait('clients wait for reads', () => workload.waiting === 0);
@@ -341,26 +433,36 @@ class Run implements Driver {
 function agree(cluster: Cluster, group: number, index: number): boolean {
   return allMembers(cluster, group, (_, { server }, leader) => {
     const status = server.status().groups[group];
-    return status?.leader === leader.name && status.applied >= index && status.recovery === undefined;
+    return (
+      status?.leader === leader.name && status.applied >= index && status.recovery === undefined
+    );
   });
 }
 
 function stateOf(machines: Machines<Node>): string {
   const statusText = ({ role, term, leader, applied, voters, recovery }: GroupStatus): string =>
     `${role} of term ${term}, leader ${leader ?? 'unknown'}, applied ${applied}, voters ${voters.join(' ')}${recovery ? `, ${recovery.state}` : ''}`;
-  const texts = machines.names.map((name) => `${name}: ${machines.process(name)?.server.status().groups.map(statusText).join('; ')}`);
+  const texts = machines.names.map(
+    (name) =>
+      `${name}: ${machines.process(name)?.server.status().groups.map(statusText).join('; ')}`,
+  );
   return texts.join('. ');
 }
 
 /**
- * Shrinks a failing run. It drops each kind of fault in turn and then halves the steps, as long as the same property still fails.
+ * Shrinks a failing run. It drops each kind of fault in turn and then halves the steps, as long as
+ * the same property still fails.
  * @param run runs one seed
  * @returns the options of the smallest failing run, or the given options if nothing can be removed
  */
-export async function minimized(options: RunOptions, run: (options: RunOptions) => Promise<RunReport>): Promise<RunOptions> {
+export async function minimized(
+  options: RunOptions,
+  run: (options: RunOptions) => Promise<RunReport>,
+): Promise<RunOptions> {
   const property = (await run(options)).violation?.property;
   if (property === undefined) return options;
-  const fails = async (tried: RunOptions): Promise<boolean> => (await run(tried)).violation?.property === property;
+  const fails = async (tried: RunOptions): Promise<boolean> =>
+    (await run(tried)).violation?.property === property;
   let best = options;
   for (const kind of FAULT_KINDS) {
     if (best.without?.includes(kind) === true) continue;

@@ -1,4 +1,7 @@
-/** Simulates many seeds in threads, writes or validates the trace logs of their servers, and repeats the first failure to describe it. */
+/**
+ * Simulates many seeds in threads, writes or validates the trace logs of their servers, and repeats
+ * the first failure to describe it.
+ */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,30 +9,60 @@ import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
 
 import { traceSpecifications } from '../../bindings/index.ts';
 import { usageError } from '../../checker/index.ts';
-import { commonHeader, type Fields, ProcessLog, Specification, type Unexplained, Validator } from '../../runner/index.ts';
+import {
+  commonHeader,
+  type Fields,
+  ProcessLog,
+  Specification,
+  type Unexplained,
+  Validator,
+} from '../../runner/index.ts';
 import { findSpec, packageRoot } from '../../runner/index-node.ts';
 import { counted, getOrCompute } from '../../support/index.ts';
-import { answerOf, type PoolWorker, runInPool, type Shard, shareOf, shellLine } from '../../support/index-node.ts';
+import {
+  answerOf,
+  type PoolWorker,
+  runInPool,
+  type Shard,
+  shareOf,
+  shellLine,
+} from '../../support/index-node.ts';
 import type { Found } from './checks/findings.ts';
-import { added, emptyTally, type Failure, missingPairs, type Tally, tallyOf, unreached } from './index.ts';
+import {
+  added,
+  emptyTally,
+  type Failure,
+  missingPairs,
+  type Tally,
+  tallyOf,
+  unreached,
+} from './index.ts';
 import { minimized, type RunOptions, type RunReport, simulate } from './run.ts';
 
 /** The options for the trace logs. */
 export interface LogOptions {
-  /** The logs are validated for every seed that is a multiple of this number. 0 turns validation off. */
+  /**
+   * The logs are validated for every seed that is a multiple of this number. 0 turns validation
+   * off.
+   */
   readonly validate: number;
   /** A folder for all logs, as an absolute path. */
   readonly folder?: string;
 }
 
-/** The report of a run. `explained` is the number of validated actions, if the logs were validated. */
+/**
+ * The report of a run. `explained` is the number of validated actions, if the logs were validated.
+ */
 export interface LoggedReport extends RunReport {
   readonly explained?: number;
 }
 
 type Logs = ReadonlyMap<string, string[]>;
 
-/** A compiled specification is discarded after this many runs, because it keeps every value that it has seen. */
+/**
+ * A compiled specification is discarded after this many runs, because it keeps every value that it
+ * has seen.
+ */
 const MAX_USES = 100;
 
 const compiled = new Map<string, { readonly specification: Specification; uses: number }>();
@@ -51,7 +84,8 @@ function unexplained(at: Unexplained): Found {
   const lines = [
     `${at.file}:${at.line} ${at.action}: ${at.message}`,
     ...at.differences.map(
-      (d) => `  ${d.variable}: the log has ${JSON.stringify(d.log ?? 'no change')}, the specification ${d.spec ?? 'nothing'}`,
+      (d) =>
+        `  ${d.variable}: the log has ${JSON.stringify(d.log ?? 'no change')}, the specification ${d.spec ?? 'nothing'}`,
     ),
     ...at.guards.map((guard) => `  false: ${guard.text} (${guard.at})`),
   ];
@@ -59,25 +93,36 @@ function unexplained(at: Unexplained): Found {
 }
 
 /** Validates the logs of each group against the specification. */
-function validated({ protocol, groups }: RunOptions, logs: Logs): Pick<LoggedReport, 'explained' | 'violation'> {
+function validated(
+  { protocol, groups }: RunOptions,
+  logs: Logs,
+): Pick<LoggedReport, 'explained' | 'violation'> {
   let explained = 0;
   for (let group = 0; group < groups; group++) {
     const open = (): readonly ProcessLog[] =>
-      [...logs].map(([server, lines]) => new ProcessLog({ name: `${server}.ndjson`, lines }, group));
+      [...logs].map(
+        ([server, lines]) => new ProcessLog({ name: `${server}.ndjson`, lines }, group),
+      );
     const specification = specificationOf(protocol, commonHeader(open()).groups[group] ?? {});
-    const { verdict, events, at, message } = new Validator(specification, open(), group, { areWhole: true }).run();
+    const { verdict, events, at, message } = new Validator(specification, open(), group, {
+      areWhole: true,
+    }).run();
     explained += events;
     if (at !== undefined) return { explained, violation: unexplained(at) };
-    if (verdict !== 'explained') throw new Error(`internal: the logs of group ${group} were not judged: ${message}`);
+    if (verdict !== 'explained')
+      throw new Error(`internal: the logs of group ${group} were not judged: ${message}`);
   }
   return { explained, violation: undefined };
 }
 
-/** Writes the logs for `lockstep validate`, with a folder for each run and a file for each server. */
+/**
+ * Writes the logs for `lockstep validate`, with a folder for each run and a file for each server.
+ */
 function write(folder: string, { protocol, seed }: RunOptions, logs: Logs): void {
   const run = join(folder, `${protocol}-${seed}`);
   mkdirSync(run, { recursive: true });
-  for (const [server, lines] of logs) writeFileSync(join(run, `${server}.ndjson`), `${lines.join('\n')}\n`);
+  for (const [server, lines] of logs)
+    writeFileSync(join(run, `${server}.ndjson`), `${lines.join('\n')}\n`);
 }
 
 /** A range of consecutive seeds for one protocol. */
@@ -98,17 +143,30 @@ export async function work({ options, seeds, logs }: Job): Promise<Tally> {
   return tally;
 }
 
-/** Simulates one seed. The logs are not validated if the run has violated a property, if a disk went back, or if the leases differ, which no trace specification allows. */
-async function simulateLogged(options: RunOptions, { validate, folder }: LogOptions): Promise<LoggedReport> {
+/**
+ * Simulates one seed. The logs are not validated if the run has violated a property, if a disk went
+ * back, or if the leases differ, which no trace specification allows.
+ */
+async function simulateLogged(
+  options: RunOptions,
+  { validate, folder }: LogOptions,
+): Promise<LoggedReport> {
   const isValidated = validate > 0 && options.seed % validate === 0;
   if (!isValidated && folder === undefined) return simulate(options);
   const logs = new Map<string, string[]>();
   const report = await simulate({
     ...options,
-    trace: (server, text) => getOrCompute(logs, server, () => []).push(...text.trimEnd().split('\n')),
+    trace: (server, text) =>
+      getOrCompute(logs, server, () => []).push(...text.trimEnd().split('\n')),
   });
   if (folder !== undefined) write(folder, options, logs);
-  if (!isValidated || report.violation !== undefined || report.faults.has('old-folder') || report.faults.has('mixed-leases')) return report;
+  if (
+    !isValidated ||
+    report.violation !== undefined ||
+    report.faults.has('old-folder') ||
+    report.faults.has('mixed-leases')
+  )
+    return report;
   return { ...report, ...validated(options, logs) };
 }
 
@@ -122,41 +180,79 @@ const SHOWN_EVENTS = 40;
 const LOGS = 'failed-run';
 
 /** Splits the seeds into jobs, alternating between the protocols. */
-export function jobsOf(firsts: readonly RunOptions[], seeds: number, logs: LogOptions, shard: Shard | undefined): readonly Job[] {
+export function jobsOf(
+  firsts: readonly RunOptions[],
+  seeds: number,
+  logs: LogOptions,
+  shard: Shard | undefined,
+): readonly Job[] {
   const all = Array.from({ length: Math.ceil(seeds / SEEDS_PER_JOB) }, (_, n) => n * SEEDS_PER_JOB);
   const shares = shareOf(all, shard);
   if (shares.length === 0)
-    throw usageError(`${counted(seeds, 'seed')} are too few for ${shard?.count} machines: each needs at least ${SEEDS_PER_JOB}`);
+    throw usageError(
+      `${counted(seeds, 'seed')} are too few for ${shard?.count} machines: each needs at least ${SEEDS_PER_JOB}`,
+    );
   return shares.flatMap((from) =>
-    firsts.map((options) => ({ options: { ...options, seed: options.seed + from }, seeds: Math.min(SEEDS_PER_JOB, seeds - from), logs })),
+    firsts.map((options) => ({
+      options: { ...options, seed: options.seed + from },
+      seeds: Math.min(SEEDS_PER_JOB, seeds - from),
+      logs,
+    })),
   );
 }
 
 /** Repeats the first failed seed, and records its events. Safety failures take precedence. */
-export async function storyOf(firsts: readonly RunOptions[], tallies: readonly Tally[], smaller: boolean): Promise<Story | undefined> {
-  const failures = tallies.flatMap(({ protocol, failures: own }) => own.map((failure) => ({ protocol, failure })));
-  const { protocol, failure } = failures.find((f) => f.failure.kind === 'safety') ?? failures[0] ?? {};
+export async function storyOf(
+  firsts: readonly RunOptions[],
+  tallies: readonly Tally[],
+  smaller: boolean,
+): Promise<Story | undefined> {
+  const failures = tallies.flatMap(({ protocol, failures: own }) =>
+    own.map((failure) => ({ protocol, failure })),
+  );
+  const { protocol, failure } =
+    failures.find((f) => f.failure.kind === 'safety') ?? failures[0] ?? {};
   const first = firsts.find((o) => o.protocol === protocol);
   if (first === undefined || failure === undefined) return undefined;
   const logs: LogOptions = { validate: failure.kind === 'divergence' ? 1 : 0 };
   const failed = { ...first, seed: failure.seed };
-  const options = smaller ? await minimized(failed, (tried) => simulateLogged(tried, logs)) : failed;
+  const options = smaller
+    ? await minimized(failed, (tried) => simulateLogged(tried, logs))
+    : failed;
   const said: string[] = [];
   const say = (text: string): void => {
     said.push(text);
     if (said.length > 2 * SHOWN_EVENTS) said.splice(0, SHOWN_EVENTS);
   };
-  const { violation, steps } = await simulateLogged({ ...options, say, stopsAt: failure.property }, logs);
+  const { violation, steps } = await simulateLogged(
+    { ...options, say, stopsAt: failure.property },
+    logs,
+  );
   const command = commandOf(options, logs);
   // The explorer needs the logs of the run, so the first command writes them.
   const explorer = `${command} --trace ${LOGS}; ${shellLine(['explore', `${LOGS}/${options.protocol}-${options.seed}`, '--open'])}`;
-  return { failure: { ...failure, steps, ...violation }, command, explorer, account: said.slice(-SHOWN_EVENTS) };
+  return {
+    failure: { ...failure, steps, ...violation },
+    command,
+    explorer,
+    account: said.slice(-SHOWN_EVENTS),
+  };
 }
 
-function commandOf({ protocol, seed, steps, nodes, groups, machine, without = [] }: RunOptions, { validate }: LogOptions): string {
+function commandOf(
+  { protocol, seed, steps, nodes, groups, machine, without = [] }: RunOptions,
+  { validate }: LogOptions,
+): string {
   const given = { seed, steps, nodes, groups, validate, machine };
-  const words = Object.entries(given).flatMap(([name, value]) => (value === undefined ? [] : [`--${name}`, String(value)]));
-  return shellLine(['simulate', protocol, ...words, ...(without.length === 0 ? [] : ['--without', without.join(',')])]);
+  const words = Object.entries(given).flatMap(([name, value]) =>
+    value === undefined ? [] : [`--${name}`, String(value)],
+  );
+  return shellLine([
+    'simulate',
+    protocol,
+    ...words,
+    ...(without.length === 0 ? [] : ['--without', without.join(',')]),
+  ]);
 }
 
 export type SimulationVerdict = 'ok' | 'safety' | 'divergent' | 'liveness' | 'incomplete';
@@ -186,7 +282,10 @@ export interface SimulationResult {
   readonly story: Story | undefined;
 }
 
-/** Safety failures take precedence. A protocol whose runs were all idle, or missed a required situation, makes the result incomplete. */
+/**
+ * Safety failures take precedence. A protocol whose runs were all idle, or missed a required
+ * situation, makes the result incomplete.
+ */
 export function verdictOf(
   tallies: readonly Tally[],
   complete: boolean,
@@ -198,7 +297,10 @@ export function verdictOf(
   if (failures.some((f) => f.kind === 'divergence')) return 'divergent';
   if (failures.length > 0) return 'liveness';
   if (requiresPairs && missingPairs(tallies).length > 0) return 'incomplete';
-  const isIdle = tallies.some((t) => t.seeds === 0 || t.seeds === t.idle.length || (requiresCoverage && unreached(t).length > 0));
+  const isIdle = tallies.some(
+    (t) =>
+      t.seeds === 0 || t.seeds === t.idle.length || (requiresCoverage && unreached(t).length > 0),
+  );
   return complete && tallies.length > 0 && !isIdle ? 'ok' : 'incomplete';
 }
 
@@ -210,21 +312,31 @@ export async function simulateAll(
   interrupted: () => boolean,
 ): Promise<boolean> {
   const module = new URL('./seeds-node.ts', import.meta.url);
-  const finished = await runInPool(jobs, { module, size: workers, interrupted }, async (worker: PoolWorker<Job, never, Tally>, job) => {
-    const ending = await worker.run(job);
-    if (ending.k !== 'interrupted') heed(answerOf(ending));
-    return ending.k === 'done';
-  });
+  const finished = await runInPool(
+    jobs,
+    { module, size: workers, interrupted },
+    async (worker: PoolWorker<Job, never, Tally>, job) => {
+      const ending = await worker.run(job);
+      if (ending.k !== 'interrupted') heed(answerOf(ending));
+      return ending.k === 'done';
+    },
+  );
   return !finished.includes(false);
 }
 
 /** Adds a tally to the total of its protocol. */
 export function addTally(totals: Map<string, Tally>, tally: Tally): void {
-  totals.set(tally.protocol, added(totals.get(tally.protocol) ?? emptyTally(tally.protocol), tally));
+  totals.set(
+    tally.protocol,
+    added(totals.get(tally.protocol) ?? emptyTally(tally.protocol), tally),
+  );
 }
 
 /** Merges the results of several shards. */
-export function mergeResults(results: readonly SimulationResult[], command: string): SimulationResult {
+export function mergeResults(
+  results: readonly SimulationResult[],
+  command: string,
+): SimulationResult {
   const totals = new Map<string, Tally>();
   for (const tally of results.flatMap((one) => one.tallies)) addTally(totals, tally);
   const tallies = [...totals.values()];

@@ -5,7 +5,12 @@ import type { Settings } from '../../../src/node/server/contract/server.ts';
 import { configFor, createEmbedded } from '../../../src/node/server/create-server.ts';
 import type { Envelope } from '../../../src/node/server/world/envelope.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
-import type { NewVoters, ReadAt, ReplicaEvent, Runnable } from '../../../src/replica/contract/runnable.ts';
+import type {
+  NewVoters,
+  ReadAt,
+  ReplicaEvent,
+  Runnable,
+} from '../../../src/replica/contract/runnable.ts';
 import type { Random } from '../../../src/replica/random.ts';
 import { createTracer, type Traced, type Tracer } from '../../../src/replica/trace/tracer.ts';
 import { ReplicaDisk } from './checks/disk.ts';
@@ -25,7 +30,9 @@ export interface Plant {
   /** Wraps the server's disk, network and clock. */
   world?(world: World): World;
   /** Wraps the server's protocol. */
-  protocol?<C, S, M, I extends Tagged, D>(runnable: Runnable<C, S, M, I, D>): Runnable<C, S, M, I, D>;
+  protocol?<C, S, M, I extends Tagged, D>(
+    runnable: Runnable<C, S, M, I, D>,
+  ): Runnable<C, S, M, I, D>;
 }
 
 /** The maximum clock drift, in percent (src/node/server/simulation/faults.ts). */
@@ -51,16 +58,25 @@ interface Replica<S, M> extends GroupChecks {
   state: S;
   /** The state at the end of the last turn. */
   turned: S;
-  /** The last state that was found to be on the disk, and the last one that the `Watch` has seen. */
+  /**
+   * The last state that was found to be on the disk, and the last one that the `Watch` has seen.
+   */
   written: S;
   watched: S | undefined;
   applied: number;
 }
 
-/** An envelope with the simulator's notes, which servers ignore. `elections` counts the group's leaders until it was sent. */
+/**
+ * An envelope with the simulator's notes, which servers ignore. `elections` counts the group's
+ * leaders until it was sent.
+ */
 type Marked = Envelope & { readonly mark?: Mark; readonly elections?: number };
 
-const RULES = { raft: RaftRules, 'pull-raft': PullRaftRules, 'multi-paxos': MultiPaxosRules } as const;
+const RULES = {
+  raft: RaftRules,
+  'pull-raft': PullRaftRules,
+  'multi-paxos': MultiPaxosRules,
+} as const;
 
 /** Starts servers, and passes their steps, messages and disks to the checks. */
 export class Servers<C, S, M, I extends Tagged, D> {
@@ -74,12 +90,20 @@ export class Servers<C, S, M, I extends Tagged, D> {
   private readonly running: Map<string, readonly Replica<S, M>[]> = new Map();
   private runs = 0;
 
-  constructor(runnable: Runnable<C, S, M, I, D>, traced: Traced<C, S, M, I>, cluster: Cluster, options: ServerHooks) {
+  constructor(
+    runnable: Runnable<C, S, M, I, D>,
+    traced: Traced<C, S, M, I>,
+    cluster: Cluster,
+    options: ServerHooks,
+  ) {
     [this.runnable, this.traced, this.cluster, this.options] = [runnable, traced, cluster, options];
     this.sources = cluster.random('sources');
     this.config = configFor(runnable, cluster.settings)();
     const ProtocolRules = RULES[cluster.options.protocol];
-    this.groups = cluster.groups.map((checks) => ({ ...checks, rules: asGiven<Rules<S, M>>(new ProtocolRules(asGiven(this.config))) }));
+    this.groups = cluster.groups.map((checks) => ({
+      ...checks,
+      rules: asGiven<Rules<S, M>>(new ProtocolRules(asGiven(this.config))),
+    }));
   }
 
   start(self: string, given: World, app: Application<unknown, unknown, unknown>, own: Own): Node {
@@ -100,7 +124,13 @@ export class Servers<C, S, M, I extends Tagged, D> {
       });
     const world = { ...given, send, disk: { ...given.disk, write } };
     const runnable = plant?.protocol?.(this.runnable) ?? this.runnable;
-    const server = createEmbedded(settings, runnable, app, plant?.world?.(world) ?? world, this.tracer(settings, given, replicas));
+    const server = createEmbedded(
+      settings,
+      runnable,
+      app,
+      plant?.world?.(world) ?? world,
+      this.tracer(settings, given, replicas),
+    );
     const receive: Node['receive'] = (from, envelopes) => {
       for (const e of envelopes) this.arrives(replicas[e.group], from, e);
       server.receive(from, envelopes);
@@ -108,11 +138,15 @@ export class Servers<C, S, M, I extends Tagged, D> {
     return { server, receive };
   }
 
-  /** A member of the library starts with only the first members, and meets the others at run time. */
+  /**
+   * A member of the library starts with only the first members, and meets the others at run time.
+   */
   private settingsOf(self: string, own: Own): Settings {
     const { settings: common, mix } = this.cluster;
     // These preferences often form cycles, and they change at each restart.
-    const syncFrom = common.servers.filter((name) => name !== self && this.sources.chance(mix.preference));
+    const syncFrom = common.servers.filter(
+      (name) => name !== self && this.sources.chance(mix.preference),
+    );
     const servers = common.acceptsUnlisted === true ? insert(common.members, self) : common.servers;
     const gateway = { ...own.gateway, client: `${self}.${++this.runs}` };
     return { ...common, ...own, self, servers, gateway, syncFrom, clockDrift: CLOCK_DRIFT };
@@ -122,7 +156,11 @@ export class Servers<C, S, M, I extends Tagged, D> {
     for (const { rules } of this.groups) rules.rolledBack?.(server);
   }
 
-  /** Checks a server after an event. The `Watch` sees a change only once it is on disk, because no other server can rely on it earlier. @throws Violation */
+  /**
+   * Checks a server after an event. The `Watch` sees a change only once it is on disk, because no
+   * other server can rely on it earlier.
+   * @throws Violation
+   */
   look(name: string): void {
     const { machines } = this.cluster;
     const server = machines.process(name)?.server;
@@ -130,7 +168,11 @@ export class Servers<C, S, M, I extends Tagged, D> {
     for (const replica of this.running.get(name) ?? []) {
       if (replica.turned !== replica.watched && !machines.isWriting(name)) this.report(replica);
       const file = replica.disk.missingFile();
-      ensure(file === undefined, 'StateIsOnDisk', () => `the snapshot on the disk of ${name} lacks its file ${file}`);
+      ensure(
+        file === undefined,
+        'StateIsOnDisk',
+        () => `the snapshot on the disk of ${name} lacks its file ${file}`,
+      );
       const machine = server.groups[replica.group]?.machine;
       if (machine !== undefined && machine.applied() !== replica.applied) {
         replica.applied = machine.applied();
@@ -147,20 +189,33 @@ export class Servers<C, S, M, I extends Tagged, D> {
     this.checkWritten(replica);
     replica.watched = state;
     const known = watch.committedIn(group);
-    watch.look(self, group, run, runnable.view(config, self, state), runnable.stored(runnable.durable(state)));
-    for (let k = known + 1; k <= watch.committedIn(group); k++) replay.commit(runnable.value(state, k));
+    watch.look(
+      self,
+      group,
+      run,
+      runnable.view(config, self, state),
+      runnable.stored(runnable.durable(state)),
+    );
+    for (let k = known + 1; k <= watch.committedIn(group); k++)
+      replay.commit(runnable.value(state, k));
   }
 
   private checkWritten(replica: Replica<S, M>): void {
     const missing = this.unwritten(replica);
-    ensure(missing === undefined, 'StateIsOnDisk', () => `${replica.self} has written a turn, but ${missing} differs on its disk`);
+    ensure(
+      missing === undefined,
+      'StateIsOnDisk',
+      () => `${replica.self} has written a turn, but ${missing} differs on its disk`,
+    );
   }
 
   /** Names a part of the last turn's state that is not on the disk. */
   private unwritten(replica: Replica<S, M>): string | undefined {
     const { turned, written, disk, rules } = replica;
     if (turned === written) return undefined;
-    const missing = disk.missingVariable(turned, rules.kept) ?? disk.difference(this.runnable.stored(this.runnable.durable(turned)));
+    const missing =
+      disk.missingVariable(turned, rules.kept) ??
+      disk.difference(this.runnable.stored(this.runnable.durable(turned)));
     if (missing === undefined) replica.written = turned;
     return missing;
   }
@@ -172,7 +227,10 @@ export class Servers<C, S, M, I extends Tagged, D> {
     const m = asGiven<M>(e.m);
     const needed = rules.early(m);
     const term = this.runnable.recovery?.terms(m).term ?? 0;
-    const isCovered = needed !== undefined && disk.reaches(needed) && term <= Number(disk.variable(rules.kept[0] ?? ''));
+    const isCovered =
+      needed !== undefined &&
+      disk.reaches(needed) &&
+      term <= Number(disk.variable(rules.kept[0] ?? ''));
     const missing = isCovered ? undefined : this.unwritten(replica);
     ensure(
       missing === undefined,
@@ -181,7 +239,11 @@ export class Servers<C, S, M, I extends Tagged, D> {
     );
     rules.sent?.(self, m);
     const lease = (replica.promise * (100 - CLOCK_DRIFT)) / (100 + CLOCK_DRIFT);
-    return { ...e, mark: rounds.mark(self, to, clock.now(), lease), elections: this.cluster.watch.leadersOf(group).length };
+    return {
+      ...e,
+      mark: rounds.mark(self, to, clock.now(), lease),
+      elections: this.cluster.watch.leadersOf(group).length,
+    };
   }
 
   private arrives(replica: Replica<S, M> | undefined, from: string, e: Marked): void {
@@ -203,7 +265,15 @@ export class Servers<C, S, M, I extends Tagged, D> {
     const config = configFor(runnable, settings);
     const { trace } = this.options;
     const log =
-      trace && createTracer({ self, config, groups: groups.length, traced, act: runnable.act, write: (text) => trace(self, text) });
+      trace &&
+      createTracer({
+        self,
+        config,
+        groups: groups.length,
+        traced,
+        act: runnable.act,
+        write: (text) => trace(self, text),
+      });
     return {
       ...log,
       restarted: (group, state) => {
@@ -229,22 +299,53 @@ export class Servers<C, S, M, I extends Tagged, D> {
     };
   }
 
-  private restarted({ self, leaseReads, election }: Settings, group: number, clock: World, state: S): Replica<S, M> {
+  private restarted(
+    { self, leaseReads, election }: Settings,
+    group: number,
+    clock: World,
+    state: S,
+  ): Replica<S, M> {
     const checks = this.groups[group];
     assert(checks !== undefined, 'a server has an unknown group');
     const disk = new ReplicaDisk(this.cluster.machines.disk(self), group);
     const stored = this.runnable.stored(this.runnable.durable(state));
     // A restart may raise the rollback id of pull-based Raft, whose own rules check that.
     const kept = checks.rules.kept.filter((name) => name !== 'rollbackId');
-    const lost = disk.isEmpty ? undefined : (disk.missingVariable(state, kept) ?? disk.difference(stored));
-    ensure(lost === undefined, 'RestartRestores', () => `${self} has restarted, but ${lost} differs from its disk`);
+    const lost = disk.isEmpty
+      ? undefined
+      : (disk.missingVariable(state, kept) ?? disk.difference(stored));
+    ensure(
+      lost === undefined,
+      'RestartRestores',
+      () => `${self} has restarted, but ${lost} differs from its disk`,
+    );
     if (stored.first > 1) this.cluster.findings.count('restart-from-snapshot');
-    const incarnation = { self, group, run: this.runs, disk, clock, promise: leaseReads === true ? election : 0 };
-    return { ...checks, ...incarnation, state, turned: state, written: state, watched: undefined, applied: 0 };
+    const incarnation = {
+      self,
+      group,
+      run: this.runs,
+      disk,
+      clock,
+      promise: leaseReads === true ? election : 0,
+    };
+    return {
+      ...checks,
+      ...incarnation,
+      state,
+      turned: state,
+      written: state,
+      watched: undefined,
+      applied: 0,
+    };
   }
 
   /** @param event absent if only time has passed */
-  private stepped(replica: Replica<S, M> | undefined, before: S, result: Taken<S, M, I>, event?: ReplicaEvent<M> | NewVoters): void {
+  private stepped(
+    replica: Replica<S, M> | undefined,
+    before: S,
+    result: Taken<S, M, I>,
+    event?: ReplicaEvent<M> | NewVoters,
+  ): void {
     const { state: after, send, taken } = result;
     if (replica === undefined || (taken.length === 0 && after === before)) return;
     const { self, rules, clock, promise } = replica;
@@ -253,32 +354,51 @@ export class Servers<C, S, M, I extends Tagged, D> {
     replica.state = after;
     if (event !== undefined && taken.length > 0) this.cluster.watch.steps += 1;
     if (taken.length > 0 && this.cluster.options.say !== undefined)
-      this.cluster.say(`${self} ${eventText(event)}: ${taken.map((action) => action.type).join(' ')}`);
+      this.cluster.say(
+        `${self} ${eventText(event)}: ${taken.map((action) => action.type).join(' ')}`,
+      );
     const received = event?.type === 'Receive' ? event.m : undefined;
-    if (this.options.plant?.waitsForHarm !== true) rules.step({ self, before, after, send, received, promise, now: clock.now() });
+    if (this.options.plant?.waitsForHarm !== true)
+      rules.step({ self, before, after, send, received, promise, now: clock.now() });
     const last = (state: S): number => this.runnable.view(this.config, self, state).last;
-    if (read.peek(received, 'primary') === false && last(after) > last(before)) this.cluster.findings.count('entries-from-follower');
+    if (read.peek(received, 'primary') === false && last(after) > last(before))
+      this.cluster.findings.count('entries-from-follower');
     this.checkReads(replica, before, result);
     // Messages are handled just after the lease has been counted down, so it is exact then.
-    const hasLease = received !== undefined && Number(read.peek(read.peek(after, 'lease'), 'left')) > 0;
+    const hasLease =
+      received !== undefined && Number(read.peek(read.peek(after, 'lease'), 'left')) > 0;
     if (hasLease) replica.rounds.checkLease(this.readerOf(replica, after), rules.electorate(after));
   }
 
-  private checkReads(replica: Replica<S, M>, before: S, { state, send, taken }: Taken<S, M, I>): void {
+  private checkReads(
+    replica: Replica<S, M>,
+    before: S,
+    { state, send, taken }: Taken<S, M, I>,
+  ): void {
     const { rounds, rules } = replica;
-    const answers = send.filter((m) => this.runnable.readAt(m) !== undefined || read.peek(m, 'type') === 'ReadIndexResponse');
+    const answers = send.filter(
+      (m) => this.runnable.readAt(m) !== undefined || read.peek(m, 'type') === 'ReadIndexResponse',
+    );
     for (const action of taken) {
       const { r, m } = asGiven<{ readonly r: string; readonly m: ReadAt }>(action);
-      if (action.type === 'ClientRead' || action.type === 'FollowerRead') rounds.begin(r, this.readerOf(replica, before));
+      if (action.type === 'ClientRead' || action.type === 'FollowerRead')
+        rounds.begin(r, this.readerOf(replica, before));
       // A request that is answered at once relies on a lease.
-      if (action.type === 'HandleReadIndexRequest' && answers.length === 0) rounds.begin(m.read, this.readerOf(replica, before));
+      if (action.type === 'HandleReadIndexRequest' && answers.length === 0)
+        rounds.begin(m.read, this.readerOf(replica, before));
     }
     const states = [before, state];
-    // A primary that becomes the only voter can answer reads and add the next voter in the same step.
+    // A primary that becomes the only voter can answer reads and add the next voter in the same
+    // step.
     if (taken.filter(({ type }) => type === 'Reconfigure').length > 1) {
       const answeredAt = taken.findIndex(({ type }) => type === 'AnswerReads');
       const earlier = taken.slice(0, Math.max(0, answeredAt));
-      states.push(earlier.reduce((s, action) => this.runnable.act(this.config, replica.self, s, action)?.state ?? s, before));
+      states.push(
+        earlier.reduce(
+          (s, action) => this.runnable.act(this.config, replica.self, s, action)?.state ?? s,
+          before,
+        ),
+      );
     }
     if (answers.length === 0) return;
     const electorates = states.map((s) => rules.electorate(s));
@@ -287,7 +407,14 @@ export class Servers<C, S, M, I extends Tagged, D> {
 
   private readerOf({ self, group, clock }: Replica<S, M>, state: S): Reader {
     const { term, role } = this.runnable.view(this.config, self, state);
-    return { self, term, role, now: clock.now(), time: this.cluster.machines.now, committed: this.cluster.watch.committedIn(group) };
+    return {
+      self,
+      term,
+      role,
+      now: clock.now(),
+      time: this.cluster.machines.now,
+      committed: this.cluster.watch.committedIn(group),
+    };
   }
 }
 

@@ -1,8 +1,10 @@
 /**
- * The fault `slow-link`. Every link has a bandwidth and a queue, the servers use their flow control, and some commands need several
- * election timeouts to cross a link. All sizes are scaled down, so that a run stays cheap and still reaches the limits.
+ * The fault `slow-link`. Every link has a bandwidth and a queue, the servers use their flow
+ * control, and some commands need several election timeouts to cross a link. All sizes are scaled
+ * down, so that a run stays cheap and still reaches the limits.
  *
- * Other faults justify resends and elections. So those are judged after the faults, while the links stay slow and the clients go on.
+ * Other faults justify resends and elections. So those are judged after the faults, while the links
+ * stay slow and the clients go on.
  */
 import { asGiven } from '../../../src/core/assert.ts';
 import { framesOf } from '../../../src/node/server/tcp/sender.ts';
@@ -24,7 +26,10 @@ const SIZES: Sizes = { small: 1000, packet: 4000, window: 2 * CAPACITY, queue: 4
 const LARGEST = 6.7;
 /** The share of a link's time that large commands take on average. */
 const LOAD = 0.3;
-/** Padding consists of blocks with unique labels, so that the wire shows each copy, whatever message carries it. */
+/**
+ * Padding consists of blocks with unique labels, so that the wire shows each copy, whatever message
+ * carries it.
+ */
 const BLOCK = 500;
 const LABELS = /<block \d+ of \d+>/g;
 const commandOf = (label: string): string => label.slice(label.lastIndexOf(' '));
@@ -55,7 +60,10 @@ export class SlowLinks {
   constructor(cluster: Cluster) {
     this.cluster = cluster;
     this.random = cluster.random('slow links');
-    cluster.machines.network.capacity = { rate: CAPACITY / cluster.settings.election, queue: QUEUE };
+    cluster.machines.network.capacity = {
+      rate: CAPACITY / cluster.settings.election,
+      queue: QUEUE,
+    };
   }
 
   /** Starts a server behind its flow control. */
@@ -82,18 +90,25 @@ export class SlowLinks {
     return { ...node, receive: (from, items) => traffic.receive(from, items) };
   }
 
-  /** The padding of the next command, which is mostly empty. Large commands sometimes come in a row. */
+  /**
+   * The padding of the next command, which is mostly empty. Large commands sometimes come in a row.
+   */
   padding(): string {
     const { machines, settings } = this.cluster;
     if (machines.now < this.nextLargeAt) return '';
     const timeouts = LARGEST * this.random.next() ** 2;
-    if (this.random.chance(0.7)) this.nextLargeAt = machines.now + (timeouts * settings.election) / LOAD;
+    if (this.random.chance(0.7))
+      this.nextLargeAt = machines.now + (timeouts * settings.election) / LOAD;
     const length = Math.ceil((timeouts * CAPACITY) / BLOCK);
     this.commands += 1;
-    return Array.from({ length }, (_, n) => `<block ${n} of ${this.commands}>`.padEnd(BLOCK)).join('');
+    return Array.from({ length }, (_, n) => `<block ${n} of ${this.commands}>`.padEnd(BLOCK)).join(
+      '',
+    );
   }
 
-  /** Whether all members follow their leaders, and nothing that the faults began is still under way. */
+  /**
+   * Whether all members follow their leaders, and nothing that the faults began is still under way.
+   */
   isCalm(): boolean {
     const { cluster } = this;
     const isSettled = (_: unknown, g: number): boolean =>
@@ -101,7 +116,9 @@ export class SlowLinks {
         const isRecovered = server.rollbacks.status(g).recovery === undefined;
         return view.leader === name && view.term === term && outgoing === undefined && isRecovered;
       });
-    return cluster.machines.now > cluster.machines.network.lateUntil && cluster.groups.every(isSettled);
+    return (
+      cluster.machines.now > cluster.machines.network.lateUntil && cluster.groups.every(isSettled)
+    );
   }
 
   beginTrial(): void {
@@ -109,19 +126,38 @@ export class SlowLinks {
     const { machines, groups } = this.cluster;
     const views = groups.flatMap((_, g) => leadersOf(machines, g).slice(0, 1));
     const outsiders = machines.names.filter((name) => !views.every((view) => isMember(view, name)));
-    const terms = new Map(machines.names.map((name) => [name, this.termsOf(name).map((term, g) => Math.max(term, views[g]?.term ?? 0))]));
-    this.trial = { outsiders, terms, circumstances: this.circumstances(), leaders: this.leaders(), received: new Map() };
+    const terms = new Map(
+      machines.names.map((name) => [
+        name,
+        this.termsOf(name).map((term, g) => Math.max(term, views[g]?.term ?? 0)),
+      ]),
+    );
+    this.trial = {
+      outsiders,
+      terms,
+      circumstances: this.circumstances(),
+      leaders: this.leaders(),
+      received: new Map(),
+    };
   }
 
-  /** Judges the time since `beginTrial`, unless its circumstances have changed. @throws Violation */
+  /**
+   * Judges the time since `beginTrial`, unless its circumstances have changed.
+   * @throws Violation
+   */
   endTrial(): void {
     const { trial, cluster } = this;
     this.trial = undefined;
     if (trial === undefined || trial.circumstances !== this.circumstances()) return;
-    // A server that has missed its removal may begin an election. One that only learns of a member's election excuses nothing.
+    // A server that has missed its removal may begin an election. One that only learns of a
+    // member's election excuses nothing.
     if (trial.challenger !== undefined && trial.outsiders.includes(trial.challenger)) return;
     if (trial.leaders !== this.leaders())
-      throw new Violation('liveness', 'LeaderStays', `slow links alone changed the leaders from ${trial.leaders} to ${this.leaders()}`);
+      throw new Violation(
+        'liveness',
+        'LeaderStays',
+        `slow links alone changed the leaders from ${trial.leaders} to ${this.leaders()}`,
+      );
     // A member with preferences asks several sources on purpose.
     if (cluster.mix.preference > 0) return;
     for (const [name, received] of trial.received) {
@@ -131,7 +167,11 @@ export class SlowLinks {
       // A repeated request can cross its answer on any link, so one command may be sent twice.
       if (commands.size <= 1 && mostCopies <= 2) continue;
       const what = `${repeated.length * BLOCK} characters up to ${mostCopies} times`;
-      throw new Violation('liveness', 'SentOnce', `${name} was sent ${what} over links without loss`);
+      throw new Violation(
+        'liveness',
+        'SentOnce',
+        `${name} was sent ${what} over links without loss`,
+      );
     }
     if (trial.received.size > 0) cluster.findings.count('slow-links-judged');
   }
@@ -152,23 +192,30 @@ export class SlowLinks {
     for (const [g, term] of this.termsOf(name).entries()) {
       if (term <= (trial.terms.get(name)?.[g] ?? 0)) continue;
       // A removed server may have begun this term before the trial.
-      trial.challenger ??= trial.outsiders.find((outsider) => trial.terms.get(outsider)?.[g] === term) ?? name;
+      trial.challenger ??=
+        trial.outsiders.find((outsider) => trial.terms.get(outsider)?.[g] === term) ?? name;
     }
   }
 
   private termsOf(name: string): readonly number[] {
-    return this.cluster.machines.process(name)?.server.groups.map(({ loop }) => loop.view.term) ?? [];
+    return (
+      this.cluster.machines.process(name)?.server.groups.map(({ loop }) => loop.view.term) ?? []
+    );
   }
 
   /** Earlier faults can have late effects: a restart or a change of members. */
   private circumstances(): string {
     const { machines, watch, groups } = this.cluster;
-    const runs = machines.names.map((name) => machines.process(name)?.server.settings.gateway.client);
+    const runs = machines.names.map(
+      (name) => machines.process(name)?.server.settings.gateway.client,
+    );
     return `${runs} ${groups.map((_, g) => watch.configurationsOf(g).length)}`;
   }
 
   private leaders(): string {
     const leaders = this.cluster.groups.map((_, g) => leadersOf(this.cluster.machines, g)[0]);
-    return leaders.map((leader) => (leader === undefined ? 'none' : `${leader.name} in term ${leader.term}`)).join(', ');
+    return leaders
+      .map((leader) => (leader === undefined ? 'none' : `${leader.name} in term ${leader.term}`))
+      .join(', ');
   }
 }

@@ -4,15 +4,18 @@ import { type Codec, decoded, type Machine } from '../../../src/node/library/mac
 import { ensure } from './checks/findings.ts';
 
 /**
- * Derives several versions from one state machine. All of them compute the same, but the later ones label their states, commands and results, so data
- * that reaches the wrong version shows.
+ * Derives several versions from one state machine. All of them compute the same, but the later ones
+ * label their states, commands and results, so data that reaches the wrong version shows.
  */
 
 export const LAST_VERSION = 5;
 /** This version changes only the state, and keeps the codecs of commands and results. */
 const STATE_ONLY = 3;
 
-/** A command with the number of its call. The user's `apply` and codec see neither the ticket nor the padding. */
+/**
+ * A command with the number of its call. The user's `apply` and codec see neither the ticket nor
+ * the padding.
+ */
 export interface Ticketed {
   readonly ticket: number;
   readonly command: unknown;
@@ -20,7 +23,8 @@ export interface Ticketed {
 }
 
 const labelOf = (x: unknown): unknown => read.peek(x, 'ofVersion') ?? 1;
-const labelled = (data: unknown, version: number): unknown => (version === 1 ? data : { ofVersion: version, data });
+const labelled = (data: unknown, version: number): unknown =>
+  version === 1 ? data : { ofVersion: version, data };
 
 export function unlabelled(x: unknown): unknown {
   return labelOf(x) === 1 ? x : read.peek(x, 'data');
@@ -28,11 +32,18 @@ export function unlabelled(x: unknown): unknown {
 
 /** @throws Violation */
 function opened(x: unknown, version: number, what: string): unknown {
-  ensure(labelOf(x) === version, 'VersionsMatch', () => `version ${version} of the machine gets a ${what} of version ${labelOf(x)}`);
+  ensure(
+    labelOf(x) === version,
+    'VersionsMatch',
+    () => `version ${version} of the machine gets a ${what} of version ${labelOf(x)}`,
+  );
   return unlabelled(x);
 }
 
-function codecsOf({ command, result }: Machine<unknown, unknown>['codec'] = {}, version: number): Machine<unknown, Ticketed>['codec'] {
+function codecsOf(
+  { command, result }: Machine<unknown, unknown>['codec'] = {},
+  version: number,
+): Machine<unknown, Ticketed>['codec'] {
   const labelling = (own: Codec<unknown> | undefined, what: string): Codec<unknown> => ({
     encode: (x) => labelled(own === undefined ? x : own.encode(x), version),
     decode: (x) => decoded(opened(x, version, what), own),
@@ -49,7 +60,10 @@ function codecsOf({ command, result }: Machine<unknown, unknown>['codec'] = {}, 
 }
 
 /** The user's own earlier versions are left out, because a new cluster does not need them. */
-export function inVersion(machine: Machine<unknown, unknown>, version: number): Machine<unknown, Ticketed> {
+export function inVersion(
+  machine: Machine<unknown, unknown>,
+  version: number,
+): Machine<unknown, Ticketed> {
   const previous = version > 1 ? inVersion(machine, version - 1) : undefined;
   const own = machine.codec?.state;
   const state: Codec<unknown> | undefined = own && {
@@ -60,10 +74,21 @@ export function inVersion(machine: Machine<unknown, unknown>, version: number): 
     initial: labelled(machine.initial, version),
     digests: machine.digests !== false,
     apply: (before, { command }, context) => {
-      const next = machine.apply(opened(before, version, 'state'), opened(command, 1, 'command'), context);
+      const next = machine.apply(
+        opened(before, version, 'state'),
+        opened(command, 1, 'command'),
+        context,
+      );
       return version === 1 ? next : { ...next, state: labelled(next.state, version) };
     },
-    codec: { ...(version === STATE_ONLY ? previous?.codec : codecsOf(machine.codec, version)), ...(state && { state }) },
-    ...(previous && { version, previous: asGiven(previous), migrate: (old) => labelled(opened(old, version - 1, 'state'), version) }),
+    codec: {
+      ...(version === STATE_ONLY ? previous?.codec : codecsOf(machine.codec, version)),
+      ...(state && { state }),
+    },
+    ...(previous && {
+      version,
+      previous: asGiven(previous),
+      migrate: (old) => labelled(opened(old, version - 1, 'state'), version),
+    }),
   };
 }

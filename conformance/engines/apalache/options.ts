@@ -2,7 +2,10 @@
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 
-/** Matches an operator's name, possibly of an instance. Such names are safe in comma-separated lists. */
+/**
+ * Matches an operator's name, possibly of an instance. Such names are safe in comma-separated
+ * lists.
+ */
 const NAME = /^\w+(!\w+)*$/;
 const TUNING_KEY = /^[\w.-]+$/;
 /** Apalache splits tuning options at colons and equals signs, and supports no escaping. */
@@ -17,7 +20,10 @@ export interface CommonOptions {
 
 /** The options of `check` and `simulate`. Omitted options have Apalache's defaults. */
 export interface CheckOptions extends CommonOptions {
-  /** A TLC configuration, as a path or as text. Apalache reads its constants, INIT and NEXT or SPECIFICATION, INVARIANT, PROPERTY and CHECK_DEADLOCK. */
+  /**
+   * A TLC configuration, as a path or as text. Apalache reads its constants, INIT and NEXT or
+   * SPECIFICATION, INVARIANT, PROPERTY and CHECK_DEADLOCK.
+   */
   readonly config?: string | { readonly text: string };
   /** The operator that initializes the variables; default: Init. */
   readonly init?: string;
@@ -42,7 +48,9 @@ export interface CheckOptions extends CommonOptions {
   /** Includes an example trace of each symbolic run in the result. */
   readonly outputTraces?: boolean;
   readonly tuning?: Readonly<Record<string, string | number | boolean>>;
-  /** The time limit of one solver query, in seconds. If it is exceeded, the outcome is `unknown`. */
+  /**
+   * The time limit of one solver query, in seconds. If it is exceeded, the outcome is `unknown`.
+   */
   readonly timeoutSmt?: number;
   readonly smtSolver?: 'z3' | 'cvc5';
   readonly smtEncoding?: 'oopsla19' | 'arrays' | 'funArrays';
@@ -50,7 +58,10 @@ export interface CheckOptions extends CommonOptions {
 }
 
 export interface SimulateOptions extends CheckOptions {
-  /** The number of symbolic runs. Each covers one sequence of transitions with all its data values. Default: 100. */
+  /**
+   * The number of symbolic runs. Each covers one sequence of transitions with all its data values.
+   * Default: 100.
+   */
   readonly maxRun?: number;
 }
 
@@ -73,7 +84,8 @@ function whole(name: string, value: number | undefined): readonly string[] {
 
 function names(name: string, values: readonly string[] | undefined): readonly string[] {
   for (const value of values ?? [])
-    if (!NAME.test(value)) throw new RangeError(`${name} must name operators, not ${JSON.stringify(value)}`);
+    if (!NAME.test(value))
+      throw new RangeError(`${name} must name operators, not ${JSON.stringify(value)}`);
   return values === undefined || values.length === 0 ? [] : [`--${name}=${values.join(',')}`];
 }
 
@@ -83,7 +95,8 @@ function name(option: string, value: string | undefined): readonly string[] {
 
 function tuning(options: CheckOptions['tuning']): readonly string[] {
   const pairs = Object.entries(options ?? {}).map(([key, value]) => {
-    if (!TUNING_KEY.test(key) || !TUNING_VALUE.test(String(value))) throw new RangeError(`${key}=${value} cannot be a tuning option`);
+    if (!TUNING_KEY.test(key) || !TUNING_VALUE.test(String(value)))
+      throw new RangeError(`${key}=${value} cannot be a tuning option`);
     return `${key}=${value}`;
   });
   return pairs.length === 0 ? [] : [`--tuning-options=${pairs.join(':')}`];
@@ -92,8 +105,11 @@ function tuning(options: CheckOptions['tuning']): readonly string[] {
 /** The arguments that all commands share, and the only ones of `parse`. @throws RangeError */
 export function commonArguments(options: CommonOptions): readonly string[] {
   const { features } = options;
-  for (const feature of features ?? []) if (!/^[\w-]+$/.test(feature)) throw new RangeError(`${feature} cannot be a feature`);
-  return features === undefined || features.length === 0 ? [] : [`--features=${features.join(',')}`];
+  for (const feature of features ?? [])
+    if (!/^[\w-]+$/.test(feature)) throw new RangeError(`${feature} cannot be a feature`);
+  return features === undefined || features.length === 0
+    ? []
+    : [`--features=${features.join(',')}`];
 }
 
 /** Returns the `--config` argument. A configuration given as text is written to `folder`. */
@@ -105,7 +121,10 @@ export function configArgument({ config }: CheckOptions, folder: string): readon
   return flag('config', path);
 }
 
-/** The arguments of `check`, without the command, files and folders. @throws RangeError if Apalache would misread a value */
+/**
+ * The arguments of `check`, without the command, files and folders.
+ * @throws RangeError if Apalache would misread a value
+ */
 export function checkArguments(options: CheckOptions): readonly string[] {
   return [
     ...commonArguments(options),

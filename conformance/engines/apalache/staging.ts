@@ -12,7 +12,10 @@ interface Staged extends Pick<Question, 'spec' | 'libraries'> {
   readonly module: ResolvedModule | undefined;
 }
 
-/** Copies the modules, without the definitions that this run does not use. `asserts` tells whether the rest calls `Assert`. */
+/**
+ * Copies the modules, without the definitions that this run does not use. `asserts` tells whether
+ * the rest calls `Assert`.
+ */
 export function stageModules(
   folder: string,
   question: Question,
@@ -22,23 +25,37 @@ export function stageModules(
   const { spec, libraries } = question;
   const { sources, module } = readModules(question);
   const { specification, init, next, invariants, assignments, replacements } = config;
-  const named = [specification, init, next, ...invariants, ...assignments, ...replacements].flatMap((one) => one?.name ?? []);
-  const copies = module && orUndefined(() => withoutUnused(sources, [cinit, ...named, ...replacements.map(({ by }) => by)]));
+  const named = [specification, init, next, ...invariants, ...assignments, ...replacements].flatMap(
+    (one) => one?.name ?? [],
+  );
+  const copies =
+    module &&
+    orUndefined(() =>
+      withoutUnused(sources, [cinit, ...named, ...replacements.map(({ by }) => by)]),
+    );
   const asserts = (copies ?? sources).some(({ text }) => wordsOf(text).includes('Assert'));
   if (copies === undefined) return { spec, libraries, module, asserts };
   for (const { path, text } of copies) writeFileSync(join(folder, basename(path)), text);
-  return { spec: join(folder, basename(spec)), libraries: [dirname(spec), ...libraries], module, asserts };
+  return {
+    spec: join(folder, basename(spec)),
+    libraries: [dirname(spec), ...libraries],
+    module,
+    asserts,
+  };
 }
 
 const MODULE = 'LockstepConstants';
 
 export function isEmptySet({ value, args, module }: Config['assignments'][number]): boolean {
-  return value.k === 'set' && value.items.length === 0 && args === undefined && module === undefined;
+  return (
+    value.k === 'set' && value.items.length === 0 && args === undefined && module === undefined
+  );
 }
 
 /**
- * Extends the specification with definitions for the constants that Apalache handles badly in a configuration. It cannot give `{}` the type of a
- * constant, and it refuses `1..N` unless `N` is replaced by a literal.
+ * Extends the specification with definitions for the constants that Apalache handles badly in a
+ * configuration. It cannot give `{}` the type of a constant, and it refuses `1..N` unless `N` is
+ * replaced by a literal.
  */
 export function stageConstants(
   folder: string,
@@ -47,20 +64,35 @@ export function stageConstants(
   types: DeclaredTypes | undefined,
 ): Staged & { readonly config: Config } {
   const { spec, libraries, module } = staged;
-  const empty = config.assignments.filter((assignment) => isEmptySet(assignment) && types?.constants.has(assignment.name));
+  const empty = config.assignments.filter(
+    (assignment) => isEmptySet(assignment) && types?.constants.has(assignment.name),
+  );
   const isOpen = (name: string): boolean =>
-    module?.constants.some((c) => c.name === name) === true && module.lookup(`OVERRIDE_${name}`) === undefined;
+    module?.constants.some((c) => c.name === name) === true &&
+    module.lookup(`OVERRIDE_${name}`) === undefined;
   const definitions = [
-    ...empty.map(({ name }) => `\\* @type: ${types?.constants.get(name)};\n${MODULE}_${name} == {}\n`),
+    ...empty.map(
+      ({ name }) => `\\* @type: ${types?.constants.get(name)};\n${MODULE}_${name} == {}\n`,
+    ),
     // The specification may lack the unary minus.
     ...config.assignments.flatMap(({ name, value }) =>
-      value.k === 'num' && value.value >= 0 && isOpen(name) ? [`OVERRIDE_${name} == ${value.value}\n`] : [],
+      value.k === 'num' && value.value >= 0 && isOpen(name)
+        ? [`OVERRIDE_${name} == ${value.value}\n`]
+        : [],
     ),
   ];
   if (definitions.length === 0) return { ...staged, config };
   const path = join(folder, `${MODULE}.tla`);
-  writeFileSync(path, `---- MODULE ${MODULE} ----\nEXTENDS ${basename(spec, '.tla')}\n${definitions.join('')}====\n`);
-  const replacements = empty.map(({ name, loc }) => ({ name, loc, by: `${MODULE}_${name}`, module: undefined }));
+  writeFileSync(
+    path,
+    `---- MODULE ${MODULE} ----\nEXTENDS ${basename(spec, '.tla')}\n${definitions.join('')}====\n`,
+  );
+  const replacements = empty.map(({ name, loc }) => ({
+    name,
+    loc,
+    by: `${MODULE}_${name}`,
+    module: undefined,
+  }));
   return {
     spec: path,
     libraries: [dirname(spec), ...libraries],

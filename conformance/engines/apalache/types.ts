@@ -28,7 +28,11 @@ export function declaredTypes(json: string): DeclaredTypes {
         return [[name, type] as const];
       }),
     );
-  return { constants: ofKind('TlaConstDecl'), variables: ofKind('TlaVarDecl'), operators: ofKind('TlaOperDecl') };
+  return {
+    constants: ofKind('TlaConstDecl'),
+    variables: ofKind('TlaVarDecl'),
+    operators: ofKind('TlaOperDecl'),
+  };
 }
 
 function declarationsOf(json: string): readonly Json[] {
@@ -41,5 +45,8 @@ function declarationsOf(json: string): readonly Json[] {
 }
 
 function invalid(): EngineFailure {
-  return new EngineFailure('apalache', 'Apalache wrote an intermediate form that cannot be understood');
+  return new EngineFailure(
+    'apalache',
+    'Apalache wrote an intermediate form that cannot be understood',
+  );
 }

@@ -1,4 +1,7 @@
-/** Apalache rejects a model if it cannot type any one definition, even an unused one. This module blanks the definitions that a run does not need. */
+/**
+ * Apalache rejects a model if it cannot type any one definition, even an unused one. This module
+ * blanks the definitions that a run does not need.
+ */
 import { orUndefined, parseModules, type Source } from '../../checker/index.ts';
 
 /** A declaration, definition or assumption, as offsets into its file. */
@@ -16,23 +19,37 @@ const IMPLICIT = /^(Init|Next|CInit|OVERRIDE_\w+)$/;
 /** Matches strings, comments and module names, which refer to no definition. */
 const NO_REFERENCE = /"(?:[^"\\\n]|\\.)*"|\\\*.*|\(\*[\s\S]*?\*\)|\b(?:MODULE|INSTANCE)\s+\w+/g;
 
-/** Keeps every definition whose name is reachable from `wanted`, in any module. Lines and columns stay the same, so errors point to the user's files. */
-export function withoutUnused(sources: readonly Source[], wanted: readonly string[]): readonly Source[] {
+/**
+ * Keeps every definition whose name is reachable from `wanted`, in any module. Lines and columns
+ * stay the same, so errors point to the user's files.
+ */
+export function withoutUnused(
+  sources: readonly Source[],
+  wanted: readonly string[],
+): readonly Source[] {
   const files = sources.map((source) => ({ source, parts: partsOf(source) }));
-  const fixed = files.map(({ source, parts }) => parts.filter(({ name }) => name !== undefined).reduce(blanked, source.text));
+  const fixed = files.map(({ source, parts }) =>
+    parts.filter(({ name }) => name !== undefined).reduce(blanked, source.text),
+  );
   const used = new Set([...wanted, ...fixed].flatMap(wordsOf));
   // The loop also visits the names that it adds.
   for (const name of used) {
     const bodies = files.flatMap(({ source, parts }) =>
-      parts.filter((part) => part.name === name).map(({ start, end }) => source.text.slice(start, end)),
+      parts
+        .filter((part) => part.name === name)
+        .map(({ start, end }) => source.text.slice(start, end)),
     );
     for (const word of bodies.flatMap(wordsOf)) used.add(word);
   }
   const isKept = ({ name }: Part): boolean => name === undefined || used.has(name);
-  const extents = (parts: readonly Part[]): string => parts.map(({ start, end }) => `${start}-${end}`).join();
+  const extents = (parts: readonly Part[]): string =>
+    parts.map(({ start, end }) => `${start}-${end}`).join();
   const reduced: Source[] = [];
   for (const { source, parts } of files) {
-    const copy = { path: source.path, text: parts.filter((part) => !isKept(part)).reduce(blanked, source.text) };
+    const copy = {
+      path: source.path,
+      text: parts.filter((part) => !isKept(part)).reduce(blanked, source.text),
+    };
     // A leftover could join the previous definition and change its meaning.
     if (orUndefined(() => extents(partsOf(copy))) !== extents(parts.filter(isKept))) return sources;
     reduced.push(copy);
@@ -50,7 +67,10 @@ function partsOf(source: Source): readonly Part[] {
     const start = offset(line, col);
     const end = offset(endLine, endCol);
     const optional =
-      'nameLoc' in unit && /^\w+$/.test(unit.name) && !IMPLICIT.test(unit.name) && !source.text.slice(above, end).includes('@typeAlias');
+      'nameLoc' in unit &&
+      /^\w+$/.test(unit.name) &&
+      !IMPLICIT.test(unit.name) &&
+      !source.text.slice(above, end).includes('@typeAlias');
     parts.push({ name: optional ? unit.name : undefined, above, start, end });
   }
   return parts;

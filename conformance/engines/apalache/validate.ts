@@ -1,4 +1,7 @@
-/** Checks symbolically, step by step, whether a trace is a behaviour of a specification. The solver fills in any values that the trace omits. */
+/**
+ * Checks symbolically, step by step, whether a trace is a behaviour of a specification. The solver
+ * fills in any values that the trace omits.
+ */
 
 import { type ApalacheType, type Json, readType } from '../../traces/index.ts';
 import type { Explorer, ExplorerSpec, ItfValues, Session } from './explorer.ts';
@@ -7,7 +10,10 @@ import { isObject } from './rpc.ts';
 export interface ValidateOptions {
   /** The time limit of one solver query, in seconds. Default: 0, which means no limit. */
   readonly timeoutSec?: number;
-  /** The maximum number of transitions to try. A trace that omits variables may need backtracking. Default: 10,000. */
+  /**
+   * The maximum number of transitions to try. A trace that omits variables may need backtracking.
+   * Default: 10,000.
+   */
   readonly attempts?: number;
 }
 
@@ -16,7 +22,10 @@ export type TraceVerdict =
   | { readonly kind: 'explained'; readonly transitions: readonly number[] }
   /** No behaviour of the specification matches the trace up to and including the state `step`. */
   | { readonly kind: 'unexplained'; readonly step: number }
-  /** The solver timed out, or `attempts` was exhausted, so nothing is known from the state `step` on. */
+  /**
+   * The solver timed out, or `attempts` was exhausted, so nothing is known from the state `step`
+   * on.
+   */
   | { readonly kind: 'unknown'; readonly step: number };
 
 const ATTEMPTS = 10_000;
@@ -34,7 +43,8 @@ interface Search {
 
 /**
  * Checks whether some behaviour of the specification matches these states.
- * @param states the states in the Informal Trace Format, from any tool. An omitted variable may have any value.
+ * @param states the states in the Informal Trace Format, from any tool. An omitted variable may
+ *   have any value.
  * @throws RpcError if the specification is refused, or a value does not have its variable's type
  */
 export async function validateTrace(
@@ -49,7 +59,14 @@ export async function validateTrace(
     const { timeoutSec = 0, attempts = ATTEMPTS } = options;
     const types = await typesOf(session, timeoutSec);
     const read = states.map((state) => inDialect(state, types));
-    const search: Search = { session, states: read, timeoutSec, attempts, furthest: 0, unknown: false };
+    const search: Search = {
+      session,
+      states: read,
+      timeoutSec,
+      attempts,
+      furthest: 0,
+      unknown: false,
+    };
     const transitions = await follow(search, session.snapshot, []);
     if (transitions !== undefined) return { kind: 'explained', transitions };
     return { kind: search.unknown ? 'unknown' : 'unexplained', step: search.furthest };
@@ -59,10 +76,13 @@ export async function validateTrace(
 }
 
 /**
- * Gets the variables' types from the trace of some initial state, because the server reports types only with a trace. Without an initial state, the
- * result is empty.
+ * Gets the variables' types from the trace of some initial state, because the server reports types
+ * only with a trace. Without an initial state, the result is empty.
  */
-async function typesOf(session: Session, timeoutSec: number): Promise<ReadonlyMap<string, ApalacheType>> {
+async function typesOf(
+  session: Session,
+  timeoutSec: number,
+): Promise<ReadonlyMap<string, ApalacheType>> {
   for (const { index } of session.parameters.initTransitions) {
     await session.rollback(session.snapshot);
     if ((await session.assumeTransition(index, { timeoutSec })).status !== 'ENABLED') continue;
@@ -72,8 +92,15 @@ async function typesOf(session: Session, timeoutSec: number): Promise<ReadonlyMa
   return new Map();
 }
 
-/** Searches depth-first from a snapshot. Returns all transitions, starting with `taken`, or `undefined` if no path reaches the end. */
-async function follow(search: Search, from: number, taken: readonly number[]): Promise<readonly number[] | undefined> {
+/**
+ * Searches depth-first from a snapshot. Returns all transitions, starting with `taken`, or
+ * `undefined` if no path reaches the end.
+ */
+async function follow(
+  search: Search,
+  from: number,
+  taken: readonly number[],
+): Promise<readonly number[] | undefined> {
   const { session, states } = search;
   const state = states[taken.length];
   if (state === undefined) return taken;
@@ -93,8 +120,15 @@ async function follow(search: Search, from: number, taken: readonly number[]): P
   return undefined;
 }
 
-/** Takes a transition into the given state, and returns the new snapshot. Returns `undefined` if that is impossible or unknown. */
-async function step(search: Search, transition: number, state: ItfValues): Promise<number | undefined> {
+/**
+ * Takes a transition into the given state, and returns the new snapshot. Returns `undefined` if
+ * that is impossible or unknown.
+ */
+async function step(
+  search: Search,
+  transition: number,
+  state: ItfValues,
+): Promise<number | undefined> {
   const { session, timeoutSec } = search;
   const assumed = await session.assumeTransition(transition, { timeoutSec });
   if (assumed.status === 'UNKNOWN') search.unknown = true;
@@ -106,8 +140,9 @@ async function step(search: Search, transition: number, state: ItfValues): Promi
 }
 
 /**
- * Converts a state or a record to Apalache's dialect of the Informal Trace Format. Apalache decodes by type, while other engines do not distinguish
- * sequences, tuples, records and functions. A value whose type is unknown or does not match is left unchanged.
+ * Converts a state or a record to Apalache's dialect of the Informal Trace Format. Apalache decodes
+ * by type, while other engines do not distinguish sequences, tuples, records and functions. A value
+ * whose type is unknown or does not match is left unchanged.
  */
 export function inDialect(state: ItfValues, types: ReadonlyMap<string, ApalacheType>): ItfValues {
   const entries = Object.entries(state).map(([name, value]) => {
@@ -121,7 +156,11 @@ export function inDialect(state: ItfValues, types: ReadonlyMap<string, ApalacheT
 export function typesIn(trace: Json | undefined): ReadonlyMap<string, ApalacheType> {
   const meta = isObject(trace) ? trace['#meta'] : undefined;
   const types = isObject(meta) && isObject(meta.varTypes) ? meta.varTypes : {};
-  return new Map(Object.entries(types).flatMap(([name, type]) => (typeof type === 'string' ? [[name, readType(type)] as const] : [])));
+  return new Map(
+    Object.entries(types).flatMap(([name, type]) =>
+      typeof type === 'string' ? [[name, readType(type)] as const] : [],
+    ),
+  );
 }
 
 function ofType(value: Json, type: ApalacheType): Json {
@@ -129,7 +168,9 @@ function ofType(value: Json, type: ApalacheType): Json {
     case 'Int':
       return typeof value === 'number' ? { '#bigint': String(value) } : value;
     case 'sort':
-      return typeof value === 'string' && !value.endsWith(`_OF_${type.name}`) ? `${value}_OF_${type.name}` : value;
+      return typeof value === 'string' && !value.endsWith(`_OF_${type.name}`)
+        ? `${value}_OF_${type.name}`
+        : value;
     case 'set': {
       const items = isObject(value) ? listOf(value['#set']) : undefined;
       return items === undefined ? value : { '#set': items.map((item) => ofType(item, type.of)) };
@@ -138,17 +179,25 @@ function ofType(value: Json, type: ApalacheType): Json {
       return itemsOf(value)?.map((item) => ofType(item, type.of)) ?? value;
     case 'tuple': {
       const items = itemsOf(value);
-      return items?.length === type.items.length ? { '#tup': type.items.map((item, i) => ofType(items[i] ?? null, item)) } : value;
+      return items?.length === type.items.length
+        ? { '#tup': type.items.map((item, i) => ofType(items[i] ?? null, item)) }
+        : value;
     }
     case 'fn': {
       const pairs = pairsOf(value);
-      return pairs === undefined ? value : { '#map': pairs.map(([key, image]) => [ofType(key, type.key), ofType(image, type.value)]) };
+      return pairs === undefined
+        ? value
+        : {
+            '#map': pairs.map(([key, image]) => [ofType(key, type.key), ofType(image, type.value)]),
+          };
     }
     case 'record':
       return isObject(value) ? inDialect(value, type.fields) : value;
     case 'variant': {
-      const option = isObject(value) && typeof value.tag === 'string' ? type.options.get(value.tag) : undefined;
-      if (isObject(value) && option !== undefined) return inDialect(value, new Map([['value', option]]));
+      const option =
+        isObject(value) && typeof value.tag === 'string' ? type.options.get(value.tag) : undefined;
+      if (isObject(value) && option !== undefined)
+        return inDialect(value, new Map([['value', option]]));
       return isObject(value) ? tagged(value, type.options) : value;
     }
     default:
@@ -160,7 +209,9 @@ function ofType(value: Json, type: ApalacheType): Json {
 function tagged(value: ItfValues, options: ReadonlyMap<string, ApalacheType>): Json {
   const [[tag, content] = [], ...others] = Object.entries(value);
   const option = tag === undefined || others.length > 0 ? undefined : options.get(tag);
-  return tag === undefined || content === undefined || option === undefined ? value : { tag, value: ofType(content, option) };
+  return tag === undefined || content === undefined || option === undefined
+    ? value
+    : { tag, value: ofType(content, option) };
 }
 
 function listOf(value: Json | undefined): readonly Json[] | undefined {
@@ -172,14 +223,18 @@ function itemsOf(value: Json): readonly Json[] | undefined {
   return isObject(value) ? listOf(value['#tup']) : listOf(value);
 }
 
-/** Returns a function's pairs. A function over 1..n may be written as a sequence, and one over strings as a record. */
+/**
+ * Returns a function's pairs. A function over 1..n may be written as a sequence, and one over
+ * strings as a record.
+ */
 function pairsOf(value: Json): readonly (readonly [key: Json, value: Json])[] | undefined {
   const items = itemsOf(value);
   if (items !== undefined) return items.map((item, i) => [i + 1, item]);
   if (!isObject(value)) return undefined;
   const entries = Object.entries(value);
   const pairs = listOf(value['#map']);
-  if (pairs === undefined) return entries.some(([key]) => key.startsWith('#')) ? undefined : entries;
+  if (pairs === undefined)
+    return entries.some(([key]) => key.startsWith('#')) ? undefined : entries;
   return pairs.map((pair) => {
     const [key = null, image = null] = listOf(pair) ?? [];
     return [key, image];

@@ -1,4 +1,7 @@
-/** Converts a result of the embedded checker to an `Answer`. It needs no Node, because the explorer's playground uses it too. */
+/**
+ * Converts a result of the embedded checker to an `Answer`. It needs no Node, because the
+ * explorer's playground uses it too.
+ */
 import {
   type ActionLabel,
   aliased,
@@ -16,10 +19,25 @@ type Untimed = Omit<Answer, 'version' | 'seconds'>;
 
 export function answerOf(found: CheckResult | SimulateResult, model: Model): Untimed {
   const result = nothingChecked(model, found);
-  const { verdict, property, message, error, generated, distinct, depth, complete, actions } = result;
-  const { queue, initial, memory, collisionProbability, coverage, levels, vacuous, vacuity, testedParts, audit } = result;
+  const { verdict, property, message, error, generated, distinct, depth, complete, actions } =
+    result;
+  const {
+    queue,
+    initial,
+    memory,
+    collisionProbability,
+    coverage,
+    levels,
+    vacuous,
+    vacuity,
+    testedParts,
+    audit,
+  } = result;
   // The reasons need the real variables, so they are computed before ALIAS is applied.
-  const reasons = reasonsOf(model, { ...result, states: (result.trace?.states ?? []).map(({ values }) => values) });
+  const reasons = reasonsOf(model, {
+    ...result,
+    states: (result.trace?.states ?? []).map(({ values }) => values),
+  });
   const trace = result.trace && aliased(model, result.trace);
   return {
     engine: 'embedded',
@@ -32,9 +50,14 @@ export function answerOf(found: CheckResult | SimulateResult, model: Model): Unt
     distinct,
     depth,
     complete,
-    trace: trace === undefined ? undefined : { ...actionBack(trace), itf: itfTraceOf(trace, message), heap: model.heap },
+    trace:
+      trace === undefined
+        ? undefined
+        : { ...actionBack(trace), itf: itfTraceOf(trace, message), heap: model.heap },
     actions,
-    ...('simulation' in result ? { seed: result.simulation.seed, runs: result.simulation.runs } : {}),
+    ...('simulation' in result
+      ? { seed: result.simulation.seed, runs: result.simulation.runs }
+      : {}),
     search: {
       queue,
       initial,
@@ -51,9 +74,20 @@ export function answerOf(found: CheckResult | SimulateResult, model: Model): Unt
 }
 
 /** A run that checked nothing must not read as a pass. */
-function nothingChecked(model: Model, result: CheckResult | SimulateResult): CheckResult | SimulateResult {
-  if (result.verdict !== 'ok' || result.initial > 0 || (!hasBehaviour(model) && model.assumes.length > 0)) return result;
-  const why = model.init === undefined ? 'there is no specification, no INIT and no assumption' : 'the initial predicate has no solution';
+function nothingChecked(
+  model: Model,
+  result: CheckResult | SimulateResult,
+): CheckResult | SimulateResult {
+  if (
+    result.verdict !== 'ok' ||
+    result.initial > 0 ||
+    (!hasBehaviour(model) && model.assumes.length > 0)
+  )
+    return result;
+  const why =
+    model.init === undefined
+      ? 'there is no specification, no INIT and no assumption'
+      : 'the initial predicate has no solution';
   return { ...result, verdict: 'incomplete', message: `nothing was checked: ${why}` };
 }
 

@@ -1,8 +1,10 @@
 /**
- * Stores fingerprints on disk, in sorted files. Each file has a Bloom filter and a page index in shared memory. The filters reject almost every unknown
- * fingerprint, and a known one costs one page read. When there are many files, they are merged into one.
+ * Stores fingerprints on disk, in sorted files. Each file has a Bloom filter and a page index in
+ * shared memory. The filters reject almost every unknown fingerprint, and a known one costs one
+ * page read. When there are many files, they are merged into one.
  *
- * A fingerprint is stored as eight bytes, second half first. On a little-endian machine that is a 64-bit integer with the first half on top.
+ * A fingerprint is stored as eight bytes, second half first. On a little-endian machine that is a
+ * 64-bit integer with the first half on top.
  */
 import { closeSync, mkdirSync, openSync, readSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,7 +16,10 @@ export interface SharedArchive {
   readonly folder: string;
   /** Filters and indexes. */
   readonly memory: SharedArrayBuffer;
-  /** The number of files, the next file's name and the used part of `memory`, followed by one record per file. */
+  /**
+   * The number of files, the next file's name and the used part of `memory`, followed by one record
+   * per file.
+   */
   readonly control: SharedArrayBuffer;
 }
 
@@ -24,7 +29,10 @@ const FILES = 0;
 const NEXT_NAME = 1;
 const USED = 2;
 const FIRST_RECORD = 3;
-/** The words in a record: the file's name, its number of fingerprints, the filter's offset and block count, and the index's offset. */
+/**
+ * The words in a record: the file's name, its number of fingerprints, the filter's offset and block
+ * count, and the index's offset.
+ */
 const RECORD = 5;
 /** When there are this many files, the next `add` merges them. */
 const MOST_FILES = 8;
@@ -55,7 +63,11 @@ export class Archive {
   private readonly page: Int32Array = new Int32Array(PAGE * 2);
 
   static reserve(folder: string): SharedArchive {
-    return { folder, memory: reserve(MEMORY), control: new SharedArrayBuffer((FIRST_RECORD + RECORD * (MOST_FILES + 1)) * 4) };
+    return {
+      folder,
+      memory: reserve(MEMORY),
+      control: new SharedArrayBuffer((FIRST_RECORD + RECORD * (MOST_FILES + 1)) * 4),
+    };
   }
 
   constructor(shared: SharedArchive) {
@@ -70,7 +82,10 @@ export class Archive {
     const before = new Map(this.files.map((f) => [f.name, f]));
     this.files = Array.from({ length: Atomics.load(control, FILES) }, (_, i): File => {
       const at = FIRST_RECORD + i * RECORD;
-      const [name = 0, keys = 0, filter = 0, blocks = 0, index = 0] = control.subarray(at, at + RECORD);
+      const [name = 0, keys = 0, filter = 0, blocks = 0, index = 0] = control.subarray(
+        at,
+        at + RECORD,
+      );
       const handle = before.get(name)?.handle ?? openSync(this.path(name), 'r');
       before.delete(name);
       return { name, keys, filter, blocks, index, handle };
@@ -84,7 +99,8 @@ export class Archive {
 
   /** Is this fingerprint in a file? */
   has(a: number, b: number): boolean {
-    for (const file of this.files) if (this.mayHave(file, a, b) && this.isIn(file, a >>> 0, b >>> 0)) return true;
+    for (const file of this.files)
+      if (this.mayHave(file, a, b) && this.isIn(file, a >>> 0, b >>> 0)) return true;
     return false;
   }
 
@@ -94,7 +110,8 @@ export class Archive {
     let bits = Math.imul(b, 0x9e3779b1) ^ a;
     for (let i = 0; i < PROBES; i++) {
       bits = Math.imul(bits ^ (bits >>> 15), 0x2c1b3c6d);
-      if ((((memory[at + ((bits >>> 5) & (BLOCK - 1))] as number) >>> (bits & 31)) & 1) === 0) return false;
+      if ((((memory[at + ((bits >>> 5) & (BLOCK - 1))] as number) >>> (bits & 31)) & 1) === 0)
+        return false;
     }
     return true;
   }
@@ -167,7 +184,10 @@ export class Archive {
     this.look();
   }
 
-  /** Merges the files and `keys` in sorted order. It works on one range of values at a time, which is possible because keys are evenly distributed. */
+  /**
+   * Merges the files and `keys` in sorted order. It works on one range of values at a time, which
+   * is possible because keys are evenly distributed.
+   */
   private *mergedWith(files: readonly File[], keys: BigUint64Array): Generator<BigUint64Array> {
     const total = files.reduce((n, f) => n + f.keys, keys.length);
     const ranges = Math.max(1, Math.ceil(total / 2 ** 20));
@@ -176,7 +196,10 @@ export class Archive {
     for (let r = 1; r <= ranges; r++) {
       const end = r === ranges ? undefined : (2n ** 64n * BigInt(r)) / BigInt(ranges);
       const upTo = end === undefined ? keys.length : lowerBound(keys, end);
-      const parts = [keys.subarray(start, upTo), ...files.map((f, i) => this.range(f, starts, i, end))];
+      const parts = [
+        keys.subarray(start, upTo),
+        ...files.map((f, i) => this.range(f, starts, i, end)),
+      ];
       start = upTo;
       yield joined(parts).sort();
     }
@@ -206,7 +229,9 @@ export class Archive {
     const pages = Math.ceil(keys / PAGE);
     const index = filter + blocks * BLOCK;
     if (index + pages > memory.length)
-      throw new RangeError('Array buffer allocation failed: no room for the filters of the states on disk');
+      throw new RangeError(
+        'Array buffer allocation failed: no room for the filters of the states on disk',
+      );
     memory.fill(0, filter, index);
     withFile(this.path(name), 'r', (handle) => {
       const piece = new Int32Array(PAGE * 2 * 64);
@@ -244,7 +269,11 @@ export class Archive {
   restore(image: readonly number[]): void {
     for (let i = 0; i < image.length; i += 2) {
       this.register(image[i] ?? 0, image[i + 1] ?? 0);
-      Atomics.store(this.control, NEXT_NAME, Math.max(Atomics.load(this.control, NEXT_NAME), (image[i] ?? 0) + 1));
+      Atomics.store(
+        this.control,
+        NEXT_NAME,
+        Math.max(Atomics.load(this.control, NEXT_NAME), (image[i] ?? 0) + 1),
+      );
     }
     this.look();
   }

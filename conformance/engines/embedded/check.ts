@@ -15,63 +15,102 @@ import {
   usesRegisters,
 } from '../../checker/index.ts';
 import type { ModelSources } from '../engine.ts';
-import { digestOf, hasCheckpoint, openCheckpoint, removeCheckpoint, restoreCheckpointValues } from './checkpoint.ts';
+import {
+  digestOf,
+  hasCheckpoint,
+  openCheckpoint,
+  removeCheckpoint,
+  restoreCheckpointValues,
+} from './checkpoint.ts';
 import { type Budget, ParallelSearch, type Setup } from './search.ts';
 
 export interface ParallelOptions extends CheckOptions {
   /** The number of threads. Default: the number of processors. */
   readonly workers?: number;
-  /** The approximate memory budget of the process, in bytes. States beyond it go to disk. Default: the machine's memory. */
+  /**
+   * The approximate memory budget of the process, in bytes. States beyond it go to disk. Default:
+   * the machine's memory.
+   */
   readonly memory?: number;
-  /** A folder in which the search is saved periodically and on interruption. The checkpoint is removed when the search ends. */
+  /**
+   * A folder in which the search is saved periodically and on interruption. The checkpoint is
+   * removed when the search ends.
+   */
   readonly checkpoint?: string;
   /** Resumes from the checkpoint in that folder. */
   readonly resume?: boolean;
   /** Milliseconds between two checkpoints. Default: a minute. */
   readonly checkpointEvery?: number;
-  /** Milliseconds until helper threads are started. With 0, the search waits for them. Default: 50. */
+  /**
+   * Milliseconds until helper threads are started. With 0, the search waits for them. Default: 50.
+   */
   readonly alone?: number;
 }
 
 const MINUTE = 60_000;
-/** Milliseconds until helper threads are started. They then need some hundred more to compile the model. */
+/**
+ * Milliseconds until helper threads are started. They then need some hundred more to compile the
+ * model.
+ */
 const ALONE = 50;
 /** The estimated memory overhead of the process and of each thread, in bytes. */
 const PROCESS = 120 * 2 ** 20;
 const THREAD = 60 * 2 ** 20;
 
-/** Returns why the model needs a single thread with all states in memory, or `undefined` if it does not. */
+/**
+ * Returns why the model needs a single thread with all states in memory, or `undefined` if it does
+ * not.
+ */
 export function whyAlone(model: Model): string | undefined {
   if (model.liveness.length > 0 && joiningView(model) !== undefined)
     return 'under a VIEW, temporal properties depend on the order of the search';
   return whyInOrder(model);
 }
 
-/** Returns why the states can go neither to disk nor into a checkpoint, or `undefined` if they can. */
+/**
+ * Returns why the states can go neither to disk nor into a checkpoint, or `undefined` if they can.
+ */
 export function whyInMemory(model: Model): string | undefined {
-  return model.liveness.length > 0 ? 'temporal properties are checked on the graph of all steps' : whyInOrder(model);
+  return model.liveness.length > 0
+    ? 'temporal properties are checked on the graph of all steps'
+    : whyInOrder(model);
 }
 
-/** Returns why states must be generated in a fixed order, or `undefined` if the order does not matter. */
+/**
+ * Returns why states must be generated in a fixed order, or `undefined` if the order does not
+ * matter.
+ */
 export function whyInOrder(model: Model): string | undefined {
-  if (usesRegisters(model)) return 'the specification uses registers, or counts of the search (TLCGet, TLCSet)';
+  if (usesRegisters(model))
+    return 'the specification uses registers, or counts of the search (TLCGet, TLCSet)';
   if (usesChance(model)) return 'the specification makes random choices';
   if (hasEffects(model)) return 'the specification writes files or starts programs';
   return undefined;
 }
 
 /**
- * Like `checkModel`, with several threads. It falls back to `checkModel` if `whyAlone` gives a reason, and ignores `memory` and
- * `checkpoint` if `whyInMemory` does.
+ * Like `checkModel`, with several threads. It falls back to `checkModel` if `whyAlone` gives a
+ * reason, and ignores `memory` and `checkpoint` if `whyInMemory` does.
  * @throws TlaError, of class `usage` if the checkpoint belongs to another model
  */
-export function checkInParallel(model: Model, sources: ModelSources, options: ParallelOptions = {}): CheckResult {
+export function checkInParallel(
+  model: Model,
+  sources: ModelSources,
+  options: ParallelOptions = {},
+): CheckResult {
   const workers = options.workers ?? availableParallelism();
   const isInMemory = whyInMemory(model) !== undefined;
-  if (whyAlone(model) !== undefined || (isInMemory && workers === 1)) return checkModel(model, options);
+  if (whyAlone(model) !== undefined || (isInMemory && workers === 1))
+    return checkModel(model, options);
   const budget = budgetOf(isInMemory ? Infinity : options.memory, workers);
   const saved = isInMemory ? undefined : checkpointOf(sources, options);
-  if (saved?.resume !== undefined) restoreCheckpointValues(saved.folder, saved.resume, model.heap, model.heap.share(budget.values));
+  if (saved?.resume !== undefined)
+    restoreCheckpointValues(
+      saved.folder,
+      saved.resume,
+      model.heap,
+      model.heap.share(budget.values),
+    );
   const folder = join(tmpdir(), `lockstep-${randomUUID()}`);
   let search: ParallelSearch | undefined;
   try {
@@ -109,16 +148,27 @@ type Saved = NonNullable<Setup['checkpoint']> & Pick<Setup, 'resume'>;
 
 /** Resolves the checkpoint options, and opens the checkpoint to resume from. */
 function checkpointOf(sources: ModelSources, options: ParallelOptions): Saved | undefined {
-  const { checkpoint: folder, resume = false, checkDeadlock, checkpointEvery: every = MINUTE } = options;
+  const {
+    checkpoint: folder,
+    resume = false,
+    checkDeadlock,
+    checkpointEvery: every = MINUTE,
+  } = options;
   if (folder === undefined) return undefined;
   const digest = digestOf(sources, { checkDeadlock });
   if (resume) return { folder, digest, every, resume: openCheckpoint(folder, digest) };
   if (hasCheckpoint(folder))
-    throw new TlaError('usage', `${folder} already has a checkpoint: continue it (--resume), remove it, or choose another folder`);
+    throw new TlaError(
+      'usage',
+      `${folder} already has a checkpoint: continue it (--resume), remove it, or choose another folder`,
+    );
   return { folder, digest, every, resume: undefined };
 }
 
-/** Divides the memory budget. States and the queue get only 70 percent, because values need the rest and cannot go to disk. */
+/**
+ * Divides the memory budget. States and the queue get only 70 percent, because values need the rest
+ * and cannot go to disk.
+ */
 function budgetOf(memory: number | undefined, workers: number): Budget {
   const values = 2 ** 32;
   if (memory === undefined) return { values, states: totalmem() * 0.5, queue: totalmem() * 0.2 };

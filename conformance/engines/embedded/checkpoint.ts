@@ -1,6 +1,7 @@
 /**
- * Saves a search to disk so that it can be resumed, with its values, states, queue and counts. Saving is atomic. The files are written to a new
- * subfolder and synced, and then the one file that names the current subfolder is replaced.
+ * Saves a search to disk so that it can be resumed, with its values, states, queue and counts.
+ * Saving is atomic. The files are written to a new subfolder and synced, and then the one file that
+ * names the current subfolder is replaced.
  */
 import { createHash } from 'node:crypto';
 import {
@@ -37,8 +38,8 @@ import type { WorkQueue } from './queue.ts';
 import type { KnownStates } from './states.ts';
 
 /**
- * Increase this whenever the meaning of the files changes. Format 1 is still read. It has no segments of pairs, and other fingerprints under
- * SYMMETRY and VIEW.
+ * Increase this whenever the meaning of the files changes. Format 1 is still read. It has no
+ * segments of pairs, and other fingerprints under SYMMETRY and VIEW.
  */
 const FORMAT = 2;
 const ENTRY = 'checkpoint.json';
@@ -70,7 +71,10 @@ export interface SearchParts {
 }
 
 /** Hashes a model's sources and the options that affect the counts. */
-export function digestOf(sources: ModelSources, options: Readonly<Record<string, unknown>>): string {
+export function digestOf(
+  sources: ModelSources,
+  options: Readonly<Record<string, unknown>>,
+): string {
   const hash = createHash('sha256');
   const add = (text: string): void => void hash.update(`${text.length}\n${text}`);
   add(sources.spec.text);
@@ -101,13 +105,20 @@ export function saveCheckpoint(
   rmSync(target, { recursive: true, force: true });
   mkdirSync(target, { recursive: true });
   const { control, arena, table, names } = imageOf(parts.values);
-  for (const [file, words] of Object.entries({ control, arena, table, names })) write(join(target, file), [words]);
+  for (const [file, words] of Object.entries({ control, arena, table, names }))
+    write(join(target, file), [words]);
   const { base, bits, words } = parts.states.image();
   write(join(target, 'states'), [words]);
   write(join(target, 'waiting'), waitingWords(parts.queue));
   for (const file of parts.states.files()) linkOrCopy(file.path, join(target, file.name));
   const archive = parts.states.archive.image();
-  const full: CheckpointHead = { ...head, format: FORMAT, states: { base, bits }, archive, folder: name };
+  const full: CheckpointHead = {
+    ...head,
+    format: FORMAT,
+    states: { base, bits },
+    archive,
+    folder: name,
+  };
   const text = JSON.stringify(full, (_, v: unknown) => (v instanceof Float64Array ? [...v] : v));
   write(join(folder, `${ENTRY}.tmp`), [Buffer.from(text)]);
   flush(target);
@@ -118,22 +129,32 @@ export function saveCheckpoint(
 
 /** Removes the checkpoint of a search that is over. */
 export function removeCheckpoint(folder: string): void {
-  for (const name of [ENTRY, `${ENTRY}.tmp`, 'a', 'b']) rmSync(join(folder, name), { recursive: true, force: true });
+  for (const name of [ENTRY, `${ENTRY}.tmp`, 'a', 'b'])
+    rmSync(join(folder, name), { recursive: true, force: true });
   if (existsSync(folder) && readdirSync(folder).length === 0) rmSync(folder, { recursive: true });
 }
 
-/** Reads a checkpoint's metadata. @throws TlaError `usage` if there is no checkpoint, or it belongs to another model */
+/**
+ * Reads a checkpoint's metadata.
+ * @throws TlaError `usage` if there is no checkpoint, or it belongs to another model
+ */
 export function openCheckpoint(folder: string, digest: string): CheckpointHead {
   if (!hasCheckpoint(folder)) throw new TlaError('usage', `There is no checkpoint in ${folder}`);
   const head = readHead(folder);
   if (head.digest !== digest)
-    throw new TlaError('usage', `The checkpoint in ${folder} is for another model, or for this one with other files or options`);
+    throw new TlaError(
+      'usage',
+      `The checkpoint in ${folder} is for another model, or for this one with other files or options`,
+    );
   return head;
 }
 
 function readHead(folder: string): CheckpointHead {
   const unreadable = (): TlaError =>
-    new TlaError('usage', `The checkpoint in ${folder} cannot be read: ${ENTRY} is not one of this version`);
+    new TlaError(
+      'usage',
+      `The checkpoint in ${folder} cannot be read: ${ENTRY} is not one of this version`,
+    );
   let head: Partial<CheckpointHead> & Pick<CheckpointHead, 'format'>;
   try {
     head = JSON.parse(readFileSync(join(folder, ENTRY), 'utf8'));
@@ -146,13 +167,31 @@ function readHead(folder: string): CheckpointHead {
 }
 
 function isComplete(head: Partial<CheckpointHead>): head is CheckpointHead {
-  return head.digest !== undefined && head.layout !== undefined && head.tally !== undefined && head.folder !== undefined;
+  return (
+    head.digest !== undefined &&
+    head.layout !== undefined &&
+    head.tally !== undefined &&
+    head.folder !== undefined
+  );
 }
 
-/** Restores the values. Call it right after loading the model. @throws TlaError if they do not fit the model */
-export function restoreCheckpointValues(folder: string, head: CheckpointHead, heap: Heap, values: SharedValues): void {
+/**
+ * Restores the values. Call it right after loading the model.
+ * @throws TlaError if they do not fit the model
+ */
+export function restoreCheckpointValues(
+  folder: string,
+  head: CheckpointHead,
+  heap: Heap,
+  values: SharedValues,
+): void {
   const at = (file: keyof ValuesImage): Int32Array => read(join(folder, head.folder, file));
-  const image = { control: at('control'), arena: at('arena'), table: at('table'), names: at('names') };
+  const image = {
+    control: at('control'),
+    arena: at('arena'),
+    table: at('table'),
+    names: at('names'),
+  };
   let fits = false;
   heap.gate?.alone(
     () => true,
@@ -172,11 +211,20 @@ export function restoreCheckpointValues(folder: string, head: CheckpointHead, he
     );
 }
 
-/** Restores the states and the queue into an empty search. @param scratch the folder for the search's files */
-export function restoreCheckpointStates(folder: string, head: CheckpointHead, scratch: string, { states, queue }: SearchParts): void {
+/**
+ * Restores the states and the queue into an empty search.
+ * @param scratch the folder for the search's files
+ */
+export function restoreCheckpointStates(
+  folder: string,
+  head: CheckpointHead,
+  scratch: string,
+  { states, queue }: SearchParts,
+): void {
   const from = join(folder, head.folder);
   mkdirSync(scratch, { recursive: true });
-  for (const name of readdirSync(from)) if (states.isFile(name)) copyFileSync(join(from, name), join(scratch, name));
+  for (const name of readdirSync(from))
+    if (states.isFile(name)) copyFileSync(join(from, name), join(scratch, name));
   states.restore({ ...head.states, words: read(join(from, 'states')) }, head.archive);
   queue.restore(blocksIn(join(from, 'waiting')), head.depth);
 }

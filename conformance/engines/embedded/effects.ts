@@ -1,4 +1,6 @@
-/** Lets a specification write files and start programs, as it can with TLC, if the user allows it. */
+/**
+ * Lets a specification write files and start programs, as it can with TLC, if the user allows it.
+ */
 import { spawnSync } from 'node:child_process';
 import { constants, mkdirSync, writeFileSync } from 'node:fs';
 import { constants as system } from 'node:os';
@@ -23,7 +25,10 @@ const FLAGS: Readonly<Record<OpenOption, number>> = {
   DSYNC: constants.O_DSYNC,
 };
 
-/** Lets the specification write files and start programs. @param cwd the folder in which it does so */
+/**
+ * Lets the specification write files and start programs.
+ * @param cwd the folder in which it does so
+ */
 export function allowEffects({ run }: Model, cwd: string): void {
   if (run.outside !== undefined) run.outside = { ...run.outside, effects: effectsIn(cwd) };
 }
@@ -33,11 +38,15 @@ function effectsIn(cwd: string): Effects {
     write(path, content, { open, folders = false, compressed = false }) {
       const target = resolve(cwd, path);
       // These two are Java's defaults if no option is given.
-      const flags = (open.length === 0 ? (['CREATE', 'TRUNCATE_EXISTING'] as const) : open).map((option) => FLAGS[option]);
+      const flags = (open.length === 0 ? (['CREATE', 'TRUNCATE_EXISTING'] as const) : open).map(
+        (option) => FLAGS[option],
+      );
       try {
         if (folders) mkdirSync(dirname(target), { recursive: true });
         const mode = flags.reduce((all, flag) => all | flag, constants.O_WRONLY);
-        withFile(target, mode, (file) => writeFileSync(file, compressed ? gzipSync(content) : content));
+        withFile(target, mode, (file) =>
+          writeFileSync(file, compressed ? gzipSync(content) : content),
+        );
       } catch (error) {
         throw new TlaError('evaluation', `The file ${path} cannot be written: ${reason(error)}`);
       }
@@ -50,9 +59,14 @@ function effectsIn(cwd: string): Effects {
         encoding: 'utf8',
         windowsHide: true,
       });
-      if (done.error !== undefined) throw new TlaError('evaluation', `The program ${program} cannot be started: ${reason(done.error)}`);
+      if (done.error !== undefined)
+        throw new TlaError(
+          'evaluation',
+          `The program ${program} cannot be started: ${reason(done.error)}`,
+        );
       // Shells and Java report a signal as 128 plus its number.
-      const exitValue = done.status ?? 128 + (done.signal === null ? 0 : system.signals[done.signal]);
+      const exitValue =
+        done.status ?? 128 + (done.signal === null ? 0 : system.signals[done.signal]);
       return { exitValue, stdout: done.stdout, stderr: done.stderr };
     },
   };

@@ -1,4 +1,7 @@
-/** Adapts the embedded model checker to the `Engine` interface. A search blocks its thread until it ends. */
+/**
+ * Adapts the embedded model checker to the `Engine` interface. A search blocks its thread until it
+ * ends.
+ */
 
 import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -15,9 +18,23 @@ import {
   whole,
 } from '../../checker/index.ts';
 import { stopwatch } from '../../support/index.ts';
-import { outOfMemory, packageOf, readText, stackOverflow, writeWhole } from '../../support/index-node.ts';
+import {
+  outOfMemory,
+  packageOf,
+  readText,
+  stackOverflow,
+  writeWhole,
+} from '../../support/index-node.ts';
 import { writeItfTrace } from '../../traces/index.ts';
-import { type Answer, type Engine, EngineFailure, emptyAnswer, type ModelSources, type Question, type ReadModel } from '../engine.ts';
+import {
+  type Answer,
+  type Engine,
+  EngineFailure,
+  emptyAnswer,
+  type ModelSources,
+  type Question,
+  type ReadModel,
+} from '../engine.ts';
 import { answerOf, itfTraceOf } from './answer.ts';
 import { checkInParallel } from './check.ts';
 import { makeModel, moduleReader } from './load.ts';
@@ -44,7 +61,8 @@ async function check(question: Question, version: string): Promise<Answer> {
     last = progress;
     question.onProgress?.(progress);
     if (question.interrupted?.() === true) throw new Stopped('interrupted');
-    if (question.timeLimit !== undefined && seconds() > question.timeLimit) throw new Stopped(`the time limit of ${question.timeLimit} s`);
+    if (question.timeLimit !== undefined && seconds() > question.timeLimit)
+      throw new Stopped(`the time limit of ${question.timeLimit} s`);
   };
   try {
     const { model, sources } = question.model ?? (await read(question));
@@ -52,7 +70,9 @@ async function check(question: Question, version: string): Promise<Answer> {
     const search = explore(model, sources, question, onProgress);
     const result = question.inParts === undefined ? whole(search) : await question.inParts(search);
     if (stackOverflow(result.error?.cause)) question.overflowed?.();
-    const kept = isSimulation(result) ? keepBehaviours(model.heap, result, question.simulate?.folder) : undefined;
+    const kept = isSimulation(result)
+      ? keepBehaviours(model.heap, result, question.simulate?.folder)
+      : undefined;
     const warnings = [...model.run.warnings.values()];
     return {
       ...answerOf(result, model),
@@ -63,14 +83,30 @@ async function check(question: Question, version: string): Promise<Answer> {
     };
   } catch (error) {
     if (error instanceof Stopped || outOfMemory(error))
-      return stoppedAnswer(version, error instanceof Stopped ? error.message : 'out of memory', last);
+      return stoppedAnswer(
+        version,
+        error instanceof Stopped ? error.message : 'out of memory',
+        last,
+      );
     const isTooDeep = stackOverflow(error);
     if (isTooDeep) question.overflowed?.();
     const wrong = isTooDeep ? tooDeep(known) : error;
     if (!(wrong instanceof TlaError))
-      throw new EngineFailure('embedded', error instanceof Error ? `${error.name}: ${error.message}` : String(error), '', error);
+      throw new EngineFailure(
+        'embedded',
+        error instanceof Error ? `${error.name}: ${error.message}` : String(error),
+        '',
+        error,
+      );
     const counts = { generated: last?.generated, distinct: last?.distinct, depth: last?.depth };
-    return { ...emptyAnswer('embedded', version), ...counts, verdict: 'error', message: wrong.message, error: wrong, seconds: seconds() };
+    return {
+      ...emptyAnswer('embedded', version),
+      ...counts,
+      verdict: 'error',
+      message: wrong.message,
+      error: wrong,
+      seconds: seconds(),
+    };
   }
 }
 
@@ -90,24 +126,48 @@ function* explore(
   question: Question,
   onProgress: (progress: Progress) => void,
 ): InParts<CheckResult | SimulateResult> {
-  const { workers = 1, simulate, checkpoint, coverage = false, vacuity = false, ...rest } = question;
+  const {
+    workers = 1,
+    simulate,
+    checkpoint,
+    coverage = false,
+    vacuity = false,
+    ...rest
+  } = question;
   // The search takes its options under the same names as the question.
   const options = { ...rest, workers, onProgress, coverage, vacuity };
   if (simulate !== undefined) {
     const { folder, ...walks } = simulate;
-    const result = simulateInParallel(model, sources, { ...options, ...walks, keep: folder !== undefined });
-    return vacuity && result.verdict === 'ok' && result.initial > 0 ? { ...result, vacuity: vacuityWarnings(model) } : result;
+    const result = simulateInParallel(model, sources, {
+      ...options,
+      ...walks,
+      keep: folder !== undefined,
+    });
+    return vacuity && result.verdict === 'ok' && result.initial > 0
+      ? { ...result, vacuity: vacuityWarnings(model) }
+      : result;
   }
-  if (workers === 1 && options.memory === undefined && checkpoint === undefined) return yield* checkInParts(model, options);
-  return checkInParallel(model, sources, { ...options, ...(checkpoint && { checkpoint: checkpoint.folder, resume: checkpoint.resume }) });
+  if (workers === 1 && options.memory === undefined && checkpoint === undefined)
+    return yield* checkInParts(model, options);
+  return checkInParallel(model, sources, {
+    ...options,
+    ...(checkpoint && { checkpoint: checkpoint.folder, resume: checkpoint.resume }),
+  });
 }
 
 function isSimulation(result: CheckResult): result is SimulateResult {
   return 'behaviours' in result;
 }
 
-/** Writes each random behaviour to its own file, and returns their number. Returns `undefined` if there is no folder for them. */
-function keepBehaviours(heap: Heap, { behaviours, simulation, message }: SimulateResult, folder: string | undefined): number | undefined {
+/**
+ * Writes each random behaviour to its own file, and returns their number. Returns `undefined` if
+ * there is no folder for them.
+ */
+function keepBehaviours(
+  heap: Heap,
+  { behaviours, simulation, message }: SimulateResult,
+  folder: string | undefined,
+): number | undefined {
   if (folder === undefined) return undefined;
   if (behaviours.length > 0) mkdirSync(folder, { recursive: true });
   behaviours.forEach((trace, i) => {
@@ -119,14 +179,24 @@ function keepBehaviours(heap: Heap, { behaviours, simulation, message }: Simulat
 }
 
 /** The answer of a search that was stopped early. @param last its last progress report */
-export function stoppedAnswer(version: string, message: string, last: Progress | undefined): Answer {
+export function stoppedAnswer(
+  version: string,
+  message: string,
+  last: Progress | undefined,
+): Answer {
   const { generated = 0, distinct = 0, depth = 0, queue = 0, seconds = 0 } = last ?? {};
-  const search = { queue, initial: 0, memory: { visited: 0, frontier: 0, values: 0, disk: 0 }, collisionProbability: 0 };
+  const search = {
+    queue,
+    initial: 0,
+    memory: { visited: 0, frontier: 0, values: 0, disk: 0 },
+    collisionProbability: 0,
+  };
   const counts = { generated, distinct, depth, actions: [] };
   return { ...emptyAnswer('embedded', version), ...counts, message, seconds, search };
 }
 
 function tooDeep(model: Model | undefined): TlaError {
-  const message = 'The stack overflowed: a recursion has no end, or expressions are nested too deeply';
+  const message =
+    'The stack overflowed: a recursion has no end, or expressions are nested too deeply';
   return new TlaError('evaluation', message, model?.next?.x.loc);
 }

@@ -16,12 +16,24 @@ import {
   warningText,
   withOthers,
 } from '../../checker/index.ts';
-import { isFile, isPipe, lockstepCommand, readBytes, readDataFile, readText, reason, shellLine } from '../../support/index-node.ts';
+import {
+  isFile,
+  isPipe,
+  lockstepCommand,
+  readBytes,
+  readDataFile,
+  readText,
+  reason,
+  shellLine,
+} from '../../support/index-node.ts';
 import type { ModelSources } from '../engine.ts';
 import { orShipped } from '../shipped.ts';
 import { withAlgorithmPlaces } from './algorithm-errors.ts';
 
-/** Looks for a module beside the module that imports it, in `folders`, and among the shipped modules. Paths are relative to `cwd`, and are shown as given. */
+/**
+ * Looks for a module beside the module that imports it, in `folders`, and among the shipped
+ * modules. Paths are relative to `cwd`, and are shown as given.
+ */
 export function moduleReader(cwd: string, folders: readonly string[]): ModuleReader {
   return orShipped((name, from) => {
     for (const folder of new Set([dirname(from.path), ...folders])) {
@@ -48,23 +60,38 @@ export async function makeModel(
   const { sources, read } = remembering(spec, config, reader);
   const loaded = loadOrHint(load, spec, config, read, sources.modules);
   const classes = javaClasses(cwd, [spec, ...sources.modules.values()]);
-  const skipped = classes.map((path) => `${path} is beside its module but does not run: the TLA+ definitions apply`);
+  const skipped = classes.map(
+    (path) => `${path} is beside its module but does not run: the TLA+ definitions apply`,
+  );
   const model: Model = {
     ...loaded,
-    warnings: [...loaded.warnings, ...olderTranslations(spec, sources.modules), ...translationFaults(sources), ...skipped],
+    warnings: [
+      ...loaded.warnings,
+      ...olderTranslations(spec, sources.modules),
+      ...translationFaults(sources),
+      ...skipped,
+    ],
   };
   const expected = basename(spec.path, '.tla');
   if (model.module.name !== expected.replace(/\.TLA$/, '') && !isPipe(resolve(cwd, spec.path)))
-    throw new TlaError('parse', `The file ${spec.path} holds module ${model.module.name}; its name must be ${model.module.name}.tla`);
+    throw new TlaError(
+      'parse',
+      `The file ${spec.path} holds module ${model.module.name}; its name must be ${model.module.name}.tla`,
+    );
   if (!skipJava) refuseJava(classes);
   model.run.outside = outsideOf(cwd);
   model.run.polynomial = polynomial;
   return { model, sources: { ...sources, cwd, polynomial } };
 }
 
-/** Finds Java classes beside the modules. TLC would use such a class to override the operators of the module with the same name. */
+/**
+ * Finds Java classes beside the modules. TLC would use such a class to override the operators of
+ * the module with the same name.
+ */
 function javaClasses(cwd: string, modules: readonly (Source | undefined)[]): readonly string[] {
-  const paths = modules.flatMap((module) => (module?.path.endsWith('.tla') ? [module.path.replace(/\.tla$/, '.class')] : []));
+  const paths = modules.flatMap((module) =>
+    module?.path.endsWith('.tla') ? [module.path.replace(/\.tla$/, '.class')] : [],
+  );
   return paths.filter((path) => isFile(cwd, path));
 }
 
@@ -75,12 +102,23 @@ function refuseJava([compiled]: readonly string[]): void {
   throw new TlaError('unsupported', message, undefined, 'Java classes');
 }
 
-/** Loads a model. If that fails, the error points to a PlusCal algorithm that is untranslated or faulty, if there is one. @throws TlaError */
-function loadOrHint(load: ModelLoader, spec: Source, config: Source, read: ModuleReader, modules: ModelSources['modules']): Model {
+/**
+ * Loads a model. If that fails, the error points to a PlusCal algorithm that is untranslated or
+ * faulty, if there is one.
+ * @throws TlaError
+ */
+function loadOrHint(
+  load: ModelLoader,
+  spec: Source,
+  config: Source,
+  read: ModuleReader,
+  modules: ModelSources['modules'],
+): Model {
   try {
     return load(spec, config, read);
   } catch (error) {
-    if (!(error instanceof TlaError) || !['parse', 'config'].includes(error.errorClass)) throw error;
+    if (!(error instanceof TlaError) || !['parse', 'config'].includes(error.errorClass))
+      throw error;
     const hint = untranslatedHint(spec);
     if (hint === '') throw withAlgorithmPlaces(error, [spec, ...modules.values()], read);
     const hinted = new TlaError(error.errorClass, error.message + hint, error.loc, error.feature);
@@ -90,20 +128,36 @@ function loadOrHint(load: ModelLoader, spec: Source, config: Source, read: Modul
 }
 
 /** Warns of PlusCal algorithms, in any module, whose translation does not mean what they say. */
-export function translationFaults({ spec, modules }: Pick<ModelSources, 'spec' | 'modules'>): readonly string[] {
-  const byPath = new Map([spec, ...modules.values()].flatMap((one) => (one === undefined ? [] : [[one.path, one] as const])));
+export function translationFaults({
+  spec,
+  modules,
+}: Pick<ModelSources, 'spec' | 'modules'>): readonly string[] {
+  const byPath = new Map(
+    [spec, ...modules.values()].flatMap((one) =>
+      one === undefined ? [] : [[one.path, one] as const],
+    ),
+  );
   return [...byPath.values()].flatMap((source) => algorithmWarnings(source).map(warningText));
 }
 
-/** Returns a hint to append to an error if the module's algorithm was never translated, and otherwise ''. */
+/**
+ * Returns a hint to append to an error if the module's algorithm was never translated, and
+ * otherwise ''.
+ */
 export function untranslatedHint({ path, text }: Source): string {
   return translationState(text).isMissing
     ? `. ${path} has a PlusCal algorithm that was never translated: ${shellLine(['pcal', path])}`
     : '';
 }
 
-/** Warns, like TLC, if an algorithm or its translation has changed since it was translated. It checks the module and the modules that it extends. */
-function olderTranslations(spec: Source, modules: ReadonlyMap<string, Source | undefined>): readonly string[] {
+/**
+ * Warns, like TLC, if an algorithm or its translation has changed since it was translated. It
+ * checks the module and the modules that it extends.
+ */
+function olderTranslations(
+  spec: Source,
+  modules: ReadonlyMap<string, Source | undefined>,
+): readonly string[] {
   const extended = new Set([spec]);
   for (const module of extended) {
     const names = EXTENDS.exec(module.text)?.[1]?.split(/[\s,]+/) ?? [];
@@ -116,7 +170,9 @@ function olderTranslations(spec: Source, modules: ReadonlyMap<string, Source | u
     const { changed } = translationState(text);
     return changed === undefined
       ? []
-      : [`In ${path}, ${changed} changed since the last translation; run ${shellLine(['pcal', path])} to update it`];
+      : [
+          `In ${path}, ${changed} changed since the last translation; run ${shellLine(['pcal', path])} to update it`,
+        ];
   });
 }
 
@@ -128,12 +184,17 @@ function moduleKey(name: string, from: Source): string {
   return `${from.path}\n${name}`;
 }
 
-/** Wraps a reader so that it records the sources, from which other threads can load the same model. */
+/**
+ * Wraps a reader so that it records the sources, from which other threads can load the same model.
+ */
 export function remembering(
   spec: Source,
   config: Source,
   read: ModuleReader,
-): { readonly sources: Pick<ModelSources, 'spec' | 'config' | 'modules'>; readonly read: ModuleReader } {
+): {
+  readonly sources: Pick<ModelSources, 'spec' | 'config' | 'modules'>;
+  readonly read: ModuleReader;
+} {
   const modules = new Map<string, Source | undefined>();
   return {
     sources: { spec, config, modules },
@@ -146,14 +207,20 @@ export function remembering(
 }
 
 /** Loads a model again from its recorded sources. @param heap the heap for its values */
-export function modelAgain({ spec, config, modules, cwd, polynomial = 0 }: ModelSources, heap?: Heap): Model {
+export function modelAgain(
+  { spec, config, modules, cwd, polynomial = 0 }: ModelSources,
+  heap?: Heap,
+): Model {
   const model = loadModel(spec, config, (name, from) => modules.get(moduleKey(name, from)), heap);
   model.run.outside = outsideOf(cwd);
   model.run.polynomial = polynomial;
   return model;
 }
 
-/** Gives a specification access to environment variables and files. @param cwd the base of relative paths */
+/**
+ * Gives a specification access to environment variables and files.
+ * @param cwd the base of relative paths
+ */
 function outsideOf(cwd: string): Model['run']['outside'] {
   return {
     environment: environment(),
@@ -169,7 +236,11 @@ function outsideOf(cwd: string): Model['run']['outside'] {
 }
 
 function environment(): Readonly<Record<string, string>> {
-  return Object.fromEntries(Object.entries(process.env).flatMap(([name, text]) => (text === undefined ? [] : [[name, text]])));
+  return Object.fromEntries(
+    Object.entries(process.env).flatMap(([name, text]) =>
+      text === undefined ? [] : [[name, text]],
+    ),
+  );
 }
 
 /** Reads a file that a specification names. @throws TlaError `evaluation` */

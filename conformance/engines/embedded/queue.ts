@@ -1,22 +1,33 @@
 /**
- * The breadth-first queue that all threads share. States are rows in blocks of shared memory. A thread takes a block of the current level, and fills its
- * own blocks with new states. A thread that runs out of blocks gets half of another thread's block. The next level starts when all blocks are done.
- * Blocks beyond the memory budget go to a file.
+ * The breadth-first queue that all threads share. States are rows in blocks of shared memory. A
+ * thread takes a block of the current level, and fills its own blocks with new states. A thread
+ * that runs out of blocks gets half of another thread's block. The next level starts when all
+ * blocks are done. Blocks beyond the memory budget go to a file.
  */
 import { closeSync, mkdirSync, openSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Gate, type Layout, locked, type Program, reserve, type Waiting } from '../../checker/index.ts';
+import {
+  type Gate,
+  type Layout,
+  locked,
+  type Program,
+  reserve,
+  type Waiting,
+} from '../../checker/index.ts';
 import { readAll, writeAll } from './bytes.ts';
 
 /** The shared buffers, which can be sent to other threads. */
 export interface SharedQueue {
   readonly folder: string;
   /**
-   * Blocks of `blockWords` words. Each starts with the end of its rows and the offset of the next row to expand. Each row is preceded by its state's
-   * number and fingerprint.
+   * Blocks of `blockWords` words. Each starts with the end of its rows and the offset of the next
+   * row to expand. Each row is preceded by its state's number and fingerprint.
    */
   readonly blocks: SharedArrayBuffer;
-  /** Four lists: the blocks of this level and of the next, the free blocks, and the free slots in the file. A block in the file is listed as `~slot`. */
+  /**
+   * Four lists: the blocks of this level and of the next, the free blocks, and the free slots in
+   * the file. A block in the file is listed as `~slot`.
+   */
   readonly lists: SharedArrayBuffer;
   readonly control: SharedArrayBuffer;
   /** The number of blocks to keep in memory. */
@@ -30,7 +41,10 @@ const LOCK = 0;
 const LEVEL = 1;
 const BUSY = 2;
 const ENDED = 3;
-/** `WHICH` selects the current level's list, `TAKEN` counts its taken blocks, and `LENGTHS` holds the lengths of both lists. */
+/**
+ * `WHICH` selects the current level's list, `TAKEN` counts its taken blocks, and `LENGTHS` holds
+ * the lengths of both lists.
+ */
 const WHICH = 4;
 const TAKEN = 5;
 const LENGTHS = 6;
@@ -47,7 +61,10 @@ const DEPTH = 14;
 const PAUSED = 15;
 /** Nonzero if a thread waits because the current level has no block left. */
 const IDLE = 16;
-/** Nonzero if a thread has found a state of the next level. The state may still be in that thread's own block. */
+/**
+ * Nonzero if a thread has found a state of the next level. The state may still be in that thread's
+ * own block.
+ */
 const FOUND = 17;
 const CONTROL_WORDS = 18;
 
@@ -119,19 +136,31 @@ export class WorkQueue implements Waiting {
     this.fileFree = list(3);
   }
 
-  // ---- filling ----------------------------------------------------------------------------------------------------------
+  // ----
+  // filling ----------------------------------------------------------------------------------------------------------
 
   push(program: Program, n: number, a: number, b: number): void {
     const { words } = this;
     const need = LABEL + program.rowLength();
     if (HEAD + need > this.blockWords) return this.pushLarge(program, n, a, b, need);
-    if (this.output >= 0 && (words[this.output * this.blockWords] as number) + need > this.blockWords) this.finish();
+    if (
+      this.output >= 0 &&
+      (words[this.output * this.blockWords] as number) + need > this.blockWords
+    )
+      this.finish();
     if (this.output < 0) this.output = this.fresh(1);
     const at = this.output * this.blockWords;
     words[at] = this.write(program, at, words[at] as number, n, a, b);
   }
 
-  private write(program: Program, at: number, used: number, n: number, a: number, b: number): number {
+  private write(
+    program: Program,
+    at: number,
+    used: number,
+    n: number,
+    a: number,
+    b: number,
+  ): number {
     const { words } = this;
     words[at + used] = n;
     words[at + used + 1] = a;
@@ -143,10 +172,15 @@ export class WorkQueue implements Waiting {
   private pushLarge(program: Program, n: number, a: number, b: number, need: number): void {
     const at = this.fresh(Math.ceil((HEAD + need) / this.blockWords)) * this.blockWords;
     this.words[at] = this.write(program, at, HEAD, n, a, b);
-    locked(this.control, LOCK, () => this.list(at / this.blockWords, 1 - (this.control[WHICH] as number)));
+    locked(this.control, LOCK, () =>
+      this.list(at / this.blockWords, 1 - (this.control[WHICH] as number)),
+    );
   }
 
-  /** Allocates empty blocks. Several at once always come from unused memory, because they must be adjacent. */
+  /**
+   * Allocates empty blocks. Several at once always come from unused memory, because they must be
+   * adjacent.
+   */
   private fresh(count: number): number {
     const { control, words } = this;
     const block = locked(control, LOCK, () => {
@@ -190,7 +224,11 @@ export class WorkQueue implements Waiting {
       control[FILE_TOP] = (control[FILE_TOP] as number) + 1;
       return (control[FILE_TOP] as number) - 1;
     });
-    writeAll(this.handle(), words.subarray(block * this.blockWords, (block + 1) * this.blockWords), place * this.blockWords * 4);
+    writeAll(
+      this.handle(),
+      words.subarray(block * this.blockWords, (block + 1) * this.blockWords),
+      place * this.blockWords * 4,
+    );
     locked(control, LOCK, () => {
       this.list(~place, which);
       this.release(block, 1);
@@ -205,7 +243,8 @@ export class WorkQueue implements Waiting {
   private list(block: number, which: number): void {
     const { control } = this;
     const n = control[LENGTHS + which] as number;
-    if (n >= this.listOf(which).length) throw new RangeError('Array buffer allocation failed: too many states wait');
+    if (n >= this.listOf(which).length)
+      throw new RangeError('Array buffer allocation failed: too many states wait');
     this.listOf(which)[n] = block;
     control[LENGTHS + which] = n + 1;
   }
@@ -228,10 +267,12 @@ export class WorkQueue implements Waiting {
     return this.file;
   }
 
-  // ---- taking -----------------------------------------------------------------------------------------------------------
+  // ----
+  // taking -----------------------------------------------------------------------------------------------------------
 
   /**
-   * Takes a block of the current level, or waits for the next level. The thread must be inside the gate, and leaves it while waiting.
+   * Takes a block of the current level, or waits for the next level. The thread must be inside the
+   * gate, and leaves it while waiting.
    * @param idle called periodically while waiting
    * @returns `undefined` when the search is over
    */
@@ -267,7 +308,11 @@ export class WorkQueue implements Waiting {
 
   private inMemory(block: number): Block {
     const { words } = this;
-    return { words, at: block * this.blockWords, count: Math.ceil((words[block * this.blockWords + USED] as number) / this.blockWords) };
+    return {
+      words,
+      at: block * this.blockWords,
+      count: Math.ceil((words[block * this.blockWords + USED] as number) / this.blockWords),
+    };
   }
 
   private fromFile(place: number): Block {
@@ -280,7 +325,10 @@ export class WorkQueue implements Waiting {
     return { words: copy, at: 0, count: 0 };
   }
 
-  /** Returns the offset of the block's next unexpanded row, starting at its number, or -1 if there is none. */
+  /**
+   * Returns the offset of the block's next unexpanded row, starting at its number, or -1 if there
+   * is none.
+   */
   nextRow({ words, at }: Block): number {
     const next = words[at + NEXT] as number;
     return next < (words[at + USED] as number) ? at + next : -1;
@@ -301,12 +349,20 @@ export class WorkQueue implements Waiting {
     return this.control[LENGTHS + (this.control[WHICH] as number)] as number;
   }
 
-  /** Gives half of a block's unexpanded rows to the waiting threads, if it has at least `least` of them. */
+  /**
+   * Gives half of a block's unexpanded rows to the waiting threads, if it has at least `least` of
+   * them.
+   */
   split({ words, at }: Block, layout: Layout, least: number): void {
     const { control } = this;
     const end = at + (words[at + USED] as number);
     const starts: number[] = [];
-    for (let row = at + (words[at + NEXT] as number); row < end; row = endOfRow(layout, words, row + LABEL)) starts.push(row);
+    for (
+      let row = at + (words[at + NEXT] as number);
+      row < end;
+      row = endOfRow(layout, words, row + LABEL)
+    )
+      starts.push(row);
     if (starts.length < least) return;
     const middle = starts[starts.length >> 1] as number;
     const block = this.fresh(1);
@@ -327,10 +383,14 @@ export class WorkQueue implements Waiting {
 
   /** Frees a block whose rows are all expanded. */
   done(block: Block): void {
-    if (block.count > 0) locked(this.control, LOCK, () => this.release(block.at / this.blockWords, block.count));
+    if (block.count > 0)
+      locked(this.control, LOCK, () => this.release(block.at / this.blockWords, block.count));
   }
 
-  /** Marks this thread as done with the level. The first thread to find all threads done starts the next level. */
+  /**
+   * Marks this thread as done with the level. The first thread to find all threads done starts the
+   * next level.
+   */
   private rest(): void {
     const { control } = this;
     this.finish();
@@ -366,7 +426,8 @@ export class WorkQueue implements Waiting {
     }
   }
 
-  // ---- pausing ----------------------------------------------------------------------------------------------------------
+  // ----
+  // pausing ----------------------------------------------------------------------------------------------------------
 
   get paused(): boolean {
     return this.control[PAUSED] !== 0;
@@ -377,11 +438,18 @@ export class WorkQueue implements Waiting {
     const { control, words } = this;
     const isCopy = block.count === 0;
     const number = isCopy ? this.fresh(1) : block.at / this.blockWords;
-    if (isCopy) words.set(block.words.subarray(block.at, block.at + this.blockWords), number * this.blockWords);
+    if (isCopy)
+      words.set(
+        block.words.subarray(block.at, block.at + this.blockWords),
+        number * this.blockWords,
+      );
     locked(control, LOCK, () => this.list(number, control[WHICH] as number));
   }
 
-  /** Runs `work` while the other threads go on, even to later levels. The calling thread must not hold a block, and `work` must not use values. */
+  /**
+   * Runs `work` while the other threads go on, even to later levels. The calling thread must not
+   * hold a block, and `work` must not use values.
+   */
   aside(work: () => void): void {
     if (this.busy) {
       this.rest();
@@ -390,7 +458,10 @@ export class WorkQueue implements Waiting {
     this.outsideGate(work);
   }
 
-  /** Runs `work` once all threads have returned their blocks, unless the search ends first. The calling thread must not hold a block. */
+  /**
+   * Runs `work` once all threads have returned their blocks, unless the search ends first. The
+   * calling thread must not hold a block.
+   */
   whilePaused(work: () => void): void {
     const { control, gate } = this;
     if (this.busy) this.rest();
@@ -399,7 +470,11 @@ export class WorkQueue implements Waiting {
     try {
       this.outsideGate(() => {
         // A thread that ends the search never returns its block.
-        for (let n = Atomics.load(control, BUSY); n > 0 && !this.ended; n = Atomics.load(control, BUSY))
+        for (
+          let n = Atomics.load(control, BUSY);
+          n > 0 && !this.ended;
+          n = Atomics.load(control, BUSY)
+        )
           Atomics.wait(control, BUSY, n, LOOK);
       });
       gate.alone(() => !this.ended, work);
@@ -415,7 +490,11 @@ export class WorkQueue implements Waiting {
     for (const level of [0, 1] as const) {
       const which = level === 0 ? (control[WHICH] as number) : 1 - (control[WHICH] as number);
       const list = this.listOf(which);
-      for (let i = level === 0 ? (control[TAKEN] as number) : 0; i < (control[LENGTHS + which] as number); i++) {
+      for (
+        let i = level === 0 ? (control[TAKEN] as number) : 0;
+        i < (control[LENGTHS + which] as number);
+        i++
+      ) {
         const block = list[i] as number;
         if (block < 0) readAll(this.handle(), this.copy, ~block * this.blockWords * 4);
         const [words, at] = block < 0 ? [this.copy, 0] : [this.words, block * this.blockWords];
@@ -425,7 +504,10 @@ export class WorkQueue implements Waiting {
   }
 
   /** Restores the blocks from `image` into an empty queue. */
-  restore(blocks: Iterable<{ readonly level: 0 | 1; readonly words: Int32Array }>, depth: number): void {
+  restore(
+    blocks: Iterable<{ readonly level: 0 | 1; readonly words: Int32Array }>,
+    depth: number,
+  ): void {
     const { control } = this;
     control[DEPTH] = depth;
     for (const { level, words } of blocks) {
@@ -466,7 +548,10 @@ export class WorkQueue implements Waiting {
 
   /** Whether any thread has found a state of the next level. */
   get foundOthers(): boolean {
-    return this.control[FOUND] !== 0 || (this.control[LENGTHS + 1 - (this.control[WHICH] as number)] as number) > 0;
+    return (
+      this.control[FOUND] !== 0 ||
+      (this.control[LENGTHS + 1 - (this.control[WHICH] as number)] as number) > 0
+    );
   }
 
   /** The peak memory of the blocks. */

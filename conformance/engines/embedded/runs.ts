@@ -53,7 +53,9 @@ export function unpackLayout(heap: Heap, { layout, values }: PackedLayout): Layo
   return movedLayout(layout, unpackValues(heap, values));
 }
 
-/** Starts a round of behaviours, and carries the fingerprints found since the thread's last round. */
+/**
+ * Starts a round of behaviours, and carries the fingerprints found since the thread's last round.
+ */
 export interface RoundMessage {
   readonly first: number;
   readonly fpA: Int32Array;
@@ -63,12 +65,16 @@ export interface RoundMessage {
 /** A message from a simulation thread. */
 export type WalkMessage =
   | { readonly k: 'ready' }
-  | { readonly k: 'runs'; readonly runs: PackedRuns; readonly warnings: ReadonlyMap<string, string> }
+  | {
+      readonly k: 'runs';
+      readonly runs: PackedRuns;
+      readonly warnings: ReadonlyMap<string, string>;
+    }
   | { readonly k: 'failed'; readonly error: PackedError };
 
 /**
- * Control words. `NEXT` is the round's next free behaviour, and `LAST` is the first behaviour that ended the simulation, or the round's size. `ANSWERS`
- * counts the threads' messages.
+ * Control words. `NEXT` is the round's next free behaviour, and `LAST` is the first behaviour that
+ * ended the simulation, or the round's size. `ANSWERS` counts the threads' messages.
  */
 const NEXT = 0;
 const LAST = 1;
@@ -83,10 +89,16 @@ export function openRound(control: Int32Array, count: number): void {
 }
 
 /**
- * Runs behaviours of a round until none is left. A behaviour after the one that ended the simulation is abandoned.
+ * Runs behaviours of a round until none is left. A behaviour after the one that ended the
+ * simulation is abandoned.
  * @param look called at every step
  */
-export function workOff(walker: Walker, control: Int32Array, first: number, look: () => void): Run[] {
+export function workOff(
+  walker: Walker,
+  control: Int32Array,
+  first: number,
+  look: () => void,
+): Run[] {
   const done: Run[] = [];
   for (;;) {
     const place = Atomics.add(control, NEXT, 1);
@@ -152,8 +164,14 @@ function movedRun({ states, end, ...run }: Run, image: (id: number) => number): 
 /** Translates a trace to another heap. @param image maps a value's id to its id in that heap */
 function movedTrace(trace: Trace, image: (id: number) => number): Trace {
   const label = (action: ActionLabel | undefined): ActionLabel | undefined =>
-    action && { ...action, parameters: action.parameters.map((p) => ({ ...p, value: image(p.value) })) };
-  const states = trace.states.map(({ values, action }) => ({ values: values.map(image), action: label(action) }));
+    action && {
+      ...action,
+      parameters: action.parameters.map((p) => ({ ...p, value: image(p.value) })),
+    };
+  const states = trace.states.map(({ values, action }) => ({
+    values: values.map(image),
+    action: label(action),
+  }));
   return { ...trace, states, ...('back' in trace ? { back: label(trace.back) } : {}) };
 }
 
@@ -167,7 +185,10 @@ export function packStop<T extends End>({ error, ...stop }: T): Packed<T> {
   return { stop, error: error && packError(error) };
 }
 
-export function unpackStop<T extends End>({ stop, error }: Packed<T>): Omit<T, 'error'> & Pick<End, 'error'> {
+export function unpackStop<T extends End>({
+  stop,
+  error,
+}: Packed<T>): Omit<T, 'error'> & Pick<End, 'error'> {
   const unpacked = error && unpackError(error);
   return { ...stop, ...(unpacked instanceof TlaError && { error: unpacked }) };
 }
@@ -175,7 +196,9 @@ export function unpackStop<T extends End>({ stop, error }: Packed<T>): Omit<T, '
 export type PackedThrown = PackedError | { readonly k: 'mismatch'; readonly variable: number };
 
 export function packThrown(thrown: unknown): PackedThrown {
-  return thrown instanceof LayoutMismatch ? { k: 'mismatch', variable: thrown.variable } : packError(thrown);
+  return thrown instanceof LayoutMismatch
+    ? { k: 'mismatch', variable: thrown.variable }
+    : packError(thrown);
 }
 
 export function unpackThrown(packed: PackedThrown): Error {

@@ -1,6 +1,8 @@
 /**
- * Breadth-first search by several threads over shared memory. This thread starts alone, and helpers join if the search takes long. All threads expand
- * the same level, so a complete search has the same counts and depth as with one thread. At a violation, both depend on how far the other threads got.
+ * Breadth-first search by several threads over shared memory. This thread starts alone, and helpers
+ * join if the search takes long. All threads expand the same level, so a complete search has the
+ * same counts and depth as with one thread. At a violation, both depend on how far the other
+ * threads got.
  */
 import {
   behaviourOf,
@@ -23,7 +25,12 @@ import {
 } from '../../checker/index.ts';
 import { dismissHelper, type Helper, hearHelper, startHelper } from '../../support/index-node.ts';
 import type { ModelSources } from '../engine.ts';
-import { type CheckpointHead, restoreCheckpointStates, type SearchParts, saveCheckpoint } from './checkpoint.ts';
+import {
+  type CheckpointHead,
+  restoreCheckpointStates,
+  type SearchParts,
+  saveCheckpoint,
+} from './checkpoint.ts';
 import { reserveQueue } from './queue.ts';
 import { unpackStop, unpackThrown } from './runs.ts';
 import { reserveStates } from './states.ts';
@@ -57,10 +64,15 @@ export interface Setup {
   readonly budget: Budget;
   /** A folder for data that does not fit into memory. It is created when needed. */
   readonly folder: string;
-  /** Milliseconds until helper threads are started, because short searches end before a thread is ready. With 0, the search waits for them. */
+  /**
+   * Milliseconds until helper threads are started, because short searches end before a thread is
+   * ready. With 0, the search waits for them.
+   */
   readonly alone: number;
   /** Where to save the search, periodically and on interruption. */
-  readonly checkpoint?: { readonly folder: string; readonly digest: string; readonly every: number } | undefined;
+  readonly checkpoint?:
+    | { readonly folder: string; readonly digest: string; readonly every: number }
+    | undefined;
   /** The checkpoint to resume from. Its values must already be restored. */
   readonly resume?: CheckpointHead | undefined;
   readonly coverage: Counted;
@@ -111,12 +123,19 @@ export class ParallelSearch implements Explored {
     if (setup.resume !== undefined) options.watch?.restore(setup.resume.witnesses);
     if (heap.gate === undefined) throw new Error('internal: the values are not shared');
     this.control = new Int32Array(this.shared.control);
-    this.worker = new SearchWorker(program, { ...options, isExhaustive: this.isExhaustive }, this.shared, heap.gate, 0);
+    this.worker = new SearchWorker(
+      program,
+      { ...options, isExhaustive: this.isExhaustive },
+      this.shared,
+      heap.gate,
+      0,
+    );
   }
 
   /**
    * Runs the search to its end.
-   * @throws LayoutMismatch, or the error from `onProgress`, in which case the checkpoint is saved first
+   * @throws LayoutMismatch, or the error from `onProgress`, in which case the checkpoint is saved
+   *   first
    */
   run(): void {
     this.started = performance.now();
@@ -151,7 +170,10 @@ export class ParallelSearch implements Explored {
     onInitial?.({ generated: initial, distinct });
   }
 
-  /** Extends the graph as far as the threads' pieces allow, and ends the search if it violates a temporal property. */
+  /**
+   * Extends the graph as far as the threads' pieces allow, and ends the search if it violates a
+   * temporal property.
+   */
   private assemble(): void {
     const { assembly, worker } = this;
     const { graph, onExpanded } = this.options;
@@ -196,17 +218,20 @@ export class ParallelSearch implements Explored {
   /** Does the periodic work: starts helpers, reads their messages, saves and reports progress. */
   private look(): void {
     const now = performance.now();
-    if (this.helpers.length < this.setup.workers - 1 && now - this.started > this.setup.alone) this.callHelpers();
+    if (this.helpers.length < this.setup.workers - 1 && now - this.started > this.setup.alone)
+      this.callHelpers();
     const isDue = now - this.spoken >= REPORT;
     if (isDue || this.worker.queue.depth > this.assembledAt) this.assemble();
     if (!isDue) return;
     this.spoken = now;
     this.hear();
-    if (this.setup.checkpoint !== undefined && now - this.saved > this.setup.checkpoint.every) this.save();
+    if (this.setup.checkpoint !== undefined && now - this.saved > this.setup.checkpoint.every)
+      this.save();
     try {
       this.options.onProgress?.({ ...this.progress(), seconds: (now - this.started) / 1000 });
     } catch (error) {
-      // `onProgress` throws to stop the search. Saving is safe here, because this thread holds no block.
+      // `onProgress` throws to stop the search. Saving is safe here, because this thread holds no
+      // block.
       this.save();
       throw error;
     }
@@ -252,7 +277,8 @@ export class ParallelSearch implements Explored {
 
   /** Handles the helpers' pending messages. */
   private hear(): void {
-    for (const helper of this.helpers) hearHelper(helper, (message: WorkerMessage) => this.take(message));
+    for (const helper of this.helpers)
+      hearHelper(helper, (message: WorkerMessage) => this.take(message));
   }
 
   private take(message: WorkerMessage): void {
@@ -281,12 +307,18 @@ export class ParallelSearch implements Explored {
     const { worker, reports, control, options, violation } = this;
     const other = reports.find((r) => r.stop !== undefined)?.stop;
     this.stop = worker.stop ?? (other && unpackStop(other));
-    // The graph lags behind the search, so its violation comes first. A deadlock in the same state is reported with it.
+    // The graph lags behind the search, so its violation comes first. A deadlock in the same state
+    // is reported with it.
     if (violation !== undefined && violation.at !== this.stop?.at) this.stop = violation;
     if (this.stop === undefined && Atomics.load(control, STOPPED) !== 0)
       throw new Error('internal: a thread stopped the search and did not say why');
-    if (this.stop === undefined && worker.queue.depth >= options.maxDepth) this.stop = limitReached(options.maxDepth, 'levels');
-    if (this.stop === undefined && options.graph !== undefined && options.graph.states !== worker.tally().distinct)
+    if (this.stop === undefined && worker.queue.depth >= options.maxDepth)
+      this.stop = limitReached(options.maxDepth, 'levels');
+    if (
+      this.stop === undefined &&
+      options.graph !== undefined &&
+      options.graph.states !== worker.tally().distinct
+    )
       throw new Error('internal: the graph lacks states that the threads have found');
   }
 
@@ -307,9 +339,16 @@ export class ParallelSearch implements Explored {
       ...resultOf(program, worker.tally(), stop),
       ...this.progress(),
       complete: stop === undefined,
-      memory: { visited: states.bytes(), frontier: queue.peakBytes(), values: program.model.heap.bytes(), disk },
+      memory: {
+        visited: states.bytes(),
+        frontier: queue.peakBytes(),
+        values: program.model.heap.bytes(),
+        disk,
+      },
       trace: traceOf(program, states, worker.expander.canonical, stop),
-      ...(coverage && { coverage: mergeCoverage([coverage, ...reports.map((report) => report.coverage ?? [])]) }),
+      ...(coverage && {
+        coverage: mergeCoverage([coverage, ...reports.map((report) => report.coverage ?? [])]),
+      }),
     };
   }
 

@@ -1,4 +1,7 @@
-/** Random simulation by several threads. Each runs different behaviours of a round. The results are merged in order, so they are the same as with one thread. */
+/**
+ * Random simulation by several threads. Each runs different behaviours of a round. The results are
+ * merged in order, so they are the same as with one thread.
+ */
 import { availableParallelism } from 'node:os';
 import {
   type Crew,
@@ -12,7 +15,14 @@ import {
   simulateModel,
   walkAlone,
 } from '../../checker/index.ts';
-import { ALONE, dismissHelper, type Helper, hearHelper, startHelper, unpackError } from '../../support/index-node.ts';
+import {
+  ALONE,
+  dismissHelper,
+  type Helper,
+  hearHelper,
+  startHelper,
+  unpackError,
+} from '../../support/index-node.ts';
 import type { ModelSources } from '../engine.ts';
 import {
   ANSWERS,
@@ -30,7 +40,10 @@ import type { Setup as SearchSetup } from './search.ts';
 export interface ParallelSimulateOptions extends SimulateOptions {
   /** The number of threads. Default: the number of processors. */
   readonly workers?: number;
-  /** Milliseconds until helper threads are started. With 0, the simulation waits for them. Default: 300. */
+  /**
+   * Milliseconds until helper threads are started. With 0, the simulation waits for them. Default:
+   * 300.
+   */
   readonly alone?: number;
 }
 
@@ -40,13 +53,22 @@ const REPORT_EVERY = 50;
 const LOOK_EVERY = 16;
 
 /**
- * Like `simulateModel`, with several threads and the same result. It uses one thread if `whyInOrder` gives a reason.
+ * Like `simulateModel`, with several threads and the same result. It uses one thread if
+ * `whyInOrder` gives a reason.
  * @throws TlaError
  */
-export function simulateInParallel(model: Model, sources: ModelSources, options: ParallelSimulateOptions): SimulateResult {
+export function simulateInParallel(
+  model: Model,
+  sources: ModelSources,
+  options: ParallelSimulateOptions,
+): SimulateResult {
   const { workers = availableParallelism(), alone = ALONE } = options;
   if (workers === 1) return simulateModel(model, options);
-  return simulateModel(model, options, (duty) => new Team(duty, { sources, workers, alone, coverage: options.coverage ?? false }));
+  return simulateModel(
+    model,
+    options,
+    (duty) => new Team(duty, { sources, workers, alone, coverage: options.coverage ?? false }),
+  );
 }
 
 type Setup = Pick<SearchSetup, 'sources' | 'workers' | 'alone' | 'coverage'>;
@@ -121,7 +143,11 @@ class Team implements Crew {
         control,
         tallies,
       };
-      return { ...startHelper(new URL('./walk-thread.ts', import.meta.url), start), ready: false, told: 0 };
+      return {
+        ...startHelper(new URL('./walk-thread.ts', import.meta.url), start),
+        ready: false,
+        told: 0,
+      };
     });
   }
 
@@ -134,7 +160,11 @@ class Team implements Crew {
     const { known } = this.duty;
     const from = helper.told;
     helper.told = known.count;
-    const round: RoundMessage = { first, fpA: known.fpA.slice(from, known.count), fpB: known.fpB.slice(from, known.count) };
+    const round: RoundMessage = {
+      first,
+      fpA: known.fpA.slice(from, known.count),
+      fpB: known.fpB.slice(from, known.count),
+    };
     helper.port.postMessage(round);
   }
 

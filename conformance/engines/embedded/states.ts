@@ -1,6 +1,7 @@
 /**
- * The set of visited states that all threads share. Each state is a 64-bit fingerprint with its own and its parent's number. Inserts use
- * compare-and-swap, so exactly one thread discovers each state. When memory is full, fingerprints go to sorted files and parents to a log.
+ * The set of visited states that all threads share. Each state is a 64-bit fingerprint with its own
+ * and its parent's number. Inserts use compare-and-swap, so exactly one thread discovers each
+ * state. When memory is full, fingerprints go to sorted files and parents to a log.
  */
 import { truncateSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,11 +12,15 @@ import { readAll, withFile, writeAll } from './bytes.ts';
 /** The shared buffers, which can be sent to other threads. */
 export interface SharedStates {
   /**
-   * Space for hash tables of all sizes. The table with 2^k entries starts at word 2^k. The low k bits of an entry are a state's
-   * place plus 1. The others are bits of its fingerprint, so that a lookup rarely reads the words of another state.
+   * Space for hash tables of all sizes. The table with 2^k entries starts at word 2^k. The low k
+   * bits of an entry are a state's place plus 1. The others are bits of its fingerprint, so that a
+   * lookup rarely reads the words of another state.
    */
   readonly table: SharedArrayBuffer;
-  /** Three words per place: both halves of the fingerprint, and the parent's number plus 2, or 0 if the place is unused. */
+  /**
+   * Three words per place: both halves of the fingerprint, and the parent's number plus 2, or 0 if
+   * the place is unused.
+   */
   readonly words: SharedArrayBuffer;
   readonly control: SharedArrayBuffer;
   /** How many places a thread claims at once. */
@@ -23,7 +28,10 @@ export interface SharedStates {
   readonly archive: SharedArchive;
 }
 
-/** Control words: the first unclaimed place, the table's size in bits, and the number of the state at place 0. */
+/**
+ * Control words: the first unclaimed place, the table's size in bits, and the number of the state
+ * at place 0.
+ */
 const NEXT = 0;
 const TABLE_BITS = 1;
 const BASE = 2;
@@ -37,16 +45,24 @@ const SLACK = 2 ** 16;
 const MIN_TABLE_BITS = 18;
 /** The maximum number of states in memory, regardless of the budget. */
 const MOST_PLACES = 2 ** 27 - SLACK;
-/** The memory per state: its words, up to four entries in the table, as many in earlier tables, and its key during sorting. */
+/**
+ * The memory per state: its words, up to four entries in the table, as many in earlier tables, and
+ * its key during sorting.
+ */
 const BYTES_A_STATE = WORDS * 4 + 4 * 4 + 4 * 4 + 8;
 
-/** Reserves the buffers. @param bytes the memory budget for states, beyond which they go to `folder` */
+/**
+ * Reserves the buffers.
+ * @param bytes the memory budget for states, beyond which they go to `folder`
+ */
 export function reserveStates(bytes: number, folder: string, chunk: number): SharedStates {
   const places = Math.max(chunk, Math.min(MOST_PLACES, Math.floor(bytes / BYTES_A_STATE)));
   const control = new SharedArrayBuffer(CONTROL_WORDS * 4);
   new Int32Array(control)[TABLE_BITS] = MIN_TABLE_BITS;
   return {
-    table: reserve(2 ** (Math.max(MIN_TABLE_BITS, Math.ceil(Math.log2((places + SLACK) * 2))) + 1) * 4),
+    table: reserve(
+      2 ** (Math.max(MIN_TABLE_BITS, Math.ceil(Math.log2((places + SLACK) * 2))) + 1) * 4,
+    ),
     words: reserve((places + SLACK) * WORDS * 4),
     control,
     chunk,
@@ -85,7 +101,8 @@ export class KnownStates implements Known, Reached {
 
   /** Reloads the table and the archive after another thread has changed them. */
   private look(): void {
-    // The gate outlives a search that restarts with another layout, but that search's files are gone.
+    // The gate outlives a search that restarts with another layout, but that search's files are
+    // gone.
     if (this.isClosed) return;
     this.useTable(Atomics.load(this.control, TABLE_BITS));
     const base = Atomics.load(this.control, BASE);
@@ -136,7 +153,10 @@ export class KnownStates implements Known, Reached {
     return -1;
   }
 
-  /** Claims places for this thread. Returns true if it had to grow the table or move states to disk instead. */
+  /**
+   * Claims places for this thread. Returns true if it had to grow the table or move states to disk
+   * instead.
+   */
   private takePlaces(): boolean {
     const full = (): boolean => Atomics.load(this.control, NEXT) >= this.capacity;
     const crowded = (): boolean => Atomics.load(this.control, NEXT) * 2 > this.mask;
@@ -215,7 +235,8 @@ export class KnownStates implements Known, Reached {
   }
 
   private wordsOf(n: number): Int32Array {
-    if (n >= this.base) return this.words.subarray((n - this.base) * WORDS, (n - this.base + 1) * WORDS);
+    if (n >= this.base)
+      return this.words.subarray((n - this.base) * WORDS, (n - this.base + 1) * WORDS);
     const found = new Int32Array(WORDS);
     withFile(this.logPath(), 'r', (log) => readAll(log, found, n * WORDS * 4));
     return found;
@@ -223,7 +244,11 @@ export class KnownStates implements Known, Reached {
 
   /** Bytes in memory. */
   bytes(): number {
-    return Atomics.load(this.control, NEXT) * WORDS * 4 + this.table.byteLength * 2 + this.archive.bytes();
+    return (
+      Atomics.load(this.control, NEXT) * WORDS * 4 +
+      this.table.byteLength * 2 +
+      this.archive.bytes()
+    );
   }
 
   /** Bytes on disk. */
@@ -234,7 +259,11 @@ export class KnownStates implements Known, Reached {
   /** Returns the states in memory, for a checkpoint. The other states are already in files. */
   image(): StatesImage {
     const places = Atomics.load(this.control, NEXT);
-    return { base: this.base, bits: Atomics.load(this.control, TABLE_BITS), words: this.words.slice(0, places * WORDS) };
+    return {
+      base: this.base,
+      bits: Atomics.load(this.control, TABLE_BITS),
+      words: this.words.slice(0, places * WORDS),
+    };
   }
 
   /** The files that hold the states which are not in memory. */
@@ -248,10 +277,18 @@ export class KnownStates implements Known, Reached {
     return name === PARENTS || Archive.isFile(name);
   }
 
-  /** Restores an image into an empty set. The archive's files must exist. @throws RangeError if the image exceeds the memory budget */
+  /**
+   * Restores an image into an empty set. The archive's files must exist.
+   * @throws RangeError if the image exceeds the memory budget
+   */
   restore(image: StatesImage, archive: readonly number[]): void {
-    if (image.words.length / WORDS > this.capacity + SLACK || 2 ** (image.bits + 1) * 4 > this.shared.table.byteLength)
-      throw new RangeError('Array buffer allocation failed: the states of the checkpoint need more memory than is given');
+    if (
+      image.words.length / WORDS > this.capacity + SLACK ||
+      2 ** (image.bits + 1) * 4 > this.shared.table.byteLength
+    )
+      throw new RangeError(
+        'Array buffer allocation failed: the states of the checkpoint need more memory than is given',
+      );
     this.archive.restore(archive);
     this.words.set(image.words);
     // The log may have grown after the checkpoint was saved.

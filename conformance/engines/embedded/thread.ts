@@ -1,9 +1,31 @@
-/** A helper thread of a search. It loads the model again over the shared values, and works until the search is over. */
+/**
+ * A helper thread of a search. It loads the model again over the shared values, and works until the
+ * search is over.
+ */
 import { type MessagePort, workerData } from 'node:worker_threads';
-import { auditOf, compileProgram, type Gate, Heap, type Model, type Program, permutationsOf, Watch } from '../../checker/index.ts';
+import {
+  auditOf,
+  compileProgram,
+  type Gate,
+  Heap,
+  type Model,
+  type Program,
+  permutationsOf,
+  Watch,
+} from '../../checker/index.ts';
 import { modelAgain } from './load.ts';
 import { packStop, packThrown } from './runs.ts';
-import { JOINED, LEFT, OVER, READY, SearchWorker, STOPPED, temporalText, type WorkerMessage, type WorkerStart } from './worker.ts';
+import {
+  JOINED,
+  LEFT,
+  OVER,
+  READY,
+  SearchWorker,
+  STOPPED,
+  temporalText,
+  type WorkerMessage,
+  type WorkerStart,
+} from './worker.ts';
 
 const { start, port }: { readonly start: WorkerStart; readonly port: MessagePort } = workerData;
 const { sources, shared } = start;
@@ -17,11 +39,16 @@ let isCounted = false;
 let isInside = false;
 
 /**
- * Joins the search only when it has to create a value. Until then it only reads values, so other threads need not wait for its compilation before
- * they grow a table.
+ * Joins the search only when it has to create a value. Until then it only reads values, so other
+ * threads need not wait for its compilation before they grow a table.
  */
 class HelperHeap extends Heap {
-  protected override createShared(buffers: NonNullable<HelperHeap['shared']>, header: number, base: number, hash: number): number {
+  protected override createShared(
+    buffers: NonNullable<HelperHeap['shared']>,
+    header: number,
+    base: number,
+    hash: number,
+  ): number {
     if (!isInside) join(buffers.gate);
     return super.createShared(buffers, header, base, hash);
   }
@@ -31,13 +58,18 @@ const heap = new HelperHeap(shared.values, start.thresholds);
 try {
   const model = modelAgain(sources, heap);
   const temporal = start.temporal !== undefined;
-  const searched = { ...model, symmetry: start.hasSymmetry ? model.symmetry : undefined, liveness: temporal ? model.liveness : [] };
+  const searched = {
+    ...model,
+    symmetry: start.hasSymmetry ? model.symmetry : undefined,
+    liveness: temporal ? model.liveness : [],
+  };
   const program = compileProgram(searched, start.layout, {
     temporal,
     coverage: start.coverage,
     onPrint: (text) => say({ k: 'print', text }),
   });
-  if (temporalText(program) !== start.temporal) throw new Error('internal: two threads compiled the temporal formulas differently');
+  if (temporalText(program) !== start.temporal)
+    throw new Error('internal: two threads compiled the temporal formulas differently');
   say(work(model, program));
 } catch (error) {
   if (!(error instanceof TooLate)) say({ k: 'failed', error: packThrown(error) });
@@ -68,7 +100,13 @@ function work(model: Model, program: Program): WorkerMessage {
   const watch = shared.witnesses && new Watch(model, shared.witnesses);
   const audit = auditOf(program, start.audit);
   if (audit !== undefined && shared.audited !== undefined) audit.sample.marks = shared.audited;
-  const options = { ...start, audit, watch, permutations: permutationsOf(program.model), onProgress: undefined };
+  const options = {
+    ...start,
+    audit,
+    watch,
+    permutations: permutationsOf(program.model),
+    onProgress: undefined,
+  };
   if (!isInside) join(heap.gate);
   const worker = new SearchWorker(program, options, shared, heap.gate, start.index);
   Atomics.add(control, READY, 1);
@@ -79,7 +117,15 @@ function work(model: Model, program: Program): WorkerMessage {
       (piece) => say({ k: 'piece', piece }),
     );
     const stop = worker.stop && packStop(worker.stop);
-    return { k: 'done', report: { stop, coverage: program.coverage(), audit: audit?.summary, warnings: model.run.warnings } };
+    return {
+      k: 'done',
+      report: {
+        stop,
+        coverage: program.coverage(),
+        audit: audit?.summary,
+        warnings: model.run.warnings,
+      },
+    };
   } catch (error) {
     // The search must stop, because this thread's block is lost.
     Atomics.compareExchange(control, STOPPED, 0, start.index + 1);

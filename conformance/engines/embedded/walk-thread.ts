@@ -1,9 +1,20 @@
-/** A helper thread of a simulation. It loads the model again with its own values, and runs behaviours on request. */
+/**
+ * A helper thread of a simulation. It loads the model again with its own values, and runs
+ * behaviours on request.
+ */
 import { type MessagePort, workerData } from 'node:worker_threads';
 import { compileProgram, Heap, Transcript, Visited, Walker } from '../../checker/index.ts';
 import { packError } from '../../support/index-node.ts';
 import { modelAgain } from './load.ts';
-import { ANSWERS, packRuns, type RoundMessage, unpackLayout, type WalkMessage, type WalkStart, workOff } from './runs.ts';
+import {
+  ANSWERS,
+  packRuns,
+  type RoundMessage,
+  unpackLayout,
+  type WalkMessage,
+  type WalkStart,
+  workOff,
+} from './runs.ts';
 
 const { start, port }: { readonly start: WalkStart; readonly port: MessagePort } = workerData;
 const { control, tallies } = start;

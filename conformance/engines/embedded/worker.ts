@@ -1,4 +1,7 @@
-/** The work of each thread in a parallel search: take a block of states, expand them, and queue the new ones. */
+/**
+ * The work of each thread in a parallel search: take a block of states, expand them, and queue the
+ * new ones.
+ */
 
 import {
   type ActionCoverage,
@@ -31,7 +34,10 @@ export interface SharedSearch {
   readonly queue: SharedQueue;
   /** Shared words, indexed by `STOPPED`, `JOINED`, `READY`, `LEFT` and `OVER`. */
   readonly control: SharedArrayBuffer;
-  /** Each thread's counts of generated, found and expanded states, followed by its generated and found states per action instance. */
+  /**
+   * Each thread's counts of generated, found and expanded states, followed by its generated and
+   * found states per action instance.
+   */
   readonly tallies: SharedArrayBuffer;
   /** The statuses of a `Watch`, if vacuity warnings were requested. */
   readonly witnesses: Uint8Array | undefined;
@@ -41,7 +47,10 @@ export interface SharedSearch {
   readonly hasGraph: boolean;
 }
 
-/** Indexes of shared counters. `STOPPED` holds 1 plus the index of the thread that stopped the search, and the others count helper threads. */
+/**
+ * Indexes of shared counters. `STOPPED` holds 1 plus the index of the thread that stopped the
+ * search, and the others count helper threads.
+ */
 export const STOPPED = 0;
 export const JOINED = 1;
 export const READY = 2;
@@ -59,8 +68,13 @@ const TALLY = 3;
 /** Lets no more helpers join, and waits until those that have joined have left. */
 export function awaitLeaving(control: Int32Array): void {
   Atomics.store(control, OVER, 1);
-  // `LEFT` is read first. Otherwise a latecomer that joins and leaves between the reads would be taken for a helper that is still working.
-  for (let left = Atomics.load(control, LEFT); left !== Atomics.load(control, JOINED); left = Atomics.load(control, LEFT))
+  // `LEFT` is read first. Otherwise a latecomer that joins and leaves between the reads would be
+  // taken for a helper that is still working.
+  for (
+    let left = Atomics.load(control, LEFT);
+    left !== Atomics.load(control, JOINED);
+    left = Atomics.load(control, LEFT)
+  )
     Atomics.wait(control, LEFT, left);
 }
 
@@ -87,7 +101,13 @@ export class SearchWorker {
   private readonly steps: BehaviourGraph | undefined;
   private expanded = 0;
 
-  constructor(program: Program, options: SearchOptions, shared: SharedSearch, gate: Gate, index: number) {
+  constructor(
+    program: Program,
+    options: SearchOptions,
+    shared: SharedSearch,
+    gate: Gate,
+    index: number,
+  ) {
     this.index = index;
     this.maxStates = options.maxStates;
     this.layout = program.layout;
@@ -97,8 +117,16 @@ export class SearchWorker {
     this.stride = TALLY + 2 * program.instances.length;
     this.states = new KnownStates(shared.states, gate);
     this.queue = new WorkQueue(shared.queue, gate, options.maxDepth);
-    this.steps = shared.hasGraph && program.temporal !== undefined ? new BehaviourGraph(program.temporal.atoms) : undefined;
-    this.expander = new Expander(program, { ...options, graph: this.steps, onExpanded: undefined }, this.states, this.queue);
+    this.steps =
+      shared.hasGraph && program.temporal !== undefined
+        ? new BehaviourGraph(program.temporal.atoms)
+        : undefined;
+    this.expander = new Expander(
+      program,
+      { ...options, graph: this.steps, onExpanded: undefined },
+      this.states,
+      this.queue,
+    );
     program.setSink(this.expander);
   }
 
@@ -124,7 +152,8 @@ export class SearchWorker {
       if (piece !== undefined) onPiece(piece);
       if (this.expander.distinct > before) this.queue.markFound();
       this.publish();
-      if (this.sum(DISTINCT) > this.maxStates) this.declare(limitReached(this.maxStates, 'distinct states'));
+      if (this.sum(DISTINCT) > this.maxStates)
+        this.declare(limitReached(this.maxStates, 'distinct states'));
       look();
     }
   }
@@ -133,9 +162,18 @@ export class SearchWorker {
     const { queue, expander } = this;
     for (let row = queue.nextRow(block); row >= 0; row = queue.nextRow(block)) {
       const { words } = block;
-      // Under a VIEW, the counts can depend on the order of states. A level of one block keeps the order of a single thread.
-      if (queue.isWanted && (expander.canonical === undefined || queue.blocks > 1)) queue.split(block, this.layout, this.splitRows);
-      const stop = expander.expand(words, row + 3, words[row] as number, words[row + 1] as number, words[row + 2] as number, queue.depth);
+      // Under a VIEW, the counts can depend on the order of states. A level of one block keeps the
+      // order of a single thread.
+      if (queue.isWanted && (expander.canonical === undefined || queue.blocks > 1))
+        queue.split(block, this.layout, this.splitRows);
+      const stop = expander.expand(
+        words,
+        row + 3,
+        words[row] as number,
+        words[row + 1] as number,
+        words[row + 2] as number,
+        queue.depth,
+      );
       this.expanded += 1;
       if (stop !== undefined) return this.declare(stop);
       queue.expanded(block, expander.length);
@@ -200,7 +238,8 @@ export class SearchWorker {
 }
 
 /** The data that a search thread starts with. */
-export interface WorkerStart extends Pick<SearchOptions, 'checkDeadlock' | 'maxStates' | 'maxDepth'> {
+export interface WorkerStart
+  extends Pick<SearchOptions, 'checkDeadlock' | 'maxStates' | 'maxDepth'> {
   readonly index: number;
   readonly sources: ModelSources;
   readonly thresholds: Thresholds;
@@ -215,7 +254,10 @@ export interface WorkerStart extends Pick<SearchOptions, 'checkDeadlock' | 'maxS
   readonly temporal: string | undefined;
 }
 
-/** Describes a program's temporal formulas and their numbered tests, if it has any. Threads must agree on them, or their bits would be confused. */
+/**
+ * Describes a program's temporal formulas and their numbered tests, if it has any. Threads must
+ * agree on them, or their bits would be confused.
+ */
 export function temporalText({ temporal }: Program): string | undefined {
   return temporal && JSON.stringify(temporal);
 }

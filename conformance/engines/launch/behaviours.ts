@@ -12,11 +12,15 @@ import type { Environment } from '../tools/locate.ts';
 import { findTraces } from '../trace-files.ts';
 import { openEngine } from './open.ts';
 
-export interface BehaviourRequest extends Pick<Question, 'spec' | 'config' | 'libraries' | 'timeLimit' | 'interrupted'> {
+export interface BehaviourRequest
+  extends Pick<Question, 'spec' | 'config' | 'libraries' | 'timeLimit' | 'interrupted'> {
   readonly engine: EngineName;
   /** The number of behaviours. */
   readonly runs: number;
-  /** The most steps of one behaviour. After 1.7.4, TLC counts stuttering steps, but leaves them out of its files. */
+  /**
+   * The most steps of one behaviour. After 1.7.4, TLC counts stuttering steps, but leaves them out
+   * of its files.
+   */
   readonly depth: number;
   /** Apalache takes no seed, so its behaviours differ from run to run. */
   readonly seed: number;
@@ -27,22 +31,32 @@ export interface BehaviourRequest extends Pick<Question, 'spec' | 'config' | 'li
 }
 
 export interface Behaviours {
-  /** Absolute paths. If the checker found a violation, it stopped there, and the counterexample is among the files. */
+  /**
+   * Absolute paths. If the checker found a violation, it stopped there, and the counterexample is
+   * among the files.
+   */
   readonly files: readonly string[];
   readonly answer: Answer;
 }
 
-const TITLES: Readonly<Record<EngineName, string>> = { embedded: 'The embedded engine', tlc: 'TLC', apalache: 'Apalache' };
+const TITLES: Readonly<Record<EngineName, string>> = {
+  embedded: 'The embedded engine',
+  tlc: 'TLC',
+  apalache: 'Apalache',
+};
 
 /**
- * Generates behaviours. A behaviour ends early in a state without a successor. Apalache ignores the model's constraints and properties.
+ * Generates behaviours. A behaviour ends early in a state without a successor. Apalache ignores the
+ * model's constraints and properties.
  * @returns at least one file, unless the user interrupted the run
- * @throws TlaError if the checker is not installed, refuses the model or generates nothing; EngineFailure if it crashes
+ * @throws TlaError if the checker is not installed, refuses the model or generates nothing;
+ *   EngineFailure if it crashes
  */
 export async function generateBehaviours(request: BehaviourRequest): Promise<Behaviours> {
   const { engine: name, runs, depth, seed, folder, env, ...model } = request;
   const opened = await openEngine(name, env);
-  if ('why' in opened) throw new TlaError('usage', `${TITLES[name]} is not available: ${opened.why}`);
+  if ('why' in opened)
+    throw new TlaError('usage', `${TITLES[name]} is not available: ${opened.why}`);
   makeFolder(folder, folder);
   const question: Question = {
     ...model,
@@ -50,12 +64,18 @@ export async function generateBehaviours(request: BehaviourRequest): Promise<Beh
     simulate: { runs, depth, seed, folder },
   };
   const answer = await ask(opened.engine, question);
-  if (answer.error !== undefined) throw name === 'apalache' ? withAdvice(answer.error, model.spec) : answer.error;
+  if (answer.error !== undefined)
+    throw name === 'apalache' ? withAdvice(answer.error, model.spec) : answer.error;
   // TLC writes no file for the behaviour in which it finds a violation.
   if (name === 'tlc' && answer.trace !== undefined)
-    writeWhole(folder, 'counterexample.itf.json', writeItfTrace(answer.trace.itf, answer.trace.heap));
+    writeWhole(
+      folder,
+      'counterexample.itf.json',
+      writeItfTrace(answer.trace.itf, answer.trace.heap),
+    );
   if (model.interrupted?.() === true) return { files: [], answer };
-  if (readdirSync(folder).length === 0) throw new TlaError('usage', `${TITLES[name]} generated no behaviour: ${answer.message}`);
+  if (readdirSync(folder).length === 0)
+    throw new TlaError('usage', `${TITLES[name]} generated no behaviour: ${answer.message}`);
   return { files: findTraces(folder, [folder]).files, answer };
 }
 
@@ -65,7 +85,10 @@ function ask(engine: Engine, question: Question): Promise<Answer> {
   return withScratch(async ({ folder }) => engine.check(await withinConstraints(question, folder)));
 }
 
-/** Invariants are left out, because they take most of Apalache's time and it cannot encode many of them. */
+/**
+ * Invariants are left out, because they take most of Apalache's time and it cannot encode many of
+ * them.
+ */
 async function askApalache(engine: Engine, question: Question): Promise<Answer> {
   const answer = await engine.check({ ...question, byName: { inv: [] } });
   // Apalache names the feature that a specification with the older record types needs.

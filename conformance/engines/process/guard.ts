@@ -1,6 +1,7 @@
 /**
- * A guard process between ours and an external program. Our process may be killed before it can clean up. The guard then sees its channel close, kills
- * the program with its children, and removes the scratch folder. Only `guarded.ts` starts it.
+ * A guard process between ours and an external program. Our process may be killed before it can
+ * clean up. The guard then sees its channel close, kills the program with its children, and removes
+ * the scratch folder. Only `guarded.ts` starts it.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
@@ -50,7 +51,8 @@ function start({ program: file, args, cwd, env }: Extract<ToGuard, { k: 'run' }>
     windowsHide: true,
   });
   program = child;
-  // The guard must close its own copies of the pipes, or the reader would never see the end of the output.
+  // The guard must close its own copies of the pipes, or the reader would never see the end of the
+  // output.
   const release = (): void => {
     for (const fd of [STDOUT, STDERR]) closeSync(fd);
   };

@@ -1,4 +1,7 @@
-/** Runs external programs so that no process or temporary file is left behind, even if our process is killed (see guard.ts). No shell is involved. */
+/**
+ * Runs external programs so that no process or temporary file is left behind, even if our process
+ * is killed (see guard.ts). No shell is involved.
+ */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { tmpdir } from 'node:os';
@@ -23,7 +26,10 @@ export interface Command {
 export interface Limits {
   /** The program is killed after this many seconds. */
   readonly seconds?: number;
-  /** The program is killed when it has written more bytes than this to stdout and stderr together; default: 256 MB. */
+  /**
+   * The program is killed when it has written more bytes than this to stdout and stderr together;
+   * default: 256 MB.
+   */
   readonly outputBytes?: number;
 }
 
@@ -50,14 +56,20 @@ export interface RunOptions {
 /** A program could not be started. */
 export class CannotStart extends Error {
   constructor(program: string, code: string, message: string) {
-    super(code === 'ENOENT' ? `${program} cannot be started: there is no such program` : `${program} cannot be started: ${message}`);
+    super(
+      code === 'ENOENT'
+        ? `${program} cannot be started: there is no such program`
+        : `${program} cannot be started: ${message}`,
+    );
     this.name = 'CannotStart';
   }
 }
 
 /** Reports a program that cannot be started as a failure of its engine. */
 export function ofEngine<T>(engine: EngineName, run: Promise<T>): Promise<T> {
-  return run.catch((error: unknown) => Promise.reject(error instanceof CannotStart ? new EngineFailure(engine, error.message) : error));
+  return run.catch((error: unknown) =>
+    Promise.reject(error instanceof CannotStart ? new EngineFailure(engine, error.message) : error),
+  );
 }
 
 /** A scratch folder with a guard; one program can be run in it. */
@@ -73,7 +85,10 @@ export interface Scratch {
 const OUTPUT_BYTES = 256 * 2 ** 20;
 const ASK_EVERY_MS = 100;
 
-/** Creates a scratch folder for the duration of `work`. Afterwards the folder is removed, and any program started in it is killed. */
+/**
+ * Creates a scratch folder for the duration of `work`. Afterwards the folder is removed, and any
+ * program started in it is killed.
+ */
 export async function withScratch<T>(work: (scratch: Scratch) => Promise<T>): Promise<T> {
   const guarded = new Guarded();
   try {
@@ -91,7 +106,10 @@ export async function runProgram(
 ): Promise<Ended & { readonly stdout: string; readonly stderr: string }> {
   return withScratch(async (scratch) => {
     const output = { stdout: '', stderr: '' };
-    const ended = await scratch.run(command, { ...options, onLine: (line, stream) => (output[stream] += `${line}\n`) });
+    const ended = await scratch.run(command, {
+      ...options,
+      onLine: (line, stream) => (output[stream] += `${line}\n`),
+    });
     return { ...ended, ...output };
   });
 }
@@ -105,11 +123,15 @@ class Guarded implements Scratch {
   private hear: (message: FromGuard) => void = () => {};
 
   constructor() {
-    this.guard = spawn(process.execPath, [...nodeArgs(new URL('./guard.ts', import.meta.url)), this.folder], {
-      stdio: ['ignore', 'ignore', 'ignore', 'ipc', 'pipe', 'pipe'],
-      detached: true,
-      windowsHide: true,
-    });
+    this.guard = spawn(
+      process.execPath,
+      [...nodeArgs(new URL('./guard.ts', import.meta.url)), this.folder],
+      {
+        stdio: ['ignore', 'ignore', 'ignore', 'ipc', 'pipe', 'pipe'],
+        detached: true,
+        windowsHide: true,
+      },
+    );
     this.gone = new Promise((resolve) => {
       this.guard.once('exit', () => resolve());
       this.guard.once('error', (error) => {
@@ -123,10 +145,14 @@ class Guarded implements Scratch {
   /** Waits until the guard has started and created the folder. */
   async ready(): Promise<void> {
     const message = await this.next();
-    if (message.k === 'failed') throw new CannotStart('The guard of external programs', message.code, message.message);
+    if (message.k === 'failed')
+      throw new CannotStart('The guard of external programs', message.code, message.message);
   }
 
-  async run(command: Command, { limits = {}, onLine, interrupted }: RunOptions = {}): Promise<Ended> {
+  async run(
+    command: Command,
+    { limits = {}, onLine, interrupted }: RunOptions = {},
+  ): Promise<Ended> {
     if (/\.(bat|cmd)$/i.test(command.program))
       throw new CannotStart(
         command.program,
@@ -134,11 +160,17 @@ class Guarded implements Scratch {
         'a batch file needs cmd.exe, which would interpret its arguments. Use WSL 2 or a container',
       );
     const started = performance.now();
-    const output = Promise.all([this.read('stdout', limits, onLine), this.read('stderr', limits, onLine)]);
+    const output = Promise.all([
+      this.read('stdout', limits, onLine),
+      this.read('stderr', limits, onLine),
+    ]);
     const { program, args, cwd = this.folder, env = {} } = command;
     const ended = this.next();
     this.say({ k: 'run', program, args, cwd, env: environment(env) });
-    const timer = limits.seconds === undefined ? undefined : setTimeout(() => this.kill('time limit'), limits.seconds * 1000);
+    const timer =
+      limits.seconds === undefined
+        ? undefined
+        : setTimeout(() => this.kill('time limit'), limits.seconds * 1000);
     const question = setInterval(() => {
       if (interrupted?.() === true) this.kill('interrupted');
     }, ASK_EVERY_MS);
@@ -147,7 +179,12 @@ class Guarded implements Scratch {
       await output;
       if (message.k === 'failed') throw new CannotStart(program, message.code, message.message);
       const { code, signal } = message.k === 'exit' ? message : { code: null, signal: null };
-      return { exit: code ?? undefined, signal: signal ?? undefined, cut: this.cut, seconds: (performance.now() - started) / 1000 };
+      return {
+        exit: code ?? undefined,
+        signal: signal ?? undefined,
+        cut: this.cut,
+        seconds: (performance.now() - started) / 1000,
+      };
     } finally {
       clearTimeout(timer);
       clearInterval(question);
@@ -180,7 +217,11 @@ class Guarded implements Scratch {
     });
   }
 
-  private async read(stream: 'stdout' | 'stderr', limits: Limits, onLine: RunOptions['onLine']): Promise<void> {
+  private async read(
+    stream: 'stdout' | 'stderr',
+    limits: Limits,
+    onLine: RunOptions['onLine'],
+  ): Promise<void> {
     const pipes: readonly unknown[] = this.guard.stdio;
     const source = pipes[stream === 'stdout' ? STDOUT : STDERR];
     if (!(source instanceof Readable)) throw new Error(`internal: there is no pipe for ${stream}`);
@@ -202,8 +243,15 @@ class Guarded implements Scratch {
   }
 }
 
-/** Applies changes to this process's environment, and removes the variables that would affect a child Node process. */
+/**
+ * Applies changes to this process's environment, and removes the variables that would affect a
+ * child Node process.
+ */
 function environment(changes: Readonly<NodeJS.ProcessEnv>): NodeJS.ProcessEnv {
-  const hidden = { NODE_OPTIONS: undefined, NODE_CHANNEL_FD: undefined, NODE_CHANNEL_SERIALIZATION_MODE: undefined };
+  const hidden = {
+    NODE_OPTIONS: undefined,
+    NODE_CHANNEL_FD: undefined,
+    NODE_CHANNEL_SERIALIZATION_MODE: undefined,
+  };
   return { ...process.env, ...hidden, ...changes };
 }

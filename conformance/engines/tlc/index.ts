@@ -4,7 +4,13 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { TlaError } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
-import { type Answer, type Engine, EngineFailure, type Question, type StateGraph } from '../engine.ts';
+import {
+  type Answer,
+  type Engine,
+  EngineFailure,
+  type Question,
+  type StateGraph,
+} from '../engine.ts';
 import { ofEngine, runProgram, withScratch } from '../process/guarded.ts';
 import { tlcUnsoundness, withUnsoundness } from '../unsound.ts';
 import { answerOf, ownModel } from './answer.ts';
@@ -16,11 +22,17 @@ const PROBE_SECONDS = 60;
 /** Matches the colour codes in TLC's help. */
 const ESCAPE = new RegExp(`${String.fromCharCode(27)}\\[[\\d;]*m`, 'g');
 
-/** Creates the engine, and asks TLC for its version. @throws EngineFailure if the class path contains no TLC */
+/**
+ * Creates the engine, and asks TLC for its version.
+ * @throws EngineFailure if the class path contains no TLC
+ */
 export async function tlcEngine(options: TlcOptions): Promise<Engine> {
   const { java, classPath } = options;
   const command = { program: java, args: ['-XX:-UsePerfData', '-cp', classPath, MAIN, '-h'] };
-  const { stdout, stderr } = await ofEngine('tlc', runProgram(command, { limits: { seconds: PROBE_SECONDS, outputBytes: 1e6 } }));
+  const { stdout, stderr } = await ofEngine(
+    'tlc',
+    runProgram(command, { limits: { seconds: PROBE_SECONDS, outputBytes: 1e6 } }),
+  );
   const help = stdout.replaceAll(ESCAPE, '');
   const version = /\bVersion (\S.*\S)/.exec(help)?.[1];
   if (version === undefined) {
@@ -28,23 +40,33 @@ export async function tlcEngine(options: TlcOptions): Promise<Engine> {
     for (const line of `${stdout}${stderr}`.split('\n')) if (line !== '') tail.add(line);
     throw new EngineFailure('tlc', `${classPath} holds no TLC that ${java} can run`, tail.text());
   }
-  const installed: Installed = { ...options, version, explains: help.includes('-noGenerateSpecTE') };
+  const installed: Installed = {
+    ...options,
+    version,
+    explains: help.includes('-noGenerateSpecTE'),
+  };
   const unsound = tlcUnsoundness(version, help);
   return {
     name: 'tlc',
     version,
     unsound,
     capabilities: { check: 'exhaustive', simulate: true, coverage: true },
-    check: async (question) => withUnsoundness(await ofEngine('tlc', check(installed, question)), unsound),
+    check: async (question) =>
+      withUnsoundness(await ofEngine('tlc', check(installed, question)), unsound),
   };
 }
 
 async function check(tlc: Installed, question: Question): Promise<Answer> {
-  if (question.maxDepth !== undefined) throw new TlaError('usage', 'TLC cannot be told to stop its search at a depth');
+  if (question.maxDepth !== undefined)
+    throw new TlaError('usage', 'TLC cannot be told to stop its search at a depth');
   // TLC would split the option at the comma, and write to another place.
   if (question.simulate?.folder?.includes(',') === true)
-    throw new TlaError('usage', `TLC cannot write behaviours to ${question.simulate.folder}, because the path contains a comma`);
-  if (question.simulate?.folder !== undefined) mkdirSync(question.simulate.folder, { recursive: true });
+    throw new TlaError(
+      'usage',
+      `TLC cannot write behaviours to ${question.simulate.folder}, because the path contains a comma`,
+    );
+  if (question.simulate?.folder !== undefined)
+    mkdirSync(question.simulate.folder, { recursive: true });
   const model = await ownModel(question);
   const { distributed } = question;
   if (distributed !== undefined) return checkDistributed(tlc, question, distributed, model);

@@ -12,14 +12,19 @@ import { isRelease17, MessageReader, Transcript } from './transcript.ts';
 export interface TlcOptions {
   /** The path of the Java executable. */
   readonly java: string;
-  /** A class path: `tla2tools.jar`, or several entries with the system's separator, `*` included. */
+  /**
+   * A class path: `tla2tools.jar`, or several entries with the system's separator, `*` included.
+   */
   readonly classPath: string;
 }
 
 /** The properties of an installed TLC. */
 export interface Installed extends TlcOptions {
   readonly version: string;
-  /** Whether this version supports `-noGenerateSpecTE`. Without that option it writes a specification for each counterexample. */
+  /**
+   * Whether this version supports `-noGenerateSpecTE`. Without that option it writes a
+   * specification for each counterexample.
+   */
   readonly explains: boolean;
 }
 
@@ -58,7 +63,8 @@ export async function runTlc(
     tail.add(line);
     if (stream === 'stderr' || enough(transcript)) return;
     reader.read(line);
-    if (reader.failure !== undefined || transcript.wrong !== undefined || enough(transcript)) scratch.stop();
+    if (reader.failure !== undefined || transcript.wrong !== undefined || enough(transcript))
+      scratch.stop();
   };
   const ended = await scratch.run(
     { program: tlc.java, args: argumentsOf(tlc, question, scratch.folder), cwd: process.cwd() },
@@ -67,16 +73,24 @@ export async function runTlc(
   return { transcript, garbled: reader.close(), ended, tail: tail.text() };
 }
 
-/** Adds the shipped folders only if they are needed, because they would hide modules on TLC's class path. */
+/**
+ * Adds the shipped folders only if they are needed, because they would hide modules on TLC's class
+ * path.
+ */
 export function librariesOf(question: Pick<Question, 'spec' | 'libraries'>): readonly string[] {
   return [...question.libraries, ...(shippedImports(question).length > 0 ? shippedFolders() : [])];
 }
 
 /** The options of the Java virtual machine. */
-export function javaOptions(tlc: TlcOptions, scratch: string, libraries: readonly string[]): readonly string[] {
+export function javaOptions(
+  tlc: TlcOptions,
+  scratch: string,
+  libraries: readonly string[],
+): readonly string[] {
   return [
     '-XX:+UseParallelGC',
-    // Otherwise Java would write its performance data and its crash report outside the scratch folder.
+    // Otherwise Java would write its performance data and its crash report outside the scratch
+    // folder.
     '-XX:-UsePerfData',
     `-XX:ErrorFile=${join(scratch, 'crash.log')}`,
     `-Djava.io.tmpdir=${scratch}`,
@@ -88,7 +102,15 @@ export function javaOptions(tlc: TlcOptions, scratch: string, libraries: readonl
 
 /** The command line. Whatever Java and TLC write goes to the scratch folder. */
 function argumentsOf(tlc: Installed, question: Question, scratch: string): readonly string[] {
-  const { spec, checkDeadlock, workers = 1, simulate, seed = 0, coverage = false, graph = false } = question;
+  const {
+    spec,
+    checkDeadlock,
+    workers = 1,
+    simulate,
+    seed = 0,
+    coverage = false,
+    graph = false,
+  } = question;
   const behaviours =
     simulate === undefined
       ? []

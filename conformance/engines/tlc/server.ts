@@ -1,4 +1,7 @@
-/** Runs TLC's server and one local worker process. Each has its own guard, so neither outlives this process. */
+/**
+ * Runs TLC's server and one local worker process. Each has its own guard, so neither outlives this
+ * process.
+ */
 
 import { copyFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
@@ -11,7 +14,10 @@ import { CODE, type Message, MessageReader, Transcript } from './transcript.ts';
 
 const SERVER = 'tlc2.tool.distributed.TLCServer';
 const WORKER = 'tlc2.tool.distributed.TLCWorker';
-/** The name of the configuration's copy. Workers ask for files without a folder, so the original name could select another file. */
+/**
+ * The name of the configuration's copy. Workers ask for files without a folder, so the original
+ * name could select another file.
+ */
 const CONFIG = 'LockstepDistributed';
 /** How long the server's last messages may arrive after the worker has exited. */
 const GRACE_MS = 1000;
@@ -29,18 +35,32 @@ export interface ServerRun extends Run {
   /** The numbers of worker threads that joined, and that were lost. */
   readonly joined: number;
   readonly lost: number;
-  /** The numbers of blocks of states that the workers expanded, and that went back to the queue after a failure. */
+  /**
+   * The numbers of blocks of states that the workers expanded, and that went back to the queue
+   * after a failure.
+   */
   readonly blocks: number;
   readonly repeated: number;
 }
 
-/** The shell command for a worker on another machine. The server connects back to the worker, so the worker must name its own address. */
+/**
+ * The shell command for a worker on another machine. The server connects back to the worker, so the
+ * worker must name its own address.
+ */
 export function workerCommand({ host, port }: ServerAddress): string {
   return `java -XX:+UseParallelGC -cp tla2tools.jar -Djava.rmi.server.hostname="$(hostname)" -D${SERVER}.port=${port} ${WORKER} ${host}`;
 }
 
-/** @param onReady called once workers can join @throws EngineFailure if the server or the local worker fails */
-export function runServer(tlc: Installed, question: Question, address: ServerAddress, onReady: () => void): Promise<ServerRun> {
+/**
+ * @param onReady called once workers can join
+ * @throws EngineFailure if the server or the local worker fails
+ */
+export function runServer(
+  tlc: Installed,
+  question: Question,
+  address: ServerAddress,
+  onReady: () => void,
+): Promise<ServerRun> {
   return withScratch((server) =>
     withScratch(async (worker) => {
       const output = new ServerOutput(question);
@@ -51,16 +71,22 @@ export function runServer(tlc: Installed, question: Question, address: ServerAdd
         // An earlier worker could join another server that holds the port.
         else if (workerFailure === undefined && output.count(CODE.serverReady) > 0) {
           onReady();
-          workerFailure = runWorker(tlc, worker, question, address, output).catch((error: unknown) => {
-            server.stop();
-            return error;
-          });
+          workerFailure = runWorker(tlc, worker, question, address, output).catch(
+            (error: unknown) => {
+              server.stop();
+              return error;
+            },
+          );
         }
       };
       copyFileSync(question.config, join(server.folder, `${CONFIG}.cfg`));
       const ended = await server.run(
         { program: tlc.java, args: serverArguments(tlc, question, address, server.folder) },
-        { onLine, limits: { outputBytes: Number.POSITIVE_INFINITY }, interrupted: () => question.interrupted?.() === true },
+        {
+          onLine,
+          limits: { outputBytes: Number.POSITIVE_INFINITY },
+          interrupted: () => question.interrupted?.() === true,
+        },
       );
       worker.stop();
       const failure = await workerFailure;
@@ -70,7 +96,12 @@ export function runServer(tlc: Installed, question: Question, address: ServerAdd
   );
 }
 
-function serverArguments(tlc: Installed, question: Question, { host, port }: ServerAddress, scratch: string): readonly string[] {
+function serverArguments(
+  tlc: Installed,
+  question: Question,
+  { host, port }: ServerAddress,
+  scratch: string,
+): readonly string[] {
   const { spec, checkDeadlock } = question;
   return [
     // The server looks for the workers' modules only in its own folder and in the libraries.
@@ -114,7 +145,8 @@ async function runWorker(
   const dismissed = (): boolean => server.count(CODE.workerDismissed) > 0;
   if (cut === 'stopped' || dismissed()) return;
   await sleep(GRACE_MS);
-  if (!dismissed()) throw new EngineFailure('tlc', "TLC's local worker ended before the search did", tail.text());
+  if (!dismissed())
+    throw new EngineFailure('tlc', "TLC's local worker ended before the search did", tail.text());
 }
 
 /** The server's output so far. */
@@ -131,7 +163,8 @@ class ServerOutput {
       const { code, text } = message;
       this.counts.set(code, this.count(code) + 1);
       if (code === CODE.workerLost) onNotice?.(text.trim());
-      // The server words the number of initial states differently, and says goodbye after its last message.
+      // The server words the number of initial states differently, and says goodbye after its last
+      // message.
       if (code !== CODE.initial && !this.transcript.finished) this.transcript.message(message);
     };
     this.reader = new MessageReader({ message, line: (text) => this.transcript.line(text) });
@@ -151,7 +184,9 @@ class ServerOutput {
   /** Whether the server has finished or failed. It does not always exit then. */
   isOver(): boolean {
     const { finished, wrong, problems } = this.transcript;
-    return finished || wrong !== undefined || problems.length > 0 || this.reader.failure !== undefined;
+    return (
+      finished || wrong !== undefined || problems.length > 0 || this.reader.failure !== undefined
+    );
   }
 
   /** @throws EngineFailure if the server reported an error of its own */
@@ -161,14 +196,17 @@ class ServerOutput {
     const violated = this.count(CODE.behaviour) > 0;
     const [problem] = transcript.problems;
     if (problem !== undefined && !violated) {
-      const why = /Port already in use: \d+/.exec(problem.text)?.[0].concat('; choose another with --port') ?? problem.text.trim();
+      const why =
+        /Port already in use: \d+/.exec(problem.text)?.[0].concat('; choose another with --port') ??
+        problem.text.trim();
       throw new EngineFailure('tlc', `TLC's server failed: ${why}`, tail);
     }
     const joined = this.count(CODE.workerJoined);
     const lost = this.count(CODE.workerLost);
     const repeated = this.count(CODE.blockRepeated);
     // The server is killed after its last message, possibly in the middle of its goodbye.
-    const garbled = transcript.finished || ended.cut !== undefined ? this.reader.failure : this.reader.close();
+    const garbled =
+      transcript.finished || ended.cut !== undefined ? this.reader.failure : this.reader.close();
     return { transcript, garbled, ended, tail, violated, joined, lost, blocks, repeated };
   }
 }

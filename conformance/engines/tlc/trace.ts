@@ -25,10 +25,21 @@ interface TraceReading {
   readonly description: string | undefined;
 }
 
-/** Every name counts as a model value, because the real ones are unknown if our own engine refuses the model. */
-const contextOf = (heap: Heap, path: string, text: string): ValueContext => ({ heap, modelValues: undefined, source: { path, text } });
+/**
+ * Every name counts as a model value, because the real ones are unknown if our own engine refuses
+ * the model.
+ */
+const contextOf = (heap: Heap, path: string, text: string): ValueContext => ({
+  heap,
+  modelValues: undefined,
+  source: { path, text },
+});
 
-/** Parses a printed state. @param path the text's name in errors @throws TlaError `usage` if it is not a state */
+/**
+ * Parses a printed state.
+ * @param path the text's name in errors
+ * @throws TlaError `usage` if it is not a state
+ */
 export function readState(heap: Heap, text: string, path: string): ReadonlyMap<string, Id> {
   const context = contextOf(heap, path, text);
   const reader = new ValueReader(context.source);
@@ -38,12 +49,20 @@ export function readState(heap: Heap, text: string, path: string): ReadonlyMap<s
   return new Map([...nodes].map(([name, node]) => [name, decodeTla(context, node)]));
 }
 
-/** Parses the action in a heading. Returns `undefined` if TLC names none, or if a parameter is not a value. */
+/**
+ * Parses the action in a heading. Returns `undefined` if TLC names none, or if a parameter is not a
+ * value.
+ */
 export function readAction(heap: Heap, heading: string): ItfAction | undefined {
   const context = contextOf(heap, 'heading', heading);
   return orUndefined(() => {
     const action = printedAction(new ValueReader(context.source));
-    return action && { name: action.name, parameters: action.parameters.map((node) => decodeTla(context, node)) };
+    return (
+      action && {
+        name: action.name,
+        parameters: action.parameters.map((node) => decodeTla(context, node)),
+      }
+    );
   });
 }
 
@@ -61,18 +80,30 @@ export function readTrace(
     const map = maps[index];
     if (map === undefined || !sameNames([...map.keys()], vars))
       throw new TlaError('usage', `state ${index + 1} has other variables than the first one`);
-    return { index, action: index === 0 ? undefined : readAction(heap, heading), values: vars.flatMap((name) => map.get(name) ?? []) };
+    return {
+      index,
+      action: index === 0 ? undefined : readAction(heap, heading),
+      values: vars.flatMap((name) => map.get(name) ?? []),
+    };
   });
   const back = ending?.k === 'back' ? readAction(heap, ending.heading) : undefined;
-  const loop = ending === undefined ? undefined : ending.k === 'back' ? ending.to - 1 : states.length - 1;
-  return { itf: { vars, states: itfStates, loop, description }, heap, ...(back === undefined ? {} : { back }) };
+  const loop =
+    ending === undefined ? undefined : ending.k === 'back' ? ending.to - 1 : states.length - 1;
+  return {
+    itf: { vars, states: itfStates, loop, description },
+    heap,
+    ...(back === undefined ? {} : { back }),
+  };
 }
 
 function sameNames(a: readonly string[], b: readonly string[]): boolean {
   return a.length === b.length && a.every((name) => b.includes(name));
 }
 
-/** Fingerprints in TLC's graph are signed 64-bit integers. They stay strings, because JavaScript's numbers cannot hold them. */
+/**
+ * Fingerprints in TLC's graph are signed 64-bit integers. They stay strings, because JavaScript's
+ * numbers cannot hold them.
+ */
 const FINGERPRINT = String.raw`(-?\d{1,20})`;
 const TEXT = String.raw`"((?:[^"\\]|\\.)*)"`;
 /** Initial states are filled. States beyond a constraint are also filled, but have a colour. */
@@ -81,10 +112,12 @@ const NODE = new RegExp(
 );
 const EDGE = new RegExp(`^${FINGERPRINT} -> ${FINGERPRINT}(?: \\[(?:label=${TEXT})?[^\\]]*\\])?;$`);
 /** Matches the other lines, such as the level ranks and the colour legend. */
-const OTHER = /^(strict digraph|digraph|node |edge |nodesep|color=|subgraph |\{rank = same; |[\p{L}_][\p{L}\p{N}_!]* \[label=|\}*$)/u;
+const OTHER =
+  /^(strict digraph|digraph|node |edge |nodesep|color=|subgraph |\{rank = same; |[\p{L}_][\p{L}\p{N}_!]* \[label=|\}*$)/u;
 
 /**
- * Reads the graph that TLC writes with `-dump dot,actionlabels`. It reads line by line, because the file may exceed the maximum string length.
+ * Reads the graph that TLC writes with `-dump dot,actionlabels`. It reads line by line, because the
+ * file may exceed the maximum string length.
  * @throws TlaError `usage` if the file is truncated, or an edge refers to a missing state
  */
 export async function readDot(path: string): Promise<StateGraph> {
@@ -95,7 +128,10 @@ export async function readDot(path: string): Promise<StateGraph> {
   const refuse = (message: string): never => {
     throw new TlaError('usage', `${path}:${number}: ${message}`);
   };
-  for await (const line of createInterface({ input: createReadStream(path), crlfDelay: Number.POSITIVE_INFINITY })) {
+  for await (const line of createInterface({
+    input: createReadStream(path),
+    crlfDelay: Number.POSITIVE_INFINITY,
+  })) {
     number++;
     const [, fingerprint, label, filled] = NODE.exec(line) ?? [];
     const [, from, to, action] = EDGE.exec(line) ?? [];
@@ -110,7 +146,8 @@ export async function readDot(path: string): Promise<StateGraph> {
   }
   if (number === 0 || depth !== 0) refuse('the file ends before its graph does');
   const lost = edges.find((edge) => !nodes.has(edge.from) || !nodes.has(edge.to));
-  if (lost !== undefined) refuse(`there is an edge from ${lost.from} to ${lost.to}, and not both states`);
+  if (lost !== undefined)
+    refuse(`there is an edge from ${lost.from} to ${lost.to}, and not both states`);
   return { nodes, edges };
 }
 
@@ -119,7 +156,9 @@ function nesting(line: string): number {
   return (line.match(/\{/g)?.length ?? 0) - (line.match(/\}/g)?.length ?? 0);
 }
 
-/** Removes dot's escaping from a label, which doubles backslashes and writes a line feed as `\n`. */
+/**
+ * Removes dot's escaping from a label, which doubles backslashes and writes a line feed as `\n`.
+ */
 function unquoted(label: string): string {
   return label.replace(/\\(.)/g, (_, c: string) => (c === 'n' ? '\n' : c));
 }

@@ -9,11 +9,16 @@ export interface PrintedState {
   readonly text: string;
 }
 
-export type Ending = { readonly k: 'stuttering' } | { readonly k: 'back'; readonly to: number; readonly heading: string };
+export type Ending =
+  | { readonly k: 'stuttering' }
+  | { readonly k: 'back'; readonly to: number; readonly heading: string };
 
 interface TranscriptOptions {
   readonly onProgress?: ((progress: Progress) => void) | undefined;
-  /** Receives the specification's own output, which is every line that belongs neither to a message nor to the parser. */
+  /**
+   * Receives the specification's own output, which is every line that belongs neither to a message
+   * nor to the parser.
+   */
   readonly onPrint?: ((text: string) => void) | undefined;
 }
 
@@ -23,19 +28,32 @@ const RATE = String.raw`(?: \([^()\n]*\))?`;
 const COUNTS = `${NUMBER} states generated${RATE}, ${NUMBER} distinct states found${RATE}, ${NUMBER} states left on queue\\.`;
 const PROGRESS = new RegExp(`^Progress\\((\\d+)\\) at .{1,40}: ${COUNTS}$`);
 const STATS = new RegExp(`^${COUNTS}$`);
-const SIMULATION_PROGRESS = new RegExp(`^Progress\\((-?\\d+)\\) at .{1,40}: ${NUMBER} states generated, `);
-const SIMULATION = new RegExp(`^The number of states generated: ${NUMBER}\nSimulation using seed (-?\\d+) and aril -?\\d+$`);
+const SIMULATION_PROGRESS = new RegExp(
+  `^Progress\\((-?\\d+)\\) at .{1,40}: ${NUMBER} states generated, `,
+);
+const SIMULATION = new RegExp(
+  `^The number of states generated: ${NUMBER}\nSimulation using seed (-?\\d+) and aril -?\\d+$`,
+);
 const DEPTH = new RegExp(`^The depth of the complete state graph search is ${NUMBER}\\.$`);
-const INITIAL = new RegExp(`^Finished computing initial states: ${NUMBER} distinct states? generated`);
-const INITIAL_OF_MANY = new RegExp(`^Finished computing initial states: ${NUMBER} states? generated, with ${NUMBER} of them distinct`);
-const ACTION = new RegExp(`^<([^\\s(]+)(?: .*)? line \\d+, col \\d+ .*of module [^>]+>: ${NUMBER}:${NUMBER}$`);
+const INITIAL = new RegExp(
+  `^Finished computing initial states: ${NUMBER} distinct states? generated`,
+);
+const INITIAL_OF_MANY = new RegExp(
+  `^Finished computing initial states: ${NUMBER} states? generated, with ${NUMBER} of them distinct`,
+);
+const ACTION = new RegExp(
+  `^<([^\\s(]+)(?: .*)? line \\d+, col \\d+ .*of module [^>]+>: ${NUMBER}:${NUMBER}$`,
+);
 const PARSED_FILE = /^Parsing file (.*?)([^/\\]+)\.tla(?: \(jar:.*\))?$/;
 /** Matches the parser's routine progress lines. */
-const PARSER_ROUTINE = /^(Parsing file|Parsing module|Semantic processing of module|Linting of module) /;
+const PARSER_ROUTINE =
+  /^(Parsing file|Parsing module|Semantic processing of module|Linting of module) /;
 
 export class Transcript implements Listener {
   version: string | undefined;
-  stats: { readonly generated: number; readonly distinct: number; readonly queue: number } | undefined;
+  stats:
+    | { readonly generated: number; readonly distinct: number; readonly queue: number }
+    | undefined;
   depth: number | undefined;
   /** The number of distinct initial states. */
   initial: number | undefined;
@@ -90,7 +108,11 @@ export class Transcript implements Listener {
   message(message: Message): void {
     if (this.wrong !== undefined) return;
     // Progress messages come from another thread of TLC, so they may arrive after the end.
-    if (this.finished && message.code !== CODE.progress && message.code !== CODE.progressSimulation) {
+    if (
+      this.finished &&
+      message.code !== CODE.progress &&
+      message.code !== CODE.progressSimulation
+    ) {
       this.wrong = `message ${message.code} comes after the end`;
       return;
     }
@@ -98,7 +120,8 @@ export class Transcript implements Listener {
     this.take(message);
     if (message.kind === CLASS.warning) this.warnings.push(message.text.trim());
     if (message.kind !== CLASS.error && message.kind !== CLASS.bug) return;
-    if (message.code !== CODE.behaviour && message.code !== CODE.counterexample) this.problems.push(message);
+    if (message.code !== CODE.behaviour && message.code !== CODE.counterexample)
+      this.problems.push(message);
   }
 
   private take(message: Message): void {
@@ -157,24 +180,41 @@ export class Transcript implements Listener {
 
   private state(message: Message): void {
     const [, number, heading, text] = /^(\d+): (<[^\n]*>)\n([\s\S]*)$/.exec(message.text) ?? [];
-    if (heading === undefined || text === undefined || Number(number) !== this.states.length + 1 || this.ending !== undefined)
+    if (
+      heading === undefined ||
+      text === undefined ||
+      Number(number) !== this.states.length + 1 ||
+      this.ending !== undefined
+    )
       return this.odd(message);
     this.states.push({ heading, text });
   }
 
   private back(message: Message): void {
-    const [, number, heading] = /^(\d+): Back to state(?:: (<[^\n]*>))?\s*$/.exec(message.text) ?? [];
+    const [, number, heading] =
+      /^(\d+): Back to state(?:: (<[^\n]*>))?\s*$/.exec(message.text) ?? [];
     const to = Number(number);
-    if (number === undefined || to < 1 || to > this.states.length || this.ending !== undefined) return this.odd(message);
+    if (number === undefined || to < 1 || to > this.states.length || this.ending !== undefined)
+      return this.odd(message);
     this.ending = { k: 'back', to, heading: heading ?? '' };
   }
 
   private action(message: Message): void {
     const [, name, distinct, generated] = ACTION.exec(message.text.trim()) ?? [];
-    if (name === undefined || distinct === undefined || generated === undefined || this.actions === undefined) return this.odd(message);
+    if (
+      name === undefined ||
+      distinct === undefined ||
+      generated === undefined ||
+      this.actions === undefined
+    )
+      return this.odd(message);
     const before = this.actions.find((a) => a.name === name);
     // An action may occur more than once in the next-state relation.
-    const sum = { name, generated: integer(generated) + (before?.generated ?? 0), distinct: integer(distinct) + (before?.distinct ?? 0) };
+    const sum = {
+      name,
+      generated: integer(generated) + (before?.generated ?? 0),
+      distinct: integer(distinct) + (before?.distinct ?? 0),
+    };
     if (before === undefined) this.actions.push(sum);
     else this.actions[this.actions.indexOf(before)] = sum;
   }
@@ -196,7 +236,10 @@ export class Transcript implements Listener {
   }
 }
 
-/** Matches releases 1.7.3 and 1.7.4. Builds of 1.8 have used the same numbers, but with "Day Month" in place of a date. */
+/**
+ * Matches releases 1.7.3 and 1.7.4. Builds of 1.8 have used the same numbers, but with "Day Month"
+ * in place of a date.
+ */
 export function isRelease17({ version }: Pick<Transcript, 'version'>): boolean {
   return /^2\.1[89] of \d/.test(version ?? '');
 }
@@ -205,7 +248,10 @@ function integer(text: string): number {
   return Number(text.replaceAll(',', ''));
 }
 
-/** The codes of the messages that are interpreted here (from `tlc2.output.EC`). Other messages are kept as text. */
+/**
+ * The codes of the messages that are interpreted here (from `tlc2.output.EC`). Other messages are
+ * kept as text.
+ */
 export const CODE = {
   general: 1000,
   outOfMemory: 1001,
@@ -277,14 +323,24 @@ const END = /^@!@!@ENDMSG (\d{1,9}) @!@!@$/;
 const MARK = '@!@!@';
 
 /**
- * Splits the output of `-tool` into messages, which are enclosed in `@!@!@STARTMSG code:class @!@!@` and `@!@!@ENDMSG code @!@!@`, and other lines. It
- * never throws, but reports malformed output in `close`.
+ * Splits the output of `-tool` into messages, which are enclosed in
+ * `@!@!@STARTMSG code:class @!@!@` and `@!@!@ENDMSG code @!@!@`, and other lines. It never throws,
+ * but reports malformed output in `close`.
  */
 export class MessageReader {
   private readonly listener: Listener;
-  /** The message being read. `inside` holds the codes of its unfinished nested messages, innermost last. */
+  /**
+   * The message being read. `inside` holds the codes of its unfinished nested messages, innermost
+   * last.
+   */
   private open:
-    | { readonly code: number; readonly kind: number; readonly lines: string[]; inner: number | undefined; readonly inside: number[] }
+    | {
+        readonly code: number;
+        readonly kind: number;
+        readonly lines: string[];
+        inner: number | undefined;
+        readonly inside: number[];
+      }
     | undefined;
   private size = 0;
   /** Describes the first malformed part of the output, if any. */
@@ -308,7 +364,8 @@ export class MessageReader {
 
   /** Call it at the end of the output. Returns the first problem, if any. */
   close(): string | undefined {
-    if (this.failure === undefined && this.open !== undefined) this.fail(`its output ends inside message ${this.open.code}`);
+    if (this.failure === undefined && this.open !== undefined)
+      this.fail(`its output ends inside message ${this.open.code}`);
     return this.failure;
   }
 
@@ -336,7 +393,8 @@ export class MessageReader {
     const { open } = this;
     if (open === undefined) return;
     this.size += line.length;
-    if (this.size > MAX_MESSAGE) return this.fail(`message ${open.code} is longer than ${MAX_MESSAGE} characters`);
+    if (this.size > MAX_MESSAGE)
+      return this.fail(`message ${open.code} is longer than ${MAX_MESSAGE} characters`);
     const inner = INNER_START.exec(line);
     if (inner !== null) this.nest(Number(inner[2]));
     open.lines.push(inner?.[1] ?? line);
@@ -346,7 +404,8 @@ export class MessageReader {
     const { open } = this;
     if (open === undefined) return this.fail(`message ${code} ends, and it had not begun`);
     const innermost = open.inside.pop();
-    if ((innermost ?? open.code) !== code) return this.fail(`message ${code} ends inside message ${innermost ?? open.code}`);
+    if ((innermost ?? open.code) !== code)
+      return this.fail(`message ${code} ends inside message ${innermost ?? open.code}`);
     if (innermost !== undefined) return;
     this.open = undefined;
     const { kind, lines, inner } = open;

@@ -9,7 +9,14 @@ import { isRegularFile, lockstepCommand, packageOf, reason } from '../../support
 import { apalacheEngine } from '../apalache/engine.ts';
 import { EngineFailure, type EngineName } from '../engine.ts';
 import { tlcEngine } from '../tlc/index.ts';
-import { type DownloadOptions, download, InstallError, isRunning, mismatch, sha256 } from './download.ts';
+import {
+  type DownloadOptions,
+  download,
+  InstallError,
+  isRunning,
+  mismatch,
+  sha256,
+} from './download.ts';
 import {
   type Environment,
   enginesFolder,
@@ -48,7 +55,10 @@ export interface Finding {
 }
 
 /** Diagnoses the embedded engine, Java, TLC and Apalache. */
-export async function examine(env: Environment, lock: ToolsLock = pinnedTools()): Promise<readonly Finding[]> {
+export async function examine(
+  env: Environment,
+  lock: ToolsLock = pinnedTools(),
+): Promise<readonly Finding[]> {
   const java = await locateJava(env);
   return [
     await embedded(),
@@ -66,24 +76,36 @@ async function embedded(): Promise<Finding> {
     const spec = { path: 'Tiny.tla', text: TINY };
     const config = { path: 'Tiny.cfg', text: 'INIT Init\nNEXT Next\n' };
     const { verdict, distinct } = checkModel(loadModel(spec, config, () => undefined));
-    if (verdict === 'ok' && distinct === 2) return { name: 'embedded', state: 'works', version: packageOf().version };
-    return { name: 'embedded', state: 'broken', problem: `it finds ${distinct} states where there are 2 (${verdict})` };
+    if (verdict === 'ok' && distinct === 2)
+      return { name: 'embedded', state: 'works', version: packageOf().version };
+    return {
+      name: 'embedded',
+      state: 'broken',
+      problem: `it finds ${distinct} states where there are 2 (${verdict})`,
+    };
   } catch (error) {
-    return { name: 'embedded', state: 'broken', problem: messageOf(error), remedy: 'reinstall this package' };
+    return {
+      name: 'embedded',
+      state: 'broken',
+      problem: messageOf(error),
+      remedy: 'reinstall this package',
+    };
   }
 }
 
 function javaFinding(java: Java | undefined, lock: ToolsLock): Finding {
   const oldest = Math.max(lock.tlc.java, lock.apalache.java);
   const remedy = `install Java ${oldest} or later, and add it to PATH or set JAVA_HOME to its folder`;
-  if (java === undefined) return { name: 'java', state: 'missing', cost: 'TLC and Apalache do not run', remedy };
+  if (java === undefined)
+    return { name: 'java', state: 'missing', cost: 'TLC and Apalache do not run', remedy };
   return { name: 'java', state: 'works', path: java.program, version: java.version };
 }
 
 const LOCATE = { tlc: locateTlc, apalache: locateApalache } as const;
 const COST = {
   tlc: 'crosscheck cannot compare verdicts and counts with TLC',
-  apalache: 'there are no symbolic checks, no checks of inductive invariants, and crosscheck cannot compare with it',
+  apalache:
+    'there are no symbolic checks, no checks of inductive invariants, and crosscheck cannot compare with it',
 } as const;
 
 /** Diagnoses the TLC or Apalache that a check would use. */
@@ -97,7 +119,13 @@ export async function examineTool(
   const install = `${lockstepCommand()} engines install ${name}${pinned.isOwn ? ` --from FILE --sha256 ${pinned.sha256}` : ''}`;
   const remedy = `${install}, or ${name === 'tlc' ? 'set TLA2TOOLS_JAR to a tla2tools.jar' : 'set APALACHE_HOME to its folder'}`;
   const cost = COST[name];
-  const damaged = (how?: string): Finding => ({ name, state: 'broken', problem: `it is damaged: ${how}`, cost, remedy: install });
+  const damaged = (how?: string): Finding => ({
+    name,
+    state: 'broken',
+    problem: `it is damaged: ${how}`,
+    cost,
+    remedy: install,
+  });
   let found: Found | undefined;
   try {
     found = LOCATE[name](env, lock);
@@ -113,26 +141,45 @@ export async function examineTool(
   const difference = await differenceOf(name, found, pinned);
   const checksum = difference === undefined ? 'as pinned' : 'not the pinned one';
   const place = { name, ...found, checksum } as const;
-  if (found.origin === 'installed' && difference !== undefined) return { ...place, ...damaged(difference) };
+  if (found.origin === 'installed' && difference !== undefined)
+    return { ...place, ...damaged(difference) };
   const answer = await asked(name, found, pinned, checksum === 'as pinned', java);
-  return 'version' in answer ? { ...place, state: 'works', ...answer } : { ...place, state: 'broken', cost, remedy, ...answer };
+  return 'version' in answer
+    ? { ...place, state: 'works', ...answer }
+    : { ...place, state: 'broken', cost, remedy, ...answer };
 }
 
 /** Describes how a tool differs from the pinned version. Returns `undefined` if it matches. */
-async function differenceOf(name: ToolName, found: Found, pinned: PinnedTool): Promise<string | undefined> {
-  if (name === 'apalache') return found.origin === 'PATH' ? 'it was found in PATH' : damageOf(found.path, pinned);
+async function differenceOf(
+  name: ToolName,
+  found: Found,
+  pinned: PinnedTool,
+): Promise<string | undefined> {
+  if (name === 'apalache')
+    return found.origin === 'PATH' ? 'it was found in PATH' : damageOf(found.path, pinned);
   if (found.path.includes(delimiter) || !isRegularFile(found.path)) return 'it is no single jar';
   return mismatch(found.path, pinned);
 }
 
-type Answer = { readonly version: string; readonly warning?: string } | { readonly problem: string; readonly remedy?: string };
+type Answer =
+  | { readonly version: string; readonly warning?: string }
+  | { readonly problem: string; readonly remedy?: string };
 
 /** Opens the engine as a check does, which asks it for its version. */
-async function asked(name: ToolName, found: Found, pinned: PinnedTool, isPinned: boolean, java: Java | undefined): Promise<Answer> {
+async function asked(
+  name: ToolName,
+  found: Found,
+  pinned: PinnedTool,
+  isPinned: boolean,
+  java: Java | undefined,
+): Promise<Answer> {
   const remedy = `install Java ${pinned.java} or later`;
   if (java === undefined) return { problem: 'there is no Java to run it with', remedy };
   if (isPinned && java.major < pinned.java)
-    return { problem: `it needs Java ${pinned.java}, and ${java.program} is ${java.version}`, remedy };
+    return {
+      problem: `it needs Java ${pinned.java}, and ${java.program} is ${java.version}`,
+      remedy,
+    };
   try {
     const { version, unsound } = await (name === 'tlc'
       ? tlcEngine({ java: java.program, classPath: found.path })
@@ -161,7 +208,12 @@ export interface Installed {
  * Installs a pinned tool atomically into a subfolder of `folder`, after verifying it.
  * @throws InstallError, in which case at most a partial download is left behind
  */
-export async function installTool(name: ToolName, tool: PinnedTool, folder: string, options: InstallOptions = {}): Promise<Installed> {
+export async function installTool(
+  name: ToolName,
+  tool: PinnedTool,
+  folder: string,
+  options: InstallOptions = {},
+): Promise<Installed> {
   try {
     mkdirSync(folder, { recursive: true });
     return await install(name, tool, folder, options);
@@ -171,7 +223,12 @@ export async function installTool(name: ToolName, tool: PinnedTool, folder: stri
   }
 }
 
-async function install(name: ToolName, tool: PinnedTool, folder: string, options: InstallOptions): Promise<Installed> {
+async function install(
+  name: ToolName,
+  tool: PinnedTool,
+  folder: string,
+  options: InstallOptions,
+): Promise<Installed> {
   const target = toolFolder(folder, name, tool);
   const damage = await damageOf(target, tool);
   if (damage === undefined) return { path: target, done: 'already there' };
@@ -180,12 +237,18 @@ async function install(name: ToolName, tool: PinnedTool, folder: string, options
   if (replaces) options.onNote?.(`What is in ${target} is damaged (${damage}) and is replaced`);
   sweep(folder);
   const staging = stagingFolder(folder);
-  const archive = options.from === undefined ? await download(tool, folder, options) : await taken(options.from, tool);
+  const archive =
+    options.from === undefined
+      ? await download(tool, folder, options)
+      : await taken(options.from, tool);
   try {
     mkdirSync(staging);
     unpack(archive, tool, staging);
     const wrong = await damageOf(staging, tool);
-    if (wrong !== undefined) throw new InstallError(`The archive of ${tool.title} ${tool.version} does not hold what it must: ${wrong}`);
+    if (wrong !== undefined)
+      throw new InstallError(
+        `The archive of ${tool.title} ${tool.version} does not hold what it must: ${wrong}`,
+      );
     await appear(staging, target, tool, folder);
   } finally {
     rmSync(staging, { recursive: true, force: true });
@@ -194,7 +257,10 @@ async function install(name: ToolName, tool: PinnedTool, folder: string, options
   return { path: target, done: replaces ? 'repaired' : 'installed' };
 }
 
-/** Describes a missing or modified file of an installed tool. Returns `undefined` if the tool is intact. */
+/**
+ * Describes a missing or modified file of an installed tool. Returns `undefined` if the tool is
+ * intact.
+ */
 export async function damageOf(folder: string, tool: PinnedTool): Promise<string | undefined> {
   for (const [file, digest] of Object.entries(tool.files)) {
     const path = join(folder, file);
@@ -211,11 +277,14 @@ export async function damageOf(folder: string, tool: PinnedTool): Promise<string
 
 /** Verifies a file from the user like a download. */
 async function taken(path: string, tool: PinnedTool): Promise<string> {
-  if (!isRegularFile(path)) throw new InstallError(`The file ${path} cannot be read: there is no such file`);
+  if (!isRegularFile(path))
+    throw new InstallError(`The file ${path} cannot be read: there is no such file`);
   const wrong = await mismatch(path, tool);
   if (wrong === undefined) return path;
   const advice = ` It must be the file of ${tool.url}.${tool.unpack === 'file' ? ' To install another build, add --sha256.' : ''}`;
-  throw new InstallError(`${path} is not ${tool.title} ${tool.version}: ${wrong}.${tool.isOwn ? '' : advice}`);
+  throw new InstallError(
+    `${path} is not ${tool.title} ${tool.version}: ${wrong}.${tool.isOwn ? '' : advice}`,
+  );
 }
 
 function unpack(archive: string, tool: PinnedTool, staging: string): void {
@@ -232,18 +301,25 @@ function stagingFolder(folder: string): string {
 function sweep(folder: string): void {
   for (const name of readdirSync(folder)) {
     const [, owner] = /^\.(\d+)\.[0-9a-f-]{36}\.new$/.exec(name) ?? [];
-    if (owner !== undefined && !isRunning(Number(owner))) rmSync(join(folder, name), { recursive: true, force: true });
+    if (owner !== undefined && !isRunning(Number(owner)))
+      rmSync(join(folder, name), { recursive: true, force: true });
   }
 }
 
 /** Renames the staging folder into place. If two installations race, one intact copy remains. */
-async function appear(staging: string, target: string, tool: PinnedTool, folder: string): Promise<void> {
+async function appear(
+  staging: string,
+  target: string,
+  tool: PinnedTool,
+  folder: string,
+): Promise<void> {
   for (let attempt = 0; ; attempt++) {
     try {
       renameSync(staging, target);
       return;
     } catch (error) {
-      if (attempt > 9 || !/^(ENOTEMPTY|EEXIST|EPERM|EACCES)$/.test(errorCode(error) ?? '')) throw error;
+      if (attempt > 9 || !/^(ENOTEMPTY|EEXIST|EPERM|EACCES)$/.test(errorCode(error) ?? ''))
+        throw error;
     }
     if ((await damageOf(target, tool)) === undefined) return;
     putAside(target, folder);

@@ -1,6 +1,6 @@
 /**
- * Downloads a file with a known digest. An interrupted download stays in a partial file, from which the next attempt resumes. The digest is verified on
- * the complete file.
+ * Downloads a file with a known digest. An interrupted download stays in a partial file, from which
+ * the next attempt resumes. The digest is verified on the complete file.
  */
 import { createHash, randomUUID } from 'node:crypto';
 import { copyFileSync, createReadStream, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
@@ -41,10 +41,15 @@ class Broken extends Error {}
  * @returns the path of the file, which the caller must remove
  * @throws InstallError
  */
-export async function download(tool: PinnedTool, folder: string, options: DownloadOptions = {}): Promise<string> {
+export async function download(
+  tool: PinnedTool,
+  folder: string,
+  options: DownloadOptions = {},
+): Promise<string> {
   const part = partFile(folder, tool, process.pid);
   const before = claim(folder, tool, part);
-  if (before > 0) options.onNote?.(`${before} bytes of ${tool.url} are already here; resuming the download`);
+  if (before > 0)
+    options.onNote?.(`${before} bytes of ${tool.url} are already here; resuming the download`);
   try {
     await receive(tool, part, options);
     let wrong = await mismatch(part, tool);
@@ -56,7 +61,9 @@ export async function download(tool: PinnedTool, folder: string, options: Downlo
     }
     if (wrong === undefined) return part;
     rmSync(part, { force: true });
-    throw new InstallError(`${tool.url} does not provide ${tool.title} ${tool.version}: ${wrong}. Nothing was kept.`);
+    throw new InstallError(
+      `${tool.url} does not provide ${tool.title} ${tool.version}: ${wrong}. Nothing was kept.`,
+    );
   } catch (error) {
     release(part, folder, tool);
     throw error;
@@ -66,7 +73,8 @@ export async function download(tool: PinnedTool, folder: string, options: Downlo
 /** Describes how a file differs from the lock. Returns `undefined` if it matches. */
 export async function mismatch(path: string, tool: PinnedTool): Promise<string | undefined> {
   const { size } = statSync(path);
-  if (tool.size !== undefined && size !== tool.size) return `it has ${size} bytes and must have ${tool.size}`;
+  if (tool.size !== undefined && size !== tool.size)
+    return `it has ${size} bytes and must have ${tool.size}`;
   const found = await sha256(path);
   return found === tool.sha256 ? undefined : `its SHA-256 is ${found} and must be ${tool.sha256}`;
 }
@@ -78,7 +86,9 @@ export async function sha256(path: string): Promise<string> {
   return hash.digest('hex');
 }
 
-/** Names a partial file after the expected digest, the owning process (0 for none) and a random id. */
+/**
+ * Names a partial file after the expected digest, the owning process (0 for none) and a random id.
+ */
 function partFile(folder: string, tool: PinnedTool, owner: number): string {
   return join(folder, `.${tool.sha256.slice(0, 16)}.${owner}.${randomUUID()}.part`);
 }
@@ -104,8 +114,8 @@ export function isRunning(pid: number): boolean {
 }
 
 /**
- * Takes over the longest abandoned partial file, removes the others, and returns its size. The file is copied, because its owner may still be writing
- * from another container.
+ * Takes over the longest abandoned partial file, removes the others, and returns its size. The file
+ * is copied, because its owner may still be writing from another container.
  */
 function claim(folder: string, tool: PinnedTool, part: string): number {
   const found = abandoned(folder, tool)
@@ -142,8 +152,11 @@ async function receive(tool: PinnedTool, part: string, options: DownloadOptions)
     } catch (error) {
       if (!(error instanceof Broken)) throw error;
       const after = bytesOf(part);
-      if (attempt >= ATTEMPTS || after <= before) throw new InstallError(broken(tool, error.message, after));
-      options.onNote?.(`The connection broke after ${after} bytes (${error.message}); reconnecting`);
+      if (attempt >= ATTEMPTS || after <= before)
+        throw new InstallError(broken(tool, error.message, after));
+      options.onNote?.(
+        `The connection broke after ${after} bytes (${error.message}); reconnecting`,
+      );
     }
   }
 }
@@ -154,7 +167,9 @@ function broken(tool: PinnedTool, why: string, received: number): string {
 }
 
 function variableOf(tool: PinnedTool): string {
-  return tool.unpack === 'file' ? 'set TLA2TOOLS_JAR to your own jar' : 'set APALACHE_HOME to the folder of your own Apalache';
+  return tool.unpack === 'file'
+    ? 'set TLA2TOOLS_JAR to your own jar'
+    : 'set APALACHE_HOME to the folder of your own Apalache';
 }
 
 /** Downloads over one connection. @throws Broken, InstallError */
@@ -165,7 +180,8 @@ async function connect(tool: PinnedTool, part: string, options: DownloadOptions)
   let lastByte = performance.now();
   const look = setInterval(() => {
     if (interrupted?.() === true) abort.abort(new InstallError('interrupted'));
-    else if (performance.now() - lastByte > patience) stop(`no data for ${Math.round(patience / 100) / 10} s`);
+    else if (performance.now() - lastByte > patience)
+      stop(`no data for ${Math.round(patience / 100) / 10} s`);
   }, LOOK_MS);
   try {
     const offset = bytesOf(part);
@@ -186,7 +202,8 @@ async function connect(tool: PinnedTool, part: string, options: DownloadOptions)
   } catch (error) {
     const reason: unknown = abort.signal.aborted ? abort.signal.reason : error;
     if (reason instanceof Broken || reason instanceof InstallError) throw reason;
-    if (DISK_ERRORS.test(errorCode(reason) ?? '')) throw new InstallError(`${part} cannot be written: ${wordsOf(reason)}`);
+    if (DISK_ERRORS.test(errorCode(reason) ?? ''))
+      throw new InstallError(`${part} cannot be written: ${wordsOf(reason)}`);
     throw new Broken(wordsOf(reason));
   } finally {
     clearInterval(look);
@@ -197,26 +214,37 @@ async function connect(tool: PinnedTool, part: string, options: DownloadOptions)
 /** Requests the file from `offset` on. @throws InstallError if the server does not have it */
 async function request(tool: PinnedTool, offset: number, signal: AbortSignal): Promise<Response> {
   // Compression would make byte offsets meaningless.
-  const headers = { 'accept-encoding': 'identity', ...(offset === 0 ? {} : { range: `bytes=${offset}-` }) };
+  const headers = {
+    'accept-encoding': 'identity',
+    ...(offset === 0 ? {} : { range: `bytes=${offset}-` }),
+  };
   const response = await fetch(tool.url, { headers, signal, redirect: 'follow' });
   const range = new RegExp(`^bytes ${offset}-`).test(response.headers.get('content-range') ?? '');
   if (response.status === 200 || (response.status === 206 && offset > 0 && range)) return response;
   await response.body?.cancel();
   if (response.status === 416 && offset > 0) {
-    // The range is empty, so the partial file is either complete, which the digest will confirm, or belongs to another file.
-    return tool.size === undefined || tool.size === offset ? new Response('', { status: 206 }) : request(tool, 0, signal);
+    // The range is empty, so the partial file is either complete, which the digest will confirm, or
+    // belongs to another file.
+    return tool.size === undefined || tool.size === offset
+      ? new Response('', { status: 206 })
+      : request(tool, 0, signal);
   }
   const words = `the server answers ${response.status} ${response.statusText}`.trimEnd();
   if (response.status >= 500 || response.status === 429) throw new Broken(words);
   throw new InstallError(broken(tool, words, offset));
 }
 
-/** Returns the total size, if the lock or the server gives it. @throws InstallError if they disagree */
+/**
+ * Returns the total size, if the lock or the server gives it.
+ * @throws InstallError if they disagree
+ */
 function announced(response: Response, start: number, tool: PinnedTool): number | undefined {
   const length = response.headers.get('content-length');
   const said = length === null ? undefined : start + Number(length);
   if (said !== undefined && tool.size !== undefined && said !== tool.size)
-    throw new InstallError(`What ${tool.url} gives is not ${tool.title} ${tool.version}: it has ${said} bytes and must have ${tool.size}.`);
+    throw new InstallError(
+      `What ${tool.url} gives is not ${tool.title} ${tool.version}: it has ${said} bytes and must have ${tool.size}.`,
+    );
   return tool.size ?? said;
 }
 
@@ -241,7 +269,8 @@ async function store(
     await file.writeFile(chunk);
     onProgress(received);
   }
-  if (total !== undefined && received < total) throw new Broken(`it ended after ${received} of ${total} bytes`);
+  if (total !== undefined && received < total)
+    throw new Broken(`it ended after ${received} of ${total} bytes`);
 }
 
 /** Returns the error's cause, because `fetch` itself only says "fetch failed". */

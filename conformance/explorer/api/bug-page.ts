@@ -1,4 +1,7 @@
-/** The static page of a reported bug. It is beside `index.html`, so both load the same files by the same relative URLs. */
+/**
+ * The static page of a reported bug. It is beside `index.html`, so both load the same files by the
+ * same relative URLs.
+ */
 import type { BugReport } from '../../mutation/index.ts';
 
 /** The data that the build writes into the page. */
@@ -17,7 +20,9 @@ export const pageFileOf = ({ id }: BugReport): string => `bug-${id}.html`;
 
 export const previewFileOf = ({ id }: BugReport): string => `previews/${id}.png`;
 
-/** Says what the real system did, and that the page runs Lockstep's code instead of that system's. */
+/**
+ * Says what the real system did, and that the page runs Lockstep's code instead of that system's.
+ */
 export function descriptionOf({ summary, difference }: BugReport): string {
   const shown = difference === undefined ? 'the same mistake' : 'a mistake of the same kind';
   return `${summary} This page plants ${shown} in Lockstep's code. ${difference ?? ''}`.trimEnd();

@@ -1,12 +1,25 @@
 /** Why a path ends in a failure. */
 
 export interface Cause {
-  /** The first step that a reference, such as the specification, does not allow. Without a reference, no step is blamed. */
+  /**
+   * The first step that a reference, such as the specification, does not allow. Without a
+   * reference, no step is blamed.
+   */
   readonly wrong: Refusal | undefined;
-  /** For a failed refinement: why the abstract action that resembles the last step does not allow it, if there is such an action. */
+  /**
+   * For a failed refinement: why the abstract action that resembles the last step does not allow
+   * it, if there is such an action.
+   */
   readonly abstract: Refusal | undefined;
-  /** The abstract variables before and after the last step. `after` is empty if the value is the same. */
-  readonly mapped: readonly { readonly name: string; readonly before: string; readonly after: string }[];
+  /**
+   * The abstract variables before and after the last step. `after` is empty if the value is the
+   * same.
+   */
+  readonly mapped: readonly {
+    readonly name: string;
+    readonly before: string;
+    readonly after: string;
+  }[];
   /** Says by what rule the steps of `chain` were selected. */
   readonly title: string;
   readonly chain: readonly ChainStep[];
@@ -29,7 +42,11 @@ export interface Fault {
   /** `file:line`. */
   readonly at: string;
   /** Empty for a guard. */
-  readonly values: readonly { readonly name: string; readonly is: string; readonly wanted: string }[];
+  readonly values: readonly {
+    readonly name: string;
+    readonly is: string;
+    readonly wanted: string;
+  }[];
   /** The conjunct, then the deciding parts of the definitions that it calls. */
   readonly grounds: readonly {
     readonly within: string | undefined;

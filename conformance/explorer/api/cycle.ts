@@ -1,4 +1,7 @@
-/** The cycle of a liveness counterexample. No single state shows such a violation, so the subject and its link must name the cycle. */
+/**
+ * The cycle of a liveness counterexample. No single state shows such a violation, so the subject
+ * and its link must name the cycle.
+ */
 
 import { keyOf } from './path.ts';
 import type { Cycle } from './types.ts';
@@ -8,7 +11,10 @@ interface Behaviour {
   readonly loop?: number | undefined;
 }
 
-/** The number of steps in a behaviour's cycle that change the state. Undefined if the behaviour is finite. */
+/**
+ * The number of steps in a behaviour's cycle that change the state. Undefined if the behaviour is
+ * finite.
+ */
 export function cycleLength({ states, loop }: Behaviour): number | undefined {
   if (loop === undefined) return undefined;
   const keys = states.slice(loop).map(({ values }) => values.join());
@@ -25,7 +31,8 @@ export function formatCycle(cycle: Cycle | undefined): string {
 /** Parses the decoded segment. @throws Error if it is not a cycle */
 export function parseCycle(segment: string): Cycle {
   const [, property, steps, path] = /^(.+):(\d+):(\d+(?:\.\d+)*)$/.exec(segment) ?? [];
-  if (property === undefined || path === undefined) throw new Error('This link is incomplete, so its counterexample cannot be read.');
+  if (property === undefined || path === undefined)
+    throw new Error('This link is incomplete, so its counterexample cannot be read.');
   const [initial = 0, ...taken] = path.split('.').map(Number);
   return { property, steps: Number(steps), path: { initial, steps: taken } };
 }

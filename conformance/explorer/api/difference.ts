@@ -1,6 +1,16 @@
-/** The step that a report's link points at. The link carries it, because the page has neither a user's code nor the other version of a review. */
+/**
+ * The step that a report's link points at. The link carries it, because the page has neither a
+ * user's code nor the other version of a review.
+ */
 
-type Kind = 'code-only' | 'spec-only' | 'disagree' | 'appeared' | 'vanished' | 'elsewhere' | 'trace';
+type Kind =
+  | 'code-only'
+  | 'spec-only'
+  | 'disagree'
+  | 'appeared'
+  | 'vanished'
+  | 'elsewhere'
+  | 'trace';
 
 const HEADLINES: Readonly<Record<Kind, (step: string) => string>> = {
   'code-only': (step) => `The code takes the step ${step}, which the specification does not allow`,
@@ -31,14 +41,21 @@ const MAX_DETAIL = 240;
 export function detailOf(lines: readonly string[]): string | undefined {
   const characters = [...lines.join('; ').replace(/\s+/g, ' ')];
   if (characters.length === 0) return undefined;
-  return characters.length <= MAX_DETAIL ? characters.join('') : `${characters.slice(0, MAX_DETAIL - 3).join('')}...`;
+  return characters.length <= MAX_DETAIL
+    ? characters.join('')
+    : `${characters.slice(0, MAX_DETAIL - 3).join('')}...`;
 }
 
 /** The names and values of the URL's parameters, which are also options of `lockstep explore`. */
-export function differenceFields(difference: StepDifference | undefined): readonly (readonly [name: string, value: string])[] {
+export function differenceFields(
+  difference: StepDifference | undefined,
+): readonly (readonly [name: string, value: string])[] {
   if (difference === undefined) return [];
   const { kind, step, detail } = difference;
-  return [['differs', `${kind}:${step}`], ...(detail === undefined ? [] : [['detail', detail] as const])];
+  return [
+    ['differs', `${kind}:${step}`],
+    ...(detail === undefined ? [] : [['detail', detail] as const]),
+  ];
 }
 
 /** The parameters as part of a URL's query. It is empty if there is no difference. */
@@ -49,7 +66,10 @@ export function differenceQuery(difference: StepDifference | undefined): string 
 const isKind = (text: string): text is Kind => Object.hasOwn(HEADLINES, text);
 
 /** Parses `KIND:STEP`. Returns undefined if the text has another form. */
-export function parseDifference(text: string | undefined, detail: string | undefined): StepDifference | undefined {
+export function parseDifference(
+  text: string | undefined,
+  detail: string | undefined,
+): StepDifference | undefined {
   const [, kind = '', step = ''] = /^([\w-]+):(.+)$/s.exec(text ?? '') ?? [];
   return isKind(kind) ? { kind, step, detail } : undefined;
 }

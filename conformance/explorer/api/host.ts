@@ -8,7 +8,10 @@ export type Texts = ReadonlyMap<string, string>;
 export interface Host {
   /** All modules, configurations and manifests under spec/. */
   specifications(): Promise<Texts>;
-  /** The code of the protocols and their mutants, as `codeTexts` generates it when the page is built. */
+  /**
+   * The code of the protocols and their mutants, as `codeTexts` generates it when the page is
+   * built.
+   */
   code(): Promise<Texts>;
 }
 
@@ -65,10 +68,15 @@ export function definitionPlace({ loc, body }: Definition): Place {
   return { path: loc.source.path, line, endLine: Math.max(loc.endLine, body?.loc.endLine ?? 0) };
 }
 
-/** The location of a top-level function, including its comment. The text must be formatted as the formatter writes it. */
+/**
+ * The location of a top-level function, including its comment. The text must be formatted as the
+ * formatter writes it.
+ */
 export function functionPlace(path: string, text: string, name: string): Place | undefined {
   const lines = text.split('\n');
-  const head = lines.findIndex((line) => /^(?:export )?function ([\w$]+)[(<]/.exec(line)?.[1] === name);
+  const head = lines.findIndex(
+    (line) => /^(?:export )?function ([\w$]+)[(<]/.exec(line)?.[1] === name,
+  );
   if (head < 0) return undefined;
   const end = lines.findIndex((line, i) => i >= head && /^\}/.test(line));
   let start = head;

@@ -9,8 +9,13 @@ export function labelOf({ action, parameters }: Call): string {
 }
 
 /** The step that best shows a difference between the code and the specification. */
-export function differingIn<S extends Pick<Step, 'side' | 'difference'>>(steps: readonly S[]): S | undefined {
-  return steps.find(({ difference }) => difference !== undefined) ?? steps.find(({ side }) => side !== 'both');
+export function differingIn<S extends Pick<Step, 'side' | 'difference'>>(
+  steps: readonly S[],
+): S | undefined {
+  return (
+    steps.find(({ difference }) => difference !== undefined) ??
+    steps.find(({ side }) => side !== 'both')
+  );
 }
 
 /** The first `steps` steps of a path. */
@@ -24,5 +29,7 @@ export function keyOf(path: Path): string {
 
 /** The names of the violated properties, invariants first. */
 export function violatedIn(view: Pick<View, 'properties' | 'kept'> | undefined): readonly string[] {
-  return [...(view?.properties ?? []), ...(view?.kept ?? [])].filter(({ holds }) => !holds).map(({ name }) => name);
+  return [...(view?.properties ?? []), ...(view?.kept ?? [])]
+    .filter(({ holds }) => !holds)
+    .map(({ name }) => name);
 }

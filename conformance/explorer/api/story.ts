@@ -1,4 +1,7 @@
-/** A story runs a protocol's code with or without one of its rules. These are its results, and its URL. */
+/**
+ * A story runs a protocol's code with or without one of its rules. These are its results, and its
+ * URL.
+ */
 import type { Library, MarkedEntry, Path, Subject } from './types.ts';
 
 export interface StoryLibrary extends Library {
@@ -28,7 +31,11 @@ export interface StoryRun {
   readonly property: string;
   readonly guarantee: string;
   /** The lines of code that the switch changes. */
-  readonly edits: readonly { readonly path: string; readonly withRule: string; readonly withoutRule: string }[];
+  readonly edits: readonly {
+    readonly path: string;
+    readonly withRule: string;
+    readonly withoutRule: string;
+  }[];
   readonly frames: readonly Frame[];
 }
 
@@ -90,16 +97,28 @@ export interface StoryPlace {
 }
 
 export function formatStoryLink({ id, hasRule, at }: StoryPlace): string {
-  const query = [...(hasRule ? [] : ['rule=off']), ...(at === 0 ? [] : [`step=${at + 1}`])].join('&');
+  const query = [...(hasRule ? [] : ['rule=off']), ...(at === 0 ? [] : [`step=${at + 1}`])].join(
+    '&',
+  );
   return `#story/${id}${query === '' ? '' : `?${query}`}`;
 }
 
-/** Undefined if the fragment names none of these stories. A step outside the story becomes the nearest one. */
-export function parseStoryLink(hash: string, stories: readonly AboutStory[]): StoryPlace | undefined {
+/**
+ * Undefined if the fragment names none of these stories. A step outside the story becomes the
+ * nearest one.
+ */
+export function parseStoryLink(
+  hash: string,
+  stories: readonly AboutStory[],
+): StoryPlace | undefined {
   const [subject, query] = hash.split('?', 2);
   const story = stories.find(({ id }) => subject === `#story/${id}`);
   if (story === undefined) return undefined;
   const words = new URLSearchParams(query);
   const step = Math.trunc(Number(words.get('step'))) || 1;
-  return { id: story.id, hasRule: words.get('rule') !== 'off', at: Math.min(Math.max(step, 1), story.headings.length) - 1 };
+  return {
+    id: story.id,
+    hasRule: words.get('rule') !== 'off',
+    at: Math.min(Math.max(step, 1), story.headings.length) - 1,
+  };
 }

@@ -1,14 +1,23 @@
-/** The interface between the page of `lockstep explore` and its session. It uses only plain data, because the session may run in a worker. */
+/**
+ * The interface between the page of `lockstep explore` and its session. It uses only plain data,
+ * because the session may run in a worker.
+ */
 import type { BugReport } from '../../mutation/index.ts';
 import type { Cause } from './cause.ts';
 
-/** The thing to explore: a model of one of our protocols with its code or a mutant, a specification alone, or the trace logs of a cluster. */
+/**
+ * The thing to explore: a model of one of our protocols with its code or a mutant, a specification
+ * alone, or the trace logs of a cluster.
+ */
 export type Subject =
   | {
       readonly kind: 'model';
       readonly protocol: string;
       readonly model: string;
-      /** The mutant to apply to the code. `correct` means no mutant, and also removes a bug that the model itself plants in the specification. */
+      /**
+       * The mutant to apply to the code. `correct` means no mutant, and also removes a bug that the
+       * model itself plants in the specification.
+       */
       readonly mutant?: string;
     }
   | SpecSubject
@@ -24,7 +33,10 @@ export interface SpecSubject {
   readonly committed?: readonly TextFile[];
 }
 
-/** A counterexample to a liveness property. The last `steps` steps of the path repeat for ever. With 0 steps, its last state stutters. */
+/**
+ * A counterexample to a liveness property. The last `steps` steps of the path repeat for ever. With
+ * 0 steps, its last state stutters.
+ */
 export interface Cycle {
   readonly property: string;
   readonly path: Path;
@@ -36,7 +48,9 @@ export interface TextFile {
   readonly text: string;
 }
 
-/** A range of lines in a file from `Session.text`. Lines count from 1, and `endLine` is included. */
+/**
+ * A range of lines in a file from `Session.text`. Lines count from 1, and `endLine` is included.
+ */
 export interface Place {
   readonly path: string;
   readonly line: number;
@@ -89,16 +103,23 @@ export interface AboutAction {
   readonly code: Place | undefined;
 }
 
-/** A TLA+ value as a tree that can be shown and compared. Members of a set come in the engine's order. */
+/**
+ * A TLA+ value as a tree that can be shown and compared. Members of a set come in the engine's
+ * order.
+ */
 export type Value =
   | { readonly kind: 'atom'; readonly text: string }
   | { readonly kind: 'set' | 'sequence'; readonly items: readonly Value[] }
   | { readonly kind: 'record'; readonly fields: readonly (readonly [name: string, value: Value])[] }
-  | { readonly kind: 'function'; readonly entries: readonly (readonly [key: Value, value: Value])[] };
+  | {
+      readonly kind: 'function';
+      readonly entries: readonly (readonly [key: Value, value: Value])[];
+    };
 
 /**
- * How a state was reached: the index of the initial state, then an index into each state's `steps`. A shared link contains a path and the
- * fingerprint of its last state, so the page can detect that the specification has changed.
+ * How a state was reached: the index of the initial state, then an index into each state's `steps`.
+ * A shared link contains a path and the fingerprint of its last state, so the page can detect that
+ * the specification has changed.
  */
 export interface Path {
   readonly initial: number;
@@ -122,28 +143,45 @@ export interface View {
    * In an initial state, it lists only the properties that this state violates.
    */
   readonly kept: readonly Property[];
-  /** Set if the state or the last step violates a property, or if the code took a step that the specification does not allow. */
+  /**
+   * Set if the state or the last step violates a property, or if the code took a step that the
+   * specification does not allow.
+   */
   readonly failure?: Failure;
-  /** The cause of the failure. Without a failure, it explains the first of `steps` on which the code and the specification differ. */
+  /**
+   * The cause of the failure. Without a failure, it explains the first of `steps` on which the code
+   * and the specification differ.
+   */
   readonly cause?: Cause | undefined;
 }
 
 /** What went wrong, derived from the violated property and its witnesses in the state. */
 export interface Failure {
-  /** The violated property. If `diverges` is set, it is the action on which the code and the specification differ. */
+  /**
+   * The violated property. If `diverges` is set, it is the action on which the code and the
+   * specification differ.
+   */
   readonly property: string;
   readonly diverges?: boolean;
-  /** Set if the path ends in a cycle without progress. Whether that violates `property` also depends on fairness. */
+  /**
+   * Set if the path ends in a cycle without progress. Whether that violates `property` also depends
+   * on fairness.
+   */
   readonly repeats?: boolean;
   /** The headline: one plain sentence, without a full stop. */
   readonly sentence: string;
-  /** A second line, in smaller type, such as the rule that was broken or the false part of the property. */
+  /**
+   * A second line, in smaller type, such as the rule that was broken or the false part of the
+   * property.
+   */
   readonly detail?: string;
   /** The servers involved, by their names in the scene. */
   readonly servers: readonly string[];
   /** The variables that the false part of the property reads. */
   readonly variables: readonly string[];
-  /** A few words on each server's part in the failure, such as "does not have the committed entry". */
+  /**
+   * A few words on each server's part in the failure, such as "does not have the committed entry".
+   */
   readonly notes?: readonly Note[];
   readonly entries?: readonly MarkedEntry[];
   /** The events of a cycle, in their order. */
@@ -152,9 +190,15 @@ export interface Failure {
   readonly messages?: readonly string[];
   /** Replaces the scene's decided entries, to show two decisions for one index. */
   readonly decided?: Decided;
-  /** An extra column with the entries that a read returned. `notes` and `entries` can name it like a server. */
+  /**
+   * An extra column with the entries that a read returned. `notes` and `entries` can name it like a
+   * server.
+   */
   readonly answer?: ServerScene;
-  /** The entries of variables that the false part reads. A key selects an entry or a member of a set, and no key means the whole variable. */
+  /**
+   * The entries of variables that the false part reads. A key selects an entry or a member of a
+   * set, and no key means the whole variable.
+   */
   readonly reads?: readonly { readonly variable: string; readonly keys: readonly Value[] }[];
   /** The false part in its source. */
   readonly excerpt?: Excerpt;
@@ -163,7 +207,9 @@ export interface Failure {
 export interface Note {
   readonly server: string;
   readonly text: string;
-  /** The place of this event among the failure's events, from 1. Notes on the final state have none. */
+  /**
+   * The place of this event among the failure's events, from 1. Notes on the final state have none.
+   */
   readonly order?: number;
 }
 
@@ -187,7 +233,10 @@ export interface Excerpt {
 /** A log entry that is part of a failure. */
 export interface MarkedEntry extends Pick<EntryScene, 'index' | 'term' | 'text'> {
   readonly server: string;
-  /** Set if the server does not have the entry. The picture then draws it where it was or should be. A later vote may have `replaced` it. */
+  /**
+   * Set if the server does not have the entry. The picture then draws it where it was or should be.
+   * A later vote may have `replaced` it.
+   */
   readonly absent?: 'lost' | 'missing' | 'replaced';
   /** Set if the failure is that this entry counts as committed or chosen. */
   readonly wrong?: boolean;
@@ -206,13 +255,22 @@ export interface Step {
   readonly parameters: readonly string[];
   /** The innermost action, if `action` is only a name such as Next. */
   readonly inner?: Pick<Step, 'action' | 'parameters'>;
-  /** `both`, unless the two diverge. If there is code, a step that only the specification has is shown but cannot be taken. */
+  /**
+   * `both`, unless the two diverge. If there is code, a step that only the specification has is
+   * shown but cannot be taken.
+   */
   readonly side: 'both' | 'spec' | 'code';
   /** Describes the difference if both take this step but reach different states. */
   readonly difference: string | undefined;
-  /** The message that it handles, by its `id` in the scene; undefined where it needs none, or several. */
+  /**
+   * The message that it handles, by its `id` in the scene; undefined where it needs none, or
+   * several.
+   */
   readonly message: string | undefined;
-  /** Whether the message stays in flight for another step, as when a server first adopts a higher term. */
+  /**
+   * Whether the message stays in flight for another step, as when a server first adopts a higher
+   * term.
+   */
   readonly keepsMessage: boolean;
   /** The server that takes the step, if there is exactly one. */
   readonly server: string | undefined;
@@ -221,15 +279,19 @@ export interface Step {
 }
 
 /**
- * The data for drawing a protocol's state. In the specifications, the network is a set that only grows. A delivered message therefore
- * stays, and delivering it again is a duplicate. Dropping a message only means that the user does not deliver it, so it changes no state.
+ * The data for drawing a protocol's state. In the specifications, the network is a set that only
+ * grows. A delivered message therefore stays, and delivering it again is a duplicate. Dropping a
+ * message only means that the user does not deliver it, so it changes no state.
  */
 export interface Scene {
   /** The protocol's name for its leaders' numbers. */
   readonly era: 'term' | 'ballot';
   readonly servers: readonly ServerScene[];
   readonly messages: readonly MessageScene[];
-  /** Set if the scene was guessed from a specification's variables. Its roles are then shown as they are spelled. */
+  /**
+   * Set if the scene was guessed from a specification's variables. Its roles are then shown as they
+   * are spelled.
+   */
   readonly isGeneric?: true;
   /** Set if servers have sync sources, so that the picture leaves room for their arrows. */
   readonly pulls?: true;
@@ -237,9 +299,15 @@ export interface Scene {
   readonly axis?: { readonly name: string; readonly first: number };
   /** The voters of each position that has known ones, if they differ between positions. */
   readonly voters?: readonly (readonly string[])[];
-  /** The number of leading positions that are not drawn, because a real cluster's logs are too long. Default: 0. */
+  /**
+   * The number of leading positions that are not drawn, because a real cluster's logs are too long.
+   * Default: 0.
+   */
   readonly skipped?: number;
-  /** The entries that the protocol has decided, whether or not each server knows it. Undefined if the specification does not record them. */
+  /**
+   * The entries that the protocol has decided, whether or not each server knows it. Undefined if
+   * the specification does not record them.
+   */
   readonly decided?: Decided;
   /** A sentence on the quorums, if they are not majorities of the servers' `voters`. */
   readonly quorum?: string | undefined;
@@ -297,14 +365,17 @@ export interface MessageScene {
 }
 
 /**
- * A guard of an action, evaluated in one state by the engine or by the code itself. In the code a guard is an early `return undefined`, and
- * it holds if the action continues past it.
+ * A guard of an action, evaluated in one state by the engine or by the code itself. In the code a
+ * guard is an early `return undefined`, and it holds if the action continues past it.
  */
 export interface Guard {
   readonly side: 'spec' | 'code';
   readonly place: Place;
   readonly text: string;
-  /** `both` means that the guard is under an \\E, and holds for some of the choices but not for others. */
+  /**
+   * `both` means that the guard is under an \\E, and holds for some of the choices but not for
+   * others.
+   */
   readonly result: 'holds' | 'fails' | 'both' | 'not reached';
 }
 
@@ -322,12 +393,19 @@ export interface Session {
   /** Extends a path by a random walk that depends only on the seed. */
   walk(path: Path, seed: number, steps: number): Promise<Path>;
   /**
-   * Finds the nearest state after a path in which a TLA+ expression is true. `progress` receives the number of states seen, and returns whether to
-   * continue.
+   * Finds the nearest state after a path in which a TLA+ expression is true. `progress` receives
+   * the number of states seen, and returns whether to continue.
    * @throws Error with a location if the expression is invalid
    */
-  search(path: Path, expression: string, progress: (states: number) => boolean): Promise<SearchResult>;
-  /** Finds the path of a recorded behaviour, in ITF or in TLC's formats. @throws Error with the location and the reason */
+  search(
+    path: Path,
+    expression: string,
+    progress: (states: number) => boolean,
+  ): Promise<SearchResult>;
+  /**
+   * Finds the path of a recorded behaviour, in ITF or in TLC's formats.
+   * @throws Error with the location and the reason
+   */
   load(file: TextFile): Promise<Path>;
 }
 
@@ -341,13 +419,20 @@ export interface Library {
   readonly protocols: readonly {
     readonly name: string;
     readonly title: string;
-    readonly models: readonly { readonly name: string; readonly purpose: string; readonly states: number | undefined }[];
+    readonly models: readonly {
+      readonly name: string;
+      readonly purpose: string;
+      readonly states: number | undefined;
+    }[];
     readonly mutants: readonly AboutMutant[];
   }[];
   readonly tours: readonly Tour[];
   /** The running cluster that is shown before the user chooses a subject. */
   readonly running: Pick<Chapter, 'subject' | 'path'>;
-  /** Checks a specification in its own thread. @param progress receives the number of states found, and returns whether to continue */
+  /**
+   * Checks a specification in its own thread.
+   * @param progress receives the number of states found, and returns whether to continue
+   */
   check(subject: SpecSubject, progress: (states: number) => boolean): Promise<Checked>;
   /** @param progress when logs are opened, receives the number of lines explained so far */
   open(subject: Subject, progress?: (lines: number) => void): Promise<Session>;
@@ -369,7 +454,10 @@ export interface AboutMutant {
 export interface Chapter {
   readonly subject: Subject;
   readonly path: Path;
-  /** The captions of the path's last states. Earlier states have none if another chapter covers them. */
+  /**
+   * The captions of the path's last states. Earlier states have none if another chapter covers
+   * them.
+   */
   readonly texts: readonly string[];
 }
 
@@ -383,7 +471,10 @@ export interface Tour extends Chapter {
 }
 
 export interface Cure extends Chapter {
-  /** The action and the guard that prevent the bug. The action is either disabled at the end or was the last one taken. */
+  /**
+   * The action and the guard that prevent the bug. The action is either disabled at the end or was
+   * the last one taken.
+   */
   readonly rule: Rule;
 }
 
@@ -398,19 +489,31 @@ export interface Rule {
 
 /** The result of model checking a specification. */
 export interface Checked {
-  readonly verdict: 'ok' | 'assumption' | 'deadlock' | 'safety' | 'liveness' | 'incomplete' | 'error';
+  readonly verdict:
+    | 'ok'
+    | 'assumption'
+    | 'deadlock'
+    | 'safety'
+    | 'liveness'
+    | 'incomplete'
+    | 'error';
   /** The last line of `lockstep check`, which states the result and its bounds. */
   readonly claim: string;
   /** An error with its location and source line. */
   readonly error: string | undefined;
   /** Undefined if no state was generated. */
-  readonly counts: { readonly distinct: number; readonly generated: number; readonly depth: number } | undefined;
+  readonly counts:
+    | { readonly distinct: number; readonly generated: number; readonly depth: number }
+    | undefined;
   readonly warnings: readonly string[];
   /** The specification's printed output. */
   readonly printed: readonly string[];
   readonly counterexample: Counterexample | undefined;
   readonly translated: Translated | undefined;
-  /** Set if the module's translation does not match its PlusCal algorithm: the module without that translation. */
+  /**
+   * Set if the module's translation does not match its PlusCal algorithm: the module without that
+   * translation.
+   */
   readonly withoutTranslation: string | undefined;
 }
 

@@ -1,5 +1,12 @@
 /** Computes the cause of a failure from the steps of its path. */
-import { Accounts, isVague, type Model, type Part, type StepName, type Taken } from '../../checker/index.ts';
+import {
+  Accounts,
+  isVague,
+  type Model,
+  type Part,
+  type StepName,
+  type Taken,
+} from '../../checker/index.ts';
 import { truncate } from '../../support/index.ts';
 import type { Cause, Refusal } from '../api/cause.ts';
 import { labelOf } from '../api/path.ts';
@@ -32,11 +39,15 @@ export class Causes {
   private readonly events: WeakMap<PathStep, Event | undefined> = new WeakMap();
 
   constructor(model: Model, reference: Reference | undefined) {
-    const variablesOf = ({ module }: Model): string => module.variables.map(({ name }) => name).join();
-    const isComparable = reference !== undefined && variablesOf(reference.model) === variablesOf(model);
+    const variablesOf = ({ module }: Model): string =>
+      module.variables.map(({ name }) => name).join();
+    const isComparable =
+      reference !== undefined && variablesOf(reference.model) === variablesOf(model);
     this.model = model;
     this.own = new Accounts(model);
-    this.reference = isComparable ? { name: reference.name, accounts: new Accounts(reference.model, model.heap) } : undefined;
+    this.reference = isComparable
+      ? { name: reference.name, accounts: new Accounts(reference.model, model.heap) }
+      : undefined;
   }
 
   /** The innermost action of a step whose label does not tell it from other steps. */
@@ -44,7 +55,9 @@ export class Causes {
     return this.needsName(step) ? this.own.name(step) : undefined;
   }
 
-  /** @param failure undefined if the last step is the failure. The user has not taken that step yet */
+  /**
+   * @param failure undefined if the last step is the failure. The user has not taken that step yet
+   */
   of(steps: readonly PathStep[], failure: Failure | undefined): Cause | undefined {
     const events = this.eventsOf(steps);
     const last = steps.at(-1);
@@ -56,21 +69,38 @@ export class Causes {
     const wrong = events.find(({ isWrong }) => isWrong);
     const step = wrong && steps[wrong.step - 1];
     if (wrong === undefined || step === undefined) {
-      const title = failure?.reads === undefined ? 'Steps that led here' : `Steps that led to the values that ${failure.property} reads`;
+      const title =
+        failure?.reads === undefined
+          ? 'Steps that led here'
+          : `Steps that led to the values that ${failure.property} reads`;
       return { ...refinement, wrong: undefined, title, chain: chainOf(leading, events, read) };
     }
-    const { name, accounts } = (step.isCodeOnly ? undefined : this.reference) ?? { name: 'the specification', accounts: this.own };
+    const { name, accounts } = (step.isCodeOnly ? undefined : this.reference) ?? {
+      name: 'the specification',
+      accounts: this.own,
+    };
     const objection = accounts.objection({ ...step, name: this.originalOf(step.name) });
-    const omitted = objection?.misses.flatMap(({ changes }) => changes.map(({ part }) => part)) ?? [];
+    const omitted =
+      objection?.misses.flatMap(({ changes }) => changes.map(({ part }) => part)) ?? [];
     const blamed = { ...wrong, reads: [...wrong.reads, ...omitted, ...(objection?.reads ?? [])] };
     const isNext = failure === undefined && wrong === end;
     const title = `${isNext ? 'The next step' : `Step ${wrong.step}`} is the first that ${name} does not allow`;
     return {
       ...refinement,
       wrong: { step: wrong.step, label: wrong.label, title, ...reasonsOf(objection, name) },
-      title: wrong === end ? 'Steps that led to it' : 'Steps that led to it, and from it to the failure',
+      title:
+        wrong === end ? 'Steps that led to it' : 'Steps that led to it, and from it to the failure',
       chain: chainOf(
-        around([...events.slice(0, wrong.step - 1), blamed, ...leading.filter((event) => event.step > wrong.step)], blamed, omitted, read),
+        around(
+          [
+            ...events.slice(0, wrong.step - 1),
+            blamed,
+            ...leading.filter((event) => event.step > wrong.step),
+          ],
+          blamed,
+          omitted,
+          read,
+        ),
         events,
         read,
       ),
@@ -85,18 +115,33 @@ export class Causes {
     const title = 'The specification allows the next step, but the code does not';
     const wrong: Refusal = { step: end.step, label: end.label, title, ...codeReasons(guards) };
     const chain = chainOf(around(events, end, [], []), events, []);
-    return { wrong, abstract: undefined, mapped: [], title: 'Steps that led to it, and the step in the specification', chain };
+    return {
+      wrong,
+      abstract: undefined,
+      mapped: [],
+      title: 'Steps that led to it, and the step in the specification',
+      chain,
+    };
   }
 
-  private refinement(last: PathStep, { step, label: taken }: Event, failure: Failure | undefined): Pick<Cause, 'abstract' | 'mapped'> {
+  private refinement(
+    last: PathStep,
+    { step, label: taken }: Event,
+    failure: Failure | undefined,
+  ): Pick<Cause, 'abstract' | 'mapped'> {
     const found = failure && this.own.unrefined(last, failure.property);
     if (found === undefined) return { abstract: undefined, mapped: [] };
     const label = found.name === undefined ? 'Next' : truncate(labelOf(found.name), MAX_LABEL);
     const title = `No abstract action allows step ${step}. The nearest is ${label}`;
-    // An action with another name and other effects may be unrelated to the step, and would mislead.
-    const isRelated = found.name?.action === taken.split('(')[0] || found.misses.every(({ changes }) => changes.length === 0);
+    // An action with another name and other effects may be unrelated to the step, and would
+    // mislead.
+    const isRelated =
+      found.name?.action === taken.split('(')[0] ||
+      found.misses.every(({ changes }) => changes.length === 0);
     return {
-      abstract: isRelated ? { step, label, title, ...reasonsOf(found, 'the abstract action') } : undefined,
+      abstract: isRelated
+        ? { step, label, title, ...reasonsOf(found, 'the abstract action') }
+        : undefined,
       mapped: found.mapped.map(({ name, before, after }) => ({
         name,
         before: truncate(before, MAX_VALUE),
@@ -109,13 +154,21 @@ export class Causes {
     return isVague(name) || parameters.length === 0;
   }
 
-  /** The search names a step after the replacement of its action, which the reference does not call. */
+  /**
+   * The search names a step after the replacement of its action, which the reference does not call.
+   */
   private originalOf(name: string): string {
     const { replacements, constants } = this.model.module;
-    return replacements?.find((line) => line.by === name && !constants.some((c) => c.name === line.name))?.name ?? name;
+    return (
+      replacements?.find((line) => line.by === name && !constants.some((c) => c.name === line.name))
+        ?.name ?? name
+    );
   }
 
-  /** Undefined if any step cannot be evaluated, because a chain with a gap would blame the wrong step. */
+  /**
+   * Undefined if any step cannot be evaluated, because a chain with a gap would blame the wrong
+   * step.
+   */
   private eventsOf(steps: readonly PathStep[]): readonly Event[] | undefined {
     if (steps.length > MAX_STEPS) return undefined;
     const events: Event[] = [];
@@ -130,10 +183,19 @@ export class Causes {
 
   private eventOf(step: PathStep, number: number): Event | undefined {
     const account = this.own.of(step);
-    const isAllowed = !step.isCodeOnly && (this.reference === undefined || this.reference.accounts.allows(step));
+    const isAllowed =
+      !step.isCodeOnly && (this.reference === undefined || this.reference.accounts.allows(step));
     if (account === undefined || isAllowed === undefined) return undefined;
-    const label = { action: this.originalOf(step.name), parameters: step.parameters.map((id) => this.model.heap.toText(id)) };
+    const label = {
+      action: this.originalOf(step.name),
+      parameters: step.parameters.map((id) => this.model.heap.toText(id)),
+    };
     const name = (this.needsName(step) ? account.name : undefined) ?? label;
-    return { ...account, step: number, label: truncate(labelOf(name), MAX_LABEL), isWrong: !isAllowed };
+    return {
+      ...account,
+      step: number,
+      label: truncate(labelOf(name), MAX_LABEL),
+      isWrong: !isAllowed,
+    };
   }
 }

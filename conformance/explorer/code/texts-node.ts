@@ -1,12 +1,27 @@
-/** Compiles the protocols and their mutants for the page to load. It needs the TypeScript compiler, and runs when the page is built. */
+/**
+ * Compiles the protocols and their mutants for the page to load. It needs the TypeScript compiler,
+ * and runs when the page is built.
+ */
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { type Catalogue, filesOf, type Mutant, mutate, StaleMutant } from '../../mutation/index.ts';
 import { type Compiler, importsOf, loadCompiler } from '../../mutation/index-node.ts';
 import type { Texts } from '../api/host.ts';
-import { CORE, type CodeGuard, compiledPath, GUARD, type Listing, type Patch, patchesPath, withListing } from './variant.ts';
+import {
+  CORE,
+  type CodeGuard,
+  compiledPath,
+  GUARD,
+  type Listing,
+  type Patch,
+  patchesPath,
+  withListing,
+} from './variant.ts';
 
-/** The protocols' TypeScript and compiled JavaScript by path, and the patches of their mutants. @throws MutationSetupError */
+/**
+ * The protocols' TypeScript and compiled JavaScript by path, and the patches of their mutants.
+ * @throws MutationSetupError
+ */
 export async function codeTexts(root: string, catalogues: readonly Catalogue[]): Promise<Texts> {
   const ts = loadCompiler();
   const texts = new Map<string, string>();
@@ -15,16 +30,21 @@ export async function codeTexts(root: string, catalogues: readonly Catalogue[]):
     const text = readFileSync(join(root, path), 'utf8');
     texts.set(path, text);
     texts.set(compiledPath(path), compiled(ts, path, text));
-    for (const name of importsOf(ts, text)) if (name.startsWith('.')) visit(posix.join(posix.dirname(path), name));
+    for (const name of importsOf(ts, text))
+      if (name.startsWith('.')) visit(posix.join(posix.dirname(path), name));
   };
   for (const { protocol, entry, mutants } of catalogues) {
     visit(entry);
-    for (const mutant of mutants) texts.set(patchesPath(protocol, mutant.id), JSON.stringify(patchesIfAny(ts, texts, mutant)));
+    for (const mutant of mutants)
+      texts.set(patchesPath(protocol, mutant.id), JSON.stringify(patchesIfAny(ts, texts, mutant)));
   }
   return texts;
 }
 
-/** A mutant that no longer fits edited code gets the reason instead of patches, so that the rest of the page still works. */
+/**
+ * A mutant that no longer fits edited code gets the reason instead of patches, so that the rest of
+ * the page still works.
+ */
 function patchesIfAny(ts: Compiler, texts: Texts, mutant: Mutant): readonly Patch[] | string {
   try {
     return patchesOf(ts, texts, mutant);
@@ -37,7 +57,11 @@ function patchesIfAny(ts: Compiler, texts: Texts, mutant: Mutant): readonly Patc
 /** Computes a mutant's patches to the compiled code. */
 function patchesOf(ts: Compiler, texts: Texts, mutant: Mutant): readonly Patch[] {
   return filesOf(mutant).map((path) =>
-    patchBetween(path, texts.get(compiledPath(path)) ?? '', compiled(ts, path, mutate(mutant, path, texts.get(path) ?? ''))),
+    patchBetween(
+      path,
+      texts.get(compiledPath(path)) ?? '',
+      compiled(ts, path, mutate(mutant, path, texts.get(path) ?? '')),
+    ),
   );
 }
 
@@ -67,27 +91,53 @@ function compiled(ts: Compiler, path: string, text: string): string {
       noCheck: true,
     },
   });
-  return withListing(outputText, { guards: guards.map(({ at: _, end: __, ...guard }) => guard), ends });
+  return withListing(outputText, {
+    guards: guards.map(({ at: _, end: __, ...guard }) => guard),
+    ends,
+  });
 }
 
 /** A guard, with the offsets of its condition. */
 type Placed = CodeGuard & { readonly at: number; readonly end: number };
 
-/** Lists the guards in a file, which are the `if (...) return undefined;` statements at the top level of its functions. */
-function listingOf(ts: Compiler, path: string, text: string): { readonly guards: readonly Placed[]; readonly ends: Listing['ends'] } {
+/**
+ * Lists the guards in a file, which are the `if (...) return undefined;` statements at the top
+ * level of its functions.
+ */
+function listingOf(
+  ts: Compiler,
+  path: string,
+  text: string,
+): { readonly guards: readonly Placed[]; readonly ends: Listing['ends'] } {
   const guards: Placed[] = [];
   const ends: Record<string, readonly string[]> = {};
   const source = ts.createSourceFile(path, text, ts.ScriptTarget.ES2023, true);
-  const lineOf = (position: number): number => source.getLineAndCharacterOfPosition(position).line + 1;
+  const lineOf = (position: number): number =>
+    source.getLineAndCharacterOfPosition(position).line + 1;
   for (const { name, body } of source.statements.filter(ts.isFunctionDeclaration)) {
     const within = name?.text ?? '';
     for (const inner of body?.statements ?? []) {
-      if (ts.isIfStatement(inner) && inner.elseStatement === undefined && inner.thenStatement.getText() === 'return undefined;') {
+      if (
+        ts.isIfStatement(inner) &&
+        inner.elseStatement === undefined &&
+        inner.thenStatement.getText() === 'return undefined;'
+      ) {
         const { expression } = inner;
         const line = lineOf(inner.getStart());
         const endLine = lineOf(inner.end);
-        guards.push({ within, line, endLine, text: inner.getText().replace(/\s+/g, ' '), at: expression.getStart(), end: expression.end });
-      } else if (ts.isReturnStatement(inner) && inner.expression !== undefined && ts.isCallExpression(inner.expression))
+        guards.push({
+          within,
+          line,
+          endLine,
+          text: inner.getText().replace(/\s+/g, ' '),
+          at: expression.getStart(),
+          end: expression.end,
+        });
+      } else if (
+        ts.isReturnStatement(inner) &&
+        inner.expression !== undefined &&
+        ts.isCallExpression(inner.expression)
+      )
         ends[within] = [...(ends[within] ?? []), inner.expression.expression.getText()];
     }
   }

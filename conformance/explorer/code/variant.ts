@@ -1,4 +1,7 @@
-/** Loads a protocol's code in the page, unchanged or with a mutant. Each guard of an action (an early `return undefined`) reports its value when it is evaluated. */
+/**
+ * Loads a protocol's code in the page, unchanged or with a mutant. Each guard of an action (an
+ * early `return undefined`) reports its value when it is evaluated.
+ */
 import * as pattern from 'ts-pattern';
 import * as core from '../../../src/core/index.ts';
 import { filesOf, type Mutant, mutate } from '../../mutation/index.ts';
@@ -19,7 +22,10 @@ export interface CodeGuard {
 /** The guards of the functions in a file. */
 export interface Listing {
   readonly guards: readonly CodeGuard[];
-  /** The functions that each function ends by calling (`return Other(...)`). Their guards count as its own. */
+  /**
+   * The functions that each function ends by calling (`return Other(...)`). Their guards count as
+   * its own.
+   */
   readonly ends: Readonly<Record<string, readonly string[]>>;
 }
 
@@ -57,14 +63,17 @@ export class Variant {
   private readonly mutant: Mutant | undefined;
   private readonly patches: readonly Patch[];
   private readonly modules: Map<string, object> = new Map();
-  /** The guards evaluated since `watch` was called, by file and number, each with whether it held. */
+  /**
+   * The guards evaluated since `watch` was called, by file and number, each with whether it held.
+   */
   private seen: Map<string, boolean> = new Map();
 
   /** @param texts the output of `codeTexts` @param protocol the name in its catalogue of mutants */
   constructor(texts: Texts, protocol: string, mutant: Mutant | undefined) {
     this.texts = texts;
     this.mutant = mutant;
-    const patches: readonly Patch[] | string = mutant === undefined ? [] : JSON.parse(this.need(patchesPath(protocol, mutant.id)));
+    const patches: readonly Patch[] | string =
+      mutant === undefined ? [] : JSON.parse(this.need(patchesPath(protocol, mutant.id)));
     // The mutant does not fit the code any more.
     if (typeof patches === 'string') throw new Error(patches);
     this.patches = patches;
@@ -88,7 +97,9 @@ export class Variant {
   /** The lines that the mutant changes. */
   changes(): readonly Change[] {
     const files = this.mutant === undefined ? [] : filesOf(this.mutant);
-    return files.flatMap((path) => changed(path, this.need(path).split('\n'), this.source(path).split('\n')));
+    return files.flatMap((path) =>
+      changed(path, this.need(path).split('\n'), this.source(path).split('\n')),
+    );
   }
 
   /** The guards of an action. */
@@ -96,7 +107,9 @@ export class Variant {
     const js = this.compiled(path);
     const listing: Listing = JSON.parse(js.slice(LISTED.length, js.indexOf('\n')));
     const functions = [action, ...(listing.ends[action] ?? [])];
-    return listing.guards.map((guard, i) => ({ ...guard, id: `${path} ${i}` })).filter((guard) => functions.includes(guard.within));
+    return listing.guards
+      .map((guard, i) => ({ ...guard, id: `${path} ${i}` }))
+      .filter((guard) => functions.includes(guard.within));
   }
 
   /** Calls `run`, and returns whether each guard that it evaluated held, by the guard's id. */
@@ -113,7 +126,9 @@ export class Variant {
   private compiled(path: string): string {
     const js = this.need(compiledPath(path));
     const patch = this.patches.find((p) => p.path === path);
-    return patch === undefined ? js : `${js.slice(0, patch.from)}${patch.text}${js.slice(patch.to)}`;
+    return patch === undefined
+      ? js
+      : `${js.slice(0, patch.from)}${patch.text}${js.slice(patch.to)}`;
   }
 
   private module(path: string): object {
@@ -135,11 +150,20 @@ export class Variant {
   }
 }
 
-/** Returns the range of lines that differ. For a pure deletion, it is an empty range at the following line. */
+/**
+ * Returns the range of lines that differ. For a pure deletion, it is an empty range at the
+ * following line.
+ */
 function changed(path: string, was: readonly string[], is: readonly string[]): readonly Change[] {
   const first = is.findIndex((line, n) => line !== was[n]);
   if (first < 0) return [];
   let same = 0;
-  while (same < Math.min(was.length, is.length) - first && was.at(-1 - same) === is.at(-1 - same)) same += 1;
-  return [{ place: { path, line: first + 1, endLine: is.length - same }, instead: was.slice(first, was.length - same) }];
+  while (same < Math.min(was.length, is.length) - first && was.at(-1 - same) === is.at(-1 - same))
+    same += 1;
+  return [
+    {
+      place: { path, line: first + 1, endLine: is.length - same },
+      instead: was.slice(first, was.length - same),
+    },
+  ];
 }

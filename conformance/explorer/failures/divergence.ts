@@ -10,12 +10,16 @@ function mayVoteFor(voter: ServerScene, candidate: ServerScene): boolean {
   const own = voter.log.at(-1);
   const other = candidate.log.at(-1);
   if (own === undefined) return (voter.snapshot ?? 0) === 0;
-  return other !== undefined && ((other.term ?? 0) - (own.term ?? 0) || other.index - own.index) >= 0;
+  return (
+    other !== undefined && ((other.term ?? 0) - (own.term ?? 0) || other.index - own.index) >= 0
+  );
 }
 
 function canWin(candidate: ServerScene, servers: readonly ServerScene[]): boolean {
   const { name, voters = [] } = candidate;
-  const votes = servers.filter((voter) => voters.includes(voter.name) && mayVoteFor(voter, candidate));
+  const votes = servers.filter(
+    (voter) => voters.includes(voter.name) && mayVoteFor(voter, candidate),
+  );
   return voters.includes(name) && 2 * votes.length > voters.length;
 }
 
@@ -29,8 +33,14 @@ function earlyCommit(now: Moment, entry: MarkedEntry): readonly Note[] | undefin
     .filter((other) => !holds(other, entry) && canWin(other, scene.servers))
     .map((other): Note => {
       const own = entryAt(other, entry.index);
-      const replacement = own === undefined ? '' : ` with its ${captionOf(scene, own) === caption ? 'own entry' : captionOf(scene, own)}`;
-      return { server: other.name, text: `can still win an election and replace ${caption}${replacement}` };
+      const replacement =
+        own === undefined
+          ? ''
+          : ` with its ${captionOf(scene, own) === caption ? 'own entry' : captionOf(scene, own)}`;
+      return {
+        server: other.name,
+        text: `can still win an election and replace ${caption}${replacement}`,
+      };
     });
   const isOld = entry.term !== undefined && entry.term < (server.term ?? 0);
   const text = isOld
@@ -40,15 +50,34 @@ function earlyCommit(now: Moment, entry: MarkedEntry): readonly Note[] | undefin
 }
 
 /** @param rule the guard that forbids the step */
-export function divergenceFailure(step: Step, now: Moment, rule: Pick<Failure, 'detail' | 'excerpt'>): Failure {
+export function divergenceFailure(
+  step: Step,
+  now: Moment,
+  rule: Pick<Failure, 'detail' | 'excerpt'>,
+): Failure {
   const { action, server, difference } = step;
   const [effect] = effectsOf(now);
   const servers = server === undefined ? [] : [server];
-  const notes = servers.map((name) => ({ server: name, text: effect?.note ?? `took the step ${action}` }));
-  const common = { property: action, diverges: true, servers, variables: [], notes, messages: sentIn(now).map(({ id }) => id) };
+  const notes = servers.map((name) => ({
+    server: name,
+    text: effect?.note ?? `took the step ${action}`,
+  }));
+  const common = {
+    property: action,
+    diverges: true,
+    servers,
+    variables: [],
+    notes,
+    messages: sentIn(now).map(({ id }) => id),
+  };
   if (difference !== undefined)
-    return { ...common, sentence: `After ${labelOf(step)}, the code and the specification are in different states`, detail: difference };
-  const deed = effect === undefined ? `takes the step ${labelOf(step)}` : `lets ${server} ${effect.verb}`;
+    return {
+      ...common,
+      sentence: `After ${labelOf(step)}, the code and the specification are in different states`,
+      detail: difference,
+    };
+  const deed =
+    effect === undefined ? `takes the step ${labelOf(step)}` : `lets ${server} ${effect.verb}`;
   const committed = effect?.entries?.findLast(({ wrong }) => wrong);
   return {
     ...common,

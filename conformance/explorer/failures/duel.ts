@@ -17,29 +17,47 @@ function raiser(moment: Moment): ServerScene | undefined {
 function rejected(moment: Moment): EntryScene | undefined {
   const was = serverIn(moment.before(), moment.actor ?? '');
   const is = serverIn(moment, moment.actor ?? '');
-  const proposal = is?.log.find((entry) => entry.label === 'proposed' && was !== undefined && !holds(was, entry));
-  const isLate = moment.scene.servers.filter(isAcceptor).every(({ term = -1 }) => term > (proposal?.term ?? 0));
+  const proposal = is?.log.find(
+    (entry) => entry.label === 'proposed' && was !== undefined && !holds(was, entry),
+  );
+  const isLate = moment.scene.servers
+    .filter(isAcceptor)
+    .every(({ term = -1 }) => term > (proposal?.term ?? 0));
   return isLate ? proposal : undefined;
 }
 
-/** The events of a cycle. Ballots count from n, because the model renumbers them to close the cycle. */
+/**
+ * The events of a cycle. Ballots count from n, because the model renumbers them to close the cycle.
+ */
 function eventsOf(cycle: readonly Moment[], proposers: readonly string[]): readonly LoopEvent[] {
   const first = (name: string): number => serverIn(cycle[0]?.before(), name)?.term ?? 0;
   // The owner of each ballot, from ballot n upwards.
   const owners = [...proposers].sort((a, b) => first(a) - first(b));
-  const ballot = (name: string): string => `ballot n${owners.lastIndexOf(name) > 0 ? `+${owners.lastIndexOf(name)}` : ''}`;
+  const ballot = (name: string): string =>
+    `ballot n${owners.lastIndexOf(name) > 0 ? `+${owners.lastIndexOf(name)}` : ''}`;
   const events = cycle.flatMap((moment): readonly LoopEvent[] => {
     const { actor = '' } = moment;
     const proposal = rejected(moment);
-    if (proposal !== undefined) return [{ actor, text: `proposes ${proposal.text} in ${ballot(actor)}: rejected as too low`, fails: true }];
+    if (proposal !== undefined)
+      return [
+        {
+          actor,
+          text: `proposes ${proposal.text} in ${ballot(actor)}: rejected as too low`,
+          fails: true,
+        },
+      ];
     const server = raiser(moment);
     if (server === undefined) return [];
     if (!isAcceptor(server)) {
       owners.push(actor);
       return [{ actor, text: `tries again with ${ballot(actor)}`, fails: false }];
     }
-    const owner = moment.scene.servers.find((other) => !isAcceptor(other) && other.term === server.term)?.name;
-    return owner === undefined ? [] : [{ actor: 'Acceptors', text: `promise ${ballot(owner)} to ${owner}`, fails: false }];
+    const owner = moment.scene.servers.find(
+      (other) => !isAcceptor(other) && other.term === server.term,
+    )?.name;
+    return owner === undefined
+      ? []
+      : [{ actor: 'Acceptors', text: `promise ${ballot(owner)} to ${owner}`, fails: false }];
   });
   return events.filter(({ text }, n) => text !== events[n - 1]?.text);
 }
@@ -47,9 +65,13 @@ function eventsOf(cycle: readonly Moment[], proposers: readonly string[]): reado
 export function duel(now: Moment): Failure | undefined {
   if (now.scene.decided?.entries.length !== 0) return undefined;
   const path = [...history(now)];
-  const length = path.findIndex((moment) => moment !== now && moment.fingerprint === now.fingerprint);
+  const length = path.findIndex(
+    (moment) => moment !== now && moment.fingerprint === now.fingerprint,
+  );
   const cycle = path.slice(0, Math.max(0, length)).reverse();
-  const servers = keysOf(now.variable('bal')).filter((name) => cycle.some((moment) => raiser(moment)?.name === name));
+  const servers = keysOf(now.variable('bal')).filter((name) =>
+    cycle.some((moment) => raiser(moment)?.name === name),
+  );
   if (servers.length < 2) return undefined;
   return {
     property: 'Decided',

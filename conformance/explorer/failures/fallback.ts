@@ -19,9 +19,16 @@ function valueNotes(now: Moment, reads: NonNullable<Failure['reads']>): readonly
     const [server = '', ...rest] = keys.map(plainText);
     const was = plainText(read(now.before(), variable, server, ...rest));
     const is = plainText(read(now, variable, server, ...rest));
-    if (serverIn(now, server) === undefined || DRAWN.test(variable) || is === '' || is.length > MAX_VALUE) return [];
+    if (
+      serverIn(now, server) === undefined ||
+      DRAWN.test(variable) ||
+      is === '' ||
+      is.length > MAX_VALUE
+    )
+      return [];
     const name = `${variable}${rest.map((key) => `[${key}]`).join('')}`;
-    if (was !== '' && was !== is) return [{ server, text: `changed its ${name} from ${was} to ${is}` }];
+    if (was !== '' && was !== is)
+      return [{ server, text: `changed its ${name} from ${was} to ${is}` }];
     // Most properties of the log read where the snapshot ends.
     return variable === 'snapshot' ? [] : [{ server, text: `has ${name} = ${is}` }];
   });
@@ -35,35 +42,55 @@ function headlineOf(
 ): Pick<Failure, 'sentence' | 'detail'> {
   // The comment of a refinement describes the mapping, and not a rule.
   if (property.startsWith('Refines') && actor !== undefined)
-    return { sentence: `${actor} took a step that the abstract version of the protocol does not allow` };
+    return {
+      sentence: `${actor} took a step that the abstract version of the protocol does not allow`,
+    };
   if (rule === undefined || /^Refines|TypeOK$/.test(property)) return { sentence };
   // If the rule has several sentences, its first one may still hold.
-  if (rule.length > MAX_RULE || rule.includes('. ')) return { sentence, detail: `The rule: ${rule}.` };
+  if (rule.length > MAX_RULE || rule.includes('. '))
+    return { sentence, detail: `The rule: ${rule}.` };
   const clause = rule.replace(/^[A-Z](?=[a-z]*[ ,])/, (letter) => letter.toLowerCase());
   const subject = actor === undefined ? 'This state' : `A step of ${actor}`;
   return { sentence: `${subject} breaks the rule that ${clause}`, detail: `${sentence}.` };
 }
 
 /**
- * Adds to the general explanation of a violated property its rule in words, the last step, and the values and messages that it reads.
+ * Adds to the general explanation of a violated property its rule in words, the last step, and the
+ * values and messages that it reads.
  * @param isNew whether the last step caused the violation
  */
-export function withRule(general: Failure, rule: string | undefined, isNew: boolean, now: Moment): Failure {
+export function withRule(
+  general: Failure,
+  rule: string | undefined,
+  isNew: boolean,
+  now: Moment,
+): Failure {
   const { reads = [], variables } = general;
   const actor = isNew ? actorOf(now) : undefined;
   const effects = isNew ? effectsOf(now) : [];
   const deeds = effects.filter(({ verb }) => !verb.startsWith('send ')).map(({ note }) => note);
-  const step = actor === undefined || deeds.length === 0 ? [] : [{ server: actor, text: `${listOf(deeds)} in this step` }];
-  const notes = [...new Map([...step, ...valueNotes(now, reads)].map((note) => [`${note.server} ${note.text}`, note])).values()];
+  const step =
+    actor === undefined || deeds.length === 0
+      ? []
+      : [{ server: actor, text: `${listOf(deeds)} in this step` }];
+  const notes = [
+    ...new Map(
+      [...step, ...valueNotes(now, reads)].map((note) => [`${note.server} ${note.text}`, note]),
+    ).values(),
+  ];
   return withRestart(now, {
     ...general,
     ...headlineOf(general, rule, actor),
     notes,
     servers: [...new Set([...(actor === undefined ? [] : [actor]), ...general.servers])],
-    // The property may not be about commits, so only the entries that the step added or removed are marked.
+    // The property may not be about commits, so only the entries that the step added or removed are
+    // marked.
     entries: variables.some((name) => /^(log|votes)$/.test(name))
       ? effects.flatMap(({ entries = [] }) => entries.filter(({ wrong }) => !wrong))
       : [],
-    messages: [...reads.flatMap(({ keys }) => keys.flatMap((key) => arrowsOf(key, now.scene))), ...sentIn(now)].map(({ id }) => id),
+    messages: [
+      ...reads.flatMap(({ keys }) => keys.flatMap((key) => arrowsOf(key, now.scene))),
+      ...sentIn(now),
+    ].map(({ id }) => id),
   });
 }

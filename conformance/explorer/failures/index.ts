@@ -1,4 +1,7 @@
-/** The headlines of the main safety properties, and of those that a tour or a real bug's page shows. fallback.ts words all others. */
+/**
+ * The headlines of the main safety properties, and of those that a tour or a real bug's page shows.
+ * fallback.ts words all others.
+ */
 import type { Failure } from '../api/types.ts';
 import { numberOf } from '../scenes/table.ts';
 import { withRestart } from './events.ts';
@@ -8,7 +11,10 @@ import { type Explain, type Finding, firstOf, type Moment } from './moment.ts';
 import * as paxos from './paxos.ts';
 import { staleRead } from './reads.ts';
 
-/** The explanations by property. If several properties are violated, the first one here makes the headline. */
+/**
+ * The explanations by property. If several properties are violated, the first one here makes the
+ * headline.
+ */
 type Explanations = Readonly<Record<string, Explain>>;
 
 const disagreeOnCommit: Explain = (now) => logs.committedTwice(now) ?? logs.wrongCommit(now);
@@ -66,13 +72,18 @@ function explanationsOf(protocol: string): Explanations {
   return protocol === 'storage/page-store' ? { AckedSurvivesCrash: transactionLost } : {};
 }
 
-/** Explains the most telling of the violated properties in the protocol's own terms. Undefined if none of them has an explanation. */
+/**
+ * Explains the most telling of the violated properties in the protocol's own terms. Undefined if
+ * none of them has an explanation.
+ */
 export function protocolFailure(
   protocol: string,
   violated: readonly string[],
   now: Moment,
 ): (Finding & Pick<Failure, 'property'>) | undefined {
-  const known = Object.entries(explanationsOf(protocol)).filter(([property]) => violated.includes(property));
+  const known = Object.entries(explanationsOf(protocol)).filter(([property]) =>
+    violated.includes(property),
+  );
   return firstOf(known, ([property, explain]) => {
     const finding = explain(now);
     return finding && { messages: [], ...withRestart(now, finding), property };

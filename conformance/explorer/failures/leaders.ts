@@ -17,43 +17,76 @@ function electionsOf(now: Moment): readonly Election[] {
     term: numberOf(at(e, 'term')),
   }));
   if (recorded.length > 0) return recorded;
-  return [...history(now)].flatMap(({ scene }) => scene.servers.filter(leads).map(({ name, term = 0 }) => ({ name, term })));
+  return [...history(now)].flatMap(({ scene }) =>
+    scene.servers.filter(leads).map(({ name, term = 0 }) => ({ name, term })),
+  );
 }
 
 /** The candidates that a server voted for in a term, at any point of the path. */
 function votesOf(now: Moment, name: string, term: number): readonly string[] {
   const states = [...history(now)].map((moment) => serverIn(moment, name));
-  return [...new Set(states.flatMap((server) => (server?.term === term ? (server.votedFor ?? []) : [])))].sort();
+  return [
+    ...new Set(states.flatMap((server) => (server?.term === term ? (server.votedFor ?? []) : []))),
+  ].sort();
 }
 
-/** Says how a server won a term: with whose votes, and among which members if these have changed on the path. */
+/**
+ * Says how a server won a term: with whose votes, and among which members if these have changed on
+ * the path.
+ */
 export function victoryOf(now: Moment, name: string, term: number): Event {
-  const step = [...history(now)].findLast(({ scene }) => scene.servers.some((one) => one.name === name && one.term === term && leads(one)));
-  const won = (how: string): Event => ({ step, note: { server: name, text: `won term ${term}${how}${votersThen(now, step, name)}` } });
+  const step = [...history(now)].findLast(({ scene }) =>
+    scene.servers.some((one) => one.name === name && one.term === term && leads(one)),
+  );
+  const won = (how: string): Event => ({
+    step,
+    note: { server: name, text: `won term ${term}${how}${votersThen(now, step, name)}` },
+  });
   const votes = namesOf(read(step?.before(), 'votesGranted', name));
-  const absent = votes.find((voter) => votesOf(now, voter, term).length > 0 && !votesOf(now, voter, term).includes(name));
+  const absent = votes.find(
+    (voter) => votesOf(now, voter, term).length > 0 && !votesOf(now, voter, term).includes(name),
+  );
   if (absent !== undefined) return won(` by counting ${absent}, which never voted for it`);
   // Without messages, an election is one step in which the voters adopt the term.
-  const adopters = step?.scene.servers.filter((one) => one.term === term && serverIn(step.before(), one.name)?.term !== term) ?? [];
+  const adopters =
+    step?.scene.servers.filter(
+      (one) => one.term === term && serverIn(step.before(), one.name)?.term !== term,
+    ) ?? [];
   if (votes.length === 0 && adopters.length === 0) return won('');
-  const voters = votes.length > 0 ? votes : [...new Set([name, ...adopters.map((one) => one.name)])].sort();
-  return won(voters.join() === name ? ' with only its own vote' : ` with votes from ${listOf(voters)}`);
+  const voters =
+    votes.length > 0 ? votes : [...new Set([name, ...adopters.map((one) => one.name)])].sort();
+  return won(
+    voters.join() === name ? ' with only its own vote' : ` with votes from ${listOf(voters)}`,
+  );
 }
 
 export const twoLeaders: Explain = (now) => {
   const elections = electionsOf(now);
-  const term = elections.find((a) => elections.some((b) => a.term === b.term && a.name !== b.name))?.term;
+  const term = elections.find((a) =>
+    elections.some((b) => a.term === b.term && a.name !== b.name),
+  )?.term;
   if (term === undefined) return undefined;
   const { servers } = now.scene;
-  const elected = servers.filter(({ name }) => elections.some((e) => e.name === name && e.term === term));
+  const elected = servers.filter(({ name }) =>
+    elections.some((e) => e.name === name && e.term === term),
+  );
   const stillLeading = elected.filter((server) => leads(server) && server.term === term);
-  const [one, many] = servers.some(({ role }) => /Primary|Secondary/.test(role)) ? ['primary', 'primaries'] : ['leader', 'leaders'];
+  const [one, many] = servers.some(({ role }) => /Primary|Secondary/.test(role))
+    ? ['primary', 'primaries']
+    : ['leader', 'leaders'];
   const names = elected.map(({ name }) => name);
   const count = names.length === 2 ? 'Two' : String(names.length);
   const secondVotes = servers.flatMap(({ name }): readonly Event[] => {
     const votes = votesOf(now, name, term).map((candidate) => ({
-      step: stepWhere(now, (moment) => serverIn(moment, name)?.term === term && serverIn(moment, name)?.votedFor === candidate),
-      note: { server: name, text: `voted for ${candidate === name ? 'itself' : candidate} in term ${term}` },
+      step: stepWhere(
+        now,
+        (moment) =>
+          serverIn(moment, name)?.term === term && serverIn(moment, name)?.votedFor === candidate,
+      ),
+      note: {
+        server: name,
+        text: `voted for ${candidate === name ? 'itself' : candidate} in term ${term}`,
+      },
     }));
     return votes.length > 1 ? votes : [];
   });

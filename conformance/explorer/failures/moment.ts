@@ -1,4 +1,6 @@
-/** What an explanation of a failure reads, and the helpers that all protocols' explanations share. */
+/**
+ * What an explanation of a failure reads, and the helpers that all protocols' explanations share.
+ */
 import { captionOf } from '../api/caption.ts';
 import type { EntryScene, Failure, MarkedEntry, Scene, ServerScene, Value } from '../api/types.ts';
 import { at, type Get, numberOf, plainText } from '../scenes/table.ts';
@@ -18,9 +20,15 @@ export interface Moment {
 }
 
 /** The parts of a failure that come from knowing the protocol. */
-export type Finding = Pick<Failure, 'sentence' | 'detail' | 'servers' | 'notes' | 'entries' | 'decided' | 'answer'>;
+export type Finding = Pick<
+  Failure,
+  'sentence' | 'detail' | 'servers' | 'notes' | 'entries' | 'decided' | 'answer'
+>;
 
-/** Finds the witnesses of a violated property. It returns undefined if it finds none, and the general explanation is used instead. */
+/**
+ * Finds the witnesses of a violated property. It returns undefined if it finds none, and the
+ * general explanation is used instead.
+ */
 export type Explain = (now: Moment) => Finding | undefined;
 
 /** An entry without its status. */
@@ -28,7 +36,8 @@ export type Entry = Pick<EntryScene, 'index' | 'term' | 'text'>;
 
 /** Yields the state itself, and then each earlier state. */
 export function* history(now: Moment): Generator<Moment> {
-  for (let moment: Moment | undefined = now; moment !== undefined; moment = moment.before()) yield moment;
+  for (let moment: Moment | undefined = now; moment !== undefined; moment = moment.before())
+    yield moment;
 }
 
 /** Returns the first result that is not undefined. */
@@ -41,7 +50,9 @@ export function firstOf<T, R>(items: Iterable<T>, find: (item: T) => R | undefin
 }
 
 /** Explains a property of steps, from each server before and after the last step. */
-export function ofStep(explain: (was: ServerScene, is: ServerScene, now: Moment) => Finding | undefined): Explain {
+export function ofStep(
+  explain: (was: ServerScene, is: ServerScene, now: Moment) => Finding | undefined,
+): Explain {
   return (now) =>
     firstOf(now.scene.servers, (is) => {
       const was = serverIn(now.before(), is.name);
@@ -50,7 +61,11 @@ export function ofStep(explain: (was: ServerScene, is: ServerScene, now: Moment)
 }
 
 /** Such as `snapshot[s1].machine`, for the keys `s1` and `machine`. */
-export function read(moment: Moment | undefined, variable: string, ...keys: readonly string[]): Value | undefined {
+export function read(
+  moment: Moment | undefined,
+  variable: string,
+  ...keys: readonly string[]
+): Value | undefined {
   return keys.reduce<Value | undefined>(at, moment?.variable(variable));
 }
 
@@ -65,9 +80,16 @@ export function leads({ role }: ServerScene): boolean {
   return role === 'Leader' || role === 'Primary';
 }
 
-/** Compares two entries. A decided value of MultiPaxos has no ballot, and matches a vote of any ballot. */
+/**
+ * Compares two entries. A decided value of MultiPaxos has no ballot, and matches a vote of any
+ * ballot.
+ */
 export function isSame(a: Entry, b: Entry): boolean {
-  return a.index === b.index && a.text === b.text && (a.term === b.term || a.term === undefined || b.term === undefined);
+  return (
+    a.index === b.index &&
+    a.text === b.text &&
+    (a.term === b.term || a.term === undefined || b.term === undefined)
+  );
 }
 
 /** Whether a server has an entry in its log or its snapshot. */
@@ -79,7 +101,11 @@ export function entryAt({ log }: ServerScene, index: number): EntryScene | undef
   return log.find((entry) => entry.index === index);
 }
 
-export function mark(server: string, { index, term, text }: Entry, absent?: MarkedEntry['absent']): MarkedEntry {
+export function mark(
+  server: string,
+  { index, term, text }: Entry,
+  absent?: MarkedEntry['absent'],
+): MarkedEntry {
   return { server, index, term, text, ...(absent === undefined ? {} : { absent }) };
 }
 
@@ -99,11 +125,17 @@ export function isCommand({ text }: Entry): boolean {
 
 /** Names an entry by its command if no other entry has the same one, and otherwise by its place. */
 export function nameOf(scene: Scene, entry: Entry): string {
-  const isUnique = scene.servers.every(({ log }) => log.every((other) => other.text !== entry.text || isSame(other, entry)));
+  const isUnique = scene.servers.every(({ log }) =>
+    log.every((other) => other.text !== entry.text || isSame(other, entry)),
+  );
   if (entry.text === '' && entry.term !== undefined) return `entry ${captionOf(scene, entry)}`;
-  if (entry.text !== '' && captionOf(scene, entry) !== entry.text) return `entry “${captionOf(scene, entry)}”`;
-  if (entry.text.startsWith('members ')) return `membership change at ${placeOf(scene, entry.index)}`;
-  return isCommand(entry) && isUnique ? `entry ${entry.text}` : `entry at ${placeOf(scene, entry.index)}`;
+  if (entry.text !== '' && captionOf(scene, entry) !== entry.text)
+    return `entry “${captionOf(scene, entry)}”`;
+  if (entry.text.startsWith('members '))
+    return `membership change at ${placeOf(scene, entry.index)}`;
+  return isCommand(entry) && isUnique
+    ? `entry ${entry.text}`
+    : `entry at ${placeOf(scene, entry.index)}`;
 }
 
 /** Tells apart two entries at one index: by their commands, or else by their terms. */
@@ -113,6 +145,12 @@ export function contrast({ era }: Scene, a: Entry, b: Entry): readonly [string, 
 }
 
 /** A finding about one server. @param entries the entries to mark in the picture */
-export function about(server: string, sentence: string, detail: string, note: string, entries: readonly MarkedEntry[]): Finding {
+export function about(
+  server: string,
+  sentence: string,
+  detail: string,
+  note: string,
+  entries: readonly MarkedEntry[],
+): Finding {
   return { sentence, detail, servers: [server], notes: [{ server, text: note }], entries };
 }

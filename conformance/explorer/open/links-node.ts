@@ -1,11 +1,17 @@
 /**
- * Makes the links with which reports open a state in the explorer. A link is a URL if there is a hosted explorer, and otherwise a
- * `lockstep explore` command.
+ * Makes the links with which reports open a state in the explorer. A link is a URL if there is a
+ * hosted explorer, and otherwise a `lockstep explore` command.
  */
 
 import { deflateRawSync } from 'node:zlib';
 import type { Tagged } from '../../../src/core/index.ts';
-import { compileProgram, type Heap, loadModel, type Program, plainLayout } from '../../checker/index.ts';
+import {
+  compileProgram,
+  type Heap,
+  loadModel,
+  type Program,
+  plainLayout,
+} from '../../checker/index.ts';
 import type { Binding, Overrides } from '../../runner/index.ts';
 import type { SpecFiles, SpecOptions } from '../../runner/index-node.ts';
 import { shellLine } from '../../support/index-node.ts';
@@ -28,7 +34,10 @@ export interface StateLink {
   readonly hash: string | undefined;
 }
 
-/** The link as a URL or as a command. @param explorer the URL of the hosted explorer, if there is one */
+/**
+ * The link as a URL or as a command.
+ * @param explorer the URL of the hosted explorer, if there is one
+ */
 export function linkText({ argv, hash }: StateLink, explorer: string | undefined): string {
   const isHosted = explorer !== undefined && explorer !== '' && hash !== undefined;
   return isHosted ? `${explorer}${hash}` : shellLine(['explore', ...argv, '--open']);
@@ -40,21 +49,44 @@ export const SUBJECT_FILE = 'subject.json';
 /** The longest URL or command line that browsers, terminals and chat tools reliably accept. */
 const LONGEST = 8000;
 
-/** A link to a model that is built into the page, such as `raft/small`, or `raft/small/R1` with a mutant. */
-export function linkInProtocol(protocol: string, model: string, mutant: string | undefined, at: At | undefined): StateLink {
-  const argv = [protocol, '--model', model, ...(mutant === undefined ? [] : ['--mutant', mutant]), ...atWords(at)];
+/**
+ * A link to a model that is built into the page, such as `raft/small`, or `raft/small/R1` with a
+ * mutant.
+ */
+export function linkInProtocol(
+  protocol: string,
+  model: string,
+  mutant: string | undefined,
+  at: At | undefined,
+): StateLink {
+  const argv = [
+    protocol,
+    '--model',
+    model,
+    ...(mutant === undefined ? [] : ['--mutant', mutant]),
+    ...atWords(at),
+  ];
   const subject = joinNames(protocol, model, mutant);
   return { argv, hash: at === undefined ? `#${subject}` : hashOf(subject, at) };
 }
 
-/** A link to a state of a user's specification. @param words the arguments that name the specification */
+/**
+ * A link to a state of a user's specification.
+ * @param words the arguments that name the specification
+ */
 export function linkInFiles(files: SpecFiles, words: readonly string[], at: At): StateLink {
   const packed = deflateRawSync(specText(subjectOf(files)), { level: 9 }).toString('base64url');
-  const hash = hashOf(`spec/${packed}${formatCycle(at.cycle && { ...at.cycle, path: at.path })}`, at);
+  const hash = hashOf(
+    `spec/${packed}${formatCycle(at.cycle && { ...at.cycle, path: at.path })}`,
+    at,
+  );
   return { argv: [...words, ...atWords(at)], hash: hash.length > LONGEST ? undefined : hash };
 }
 
-/** A link to the last state of a counterexample. Undefined if the explorer cannot follow the trace, or if the trace is too long for a command line. */
+/**
+ * A link to the last state of a counterexample. Undefined if the explorer cannot follow the trace,
+ * or if the trace is too long for a command line.
+ */
 export function linkToTrace(
   files: SpecFiles,
   asked: SpecOptions & Overrides,
@@ -72,8 +104,10 @@ export function linkToTrace(
     const way = recordedWay(machine, model, { path: 'trace.itf.json', text });
     return linkInFiles(files, wordsFor(files, asked), { ...atOf(way), cycle });
   } catch {
-    // With a VIEW, the cycle may return to a state that only has the same view. The link then ends before the cycle closes.
-    if (itf.loop !== undefined) return linkToTrace(files, asked, { itf: { ...itf, loop: undefined }, heap });
+    // With a VIEW, the cycle may return to a state that only has the same view. The link then ends
+    // before the cycle closes.
+    if (itf.loop !== undefined)
+      return linkToTrace(files, asked, { itf: { ...itf, loop: undefined }, heap });
     // The explorer cannot follow every trace, for example one with an ALIAS or with random choices.
     return undefined;
   }
@@ -89,10 +123,20 @@ export function onlyWay({ spec, config, read }: SpecFiles, steps: number): At {
   return atOf({ state, path: { initial: 0, steps: Array(steps).fill(0) } });
 }
 
-/** The machine that the explorer would use. It includes the code only for Lockstep's own protocols. */
-export function machineFor<S, A extends Tagged>(program: Program, binding: Binding<S, A>, isOwn: boolean): Machine<State> {
+/**
+ * The machine that the explorer would use. It includes the code only for Lockstep's own protocols.
+ */
+export function machineFor<S, A extends Tagged>(
+  program: Program,
+  binding: Binding<S, A>,
+  isOwn: boolean,
+): Machine<State> {
   return isOwn && binding.start === undefined
-    ? new CodeMachine(program, { binding, telling: binding, variant: new Variant(new Map(), '', undefined) })
+    ? new CodeMachine(program, {
+        binding,
+        telling: binding,
+        variant: new Variant(new Map(), '', undefined),
+      })
     : new SpecMachine(program);
 }
 
@@ -100,12 +144,21 @@ export function machineFor<S, A extends Tagged>(program: Program, binding: Bindi
  * Follows a path in a machine, and returns its end. Undefined if the machine cannot follow it.
  * @param way the values of each state, as ids in the machine's heap
  */
-export function endOf(machine: Machine<State>, way: readonly (readonly number[])[]): At | undefined {
+export function endOf(
+  machine: Machine<State>,
+  way: readonly (readonly number[])[],
+): At | undefined {
   try {
-    const ways = waysThrough(machine, way.length, ({ values }, n) => way[n]?.every((value, i) => value === values[i]) === true);
+    const ways = waysThrough(
+      machine,
+      way.length,
+      ({ values }, n) => way[n]?.every((value, i) => value === values[i]) === true,
+    );
     if (typeof ways === 'number') return undefined;
-    // Several states of the code may map to one state of the specification, so prefer the one in which the two sides differ.
-    const found = ways.find(({ state }) => machine.moves(state).some(({ side }) => side !== 'both')) ?? ways[0];
+    // Several states of the code may map to one state of the specification, so prefer the one in
+    // which the two sides differ.
+    const found =
+      ways.find(({ state }) => machine.moves(state).some(({ side }) => side !== 'both')) ?? ways[0];
     return found && atOf(found);
   } catch {
     // If the initial states differ, there is no state to show.
@@ -113,7 +166,10 @@ export function endOf(machine: Machine<State>, way: readonly (readonly number[])
   }
 }
 
-/** The path to a state. The fingerprint lets the explorer notice that the specification has changed since. */
+/**
+ * The path to a state. The fingerprint lets the explorer notice that the specification has changed
+ * since.
+ */
 export interface At {
   readonly path: Way<State>['path'];
   readonly fingerprint: string;
@@ -127,10 +183,16 @@ export function atOf({ path, state }: Way<State>): At {
   return { path, fingerprint: fingerprintOf(state) };
 }
 
-/** The option `--at 0.3.1:9f0c...`, which gives the numbers of the initial state and of each step, then the fingerprint, and then any cycle. */
+/**
+ * The option `--at 0.3.1:9f0c...`, which gives the numbers of the initial state and of each step,
+ * then the fingerprint, and then any cycle.
+ */
 function atWords(at: At | undefined): readonly string[] {
   if (at === undefined) return [];
-  const difference = differenceFields(at.difference).flatMap(([name, value]) => [`--${name}`, value]);
+  const difference = differenceFields(at.difference).flatMap(([name, value]) => [
+    `--${name}`,
+    value,
+  ]);
   const cycle = at.cycle === undefined ? [] : [at.cycle.property, at.cycle.steps];
   return ['--at', [keyOf(at.path), at.fingerprint, ...cycle].join(':'), ...difference];
 }
@@ -141,7 +203,10 @@ function hashOf(subject: string, { path, fingerprint, difference }: At): string 
 }
 
 /** The arguments that name a specification, its configuration and the overrides. */
-export function wordsFor({ spec }: Pick<SpecFiles, 'spec'>, asked: SpecOptions & Overrides): readonly string[] {
+export function wordsFor(
+  { spec }: Pick<SpecFiles, 'spec'>,
+  asked: SpecOptions & Overrides,
+): readonly string[] {
   const { config, library = [], inv, invariant = [], property = [], constant = [] } = asked;
   const option = (name: string, values: readonly (string | undefined)[]): readonly string[] =>
     values.flatMap((value) => (value === undefined ? [] : [`--${name}`, value]));
@@ -157,10 +222,18 @@ export function wordsFor({ spec }: Pick<SpecFiles, 'spec'>, asked: SpecOptions &
   ];
 }
 
-/** The names after EXTENDS and INSTANCE. False matches are harmless, because names without a file are skipped. */
+/**
+ * The names after EXTENDS and INSTANCE. False matches are harmless, because names without a file
+ * are skipped.
+ */
 function modulesNamedIn(text: string): readonly string[] {
-  const lists = [...text.matchAll(/\bEXTENDS\s+([\w\s,]+)/g)].flatMap(([, names = '']) => names.split(/[\s,]+/));
-  return [...lists, ...[...text.matchAll(/\bINSTANCE\s+(\w+)/g)].map(([, name = '']) => name)].filter((name) => name !== '');
+  const lists = [...text.matchAll(/\bEXTENDS\s+([\w\s,]+)/g)].flatMap(([, names = '']) =>
+    names.split(/[\s,]+/),
+  );
+  return [
+    ...lists,
+    ...[...text.matchAll(/\bINSTANCE\s+(\w+)/g)].map(([, name = '']) => name),
+  ].filter((name) => name !== '');
 }
 
 /** Packs a specification, its configuration and all modules that it reads for the page. */
@@ -176,7 +249,18 @@ export function subjectOf({ spec, config, read }: SpecFiles): SpecSubject {
     }
   }
   // The configuration may be inside the .tla file, and then it needs a path of its own.
-  const own = { path: files.has(config.path) ? config.path.replace(/(\.tla)?$/, '.cfg') : config.path, text: config.text };
-  const all = [...files.values(), own].map(({ path, text }) => ({ path: path.replaceAll('\\', '/'), text }));
-  return { kind: 'spec', module: spec.path.replaceAll('\\', '/'), config: own.path.replaceAll('\\', '/'), files: all };
+  const own = {
+    path: files.has(config.path) ? config.path.replace(/(\.tla)?$/, '.cfg') : config.path,
+    text: config.text,
+  };
+  const all = [...files.values(), own].map(({ path, text }) => ({
+    path: path.replaceAll('\\', '/'),
+    text,
+  }));
+  return {
+    kind: 'spec',
+    module: spec.path.replaceAll('\\', '/'),
+    config: own.path.replaceAll('\\', '/'),
+    files: all,
+  };
 }

@@ -1,4 +1,7 @@
-/** Makes the URLs of preview images absolute, because most sites that show link previews ignore a relative URL. */
+/**
+ * Makes the URLs of preview images absolute, because most sites that show link previews ignore a
+ * relative URL.
+ */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { usageError } from '../../checker/index.ts';
@@ -11,7 +14,10 @@ import { xmlAttribute } from '../../support/index.ts';
  */
 export function resolvePreviews(folder: string, hosted: string | undefined): void {
   if (hosted === undefined) return;
-  if (!URL.canParse(hosted)) throw usageError(`The URL of the hosted explorer must be absolute, not ${JSON.stringify(hosted)}`);
+  if (!URL.canParse(hosted))
+    throw usageError(
+      `The URL of the hosted explorer must be absolute, not ${JSON.stringify(hosted)}`,
+    );
   const base = /(\/|\.html)$/.test(hosted) ? hosted : `${hosted}/`;
   for (const name of readdirSync(folder).filter((file) => /^(index|bug-.+)\.html$/.test(file))) {
     const html = readFileSync(join(folder, name), 'utf8').replace(

@@ -12,32 +12,43 @@ import { Interrupted } from '../../support/index-node.ts';
 
 /** Opens a URL in the system's default browser. */
 export function openBrowser(address: string, say: (text: string) => void): void {
-  const openers: Readonly<Record<string, readonly string[]>> = { darwin: ['open'], win32: ['cmd', '/c', 'start', ''] };
+  const openers: Readonly<Record<string, readonly string[]>> = {
+    darwin: ['open'],
+    win32: ['cmd', '/c', 'start', ''],
+  };
   const [program = 'xdg-open', ...args] = openers[process.platform] ?? [];
   const child = spawn(program, [...args, address], { stdio: 'ignore', detached: true });
   child.on('error', () => say('Could not open a browser; use the URL above.\n'));
   child.unref();
 }
 
-/** The folder with the page. In a clone, the page is rebuilt first if needed. @throws TlaError `usage` if the page is missing */
+/**
+ * The folder with the page. In a clone, the page is rebuilt first if needed.
+ * @throws TlaError `usage` if the page is missing
+ */
 export function pageFolder(say: (text: string) => void): string {
   const root = packageRoot();
   const folder = join(root, 'dist', 'explorer');
   const script = join(root, 'scripts', 'build-explorer.ts');
   if (existsSync(script)) {
     // The script's stdout goes straight to stderr, so that the user sees at once that it builds.
-    const { status, signal, stderr } = spawnSync(process.execPath, ['--import', 'tsx', script, '--if-changed'], {
-      cwd: root,
-      encoding: 'utf8',
-      stdio: ['ignore', 2, 'pipe'],
-    });
+    const { status, signal, stderr } = spawnSync(
+      process.execPath,
+      ['--import', 'tsx', script, '--if-changed'],
+      {
+        cwd: root,
+        encoding: 'utf8',
+        stdio: ['ignore', 2, 'pipe'],
+      },
+    );
     if (signal === 'SIGINT') throw new Interrupted();
     if (status !== 0) {
       say(stderr);
       throw usageError('The page was not built: run npm run build-explorer to see why');
     }
   }
-  if (!existsSync(join(folder, 'index.html'))) throw usageError(`The page is not in ${folder}: the package is damaged`);
+  if (!existsSync(join(folder, 'index.html')))
+    throw usageError(`The page is not in ${folder}: the package is damaged`);
   return folder;
 }
 
@@ -53,9 +64,14 @@ const TYPES: Readonly<Record<string, string>> = {
 /** Generated files, by path. Each is generated again for every request. */
 export type Made = ReadonlyMap<string, () => string>;
 
-/** The files of a folder, by their URL paths. Only these paths are served, so `..` cannot escape the folder. */
+/**
+ * The files of a folder, by their URL paths. Only these paths are served, so `..` cannot escape the
+ * folder.
+ */
 function filesOf(folder: string): ReadonlyMap<string, string> {
-  const entries = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  const entries = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) =>
+    entry.isFile(),
+  );
   return new Map(
     entries.map((entry) => {
       const file = join(entry.parentPath, entry.name);
@@ -69,18 +85,25 @@ function serverOf(folder: string, made: Made): Server {
   return createServer((request, response) => {
     const { pathname } = new URL(request.url ?? '/', 'http://localhost');
     const path = pathname === '/' ? '/index.html' : pathname;
-    const headers = { 'content-type': TYPES[extname(path)] ?? 'application/octet-stream', 'cache-control': 'no-cache' };
+    const headers = {
+      'content-type': TYPES[extname(path)] ?? 'application/octet-stream',
+      'cache-control': 'no-cache',
+    };
     const file = files.get(path);
     const make = made.get(path);
-    if (request.method !== 'GET' && request.method !== 'HEAD') response.writeHead(405, { allow: 'GET, HEAD' }).end();
+    if (request.method !== 'GET' && request.method !== 'HEAD')
+      response.writeHead(405, { allow: 'GET, HEAD' }).end();
     else if (make !== undefined) {
       try {
         const text = make();
         response.writeHead(200, headers).end(text);
       } catch (error) {
-        response.writeHead(500, { 'content-type': 'text/plain; charset=utf-8' }).end(messageOf(error));
+        response
+          .writeHead(500, { 'content-type': 'text/plain; charset=utf-8' })
+          .end(messageOf(error));
       }
-    } else if (file === undefined) response.writeHead(404, { 'content-type': 'text/plain' }).end('not found\n');
+    } else if (file === undefined)
+      response.writeHead(404, { 'content-type': 'text/plain' }).end('not found\n');
     else {
       response.writeHead(200, headers);
       createReadStream(file)
@@ -91,11 +114,19 @@ function serverOf(folder: string, made: Made): Server {
 }
 
 /** @param port 0 selects any free port @throws TlaError `usage` if the port is in use */
-export async function serve(folder: string, made: Made, port: number): Promise<{ readonly address: string; close(): void }> {
+export async function serve(
+  folder: string,
+  made: Made,
+  port: number,
+): Promise<{ readonly address: string; close(): void }> {
   const server = serverOf(folder, made);
   const listening = await new Promise<AddressInfo>((resolve, reject) => {
     server.once('error', (error: NodeJS.ErrnoException) =>
-      reject(error.code === 'EADDRINUSE' ? usageError(`Port ${port} is in use; name another one with --port`) : error),
+      reject(
+        error.code === 'EADDRINUSE'
+          ? usageError(`Port ${port} is in use; name another one with --port`)
+          : error,
+      ),
     );
     server.listen(port, '127.0.0.1', () => {
       const at = server.address();

@@ -11,7 +11,10 @@ import {
 import { detailOf, type StepDifference } from '../api/difference.ts';
 
 /** Returns undefined if the initial states differ, because then there is no step. */
-export function stepDifference(model: ReportModel, divergence: Divergence): StepDifference | undefined {
+export function stepDifference(
+  model: ReportModel,
+  divergence: Divergence,
+): StepDifference | undefined {
   const { kind, message, path, step } = divergence;
   const from = path.at(-1)?.values;
   if (step === undefined || from === undefined) return undefined;
@@ -21,7 +24,13 @@ export function stepDifference(model: ReportModel, divergence: Divergence): Step
   if ((kind !== 'spec-only' && kind !== 'code-only') || outcome === undefined)
     return { kind: 'disagree', step: step.label, detail: detailOf([message]) };
   if (spec === undefined || code === undefined)
-    return { kind, step: step.label, detail: detailOf(differenceLines(model, stateDifferences(heap, variables, from, outcome))) };
-  const lines = stateDifferences(heap, variables, spec, code).map((one) => differenceText(heap, one, 'specification', 'code'));
+    return {
+      kind,
+      step: step.label,
+      detail: detailOf(differenceLines(model, stateDifferences(heap, variables, from, outcome))),
+    };
+  const lines = stateDifferences(heap, variables, spec, code).map((one) =>
+    differenceText(heap, one, 'specification', 'code'),
+  );
   return { kind: 'disagree', step: step.label, detail: detailOf(lines) };
 }

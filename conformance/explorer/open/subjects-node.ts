@@ -13,7 +13,8 @@ export const storyNames = (): readonly string[] => stories.map(({ id }) => id);
 
 /** The URL fragment for the start of a story. @throws TlaError `usage` for an unknown story */
 export function storyLink(id: string, hasRule: boolean): string {
-  if (!storyNames().includes(id)) throw usageError(`There is no story ${id}; there are: ${storyNames().join(', ')}`);
+  if (!storyNames().includes(id))
+    throw usageError(`There is no story ${id}; there are: ${storyNames().join(', ')}`);
   return formatStoryLink({ id, hasRule, at: 0 });
 }
 
@@ -22,19 +23,26 @@ export function protocolNames(): readonly string[] {
 }
 
 /**
- * The URL fragment for a protocol, with an optional model and mutant. Undefined if there is no such protocol.
+ * The URL fragment for a protocol, with an optional model and mutant. Undefined if there is no such
+ * protocol.
  * @throws TlaError `usage` for an unknown model or mutant
  */
-export function protocolLink(name: string, model: string | undefined, mutant: string | undefined): string | undefined {
+export function protocolLink(
+  name: string,
+  model: string | undefined,
+  mutant: string | undefined,
+): string | undefined {
   const binding = bindings.find((b) => titleOf(b) === name);
   if (binding === undefined) return undefined;
   const catalogue = catalogues.find(({ protocol }) => protocol === name);
   const models = [...new Set([...binding.models, ...(catalogue?.models ?? [])].map((m) => m.name))];
   const ids = catalogue?.mutants.map(({ id }) => id) ?? [];
-  if (mutant !== undefined && !ids.includes(mutant)) throw usageError(`${name} has no mutant ${mutant}; there are: ${ids.join(', ')}`);
+  if (mutant !== undefined && !ids.includes(mutant))
+    throw usageError(`${name} has no mutant ${mutant}; there are: ${ids.join(', ')}`);
   if (model === undefined && mutant === undefined) return `#${encodeURIComponent(name)}`;
   const chosen = model ?? models[0] ?? '';
-  if (!models.includes(chosen)) throw usageError(`${name} has no model ${model}; there are: ${models.join(', ')}`);
+  if (!models.includes(chosen))
+    throw usageError(`${name} has no model ${model}; there are: ${models.join(', ')}`);
   return `#${joinNames(name, chosen, mutant)}`;
 }
 
@@ -51,6 +59,10 @@ export function logsIn(cwd: string, folder: string): readonly string[] {
 export function logsDocument(cwd: string, paths: readonly string[]): string {
   const logs = paths.flatMap((path) => (isFolder(cwd, path) ? logsIn(cwd, path) : [path]));
   const missing = logs.find((path) => !existsSync(resolve(cwd, path)));
-  if (missing !== undefined) throw usageError(`The log ${missing} cannot be read: there is no such file`);
-  return JSON.stringify({ kind: 'logs', files: logs.map((path) => ({ path, text: readTextFile(resolve(cwd, path)) })) });
+  if (missing !== undefined)
+    throw usageError(`The log ${missing} cannot be read: there is no such file`);
+  return JSON.stringify({
+    kind: 'logs',
+    files: logs.map((path) => ({ path, text: readTextFile(resolve(cwd, path)) })),
+  });
 }

@@ -28,7 +28,8 @@ export function useFragment(hash: string, choices: string): void {
   useLayoutEffect(() => {
     let timer: ReturnType<typeof setTimeout> | undefined;
     const update = (): void => {
-      if (location.hash === hash || write(hash, choices !== written.current)) written.current = choices;
+      if (location.hash === hash || write(hash, choices !== written.current))
+        written.current = choices;
       else timer = setTimeout(update, RETRY);
     };
     update();
@@ -37,8 +38,8 @@ export function useFragment(hash: string, choices: string): void {
 }
 
 /**
- * Only a change of the path adds an entry to the history. Moving along a path, as in a story, replaces the entry, so Back undoes the user's
- * last choice or leaves the page.
+ * Only a change of the path adds an entry to the history. Moving along a path, as in a story,
+ * replaces the entry, so Back undoes the user's last choice or leaves the page.
  */
 export function useAddress(link: Link, go: Travel['go']): void {
   const { subject, story, trail } = link;
@@ -47,7 +48,8 @@ export function useAddress(link: Link, go: Travel['go']): void {
   useEffect(() => {
     const follow = (): void => {
       const to = parseLink(location.hash);
-      if (to?.subject === subject && to.story === story) go({ ...to.trail, at: to.line ?? to.trail.at });
+      if (to?.subject === subject && to.story === story)
+        go({ ...to.trail, at: to.line ?? to.trail.at });
     };
     addEventListener('popstate', follow);
     return () => removeEventListener('popstate', follow);
@@ -59,6 +61,7 @@ export async function sharedFragment(link: Link, subject: Subject): Promise<stri
   const isServed = link.subject.startsWith('file/');
   if (isServed && !isLocal()) return formatLink(link);
   if (subject.kind === 'logs') return undefined;
-  // The hosted explorer does not have the files that `lockstep explore` serves, so the link must contain them.
+  // The hosted explorer does not have the files that `lockstep explore` serves, so the link must
+  // contain them.
   return formatLink(isServed ? { ...link, subject: await formatSubject(subject) } : link);
 }

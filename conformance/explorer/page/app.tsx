@@ -45,16 +45,31 @@ function useDrop(onFiles: (files: readonly File[]) => void): boolean {
   return over;
 }
 
-/** Whether a link names another state of the open subject, to which the explorer moves by itself. */
+/**
+ * Whether a link names another state of the open subject, to which the explorer moves by itself.
+ */
 function isWithin(link: Link, { subject, story, isCure, reported }: Opened): boolean {
   const [id, part] = link.story?.split('/') ?? [];
-  return link.subject === subject && id === story?.id && (part === 'cure') === isCure && !reportsAnother(link, reported);
+  return (
+    link.subject === subject &&
+    id === story?.id &&
+    (part === 'cure') === isCure &&
+    !reportsAnother(link, reported)
+  );
 }
 
 /** @param first what to show at once, on a page that was rendered in advance */
-export function App({ library, first }: { readonly library: StoryLibrary; readonly first?: Opened }): JSX.Element {
+export function App({
+  library,
+  first,
+}: {
+  readonly library: StoryLibrary;
+  readonly first?: Opened;
+}): JSX.Element {
   const theme = useTheme();
-  const [screen, setScreen] = useState<Screen>(first === undefined ? { kind: 'opening' } : { kind: 'open', opened: first, visit: 0 });
+  const [screen, setScreen] = useState<Screen>(
+    first === undefined ? { kind: 'opening' } : { kind: 'open', opened: first, visit: 0 },
+  );
   const latest = useRef(first);
   const visit = useRef(0);
   const show = useCallback(async (open: () => Promise<Opened | undefined>): Promise<void> => {
@@ -63,12 +78,17 @@ export function App({ library, first }: { readonly library: StoryLibrary; readon
       const opened = await open();
       if (mine !== visit.current) return;
       latest.current = opened;
-      setScreen(opened === undefined ? { kind: 'start', problem: undefined } : { kind: 'open', opened, visit: mine });
+      setScreen(
+        opened === undefined
+          ? { kind: 'start', problem: undefined }
+          : { kind: 'open', opened, visit: mine },
+      );
     } catch (error) {
       if (mine !== visit.current) return;
       const opened = latest.current;
       if (opened === undefined) setScreen({ kind: 'start', problem: messageOf(error) });
-      else setScreen({ kind: 'open', opened: { ...opened, notice: messageOf(error) }, visit: mine });
+      else
+        setScreen({ kind: 'open', opened: { ...opened, notice: messageOf(error) }, visit: mine });
     }
   }, []);
   useEffect(() => {
@@ -91,7 +111,9 @@ export function App({ library, first }: { readonly library: StoryLibrary; readon
   }, [library, show]);
   const onFiles = useCallback(
     (files: readonly File[]) =>
-      void show(() => openFiles(library, files, latest.current, (lines) => setScreen({ kind: 'opening', lines }))),
+      void show(() =>
+        openFiles(library, files, latest.current, (lines) => setScreen({ kind: 'opening', lines })),
+      ),
     [library, show],
   );
   const onTyped = (opened: Opened): void => {
@@ -103,7 +125,9 @@ export function App({ library, first }: { readonly library: StoryLibrary; readon
   const story = library.stories.find(({ id }) => screen.kind === 'story' && id === screen.place.id);
   return (
     <ThemeContext.Provider value={theme}>
-      {screen.kind === 'start' && <Start library={library} problem={screen.problem} onFiles={onFiles} />}
+      {screen.kind === 'start' && (
+        <Start library={library} problem={screen.problem} onFiles={onFiles} />
+      )}
       {screen.kind === 'story' && story !== undefined && (
         <Frame>
           <Story key={story.id} library={library} story={story} opened={screen.place} />
@@ -116,11 +140,17 @@ export function App({ library, first }: { readonly library: StoryLibrary; readon
       )}
       {screen.kind === 'opening' && (
         <p class="opening">
-          {screen.lines === undefined ? 'Reading the specification…' : `Checked ${screen.lines.toLocaleString('en')} lines…`}
+          {screen.lines === undefined
+            ? 'Reading the specification…'
+            : `Checked ${screen.lines.toLocaleString('en')} lines…`}
         </p>
       )}
       {screen.kind === 'open' && <Explorer key={screen.visit} opened={screen.opened} />}
-      {over && <div class="drop">Drop a specification (.tla, .cfg), a trace, or the logs of a cluster (.ndjson)</div>}
+      {over && (
+        <div class="drop">
+          Drop a specification (.tla, .cfg), a trace, or the logs of a cluster (.ndjson)
+        </div>
+      )}
     </ThemeContext.Provider>
   );
 }

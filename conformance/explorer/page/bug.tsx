@@ -35,7 +35,11 @@ export function BugBanner({ bug: { report, link }, travel, all, onAll }: Props):
         <button type="button" aria-pressed={all} onClick={() => onAll(!all)}>
           {all ? 'Show fewer panels' : 'Show all panels'}
         </button>
-        <button type="button" disabled={mistake === 0 || mistake === trail.at} onClick={() => travel.seek(mistake)}>
+        <button
+          type="button"
+          disabled={mistake === 0 || mistake === trail.at}
+          onClick={() => travel.seek(mistake)}
+        >
           First wrong step
         </button>
         <button type="button" disabled={isBroken} onClick={() => travel.go(broken)}>

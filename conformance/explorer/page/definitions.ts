@@ -1,8 +1,14 @@
-/** Reads the texts of specifications and code: which words have which colour, and what a name stands for, so that definitions can be opened where they are used. */
+/**
+ * Reads the texts of specifications and code: which words have which colour, and what a name stands
+ * for, so that definitions can be opened where they are used.
+ */
 import type { Texts } from '../api/host.ts';
 import type { Place } from '../api/types.ts';
 
-/** A token for syntax highlighting. Each line is tokenized separately, which is accurate enough for that. */
+/**
+ * A token for syntax highlighting. Each line is tokenized separately, which is accurate enough for
+ * that.
+ */
 export interface Token {
   readonly kind: 'comment' | 'string' | 'number' | 'keyword' | 'operator' | 'name' | 'text';
   readonly text: string;
@@ -34,30 +40,40 @@ export const languageOf = (path: string): Language => (path.endsWith('.tla') ? '
 /** The files that a file imports or extends, in which its names may be defined. */
 export function neighbours(path: string, text: string): readonly string[] {
   const folder = path.slice(0, path.lastIndexOf('/') + 1);
-  if (languageOf(path) === 'ts') return [...text.matchAll(/from '\.\/([\w-]+\.ts)'/g)].map(([, name = '']) => folder + name);
+  if (languageOf(path) === 'ts')
+    return [...text.matchAll(/from '\.\/([\w-]+\.ts)'/g)].map(([, name = '']) => folder + name);
   const names = /^EXTENDS\s+(.*)$/m.exec(text)?.[1]?.split(/\s*,\s*/) ?? [];
   return names.map((name) => `${folder}${name.trim()}.tla`);
 }
 
 type Lines = Pick<Place, 'line' | 'endLine'>;
 
-/** What is defined in a text, by its names. Pictures ask for many names at each step, so a text is read once. */
+/**
+ * What is defined in a text, by its names. Pictures ask for many names at each step, so a text is
+ * read once.
+ */
 const known = new Map<string, ReadonlyMap<string, Lines>>();
 
 function definitionsIn(text: string, language: Language): ReadonlyMap<string, Lines> {
   const before = known.get(text);
   if (before !== undefined) return before;
   const found = new Map<string, Lines>();
-  const head = language === 'tla' ? /^([A-Za-z_]\w*)(?:\(.*?\))?\s*==/ : /^(?:export )?function ([\w$]+)[(<]/;
-  // A definition of TLA+ ends before the next line that begins at the left, or is empty; a function with its brace.
-  const isAfter = (line: string): boolean => (language === 'tla' ? !/^\s+\S/.test(line) : /^\}/.test(line));
+  const head =
+    language === 'tla' ? /^([A-Za-z_]\w*)(?:\(.*?\))?\s*==/ : /^(?:export )?function ([\w$]+)[(<]/;
+  // A definition of TLA+ ends before the next line that begins at the left, or is empty; a function
+  // with its brace.
+  const isAfter = (line: string): boolean =>
+    language === 'tla' ? !/^\s+\S/.test(line) : /^\}/.test(line);
   const lines = text.split('\n');
   lines.forEach((line, first) => {
     const name = head.exec(line)?.[1];
     if (name === undefined || found.has(name)) return;
     let after = first + 1;
     while (after < lines.length && !isAfter(lines[after] ?? '')) after += 1;
-    found.set(name, { line: first + 1, endLine: language === 'tla' ? after : Math.min(after + 1, lines.length) });
+    found.set(name, {
+      line: first + 1,
+      endLine: language === 'tla' ? after : Math.min(after + 1, lines.length),
+    });
   });
   known.set(text, found);
   return found;
@@ -66,7 +82,8 @@ function definitionsIn(text: string, language: Language): ReadonlyMap<string, Li
 /** The location of a definition, without the comment above it. */
 export function definitionOf(texts: Texts, language: Language, name: string): Place | undefined {
   for (const [path, text] of texts) {
-    const lines = languageOf(path) === language ? definitionsIn(text, language).get(name) : undefined;
+    const lines =
+      languageOf(path) === language ? definitionsIn(text, language).get(name) : undefined;
     if (lines !== undefined) return { path, ...lines };
   }
   return undefined;
@@ -75,13 +92,23 @@ export function definitionOf(texts: Texts, language: Language, name: string): Pl
 export const linesOf = (texts: Texts, { path, line, endLine }: Place): readonly string[] =>
   (texts.get(path) ?? '').split('\n').slice(line - 1, endLine);
 
-const namesIn = (lines: readonly string[]): readonly string[] => lines.join('\n').match(/[A-Za-z_]\w*/g) ?? [];
+const namesIn = (lines: readonly string[]): readonly string[] =>
+  lines.join('\n').match(/[A-Za-z_]\w*/g) ?? [];
 
 const MAX_DEPTH = 3;
 
-/** The chain of names to open in order to get from `from` to a definition that satisfies `isThere`, or undefined if there is none. */
-export function wayTo(texts: Texts, from: Place, isThere: (place: Place) => boolean): readonly string[] | undefined {
-  let ways: readonly { readonly place: Place; readonly names: readonly string[] }[] = [{ place: from, names: [] }];
+/**
+ * The chain of names to open in order to get from `from` to a definition that satisfies `isThere`,
+ * or undefined if there is none.
+ */
+export function wayTo(
+  texts: Texts,
+  from: Place,
+  isThere: (place: Place) => boolean,
+): readonly string[] | undefined {
+  let ways: readonly { readonly place: Place; readonly names: readonly string[] }[] = [
+    { place: from, names: [] },
+  ];
   const seen = new Set<string>();
   for (let depth = 0; depth <= MAX_DEPTH; depth++) {
     const found = ways.find(({ place }) => isThere(place));
@@ -91,7 +118,9 @@ export function wayTo(texts: Texts, from: Place, isThere: (place: Place) => bool
         if (seen.has(name)) return [];
         seen.add(name);
         const next = definitionOf(texts, languageOf(place.path), name);
-        return next === undefined || next.line === place.line ? [] : [{ place: next, names: [...names, name] }];
+        return next === undefined || next.line === place.line
+          ? []
+          : [{ place: next, names: [...names, name] }];
       }),
     );
   }

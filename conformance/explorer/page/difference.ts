@@ -33,11 +33,17 @@ export function tlaText(value: Value): string {
   }
 }
 
-/** The parts of a container. A sequence counts from 1, as in TLA+, and the members of a set have no label. */
+/**
+ * The parts of a container. A sequence counts from 1, as in TLA+, and the members of a set have no
+ * label.
+ */
 export function partsOf(value: Exclude<Value, { readonly kind: 'atom' }>): readonly Part[] {
   if (value.kind === 'record') return value.fields;
   if (value.kind === 'function') return value.entries.map(([key, entry]) => [tlaText(key), entry]);
-  return value.items.map((item, n) => [value.kind === 'sequence' ? String(n + 1) : undefined, item]);
+  return value.items.map((item, n) => [
+    value.kind === 'sequence' ? String(n + 1) : undefined,
+    item,
+  ]);
 }
 
 type Part = readonly [label: string | undefined, value: Value];
@@ -45,17 +51,23 @@ type Part = readonly [label: string | undefined, value: Value];
 const idOf = ([label, value]: Part): string => label ?? tlaText(value);
 
 export function difference(before: Value | undefined, after: Value): Changed {
-  if (before === undefined || tlaText(before) === tlaText(after)) return { kind: 'same', value: after };
-  if (before.kind === 'atom' || after.kind === 'atom' || before.kind !== after.kind) return { kind: 'replaced', before, after };
+  if (before === undefined || tlaText(before) === tlaText(after))
+    return { kind: 'same', value: after };
+  if (before.kind === 'atom' || after.kind === 'atom' || before.kind !== after.kind)
+    return { kind: 'replaced', before, after };
   const old = partsOf(before);
   const now = partsOf(after);
   // Records with different fields are unrelated, such as two kinds of message.
-  if (after.kind === 'record' && old.map(idOf).join() !== now.map(idOf).join()) return { kind: 'replaced', before, after };
+  if (after.kind === 'record' && old.map(idOf).join() !== now.map(idOf).join())
+    return { kind: 'replaced', before, after };
   const was = new Map(old.map((part) => [idOf(part), part[1]]));
   const is = new Set(now.map(idOf));
   const parts = now.map(([label, value]): ChangedPart => {
     const past = was.get(idOf([label, value]));
-    return { label, change: past === undefined ? { kind: 'added', value } : difference(past, value) };
+    return {
+      label,
+      change: past === undefined ? { kind: 'added', value } : difference(past, value),
+    };
   });
   const gone = old
     .filter((part) => !is.has(idOf(part)))

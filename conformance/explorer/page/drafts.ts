@@ -1,6 +1,6 @@
 /**
- * Stores the playground's drafts in the browser. Each draft has its own key, and a tab overwrites only a text that it has seen. So neither a
- * link, an example nor another tab can destroy a draft.
+ * Stores the playground's drafts in the browser. Each draft has its own key, and a tab overwrites
+ * only a text that it has seen. So neither a link, an example nor another tab can destroy a draft.
  */
 import { pack, unpack } from '../api/link.ts';
 
@@ -15,7 +15,9 @@ export interface Draft extends Typed {
   readonly time: number;
 }
 
-/** The first segment of the playground's URL fragment. A link adds the packed texts as a second one. */
+/**
+ * The first segment of the playground's URL fragment. A link adds the packed texts as a second one.
+ */
 export const PLAYGROUND = 'check';
 
 const PREFIX = 'lockstep-draft:';
@@ -30,7 +32,8 @@ export function isSame(a: Typed, b: Typed): boolean {
 
 /** Validates data from a link, the storage or the history. */
 export function typedIn(data: unknown): Typed | undefined {
-  if (typeof data !== 'object' || data === null || !('module' in data) || !('config' in data)) return undefined;
+  if (typeof data !== 'object' || data === null || !('module' in data) || !('config' in data))
+    return undefined;
   const { module, config } = data;
   return typeof module === 'string' && typeof config === 'string' ? { module, config } : undefined;
 }
@@ -38,7 +41,9 @@ export function typedIn(data: unknown): Typed | undefined {
 /** Undefined if the draft is missing or damaged, or if the browser blocks its storage. */
 export function readDraft(id: string): Draft | undefined {
   try {
-    const data: { readonly time?: unknown } | null = JSON.parse(localStorage.getItem(PREFIX + id) ?? 'null');
+    const data: { readonly time?: unknown } | null = JSON.parse(
+      localStorage.getItem(PREFIX + id) ?? 'null',
+    );
     const typed = typedIn(data);
     return typed && { ...typed, id, time: Number(data?.time) || 0 };
   } catch {
@@ -50,17 +55,23 @@ export function readDraft(id: string): Draft | undefined {
 export function allDrafts(): readonly Draft[] {
   try {
     const keys = Object.keys(localStorage).filter((key) => key.startsWith(PREFIX));
-    return keys.flatMap((key) => readDraft(key.slice(PREFIX.length)) ?? []).sort((a, b) => b.time - a.time);
+    return keys
+      .flatMap((key) => readDraft(key.slice(PREFIX.length)) ?? [])
+      .sort((a, b) => b.time - a.time);
   } catch {
     return [];
   }
 }
 
 /**
- * Saves a text. It becomes a new draft if there is no previous version, or if another tab has changed that version.
+ * Saves a text. It becomes a new draft if there is no previous version, or if another tab has
+ * changed that version.
  * @returns undefined if the storage is blocked or full
  */
-export function saveDraft({ module, config }: Typed, previous: Draft | undefined): Draft | undefined {
+export function saveDraft(
+  { module, config }: Typed,
+  previous: Draft | undefined,
+): Draft | undefined {
   const stored = previous && readDraft(previous.id);
   const isOwn = previous !== undefined && stored !== undefined && isSame(stored, previous);
   const id = isOwn ? previous.id : crypto.getRandomValues(new Uint32Array(2)).join('-');

@@ -1,6 +1,16 @@
 /** The text in the playground: where it comes from, and how it survives a reload. */
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { allDrafts, type Draft, deleteDraft, PLAYGROUND, readDraft, saveDraft, type Typed, typedIn, typedInLink } from './drafts.ts';
+import {
+  allDrafts,
+  type Draft,
+  deleteDraft,
+  PLAYGROUND,
+  readDraft,
+  saveDraft,
+  type Typed,
+  typedIn,
+  typedInLink,
+} from './drafts.ts';
 import { TLA_EXAMPLE } from './examples.ts';
 
 interface Edited {
@@ -21,17 +31,25 @@ export interface Editing extends Edited {
   remove(): void;
 }
 
-/** Browsers limit how often a page may write to the history, so unsaved text is written after this pause, in milliseconds. */
+/**
+ * Browsers limit how often a page may write to the history, so unsaved text is written after this
+ * pause, in milliseconds.
+ */
 const PAUSE = 300;
 
 const HASH = `#${PLAYGROUND}`;
 
 function latestDraft(): Edited {
   const [draft] = allDrafts();
-  return draft === undefined ? { typed: TLA_EXAMPLE, draft, origin: 'example' } : { typed: draft, draft, origin: 'draft' };
+  return draft === undefined
+    ? { typed: TLA_EXAMPLE, draft, origin: 'example' }
+    : { typed: draft, draft, origin: 'draft' };
 }
 
-/** A history entry survives a reload. It names its draft, or contains a text that is not in the storage. */
+/**
+ * A history entry survives a reload. It names its draft, or contains a text that is not in the
+ * storage.
+ */
 function entryOf({ typed: { module, config }, draft, origin }: Edited): object {
   return origin === 'draft' ? { id: draft?.id } : { id: draft?.id, origin, module, config };
 }
@@ -40,7 +58,9 @@ function entryOf({ typed: { module, config }, draft, origin }: Edited): object {
 async function restore(): Promise<Edited> {
   if (location.hash.startsWith(`${HASH}/`)) {
     const typed = await typedInLink(location.hash.slice(HASH.length + 1));
-    return typed === undefined ? { ...latestDraft(), isLinkBroken: true } : { typed, draft: undefined, origin: 'link' };
+    return typed === undefined
+      ? { ...latestDraft(), isLinkBroken: true }
+      : { typed, draft: undefined, origin: 'link' };
   }
   const entry: { readonly id?: string; readonly origin?: Edited['origin'] } | null = history.state;
   const typed = typedIn(entry);
@@ -92,13 +112,17 @@ export function useEditing(): Editing | undefined {
       show({ typed, draft: previous, origin: 'unsaved' });
       timer.current = setTimeout(flush, PAUSE);
     } else {
-      const isRemembered = latest.current?.origin === 'draft' && previous?.id === draft.id && location.hash === HASH;
+      const isRemembered =
+        latest.current?.origin === 'draft' && previous?.id === draft.id && location.hash === HASH;
       (isRemembered ? show : remember)({ typed, draft, origin: 'draft' });
     }
   };
   const open = (typed: Typed | Draft): void => {
     flush();
-    const next: Edited = 'id' in typed ? { typed, draft: typed, origin: 'draft' } : { typed, draft: undefined, origin: 'example' };
+    const next: Edited =
+      'id' in typed
+        ? { typed, draft: typed, origin: 'draft' }
+        : { typed, draft: undefined, origin: 'example' };
     history.pushState(entryOf(show(next)), '', HASH);
   };
   return {

@@ -1,4 +1,7 @@
-/** The playground's examples. Both have the same mistake: a process tests the lock and takes it in two steps. */
+/**
+ * The playground's examples. Both have the same mistake: a process tests the lock and takes it in
+ * two steps.
+ */
 import type { Typed } from './drafts.ts';
 
 export const TLA_EXAMPLE: Typed = {

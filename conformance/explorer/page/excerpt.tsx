@@ -3,7 +3,11 @@ import type { JSX } from 'preact';
 import type { Excerpt } from '../api/types.ts';
 import { Scroll } from './parts.tsx';
 
-export function SourceExcerpt({ excerpt: { path, line, lines, caption } }: { readonly excerpt: Excerpt }): JSX.Element {
+export function SourceExcerpt({
+  excerpt: { path, line, lines, caption },
+}: {
+  readonly excerpt: Excerpt;
+}): JSX.Element {
   return (
     <figure class="excerpt">
       <Scroll label={`Lines of ${path}`}>

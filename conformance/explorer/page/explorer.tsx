@@ -48,29 +48,49 @@ const WALK = 10;
 
 /** Who can take one of these steps. */
 function enabledBy(steps: readonly Step[]): Explained['enabled'] {
-  return { spec: steps.some(({ side }) => side !== 'code'), code: steps.some(({ side }) => side !== 'spec') };
+  return {
+    spec: steps.some(({ side }) => side !== 'code'),
+    code: steps.some(({ side }) => side !== 'spec'),
+  };
 }
 
-/** The action in the source panel: the user's choice until the next step, or else the story's rule, or else the last step. */
+/**
+ * The action in the source panel: the user's choice until the next step, or else the story's rule,
+ * or else the last step.
+ */
 function useExplained(
   about: About,
   travel: Travel,
   rule: Reported['call'],
 ): readonly [Explained | undefined, (action: string, parameters: readonly string[]) => void] {
   const { trail, view, views } = travel;
-  const [asked, setAsked] = useState<{ readonly view: View; readonly explained: Explained } | undefined>();
+  const [asked, setAsked] = useState<
+    { readonly view: View; readonly explained: Explained } | undefined
+  >();
   const inThisState = useCallback(
     (action: string, asked: readonly string[]): Explained => {
       // Without parameters: those of a step that can be taken, or else the first there are.
       const enabled = view.steps.find((step) => step.action === action)?.parameters;
-      const parameters = asked.length > 0 ? asked : (enabled ?? about.actions.find(({ name }) => name === action)?.parameters[0] ?? []);
-      const steps = view.steps.filter((step) => step.action === action && step.parameters.join() === parameters.join());
-      return { action, parameters, path: pathTo(trail.path, trail.at), taken: false, enabled: enabledBy(steps) };
+      const parameters =
+        asked.length > 0
+          ? asked
+          : (enabled ?? about.actions.find(({ name }) => name === action)?.parameters[0] ?? []);
+      const steps = view.steps.filter(
+        (step) => step.action === action && step.parameters.join() === parameters.join(),
+      );
+      return {
+        action,
+        parameters,
+        path: pathTo(trail.path, trail.at),
+        taken: false,
+        enabled: enabledBy(steps),
+      };
     },
     [about, view, trail],
   );
   const explain = useCallback(
-    (action: string, parameters: readonly string[]) => setAsked({ view, explained: inThisState(action, parameters) }),
+    (action: string, parameters: readonly string[]) =>
+      setAsked({ view, explained: inThisState(action, parameters) }),
     [view, inThisState],
   );
   const before = views[trail.at - 1];
@@ -78,7 +98,13 @@ function useExplained(
   const taken = useMemo((): Explained | undefined => {
     if (rule !== undefined) return inThisState(rule.action, rule.parameters);
     if (last === undefined || before === undefined) return undefined;
-    return { action: last.action, parameters: last.parameters, path: before.path, taken: true, enabled: enabledBy([last]) };
+    return {
+      action: last.action,
+      parameters: last.parameters,
+      path: before.path,
+      taken: true,
+      enabled: enabledBy([last]),
+    };
   }, [last, before, rule, inThisState]);
   return [asked?.view === view ? asked.explained : taken, explain];
 }
@@ -97,11 +123,14 @@ interface Control {
 /** The commands of keys and buttons. */
 function useControl(session: Session, travel: Travel, playing: Playing, { share }: Share): Control {
   const { trail, view } = travel;
-  const [choice, setChoice] = useState<{ readonly view: View; readonly step: number } | undefined>();
+  const [choice, setChoice] = useState<
+    { readonly view: View; readonly step: number } | undefined
+  >();
   const [seed, setSeed] = useState(1);
   const [overlay, setOverlay] = useState<Overlay>();
   const chosen = choice?.view === view ? choice.step : -1;
-  const choose = (step: number): void => setChoice({ view, step: Math.min(Math.max(step, 0), view.steps.length - 1) });
+  const choose = (step: number): void =>
+    setChoice({ view, step: Math.min(Math.max(step, 0), view.steps.length - 1) });
   const walk = async (): Promise<void> => {
     const path = await session.walk(pathTo(trail.path, trail.at), seed, WALK);
     travel.go({ ...trail, path, at: path.steps.length });
@@ -140,7 +169,16 @@ interface PanelsProps {
 }
 
 /** All that is known of the state. */
-function Panels({ session, travel, chosen, gone, rule, isCure, isTold, call }: PanelsProps): JSX.Element {
+function Panels({
+  session,
+  travel,
+  chosen,
+  gone,
+  rule,
+  isCure,
+  isTold,
+  call,
+}: PanelsProps): JSX.Element {
   const { about } = session;
   const { trail, view, views } = travel;
   const [explained, explain] = useExplained(about, travel, isCure ? rule : call);
@@ -159,8 +197,17 @@ function Panels({ session, travel, chosen, gone, rule, isCure, isTold, call }: P
   return (
     <div class="panels">
       <SpaceTime travel={travel} servers={servers} />
-      <Steps about={about} view={view} chosen={chosen} gone={gone} onTake={travel.take} onExplain={explain}>
-        {trail.at === 0 && <Initials session={session} chosen={trail.path.initial} onChoose={begin} />}
+      <Steps
+        about={about}
+        view={view}
+        chosen={chosen}
+        gone={gone}
+        onTake={travel.take}
+        onExplain={explain}
+      >
+        {trail.at === 0 && (
+          <Initials session={session} chosen={trail.path.initial} onChoose={begin} />
+        )}
       </Steps>
       {variables}
       <Properties view={view} />
@@ -181,7 +228,9 @@ function Overlays({ session, travel: { trail, go }, control }: OverlaysProps): J
   };
   if (control.overlay === 'help') return <Help onClose={close} />;
   if (control.overlay === undefined) return null;
-  return <Search session={session} from={pathTo(trail.path, trail.at)} onFound={show} onClose={close} />;
+  return (
+    <Search session={session} from={pathTo(trail.path, trail.at)} onFound={show} onClose={close} />
+  );
 }
 
 export function Explorer({ opened }: { readonly opened: Opened }): JSX.Element {
@@ -193,7 +242,14 @@ export function Explorer({ opened }: { readonly opened: Opened }): JSX.Element {
   const view = useMemo(() => withReported(travel.view, reported), [travel.view, reported]);
   const told = story === undefined ? undefined : `${story.id}${isCure ? '/cure' : ''}`;
   const line = about.recording === undefined ? undefined : trail.at;
-  const link: Link = { subject: opened.subject, trail, line, state: view.fingerprint, story: told, difference: reported?.ofLink };
+  const link: Link = {
+    subject: opened.subject,
+    trail,
+    line,
+    state: view.fingerprint,
+    story: told,
+    difference: reported?.ofLink,
+  };
   useAddress(link, travel.go);
   const share = useShare(() => sharedFragment(link, about.subject));
   const chapter = isCure ? story?.cure : story;
@@ -204,14 +260,24 @@ export function Explorer({ opened }: { readonly opened: Opened }): JSX.Element {
   const [all, setAll] = useState(false);
   const problem = travel.problem ?? notice;
   // The rule is marked at the end, and where the code breaks it.
-  const isDecisive = trail.at === trail.path.steps.length || view.failure?.property === story?.cure.rule.action;
+  const isDecisive =
+    trail.at === trail.path.steps.length || view.failure?.property === story?.cure.rule.action;
   const rule = isTold && isDecisive ? story?.cure.rule : undefined;
   const messages = carried(views, trail);
-  const gone = new Set(messages.filter(({ copies }) => copies === 0).map(({ message }) => message.id));
+  const gone = new Set(
+    messages.filter(({ copies }) => copies === 0).map(({ message }) => message.id),
+  );
   const positions = useMemo(() => positionsIn([...views, view]), [views, view]);
   return (
     <div class="explorer" data-told={isTold && !all}>
-      <Toolbar library={library} about={about} seed={control.seed} share={share} onSeed={control.setSeed} onCommand={control.run} />
+      <Toolbar
+        library={library}
+        about={about}
+        seed={control.seed}
+        share={share}
+        onSeed={control.setSeed}
+        onCommand={control.run}
+      />
       <main>
         {problem !== undefined && (
           <p class="notice problem" role="alert">
@@ -219,8 +285,14 @@ export function Explorer({ opened }: { readonly opened: Opened }): JSX.Element {
           </p>
         )}
         {bug !== undefined && <BugBanner bug={bug} travel={travel} all={all} onAll={setAll} />}
-        {story !== undefined && <TourBanner tour={story} isCure={isCure} travel={travel} all={all} onAll={setAll} />}
-        <Headline view={view} cause={story === undefined ? view.cause : undefined} isBuiltIn={about.subject.kind === 'model'} />
+        {story !== undefined && (
+          <TourBanner tour={story} isCure={isCure} travel={travel} all={all} onAll={setAll} />
+        )}
+        <Headline
+          view={view}
+          cause={story === undefined ? view.cause : undefined}
+          isBuiltIn={about.subject.kind === 'model'}
+        />
         {view.scene !== undefined && (
           <Stage
             view={view}
@@ -232,7 +304,12 @@ export function Explorer({ opened }: { readonly opened: Opened }): JSX.Element {
             onMark={about.recording === undefined ? travel.mark : undefined}
           />
         )}
-        <Player travel={travel} recording={about.recording} playing={playing} onCommand={control.run} />
+        <Player
+          travel={travel}
+          recording={about.recording}
+          playing={playing}
+          onCommand={control.run}
+        />
         {story === undefined && <Why view={view} onSeek={travel.seek} />}
         <Panels
           session={session}

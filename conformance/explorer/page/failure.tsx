@@ -1,4 +1,7 @@
-/** The headline above the servers, which says what went wrong. It needs only a view, so the build can render it too. */
+/**
+ * The headline above the servers, which says what went wrong. It needs only a view, so the build
+ * can render it too.
+ */
 import type { JSX } from 'preact';
 import type { Cause } from '../api/cause.ts';
 import type { View } from '../api/types.ts';
@@ -13,11 +16,18 @@ interface Props {
   readonly isBuiltIn: boolean;
 }
 
-export function Headline({ view: { failure, scene, path }, cause, isBuiltIn }: Props): JSX.Element | null {
+export function Headline({
+  view: { failure, scene, path },
+  cause,
+  isBuiltIn,
+}: Props): JSX.Element | null {
   if (failure === undefined) return null;
   const { property, diverges, repeats, sentence, detail, excerpt } = failure;
   const blamed = cause?.wrong ?? cause?.abstract;
-  const when = blamed !== undefined && blamed.step <= path.steps.length ? `step ${blamed.step}` : 'the next step';
+  const when =
+    blamed !== undefined && blamed.step <= path.steps.length
+      ? `step ${blamed.step}`
+      : 'the next step';
   const source = excerpt && <SourceExcerpt excerpt={excerpt} />;
   return (
     <section class="failure" aria-label="What went wrong" data-long={sentence.length > 64}>
@@ -32,10 +42,15 @@ export function Headline({ view: { failure, scene, path }, cause, isBuiltIn }: P
       )}
       {blamed !== undefined && (
         <div class="cause">
-          <b>{blamed === cause?.wrong ? `Likely cause, in ${when}:` : 'Nearest abstract action:'}</b> {blamed.label} {blamed.summary}.
+          <b>
+            {blamed === cause?.wrong ? `Likely cause, in ${when}:` : 'Nearest abstract action:'}
+          </b>{' '}
+          {blamed.label} {blamed.summary}.
         </div>
       )}
-      {diverges !== true && repeats !== true && !`${sentence} ${detail}`.includes(property) && <p class="quiet">{property} is violated</p>}
+      {diverges !== true && repeats !== true && !`${sentence} ${detail}`.includes(property) && (
+        <p class="quiet">{property} is violated</p>
+      )}
       {source !== undefined && (blamed !== undefined || (isBuiltIn && scene !== undefined)) ? (
         <details class="quiet">
           <summary>Source</summary>

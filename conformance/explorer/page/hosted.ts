@@ -4,7 +4,10 @@ import { isLoopback } from '../../support/index.ts';
 /** Whether the page is served by the user's own machine. */
 export const isLocal = (): boolean => isLoopback(location.hostname);
 
-/** The URL without a fragment, or undefined if the page runs on the user's machine and the repository names no hosted explorer. */
+/**
+ * The URL without a fragment, or undefined if the page runs on the user's machine and the
+ * repository names no hosted explorer.
+ */
 export async function publicPage(): Promise<string | undefined> {
   if (!isLocal()) return `${location.origin}${location.pathname}`;
   try {

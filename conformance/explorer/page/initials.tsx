@@ -11,7 +11,9 @@ const LISTED = 200;
 function differing(view: View, first: View | undefined): string {
   const was = new Map(first?.variables.map(({ name, value }) => [name, tlaText(value)]));
   const own = view.variables.filter(({ name, value }) => was.get(name) !== tlaText(value));
-  return own.length === 0 ? 'the first' : own.map(({ name, value }) => `${name} = ${tlaText(value)}`).join(', ');
+  return own.length === 0
+    ? 'the first'
+    : own.map(({ name, value }) => `${name} = ${tlaText(value)}`).join(', ');
 }
 
 interface Props {
@@ -24,7 +26,8 @@ export function Initials({ session, chosen, onChoose }: Props): JSX.Element {
   const [views, setViews] = useState<readonly View[] | undefined>();
   const [problem, setProblem] = useState<string | undefined>();
   const load = (): void => {
-    if (views === undefined) session.initial().then(setViews, (error: unknown) => setProblem(String(error)));
+    if (views === undefined)
+      session.initial().then(setViews, (error: unknown) => setProblem(String(error)));
   };
   return (
     <details class="initials" onToggle={load}>
@@ -33,13 +36,20 @@ export function Initials({ session, chosen, onChoose }: Props): JSX.Element {
       <ul>
         {(views ?? []).slice(0, LISTED).map((view) => (
           <li key={view.path.initial}>
-            <button type="button" class="name" aria-pressed={view.path.initial === chosen} onClick={() => onChoose(view.path.initial)}>
+            <button
+              type="button"
+              class="name"
+              aria-pressed={view.path.initial === chosen}
+              onClick={() => onChoose(view.path.initial)}
+            >
               {view.path.initial + 1}: {differing(view, views?.[0])}
             </button>
           </li>
         ))}
       </ul>
-      {views !== undefined && views.length > LISTED && <p class="quiet">and {views.length - LISTED} more</p>}
+      {views !== undefined && views.length > LISTED && (
+        <p class="quiet">and {views.length - LISTED} more</p>
+      )}
     </details>
   );
 }

@@ -3,9 +3,26 @@ import type { JSX } from 'preact';
 import { useLayoutEffect, useRef } from 'preact/hooks';
 import { Dialog } from './parts.tsx';
 
-export type Command = 'play' | 'next' | 'previous' | 'take' | 'back' | 'forward' | 'first' | 'last' | 'walk' | 'search' | 'share' | 'help';
+export type Command =
+  | 'play'
+  | 'next'
+  | 'previous'
+  | 'take'
+  | 'back'
+  | 'forward'
+  | 'first'
+  | 'last'
+  | 'walk'
+  | 'search'
+  | 'share'
+  | 'help';
 
-const KEYS: readonly { readonly command: Command; readonly keys: readonly string[]; readonly shown: string; readonly does: string }[] = [
+const KEYS: readonly {
+  readonly command: Command;
+  readonly keys: readonly string[];
+  readonly shown: string;
+  readonly does: string;
+}[] = [
   { command: 'next', keys: ['j'], shown: 'j', does: 'select the next step in the list' },
   { command: 'previous', keys: ['k'], shown: 'k', does: 'select the previous step in the list' },
   { command: 'take', keys: ['Enter'], shown: 'Enter', does: 'take the selected step' },
@@ -23,15 +40,16 @@ const KEYS: readonly { readonly command: Command; readonly keys: readonly string
 const EDITS_A_NUMBER: readonly string[] = ['ArrowLeft', 'ArrowRight', 'Home', 'End'];
 
 /**
- * Whether the focused element needs the key itself. A control that was reached with Tab keeps its usual keys. A click also focuses a control,
- * but nobody then expects Space to click it again.
+ * Whether the focused element needs the key itself. A control that was reached with Tab keeps its
+ * usual keys. A click also focuses a control, but nobody then expects Space to click it again.
  */
 function needsKey(element: HTMLElement, key: string, wasClicked: boolean): boolean {
   if (element.closest('dialog, textarea') !== null) return true;
   if (element.matches('[type=number]')) return EDITS_A_NUMBER.includes(key);
   if (element.matches('[type=range]')) return false;
   if (element.matches('select')) return key === 'Enter' || !wasClicked;
-  if (element.matches('button, summary, a, [type=checkbox], [type=radio]')) return key === 'Enter' || (key === ' ' && !wasClicked);
+  if (element.matches('button, summary, a, [type=checkbox], [type=radio]'))
+    return key === 'Enter' || (key === ' ' && !wasClicked);
   return element.matches('input');
 }
 
@@ -51,7 +69,8 @@ export function useKeys(run: (command: Command) => void): void {
       const focused = target instanceof HTMLElement ? target : document.body;
       if (command === undefined || needsKey(focused, key, wasClicked)) return;
       event.preventDefault();
-      // Otherwise the control would get the release of Space, or the Enter that is meant for the selected step.
+      // Otherwise the control would get the release of Space, or the Enter that is meant for the
+      // selected step.
       if (wasClicked || command === 'next' || command === 'previous') focused.blur();
       latest.current(command);
     };
@@ -77,7 +96,10 @@ export function Help({ onClose }: { onClose(): void }): JSX.Element {
           </div>
         ))}
       </dl>
-      <p>To follow a trace or a cluster's logs, drop the files on the page. It reads ITF, TLC's output and NDJSON logs.</p>
+      <p>
+        To follow a trace or a cluster's logs, drop the files on the page. It reads ITF, TLC's
+        output and NDJSON logs.
+      </p>
     </Dialog>
   );
 }

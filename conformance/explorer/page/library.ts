@@ -2,22 +2,32 @@
 import type { StoryLibrary, StoryRun } from '../api/story.ts';
 import type { About, Checked, Session, SpecSubject, Subject } from '../api/types.ts';
 
-/** The methods of the worker itself. It appends a progress callback to the arguments of every call. */
+/**
+ * The methods of the worker itself. It appends a progress callback to the arguments of every call.
+ */
 export interface WorkerMethods {
   start(base: string): Promise<Pick<StoryLibrary, 'protocols' | 'stories' | 'tours' | 'running'>>;
   story(id: string, hasRule: boolean): Promise<readonly StoryRun[]>;
-  open(subject: Subject, progress: Progress): Promise<{ readonly session: number; readonly about: About }>;
+  open(
+    subject: Subject,
+    progress: Progress,
+  ): Promise<{ readonly session: number; readonly about: About }>;
   check(subject: SpecSubject, progress: Progress): Checked;
 }
 
 type Methods = WorkerMethods & Omit<Session, 'about'>;
 type Progress = (count: number) => boolean;
 
-/** A call of a method of the worker, or of one of its sessions. Each call has its own port for the answer. */
+/**
+ * A call of a method of the worker, or of one of its sessions. Each call has its own port for the
+ * answer.
+ */
 export interface Call<K extends keyof Methods = keyof Methods> {
   readonly to: K;
   readonly session?: number;
-  readonly args: Parameters<Methods[K]> extends [...infer Sent, Progress] ? Sent : Parameters<Methods[K]>;
+  readonly args: Parameters<Methods[K]> extends [...infer Sent, Progress]
+    ? Sent
+    : Parameters<Methods[K]>;
 }
 
 export type Answer<R = unknown> =
@@ -31,7 +41,9 @@ type Ask = <K extends keyof Methods>(call: Call<K>, progress?: Progress) => Prom
 /** Calls a worker. A worker that cannot be loaded answers nothing, so its error is every call's. */
 function callsTo(worker: Worker): Ask {
   const broken = new Promise<never>((_, reject) => {
-    worker.addEventListener('error', (event) => reject(new Error(event.message || 'its worker did not load')));
+    worker.addEventListener('error', (event) =>
+      reject(new Error(event.message || 'its worker did not load')),
+    );
   });
   broken.catch(() => undefined);
   return (call, progress = () => true) => {
@@ -52,7 +64,11 @@ function callsTo(worker: Worker): Ask {
   };
 }
 
-async function openSession(ask: Ask, subject: Subject, progress: (lines: number) => void = () => {}): Promise<Session> {
+async function openSession(
+  ask: Ask,
+  subject: Subject,
+  progress: (lines: number) => void = () => {},
+): Promise<Session> {
   const { session, about } = await ask({ to: 'open', args: [subject] }, (lines) => {
     progress(lines);
     return true;
@@ -61,15 +77,18 @@ async function openSession(ask: Ask, subject: Subject, progress: (lines: number)
     about,
     view: (path) => ask({ to: 'view', session, args: [path] }),
     initial: () => ask({ to: 'initial', session, args: [] }),
-    guards: (path, action, parameters) => ask({ to: 'guards', session, args: [path, action, parameters] }),
+    guards: (path, action, parameters) =>
+      ask({ to: 'guards', session, args: [path, action, parameters] }),
     text: (path) => ask({ to: 'text', session, args: [path] }),
     walk: (path, seed, steps) => ask({ to: 'walk', session, args: [path, seed, steps] }),
-    search: (path, expression, progress) => ask({ to: 'search', session, args: [path, expression] }, progress),
+    search: (path, expression, progress) =>
+      ask({ to: 'search', session, args: [path, expression] }, progress),
     load: (file) => ask({ to: 'load', session, args: [file] }),
   };
 }
 
-const newWorker = (): Worker => new Worker(new URL('./worker.ts', import.meta.url), { type: 'module' });
+const newWorker = (): Worker =>
+  new Worker(new URL('./worker.ts', import.meta.url), { type: 'module' });
 
 /** Starts the worker, and loads the list of protocols and stories. */
 export async function openLibrary(): Promise<StoryLibrary> {
@@ -86,14 +105,25 @@ export async function openLibrary(): Promise<StoryLibrary> {
 /** Milliseconds between two calls of `progress` during a check. */
 const POLL = 100;
 
-/** A check blocks its worker and may never report progress, so the page polls, and stops the check by ending the worker. */
-async function check(subject: SpecSubject, progress: (states: number) => boolean): Promise<Checked> {
+/**
+ * A check blocks its worker and may never report progress, so the page polls, and stops the check
+ * by ending the worker.
+ */
+async function check(
+  subject: SpecSubject,
+  progress: (states: number) => boolean,
+): Promise<Checked> {
   const worker = newWorker();
   let states = 0;
   let timer = 0;
   try {
     return await new Promise<Checked>((resolve, reject) => {
-      timer = window.setInterval(() => progress(states) || reject(new Error(`Stopped after ${states.toLocaleString('en')} states.`)), POLL);
+      timer = window.setInterval(
+        () =>
+          progress(states) ||
+          reject(new Error(`Stopped after ${states.toLocaleString('en')} states.`)),
+        POLL,
+      );
       const count = (found: number): boolean => {
         states = found;
         return true;

@@ -4,7 +4,17 @@ import { decodeText } from '../../support/index.ts';
 import type { BugPage } from '../api/bug-page.ts';
 import { formatSubject, type Link, parseLink, parseSubject, type Trail } from '../api/link.ts';
 import { pathTo } from '../api/path.ts';
-import type { Chapter, Counterexample, Library, Path, Recording, Session, SpecSubject, Subject, TextFile } from '../api/types.ts';
+import type {
+  Chapter,
+  Counterexample,
+  Library,
+  Path,
+  Recording,
+  Session,
+  SpecSubject,
+  Subject,
+  TextFile,
+} from '../api/types.ts';
 import type { Opened } from './explorer.tsx';
 import { localCommand } from './hosted.ts';
 import { reportedBy } from './reported.ts';
@@ -13,12 +23,18 @@ import { START } from './trail.ts';
 import { usualFirst } from './usual.ts';
 
 /** Opens the subject of a link at the state in which the link was made. */
-export async function openLink(library: Library, link: Link, known: Opened | undefined): Promise<Opened> {
+export async function openLink(
+  library: Library,
+  link: Link,
+  known: Opened | undefined,
+): Promise<Opened> {
   // `story/ID` begins a story, `/end` is its last state, and `/cure` what saves the protocol.
   const [id, part] = (link.story ?? storyIn(link.subject))?.split('/') ?? [];
   const named = library.tours.find((s) => s.id === id);
-  if (named === undefined && storyIn(link.subject) !== undefined) throw new Error(`There is no story ${storyIn(link.subject)}.`);
-  // An old link may name a story that has moved to another model. Its path then opens without the story.
+  if (named === undefined && storyIn(link.subject) !== undefined)
+    throw new Error(`There is no story ${storyIn(link.subject)}.`);
+  // An old link may name a story that has moved to another model. Its path then opens without the
+  // story.
   const hasMoved =
     named !== undefined &&
     link.story !== undefined &&
@@ -26,16 +42,20 @@ export async function openLink(library: Library, link: Link, known: Opened | und
   const story = hasMoved ? undefined : named;
   const isCure = story !== undefined && part === 'cure';
   const chapter = isCure ? story.cure : story;
-  const subject = chapter === undefined ? withModel(library, link.subject) : await formatSubject(chapter.subject);
+  const subject =
+    chapter === undefined ? withModel(library, link.subject) : await formatSubject(chapter.subject);
   const session =
-    known?.subject === subject ? known.session : await library.open(chapter?.subject ?? (await parseSubject(subject, fetchSubject)));
+    known?.subject === subject
+      ? known.session
+      : await library.open(chapter?.subject ?? (await parseSubject(subject, fetchSubject)));
   const { recording } = session.about;
   const isNamed = link.state !== undefined || link.trail.path.steps.length > 0;
   if (recording !== undefined) {
     const at = Math.min(link.line ?? (isNamed ? link.trail.at : recording.at), recording.steps);
     return recorded(library, session, subject, { ...recording, at });
   }
-  const trail = chapter !== undefined && link.story === undefined ? beginning(chapter, part) : link.trail;
+  const trail =
+    chapter !== undefined && link.story === undefined ? beginning(chapter, part) : link.trail;
   const opened = { library, session, subject, story, isCure };
   const view = await session
     .view(pathTo(trail.path, trail.at))
@@ -47,10 +67,22 @@ export async function openLink(library: Library, link: Link, known: Opened | und
       notice: `This link leads nowhere any more, so this is the initial state. ${view.message}`,
     };
   const changed = link.state !== undefined && link.state !== view.fingerprint;
-  const notice = changed ? 'This is not the state that the link was made for: the specification has changed since.' : undefined;
-  // What became of each message depends on all states before: without them the first picture would be a wrong one.
-  const before = await Promise.all(Array.from({ length: trail.at }, (_, n) => session.view(pathTo(trail.path, n))));
-  return { ...opened, trail, view, before, notice, reported: reportedBy(link, session.about, view) };
+  const notice = changed
+    ? 'This is not the state that the link was made for: the specification has changed since.'
+    : undefined;
+  // What became of each message depends on all states before: without them the first picture would
+  // be a wrong one.
+  const before = await Promise.all(
+    Array.from({ length: trail.at }, (_, n) => session.view(pathTo(trail.path, n))),
+  );
+  return {
+    ...opened,
+    trail,
+    view,
+    before,
+    notice,
+    reported: reportedBy(link, session.about, view),
+  };
 }
 
 /** Opens the page of a reported bug at the state that a URL fragment names. */
@@ -58,21 +90,26 @@ export async function openBug(library: Library, bug: BugPage, hash: string): Pro
   const link = parseLink(hash);
   if (link === undefined) throw new Error(`${hash} names no state`);
   const opened = await openLink(library, link, undefined);
-  const stale = 'The protocol has changed, so this path no longer shows the bug. Run npm run bug-pages to find a new path.';
+  const stale =
+    'The protocol has changed, so this path no longer shows the bug. Run npm run bug-pages to find a new path.';
   return { ...opened, bug, notice: bug.isStale ? stale : opened.notice };
 }
 
 async function fetchSubject(name: string): Promise<unknown> {
   const answer = await fetch(name, { cache: 'no-store' });
   if (!answer.ok)
-    throw new Error(`This link needs the file ${name}, which "${await localCommand()} explore SPEC.tla" serves while it runs.`);
+    throw new Error(
+      `This link needs the file ${name}, which "${await localCommand()} explore SPEC.tla" serves while it runs.`,
+    );
   return answer.json();
 }
 
 /** A protocol alone stands for its usual model. */
 function withModel(library: Library, subject: string): string {
   const protocol = library.protocols.find(({ name }) => encodeURIComponent(name) === subject);
-  return protocol === undefined ? subject : `${subject}/${encodeURIComponent(usualFirst(protocol.models)[0]?.name ?? '')}`;
+  return protocol === undefined
+    ? subject
+    : `${subject}/${encodeURIComponent(usualFirst(protocol.models)[0]?.name ?? '')}`;
 }
 
 function storyIn(subject: string): string | undefined {
@@ -89,17 +126,37 @@ async function atStart(session: Session): Promise<Pick<Opened, 'trail' | 'view'>
   return { trail: START, view: await session.view(START.path) };
 }
 
-/** Opens what someone dropped on the page. @param progress is told of the lines that are explained, where these are logs */
-async function openSubject(library: Library, subject: Subject, progress?: (lines: number) => void): Promise<Opened> {
+/**
+ * Opens what someone dropped on the page.
+ * @param progress is told of the lines that are explained, where these are logs
+ */
+async function openSubject(
+  library: Library,
+  subject: Subject,
+  progress?: (lines: number) => void,
+): Promise<Opened> {
   const session = await library.open(subject, progress);
   const name = await formatSubject(subject);
   const { recording } = session.about;
   if (recording !== undefined) return recorded(library, session, name, recording);
-  return { library, session, subject: name, story: undefined, isCure: false, notice: undefined, ...(await atStart(session)) };
+  return {
+    library,
+    session,
+    subject: name,
+    story: undefined,
+    isCure: false,
+    notice: undefined,
+    ...(await atStart(session)),
+  };
 }
 
 /** Opens a recording at its most interesting state. */
-async function recorded(library: Library, session: Session, subject: string, { steps, at, summary }: Recording): Promise<Opened> {
+async function recorded(
+  library: Library,
+  session: Session,
+  subject: string,
+  { steps, at, summary }: Recording,
+): Promise<Opened> {
   const path = { initial: 0, steps: Array.from({ length: steps }, () => 0) };
   const opened = { library, session, subject, story: undefined, isCure: false, notice: summary };
   return { ...opened, trail: { ...START, path, at }, view: await session.view(pathTo(path, at)) };
@@ -110,26 +167,51 @@ async function openTrace(opened: Opened, file: TextFile): Promise<Opened> {
   const path = await opened.session.load(file);
   const trail: Trail = { ...START, path };
   const notice = `${file.path}: ${path.steps.length} steps. Go forward to follow them.`;
-  return { ...opened, story: undefined, isCure: false, trail, view: await opened.session.view(pathTo(path, 0)), notice };
+  return {
+    ...opened,
+    story: undefined,
+    isCure: false,
+    trail,
+    view: await opened.session.view(pathTo(path, 0)),
+    notice,
+  };
 }
 
 /** Opens a specification that the user typed, at the end of its counterexample if there is one. */
-export async function openTyped(library: Library, subject: SpecSubject, counterexample: Counterexample | undefined): Promise<Opened> {
+export async function openTyped(
+  library: Library,
+  subject: SpecSubject,
+  counterexample: Counterexample | undefined,
+): Promise<Opened> {
   const plain = await openSubject(library, subject);
   if (counterexample === undefined) return plain;
   const { itf, cycle } = counterexample;
-  const load = (text: string): Promise<Path> => plain.session.load({ path: 'The counterexample', text });
+  const load = (text: string): Promise<Path> =>
+    plain.session.load({ path: 'The counterexample', text });
   // With a VIEW, the cycle may return to a state that only has the same view.
   const closed = cycle && (await load(cycle.itf).catch(() => undefined));
   const path = closed ?? (await load(itf));
   const opened =
-    cycle && closed ? await openSubject(library, { ...subject, cycle: { property: cycle.property, steps: cycle.steps, path } }) : plain;
+    cycle && closed
+      ? await openSubject(library, {
+          ...subject,
+          cycle: { property: cycle.property, steps: cycle.steps, path },
+        })
+      : plain;
   const unclosed = `${cycle?.property} is violated by a cycle from here. The page cannot show it, because no step repeats a state exactly.`;
   const notice = cycle !== undefined && closed === undefined ? unclosed : undefined;
-  return { ...opened, notice, trail: { ...START, path, at: path.steps.length }, view: await opened.session.view(path) };
+  return {
+    ...opened,
+    notice,
+    trail: { ...START, path, at: path.steps.length },
+    view: await opened.session.view(path),
+  };
 }
 
-/** Opens files that the user dropped or chose. @param latest the subject that was open before, to which a dropped trace belongs */
+/**
+ * Opens files that the user dropped or chose.
+ * @param latest the subject that was open before, to which a dropped trace belongs
+ */
 export async function openFiles(
   library: Library,
   files: readonly File[],
@@ -138,11 +220,16 @@ export async function openFiles(
 ): Promise<Opened> {
   const dropped = sortFiles(await readFiles(files));
   if ('kind' in dropped) return openSubject(library, dropped, progress);
-  if (latest === undefined) throw new Error(`${dropped.path} looks like a recorded behaviour. Open its model first, and drop it there.`);
+  if (latest === undefined)
+    throw new Error(
+      `${dropped.path} looks like a recorded behaviour. Open its model first, and drop it there.`,
+    );
   return openTrace(latest, dropped);
 }
 
-/** Larger files than that are no specification, and a trace of that size is for the command line. */
+/**
+ * Larger files than that are no specification, and a trace of that size is for the command line.
+ */
 const MAX_BYTES = 50_000_000;
 
 async function readFiles(files: readonly File[]): Promise<readonly TextFile[]> {
@@ -153,7 +240,12 @@ async function readFiles(files: readonly File[]): Promise<readonly TextFile[]> {
       `${large.name} has ${Math.round(large.size / 1e6)} MB, but the page reads only up to ${MAX_BYTES / 1e6} MB. Use "${command} replay" for larger traces, and "${command} validate" for larger logs.`,
     );
   }
-  return Promise.all(files.map(async (file) => ({ path: file.name, text: decodeText(new Uint8Array(await file.arrayBuffer())) })));
+  return Promise.all(
+    files.map(async (file) => ({
+      path: file.name,
+      text: decodeText(new Uint8Array(await file.arrayBuffer())),
+    })),
+  );
 }
 
 const stem = (path: string): string => path.replace(/\.[^./]*$/, '');
@@ -161,30 +253,49 @@ const stem = (path: string): string => path.replace(/\.[^./]*$/, '');
 /** The module that no other one extends or instantiates. */
 function rootOf(modules: readonly TextFile[]): TextFile | undefined {
   const isUsed = ({ path }: TextFile): boolean =>
-    modules.some((other) => other.path !== path && new RegExp(`\\b(EXTENDS|INSTANCE)\\b[^=]*?\\b${stem(path)}\\b`).test(other.text));
+    modules.some(
+      (other) =>
+        other.path !== path &&
+        new RegExp(`\\b(EXTENDS|INSTANCE)\\b[^=]*?\\b${stem(path)}\\b`).test(other.text),
+    );
   return modules.find((module) => !isUsed(module)) ?? modules[0];
 }
 
 /** The default configuration, with the names that most specifications use. */
 function usualConfig({ path, text }: TextFile): TextFile {
-  return { path: `${stem(path)}.cfg`, text: /^\s*Spec\s*==/m.test(text) ? 'SPECIFICATION Spec\n' : 'INIT Init\nNEXT Next\n' };
+  return {
+    path: `${stem(path)}.cfg`,
+    text: /^\s*Spec\s*==/m.test(text) ? 'SPECIFICATION Spec\n' : 'INIT Init\nNEXT Next\n',
+  };
 }
 
-/** Returns a specification or a cluster's logs as a subject, and a trace as its file. @throws Error for other files */
+/**
+ * Returns a specification or a cluster's logs as a subject, and a trace as its file.
+ * @throws Error for other files
+ */
 function sortFiles(files: readonly TextFile[]): Subject | TextFile {
   const modules = files.filter(({ path }) => path.endsWith('.tla'));
   const configs = files.filter(({ path }) => path.endsWith('.cfg'));
   const [trace] = files;
   if (trace === undefined) throw new Error('You dropped no file.');
-  if (modules.length === 0 && configs.length > 0) throw new Error(`${configs[0]?.path} is a configuration. Drop its .tla file, too.`);
+  if (modules.length === 0 && configs.length > 0)
+    throw new Error(`${configs[0]?.path} is a configuration. Drop its .tla file, too.`);
   // Each server of a cluster writes a log of its own.
   if (files.every(({ path }) => path.endsWith('.ndjson'))) return { kind: 'logs', files };
   if (modules.length === 0 && files.length > 1)
     throw new Error('Drop one trace at a time; only the .ndjson logs of a cluster go together.');
   if (modules.length === 0) return trace;
-  const named = configs.flatMap((config) => modules.find((module) => stem(config.path).startsWith(stem(module.path))) ?? []);
+  const named = configs.flatMap(
+    (config) => modules.find((module) => stem(config.path).startsWith(stem(module.path))) ?? [],
+  );
   const root = named[0] ?? rootOf(modules);
   if (root === undefined) throw new Error('None of these files is a TLA+ module.');
-  const config = configs.find(({ path }) => stem(path) === stem(root.path)) ?? configs[0] ?? usualConfig(root);
-  return { kind: 'spec', module: root.path, config: config.path, files: [...modules, ...(configs.length === 0 ? [config] : configs)] };
+  const config =
+    configs.find(({ path }) => stem(path) === stem(root.path)) ?? configs[0] ?? usualConfig(root);
+  return {
+    kind: 'spec',
+    module: root.path,
+    config: config.path,
+    files: [...modules, ...(configs.length === 0 ? [config] : configs)],
+  };
 }

@@ -1,4 +1,7 @@
-/** The few signs of the page, drawn in one stroke width. They accompany words, and so are hidden from readers of the screen. */
+/**
+ * The few signs of the page, drawn in one stroke width. They accompany words, and so are hidden
+ * from readers of the screen.
+ */
 import type { ComponentChildren, JSX } from 'preact';
 import { useEffect, useId, useRef } from 'preact/hooks';
 
@@ -11,7 +14,8 @@ const PATHS = {
   pause: 'M5.5 3v10M10.5 3v10',
   walk: 'M2 5h3l6 6h3M2 11h3l1.5-1.5M9.5 6.5 11 5h3M12 3l2 2-2 2M12 9l2 2-2 2',
   search: 'M7 2.5a4.5 4.5 0 1 0 0 9 4.5 4.5 0 0 0 0-9M10.5 10.5 14 14',
-  share: 'M6 9.5a3 3 0 0 0 4.2 0l2.4-2.4a3 3 0 0 0-4.2-4.2L7.6 3.7M10 6.5a3 3 0 0 0-4.2 0L3.4 8.9a3 3 0 0 0 4.2 4.2l.8-.8',
+  share:
+    'M6 9.5a3 3 0 0 0 4.2 0l2.4-2.4a3 3 0 0 0-4.2-4.2L7.6 3.7M10 6.5a3 3 0 0 0-4.2 0L3.4 8.9a3 3 0 0 0 4.2 4.2l.8-.8',
   theme: 'M8 2a6 6 0 1 0 0 12ZM8 2a6 6 0 0 1 0 12',
   help: 'M5.5 6a2.5 2.5 0 1 1 3.4 2.3c-.6.3-.9.7-.9 1.4M8 12.2v.3',
   holds: 'm3 8.5 3.2 3.2L13 5',
@@ -53,7 +57,10 @@ export function Dialog({ title, children, onClose }: Props): JSX.Element {
   );
 }
 
-/** Scrolls an element's panel until the element is visible. `scrollIntoView` would also scroll the page, and hide the servers on a phone. */
+/**
+ * Scrolls an element's panel until the element is visible. `scrollIntoView` would also scroll the
+ * page, and hide the servers on a phone.
+ */
 export function revealInPanel(element: HTMLElement | null): void {
   const panel = element?.closest('.scroll');
   if (element === null || !panel) return;
@@ -66,7 +73,13 @@ export function revealInPanel(element: HTMLElement | null): void {
 }
 
 /** The part of a panel that scrolls. */
-export function Scroll({ label, children }: { readonly label: string; readonly children: ComponentChildren }): JSX.Element {
+export function Scroll({
+  label,
+  children,
+}: {
+  readonly label: string;
+  readonly children: ComponentChildren;
+}): JSX.Element {
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: without the focus, nobody can scroll it by keys
     <section class="scroll" aria-label={label} tabIndex={0}>

@@ -2,7 +2,9 @@ import type { JSX } from 'preact';
 
 /** A text in which no line ends between a noun and its number. */
 export function Phrase({ text }: { readonly text: string }): JSX.Element {
-  const parts = text.split(/\b((?:terms?|index|slot|ballot|version|entry|learner) (?:[a-z]?\d+|[A-Z]\d*|n(?:\+\d+)?))\b/);
+  const parts = text.split(
+    /\b((?:terms?|index|slot|ballot|version|entry|learner) (?:[a-z]?\d+|[A-Z]\d*|n(?:\+\d+)?))\b/,
+  );
   return (
     <>
       {parts.map((part, n) =>

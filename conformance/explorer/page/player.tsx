@@ -1,4 +1,6 @@
-/** Plays a path, and draws its timeline with the terms, elections, commits, restarts and violations. */
+/**
+ * Plays a path, and draws its timeline with the terms, elections, commits, restarts and violations.
+ */
 import type { JSX } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { isLeader } from '../api/board.ts';
@@ -25,14 +27,21 @@ export interface Playing {
   changeSpeed(): void;
 }
 
-/** Plays the path. At the end of the path, it starts again. @param chapter the story's chapter, if the user is following one */
-export function usePlaying({ trail, seek }: Pick<Travel, 'trail' | 'seek'>, chapter: Chapter | undefined): Playing {
+/**
+ * Plays the path. At the end of the path, it starts again.
+ * @param chapter the story's chapter, if the user is following one
+ */
+export function usePlaying(
+  { trail, seek }: Pick<Travel, 'trail' | 'seek'>,
+  chapter: Chapter | undefined,
+): Playing {
   const [playing, setPlaying] = useState(false);
   const [level, setLevel] = useState(0);
   const speeds = chapter === undefined ? STEPS_PER_SECOND : READING_SPEEDS;
   const speed = speeds[level] ?? 1;
   const first = chapter === undefined ? 0 : firstCaptioned(chapter);
-  const delay = (chapter === undefined ? 1000 : readingTime(chapter.texts[trail.at - first] ?? '')) / speed;
+  const delay =
+    (chapter === undefined ? 1000 : readingTime(chapter.texts[trail.at - first] ?? '')) / speed;
   const isAtEnd = trail.at >= trail.path.steps.length;
   useLayoutEffect(() => {
     if (isAtEnd) setPlaying(false);
@@ -57,7 +66,13 @@ export function usePlaying({ trail, seek }: Pick<Travel, 'trail' | 'seek'>, chap
 
 type Sign = 'wrong' | 'violated' | 'crash' | 'leader' | 'commit';
 
-const SIGNS: Readonly<Record<Sign, string>> = { wrong: '⚠', violated: '✕', crash: '↯', leader: '★', commit: '✓' };
+const SIGNS: Readonly<Record<Sign, string>> = {
+  wrong: '⚠',
+  violated: '✕',
+  crash: '↯',
+  leader: '★',
+  commit: '✓',
+};
 
 interface Event {
   readonly sign: Sign;
@@ -75,28 +90,51 @@ const WRONG: Event = { sign: 'wrong', text: 'the first wrong step' };
 const isRestart = (action: string): boolean => /restart|crash|powerLoss/i.test(action);
 
 /** The most serious event between two states. */
-function eventBetween(before: View | undefined, view: View | undefined, actions: readonly string[]): Event | undefined {
+function eventBetween(
+  before: View | undefined,
+  view: View | undefined,
+  actions: readonly string[],
+): Event | undefined {
   const was = new Map(before?.scene?.servers.map((server) => [server.name, server]));
   const violated = violatedIn(view).filter((name) => !violatedIn(before).includes(name));
   if (violated.length > 0) return { sign: 'violated', text: `violates ${violated.join(', ')}` };
   const restart = actions.find(isRestart);
   if (restart !== undefined) return { sign: 'crash', text: restart };
   const servers = before === undefined ? [] : (view?.scene?.servers ?? []);
-  const elected = servers.find((server) => isLeader(server) && was.get(server.name)?.role !== server.role);
+  const elected = servers.find(
+    (server) => isLeader(server) && was.get(server.name)?.role !== server.role,
+  );
   if (elected !== undefined)
-    return { sign: 'leader', text: `${elected.name} leads${elected.term === undefined ? '' : ` term ${elected.term}`}` };
+    return {
+      sign: 'leader',
+      text: `${elected.name} leads${elected.term === undefined ? '' : ` term ${elected.term}`}`,
+    };
   const most = Math.max(0, ...[...was.values()].map((server) => server.commitIndex ?? 0));
   const commits = servers.find((server) => (server.commitIndex ?? 0) > most);
-  return commits === undefined ? undefined : { sign: 'commit', text: `${commits.name} commits index ${commits.commitIndex}` };
+  return commits === undefined
+    ? undefined
+    : { sign: 'commit', text: `${commits.name} commits index ${commits.commitIndex}` };
 }
 
-const latestTerm = (view: View | undefined): number => Math.max(0, ...(view?.scene?.servers.map((server) => server.term ?? 0) ?? []));
+const latestTerm = (view: View | undefined): number =>
+  Math.max(0, ...(view?.scene?.servers.map((server) => server.term ?? 0) ?? []));
 
-function Marks({ marks, last }: { readonly marks: readonly Mark[]; readonly last: number }): JSX.Element {
+function Marks({
+  marks,
+  last,
+}: {
+  readonly marks: readonly Mark[];
+  readonly last: number;
+}): JSX.Element {
   return (
     <ol class="marks">
       {marks.map(({ at, steps, sign, text }) => (
-        <li key={at} data-sign={sign} style={{ left: `${(100 * at) / Math.max(1, last)}%` }} title={`${steps}: ${text}`}>
+        <li
+          key={at}
+          data-sign={sign}
+          style={{ left: `${(100 * at) / Math.max(1, last)}%` }}
+          title={`${steps}: ${text}`}
+        >
           <span aria-hidden="true">{SIGNS[sign]}</span>
           <span class="for-readers">
             {steps}: {text}
@@ -114,27 +152,50 @@ interface Props {
   onCommand(command: Command): void;
 }
 
-export function Player({ travel: { trail, views, samples, seek }, recording, playing, onCommand }: Props): JSX.Element {
+export function Player({
+  travel: { trail, views, samples, seek },
+  recording,
+  playing,
+  onCommand,
+}: Props): JSX.Element {
   const { at, path } = trail;
   const last = path.steps.length;
   const stepAfter = (n: number): Step | undefined => views[n]?.steps[path.steps[n] ?? -1];
-  const spans = useMemo(() => samples.map((to, n) => ({ from: samples[n - 1] ?? -1, to })), [samples]);
+  const spans = useMemo(
+    () => samples.map((to, n) => ({ from: samples[n - 1] ?? -1, to })),
+    [samples],
+  );
   const marks = useMemo(
     () =>
       spans.flatMap(({ from, to }) => {
-        const actions = recording?.actions.slice(Math.max(0, from), to) ?? [stepAfter(from)?.action ?? ''];
-        const isWrong = to < last && views[last]?.failure !== undefined && views[last].cause?.wrong?.step === to;
+        const actions = recording?.actions.slice(Math.max(0, from), to) ?? [
+          stepAfter(from)?.action ?? '',
+        ];
+        const isWrong =
+          to < last && views[last]?.failure !== undefined && views[last].cause?.wrong?.step === to;
         const event = isWrong ? WRONG : eventBetween(views[from], views[to], actions);
         const isSampled = to - from > 1;
         // Nearly every stretch of a long log contains a commit.
         if (event === undefined || (isSampled && event.sign === 'commit')) return [];
-        return [{ ...event, at: to, steps: isSampled ? `steps ${from + 1} to ${to}` : `step ${to}` }];
+        return [
+          { ...event, at: to, steps: isSampled ? `steps ${from + 1} to ${to}` : `step ${to}` },
+        ];
       }),
     [spans, views, path, recording],
   );
   const step = stepAfter(at - 1)?.inner ?? stepAfter(at - 1);
-  const move = (command: 'first' | 'back' | 'forward' | 'last', label: string, possible: boolean): JSX.Element => (
-    <button type="button" aria-label={label} title={label} disabled={!possible} onClick={() => onCommand(command)}>
+  const move = (
+    command: 'first' | 'back' | 'forward' | 'last',
+    label: string,
+    possible: boolean,
+  ): JSX.Element => (
+    <button
+      type="button"
+      aria-label={label}
+      title={label}
+      disabled={!possible}
+      onClick={() => onCommand(command)}
+    >
       <Icon name={command} />
     </button>
   );
@@ -162,7 +223,12 @@ export function Player({ travel: { trail, views, samples, seek }, recording, pla
       <div class="track">
         <div class="terms" aria-hidden="true">
           {spans.slice(1).map(({ from, to }) => (
-            <span key={to} class={termClass(latestTerm(views[to]))} style={{ flexGrow: to - from }} data-ahead={from >= at} />
+            <span
+              key={to}
+              class={termClass(latestTerm(views[to]))}
+              style={{ flexGrow: to - from }}
+              data-ahead={from >= at}
+            />
           ))}
         </div>
         <input
@@ -181,7 +247,11 @@ export function Player({ travel: { trail, views, samples, seek }, recording, pla
         <span class="count">
           {at} of {last}
         </span>{' '}
-        <code>{step === undefined ? at === 0 && 'initial state' : `${step.action}(${step.parameters.join(', ')})`}</code>
+        <code>
+          {step === undefined
+            ? at === 0 && 'initial state'
+            : `${step.action}(${step.parameters.join(', ')})`}
+        </code>
       </output>
     </section>
   );

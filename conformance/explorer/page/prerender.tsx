@@ -1,4 +1,7 @@
-/** Renders a bug's page to HTML when the explorer is built, so that the broken state is visible before any script has run. */
+/**
+ * Renders a bug's page to HTML when the explorer is built, so that the broken state is visible
+ * before any script has run.
+ */
 import { renderToString } from 'preact-render-to-string';
 import type { BugPage } from '../api/bug-page.ts';
 import type { Library } from '../api/types.ts';
@@ -7,6 +10,10 @@ import { openBug } from './open.ts';
 
 export async function prerender(library: Library, bug: BugPage): Promise<string> {
   const opened = await openBug(library, bug, bug.link);
-  // The menus do nothing until the script has started, and their other options would be a fifth of the page.
-  return renderToString(<Explorer opened={opened} />).replace(/(?<=<\/option>)<option(?![^>]* selected)[^>]*>[^<]*<\/option>/g, '');
+  // The menus do nothing until the script has started, and their other options would be a fifth of
+  // the page.
+  return renderToString(<Explorer opened={opened} />).replace(
+    /(?<=<\/option>)<option(?![^>]* selected)[^>]*>[^<]*<\/option>/g,
+    '',
+  );
 }

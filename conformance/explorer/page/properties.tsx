@@ -7,9 +7,16 @@ export function Properties({ view }: { readonly view: View }): JSX.Element {
   const all = [...view.properties, ...view.kept];
   const violated = all.filter((p) => !p.holds);
   return (
-    <section class="panel properties" aria-labelledby="properties-title" data-violated={violated.length > 0}>
+    <section
+      class="panel properties"
+      aria-labelledby="properties-title"
+      data-violated={violated.length > 0}
+    >
       <h2 id="properties-title">
-        Properties <span class="count">{violated.length === 0 ? `all ${all.length} hold` : `${violated.length} violated`}</span>
+        Properties{' '}
+        <span class="count">
+          {violated.length === 0 ? `all ${all.length} hold` : `${violated.length} violated`}
+        </span>
       </h2>
       <Scroll label="Properties">
         {all.length === 0 && <p class="quiet">The configuration has no invariants.</p>}
@@ -19,7 +26,9 @@ export function Properties({ view }: { readonly view: View }): JSX.Element {
               <Icon name={holds ? 'holds' : 'fails'} />
               <span>
                 {name}
-                {!holds && <strong>{error === undefined ? ' is violated' : ' cannot be evaluated'}</strong>}
+                {!holds && (
+                  <strong>{error === undefined ? ' is violated' : ' cannot be evaluated'}</strong>
+                )}
               </span>
             </li>
           ))}

@@ -8,7 +8,10 @@ export interface Question {
 const QUESTIONS: Readonly<Record<string, readonly Question[]>> = {
   raft: [
     { title: 'A leader', expression: '\\E i \\in Server : state[i] = "Leader"' },
-    { title: 'Two leaders at the same time', expression: '\\E i, j \\in Server : i # j /\\ state[i] = "Leader" /\\ state[j] = "Leader"' },
+    {
+      title: 'Two leaders at the same time',
+      expression: '\\E i, j \\in Server : i # j /\\ state[i] = "Leader" /\\ state[j] = "Leader"',
+    },
     {
       title: 'A leader with an uncommitted entry of an older term',
       expression:
@@ -17,7 +20,8 @@ const QUESTIONS: Readonly<Record<string, readonly Question[]>> = {
     { title: 'A committed entry', expression: '\\E i \\in Server : commitIndex[i] > 0' },
     {
       title: 'Logs that conflict',
-      expression: '\\E i, j \\in Server : \\E n \\in LogIndexes(i) \\cap LogIndexes(j) : EntryAt(i, n).term # EntryAt(j, n).term',
+      expression:
+        '\\E i, j \\in Server : \\E n \\in LogIndexes(i) \\cap LogIndexes(j) : EntryAt(i, n).term # EntryAt(j, n).term',
     },
   ],
   'pull-raft': [
@@ -36,8 +40,14 @@ const QUESTIONS: Readonly<Record<string, readonly Question[]>> = {
   ],
   paxos: [
     { title: 'A chosen value', expression: 'chosen # {}' },
-    { title: 'A chosen value that no learner knows', expression: 'chosen # {} /\\ \\A l \\in Learner : learned[l] = None' },
-    { title: 'Acceptors that have accepted different values', expression: 'Cardinality({maxVal[a] : a \\in Acceptor} \\ {None}) > 1' },
+    {
+      title: 'A chosen value that no learner knows',
+      expression: 'chosen # {} /\\ \\A l \\in Learner : learned[l] = None',
+    },
+    {
+      title: 'Acceptors that have accepted different values',
+      expression: 'Cardinality({maxVal[a] : a \\in Acceptor} \\ {None}) > 1',
+    },
     {
       title: 'A proposer that was outbid',
       expression: '\\E p \\in Proposer : bal[p] >= 0 /\\ \\A a \\in Acceptor : maxBal[a] > bal[p]',
@@ -45,19 +55,39 @@ const QUESTIONS: Readonly<Record<string, readonly Question[]>> = {
   ],
   'multi-paxos': [
     { title: 'A leader', expression: '\\E i \\in Replica : phase[i] = "lead"' },
-    { title: 'Two leaders at the same time', expression: '\\E i, j \\in Replica : i # j /\\ phase[i] = "lead" /\\ phase[j] = "lead"' },
+    {
+      title: 'Two leaders at the same time',
+      expression: '\\E i, j \\in Replica : i # j /\\ phase[i] = "lead" /\\ phase[j] = "lead"',
+    },
     { title: 'A decided slot', expression: 'Len(committed) > 0' },
-    { title: 'A replica that is behind', expression: '\\E i, j \\in Replica : commit[i] < commit[j]' },
+    {
+      title: 'A replica that is behind',
+      expression: '\\E i, j \\in Replica : commit[i] < commit[j]',
+    },
   ],
   client: [
     { title: 'A committed entry', expression: 'Len(log) > 0' },
-    { title: 'A client that waits for two answers', expression: '\\E c \\in Client : Cardinality(outstanding[c]) > 1' },
-    { title: 'Servers whose machines have executed different entries', expression: '\\E s, t \\in Server : applied[s] # applied[t]' },
+    {
+      title: 'A client that waits for two answers',
+      expression: '\\E c \\in Client : Cardinality(outstanding[c]) > 1',
+    },
+    {
+      title: 'Servers whose machines have executed different entries',
+      expression: '\\E s, t \\in Server : applied[s] # applied[t]',
+    },
   ],
 };
 
-/** The suggested searches for a protocol, plus one for a violated invariant if the model has any. */
-export function questionsFor(protocol: string | undefined, properties: readonly string[]): readonly Question[] {
-  const broken = properties.length === 0 ? [] : [{ title: 'A violated invariant', expression: `~(${properties.join(' /\\ ')})` }];
+/**
+ * The suggested searches for a protocol, plus one for a violated invariant if the model has any.
+ */
+export function questionsFor(
+  protocol: string | undefined,
+  properties: readonly string[],
+): readonly Question[] {
+  const broken =
+    properties.length === 0
+      ? []
+      : [{ title: 'A violated invariant', expression: `~(${properties.join(' /\\ ')})` }];
   return [...(QUESTIONS[protocol ?? ''] ?? []), ...broken];
 }

@@ -1,4 +1,7 @@
-/** Shows the step that a report's link points at as the failure of the link's state, in which all properties may still hold. */
+/**
+ * Shows the step that a report's link points at as the failure of the link's state, in which all
+ * properties may still hold.
+ */
 import { differenceQuery, headlineOf, type StepDifference } from '../api/difference.ts';
 import type { Link } from '../api/link.ts';
 import { type Call, differingIn, labelOf } from '../api/path.ts';
@@ -8,7 +11,10 @@ export interface Reported {
   /** The fingerprint of the state. */
   readonly state: string;
   readonly difference: StepDifference;
-  /** The same difference, unless the page found it by running the code. Only this one stays in the URL. */
+  /**
+   * The same difference, unless the page found it by running the code. Only this one stays in the
+   * URL.
+   */
   readonly ofLink: StepDifference | undefined;
   /** The step's action, if the specification has it. */
   readonly call: Call | undefined;
@@ -19,7 +25,11 @@ function foundIn({ steps, failure }: View): StepDifference | undefined {
   const step = differingIn(steps);
   if (step === undefined || failure !== undefined) return undefined;
   const onlyOneSide = step.side === 'code' ? 'code-only' : 'spec-only';
-  return { kind: step.difference === undefined ? onlyOneSide : 'disagree', step: labelOf(step), detail: step.difference };
+  return {
+    kind: step.difference === undefined ? onlyOneSide : 'disagree',
+    step: labelOf(step),
+    detail: step.difference,
+  };
 }
 
 /** @param view the state that the link leads to */
@@ -27,14 +37,19 @@ export function reportedBy(link: Link, about: About, view: View): Reported | und
   const isLinkedState = link.state === view.fingerprint && link.story === undefined;
   const difference = isLinkedState ? (link.difference ?? foundIn(view)) : undefined;
   if (difference === undefined) return undefined;
-  const calls = about.actions.flatMap(({ name, parameters }) => parameters.map((values) => ({ action: name, parameters: values })));
+  const calls = about.actions.flatMap(({ name, parameters }) =>
+    parameters.map((values) => ({ action: name, parameters: values })),
+  );
   const call = calls.find((one) => labelOf(one) === difference.step);
   return { state: view.fingerprint, difference, ofLink: link.difference, call };
 }
 
 /** Whether a link points at another step than the one that the page was opened with. */
 export function reportsAnother({ state, difference }: Link, known: Reported | undefined): boolean {
-  return difference !== undefined && (state !== known?.state || differenceQuery(difference) !== differenceQuery(known?.ofLink));
+  return (
+    difference !== undefined &&
+    (state !== known?.state || differenceQuery(difference) !== differenceQuery(known?.ofLink))
+  );
 }
 
 /** The view with the reported step as its failure. */
@@ -44,8 +59,12 @@ export function withReported(view: View, reported: Reported | undefined): View {
   const cause = foundIn(view)?.step === difference.step ? view.cause : undefined;
   // The page cannot confirm a link's claim, and the code may have been fixed since.
   const detail =
-    ofLink !== undefined ? `From the report${difference.detail === undefined ? '.' : `: ${difference.detail}`}` : difference.detail;
-  const servers = view.scene?.servers.map(({ name }) => name).filter((name) => name === call?.parameters[0]) ?? [];
+    ofLink !== undefined
+      ? `From the report${difference.detail === undefined ? '.' : `: ${difference.detail}`}`
+      : difference.detail;
+  const servers =
+    view.scene?.servers.map(({ name }) => name).filter((name) => name === call?.parameters[0]) ??
+    [];
   const failure = {
     property: call?.action ?? difference.step,
     diverges: true,

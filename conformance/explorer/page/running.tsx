@@ -46,7 +46,11 @@ export function Running({ library }: { readonly library: Library }): JSX.Element
   const view = views[at];
   const step = views[at - 1]?.steps[path.steps[at - 1] ?? -1];
   return (
-    <figure class="running" role="img" aria-label="Three servers elect a leader, copy its log, and replace the leader.">
+    <figure
+      class="running"
+      role="img"
+      aria-label="Three servers elect a leader, copy its log, and replace the leader."
+    >
       {view?.scene !== undefined && (
         <div inert>
           <Stage

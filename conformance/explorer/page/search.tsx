@@ -20,7 +20,11 @@ type Progress =
   | { readonly kind: 'over'; readonly message: string; readonly failed: boolean };
 
 /** Runs searches, one at a time. */
-function useSearch({ session, from, onFound }: Props): { readonly progress: Progress; search(expression: string): void; stop(): void } {
+function useSearch({ session, from, onFound }: Props): {
+  readonly progress: Progress;
+  search(expression: string): void;
+  stop(): void;
+} {
   const [progress, setProgress] = useState<Progress>({ kind: 'idle' });
   const running = useRef(false);
   const search = async (expression: string): Promise<void> => {
@@ -52,14 +56,19 @@ function Outcome({ progress }: { readonly progress: Progress }): JSX.Element {
   return (
     <output>
       {progress.kind === 'running' && `${counted(progress.states, 'state')} seen`}
-      {progress.kind === 'over' && <span class={progress.failed ? 'bad message' : 'message'}>{progress.message}</span>}
+      {progress.kind === 'over' && (
+        <span class={progress.failed ? 'bad message' : 'message'}>{progress.message}</span>
+      )}
     </output>
   );
 }
 
 export function Search(props: Props): JSX.Element {
   const { subject, properties } = props.session.about;
-  const questions = questionsFor(subject.kind === 'model' ? subject.protocol : undefined, properties);
+  const questions = questionsFor(
+    subject.kind === 'model' ? subject.protocol : undefined,
+    properties,
+  );
   const [expression, setExpression] = useState(questions[0]?.expression ?? '');
   const { progress, search, stop } = useSearch(props);
   const close = (): void => {
@@ -91,7 +100,12 @@ export function Search(props: Props): JSX.Element {
         </fieldset>
         <label class="expression">
           or where this TLA+ expression is true
-          <textarea rows={3} spellcheck={false} value={expression} onInput={(event) => setExpression(event.currentTarget.value)} />
+          <textarea
+            rows={3}
+            spellcheck={false}
+            value={expression}
+            onInput={(event) => setExpression(event.currentTarget.value)}
+          />
         </label>
         <div class="buttons">
           {progress.kind === 'running' ? (

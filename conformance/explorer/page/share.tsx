@@ -1,4 +1,7 @@
-/** The Share button. It copies a link only if other people can open it, and otherwise explains why they cannot. */
+/**
+ * The Share button. It copies a link only if other people can open it, and otherwise explains why
+ * they cannot.
+ */
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { grouped } from '../../support/index.ts';
@@ -36,7 +39,10 @@ async function copyLink(page: string | undefined, fragment: string | undefined):
   }
 }
 
-/** @param fragment returns the link from its `#` on, or undefined for logs, which no link can contain */
+/**
+ * @param fragment returns the link from its `#` on, or undefined for logs, which no link can
+ *   contain
+ */
 export function useShare(fragment: () => Promise<string | undefined>): Share {
   // Fetched early, because browsers allow copying only shortly after a click.
   const page = useRef<Promise<string | undefined>>();
@@ -50,7 +56,8 @@ export function useShare(fragment: () => Promise<string | undefined>): Share {
     const timer = setTimeout(dismiss, CONFIRMATION);
     return () => clearTimeout(timer);
   }, [outcome]);
-  const share = async (): Promise<void> => setOutcome(await copyLink(await (page.current ?? publicPage()), await fragment()));
+  const share = async (): Promise<void> =>
+    setOutcome(await copyLink(await (page.current ?? publicPage()), await fragment()));
   return { outcome, share: () => void share(), dismiss };
 }
 
@@ -63,38 +70,61 @@ function Copyable({ label, text }: { readonly label: string; readonly text: stri
   );
 }
 
-function Explanation({ outcome }: { readonly outcome: Exclude<Outcome, { readonly kind: 'copied' }> }): JSX.Element {
+function Explanation({
+  outcome,
+}: {
+  readonly outcome: Exclude<Outcome, { readonly kind: 'copied' }>;
+}): JSX.Element {
   switch (outcome.kind) {
     case 'clipboard refused':
-      return <Copyable label="The browser did not allow copying. Copy the link from here:" text={outcome.url} />;
+      return (
+        <Copyable
+          label="The browser did not allow copying. Copy the link from here:"
+          text={outcome.url}
+        />
+      );
     case 'logs':
-      return <p>A link cannot contain logs. Send the log files instead, which others can drop on their own explorer.</p>;
+      return (
+        <p>
+          A link cannot contain logs. Send the log files instead, which others can drop on their own
+          explorer.
+        </p>
+      );
     case 'too long':
       return (
         <p>
-          This specification is too large for a link. The link would have {grouped(outcome.length)} characters, and the limit is{' '}
-          {grouped(MAX_LINK)}. Send it as files instead.
+          This specification is too large for a link. The link would have {grouped(outcome.length)}{' '}
+          characters, and the limit is {grouped(MAX_LINK)}. Send it as files instead.
         </p>
       );
     case 'not hosted':
       return (
         <>
           <p>This page runs on your computer, so other people cannot open its URL.</p>
-          <Copyable label="Anyone who runs the explorer can append this to its URL:" text={outcome.fragment} />
+          <Copyable
+            label="Anyone who runs the explorer can append this to its URL:"
+            text={outcome.fragment}
+          />
           <p>
-            To share complete links, host the explorer and store its URL with <code>npm pkg set lockstep.explorer=URL</code>.
+            To share complete links, host the explorer and store its URL with{' '}
+            <code>npm pkg set lockstep.explorer=URL</code>.
           </p>
         </>
       );
   }
 }
 
-export function ShareButton({ share: { outcome, share, dismiss } }: { readonly share: Share }): JSX.Element {
+export function ShareButton({
+  share: { outcome, share, dismiss },
+}: {
+  readonly share: Share;
+}): JSX.Element {
   const copied = outcome?.kind === 'copied';
   return (
     <>
       <button type="button" title="Share a link" onClick={share}>
-        <Icon name={copied ? 'holds' : 'share'} /> <span class="word">{copied ? 'Copied' : 'Share'}</span>
+        <Icon name={copied ? 'holds' : 'share'} />{' '}
+        <span class="word">{copied ? 'Copied' : 'Share'}</span>
       </button>
       <span class="for-readers" role="status">
         {copied && 'Link copied.'}

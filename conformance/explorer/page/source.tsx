@@ -1,11 +1,22 @@
-/** An action in the specification and in the code, side by side, with the guards that hold and that fail. The definitions that it uses open in place. */
+/**
+ * An action in the specification and in the code, side by side, with the guards that hold and that
+ * fail. The definitions that it uses open in place.
+ */
 
 import type { JSX } from 'preact';
 import { useEffect, useId, useMemo, useState } from 'preact/hooks';
 import { messageOf } from '../../support/index.ts';
 import type { Texts } from '../api/host.ts';
 import type { Change, Guard, Path, Place, Rule, Session } from '../api/types.ts';
-import { definitionOf, languageOf, linesOf, neighbours, type Token, tokens, wayTo } from './definitions.ts';
+import {
+  definitionOf,
+  languageOf,
+  linesOf,
+  neighbours,
+  type Token,
+  tokens,
+  wayTo,
+} from './definitions.ts';
 import { Icon, Scroll } from './parts.tsx';
 
 /** An action with parameters, and the state that its guards are evaluated in. */
@@ -15,7 +26,10 @@ export interface Explained {
   readonly path: Path;
   /** It was taken from there: the state is the one before. */
   readonly taken: boolean;
-  /** The sides on which the action is enabled. A false condition on such a side only selects a branch. */
+  /**
+   * The sides on which the action is enabled. A false condition on such a side only selects a
+   * branch.
+   */
   readonly enabled: { readonly spec: boolean; readonly code: boolean };
 }
 
@@ -41,7 +55,10 @@ async function textsAround(session: Session, places: readonly Place[]): Promise<
   return texts;
 }
 
-/** The texts of both sides, and the guards. What cannot be said of the guards does not hide the texts. */
+/**
+ * The texts of both sides, and the guards. What cannot be said of the guards does not hide the
+ * texts.
+ */
 function useSource(session: Session, explained: Explained | undefined): Loaded {
   const [loaded, setLoaded] = useState<Loaded>(NOTHING);
   useEffect(() => {
@@ -49,9 +66,16 @@ function useSource(session: Session, explained: Explained | undefined): Loaded {
     const load = async (): Promise<Loaded> => {
       const about = session.about.actions.find((a) => a.name === explained?.action);
       if (about === undefined || explained === undefined) return NOTHING;
-      const texts = await textsAround(session, about.code === undefined ? [about.spec] : [about.spec, about.code]);
+      const texts = await textsAround(
+        session,
+        about.code === undefined ? [about.spec] : [about.spec, about.code],
+      );
       try {
-        return { texts, guards: await session.guards(explained.path, explained.action, explained.parameters), problem: undefined };
+        return {
+          texts,
+          guards: await session.guards(explained.path, explained.action, explained.parameters),
+          problem: undefined,
+        };
       } catch (error) {
         return { texts, guards: [], problem: messageOf(error) };
       }
@@ -68,7 +92,12 @@ function useSource(session: Session, explained: Explained | undefined): Loaded {
 }
 
 /** A guard below an `\\E` can be both: true for one message, false for another. */
-const RESULTS = { holds: 'holds', fails: 'fails', both: 'holds for some and fails for others', 'not reached': 'was not reached' } as const;
+const RESULTS = {
+  holds: 'holds',
+  fails: 'fails',
+  both: 'holds for some and fails for others',
+  'not reached': 'was not reached',
+} as const;
 
 /** What all lines of a side need to know. */
 interface Side {
@@ -92,7 +121,13 @@ interface WordProps {
 function Word({ token: { kind, text }, target, open, onToggle }: WordProps): JSX.Element {
   if (target === undefined) return <span class={kind}>{text}</span>;
   return (
-    <button type="button" class="definition" aria-expanded={open} title={`${target.path}:${target.line}`} onClick={() => onToggle(text)}>
+    <button
+      type="button"
+      class="definition"
+      aria-expanded={open}
+      title={`${target.path}:${target.line}`}
+      onClick={() => onToggle(text)}
+    >
       {text}
     </button>
   );
@@ -126,12 +161,23 @@ function Lines({ side, place, depth }: LinesProps): JSX.Element {
         const change = changes.find((c) => c.place.path === place.path && c.place.line === number);
         const opened: (readonly [name: string, target: Place])[] = [];
         const words = tokens(line, language).map((token, i) => {
-          const target = token.kind === 'name' ? definitionOf(texts, language, token.text) : undefined;
-          const isItself = target !== undefined && within({ place }, target.line) && target.path === place.path;
+          const target =
+            token.kind === 'name' ? definitionOf(texts, language, token.text) : undefined;
+          const isItself =
+            target !== undefined && within({ place }, target.line) && target.path === place.path;
           // Only where it stands first: below, the same name would open the same lines again.
-          if (target !== undefined && !isItself && isOpen(token.text) && !told.has(token.text)) opened.push([token.text, target]);
+          if (target !== undefined && !isItself && isOpen(token.text) && !told.has(token.text))
+            opened.push([token.text, target]);
           if (target !== undefined) told.add(token.text);
-          return <Word key={String(i)} token={token} target={isItself ? undefined : target} open={isOpen(token.text)} onToggle={toggle} />;
+          return (
+            <Word
+              key={String(i)}
+              token={token}
+              target={isItself ? undefined : target}
+              open={isOpen(token.text)}
+              onToggle={toggle}
+            />
+          );
         });
         return (
           <>
@@ -151,7 +197,9 @@ function Lines({ side, place, depth }: LinesProps): JSX.Element {
               <span class="line-number" aria-hidden="true">
                 {number}
               </span>
-              <span class="sign">{first && guard.result !== 'not reached' && <Icon name={guard.result} />}</span>
+              <span class="sign">
+                {first && guard.result !== 'not reached' && <Icon name={guard.result} />}
+              </span>
               <code>{line === '' ? ' ' : words}</code>
               {first && <span class="for-readers">{`(this guard ${RESULTS[guard.result]})`}</span>}
             </li>
@@ -177,10 +225,13 @@ function Listing({ title, place, ...side }: ListingProps): JSX.Element {
   const way = useMemo(() => {
     const isThere = (at: Place): boolean =>
       (rule !== undefined && linesOf(texts, at).some((line) => line.includes(rule))) ||
-      changes.some((c) => c.place.path === at.path && c.place.line >= at.line && c.place.line <= at.endLine);
+      changes.some(
+        (c) => c.place.path === at.path && c.place.line >= at.line && c.place.line <= at.endLine,
+      );
     return rule === undefined && changes.length === 0 ? [] : (wayTo(texts, place, isThere) ?? []);
   }, [texts, changes, rule, place]);
-  const isHere = ({ place: at }: Guard): boolean => at.path === place.path && at.line >= place.line && at.line <= place.endLine;
+  const isHere = ({ place: at }: Guard): boolean =>
+    at.path === place.path && at.line >= place.line && at.line <= place.endLine;
   const elsewhere = guards.filter((guard) => !isHere(guard) && guard.result !== 'not reached');
   return (
     <figure class="listing">
@@ -190,7 +241,11 @@ function Listing({ title, place, ...side }: ListingProps): JSX.Element {
       {elsewhere.length > 0 && (
         <ul class="elsewhere" aria-label="Guards in other definitions">
           {elsewhere.map(({ text: guard, place: at, result }) => (
-            <li key={`${at.line} ${guard}`} data-guard={result} title={`${guard} ${RESULTS[result]}, ${at.path}:${at.line}`}>
+            <li
+              key={`${at.line} ${guard}`}
+              data-guard={result}
+              title={`${guard} ${RESULTS[result]}, ${at.path}:${at.line}`}
+            >
               {result !== 'not reached' && <Icon name={result} />}
               <code>{guard}</code>
               <span class="quiet">line {at.line}</span>
@@ -199,7 +254,12 @@ function Listing({ title, place, ...side }: ListingProps): JSX.Element {
         </ul>
       )}
       <Scroll label={title}>
-        <Lines key={`${place.line} ${way.join(' ')}`} side={{ ...side, way }} place={place} depth={0} />
+        <Lines
+          key={`${place.line} ${way.join(' ')}`}
+          side={{ ...side, way }}
+          place={place}
+          depth={0}
+        />
       </Scroll>
     </figure>
   );
@@ -223,41 +283,71 @@ export function Source({ session, explained, rule, onExplain }: Props): JSX.Elem
   const guardsOf = (side: Guard['side']): readonly Guard[] =>
     guards
       .filter((g) => g.side === side)
-      .map((g) => (g.result === 'fails' && explained?.enabled[side] === true ? { ...g, result: 'not reached' } : g));
-  const listing = (title: string, side: Guard['side'], changes: readonly Change[], text: string | undefined): JSX.Element | null => {
+      .map((g) =>
+        g.result === 'fails' && explained?.enabled[side] === true
+          ? { ...g, result: 'not reached' }
+          : g,
+      );
+  const listing = (
+    title: string,
+    side: Guard['side'],
+    changes: readonly Change[],
+    text: string | undefined,
+  ): JSX.Element | null => {
     const place = action?.[side];
     if (place === undefined || !texts.has(place.path)) return null;
     return (
-      <Listing title={title} place={place} texts={texts} guards={guardsOf(side)} changes={changes} rule={isRuled ? text : undefined} />
+      <Listing
+        title={title}
+        place={place}
+        texts={texts}
+        guards={guardsOf(side)}
+        changes={changes}
+        rule={isRuled ? text : undefined}
+      />
     );
   };
   return (
     <section class="panel source" aria-labelledby="source-title">
       <h2 id="source-title">
         <label for={id}>Action</label>
-        <select id={id} value={action?.name ?? ''} onChange={(event) => onExplain(event.currentTarget.value, [])}>
+        <select
+          id={id}
+          value={action?.name ?? ''}
+          onChange={(event) => onExplain(event.currentTarget.value, [])}
+        >
           {action === undefined && <option value="">choose one</option>}
           {about.actions.map(({ name }) => (
             <option key={name}>{name}</option>
           ))}
         </select>
-        {explained !== undefined && action !== undefined && explained.parameters.length > 0 && action.parameters.length > 0 && (
-          <select
-            aria-label="Parameters"
-            value={explained.parameters.join(', ')}
-            onChange={(event) => onExplain(action.name, action.parameters[event.currentTarget.selectedIndex] ?? [])}
-          >
-            {action.parameters.map((list) => (
-              <option key={list.join(', ')}>{list.join(', ')}</option>
-            ))}
-          </select>
+        {explained !== undefined &&
+          action !== undefined &&
+          explained.parameters.length > 0 &&
+          action.parameters.length > 0 && (
+            <select
+              aria-label="Parameters"
+              value={explained.parameters.join(', ')}
+              onChange={(event) =>
+                onExplain(action.name, action.parameters[event.currentTarget.selectedIndex] ?? [])
+              }
+            >
+              {action.parameters.map((list) => (
+                <option key={list.join(', ')}>{list.join(', ')}</option>
+              ))}
+            </select>
+          )}
+        {action !== undefined && (
+          <span class="quiet">
+            {explained?.taken === true ? 'as it was taken' : 'in this state'}
+          </span>
         )}
-        {action !== undefined && <span class="quiet">{explained?.taken === true ? 'as it was taken' : 'in this state'}</span>}
       </h2>
       {problem !== undefined && <p class="notice">{problem}</p>}
       {action === undefined && (
         <p class="quiet">
-          Take a step, or choose an action, to see its specification and its code here, with the guards that hold and those that fail.
+          Take a step, or choose an action, to see its specification and its code here, with the
+          guards that hold and those that fail.
         </p>
       )}
       <div class="listings">

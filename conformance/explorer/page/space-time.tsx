@@ -1,4 +1,7 @@
-/** The path so far as a space-time diagram: time runs down, each server has a lane, and an arrow goes from where a message was sent to where it was handled. */
+/**
+ * The path so far as a space-time diagram: time runs down, each server has a lane, and an arrow
+ * goes from where a message was sent to where it was handled.
+ */
 import type { JSX } from 'preact';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import type { Trail } from '../api/link.ts';
@@ -24,11 +27,17 @@ interface Event {
 /** Where each message was first seen. */
 function sendings(views: readonly (View | undefined)[]): ReadonlyMap<string, number> {
   const rows = new Map<string, number>();
-  for (const [row, view] of views.entries()) for (const { id } of view?.scene?.messages ?? []) if (!rows.has(id)) rows.set(id, row);
+  for (const [row, view] of views.entries())
+    for (const { id } of view?.scene?.messages ?? []) if (!rows.has(id)) rows.set(id, row);
   return rows;
 }
 
-function eventsOf(all: readonly (View | undefined)[], trail: Trail, servers: readonly string[], { first, last }: Range): readonly Event[] {
+function eventsOf(
+  all: readonly (View | undefined)[],
+  trail: Trail,
+  servers: readonly string[],
+  { first, last }: Range,
+): readonly Event[] {
   const views = all.slice(first, last + 1);
   const sent = sendings(views);
   const laneOf = (name: string | undefined): number | undefined => {
@@ -37,10 +46,12 @@ function eventsOf(all: readonly (View | undefined)[], trail: Trail, servers: rea
   };
   return views.map((view, row): Event => {
     const violates = violatedIn(view);
-    if (first + row === 0) return { label: 'Initial state', parameters: '', lane: undefined, sent: undefined, violates };
+    if (first + row === 0)
+      return { label: 'Initial state', parameters: '', lane: undefined, sent: undefined, violates };
     const before = views[row - 1];
     const step = before?.steps[trail.path.steps[first + row - 1] ?? -1];
-    if (step === undefined) return { label: '…', parameters: '', lane: undefined, sent: undefined, violates };
+    if (step === undefined)
+      return { label: '…', parameters: '', lane: undefined, sent: undefined, violates };
     const message = before?.scene?.messages.find((m) => m.id === step.message);
     const from = laneOf(message?.from);
     const to = laneOf(step.server ?? message?.to);
@@ -78,8 +89,15 @@ function Lanes({ events, servers, at }: LanesProps): JSX.Element {
         return (
           // A row is a point in time: it has no other identity.
           <g key={String(row)} data-ahead={ahead}>
-            {sent !== undefined && sent.lane !== lane && <path class="sent" d={`M${x(sent.lane)} ${y(sent.row)}L${x(lane)} ${y(row)}`} />}
-            <circle class={sent === undefined ? 'acts' : 'receives'} cx={x(lane)} cy={y(row)} r="4.5" />
+            {sent !== undefined && sent.lane !== lane && (
+              <path class="sent" d={`M${x(sent.lane)} ${y(sent.row)}L${x(lane)} ${y(row)}`} />
+            )}
+            <circle
+              class={sent === undefined ? 'acts' : 'receives'}
+              cx={x(lane)}
+              cy={y(row)}
+              r="4.5"
+            />
           </g>
         );
       })}
@@ -87,16 +105,30 @@ function Lanes({ events, servers, at }: LanesProps): JSX.Element {
   );
 }
 
-export function SpaceTime({ travel, servers }: { readonly travel: Travel; readonly servers: readonly string[] }): JSX.Element {
+export function SpaceTime({
+  travel,
+  servers,
+}: {
+  readonly travel: Travel;
+  readonly servers: readonly string[];
+}): JSX.Element {
   const { views, trail, rows, left, seek, go } = travel;
-  const events = useMemo(() => eventsOf(views, trail, servers, rows), [views, trail, servers, rows]);
+  const events = useMemo(
+    () => eventsOf(views, trail, servers, rows),
+    [views, trail, servers, rows],
+  );
   const at = trail.at - rows.first;
   const current = useRef<HTMLButtonElement>(null);
   useEffect(() => revealInPanel(current.current), [trail]);
   return (
     <section class="panel path" aria-labelledby="path-title" style={{ '--lanes': servers.length }}>
       <h2 id="path-title">
-        Path <span class="count">{trail.at === trail.path.steps.length ? trail.at : `${trail.at} of ${trail.path.steps.length}`}</span>
+        Path{' '}
+        <span class="count">
+          {trail.at === trail.path.steps.length
+            ? trail.at
+            : `${trail.at} of ${trail.path.steps.length}`}
+        </span>
       </h2>
       <Scroll label="Path, one row a step">
         {servers.length > 0 && (

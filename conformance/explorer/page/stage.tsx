@@ -1,4 +1,7 @@
-/** The servers of a state on the stories' board, with messages that the user can deliver, and the events of a failure. */
+/**
+ * The servers of a state on the stories' board, with messages that the user can deliver, and the
+ * events of a failure.
+ */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import { counted } from '../../support/index.ts';
@@ -19,7 +22,10 @@ const PAXOS_NAMES: ReadonlyMap<string, string> = new Map([
 ]);
 
 function shortName({ type }: MessageScene): string {
-  return PAXOS_NAMES.get(type) ?? type.replace(/(?<=.)Request$/, '').replace(/(?<=.)(Response|Reply)$/, ' reply');
+  return (
+    PAXOS_NAMES.get(type) ??
+    type.replace(/(?<=.)Request$/, '').replace(/(?<=.)(Response|Reply)$/, ' reply')
+  );
 }
 
 const termOf = ({ fields }: MessageScene): number | undefined => {
@@ -32,12 +38,22 @@ function statusOf({ copies, dropped }: Carried): string {
   return copies === 1 ? '' : `, ${copies} copies`;
 }
 
-function arrowOf(carried: Carried, isOpen: boolean, setOpen: (id: string | undefined) => void): DrawnArrow {
+function arrowOf(
+  carried: Carried,
+  isOpen: boolean,
+  setOpen: (id: string | undefined) => void,
+): DrawnArrow {
   const { message, copies } = carried;
   const { id, type, from, to } = message;
   const term = termOf(message);
   const label = (
-    <button type="button" class="flight" data-gone={copies === 0} aria-expanded={isOpen} onClick={() => setOpen(isOpen ? undefined : id)}>
+    <button
+      type="button"
+      class="flight"
+      data-gone={copies === 0}
+      aria-expanded={isOpen}
+      onClick={() => setOpen(isOpen ? undefined : id)}
+    >
       <span class="for-readers">{`${type} from ${from} to ${to}${statusOf(carried)}`}</span>
       <span aria-hidden="true">
         {term !== undefined && <b class="era">{term}</b>} {shortName(message)}
@@ -61,7 +77,9 @@ interface HandlingProps {
 function Handling({ view, carried, onTake, onMark }: HandlingProps): JSX.Element {
   const { message, number, copies } = carried;
   const { id, type, from, to, fields } = message;
-  const deliveries = view.steps.flatMap((step, n) => (step.message === id && step.side !== 'spec' ? [{ step, n }] : []));
+  const deliveries = view.steps.flatMap((step, n) =>
+    step.message === id && step.side !== 'spec' ? [{ step, n }] : [],
+  );
   const deliver = copies === 0 ? 'Deliver again' : 'Deliver';
   return (
     <div class="handling">
@@ -73,7 +91,13 @@ function Handling({ view, carried, onTake, onMark }: HandlingProps): JSX.Element
       </p>
       <div class="buttons">
         {deliveries.map(({ step, n }) => (
-          <button type="button" key={n} class="primary" title={step.action} onClick={() => onTake(n)}>
+          <button
+            type="button"
+            key={n}
+            class="primary"
+            title={step.action}
+            onClick={() => onTake(n)}
+          >
             {step.keepsMessage || deliveries.length > 1 ? step.action : deliver}
           </button>
         ))}
@@ -117,22 +141,39 @@ interface Props {
   readonly onMark: HandlingProps['onMark'];
 }
 
-export function Stage({ view, scene, positions, messages, actor, onTake, onMark }: Props): JSX.Element {
+export function Stage({
+  view,
+  scene,
+  positions,
+  messages,
+  actor,
+  onTake,
+  onMark,
+}: Props): JSX.Element {
   const [open, setOpen] = useState<string | undefined>();
   const [showsAll, setShowsAll] = useState(false);
   const { failure } = view;
   const board = boardOf(scene, failure, positions, actor);
   const voters = commonVoters(scene.servers);
   const opened = messages.find(({ message }) => message.id === open);
-  const usual = messages.filter(({ copies, message }) => failure?.messages?.includes(message.id) ?? copies > 0);
-  const folded = counted(messages.length - usual.length, failure?.messages === undefined ? 'past message' : 'message');
-  const arrows = (showsAll ? messages : usual).map((carried) => arrowOf(carried, carried === opened, setOpen));
+  const usual = messages.filter(
+    ({ copies, message }) => failure?.messages?.includes(message.id) ?? copies > 0,
+  );
+  const folded = counted(
+    messages.length - usual.length,
+    failure?.messages === undefined ? 'past message' : 'message',
+  );
+  const arrows = (showsAll ? messages : usual).map((carried) =>
+    arrowOf(carried, carried === opened, setOpen),
+  );
   return (
     <section class="stage" aria-label="Servers">
       <Scroll label="Servers and messages">
         <BoardPicture board={board} arrows={arrows} hasSources={scene.pulls === true} />
       </Scroll>
-      {opened !== undefined && <Handling view={view} carried={opened} onTake={onTake} onMark={onMark} />}
+      {opened !== undefined && (
+        <Handling view={view} carried={opened} onTake={onTake} onMark={onMark} />
+      )}
       <div class="account">
         {board.announced.label !== '' && <Announced {...board.announced} />}
         <p class="quiet">
@@ -142,10 +183,16 @@ export function Stage({ view, scene, positions, messages, actor, onTake, onMark 
         {failure?.loop !== undefined && <Loop events={failure.loop} />}
       </div>
       <footer>
-        {positions > 0 && `Each ${scene.era} has a colour. ✓ means ${scene.decided?.title.toLowerCase() ?? 'committed'}. `}
+        {positions > 0 &&
+          `Each ${scene.era} has a colour. ✓ means ${scene.decided?.title.toLowerCase() ?? 'committed'}. `}
         {failure !== undefined && 'Red is part of the failure.'}
         {messages.length > usual.length && (
-          <button type="button" class="name past" aria-pressed={showsAll} onClick={() => setShowsAll(!showsAll)}>
+          <button
+            type="button"
+            class="name past"
+            aria-pressed={showsAll}
+            onClick={() => setShowsAll(!showsAll)}
+          >
             {showsAll ? 'hide' : 'show'} {folded}
           </button>
         )}

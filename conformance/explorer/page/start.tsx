@@ -23,7 +23,13 @@ const link = (...names: readonly string[]): string => `#${joinNames(...names)}`;
 /** So many models are listed before one asks for more. */
 const FIRST = 4;
 
-function Models({ protocol, models }: { readonly protocol: string; readonly models: Protocol['models'] }): JSX.Element {
+function Models({
+  protocol,
+  models,
+}: {
+  readonly protocol: string;
+  readonly models: Protocol['models'];
+}): JSX.Element {
   return (
     <ul class="models">
       {models.map(({ name, purpose, states }) => (
@@ -75,13 +81,18 @@ function Bugs({ bugs }: { readonly bugs: readonly Bug[] }): JSX.Element {
 
 /** Each report has its own page. The mutants without a report are collapsed. */
 function BugCatalogue({ library }: Pick<Props, 'library'>): JSX.Element {
-  const bugs = library.protocols.flatMap((protocol) => protocol.mutants.map((mutant): Bug => ({ ...mutant, protocol })));
+  const bugs = library.protocols.flatMap((protocol) =>
+    protocol.mutants.map((mutant): Bug => ({ ...mutant, protocol })),
+  );
   const reports = bugs.flatMap((bug) => bug.reports);
   const others = bugs.filter((bug) => bug.reports.length === 0);
   return (
     <section aria-labelledby="bugs-title">
       <h2 id="bugs-title">Bugs that real systems had</h2>
-      <p class="quiet">Each page plants the mistake in Lockstep's code, opens at the broken state, and links to the original report.</p>
+      <p class="quiet">
+        Each page plants the mistake in Lockstep's code, opens at the broken state, and links to the
+        original report.
+      </p>
       <ul class="stories reports">
         {reports.map((report) => (
           <li key={report.id}>
@@ -117,8 +128,8 @@ function OwnFiles({ problem, onFiles }: Pick<Props, 'problem' | 'onFiles'>): JSX
         <a href={link('check')}>Type one here</a>, and this page checks whether it holds.
       </p>
       <p>
-        Drop a specification (its .tla and .cfg files) or the .ndjson logs of a cluster anywhere on this page. They stay in this browser,
-        but a link that you share contains the specification.
+        Drop a specification (its .tla and .cfg files) or the .ndjson logs of a cluster anywhere on
+        this page. They stay in this browser, but a link that you share contains the specification.
       </p>
       <label class="button" for={id}>
         Choose files
@@ -159,14 +170,16 @@ export function Start({ library, problem, onFiles }: Props): JSX.Element {
       <section class="hero" aria-labelledby="lead">
         <h2 id="lead">Watch consensus work, and see how it fails</h2>
         <p>
-          Four stories of a minute each, run on the real code. Each has a switch that removes one rule, so you can see what the rule saves.
+          Four stories of a minute each, run on the real code. Each has a switch that removes one
+          rule, so you can see what the rule saves.
         </p>
         <ol class="story-list">
           {library.stories.map(({ id, title, question, protocols }, n) => (
             <li key={id} class={termClass(n + 1)}>
               <a href={link('story', id)}>
                 <Token cell={{ text: String(n + 1), term: n + 1 }} />
-                <span class="eyebrow">{protocols.join(' beside ')}</span> <strong>{title}</strong> <span>{question}</span>
+                <span class="eyebrow">{protocols.join(' beside ')}</span> <strong>{title}</strong>{' '}
+                <span>{question}</span>
               </a>
             </li>
           ))}
@@ -176,7 +189,8 @@ export function Start({ library, problem, onFiles }: Props): JSX.Element {
         <h2 id="running-title">A cluster at work</h2>
         <Running library={library} />
         <p>
-          <a href={link('raft', 'replication')}>Take the steps yourself</a>: every state shows the TLA+ specification beside the TypeScript.
+          <a href={link('raft', 'replication')}>Take the steps yourself</a>: every state shows the
+          TLA+ specification beside the TypeScript.
         </p>
       </section>
       <section aria-labelledby="tours-title">

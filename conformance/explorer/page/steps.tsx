@@ -11,7 +11,9 @@ interface Props {
   readonly view: View;
   /** The step that the keys would take. */
   readonly chosen: number;
-  /** Messages that were delivered or dropped, by their ids: to handle one again takes a duplicate. */
+  /**
+   * Messages that were delivered or dropped, by their ids: to handle one again takes a duplicate.
+   */
   readonly gone: ReadonlySet<string>;
   onTake(step: number): void;
   onExplain(action: string, parameters: readonly string[]): void;
@@ -20,11 +22,16 @@ interface Props {
 
 /** What tells steps with the same parameters apart: the fields in which their messages differ. */
 function distinction(step: Step, steps: readonly Step[], scene: Scene | undefined): string {
-  const fieldsOf = ({ message }: Step): ReadonlyMap<string, string> => new Map(scene?.messages.find(({ id }) => id === message)?.fields);
-  const alike = steps.filter((other) => other !== step && other.parameters.join() === step.parameters.join());
+  const fieldsOf = ({ message }: Step): ReadonlyMap<string, string> =>
+    new Map(scene?.messages.find(({ id }) => id === message)?.fields);
+  const alike = steps.filter(
+    (other) => other !== step && other.parameters.join() === step.parameters.join(),
+  );
   if (alike.length === 0) return '';
   const others = alike.map(fieldsOf);
-  const own = [...fieldsOf(step)].filter(([name, text]) => others.some((fields) => fields.get(name) !== text));
+  const own = [...fieldsOf(step)].filter(([name, text]) =>
+    others.some((fields) => fields.get(name) !== text),
+  );
   return own.map(([name, text]) => `${name} ${text}`).join(', ');
 }
 
@@ -55,7 +62,11 @@ function StepButton({ step, chosen, canBeTaken, isAgain, detail, onTake }: StepP
         data-chosen={chosen}
         data-side={step.side}
         data-again={isAgain}
-        title={isAgain ? 'This message was already delivered or dropped, so this step delivers a duplicate' : undefined}
+        title={
+          isAgain
+            ? 'This message was already delivered or dropped, so this step delivers a duplicate'
+            : undefined
+        }
         disabled={!canBeTaken}
         onClick={onTake}
       >
@@ -65,14 +76,24 @@ function StepButton({ step, chosen, canBeTaken, isAgain, detail, onTake }: StepP
         {label === '' && <span class="for-readers"> {step.action}</span>}
         {detail !== '' && <small>{detail}</small>}
         {step.logged !== undefined && <small>{step.logged}</small>}
-        {step.side !== 'both' && <span class="side">{step.logged === undefined ? SIDES[step.side] : 'log only'}</span>}
+        {step.side !== 'both' && (
+          <span class="side">{step.logged === undefined ? SIDES[step.side] : 'log only'}</span>
+        )}
       </button>
       {step.difference !== undefined && <pre class="difference">{step.difference}</pre>}
     </li>
   );
 }
 
-export function Steps({ about, view, chosen, gone, onTake, onExplain, children }: Props): JSX.Element {
+export function Steps({
+  about,
+  view,
+  chosen,
+  gone,
+  onTake,
+  onExplain,
+  children,
+}: Props): JSX.Element {
   const groups = groupBy(
     view.steps.map((step, number) => ({ ...step, number })),
     ({ action }) => action,
@@ -89,10 +110,17 @@ export function Steps({ about, view, chosen, gone, onTake, onExplain, children }
       <Scroll label="Next steps">
         {divergent > 0 && (
           <p class="notice bad">
-            <Icon name="fails" /> {isRecorded ? 'The specification does not explain this line.' : 'Specification and code differ here.'}
+            <Icon name="fails" />{' '}
+            {isRecorded
+              ? 'The specification does not explain this line.'
+              : 'Specification and code differ here.'}
           </p>
         )}
-        {groups.size === 0 && <p class="quiet">{about.recording?.end ?? 'No step is enabled within the bounds of this model.'}</p>}
+        {groups.size === 0 && (
+          <p class="quiet">
+            {about.recording?.end ?? 'No step is enabled within the bounds of this model.'}
+          </p>
+        )}
         {[...groups].map(([action, steps]) => (
           <div class="group" key={action}>
             <button
@@ -120,9 +148,17 @@ export function Steps({ about, view, chosen, gone, onTake, onExplain, children }
         ))}
         {disabled.length > 0 && !isRecorded && (
           <details class="disabled">
-            <summary>{disabled.length === 1 ? '1 action is' : `${disabled.length} actions are`} not enabled</summary>
+            <summary>
+              {disabled.length === 1 ? '1 action is' : `${disabled.length} actions are`} not enabled
+            </summary>
             {disabled.map(({ name }) => (
-              <button type="button" class="name" key={name} title="Show which guard fails" onClick={() => onExplain(name, [])}>
+              <button
+                type="button"
+                class="name"
+                key={name}
+                title="Show which guard fails"
+                onClick={() => onExplain(name, [])}
+              >
                 {name}
               </button>
             ))}

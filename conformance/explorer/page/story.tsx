@@ -3,7 +3,14 @@ import type { JSX } from 'preact';
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { messageOf } from '../../support/index.ts';
 import { formatLink, joinNames } from '../api/link.ts';
-import { type AboutStory, type Frame, formatStoryLink, type StoryLibrary, type StoryPlace, type StoryRun } from '../api/story.ts';
+import {
+  type AboutStory,
+  type Frame,
+  formatStoryLink,
+  type StoryLibrary,
+  type StoryPlace,
+  type StoryRun,
+} from '../api/story.ts';
 import { useFragment } from './address.ts';
 import { Announced, BoardPicture } from './board.tsx';
 import { type Command, useKeys } from './keys.tsx';
@@ -12,11 +19,16 @@ import { Icon } from './parts.tsx';
 type Runs = readonly StoryRun[];
 
 /** The runs by the position of the switch. The other position is computed while the user reads. */
-function useRuns(library: StoryLibrary, { id, hasRule }: StoryPlace): ReadonlyMap<boolean, Runs | Error> {
+function useRuns(
+  library: StoryLibrary,
+  { id, hasRule }: StoryPlace,
+): ReadonlyMap<boolean, Runs | Error> {
   const [known, setKnown] = useState<ReadonlyMap<boolean, Runs | Error>>(new Map());
   useEffect(() => {
     const load = async (position: boolean): Promise<void> => {
-      const runs = await library.story(id, position).catch((error: unknown) => new Error(messageOf(error)));
+      const runs = await library
+        .story(id, position)
+        .catch((error: unknown) => new Error(messageOf(error)));
       setKnown((others) => new Map([...others, [position, runs]]));
     };
     void load(hasRule).then(() => load(!hasRule));
@@ -26,13 +38,20 @@ function useRuns(library: StoryLibrary, { id, hasRule }: StoryPlace): ReadonlyMa
 
 /** The first frame that the switch changes, or 0 if that is not known yet. */
 function turningPoint(known: ReadonlyMap<boolean, Runs | Error>): number {
-  const [one, other] = [...known.values()].map((runs) => (runs instanceof Error ? undefined : runs[0]?.frames));
+  const [one, other] = [...known.values()].map((runs) =>
+    runs instanceof Error ? undefined : runs[0]?.frames,
+  );
   return Math.max(0, one?.findIndex(({ caption }, n) => caption !== other?.[n]?.caption) ?? 0);
 }
 
 function explorerLink({ subject }: StoryRun, { path }: Frame): string {
   const name = joinNames(subject.protocol, subject.model, subject.mutant);
-  return formatLink({ subject: name, trail: { path, at: path.steps.length, marks: [] }, state: undefined, story: undefined });
+  return formatLink({
+    subject: name,
+    trail: { path, at: path.steps.length, marks: [] },
+    state: undefined,
+    story: undefined,
+  });
 }
 
 interface RunProps {
@@ -40,18 +59,33 @@ interface RunProps {
   readonly place: StoryPlace;
 }
 
-function Card({ run: { protocol, frames, guarantee, property }, place: { at } }: RunProps): JSX.Element | null {
+function Card({
+  run: { protocol, frames, guarantee, property },
+  place: { at },
+}: RunProps): JSX.Element | null {
   const frame = frames[at];
   if (frame === undefined) return null;
   const { caption, board, arrows, holds } = frame;
-  const hasSources = frames.some((one) => one.board.columns.some(({ source }) => source !== undefined));
+  const hasSources = frames.some((one) =>
+    one.board.columns.some(({ source }) => source !== undefined),
+  );
   const mostArrows = Math.max(...frames.map((one) => one.arrows.length));
   return (
-    <section class="card" aria-label={protocol} data-holds={holds} style={{ '--arrows': mostArrows }}>
+    <section
+      class="card"
+      aria-label={protocol}
+      data-holds={holds}
+      style={{ '--arrows': mostArrows }}
+    >
       <p class="caption" aria-live="polite">
         <b class="eyebrow">{protocol}</b> {caption}
       </p>
-      <BoardPicture board={board} before={frames[at - 1]?.board} arrows={arrows} hasSources={hasSources} />
+      <BoardPicture
+        board={board}
+        before={frames[at - 1]?.board}
+        arrows={arrows}
+        hasSources={hasSources}
+      />
       <div class="outcome" role="status">
         <Announced {...board.announced} />
         <p class="guarantee" title={`${property} in the specification`}>
@@ -122,7 +156,10 @@ export function Story({ library, story, opened }: Props): JSX.Element {
     if (at < last) return ['Next', () => move(1)];
     if (hasRule) return ['Remove the rule', replay];
     if (following === undefined) return ['All stories', () => location.assign('#/')];
-    return ['Next story', () => location.assign(formatStoryLink({ id: following.id, hasRule: true, at: 0 }))];
+    return [
+      'Next story',
+      () => location.assign(formatStoryLink({ id: following.id, hasRule: true, at: 0 })),
+    ];
   };
   const [label, act] = onward();
   const ready = runs instanceof Error ? undefined : runs;

@@ -20,15 +20,24 @@ interface Props {
 /** The title, and the menus that choose the protocol's model and mutant. */
 function Subject({ library, about }: Pick<Props, 'library' | 'about'>): JSX.Element {
   const { subject, title } = about;
-  const protocol = subject.kind === 'model' ? library.protocols.find((p) => p.name === subject.protocol) : undefined;
+  const protocol =
+    subject.kind === 'model'
+      ? library.protocols.find((p) => p.name === subject.protocol)
+      : undefined;
   if (subject.kind !== 'model' || protocol === undefined) return <h1>{title}</h1>;
   // A model that shows a mistake of the specification can be had without it.
   const mutant = subject.mutant === 'correct' ? undefined : subject.mutant;
-  const open = (model: string, id: string | undefined): void => location.assign(`#${joinNames(protocol.name, model, id || undefined)}`);
+  const open = (model: string, id: string | undefined): void =>
+    location.assign(`#${joinNames(protocol.name, model, id || undefined)}`);
   return (
     <>
       <h1>{title}</h1>
-      <select aria-label="Model" title={about.purpose} value={subject.model} onChange={(event) => open(event.currentTarget.value, mutant)}>
+      <select
+        aria-label="Model"
+        title={about.purpose}
+        value={subject.model}
+        onChange={(event) => open(event.currentTarget.value, mutant)}
+      >
         {/* A mutant may have a model of its own. */}
         {[...new Set([subject.model, ...protocol.models.map(({ name }) => name)])].map((name) => (
           <option key={name}>{name}</option>
@@ -41,7 +50,10 @@ function Subject({ library, about }: Pick<Props, 'library' | 'about'>): JSX.Elem
           data-mutant={mutant !== undefined}
           value={mutant ?? ''}
           onChange={({ currentTarget: { value } }) =>
-            open(protocol.mutants.find((mutant) => mutant.id === value)?.model ?? subject.model, value)
+            open(
+              protocol.mutants.find((mutant) => mutant.id === value)?.model ?? subject.model,
+              value,
+            )
           }
         >
           <option value="">the code as it is</option>
@@ -89,7 +101,12 @@ export function Toolbar({ library, about, seed, share, onSeed, onCommand }: Prop
         </button>
         <ShareButton share={share} />
         <ThemeButton />
-        <button type="button" aria-label="Keyboard shortcuts" title="Keyboard shortcuts" onClick={() => onCommand('help')}>
+        <button
+          type="button"
+          aria-label="Keyboard shortcuts"
+          title="Keyboard shortcuts"
+          onClick={() => onCommand('help')}
+        >
           <Icon name="help" />
         </button>
       </div>

@@ -9,11 +9,17 @@ import { START, type Travel } from './trail.ts';
 /** Whether the current state is on the chapter's path, and the user has not branched off. */
 export function isOnTour({ path: told }: Chapter, { path, at }: Trail): boolean {
   const last = told.steps.length;
-  return at <= last && keyOf(pathTo(path, at)) === keyOf(pathTo(told, at)) && path.steps.length >= last;
+  return (
+    at <= last && keyOf(pathTo(path, at)) === keyOf(pathTo(told, at)) && path.steps.length >= last
+  );
 }
 
-/** The first state that has a caption in this chapter. The previous chapter covers the earlier states. */
-export const firstCaptioned = ({ path, texts }: Chapter): number => path.steps.length + 1 - texts.length;
+/**
+ * The first state that has a caption in this chapter. The previous chapter covers the earlier
+ * states.
+ */
+export const firstCaptioned = ({ path, texts }: Chapter): number =>
+  path.steps.length + 1 - texts.length;
 
 interface Props {
   readonly tour: Tour;
@@ -24,7 +30,13 @@ interface Props {
   onAll(all: boolean): void;
 }
 
-export function TourBanner({ tour, isCure, travel: { trail, seek, go }, all, onAll }: Props): JSX.Element {
+export function TourBanner({
+  tour,
+  isCure,
+  travel: { trail, seek, go },
+  all,
+  onAll,
+}: Props): JSX.Element {
   const chapter = isCure ? tour.cure : tour;
   const { at } = trail;
   const last = chapter.path.steps.length;
@@ -32,7 +44,8 @@ export function TourBanner({ tour, isCure, travel: { trail, seek, go }, all, onA
   const first = firstCaptioned(chapter);
   const number = isCure ? tour.texts.length + at - first + 1 : at + 1;
   const isEnd = isCure && at === last;
-  const open = (part: 'cure' | 'end'): void => location.replace(`#story/${encodeURIComponent(tour.id)}/${part}`);
+  const open = (part: 'cure' | 'end'): void =>
+    location.replace(`#story/${encodeURIComponent(tour.id)}/${part}`);
   const back = (): void => (isCure && at <= first ? open('end') : seek(at - 1));
   const next = (): void => (!isCure && at === last ? open('cure') : seek(at + 1));
   return (
@@ -40,7 +53,9 @@ export function TourBanner({ tour, isCure, travel: { trail, seek, go }, all, onA
       <h2>
         {tour.title}
         {isCure && ': the fix'}{' '}
-        <span class="count">{isOnIt && at >= first && `${number} of ${tour.texts.length + tour.cure.texts.length}`}</span>
+        <span class="count">
+          {isOnIt && at >= first && `${number} of ${tour.texts.length + tour.cure.texts.length}`}
+        </span>
       </h2>
       <p aria-live="polite">
         {isOnIt
@@ -54,7 +69,11 @@ export function TourBanner({ tour, isCure, travel: { trail, seek, go }, all, onA
       )}
       <div class="buttons">
         {!isOnIt && (
-          <button type="button" class="primary" onClick={() => go({ ...START, path: chapter.path })}>
+          <button
+            type="button"
+            class="primary"
+            onClick={() => go({ ...START, path: chapter.path })}
+          >
             Back to the tour
           </button>
         )}

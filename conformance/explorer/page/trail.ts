@@ -1,4 +1,7 @@
-/** The user's position: the path, how many of its steps are taken, and which messages were dropped or duplicated. */
+/**
+ * The user's position: the path, how many of its steps are taken, and which messages were dropped
+ * or duplicated.
+ */
 
 import { useCallback, useRef, useState } from 'preact/hooks';
 import { messageOf } from '../../support/index.ts';
@@ -14,7 +17,11 @@ function stepped(trail: Trail, step: number): Trail {
   const { path, at, marks } = trail;
   if (path.steps[at] === step) return { ...trail, at: at + 1 };
   const steps = [...path.steps.slice(0, at), step];
-  return { path: { initial: path.initial, steps }, at: at + 1, marks: marks.filter((mark) => mark.at <= at) };
+  return {
+    path: { initial: path.initial, steps },
+    at: at + 1,
+    marks: marks.filter((mark) => mark.at <= at),
+  };
 }
 
 /** Whether the end of one path is no longer in reach on another. */
@@ -35,17 +42,20 @@ export interface Carried {
 }
 
 /**
- * The messages of the last view, each with its number of copies. A specification keeps every message that was ever sent, so the page counts
- * copies itself: sending or duplicating adds one, and handling or dropping removes one.
+ * The messages of the last view, each with its number of copies. A specification keeps every
+ * message that was ever sent, so the page counts copies itself: sending or duplicating adds one,
+ * and handling or dropping removes one.
  */
 export function carried(views: readonly (View | undefined)[], trail: Trail): readonly Carried[] {
   const copies = new Map<string, { count: number; dropped: boolean }>();
   for (let at = 0; at <= trail.at; at++) {
     const messages = views[at]?.scene?.messages ?? [];
     const step = at === 0 ? undefined : views[at - 1]?.steps[trail.path.steps[at - 1] ?? -1];
-    const last = step?.message === undefined || step.keepsMessage ? undefined : copies.get(step.message);
+    const last =
+      step?.message === undefined || step.keepsMessage ? undefined : copies.get(step.message);
     if (last !== undefined) last.count = Math.max(0, last.count - 1);
-    for (const { id } of messages) if (!copies.has(id)) copies.set(id, { count: 1, dropped: false });
+    for (const { id } of messages)
+      if (!copies.has(id)) copies.set(id, { count: 1, dropped: false });
     for (const mark of trail.marks.filter((m) => m.at === at)) {
       const known = copies.get(messages[mark.message]?.id ?? '');
       if (known === undefined) continue;
@@ -59,7 +69,10 @@ export function carried(views: readonly (View | undefined)[], trail: Trail): rea
   });
 }
 
-/** The result of the navigation hook: the current position, the views along the path, and the functions that move. */
+/**
+ * The result of the navigation hook: the current position, the views along the path, and the
+ * functions that move.
+ */
 export interface Travel extends Omit<Views, 'load'> {
   readonly trail: Trail;
   /** The state that is shown. */
@@ -70,7 +83,10 @@ export interface Travel extends Omit<Views, 'load'> {
   take(step: number): void;
   go(to: Trail): void;
   seek(at: number): void;
-  /** Moves relative to the last requested state, so that no key press is lost while a state is being fetched. */
+  /**
+   * Moves relative to the last requested state, so that no key press is lost while a state is being
+   * fetched.
+   */
   move(steps: number): void;
   mark(kind: Mark['kind'], message: number): void;
   say(problem: string): void;
@@ -97,14 +113,20 @@ export function useTravel(session: Session, start: Beginning): Travel {
     (wanted: Trail): void => {
       const from = latest.current;
       // A recording has only one path, so a search or a walk must not cut off its remaining lines.
-      const to = isRecording && wanted.at <= from.path.steps.length ? { ...from, at: wanted.at } : wanted;
+      const to =
+        isRecording && wanted.at <= from.path.steps.length ? { ...from, at: wanted.at } : wanted;
       latest.current = to;
       load(pathTo(to.path, to.at)).then(
         (view) => {
           if (latest.current !== to) return;
           if (leaves(from, to)) {
             const others = new Set([keyOf(from.path), keyOf(to.path)]);
-            setLeft((ways) => [from, ...ways.filter(({ path }) => !others.has(keyOf(path)))].slice(0, REMEMBERED_FORKS));
+            setLeft((ways) =>
+              [from, ...ways.filter(({ path }) => !others.has(keyOf(path)))].slice(
+                0,
+                REMEMBERED_FORKS,
+              ),
+            );
           }
           setPlace({ trail: to, view });
           say(undefined);
@@ -126,6 +148,9 @@ export function useTravel(session: Session, start: Beginning): Travel {
     [go],
   );
   const move = (steps: number): void => seek(latest.current.at + steps);
-  const mark = useCallback((kind: Mark['kind'], message: number): void => go(marked(latest.current, kind, message)), [go]);
+  const mark = useCallback(
+    (kind: Mark['kind'], message: number): void => go(marked(latest.current, kind, message)),
+    [go],
+  );
   return { ...place, ...loaded, left, problem, take, go, seek, move, mark, say };
 }

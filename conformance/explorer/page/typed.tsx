@@ -1,10 +1,20 @@
-/** The playground, in which the user types a specification and checks it without installing anything. */
+/**
+ * The playground, in which the user types a specification and checks it without installing
+ * anything.
+ */
 
 import type { JSX } from 'preact';
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
 import { grouped, messageOf } from '../../support/index.ts';
 import type { Checked, Library, SpecSubject } from '../api/types.ts';
-import { allDrafts, type Draft, fragmentOf, isSame, moduleName, type Typed as Text } from './drafts.ts';
+import {
+  allDrafts,
+  type Draft,
+  fragmentOf,
+  isSame,
+  moduleName,
+  type Typed as Text,
+} from './drafts.ts';
 import { type Editing, useEditing } from './editing.ts';
 import { PLUSCAL_EXAMPLE, TLA_EXAMPLE } from './examples.ts';
 import type { Opened } from './explorer.tsx';
@@ -55,7 +65,8 @@ function useChecking({ library, onOpen }: Props, current: Text): Checking {
   const outcome = last !== undefined && isSame(last.typed, current) ? last : undefined;
   const run = (text: Text): void => {
     const typed = { ...text };
-    const update = (news: Partial<Outcome>): void => setOutcome((before) => (before?.typed === typed ? { typed, ...news } : before));
+    const update = (news: Partial<Outcome>): void =>
+      setOutcome((before) => (before?.typed === typed ? { typed, ...news } : before));
     running.current = typed;
     setOutcome({ typed, states: 0 });
     const progress = (states: number): boolean => {
@@ -71,7 +82,8 @@ function useChecking({ library, onOpen }: Props, current: Text): Checking {
     const { hash } = location;
     openTyped(library, subjectOf(current), outcome?.checked?.counterexample).then(
       (opened) => location.hash === hash && onOpen(opened),
-      (error: unknown) => setOutcome({ typed: current, checked: outcome?.checked, problem: messageOf(error) }),
+      (error: unknown) =>
+        setOutcome({ typed: current, checked: outcome?.checked, problem: messageOf(error) }),
     );
   };
   return { outcome, run, stop, open };
@@ -90,14 +102,16 @@ const ORIGINS: Readonly<Record<Editing['origin'], string>> = {
   example: 'This is an example. If you edit it, it becomes a new draft.',
   link: 'This text came from a link. If you edit it, it becomes a new draft, and your other drafts stay.',
   draft: 'Saved in this browser. Share makes a link that contains the text.',
-  unsaved: 'Not saved, because the browser’s storage is full or blocked. The text survives a reload, but is lost when you close this tab.',
+  unsaved:
+    'Not saved, because the browser’s storage is full or blocked. The text survives a reload, but is lost when you close this tab.',
 };
 
 /** Opens an example or a draft, and says whether the text is saved. */
 function Drafts({ editing }: { readonly editing: Editing }): JSX.Element {
   const { draft, origin } = editing;
   const [drafts, setDrafts] = useState(allDrafts);
-  // Reading all drafts on each keystroke would be slow, so the list is read again when the user turns to it.
+  // Reading all drafts on each keystroke would be slow, so the list is read again when the user
+  // turns to it.
   const refresh = (): void => setDrafts(allDrafts());
   useEffect(refresh, [draft?.id]);
   const choose = (select: HTMLSelectElement): void => {
@@ -107,7 +121,11 @@ function Drafts({ editing }: { readonly editing: Editing }): JSX.Element {
   };
   return (
     <div class="buttons drafts">
-      <select aria-label="Open an example or a draft" onFocus={refresh} onChange={(event) => choose(event.currentTarget)}>
+      <select
+        aria-label="Open an example or a draft"
+        onFocus={refresh}
+        onChange={(event) => choose(event.currentTarget)}
+      >
         <option value="">Open…</option>
         {[...EXAMPLES.keys()].map((name) => (
           <option key={name}>{name}</option>
@@ -123,7 +141,12 @@ function Drafts({ editing }: { readonly editing: Editing }): JSX.Element {
         )}
       </select>
       {origin === 'draft' && (
-        <button type="button" onClick={() => confirm(`Delete this draft of ${moduleName(editing.typed)}?`) && editing.remove()}>
+        <button
+          type="button"
+          onClick={() =>
+            confirm(`Delete this draft of ${moduleName(editing.typed)}?`) && editing.remove()
+          }
+        >
           Delete draft
         </button>
       )}
@@ -144,11 +167,22 @@ interface FieldProps {
 function Field({ label, rows, value, onInput }: FieldProps): JSX.Element {
   const id = useId();
   // Lines do not wrap, because TLA+ aligns conjunctions by their columns.
-  const plain = { spellcheck: false, autocapitalize: 'off', autocomplete: 'off', wrap: 'off' } as const;
+  const plain = {
+    spellcheck: false,
+    autocapitalize: 'off',
+    autocomplete: 'off',
+    wrap: 'off',
+  } as const;
   return (
     <>
       <label for={id}>{label}</label>
-      <textarea id={id} rows={rows} {...plain} value={value} onInput={(event) => onInput(event.currentTarget.value)} />
+      <textarea
+        id={id}
+        rows={rows}
+        {...plain}
+        value={value}
+        onInput={(event) => onInput(event.currentTarget.value)}
+      />
     </>
   );
 }
@@ -161,7 +195,8 @@ function Editor({ editing, ...props }: Props & { readonly editing: Editing }): J
   const output = useRef<HTMLOutputElement>(null);
   // On a small screen, the verdict starts below the window.
   useEffect(() => {
-    if (checked !== undefined) output.current?.querySelector('.claim')?.scrollIntoView({ block: 'nearest' });
+    if (checked !== undefined)
+      output.current?.querySelector('.claim')?.scrollIntoView({ block: 'nearest' });
   }, [checked]);
   const { module, config } = typed;
   const checkModule = (text: string): void => {
@@ -173,14 +208,30 @@ function Editor({ editing, ...props }: Props & { readonly editing: Editing }): J
       <h2 id="typed-title">Check a specification in TLA+ or PlusCal</h2>
       {isLinkBroken === true && (
         <p class="notice bad" role="alert">
-          This link is incomplete, so its specification cannot be read. The text below is not from the link.
+          This link is incomplete, so its specification cannot be read. The text below is not from
+          the link.
         </p>
       )}
       <Drafts editing={editing} />
-      <Field label="Module" rows={18} value={module} onInput={(text) => edit({ module: text, config })} />
-      <Field label="Configuration" rows={4} value={config} onInput={(text) => edit({ module, config: text })} />
+      <Field
+        label="Module"
+        rows={18}
+        value={module}
+        onInput={(text) => edit({ module: text, config })}
+      />
+      <Field
+        label="Configuration"
+        rows={4}
+        value={config}
+        onInput={(text) => edit({ module, config: text })}
+      />
       <div class="buttons">
-        <button type="button" class="primary" disabled={states !== undefined} onClick={() => run(typed)}>
+        <button
+          type="button"
+          class="primary"
+          disabled={states !== undefined}
+          onClick={() => run(typed)}
+        >
           Check
         </button>
         {states !== undefined && (

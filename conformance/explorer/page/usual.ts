@@ -3,7 +3,10 @@ import type { Library } from '../api/types.ts';
 
 type Models = Library['protocols'][number]['models'];
 
-/** These models show the most of a protocol. Its binding lists smaller models first, for quick tests. */
+/**
+ * These models show the most of a protocol. Its binding lists smaller models first, for quick
+ * tests.
+ */
 const USUAL: readonly string[] = ['replication', 'default'];
 
 export function usualFirst(models: Models): Models {

@@ -9,12 +9,17 @@ interface Props {
   onModule(text: string): void;
 }
 
-function Translation({ translated: { module, settings } }: { readonly translated: Translated }): JSX.Element {
+function Translation({
+  translated: { module, settings },
+}: {
+  readonly translated: Translated;
+}): JSX.Element {
   const lines = module.split('\n').map((line) => [line, '', ''] as const);
   return (
     <details>
       <summary>
-        The PlusCal algorithm was translated first{settings.length > 0 && `, and the configuration also got ${settings.join(', ')}`}. Line
+        The PlusCal algorithm was translated first
+        {settings.length > 0 && `, and the configuration also got ${settings.join(', ')}`}. Line
         numbers refer to the translated module.
       </summary>
       <SourceExcerpt excerpt={{ path: 'the translated module', line: 1, lines, caption: '' }} />
@@ -28,12 +33,16 @@ function Lines({ text }: { readonly text: string }): JSX.Element {
 }
 
 export function Verdict({ checked, onModule }: Props): JSX.Element {
-  const { verdict, claim, error, counts, warnings, printed, translated, withoutTranslation } = checked;
+  const { verdict, claim, error, counts, warnings, printed, translated, withoutTranslation } =
+    checked;
   return (
     <>
       {withoutTranslation !== undefined && (
         <div class="notice bad stale">
-          <p>The translation in this module does not match its PlusCal algorithm. This verdict is about the translation.</p>
+          <p>
+            The translation in this module does not match its PlusCal algorithm. This verdict is
+            about the translation.
+          </p>
           <button type="button" onClick={() => onModule(withoutTranslation)}>
             Check the algorithm instead
           </button>
@@ -42,7 +51,11 @@ export function Verdict({ checked, onModule }: Props): JSX.Element {
       <div class="verdict" data-verdict={verdict}>
         <p class="claim">{claim}</p>
         {error !== undefined && <Lines text={error} />}
-        {verdict === 'deadlock' && <p>If the system may stop in that state, add CHECK_DEADLOCK FALSE to the configuration.</p>}
+        {verdict === 'deadlock' && (
+          <p>
+            If the system may stop in that state, add CHECK_DEADLOCK FALSE to the configuration.
+          </p>
+        )}
         {warnings.map((warning) => (
           <p key={warning}>
             <strong>Warning:</strong> {warning}
@@ -50,7 +63,8 @@ export function Verdict({ checked, onModule }: Props): JSX.Element {
         ))}
         {counts !== undefined && (
           <p class="quiet">
-            States: {grouped(counts.distinct)} distinct, {grouped(counts.generated)} generated, depth {counts.depth}
+            States: {grouped(counts.distinct)} distinct, {grouped(counts.generated)} generated,
+            depth {counts.depth}
           </p>
         )}
         {printed.length > 0 && <Lines text={printed.join('\n')} />}

@@ -11,7 +11,10 @@ export interface Range {
 }
 
 export interface Views {
-  /** The states of the path. A state is undefined until it is fetched, and a long recording only fetches `rows` and `samples`. */
+  /**
+   * The states of the path. A state is undefined until it is fetched, and a long recording only
+   * fetches `rows` and `samples`.
+   */
   readonly views: readonly (View | undefined)[];
   /** The states that the Path panel lists. */
   readonly rows: Range;
@@ -20,11 +23,14 @@ export interface Views {
   load(path: Path): Promise<View>;
 }
 
-/** A recording's rows are the current block of this many lines, and the blocks before and after it. */
+/**
+ * A recording's rows are the current block of this many lines, and the blocks before and after it.
+ */
 const BLOCK = 20;
 const MAX_SAMPLES = 80;
 
-const numbersIn = ({ first, last }: Range): readonly number[] => Array.from({ length: last - first + 1 }, (_, n) => first + n);
+const numbersIn = ({ first, last }: Range): readonly number[] =>
+  Array.from({ length: last - first + 1 }, (_, n) => first + n);
 
 function evenlySpaced(last: number, gaps: number): readonly number[] {
   return Array.from({ length: gaps + 1 }, (_, n) => Math.round((n * last) / Math.max(1, gaps)));
@@ -34,8 +40,13 @@ export function useViews(session: Session, initial: readonly View[], { path, at 
   const isRecording = session.about.recording !== undefined;
   const { length } = path.steps;
   // A recording has one path, which may be too long to spell out for each of its states.
-  const key = useCallback((of: Path, n: number): string => (isRecording ? String(n) : keyOf(pathTo(of, n))), [isRecording]);
-  const cache = useRef(new Map(initial.map((view) => [key(view.path, view.path.steps.length), view])));
+  const key = useCallback(
+    (of: Path, n: number): string => (isRecording ? String(n) : keyOf(pathTo(of, n))),
+    [isRecording],
+  );
+  const cache = useRef(
+    new Map(initial.map((view) => [key(view.path, view.path.steps.length), view])),
+  );
   const [fetches, setFetches] = useState(0);
   const load = useCallback(
     async (to: Path): Promise<View> => {
@@ -47,9 +58,14 @@ export function useViews(session: Session, initial: readonly View[], { path, at 
     [session, key],
   );
   const block = at - (at % BLOCK);
-  const [first, last] = isRecording ? [Math.max(0, block - BLOCK), Math.min(length, block + 2 * BLOCK)] : [0, length];
+  const [first, last] = isRecording
+    ? [Math.max(0, block - BLOCK), Math.min(length, block + 2 * BLOCK)]
+    : [0, length];
   const rows = useMemo(() => ({ first, last }), [first, last]);
-  const samples = useMemo(() => evenlySpaced(length, isRecording ? Math.min(length, MAX_SAMPLES) : length), [length, isRecording]);
+  const samples = useMemo(
+    () => evenlySpaced(length, isRecording ? Math.min(length, MAX_SAMPLES) : length),
+    [length, isRecording],
+  );
   useEffect(() => {
     let isCurrent = true;
     // The previous state comes first, because it names the last step.
@@ -71,6 +87,9 @@ export function useViews(session: Session, initial: readonly View[], { path, at 
       isCurrent = false;
     };
   }, [path, at, rows, samples, isRecording, key, load]);
-  const views = useMemo(() => Array.from({ length: length + 1 }, (_, n) => cache.current.get(key(path, n))), [path, at, fetches]);
+  const views = useMemo(
+    () => Array.from({ length: length + 1 }, (_, n) => cache.current.get(key(path, n))),
+    [path, at, fetches],
+  );
   return { views, rows, samples, load };
 }

@@ -1,14 +1,26 @@
-/** The cause of a failure: the first wrong step, the mapped states of a refinement, and the steps that lead to the failure. */
+/**
+ * The cause of a failure: the first wrong step, the mapped states of a refinement, and the steps
+ * that lead to the failure.
+ */
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Cause, ChainStep, Fault, Refusal } from '../api/cause.ts';
 import type { View } from '../api/types.ts';
 
-/** A longer chain is folded. Without a wrong step, the chain is the whole explanation, so it gets more rows. */
+/**
+ * A longer chain is folded. Without a wrong step, the chain is the whole explanation, so it gets
+ * more rows.
+ */
 const ROWS = 5;
 const ROWS_ALONE = 16;
 
-function FaultLines({ fault: { at, values, grounds }, reference }: { readonly fault: Fault; readonly reference: string }): JSX.Element {
+function FaultLines({
+  fault: { at, values, grounds },
+  reference,
+}: {
+  readonly fault: Fault;
+  readonly reference: string;
+}): JSX.Element {
   const rule = `${values.length > 0 ? 'rule' : 'condition'} in ${reference}, at ${at}`;
   return (
     <>
@@ -28,7 +40,11 @@ function FaultLines({ fault: { at, values, grounds }, reference }: { readonly fa
   );
 }
 
-function Refused({ refusal: { title, faults, reference } }: { readonly refusal: Refusal }): JSX.Element {
+function Refused({
+  refusal: { title, faults, reference },
+}: {
+  readonly refusal: Refusal;
+}): JSX.Element {
   return (
     <div class="refusal">
       <h3>{title}</h3>
@@ -63,7 +79,13 @@ function Mapped({ mapped }: Pick<Cause, 'mapped'>): JSX.Element {
 }
 
 /** A step without `onSeek` has not been taken, so it has no number on the path. */
-function Row({ row, onSeek }: { readonly row: ChainStep; readonly onSeek: (() => void) | undefined }): JSX.Element {
+function Row({
+  row,
+  onSeek,
+}: {
+  readonly row: ChainStep;
+  readonly onSeek: (() => void) | undefined;
+}): JSX.Element {
   const { step, label, isWrong, inputs, guards, changes } = row;
   return (
     <li data-wrong={isWrong}>
@@ -78,20 +100,33 @@ function Row({ row, onSeek }: { readonly row: ChainStep; readonly onSeek: (() =>
         <b>{label}</b> {isWrong && <strong>wrong step</strong>}
         {inputs.length > 0 && ` ← ${inputs.join(', ')}`}
         {guards.length > 0 && <span class="quiet"> when {guards.join(' and ')}</span>}
-        <small>{changes.map(({ text, isRead }, n) => [n > 0 && '; ', isRead ? <mark key={text}>{text}</mark> : text])}</small>
+        <small>
+          {changes.map(({ text, isRead }, n) => [
+            n > 0 && '; ',
+            isRead ? <mark key={text}>{text}</mark> : text,
+          ])}
+        </small>
       </p>
     </li>
   );
 }
 
-export function Why({ view: { failure, cause, path }, onSeek }: { readonly view: View; onSeek(step: number): void }): JSX.Element | null {
+export function Why({
+  view: { failure, cause, path },
+  onSeek,
+}: {
+  readonly view: View;
+  onSeek(step: number): void;
+}): JSX.Element | null {
   const [isOpen, setOpen] = useState(false);
   if (failure === undefined || cause === undefined) return null;
   const { wrong, abstract, mapped, title, chain } = cause;
   const blamed = chain.findIndex(({ step }) => step === wrong?.step);
   // The wrong step and the step after it always stay, with at most two earlier steps.
   const first = Math.max(blamed - 2, chain.length - (blamed < 0 ? ROWS_ALONE : ROWS));
-  const rows = chain.filter((_, n) => isOpen || n >= first || (blamed >= 0 && (n === blamed || n === blamed + 1)));
+  const rows = chain.filter(
+    (_, n) => isOpen || n >= first || (blamed >= 0 && (n === blamed || n === blamed + 1)),
+  );
   return (
     <section class="why" aria-label="Why it happened">
       {(wrong ?? abstract) !== undefined && (
@@ -112,7 +147,11 @@ export function Why({ view: { failure, cause, path }, onSeek }: { readonly view:
         </h3>
         <ol>
           {rows.map((row) => (
-            <Row key={row.step} row={row} onSeek={row.step > path.steps.length ? undefined : () => onSeek(row.step)} />
+            <Row
+              key={row.step}
+              row={row}
+              onSeek={row.step > path.steps.length ? undefined : () => onSeek(row.step)}
+            />
           ))}
         </ol>
       </div>

@@ -12,7 +12,11 @@ async function fetched(base: string, name: string): Promise<Uint8Array> {
   if (!answer.ok) throw new Error(`${name} is missing beside the page (${answer.status})`);
   const bytes = new Uint8Array(await answer.arrayBuffer());
   if (bytes[0] !== 0x1f || bytes[1] !== 0x8b) return bytes;
-  return new Uint8Array(await new Response(new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip'))).arrayBuffer());
+  return new Uint8Array(
+    await new Response(
+      new Blob([bytes]).stream().pipeThrough(new DecompressionStream('gzip')),
+    ).arrayBuffer(),
+  );
 }
 
 async function texts(base: string, name: string): Promise<ReadonlyMap<string, string>> {
@@ -20,7 +24,8 @@ async function texts(base: string, name: string): Promise<ReadonlyMap<string, st
   return new Map(Object.entries(data ?? {}).map(([path, text]) => [path, String(text)]));
 }
 
-const started = (): Promise<StoryLibrary> => library ?? Promise.reject(new Error('The worker was not started'));
+const started = (): Promise<StoryLibrary> =>
+  library ?? Promise.reject(new Error('The worker was not started'));
 
 const methods: WorkerMethods = {
   async start(base) {
@@ -39,7 +44,10 @@ const methods: WorkerMethods = {
   check,
 };
 
-async function run({ to, session, args }: Call, progress: (count: number) => boolean): Promise<unknown> {
+async function run(
+  { to, session, args }: Call,
+  progress: (count: number) => boolean,
+): Promise<unknown> {
   const target = session === undefined ? methods : sessions[session];
   if (target === undefined) throw new Error(`There is no session ${session}`);
   return Reflect.apply(Reflect.get(target, to), target, [...args, progress]);

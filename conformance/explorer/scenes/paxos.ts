@@ -3,7 +3,19 @@ import type { MultiPaxosVariable, PaxosVariable } from '../../bindings/index.ts'
 import { listOf } from '../../support/index.ts';
 import type { EntryScene, Scene, ServerScene, Value } from '../api/types.ts';
 import { membersText } from '../api/voters.ts';
-import { at, type Get, itemsOf, keysOf, namesOf, numberOf, plainText, quorumText, type SceneTable, told, unless } from './table.ts';
+import {
+  at,
+  type Get,
+  itemsOf,
+  keysOf,
+  namesOf,
+  numberOf,
+  plainText,
+  quorumText,
+  type SceneTable,
+  told,
+  unless,
+} from './table.ts';
 
 type PaxosConstant = 'Owner' | 'Acceptor' | 'Learner' | 'Ballot' | 'Quorum';
 
@@ -14,14 +26,20 @@ export interface Vote {
   readonly value: string;
 }
 
-/** Every vote in Paxos.tla. A 2b message records a vote even after its acceptor has replaced or forgotten it. */
+/**
+ * Every vote in Paxos.tla. A 2b message records a vote even after its acceptor has replaced or
+ * forgotten it.
+ */
 export function paxosVotes(s: Get<PaxosVariable>): readonly Vote[] {
   const sent = ofType(s, '2b').map((m) => voteIn(m, plainText(at(m, 'acc'))));
   const stored = keysOf(s('maxVal')).flatMap((by): readonly Vote[] => {
     const value = unless('None', at(s('maxVal'), by));
     return value === undefined ? [] : [{ by, ballot: numberOf(at(s('maxVBal'), by)), value }];
   });
-  return [...sent, ...stored.filter((vote) => !sent.some((other) => other.by === vote.by && agree(vote, other)))];
+  return [
+    ...sent,
+    ...stored.filter((vote) => !sent.some((other) => other.by === vote.by && agree(vote, other))),
+  ];
 }
 
 function paxosProposals(s: Get<PaxosVariable>, c: Get<PaxosConstant>): readonly Vote[] {
@@ -42,9 +60,14 @@ export function tallies(votes: readonly Vote[]): readonly (readonly [Vote, ...Vo
 }
 
 /** The groups of votes that come from a quorum. */
-export function paxosChoices(s: Get<PaxosVariable>, c: Get<PaxosConstant>): ReturnType<typeof tallies> {
+export function paxosChoices(
+  s: Get<PaxosVariable>,
+  c: Get<PaxosConstant>,
+): ReturnType<typeof tallies> {
   const quorums = itemsOf(c('Quorum')).map((quorum) => itemsOf(quorum).map(plainText));
-  return tallies(paxosVotes(s)).filter((votes) => quorums.some((quorum) => quorum.every((a) => votes.some(({ by }) => by === a))));
+  return tallies(paxosVotes(s)).filter((votes) =>
+    quorums.some((quorum) => quorum.every((a) => votes.some(({ by }) => by === a))),
+  );
 }
 
 function ofType(s: Get<PaxosVariable>, type: string): readonly Value[] {
@@ -60,7 +83,10 @@ function firstBallot(c: Get<PaxosConstant>): number {
 }
 
 /** A vote in the row of its ballot. */
-export function paxosEntry(c: Get<PaxosConstant>, { ballot, value }: Vote): Pick<EntryScene, 'index' | 'term' | 'text'> {
+export function paxosEntry(
+  c: Get<PaxosConstant>,
+  { ballot, value }: Vote,
+): Pick<EntryScene, 'index' | 'term' | 'text'> {
   return { index: ballot - firstBallot(c) + 1, term: ballot, text: value };
 }
 
@@ -75,10 +101,20 @@ export const paxosScene: SceneTable<PaxosVariable, PaxosConstant> = {
       all
         .filter(({ by }) => by === name)
         .sort((a, b) => a.ballot - b.ballot)
-        .map((vote) => ({ ...paxosEntry(c, vote), label, committed: chosen.some((other) => agree(vote, other)) }));
+        .map((vote) => ({
+          ...paxosEntry(c, vote),
+          label,
+          committed: chosen.some((other) => agree(vote, other)),
+        }));
     return [
-      ...keysOf(s('bal')).map((p) => ({ ...proposer(s, p), log: entries(proposals, p, 'proposed') })),
-      ...keysOf(s('maxBal')).map((a) => ({ ...none(a, 'Acceptor', numberOf(at(s('maxBal'), a))), log: entries(votes, a, 'accepted') })),
+      ...keysOf(s('bal')).map((p) => ({
+        ...proposer(s, p),
+        log: entries(proposals, p, 'proposed'),
+      })),
+      ...keysOf(s('maxBal')).map((a) => ({
+        ...none(a, 'Acceptor', numberOf(at(s('maxBal'), a))),
+        log: entries(votes, a, 'accepted'),
+      })),
       ...keysOf(s('learned')).map((l) => ({
         ...none(l, 'Learner', undefined),
         more: told(['learned', unless('None', at(s('learned'), l))]),
@@ -121,44 +157,86 @@ function proposer(s: Get<PaxosVariable>, p: string): ServerScene {
   const from = itemsOf(promises)
     .map((m) => plainText(at(m, 'acc')))
     .join(', ');
-  return { ...none(p, preparing ? 'Proposer, preparing' : 'Proposer', numberOf(at(s('bal'), p))), more: told(['promises', from]) };
+  return {
+    ...none(p, preparing ? 'Proposer, preparing' : 'Proposer', numberOf(at(s('bal'), p))),
+    more: told(['promises', from]),
+  };
 }
 
-/** The roles in MultiPaxos.tla. Its picture shows the ballot as the term, and each slot's vote as a log entry. */
-const ROLES: Readonly<Record<string, string>> = { idle: 'Acceptor', prepare: 'Preparing', lead: 'Leader' };
+/**
+ * The roles in MultiPaxos.tla. Its picture shows the ballot as the term, and each slot's vote as a
+ * log entry.
+ */
+const ROLES: Readonly<Record<string, string>> = {
+  idle: 'Acceptor',
+  prepare: 'Preparing',
+  lead: 'Leader',
+};
 
-type MultiPaxosConstant = 'Order' | 'AcceptSize' | 'PrepareSize' | 'FirstVoters' | 'Change' | 'Alpha';
+type MultiPaxosConstant =
+  | 'Order'
+  | 'AcceptSize'
+  | 'PrepareSize'
+  | 'FirstVoters'
+  | 'Change'
+  | 'Alpha';
 
-/** The voters of a slot, as `VotersIn` in MultiPaxosMembers.tla defines them. Undefined if they are not decided yet. */
-export function votersOfSlot(s: Get<MultiPaxosVariable>, c: Get<MultiPaxosConstant>, slot: number): readonly string[] | undefined {
+/**
+ * The voters of a slot, as `VotersIn` in MultiPaxosMembers.tla defines them. Undefined if they are
+ * not decided yet.
+ */
+export function votersOfSlot(
+  s: Get<MultiPaxosVariable>,
+  c: Get<MultiPaxosConstant>,
+  slot: number,
+): readonly string[] | undefined {
   const committed = itemsOf(s('committed'));
   const known = Math.max(0, slot - numberOf(c('Alpha')));
-  const changes = committed.slice(0, known).flatMap((value) => at(c('Change'), plainText(value)) ?? []);
+  const changes = committed
+    .slice(0, known)
+    .flatMap((value) => at(c('Change'), plainText(value)) ?? []);
   return known > committed.length ? undefined : namesOf(changes.at(-1) ?? c('FirstVoters'));
 }
 
 function leadsWithoutVote(s: Get<MultiPaxosVariable>, c: Get<MultiPaxosConstant>): boolean {
   const voters = votersOfSlot(s, c, itemsOf(s('committed')).length + 1) ?? [];
-  return voters.length > 0 && keysOf(s('phase')).some((i) => plainText(at(s('phase'), i)) === 'lead' && !voters.includes(i));
+  return (
+    voters.length > 0 &&
+    keysOf(s('phase')).some((i) => plainText(at(s('phase'), i)) === 'lead' && !voters.includes(i))
+  );
 }
 
-function multiPaxosQuorum(s: Get<MultiPaxosVariable>, c: Get<MultiPaxosConstant>): Pick<Scene, 'quorum' | 'voters'> {
+function multiPaxosQuorum(
+  s: Get<MultiPaxosVariable>,
+  c: Get<MultiPaxosConstant>,
+): Pick<Scene, 'quorum' | 'voters'> {
   const first = namesOf(c('FirstVoters'));
   const accept = plainText(c('AcceptSize'));
   const prepare = plainText(c('PrepareSize'));
   const replicas = keysOf(s('maxBal')).length;
   if (first.length === 0)
-    return { quorum: `A quorum is ${accept} of ${replicas} replicas${accept === prepare ? '' : ` to commit, and ${prepare} to lead`}.` };
-  const proposed = [...itemsOf(s('committed')), ...itemsOf(s('cast')).map((vote) => at(vote, 'val'))].map(plainText);
+    return {
+      quorum: `A quorum is ${accept} of ${replicas} replicas${accept === prepare ? '' : ` to commit, and ${prepare} to lead`}.`,
+    };
+  const proposed = [
+    ...itemsOf(s('committed')),
+    ...itemsOf(s('cast')).map((vote) => at(vote, 'val')),
+  ].map(plainText);
   const changes = keysOf(c('Change'))
     .filter((value) => proposed.includes(value))
     .map((value) => [value, listOf(namesOf(at(c('Change'), value)))] as const);
-  if (changes.every(([, members]) => members === listOf(first))) return { quorum: membersText(first) };
+  if (changes.every(([, members]) => members === listOf(first)))
+    return { quorum: membersText(first) };
   const delay = numberOf(c('Alpha'));
   const later = delay === 1 ? 'from the next slot on' : `but only ${delay} slots after its own`;
   return {
-    quorum: changes.map(([value, members]) => `Committing ${value} changes the voters to ${members}, ${later}.`).join(' '),
-    voters: Array.from({ length: itemsOf(s('committed')).length + delay }, (_, n) => votersOfSlot(s, c, n + 1) ?? []),
+    quorum: changes
+      .map(([value, members]) => `Committing ${value} changes the voters to ${members}, ${later}.`)
+      .join(' '),
+    voters: Array.from(
+      { length: itemsOf(s('committed')).length + delay },
+      (_, n) => votersOfSlot(s, c, n + 1) ?? [],
+    ),
   };
 }
 
@@ -171,7 +249,12 @@ export const multiPaxosScene: SceneTable<MultiPaxosVariable | 'snapshot', MultiP
     remark: leadsWithoutVote(s, c) ? 'A replica may lead without being a voter.' : undefined,
     decided: {
       title: 'Committed',
-      entries: itemsOf(s('committed')).map((value, n) => ({ index: n + 1, term: undefined, text: plainText(value), committed: true })),
+      entries: itemsOf(s('committed')).map((value, n) => ({
+        index: n + 1,
+        term: undefined,
+        text: plainText(value),
+        committed: true,
+      })),
     },
   }),
   network: {
@@ -202,7 +285,9 @@ function replica(s: Get<MultiPaxosVariable | 'snapshot'>, i: string): ServerScen
     // A slot without a vote has ballot 0.
     log: slots.filter(({ term }) => term > 0),
     // A snapshot has replaced the votes of its slots.
-    snapshot: slots.findLast(({ index, term, committed }) => term === 0 && (committed || index <= covered))?.index ?? 0,
+    snapshot:
+      slots.findLast(({ index, term, committed }) => term === 0 && (committed || index <= covered))
+        ?.index ?? 0,
     commitIndex,
   };
 }

@@ -10,13 +10,19 @@ export interface Sent {
   readonly to: readonly string[];
 }
 
-/** How to draw one specification. `V` are the names of its variables, and `C` the names of the constants that the table reads. */
+/**
+ * How to draw one specification. `V` are the names of its variables, and `C` the names of the
+ * constants that the table reads.
+ */
 export interface SceneTable<V extends string, C extends string = never> {
   servers(s: Get<V>, c: Get<C>): readonly ServerScene[];
   /** The variable that holds the messages in flight, and how each is addressed. */
   readonly network?: { readonly variable: V; sent(message: Value, c: Get<C>): Sent };
   /** The decided entries and the name of a position in a log, if the specification has them. */
-  overview?(s: Get<V>, c: Get<C>): Pick<Scene, 'axis' | 'decided' | 'pulls' | 'quorum' | 'remark' | 'voters'>;
+  overview?(
+    s: Get<V>,
+    c: Get<C>,
+  ): Pick<Scene, 'axis' | 'decided' | 'pulls' | 'quorum' | 'remark' | 'voters'>;
   /** Default: `term`. */
   readonly era?: Scene['era'];
   /** The actions that react to a message but leave it for another action to handle. */
@@ -35,7 +41,12 @@ export function picture<V extends string, C extends string>(table: SceneTable<V,
   return {
     keep,
     network: network?.variable,
-    draw: (s, c) => ({ era, servers: table.servers(s, c), messages: messagesOf(table, s, c), ...table.overview?.(s, c) }),
+    draw: (s, c) => ({
+      era,
+      servers: table.servers(s, c),
+      messages: messagesOf(table, s, c),
+      ...table.overview?.(s, c),
+    }),
   };
 }
 
@@ -55,7 +66,9 @@ export function plainText(value: Value | undefined): string {
     case 'record':
       return value.fields.map(([name, field]) => `${name} ${plainText(field)}`).join(', ');
     case 'function':
-      return value.entries.map(([key, entry]) => `${plainText(key)}: ${plainText(entry)}`).join(', ');
+      return value.entries
+        .map(([key, entry]) => `${plainText(key)}: ${plainText(entry)}`)
+        .join(', ');
   }
 }
 
@@ -89,9 +102,13 @@ export function unless(none: string, value: Value | undefined): string | undefin
 }
 
 /** Keeps the name and text pairs whose text is not empty, `{}` or an empty sequence. */
-export function told(...all: readonly (readonly [name: string, text: string | undefined])[]): readonly (readonly [string, string])[] {
+export function told(
+  ...all: readonly (readonly [name: string, text: string | undefined])[]
+): readonly (readonly [string, string])[] {
   return all.flatMap(([name, text]) =>
-    text === undefined || text === '' || text === '{}' || text === '⟨⟩' ? [] : [[name, text] as const],
+    text === undefined || text === '' || text === '{}' || text === '⟨⟩'
+      ? []
+      : [[name, text] as const],
   );
 }
 
@@ -105,7 +122,11 @@ export function arrowsOf(message: Value, scene: Scene | undefined): readonly Mes
   return scene?.messages.filter(({ id, to }) => id === arrowId(message, to)) ?? [];
 }
 
-function messagesOf<V extends string, C extends string>({ network }: SceneTable<V, C>, s: Get<V>, c: Get<C>): readonly MessageScene[] {
+function messagesOf<V extends string, C extends string>(
+  { network }: SceneTable<V, C>,
+  s: Get<V>,
+  c: Get<C>,
+): readonly MessageScene[] {
   if (network === undefined) return [];
   return itemsOf(s(network.variable)).flatMap((message) => {
     const { from, to } = network.sent(message, c);
@@ -113,7 +134,13 @@ function messagesOf<V extends string, C extends string>({ network }: SceneTable<
       .filter(([name]) => name !== 'type' && name !== 'to' && name !== 'from')
       .map(([name, field]) => [name, plainText(field)] as const);
     return to.map(
-      (receiver): MessageScene => ({ id: arrowId(message, receiver), type: plainText(at(message, 'type')), from, to: receiver, fields }),
+      (receiver): MessageScene => ({
+        id: arrowId(message, receiver),
+        type: plainText(at(message, 'type')),
+        from,
+        to: receiver,
+        fields,
+      }),
     );
   });
 }
@@ -125,5 +152,7 @@ export function namesOf(set: Value | undefined): readonly string[] {
 /** Describes a set of quorums by the size of its smallest one. */
 export function quorumText(quorums: Value, all: number, noun: string): string | undefined {
   const sizes = itemsOf(quorums).map((quorum) => itemsOf(quorum).length);
-  return sizes.length === 0 ? undefined : `The smallest quorum is ${Math.min(...sizes)} of ${all} ${noun}.`;
+  return sizes.length === 0
+    ? undefined
+    : `The smallest quorum is ${Math.min(...sizes)} of ${all} ${noun}.`;
 }

@@ -39,22 +39,33 @@ export interface Protocol {
   readonly catalogue: Catalogue;
 }
 
-/** The protocols whose steps match their specification's one to one, because only these can be explored side by side. */
+/**
+ * The protocols whose steps match their specification's one to one, because only these can be
+ * explored side by side.
+ */
 const protocols: readonly Protocol[] = bindings.flatMap((binding) => {
   const name = titleOf(binding);
   const catalogue = catalogues.find((c) => c.protocol === name);
-  return binding.relation === 'refines' || catalogue === undefined ? [] : [{ name, title: TITLES[name] ?? name, binding, catalogue }];
+  return binding.relation === 'refines' || catalogue === undefined
+    ? []
+    : [{ name, title: TITLES[name] ?? name, binding, catalogue }];
 });
 
 export function protocolOf(name: string): Protocol {
   const found = protocols.find((p) => p.name === name);
-  if (found === undefined) throw new Error(`There is no protocol ${name}; there are: ${protocols.map((p) => p.name).join(', ')}`);
+  if (found === undefined)
+    throw new Error(
+      `There is no protocol ${name}; there are: ${protocols.map((p) => p.name).join(', ')}`,
+    );
   return found;
 }
 
 export function mutantOf({ name, catalogue }: Protocol, id: string): Mutant {
   const found = catalogue.mutants.find((m) => m.id === id);
-  if (found === undefined) throw new Error(`${name} has no mutant ${id}; there are: ${catalogue.mutants.map((m) => m.id).join(', ')}`);
+  if (found === undefined)
+    throw new Error(
+      `${name} has no mutant ${id}; there are: ${catalogue.mutants.map((m) => m.id).join(', ')}`,
+    );
   return found;
 }
 
@@ -62,12 +73,20 @@ export function listed(texts: Texts): Library['protocols'] {
   return protocols.map((protocol) => {
     const { name, title, binding, catalogue } = protocol;
     const manifest = manifestOf(texts, binding.spec).models;
-    const describe = ({ name: model, config }: BoundModel): Library['protocols'][number]['models'][number] => ({
+    const describe = ({
+      name: model,
+      config,
+    }: BoundModel): Library['protocols'][number]['models'][number] => ({
       name: model,
       purpose: purposeOf(texts.get(joined(folderOf(binding.spec), config)) ?? '') ?? '',
       states: manifest.find((m) => m.config === config)?.distinct,
     });
-    return { name, title, models: binding.models.map(describe), mutants: catalogue.mutants.map((m) => aboutMutant(protocol, manifest, m)) };
+    return {
+      name,
+      title,
+      models: binding.models.map(describe),
+      mutants: catalogue.mutants.map((m) => aboutMutant(protocol, manifest, m)),
+    };
   });
 }
 
@@ -77,11 +96,23 @@ function aboutMutant(
   { id, title, why, reports = [], breaks, story, model }: Mutant,
 ): AboutMutant {
   const inFolder = (config: string): string => joined(folderOf(binding.spec), config);
-  const shown = [...catalogue.models, ...binding.models, ...manifest].find((m) => inFolder(m.config) === story?.config);
-  return { id, title, why, reports, breaks, model: shown?.name ?? model ?? binding.models[0]?.name ?? '' };
+  const shown = [...catalogue.models, ...binding.models, ...manifest].find(
+    (m) => inFolder(m.config) === story?.config,
+  );
+  return {
+    id,
+    title,
+    why,
+    reports,
+    breaks,
+    model: shown?.name ?? model ?? binding.models[0]?.name ?? '',
+  };
 }
 
-/** The specification and the configuration of a model: one that is bound to the code, or any other in the manifest. */
+/**
+ * The specification and the configuration of a model: one that is bound to the code, or any other
+ * in the manifest.
+ */
 export function filesOf(
   texts: Texts,
   { name, binding, catalogue }: Protocol,
@@ -89,10 +120,17 @@ export function filesOf(
 ): { readonly spec: string; readonly config: string } {
   const folder = folderOf(binding.spec);
   const bound = [...binding.models, ...catalogue.models].find((m) => m.name === model);
-  if (bound !== undefined) return { spec: bound.spec ?? binding.spec, config: joined(folder, bound.config) };
+  if (bound !== undefined)
+    return { spec: bound.spec ?? binding.spec, config: joined(folder, bound.config) };
   const other = manifestOf(texts, binding.spec).models.find((m) => m.name === model);
-  if (other !== undefined) return { spec: specOf(texts, joined(folder, other.config)), config: joined(folder, other.config) };
-  throw new Error(`${name} has no model ${model}; there are: ${binding.models.map((m) => m.name).join(', ')}`);
+  if (other !== undefined)
+    return {
+      spec: specOf(texts, joined(folder, other.config)),
+      config: joined(folder, other.config),
+    };
+  throw new Error(
+    `${name} has no model ${model}; there are: ${binding.models.map((m) => m.name).join(', ')}`,
+  );
 }
 
 function specOf(texts: Texts, config: string): string {
@@ -100,7 +138,8 @@ function specOf(texts: Texts, config: string): string {
   const nameOf = (path: string): string => path.slice(path.lastIndexOf('/') + 1);
   const files: Surroundings = {
     has: (path) => texts.has(near(path)),
-    list: (folder) => [...texts.keys()].filter((path) => folderOf(path) === near(folder)).map(nameOf),
+    list: (folder) =>
+      [...texts.keys()].filter((path) => folderOf(path) === near(folder)).map(nameOf),
   };
   return near(moduleOfConfig(nameOf(config), commentsOf(sourceOf(texts, config)), files));
 }
@@ -120,14 +159,25 @@ export function purposeOf(config: string): string | undefined {
 /** The fields of a built-in manifest that the page reads. */
 interface Manifest {
   readonly library: readonly string[];
-  readonly models: readonly { readonly name: string; readonly config: string; readonly distinct?: number }[];
+  readonly models: readonly {
+    readonly name: string;
+    readonly config: string;
+    readonly distinct?: number;
+  }[];
 }
 
 function manifestOf(texts: Texts, spec: string): Manifest {
-  return { library: [], models: [], ...JSON.parse(texts.get(joined(folderOf(spec), 'manifest.json')) ?? '{}') };
+  return {
+    library: [],
+    models: [],
+    ...JSON.parse(texts.get(joined(folderOf(spec), 'manifest.json')) ?? '{}'),
+  };
 }
 
-/** The folders in which to look for modules: the specification's own, and the libraries in its manifest. */
+/**
+ * The folders in which to look for modules: the specification's own, and the libraries in its
+ * manifest.
+ */
 export function librariesOf(texts: Texts, spec: string): readonly string[] {
   const folder = folderOf(spec);
   return [folder, ...manifestOf(texts, spec).library.map((path) => joined(folder, path))];

@@ -1,4 +1,7 @@
-/** Checks a specification in the page, like `lockstep check` with one thread and no disk. The verdict and its wording come from the command's code. */
+/**
+ * Checks a specification in the page, like `lockstep check` with one thread and no disk. The
+ * verdict and its wording come from the command's code.
+ */
 
 import {
   algorithmWarnings,
@@ -39,11 +42,20 @@ export function check(subject: SpecSubject, progress: (states: number) => void):
   } catch (error) {
     if (!(error instanceof TlaError)) throw error;
     const nothing = { counts: undefined, warnings: [], printed: [], counterexample: undefined };
-    return { verdict: 'error', claim: 'Nothing was checked, because of an error.', error: error.render(), ...nothing, ...plusCal() };
+    return {
+      verdict: 'error',
+      claim: 'Nothing was checked, because of an error.',
+      error: error.render(),
+      ...nothing,
+      ...plusCal(),
+    };
   }
 }
 
-function search(files: SpecTexts, progress: (states: number) => void): Omit<Checked, 'translated' | 'withoutTranslation'> {
+function search(
+  files: SpecTexts,
+  progress: (states: number) => void,
+): Omit<Checked, 'translated' | 'withoutTranslation'> {
   const { model } = modelOf(files);
   const printed: string[] = [];
   let prints = 0;
@@ -70,7 +82,10 @@ function search(files: SpecTexts, progress: (states: number) => void): Omit<Chec
       ...vacuityOf(answer, subject).map(vacuityLine),
       ...searchWarnings(result),
     ],
-    printed: prints > MAX_PRINTED ? [...printed, `... and ${grouped(prints - MAX_PRINTED)} more`] : printed,
+    printed:
+      prints > MAX_PRINTED
+        ? [...printed, `... and ${grouped(prints - MAX_PRINTED)} more`]
+        : printed,
     // The explorer needs the real variables, which an ALIAS replaces in the answer's trace.
     counterexample: trace && counterexampleOf(trace, answer.property ?? '', model.heap),
   };
@@ -85,15 +100,32 @@ function counterexampleOf(trace: Trace, property: string, heap: Heap): Counterex
   };
 }
 
-function searchWarnings({ verdict, complete, actions, distinct, error }: CheckResult): readonly string[] {
-  if (isStackOverflow(error?.cause)) return ['A browser has a small stack. If the recursion has an end, try lockstep check.'];
+function searchWarnings({
+  verdict,
+  complete,
+  actions,
+  distinct,
+  error,
+}: CheckResult): readonly string[] {
+  if (isStackOverflow(error?.cause))
+    return ['A browser has a small stack. If the recursion has an end, try lockstep check.'];
   if (verdict === 'incomplete' && distinct >= MAX_STATES)
     return ['Only the page limits the number of states. Use lockstep check for this model.'];
-  const never = complete && distinct > 0 ? actions.filter(({ generated }) => generated === 0).map(({ name }) => name) : [];
-  return never.length === 0 ? [] : [`${counted(never.length, 'action')} never taken: ${never.join(', ')}. This model does not check them.`];
+  const never =
+    complete && distinct > 0
+      ? actions.filter(({ generated }) => generated === 0).map(({ name }) => name)
+      : [];
+  return never.length === 0
+    ? []
+    : [
+        `${counted(never.length, 'action')} never taken: ${never.join(', ')}. This model does not check them.`,
+      ];
 }
 
-/** The message of an error. For an error in a specification, it includes the location, the line and a caret. */
+/**
+ * The message of an error. For an error in a specification, it includes the location, the line and
+ * a caret.
+ */
 export function errorText(error: unknown): string {
   if (error instanceof TlaError) return error.render();
   return messageOf(error);

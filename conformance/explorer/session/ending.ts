@@ -1,4 +1,7 @@
-/** Explains the failures of a user's specification that are not a false invariant: deadlocks, liveness violations and evaluation errors. */
+/**
+ * Explains the failures of a user's specification that are not a false invariant: deadlocks,
+ * liveness violations and evaluation errors.
+ */
 import { type Model, type TlaError, wholePartOf } from '../../checker/index.ts';
 import { counted, truncate } from '../../support/index.ts';
 import { type Call, keyOf, pathTo } from '../api/path.ts';
@@ -6,7 +9,9 @@ import type { About, Cycle, Failure, Guard, Path } from '../api/types.ts';
 import { excerptOf, marksOf } from './explain.ts';
 import { isWithin, type Machine, type Move, type SpecGuards, type State } from './machine.ts';
 
-/** The most steps that a headline lists, and the most action instances whose guards it evaluates. */
+/**
+ * The most steps that a headline lists, and the most action instances whose guards it evaluates.
+ */
 const MAX_LISTED = 4;
 const MAX_INSTANCES = 200;
 /** Longer guards, calls and messages are truncated. */
@@ -23,11 +28,22 @@ interface Explored<T extends State> {
   readonly specGuards: SpecGuards;
   /** The innermost action of a step, if it says more than the label. */
   inner(from: T, move: Move<T>): Call | undefined;
-  at(path: Path): { readonly state: T; readonly before: T | undefined; readonly moves: readonly Move<T>[]; readonly error?: TlaError };
+  at(path: Path): {
+    readonly state: T;
+    readonly before: T | undefined;
+    readonly moves: readonly Move<T>[];
+    readonly error?: TlaError;
+  };
 }
 
-/** The failure with which a path ends, if any. @throws TlaError if a constraint cannot be evaluated */
-export function endingOf<T extends State>({ about, machine, specGuards, inner, at }: Explored<T>, path: Path): Failure | undefined {
+/**
+ * The failure with which a path ends, if any.
+ * @throws TlaError if a constraint cannot be evaluated
+ */
+export function endingOf<T extends State>(
+  { about, machine, specGuards, inner, at }: Explored<T>,
+  path: Path,
+): Failure | undefined {
   const { program } = machine;
   const { model } = program;
   const { state, before, moves, error } = at(path);
@@ -35,7 +51,9 @@ export function endingOf<T extends State>({ about, machine, specGuards, inner, a
   if (about.subject.kind !== 'spec') return undefined;
   // The checker does not expand a state outside the constraints, so it reports no deadlock there.
   if (moves.length === 0 && model.checkDeadlock && isWithin(program, before, state))
-    return deadlockFailure(about, ({ action, parameters }) => specGuards.of(state, action, parameters));
+    return deadlockFailure(about, ({ action, parameters }) =>
+      specGuards.of(state, action, parameters),
+    );
   const { cycle } = about.subject;
   if (cycle === undefined || keyOf(cycle.path) !== keyOf(path)) return undefined;
   const first = path.steps.length - cycle.steps;
@@ -44,12 +62,17 @@ export function endingOf<T extends State>({ about, machine, specGuards, inner, a
   const isCycle = first >= 0 && machine.key(after(first).state) === machine.key(state);
   if (!isCycle || !model.liveness.some(({ name }) => name === cycle.property)) return undefined;
   const callOf = (from: T, move: Move<T>): Call =>
-    inner(from, move) ?? { action: move.name, parameters: move.parameters.map((id) => model.heap.toText(id)) };
+    inner(from, move) ?? {
+      action: move.name,
+      parameters: move.parameters.map((id) => model.heap.toText(id)),
+    };
   const taken = path.steps.slice(first).flatMap((step, i) => {
     const from = after(first + i);
     return from.moves.slice(step, step + 1).map((move) => callOf(from.state, move));
   });
-  const possible = moves.filter(({ to }) => to !== undefined && machine.key(to) !== machine.key(state));
+  const possible = moves.filter(
+    ({ to }) => to !== undefined && machine.key(to) !== machine.key(state),
+  );
   return livenessFailure(
     model,
     cycle,
@@ -59,24 +82,41 @@ export function endingOf<T extends State>({ about, machine, specGuards, inner, a
 }
 
 function callText({ action, parameters }: Call): string {
-  return parameters.length === 0 ? action : `${action}(${truncate(parameters.join(', '), MAX_CALL)})`;
+  return parameters.length === 0
+    ? action
+    : `${action}(${truncate(parameters.join(', '), MAX_CALL)})`;
 }
 
 function listText(items: readonly string[], separator: string, max: number = MAX_LISTED): string {
-  return [...items.slice(0, max), ...(items.length > max ? [`and ${items.length - max} more`] : [])].join(separator);
+  return [
+    ...items.slice(0, max),
+    ...(items.length > max ? [`and ${items.length - max} more`] : []),
+  ].join(separator);
 }
 
 /** Names the guards that block the actions. */
-function deadlockFailure({ actions, variables }: About, guardsOf: (call: Call) => readonly Guard[]): Failure {
-  const calls = actions.flatMap(({ name, parameters }) => parameters.map((one): Call => ({ action: name, parameters: one })));
+function deadlockFailure(
+  { actions, variables }: About,
+  guardsOf: (call: Call) => readonly Guard[],
+): Failure {
+  const calls = actions.flatMap(({ name, parameters }) =>
+    parameters.map((one): Call => ({ action: name, parameters: one })),
+  );
   const blocked = (calls.length > MAX_INSTANCES ? [] : calls).flatMap((call) => {
     const guards = guardsOf(call);
     const failed = guards.findLast(({ result }) => result === 'fails');
     if (failed === undefined) return [];
     const isClose = guards.some(({ result }) => result === 'holds' || result === 'both');
-    return [{ text: `${callText(call)} needs ${truncate(failed.text, MAX_GUARD)}`, words: failed.text.split(/\W+/), isClose }];
+    return [
+      {
+        text: `${callText(call)} needs ${truncate(failed.text, MAX_GUARD)}`,
+        words: failed.text.split(/\W+/),
+        isClose,
+      },
+    ];
   });
-  // Most actions fail at their first guard, which usually tests a program counter. The others are the ones that wait.
+  // Most actions fail at their first guard, which usually tests a program counter. The others are
+  // the ones that wait.
   const close = blocked.filter(({ isClose }) => isClose);
   const waiting = close.length > 0 ? close : blocked;
   const reasons = waiting.map(({ text }) => text);
@@ -95,10 +135,21 @@ function deadlockFailure({ actions, variables }: About, guardsOf: (call: Call) =
  * @param taken the steps of the cycle, which are none if the behaviour stutters
  * @param possible the steps that would change the last state
  */
-function livenessFailure(model: Model, { property, path }: Cycle, taken: readonly Call[], possible: readonly Call[]): Failure {
+function livenessFailure(
+  model: Model,
+  { property, path }: Cycle,
+  taken: readonly Call[],
+  possible: readonly Call[],
+): Failure {
   const formulas = model.liveness.filter(({ name }) => name === property);
   const [only] = formulas.length === 1 ? formulas : [];
-  const marks = only && marksOf(model.heap, wholePartOf(model, only.x), 'The marked formula is false for this behaviour');
+  const marks =
+    only &&
+    marksOf(
+      model.heap,
+      wholePartOf(model, only.x),
+      'The marked formula is false for this behaviour',
+    );
   const common = { ...NO_MARKS, ...marks, property, repeats: true };
   if (taken.length === 0) {
     const names = listText([...new Set(possible.map(callText))], ', ');
@@ -106,7 +157,9 @@ function livenessFailure(model: Model, { property, path }: Cycle, taken: readonl
       ...common,
       sentence: `${property} is violated: the system can stay in this state for ever`,
       detail:
-        names === '' ? 'No step changes this state.' : `No fairness condition (WF or SF) forces a step here. Possible steps: ${names}.`,
+        names === ''
+          ? 'No step changes this state.'
+          : `No fairness condition (WF or SF) forces a step here. Possible steps: ${names}.`,
     };
   }
   const start = path.steps.length - taken.length;
@@ -124,6 +177,8 @@ export function errorFailure({ message, loc }: TlaError, property: string | unde
     property: property ?? 'Evaluation error',
     sentence: `Evaluation error in ${property ?? 'a step from this state'}`,
     detail: truncate(message, MAX_MESSAGE),
-    ...(loc === undefined ? {} : { excerpt: excerptOf(loc, 'The marked part cannot be evaluated') }),
+    ...(loc === undefined
+      ? {}
+      : { excerpt: excerptOf(loc, 'The marked part cannot be evaluated') }),
   };
 }

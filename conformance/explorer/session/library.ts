@@ -1,4 +1,7 @@
-/** Opens the explorer's subjects. It runs in a browser, in a worker and in Node, because all files come from the host. */
+/**
+ * Opens the explorer's subjects. It runs in a browser, in a worker and in Node, because all files
+ * come from the host.
+ */
 import type { Tagged } from '../../../src/core/index.ts';
 import { traceSpecifications } from '../../bindings/index.ts';
 import {
@@ -14,7 +17,15 @@ import {
   type ResolvedModule,
 } from '../../checker/index.ts';
 import type { Subject as Mutated } from '../../mutation/index.ts';
-import { definitionPlace, functionPlace, type Host, placeOf, readerOf, sourceOf, type Texts } from '../api/host.ts';
+import {
+  definitionPlace,
+  functionPlace,
+  type Host,
+  placeOf,
+  readerOf,
+  sourceOf,
+  type Texts,
+} from '../api/host.ts';
 import type { StoryLibrary } from '../api/story.ts';
 import type { About, AboutAction, Place, Session, SpecSubject, Subject } from '../api/types.ts';
 import { type Reference, withoutBug, withoutMistakes } from '../causes/reference.ts';
@@ -49,21 +60,30 @@ export async function createLibrary(host: Host): Promise<StoryLibrary> {
     open: async (subject, progress = () => {}) => {
       if (subject.kind === 'spec') return openSpecification(subject);
       const code = await host.code();
-      return subject.kind === 'logs' ? openLogs(texts, code, subject, progress) : openModel(texts, code, subject);
+      return subject.kind === 'logs'
+        ? openLogs(texts, code, subject, progress)
+        : openModel(texts, code, subject);
     },
   };
 }
 
-/** A pseudo-mutant that removes all bugs, including one that the model plants in the specification. */
+/**
+ * A pseudo-mutant that removes all bugs, including one that the model plants in the specification.
+ */
 const CORRECT = 'correct';
 
 /** Opens a model of a protocol, with its code or that of a mutant. */
-async function openModel(texts: Texts, code: Texts, subject: Extract<Subject, { readonly kind: 'model' }>): Promise<Session> {
+async function openModel(
+  texts: Texts,
+  code: Texts,
+  subject: Extract<Subject, { readonly kind: 'model' }>,
+): Promise<Session> {
   const protocol = protocolOf(subject.protocol);
   const { base, adapt } = storyModel(subject.protocol, subject.model);
   const files = filesOf(texts, protocol, base);
   const isCorrect = subject.mutant === CORRECT;
-  const mutant = subject.mutant === undefined || isCorrect ? undefined : mutantOf(protocol, subject.mutant);
+  const mutant =
+    subject.mutant === undefined || isCorrect ? undefined : mutantOf(protocol, subject.mutant);
   const spec = sourceOf(texts, files.spec);
   const config = sourceOf(texts, files.config);
   const source = { ...config, text: adapt(config.text) };
@@ -80,25 +100,45 @@ async function openModel(texts: Texts, code: Texts, subject: Extract<Subject, { 
   const alone = (): Session => {
     const machine = new SpecMachine(programOf(module, written));
     const about = aboutOf(subject, machine, protocol.title, purpose);
-    return new OpenSession({ about, machine, files: { config: written, read }, picture, text, reference: withoutBug(module, written) });
-  };
-  // A bug planted in the specification has no matching code, so the specification is shown alone unless a mutant is chosen.
-  if (mutant === undefined && !isCorrect && right.replacements.length < written.replacements.length) return alone();
-  const program = programOf(module, right);
-  const opened = await protocol.catalogue.subject(async () => variant.load(protocol.catalogue.entry));
-  return opened.open(<S, A extends Tagged>({ original, mutant: telling }: Mutated<S, A>): Session => {
-    const machine = new CodeMachine(program, { binding: mutant === undefined ? original : telling, telling, variant });
-    if (!machine.isBound()) return alone();
-    const about = { ...aboutOf(subject, machine, protocol.title, purpose), changes: variant.changes() };
     return new OpenSession({
       about,
       machine,
-      files: { config: right, read },
+      files: { config: written, read },
       picture,
       text,
-      reference: mutant === undefined ? withoutBug(module, right) : undefined,
+      reference: withoutBug(module, written),
     });
-  });
+  };
+  // A bug planted in the specification has no matching code, so the specification is shown alone
+  // unless a mutant is chosen.
+  if (mutant === undefined && !isCorrect && right.replacements.length < written.replacements.length)
+    return alone();
+  const program = programOf(module, right);
+  const opened = await protocol.catalogue.subject(async () =>
+    variant.load(protocol.catalogue.entry),
+  );
+  return opened.open(
+    <S, A extends Tagged>({ original, mutant: telling }: Mutated<S, A>): Session => {
+      const machine = new CodeMachine(program, {
+        binding: mutant === undefined ? original : telling,
+        telling,
+        variant,
+      });
+      if (!machine.isBound()) return alone();
+      const about = {
+        ...aboutOf(subject, machine, protocol.title, purpose),
+        changes: variant.changes(),
+      };
+      return new OpenSession({
+        about,
+        machine,
+        files: { config: right, read },
+        picture,
+        text,
+        reference: mutant === undefined ? withoutBug(module, right) : undefined,
+      });
+    },
+  );
 }
 
 /** Opens a specification that the user brought. */
@@ -109,8 +149,16 @@ function openSpecification(subject: SpecSubject): Session {
   const machine = new SpecMachine(compileProgram(model, plainLayout(model.module)));
   const about = aboutOf(subject, machine, model.module.name, purposeOf(files.config.text));
   const text = async (path: string): Promise<string> => sourceOf(texts, path).text;
-  const reference = withoutBug(model.module.written ?? model.module, config) ?? lastCommitOf(subject);
-  return new OpenSession({ about, machine, files: { config, read }, picture: undefined, text, reference });
+  const reference =
+    withoutBug(model.module.written ?? model.module, config) ?? lastCommitOf(subject);
+  return new OpenSession({
+    about,
+    machine,
+    files: { config, read },
+    picture: undefined,
+    text,
+    reference,
+  });
 }
 
 /** Opens the logs of the servers of a cluster. */
@@ -124,20 +172,35 @@ function openLogs(
   const path = traceSpecifications[name];
   const picture = pictureOf(name);
   if (path === undefined || picture === undefined)
-    throw new Error(`These are logs of ${name}; the page reads those of ${Object.keys(traceSpecifications).join(', ')}`);
+    throw new Error(
+      `These are logs of ${name}; the page reads those of ${Object.keys(traceSpecifications).join(', ')}`,
+    );
   const { title, binding } = protocolOf(name);
   const spec = sourceOf(texts, path);
   const config = sourceOf(texts, path.replace(/tla$/, 'cfg'));
-  const behaviour = behaviourOf(subject.files, { spec, config, read: readerOf(texts, librariesOf(texts, path)) }, progress);
+  const behaviour = behaviourOf(
+    subject.files,
+    { spec, config, read: readerOf(texts, librariesOf(texts, path)) },
+    progress,
+  );
   const variant = new Variant(code, name, undefined);
   const placeOf = (action: string): Place | undefined => {
     const source = binding.open((own) => own.source(action));
-    return variant.has(source.file) ? functionPlace(source.file, variant.source(source.file), source.name) : undefined;
+    return variant.has(source.file)
+      ? functionPlace(source.file, variant.source(source.file), source.name)
+      : undefined;
   };
   const text = async (file: string): Promise<string> => texts.get(file) ?? variant.source(file);
   // The contents are left out, because the page already has them.
   const named = { ...subject, files: subject.files.map((file) => ({ ...file, text: '' })) };
-  return new LogSession({ subject: named, title: `${title}: logs of ${processes.join(', ')}`, behaviour, picture, code: placeOf, text });
+  return new LogSession({
+    subject: named,
+    title: `${title}: logs of ${processes.join(', ')}`,
+    behaviour,
+    picture,
+    code: placeOf,
+    text,
+  });
 }
 
 /** The model with the committed versions of its edited modules. */
@@ -145,17 +208,28 @@ function lastCommitOf(subject: SpecSubject): Reference | undefined {
   const { files, committed } = subject;
   return (
     committed &&
-    orUndefined(() => ({ name: 'the version in git', model: modelOf(specTexts({ ...subject, files: [...files, ...committed] })).model }))
+    orUndefined(() => ({
+      name: 'the version in git',
+      model: modelOf(specTexts({ ...subject, files: [...files, ...committed] })).model,
+    }))
   );
 }
 
-/** Compiles with the plain layout, which fits every state, so the program is never recompiled and fingerprints stay stable. */
+/**
+ * Compiles with the plain layout, which fits every state, so the program is never recompiled and
+ * fingerprints stay stable.
+ */
 function programOf(module: ResolvedModule, config: Config): Program {
   return compileProgram(buildModel(module, config, new Heap()), plainLayout(module));
 }
 
 /** Collects the facts about a subject. */
-function aboutOf<T extends State>(subject: Subject, machine: Machine<T>, title: string, purpose: string | undefined): About {
+function aboutOf<T extends State>(
+  subject: Subject,
+  machine: Machine<T>,
+  title: string,
+  purpose: string | undefined,
+): About {
   const { model, instances, invariants } = machine.program;
   const names = [...new Set(instances.map((i) => i.name))];
   return {

@@ -87,16 +87,25 @@ export class LogSession implements Session {
     if (at !== undefined) names.add(actionOf(at).name);
     // Variables that only pass a line's data to the specification are hidden.
     const [first] = events;
-    const given = first === undefined ? [] : first.spec.givenFor(first.from, first.event, first.step.received);
+    const given =
+      first === undefined ? [] : first.spec.givenFor(first.from, first.event, first.step.received);
     this.about = {
       subject,
       title,
       purpose: undefined,
-      variables: this.model.module.variables.map((v) => v.name).filter((name) => !given.includes(name)),
+      variables: this.model.module.variables
+        .map((v) => v.name)
+        .filter((name) => !given.includes(name)),
       actions: [...names].flatMap((name) => this.aboutAction(name, code)),
       properties: specification.properties(),
       changes: [],
-      recording: { steps: events.length, at: at === undefined ? 0 : events.length, summary, end, actions },
+      recording: {
+        steps: events.length,
+        at: at === undefined ? 0 : events.length,
+        summary,
+        end,
+        actions,
+      },
     };
     [this.flights, this.received] = flightsOf(events, picture.keep);
   }
@@ -104,10 +113,15 @@ export class LogSession implements Session {
   async view(path: Path): Promise<View> {
     const n = path.steps.length;
     const { events, at, specification } = this.behaviour;
-    if (n > events.length) throw new Error(at === undefined ? 'The logs end here.' : `${at.file}:${at.line}: ${at.message}`);
+    if (n > events.length)
+      throw new Error(
+        at === undefined ? 'The logs end here.' : `${at.file}:${at.line}: ${at.message}`,
+      );
     const { spec, state } = this.stateAt(n);
     const variables = spec.model.module.variables.flatMap(({ name }, i) =>
-      this.about.variables.includes(name) ? [{ name, value: treeOf(spec.heap, state[i] ?? 0) }] : [],
+      this.about.variables.includes(name)
+        ? [{ name, value: treeOf(spec.heap, state[i] ?? 0) }]
+        : [],
     );
     return {
       path,
@@ -133,10 +147,20 @@ export class LogSession implements Session {
       const guards = spec.guards(from, spec.heap.str(log.header.process), event, step.received);
       // The list has the guards of all actions, so keep only those that were evaluated.
       const reached = guards.filter((g) => g.true + g.false > 0);
-      return reached.map((g) => ({ side: 'spec', place: placeAt(g.at), text: g.text, result: resultOf(g.true, g.false) }));
+      return reached.map((g) => ({
+        side: 'spec',
+        place: placeAt(g.at),
+        text: g.text,
+        result: resultOf(g.true, g.false),
+      }));
     }
     if (next !== undefined || at === undefined || actionOf(at).name !== action) return [];
-    return at.guards.map((g) => ({ side: 'spec', place: placeAt(g.at), text: g.text, result: 'fails' }));
+    return at.guards.map((g) => ({
+      side: 'spec',
+      place: placeAt(g.at),
+      text: g.text,
+      result: 'fails',
+    }));
   }
 
   /** A recording has only one path. */
@@ -147,20 +171,28 @@ export class LogSession implements Session {
 
   async search(path: Path, expression: string): Promise<SearchResult> {
     const { length } = this.behaviour.events;
-    let known: { readonly model: Model; readonly isWanted: ReturnType<typeof predicateOf> } | undefined;
+    let known:
+      | { readonly model: Model; readonly isWanted: ReturnType<typeof predicateOf> }
+      | undefined;
     for (let n = path.steps.length; n <= length; n++) {
       const { spec, state } = this.stateAt(n);
       if (known?.model !== spec.model) {
         const { config, read } = spec.sources;
-        known = { model: spec.model, isWanted: predicateOf(spec.model, { config: parseConfig(config), read }, expression) };
+        known = {
+          model: spec.model,
+          isWanted: predicateOf(spec.model, { config: parseConfig(config), read }, expression),
+        };
       }
-      if (known.isWanted({ values: state, fpA: 0, fpB: 0 })) return { found: true, path: await this.walk(path, 0, n - path.steps.length) };
+      if (known.isWanted({ values: state, fpA: 0, fpB: 0 }))
+        return { found: true, path: await this.walk(path, 0, n - path.steps.length) };
     }
     return { found: false, states: length + 1 - path.steps.length, complete: true };
   }
 
   async load(): Promise<Path> {
-    throw new Error('These are the logs of a cluster. Open the model of the trace, and drop it there.');
+    throw new Error(
+      'These are the logs of a cluster. Open the model of the trace, and drop it there.',
+    );
   }
 
   /** Returns the state after `n` lines, with the specification whose heap holds its values. */
@@ -169,12 +201,16 @@ export class LogSession implements Session {
     const next = events[n];
     const last = events.at(-1);
     if (next !== undefined) return { spec: next.spec, state: next.from };
-    return last === undefined ? { spec: specification, state: specification.initial } : { spec: last.spec, state: last.step.state };
+    return last === undefined
+      ? { spec: specification, state: specification.initial }
+      : { spec: last.spec, state: last.step.state };
   }
 
   private aboutAction(name: string, code: OpenedLogs['code']): readonly AboutAction[] {
     const definition = this.model.module.lookup(name);
-    return definition?.k === 'op' ? [{ name, parameters: [], spec: definitionPlace(definition), code: code(name) }] : [];
+    return definition?.k === 'op'
+      ? [{ name, parameters: [], spec: definitionPlace(definition), code: code(name) }]
+      : [];
   }
 
   private steps(n: number): readonly Step[] {
@@ -186,12 +222,32 @@ export class LogSession implements Session {
       const server = log.header.process;
       const message = this.received.get(n)?.id;
       const logged = `${log.name}:${event.line}`;
-      return [{ ...common, action: event.action, parameters: parametersOf(server, event), side: 'both', message, server, logged }];
+      return [
+        {
+          ...common,
+          action: event.action,
+          parameters: parametersOf(server, event),
+          side: 'both',
+          message,
+          server,
+          logged,
+        },
+      ];
     }
     if (at === undefined) return [];
     const { name, parameters } = actionOf(at);
     const logged = `${at.file}:${at.line}`;
-    return [{ ...common, action: name, parameters, side: 'code', difference: differenceOf(at), server: at.process, logged }];
+    return [
+      {
+        ...common,
+        action: name,
+        parameters,
+        side: 'code',
+        difference: differenceOf(at),
+        server: at.process,
+        logged,
+      },
+    ];
   }
 
   private scene(n: number, variables: View['variables']): Scene {
@@ -199,7 +255,9 @@ export class LogSession implements Session {
     const flying = this.flights.filter(({ from, until }) => from <= n && n <= until);
     const network: Value = { kind: 'set', items: flying.map(({ message }) => message) };
     const variable = (name: string): Value =>
-      name === picture.network ? network : (variables.find((v) => v.name === name)?.value ?? { kind: 'set', items: [] });
+      name === picture.network
+        ? network
+        : (variables.find((v) => v.name === name)?.value ?? { kind: 'set', items: [] });
     const scene = picture.draw(variable, (name) => constantOf(model, name));
     const servers = new Set(scene.servers.map(({ name }) => name));
     // Replies to clients are not drawn, because no line handles them.
@@ -213,9 +271,15 @@ export class LogSession implements Session {
   }
 }
 
-/** Keeps the last positions of the servers' logs. A log that ends before them keeps its last entry, which tells how far behind it is. */
+/**
+ * Keeps the last positions of the servers' logs. A log that ends before them keeps its last entry,
+ * which tells how far behind it is.
+ */
 function withNewestEntries(scene: Scene): Scene {
-  const last = Math.max(0, ...scene.servers.map(({ log, snapshot = 0 }) => log.at(-1)?.index ?? snapshot));
+  const last = Math.max(
+    0,
+    ...scene.servers.map(({ log, snapshot = 0 }) => log.at(-1)?.index ?? snapshot),
+  );
   const skipped = Math.max(0, last - ENTRIES);
   const servers = scene.servers.map((server) => ({
     ...server,
@@ -225,7 +289,10 @@ function withNewestEntries(scene: Scene): Scene {
 }
 
 /** Parses a call such as `Timeout(n1)`. */
-function actionOf({ action }: Unexplained): { readonly name: string; readonly parameters: readonly string[] } {
+function actionOf({ action }: Unexplained): {
+  readonly name: string;
+  readonly parameters: readonly string[];
+} {
   const [, name = action, parameters = ''] = /^(\w+)\((.*)\)$/s.exec(action) ?? [];
   return { name, parameters: parameters === '' ? [] : [parameters] };
 }
@@ -256,13 +323,18 @@ function differenceOf({ message, differences, guards, earlierRule }: Unexplained
 }
 
 /** Computes when each message is in flight. The same message may be sent several times. */
-function flightsOf(events: readonly ExplainedEvent[], keep: readonly string[]): readonly [readonly Flight[], ReadonlyMap<number, Flight>] {
+function flightsOf(
+  events: readonly ExplainedEvent[],
+  keep: readonly string[],
+): readonly [readonly Flight[], ReadonlyMap<number, Flight>] {
   const flights: Flight[] = [];
   const received = new Map<number, Flight>();
   const flying = new Map<string, Flight[]>();
   for (const [n, { spec, event, step }] of events.entries()) {
-    const known = step.received === undefined ? undefined : flying.get(spec.heap.toText(step.received));
-    // Lost copies of a repeated message, such as a heartbeat, must not take the place of the copy that arrives.
+    const known =
+      step.received === undefined ? undefined : flying.get(spec.heap.toText(step.received));
+    // Lost copies of a repeated message, such as a heartbeat, must not take the place of the copy
+    // that arrives.
     while (known !== undefined && known.length > 1 && (known[0]?.until ?? n) < n) known.shift();
     const flight = known?.[0];
     if (flight !== undefined) {
@@ -272,7 +344,12 @@ function flightsOf(events: readonly ExplainedEvent[], keep: readonly string[]): 
     }
     for (const m of step.sent) {
       const text = spec.heap.toText(m);
-      const sent = { id: String(flights.length), message: treeOf(spec.heap, m), from: n + 1, until: n + 1 + LOST };
+      const sent = {
+        id: String(flights.length),
+        message: treeOf(spec.heap, m),
+        from: n + 1,
+        until: n + 1 + LOST,
+      };
       flights.push(sent);
       getOrCompute(flying, text, () => []).push(sent);
     }
@@ -280,7 +357,10 @@ function flightsOf(events: readonly ExplainedEvent[], keep: readonly string[]): 
   return [flights, received];
 }
 
-/** The most lines that the page keeps in memory. They are the first lines, or the last ones before an unexplained line. */
+/**
+ * The most lines that the page keeps in memory. They are the first lines, or the last ones before
+ * an unexplained line.
+ */
 const MAX_LINES = 50_000;
 
 /** Milliseconds between two reports of progress. */
@@ -297,8 +377,14 @@ interface LogBehaviour {
 }
 
 /** Opens the logs for one group. */
-function openLogs(files: readonly TextFile[], group: number, onNote?: (note: string) => void): readonly ProcessLog[] {
-  return files.map(({ path, text }) => new ProcessLog({ name: path, lines: text.split(/\r?\n/), onNote }, group));
+function openLogs(
+  files: readonly TextFile[],
+  group: number,
+  onNote?: (note: string) => void,
+): readonly ProcessLog[] {
+  return files.map(
+    ({ path, text }) => new ProcessLog({ name: path, lines: text.split(/\r?\n/), onNote }, group),
+  );
 }
 
 const lines = (n: number): string => counted(n, 'line');
@@ -310,7 +396,12 @@ interface Counts {
 }
 
 /** @param group names the group, if there are several */
-function describe(result: ValidationResult, { steps, kept }: Counts, spec: string, group: string): Pick<LogBehaviour, 'summary' | 'end'> {
+function describe(
+  result: ValidationResult,
+  { steps, kept }: Counts,
+  spec: string,
+  group: string,
+): Pick<LogBehaviour, 'summary' | 'end'> {
   const { verdict, message, events, at } = result;
   if (at !== undefined) {
     const shown = kept < steps ? `only the last ${lines(kept)}` : `the ${lines(kept)}`;
@@ -321,22 +412,35 @@ function describe(result: ValidationResult, { steps, kept }: Counts, spec: strin
   const found = isComplete
     ? `${spec} explains all ${lines(events)}${group}.`
     : `${spec} explains ${lines(events)}${group}, and then the check stops: ${message}.`;
-  const undone = steps < events ? ` The page leaves out ${lines(events - steps)} that a crash undid.` : '';
+  const undone =
+    steps < events ? ` The page leaves out ${lines(events - steps)} that a crash undid.` : '';
   if (kept < steps) {
     const limit = `The page shows only the first ${lines(kept)}.`;
-    return { summary: `${found}${undone} ${limit}`, end: `${limit} The logs continue for ${lines(steps - kept)}.` };
+    return {
+      summary: `${found}${undone} ${limit}`,
+      end: `${limit} The logs continue for ${lines(steps - kept)}.`,
+    };
   }
-  return { summary: `${found}${undone}`, end: isComplete ? `This is the last line${group}.` : `The check stops here: ${message}.` };
+  return {
+    summary: `${found}${undone}`,
+    end: isComplete ? `This is the last line${group}.` : `The check stops here: ${message}.`,
+  };
 }
 
-/** The protocol and the processes that the logs name. @throws TlaError if the files are not trace logs of one cluster */
-export function protocolOfLogs(files: readonly TextFile[]): { readonly protocol: string; readonly processes: readonly string[] } {
+/**
+ * The protocol and the processes that the logs name.
+ * @throws TlaError if the files are not trace logs of one cluster
+ */
+export function protocolOfLogs(files: readonly TextFile[]): {
+  readonly protocol: string;
+  readonly processes: readonly string[];
+} {
   return commonHeader(openLogs(files, 0));
 }
 
 /**
- * Looks for a behaviour that explains each group's logs, and stops at the first group without one. The servers' steps are interleaved in a
- * plausible order.
+ * Looks for a behaviour that explains each group's logs, and stops at the first group without one.
+ * The servers' steps are interleaved in a plausible order.
  * @param limit the most lines to keep
  * @throws TlaError if the logs cannot be read
  */
@@ -349,7 +453,10 @@ export function behaviourOf(
   const { groups } = commonHeader(openLogs(files, 0));
   let first: LogBehaviour | undefined;
   const notes = new Set<string>();
-  const noted = (found: LogBehaviour): LogBehaviour => ({ ...found, summary: [found.summary, ...notes].join(' ') });
+  const noted = (found: LogBehaviour): LogBehaviour => ({
+    ...found,
+    summary: [found.summary, ...notes].join(' '),
+  });
   for (const [group, constants] of groups.entries()) {
     const specification = new Specification(spec, constants);
     const beginning: ExplainedEvent[] = [];
@@ -363,15 +470,22 @@ export function behaviourOf(
     };
     let said = performance.now();
     const logs = openLogs(files, group, (note) => notes.add(`${note}.`));
-    const result = new Validator(specification, logs, group, { ahead: 1, onExplained }).run((events) => {
-      if (performance.now() - said < EVERY) return false;
-      said = performance.now();
-      progress(events);
-      return false;
-    });
+    const result = new Validator(specification, logs, group, { ahead: 1, onExplained }).run(
+      (events) => {
+        if (performance.now() - said < EVERY) return false;
+        said = performance.now();
+        progress(events);
+        return false;
+      },
+    );
     const events = result.at === undefined ? beginning : end.slice(-limit);
     const of = groups.length === 1 ? '' : ` of group ${group} (there are ${groups.length})`;
-    const behaviour = { specification, events, at: result.at, ...describe(result, { steps, kept: events.length }, spec.spec.path, of) };
+    const behaviour = {
+      specification,
+      events,
+      at: result.at,
+      ...describe(result, { steps, kept: events.length }, spec.spec.path, of),
+    };
     if (result.at !== undefined || result.unknown !== undefined) return noted(behaviour);
     first ??= behaviour;
   }

@@ -1,6 +1,7 @@
 /**
- * Runs a specification and its code side by side. A walk follows the code, and derives the specification's variables from the code's state, so the user
- * can watch a mutant break an invariant. Steps on which the two diverge are marked.
+ * Runs a specification and its code side by side. A walk follows the code, and derives the
+ * specification's variables from the code's state, so the user can watch a mutant break an
+ * invariant. Steps on which the two diverge are marked.
  */
 
 import type { Tagged } from '../../../src/core/index.ts';
@@ -49,7 +50,10 @@ export class CodeMachine<S, A extends Tagged> implements Machine<Pair<S>> {
     this.check = pairCheck(this.sides);
   }
 
-  /** Whether the code is bound to all actions of the specification. A module may add its own, such as a schedule. */
+  /**
+   * Whether the code is bound to all actions of the specification. A module may add its own, such
+   * as a schedule.
+   */
   isBound(): boolean {
     return this.program.instances.every(({ name }) => this.sides.actionTypes.includes(name));
   }
@@ -60,14 +64,18 @@ export class CodeMachine<S, A extends Tagged> implements Machine<Pair<S>> {
 
   initial(): readonly Pair<S>[] {
     const initial = initialPairs(this.sides);
-    if ('divergence' in initial) throw new Error(`The initial states differ: ${initial.divergence.message}`);
+    if ('divergence' in initial)
+      throw new Error(`The initial states differ: ${initial.divergence.message}`);
     return [...initial.pairs].sort(byBothSides);
   }
 
   moves(from: Pair<S>): readonly Move<Pair<S>>[] {
     const { check } = this;
     check.compare(from);
-    const found = [...check.successors.map((c) => this.ofCode(from, c)), ...check.mismatches.flatMap((m) => this.withoutCode(from, m))];
+    const found = [
+      ...check.successors.map((c) => this.ofCode(from, c)),
+      ...check.mismatches.flatMap((m) => this.withoutCode(from, m)),
+    ];
     return found.sort((a, b) => order(a) - order(b) || compareTargets(a.to, b.to));
   }
 
@@ -82,20 +90,34 @@ export class CodeMachine<S, A extends Tagged> implements Machine<Pair<S>> {
     const { telling, variant } = this.code;
     const source = this.sourceOf(action);
     if (source === undefined) return [];
-    // A new model is needed, because a used one caches its actions' results and would not run them again.
+    // A new model is needed, because a used one caches its actions' results and would not run them
+    // again.
     const sides = new Sides(this.program, telling);
     const text = callText(action, parameters);
-    const actions = [...sides.code.actions(from.state)].filter((a) => sides.labelFor(a, from.state).text === text);
+    const actions = [...sides.code.actions(from.state)].filter(
+      (a) => sides.labelFor(a, from.state).text === text,
+    );
     const runs = actions.map((a) => variant.watch(() => sides.code.next(from.state, a)));
-    return variant.guards(source.file, source.name).map(({ id, line, endLine, text: condition }): Guard => {
-      const [held = 0, failed = 0] = [true, false].map((value) => runs.filter((run) => run.get(id) === value).length);
-      return { side: 'code', place: { path: source.file, line, endLine }, text: condition, result: resultOf(held, failed) };
-    });
+    return variant
+      .guards(source.file, source.name)
+      .map(({ id, line, endLine, text: condition }): Guard => {
+        const [held = 0, failed = 0] = [true, false].map(
+          (value) => runs.filter((run) => run.get(id) === value).length,
+        );
+        return {
+          side: 'code',
+          place: { path: source.file, line, endLine },
+          text: condition,
+          result: resultOf(held, failed),
+        };
+      });
   }
 
   /** Actions of the network or the disk have no function in the protocol. */
   private sourceOf(action: string): { readonly file: string; readonly name: string } | undefined {
-    const source = this.sides.actionTypes.includes(action) ? this.code.binding.source(action) : undefined;
+    const source = this.sides.actionTypes.includes(action)
+      ? this.code.binding.source(action)
+      : undefined;
     return source !== undefined && this.code.variant.has(source.file) ? source : undefined;
   }
 
@@ -106,13 +128,18 @@ export class CodeMachine<S, A extends Tagged> implements Machine<Pair<S>> {
     return { label, ...this.called(label, c.action), side, difference: undefined, to: c };
   }
 
-  /** The name and the parameters of a step; the code's name for it where the specification has none. */
+  /**
+   * The name and the parameters of a step; the code's name for it where the specification has none.
+   */
   private called(label: number, action?: A): Pick<Move<Pair<S>>, 'name' | 'parameters'> {
     const { name = action?.type ?? '', parameters = [] } = this.sides.action(label) ?? {};
     return { name, parameters: parameters.map((p) => p.value) };
   }
 
-  /** Returns a step that the code does not match, or in which the code throws or breaks a rule of its binding. */
+  /**
+   * Returns a step that the code does not match, or in which the code throws or breaks a rule of
+   * its binding.
+   */
   private withoutCode(from: Pair<S>, m: Mismatch<S, A>): readonly Labelled<S>[] {
     if (m.kind === 'code-failed' || m.kind === 'broken') {
       const { label } = this.sides.labelFor(m.action, from.state);
@@ -124,20 +151,26 @@ export class CodeMachine<S, A extends Tagged> implements Machine<Pair<S>> {
     const label = this.sides.labelOfInstance[m.instance] ?? STUTTER;
     const other = this.check.successors.find((c) => c.label === label && !c.matched);
     const difference = other === undefined ? undefined : this.difference(m.values, other.values);
-    return [{ label, ...this.called(label), side: 'spec', difference, to: undefined, wanted: m.values }];
+    return [
+      { label, ...this.called(label), side: 'spec', difference, to: undefined, wanted: m.values },
+    ];
   }
 
   /** Describes how the code's state differs from the specification's. */
   private difference(spec: readonly number[], code: readonly number[]): string {
     const { heap } = this.program.model;
-    const text = (id: number | undefined): string => (id === undefined ? 'nothing' : heap.toText(id));
+    const text = (id: number | undefined): string =>
+      id === undefined ? 'nothing' : heap.toText(id);
     return stateDifferences(heap, this.sides.variables, spec, code)
       .map((d) => `${d.path}: the specification has ${text(d.left)}, the code ${text(d.right)}`)
       .join('\n');
   }
 }
 
-/** Sorts steps in the order of Next, with the code's step first. Steps that only the code has come last. */
+/**
+ * Sorts steps in the order of Next, with the code's step first. Steps that only the code has come
+ * last.
+ */
 function order({ label, side }: Labelled<unknown>): number {
   return label < 0 ? Number.MAX_SAFE_INTEGER : 2 * label + (side === 'spec' ? 1 : 0);
 }

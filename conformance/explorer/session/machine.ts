@@ -1,4 +1,7 @@
-/** A machine computes the steps, either of the specification alone or of the specification and the code side by side. */
+/**
+ * A machine computes the steps, either of the specification alone or of the specification and the
+ * code side by side.
+ */
 import {
   compileProgram,
   constantValue,
@@ -66,7 +69,9 @@ export function loadState(program: Program, { values, fpA, fpB }: State): void {
   program.advance(fpA, fpB);
 }
 
-/** Whether a step satisfies the constraints of the model. For an initial state, `from` is undefined. */
+/**
+ * Whether a step satisfies the constraints of the model. For an initial state, `from` is undefined.
+ */
 export function isWithin(program: Program, from: State | undefined, to: State): boolean {
   const { constraints } = program;
   const actionConstraints = from === undefined ? [] : program.actionConstraints;
@@ -76,8 +81,14 @@ export function isWithin(program: Program, from: State | undefined, to: State): 
   return constraints.every((p) => p.holds()) && actionConstraints.every((p) => p.holds());
 }
 
-/** Collects the states that the program generates during `run`, each with the index of its action instance. */
-function generated(program: Program, run: () => void): readonly { readonly instance: number; readonly state: State }[] {
+/**
+ * Collects the states that the program generates during `run`, each with the index of its action
+ * instance.
+ */
+function generated(
+  program: Program,
+  run: () => void,
+): readonly { readonly instance: number; readonly state: State }[] {
   const found: { readonly instance: number; readonly state: State }[] = [];
   let offered = { fpA: 0, fpB: 0 };
   const sink: Sink = {
@@ -87,14 +98,18 @@ function generated(program: Program, run: () => void): readonly { readonly insta
       offered = { fpA, fpB };
       return true;
     },
-    take: () => found.push({ instance: sink.action, state: { values: program.readT(), ...offered } }),
+    take: () =>
+      found.push({ instance: sink.action, state: { values: program.readT(), ...offered } }),
   };
   program.setSink(sink);
   withPlace(run, program.position);
   return found;
 }
 
-/** Sorts by fingerprint, because the order in which sets are enumerated may depend on earlier states. */
+/**
+ * Sorts by fingerprint, because the order in which sets are enumerated may depend on earlier
+ * states.
+ */
 function byFingerprint(a: State, b: State): number {
   return a.fpA - b.fpA || a.fpB - b.fpB;
 }
@@ -120,7 +135,12 @@ export class SpecMachine implements Machine<State> {
     loadState(this.program, from);
     const found = generated(this.program, () => this.program.next());
     return this.program.instances.flatMap(({ name, parameters }, instance) => {
-      const label = { name, parameters: parameters.map((p) => p.value), side: 'both', difference: undefined } as const;
+      const label = {
+        name,
+        parameters: parameters.map((p) => p.value),
+        side: 'both',
+        difference: undefined,
+      } as const;
       return distinct(found.filter((f) => f.instance === instance).map(({ state }) => state))
         .sort(byFingerprint)
         .map((to) => ({ ...label, to }));
@@ -140,12 +160,17 @@ function distinct(states: readonly State[]): State[] {
   return [...new Map(states.map((s) => [`${s.fpA},${s.fpB}`, s])).values()];
 }
 
-/** Evaluates the guards of a specification. It has a separate program, because counting guards makes a program slower. */
+/**
+ * Evaluates the guards of a specification. It has a separate program, because counting guards makes
+ * a program slower.
+ */
 export class SpecGuards {
   private readonly program: Program;
 
   constructor(model: Model) {
-    this.program = compileProgram(withoutProperties(model), plainLayout(model.module), { coverage: true });
+    this.program = compileProgram(withoutProperties(model), plainLayout(model.module), {
+      coverage: true,
+    });
   }
 
   /** The guards of an action with these parameters, in the order of the text. */
@@ -157,16 +182,26 @@ export class SpecGuards {
     loadState(program, state);
     program.instances.forEach((instance, i) => {
       if (instance.name !== name || instance.parameters.length !== parameters.length) return;
-      if (instance.parameters.every((p, n) => heap.toText(p.value) === parameters[n])) program.step(i);
+      if (instance.parameters.every((p, n) => heap.toText(p.value) === parameters[n]))
+        program.step(i);
     });
     const action = program.coverage()?.find((a) => a.name === name);
-    return (action?.guards ?? []).map((g) => ({ side: 'spec', place: placeAt(g.at), text: g.text, result: resultOf(g.true, g.false) }));
+    return (action?.guards ?? []).map((g) => ({
+      side: 'spec',
+      place: placeAt(g.at),
+      text: g.text,
+      result: resultOf(g.true, g.false),
+    }));
   }
 }
 
-/** The value of a constant that a picture reads. Not every variant of a protocol has every constant. */
+/**
+ * The value of a constant that a picture reads. Not every variant of a protocol has every constant.
+ */
 export function constantOf(model: Model, name: string): Value {
-  return model.module.lookup(name) === undefined ? NOTHING : treeOf(model.heap, constantValue(model, name));
+  return model.module.lookup(name) === undefined
+    ? NOTHING
+    : treeOf(model.heap, constantValue(model, name));
 }
 
 /** Summarizes how often a guard held and failed. */
@@ -181,7 +216,10 @@ export function placeAt(at: string): Guard['place'] {
   return { path, line: Number(line), endLine: Number(line) };
 }
 
-/** For each move, the message that it handles, as a value in the heap. It is undefined if the move needs no message, or several. */
+/**
+ * For each move, the message that it handles, as a value in the heap. It is undefined if the move
+ * needs no message, or several.
+ */
 export function handledMessages(
   program: Program,
   from: State,
@@ -195,9 +233,15 @@ export function handledMessages(
   const instances = moves.map((move) => (move.to === undefined ? [] : instancesOf(program, move)));
   const isEnabled = (i: number): boolean => {
     const to = moves[i]?.to;
-    return to !== undefined && (instances[i] ?? []).some((instance) => leadsTo(program, instance, from, to, network));
+    return (
+      to !== undefined &&
+      (instances[i] ?? []).some((instance) => leadsTo(program, instance, from, to, network))
+    );
   };
-  /** Loads the state with only this message in the network. A step handles a message if it is enabled then, but not with an empty network. */
+  /**
+   * Loads the state with only this message in the network. A step handles a message if it is
+   * enabled then, but not with an empty network.
+   */
   const alone = (message: number | undefined): void => {
     const set = setOf(heap, message === undefined ? [] : [message]);
     const values = from.values.map((value, v) => (v === network ? set : value));
@@ -229,36 +273,58 @@ function instancesOf(program: Program, { name, parameters }: Move<State>): reado
 }
 
 /**
- * Whether the instance leads from the current state to `to`. It must send exactly the messages that are new in `to`, which distinguishes it from the
- * same step with another message.
+ * Whether the instance leads from the current state to `to`. It must send exactly the messages that
+ * are new in `to`, which distinguishes it from the same step with another message.
  */
-function leadsTo(program: Program, instance: number, from: State, to: State, network: number): boolean {
+function leadsTo(
+  program: Program,
+  instance: number,
+  from: State,
+  to: State,
+  network: number,
+): boolean {
   const { heap } = program.model;
-  const messagesOf = ({ values }: State): readonly number[] => elementsOf(heap, values[network] ?? -1);
-  const has = ({ values }: State, message: number): boolean => heap.has(values[network] ?? -1, message);
+  const messagesOf = ({ values }: State): readonly number[] =>
+    elementsOf(heap, values[network] ?? -1);
+  const has = ({ values }: State, message: number): boolean =>
+    heap.has(values[network] ?? -1, message);
   const isSent = (sent: State): boolean =>
-    messagesOf(sent).every((m) => has(to, m)) && messagesOf(to).every((m) => has(from, m) || has(sent, m));
+    messagesOf(sent).every((m) => has(to, m)) &&
+    messagesOf(to).every((m) => has(from, m) || has(sent, m));
   const found = generated(program, () => program.step(instance));
-  return found.some(({ state }) => state.values.every((value, v) => v === network || value === to.values[v]) && isSent(state));
+  return found.some(
+    ({ state }) =>
+      state.values.every((value, v) => v === network || value === to.values[v]) && isSent(state),
+  );
 }
 
 /** Converts a value to a tree. A lazy set becomes one atom with the text that TLC would print. */
 export function treeOf(heap: Heap, id: number): Value {
   switch (heap.kind(id)) {
     case K_SET:
-      return { kind: 'set', items: Array.from({ length: heap.size(id) }, (_, i) => treeOf(heap, heap.elem(id, i))) };
+      return {
+        kind: 'set',
+        items: Array.from({ length: heap.size(id) }, (_, i) => treeOf(heap, heap.elem(id, i))),
+      };
     case K_SEQ:
     case K_LONG:
-      return { kind: 'sequence', items: Array.from({ length: heap.len(id) }, (_, i) => treeOf(heap, heap.at(id, i + 1))) };
+      return {
+        kind: 'sequence',
+        items: Array.from({ length: heap.len(id) }, (_, i) => treeOf(heap, heap.at(id, i + 1))),
+      };
     case K_REC:
       return {
         kind: 'record',
-        fields: heap.shapeFields(heap.domain(id)).map((name, i) => [heap.strVal(name), treeOf(heap, heap.fnValue(id, i))] as const),
+        fields: heap
+          .shapeFields(heap.domain(id))
+          .map((name, i) => [heap.strVal(name), treeOf(heap, heap.fnValue(id, i))] as const),
       };
     case K_FN:
       return {
         kind: 'function',
-        entries: heap.shapeFields(heap.domain(id)).map((key, i) => [treeOf(heap, key), treeOf(heap, heap.fnValue(id, i))] as const),
+        entries: heap
+          .shapeFields(heap.domain(id))
+          .map((key, i) => [treeOf(heap, key), treeOf(heap, heap.fnValue(id, i))] as const),
       };
     default:
       return { kind: 'atom', text: heap.toText(id) };

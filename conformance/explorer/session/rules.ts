@@ -1,4 +1,6 @@
-/** Reads a rule in plain words from the comment above its definition in a built-in specification. */
+/**
+ * Reads a rule in plain words from the comment above its definition in a built-in specification.
+ */
 import type { Model } from '../../checker/index.ts';
 import type { Failure, Guard } from '../api/types.ts';
 
@@ -17,7 +19,9 @@ function commentAbove(text: string, line: number): string | undefined {
     .replace(REFERENCE, '')
     .replace(/ \((Section|Thesis|Figure)\b[^)]*\)/gi, '')
     .replace(/\.$/, '');
-  return rule === '' ? undefined : rule.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase());
+  return rule === ''
+    ? undefined
+    : rule.replace(/^[a-z](?=[a-z]* )/, (letter) => letter.toUpperCase());
 }
 
 /** The rule that a property or an operator states. */
@@ -26,11 +30,19 @@ export function ruleOf({ module }: Model, name: string): string | undefined {
   return symbol?.k === 'op' ? commentAbove(symbol.loc.source.text, symbol.loc.line) : undefined;
 }
 
-/** Shows the guard that forbids a step, and quotes the comment of the first operator that the guard calls. */
-export function forbiddenBy(model: Model, guards: readonly Guard[]): Pick<Failure, 'detail' | 'excerpt'> {
+/**
+ * Shows the guard that forbids a step, and quotes the comment of the first operator that the guard
+ * calls.
+ */
+export function forbiddenBy(
+  model: Model,
+  guards: readonly Guard[],
+): Pick<Failure, 'detail' | 'excerpt'> {
   const guard = guards.findLast(({ result }) => result === 'fails');
   if (guard === undefined) return {};
-  const [rule] = (guard.text.match(/\w+(?=\()/g) ?? []).flatMap((name) => ruleOf(model, name) ?? []);
+  const [rule] = (guard.text.match(/\w+(?=\()/g) ?? []).flatMap(
+    (name) => ruleOf(model, name) ?? [],
+  );
   const { path, line } = guard.place;
   return {
     ...(rule === undefined ? {} : { detail: `The rule: ${rule}.` }),

@@ -16,7 +16,9 @@ import { decodeTrace, openTraces } from '../../traces/index.ts';
 import type { Path, TextFile } from '../api/types.ts';
 import { isWithin, type Machine, type State } from './machine.ts';
 
-/** The files that a model was built from. They are needed to evaluate a new expression in its scope. */
+/**
+ * The files that a model was built from. They are needed to evaluate a new expression in its scope.
+ */
 export interface ModelFiles {
   readonly config: Config;
   readonly read: ModuleReader;
@@ -26,13 +28,28 @@ const MODULE = 'TheExpression';
 /** The number of lines before the expression in its generated module. */
 const HEAD = 3;
 
-/** Compiles a state predicate in the scope of a model's module. @throws TlaError with a location in the expression if it is not valid */
-export function predicateOf(model: Model, { config, read }: ModelFiles, expression: string): (state: State) => boolean {
+/**
+ * Compiles a state predicate in the scope of a model's module.
+ * @throws TlaError with a location in the expression if it is not valid
+ */
+export function predicateOf(
+  model: Model,
+  { config, read }: ModelFiles,
+  expression: string,
+): (state: State) => boolean {
   const text = `---- MODULE ${MODULE} ----\nEXTENDS ${model.module.name}\nWanted ==\n${expression}\n====\n`;
   const source = { path: 'expression', text };
   return told(() => {
     const name = { name: 'Wanted', loc: { source, line: HEAD, col: 1, endLine: HEAD, endCol: 7 } };
-    const none = { properties: [], symmetry: [], view: undefined, alias: undefined, postconditions: [], possible: [], periodic: [] };
+    const none = {
+      properties: [],
+      symmetry: [],
+      view: undefined,
+      alias: undefined,
+      postconditions: [],
+      possible: [],
+      periodic: [],
+    };
     const module = loadModule(source, read);
     const wanted = buildModel(module, { ...config, ...none, invariants: [name] }, model.heap);
     const program = compileProgram(wanted, plainLayout(module));
@@ -60,21 +77,28 @@ function inExpression(error: TlaError): Error {
   return new Error(`${message} (line ${Math.max(1, loc.line - HEAD)}, column ${loc.col})`);
 }
 
-/** A reached state with its predecessor. `step` is the index of the step, or of the initial state. */
+/**
+ * A reached state with its predecessor. `step` is the index of the step, or of the initial state.
+ */
 interface Reached<T> {
   readonly state: T;
   readonly from: Reached<T> | undefined;
   readonly step: number;
 }
 
-type Found = { readonly steps: readonly number[] } | { readonly states: number; readonly complete: boolean };
+type Found =
+  | { readonly steps: readonly number[] }
+  | { readonly states: number; readonly complete: boolean };
 
 /** The number of states between two progress reports. */
 const PROGRESS_EVERY = 500;
 /** The search stops after this many states. */
 const MAX_STATES = 1_000_000;
 
-/** Searches breadth-first, within the constraints of the model. `progress` returns whether to continue. */
+/**
+ * Searches breadth-first, within the constraints of the model. `progress` returns whether to
+ * continue.
+ */
 export async function search<T extends State>(
   machine: Machine<T>,
   start: T,
@@ -129,7 +153,9 @@ export function waysThrough<T extends State>(
     const next = n === 0 ? starts(machine) : ways.flatMap((way) => onwards(machine, way));
     // A recorded behaviour may stutter.
     const matching = [...ways, ...next].filter((way) => isAt(way.state, n));
-    const found = [...groupBy(matching, (way) => machine.key(way.state)).values()].map(([first]) => first);
+    const found = [...groupBy(matching, (way) => machine.key(way.state)).values()].map(
+      ([first]) => first,
+    );
     if (found.length === 0) return n;
     ways = found.slice(0, MAX_WAYS);
   }
@@ -137,20 +163,31 @@ export function waysThrough<T extends State>(
 }
 
 /** Follows the first trace in a file. @throws Error or TlaError with the location and the reason */
-export function recordedWay<T extends State>(machine: Machine<T>, model: Model, file: TextFile): Way<T> {
+export function recordedWay<T extends State>(
+  machine: Machine<T>,
+  model: Model,
+  file: TextFile,
+): Way<T> {
   const [open] = openTraces(file.text, file.path);
   if (open === undefined) throw new Error(`${file.path} has no trace`);
   const names = model.module.variables.map((v) => v.name);
   const trace = decodeTrace(open, model);
   const missing = names.find((name) => !trace.vars.includes(name));
-  if (missing !== undefined) throw new Error(`${file.path} lacks the variable ${missing}, so it belongs to another specification`);
+  if (missing !== undefined)
+    throw new Error(
+      `${file.path} lacks the variable ${missing}, so it belongs to another specification`,
+    );
   const order = names.map((name) => trace.vars.indexOf(name));
-  const matches = trace.notation?.matches.bind(trace.notation) ?? ((told: number, value: number): boolean => told === value);
+  const matches =
+    trace.notation?.matches.bind(trace.notation) ??
+    ((told: number, value: number): boolean => told === value);
   const isAt = (state: T, values: readonly number[]): boolean =>
     order.every((from, variable) => matches(values[from] ?? -1, state.values[variable] ?? -1));
   const back = trace.loop === undefined ? undefined : trace.states[trace.loop];
   const states = [...trace.states, ...(back === undefined ? [] : [back])];
-  const ways = waysThrough(machine, states.length, (state, n) => isAt(state, states[n]?.values ?? []));
+  const ways = waysThrough(machine, states.length, (state, n) =>
+    isAt(state, states[n]?.values ?? []),
+  );
   if (typeof ways === 'number')
     throw new Error(
       ways === 0
@@ -167,5 +204,7 @@ function starts<T extends State>(machine: Machine<T>): readonly Reached<T>[] {
 }
 
 function onwards<T extends State>(machine: Machine<T>, from: Reached<T>): readonly Reached<T>[] {
-  return machine.moves(from.state).flatMap(({ to }, step) => (to === undefined ? [] : [{ state: to, from, step }]));
+  return machine
+    .moves(from.state)
+    .flatMap(({ to }, step) => (to === undefined ? [] : [{ state: to, from, step }]));
 }

@@ -3,7 +3,20 @@ import { type Model, type Predicate, Random, TlaError, withPlace } from '../../c
 import { getOrCompute, once } from '../../support/index.ts';
 import type { Cause } from '../api/cause.ts';
 import { differingIn, violatedIn } from '../api/path.ts';
-import type { About, Failure, Guard, Path, Property, Scene, SearchResult, Session, Step, TextFile, Value, View } from '../api/types.ts';
+import type {
+  About,
+  Failure,
+  Guard,
+  Path,
+  Property,
+  Scene,
+  SearchResult,
+  Session,
+  Step,
+  TextFile,
+  Value,
+  View,
+} from '../api/types.ts';
 import { Causes, type PathStep } from '../causes/causes.ts';
 import type { Reference } from '../causes/reference.ts';
 import { divergenceFailure } from '../failures/divergence.ts';
@@ -52,8 +65,17 @@ const REMEMBERED = 2000;
 /** Naming a step evaluates it again, so a state with more steps names only the first ones. */
 const MAX_NAMED = 100;
 
-function pathStep({ values }: State, { name, parameters, side, to, wanted }: Move<State>): PathStep {
-  return { before: values, after: to?.values ?? wanted ?? values, name, parameters, isCodeOnly: side === 'code' };
+function pathStep(
+  { values }: State,
+  { name, parameters, side, to, wanted }: Move<State>,
+): PathStep {
+  return {
+    before: values,
+    after: to?.values ?? wanted ?? values,
+    name,
+    parameters,
+    isCodeOnly: side === 'code',
+  };
 }
 
 /** The parts of a session. */
@@ -98,9 +120,16 @@ export class OpenSession<T extends State> implements Session {
     return Promise.all(this.starts().map((_, initial) => this.view({ initial, steps: [] })));
   }
 
-  async guards(path: Path, action: string, parameters: readonly string[]): Promise<readonly Guard[]> {
+  async guards(
+    path: Path,
+    action: string,
+    parameters: readonly string[],
+  ): Promise<readonly Guard[]> {
     const { state } = this.at(path);
-    return [...this.specGuards.of(state, action, parameters), ...this.machine.guards(state, action, parameters)];
+    return [
+      ...this.specGuards.of(state, action, parameters),
+      ...this.machine.guards(state, action, parameters),
+    ];
   }
 
   async walk(path: Path, seed: number, steps: number): Promise<Path> {
@@ -112,7 +141,9 @@ export class OpenSession<T extends State> implements Session {
       const { state, moves } = this.at(at);
       seen.add(machine.key(state));
       const next = moves.flatMap(({ name, to }, step) =>
-        to !== undefined && isWithin(machine.program, state, to) ? [{ name, step, key: machine.key(to) }] : [],
+        to !== undefined && isWithin(machine.program, state, to)
+          ? [{ name, step, key: machine.key(to) }]
+          : [],
       );
       const chosen = random.step(next, {
         name: (n) => n.name,
@@ -125,14 +156,19 @@ export class OpenSession<T extends State> implements Session {
     return at;
   }
 
-  async search(path: Path, expression: string, progress: (states: number) => boolean): Promise<SearchResult> {
+  async search(
+    path: Path,
+    expression: string,
+    progress: (states: number) => boolean,
+  ): Promise<SearchResult> {
     const isWanted = predicateOf(this.model, this.files, expression);
     const found = await search(this.machine, this.at(path).state, isWanted, async (states) => {
       // Yield, so that a request to stop can arrive.
       await new Promise((resume) => setTimeout(resume, 0));
       return progress(states);
     });
-    if ('steps' in found) return { found: true, path: { ...path, steps: [...path.steps, ...found.steps] } };
+    if ('steps' in found)
+      return { found: true, path: { ...path, steps: [...path.steps, ...found.steps] } };
     return { found: false, ...found };
   }
 
@@ -143,13 +179,18 @@ export class OpenSession<T extends State> implements Session {
   /** Returns the state at the end of a path, using the cache. */
   private at({ initial, steps }: Path): Known<T> {
     const start = this.starts()[initial];
-    if (this.starts().length === 0) throw new Error('This model has no initial state, so there is nothing to step through.');
-    if (start === undefined) throw new Error(`The path begins in initial state ${initial + 1}, but there are only ${this.starts().length}`);
+    if (this.starts().length === 0)
+      throw new Error('This model has no initial state, so there is nothing to step through.');
+    if (start === undefined)
+      throw new Error(
+        `The path begins in initial state ${initial + 1}, but there are only ${this.starts().length}`,
+      );
     let key = String(initial);
     let known = this.expanded(key, start, undefined);
     for (const [i, step] of steps.entries()) {
       const to = known.moves[step]?.to;
-      if (to === undefined) throw new Error(`The path is invalid: state ${i + 1} has no possible step ${step + 1}`);
+      if (to === undefined)
+        throw new Error(`The path is invalid: state ${i + 1} has no possible step ${step + 1}`);
       key = `${key}.${step}`;
       known = this.expanded(key, to, { known, step });
     }
@@ -162,7 +203,13 @@ export class OpenSession<T extends State> implements Session {
       const moves = this.orError(() => this.machine.moves(state));
       const move = from?.known.moves[from.step];
       const last = from && move && pathStep(from.known.state, move);
-      known = { state, before: from?.known.state, from, last, ...(moves instanceof TlaError ? { moves: [], error: moves } : { moves }) };
+      known = {
+        state,
+        before: from?.known.state,
+        from,
+        last,
+        ...(moves instanceof TlaError ? { moves: [], error: moves } : { moves }),
+      };
       if (this.known.size >= REMEMBERED) this.known.clear();
       this.known.set(key, known);
     }
@@ -179,24 +226,34 @@ export class OpenSession<T extends State> implements Session {
     }
   }
 
-  /** The deadlock, cycle or evaluation error with which a path through a user's specification ends. */
+  /**
+   * The deadlock, cycle or evaluation error with which a path through a user's specification ends.
+   */
   private ending(path: Path): Failure | undefined {
     const { about, machine, specGuards } = this;
     const inner = (from: T, move: Move<T>): Step['inner'] => this.causes.name(pathStep(from, move));
-    const found = this.orError(() => endingOf({ about, machine, specGuards, inner, at: (one) => this.at(one) }, path));
+    const found = this.orError(() =>
+      endingOf({ about, machine, specGuards, inner, at: (one) => this.at(one) }, path),
+    );
     return found instanceof TlaError ? errorFailure(found, undefined) : found;
   }
 
   async view(path: Path): Promise<View> {
     const known = this.at(path);
     const { state } = known;
-    const variables = this.about.variables.map((name, i) => ({ name, value: treeOf(this.model.heap, state.values[i] ?? 0) }));
+    const variables = this.about.variables.map((name, i) => ({
+      name,
+      value: treeOf(this.model.heap, state.values[i] ?? 0),
+    }));
     const scene = this.picture === undefined ? genericScene(variables) : this.moment(known).scene;
     const judged = this.properties(known);
     const error = [...judged.properties, ...judged.kept].find(({ holds }) => !holds)?.error;
     const failure = error ?? this.failure(known, violatedIn(judged), scene) ?? this.ending(path);
     // A user's liveness property is listed only at the end of its counterexample.
-    const ended = failure?.repeats === true && this.about.subject.kind === 'spec' ? [{ name: failure.property, holds: false }] : [];
+    const ended =
+      failure?.repeats === true && this.about.subject.kind === 'spec'
+        ? [{ name: failure.property, holds: false }]
+        : [];
     const cause = (): Cause | undefined => this.cause(known, failure);
     return {
       path,
@@ -218,29 +275,48 @@ export class OpenSession<T extends State> implements Session {
     const { state, moves } = known;
     const differing = differingIn(moves);
     // No single step causes a cycle.
-    if (failure === undefined ? differing === undefined : failure.repeats === true) return undefined;
+    if (failure === undefined ? differing === undefined : failure.repeats === true)
+      return undefined;
     const steps: PathStep[] = [];
-    for (let at: Known<T> | undefined = known; at?.last !== undefined; at = at.from?.known) steps.push(at.last);
+    for (let at: Known<T> | undefined = known; at?.last !== undefined; at = at.from?.known)
+      steps.push(at.last);
     steps.reverse();
     if (failure !== undefined || differing === undefined) return this.causes.of(steps, failure);
     const { name, parameters } = differing;
-    const ofCode = moves.find((move) => move.side === 'code' && move.name === name && move.parameters.join() === parameters.join());
-    if (ofCode !== undefined) return ofCode.to && this.causes.of([...steps, pathStep(state, ofCode)], undefined);
+    const ofCode = moves.find(
+      (move) =>
+        move.side === 'code' && move.name === name && move.parameters.join() === parameters.join(),
+    );
+    if (ofCode !== undefined)
+      return ofCode.to && this.causes.of([...steps, pathStep(state, ofCode)], undefined);
     const texts = parameters.map((id) => this.model.heap.toText(id));
-    return this.causes.ofRefused([...steps, pathStep(state, differing)], this.machine.guards(state, name, texts));
+    return this.causes.ofRefused(
+      [...steps, pathStep(state, differing)],
+      this.machine.guards(state, name, texts),
+    );
   }
 
-  /** Describes a violated property, a last step that only the code takes, or a cycle without progress. */
-  private failure(known: Known<T>, violated: readonly string[], scene: Scene | undefined): Failure | undefined {
+  /**
+   * Describes a violated property, a last step that only the code takes, or a cycle without
+   * progress.
+   */
+  private failure(
+    known: Known<T>,
+    violated: readonly string[],
+    scene: Scene | undefined,
+  ): Failure | undefined {
     const { subject } = this.about;
     const protocol = subject.kind === 'model' ? subject.protocol : '';
     const now = this.moment(known);
     const [first] = violated;
-    if (first === undefined) return this.divergence(known, scene) ?? (protocol === 'paxos' ? duel(now) : undefined);
+    if (first === undefined)
+      return this.divergence(known, scene) ?? (protocol === 'paxos' ? duel(now) : undefined);
     const found = protocolFailure(protocol, violated, now);
     const general = explainViolation(this.model, found?.property ?? first, known, scene);
-    // The protocol's sentence replaces the general one and its excerpt, but the same variables are highlighted.
-    if (found !== undefined) return { ...found, variables: general.variables, reads: general.reads ?? [] };
+    // The protocol's sentence replaces the general one and its excerpt, but the same variables are
+    // highlighted.
+    if (found !== undefined)
+      return { ...found, variables: general.variables, reads: general.reads ?? [] };
     if (this.picture === undefined) return general;
     const earlier = known.from && this.properties(known.from.known).properties;
     const isNew = earlier?.every(({ name, holds }) => holds || name !== first) ?? false;
@@ -254,13 +330,22 @@ export class OpenSession<T extends State> implements Session {
     const step = steps[from.step];
     if (step === undefined) return undefined;
     // The specification's version of the same step holds the difference.
-    const same = steps.filter(({ action, parameters }) => action === step.action && parameters.join() === step.parameters.join());
+    const same = steps.filter(
+      ({ action, parameters }) =>
+        action === step.action && parameters.join() === step.parameters.join(),
+    );
     const difference = same.find((one) => one.difference !== undefined)?.difference;
-    const rule = forbiddenBy(this.model, this.specGuards.of(from.known.state, step.action, step.parameters));
+    const rule = forbiddenBy(
+      this.model,
+      this.specGuards.of(from.known.state, step.action, step.parameters),
+    );
     return divergenceFailure({ ...step, difference }, this.moment(known), rule);
   }
 
-  /** Gives the explanations access to a state and its past. Variables and scenes are only computed when an explanation reads them. */
+  /**
+   * Gives the explanations access to a state and its past. Variables and scenes are only computed
+   * when an explanation reads them.
+   */
   private moment(known: Known<T>): Moment {
     const { state, from } = known;
     const { heap } = this.model;
@@ -271,7 +356,11 @@ export class OpenSession<T extends State> implements Session {
       return id === undefined ? NOTHING : treeOf(heap, id);
     };
     const draw = (): Scene => {
-      known.scene ??= this.picture?.draw(variable, this.constant) ?? { era: 'term', servers: [], messages: [] };
+      known.scene ??= this.picture?.draw(variable, this.constant) ?? {
+        era: 'term',
+        servers: [],
+        messages: [],
+      };
       return known.scene;
     };
     return {
@@ -288,17 +377,21 @@ export class OpenSession<T extends State> implements Session {
   }
 
   /** Caches constants, because evaluating a definition compiles it. */
-  private readonly constant = (name: string): Value => getOrCompute(this.constants, name, () => constantOf(this.model, name));
+  private readonly constant = (name: string): Value =>
+    getOrCompute(this.constants, name, () => constantOf(this.model, name));
 
   private properties({ state, before }: Known<T>): Pick<View, 'properties' | 'kept'> {
     const { program } = this.machine;
     const judged = (p: Predicate): Property => {
       const holds = this.orError(p.holds);
-      return holds instanceof TlaError ? { name: p.name, holds: false, error: errorFailure(holds, p.name) } : { name: p.name, holds };
+      return holds instanceof TlaError
+        ? { name: p.name, holds: false, error: errorFailure(holds, p.name) }
+        : { name: p.name, holds };
     };
     program.assign(state.values);
     const properties = program.invariants.map(judged);
-    if (before === undefined) return { properties, kept: program.impliedInits.map(judged).filter(({ holds }) => !holds) };
+    if (before === undefined)
+      return { properties, kept: program.impliedInits.map(judged).filter(({ holds }) => !holds) };
     loadState(program, before);
     program.assign(state.values);
     return { properties, kept: program.impliedActions.map(judged) };
@@ -310,10 +403,15 @@ export class OpenSession<T extends State> implements Session {
     let messages: readonly (number | undefined)[] | undefined;
     return moves.map((move, i): Step => {
       const { name, parameters, side, difference } = move;
-      const inner = about.subject.kind === 'spec' && i < MAX_NAMED ? this.causes.name(pathStep(state, move)) : undefined;
+      const inner =
+        about.subject.kind === 'spec' && i < MAX_NAMED
+          ? this.causes.name(pathStep(state, move))
+          : undefined;
       const texts = parameters.map((id) => model.heap.toText(id));
       // The first parameter is the process that acts.
-      const server = scene?.servers.find((one) => one.name === (inner?.parameters ?? texts)[0])?.name;
+      const server = scene?.servers.find(
+        (one) => one.name === (inner?.parameters ?? texts)[0],
+      )?.name;
       return {
         action: name,
         parameters: texts,
@@ -325,7 +423,10 @@ export class OpenSession<T extends State> implements Session {
           messages ??= network < 0 ? [] : handledMessages(machine.program, state, network, moves);
           const message = messages[i];
           // An action without a process, such as losing messages, receives no message.
-          const arrows = message === undefined || texts.length === 0 ? [] : arrowsOf(treeOf(model.heap, message), scene);
+          const arrows =
+            message === undefined || texts.length === 0
+              ? []
+              : arrowsOf(treeOf(model.heap, message), scene);
           return (arrows.find((arrow) => arrow.to === server) ?? arrows[0])?.id;
         },
         keepsMessage: picture?.keep.includes(name) ?? false,

@@ -1,4 +1,7 @@
-/** Loads a user's specification from the texts in a subject. An untranslated PlusCal algorithm is translated first, as by `lockstep pcal`. */
+/**
+ * Loads a user's specification from the texts in a subject. An untranslated PlusCal algorithm is
+ * translated first, as by `lockstep pcal`.
+ */
 import {
   buildModel,
   type Config,
@@ -42,11 +45,20 @@ export function specTexts({ files, module, config }: SpecSubject): SpecTexts {
     texts.set(config, [sourceOf(texts, config).text, ...translated.settings].join('\n'));
   }
   const read = readerOf(texts, [...new Set(files.map(({ path }) => folderOf(path)))]);
-  return { texts, spec: sourceOf(texts, module), config: sourceOf(texts, config), read, translated };
+  return {
+    texts,
+    spec: sourceOf(texts, module),
+    config: sourceOf(texts, config),
+    read,
+    translated,
+  };
 }
 
 /** @throws TlaError */
-export function modelOf({ spec, config, read }: SpecTexts): { readonly model: Model; readonly config: Config } {
+export function modelOf({ spec, config, read }: SpecTexts): {
+  readonly model: Model;
+  readonly config: Config;
+} {
   try {
     const module = loadModule(spec, read);
     const parsed = parseConfig(config);
@@ -56,15 +68,24 @@ export function modelOf({ spec, config, read }: SpecTexts): { readonly model: Mo
   }
 }
 
-/** If the module contains a translation that its algorithm does not produce, this returns the module without that translation. */
+/**
+ * If the module contains a translation that its algorithm does not produce, this returns the module
+ * without that translation.
+ */
 export function withoutStaleTranslation(spec: Source): string | undefined {
   if (!hasAlgorithm(spec)) return undefined;
-  // The checksums are not enough: old translations have none, and that of a fair algorithm ignores the algorithm's text.
+  // The checksums are not enough: old translations have none, and that of a fair algorithm ignores
+  // the algorithm's text.
   const fresh = orUndefined(() => translatePlusCal(spec).text) ?? '';
-  return comparable(translationIn(fresh)) === comparable(translationIn(spec.text)) ? undefined : spec.text.replace(TRANSLATION, '$1$3');
+  return comparable(translationIn(fresh)) === comparable(translationIn(spec.text))
+    ? undefined
+    : spec.text.replace(TRANSLATION, '$1$3');
 }
 
-/** A line comment that only mentions the keyword does not count, and neither does text after the module. */
+/**
+ * A line comment that only mentions the keyword does not count, and neither does text after the
+ * module.
+ */
 function hasAlgorithm({ text }: Source): boolean {
   const start = Math.max(0, text.search(/-{4,}\s*MODULE/));
   const [module = ''] = text.slice(start).split(/^\s*={4,}/m, 1);
@@ -76,7 +97,10 @@ function translationIn(text: string): string {
   return TRANSLATION.exec(text)?.[2]?.trim() ?? '';
 }
 
-/** Removes harmless differences between versions of the translator, such as layout, line numbers in assertions and the order of variables. */
+/**
+ * Removes harmless differences between versions of the translator, such as layout, line numbers in
+ * assertions and the order of variables.
+ */
 function comparable(translation: string): string {
   return translation
     .replace(/\\\*.*|\(\*.*?\*\)|line \d+, column \d+/g, '')
@@ -99,6 +123,11 @@ function translate(spec: Source, config: Source): Translated {
     if (line.startsWith('PROPERTY')) return properties.some(({ name }) => name === 'Termination');
     return config.text.replace(/\\\*.*/g, '').includes('defaultInitValue');
   };
-  const lines = translation.options.nocfg ? [] : configurationOf(translation, undefined).split('\n');
-  return { module: translation.text, settings: lines.filter((line) => /^[A-Z]/.test(line) && !isSet(line)) };
+  const lines = translation.options.nocfg
+    ? []
+    : configurationOf(translation, undefined).split('\n');
+  return {
+    module: translation.text,
+    settings: lines.filter((line) => /^[A-Z]/.test(line) && !isSet(line)),
+  };
 }

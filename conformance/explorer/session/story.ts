@@ -29,18 +29,34 @@ function editsOf(code: Texts, { protocol, mutant }: Script): StoryRun['edits'] {
   }));
 }
 
-export async function runStory(id: string, hasRule: boolean, code: Texts, open: Open): Promise<readonly StoryRun[]> {
+export async function runStory(
+  id: string,
+  hasRule: boolean,
+  code: Texts,
+  open: Open,
+): Promise<readonly StoryRun[]> {
   const story = stories.find((one) => one.id === id);
   if (story === undefined) throw new Error(`There is no story ${id}`);
   return Promise.all(
     story.scripts.map(async (script): Promise<StoryRun> => {
       const { protocol, model, mutant, guarantee } = script;
-      const subject: StoryRun['subject'] = { kind: 'model', protocol, model, ...(hasRule ? {} : { mutant }) };
+      const subject: StoryRun['subject'] = {
+        kind: 'model',
+        protocol,
+        model,
+        ...(hasRule ? {} : { mutant }),
+      };
       const session = await open(subject);
       const { title, actions } = session.about;
       if (actions.every((action) => action.code === undefined))
         throw new Error(`The model ${model} is not bound to the code of ${protocol}`);
-      return { protocol: title, subject, guarantee, edits: editsOf(code, script), ...(await play(session, script)) };
+      return {
+        protocol: title,
+        subject,
+        guarantee,
+        edits: editsOf(code, script),
+        ...(await play(session, script)),
+      };
     }),
   );
 }

@@ -4,7 +4,12 @@ import { elect, logPicture, RAFT, replicate } from './raft.ts';
 import type { Run, Story } from './script.ts';
 
 /** A ballot whose proposal reaches only one of the two acceptors that promised. */
-async function halfBallot(run: Run, ballot: number, reached: string, other: string): Promise<string> {
+async function halfBallot(
+  run: Run,
+  ballot: number,
+  reached: string,
+  other: string,
+): Promise<string> {
   await prepare(run, ballot, reached, other);
   const value = await propose(run, ballot, reached, other);
   await accept(run, ballot, value, reached);
@@ -61,8 +66,16 @@ export const falseMajority: Story = {
   title: 'The false majority',
   question: 'Two of three servers hold the same value. Why is it still not decided?',
   rule: 'A majority counts only within one ballot or term',
-  legend: 'A ballot or term numbers one attempt to lead. Each has a colour, and each message carries its number. ✓ means decided.',
-  headings: ['One copy of v1', 'One copy of v2', 'A second copy of v1', 'Is that a majority?', 'The rival returns', 'v2 replaces v1'],
+  legend:
+    'A ballot or term numbers one attempt to lead. Each has a colour, and each message carries its number. ✓ means decided.',
+  headings: [
+    'One copy of v1',
+    'One copy of v2',
+    'A second copy of v1',
+    'Is that a majority?',
+    'The rival returns',
+    'v2 replaces v1',
+  ],
   scripts: [
     { ...PAXOS, mutant: 'X9', play: paxos },
     { ...RAFT, ...logPicture('entry 1'), mutant: 'R16', play: raft },

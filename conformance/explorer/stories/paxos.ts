@@ -6,12 +6,26 @@ import { fieldOf, type Run, type Script, variableOf } from './script.ts';
 
 const ownerOf = (ballot: number): string => (ballot % 2 === 1 ? 'p1' : 'p2');
 
-export async function prepare(run: Run, ballot: number, ...acceptors: readonly string[]): Promise<void> {
-  await run.take(`Phase1a(${ownerOf(ballot)}, ${ballot})`, ...acceptors.map((a) => `Phase1b(${a}, ${ballot})`));
+export async function prepare(
+  run: Run,
+  ballot: number,
+  ...acceptors: readonly string[]
+): Promise<void> {
+  await run.take(
+    `Phase1a(${ownerOf(ballot)}, ${ballot})`,
+    ...acceptors.map((a) => `Phase1b(${a}, ${ballot})`),
+  );
 }
 
-/** The ballot's owner receives the promises, and proposes. @returns the value that the code allowed */
-export async function propose(run: Run, ballot: number, ...acceptors: readonly string[]): Promise<string> {
+/**
+ * The ballot's owner receives the promises, and proposes.
+ * @returns the value that the code allowed
+ */
+export async function propose(
+  run: Run,
+  ballot: number,
+  ...acceptors: readonly string[]
+): Promise<string> {
   const proposer = ownerOf(ballot);
   for (const a of acceptors) {
     await run.take(`ReceivePromise(${proposer}, ${a}, ${ballot})`);
@@ -22,7 +36,12 @@ export async function propose(run: Run, ballot: number, ...acceptors: readonly s
   return 'v1';
 }
 
-export async function accept(run: Run, ballot: number, value: string, ...acceptors: readonly string[]): Promise<void> {
+export async function accept(
+  run: Run,
+  ballot: number,
+  value: string,
+  ...acceptors: readonly string[]
+): Promise<void> {
   for (const a of acceptors) {
     await run.take(`Phase2b(${a}, ${ballot}, ${value})`);
     run.show('2a', ownerOf(ballot), a);
@@ -53,11 +72,15 @@ function draw(run: Run): Board {
     const text = unless('None', variableOf(now, 'maxVal', name));
     const term = numberOf(variableOf(now, 'maxVBal', name));
     const isChosen = now.scene?.decided?.entries.some((entry) => entry.term === term);
-    return text === undefined ? undefined : { text, term, note: `ballot ${term}`, mark: isChosen ? 'decided' : undefined };
+    return text === undefined
+      ? undefined
+      : { text, term, note: `ballot ${term}`, mark: isChosen ? 'decided' : undefined };
   };
   return {
     columns: processes.map(({ name, role, term }) =>
-      role === 'Acceptor' ? { name, role: 'acceptor', leads: false } : { name, role: 'proposer', leads: term === latest },
+      role === 'Acceptor'
+        ? { name, role: 'acceptor', leads: false }
+        : { name, role: 'proposer', leads: term === latest },
     ),
     rows: [
       { label: 'promised', kind: 'number', cells: processes.map(({ name }) => promise(name)) },
@@ -65,7 +88,10 @@ function draw(run: Run): Board {
     ],
     announced: {
       label: 'Learned',
-      cells: [...new Set(learned)].map((text) => ({ text, mark: text === learned.at(-1) ? 'decided' : 'lost' })),
+      cells: [...new Set(learned)].map((text) => ({
+        text,
+        mark: text === learned.at(-1) ? 'decided' : 'lost',
+      })),
     },
   };
 }

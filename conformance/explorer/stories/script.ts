@@ -1,4 +1,7 @@
-/** How a story is written and played. A script is never told whether the rule is on, so it can only report what the code did. */
+/**
+ * How a story is written and played. A script is never told whether the rule is on, so it can only
+ * report what the code did.
+ */
 import { labelOf } from '../api/path.ts';
 import type { AboutStory, Arrow, Board, Frame, StoryRun } from '../api/story.ts';
 import type { MessageScene, ServerScene, Session, Step, Value, View } from '../api/types.ts';
@@ -19,7 +22,8 @@ export interface Script extends Pick<StoryRun, 'protocol' | 'guarantee'> {
   play(run: Run): AsyncIterable<string>;
 }
 
-export const fieldOf = ({ fields }: MessageScene, name: string): string => fields.find(([field]) => field === name)?.[1] ?? '';
+export const fieldOf = ({ fields }: MessageScene, name: string): string =>
+  fields.find(([field]) => field === name)?.[1] ?? '';
 
 export function variableOf({ variables }: View, name: string, process: string): Value | undefined {
   return at(variables.find((variable) => variable.name === name)?.value, process);
@@ -42,11 +46,16 @@ export class Run {
     this.views = [initial];
   }
 
-  /** Takes a step such as `Timeout(s1)` if the code allows it. If the step could handle several messages, it handles the newest. */
+  /**
+   * Takes a step such as `Timeout(s1)` if the code allows it. If the step could handle several
+   * messages, it handles the newest.
+   */
   async attempt(label: string): Promise<boolean> {
     const { steps, path, scene } = this.now;
     const age = ({ message }: Step): number => this.sent.findLastIndex(({ id }) => id === message);
-    const [step] = steps.filter((one) => one.side !== 'spec' && labelOf(one) === label).sort((a, b) => age(b) - age(a));
+    const [step] = steps
+      .filter((one) => one.side !== 'spec' && labelOf(one) === label)
+      .sort((a, b) => age(b) - age(a));
     if (step === undefined) return false;
     this.now = await this.session.view({ ...path, steps: [...path.steps, steps.indexOf(step)] });
     this.views.push(this.now);
@@ -58,7 +67,10 @@ export class Run {
   /** @throws Error if the code does not allow one of the steps */
   async take(...labels: readonly string[]): Promise<void> {
     for (const label of labels)
-      if (!(await this.attempt(label))) throw new Error(`The code of ${this.script.protocol} does not allow the story's step ${label}`);
+      if (!(await this.attempt(label)))
+        throw new Error(
+          `The code of ${this.script.protocol} does not allow the story's step ${label}`,
+        );
   }
 
   server(name: string): ServerScene {
@@ -84,15 +96,25 @@ export class Run {
     const error = judged.find((property) => property.error !== undefined)?.error;
     if (error !== undefined) throw new Error(error.sentence);
     const holds = judged.every((property) => property.holds);
-    return { caption, board: this.script.draw(this), arrows: this.arrows.splice(0), holds, path: this.now.path };
+    return {
+      caption,
+      board: this.script.draw(this),
+      arrows: this.arrows.splice(0),
+      holds,
+      path: this.now.path,
+    };
   }
 }
 
-export async function play(session: Session, script: Script): Promise<Pick<StoryRun, 'frames' | 'property'>> {
+export async function play(
+  session: Session,
+  script: Script,
+): Promise<Pick<StoryRun, 'frames' | 'property'>> {
   const run = new Run(session, script, await session.view({ initial: 0, steps: [] }));
   const frames: Frame[] = [];
   for await (const caption of script.play(run)) frames.push(run.endFrame(caption));
   const [property, ...others] = [...run.now.properties, ...run.now.kept];
-  if (property === undefined || others.length > 0) throw new Error(`The model ${script.model} must have exactly one property`);
+  if (property === undefined || others.length > 0)
+    throw new Error(`The model ${script.model} must have exactly one property`);
   return { frames, property: property.name };
 }

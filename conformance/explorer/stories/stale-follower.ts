@@ -1,4 +1,7 @@
-/** The bug of MongoDB's SERVER-22136. It takes five servers for a stale follower to exist beside the new primary's majority. */
+/**
+ * The bug of MongoDB's SERVER-22136. It takes five servers for a stale follower to exist beside the
+ * new primary's majority.
+ */
 import { askForVotes, commitsOf, logPicture } from './raft.ts';
 import type { Run, Story } from './script.ts';
 
@@ -55,7 +58,8 @@ async function* play(run: Run): AsyncIterable<string> {
 
   for (const follower of ['s4', 's3']) await pull(run, follower, 's5');
   await pull(run, 's2', 's3');
-  for (const follower of ['s4', 's3']) await run.take(`UpdatePosition(${follower})`, `HandleUpdatePositionRequest(s5, ${follower})`);
+  for (const follower of ['s4', 's3'])
+    await run.take(`UpdatePosition(${follower})`, `HandleUpdatePositionRequest(s5, ${follower})`);
   await run.take('AdvanceCommitPoint(s5)');
   yield commitsOf(run).some(({ mark }) => mark === 'decided')
     ? 's2 and s3 roll back and copy the log of s5, which commits v1. The write is saved.'
@@ -67,7 +71,8 @@ export const staleFollower: Story = {
   title: 'The stale follower',
   question: 'A follower copies from an outdated one. Why is no write lost?',
   rule: 'Progress reports carry the term',
-  legend: 'The primary is the leader, and a term numbers its time in office. Messages show their term, and ✓ means committed.',
+  legend:
+    'The primary is the leader, and a term numbers its time in office. Messages show their term, and ✓ means committed.',
   headings: [
     'A write begins',
     'A new primary',

@@ -1,10 +1,16 @@
 /** The guided counterexamples, and what saves a protocol from each. */
 import type { Cure, Tour } from '../api/types.ts';
 
-/** A tour as it is written down: a text for the initial state, and then for each step which one it is and what is said after it. */
+/**
+ * A tour as it is written down: a text for the initial state, and then for each step which one it
+ * is and what is said after it.
+ */
 interface Written extends Omit<Tour, 'path' | 'texts' | 'cure'> {
   readonly begin: string;
-  /** The step is the number of one in the list of the state before it. What it leads to is computed when the tour is told. */
+  /**
+   * The step is the number of one in the list of the state before it. What it leads to is computed
+   * when the tour is told.
+   */
   readonly then: readonly (readonly [step: number, text: string])[];
   readonly cure: Omit<Cure, 'path'> & { readonly steps: readonly number[] };
 }
@@ -73,7 +79,12 @@ const duel: Tour = tour({
       'a2 accepts v1. Now it is chosen: two of three have accepted it at the same ballot.',
       'l1 learns v1. The rules of Paxos are the same. A leader only gives a ballot the time to finish.',
     ],
-    rule: { action: 'Learn', parameters: ['l1', '1', 'v1'], text: 'HasQuorum(AcceptedBy(b, v))', code: undefined },
+    rule: {
+      action: 'Learn',
+      parameters: ['l1', '1', 'v1'],
+      text: 'HasQuorum(AcceptedBy(b, v))',
+      code: undefined,
+    },
   },
 });
 
@@ -84,7 +95,8 @@ const figure8: Tour = tour({
   summary:
     'Why a leader must not commit an entry of an older term by counting who has it. The code here does so, but the specification does not.',
   subject: { kind: 'model', protocol: 'raft', model: 'Figure8_story', mutant: 'R16' },
-  begin: 'Three servers in term 0, with empty logs. The specification is correct Raft, but the code is missing one check.',
+  begin:
+    'Three servers in term 0, with empty logs. The specification is correct Raft, but the code is missing one check.',
   then: [
     [0, 's1 runs for election in term 1.'],
     [1, 's3 hears of term 1.'],
@@ -98,7 +110,10 @@ const figure8: Tour = tour({
     [3, 's3 votes for s2.'],
     [4, 's2 gets the vote of s3.'],
     [5, 's2 leads term 2. s1 does not know yet that it has been replaced.'],
-    [5, 's2 appends the command v2. Now v1 and v2 compete for index 1, and only one of them can survive.'],
+    [
+      5,
+      's2 appends the command v2. Now v1 and v2 compete for index 1, and only one of them can survive.',
+    ],
     [0, 's1 hears of term 2 and steps down. v1 stays in its log.'],
     [0, 's1 runs for election again, in term 3.'],
     [1, 's3 hears of term 3.'],
@@ -118,7 +133,10 @@ const figure8: Tour = tour({
     [0, 's2 hears of term 3 and steps down. v2 stays in its log.'],
     [0, 's2 runs for election in term 4.'],
     [1, 's3 hears of term 4.'],
-    [7, 's3 votes for s2, because v2 is from term 2 and v1 only from term 1. The log with the later term wins.'],
+    [
+      7,
+      's3 votes for s2, because v2 is from term 2 and v1 only from term 1. The log with the later term wins.',
+    ],
     [8, 's2 gets the vote of s3.'],
     [9, 's2 leads term 4 without v1, although v1 is committed: LeaderCompleteness is violated.'],
     [11, 's2 sends AppendEntries to s3.'],
@@ -149,7 +167,8 @@ const figure8: Tour = tour({
 const missingSync: Tour = tour({
   id: 'missing-sync',
   title: 'The missing sync',
-  summary: 'A store writes data, syncs, writes a page that points to them, and syncs again. The code here skips the second sync.',
+  summary:
+    'A store writes data, syncs, writes a page that points to them, and syncs again. The code here skips the second sync.',
   subject: { kind: 'model', protocol: 'storage/page-store', model: 'small', mutant: 'S11' },
   begin: 'An empty file. A write goes to the cache of the kernel; only a sync puts it on the disk.',
   then: [
@@ -162,7 +181,10 @@ const missingSync: Tour = tour({
     ],
     [0, 'The client is told that transaction 1 is durable.'],
     [2, 'The machine loses power, and the cache with it: the meta page never reached the disk.'],
-    [1, 'The server starts again and finds no transaction. The promised transaction is lost: AckedSurvivesCrash is violated.'],
+    [
+      1,
+      'The server starts again and finds no transaction. The promised transaction is lost: AckedSurvivesCrash is violated.',
+    ],
   ],
   cure: {
     subject: { kind: 'model', protocol: 'storage/page-store', model: 'small' },
@@ -178,9 +200,11 @@ const missingSync: Tour = tour({
 const missingTerm: Tour = tour({
   id: 'missing-term',
   title: 'The missing term',
-  summary: 'Members of a replica set pull entries from one another, and report how far they have come. Their report once had no term.',
+  summary:
+    'Members of a replica set pull entries from one another, and report how far they have come. Their report once had no term.',
   subject: { kind: 'model', protocol: 'pull-raft', model: 'noterm_bug' },
-  begin: 'Three members, all in term 0, with empty logs. In this model a report of a position carries no term.',
+  begin:
+    'Three members, all in term 0, with empty logs. In this model a report of a position carries no term.',
   then: [
     [0, 's1 runs for election in term 1 and votes for itself.'],
     [0, 's2 hears of term 1 and adopts it.'],
@@ -191,14 +215,23 @@ const missingTerm: Tour = tour({
     [4, 's1 gets the vote of s2 for term 1: two of three.'],
     [5, 's2 gets the vote of s3 for term 2: two of three as well.'],
     [6, 's1 becomes primary of term 1.'],
-    [5, 's2 becomes primary of term 2. There are two primaries now, which is allowed: their terms differ.'],
+    [
+      5,
+      's2 becomes primary of term 2. There are two primaries now, which is allowed: their terms differ.',
+    ],
     [4, 's1 writes an entry of term 1.'],
     [5, 's3, which is in term 2, chooses s1 to pull from.'],
     [5, 's3 asks s1 for entries.'],
     [6, 's1 sends its entry of term 1.'],
-    [7, 's3 appends the entry. In Raft it would have refused: a leader of term 1 has nothing to say in term 2.'],
+    [
+      7,
+      's3 appends the entry. In Raft it would have refused: a leader of term 1 has nothing to say in term 2.',
+    ],
     [7, 's3 reports that it has reached index 1. It does not say that it is in term 2.'],
-    [8, 's1 takes the report for one of its own term. Had it heard of term 2, it would have stepped down.'],
+    [
+      8,
+      's1 takes the report for one of its own term. Had it heard of term 2, it would have stepped down.',
+    ],
     [
       9,
       's1 counts two of three and calls the entry committed. But s2 is primary of term 2 and does not have it: LeaderCompleteness is violated.',
@@ -223,9 +256,11 @@ const missingTerm: Tour = tour({
 const staleRead: Tour = tour({
   id: 'stale-read',
   title: 'The stale read',
-  summary: 'A replaced leader may not know that it no longer leads. If it answers reads from its own memory, a client gets old data.',
+  summary:
+    'A replaced leader may not know that it no longer leads. If it answers reads from its own memory, a client gets old data.',
   subject: { kind: 'model', protocol: 'raft', model: 'StaleRead_story' },
-  begin: 'Three servers in term 0. In this specification, a leader answers reads without hearing from the others.',
+  begin:
+    'Three servers in term 0. In this specification, a leader answers reads without hearing from the others.',
   then: [
     [0, 's1 runs for election in term 1.'],
     [0, 's2 hears of term 1.'],
@@ -253,7 +288,10 @@ const staleRead: Tour = tour({
     [14, 's2 commits v2, which is now the latest value.'],
     [14, 'A client asks s1 for the latest value.'],
     [14, 's1 starts to confirm that it still leads. Nobody has answered yet.'],
-    [14, 's1 answers v1 anyway. The client misses v2, which was committed before it asked: ReadsAreLinearizable is violated.'],
+    [
+      14,
+      's1 answers v1 anyway. The client misses v2, which was committed before it asked: ReadsAreLinearizable is violated.',
+    ],
   ],
   cure: {
     subject: { kind: 'model', protocol: 'raft', model: 'StaleRead_story', mutant: 'correct' },
@@ -261,22 +299,28 @@ const staleRead: Tour = tour({
     texts: [
       'The same moment in correct Raft. s1 has asked the others whether it still leads, and answers the read only if a majority agrees. s2 and s3 are in term 2, so they refuse, and the client asks another server.',
     ],
-    rule: { action: 'AnswerReads', parameters: ['s1'], text: 'Decides(reading[i].acks, Config(i))', code: 'Decides(acks, Config(s))' },
+    rule: {
+      action: 'AnswerReads',
+      parameters: ['s1'],
+      text: 'Decides(reading[i].acks, Config(i))',
+      code: 'Decides(acks, Config(s))',
+    },
   },
 });
 
 export const tours: readonly Tour[] = [missingTerm, figure8, duel, missingSync, staleRead];
 
 /**
- * The animation on the start page: a leader replicates, is replaced, and has an entry that the next leader lacks. The numbers are step
- * indexes, as in the tours.
+ * The animation on the start page: a leader replicates, is replaced, and has an entry that the next
+ * leader lacks. The numbers are step indexes, as in the tours.
  */
 export const running: Pick<Tour, 'subject' | 'path'> = {
   subject: { kind: 'model', protocol: 'raft', model: 'replication' },
   path: {
     initial: 0,
     steps: [
-      0, 0, 2, 1, 2, 3, 4, 5, 4, 5, 6, 8, 7, 9, 10, 4, 5, 7, 10, 8, 11, 3, 0, 1, 3, 4, 5, 7, 12, 15, 16, 4, 0, 10, 12, 4, 5, 10, 14, 12, 15,
+      0, 0, 2, 1, 2, 3, 4, 5, 4, 5, 6, 8, 7, 9, 10, 4, 5, 7, 10, 8, 11, 3, 0, 1, 3, 4, 5, 7, 12, 15,
+      16, 4, 0, 10, 12, 4, 5, 10, 14, 12, 15,
     ],
   },
 };

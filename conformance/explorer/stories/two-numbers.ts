@@ -69,7 +69,8 @@ export const twoNumbers: Story = {
   title: 'Two numbers',
   question: 'Paxos and Raft both keep two numbers. Why is one not enough?',
   rule: 'A new leader respects the last accepted value',
-  legend: 'A ballot or term numbers one attempt to lead. Each has a colour, and each message carries its number. ✓ means decided.',
+  legend:
+    'A ballot or term numbers one attempt to lead. Each has a colour, and each message carries its number. ✓ means decided.',
   headings: [
     'The first number: highest seen',
     'The second number: last accepted',

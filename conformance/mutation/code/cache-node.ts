@@ -2,13 +2,23 @@
 import { dirname, join } from 'node:path';
 import { hostedExplorer, loadInputs } from '../../runner/index-node.ts';
 import { getOrCompute } from '../../support/index.ts';
-import { buildInputs, type CacheEntry, type Inputs, inputsOf, type ResultCache } from '../../support/index-node.ts';
+import {
+  buildInputs,
+  type CacheEntry,
+  type Inputs,
+  inputsOf,
+  type ResultCache,
+} from '../../support/index-node.ts';
 import type { Bound, Mutant } from '../catalogue.ts';
 import type { MutantReport } from '../verdict.ts';
 import { loadCompiler, type Sources } from './sources-node.ts';
 
 /** Returns the entry for a mutant that is checked in these models of a binding. */
-export type MutantCache = (protocol: string, mutant: Mutant, models: readonly string[]) => Promise<CacheEntry<MutantReport>>;
+export type MutantCache = (
+  protocol: string,
+  mutant: Mutant,
+  models: readonly string[],
+) => Promise<CacheEntry<MutantReport>>;
 
 /** @param code the inputs of a user's code, or undefined for Lockstep's own protocols */
 export function mutantCache(
@@ -24,11 +34,17 @@ export function mutantCache(
     getOrCompute(known, `${spec}\n${config}`, () => loadInputs(root, spec, config));
   return async (protocol, mutant, models) => {
     const bound = bounds.find((one) => one.protocol === protocol);
-    const inputs = [buildInputs(cwd, code === undefined ? protocol : undefined), code ?? compiled, compiled];
+    const inputs = [
+      buildInputs(cwd, code === undefined ? protocol : undefined),
+      code ?? compiled,
+      compiled,
+    ];
     for (const name of models) {
       const model = bound?.models.find((one) => one.name === name);
       inputs.push(
-        bound && model ? await load(model.spec ?? bound.spec, join(dirname(bound.spec), model.config)) : `there is no model ${name}`,
+        bound && model
+          ? await load(model.spec ?? bound.spec, join(dirname(bound.spec), model.config))
+          : `there is no model ${name}`,
       );
     }
     if (mutant.story !== undefined) inputs.push(await load(mutant.story.spec, mutant.story.config));

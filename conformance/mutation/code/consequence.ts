@@ -21,14 +21,20 @@ interface ConsequenceOptions<S> {
   readonly alone?: boolean | undefined;
 }
 
-/** These limits take about a second. The lockstep check still catches a bug whose consequence needs a longer search. */
+/**
+ * These limits take about a second. The lockstep check still catches a bug whose consequence needs
+ * a longer search.
+ */
 const LIMITS: ConsequenceLimits = { states: 8000, walks: 6000, steps: 40 };
 /** The seed is fixed so that reports are repeatable. */
 const SEED = 20_240_229;
 
 type Named<F> = readonly (readonly [name: string, holds: F])[];
 
-/** Searches the code alone for a violation. The specification cannot help, because it does not allow the mutant's step. */
+/**
+ * Searches the code alone for a violation. The specification cannot help, because it does not allow
+ * the mutant's step.
+ */
 class Search<S, A extends Tagged> {
   /** The violation of the wanted property, or else the first violation that was found. */
   found: Violation | undefined;
@@ -42,11 +48,18 @@ class Search<S, A extends Tagged> {
   private readonly within: (s: S) => boolean;
   private readonly wanted: string;
 
-  constructor(code: CodeModel<S, A>, properties: Properties<S, A>, wanted: string, { within, alone }: ConsequenceOptions<S>) {
+  constructor(
+    code: CodeModel<S, A>,
+    properties: Properties<S, A>,
+    wanted: string,
+    { within, alone }: ConsequenceOptions<S>,
+  ) {
     this.code = code;
     this.goal = properties.reachable?.[wanted];
     const checked = <F>(kind: Readonly<Record<string, F>> = {}): Named<F> =>
-      this.goal === undefined ? Object.entries(kind).filter(([name]) => alone !== true || name === wanted) : [];
+      this.goal === undefined
+        ? Object.entries(kind).filter(([name]) => alone !== true || name === wanted)
+        : [];
     this.states = checked(properties.states);
     this.steps = checked(properties.steps);
     this.enabled = checked(properties.enabled);
@@ -58,7 +71,10 @@ class Search<S, A extends Tagged> {
     return this.reached || this.found?.property === this.wanted;
   }
 
-  /** Searches breadth first. @returns the greatest depth if all reachable states were explored, and otherwise `undefined` */
+  /**
+   * Searches breadth first.
+   * @returns the greatest depth if all reachable states were explored, and otherwise `undefined`
+   */
   breadthFirst(start: Start<S>, maxStates: number): number | undefined {
     const hash = new CodeHash();
     const known = new Set([hash.keyOf(start.state)]);
@@ -79,7 +95,10 @@ class Search<S, A extends Tagged> {
     return queue.at(-1)?.depth;
   }
 
-  /** Reports a violation if the wanted goal is unreachable. That requires a complete search from the initial states. */
+  /**
+   * Reports a violation if the wanted goal is unreachable. That requires a complete search from the
+   * initial states.
+   */
   missedGoal(starts: readonly Start<S>[], maxStates: number): Violation | undefined {
     let furthest = 0;
     for (const start of starts.filter(({ depth }) => depth === 0)) {
@@ -118,17 +137,20 @@ class Search<S, A extends Tagged> {
         // An action that throws has no successor here. The lockstep check reports the error.
       }
     }
-    for (const [property, holds] of this.enabled) if (this.isOpen(property) && !holds(s, enabled)) this.found = { property, depth };
+    for (const [property, holds] of this.enabled)
+      if (this.isOpen(property) && !holds(s, enabled)) this.found = { property, depth };
     return found;
   }
 
   private checkState(s: S, depth: number): void {
     this.reached ||= this.goal?.(s) === true;
-    for (const [property, holds] of this.states) if (this.isOpen(property) && !holds(s)) this.found = { property, depth };
+    for (const [property, holds] of this.states)
+      if (this.isOpen(property) && !holds(s)) this.found = { property, depth };
   }
 
   private checkStep(s: S, t: S, depth: number): void {
-    for (const [property, holds] of this.steps) if (this.isOpen(property) && !holds(s, t)) this.found = { property, depth };
+    for (const [property, holds] of this.steps)
+      if (this.isOpen(property) && !holds(s, t)) this.found = { property, depth };
   }
 
   /** After the first violation, only the wanted property can still change the result. */
@@ -137,7 +159,10 @@ class Search<S, A extends Tagged> {
   }
 }
 
-/** Searches for a violation of `wanted`, first near the starts and then at random. `undefined` does not prove that there is none. */
+/**
+ * Searches for a violation of `wanted`, first near the starts and then at random. `undefined` does
+ * not prove that there is none.
+ */
 export function consequence<S, A extends Tagged>(
   code: CodeModel<S, A>,
   starts: readonly Start<S>[],
@@ -149,7 +174,9 @@ export function consequence<S, A extends Tagged>(
   if (wanted in (properties.reachable ?? {})) return search.missedGoal(starts, limits.states);
   for (const start of starts) if (!search.isOver()) search.breadthFirst(start, limits.states);
   // Random walks are pointless if `wanted` is not the name of a property.
-  const known = [properties.states, properties.steps, properties.enabled ?? {}].some((kind) => wanted in kind);
+  const known = [properties.states, properties.steps, properties.enabled ?? {}].some(
+    (kind) => wanted in kind,
+  );
   if (!known) return search.found;
   const random = new Random(SEED);
   for (let i = 0; i < limits.walks && !search.isOver(); i++) {

@@ -18,17 +18,27 @@ import type { MutantReport, Violation } from '../verdict.ts';
 import { consequence, type Start } from './consequence.ts';
 
 /** The result of one model for one mutant. */
-export interface Finding extends Pick<MutantReport, 'by' | 'depth' | 'states' | 'violation' | 'message' | 'shared' | 'explorer'> {
+export interface Finding
+  extends Pick<
+    MutantReport,
+    'by' | 'depth' | 'states' | 'violation' | 'message' | 'shared' | 'explorer'
+  > {
   /** `blind` means that the check found a difference, but the original code has it too. */
   readonly verdict: 'killed' | 'identical' | 'incomplete' | 'blind';
   /** The reason why a search of pure code that found no difference is no proof. */
   readonly unproved?: string | undefined;
-  /** The states on the path to the difference. Each is a list of variable values in the program's heap. */
+  /**
+   * The states on the path to the difference. Each is a list of variable values in the program's
+   * heap.
+   */
   readonly way?: readonly (readonly number[])[];
 }
 
 interface JudgeOptions extends SearchOptions {
-  /** The property that the bug is known to violate. An empty string turns the search for a violation off. */
+  /**
+   * The property that the bug is known to violate. An empty string turns the search for a violation
+   * off.
+   */
   readonly breaks: string;
   /** The model in which to search for the violation. The default is the model that is checked. */
   readonly story?: Model | undefined;
@@ -39,7 +49,11 @@ export function judge(kept: KeptProgram, subject: AnySubject, options: JudgeOpti
   return subject.open((typed) => judgeTyped(kept, typed, options));
 }
 
-function judgeTyped<S, A extends Tagged>(kept: KeptProgram, subject: Subject<S, A>, options: JudgeOptions): Finding {
+function judgeTyped<S, A extends Tagged>(
+  kept: KeptProgram,
+  subject: Subject<S, A>,
+  options: JudgeOptions,
+): Finding {
   const { model } = kept;
   const result = kept.run((program) => search(program, subject.mutant, options));
   const { divergence } = result;
@@ -50,41 +64,82 @@ function judgeTyped<S, A extends Tagged>(kept: KeptProgram, subject: Subject<S, 
   const way = divergence.path.map(({ values }) => values);
   const found = { ...findingOf(result), way };
   // If the initial states differ, there is no state of the code to start from.
-  const start = divergence.kind === 'initial' ? undefined : { state: typedAs<S>(divergence.codeState), depth: divergence.path.length - 1 };
-  // The mutant may have damaged state that the specification does not see. The original then fails from that state, but never reaches it.
-  const originalDiffers = (): boolean => !hasPassed(kept.run((program) => search(program, subject.original, options)));
+  const start =
+    divergence.kind === 'initial'
+      ? undefined
+      : { state: typedAs<S>(divergence.codeState), depth: divergence.path.length - 1 };
+  // The mutant may have damaged state that the specification does not see. The original then fails
+  // from that state, but never reaches it.
+  const originalDiffers = (): boolean =>
+    !hasPassed(kept.run((program) => search(program, subject.original, options)));
   if (behavesAlike(mutant, original, start?.state) && originalDiffers()) {
-    return { ...found, verdict: 'blind', message: 'the original code differs from the specification here, too' };
+    return {
+      ...found,
+      verdict: 'blind',
+      message: 'the original code differs from the specification here, too',
+    };
   }
   const { breaks, story } = options;
   if (breaks === '') return found;
-  // The state of the divergence belongs to the model that was checked, so a story starts only in its initial states.
-  if (story !== undefined) return { ...found, violation: findViolation(KeptProgram.ofBounds(story), subject, options, undefined) };
+  // The state of the divergence belongs to the model that was checked, so a story starts only in
+  // its initial states.
+  if (story !== undefined)
+    return {
+      ...found,
+      violation: findViolation(KeptProgram.ofBounds(story), subject, options, undefined),
+    };
   return { ...found, violation: findViolation(kept, subject, options, start) };
 }
 
 /** The finding of a search, before a violated property is looked for. */
 export function findingOf(result: LockstepResult): Finding {
   const { states, depth, message, divergence } = result;
-  const common = { states, violation: undefined, ...(result.sameness && { unproved: result.unproved }) };
+  const common = {
+    states,
+    violation: undefined,
+    ...(result.sameness && { unproved: result.unproved }),
+  };
   if (divergence === undefined)
-    return { ...common, verdict: hasPassed(result) ? 'identical' : 'incomplete', by: undefined, depth, message };
+    return {
+      ...common,
+      verdict: hasPassed(result) ? 'identical' : 'incomplete',
+      by: undefined,
+      depth,
+      message,
+    };
   const by = `lockstep: ${differenceText(divergence)}`;
-  return { ...common, verdict: 'killed', by, depth: divergence.path.length, message: divergence.message };
+  return {
+    ...common,
+    verdict: 'killed',
+    by,
+    depth: divergence.path.length,
+    message: divergence.message,
+  };
 }
 
-/** True if the search or the walks ran to their end, compared something, and found no difference. */
+/**
+ * True if the search or the walks ran to their end, compared something, and found no difference.
+ */
 function hasPassed(result: LockstepResult): boolean {
   return result.verdict === 'identical' && result.states > 0 && result.transitions > 0;
 }
 
-/** Returns whether both versions take the same steps from `at`, or have the same initial states if `at` is undefined. */
-function behavesAlike<S, A extends Tagged>(mutant: CodeModel<S, A>, original: CodeModel<S, A>, at: S | undefined): boolean {
+/**
+ * Returns whether both versions take the same steps from `at`, or have the same initial states if
+ * `at` is undefined.
+ */
+function behavesAlike<S, A extends Tagged>(
+  mutant: CodeModel<S, A>,
+  original: CodeModel<S, A>,
+  at: S | undefined,
+): boolean {
   const hash = new CodeHash();
   const behaviour = (code: CodeModel<S, A>): string =>
     at === undefined
       ? hash.keyOf(attempt(() => code.init()))
-      : hash.keyOf([...code.actions(at)].map((action) => [action, attempt(() => code.next(at, action))]));
+      : hash.keyOf(
+          [...code.actions(at)].map((action) => [action, attempt(() => code.next(at, action))]),
+        );
   return behaviour(mutant) === behaviour(original);
 }
 
@@ -97,7 +152,10 @@ function attempt<T>(f: () => T): T | string {
   }
 }
 
-/** Searches for a property that the mutant violates within the bounds of a model, from `start` and from the initial states. */
+/**
+ * Searches for a property that the mutant violates within the bounds of a model, from `start` and
+ * from the initial states.
+ */
 function findViolation<S, A extends Tagged>(
   kept: KeptProgram,
   subject: Subject<S, A>,
@@ -128,8 +186,14 @@ export function differenceText(divergence: Divergence): string {
   return spec.length === 0 ? `code-only ${step}` : `${step} leads elsewhere`;
 }
 
-/** Turns the constraints of a model into a predicate on states of the code, to bound a search of the code alone. */
-export function boundsOf<S, A extends Tagged>(program: Program, binding: Binding<S, A>): ((s: S) => boolean) | undefined {
+/**
+ * Turns the constraints of a model into a predicate on states of the code, to bound a search of the
+ * code alone.
+ */
+export function boundsOf<S, A extends Tagged>(
+  program: Program,
+  binding: Binding<S, A>,
+): ((s: S) => boolean) | undefined {
   if (program.constraints.length === 0) return undefined;
   const sides = new Sides(program, binding);
   return (s) => {

@@ -1,19 +1,40 @@
-/** The mutations that need no types: guards, comparisons, operands, writes, fields of an update, and arms of a `match`. */
+/**
+ * The mutations that need no types: guards, comparisons, operands, writes, fields of an update, and
+ * arms of a `match`.
+ */
 
-import type { BinaryExpression, CallExpression, Expression, Node, ObjectLiteralExpression } from 'typescript';
+import type {
+  BinaryExpression,
+  CallExpression,
+  Expression,
+  Node,
+  ObjectLiteralExpression,
+} from 'typescript';
 import { type Arm, armOf, isInRecipe } from './forms.ts';
 import { type Change, type Context, type Operator, replaced, withoutField } from './operator.ts';
 import type { Compiler } from './sources-node.ts';
 
 /** Maps an ordering to the one that differs for equal operands, and an equality to its negation. */
-const NEIGHBOURS: Readonly<Record<string, string>> = { '<': '<=', '<=': '<', '>': '>=', '>=': '>', '===': '!==', '!==': '===' };
+const NEIGHBOURS: Readonly<Record<string, string>> = {
+  '<': '<=',
+  '<=': '<',
+  '>': '>=',
+  '>=': '>',
+  '===': '!==',
+  '!==': '===',
+};
 /** Matches the usual names of terms, ballots, indexes and similar numbers. */
 const NUMBERS = /(term|bal|ballot|index|slot|commit|round|position|length)$/i;
-const QUANTIFIERS: ReadonlyMap<string, string> = new Map(Object.entries({ some: 'every', every: 'some' }));
+const QUANTIFIERS: ReadonlyMap<string, string> = new Map(
+  Object.entries({ some: 'every', every: 'some' }),
+);
 
 /** Returns whether a value is a variable or a field whose name suggests a number. */
 export function isNamedNumber(ts: Compiler, value: Node): boolean {
-  return (ts.isIdentifier(value) || ts.isPropertyAccessExpression(value)) && NUMBERS.test(value.getText());
+  return (
+    (ts.isIdentifier(value) || ts.isPropertyAccessExpression(value)) &&
+    NUMBERS.test(value.getText())
+  );
 }
 
 export function syntaxOperator({ ts }: Context): Operator {
@@ -24,12 +45,19 @@ export function syntaxOperator({ ts }: Context): Operator {
     if (neighbour !== undefined) return [replaced('compare', operatorToken, neighbour, node)];
     if (operator === '&&' || operator === '||') {
       const withoutRight = replaced('no-operand', node, `(${left.getText()})`, node);
-      // In a longer chain, the innermost node drops the first operand, so the outer nodes only drop their right operand.
+      // In a longer chain, the innermost node drops the first operand, so the outer nodes only drop
+      // their right operand.
       const isLonger = ts.isBinaryExpression(left) && left.operatorToken.getText() === operator;
-      return isLonger ? [withoutRight] : [replaced('no-operand', node, `(${right.getText()})`, node), withoutRight];
+      return isLonger
+        ? [withoutRight]
+        : [replaced('no-operand', node, `(${right.getText()})`, node), withoutRight];
     }
-    if (!['+', '-'].includes(operator) || !ts.isNumericLiteral(right) || right.text !== '1') return [];
-    return [replaced('without-one', node, `(${left.getText()})`, node), replaced('one-more', right, '2', node)];
+    if (!['+', '-'].includes(operator) || !ts.isNumericLiteral(right) || right.text !== '1')
+      return [];
+    return [
+      replaced('without-one', node, `(${left.getText()})`, node),
+      replaced('one-more', right, '2', node),
+    ];
   };
 
   /** Adds one to a value whose name suggests a number. */
@@ -43,17 +71,29 @@ export function syntaxOperator({ ts }: Context): Operator {
     const { left, right, operatorToken } = node;
     const isCounter = ['+=', '-='].includes(operatorToken.getText()) && right.getText() === '1';
     const keys = ts.isElementAccessExpression(left) ? plusOne(left.argumentExpression, node) : [];
-    return [dropped, ...(isCounter ? [replaced('one-more', right, '2', node)] : plusOne(right, node)), ...keys];
+    return [
+      dropped,
+      ...(isCounter ? [replaced('one-more', right, '2', node)] : plusOne(right, node)),
+      ...keys,
+    ];
   };
 
-  /** Disables an arm that dispatches to a function, or drops one condition of a pattern that has several. */
+  /**
+   * Disables an arm that dispatches to a function, or drops one condition of a pattern that has
+   * several.
+   */
   const arm = ({ patterns, handler }: Arm): readonly Change[] => {
     const body = ts.isArrowFunction(handler) ? handler.body : undefined;
-    const disabled = body !== undefined && ts.isCallExpression(body) ? [replaced('no-arm', body, 'undefined', body)] : [];
+    const disabled =
+      body !== undefined && ts.isCallExpression(body)
+        ? [replaced('no-arm', body, 'undefined', body)]
+        : [];
     const conditions = patterns.filter(ts.isObjectLiteralExpression).flatMap((pattern) =>
       // The `type` only selects the arm, like the label of a `case`.
       pattern.properties.flatMap(({ name }, i, all) =>
-        all.length > 1 && name?.getText() !== 'type' ? [withoutField('no-operand', pattern, i)] : [],
+        all.length > 1 && name?.getText() !== 'type'
+          ? [withoutField('no-operand', pattern, i)]
+          : [],
       ),
     );
     return [...disabled, ...conditions];
@@ -62,13 +102,18 @@ export function syntaxOperator({ ts }: Context): Operator {
   /** Drops each field that a spread or an `update` overrides, or adds one to its value. */
   const fields = (node: ObjectLiteralExpression): readonly Change[] => {
     const { parent } = node;
-    const isUpdate = ts.isCallExpression(parent) && parent.expression.getText() === 'update' && parent.arguments[1] === node;
+    const isUpdate =
+      ts.isCallExpression(parent) &&
+      parent.expression.getText() === 'update' &&
+      parent.arguments[1] === node;
     const spread = isUpdate ? -1 : node.properties.findIndex(ts.isSpreadAssignment);
     if (spread < 0 && !isUpdate) return [];
     return node.properties.flatMap((field, i) => {
       if (i <= spread) return [];
       const kept = withoutField('keep-field', node, i);
-      return ts.isPropertyAssignment(field) ? [kept, ...plusOne(field.initializer, field.initializer)] : [kept];
+      return ts.isPropertyAssignment(field)
+        ? [kept, ...plusOne(field.initializer, field.initializer)]
+        : [kept];
     });
   };
 
@@ -77,7 +122,9 @@ export function syntaxOperator({ ts }: Context): Operator {
     const numbers = node.arguments.flatMap((argument) => plusOne(argument, node));
     if (!ts.isPropertyAccessExpression(called)) return numbers;
     const other = QUANTIFIERS.get(called.name.text);
-    return other === undefined ? numbers : [replaced('quantifier', called.name, other, node), ...numbers];
+    return other === undefined
+      ? numbers
+      : [replaced('quantifier', called.name, other, node), ...numbers];
   };
 
   return (node) => {
@@ -91,20 +138,37 @@ export function syntaxOperator({ ts }: Context): Operator {
   };
 }
 
-/** Deletes a guard, which is an early return or a returned `CONDITION ? undefined : ...`. A guard that returns nothing is also negated. */
+/**
+ * Deletes a guard, which is an early return or a returned `CONDITION ? undefined : ...`. A guard
+ * that returns nothing is also negated.
+ */
 function guardChanges(ts: Compiler, node: Node): readonly Change[] {
-  // A capital letter marks a definition of the specification. In other functions, most early returns only save time.
-  const isSpecified = (): boolean => /^[A-Z]/.test(ts.findAncestor(node, ts.isFunctionDeclaration)?.name?.text ?? '');
+  // A capital letter marks a definition of the specification. In other functions, most early
+  // returns only save time.
+  const isSpecified = (): boolean =>
+    /^[A-Z]/.test(ts.findAncestor(node, ts.isFunctionDeclaration)?.name?.text ?? '');
   if (ts.isConditionalExpression(node) && ts.isReturnStatement(node.parent) && isSpecified()) {
-    const rest = [node.whenTrue, node.whenFalse].filter((branch) => branch.getText() !== 'undefined');
-    return rest.length === 1 ? rest.map((branch) => replaced('no-guard', node, `(${branch.getText()})`, node)) : [];
+    const rest = [node.whenTrue, node.whenFalse].filter(
+      (branch) => branch.getText() !== 'undefined',
+    );
+    return rest.length === 1
+      ? rest.map((branch) => replaced('no-guard', node, `(${branch.getText()})`, node))
+      : [];
   }
-  if (!ts.isIfStatement(node) || node.elseStatement !== undefined || !ts.isReturnStatement(node.thenStatement)) return [];
+  if (
+    !ts.isIfStatement(node) ||
+    node.elseStatement !== undefined ||
+    !ts.isReturnStatement(node.thenStatement)
+  )
+    return [];
   const result = node.thenStatement.expression?.getText() ?? 'undefined';
   const condition = node.expression;
   const deleted = replaced('no-guard', node, ';', condition);
   if (result !== 'undefined') return result === 'false' || isSpecified() ? [deleted] : [];
   // The `compare` mutation already negates an equality.
-  const isEquality = ts.isBinaryExpression(condition) && ['===', '!=='].includes(condition.operatorToken.getText());
-  return isEquality ? [deleted] : [deleted, replaced('negated', condition, `!(${condition.getText()})`, condition)];
+  const isEquality =
+    ts.isBinaryExpression(condition) && ['===', '!=='].includes(condition.operatorToken.getText());
+  return isEquality
+    ? [deleted]
+    : [deleted, replaced('negated', condition, `!(${condition.getText()})`, condition)];
 }

@@ -27,30 +27,58 @@ export function replaced(kind: string, before: Node, replace: string, site: Expr
   return { kind, start: before.getStart(), end: before.end, replace, site };
 }
 
-/** Replaces an expression. The site includes the call or operator that uses the value, so that the mutant's title can be understood. */
-export function replacedValue(ts: Compiler, kind: string, before: Expression, replace: string): Change {
+/**
+ * Replaces an expression. The site includes the call or operator that uses the value, so that the
+ * mutant's title can be understood.
+ */
+export function replacedValue(
+  ts: Compiler,
+  kind: string,
+  before: Expression,
+  replace: string,
+): Change {
   let site = before;
-  while (ts.isPropertyAccessExpression(site.parent) || ts.isElementAccessExpression(site.parent)) site = site.parent;
-  // A site cannot be the target of an assignment, so it includes the whole of `a[i]++` and `[a[i], b] = ...`.
+  while (ts.isPropertyAccessExpression(site.parent) || ts.isElementAccessExpression(site.parent))
+    site = site.parent;
+  // A site cannot be the target of an assignment, so it includes the whole of `a[i]++` and
+  // `[a[i], b] = ...`.
   const isPattern = (node: Node): boolean =>
-    ts.isArrayLiteralExpression(node) && ts.isBinaryExpression(node.parent) && node.parent.left === node;
+    ts.isArrayLiteralExpression(node) &&
+    ts.isBinaryExpression(node.parent) &&
+    node.parent.left === node;
   if (isPattern(site.parent) && ts.isExpression(site.parent)) site = site.parent;
   const { parent } = site;
   const isCounter = ts.isExpression(parent) && counterOf(ts, parent) !== undefined;
-  const isUser = ts.isCallExpression(parent) || ts.isBinaryExpression(parent) || ts.isDeleteExpression(parent) || isCounter;
+  const isUser =
+    ts.isCallExpression(parent) ||
+    ts.isBinaryExpression(parent) ||
+    ts.isDeleteExpression(parent) ||
+    isCounter;
   return replaced(kind, before, replace, isUser ? parent : site);
 }
 
 /** Exchanges two nodes. `first` must come before `second`. */
 export function swapped(kind: string, first: Node, second: Node, site: Change['site']): Change {
   const between = first.getSourceFile().text.slice(first.end, second.getStart());
-  return { kind, start: first.getStart(), end: second.end, replace: `${second.getText()}${between}${first.getText()}`, site };
+  return {
+    kind,
+    start: first.getStart(),
+    end: second.end,
+    replace: `${second.getText()}${between}${first.getText()}`,
+    site,
+  };
 }
 
 /** Deletes a field of an object literal, and the comma after it. */
 export function withoutField(kind: string, node: ObjectLiteralExpression, index: number): Change {
   const [field = node, next] = node.properties.slice(index);
-  return { kind, start: field.getStart(), end: next === undefined ? node.properties.end : next.getStart(), replace: '', site: node };
+  return {
+    kind,
+    start: field.getStart(),
+    end: next === undefined ? node.properties.end : next.getStart(),
+    replace: '',
+    site: node,
+  };
 }
 
 /** Returns a node and all nodes below it. */

@@ -19,11 +19,16 @@ export interface MutationOptions {
   readonly exportsBindings?: boolean;
   /** The module whose `work` function performs a `Job`. */
   readonly program: URL;
-  /** Returns the names of a mutant's models. They are checked in order until one finds a difference. */
+  /**
+   * Returns the names of a mutant's models. They are checked in order until one finds a difference.
+   */
   models(mutant: Mutant): readonly string[];
   readonly mutants: readonly Mutant[];
   readonly sources: Sources;
-  /** Given if the mutants are schemata. It is called before each run to get the generated mutants that are still alive. */
+  /**
+   * Given if the mutants are schemata. It is called before each run to get the generated mutants
+   * that are still alive.
+   */
   readonly together?: () => Together;
   readonly cache?: MutantCache | undefined;
   readonly signal: AbortSignal;
@@ -38,7 +43,8 @@ export interface MutationOptions {
 const LIMITS: ChildLimits = { seconds: 1200, megabytes: 3072 };
 
 /**
- * Checks the mutants. All are compiled before the first one runs, so that a stale mutant fails at once.
+ * Checks the mutants. All are compiled before the first one runs, so that a stale mutant fails at
+ * once.
  * @throws StaleMutant, MutationSetupError
  */
 export async function runMutants(options: MutationOptions): Promise<readonly MutantReport[]> {
@@ -61,7 +67,11 @@ export async function runMutants(options: MutationOptions): Promise<readonly Mut
   });
 }
 
-async function runMutant(mutant: Mutant, child: Child, options: MutationOptions): Promise<MutantReport> {
+async function runMutant(
+  mutant: Mutant,
+  child: Child,
+  options: MutationOptions,
+): Promise<MutantReport> {
   const { protocol, sources, root, signal, exportsBindings = false, limits = LIMITS } = options;
   const models = options.models(mutant);
   const entry = await options.cache?.(protocol, mutant, models);
@@ -88,8 +98,13 @@ async function runMutant(mutant: Mutant, child: Child, options: MutationOptions)
       together,
       id: 'at' in mutant ? undefined : mutant.id,
     };
-    const { findings, failure, fault, silence } = await runJob(child, job, limits, (p) => options.onProgress?.(mutant, p));
-    const report = { ...reportOf(mutant, findings, seconds(), failure), ...(together && { silence }) };
+    const { findings, failure, fault, silence } = await runJob(child, job, limits, (p) =>
+      options.onProgress?.(mutant, p),
+    );
+    const report = {
+      ...reportOf(mutant, findings, seconds(), failure),
+      ...(together && { silence }),
+    };
     // A timeout or a crash depends on the host, so it is not stored even if it kills the mutant.
     if (failure === undefined && report.verdict !== 'incomplete') entry?.keep(report);
     if (fault === 'unloadable') return { ...report, unloadable: true };
@@ -98,7 +113,12 @@ async function runMutant(mutant: Mutant, child: Child, options: MutationOptions)
     if (findings.at(-1)?.verdict === 'incomplete')
       return { ...report, verdict: 'killed', by: `lockstep: cannot finish: ${report.message}` };
     if (fault === undefined) return report;
-    return { ...report, verdict: 'killed', by: FAULTS[fault], models: models.slice(0, findings.length + 1) };
+    return {
+      ...report,
+      verdict: 'killed',
+      by: FAULTS[fault],
+      models: models.slice(0, findings.length + 1),
+    };
   } catch (error) {
     if (!(isGenerated && error instanceof MutationSetupError)) throw error;
     return { ...untriedReport(mutant, error.message), unloadable: true };
@@ -128,7 +148,10 @@ export interface Job {
   readonly id: string | undefined;
   readonly root: string;
   readonly exportsBindings: boolean;
-  /** Given if the modules are schemata. One search of each model then shows which of these mutants it reaches. */
+  /**
+   * Given if the modules are schemata. One search of each model then shows which of these mutants
+   * it reaches.
+   */
   readonly together: Together | undefined;
 }
 
@@ -163,7 +186,10 @@ interface ChildLimits {
 interface ChildOutcome {
   readonly findings: readonly NamedFinding[];
   readonly failure: string | undefined;
-  /** Set if the code caused the failure. `refused` means that the check threw, for example because it could not read a state. */
+  /**
+   * Set if the code caused the failure. `refused` means that the check threw, for example because
+   * it could not read a state.
+   */
   readonly fault: keyof typeof FAULTS | 'unloadable' | undefined;
   /** The longest time without progress, in seconds. */
   readonly silence: number;
@@ -172,7 +198,12 @@ interface ChildOutcome {
 /** A process is replaced after this many jobs, because Node never frees a module. */
 const MAX_JOBS = 200;
 
-async function runJob(child: Child, job: Job, limits: ChildLimits, onProgress: (p: ChildProgress) => void): Promise<ChildOutcome> {
+async function runJob(
+  child: Child,
+  job: Job,
+  limits: ChildLimits,
+  onProgress: (p: ChildProgress) => void,
+): Promise<ChildOutcome> {
   const { seconds, silence: maxSilence = Number.POSITIVE_INFINITY } = limits;
   const deadline = performance.now() + 1000 * seconds;
   const findings: NamedFinding[] = [];
@@ -186,11 +217,14 @@ async function runJob(child: Child, job: Job, limits: ChildLimits, onProgress: (
       if (message.k === 'finding') findings.push(message.finding);
     },
     limit() {
-      // Silence is counted in polls, so that a pause of this process or of the whole machine does not count.
+      // Silence is counted in polls, so that a pause of this process or of the whole machine does
+      // not count.
       if (quiet !== undefined) quiet += POLL_MS / 1000;
       silence = Math.max(silence, quiet ?? 0);
       if (silence > maxSilence) return `no progress for ${maxSilence} seconds`;
-      return performance.now() > deadline ? `the limit of ${seconds} seconds was reached` : undefined;
+      return performance.now() > deadline
+        ? `the limit of ${seconds} seconds was reached`
+        : undefined;
     },
   });
   if (ending.k === 'done') {
@@ -199,7 +233,8 @@ async function runJob(child: Child, job: Job, limits: ChildLimits, onProgress: (
     return { findings, silence, failure, fault };
   }
   const lost = { findings, silence, failure: ending.message };
-  if (ending.k !== 'crash' && ending.k !== 'memory') return { ...lost, fault: silence > maxSilence ? 'hung' : undefined };
+  if (ending.k !== 'crash' && ending.k !== 'memory')
+    return { ...lost, fault: silence > maxSilence ? 'hung' : undefined };
   // A timer of an earlier mutant may have caused the crash, so a new process must confirm it.
   if (child.jobs > 1) return runJob(child, job, limits, onProgress);
   return { ...lost, fault: quiet === undefined ? undefined : 'crashed' };
@@ -208,23 +243,48 @@ async function runJob(child: Child, job: Job, limits: ChildLimits, onProgress: (
 /** A finding and the name of its model. */
 type NamedFinding = Finding & { readonly model: string };
 
-/** Combines the findings for one mutant. They must be in the order in which the models were checked. */
-export function reportOf(mutant: Mutant, findings: readonly NamedFinding[], seconds: number, failure: string | undefined): MutantReport {
+/**
+ * Combines the findings for one mutant. They must be in the order in which the models were checked.
+ */
+export function reportOf(
+  mutant: Mutant,
+  findings: readonly NamedFinding[],
+  seconds: number,
+  failure: string | undefined,
+): MutantReport {
   const { id, title } = mutant;
   const control = mutant.control === true;
   const last = findings.at(-1);
   const models = findings.map((f) => f.model);
   const states = sumOf(findings, (f) => f.states);
   const { depth, violation, shared, explorer } = last ?? {};
-  const common = { id, title, control, models, states, depth, violation, seconds, shared, explorer };
-  if (last?.verdict === 'killed') return { ...common, verdict: 'killed', by: last.by, message: last.message };
+  const common = {
+    id,
+    title,
+    control,
+    models,
+    states,
+    depth,
+    violation,
+    seconds,
+    shared,
+    explorer,
+  };
+  if (last?.verdict === 'killed')
+    return { ...common, verdict: 'killed', by: last.by, message: last.message };
   if (failure !== undefined || last?.verdict !== 'identical') {
     const message = failure ?? last?.message ?? 'no model was checked';
     return { ...common, verdict: 'incomplete', by: last?.by, message };
   }
   const unproved = findings.find((f) => f.unproved !== undefined)?.unproved;
-  if (control && unproved !== undefined) return { ...common, verdict: 'incomplete', by: undefined, message: unproved };
+  if (control && unproved !== undefined)
+    return { ...common, verdict: 'incomplete', by: undefined, message: unproved };
   // Only a control counts as equivalent. Any other mutant without a difference is a survivor.
   const verdict = control ? 'equivalent' : 'survived';
-  return { ...common, verdict, by: `lockstep: identical (${models.join(', ')})`, message: last.message };
+  return {
+    ...common,
+    verdict,
+    by: `lockstep: identical (${models.join(', ')})`,
+    message: last.message,
+  };
 }

@@ -1,6 +1,7 @@
 /**
- * Mutant schemata are one copy of the code that contains all its mutants, with a switch to select one. The copy records which sites it
- * reaches, so that a mutant is tried only where it can have an effect.
+ * Mutant schemata are one copy of the code that contains all its mutants, with a switch to select
+ * one. The copy records which sites it reaches, so that a mutant is tried only where it can have an
+ * effect.
  */
 
 import type { Node } from 'typescript';
@@ -10,14 +11,22 @@ import type { GeneratedMutant } from './generate.ts';
 import { descendants } from './operator.ts';
 import type { Compiler, Sources } from './sources-node.ts';
 
-/** The name of the global variable that holds the switch. It must be set before the copy is loaded. */
+/**
+ * The name of the global variable that holds the switch. It must be set before the copy is loaded.
+ */
 export const SWITCH = 'lockstepMutants';
 
-/** The edits that make the copy, and the site number of each mutant. Several mutants may share a site. */
+/**
+ * The edits that make the copy, and the site number of each mutant. Several mutants may share a
+ * site.
+ */
 interface Schemata {
   readonly copy: TextEdit & { readonly also: readonly TextEdit[] };
   readonly sites: readonly number[];
-  /** The mutants of code that uses a cache. The copy has its caches disabled, so it cannot test them. */
+  /**
+   * The mutants of code that uses a cache. The copy has its caches disabled, so it cannot test
+   * them.
+   */
   readonly ofMemory: readonly number[];
 }
 
@@ -31,7 +40,8 @@ interface Site extends Span {
 
 /**
  * Builds the schemata. A mutant's number is its index in `mutants`.
- * @param isShadowed whether the copy is for shadow calls, which need every `WeakMap` to be a cache. Other code may keep its state in one.
+ * @param isShadowed whether the copy is for shadow calls, which need every `WeakMap` to be a cache.
+ *   Other code may keep its state in one.
  */
 export function schemataOf(
   ts: Compiler,
@@ -43,21 +53,37 @@ export function schemataOf(
   const sites = mutants.map((mutant, n) => {
     const { start, end } = mutant.site;
     const key = `${mutant.file} ${start} ${end}`;
-    const site = getOrCompute(found, key, () => ({ ...mutant.site, file: mutant.file, number: found.size, variants: [] }));
-    site.variants.push({ mutant: n, text: variantOf(sources.texts.get(mutant.file) ?? '', mutant) });
+    const site = getOrCompute(found, key, () => ({
+      ...mutant.site,
+      file: mutant.file,
+      number: found.size,
+      variants: [],
+    }));
+    site.variants.push({
+      mutant: n,
+      text: variantOf(sources.texts.get(mutant.file) ?? '', mutant),
+    });
     return site.number;
   });
-  // Caches are also disabled in files without mutants, because they may store results of the mutated code.
-  const withCaches = [...sources.texts].filter(([, text]) => isShadowed && text.includes('new WeakMap')).map(([file]) => file);
+  // Caches are also disabled in files without mutants, because they may store results of the
+  // mutated code.
+  const withCaches = [...sources.texts]
+    .filter(([, text]) => isShadowed && text.includes('new WeakMap'))
+    .map(([file]) => file);
   const files = [...new Set([...mutants.map((m) => m.file), ...withCaches])];
   const [first, ...also] = files.map((file): TextEdit => {
     const find = sources.texts.get(file) ?? '';
     const here = [...found.values()].filter((s) => s.file === file);
-    const prelude = isShadowed ? `const ${SWITCH} = globalThis.${SWITCH};\n${DISABLE_CACHES}\n` : '';
+    const prelude = isShadowed
+      ? `const ${SWITCH} = globalThis.${SWITCH};\n${DISABLE_CACHES}\n`
+      : '';
     return { file, find, at: 0, replace: prelude + withSwitches(ts, file, find, here) };
   });
-  if (mutants.length === 0 || first === undefined) throw new Error('without mutants there are no schemata');
-  const cacheUses = new Map(withCaches.map((file) => [file, cacheUsesIn(ts, file, sources.texts.get(file) ?? '')]));
+  if (mutants.length === 0 || first === undefined)
+    throw new Error('without mutants there are no schemata');
+  const cacheUses = new Map(
+    withCaches.map((file) => [file, cacheUsesIn(ts, file, sources.texts.get(file) ?? '')]),
+  );
   const ofMemory = mutants.flatMap(({ file, site }, n) =>
     cacheUses.get(file)?.some(({ start, end }) => start < site.end && site.start < end) ? [n] : [],
   );
@@ -65,13 +91,19 @@ export function schemataOf(
 }
 
 /** Disables caches, because a cached result of the original would hide the result of a mutant. */
-const DISABLE_CACHES = 'const WeakMap = class { has() { return false; } get() { return undefined; } set() { return this; } };';
+const DISABLE_CACHES =
+  'const WeakMap = class { has() { return false; } get() { return undefined; } set() { return this; } };';
 
-/** Returns the statements that read or write a cache of their module. All code in them may compute or use a cached value. */
+/**
+ * Returns the statements that read or write a cache of their module. All code in them may compute
+ * or use a cached value.
+ */
 function cacheUsesIn(ts: Compiler, file: string, text: string): readonly Span[] {
   const names = [...text.matchAll(/(\w+) = new WeakMap/g)].map(([, name]) => name);
   return descendants(ts.createSourceFile(file, text, ts.ScriptTarget.ES2023, true))
-    .filter((node) => ts.isPropertyAccessExpression(node) && names.includes(node.expression.getText()))
+    .filter(
+      (node) => ts.isPropertyAccessExpression(node) && names.includes(node.expression.getText()),
+    )
     .flatMap((use) => ts.findAncestor(use, ts.isStatement) ?? [])
     .map((statement) => ({ start: statement.getStart(), end: statement.end }));
 }
@@ -83,12 +115,16 @@ function variantOf(text: string, { at, find, replace, site }: GeneratedMutant): 
   return `${text.slice(site.start, at)}${replace}${text.slice(at + find.length, site.end)}`;
 }
 
-/** Returns the text of a file with a switch at each site. Two sites are either nested or disjoint. */
+/**
+ * Returns the text of a file with a switch at each site. Two sites are either nested or disjoint.
+ */
 function withSwitches(ts: Compiler, file: string, text: string, unsorted: readonly Site[]): string {
   const sites = [...unsorted].sort((a, b) => a.start - b.start || b.end - a.end);
   const nodes = descendants(ts.createSourceFile(file, text, ts.ScriptTarget.ES2023, true));
   const turns = turnsOf(ts, nodes);
-  const statements = new Set(nodes.filter(ts.isExpressionStatement).map((statement) => statement.getStart()));
+  const statements = new Set(
+    nodes.filter(ts.isExpressionStatement).map((statement) => statement.getStart()),
+  );
   let next = 0;
   let turn = 0;
   const plain = (from: number, to: number): string => {
@@ -107,7 +143,8 @@ function withSwitches(ts: Compiler, file: string, text: string, unsorted: readon
     for (let site = sites[next]; site !== undefined && site.start < to; site = sites[next]) {
       next += 1;
       out += plain(at, site.start);
-      // In code without semicolons, a statement that starts with a parenthesis would continue the previous line.
+      // In code without semicolons, a statement that starts with a parenthesis would continue the
+      // previous line.
       if (statements.has(site.start) && !site.isBlock) out += '0, ';
       out += switchAt(site, write(site.start, site.end));
       at = site.end;
@@ -117,10 +154,14 @@ function withSwitches(ts: Compiler, file: string, text: string, unsorted: readon
   return write(0, text.length);
 }
 
-/** Returns code that records that a site was reached, and then runs the version of the active mutant. */
+/**
+ * Returns code that records that a site was reached, and then runs the version of the active
+ * mutant.
+ */
 function switchAt({ number, variants, isBlock }: Site, original: string): string {
   const reached = `${SWITCH}.reached[${number}] = ${SWITCH}.call`;
-  if (isBlock) return `{ ${reached}; ${variants.map((v) => `if (${SWITCH}.on === ${v.mutant}) ${v.text} else `).join('')}${original} }`;
+  if (isBlock)
+    return `{ ${reached}; ${variants.map((v) => `if (${SWITCH}.on === ${v.mutant}) ${v.text} else `).join('')}${original} }`;
   return `(${reached}, ${variants.map((v) => `${SWITCH}.on === ${v.mutant} ? (${v.text}) : `).join('')}(${original}))`;
 }
 
@@ -130,16 +171,30 @@ interface Turn {
   readonly then: ',' | ';';
 }
 
-/** Finds the loops and the bodies of recursive functions. A counter is inserted there, because a mutant may not terminate. */
+/**
+ * Finds the loops and the bodies of recursive functions. A counter is inserted there, because a
+ * mutant may not terminate.
+ */
 function turnsOf(ts: Compiler, nodes: readonly Node[]): readonly Turn[] {
-  const inside = (body: Node): readonly Turn[] => (ts.isBlock(body) ? [{ at: body.getStart() + 1, then: ';' }] : []);
+  const inside = (body: Node): readonly Turn[] =>
+    ts.isBlock(body) ? [{ at: body.getStart() + 1, then: ';' }] : [];
   const found = nodes.flatMap((node): readonly Turn[] => {
-    if (ts.isWhileStatement(node) || ts.isDoStatement(node)) return [{ at: node.expression.getStart(), then: ',' }];
+    if (ts.isWhileStatement(node) || ts.isDoStatement(node))
+      return [{ at: node.expression.getStart(), then: ',' }];
     if (ts.isForStatement(node))
-      return node.condition === undefined ? inside(node.statement) : [{ at: node.condition.getStart(), then: ',' }];
-    if (!(ts.isFunctionDeclaration(node) || ts.isMethodDeclaration(node)) || node.body === undefined || node.name === undefined) return [];
+      return node.condition === undefined
+        ? inside(node.statement)
+        : [{ at: node.condition.getStart(), then: ',' }];
+    if (
+      !(ts.isFunctionDeclaration(node) || ts.isMethodDeclaration(node)) ||
+      node.body === undefined ||
+      node.name === undefined
+    )
+      return [];
     const call = ts.isMethodDeclaration(node) ? `this.${node.name.getText()}` : node.name.getText();
-    const callsItself = descendants(node.body).some((below) => ts.isCallExpression(below) && below.expression.getText() === call);
+    const callsItself = descendants(node.body).some(
+      (below) => ts.isCallExpression(below) && below.expression.getText() === call,
+    );
     return callsItself ? inside(node.body) : [];
   });
   return found.toSorted((a, b) => a.at - b.at);

@@ -1,4 +1,7 @@
-/** Selects and runs the mutants of the code that `lockstep mutate` asks for: bugs from the catalogues, or generated mutants. */
+/**
+ * Selects and runs the mutants of the code that `lockstep mutate` asks for: bugs from the
+ * catalogues, or generated mutants.
+ */
 
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -7,7 +10,13 @@ import { isDefault } from '../../runner/index.ts';
 import { type Place, packageRoot } from '../../runner/index-node.ts';
 import { counted, INTERRUPTED } from '../../support/index.ts';
 import { type Inputs, type ResultCache, type Shard, shareOf } from '../../support/index-node.ts';
-import { type Bound, type Catalogue, type KnownMutants, type Mutant, modelsFor } from '../catalogue.ts';
+import {
+  type Bound,
+  type Catalogue,
+  type KnownMutants,
+  type Mutant,
+  modelsFor,
+} from '../catalogue.ts';
 import { changedLines } from '../changes-node.ts';
 import { locate } from '../edit.ts';
 import { type MutantReport, untriedReport } from '../verdict.ts';
@@ -15,7 +24,15 @@ import { mutantCache } from './cache-node.ts';
 import type { GeneratedMutant } from './generate.ts';
 import { runMutants } from './run-node.ts';
 import { readSources } from './sources-node.ts';
-import { type Asked, aliveReport, type Generated, generateAll, type Project, projectOf, survey } from './survey-node.ts';
+import {
+  type Asked,
+  aliveReport,
+  type Generated,
+  generateAll,
+  type Project,
+  projectOf,
+  survey,
+} from './survey-node.ts';
 
 /** The options of `lockstep mutate`, and the mutants to choose from. */
 export interface Request {
@@ -36,7 +53,10 @@ export interface Request {
 export interface MutationResult {
   readonly reports: readonly MutantReport[];
   /** For each catalogue, its generated mutants and the ones in functions that no model runs. */
-  readonly generated: readonly { readonly all: readonly GeneratedMutant[]; readonly elsewhere: readonly GeneratedMutant[] }[];
+  readonly generated: readonly {
+    readonly all: readonly GeneratedMutant[];
+    readonly elsewhere: readonly GeneratedMutant[];
+  }[];
   /** The ids of the generated mutants of all shards. */
   readonly selected?: readonly string[];
   /** Names the code that could not be mutated. */
@@ -54,8 +74,13 @@ export interface Watcher {
 }
 
 /** The catalogues of the requested protocol and of its parts. */
-export function cataloguesOf({ catalogues, protocol = 'all' }: Pick<Request, 'catalogues' | 'protocol'>): readonly Catalogue[] {
-  const chosen = catalogues.filter((c) => protocol === 'all' || c.protocol === protocol || c.protocol.startsWith(`${protocol}/`));
+export function cataloguesOf({
+  catalogues,
+  protocol = 'all',
+}: Pick<Request, 'catalogues' | 'protocol'>): readonly Catalogue[] {
+  const chosen = catalogues.filter(
+    (c) => protocol === 'all' || c.protocol === protocol || c.protocol.startsWith(`${protocol}/`),
+  );
   if (chosen.length === 0)
     throw usageError(
       `There are no mutants of ${protocol}; these protocols have mutants: ${catalogues.map((c) => c.protocol).join(', ')}. For your own code, name a file such as ./binding.ts`,
@@ -64,27 +89,44 @@ export function cataloguesOf({ catalogues, protocol = 'all' }: Pick<Request, 'ca
 }
 
 /** Applies `--only` and `--since`. */
-function chosenOf(all: readonly GeneratedMutant[], { only, since }: Request, root: string): readonly GeneratedMutant[] {
+function chosenOf(
+  all: readonly GeneratedMutant[],
+  { only, since }: Request,
+  root: string,
+): readonly GeneratedMutant[] {
   const unknown = only?.filter((id) => !all.some((one) => one.id === id)) ?? [];
-  if (unknown.length > 0) throw usageError(`No mutant ${unknown.join(', ')} can be generated from the current code`);
+  if (unknown.length > 0)
+    throw usageError(`No mutant ${unknown.join(', ')} can be generated from the current code`);
   const changed = since === undefined ? undefined : changedLines(root, since);
-  return all.filter(({ id, file, line, lastLine }) => (only?.includes(id) ?? true) && (changed?.(file, line, lastLine) ?? true));
+  return all.filter(
+    ({ id, file, line, lastLine }) =>
+      (only?.includes(id) ?? true) && (changed?.(file, line, lastLine) ?? true),
+  );
 }
 
 /**
- * Plants the bugs of the catalogues. Without `--model`, each bug is tried in its own model, then in the small models, then in the default ones.
- * @param program the process that judges mutants @throws StaleMutant, MutationSetupError, TlaError `usage`
+ * Plants the bugs of the catalogues. Without `--model`, each bug is tried in its own model, then in
+ * the small models, then in the default ones.
+ * @param program the process that judges mutants
+ * @throws StaleMutant, MutationSetupError, TlaError `usage`
  */
-export async function runCatalogued(request: Request, program: URL, watcher: Watcher): Promise<MutationResult> {
+export async function runCatalogued(
+  request: Request,
+  program: URL,
+  watcher: Watcher,
+): Promise<MutationResult> {
   const { only, model, shard, workers, cache } = request;
   const chosen = cataloguesOf(request);
   const ids = chosen.flatMap((c) => c.mutants.map((m) => m.id));
   const unknown = only?.filter((id) => !ids.includes(id)) ?? [];
-  if (unknown.length > 0) throw usageError(`There is no mutant ${unknown.join(', ')}; there are: ${ids.join(', ')}`);
+  if (unknown.length > 0)
+    throw usageError(`There is no mutant ${unknown.join(', ')}; there are: ${ids.join(', ')}`);
   const mine = new Set(shareOf(only ?? ids, shard));
   const selections = chosen.flatMap((catalogue) => {
     const mutants = catalogue.mutants.filter((m) => mine.has(m.id));
-    return mutants.length === 0 ? [] : [{ catalogue, mutants, usual: usualModels(catalogue, model) }];
+    return mutants.length === 0
+      ? []
+      : [{ catalogue, mutants, usual: usualModels(catalogue, model) }];
   });
   const all = selections.flatMap(({ mutants }) => mutants);
   watcher.onSelected(all.length);
@@ -102,10 +144,16 @@ export async function runCatalogued(request: Request, program: URL, watcher: Wat
       root: packageRoot(),
       program,
       models: (mutant) => (model === undefined ? modelsFor(mutant, usual) : usual),
-      mutants: request.verdictsOnly === true ? mutants.map(({ story: _, ...mutant }) => ({ ...mutant, breaks: '' })) : mutants,
+      mutants:
+        request.verdictsOnly === true
+          ? mutants.map(({ story: _, ...mutant }) => ({ ...mutant, breaks: '' }))
+          : mutants,
       signal: watcher.signal,
       workers,
-      onProgress: (mutant, p) => watcher.onProgress(`${mutant.id} on ${p.model}: ${counted(p.states, 'state')}, depth ${p.depth}`),
+      onProgress: (mutant, p) =>
+        watcher.onProgress(
+          `${mutant.id} on ${p.model}: ${counted(p.states, 'state')}, depth ${p.depth}`,
+        ),
       onReport(report) {
         watcher.onProgress(`${report.id} ${report.verdict}`);
         watcher.onReport(report);
@@ -116,7 +164,10 @@ export async function runCatalogued(request: Request, program: URL, watcher: Wat
   return { reports, generated: [], places: all.map((mutant) => [mutant.id, placeOf(mutant)]) };
 }
 
-/** Code from which mutants are generated, with its models and its lists of mutants that no model catches. */
+/**
+ * Code from which mutants are generated, with its models and its lists of mutants that no model
+ * catches.
+ */
 export interface Target {
   readonly project: Project;
   readonly asked: readonly Asked[];
@@ -141,14 +192,25 @@ export function protocolTargets(request: Request): readonly Target[] {
     }));
 }
 
-/** Generates mutants from the code, and judges them. All targets must have the same root. @throws MutationSetupError, TlaError `usage` */
-export async function runGenerated(targets: readonly Target[], request: Request, program: URL, watcher: Watcher): Promise<MutationResult> {
+/**
+ * Generates mutants from the code, and judges them. All targets must have the same root.
+ * @throws MutationSetupError, TlaError `usage`
+ */
+export async function runGenerated(
+  targets: readonly Target[],
+  request: Request,
+  program: URL,
+  watcher: Watcher,
+): Promise<MutationResult> {
   const { workers, cache } = request;
   const root = targets[0]?.project.root ?? packageRoot();
   const made: (Target & { readonly generated: Generated })[] = [];
   for (const target of targets) {
     const generated = await generateAll(target.project);
-    made.push({ ...target, generated: { ...generated, mutants: withReasons(generated.mutants, target.known) } });
+    made.push({
+      ...target,
+      generated: { ...generated, mutants: withReasons(generated.mutants, target.known) },
+    });
   }
   const all = made.flatMap(({ generated }) => generated.mutants);
   const wanted = chosenOf(all, request, root);
@@ -158,24 +220,41 @@ export async function runGenerated(targets: readonly Target[], request: Request,
   const surveyed: MutationResult['generated'][number][] = [];
   for (const { generated, asked, bounds, code, shown } of made) {
     if (!generated.mutants.some((mutant) => chosen.has(mutant))) continue;
-    const { judged, unseen, elsewhere } = await survey(generated, (mutant) => chosen.has(mutant), [asked], {
-      root,
-      program,
-      signal: watcher.signal,
-      cache: cache && mutantCache(cache, generated.sources, bounds, code),
-      trustKnown: request.trustKnown === true,
-      workers,
-      onProgress: (run, p) => watcher.onProgress(`${run.title} in the model ${p.model}, ${counted(p.states, 'state')}`),
-      onKilled: (report) => watcher.onReport(report),
-    });
+    const { judged, unseen, elsewhere } = await survey(
+      generated,
+      (mutant) => chosen.has(mutant),
+      [asked],
+      {
+        root,
+        program,
+        signal: watcher.signal,
+        cache: cache && mutantCache(cache, generated.sources, bounds, code),
+        trustKnown: request.trustKnown === true,
+        workers,
+        onProgress: (run, p) =>
+          watcher.onProgress(`${run.title} in the model ${p.model}, ${counted(p.states, 'state')}`),
+        onKilled: (report) => watcher.onReport(report),
+      },
+    );
     const models = asked.flatMap((a) => a.models.map((model) => `${a.prefix}${model}`));
-    reports.push(...judged, ...unseen.map((mutant) => aliveReport(mutant, 'no model reaches this code', models)));
-    const located = (mutant: GeneratedMutant): GeneratedMutant => ({ ...mutant, file: shown(mutant.file) });
+    reports.push(
+      ...judged,
+      ...unseen.map((mutant) => aliveReport(mutant, 'no model reaches this code', models)),
+    );
+    const located = (mutant: GeneratedMutant): GeneratedMutant => ({
+      ...mutant,
+      file: shown(mutant.file),
+    });
     surveyed.push({ all: generated.mutants.map(located), elsewhere: elsewhere.map(located) });
   }
-  const places = [...chosen].map(({ id, file, line }) => [id, { file: resolve(root, file), line }] as const);
+  const places = [...chosen].map(
+    ({ id, file, line }) => [id, { file: resolve(root, file), line }] as const,
+  );
   const scope = request.since === undefined ? 'code' : `code that changed since ${request.since}`;
-  const notes = chosen.size > 0 || request.shard !== undefined ? [] : [`No kind of mutant applies to the ${scope}.`];
+  const notes =
+    chosen.size > 0 || request.shard !== undefined
+      ? []
+      : [`No kind of mutant applies to the ${scope}.`];
   return { reports, generated: surveyed, notes, places, selected: wanted.map(({ id }) => id) };
 }
 
@@ -187,24 +266,43 @@ function placeOf(mutant: Mutant): Place {
 }
 
 /** The named model, or else the small models followed by the default ones. */
-export function usualModels({ models, protocol }: Pick<Bound, 'models' | 'protocol'>, name: string | undefined): readonly string[] {
-  if (name === undefined) return [...models.filter((m) => m.size === 'small'), ...models.filter(isDefault)].map((m) => m.name);
+export function usualModels(
+  { models, protocol }: Pick<Bound, 'models' | 'protocol'>,
+  name: string | undefined,
+): readonly string[] {
+  if (name === undefined)
+    return [...models.filter((m) => m.size === 'small'), ...models.filter(isDefault)].map(
+      (m) => m.name,
+    );
   if (models.some((m) => m.name === name)) return [name];
-  throw usageError(`${protocol} has no model ${name}; it has: ${models.map((m) => m.name).join(', ')}`);
+  throw usageError(
+    `${protocol} has no model ${name}; it has: ${models.map((m) => m.name).join(', ')}`,
+  );
 }
 
-/** The models of a protocol, and of the other bindings of its code. If both have a model with the given name, the protocol's own is used. */
+/**
+ * The models of a protocol, and of the other bindings of its code. If both have a model with the
+ * given name, the protocol's own is used.
+ */
 function askedOf(catalogue: Catalogue, name: string | undefined): readonly Asked[] {
   const all: readonly Bound[] = [catalogue, ...(catalogue.others ?? [])];
-  const used = name === undefined ? all : [all.find((b) => b.models.some((m) => m.name === name)) ?? catalogue];
+  const used =
+    name === undefined
+      ? all
+      : [all.find((b) => b.models.some((m) => m.name === name)) ?? catalogue];
   return used.map((bound) => {
     const { protocol } = bound;
-    return { protocol, models: usualModels(bound, name), prefix: protocol.includes('/step') ? `${protocol} ` : '' };
+    return {
+      protocol,
+      models: usualModels(bound, name),
+      prefix: protocol.includes('/step') ? `${protocol} ` : '',
+    };
   });
 }
 
 /**
- * Annotates mutants from the recorded lists: an equivalent mutant becomes a control, and a known survivor gets its reason.
+ * Annotates mutants from the recorded lists: an equivalent mutant becomes a control, and a known
+ * survivor gets its reason.
  * @throws TlaError if a listed mutant no longer exists
  */
 export function withReasons(
@@ -214,7 +312,9 @@ export function withReasons(
   const ids = new Set(mutants.map((m) => m.id));
   const gone = [...equivalent, ...surviving].map((known) => known.id).filter((id) => !ids.has(id));
   if (gone.length > 0)
-    throw usageError(`The lists of mutants of the code are out of date: the current source does not produce ${gone.join(', ')}`);
+    throw usageError(
+      `The lists of mutants of the code are out of date: the current source does not produce ${gone.join(', ')}`,
+    );
   return mutants.map((mutant) => {
     const why = equivalent.find(({ id }) => id === mutant.id)?.reason;
     const reason = surviving.find(({ id }) => id === mutant.id)?.reason;

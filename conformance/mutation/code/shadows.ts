@@ -1,8 +1,10 @@
 /**
- * Shadow calls. Whenever a function of the protocol is called, the call is repeated with each mutant whose code it reached. Steps are pure
- * and the checker caches them, so this happens once per step of a process, not once per step of the whole system.
+ * Shadow calls. Whenever a function of the protocol is called, the call is repeated with each
+ * mutant whose code it reached. Steps are pure and the checker caches them, so this happens once
+ * per step of a process, not once per step of the whole system.
  *
- * This only saves time: a mutant that it does not decide is checked alone. It is sound only for pure functions, so other code skips it.
+ * This only saves time: a mutant that it does not decide is checked alone. It is sound only for
+ * pure functions, so other code skips it.
  */
 
 import { compare, type Tagged } from '../../../src/core/index.ts';
@@ -25,7 +27,10 @@ import { getOrCompute } from '../../support/index.ts';
 import type { Caught, SharedFinding } from '../verdict.ts';
 import { differenceText, type Finding, findingOf } from './judge.ts';
 
-/** The mutants to check together, by number. `sites` gives each one's site, `ofMemory` lists those that change a cache, and `alive` the uncaught ones. */
+/**
+ * The mutants to check together, by number. `sites` gives each one's site, `ofMemory` lists those
+ * that change a cache, and `alive` the uncaught ones.
+ */
 export interface Together {
   readonly sites: readonly number[];
   readonly ofMemory: readonly number[];
@@ -35,8 +40,9 @@ export interface Together {
 /** The value of the switch that selects the unmutated code. */
 const ORIGINAL = -1;
 /**
- * A mutant that makes more loop iterations or recursive calls than this is assumed not to terminate. The small states of a model need only
- * a few. A much higher limit could exhaust the memory, because each iteration may copy what the earlier ones built.
+ * A mutant that makes more loop iterations or recursive calls than this is assumed not to
+ * terminate. The small states of a model need only a few. A much higher limit could exhaust the
+ * memory, because each iteration may copy what the earlier ones built.
  */
 const MAX_TURNS = 2_000;
 
@@ -44,7 +50,10 @@ const MAX_TURNS = 2_000;
 class Switch {
   /** The number of the active mutant. */
   on: number = ORIGINAL;
-  /** The number of the current call, which each site that it reaches stores in `reached`. It is 1 while the modules load. */
+  /**
+   * The number of the current call, which each site that it reaches stores in `reached`. It is 1
+   * while the modules load.
+   */
   call = 1;
   turns = 0;
   readonly reached: Uint32Array;
@@ -78,11 +87,15 @@ class Suspicion {
     return this.recent.length > 0;
   }
 
-  /** Returns whether the difference can show in the state that was expanded last. `parts` comes from `partsOf`. */
+  /**
+   * Returns whether the difference can show in the state that was expanded last. `parts` comes from
+   * `partsOf`.
+   */
   concerns(parts: ReadonlySet<unknown>): boolean {
     for (const args of this.recent) {
       const here = args.filter((x) => parts.has(x));
-      // A call that takes no part of this state, such as one that lists all actions, may affect every state.
+      // A call that takes no part of this state, such as one that lists all actions, may affect
+      // every state.
       this.isAnywhere ||= here.length === 0;
       for (const x of here) this.places.add(x);
     }
@@ -93,19 +106,29 @@ class Suspicion {
   }
 }
 
-/** Returns a state and the objects in it, two levels deep. Equal processes and messages are the same object, so identity is enough. */
+/**
+ * Returns a state and the objects in it, two levels deep. Equal processes and messages are the same
+ * object, so identity is enough.
+ */
 export function partsOf(state: unknown): ReadonlySet<unknown> {
   const within = (x: unknown): readonly unknown[] =>
-    typeof x === 'object' && x !== null ? Object.values(x).filter((part) => typeof part === 'object' && part !== null) : [];
+    typeof x === 'object' && x !== null
+      ? Object.values(x).filter((part) => typeof part === 'object' && part !== null)
+      : [];
   const parts = within(state);
   return new Set([state, ...parts, ...parts.flatMap(within)]);
 }
 
 export class Shadows {
   readonly switch: Switch;
-  /** Mutants that returned a different result in some call, but that no comparison has caught yet. */
+  /**
+   * Mutants that returned a different result in some call, but that no comparison has caught yet.
+   */
   readonly suspects: Map<number, Suspicion> = new Map();
-  /** Mutants of code that runs at load time or uses a cache. The switch cannot turn them on, so they are checked alone. */
+  /**
+   * Mutants of code that runs at load time or uses a cache. The switch cannot turn them on, so they
+   * are checked alone.
+   */
   readonly fixed: Set<number> = new Set();
   private readonly sites: readonly number[];
   private readonly alive: Set<number>;
@@ -125,12 +148,18 @@ export class Shadows {
     return this.wrap(loaded);
   }
 
-  /** Returns the mutants whose site some call has reached, including mutants that are not being checked. */
+  /**
+   * Returns the mutants whose site some call has reached, including mutants that are not being
+   * checked.
+   */
   met(): readonly number[] {
     return [...this.sites.keys()].filter((mutant) => this.callAt(mutant) > 0);
   }
 
-  /** The result of a search without shadow calls. Every mutant that it reached must be checked alone. */
+  /**
+   * The result of a search without shadow calls. Every mutant that it reached must be checked
+   * alone.
+   */
   reached(): SharedFinding {
     const met = this.met();
     return { killed: [], met, open: met };
@@ -163,7 +192,10 @@ export class Shadows {
     }
   }
 
-  /** Resets the iteration count for a call of a mutant. Nested calls share the count of the outermost call. */
+  /**
+   * Resets the iteration count for a call of a mutant. Nested calls share the count of the
+   * outermost call.
+   */
   private counted<T>(call: () => T): T {
     if (this.isInMutant) return call();
     this.isInMutant = true;
@@ -179,7 +211,10 @@ export class Shadows {
   private wrap<T>(value: T): T {
     if (typeof value === 'function') {
       const known = new WeakMap<object, unknown>();
-      return new Proxy(value, { apply: (original, self, args) => this.cachedCall(known, args, () => Reflect.apply(original, self, args)) });
+      return new Proxy(value, {
+        apply: (original, self, args) =>
+          this.cachedCall(known, args, () => Reflect.apply(original, self, args)),
+      });
     }
     if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
     const copy = Object.create(null);
@@ -187,10 +222,23 @@ export class Shadows {
     return copy;
   }
 
-  /** Caches the results of calls with one object argument, because they are repeated for each message in flight in every state. */
-  private cachedCall(known: WeakMap<object, unknown>, args: readonly unknown[], call: () => unknown): unknown {
+  /**
+   * Caches the results of calls with one object argument, because they are repeated for each
+   * message in flight in every state.
+   */
+  private cachedCall(
+    known: WeakMap<object, unknown>,
+    args: readonly unknown[],
+    call: () => unknown,
+  ): unknown {
     const [first] = args;
-    if (args.length !== 1 || typeof first !== 'object' || first === null || this.switch.on !== ORIGINAL) return this.call(call, args);
+    if (
+      args.length !== 1 ||
+      typeof first !== 'object' ||
+      first === null ||
+      this.switch.on !== ORIGINAL
+    )
+      return this.call(call, args);
     if (!known.has(first)) known.set(first, this.call(call, args));
     return known.get(first);
   }
@@ -205,7 +253,8 @@ export class Shadows {
     // Nested shadowed calls have higher numbers, so the sites that they reached count too.
     for (const mutant of this.alive) {
       if (this.callAt(mutant) < call) continue;
-      // Closures cannot be compared, so a result that contains a function always makes the mutant a suspect.
+      // Closures cannot be compared, so a result that contains a function always makes the mutant a
+      // suspect.
       if (!holds && this.hasSameResult(mutant, original, result)) continue;
       getOrCompute(this.suspects, mutant, () => new Suspicion()).add(args);
     }
@@ -223,16 +272,19 @@ export class Shadows {
 }
 
 function holdsFunctions(value: unknown): boolean {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return typeof value === 'function';
+  if (typeof value !== 'object' || value === null || Array.isArray(value))
+    return typeof value === 'function';
   return Object.values(value).some((part) => typeof part === 'function');
 }
 
-// One search of a model checks all mutants. A mutant takes the same steps as the original until its first difference, so it shares the
-// original's state pairs and is compared only where it is a suspect.
+// One search of a model checks all mutants. A mutant takes the same steps as the original until its
+// first difference, so it shares the original's state pairs and is compared only where it is a
+// suspect.
 
 /**
- * Limits the state pairs at which a suspect is compared. A `fresh` pair is one at which a call has just differed, and most mutants are
- * caught at the first. A `repeated` pair only contains the arguments of an earlier call. A suspect that is not caught is checked alone.
+ * Limits the state pairs at which a suspect is compared. A `fresh` pair is one at which a call has
+ * just differed, and most mutants are caught at the first. A `repeated` pair only contains the
+ * arguments of an earlier call. A suspect that is not caught is checked alone.
  */
 const MAX_COMPARISONS = { fresh: 60, repeated: 30 };
 
@@ -264,21 +316,40 @@ export class SharedWalk<S, A extends Tagged> {
   run(kept: KeptProgram, options: SearchOptions): Finding {
     const { shadows, killed, open } = this;
     const finding = this.search(kept, options);
-    return { ...finding, shared: { killed, met: shadows.met(), open: [...open, ...shadows.suspects.keys(), ...shadows.fixed] } };
+    return {
+      ...finding,
+      shared: {
+        killed,
+        met: shadows.met(),
+        open: [...open, ...shadows.suspects.keys(), ...shadows.fixed],
+      },
+    };
   }
 
   private search(kept: KeptProgram, options: SearchOptions): Finding {
     try {
       const result = kept.run((program) => {
-        // The program may have been recompiled, which invalidates the trials that were bound to the old one.
+        // The program may have been recompiled, which invalidates the trials that were bound to the
+        // old one.
         this.trials.clear();
-        return search(program, this.binding, options, (pair, path) => this.examine(program, pair, path));
+        return search(program, this.binding, options, (pair, path) =>
+          this.examine(program, pair, path),
+        );
       });
       // A difference in the original code kills no mutant.
-      return result.divergence === undefined ? findingOf(result) : { ...findingOf(result), verdict: 'incomplete' };
+      return result.divergence === undefined
+        ? findingOf(result)
+        : { ...findingOf(result), verdict: 'incomplete' };
     } catch (error) {
       if (!(error instanceof AllCaught)) throw error;
-      return { verdict: 'identical', by: undefined, depth: 0, states: this.pairs, violation: undefined, message: undefined };
+      return {
+        verdict: 'identical',
+        by: undefined,
+        depth: 0,
+        states: this.pairs,
+        violation: undefined,
+        message: undefined,
+      };
     }
   }
 
@@ -291,16 +362,27 @@ export class SharedWalk<S, A extends Tagged> {
     let path: PairPath<S, A> | undefined;
     for (const [mutant, suspicion] of [...shadows.suspects]) {
       const kind = suspicion.isFresh ? 'fresh' : 'repeated';
-      if (!suspicion.concerns(parts) || this.trials.get(mutant)?.tries[kind] === MAX_COMPARISONS[kind]) continue;
+      if (
+        !suspicion.concerns(parts) ||
+        this.trials.get(mutant)?.tries[kind] === MAX_COMPARISONS[kind]
+      )
+        continue;
       const found = shadows.as(mutant, () => this.attempt(program, mutant, pair, kind));
       if (found === undefined) continue;
       // A difference counts only if the mutant can reach this pair.
       path ??= pathTo();
-      if (found.kind !== 'initial' && !shadows.as(mutant, () => this.canFollow(mutant, path ?? []))) {
+      if (
+        found.kind !== 'initial' &&
+        !shadows.as(mutant, () => this.canFollow(mutant, path ?? []))
+      ) {
         this.postpone(mutant);
         continue;
       }
-      this.killed.push({ mutant, by: `lockstep: ${differenceText(found)}`, depth: found.kind === 'initial' ? 1 : path.length + 1 });
+      this.killed.push({
+        mutant,
+        by: `lockstep: ${differenceText(found)}`,
+        depth: found.kind === 'initial' ? 1 : path.length + 1,
+      });
       this.trials.delete(mutant);
       shadows.drop(mutant);
     }
@@ -308,7 +390,12 @@ export class SharedWalk<S, A extends Tagged> {
   }
 
   /** Compares a mutant at one pair. */
-  private attempt(program: Program, mutant: number, pair: Pair<S>, kind: keyof typeof MAX_COMPARISONS): Divergence | undefined {
+  private attempt(
+    program: Program,
+    mutant: number,
+    pair: Pair<S>,
+    kind: keyof typeof MAX_COMPARISONS,
+  ): Divergence | undefined {
     try {
       let trial = this.trials.get(mutant);
       if (trial === undefined) {
@@ -320,7 +407,8 @@ export class SharedWalk<S, A extends Tagged> {
       }
       const { sides, check } = trial;
       const own = sides.pair(pair.state);
-      if (!check.compare(own)) return divergenceOf(sides, own, [], check.mismatches, check.successors);
+      if (!check.compare(own))
+        return divergenceOf(sides, own, [], check.mismatches, check.successors);
       trial.tries[kind] += 1;
       if (trial.tries.fresh === MAX_COMPARISONS.fresh) this.postpone(mutant);
       return undefined;
@@ -337,12 +425,15 @@ export class SharedWalk<S, A extends Tagged> {
   private canFollow(mutant: number, path: PairPath<S, A>): boolean {
     const code = this.trials.get(mutant)?.sides.code;
     if (code === undefined) return false;
-    const isAt = (s: S | undefined, pair: Pair<S> | undefined): boolean => compare(s, pair?.state) === 0;
+    const isAt = (s: S | undefined, pair: Pair<S> | undefined): boolean =>
+      compare(s, pair?.state) === 0;
     try {
       if (!code.init().some((s) => isAt(s, path[0]))) return false;
       return path.every((to, i) => {
         const from = path[i - 1];
-        return from === undefined || !('action' in to) || isAt(code.next(from.state, to.action), to);
+        return (
+          from === undefined || !('action' in to) || isAt(code.next(from.state, to.action), to)
+        );
       });
     } catch {
       // The error is the mutant's, and must not be blamed on the original.

@@ -7,7 +7,12 @@ import { dirname, join, posix, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { TsConfigJson } from 'get-tsconfig';
 import type { CompilerOptions, Node, SourceFile, TypeChecker } from 'typescript';
-import { definesClassFields, type Resolve, readTsconfig, resolverFor } from '../../runner/index-node.ts';
+import {
+  definesClassFields,
+  type Resolve,
+  readTsconfig,
+  resolverFor,
+} from '../../runner/index-node.ts';
 import { decodeText, getOrCompute } from '../../support/index.ts';
 import { type Edits, filesOf, mutate, StaleMutant } from '../edit.ts';
 import { MutationSetupError } from '../verdict.ts';
@@ -24,14 +29,26 @@ export interface Sources {
   compile(path: string, text: string): string;
 }
 
-/** Loads the TypeScript 6 that the build copies to `dist/typescript/`. A project may have no compiler, or version 7, which lacks this API. */
+/**
+ * Loads the TypeScript 6 that the build copies to `dist/typescript/`. A project may have no
+ * compiler, or version 7, which lacks this API.
+ */
 export function loadCompiler(): Compiler {
-  // `require` is faster than `import` here, because `import` makes Node.js scan the nine megabytes twice more.
-  return createRequire(import.meta.url)(import.meta.url.endsWith('.ts') ? 'typescript' : '../../../typescript/typescript.cjs');
+  // `require` is faster than `import` here, because `import` makes Node.js scan the nine megabytes
+  // twice more.
+  return createRequire(import.meta.url)(
+    import.meta.url.endsWith('.ts') ? 'typescript' : '../../../typescript/typescript.cjs',
+  );
 }
 
-/** Reads and compiles everything that an entry module imports at run time, except packages. @throws MutationSetupError */
-export async function readSources(folder: string, { entry }: { readonly entry: string }): Promise<Sources> {
+/**
+ * Reads and compiles everything that an entry module imports at run time, except packages.
+ * @throws MutationSetupError
+ */
+export async function readSources(
+  folder: string,
+  { entry }: { readonly entry: string },
+): Promise<Sources> {
   const root = realpathSync(folder);
   const ts = loadCompiler();
   const tsconfig = readTsconfig(root);
@@ -66,7 +83,10 @@ export async function readSources(folder: string, { entry }: { readonly entry: s
   return { root, entry, texts, compiled, compile };
 }
 
-/** The options of a tsconfig.json that change what a class does. Imports of types are dropped even if they are not marked. */
+/**
+ * The options of a tsconfig.json that change what a class does. Imports of types are dropped even
+ * if they are not marked.
+ */
 function classOptions(options: TsConfigJson.CompilerOptions): CompilerOptions {
   return {
     useDefineForClassFields: definesClassFields(options),
@@ -79,23 +99,48 @@ function classOptions(options: TsConfigJson.CompilerOptions): CompilerOptions {
 /** The path of a module in the copy. Its suffix tells Node whether it is CommonJS. */
 function copyName(path: string, texts: Sources['texts']): string {
   const text = texts.get(path) ?? '';
-  const isCommonJs = /\.c[jt]s$/.test(path) || (path.endsWith('.js') && !/^\s*(import|export)\b(?!\s*\()/m.test(text));
+  const isCommonJs =
+    /\.c[jt]s$/.test(path) ||
+    (path.endsWith('.js') && !/^\s*(import|export)\b(?!\s*\()/m.test(text));
   const moduleSuffix = /\.m[jt]s$/.test(path) ? '.mjs' : '.js';
-  return path.replaceAll('../', '_parent/').replace(/\.[cm]?[jt]s$/, isCommonJs ? '.cjs' : moduleSuffix);
+  return path
+    .replaceAll('../', '_parent/')
+    .replace(/\.[cm]?[jt]s$/, isCommonJs ? '.cjs' : moduleSuffix);
 }
 
 /**
- * Rewrites a module so that it runs in the copy. It imports the copies of other sources, but finds packages and data files where the original does.
+ * Rewrites a module so that it runs in the copy. It imports the copies of other sources, but finds
+ * packages and data files where the original does.
  * @param inCopy returns the specifier of a file's copy
  */
-function relocated(ts: Compiler, file: string, text: string, locate: Resolve, inCopy: (file: string) => string): string {
+function relocated(
+  ts: Compiler,
+  file: string,
+  text: string,
+  locate: Resolve,
+  inCopy: (file: string) => string,
+): string {
   const source = ts.createSourceFile('module.js', text, ts.ScriptTarget.ES2023);
-  const meta = new Map(Object.entries({ url: pathToFileURL(file).href, filename: file, dirname: dirname(file) }));
-  const globals = new Map(/\b__(dir|file)name\s*=/.test(text) ? [] : Object.entries({ __filename: file, __dirname: dirname(file) }));
+  const meta = new Map(
+    Object.entries({ url: pathToFileURL(file).href, filename: file, dirname: dirname(file) }),
+  );
+  const globals = new Map(
+    /\b__(dir|file)name\s*=/.test(text)
+      ? []
+      : Object.entries({ __filename: file, __dirname: dirname(file) }),
+  );
   const specifierFor = (specifier: string, parent: Node): string | undefined => {
     const called = ts.isCallExpression(parent) ? parent.expression.getText(source) : '';
     const isRequired = called === 'require' && !ts.isExternalModule(source);
-    if (!(isRequired || called === 'import' || ts.isImportDeclaration(parent) || ts.isExportDeclaration(parent))) return undefined;
+    if (
+      !(
+        isRequired ||
+        called === 'import' ||
+        ts.isImportDeclaration(parent) ||
+        ts.isExportDeclaration(parent)
+      )
+    )
+      return undefined;
     const found = locate(specifier, file, isRequired);
     if (found === undefined) return undefined;
     if (found.isCopied) return inCopy(found.file);
@@ -103,8 +148,11 @@ function relocated(ts: Compiler, file: string, text: string, locate: Resolve, in
   };
   const valueFor = (node: Node, parent: Node): string | undefined => {
     if (ts.isStringLiteralLike(node)) return specifierFor(node.text, parent);
-    if (ts.isIdentifier(node)) return 'name' in parent && parent.name === node ? undefined : globals.get(node.text);
-    return ts.isPropertyAccessExpression(node) && ts.isMetaProperty(node.expression) ? meta.get(node.name.text) : undefined;
+    if (ts.isIdentifier(node))
+      return 'name' in parent && parent.name === node ? undefined : globals.get(node.text);
+    return ts.isPropertyAccessExpression(node) && ts.isMetaProperty(node.expression)
+      ? meta.get(node.name.text)
+      : undefined;
   };
   let out = '';
   let at = 0;
@@ -119,7 +167,10 @@ function relocated(ts: Compiler, file: string, text: string, locate: Resolve, in
   return `${out}${text.slice(at)}`;
 }
 
-/** The declarations of the standard library and of packages, by path. All protocols share them, and parsing them is slow. */
+/**
+ * The declarations of the standard library and of packages, by path. All protocols share them, and
+ * parsing them is slow.
+ */
 const declarations = new Map<string, SourceFile | undefined>();
 
 /** Parses the sources, and creates a type checker for them. */
@@ -137,7 +188,12 @@ export function typedProgram(
     moduleResolution: ts.ModuleResolutionKind.Bundler,
   };
   const nameOf = (path: string): string => join(root, path).replaceAll('\\', '/');
-  const files = new Map([...texts].map(([path, text]) => [nameOf(path), ts.createSourceFile(nameOf(path), text, ES2023, true)]));
+  const files = new Map(
+    [...texts].map(([path, text]) => [
+      nameOf(path),
+      ts.createSourceFile(nameOf(path), text, ES2023, true),
+    ]),
+  );
   const host = ts.createCompilerHost(options, true);
   const read = host.getSourceFile;
   host.jsDocParsingMode = ts.JSDocParsingMode.ParseNone;
@@ -162,12 +218,19 @@ function readSource(root: string, path: string): string {
   try {
     return decodeText(readFileSync(join(root, path)));
   } catch {
-    throw new MutationSetupError(`Cannot read the source ${path} in ${root} to make mutants from it`);
+    throw new MutationSetupError(
+      `Cannot read the source ${path} in ${root} to make mutants from it`,
+    );
   }
 }
 
 /** Strips the types from one module. A mutant does not have to pass the type checker. */
-export function transpile(ts: Compiler, path: string, text: string, options: CompilerOptions = {}): string {
+export function transpile(
+  ts: Compiler,
+  path: string,
+  text: string,
+  options: CompilerOptions = {},
+): string {
   const { outputText, diagnostics } = ts.transpileModule(text, {
     fileName: path,
     reportDiagnostics: true,
@@ -181,7 +244,9 @@ export function transpile(ts: Compiler, path: string, text: string, options: Com
   });
   const [first] = diagnostics ?? [];
   if (first !== undefined)
-    throw new MutationSetupError(`${path} cannot be compiled: ${ts.flattenDiagnosticMessageText(first.messageText, ' ')}`);
+    throw new MutationSetupError(
+      `${path} cannot be compiled: ${ts.flattenDiagnosticMessageText(first.messageText, ' ')}`,
+    );
   return outputText;
 }
 
@@ -190,7 +255,8 @@ export function compileMutant(sources: Sources, mutant: Edits): ReadonlyMap<stri
   return new Map(
     filesOf(mutant).map((file) => {
       const text = sources.texts.get(file);
-      if (text === undefined) throw new StaleMutant(mutant, file, `${sources.entry} does not import it`);
+      if (text === undefined)
+        throw new StaleMutant(mutant, file, `${sources.entry} does not import it`);
       return [file, sources.compile(file, mutate(mutant, file, text))];
     }),
   );
@@ -204,7 +270,10 @@ export interface Copy {
   remove(): void;
 }
 
-/** Writes the copy to a temporary folder, where Node can load it. @throws StaleMutant, MutationSetupError */
+/**
+ * Writes the copy to a temporary folder, where Node can load it.
+ * @throws StaleMutant, MutationSetupError
+ */
 export function writeCopy(sources: Sources, mutant: Edits): Copy {
   const mutated = compileMutant(sources, mutant);
   const folder = mkdtempSync(join(tmpdir(), 'lockstep-mutant-'));
@@ -220,5 +289,9 @@ export function writeCopy(sources: Sources, mutant: Edits): Copy {
     remove();
     throw error;
   }
-  return { folder, url: pathToFileURL(join(folder, copyName(sources.entry, sources.texts))).href, remove };
+  return {
+    folder,
+    url: pathToFileURL(join(folder, copyName(sources.entry, sources.texts))).href,
+    remove,
+  };
 }

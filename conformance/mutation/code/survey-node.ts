@@ -1,6 +1,7 @@
 /**
- * Judges generated mutants, for `mutate` and for `review`. The original code runs first, in a copy that records which mutants each model
- * reaches. Each of those mutants is then checked alone, in a copy of its own.
+ * Judges generated mutants, for `mutate` and for `review`. The original code runs first, in a copy
+ * that records which mutants each model reaches. Each of those mutants is then checked alone, in a
+ * copy of its own.
  */
 
 import { INTERRUPTED, sumOf } from '../../support/index.ts';
@@ -16,11 +17,17 @@ export interface Project extends Scope {
   /** The folder that the paths of the sources are relative to. */
   readonly root: string;
   readonly entry: string;
-  /** Whether the entry module exports the bindings. Otherwise a catalogue binds its pure functions, which allows shadow calls. */
+  /**
+   * Whether the entry module exports the bindings. Otherwise a catalogue binds its pure functions,
+   * which allows shadow calls.
+   */
   readonly exportsBindings: boolean;
 }
 
-/** Only properties use the history variables, and the specification allows any choice of sync sources. */
+/**
+ * Only properties use the history variables, and the specification allows any choice of sync
+ * sources.
+ */
 const NOT_MUTATED = /\/(history|sources)\.ts$/;
 
 /** The code of a catalogue is the folder of its entry. */
@@ -52,21 +59,32 @@ export interface Asked {
   readonly prefix: string;
 }
 
-interface SurveyOptions extends Pick<MutationOptions, 'root' | 'program' | 'signal' | 'workers' | 'onProgress' | 'cache'> {
-  /** Checks the known survivors and equivalent mutants alone in only one model of each binding. Such checks take most of a run's time. */
+interface SurveyOptions
+  extends Pick<
+    MutationOptions,
+    'root' | 'program' | 'signal' | 'workers' | 'onProgress' | 'cache'
+  > {
+  /**
+   * Checks the known survivors and equivalent mutants alone in only one model of each binding. Such
+   * checks take most of a run's time.
+   */
   readonly trustKnown?: boolean;
   /** Called as soon as a mutant is killed. */
   readonly onKilled?: (report: MutantReport) => void;
 }
 
-/** The limits of one mutant. Each is a number of seconds, plus a multiple of what the original code needed. */
+/**
+ * The limits of one mutant. Each is a number of seconds, plus a multiple of what the original code
+ * needed.
+ */
 const DURATION = { seconds: 20, times: 5 };
 const SILENCE = { seconds: 2, times: 5 };
 const MEGABYTES = 3072;
 
 /**
  * Gives each `chosen` mutant a verdict.
- * @param stages groups of models. The original code must pass all models of a group before mutants are checked alone in any of them.
+ * @param stages groups of models. The original code must pass all models of a group before mutants
+ *   are checked alone in any of them.
  * @throws MutationSetupError if the original code fails in a model
  */
 export async function survey(
@@ -95,14 +113,23 @@ export async function survey(
     for (const { mutant: n, by, depth } of shared?.killed ?? []) {
       const candidate = all[n];
       if (candidate === undefined || candidate.killed !== undefined) continue;
-      kill(candidate, { ...aliveReport(candidate.mutant, by, [nameOf(place)]), verdict: 'killed', depth, states });
+      kill(candidate, {
+        ...aliveReport(candidate.mutant, by, [nameOf(place)]),
+        verdict: 'killed',
+        depth,
+        states,
+      });
     }
   };
 
   const addSingle = ({ prefix }: Asked, found: MutantReport): void => {
     const candidate = all.find(({ mutant }) => mutant.id === found.id);
     if (candidate === undefined) throw new Error(`internal: there is no mutant ${found.id}`);
-    const report = { ...found, models: found.models.map((model) => `${prefix}${model}`), reason: candidate.mutant.reason };
+    const report = {
+      ...found,
+      models: found.models.map((model) => `${prefix}${model}`),
+      reason: candidate.mutant.reason,
+    };
     candidate.cached ??= report.cached;
     if (report.verdict === 'killed' || report.unloadable === true) kill(candidate, report);
     else if (report.verdict === 'incomplete') candidate.undecided = report;
@@ -114,10 +141,18 @@ export async function survey(
       protocol: bound.protocol,
       // The original always runs, because its speed on this host sets the limits for the mutants.
       cache: undefined,
-      mutants: bound.models.map((id) => ({ ...copy, id, title: 'the original code', why: '', breaks: '', control: true })),
+      mutants: bound.models.map((id) => ({
+        ...copy,
+        id,
+        title: 'the original code',
+        why: '',
+        breaks: '',
+        control: true,
+      })),
       models: (run) => [run.id],
       together: () => ({ sites, ofMemory, alive: alive().map(({ number }) => number) }),
-      onReport: (report) => report.verdict === 'equivalent' && addShared({ bound, model: report.id }, report),
+      onReport: (report) =>
+        report.verdict === 'equivalent' && addShared({ bound, model: report.id }, report),
     });
     if (!options.signal.aborted) requireOriginalPasses(bound, reports);
     originals.push(...reports);
@@ -126,29 +161,44 @@ export async function survey(
   const runAlone = async (bound: Asked, asked: readonly string[]): Promise<void> => {
     const limits = {
       seconds: Math.ceil(DURATION.seconds + DURATION.times * sumOf(originals, (r) => r.seconds)),
-      silence: Math.ceil(SILENCE.seconds + SILENCE.times * Math.max(0, ...originals.map((r) => r.silence ?? 0))),
+      silence: Math.ceil(
+        SILENCE.seconds + SILENCE.times * Math.max(0, ...originals.map((r) => r.silence ?? 0)),
+      ),
       megabytes: MEGABYTES,
     };
     const open = new Map<Mutant, readonly string[]>();
     for (const { mutant, left } of alive()) {
-      const here = left.filter((place) => place.bound === bound && asked.includes(place.model)).map(({ model }) => model);
+      const here = left
+        .filter((place) => place.bound === bound && asked.includes(place.model))
+        .map(({ model }) => model);
       if (here.length > 0) open.set(mutant, here);
     }
     const models = (mutant: Mutant): readonly string[] => open.get(mutant) ?? [];
     const onReport = (report: MutantReport): void => addSingle(bound, report);
-    await runMutants({ ...common, protocol: bound.protocol, limits, mutants: [...open.keys()], models, onReport });
+    await runMutants({
+      ...common,
+      protocol: bound.protocol,
+      limits,
+      mutants: [...open.keys()],
+      models,
+      onReport,
+    });
   };
 
   for (const asked of stages) {
     for (const bound of asked) await runOriginal(bound);
     if (trustKnown === true) all.forEach(spareIfKnown);
-    // A single model of any binding may catch a mutant, so the first model of each binding is tried before the others.
+    // A single model of any binding may catch a mutant, so the first model of each binding is tried
+    // before the others.
     for (const bound of asked) await runAlone(bound, bound.models.slice(0, 1));
     for (const bound of asked) await runAlone(bound, bound.models.slice(1));
   }
-  if (options.signal.aborted) return { judged: candidates.map(interruptedReport), unseen: [], elsewhere: [] };
+  if (options.signal.aborted)
+    return { judged: candidates.map(interruptedReport), unseen: [], elsewhere: [] };
   const functionOf = ({ file, within }: GeneratedMutant): string => `${file} ${within}`;
-  const functions = new Set(all.filter(({ met }) => met.length > 0).map(({ mutant }) => functionOf(mutant)));
+  const functions = new Set(
+    all.filter(({ met }) => met.length > 0).map(({ mutant }) => functionOf(mutant)),
+  );
   const unseen = alive().flatMap(({ mutant, met }) => (met.length === 0 ? [mutant] : []));
   return {
     judged: candidates.flatMap((one) => one.killed ?? one.undecided ?? identicalReport(one) ?? []),
@@ -197,16 +247,24 @@ interface Candidate {
   cached?: true | undefined;
 }
 
-/** For each binding, leaves a listed mutant open only in the first model. The other open models no longer count as having checked it. */
+/**
+ * For each binding, leaves a listed mutant open only in the first model. The other open models no
+ * longer count as having checked it.
+ */
 function spareIfKnown(candidate: Candidate): void {
   const { mutant, met, left } = candidate;
   if (mutant.control !== true && mutant.reason === undefined) return;
-  candidate.left = left.filter((place, k) => left.findIndex(({ bound }) => bound === place.bound) === k);
+  candidate.left = left.filter(
+    (place, k) => left.findIndex(({ bound }) => bound === place.bound) === k,
+  );
   const checked = met.filter((place) => !left.includes(place) || candidate.left.includes(place));
   if (checked.length > 0) candidate.met = checked;
 }
 
-/** A mutant that is still alive is undecided, because a model that did not run might have reached or killed it. */
+/**
+ * A mutant that is still alive is undecided, because a model that did not run might have reached or
+ * killed it.
+ */
 function interruptedReport({ mutant, killed }: Candidate): MutantReport {
   return killed ?? { ...untriedReport(mutant, INTERRUPTED), reason: mutant.reason };
 }
@@ -214,12 +272,24 @@ function interruptedReport({ mutant, killed }: Candidate): MutantReport {
 /** Returns the report on a mutant that no model caught, or `undefined` if no model reaches it. */
 function identicalReport({ mutant, met, cached }: Candidate): MutantReport | undefined {
   const models = met.map(nameOf);
-  return met.length === 0 ? undefined : { ...aliveReport(mutant, `lockstep: identical (${models.join(', ')})`, models), cached };
+  return met.length === 0
+    ? undefined
+    : { ...aliveReport(mutant, `lockstep: identical (${models.join(', ')})`, models), cached };
 }
 
 /** The report of a mutant that has behaved like the original in these models. */
-export function aliveReport(mutant: GeneratedMutant, by: string | undefined, models: readonly string[]): MutantReport {
-  return { ...untriedReport(mutant), reason: mutant.reason, verdict: mutant.control ? 'equivalent' : 'survived', by, models };
+export function aliveReport(
+  mutant: GeneratedMutant,
+  by: string | undefined,
+  models: readonly string[],
+): MutantReport {
+  return {
+    ...untriedReport(mutant),
+    reason: mutant.reason,
+    verdict: mutant.control ? 'equivalent' : 'survived',
+    by,
+    models,
+  };
 }
 
 function nameOf({ bound, model }: Place): string {

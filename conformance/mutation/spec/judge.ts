@@ -1,6 +1,7 @@
 /**
- * Decides the mutants of a specification. All mutants get a short search before any gets a longer one, so that a time limit leaves as
- * few as possible undecided. The remaining time goes into finding the other properties that each killed mutant violates.
+ * Decides the mutants of a specification. All mutants get a short search before any gets a longer
+ * one, so that a time limit leaves as few as possible undecided. The remaining time goes into
+ * finding the other properties that each killed mutant violates.
  */
 
 import { counted, sumOf } from '../../support/index.ts';
@@ -23,9 +24,15 @@ export interface Job {
 /** Most mutants fail within the first search. Each further search is `GROWTH` times as long. */
 const FIRST_STATES = 1000;
 const GROWTH = 8;
-/** A smaller model is searched whole at once, because a shorter search would save less than starting again costs. */
+/**
+ * A smaller model is searched whole at once, because a shorter search would save less than starting
+ * again costs.
+ */
 const FEW_STATES = 3000;
-/** A search for a verdict ends at ten times the original's states. A search for further properties ends at twice that number. */
+/**
+ * A search for a verdict ends at ten times the original's states. A search for further properties
+ * ends at twice that number.
+ */
 const VERDICT_LIMIT = { factor: 10, least: 20_000 };
 const TABLE_LIMIT = { factor: 2, least: 4000 };
 /** A search that takes a second plus this many times its expected time is stopped. */
@@ -42,11 +49,17 @@ interface Round {
 /** What is known about one mutant in one model. */
 interface Trial {
   verdict: 'open' | 'absent' | 'killed' | 'survived' | 'equivalent' | 'undecidable';
-  /** The mutant takes the original's steps in the states before this one. `isChanged` says that it does not in this one. */
+  /**
+   * The mutant takes the original's steps in the states before this one. `isChanged` says that it
+   * does not in this one.
+   */
   compared: number;
   isChanged: boolean;
   states: number;
-  /** `ended` if no further search can find another violated property, although not all states were searched. */
+  /**
+   * `ended` if no further search can find another violated property, although not all states were
+   * searched.
+   */
   search: 'partial' | 'ended' | 'exhaustive';
   path?: Path | undefined;
   message?: string | undefined;
@@ -61,7 +74,10 @@ interface Entry {
   seconds: number;
 }
 
-/** The entry point of a thread. It reports a mutant after each search, so the thread may be terminated at any time. */
+/**
+ * The entry point of a thread. It reports a mutant after each search, so the thread may be
+ * terminated at any time.
+ */
 export function work(job: Job, { send }: Pick<JobContext<SpecReport>, 'send'>): true {
   new Judge(job, send).run();
   return true;
@@ -86,12 +102,18 @@ class Judge {
         states: 0,
         search: 'partial',
       }));
-    this.entries = job.mutants.map((mutant) => ({ mutant, trials: trialsOf(mutant), noticedBy: new Map(), seconds: 0 }));
+    this.entries = job.mutants.map((mutant) => ({
+      mutant,
+      trials: trialsOf(mutant),
+      noticedBy: new Map(),
+      seconds: 0,
+    }));
   }
 
   run(): void {
     const rounds = this.rounds(VERDICT_LIMIT);
-    const isOpen = ({ noticedBy }: Entry, { verdict }: Trial): boolean => noticedBy.size === 0 && verdict === 'open';
+    const isOpen = ({ noticedBy }: Entry, { verdict }: Trial): boolean =>
+      noticedBy.size === 0 && verdict === 'open';
     // The searches that were stopped early get more time.
     for (const patience of [1, GROWTH, GROWTH ** 2]) {
       this.patience = patience;
@@ -102,7 +124,8 @@ class Judge {
     if (this.job.verdictsOnly) return;
     this.each(
       this.rounds(TABLE_LIMIT),
-      ({ noticedBy }, { verdict, search }) => noticedBy.size > 0 && verdict !== 'absent' && search === 'partial',
+      ({ noticedBy }, { verdict, search }) =>
+        noticedBy.size > 0 && verdict !== 'absent' && search === 'partial',
       (entry, trial, round) => this.findOtherProperties(entry, trial, round),
     );
   }
@@ -113,10 +136,16 @@ class Judge {
       const { distinct } = checked;
       const last = this.job.maxStates ?? Math.max(least, factor * distinct);
       const sizes = distinct > FEW_STATES ? [FIRST_STATES] : [];
-      for (let states = GROWTH * FIRST_STATES; states < distinct / 2; states *= GROWTH) sizes.push(states);
+      for (let states = GROWTH * FIRST_STATES; states < distinct / 2; states *= GROWTH)
+        sizes.push(states);
       // Most survivors have about as many states as the original.
       sizes.push(Math.max(FIRST_STATES, 2 * distinct));
-      return [...sizes.filter((states) => states < last), last].map((states) => ({ model, checked, states, isLast: states === last }));
+      return [...sizes.filter((states) => states < last), last].map((states) => ({
+        model,
+        checked,
+        states,
+        isLast: states === last,
+      }));
     });
     return all.sort((a, b) => a.states - b.states);
   }
@@ -146,10 +175,16 @@ class Judge {
     const { id, kind } = entry.mutant;
     const original = this.original(round);
     const { distinct } = round.checked;
-    // A mutant cannot fail before it differs from the original, and comparing the two costs less than a search.
+    // A mutant cannot fail before it differs from the original, and comparing the two costs less
+    // than a search.
     if (kind !== 'fairness' && !trial.isChanged && trial.compared < distinct) {
       const to = round.isLast || kind === 'init' ? distinct : Math.min(round.states, distinct);
-      const change = original.firstChange(id, trial.compared, to, this.seconds({ ...round, states: to }));
+      const change = original.firstChange(
+        id,
+        trial.compared,
+        to,
+        this.seconds({ ...round, states: to }),
+      );
       trial.compared = change ?? to;
       trial.isChanged = change !== undefined;
       if (!trial.isChanged && to < distinct) return;
@@ -158,15 +193,30 @@ class Judge {
     if (isSame && !original.needsCheck(id)) return settle(trial, 'same', true);
     // A mutant with the original's states needs no limit.
     const hasSameStates = round.isLast && (kind === 'fairness' || isSame);
-    const outcome = this.search(entry, trial, hasSameStates ? { ...round, states: Infinity } : round);
+    const outcome = this.search(
+      entry,
+      trial,
+      hasSameStates ? { ...round, states: Infinity } : round,
+    );
     if (outcome.k === 'fails') trial.verdict = 'killed';
     if (outcome.k === 'unsupported') trial.verdict = 'undecidable';
-    // A search that slows down after it has passed the size of the original is bounded like any other.
-    const isBounded = outcome.k === 'limit' ? round.isLast : outcome.k === 'costly' && outcome.states > distinct && !hasSameStates;
+    // A search that slows down after it has passed the size of the original is bounded like any
+    // other.
+    const isBounded =
+      outcome.k === 'limit'
+        ? round.isLast
+        : outcome.k === 'costly' && outcome.states > distinct && !hasSameStates;
     if (outcome.k !== 'holds' && !isBounded) return;
-    const found = isSame ? 'same' : this.original(round).explain(id, trial.compared, this.seconds({ ...round, states: Infinity }));
+    const found = isSame
+      ? 'same'
+      : this.original(round).explain(
+          id,
+          trial.compared,
+          this.seconds({ ...round, states: Infinity }),
+        );
     // A different number of states also shows that the mutant is not equivalent.
-    const hasOtherSize = outcome.k === 'holds' ? outcome.states !== distinct : outcome.states > distinct;
+    const hasOtherSize =
+      outcome.k === 'holds' ? outcome.states !== distinct : outcome.states > distinct;
     settle(trial, found === 'unknown' && hasOtherSize ? undefined : found, outcome.k === 'holds');
   }
 
@@ -178,15 +228,25 @@ class Judge {
     }
   }
 
-  /** Searches for a violation of the properties that have not noticed the mutant yet, and records the outcome. */
+  /**
+   * Searches for a violation of the properties that have not noticed the mutant yet, and records
+   * the outcome.
+   */
   private search({ mutant, noticedBy }: Entry, trial: Trial, round: Round): Outcome {
-    const outcome = this.original(round).search(mutant.id, new Set(noticedBy.keys()), round.states, this.seconds(round));
+    const outcome = this.original(round).search(
+      mutant.id,
+      new Set(noticedBy.keys()),
+      round.states,
+      this.seconds(round),
+    );
     const isFirst = noticedBy.size === 0;
     if (isFirst) trial.states = Math.max(trial.states, outcome.states);
     if (isFirst && 'message' in outcome) trial.message = outcome.message;
     if (outcome.k === 'holds') trial.search = 'exhaustive';
-    const isError = outcome.k === 'fails' && (outcome.by === EVALUATION_ERROR || outcome.by === ASSERTION);
-    if (isError || outcome.k === 'unsupported' || (outcome.k === 'costly' && !isFirst)) trial.search = 'ended';
+    const isError =
+      outcome.k === 'fails' && (outcome.by === EVALUATION_ERROR || outcome.by === ASSERTION);
+    if (isError || outcome.k === 'unsupported' || (outcome.k === 'costly' && !isFirst))
+      trial.search = 'ended';
     // After another property has failed, an error is usually its consequence.
     if (outcome.k === 'fails' && (isFirst || outcome.by !== EVALUATION_ERROR))
       noticedBy.set(outcome.by, noticedBy.get(outcome.by) ?? outcome.steps);
@@ -195,7 +255,10 @@ class Judge {
 
   private seconds(round: Round): number {
     const { seconds, distinct } = round.checked;
-    return this.patience * (1 + SLOWDOWN * seconds * Math.min(round.states / distinct, VERDICT_LIMIT.factor));
+    return (
+      this.patience *
+      (1 + SLOWDOWN * seconds * Math.min(round.states / distinct, VERDICT_LIMIT.factor))
+    );
   }
 
   private original(round: Round): Original {
@@ -207,36 +270,73 @@ class Judge {
 }
 
 /** Records the verdict on a mutant that no property noticed. */
-function settle(trial: Trial, found: Path | 'same' | 'unknown' | undefined, isExhaustive: boolean): void {
+function settle(
+  trial: Trial,
+  found: Path | 'same' | 'unknown' | undefined,
+  isExhaustive: boolean,
+): void {
   trial.search = isExhaustive ? 'exhaustive' : 'ended';
   if (found === 'unknown') {
     trial.verdict = 'undecidable';
-    trial.message = 'no property notices it, but its state graph cannot be compared with that of the original';
+    trial.message =
+      'no property notices it, but its state graph cannot be compared with that of the original';
   } else trial.verdict = found === 'same' ? 'equivalent' : 'survived';
   if (typeof found === 'object') trial.path = found;
 }
 
-/** Combines the trials of a mutant. One model is enough to kill it, and it is equivalent only if it is so in all of them. */
-function reportOf({ mutant, trials, noticedBy, seconds }: Entry, models: readonly CheckedModel[]): SpecReport {
-  const having = (...verdicts: readonly Trial['verdict'][]): readonly Trial[] => trials.filter(({ verdict }) => verdicts.includes(verdict));
+/**
+ * Combines the trials of a mutant. One model is enough to kill it, and it is equivalent only if it
+ * is so in all of them.
+ */
+function reportOf(
+  { mutant, trials, noticedBy, seconds }: Entry,
+  models: readonly CheckedModel[],
+): SpecReport {
+  const having = (...verdicts: readonly Trial['verdict'][]): readonly Trial[] =>
+    trials.filter(({ verdict }) => verdicts.includes(verdict));
   const present = trials.filter(({ verdict }) => verdict !== 'absent');
-  const named = (some: readonly Trial[]): readonly string[] => some.map((trial) => models[trials.indexOf(trial)]?.name ?? '');
+  const named = (some: readonly Trial[]): readonly string[] =>
+    some.map((trial) => models[trials.indexOf(trial)]?.name ?? '');
   const isExhaustive = present.every(({ search }) => search === 'exhaustive');
   const states = sumOf(present, (trial) => trial.states);
-  const common = { ...undecided(mutant), models: named(present), states, seconds, noticedBy: Object.fromEntries(noticedBy), isExhaustive };
+  const common = {
+    ...undecided(mutant),
+    models: named(present),
+    states,
+    seconds,
+    noticedBy: Object.fromEntries(noticedBy),
+    isExhaustive,
+  };
   const [first] = noticedBy;
   if (first !== undefined) {
     const [by, depth] = first;
     const violation = by === EVALUATION_ERROR ? undefined : { property: by, depth };
-    return { ...common, verdict: 'killed', by, depth, violation, models: named(having('killed')), message: having('killed')[0]?.message };
+    return {
+      ...common,
+      verdict: 'killed',
+      by,
+      depth,
+      violation,
+      models: named(having('killed')),
+      message: having('killed')[0]?.message,
+    };
   }
   const [open] = having('undecidable', 'open');
-  const soFar = states === 0 ? common.message : `no property noticed it in the first ${counted(states, 'state')}`;
+  const soFar =
+    states === 0
+      ? common.message
+      : `no property noticed it in the first ${counted(states, 'state')}`;
   if (open !== undefined) return { ...common, message: open.message ?? soFar };
   const survived = having('survived');
-  const equivalence = mutant.kind === 'fairness' ? 'the other conditions imply this one' : 'it has the same state graph';
-  if (survived.length === 0) return { ...common, verdict: 'equivalent', by: equivalence, message: undefined };
-  const by = isExhaustive ? 'no property notices it' : `no property notices it in the first ${counted(states, 'state')}`;
+  const equivalence =
+    mutant.kind === 'fairness'
+      ? 'the other conditions imply this one'
+      : 'it has the same state graph';
+  if (survived.length === 0)
+    return { ...common, verdict: 'equivalent', by: equivalence, message: undefined };
+  const by = isExhaustive
+    ? 'no property notices it'
+    : `no property notices it in the first ${counted(states, 'state')}`;
   const path = survived.map((trial) => trial.path).sort((a, b) => rankOf(a) - rankOf(b))[0];
   return { ...common, verdict: 'survived', by, message: undefined, path };
 }

@@ -48,14 +48,25 @@ export interface CheckedModel extends ModelSetup {
   readonly mutants: ReadonlySet<string>;
 }
 
-/** The result of a search. `limit` means that it reached its number of states or steps, and `costly` that it ran out of time or memory. */
+/**
+ * The result of a search. `limit` means that it reached its number of states or steps, and `costly`
+ * that it ran out of time or memory.
+ */
 export type Outcome = { readonly states: number } & (
   | { readonly k: 'holds' | 'limit' | 'costly' }
-  | { readonly k: 'fails'; readonly by: string; readonly steps: number; readonly message: string | undefined }
+  | {
+      readonly k: 'fails';
+      readonly by: string;
+      readonly steps: number;
+      readonly message: string | undefined;
+    }
   | { readonly k: 'unsupported'; readonly message: string }
 );
 
-/** A search goes this many times as deep as the original, and at least `MIN_DEPTH` steps. That bounds a mutant whose values keep growing. */
+/**
+ * A search goes this many times as deep as the original, and at least `MIN_DEPTH` steps. That
+ * bounds a mutant whose values keep growing.
+ */
 const DEPTH_FACTOR = 10;
 const MIN_DEPTH = 1000;
 /** The values of mutants may take this much memory, besides four times that of the original. */
@@ -69,14 +80,23 @@ export function loadSetup({ sources, deadlock, allowIo }: ModelSetup): Model {
 
 /** The user's modules. */
 export function filesOf({ spec, modules }: ModelSources): readonly Source[] {
-  const all = [spec, ...modules.values()].flatMap((source) => (source === undefined ? [] : [[source.path, source] as const]));
+  const all = [spec, ...modules.values()].flatMap((source) =>
+    source === undefined ? [] : [[source.path, source] as const],
+  );
   return [...new Map(all).values()];
 }
 
 /** The names by which a check of the model can fail, apart from errors. */
 export function propertyNames(model: Model): readonly string[] {
-  const { invariants, impliedInits, impliedActions, liveness, postconditions, checkDeadlock } = model;
-  const names = [...invariants, ...impliedInits, ...impliedActions, ...liveness, ...postconditions].map(({ name }) => name);
+  const { invariants, impliedInits, impliedActions, liveness, postconditions, checkDeadlock } =
+    model;
+  const names = [
+    ...invariants,
+    ...impliedInits,
+    ...impliedActions,
+    ...liveness,
+    ...postconditions,
+  ].map(({ name }) => name);
   return [...new Set([...names, ...(checkDeadlock ? [DEADLOCK] : [])])];
 }
 
@@ -97,19 +117,24 @@ export class Original {
     const loaded = loadSetup(checked);
     const analysis = new Analysis(loaded);
     // No mutant changes an assumption, so only those that set registers have to run again.
-    const model = { ...loaded, assumes: loaded.assumes.filter(({ x }) => analysis.dependsOnRun(x)) };
+    const model = {
+      ...loaded,
+      assumes: loaded.assumes.filter(({ x }) => analysis.dependsOnRun(x)),
+    };
     this.model = model;
     this.watch = new Watch(model.heap, this.maxBytes);
     model.run.start({ mode: 'bfs', checkDeadlock: model.checkDeadlock, seed: checked.seed });
     withoutSearch(model, () => 0);
     this.permutations = permutationsOf(model);
     const learned = learnLayout(model);
-    this.layout = this.permutations.length === 0 ? learned : symmetricLayout(model, learned, this.permutations);
+    this.layout =
+      this.permutations.length === 0 ? learned : symmetricLayout(model, learned, this.permutations);
     this.mutants = new Mutants(model, filesOf(checked.sources));
     this.properties = propertyNames(model);
     const formulas = [...(model.next === undefined ? [] : [model.next]), ...model.invariants];
     this.checksMoreThanGraph =
-      model.liveness.length + model.postconditions.length > 0 || formulas.some(({ x }) => analysis.dependsOnRun(x));
+      model.liveness.length + model.postconditions.length > 0 ||
+      formulas.some(({ x }) => analysis.dependsOnRun(x));
   }
 
   /** Values are never freed. Once they take much memory, the caller loads the model again. */
@@ -134,7 +159,8 @@ export class Original {
   /** Checks a mutant against all properties except `ignored`. */
   search(id: string, ignored: ReadonlySet<string>, maxStates: number, seconds: number): Outcome {
     const mutant = this.mutant(id);
-    const wanted = <T extends { readonly name: string }>(all: readonly T[]): readonly T[] => all.filter(({ name }) => !ignored.has(name));
+    const wanted = <T extends { readonly name: string }>(all: readonly T[]): readonly T[] =>
+      all.filter(({ name }) => !ignored.has(name));
     const model: Model = {
       ...mutant,
       invariants: wanted(mutant.invariants),
@@ -158,21 +184,40 @@ export class Original {
     }
   }
 
-  private check(model: Model, maxStates: number, budget: Watch, onStates?: (distinct: number) => void): CheckResult {
+  private check(
+    model: Model,
+    maxStates: number,
+    budget: Watch,
+    onStates?: (distinct: number) => void,
+  ): CheckResult {
     const { depth, seed } = this.checked;
     const maxDepth = Math.max(MIN_DEPTH, DEPTH_FACTOR * depth);
     const layout = this.graph?.layout ?? this.layout;
     return budget.run(
-      checkInParts(model, { layout, maxStates, maxDepth, seed, budget, audit: 'off', onProgress: ({ distinct }) => onStates?.(distinct) }),
+      checkInParts(model, {
+        layout,
+        maxStates,
+        maxDepth,
+        seed,
+        budget,
+        audit: 'off',
+        onProgress: ({ distinct }) => onStates?.(distinct),
+      }),
     );
   }
 
-  /** Returns the first state of a range in which a mutant may take other steps (see `StateGraph.firstChange`). @throws TooCostly */
+  /**
+   * Returns the first state of a range in which a mutant may take other steps (see
+   * `StateGraph.firstChange`).
+   * @throws TooCostly
+   */
   firstChange(id: string, from: number, to: number, seconds: number): number | undefined {
     const graph = this.stateGraph();
     const mutant = this.mutant(id);
     try {
-      return graph.isComplete ? graph.firstChange(mutant, from, to, this.watch.allow(seconds)) : from;
+      return graph.isComplete
+        ? graph.firstChange(mutant, from, to, this.watch.allow(seconds))
+        : from;
     } catch (error) {
       // Most such mutants are killed, so a graph with a wider layout would be wasted.
       if (error instanceof LayoutMismatch || error instanceof TlaError) return from;
@@ -181,18 +226,21 @@ export class Original {
   }
 
   /**
-   * Shows how a mutant that passed the check differs from the original. It takes the same steps in the states before `from`.
+   * Shows how a mutant that passed the check differs from the original. It takes the same steps in
+   * the states before `from`.
    * @returns `same` if it does not differ, and `unknown` if the graph cannot tell @throws TooCostly
    */
   explain(id: string, from: number, seconds: number): Path | 'same' | 'unknown' | undefined {
     const mutant = this.mutant(id);
-    if (mutant.next === this.model.next && mutant.init === this.model.init) return this.unfairBehaviour(mutant, this.watch.allow(seconds));
+    if (mutant.next === this.model.next && mutant.init === this.model.init)
+      return this.unfairBehaviour(mutant, this.watch.allow(seconds));
     for (let graph = this.stateGraph(); graph.isComplete; graph = this.stateGraph()) {
       try {
         const evidence = graph.evidence(mutant, from, this.watch.allow(seconds));
         return typeof evidence === 'string' ? evidence : this.path(evidence.trace, evidence.shows);
       } catch (error) {
-        // A VIEW may merge states whose steps differ, and then no path leads through the recorded states.
+        // A VIEW may merge states whose steps differ, and then no path leads through the recorded
+        // states.
         if (error instanceof LostPath) return undefined;
         if (!(error instanceof LayoutMismatch)) throw error;
         this.graph = this.explored(widened(graph.layout, error));
@@ -203,10 +251,18 @@ export class Original {
 
   /** A mutant without a fairness condition is equivalent if it still satisfies that condition. */
   private unfairBehaviour(mutant: Model, watch: Watch): Path | 'same' | 'unknown' | undefined {
-    const liveness = this.model.fairness.filter((x, i) => x !== mutant.fairness[i]).map((x) => ({ name: 'fairness', x }));
-    const { verdict, trace } = this.check({ ...withoutProperties(mutant), postconditions: [], liveness }, Infinity, watch);
+    const liveness = this.model.fairness
+      .filter((x, i) => x !== mutant.fairness[i])
+      .map((x) => ({ name: 'fairness', x }));
+    const { verdict, trace } = this.check(
+      { ...withoutProperties(mutant), postconditions: [], liveness },
+      Infinity,
+      watch,
+    );
     if (verdict === 'ok') return 'same';
-    return verdict === 'liveness' || verdict === 'safety' ? this.path(trace, 'behaviour') : 'unknown';
+    return verdict === 'liveness' || verdict === 'safety'
+      ? this.path(trace, 'behaviour')
+      : 'unknown';
   }
 
   private path(trace: Trace | undefined, shows: Path['shows']): Path | undefined {
@@ -214,7 +270,9 @@ export class Original {
   }
 
   private mutant(id: string): Model {
-    return getOrCompute(this.mutated, id, () => this.mutants.modelOf(id, (variable) => this.stateGraph().valuesOf(variable)));
+    return getOrCompute(this.mutated, id, () =>
+      this.mutants.modelOf(id, (variable) => this.stateGraph().valuesOf(variable)),
+    );
   }
 
   private stateGraph(): StateGraph {
@@ -237,10 +295,22 @@ function outcomeOf({ verdict, property, error, trace, distinct: states }: CheckR
   if (verdict === 'ok') return { k: 'holds', states };
   if (verdict === 'incomplete') return { k: 'limit', states };
   if (verdict === 'error' && error !== undefined) return failureOf(error, steps, states);
-  return { k: 'fails', by: verdict === 'deadlock' ? DEADLOCK : (property ?? verdict), steps, states, message: undefined };
+  return {
+    k: 'fails',
+    by: verdict === 'deadlock' ? DEADLOCK : (property ?? verdict),
+    steps,
+    states,
+    message: undefined,
+  };
 }
 
 function failureOf({ errorClass, message }: TlaError, steps: number, states: number): Outcome {
   if (errorClass !== 'evaluation') return { k: 'unsupported', message, states };
-  return { k: 'fails', by: message.startsWith('Assertion failed') ? ASSERTION : EVALUATION_ERROR, steps, states, message };
+  return {
+    k: 'fails',
+    by: message.startsWith('Assertion failed') ? ASSERTION : EVALUATION_ERROR,
+    steps,
+    states,
+    message,
+  };
 }

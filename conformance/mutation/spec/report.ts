@@ -4,7 +4,9 @@ import type { Heap, Trace } from '../../checker/index.ts';
 import { actionText, stateDifferences } from '../../runner/index.ts';
 import type { MutantReport } from '../verdict.ts';
 
-/** These names stand in place of a property when something else makes the check of a mutant fail. */
+/**
+ * These names stand in place of a property when something else makes the check of a mutant fail.
+ */
 export const DEADLOCK = 'deadlock';
 export const ASSERTION = 'an assertion';
 export const EVALUATION_ERROR = 'an evaluation error';
@@ -20,8 +22,8 @@ export interface SpecReport extends MutantReport {
 
 export interface Path {
   /**
-   * The end of the path: a `state` that only the mutant reaches, or a `step` or fair `behaviour` that only the mutant has. A `lost` step
-   * or initial state exists only in the original.
+   * The end of the path: a `state` that only the mutant reaches, or a `step` or fair `behaviour`
+   * that only the mutant has. A `lost` step or initial state exists only in the original.
    */
   readonly shows: 'state' | 'step' | 'behaviour' | 'lost';
   readonly model: string;
@@ -39,13 +41,23 @@ export interface PathStep {
   readonly state: Readonly<Record<string, string>>;
 }
 
-export function pathOf(heap: Heap, { variables, states, loop }: Trace, shows: Path['shows'], model: string): Path {
+export function pathOf(
+  heap: Heap,
+  { variables, states, loop }: Trace,
+  shows: Path['shows'],
+  model: string,
+): Path {
   const steps = states.map(({ action, values }, i): PathStep => {
-    const changes = stateDifferences(heap, variables, states[i - 1]?.values ?? [], values).map(({ path, left, right, element }) => {
-      if (element) return `${path} ${right === undefined ? '-' : '+'} ${heap.toText(right ?? left ?? 0)}`;
-      return right === undefined ? `${path} is gone` : `${path} = ${heap.toText(right)}`;
-    });
-    const state = Object.fromEntries(variables.map((name, v) => [name, heap.toText(values[v] ?? 0)]));
+    const changes = stateDifferences(heap, variables, states[i - 1]?.values ?? [], values).map(
+      ({ path, left, right, element }) => {
+        if (element)
+          return `${path} ${right === undefined ? '-' : '+'} ${heap.toText(right ?? left ?? 0)}`;
+        return right === undefined ? `${path} is gone` : `${path} = ${heap.toText(right)}`;
+      },
+    );
+    const state = Object.fromEntries(
+      variables.map((name, v) => [name, heap.toText(values[v] ?? 0)]),
+    );
     return { action: action === undefined ? null : actionText(heap, action), changes, state };
   });
   return { shows, model, steps, ...(loop === undefined ? {} : { loop }) };
@@ -61,13 +73,24 @@ export interface PropertyWork {
   readonly unknown: number;
 }
 
-/** Returns a row for each property, and for each other cause of failure that occurred, such as an assertion. */
-export function workOf(properties: readonly string[], reports: readonly SpecReport[]): readonly PropertyWork[] {
-  const names = new Set([...properties, ...reports.flatMap(({ noticedBy }) => Object.keys(noticedBy))]);
+/**
+ * Returns a row for each property, and for each other cause of failure that occurred, such as an
+ * assertion.
+ */
+export function workOf(
+  properties: readonly string[],
+  reports: readonly SpecReport[],
+): readonly PropertyWork[] {
+  const names = new Set([
+    ...properties,
+    ...reports.flatMap(({ noticedBy }) => Object.keys(noticedBy)),
+  ]);
   return [...names].map((name) => {
     const killed = reports.filter(({ noticedBy }) => Object.hasOwn(noticedBy, name));
     const alone = killed.filter(({ noticedBy }) => Object.keys(noticedBy).length === 1).length;
-    const unknown = reports.filter(({ noticedBy, isExhaustive }) => !isExhaustive && !Object.hasOwn(noticedBy, name)).length;
+    const unknown = reports.filter(
+      ({ noticedBy, isExhaustive }) => !isExhaustive && !Object.hasOwn(noticedBy, name),
+    ).length;
     return { name, kills: killed.length, alone, unknown };
   });
 }

@@ -17,20 +17,29 @@ import { getOrCompute } from '../../support/index.ts';
 import { contains } from './written.ts';
 
 /**
- * An expression, and the way to change it. `within` names the definition that contains it. With `conjunct`, `x` is a conjunction and only
- * that conjunct changes: it is a name that INSTANCE substitutes, and all uses of such a name share one expression.
+ * An expression, and the way to change it. `within` names the definition that contains it. With
+ * `conjunct`, `x` is a conjunction and only that conjunct changes: it is a name that INSTANCE
+ * substitutes, and all uses of such a name share one expression.
  */
 export type Site = { readonly x: X; readonly within: string; readonly conjunct?: number } & (
   | { readonly k: 'guard' | 'condition' | 'fairness' }
   /** `isWeakened` is false below a negation, where a stronger comparison makes the guard weaker. */
-  | { readonly k: 'comparison'; readonly x: XOf<'call'>; readonly operator: string; readonly isWeakened: boolean }
+  | {
+      readonly k: 'comparison';
+      readonly x: XOf<'call'>;
+      readonly operator: string;
+      readonly isWeakened: boolean;
+    }
   /** An assignment, or with `update` one of the updates of its EXCEPT. */
   | { readonly k: 'assignment'; readonly update?: number }
   /** `variable` is the index of the variable that the conjunct gives its value, if it does. */
   | { readonly k: 'init'; readonly variable?: number }
 );
 
-/** Whether making an expression true more often makes its guard true more often (1), less often (-1), or either (0). */
+/**
+ * Whether making an expression true more often makes its guard true more often (1), less often
+ * (-1), or either (0).
+ */
 type Polarity = number;
 
 /** `isGuard` holds while only conjunctions and calls lie between the expression and its action. */
@@ -62,18 +71,28 @@ export function sitesOf(model: Model, definitionOf: DefinitionOf): readonly Site
   if (next !== undefined) finder.action(next.x, next.name, new Set(), false);
   for (const x of fairness) finder.fairness(x, nameAt(model, x, 'Spec'));
   return finder.sites.filter(
-    ({ k, x, conjunct }) => (k !== 'guard' && k !== 'condition') || conjunct !== undefined || !finder.assigning.has(x),
+    ({ k, x, conjunct }) =>
+      (k !== 'guard' && k !== 'condition') || conjunct !== undefined || !finder.assigning.has(x),
   );
 }
 
-/** The model keeps the parts of its SPECIFICATION without the names of the definitions that they came from. */
+/**
+ * The model keeps the parts of its SPECIFICATION without the names of the definitions that they
+ * came from.
+ */
 function nameAt({ module }: Model, x: X, otherwise: string): string {
-  return module.allDefinitions.find(({ body }) => body !== undefined && contains(body.loc, x.loc))?.name ?? otherwise;
+  return (
+    module.allDefinitions.find(({ body }) => body !== undefined && contains(body.loc, x.loc))
+      ?.name ?? otherwise
+  );
 }
 
 class SiteFinder {
   readonly sites: Site[] = [];
-  /** The formulas that may assign a variable in some call. Without one, the action would only fail for lack of a value. */
+  /**
+   * The formulas that may assign a variable in some call. Without one, the action would only fail
+   * for lack of a value.
+   */
   readonly assigning: Set<X> = new Set();
   private readonly model: Model;
   private readonly analysis: Analysis;
@@ -89,7 +108,10 @@ class SiteFinder {
     this.definitionOf = definitionOf;
   }
 
-  /** Visits a part of the next-state relation. @returns the variables that are assigned afterwards */
+  /**
+   * Visits a part of the next-state relation.
+   * @returns the variables that are assigned afterwards
+   */
   action(x: X, within: string, assigned: Assigned, isConjunct: boolean): Assigned {
     const guard: Position = { within, polarity: 1, isConjunct, isGuard: true };
     if (neverDecides(x)) return assigned;
@@ -101,12 +123,18 @@ class SiteFinder {
     const isCall = x.k === 'call' && !COMPARISON.test(nativeOf(x));
     if (parts !== undefined || isCall) {
       if (this.mayAssign(x)) this.assigning.add(x);
-      else if (isConjunct && parts?.isConjunction !== true) this.sites.push({ k: 'guard', x, within });
+      else if (isConjunct && parts?.isConjunction !== true)
+        this.sites.push({ k: 'guard', x, within });
     }
     if (parts !== undefined) {
       for (const value of parts.values ?? []) this.value(value, within);
-      if (!parts.isConjunction) return common(parts.branches.map((part) => this.action(part, within, assigned, false)));
-      return parts.branches.reduce((before, part, i) => this.action(part, within, before, this.isWritten(x, i, 'guard', within)), assigned);
+      if (!parts.isConjunction)
+        return common(parts.branches.map((part) => this.action(part, within, assigned, false)));
+      return parts.branches.reduce(
+        (before, part, i) =>
+          this.action(part, within, before, this.isWritten(x, i, 'guard', within)),
+        assigned,
+      );
     }
     if (isCall) return this.calledAction(x, within, assigned);
     const target = targetOf(x, true);
@@ -120,11 +148,24 @@ class SiteFinder {
     return assigned;
   }
 
-  /** Returns whether a conjunct is written where it stands. If it is a substituted name instead, this adds its site. */
-  private isWritten(conjunction: X, conjunct: number, k: 'guard' | 'condition' | 'init', within: string): boolean {
+  /**
+   * Returns whether a conjunct is written where it stands. If it is a substituted name instead,
+   * this adds its site.
+   */
+  private isWritten(
+    conjunction: X,
+    conjunct: number,
+    k: 'guard' | 'condition' | 'init',
+    within: string,
+  ): boolean {
     const part = conjunction.k === 'prim' ? conjunction.args[conjunct] : undefined;
     // The model joins the initial parts of a SPECIFICATION into a conjunction of its own.
-    if (part === undefined || conjunction === this.model.init?.x || contains(conjunction.loc, part.loc)) return true;
+    if (
+      part === undefined ||
+      conjunction === this.model.init?.x ||
+      contains(conjunction.loc, part.loc)
+    )
+      return true;
     this.sites.push({ k, x: conjunction, within, conjunct });
     return false;
   }
@@ -143,7 +184,9 @@ class SiteFinder {
     });
     // The same `v' = e` is an assignment in one call, and a guard in another.
     const role = `action ${primed} ${[...assigned].map(({ name }) => name).sort()}`;
-    return op !== undefined && this.enters(op, role) ? this.action(op.body, nameOf(op, within), assigned, false) : assigned;
+    return op !== undefined && this.enters(op, role)
+      ? this.action(op.body, nameOf(op, within), assigned, false)
+      : assigned;
   }
 
   private addPrimed(parameter: Name): void {
@@ -153,10 +196,15 @@ class SiteFinder {
 
   private assignment(x: X, target: X, within: string): void {
     const value = x.k === 'prim' ? x.args[1] : undefined;
-    if (value === undefined || (value.k === 'ref' && target.k === 'ref' && value.sym === target.sym)) return;
+    if (
+      value === undefined ||
+      (value.k === 'ref' && target.k === 'ref' && value.sym === target.sym)
+    )
+      return;
     this.sites.push({ k: 'assignment', x, within });
     if (value.k === 'except' && value.updates.length > 1)
-      for (const update of value.updates.keys()) this.sites.push({ k: 'assignment', x, within, update });
+      for (const update of value.updates.keys())
+        this.sites.push({ k: 'assignment', x, within, update });
     this.value(value, within);
   }
 
@@ -169,25 +217,40 @@ class SiteFinder {
   private condition(x: X, at: Position): void {
     const { within, polarity, isGuard } = at;
     if (neverDecides(x)) return;
-    if (x.k === 'let') return this.condition(x.body, { ...at, isConjunct: at.isConjunct && contains(x.loc, x.body.loc) });
+    if (x.k === 'let')
+      return this.condition(x.body, {
+        ...at,
+        isConjunct: at.isConjunct && contains(x.loc, x.body.loc),
+      });
     if (x.k === 'prim' && x.op === '/\\') {
       for (const [i, part] of x.args.entries())
-        this.condition(part, { ...at, isConjunct: polarity === 1 && this.isWritten(x, i, isGuard ? 'guard' : 'condition', within) });
+        this.condition(part, {
+          ...at,
+          isConjunct:
+            polarity === 1 && this.isWritten(x, i, isGuard ? 'guard' : 'condition', within),
+        });
       return;
     }
-    if (at.isConjunct && polarity === 1) this.sites.push({ k: isGuard ? 'guard' : 'condition', x, within });
+    if (at.isConjunct && polarity === 1)
+      this.sites.push({ k: isGuard ? 'guard' : 'condition', x, within });
     if (x.k === 'call') return this.calledCondition(x, at);
     const tested = testedPartsOf(x);
     forEachChild(x, (part) => {
       const sign = tested.get(part) ?? 0;
-      this.condition(part, { within, polarity: polarity * sign, isConjunct: false, isGuard: false });
+      this.condition(part, {
+        within,
+        polarity: polarity * sign,
+        isConjunct: false,
+        isGuard: false,
+      });
     });
   }
 
   private calledCondition(x: XOf<'call'>, at: Position): void {
     const { within, polarity } = at;
     const [, operator] = COMPARISON.exec(nativeOf(x)) ?? [];
-    if (operator !== undefined) this.sites.push({ k: 'comparison', x, within, operator, isWeakened: polarity !== -1 });
+    if (operator !== undefined)
+      this.sites.push({ k: 'comparison', x, within, operator, isWeakened: polarity !== -1 });
     for (const arg of x.args) {
       const body = arg.k === 'opArg' ? this.definitionOf(arg.op)?.body : arg;
       if (body !== undefined) this.value(body, within);
@@ -197,23 +260,40 @@ class SiteFinder {
       this.condition(op.body, { ...at, within: nameOf(op, within), isConjunct: false });
   }
 
-  /** Visits a part of the initial predicate. @param known the variables that have their values @returns those that have them afterwards */
-  initial(x: X, within: string, known: ReadonlySet<number>, isConjunct: boolean): ReadonlySet<number> {
+  /**
+   * Visits a part of the initial predicate.
+   * @param known the variables that have their values
+   * @returns those that have them afterwards
+   */
+  initial(
+    x: X,
+    within: string,
+    known: ReadonlySet<number>,
+    isConjunct: boolean,
+  ): ReadonlySet<number> {
     if (neverDecides(x)) return known;
-    const unknownIn = (y: X): readonly number[] => this.analysis.variables(y).filter((v) => !known.has(v));
+    const unknownIn = (y: X): readonly number[] =>
+      this.analysis.variables(y).filter((v) => !known.has(v));
     const unknown = unknownIn(x);
     const [variable] = unknown;
     const parts = branchesOf(x);
     const target = targetOf(x, false);
     const op = x.k === 'call' ? this.definitionOf(x.op) : undefined;
     // Inside a definition that gets the variable as an argument, an assignment looks like a test.
-    const isPassed = x.k === 'call' && x.args.some((arg) => arg.k !== 'opArg' && unknownIn(arg).length > 0);
+    const isPassed =
+      x.k === 'call' && x.args.some((arg) => arg.k !== 'opArg' && unknownIn(arg).length > 0);
     if (parts?.isConjunction === true) {
-      const owner = (part: X): string => (x === this.model.init?.x ? nameAt(this.model, part, within) : within);
-      parts.branches.reduce((before, part, i) => this.initial(part, owner(part), before, this.isWritten(x, i, 'init', within)), known);
+      const owner = (part: X): string =>
+        x === this.model.init?.x ? nameAt(this.model, part, within) : within;
+      parts.branches.reduce(
+        (before, part, i) =>
+          this.initial(part, owner(part), before, this.isWritten(x, i, 'init', within)),
+        known,
+      );
     } else if (variable === undefined) {
       if (isConjunct) this.sites.push({ k: 'init', x, within });
-      if (op !== undefined && this.enters(op, 'init')) this.initial(op.body, nameOf(op, within), known, false);
+      if (op !== undefined && this.enters(op, 'init'))
+        this.initial(op.body, nameOf(op, within), known, false);
     } else if (isPassed || (target?.k === 'ref' && unknownIn(target).length > 0)) {
       if (unknown.length === 1) this.sites.push({ k: 'init', x, within, variable });
     } else if (op !== undefined) {
@@ -226,7 +306,11 @@ class SiteFinder {
   fairness(x: X, within: string): void {
     if (levelOf(x) < 3) return;
     const op = x.k === 'call' ? this.definitionOf(x.op) : undefined;
-    const isCompound = (x.k === 'prim' && x.op !== '\\/') || (x.k === 'quant' && x.q === 'A') || x.k === 'let' || x.k === 'if';
+    const isCompound =
+      (x.k === 'prim' && x.op !== '\\/') ||
+      (x.k === 'quant' && x.q === 'A') ||
+      x.k === 'let' ||
+      x.k === 'if';
     const parts = isCompound ? branchesOf(x) : undefined;
     if (op !== undefined) {
       if (this.enters(op, 'fairness')) this.fairness(op.body, nameOf(op, within));
@@ -255,7 +339,10 @@ class SiteFinder {
     if (x.k === 'ref') return this.primedParameters.has(x.sym);
     if (x.k === 'let') return this.findsPrime(x.body, seen);
     if (x.k === 'prim' && x.op === 'ENABLED') return false;
-    let found = x.k === 'boxAction' || x.k === 'angleAction' || (x.k === 'prim' && (x.op === "'" || x.op === 'UNCHANGED'));
+    let found =
+      x.k === 'boxAction' ||
+      x.k === 'angleAction' ||
+      (x.k === 'prim' && (x.op === "'" || x.op === 'UNCHANGED'));
     forEachChild(x, (part) => {
       found ||= this.findsPrime(part, seen);
     });
@@ -279,7 +366,8 @@ class SiteFinder {
     if (x.k === 'ref' || x.k === 'boxAction') return true;
     if (x.k === 'call') {
       const op = this.definitionOf(x.op);
-      if (op === undefined || x.args.some((arg) => arg.k === 'opArg' || this.hasPrime(arg))) return true;
+      if (op === undefined || x.args.some((arg) => arg.k === 'opArg' || this.hasPrime(arg)))
+        return true;
       return !seen.has(op) && this.mayAssign(op.body, seen.add(op));
     }
     const parts = branchesOf(x);
@@ -288,9 +376,13 @@ class SiteFinder {
     const [left] = x.args;
     if (x.op === 'UNCHANGED') return true;
     if (!ASSIGNING.has(x.op) || left === undefined) return false;
-    // A parameter, or a definition without parameters, may stand for a variable with or without its prime.
+    // A parameter, or a definition without parameters, may stand for a variable with or without its
+    // prime.
     const name = targetOf(x, true) ?? left;
-    return this.hasPrime(left) && (name.k === 'ref' || (name.k === 'call' && (name !== left || name.args.length === 0)));
+    return (
+      this.hasPrime(left) &&
+      (name.k === 'ref' || (name.k === 'call' && (name !== left || name.args.length === 0)))
+    );
   }
 }
 
@@ -315,7 +407,10 @@ function common(sets: readonly Assigned[]): Assigned {
   return new Set([...(sets[0] ?? [])].filter((sym) => sets.every((set) => set.has(sym))));
 }
 
-/** A formula that only combines other formulas. `values` are the expressions that choose among its branches. */
+/**
+ * A formula that only combines other formulas. `values` are the expressions that choose among its
+ * branches.
+ */
 interface Branches {
   readonly branches: readonly X[];
   readonly values?: readonly X[];
@@ -335,7 +430,10 @@ function branchesOf(x: X): Branches | undefined {
     case 'if':
       return { branches: [x.then, x.else], values: [x.cond] };
     case 'case':
-      return { branches: x.arms.map(({ value }) => value).concat(x.other ?? []), values: x.arms.map(({ guard }) => guard) };
+      return {
+        branches: x.arms.map(({ value }) => value).concat(x.other ?? []),
+        values: x.arms.map(({ guard }) => guard),
+      };
     case 'boxAction':
     case 'angleAction':
       return { branches: [x.action] };

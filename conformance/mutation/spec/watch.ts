@@ -1,4 +1,7 @@
-/** Stops the work on a mutant that takes too much time or memory, such as one whose values grow without bound. */
+/**
+ * Stops the work on a mutant that takes too much time or memory, such as one whose values grow
+ * without bound.
+ */
 import type { Budget, Heap, InParts } from '../../checker/index.ts';
 
 export class TooCostly extends Error {}
@@ -23,7 +26,10 @@ export class Watch implements Budget {
     return this;
   }
 
-  /** Generated code calls it in each iteration. After the first error every call throws, because caches catch errors and try again. */
+  /**
+   * Generated code calls it in each iteration. After the first error every call throws, because
+   * caches catch errors and try again.
+   */
   spend(): void {
     if (--this.left > 0) return;
     this.check();

@@ -2,7 +2,13 @@
 import { basename } from 'node:path';
 import { asRecord } from '../../../src/core/assert.ts';
 import { usageError } from '../../checker/index.ts';
-import { type AnyBinding, anyBinding, type Binding, type BoundModel, type Relation } from '../compare/binding.ts';
+import {
+  type AnyBinding,
+  anyBinding,
+  type Binding,
+  type BoundModel,
+  type Relation,
+} from '../compare/binding.ts';
 import { typedAs } from '../compare/cast.ts';
 import { BindingError, type Misfit, suggestion } from '../compare/misfit.ts';
 import type { Adapter, AnyAdapter, HandlerAdapter } from './adapter.ts';
@@ -20,22 +26,43 @@ export interface LiveOptions {
   readonly spec: string;
   /** The name in reports. The default is the name of the specification. */
   readonly protocol?: string | undefined;
-  /** The default is one model, with the `.cfg` file that is named after the specification. A model's default size is `default`. */
-  readonly models?: readonly (Omit<BoundModel, 'size'> & Partial<Pick<BoundModel, 'size'>>)[] | undefined;
-  /** `refines` lets an action report the steps that it takes. It is implied by `network`, and by `concurrency` with `act`. */
+  /**
+   * The default is one model, with the `.cfg` file that is named after the specification. A model's
+   * default size is `default`.
+   */
+  readonly models?:
+    | readonly (Omit<BoundModel, 'size'> & Partial<Pick<BoundModel, 'size'>>)[]
+    | undefined;
+  /**
+   * `refines` lets an action report the steps that it takes. It is implied by `network`, and by
+   * `concurrency` with `act`.
+   */
   readonly relation?: Relation | undefined;
-  /** Where the code is, for reports: `file` or `file#function`, or one of these for each action, with `*` for the others. */
+  /**
+   * Where the code is, for reports: `file` or `file#function`, or one of these for each action,
+   * with `*` for the others.
+   */
   readonly source?: string | { readonly [action: string]: string } | undefined;
-  /** Makes the binding describe a single node. The runner creates all nodes, and delivers their messages. */
+  /**
+   * Makes the binding describe a single node. The runner creates all nodes, and delivers their
+   * messages.
+   */
   readonly network?: Network | undefined;
-  /** Actions of the specification that the report counts, because they are known departures from the protocol. */
+  /**
+   * Actions of the specification that the report counts, because they are known departures from the
+   * protocol.
+   */
   readonly deviations?: readonly string[] | undefined;
   /**
-   * The most states of the code to explore for each state of the specification. It makes the verdict "tested", and lets keys contain
-   * counters and ids. The default is 8 if handlers are async or use the clock, or with a `clock` and no `key`. Otherwise it is all.
+   * The most states of the code to explore for each state of the specification. It makes the
+   * verdict "tested", and lets keys contain counters and ids. The default is 8 if handlers are
+   * async or use the clock, or with a `clock` and no `key`. Otherwise it is all.
    */
   readonly variants?: number | undefined;
-  /** `recorded` makes a replay run only the steps of its traces. That takes linear time, but cannot find a missing guard. */
+  /**
+   * `recorded` makes a replay run only the steps of its traces. That takes linear time, but cannot
+   * find a missing guard.
+   */
   readonly replay?: 'recorded' | undefined;
   /** The number of seconds after which an action counts as stuck. The default is 10. */
   readonly timeout?: number | undefined;
@@ -55,17 +82,24 @@ export interface LiveBinding extends AnyBinding {
 const TIMEOUT_SECONDS = 10;
 const CONCURRENCY = 2;
 
-/** Binds a system `S` with actions `A` and constants `C` to a specification. @throws BindingError if a field is missing or misspelled */
+/**
+ * Binds a system `S` with actions `A` and constants `C` to a specification.
+ * @throws BindingError if a field is missing or misspelled
+ */
 export function liveBinding<S, A extends { readonly type: string } = Action, C = Fields>(
   options: LiveOptions & (HandlerAdapter<S, A, C> | Adapter<S, A, C> | Command),
 ): LiveBinding {
   const name = basename(String(options.spec), '.tla');
   const protocol = options.protocol ?? name;
   const misfits = misfitsOf(options);
-  if (misfits.length > 0) throw new BindingError(typeof options.spec === 'string' ? protocol : 'the system', misfits);
-  const live = 'command' in options ? describeCommand(options) : describeAdapter(typedAs(options), protocol);
+  if (misfits.length > 0)
+    throw new BindingError(typeof options.spec === 'string' ? protocol : 'the system', misfits);
+  const live =
+    'command' in options ? describeCommand(options) : describeAdapter(typedAs(options), protocol);
   const pureOnly = (): never => {
-    throw usageError(`This command needs a binding of pure functions, but ${protocol} is a live binding`);
+    throw usageError(
+      `This command needs a binding of pure functions, but ${protocol} is a live binding`,
+    );
   };
   const binding: Binding<number, Edge> = {
     protocol,
@@ -83,7 +117,14 @@ export function liveBinding<S, A extends { readonly type: string } = Action, C =
   return { ...anyBinding(binding), live };
 }
 
-function describe({ network, relation, timeout, deviations, replay, variants }: LiveOptions): Omit<Description, 'command' | 'driver'> {
+function describe({
+  network,
+  relation,
+  timeout,
+  deviations,
+  replay,
+  variants,
+}: LiveOptions): Omit<Description, 'command' | 'driver'> {
   return {
     relation: network === undefined ? (relation ?? 'identical') : 'refines',
     network,
@@ -96,13 +137,29 @@ function describe({ network, relation, timeout, deviations, replay, variants }: 
 }
 
 function describeCommand(options: LiveOptions & Command): Description {
-  return { ...describe(options), command: options.command, driver: (setting) => new ChildDriver(options.command, setting) };
+  return {
+    ...describe(options),
+    command: options.command,
+    driver: (setting) => new ChildDriver(options.command, setting),
+  };
 }
 
-/** With handlers, single calls are searched first, and then races. With `act`, `concurrency` selects one of these two searches. */
+/**
+ * With handlers, single calls are searched first, and then races. With `act`, `concurrency` selects
+ * one of these two searches.
+ */
 function describeAdapter(options: LiveOptions & AnyAdapter, title: string): Description {
-  const { handlers, concurrency = CONCURRENCY, clock, network, lateTimers, returns, models = [] } = options;
-  const isSampled = handlers === undefined && clock !== undefined && (options.key ?? network) === undefined;
+  const {
+    handlers,
+    concurrency = CONCURRENCY,
+    clock,
+    network,
+    lateTimers,
+    returns,
+    models = [],
+  } = options;
+  const isSampled =
+    handlers === undefined && clock !== undefined && (options.key ?? network) === undefined;
   const isListed = (options.actions ?? network) !== undefined;
   const single: Description = {
     ...describe(options),
@@ -111,7 +168,12 @@ function describeAdapter(options: LiveOptions & AnyAdapter, title: string): Desc
     neverOverlap: options.neverOverlap,
     returns,
     listsActions: options.actions !== undefined,
-    handlers: handlers && { title, names: Object.keys(handlers), isListed, hasOtherModels: models.length > 1 },
+    handlers: handlers && {
+      title,
+      names: Object.keys(handlers),
+      isListed,
+      hasOtherModels: models.length > 1,
+    },
     command: undefined,
     driver: (setting) => new InProcess(options, undefined, setting),
   };
@@ -136,13 +198,35 @@ export function isChild(binding: AnyBinding): boolean {
 }
 
 /** A binding for a system that is already started. */
-export function startedBinding({ protocol, spec, models }: LiveBinding, model: LiveModel): Binding<number, Edge> {
-  const parts = { code: () => model.code, refinement: () => model.refinement, source: () => ({ file: '', name: '' }) };
-  return { protocol, spec, relation: model.description.relation, models, ...parts, start: () => model };
+export function startedBinding(
+  { protocol, spec, models }: LiveBinding,
+  model: LiveModel,
+): Binding<number, Edge> {
+  const parts = {
+    code: () => model.code,
+    refinement: () => model.refinement,
+    source: () => ({ file: '', name: '' }),
+  };
+  return {
+    protocol,
+    spec,
+    relation: model.description.relation,
+    models,
+    ...parts,
+    start: () => model,
+  };
 }
 
-function sourceOf(source: LiveOptions['source'], action: string): { readonly file: string; readonly name: string } {
-  const place = typeof source === 'object' ? (Object.hasOwn(source, action) ? source[action] : source['*']) : source;
+function sourceOf(
+  source: LiveOptions['source'],
+  action: string,
+): { readonly file: string; readonly name: string } {
+  const place =
+    typeof source === 'object'
+      ? Object.hasOwn(source, action)
+        ? source[action]
+        : source['*']
+      : source;
   const [file = '', name = action] = (place ?? '').split(/#(.*)/);
   return { file, name };
 }
@@ -150,27 +234,42 @@ function sourceOf(source: LiveOptions['source'], action: string): { readonly fil
 export type FieldRule = readonly [expected: string, test: (x: unknown) => boolean];
 
 const isText = (x: unknown): boolean => typeof x === 'string' && x !== '';
-const isTexts = (x: unknown): boolean => Array.isArray(x) && x.every((item) => typeof item === 'string');
-const fieldsOf = (x: unknown): Readonly<Record<string, unknown>> => (typeof x === 'object' && x !== null ? asRecord(x) : {});
-const hasTexts = (x: unknown, ...names: readonly string[]): boolean => names.every((name) => isText(fieldsOf(x)[name]));
+const isTexts = (x: unknown): boolean =>
+  Array.isArray(x) && x.every((item) => typeof item === 'string');
+const fieldsOf = (x: unknown): Readonly<Record<string, unknown>> =>
+  typeof x === 'object' && x !== null ? asRecord(x) : {};
+const hasTexts = (x: unknown, ...names: readonly string[]): boolean =>
+  names.every((name) => isText(fieldsOf(x)[name]));
 export const FUNCTION: FieldRule = ['a function', (x) => typeof x === 'function'];
 /** Timers cannot wait longer than about 24 days. */
-export const TIMEOUT: FieldRule = ['a number of seconds, at most 1,000,000', (x) => typeof x === 'number' && x > 0 && x <= 1e6];
+export const TIMEOUT: FieldRule = [
+  'a number of seconds, at most 1,000,000',
+  (x) => typeof x === 'number' && x > 0 && x <= 1e6,
+];
 export const COMMAND: FieldRule = [
   'a list with the program and its arguments, such as ["go", "run", "./adapter"]',
   (x) => isTexts(x) && hasTexts(x, '0'),
 ];
 
 const COMMON: Readonly<Record<string, FieldRule>> = {
-  spec: ['the path of the specification. To replay ITF traces without one, use traceBinding, or "spec": null in JSON', isText],
+  spec: [
+    'the path of the specification. To replay ITF traces without one, use traceBinding, or "spec": null in JSON',
+    isText,
+  ],
   protocol: ['a name', isText],
-  models: ['a list of objects with a name and a config', (x) => Array.isArray(x) && x.every((model) => hasTexts(model, 'name', 'config'))],
+  models: [
+    'a list of objects with a name and a config',
+    (x) => Array.isArray(x) && x.every((model) => hasTexts(model, 'name', 'config')),
+  ],
   relation: ['identical or refines', (x) => x === 'identical' || x === 'refines'],
   source: [
     'a file, or an object with a file for each action',
     (x) => isText(x) || (typeof x === 'object' && isTexts(Object.values(x ?? [0]))),
   ],
-  network: ['an object with the names `nodes` and `variable`', (x) => hasTexts(x, 'nodes', 'variable')],
+  network: [
+    'an object with the names `nodes` and `variable`',
+    (x) => hasTexts(x, 'nodes', 'variable'),
+  ],
   deviations: ['a list of names', isTexts],
   timeout: TIMEOUT,
   replay: ["'recorded'", (x) => x === 'recorded'],
@@ -179,19 +278,33 @@ const COMMON: Readonly<Record<string, FieldRule>> = {
 const OF_COMMAND: Readonly<Record<string, FieldRule>> = { ...COMMON, command: COMMAND };
 const OF_ADAPTER: Readonly<Record<string, FieldRule>> = {
   ...COMMON,
-  ...Object.fromEntries(['create', 'act', 'read', 'key', 'copy', 'actions', 'teardown'].map((name) => [name, FUNCTION])),
-  returns: ["an object such as { variable: 'last.reply', initial: 'none' }", (x) => hasTexts(x, 'variable') && 'initial' in fieldsOf(x)],
+  ...Object.fromEntries(
+    ['create', 'act', 'read', 'key', 'copy', 'actions', 'teardown'].map((name) => [name, FUNCTION]),
+  ),
+  returns: [
+    "an object such as { variable: 'last.reply', initial: 'none' }",
+    (x) => hasTexts(x, 'variable') && 'initial' in fieldsOf(x),
+  ],
   handlers: [
     'an object with a function for each action',
-    (x) => !Array.isArray(x) && Object.keys(fieldsOf(x)).length > 0 && Object.values(fieldsOf(x)).every(FUNCTION[1]),
+    (x) =>
+      !Array.isArray(x) &&
+      Object.keys(fieldsOf(x)).length > 0 &&
+      Object.values(fieldsOf(x)).every(FUNCTION[1]),
   ],
   neverOverlap: [
     "a list of pairs of actions, such as [['Close', 'Send']]",
     (x) => Array.isArray(x) && x.every((pair) => isTexts(pair) && pair.length === 2),
   ],
-  lateTimers: ['the number of milliseconds by which a timer may be late, such as 100', (x) => Number.isFinite(x) && Number(x) > 0],
+  lateTimers: [
+    'the number of milliseconds by which a timer may be late, such as 100',
+    (x) => Number.isFinite(x) && Number(x) > 0,
+  ],
   clock: ["'virtual'", (x) => x === 'virtual'],
-  concurrency: ['a whole number from 1 to 6', (x) => Number.isInteger(x) && Number(x) >= 1 && Number(x) <= 6],
+  concurrency: [
+    'a whole number from 1 to 6',
+    (x) => Number.isInteger(x) && Number(x) >= 1 && Number(x) <= 6,
+  ],
 };
 
 const CONFLICTS: readonly (readonly [string, string])[] = [
@@ -206,13 +319,19 @@ const CONFLICTS: readonly (readonly [string, string])[] = [
 /** Validates the options, because a binding may be JSON or JavaScript. */
 function misfitsOf(options: object): readonly Misfit[] {
   const given = new Map(Object.entries(options).filter(([, value]) => value !== undefined));
-  const isCommand = given.has('command') || !(given.has('handlers') || [...given.values()].some((value) => typeof value === 'function'));
-  const required = ['spec', ...(isCommand ? ['command'] : ['create', given.has('act') ? 'act' : 'handlers', 'read'])];
+  const isCommand =
+    given.has('command') ||
+    !(given.has('handlers') || [...given.values()].some((value) => typeof value === 'function'));
+  const required = [
+    'spec',
+    ...(isCommand ? ['command'] : ['create', given.has('act') ? 'act' : 'handlers', 'read']),
+  ];
   const conflicts = CONFLICTS.filter((pair) => pair.every((name) => given.has(name)));
   return [
     ...fieldMisfits(options, isCommand ? OF_COMMAND : OF_ADAPTER, required),
     ...conflicts.map(([name, other]) => say(name, `cannot be combined with ${other}`)),
-    ...(given.has('lateTimers') && !['handlers', 'clock', 'concurrency'].some((name) => given.has(name))
+    ...(given.has('lateTimers') &&
+    !['handlers', 'clock', 'concurrency'].some((name) => given.has(name))
       ? [say('lateTimers', "needs `handlers` or `clock: 'virtual'`")]
       : []),
     ...unknownInPairs(given.get('neverOverlap'), Object.keys(fieldsOf(given.get('handlers')))),
@@ -223,19 +342,34 @@ function misfitsOf(options: object): readonly Misfit[] {
 }
 
 function unknownInPairs(pairs: unknown, handlers: readonly string[]): readonly Misfit[] {
-  const unknown = Array.isArray(pairs) && handlers.length > 0 ? pairs.flat().filter((name) => !handlers.includes(name)) : [];
-  return unknown.map((name) => say('neverOverlap', `names ${name}, which has no handler${suggestion(String(name), handlers)}`));
+  const unknown =
+    Array.isArray(pairs) && handlers.length > 0
+      ? pairs.flat().filter((name) => !handlers.includes(name))
+      : [];
+  return unknown.map((name) =>
+    say('neverOverlap', `names ${name}, which has no handler${suggestion(String(name), handlers)}`),
+  );
 }
 
 const say = (name: string, text: string): Misfit => ({ at: [name], text: `${name} ${text}` });
 
 /** The fields that are unknown, wrong or missing. */
-export function fieldMisfits(options: object, rules: Readonly<Record<string, FieldRule>>, required: readonly string[]): readonly Misfit[] {
+export function fieldMisfits(
+  options: object,
+  rules: Readonly<Record<string, FieldRule>>,
+  required: readonly string[],
+): readonly Misfit[] {
   const given = new Map(Object.entries(options).filter(([, value]) => value !== undefined));
   const wrong = [...given].flatMap(([name, value]) => {
     const rule = Object.hasOwn(rules, name) ? rules[name] : undefined;
-    if (rule === undefined) return [say(name, `is not a field of this binding${suggestion(name, Object.keys(rules))}`)];
+    if (rule === undefined)
+      return [say(name, `is not a field of this binding${suggestion(name, Object.keys(rules))}`)];
     return rule[1](value) ? [] : [say(name, `must be ${rule[0]}`)];
   });
-  return [...wrong, ...required.filter((name) => !given.has(name)).map((name) => say(name, `is missing: it must be ${rules[name]?.[0]}`))];
+  return [
+    ...wrong,
+    ...required
+      .filter((name) => !given.has(name))
+      .map((name) => say(name, `is missing: it must be ${rules[name]?.[0]}`)),
+  ];
 }

@@ -1,4 +1,7 @@
-/** `world.calls`, which keeps the status and result of each client's call, so that `read` can return them. */
+/**
+ * `world.calls`, which keeps the status and result of each client's call, so that `read` can return
+ * them.
+ */
 import { TlaError } from '../../checker/index.ts';
 import { suggestion } from '../compare/misfit.ts';
 import type { Scheduler } from './scheduler.ts';
@@ -12,16 +15,24 @@ export interface StatusNames {
   readonly rejected?: unknown;
 }
 
-/** The calls of some clients, each of which makes one call at a time. `T` is the type of their results. */
+/**
+ * The calls of some clients, each of which makes one call at a time. `T` is the type of their
+ * results.
+ */
 export interface Calls<T = unknown> {
   readonly status: Readonly<Record<string, unknown>>;
   /** The value of each client's last call if that has resolved, and otherwise undefined. */
   readonly result: Readonly<Record<string, T | undefined>>;
   /**
-   * Makes a call. It does nothing while the client's last call is pending, or has resolved and is not yet taken. A call whose `resolved`
-   * is the name of `idle` need not be taken. @param names replaces some names for this call
+   * Makes a call. It does nothing while the client's last call is pending, or has resolved and is
+   * not yet taken. A call whose `resolved` is the name of `idle` need not be taken.
+   * @param names replaces some names for this call
    */
-  start(client: string | number, call: () => T | PromiseLike<T>, names?: Omit<StatusNames, 'idle'>): void;
+  start(
+    client: string | number,
+    call: () => T | PromiseLike<T>,
+    names?: Omit<StatusNames, 'idle'>,
+  ): void;
   /** If the client's call has resolved, returns its value and makes the client idle. */
   take(client: string | number): T | undefined;
 }
@@ -37,7 +48,8 @@ export class TrackedCalls<T> implements Calls<T> {
 
   constructor(clients: Iterable<string | number>, names: StatusNames, scheduler: Scheduler) {
     const all = [...clients];
-    const each = <V>(value: V): Record<string, V> => Object.fromEntries(all.map((client) => [client, value]));
+    const each = <V>(value: V): Record<string, V> =>
+      Object.fromEntries(all.map((client) => [client, value]));
     this.names = merged({ idle: 'idle', pending: 'pending', resolved: 'resolved' }, names);
     this.status = each(this.names.idle);
     this.result = each(undefined);
@@ -52,7 +64,12 @@ export class TrackedCalls<T> implements Calls<T> {
     this.set(client, 'pending', names.pending);
     const run = async (): Promise<void> => {
       try {
-        this.set(client, names.resolved === names.idle ? 'free' : 'resolved', names.resolved, await call());
+        this.set(
+          client,
+          names.resolved === names.idle ? 'free' : 'resolved',
+          names.resolved,
+          await call(),
+        );
       } catch (error) {
         if (!('rejected' in names) || error instanceof TlaError) throw error;
         this.set(client, 'free', names.rejected);
@@ -68,7 +85,12 @@ export class TrackedCalls<T> implements Calls<T> {
     return value;
   }
 
-  private set(client: string | number, phase: 'free' | 'pending' | 'resolved', status: unknown, result?: T): void {
+  private set(
+    client: string | number,
+    phase: 'free' | 'pending' | 'resolved',
+    status: unknown,
+    result?: T,
+  ): void {
     this.phase[client] = phase;
     this.status[client] = status;
     this.result[client] = result;
@@ -76,12 +98,19 @@ export class TrackedCalls<T> implements Calls<T> {
 
   private phaseOf(client: string | number): string | undefined {
     if (Object.hasOwn(this.phase, client)) return this.phase[client];
-    throw new TlaError('config', `world.calls has no client ${client}; it has: ${Object.keys(this.phase).join(', ')}`);
+    throw new TlaError(
+      'config',
+      `world.calls has no client ${client}; it has: ${Object.keys(this.phase).join(', ')}`,
+    );
   }
 }
 
 function merged(defaults: StatusNames, names: StatusNames): StatusNames {
   const unknown = Object.keys(names).find((name) => !STATUSES.includes(name));
-  if (unknown !== undefined) throw new TlaError('config', `world.calls has no status ${unknown}${suggestion(unknown, STATUSES)}`);
+  if (unknown !== undefined)
+    throw new TlaError(
+      'config',
+      `world.calls has no status ${unknown}${suggestion(unknown, STATUSES)}`,
+    );
   return { ...defaults, ...names };
 }

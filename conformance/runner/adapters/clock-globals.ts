@@ -1,6 +1,7 @@
 /**
- * Replaces Node's timers, clocks and `Math.random` for the code that runs under a virtual clock. All other code in the thread, such as
- * the runner and the test framework, still reaches the originals.
+ * Replaces Node's timers, clocks and `Math.random` for the code that runs under a virtual clock.
+ * All other code in the thread, such as the runner and the test framework, still reaches the
+ * originals.
  */
 import { AsyncLocalStorage, createHook } from 'node:async_hooks';
 import { syncBuiltinESMExports } from 'node:module';
@@ -10,7 +11,10 @@ import { nodeGlobal } from '../../support/index-node.ts';
 import { typedAs } from '../compare/cast.ts';
 import { type Clock, Timer } from './clock.ts';
 
-/** The first values of `Date.now()` and `performance.now()`. Neither is 0, which code often takes for "never". */
+/**
+ * The first values of `Date.now()` and `performance.now()`. Neither is 0, which code often takes
+ * for "never".
+ */
 const ORIGINS = { date: Date.UTC(2025, 0, 1), performance: 1_000_000 } as const;
 
 const current: AsyncLocalStorage<Clock> = new AsyncLocalStorage();
@@ -18,7 +22,10 @@ const current: AsyncLocalStorage<Clock> = new AsyncLocalStorage();
 const users: Set<object> = new Set();
 const restorers: (() => void)[] = [];
 
-/** Runs code, and all that it starts, under a clock. The globals stay replaced until `releaseGlobals(user)`. */
+/**
+ * Runs code, and all that it starts, under a clock. The globals stay replaced until
+ * `releaseGlobals(user)`.
+ */
 export function withClock<T>(user: object, clock: Clock, code: () => T): T {
   if (users.size === 0) replaceGlobals();
   users.add(user);
@@ -48,14 +55,19 @@ function replaceGlobals(): void {
   replace(promises, 'setTimeout', sleep);
   replace(AbortSignal, 'timeout', (clock, milliseconds: number) => {
     const controller = new AbortController();
-    clock.set(() => controller.abort(new DOMException('The operation timed out', 'TimeoutError')), milliseconds);
+    clock.set(
+      () => controller.abort(new DOMException('The operation timed out', 'TimeoutError')),
+      milliseconds,
+    );
     return controller.signal;
   });
-  // These methods are replaced in their objects, because modules keep `performance` or `Date` when they load.
+  // These methods are replaced in their objects, because modules keep `performance` or `Date` when
+  // they load.
   replace(performance, 'now', (clock) => ORIGINS.performance + clock.now);
   replace(Date, 'now', (clock) => ORIGINS.date + Math.floor(clock.now));
   replace(globalThis, 'Date', () => String(new Date()), {
-    construct: (real, args, made) => Reflect.construct(real, args.length === 0 ? [Date.now()] : args, made),
+    construct: (real, args, made) =>
+      Reflect.construct(real, args.length === 0 ? [Date.now()] : args, made),
   });
   const { prototype } = Date;
   const real = prototype.constructor;
@@ -71,7 +83,10 @@ function replaceGlobals(): void {
   if (nodeGlobal() !== globalThis) refuseRealTimers();
 }
 
-/** Jest ignores `syncBuiltinESMExports`. A timer from a named import would never fire there, and so hide a bug that the command finds. */
+/**
+ * Jest ignores `syncBuiltinESMExports`. A timer from a named import would never fire there, and so
+ * hide a bug that the command finds.
+ */
 function refuseRealTimers(): void {
   const hook = createHook({
     init(_, type) {
@@ -86,7 +101,12 @@ function refuseRealTimers(): void {
   restorers.push(() => hook.disable());
 }
 
-function replace(owner: object, name: string, fake: (clock: Clock, ...args: never[]) => unknown, traps?: ProxyHandler<() => void>): void {
+function replace(
+  owner: object,
+  name: string,
+  fake: (clock: Clock, ...args: never[]) => unknown,
+  traps?: ProxyHandler<() => void>,
+): void {
   const real = Reflect.get(owner, name);
   const apply = (_: unknown, self: unknown, args: never[]): unknown => {
     const clock = current.getStore();
@@ -98,14 +118,25 @@ function replace(owner: object, name: string, fake: (clock: Clock, ...args: neve
   restorers.push(() => Reflect.set(owner, name, real));
 }
 
-function starter(repeats: boolean): (clock: Clock, callback: () => void, milliseconds: unknown) => Timer {
+function starter(
+  repeats: boolean,
+): (clock: Clock, callback: () => void, milliseconds: unknown) => Timer {
   return (clock, callback, milliseconds, ...args) => {
-    const timer: Timer = clock.set(() => Reflect.apply(callback, timer, args), Number(milliseconds), repeats);
+    const timer: Timer = clock.set(
+      () => Reflect.apply(callback, timer, args),
+      Number(milliseconds),
+      repeats,
+    );
     return timer;
   };
 }
 
-function sleep(clock: Clock, milliseconds: number, value: unknown, { signal }: timers.TimerOptions = {}): Promise<unknown> {
+function sleep(
+  clock: Clock,
+  milliseconds: number,
+  value: unknown,
+  { signal }: timers.TimerOptions = {},
+): Promise<unknown> {
   return new Promise((resolve, reject) => {
     const timer = clock.set(() => {
       signal?.removeEventListener('abort', abort);
@@ -113,7 +144,12 @@ function sleep(clock: Clock, milliseconds: number, value: unknown, { signal }: t
     }, milliseconds);
     const abort = (): void => {
       timer.close();
-      reject(Object.assign(new Error('The operation was aborted', { cause: signal?.reason }), { name: 'AbortError', code: 'ABORT_ERR' }));
+      reject(
+        Object.assign(new Error('The operation was aborted', { cause: signal?.reason }), {
+          name: 'AbortError',
+          code: 'ABORT_ERR',
+        }),
+      );
     };
     if (signal?.aborted === true) abort();
     else signal?.addEventListener('abort', abort, { once: true });

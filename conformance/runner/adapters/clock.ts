@@ -1,10 +1,16 @@
-/** A virtual clock, whose timers fire only when the runner says so. `clock-globals.ts` gives it to unchanged code. */
+/**
+ * A virtual clock, whose timers fire only when the runner says so. `clock-globals.ts` gives it to
+ * unchanged code.
+ */
 import { AsyncResource } from 'node:async_hooks';
 import { Random, TlaError } from '../../checker/index.ts';
 
 /** Node runs a timer with a longer delay as if it had none. */
 const MAX_DELAY = 2 ** 31 - 1;
-/** After this many timers without delay in one action, each takes 1 ms, because a loop of them would stop the clock. */
+/**
+ * After this many timers without delay in one action, each takes 1 ms, because a loop of them would
+ * stop the clock.
+ */
 const MAX_INSTANT = 200;
 
 /** Has the methods of Node's `Timeout`. */
@@ -71,7 +77,10 @@ export class Clock {
   /** While this is set, `advance` makes no progress. */
   isPaused = false;
   onSet: ((timer: Timer) => void) | undefined;
-  /** Asked when a timer becomes due. It returns the milliseconds for which the event loop is too busy to fire any timer. */
+  /**
+   * Asked when a timer becomes due. It returns the milliseconds for which the event loop is too
+   * busy to fire any timer.
+   */
   lateness: (() => number) | undefined;
   /** No timer fires before this time. Late timers keep their order, as they do in Node. */
   private busyUntil = 0;
@@ -86,7 +95,11 @@ export class Clock {
 
   set(callback: () => void, milliseconds: number, repeats: boolean = false): Timer {
     const delay = milliseconds >= 1 && milliseconds <= MAX_DELAY ? Math.trunc(milliseconds) : 0;
-    return this.setExactly(callback, delay || (repeats || ++this.instant > MAX_INSTANT ? 1 : 0), repeats);
+    return this.setExactly(
+      callback,
+      delay || (repeats || ++this.instant > MAX_INSTANT ? 1 : 0),
+      repeats,
+    );
   }
 
   /** Like `set`, without Node's rules for delays. */
@@ -113,7 +126,10 @@ export class Clock {
 
   /** Identifies the time that is left for each timer, and for each call of `advance`. */
   key(): string {
-    const times = [...this.pending().map(({ due }) => Math.max(due, this.busyUntil)), ...this.goals.map(({ time }) => time)];
+    const times = [
+      ...this.pending().map(({ due }) => Math.max(due, this.busyUntil)),
+      ...this.goals.map(({ time }) => time),
+    ];
     return times.map((time) => time - this.now).join();
   }
 
@@ -135,7 +151,10 @@ export class Clock {
     timer.callback();
   }
 
-  /** Lets `step` move the time forward. The promise resolves when it has. @param isStalled true if timers fire only at the end */
+  /**
+   * Lets `step` move the time forward. The promise resolves when it has.
+   * @param isStalled true if timers fire only at the end
+   */
   advance(milliseconds: number, isStalled: boolean = false): Promise<void> {
     if (!Number.isFinite(milliseconds) || milliseconds < 0)
       throw new TlaError(
@@ -147,7 +166,10 @@ export class Clock {
     return new Promise((resolve) => this.goals.push({ time, resolve }));
   }
 
-  /** Fires one timer that is due, or ends a call of `advance`. @returns false if there is nothing to do */
+  /**
+   * Fires one timer that is due, or ends a call of `advance`.
+   * @returns false if there is nothing to do
+   */
   step(): boolean {
     const [timer] = this.pending();
     const goal = this.isPaused ? undefined : this.goals[0];

@@ -1,4 +1,7 @@
-/** The contract between the runner and a live system, which is the same for JavaScript objects and for child processes. */
+/**
+ * The contract between the runner and a live system, which is the same for JavaScript objects and
+ * for child processes.
+ */
 import type { Json } from '../../traces/index.ts';
 import type { Waiting } from '../compare/waiting.ts';
 
@@ -9,10 +12,16 @@ export const VERSION = 1;
 
 export type Fields = { readonly [name: string]: Json };
 
-/** An action of the code or a step of the specification, with its parameters by name: `{ type: 'Acquire', c: 'c1' }`. */
+/**
+ * An action of the code or a step of the specification, with its parameters by name:
+ * `{ type: 'Acquire', c: 'c1' }`.
+ */
 export type Action = Fields & { readonly type: string };
 
-/** The type of the action that completes a timer or wrapped call for which no call of `act` is waiting. */
+/**
+ * The type of the action that completes a timer or wrapped call for which no call of `act` is
+ * waiting.
+ */
 export const BACKGROUND = 'Complete';
 
 /** The field of an action that records which options `world.choose` returns. */
@@ -27,7 +36,10 @@ export interface Sent {
   readonly payload?: Json | undefined;
 }
 
-/** One of several calls that overlap. `after` has the indexes of the calls that had returned before it started. */
+/**
+ * One of several calls that overlap. `after` has the indexes of the calls that had returned before
+ * it started.
+ */
 export interface Call {
   readonly action: Action;
   readonly after: readonly number[];
@@ -37,7 +49,10 @@ export interface Call {
   readonly isSkipped?: boolean;
   /** Like `isSkipped`, but only the scheduler's guess. */
   readonly seemsSkipped?: boolean;
-  /** With `returns`, the value that the variable must have after the call. If `keepsResult` is set, it must keep its value instead. */
+  /**
+   * With `returns`, the value that the variable must have after the call. If `keepsResult` is set,
+   * it must keep its value instead.
+   */
   readonly result?: Json | undefined;
   readonly keepsResult?: boolean;
 }
@@ -51,7 +66,10 @@ export interface Effects {
   readonly owed?: readonly Action[] | undefined;
   /** Set if the action ended a group of overlapping calls. */
   readonly calls?: readonly Call[] | undefined;
-  /** The calls that now begin to wait for a later action, except those of `world.calls`, and the waiting calls that have returned. */
+  /**
+   * The calls that now begin to wait for a later action, except those of `world.calls`, and the
+   * waiting calls that have returned.
+   */
   readonly waits?: readonly Action[] | undefined;
   readonly resumes?: readonly Action[] | undefined;
 }
@@ -76,7 +94,9 @@ export interface Failure {
   readonly cause?: unknown;
 }
 
-/** Asks for a new system to take the actions in `path`, and from that state each action in `next`. */
+/**
+ * Asks for a new system to take the actions in `path`, and from that state each action in `next`.
+ */
 export interface Request {
   readonly node: string | undefined;
   readonly path: readonly Action[];
@@ -99,7 +119,10 @@ export interface Tried {
 
 export interface Reply {
   readonly state: Observation | Failure;
-  /** An action that makes choices has one entry for each, and a needless pair has none. After a failure, the remaining actions may be missing. */
+  /**
+   * An action that makes choices has one entry for each, and a needless pair has none. After a
+   * failure, the remaining actions may be missing.
+   */
   readonly next: readonly Tried[];
 }
 
@@ -113,23 +136,41 @@ export interface Driver {
   readonly pending?: string | undefined;
   /** True once the code has left something to run later, so that calls could overlap. */
   readonly isAsync?: boolean;
-  /** True once a binding with handlers has turned out to be async, or to use the clock. No proof is possible then. */
+  /**
+   * True once a binding with handlers has turned out to be async, or to use the clock. No proof is
+   * possible then.
+   */
   readonly isUnprovable?: boolean;
   /** Helps to read a difference. */
   readonly note?: string | undefined;
-  /** The kinds of behaviour that were left out. @param hasRaces true if this search or another one lets calls overlap */
+  /**
+   * The kinds of behaviour that were left out.
+   * @param hasRaces true if this search or another one lets calls overlap
+   */
   notTried?(hasRaces: boolean): readonly string[];
   /** Answers the requests in order. After a crash it answers fewer, but always the first. */
   run(requests: readonly Request[]): Waiting<readonly Reply[]>;
   /**
-   * Takes an action on the one system that the driver keeps. Without an action, it replaces that system with a new one.
-   * @returns undefined if only `run` can tell the result, because the action makes choices or the driver keeps no system
+   * Takes an action on the one system that the driver keeps. Without an action, it replaces that
+   * system with a new one.
+   * @returns undefined if only `run` can tell the result, because the action makes choices or the
+   *   driver keeps no system
    */
   advance?(action: Action | undefined): Waiting<Observation | Failure | undefined>;
-  /** Tears down the kept system. @param hasFailed true if there is an earlier error, which an error of `teardown` must not hide */
+  /**
+   * Tears down the kept system.
+   * @param hasFailed true if there is an earlier error, which an error of `teardown` must not hide
+   */
   release?(hasFailed: boolean): Waiting<void>;
-  /** Names a field in which the systems differ after the two paths, if the driver can look inside them. */
-  difference?(node: string | undefined, a: readonly Action[], b: readonly Action[]): Waiting<string | undefined>;
+  /**
+   * Names a field in which the systems differ after the two paths, if the driver can look inside
+   * them.
+   */
+  difference?(
+    node: string | undefined,
+    a: readonly Action[],
+    b: readonly Action[],
+  ): Waiting<string | undefined>;
   /** Sets `gap` if one of these paths changes state outside the system. */
   watchOutside?(routes: readonly Pick<Request, 'node' | 'path'>[]): Waiting<void>;
   close(): void;
@@ -148,9 +189,15 @@ export interface Setting {
 
 /** The settings of the scheduler for one search. */
 export interface Scheduling {
-  /** The number of calls that may overlap. If it is undefined, each call runs alone, and wrapped calls complete at once. */
+  /**
+   * The number of calls that may overlap. If it is undefined, each call runs alone, and wrapped
+   * calls complete at once.
+   */
   readonly overlap: number | undefined;
-  /** True if the global timers and clocks are virtual. Only then can the scheduler tell that a call waits for a later action. */
+  /**
+   * True if the global timers and clocks are virtual. Only then can the scheduler tell that a call
+   * waits for a later action.
+   */
   readonly isVirtual: boolean;
   /** True if the scheduler fires the timers, and false if only `world.advance` does. */
   readonly firesTimers: boolean;
@@ -177,7 +224,10 @@ export function ownFields(action: Action): readonly string[] {
   return Object.keys(action).filter((name) => name !== 'type' && !name.startsWith('#'));
 }
 
-/** The items of a list. `{}` and null count as empty lists, because Go writes an empty collection as null. */
+/**
+ * The items of a list. `{}` and null count as empty lists, because Go writes an empty collection as
+ * null.
+ */
 export function itemsIn(x: readonly Json[] | Fields | null): readonly Json[] | undefined {
   if (isList(x)) return x;
   return Object.keys(x ?? {}).length === 0 ? [] : undefined;

@@ -1,4 +1,7 @@
-/** Reads `#private` fields and the variables of closures through V8's debugger, which is the only way to see them from outside. */
+/**
+ * Reads `#private` fields and the variables of closures through V8's debugger, which is the only
+ * way to see them from outside.
+ */
 import { type Runtime, Session } from 'node:inspector';
 import { nodeGlobal } from '../../support/index-node.ts';
 
@@ -10,7 +13,9 @@ function classTest(pattern: RegExp): (x: object) => boolean {
     if (prototype === null) return false;
     const maker: unknown = prototype.constructor;
     const found =
-      known.get(prototype) ?? ((typeof maker === 'function' && pattern.test(Function.prototype.toString.call(maker))) || test(prototype));
+      known.get(prototype) ??
+      ((typeof maker === 'function' && pattern.test(Function.prototype.toString.call(maker))) ||
+        test(prototype));
     known.set(prototype, found);
     return found;
   };
@@ -20,8 +25,13 @@ function classTest(pattern: RegExp): (x: object) => boolean {
 /** True if an object's class seems to declare a private name. */
 export const hasPrivateFields: (x: object) => boolean = classTest(/#[\p{ID_Start}_$]/u);
 
-/** True if an object's class seems to keep fields in weak maps, as compilers do with `#private` fields for targets before ES2022. */
-export const hasFieldsElsewhere: (x: object) => boolean = classTest(/\.set\(this,|(privateAdd|classPrivateField\w*)\(this,/);
+/**
+ * True if an object's class seems to keep fields in weak maps, as compilers do with `#private`
+ * fields for targets before ES2022.
+ */
+export const hasFieldsElsewhere: (x: object) => boolean = classTest(
+  /\.set\(this,|(privateAdd|classPrivateField\w*)\(this,/,
+);
 
 /** Passes values to and from the debugger. */
 const box: { target: object | undefined; values: unknown[] } = { target: undefined, values: [] };
@@ -48,7 +58,9 @@ function connect(): NonNullable<typeof debug> {
 export type NamedValues = readonly (readonly [name: string, value: unknown])[];
 
 type Property = Pick<Runtime.PropertyDescriptor, 'name' | 'value'>;
-type Properties = Runtime.GetPropertiesReturnType & { readonly privateProperties?: readonly Property[] };
+type Properties = Runtime.GetPropertiesReturnType & {
+  readonly privateProperties?: readonly Property[];
+};
 
 /** An object's private fields, or undefined if the debugger cannot reach the object. */
 export function privateFields(x: object): NamedValues | undefined {
@@ -58,13 +70,24 @@ export function privateFields(x: object): NamedValues | undefined {
 /** The functions for which `outerVariables` has found nothing. */
 const closed: WeakSet<object> = new WeakSet();
 
-/** The variables around a function or class whose names occur in its source, and its static private fields. Globals are left out. */
+/**
+ * The variables around a function or class whose names occur in its source, and its static private
+ * fields. Globals are left out.
+ */
 export function outerVariables(x: object): NamedValues {
   if (closed.has(x)) return [];
-  const names = new Set(Function.prototype.toString.call(x).match(/(?<![^.]\.|[\p{ID_Continue}$])[\p{ID_Continue}$]+/gu));
+  const names = new Set(
+    Function.prototype.toString
+      .call(x)
+      .match(/(?<![^.]\.|[\p{ID_Continue}$])[\p{ID_Continue}$]+/gu),
+  );
   const found = inspected(x, ({ internalProperties, privateProperties = [] }) => {
-    const scopes = remoteProperties(internalProperties?.find(({ name }) => name === '[[Scopes]]')?.value)?.result ?? [];
-    const variables = scopes.flatMap(({ value }) => (value?.description === 'Global' ? [] : (remoteProperties(value)?.result ?? [])));
+    const scopes =
+      remoteProperties(internalProperties?.find(({ name }) => name === '[[Scopes]]')?.value)
+        ?.result ?? [];
+    const variables = scopes.flatMap(({ value }) =>
+      value?.description === 'Global' ? [] : (remoteProperties(value)?.result ?? []),
+    );
     // Each name counts once, because an inner variable hides an outer one.
     return [...variables.filter(({ name }) => names.delete(name)), ...privateProperties];
   });
@@ -73,36 +96,62 @@ export function outerVariables(x: object): NamedValues {
   return others;
 }
 
-function inspected(x: object, select: (all: Properties) => readonly Property[]): NamedValues | undefined {
+function inspected(
+  x: object,
+  select: (all: Properties) => readonly Property[],
+): NamedValues | undefined {
   debug ??= connect();
   box.target = x;
   const all = remoteProperties(callOnBox('function () { return this.target; }', []));
   // Accessors have no value of their own.
   const fields = all && select(all).filter(({ value }) => value !== undefined);
-  callOnBox('function (...values) { this.values = values; }', fields?.flatMap(({ value }) => value ?? []) ?? []);
+  callOnBox(
+    'function (...values) { this.values = values; }',
+    fields?.flatMap(({ value }) => value ?? []) ?? [],
+  );
   debug.session.post('Runtime.releaseObjectGroup', { objectGroup: GROUP });
   return fields?.map(({ name }, i) => [name, box.values[i]]);
 }
 
-function callOnBox(functionDeclaration: string, values: readonly Runtime.RemoteObject[]): Runtime.RemoteObject | undefined {
+function callOnBox(
+  functionDeclaration: string,
+  values: readonly Runtime.RemoteObject[],
+): Runtime.RemoteObject | undefined {
   let result: Runtime.RemoteObject | undefined;
-  const call = { objectId: debug?.box ?? '', functionDeclaration, arguments: values.map(argumentFor), objectGroup: GROUP };
-  debug?.session.post('Runtime.callFunctionOn', call, (_, answer?: Partial<Runtime.CallFunctionOnReturnType>) => {
-    result = answer?.result;
-  });
+  const call = {
+    objectId: debug?.box ?? '',
+    functionDeclaration,
+    arguments: values.map(argumentFor),
+    objectGroup: GROUP,
+  };
+  debug?.session.post(
+    'Runtime.callFunctionOn',
+    call,
+    (_, answer?: Partial<Runtime.CallFunctionOnReturnType>) => {
+      result = answer?.result;
+    },
+  );
   return result;
 }
 
 function remoteProperties(object: Runtime.RemoteObject | undefined): Properties | undefined {
   let all: Properties | undefined;
   if (object?.objectId === undefined) return undefined;
-  debug?.session.post('Runtime.getProperties', { objectId: object.objectId, ownProperties: true }, (error, answer) => {
-    all = error === null ? answer : undefined;
-  });
+  debug?.session.post(
+    'Runtime.getProperties',
+    { objectId: object.objectId, ownProperties: true },
+    (error, answer) => {
+      all = error === null ? answer : undefined;
+    },
+  );
   return all;
 }
 
-function argumentFor({ objectId, unserializableValue, value }: Runtime.RemoteObject): Runtime.CallArgument {
+function argumentFor({
+  objectId,
+  unserializableValue,
+  value,
+}: Runtime.RemoteObject): Runtime.CallArgument {
   if (objectId !== undefined) return { objectId };
   return unserializableValue === undefined ? { value } : { unserializableValue };
 }

@@ -1,8 +1,14 @@
 /**
- * Notices work that an action starts and does not await, such as `void this.save()`. The runner would otherwise read the variables
- * before that work has changed them, and never see its errors.
+ * Notices work that an action starts and does not await, such as `void this.save()`. The runner
+ * would otherwise read the variables before that work has changed them, and never see its errors.
  */
-import { type AsyncHook, AsyncLocalStorage, AsyncResource, createHook, executionAsyncResource } from 'node:async_hooks';
+import {
+  type AsyncHook,
+  AsyncLocalStorage,
+  AsyncResource,
+  createHook,
+  executionAsyncResource,
+} from 'node:async_hooks';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { TlaError } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
@@ -45,7 +51,10 @@ export class Work {
   failure: { readonly error: unknown } | undefined;
   /** The resources that may still call back, by their async ids. */
   readonly open: Map<number, Resource> = new Map();
-  /** The resources that have called back since the action returned. Undefined unless the runner is waiting for them. */
+  /**
+   * The resources that have called back since the action returned. Undefined unless the runner is
+   * waiting for them.
+   */
   late: Resource[] | undefined;
   /** True if the runner also waits a while for timers, sockets and processes. */
   readonly isPatient: boolean;
@@ -70,8 +79,14 @@ export class Tracker {
     init: (id, type, _trigger, object) => {
       // A virtual timer is no task for the event loop, because only its clock can fire it.
       if (type === 'VirtualTimer') return;
-      const work = this.noticed() ?? (this.isWaking && OPERATION.test(type) ? this.running : undefined);
-      if (work !== undefined && !MICROTASK.test(type) && !PASSIVE.test(type) && !(object instanceof AsyncResource))
+      const work =
+        this.noticed() ?? (this.isWaking && OPERATION.test(type) ? this.running : undefined);
+      if (
+        work !== undefined &&
+        !MICROTASK.test(type) &&
+        !PASSIVE.test(type) &&
+        !(object instanceof AsyncResource)
+      )
         work.open.set(id, { type, object });
     },
     promiseResolve: () => {
@@ -88,9 +103,14 @@ export class Tracker {
     },
   });
   private running: Work | undefined;
-  /** True while callbacks run that the code has caused. They may belong to a loop that a module has started, and so lack its context. */
+  /**
+   * True while callbacks run that the code has caused. They may belong to a loop that a module has
+   * started, and so lack its context.
+   */
   private isWaking = false;
-  /** Set once some work has not ended, because waiting for it in every replay would take too long. */
+  /**
+   * Set once some work has not ended, because waiting for it in every replay would take too long.
+   */
   private hasGivenUp = false;
   /** An error that the code threw after its replay had ended. */
   private stray: TlaError | undefined;
@@ -108,10 +128,16 @@ export class Tracker {
       if (nodeGlobal().process.listenerCount('uncaughtException') === 1) throw error;
     } else if (work === this.running && work.hasTasks) work.failure ??= { error };
     else
-      this.stray ??= new TlaError('config', `The code threw an error after its action had ended: ${messageOf(error)}. ${adviceFor(work)}`);
+      this.stray ??= new TlaError(
+        'config',
+        `The code threw an error after its action had ended: ${messageOf(error)}. ${adviceFor(work)}`,
+      );
   };
 
-  /** Work belongs to the system that runs now, because it may share a queue with a system of an earlier replay. */
+  /**
+   * Work belongs to the system that runs now, because it may share a queue with a system of an
+   * earlier replay.
+   */
   private noticed(): Work | undefined {
     const work = this.current.getStore() && this.running;
     if (work === undefined) return undefined;
@@ -141,7 +167,8 @@ export class Tracker {
 
   /**
    * Runs the virtual timers that are due, and all callbacks between them, until the code is idle.
-   * @param waits says whether to go on waiting, given whether real I/O is open @returns false if `seconds` did not suffice
+   * @param waits says whether to go on waiting, given whether real I/O is open
+   * @returns false if `seconds` did not suffice
    */
   *drain(work: Work, seconds: number, waits: (hasOpen: boolean) => boolean): Waiting<boolean> {
     const deadline = performance.now() + seconds * 1000;
@@ -149,7 +176,11 @@ export class Tracker {
       yield* awaited(turn < BUSY_TURNS ? setImmediate() : setTimeout(1));
       const open = [...work.open.values()].filter(isOpen);
       const { onPolling } = work;
-      if (onPolling !== undefined && open.some(({ type }) => type === 'Immediate') && ++polls % POLLING_TURNS === 0) {
+      if (
+        onPolling !== undefined &&
+        open.some(({ type }) => type === 'Immediate') &&
+        ++polls % POLLING_TURNS === 0
+      ) {
         this.run(work, onPolling);
         turn = 0;
       }
@@ -164,7 +195,10 @@ export class Tracker {
     }
   }
 
-  /** Waits for the work that ends by itself, for up to `seconds`. @throws the error of a promise that nothing handles */
+  /**
+   * Waits for the work that ends by itself, for up to `seconds`.
+   * @throws the error of a promise that nothing handles
+   */
   *settle(work: Work, seconds: number): Waiting<void> {
     if (this.stray !== undefined) throw this.stray;
     if (!work.hasTasks) return;
@@ -177,9 +211,11 @@ export class Tracker {
     do {
       yield* awaited(turn++ < BUSY_TURNS ? setImmediate() : setTimeout(1));
       open = [...work.open.values()].filter(isOpen);
-      this.hasGivenUp ||= open.length > 0 && (late.length > MAX_CALLBACKS || performance.now() > deadline);
+      this.hasGivenUp ||=
+        open.length > 0 && (late.length > MAX_CALLBACKS || performance.now() > deadline);
     } while (!this.hasGivenUp && open.some((resource) => turn < turns || endsSoon(resource)));
-    // Even I/O that has ended by now prevents a proof, because the next action could have started before it.
+    // Even I/O that has ended by now prevents a proof, because the next action could have started
+    // before it.
     const outlived = open[0] ?? late.find(({ type }) => type !== 'Immediate');
     this.pending ??= outlived && describe(outlived, work);
     // What is left must not keep the process alive.
@@ -222,15 +258,20 @@ function isOpen(resource: Resource): boolean {
   return !type.endsWith('REQUEST') || 'ondone' in object;
 }
 
-/** A timer with a delay is left alone, because it usually stands for a later step, such as a timeout. */
+/**
+ * A timer with a delay is left alone, because it usually stands for a later step, such as a
+ * timeout.
+ */
 function endsSoon({ type, object }: Resource): boolean {
-  if (type === 'Timeout') return Reflect.get(object, '_idleTimeout') <= 1 && !Reflect.get(object, '_repeat');
+  if (type === 'Timeout')
+    return Reflect.get(object, '_idleTimeout') <= 1 && !Reflect.get(object, '_repeat');
   return type === 'Immediate' || OPERATION.test(type);
 }
 
 /** How to prevent a late error. It advises only options that the binding can add. */
 function adviceFor({ clock, excludesClock }: Work): string {
-  if (excludesClock === 'concurrency') return 'Give it `world.setTimeout` to control its timers, or stop its work in `teardown`';
+  if (excludesClock === 'concurrency')
+    return 'Give it `world.setTimeout` to control its timers, or stop its work in `teardown`';
   if (clock !== undefined || excludesClock !== undefined) return 'Stop its work in `teardown`';
   return "Set `clock: 'virtual'` to control its timers, or stop its work in `teardown`";
 }
@@ -240,6 +281,8 @@ function describe(resource: Resource, { clock }: Work): string {
     return clock === undefined
       ? "the code leaves a real timer running after an action; set `clock: 'virtual'`, or with `concurrency` give it `world.setTimeout`"
       : 'the code starts a real timer despite the virtual clock; if a module keeps `setTimeout` when it loads, import it inside `create`';
-  const what = /^(FSREQ|FILE)/.test(resource.type) ? 'a file operation' : `I/O or other work (${resource.type})`;
+  const what = /^(FSREQ|FILE)/.test(resource.type)
+    ? 'a file operation'
+    : `I/O or other work (${resource.type})`;
   return `the code leaves ${what} pending after an action; await it, or replace it with \`world.wrap\``;
 }

@@ -1,6 +1,7 @@
 /**
- * Records what a live system does: its states, and the result of each action in them. A state is reached by replaying its path on a
- * new system. With a network, each node has its own states, so a step of a node runs only once, however many global states contain it.
+ * Records what a live system does: its states, and the result of each action in them. A state is
+ * reached by replaying its path on a new system. With a network, each node has its own states, so a
+ * step of a node runs only once, however many global states contain it.
  */
 import { TlaError } from '../../checker/index.ts';
 import { getOrCompute, truncate } from '../../support/index.ts';
@@ -32,9 +33,15 @@ export interface Local {
   readonly depth: number;
   /** Identifies a state that is kept apart from all others. It is -1 for the other states. */
   readonly apart: number;
-  /** The values of the variables that `read` returns, once the specification has shown what the JSON means. */
+  /**
+   * The values of the variables that `read` returns, once the specification has shown what the JSON
+   * means.
+   */
   values: readonly number[] | undefined;
-  /** An earlier state with the same key and values. Its JSON differs, for example in the order of a set. */
+  /**
+   * An earlier state with the same key and values. Its JSON differs, for example in the order of a
+   * set.
+   */
   same: Local | undefined;
   /** True if it is a further sample of the code's states for one state of the specification. */
   isVariant: boolean;
@@ -76,7 +83,10 @@ export interface Route {
   readonly path: readonly Action[];
 }
 
-/** The check cannot go on. If `between` is set, the report names a field in which the systems differ after these two paths. */
+/**
+ * The check cannot go on. If `between` is set, the report names a field in which the systems differ
+ * after these two paths.
+ */
 export class Unfinished extends TlaError {
   readonly between: readonly [Route, Route] | undefined;
   readonly advice: string;
@@ -106,7 +116,10 @@ export interface GraphOptions {
   validate(seen: Observation): void;
   /** True if these variables are those of a recorded state. */
   fits(variables: Fields, local: Local): boolean;
-  /** The paths whose states must not be merged with others, because a test has shown that they differ. */
+  /**
+   * The paths whose states must not be merged with others, because a test has shown that they
+   * differ.
+   */
   readonly apart: readonly Route[];
   /** True if only the merger can tell whether two states are the same. */
   readonly isSplit: boolean;
@@ -128,7 +141,10 @@ export class Graph {
   private spent = 0;
   private readonly locals: Map<string, Local> = new Map();
   private readonly messages: Map<string, Message> = new Map();
-  /** The states that are kept apart, by their predecessor and action. An initial state has the number of its node. */
+  /**
+   * The states that are kept apart, by their predecessor and action. An initial state has the
+   * number of its node.
+   */
   private readonly apart: Map<string, number> = new Map();
 
   constructor(options: GraphOptions) {
@@ -149,7 +165,15 @@ export class Graph {
       const [reply] = yield* driver.run([{ node: nodes[node], path: [], next: [] }]);
       const state = reply?.state ?? { error: 'no reply' };
       if (isFailure(state)) this.failure = state;
-      else this.roots.push(this.localFor(node, state, undefined, apart.some((route) => route.node === node) ? node : -1));
+      else
+        this.roots.push(
+          this.localFor(
+            node,
+            state,
+            undefined,
+            apart.some((route) => route.node === node) ? node : -1,
+          ),
+        );
     }
   }
 
@@ -160,7 +184,9 @@ export class Graph {
       node: nodes[local.node],
       path: routeTo(local).path,
       next: [
-        ...(local.own === undefined ? select(local, local.seen.actions ?? actions(local.node), this.spent) : []),
+        ...(local.own === undefined
+          ? select(local, local.seen.actions ?? actions(local.node), this.spent)
+          : []),
         ...messages.map(delivery),
       ],
     }));
@@ -177,7 +203,8 @@ export class Graph {
     const own: Edge[] = [];
     const received = new Map(messages.map((message): [Message, Edge[]] => [message, []]));
     for (const tried of next) {
-      const message = messages.length === 0 ? undefined : messages.find((m) => isDelivery(tried.action, m));
+      const message =
+        messages.length === 0 ? undefined : messages.find((m) => isDelivery(tried.action, m));
       ((message && received.get(message)) ?? own).push(this.edgeFor(local, tried, message));
     }
     if (local.own === undefined) this.expanded.push(local);
@@ -191,19 +218,34 @@ export class Graph {
   /** True if an observation is that of a recorded state. */
   matches(seen: Reply['state'], local: Local, isKeyless: boolean = false): boolean {
     const { keysRepeat, fits } = this.options;
-    return !isFailure(seen) && (isKeyless || !keysRepeat() || seen.key === local.seen.key) && fits(seen.variables, local);
+    return (
+      !isFailure(seen) &&
+      (isKeyless || !keysRepeat() || seen.key === local.seen.key) &&
+      fits(seen.variables, local)
+    );
   }
 
   private requireSame(local: Local, seen: Reply['state']): void {
     if (this.matches(seen, local)) return;
     const route = routeTo(local);
     const path = ['create', ...edgesTo(local).map((edge) => this.text(edge))].join(', ');
-    const [before, now] = [local.seen.variables, isFailure(seen) ? {} : seen.variables].map((x) => truncate(JSON.stringify(x), 200));
+    const [before, now] = [local.seen.variables, isFailure(seen) ? {} : seen.variables].map((x) =>
+      truncate(JSON.stringify(x), 200),
+    );
     const { otherKey, otherResult } = this.options.advice;
     if (this.matches(seen, local, true))
-      throw new UnusableKey(`the system is not deterministic: ${path} gave two different keys`, otherKey, [route, route]);
-    const what = isFailure(seen) ? `failed the second time (${seen.error})` : `gave ${before} the first time and ${now} the second time`;
-    throw new Unfinished(`the system is not deterministic: ${path} ${what}`, otherResult, [route, route]);
+      throw new UnusableKey(
+        `the system is not deterministic: ${path} gave two different keys`,
+        otherKey,
+        [route, route],
+      );
+    const what = isFailure(seen)
+      ? `failed the second time (${seen.error})`
+      : `gave ${before} the first time and ${now} the second time`;
+    throw new Unfinished(`the system is not deterministic: ${path} ${what}`, otherResult, [
+      route,
+      route,
+    ]);
   }
 
   private edgeFor(from: Local, { action, seen, text }: Tried, received: Message | undefined): Edge {
@@ -216,7 +258,10 @@ export class Graph {
       to: undefined,
       failure: isFailure(seen) ? seen : undefined,
       received,
-      sent: sent === undefined || sent.length === 0 ? NO_MESSAGES : sent.map((one) => this.messageFor(one)),
+      sent:
+        sent === undefined || sent.length === 0
+          ? NO_MESSAGES
+          : sent.map((one) => this.messageFor(one)),
       steps,
       owed,
       calls,
@@ -253,22 +298,43 @@ export class Graph {
 
   /** @throws TlaError if the receiver does not exist */
   messageFor({ to, message, payload }: Sent): Message {
-    const identity = JSON.stringify({ to, message: message ?? undefined, payload: payload ?? undefined });
+    const identity = JSON.stringify({
+      to,
+      message: message ?? undefined,
+      payload: payload ?? undefined,
+    });
     return getOrCompute(this.messages, identity, () => {
       const { nodes } = this.options;
       const node = nodes.indexOf(String(to));
       if (node < 0) {
-        const known = nodes[0] === undefined ? 'the binding has no `network`' : `the nodes are ${nodes.join(', ')}`;
-        throw new TlaError('config', `The code sends a message to ${JSON.stringify(to)}, but ${known}`);
+        const known =
+          nodes[0] === undefined
+            ? 'the binding has no `network`'
+            : `the nodes are ${nodes.join(', ')}`;
+        throw new TlaError(
+          'config',
+          `The code sends a message to ${JSON.stringify(to)}, but ${known}`,
+        );
       }
-      return { id: this.messages.size, node, to, message: message ?? undefined, payload: payload ?? undefined, value: undefined };
+      return {
+        id: this.messages.size,
+        node,
+        to,
+        message: message ?? undefined,
+        payload: payload ?? undefined,
+        value: undefined,
+      };
     });
   }
 
   /** Formats an action: `Acquire(c1)`, or with a network `s1: Campaign`. */
   text({ from, action, text, received }: Edge): string {
     const node = this.options.nodes[from.node];
-    const own = text ?? (received === undefined ? actionText(action) : `Receive(${fieldText(received.message ?? received.payload)})`);
+    const own =
+      text ??
+      (received === undefined
+        ? actionText(action)
+        : `Receive(${fieldText(received.message ?? received.payload)})`);
     return node === undefined ? own : `${node}: ${own}`;
   }
 }
@@ -276,7 +342,11 @@ export class Graph {
 const NO_EFFECTS: Effects = {};
 
 function delivery({ message, payload }: Message): Action {
-  return { type: 'Receive', ...(message === undefined ? {} : { message }), ...(payload === undefined ? {} : { payload }) };
+  return {
+    type: 'Receive',
+    ...(message === undefined ? {} : { message }),
+    ...(payload === undefined ? {} : { payload }),
+  };
 }
 
 function isDelivery(action: Action, { message, payload }: Message): boolean {
@@ -289,7 +359,9 @@ export function merged(local: Local): Local {
 }
 
 export function edgesFrom(local: Local): readonly Edge[] {
-  return local.received === undefined ? (local.own ?? []) : [...(local.own ?? []), ...[...local.received.values()].flat()];
+  return local.received === undefined
+    ? (local.own ?? [])
+    : [...(local.own ?? []), ...[...local.received.values()].flat()];
 }
 
 export function edgesTo(local: Local): readonly Edge[] {
@@ -309,5 +381,8 @@ export function actionText(action: Action): string {
 }
 
 function fieldText(value: Json | undefined): string {
-  return truncate(typeof value === 'string' ? value : JSON.stringify(value ?? null).replace(/"(\w+)":/g, '$1: '), 200);
+  return truncate(
+    typeof value === 'string' ? value : JSON.stringify(value ?? null).replace(/"(\w+)":/g, '$1: '),
+    200,
+  );
 }

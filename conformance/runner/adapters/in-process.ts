@@ -36,7 +36,10 @@ import { wrapperTargets } from './wrap.ts';
 /** The check fails if one action can make more combinations of choices than this. */
 const MAX_CHOICES = 10_000;
 
-/** A system that is dropped gets this many steps to end its calls, because a call may retry for ever. */
+/**
+ * A system that is dropped gets this many steps to end its calls, because a call may retry for
+ * ever.
+ */
 const MAX_WIND_DOWN = 32;
 /** The random walks that find out whether an action moves the time. */
 const PROBE = { walks: 8, steps: 24 } as const;
@@ -53,7 +56,10 @@ interface Instance {
   prefix: Prefix | undefined;
 }
 
-/** A node in the tree of all paths. It keeps the key after its last move, which each longer path would otherwise compute again. */
+/**
+ * A node in the tree of all paths. It keeps the key after its last move, which each longer path
+ * would otherwise compute again.
+ */
 interface Prefix {
   key?: string;
   next?: Map<Action, Prefix>;
@@ -63,14 +69,19 @@ interface Attempt extends Tried {
   readonly move: Move | undefined;
 }
 
-/** The parts of a key that a report can name: the system's fields unless it has its own key, and the pending wrapped calls. */
+/**
+ * The parts of a key that a report can name: the system's fields unless it has its own key, and the
+ * pending wrapped calls.
+ */
 interface KeyParts {
   readonly fields: Snapshot | undefined;
   readonly calls: readonly string[];
 }
 
-const VIRTUAL_CLOCK = 'the clock was virtual, so a bug that needs other timing or other random numbers may be missed';
-const STILL_WAITS = 'some calls of `act` were left waiting for a later action or for `world.advance`';
+const VIRTUAL_CLOCK =
+  'the clock was virtual, so a bug that needs other timing or other random numbers may be missed';
+const STILL_WAITS =
+  'some calls of `act` were left waiting for a later action or for `world.advance`';
 
 /** The options for which a report must not advise `clock`. */
 const EXCLUDE_CLOCK = ['concurrency', 'copy'] as const;
@@ -99,11 +110,17 @@ export class InProcess implements Driver {
     this.waiter = new Waiter(setting.timeout, adapter.handlers !== undefined);
     if (adapter.clock !== undefined) this.gap = VIRTUAL_CLOCK;
     if (overlap !== undefined)
-      this.gap = overlap === 1 ? 'only one call ran at a time' : `only groups of up to ${overlap} overlapping calls were tried`;
+      this.gap =
+        overlap === 1
+          ? 'only one call ran at a time'
+          : `only groups of up to ${overlap} overlapping calls were tried`;
   }
 
   get pending(): string | undefined {
-    return this.waiter.tracker.pending ?? (this.seen.waiting.size > 0 && this.adapter.handlers === undefined ? STILL_WAITS : undefined);
+    return (
+      this.waiter.tracker.pending ??
+      (this.seen.waiting.size > 0 && this.adapter.handlers === undefined ? STILL_WAITS : undefined)
+    );
   }
 
   get isAsync(): boolean {
@@ -112,7 +129,11 @@ export class InProcess implements Driver {
 
   get isUnprovable(): boolean {
     const { isVirtual, overlap } = this.scheduling;
-    return this.adapter.handlers !== undefined && isVirtual && (this.isAsync || this.seen.usesClock || overlap !== undefined);
+    return (
+      this.adapter.handlers !== undefined &&
+      isVirtual &&
+      (this.isAsync || this.seen.usesClock || overlap !== undefined)
+    );
   }
 
   get note(): string | undefined {
@@ -121,7 +142,10 @@ export class InProcess implements Driver {
 
   notTried(hasRaces: boolean): readonly string[] {
     const { adapter, scheduling, seen } = this;
-    return [...seen.notTried(scheduling, hasRaces && adapter.concurrency !== 1), ...(adapter.handlers ? seen.notCompared() : [])];
+    return [
+      ...seen.notTried(scheduling, hasRaces && adapter.concurrency !== 1),
+      ...(adapter.handlers ? seen.notCompared() : []),
+    ];
   }
 
   *run(requests: readonly Request[]): Waiting<readonly Reply[]> {
@@ -142,7 +166,8 @@ export class InProcess implements Driver {
       const instance = this.alive[0] ?? (yield* this.replay(undefined, []));
       if (action !== undefined) {
         yield* this.step(instance, action);
-        if (instance.around.options.slice(choicesOf(action).length).some((count) => count > 1)) return undefined;
+        if (instance.around.options.slice(choicesOf(action).length).some((count) => count > 1))
+          return undefined;
       }
       return yield* this.observe(instance, {}, true);
     } catch (error) {
@@ -154,13 +179,18 @@ export class InProcess implements Driver {
     return this.tearDown(0, hasFailed);
   }
 
-  *difference(node: string | undefined, a: readonly Action[], b: readonly Action[]): Waiting<string | undefined> {
+  *difference(
+    node: string | undefined,
+    a: readonly Action[],
+    b: readonly Action[],
+  ): Waiting<string | undefined> {
     if (this.adapter.key !== undefined && this.scheduling.overlap === undefined) return undefined;
     const left = yield* this.withTeardown(this.snapshotAfter(node, a));
     const right = yield* this.withTeardown(this.snapshotAfter(node, b));
     const call = left.calls.find((text) => !right.calls.includes(text));
     return (
-      (left.fields && right.fields && firstDifference(left.fields, right.fields)) ?? (call && `the wrapped call ${truncate(call, 200)}`)
+      (left.fields && right.fields && firstDifference(left.fields, right.fields)) ??
+      (call && `the wrapped call ${truncate(call, 200)}`)
     );
   }
 
@@ -169,15 +199,24 @@ export class InProcess implements Driver {
     const outside = new Outside();
     try {
       for (const { node, path } of routes)
-        if (this.gap === undefined && !outside.isExhausted) yield* this.withTeardown(this.watch(outside, node, path));
+        if (this.gap === undefined && !outside.isExhausted)
+          yield* this.withTeardown(this.watch(outside, node, path));
     } catch (error) {
       this.gap = `the search for state outside the system failed: ${failure(error).error}`;
     }
   }
 
-  private *watch(outside: Outside, node: string | undefined, path: readonly Action[]): Waiting<void> {
+  private *watch(
+    outside: Outside,
+    node: string | undefined,
+    path: readonly Action[],
+  ): Waiting<void> {
     const instance = yield* this.replay(node, []);
-    const look = outside.around(instance.system, [this.adapter.act, ...Object.values(this.adapter.handlers ?? {})], this.unwrap);
+    const look = outside.around(
+      instance.system,
+      [this.adapter.act, ...Object.values(this.adapter.handlers ?? {})],
+      this.unwrap,
+    );
     const before = look();
     for (const action of path) yield* this.step(instance, action);
     // Vitest turns each imported module into a variable that the user has never seen.
@@ -193,8 +232,9 @@ export class InProcess implements Driver {
   }
 
   /**
-   * If an action moves the time, then the specification describes the timers, and the scheduler must leave them alone. A few random walks
-   * find that out before the search. If they miss the action, `world.advance` later fails with advice, so a miss cannot cause a pass.
+   * If an action moves the time, then the specification describes the timers, and the scheduler
+   * must leave them alone. A few random walks find that out before the search. If they miss the
+   * action, `world.advance` later fails with advice, so a miss cannot cause a pass.
    */
   private *probe(node: string | undefined): Waiting<void> {
     const { scheduling, seen } = this;
@@ -218,7 +258,8 @@ export class InProcess implements Driver {
   private *wander(random: Random): Waiting<void> {
     const instance = yield* this.replay(undefined, []);
     for (let step = 0; step < PROBE.steps && this.seen.ticks.size === 0; step++) {
-      // The type is drawn first, because a tick has no parameters and may be one among hundreds of actions.
+      // The type is drawn first, because a tick has no parameters and may be one among hundreds of
+      // actions.
       const byType = groupBy(this.listed(instance) ?? this.setting.actions, ({ type }) => type);
       const action = random.pick(random.pick([...byType.values()]) ?? []);
       if (action !== undefined) yield* this.step(instance, action);
@@ -238,15 +279,23 @@ export class InProcess implements Driver {
     }
   }
 
-  /** @param hasFailed true if there is an earlier error, which an error of `teardown` must not hide */
+  /**
+   * @param hasFailed true if there is an earlier error, which an error of `teardown` must not hide
+   */
   private *tearDown(kept: number, hasFailed: boolean): Waiting<void> {
     for (const instance of this.alive.splice(kept)) {
       const { system, work } = instance;
-      if (this.adapter.handlers !== undefined || this.scheduling.overlap !== undefined) yield* this.windDown(instance);
+      if (this.adapter.handlers !== undefined || this.scheduling.overlap !== undefined)
+        yield* this.windDown(instance);
       try {
-        if (this.adapter.teardown !== undefined) yield* this.waiter.perform(work, () => this.adapter.teardown?.(system), 'teardown');
+        if (this.adapter.teardown !== undefined)
+          yield* this.waiter.perform(work, () => this.adapter.teardown?.(system), 'teardown');
       } catch (error) {
-        if (!hasFailed) throw new TlaError('config', `\`teardown\` must work in every state, but it failed: ${messageOf(error)}`);
+        if (!hasFailed)
+          throw new TlaError(
+            'config',
+            `\`teardown\` must work in every state, but it failed: ${messageOf(error)}`,
+          );
       }
     }
   }
@@ -254,7 +303,11 @@ export class InProcess implements Driver {
   private *windDown({ scheduler, around, work }: Instance): Waiting<void> {
     // The code may still report steps or make choices.
     around.begin([]);
-    for (let left = MAX_WIND_DOWN, step = scheduler.windDown(); left > 0 && step !== undefined; left--, step = scheduler.windDown()) {
+    for (
+      let left = MAX_WIND_DOWN, step = scheduler.windDown();
+      left > 0 && step !== undefined;
+      left--, step = scheduler.windDown()
+    ) {
       try {
         yield* this.waiter.perform(work, step, 'teardown');
       } catch {
@@ -266,7 +319,10 @@ export class InProcess implements Driver {
 
   private *snapshotAfter(node: string | undefined, path: readonly Action[]): Waiting<KeyParts> {
     const instance = yield* this.replay(node, path);
-    return { fields: this.adapter.key === undefined ? this.snapshotOf(instance) : undefined, calls: instance.scheduler.heldCalls() };
+    return {
+      fields: this.adapter.key === undefined ? this.snapshotOf(instance) : undefined,
+      calls: instance.scheduler.heldCalls(),
+    };
   }
 
   private snapshotOf(instance: Instance): Snapshot {
@@ -282,12 +338,18 @@ export class InProcess implements Driver {
     } catch (error) {
       return { state: failure(error), next: [] };
     }
-    const key = this.scheduling.overlap === undefined && !this.isUnprovable && state.key !== undefined ? this.keyOf(base) : state.key;
-    if (key !== state.key) this.gap ??= '`read` changes the system, and the actions were tried only on systems that had not been read';
+    const key =
+      this.scheduling.overlap === undefined && !this.isUnprovable && state.key !== undefined
+        ? this.keyOf(base)
+        : state.key;
+    if (key !== state.key)
+      this.gap ??=
+        '`read` changes the system, and the actions were tried only on systems that had not been read';
     // The next system may need the same port or file.
     if (this.adapter.copy === undefined) yield* this.tearDown(0, false);
     const next: Tried[] = [];
-    // After a call that leaves no callback, a call in the same tick is no different from a later one.
+    // After a call that leaves no callback, a call in the same tick is no different from a later
+    // one.
     const atomic = new Set<Action>();
     for (const action of request.next) {
       const [first, second] = callsOf(action);
@@ -303,23 +365,39 @@ export class InProcess implements Driver {
       }
     }
     if (this.adapter.copy !== undefined && key !== undefined && this.keyOf(base) !== key)
-      throw new TlaError('config', '`copy` is too shallow: an action on the copy changed the original');
+      throw new TlaError(
+        'config',
+        '`copy` is too shallow: an action on the copy changed the original',
+      );
     return { state, next };
   }
 
-  /** Runs one action on a new system. It appends the action's other combinations of choices to `variants`. */
-  private *attempt({ node, path, isKeyless }: Request, base: Instance, action: Action, variants: Action[]): Waiting<Attempt> {
+  /**
+   * Runs one action on a new system. It appends the action's other combinations of choices to
+   * `variants`.
+   */
+  private *attempt(
+    { node, path, isKeyless }: Request,
+    base: Instance,
+    action: Action,
+    variants: Action[],
+  ): Waiting<Attempt> {
     let scheduler: Scheduler | undefined;
     try {
-      const instance = this.adapter.copy === undefined ? yield* this.replay(node, path, { isKeyless }) : yield* this.copied(base);
+      const instance =
+        this.adapter.copy === undefined
+          ? yield* this.replay(node, path, { isKeyless })
+          : yield* this.copied(base);
       scheduler = instance.scheduler;
       const effects = yield* this.step(instance, action);
       const given = choicesOf(action);
       const { options } = instance.around;
       const made = options.map((_, i) => given[i] ?? 0);
       for (let i = given.length; i < options.length; i++)
-        for (let option = 1; option < (options[i] ?? 0); option++) variants.push({ ...action, [CHOICES]: [...made.slice(0, i), option] });
-      if (variants.length > MAX_CHOICES) throw usageError(`${action.type} has more than ${MAX_CHOICES} combinations of choices`);
+        for (let option = 1; option < (options[i] ?? 0); option++)
+          variants.push({ ...action, [CHOICES]: [...made.slice(0, i), option] });
+      if (variants.length > MAX_CHOICES)
+        throw usageError(`${action.type} has more than ${MAX_CHOICES} combinations of choices`);
       return {
         action: made.length === 0 ? action : { ...action, [CHOICES]: made },
         seen: yield* this.observe(instance, effects, isKeyless),
@@ -335,33 +413,58 @@ export class InProcess implements Driver {
     const copy = {
       ...base,
       scheduler: this.schedulerFor(() => base.around),
-      system: yield* this.waiter.perform(base.work, () => this.adapter.copy?.(base.system) ?? base.system, 'create'),
+      system: yield* this.waiter.perform(
+        base.work,
+        () => this.adapter.copy?.(base.system) ?? base.system,
+        'create',
+      ),
     };
     this.alive.push(copy);
     if (this.keyOf(copy) === this.keyOf(base)) return copy;
     const where = firstDifference(this.snapshotOf(base), this.snapshotOf(copy)) ?? 'its key';
-    throw new TlaError('config', `\`copy\` is not faithful: the copy differs in ${where}. It must also keep the objects that fields share`);
+    throw new TlaError(
+      'config',
+      `\`copy\` is not faithful: the copy differs in ${where}. It must also keep the objects that fields share`,
+    );
   }
 
-  private *replay(node: string | undefined, path: readonly Action[], { isPatient = false, isKeyless = false } = {}): Waiting<Instance> {
+  private *replay(
+    node: string | undefined,
+    path: readonly Action[],
+    { isPatient = false, isKeyless = false } = {},
+  ): Waiting<Instance> {
     const scheduler = this.schedulerFor(() => around);
     const around: Surroundings = new Surroundings(node ?? '', scheduler);
     this.worlds.add(around.world);
     const excludesClock = EXCLUDE_CLOCK.find((option) => this.adapter[option] !== undefined);
-    const work = new Work(isPatient, this.scheduling.isVirtual ? scheduler.clock : undefined, excludesClock);
+    const work = new Work(
+      isPatient,
+      this.scheduling.isVirtual ? scheduler.clock : undefined,
+      excludesClock,
+    );
     if (this.scheduling.isVirtual) work.onPolling = () => scheduler.unblock();
     // The code gets copies, because it may keep and change them.
-    const create = (): unknown => this.adapter.create(fromJson(this.setting.constants), around.world);
+    const create = (): unknown =>
+      this.adapter.create(fromJson(this.setting.constants), around.world);
     const result = toJson(this.adapter.returns?.initial, '`returns.initial`');
     const prefix = isKeyless || this.scheduling.overlap === undefined ? undefined : this.paths;
-    const instance = { prefix, system: yield* this.waiter.perform(work, create, 'create'), around, scheduler, work, result };
+    const instance = {
+      prefix,
+      system: yield* this.waiter.perform(work, create, 'create'),
+      around,
+      scheduler,
+      work,
+      result,
+    };
     this.alive.push(instance);
     for (const action of path) yield* this.step(instance, action);
     return instance;
   }
 
   private schedulerFor(around: () => Surroundings): Scheduler {
-    return new Scheduler(this.scheduling, this.context, this.seen, () => around().world.choose([false, true]));
+    return new Scheduler(this.scheduling, this.context, this.seen, () =>
+      around().world.choose([false, true]),
+    );
   }
 
   /** Makes one move of the scheduler. */
@@ -372,7 +475,9 @@ export class InProcess implements Driver {
     const scheduled: Scheduled = {
       act: (call) => dispatch(adapter, system, call, around.world),
       hasCallbacks: () => work.hasTasks || work.clock?.hasStep === true,
-      lists: (call) => this.listed(instance)?.some((other) => JSON.stringify(other) === JSON.stringify(call)) ?? true,
+      lists: (call) =>
+        this.listed(instance)?.some((other) => JSON.stringify(other) === JSON.stringify(call)) ??
+        true,
       key: () => this.keyOf(instance),
       finalKey: () => {
         const { prefix } = instance;
@@ -390,7 +495,8 @@ export class InProcess implements Driver {
     const { taskCount } = work;
     yield* waiter.perform(work, () => scheduler.begin(action, scheduled), caller);
     if (work.taskCount > taskCount) scheduler.noteCallbacks();
-    while (overlap === undefined && scheduler.awaitsTimer) yield* waiter.perform(work, () => scheduler.fireTimer(), caller);
+    while (overlap === undefined && scheduler.awaitsTimer)
+      yield* waiter.perform(work, () => scheduler.fireTimer(), caller);
     const effects = scheduler.finish(around.end(), scheduled);
     if (scheduler.result !== undefined) instance.result = scheduler.result;
     this.noteClock(instance);
@@ -403,27 +509,44 @@ export class InProcess implements Driver {
     if (this.seen.usesClock) this.gap ??= VIRTUAL_CLOCK;
   }
 
-  /** Calls a function of the binding that only looks at the system, so that it sees the system's time. */
+  /**
+   * Calls a function of the binding that only looks at the system, so that it sees the system's
+   * time.
+   */
   private looking<T>({ work }: Instance, code: () => T): T {
     return work.clock === undefined ? code() : this.waiter.tracker.run(work, code);
   }
 
   private listed(instance: Instance): readonly Action[] | undefined {
     const { adapter, setting } = this;
-    const listed = adapter.actions && this.looking(instance, () => adapter.actions?.(instance.system, fromJson(setting.constants)));
-    const actions = listed && requireActions(toJson(listed, 'The result of `actions`'), 'The result of `actions`');
+    const listed =
+      adapter.actions &&
+      this.looking(instance, () => adapter.actions?.(instance.system, fromJson(setting.constants)));
+    const actions =
+      listed &&
+      requireActions(toJson(listed, 'The result of `actions`'), 'The result of `actions`');
     for (const action of actions ?? []) requireHandler(adapter, action);
     return actions;
   }
 
-  private *observe(instance: Instance, effects: Effects, isKeyless: boolean = false): Waiting<Observation> {
+  private *observe(
+    instance: Instance,
+    effects: Effects,
+    isKeyless: boolean = false,
+  ): Waiting<Observation> {
     const { adapter, setting } = this;
     const { system, around, scheduler, work } = instance;
     const { returns } = adapter;
     // The key comes first, because a replay does not call `read`.
-    const key = isKeyless ? undefined : ((this.isUnprovable ? instance.prefix?.key : undefined) ?? this.keyOf(instance));
-    // The variables are not compared while calls overlap, and `read` may need a lock that one of them holds.
-    let read = scheduler.isBusy && this.scheduling.isVirtual ? {} : this.looking(instance, () => adapter.read(system));
+    const key = isKeyless
+      ? undefined
+      : ((this.isUnprovable ? instance.prefix?.key : undefined) ?? this.keyOf(instance));
+    // The variables are not compared while calls overlap, and `read` may need a lock that one of
+    // them holds.
+    let read =
+      scheduler.isBusy && this.scheduling.isVirtual
+        ? {}
+        : this.looking(instance, () => adapter.read(system));
     if (isPromise(read)) read = yield* this.waiter.resultOf<object>(work, read, 'read');
     const result = 'The result of `read`';
     const own = this.looking(instance, () => requireFields(toJson(read, result), result));
@@ -446,15 +569,24 @@ export class InProcess implements Driver {
     const { scheduler, work } = instance;
     const { isUnprovable } = this;
     const isOwn = this.adapter.key !== undefined;
-    const state = isOwn ? this.looking(instance, () => this.adapter.key?.(instance.system)) : instance.system;
+    const state = isOwn
+      ? this.looking(instance, () => this.adapter.key?.(instance.system))
+      : instance.system;
     if (isOwn && state === undefined) throw new TlaError('config', '`key` returns nothing');
     const timers = scheduler.isBusy && this.scheduling.firesTimers ? '' : (work.clock?.key() ?? '');
-    const pending = isOwn || this.adapter.handlers === undefined ? timers : timers + scheduler.waitingKey();
+    const pending =
+      isOwn || this.adapter.handlers === undefined ? timers : timers + scheduler.waitingKey();
     if (typeof state === 'string') return digest(state) + pending;
-    const { key, gap } = structuralKey(state, this.unwrap, isUnprovable && !isOwn && instance.around.world.node === '');
+    const { key, gap } = structuralKey(
+      state,
+      this.unwrap,
+      isUnprovable && !isOwn && instance.around.world.node === '',
+    );
     // Naming one function or promise would suggest that a proof is within reach.
     if (isUnprovable) this.gap ??= gap && 'the key cannot see all of the state';
-    this.gap ??= gap && `${isOwn ? 'the result of `key` is not plain data' : 'the default key cannot see all of the state'}: ${gap}`;
+    this.gap ??=
+      gap &&
+      `${isOwn ? 'the result of `key` is not plain data' : 'the default key cannot see all of the state'}: ${gap}`;
     this.isKeyPartial ||= !isOwn && gap !== undefined;
     return key + pending;
   }
@@ -465,7 +597,9 @@ export class InProcess implements Driver {
   };
 }
 
-/** The check ends at an action that is stuck, and each further one could cost another time limit. */
+/**
+ * The check ends at an action that is stuck, and each further one could cost another time limit.
+ */
 function isStuck({ seen }: Tried): boolean {
   return isFailure(seen) && seen.cause instanceof Stuck;
 }

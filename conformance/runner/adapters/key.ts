@@ -1,11 +1,17 @@
 /**
- * The default key of a JavaScript system: a hash of everything that is reachable from it. Each object is numbered when it is first
- * met, so two fields that share one object differ from two fields with equal objects.
+ * The default key of a JavaScript system: a hash of everything that is reachable from it. Each
+ * object is numbered when it is first met, so two fields that share one object differ from two
+ * fields with equal objects.
  */
 import { hash } from 'node:crypto';
 import { types } from 'node:util';
 import { getOrCompute, isAnyError } from '../../support/index.ts';
-import { hasFieldsElsewhere, hasPrivateFields, type NamedValues, privateFields } from './debugger.ts';
+import {
+  hasFieldsElsewhere,
+  hasPrivateFields,
+  type NamedValues,
+  privateFields,
+} from './debugger.ts';
 
 export interface Key {
   readonly key: string;
@@ -16,7 +22,9 @@ export interface Key {
 /** Returns what an object stands for, if it belongs to the runner. */
 export type Unwrap = (x: object) => unknown;
 
-/** @param isQuick true to leave out `#private` fields, which take far longer to read than all others */
+/**
+ * @param isQuick true to leave out `#private` fields, which take far longer to read than all others
+ */
 export function structuralKey(system: unknown, unwrap: Unwrap, isQuick: boolean = false): Key {
   const fast = new Outline(system, unwrap, undefined, isQuick);
   return { key: digest(fast.parts.join()), gap: fast.gap };
@@ -47,7 +55,16 @@ export function firstDifference(left: Snapshot, right: Snapshot): string | undef
 }
 
 /** The built-in objects whose contents can be listed, besides typed arrays. */
-const READABLE: ReadonlySet<string> = new Set(['Object', 'Array', 'Map', 'Set', 'Date', 'RegExp', 'Error', 'ArrayBuffer']);
+const READABLE: ReadonlySet<string> = new Set([
+  'Object',
+  'Array',
+  'Map',
+  'Set',
+  'Date',
+  'RegExp',
+  'Error',
+  'ArrayBuffer',
+]);
 
 /** A value to describe, and the way to it. */
 interface Place {
@@ -78,18 +95,26 @@ class Outline {
     if (typeof x === 'string') return JSON.stringify(x);
     if (typeof x === 'bigint') return `${x}n`;
     if (Object.is(x, -0)) return '-0';
-    if (typeof x === 'symbol' && x.description === undefined) return this.unseen(place, 'a symbol without a description', 'Symbol');
+    if (typeof x === 'symbol' && x.description === undefined)
+      return this.unseen(place, 'a symbol without a description', 'Symbol');
     if (x === null || (typeof x !== 'object' && typeof x !== 'function')) return String(x);
     const own = this.unwrap(x);
     if (own !== x) return this.describe(own, place);
     const known = this.numbers.get(x);
     if (known !== undefined) return `@${known}`;
     this.numbers.set(x, this.numbers.size);
-    if (this.hidden !== undefined) for (const [name, value] of this.hidden(x)) this.queue.push({ value, parent: place, name });
-    if (typeof x === 'function') return this.unseen(place, `a function, which may hold state of its own`, `function ${x.name}`);
+    if (this.hidden !== undefined)
+      for (const [name, value] of this.hidden(x)) this.queue.push({ value, parent: place, name });
+    if (typeof x === 'function')
+      return this.unseen(
+        place,
+        `a function, which may hold state of its own`,
+        `function ${x.name}`,
+      );
     if (types.isProxy(x)) return this.unseen(place, 'a proxy', 'Proxy');
     const kind = Object.prototype.toString.call(x).slice(8, -1);
-    if (isOpaque(x, kind)) return this.unseen(place, `${/^[AEIO]/.test(kind) ? 'an' : 'a'} ${kind}`, kind);
+    if (isOpaque(x, kind))
+      return this.unseen(place, `${/^[AEIO]/.test(kind) ? 'an' : 'a'} ${kind}`, kind);
     const prototype: object | null = Object.getPrototypeOf(x);
     if (prototype !== null && !Object.hasOwn(prototype, 'constructor'))
       this.unseen(place, 'an object that inherits from another object', '');
@@ -98,19 +123,24 @@ class Outline {
     return `${this.contents(x, place)}{${this.fields(x, place)}}`;
   }
 
-  /** Describes what a built-in object contains besides its properties. The order of a set or map counts, because code can see it. */
+  /**
+   * Describes what a built-in object contains besides its properties. The order of a set or map
+   * counts, because code can see it.
+   */
   private contents(x: object, parent: Place): string {
     const name: unknown = Object.getPrototypeOf(x)?.constructor?.name;
     if (Array.isArray(x)) return `${name === 'Array' ? '' : name}[${x.length}]`;
     if (types.isMap(x) || types.isSet(x)) {
       for (const [key, value] of x.entries()) {
         this.queue.push({ value: key, parent, name: '' });
-        if (types.isMap(x)) this.queue.push({ value, parent, name: typeof key === 'object' ? '' : String(key) });
+        if (types.isMap(x))
+          this.queue.push({ value, parent, name: typeof key === 'object' ? '' : String(key) });
       }
       return `${name} ${x.size}`;
     }
     // The other bytes cannot be part of the key, because Node cuts small buffers from one pool.
-    if (types.isTypedArray(x) && x.byteLength < x.buffer.byteLength) this.unseen(parent, 'a view of a part of a buffer', '');
+    if (types.isTypedArray(x) && x.byteLength < x.buffer.byteLength)
+      this.unseen(parent, 'a view of a part of a buffer', '');
     // Two views of one buffer differ from views of two equal buffers.
     else if (types.isTypedArray(x)) this.queue.push({ value: x.buffer, parent, name: 'buffer' });
     if (types.isDate(x)) return `Date ${x.getTime()}`;
@@ -126,10 +156,16 @@ class Outline {
       const { value, get } = Reflect.getOwnPropertyDescriptor(x, name) ?? {};
       this.queue.push({ value: get ?? value, parent, name: String(name) });
     }
-    if (hasFieldsElsewhere(x)) this.unseen(parent, 'an object that seems to keep fields in a WeakMap', '');
+    if (hasFieldsElsewhere(x))
+      this.unseen(parent, 'an object that seems to keep fields in a WeakMap', '');
     if (hasPrivateFields(x)) {
       const found = this.isQuick ? undefined : privateFields(x);
-      if (found === undefined) this.unseen(parent, `an object whose private fields ${this.isQuick ? 'were not' : 'cannot be'} read`, '');
+      if (found === undefined)
+        this.unseen(
+          parent,
+          `an object whose private fields ${this.isQuick ? 'were not' : 'cannot be'} read`,
+          '',
+        );
       for (const [name, value] of found ?? []) this.queue.push({ value, parent, name });
     }
     return JSON.stringify(names.map(String));
@@ -150,14 +186,19 @@ function isOpaque(x: object, kind: string): boolean {
 
 const opaqueBases: WeakMap<object, { readonly name: string | undefined }> = new WeakMap();
 
-/** Names a built-in class that hides state in the objects with this prototype, as in `class Registry extends WeakMap`. */
+/**
+ * Names a built-in class that hides state in the objects with this prototype, as in
+ * `class Registry extends WeakMap`.
+ */
 function opaqueBase(prototype: object): string | undefined {
   return getOrCompute(opaqueBases, prototype, () => {
     const maker: unknown = Object.getOwnPropertyDescriptor(prototype, 'constructor')?.value;
     const parent: object | null = Object.getPrototypeOf(prototype);
     const isBuiltIn = typeof maker === 'function' && !types.isProxy(maker) && isNative(maker);
     if (!isBuiltIn) return { name: parent === null ? undefined : opaqueBase(parent) };
-    return { name: READABLE.has(maker.name) || /(Array|Error)$/.test(maker.name) ? undefined : maker.name };
+    return {
+      name: READABLE.has(maker.name) || /(Array|Error)$/.test(maker.name) ? undefined : maker.name,
+    };
   }).name;
 }
 
@@ -167,6 +208,7 @@ export function isNative(f: object): boolean {
 
 function pathOf(place: Place): string {
   const names: string[] = [];
-  for (let at: Place | undefined = place; at !== undefined; at = at.parent) if (at.name !== '') names.push(at.name);
+  for (let at: Place | undefined = place; at !== undefined; at = at.parent)
+    if (at.name !== '') names.push(at.name);
   return names.length === 0 ? 'the system' : `the field ${names.reverse().join('.')}`;
 }

@@ -1,6 +1,7 @@
 /**
- * Compares plain JSON with TLA+ values, for both bindings and logs. JSON cannot tell a set from a sequence or a string from a model value,
- * so the specification's value decides how the JSON is read.
+ * Compares plain JSON with TLA+ values, for both bindings and logs. JSON cannot tell a set from a
+ * sequence or a string from a model value, so the specification's value decides how the JSON is
+ * read.
  */
 import { elementsOf, type Heap, K_FN, K_REC, K_SET, TlaError } from '../../checker/index.ts';
 import { pairUp } from '../../support/index.ts';
@@ -28,28 +29,44 @@ export function keyName(heap: Heap, key: number): string {
 
 /** JSON text that does not depend on the order of keys. */
 export function sortedJson(x: Json): string {
-  return JSON.stringify(x, (_, y: Json) => (isFields(y) ? Object.fromEntries(Object.entries(y).sort(([a], [b]) => (a < b ? -1 : 1))) : y));
+  return JSON.stringify(x, (_, y: Json) =>
+    isFields(y) ? Object.fromEntries(Object.entries(y).sort(([a], [b]) => (a < b ? -1 : 1))) : y,
+  );
 }
 
 /** @throws TlaError for an infinite set */
 export function finiteElements(heap: Heap, set: number): readonly number[] {
   if (heap.kind(set) === K_SET) return elementsOf(heap, set);
-  if (!heap.isEnumerable(set)) throw new TlaError('evaluation', `${heap.toText(set)} has no JSON form`);
+  if (!heap.isEnumerable(set))
+    throw new TlaError('evaluation', `${heap.toText(set)} has no JSON form`);
   return elementsOf(heap, heap.norm(set));
 }
 
 /** True if the JSON stands for the value. */
-export function fits(heap: Heap, x: Json | undefined, id: number, options: MatchOptions = {}): boolean {
+export function fits(
+  heap: Heap,
+  x: Json | undefined,
+  id: number,
+  options: MatchOptions = {},
+): boolean {
   const scalar = scalarOf(heap, id);
   if (scalar !== undefined) return x === scalar || (x === null && isNilName(scalar));
-  if (typeof x !== 'object') return options.mayBeText === true && hasTextForm(heap, id) && x === heap.toText(id);
+  if (typeof x !== 'object')
+    return options.mayBeText === true && hasTextForm(heap, id) && x === heap.toText(id);
   if (heap.isSet(id)) return fitsSet(heap, itemsIn(x), id, options);
-  if (isFields(x)) return heap.kind(id) === K_REC ? fitsRecord(heap, x, id, options) : fitsByName(heap, x, id, options);
+  if (isFields(x))
+    return heap.kind(id) === K_REC
+      ? fitsRecord(heap, x, id, options)
+      : fitsByName(heap, x, id, options);
   const items = x ?? [];
   if (items.length !== heap.fnSize(id)) return false;
-  if (heap.isSeq(id) || isFromZero(heap, id)) return items.every((item, i) => fits(heap, item, heap.fnValue(id, i), options));
+  if (heap.isSeq(id) || isFromZero(heap, id))
+    return items.every((item, i) => fits(heap, item, heap.fnValue(id, i), options));
   // An array also stands for a record whose fields are named "0", "1" and so on.
-  return fitsPairs(heap, items, id, options) || fitsByName(heap, Object.fromEntries(items.entries()), id, options);
+  return (
+    fitsPairs(heap, items, id, options) ||
+    fitsByName(heap, Object.fromEntries(items.entries()), id, options)
+  );
 }
 
 /** The part of a JSON collection that stands for `f[key]`. */
@@ -67,16 +84,25 @@ function isFromZero(heap: Heap, f: number): boolean {
   if (heap.kind(f) !== K_FN) return false;
   const domain = heap.domain(f);
   const last = heap.fnSize(f) - 1;
-  return scalarOf(heap, heap.elem(domain, 0)) === 0 && scalarOf(heap, heap.elem(domain, last)) === last;
+  return (
+    scalarOf(heap, heap.elem(domain, 0)) === 0 && scalarOf(heap, heap.elem(domain, last)) === last
+  );
 }
 
 function hasTextForm(heap: Heap, id: number): boolean {
   return heap.isSet(id) ? heap.kind(id) !== K_SET : heap.kind(id) === K_FN;
 }
 
-function fitsSet(heap: Heap, items: readonly Json[] | undefined, set: number, options: MatchOptions): boolean {
+function fitsSet(
+  heap: Heap,
+  items: readonly Json[] | undefined,
+  set: number,
+  options: MatchOptions,
+): boolean {
   const isImpossible =
-    heap.kind(set) === K_SET ? items?.length !== heap.size(set) : options.mustBeFinite !== true && !heap.isEnumerable(set);
+    heap.kind(set) === K_SET
+      ? items?.length !== heap.size(set)
+      : options.mustBeFinite !== true && !heap.isEnumerable(set);
   if (isImpossible) return false;
   const elements = finiteElements(heap, set);
   if (items === undefined) return false;
@@ -86,7 +112,10 @@ function fitsSet(heap: Heap, items: readonly Json[] | undefined, set: number, op
 }
 
 function repeatsObject(items: readonly Json[]): boolean {
-  return items.some((item) => typeof item === 'object') && new Set(items.map(sortedJson)).size < items.length;
+  return (
+    items.some((item) => typeof item === 'object') &&
+    new Set(items.map(sortedJson)).size < items.length
+  );
 }
 
 function fitsRecord(heap: Heap, x: Fields, record: number, options: MatchOptions): boolean {
@@ -114,7 +143,11 @@ function fitsByName(heap: Heap, x: Fields, f: number, options: MatchOptions): bo
 }
 
 function fitsPairs(heap: Heap, items: readonly Json[], f: number, options: MatchOptions): boolean {
-  return pairUp(items, functionEntries(heap, f), (item, [key, value]) => isPairFor(heap, item, key) && fits(heap, item[1], value, options));
+  return pairUp(
+    items,
+    functionEntries(heap, f),
+    (item, [key, value]) => isPairFor(heap, item, key) && fits(heap, item[1], value, options),
+  );
 }
 
 function isPairFor(heap: Heap, item: Json, key: number): item is readonly [Json, Json] {

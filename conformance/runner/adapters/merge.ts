@@ -1,11 +1,25 @@
-/** Decides which states of a live system count as one, and notices when their number seems to have no bound. */
+/**
+ * Decides which states of a live system count as one, and notices when their number seems to have
+ * no bound.
+ */
 
 import { getOrCompute } from '../../support/index.ts';
-import { type Advice, edgesTo, type Local, merged, routeTo, Unfinished, UnusableKey } from './graph.ts';
+import {
+  type Advice,
+  edgesTo,
+  type Local,
+  merged,
+  routeTo,
+  Unfinished,
+  UnusableKey,
+} from './graph.ts';
 import type { State } from './steps.ts';
 import type { Variables } from './variables.ts';
 
-/** A key grows without bound if the same variables occur with this many keys on one path, or with `MAX_KEYS` keys in all. */
+/**
+ * A key grows without bound if the same variables occur with this many keys on one path, or with
+ * `MAX_KEYS` keys in all.
+ */
 const MAX_KEYS_ON_PATH = 64;
 const MAX_KEYS = 5000;
 /** Replays make longer paths slow, and an unbounded specification is their usual cause. */
@@ -35,7 +49,11 @@ export class Merger {
     this.options = options;
   }
 
-  /** Returns the first state with this key and these values. @param states one state, or several after a race @throws Unfinished */
+  /**
+   * Returns the first state with this key and these values.
+   * @param states one state, or several after a race
+   * @throws Unfinished
+   */
   merge(local: Local, states: readonly State[]): Local {
     const { detectsGrowth, isSplit, advice } = this.options;
     const variants = this.options.variants();
@@ -46,7 +64,11 @@ export class Merger {
         'Bound the model with a CONSTRAINT, or set --max-states if it is finite',
       );
     if (local.seen.isBusy === true && isSplit) {
-      const first = getOrCompute(this.busy, `${local.apart} ${local.seen.key} ${states.join(' ')}`, () => local);
+      const first = getOrCompute(
+        this.busy,
+        `${local.apart} ${local.seen.key} ${states.join(' ')}`,
+        () => local,
+      );
       if (first !== local && local.own === undefined) local.same ??= first;
     }
     if (local.values !== undefined || local.seen.isBusy === true) return merged(local);
@@ -62,13 +84,16 @@ export class Merger {
     if (local.same !== undefined) return local.same;
     local.isVariant = variants !== undefined && (group.size > 0 || states.length > 1);
     group.set(key, local);
-    if (detectsGrowth && variants === undefined && group.size >= MAX_KEYS_ON_PATH) requireBound(local, group, advice);
+    if (detectsGrowth && variants === undefined && group.size >= MAX_KEYS_ON_PATH)
+      requireBound(local, group, advice);
     return local;
   }
 }
 
 function requireBound(local: Local, group: ReadonlyMap<string, Local>, advice: Advice): void {
-  const earlier = edgesTo(local).filter(({ from }) => from.values?.every((value, i) => value === local.values?.[i]));
+  const earlier = edgesTo(local).filter(({ from }) =>
+    from.values?.every((value, i) => value === local.values?.[i]),
+  );
   if (earlier.length < MAX_KEYS_ON_PATH && group.size < MAX_KEYS) return;
   const [first = local] = group.values();
   throw new UnusableKey(

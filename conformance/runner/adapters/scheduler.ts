@@ -1,16 +1,19 @@
 /**
- * Decides when the code of one system runs. The search asks for one move at a time, and all promise callbacks run between two moves:
+ * Decides when the code of one system runs. The search asks for one move at a time, and all promise
+ * callbacks run between two moves:
  *
  * - start a call, which is an action of the specification;
  * - start two calls in one tick, so that their promise callbacks interleave;
  * - let a wrapped call run, and return at once or in a later move, as a remote database does;
  * - fire the next timer, unless the binding moves the time itself.
  *
- * Calls that overlap form a group. The group ends when the system is quiet, and must then match some serial order of its calls.
- * Without `overlap`, only the first move exists: wrapped calls and awaited timers complete within it, so each call is a whole group.
+ * Calls that overlap form a group. The group ends when the system is quiet, and must then match
+ * some serial order of its calls. Without `overlap`, only the first move exists: wrapped calls and
+ * awaited timers complete within it, so each call is a whole group.
  *
- * With a virtual clock, a system is quiet once no move but a new call could make progress, and a call that is still running waits for a
- * later action. With real clocks, it is quiet once all calls have returned.
+ * With a virtual clock, a system is quiet once no move but a new call could make progress, and a
+ * call that is still running waits for a later action. With real clocks, it is quiet once all calls
+ * have returned.
  */
 import type { AsyncLocalStorage } from 'node:async_hooks';
 import { TlaError } from '../../checker/index.ts';
@@ -46,7 +49,10 @@ interface Awaited {
 /** A wrapped call that has not returned. */
 interface Held extends Awaited {
   readonly text: string;
-  /** True if it was made while the time moved. The time then waits for it, or every later timer of that tick would be late. */
+  /**
+   * True if it was made while the time moved. The time then waits for it, or every later timer of
+   * that tick would be late.
+   */
   readonly pausesClock: boolean;
   run(): Promise<Result>;
   isRunning?: boolean;
@@ -62,7 +68,9 @@ interface Result {
 export interface Move {
   readonly started: Task[];
   text?: () => string;
-  /** True if it has left callbacks, so that a further call in the same tick could make a difference. */
+  /**
+   * True if it has left callbacks, so that a further call in the same tick could make a difference.
+   */
   isAsync?: boolean;
   /** The promise of `world.advance`, if the move has called it. */
   advanced?: Promise<void>;
@@ -83,13 +91,22 @@ export interface Scheduled {
   finalKey(): string;
 }
 
-/** With real clocks, no call starts while this many timers are pending, or they could pile up without bound. */
+/**
+ * With real clocks, no call starts while this many timers are pending, or they could pile up
+ * without bound.
+ */
 const MAX_TIMERS = 6;
-/** With a virtual clock, at most this many timers of a group fire while a wrapped call is held. An interval could overtake it for ever. */
+/**
+ * With a virtual clock, at most this many timers of a group fire while a wrapped call is held. An
+ * interval could overtake it for ever.
+ */
 const MAX_OVERTAKES = 2;
 /** A call that has not returned after this many timers counts as stuck. */
 const MAX_FIRED = 500;
-/** A loop of wrapped calls that complete at once never yields to the event loop, so no time limit could end it. */
+/**
+ * A loop of wrapped calls that complete at once never yields to the event loop, so no time limit
+ * could end it.
+ */
 const MAX_CALLS_IN_MOVE = 10_000;
 
 export class Scheduler {
@@ -103,7 +120,10 @@ export class Scheduler {
   private readonly tasks: Tasks = new Tasks();
   private readonly held: Held[] = [];
   private readonly timers: Map<Timer, Awaited> = new Map();
-  private group: { fired: number; overtakes: number; isReported?: true } = { fired: 0, overtakes: 0 };
+  private group: { fired: number; overtakes: number; isReported?: true } = {
+    fired: 0,
+    overtakes: 0,
+  };
   private callsInMove = 0;
   private isTimeRead = false;
   /** Outside of moves, as in `create` and `read`, wrapped calls run at once. */
@@ -111,12 +131,18 @@ export class Scheduler {
   private failure: { readonly error: unknown } | undefined;
 
   /** @param choose makes the search try both answers */
-  constructor(settings: Scheduling, context: AsyncLocalStorage<Context>, seen: Seen, choose: () => boolean) {
+  constructor(
+    settings: Scheduling,
+    context: AsyncLocalStorage<Context>,
+    seen: Seen,
+    choose: () => boolean,
+  ) {
     const { overlap, lateness } = settings;
     this.settings = settings;
     this.context = context;
     this.seen = seen;
-    if (overlap !== undefined) this.clock.onSet = (timer) => void this.timers.set(timer, { task: context.getStore()?.task });
+    if (overlap !== undefined)
+      this.clock.onSet = (timer) => void this.timers.set(timer, { task: context.getStore()?.task });
     // One delay for each move keeps the number of choices linear in the number of timers.
     if (lateness !== undefined)
       this.clock.lateness = () => {
@@ -129,12 +155,16 @@ export class Scheduler {
   get isBusy(): boolean {
     const { overlap, isVirtual } = this.settings;
     if (overlap === undefined) return false;
-    return isVirtual ? this.held.some((call) => !call.isRunning) || this.awaitsTimer : this.tasks.running !== undefined;
+    return isVirtual
+      ? this.held.some((call) => !call.isRunning) || this.awaitsTimer
+      : this.tasks.running !== undefined;
   }
 
   /** True if a running call may be waiting for a timer that the scheduler can fire. */
   get awaitsTimer(): boolean {
-    return this.settings.firesTimers && this.clock.timers.size > 0 && this.tasks.running !== undefined;
+    return (
+      this.settings.firesTimers && this.clock.timers.size > 0 && this.tasks.running !== undefined
+    );
   }
 
   /** The number of further calls that may start now. */
@@ -146,7 +176,10 @@ export class Scheduler {
     return this.clock.timers.size >= MAX_TIMERS ? 0 : overlap - Math.max(group.length, unawaited);
   }
 
-  /** The moves that are possible now, except for pairs: `own` if another call may start, and the completions. */
+  /**
+   * The moves that are possible now, except for pairs: `own` if another call may start, and the
+   * completions.
+   */
   moves(own: readonly Action[]): readonly Action[] {
     const move = (awaited: Awaited | undefined, at: number, phase: string): Action => ({
       type: this.ownerOf(awaited)?.action.type ?? BACKGROUND,
@@ -154,7 +187,11 @@ export class Scheduler {
       [PHASE]: phase,
     });
     const completions = this.held.flatMap((call, i) =>
-      call.isRunning ? [] : (call.result === undefined ? ['return', 'run'] : ['return']).map((phase) => move(call, i, phase)),
+      call.isRunning
+        ? []
+        : (call.result === undefined ? ['return', 'run'] : ['return']).map((phase) =>
+            move(call, i, phase),
+          ),
     );
     const [timer] = this.settings.firesTimers ? this.clock.pending() : [];
     if (timer !== undefined && (completions.length === 0 || this.group.overtakes < MAX_OVERTAKES))
@@ -162,11 +199,20 @@ export class Scheduler {
     if (this.room <= 0) return completions;
     // A race between different calls is easier to read, so it should be found first.
     const started = this.tasks.group.map(({ action }) => actionText(action));
-    const isStarted = (action: Action): number => Number(started.length > 0 && started.includes(actionText(action)));
-    return [...own.filter((action) => this.mayJoin(action)).toSorted((a, b) => isStarted(a) - isStarted(b)), ...completions];
+    const isStarted = (action: Action): number =>
+      Number(started.length > 0 && started.includes(actionText(action)));
+    return [
+      ...own
+        .filter((action) => this.mayJoin(action))
+        .toSorted((a, b) => isStarted(a) - isStarted(b)),
+      ...completions,
+    ];
   }
 
-  /** Begins a move. The caller waits for the result and for all callbacks, and then calls `finish`. @throws the code's error */
+  /**
+   * Begins a move. The caller waits for the result and for all callbacks, and then calls `finish`.
+   * @throws the code's error
+   */
   begin(action: Action, system: Scheduled): unknown {
     const { overlap, isVirtual } = this.settings;
     const at = action[PENDING];
@@ -177,19 +223,24 @@ export class Scheduler {
     if (typeof at === 'number') return this.complete(at, action[PHASE] === 'return');
     const [first, second] = callsOf(action);
     let ended = this.start(first, system);
-    if (second !== undefined && !(this.mayJoin(second) && system.lists(second))) this.move.isVoid = true;
+    if (second !== undefined && !(this.mayJoin(second) && system.lists(second)))
+      this.move.isVoid = true;
     else if (second !== undefined) ended = Promise.all([ended, this.startSecond(second, system)]);
     return overlap === undefined || isVirtual ? ended : undefined;
   }
 
   private mayJoin({ type }: Action): boolean {
-    const isStarted = (other: string): boolean => this.tasks.group.some(({ action }) => action.type === other);
-    return !this.settings.neverOverlap.some(([a, b]) => (a === type && isStarted(b)) || (b === type && isStarted(a)));
+    const isStarted = (other: string): boolean =>
+      this.tasks.group.some(({ action }) => action.type === other);
+    return !this.settings.neverOverlap.some(
+      ([a, b]) => (a === type && isStarted(b)) || (b === type && isStarted(a)),
+    );
   }
 
   /**
-   * Released bindings, which have real clocks, hold a call back without `world.skip`. Such a call changes nothing when it starts, and
-   * returns at once or before the first call. A lost call looks the same, so a verdict that rests on this guess says so.
+   * Released bindings, which have real clocks, hold a call back without `world.skip`. Such a call
+   * changes nothing when it starts, and returns at once or before the first call. A lost call looks
+   * the same, so a verdict that rests on this guess says so.
    */
   private startSecond(action: Action, system: Scheduled): Promise<unknown> | undefined {
     if (this.settings.isVirtual) return this.start(action, system);
@@ -213,7 +264,10 @@ export class Scheduler {
     move.started.push(task);
     task.isPending = true;
     // A context slows down every promise, so it is set only where something reads it.
-    const made = settings.overlap === undefined ? system.act(action) : this.context.run({ task }, system.act, action);
+    const made =
+      settings.overlap === undefined
+        ? system.act(action)
+        : this.context.run({ task }, system.act, action);
     if (isPromise(made) || system.hasCallbacks()) this.noteCallbacks();
     const end = (value: unknown): void => {
       task.isPending = false;
@@ -226,7 +280,10 @@ export class Scheduler {
     return void end(made);
   }
 
-  /** Records that the move has left callbacks. Those of `world.advance` do not count, because no call shares their tick. */
+  /**
+   * Records that the move has left callbacks. Those of `world.advance` do not count, because no
+   * call shares their tick.
+   */
   noteCallbacks(): void {
     if (this.move.advanced !== undefined) return;
     this.move.isAsync = true;
@@ -243,13 +300,18 @@ export class Scheduler {
     void this.watched(task, call.then(end));
   }
 
-  /** Only a call that joins another one is excused. Alone, it must take its step if that is enabled. */
+  /**
+   * Only a call that joins another one is excused. Alone, it must take its step if that is enabled.
+   */
   skip(): void {
     const task = this.isInMove ? this.currentTask() : undefined;
     if (task !== undefined && task !== this.tasks.group[0]) task.isSkipped = true;
   }
 
-  /** Like `skip`, but for a guard that the user wrote. It may hide a bug of the code, so the verdict names the action. */
+  /**
+   * Like `skip`, but for a guard that the user wrote. It may hide a bug of the code, so the verdict
+   * names the action.
+   */
   holdBack(): void {
     if (this.isInMove) this.seen.heldBack.add(this.currentTask().action.type);
     this.skip();
@@ -257,50 +319,78 @@ export class Scheduler {
 
   private currentTask(): Task {
     const own = this.context.getStore()?.task;
-    return (own && this.tasks.group.includes(own) ? own : this.move.started.at(-1)) ?? this.tasks.background();
+    return (
+      (own && this.tasks.group.includes(own) ? own : this.move.started.at(-1)) ??
+      this.tasks.background()
+    );
   }
 
-  /** A rejection fails the move in which it happens. The report names the call that rejected, if the move's own text does not. */
+  /**
+   * A rejection fails the move in which it happens. The report names the call that rejected, if the
+   * move's own text does not.
+   */
   private watched(task: Task, call: Promise<void>): Promise<void> {
     return call.catch((error: unknown) => {
       const [first, second] = this.move.started;
-      const isClear = (first === task && second === undefined) || error instanceof TlaError || isNotWritten(error);
+      const isClear =
+        (first === task && second === undefined) ||
+        error instanceof TlaError ||
+        isNotWritten(error);
       task.isPending = false;
       const which = this.tasks.group.includes(task) ? 'call' : 'earlier call';
-      this.failure ??= { error: isClear ? error : new Error(`the ${which} ${task.text} rejected: ${messageOf(error)}`, { cause: error }) };
+      this.failure ??= {
+        error: isClear
+          ? error
+          : new Error(`the ${which} ${task.text} rejected: ${messageOf(error)}`, { cause: error }),
+      };
     });
   }
 
-  /** Records taken or owed steps until the end of the group. @returns false if they are to be compared at once instead */
+  /**
+   * Records taken or owed steps until the end of the group.
+   * @returns false if they are to be compared at once instead
+   */
   report(kind: 'steps' | 'owed', steps: readonly Action[]): boolean {
-    if (this.settings.overlap === undefined || !this.settings.isVirtual || !this.isInMove) return false;
+    if (this.settings.overlap === undefined || !this.settings.isVirtual || !this.isInMove)
+      return false;
     const task = this.currentTask();
     task[kind] = [...(task[kind] ?? []), ...steps];
     return true;
   }
 
-  /** Runs a callback that the code has passed to a wrapped function, as in `db.transaction(work)`. Its own wrapped calls are held again. */
+  /**
+   * Runs a callback that the code has passed to a wrapped function, as in `db.transaction(work)`.
+   * Its own wrapped calls are held again.
+   */
   callBack(call: () => unknown): unknown {
     return this.context.run({ task: this.context.getStore()?.task }, call);
   }
 
-  /** Holds a wrapped call until the search completes it. Calls that its target makes belong to it. */
+  /**
+   * Holds a wrapped call until the search completes it. Calls that its target makes belong to it.
+   */
   async intercept(text: () => string, perform: () => unknown): Promise<unknown> {
     const { task, inside } = this.context.getStore() ?? {};
     this.seen.isAsync ||= this.isInMove;
     if (this.isInMove && ++this.callsInMove > MAX_CALLS_IN_MOVE) {
       this.failure ??= {
-        error: new Error(`it still calls ${text()} after ${grouped(MAX_CALLS_IN_MOVE)} wrapped calls, so it seems to poll for ever`),
+        error: new Error(
+          `it still calls ${text()} after ${grouped(MAX_CALLS_IN_MOVE)} wrapped calls, so it seems to poll for ever`,
+        ),
       };
       // A loop that retries would catch a rejection.
       return new Promise(() => {});
     }
-    if (this.settings.overlap === undefined || !this.isInMove || inside?.isRunning) return perform();
+    if (this.settings.overlap === undefined || !this.isInMove || inside?.isRunning)
+      return perform();
     return new Promise((resolve, reject) => {
       const run = async (): Promise<Result> => {
         try {
           const value = await perform();
-          return { text: value === undefined ? 'returns' : `returns ${valueText(value)}`, deliver: () => resolve(value) };
+          return {
+            text: value === undefined ? 'returns' : `returns ${valueText(value)}`,
+            deliver: () => resolve(value),
+          };
         } catch (error) {
           return { text: `throws ${String(error)}`, deliver: () => reject(error) };
         }
@@ -323,7 +413,8 @@ export class Scheduler {
     move.text = () => moveText(task, call.text, 'runs');
     call.isRunning = true;
     this.pauseClock();
-    const result = call.result ?? (await this.context.run({ task: call.task, inside: call }, call.run));
+    const result =
+      call.result ?? (await this.context.run({ task: call.task, inside: call }, call.run));
     call.result = result;
     call.isRunning = false;
     if (returns) {
@@ -339,8 +430,10 @@ export class Scheduler {
   fireTimer(): void {
     const { group, tasks, settings } = this;
     const [timer] = this.clock.pending();
-    if (timer === undefined) throw new Error('a timer that was pending in an earlier run is missing');
-    if (settings.isVirtual && ++group.fired > MAX_FIRED) throw new Error(`${tasks.running?.text ?? 'a call'} ${STILL_RUNNING}`);
+    if (timer === undefined)
+      throw new Error('a timer that was pending in an earlier run is missing');
+    if (settings.isVirtual && ++group.fired > MAX_FIRED)
+      throw new Error(`${tasks.running?.text ?? 'a call'} ${STILL_RUNNING}`);
     if (settings.isVirtual && this.held.some((call) => !call.isRunning)) group.overtakes += 1;
     if (settings.overlap !== undefined) {
       const origin = this.timers.get(timer);
@@ -357,7 +450,10 @@ export class Scheduler {
   advance(milliseconds: number, isStalled: boolean): Promise<void> {
     const { isVirtual, firesTimers } = this.settings;
     if (!isVirtual || (firesTimers && this.isInMove))
-      throw new TlaError('config', `world.${isStalled ? 'stall' : 'advance'} needs \`clock: 'virtual'\` in the binding`);
+      throw new TlaError(
+        'config',
+        `world.${isStalled ? 'stall' : 'advance'} needs \`clock: 'virtual'\` in the binding`,
+      );
     if (this.isInMove) this.seen.ticks.add(this.currentTask().action.type);
     this.move.advanced = this.clock.advance(milliseconds, isStalled);
     return this.move.advanced;
@@ -369,31 +465,51 @@ export class Scheduler {
     return this.clock.now;
   }
 
-  /** The task whose code waits for a wrapped call or a timer. Undefined for work in the background. */
+  /**
+   * The task whose code waits for a wrapped call or a timer. Undefined for work in the background.
+   */
   private ownerOf(awaited: Awaited | undefined): Task | undefined {
     const task = awaited?.task;
-    return task && (task.isRunning || (this.settings.isVirtual && this.tasks.group.includes(task))) ? task : undefined;
+    return task && (task.isRunning || (this.settings.isVirtual && this.tasks.group.includes(task)))
+      ? task
+      : undefined;
   }
 
-  /** Ends a move. @returns its effects, with the group's calls if the system is quiet @throws the code's error */
+  /**
+   * Ends a move.
+   * @returns its effects, with the group's calls if the system is quiet
+   * @throws the code's error
+   */
   finish(effects: Effects, system: Scheduled): Effects {
     const { settings, tasks, move, held, clock } = this;
     this.isInMove = false;
-    // No time passes within a tick. And steps that are compared at once would have to cover both calls.
-    if (move.started.length > 1 && (move.advanced !== undefined || effects.steps !== undefined)) move.isVoid = true;
+    // No time passes within a tick. And steps that are compared at once would have to cover both
+    // calls.
+    if (move.started.length > 1 && (move.advanced !== undefined || effects.steps !== undefined))
+      move.isVoid = true;
     if (this.failure !== undefined) throw this.failure.error;
-    this.seen.isAsync ||= settings.firesTimers && (clock.timers.size > 0 || this.seen.longestFired >= 0);
+    this.seen.isAsync ||=
+      settings.firesTimers && (clock.timers.size > 0 || this.seen.longestFired >= 0);
     if (settings.overlap === undefined) {
       if (settings.comparesResults) this.keepResult();
       return { ...effects, ...this.closeGroup() };
     }
-    const stuck = settings.isVirtual || held.length + clock.timers.size > 0 ? undefined : tasks.running;
+    const stuck =
+      settings.isVirtual || held.length + clock.timers.size > 0 ? undefined : tasks.running;
     if (stuck !== undefined)
-      throw new Error(`${stuck.text} ${NEVER_RETURNS}. If it should wait for a later action, set \`clock: 'virtual'\``);
+      throw new Error(
+        `${stuck.text} ${NEVER_RETURNS}. If it should wait for a later action, set \`clock: 'virtual'\``,
+      );
     if (effects.steps !== undefined) this.group.isReported = true;
     if (!this.isBusy) {
-      for (const { delay } of clock.timers.values()) this.seen.longestLeft = Math.max(this.seen.longestLeft, delay);
-      return { owed: tasks.owed(), ...effects, calls: this.group.isReported ? [] : tasks.calls(), ...this.closeGroup() };
+      for (const { delay } of clock.timers.values())
+        this.seen.longestLeft = Math.max(this.seen.longestLeft, delay);
+      return {
+        owed: tasks.owed(),
+        ...effects,
+        calls: this.group.isReported ? [] : tasks.calls(),
+        ...this.closeGroup(),
+      };
     }
     const fresh = this.pending().filter((one) => one.madeIn === undefined);
     const now = fresh.length === 0 ? '' : system.finalKey();
@@ -403,16 +519,22 @@ export class Scheduler {
 
   private closeGroup(): Effects {
     this.group = { fired: 0, overtakes: 0 };
-    for (const task of this.tasks.group) if (task.isRunning) this.seen.waiting.add(task.action.type);
+    for (const task of this.tasks.group)
+      if (task.isRunning) this.seen.waiting.add(task.action.type);
     return this.tasks.close();
   }
 
   private keepResult(): void {
     const [first, ...others] = this.tasks.all.filter(({ result }) => result !== undefined);
     if (first === undefined) return;
-    const other = others.find(({ result }) => JSON.stringify(result) !== JSON.stringify(first.result));
+    const other = others.find(
+      ({ result }) => JSON.stringify(result) !== JSON.stringify(first.result),
+    );
     if (other !== undefined)
-      throw new TlaError('config', `${first.text} and ${other.text} return in one step, but \`returns\` holds one result. Use world.calls`);
+      throw new TlaError(
+        'config',
+        `${first.text} and ${other.text} return in one step, but \`returns\` holds one result. Use world.calls`,
+      );
     this.result = first.result;
   }
 
@@ -428,8 +550,10 @@ export class Scheduler {
   }
 
   /**
-   * Takes a step towards the end of the calls in progress, before the system is dropped. Their `finally` blocks may clear state that
-   * outlives the system, such as a module's table of running requests. @returns the step, or undefined if nothing is left to do
+   * Takes a step towards the end of the calls in progress, before the system is dropped. Their
+   * `finally` blocks may clear state that outlives the system, such as a module's table of running
+   * requests.
+   * @returns the step, or undefined if nothing is left to do
    */
   windDown(): (() => unknown) | undefined {
     this.isInMove = false;
@@ -460,19 +584,37 @@ export class Scheduler {
     return [...this.held, ...this.clock.pending().flatMap((timer) => this.timers.get(timer) ?? [])];
   }
 
-  /** Identifies the calls in progress. Only the order of timers counts, because the delays of a retry may grow for ever. */
+  /**
+   * Identifies the calls in progress. Only the order of timers counts, because the delays of a
+   * retry may grow for ever.
+   */
   key(): string {
     const { isVirtual } = this.settings;
     if (isVirtual && !this.isBusy) return '';
     const { all } = this.tasks;
     const pending = this.pending().map((one) => {
       const owner = this.ownerOf(one);
-      return [owner && all.indexOf(owner), one.text, one.isRunning === true, one.result?.text, (owner ?? isVirtual) && one.madeIn];
+      return [
+        owner && all.indexOf(owner),
+        one.text,
+        one.isRunning === true,
+        one.result?.text,
+        (owner ?? isVirtual) && one.madeIn,
+      ];
     });
     const isActive = (task: Task): boolean =>
-      task.isRunning || (isVirtual && (task.isBackground || this.pending().some((one) => one.task === task)));
+      task.isRunning ||
+      (isVirtual && (task.isBackground || this.pending().some((one) => one.task === task)));
     const tasks = all.map((task) => task.key(isActive(task)));
-    return digest(JSON.stringify([pending, tasks, this.group.isReported, this.group.overtakes, this.isTimeRead && this.clock.now]));
+    return digest(
+      JSON.stringify([
+        pending,
+        tasks,
+        this.group.isReported,
+        this.group.overtakes,
+        this.isTimeRead && this.clock.now,
+      ]),
+    );
   }
 }
 

@@ -1,4 +1,7 @@
-/** What the schedulers of one search have seen the code do, and what the verdict must therefore name as not tried. */
+/**
+ * What the schedulers of one search have seen the code do, and what the verdict must therefore name
+ * as not tried.
+ */
 import type { Scheduling } from './contract.ts';
 
 const FIRED_TIMERS =
@@ -11,10 +14,16 @@ export class Seen {
   isAsync = false;
   usesClock = false;
   usesTimers = false;
-  /** The longest delay of a timer that the scheduler has fired, and of one that was pending in a quiet system. */
+  /**
+   * The longest delay of a timer that the scheduler has fired, and of one that was pending in a
+   * quiet system.
+   */
   longestFired = -1;
   longestLeft = -1;
-  /** The types of the actions that have moved the time, that have returned a value, and that have waited for a later action. */
+  /**
+   * The types of the actions that have moved the time, that have returned a value, and that have
+   * waited for a later action.
+   */
   readonly ticks: Set<string> = new Set();
   readonly returning: Set<string> = new Set();
   readonly waiting: Set<string> = new Set();
@@ -22,7 +31,10 @@ export class Seen {
   readonly heldBack: Set<string> = new Set();
 
   /** @param hasOverlap true if this search or another one lets calls overlap */
-  notTried({ firesTimers, lateness, neverOverlap }: Scheduling, hasOverlap: boolean): readonly string[] {
+  notTried(
+    { firesTimers, lateness, neverOverlap }: Scheduling,
+    hasOverlap: boolean,
+  ): readonly string[] {
     const { isAsync, usesTimers, ticks, longestLeft, heldBack } = this;
     const isTimeFrozen = !firesTimers && ticks.size === 0;
     return [
@@ -30,9 +42,12 @@ export class Seen {
       ...neverOverlap.map(([a, b]) => `${a} overlapping ${b} (\`neverOverlap\`)`),
       ticks.size > 0 && `other calls while the time moves in ${namesIn(ticks)}`,
       usesTimers && isTimeFrozen && 'timers with a delay, because no action moved the time',
-      firesTimers && longestLeft > this.longestFired && `a timer of ${longestLeft} ms, because shorter timers always came first`,
+      firesTimers &&
+        longestLeft > this.longestFired &&
+        `a timer of ${longestLeft} ms, because shorter timers always came first`,
       usesTimers && !isTimeFrozen && lateness === undefined && 'late timers (`lateTimers`)',
-      heldBack.size > 0 && `the calls of ${namesIn(heldBack)} that the binding holds back (\`world.skip\`)`,
+      heldBack.size > 0 &&
+        `the calls of ${namesIn(heldBack)} that the binding holds back (\`world.skip\`)`,
     ].filter((text) => text !== false);
   }
 
@@ -41,11 +56,15 @@ export class Seen {
     const { returning, waiting } = this;
     return [
       returning.size > 0 && `comparing the results of ${namesIn(returning)} (\`returns\`)`,
-      waiting.size > 0 && `comparing when the waiting calls of ${namesIn(waiting)} return, unless \`read\` shows it`,
+      waiting.size > 0 &&
+        `comparing when the waiting calls of ${namesIn(waiting)} return, unless \`read\` shows it`,
     ].filter((text) => text !== false);
   }
 
-  /** Tells the reader of a difference what happened to the timers, if the binding does not move the time. */
+  /**
+   * Tells the reader of a difference what happened to the timers, if the binding does not move the
+   * time.
+   */
   timerNote({ isVirtual, firesTimers }: Scheduling): string | undefined {
     if (!isVirtual || !firesTimers || !this.usesTimers) return undefined;
     return this.longestFired < 0 ? UNFIRED_TIMERS : FIRED_TIMERS;

@@ -1,8 +1,17 @@
 /**
- * Finds the steps of the specification that explain an action of a live system. This also gives the variables that `read` leaves out.
- * The runner then verifies these steps, as it does for any binding.
+ * Finds the steps of the specification that explain an action of a live system. This also gives the
+ * variables that `read` leaves out. The runner then verifies these steps, as it does for any
+ * binding.
  */
-import { type ActionLabel, initialStatesOf, loadValues, type Program, type Sink, TlaError, usageError } from '../../checker/index.ts';
+import {
+  type ActionLabel,
+  initialStatesOf,
+  loadValues,
+  type Program,
+  type Sink,
+  TlaError,
+  usageError,
+} from '../../checker/index.ts';
 import { getOrCompute, groupBy, uniqueBy } from '../../support/index.ts';
 import type { SpecStep } from '../compare/binding.ts';
 import { tlaValue } from '../compare/cast.ts';
@@ -34,7 +43,11 @@ export interface Run {
 }
 
 /** Tests a call's result against the states before and after its place in a serial order. */
-export type ResultTest = (call: Pick<Call, 'result' | 'keepsResult'>, before: State, after: State) => boolean;
+export type ResultTest = (
+  call: Pick<Call, 'result' | 'keepsResult'>,
+  before: State,
+  after: State,
+) => boolean;
 
 export const NO_STEPS: readonly SpecStep[] = [];
 
@@ -52,18 +65,35 @@ export class Steps {
   private readonly byText: Map<string, readonly Step[]> = new Map();
   private readonly byObject: Recent<readonly Step[]> = new Recent(1 << 16);
   private found: State[] = [];
-  private readonly sink: Sink = { action: -1, steps: false, offer: () => true, take: () => this.found.push(this.program.readT()) };
+  private readonly sink: Sink = {
+    action: -1,
+    steps: false,
+    offer: () => true,
+    take: () => this.found.push(this.program.readT()),
+  };
 
-  constructor(program: Program, values: Values, labels: readonly ActionLabel[] = program.instances) {
+  constructor(
+    program: Program,
+    values: Values,
+    labels: readonly ActionLabel[] = program.instances,
+  ) {
     this.program = program;
     this.values = values;
     this.witnesses = new Witnesses(program.model);
-    const groups = groupBy(labels.entries(), ([, { name, parameters }]) => `${name} ${parameters.map((p) => p.value)}`);
+    const groups = groupBy(
+      labels.entries(),
+      ([, { name, parameters }]) => `${name} ${parameters.map((p) => p.value)}`,
+    );
     this.all = [...groups.values()].map((same) => {
       const [, { name, parameters }] = same[0];
       const fields = parameters.map((p) => [fieldName(p.name), values.toJson(p.value)] as const);
       const bare = { name, parameters: parameters.map((p) => tlaValue(p.value)) };
-      return { ...bare, instances: same.map(([i]) => i), action: { type: name, ...Object.fromEntries(fields) }, alone: [bare] };
+      return {
+        ...bare,
+        instances: same.map(([i]) => i),
+        action: { type: name, ...Object.fromEntries(fields) },
+        alone: [bare],
+      };
     });
     this.byName = groupBy(this.all, (step) => step.name);
   }
@@ -76,7 +106,10 @@ export class Steps {
     return this.byName.has(name);
   }
 
-  /** True for a step, and for an action that a step calls, such as `Handle` in `\E m \in msgs : Handle(m)`. */
+  /**
+   * True for a step, and for an action that a step calls, such as `Handle` in
+   * `\E m \in msgs : Handle(m)`.
+   */
   defines(name: string): boolean {
     return this.has(name) || (name !== BACKGROUND && this.witnesses.has(name));
   }
@@ -95,7 +128,9 @@ export class Steps {
   /** The parameters of its step that an action leaves open. */
   omitted(action: Action): readonly string[] {
     const [example] = this.named(action);
-    return example === undefined ? [] : parameterNames(example).filter((name) => action[name] === undefined);
+    return example === undefined
+      ? []
+      : parameterNames(example).filter((name) => action[name] === undefined);
   }
 
   /** True if a state satisfies the model's constraints. */
@@ -107,17 +142,29 @@ export class Steps {
     return initialStatesOf(this.program);
   }
 
-  /** The steps with an action's name and parameters. A parameter that the action lacks may have any value. */
+  /**
+   * The steps with an action's name and parameters. A parameter that the action lacks may have any
+   * value.
+   */
   named(action: Action): readonly Step[] {
-    const search = (): readonly Step[] => this.byName.get(action.type)?.filter((step) => this.agrees(action, step)) ?? [];
-    return getOrCompute(this.byObject, action, () => getOrCompute(this.byText, JSON.stringify(action), search));
+    const search = (): readonly Step[] =>
+      this.byName.get(action.type)?.filter((step) => this.agrees(action, step)) ?? [];
+    return getOrCompute(this.byObject, action, () =>
+      getOrCompute(this.byText, JSON.stringify(action), search),
+    );
   }
 
   private agrees(action: Action, step: Step): boolean {
-    return parameterNames(step).every((name, i) => action[name] === undefined || this.values.fits(action[name], step.parameters[i] ?? -1));
+    return parameterNames(step).every(
+      (name, i) =>
+        action[name] === undefined || this.values.fits(action[name], step.parameters[i] ?? -1),
+    );
   }
 
-  /** Like `named`, for a step that the code reports. A typo must not turn into a wildcard. @throws TlaError */
+  /**
+   * Like `named`, for a step that the code reports. A typo must not turn into a wildcard.
+   * @throws TlaError
+   */
   reported(action: Action): readonly Step[] {
     const [example] = this.byName.get(action.type) ?? [];
     if (example === undefined)
@@ -137,8 +184,8 @@ export class Steps {
   /** The step to name in a report if an action has no explanation. */
   claimed(action: Action): SpecStep {
     const [example] = this.byName.get(action.type) ?? [];
-    const parameters = (example === undefined ? ownFields(action) : parameterNames(example)).map((name, i) =>
-      tlaValue(this.values.toValue(action[name], example?.parameters[i])),
+    const parameters = (example === undefined ? ownFields(action) : parameterNames(example)).map(
+      (name, i) => tlaValue(this.values.toValue(action[name], example?.parameters[i])),
     );
     return this.named(action)[0] ?? { name: action.type, parameters };
   }
@@ -156,13 +203,20 @@ export class Steps {
           for (const instance of step.instances) program.step(instance);
         });
         for (const state of this.found)
-          out.push({ uncompared: run.uncompared, steps: run.steps.length === 0 ? step.alone : [...run.steps, step], state });
+          out.push({
+            uncompared: run.uncompared,
+            steps: run.steps.length === 0 ? step.alone : [...run.steps, step],
+            state,
+          });
       }
     }
     return bounded(out);
   }
 
-  /** Extends a run by the results that the specification gives for the values of all fields of an action. */
+  /**
+   * Extends a run by the results that the specification gives for the values of all fields of an
+   * action.
+   */
   private taken(run: Run, action: Action): readonly Run[] {
     const all = this.extend([run], this.has(action.type) ? this.named(action) : this.all);
     if (all.length === 0 || this.isPlain(action)) return all;
@@ -170,17 +224,26 @@ export class Steps {
     const choices = this.choicesOf(action);
     const fitting = this.witnesses
       .of(run.state, action.type, names)
-      ?.filter(({ values }) => names.every((name, i) => values[i] === undefined || this.values.fits(action[name], values[i])));
+      ?.filter(({ values }) =>
+        names.every(
+          (name, i) => values[i] === undefined || this.values.fits(action[name], values[i]),
+        ),
+      );
     if (fitting === undefined) return all.map((next) => doubted(next, action, choices[0]));
     return all.flatMap((next) => {
       const unbound = fitting
         .filter(({ state }) => state.every((value, i) => value === next.state[i]))
         .map(({ values }) => choices.find((name) => values[names.indexOf(name)] === undefined));
-      return unbound.length === 0 ? [] : [unbound.includes(undefined) ? next : doubted(next, action, unbound[0])];
+      return unbound.length === 0
+        ? []
+        : [unbound.includes(undefined) ? next : doubted(next, action, unbound[0])];
     });
   }
 
-  /** The runs that consist of the steps that the action `cause` has reported, in their order. @throws TlaError */
+  /**
+   * The runs that consist of the steps that the action `cause` has reported, in their order.
+   * @throws TlaError
+   */
   inOrder(from: State, actions: readonly Action[], cause: Action): readonly Run[] {
     let runs: readonly Run[] = [{ steps: NO_STEPS, state: from }];
     for (const action of actions) {
@@ -194,22 +257,34 @@ export class Steps {
   }
 
   /**
-   * The runs that one action may stand for. An action that the specification defines takes that step, and may do nothing only if the step
-   * is disabled. Any other action takes no step or any one step.
+   * The runs that one action may stand for. An action that the specification defines takes that
+   * step, and may do nothing only if the step is disabled. Any other action takes no step or any
+   * one step.
    */
   private once(run: Run, action: Action): readonly Run[] {
     if (!this.defines(action.type)) {
       // Otherwise, a call whose work is done twice would pass as two calls.
-      const free = action.type === BACKGROUND ? this.all.filter(({ name }) => !this.offered.has(name)) : this.all;
+      const free =
+        action.type === BACKGROUND
+          ? this.all.filter(({ name }) => !this.offered.has(name))
+          : this.all;
       return [run, ...this.extend([doubted(run, action, ownFields(action)[0])], free)];
     }
     const own = this.taken({ steps: run.steps, state: run.state }, action);
     // A field that is not compared may stand for a choice that is disabled.
-    const refusal = own.every(({ uncompared }) => uncompared !== undefined) ? [{ ...run, uncompared: own[0]?.uncompared }] : [];
-    return [...own, ...refusal].map((next) => ({ ...next, uncompared: run.uncompared ?? next.uncompared }));
+    const refusal = own.every(({ uncompared }) => uncompared !== undefined)
+      ? [{ ...run, uncompared: own[0]?.uncompared }]
+      : [];
+    return [...own, ...refusal].map((next) => ({
+      ...next,
+      uncompared: run.uncompared ?? next.uncompared,
+    }));
   }
 
-  /** The runs in which overlapping calls take effect one after another, in any order that respects which calls had already returned. */
+  /**
+   * The runs in which overlapping calls take effect one after another, in any order that respects
+   * which calls had already returned.
+   */
   inAnyOrder(from: State, calls: readonly Call[], hasResult?: ResultTest): readonly Run[] {
     const runs: Run[] = [];
     // Orders that reach the same state with the same calls left are continued once.
@@ -223,7 +298,9 @@ export class Steps {
         const call = calls[i];
         if (call === undefined || call.after.some((earlier) => left.includes(earlier))) continue;
         const others = left.filter((j) => j !== i);
-        for (const next of call.isReported ? this.takenAsReported(run, call.action) : this.once(run, call.action))
+        for (const next of call.isReported
+          ? this.takenAsReported(run, call.action)
+          : this.once(run, call.action))
           if (hasResult?.(call, run.state, next.state) !== false) visit(next, others);
         if (call.isSkipped || call.seemsSkipped) visit(run, others);
       }
@@ -258,7 +335,8 @@ function doubted(run: Run, { type }: Action, field: string | undefined): Run {
 
 /** @throws TlaError */
 function bounded(runs: readonly Run[]): readonly Run[] {
-  if (runs.length > MAX_RUNS) throw usageError(`One action of the code has more than ${MAX_RUNS} possible explanations`);
+  if (runs.length > MAX_RUNS)
+    throw usageError(`One action of the code has more than ${MAX_RUNS} possible explanations`);
   return distinct(runs);
 }
 

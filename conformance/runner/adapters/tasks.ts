@@ -1,8 +1,14 @@
-/** The scheduler's record of calls. A task is one call of a handler or of `act`, and a group is the tasks that overlap. */
+/**
+ * The scheduler's record of calls. A task is one call of a handler or of `act`, and a group is the
+ * tasks that overlap.
+ */
 import { type Action, BACKGROUND, type Call, type Effects, type Json } from './contract.ts';
 import { actionText } from './graph.ts';
 
-/** Further repetitions count as a loop that changes nothing. Without this limit, code that polls would have infinitely many states. */
+/**
+ * Further repetitions count as a loop that changes nothing. Without this limit, code that polls
+ * would have infinitely many states.
+ */
 const MAX_REPEATS = 3;
 
 export class Task {
@@ -13,7 +19,10 @@ export class Task {
   isPending = false;
   /** The number of its pending calls in `world.calls`. */
   tracked = 0;
-  /** True if it has left work behind without a promise for it, as a function with a callback does. Its end is then unknown. */
+  /**
+   * True if it has left work behind without a promise for it, as a function with a callback does.
+   * Its end is then unknown.
+   */
   isDetached = false;
   /** True if the binding held it back while another call was in progress. */
   isSkipped = false;
@@ -33,7 +42,9 @@ export class Task {
   constructor(action: Action, earlier: readonly Task[]) {
     this.action = action;
     this.earlier = earlier;
-    this.after = this.isBackground ? [] : earlier.filter((task) => !task.isRunning && !task.isDetached && !task.isBackground);
+    this.after = this.isBackground
+      ? []
+      : earlier.filter((task) => !task.isRunning && !task.isDetached && !task.isBackground);
   }
 
   get isRunning(): boolean {
@@ -99,7 +110,10 @@ export class Tasks {
     return this.group.find((task) => task.isBackground) ?? this.add({ type: BACKGROUND });
   }
 
-  /** The calls for which a serial order must exist. Each reported step counts as a call, so the steps of two tasks may interleave. */
+  /**
+   * The calls for which a serial order must exist. Each reported step counts as a call, so the
+   * steps of two tasks may interleave.
+   */
   calls(): readonly Call[] {
     const calls: Call[] = [];
     const lastOf = new Map<Task, number>();
@@ -110,21 +124,40 @@ export class Tasks {
       const actions = task.steps ?? [task.action];
       for (const [i, action] of actions.entries()) {
         const result = i === actions.length - 1 ? task.result : undefined;
-        const keepsResult = result === undefined && resumed.length === 0 && task.steps === undefined;
+        const keepsResult =
+          result === undefined && resumed.length === 0 && task.steps === undefined;
         lastOf.set(
           task,
-          calls.push({ action, after, isReported: task.steps !== undefined, isSkipped, seemsSkipped, result, keepsResult }) - 1,
+          calls.push({
+            action,
+            after,
+            isReported: task.steps !== undefined,
+            isSkipped,
+            seemsSkipped,
+            result,
+            keepsResult,
+          }) - 1,
         );
         after = [calls.length - 1];
       }
     }
-    return [...calls, ...resumed.map(({ result }) => ({ action: { type: BACKGROUND }, after: [], result }))];
+    return [
+      ...calls,
+      ...resumed.map(({ result }) => ({ action: { type: BACKGROUND }, after: [], result })),
+    ];
   }
 
-  /** The steps that all calls of the group owe. A step that only one call owes may be enabled again by the other call. */
+  /**
+   * The steps that all calls of the group owe. A step that only one call owes may be enabled again
+   * by the other call.
+   */
   owed(): readonly Action[] | undefined {
     const [first, ...others] = this.group.filter((task) => !task.isBackground);
-    return first?.owed?.filter((step) => others.every(({ owed }) => owed?.some((other) => JSON.stringify(other) === JSON.stringify(step))));
+    return first?.owed?.filter((step) =>
+      others.every(({ owed }) =>
+        owed?.some((other) => JSON.stringify(other) === JSON.stringify(step)),
+      ),
+    );
   }
 
   /** Ends the group. */

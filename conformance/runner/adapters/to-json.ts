@@ -1,4 +1,7 @@
-/** Converts the values of JavaScript code to JSON. The result is a copy, so later steps of the system cannot change it. */
+/**
+ * Converts the values of JavaScript code to JSON. The result is a copy, so later steps of the
+ * system cannot change it.
+ */
 import { TlaError } from '../../checker/index.ts';
 import { isAnyMap, isAnyPromise } from '../../support/index.ts';
 import { exactInteger } from '../../traces/index.ts';
@@ -8,7 +11,10 @@ import { type Action, type Fields, isFields, isList, type Json } from './contrac
 /** Deeper values are almost certainly cyclic. */
 const MAX_DEPTH = 200;
 
-/** Sets become arrays, maps become objects or lists of pairs, and undefined becomes null. @param where names the value in errors */
+/**
+ * Sets become arrays, maps become objects or lists of pairs, and undefined becomes null.
+ * @param where names the value in errors
+ */
 export function toJson(x: unknown, where: string, depth = 0): Json {
   switch (typeof x) {
     case 'undefined':
@@ -33,7 +39,9 @@ function objectToJson(x: object, where: string, depth: number): Json {
   if (Array.isArray(x)) return Array.from(x, part);
   if (isAnyMap(x)) {
     const entries = Array.from(x, ([key, value]): [Json, Json] => [part(key), part(value)]);
-    const fields = entries.some(([key]) => typeof key === 'object') ? {} : Object.fromEntries(entries);
+    const fields = entries.some(([key]) => typeof key === 'object')
+      ? {}
+      : Object.fromEntries(entries);
     // As fields, the keys 1 and '1' would be one.
     return Object.keys(fields).length < entries.length ? entries : fields;
   }
@@ -53,7 +61,10 @@ export function bigintOf(json: Json): number | bigint | undefined {
 export function fromJson<T>(json: Json): T {
   if (isList(json)) return typedAs(json.map(fromJson));
   if (!isFields(json)) return typedAs(json);
-  return typedAs(bigintOf(json) ?? Object.fromEntries(Object.entries(json).map(([name, part]) => [name, fromJson(part)])));
+  return typedAs(
+    bigintOf(json) ??
+      Object.fromEntries(Object.entries(json).map(([name, part]) => [name, fromJson(part)])),
+  );
 }
 
 function isIterable(x: object): x is Iterable<unknown> {
@@ -63,13 +74,19 @@ function isIterable(x: object): x is Iterable<unknown> {
 /** @throws TlaError unless the JSON is an object */
 export function requireFields(json: Json | undefined, where: string): Fields {
   if (isFields(json)) return json;
-  throw new TlaError('config', `${where} must be an object with a field for each variable, not ${JSON.stringify(json ?? null)}`);
+  throw new TlaError(
+    'config',
+    `${where} must be an object with a field for each variable, not ${JSON.stringify(json ?? null)}`,
+  );
 }
 
 /** @throws TlaError unless the JSON is a list of actions */
 export function requireActions(json: Json, where: string): readonly Action[] {
   if (isList(json) && json.every(isAction)) return json;
-  throw new TlaError('config', `${where} must be a list of objects with a type, such as [{"type":"Acquire"}], not ${JSON.stringify(json)}`);
+  throw new TlaError(
+    'config',
+    `${where} must be a list of objects with a type, such as [{"type":"Acquire"}], not ${JSON.stringify(json)}`,
+  );
 }
 
 function isAction(json: Json): json is Action {

@@ -1,4 +1,6 @@
-/** `traceBinding`, which binds a system to ITF traces whose model is not in TLA+, or is not at hand. */
+/**
+ * `traceBinding`, which binds a system to ITF traces whose model is not in TLA+, or is not at hand.
+ */
 import type { AnyBinding } from '../compare/binding.ts';
 import { typedAs } from '../compare/cast.ts';
 import { BindingError } from '../compare/misfit.ts';
@@ -7,18 +9,36 @@ import { type Command, type LiveBinding, type LiveOptions, liveBinding } from '.
 import type { Action, Fields } from './contract.ts';
 
 export interface TraceOptions<A, V> extends Pick<LiveOptions, 'protocol' | 'timeout'> {
-  /** Returns the action for a step that the trace does not name, from the variables after and before it, and Quint's picks. */
+  /**
+   * Returns the action for a step that the trace does not name, from the variables after and before
+   * it, and Quint's picks.
+   */
   actionOf?(state: V, previous: V, picks: Readonly<Record<string, unknown>>): A | undefined;
 }
 
 export interface TraceBinding extends LiveBinding {
   /** Callers written for release 0.2.1 pass no picks. */
-  readonly actionOf: ((state: unknown, previous: unknown, picks?: Readonly<Record<string, unknown>>) => unknown) | undefined;
+  readonly actionOf:
+    | ((state: unknown, previous: unknown, picks?: Readonly<Record<string, unknown>>) => unknown)
+    | undefined;
 }
 
-const NEED_SPEC: readonly string[] = ['spec', 'models', 'relation', 'source', 'network', 'deviations', 'concurrency', 'replay', 'handlers'];
+const NEED_SPEC: readonly string[] = [
+  'spec',
+  'models',
+  'relation',
+  'source',
+  'network',
+  'deviations',
+  'concurrency',
+  'replay',
+  'handlers',
+];
 
-/** Binds a system `S` with actions `A` to traces with the variables `V`. @throws BindingError if a field is missing or misspelled */
+/**
+ * Binds a system `S` with actions `A` to traces with the variables `V`.
+ * @throws BindingError if a field is missing or misspelled
+ */
 export function traceBinding<S, A extends { readonly type: string } = Action, V = Fields>(
   options: TraceOptions<A, V> & (Omit<Adapter<S, A, V>, 'concurrency'> | Command),
 ): TraceBinding {
@@ -27,10 +47,14 @@ export function traceBinding<S, A extends { readonly type: string } = Action, V 
     at: [name],
     text: `${name} is only for a binding with a specification; remove it, or use liveBinding`,
   }));
-  if (actionOf !== undefined && typeof actionOf !== 'function') misfits.push({ at: ['actionOf'], text: 'actionOf must be a function' });
+  if (actionOf !== undefined && typeof actionOf !== 'function')
+    misfits.push({ at: ['actionOf'], text: 'actionOf must be a function' });
   if (misfits.length > 0) throw new BindingError(protocol, misfits);
   // Nothing reads `spec`, because there is no model.
-  return { ...liveBinding<S, A, V>({ ...adapter, protocol, spec: protocol, models: [] }), actionOf: typedAs(actionOf) };
+  return {
+    ...liveBinding<S, A, V>({ ...adapter, protocol, spec: protocol, models: [] }),
+    actionOf: typedAs(actionOf),
+  };
 }
 
 export function isTraceBinding(binding: AnyBinding): binding is TraceBinding {

@@ -1,4 +1,7 @@
-/** Relates what `read` returns to the specification's variables, for a whole system or for nodes and a network. */
+/**
+ * Relates what `read` returns to the specification's variables, for a whole system or for nodes and
+ * a network.
+ */
 import { constantValue, type Model, setOf, TlaError } from '../../checker/index.ts';
 import { suggestion } from '../compare/misfit.ts';
 import type { Fields, Observation } from './contract.ts';
@@ -30,19 +33,27 @@ export class Variables {
   /** The position of the network's variable, or -1. */
   private readonly network: number;
 
-  /** The position of the variable that is compared with each overlapping call's result, and not with `read`. Otherwise -1. */
+  /**
+   * The position of the variable that is compared with each overlapping call's result, and not with
+   * `read`. Otherwise -1.
+   */
   readonly result: number;
 
   /** @throws TlaError if the network does not fit the specification */
   constructor(model: Model, values: Values, network: Network | undefined, result?: string) {
     this.values = values;
     this.names = model.module.variables.map(({ name }) => name);
-    this.network = network === undefined ? -1 : this.positionOf(network.variable, '`network.variable` is');
+    this.network =
+      network === undefined ? -1 : this.positionOf(network.variable, '`network.variable` is');
     this.result = result === undefined ? -1 : this.positionOf(result, '`returns` names');
     const nodes = network && constantValue(model, network.nodes);
-    if (nodes !== undefined && !model.heap.isSet(nodes)) throw new TlaError('config', `The nodes, ${network?.nodes}, must be a set`);
+    if (nodes !== undefined && !model.heap.isSet(nodes))
+      throw new TlaError('config', `The nodes, ${network?.nodes}, must be a set`);
     this.nodeValues = nodes === undefined ? [] : values.elements(nodes);
-    this.nodes = nodes === undefined ? [undefined] : this.nodeValues.map((node) => String(values.toJson(node)));
+    this.nodes =
+      nodes === undefined
+        ? [undefined]
+        : this.nodeValues.map((node) => String(values.toJson(node)));
   }
 
   get hasNetwork(): boolean {
@@ -51,14 +62,19 @@ export class Variables {
 
   /** The variables that are compared with the code and the others, in the specification's order. */
   summary(): { readonly compared: readonly string[]; readonly notCompared: readonly string[] } {
-    const compared = this.names.filter((name, i) => i === this.network || i === this.result || this.read.includes(name));
+    const compared = this.names.filter(
+      (name, i) => i === this.network || i === this.result || this.read.includes(name),
+    );
     return { compared, notCompared: this.names.filter((name) => !compared.includes(name)) };
   }
 
   private positionOf(name: string, where: string): number {
     const position = this.names.indexOf(name);
     if (position >= 0) return position;
-    throw new TlaError('config', `${where} ${name}, which is not a variable of the specification${suggestion(name, this.names)}`);
+    throw new TlaError(
+      'config',
+      `${where} ${name}, which is not a variable of the specification${suggestion(name, this.names)}`,
+    );
   }
 
   /** @throws TlaError */
@@ -67,7 +83,10 @@ export class Variables {
     if (isBusy === true && names.length === 0) return;
     if (this.read.length === 0) {
       if (names.length === 0 && this.result < 0)
-        throw new TlaError('config', `\`read\` must return at least one of the variables ${this.names.join(', ')}`);
+        throw new TlaError(
+          'config',
+          `\`read\` must return at least one of the variables ${this.names.join(', ')}`,
+        );
       this.positions = names.map((name) => this.positionOf(name, '`read` returns'));
       if (this.positions.includes(this.network))
         throw new TlaError(
@@ -76,14 +95,20 @@ export class Variables {
         );
       this.read = names;
     }
-    if (names.length !== this.read.length || !this.read.every((name) => Object.hasOwn(variables, name)))
+    if (
+      names.length !== this.read.length ||
+      !this.read.every((name) => Object.hasOwn(variables, name))
+    )
       throw new TlaError(
         'config',
         `\`read\` must always return the same variables: first ${this.read.join(', ')}, later ${names.join(', ')}`,
       );
     this.hasKeys &&= key !== undefined;
     if (key === undefined && this.hasNetwork)
-      throw new TlaError('config', 'A binding with a `network` needs a `key`, because each step of a node runs only once per key');
+      throw new TlaError(
+        'config',
+        'A binding with a `network` needs a `key`, because each step of a node runs only once per key',
+      );
   }
 
   /** A node's part of the variables that `read` returns. @throws TlaError */
@@ -104,17 +129,25 @@ export class Variables {
 
   /** True if the JSON stands for these values. */
   fit(variables: Fields, part: readonly number[], known?: readonly number[]): boolean {
-    return part.every((value, i) => value === known?.[i] || this.values.fits(variables[this.read[i] ?? ''], value));
+    return part.every(
+      (value, i) => value === known?.[i] || this.values.fits(variables[this.read[i] ?? ''], value),
+    );
   }
 
-  /** True if `state` is what `from` becomes when one node is in the state `local` and has sent these messages. */
+  /**
+   * True if `state` is what `from` becomes when one node is in the state `local` and has sent these
+   * messages.
+   */
   describes(state: State, from: State, local: Local, sent: readonly Message[]): boolean {
     const part = this.partOf(state, local.node);
     if (!this.fit(local.seen.variables, part, local.values)) return false;
     if (!this.hasNetwork) return true;
     const messages = state[this.network] ?? -1;
     return (
-      this.positions.every((position, i) => state[position] === this.withEntry(from[position] ?? -1, local.node, part[i] ?? -1)) &&
+      this.positions.every(
+        (position, i) =>
+          state[position] === this.withEntry(from[position] ?? -1, local.node, part[i] ?? -1),
+      ) &&
       sent.every((message) => this.learn(message, messages)) &&
       messages === this.withMessages(from[this.network] ?? -1, sent)
     );
@@ -123,11 +156,16 @@ export class Variables {
   /** Looks for a message in the specification's set, and remembers its value. */
   private learn(message: Message, messages: number): boolean {
     if (message.message === undefined) return true;
-    message.value ??= this.values.elements(messages).find((x) => this.values.fits(message.message, x));
+    message.value ??= this.values
+      .elements(messages)
+      .find((x) => this.values.fits(message.message, x));
     return message.value !== undefined;
   }
 
-  /** Like `describes`, but builds the state, for a report. It takes the variables that are not compared from `like`. */
+  /**
+   * Like `describes`, but builds the state, for a report. It takes the variables that are not
+   * compared from `like`.
+   */
   converted(like: State, from: State, local: Local, sent: readonly Message[]): State {
     const { values } = this;
     const state = [...like];
@@ -139,17 +177,24 @@ export class Variables {
     if (!this.hasNetwork) return state;
     const [before = -1, expected = -1] = [from[this.network], like[this.network]];
     const [example] = values.elements(values.heap.diff(expected, before));
-    const found = sent.map((m) => (this.learn(m, expected) ? m : { ...m, value: values.toValue(m.message, example) }));
+    const found = sent.map((m) =>
+      this.learn(m, expected) ? m : { ...m, value: values.toValue(m.message, example) },
+    );
     return state.with(this.network, this.withMessages(before, found));
   }
 
   /** The state with only these messages in the network. */
   withOnly(state: State, messages: readonly Message[]): State {
-    return this.hasNetwork ? state.with(this.network, this.withMessages(setOf(this.values.heap, []), messages)) : state;
+    return this.hasNetwork
+      ? state.with(this.network, this.withMessages(setOf(this.values.heap, []), messages))
+      : state;
   }
 
   private withMessages(set: number, messages: readonly Message[]): number {
-    return messages.reduce((all, { value }) => (value === undefined ? all : this.values.heap.add(all, value)), set);
+    return messages.reduce(
+      (all, { value }) => (value === undefined ? all : this.values.heap.add(all, value)),
+      set,
+    );
   }
 
   private withEntry(whole: number, node: number, value: number): number {

@@ -1,4 +1,7 @@
-/** Calls the functions of a binding, and waits for their results and their callbacks. Synchronous code causes no wait at all. */
+/**
+ * Calls the functions of a binding, and waits for their results and their callbacks. Synchronous
+ * code causes no wait at all.
+ */
 import { TlaError } from '../../checker/index.ts';
 import { typedAs } from '../compare/cast.ts';
 import { awaited, type Waiting } from '../compare/waiting.ts';
@@ -16,7 +19,8 @@ const IF_LATE: Readonly<Record<Caller, string>> = {
   teardown: NO_LOCK,
   'A wrapped function': NO_LOCK,
 };
-const NEVER_IDLE = 'It waits for real I/O or a real timer, or its callbacks never end. Replace that part with a fake';
+const NEVER_IDLE =
+  'It waits for real I/O or a real timer, or its callbacks never end. Replace that part with a fake';
 
 /** A `teardown` may wait for a call that never ends, while an interval keeps firing. */
 const MAX_TIMERS = 100;
@@ -39,11 +43,13 @@ export class Waiter {
   *perform<T>(work: Work, code: () => T | PromiseLike<T>, what: Caller): Waiting<T> {
     const { tracker, seconds } = this;
     const made = tracker.run(work, code);
-    // Node calls no hook if a promise is resolved with another promise. That shows only in the next microtask.
+    // Node calls no hook if a promise is resolved with another promise. That shows only in the next
+    // microtask.
     if (!work.hasTasks && work.taskCount > 0) yield Promise.resolve();
     const isIdle = work.clock === undefined || !(work.hasTasks || work.clock.hasStep);
     const result = isPromise(made) || !isIdle ? yield* this.resultOf(work, made, what) : made;
-    // Closing often rejects the calls that still wait. That is no finding, so only the callbacks run.
+    // Closing often rejects the calls that still wait. That is no finding, so only the callbacks
+    // run.
     if (what !== 'teardown') yield* tracker.settle(work, seconds);
     else if (work.hasTasks) yield* tracker.drain(work, seconds, () => false);
     if (what === 'teardown') work.failure = undefined;
@@ -54,9 +60,14 @@ export class Waiter {
     return work.clock === undefined ? this.inTime(made, what) : this.untilIdle(work, made, what);
   }
 
-  /** With a virtual clock, a call that only a later action can end stays pending. If it fails then, that action fails. */
+  /**
+   * With a virtual clock, a call that only a later action can end stays pending. If it fails then,
+   * that action fails.
+   */
   private *untilIdle<T>(work: Work, made: T | PromiseLike<T>, what: Caller): Waiting<T> {
-    const call: { isOver?: true; value?: T; failure?: Work['failure'] } = isPromise(made) ? {} : { isOver: true, value: made };
+    const call: { isOver?: true; value?: T; failure?: Work['failure'] } = isPromise(made)
+      ? {}
+      : { isOver: true, value: made };
     if (isPromise(made))
       made.then(
         (value) => Object.assign(call, { isOver: true, value }),
@@ -66,14 +77,16 @@ export class Waiter {
         },
       );
     const needsResult = what === 'create' || what === 'read';
-    let timersLeft = this.firesTimers && (what === 'create' || what === 'teardown') ? MAX_TIMERS : 0;
+    let timersLeft =
+      this.firesTimers && (what === 'create' || what === 'teardown') ? MAX_TIMERS : 0;
     const waits = (hasOpen: boolean): boolean => {
       if (call.isOver) return false;
       const timer = hasOpen || timersLeft-- <= 0 ? undefined : work.clock?.pending()[0];
       if (timer !== undefined) this.tracker.run(work, () => work.clock?.fire(timer));
       return timer !== undefined || hasOpen || needsResult;
     };
-    if (!(yield* this.tracker.drain(work, this.seconds, waits))) throw this.late(what, needsResult ? IF_LATE[what] : NEVER_IDLE);
+    if (!(yield* this.tracker.drain(work, this.seconds, waits)))
+      throw this.late(what, needsResult ? IF_LATE[what] : NEVER_IDLE);
     if (call.failure !== undefined) throw call.failure.error;
     return typedAs(call.value);
   }

@@ -1,6 +1,7 @@
 /**
- * Finds the values for which the specification takes a step, such as the `j` in `Cancel == \E j \in pending : ...`. A step's label lacks
- * them, so this compiles a copy of Next that stores each value in an extra variable.
+ * Finds the values for which the specification takes a step, such as the `j` in
+ * `Cancel == \E j \in pending : ...`. A step's label lacks them, so this compiles a copy of Next
+ * that stores each value in an extra variable.
  */
 import {
   Analysis,
@@ -18,7 +19,10 @@ import { evaluate } from '../compare/collector.ts';
 /** One result of an action. */
 export interface Witnessed {
   readonly state: readonly number[];
-  /** The value of each requested name. It is undefined if this branch of the action does not bind the name. */
+  /**
+   * The value of each requested name. It is undefined if this branch of the action does not bind
+   * the name.
+   */
   readonly values: readonly (number | undefined)[];
 }
 
@@ -54,18 +58,29 @@ export class Witnesses {
     return this.copyFor(action, [name])?.bound.has(name) === true;
   }
 
-  /** The steps of Next that go through the action. Undefined if Next does not call it. @throws TlaError */
-  of(state: readonly number[], action: string, names: readonly string[]): readonly Witnessed[] | undefined {
+  /**
+   * The steps of Next that go through the action. Undefined if Next does not call it.
+   * @throws TlaError
+   */
+  of(
+    state: readonly number[],
+    action: string,
+    names: readonly string[],
+  ): readonly Witnessed[] | undefined {
     const copy = this.copyFor(action, names);
     if (copy === undefined || copy.from === state.join()) return copy?.results;
     const { heap } = this.model;
     copy.program ??= compileProgram(copy.model, plainLayout(copy.model.module));
     const { program } = copy;
-    const found = evaluate(program, () => successorsOf(program, [...state, ...names.map(() => heap.int(0))]));
+    const found = evaluate(program, () =>
+      successorsOf(program, [...state, ...names.map(() => heap.int(0))]),
+    );
     copy.from = state.join();
     copy.results = found.map(({ values }) => ({
       state: values.slice(0, state.length),
-      values: values.slice(state.length).map((tuple) => (heap.len(tuple) === 0 ? undefined : heap.at(tuple, 1))),
+      values: values
+        .slice(state.length)
+        .map((tuple) => (heap.len(tuple) === 0 ? undefined : heap.at(tuple, 1))),
     }));
     return copy.results;
   }
@@ -80,8 +95,11 @@ export class Witnesses {
     const { module, next } = this.model;
     if (next === undefined) return undefined;
     const { loc } = next.x;
-    const extra = names.map((name, i): Variable => ({ k: 'var', name, index: module.variables.length + i, loc }));
-    const isAction = (x: X): boolean => (action === next.name ? x === next.x : x.k === 'call' && x.op.name === action);
+    const extra = names.map(
+      (name, i): Variable => ({ k: 'var', name, index: module.variables.length + i, loc }),
+    );
+    const isAction = (x: X): boolean =>
+      action === next.name ? x === next.x : x.k === 'call' && x.op.name === action;
     const bound = new Set<string>();
     const recorded = (call: X): X =>
       extra.reduce((all, variable) => {
@@ -97,21 +115,36 @@ export class Witnesses {
     );
     if (x === undefined) return undefined;
     const wider = { ...module, variables: [...module.variables, ...extra] };
-    const model = { ...this.model, module: wider, init: undefined, view: undefined, next: { ...next, x } };
+    const model = {
+      ...this.model,
+      module: wider,
+      init: undefined,
+      view: undefined,
+      next: { ...next, x },
+    };
     return { model, bound };
   }
 
-  /** Makes `x` store the argument of `call`, or the outermost witness, that has the variable's name. Undefined if there is neither. */
+  /**
+   * Makes `x` store the argument of `call`, or the outermost witness, that has the variable's name.
+   * Undefined if there is neither.
+   */
   private recording(x: X, call: X, variable: Variable): X | undefined {
     const { loc, name } = variable;
     const op = call.k === 'call' ? call.op : undefined;
-    const argument = call.k === 'call' && op?.k === 'op' ? call.args[op.params.findIndex((p) => fieldName(p.name) === name)] : undefined;
+    const argument =
+      call.k === 'call' && op?.k === 'op'
+        ? call.args[op.params.findIndex((p) => fieldName(p.name) === name)]
+        : undefined;
     if (argument?.k === 'ref') return both(stored(variable, argument), x);
     // An argument such as Head(queue) may have a value only after the action's guards.
-    if (argument !== undefined && argument.k !== 'opArg') return both(x, stored(variable, argument));
+    if (argument !== undefined && argument.k !== 'opArg')
+      return both(x, stored(variable, argument));
     const bound = (part: X): X | undefined => {
       if (part.k !== 'quant' || part.q !== 'E') return undefined;
-      const sym = part.bounds.flatMap(({ syms }) => syms).find((one) => fieldName(one.name) === name);
+      const sym = part.bounds
+        .flatMap(({ syms }) => syms)
+        .find((one) => fieldName(one.name) === name);
       return sym && { ...part, body: both(stored(variable, { k: 'ref', sym, loc }), part.body) };
     };
     return onEachBranch(this.analysis, x, bound, (part) => both(stored(variable), part));
@@ -129,7 +162,10 @@ function stored(variable: Variable, ...items: readonly X[]): X {
   return { k: 'prim', op: '=', args: [next, { k: 'tuple', items, loc }], loc };
 }
 
-/** The field of an action that carries a parameter. `type` becomes `type_`, because the field `type` contains the action's name. */
+/**
+ * The field of an action that carries a parameter. `type` becomes `type_`, because the field `type`
+ * contains the action's name.
+ */
 export function fieldName(parameter: string): string {
   return parameter === 'type' ? 'type_' : parameter;
 }

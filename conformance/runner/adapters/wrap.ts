@@ -18,14 +18,18 @@ interface Interceptor {
   callBack(call: () => unknown): unknown;
 }
 
-/** A callback always gets the same wrapper, so that a target can remove a listener that it has added. */
+/**
+ * A callback always gets the same wrapper, so that a target can remove a listener that it has
+ * added.
+ */
 const callbacks: WeakMap<Interceptor, WeakMap<object, object>> = new WeakMap();
 
 function passed(argument: unknown, scheduler: Interceptor): unknown {
   const { isVirtual, overlap } = scheduler.settings;
   if (typeof argument !== 'function' || !isVirtual || overlap === undefined) return argument;
   const own = getOrCompute(callbacks, scheduler, () => new WeakMap());
-  const apply = (_: unknown, self: unknown, args: unknown[]): unknown => scheduler.callBack(() => Reflect.apply(argument, self, args));
+  const apply = (_: unknown, self: unknown, args: unknown[]): unknown =>
+    scheduler.callBack(() => Reflect.apply(argument, self, args));
   return getOrCompute(own, argument, () => new Proxy(argument, { apply }));
 }
 
@@ -48,9 +52,17 @@ export function wrapped(name: string, x: unknown, scheduler: Interceptor, self?:
     wrapperTargets.set(wrapper, x);
     return wrapper;
   }
-  if (typeof x !== 'object' || x === null || (self !== undefined && Object.prototype.toString.call(x) !== '[object Object]')) return x;
+  if (
+    typeof x !== 'object' ||
+    x === null ||
+    (self !== undefined && Object.prototype.toString.call(x) !== '[object Object]')
+  )
+    return x;
   // A proxy of the target itself could not replace the methods of a frozen object.
-  const wrapper = new Proxy({}, { get: (_, field) => wrapped(`${name}.${String(field)}`, Reflect.get(x, field), scheduler, x) });
+  const wrapper = new Proxy(
+    {},
+    { get: (_, field) => wrapped(`${name}.${String(field)}`, Reflect.get(x, field), scheduler, x) },
+  );
   wrapperTargets.set(wrapper, x);
   return wrapper;
 }

@@ -1,6 +1,7 @@
 /**
- * Applies a binding's abstraction function, which computes the specification's variables from a state of the code. Variables that
- * depend on only one part of the state are cached by that part's identity, so a step recomputes only the parts that it changes.
+ * Applies a binding's abstraction function, which computes the specification's variables from a
+ * state of the code. Variables that depend on only one part of the state are cached by that part's
+ * identity, so a step recomputes only the parts that it changes.
  */
 import type { Program } from '../../checker/index.ts';
 import { messageOf } from '../../support/index.ts';
@@ -14,13 +15,21 @@ import { Recent } from './recent.ts';
 /** The number of cached results per part. */
 const CACHE_SIZE = 1 << 17;
 
-/** The cache of terms has 2^TERM_BITS entries of four words: a variable, a value, and the two halves of its term. */
+/**
+ * The cache of terms has 2^TERM_BITS entries of four words: a variable, a value, and the two halves
+ * of its term.
+ */
 const TERM_BITS = 13;
 
-/** Stands for the result of a function that returns nothing. `unreadable` reports such a function. */
+/**
+ * Stands for the result of a function that returns nothing. `unreadable` reports such a function.
+ */
 const NO_VALUE = tlaValue(-1);
 
-/** The values of one part's variables, and their contribution to the two halves of the specification's fingerprint. */
+/**
+ * The values of one part's variables, and their contribution to the two halves of the
+ * specification's fingerprint.
+ */
 export interface PartValue {
   readonly values: readonly TlaValue[];
   readonly a: number;
@@ -53,15 +62,24 @@ export class Abstractions<S> {
   private readonly groups: readonly Group<S>[];
   /** For each variable, the position of its value among the parts. */
   private readonly places: readonly { readonly group: number; readonly index: number }[];
-  /** A reference state. A fingerprint is a sum over the variables, so each part's contribution is measured against this state. */
+  /**
+   * A reference state. A fingerprint is a sum over the variables, so each part's contribution is
+   * measured against this state.
+   */
   private base: SpecState | undefined;
   private readonly terms: Int32Array = new Int32Array(4 << TERM_BITS).fill(-1);
 
   /** @param table must have exactly one entry for each variable of the specification */
-  constructor(program: Program, table: { readonly [name: string]: Abstraction<S> }, duplicates: Duplicates<S>) {
+  constructor(
+    program: Program,
+    table: { readonly [name: string]: Abstraction<S> },
+    duplicates: Duplicates<S>,
+  ) {
     this.duplicates = duplicates;
     this.program = program;
-    const functions = program.model.module.variables.map(({ name }) => table[name]).filter((f) => f !== undefined);
+    const functions = program.model.module.variables
+      .map(({ name }) => table[name])
+      .filter((f) => f !== undefined);
     const parts = new Set(functions.map(partOf));
     this.groups = [...parts].map((part) => {
       const own = functions.flatMap((f, variable) => (partOf(f) === part ? [{ f, variable }] : []));
@@ -78,13 +96,20 @@ export class Abstractions<S> {
     });
   }
 
-  /** Computes the parts of a state, reusing any that it shares with `from`. May overwrite the program's next state. */
+  /**
+   * Computes the parts of a state, reusing any that it shares with `from`. May overwrite the
+   * program's next state.
+   */
   parts(state: S, from?: Known<S>): readonly PartValue[] {
     this.base ??= this.hashed(this.all(state));
     const found: PartValue[] = [];
     for (const group of this.groups) {
       const before = from?.parts[found.length];
-      found.push(before !== undefined && from !== undefined && isShared(group, state, from.state) ? before : this.partValue(group, state));
+      found.push(
+        before !== undefined && from !== undefined && isShared(group, state, from.state)
+          ? before
+          : this.partValue(group, state),
+      );
     }
     return found;
   }
@@ -98,38 +123,57 @@ export class Abstractions<S> {
     return value;
   }
 
-  /** Returns the index of the only part that these variables depend on, or undefined if there is not exactly one such part. */
+  /**
+   * Returns the index of the only part that these variables depend on, or undefined if there is not
+   * exactly one such part.
+   */
   soleGroup(variables: readonly number[]): number | undefined {
-    const found = this.groups.flatMap((group, g) => (group.variables.some((v) => variables.includes(v)) ? [g] : []));
+    const found = this.groups.flatMap((group, g) =>
+      group.variables.some((v) => variables.includes(v)) ? [g] : [],
+    );
     const [sole, ...others] = found;
-    return sole === undefined || others.length > 0 || this.groups[sole]?.part === undefined ? undefined : sole;
+    return sole === undefined || others.length > 0 || this.groups[sole]?.part === undefined
+      ? undefined
+      : sole;
   }
 
   /** The values of all variables in a state, in the order of the spec. */
   all(state: S): readonly TlaValue[] {
-    return this.values(this.groups.map(({ read }) => ({ values: read.map((f) => this.duplicates.read(f, state)) })));
+    return this.values(
+      this.groups.map(({ read }) => ({ values: read.map((f) => this.duplicates.read(f, state)) })),
+    );
   }
 
-  /** Reports the variables whose functions fail in this state. @param isUnknownToSpec true if the specification has no such state */
+  /**
+   * Reports the variables whose functions fail in this state.
+   * @param isUnknownToSpec true if the specification has no such state
+   */
   unreadable(state: S, isUnknownToSpec: boolean): readonly Misfit[] {
     const names = this.program.model.module.variables.map((v) => v.name);
     return this.groups.flatMap(({ read, variables }) =>
       read.flatMap((f, i) => {
         const name = names[variables[i] ?? -1] ?? '';
         const text = readError(f, state, isUnknownToSpec);
-        return text === undefined ? [] : [{ at: ['refinement', 'variables', name], text: `variables.${name}${text}` }];
+        return text === undefined
+          ? []
+          : [{ at: ['refinement', 'variables', name], text: `variables.${name}${text}` }];
       }),
     );
   }
 
-  /** Returns a hint if a variable's function reads a missing property whose name is close to an existing one. */
+  /**
+   * Returns a hint if a variable's function reads a missing property whose name is close to an
+   * existing one.
+   */
   misspelled(state: S): string {
     const names = this.program.model.module.variables.map((v) => v.name);
     const found = this.groups.flatMap(({ read, variables }) =>
       read.map((f, i) => ({ name: names[variables[i] ?? -1], text: misread(f, state) })),
     );
     const likely = found.find(({ text }) => text.includes('did you mean'));
-    return likely === undefined ? '' : ` (variables.${likely.name}${likely.text.replace(/^; it/, '')})`;
+    return likely === undefined
+      ? ''
+      : ` (variables.${likely.name}${likely.text.replace(/^; it/, '')})`;
   }
 
   values(parts: readonly Pick<PartValue, 'values'>[]): readonly TlaValue[] {
@@ -165,12 +209,14 @@ export class Abstractions<S> {
   }
 
   /**
-   * Finds how much one variable's value changes the fingerprint of the reference state. The key is an immutable TLA+ value, so the code
-   * cannot make an entry stale. @returns the entry's position in `terms`
+   * Finds how much one variable's value changes the fingerprint of the reference state. The key is
+   * an immutable TLA+ value, so the code cannot make an entry stale.
+   * @returns the entry's position in `terms`
    */
   private term(variable: number, value: number): number {
     const { base, terms } = this;
-    const at = 4 * (Math.imul(Math.imul(variable, 0x2c1b3c6d) + value, 0x9e3779b1) >>> (32 - TERM_BITS));
+    const at =
+      4 * (Math.imul(Math.imul(variable, 0x2c1b3c6d) + value, 0x9e3779b1) >>> (32 - TERM_BITS));
     if (terms[at] === variable && terms[at + 1] === value) return at;
     if (base === undefined) throw new Error('internal: there is no state to compare with');
     const { fpA, fpB } = this.hashed(base.values.with(variable, value));
@@ -199,14 +245,19 @@ function isShared<S>({ part }: Group<S>, state: S, from: S): boolean {
 }
 
 /** Returns an error message if a variable's function throws or does not return a TLA+ value. */
-function readError<S>(read: (s: S) => unknown, state: S, isUnknownToSpec: boolean): string | undefined {
+function readError<S>(
+  read: (s: S) => unknown,
+  state: S,
+  isUnknownToSpec: boolean,
+): string | undefined {
   let value: unknown;
   try {
     value = read(state);
   } catch (error) {
     return ` cannot be read: ${messageOf(error)}${misread(read, state)}`;
   }
-  if (typeof value === 'number' && (!isUnknownToSpec || rawProperty(read, '=> *') === undefined)) return undefined;
+  if (typeof value === 'number' && (!isUnknownToSpec || rawProperty(read, '=> *') === undefined))
+    return undefined;
   const found = typeof value === 'object' ? 'an object' : quoted(value);
   return ` must return a value built with t, such as t.int(...) or t.set([...]); it returns ${found}${misread(read, state)}`;
 }

@@ -6,7 +6,9 @@ import { oneLine } from '../../support/index.ts';
 export function actionText(heap: Heap, action: ActionLabel | undefined): string {
   if (action === undefined) return 'initial state';
   const { name, parameters } = action;
-  return parameters.length === 0 ? name : `${name}(${parameters.map((p) => heap.toText(p.value)).join(', ')})`;
+  return parameters.length === 0
+    ? name
+    : `${name}(${parameters.map((p) => heap.toText(p.value)).join(', ')})`;
 }
 
 /** Formats a call, such as `Phase1b(a1, 2)`. */

@@ -1,6 +1,7 @@
 /**
- * A binding connects code to a specification. It consists of an abstraction function, which computes the specification's variables
- * from a state of the code, and a table that maps the code's actions to the specification's steps. The rest of the runner is generic.
+ * A binding connects code to a specification. It consists of an abstraction function, which
+ * computes the specification's variables from a state of the code, and a table that maps the code's
+ * actions to the specification's steps. The rest of the runner is generic.
  */
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import type { ActionLabel, Program } from '../../checker/index.ts';
@@ -18,22 +19,28 @@ export interface SpecStep {
 }
 
 /**
- * A step of the specification that the code must not skip. After the code's action, this step must be disabled in the specification
- * or leave the state unchanged.
+ * A step of the specification that the code must not skip. After the code's action, this step must
+ * be disabled in the specification or leave the state unchanged.
  */
 export interface OwedStep<S> extends SpecStep {
   /** The requirement is waived if the code's action took one of these steps. */
   readonly unless?: readonly SpecStep[];
   /**
-   * The state in which to test the step, if not the state that the code reached. For example, a binding can remove all messages
-   * except the one that was received.
+   * The state in which to test the step, if not the state that the code reached. For example, a
+   * binding can remove all messages except the one that was received.
    */
   readonly in?: S;
-  /** Fields that replace those of that state. Unlike `in`, this lets many states share one list of steps. */
+  /**
+   * Fields that replace those of that state. Unlike `in`, this lets many states share one list of
+   * steps.
+   */
   readonly replacing?: Partial<S>;
 }
 
-/** An input from outside the model, such as a message from an unknown server, which the code must ignore. */
+/**
+ * An input from outside the model, such as a message from an unknown server, which the code must
+ * ignore.
+ */
 export interface Stranger<S, A> {
   /** A state that contains the input, for example with the unknown server's message in flight. */
   readonly in: S;
@@ -41,7 +48,10 @@ export interface Stranger<S, A> {
   readonly action: A;
 }
 
-/** One call of a helper that exists both as a definition in the specification and as a function in the code. */
+/**
+ * One call of a helper that exists both as a definition in the specification and as a function in
+ * the code.
+ */
 export interface HelperCall {
   /** The arguments. */
   readonly of: readonly TlaValue[];
@@ -59,10 +69,14 @@ export interface OfPart<S> {
 export type Abstraction<S> = ((s: S) => TlaValue) | OfPart<S>;
 
 /**
- * Declares that a variable depends on only one part of the state. Variables with the same `part` function are computed together and
- * cached by the part's identity, so a step recomputes only the parts that it changes. Parts must be immutable.
+ * Declares that a variable depends on only one part of the state. Variables with the same `part`
+ * function are computed together and cached by the part's identity, so a step recomputes only the
+ * parts that it changes. Parts must be immutable.
  */
-export function ofPart<S, P extends object>(part: (s: S) => P, read: (part: P) => TlaValue): OfPart<S> {
+export function ofPart<S, P extends object>(
+  part: (s: S) => P,
+  read: (part: P) => TlaValue,
+): OfPart<S> {
   return { part, read: (s) => read(part(s)) };
 }
 
@@ -71,24 +85,33 @@ export interface Refinement<S, A extends Tagged, V extends string> {
   /** For each variable, a function that computes it from a state of the code. */
   readonly variables: { readonly [K in V]: Abstraction<S> };
   /**
-   * Maps each action of the code, taken in the state `from`, to steps of the specification. An empty list means that the variables
-   * must not change. More than one step is allowed only with the relation `refines`.
+   * Maps each action of the code, taken in the state `from`, to steps of the specification. An
+   * empty list means that the variables must not change. More than one step is allowed only with
+   * the relation `refines`.
    *
-   * If a function cannot receive `from`, as in `(a) => ...`, its result is cached per action object. `(...args) => ...` is not cached.
+   * If a function cannot receive `from`, as in `(a) => ...`, its result is cached per action
+   * object. `(...args) => ...` is not cached.
    */
-  readonly actions: { readonly [K in A['type']]: (a: ActionOf<A, K>, from: S) => readonly SpecStep[] };
+  readonly actions: {
+    readonly [K in A['type']]: (a: ActionOf<A, K>, from: S) => readonly SpecStep[];
+  };
   /**
-   * Returns the steps that the code must not skip when it handles an action. If the code refuses the action, `to` equals `from`. This
-   * applies only to the relation `refines`, which otherwise allows the code to skip any step. A frozen list is read only once.
+   * Returns the steps that the code must not skip when it handles an action. If the code refuses
+   * the action, `to` equals `from`. This applies only to the relation `refines`, which otherwise
+   * allows the code to skip any step. A frozen list is read only once.
    */
   readonly owed?: ((a: A, to: S, from: S) => readonly OwedStep<S>[]) | undefined;
-  /** Named properties of state that exists only in the code. They are checked after every action, including refused ones. */
+  /**
+   * Named properties of state that exists only in the code. They are checked after every action,
+   * including refused ones.
+   */
   readonly properties?: { readonly [name: string]: (a: A, to: S, from: S) => boolean } | undefined;
   /** Returns inputs from outside the model, which the code must ignore in this state. */
   readonly strangers?: ((s: S) => readonly Stranger<S, A>[]) | undefined;
   /**
-   * For each definition of the specification that the code also implements, returns the calls that an action makes in a state. They
-   * are evaluated only after a divergence, so that the report can name the innermost helper whose results differ.
+   * For each definition of the specification that the code also implements, returns the calls that
+   * an action makes in a state. They are evaluated only after a divergence, so that the report can
+   * name the innermost helper whose results differ.
    */
   readonly helpers?: { readonly [name: string]: (s: S, a: A) => readonly HelperCall[] } | undefined;
 }
@@ -97,8 +120,8 @@ export interface Refinement<S, A extends Tagged, V extends string> {
  * The relation that the check must establish.
  *
  * - `identical`: in every state, the code and the specification take exactly the same steps.
- * - `refines`: the specification can match each step of the code with the steps that the binding names. It may also take steps that
- *   the code does not, except for the steps listed in `owed`.
+ * - `refines`: the specification can match each step of the code with the steps that the binding
+ *   names. It may also take steps that the code does not, except for the steps listed in `owed`.
  */
 export type Relation = 'identical' | 'refines';
 
@@ -107,7 +130,10 @@ export interface DefaultWalks {
   readonly count: number;
   /** The maximum number of steps in one walk. */
   readonly depth: number;
-  /** The actions that undo progress, such as crashes and timeouts. Walks take them seldom, or they would never get deep. */
+  /**
+   * The actions that undo progress, such as crashes and timeouts. Walks take them seldom, or they
+   * would never get deep.
+   */
   readonly rare?: readonly string[] | undefined;
 }
 
@@ -116,11 +142,17 @@ export interface BoundModel {
   readonly name: string;
   /** The configuration file, in the same folder as the specification. */
   readonly config: string;
-  /** `default` models are checked unless others are selected. `small` is for quick tests; `large` and `walks` run only on request. */
+  /**
+   * `default` models are checked unless others are selected. `small` is for quick tests; `large`
+   * and `walks` run only on request.
+   */
   readonly size: 'small' | 'default' | 'large' | 'walks';
   /** Makes a model of size `walks` a default. Every run takes the same random walks. */
   readonly walks?: DefaultWalks | undefined;
-  /** A module that extends the binding's specification, if the configuration needs one. It must be in the same folder. */
+  /**
+   * A module that extends the binding's specification, if the configuration needs one. It must be
+   * in the same folder.
+   */
   readonly spec?: string | undefined;
 }
 
@@ -131,21 +163,36 @@ export function isDefault({ size, walks }: BoundModel): boolean {
 
 /** A live system that has been started for one model. */
 export interface Running<S, A extends Tagged> {
-  /** Its functions answer from what `prepare` has recorded. They run synchronous code on demand, and throw if they would have to wait. */
+  /**
+   * Its functions answer from what `prepare` has recorded. They run synchronous code on demand, and
+   * throw if they would have to wait.
+   */
   readonly code: CodeModel<S, A>;
   readonly refinement: Refinement<S, A, string>;
   /** The name and parameters under which the code gets each action instance. */
   readonly labels?: readonly ActionLabel[];
-  /** Creates the system, and runs every action in each of these states. It may stop early, but never before the first state is done. */
+  /**
+   * Creates the system, and runs every action in each of these states. It may stop early, but never
+   * before the first state is done.
+   */
   prepare(states: readonly S[]): Waiting<void>;
   isPrepared(state: S): boolean;
-  /** True while a call of the code has not returned. The specification's variables stay as they were before it. */
+  /**
+   * True while a call of the code has not returned. The specification's variables stay as they were
+   * before it.
+   */
   isBusy(state: S): boolean;
-  /** If the specification does not allow an action's result, returns the results that it allows for the action's arguments. */
+  /**
+   * If the specification does not allow an action's result, returns the results that it allows for
+   * the action's arguments.
+   */
   allowed?(state: S, action: A): readonly (readonly number[])[] | undefined;
   /** Formats an action for reports. */
   text(action: A): string;
-  /** Formats an action about which the label of its step does not say enough, such as a tick with a late timer. */
+  /**
+   * Formats an action about which the label of its step does not say enough, such as a tick with a
+   * late timer.
+   */
   detailedText?(action: A): string | undefined;
   /** Rewords the message for a wrong action, where the system knows more than the runner. */
   reworded?(message: string, state: S, action: A): string;
@@ -165,17 +212,24 @@ export interface Binding<S, A extends Tagged, V extends string = string> {
   readonly models: readonly BoundModel[];
   /** Tests beyond those models, with far runs and generated states. */
   readonly wide?: Wide<S, A> | undefined;
-  /** Builds the system from the code. `constant` reads the model's constants, so that bounds are written only in the configuration. */
+  /**
+   * Builds the system from the code. `constant` reads the model's constants, so that bounds are
+   * written only in the configuration.
+   */
   code(constant: (name: string) => Plain): CodeModel<S, A>;
   refinement(tla: Tla, constant: (name: string) => Plain): Refinement<S, A, V>;
-  /** Set by `liveBinding`. The runner then uses the result instead of `code` and `refinement`. @param root the binding's folder */
+  /**
+   * Set by `liveBinding`. The runner then uses the result instead of `code` and `refinement`.
+   * @param root the binding's folder
+   */
   start?(program: Program, root?: string): Running<S, A>;
   /** Returns the file and function that implement an action, for reports. */
   source(action: A['type']): { readonly file: string; readonly name: string };
 }
 
 /** A binding with its type parameters erased, so that different bindings fit in one list. */
-export interface AnyBinding extends Pick<Binding<unknown, Tagged>, 'protocol' | 'part' | 'relation' | 'spec' | 'models'> {
+export interface AnyBinding
+  extends Pick<Binding<unknown, Tagged>, 'protocol' | 'part' | 'relation' | 'spec' | 'models'> {
   readonly wide?: Pick<Wide<unknown, Tagged>, 'models'> | undefined;
   /** The stack trace from the binding's creation, which lets error messages point to its source. */
   readonly madeAt?: string | undefined;
@@ -184,15 +238,32 @@ export interface AnyBinding extends Pick<Binding<unknown, Tagged>, 'protocol' | 
 }
 
 /** Erases the type parameters of a binding. */
-export function anyBinding<S, A extends Tagged, V extends string = string>(binding: Binding<S, A, V>): AnyBinding {
+export function anyBinding<S, A extends Tagged, V extends string = string>(
+  binding: Binding<S, A, V>,
+): AnyBinding {
   const { protocol, part, relation, spec, models, wide } = binding;
   // A binding in JavaScript may leave out its source.
-  const complete = binding.source === undefined ? { ...binding, source: (name: string) => ({ file: '', name }) } : binding;
-  return { protocol, part, relation, spec, models, ...(wide && { wide }), madeAt: new Error('here').stack, open: (use) => use(complete) };
+  const complete =
+    binding.source === undefined
+      ? { ...binding, source: (name: string) => ({ file: '', name }) }
+      : binding;
+  return {
+    protocol,
+    part,
+    relation,
+    spec,
+    models,
+    ...(wide && { wide }),
+    madeAt: new Error('here').stack,
+    open: (use) => use(complete),
+  };
 }
 
 /** Returns the protocol's name, followed by the part if there is one: `raft`, `raft/step`. */
-export function titleOf(binding: { readonly protocol: string; readonly part?: string | undefined }): string {
+export function titleOf(binding: {
+  readonly protocol: string;
+  readonly part?: string | undefined;
+}): string {
   return binding.part === undefined ? binding.protocol : `${binding.protocol}/${binding.part}`;
 }
 
@@ -200,9 +271,10 @@ export function titleOf(binding: { readonly protocol: string; readonly part?: st
 const NOT_WRITTEN = 'NotWritten';
 
 /**
- * A placeholder for a function body, as generated by `lockstep init --from`. The check treats the action as disabled, and reports it
- * as not written once the specification takes it.
- * @param _given the function's parameters, passed so that the compiler does not report them as unused
+ * A placeholder for a function body, as generated by `lockstep init --from`. The check treats the
+ * action as disabled, and reports it as not written once the specification takes it.
+ * @param _given the function's parameters, passed so that the compiler does not report them as
+ *   unused
  */
 export function notWritten(what: string, ..._given: readonly unknown[]): never {
   const error = new Error(`${what} is not written yet`);
@@ -210,7 +282,10 @@ export function notWritten(what: string, ..._given: readonly unknown[]): never {
   throw error;
 }
 
-/** Recognizes the error by its name, because the runner and the user's code may have loaded separate copies of this module. */
+/**
+ * Recognizes the error by its name, because the runner and the user's code may have loaded separate
+ * copies of this module.
+ */
 export function isNotWritten(error: unknown): boolean {
   return error instanceof Error && error.name === NOT_WRITTEN;
 }

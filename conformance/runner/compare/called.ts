@@ -15,23 +15,43 @@ export function calledDefinitions(formulas: readonly X[]): ReadonlySet<OpSym> {
   return called;
 }
 
-/** The actions that a formula consists of. `rebuild` copies the formula with each of them replaced. */
+/**
+ * The actions that a formula consists of. `rebuild` copies the formula with each of them replaced.
+ */
 type Subactions = { readonly parts: readonly X[]; readonly rebuild: (f: (part: X) => X) => X };
 
 export function subactionsOf(x: X): Subactions {
-  if (x.k === 'prim' && (x.op === '/\\' || x.op === '\\/')) return { parts: x.args, rebuild: (f) => ({ ...x, args: x.args.map(f) }) };
-  if (x.k === 'let' || (x.k === 'quant' && x.q === 'E')) return { parts: [x.body], rebuild: (f) => ({ ...x, body: f(x.body) }) };
-  if (x.k === 'if') return { parts: [x.then, x.else], rebuild: (f) => ({ ...x, then: f(x.then), else: f(x.else) }) };
+  if (x.k === 'prim' && (x.op === '/\\' || x.op === '\\/'))
+    return { parts: x.args, rebuild: (f) => ({ ...x, args: x.args.map(f) }) };
+  if (x.k === 'let' || (x.k === 'quant' && x.q === 'E'))
+    return { parts: [x.body], rebuild: (f) => ({ ...x, body: f(x.body) }) };
+  if (x.k === 'if')
+    return {
+      parts: [x.then, x.else],
+      rebuild: (f) => ({ ...x, then: f(x.then), else: f(x.else) }),
+    };
   if (x.k === 'case')
     return {
       parts: [...x.arms.map(({ value }) => value), ...(x.other === undefined ? [] : [x.other])],
-      rebuild: (f) => ({ ...x, arms: x.arms.map((arm) => ({ ...arm, value: f(arm.value) })), other: x.other && f(x.other) }),
+      rebuild: (f) => ({
+        ...x,
+        arms: x.arms.map((arm) => ({ ...arm, value: f(arm.value) })),
+        other: x.other && f(x.other),
+      }),
     };
   return { parts: [], rebuild: () => x };
 }
 
-/** Applies `hit` once on each branch of an action, and `miss` to the branches where it does not apply. Undefined if it applies nowhere. */
-export function onEachBranch(analysis: Analysis, x: X, hit: (x: X) => X | undefined, miss: (x: X) => X = (part) => part): X | undefined {
+/**
+ * Applies `hit` once on each branch of an action, and `miss` to the branches where it does not
+ * apply. Undefined if it applies nowhere.
+ */
+export function onEachBranch(
+  analysis: Analysis,
+  x: X,
+  hit: (x: X) => X | undefined,
+  miss: (x: X) => X = (part) => part,
+): X | undefined {
   if (!analysis.hasPrime(x)) return undefined;
   const own = hit(x);
   if (own !== undefined) return own;
@@ -47,11 +67,14 @@ export function onEachBranch(analysis: Analysis, x: X, hit: (x: X) => X | undefi
 /** Like `subactionsOf`, but also enters a definition. */
 function partsOf(x: X): Subactions {
   const op = x.k === 'call' ? x.op : undefined;
-  if (x.k !== 'call' || op?.k !== 'op' || op.body === undefined || op.recursive) return subactionsOf(x);
+  if (x.k !== 'call' || op?.k !== 'op' || op.body === undefined || op.recursive)
+    return subactionsOf(x);
   const { body } = op;
   const rebuild = (f: (part: X) => X): X => {
     const copy = { ...op, body: f(body) };
-    return op.captures ? { k: 'let', defs: [copy], body: { ...x, op: copy }, loc: x.loc } : { ...x, op: copy };
+    return op.captures
+      ? { k: 'let', defs: [copy], body: { ...x, op: copy }, loc: x.loc }
+      : { ...x, op: copy };
   };
   return { parts: [body], rebuild };
 }

@@ -1,4 +1,7 @@
-/** A live system needs to take only one of the results that the specification allows for a step. This records the others. */
+/**
+ * A live system needs to take only one of the results that the specification allows for a step.
+ * This records the others.
+ */
 import type { Program } from '../../checker/index.ts';
 import { truncate } from '../../support/index.ts';
 
@@ -24,9 +27,16 @@ export class Choices {
   /** Records that an action, or Init, could have led to `values` but led to `taken`. */
   record(action: string, step: string, values: readonly number[], taken: readonly number[]): void {
     const known = this.found.get(action);
-    if (known !== undefined) return void this.found.set(action, { ...known, count: known.count + 1 });
+    if (known !== undefined)
+      return void this.found.set(action, { ...known, count: known.count + 1 });
     const { heap, module } = this.program.model;
-    const parts = module.variables.flatMap(({ name }, i) => (values[i] === taken[i] ? [] : [`${name} = ${heap.toText(values[i] ?? -1)}`]));
-    this.found.set(action, { action, count: 1, example: truncate(`${step} with ${parts.join(', ')}`, 200) });
+    const parts = module.variables.flatMap(({ name }, i) =>
+      values[i] === taken[i] ? [] : [`${name} = ${heap.toText(values[i] ?? -1)}`],
+    );
+    this.found.set(action, {
+      action,
+      count: 1,
+      example: truncate(`${step} with ${parts.join(', ')}`, 200),
+    });
   }
 }

@@ -1,8 +1,10 @@
 /**
- * Fingerprints the states of the code, which must be plain data. A fingerprint is a sum over all fields, so it can be updated
- * incrementally: a step rehashes only the fields that it changes. The fingerprints of nested objects are cached by identity.
+ * Fingerprints the states of the code, which must be plain data. A fingerprint is a sum over all
+ * fields, so it can be updated incrementally: a step rehashes only the fields that it changes. The
+ * fingerprints of nested objects are cached by identity.
  *
- * The key covers the data. The form covers what else code can see in equal data, above all the order of sets, maps and fields.
+ * The key covers the data. The form covers what else code can see in equal data, above all the
+ * order of sets, maps and fields.
  */
 import { asRecord } from '../../../src/core/assert.ts';
 import { usageError } from '../../checker/index.ts';
@@ -10,7 +12,10 @@ import { getOrCompute, isAnyMap, isAnySet, isPrototypeFor } from '../../support/
 import { hasJson } from './cast.ts';
 import { Recent } from './recent.ts';
 
-/** A position inside a value (the root, a field or an array index), with two hashes that identify the position. */
+/**
+ * A position inside a value (the root, a field or an array index), with two hashes that identify
+ * the position.
+ */
 class Path {
   readonly a: number;
   readonly b: number;
@@ -99,7 +104,10 @@ export class CodeHash {
   private readonly opaque: WeakMap<object, number> = new WeakMap();
   private opaqueCount = 0;
 
-  /** The fingerprint of a state. @throws TlaError for data that is not plain (a function, a class instance) */
+  /**
+   * The fingerprint of a state.
+   * @throws TlaError for data that is not plain (a function, a class instance)
+   */
   of(state: unknown): CodeKey {
     this.start(EMPTY);
     this.add(this.root, state, 1);
@@ -144,8 +152,8 @@ export class CodeHash {
   }
 
   /**
-   * Finds a change in place. Returns the path of the changed field, such as `queues.a`, an empty string if the field is unknown, or
-   * undefined if the state still has the fingerprint `key`.
+   * Finds a change in place. Returns the path of the changed field, such as `queues.a`, an empty
+   * string if the field is unknown, or undefined if the state still has the fingerprint `key`.
    * @param fields an earlier shallow copy of the state
    */
   changedIn(state: unknown, key: DataKey, fields: object): string | undefined {
@@ -153,7 +161,8 @@ export class CodeHash {
     const before = asRecord(fields);
     const after = asRecord(state);
     return (
-      Object.keys({ ...before, ...after }).find((name) => !Object.is(before[name], after[name])) ?? this.stalePath(state).replace(/^\./, '')
+      Object.keys({ ...before, ...after }).find((name) => !Object.is(before[name], after[name])) ??
+      this.stalePath(state).replace(/^\./, '')
     );
   }
 
@@ -179,7 +188,8 @@ export class CodeHash {
       const key = this.contents.get(child);
       if (key !== undefined && this.stillHas(child, key)) continue;
       const below = this.stalePath(child);
-      if (key !== undefined || below !== '') return `${Array.isArray(x) ? `[${name}]` : `.${name}`}${below}`;
+      if (key !== undefined || below !== '')
+        return `${Array.isArray(x) ? `[${name}]` : `.${name}`}${below}`;
     }
     return '';
   }
@@ -234,13 +244,16 @@ export class CodeHash {
       this.leaf(path, KIND.array, x.length, sign);
       for (let i = 0; i < x.length; i++) {
         this.item(path.item(i), x[i], sign);
-        if (x[i] === undefined && !(i in x)) this.form(path.item(i), KIND.missing, KIND.missing, sign);
+        if (x[i] === undefined && !(i in x))
+          this.form(path.item(i), KIND.missing, KIND.missing, sign);
       }
-      // Listing the keys of every array would be slow, so further properties are left to the sample of copies.
+      // Listing the keys of every array would be slow, so further properties are left to the sample
+      // of copies.
       isOpaque = !isPrototypeFor(prototype, Array);
     } else if (isAnyMap(x) || isAnySet(x)) {
       this.entries(path, isAnyMap(x) ? KIND.map : KIND.set, [...x], sign);
-      isOpaque = (!isPrototypeFor(prototype, Map) && !isPrototypeFor(prototype, Set)) || hasMoreKeys(x, 0);
+      isOpaque =
+        (!isPrototypeFor(prototype, Map) && !isPrototypeFor(prototype, Set)) || hasMoreKeys(x, 0);
     } else if (hasJson(x)) this.add(path, x.toJSON(), sign);
     else if (isRecord(x)) {
       const fields = asRecord(x);
@@ -304,9 +317,13 @@ function isRecord(x: unknown): x is object {
   return isPrototypeFor(proto, Object) || proto === null;
 }
 
-/** True if an object has symbols or properties that are not enumerable, besides its `count` fields. */
+/**
+ * True if an object has symbols or properties that are not enumerable, besides its `count` fields.
+ */
 function hasMoreKeys(x: object, count: number): boolean {
-  return Object.getOwnPropertyNames(x).length !== count || Object.getOwnPropertySymbols(x).length > 0;
+  return (
+    Object.getOwnPropertyNames(x).length !== count || Object.getOwnPropertySymbols(x).length > 0
+  );
 }
 
 /** Mixes two numbers, using the finalizer of MurmurHash3. */

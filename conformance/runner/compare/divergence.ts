@@ -1,10 +1,17 @@
 /**
- * Turns the mismatches at a pair into a `Divergence`, which records where the sides differ, what each side does there, and which
- * helper definition causes the difference.
+ * Turns the mismatches at a pair into a `Divergence`, which records where the sides differ, what
+ * each side does there, and which helper definition causes the difference.
  */
 
 import type { Tagged } from '../../../src/core/index.ts';
-import { compileProgram, formatLoc, loadValues, type OpSym, type Program, successorsOf } from '../../checker/index.ts';
+import {
+  compileProgram,
+  formatLoc,
+  loadValues,
+  type OpSym,
+  type Program,
+  successorsOf,
+} from '../../checker/index.ts';
 import { attempt, messageOf } from '../../support/index.ts';
 import { callText } from './action-text.ts';
 import type { HelperCall } from './binding.ts';
@@ -13,19 +20,39 @@ import { miscalled } from './fit.ts';
 import { STUTTER } from './labels.ts';
 import type { PairCheck } from './pair.ts';
 import type { Divergence, HelperDifference, PathStep } from './result.ts';
-import { actionOf, type CodeSuccessor, type LeftOut, type Mismatch, type Pair, type PairPath, type Sides } from './sides.ts';
+import {
+  actionOf,
+  type CodeSuccessor,
+  type LeftOut,
+  type Mismatch,
+  type Pair,
+  type PairPath,
+  type Sides,
+} from './sides.ts';
 import { explicit } from './tla.ts';
 
 /** Converts a pair to a step of a reported path. */
-export function pathStep<S, A extends Tagged>(sides: Sides<S, A>, c: Pair<S> | CodeSuccessor<S, A>): PathStep {
+export function pathStep<S, A extends Tagged>(
+  sides: Sides<S, A>,
+  c: Pair<S> | CodeSuccessor<S, A>,
+): PathStep {
   const { values } = c;
   if (!('action' in c)) return { action: undefined, label: undefined, values };
   if (c.label === STUTTER && sides.running?.isBusy(c.state) === true)
     return { action: undefined, label: claimText(sides, c), values, isBusy: true };
-  if (sides.relation === 'refines') return { action: sides.action(c.label), label: claimText(sides, c), values };
+  if (sides.relation === 'refines')
+    return { action: sides.action(c.label), label: claimText(sides, c), values };
   if (c.label === STUTTER)
-    return { action: undefined, label: sides.running === undefined ? c.action.type : sides.actionText(c.action), values };
-  return { action: sides.action(c.label), label: sides.running?.detailedText?.(c.action) ?? sides.labelText(c.label), values };
+    return {
+      action: undefined,
+      label: sides.running === undefined ? c.action.type : sides.actionText(c.action),
+      values,
+    };
+  return {
+    action: sides.action(c.label),
+    label: sides.running?.detailedText?.(c.action) ?? sides.labelText(c.label),
+    values,
+  };
 }
 
 /** Like `divergenceOf`, at the end of a path. */
@@ -37,10 +64,15 @@ export function divergenceAfter<S, A extends Tagged>(
 ): Divergence {
   const steps = path.map((one) => pathStep(sides, one));
   const found = divergenceOf(sides, pair, steps, mismatches, successors);
-  return sides.running === undefined ? found : { ...found, codeActions: path.flatMap((one) => ('action' in one ? [one.action] : [])) };
+  return sides.running === undefined
+    ? found
+    : { ...found, codeActions: path.flatMap((one) => ('action' in one ? [one.action] : [])) };
 }
 
-/** Builds the divergence for one pair from its most informative mismatch. @throws BindingError if the binding is at fault */
+/**
+ * Builds the divergence for one pair from its most informative mismatch.
+ * @throws BindingError if the binding is at fault
+ */
 export function divergenceOf<S, A extends Tagged>(
   sides: Sides<S, A>,
   pair: Pair<S>,
@@ -49,14 +81,25 @@ export function divergenceOf<S, A extends Tagged>(
   successors: readonly CodeSuccessor<S, A>[],
 ): Divergence {
   sides.refuseClaims(pair, mismatches, successors);
-  // An exception in the code is the most informative. Next comes a step of the specification, because it shows the expected state.
-  const m = mismatches.find((x) => x.kind === 'code-failed') ?? mismatches.find((x) => x.kind === 'spec-only') ?? mismatches[0];
+  // An exception in the code is the most informative. Next comes a step of the specification,
+  // because it shows the expected state.
+  const m =
+    mismatches.find((x) => x.kind === 'code-failed') ??
+    mismatches.find((x) => x.kind === 'spec-only') ??
+    mismatches[0];
   if (m === undefined) throw new Error('internal: there is no mismatch to report');
   const helper = helperOf(sides, pair, m);
   const report = reportOf(sides, pair, m, successors);
   const action = actionOf(m);
-  const message = (action && sides.running?.reworded?.(report.message, pair.state, action)) ?? report.message;
-  return { ...report, message, path, codeState: pair.state, ...(helper === undefined ? {} : { helper }) };
+  const message =
+    (action && sides.running?.reworded?.(report.message, pair.state, action)) ?? report.message;
+  return {
+    ...report,
+    message,
+    path,
+    codeState: pair.state,
+    ...(helper === undefined ? {} : { helper }),
+  };
 }
 
 /** The part of a divergence that depends on the kind of mismatch. */
@@ -73,12 +116,18 @@ function reportOf<S, A extends Tagged>(
   if (m.kind === 'broken') return brokenRule(sides, pair, m);
   const label = labelOf(sides, pair, m);
   const found = label < 0 ? [] : successorsOf(sides.program, pair.values);
-  const allowed = m.kind === 'code-only' ? sides.running?.allowed?.(pair.state, m.successor.action) : undefined;
-  const labelled = found.filter((s) => sides.labelOfInstance[s.instance] === label).map((s) => s.values);
+  const allowed =
+    m.kind === 'code-only' ? sides.running?.allowed?.(pair.state, m.successor.action) : undefined;
+  const labelled = found
+    .filter((s) => sides.labelOfInstance[s.instance] === label)
+    .map((s) => s.values);
   const spec = m.kind === 'not-a-stutter' ? [pair.values] : (allowed ?? labelled);
   const isSingle = 'successor' in m && (m.kind === 'not-a-stutter' || allowed !== undefined);
-  const code = (isSingle ? [m.successor] : successors.filter((c) => label >= 0 && c.label === label)).map((c) => c.values);
-  const isOwn = allowed !== undefined || (sides.running !== undefined && sides.relation === 'refines');
+  const code = (
+    isSingle ? [m.successor] : successors.filter((c) => label >= 0 && c.label === label)
+  ).map((c) => c.values);
+  const isOwn =
+    allowed !== undefined || (sides.running !== undefined && sides.relation === 'refines');
   const step = label >= 0 && !isOwn ? sides.labelText(label) : ownText(sides, m);
   const action = actionOf(m)?.type ?? boundTo(sides, pair, label);
   const isUnwritten = code.length === 0 && action !== undefined && sides.unwritten.has(action);
@@ -89,7 +138,10 @@ function reportOf<S, A extends Tagged>(
     kind: m.kind,
     message,
     ...(output === undefined ? {} : { output }),
-    step: step === undefined ? undefined : { label: step, action: label < 0 ? undefined : sides.action(label) },
+    step:
+      step === undefined
+        ? undefined
+        : { label: step, action: label < 0 ? undefined : sides.action(label) },
     spec,
     code,
     source: { spec: placeOf(sides, label), action },
@@ -97,39 +149,69 @@ function reportOf<S, A extends Tagged>(
 }
 
 /** A mismatch that concerns a single step. The other kinds have their own report functions. */
-type StepMismatch<S, A> = Exclude<Mismatch<S, A>, { readonly kind: 'left-out' | 'no-sequence' | 'broken' }>;
+type StepMismatch<S, A> = Exclude<
+  Mismatch<S, A>,
+  { readonly kind: 'left-out' | 'no-sequence' | 'broken' }
+>;
 
-function labelOf<S, A extends Tagged>(sides: Sides<S, A>, pair: Pair<S>, m: StepMismatch<S, A>): number {
+function labelOf<S, A extends Tagged>(
+  sides: Sides<S, A>,
+  pair: Pair<S>,
+  m: StepMismatch<S, A>,
+): number {
   if (m.kind === 'spec-only') return sides.labelOfInstance[m.instance] ?? STUTTER;
   if (m.kind === 'code-only') return m.successor.label;
   return m.kind === 'code-failed' ? sides.labelFor(m.action, pair.state).label : STUTTER;
 }
 
 /** Names an action of the code that is not bound to a single step. */
-function ownText<S, A extends Tagged>(sides: Sides<S, A>, m: StepMismatch<S, A>): string | undefined {
+function ownText<S, A extends Tagged>(
+  sides: Sides<S, A>,
+  m: StepMismatch<S, A>,
+): string | undefined {
   if (m.kind === 'no-such-step') return m.text;
   const action = actionOf(m);
-  return action === undefined || sides.running === undefined ? action?.type : sides.actionText(action);
+  return action === undefined || sides.running === undefined
+    ? action?.type
+    : sides.actionText(action);
 }
 
 /** Returns the type of the code's action that is bound to a step of the specification. */
-function boundTo<S, A extends Tagged>(sides: Sides<S, A>, pair: Pair<S>, label: number): string | undefined {
-  for (const action of sides.code.actions(pair.state)) if (sides.labelFor(action, pair.state).label === label) return action.type;
+function boundTo<S, A extends Tagged>(
+  sides: Sides<S, A>,
+  pair: Pair<S>,
+  label: number,
+): string | undefined {
+  for (const action of sides.code.actions(pair.state))
+    if (sides.labelFor(action, pair.state).label === label) return action.type;
   const name = sides.action(label)?.name;
   return name !== undefined && sides.actionTypes.includes(name) ? name : undefined;
 }
 
-/** Describes a mismatch in one sentence. `spec` and `code` are the numbers of states that the step leads to on each side. */
-function mismatchText(m: StepMismatch<unknown, Tagged>, step: string | undefined, spec: number, code: number): string {
+/**
+ * Describes a mismatch in one sentence. `spec` and `code` are the numbers of states that the step
+ * leads to on each side.
+ */
+function mismatchText(
+  m: StepMismatch<unknown, Tagged>,
+  step: string | undefined,
+  spec: number,
+  code: number,
+): string {
   if (m.kind === 'code-failed') return `the code raised an error in ${step}: ${messageOf(m.error)}`;
-  if (m.kind === 'no-such-step') return `the code took ${step}, which is not a step of the specification`;
-  if (m.kind === 'not-a-stutter') return `the code's action ${step} is bound to no step of the specification, but changes its variables`;
+  if (m.kind === 'no-such-step')
+    return `the code took ${step}, which is not a step of the specification`;
+  if (m.kind === 'not-a-stutter')
+    return `the code's action ${step} is bound to no step of the specification, but changes its variables`;
   if (code === 0) return `the specification takes ${step} here, the code does not`;
   if (spec === 0) return `the code takes ${step} here, the specification does not`;
   return `${step} leads to different states`;
 }
 
-/** Returns the location of the action's definition in the specification, or of its conjunction if it has no definition. */
+/**
+ * Returns the location of the action's definition in the specification, or of its conjunction if it
+ * has no definition.
+ */
 function placeOf<S, A extends Tagged>(sides: Sides<S, A>, label: number): string | undefined {
   const { program } = sides;
   const inst = program.instances[sides.instanceOfLabel[label] ?? -1];
@@ -138,10 +220,14 @@ function placeOf<S, A extends Tagged>(sides: Sides<S, A>, label: number): string
 }
 
 /** Reports a step of the code that does not match the sequence of steps that it is bound to. */
-function noSequence<S, A extends Tagged>(sides: Sides<S, A>, m: Extract<Mismatch<S, A>, { readonly kind: 'no-sequence' }>): Described {
+function noSequence<S, A extends Tagged>(
+  sides: Sides<S, A>,
+  m: Extract<Mismatch<S, A>, { readonly kind: 'no-sequence' }>,
+): Described {
   const { successor, at } = m;
   const { steps } = successor.claim;
-  const distance = (values: readonly number[]): number => values.filter((x, v) => x !== successor.values[v]).length;
+  const distance = (values: readonly number[]): number =>
+    values.filter((x, v) => x !== successor.values[v]).length;
   const reached = m.reached.map((s) => s.values).sort((a, b) => distance(a) - distance(b));
   const all = at === steps.length;
   return {
@@ -150,8 +236,16 @@ function noSequence<S, A extends Tagged>(sides: Sides<S, A>, m: Extract<Mismatch
     step: { label: sides.actionText(successor.action), action: undefined },
     spec: all ? reached : [],
     code: [successor.values],
-    sequence: { steps: steps.map((s) => s.text), at, reached, refused: sides.action(steps[at]?.label ?? STUTTER) },
-    source: { spec: placeOf(sides, (steps[at] ?? steps.at(-1))?.label ?? STUTTER), action: successor.action.type },
+    sequence: {
+      steps: steps.map((s) => s.text),
+      at,
+      reached,
+      refused: sides.action(steps[at]?.label ?? STUTTER),
+    },
+    source: {
+      spec: placeOf(sides, (steps[at] ?? steps.at(-1))?.label ?? STUTTER),
+      action: successor.action.type,
+    },
   };
 }
 
@@ -170,7 +264,10 @@ function leftOut<S, A extends Tagged>(sides: Sides<S, A>, m: LeftOut<S, A>): Des
   };
 }
 
-/** Reports an action that violates one of the binding's `properties` or reacts to one of its `strangers`. */
+/**
+ * Reports an action that violates one of the binding's `properties` or reacts to one of its
+ * `strangers`.
+ */
 function brokenRule<S, A extends Tagged>(
   sides: Sides<S, A>,
   pair: Pair<S>,
@@ -189,10 +286,17 @@ function brokenRule<S, A extends Tagged>(
 }
 
 /** Says at which step the specification fails to follow the sequence that an action is bound to. */
-function sequenceMessage<S, A extends Tagged>(sides: Sides<S, A>, c: CodeSuccessor<S, A>, at: number): string {
+function sequenceMessage<S, A extends Tagged>(
+  sides: Sides<S, A>,
+  c: CodeSuccessor<S, A>,
+  at: number,
+): string {
   const { steps, text } = c.claim;
   const action = sides.actionText(c.action);
-  const claim = sides.running === undefined ? `the code's ${action} is bound to ${text}` : `the code takes ${text}`;
+  const claim =
+    sides.running === undefined
+      ? `the code's ${action} is bound to ${text}`
+      : `the code takes ${text}`;
   const step = steps[at];
   if (step === undefined)
     return `${claim}: the specification can take ${steps.length === 1 ? 'it' : 'them all'}, but reaches another state`;
@@ -201,10 +305,15 @@ function sequenceMessage<S, A extends Tagged>(sides: Sides<S, A>, c: CodeSuccess
   return `${claim}: the specification cannot take ${step.text}, step ${at + 1} of ${steps.length}${at === 0 ? '' : ', after the earlier steps'}`;
 }
 
-/** Formats a step of the code with the steps that it is bound to: `Vote(n1) = RaiseTerm(n1, 2); Grant(n1)`. */
+/**
+ * Formats a step of the code with the steps that it is bound to:
+ * `Vote(n1) = RaiseTerm(n1, 2); Grant(n1)`.
+ */
 function claimText<S, A extends Tagged>(sides: Sides<S, A>, c: CodeSuccessor<S, A>): string {
   const action = sides.actionText(c.action);
-  return c.label === STUTTER || (sides.running !== undefined && action === c.claim.text) ? action : `${action} = ${c.claim.text}`;
+  return c.label === STUTTER || (sides.running !== undefined && action === c.claim.text)
+    ? action
+    : `${action} = ${c.claim.text}`;
 }
 
 /** A state in which to compare helpers, with the actions that may have called them. */
@@ -216,19 +325,42 @@ interface Situation<S, A extends Tagged> {
   readonly steps: readonly string[];
 }
 
-/** Returns the states in which to compare helpers. For a skipped step, these are the states before and after the code's action. */
-function situationsOf<S, A extends Tagged>(sides: Sides<S, A>, from: Pair<S>, m: Mismatch<S, A>): readonly Situation<S, A>[] {
+/**
+ * Returns the states in which to compare helpers. For a skipped step, these are the states before
+ * and after the code's action.
+ */
+function situationsOf<S, A extends Tagged>(
+  sides: Sides<S, A>,
+  from: Pair<S>,
+  m: Mismatch<S, A>,
+): readonly Situation<S, A>[] {
   switch (m.kind) {
     case 'spec-only': {
       const label = sides.labelOfInstance[m.instance] ?? -1;
-      return [{ at: from, actions: sides.actionsOf(label, from.state), steps: [sides.action(label)?.name ?? ''] }];
+      return [
+        {
+          at: from,
+          actions: sides.actionsOf(label, from.state),
+          steps: [sides.action(label)?.name ?? ''],
+        },
+      ];
     }
     case 'code-only':
     case 'not-a-stutter':
     case 'no-sequence':
-      return [{ at: from, actions: [m.successor.action], steps: m.successor.claim.steps.map((s) => s.name) }];
+      return [
+        {
+          at: from,
+          actions: [m.successor.action],
+          steps: m.successor.claim.steps.map((s) => s.name),
+        },
+      ];
     case 'left-out':
-      return [from, m.reached].map((at) => ({ at, actions: [m.action], steps: [...m.taken, m.step].map((s) => s.name) }));
+      return [from, m.reached].map((at) => ({
+        at,
+        actions: [m.action],
+        steps: [...m.taken, m.step].map((s) => s.name),
+      }));
     case 'no-such-step':
     case 'code-failed':
     case 'broken':
@@ -237,7 +369,11 @@ function situationsOf<S, A extends Tagged>(sides: Sides<S, A>, from: Pair<S>, m:
 }
 
 /** Finds the helper that causes a mismatch, among the helpers that the binding lists. */
-function helperOf<S, A extends Tagged>(sides: Sides<S, A>, from: Pair<S>, m: Mismatch<S, A>): HelperDifference | undefined {
+function helperOf<S, A extends Tagged>(
+  sides: Sides<S, A>,
+  from: Pair<S>,
+  m: Mismatch<S, A>,
+): HelperDifference | undefined {
   if (sides.refinement.helpers === undefined) return undefined;
   for (const situation of situationsOf(sides, from, m)) {
     const found = helperDifference(sides, situation);
@@ -246,10 +382,16 @@ function helperOf<S, A extends Tagged>(sides: Sides<S, A>, from: Pair<S>, m: Mis
   return undefined;
 }
 
-/** For each model, a program that can call the helpers with these names. It is compiled when the first divergence is reported. */
+/**
+ * For each model, a program that can call the helpers with these names. It is compiled when the
+ * first divergence is reported.
+ */
 const callables = new WeakMap<Program, { readonly names: string; readonly program: Program }>();
 
-/** Returns the innermost helper that the steps use and whose result differs between the two sides, if there is one. */
+/**
+ * Returns the innermost helper that the steps use and whose result differs between the two sides,
+ * if there is one.
+ */
 export function helperDifference<S, A extends Tagged>(
   { program, refinement: { helpers = {} } }: Sides<S, A>,
   { at, actions, steps }: Situation<S, A>,
@@ -260,16 +402,24 @@ export function helperDifference<S, A extends Tagged>(
     return sym?.k === 'op' ? [sym] : [];
   };
   const roots = steps.flatMap(definition);
-  const names = Object.keys(helpers).filter((name) => definition(name).some((op) => roots.some((root) => uses(root, op))));
+  const names = Object.keys(helpers).filter((name) =>
+    definition(name).some((op) => roots.some((root) => uses(root, op))),
+  );
   if (names.length === 0) return undefined;
   const helperProgram = callable(program, Object.keys(helpers));
   loadValues(helperProgram, at.values);
   const found = names.flatMap((name) => {
-    const calls = actions.flatMap((action) => attempt(() => helpers[name]?.(at.state, action)) ?? []);
-    const different = calls.map((call) => difference(helperProgram, name, call)).find((d) => d !== undefined);
+    const calls = actions.flatMap(
+      (action) => attempt(() => helpers[name]?.(at.state, action)) ?? [],
+    );
+    const different = calls
+      .map((call) => difference(helperProgram, name, call))
+      .find((d) => d !== undefined);
     return different === undefined ? [] : definition(name).map((op) => ({ op, different }));
   });
-  const innermost = found.find(({ op }) => found.every((other) => other.op === op || !uses(op, other.op))) ?? found[0];
+  const innermost =
+    found.find(({ op }) => found.every((other) => other.op === op || !uses(op, other.op))) ??
+    found[0];
   return innermost && { ...innermost.different, source: formatLoc(innermost.op.loc) };
 }
 
@@ -280,13 +430,22 @@ function uses({ body }: OpSym, wanted: OpSym): boolean {
 function callable(program: Program, names: readonly string[]): Program {
   const known = callables.get(program);
   if (known?.names === names.join()) return known.program;
-  const made = compileProgram(program.model, program.layout, { calls: { actions: [], values: names, next: [] } });
+  const made = compileProgram(program.model, program.layout, {
+    calls: { actions: [], values: names, next: [] },
+  });
   callables.set(program, { names: names.join(), program: made });
   return made;
 }
 
-/** Compares one call. A call that fails in the specification is ignored, because the action would never make it. */
-function difference(program: Program, name: string, call: HelperCall): Omit<HelperDifference, 'source'> | undefined {
+/**
+ * Compares one call. A call that fails in the specification is ignored, because the action would
+ * never make it.
+ */
+function difference(
+  program: Program,
+  name: string,
+  call: HelperCall,
+): Omit<HelperDifference, 'source'> | undefined {
   const { heap } = program.model;
   const { of, is } = call;
   if (miscalled(program, name, call) !== undefined) return undefined;

@@ -1,10 +1,20 @@
-/** An array with a repeated element is not a set, so it is converted to a value that equals no value of the specification. */
+/**
+ * An array with a repeated element is not a set, so it is converted to a value that equals no value
+ * of the specification.
+ */
 import type { Heap } from '../../checker/index.ts';
 import { attempt, isAnyMap, isAnySet, truncate } from '../../support/index.ts';
 import { hasJson, typedAs } from './cast.ts';
 
-/** The value for a list with a duplicate, or undefined if it has none. No specification has a model value with such a name. */
-export function withDuplicate(heap: Heap, items: readonly number[], what: 'element' | 'key'): number | undefined {
+/**
+ * The value for a list with a duplicate, or undefined if it has none. No specification has a model
+ * value with such a name.
+ */
+export function withDuplicate(
+  heap: Heap,
+  items: readonly number[],
+  what: 'element' | 'key',
+): number | undefined {
   const duplicate = items[firstRepeat(items)];
   if (duplicate === undefined) return undefined;
   const list = truncate(items.map((item) => heap.toText(item)).join(', '), 200);
@@ -18,8 +28,9 @@ function firstRepeat(items: readonly unknown[]): number {
 }
 
 /**
- * Decides whether the code is to blame for a duplicate in a set of a pure binding. A binding may also build a set from a union, or from
- * one field of several records. So the code is blamed only if removing a duplicate from its state removes one from the set.
+ * Decides whether the code is to blame for a duplicate in a set of a pure binding. A binding may
+ * also build a set from a union, or from one field of several records. So the code is blamed only
+ * if removing a duplicate from its state removes one from the set.
  */
 export class Duplicates<S> {
   private variable: ((s: S) => unknown) | undefined;
@@ -75,7 +86,9 @@ function repeatsIn(state: unknown): readonly Repeat[] {
   const unorderedText = (x: unknown): string => {
     if (typeof x !== 'object' || x === null) return `${typeof x} ${String(x)}`;
     if (hasJson(x)) return JSON.stringify(x);
-    const items = isList(x) ? Array.from(x, unorderedText) : Object.entries(x).map(([name, value]) => `${name}: ${unorderedText(value)}`);
+    const items = isList(x)
+      ? Array.from(x, unorderedText)
+      : Object.entries(x).map(([name, value]) => `${name}: ${unorderedText(value)}`);
     const index = firstRepeat(items);
     if (index >= 0) found.push({ list: x, index });
     return `[${items.sort()}]`;
@@ -87,8 +100,13 @@ function repeatsIn(state: unknown): readonly Repeat[] {
 /** The copy is deep, because a binding may have cached its results for the original objects. */
 function copyWithout(x: unknown, repeat: Repeat | undefined): unknown {
   if (typeof x !== 'object' || x === null || hasJson(x)) return x;
-  if (!isList(x)) return Object.fromEntries(Object.entries(x).map(([name, value]) => [name, copyWithout(value, repeat)]));
-  const items = [...x].filter((_, i) => x !== repeat?.list || i !== repeat.index).map((item) => copyWithout(item, repeat));
+  if (!isList(x))
+    return Object.fromEntries(
+      Object.entries(x).map(([name, value]) => [name, copyWithout(value, repeat)]),
+    );
+  const items = [...x]
+    .filter((_, i) => x !== repeat?.list || i !== repeat.index)
+    .map((item) => copyWithout(item, repeat));
   if (isAnyMap(x)) return new Map(typedAs<[unknown, unknown][]>(items));
   return isAnySet(x) ? new Set(items) : items;
 }

@@ -1,4 +1,7 @@
-/** The exhaustive check: a breadth-first search over all reachable pairs of a code state and a specification state. */
+/**
+ * The exhaustive check: a breadth-first search over all reachable pairs of a code state and a
+ * specification state.
+ */
 import type { Tagged } from '../../../src/core/index.ts';
 import { type Program, usageError } from '../../checker/index.ts';
 import type { Binding } from './binding.ts';
@@ -12,12 +15,18 @@ import { type CodeSuccessor, type Pair, type PairPath, Sides } from './sides.ts'
 import { atOnce, type Waiting } from './waiting.ts';
 
 export interface LockstepOptions {
-  /** The check stops as incomplete after finding more pairs than this. Without a limit, it stops if it detects unbounded growth. */
+  /**
+   * The check stops as incomplete after finding more pairs than this. Without a limit, it stops if
+   * it detects unbounded growth.
+   */
   readonly maxStates?: number | undefined;
   /** True for Lockstep's own protocols, which get a smaller sample of equal states. */
   readonly isShipped?: boolean | undefined;
   readonly onProgress?: (p: LockstepProgress) => void;
-  /** Called at the end for each likely mistake in the binding that affects only actions that were never taken. */
+  /**
+   * Called at the end for each likely mistake in the binding that affects only actions that were
+   * never taken.
+   */
   readonly onWarning?: (text: string) => void;
 }
 
@@ -32,7 +41,11 @@ export interface Around<S, A extends Tagged> {
 }
 
 /** Called for each pair at which both sides agree, with a function that returns the path to it. */
-export type OnPair<S, A extends Tagged> = (pair: Pair<S>, path: () => PairPath<S, A>, around: Around<S, A>) => void;
+export type OnPair<S, A extends Tagged> = (
+  pair: Pair<S>,
+  path: () => PairPath<S, A>,
+  around: Around<S, A>,
+) => void;
 
 /** Checks one model exhaustively. @throws LayoutMismatch (see `withProgram`), TlaError */
 export function lockstep<S, A extends Tagged>(
@@ -53,7 +66,8 @@ export function* lockstepWaiting<S, A extends Tagged>(
 ): Waiting<LockstepResult> {
   const search = new Exhaustive(program, binding, options, onPair);
   const result = yield* search.run();
-  if (options.onWarning !== undefined) for (const { text } of search.sides.doubts()) options.onWarning(text);
+  if (options.onWarning !== undefined)
+    for (const { text } of search.sides.doubts()) options.onWarning(text);
   return result;
 }
 
@@ -65,7 +79,8 @@ const LOOKAHEAD = 256;
 /** Hints for a difference in a state that is equal to an earlier one. */
 const OF_FORM =
   ' (the sides agree in an equal state, so look for a dependence on the order of a set, a map or object keys, or on a hidden field)';
-const OF_COPY = ' (the sides agree in an equal state, so look for a dependence on the identity of an object, or on an outer variable)';
+const OF_COPY =
+  ' (the sides agree in an equal state, so look for a dependence on the identity of an object, or on an outer variable)';
 
 class Exhaustive<S, A extends Tagged> {
   readonly sides: Sides<S, A>;
@@ -82,7 +97,12 @@ class Exhaustive<S, A extends Tagged> {
 
   private readonly onPair: OnPair<S, A> | undefined;
 
-  constructor(program: Program, binding: Binding<S, A>, options: LockstepOptions, onPair: OnPair<S, A> | undefined) {
+  constructor(
+    program: Program,
+    binding: Binding<S, A>,
+    options: LockstepOptions,
+    onPair: OnPair<S, A> | undefined,
+  ) {
     this.sides = new Sides(program, binding);
     this.options = options;
     this.onPair = onPair;
@@ -105,8 +125,13 @@ class Exhaustive<S, A extends Tagged> {
     if (this.sides.running !== undefined) yield* this.sides.running.prepare([]);
     const limit = this.options.maxStates ?? Infinity;
     const initial = initialPairsUpTo(this.sides, limit);
-    if (initial === undefined) return this.result('incomplete', `the specification has more initial states than the limit of ${limit}`);
-    if ('divergence' in initial) return { ...this.result('divergent'), divergence: initial.divergence };
+    if (initial === undefined)
+      return this.result(
+        'incomplete',
+        `the specification has more initial states than the limit of ${limit}`,
+      );
+    if ('divergence' in initial)
+      return { ...this.result('divergent'), divergence: initial.divergence };
     this.initial = initial.pairs;
     for (const [i, pair] of initial.pairs.entries()) this.visit(pair, i);
     for (;;) {
@@ -125,7 +150,8 @@ class Exhaustive<S, A extends Tagged> {
     const invalid = invalidBy(sameness);
     if (invalid !== undefined) return { ...this.result('incomplete', invalid), sameness };
     const unproved = unprovedBy(sameness);
-    if (unproved !== undefined) return { ...this.result('identical'), complete: false, sameness, unproved };
+    if (unproved !== undefined)
+      return { ...this.result('identical'), complete: false, sameness, unproved };
     return { ...this.result('identical'), sameness, assumed: assumedBy(sameness) };
   }
 
@@ -142,9 +168,15 @@ class Exhaustive<S, A extends Tagged> {
       }
       const divergence = this.expand(entry);
       if (divergence !== undefined) return { ...this.result('divergent'), divergence };
-      if (reached.states > limit) return this.result('incomplete', `the limit of ${limit} states was reached`);
-      // An explicit limit already guarantees that the search ends. A live system has limits of its own.
-      if (options.maxStates === undefined && running === undefined && this.growth.isDue(reached.count)) {
+      if (reached.states > limit)
+        return this.result('incomplete', `the limit of ${limit} states was reached`);
+      // An explicit limit already guarantees that the search ends. A live system has limits of its
+      // own.
+      if (
+        options.maxStates === undefined &&
+        running === undefined &&
+        this.growth.isDue(reached.count)
+      ) {
         const endless = this.growth.probe(reached.count, (n) => this.pairsTo(n));
         if (endless !== undefined) return this.result('incomplete', endless);
       }
@@ -167,7 +199,9 @@ class Exhaustive<S, A extends Tagged> {
       // A corrupted state has no path.
       sides.purity.verify(pair);
       const found = divergenceAfter(sides, pair, this.pairsTo(number), comparison);
-      return isRepeat ? { ...found, message: `${found.message}${kind === 'copy' ? OF_COPY : OF_FORM}` } : found;
+      return isRepeat
+        ? { ...found, message: `${found.message}${kind === 'copy' ? OF_COPY : OF_FORM}` }
+        : found;
     }
     const { successors } = comparison;
     let steps = 0;
@@ -178,7 +212,12 @@ class Exhaustive<S, A extends Tagged> {
     if (!isRepeat) tally.transitions += comparison.transitions;
     if (guards !== undefined) sides.program.guardCounts?.set(guards);
     if (this.reached.differs(entry, steps) || kind !== 'copy')
-      this.onPair?.(pair, () => this.pairsTo(number), { sides, successors, depth: this.depth, isRepeat });
+      this.onPair?.(pair, () => this.pairsTo(number), {
+        sides,
+        successors,
+        depth: this.depth,
+        isRepeat,
+      });
     return undefined;
   }
 
@@ -196,7 +235,15 @@ class Exhaustive<S, A extends Tagged> {
   private result(verdict: LockstepResult['verdict'], message?: string): LockstepResult {
     const { levels, reached } = this;
     const complete = verdict === 'identical';
-    return this.tally.result({ verdict, complete, states: reached.states, depth: levels.length, levels, divergence: undefined, message });
+    return this.tally.result({
+      verdict,
+      complete,
+      states: reached.states,
+      depth: levels.length,
+      levels,
+      divergence: undefined,
+      message,
+    });
   }
 
   /** Reconstructs the path to an entry by running the code along the recorded choices. */
@@ -209,7 +256,9 @@ class Exhaustive<S, A extends Tagged> {
       if (from !== undefined) sides.codeSuccessors(from, successors, []);
       const hit = (from === undefined ? this.initial : successors)[reached.choiceOf(n)];
       if (hit === undefined || reached.find(hit) < 0)
-        throw usageError('The code is not deterministic: the same actions led to another state when they were repeated');
+        throw usageError(
+          'The code is not deterministic: the same actions led to another state when they were repeated',
+        );
       out.push(hit);
     }
     return out;

@@ -1,16 +1,32 @@
 /**
- * Validates a binding: its structure, and the names and parameters that it uses for the specification's variables and steps.
- * TypeScript catches most of these mistakes, but a binding may be JavaScript or may not have been type-checked.
+ * Validates a binding: its structure, and the names and parameters that it uses for the
+ * specification's variables and steps. TypeScript catches most of these mistakes, but a binding may
+ * be JavaScript or may not have been type-checked.
  */
 import { asRecord } from '../../../src/core/assert.ts';
 import type { Tagged } from '../../../src/core/index.ts';
-import { type ActionInstance, formatLoc, K_MODEL, K_STR, levelOfOperator, type Program } from '../../checker/index.ts';
+import {
+  type ActionInstance,
+  formatLoc,
+  K_MODEL,
+  K_STR,
+  levelOfOperator,
+  type Program,
+} from '../../checker/index.ts';
 import { counted, getOrCompute, groupBy, messageOf } from '../../support/index.ts';
 import { callText } from './action-text.ts';
 import type { BoundModel, HelperCall, Refinement, SpecStep } from './binding.ts';
 import { calledDefinitions } from './called.ts';
 import { entryOf } from './cast.ts';
-import { BindingError, didYouMean, type Misfit, misread, nearest, rawProperty, suggestion } from './misfit.ts';
+import {
+  BindingError,
+  didYouMean,
+  type Misfit,
+  misread,
+  nearest,
+  rawProperty,
+  suggestion,
+} from './misfit.ts';
 
 type Kind = 'string' | 'function' | 'array' | 'object';
 
@@ -21,7 +37,10 @@ const REQUIRED: Needed = {
   spec: ['string', 'the path of the specification'],
   models: ['array', 'the configurations of the specification'],
   code: ['function', 'the system as code'],
-  refinement: ['function', 'the mapping from the code to the variables and actions of the specification'],
+  refinement: [
+    'function',
+    'the mapping from the code to the variables and actions of the specification',
+  ],
 };
 const OPTIONAL: readonly string[] = ['protocol', 'part', 'relation', 'source', 'start', 'wide'];
 
@@ -39,7 +58,12 @@ const SIZES: readonly BoundModel['size'][] = ['small', 'default', 'large', 'walk
 function unknownSizes(models: unknown): readonly Misfit[] {
   return (Array.isArray(models) ? models : []).flatMap((model: Partial<BoundModel> | undefined) => {
     if (model?.size === undefined || SIZES.includes(model.size)) return [];
-    return [{ at: ['models'], text: `the model ${model.name} has the unknown size ${model.size}${suggestion(String(model.size), SIZES)}` }];
+    return [
+      {
+        at: ['models'],
+        text: `the model ${model.name} has the unknown size ${model.size}${suggestion(String(model.size), SIZES)}`,
+      },
+    ];
   });
 }
 
@@ -48,7 +72,10 @@ export function unreadParts(binding: object): readonly Misfit[] {
   const known = [...Object.keys(REQUIRED), ...OPTIONAL];
   return Object.keys(binding)
     .filter((name) => !known.includes(name))
-    .map((name) => ({ at: [name], text: `${name} is not part of a binding and has no effect${suggestion(name, known)}` }));
+    .map((name) => ({
+      at: [name],
+      text: `${name} is not part of a binding and has no effect${suggestion(name, known)}`,
+    }));
 }
 
 const RESULTS: Readonly<Record<'code' | 'refinement', Needed>> = {
@@ -66,21 +93,40 @@ const RESULTS: Readonly<Record<'code' | 'refinement', Needed>> = {
 /** Validates the result of one of the binding's functions. */
 export function resultMisfits(part: 'code' | 'refinement', given: unknown): readonly Misfit[] {
   const needed = RESULTS[part];
-  if (typeof given === 'object' && given !== null) return partsMissing(`what ${part} returns`, asRecord(given), needed, [part]);
+  if (typeof given === 'object' && given !== null)
+    return partsMissing(`what ${part} returns`, asRecord(given), needed, [part]);
   const names = Object.keys(needed).join(', ');
   return [
-    { at: [part], text: `${part} must return an object with ${names}; it returns ${given === undefined ? 'nothing' : String(given)}` },
+    {
+      at: [part],
+      text: `${part} must return an object with ${names}; it returns ${given === undefined ? 'nothing' : String(given)}`,
+    },
   ];
 }
 
-function partsMissing(whole: string, found: Readonly<Record<string, unknown>>, needed: Needed, at: readonly string[]): readonly Misfit[] {
-  const others = Object.keys(found).filter((name) => !Object.hasOwn(needed, name) && !OPTIONAL.includes(name));
+function partsMissing(
+  whole: string,
+  found: Readonly<Record<string, unknown>>,
+  needed: Needed,
+  at: readonly string[],
+): readonly Misfit[] {
+  const others = Object.keys(found).filter(
+    (name) => !Object.hasOwn(needed, name) && !OPTIONAL.includes(name),
+  );
   return Object.entries(needed).flatMap(([name, [kind, about]]): readonly Misfit[] => {
     const value = found[name];
     if (isOf(kind, value)) return [];
-    if (value !== undefined) return [{ at: [...at, name], text: `${name} of ${whole} must be ${withArticle(kind)}: ${about}` }];
+    if (value !== undefined)
+      return [
+        { at: [...at, name], text: `${name} of ${whole} must be ${withArticle(kind)}: ${about}` },
+      ];
     const near = nearest(name, others);
-    return [{ at: near === undefined ? at : [...at, near], text: `${whole} has no ${name}: ${about}${didYouMean(near)}` }];
+    return [
+      {
+        at: near === undefined ? at : [...at, near],
+        text: `${whole} has no ${name}: ${about}${didYouMean(near)}`,
+      },
+    ];
   });
 }
 
@@ -105,12 +151,22 @@ export function variableMisfits(program: Program, table: object): readonly Misfi
   const missing = variables.filter(({ name }) => !bound.includes(name));
   const at = ['refinement', 'variables'];
   const names = variables.map((v) => v.name);
-  const unknown = bound.filter((name) => !names.includes(name)).map((name) => ({ name, near: nearest(name, names) }));
+  const unknown = bound
+    .filter((name) => !names.includes(name))
+    .map((name) => ({ name, near: nearest(name, names) }));
   return [
     ...unknown.map(({ name, near }) => {
-      const candidates = variables.filter((v) => near === undefined || v.name === near).map((v) => `${v.name} (${formatLoc(v.loc)})`);
-      const right = near === undefined ? `it has ${candidates.join(', ')}` : `did you mean ${candidates.join()}?`;
-      return { at: [...at, name], text: `variables.${name}: the specification has no variable ${name}; ${right}` };
+      const candidates = variables
+        .filter((v) => near === undefined || v.name === near)
+        .map((v) => `${v.name} (${formatLoc(v.loc)})`);
+      const right =
+        near === undefined
+          ? `it has ${candidates.join(', ')}`
+          : `did you mean ${candidates.join()}?`;
+      return {
+        at: [...at, name],
+        text: `variables.${name}: the specification has no variable ${name}; ${right}`,
+      };
     }),
     ...missing
       .filter(({ name }) => !unknown.some(({ near }) => near === name))
@@ -121,26 +177,44 @@ export function variableMisfits(program: Program, table: object): readonly Misfi
   ];
 }
 
-/** Checks that each helper names a definition of the specification that can be evaluated in a single state. */
+/**
+ * Checks that each helper names a definition of the specification that can be evaluated in a single
+ * state.
+ */
 export function helperMisfits({ model: { module } }: Program, table: object): readonly Misfit[] {
-  const say = (name: string, text: string): Misfit => ({ at: ['refinement', 'helpers', name], text: `helpers.${name}: ${text}` });
+  const say = (name: string, text: string): Misfit => ({
+    at: ['refinement', 'helpers', name],
+    text: `helpers.${name}: ${text}`,
+  });
   return Object.keys(table).flatMap((name) => {
     const found = module.lookup(name);
-    if (found?.k === 'op') return levelOfOperator(found) < 2 ? [] : [say(name, 'that is an action and has no value in a state')];
+    if (found?.k === 'op')
+      return levelOfOperator(found) < 2
+        ? []
+        : [say(name, 'that is an action and has no value in a state')];
     const names = module.definitions.map((op) => op.name);
-    return [say(name, `the specification has no definition ${name}${didYouMean(nearest(name, names))}`)];
+    return [
+      say(name, `the specification has no definition ${name}${didYouMean(nearest(name, names))}`),
+    ];
   });
 }
 
 /** Returns an error message if a helper is called with the wrong number of arguments. */
-export function miscalled({ model: { module } }: Program, name: string, { of }: HelperCall): string | undefined {
+export function miscalled(
+  { model: { module } }: Program,
+  name: string,
+  { of }: HelperCall,
+): string | undefined {
   const found = module.lookup(name);
   const count = found?.k === 'op' ? found.params.length : 0;
   if (count === of.length) return undefined;
   return `${name} has ${counted(count, 'parameter')}, but the binding gives ${of.length}`;
 }
 
-/** The names and parameters of the specification's actions, used to validate the steps that a binding returns. */
+/**
+ * The names and parameters of the specification's actions, used to validate the steps that a
+ * binding returns.
+ */
 class ActionNames {
   private readonly program: Program;
   private readonly instances: ReadonlyMap<string, readonly [ActionInstance, ...ActionInstance[]]>;
@@ -163,24 +237,31 @@ class ActionNames {
   }
 
   /**
-   * Returns an error message if a step has an unknown name or malformed parameters. If a step is well formed and the specification
-   * still lacks it, the fault lies with the code.
+   * Returns an error message if a step has an unknown name or malformed parameters. If a step is
+   * well formed and the specification still lacks it, the fault lies with the code.
    */
   wrong({ name, parameters }: SpecStep): string | undefined {
     const instances = this.instances.get(name);
     if (instances === undefined) return this.unknown(name);
     const list = instances[0].parameters.map((p) => p.name);
-    if (!Array.isArray(parameters)) return `the step ${name} needs a list of its parameters: [${list.join(', ')}]`;
-    if (!instances.some((inst) => inst.parameters.length === parameters.length)) return this.countError(name, list, parameters.length);
-    const found = parameters.map((value, i) => this.parameterError(name, i, value)).filter((text) => text !== undefined);
-    return found.length === 0 ? undefined : `${found.join('; ')}; the action is ${this.shown(name)}`;
+    if (!Array.isArray(parameters))
+      return `the step ${name} needs a list of its parameters: [${list.join(', ')}]`;
+    if (!instances.some((inst) => inst.parameters.length === parameters.length))
+      return this.countError(name, list, parameters.length);
+    const found = parameters
+      .map((value, i) => this.parameterError(name, i, value))
+      .filter((text) => text !== undefined);
+    return found.length === 0
+      ? undefined
+      : `${found.join('; ')}; the action is ${this.shown(name)}`;
   }
 
   private unknown(name: string): string | undefined {
     const { module, next } = this.program.model;
     const defined = module.lookup(name);
     if (defined?.k !== 'op') return `the specification has no action ${name}${this.hint(name)}`;
-    // If Next omits the action, the binding is fine and the missing step is reported as a divergence.
+    // If Next omits the action, the binding is fine and the missing step is reported as a
+    // divergence.
     if (next === undefined || !calledDefinitions([next.x]).has(defined)) return undefined;
     return [
       `${name} (${formatLoc(defined.loc)}) is not a separate step of the specification: ${this.names.join(', ')} chooses it from a set that`,
@@ -190,26 +271,40 @@ class ActionNames {
 
   private hint(name: string): string {
     const near = nearest(name, this.names);
-    return near === undefined ? suggestion(name, this.names) : `; did you mean ${this.shown(near)}?`;
+    return near === undefined
+      ? suggestion(name, this.names)
+      : `; did you mean ${this.shown(near)}?`;
   }
 
   private countError(name: string, list: readonly string[], given: number): string {
-    const chosen = list.length === 0 && given > 0 ? '. A value that the action chooses from a state-dependent set is not a parameter' : '';
+    const chosen =
+      list.length === 0 && given > 0
+        ? '. A value that the action chooses from a state-dependent set is not a parameter'
+        : '';
     const has = list.length === 0 ? 'no parameters' : counted(list.length, 'parameter');
     return `the action ${this.shown(name)} has ${has}, but the binding gives ${given}${chosen}`;
   }
 
-  /** Returns the kinds of values (integer, string and so on) that a parameter of an action takes. */
+  /**
+   * Returns the kinds of values (integer, string and so on) that a parameter of an action takes.
+   */
   private kindsOf(name: string, i: number): ReadonlySet<number> {
     const { heap } = this.program.model;
-    return getOrCompute(this.kinds, `${i} ${name}`, () => new Set(this.argumentsOf(name, i).map(({ value }) => heap.kind(value))));
+    return getOrCompute(
+      this.kinds,
+      `${i} ${name}`,
+      () => new Set(this.argumentsOf(name, i).map(({ value }) => heap.kind(value))),
+    );
   }
 
   private argumentsOf(name: string, i: number): ActionInstance['parameters'] {
     return this.instances.get(name)?.flatMap(({ parameters }) => parameters[i] ?? []) ?? [];
   }
 
-  /** Returns an error message if a value has the wrong kind. A wrong value of the right kind is the code's fault, not the binding's. */
+  /**
+   * Returns an error message if a value has the wrong kind. A wrong value of the right kind is the
+   * code's fault, not the binding's.
+   */
   private parameterError(name: string, i: number, value: unknown): string | undefined {
     const { heap } = this.program.model;
     // A fast path, because this runs for many steps and an action may have thousands of instances.
@@ -219,7 +314,8 @@ class ActionNames {
     const values = [...new Set(all.map((p) => p.value))];
     const examples = values.slice(0, MAX_EXAMPLES).map((v) => heap.toText(v));
     const example = `${examples.join(', ')}${values.length > MAX_EXAMPLES ? ', ...' : ''}`;
-    if (typeof value !== 'number') return `${parameter} is ${plainText(value)}, not a value built with t, such as ${example}`;
+    if (typeof value !== 'number')
+      return `${parameter} is ${plainText(value)}, not a value built with t, such as ${example}`;
     const [kind, ...otherKinds] = this.kindsOf(name, i);
     if (kind === undefined) return undefined;
     const builder = otherKinds.length === 0 ? (BUILDERS[kind] ?? '') : '';
@@ -232,15 +328,18 @@ function plainText(value: unknown): string {
   return typeof value === 'string' ? JSON.stringify(value) : `a ${typeof value}`;
 }
 
-// Validates a binding's table of actions. A wrong entry is harmless while its action is never taken, so it becomes an error only
-// then. That error also lists all other problems.
+// Validates a binding's table of actions. A wrong entry is harmless while its action is never
+// taken, so it becomes an error only then. That error also lists all other problems.
 
 type Table<S, A extends Tagged> = Refinement<S, A, string>['actions'];
 
 export class Claims<S, A extends Tagged> {
   private readonly table: Table<S, A>;
   private readonly actions: ActionNames;
-  /** The source text of the binding's functions, which is searched for the names of the specification's actions. */
+  /**
+   * The source text of the binding's functions, which is searched for the names of the
+   * specification's actions.
+   */
   private readonly source: string;
 
   /** @param refinement the function that returned the table */
@@ -260,18 +359,26 @@ export class Claims<S, A extends Tagged> {
       const text = `actions.${type} is missing: it must map the code's action ${type} to steps of the specification`;
       return [{ at: at.slice(0, 2), text: `${text}${suggestion(type, Object.keys(this.table))}` }];
     }
-    if (typeof entry !== 'function') return say(`actions.${type} must be a function from an action to a list of steps`);
+    if (typeof entry !== 'function')
+      return say(`actions.${type} must be a function from an action to a list of steps`);
     let steps: unknown;
     try {
       steps = entry(action, from);
     } catch (error) {
-      return say(`actions.${type} fails: ${messageOf(error)}${misread((a) => entry({ ...action, ...a }, from), action)}`);
+      return say(
+        `actions.${type} fails: ${messageOf(error)}${misread((a) => entry({ ...action, ...a }, from), action)}`,
+      );
     }
     if (!isSteps(steps))
-      return say(`actions.${type} must return a list of steps, such as [{ name: '${type}', parameters: [] }], or an empty list for none`);
-    const found = steps.map((step) => this.actions.wrong(step)).filter((text) => text !== undefined);
+      return say(
+        `actions.${type} must return a list of steps, such as [{ name: '${type}', parameters: [] }], or an empty list for none`,
+      );
+    const found = steps
+      .map((step) => this.actions.wrong(step))
+      .filter((text) => text !== undefined);
     const raw = rawProperty(entry, 'parameters: *\\[(?:[^()\\]]|\\([^()]*\\))*?');
-    if (raw !== undefined) found.push(`${raw} is a plain value; build it with t, as in t.int(${raw})`);
+    if (raw !== undefined)
+      found.push(`${raw} is a plain value; build it with t, as in t.int(${raw})`);
     return found.length === 0 ? [] : say(`actions.${type}: ${found.join('; ')}`);
   }
 
@@ -283,18 +390,32 @@ export class Claims<S, A extends Tagged> {
 
   /** Reports an action of the specification whose name does not occur anywhere in the binding. */
   unbound(name: string): readonly Misfit[] {
-    if (Object.hasOwn(this.table, name) || new RegExp(`['"\`]${name.replace(/[^\w]/g, '\\$&')}['"\`]`).test(this.source)) return [];
+    if (
+      Object.hasOwn(this.table, name) ||
+      new RegExp(`['"\`]${name.replace(/[^\w]/g, '\\$&')}['"\`]`).test(this.source)
+    )
+      return [];
     const text = `no action of the code is bound to the specification's ${this.actions.shown(name)}`;
     return [{ at: ['refinement', 'actions'], text }];
   }
 
-  /** Finds likely mistakes by trying every action in one initial state. Unless `isPartial` is set, it also reports unbound actions. */
+  /**
+   * Finds likely mistakes by trying every action in one initial state. Unless `isPartial` is set,
+   * it also reports unbound actions.
+   */
   doubts(state: S | undefined, actions: Iterable<A>, isPartial: boolean): readonly Misfit[] {
-    const claimed = state === undefined ? [] : [...actions].flatMap((action) => this.wrong(action, state));
-    return [...claimed, ...(isPartial ? [] : this.actions.names.flatMap((name) => this.unbound(name)))];
+    const claimed =
+      state === undefined ? [] : [...actions].flatMap((action) => this.wrong(action, state));
+    return [
+      ...claimed,
+      ...(isPartial ? [] : this.actions.names.flatMap((name) => this.unbound(name))),
+    ];
   }
 }
 
 function isSteps(x: unknown): x is readonly SpecStep[] {
-  return Array.isArray(x) && x.every((step) => typeof step === 'object' && step !== null && 'name' in step);
+  return (
+    Array.isArray(x) &&
+    x.every((step) => typeof step === 'object' && step !== null && 'name' in step)
+  );
 }

@@ -1,11 +1,21 @@
 /**
- * Detects state spaces that grow without bound. A search cannot tell a large model from an infinite one, so this module looks for
- * evidence: a short sequence of steps that can be repeated thousands of times and reaches a new state each time. A model is never
- * stopped merely for being large or slow.
+ * Detects state spaces that grow without bound. A search cannot tell a large model from an infinite
+ * one, so this module looks for evidence: a short sequence of steps that can be repeated thousands
+ * of times and reaches a new state each time. A model is never stopped merely for being large or
+ * slow.
  */
 
 import type { Tagged } from '../../../src/core/index.ts';
-import { type Heap, K_FN, K_INT, K_REC, K_SEQ, K_SET, orUndefined, selectorText } from '../../checker/index.ts';
+import {
+  type Heap,
+  K_FN,
+  K_INT,
+  K_REC,
+  K_SEQ,
+  K_SET,
+  orUndefined,
+  selectorText,
+} from '../../checker/index.ts';
 import { isAnyMap, isAnySet } from '../../support/index.ts';
 import { functionEntries } from '../../traces/index.ts';
 import { STUTTER } from './labels.ts';
@@ -13,14 +23,23 @@ import { type PairCheck, pairCheck } from './pair.ts';
 import { pairA, pairB } from './reached.ts';
 import type { CodeSuccessor, Pair, PairPath, Sides } from './sides.ts';
 
-/** The first probe happens at this many states. Later probes wait until the count has at least doubled. */
+/**
+ * The first probe happens at this many states. Later probes wait until the count has at least
+ * doubled.
+ */
 const FIRST_PROBE = 1 << 12;
 /** Unsuccessful probes may cost at most this fraction of the search. */
 const PROBE_BUDGET = 1 / 16;
-/** The repetitions that count as unbounded: 1,000 if a collection grows, and 65,537 otherwise. Real models stay below both. */
+/**
+ * The repetitions that count as unbounded: 1,000 if a collection grows, and 65,537 otherwise. Real
+ * models stay below both.
+ */
 const ROUNDS_OF_COLLECTION = 1000;
 const ROUNDS = 0x10001;
-/** The length of the longest cycle that is repeated, and the number of candidates of each kind that are tried on one path. */
+/**
+ * The length of the longest cycle that is repeated, and the number of candidates of each kind that
+ * are tried on one path.
+ */
 const MAX_CYCLE_LENGTH = 8;
 const MAX_TRIED = 4;
 type Steps<S, A> = readonly CodeSuccessor<S, A>[];
@@ -41,7 +60,10 @@ export class Growth<S, A extends Tagged> {
     return states >= this.next;
   }
 
-  /** Tries to repeat steps from three recently found states. Returns a description of the unbounded growth, if there is any. */
+  /**
+   * Tries to repeat steps from three recently found states. Returns a description of the unbounded
+   * growth, if there is any.
+   */
   probe(states: number, pathTo: (state: number) => PairPath<S, A>): string | undefined {
     this.spent = 0;
     for (const part of [1, 0.9, 0.75]) {
@@ -55,7 +77,10 @@ export class Growth<S, A extends Tagged> {
     return undefined;
   }
 
-  /** Repeats the steps from the end of a path, until they fail, revisit a state, or reach the number of rounds. */
+  /**
+   * Repeats the steps from the end of a path, until they fail, revisit a state, or reach the number
+   * of rounds.
+   */
   private repeat(path: PairPath<S, A>, steps: Steps<S, A>): string | undefined {
     const seen = new Set<number>();
     const rounds: Pair<S>[] = [];
@@ -75,28 +100,49 @@ export class Growth<S, A extends Tagged> {
     return undefined;
   }
 
-  /** Takes the same step from another state. Returns undefined if either side refuses it or it violates a constraint. */
+  /**
+   * Takes the same step from another state. Returns undefined if either side refuses it or it
+   * violates a constraint.
+   */
   private retake(from: Pair<S>, step: CodeSuccessor<S, A>): CodeSuccessor<S, A> | undefined {
     this.spent += 1;
     // A divergence can be ignored here, because the search will find it by a shorter path.
     if (orUndefined(() => this.check.compare(from)) !== true) return undefined;
     const found = this.check.within.filter((c) => c.action.type === step.action.type);
-    return found.find((c) => c.action === step.action) ?? found.find((c) => c.label === step.label) ?? found[0];
+    return (
+      found.find((c) => c.action === step.action) ??
+      found.find((c) => c.label === step.label) ??
+      found[0]
+    );
   }
 
   /** Describes the growth in one sentence. @param all if false, only a growing collection counts */
-  private describe(path: PairPath<S, A>, states: readonly Pair<S>[], steps: Steps<S, A>, all: boolean): string | undefined {
+  private describe(
+    path: PairPath<S, A>,
+    states: readonly Pair<S>[],
+    steps: Steps<S, A>,
+    all: boolean,
+  ): string | undefined {
     const { program, variables } = this.sides;
     const [first] = states;
     const onlyCodeGrows = states.every((s) => s.fpA === first?.fpA && s.fpB === first.fpB);
-    const sizeOf = (s: Pair<S>): Sizes => (onlyCodeGrows ? sizesOfCode(s.state) : sizesOfSpec(program.model.heap, variables, s.values));
+    const sizeOf = (s: Pair<S>): Sizes =>
+      onlyCodeGrows ? sizesOfCode(s.state) : sizesOfSpec(program.model.heap, variables, s.values);
     const sizes = states.map(sizeOf);
     const name = growing(sizes).find((n) => all || isCollection(n));
     if (name === undefined && !all) return undefined;
-    const taken = [...new Set(steps.map((s) => (s.label === STUTTER ? s.action.type : this.sides.labelText(s.label))))];
-    const growth = name === undefined ? 'every state is new' : `${name} is ${seriesOf([...path.map(sizeOf), ...sizes], name)}`;
+    const taken = [
+      ...new Set(
+        steps.map((s) => (s.label === STUTTER ? s.action.type : this.sides.labelText(s.label))),
+      ),
+    ];
+    const growth =
+      name === undefined
+        ? 'every state is new'
+        : `${name} is ${seriesOf([...path.map(sizeOf), ...sizes], name)}`;
     const how = `${growth} as ${taken.join(', ')} ${taken.length === 1 ? 'is' : 'are'} taken repeatedly`;
-    if (onlyCodeGrows) return `the code has infinitely many states, although the specification's states repeat: ${how}`;
+    if (onlyCodeGrows)
+      return `the code has infinitely many states, although the specification's states repeat: ${how}`;
     return `the specification has infinitely many states: ${how}${name === undefined ? '' : `; to bound them, add Small == ${boundOn(name)} to the specification, and CONSTRAINT Small to the configuration`}`;
   }
 }
@@ -107,23 +153,35 @@ function seriesOf(sizes: readonly Sizes[], name: string): string {
   return `${numbers.slice(0, 3).join(', ')}, ... ${numbers.at(-1)}`;
 }
 
-/** Suggests a constraint such as `x <= 3`. If the name is an entry of a function, the constraint covers all entries. */
+/**
+ * Suggests a constraint such as `x <= 3`. If the name is an entry of a function, the constraint
+ * covers all entries.
+ */
 function boundOn(name: string): string {
   const [, variable, key] = /^(?:\w+\()?(\w+)\[([^\]]*)\]/.exec(name) ?? [];
   if (variable === undefined || key === undefined) return `${name} <= 3`;
   return `\\A k \\in DOMAIN ${variable} : ${name.replace(`[${key}]`, '[k]')} <= 3`;
 }
 
-/** Returns step sequences that are worth repeating: first cycles in the specification's state, then the path's shortest suffixes. */
+/**
+ * Returns step sequences that are worth repeating: first cycles in the specification's state, then
+ * the path's shortest suffixes.
+ */
 function repeatable<S, A>(path: PairPath<S, A>): readonly Steps<S, A>[] {
   const steps = path.filter((p): p is CodeSuccessor<S, A> => 'action' in p);
   const back: Steps<S, A>[] = [];
   for (let to = path.length - 1; to > 0 && back.length < MAX_TRIED; to--) {
-    const from = path.findLastIndex((p, i) => i < to && i >= to - MAX_CYCLE_LENGTH && p.fpA === path[to]?.fpA && p.fpB === path[to]?.fpB);
+    const from = path.findLastIndex(
+      (p, i) =>
+        i < to && i >= to - MAX_CYCLE_LENGTH && p.fpA === path[to]?.fpA && p.fpB === path[to]?.fpB,
+    );
     if (from >= 0) back.push(steps.slice(from, to));
   }
   back.sort((a, b) => a.length - b.length);
-  return [...back, ...Array.from({ length: Math.min(MAX_TRIED, steps.length) }, (_, i) => steps.slice(-i - 1))];
+  return [
+    ...back,
+    ...Array.from({ length: Math.min(MAX_TRIED, steps.length) }, (_, i) => steps.slice(-i - 1)),
+  ];
 }
 
 /** The numbers and collection sizes in a state, keyed by the expression that reads each of them. */
@@ -138,10 +196,12 @@ function sizesOfCode(state: unknown): Sizes {
   const out = new Map<string, number>();
   const visit = (x: unknown, path: string, depth: number): void => {
     if (typeof x === 'number') out.set(path, Math.abs(x));
-    else if (typeof x === 'string' || Array.isArray(x)) out.set(path === '' ? 'length' : `${path}.length`, x.length);
+    else if (typeof x === 'string' || Array.isArray(x))
+      out.set(path === '' ? 'length' : `${path}.length`, x.length);
     else if (isAnyMap(x) || isAnySet(x)) out.set(path === '' ? 'size' : `${path}.size`, x.size);
     else if (typeof x === 'object' && x !== null && depth < MAX_DEPTH)
-      for (const [name, value] of Object.entries(x).slice(0, MAX_ENTRIES)) visit(value, path === '' ? name : `${path}.${name}`, depth + 1);
+      for (const [name, value] of Object.entries(x).slice(0, MAX_ENTRIES))
+        visit(value, path === '' ? name : `${path}.${name}`, depth + 1);
   };
   visit(state, '', 0);
   return out;
@@ -163,10 +223,14 @@ function sizesOfSpec(heap: Heap, variables: readonly string[], values: readonly 
   return out;
 }
 
-/** Returns the sizes that increase from each state to the next. Collections come first, because they are more informative. */
+/**
+ * Returns the sizes that increase from each state to the next. Collections come first, because they
+ * are more informative.
+ */
 function growing(states: readonly Sizes[]): readonly string[] {
   const [first, ...others] = states;
-  const grows = (name: string): boolean => others.every((sizes, i) => (sizes.get(name) ?? 0) > (states[i]?.get(name) ?? 0));
+  const grows = (name: string): boolean =>
+    others.every((sizes, i) => (sizes.get(name) ?? 0) > (states[i]?.get(name) ?? 0));
   const names = [...(first?.keys() ?? [])].filter(grows);
   return names.sort((a, b) => Number(isCollection(b)) - Number(isCollection(a)));
 }

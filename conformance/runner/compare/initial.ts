@@ -1,4 +1,7 @@
-/** Compares the initial states. The two sets must be equal, or with the relation `refines`, the code's set must be a subset. */
+/**
+ * Compares the initial states. The two sets must be equal, or with the relation `refines`, the
+ * code's set must be a subset.
+ */
 
 import type { Tagged } from '../../../src/core/index.ts';
 import { initUpTo, type Program, TlaError } from '../../checker/index.ts';
@@ -9,15 +12,23 @@ import type { Divergence } from './result.ts';
 import type { Pair, Sides } from './sides.ts';
 
 /** Either the initial pairs that satisfy the model's constraints, or the first divergence. */
-export type Initial<S> = { readonly pairs: readonly Pair<S>[] } | { readonly divergence: Divergence };
+export type Initial<S> =
+  | { readonly pairs: readonly Pair<S>[] }
+  | { readonly divergence: Divergence };
 
 /** Pairs up the initial states. */
 export function initialPairs<S, A extends Tagged>(sides: Sides<S, A>): Initial<S> {
   return paired(sides, specStates(sides.program, Infinity).found);
 }
 
-/** Like `initialPairs`, but returns undefined if the specification has more than `limit` initial states. */
-export function initialPairsUpTo<S, A extends Tagged>(sides: Sides<S, A>, limit: number): Initial<S> | undefined {
+/**
+ * Like `initialPairs`, but returns undefined if the specification has more than `limit` initial
+ * states.
+ */
+export function initialPairsUpTo<S, A extends Tagged>(
+  sides: Sides<S, A>,
+  limit: number,
+): Initial<S> | undefined {
   const { found, hasMore } = specStates(sides.program, limit);
   return hasMore ? undefined : paired(sides, found);
 }
@@ -25,9 +36,14 @@ export function initialPairsUpTo<S, A extends Tagged>(sides: Sides<S, A>, limit:
 /** The values of the specification's states, by fingerprint. */
 type States = ReadonlyMap<string, readonly number[]>;
 
-function specStates(program: Program, limit: number): { readonly found: States; readonly hasMore: boolean } {
+function specStates(
+  program: Program,
+  limit: number,
+): { readonly found: States; readonly hasMore: boolean } {
   const found = new Map<string, readonly number[]>();
-  const collector = new StateCollector(program, (state) => found.set(stateKey(state), state.values));
+  const collector = new StateCollector(program, (state) =>
+    found.set(stateKey(state), state.values),
+  );
   return { found, hasMore: initUpTo(program, limit, collector) };
 }
 
@@ -50,7 +66,15 @@ function paired<S, A extends Tagged>(sides: Sides<S, A>, spec: States): Initial<
     const key = stateKey(pair);
     if (!spec.has(key)) {
       const message = `the code has an initial state that the specification lacks${sides.tryVariables(state, true)}`;
-      return { divergence: { ...NOTHING, message, spec: [...spec.values()], code: [pair.values], codeState: state } };
+      return {
+        divergence: {
+          ...NOTHING,
+          message,
+          spec: [...spec.values()],
+          code: [pair.values],
+          codeState: state,
+        },
+      };
     }
     seen.add(key);
     // Only state constraints apply to initial states; action constraints do not.
@@ -62,7 +86,14 @@ function paired<S, A extends Tagged>(sides: Sides<S, A>, spec: States): Initial<
     if (first !== undefined) sides.choices?.record('Init', 'Init', values, sides.abstract(first));
     if (sides.relation === 'refines' || sides.running !== undefined) continue;
     const message = 'the specification has an initial state that the code lacks';
-    return { divergence: { ...NOTHING, message, spec: [values], code: states.map((s) => sides.abstract(s)) } };
+    return {
+      divergence: {
+        ...NOTHING,
+        message,
+        spec: [values],
+        code: states.map((s) => sides.abstract(s)),
+      },
+    };
   }
   return { pairs };
 }

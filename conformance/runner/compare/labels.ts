@@ -1,11 +1,16 @@
-/** A label is a number for a step of the specification: an action's name with the values of its parameters. */
+/**
+ * A label is a number for a step of the specification: an action's name with the values of its
+ * parameters.
+ */
 import type { ActionLabel, Program } from '../../checker/index.ts';
 import { getOrCompute, groupBy, oneLine } from '../../support/index.ts';
 import { actionText, callText } from './action-text.ts';
 import type { SpecStep } from './binding.ts';
 import { Recent } from './recent.ts';
 
-/** The label of a stuttering step: a step of the code that is bound to no step of the specification. */
+/**
+ * The label of a stuttering step: a step of the code that is bound to no step of the specification.
+ */
 export const STUTTER = -1;
 /** The label of a step that does not exist in the specification. */
 export const NO_SUCH_STEP = -2;
@@ -34,22 +39,33 @@ export const CACHED_LISTS: number = 1 << 14;
 /** The labels of one model. */
 export class Labels {
   readonly program: Program;
-  /** The label of each action instance of the specification. Instances with the same name and parameters share a label. */
+  /**
+   * The label of each action instance of the specification. Instances with the same name and
+   * parameters share a label.
+   */
   readonly labelOfInstance: readonly number[];
   /** The first instance with each label. */
   readonly instanceOfLabel: readonly number[];
   private readonly instancesOfLabel: readonly (readonly number[])[];
   private readonly labels: ReadonlyMap<string, number>;
   private readonly sequences: Map<string, Label> = new Map();
-  /** Caches labels by the identity of the step list, because a binding may return the same list many times. */
+  /**
+   * Caches labels by the identity of the step list, because a binding may return the same list many
+   * times.
+   */
   private readonly labelOfList: Recent<Label> = new Recent(CACHED_LISTS);
 
-  /** The name and parameters of each action instance. A live binding may name an instance after one of its callers. */
+  /**
+   * The name and parameters of each action instance. A live binding may name an instance after one
+   * of its callers.
+   */
   readonly named: readonly ActionLabel[];
 
   constructor(program: Program, named: readonly ActionLabel[] = program.instances) {
     this.named = named;
-    const keys = named.map(({ name, parameters }) => stepKey({ name, parameters: parameters.map((p) => p.value) }));
+    const keys = named.map(({ name, parameters }) =>
+      stepKey({ name, parameters: parameters.map((p) => p.value) }),
+    );
     const groups = groupBy(keys.keys(), (instance) => keys[instance] ?? '');
     this.program = program;
     this.labels = new Map([...groups.keys()].map((key, label) => [key, label]));
@@ -72,12 +88,18 @@ export class Labels {
   /** Formats the step with this label. */
   labelText(label: number): string {
     const action = this.action(label);
-    return action === undefined ? 'no step of the specification' : oneLine(actionText(this.program.model.heap, action));
+    return action === undefined
+      ? 'no step of the specification'
+      : oneLine(actionText(this.program.model.heap, action));
   }
 
   protected labelOfStep(step: SpecStep): StepLabel {
     const parameters = step.parameters.map((p) => this.program.model.heap.toText(p));
-    return { label: this.labels.get(stepKey(step)) ?? NO_SUCH_STEP, name: step.name, text: callText(step.name, parameters) };
+    return {
+      label: this.labels.get(stepKey(step)) ?? NO_SUCH_STEP,
+      name: step.name,
+      text: callText(step.name, parameters),
+    };
   }
 
   /** Returns the label of a sequence of steps. Equal sequences get the same object. */
@@ -95,6 +117,9 @@ export class Labels {
   }
 }
 
-export function stepKey(step: { readonly name: string; readonly parameters: readonly number[] }): string {
+export function stepKey(step: {
+  readonly name: string;
+  readonly parameters: readonly number[];
+}): string {
   return `${step.name}(${step.parameters.join(',')})`;
 }

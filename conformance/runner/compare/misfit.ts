@@ -1,4 +1,7 @@
-/** Errors in a binding, as opposed to bugs in the code. All of a binding's errors are reported together. */
+/**
+ * Errors in a binding, as opposed to bugs in the code. All of a binding's errors are reported
+ * together.
+ */
 import { TlaError } from '../../checker/index.ts';
 import { attempt, isPrototypeFor } from '../../support/index.ts';
 
@@ -20,10 +23,15 @@ export class BindingError extends TlaError {
 
   /** @param binding the binding's title */
   constructor(binding: string, misfits: readonly Misfit[], locate: Locate = () => undefined) {
-    const distinct = [...new Map(misfits.toReversed().map((m) => [keyOf(m), m])).values()].reverse();
+    const distinct = [
+      ...new Map(misfits.toReversed().map((m) => [keyOf(m), m])).values(),
+    ].reverse();
     super(
       'config',
-      [`The binding of ${binding} does not fit its specification:`, ...distinct.map((m) => misfitLine(m, locate))].join('\n'),
+      [
+        `The binding of ${binding} does not fit its specification:`,
+        ...distinct.map((m) => misfitLine(m, locate)),
+      ].join('\n'),
     );
     this.binding = binding;
     this.misfits = distinct;
@@ -35,7 +43,10 @@ export class BindingError extends TlaError {
   }
 }
 
-/** The key for removing duplicates. Each function is reported only once, even if it fails for several arguments. */
+/**
+ * The key for removing duplicates. Each function is reported only once, even if it fails for
+ * several arguments.
+ */
 function keyOf({ at, text }: Misfit): string {
   return at.length > 2 ? at.join('.') : text;
 }
@@ -45,9 +56,13 @@ function misfitLine(misfit: Misfit, locate: Locate): string {
   return `  ${place === undefined ? '' : `${place}: `}${misfit.text}`;
 }
 
-/** Returns `; did you mean Acquire?` if one of the names is similar, and otherwise lists all the names. */
+/**
+ * Returns `; did you mean Acquire?` if one of the names is similar, and otherwise lists all the
+ * names.
+ */
 export function suggestion(name: string, names: readonly string[]): string {
-  const all = names.length === 0 ? '' : `; there ${names.length === 1 ? 'is' : 'are'} ${names.join(', ')}`;
+  const all =
+    names.length === 0 ? '' : `; there ${names.length === 1 ? 'is' : 'are'} ${names.join(', ')}`;
   return didYouMean(nearest(name, names)) || all;
 }
 
@@ -65,12 +80,19 @@ export function nearest(name: string, names: readonly string[]): string | undefi
   const wanted = name.toLowerCase();
   const [best] = names
     .map((candidate) => ({ candidate, edits: distance(wanted, candidate.toLowerCase()) }))
-    .filter(({ candidate, edits }) => edits < name.length && edits <= Math.max(1, Math.floor(Math.max(name.length, candidate.length) / 3)))
+    .filter(
+      ({ candidate, edits }) =>
+        edits < name.length &&
+        edits <= Math.max(1, Math.floor(Math.max(name.length, candidate.length) / 3)),
+    )
     .sort((a, b) => a.edits - b.edits);
   return best?.candidate;
 }
 
-/** The edit distance: the number of insertions, deletions, substitutions and swaps of adjacent letters. */
+/**
+ * The edit distance: the number of insertions, deletions, substitutions and swaps of adjacent
+ * letters.
+ */
 function distance(a: string, b: string): number {
   let before: readonly number[] = [];
   let last = Array.from({ length: b.length + 1 }, (_, j) => j);
@@ -78,7 +100,11 @@ function distance(a: string, b: string): number {
     const row = [i];
     for (let j = 1; j <= b.length; j++) {
       const same = a[i - 1] === b[j - 1];
-      const least = Math.min((last[j] ?? 0) + 1, (row[j - 1] ?? 0) + 1, (last[j - 1] ?? 0) + (same ? 0 : 1));
+      const least = Math.min(
+        (last[j] ?? 0) + 1,
+        (row[j - 1] ?? 0) + 1,
+        (last[j - 1] ?? 0) + (same ? 0 : 1),
+      );
       const exchanged = i > 1 && j > 1 && a[i - 1] === b[j - 2] && a[i - 2] === b[j - 1];
       row.push(exchanged ? Math.min(least, (before[j - 2] ?? 0) + 1) : least);
     }
@@ -94,8 +120,9 @@ interface Missing {
 }
 
 /**
- * Runs `f` on `x` to detect a read of a missing property, which would otherwise surface as a confusing error elsewhere. Returns a
- * hint such as `; it reads cuont, which does not exist; did you mean count?`, or an empty string.
+ * Runs `f` on `x` to detect a read of a missing property, which would otherwise surface as a
+ * confusing error elsewhere. Returns a hint such as `; it reads cuont, which does not exist; did
+ * you mean count?`, or an empty string.
  */
 export function misread<T>(f: (x: T) => unknown, x: T): string {
   const missing: Missing[] = [];
@@ -108,8 +135,8 @@ export function misread<T>(f: (x: T) => unknown, x: T): string {
 }
 
 /**
- * Wraps plain data in a proxy that records reads of missing properties. Maps and sets are not wrapped, because their methods fail on
- * a proxy.
+ * Wraps plain data in a proxy that records reads of missing properties. Maps and sets are not
+ * wrapped, because their methods fail on a proxy.
  */
 function watched<T extends object>(x: T, path: string, missing: Missing[]): T {
   const proto: unknown = Object.getPrototypeOf(x);
@@ -119,22 +146,27 @@ function watched<T extends object>(x: T, path: string, missing: Missing[]): T {
       const value: unknown = Reflect.get(target, name);
       if (typeof name === 'symbol') return value;
       const here = path === '' ? name : `${path}.${name}`;
-      if (!Array.isArray(target) && !(name in target)) missing.push({ path: here, available: Object.keys(target) });
+      if (!Array.isArray(target) && !(name in target))
+        missing.push({ path: here, available: Object.keys(target) });
       // A proxy must return the original value of a frozen property.
       const isFrozen = Object.getOwnPropertyDescriptor(target, name)?.configurable === false;
-      return typeof value === 'object' && value !== null && !isFrozen ? watched(value, here, missing) : value;
+      return typeof value === 'object' && value !== null && !isFrozen
+        ? watched(value, here, missing)
+        : value;
     },
   });
 }
 
 /**
- * Searches a function's source for a property of its first parameter that is used without conversion, such as `s.count` in `(s) =>
- * s.count`.
+ * Searches a function's source for a property of its first parameter that is used without
+ * conversion, such as `s.count` in `(s) => s.count`.
  * @param before a regular expression for the text that precedes the property
  */
 export function rawProperty(f: unknown, before: string): string | undefined {
   const text = String(f);
   const [, parameter] = /^(?:\w+)?\s*\(?\s*(\w+)\b/.exec(text) ?? [];
   if (parameter === undefined) return undefined;
-  return new RegExp(`${before}(?<![\\w.(])(${parameter}(?:\\.\\w+)+)\\s*(?:[,\\]}]|$)`).exec(text)?.[1];
+  return new RegExp(`${before}(?<![\\w.(])(${parameter}(?:\\.\\w+)+)\\s*(?:[,\\]}]|$)`).exec(
+    text,
+  )?.[1];
 }

@@ -1,4 +1,7 @@
-/** Finds steps that the binding lists as `owed` and that the specification can still take after the code's action. */
+/**
+ * Finds steps that the binding lists as `owed` and that the specification can still take after the
+ * code's action.
+ */
 import { none, type Tagged } from '../../../src/core/index.ts';
 import type { OwedStep } from './binding.ts';
 import { isSameState, type SpecState } from './collector.ts';
@@ -24,22 +27,39 @@ const KEPT_LISTS = 1 << 12;
 export class OwedSteps<S, A extends Tagged> {
   private readonly sides: Sides<S, A>;
   private readonly after: After;
-  /** For each part of a state, the labels that this part alone disables. The cache answers most queries. */
+  /**
+   * For each part of a state, the labels that this part alone disables. The cache answers most
+   * queries.
+   */
   private readonly impossible: Recent<Set<number>> = new Recent(CACHE_SIZE);
-  private readonly lists: Recent<{ readonly taken: readonly StepLabel[]; readonly due: readonly Due<S>[] }> = new Recent(KEPT_LISTS);
+  private readonly lists: Recent<{
+    readonly taken: readonly StepLabel[];
+    readonly due: readonly Due<S>[];
+  }> = new Recent(KEPT_LISTS);
 
   constructor(sides: Sides<S, A>, after: After) {
     this.sides = sides;
     this.after = after;
   }
 
-  /** Returns the first required step that the code skipped. For a refused action, `to` equals `from`. */
-  leftOut(action: A, from: Pair<S>, to: Pair<S>, taken: readonly StepLabel[]): LeftOut<S, A> | undefined {
+  /**
+   * Returns the first required step that the code skipped. For a refused action, `to` equals
+   * `from`.
+   */
+  leftOut(
+    action: A,
+    from: Pair<S>,
+    to: Pair<S>,
+    taken: readonly StepLabel[],
+  ): LeftOut<S, A> | undefined {
     const { sides } = this;
     // Consecutive steps are often tested in the same state, so its pair is reused.
     let judged = to;
     let last: Due<S> | undefined;
-    for (const due of this.due(sides.refinement.owed?.(action, to.state, from.state) ?? none(), taken)) {
+    for (const due of this.due(
+      sides.refinement.owed?.(action, to.state, from.state) ?? none(),
+      taken,
+    )) {
       if (due.in !== last?.in || due.replacing !== last?.replacing) {
         const state = due.in ?? to.state;
         const wanted = due.replacing === undefined ? state : { ...state, ...due.replacing };
@@ -47,7 +67,8 @@ export class OwedSteps<S, A extends Tagged> {
       }
       last = due;
       const leads = this.leads(judged, due);
-      if (leads.length > 0) return { kind: 'left-out', action, taken, step: due.step, reached: to, judged, leads };
+      if (leads.length > 0)
+        return { kind: 'left-out', action, taken, step: due.step, reached: to, judged, leads };
     }
     return undefined;
   }
@@ -60,7 +81,12 @@ export class OwedSteps<S, A extends Tagged> {
     for (const owed of list) {
       const step = sides.owedLabel(owed);
       if (step.label >= 0 && !this.isWaived(owed, taken))
-        due.push({ step, in: owed.in, replacing: owed.replacing, decider: sides.deciderOf(step.label) });
+        due.push({
+          step,
+          in: owed.in,
+          replacing: owed.replacing,
+          decider: sides.deciderOf(step.label),
+        });
     }
     if (Object.isFrozen(list)) this.lists.set(list, { taken, due });
     return due;

@@ -1,6 +1,7 @@
 /**
- * Checks that a binding's `next` is a pure function: it returns no promise, and leaves the state that it was given unchanged. States
- * share their parts, so one change in place corrupts other states, and correct code would be blamed for the result.
+ * Checks that a binding's `next` is a pure function: it returns no promise, and leaves the state
+ * that it was given unchanged. States share their parts, so one change in place corrupts other
+ * states, and correct code would be blamed for the result.
  */
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import { attempt, isAnyPromise } from '../../support/index.ts';
@@ -12,7 +13,10 @@ interface Stored<S> extends DataKey {
   readonly state: S;
 }
 
-/** Every state is checked after its steps, until the checks have hashed this many objects. That takes a few milliseconds. */
+/**
+ * Every state is checked after its steps, until the checks have hashed this many objects. That
+ * takes a few milliseconds.
+ */
 const FIRST_OBJECTS = 8000;
 /** Later, one in this many states is checked. */
 const SAMPLE = 128;
@@ -30,7 +34,10 @@ export class Purity<S, A extends Tagged> {
   private isTrusted = false;
   /** After a divergence, every step is checked, including the steps that rebuild its path. */
   private isStrict = false;
-  /** A shallow copy of the state that is being expanded. Nested objects need none, because their fingerprints are cached. */
+  /**
+   * A shallow copy of the state that is being expanded. Nested objects need none, because their
+   * fingerprints are cached.
+   */
   private fields: object | undefined;
 
   constructor(title: string, code: CodeModel<S, A>, hash: CodeHash) {
@@ -46,7 +53,8 @@ export class Purity<S, A extends Tagged> {
 
   /** Call this before the steps from a state. */
   before({ state }: Stored<S>): void {
-    this.fields = !this.isTrusted && typeof state === 'object' && state !== null ? { ...state } : undefined;
+    this.fields =
+      !this.isTrusted && typeof state === 'object' && state !== null ? { ...state } : undefined;
   }
 
   /** Takes one step of the code. @throws BindingError */
@@ -57,7 +65,9 @@ export class Purity<S, A extends Tagged> {
     if (isAnyPromise(state)) {
       // An unhandled rejection would end the process before the message is printed.
       state.catch(() => undefined);
-      throw this.error(`next returned a promise for ${action.type}, but anyBinding cannot wait for it. For async code, ${LIVE}`);
+      throw this.error(
+        `next returned a promise for ${action.type}, but anyBinding cannot wait for it. For async code, ${LIVE}`,
+      );
     }
     const count = this.taken.get(action.type) ?? 0;
     if (count < FIRST_STEPS) {
@@ -73,7 +83,10 @@ export class Purity<S, A extends Tagged> {
     if (this.hash.rehashed < FIRST_OBJECTS || this.states % SAMPLE === 0) this.check(from);
   }
 
-  /** Checks the state that was expanded last. Call this before blaming the code. @throws BindingError */
+  /**
+   * Checks the state that was expanded last. Call this before blaming the code.
+   * @throws BindingError
+   */
   verify(from: Stored<S>): void {
     this.check(from);
     if (this.isStrict || this.fields === undefined) return;

@@ -1,6 +1,7 @@
 /**
- * The states that a breadth-first search has reached. A state is counted once per key, but code can tell equal data apart. So the search
- * also expands other forms of a state, such as a set in another order, and a sample of mere copies. See ADR 0054.
+ * The states that a breadth-first search has reached. A state is counted once per key, but code can
+ * tell equal data apart. So the search also expands other forms of a state, such as a set in
+ * another order, and a sample of mere copies. See ADR 0054.
  */
 import { Random, Visited } from '../../checker/index.ts';
 import { type CodeKey, mix } from './code-hash.ts';
@@ -12,7 +13,10 @@ export type Keyed = SpecState & Partial<CodeKey> & { readonly state?: unknown };
 /** A state to expand. */
 export interface Entry<N> {
   readonly node: N;
-  /** `first` is the first object with its key. `mirror` and `form` have a new form, and `copy` has a known key and form. */
+  /**
+   * `first` is the first object with its key. `mirror` and `form` have a new form, and `copy` has a
+   * known key and form.
+   */
   readonly kind: 'first' | 'mirror' | 'form' | 'copy';
   /** The number of the entry that must behave like this one. */
   readonly like: number;
@@ -37,7 +41,10 @@ export interface Sameness {
   readonly copyDiffers: boolean;
 }
 
-/** All forms are expanded while there are at most this many in one level, and in all levels. That covers the orders of seven elements. */
+/**
+ * All forms are expanded while there are at most this many in one level, and in all levels. That
+ * covers the orders of seven elements.
+ */
 const ALL_FORMS = { level: 8192, total: 60_000 } as const;
 /** Otherwise each level spends a twelfth of what is left of this budget on random forms. */
 const SAMPLED_FORMS = 16_384;
@@ -45,15 +52,26 @@ const SAMPLED_FORMS = 16_384;
 const FORMS_PER_KEY = 2;
 /** With this many forms waiting, a key may add only one more, because they take memory. */
 const MAX_WAITING = 1 << 15;
-/** Each level spends an eighth of what is left of this budget on copies, and adds one copy for every `STATES_PER_COPY` states. */
+/**
+ * Each level spends an eighth of what is left of this budget on copies, and adds one copy for every
+ * `STATES_PER_COPY` states.
+ */
 const COPIES = 1024;
-/** The budget for Lockstep's own protocols, which have hundreds of small models of the same code. */
+/**
+ * The budget for Lockstep's own protocols, which have hundreds of small models of the same code.
+ */
 const FEW_COPIES = 64;
 const STATES_PER_COPY = 128;
-/** A difference may show late, so this many copies are followed after the last new state, for a quarter of the budget. */
+/**
+ * A difference may show late, so this many copies are followed after the last new state, for a
+ * quarter of the budget.
+ */
 const LAST_COPIES = 8;
 
-/** The words that are stored for each entry. `FORMS` counts the further forms of a key, and `OFFERED` is the last level to offer one. */
+/**
+ * The words that are stored for each entry. `FORMS` counts the further forms of a key, and
+ * `OFFERED` is the last level to offer one.
+ */
 const FORM_A = 0;
 const FORM_B = 1;
 const STEPS = 2;
@@ -94,10 +112,19 @@ export class Reached<N extends Keyed> {
   private level = 1;
   private waiting: Entry<N>[] = [];
   private waitingForms: Visited = new Visited();
-  /** For each key, its last form in the order of the search. If the first form is sorted, this one is reversed. */
+  /**
+   * For each key, its last form in the order of the search. If the first form is sorted, this one
+   * is reversed.
+   */
   private mirrors: Map<number, Entry<N>> = new Map();
-  /** The successors of copies are sampled apart from other copies, so that they carry a hidden difference on. */
-  private copies: readonly [Reservoir<Entry<N>>, Reservoir<Entry<N>>] = [new Reservoir(), new Reservoir()];
+  /**
+   * The successors of copies are sampled apart from other copies, so that they carry a hidden
+   * difference on.
+   */
+  private copies: readonly [Reservoir<Entry<N>>, Reservoir<Entry<N>>] = [
+    new Reservoir(),
+    new Reservoir(),
+  ];
   private copiesPerSample: number;
   private readonly lastLevels: number;
   private readonly left: Record<'forms' | 'copies' | 'levels', number>;
@@ -123,9 +150,19 @@ export class Reached<N extends Keyed> {
     return this.visited.find(pairA(node), pairB(node));
   }
 
-  /** Records a state with a new key, and returns its number. @param isQueued false if the state is not to be expanded */
+  /**
+   * Records a state with a new key, and returns its number.
+   * @param isQueued false if the state is not to be expanded
+   */
   add(node: N, from: Entry<N> | undefined, choice: number, isQueued: boolean = true): number {
-    const entry: Entry<N> = { node, kind: 'first', like: this.count, parent: from?.number ?? -1, choice, number: -1 };
+    const entry: Entry<N> = {
+      node,
+      kind: 'first',
+      like: this.count,
+      parent: from?.number ?? -1,
+      choice,
+      number: -1,
+    };
     this.record(entry, pairA(node), pairB(node));
     this.states += 1;
     if (isQueued) this.queue.push(entry);
@@ -138,15 +175,20 @@ export class Reached<N extends Keyed> {
     const { words } = this;
     const at = first * WORDS;
     const parent = from?.number ?? -1;
-    const same = words[at + FORM_A] === node.formA && words[at + FORM_B] === node.formB ? first : this.findForm(this.visited, node);
+    const same =
+      words[at + FORM_A] === node.formA && words[at + FORM_B] === node.formB
+        ? first
+        : this.findForm(this.visited, node);
     if (same >= 0) {
       const sample = this.copies[from?.kind === 'copy' ? 1 : 0];
       const place = sample.place(this.copiesPerSample, this.random);
-      if (place >= 0) sample.items[place] = { node, kind: 'copy', like: same, parent, choice, number: -1 };
+      if (place >= 0)
+        sample.items[place] = { node, kind: 'copy', like: same, parent, choice, number: -1 };
       return;
     }
     const entry: Entry<N> = { node, kind: 'form', like: first, parent, choice, number: -1 };
-    if (from === undefined || from.kind === 'first' || from.kind === 'mirror') this.mirrors.set(first, entry);
+    if (from === undefined || from.kind === 'first' || from.kind === 'mirror')
+      this.mirrors.set(first, entry);
     if (this.findForm(this.waitingForms, node) >= 0) return;
     if (this.waiting.length >= MAX_WAITING && words[at + OFFERED] === this.level) {
       this.found.hasAllForms = false;
@@ -162,7 +204,8 @@ export class Reached<N extends Keyed> {
     const { queue, left } = this;
     const forms = this.chosenForms();
     const copies = this.copies.flatMap(({ items }) => items);
-    for (const copy of copies) this.record(copy, mix(formA(copy.node), this.count), mix(formB(copy.node), ~this.count));
+    for (const copy of copies)
+      this.record(copy, mix(formA(copy.node), this.count), mix(formB(copy.node), ~this.count));
     this.found.forms += forms.length;
     this.found.copies += copies.length;
     left.copies = Math.max(0, left.copies - copies.length);
@@ -182,8 +225,12 @@ export class Reached<N extends Keyed> {
     const takesAll = found.hasAllForms && waiting.length <= Math.min(ALL_FORMS.level, left.forms);
     if (!takesAll) left.forms = Math.min(left.forms, SAMPLED_FORMS);
     const room = takesAll ? waiting.length : Math.floor(left.forms / 12);
-    const reversed = [...mirrors.values()].sort((a, b) => a.like - b.like).map((entry): Entry<N> => ({ ...entry, kind: 'mirror' }));
-    const shuffled = waiting.map((entry) => ({ entry, rank: random.below(2 ** 30) })).sort((a, b) => a.rank - b.rank);
+    const reversed = [...mirrors.values()]
+      .sort((a, b) => a.like - b.like)
+      .map((entry): Entry<N> => ({ ...entry, kind: 'mirror' }));
+    const shuffled = waiting
+      .map((entry) => ({ entry, rank: random.below(2 ** 30) }))
+      .sort((a, b) => a.rank - b.rank);
     const chosen: Entry<N>[] = [];
     let spent = 0;
     for (const entry of [...reversed, ...shuffled.map((one) => one.entry)]) {
@@ -206,7 +253,11 @@ export class Reached<N extends Keyed> {
     return chosen;
   }
 
-  /** Compares an entry's steps with those of the entry that it must behave like. @param steps the sum of their `stepHash` @returns true if they differ */
+  /**
+   * Compares an entry's steps with those of the entry that it must behave like.
+   * @param steps the sum of their `stepHash`
+   * @returns true if they differ
+   */
   differs({ number, like, kind }: Entry<N>, steps: number): boolean {
     this.words[number * WORDS + STEPS] = steps;
     if (this.words[like * WORDS + STEPS] === (steps | 0)) return false;
@@ -245,14 +296,20 @@ export class Reached<N extends Keyed> {
   }
 }
 
-/** Hashes a step by its label and the key of its target. A step that changes no data counts as a refusal. */
+/**
+ * Hashes a step by its label and the key of its target. A step that changes no data counts as a
+ * refusal.
+ */
 export function stepHash(from: Keyed, label: number, to: Keyed): number {
   const a = pairA(to);
   const b = pairB(to);
   return a === pairA(from) && b === pairB(from) ? 0 : mix(a + label, b);
 }
 
-/** The first half of a pair's fingerprint. It covers both sides, because different code states may map to one specification state. */
+/**
+ * The first half of a pair's fingerprint. It covers both sides, because different code states may
+ * map to one specification state.
+ */
 export function pairA({ fpA, keyA = 0 }: Keyed): number {
   return (fpA + keyA) | 0;
 }
@@ -293,7 +350,11 @@ export function invalidBy({ copyDiffers }: Sameness): string | undefined {
 /** What a proof takes on trust, as clauses for the verdict. */
 export function assumedBy({ hasAllForms }: Sameness): readonly string[] {
   return [
-    ...(hasAllForms ? [] : [`the proof assumes that ${FORM} does not matter, because only a sample of the orders was tried`]),
+    ...(hasAllForms
+      ? []
+      : [
+          `the proof assumes that ${FORM} does not matter, because only a sample of the orders was tried`,
+        ]),
     'the proof assumes that the code depends only on the data in a state, not on object identity, hidden fields or outer variables',
   ];
 }

@@ -1,6 +1,7 @@
 /**
- * A small cache, keyed by object identity, that is cleared when it is full. A search meets the same objects in quick succession, so
- * this beats an unbounded cache: lookups stay in the processor's cache, and old states can be garbage-collected.
+ * A small cache, keyed by object identity, that is cleared when it is full. A search meets the same
+ * objects in quick succession, so this beats an unbounded cache: lookups stay in the processor's
+ * cache, and old states can be garbage-collected.
  */
 export class Recent<V> {
   private readonly known: Map<object, V> = new Map();

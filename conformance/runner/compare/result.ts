@@ -10,7 +10,10 @@ import type { WideSummary } from './wide.ts';
 
 /** One state of a path. The values are ids in the model's heap. */
 export interface PathStep {
-  /** The specification's step that led here. Undefined for the initial state and for stuttering steps. */
+  /**
+   * The specification's step that led here. Undefined for the initial state and for stuttering
+   * steps.
+   */
   readonly action: ActionLabel | undefined;
   /** The step as text. For a stuttering step, this is the type of the code's action. */
   readonly label: string | undefined;
@@ -22,7 +25,10 @@ export interface PathStep {
 /** The sequence of specification steps that one step of the code is bound to. */
 export interface ClaimedSequence {
   readonly steps: readonly string[];
-  /** The 0-based index of the step that the specification cannot take, or the number of steps if it can take them all. */
+  /**
+   * The 0-based index of the step that the specification cannot take, or the number of steps if it
+   * can take them all.
+   */
   readonly at: number;
   /** The states that the specification reaches with the steps before `at`. */
   readonly reached: readonly (readonly number[])[];
@@ -41,23 +47,35 @@ export interface OmittedStep {
 
 /** A difference between the specification and the code. */
 export interface Divergence {
-  /** A skipped step is reported as `no-sequence` with `omitted` set. A violated rule is reported as `not-a-stutter` with `rule` set. */
+  /**
+   * A skipped step is reported as `no-sequence` with `omitted` set. A violated rule is reported as
+   * `not-a-stutter` with `rule` set.
+   */
   readonly kind: 'initial' | Exclude<Mismatch<unknown, unknown>['kind'], 'left-out' | 'broken'>;
   readonly message: string;
   /** What a live system printed before it failed. */
   readonly output?: string;
   /** The path from an initial state to the state where the sides differ. */
   readonly path: readonly PathStep[];
-  /** Set if no path from an initial state is known. `path` then has only the state where the sides differ. */
+  /**
+   * Set if no path from an initial state is known. `path` then has only the state where the sides
+   * differ.
+   */
   readonly mayBeUnreachable?: true;
   /** The step on which the two sides differ. */
   readonly step: { readonly label: string; readonly action: ActionLabel | undefined } | undefined;
-  /** The states that this step leads to in the specification and in the code, as values of the specification's variables. */
+  /**
+   * The states that this step leads to in the specification and in the code, as values of the
+   * specification's variables.
+   */
   readonly spec: readonly (readonly number[])[];
   readonly code: readonly (readonly number[])[];
   /** With the relation `refines`, the steps that the code's step is bound to. */
   readonly sequence?: ClaimedSequence;
-  /** Set if the code skipped a required step. `code` is then the state in which the step was enabled, and `spec` is its result. */
+  /**
+   * Set if the code skipped a required step. `code` is then the state in which the step was
+   * enabled, and `spec` is its result.
+   */
   readonly omitted?: OmittedStep;
   /** The binding's rule that the code violates: the name of a property, or `strangers`. */
   readonly rule?: string;
@@ -67,8 +85,13 @@ export interface Divergence {
   readonly codeState: unknown;
   /** The actions of a live system along the path. */
   readonly codeActions?: readonly unknown[];
-  /** The location of the specification's action, and the type of the code's action that is bound to it. */
-  readonly source: { readonly spec: string | undefined; readonly action: string | undefined } | undefined;
+  /**
+   * The location of the specification's action, and the type of the code's action that is bound to
+   * it.
+   */
+  readonly source:
+    | { readonly spec: string | undefined; readonly action: string | undefined }
+    | undefined;
 }
 
 /** The names of specification steps that the code took as one step, and how often it did so. */
@@ -119,7 +142,10 @@ export interface Violation {
 }
 
 export interface LockstepResult {
-  /** `identical` means that no difference was found. It proves that none exists only if `complete` is true. */
+  /**
+   * `identical` means that no difference was found. It proves that none exists only if `complete`
+   * is true.
+   */
   readonly verdict: 'identical' | 'divergent' | 'incomplete';
   /** True if every reachable pair was compared. */
   readonly complete: boolean;
@@ -128,27 +154,44 @@ export interface LockstepResult {
   readonly transitions: number;
   /** Length of the longest path, counted in states. */
   readonly depth: number;
-  /** How often each action was taken. The names are the specification's, or the code's if the relation is `refines`. */
+  /**
+   * How often each action was taken. The names are the specification's, or the code's if the
+   * relation is `refines`.
+   */
   readonly actions: ReadonlyMap<string, number>;
-  /** With the relation `refines`, the sequences of specification steps that the code took as one step. */
+  /**
+   * With the relation `refines`, the sequences of specification steps that the code took as one
+   * step.
+   */
   readonly sequences?: readonly Sequence[];
-  /** Set if the relation is `refines` and the binding has no `owed`, so that the check cannot detect skipped steps. */
+  /**
+   * Set if the relation is `refines` and the binding has no `owed`, so that the check cannot detect
+   * skipped steps.
+   */
   readonly oneWay?: true;
   readonly seconds: number;
   readonly divergence: Divergence | undefined;
   readonly message: string | undefined;
   /** Coverage of the guards of the specification's actions, if it was measured. */
   readonly coverage?: readonly ActionCoverage[];
-  /** The number of states at each depth, starting with the initial states. Absent for random walks. */
+  /**
+   * The number of states at each depth, starting with the initial states. Absent for random walks.
+   */
   readonly levels?: readonly number[];
   readonly live?: LiveSummary;
   readonly wide?: WideSummary;
   readonly choices?: readonly UntakenChoice[];
-  /** Set by `conform` and `expectLockstep`, as are the following fields. `lockstep` and `walks` check no properties. */
+  /**
+   * Set by `conform` and `expectLockstep`, as are the following fields. `lockstep` and `walks`
+   * check no properties.
+   */
   readonly properties?: PropertySummary;
   /** With a violation, the verdict is `incomplete`. */
   readonly violation?: Violation;
-  /** The steps that several actions of pure code are bound to in one state, so that their results are compared as a set. */
+  /**
+   * The steps that several actions of pure code are bound to in one state, so that their results
+   * are compared as a set.
+   */
   readonly sharedSteps?: readonly string[];
   /** The reason why a search without a difference is no proof. */
   readonly unproved?: string;
@@ -212,7 +255,8 @@ export class Tally<S, A extends Tagged> {
     if (c.label !== STUTTER) this.steps += 1;
     const refines = this.sides.relation === 'refines';
     if (refines) this.byClaim.set(c.claim, (this.byClaim.get(c.claim) ?? 0) + 1);
-    if (refines || c.label === STUTTER) this.byType.set(c.action.type, (this.byType.get(c.action.type) ?? 0) + 1);
+    if (refines || c.label === STUTTER)
+      this.byType.set(c.action.type, (this.byType.get(c.action.type) ?? 0) + 1);
     else this.byLabel[c.label] = (this.byLabel[c.label] ?? 0) + 1;
   }
 
@@ -235,10 +279,14 @@ export class Tally<S, A extends Tagged> {
     };
   }
 
-  /** Counts steps by the specification's action names. With the relation `refines`, counts by the code's names and adds the sequences. */
+  /**
+   * Counts steps by the specification's action names. With the relation `refines`, counts by the
+   * code's names and adds the sequences.
+   */
   private counts(): Pick<LockstepResult, 'actions' | 'sequences' | 'oneWay'> {
     const { sides } = this;
-    if (sides.relation === 'identical') return { actions: sides.coverage(this.byLabel, this.byType) };
+    if (sides.relation === 'identical')
+      return { actions: sides.coverage(this.byLabel, this.byType) };
     const actions = new Map(sides.actionTypes.map((type) => [type, this.byType.get(type) ?? 0]));
     return { actions, sequences: this.sequences(), ...(sides.isOneWay ? { oneWay: true } : {}) };
   }

@@ -1,4 +1,7 @@
-/** Checks a model in the way that its binding asks for: exhaustively, or along the same random walks in every run. */
+/**
+ * Checks a model in the way that its binding asks for: exhaustively, or along the same random walks
+ * in every run.
+ */
 import type { Tagged } from '../../../src/core/index.ts';
 import type { Program } from '../../checker/index.ts';
 import type { Binding, BoundModel } from './binding.ts';
@@ -7,7 +10,10 @@ import type { LockstepResult } from './result.ts';
 import { atOnce, type Waiting } from './waiting.ts';
 import { walksWaiting } from './walk.ts';
 
-/** The seed of default walks. It is fixed, so that a verdict depends only on the code and the specification. */
+/**
+ * The seed of default walks. It is fixed, so that a verdict depends only on the code and the
+ * specification.
+ */
 export const DEFAULT_SEED = 1;
 
 export type SearchOptions = LockstepOptions & Pick<BoundModel, 'walks'>;
@@ -31,5 +37,10 @@ export function searchWaiting<S, A extends Tagged>(
 ): Waiting<LockstepResult> {
   if (options.walks === undefined) return lockstepWaiting(program, binding, options, onPair);
   const { count, depth, rare } = options.walks;
-  return walksWaiting(program, binding, { ...options, walks: count, depth, rare, seed: DEFAULT_SEED }, onPair);
+  return walksWaiting(
+    program,
+    binding,
+    { ...options, walks: count, depth, rare, seed: DEFAULT_SEED },
+    onPair,
+  );
 }

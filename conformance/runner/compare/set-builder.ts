@@ -1,12 +1,20 @@
-/** Builds sets faster than the heap alone, because a binding converts many sets of nearly the same messages. */
+/**
+ * Builds sets faster than the heap alone, because a binding converts many sets of nearly the same
+ * messages.
+ */
 import { type Heap, pushed, setOf, TlaError } from '../../checker/index.ts';
 
-/** The cache has 2^ORDER_BITS entries of three words: two values, and the result of comparing them. */
+/**
+ * The cache has 2^ORDER_BITS entries of three words: two values, and the result of comparing them.
+ */
 const ORDER_BITS = 14;
 /** A larger set is sorted by the heap, because insertion takes quadratic time. */
 const MAX_INSERTED = 256;
 
-/** Returns a function like `setOf` that caches the comparisons of elements. The function throws a TlaError if they are not comparable. */
+/**
+ * Returns a function like `setOf` that caches the comparisons of elements. The function throws a
+ * TlaError if they are not comparable.
+ */
 export function setBuilder(heap: Heap): (elements: readonly number[]) => number {
   const orders = new Int32Array(3 << ORDER_BITS);
   const order = (a: number, b: number): number => {

@@ -1,4 +1,7 @@
-/** Sets up the two sides of a model, the specification and the code, so that both can be stepped from the same state. */
+/**
+ * Sets up the two sides of a model, the specification and the code, so that both can be stepped
+ * from the same state.
+ */
 
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import {
@@ -14,14 +17,30 @@ import {
 import { getOrCompute, once, oneLine, truncate } from '../../support/index.ts';
 import { Abstractions, type PartCombiner, type PartValue } from './abstraction.ts';
 import { callText } from './action-text.ts';
-import { type Binding, isNotWritten, type Refinement, type Relation, type Running, type SpecStep, titleOf } from './binding.ts';
+import {
+  type Binding,
+  isNotWritten,
+  type Refinement,
+  type Relation,
+  type Running,
+  type SpecStep,
+  titleOf,
+} from './binding.ts';
 import { entryOf, type TlaValue } from './cast.ts';
 import { Choices } from './choices.ts';
 import { CodeHash, type CodeKey } from './code-hash.ts';
 import type { SpecState } from './collector.ts';
 import { Duplicates } from './duplicates.ts';
 import { Claims, helperMisfits, miscalled, resultMisfits, variableMisfits } from './fit.ts';
-import { CACHED_LISTS, type Label, Labels, NO_SUCH_STEP, STUTTER, type StepLabel, stepKey } from './labels.ts';
+import {
+  CACHED_LISTS,
+  type Label,
+  Labels,
+  NO_SUCH_STEP,
+  STUTTER,
+  type StepLabel,
+  stepKey,
+} from './labels.ts';
 import { BindingError, type Misfit } from './misfit.ts';
 import { Purity } from './purity.ts';
 import { Recent } from './recent.ts';
@@ -30,7 +49,10 @@ import { constantReader, createTla } from './tla.ts';
 /** An action's fields are truncated to this many characters. */
 const FIELD_LENGTH = 60;
 
-/** A state of the code together with the corresponding state of the specification, and the fingerprints of both. */
+/**
+ * A state of the code together with the corresponding state of the specification, and the
+ * fingerprints of both.
+ */
 export class Pair<S> implements SpecState, CodeKey {
   readonly state: S;
   readonly parts: readonly PartValue[];
@@ -42,7 +64,12 @@ export class Pair<S> implements SpecState, CodeKey {
   readonly formB: number;
   private readonly of: PartCombiner;
 
-  constructor(of: PartCombiner, state: S, parts: readonly PartValue[], { keyA, keyB, formA, formB }: CodeKey) {
+  constructor(
+    of: PartCombiner,
+    state: S,
+    parts: readonly PartValue[],
+    { keyA, keyB, formA, formB }: CodeKey,
+  ) {
     this.of = of;
     this.state = state;
     this.parts = parts;
@@ -71,7 +98,15 @@ export class CodeSuccessor<S, A> extends Pair<S> {
   /** Set once the specification has taken the same step to the same state. */
   matched = false;
 
-  constructor(of: PartCombiner, action: A, claim: Label, state: S, parts: readonly PartValue[], key: CodeKey, index: number) {
+  constructor(
+    of: PartCombiner,
+    action: A,
+    claim: Label,
+    state: S,
+    parts: readonly PartValue[],
+    key: CodeKey,
+    index: number,
+  ) {
     super(of, state, parts, key);
     this.action = action;
     this.claim = claim;
@@ -89,7 +124,10 @@ export type Mismatch<S, A> =
   | { readonly kind: 'spec-only'; readonly instance: number; readonly values: readonly number[] }
   | { readonly kind: 'not-a-stutter'; readonly successor: CodeSuccessor<S, A> }
   | { readonly kind: 'no-such-step'; readonly action: A; readonly text: string }
-  /** The specification cannot take the bound step at index `at`, or it takes all the steps and ends in a different state. */
+  /**
+   * The specification cannot take the bound step at index `at`, or it takes all the steps and ends
+   * in a different state.
+   */
   | {
       readonly kind: 'no-sequence';
       readonly successor: CodeSuccessor<S, A>;
@@ -99,10 +137,18 @@ export type Mismatch<S, A> =
     }
   | LeftOut<S, A>
   /** An action violates one of the binding's `properties` or reacts to one of its `strangers`. */
-  | { readonly kind: 'broken'; readonly action: A; readonly rule: string; readonly text: string; readonly to: Pair<S> }
+  | {
+      readonly kind: 'broken';
+      readonly action: A;
+      readonly rule: string;
+      readonly text: string;
+      readonly to: Pair<S>;
+    }
   | { readonly kind: 'code-failed'; readonly action: A; readonly error: unknown };
 
-/** The code's action that caused a mismatch. There is none if only the specification takes a step. */
+/**
+ * The code's action that caused a mismatch. There is none if only the specification takes a step.
+ */
 export function actionOf<S, A>(m: Mismatch<S, A>): A | undefined {
   if (m.kind === 'spec-only') return undefined;
   return 'action' in m ? m.action : m.successor.action;
@@ -117,12 +163,18 @@ export interface LeftOut<S, A> {
   readonly step: StepLabel;
   /** The pair that the code reached. */
   readonly reached: Pair<S>;
-  /** The state in which the skipped step was tested. `leads` has the states that the step leads to from there. */
+  /**
+   * The state in which the skipped step was tested. `leads` has the states that the step leads to
+   * from there.
+   */
   readonly judged: SpecState;
   readonly leads: readonly SpecState[];
 }
 
-/** A value from the code does not fit the layout. The next attempt must compare that value, which impure code may not produce again. */
+/**
+ * A value from the code does not fit the layout. The next attempt must compare that value, which
+ * impure code may not produce again.
+ */
 export class UnfitValue extends LayoutMismatch {
   readonly value: TlaValue | undefined;
 
@@ -132,7 +184,9 @@ export class UnfitValue extends LayoutMismatch {
   }
 }
 
-/** The public members are part of the package's interface, because `OnPair` receives this object. */
+/**
+ * The public members are part of the package's interface, because `OnPair` receives this object.
+ */
 export class Sides<S, A extends Tagged> extends Labels {
   readonly code: CodeModel<S, A>;
   /** The model's state constraints and action constraints. */
@@ -162,7 +216,8 @@ export class Sides<S, A extends Tagged> extends Labels {
 
   /**
    * @param code replaces the binding's code
-   * @throws BindingError if the binding is malformed or does not define exactly the specification's variables
+   * @throws BindingError if the binding is malformed or does not define exactly the specification's
+   *   variables
    */
   constructor(program: Program, binding: Binding<S, A>, code?: CodeModel<S, A>) {
     const running = binding.start?.(program);
@@ -178,11 +233,17 @@ export class Sides<S, A extends Tagged> extends Labels {
     const tla = createTla(model.heap, (extra) => duplicates.isFault(extra));
     this.refinement = this.running?.refinement ?? binding.refinement(tla, constant);
     this.variables = model.module.variables.map((v) => v.name);
-    const missing = [...resultMisfits('code', this.code), ...resultMisfits('refinement', this.refinement)];
+    const missing = [
+      ...resultMisfits('code', this.code),
+      ...resultMisfits('refinement', this.refinement),
+    ];
     if (missing.length > 0) throw new BindingError(titleOf(this.binding), missing);
     this.purity = new Purity(titleOf(this.binding), this.code, this.hash);
     this.bound = new Claims(program, this.refinement.actions, binding.refinement);
-    this.throwIfAny([...variableMisfits(program, this.refinement.variables), ...helperMisfits(program, this.refinement.helpers ?? {})]);
+    this.throwIfAny([
+      ...variableMisfits(program, this.refinement.variables),
+      ...helperMisfits(program, this.refinement.helpers ?? {}),
+    ]);
     this.abstractions = new Abstractions(program, this.refinement.variables, duplicates);
     this.relation = binding.relation ?? 'identical';
     this.labelsOfType = new Map(this.actionTypes.map((type) => [type, new Set()]));
@@ -193,18 +254,28 @@ export class Sides<S, A extends Tagged> extends Labels {
     return Object.keys(this.refinement.actions);
   }
 
-  /** Throws if there are misfits. The error also lists the binding's other likely mistakes. @throws BindingError */
+  /**
+   * Throws if there are misfits. The error also lists the binding's other likely mistakes.
+   * @throws BindingError
+   */
   private throwIfAny(misfits: readonly Misfit[]): void {
-    if (misfits.length > 0) throw new BindingError(titleOf(this.binding), [...misfits, ...this.doubts()]);
+    if (misfits.length > 0)
+      throw new BindingError(titleOf(this.binding), [...misfits, ...this.doubts()]);
   }
 
-  /** Returns likely mistakes in the binding's actions and helpers. They are harmless until one side takes the action. */
+  /**
+   * Returns likely mistakes in the binding's actions and helpers. They are harmless until one side
+   * takes the action.
+   */
   doubts(): readonly Misfit[] {
     if (this.running !== undefined) return [];
     try {
       const [state] = this.code.init();
       const actions = state === undefined ? [] : [...this.code.actions(state)];
-      return [...this.bound.doubts(state, actions, this.relation === 'refines'), ...this.helperDoubts(state, actions)];
+      return [
+        ...this.bound.doubts(state, actions, this.relation === 'refines'),
+        ...this.helperDoubts(state, actions),
+      ];
     } catch {
       // The check itself reports exceptions in the code.
       return [];
@@ -214,16 +285,21 @@ export class Sides<S, A extends Tagged> extends Labels {
   private helperDoubts(state: S | undefined, actions: readonly A[]): readonly Misfit[] {
     if (state === undefined) return [];
     return Object.entries(this.refinement.helpers ?? {}).flatMap(([name, asks]) => {
-      const wrong = actions.flatMap((action) => asks(state, action)).map((call) => miscalled(this.program, name, call));
+      const wrong = actions
+        .flatMap((action) => asks(state, action))
+        .map((call) => miscalled(this.program, name, call));
       const text = wrong.find((found) => found !== undefined);
-      return text === undefined ? [] : [{ at: ['refinement', 'helpers', name], text: `helpers.${name}: ${text}` }];
+      return text === undefined
+        ? []
+        : [{ at: ['refinement', 'helpers', name], text: `helpers.${name}: ${text}` }];
     });
   }
 
   /**
    * Checks that every variable can be computed in an initial state.
    * @param isUnknownToSpec true if the specification has no such state
-   * @returns a hint in parentheses if a variable's function seems to misspell a property, and otherwise an empty string
+   * @returns a hint in parentheses if a variable's function seems to misspell a property, and
+   *   otherwise an empty string
    * @throws BindingError
    */
   tryVariables(state: S, isUnknownToSpec: boolean): string {
@@ -231,16 +307,28 @@ export class Sides<S, A extends Tagged> extends Labels {
     return isUnknownToSpec ? this.abstractions.misspelled(state) : '';
   }
 
-  /** Throws if the mismatches are caused by the binding, so that they are not blamed on the code. @throws BindingError */
-  refuseClaims(from: Pair<S>, mismatches: readonly Mismatch<S, A>[], successors: readonly CodeSuccessor<S, A>[]): void {
+  /**
+   * Throws if the mismatches are caused by the binding, so that they are not blamed on the code.
+   * @throws BindingError
+   */
+  refuseClaims(
+    from: Pair<S>,
+    mismatches: readonly Mismatch<S, A>[],
+    successors: readonly CodeSuccessor<S, A>[],
+  ): void {
     const { bound, program } = this;
     // A live system has no table of its own that could be wrong.
     if (this.running !== undefined) return;
     this.purity.verify(from);
-    const actions = [...successors.map((c) => c.action), ...mismatches.flatMap((m) => actionOf(m) ?? [])];
+    const actions = [
+      ...successors.map((c) => c.action),
+      ...mismatches.flatMap((m) => actionOf(m) ?? []),
+    ];
     this.throwIfAny([
       ...actions.flatMap((action) => bound.wrong(action, from.state)),
-      ...mismatches.flatMap((m) => (m.kind === 'spec-only' ? bound.unbound(program.instances[m.instance]?.name ?? '') : [])),
+      ...mismatches.flatMap((m) =>
+        m.kind === 'spec-only' ? bound.unbound(program.instances[m.instance]?.name ?? '') : [],
+      ),
     ]);
   }
 
@@ -279,7 +367,8 @@ export class Sides<S, A extends Tagged> extends Labels {
     if (known !== undefined) return known;
     const entry = entryOf(this.refinement.actions, action);
     const steps = this.stepsOf(entry, action, from);
-    if (entry === undefined || steps === undefined) return { label: NO_SUCH_STEP, text: action.type, steps: [] };
+    if (entry === undefined || steps === undefined)
+      return { label: NO_SUCH_STEP, text: action.type, steps: [] };
     if (steps.length > 1 && this.relation === 'identical')
       throw usageError(
         `The action ${action.type} is bound to ${steps.length} steps of the specification; more than one needs relation: 'refines' in the binding`,
@@ -290,7 +379,11 @@ export class Sides<S, A extends Tagged> extends Labels {
     return label;
   }
 
-  private stepsOf(entry: ReturnType<typeof entryOf<S, A, readonly SpecStep[]>>, action: A, from: S): readonly SpecStep[] | undefined {
+  private stepsOf(
+    entry: ReturnType<typeof entryOf<S, A, readonly SpecStep[]>>,
+    action: A,
+    from: S,
+  ): readonly SpecStep[] | undefined {
     try {
       const steps = entry?.(action, from);
       if (steps?.every(hasValues) !== false) return steps;
@@ -303,12 +396,14 @@ export class Sides<S, A extends Tagged> extends Labels {
   }
 
   /**
-   * Returns the code's actions with this label, enabled or not. It uses a fresh model, because a model that has already run may omit
-   * actions that it knows to be disabled.
+   * Returns the code's actions with this label, enabled or not. It uses a fresh model, because a
+   * model that has already run may omit actions that it knows to be disabled.
    */
   actionsOf(label: number, state: S): readonly A[] {
     const code = this.running?.code ?? this.binding.code(constantReader(this.program.model));
-    return [...code.actions(state)].filter((action) => this.labelFor(action, state).label === label);
+    return [...code.actions(state)].filter(
+      (action) => this.labelFor(action, state).label === label,
+    );
   }
 
   /** True if the check cannot detect steps that the code skips. */
@@ -317,7 +412,8 @@ export class Sides<S, A extends Tagged> extends Labels {
   }
 
   /**
-   * Returns the label of an owed step. A well-formed step that the model lacks gets NO_SUCH_STEP and is never required.
+   * Returns the label of an owed step. A well-formed step that the model lacks gets NO_SUCH_STEP
+   * and is never required.
    * @throws BindingError if the step is misspelled or malformed
    */
   owedLabel(step: SpecStep): StepLabel {
@@ -333,19 +429,28 @@ export class Sides<S, A extends Tagged> extends Labels {
   }
 
   /**
-   * If a single part of the state decides whether the step with this label is enabled, returns that part's index in `Pair.parts`.
-   * Returns undefined if several parts do, or if the analysis cannot tell.
+   * If a single part of the state decides whether the step with this label is enabled, returns that
+   * part's index in `Pair.parts`. Returns undefined if several parts do, or if the analysis cannot
+   * tell.
    */
   deciderOf(label: number): number | undefined {
     const known = this.deciders.get(label);
     if (known !== undefined || this.deciders.has(label)) return known;
     const instances = this.instancesOf(label).flatMap((i) => this.program.instances[i] ?? []);
     const variables = instances.map(({ x }) => decisiveVariables(this.analysis(), x));
-    this.deciders.set(label, variables.includes(undefined) ? undefined : this.abstractions.soleGroup(variables.flatMap((v) => v ?? [])));
+    this.deciders.set(
+      label,
+      variables.includes(undefined)
+        ? undefined
+        : this.abstractions.soleGroup(variables.flatMap((v) => v ?? [])),
+    );
     return this.deciders.get(label);
   }
 
-  /** Computes the specification's state for a state of the code, reusing the parts that it shares with `near`. */
+  /**
+   * Computes the specification's state for a state of the code, reusing the parts that it shares
+   * with `near`.
+   */
   specState(state: S, near: Pair<S>): Pair<S> {
     return new Pair(this.abstractions, state, this.abstractions.parts(state, near), near);
   }
@@ -355,14 +460,23 @@ export class Sides<S, A extends Tagged> extends Labels {
     if (this.running !== undefined) return oneLine(this.running.text(action));
     const fields = Object.entries(action).filter(([name]) => name !== 'type');
     const texts = fields.map(([, value]) => {
-      const text = typeof value === 'object' ? JSON.stringify(value, (_, x) => (typeof x === 'bigint' ? String(x) : x)) : String(value);
+      const text =
+        typeof value === 'object'
+          ? JSON.stringify(value, (_, x) => (typeof x === 'bigint' ? String(x) : x))
+          : String(value);
       return truncate(text, FIELD_LENGTH);
     });
     return callText(action.type, texts);
   }
 
-  /** Converts counts per label to counts per action name. The code's stuttering actions are included under their own names. */
-  coverage(byLabel: ArrayLike<number>, stutters: ReadonlyMap<string, number>): ReadonlyMap<string, number> {
+  /**
+   * Converts counts per label to counts per action name. The code's stuttering actions are included
+   * under their own names.
+   */
+  coverage(
+    byLabel: ArrayLike<number>,
+    stutters: ReadonlyMap<string, number>,
+  ): ReadonlyMap<string, number> {
     const out = new Map<string, number>();
     this.instanceOfLabel.forEach((instance, label) => {
       const name = this.named[instance]?.name ?? '';
@@ -370,22 +484,36 @@ export class Sides<S, A extends Tagged> extends Labels {
     });
     for (const [type, labels] of this.labelsOfType) {
       if (labels.has(STUTTER)) out.set(type, (out.get(type) ?? 0) + (stutters.get(type) ?? 0));
-      // An action that the code never took is listed with 0, even if the specification uses another name for it.
-      else if (![...labels].some((label) => (byLabel[label] ?? 0) > 0) && !out.has(type)) out.set(type, 0);
+      // An action that the code never took is listed with 0, even if the specification uses another
+      // name for it.
+      else if (![...labels].some((label) => (byLabel[label] ?? 0) > 0) && !out.has(type))
+        out.set(type, 0);
     }
     return out;
   }
 
   private specRefuses(from: Pair<S>, action: A): boolean {
     const { label } = this.labelFor(action, from.state);
-    return label >= 0 && successorsOf(this.program, from.values).every(({ instance }) => this.labelOfInstance[instance] !== label);
+    return (
+      label >= 0 &&
+      successorsOf(this.program, from.values).every(
+        ({ instance }) => this.labelOfInstance[instance] !== label,
+      )
+    );
   }
 
   /**
-   * Appends the code's successors of a pair to `out`, and its refused actions to `refused`. May overwrite the program's next state.
+   * Appends the code's successors of a pair to `out`, and its refused actions to `refused`. May
+   * overwrite the program's next state.
    * @param only the actions to try, instead of all
    */
-  codeSuccessors(from: Pair<S>, out: CodeSuccessor<S, A>[], mismatches: Mismatch<S, A>[], refused?: A[], only?: readonly A[]): void {
+  codeSuccessors(
+    from: Pair<S>,
+    out: CodeSuccessor<S, A>[],
+    mismatches: Mismatch<S, A>[],
+    refused?: A[],
+    only?: readonly A[],
+  ): void {
     const { code, purity } = this;
     purity.before(from);
     for (const action of only ?? code.actions(from.state)) {
@@ -398,9 +526,11 @@ export class Sides<S, A extends Tagged> extends Labels {
       } catch (error) {
         // The caller starts again with another layout.
         if (error instanceof LayoutMismatch) throw error;
-        // A TlaError points to a mistake in the binding or the specification, so it is rethrown. The exception is a step that the
-        // specification refuses, because then the code should not have reached this state.
-        if (error instanceof TlaError && (state === undefined || !this.specRefuses(from, action))) throw error;
+        // A TlaError points to a mistake in the binding or the specification, so it is rethrown.
+        // The exception is a step that the specification refuses, because then the code should not
+        // have reached this state.
+        if (error instanceof TlaError && (state === undefined || !this.specRefuses(from, action)))
+          throw error;
         if (isNotWritten(error)) this.unwritten.add(action.type);
         else mismatches.push({ kind: 'code-failed', action, error });
         continue;
@@ -411,12 +541,21 @@ export class Sides<S, A extends Tagged> extends Labels {
       }
       const claim = this.labelFor(action, from.state);
       const { label } = claim;
-      // With the relation `refines`, an unknown step is reported later, when the sequence is checked.
+      // With the relation `refines`, an unknown step is reported later, when the sequence is
+      // checked.
       if (label === NO_SUCH_STEP && (this.relation === 'identical' || claim.steps.length === 0))
         mismatches.push({ kind: 'no-such-step', action, text: claim.text });
       else
         out.push(
-          new CodeSuccessor<S, A>(this.abstractions, action, claim, state, parts, this.hash.moved(from.state, from, state), out.length),
+          new CodeSuccessor<S, A>(
+            this.abstractions,
+            action,
+            claim,
+            state,
+            parts,
+            this.hash.moved(from.state, from, state),
+            out.length,
+          ),
         );
     }
     purity.after(from);
@@ -429,10 +568,17 @@ const PLAIN_PARAMETERS = /^[^.=/)]*(\)|=>)/;
 const HIDDEN_PARAMETERS = /\barguments\b|\[native code\]/;
 const hasExactLength = new WeakMap<object, boolean>();
 
-/** True if an entry of `actions` cannot receive its second argument, `from`. Its `length` is not enough, because that is 0 for `(...args) =>`. */
+/**
+ * True if an entry of `actions` cannot receive its second argument, `from`. Its `length` is not
+ * enough, because that is 0 for `(...args) =>`.
+ */
 function ignoresState(entry: (...args: never[]) => unknown): boolean {
   if (entry.length >= 2) return false;
-  return getOrCompute(hasExactLength, entry, () => PLAIN_PARAMETERS.test(String(entry)) && !HIDDEN_PARAMETERS.test(String(entry)));
+  return getOrCompute(
+    hasExactLength,
+    entry,
+    () => PLAIN_PARAMETERS.test(String(entry)) && !HIDDEN_PARAMETERS.test(String(entry)),
+  );
 }
 
 /** Returns true if a step's parameters are an array of TLA+ values. */

@@ -1,6 +1,7 @@
 /**
- * Chooses the steps of one random walk. With equal odds for all actions, crashes and timeouts undo progress as fast as it is made, and no
- * walk gets deep. So the model names those actions as rare, and each walk draws its own odds, as in swarm testing.
+ * Chooses the steps of one random walk. With equal odds for all actions, crashes and timeouts undo
+ * progress as fast as it is made, and no walk gets deep. So the model names those actions as rare,
+ * and each walk draws its own odds, as in swarm testing.
  */
 import type { Random } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
@@ -18,7 +19,10 @@ export interface Candidate<T> {
 /** Each action gets one of these weights for the whole walk. */
 const ACTION_WEIGHTS: readonly number[] = [256, 256, 256, 32];
 const RARE_WEIGHTS: readonly number[] = [1, 2, 8];
-/** Each process gets one of these weights for a phase of the walk. A slow process falls behind, as in a partition. */
+/**
+ * Each process gets one of these weights for a phase of the walk. A slow process falls behind, as
+ * in a partition.
+ */
 const ACTOR_WEIGHTS: readonly number[] = [64, 64, 64, 1];
 /** The mean number of steps in a phase. */
 const PHASE = 40;
@@ -37,12 +41,14 @@ export class Swarm {
   choose<T>(candidates: readonly Candidate<T>[]): T | undefined {
     if (candidates.length === 0) return undefined;
     if (this.random.below(PHASE) === 0) this.actors.clear();
-    // The steps of one action share its weight, so that an action with many parameters does not crowd out the others.
+    // The steps of one action share its weight, so that an action with many parameters does not
+    // crowd out the others.
     const counts = new Map<string, number>();
     for (const { action } of candidates) counts.set(action, (counts.get(action) ?? 0) + 1);
     const weights = candidates.map(({ action, actor, isRare, isNew }) => {
       const weight =
-        this.drawn(this.actions, action, isRare ? RARE_WEIGHTS : ACTION_WEIGHTS) * this.drawn(this.actors, actor, ACTOR_WEIGHTS);
+        this.drawn(this.actions, action, isRare ? RARE_WEIGHTS : ACTION_WEIGHTS) *
+        this.drawn(this.actors, actor, ACTOR_WEIGHTS);
       return Math.ceil((weight * (isNew ? NOVELTY : 1)) / (counts.get(action) ?? 1));
     });
     let left = this.random.below(weights.reduce((sum, weight) => sum + weight, 0));

@@ -1,4 +1,7 @@
-/** Converts between the code's data and TLA+ values: builders for values, and readers for a specification's constants. */
+/**
+ * Converts between the code's data and TLA+ values: builders for values, and readers for a
+ * specification's constants.
+ */
 import {
   constantValue,
   elementsOf,
@@ -28,17 +31,29 @@ export interface Tla {
   readonly int: (n: number) => TlaValue;
   readonly str: (s: string) => TlaValue;
   readonly bool: (b: boolean) => TlaValue;
-  /** A model value, such as a server's name. No model value has an empty name, so `''` gives the empty string. */
+  /**
+   * A model value, such as a server's name. No model value has an empty name, so `''` gives the
+   * empty string.
+   */
   readonly model: (name: string) => TlaValue;
-  /** An array of the state with a repeated element is a difference. To ignore duplicates, pass `[...new Set(elements)]`. */
+  /**
+   * An array of the state with a repeated element is a difference. To ignore duplicates, pass
+   * `[...new Set(elements)]`.
+   */
   readonly set: (elements: readonly TlaValue[]) => TlaValue;
   readonly seq: (elements: readonly TlaValue[]) => TlaValue;
   readonly record: (fields: Readonly<Record<string, TlaValue>>) => TlaValue;
   /** `[k \in keys |-> value(k)]` over model values. */
   readonly fn: <K extends string>(keys: readonly K[], value: (key: K) => TlaValue) => TlaValue;
-  /** A function with keys of any kind. A repeated key is a difference. To let a later entry replace an earlier one, pass `[...new Map(entries)]`. */
+  /**
+   * A function with keys of any kind. A repeated key is a difference. To let a later entry replace
+   * an earlier one, pass `[...new Map(entries)]`.
+   */
   readonly map: (entries: readonly (readonly [TlaValue, TlaValue])[]) => TlaValue;
-  /** Memoizes `f` by object identity. This pays off because successive states share their unchanged parts. */
+  /**
+   * Memoizes `f` by object identity. This pays off because successive states share their unchanged
+   * parts.
+   */
   readonly cached: <T extends object>(f: (x: T) => TlaValue) => (x: T) => TlaValue;
 }
 
@@ -48,19 +63,27 @@ interface Shape {
   readonly order: readonly string[];
 }
 
-/** A function's domain. For each element in the heap's order, `order` has its index in the original list of keys. */
+/**
+ * A function's domain. For each element in the heap's order, `order` has its index in the original
+ * list of keys.
+ */
 interface Domain {
   readonly domain: number;
   readonly order: readonly number[];
 }
 
-/** Creates the value builder for a heap. @param isFault returns true if this many duplicates in a set are a fault of the code */
+/**
+ * Creates the value builder for a heap.
+ * @param isFault returns true if this many duplicates in a set are a fault of the code
+ */
 export function createTla(heap: Heap, isFault: (extra: number) => boolean = () => false): Tla {
   const model = modelValues(heap);
   const set = setBuilder(heap);
   const domainOf = memoized((keys: readonly string[]): Domain => {
     const domain = setOf(heap, keys.map(model));
-    const order = Array.from({ length: heap.size(domain) }, (_, i) => keys.indexOf(heap.modelName(heap.elem(domain, i))));
+    const order = Array.from({ length: heap.size(domain) }, (_, i) =>
+      keys.indexOf(heap.modelName(heap.elem(domain, i))),
+    );
     return { domain, order };
   });
   return {
@@ -71,14 +94,17 @@ export function createTla(heap: Heap, isFault: (extra: number) => boolean = () =
     set: (items) => {
       const value = set(items);
       const extra = items.length - heap.size(value);
-      return tlaValue((extra > 0 && isFault(extra) ? withDuplicate(heap, items, 'element') : undefined) ?? value);
+      return tlaValue(
+        (extra > 0 && isFault(extra) ? withDuplicate(heap, items, 'element') : undefined) ?? value,
+      );
     },
     seq: (elements) => tlaValue(sequenceOf(heap, elements)),
     record: recordBuilder(heap),
     fn: <K extends string>(keys: readonly K[], value: (key: K) => TlaValue) => {
       const { domain, order } = domainOf(keys);
       const extra = keys.length - order.length;
-      const wrong = extra > 0 && isFault(extra) ? withDuplicate(heap, keys.map(model), 'key') : undefined;
+      const wrong =
+        extra > 0 && isFault(extra) ? withDuplicate(heap, keys.map(model), 'key') : undefined;
       if (wrong !== undefined) return tlaValue(wrong);
       const values: TlaValue[] = [];
       for (const i of order) {
@@ -95,7 +121,11 @@ export function createTla(heap: Heap, isFault: (extra: number) => boolean = () =
   };
 }
 
-/** Rejects non-integers, such as the `undefined` of a missing property. The heap rejects integers beyond 32 bits. @throws TlaError */
+/**
+ * Rejects non-integers, such as the `undefined` of a missing property. The heap rejects integers
+ * beyond 32 bits.
+ * @throws TlaError
+ */
 function requireInteger(n: number): number {
   if (Number.isInteger(n)) return n;
   throw new TlaError('config', `t.int needs a whole number, not ${quoted(n)}`);
@@ -130,7 +160,9 @@ function recordBuilder(heap: Heap): Tla['record'] {
   };
 }
 
-/** Unwraps the result of a lookup that cannot fail, because its key came from the same collection. */
+/**
+ * Unwraps the result of a lookup that cannot fail, because its key came from the same collection.
+ */
 function present(x: TlaValue | undefined): TlaValue {
   if (x === undefined) throw new Error('internal: a value has no entry for its own key');
   return x;
@@ -170,7 +202,9 @@ export function toPlain(heap: Heap, id: number): Plain {
       return sequenceItems(heap, id).map((x) => toPlain(heap, x));
     case K_FN:
     case K_REC:
-      return new Map(functionEntries(heap, id).map(([key, value]) => [toPlain(heap, key), toPlain(heap, value)]));
+      return new Map(
+        functionEntries(heap, id).map(([key, value]) => [toPlain(heap, key), toPlain(heap, value)]),
+      );
     default: {
       const expanded = heap.norm(id);
       if (expanded === id) throw new TlaError('evaluation', `${heap.toText(id)} has no plain form`);
@@ -183,7 +217,9 @@ export function toPlain(heap: Heap, id: number): Plain {
 export type Plain = boolean | number | string | readonly Plain[] | ReadonlyMap<Plain, Plain>;
 
 function wrong(what: string, x: Plain): never {
-  throw new Error(`a constant of the specification should be ${what}, but it is ${typeof x === 'object' ? 'a collection' : String(x)}`);
+  throw new Error(
+    `a constant of the specification should be ${what}, but it is ${typeof x === 'object' ? 'a collection' : String(x)}`,
+  );
 }
 
 function list(x: Plain): readonly Plain[] {
@@ -207,9 +243,18 @@ export function asSets(x: Plain): readonly (readonly string[])[] {
 
 /** Reads a constant as a function. A sequence becomes a map with keys from 1. */
 export function asMap(x: Plain): ReadonlyMap<string | number, Plain> {
-  const entries: readonly (readonly [Plain, Plain])[] = x instanceof Map ? [...x] : list(x).map((v, i) => [i + 1, v] as const);
+  const entries: readonly (readonly [Plain, Plain])[] =
+    x instanceof Map ? [...x] : list(x).map((v, i) => [i + 1, v] as const);
   return new Map(
-    entries.map(([k, v]) => [typeof k === 'string' || typeof k === 'number' ? k : wrong('a function of names or numbers', k), v] as const),
+    entries.map(
+      ([k, v]) =>
+        [
+          typeof k === 'string' || typeof k === 'number'
+            ? k
+            : wrong('a function of names or numbers', k),
+          v,
+        ] as const,
+    ),
   );
 }
 

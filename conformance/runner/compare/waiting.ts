@@ -1,4 +1,7 @@
-/** A search is a generator that yields whenever it must wait for the code, so the same search serves synchronous and async code. */
+/**
+ * A search is a generator that yields whenever it must wait for the code, so the same search serves
+ * synchronous and async code.
+ */
 import { usageError } from '../../checker/index.ts';
 
 /** A computation that may have to wait. The promises that it yields never reject. */
@@ -45,5 +48,7 @@ export async function finished<T>(work: Waiting<T>): Promise<T> {
 export function atOnce<T>(work: Waiting<T>): T {
   const step = work.next();
   if (step.done === true) return step.value;
-  throw usageError('This check cannot wait for async code or a child process. Use `lockstep conform` or `expectLockstep`');
+  throw usageError(
+    'This check cannot wait for async code or a child process. Use `lockstep conform` or `expectLockstep`',
+  );
 }

@@ -1,4 +1,7 @@
-/** Random walks, for models that are too large to search exhaustively. Each pair on a walk is compared in full. */
+/**
+ * Random walks, for models that are too large to search exhaustively. Each pair on a walk is
+ * compared in full.
+ */
 import type { Tagged } from '../../../src/core/index.ts';
 import { type Program, Random, Visited } from '../../checker/index.ts';
 import type { Binding } from './binding.ts';
@@ -26,7 +29,10 @@ export interface WalkOptions extends Pick<LockstepOptions, 'onProgress' | 'onWar
   readonly rare?: readonly string[] | undefined;
 }
 
-/** Checks one model along random walks. The result is never complete. @throws LayoutMismatch (see `withProgram`), TlaError */
+/**
+ * Checks one model along random walks. The result is never complete.
+ * @throws LayoutMismatch (see `withProgram`), TlaError
+ */
 export function walks<S, A extends Tagged>(
   program: Program,
   binding: Binding<S, A>,
@@ -53,11 +59,22 @@ export function* walksWaiting<S, A extends Tagged>(
 
   const divergence = yield* walkAll();
   const message = divergence === undefined ? tally.shortfall() : undefined;
-  const unknown = rare.find((name) => !sides.actionTypes.includes(name) && !program.instances.some((one) => one.name === name));
-  if (unknown !== undefined && divergence === undefined) onWarning?.(`walks.rare names ${unknown}, which is not an action of this model`);
+  const unknown = rare.find(
+    (name) =>
+      !sides.actionTypes.includes(name) && !program.instances.some((one) => one.name === name),
+  );
+  if (unknown !== undefined && divergence === undefined)
+    onWarning?.(`walks.rare names ${unknown}, which is not an action of this model`);
   if (onWarning !== undefined) for (const { text } of sides.doubts()) onWarning(text);
   const verdict = message === undefined ? 'identical' : 'incomplete';
-  return tally.result({ verdict: divergence ? 'divergent' : verdict, complete: false, states: visited.count, depth, divergence, message });
+  return tally.result({
+    verdict: divergence ? 'divergent' : verdict,
+    complete: false,
+    states: visited.count,
+    depth,
+    divergence,
+    message,
+  });
 
   function* walkAll(): Waiting<Divergence | undefined> {
     if (sides.running !== undefined) yield* sides.running.prepare([]);
@@ -74,23 +91,34 @@ export function* walksWaiting<S, A extends Tagged>(
   /** Runs one walk, and returns the divergence that ends it, if any. */
   function* walk(start: Pair<S> | undefined, swarm: Swarm): Waiting<Divergence | undefined> {
     const path: Pair<S>[] = [];
-    for (let at = start; at !== undefined; at = path.length > options.depth ? undefined : choose(at, swarm)) {
+    for (
+      let at = start;
+      at !== undefined;
+      at = path.length > options.depth ? undefined : choose(at, swarm)
+    ) {
       path.push(at);
       depth = Math.max(depth, path.length);
       if (sides.running?.isPrepared(at.state) === false) yield* sides.running.prepare([at.state]);
       if (!comparison.compare(at)) return divergenceAfter(sides, at, path, comparison);
       count(at);
-      onPair?.(at, () => [...path], { sides, successors: comparison.successors, depth: path.length });
+      onPair?.(at, () => [...path], {
+        sides,
+        successors: comparison.successors,
+        depth: path.length,
+      });
     }
     return undefined;
   }
 
   function choose(at: Pair<S>, swarm: Swarm): CodeSuccessor<S, A> | undefined {
-    const moving = comparison.within.filter((c) => pairA(c) !== pairA(at) || pairB(c) !== pairB(at) || c.formA !== at.formA);
+    const moving = comparison.within.filter(
+      (c) => pairA(c) !== pairA(at) || pairB(c) !== pairB(at) || c.formA !== at.formA,
+    );
     return swarm.choose(
       moving.map((step) => ({
         step,
-        // A running server handles all messages in one action, so the steps of the specification tell more.
+        // A running server handles all messages in one action, so the steps of the specification
+        // tell more.
         action: step.claim.steps[0]?.name ?? step.action.type,
         // By convention, the first parameter of an action is the process that takes it.
         actor: sides.action(step.claim.steps[0]?.label ?? STUTTER)?.parameters[0]?.value,
@@ -104,7 +132,13 @@ export function* walksWaiting<S, A extends Tagged>(
   function count(at: Pair<S>): void {
     steps += 1;
     if (steps % PROGRESS_EVERY === 0)
-      onProgress?.({ states: visited.count, transitions: tally.transitions, depth, queue: 0, seconds: tally.seconds() });
+      onProgress?.({
+        states: visited.count,
+        transitions: tally.transitions,
+        depth,
+        queue: 0,
+        seconds: tally.seconds(),
+      });
     if (visited.add(pairA(at), pairB(at), -1) < 0) return;
     tally.transitions += comparison.transitions;
     for (const c of comparison.successors) tally.add(c);

@@ -1,6 +1,7 @@
 /**
- * What a binding declares to be tested beyond its small models. A wide model has constants that are too large for a search, and no
- * constraints. Its states come from far runs, in which the code runs alone, and from the binding's generator.
+ * What a binding declares to be tested beyond its small models. A wide model has constants that are
+ * too large for a search, and no constraints. Its states come from far runs, in which the code runs
+ * alone, and from the binding's generator.
  */
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import type { Plain } from './tla.ts';
@@ -10,7 +11,10 @@ export interface FarRuns {
   readonly count: number;
   /** The maximum number of steps in one run. */
   readonly depth: number;
-  /** The types of the actions that undo progress, such as crashes and timeouts. Runs take them seldom. */
+  /**
+   * The types of the actions that undo progress, such as crashes and timeouts. Runs take them
+   * seldom.
+   */
   readonly rare?: readonly string[] | undefined;
 }
 
@@ -20,9 +24,15 @@ export interface WideModel {
   readonly name: string;
   /** The configuration to start from. Its constraints and properties are left out. */
   readonly config: string;
-  /** A module that extends the binding's specification, if the configuration needs one. It must be in the same folder. */
+  /**
+   * A module that extends the binding's specification, if the configuration needs one. It must be
+   * in the same folder.
+   */
   readonly spec?: string | undefined;
-  /** Constants that replace those of the configuration, as in `Server = {s1, s2, s3, s4}` or `Quorum <- Majorities`. */
+  /**
+   * Constants that replace those of the configuration, as in `Server = {s1, s2, s3, s4}` or
+   * `Quorum <- Majorities`.
+   */
   readonly constants?: readonly string[] | undefined;
   /** The default is 20 runs of 300 steps. */
   readonly far?: FarRuns | undefined;
@@ -30,13 +40,19 @@ export interface WideModel {
   readonly generated?: number | undefined;
 }
 
-/** The part of fast-check's `Arbitrary` that identifies it. The package does not import the type, so that fast-check stays optional. */
+/**
+ * The part of fast-check's `Arbitrary` that identifies it. The package does not import the type, so
+ * that fast-check stays optional.
+ */
 export interface StateArbitrary<S> {
   generate(...parameters: never[]): { readonly value: S };
   shrink(...parameters: never[]): unknown;
 }
 
-/** Makes the random choices of a generator. A failing state shrinks towards the choices 0, `false` and the first item. */
+/**
+ * Makes the random choices of a generator. A failing state shrinks towards the choices 0, `false`
+ * and the first item.
+ */
 export interface Draw {
   /** A whole number from 0 to n - 1, or 0 if n is less than 1. */
   below(n: number): number;
@@ -48,19 +64,28 @@ export interface Draw {
 
 export interface StateTools<S, A extends Tagged> {
   readonly constant: (name: string) => Plain;
-  /** The code in this model, for its initial state, or to let it send the messages of a generated state. */
+  /**
+   * The code in this model, for its initial state, or to let it send the messages of a generated
+   * state.
+   */
   readonly code: CodeModel<S, A>;
-  /** Makes a fast-check arbitrary from a function. This suits states whose parts depend on one another. */
+  /**
+   * Makes a fast-check arbitrary from a function. This suits states whose parts depend on one
+   * another.
+   */
   readonly drawn: (build: (draw: Draw) => S) => StateArbitrary<S>;
 }
 
 export interface Wide<S, A extends Tagged> {
   readonly models: readonly WideModel[];
-  /** Returns a fast-check arbitrary for states of the code. They need not be reachable, but the specification must be defined in them. */
+  /**
+   * Returns a fast-check arbitrary for states of the code. They need not be reachable, but the
+   * specification must be defined in them.
+   */
   states?(tools: StateTools<S, A>): StateArbitrary<S>;
   /**
-   * Removes the old messages from a state. Without it, a network that keeps every message makes each step of a far run slower than the
-   * last. A difference is confirmed with all messages kept.
+   * Removes the old messages from a state. Without it, a network that keeps every message makes
+   * each step of a far run slower than the last. A difference is confirmed with all messages kept.
    */
   lose?(state: S, isOld: (message: object) => boolean): S;
 }
@@ -94,7 +119,9 @@ export interface Reach {
 export interface WideSummary {
   readonly seed: number;
   readonly runs: number;
-  /** The steps that the code took in far runs, and the number of their states that were compared. */
+  /**
+   * The steps that the code took in far runs, and the number of their states that were compared.
+   */
   readonly steps: number;
   readonly farStates: number;
   readonly generatedStates: number;

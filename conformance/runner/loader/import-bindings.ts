@@ -7,7 +7,10 @@ import { traceBinding } from '../adapters/trace-binding.ts';
 import type { AnyBinding } from '../compare/binding.ts';
 import { importFile } from './import-file.ts';
 
-/** Returns the exports of a binding's file. A binding.json exports one binding. @param kit makes the binding if the JSON names a kit */
+/**
+ * Returns the exports of a binding's file. A binding.json exports one binding.
+ * @param kit makes the binding if the JSON names a kit
+ */
 export async function importBindings(
   cwd: string,
   path: string,
@@ -16,11 +19,15 @@ export async function importBindings(
   if (!path.endsWith('.json')) return importFile(resolve(cwd, path));
   const text = readText(cwd, path, 'binding');
   // This parser names the line of a syntax error.
-  if (parseJson(text, path).kind !== 'object') throw usageError(`The binding ${path} must be a JSON object with "spec" and "command"`);
+  if (parseJson(text, path).kind !== 'object')
+    throw usageError(`The binding ${path} must be a JSON object with "spec" and "command"`);
   const options = JSON.parse(text);
   const { spec, ...adapter } = options;
   if (spec === null) return { binding: traceBinding(adapter) };
   if (!('kit' in options)) return { binding: liveBinding(options) };
-  if (kit === undefined) throw usageError(`${path} is a binding of the Raft kit, which only \`lockstep conform\` can run`);
+  if (kit === undefined)
+    throw usageError(
+      `${path} is a binding of the Raft kit, which only \`lockstep conform\` can run`,
+    );
   return { binding: kit(options) };
 }

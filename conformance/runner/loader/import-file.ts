@@ -1,11 +1,16 @@
-/** Imports a user's JavaScript or TypeScript, on every supported version of Node and in any thread. */
+/**
+ * Imports a user's JavaScript or TypeScript, on every supported version of Node and in any thread.
+ */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 
 type Exports = Readonly<Record<string, unknown>>;
 
-/** Node tries first, because it starts faster than a compiler. It rejects most of what needs compiling before it runs any module. */
+/**
+ * Node tries first, because it starts faster than a compiler. It rejects most of what needs
+ * compiling before it runs any module.
+ */
 export async function importFile(file: string): Promise<Exports> {
   if (isModule(file)) {
     // If the file is at fault, the compiler fails too, and names the line.
@@ -16,7 +21,10 @@ export async function importFile(file: string): Promise<Exports> {
   return importCompiled(file);
 }
 
-/** False for a file that Node would take for CommonJS. Node prints a warning if such a file has imports. */
+/**
+ * False for a file that Node would take for CommonJS. Node prints a warning if such a file has
+ * imports.
+ */
 function isModule(file: string): boolean {
   if (/\.[cm][jt]s$/.test(file)) return /\.m[jt]s$/.test(file);
   for (let folder = dirname(file); ; folder = dirname(folder)) {

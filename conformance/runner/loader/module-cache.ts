@@ -1,4 +1,6 @@
-/** Stores a user's compiled modules, because loading the compiler takes longer than a small check. */
+/**
+ * Stores a user's compiled modules, because loading the compiler takes longer than a small check.
+ */
 import { mkdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { TransformOptions } from 'jiti';
@@ -11,11 +13,17 @@ type Compile = (module: TransformOptions) => string;
 const MAX_BYTES = 2 ** 25;
 
 /**
- * Compiles a module only if its text, its path or the compiler is new. Imports are resolved when the module runs, so no other file matters.
+ * Compiles a module only if its text, its path or the compiler is new. Imports are resolved when
+ * the module runs, so no other file matters.
  * @param compiler plain data that identifies the compiler and its settings
- * @param root the folder of Lockstep, which holds the cache because a folder that others can write would let them run code
+ * @param root the folder of Lockstep, which holds the cache because a folder that others can write
+ *   would let them run code
  */
-export function withModuleCache(compile: Compile, compiler: unknown, root: string = packageOf().root): Compile {
+export function withModuleCache(
+  compile: Compile,
+  compiler: unknown,
+  root: string = packageOf().root,
+): Compile {
   // Lockstep has no folder if it is part of a user's bundle.
   if (root === '') return compile;
   const folder = join(root, 'node_modules', '.cache', 'lockstep', 'modules');
@@ -28,7 +36,9 @@ export function withModuleCache(compile: Compile, compiler: unknown, root: strin
   });
   return (module) => {
     // The digest keeps the paths absolute, as they are in the compiled code.
-    const entry = cache.entry<{ readonly code: string }>(sha256(JSON.stringify([root, compiler, module])));
+    const entry = cache.entry<{ readonly code: string }>(
+      sha256(JSON.stringify([root, compiler, module])),
+    );
     if (entry.found !== undefined) return entry.found.code;
     const code = compile(module);
     // jiti returns an error as code. The cause may be temporary, such as a full stack.

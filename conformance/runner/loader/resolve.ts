@@ -11,30 +11,51 @@ import { packageRoot } from '../project/folder.ts';
 /** The file that a specifier names. */
 export interface Imported {
   readonly file: string;
-  /** Whether the file belongs in the copy. Packages, Lockstep itself and data files are loaded from where they are. */
+  /**
+   * Whether the file belongs in the copy. Packages, Lockstep itself and data files are loaded from
+   * where they are.
+   */
   readonly isCopied: boolean;
 }
 
 /** Returns undefined for a module of Node, and for a specifier that names no file. */
-export type Resolve = (specifier: string, from: string, isRequired: boolean) => Imported | undefined;
+export type Resolve = (
+  specifier: string,
+  from: string,
+  isRequired: boolean,
+) => Imported | undefined;
 
-/** Resolves specifiers as `conform` does, which includes the `paths` of a tsconfig.json. @param root the folder of the project */
+/**
+ * Resolves specifiers as `conform` does, which includes the `paths` of a tsconfig.json.
+ * @param root the folder of the project
+ */
 export async function resolverFor(root: string, tsconfig: string | undefined): Promise<Resolve> {
   const { createJiti } = await import('jiti');
-  const jiti = createJiti(join(root, 'index.js'), { fsCache: false, tsconfigPaths: tsconfig ?? false });
+  const jiti = createJiti(join(root, 'index.js'), {
+    fsCache: false,
+    tsconfigPaths: tsconfig ?? false,
+  });
   const lockstep = realpathSync(packageRoot());
   const isCopied = (file: string): boolean => {
     // The root itself is in node_modules when an installed Lockstep mutates its protocols.
     const isPackage = (pathIn(root, file) ?? file).split(/[/\\]/).includes('node_modules');
     if (isPackage || !/\.[cm]?[jt]s$/.test(file)) return false;
     // A project may contain Lockstep, and Lockstep may contain a project.
-    return pathIn(lockstep, file) === undefined || (pathIn(lockstep, root) !== undefined && pathIn(root, file) !== undefined);
+    return (
+      pathIn(lockstep, file) === undefined ||
+      (pathIn(lockstep, root) !== undefined && pathIn(root, file) !== undefined)
+    );
   };
   const find = (specifier: string, from: string, isRequired: boolean): string => {
     const plain = join(dirname(from), specifier);
     if (/^\..*\.[cm]?[jt]s$/.test(specifier) && existsSync(plain)) return plain;
     if (isRequired) return createRequire(from).resolve(specifier);
-    return fileURLToPath(jiti.esmResolve(specifier, { parentURL: pathToFileURL(from).href, conditions: ['node', 'import'] }));
+    return fileURLToPath(
+      jiti.esmResolve(specifier, {
+        parentURL: pathToFileURL(from).href,
+        conditions: ['node', 'import'],
+      }),
+    );
   };
   return (specifier, from, isRequired) => {
     if (isBuiltin(specifier)) return undefined;

@@ -1,4 +1,7 @@
-/** A Babel plugin for the classes that jiti would compile differently from TypeScript, without saying so. */
+/**
+ * A Babel plugin for the classes that jiti would compile differently from TypeScript, without
+ * saying so.
+ */
 
 import type { TsConfigJson } from 'get-tsconfig';
 import { definesClassFields } from './tsconfig.ts';
@@ -32,7 +35,9 @@ interface Builders {
   expressionStatement(expression: Node): Node;
 }
 
-type Plugin = (babel: { readonly types: Builders }) => { readonly visitor: { Program(path: Path): void } };
+type Plugin = (babel: { readonly types: Builders }) => {
+  readonly visitor: { Program(path: Path): void };
+};
 
 export function classesPlugin(options: TsConfigJson.CompilerOptions): Plugin {
   // TypeScript's default depends on the target, and the default target is recent.
@@ -51,7 +56,10 @@ export function classesPlugin(options: TsConfigJson.CompilerOptions): Plugin {
   });
 }
 
-/** The plugin's code, which is part of the key of a cached module. List every function that the plugin calls. */
+/**
+ * The plugin's code, which is part of the key of a cached module. List every function that the
+ * plugin calls.
+ */
 export function pluginSource(): string {
   return [classesPlugin, definesClassFields, checkDecorator, initializeInConstructor].join('\n');
 }
@@ -60,27 +68,49 @@ function checkDecorator({ node, parent }: Path, isExperimental: boolean): void {
   // jiti adds decorators for metadata, which have no location.
   if (node.loc === undefined || (isExperimental && !parent.type.endsWith('Property'))) return;
   if (isExperimental && parent.type === 'TSParameterProperty') return;
-  const kind = isExperimental ? 'a decorator on a field' : 'a decorator without experimentalDecorators in tsconfig.json';
-  const error = new Error(`Lockstep cannot compile ${kind}. Compile the code first, and import the JavaScript in the binding`);
+  const kind = isExperimental
+    ? 'a decorator on a field'
+    : 'a decorator without experimentalDecorators in tsconfig.json';
+  const error = new Error(
+    `Lockstep cannot compile ${kind}. Compile the code first, and import the JavaScript in the binding`,
+  );
   throw Object.assign(error, { loc: node.loc.start });
 }
 
 /**
- * Without `useDefineForClassFields`, fields are initialized after parameter properties and may read them, and a field without an
- * initializer leaves an inherited value alone.
+ * Without `useDefineForClassFields`, fields are initialized after parameter properties and may read
+ * them, and a field without an initializer leaves an inherited value alone.
  */
 function initializeInConstructor(members: Node[], types: Builders): void {
-  const fields = members.filter(({ type, static: isStatic }) => /^Class(Private)?Property$/.test(type) && !isStatic);
-  for (const field of fields) if (field.type === 'ClassProperty' && !field.value) members.splice(members.indexOf(field), 1);
-  const { params = [], body } = members.find(({ type, kind }) => type === 'ClassMethod' && kind === 'constructor') ?? {};
+  const fields = members.filter(
+    ({ type, static: isStatic }) => /^Class(Private)?Property$/.test(type) && !isStatic,
+  );
+  for (const field of fields)
+    if (field.type === 'ClassProperty' && !field.value) members.splice(members.indexOf(field), 1);
+  const { params = [], body } =
+    members.find(({ type, kind }) => type === 'ClassMethod' && kind === 'constructor') ?? {};
   if (body === undefined || !params.some(({ type }) => type === 'TSParameterProperty')) return;
   const assignments = fields.flatMap((field) => {
     const { key, value, computed } = field;
     if (!key || !value) return [];
     field.value = null;
-    const target = types.memberExpression(types.thisExpression(), key, computed === true || key.type.endsWith('Literal'));
+    const target = types.memberExpression(
+      types.thisExpression(),
+      key,
+      computed === true || key.type.endsWith('Literal'),
+    );
     // A statement that kept a later line would push the constructor's own lines down.
-    return [types.cloneNode(types.expressionStatement(types.assignmentExpression('=', target, value)), true, true)];
+    return [
+      types.cloneNode(
+        types.expressionStatement(types.assignmentExpression('=', target, value)),
+        true,
+        true,
+      ),
+    ];
   });
-  body.body.splice(body.body.findIndex(({ expression }) => expression?.callee?.type === 'Super') + 1, 0, ...assignments);
+  body.body.splice(
+    body.body.findIndex(({ expression }) => expression?.callee?.type === 'Super') + 1,
+    0,
+    ...assignments,
+  );
 }

@@ -1,4 +1,7 @@
-/** Compiles and runs a user's modules with jiti, which keeps line numbers and leaves `#private` fields native. */
+/**
+ * Compiles and runs a user's modules with jiti, which keeps line numbers and leaves `#private`
+ * fields native.
+ */
 
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
@@ -20,15 +23,25 @@ function loaderFor(file: string): Jiti {
   const tsconfig = readTsconfig(dirname(file));
   const settings = tsconfig?.config.compilerOptions ?? {};
   const options: JitiOptions = {
-    // jiti's own cache would be in a shared temporary folder, and would not notice a changed tsconfig.json.
+    // jiti's own cache would be in a shared temporary folder, and would not notice a changed
+    // tsconfig.json.
     fsCache: false,
-    // The proxy that merges default and named exports is slow, and keeps the first value of an `export let`.
+    // The proxy that merges default and named exports is slow, and keeps the first value of an
+    // `export let`.
     interopDefault: false,
     transformOptions: { babel: { plugins: [classesPlugin(settings)] } },
   };
-  const compiler = [distDigest(dirname(require.resolve('jiti/package.json'))), pluginSource(), settings];
+  const compiler = [
+    distDigest(dirname(require.resolve('jiti/package.json'))),
+    pluginSource(),
+    settings,
+  ];
   const compile = withModuleCache(createJiti(file, options).transform, compiler);
-  return createJiti(file, { ...options, tsconfigPaths: tsconfig?.path ?? false, transform: (module) => ({ code: compile(module) }) });
+  return createJiti(file, {
+    ...options,
+    tsconfigPaths: tsconfig?.path ?? false,
+    transform: (module) => ({ code: compile(module) }),
+  });
 }
 
 export async function importCompiled(file: string): Promise<Exports> {
@@ -36,8 +49,11 @@ export async function importCompiled(file: string): Promise<Exports> {
   try {
     return await jiti.import<Exports>(file);
   } catch (error) {
-    const [, message, path, line, column] = (error instanceof Error && SYNTAX_ERROR.exec(error.message)) || [];
+    const [, message, path, line, column] =
+      (error instanceof Error && SYNTAX_ERROR.exec(error.message)) || [];
     if (message === undefined) throw error;
-    throw new SyntaxError(`${path}${line === '0' ? '' : `:${line}:${Number(column) + 1}`}: ${message.split('\n')[0]}`);
+    throw new SyntaxError(
+      `${path}${line === '0' ? '' : `:${line}:${Number(column) + 1}`}: ${message.split('\n')[0]}`,
+    );
   }
 }

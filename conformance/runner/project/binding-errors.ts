@@ -8,39 +8,57 @@ import type { AnyBinding } from '../compare/binding.ts';
 import { BindingError, type Locate } from '../compare/misfit.ts';
 import { packageRoot, typedPath } from './folder.ts';
 
-/** Adds source locations to a `BindingError`, if its file can be found. Other errors are returned unchanged. */
+/**
+ * Adds source locations to a `BindingError`, if its file can be found. Other errors are returned
+ * unchanged.
+ */
 export function withPlaces(error: unknown, binding: AnyBinding, cwd: string): unknown {
   if (!(error instanceof BindingError)) return error;
   const [place] = callersOf(binding);
   if (place === undefined) return error;
   const text = readTextFile(place.file);
   const start = text.split('\n', place.line - 1).join('\n').length;
-  const locate: Locate = ({ at }) => `${typedPath(cwd, place.file)}:${text.slice(0, found(text, start, at)).split('\n').length}`;
+  const locate: Locate = ({ at }) =>
+    `${typedPath(cwd, place.file)}:${text.slice(0, found(text, start, at)).split('\n').length}`;
   return error.located(locate);
 }
 
-/** Matches the source files of this package that create bindings. Built files are recognised by their folder instead. */
+/**
+ * Matches the source files of this package that create bindings. Built files are recognised by
+ * their folder instead.
+ */
 const BINDING_FACTORIES =
   /conformance[\\/]((runner[\\/](compare|adapters)|clusters[\\/]raft-kit)[\\/](trace-)?binding|workflows[\\/]vitest[\\/]\w+)\.[jt]s$/;
 
 /** Matches `at PATH:1:2` and `at name (PATH:1:2)`. The path may contain spaces and parentheses. */
-const FRAME = /^\s*at (?:async )?(?:.*? \()??((?:file:\/\/|\/|\\\\|[A-Za-z]:[\\/]).*):(\d+):\d+\)?$/;
+const FRAME =
+  /^\s*at (?:async )?(?:.*? \()??((?:file:\/\/|\/|\\\\|[A-Za-z]:[\\/]).*):(\d+):\d+\)?$/;
 
 /** The calls outside this package that led to a binding's creation, innermost first. */
-export function callersOf({ madeAt = '' }: AnyBinding): readonly { readonly file: string; readonly line: number }[] {
+export function callersOf({
+  madeAt = '',
+}: AnyBinding): readonly { readonly file: string; readonly line: number }[] {
   const built = join(packageRoot(), 'dist');
   return madeAt.split('\n').flatMap((frame) => {
     const [, path = '', line] = FRAME.exec(frame) ?? [];
     const file = path.startsWith('file:') ? fileURLToPath(path) : path;
-    return BINDING_FACTORIES.test(file) || file.startsWith(built) || !existsSync(file) ? [] : [{ file, line: Number(line) }];
+    return BINDING_FACTORIES.test(file) || file.startsWith(built) || !existsSync(file)
+      ? []
+      : [{ file, line: Number(line) }];
   });
 }
 
-/** Finds the offset of a path of names, such as `actions`, `Add`. It stops at the first missing name, because a table may be defined elsewhere. */
+/**
+ * Finds the offset of a path of names, such as `actions`, `Add`. It stops at the first missing
+ * name, because a table may be defined elsewhere.
+ */
 function found(text: string, start: number, names: readonly string[]): number {
   let from = start + 1;
   for (const name of names) {
-    const pattern = new RegExp(`(?<![\\w$.])${name.replace(/[^\w]/g, '\\$&')}['"\`]?\\s*[:(,}=]`, 'g');
+    const pattern = new RegExp(
+      `(?<![\\w$.])${name.replace(/[^\w]/g, '\\$&')}['"\`]?\\s*[:(,}=]`,
+      'g',
+    );
     pattern.lastIndex = from;
     const match = pattern.exec(text);
     if (match === null) break;

@@ -26,8 +26,9 @@ export interface Selected {
 }
 
 /**
- * Selects the models with a short or full name, or with one of several names that are separated by commas. Without a name, it selects each binding's
- * default models, or its models for walks if `walking` is set.
+ * Selects the models with a short or full name, or with one of several names that are separated by
+ * commas. Without a name, it selects each binding's default models, or its models for walks if
+ * `walking` is set.
  * @param wide further models, which are all defaults
  */
 export function selectModels(
@@ -40,7 +41,12 @@ export function selectModels(
   const hasName = (s: Selected, name: string): boolean => s.model.name === name || s.name === name;
   const exists = (name: string): boolean => all.some((s) => hasName(s, name));
   // A model's own name may contain a comma.
-  const names = asked === undefined ? [] : exists(asked) ? [asked] : asked.split(',').map((name) => name.trim());
+  const names =
+    asked === undefined
+      ? []
+      : exists(asked)
+        ? [asked]
+        : asked.split(',').map((name) => name.trim());
   const missing = names.find((name) => !exists(name));
   const selected = catalogue.bindings.flatMap((binding) => {
     const own = all.filter((s) => s.binding === binding);
@@ -50,9 +56,13 @@ export function selectModels(
   });
   if (selected.length > 0 && missing === undefined) return selected;
   if (all.length === 0 && catalogue.bindings.some(isTraceBinding))
-    throw usageError('A trace binding has no specification and no models. It can only replay ITF files: lockstep replay BINDING TRACES');
+    throw usageError(
+      'A trace binding has no specification and no models. It can only replay ITF files: lockstep replay BINDING TRACES',
+    );
   const known = all.map((s) => s.name);
-  throw usageError(`There is no ${missing === undefined ? 'default model' : `model ${missing}`}; there are: ${known.join(', ')}`);
+  throw usageError(
+    `There is no ${missing === undefined ? 'default model' : `model ${missing}`}; there are: ${known.join(', ')}`,
+  );
 }
 
 export function modelsOf(catalogue: Catalogue): readonly Selected[] {
@@ -61,10 +71,15 @@ export function modelsOf(catalogue: Catalogue): readonly Selected[] {
   );
 }
 
-/** The value of `--model` that selects only this model: its short name if that is unique, and otherwise its full name. */
+/**
+ * The value of `--model` that selects only this model: its short name if that is unique, and
+ * otherwise its full name.
+ */
 export function unambiguous(catalogue: Catalogue, { model, name, wide }: Selected): string {
   if (wide !== undefined) return name;
-  return modelsOf(catalogue).filter((s) => s.model.name === model.name).length > 1 ? name : model.name;
+  return modelsOf(catalogue).filter((s) => s.model.name === model.name).length > 1
+    ? name
+    : model.name;
 }
 
 /** The number of states that the manifest records for a model, or a guess from the model's size. */
@@ -78,10 +93,16 @@ export function expectedStates(catalogue: Catalogue, { binding, model, wide }: S
 }
 
 /** The paths of a model's specification and configuration, as the user would type them. */
-export function pathsOf(catalogue: Catalogue, selected: Selected, cwd: string): { readonly spec: string; readonly config: string } {
+export function pathsOf(
+  catalogue: Catalogue,
+  selected: Selected,
+  cwd: string,
+): { readonly spec: string; readonly config: string } {
   const { binding, model } = selected;
   if ('kit' in binding)
-    throw usageError(`${binding.protocol} uses the Raft kit, which has no model for this command. Run: lockstep conform`);
+    throw usageError(
+      `${binding.protocol} uses the Raft kit, which has no model for this command. Run: lockstep conform`,
+    );
   const spec = shownPath(catalogue, model.spec ?? binding.spec, cwd);
   return { spec, config: join(dirname(spec), model.config) };
 }
@@ -91,7 +112,10 @@ export function shownPath(catalogue: Catalogue, file: string, cwd: string): stri
   return typedPath(cwd, resolve(catalogue.root, file));
 }
 
-/** Returns a function that reads a binding's files. The function returns undefined for a missing file. */
+/**
+ * Returns a function that reads a binding's files. The function returns undefined for a missing
+ * file.
+ */
 export function sourceReader(catalogue: Catalogue): (file: string) => string | undefined {
   return (file) => {
     const path = resolve(catalogue.root, file);
@@ -99,11 +123,21 @@ export function sourceReader(catalogue: Catalogue): (file: string) => string | u
   };
 }
 
-/** The bindings that a module exports, alone or in lists. Incomplete bindings count, so that `requireParts` can name the missing part. */
+/**
+ * The bindings that a module exports, alone or in lists. Incomplete bindings count, so that
+ * `requireParts` can name the missing part.
+ */
 export function bindingsIn(exported: Readonly<Record<string, unknown>>): readonly AnyBinding[] {
   return [...new Set(Object.values(exported).flat().filter(isBinding))];
 }
 
 function isBinding(x: unknown): x is AnyBinding {
-  return typeof x === 'object' && x !== null && 'protocol' in x && 'models' in x && 'open' in x && typeof x.open === 'function';
+  return (
+    typeof x === 'object' &&
+    x !== null &&
+    'protocol' in x &&
+    'models' in x &&
+    'open' in x &&
+    typeof x.open === 'function'
+  );
 }

@@ -1,20 +1,42 @@
-/** States what a check has shown, and within which bounds. The command and the explorer's playground both use these sentences. */
-import { type AuditSummary, algorithmPlaces, formatLoc, type Loc, mergeAudits, type VacuityWarning } from '../../checker/index.ts';
+/**
+ * States what a check has shown, and within which bounds. The command and the explorer's playground
+ * both use these sentences.
+ */
+import {
+  type AuditSummary,
+  algorithmPlaces,
+  formatLoc,
+  type Loc,
+  mergeAudits,
+  type VacuityWarning,
+} from '../../checker/index.ts';
 import type { Answer } from '../../engines/index.ts';
 import { counted, grouped } from '../../support/index.ts';
 import { allowsDeadlock, namesText, type Subject, type Wanted } from './subject.ts';
 
 /** The names of the engines in messages. */
-export const ENGINE_TITLES: Readonly<Record<Answer['engine'], string>> = { embedded: 'Lockstep', tlc: 'TLC', apalache: 'Apalache' };
+export const ENGINE_TITLES: Readonly<Record<Answer['engine'], string>> = {
+  embedded: 'Lockstep',
+  tlc: 'TLC',
+  apalache: 'Apalache',
+};
 
-/** The last line, which states the result, the bounds, and the engine if that is TLC or Apalache. */
+/**
+ * The last line, which states the result, the bounds, and the engine if that is TLC or Apalache.
+ */
 export function claimText(answer: Answer, subject: Subject): string {
   const outcome =
     answer.verdict === 'ok'
       ? `${successText(answer, subject)}${uncheckedClaim(answer, subject)}${unsoundClaim(answer)}${vacuityClaim(answer)}`
       : failureText(answer, subject);
-  const hasVerdict = answer.engine === 'embedded' && answer.verdict !== 'error' && answer.verdict !== 'incomplete';
-  return [outcome, subject.bounds, hasVerdict && auditText(answer.search?.audit), answer.cached && 'From the cache.']
+  const hasVerdict =
+    answer.engine === 'embedded' && answer.verdict !== 'error' && answer.verdict !== 'incomplete';
+  return [
+    outcome,
+    subject.bounds,
+    hasVerdict && auditText(answer.search?.audit),
+    answer.cached && 'From the cache.',
+  ]
     .filter(Boolean)
     .join(' ');
 }
@@ -42,7 +64,9 @@ function successText(answer: Answer, subject: Subject): string {
   const proved = answer.unsound === undefined ? 'Proved' : 'No violation';
   if (steps !== undefined && !complete) {
     const length = `of up to ${counted(steps, 'step')}${seed === undefined ? '' : ` (seed ${seed})`}`;
-    const many = own ? counted(runs ?? 0, 'random behaviour') : `${runs === undefined ? 'the' : grouped(runs)} random behaviours`;
+    const many = own
+      ? counted(runs ?? 0, 'random behaviour')
+      : `${runs === undefined ? 'the' : grouped(runs)} random behaviours`;
     const rest = own ? counted(distinct ?? 0, 'distinct state') : by.trim();
     return `No violation for ${module} in ${many} ${length}, ${rest}. States that they did not reach were not checked.`;
   }
@@ -54,7 +78,8 @@ function successText(answer: Answer, subject: Subject): string {
   if (wanted === undefined)
     return `No violation for ${module}${by}. Lockstep cannot parse the configuration, so it cannot tell what was checked.`;
   const vacuous = answer.search?.vacuous ?? [];
-  const checked = (kind: string, names: readonly string[]): readonly string[] => names.filter((name) => covers(answer, `${kind} ${name}`));
+  const checked = (kind: string, names: readonly string[]): readonly string[] =>
+    names.filter((name) => covers(answer, `${kind} ${name}`));
   const judged = {
     ...wanted,
     invariants: checked('invariant', wanted.invariants),
@@ -62,22 +87,38 @@ function successText(answer: Answer, subject: Subject): string {
     postconditions: checked('postcondition', wanted.postconditions),
   };
   const claims = claimsOf(
-    complete || answer.unchecked !== undefined ? judged : { ...judged, properties: [], postconditions: [] },
+    complete || answer.unchecked !== undefined
+      ? judged
+      : { ...judged, properties: [], postconditions: [] },
     subject.deadlock && covers(answer, 'deadlock'),
   );
-  if (bound !== undefined) return `No violation for ${module} within ${counted(bound, 'step')},${by}: ${claims || 'nothing was checked'}.`;
+  if (bound !== undefined)
+    return `No violation for ${module} within ${counted(bound, 'step')},${by}: ${claims || 'nothing was checked'}.`;
   const depth = answer.depth === undefined ? '' : `, to depth ${answer.depth}`;
-  const where = distinct === undefined ? '' : `, in all ${grouped(distinct)} reachable states${depth}`;
-  const nothing = vacuous.length === 0 ? '' : ` Not proved, because there is no fair behaviour: ${vacuous.join(', ')}.`;
+  const where =
+    distinct === undefined ? '' : `, in all ${grouped(distinct)} reachable states${depth}`;
+  const nothing =
+    vacuous.length === 0
+      ? ''
+      : ` Not proved, because there is no fair behaviour: ${vacuous.join(', ')}.`;
   if (claims !== '') return `${proved} for ${module}${by}${where}: ${claims}.${nothing}`;
-  const explored = own ? `${module}${where.slice(1)}` : `${module} with ${ENGINE_TITLES[answer.engine]}${where}`;
+  const explored = own
+    ? `${module}${where.slice(1)}`
+    : `${module} with ${ENGINE_TITLES[answer.engine]}${where}`;
   if (nothing !== '' || answer.unchecked !== undefined) return `Explored ${explored}.${nothing}`;
   return `Explored ${explored}, but proved nothing: the configuration names no invariant or property.`;
 }
 
 function failureText(answer: Answer, subject: Subject): string {
   const { module, steps: random } = subject;
-  const { trace, verdict, distinct = 0, depth, message = 'the search is incomplete', search } = answer;
+  const {
+    trace,
+    verdict,
+    distinct = 0,
+    depth,
+    message = 'the search is incomplete',
+    search,
+  } = answer;
   const title = ENGINE_TITLES[answer.engine];
   const violated = `Violated for ${module}${search === undefined ? `, by ${title}` : ''}:`;
   const steps = counted((trace?.itf.states.length ?? 1) - 1, 'step');
@@ -90,7 +131,8 @@ function failureText(answer: Answer, subject: Subject): string {
   switch (verdict) {
     case 'assumption': {
       const unknown = unevaluated(answer, subject);
-      if (unknown === undefined) return `${violated} ${formulaName(answer, subject)} does not hold.`;
+      if (unknown === undefined)
+        return `${violated} ${formulaName(answer, subject)} does not hold.`;
       return `${notProved} ${unknown}.`;
     }
     case 'deadlock':
@@ -100,9 +142,13 @@ function failureText(answer: Answer, subject: Subject): string {
     case 'liveness':
       return `${violated} ${property} does not hold in an infinite behaviour${search === undefined ? '' : `, ${steps} and then ${cycleText(trace)}`}.`;
     case 'incomplete':
-      return search === undefined ? `${notProved} ${message}.` : `${notProved} ${message}; ${reached} without a violation.`;
+      return search === undefined
+        ? `${notProved} ${message}.`
+        : `${notProved} ${message}; ${reached} without a violation.`;
     default:
-      return search === undefined ? `${notProved} an error occurred.` : `${notProved} its evaluation failed; ${reached} before the error.`;
+      return search === undefined
+        ? `${notProved} an error occurred.`
+        : `${notProved} its evaluation failed; ${reached} before the error.`;
   }
 }
 
@@ -124,7 +170,9 @@ function uncheckedClaim({ unchecked = [] }: Answer, subject: Subject): string {
 }
 
 function unsoundClaim({ engine, unsound }: Answer): string {
-  return unsound === undefined ? '' : ` Not proved, because this version of ${ENGINE_TITLES[engine]} can miss violations.`;
+  return unsound === undefined
+    ? ''
+    : ` Not proved, because this version of ${ENGINE_TITLES[engine]} can miss violations.`;
 }
 
 export function claimsOf(wanted: Wanted | undefined, deadlock: boolean): string {
@@ -144,18 +192,26 @@ function formulaName({ property }: Answer, { wanted }: Subject): string {
   return property.startsWith('assumption ') ? property : `assumption ${property}`;
 }
 
-/** Names the assumption or postcondition that could not be evaluated, if any. As in TLC, this has the same exit code as a false one. */
+/**
+ * Names the assumption or postcondition that could not be evaluated, if any. As in TLC, this has
+ * the same exit code as a false one.
+ */
 export function unevaluated(answer: Answer, subject: Subject): string | undefined {
   return answer.verdict === 'assumption' && answer.error !== undefined
     ? `${formulaName(answer, subject)} could not be evaluated`
     : undefined;
 }
 
-type Warning = Pick<VacuityWarning, 'property' | 'message' | 'parts' | 'isPartial'> & { readonly loc: Loc | undefined };
+type Warning = Pick<VacuityWarning, 'property' | 'message' | 'parts' | 'isPartial'> & {
+  readonly loc: Loc | undefined;
+};
 
 const NO_FAIR_BEHAVIOUR = 'no fair behaviour stays within the constraint, so it was never tested';
 
-/** Everything that `--fail-on-vacuity` turns into an error. That includes the properties that hold because there is no fair behaviour. */
+/**
+ * Everything that `--fail-on-vacuity` turns into an error. That includes the properties that hold
+ * because there is no fair behaviour.
+ */
 export function vacuityOf({ verdict, search }: Answer, subject: Subject): readonly Warning[] {
   if (verdict !== 'ok') return [];
   const unfair = [...new Set(search?.vacuous)].map((property) => ({

@@ -1,4 +1,7 @@
-/** Combines a configuration's comments with its entry in a manifest. Every reader of expected verdicts goes through this file. */
+/**
+ * Combines a configuration's comments with its entry in a manifest. Every reader of expected
+ * verdicts goes through this file.
+ */
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, parse, resolve } from 'node:path';
 import { type Loc, orUndefined, parseConfig, type Source, TlaError } from '../../checker/index.ts';
@@ -58,8 +61,15 @@ const MARK_OF_SIZE: ReadonlyMap<string | undefined, Mark> = new Map([
   ['steps', 'skip'],
 ]);
 
-/** @throws TlaError `config` if the module is unclear, or if the comments are wrong or contradict the manifest */
-export function configModel(cwd: string, config: Source, recorded: Recorded | undefined): ConfigModel {
+/**
+ * @throws TlaError `config` if the module is unclear, or if the comments are wrong or contradict
+ *   the manifest
+ */
+export function configModel(
+  cwd: string,
+  config: Source,
+  recorded: Recorded | undefined,
+): ConfigModel {
   const comments = commentsOf(config);
   const { expect, module } = comments;
   const stated = statedExpectation(comments, recorded);
@@ -67,7 +77,10 @@ export function configModel(cwd: string, config: Source, recorded: Recorded | un
   return {
     config: config.path,
     spec,
-    isGuessed: module === undefined && recorded?.module === undefined && parse(spec).name !== parse(config.path).name,
+    isGuessed:
+      module === undefined &&
+      recorded?.module === undefined &&
+      parse(spec).name !== parse(config.path).name,
     expectation: stated ?? HOLDS,
     isStated: stated !== undefined,
     loc: expect?.loc,
@@ -79,26 +92,47 @@ export function configModel(cwd: string, config: Source, recorded: Recorded | un
 }
 
 /** The expectation in the comment or the manifest, if there is one. @throws TlaError `config` */
-function statedExpectation({ expect }: Comments, recorded: Recorded | undefined): Expectation | undefined {
+function statedExpectation(
+  { expect }: Comments,
+  recorded: Recorded | undefined,
+): Expectation | undefined {
   if (recorded?.result === undefined) return expect?.expectation;
   const listed = expectationOf(recorded.result, recorded.violates);
   if (listed === undefined)
-    throw new TlaError('config', `The result in ${recorded.manifest} must be ok, safety, liveness, deadlock or assumption`);
+    throw new TlaError(
+      'config',
+      `The result in ${recorded.manifest} must be ok, safety, liveness, deadlock or assumption`,
+    );
   if (expect === undefined) return listed;
   if (!agree(listed, expect.expectation))
-    throw new TlaError('config', `This comment contradicts ${recorded.manifest}, which expects: ${expectationText(listed)}`, expect.loc);
+    throw new TlaError(
+      'config',
+      `This comment contradicts ${recorded.manifest}, which expects: ${expectationText(listed)}`,
+      expect.loc,
+    );
   return { ...listed, property: listed.property ?? expect.expectation.property };
 }
 
-function specOf(cwd: string, config: string, comments: Comments, recorded: Recorded | undefined): string {
+function specOf(
+  cwd: string,
+  config: string,
+  comments: Comments,
+  recorded: Recorded | undefined,
+): string {
   const folder = dirname(config);
-  const list = (path: string): readonly string[] => attempt(() => readdirSync(resolve(cwd, folder, path))) ?? [];
+  const list = (path: string): readonly string[] =>
+    attempt(() => readdirSync(resolve(cwd, folder, path))) ?? [];
   const has = (path: string): boolean => existsSync(resolve(cwd, folder, path));
-  const found = (): string => join(folder, moduleOfConfig(basename(config), comments, { has, list }));
+  const found = (): string =>
+    join(folder, moduleOfConfig(basename(config), comments, { has, list }));
   if (recorded?.module === undefined) return found();
   const listed = join(dirname(recorded.manifest), `${recorded.module}.tla`);
   if (comments.module !== undefined && resolve(cwd, found()) !== resolve(cwd, listed))
-    throw new TlaError('config', `This comment contradicts ${recorded.manifest}, which names ${recorded.module}`, comments.module.loc);
+    throw new TlaError(
+      'config',
+      `This comment contradicts ${recorded.manifest}, which names ${recorded.module}`,
+      comments.module.loc,
+    );
   return listed;
 }
 
@@ -108,10 +142,19 @@ export interface Expected extends Counts {
   readonly property?: string;
 }
 
-/** Returns undefined if the comment names a PROPERTY without its kind, because only a check can tell safety from liveness. */
-export function expectedResult(config: Source, { verdict, kind, property }: Expectation, counts: Counts): Expected | undefined {
+/**
+ * Returns undefined if the comment names a PROPERTY without its kind, because only a check can tell
+ * safety from liveness.
+ */
+export function expectedResult(
+  config: Source,
+  { verdict, kind, property }: Expectation,
+  counts: Counts,
+): Expected | undefined {
   if (verdict !== 'violates') return { verdict: verdict === 'holds' ? 'ok' : verdict, ...counts };
-  const isInvariant = (): boolean => orUndefined(() => parseConfig(config))?.invariants.some(({ name }) => name === property) === true;
+  const isInvariant = (): boolean =>
+    orUndefined(() => parseConfig(config))?.invariants.some(({ name }) => name === property) ===
+    true;
   const known = kind ?? (isInvariant() ? 'safety' : undefined);
   return known && { verdict: known, ...(property === undefined ? {} : { property }), ...counts };
 }

@@ -1,4 +1,7 @@
-/** Reads the comments in which a configuration states its expected verdict, its module and its libraries, such as `\* expect: violates Agreement`. */
+/**
+ * Reads the comments in which a configuration states its expected verdict, its module and its
+ * libraries, such as `\* expect: violates Agreement`.
+ */
 import { type Loc, type Source, TlaError } from '../../checker/index.ts';
 import { nearest } from '../compare/misfit.ts';
 import { type Limits, limitsText, parseLimits } from './limits.ts';
@@ -44,26 +47,45 @@ const VERDICTS: readonly string[] = ['holds', 'violates', 'deadlock', 'skip'];
 export function commentsOf(source: Source): Comments {
   let { expect, module, vacuous }: Comments = {};
   for (const { text, loc } of commentLines(source)) {
-    const [value, name, properties] = [EXPECT, MODULE, VACUOUS].map((pattern) => pattern.exec(text)?.[1]);
+    const [value, name, properties] = [EXPECT, MODULE, VACUOUS].map(
+      (pattern) => pattern.exec(text)?.[1],
+    );
     if (value !== undefined) {
       const found = { ...parseExpect(value, loc), loc };
       if (expect !== undefined && expectText(expect) !== expectText(found))
-        throw new TlaError('config', `This comment contradicts the expect comment in line ${expect.loc.line}`, loc);
+        throw new TlaError(
+          'config',
+          `This comment contradicts the expect comment in line ${expect.loc.line}`,
+          loc,
+        );
       expect = found;
     } else if (name !== undefined) {
       if (module !== undefined && module.name !== name)
-        throw new TlaError('config', `This comment contradicts the module comment in line ${module.loc.line}`, loc);
+        throw new TlaError(
+          'config',
+          `This comment contradicts the module comment in line ${module.loc.line}`,
+          loc,
+        );
       module = { name, loc };
     } else if (properties !== undefined) {
-      if (properties === '') throw new TlaError('config', 'After "expect vacuous:", write the names of properties', loc);
-      vacuous = [...(vacuous ?? []), ...properties.split(/[\s,]+/).map((property) => ({ property, loc }))];
+      if (properties === '')
+        throw new TlaError('config', 'After "expect vacuous:", write the names of properties', loc);
+      vacuous = [
+        ...(vacuous ?? []),
+        ...properties.split(/[\s,]+/).map((property) => ({ property, loc })),
+      ];
     } else refuseMisspelled(text, loc);
   }
   return { ...(expect && { expect }), ...(module && { module }), ...(vacuous && { vacuous }) };
 }
 
-/** The folders of the `library` comments, relative to the configuration. Every command reads them, so a wrong `expect` comment is no error here. */
-export function libraryComments(source: Source): readonly { readonly folder: string; readonly loc: Loc }[] {
+/**
+ * The folders of the `library` comments, relative to the configuration. Every command reads them,
+ * so a wrong `expect` comment is no error here.
+ */
+export function libraryComments(
+  source: Source,
+): readonly { readonly folder: string; readonly loc: Loc }[] {
   return commentLines(source).flatMap(({ text, loc }) => {
     const folder = LIBRARY.exec(text)?.[1];
     return folder === undefined ? [] : [{ folder, loc }];
@@ -72,10 +94,15 @@ export function libraryComments(source: Source): readonly { readonly folder: str
 
 /** Everything that an `expect` comment states, in a canonical form. */
 export function expectText({ expectation, mark, limits }: Expect): string {
-  return mark === 'skip' ? mark : expectationText(expectation) + limitsText(limits, mark === 'slow');
+  return mark === 'skip'
+    ? mark
+    : expectationText(expectation) + limitsText(limits, mark === 'slow');
 }
 
-/** Whether the text of a comment is an `expect:`, `expect vacuous:`, `library:` or `module:` comment, and not prose. */
+/**
+ * Whether the text of a comment is an `expect:`, `expect vacuous:`, `library:` or `module:`
+ * comment, and not prose.
+ */
 export function isDirective(text: string): boolean {
   return [EXPECT, MODULE, VACUOUS, LIBRARY].some((pattern) => pattern.test(text.trim()));
 }
@@ -86,11 +113,19 @@ export function expectationText({ verdict, kind, property }: Expectation): strin
   if (kind === undefined) return `violates ${property}`;
   if (kind === 'assumption')
     return `violates ${property === undefined ? 'an assumption' : `assumption ${property.replace('assumption ', '')}`}`;
-  return property === undefined ? `violates a ${kind} property` : `violates ${kind} property ${property}`;
+  return property === undefined
+    ? `violates a ${kind} property`
+    : `violates ${kind} property ${property}`;
 }
 
-/** The expectation that only this result meets. Returns undefined for any other result, such as an error. */
-export function expectationOf(result: string, property: string | undefined): Expectation | undefined {
+/**
+ * The expectation that only this result meets. Returns undefined for any other result, such as an
+ * error.
+ */
+export function expectationOf(
+  result: string,
+  property: string | undefined,
+): Expectation | undefined {
   if (result === 'ok') return HOLDS;
   if (result === 'deadlock') return { verdict: 'deadlock' };
   const kind = (['safety', 'liveness', 'assumption'] as const).find((known) => known === result);
@@ -99,7 +134,9 @@ export function expectationOf(result: string, property: string | undefined): Exp
 
 /** Whether two expectations agree on everything that both state. */
 export function agree(a: Expectation, b: Expectation): boolean {
-  return (['verdict', 'kind', 'property'] as const).every((key) => a[key] === undefined || b[key] === undefined || a[key] === b[key]);
+  return (['verdict', 'kind', 'property'] as const).every(
+    (key) => a[key] === undefined || b[key] === undefined || a[key] === b[key],
+  );
 }
 
 const KINDS: Readonly<Record<string, Violation>> = {
@@ -112,26 +149,37 @@ const KINDS: Readonly<Record<string, Violation>> = {
 };
 
 const ANY_OF_KIND = /^violates an? (assumption|invariant|safety|liveness)(?: property)?$/i;
-const NAMED = /^violates (?:(?:the )?(?:(invariant|safety|liveness|assumption|postcondition) )?(?:property )?)([\w!]+)$/i;
+const NAMED =
+  /^violates (?:(?:the )?(?:(invariant|safety|liveness|assumption|postcondition) )?(?:property )?)([\w!]+)$/i;
 
 function parseExpect(value: string, loc: Loc): Expect {
   if (/^skip\b/i.test(value)) return { expectation: HOLDS, mark: 'skip', limits: {} };
   const words = value.replace(/\s+/g, ' ').replace(/ ?\.$/, '');
-  const [, verdict = words, list] = /^(.*?) ?\(([^()]*)\)$/.exec(words) ?? /^(.*?) ?, ?(slow)$/i.exec(words) ?? [];
+  const [, verdict = words, list] =
+    /^(.*?) ?\(([^()]*)\)$/.exec(words) ?? /^(.*?) ?, ?(slow)$/i.exec(words) ?? [];
   const expectation = parseVerdict(verdict);
   if (expectation !== undefined) {
     const items = list?.split(',').map((item) => item.trim()) ?? [];
     const others = items.filter((item) => !/^slow$/i.test(item));
     const limits = parseLimits(others, loc);
     if (expectation.verdict === 'deadlock' && others.length > 0)
-      throw new TlaError('config', 'An expected deadlock needs a search, so only (slow) may follow it', loc);
+      throw new TlaError(
+        'config',
+        'An expected deadlock needs a search, so only (slow) may follow it',
+        loc,
+      );
     return { expectation, mark: others.length < items.length ? 'slow' : undefined, limits };
   }
   const [first = ''] = verdict.split(' ');
   const near = nearest(first, VERDICTS);
   const hint = near === undefined || near === first.toLowerCase() ? '' : ` (did you mean ${near}?)`;
-  const forms = 'holds, violates NAME or deadlock, optionally followed by (slow); or skip and a reason';
-  throw new TlaError('config', `${JSON.stringify(value)} is not an expected verdict${hint}. After expect:, write ${forms}`, loc);
+  const forms =
+    'holds, violates NAME or deadlock, optionally followed by (slow); or skip and a reason';
+  throw new TlaError(
+    'config',
+    `${JSON.stringify(value)} is not an expected verdict${hint}. After expect:, write ${forms}`,
+    loc,
+  );
 }
 
 function parseVerdict(text: string): Expectation | undefined {
@@ -144,18 +192,39 @@ function parseVerdict(text: string): Expectation | undefined {
   if (name === 'assumption') return { verdict: 'violates', kind: 'assumption' };
   const kind = KINDS[word.toLowerCase()];
   // The checker calls an assumption without a name `assumption 1`.
-  return { verdict: 'violates', kind, property: kind === 'assumption' && /^\d+$/.test(name) ? `assumption ${name}` : name };
+  return {
+    verdict: 'violates',
+    kind,
+    property: kind === 'assumption' && /^\d+$/.test(name) ? `assumption ${name}` : name,
+  };
 }
 
-/** A misspelled comment must not pass for prose, because a model that has lost its bug would then be expected to hold. */
+/**
+ * A misspelled comment must not pass for prose, because a model that has lost its bug would then be
+ * expected to hold.
+ */
 function refuseMisspelled(text: string, loc: Loc): void {
-  const [, key = '', separator = '', verdict = '', rest = ''] = /^([a-z]+)(\s*[:=-]\s*|\s+)([a-z]+)(.*)$/i.exec(text) ?? [];
-  const isSentence = separator.trim() === '' && rest.trim().split(/\s+/).length > (/^violat/i.test(verdict) ? 3 : 1);
-  const isNear = nearest(key, ['expect', 'expectation']) !== undefined && nearest(verdict, VERDICTS) !== undefined && !isSentence;
-  if (isNear) throw new TlaError('config', `An expected verdict begins with "expect:", not with "${key}${separator.trim()}"`, loc);
+  const [, key = '', separator = '', verdict = '', rest = ''] =
+    /^([a-z]+)(\s*[:=-]\s*|\s+)([a-z]+)(.*)$/i.exec(text) ?? [];
+  const isSentence =
+    separator.trim() === '' && rest.trim().split(/\s+/).length > (/^violat/i.test(verdict) ? 3 : 1);
+  const isNear =
+    nearest(key, ['expect', 'expectation']) !== undefined &&
+    nearest(verdict, VERDICTS) !== undefined &&
+    !isSentence;
+  if (isNear)
+    throw new TlaError(
+      'config',
+      `An expected verdict begins with "expect:", not with "${key}${separator.trim()}"`,
+      loc,
+    );
   // A comment inside a comment has been turned off on purpose.
   if (/\bexpect\s*:\s*(?:holds|violates|deadlock|skip)\b/i.test(text) && !/^[\\(]\*/.test(text))
-    throw new TlaError('config', '"expect:" must be at the start of its comment, so move it to a line of its own', loc);
+    throw new TlaError(
+      'config',
+      '"expect:" must be at the start of its comment, so move it to a line of its own',
+      loc,
+    );
 }
 
 interface CommentLine {
@@ -174,13 +243,15 @@ function commentLines(source: Source): readonly CommentLine[] {
       const text = part.slice(start).replace(/(?<![\s*])[\s*]+$/, '');
       const line = index + 1;
       const col = from + start + 1;
-      if (text !== '') found.push({ text, loc: { source, line, col, endLine: line, endCol: col + text.length } });
+      if (text !== '')
+        found.push({ text, loc: { source, line, col, endLine: line, endCol: col + text.length } });
     };
     let from = 0;
     for (let at = 0; at < whole.length; at++) {
       const pair = whole.slice(at, at + 2);
       if (depth === 0 && pair === '\\*') return add(at + 2, whole.length);
-      if (depth === 0 && whole[at] === '"') at += (/^"(?:[^"\\]|\\.)*"/.exec(whole.slice(at))?.[0].length ?? 1) - 1;
+      if (depth === 0 && whole[at] === '"')
+        at += (/^"(?:[^"\\]|\\.)*"/.exec(whole.slice(at))?.[0].length ?? 1) - 1;
       else if (pair === '(*') {
         if (depth++ === 0) from = at + 2;
         at++;

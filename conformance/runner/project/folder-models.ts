@@ -37,7 +37,14 @@ export function modelsBelow(cwd: string, folder: string): FolderModels {
     } catch (error) {
       const comments = attempt(() => commentsOf(configAt(cwd, config)));
       const mark = comments?.expect?.mark === 'skip' ? 'skip' : undefined;
-      unusable.push({ config, mark, error: error instanceof TlaError ? error : usageError(`${config} cannot be read: ${reason(error)}`) });
+      unusable.push({
+        config,
+        mark,
+        error:
+          error instanceof TlaError
+            ? error
+            : usageError(`${config} cannot be read: ${reason(error)}`),
+      });
     }
   }
   return { models, unusable, foreign };
@@ -52,7 +59,8 @@ export function modulesBelow(cwd: string, folder: string): readonly string[] {
 
 function configAt(cwd: string, path: string): Source {
   // Reading a pipe would wait for ever.
-  if (statSync(resolve(cwd, path), { throwIfNoEntry: false })?.isFile() === false) throw usageError(`${path} is not a regular file`);
+  if (statSync(resolve(cwd, path), { throwIfNoEntry: false })?.isFile() === false)
+    throw usageError(`${path} is not a regular file`);
   return { path, text: readText(cwd, path, 'The configuration') };
 }
 
@@ -60,11 +68,17 @@ function configAt(cwd: string, path: string): Source {
 function modelOf(cwd: string, path: string): ConfigModel | undefined {
   const config = configAt(cwd, path);
   const recorded = recordedFor(cwd, path);
-  const isOurs = recorded !== undefined || TLC_SYNTAX.test(config.text) || isRegularFile(resolve(cwd, path.replace(/cfg$/i, 'tla')));
+  const isOurs =
+    recorded !== undefined ||
+    TLC_SYNTAX.test(config.text) ||
+    isRegularFile(resolve(cwd, path.replace(/cfg$/i, 'tla')));
   return isOurs ? configModel(cwd, config, recorded) : undefined;
 }
 
-/** A line that begins with a comment or a keyword of TLC. In an INI file, `=` or `:` would follow the word. */
+/**
+ * A line that begins with a comment or a keyword of TLC. In an INI file, `=` or `:` would follow
+ * the word.
+ */
 const TLC_SYNTAX =
   /^[ \t]*(?:\\\*|\(\*|(?:SPECIFICATION|INIT|NEXT|CONSTANTS?|INVARIANTS?|PROPERTY|PROPERTIES|CHECK_DEADLOCK|[Ss]pecification|[Ii]nvariants?)\b(?![ \t]*[=:]))/m;
 
@@ -92,7 +106,10 @@ function filesBelow(cwd: string, root: string): FolderFiles {
       seen.add(real);
       return readdirSync(real, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1));
     } catch (error) {
-      unreadable.push({ config: folder, error: usageError(`The folder ${folder} cannot be read: ${reason(error)}`) });
+      unreadable.push({
+        config: folder,
+        error: usageError(`The folder ${folder} cannot be read: ${reason(error)}`),
+      });
       return [];
     }
   };
@@ -104,7 +121,8 @@ function filesBelow(cwd: string, root: string): FolderFiles {
       else if (/\.cfg$/i.test(entry.name)) configs.add(path);
       else if (entry.name.endsWith('.tla')) modules.push(path);
       else if (entry.name === 'manifest.json')
-        for (const listed of orUndefined(() => listedConfigs(cwd, folder)) ?? []) configs.add(listed);
+        for (const listed of orUndefined(() => listedConfigs(cwd, folder)) ?? [])
+          configs.add(listed);
     }
   };
   for (const start of starts) visit(start);

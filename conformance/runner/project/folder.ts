@@ -1,4 +1,7 @@
-/** Recognises whether a folder is a user's project or part of Lockstep itself, and finds the root of this package. */
+/**
+ * Recognises whether a folder is a user's project or part of Lockstep itself, and finds the root of
+ * this package.
+ */
 
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
@@ -6,7 +9,9 @@ import { attempt } from '../../support/index.ts';
 import { isFolder, packageOf, readTextFile } from '../../support/index-node.ts';
 
 /** The default names of a project's binding file, in order of preference. */
-export const BINDING_FILES: readonly string[] = ['ts', 'mts', 'js', 'mjs', 'json'].map((suffix) => `binding.${suffix}`);
+export const BINDING_FILES: readonly string[] = ['ts', 'mts', 'js', 'mjs', 'json'].map(
+  (suffix) => `binding.${suffix}`,
+);
 
 export function bindingFileIn(folder: string): string | undefined {
   return BINDING_FILES.find((name) => existsSync(join(folder, name)));
@@ -15,21 +20,29 @@ export function bindingFileIn(folder: string): string | undefined {
 /** Whether a folder belongs to Lockstep's own package, and not to a project that uses it. */
 export function isInLockstep(folder: string): boolean {
   if (bindingFileIn(folder) !== undefined) return false;
-  if (existsSync(join(folder, 'package.json'))) return packageJsonIn(folder)?.name === 'lockstep-consensus';
+  if (existsSync(join(folder, 'package.json')))
+    return packageJsonIn(folder)?.name === 'lockstep-consensus';
   return dirname(folder) !== folder && isInLockstep(dirname(folder));
 }
 
-/** Whether a folder outside Lockstep contains a binding file, or a specification at its top or in `spec`. */
+/**
+ * Whether a folder outside Lockstep contains a binding file, or a specification at its top or in
+ * `spec`.
+ */
 export function isUserProject(folder: string): boolean {
   const hasSpec = (path: string): boolean =>
     isFolder(folder, path) && readdirSync(join(folder, path)).some((name) => name.endsWith('.tla'));
-  return !isInLockstep(folder) && (bindingFileIn(folder) !== undefined || hasSpec('.') || hasSpec('spec'));
+  return (
+    !isInLockstep(folder) &&
+    (bindingFileIn(folder) !== undefined || hasSpec('.') || hasSpec('spec'))
+  );
 }
 
 export function packageJsonIn(
   folder: string,
 ): { readonly name?: unknown; readonly lockstep?: { readonly explorer?: unknown } } | undefined {
-  // npm reports a malformed package.json, which may belong to an unrelated folder above the project.
+  // npm reports a malformed package.json, which may belong to an unrelated folder above the
+  // project.
   return attempt(() => JSON.parse(readTextFile(join(folder, 'package.json'))));
 }
 
@@ -40,7 +53,10 @@ export function packageRoot(): string {
   return root;
 }
 
-/** An absolute path as the user would type it: relative if it is below the current folder, and otherwise unchanged. */
+/**
+ * An absolute path as the user would type it: relative if it is below the current folder, and
+ * otherwise unchanged.
+ */
 export function typedPath(cwd: string, path: string): string {
   const below = relative(cwd, path);
   return below.startsWith('..') ? path : below;

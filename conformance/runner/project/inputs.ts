@@ -11,13 +11,19 @@ export function readsData(module: ResolvedModule): boolean {
   return ['Json', 'IOUtils', 'CSV', '_TLCTrace', '_JsonTrace'].some((name) => module.has(name));
 }
 
-/** The configuration, and the outcome of every lookup of a module. So a file that newly shadows a module changes the inputs too. */
+/**
+ * The configuration, and the outcome of every lookup of a module. So a file that newly shadows a
+ * module changes the inputs too.
+ */
 export function modelInputs({ model, sources }: ReadModel): Inputs {
   const { cwd, spec, config, modules, polynomial } = sources;
   if (readsData(model.module)) return `${spec.path} may read files or the environment`;
   // TLCGet can read the clock.
-  if (usesChance(model) || usesRegisters(model)) return `${spec.path} uses random choices, the clock, TLCGet or TLCSet`;
-  const files = [spec, config, ...modules.values()].flatMap((source) => (source === undefined ? [] : resolve(cwd, source.path)));
+  if (usesChance(model) || usesRegisters(model))
+    return `${spec.path} uses random choices, the clock, TLCGet or TLCSet`;
+  const files = [spec, config, ...modules.values()].flatMap((source) =>
+    source === undefined ? [] : resolve(cwd, source.path),
+  );
   return inputsOf(cwd, [spec, config, modules, polynomial, model.warnings], files);
 }
 

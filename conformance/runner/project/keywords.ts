@@ -1,4 +1,7 @@
-/** Lists the parts of a configuration that a command leaves out before it evaluates anything, so that its result can name them. */
+/**
+ * Lists the parts of a configuration that a command leaves out before it evaluates anything, so
+ * that its result can name them.
+ */
 import type { Config } from '../../checker/index.ts';
 import { typedAs } from '../compare/cast.ts';
 
@@ -9,7 +12,10 @@ type Part = Exclude<keyof Config, 'source'>;
 /** The parts that name definitions. */
 type Naming = Exclude<Part, 'assignments' | 'replacements' | 'checkDeadlock'>;
 
-/** A new keyword does not compile until it has a row here. `Properties` lists the properties that a command evaluates or skips. */
+/**
+ * A new keyword does not compile until it has a row here. `Properties` lists the properties that a
+ * command evaluates or skips.
+ */
 const UNUSED_BY: Readonly<Record<Naming, readonly [title: string, ...Command[]]>> = {
   specification: ['specification'],
   init: ['initial predicate'],
@@ -30,6 +36,8 @@ const UNUSED_BY: Readonly<Record<Naming, readonly [title: string, ...Command[]]>
 export function unusedParts(config: Config, command: Command): readonly string[] {
   return typedAs<Naming[]>(Object.keys(UNUSED_BY)).flatMap((part) => {
     const [title, ...commands] = UNUSED_BY[part];
-    return commands.includes(command) ? [config[part] ?? []].flat().map(({ name }) => `${title} ${name}`) : [];
+    return commands.includes(command)
+      ? [config[part] ?? []].flat().map(({ name }) => `${title} ${name}`)
+      : [];
   });
 }

@@ -1,4 +1,7 @@
-/** Reads and writes the list after an expected verdict, as in `\* expect: holds (slow, simulate 1000, depth 50)`. */
+/**
+ * Reads and writes the list after an expected verdict, as in
+ * `\* expect: holds (slow, simulate 1000, depth 50)`.
+ */
 import { type Loc, TlaError } from '../../checker/index.ts';
 
 /** The settings with which `check FOLDER` explores only a part of a model. */
@@ -23,13 +26,19 @@ export function parseLimits(items: readonly string[], loc: Loc): Limits {
     const known = PATTERNS.find(([, pattern]) => pattern.test(item));
     if (known === undefined) {
       const forms = 'slow, simulate N, depth N or time limit SECONDS, with numbers above 0';
-      throw new TlaError('config', `${JSON.stringify(item)} is not a setting. In the parentheses, write ${forms}`, loc);
+      throw new TlaError(
+        'config',
+        `${JSON.stringify(item)} is not a setting. In the parentheses, write ${forms}`,
+        loc,
+      );
     }
     const [name, pattern] = known;
-    if (name in limits) throw new TlaError('config', `${JSON.stringify(item)} repeats an earlier setting`, loc);
+    if (name in limits)
+      throw new TlaError('config', `${JSON.stringify(item)} repeats an earlier setting`, loc);
     limits = { ...limits, [name]: Number(pattern.exec(item)?.[1]) };
   }
-  if (limits.depth !== undefined && limits.simulate === undefined) throw new TlaError('config', 'depth needs simulate N', loc);
+  if (limits.depth !== undefined && limits.simulate === undefined)
+    throw new TlaError('config', 'depth needs simulate N', loc);
   return limits;
 }
 

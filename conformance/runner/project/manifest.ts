@@ -1,18 +1,36 @@
-/** Reads `manifest.json`, which lies beside a specification and records the counts and sizes of its models. */
+/**
+ * Reads `manifest.json`, which lies beside a specification and records the counts and sizes of its
+ * models.
+ */
 
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { orUndefined, TlaError } from '../../checker/index.ts';
 import { specFolderOf } from '../../engines/index-node.ts';
 import { isFile, isFolder, isRegularFile, readText } from '../../support/index-node.ts';
 import { type JsonNode, jsonError, member, parseJson } from '../../traces/index.ts';
-import { COUNTS, configModel, type Expected, expectedResult, type Recorded } from './config-model.ts';
+import {
+  COUNTS,
+  configModel,
+  type Expected,
+  expectedResult,
+  type Recorded,
+} from './config-model.ts';
 import { NEARBY } from './config-module.ts';
 import type { Mark } from './expectation.ts';
 
-/** The record of a configuration in a folder's manifest. A broken manifest is ignored, because the record only serves estimates of time. */
-export function recordOf(folder: string, config: string): { readonly isOk: boolean; readonly distinct: number | undefined } | undefined {
+/**
+ * The record of a configuration in a folder's manifest. A broken manifest is ignored, because the
+ * record only serves estimates of time.
+ */
+export function recordOf(
+  folder: string,
+  config: string,
+): { readonly isOk: boolean; readonly distinct: number | undefined } | undefined {
   const model = orUndefined(() => entryIn(manifestOf(folder), resolve(folder, config)));
-  const isOk = model !== undefined && member(model, 'trace') === undefined && (stringAt(model, 'result') ?? 'ok') === 'ok';
+  const isOk =
+    model !== undefined &&
+    member(model, 'trace') === undefined &&
+    (stringAt(model, 'result') ?? 'ok') === 'ok';
   return model && { isOk, distinct: numberOf(model, 'distinct') };
 }
 
@@ -68,20 +86,24 @@ function entryIn(manifest: Manifest, config: string): JsonNode | undefined {
 
 /** The paths of the configurations that a folder's manifest lists. @throws TlaError */
 export function listedConfigs(cwd: string, folder: string): readonly string[] {
-  const configs = itemsOf(manifestOf(resolve(cwd, folder)), 'models').flatMap((model) => stringAt(model, 'config') ?? []);
+  const configs = itemsOf(manifestOf(resolve(cwd, folder)), 'models').flatMap(
+    (model) => stringAt(model, 'config') ?? [],
+  );
   return configs.map((config) => join(folder, config));
 }
 
 /**
- * A configuration's entry in the nearest manifest that lists it. A manifest that cannot be parsed may belong to another program. If it lies
- * beside the module, `manifestLibraries` reports it.
+ * A configuration's entry in the nearest manifest that lists it. A manifest that cannot be parsed
+ * may belong to another program. If it lies beside the module, `manifestLibraries` reports it.
  * @throws TlaError `config` if the entry is malformed
  */
 export function recordedFor(cwd: string, config: string): Recorded | undefined {
   for (const up of NEARBY) {
     const manifest = join(dirname(config), up, 'manifest.json');
     if (!isRegularFile(resolve(cwd, manifest))) continue;
-    const entry = orUndefined(() => entryIn(manifestOf(resolve(cwd, dirname(manifest))), resolve(cwd, config)));
+    const entry = orUndefined(() =>
+      entryIn(manifestOf(resolve(cwd, dirname(manifest))), resolve(cwd, config)),
+    );
     if (entry !== undefined) return recordedIn(entry, manifest);
   }
   return undefined;
@@ -90,10 +112,16 @@ export function recordedFor(cwd: string, config: string): Recorded | undefined {
 function recordedIn(entry: JsonNode, manifest: string): Recorded {
   const counts = COUNTS.filter((key) => member(entry, key) !== undefined).map((key) => {
     const value = numberOf(entry, key);
-    if (value === undefined) throw new TlaError('config', `"${key}" of ${stringAt(entry, 'config')} in ${manifest} must be a number`);
+    if (value === undefined)
+      throw new TlaError(
+        'config',
+        `"${key}" of ${stringAt(entry, 'config')} in ${manifest} must be a number`,
+      );
     return [key, value];
   });
-  const [size, module, result, violates] = ['size', 'module', 'result', 'violates'].map((key) => stringAt(entry, key));
+  const [size, module, result, violates] = ['size', 'module', 'result', 'violates'].map((key) =>
+    stringAt(entry, key),
+  );
   return { manifest, size, counts: Object.fromEntries(counts), module, result, violates };
 }
 
@@ -109,16 +137,36 @@ export interface Entry {
   readonly node: JsonNode;
 }
 
-/** The models of a manifest. Entries that lack a required field are skipped. @throws TlaError if a configuration is missing or wrong */
+/**
+ * The models of a manifest. Entries that lack a required field are skipped.
+ * @throws TlaError if a configuration is missing or wrong
+ */
 export function entriesOf(manifest: Manifest): readonly Entry[] {
   const { folder } = manifest;
   return itemsOf(manifest, 'models').flatMap((node) => {
     const [name, config, size] = ['name', 'config', 'size'].map((key) => stringAt(node, key));
     if (name === undefined || config === undefined || size === undefined) return [];
-    const source = { path: join(folder, config), text: readText(folder, config, 'The configuration') };
-    const { spec, expectation, counts, mark } = configModel(folder, source, recordedIn(node, join(folder, 'manifest.json')));
+    const source = {
+      path: join(folder, config),
+      text: readText(folder, config, 'The configuration'),
+    };
+    const { spec, expectation, counts, mark } = configModel(
+      folder,
+      source,
+      recordedIn(node, join(folder, 'manifest.json')),
+    );
     const module = relative(folder, spec).replace(/\.tla$/, '');
-    return [{ name, module, config, size, mark, expected: expectedResult(source, expectation, counts), node }];
+    return [
+      {
+        name,
+        module,
+        config,
+        size,
+        mark,
+        expected: expectedResult(source, expectation, counts),
+        node,
+      },
+    ];
   });
 }
 

@@ -1,4 +1,7 @@
-/** Resolves a specification once for all of its models. A resolved module does not depend on the configuration, and never changes. */
+/**
+ * Resolves a specification once for all of its models. A resolved module does not depend on the
+ * configuration, and never changes.
+ */
 import {
   buildModel,
   Heap,
@@ -13,7 +16,11 @@ import {
 /** A module, with every file that was looked up to resolve it. */
 interface Resolved {
   readonly spec: Source;
-  readonly lookups: readonly { readonly name: string; readonly from: Source; readonly found: Source | undefined }[];
+  readonly lookups: readonly {
+    readonly name: string;
+    readonly from: Source;
+    readonly found: Source | undefined;
+  }[];
   readonly module: ResolvedModule;
 }
 
@@ -22,12 +29,18 @@ const CAPACITY = 64;
 
 const resolved = new Map<string, Resolved>();
 
-/** Like `loadModel`, but reuses the resolved module if none of its files has changed. @throws TlaError */
+/**
+ * Like `loadModel`, but reuses the resolved module if none of its files has changed.
+ * @throws TlaError
+ */
 export function loadSharedModel(spec: Source, config: Source, read: ModuleReader): Model {
   return buildModel(loadSharedModule(spec, read), parseConfig(config), new Heap());
 }
 
-/** Like `loadModule`, but reuses the resolved module if none of its files has changed. @throws TlaError */
+/**
+ * Like `loadModule`, but reuses the resolved module if none of its files has changed.
+ * @throws TlaError
+ */
 export function loadSharedModule(spec: Source, read: ModuleReader): ResolvedModule {
   let known = resolved.get(spec.path);
   if (known === undefined || !isCurrent(known, spec, read)) {
@@ -39,7 +52,10 @@ export function loadSharedModule(spec: Source, read: ModuleReader): ResolvedModu
 }
 
 function isCurrent(known: Resolved, spec: Source, read: ModuleReader): boolean {
-  return isSame(known.spec, spec) && known.lookups.every(({ name, from, found }) => isSame(found, read(name, from)));
+  return (
+    isSame(known.spec, spec) &&
+    known.lookups.every(({ name, from, found }) => isSame(found, read(name, from)))
+  );
 }
 
 function isSame(a: Source | undefined, b: Source | undefined): boolean {

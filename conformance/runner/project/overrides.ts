@@ -1,4 +1,7 @@
-/** Applies options such as `--init` and `--constant` to a configuration, and rejects names that the specification does not have. */
+/**
+ * Applies options such as `--init` and `--constant` to a configuration, and rejects names that the
+ * specification does not have.
+ */
 import {
   type Config,
   cfgTokens,
@@ -24,11 +27,22 @@ export interface Overrides {
   readonly constant?: readonly string[] | undefined;
 }
 
-export function hasOverrides({ init, next, spec, inv, invariant, property, constant }: Overrides): boolean {
+export function hasOverrides({
+  init,
+  next,
+  spec,
+  inv,
+  invariant,
+  property,
+  constant,
+}: Overrides): boolean {
   return [init, next, spec, inv, invariant, property, constant].some((part) => part !== undefined);
 }
 
-/** Blanks out the overridden parts of a configuration, and appends the overrides. The rest keeps its lines and columns for error messages. */
+/**
+ * Blanks out the overridden parts of a configuration, and appends the overrides. The rest keeps its
+ * lines and columns for error messages.
+ */
 export function withOverrides(config: Source, parts: Overrides, isThere: boolean): Source {
   if (!hasOverrides(parts)) return config;
   const said = parseConfig(config);
@@ -44,21 +58,38 @@ export function withOverrides(config: Source, parts: Overrides, isThere: boolean
   const replaced = new Set(lines.map(([keyword]) => keyword));
   const drops = (keyword: string): boolean => {
     if (/^(INIT|NEXT|SPECIFICATION)$/.test(keyword)) return behaviour.length > 0;
-    return (/^INVARIANTS?$/.test(keyword) && replaced.has('INVARIANT')) || (/^PROPERT(Y|IES)$/.test(keyword) && replaced.has('PROPERTY'));
+    return (
+      (/^INVARIANTS?$/.test(keyword) && replaced.has('INVARIANT')) ||
+      (/^PROPERT(Y|IES)$/.test(keyword) && replaced.has('PROPERTY'))
+    );
   };
-  const added = lines.map(([keyword, text]) => `${keyword} ${text} \\* on the command line\n`).join('');
+  const added = lines
+    .map(([keyword, text]) => `${keyword} ${text} \\* on the command line\n`)
+    .join('');
   const rest = blankOut(config, said, drops, new Set(constants.map(({ name }) => name)));
   // Errors print this path as their location.
-  return isThere ? { ...config, text: `${rest.replace(/\n?$/, '\n')}${added}` } : { path: 'the command line', text: added };
+  return isThere
+    ? { ...config, text: `${rest.replace(/\n?$/, '\n')}${added}` }
+    : { path: 'the command line', text: added };
 }
 
 type Line = readonly [keyword: string, text: string];
 
-/** The INIT, NEXT or SPECIFICATION lines to append. The list is empty if the configuration's own lines stay. @throws TlaError `usage` */
-function behaviourOf(said: Config, { init, next, spec }: Overrides, isThere: boolean): readonly Line[] {
+/**
+ * The INIT, NEXT or SPECIFICATION lines to append. The list is empty if the configuration's own
+ * lines stay.
+ * @throws TlaError `usage`
+ */
+function behaviourOf(
+  said: Config,
+  { init, next, spec }: Overrides,
+  isThere: boolean,
+): readonly Line[] {
   if (spec !== undefined) {
     if (init !== undefined || next !== undefined)
-      throw usageError('--spec names a whole specification, and --init and --next name its parts; use one or the other');
+      throw usageError(
+        '--spec names a whole specification, and --init and --next name its parts; use one or the other',
+      );
     return [['SPECIFICATION', spec]];
   }
   if (init === undefined && next === undefined && isThere) return [];
@@ -73,11 +104,16 @@ function behaviourOf(said: Config, { init, next, spec }: Overrides, isThere: boo
 }
 
 /** Converts a value of `--constant` to the syntax of a configuration. @throws TlaError `usage` */
-export function constantOf(given: string, origin: string = '--constant'): { readonly name: string; readonly text: string } {
+export function constantOf(
+  given: string,
+  origin: string = '--constant',
+): { readonly name: string; readonly text: string } {
   // The spaces are needed because the lexer would read `=-` as one symbol.
   const text = given.replace(/^([^=<]*)=/, '$1 = ');
   const wrong = (why: string): TlaError =>
-    usageError(`${origin} needs NAME=VALUE, as in N=3 or 'S={a, b}', not ${JSON.stringify(given)}${why}`);
+    usageError(
+      `${origin} needs NAME=VALUE, as in N=3 or 'S={a, b}', not ${JSON.stringify(given)}${why}`,
+    );
   let said: Config;
   try {
     said = parseConfig({ path: '--constant', text: `CONSTANT ${text}` });
@@ -85,8 +121,11 @@ export function constantOf(given: string, origin: string = '--constant'): { read
     throw error instanceof TlaError ? wrong(`: ${error.message}`) : error;
   }
   const [one, ...others] = [...said.assignments, ...said.replacements];
-  const sections = cfgTokens({ path: '--constant', text }).filter((token) => KEYWORD.test(token.text));
-  if (one === undefined || others.length > 0 || sections.length > 0 || /[\n\r]|\\\*/.test(text)) throw wrong('');
+  const sections = cfgTokens({ path: '--constant', text }).filter((token) =>
+    KEYWORD.test(token.text),
+  );
+  if (one === undefined || others.length > 0 || sections.length > 0 || /[\n\r]|\\\*/.test(text))
+    throw wrong('');
   return { name: one.name, text };
 }
 
@@ -94,11 +133,22 @@ export function constantOf(given: string, origin: string = '--constant'): { read
 const KEYWORD =
   /^(INIT|NEXT|SPECIFICATION|VIEW|ALIAS|SYMMETRY|_PERIODIC|CONSTANTS?|INVARIANTS?|PROPERTY|PROPERTIES|(ACTION_)?CONSTRAINTS?|POSTCONDITIONS?|CHECK_DEADLOCK)$/;
 
-/** Overwrites the dropped sections and constants with spaces, so that all other text keeps its position. */
-function blankOut(config: Source, said: Config, drops: (keyword: string) => boolean, constants: ReadonlySet<string>): string {
+/**
+ * Overwrites the dropped sections and constants with spaces, so that all other text keeps its
+ * position.
+ */
+function blankOut(
+  config: Source,
+  said: Config,
+  drops: (keyword: string) => boolean,
+  constants: ReadonlySet<string>,
+): string {
   const lines = config.text.split('\n');
-  const starts = lines.map((_, i) => lines.slice(0, i).reduce((sum, line) => sum + line.length + 1, 0));
-  const offset = ({ line, col }: { readonly line: number; readonly col: number }): number => (starts[line - 1] ?? 0) + col - 1;
+  const starts = lines.map((_, i) =>
+    lines.slice(0, i).reduce((sum, line) => sum + line.length + 1, 0),
+  );
+  const offset = ({ line, col }: { readonly line: number; readonly col: number }): number =>
+    (starts[line - 1] ?? 0) + col - 1;
   const sections = cfgTokens(config)
     .filter(({ kind, text }) => kind === 'word' && KEYWORD.test(text))
     .map(({ loc, text }) => ({ at: offset(loc), drop: drops(text) }));
@@ -109,32 +159,47 @@ function blankOut(config: Source, said: Config, drops: (keyword: string) => bool
   const all = [...sections, ...entries].sort((a, b) => a.at - b.at);
   return all.reduce((text, { at, drop }, i) => {
     const end = all[i + 1]?.at ?? text.length;
-    return drop ? text.slice(0, at) + text.slice(at, end).replace(/[^\n]/g, ' ') + text.slice(end) : text;
+    return drop
+      ? text.slice(0, at) + text.slice(at, end).replace(/[^\n]/g, ' ') + text.slice(end)
+      : text;
   }, config.text);
 }
 
 /** The definitions to which a configuration can assign a value. */
 function constantDefinitions({ allDefinitions }: ResolvedModule): readonly string[] {
-  return allDefinitions.filter((op) => op.params.length === 0 && levelOfOperator(op) === 0).map(({ name }) => name);
+  return allDefinitions
+    .filter((op) => op.params.length === 0 && levelOfOperator(op) === 0)
+    .map(({ name }) => name);
 }
 
-/** Rejects `--constant` for a name that does not exist. @param text the result of `constantOf` @throws TlaError `usage` */
+/**
+ * Rejects `--constant` for a name that does not exist.
+ * @param text the result of `constantOf`
+ * @throws TlaError `usage`
+ */
 export function refuseUnknownConstant(module: ResolvedModule, text: string): void {
   const constants = module.constants.map(({ name }) => name);
-  for (const { name, module: within = module.name } of parseConfig({ path: '--constant', text: `CONSTANT ${text}` }).assignments) {
+  for (const { name, module: within = module.name } of parseConfig({
+    path: '--constant',
+    text: `CONSTANT ${text}`,
+  }).assignments) {
     // The engine reports an unknown module.
     if (!module.has(within)) continue;
     const found = within === module.name ? module.lookup(name) : module.definitionIn(within, name);
     if (found !== undefined && found.k !== 'var') continue;
     const near = nearest(name, [...constants, ...constantDefinitions(module)]);
-    const hint = found === undefined ? suggestion(name, near === undefined ? constants : [near]) : `; ${name} is a variable`;
+    const hint =
+      found === undefined
+        ? suggestion(name, near === undefined ? constants : [near])
+        : `; ${name} is a variable`;
     throw usageError(`--constant: module ${within} has no constant ${name}${hint}`);
   }
 }
 
 /**
- * Like TLC, the engine only warns when a configuration assigns an unknown name, because published models have such leftovers. This function
- * rejects a name that resembles an unassigned definition, because it is probably a typo.
+ * Like TLC, the engine only warns when a configuration assigns an unknown name, because published
+ * models have such leftovers. This function rejects a name that resembles an unassigned definition,
+ * because it is probably a typo.
  * @throws TlaError `config`
  */
 export function refuseMisspelledOverrides({ module, warnings }: Model, config: Source): void {
@@ -144,8 +209,18 @@ export function refuseMisspelledOverrides({ module, warnings }: Model, config: S
   const open = constantDefinitions(module).filter((name) => !given.has(name));
   for (const { name, value, loc, module: within } of assignments) {
     // `a1 = a1` only declares a model value.
-    if (within !== undefined || module.lookup(name) !== undefined || (value.k === 'model' && value.name === name)) continue;
+    if (
+      within !== undefined ||
+      module.lookup(name) !== undefined ||
+      (value.k === 'model' && value.name === name)
+    )
+      continue;
     const near = nearest(name, open);
-    if (near !== undefined) throw new TlaError('config', `Module ${module.name} has no constant ${name}; did you mean ${near}?`, loc);
+    if (near !== undefined)
+      throw new TlaError(
+        'config',
+        `Module ${module.name} has no constant ${name}; did you mean ${near}?`,
+        loc,
+      );
   }
 }

@@ -1,4 +1,7 @@
-/** Checks the configuration's properties on the compared states, because code that matches a wrong specification is wrong too. */
+/**
+ * Checks the configuration's properties on the compared states, because code that matches a wrong
+ * specification is wrong too.
+ */
 import {
   Analysis,
   type Audit,
@@ -27,8 +30,11 @@ interface Property {
 }
 
 function configuredProperties(model: Model): readonly Property[] {
-  const of = (kind: Property['kind'], scope: Property['scope'], all: Model['invariants']): readonly Property[] =>
-    all.map(({ name, x }) => ({ kind, scope, name, x }));
+  const of = (
+    kind: Property['kind'],
+    scope: Property['scope'],
+    all: Model['invariants'],
+  ): readonly Property[] => all.map(({ name, x }) => ({ kind, scope, name, x }));
   return [
     ...of('assumption', 'start', model.assumes),
     ...of('invariant', 'state', model.invariants),
@@ -39,9 +45,15 @@ function configuredProperties(model: Model): readonly Property[] {
 }
 
 /** A property with several conjuncts counts as checked only if all of them are. */
-function summaryOf({ checkDeadlock }: Model, checked: readonly Property[], others: readonly Property[]): PropertySummary {
+function summaryOf(
+  { checkDeadlock }: Model,
+  checked: readonly Property[],
+  others: readonly Property[],
+): PropertySummary {
   const titles = (all: readonly Property[]): readonly string[] => [
-    ...new Set(all.map(({ kind, name }) => (kind === 'assumption' ? 'assumptions' : `${kind} ${name}`))),
+    ...new Set(
+      all.map(({ kind, name }) => (kind === 'assumption' ? 'assumptions' : `${kind} ${name}`)),
+    ),
   ];
   const notChecked = [...titles(others), ...(checkDeadlock ? ['deadlock'] : [])];
   const whole = checked.filter(({ name }) => others.every((other) => other.name !== name));
@@ -67,12 +79,18 @@ export class Properties {
   constructor(model: Model, relation: Relation, audit: Audit | undefined) {
     this.audit = audit;
     this.analysis = new Analysis(model);
-    // With `refines`, a step of the code may be several steps, which an action property need not allow.
+    // With `refines`, a step of the code may be several steps, which an action property need not
+    // allow.
     const isChecked = ({ scope, x }: Property): boolean =>
-      scope !== 'behaviour' && (scope !== 'step' || relation === 'identical') && !this.analysis.dependsOnRun(x);
+      scope !== 'behaviour' &&
+      (scope !== 'step' || relation === 'identical') &&
+      !this.analysis.dependsOnRun(x);
     this.all = configuredProperties(model);
     this.checked = this.all.filter(isChecked);
-    this.program = compileProgram({ ...withoutProperties(model), init: undefined, next: undefined }, plainLayout(model.module));
+    this.program = compileProgram(
+      { ...withoutProperties(model), init: undefined, next: undefined },
+      plainLayout(model.module),
+    );
   }
 
   get summary(): PropertySummary {
@@ -82,12 +100,17 @@ export class Properties {
 
   /** True if a checked property of states or steps reads this variable. */
   reads(variable: number): boolean {
-    return this.checked.some(({ scope, x }) => scope !== 'start' && this.analysis.variables(x).includes(variable));
+    return this.checked.some(
+      ({ scope, x }) => scope !== 'start' && this.analysis.variables(x).includes(variable),
+    );
   }
 
   /** Stops checking the properties of states and steps that read one of these variables. */
   skipReading(variables: ReadonlySet<number>): void {
-    this.checked = this.checked.filter(({ scope, x }) => scope === 'start' || !this.analysis.variables(x).some((v) => variables.has(v)));
+    this.checked = this.checked.filter(
+      ({ scope, x }) =>
+        scope === 'start' || !this.analysis.variables(x).some((v) => variables.has(v)),
+    );
   }
 
   /** The first property of this scope that is false in the state `to`, or of the step to it. */
@@ -111,7 +134,9 @@ export class Properties {
 
   private isFalse(property: Property): boolean {
     try {
-      const holds = this.compiled.get(property) ?? this.program.predicate(property.x, property.scope === 'step' ? 'S' : 'T', false);
+      const holds =
+        this.compiled.get(property) ??
+        this.program.predicate(property.x, property.scope === 'step' ? 'S' : 'T', false);
       this.compiled.set(property, holds);
       return !withPlace(holds, () => property.x.loc);
     } catch (error) {

@@ -1,4 +1,7 @@
-/** Finds and loads the specification that a command line names, with its configuration and its libraries. */
+/**
+ * Finds and loads the specification that a command line names, with its configuration and its
+ * libraries.
+ */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -18,12 +21,25 @@ import {
   usageError,
 } from '../../checker/index.ts';
 import type { ModelSources } from '../../engines/index.ts';
-import { configsIn, type ModelLoader, makeModel, moduleReader, movedConfig, untranslatedHint } from '../../engines/index-node.ts';
+import {
+  configsIn,
+  type ModelLoader,
+  makeModel,
+  moduleReader,
+  movedConfig,
+  untranslatedHint,
+} from '../../engines/index-node.ts';
 import { isFile, isFolder, isPipe, readText, shellLine } from '../../support/index-node.ts';
 import { libraryComments } from './expectation.ts';
 import { typedPath } from './folder.ts';
 import { manifestLibraries } from './manifest.ts';
-import { constantOf, hasOverrides, type Overrides, refuseUnknownConstant, withOverrides } from './overrides.ts';
+import {
+  constantOf,
+  hasOverrides,
+  type Overrides,
+  refuseUnknownConstant,
+  withOverrides,
+} from './overrides.ts';
 
 /** A specification and its configuration. Paths are as the user would type them. */
 export interface SpecFiles extends ModuleFiles {
@@ -46,31 +62,51 @@ export interface SpecOptions {
   readonly library?: readonly string[] | undefined;
 }
 
-/** Finds the specification, its configuration (default: SPEC.cfg beside it) and its library folders. @throws TlaError `usage` */
+/**
+ * Finds the specification, its configuration (default: SPEC.cfg beside it) and its library folders.
+ * @throws TlaError `usage`
+ */
 export function findSpec(cwd: string, path: string, options: SpecOptions): SpecFiles {
   const files = findModule(cwd, path, options);
   return withConfig(cwd, files, findConfig(cwd, files.spec.path, options));
 }
 
-/** Adds a configuration, and the library folders that its comments name. @throws TlaError `config` */
+/**
+ * Adds a configuration, and the library folders that its comments name.
+ * @throws TlaError `config`
+ */
 function withConfig(cwd: string, files: ModuleFiles, config: Source): SpecFiles {
   const own = libraryComments(config).map(({ folder, loc }) => {
     const path = join(dirname(config.path), folder);
-    if (!isFolder(cwd, path)) throw new TlaError('config', `The library folder ${path} cannot be read: there is no such folder`, loc);
+    if (!isFolder(cwd, path))
+      throw new TlaError(
+        'config',
+        `The library folder ${path} cannot be read: there is no such folder`,
+        loc,
+      );
     return path;
   });
   if (own.length === 0) return { ...files, config };
   const libraries = [...files.libraries, ...own];
-  return { ...files, config, libraries, read: moduleReader(cwd, [dirname(files.spec.path), ...libraries]) };
+  return {
+    ...files,
+    config,
+    libraries,
+    read: moduleReader(cwd, [dirname(files.spec.path), ...libraries]),
+  };
 }
 
-/** Finds the specification and its library folders, but no configuration. @throws TlaError `usage` */
+/**
+ * Finds the specification and its library folders, but no configuration.
+ * @throws TlaError `usage`
+ */
 export function findModule(cwd: string, path: string, options: SpecOptions): ModuleFiles {
   const specPath = withSuffix(cwd, path, '.tla');
   const spec: Source = { path: specPath, text: readText(cwd, specPath, 'The specification') };
   const folder = dirname(specPath);
   for (const library of options.library ?? []) {
-    if (!isFolder(cwd, library)) throw usageError(`The library folder ${library} cannot be read: there is no such folder`);
+    if (!isFolder(cwd, library))
+      throw usageError(`The library folder ${library} cannot be read: there is no such folder`);
   }
   const libraries = [...(options.library ?? []), ...manifestLibraries(cwd, folder)];
   return { spec, read: moduleReader(cwd, [folder, ...libraries]), libraries };
@@ -81,14 +117,20 @@ function withSuffix(cwd: string, path: string, suffix: string): string {
   return path.endsWith(suffix) || isFile(cwd, path) ? path : `${path}${suffix}`;
 }
 
-function findConfig(cwd: string, specPath: string, { config: given, configText, configOptional = false }: SpecOptions): Source {
+function findConfig(
+  cwd: string,
+  specPath: string,
+  { config: given, configText, configOptional = false }: SpecOptions,
+): Source {
   if (given !== undefined) {
     if (configText !== undefined) return { path: given, text: configText };
     const path = given.endsWith('.tla') ? given : movedConfig(cwd, withSuffix(cwd, given, '.cfg'));
     const inside = path.endsWith('.tla') ? configWithin(cwd, path) : undefined;
     if (inside !== undefined) return inside;
     if (path.endsWith('.tla') && isFile(cwd, path))
-      throw usageError(`${path} contains no configuration: it has no line ---- CONFIG ${basename(path, '.tla')} ----`);
+      throw usageError(
+        `${path} contains no configuration: it has no line ---- CONFIG ${basename(path, '.tla')} ----`,
+      );
     return { path, text: readText(cwd, path, 'The configuration') };
   }
   const path = specPath.replace(/(\.tla)?$/, '.cfg');
@@ -96,12 +138,18 @@ function findConfig(cwd: string, specPath: string, { config: given, configText, 
   const within = configWithin(cwd, specPath);
   if (within !== undefined) return within;
   if (configOptional) return { path, text: '' };
-  throw usageError(`The configuration ${path} cannot be read: there is no such file; name another one with --config`);
+  throw usageError(
+    `The configuration ${path} cannot be read: there is no such file; name another one with --config`,
+  );
 }
 
-/** The configuration that follows the modules in a .tla file, as in the trace files that TLC writes. */
+/**
+ * The configuration that follows the modules in a .tla file, as in the trace files that TLC writes.
+ */
 export function configWithin(cwd: string, path: string): Source | undefined {
-  return isFile(cwd, path) ? configInModuleFile({ path, text: readText(cwd, path, 'The specification') }) : undefined;
+  return isFile(cwd, path)
+    ? configInModuleFile({ path, text: readText(cwd, path, 'The specification') })
+    : undefined;
 }
 
 /** Reads and resolves a specification with its configuration. @throws TlaError */
@@ -115,44 +163,94 @@ export async function loadSpec(
   return { files, ...(await makeModel(cwd, files.spec, files.config, files.read, 0, false, load)) };
 }
 
-/** Finds a specification and its configuration, and applies the overrides from the command line. @throws TlaError `usage` */
-export function findModel(cwd: string, argv: readonly string[], spec: string, options: SpecOptions & Overrides): SpecFiles {
+/**
+ * Finds a specification and its configuration, and applies the overrides from the command line.
+ * @throws TlaError `usage`
+ */
+export function findModel(
+  cwd: string,
+  argv: readonly string[],
+  spec: string,
+  options: SpecOptions & Overrides,
+): SpecFiles {
   const files = findModule(cwd, spec, options);
   const beside = files.spec.path.replace(/(\.tla)?$/, '.cfg');
-  const isThere = options.config !== undefined || isFile(cwd, beside) || configWithin(cwd, files.spec.path) !== undefined;
-  if (!isThere && !hasOverrides(options) && options.configOptional !== true) throw noConfiguration(cwd, argv, files, beside);
-  const found = withConfig(cwd, files, findConfig(cwd, files.spec.path, { ...options, configOptional: true }));
+  const isThere =
+    options.config !== undefined ||
+    isFile(cwd, beside) ||
+    configWithin(cwd, files.spec.path) !== undefined;
+  if (!isThere && !hasOverrides(options) && options.configOptional !== true)
+    throw noConfiguration(cwd, argv, files, beside);
+  const found = withConfig(
+    cwd,
+    files,
+    findConfig(cwd, files.spec.path, { ...options, configOptional: true }),
+  );
   // If the specification does not parse, the engine reports that later.
-  const module = options.constant === undefined ? undefined : orUndefined(() => loadModule(found.spec, found.read));
-  if (module !== undefined) for (const given of options.constant ?? []) refuseUnknownConstant(module, constantOf(given).text);
+  const module =
+    options.constant === undefined
+      ? undefined
+      : orUndefined(() => loadModule(found.spec, found.read));
+  if (module !== undefined)
+    for (const given of options.constant ?? [])
+      refuseUnknownConstant(module, constantOf(given).text);
   return { ...found, config: withOverrides(found.config, options, isThere) };
 }
 
-/** Rejects a pipe, because TLC and Apalache would open it again and find it empty. @throws TlaError `usage` */
+/**
+ * Rejects a pipe, because TLC and Apalache would open it again and find it empty.
+ * @throws TlaError `usage`
+ */
 export function refusePipe(cwd: string, { path }: Source): void {
-  if (isPipe(resolve(cwd, path))) throw usageError(`${path} is a pipe, which TLC and Apalache cannot read; save it as a file`);
+  if (isPipe(resolve(cwd, path)))
+    throw usageError(`${path} is a pipe, which TLC and Apalache cannot read; save it as a file`);
 }
 
-/** External engines need a file, so this writes a configuration from options or from a pipe to a temporary one. `remove` deletes it. */
-export function configurationFile(cwd: string, files: SpecFiles, parts: Overrides): { readonly files: SpecFiles; remove(): void } {
+/**
+ * External engines need a file, so this writes a configuration from options or from a pipe to a
+ * temporary one. `remove` deletes it.
+ */
+export function configurationFile(
+  cwd: string,
+  files: SpecFiles,
+  parts: Overrides,
+): { readonly files: SpecFiles; remove(): void } {
   refusePipe(cwd, files.spec);
-  if (!hasOverrides(parts) && !isPipe(resolve(cwd, files.config.path))) return { files, remove() {} };
+  if (!hasOverrides(parts) && !isPipe(resolve(cwd, files.config.path)))
+    return { files, remove() {} };
   const folder = mkdtempSync(join(tmpdir(), 'lockstep-'));
   const path = join(folder, `${basename(files.spec.path, '.tla')}.cfg`);
   writeFileSync(path, files.config.text);
-  return { files: { ...files, config: { ...files.config, path } }, remove: () => rmSync(folder, { recursive: true, force: true }) };
+  return {
+    files: { ...files, config: { ...files.config, path } },
+    remove: () => rmSync(folder, { recursive: true, force: true }),
+  };
 }
 
-/** The error for a missing configuration. It suggests other configurations, or options that work without one. */
-function noConfiguration(cwd: string, argv: readonly string[], files: ModuleFiles, path: string): TlaError {
+/**
+ * The error for a missing configuration. It suggests other configurations, or options that work
+ * without one.
+ */
+function noConfiguration(
+  cwd: string,
+  argv: readonly string[],
+  files: ModuleFiles,
+  path: string,
+): TlaError {
   const head = `The configuration ${path} cannot be read: there is no such file; name another one with --config`;
   const name = basename(files.spec.path, '.tla');
   const folder = dirname(files.spec.path);
   const others = configsIn(cwd, folder).filter((file) => basename(file).startsWith(name));
-  if (others.length > 0) return usageError([`${head}. There are:`, ...others.map((file) => `  --config ${join(folder, file)}`)].join('\n'));
+  if (others.length > 0)
+    return usageError(
+      [`${head}. There are:`, ...others.map((file) => `  --config ${join(folder, file)}`)].join(
+        '\n',
+      ),
+    );
   const module = orUndefined(() => loadModule(files.spec, files.read));
   const options = module === undefined ? [] : suggested(module);
-  if (module === undefined || options.length === 0) return usageError(head + untranslatedHint(files.spec));
+  if (module === undefined || options.length === 0)
+    return usageError(head + untranslatedHint(files.spec));
   const constants = module.constants.map((constant) => constant.name);
   const values = constants.length === 0 ? '' : `, with a value for each ?`;
   return usageError(
@@ -164,7 +262,10 @@ function noConfiguration(cwd: string, argv: readonly string[], files: ModuleFile
   );
 }
 
-/** Guesses `--spec`, `--init`, `--next` and `--invariant` from the names and levels of the definitions. */
+/**
+ * Guesses `--spec`, `--init`, `--next` and `--invariant` from the names and levels of the
+ * definitions.
+ */
 function suggested(module: ResolvedModule): readonly string[] {
   const find = (level: number, usual: string, pattern: RegExp): string | undefined => {
     const known = module.lookup(usual);
@@ -176,9 +277,12 @@ function suggested(module: ResolvedModule): readonly string[] {
   const init = find(1, 'Init', /init/i);
   const next = find(2, 'Next', /next/i);
   const invariant = find(1, 'TypeOK', /^type|inv(ariant)?$/i);
-  const initAndNext = init === undefined || next === undefined ? [] : ['--init', init, '--next', next];
+  const initAndNext =
+    init === undefined || next === undefined ? [] : ['--init', init, '--next', next];
   const behaviour = spec === undefined ? initAndNext : ['--spec', spec];
-  return behaviour.length === 0 || invariant === undefined ? behaviour : [...behaviour, '--invariant', invariant];
+  return behaviour.length === 0 || invariant === undefined
+    ? behaviour
+    : [...behaviour, '--invariant', invariant];
 }
 
 /** Rewrites the path in an error's location as the user would type it. */
@@ -191,5 +295,14 @@ export function shownPlace(cwd: string, loc: Loc): Loc {
   return { ...loc, source: { ...loc.source, path: typedPath(cwd, loc.source.path) } };
 }
 
-/** Clears the properties of a configuration. A run that only takes steps does not need them, and they may name missing definitions. */
-export const NO_PROPERTIES = { invariants: [], properties: [], postconditions: [], possible: [], alias: undefined } as const;
+/**
+ * Clears the properties of a configuration. A run that only takes steps does not need them, and
+ * they may name missing definitions.
+ */
+export const NO_PROPERTIES = {
+  invariants: [],
+  properties: [],
+  postconditions: [],
+  possible: [],
+  alias: undefined,
+} as const;

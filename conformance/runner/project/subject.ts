@@ -1,4 +1,7 @@
-/** Describes the model of a check, for its reports. The embedded engine provides the whole model, and for other engines only the configuration is known. */
+/**
+ * Describes the model of a check, for its reports. The embedded engine provides the whole model,
+ * and for other engines only the configuration is known.
+ */
 import {
   type Config,
   hasBehaviour,
@@ -42,11 +45,17 @@ export interface Subject {
   readonly deadlock: boolean;
   /** The length of each random behaviour. Undefined for an exhaustive search. */
   readonly steps: number | undefined;
-  /** The constants and constraints that make the model smaller than the specification, as a sentence. */
+  /**
+   * The constants and constraints that make the model smaller than the specification, as a
+   * sentence.
+   */
   readonly bounds: string | undefined;
   /** The location of a definition, if it can be found. */
   definitionOf(name: string | undefined): Loc | undefined;
-  /** The location of the initial predicate, the next-state relation or an assumption. Its name may be generated, and then has no definition. */
+  /**
+   * The location of the initial predicate, the next-state relation or an assumption. Its name may
+   * be generated, and then has no definition.
+   */
   formulaOf(name: string | undefined): Loc | undefined;
 }
 
@@ -59,7 +68,11 @@ export function allowsDeadlock({ deadlock, wanted }: Subject): boolean {
 type Asked = Pick<Subject, 'steps'> & { readonly deadlock: boolean };
 
 /** The subject of a check by the embedded engine. */
-export function subjectOf(model: Model, files: Pick<SpecificationFiles, 'spec' | 'config'>, { steps, deadlock }: Asked): Subject {
+export function subjectOf(
+  model: Model,
+  files: Pick<SpecificationFiles, 'spec' | 'config'>,
+  { steps, deadlock }: Asked,
+): Subject {
   const { module, init, next, assumes } = model;
   return {
     module: module.name,
@@ -78,12 +91,22 @@ export function subjectOf(model: Model, files: Pick<SpecificationFiles, 'spec' |
     steps,
     bounds: boundsText(model),
     definitionOf: (name) => definitionIn(module, name),
-    formulaOf: (name) => [init, next, ...assumes].find((formula) => formula !== undefined && formula.name === name)?.x.loc,
+    formulaOf: (name) =>
+      [init, next, ...assumes].find((formula) => formula !== undefined && formula.name === name)?.x
+        .loc,
   };
 }
 
-/** The subject of a check by TLC or Apalache. @param config undefined if Lockstep cannot parse it, although the other engine may */
-export function namedSubject(module: string, files: SpecificationFiles, config: Config | undefined, { steps, deadlock }: Asked): Subject {
+/**
+ * The subject of a check by TLC or Apalache.
+ * @param config undefined if Lockstep cannot parse it, although the other engine may
+ */
+export function namedSubject(
+  module: string,
+  files: SpecificationFiles,
+  config: Config | undefined,
+  { steps, deadlock }: Asked,
+): Subject {
   const resolved = orUndefined(() => loadModule(files.spec, files.read));
   const shipped = resolved === undefined ? '' : shippedText(resolved);
   const limits = config === undefined ? [] : limitsOf(config);
@@ -102,31 +125,59 @@ export function namedSubject(module: string, files: SpecificationFiles, config: 
     },
     deadlock: deadlock && config?.checkDeadlock !== false,
     steps,
-    bounds: limits.length === 0 && shipped === '' ? undefined : `Bounds: ${['the configured constants', ...limits].join(', ')}.${shipped}`,
+    bounds:
+      limits.length === 0 && shipped === ''
+        ? undefined
+        : `Bounds: ${['the configured constants', ...limits].join(', ')}.${shipped}`,
     definitionOf: (name) => definitionIn(resolved, name),
     formulaOf: () => undefined,
   };
 }
 
-/** Finds a definition. It also searches instantiated modules, because their actions are reported under their own names. */
-function definitionIn(module: ResolvedModule | undefined, name: string | undefined): Loc | undefined {
+/**
+ * Finds a definition. It also searches instantiated modules, because their actions are reported
+ * under their own names.
+ */
+function definitionIn(
+  module: ResolvedModule | undefined,
+  name: string | undefined,
+): Loc | undefined {
   if (module === undefined || name === undefined) return undefined;
-  const inside = module.modules.map((instance) => module.definitionIn(instance, name)).find((symbol) => symbol !== undefined);
+  const inside = module.modules
+    .map((instance) => module.definitionIn(instance, name))
+    .find((symbol) => symbol !== undefined);
   return (module.lookup(name) ?? inside)?.loc;
 }
 
 /** Longer values are truncated, to keep the list of bounds short. */
 const VALUE_LENGTH = 60;
 
-/** A constant's line of the configuration, such as `N = 3`. It is undefined for a line such as `a1 = a1`, which only declares a model value. */
-export function settingText(name: string, value: string, shown: (value: string) => string = (text) => text): string | undefined {
+/**
+ * A constant's line of the configuration, such as `N = 3`. It is undefined for a line such as
+ * `a1 = a1`, which only declares a model value.
+ */
+export function settingText(
+  name: string,
+  value: string,
+  shown: (value: string) => string = (text) => text,
+): string | undefined {
   return value === name ? undefined : `${name} = ${shown(value)}`;
 }
 
 /** The lines of the configuration, such as `N = 3` and `Quorum <- Majorities`. */
-export function settingsOf({ values, heap, module }: Model, shown?: (value: string) => string): readonly string[] {
-  const given = [...values].flatMap(([{ name }, value]) => settingText(name, heap.toText(value), shown) ?? []);
-  return [...new Set([...given, ...(module.replacements ?? []).map(({ name, by }) => `${name} <- ${by}`)])];
+export function settingsOf(
+  { values, heap, module }: Model,
+  shown?: (value: string) => string,
+): readonly string[] {
+  const given = [...values].flatMap(
+    ([{ name }, value]) => settingText(name, heap.toText(value), shown) ?? [],
+  );
+  return [
+    ...new Set([
+      ...given,
+      ...(module.replacements ?? []).map(({ name, by }) => `${name} <- ${by}`),
+    ]),
+  ];
 }
 
 /** A sentence such as `Bounds: N = 3, constraint Few.` */
@@ -135,7 +186,9 @@ export function boundsText(model: Model, title: string = 'Bounds'): string {
   return `${title}: ${bounds.join(', ') || 'none'}.${shippedText(model.module)}`;
 }
 
-/** A user who forgets `--library` must not take the check of a shipped module for that of their own. */
+/**
+ * A user who forgets `--library` must not take the check of a shipped module for that of their own.
+ */
 function shippedText({ shipped = [] }: ResolvedModule): string {
   return shipped.length === 0 ? '' : ` Shipped modules: ${shipped.join(', ')}.`;
 }
@@ -155,7 +208,13 @@ function names(items: readonly { readonly name: string }[]): readonly string[] {
 }
 
 /** A phrase such as `invariants A, B`, or none if there is no name. */
-export function namesText(all: readonly string[] | undefined, singular: string, plural: string = `${singular}s`): readonly string[] {
+export function namesText(
+  all: readonly string[] | undefined,
+  singular: string,
+  plural: string = `${singular}s`,
+): readonly string[] {
   const distinct = [...new Set(all)];
-  return distinct.length === 0 ? [] : [`${distinct.length === 1 ? singular : plural} ${distinct.join(', ')}`];
+  return distinct.length === 0
+    ? []
+    : [`${distinct.length === 1 ? singular : plural} ${distinct.join(', ')}`];
 }

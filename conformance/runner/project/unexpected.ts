@@ -4,13 +4,27 @@ import type { Answer } from '../../engines/index.ts';
 import { grouped } from '../../support/index.ts';
 import { nearest } from '../compare/misfit.ts';
 import { COUNTS, type Counts } from './config-model.ts';
-import { agree, type Expectation, expectationOf, expectationText, type Violation } from './expectation.ts';
+import {
+  agree,
+  type Expectation,
+  expectationOf,
+  expectationText,
+  type Violation,
+} from './expectation.ts';
 import type { Subject } from './subject.ts';
 
 /** Rejects an expectation that no search of this model could meet. @throws TlaError `config` */
-export function refuseImpossible({ verdict, kind, property }: Expectation, { wanted, deadlock }: Subject, loc: Loc | undefined): void {
+export function refuseImpossible(
+  { verdict, kind, property }: Expectation,
+  { wanted, deadlock }: Subject,
+  loc: Loc | undefined,
+): void {
   if (verdict === 'deadlock' && !deadlock)
-    throw new TlaError('config', 'A deadlock is expected, but CHECK_DEADLOCK FALSE or --no-deadlock turns that check off', loc);
+    throw new TlaError(
+      'config',
+      'A deadlock is expected, but CHECK_DEADLOCK FALSE or --no-deadlock turns that check off',
+      loc,
+    );
   // Other engines do not list the assumptions.
   if (property === undefined || wanted?.assumptions === undefined) return;
   const { invariants, properties, assumptions, postconditions } = wanted;
@@ -22,21 +36,34 @@ export function refuseImpossible({ verdict, kind, property }: Expectation, { wan
   const all = [...new Set(Object.values(byKind).flat())];
   if ((kind === undefined ? all : byKind[kind]).includes(property)) return;
   if (all.includes(property))
-    throw new TlaError('config', `${property} is not ${kind === 'assumption' ? 'an assumption' : `a ${kind} property`}`, loc);
+    throw new TlaError(
+      'config',
+      `${property} is not ${kind === 'assumption' ? 'an assumption' : `a ${kind} property`}`,
+      loc,
+    );
   const near = nearest(property, all);
-  const hint = near === undefined ? `it checks ${all.join(', ') || 'no property'}` : `did you mean ${near}?`;
-  throw new TlaError('config', `A violation of ${property} is expected, but the configuration does not check it; ${hint}`, loc);
+  const hint =
+    near === undefined ? `it checks ${all.join(', ') || 'no property'}` : `did you mean ${near}?`;
+  throw new TlaError(
+    'config',
+    `A violation of ${property} is expected, but the configuration does not check it; ${hint}`,
+    loc,
+  );
 }
 
 /** The verdict of an answer, or undefined if the check ended without one. */
 export function verdictOf({ verdict, property, error }: Answer): Expectation | undefined {
   // TLC's exit code makes an assumption that cannot be evaluated look like a false one.
-  return verdict === 'assumption' && error !== undefined ? undefined : expectationOf(verdict, property);
+  return verdict === 'assumption' && error !== undefined
+    ? undefined
+    : expectationOf(verdict, property);
 }
 
 /** A verdict without the kind of its property, such as `violates Agreement`. */
 export function briefText(verdict: Expectation): string {
-  return expectationText(verdict.property === undefined ? verdict : { ...verdict, kind: undefined });
+  return expectationText(
+    verdict.property === undefined ? verdict : { ...verdict, kind: undefined },
+  );
 }
 
 /** One sentence on how a verdict differs from the expected one, or undefined if it does not. */
@@ -46,15 +73,31 @@ export function wrongVerdict(expected: Expectation, found: Expectation): string 
   return `expected "${text(expected)}", but found "${text(found)}"`;
 }
 
-/** The other checks of a model, which a search leaves unfinished when it stops at a violation. Returns undefined if there are none. */
-export function uncheckedAfter({ verdict, property }: Expectation, { wanted, deadlock }: Subject): readonly string[] | undefined {
+/**
+ * The other checks of a model, which a search leaves unfinished when it stops at a violation.
+ * Returns undefined if there are none.
+ */
+export function uncheckedAfter(
+  { verdict, property }: Expectation,
+  { wanted, deadlock }: Subject,
+): readonly string[] | undefined {
   if (verdict === 'holds' || wanted === undefined) return undefined;
   const { assumptions = [], invariants, properties, postconditions, behaves } = wanted;
-  const inSearch = [...invariants, ...properties, ...(deadlock && behaves && verdict !== 'deadlock' ? ['deadlock'] : [])];
+  const inSearch = [
+    ...invariants,
+    ...properties,
+    ...(deadlock && behaves && verdict !== 'deadlock' ? ['deadlock'] : []),
+  ];
   // Assumptions are evaluated in order before the search, and postconditions after it.
   const after = (names: readonly string[]): readonly string[] | undefined =>
-    property !== undefined && names.includes(property) ? names.slice(names.indexOf(property) + 1) : undefined;
-  const left = after(postconditions) ?? [...(after(assumptions) ?? []), ...inSearch, ...postconditions].filter((name) => name !== property);
+    property !== undefined && names.includes(property)
+      ? names.slice(names.indexOf(property) + 1)
+      : undefined;
+  const left =
+    after(postconditions) ??
+    [...(after(assumptions) ?? []), ...inSearch, ...postconditions].filter(
+      (name) => name !== property,
+    );
   return left.length === 0 ? undefined : [...new Set(left)];
 }
 
@@ -70,7 +113,9 @@ export function wrongCounts(recorded: Counts, found: Counts): string | undefined
     const is = found[key];
     return was === undefined || was === is
       ? []
-      : [`${key} is ${is === undefined ? 'missing' : grouped(is)}, but the manifest has ${grouped(was)}`];
+      : [
+          `${key} is ${is === undefined ? 'missing' : grouped(is)}, but the manifest has ${grouped(was)}`,
+        ];
   });
   return differences.length === 0 ? undefined : differences.join('; ');
 }

@@ -1,6 +1,7 @@
 /**
- * Finds the `return` by which a function of the code refuses a step. The code runs once more under V8's debugger, inside this thread, so it needs no
- * instrumentation. The running code may be compiled or bundled, so the statement is identified by its number among the function's `return`s.
+ * Finds the `return` by which a function of the code refuses a step. The code runs once more under
+ * V8's debugger, inside this thread, so it needs no instrumentation. The running code may be
+ * compiled or bundled, so the statement is identified by its number among the function's `return`s.
  */
 
 import { type Debugger, type Runtime, Session } from 'node:inspector';
@@ -11,27 +12,39 @@ import type { Guard } from './guards.ts';
 /** The search for the function ends after this many statements. */
 const MAX_PAUSES = 20_000;
 
-/** Runs `attempt`. @returns the number, from 1, of the `return` by which the function refused; undefined if it was not called, or did not refuse */
+/**
+ * Runs `attempt`.
+ * @returns the number, from 1, of the `return` by which the function refused; undefined if it was
+ *   not called, or did not refuse
+ */
 export function returnTaken(name: string, attempt: () => unknown): number | undefined {
   const session = new Session();
   // A bundler renames a function to `name$1` if two modules use the name.
-  const isWanted = ({ functionName }: Debugger.CallFrame): boolean => functionName.replace(/\$\d+$/, '') === name;
+  const isWanted = ({ functionName }: Debugger.CallFrame): boolean =>
+    functionName.replace(/\$\d+$/, '') === name;
   const builtIn = new Set<string>();
   let pauses = 0;
   let last: Debugger.CallFrame | undefined;
-  session.on('Debugger.scriptParsed', ({ params }) => params.url.startsWith('node:') && builtIn.add(params.scriptId));
+  session.on(
+    'Debugger.scriptParsed',
+    ({ params }) => params.url.startsWith('node:') && builtIn.add(params.scriptId),
+  );
   session.on('Debugger.paused', ({ params: { callFrames } }) => {
     const [top] = callFrames;
     pauses += 1;
     if (top === undefined || pauses > MAX_PAUSES) return session.post('Debugger.resume');
-    if (!isWanted(top)) return session.post(builtIn.has(top.location.scriptId) ? 'Debugger.stepOut' : 'Debugger.stepInto');
+    if (!isWanted(top))
+      return session.post(
+        builtIn.has(top.location.scriptId) ? 'Debugger.stepOut' : 'Debugger.stepInto',
+      );
     if (top.returnValue !== undefined && isRefusal(top.returnValue)) last = top;
     session.post(top.returnValue === undefined ? 'Debugger.stepOver' : 'Debugger.resume');
   });
   session.connect();
   try {
     session.post('Debugger.enable');
-    // Each pause takes milliseconds, and one `match` has thousands of statements. V8 still pauses in the callbacks of these packages.
+    // Each pause takes milliseconds, and one `match` has thousands of statements. V8 still pauses
+    // in the callbacks of these packages.
     session.post('Debugger.setBlackboxPatterns', { patterns: ['/(ts-pattern|immer)/dist/'] });
     session.post('Debugger.pause');
     attempt();
@@ -42,12 +55,18 @@ export function returnTaken(name: string, attempt: () => unknown): number | unde
   }
 }
 
-/** Bindings turn `undefined`, `null` or `false` into a refusal. After any other result, something else has refused the step. */
+/**
+ * Bindings turn `undefined`, `null` or `false` into a refusal. After any other result, something
+ * else has refused the step.
+ */
 function isRefusal({ type, value }: Runtime.RemoteObject): boolean {
   return type === 'undefined' || value === null || value === false;
 }
 
-function returnsBefore(session: Session, { functionLocation, location }: Debugger.CallFrame): number {
+function returnsBefore(
+  session: Session,
+  { functionLocation, location }: Debugger.CallFrame,
+): number {
   let script = '';
   // A session of the same thread answers at once.
   session.post('Debugger.getScriptSource', { scriptId: location.scriptId }, (_, answer) => {
@@ -55,11 +74,21 @@ function returnsBefore(session: Session, { functionLocation, location }: Debugge
   });
   const offset = ({ lineNumber, columnNumber = 0 }: Debugger.Location): number =>
     script.split('\n', lineNumber).reduce((sum, line) => sum + line.length + 1, columnNumber);
-  return returnsIn(blankedScript(script.slice(offset(functionLocation ?? location), offset(location)))).length;
+  return returnsIn(
+    blankedScript(script.slice(offset(functionLocation ?? location), offset(location))),
+  ).length;
 }
 
-/** The statement with a function's nth `return`, including the `if` that guards it. Undefined if the source does not have it. */
-export function guardAt(file: string, source: string, name: string, nth: number): Guard | undefined {
+/**
+ * The statement with a function's nth `return`, including the `if` that guards it. Undefined if the
+ * source does not have it.
+ */
+export function guardAt(
+  file: string,
+  source: string,
+  name: string,
+  nth: number,
+): Guard | undefined {
   const start = functionStart(source, name);
   if (start === undefined) return undefined;
   const code = blankedScript(source.slice(start));
@@ -67,9 +96,15 @@ export function guardAt(file: string, source: string, name: string, nth: number)
   if (at === undefined) return undefined;
   const from = ifBefore(code, at) ?? at;
   const rest = /^[^;\n]*;?/.exec(code.slice(at))?.[0] ?? '';
-  const statement = source.slice(start + from, start + at + rest.trimEnd().length).replace(/\s+/g, ' ');
+  const statement = source
+    .slice(start + from, start + at + rest.trimEnd().length)
+    .replace(/\s+/g, ' ');
   const isBlock = /\{\s*$/.test(code.slice(from, at));
-  return { file, line: source.slice(0, start + from).split('\n').length, text: isBlock ? `${statement} }` : statement };
+  return {
+    file,
+    line: source.slice(0, start + from).split('\n').length,
+    text: isBlock ? `${statement} }` : statement,
+  };
 }
 
 /** The offset of the `if` whose first statement begins at `at`. */

@@ -1,6 +1,7 @@
 /**
- * Reads any configuration for a binding. The code is always compared with the binding's own specification, so only the constants of the
- * configuration are used. Other replacements, such as a broken action, are recorded as changes.
+ * Reads any configuration for a binding. The code is always compared with the binding's own
+ * specification, so only the constants of the configuration are used. Other replacements, such as a
+ * broken action, are recorded as changes.
  */
 
 import { readdirSync } from 'node:fs';
@@ -58,25 +59,48 @@ export class Configs {
     const model = this.modelOf(selected, this.read(config));
     refuseMisspelledOverrides(model, this.read(config).source);
     const unused = unusedParts(this.read(config), 'replay');
-    return { selected, spec: this.files.spec.path, root: this.files.spec.path, config, model, unused, changes: [], changed: undefined };
+    return {
+      selected,
+      spec: this.files.spec.path,
+      root: this.files.spec.path,
+      config,
+      model,
+      unused,
+      changes: [],
+      changed: undefined,
+    };
   }
 
   private modelOf({ model, wide }: Selected, config: Config): Model {
     if (wide !== undefined)
-      return unbounded(this.build(this.base.module, parseConfig(wideConfig(config.source, wide.constants)), new Heap()));
-    return model === this.first.model ? this.base : this.build(this.base.module, config, new Heap());
+      return unbounded(
+        this.build(
+          this.base.module,
+          parseConfig(wideConfig(config.source, wide.constants)),
+          new Heap(),
+        ),
+      );
+    return model === this.first.model
+      ? this.base
+      : this.build(this.base.module, config, new Heap());
   }
 
   /** The model of a configuration that the user named. @throws TlaError */
   named(path: string): Configured {
     const { binding } = this.first;
     const config = findSpec(this.cwd, this.files.spec.path, { config: path }).config.path;
-    const model = binding.models.find((own) => resolve(this.cwd, this.pathOf(own.config)) === resolve(this.cwd, config));
-    if (model !== undefined) return this.listed({ name: `${titleOf(binding)}/${model.name}`, binding, model });
+    const model = binding.models.find(
+      (own) => resolve(this.cwd, this.pathOf(own.config)) === resolve(this.cwd, config),
+    );
+    if (model !== undefined)
+      return this.listed({ name: `${titleOf(binding)}/${model.name}`, binding, model });
     return this.unlisted(config, this.rootOf(config));
   }
 
-  /** The models of the other configurations beside the specification that are written for it, or for a module that extends it. */
+  /**
+   * The models of the other configurations beside the specification that are written for it, or for
+   * a module that extends it.
+   */
   others(): readonly Configured[] {
     const listed = this.first.binding.models.map(({ config }) => this.pathOf(config));
     return this.beside().flatMap((config) => {
@@ -85,9 +109,13 @@ export class Configs {
     });
   }
 
-  /** The definition that an operator replaces in this configuration, or else in any other configuration of the specification. */
+  /**
+   * The definition that an operator replaces in this configuration, or else in any other
+   * configuration of the specification.
+   */
   replacedBy(operator: string, config: string): string | undefined {
-    const replacements = (path: string): Config['replacements'] => orUndefined(() => this.read(path))?.replacements ?? [];
+    const replacements = (path: string): Config['replacements'] =>
+      orUndefined(() => this.read(path))?.replacements ?? [];
     return [config, ...this.beside()].flatMap(replacements).find(({ by }) => by === operator)?.name;
   }
 
@@ -95,7 +123,9 @@ export class Configs {
     configsIn(this.cwd, dirname(this.files.spec.path)).map((config) => this.pathOf(config)),
   );
 
-  private readonly own: () => readonly Config[] = once(() => this.first.binding.models.map(({ config }) => this.read(this.pathOf(config))));
+  private readonly own: () => readonly Config[] = once(() =>
+    this.first.binding.models.map(({ config }) => this.read(this.pathOf(config))),
+  );
 
   /** The definitions that the code reads as if they were constants. */
   private readonly readByCode: () => ReadonlySet<string> = once(() => {
@@ -112,14 +142,19 @@ export class Configs {
     return names;
   });
 
-  /** The model of a configuration that the binding does not list. @param root the module that the configuration is written for, if it was found */
+  /**
+   * The model of a configuration that the binding does not list.
+   * @param root the module that the configuration is written for, if it was found
+   */
   private unlisted(config: string, root: ResolvedModule | undefined): Configured {
     const { binding } = this.first;
     const module = root ?? this.base.module;
     const given = this.read(config);
-    const isKnown = ({ name }: { readonly name: string }): boolean => module.lookup(name) !== undefined;
+    const isKnown = ({ name }: { readonly name: string }): boolean =>
+      module.lookup(name) !== undefined;
     const { specification, init, next } =
-      this.own().find((own) => behaviourOf(own) === behaviourOf(given)) ?? this.read(this.files.config.path);
+      this.own().find((own) => behaviourOf(own) === behaviourOf(given)) ??
+      this.read(this.files.config.path);
     const intact: Config = {
       ...given,
       specification,
@@ -132,12 +167,19 @@ export class Configs {
       view: undefined,
     };
     const changes = [
-      ...(behaviourOf(given) === behaviourOf(intact) || behaviourOf(given) === '' ? [] : [behaviourOf(given)]),
-      ...given.replacements.filter((r) => !intact.replacements.includes(r)).map(({ name, by }) => `${name} <- ${by}`),
+      ...(behaviourOf(given) === behaviourOf(intact) || behaviourOf(given) === ''
+        ? []
+        : [behaviourOf(given)]),
+      ...given.replacements
+        .filter((r) => !intact.replacements.includes(r))
+        .map(({ name, by }) => `${name} <- ${by}`),
     ];
     const model = this.build(module, intact, new Heap());
     refuseMisspelledOverrides(model, given.source);
-    const changed = root === undefined || changes.length === 0 ? undefined : orUndefined(() => this.build(root, given, model.heap));
+    const changed =
+      root === undefined || changes.length === 0
+        ? undefined
+        : orUndefined(() => this.build(root, given, model.heap));
     const spec = this.files.spec.path;
     const bound = {
       name: basename(config),
@@ -156,42 +198,80 @@ export class Configs {
     };
   }
 
-  /** Whether replacing a name only chooses a model, and leaves the specification as the code implements it. */
+  /**
+   * Whether replacing a name only chooses a model, and leaves the specification as the code
+   * implements it.
+   */
   private isSetting(module: ResolvedModule, name: string): boolean {
     const symbol = module.lookup(name);
     if (symbol?.k === 'const' || (symbol?.k === 'op' && symbol.native !== undefined)) return true;
-    return this.own().some(({ replacements }) => replacements.some((r) => r.name === name)) || this.readByCode().has(name);
+    return (
+      this.own().some(({ replacements }) => replacements.some((r) => r.name === name)) ||
+      this.readByCode().has(name)
+    );
   }
 
   /** The binding's module, or one that extends it, that defines every name in a configuration. */
   rootOf(path: string): ResolvedModule | undefined {
-    const { specification, init, next, invariants, properties, constraints, actionConstraints, replacements, assignments } =
-      this.read(path);
+    const {
+      specification,
+      init,
+      next,
+      invariants,
+      properties,
+      constraints,
+      actionConstraints,
+      replacements,
+      assignments,
+    } = this.read(path);
     const names = [
-      ...[specification, init, next, ...invariants, ...properties, ...constraints, ...actionConstraints].flatMap((n) => n?.name ?? []),
+      ...[
+        specification,
+        init,
+        next,
+        ...invariants,
+        ...properties,
+        ...constraints,
+        ...actionConstraints,
+      ].flatMap((n) => n?.name ?? []),
       ...replacements.map(({ by }) => by),
       ...assignments
-        .filter(({ name, value, module }) => module === undefined && !(value.k === 'model' && value.name === name))
+        .filter(
+          ({ name, value, module }) =>
+            module === undefined && !(value.k === 'model' && value.name === name),
+        )
         .map(({ name }) => name),
     ];
-    const fits = (module: ResolvedModule): boolean => names.every((name) => module.lookup(name) !== undefined);
+    const fits = (module: ResolvedModule): boolean =>
+      names.every((name) => module.lookup(name) !== undefined);
     if (fits(this.base.module)) return this.base.module;
     const folders = [dirname(path), dirname(this.files.spec.path)];
-    return folders.flatMap((folder) => getOrCompute(this.extensions, folder, () => this.extensionsIn(folder))).find(fits);
+    return folders
+      .flatMap((folder) => getOrCompute(this.extensions, folder, () => this.extensionsIn(folder)))
+      .find(fits);
   }
 
   /** The modules of a folder that extend the binding's specification and add no variable. */
   private extensionsIn(folder: string): readonly ResolvedModule[] {
     const { cwd, base, files } = this;
     const read = moduleReader(cwd, [dirname(files.spec.path), ...files.libraries]);
-    const paths = readdirSync(resolve(cwd, folder)).flatMap((name) => (name.endsWith('.tla') ? join(folder, name) : []));
-    const sources = paths.sort().flatMap((path) => orUndefined(() => ({ path, text: readText(cwd, path, 'The module') })) ?? []);
+    const paths = readdirSync(resolve(cwd, folder)).flatMap((name) =>
+      name.endsWith('.tla') ? join(folder, name) : [],
+    );
+    const sources = paths
+      .sort()
+      .flatMap(
+        (path) => orUndefined(() => ({ path, text: readText(cwd, path, 'The module') })) ?? [],
+      );
     const names = new Set([base.module.name]);
     const found: ResolvedModule[] = [];
     for (const name of names) {
-      for (const source of sources.filter(({ text }) => new RegExp(`\\bEXTENDS\\s+(\\w+\\s*,\\s*)*${name}\\b`).test(text))) {
+      for (const source of sources.filter(({ text }) =>
+        new RegExp(`\\bEXTENDS\\s+(\\w+\\s*,\\s*)*${name}\\b`).test(text),
+      )) {
         const module = orUndefined(() => loadModule(source, read));
-        if (module?.variables.length !== base.module.variables.length || names.has(module.name)) continue;
+        if (module?.variables.length !== base.module.variables.length || names.has(module.name))
+          continue;
         names.add(module.name);
         found.push(module);
         this.paths.set(module, source.path);
@@ -207,7 +287,9 @@ export class Configs {
   }
 
   private read(path: string): Config {
-    return getOrCompute(this.parsed, path, () => parseConfig({ path, text: readText(this.cwd, path, 'The configuration') }));
+    return getOrCompute(this.parsed, path, () =>
+      parseConfig({ path, text: readText(this.cwd, path, 'The configuration') }),
+    );
   }
 
   private pathOf(config: string): string {

@@ -65,10 +65,17 @@ export async function generateTraces(
   flags: Generating & { readonly seed: number },
   listener: Listener,
 ): Promise<Generated> {
-  const { engine = 'embedded', walks: runs = RUNS[engine], depth = STEPS[engine], seed, traceOut } = flags;
+  const {
+    engine = 'embedded',
+    walks: runs = RUNS[engine],
+    depth = STEPS[engine],
+    seed,
+    traceOut,
+  } = flags;
   const sources = await sourcesOf(catalogue, cwd, flags);
   if (traceOut !== undefined) refuseUsed(cwd, traceOut);
-  const top = traceOut === undefined ? mkdtempSync(join(tmpdir(), 'lockstep-')) : resolve(cwd, traceOut);
+  const top =
+    traceOut === undefined ? mkdtempSync(join(tmpdir(), 'lockstep-')) : resolve(cwd, traceOut);
   const remove = (): void => {
     if (traceOut === undefined) rmSync(top, { recursive: true, force: true });
   };
@@ -76,19 +83,24 @@ export async function generateTraces(
     const traces: string[] = [];
     let version = '';
     for (const [i, { spec, config }] of sources.entries()) {
-      const libraries = findSpec(cwd, spec, { config }).libraries.map((library) => resolve(cwd, library));
+      const libraries = findSpec(cwd, spec, { config }).libraries.map((library) =>
+        resolve(cwd, library),
+      );
       const folder = sources.length === 1 ? top : join(top, `${i + 1}-${basename(config, '.cfg')}`);
       const paths = { spec: resolve(cwd, spec), config: resolve(cwd, config), libraries, folder };
       const request = { ...paths, engine, runs, depth, seed, env: process.env };
-      const { files, answer } = await listener.showing(`${engine} generates ${counted(runs, 'behaviour')} of ${basename(config)}`, () =>
-        generateBehaviours({ ...request, interrupted: () => listener.interrupted() }),
+      const { files, answer } = await listener.showing(
+        `${engine} generates ${counted(runs, 'behaviour')} of ${basename(config)}`,
+        () => generateBehaviours({ ...request, interrupted: () => listener.interrupted() }),
       );
       if (listener.interrupted()) throw new Interrupted();
       traces.push(...files.map((file) => (traceOut === undefined ? file : relative(cwd, file))));
       version = answer.version;
       if (i === 0 && answer.unsound !== undefined) listener.warn(answer.unsound);
       if (answer.trace !== undefined)
-        listener.warn(`${engine} stopped at a violation of ${answer.property ?? answer.verdict} in ${config}`);
+        listener.warn(
+          `${engine} stopped at a violation of ${answer.property ?? answer.verdict} in ${config}`,
+        );
     }
     const model = sources.length === 1 ? sources[0]?.model : undefined;
     const generated = { engine, version, seed: engine === 'apalache' ? undefined : seed, depth };
@@ -106,17 +118,35 @@ function refuseUsed(cwd: string, folder: string): void {
     throw usageError(`--trace-out needs a new or empty folder, but ${folder} is not empty`);
 }
 
-/** Chooses one model for each protocol: the named model, else the model for random walks (a small one for Apalache), else the first default model. */
-async function sourcesOf(catalogue: Catalogue, cwd: string, { model, config, engine }: Generating): Promise<readonly Source[]> {
-  const small = engine === 'apalache' && model === undefined ? modelsOf(catalogue).filter((one) => one.model.size === 'small') : [];
+/**
+ * Chooses one model for each protocol: the named model, else the model for random walks (a small
+ * one for Apalache), else the first default model.
+ */
+async function sourcesOf(
+  catalogue: Catalogue,
+  cwd: string,
+  { model, config, engine }: Generating,
+): Promise<readonly Source[]> {
+  const small =
+    engine === 'apalache' && model === undefined
+      ? modelsOf(catalogue).filter((one) => one.model.size === 'small')
+      : [];
   const all = [...small, ...selectModels(catalogue, model, engine !== 'apalache')].sort(
     (a, b) => catalogue.bindings.indexOf(a.binding) - catalogue.bindings.indexOf(b.binding),
   );
   const replayed = all.filter(({ binding }) => isReplayed(binding, all));
   if (config === undefined)
-    return uniqueBy(replayed, (one) => one.binding.protocol).map((one) => ({ ...pathsOf(catalogue, one, cwd), model: one.name }));
-  const opened = await Promise.all(uniqueBy(replayed, (one) => one.binding).map((one) => Configs.open(catalogue, one, cwd)));
+    return uniqueBy(replayed, (one) => one.binding.protocol).map((one) => ({
+      ...pathsOf(catalogue, one, cwd),
+      model: one.name,
+    }));
+  const opened = await Promise.all(
+    uniqueBy(replayed, (one) => one.binding).map((one) => Configs.open(catalogue, one, cwd)),
+  );
   // If the configuration fits no binding, the first one reports why.
-  const found = (opened.find((configs) => orUndefined(() => configs.rootOf(config) && configs.named(config))) ?? opened[0])?.named(config);
+  const found = (
+    opened.find((configs) => orUndefined(() => configs.rootOf(config) && configs.named(config))) ??
+    opened[0]
+  )?.named(config);
   return found === undefined ? [] : [{ spec: found.root, config: found.config }];
 }

@@ -1,6 +1,7 @@
 /**
- * Replays recorded traces on the specification and the code. A trace contains only the specification's variables, so the replay
- * follows every state of the code that matches it, and compares all successors of both sides in each of these states.
+ * Replays recorded traces on the specification and the code. A trace contains only the
+ * specification's variables, so the replay follows every state of the code that matches it, and
+ * compares all successors of both sides in each of these states.
  */
 
 import type { Tagged } from '../../../src/core/index.ts';
@@ -27,7 +28,10 @@ import { type CodeSuccessor, type Pair, Sides } from '../compare/sides.ts';
 import { atOnce, type Waiting } from '../compare/waiting.ts';
 import { stateDifferences } from '../report/diff.ts';
 
-/** Describes where a trace goes wrong when the specification and the code agree with each other but the code cannot follow it. */
+/**
+ * Describes where a trace goes wrong when the specification and the code agree with each other but
+ * the code cannot follow it.
+ */
 export interface ReplayFailure {
   /** The 0-based position of the unreachable state. Messages count from 1, as TLC does. */
   readonly state: number;
@@ -35,12 +39,22 @@ export interface ReplayFailure {
   readonly action: string | undefined;
   /** The path up to the previous state. */
   readonly path: readonly PathStep[];
-  /** The trace's values for that state, in the specification's order. Empty if there is no state to compare them with. */
+  /**
+   * The trace's values for that state, in the specification's order. Empty if there is no state to
+   * compare them with.
+   */
   readonly expected: readonly number[];
   /** The enabled step whose result is closest to the trace's state. */
   readonly nearest: PathStep | undefined;
-  /** The specification's step that the trace takes here, if known. If the step is enabled, its result differs from the trace. */
-  readonly step?: { readonly label: string; readonly action: ActionLabel; readonly enabled: boolean };
+  /**
+   * The specification's step that the trace takes here, if known. If the step is enabled, its
+   * result differs from the trace.
+   */
+  readonly step?: {
+    readonly label: string;
+    readonly action: ActionLabel;
+    readonly enabled: boolean;
+  };
   /** The state of the code at the end of the path. */
   readonly codeState?: unknown;
   /** Set if the specification allows the step, and the code makes another choice. */
@@ -55,7 +69,9 @@ export interface TraceOutcome {
   readonly message: string | undefined;
   readonly failure: ReplayFailure | undefined;
   readonly divergence: Divergence | undefined;
-  /** The 1-based number of the state where the replay failed. `line` is its line in the trace file. */
+  /**
+   * The 1-based number of the state where the replay failed. `line` is its line in the trace file.
+   */
   readonly stateNumber?: number;
   readonly line?: number;
 }
@@ -64,7 +80,10 @@ export interface TraceResult extends TraceOutcome {
   readonly name: string;
 }
 
-/** The outcome for all traces. `states`, `transitions` and `actions` count only what the traces visited. */
+/**
+ * The outcome for all traces. `states`, `transitions` and `actions` count only what the traces
+ * visited.
+ */
 export interface ReplayResult extends LockstepResult {
   readonly traces: readonly TraceResult[];
 }
@@ -75,15 +94,24 @@ export interface NamedTrace {
   readonly trace: RecordedTrace;
   /** ITF numbers states from 0, so messages about an ITF trace also give that index. */
   readonly isItf?: boolean;
-  /** Maps an action name of a modified specification to ours. Returns undefined if any action may take the step. */
+  /**
+   * Maps an action name of a modified specification to ours. Returns undefined if any action may
+   * take the step.
+   */
   readonly actionFor?: (name: string) => string | undefined;
-  /** Finds the step that should lead to a position when the trace omits its name or parameters. Only used to explain a failure. */
+  /**
+   * Finds the step that should lead to a position when the trace omits its name or parameters. Only
+   * used to explain a failure.
+   */
   readonly stepTo?: (position: number) => ActionLabel | undefined;
 }
 
 /** How to follow a trace. A hidden step is a step of the code that changes no variable. */
 export interface Following {
-  /** If true, the code takes one hidden step wherever the trace repeats a state. Otherwise it takes any number of them anywhere. */
+  /**
+   * If true, the code takes one hidden step wherever the trace repeats a state. Otherwise it takes
+   * any number of them anywhere.
+   */
   readonly isExact: boolean;
   /** The replay gives up if more states of the code than this match one state of the trace. */
   readonly limit: number;
@@ -94,7 +122,10 @@ export const FREELY: Following = { isExact: false, limit: 10_000 };
 /** The cache is limited by its number of successors, because they use most of the memory. */
 const MAX_CACHED = 1 << 19;
 
-/** Replays traces on one model. Comparisons are cached, so a state that several traces visit is compared once. */
+/**
+ * Replays traces on one model. Comparisons are cached, so a state that several traces visit is
+ * compared once.
+ */
 export class Replayer<S, A extends Tagged> {
   readonly sides: Sides<S, A>;
   /** After a failed comparison, this holds the mismatches. */
@@ -108,7 +139,9 @@ export class Replayer<S, A extends Tagged> {
   constructor(program: Program, binding: Binding<S, A>) {
     this.sides = new Sides(program, binding);
     this.check = pairCheck(this.sides);
-    this.names = countsActions(this.sides) ? this.sides.actionTypes : this.sides.named.map(({ name }) => name);
+    this.names = countsActions(this.sides)
+      ? this.sides.actionTypes
+      : this.sides.named.map(({ name }) => name);
   }
 
   /** Replays the traces. The iterable may read them lazily. @throws LayoutMismatch, TlaError */
@@ -122,14 +155,19 @@ export class Replayer<S, A extends Tagged> {
     const results: TraceResult[] = [];
     for (const trace of traces) {
       const outcome =
-        'pairs' in initial ? yield* new Replay(this, taken, trace, following).run(initial.pairs) : startsApart(initial.divergence);
+        'pairs' in initial
+          ? yield* new Replay(this, taken, trace, following).run(initial.pairs)
+          : startsApart(initial.divergence);
       results.push({ name: trace.name, ...outcome });
     }
     const limits = sides.isOneWay ? ({ oneWay: true } as const) : {};
     return { ...summary(results), ...limits, actions: taken, seconds: seconds() };
   }
 
-  /** Returns a pair's successors, or undefined if the two sides differ. @throws TlaError if the specification cannot be evaluated */
+  /**
+   * Returns a pair's successors, or undefined if the two sides differ.
+   * @throws TlaError if the specification cannot be evaluated
+   */
   successors(pair: Pair<S>): readonly CodeSuccessor<S, A>[] | undefined {
     const key = pairKey(pair);
     const known = this.known.get(key);
@@ -149,18 +187,36 @@ export class Replayer<S, A extends Tagged> {
 }
 
 function startsApart(divergence: Divergence): TraceOutcome {
-  return { verdict: 'divergent', steps: 0, message: divergence.message, failure: undefined, divergence };
+  return {
+    verdict: 'divergent',
+    steps: 0,
+    message: divergence.message,
+    failure: undefined,
+    divergence,
+  };
 }
 
 /** Replays traces. @throws LayoutMismatch (see `withProgram`), TlaError */
-export function replay<S, A extends Tagged>(program: Program, binding: Binding<S, A>, traces: readonly NamedTrace[]): ReplayResult {
+export function replay<S, A extends Tagged>(
+  program: Program,
+  binding: Binding<S, A>,
+  traces: readonly NamedTrace[],
+): ReplayResult {
   // This function cannot wait for a live system or close it.
-  if (binding.start !== undefined) throw usageError('`replay` needs a binding of pure functions. For a live binding, use `expectReplay`');
+  if (binding.start !== undefined)
+    throw usageError(
+      '`replay` needs a binding of pure functions. For a live binding, use `expectReplay`',
+    );
   return atOnce(new Replayer(program, binding).run(traces));
 }
 
-/** Combines the outcomes. A divergence between specification and code takes priority over a trace that neither can follow. */
-export function summary(results: readonly TraceResult[]): Omit<ReplayResult, 'actions' | 'seconds'> {
+/**
+ * Combines the outcomes. A divergence between specification and code takes priority over a trace
+ * that neither can follow.
+ */
+export function summary(
+  results: readonly TraceResult[],
+): Omit<ReplayResult, 'actions' | 'seconds'> {
   const worst =
     results.find((r) => r.divergence !== undefined) ??
     results.find((r) => r.verdict === 'divergent') ??
@@ -173,7 +229,10 @@ export function summary(results: readonly TraceResult[]): Omit<ReplayResult, 'ac
     transitions: sumOf(results, (r) => r.steps),
     depth: results.reduce((most, r) => Math.max(most, r.steps + 1), 0),
     divergence: worst?.divergence,
-    message: results.length === 0 ? 'there is no trace to replay' : worst && `${worst.name}: ${worst.message}`,
+    message:
+      results.length === 0
+        ? 'there is no trace to replay'
+        : worst && `${worst.name}: ${worst.message}`,
     traces: results,
   };
 }
@@ -181,7 +240,10 @@ export function summary(results: readonly TraceResult[]): Omit<ReplayResult, 'ac
 /** A live system runs the actions of this many states at once. */
 const BATCH = 64;
 
-/** One state of the trace. Its values are in the trace's notation, in the order of the specification's variables. */
+/**
+ * One state of the trace. Its values are in the trace's notation, in the order of the
+ * specification's variables.
+ */
 interface Target {
   readonly position: number;
   readonly action: ItfAction | undefined;
@@ -214,7 +276,9 @@ interface Closure<S, A> {
 }
 
 /** The next candidates, or the end of the replay. */
-type Progress<S, A> = { readonly candidates: readonly Reached<S, A>[] } | { readonly outcome: TraceOutcome };
+type Progress<S, A> =
+  | { readonly candidates: readonly Reached<S, A>[] }
+  | { readonly outcome: TraceOutcome };
 
 /** Follows one trace. */
 class Replay<S, A extends Tagged> {
@@ -230,7 +294,12 @@ class Replay<S, A extends Tagged> {
   private readonly notation: Notation;
   private steps = 0;
 
-  constructor(replayer: Replayer<S, A>, taken: Map<string, number>, named: NamedTrace, following: Following) {
+  constructor(
+    replayer: Replayer<S, A>,
+    taken: Map<string, number>,
+    named: NamedTrace,
+    following: Following,
+  ) {
     this.following = following;
     this.sides = replayer.sides;
     this.taken = taken;
@@ -245,16 +314,19 @@ class Replay<S, A extends Tagged> {
     if (shapeError !== undefined) return this.outcome('divergent', shapeError);
     let candidates: readonly Reached<S, A>[] = [];
     for (const target of this.targets(trace)) {
-      const progress = target.position === 0 ? this.begin(initial, target) : yield* this.step(candidates, target);
+      const progress =
+        target.position === 0 ? this.begin(initial, target) : yield* this.step(candidates, target);
       if ('outcome' in progress) return progress.outcome;
       candidates = progress.candidates;
       [this.at] = candidates;
       this.position = target.position;
     }
-    // The last state's successors are compared too, because the trace of a divergence ends just before the step that differs.
+    // The last state's successors are compared too, because the trace of a divergence ends just
+    // before the step that differs.
     const last = yield* this.closure(candidates);
     if ('outcome' in last) return last.outcome;
-    if (this.steps === 0) return this.outcome('incomplete', 'the trace has no step, so nothing was compared');
+    if (this.steps === 0)
+      return this.outcome('incomplete', 'the trace has no step, so nothing was compared');
     return this.outcome('identical', undefined);
   }
 
@@ -264,7 +336,8 @@ class Replay<S, A extends Tagged> {
     const missing = variables.filter((v) => !trace.vars.includes(v));
     if (missing.length > 0) return `the trace lacks the variables ${missing.join(', ')}`;
     const unknown = trace.vars.filter((v) => !variables.includes(v));
-    if (unknown.length > 0) return `the trace has variables that the specification lacks: ${unknown.join(', ')}`;
+    if (unknown.length > 0)
+      return `the trace has variables that the specification lacks: ${unknown.join(', ')}`;
     const start = trace.states[0]?.index ?? 0;
     const gap = trace.states.findIndex((s, i) => s.index - start !== i);
     if (gap >= 0)
@@ -274,18 +347,33 @@ class Replay<S, A extends Tagged> {
 
   private targets(trace: RecordedTrace): readonly Target[] {
     const order = this.sides.variables.map((v) => trace.vars.indexOf(v));
-    const valuesOf = (s: RecordedTrace['states'][number]): readonly number[] => order.flatMap((i) => s.values[i] ?? []);
-    const targets = trace.states.map((s, position): Target => ({ position, action: s.action, values: valuesOf(s) }));
+    const valuesOf = (s: RecordedTrace['states'][number]): readonly number[] =>
+      order.flatMap((i) => s.values[i] ?? []);
+    const targets = trace.states.map(
+      (s, position): Target => ({ position, action: s.action, values: valuesOf(s) }),
+    );
     const back = trace.loop === undefined ? undefined : targets[trace.loop];
-    return back === undefined ? targets : [...targets, { position: targets.length, action: undefined, values: back.values }];
+    return back === undefined
+      ? targets
+      : [...targets, { position: targets.length, action: undefined, values: back.values }];
   }
 
   private begin(initial: readonly Pair<S>[], target: Target): Progress<S, A> {
-    const candidates = initial.filter((p) => this.isAt(p, target)).map((pair) => ({ pair, from: undefined }));
+    const candidates = initial
+      .filter((p) => this.isAt(p, target))
+      .map((pair) => ({ pair, from: undefined }));
     if (candidates.length > 0) return { candidates };
     const failure = this.failure(target, this.nearest(initial, target));
-    if (this.mayChoose() && initialStatesOf(this.sides.program).some((values) => this.isAt({ values }, target)))
-      return { outcome: this.notChosen(`the specification may start in ${this.stateText(0)}, but the code does not`, failure) };
+    if (
+      this.mayChoose() &&
+      initialStatesOf(this.sides.program).some((values) => this.isAt({ values }, target))
+    )
+      return {
+        outcome: this.notChosen(
+          `the specification may start in ${this.stateText(0)}, but the code does not`,
+          failure,
+        ),
+      };
     return { outcome: this.failed(`${this.stateText(0)} is not an initial state`, failure) };
   }
 
@@ -293,22 +381,33 @@ class Replay<S, A extends Tagged> {
     const closure = yield* this.closure(from);
     if ('outcome' in closure) return closure;
     const { reached, successors } = closure;
-    const wanted = successors.filter(({ pair }) => this.fits(pair.label, target) && this.isAt(pair, target));
+    const wanted = successors.filter(
+      ({ pair }) => this.fits(pair.label, target) && this.isAt(pair, target),
+    );
     const first = wanted.find(({ pair }) => pair.label !== STUTTER);
-    for (const name of first === undefined ? [] : namesOf(this.sides, first.pair)) this.taken.set(name, (this.taken.get(name) ?? 0) + 1);
-    // A step without an action name may be a stuttering step, which every specification allows. Code may also skip a step that changes nothing.
+    for (const name of first === undefined ? [] : namesOf(this.sides, first.pair))
+      this.taken.set(name, (this.taken.get(name) ?? 0) + 1);
+    // A step without an action name may be a stuttering step, which every specification allows.
+    // Code may also skip a step that changes nothing.
     const same = reached.filter(({ pair }) => this.isAt(pair, target));
     // The trace of a race may consist of hidden steps only.
     if (wanted.length > 0 || (this.sides.running !== undefined && same.length > 1)) this.steps += 1;
-    const mayStay = this.actionOf(target) === undefined || (same.length > 0 && wanted.length === 0 && this.allowed(target) !== undefined);
+    const mayStay =
+      this.actionOf(target) === undefined ||
+      (same.length > 0 && wanted.length === 0 && this.allowed(target) !== undefined);
     const candidates = distinct([...wanted, ...(mayStay ? same : [])]);
     if (candidates.length > 0) return { candidates };
     const steps = successors.map(({ pair }) => pair).filter(({ label }) => label !== STUTTER);
     return { outcome: this.stuck(steps, target) };
   }
 
-  /** Compares both sides in each candidate. Unless the replay is exact, it also compares every state that hidden steps reach. */
-  private *closure(from: readonly Reached<S, A>[]): Waiting<Closure<S, A> | { readonly outcome: TraceOutcome }> {
+  /**
+   * Compares both sides in each candidate. Unless the replay is exact, it also compares every state
+   * that hidden steps reach.
+   */
+  private *closure(
+    from: readonly Reached<S, A>[],
+  ): Waiting<Closure<S, A> | { readonly outcome: TraceOutcome }> {
     const { replayer, sides, position } = this;
     const reached = [...distinct(from)];
     const known = new Set(reached.map(({ pair }) => pairKey(pair)));
@@ -316,7 +415,12 @@ class Replay<S, A extends Tagged> {
     const { limit, isExact } = this.following;
     for (const [i, one] of reached.entries()) {
       if (reached.length > limit)
-        return { outcome: this.outcome('incomplete', `more than ${limit} states of the code match one state of the trace`) };
+        return {
+          outcome: this.outcome(
+            'incomplete',
+            `more than ${limit} states of the code match one state of the trace`,
+          ),
+        };
       if (sides.running?.isPrepared(one.pair.state) === false)
         yield* sides.running.prepare(reached.slice(i, i + BATCH).map(({ pair }) => pair.state));
       const found = replayer.successors(one.pair);
@@ -324,7 +428,9 @@ class Replay<S, A extends Tagged> {
         const { mismatches, successors: taken } = replayer.check;
         const divergence = divergenceOf(sides, one.pair, this.pathTo(one), mismatches, taken);
         const message = `${divergence.message}; this is ${this.stateText(position)}`;
-        return { outcome: { ...this.outcome('divergent', message), divergence, ...this.placeOf(position) } };
+        return {
+          outcome: { ...this.outcome('divergent', message), divergence, ...this.placeOf(position) },
+        };
       }
       for (const pair of found) {
         if (pair.label !== STUTTER || isExact) successors.push({ pair, from: one });
@@ -344,8 +450,14 @@ class Replay<S, A extends Tagged> {
   }
 
   /** Returns true if a state matches the trace's state. */
-  private isAt({ values: own }: { readonly values: readonly number[] }, { values }: Target): boolean {
-    return own.length === values.length && values.every((recorded, i) => this.notation.matches(recorded, own[i] ?? -1));
+  private isAt(
+    { values: own }: { readonly values: readonly number[] },
+    { values }: Target,
+  ): boolean {
+    return (
+      own.length === values.length &&
+      values.every((recorded, i) => this.notation.matches(recorded, own[i] ?? -1))
+    );
   }
 
   /** True if the code may leave out steps of the specification without a divergence. */
@@ -353,7 +465,10 @@ class Replay<S, A extends Tagged> {
     return this.sides.running !== undefined || this.sides.relation === 'refines';
   }
 
-  /** Returns the label of a step to the trace's next state that the specification allows and the code may leave out. */
+  /**
+   * Returns the label of a step to the trace's next state that the specification allows and the
+   * code may leave out.
+   */
   private allowed(target: Target): number | undefined {
     const { sides, at } = this;
     if (at === undefined || !this.mayChoose()) return undefined;
@@ -365,12 +480,16 @@ class Replay<S, A extends Tagged> {
 
   /** Returns the specification's action for the step that the trace names. */
   private actionOf({ action }: Target): ItfAction | undefined {
-    if (action === undefined || this.taken.has(action.name) || this.named.actionFor === undefined) return action;
+    if (action === undefined || this.taken.has(action.name) || this.named.actionFor === undefined)
+      return action;
     const name = this.named.actionFor(action.name);
     return name === undefined ? undefined : { ...action, name };
   }
 
-  /** Returns true if the label matches the step that the trace names. If the trace gives no parameters, any parameters match. */
+  /**
+   * Returns true if the label matches the step that the trace names. If the trace gives no
+   * parameters, any parameters match.
+   */
   private fits(label: number, target: Target): boolean {
     const action = this.actionOf(target);
     if (action === undefined) return true;
@@ -379,7 +498,8 @@ class Replay<S, A extends Tagged> {
     const isNamed = (own: ActionLabel | undefined): boolean =>
       own?.name === name &&
       (parameters.length === 0 ||
-        (parameters.length === own.parameters.length && own.parameters.every((p, i) => notation.matches(parameters[i] ?? -1, p.value))));
+        (parameters.length === own.parameters.length &&
+          own.parameters.every((p, i) => notation.matches(parameters[i] ?? -1, p.value))));
     if (sides.running === undefined) return isNamed(sides.action(label));
     // A live binding and the trace may name the same step after different definitions.
     return sides
@@ -395,7 +515,8 @@ class Replay<S, A extends Tagged> {
     const labels = [...sides.instanceOfLabel.keys()].filter((label) => this.fits(label, target));
     if (labels.length < 2) return labels[0];
     const meant = this.named.stepTo?.(target.position);
-    const key = (action: ActionLabel | undefined): string => [action?.name, action?.parameters.map((p) => p.value)].join();
+    const key = (action: ActionLabel | undefined): string =>
+      [action?.name, action?.parameters.map((p) => p.value)].join();
     return labels.find((label) => key(sides.action(label)) === key(meant));
   }
 
@@ -404,30 +525,45 @@ class Replay<S, A extends Tagged> {
     const allowed = this.allowed(target);
     const label = allowed ?? this.labelOf(target);
     const action = label === undefined ? undefined : this.sides.action(label);
-    const enabled = successors.filter((c) => (label === undefined ? this.fits(c.label, target) : c.label === label));
-    // If the trace names a disabled step, another step is suggested only if it leads to the same state.
-    const others = label === undefined ? successors : successors.filter((c) => this.isAt(c, target));
+    const enabled = successors.filter((c) =>
+      label === undefined ? this.fits(c.label, target) : c.label === label,
+    );
+    // If the trace names a disabled step, another step is suggested only if it leads to the same
+    // state.
+    const others =
+      label === undefined ? successors : successors.filter((c) => this.isAt(c, target));
     const nearest = this.nearest(enabled.length > 0 ? enabled : others, target);
     const failure = this.failure(target, nearest);
     if (allowed !== undefined) {
-      const how = enabled.length > 0 ? 'chooses another result' : 'does not take it as a single step';
+      const how =
+        enabled.length > 0 ? 'chooses another result' : 'does not take it as a single step';
       const step = `${this.sides.labelText(allowed)}, the step to ${this.stateText(target.position)}`;
       return this.notChosen(`the specification allows ${step}, but the code ${how}`, failure);
     }
     const message = this.stuckMessage(target, enabled.length > 0, nearest, label);
     if (label === undefined || action === undefined) return this.failed(message, failure);
-    return this.failed(message, { ...failure, step: { label: this.sides.labelText(label), action, enabled: enabled.length > 0 } });
+    return this.failed(message, {
+      ...failure,
+      step: { label: this.sides.labelText(label), action, enabled: enabled.length > 0 },
+    });
   }
 
-  private stuckMessage(target: Target, enabled: boolean, nearest: PathStep | undefined, label: number | undefined): string {
+  private stuckMessage(
+    target: Target,
+    enabled: boolean,
+    nearest: PathStep | undefined,
+    label: number | undefined,
+  ): string {
     const state = this.stateText(target.position);
     const action = this.actionOf(target);
     const near = nearest?.label === undefined ? '' : `; the nearest enabled step: ${nearest.label}`;
     const own = label === undefined ? undefined : this.sides.labelText(label);
     const step = target.action === undefined ? own : this.stepText(target.action);
-    if (step === undefined || (action ?? own) === undefined) return `no step leads to ${state}${near}`;
+    if (step === undefined || (action ?? own) === undefined)
+      return `no step leads to ${state}${near}`;
     if (enabled) return `${step} does not lead to ${state}`;
-    if (action === undefined || this.taken.has(action.name)) return `${step}, the step to ${state}, is not enabled${near}`;
+    if (action === undefined || this.taken.has(action.name))
+      return `${step}, the step to ${state}, is not enabled${near}`;
     return `the step to ${state} is ${step}; ${this.sides.program.model.module.name} has no such action`;
   }
 
@@ -436,7 +572,10 @@ class Replay<S, A extends Tagged> {
     const { trace, isItf } = this.named;
     const { line } = this.placeOf(position);
     const index = isItf === true ? trace.states[position]?.index : undefined;
-    const places = [...(line === undefined ? [] : [`line ${line}`]), ...(index === undefined ? [] : [`ITF index ${index}`])];
+    const places = [
+      ...(line === undefined ? [] : [`line ${line}`]),
+      ...(index === undefined ? [] : [`ITF index ${index}`]),
+    ];
     return `state ${position + 1} of the trace${places.length === 0 ? '' : ` (${places.join(', ')})`}`;
   }
 
@@ -473,8 +612,14 @@ class Replay<S, A extends Tagged> {
   private nearest(pairs: readonly Reached<S, A>['pair'][], target: Target): PathStep | undefined {
     const { program, variables } = this.sides;
     const distance = ({ values }: Pair<S>): number =>
-      stateDifferences(program.model.heap, variables, this.valuesLike(target.values, values), values).length;
-    const other = (p: Reached<S, A>['pair']): number => ('label' in p && this.sides.action(p.label)?.name === target.action?.name ? 0 : 1);
+      stateDifferences(
+        program.model.heap,
+        variables,
+        this.valuesLike(target.values, values),
+        values,
+      ).length;
+    const other = (p: Reached<S, A>['pair']): number =>
+      'label' in p && this.sides.action(p.label)?.name === target.action?.name ? 0 : 1;
     const ranked = pairs
       .map((p) => ({ p, distance: distance(p), other: other(p) }))
       .sort((a, b) => a.distance - b.distance || a.other - b.other);
@@ -499,12 +644,18 @@ function distinct<S, A>(all: readonly Reached<S, A>[]): readonly Reached<S, A>[]
   return uniqueBy(all, ({ pair }) => pairKey(pair));
 }
 
-/** True if steps are counted under the names of the code's actions, and not under the specification's names. */
+/**
+ * True if steps are counted under the names of the code's actions, and not under the
+ * specification's names.
+ */
 function countsActions<S, A extends Tagged>({ relation, running }: Sides<S, A>): boolean {
   return relation === 'refines' && running === undefined;
 }
 
 /** Returns the names under which a step is counted. */
-function namesOf<S, A extends Tagged>(sides: Sides<S, A>, c: CodeSuccessor<S, A>): readonly string[] {
+function namesOf<S, A extends Tagged>(
+  sides: Sides<S, A>,
+  c: CodeSuccessor<S, A>,
+): readonly string[] {
   return countsActions(sides) ? [c.action.type] : c.claim.steps.map(({ name }) => name);
 }

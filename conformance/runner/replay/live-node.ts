@@ -1,12 +1,19 @@
 /**
- * Replays traces on a live system. Each trace first runs on a system of its own, so the result does not depend on the binding's key. Steps
- * that change no variable, such as the completion of an await, are added only if the code cannot follow the trace without them.
+ * Replays traces on a live system. Each trace first runs on a system of its own, so the result does
+ * not depend on the binding's key. Steps that change no variable, such as the completion of an
+ * await, are added only if the code cannot follow the trace without them.
  */
 
 import type { Program } from '../../checker/index.ts';
 import { type LiveBinding, startedBinding } from '../adapters/binding.ts';
 import { confirm, unconfirmed } from '../adapters/confirm.ts';
-import { type Action, type Driver, isFailure, type Reply, type Request } from '../adapters/contract.ts';
+import {
+  type Action,
+  type Driver,
+  isFailure,
+  type Reply,
+  type Request,
+} from '../adapters/contract.ts';
 import { type Edge, Unfinished } from '../adapters/graph.ts';
 import { digest } from '../adapters/key.ts';
 import { type Description, LiveModel } from '../adapters/model.ts';
@@ -14,9 +21,19 @@ import { IN_A_RACE } from '../adapters/race-report.ts';
 import { isAboutAllPaths } from '../adapters/stuck.ts';
 import { uncalledActions } from '../adapters/uncalled.ts';
 import { finished, type Waiting } from '../compare/waiting.ts';
-import { type Following, FREELY, type NamedTrace, Replayer, type ReplayResult, summary } from './index.ts';
+import {
+  type Following,
+  FREELY,
+  type NamedTrace,
+  Replayer,
+  type ReplayResult,
+  summary,
+} from './index.ts';
 
-/** A trace does not name its hidden steps, so each one multiplies the paths to run. Races have many hidden steps, and their paths are slow. */
+/**
+ * A trace does not name its hidden steps, so each one multiplies the paths to run. Races have many
+ * hidden steps, and their paths are slow.
+ */
 const MAX_PATHS = 2_000;
 const MAX_RACING_PATHS = 100;
 
@@ -42,8 +59,12 @@ export class LiveReplayer {
     const { races } = this.binding.live;
     const description = trace.trace.description ?? '';
     if (isAboutAllPaths(description))
-      return incomplete(trace, 'only a search can show that a call never returns, so run `conform` without a trace');
-    if (races !== undefined && description.startsWith(IN_A_RACE)) return this.other('races', races).run(trace);
+      return incomplete(
+        trace,
+        'only a search can show that a call never returns, so run `conform` without a trace',
+      );
+    if (races !== undefined && description.startsWith(IN_A_RACE))
+      return this.other('races', races).run(trace);
     try {
       return await finished(this.attempts(trace));
     } catch (error) {
@@ -67,23 +88,32 @@ export class LiveReplayer {
   private *attempts(trace: NamedTrace): Waiting<ReplayResult> {
     const { hasRaces } = this.binding.live;
     const alone = this.start(false);
-    const result = yield* replayed(alone, trace, { isExact: true, limit: hasRaces ? MAX_RACING_PATHS : MAX_PATHS });
+    const result = yield* replayed(alone, trace, {
+      isExact: true,
+      limit: hasRaces ? MAX_RACING_PATHS : MAX_PATHS,
+    });
     if (result.verdict !== 'identical' && uncalledActions(this.program, alone.model).length > 0) {
-      const renamed = yield* this.other('callers', { ...this.binding.live, namesCallers: true }).attempts(trace);
+      const renamed = yield* this.other('callers', {
+        ...this.binding.live,
+        namesCallers: true,
+      }).attempts(trace);
       if (renamed.transitions > result.transitions) return renamed;
     }
-    // A call that awaits is judged only after its hidden steps. Without a key, there are no hidden states to search.
+    // A call that awaits is judged only after its hidden steps. Without a key, there are no hidden
+    // states to search.
     const isOpen = hasRaces ? result.divergence === undefined : result.verdict === 'incomplete';
     if (!isOpen || !alone.hasKey()) return result;
     this.merged ??= this.start(true);
     const { merged } = this;
-    // The trace of a race lists every step. Following it exactly finds the same divergence, and not another one nearby.
+    // The trace of a race lists every step. Following it exactly finds the same divergence, and not
+    // another one nearby.
     const exact = yield* replayed(merged, trace, { ...FREELY, isExact: true });
     const last = exact.divergence === undefined ? yield* replayed(merged, trace, FREELY) : exact;
     if (last.divergence === undefined) return last;
     // A model tests owed steps only once, so the next trace would miss this divergence.
     this.merged = undefined;
-    if ((yield* confirm(merged.model, last.divergence)) !== undefined) throw unconfirmed(last.divergence);
+    if ((yield* confirm(merged.model, last.divergence)) !== undefined)
+      throw unconfirmed(last.divergence);
     return last;
   }
 
@@ -99,7 +129,9 @@ export class LiveReplayer {
           hasKey ||= replies.some(({ state }) => !isFailure(state) && state.key !== undefined);
           return isMerged
             ? replies
-            : requests.flatMap((request, i) => keyedByPath(request, replies[i], binding.live.network !== undefined));
+            : requests.flatMap((request, i) =>
+                keyedByPath(request, replies[i], binding.live.network !== undefined),
+              );
         },
         get pending() {
           return shared.pending;
@@ -116,13 +148,21 @@ export class LiveReplayer {
       { ...binding.live, driver },
       { root, detectsGrowth: isMerged, keepsAllKeys: !isMerged, maxMoves: Infinity },
     );
-    return { model, replayer: new Replayer(program, startedBinding(binding, model)), hasKey: () => hasKey };
+    return {
+      model,
+      replayer: new Replayer(program, startedBinding(binding, model)),
+      hasKey: () => hasKey,
+    };
   }
 }
 
 function incomplete({ name }: NamedTrace, message: string): ReplayResult {
   const outcome = { steps: 0, message, failure: undefined, divergence: undefined };
-  return { ...summary([{ name, verdict: 'incomplete', ...outcome }]), actions: new Map(), seconds: 0 };
+  return {
+    ...summary([{ name, verdict: 'incomplete', ...outcome }]),
+    actions: new Map(),
+    seconds: 0,
+  };
 }
 
 interface Started {
@@ -131,27 +171,50 @@ interface Started {
   hasKey(): boolean;
 }
 
-function* replayed({ model, replayer }: Started, trace: NamedTrace, following: Following): Waiting<ReplayResult> {
+function* replayed(
+  { model, replayer }: Started,
+  trace: NamedTrace,
+  following: Following,
+): Waiting<ReplayResult> {
   const result = yield* replayer.run([trace], following);
-  const doubts = [model.graph.options.driver.pending, model.uncompared].filter((doubt) => doubt !== undefined);
+  const doubts = [model.graph.options.driver.pending, model.uncompared].filter(
+    (doubt) => doubt !== undefined,
+  );
   const notTried = model.graph.options.driver.notTried?.(model.description.hasRaces) ?? [];
-  const live = { ...model.variables.summary(), notTried, limits: [...doubts, ...model.limits()], neverTaken: [], deviations: {} };
+  const live = {
+    ...model.variables.summary(),
+    notTried,
+    limits: [...doubts, ...model.limits()],
+    neverTaken: [],
+    deviations: {},
+  };
   return { ...result, live, ...(model.isOneWay ? { oneWay: true } : {}) };
 }
 
 /**
  * Adds the path to each key, so that no two states are merged.
- * @param hasNetwork if true, an action that leaves the key and the variables unchanged keeps its state, because its claimed steps are not meant to be checked
+ * @param hasNetwork if true, an action that leaves the key and the variables unchanged keeps its
+ *   state, because its claimed steps are not meant to be checked
  */
-function keyedByPath({ path }: Request, reply: Reply | undefined, hasNetwork: boolean): readonly Reply[] {
+function keyedByPath(
+  { path }: Request,
+  reply: Reply | undefined,
+  hasNetwork: boolean,
+): readonly Reply[] {
   if (reply === undefined) return [];
   const { state, next } = reply;
   const keyed = (seen: Reply['state'], actions: readonly Action[]): Reply['state'] =>
     isFailure(seen) || (hasNetwork && seen.key === undefined)
       ? seen
       : { ...seen, key: `${seen.key ?? ''} ${digest(JSON.stringify(actions))}` };
-  const identity = (seen: Reply['state']): string => JSON.stringify(isFailure(seen) ? null : [seen.key, seen.variables]);
+  const identity = (seen: Reply['state']): string =>
+    JSON.stringify(isFailure(seen) ? null : [seen.key, seen.variables]);
   const pathTo = ({ action, seen }: Reply['next'][number]): readonly Action[] =>
     hasNetwork && identity(seen) === identity(state) ? path : [...path, action];
-  return [{ state: keyed(state, path), next: next.map((tried) => ({ ...tried, seen: keyed(tried.seen, pathTo(tried)) })) }];
+  return [
+    {
+      state: keyed(state, path),
+      next: next.map((tried) => ({ ...tried, seen: keyed(tried.seen, pathTo(tried)) })),
+    },
+  ];
 }

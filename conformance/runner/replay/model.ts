@@ -1,4 +1,7 @@
-/** One model that traces are replayed on. Its programs are compiled when they are first needed, and serve all traces. */
+/**
+ * One model that traces are replayed on. Its programs are compiled when they are first needed, and
+ * serve all traces.
+ */
 
 import type { Tagged } from '../../../src/core/index.ts';
 import {
@@ -33,22 +36,36 @@ import { LiveReplayer } from './live-node.ts';
 
 export interface Configured {
   readonly selected: Selected;
-  /** The paths of the binding's specification and of the configuration, as the user would type them. */
+  /**
+   * The paths of the binding's specification and of the configuration, as the user would type them.
+   */
   readonly spec: string;
   readonly config: string;
-  /** The module that a model checker needs for this configuration: the specification, or a module that extends it. */
+  /**
+   * The module that a model checker needs for this configuration: the specification, or a module
+   * that extends it.
+   */
   readonly root: string;
   /** The binding's specification with the constants of the configuration. */
   readonly model: Model;
   /** The configuration's properties, such as `invariant TypeOK`. A replay checks none of them. */
   readonly unused: readonly string[];
-  /** The changes that the configuration makes to the specification, such as `Restart <- RestartForgetsVote`. `model` does not have them. */
+  /**
+   * The changes that the configuration makes to the specification, such as
+   * `Restart <- RestartForgetsVote`. `model` does not have them.
+   */
   readonly changes: readonly string[];
-  /** The specification with these changes, in the same heap. Undefined if there are none, or if its module was not found. */
+  /**
+   * The specification with these changes, in the same heap. Undefined if there are none, or if its
+   * module was not found.
+   */
   readonly changed: Model | undefined;
 }
 
-/** Compiles a program that keeps each variable as one value, so that any value in a trace fits its layout. */
+/**
+ * Compiles a program that keeps each variable as one value, so that any value in a trace fits its
+ * layout.
+ */
 function plainProgram(model: Model, coverage: Counted = false): Program {
   return KeptProgram.ofValues(withoutProperties(model), { coverage }).run((program) => program);
 }
@@ -61,7 +78,10 @@ function follower(model: Model, stepping: () => Program): (trace: RecordedTrace)
 export class ReplayModel {
   readonly about: Configured;
   readonly program: () => Program;
-  /** Follows a trace in the binding's specification. `followChanged` does the same in the changed specification. */
+  /**
+   * Follows a trace in the binding's specification. `followChanged` does the same in the changed
+   * specification.
+   */
   readonly follow: (trace: RecordedTrace) => Fit;
   readonly followChanged: ((trace: RecordedTrace) => Fit) | undefined;
   private readonly compared: () => Program;
@@ -85,10 +105,17 @@ export class ReplayModel {
     this.followChanged = changed && follower(changed, changedProgram);
     this.compared = coverage === false ? this.program : once(() => plainProgram(model, coverage));
     this.replayer = once(() =>
-      selected.binding.open((binding): Pick<Replayer<unknown, Tagged>, 'run'> => new Replayer(this.compared(), binding)),
+      selected.binding.open(
+        (binding): Pick<Replayer<unknown, Tagged>, 'run'> => new Replayer(this.compared(), binding),
+      ),
     );
     const { heap, modelValues, module } = model;
-    this.reading = { heap, modelValues, variables: new Set(module.variables.map((v) => v.name)), texts: new KnownTexts() };
+    this.reading = {
+      heap,
+      modelValues,
+      variables: new Set(module.variables.map((v) => v.name)),
+      texts: new KnownTexts(),
+    };
   }
 
   /** @throws TlaError `usage` if a value of the trace is not a value of this model */
@@ -96,7 +123,10 @@ export class ReplayModel {
     return trace.decode(this.reading);
   }
 
-  /** Converts a trace that fits the model to plain values. The specification supplies the names and parameters that the trace lacks. */
+  /**
+   * Converts a trace that fits the model to plain values. The specification supplies the names and
+   * parameters that the trace lacks.
+   */
   plain(trace: RecordedTrace, { steps, states }: Fit): PlainTrace | undefined {
     const program = this.program();
     const { model, instances } = program;
@@ -106,31 +136,55 @@ export class ReplayModel {
     const named = states.map((values, index) => {
       const own = trace.states[index]?.action;
       // Handlers may have other names than the checker gives to a step.
-      const found = labels === instances || index === 0 ? [] : successorsOf(program, states[index - 1] ?? []);
+      const found =
+        labels === instances || index === 0 ? [] : successorsOf(program, states[index - 1] ?? []);
       const fitting = found.filter((next) => next.values.every((value, i) => value === values[i]));
-      const taken = fitting.find(({ instance }) => instances[instance]?.name === own?.name) ?? (steps[index] && fitting[0]);
+      const taken =
+        fitting.find(({ instance }) => instances[instance]?.name === own?.name) ??
+        (steps[index] && fitting[0]);
       const step = labels[taken?.instance ?? -1] ?? steps[index];
       const like = own && examples.get(own.name);
-      if (own === undefined || like === undefined || (own.name === step?.name && own.parameters.length === 0))
-        return { index, values, action: step && { name: step.name, parameters: step.parameters.map(({ value }) => value) } };
+      if (
+        own === undefined ||
+        like === undefined ||
+        (own.name === step?.name && own.parameters.length === 0)
+      )
+        return {
+          index,
+          values,
+          action: step && {
+            name: step.name,
+            parameters: step.parameters.map(({ value }) => value),
+          },
+        };
       const similar = own.name === step?.name ? step.parameters : like;
-      const parameters = own.parameters.map((told, i) => trace.notation?.valueLike(told, similar[i]?.value ?? model.heap.emptySeq) ?? told);
+      const parameters = own.parameters.map(
+        (told, i) =>
+          trace.notation?.valueLike(told, similar[i]?.value ?? model.heap.emptySeq) ?? told,
+      );
       return { index, values, action: { name: own.name, parameters } };
     });
     const vars = model.module.variables.map(({ name }) => name);
-    return openTraces(writeItfTrace({ vars, states: named, loop: trace.loop, description: undefined }, model.heap), 'trace')[0]?.plain?.();
+    return openTraces(
+      writeItfTrace({ vars, states: named, loop: trace.loop, description: undefined }, model.heap),
+      'trace',
+    )[0]?.plain?.();
   }
 
   async replay(trace: NamedTrace): Promise<ReplayResult> {
     const { model, selected } = this.about;
     model.run.restore();
-    if (isLive(selected.binding)) this.live ??= new LiveReplayer(this.compared(), selected.binding, this.root);
+    if (isLive(selected.binding))
+      this.live ??= new LiveReplayer(this.compared(), selected.binding, this.root);
     const result = await (this.live?.run(trace) ?? finished(this.replayer().run([trace])));
     const audit = this.audit();
     if (audit === undefined) return result;
     const before = audit.summary.states;
     if (result.verdict === 'identical') this.sample(trace.trace, audit);
-    else for (const { values } of (result.divergence ?? result.traces[0]?.failure)?.path.slice(-1) ?? []) audit.state(values);
+    else
+      for (const { values } of (result.divergence ?? result.traces[0]?.failure)?.path.slice(-1) ??
+        [])
+        audit.state(values);
     return { ...result, audit: { ...audit.summary, states: audit.summary.states - before } };
   }
 
@@ -140,7 +194,9 @@ export class ReplayModel {
     const { instances, model } = this.compared();
     const positions = model.module.variables.map(({ name }) => vars.indexOf(name));
     // A lossy format has ids of its own, so the specification supplies the values.
-    const all = notation ? this.follow(trace).states : states.map(({ values }) => positions.flatMap((position) => values[position] ?? []));
+    const all = notation
+      ? this.follow(trace).states
+      : states.map(({ values }) => positions.flatMap((position) => values[position] ?? []));
     all.forEach((values, i) => {
       if (values.length < positions.length) return;
       const instance = instances.findIndex(({ name }) => name === states[i + 1]?.action?.name);

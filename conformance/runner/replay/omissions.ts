@@ -6,9 +6,15 @@ import type { Fields } from '../adapters/contract.ts';
 import { isSequence, type Leniency } from './plain-values.ts';
 
 export class Omissions implements Leniency {
-  /** The place of each record, such as `users[*].address`. A map's keys have none, so they are compared whole. */
+  /**
+   * The place of each record, such as `users[*].address`. A map's keys have none, so they are
+   * compared whole.
+   */
   private readonly places: Map<ItfRecord, string> = new Map();
-  /** The fields that all records in a place have. Any other field may be a map's key, because ITF writes some maps as records. */
+  /**
+   * The fields that all records in a place have. Any other field may be a map's key, because ITF
+   * writes some maps as records.
+   */
   private readonly common: Map<string, ReadonlySet<string>> = new Map();
   /** Whether `read` returns a field. The first record in its place decides. */
   private readonly isShown: Map<string, boolean> = new Map();
@@ -17,7 +23,8 @@ export class Omissions implements Leniency {
   /** @param name the trace's name in errors */
   constructor({ states }: PlainTrace, name: string) {
     this.name = name;
-    for (const { variables } of states) for (const [variable, value] of Object.entries(variables)) this.survey(value, variable);
+    for (const { variables } of states)
+      for (const [variable, value] of Object.entries(variables)) this.survey(value, variable);
   }
 
   /** The fields that have been left out so far. */
@@ -48,9 +55,17 @@ export class Omissions implements Leniency {
     }
     const before = this.common.get(place);
     this.places.set(value, place);
-    this.common.set(place, new Set(Object.keys(value).filter((field) => before?.has(field) ?? true)));
+    this.common.set(
+      place,
+      new Set(Object.keys(value).filter((field) => before?.has(field) ?? true)),
+    );
     // Quint writes the missing value of a variant such as None as [].
-    if (typeof value.tag === 'string' && isEmptySequence(value.value) && Object.keys(value).length === 2) return;
+    if (
+      typeof value.tag === 'string' &&
+      isEmptySequence(value.value) &&
+      Object.keys(value).length === 2
+    )
+      return;
     for (const [field, part] of Object.entries(value)) this.survey(part, `${place}.${field}`);
   }
 }

@@ -1,13 +1,22 @@
 /**
- * Compares a live system with the states of a trace, without evaluating a specification. One system takes the steps as long as each has only
- * one possible action. Any other step is a search, which replays the path on a new system for each action.
+ * Compares a live system with the states of a trace, without evaluating a specification. One system
+ * takes the steps as long as each has only one possible action. Any other step is a search, which
+ * replays the path on a new system for each action.
  */
 import { TlaError, usageError } from '../../checker/index.ts';
 import type { TraceInFile } from '../../engines/index-node.ts';
 import { messageOf, stopwatch, uniqueBy } from '../../support/index.ts';
 import type { ItfRecord, PlainState, PlainTrace } from '../../traces/index.ts';
 import type { LiveBinding } from '../adapters/binding.ts';
-import { type Action, type Driver, type Failure, type Fields, isFailure, type Observation, type Reply } from '../adapters/contract.ts';
+import {
+  type Action,
+  type Driver,
+  type Failure,
+  type Fields,
+  isFailure,
+  type Observation,
+  type Reply,
+} from '../adapters/contract.ts';
 import { fromJson, requireActions, requireFields, toJson } from '../adapters/to-json.ts';
 import { isTraceBinding } from '../adapters/trace-binding.ts';
 import { fieldName } from '../adapters/witnesses.ts';
@@ -20,7 +29,10 @@ import { differences, isSequence, jsonText, type PlainDifference } from './plain
 /** How a replay ended. */
 interface Ending extends Pick<TraceOutcome, 'verdict' | 'message' | 'stateNumber' | 'line'> {
   /** The action whose result is nearest to a state that the code does not reach. */
-  readonly nearest?: { readonly step: string | undefined; readonly differences: readonly PlainDifference[] };
+  readonly nearest?: {
+    readonly step: string | undefined;
+    readonly differences: readonly PlainDifference[];
+  };
 }
 
 export interface PlainReplayed extends Ending {
@@ -79,7 +91,8 @@ const MAX_MATCHES = 200;
 /** The first search after this many steps causes a warning. */
 const LONG_PATH = 200;
 
-const INFERRED = 'the trace does not identify some steps, so any listed action with the right result was accepted';
+const INFERRED =
+  'the trace does not identify some steps, so any listed action with the right result was accepted';
 const ANEW = 'The code must be deterministic, and `create` must make all state anew';
 
 export class PlainReplay {
@@ -91,7 +104,9 @@ export class PlainReplay {
   private readonly setting: PlainSetting;
   private readonly driver: Driver;
   private readonly variables: readonly string[];
-  /** Undefined with a specification, because `conform` would reject a `read` that leaves out fields. */
+  /**
+   * Undefined with a specification, because `conform` would reject a `read` that leaves out fields.
+   */
   private readonly omissions: Omissions | undefined;
   /** The variables that `read` returns. The first observation decides. */
   private compared: readonly string[] = [];
@@ -107,7 +122,9 @@ export class PlainReplay {
     const { root, declared } = setting;
     const trace = declared?.followed ?? file.trace.plain?.();
     if (trace === undefined)
-      throw usageError(`${file.name} is not ITF, so it needs a specification. Name only the .itf.json files, or use liveBinding`);
+      throw usageError(
+        `${file.name} is not ITF, so it needs a specification. Name only the .itf.json files, or use liveBinding`,
+      );
     this.binding = binding;
     this.file = file;
     this.trace = trace;
@@ -115,23 +132,50 @@ export class PlainReplay {
     const { states, loop } = trace;
     const first = states[0];
     const back = states[loop ?? -1];
-    this.targets = back === undefined ? states : [...states, { ...back, action: undefined, picks: {} }];
+    this.targets =
+      back === undefined ? states : [...states, { ...back, action: undefined, picks: {} }];
     this.variables = Object.keys(first?.variables ?? {});
     this.omissions = declared === undefined ? new Omissions(trace, file.name) : undefined;
-    const constants = declared?.constants ?? fieldsOf({ ...first?.picks, ...trace.constants, ...first?.variables });
-    this.driver = binding.live.driver({ constants, actions: declared?.actions ?? [], root, timeout: binding.live.timeout });
+    const constants =
+      declared?.constants ?? fieldsOf({ ...first?.picks, ...trace.constants, ...first?.variables });
+    this.driver = binding.live.driver({
+      constants,
+      actions: declared?.actions ?? [],
+      root,
+      timeout: binding.live.timeout,
+    });
   }
 
   /** @throws TlaError if the binding does not fit the trace */
   async run(): Promise<PlainReplayed> {
     // Only a replay that has failed still keeps a system.
-    const ending = await this.follow().finally(() => this.release(true).finally(() => this.driver.close()));
+    const ending = await this.follow().finally(() =>
+      this.release(true).finally(() => this.driver.close()),
+    );
     const { binding, file, taken, compared, driver } = this;
-    const notCompared = [...this.variables.filter((name) => !compared.includes(name)), ...(this.omissions?.fields ?? [])];
+    const notCompared = [
+      ...this.variables.filter((name) => !compared.includes(name)),
+      ...(this.omissions?.fields ?? []),
+    ];
     const limits = [...this.limits, driver.pending].filter((limit) => limit !== undefined);
-    const live = { compared, notCompared, limits, notTried: driver.notTried?.(false) ?? [], neverTaken: [], deviations: {} };
+    const live = {
+      compared,
+      notCompared,
+      limits,
+      notTried: driver.notTried?.(false) ?? [],
+      neverTaken: [],
+      deviations: {},
+    };
     const isFollowed = this.setting.declared?.followed !== undefined;
-    return { ...ending, binding, name: file.name, taken, live, isFollowed, seconds: this.seconds() };
+    return {
+      ...ending,
+      binding,
+      name: file.name,
+      taken,
+      live,
+      isFollowed,
+      seconds: this.seconds(),
+    };
   }
 
   private async follow(): Promise<Ending> {
@@ -144,9 +188,15 @@ export class PlainReplay {
       hasChanged ||= !matches.every(isAtTarget);
       // A step without a name may change only variables that the code does not have.
       const unmoved = named === undefined ? matches.filter(isAtTarget) : [];
-      const branches = matches.map(({ step, seen }) => ({ step, next: this.actionsFor(seen, named, target, i) }));
+      const branches = matches.map(({ step, seen }) => ({
+        step,
+        next: this.actionsFor(seen, named, target, i),
+      }));
       const only = i === 0 ? CREATE : onlyStep(branches, i);
-      const surprise = only?.before === undefined || only.before === this.kept ? undefined : await this.repeat(only.before);
+      const surprise =
+        only?.before === undefined || only.before === this.kept
+          ? undefined
+          : await this.repeat(only.before);
       if (surprise !== undefined) return surprise;
       const results: Reached[] = [];
       for await (const { step, seen } of this.attempts(only, branches, i)) {
@@ -155,30 +205,47 @@ export class PlainReplay {
       }
       matches = distinct([...unmoved, ...results.filter(isAtTarget)]);
       if (matches.length === 0) return this.unreached(results, i);
-      if (matches.length > MAX_MATCHES) return this.endAt(i, 'incomplete', `more than ${MAX_MATCHES} states of the code match`);
+      if (matches.length > MAX_MATCHES)
+        return this.endAt(i, 'incomplete', `more than ${MAX_MATCHES} states of the code match`);
       const action = matches[0]?.step.action;
       if (action !== undefined && unmoved.length === 0) this.taken.push(action.type);
     }
     if (this.taken.length === 0 || (!hasChanged && this.omissions?.fields[0] !== undefined))
-      return { verdict: 'incomplete', message: 'the trace has no step that changes what `read` returns, so nothing was compared' };
+      return {
+        verdict: 'incomplete',
+        message: 'the trace has no step that changes what `read` returns, so nothing was compared',
+      };
     if (!hasChanged) this.limits.add('in some traces, no step changes what `read` returns');
     const last = matches[0]?.step ?? CREATE;
-    return (await this.repeat(last)) ?? (await this.repeatUnread(last)) ?? { verdict: 'identical', message: undefined };
+    return (
+      (await this.repeat(last)) ??
+      (await this.repeatUnread(last)) ?? { verdict: 'identical', message: undefined }
+    );
   }
 
-  /** Runs each action that may lead to state `i`. If there is `only` one, the kept system takes it. */
-  private async *attempts(only: Step | undefined, branches: readonly Branch[], i: number): AsyncIterable<Reached<Reply['state']>> {
+  /**
+   * Runs each action that may lead to state `i`. If there is `only` one, the kept system takes it.
+   */
+  private async *attempts(
+    only: Step | undefined,
+    branches: readonly Branch[],
+    i: number,
+  ): AsyncIterable<Reached<Reply['state']>> {
     const seen = only && only.before === this.kept ? await this.advance(only) : undefined;
     if (only !== undefined && seen !== undefined) return yield { step: only, seen };
-    const searched = i === 0 ? [{ step: CREATE, next: [] }] : branches.filter(({ next }) => next.length > 0);
+    const searched =
+      i === 0 ? [{ step: CREATE, next: [] }] : branches.filter(({ next }) => next.length > 0);
     if (i > LONG_PATH && searched.length > 0 && !this.hasWarned) {
       this.hasWarned = true;
-      this.setting.warn(`${this.file.name}: the step to state ${i + 1} needs a search, which is slow. See "Replay time" in docs/replay.md`);
+      this.setting.warn(
+        `${this.file.name}: the step to state ${i + 1} needs a search, which is slow. See "Replay time" in docs/replay.md`,
+      );
     }
     for (const branch of searched) {
       const { state, next } = await this.fromStart(branch);
       if (i === 0 || isFailure(state)) yield { step: branch.step, seen: state };
-      for (const { action, seen } of next) yield { step: { action, target: i, before: branch.step }, seen };
+      for (const { action, seen } of next)
+        yield { step: { action, target: i, before: branch.step }, seen };
     }
   }
 
@@ -193,15 +260,26 @@ export class PlainReplay {
     if (this.driver.release !== undefined) await finished(this.driver.release(hasFailed));
   }
 
-  /** Runs a branch on new systems. The kept system ends first, because they may need its port or file. */
+  /**
+   * Runs a branch on new systems. The kept system ends first, because they may need its port or
+   * file.
+   */
   private async fromStart({ step, next }: Branch): Promise<Reply> {
     await this.release(false);
-    const request = { node: undefined, path: actionsTo(step), next, extraSeconds: Math.floor(2 * this.seconds()) };
+    const request = {
+      node: undefined,
+      path: actionsTo(step),
+      next,
+      extraSeconds: Math.floor(2 * this.seconds()),
+    };
     const [reply] = await finished(this.driver.run([request]));
     return reply ?? { state: { error: 'no reply' }, next: [] };
   }
 
-  /** Takes a path again on a new system, which the driver then keeps. @returns the ending if the result is different this time */
+  /**
+   * Takes a path again on a new system, which the driver then keeps.
+   * @returns the ending if the result is different this time
+   */
   private async repeat(last: Step): Promise<Ending | undefined> {
     for (const step of stepsTo(last)) {
       const seen = await this.advance(step);
@@ -212,72 +290,122 @@ export class PlainReplay {
     return undefined;
   }
 
-  /** Takes a path again, and reads only its last state, because a `read` that flushes a buffer could hide a bug. */
+  /**
+   * Takes a path again, and reads only its last state, because a `read` that flushes a buffer could
+   * hide a bug.
+   */
   private async repeatUnread(step: Step): Promise<Ending | undefined> {
     const { state } = await this.fromStart({ step, next: [] });
-    return this.surprise(step, state, `on a system that was read only at the end. \`read\` must change nothing. ${ANEW}`);
+    return this.surprise(
+      step,
+      state,
+      `on a system that was read only at the end. \`read\` must change nothing. ${ANEW}`,
+    );
   }
 
   private surprise(step: Step, seen: Reply['state'], where: string): Ending | undefined {
     if (!isFailure(seen) && this.compare(seen, step.target).length === 0) return undefined;
-    const ending = isFailure(seen) ? this.failed(step, seen) : this.unreached([{ step, seen }], step.target);
+    const ending = isFailure(seen)
+      ? this.failed(step, seen)
+      : this.unreached([{ step, seen }], step.target);
     return { ...ending, message: `${ending.message} ${where}` };
   }
 
-  private namedAction({ action, picks, variables }: PlainState, previous: PlainState, i: number): Action | undefined {
+  private namedAction(
+    { action, picks, variables }: PlainState,
+    previous: PlainState,
+    i: number,
+  ): Action | undefined {
     if (action !== undefined) return withPicks({ type: action }, picks);
     const actionOf = isTraceBinding(this.binding) ? this.binding.actionOf : undefined;
     try {
-      const given = actionOf?.(fromJson(fieldsOf(variables)), fromJson(fieldsOf(previous.variables)), fromJson(fieldsOf(picks)));
-      const [own] = given === undefined ? [] : requireActions(toJson([given], 'The action'), 'The actions');
+      const given = actionOf?.(
+        fromJson(fieldsOf(variables)),
+        fromJson(fieldsOf(previous.variables)),
+        fromJson(fieldsOf(picks)),
+      );
+      const [own] =
+        given === undefined ? [] : requireActions(toJson([given], 'The action'), 'The actions');
       return own && withPicks(own, picks);
     } catch (error) {
-      throw new TlaError('config', `${this.file.name}: \`actionOf\` fails for state ${i + 1}: ${messageOf(error)}`);
+      throw new TlaError(
+        'config',
+        `${this.file.name}: \`actionOf\` fails for state ${i + 1}: ${messageOf(error)}`,
+      );
     }
   }
 
-  private actionsFor(seen: Observation, named: Action | undefined, target: PlainState, i: number): readonly Action[] {
+  private actionsFor(
+    seen: Observation,
+    named: Action | undefined,
+    target: PlainState,
+    i: number,
+  ): readonly Action[] {
     const { declared } = this.setting;
     if (named !== undefined && declared === undefined) return [named];
     // The specification has named every step but those that repeat a state.
     if (named === undefined && declared?.followed?.states[i] !== undefined) return [];
     const listed = seen.actions ?? declared?.actions;
     if (listed === undefined) {
-      const advice = this.file.trace.vars.includes('mbt::actionTaken') ? ", or use a named action in each branch of Quint's step" : '';
+      const advice = this.file.trace.vars.includes('mbt::actionTaken')
+        ? ", or use a named action in each branch of Quint's step"
+        : '';
       throw usageError(
         `${this.file.name} does not name the step to state ${i + 1}. Add \`actionOf\` or \`actions\` to the binding${advice}`,
       );
     }
-    const instances = named === undefined || declared === undefined ? listed : instancesOf(target, listed, declared);
+    const instances =
+      named === undefined || declared === undefined
+        ? listed
+        : instancesOf(target, listed, declared);
     // An action that the specification does not list may take any step.
-    const fitting = instances.length > 0 ? instances : listed.filter(({ type }) => !declared?.actions.some((step) => step.type === type));
+    const fitting =
+      instances.length > 0
+        ? instances
+        : listed.filter(({ type }) => !declared?.actions.some((step) => step.type === type));
     if (named === undefined || instances.length !== 1) this.limits.add(INFERRED);
-    return declared === undefined ? fitting.map((action) => withPicks(action, target.picks)) : fitting;
+    return declared === undefined
+      ? fitting.map((action) => withPicks(action, target.picks))
+      : fitting;
   }
 
   /** @throws TlaError unless `read` always returns the same variables of the trace */
   private compare({ variables }: Observation, i: number): readonly PlainDifference[] {
     const names = Object.keys(variables).sort();
     const wrong = (rule: string): TlaError =>
-      new TlaError('config', `${this.file.name}: \`read\` returns ${names.join(', ') || 'no variable'}, but it must ${rule}`);
+      new TlaError(
+        'config',
+        `${this.file.name}: \`read\` returns ${names.join(', ') || 'no variable'}, but it must ${rule}`,
+      );
     if (names.length === 0 || names.some((name) => !this.variables.includes(name)))
       throw wrong(`return some of the trace's variables: ${this.variables.join(', ')}`);
     if (this.compared.length === 0) this.compared = names;
-    if (names.join() !== this.compared.join()) throw wrong(`always return the same variables: ${this.compared.join(', ')}`);
+    if (names.join() !== this.compared.join())
+      throw wrong(`always return the same variables: ${this.compared.join(', ')}`);
     const leniency = this.omissions ?? this.setting.declared;
-    return names.flatMap((name) => differences(this.targets[i]?.variables[name], variables[name], name, leniency));
+    return names.flatMap((name) =>
+      differences(this.targets[i]?.variables[name], variables[name], name, leniency),
+    );
   }
 
   private failed(step: Step, { error }: Failure): Ending {
-    return this.endAt(step.target, 'divergent', `${stepText(step) ?? 'create'} fails (${error}) on the way to`);
+    return this.endAt(
+      step.target,
+      'divergent',
+      `${stepText(step) ?? 'create'} fails (${error}) on the way to`,
+    );
   }
 
   private unreached(results: readonly Reached[], i: number): Ending {
     const [nearest, other] = results
       .map(({ step, seen }) => ({ step: stepText(step), differences: this.compare(seen, i) }))
       .sort((a, b) => a.differences.length - b.differences.length);
-    if (nearest === undefined) return this.endAt(i, 'divergent', 'the binding lists no action for the step to');
-    const cause = other === undefined ? `${nearest.step ?? 'create'} does not lead to` : 'no action of the code leads to';
+    if (nearest === undefined)
+      return this.endAt(i, 'divergent', 'the binding lists no action for the step to');
+    const cause =
+      other === undefined
+        ? `${nearest.step ?? 'create'} does not lead to`
+        : 'no action of the code leads to';
     return { ...this.endAt(i, 'divergent', cause), nearest };
   }
 
@@ -286,13 +414,20 @@ export class PlainReplay {
     const index = i < lines.length ? i : (this.trace.loop ?? 0);
     const line = lines[index] ?? 1;
     const place = `line ${line}${isItf === true ? `, ITF index ${index}` : ''}`;
-    return { verdict, message: `${cause} state ${i + 1} of the trace (${place})`, stateNumber: i + 1, line };
+    return {
+      verdict,
+      message: `${cause} state ${i + 1} of the trace (${place})`,
+      stateNumber: i + 1,
+      line,
+    };
   }
 }
 
 /** The step to a state of the trace, if there is just one to try. */
 function onlyStep([branch, other]: readonly Branch[], target: number): Step | undefined {
-  return other === undefined && branch?.next.length === 1 ? { action: branch.next[0], target, before: branch.step } : undefined;
+  return other === undefined && branch?.next.length === 1
+    ? { action: branch.next[0], target, before: branch.step }
+    : undefined;
 }
 
 function stepsTo(last: Step): readonly Step[] {
@@ -307,20 +442,34 @@ function actionsTo(last: Step): readonly Action[] {
 
 /** Adds the picks for which an action has no field of its own. */
 function withPicks(action: Action, picks: ItfRecord): Action {
-  const fields = Object.entries(fieldsOf(picks)).map(([name, value]) => [fieldName(name), value] as const);
-  return { ...action, ...Object.fromEntries(fields.filter(([name]) => !Object.hasOwn(action, name))) };
+  const fields = Object.entries(fieldsOf(picks)).map(
+    ([name, value]) => [fieldName(name), value] as const,
+  );
+  return {
+    ...action,
+    ...Object.fromEntries(fields.filter(([name]) => !Object.hasOwn(action, name))),
+  };
 }
 
 /** The actions with the name and the parameters that a state records. */
-function instancesOf({ action, picks }: PlainState, listed: readonly Action[], declared: Declared): readonly Action[] {
+function instancesOf(
+  { action, picks }: PlainState,
+  listed: readonly Action[],
+  declared: Declared,
+): readonly Action[] {
   const { parameters = [], ...named } = picks;
   const [, ...names] = Object.keys(declared.actions.find(({ type }) => type === action) ?? {});
   const recorded = [
-    ...(isSequence(parameters) ? parameters : []).map((value, i) => [names[i] ?? '', value] as const),
+    ...(isSequence(parameters) ? parameters : []).map(
+      (value, i) => [names[i] ?? '', value] as const,
+    ),
     ...Object.entries(named).map(([name, value]) => [fieldName(name), value] as const),
   ];
   const agrees = (one: Action): boolean =>
-    recorded.every(([name, value]) => one[name] === undefined || differences(value, one[name], name, declared).length === 0);
+    recorded.every(
+      ([name, value]) =>
+        one[name] === undefined || differences(value, one[name], name, declared).length === 0,
+    );
   return listed.filter((one) => one.type === action && agrees(one));
 }
 
@@ -330,7 +479,9 @@ function fieldsOf(record: ItfRecord): Fields {
 
 function stepText({ action }: Step): string | undefined {
   const { type, ...fields } = action ?? { type: undefined };
-  const parameters = Object.entries<Action[string]>(fields).map(([name, value]) => `${name}: ${jsonText(value)}`);
+  const parameters = Object.entries<Action[string]>(fields).map(
+    ([name, value]) => `${name}: ${jsonText(value)}`,
+  );
   return parameters.length === 0 ? type : `${type}(${parameters.join(', ')})`;
 }
 

@@ -1,4 +1,7 @@
-/** Compares what `read` returns with the values of an ITF trace. As with a specification, the expected value decides how the JSON is read. */
+/**
+ * Compares what `read` returns with the values of an ITF trace. As with a specification, the
+ * expected value decides how the JSON is read.
+ */
 import { groupBy, truncate } from '../../support/index.ts';
 import type { ItfRecord, ItfValue } from '../../traces/index.ts';
 import { type Fields, isFields, isList, itemsIn, type Json } from '../adapters/contract.ts';
@@ -23,9 +26,18 @@ export interface Leniency {
 
 const MAX_TEXT = 200;
 
-export function differences(expected: ItfValue | undefined, json: Json | undefined, path: string, leniency: Leniency = {}): Differences {
+export function differences(
+  expected: ItfValue | undefined,
+  json: Json | undefined,
+  path: string,
+  leniency: Leniency = {},
+): Differences {
   const whole = (): Differences => [
-    { path, trace: expected === undefined ? null : jsonText(toJson(expected, path)), nearest: json === undefined ? null : jsonText(json) },
+    {
+      path,
+      trace: expected === undefined ? null : jsonText(toJson(expected, path)),
+      nearest: json === undefined ? null : jsonText(json),
+    },
   ];
   if (expected === undefined || json === undefined) return whole();
   if (json === null && leniency.nil?.includes(expected) === true) return [];
@@ -34,45 +46,75 @@ export function differences(expected: ItfValue | undefined, json: Json | undefin
   if (typeof expected !== 'object') return expected === json || expected === big ? [] : whole();
   if (typeof json !== 'object' || big !== undefined) return whole();
   const items = itemsIn(json);
-  if (expected instanceof Set) return items === undefined ? whole() : ofSets([...expected], items, path, leniency);
-  if (isSequence(expected)) return items === undefined ? whole() : ofParts([...expected.entries()], items, path, leniency);
+  if (expected instanceof Set)
+    return items === undefined ? whole() : ofSets([...expected], items, path, leniency);
+  if (isSequence(expected))
+    return items === undefined ? whole() : ofParts([...expected.entries()], items, path, leniency);
   if (!(expected instanceof Map)) {
     if (items?.length === 0) return ofParts(Object.entries(expected), {}, path, leniency);
     if (!isFields(json)) return whole();
-    const shown = Object.entries(expected).filter(([field]) => leniency.omits?.(expected, field, json) !== true);
+    const shown = Object.entries(expected).filter(
+      ([field]) => leniency.omits?.(expected, field, json) !== true,
+    );
     return ofParts(shown, json, path, leniency);
   }
   const entries = [...expected];
-  if (items === undefined) return entries.some(([key]) => typeof key === 'object') ? whole() : ofParts(entries, json ?? {}, path, leniency);
+  if (items === undefined)
+    return entries.some(([key]) => typeof key === 'object')
+      ? whole()
+      : ofParts(entries, json ?? {}, path, leniency);
   const first = [0, 1].find((start) => entries.every((_, i) => expected.has(start + i)));
   if (first === undefined) return ofSets(entries, items, path, leniency);
-  return ofParts(entries, Object.fromEntries(items.map((item, i) => [first + i, item])), path, leniency);
+  return ofParts(
+    entries,
+    Object.fromEntries(items.map((item, i) => [first + i, item])),
+    path,
+    leniency,
+  );
 }
 
 export function isSequence(value: ItfValue): value is readonly ItfValue[] {
   return Array.isArray(value);
 }
 
-function ofParts(entries: readonly (readonly [ItfValue, ItfValue])[], json: object, path: string, leniency: Leniency): Differences {
+function ofParts(
+  entries: readonly (readonly [ItfValue, ItfValue])[],
+  json: object,
+  path: string,
+  leniency: Leniency,
+): Differences {
   const expected = new Map(entries.map(([key, value]) => [String(key), value]));
   const actual = new Map<string, Json>(Object.entries(json));
   return [...new Set([...expected.keys(), ...actual.keys()])].flatMap((key) =>
-    differences(expected.get(key), actual.get(key), /^[A-Za-z_]\w*$/.test(key) ? `${path}.${key}` : `${path}[${key}]`, leniency),
+    differences(
+      expected.get(key),
+      actual.get(key),
+      /^[A-Za-z_]\w*$/.test(key) ? `${path}.${key}` : `${path}[${key}]`,
+      leniency,
+    ),
   );
 }
 
-function ofSets(elements: readonly ItfValue[], items: readonly Json[], path: string, leniency: Leniency): Differences {
-  // Looking up the same text first avoids comparing all pairs. The text has the fields of the first item, in one order.
+function ofSets(
+  elements: readonly ItfValue[],
+  items: readonly Json[],
+  path: string,
+  leniency: Leniency,
+): Differences {
+  // Looking up the same text first avoids comparing all pairs. The text has the fields of the first
+  // item, in one order.
   const fields = [...new Set(fieldsIn(items[0]))];
   const byText = groupBy([...items.keys()], (i) => JSON.stringify(items[i], fields));
   const unmatched = new Set(items.keys());
-  const fits = (element: ItfValue, i: number): boolean => differences(element, items[i], '', leniency).length === 0;
+  const fits = (element: ItfValue, i: number): boolean =>
+    differences(element, items[i], '', leniency).length === 0;
   const missing = elements.filter((element) => {
     const isMatch = (i: number): boolean => unmatched.has(i) && fits(element, i);
     const alike = byText.get(JSON.stringify(toJson(element, path), fields));
     return !unmatched.delete(alike?.find(isMatch) ?? [...unmatched].find(isMatch) ?? -1);
   });
-  const placeOf = (i: number): string => `${elements.some((element) => fits(element, i)) ? 'a duplicate' : 'an'} element of ${path}`;
+  const placeOf = (i: number): string =>
+    `${elements.some((element) => fits(element, i)) ? 'a duplicate' : 'an'} element of ${path}`;
   return [
     ...missing.flatMap((element) => differences(element, undefined, `an element of ${path}`)),
     ...[...unmatched].flatMap((i) => differences(undefined, items[i], placeOf(i))),
@@ -85,7 +127,8 @@ function fieldsIn(json: Json | undefined): readonly string[] {
 }
 
 export function jsonText(json: Json): string {
-  if (typeof json === 'number' && Math.abs(json) > Number.MAX_SAFE_INTEGER) return `${json} (too large for a number; use a bigint)`;
+  if (typeof json === 'number' && Math.abs(json) > Number.MAX_SAFE_INTEGER)
+    return `${json} (too large for a number; use a bigint)`;
   return truncate(JSON.stringify(json).replace(/\{"#bigint":"(-?\d+)"\}/g, '$1'), MAX_TEXT);
 }
 
@@ -93,5 +136,7 @@ export function jsonText(json: Json): string {
 export function exceeds32Bits(value: ItfValue): boolean {
   if (typeof value === 'number') return (value | 0) !== value;
   if (typeof value !== 'object') return typeof value === 'bigint';
-  return (value instanceof Set || value instanceof Map ? [...value] : Object.values(value)).some(exceeds32Bits);
+  return (value instanceof Set || value instanceof Map ? [...value] : Object.values(value)).some(
+    exceeds32Bits,
+  );
 }

@@ -1,7 +1,18 @@
-/** Chooses the models for each trace, and replays it on them. Models stay loaded from one trace to the next. */
+/**
+ * Chooses the models for each trace, and replays it on them. Models stay loaded from one trace to
+ * the next.
+ */
 
 import { basename } from 'node:path';
-import { type ActionLabel, type AuditMode, type Counted, type Model, orUndefined, TlaError, usageError } from '../../checker/index.ts';
+import {
+  type ActionLabel,
+  type AuditMode,
+  type Counted,
+  type Model,
+  orUndefined,
+  TlaError,
+  usageError,
+} from '../../checker/index.ts';
 import type { TraceInFile } from '../../engines/index-node.ts';
 import { getOrCompute, once } from '../../support/index.ts';
 import type { OpenTrace, PlainTrace, RecordedTrace } from '../../traces/index.ts';
@@ -65,16 +76,22 @@ export class Session {
 
   static async open(wanted: Wanted, warn: (text: string) => void): Promise<Session> {
     const { catalogue, model, config, cwd } = wanted;
-    if (model !== undefined && config !== undefined) throw usageError('--model and --config both name the model; use one of them');
+    if (model !== undefined && config !== undefined)
+      throw usageError('--model and --config both name the model; use one of them');
     if (catalogue.bindings.some(isTraceBinding) && config !== undefined)
-      throw usageError('--config needs a specification, but a trace binding has none; leave it out');
+      throw usageError(
+        '--config needs a specification, but a trace binding has none; leave it out',
+      );
     const session = new Session(wanted, warn);
-    // A model with its own module is tried only by name, because the models of a binding share one parsed specification.
+    // A model with its own module is tried only by name, because the models of a binding share one
+    // parsed specification.
     const usual = modelsOf(catalogue).filter((selected) => selected.model.spec === undefined);
-    const all = model === undefined ? defaultsFirst(usual) : selectWithWide(catalogue, model, 'replay');
+    const all =
+      model === undefined ? defaultsFirst(usual) : selectWithWide(catalogue, model, 'replay');
     for (const binding of catalogue.bindings) {
       const own = all.filter((selected) => selected.binding === binding);
-      if (own[0] !== undefined && isReplayed(binding, all)) session.add(await Configs.open(catalogue, own[0], cwd), own);
+      if (own[0] !== undefined && isReplayed(binding, all))
+        session.add(await Configs.open(catalogue, own[0], cwd), own);
     }
     return session;
   }
@@ -96,12 +113,18 @@ export class Session {
     const plain = model === undefined ? catalogue.bindings.filter(isTraceBinding) : [];
     // A single binding is always tried, so that the replay can report which variables differ.
     const fitting =
-      bindings.length + plain.length === 1 ? bindings : bindings.filter(({ configs }) => hasVariables(configs.base, file.trace));
+      bindings.length + plain.length === 1
+        ? bindings
+        : bindings.filter(({ configs }) => hasVariables(configs.base, file.trace));
     if (fitting.length + plain.length === 0)
-      throw usageError(`No specification here has the variables of the trace ${file.name}: ${file.trace.vars.join(', ')}`);
+      throw usageError(
+        `No specification here has the variables of the trace ${file.name}: ${file.trace.vars.join(', ')}`,
+      );
     return [
       ...(await inTurn(fitting, (candidates) => this.replayWith(candidates, file))),
-      ...(await inTurn(plain, (binding) => new PlainReplay(binding, file, { root: catalogue.root, warn: this.warn }).run())),
+      ...(await inTurn(plain, (binding) =>
+        new PlainReplay(binding, file, { root: catalogue.root, warn: this.warn }).run(),
+      )),
     ];
   }
 
@@ -118,26 +141,47 @@ export class Session {
       return loaded;
     };
     const listed = once(() => {
-      const found = config === undefined ? own.map((selected) => configs.listed(selected)) : [configs.named(config)];
-      for (const text of new Set([configs.base, ...found.map((about) => about.model)].flatMap(({ warnings }) => warnings))) this.warn(text);
+      const found =
+        config === undefined
+          ? own.map((selected) => configs.listed(selected))
+          : [configs.named(config)];
+      for (const text of new Set(
+        [configs.base, ...found.map((about) => about.model)].flatMap(({ warnings }) => warnings),
+      ))
+        this.warn(text);
       return found.map(load);
     });
-    this.bindings.push({ configs, listed, others: once(() => ((model ?? config) === undefined ? configs.others().map(load) : [])) });
+    this.bindings.push({
+      configs,
+      listed,
+      others: once(() => ((model ?? config) === undefined ? configs.others().map(load) : [])),
+    });
   }
 
-  private async replayWith({ configs, listed, others }: Candidates, file: TraceInFile): Promise<Replayed | PlainReplayed> {
+  private async replayWith(
+    { configs, listed, others }: Candidates,
+    file: TraceInFile,
+  ): Promise<Replayed | PlainReplayed> {
     const run = (one: Decoded): Promise<Replayed> => this.run(configs, one, file);
     const own = decodedFor(listed(), file);
-    if (own.length === 0 && hasVariables(configs.base, file.trace) && hasLargeInteger(file.trace)) return this.runLarge(listed(), file);
+    if (own.length === 0 && hasVariables(configs.base, file.trace) && hasLargeInteger(file.trace))
+      return this.runLarge(listed(), file);
     const binding = listed()[0]?.about.selected.binding;
     // The recorded steps alone do not reproduce these findings.
     const finding = own[0]?.trace.description ?? '';
     const needsSearch = finding.startsWith(IN_A_RACE) || isAboutAllPaths(finding);
-    if (binding !== undefined && isLive(binding) && binding.live.replay === 'recorded' && !needsSearch) {
+    if (
+      binding !== undefined &&
+      isLive(binding) &&
+      binding.live.replay === 'recorded' &&
+      !needsSearch
+    ) {
       if (own.length === 0) throw unreadable(listed(), file, undefined);
       return this.runRecorded(binding, own, file);
     }
-    const isOnlyChoice = (this.wanted.model ?? this.wanted.config) !== undefined || !hasVariables(configs.base, file.trace);
+    const isOnlyChoice =
+      (this.wanted.model ?? this.wanted.config) !== undefined ||
+      !hasVariables(configs.base, file.trace);
     const fitting = isOnlyChoice ? own.slice(0, 1) : fittingOf(own);
     const rest = fitting.length > 0 ? [] : decodedFor(others(), file);
     const bugs = rest.filter(({ on }) => isBug(on));
@@ -149,7 +193,9 @@ export class Session {
       results.find(({ result }) => result.verdict === 'identical') ??
       results[0];
     if (worst !== undefined) return worst;
-    const broken = rest.find(({ on, trace, match }) => on.followChanged?.(trace).isWhole === true && !match().isWhole);
+    const broken = rest.find(
+      ({ on, trace, match }) => on.followChanged?.(trace).isWhole === true && !match().isWhole,
+    );
     if (broken !== undefined) return run(broken);
     const tried = [...own, ...good];
     const [nearest] = tried.toSorted((a, b) => b.match().steps.length - a.match().steps.length);
@@ -158,35 +204,70 @@ export class Session {
     return { ...(await run(nearest)), tried: tried.length, fitsBug };
   }
 
-  /** Replays a trace that the evaluator cannot hold. The model supplies only the constants and the actions. */
+  /**
+   * Replays a trace that the evaluator cannot hold. The model supplies only the constants and the
+   * actions.
+   */
   private runLarge([on, other]: readonly ReplayModel[], file: TraceInFile): Promise<PlainReplayed> {
     const cause = `${file.name} has an integer that does not fit into 32 bits, TLC's range`;
     const binding = on?.about.selected.binding;
-    if (on === undefined || binding === undefined || !isLive(binding) || binding.relation === 'refines')
-      throw usageError(`${cause}. To replay it without the specification, use traceBinding from lockstep-consensus/live`);
-    if (other !== undefined) throw usageError(`${cause}, so its model cannot be inferred; name it with --model or --config`);
-    this.warn(`${cause}, so the code is compared with the trace alone, and not with ${on.about.spec}`);
+    if (
+      on === undefined ||
+      binding === undefined ||
+      !isLive(binding) ||
+      binding.relation === 'refines'
+    )
+      throw usageError(
+        `${cause}. To replay it without the specification, use traceBinding from lockstep-consensus/live`,
+      );
+    if (other !== undefined)
+      throw usageError(
+        `${cause}, so its model cannot be inferred; name it with --model or --config`,
+      );
+    this.warn(
+      `${cause}, so the code is compared with the trace alone, and not with ${on.about.spec}`,
+    );
     return this.runPlain(binding, on, file, undefined);
   }
 
   /** Runs only the steps of a trace, on the first model that allows it. */
-  private runRecorded(binding: LiveBinding, models: readonly Decoded[], file: TraceInFile): Promise<PlainReplayed> {
+  private runRecorded(
+    binding: LiveBinding,
+    models: readonly Decoded[],
+    file: TraceInFile,
+  ): Promise<PlainReplayed> {
     const [one] = fittingOf(models.filter(({ on }) => hasVariables(on.about.model, file.trace)));
-    if (one !== undefined) return this.runPlain(binding, one.on, file, one.on.plain(one.trace, one.match()));
+    if (one !== undefined)
+      return this.runPlain(binding, one.on, file, one.on.plain(one.trace, one.match()));
     const state = Math.max(...models.map(({ match }) => match().steps.length)) + 1;
     throw usageError(
       `${file.name} does not fit the specification at state ${state}. Name its configuration with --config, or remove \`replay: 'recorded'\` to see why`,
     );
   }
 
-  private runPlain(binding: LiveBinding, on: ReplayModel, file: TraceInFile, followed: PlainTrace | undefined): Promise<PlainReplayed> {
+  private runPlain(
+    binding: LiveBinding,
+    on: ReplayModel,
+    file: TraceInFile,
+    followed: PlainTrace | undefined,
+  ): Promise<PlainReplayed> {
     const values = new Values(on.about.model);
-    const actions = new Steps(on.program(), values, labelsFor(on.program(), binding.live)).all.map(({ action }) => action);
+    const actions = new Steps(on.program(), values, labelsFor(on.program(), binding.live)).all.map(
+      ({ action }) => action,
+    );
     const declared = { constants: values.constants(), actions, nil: values.nilNames(), followed };
-    return new PlainReplay(binding, file, { root: this.wanted.catalogue.root, declared, warn: this.warn }).run();
+    return new PlainReplay(binding, file, {
+      root: this.wanted.catalogue.root,
+      declared,
+      warn: this.warn,
+    }).run();
   }
 
-  private async run(configs: Configs, { on, trace }: Decoded, file: TraceInFile): Promise<Replayed> {
+  private async run(
+    configs: Configs,
+    { on, trace }: Decoded,
+    file: TraceInFile,
+  ): Promise<Replayed> {
     const { selected, config, changed } = on.about;
     const actions = once(() => new Set(on.program().instances.map(({ name }) => name)));
     const actionFor = (name: string): string | undefined => {
@@ -197,11 +278,20 @@ export class Session {
     const stepTo = (position: number): ActionLabel | undefined => {
       const step = on.followChanged?.(trace).steps[position];
       if (step === undefined || actions().has(step.name)) return step;
-      // A broken action that replaces nothing is usually named after the right one, as PutEagerly is after Put.
-      const [prefix] = [...actions()].filter((name) => step.name.startsWith(name)).sort((a, b) => b.length - a.length);
+      // A broken action that replaces nothing is usually named after the right one, as PutEagerly
+      // is after Put.
+      const [prefix] = [...actions()]
+        .filter((name) => step.name.startsWith(name))
+        .sort((a, b) => b.length - a.length);
       return { ...step, name: actionFor(step.name) ?? prefix ?? step.name };
     };
-    const named: NamedTrace = { name: file.name, trace, isItf: file.trace.isItf === true, actionFor: cached(actionFor), stepTo };
+    const named: NamedTrace = {
+      name: file.name,
+      trace,
+      isItf: file.trace.isItf === true,
+      actionFor: cached(actionFor),
+      stepTo,
+    };
     try {
       return { on, result: await on.replay(named) };
     } catch (error) {
@@ -210,7 +300,10 @@ export class Session {
   }
 }
 
-async function inTurn<T, R>(items: readonly T[], f: (item: T) => Promise<R>): Promise<readonly R[]> {
+async function inTurn<T, R>(
+  items: readonly T[],
+  f: (item: T) => Promise<R>,
+): Promise<readonly R[]> {
   const results: R[] = [];
   for (const item of items) results.push(await f(item));
   return results;
@@ -218,18 +311,32 @@ async function inTurn<T, R>(items: readonly T[], f: (item: T) => Promise<R>): Pr
 
 /** Default models come first, because the report is named after the first model that fits. */
 function defaultsFirst(models: readonly Selected[]): readonly Selected[] {
-  return models.toSorted((a, b) => Number(b.model.size === 'default') - Number(a.model.size === 'default'));
+  return models.toSorted(
+    (a, b) => Number(b.model.size === 'default') - Number(a.model.size === 'default'),
+  );
 }
 
-/** Traces contain single steps, so a binding whose code takes several steps at once is only used if its protocol has no other selected binding. */
-export function isReplayed({ protocol, relation }: AnyBinding, selected: readonly Selected[]): boolean {
-  return relation !== 'refines' || selected.every(({ binding }) => binding.protocol !== protocol || binding.relation === 'refines');
+/**
+ * Traces contain single steps, so a binding whose code takes several steps at once is only used if
+ * its protocol has no other selected binding.
+ */
+export function isReplayed(
+  { protocol, relation }: AnyBinding,
+  selected: readonly Selected[],
+): boolean {
+  return (
+    relation !== 'refines' ||
+    selected.every(({ binding }) => binding.protocol !== protocol || binding.relation === 'refines')
+  );
 }
 
 /** Whether a trace has exactly the variables of a model, apart from those that tools add. */
 function hasVariables({ module }: Model, { vars, extras }: OpenTrace): boolean {
   const names = module.variables.map((v) => v.name);
-  return names.every((name) => vars.includes(name)) && vars.every((name) => names.includes(name) || extras.includes(name));
+  return (
+    names.every((name) => vars.includes(name)) &&
+    vars.every((name) => names.includes(name) || extras.includes(name))
+  );
 }
 
 function hasLargeInteger({ plain }: OpenTrace): boolean {
@@ -244,31 +351,53 @@ function decodedFor(models: readonly ReplayModel[], file: TraceInFile): readonly
   });
 }
 
-/** The models that can follow the whole trace. A model whose constraints the trace exceeds is a last resort, because the code may differ there. */
+/**
+ * The models that can follow the whole trace. A model whose constraints the trace exceeds is a last
+ * resort, because the code may differ there.
+ */
 function fittingOf(models: readonly Decoded[]): readonly Decoded[] {
   const whole = models.filter(({ match }) => match().isWhole);
   const within = whole.filter(({ match }) => match().isWithin);
   return within.length > 0 ? within : whole.slice(0, 1);
 }
 
-/** Whether a model describes a known bug. Such a model is never chosen automatically, because a trace that shows the bug would pass in it. */
+/**
+ * Whether a model describes a known bug. Such a model is never chosen automatically, because a
+ * trace that shows the bug would pass in it.
+ */
 function isBug({ about }: ReplayModel): boolean {
-  return /(^|[^a-z])bug|Bug/.test(basename(about.config)) || about.changes.some((change) => change.includes(' <- '));
+  return (
+    /(^|[^a-z])bug|Bug/.test(basename(about.config)) ||
+    about.changes.some((change) => change.includes(' <- '))
+  );
 }
 
-/** The first error in decoding the trace. For an unknown model value, it adds the constants that lack the value. */
-function unreadable(models: readonly ReplayModel[], file: TraceInFile, fitsBug: string | undefined): unknown {
+/**
+ * The first error in decoding the trace. For an unknown model value, it adds the constants that
+ * lack the value.
+ */
+function unreadable(
+  models: readonly ReplayModel[],
+  file: TraceInFile,
+  fitsBug: string | undefined,
+): unknown {
   try {
     for (const on of models) on.decode(file.trace);
   } catch (error) {
-    const stem = error instanceof TlaError ? /(\w+?)\d* is not a model value of this model/.exec(error.message)?.[1] : undefined;
+    const stem =
+      error instanceof TlaError
+        ? /(\w+?)\d* is not a model value of this model/.exec(error.message)?.[1]
+        : undefined;
     if (!(error instanceof TlaError) || stem === undefined || models[0] === undefined) return error;
     const { model, selected } = models[0].about;
     const settings = settingsOf(model);
-    const sets = settings.filter((text) => [...model.modelValues].some((name) => new RegExp(`[{ ]${name}[,}]`).test(text)));
+    const sets = settings.filter((text) =>
+      [...model.modelValues].some((name) => new RegExp(`[{ ]${name}[,}]`).test(text)),
+    );
     const alike = sets.filter((text) => new RegExp(`[{ ]${stem}\\d*[,}]`).test(text));
     const has = `${selected.name} has ${(alike.length > 0 ? alike : sets).join(', ') || 'no set of model values'}`;
-    const others = models.length > 1 ? `, and no other model of ${titleOf(selected.binding)} fits` : '';
+    const others =
+      models.length > 1 ? `, and no other model of ${titleOf(selected.binding)} fits` : '';
     const advice = `Name the configuration of the trace with --config ${fitsBug ?? 'FILE.cfg, or its model with --model'}`;
     return new TlaError('usage', `${error.message}: ${has}${others}. ${advice}`, error.loc);
   }

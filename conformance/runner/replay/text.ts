@@ -1,6 +1,12 @@
 /** The report for a trace that could not be replayed. */
 import { stateDifferences } from '../report/diff.ts';
-import { changeLines, differenceText, PLAIN, type ReportModel, type ReportStyle } from '../report/text.ts';
+import {
+  changeLines,
+  differenceText,
+  PLAIN,
+  type ReportModel,
+  type ReportStyle,
+} from '../report/text.ts';
 import type { TraceResult } from './index.ts';
 
 /** The most differences that one section shows. */
@@ -9,15 +15,24 @@ const MAX_LINES = 20;
 const UNCHECKED =
   'This is not a divergence, but the rest of the trace was not checked. `lockstep conform` follows the choices of the code.';
 
-/** Formats the report for a trace that could not be replayed. @param reasons extra lines that explain the failure */
-export function failureText(model: ReportModel, result: TraceResult, style: ReportStyle = PLAIN, reasons: readonly string[] = []): string {
+/**
+ * Formats the report for a trace that could not be replayed.
+ * @param reasons extra lines that explain the failure
+ */
+export function failureText(
+  model: ReportModel,
+  result: TraceResult,
+  style: ReportStyle = PLAIN,
+  reasons: readonly string[] = [],
+): string {
   const { failure } = result;
   const parts = [`${style.heading(result.name)}: ${result.message ?? ''}`, ...reasons];
   if (failure !== undefined) {
     const { path, expected, nearest } = failure;
     const last = path.at(-1);
     const section = (title: string, lines: readonly string[]): void => {
-      if (lines.length > 0) parts.push([style.label(title), ...lines.slice(0, MAX_LINES)].join('\n'));
+      if (lines.length > 0)
+        parts.push([style.label(title), ...lines.slice(0, MAX_LINES)].join('\n'));
       if (lines.length > MAX_LINES) parts.push(`  and ${lines.length - MAX_LINES} more`);
     };
     const changesTo = (to: readonly number[]): readonly string[] =>
@@ -32,7 +47,13 @@ export function failureText(model: ReportModel, result: TraceResult, style: Repo
         found.map((d) => `  ${differenceText(model.heap, d, 'the trace', name)}`),
       );
     }
-    parts.push(style.minor(failure.isChoice === true ? UNCHECKED : 'Specification and code take the same steps up to this state.'));
+    parts.push(
+      style.minor(
+        failure.isChoice === true
+          ? UNCHECKED
+          : 'Specification and code take the same steps up to this state.',
+      ),
+    );
   }
   return `${parts.join('\n')}\n`;
 }

@@ -2,7 +2,9 @@
 import { suggestion } from '../compare/misfit.ts';
 import { type Definition, definitionsIn } from './definitions.ts';
 
-/** Reads a source file by the path given in a binding. Returns undefined if the file does not exist. */
+/**
+ * Reads a source file by the path given in a binding. Returns undefined if the file does not exist.
+ */
 export type SourceReader = (file: string) => string | undefined;
 
 interface Source {
@@ -12,25 +14,40 @@ interface Source {
 }
 
 /**
- * Returns a function's location, such as `src/paxos/actions.ts:42`, or only the file name if the function is not found.
+ * Returns a function's location, such as `src/paxos/actions.ts:42`, or only the file name if the
+ * function is not found.
  * @param action the action that the function implements
  */
 export function codePlace(source: Source, read: SourceReader, action?: string): string {
   const text = read(source.file) ?? '';
   const found = findDefinition(text, source, action);
-  return found === undefined ? source.file : `${source.file}:${text.slice(0, found.start).split('\n').length}`;
+  return found === undefined
+    ? source.file
+    : `${source.file}:${text.slice(0, found.start).split('\n').length}`;
 }
 
-/** Explains why `codePlace` has no line. A name that is just the action's name may be a default, so it need not exist. */
-export function sourceProblem(source: Source, read: SourceReader, action: string): string | undefined {
+/**
+ * Explains why `codePlace` has no line. A name that is just the action's name may be a default, so
+ * it need not exist.
+ */
+export function sourceProblem(
+  source: Source,
+  read: SourceReader,
+  action: string,
+): string | undefined {
   const { file, name } = source;
   if (file === '') return undefined;
   const text = read(file);
-  if (text === undefined) return `the binding's source names the file ${file}, which does not exist`;
+  if (text === undefined)
+    return `the binding's source names the file ${file}, which does not exist`;
   if (!name || name === action || findDefinition(text, source) !== undefined) return undefined;
   const names = definitionsIn(text, file)
     .filter(({ isFunction }) => isFunction)
-    .map((found) => (found.owner === undefined || partsOf(name).length < 2 ? found.name : `${found.owner}.${found.name}`));
+    .map((found) =>
+      found.owner === undefined || partsOf(name).length < 2
+        ? found.name
+        : `${found.owner}.${found.name}`,
+    );
   return `the binding's source names ${name}, which was not found in ${file}${suggestion(name, [...new Set(names)])}`;
 }
 
@@ -39,12 +56,23 @@ export function functionStart(text: string, name: string): number | undefined {
   return findDefinition(text, { file: '', name })?.start;
 }
 
-/** Looks for the exact name, and then for other spellings: `TryAcquire` also finds `tryAcquire`, `#tryAcquire` and `try_acquire`. */
-export function findDefinition(text: string, { file, name = '' }: Source, action?: string): Definition | undefined {
+/**
+ * Looks for the exact name, and then for other spellings: `TryAcquire` also finds `tryAcquire`,
+ * `#tryAcquire` and `try_acquire`.
+ */
+export function findDefinition(
+  text: string,
+  { file, name = '' }: Source,
+  action?: string,
+): Definition | undefined {
   const [own = '', owner] = partsOf(name).toReversed();
-  const all = definitionsIn(text, file).filter((found) => owner === undefined || found.owner === owner);
+  const all = definitionsIn(text, file).filter(
+    (found) => owner === undefined || found.owner === owner,
+  );
   const exact = all.filter((found) => found.name === own).sort(byPreference);
-  const similar = all.filter((found) => found.isFunction && letters(found.name) === letters(own)).sort(byPreference);
+  const similar = all
+    .filter((found) => found.isFunction && letters(found.name) === letters(own))
+    .sort(byPreference);
   // The action Lock is implemented by the method `lock`, not by the class `Lock`.
   const first = name === action ? exact.filter(({ isFunction }) => isFunction) : exact;
   return first[0] ?? similar[0] ?? exact[0];

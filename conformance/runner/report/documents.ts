@@ -8,8 +8,15 @@ import { closestOutcomes, reportModel } from './text.ts';
 /** The variables of a state, with values in TLA+ notation. */
 type StateDocument = Readonly<Record<string, string>>;
 
-/** The changes that a step makes. A set has an entry for each element that it gains (`before` is null) or loses (`after` is null). */
-export type Changes = readonly { readonly path: string; readonly before: string | null; readonly after: string | null }[];
+/**
+ * The changes that a step makes. A set has an entry for each element that it gains (`before` is
+ * null) or loses (`after` is null).
+ */
+export type Changes = readonly {
+  readonly path: string;
+  readonly before: string | null;
+  readonly after: string | null;
+}[];
 
 export interface DivergenceDocument {
   readonly kind: string;
@@ -29,26 +36,59 @@ export interface DivergenceDocument {
   readonly step: string | null;
   /** The next state on each side, or null for a side that does not take the step. */
   readonly next: { readonly spec: StateDocument | null; readonly code: StateDocument | null };
-  /** The number of states that the step can lead to on each side. `next` contains the two that are most alike. */
+  /**
+   * The number of states that the step can lead to on each side. `next` contains the two that are
+   * most alike.
+   */
   readonly outcomes: { readonly spec: number; readonly code: number };
-  /** The specification steps that the binding claims for the code's step, the position of the impossible one, and the changes made before it. */
-  readonly sequence?: { readonly steps: readonly string[]; readonly at: number; readonly outcomes: number; readonly changes: Changes };
+  /**
+   * The specification steps that the binding claims for the code's step, the position of the
+   * impossible one, and the changes made before it.
+   */
+  readonly sequence?: {
+    readonly steps: readonly string[];
+    readonly at: number;
+    readonly outcomes: number;
+    readonly changes: Changes;
+  };
   /** The specification step that the code skipped, the steps that it took, and their changes. */
-  readonly omitted?: { readonly step: string; readonly taken: readonly string[]; readonly changes: Changes };
+  readonly omitted?: {
+    readonly step: string;
+    readonly taken: readonly string[];
+    readonly changes: Changes;
+  };
   /** The rule of the binding that the code breaks. */
   readonly rule?: string;
-  /** The helper definition in which the difference arises, with the result on each side and its location in the specification. */
-  readonly helper?: { readonly name: string; readonly call: string; readonly spec: string; readonly code: string; readonly source: string };
+  /**
+   * The helper definition in which the difference arises, with the result on each side and its
+   * location in the specification.
+   */
+  readonly helper?: {
+    readonly name: string;
+    readonly call: string;
+    readonly spec: string;
+    readonly code: string;
+    readonly source: string;
+  };
   /** How the sides differ after the step. A side that does not take the step stays in `state`. */
-  readonly differences: readonly { readonly path: string; readonly spec: string | null; readonly code: string | null }[];
+  readonly differences: readonly {
+    readonly path: string;
+    readonly spec: string | null;
+    readonly code: string | null;
+  }[];
   readonly specSource: string | null;
   readonly codeSource: string | null;
   /** The file with the trace. */
   readonly trace: string | null;
   readonly replay: string | null;
-  /** The false guards of the specification, with their locations, if only the code takes the step. */
+  /**
+   * The false guards of the specification, with their locations, if only the code takes the step.
+   */
   readonly guards?: readonly string[];
-  /** The guard of the code that refuses a step of the specification, with its location. It is only set in a replay. */
+  /**
+   * The guard of the code that refuses a step of the specification, with its location. It is only
+   * set in a replay.
+   */
   readonly codeGuard?: string;
   /** A URL or a command that opens the state in the explorer. */
   readonly explorer?: string;
@@ -58,21 +98,35 @@ export type StateValues = readonly number[] | undefined;
 
 export function changesOf({ heap, module }: Model, from: StateValues, to: StateValues): Changes {
   if (from === undefined || to === undefined) return [];
-  const text = (id: number | undefined): string | null => (id === undefined ? null : heap.toText(id));
+  const text = (id: number | undefined): string | null =>
+    id === undefined ? null : heap.toText(id);
   const names = module.variables.map((v) => v.name);
-  return stateDifferences(heap, names, from, to).map(({ path, left, right }) => ({ path, before: text(left), after: text(right) }));
+  return stateDifferences(heap, names, from, to).map(({ path, left, right }) => ({
+    path,
+    before: text(left),
+    after: text(right),
+  }));
 }
 
 function stateOf({ heap, module }: Model, values: StateValues): StateDocument | null {
-  return values === undefined ? null : Object.fromEntries(values.map((value, i) => [module.variables[i]?.name, heap.toText(value)]));
+  return values === undefined
+    ? null
+    : Object.fromEntries(values.map((value, i) => [module.variables[i]?.name, heap.toText(value)]));
 }
 
 /** @param codeSource the location of the action in the code */
-export function divergenceDocument(model: Model, divergence: Divergence, codeSource: string | undefined): DivergenceDocument {
+export function divergenceDocument(
+  model: Model,
+  divergence: Divergence,
+  codeSource: string | undefined,
+): DivergenceDocument {
   const { kind, message, path, step, source, sequence, omitted, rule, helper } = divergence;
   const here = path.at(-1)?.values;
   const [spec, code] = closestOutcomes(reportModel(model), divergence);
-  const reached = sequence && { outcomes: sequence.reached.length, changes: changesOf(model, here, sequence.reached[0]) };
+  const reached = sequence && {
+    outcomes: sequence.reached.length,
+    changes: changesOf(model, here, sequence.reached[0]),
+  };
   return {
     kind: omitted !== undefined ? 'left-out' : rule !== undefined ? 'broken' : kind,
     message,
@@ -84,11 +138,28 @@ export function divergenceDocument(model: Model, divergence: Divergence, codeSou
     step: step?.label ?? null,
     next: { spec: stateOf(model, spec), code: stateOf(model, code) },
     outcomes: { spec: divergence.spec.length, code: divergence.code.length },
-    ...(sequence && reached && { sequence: { steps: sequence.steps, at: sequence.at, ...reached } }),
-    ...(omitted && { omitted: { step: omitted.step, taken: omitted.taken, changes: changesOf(model, here, omitted.reached) } }),
+    ...(sequence &&
+      reached && { sequence: { steps: sequence.steps, at: sequence.at, ...reached } }),
+    ...(omitted && {
+      omitted: {
+        step: omitted.step,
+        taken: omitted.taken,
+        changes: changesOf(model, here, omitted.reached),
+      },
+    }),
     ...(rule === undefined ? {} : { rule }),
-    ...(helper && { helper: { ...helper, spec: model.heap.toText(helper.spec), code: model.heap.toText(helper.code) } }),
-    differences: changesOf(model, spec ?? here, code ?? here).map((d) => ({ path: d.path, spec: d.before, code: d.after })),
+    ...(helper && {
+      helper: {
+        ...helper,
+        spec: model.heap.toText(helper.spec),
+        code: model.heap.toText(helper.code),
+      },
+    }),
+    differences: changesOf(model, spec ?? here, code ?? here).map((d) => ({
+      path: d.path,
+      spec: d.before,
+      code: d.after,
+    })),
     specSource: source?.spec ?? null,
     codeSource: codeSource ?? null,
     trace: null,

@@ -1,4 +1,7 @@
-/** The common form of a run's results. The reporters convert it to JUnit, GitHub annotations, SARIF and the page of `--report`. */
+/**
+ * The common form of a run's results. The reporters convert it to JUnit, GitHub annotations, SARIF
+ * and the page of `--report`.
+ */
 
 import type { Loc } from '../../checker/index.ts';
 import { counted, groupBy, grouped } from '../../support/index.ts';
@@ -29,8 +32,10 @@ export const RULES = {
   liveness: 'An infinite behaviour violates a temporal property.',
   unexpected: 'A model did not give the result that its configuration or its manifest expects.',
   divergence: 'Specification and code do not take the same steps.',
-  changed: 'A step was added, was removed, or leads to a different state, or a model checks something else.',
-  incomplete: 'The run ended before it had checked everything. States that it did not reach were not checked.',
+  changed:
+    'A step was added, was removed, or leads to a different state, or a model checks something else.',
+  incomplete:
+    'The run ended before it had checked everything. States that it did not reach were not checked.',
   coverage: 'An action was never taken, or a guard was never true or never false.',
   vacuity: 'A property holds, but all or a part of it was never tested.',
   'mutant-survived': 'No check caught a bug that was planted in the code or in the specification.',
@@ -78,8 +83,9 @@ export function isAddress(explorer: string): boolean {
 }
 
 /**
- * The outcome of one check. `failed` means that it does not hold. `error` means that the run ended before deciding it. `undecided` means that
- * another check of the suite failed first, or that the engine does not support it. `noted` is a remark and not a failure.
+ * The outcome of one check. `failed` means that it does not hold. `error` means that the run ended
+ * before deciding it. `undecided` means that another check of the suite failed first, or that the
+ * engine does not support it. `noted` is a remark and not a failure.
  */
 type Outcome =
   | { readonly verdict: 'passed'; readonly output?: string }
@@ -132,7 +138,10 @@ export function problemFinding(
   return { ...of, verdict, problem: { places: [], trace: [], details: '', ...problem } };
 }
 
-/** A problem and the checks that it affects. For example, reaching one limit leaves all invariants undecided. */
+/**
+ * A problem and the checks that it affects. For example, reaching one limit leaves all invariants
+ * undecided.
+ */
 export interface SharedProblem {
   readonly suite: string;
   readonly names: readonly string[];
@@ -144,17 +153,24 @@ export interface SharedProblem {
 /** The problems of a run, in order. Equal problems in one suite are merged. */
 export function problemsOf({ findings }: Report): readonly SharedProblem[] {
   const failed = findings.filter((finding) => 'problem' in finding);
-  const groups = groupBy(failed, ({ suite, problem }) => JSON.stringify([suite, problem.rule, problem.message, problem.places]));
+  const groups = groupBy(failed, ({ suite, problem }) =>
+    JSON.stringify([suite, problem.rule, problem.message, problem.places]),
+  );
   return [...groups.values()].map((same) => {
     const [{ suite, problem, verdict }] = same;
     return { suite, names: same.map(({ name }) => name), problem, isNoted: verdict === 'noted' };
   });
 }
 
-/** The sentence that ends a claim if some of its results came from `--cache`. It begins with a space. */
+/**
+ * The sentence that ends a claim if some of its results came from `--cache`. It begins with a
+ * space.
+ */
 export function cachedText(results: readonly Pick<Finding, 'cached'>[], noun: string): string {
   const count = results.filter(({ cached }) => cached).length;
-  return count === 0 ? '' : ` From the cache: ${grouped(count)} of ${counted(results.length, noun)}.`;
+  return count === 0
+    ? ''
+    : ` From the cache: ${grouped(count)} of ${counted(results.length, noun)}.`;
 }
 
 /** The rule of a finding's problem, or its verdict if it has no problem. */
@@ -222,7 +238,13 @@ export interface MutantRow {
   readonly explorer?: string | undefined;
 }
 
-export const NO_EXHIBITS: Exhibits = { models: [], coverage: [], actions: [], mutants: [], ways: [] };
+export const NO_EXHIBITS: Exhibits = {
+  models: [],
+  coverage: [],
+  actions: [],
+  mutants: [],
+  ways: [],
+};
 
 /** Parses `src/paxos/actions.ts:42`, `spec/paxos/Paxos.tla:10:3`, or a plain path. */
 export function parsePlace(text: string): Place {
@@ -234,8 +256,17 @@ export function parsePlace(text: string): Place {
   };
 }
 
-/** The finding for `--require-coverage`. @param details the table of guards, made only if the demand is not met */
-export function coverageFinding(suite: string, isMet: boolean, isFull: boolean, places: readonly Place[], details: () => string): Finding {
+/**
+ * The finding for `--require-coverage`.
+ * @param details the table of guards, made only if the demand is not met
+ */
+export function coverageFinding(
+  suite: string,
+  isMet: boolean,
+  isFull: boolean,
+  places: readonly Place[],
+  details: () => string,
+): Finding {
   const of = { suite, name: 'coverage', seconds: 0 };
   if (isMet) return { ...of, verdict: 'passed' };
   const message = isFull

@@ -1,5 +1,6 @@
 /**
- * A run for GitHub Actions: workflow commands, which become annotations of the files that they name, and a summary in Markdown.
+ * A run for GitHub Actions: workflow commands, which become annotations of the files that they
+ * name, and a summary in Markdown.
  * https://docs.github.com/en/actions/reference/workflows-and-actions/workflow-commands
  */
 import {
@@ -14,16 +15,31 @@ import {
   markdownText,
   truncate,
 } from '../../support/index.ts';
-import { type Finding, isAddress, type Place, problemsOf, type Run, type SharedProblem, seeText, wordOf } from './finding.ts';
+import {
+  type Finding,
+  isAddress,
+  type Place,
+  problemsOf,
+  type Run,
+  type SharedProblem,
+  seeText,
+  wordOf,
+} from './finding.ts';
 
 /** An annotation lists at most this many steps of a trace. */
 const STEPS = 30;
 /** The maximum length of one report. */
 const DETAILS = 20_000;
-/** GitHub discards a step's summary of more than 1 MiB. The rest is kept for the verdicts of further commands in the step. */
+/**
+ * GitHub discards a step's summary of more than 1 MiB. The rest is kept for the verdicts of further
+ * commands in the step.
+ */
 export const SUMMARY_BYTES = 1_000_000;
 
-/** The runner keeps this many annotations of each level for a step, and this many characters of each. */
+/**
+ * The runner keeps this many annotations of each level for a step, and this many characters of
+ * each.
+ */
 const KEPT = { annotations: 10, characters: 4096 } as const;
 
 interface Annotation {
@@ -32,7 +48,10 @@ interface Annotation {
   readonly message: string;
 }
 
-/** Renders an error for each problem, and a notice for each of its other locations. A run without problems gets one notice. */
+/**
+ * Renders an error for each problem, and a notice for each of its other locations. A run without
+ * problems gets one notice.
+ */
 export function github(run: Run): string {
   const problems = problemsOf(run);
   const properties = { title: run.title };
@@ -47,11 +66,16 @@ export function github(run: Run): string {
   return kept.map(command).join('');
 }
 
-function annotationsOf(run: Run, { suite, names, problem, isNoted }: SharedProblem): readonly Annotation[] {
+function annotationsOf(
+  run: Run,
+  { suite, names, problem, isNoted }: SharedProblem,
+): readonly Annotation[] {
   const { rule, message, places, trace, explorer } = problem;
   const [first, ...others] = places;
   const title = `${run.title}: ${rule}: ${suite}: ${names.join(', ')}`;
-  const steps = trace.slice(0, STEPS).map((step, i) => `${String(i + 1).padStart(4)}  ${step.label}`);
+  const steps = trace
+    .slice(0, STEPS)
+    .map((step, i) => `${String(i + 1).padStart(4)}  ${step.label}`);
   const more = trace.length > STEPS ? [`      and ${trace.length - STEPS} more steps`] : [];
   const repeat = `\nRepeat: ${truncate(run.command, KEPT.characters / 2)}`;
   const room = KEPT.characters - repeat.length;
@@ -61,7 +85,11 @@ function annotationsOf(run: Run, { suite, names, problem, isNoted }: SharedProbl
   const text = linked.length <= room ? linked : truncate(story, room);
   const at = (place: Place | undefined): Properties => ({ ...placeProperties(place), title });
   return [
-    { level: isNoted ? (rule === 'changed' ? 'notice' : 'warning') : 'error', properties: at(first), message: text + repeat },
+    {
+      level: isNoted ? (rule === 'changed' ? 'notice' : 'warning') : 'error',
+      properties: at(first),
+      message: text + repeat,
+    },
     ...others.map((place): Annotation => {
       const role = place.role === undefined ? '' : `The ${place.role} of this: `;
       return { level: 'notice', properties: at(place), message: role + message };
@@ -83,7 +111,8 @@ function command({ level, properties, message }: Annotation): string {
 }
 
 /**
- * The summary of a run, for GITHUB_STEP_SUMMARY. Rows and reports are left out if it would be too large.
+ * The summary of a run, for GITHUB_STEP_SUMMARY. Rows and reports are left out if it would be too
+ * large.
  * @param used the bytes that the step's summary needs for other text
  */
 export function githubSummary(run: Run, used: number = 0): string {
@@ -94,12 +123,20 @@ export function githubSummary(run: Run, used: number = 0): string {
   const rowOf = (f: Finding): string =>
     `| ${markdownText(f.suite)} | ${markdownText(f.name)} | ${markdownText(shortened(outcomeText(f)))} | ${f.seconds.toFixed(2)} |`;
   const isLong = bytesOf(run.findings.map(rowOf).join('\n')) > room / 2;
-  const findings = isLong ? run.findings.toSorted((a, b) => Number('problem' in b) - Number('problem' in a)) : run.findings;
-  const table = ['| | check | verdict | seconds |', '|---|---|---|---|', ...fitting(findings.map(rowOf), room / 2, 'row'), ''].join('\n');
+  const findings = isLong
+    ? run.findings.toSorted((a, b) => Number('problem' in b) - Number('problem' in a))
+    : run.findings;
+  const table = [
+    '| | check | verdict | seconds |',
+    '|---|---|---|---|',
+    ...fitting(findings.map(rowOf), room / 2, 'row'),
+    '',
+  ].join('\n');
   const reports = problems.map(({ suite, names, problem }) =>
     [
       `<details><summary>${htmlLine(`${suite}: ${names.join(', ')}`)}</summary>`,
-      // Without an empty line here, Markdown would end the HTML at the first empty line of the report.
+      // Without an empty line here, Markdown would end the HTML at the first empty line of the
+      // report.
       '',
       `<pre>${htmlText(shortened([problem.message, problem.details].filter((part) => part !== '').join('\n\n')))}</pre>`,
       '</details>',
@@ -114,19 +151,28 @@ function bytesOf(text: string): number {
   return new TextEncoder().encode(text).length;
 }
 
-/** The first blocks of Markdown that fit into this many bytes, and a line that counts the others. */
+/**
+ * The first blocks of Markdown that fit into this many bytes, and a line that counts the others.
+ */
 export function fitting(blocks: readonly string[], bytes: number, noun: string): readonly string[] {
   let left = bytes;
   const end = blocks.findIndex((block) => {
     left -= bytesOf(block) + 1;
     return left < 0;
   });
-  return end < 0 ? blocks : [...blocks.slice(0, end), `\nLeft out to fit GitHub's size limit: ${counted(blocks.length - end, noun)}.\n`];
+  return end < 0
+    ? blocks
+    : [
+        ...blocks.slice(0, end),
+        `\nLeft out to fit GitHub's size limit: ${counted(blocks.length - end, noun)}.\n`,
+      ];
 }
 
 /** A Markdown link for a URL, or inline code for a command. */
 export function seeMarkdown(explorer: string): string {
-  return isAddress(explorer) ? markdownLink('See it in the explorer', explorer) : `See it in the explorer: ${markdownCode(explorer)}`;
+  return isAddress(explorer)
+    ? markdownLink('See it in the explorer', explorer)
+    : `See it in the explorer: ${markdownCode(explorer)}`;
 }
 
 interface RunVerdict {
@@ -139,7 +185,9 @@ interface RunVerdict {
 export function verdictOf(problems: readonly SharedProblem[]): RunVerdict {
   if (problems.length === 0) return { word: 'passed', tone: 'good' };
   if (problems.every((p) => p.isNoted)) return { word: 'noted', tone: 'open' };
-  return problems.every((p) => p.problem.rule === 'incomplete') ? { word: 'incomplete', tone: 'open' } : { word: 'failed', tone: 'bad' };
+  return problems.every((p) => p.problem.rule === 'incomplete')
+    ? { word: 'incomplete', tone: 'open' }
+    : { word: 'failed', tone: 'bad' };
 }
 
 function outcomeText(finding: Finding): string {
@@ -148,5 +196,7 @@ function outcomeText(finding: Finding): string {
 }
 
 export function shortened(text: string): string {
-  return text.length <= DETAILS ? text : `${truncate(text, DETAILS)} (${counted(text.length, 'character')} in all)`;
+  return text.length <= DETAILS
+    ? text
+    : `${truncate(text, DETAILS)} (${counted(text.length, 'character')} in all)`;
 }

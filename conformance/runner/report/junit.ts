@@ -1,4 +1,7 @@
-/** A run as JUnit XML for CI servers, with a test suite for each model and a test case for each check. */
+/**
+ * A run as JUnit XML for CI servers, with a test suite for each model and a test case for each
+ * check.
+ */
 import { groupBy, xmlAttribute, xmlText } from '../../support/index.ts';
 import { type Finding, type Run, seeText } from './finding.ts';
 
@@ -15,7 +18,8 @@ export function junit(run: Run): string {
 }
 
 function suiteLines(run: Run, suite: string, findings: readonly Finding[]): readonly string[] {
-  const property = (name: string, value: string): string => `      <property${attributes({ name, value })}/>`;
+  const property = (name: string, value: string): string =>
+    `      <property${attributes({ name, value })}/>`;
   return [
     `  <testsuite${attributes({ name: suite, ...counts(findings) })}>`,
     '    <properties>',
@@ -29,7 +33,8 @@ function suiteLines(run: Run, suite: string, findings: readonly Finding[]): read
 }
 
 function counts(findings: readonly Finding[]): Readonly<Record<string, string>> {
-  const count = (verdict: Finding['verdict']): string => String(findings.filter((f) => f.verdict === verdict).length);
+  const count = (verdict: Finding['verdict']): string =>
+    String(findings.filter((f) => f.verdict === verdict).length);
   return {
     tests: String(findings.length),
     failures: count('failed'),
@@ -43,10 +48,13 @@ function caseText(finding: Finding): string {
   const { suite, name } = finding;
   // JUnit readers would treat the text before a dot as a Java package.
   const common = { name, classname: suite.replaceAll('.', '_'), time: seconds(finding.seconds) };
-  const cached = finding.cached ? '<properties><property name="cached" value="true"/></properties>' : '';
+  const cached = finding.cached
+    ? '<properties><property name="cached" value="true"/></properties>'
+    : '';
   switch (finding.verdict) {
     case 'passed': {
-      const body = cached + (finding.output ? `<system-out>${xmlText(finding.output)}</system-out>` : '');
+      const body =
+        cached + (finding.output ? `<system-out>${xmlText(finding.output)}</system-out>` : '');
       return `    <testcase${attributes(common)}${body === '' ? '/>' : `>${body}</testcase>`}`;
     }
     case 'undecided':
@@ -62,7 +70,9 @@ function caseText(finding: Finding): string {
       const at = { file: place?.file, line: place?.line?.toString() };
       const element = finding.verdict === 'failed' ? 'failure' : 'error';
       const text = [
-        ...places.map((p) => [p.file, p.line, p.column].filter((part) => part !== undefined).join(':')),
+        ...places.map((p) =>
+          [p.file, p.line, p.column].filter((part) => part !== undefined).join(':'),
+        ),
         details,
         ...(explorer !== undefined && details.includes(explorer) ? [] : seeText(explorer)),
       ]

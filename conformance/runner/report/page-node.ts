@@ -1,9 +1,20 @@
-/** The files of `--report`: an HTML page that needs no network or script, and a short Markdown summary for a CI job. */
+/**
+ * The files of `--report`: an HTML page that needs no network or script, and a short Markdown
+ * summary for a CI job.
+ */
 
 import { readFileSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
 import { type ActionCoverage, deadAlternatives, summarizeCoverage } from '../../checker/index.ts';
-import { counted, duration, groupBy, grouped, htmlText, markdownText, truncate } from '../../support/index.ts';
+import {
+  counted,
+  duration,
+  groupBy,
+  grouped,
+  htmlText,
+  markdownText,
+  truncate,
+} from '../../support/index.ts';
 import { colorsFor } from './colors.ts';
 import { boundsNote, coverageLine, type ProtocolCoverage } from './coverage.ts';
 import {
@@ -65,7 +76,9 @@ const SHORT = 25;
 function report(details: string): Html {
   if (details === '') return NOTHING;
   const text = html`<summary>The whole report</summary><pre tabindex="0">${details}</pre>`;
-  return details.trimEnd().split('\n').length > SHORT ? html`<details>${text}</details>\n` : html`<details open>${text}</details>\n`;
+  return details.trimEnd().split('\n').length > SHORT
+    ? html`<details>${text}</details>\n`
+    : html`<details open>${text}</details>\n`;
 }
 
 /** A link or a command that opens the state in the explorer. */
@@ -118,7 +131,10 @@ function bounds({ models }: Exhibits): Html {
 }
 
 function coverage({ coverage: counted, actions }: Exhibits): Html {
-  return section('Actions and guards', [...counted.map(guards), ...actions.filter((a) => a.actions.length > 0).map(counts)]);
+  return section('Actions and guards', [
+    ...counted.map(guards),
+    ...actions.filter((a) => a.actions.length > 0).map(counts),
+  ]);
 }
 
 /** The guards of one specification. The table is expanded if coverage is not full. */
@@ -136,7 +152,9 @@ function guardRows(action: ActionCoverage): Html {
       html`<tr class="guard"><td><code>${text}</code><div class="quiet">${at}</div></td><td class="n">0</td><td></td><td class="open">never taken</td></tr>\n`,
   );
   const rows = own.map((g) => {
-    const unseen = [...(g.true === 0 ? ['true'] : []), ...(g.false === 0 ? ['false'] : [])].join(', ');
+    const unseen = [...(g.true === 0 ? ['true'] : []), ...(g.false === 0 ? ['false'] : [])].join(
+      ', ',
+    );
     return html`<tr class="guard"><td><code>${g.kind === 'branch' ? `branch: ${g.text}` : g.text}</code><div class="quiet">${g.at}</div></td><td class="n">${grouped(g.true)}</td><td class="n">${grouped(g.false)}</td><td class="open">${unseen === '' ? '' : `never ${unseen}`}</td></tr>\n`;
   });
   return html`<tr><th scope="row">${name}</th><td class="n">${grouped(fired)}</td><td></td><td class="open">${fired === 0 ? 'never taken' : ''}</td></tr>\n${rows}${dead}`;
@@ -155,7 +173,10 @@ function plots({ models }: Exhibits): Html {
   const levels = models.filter((m) => m.levels.length > 1).map(levelsPlot);
   const growth = [...groupBy(models, (m) => m.of)].map(([of, own]) => growthPlot(of, own));
   return join([
-    section('States by depth', levels.length === 0 ? [] : [html`<div class="plots">${levels}</div>\n`]),
+    section(
+      'States by depth',
+      levels.length === 0 ? [] : [html`<div class="plots">${levels}</div>\n`],
+    ),
     section('How the state space grows with the bounds', growth),
   ]);
 }
@@ -168,12 +189,18 @@ function checks(run: Run): Html {
   };
   const head = html`<th scope="col"></th><th scope="col">check</th><th scope="col">verdict</th><th scope="col" class="n">seconds</th>`;
   const all = table('Checks', head, run.findings.map(row));
-  return section('All checks', [html`<details><summary>${counted(run.findings.length, 'check')}</summary>\n${all}</details>\n`]);
+  return section('All checks', [
+    html`<details><summary>${counted(run.findings.length, 'check')}</summary>\n${all}</details>\n`,
+  ]);
 }
 
 export function summary(run: Run): string {
   const exhibits = run.exhibits?.() ?? NO_EXHIBITS;
-  const more = fitting([...models(exhibits), ...exhibits.coverage.flatMap(unseen), ...score(exhibits)], SUMMARY_BYTES / 4, 'line');
+  const more = fitting(
+    [...models(exhibits), ...exhibits.coverage.flatMap(unseen), ...score(exhibits)],
+    SUMMARY_BYTES / 4,
+    'line',
+  );
   return [githubSummary(run, SUMMARY_BYTES / 4).trimEnd(), '', ...more].join('\n');
 }
 
@@ -183,7 +210,12 @@ function models({ models: all }: Exhibits): readonly string[] {
     (m) =>
       `| ${markdownText(m.name)} | ${markdownText(m.verdict)} | ${grouped(m.states)} | ${grouped(m.steps)} | ${m.depth} | ${markdownText(m.bounds)} |`,
   );
-  return ['| model | verdict | states | steps | depth | bounds |', '|---|---|--:|--:|--:|---|', ...rows, ''];
+  return [
+    '| model | verdict | states | steps | depth | bounds |',
+    '|---|---|--:|--:|--:|---|',
+    ...rows,
+    '',
+  ];
 }
 
 /** The coverage line, and a list of the actions and guards that were not covered. */
@@ -192,9 +224,13 @@ function unseen({ protocol, actions }: ProtocolCoverage): readonly string[] {
     ...(fired === 0 ? [`- ${markdownText(name)} was never taken`] : []),
     ...guards
       .filter((g) => g.true === 0 || g.false === 0)
-      .map((g) => `- ${markdownText(name)}: ${markdownText(g.text)} was never ${g.true === 0 ? 'true' : 'false'} (${markdownText(g.at)})`),
+      .map(
+        (g) =>
+          `- ${markdownText(name)}: ${markdownText(g.text)} was never ${g.true === 0 ? 'true' : 'false'} (${markdownText(g.at)})`,
+      ),
   ]);
-  for (const { text, at } of actions.flatMap(deadAlternatives)) items.push(`- ${markdownText(text)} was never taken (${markdownText(at)})`);
+  for (const { text, at } of actions.flatMap(deadAlternatives))
+    items.push(`- ${markdownText(text)} was never taken (${markdownText(at)})`);
   const mark = summarizeCoverage(actions).full ? '' : '**';
   return [
     `${mark}${markdownText(coverageLine(actions, protocol, colorsFor(false)))}${mark}`,
@@ -221,12 +257,16 @@ function scoreText(mutants: readonly MutantRow[]): string {
   };
   const [caught, bugs] = score(false);
   const [known, controls] = score(true);
-  const others = controls === 0 ? '' : `; ${known} of ${counted(controls, 'control')} (harmless changes) found identical`;
+  const others =
+    controls === 0
+      ? ''
+      : `; ${known} of ${counted(controls, 'control')} (harmless changes) found identical`;
   return `${caught} of ${counted(bugs, 'bug')} caught${others}`;
 }
 
 function scoreboard(mutants: readonly MutantRow[]): Html {
-  const idOf = ({ id, explorer = '' }: MutantRow): Html => (isAddress(explorer) ? html`<a href="${explorer}">${id}</a>` : text(id));
+  const idOf = ({ id, explorer = '' }: MutantRow): Html =>
+    isAddress(explorer) ? html`<a href="${explorer}">${id}</a>` : text(id);
   const rows = mutants.map(
     (m) =>
       html`<tr><th scope="row">${idOf(m)}</th><td>${m.title}</td><td class="word ${isWanted(m) ? 'good' : 'bad'}">${m.verdict}</td><td class="n">${m.depth ?? ''}</td><td>${m.by ?? m.message ?? ''}</td><td>${m.violation === undefined ? '' : `${m.violation.property} after ${counted(m.violation.depth, 'step')}`}</td></tr>\n`,
@@ -276,7 +316,10 @@ ${rows}</tbody></table></div>
 const LANE = 72;
 const LEFT = 36;
 const LINE = 17;
-/** The diagram shows at most this many steps, and this many changes per step. The text report is complete. */
+/**
+ * The diagram shows at most this many steps, and this many changes per step. The text report is
+ * complete.
+ */
 const STEPS = 100;
 const CHANGES = 4;
 /** The maximum number of characters in a line. */
@@ -297,7 +340,10 @@ function diagram(way: SpaceTime): Html {
   const width = column + 8 + 7.3 * Math.max(...rows.flatMap((r) => r.lines.map((l) => l.length)));
   const x = (step: SpaceTimeStep | undefined): number => lanes[step?.lane ?? -1] ?? column - 12;
   const heads = way.lanes.map(
-    (name, i) => html`<text x="${lanes[i] ?? 0}" y="14" text-anchor="middle">${truncate(name, 9)}</text>
+    (
+      name,
+      i,
+    ) => html`<text x="${lanes[i] ?? 0}" y="14" text-anchor="middle">${truncate(name, 9)}</text>
 <line class="axis" x1="${lanes[i] ?? 0}" x2="${lanes[i] ?? 0}" y1="20" y2="${height}"/>`,
   );
   const arrows = way.messages.map(({ from, to, text }) => {
@@ -309,7 +355,10 @@ function diagram(way: SpaceTime): Html {
   });
   const marks = rows.map(({ y, lines }, i) => {
     const [label = '', ...changes] = lines;
-    const more = changes.map((line, n) => html`<text class="faint" x="${column + 14}" y="${y + 4 + (n + 1) * LINE}">${line}</text>`);
+    const more = changes.map(
+      (line, n) =>
+        html`<text class="faint" x="${column + 14}" y="${y + 4 + (n + 1) * LINE}">${line}</text>`,
+    );
     return html`<circle class="${i === way.steps.length - 1 ? 'last' : 'fill'}" cx="${x(steps[i])}" cy="${y}" r="4.5"/><text x="${column}" y="${y + 4}">${label}</text>${more}
 `;
   });
@@ -324,17 +373,26 @@ function rowsOf(way: SpaceTime, steps: readonly SpaceTimeStep[]): readonly Row[]
   const rows: Row[] = [];
   let y = way.lanes.length === 0 ? 16 : 38;
   steps.forEach(({ label, changes }, i) => {
-    const received = way.messages.filter((m) => m.to === i).map((m) => `receives ${m.text} of step ${m.from + 1}`);
+    const received = way.messages
+      .filter((m) => m.to === i)
+      .map((m) => `receives ${m.text} of step ${m.from + 1}`);
     const shown = [...received, ...changes];
     const hidden = shown.length - CHANGES;
-    const lines = [`${i + 1}  ${label}`, ...shown.slice(0, CHANGES), ...(hidden > 0 ? [`and ${counted(hidden, 'more change')}`] : [])];
+    const lines = [
+      `${i + 1}  ${label}`,
+      ...shown.slice(0, CHANGES),
+      ...(hidden > 0 ? [`and ${counted(hidden, 'more change')}`] : []),
+    ];
     rows.push({ y, lines: lines.map((line) => truncate(line, LENGTH)) });
     y += lines.length * LINE + 10;
   });
   return rows;
 }
 
-/** Markup has its own type, so that a user's string can only enter the page through `text`, which escapes it. */
+/**
+ * Markup has its own type, so that a user's string can only enter the page through `text`, which
+ * escapes it.
+ */
 interface Html {
   readonly html: string;
 }
@@ -347,7 +405,9 @@ type Part = Html | string | number | readonly Html[];
 
 /** A template tag for markup. It escapes every value that is not already `Html`. */
 function html(strings: TemplateStringsArray, ...parts: readonly Part[]): Html {
-  const shown = parts.map((part) => (typeof part === 'object' ? ('html' in part ? part.html : join(part).html) : text(part).html));
+  const shown = parts.map((part) =>
+    typeof part === 'object' ? ('html' in part ? part.html : join(part).html) : text(part).html,
+  );
   return { html: strings.map((s, i) => `${s}${shown[i] ?? ''}`).join('') };
 }
 

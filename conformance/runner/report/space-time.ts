@@ -1,5 +1,16 @@
-/** Converts a behaviour to a space-time diagram, which shows the process that took each step and the messages between steps. */
-import { type ActionLabel, elementsOf, type Heap, K_FN, K_MODEL, K_SET, K_STR } from '../../checker/index.ts';
+/**
+ * Converts a behaviour to a space-time diagram, which shows the process that took each step and the
+ * messages between steps.
+ */
+import {
+  type ActionLabel,
+  elementsOf,
+  type Heap,
+  K_FN,
+  K_MODEL,
+  K_SET,
+  K_STR,
+} from '../../checker/index.ts';
 import { recordEntries } from '../../traces/index.ts';
 import { receiverOf, stateDifferences } from './diff.ts';
 import { differenceLines } from './text.ts';
@@ -34,36 +45,60 @@ export interface Moment {
 }
 
 /**
- * Builds the diagram of a behaviour that starts at its initial state. A step belongs to the process named by its first parameter that
- * is also an index of some variable.
+ * Builds the diagram of a behaviour that starts at its initial state. A step belongs to the process
+ * named by its first parameter that is also an index of some variable.
  */
-export function spaceTime(heap: Heap, variables: readonly string[], behaviour: readonly Moment[]): SpaceTime {
+export function spaceTime(
+  heap: Heap,
+  variables: readonly string[],
+  behaviour: readonly Moment[],
+): SpaceTime {
   const [first, ...moments] = behaviour;
   if (first === undefined) return { lanes: [], steps: [], messages: [] };
   const processes = processNames(heap, first.values);
-  const actors = moments.map(({ action }) => action?.parameters.find((p) => processes.has(p.value))?.value);
+  const actors = moments.map(
+    ({ action }) => action?.parameters.find((p) => processes.has(p.value))?.value,
+  );
   const messages = arrows(heap, behaviour, actors, processes);
-  const lanes = [...new Set(actors.filter((a) => a !== undefined))].sort((a, b) => [...processes].indexOf(a) - [...processes].indexOf(b));
+  const lanes = [...new Set(actors.filter((a) => a !== undefined))].sort(
+    (a, b) => [...processes].indexOf(a) - [...processes].indexOf(b),
+  );
   const steps = moments.map(({ label, values }, i): SpaceTimeStep => {
     const actor = actors[i];
     const before = behaviour[i]?.values ?? [];
     return {
       label,
       lane: actor === undefined ? undefined : lanes.indexOf(actor),
-      changes: differenceLines({ heap, variables }, stateDifferences(heap, variables, before, values), actor),
+      changes: differenceLines(
+        { heap, variables },
+        stateDifferences(heap, variables, before, values),
+        actor,
+      ),
     };
   });
   return { lanes: lanes.map((id) => heap.toText(id)), steps, messages };
 }
 
-/** Guesses the process names from the domains of variables that are functions, such as `p` in `state[p]`. */
+/**
+ * Guesses the process names from the domains of variables that are functions, such as `p` in
+ * `state[p]`.
+ */
 function processNames(heap: Heap, values: readonly number[]): ReadonlySet<number> {
-  const keys = values.filter((value) => heap.kind(value) === K_FN).flatMap((f) => elementsOf(heap, heap.domain(f)));
+  const keys = values
+    .filter((value) => heap.kind(value) === K_FN)
+    .flatMap((f) => elementsOf(heap, heap.domain(f)));
   return new Set(keys.filter((key) => heap.kind(key) === K_MODEL || heap.kind(key) === K_STR));
 }
 
-/** Maps each message in flight to its receiver. A message is a record in a set or a bag that names a process as its receiver. */
-function inFlight(heap: Heap, values: readonly number[], processes: ReadonlySet<number>): ReadonlyMap<number, number> {
+/**
+ * Maps each message in flight to its receiver. A message is a record in a set or a bag that names a
+ * process as its receiver.
+ */
+function inFlight(
+  heap: Heap,
+  values: readonly number[],
+  processes: ReadonlySet<number>,
+): ReadonlyMap<number, number> {
   const found = new Map<number, number>();
   for (const value of values) {
     const set = heap.kind(value) === K_FN ? heap.domain(value) : value;
@@ -83,9 +118,10 @@ interface Sent {
 }
 
 /**
- * Finds the messages that were both sent and received in the behaviour. A step of the receiver receives a message if it removes the
- * message from the network. Some networks keep delivered messages; there, a step receives the only message whose type appears in the
- * action's name and whose sender is one of its parameters.
+ * Finds the messages that were both sent and received in the behaviour. A step of the receiver
+ * receives a message if it removes the message from the network. Some networks keep delivered
+ * messages; there, a step receives the only message whose type appears in the action's name and
+ * whose sender is one of its parameters.
  */
 function arrows(
   heap: Heap,
@@ -102,12 +138,15 @@ function arrows(
     const taken = mine.filter(([message]) => !now.has(message));
     const { name = '', parameters = [] } = behaviour[step + 1]?.action ?? {};
     const named = mine.filter(
-      ([message, { from }]) => name.includes(nameOf(heap, message)) && parameters.some((p) => p.value === actors[from]),
+      ([message, { from }]) =>
+        name.includes(nameOf(heap, message)) && parameters.some((p) => p.value === actors[from]),
     );
     const received = taken.length === 0 && named.length === 1 ? named : taken;
-    for (const [message, { from }] of received) found.push({ from, to: step, text: nameOf(heap, message) });
+    for (const [message, { from }] of received)
+      found.push({ from, to: step, text: nameOf(heap, message) });
     for (const message of before.keys()) if (!now.has(message)) sent.delete(message);
-    for (const [message, receiver] of now) if (!before.has(message) && actor !== undefined) sent.set(message, { from: step, receiver });
+    for (const [message, receiver] of now)
+      if (!before.has(message) && actor !== undefined) sent.set(message, { from: step, receiver });
     before = now;
   });
   return found;

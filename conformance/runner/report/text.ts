@@ -6,7 +6,10 @@ import type { ItfState, ItfTrace } from '../../traces/index.ts';
 import type { Divergence, OmittedStep, PathStep } from '../compare/result.ts';
 import { type Difference, messageText, stateDifferences } from './diff.ts';
 
-/** Functions that style the parts of a report, for example with colours. The default, `PLAIN`, adds no styling. */
+/**
+ * Functions that style the parts of a report, for example with colours. The default, `PLAIN`, adds
+ * no styling.
+ */
 export interface ReportStyle {
   readonly heading: (text: string) => string;
   readonly label: (text: string) => string;
@@ -29,11 +32,19 @@ export function reportModel({ heap, module }: Model): ReportModel {
 export interface ReportPlaces {
   /** `file:line` of the code's action. */
   readonly code: string | undefined;
-  /** Extra lines, such as commands that reproduce the divergence and the names of files that were written. */
+  /**
+   * Extra lines, such as commands that reproduce the divergence and the names of files that were
+   * written.
+   */
   readonly notes: readonly string[];
-  /** The specification's false guards, with their locations, if it refuses a step that the code takes. */
+  /**
+   * The specification's false guards, with their locations, if it refuses a step that the code
+   * takes.
+   */
   readonly guards?: readonly string[];
-  /** The code's false guard, with its location, if it refuses a step that the specification takes. */
+  /**
+   * The code's false guard, with its location, if it refuses a step that the specification takes.
+   */
   readonly codeGuard?: string | undefined;
   /** True if no shorter path leads to the divergence. */
   readonly shortest: boolean;
@@ -42,12 +53,21 @@ export interface ReportPlaces {
 const UNREACHABLE = 'In this state, which may be unreachable:';
 
 /** Formats the report of a divergence. */
-export function divergenceText(model: ReportModel, divergence: Divergence, places: ReportPlaces, style: ReportStyle = PLAIN): string {
+export function divergenceText(
+  model: ReportModel,
+  divergence: Divergence,
+  places: ReportPlaces,
+  style: ReportStyle = PLAIN,
+): string {
   const parts = [
     style.heading(sentence(divergence.message)),
     divergence.output?.replace(/^/gm, '  ') ?? '',
     divergence.mayBeUnreachable ? '' : pathText(model, divergence.path, places.shortest, style),
-    stateText(model, divergence.path.at(-1)?.values, style.label(divergence.mayBeUnreachable ? UNREACHABLE : 'The state there:')),
+    stateText(
+      model,
+      divergence.path.at(-1)?.values,
+      style.label(divergence.mayBeUnreachable ? UNREACHABLE : 'The state there:'),
+    ),
     ...(divergence.omitted === undefined
       ? [sequenceText(model, divergence, style), outcomeText(model, divergence, style)]
       : omittedText(model, divergence, divergence.omitted, style)),
@@ -63,42 +83,63 @@ function sentence(text: string): string {
 }
 
 /** Lists the steps of a path with the changes that each makes. */
-function pathText(model: ReportModel, path: readonly PathStep[], shortest: boolean, style: ReportStyle): string {
+function pathText(
+  model: ReportModel,
+  path: readonly PathStep[],
+  shortest: boolean,
+  style: ReportStyle,
+): string {
   const [first, ...steps] = path;
   if (first === undefined) return '';
   if (steps.length === 0) return style.label('In the initial state:');
   const title = `${shortest ? 'A shortest path there' : 'The path there'}, ${steps.length} step${steps.length === 1 ? '' : 's'}:`;
   const width = String(steps.length).length;
   const lines = steps.flatMap((step, i) => {
-    const changes = step.isBusy === true ? [] : changeLines(model, path[i]?.values ?? [], step.values, step.action?.parameters[0]?.value);
+    const changes =
+      step.isBusy === true
+        ? []
+        : changeLines(model, path[i]?.values ?? [], step.values, step.action?.parameters[0]?.value);
     const name = `${String(i + 1).padStart(width + 2)}  ${step.label ?? 'an internal step of the code'}`;
     return [name, ...changes.map((l) => style.minor(`${' '.repeat(width + 2)}${l}`))];
   });
   return [style.label(title), ...lines].join('\n');
 }
 
-function stateText(model: ReportModel, values: readonly number[] | undefined, title: string): string {
+function stateText(
+  model: ReportModel,
+  values: readonly number[] | undefined,
+  title: string,
+): string {
   if (values === undefined) return '';
   const width = Math.max(...model.variables.map((v) => v.length));
-  const lines = model.variables.map((v, i) => `  ${v.padEnd(width)} = ${wrappedText(model.heap, values[i], width + 5)}`);
+  const lines = model.variables.map(
+    (v, i) => `  ${v.padEnd(width)} = ${wrappedText(model.heap, values[i], width + 5)}`,
+  );
   return [title, ...lines].join('\n');
 }
 
-/** Lists the steps that the binding maps the code's step to, and marks which of them the specification can take. */
+/**
+ * Lists the steps that the binding maps the code's step to, and marks which of them the
+ * specification can take.
+ */
 function sequenceText(model: ReportModel, divergence: Divergence, style: ReportStyle): string {
   const { sequence, path } = divergence;
   if (sequence === undefined) return '';
   const { steps, at, reached } = sequence;
   const width = Math.max(...steps.map((s) => s.length));
   const answer = (i: number): string => (i < at ? 'yes' : i === at ? 'no' : '');
-  const lines = steps.map((step, i) => `${String(i + 1).padStart(3)}  ${step.padEnd(width)}  ${answer(i)}`.trimEnd());
+  const lines = steps.map((step, i) =>
+    `${String(i + 1).padStart(3)}  ${step.padEnd(width)}  ${answer(i)}`.trimEnd(),
+  );
   const parts = [style.label('Can the specification take these steps?'), ...lines];
   const before = path.at(-1)?.values;
   const after = reached[0];
   if (at > 0 && before !== undefined && after !== undefined) {
     const several = reached.length > 1 ? `, to one of ${reached.length} states` : '';
     const taken = at === 1 ? 'the first step' : `the first ${at} steps`;
-    const title = style.label(`${at === steps.length ? 'After all steps' : `With ${taken}`}${several}:`);
+    const title = style.label(
+      `${at === steps.length ? 'After all steps' : `With ${taken}`}${several}:`,
+    );
     parts.push('', title, ...changeLines(model, before, after));
   }
   return parts.join('\n');
@@ -112,10 +153,16 @@ function omittedText(
   style: ReportStyle,
 ): readonly string[] {
   const { path, spec, code } = divergence;
-  const changes = (title: string, from: readonly number[] = [], to: readonly number[] = []): string =>
-    [style.label(title), ...changeLines(model, from, to)].join('\n');
+  const changes = (
+    title: string,
+    from: readonly number[] = [],
+    to: readonly number[] = [],
+  ): string => [style.label(title), ...changeLines(model, from, to)].join('\n');
   const did = taken.length === 0 ? 'no step of the specification' : taken.join('; ');
-  return [changes(`The code takes ${did}:`, path.at(-1)?.values, reached), changes(`It skips ${step}:`, code[0], spec[0])];
+  return [
+    changes(`The code takes ${did}:`, path.at(-1)?.values, reached),
+    changes(`It skips ${step}:`, code[0], spec[0]),
+  ];
 }
 
 /** Compares the states that the step leads to in the specification and in the code. */
@@ -131,20 +178,33 @@ function outcomeText(model: ReportModel, divergence: Divergence, style: ReportSt
         : '';
     const before = kind === 'not-a-stutter' ? 'before' : 'spec';
     const after = kind === 'not-a-stutter' ? 'after' : 'code';
-    return [style.label(`${step}${others}:`), ...found.map((d) => `  ${differenceText(model.heap, d, before, after)}`)].join('\n');
+    return [
+      style.label(`${step}${others}:`),
+      ...found.map((d) => `  ${differenceText(model.heap, d, before, after)}`),
+    ].join('\n');
   }
   const [only, side] = a === undefined ? [b, 'code'] : [a, 'specification'];
   const last = path.at(-1);
   if (only === undefined) return '';
   if (last === undefined) return stateText(model, only, style.label(`The state of the ${side}:`));
-  return [style.label(`${step}, only in the ${side}:`), ...changeLines(model, last.values, only)].join('\n');
+  return [
+    style.label(`${step}, only in the ${side}:`),
+    ...changeLines(model, last.values, only),
+  ].join('\n');
 }
 
-/** The closest pair of next states that differ. If a step has several results, the sides may agree on some of them. */
-export function closestOutcomes(model: ReportModel, { spec, code }: Divergence): readonly (readonly number[] | undefined)[] {
+/**
+ * The closest pair of next states that differ. If a step has several results, the sides may agree
+ * on some of them.
+ */
+export function closestOutcomes(
+  model: ReportModel,
+  { spec, code }: Divergence,
+): readonly (readonly number[] | undefined)[] {
   const a = spec.find((state) => !includesState(code, state)) ?? spec[0];
   const own = code.filter((state) => !includesState(spec, state));
-  const distance = (s: readonly number[]): number => (a === undefined ? 0 : stateDifferences(model.heap, model.variables, a, s).length);
+  const distance = (s: readonly number[]): number =>
+    a === undefined ? 0 : stateDifferences(model.heap, model.variables, a, s).length;
   return [a, (own.length > 0 ? own : code).toSorted((x, y) => distance(x) - distance(y))[0]];
 }
 
@@ -161,10 +221,14 @@ function helperText({ heap }: ReportModel, { helper }: Divergence, style: Report
 }
 
 function guardsText({ guards = [], codeGuard }: ReportPlaces, style: ReportStyle): string {
-  if (codeGuard !== undefined) return `${style.label('The code rejects the step here:')}\n  ${codeGuard}`;
+  if (codeGuard !== undefined)
+    return `${style.label('The code rejects the step here:')}\n  ${codeGuard}`;
   return guards.length === 0
     ? ''
-    : [style.label('The specification rejects the step, because this guard is false:'), ...guards.map((g) => `  ${g}`)].join('\n');
+    : [
+        style.label('The specification rejects the step, because this guard is false:'),
+        ...guards.map((g) => `  ${g}`),
+      ].join('\n');
 }
 
 function placesText(divergence: Divergence, places: ReportPlaces): string {
@@ -177,26 +241,49 @@ function placesText(divergence: Divergence, places: ReportPlaces): string {
   return lines.join('\n');
 }
 
-/** Formats differences one per line, with messages as arrows. @param actor the process that took the step */
-export function differenceLines({ heap }: ReportModel, found: readonly Difference[], actor?: number): readonly string[] {
+/**
+ * Formats differences one per line, with messages as arrows.
+ * @param actor the process that took the step
+ */
+export function differenceLines(
+  { heap }: ReportModel,
+  found: readonly Difference[],
+  actor?: number,
+): readonly string[] {
   return found.map(({ path, left, right, element }) => {
     const format = (value: number | undefined): string =>
       (value === undefined ? undefined : messageText(heap, value, actor)) ?? valueText(heap, value);
-    if (element) return left === undefined ? `${path}: + ${format(right)}` : `${path}: - ${format(left)}`;
+    if (element)
+      return left === undefined ? `${path}: + ${format(right)}` : `${path}: - ${format(left)}`;
     return `${path}: ${valueText(heap, left)} -> ${valueText(heap, right)}`;
   });
 }
 
 /** Lists the changes from one state to another as indented lines, or says that nothing changes. */
-export function changeLines(model: ReportModel, from: readonly number[], to: readonly number[], actor?: number): readonly string[] {
-  const lines = differenceLines(model, stateDifferences(model.heap, model.variables, from, to), actor);
+export function changeLines(
+  model: ReportModel,
+  from: readonly number[],
+  to: readonly number[],
+  actor?: number,
+): readonly string[] {
+  const lines = differenceLines(
+    model,
+    stateDifferences(model.heap, model.variables, from, to),
+    actor,
+  );
   return (lines.length === 0 ? ['(nothing changes)'] : lines).map((line) => `  ${line}`);
 }
 
 /** Formats one difference, for example `maxBal[a1]: spec 2, code 1`. */
-export function differenceText(heap: Heap, difference: Difference, left: string, right: string): string {
+export function differenceText(
+  heap: Heap,
+  difference: Difference,
+  left: string,
+  right: string,
+): string {
   const { path, element } = difference;
-  if (!element) return `${path}: ${left} ${valueText(heap, difference.left)}, ${right} ${valueText(heap, difference.right)}`;
+  if (!element)
+    return `${path}: ${left} ${valueText(heap, difference.left)}, ${right} ${valueText(heap, difference.right)}`;
   return difference.left === undefined
     ? `${path}: only in ${right}: ${valueText(heap, difference.right)}`
     : `${path}: only in ${left}: ${valueText(heap, difference.left)}`;
@@ -207,7 +294,13 @@ const WIDTH = 100;
 
 function wrappedText(heap: Heap, value: number | undefined, column: number): string {
   const text = valueText(heap, value);
-  if (value === undefined || column + text.length <= WIDTH || heap.kind(value) !== K_SET || heap.size(value) < 2) return text;
+  if (
+    value === undefined ||
+    column + text.length <= WIDTH ||
+    heap.kind(value) !== K_SET ||
+    heap.size(value) < 2
+  )
+    return text;
   const elements = elementsOf(heap, value).map((x) => heap.toText(x));
   return `{ ${elements.join(`,\n${' '.repeat(column + 2)}`)} }`;
 }
@@ -217,27 +310,46 @@ function valueText(heap: Heap, value: number | undefined): string {
 }
 
 /**
- * Converts a divergence to a trace: the path to the state where the sides differ, followed by the specification's next state if it
- * takes the disputed step. The path alone reproduces the divergence, because a replay compares all successors in every state.
+ * Converts a divergence to a trace: the path to the state where the sides differ, followed by the
+ * specification's next state if it takes the disputed step. The path alone reproduces the
+ * divergence, because a replay compares all successors in every state.
  */
 export function divergenceTrace(variables: readonly string[], divergence: Divergence): ItfTrace {
   const { kind, path, spec, code, step, message } = divergence;
   const isSingleStep = kind !== 'not-a-stutter' && kind !== 'no-sequence';
   const values = kind === 'initial' ? initialState(spec, code) : spec[0];
-  const last = isSingleStep && values !== undefined ? [{ action: step?.action, label: step?.label, values }] : [];
+  const last =
+    isSingleStep && values !== undefined
+      ? [{ action: step?.action, label: step?.label, values }]
+      : [];
   return pathTrace(variables, [...path, ...last], message);
 }
 
 /** Returns an initial state that only one side has. */
-function initialState(spec: Divergence['spec'], code: Divergence['code']): readonly number[] | undefined {
-  return code.find((s) => !includesState(spec, s)) ?? spec.find((s) => !includesState(code, s)) ?? spec[0];
+function initialState(
+  spec: Divergence['spec'],
+  code: Divergence['code'],
+): readonly number[] | undefined {
+  return (
+    code.find((s) => !includesState(spec, s)) ??
+    spec.find((s) => !includesState(code, s)) ??
+    spec[0]
+  );
 }
 
 /** Converts a path to a trace. */
-export function pathTrace(variables: readonly string[], path: readonly PathStep[], description: string | undefined): ItfTrace {
+export function pathTrace(
+  variables: readonly string[],
+  path: readonly PathStep[],
+  description: string | undefined,
+): ItfTrace {
   return { vars: variables, states: path.map(itfState), loop: undefined, description };
 }
 
 function itfState({ action, values }: PathStep, index: number): ItfState {
-  return { index, action: action && { name: action.name, parameters: action.parameters.map((p) => p.value) }, values };
+  return {
+    index,
+    action: action && { name: action.name, parameters: action.parameters.map((p) => p.value) },
+    values,
+  };
 }

@@ -1,4 +1,7 @@
-/** Evaluates the actions of an unchanged specification by name. An extra variable records the branch and the arguments of each step. */
+/**
+ * Evaluates the actions of an unchanged specification by name. An extra variable records the branch
+ * and the arguments of each step.
+ */
 import {
   Analysis,
   bodyOf,
@@ -61,9 +64,14 @@ export interface CallStep {
   readonly args: readonly number[];
 }
 
-/** Definitions of several instances or LETs can have one name. A line can then give only the parameters that all of them have. */
+/**
+ * Definitions of several instances or LETs can have one name. A line can then give only the
+ * parameters that all of them have.
+ */
 function sharedParameters(same: Branch['actions']): readonly string[] {
-  const lists = same.map(({ op }) => op.params.filter(({ arity }) => arity === 0).map(({ name }) => name));
+  const lists = same.map(({ op }) =>
+    op.params.filter(({ arity }) => arity === 0).map(({ name }) => name),
+  );
   return lists.reduce((shared, names) => shared.filter((name) => names.includes(name)));
 }
 
@@ -83,7 +91,8 @@ export class Actions {
   /** @param unrelated receives the logged names that were not compared */
   constructor(model: Model, unrelated: Set<string>) {
     const { next } = model;
-    if (next === undefined) throw usageError('The configuration needs SPECIFICATION, or INIT and NEXT, to explain a log');
+    if (next === undefined)
+      throw usageError('The configuration needs SPECIFICATION, or INIT and NEXT, to explain a log');
     const { x, name } = next;
     const root = definition(name, [], x, x.loc);
     const hidden = new Set<OpSym>();
@@ -91,53 +100,111 @@ export class Actions {
     this.loc = x.loc;
     this.analysis = new Analysis(model);
     this.mark = { k: 'var', name: '$call', index: model.module.variables.length, loc: x.loc };
-    this.choices = new Choices(model, this.analysis, { k: 'ref', sym: this.mark, loc: x.loc }, unrelated);
-    this.branches = branchesOf(x.k === 'call' ? x : { k: 'call', op: root, args: [], loc: x.loc }, hidden);
+    this.choices = new Choices(
+      model,
+      this.analysis,
+      { k: 'ref', sym: this.mark, loc: x.loc },
+      unrelated,
+    );
+    this.branches = branchesOf(
+      x.k === 'call' ? x : { k: 'call', op: root, args: [], loc: x.loc },
+      hidden,
+    );
     // The branches miss some steps of a hidden action, so they could reject a correct line.
     const hiddenNames = new Set([...hidden].map((op) => op.name));
-    this.hidden = [...hidden].filter((op) => this.analysis.hasPrime(bodyOf(op))).map((op) => op.name);
+    this.hidden = [...hidden]
+      .filter((op) => this.analysis.hasPrime(bodyOf(op)))
+      .map((op) => op.name);
     const all = this.branches.flatMap(({ actions }) => actions);
-    const usable = [...groupBy(all, (action) => action.name)].filter(([, same]) => same.every(({ op }) => !hiddenNames.has(op.name)));
-    this.signatures = new Map(usable.map(([action, same]) => [action, this.signatureOf(same, action === all[0]?.name)]));
+    const usable = [...groupBy(all, (action) => action.name)].filter(([, same]) =>
+      same.every(({ op }) => !hiddenNames.has(op.name)),
+    );
+    this.signatures = new Map(
+      usable.map(([action, same]) => [action, this.signatureOf(same, action === all[0]?.name)]),
+    );
   }
 
   private signatureOf(same: Branch['actions'], isWhole: boolean): Signature {
     const parameters = sharedParameters(same);
-    const lists = [...new Set(same.map(({ op }) => op))].map((op) => chosenNames(this.analysis, bodyOf(op)));
-    const names = lists.flatMap((list) => [...list.keys()]).filter((name) => !parameters.includes(name));
-    return { parameters, choices: new Map(names.map((name) => [name, lists.every((list) => list.get(name) === true)])), isWhole };
+    const lists = [...new Set(same.map(({ op }) => op))].map((op) =>
+      chosenNames(this.analysis, bodyOf(op)),
+    );
+    const names = lists
+      .flatMap((list) => [...list.keys()])
+      .filter((name) => !parameters.includes(name));
+    return {
+      parameters,
+      choices: new Map(names.map((name) => [name, lists.every((list) => list.get(name) === true)])),
+      isWhole,
+    };
   }
 
   /** Returns the initial states, or more than `limit` of them. */
   initial(limit: number): readonly State[] {
-    const program = compileProgram({ ...withoutProperties(this.model), next: undefined }, plainLayout(this.model.module));
+    const program = compileProgram(
+      { ...withoutProperties(this.model), next: undefined },
+      plainLayout(this.model.module),
+    );
     const found: State[] = [];
-    initUpTo(program, limit, { action: -1, steps: false, offer: () => true, take: () => found.push(program.readT()) });
+    initUpTo(program, limit, {
+      action: -1,
+      steps: false,
+      offer: () => true,
+      take: () => found.push(program.readT()),
+    });
     return found;
   }
 
-  /** Lists the other actions than these, without the next-state relation and without the actions inside a listed one. */
+  /**
+   * Lists the other actions than these, without the next-state relation and without the actions
+   * inside a listed one.
+   */
   except(taken: ReadonlySet<string>): readonly string[] {
-    return [...new Set(this.branches.flatMap((branch) => namesOf(branch).find((name, i) => i > 0 && !taken.has(name)) ?? []))];
+    return [
+      ...new Set(
+        this.branches.flatMap(
+          (branch) => namesOf(branch).find((name, i) => i > 0 && !taken.has(name)) ?? [],
+        ),
+      ),
+    ];
   }
 
   /** @param shown the values to which `\E` is restricted @throws TlaError `evaluation` */
-  steps(call: Call, state: State, shown: Fields = { ...call.parameters, ...call.chosen }): readonly CallStep[] {
+  steps(
+    call: Call,
+    state: State,
+    shown: Fields = { ...call.parameters, ...call.chosen },
+  ): readonly CallStep[] {
     const key = [call.action, ...Object.keys(call.parameters), ...Object.keys(call.chosen)].join();
     const program = getOrCompute(this.programs, key, () => this.compile(call, false, []));
     this.choices.shown = shown;
     return this.stepsOf(program, call, state);
   }
 
-  /** The values of a parameter in the enabled steps, and those of the suspects that Next could pass if the action were enabled. */
-  argumentsOf(action: string | undefined, name: string, state: State, suspects: readonly Json[]): readonly number[] {
+  /**
+   * The values of a parameter in the enabled steps, and those of the suspects that Next could pass
+   * if the action were enabled.
+   */
+  argumentsOf(
+    action: string | undefined,
+    name: string,
+    state: State,
+    suspects: readonly Json[],
+  ): readonly number[] {
     const { heap, modelValues } = this.model;
     const sets = new Set<number>();
     this.choices.onRestricted = (_field, _guard, _isEmpty, set) => void sets.add(set);
-    const steps = orUndefined(() => this.steps({ action, parameters: { [name]: null }, chosen: {} }, state, {})) ?? [];
+    const steps =
+      orUndefined(() =>
+        this.steps({ action, parameters: { [name]: null }, chosen: {} }, state, {}),
+      ) ?? [];
     this.choices.onRestricted = undefined;
-    const isPassed = (value: number): boolean => [...sets].some((set) => orUndefined(() => heap.has(set, value)));
-    return [...steps.flatMap(({ args }) => args), ...suspects.map((x) => fromJson(heap, x, modelValues)).filter(isPassed)];
+    const isPassed = (value: number): boolean =>
+      [...sets].some((set) => orUndefined(() => heap.has(set, value)));
+    return [
+      ...steps.flatMap(({ args }) => args),
+      ...suspects.map((x) => fromJson(heap, x, modelValues)).filter(isPassed),
+    ];
   }
 
   /** See locality.ts. @param messages the variables that are sets */
@@ -145,7 +212,9 @@ export class Actions {
     const [first = ''] = this.signatures.get(action)?.parameters ?? [];
     return this.branches.every((branch) => {
       const op = branch.actions.find(({ name }) => name === action)?.op;
-      return op === undefined || new Locality(passedAs(branch, op, first), messages).holdsFor(branch);
+      return (
+        op === undefined || new Locality(passedAs(branch, op, first), messages).holdsFor(branch)
+      );
     });
   }
 
@@ -157,12 +226,19 @@ export class Actions {
   /** Finds what keeps a call from being taken in any of these states. */
   refusal(call: Call, states: readonly State[]): Refusal {
     const { choices } = this;
-    const sets = new Map<string, { readonly field: string; readonly guard: FalseGuard; readonly isEmpty: boolean }>();
+    const sets = new Map<
+      string,
+      { readonly field: string; readonly guard: FalseGuard; readonly isEmpty: boolean }
+    >();
     const guardsWith = (pinned: readonly number[]): readonly FalseGuard[] => {
       const program = this.compile(call, true, pinned);
       for (const state of states) orUndefined(() => this.stepsOf(program, call, state));
-      const own = this.branches.flatMap(({ actions }) => actions.map(({ op }) => formatLoc(op.loc)));
-      const all = (program.coverage() ?? []).flatMap(({ guards }) => guards).filter(({ at }) => !own.includes(at));
+      const own = this.branches.flatMap(({ actions }) =>
+        actions.map(({ op }) => formatLoc(op.loc)),
+      );
+      const all = (program.coverage() ?? [])
+        .flatMap(({ guards }) => guards)
+        .filter(({ at }) => !own.includes(at));
       return [...new Map(refusingGuards(all).map(({ at, text }) => [at, { at, text }])).values()];
     };
     choices.shown = { ...call.parameters, ...call.chosen };
@@ -170,16 +246,26 @@ export class Actions {
       const key = `${guard.at} ${field}`;
       sets.set(key, { field, guard, isEmpty: isEmpty && sets.get(key)?.isEmpty !== false });
     };
-    // Arguments that are computed are pinned to the logged values, because a guard may hold for other arguments.
+    // Arguments that are computed are pinned to the logged values, because a guard may hold for
+    // other arguments.
     const { heap, modelValues } = this.model;
-    const pinned = guardsWith(Object.values(call.parameters).map((x) => fromJson(heap, x, modelValues)));
+    const pinned = guardsWith(
+      Object.values(call.parameters).map((x) => fromJson(heap, x, modelValues)),
+    );
     const guards = pinned.length > 0 ? pinned : guardsWith([]);
     choices.onRestricted = undefined;
     const empty = [...sets.values()].filter(({ isEmpty }) => isEmpty);
-    return { guards: [...empty.map(({ guard }) => guard), ...guards], impossible: empty.map(({ field }) => field) };
+    return {
+      guards: [...empty.map(({ guard }) => guard), ...guards],
+      impossible: empty.map(({ field }) => field),
+    };
   }
 
-  private stepsOf(program: Program, { parameters, chosen }: Call, state: State): readonly CallStep[] {
+  private stepsOf(
+    program: Program,
+    { parameters, chosen }: Call,
+    state: State,
+  ): readonly CallStep[] {
     this.choices.chosen = chosen;
     const { heap } = this.model;
     const found: CallStep[] = [];
@@ -195,19 +281,38 @@ export class Actions {
     return found;
   }
 
-  /** Compiles the branches of an action, in which the extra variable becomes `<<branch, argument, ...>>`. */
-  private compile({ action, parameters, chosen }: Call, coverage: boolean, pinned: readonly number[]): Program {
+  /**
+   * Compiles the branches of an action, in which the extra variable becomes
+   * `<<branch, argument, ...>>`.
+   */
+  private compile(
+    { action, parameters, chosen }: Call,
+    coverage: boolean,
+    pinned: readonly number[],
+  ): Program {
     const { model, loc, mark: sym, choices } = this;
     const names = Object.keys(parameters);
     const values = new Map(model.values);
     const withChoices = (body: X): X =>
-      Object.keys(chosen).reduce((x, name) => choices.restrict(x, name, (one) => one.name === name), body);
+      Object.keys(chosen).reduce(
+        (x, name) => choices.restrict(x, name, (one) => one.name === name),
+        body,
+      );
     const formulas = this.branches.flatMap((branch, index) => {
       const { actions, formula } = branch;
-      const op = (action === undefined ? actions.at(-1) : actions.find(({ name }) => name === action))?.op;
+      const op = (
+        action === undefined ? actions.at(-1) : actions.find(({ name }) => name === action)
+      )?.op;
       if (op === undefined) return [];
-      const prim = (name: string, ...args: readonly X[]): X => ({ k: 'prim', op: name, args, loc: op.loc });
-      const args = names.flatMap((name) => op.params.findLast((p) => p.name === name) ?? []).map((p): X => ({ k: 'ref', sym: p, loc }));
+      const prim = (name: string, ...args: readonly X[]): X => ({
+        k: 'prim',
+        op: name,
+        args,
+        loc: op.loc,
+      });
+      const args = names
+        .flatMap((name) => op.params.findLast((p) => p.name === name) ?? [])
+        .map((p): X => ({ k: 'ref', sym: p, loc }));
       const pins = args.slice(0, pinned.length).map((arg, i) => {
         const constant: ConstSym = { k: 'const', name: '$logged', arity: 0, loc };
         values.set(constant, pinned[i] ?? 0);
@@ -219,11 +324,22 @@ export class Actions {
         loc,
       });
       // The mark comes last, because an argument may have a value only if the guards hold.
-      const marked = formula((one, body) => (one === op ? prim('/\\', ...pins, withChoices(body), mark) : body));
-      return [names.reduce((x, name) => choices.restrict(x, name, (one) => one === passedAs(branch, op, name)), marked)];
+      const marked = formula((one, body) =>
+        one === op ? prim('/\\', ...pins, withChoices(body), mark) : body,
+      );
+      return [
+        names.reduce(
+          (x, name) => choices.restrict(x, name, (one) => one === passedAs(branch, op, name)),
+          marked,
+        ),
+      ];
     });
     const module = { ...model.module, variables: [...model.module.variables, sym] };
     const next = { name: 'Next', x: { k: 'prim', op: '\\/', args: formulas, loc } } as const;
-    return compileProgram({ ...onlyDefinitions(model), module, values, next }, plainLayout(module), { coverage, cached: false });
+    return compileProgram(
+      { ...onlyDefinitions(model), module, values, next },
+      plainLayout(module),
+      { coverage, cached: false },
+    );
   }
 }

@@ -1,12 +1,14 @@
 /**
- * Rejects logs without trying the orders of their lines, if all of their actions are local (see locality.ts).
+ * Rejects logs without trying the orders of their lines, if all of their actions are local (see
+ * locality.ts).
  *
- * Each server follows its own lines with its own set of possible states, in which the other servers' values stay as they began. All servers
- * share the messages that any possible step has sent. That allows every step of a real behaviour, and more. So a line that fits no state
- * here fits no behaviour, but reaching the end proves nothing.
+ * Each server follows its own lines with its own set of possible states, in which the other
+ * servers' values stay as they began. All servers share the messages that any possible step has
+ * sent. That allows every step of a real behaviour, and more. So a line that fits no state here
+ * fits no behaviour, but reaching the end proves nothing.
  *
- * A line may receive a message whose line is up to the skew younger. So the lines of a window of time are repeated until they send nothing
- * new, and only then are the oldest of them judged.
+ * A line may receive a message whose line is up to the skew younger. So the lines of a window of
+ * time are repeated until they send nothing new, and only then are the oldest of them judged.
  */
 import { getOrCompute, uniqueBy } from '../../support/index.ts';
 import type { Json } from '../adapters/contract.ts';
@@ -47,7 +49,9 @@ export class ServersApart {
     this.initial = evaluator.initialStates(maxStates);
     this.network = this.initial[0] ?? [];
     this.messages = evaluator.setsIn(this.initial);
-    const startsAlike = this.initial.every((state) => this.messages.every((v) => state[v] === this.network[v]));
+    const startsAlike = this.initial.every((state) =>
+      this.messages.every((v) => state[v] === this.network[v]),
+    );
     if (unlogged > 0 || this.initial.length > maxStates || !startsAlike) throw undecided();
     this.positions = timeline.start().map((cursor) => ({ cursor, servers: new Map() }));
     try {
@@ -64,13 +68,15 @@ export class ServersApart {
     const [oldest] = headsOf(this.positions);
     if (oldest === undefined) throw undecided();
     const due = oldest.entry.time + skew;
-    // The report of a due line also shows lines up to one skew later, which need their own messages too.
+    // The report of a due line also shows lines up to one skew later, which need their own messages
+    // too.
     const paths = this.saturated(due + 2n * skew);
     const ends = paths.flatMap((path) => path.at(-1) ?? []);
     const heads = headsOf(ends);
     const [first] = heads;
     const isStuck = first !== undefined && first.entry.time <= due;
-    const isAhead = ({ cursor: { here } }: Position): boolean => here.entry === undefined || here.entry.time > due;
+    const isAhead = ({ cursor: { here } }: Position): boolean =>
+      here.entry === undefined || here.entry.time > due;
     this.positions = isStuck ? ends : paths.flatMap((path) => path.find(isAhead) ?? []);
     pass.events = this.positions.reduce((sum, { cursor }) => sum + cursor.index, 0);
     if (isStuck) {
@@ -107,32 +113,63 @@ export class ServersApart {
     const current = reached.map((state) => this.withNetwork(state));
     const distinct = uniqueBy(current, String);
     if (distinct.length > this.pass.maxStates) throw undecided();
-    return { cursor, servers: new Map(position.servers).set(JSON.stringify(entry.owners[0]), distinct) };
+    return {
+      cursor,
+      servers: new Map(position.servers).set(JSON.stringify(entry.owners[0]), distinct),
+    };
   }
 
-  /** The line without what it shows of other servers, and its server's states. @throws Undecided if the line is not local */
+  /**
+   * The line without what it shows of other servers, and its server's states.
+   * @throws Undecided if the line is not local
+   */
   private prepared(entry: Entry, { servers }: Position): Blocked {
     const { action, file, owners } = entry;
     const [server] = owners;
-    if (action === undefined || server === undefined || typeof server === 'object') throw undecided();
+    if (action === undefined || server === undefined || typeof server === 'object')
+      throw undecided();
     const name = JSON.stringify(server);
-    const isLocal = getOrCompute(this.localActions, action, () => this.pass.evaluator.actions.isLocal(action, this.messages));
+    const isLocal = getOrCompute(this.localActions, action, () =>
+      this.pass.evaluator.actions.isLocal(action, this.messages),
+    );
     if (!isLocal || getOrCompute(this.fileOfServer, name, () => file) !== file) throw undecided();
     const states = (servers.get(name) ?? this.initial).map((state) => this.withNetwork(state));
-    return { entry: { ...entry, seen: entry.seen.filter((shown) => this.isOwn(shown, server, entry, states)) }, states };
+    return {
+      entry: {
+        ...entry,
+        seen: entry.seen.filter((shown) => this.isOwn(shown, server, entry, states)),
+      },
+      states,
+    };
   }
 
-  /** False if the value may be right although it does not fit here, because it includes other servers' parts. */
-  private isOwn({ variable, keys, value }: Shown, server: Json, entry: Entry, states: readonly State[]): boolean {
+  /**
+   * False if the value may be right although it does not fit here, because it includes other
+   * servers' parts.
+   */
+  private isOwn(
+    { variable, keys, value }: Shown,
+    server: Json,
+    entry: Entry,
+    states: readonly State[],
+  ): boolean {
     const { evaluator } = this.pass;
     const { heap } = evaluator.actions.model;
     if (keys.length > 0) return keys[0] === server;
     if (states.some((state) => partAt(heap, state[variable], server) === undefined)) return false;
-    if (!isCollection(value) || states.every((state) => Object.keys(value).length !== heap.fnSize(state[variable] ?? 0))) return true;
+    if (
+      !isCollection(value) ||
+      states.every((state) => Object.keys(value).length !== heap.fnSize(state[variable] ?? 0))
+    )
+      return true;
     // A whole function has the server's part as an item, or as the second half of a pair.
-    const items: readonly Json[] = Object.values(value).flatMap((item) => (Array.isArray(item) ? [item, ...item.slice(1, 2)] : [item]));
+    const items: readonly Json[] = Object.values(value).flatMap((item) =>
+      Array.isArray(item) ? [item, ...item.slice(1, 2)] : [item],
+    );
     const parts = states.flatMap((from) =>
-      evaluator.steps(entry, from).flatMap(({ state }) => partAt(heap, state[variable], server) ?? []),
+      evaluator
+        .steps(entry, from)
+        .flatMap(({ state }) => partAt(heap, state[variable], server) ?? []),
     );
     return !parts.some((part) => items.some((item) => equals(heap, item, part)));
   }
@@ -146,7 +183,9 @@ export class ServersApart {
   }
 
   private withNetwork(state: State): State {
-    return state.map((value, v) => (this.messages.includes(v) ? (this.network[v] ?? value) : value));
+    return state.map((value, v) =>
+      this.messages.includes(v) ? (this.network[v] ?? value) : value,
+    );
   }
 
   private renew(): void {
@@ -162,7 +201,9 @@ export class ServersApart {
 }
 
 /** The next line of each file, oldest first. */
-function headsOf(positions: readonly Position[]): readonly { readonly entry: Entry; readonly position: Position }[] {
+function headsOf(
+  positions: readonly Position[],
+): readonly { readonly entry: Entry; readonly position: Position }[] {
   const heads = positions.flatMap((position) => {
     const { entry } = position.cursor.here;
     return entry === undefined ? [] : [{ entry, position }];
@@ -171,5 +212,8 @@ function headsOf(positions: readonly Position[]): readonly { readonly entry: Ent
 }
 
 function undecided(): Undecided {
-  return new Undecided({ file: '', line: 0, event: undefined }, 'is not decided by following each server apart');
+  return new Undecided(
+    { file: '', line: 0, event: undefined },
+    'is not decided by following each server apart',
+  );
 }

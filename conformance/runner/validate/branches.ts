@@ -1,27 +1,59 @@
 /**
- * Splits the next-state relation into branches, each with the definitions that it passes through. The checker's own action instances are
- * not enough for a log, because they lose the name and arguments of `Receive` in `\E m \in msgs : Receive(m)`, or below a conjunction.
+ * Splits the next-state relation into branches, each with the definitions that it passes through.
+ * The checker's own action instances are not enough for a log, because they lose the name and
+ * arguments of `Receive` in `\E m \in msgs : Receive(m)`, or below a conjunction.
  */
-import { type Arg, bodyOf, calledBy, forEachChild, levelOf, type OpSym, type X } from '../../checker/index.ts';
+import {
+  type Arg,
+  bodyOf,
+  calledBy,
+  forEachChild,
+  levelOf,
+  type OpSym,
+  type X,
+} from '../../checker/index.ts';
 import { subactionsOf } from '../compare/called.ts';
 
 export interface Branch {
-  /** The definitions from the next-state relation inwards. A step of the branch is a step of each of these actions. */
-  readonly actions: readonly { readonly name: string; readonly op: OpSym; readonly args: readonly Arg[] }[];
+  /**
+   * The definitions from the next-state relation inwards. A step of the branch is a step of each of
+   * these actions.
+   */
+  readonly actions: readonly {
+    readonly name: string;
+    readonly op: OpSym;
+    readonly args: readonly Arg[];
+  }[];
   /** The actions in other conjuncts, which a step of the branch may take at the same time. */
   readonly alongside: readonly string[];
-  /** The next-state relation without its other branches. `edit` may change the body of each definition on the way. */
+  /**
+   * The next-state relation without its other branches. `edit` may change the body of each
+   * definition on the way.
+   */
   formula(edit: (op: OpSym, body: X) => X): X;
 }
 
-/** @param hidden receives the definitions that are also used where no branch follows them, such as below `\A` */
+/**
+ * @param hidden receives the definitions that are also used where no branch follows them, such as
+ *   below `\A`
+ */
 export function branchesOf(x: X, hidden: Set<OpSym>): readonly Branch[] {
   const inside = (part: X, around: (part: X) => X): readonly Branch[] =>
-    branchesOf(part, hidden).map((branch) => ({ ...branch, formula: (edit) => around(branch.formula(edit)) }));
-  if (x.k === 'call' && x.op.k === 'op' && x.op.native === undefined && !x.op.recursive && levelOf(x) > 1) {
+    branchesOf(part, hidden).map((branch) => ({
+      ...branch,
+      formula: (edit) => around(branch.formula(edit)),
+    }));
+  if (
+    x.k === 'call' &&
+    x.op.k === 'op' &&
+    x.op.native === undefined &&
+    !x.op.recursive &&
+    levelOf(x) > 1
+  ) {
     const { op } = x;
     const { name } = x.replaces ?? op;
-    for (const arg of x.args) hide(arg.k === 'opArg' ? { ...arg, k: 'call', args: [] } : arg, hidden);
+    for (const arg of x.args)
+      hide(arg.k === 'opArg' ? { ...arg, k: 'call', args: [] } : arg, hidden);
     return branchesOf(bodyOf(op), hidden).map(({ actions, alongside, formula }) => ({
       // In `Send(m) == Channel!Send(m)`, the name means the outer definition.
       actions: [{ name, op, args: x.args }, ...actions.filter((inner) => inner.name !== name)],
@@ -34,7 +66,10 @@ export function branchesOf(x: X, hidden: Set<OpSym>): readonly Branch[] {
   return parts.some(isNamed) ? parts : [{ actions: [], alongside: [], formula: () => x }];
 }
 
-/** The name that Next passes unchanged as an action's parameter, such as c for `\E c \in Client : Ask(c)`. */
+/**
+ * The name that Next passes unchanged as an action's parameter, such as c for
+ * `\E c \in Client : Ask(c)`.
+ */
 export function passedAs({ actions }: Branch, op: OpSym, parameter: string): unknown {
   let name: unknown = op.params.findLast((one) => one.name === parameter);
   for (const outer of actions.toReversed()) {
@@ -52,20 +87,30 @@ function isNamed({ actions }: Branch): boolean {
   return actions.length > 0;
 }
 
-function partsOf(x: X, inside: (part: X, around: (part: X) => X) => readonly Branch[]): readonly Branch[] {
+function partsOf(
+  x: X,
+  inside: (part: X, around: (part: X) => X) => readonly Branch[],
+): readonly Branch[] {
   const never: X = { k: 'bool', value: false, loc: x.loc };
   if (x.k === 'prim' && x.op === '\\/') return x.args.flatMap((arg) => inside(arg, (part) => part));
   if (x.k === 'prim' && x.op === '/\\') {
-    // The branches of any one conjunct cover all steps, so only conjuncts that contribute a name are split.
-    const split = x.args.map((arg, i) => inside(arg, (part) => ({ ...x, args: x.args.with(i, part) })));
+    // The branches of any one conjunct cover all steps, so only conjuncts that contribute a name
+    // are split.
+    const split = x.args.map((arg, i) =>
+      inside(arg, (part) => ({ ...x, args: x.args.with(i, part) })),
+    );
     const named = split.filter((branches) => branches.some(isNamed));
     return named.flatMap((own) => {
-      const others = named.filter((branches) => branches !== own).flatMap((branches) => branches.flatMap(namesOf));
+      const others = named
+        .filter((branches) => branches !== own)
+        .flatMap((branches) => branches.flatMap(namesOf));
       return own.map((branch) => ({ ...branch, alongside: [...branch.alongside, ...others] }));
     });
   }
   const { parts, rebuild } = subactionsOf(x);
-  return parts.flatMap((own) => inside(own, (part) => rebuild((other) => (other === own ? part : never))));
+  return parts.flatMap((own) =>
+    inside(own, (part) => rebuild((other) => (other === own ? part : never))),
+  );
 }
 
 function hide(x: X, hidden: Set<OpSym>): void {

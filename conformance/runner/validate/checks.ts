@@ -1,5 +1,14 @@
-/** Checks the configuration's assumptions, invariants and action properties on the states that explain the logs. */
-import { evaluated, type Model, orUndefined, parseConfig, type Source } from '../../checker/index.ts';
+/**
+ * Checks the configuration's assumptions, invariants and action properties on the states that
+ * explain the logs.
+ */
+import {
+  evaluated,
+  type Model,
+  orUndefined,
+  parseConfig,
+  type Source,
+} from '../../checker/index.ts';
 import type { Violation } from '../compare/result.ts';
 import { unusedParts } from '../project/keywords.ts';
 import { Properties, propertyTitle } from '../project/properties.ts';
@@ -40,14 +49,19 @@ export class Checks {
 
   atStart(values: State): Violated | undefined {
     const start = { values };
-    return named(this.properties.violated('start', start, start, false) ?? this.properties.violated('state', start, start, false));
+    return named(
+      this.properties.violated('start', start, start, false) ??
+        this.properties.violated('state', start, start, false),
+    );
   }
 
   atStep(before: State, after: State): Violated | undefined {
     const from = { values: before };
     const to = { values: after };
     const properties = this.current();
-    return named(properties.violated('step', from, to, false) ?? properties.violated('state', from, to, false));
+    return named(
+      properties.violated('step', from, to, false) ?? properties.violated('state', from, to, false),
+    );
   }
 
   summary(): Omit<ConfiguredChecks, 'isOnlyBehaviour'> {
@@ -56,20 +70,32 @@ export class Checks {
     // `holds` is undefined if the evaluation fails, for example because a constant is infinite.
     const assumptions = this.model.assumes.map(({ name, x }) => {
       const value = evaluated(this.model, x);
-      return { name, holds: value === undefined ? undefined : orUndefined(() => this.model.heap.boolVal(value)) };
+      return {
+        name,
+        holds: value === undefined ? undefined : orUndefined(() => this.model.heap.boolVal(value)),
+      };
     });
     const titles = (value: boolean | undefined): readonly string[] =>
-      assumptions.filter(({ holds }) => holds === value).map(({ name }) => propertyTitle({ kind: 'assumption', name }));
+      assumptions
+        .filter(({ holds }) => holds === value)
+        .map(({ name }) => propertyTitle({ kind: 'assumption', name }));
     return {
       checked,
       falseAssumptions: titles(false),
-      // A log may end anywhere, so deadlock is only worth a mention if the configuration asks for it.
-      notChecked: [...titles(undefined), ...notChecked.filter((title) => title !== 'deadlock' || config.checkDeadlock === true)],
+      // A log may end anywhere, so deadlock is only worth a mention if the configuration asks for
+      // it.
+      notChecked: [
+        ...titles(undefined),
+        ...notChecked.filter((title) => title !== 'deadlock' || config.checkDeadlock === true),
+      ],
       notApplied: unusedParts(config, 'validate'),
     };
   }
 
-  /** An overridden variable does not have its real value, so the properties that read it could give either verdict wrongly. */
+  /**
+   * An overridden variable does not have its real value, so the properties that read it could give
+   * either verdict wrongly.
+   */
   private current(): Properties {
     const { overridden } = this;
     if (overridden.size > this.skipped) this.properties.skipReading(overridden);

@@ -1,6 +1,7 @@
 /**
- * Restricts `\E x \in S` to the values of x that a line shows. Comparing x after the step would give the same steps, but would try all of S
- * for every line. This way S may even be infinite, and the false guards of a rejected line are those for the logged value.
+ * Restricts `\E x \in S` to the values of x that a line shows. Comparing x after the step would
+ * give the same steps, but would try all of S for every line. This way S may even be infinite, and
+ * the false guards of a rejected line are those for the logged value.
  */
 import {
   type Analysis,
@@ -37,7 +38,8 @@ export function chosenNames(analysis: Analysis, action: X): ReadonlyMap<string, 
   const found = new Map<string, boolean>();
   for (const name of all) {
     let isEverywhere = true;
-    const hit = (x: X): X | undefined => (namesBoundBy(x).some((sym) => sym.name === name) ? x : undefined);
+    const hit = (x: X): X | undefined =>
+      namesBoundBy(x).some((sym) => sym.name === name) ? x : undefined;
     const miss = (x: X): X => {
       isEverywhere = false;
       return x;
@@ -57,8 +59,13 @@ export class Choices {
   /** Those of them that are not arguments, and so may have their names by chance. */
   chosen: Fields = {};
   /** Receives each set before it is restricted, and whether nothing is left of it. */
-  onRestricted: ((field: string, guard: FalseGuard, isEmpty: boolean, set: number) => void) | undefined;
-  /** The fields that were not compared, because their kind shows that they mean something else: a job's id for a chosen job, or a word for a number. */
+  onRestricted:
+    | ((field: string, guard: FalseGuard, isEmpty: boolean, set: number) => void)
+    | undefined;
+  /**
+   * The fields that were not compared, because their kind shows that they mean something else: a
+   * job's id for a chosen job, or a word for a number.
+   */
   readonly unrelated: Set<string>;
   private readonly model: Model;
   private readonly analysis: Analysis;
@@ -72,40 +79,67 @@ export class Choices {
     this.unrelated = unrelated;
   }
 
-  /** Restricts the outermost `\E` with a wanted name, on each branch of an action, to the value of a field. */
+  /**
+   * Restricts the outermost `\E` with a wanted name, on each branch of an action, to the value of a
+   * field.
+   */
   restrict(action: X, field: string, isWanted: (name: BoundName) => boolean): X {
     const restricted = ({ syms, tuple, set }: Binder): readonly Binder[] => {
       if (!syms.some(isWanted)) return [{ syms, tuple, set }];
-      if (tuple) return [{ syms, tuple, set: this.subset(set, field, syms.findIndex(isWanted) + 1) }];
-      return syms.map((sym) => ({ syms: [sym], tuple, set: isWanted(sym) ? this.subset(set, field) : set }));
+      if (tuple)
+        return [{ syms, tuple, set: this.subset(set, field, syms.findIndex(isWanted) + 1) }];
+      return syms.map((sym) => ({
+        syms: [sym],
+        tuple,
+        set: isWanted(sym) ? this.subset(set, field) : set,
+      }));
     };
     const hit = (x: X): X | undefined =>
-      x.k === 'quant' && namesBoundBy(x).some(isWanted) ? { ...x, bounds: x.bounds.flatMap(restricted) } : undefined;
+      x.k === 'quant' && namesBoundBy(x).some(isWanted)
+        ? { ...x, bounds: x.bounds.flatMap(restricted) }
+        : undefined;
     return onEachBranch(this.analysis, action, hit) ?? action;
   }
 
   /** @param position the field's place in each element, for `\E <<x, y>> \in S` */
   private subset(set: X, field: string, position?: number): X {
     const { loc } = set;
-    const guard = { at: formatLoc(loc), text: `${position === undefined ? field : `<<... ${field} ...>>`} \\in ${writtenText(loc)}` };
+    const guard = {
+      at: formatLoc(loc),
+      text: `${position === undefined ? field : `<<... ${field} ...>>`} \\in ${writtenText(loc)}`,
+    };
     const host = (all: number): number => {
       const json = this.shown[field];
       const left = json === undefined ? undefined : this.fitting(all, field, json, position);
       this.onRestricted?.(field, guard, left?.length === 0, all);
       return left === undefined ? all : setOf(this.model.heap, left);
     };
-    const params = ['set', 'variable'].map((name): BoundName => ({ k: 'param', name, arity: 0, loc }));
-    return { k: 'call', op: { ...definition('$shown', params, undefined, loc), native: '$shown', host }, args: [set, this.variable], loc };
+    const params = ['set', 'variable'].map(
+      (name): BoundName => ({ k: 'param', name, arity: 0, loc }),
+    );
+    return {
+      k: 'call',
+      op: { ...definition('$shown', params, undefined, loc), native: '$shown', host },
+      args: [set, this.variable],
+      loc,
+    };
   }
 
   /** The elements that the JSON may stand for. Undefined if the set stays as it is. */
-  private fitting(set: number, field: string, json: Json, position: number | undefined): readonly number[] | undefined {
+  private fitting(
+    set: number,
+    field: string,
+    json: Json,
+    position: number | undefined,
+  ): readonly number[] | undefined {
     const { heap, modelValues } = this.model;
     const isScalar = typeof json !== 'object';
     const isListed = heap.isEnumerable(set);
     if (position === undefined && (!isListed || (isScalar && !isSmall(heap, set)))) {
       const readings = new Set([fromJson(heap, json), fromJson(heap, json, modelValues)]);
-      const found = [...readings].filter((x) => matches(heap, json, x) && orUndefined(() => heap.has(set, x)));
+      const found = [...readings].filter(
+        (x) => matches(heap, json, x) && orUndefined(() => heap.has(set, x)),
+      );
       if (found.length > 0 || (isScalar && !isListed && !isTooLarge(json))) return found;
     }
     if (!isListed) return undefined;
@@ -114,7 +148,8 @@ export class Choices {
     let isRelated: boolean | undefined;
     heap.forEachElem(set, (element) => {
       const value = position === undefined ? element : heap.at(element, position);
-      isRelated ||= !isScalar || (scalarOf(heap, value) !== undefined && !(isWord && heap.isInt(value)));
+      isRelated ||=
+        !isScalar || (scalarOf(heap, value) !== undefined && !(isWord && heap.isInt(value)));
       if (matches(heap, json, value)) found.push(element);
       return false;
     });

@@ -1,4 +1,7 @@
-/** Recovers the lines that a program printed from the files of a container runtime. Other lines pass through unchanged. */
+/**
+ * Recovers the lines that a program printed from the files of a container runtime. Other lines pass
+ * through unchanged.
+ */
 import type { Fields } from '../adapters/contract.ts';
 import { type LogSource, parsed, refuseCompressed } from './lines.ts';
 
@@ -22,7 +25,10 @@ interface Piece {
   readonly isLast: boolean;
 }
 
-/** Kubernetes' CRI format starts with the time, the stream, and P for a partial line or F for a full one. */
+/**
+ * Kubernetes' CRI format starts with the time, the stream, and P for a partial line or F for a full
+ * one.
+ */
 const CRI = /^(\d{4}-\d\d-\d\dT\S+) (stdout|stderr) ([PF])(?: |$)/;
 
 /** Docker adds `attrs` if it is asked to log labels or a tag. */
@@ -52,12 +58,21 @@ export function* printedLines(source: LogSource): Generator<PrintedLine, void, v
 
 function criPiece(text: string): Piece | undefined {
   const [head, time = '', stream = '', tag] = CRI.exec(text) ?? [];
-  return head === undefined ? undefined : { time, stream, text: text.slice(head.length), isLast: tag === 'F' };
+  return head === undefined
+    ? undefined
+    : { time, stream, text: text.slice(head.length), isLast: tag === 'F' };
 }
 
 /** The keys must be exactly Docker's, because a specification may have a variable named `log`. */
 function dockerPiece(data: Fields): Piece | undefined {
   const { log, stream, time } = data;
-  if (typeof log !== 'string' || typeof time !== 'string' || (stream !== 'stdout' && stream !== 'stderr')) return undefined;
-  return Object.keys(data).every((key) => DOCKER_KEYS.has(key)) ? { time, stream, text: log, isLast: log.endsWith('\n') } : undefined;
+  if (
+    typeof log !== 'string' ||
+    typeof time !== 'string' ||
+    (stream !== 'stdout' && stream !== 'stderr')
+  )
+    return undefined;
+  return Object.keys(data).every((key) => DOCKER_KEYS.has(key))
+    ? { time, stream, text: log, isLast: log.endsWith('\n') }
+    : undefined;
 }

@@ -1,4 +1,7 @@
-/** Notices ignored fields that seem to hold something that should be compared. A log with such a field gets no pass. */
+/**
+ * Notices ignored fields that seem to hold something that should be compared. A log with such a
+ * field gets no pass.
+ */
 import { getOrCompute, shellWords } from '../../support/index.ts';
 import type { Fields, Json } from '../adapters/contract.ts';
 import { nearest } from '../compare/misfit.ts';
@@ -66,7 +69,9 @@ export class Doubts {
   first(): string | undefined {
     for (const [name, samples] of this.samples) {
       for (const [path, { values, isNumeric }] of samples) {
-        const hits = [...values.keys()].filter((value) => this.possible.get(name)?.has(value)).length;
+        const hits = [...values.keys()].filter((value) =>
+          this.possible.get(name)?.has(value),
+        ).length;
         // In a container, every process may have the pid 1.
         const needed = isNumeric ? Math.max(values.size / 2, isLoggersOwn(path) ? 2 : 1) : 1;
         if (hits >= needed) this.doubt(path, `holds values of the parameter ${name}`, name);
@@ -84,7 +89,8 @@ export class Doubts {
     // Short names such as `ts` and `id` resemble too much by chance.
     const near = key.length > 3 ? nearest(key, unmapped) : undefined;
     const meant = unmapped.find((name) => spellingKey(name) === spellingKey(key)) ?? near;
-    if (meant !== undefined) this.doubt(path, `resembles ${meant}`, meant + path.slice(whole.length));
+    if (meant !== undefined)
+      this.doubt(path, `resembles ${meant}`, meant + path.slice(whole.length));
     this.ignoredAgain(path, x);
   }
 
@@ -97,7 +103,10 @@ export class Doubts {
 
   /** True for the name of an action, also after a namespace, as in `order.ship`. */
   isAction(text: string): boolean {
-    return this.actionKeys.has(spellingKey(text)) || this.actionKeys.has(spellingKey(withoutNamespace(text)));
+    return (
+      this.actionKeys.has(spellingKey(text)) ||
+      this.actionKeys.has(spellingKey(withoutNamespace(text)))
+    );
   }
 
   withoutAction(fields: Ignored, actionPath: string): void {
@@ -112,14 +121,16 @@ export class Doubts {
   inText(text: string, actionPath: string): void {
     for (const [pair, key, value = ''] of text.matchAll(/\b(\w+)(?:=|": ?)"?([\w.-]+)/g))
       if (key === lastKey(actionPath) && this.isAction(value))
-        this.found ??= () => `text with ${pair} was skipped, but seems to be an event; log each event as a JSON object of its own`;
+        this.found ??= () =>
+          `text with ${pair} was skipped, but seems to be an event; log each event as a JSON object of its own`;
   }
 
   /** A chosen value is often left out, so only a field with its name counts. */
   withoutChoice(name: string, fields: Ignored): void {
     if (isLoggersOwn(name)) return;
     for (const [path] of this.inside(fields))
-      if (spellingKey(lastKey(path)) === spellingKey(name)) this.doubt(path, `resembles the chosen value ${name}`, name);
+      if (spellingKey(lastKey(path)) === spellingKey(name))
+        this.doubt(path, `resembles the chosen value ${name}`, name);
   }
 
   /** Call this for a line that is skipped because its message names no action. */
@@ -131,11 +142,15 @@ export class Doubts {
     const meant = actions[keys.indexOf(nearest(key, similar) ?? '')];
     if (meant !== undefined) {
       const [map, skip] = [meant, ''].map((name) => shellWords(['--action', `${message}=${name}`]));
-      this.found ??= () => `the message ${JSON.stringify(message)} was skipped, but resembles ${meant}; add ${map} or ${skip}`;
+      this.found ??= () =>
+        `the message ${JSON.stringify(message)} was skipped, but resembles ${meant}; add ${map} or ${skip}`;
     }
   }
 
-  /** @returns true if a field has a new value that may be an omitted argument. The caller should then report the `possibleArgument`s. */
+  /**
+   * @returns true if a field has a new value that may be an omitted argument. The caller should
+   *   then report the `possibleArgument`s.
+   */
   withoutArguments(omitted: readonly string[], fields: Ignored, shown: Fields): boolean {
     let isNew = false;
     for (const name of omitted) {
@@ -143,9 +158,18 @@ export class Doubts {
       for (const [path, x] of this.inside(fields)) {
         if (lastKey(path) === name) this.doubt(path, `has the name of the parameter ${name}`, name);
         const isNumeric = typeof x === 'number';
-        // A field that repeats another argument, such as the server's own name, says nothing about this one.
-        if (Object.values(shown).includes(x) || (isNumeric && isLoggersOwn(path) && path !== 'pid') || samples.size >= MAX_FIELDS) continue;
-        const { values } = getOrCompute(samples, path, () => ({ values: new Map<string, Json>(), isNumeric }));
+        // A field that repeats another argument, such as the server's own name, says nothing about
+        // this one.
+        if (
+          Object.values(shown).includes(x) ||
+          (isNumeric && isLoggersOwn(path) && path !== 'pid') ||
+          samples.size >= MAX_FIELDS
+        )
+          continue;
+        const { values } = getOrCompute(samples, path, () => ({
+          values: new Map<string, Json>(),
+          isNumeric,
+        }));
         if (values.size >= MAX_VALUES || values.has(textOf(x))) continue;
         values.set(textOf(x), x);
         isNew = true;
@@ -156,7 +180,9 @@ export class Doubts {
 
   /** The values in ignored fields that may be this argument. */
   suspects(name: string): readonly Json[] {
-    return [...(this.samples.get(name)?.values() ?? [])].flatMap(({ values }) => [...values.values()]);
+    return [...(this.samples.get(name)?.values() ?? [])].flatMap(({ values }) => [
+      ...values.values(),
+    ]);
   }
 
   possibleArgument(name: string, x: Json): void {
@@ -169,12 +195,17 @@ export class Doubts {
   }
 
   /** Yields the fields and their parts, except for those that `--ignore` names. */
-  private *inside(fields: Iterable<readonly [string, Json]>, prefix = '', depth = 1): Generator<readonly [string, Json], void, void> {
+  private *inside(
+    fields: Iterable<readonly [string, Json]>,
+    prefix = '',
+    depth = 1,
+  ): Generator<readonly [string, Json], void, void> {
     for (const [key, x] of fields) {
       const path = prefix + key;
       if (this.names.ignore.includes(path)) continue;
       yield [path, x];
-      if (isCollection(x) && depth < MAX_DEPTH) yield* this.inside(Object.entries(x), `${path}.`, depth + 1);
+      if (isCollection(x) && depth < MAX_DEPTH)
+        yield* this.inside(Object.entries(x), `${path}.`, depth + 1);
     }
   }
 

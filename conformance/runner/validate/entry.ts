@@ -16,6 +16,10 @@ export function byTime(a: { readonly entry: Entry }, b: { readonly entry: Entry 
   return Number(a.entry.time - b.entry.time);
 }
 
-export function unknownAt({ file, line }: Pick<Entry, 'file' | 'line'>, why: string, event?: string): Unknown {
+export function unknownAt(
+  { file, line }: Pick<Entry, 'file' | 'line'>,
+  why: string,
+  event?: string,
+): Unknown {
   return new Unknown({ file, line, event }, why);
 }

@@ -1,4 +1,7 @@
-/** Finds the steps of an unchanged specification that fit a line of an ordinary log. Each pass over the logs has its own evaluator. */
+/**
+ * Finds the steps of an unchanged specification that fit a line of an ordinary log. Each pass over
+ * the logs has its own evaluator.
+ */
 import { K_SET, TlaError, unpackValues, ValuePacker } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 import { Actions, type CallStep, type Signature } from './actions.ts';
@@ -13,7 +16,10 @@ import { LIMITS, type Limits, nextRenewal, OutOfBounds } from './stops.ts';
 
 export type EvaluatorOptions = MappingOptions & Partial<Pick<Limits, 'garbage' | 'values'>>;
 
-/** Unused values are also discarded at this size of the heap, because each version of a growing set is one large value. */
+/**
+ * Unused values are also discarded at this size of the heap, because each version of a growing set
+ * is one large value.
+ */
 const GARBAGE_BYTES = 2 ** 28;
 const MAX_HARMLESS = 100_000;
 
@@ -33,7 +39,9 @@ export class Evaluator {
   private readonly shown: ShownValues = new ShownValues();
   /** The actions with a step that matched a line. */
   private readonly taken: Set<string> = new Set();
-  /** The variables that the properties read, and their values in recent steps that violated none. */
+  /**
+   * The variables that the properties read, and their values in recent steps that violated none.
+   */
   private readonly watched: readonly number[];
   private readonly harmless: Set<string> = new Set();
   private initial: State = [];
@@ -51,15 +59,24 @@ export class Evaluator {
     this.initName = model.init?.name ?? '';
     this.variables = model.module.variables.map(({ name }) => name);
     this.watched = [...this.variables.keys()].filter((v) => this.checks.reads(v));
-    this.mapping = new Mapping(options, this.variables, new Map([[this.initName, start], ...signatures]), this.actions.hidden);
+    this.mapping = new Mapping(
+      options,
+      this.variables,
+      new Map([[this.initName, start], ...signatures]),
+      this.actions.hidden,
+    );
     this.renewAt = model.heap.count + (options.garbage ?? LIMITS.garbage);
   }
 
   /** Returns the initial states, or more than `limit` of them. @throws OutOfBounds */
   initialStates(limit: number): readonly State[] {
     const { model, analysis } = this.actions;
-    if ([model.init, model.next].some((part) => part !== undefined && analysis.dependsOnRun(part.x)))
-      throw new OutOfBounds('the steps of the specification cannot be listed, because they depend on random operators or on TLCGet');
+    if (
+      [model.init, model.next].some((part) => part !== undefined && analysis.dependsOnRun(part.x))
+    )
+      throw new OutOfBounds(
+        'the steps of the specification cannot be listed, because they depend on random operators or on TLCGet',
+      );
     const states = this.actions.initial(limit);
     if (states[0] === undefined) throw new OutOfBounds('the specification has no initial state');
     this.initial = states[0];
@@ -69,12 +86,15 @@ export class Evaluator {
   /** The variables that are finite sets in all of these states. */
   setsIn(states: readonly State[]): readonly number[] {
     const { heap } = this.actions.model;
-    return [...this.variables.keys()].filter((v) => states.every((state) => heap.kind(state[v] ?? 0) === K_SET));
+    return [...this.variables.keys()].filter((v) =>
+      states.every((state) => heap.kind(state[v] ?? 0) === K_SET),
+    );
   }
 
   /** The first property that a step violates. */
   violated(from: State, to: State): Violated | undefined {
-    // The orders of merged lines mostly differ in variables that no property reads, such as the messages.
+    // The orders of merged lines mostly differ in variables that no property reads, such as the
+    // messages.
     const key = this.watched.map((v) => `${from[v]} ${to[v]}`).join();
     if (this.harmless.has(key)) return undefined;
     const property = this.checks.atStep(from, to);
@@ -83,7 +103,11 @@ export class Evaluator {
     return property;
   }
 
-  /** The steps that a line's action allows. A line without an action may also show an unchanged state. @throws Unknown */
+  /**
+   * The steps that a line's action allows. A line without an action may also show an unchanged
+   * state.
+   * @throws Unknown
+   */
   steps(entry: Entry, state: State): readonly CallStep[] {
     const stay: CallStep = { state, branch: undefined, args: [] };
     if (entry.isStart) return [stay];
@@ -92,26 +116,35 @@ export class Evaluator {
       return entry.action === undefined ? [stay, ...steps] : steps;
     } catch (error) {
       if (!(error instanceof TlaError) || error.errorClass !== 'evaluation') throw error;
-      throw unknownAt(entry, `cannot be checked, because the specification fails: ${error.message}`);
+      throw unknownAt(
+        entry,
+        `cannot be checked, because the specification fails: ${error.message}`,
+      );
     }
   }
 
   /** The states to which a line can lead. @throws Unknown */
   after(entry: Entry, state: State): readonly State[] {
     const { heap } = this.actions.model;
-    let fitting = this.steps(entry, state).filter((step) => this.wrongArguments(entry, step).length === 0);
+    let fitting = this.steps(entry, state).filter(
+      (step) => this.wrongArguments(entry, step).length === 0,
+    );
     for (const shown of entry.seen) {
       // Many steps may share a large value.
       const known = new Map<number | undefined, boolean>();
-      const fits = (to: State): boolean => this.shown.mismatch(heap, shown, entry.owners, to, this.initial) === undefined;
-      fitting = fitting.filter((step) => getOrCompute(known, step.state[shown.variable], () => fits(step.state)));
+      const fits = (to: State): boolean =>
+        this.shown.mismatch(heap, shown, entry.owners, to, this.initial) === undefined;
+      fitting = fitting.filter((step) =>
+        getOrCompute(known, step.state[shown.variable], () => fits(step.state)),
+      );
     }
     if (fitting.length === 0) return [];
     for (const { name } of entry.seen) this.fitted.add(name);
     for (const name in entry.chosen) this.fitted.add(name);
     for (const { branch } of fitting) {
       for (const { name } of branch?.actions ?? []) this.taken.add(name);
-      if (entry.action !== undefined) for (const name of branch?.alongside ?? []) this.taken.add(name);
+      if (entry.action !== undefined)
+        for (const name of branch?.alongside ?? []) this.taken.add(name);
     }
     return fitting.map((step) => step.state);
   }
@@ -119,16 +152,25 @@ export class Evaluator {
   /** Compares the logged arguments and variables with a step. */
   mismatches(entry: Entry, step: CallStep): readonly Mismatch[] {
     const { heap } = this.actions.model;
-    const variables = entry.seen.flatMap((shown) => this.shown.mismatch(heap, shown, entry.owners, step.state, this.initial) ?? []);
+    const variables = entry.seen.flatMap(
+      (shown) => this.shown.mismatch(heap, shown, entry.owners, step.state, this.initial) ?? [],
+    );
     return [...this.wrongArguments(entry, step), ...variables];
   }
 
   private wrongArguments({ parameters }: Entry, { args }: CallStep): readonly Mismatch[] {
-    const all = Object.entries(parameters).map(([name, log], i) => ({ name, log, value: args[i] ?? 0 }));
+    const all = Object.entries(parameters).map(([name, log], i) => ({
+      name,
+      log,
+      value: args[i] ?? 0,
+    }));
     return all.filter(({ log, value }) => !matches(this.actions.model.heap, log, value));
   }
 
-  /** Tells the mapping which arguments a line may have omitted, so that it can recognize them in ignored fields. */
+  /**
+   * Tells the mapping which arguments a line may have omitted, so that it can recognize them in
+   * ignored fields.
+   */
   sampleArguments({ action, doubtful }: Entry, state: State): void {
     const { actions, mapping } = this;
     for (const name of doubtful)
@@ -141,7 +183,12 @@ export class Evaluator {
     const own = mapping.omissions();
     return {
       ...own,
-      ignoredFields: [...new Set([...own.ignoredFields, ...[...this.unrelated].map((name) => mapping.pathOf(name))])],
+      ignoredFields: [
+        ...new Set([
+          ...own.ignoredFields,
+          ...[...this.unrelated].map((name) => mapping.pathOf(name)),
+        ]),
+      ],
       partialVariables: this.variables.filter((_, i) => shown.partial.has(i)),
       untakenActions: this.actions.except(this.taken),
     };
@@ -152,10 +199,16 @@ export class Evaluator {
     return heap.count > this.renewAt || heap.bytes() > this.renewAtBytes;
   }
 
-  /** Copies these states to a fresh heap, so that unused values are freed. @returns the copy of each @throws OutOfBounds */
+  /**
+   * Copies these states to a fresh heap, so that unused values are freed.
+   * @returns the copy of each
+   * @throws OutOfBounds
+   */
   renew(states: readonly State[]): (state: State) => State {
     const packer = new ValuePacker(this.actions.model.heap);
-    const packed = new Map([this.initial, ...states].map((state) => [state, state.map((value) => packer.add(value))]));
+    const packed = new Map(
+      [this.initial, ...states].map((state) => [state, state.map((value) => packer.add(value))]),
+    );
     [this.actions, this.checks] = this.load();
     const { heap } = this.actions.model;
     const find = unpackValues(heap, packer.packed());

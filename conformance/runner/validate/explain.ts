@@ -1,4 +1,7 @@
-/** Decides whether a line of a log is a step of the specification, and if not, how the allowed steps differ from it. */
+/**
+ * Decides whether a line of a log is a step of the specification, and if not, how the allowed steps
+ * differ from it.
+ */
 import { TlaError } from '../../checker/index.ts';
 import { fieldOf, matches } from './json.ts';
 import type { Event } from './log.ts';
@@ -41,7 +44,10 @@ export class Explainer {
     this.network = network;
   }
 
-  /** Finds the step that matches an event. @param before the process before the event; undefined if it has just started */
+  /**
+   * Finds the step that matches an event.
+   * @param before the process before the event; undefined if it has just started
+   */
   explain(process: number, state: State, event: Event, before: Shown | undefined): Explanation {
     const found = this.possible(process, state, event);
     const allowed = found.flatMap(({ steps }) => steps);
@@ -49,28 +55,50 @@ export class Explainer {
     if (fields !== undefined) addFields(fields, event.seen);
     const matching = allowed.filter((one) => this.matchesLog(event, one, before));
     const [step] = matching;
-    const error = step === undefined ? found.findLast((one) => one.error !== undefined)?.error : undefined;
+    const error =
+      step === undefined ? found.findLast((one) => one.error !== undefined)?.error : undefined;
     return { step, matching, shown: step && { record: step.seen, fields }, allowed, error };
   }
 
-  /** For an action that was logged as not taken: returns an allowed step, if there is one for every message that matches the line. */
+  /**
+   * For an action that was logged as not taken: returns an allowed step, if there is one for every
+   * message that matches the line.
+   */
   left(process: number, state: State, event: Event): Step | undefined {
     const found = this.possible(process, state, event);
     return found.every(({ steps }) => steps.length > 0) ? found[0]?.steps[0] : undefined;
   }
 
-  /** Describes the earlier rule that a rejected line follows. Returns undefined if the line is wrong under that rule too. */
-  earlierRule(process: number, state: State, event: Event, before: Shown | undefined): string | undefined {
+  /**
+   * Describes the earlier rule that a rejected line follows. Returns undefined if the line is wrong
+   * under that rule too.
+   */
+  earlierRule(
+    process: number,
+    state: State,
+    event: Event,
+    before: Shown | undefined,
+  ): string | undefined {
     const [m] = event.message === undefined ? [] : this.network.find(event.message);
     const rule = this.spec.earlierRule(state, process, event, m);
     if (rule === undefined) return undefined;
-    if (!event.taken) return before === undefined || matches(this.spec.heap, event.seen, before.record) ? rule : undefined;
+    if (!event.taken)
+      return before === undefined || matches(this.spec.heap, event.seen, before.record)
+        ? rule
+        : undefined;
     const steps = this.possible(process, state, event, 'earlier').flatMap((found) => found.steps);
-    return steps.some((step) => step.violated.length === 0 && this.matchesLog(event, step, before)) ? rule : undefined;
+    return steps.some((step) => step.violated.length === 0 && this.matchesLog(event, step, before))
+      ? rule
+      : undefined;
   }
 
   /** Returns the allowed steps for a line's action, for each message that matches the line. */
-  private possible(process: number, state: State, event: Event, rules: Rules = 'current'): readonly Possible[] {
+  private possible(
+    process: number,
+    state: State,
+    event: Event,
+    rules: Rules = 'current',
+  ): readonly Possible[] {
     const { spec, network } = this;
     const messages = event.message === undefined ? [undefined] : network.find(event.message);
     return messages.map((m) => {
@@ -100,13 +128,20 @@ export class Explainer {
         ? []
         : [{ variable: 'sent', log: sent, spec: step.sent.map((m) => heap.toText(m)).join(', ') }];
     const wrong = Object.entries({ ...event.seen, ...event.disk }).flatMap(([variable, log]) => {
-      const value = fieldOf(heap, Object.hasOwn(event.disk, variable) ? step.disk : step.seen, variable);
+      const value = fieldOf(
+        heap,
+        Object.hasOwn(event.disk, variable) ? step.disk : step.seen,
+        variable,
+      );
       if (value !== undefined && matches(heap, log, value)) return [];
       return [{ variable, log, spec: value === undefined ? undefined : heap.toText(value) }];
     });
     // A wrong variable is reported once, so its fields are not searched.
     const seen = Object.fromEntries(
-      Object.entries(event.seen).map(([name, x]) => [name, wrong.some((w) => w.variable === name) ? null : x]),
+      Object.entries(event.seen).map(([name, x]) => [
+        name,
+        wrong.some((w) => w.variable === name) ? null : x,
+      ]),
     );
     return [...other, ...wrong, ...this.omitted({ ...event, seen }, step, before)];
   }
@@ -115,14 +150,26 @@ export class Explainer {
     const { heap } = this.spec;
     const { seen, disk, sent } = event;
     if (sent !== undefined && !step.sent.some((m) => matches(heap, sent, m))) return false;
-    if (!matches(heap, seen, step.seen) || (step.disk !== undefined && !matches(heap, disk, step.disk))) return false;
+    if (
+      !matches(heap, seen, step.seen) ||
+      (step.disk !== undefined && !matches(heap, disk, step.disk))
+    )
+      return false;
     return this.omitted(event, step, before).length === 0;
   }
 
-  private omitted({ seen, isFirst }: Event, step: Step, before: Shown | undefined): readonly Difference[] {
+  private omitted(
+    { seen, isFirst }: Event,
+    step: Step,
+    before: Shown | undefined,
+  ): readonly Difference[] {
     const { heap } = this.spec;
     if (isFirst || before?.fields === undefined) return [];
     const found = omittedChanges(heap, seen, step.seen, before.record, before.fields);
-    return found.map(([path, value]) => ({ variable: path.slice(1), log: undefined, spec: heap.toText(value) }));
+    return found.map(([path, value]) => ({
+      variable: path.slice(1),
+      log: undefined,
+      spec: heap.toText(value),
+    }));
   }
 }

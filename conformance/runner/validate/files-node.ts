@@ -1,10 +1,21 @@
-/** Validates the trace logs in files, with one job for each group of the cluster. Logs are read in pieces, because they may not fit in memory. */
+/**
+ * Validates the trace logs in files, with one job for each group of the cluster. Logs are read in
+ * pieces, because they may not fit in memory.
+ */
 
 import { readdirSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { loadModule, usageError } from '../../checker/index.ts';
 import { stopwatch } from '../../support/index.ts';
-import { answerOf, isFolder, type JobContext, type PoolWorker, readLines, reason, runInPool } from '../../support/index-node.ts';
+import {
+  answerOf,
+  isFolder,
+  type JobContext,
+  type PoolWorker,
+  readLines,
+  reason,
+  runInPool,
+} from '../../support/index-node.ts';
 import type { Fields } from '../adapters/contract.ts';
 import { packageRoot, typedPath } from '../project/folder.ts';
 import { findSpec } from '../project/spec-files.ts';
@@ -19,8 +30,15 @@ import { Validator } from './validator.ts';
 /** In a folder, the files with this suffix are the logs. */
 const SUFFIX = '.ndjson';
 
-/** A note for each file in a folder that looks like a log but is skipped, such as a rotated or compressed log. */
-function skippedFiles(cwd: string, paths: readonly string[], logName: RegExp = /\.(ndjson|jsonl)\b/i): readonly string[] {
+/**
+ * A note for each file in a folder that looks like a log but is skipped, such as a rotated or
+ * compressed log.
+ */
+function skippedFiles(
+  cwd: string,
+  paths: readonly string[],
+  logName: RegExp = /\.(ndjson|jsonl)\b/i,
+): readonly string[] {
   return paths
     .filter((path) => isFolder(cwd, path))
     .flatMap((path) => readdirSync(resolve(cwd, path)).map((name) => join(path, name)))
@@ -38,7 +56,11 @@ function findLogs(cwd: string, paths: readonly string[]): readonly string[] {
   });
 }
 
-/** The first line that is not blank. As the first read of a pipe, this also saves its contents for the threads. @throws TlaError `usage` */
+/**
+ * The first line that is not blank. As the first read of a pipe, this also saves its contents for
+ * the threads.
+ * @throws TlaError `usage`
+ */
 function firstLine(cwd: string, path: string): string | undefined {
   for (const line of linesOf(cwd, path)) if (line.trim() !== '') return line;
   return undefined;
@@ -80,13 +102,20 @@ export interface GroupReport extends ValidationResult {
 }
 
 /** Validates one group, in this thread or in another one. @throws TlaError */
-export async function work(job: GroupJob, { progress, isStopped }: Omit<JobContext<number>, 'send'>): Promise<GroupReport> {
+export async function work(
+  job: GroupJob,
+  { progress, isStopped }: Omit<JobContext<number>, 'send'>,
+): Promise<GroupReport> {
   const { cwd, logs, group, config, library } = job;
   const seconds = stopwatch();
   const files = findSpec(cwd, job.spec, { library, config });
   const notes = new Set<string>();
   const onNote = (note: string): void => void notes.add(note);
-  const reopened = (name: string): LogSource => ({ name, lines: { [Symbol.iterator]: () => linesOf(cwd, name) }, onNote });
+  const reopened = (name: string): LogSource => ({
+    name,
+    lines: { [Symbol.iterator]: () => linesOf(cwd, name) },
+    onNote,
+  });
   const validator =
     job.ordinary === undefined
       ? traceValidator(new Specification(files, job.constants), job, onNote)
@@ -98,14 +127,30 @@ export async function work(job: GroupJob, { progress, isStopped }: Omit<JobConte
   return { ...result, group, notes: [...notes], warnings: validator.warnings, seconds: seconds() };
 }
 
-/** A validator for one log per process, or for a single log in a foreign format to which all processes write. */
-function traceValidator(specification: Specification, job: GroupJob, onNote: LogSource['onNote']): Validator {
+/**
+ * A validator for one log per process, or for a single log in a foreign format to which all
+ * processes write.
+ */
+function traceValidator(
+  specification: Specification,
+  job: GroupJob,
+  onNote: LogSource['onNote'],
+): Validator {
   const { cwd, group, foreign } = job;
   const open = (path: string): ProcessLog => new ProcessLog(openLog(cwd, path, onNote), group);
   if (foreign === undefined) return new Validator(specification, job.logs.map(open), group);
   const [path = ''] = job.logs;
-  const logs = foreign.map((process): Log => ({ name: path, header: { protocol: '', process, groups: [] }, turns: () => [].values() }));
-  return new Validator(specification, logs, 0, { areWhole: true, foreign: openLog(cwd, path, onNote) });
+  const logs = foreign.map(
+    (process): Log => ({
+      name: path,
+      header: { protocol: '', process, groups: [] },
+      turns: () => [].values(),
+    }),
+  );
+  return new Validator(specification, logs, 0, {
+    areWhole: true,
+    foreign: openLog(cwd, path, onNote),
+  });
 }
 
 export interface LogsResult {
@@ -124,11 +169,16 @@ export interface LogsResult {
 }
 
 /** The verdict for all groups together. */
-function overall(groups: readonly GroupReport[], files?: readonly string[]): Pick<LogsResult, 'verdict' | 'message'> {
-  if (groups.some(({ verdict }) => verdict === 'unexplained')) return { verdict: 'unexplained', message: undefined };
+function overall(
+  groups: readonly GroupReport[],
+  files?: readonly string[],
+): Pick<LogsResult, 'verdict' | 'message'> {
+  if (groups.some(({ verdict }) => verdict === 'unexplained'))
+    return { verdict: 'unexplained', message: undefined };
   const incomplete = groups.find(({ verdict }) => verdict === 'incomplete');
   if (incomplete === undefined) return { verdict: 'explained', message: undefined };
-  const of = groups.length === 1 ? '' : `${files?.[incomplete.group] ?? `group ${incomplete.group}`}: `;
+  const of =
+    groups.length === 1 ? '' : `${files?.[incomplete.group] ?? `group ${incomplete.group}`}: `;
   return { verdict: 'incomplete', message: `${of}${incomplete.message}` };
 }
 
@@ -160,48 +210,126 @@ export async function validateLogs(request: LogsRequest): Promise<LogsResult> {
   const empty = logs.find((path) => firstLine(cwd, path) === undefined);
   // A server that has written nothing has not started yet.
   if (empty !== undefined)
-    return { verdict: 'incomplete', message: `${empty} is empty`, protocol: '', processes: [], spec: request.spec ?? '', groups: [] };
+    return {
+      verdict: 'incomplete',
+      message: `${empty} is empty`,
+      protocol: '',
+      processes: [],
+      spec: request.spec ?? '',
+      groups: [],
+    };
   const hasHeader = logs.some((path) => isHeader(parsed(firstLine(cwd, path) ?? '') ?? {}));
   const own = from === undefined && !hasHeader ? request.spec : undefined;
-  if (own !== undefined && !isTraceModule(findSpec(cwd, own, { library, config }))) return validateOrdinary(request, logs, own);
+  if (own !== undefined && !isTraceModule(findSpec(cwd, own, { library, config })))
+    return validateOrdinary(request, logs, own);
   if (Object.values(request.ordinary ?? {}).some((value) => value !== undefined))
-    throw usageError('Options such as --field, --skew and --unlogged need an ordinary log and --spec, not a trace log or --from');
+    throw usageError(
+      'Options such as --field, --skew and --unlogged need an ordinary log and --spec, not a trace log or --from',
+    );
   if (from !== undefined) return validateForeign(request, logs, from);
-  const { protocol, groups, processes } = commonHeader(logs.map((path) => new ProcessLog(openLog(cwd, path), 0)));
+  const { protocol, groups, processes } = commonHeader(
+    logs.map((path) => new ProcessLog(openLog(cwd, path), 0)),
+  );
   const spec = request.spec ?? packaged(cwd, request.traceSpecifications[protocol]);
-  if (spec === undefined) throw usageError(`There is no specification for the logs of ${JSON.stringify(protocol)}; name one with --spec`);
-  // The specification or its configuration may be a pipe, which has to be read before the threads start.
+  if (spec === undefined)
+    throw usageError(
+      `There is no specification for the logs of ${JSON.stringify(protocol)}; name one with --spec`,
+    );
+  // The specification or its configuration may be a pipe, which has to be read before the threads
+  // start.
   findSpec(cwd, spec, { library, config });
-  const jobs = groups.map((constants, group) => ({ cwd, logs, spec, config, library, group, constants }));
+  const jobs = groups.map((constants, group) => ({
+    cwd,
+    logs,
+    spec,
+    config,
+    library,
+    group,
+    constants,
+  }));
   const reports = await validateAll(jobs, request);
-  return { ...overall(reports), protocol, processes, spec, groups: reports, notes: skippedFiles(cwd, paths) };
+  return {
+    ...overall(reports),
+    protocol,
+    processes,
+    spec,
+    groups: reports,
+    notes: skippedFiles(cwd, paths),
+  };
 }
 
 /** Validates the logs as one run, or each as a run of its own. */
-async function validateOrdinary(request: LogsRequest, logs: readonly string[], spec: string): Promise<LogsResult> {
+async function validateOrdinary(
+  request: LogsRequest,
+  logs: readonly string[],
+  spec: string,
+): Promise<LogsResult> {
   const { cwd, paths, config, library, ordinary = {} } = request;
-  const isOneRun = request.merge === true || ordinary.skew !== undefined || ordinary.time !== undefined;
-  const twice = !isOneRun ? undefined : logs.find((log, i) => logs.findIndex((other) => resolve(cwd, other) === resolve(cwd, log)) < i);
-  if (twice !== undefined) throw usageError(`${twice} is named twice, but a run has each file once`);
+  const isOneRun =
+    request.merge === true || ordinary.skew !== undefined || ordinary.time !== undefined;
+  const twice = !isOneRun
+    ? undefined
+    : logs.find(
+        (log, i) => logs.findIndex((other) => resolve(cwd, other) === resolve(cwd, log)) < i,
+      );
+  if (twice !== undefined)
+    throw usageError(`${twice} is named twice, but a run has each file once`);
   const runs = isOneRun ? [logs] : logs.map((log) => [log]);
   const names = runs.map((run) => run.join(', '));
-  const jobs = runs.map((run, group) => ({ cwd, logs: run, spec, config, library, group, constants: {}, ordinary }));
+  const jobs = runs.map((run, group) => ({
+    cwd,
+    logs: run,
+    spec,
+    config,
+    library,
+    group,
+    constants: {},
+    ordinary,
+  }));
   const groups = await validateAll(jobs, request);
   const notes = skippedFiles(cwd, paths, /\.(ndjson|jsonl|log)\b/i);
-  return { ...overall(groups, names), protocol: '', processes: [], spec, groups, ordinary: names, runs, notes };
+  return {
+    ...overall(groups, names),
+    protocol: '',
+    processes: [],
+    spec,
+    groups,
+    ordinary: names,
+    runs,
+    notes,
+  };
 }
 
 /** Validates the single log to which all servers of another implementation have written. */
-async function validateForeign(request: LogsRequest, logs: readonly string[], format: string): Promise<LogsResult> {
+async function validateForeign(
+  request: LogsRequest,
+  logs: readonly string[],
+  format: string,
+): Promise<LogsResult> {
   const { cwd, config, library } = request;
   const [log, ...others] = logs;
-  if (log === undefined || others.length > 0) throw usageError('--from takes one log, to which all servers write');
+  if (log === undefined || others.length > 0)
+    throw usageError('--from takes one log, to which all servers write');
   const spec = packaged(cwd, request.foreignFormats[format]) ?? format;
   const files = findSpec(cwd, spec, { library, config });
   if (loadModule(files.spec, files.read).lookup('TraceNames') === undefined)
-    throw usageError(`${spec} cannot interpret the lines of a log, because it does not define TraceNames`);
-  const processes = processesIn(new Specification(files, foreignConstants([])), objectLines(openLog(cwd, log)));
-  const job = { cwd, logs, spec, config, library, group: 0, constants: foreignConstants(processes), foreign: processes };
+    throw usageError(
+      `${spec} cannot interpret the lines of a log, because it does not define TraceNames`,
+    );
+  const processes = processesIn(
+    new Specification(files, foreignConstants([])),
+    objectLines(openLog(cwd, log)),
+  );
+  const job = {
+    cwd,
+    logs,
+    spec,
+    config,
+    library,
+    group: 0,
+    constants: foreignConstants(processes),
+    foreign: processes,
+  };
   const groups = await validateAll([job], request);
   return { ...overall(groups), protocol: format, processes, spec, groups };
 }
@@ -211,14 +339,28 @@ function packaged(cwd: string, path: string | undefined): string | undefined {
   return path && typedPath(cwd, join(packageRoot(), path));
 }
 
-async function validateAll(jobs: readonly GroupJob[], { workers, onProgress, interrupted }: LogsRequest): Promise<readonly GroupReport[]> {
+async function validateAll(
+  jobs: readonly GroupJob[],
+  { workers, onProgress, interrupted }: LogsRequest,
+): Promise<readonly GroupReport[]> {
   if (workers > 1 && jobs.length > 1) {
-    const pool = { module: new URL('./files-node.ts', import.meta.url), size: workers, interrupted, stopsItself: true };
+    const pool = {
+      module: new URL('./files-node.ts', import.meta.url),
+      size: workers,
+      interrupted,
+      stopsItself: true,
+    };
     return runInPool(jobs, pool, (worker: PoolWorker<GroupJob, number, GroupReport>, job) =>
       worker.run(job, { onMessage: (events) => onProgress(events, job.group) }).then(answerOf),
     );
   }
   const reports: GroupReport[] = [];
-  for (const job of jobs) reports.push(await work(job, { progress: (events) => onProgress(events(), job.group), isStopped: interrupted }));
+  for (const job of jobs)
+    reports.push(
+      await work(job, {
+        progress: (events) => onProgress(events(), job.group),
+        isStopped: interrupted,
+      }),
+    );
   return reports;
 }

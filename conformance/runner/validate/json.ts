@@ -1,4 +1,7 @@
-/** Converts and compares a log's JSON values and TLA+ values. A JSON array can mean either a sequence or a set in any order. */
+/**
+ * Converts and compares a log's JSON values and TLA+ values. A JSON array can mean either a
+ * sequence or a set in any order.
+ */
 
 import { elementsOf, type Heap, K_REC, K_SET, sequenceOf } from '../../checker/index.ts';
 import { recordEntries, recordOf, scalarOf, sequenceItems } from '../../traces/index.ts';
@@ -20,21 +23,32 @@ export function fromJson(heap: Heap, x: Json, modelValues?: ReadonlySet<string>)
   if (typeof x === 'number') return (x | 0) === x ? heap.int(x) : heap.str(String(x));
   if (typeof x === 'boolean') return x ? 2 : 0;
   if (x === null) return heap.str('null');
-  if (isFields(x)) return recordOf(heap, new Map(Object.entries(x).map(([name, y]) => [name, fromJson(heap, y, modelValues)])));
+  if (isFields(x))
+    return recordOf(
+      heap,
+      new Map(Object.entries(x).map(([name, y]) => [name, fromJson(heap, y, modelValues)])),
+    );
   const items = x.map((y) => fromJson(heap, y, modelValues));
   return sequenceOf(heap, items);
 }
 
-/** Converts a TLA+ value to JSON. Fields are sorted by name, so that reports are the same in every run. */
+/**
+ * Converts a TLA+ value to JSON. Fields are sorted by name, so that reports are the same in every
+ * run.
+ */
 export function toJson(heap: Heap, id: number): Json {
   if (heap.kind(id) === K_SET) return elementsOf(heap, id).map((e) => toJson(heap, e));
   if (heap.isSeq(id)) return sequenceItems(heap, id).map((item) => toJson(heap, item));
   if (heap.kind(id) !== K_REC) return scalarOf(heap, id) ?? heap.toText(id);
-  const fields = recordEntries(heap, id).map(([name, value]) => [name, toJson(heap, value)] as const);
+  const fields = recordEntries(heap, id).map(
+    ([name, value]) => [name, toJson(heap, value)] as const,
+  );
   return Object.fromEntries(fields.sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
-/** Returns true if the JSON matches the value. Record fields that the JSON omits may have any value. */
+/**
+ * Returns true if the JSON matches the value. Record fields that the JSON omits may have any value.
+ */
 export function matches(heap: Heap, x: Json, id: number): boolean {
   return fits(heap, x, id, PARTIAL);
 }
@@ -52,8 +66,8 @@ export function fieldOf(heap: Heap, value: number | undefined, name: string): nu
 }
 
 /**
- * Returns a lookup key for JSON. A matching TLA+ value has the same key if the JSON writes its functions as `toJson` does.
- * Different values may share a key too.
+ * Returns a lookup key for JSON. A matching TLA+ value has the same key if the JSON writes its
+ * functions as `toJson` does. Different values may share a key too.
  */
 export function keyOfJson(x: Json): string {
   if (isFields(x)) return recordKey(Object.entries(x).map(([name, y]) => [name, keyOfJson(y)]));
@@ -64,7 +78,10 @@ export function keyOfJson(x: Json): string {
 export function keyOfValue(heap: Heap, id: number): string {
   if (heap.kind(id) === K_SET) return listKey(elementsOf(heap, id).map((e) => keyOfValue(heap, e)));
   if (heap.isSeq(id)) return listKey(sequenceItems(heap, id).map((item) => keyOfValue(heap, item)));
-  if (heap.kind(id) === K_REC) return recordKey(recordEntries(heap, id).map(([name, value]) => [name, keyOfValue(heap, value)]));
+  if (heap.kind(id) === K_REC)
+    return recordKey(
+      recordEntries(heap, id).map(([name, value]) => [name, keyOfValue(heap, value)]),
+    );
   return scalarKey(scalarOf(heap, id) ?? heap.toText(id));
 }
 
@@ -77,7 +94,12 @@ function listKey(keys: readonly string[]): string {
   return `[${[...keys].sort().join()}]`;
 }
 
-/** Fields that are zero or empty do not count, because a process omits them for the processes that it has not met. */
+/**
+ * Fields that are zero or empty do not count, because a process omits them for the processes that
+ * it has not met.
+ */
 function recordKey(fields: readonly (readonly [name: string, key: string])[]): string {
-  return listKey(fields.filter(([, key]) => key !== '0' && key !== '[]').map(([name, key]) => `${name}:${key}`));
+  return listKey(
+    fields.filter(([, key]) => key !== '0' && key !== '[]').map(([name, key]) => `${name}:${key}`),
+  );
 }

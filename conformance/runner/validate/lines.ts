@@ -1,4 +1,7 @@
-/** Parses the lines of a log as JSON objects. Only a line that a crash truncated is skipped, and each skipped line gets a note. */
+/**
+ * Parses the lines of a log as JSON objects. Only a line that a crash truncated is skipped, and
+ * each skipped line gets a note.
+ */
 
 import { type TlaError, usageError } from '../../checker/index.ts';
 import { attempt, GZIP, hasInvalidBytes, NOT_UTF8 } from '../../support/index.ts';
@@ -7,7 +10,10 @@ import { type Fields, isFields, type Json } from '../adapters/contract.ts';
 export interface LogSource {
   /** The log's name in reports, usually the path of the file. */
   readonly name: string;
-  /** The lines, without line endings. They are iterated once. If the file ends with a line ending, the last string is empty. */
+  /**
+   * The lines, without line endings. They are iterated once. If the file ends with a line ending,
+   * the last string is empty.
+   */
   readonly lines: Iterable<string>;
   /** Receives a note for each skipped line. */
   readonly onNote?: ((note: string) => void) | undefined;
@@ -22,7 +28,10 @@ export interface ObjectLine {
 interface Format {
   /** Creates the error for a first line that is not a JSON object. */
   notALog?(): TlaError;
-  /** Returns true for the line that a process writes when it restarts. A truncated line is allowed directly before it. */
+  /**
+   * Returns true for the line that a process writes when it restarts. A truncated line is allowed
+   * directly before it.
+   */
   followsCrash?(data: Fields): boolean;
   /** Returns the relevant fields of a line that does not need full parsing. */
   shortcut?(text: string): Fields | undefined;
@@ -37,11 +46,15 @@ export function noteTorn({ name, onNote }: LogSource, line: number): void {
 }
 
 export function refuseCompressed({ name }: LogSource, firstLine: string): void {
-  if (firstLine.startsWith(GZIP)) throw usageError(`${name} is compressed; unpack it, or name it as <(zcat FILE)`);
+  if (firstLine.startsWith(GZIP))
+    throw usageError(`${name} is compressed; unpack it, or name it as <(zcat FILE)`);
 }
 
 /** @throws TlaError `usage` for a malformed line */
-export function* objectLines(source: LogSource, format: Format = {}): Generator<ObjectLine, void, void> {
+export function* objectLines(
+  source: LogSource,
+  format: Format = {},
+): Generator<ObjectLine, void, void> {
   let line = 0;
   let isFirst = true;
   let torn: number | undefined;
@@ -64,7 +77,12 @@ export function* objectLines(source: LogSource, format: Format = {}): Generator<
     else yield { line, data };
   }
   if (torn === undefined) return;
-  if (torn < line) throw refusal(source, torn, 'is not a JSON object; it ends with a newline, so it was not cut off by a crash');
+  if (torn < line)
+    throw refusal(
+      source,
+      torn,
+      'is not a JSON object; it ends with a newline, so it was not cut off by a crash',
+    );
   noteTorn(source, torn);
 }
 
@@ -73,14 +91,20 @@ export function parsed(text: string): Fields | undefined {
   return isFields(x) ? x : undefined;
 }
 
-/** Returns true if the text opens an object and never closes it, or contains only the zero bytes that a power failure can leave. */
+/**
+ * Returns true if the text opens an object and never closes it, or contains only the zero bytes
+ * that a power failure can leave.
+ */
 function isUnfinished(text: string): boolean {
   const start = text.trimStart();
   if (!start.startsWith('{')) return start.replaceAll('\0', '') === '';
   return endOfObject(start, 0) === undefined;
 }
 
-/** Returns the position after the brace that closes the brace at `start`. Braces in JSON strings do not count. */
+/**
+ * Returns the position after the brace that closes the brace at `start`. Braces in JSON strings do
+ * not count.
+ */
 export function endOfObject(text: string, start: number): number | undefined {
   let depth = 0;
   let isInString = false;

@@ -1,14 +1,23 @@
 /**
- * Decides whether an action is local to the server that its first parameter names. With that parameter i, a local action uses variables
- * only in these ways:
+ * Decides whether an action is local to the server that its first parameter names. With that
+ * parameter i, a local action uses variables only in these ways:
  *
  * - It reads `v[i]`, and writes `v' = [v EXCEPT ![i] = ...]`.
- * - It requires that a set of messages has some element, as in `\E m \in msgs`, and adds to it with `msgs' = msgs \cup ...`.
+ * - It requires that a set of messages has some element, as in `\E m \in msgs`, and adds to it with
+ *   `msgs' = msgs \cup ...`.
  * - It leaves a variable unchanged.
  *
- * So other servers can only give it more steps, by sending messages. Every form that is not recognized counts as not local.
+ * So other servers can only give it more steps, by sending messages. Every form that is not
+ * recognized counts as not local.
  */
-import { type Arg, calledBy, forEachChild, type OpSym, type X, type XOf } from '../../checker/index.ts';
+import {
+  type Arg,
+  calledBy,
+  forEachChild,
+  type OpSym,
+  type X,
+  type XOf,
+} from '../../checker/index.ts';
 import type { Branch } from './branches.ts';
 
 /** An expression, with the arguments of the definitions around it. */
@@ -24,9 +33,19 @@ function unfolded(x: Arg, scope: Scope): Scoped {
   const argument = x.k === 'ref' ? scope.get(x.sym) : undefined;
   if (argument !== undefined) return unfolded(argument.x, argument.scope);
   if (x.k === 'let') return unfolded(x.body, scope);
-  if (x.k !== 'call' || x.op.k !== 'op' || x.op.body === undefined || x.op.native !== undefined || x.op.recursive) return { x, scope };
+  if (
+    x.k !== 'call' ||
+    x.op.k !== 'op' ||
+    x.op.body === undefined ||
+    x.op.native !== undefined ||
+    x.op.recursive
+  )
+    return { x, scope };
   const { params, body } = x.op;
-  return unfolded(body, new Map([...scope, ...x.args.map((arg, i) => [params[i], { x: arg, scope }] as const)]));
+  return unfolded(
+    body,
+    new Map([...scope, ...x.args.map((arg, i) => [params[i], { x: arg, scope }] as const)]),
+  );
 }
 
 function isPrim(x: Arg, op: string): x is XOf<'prim'> {
@@ -42,7 +61,10 @@ export class Locality {
   /** The recursive definitions that are being examined. */
   private readonly entered: Set<OpSym> = new Set();
 
-  /** @param server the bound name that is passed as the first argument @param messages the variables that are sets */
+  /**
+   * @param server the bound name that is passed as the first argument
+   * @param messages the variables that are sets
+   */
   constructor(server: unknown, messages: readonly number[]) {
     this.server = server;
     this.messages = messages;
@@ -52,7 +74,9 @@ export class Locality {
     // A line may show an argument that the action never uses.
     const formula = branch.formula((op, body) => {
       const { loc } = op;
-      const items = op.params.filter(({ arity }) => arity === 0).map((sym): X => ({ k: 'ref', sym, loc }));
+      const items = op.params
+        .filter(({ arity }) => arity === 0)
+        .map((sym): X => ({ k: 'ref', sym, loc }));
       return { k: 'prim', op: '/\\', args: [body, { k: 'tuple', items, loc }], loc };
     });
     return this.isAction(formula, new Map());
@@ -63,14 +87,21 @@ export class Locality {
     const { x, scope } = unfolded(formula, outer);
     const isAction = (part: X): boolean => this.isAction(part, scope);
     const isSet = (set: X): boolean => this.isReceived(set, scope) || this.isValue(set, scope);
-    if (x.k === 'quant') return x.bounds.every(({ set }) => (x.q === 'E' ? isSet(set) : this.isValue(set, scope))) && isAction(x.body);
+    if (x.k === 'quant')
+      return (
+        x.bounds.every(({ set }) => (x.q === 'E' ? isSet(set) : this.isValue(set, scope))) &&
+        isAction(x.body)
+      );
     if (x.k === 'if') return this.isValue(x.cond, scope) && isAction(x.then) && isAction(x.else);
     if (x.k !== 'prim') return this.isValue(x, scope);
     const [left, right] = x.args;
     if (x.op === '/\\' || x.op === '\\/') return x.args.every(isAction);
     if (x.op === 'UNCHANGED' && left) return this.isUnchanged(left, scope);
     if (x.op === '\\in' && left && right) return this.isValue(left, scope) && isSet(right);
-    return (x.op === '=' && left && right && this.isAssignment(left, right, scope)) || this.isValue(x, scope);
+    return (
+      (x.op === '=' && left && right && this.isAssignment(left, right, scope)) ||
+      this.isValue(x, scope)
+    );
   }
 
   private isUnchanged(formula: X, outer: Scope): boolean {
@@ -106,32 +137,45 @@ export class Locality {
   /** For a set that can only grow with the messages. */
   private isReceived(formula: X, outer: Scope): boolean {
     const { x, scope } = unfolded(formula, outer);
-    if (x.k === 'setFilter') return this.isReceived(x.bound.set, scope) && this.isValue(x.body, scope);
-    if (x.k === 'setMap') return x.bounds.every(({ set }) => this.isReceived(set, scope)) && this.isValue(x.body, scope);
+    if (x.k === 'setFilter')
+      return this.isReceived(x.bound.set, scope) && this.isValue(x.body, scope);
+    if (x.k === 'setMap')
+      return (
+        x.bounds.every(({ set }) => this.isReceived(set, scope)) && this.isValue(x.body, scope)
+      );
     return this.messages.includes(this.variableOf(x, scope) ?? -1);
   }
 
   /** For an expression that depends only on the server's own values. */
   private isValue(formula: Arg, outer: Scope): boolean {
     const { x, scope } = unfolded(formula, outer);
-    if (x.k === 'opArg' || isPrim(x, 'ENABLED') || this.variableOf(x, scope) !== undefined) return false;
+    if (x.k === 'opArg' || isPrim(x, 'ENABLED') || this.variableOf(x, scope) !== undefined)
+      return false;
     if (x.k === 'fcnApply' && this.isServer(x.arg, scope)) {
       const [fn = x.fn] = isPrim(x.fn, "'") ? x.fn.args : [];
       if (this.variableOf(fn, scope) !== undefined) return true;
     }
     // An operator that was passed to an unfolded definition has not been examined.
-    let holds = calledBy(x).every((op) => (op.k === 'op' ? this.isOperator(op, scope) : !scope.has(op)));
+    let holds = calledBy(x).every((op) =>
+      op.k === 'op' ? this.isOperator(op, scope) : !scope.has(op),
+    );
     forEachChild(x, (child) => {
       holds &&= this.isValue(child, scope);
     });
     return holds;
   }
 
-  /** For a definition that is recursive, or is passed as an argument. Its parameters may have any value. */
+  /**
+   * For a definition that is recursive, or is passed as an argument. Its parameters may have any
+   * value.
+   */
   private isOperator(op: OpSym, scope: Scope): boolean {
     if (op.native !== undefined || op.body === undefined || this.entered.has(op)) return true;
     this.entered.add(op);
-    const holds = this.isValue(op.body, new Map([...scope].filter(([name]) => !op.params.some((own) => own === name))));
+    const holds = this.isValue(
+      op.body,
+      new Map([...scope].filter(([name]) => !op.params.some((own) => own === name))),
+    );
     this.entered.delete(op);
     return holds;
   }
@@ -145,6 +189,8 @@ export class Locality {
   private variableOf(formula: Arg, scope: Scope): number | undefined {
     const { x } = unfolded(formula, scope);
     if (x.k !== 'ref' || x.sym.k !== 'var') return undefined;
-    return this.server !== ANY_SERVER || this.messages.includes(x.sym.index) ? x.sym.index : undefined;
+    return this.server !== ANY_SERVER || this.messages.includes(x.sym.index)
+      ? x.sym.index
+      : undefined;
   }
 }

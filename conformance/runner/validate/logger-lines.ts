@@ -1,4 +1,7 @@
-/** Reads a log in which JSON objects follow prefixes, between lines of plain text. Text that may hide an event is refused. */
+/**
+ * Reads a log in which JSON objects follow prefixes, between lines of plain text. Text that may
+ * hide an event is refused.
+ */
 import { hasInvalidBytes, NOT_UTF8 } from '../../support/index.ts';
 import type { Fields } from '../adapters/contract.ts';
 import { printedLines } from './containers.ts';
@@ -9,7 +12,10 @@ export interface LoggerLine {
   readonly line: number;
   /** Undefined for plain text. */
   readonly data: Fields | undefined;
-  /** The text before the object, or all of a line of plain text. A container runtime's timestamp comes first. */
+  /**
+   * The text before the object, or all of a line of plain text. A container runtime's timestamp
+   * comes first.
+   */
   readonly prefix: string;
 }
 
@@ -17,14 +23,16 @@ type Content = Omit<LoggerLine, 'line'>;
 
 /** The reasons to refuse a line. */
 const CAUSES = {
-  unclosed: 'its object is not closed; log each event on one line (only a last line without a newline counts as cut off by a crash)',
+  unclosed:
+    'its object is not closed; log each event on one line (only a last line without a newline counts as cut off by a crash)',
   unopened: 'it contains only the end of one',
   invalid: 'its syntax is invalid',
   several: 'it contains several objects; log each event on its own line',
   trailing: 'text follows the event; end the line with the object',
   outside: 'the action or a variable appears outside the object',
   spread: 'it seems to be part of an event that spans several lines; turn off pretty-printing',
-  notation: 'it seems to show an event in another notation, such as a Python dict; log it with json.dumps or JSON.stringify',
+  notation:
+    'it seems to show an event in another notation, such as a Python dict; log it with json.dumps or JSON.stringify',
 } as const;
 
 type Cause = keyof typeof CAUSES;
@@ -37,12 +45,19 @@ const COLOUR = new RegExp(`${ESCAPE}\\[[0-9;]*[mK]`, 'g');
  * @param mayBeEvent returns true if unparsed text has the action's field or a variable as a key
  * @throws TlaError `usage` for a line that may be an event but cannot be read
  */
-export function* loggerLines(source: LogSource, mayBeEvent: (text: string) => boolean): Generator<LoggerLine, void, void> {
+export function* loggerLines(
+  source: LogSource,
+  mayBeEvent: (text: string) => boolean,
+): Generator<LoggerLine, void, void> {
   // An event inside a string has escaped quotes.
   const reader = new TextReader((text) => mayBeEvent(text.replaceAll('\\', '')));
-  const refuse = (line: number, cause: Cause): Error => refusal(source, line, `is not a JSON object, because ${CAUSES[cause]}`);
+  const refuse = (line: number, cause: Cause): Error =>
+    refusal(source, line, `is not a JSON object, because ${CAUSES[cause]}`);
   let torn: number | undefined;
-  /** A line that ends just after its brace. It starts pretty-printed text, unless it is the last line. */
+  /**
+   * A line that ends just after its brace. It starts pretty-printed text, unless it is the last
+   * line.
+   */
   let opening: LoggerLine | undefined;
   for (const { line, text, stamp, data, isPartial = false } of printedLines(source)) {
     if (torn !== undefined && !isPartial) throw refuse(torn, 'unclosed');
@@ -64,7 +79,10 @@ export function* loggerLines(source: LogSource, mayBeEvent: (text: string) => bo
   if (last !== undefined) noteTorn(source, last);
 }
 
-/** Tells events from text. It keeps state, because stack traces and pretty-printed objects span several lines. */
+/**
+ * Tells events from text. It keeps state, because stack traces and pretty-printed objects span
+ * several lines.
+ */
 class TextReader {
   private readonly mayBeEvent: (text: string) => boolean;
   /** The previous line, if it was plain text. */
@@ -79,7 +97,8 @@ class TextReader {
   }
 
   read(raw: string, data: Fields | undefined): Content | Cause {
-    const content = data === undefined ? this.contentOf(raw.replace(COLOUR, '').trimEnd()) : { data, prefix: '' };
+    const content =
+      data === undefined ? this.contentOf(raw.replace(COLOUR, '').trimEnd()) : { data, prefix: '' };
     const isText = typeof content !== 'string' && content.data === undefined;
     this.previous = isText ? content.prefix : '';
     this.isInError &&= isText && this.depth > 0;
@@ -98,13 +117,20 @@ class TextReader {
     if (parts === undefined) return 'unclosed';
     const { objects, outside } = parts;
     const last = parts.endsWithObject ? objects.at(-1) : undefined;
-    const data = last === undefined ? undefined : (parsed(last) ?? parsed(withQuotedNonNumbers(last)));
-    if (last !== undefined && data === undefined && (outside.trim() === '' || this.mayBeEvent(last))) return 'invalid';
+    const data =
+      last === undefined ? undefined : (parsed(last) ?? parsed(withQuotedNonNumbers(last)));
+    if (
+      last !== undefined &&
+      data === undefined &&
+      (outside.trim() === '' || this.mayBeEvent(last))
+    )
+      return 'invalid';
     const unread = last === undefined ? objects : objects.slice(0, -1);
     if (unread.some(this.mayBeEvent)) return objects.length > 1 ? 'several' : 'trailing';
     const cause = this.causeIn(outside, data !== undefined);
     if (cause !== undefined) return cause;
-    if (last !== undefined && data !== undefined) return { data, prefix: text.slice(0, -last.length) };
+    if (last !== undefined && data !== undefined)
+      return { data, prefix: text.slice(0, -last.length) };
     this.countBraces(outside);
     this.isInError ||= text.endsWith(' {') && text.includes('    at ');
     return plain;
@@ -116,7 +142,8 @@ class TextReader {
     if (this.depth + balance < 0 && text.includes('":')) return 'unopened';
     // A logger may have the name of a variable, as in `INFO:queue:`.
     if (isPrefix) return /[{}"'=]/.test(text) && this.mayBeEvent(text) ? 'outside' : undefined;
-    // Prose such as `state: starting` is no event, so a key counts only on a line with braces or between braces.
+    // Prose such as `state: starting` is no event, so a key counts only on a line with braces or
+    // between braces.
     const hasBraces = /[{}]/.test(text);
     if ((!hasBraces && this.depth === 0) || !this.mayBeEvent(text)) return undefined;
     if (this.depth > 0) return 'spread';
@@ -164,7 +191,10 @@ function splitAtObjects(text: string): Parts | undefined {
   return { objects, outside: outside + text.slice(at), endsWithObject: at === text.length };
 }
 
-/** Python writes NaN and Infinity, which JSON lacks. They become strings, because null would match Nil. */
+/**
+ * Python writes NaN and Infinity, which JSON lacks. They become strings, because null would match
+ * Nil.
+ */
 function withQuotedNonNumbers(text: string): string {
   let isInString = false;
   return text.replace(/\\.|"|NaN|-?Infinity/g, (token) => {

@@ -1,4 +1,7 @@
-/** Finds the action, its arguments and the variables in the lines of an ordinary log, and keeps account of everything else. */
+/**
+ * Finds the action, its arguments and the variables in the lines of an ordinary log, and keeps
+ * account of everything else.
+ */
 import { usageError } from '../../checker/index.ts';
 import { getOrCompute, truncate } from '../../support/index.ts';
 import type { Fields, Json } from '../adapters/contract.ts';
@@ -10,7 +13,10 @@ import type { Omissions } from './result.ts';
 import { isCollection, type Shown } from './shown.ts';
 
 export interface MappingOptions {
-  /** For `action`, a parameter, a chosen value, a variable or a part of one: the path of its field, if that is not its name. `a|b` means b in lines without a. */
+  /**
+   * For `action`, a parameter, a chosen value, a variable or a part of one: the path of its field,
+   * if that is not its name. `a|b` means b in lines without a.
+   */
   readonly field?: ReadonlyMap<string, string> | undefined;
   /** For a logged name: the action of the specification, or '' if it names no action. */
   readonly action?: ReadonlyMap<string, string> | undefined;
@@ -43,7 +49,14 @@ const SELECTOR = /\[([^[\]]+)\]|\.(\w+)/g;
 /** The path of the last word before the JSON, where some loggers put the message. */
 const PREFIX = '@prefix';
 
-const NOTHING: Observation = { action: undefined, parameters: {}, chosen: {}, seen: [], owners: [], doubtful: [] };
+const NOTHING: Observation = {
+  action: undefined,
+  parameters: {},
+  chosen: {},
+  seen: [],
+  owners: [],
+  doubtful: [],
+};
 
 export class Mapping {
   readonly doubts: Doubts;
@@ -62,15 +75,28 @@ export class Mapping {
   /** The paths that some line has shown a compared value for. */
   private readonly used: Set<string> = new Set();
   private readonly seen: Set<number> = new Set();
-  /** For each action that a line has named, the parameters and chosen values that some line has shown. */
+  /**
+   * For each action that a line has named, the parameters and chosen values that some line has
+   * shown.
+   */
   private readonly given: Map<string, Set<string>> = new Map();
   private readonly ignored: Set<string> = new Set();
   private readonly messages: Set<string> = new Set();
 
-  /** @param hidden the actions that a line cannot name @throws TlaError `usage` if an option names something that does not exist */
-  constructor(options: MappingOptions, variables: readonly string[], actions: ReadonlyMap<string, Signature>, hidden: readonly string[]) {
+  /**
+   * @param hidden the actions that a line cannot name
+   * @throws TlaError `usage` if an option names something that does not exist
+   */
+  constructor(
+    options: MappingOptions,
+    variables: readonly string[],
+    actions: ReadonlyMap<string, Signature>,
+    hidden: readonly string[],
+  ) {
     const signatures = [...actions.values()];
-    const expected = [...new Set([ACTION, ...variables, ...signatures.flatMap(({ parameters }) => parameters)])];
+    const expected = [
+      ...new Set([ACTION, ...variables, ...signatures.flatMap(({ parameters }) => parameters)]),
+    ];
     const names = [...expected, ...signatures.flatMap(({ choices }) => [...choices.keys()])];
     const mapped = [...(options.field?.keys() ?? [])];
     this.options = options;
@@ -81,19 +107,30 @@ export class Mapping {
     this.paths = [...this.mapped.values()].flat();
     this.hiddenKeys = hidden.map(spellingKey);
     this.parts = mapped.filter((name) => this.isPart(name));
-    this.wholes = variables.filter((name) => !this.parts.some((part) => this.pathOf(part) === this.pathOf(name)));
+    this.wholes = variables.filter(
+      (name) => !this.parts.some((part) => this.pathOf(part) === this.pathOf(name)),
+    );
     for (const name of mapped)
       if (!names.includes(name) && !this.isPart(name))
-        throw usageError(`--field: ${name} is neither a variable nor a parameter${suggestion(name, names)}`);
+        throw usageError(
+          `--field: ${name} is neither a variable nor a parameter${suggestion(name, names)}`,
+        );
     for (const name of options.action?.values() ?? [])
-      if (name !== '' && !actions.has(name)) throw usageError(`--action: ${name} is not an action${suggestion(name, [...actions.keys()])}`);
-    const keys = [ACTION, ...variables, ...this.parts].flatMap((name) => this.pathOf(name).match(/[\p{L}\w]+/gu) ?? []);
+      if (name !== '' && !actions.has(name))
+        throw usageError(
+          `--action: ${name} is not an action${suggestion(name, [...actions.keys()])}`,
+        );
+    const keys = [ACTION, ...variables, ...this.parts].flatMap(
+      (name) => this.pathOf(name).match(/[\p{L}\w]+/gu) ?? [],
+    );
     this.eventKey = new RegExp(String.raw`(?<!\w)(?:${keys.join('|')})(?:\[|["']?\s*[:=])`);
     this.doubts = new Doubts({
       variables,
       actions: [...actions].flatMap(([name, { isWhole }]) => (isWhole ? [] : [name])),
       unmapped: expected.filter((name) => !mapped.includes(name)),
-      aliases: [...(options.action ?? [])].flatMap(([logged, name]) => (name === '' ? [] : [logged])),
+      aliases: [...(options.action ?? [])].flatMap(([logged, name]) =>
+        name === '' ? [] : [logged],
+      ),
       paths: this.paths,
       pathsInUse: (name) => (this.mapped.get(name) ?? [name]).filter((path) => this.used.has(path)),
       ignore: options.ignore ?? [],
@@ -116,21 +153,34 @@ export class Mapping {
     const fields = new Map<string, Json>();
     this.flatten(data, '', fields);
     const word = prefix === '' ? undefined : /([\w.-]+)[\s:]*$/.exec(prefix.slice(-100))?.[1];
-    if (word !== undefined && (this.paths.includes(PREFIX) || this.doubts.isAction(word))) fields.set(PREFIX, word);
+    if (word !== undefined && (this.paths.includes(PREFIX) || this.doubts.isAction(word)))
+      fields.set(PREFIX, word);
     const left = new Map(fields);
     const take = (name: string): Json | undefined => {
-      const path = this.mapped.has(name) ? this.mapped.get(name)?.find((one) => fields.has(one)) : name;
-      if (path === undefined || !fields.has(path) || this.options.ignore?.includes(path) === true) return undefined;
+      const path = this.mapped.has(name)
+        ? this.mapped.get(name)?.find((one) => fields.has(one))
+        : name;
+      if (path === undefined || !fields.has(path) || this.options.ignore?.includes(path) === true)
+        return undefined;
       left.delete(path);
       this.used.add(path);
       return fields.get(path);
     };
     const action = this.actionOf(take(ACTION) ?? null);
     const signature = this.actions.get(action ?? '');
-    if (action !== undefined && signature === undefined && this.options.skipOtherMessages && !this.isHidden(action)) {
+    if (
+      action !== undefined &&
+      signature === undefined &&
+      this.options.skipOtherMessages &&
+      !this.isHidden(action)
+    ) {
       // A message that mentions an action is the likeliest to be a lost event.
-      const room = action.split(/\W+/).some((one) => this.doubts.isAction(one)) ? 2 * MAX_MESSAGES : MAX_MESSAGES;
-      this.messages.add(this.messages.size < room || this.messages.has(action) ? truncate(action, 40) : '...');
+      const room = action.split(/\W+/).some((one) => this.doubts.isAction(one))
+        ? 2 * MAX_MESSAGES
+        : MAX_MESSAGES;
+      this.messages.add(
+        this.messages.size < room || this.messages.has(action) ? truncate(action, 40) : '...',
+      );
       this.doubts.skipped(action);
       this.doubts.withoutAction(left, this.pathOf(ACTION));
       return NOTHING;
@@ -139,7 +189,9 @@ export class Mapping {
     const parameters = picked(expected, take);
     const parts = [
       ...this.parts,
-      ...[...fields.keys()].filter((key) => key.includes('[') && this.isPart(key) && !this.paths.includes(key)),
+      ...[...fields.keys()].filter(
+        (key) => key.includes('[') && this.isPart(key) && !this.paths.includes(key),
+      ),
     ];
     const values = Object.entries(picked([...this.wholes, ...parts], take));
     const choices = [...(signature?.choices.keys() ?? [])];
@@ -148,11 +200,13 @@ export class Mapping {
     for (const [path, x] of left) if (this.isOpened(path, x)) left.delete(path);
     // A field that is only an index may still be the omitted argument.
     const doubtful = this.doubts.withoutArguments(omitted, left, parameters) ? omitted : [];
-    for (const name of choices) if (!Object.hasOwn(chosen, name)) this.doubts.withoutChoice(name, left);
+    for (const name of choices)
+      if (!Object.hasOwn(chosen, name)) this.doubts.withoutChoice(name, left);
     const seen: Shown[] = [];
     for (const [name, value] of values) {
       const keys = this.keysOf(name, take);
-      if (typeof keys === 'string') return { ...NOTHING, problem: `shows ${name}, but has no field ${this.pathOf(keys)}` };
+      if (typeof keys === 'string')
+        return { ...NOTHING, problem: `shows ${name}, but has no field ${this.pathOf(keys)}` };
       const variable = this.variables.indexOf(PART.exec(name)?.[1] ?? name);
       this.seen.add(variable);
       seen.push({ name, variable, keys, value });
@@ -169,25 +223,41 @@ export class Mapping {
     return { action, parameters, chosen, seen, owners, doubtful };
   }
 
-  /** At the end of the log: a reason to think that a field that should have been compared was not. */
+  /**
+   * At the end of the log: a reason to think that a field that should have been compared was not.
+   */
   doubt(unrelated: ReadonlySet<string>): string | undefined {
     const misfit = [...unrelated].find((name) => this.mapped.has(name));
-    if (misfit !== undefined) return `--field names ${this.pathOf(misfit)}, but its value is of another kind than ${misfit}`;
+    if (misfit !== undefined)
+      return `--field names ${this.pathOf(misfit)}, but its value is of another kind than ${misfit}`;
     const missing = this.paths.find((path) => !this.used.has(path));
-    return missing === undefined ? this.doubts.first() : `--field names ${missing}, but no line has that field where it would be compared`;
+    return missing === undefined
+      ? this.doubts.first()
+      : `--field names ${missing}, but no line has that field where it would be compared`;
   }
 
-  omissions(): Pick<Omissions, 'ignoredFields' | 'unseenVariables' | 'unseenParameters' | 'optionalChoices' | 'skippedMessages'> {
-    const ofActions = (select: (signature: Signature, given: ReadonlySet<string>) => readonly string[]): readonly string[] =>
+  omissions(): Pick<
+    Omissions,
+    'ignoredFields' | 'unseenVariables' | 'unseenParameters' | 'optionalChoices' | 'skippedMessages'
+  > {
+    const ofActions = (
+      select: (signature: Signature, given: ReadonlySet<string>) => readonly string[],
+    ): readonly string[] =>
       [...this.actions].flatMap(([action, signature]) => {
         const given = this.given.get(action);
-        return given === undefined ? [] : select(signature, given).map((name) => `${name} of ${action}`);
+        return given === undefined
+          ? []
+          : select(signature, given).map((name) => `${name} of ${action}`);
       });
     return {
       ignoredFields: [...this.ignored],
       unseenVariables: this.variables.filter((_, i) => !this.seen.has(i)),
-      unseenParameters: ofActions(({ parameters }, given) => parameters.filter((name) => !given.has(name))),
-      optionalChoices: ofActions(({ choices }, given) => [...given].filter((name) => choices.get(name) === false)),
+      unseenParameters: ofActions(({ parameters }, given) =>
+        parameters.filter((name) => !given.has(name)),
+      ),
+      optionalChoices: ofActions(({ choices }, given) =>
+        [...given].filter((name) => choices.get(name) === false),
+      ),
       skippedMessages: [...this.messages].sort((a, b) => Number(a === '...') - Number(b === '...')),
     };
   }
@@ -202,16 +272,23 @@ export class Mapping {
 
   /** A bound name such as `msg` or `time` may meet a logger's own field by chance. */
   private isChoice(name: string, left: ReadonlyMap<string, Json>): boolean {
-    return this.options.field?.has(name) === true || (left.has(name) && (isCollection(left.get(name)) || !isLoggersOwn(name)));
+    return (
+      this.options.field?.has(name) === true ||
+      (left.has(name) && (isCollection(left.get(name)) || !isLoggersOwn(name)))
+    );
   }
 
-  /** In `f[k]`, k is a field of the line, or else a literal key, which an option must quote. @returns the keys, or the name of a field that the line lacks */
+  /**
+   * In `f[k]`, k is a field of the line, or else a literal key, which an option must quote.
+   * @returns the keys, or the name of a field that the line lacks
+   */
   private keysOf(part: string, take: (name: string) => Json | undefined): readonly Json[] | string {
     const keys: Json[] = [];
     if (!PART.test(part)) return keys;
     for (const [, index = '', field] of part.matchAll(SELECTOR)) {
       const key = field ?? take(index);
-      const isField = this.names.includes(index) || (this.mapped.has(part) && literal(index) === index);
+      const isField =
+        this.names.includes(index) || (this.mapped.has(part) && literal(index) === index);
       if (key === undefined && isField) return index;
       keys.push(key === undefined ? literal(index) : key);
     }
@@ -221,7 +298,10 @@ export class Mapping {
   /** Whether a mapped path, or the field of an index, leads into this value. */
   private isOpened(path: string, x: Json): x is Fields | readonly Json[] {
     if (!isCollection(x)) return false;
-    return this.paths.some((mapped) => mapped.startsWith(`${path}.`)) || this.parts.some((part) => part.includes(`[${path}.`));
+    return (
+      this.paths.some((mapped) => mapped.startsWith(`${path}.`)) ||
+      this.parts.some((part) => part.includes(`[${path}.`))
+    );
   }
 
   private flatten(data: Fields | readonly Json[], prefix: string, into: Map<string, Json>): void {

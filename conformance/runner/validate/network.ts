@@ -1,4 +1,7 @@
-/** Stores the messages that were sent, so that they can be found by the fields that a receiver's log shows. */
+/**
+ * Stores the messages that were sent, so that they can be found by the fields that a receiver's log
+ * shows.
+ */
 import { type Heap, spread } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
 import type { Fields } from '../adapters/contract.ts';
@@ -15,7 +18,9 @@ export interface Near {
 interface Index {
   readonly fields: readonly string[];
   readonly question: Question;
-  /** For each record shape, the positions of these fields. Undefined if the shape lacks one of them. */
+  /**
+   * For each record shape, the positions of these fields. Undefined if the shape lacks one of them.
+   */
   readonly places: Map<number, readonly number[] | undefined>;
   /** The messages by the hash of these fields' values. Hashes may collide. */
   readonly known: Map<number, number[]>;
@@ -26,10 +31,14 @@ export class Network {
   /** The messages, ordered by when they were last sent. */
   private readonly messages: Set<number> = new Set();
   private readonly forgotten: Forgotten;
-  /** The indexes, keyed by their field names. There are few, because a log shows the same fields for all messages of one kind. */
+  /**
+   * The indexes, keyed by their field names. There are few, because a log shows the same fields for
+   * all messages of one kind.
+   */
   private readonly indexes: Map<string, Index> = new Map();
   /** Caches lookup keys, because a process that waits for a message looks it up repeatedly. */
-  private readonly asked: WeakMap<Fields, { readonly index: Index; readonly key: number }> = new WeakMap();
+  private readonly asked: WeakMap<Fields, { readonly index: Index; readonly key: number }> =
+    new WeakMap();
 
   /** The messages that are treated as sent although they were not. */
   private readonly assumed: Map<Fields, number> = new Map();
@@ -40,7 +49,8 @@ export class Network {
   }
 
   add(message: number): void {
-    if (!this.messages.delete(message)) for (const index of this.indexes.values()) this.enter(index, message);
+    if (!this.messages.delete(message))
+      for (const index of this.indexes.values()) this.enter(index, message);
     this.messages.add(message);
   }
 
@@ -60,10 +70,13 @@ export class Network {
   nearest(logged: Fields): Near | undefined {
     const { heap } = this;
     for (const message of [...this.messages].reverse()) {
-      const others = Object.keys(logged).filter((name) => !matches(heap, { [name]: logged[name] ?? null }, message));
+      const others = Object.keys(logged).filter(
+        (name) => !matches(heap, { [name]: logged[name] ?? null }, message),
+      );
       const [field = ''] = others;
       const value = fieldOf(heap, message, field);
-      if (others.length === 1 && value !== undefined) return { message, field, value: heap.toText(value) };
+      if (others.length === 1 && value !== undefined)
+        return { message, field, value: heap.toText(value) };
     }
     return undefined;
   }
@@ -84,7 +97,8 @@ export class Network {
     const all = [...this.messages];
     const first = Math.max(0, all.length - most);
     const old = all.slice(0, first);
-    for (const shape of new Set(old.map((m) => this.heap.domain(m)))) this.forgotten.addShape(this.fieldsOf(shape));
+    for (const shape of new Set(old.map((m) => this.heap.domain(m))))
+      this.forgotten.addShape(this.fieldsOf(shape));
     for (const m of old) this.forget(m);
     return all.slice(first);
   }
@@ -116,13 +130,21 @@ export class Network {
   private questionFor(logged: Fields): { readonly index: Index; readonly key: number } {
     return getOrCompute(this.asked, logged, () => {
       const index = this.indexFor(Object.keys(logged));
-      return { index, key: hashOfText(index.fields.map((f) => keyOfJson(logged[f] ?? null)).join()) };
+      return {
+        index,
+        key: hashOfText(index.fields.map((f) => keyOfJson(logged[f] ?? null)).join()),
+      };
     });
   }
 
   private indexFor(fields: readonly string[]): Index {
     return getOrCompute(this.indexes, fields.join(), () => {
-      const index: Index = { fields, question: this.forgotten.questionBy(fields), places: new Map(), known: new Map() };
+      const index: Index = {
+        fields,
+        question: this.forgotten.questionBy(fields),
+        places: new Map(),
+        known: new Map(),
+      };
       for (const m of this.messages) this.enter(index, m);
       return index;
     });
@@ -139,7 +161,9 @@ export class Network {
   private keyIn(index: Index, message: number): number | undefined {
     const { heap } = this;
     const places = this.placesIn(index, heap.domain(message));
-    return places && hashOfText(places.map((n) => keyOfValue(heap, heap.fnValue(message, n))).join());
+    return (
+      places && hashOfText(places.map((n) => keyOfValue(heap, heap.fnValue(message, n))).join())
+    );
   }
 
   private placesIn({ fields, places }: Index, shape: number): readonly number[] | undefined {
@@ -152,8 +176,8 @@ export class Network {
 }
 
 /**
- * Forgotten messages go into a Bloom filter of 2^27 bits (16 MB), which can still prove that most other messages were never sent. Its
- * false positive rate is 2% after 15 million messages.
+ * Forgotten messages go into a Bloom filter of 2^27 bits (16 MB), which can still prove that most
+ * other messages were never sent. Its false positive rate is 2% after 15 million messages.
  */
 const LOG2_BITS = 27;
 const BITS_PER_KEY = 4;
@@ -174,7 +198,10 @@ function hashOfText(text: string): number {
 interface Question {
   /** Separates this question's keys from the keys of other questions. */
   readonly salt: number;
-  /** True if messages with these fields were forgotten before this question existed. The filter then cannot rule anything out. */
+  /**
+   * True if messages with these fields were forgotten before this question existed. The filter then
+   * cannot rule anything out.
+   */
   readonly isLate: boolean;
 }
 
@@ -198,7 +225,10 @@ class Forgotten {
     });
   }
 
-  /** Adds a forgotten message. @param key the hash of the message's values for the question's fields */
+  /**
+   * Adds a forgotten message.
+   * @param key the hash of the message's values for the question's fields
+   */
   add({ salt }: Question, key: number): void {
     this.bits ??= new Int32Array(2 ** (LOG2_BITS - 5));
     const { bits } = this;

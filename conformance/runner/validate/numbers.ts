@@ -1,8 +1,14 @@
-/** Handles the numbers of a log that the specification cannot compute with, because its integers have 32 bits. */
+/**
+ * Handles the numbers of a log that the specification cannot compute with, because its integers
+ * have 32 bits.
+ */
 
 import { type Fields, isFields, type Json } from '../adapters/contract.ts';
 
-/** Rewrites the times in a log's lines, such as epoch milliseconds, so that they count from the first time. */
+/**
+ * Rewrites the times in a log's lines, such as epoch milliseconds, so that they count from the
+ * first time.
+ */
 export class RelativeTimes {
   private readonly fields: ReadonlySet<string>;
   private origin: number | undefined;
@@ -29,24 +35,31 @@ export class RelativeTimes {
       if (Array.isArray(x)) return x.map((y) => mapped(y, isTime));
       return isTime && isShifted(x) ? f(x) : x;
     };
-    return Object.fromEntries(Object.entries(data).map(([name, y]) => [name, mapped(y, this.fields.has(name))]));
+    return Object.fromEntries(
+      Object.entries(data).map(([name, y]) => [name, mapped(y, this.fields.has(name))]),
+    );
   }
 }
 
-/** Logs write 0 for "no time". A fraction, or an integer that JSON has rounded, would give an inexact difference. */
+/**
+ * Logs write 0 for "no time". A fraction, or an integer that JSON has rounded, would give an
+ * inexact difference.
+ */
 function isShifted(x: Json): x is number {
   return Number.isSafeInteger(x) && x !== 0;
 }
 
 /**
- * Explains an evaluation error that a number of the log has caused. Such a number is read as a string, which is right for an id.
+ * Explains an evaluation error that a number of the log has caused. Such a number is read as a
+ * string, which is right for an id.
  * @returns undefined if the error has another cause
  */
 export function numberProblem(message: string): string | undefined {
   const [, text] = /\bintegers?\b.*"(-?\d+(?:\.\d+)?(?:e[+-]\d+)?)"/.exec(message) ?? [];
   const n = Number(text);
   if (text === undefined || (n | 0) === n) return undefined;
-  if (!Number.isInteger(n)) return `the specification needs an integer, but the log's number ${text} is not a whole number`;
+  if (!Number.isInteger(n))
+    return `the specification needs an integer, but the log's number ${text} is not a whole number`;
   const advice = Number.isSafeInteger(n)
     ? '; with --from, list the fields that contain times in TraceTimes to count them from the start of the log (see docs/other-logs.md)'
     : '';

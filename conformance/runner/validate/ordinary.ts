@@ -1,7 +1,8 @@
 /**
- * Explains ordinary logs with an unchanged specification. The full search decides everything, but may have too many candidates. Two cheaper
- * searches each decide in one direction: a beam search can only accept, and a search of each server apart can only reject. docs/adr/0017
- * has the argument.
+ * Explains ordinary logs with an unchanged specification. The full search decides everything, but
+ * may have too many candidates. Two cheaper searches each decide in one direction: a beam search
+ * can only accept, and a search of each server apart can only reject. docs/adr/0017 has the
+ * argument.
  */
 import { ServersApart } from './apart.ts';
 import type { LogSource } from './lines.ts';
@@ -11,7 +12,10 @@ import { type Beam, Search } from './search.ts';
 import type { SpecificationFiles } from './specification.ts';
 
 export interface OrdinaryOptions extends PassOptions {
-  /** Accepts logs if one behaviour explains them and satisfies the properties, although others may violate them. */
+  /**
+   * Accepts logs if one behaviour explains them and satisfies the properties, although others may
+   * violate them.
+   */
   readonly oneBehaviour?: boolean | undefined;
 }
 
@@ -26,7 +30,12 @@ export class OrdinaryLog {
   private onProgress: (events: number) => boolean = () => false;
 
   /** @param logs the files of one run; their lines may be read several times */
-  constructor(files: SpecificationFiles, logs: readonly LogSource[], group: number, options: OrdinaryOptions) {
+  constructor(
+    files: SpecificationFiles,
+    logs: readonly LogSource[],
+    group: number,
+    options: OrdinaryOptions,
+  ) {
     this.files = files;
     this.logs = logs;
     this.group = group;
@@ -34,7 +43,8 @@ export class OrdinaryLog {
   }
 
   /**
-   * @param onProgress called regularly with the number of explained lines; it returns true to stop the run
+   * @param onProgress called regularly with the number of explained lines; it returns true to stop
+   *   the run
    * @throws TlaError if the specification or an option is invalid
    */
   run(onProgress: (events: number) => boolean = () => false): ValidationResult {
@@ -50,8 +60,13 @@ export class OrdinaryLog {
     if (early?.isUndecided === false) return early;
     const cheap = this.cheapSearches();
     const { properties, verdict } = cheap;
-    if (!cheap.isUndecided && (verdict !== 'explained' || properties === undefined || properties.checked.length === 0)) return cheap;
-    if (verdict === 'explained' && oneBehaviour && properties) return { ...cheap, properties: { ...properties, isOnlyBehaviour: false } };
+    if (
+      !cheap.isUndecided &&
+      (verdict !== 'explained' || properties === undefined || properties.checked.length === 0)
+    )
+      return cheap;
+    if (verdict === 'explained' && oneBehaviour && properties)
+      return { ...cheap, properties: { ...properties, isOnlyBehaviour: false } };
     const full = early ?? this.search();
     if (!full.isUndecided) return full;
     const found =
@@ -68,7 +83,9 @@ export class OrdinaryLog {
     const apart = this.passOf((pass) => new ServersApart(pass).run());
     if (!apart.isUndecided) return apart;
     for (const keepsOrder of this.logs.length === 1 ? [true] : [true, false]) {
-      for (const width of WIDTHS.filter((one) => one <= (this.options.maxStates ?? MAX_CANDIDATES))) {
+      for (const width of WIDTHS.filter(
+        (one) => one <= (this.options.maxStates ?? MAX_CANDIDATES),
+      )) {
         const result = this.search({ width, keepsOrder });
         if (!result.isUndecided) return result;
         if (result.events > best.events) best = result;

@@ -42,7 +42,12 @@ export class Pass {
   private readonly tried: Map<string, number> = new Map();
   private readonly fitted: Map<string, number> = new Map();
 
-  constructor(files: SpecificationFiles, logs: readonly LogSource[], options: PassOptions, onProgress: (events: number) => boolean) {
+  constructor(
+    files: SpecificationFiles,
+    logs: readonly LogSource[],
+    options: PassOptions,
+    onProgress: (events: number) => boolean,
+  ) {
     this.evaluator = new Evaluator(files, options);
     this.timeline = new Timeline(logs, this.evaluator, options);
     this.unlogged = options.unlogged ?? 0;

@@ -7,7 +7,9 @@ export interface Difference {
   readonly variable: string;
   /** The logged value. Undefined if the log says that the variable did not change. */
   readonly log: Json | undefined;
-  /** The specification's value as TLA+ text. Undefined if the specification shows no such variable. */
+  /**
+   * The specification's value as TLA+ text. Undefined if the specification shows no such variable.
+   */
   readonly spec: string | undefined;
 }
 
@@ -32,17 +34,28 @@ export interface Unexplained {
   readonly differences: readonly Difference[];
   /** The false guards, if the action is not enabled. */
   readonly guards: readonly FalseGuard[];
-  /** Set if the specification allows the line, but a property of the configuration is false there. */
+  /**
+   * Set if the specification allows the line, but a property of the configuration is false there.
+   */
   readonly violated?: Pick<Violation, 'kind' | 'name'>;
-  /** Set if the line follows a rule that has since changed, and may come from a release with that rule. It describes the rule. */
+  /**
+   * Set if the line follows a rule that has since changed, and may come from a release with that
+   * rule. It describes the rule.
+   */
   readonly earlierRule?: string | undefined;
-  /** In merged logs, the other files' lines that could come next by their time, and do not fit either. */
+  /**
+   * In merged logs, the other files' lines that could come next by their time, and do not fit
+   * either.
+   */
   readonly others?: readonly Unexplained[];
   /** Set if the cause may be an ignored field. It names the option to use. */
   readonly advice?: string;
 }
 
-/** A line that the specification does not understand, or that cannot be checked. It is not evidence of a bug in the server. */
+/**
+ * A line that the specification does not understand, or that cannot be checked. It is not evidence
+ * of a bug in the server.
+ */
 export interface UnknownEvent {
   readonly file: string;
   readonly line: number;
@@ -50,17 +63,28 @@ export interface UnknownEvent {
   readonly event: string | undefined;
 }
 
-/** The parts of the configuration that a validation has checked, and the parts that it has left out. */
+/**
+ * The parts of the configuration that a validation has checked, and the parts that it has left out.
+ */
 export interface ConfiguredChecks extends PropertySummary {
-  /** These do not fail a validation, because a trace module may go beyond the bounds that the specification assumes. */
+  /**
+   * These do not fail a validation, because a trace module may go beyond the bounds that the
+   * specification assumes.
+   */
   readonly falseAssumptions: readonly string[];
   /** Entries such as `constraint Small`. */
   readonly notApplied: readonly string[];
-  /** False if other behaviours may explain the logs too, because of several logs or several steps that match a line. */
+  /**
+   * False if other behaviours may explain the logs too, because of several logs or several steps
+   * that match a line.
+   */
   readonly isOnlyBehaviour: boolean;
 }
 
-/** The parts of an ordinary log and of the specification that were not compared, up to the line where the validation ended. */
+/**
+ * The parts of an ordinary log and of the specification that were not compared, up to the line
+ * where the validation ended.
+ */
 export interface Omissions {
   /** The lines with neither an action nor a variable. */
   readonly skippedLines: number;
@@ -70,7 +94,10 @@ export interface Omissions {
   readonly partialVariables?: readonly string[];
   /** Entries such as `j of Send`, for the actions that some line named. */
   readonly unseenParameters?: readonly string[];
-  /** The logged names that only some branches of their action bind. The other branches fit any value. */
+  /**
+   * The logged names that only some branches of their action bind. The other branches fit any
+   * value.
+   */
   readonly optionalChoices?: readonly string[];
   /** The first few messages that were skipped because they name no action. */
   readonly skippedMessages?: readonly string[];

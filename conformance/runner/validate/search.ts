@@ -1,8 +1,10 @@
 /**
- * Searches for the behaviours that explain ordinary logs. A line need not determine its step, and the lines of several files need not have
- * one order. So after n lines, the search has candidates: the cuts and states in which a behaviour that explains n lines can end.
+ * Searches for the behaviours that explain ordinary logs. A line need not determine its step, and
+ * the lines of several files need not have one order. So after n lines, the search has candidates:
+ * the cuts and states in which a behaviour that explains n lines can end.
  *
- * The full search keeps all candidates. A beam search keeps only the most likely ones, so it can find a behaviour but never rule one out.
+ * The full search keeps all candidates. A beam search keeps only the most likely ones, so it can
+ * find a behaviour but never rule one out.
  */
 import { groupBy, grouped } from '../../support/index.ts';
 import { propertyTitle } from '../project/properties.ts';
@@ -29,7 +31,10 @@ interface Candidate {
   readonly state: State;
   /** True if some behaviour that ends here satisfies all properties. */
   readonly isClean: boolean;
-  /** Set if some behaviour that ends here violates a property. `at` is the line that was being explained then, unless it was the start. */
+  /**
+   * Set if some behaviour that ends here violates a property. `at` is the line that was being
+   * explained then, unless it was the start.
+   */
   readonly violation: { readonly property: Violated; readonly at: Entry | undefined } | undefined;
 }
 
@@ -61,7 +66,9 @@ export class Search {
     }
     const violation = this.candidates.find((one) => one.violation !== undefined)?.violation;
     if (violation === undefined || this.pass.events === 0) return;
-    const advice = this.pass.isMerged ? 'log more variables, or make the order of these lines certain' : 'log more variables';
+    const advice = this.pass.isMerged
+      ? 'log more variables, or make the order of these lines certain'
+      : 'log more variables';
     const why = `violates ${propertyTitle(violation.property)} in some of the behaviours that explain the log, but not in all; ${advice}`;
     throw unknownAt(violation.at ?? this.firstLine, why);
   }
@@ -74,7 +81,16 @@ export class Search {
     if (this.beam !== undefined) this.archive = new Archive(evaluator, initial);
     for (const state of initial) {
       const property = evaluator.checks.atStart(state);
-      this.add(all, { cut, state, isClean: property === undefined, violation: property && { property, at: undefined } }, this.firstLine);
+      this.add(
+        all,
+        {
+          cut,
+          state,
+          isClean: property === undefined,
+          violation: property && { property, at: undefined },
+        },
+        this.firstLine,
+      );
     }
     this.candidates = [...all.values()];
   }
@@ -83,7 +99,8 @@ export class Search {
   private tidy(): void {
     const { archive, evaluator, pass } = this;
     const states = (): readonly State[] => this.candidates.map(({ state }) => state);
-    if (archive !== undefined && pass.events % pass.messageAge === 0) this.candidates = mapStates(this.candidates, archive.age(states()));
+    if (archive !== undefined && pass.events % pass.messageAge === 0)
+      this.candidates = mapStates(this.candidates, archive.age(states()));
     if (!evaluator.hasGarbage) return;
     const copyOf = evaluator.renew([...states(), ...(archive?.values ?? [])]);
     this.candidates = mapStates(this.candidates, copyOf);
@@ -97,26 +114,38 @@ export class Search {
     if (oldest === undefined) return false;
     const all = this.withOldMessages(oldest.entry);
     const [first] = all;
-    if (first === undefined && beam !== undefined) throw new Undecided({ ...placeOf(oldest.entry), event: undefined }, 'ends the beam');
+    if (first === undefined && beam !== undefined)
+      throw new Undecided({ ...placeOf(oldest.entry), event: undefined }, 'ends the beam');
     if (first === undefined) throw this.stuck(this.afterUnlogged(this.candidates, oldest.entry));
     if (first.violation !== undefined && !all.some(({ isClean }) => isClean)) {
       const { property: violated, at = oldest.entry } = first.violation;
       const message = `${propertyTitle(violated)} is violated at or before this line, and no behaviour explains the log without a violation`;
-      throw new Stuck(unexplained(pass.isMerged ? at : oldest.entry, message, { violated }), 'violation');
+      throw new Stuck(
+        unexplained(pass.isMerged ? at : oldest.entry, message, { violated }),
+        'violation',
+      );
     }
     pass.widest = Math.max(pass.widest, all.length);
     this.candidates = all.slice(0, beam?.width);
     return true;
   }
 
-  /** The next candidates. Messages that were set aside are lent back only if no line fits without them, or if a line shows them. */
+  /**
+   * The next candidates. Messages that were set aside are lent back only if no line fits without
+   * them, or if a line shows them.
+   */
   private withOldMessages(oldest: Entry): readonly Candidate[] {
     const { archive, candidates } = this;
     if (archive === undefined || archive.size === 0) return this.successors(candidates, oldest);
-    const showsMessages = ({ here }: Cursor): boolean => here.entry?.seen.some(({ variable }) => archive.holds(variable)) === true;
+    const showsMessages = ({ here }: Cursor): boolean =>
+      here.entry?.seen.some(({ variable }) => archive.holds(variable)) === true;
     const needsAll = candidates.some(({ cut }) => cut.some(showsMessages));
     let found = needsAll ? [] : this.successors(candidates, oldest);
-    for (let count = needsAll ? archive.size : 1; found.length === 0 && count < 2 * archive.size; count *= 2) {
+    for (
+      let count = needsAll ? archive.size : 1;
+      found.length === 0 && count < 2 * archive.size;
+      count *= 2
+    ) {
       const batch = archive.newest(count);
       const lent = mapStates(candidates, (state) => archive.with(state, batch));
       found = mapStates(this.successors(lent, oldest), (state) => archive.without(state, batch));
@@ -128,7 +157,8 @@ export class Search {
     const { beam, pass } = this;
     const after: Candidates = new Map();
     for (const from of this.afterUnlogged(candidates, oldest)) {
-      for (const advance of pass.timeline.advances(from.cut)) if (this.extend(from, advance, after) && beam?.keepsOrder) break;
+      for (const advance of pass.timeline.advances(from.cut))
+        if (this.extend(from, advance, after) && beam?.keepsOrder) break;
       if (beam !== undefined && after.size >= beam.width) break;
     }
     return [...after.values()];
@@ -156,16 +186,32 @@ export class Search {
     let level = candidates.filter((one) => this.add(all, one, next));
     for (let depth = 0; depth < unlogged && level.length > 0; depth++) {
       level = level.flatMap((from) => {
-        const steps = all.size > maxStates ? [] : this.evaluator.steps(anyStep, from.state).filter(({ state }) => state !== from.state);
-        return steps.map(({ state }) => this.moved(from, state, next, from.cut)).filter((one) => this.add(all, one, next));
+        const steps =
+          all.size > maxStates
+            ? []
+            : this.evaluator.steps(anyStep, from.state).filter(({ state }) => state !== from.state);
+        return steps
+          .map(({ state }) => this.moved(from, state, next, from.cut))
+          .filter((one) => this.add(all, one, next));
       });
     }
     return [...all.values()];
   }
 
-  private moved({ state: before, isClean, violation }: Candidate, state: State, at: Entry, cut: Cut): Candidate {
-    const property = isClean && state !== before ? this.evaluator.violated(before, state) : undefined;
-    return { cut, state, isClean: isClean && property === undefined, violation: violation ?? (property && { property, at }) };
+  private moved(
+    { state: before, isClean, violation }: Candidate,
+    state: State,
+    at: Entry,
+    cut: Cut,
+  ): Candidate {
+    const property =
+      isClean && state !== before ? this.evaluator.violated(before, state) : undefined;
+    return {
+      cut,
+      state,
+      isClean: isClean && property === undefined,
+      violation: violation ?? (property && { property, at }),
+    };
   }
 
   /** Merges a candidate into a set. Returns true if it adds anything. @throws Unknown, Undecided */
@@ -186,13 +232,23 @@ export class Search {
   /** Names what the candidates differ in, because that is what the log should show. */
   private tooMany(all: readonly Candidate[]): string {
     const groups = [...groupBy(all, ({ cut }) => keyOf(cut)).values()];
-    const open = this.evaluator.variables.filter((_, i) => groups.some((same) => same.some(({ state }) => state[i] !== same[0].state[i])));
-    const causes = [...open, ...(groups.length > 1 ? ['the order of the lines within --skew'] : [])];
-    const advice = open.length > 0 ? 'log these variables or the arguments and choices that set them, or raise' : 'raise';
+    const open = this.evaluator.variables.filter((_, i) =>
+      groups.some((same) => same.some(({ state }) => state[i] !== same[0].state[i])),
+    );
+    const causes = [
+      ...open,
+      ...(groups.length > 1 ? ['the order of the lines within --skew'] : []),
+    ];
+    const advice =
+      open.length > 0
+        ? 'log these variables or the arguments and choices that set them, or raise'
+        : 'raise';
     return `leaves more than ${grouped(this.pass.maxStates)} possible states, which differ in ${causes.join(', ')}; ${advice} --max-states`;
   }
 
-  /** No order gets further, so the report describes the order that is closest to the logged times. */
+  /**
+   * No order gets further, so the report describes the order that is closest to the logged times.
+   */
   private stuck(before: readonly Candidate[]): Stuck {
     const cut = before[0]?.cut ?? [];
     const states = before.filter((one) => keyOf(one.cut) === keyOf(cut)).map(({ state }) => state);
@@ -201,7 +257,10 @@ export class Search {
   }
 }
 
-function mapStates(candidates: readonly Candidate[], f: (state: State) => State): readonly Candidate[] {
+function mapStates(
+  candidates: readonly Candidate[],
+  f: (state: State) => State,
+): readonly Candidate[] {
   return candidates.map((one) => ({ ...one, state: f(one.state) }));
 }
 
@@ -214,10 +273,13 @@ function placeOf({ file, line }: Place): Place {
 }
 
 /**
- * A named action has mostly changed something, while a line with only variables mostly shows all that has changed. Among equals, programs
- * mostly handle the newest entry or message, which tends to be listed last.
+ * A named action has mostly changed something, while a line with only variables mostly shows all
+ * that has changed. Among equals, programs mostly handle the newest entry or message, which tends
+ * to be listed last.
  */
 function likelyFirst({ action }: Entry, states: readonly State[], from: State): readonly State[] {
   const changes = (state: State): number => state.filter((value, i) => value !== from[i]).length;
-  return states.toReversed().sort((a, b) => (action === undefined ? changes(a) - changes(b) : changes(b) - changes(a)));
+  return states
+    .toReversed()
+    .sort((a, b) => (action === undefined ? changes(a) - changes(b) : changes(b) - changes(a)));
 }

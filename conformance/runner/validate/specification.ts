@@ -1,6 +1,6 @@
 /**
- * Evaluates the specification that logs are validated against, one action at a time. The specification is a module that extends the
- * protocol's own and defines the meaning of a log line:
+ * Evaluates the specification that logs are validated against, one action at a time. The
+ * specification is a module that extends the protocol's own and defines the meaning of a log line:
  *
  * - `Header` (a constant): the group's entry in the first line of a log.
  * - `TraceStep(i, line)`: the action that a line of process i names.
@@ -9,13 +9,19 @@
  * These definitions are optional:
  *
  * - `TraceSent`: the messages in flight after a step.
- * - `TraceDisk(i)`: the disk contents of process i that the first line after a start shows. The default is `TraceSeen(i)`.
- * - `TraceLeavesEarly(m)`: true if message m may be sent before its turn's disk write. By default no message may.
- * - `TraceGiven(line)`: values that override variables for this step, such as the messages that it may receive.
- * - `TraceKept(S)`: new values for variables, without the data that the processes in S no longer need.
+ * - `TraceDisk(i)`: the disk contents of process i that the first line after a start shows. The
+ *   default is `TraceSeen(i)`.
+ * - `TraceLeavesEarly(m)`: true if message m may be sent before its turn's disk write. By default
+ *   no message may.
+ * - `TraceGiven(line)`: values that override variables for this step, such as the messages that it
+ *   may receive.
+ * - `TraceKept(S)`: new values for variables, without the data that the processes in S no longer
+ *   need.
  * - `TraceProperties(i)`: a record of the properties that a step of process i must satisfy.
- * - `TraceEarlierRule(i, line)`: a note for a rejected line whose rule has changed, or "". Here the line has the field `taken`.
- * - `TraceEarlierStep(i, line)`: the action under that rule. A taken line gets the note only if it matches this action.
+ * - `TraceEarlierRule(i, line)`: a note for a rejected line whose rule has changed, or "". Here the
+ *   line has the field `taken`.
+ * - `TraceEarlierStep(i, line)`: the action under that rule. A taken line gets the note only if it
+ *   matches this action.
  */
 
 import {
@@ -82,11 +88,18 @@ const NAME = 'TraceRun';
 function expression(x: Json, key = 'TheHeaderKey'): string {
   if (typeof x === 'string') return JSON.stringify(x);
   if (typeof x === 'boolean') return x ? 'TRUE' : 'FALSE';
-  if (!isFields(x)) return typeof x === 'object' && x !== null ? `<<${x.map((y) => expression(y, key)).join(', ')}>>` : String(x);
+  if (!isFields(x))
+    return typeof x === 'object' && x !== null
+      ? `<<${x.map((y) => expression(y, key)).join(', ')}>>`
+      : String(x);
   // This is not written as a record, because a key such as "node-1" is no identifier.
-  const cases = Object.entries(x).map(([name, y]) => `${key} = ${expression(name)} -> ${expression(y, `${key}_`)}`);
+  const cases = Object.entries(x).map(
+    ([name, y]) => `${key} = ${expression(name)} -> ${expression(y, `${key}_`)}`,
+  );
   const domain = Object.keys(x).map((name) => expression(name));
-  return cases.length === 0 ? '<<>>' : `[${key} \\in {${domain.join(', ')}} |-> CASE ${cases.join(' [] ')}]`;
+  return cases.length === 0
+    ? '<<>>'
+    : `[${key} \\in {${domain.join(', ')}} |-> CASE ${cases.join(' [] ')}]`;
 }
 
 /** Returns true if the module defines the meaning of a trace log's lines. */
@@ -98,7 +111,9 @@ export function isTraceModule({ spec, read }: SpecificationFiles): boolean {
 /** Generates the root module and configuration that set `Header` to a group's constants. */
 function sourcesOf({ spec, config, read }: SpecificationFiles, header: Fields): SpecificationFiles {
   // A pipe's path does not contain the module's name, so the module is parsed to find it.
-  const name = spec.path.endsWith('.tla') ? spec.path.replace(/^.*[\\/]|\.tla$/g, '') : loadModule(spec, read).name;
+  const name = spec.path.endsWith('.tla')
+    ? spec.path.replace(/^.*[\\/]|\.tla$/g, '')
+    : loadModule(spec, read).name;
   const text = `---- MODULE ${NAME} ----\nEXTENDS ${name}\nTheHeader == ${expression(header)}\n====\n`;
   const module = { path: spec.path.replace(/[^\\/]*$/, `${NAME}.tla`), text };
   const own = new Map([
@@ -163,10 +178,13 @@ export class Specification {
     this.row = new Int32Array(variables.length);
     const [first, ...others] = initialStatesOf(this.program);
     if (first === undefined || others.length > 0)
-      throw usageError(`${files.spec.path} must have one initial state; it has ${others.length + (first === undefined ? 0 : 1)}`);
+      throw usageError(
+        `${files.spec.path} must have one initial state; it has ${others.length + (first === undefined ? 0 : 1)}`,
+      );
     this.initial = first;
     this.listen();
-    // Fix the order of names now, because values later move to a new heap (`renewed`) that meets the logs' strings in another order.
+    // Fix the order of names now, because values later move to a new heap (`renewed`) that meets
+    // the logs' strings in another order.
     this.heap.sealNames();
   }
 
@@ -175,12 +193,15 @@ export class Specification {
   }
 
   /**
-   * Returns true if the specification dispatches on a line's action but never mentions this one. A line that it cannot explain is
-   * then not the server's fault.
+   * Returns true if the specification dispatches on a line's action but never mentions this one. A
+   * line that it cannot explain is then not the server's fault.
    */
   lacksAction(action: string): boolean {
     const texts = [...this.texts];
-    return texts.some((text) => /\.action\b|\["action"\]/.test(text)) && !texts.some((text) => text.includes(JSON.stringify(action)));
+    return (
+      texts.some((text) => /\.action\b|\["action"\]/.test(text)) &&
+      !texts.some((text) => text.includes(JSON.stringify(action)))
+    );
   }
 
   /** Returns a copy of the specification with a fresh heap, so that unused values are freed. */
@@ -218,9 +239,16 @@ export class Specification {
   /**
    * Returns the steps that the specification allows from a state for one line of a process.
    * @param message the line's message as a TLA+ value
-   * @throws TlaError `evaluation` if the action cannot be evaluated, which an impossible log can cause
+   * @throws TlaError `evaluation` if the action cannot be evaluated, which an impossible log can
+   *   cause
    */
-  steps(state: State, process: number, event: Event, message: number | undefined, rules: Rules = 'current'): readonly Step[] {
+  steps(
+    state: State,
+    process: number,
+    event: Event,
+    message: number | undefined,
+    rules: Rules = 'current',
+  ): readonly Step[] {
     const { heap, program } = this;
     const line = this.lineOf(event, message);
     this.load(state);
@@ -234,17 +262,33 @@ export class Specification {
     return this.found;
   }
 
-  /** Describes the earlier rule for a line in this state. Returns undefined if the module knows none. */
-  earlierRule(state: State, process: number, event: Event, message: number | undefined): string | undefined {
+  /**
+   * Describes the earlier rule for a line in this state. Returns undefined if the module knows
+   * none.
+   */
+  earlierRule(
+    state: State,
+    process: number,
+    event: Event,
+    message: number | undefined,
+  ): string | undefined {
     const { heap, program } = this;
     if (!this.has(EARLIER_RULE) || (event.taken && !this.has(EARLIER_STEP))) return undefined;
-    const line = this.lineOf({ ...event, parameters: { ...event.parameters, taken: event.taken } }, message);
+    const line = this.lineOf(
+      { ...event, parameters: { ...event.parameters, taken: event.taken } },
+      message,
+    );
     this.load(state);
     return orUndefined(() => heap.strVal(program.value(EARLIER_RULE, process, line))) || undefined;
   }
 
   /** Like `steps`, but returns how often each guard was true and false. */
-  guards(state: State, process: number, event: Event, message: number | undefined): readonly GuardCoverage[] {
+  guards(
+    state: State,
+    process: number,
+    event: Event,
+    message: number | undefined,
+  ): readonly GuardCoverage[] {
     const { program } = this;
     this.counting ??= this.compile(true);
     this.counting.guardCounts?.fill(0);
@@ -253,7 +297,8 @@ export class Specification {
     orUndefined(() => this.steps(state, process, event, message));
     this.program = program;
     const guards = this.counting.coverage()?.flatMap((action) => action.guards) ?? [];
-    // Conditions that only select a branch, such as the dispatch on the action's name, are left out.
+    // Conditions that only select a branch, such as the dispatch on the action's name, are left
+    // out.
     return guards.filter(({ kind }) => kind === 'guard');
   }
 
@@ -270,13 +315,18 @@ export class Specification {
     return toJson(this.heap, this.program.value(definition));
   }
 
-  /** Returns the variables that `TraceGiven` overrides. Their values after a step are irrelevant. @param event any explained event */
+  /**
+   * Returns the variables that `TraceGiven` overrides. Their values after a step are irrelevant.
+   * @param event any explained event
+   */
   givenFor(state: State, event: Event, message: number | undefined): readonly string[] {
     const { heap, program } = this;
     if (!this.has(GIVEN)) return [];
     this.load(state);
     const given = program.value(GIVEN, this.lineOf(event, message));
-    return given === heap.emptySeq ? [] : heap.shapeFields(heap.domain(given)).map((name) => heap.strVal(name));
+    return given === heap.emptySeq
+      ? []
+      : heap.shapeFields(heap.domain(given)).map((name) => heap.strVal(name));
   }
 
   /** Returns the state with the variables in a record replaced by the record's values. */
@@ -284,7 +334,8 @@ export class Specification {
     const changed = [...state];
     for (const [name, value] of recordEntries(this.heap, record)) {
       const at = this.variables.get(name);
-      if (at === undefined) throw usageError(`${definition} gives a value to ${name}, which is not a variable`);
+      if (at === undefined)
+        throw usageError(`${definition} gives a value to ${name}, which is not a variable`);
       changed[at] = value;
       if (value !== state[at]) this.overridden.add(at);
     }
@@ -306,17 +357,23 @@ export class Specification {
     return this.has(EARLY) && heap.boolVal(program.value(EARLY, message));
   }
 
-  /** Returns the names of the checked properties. The list is empty until a step has satisfied them. */
+  /**
+   * Returns the names of the checked properties. The list is empty until a step has satisfied them.
+   */
   properties(): readonly string[] {
     const { heap, allHold } = this;
-    return allHold < 0 ? [] : heap.shapeFields(heap.domain(allHold)).map((name) => heap.strVal(name));
+    return allHold < 0
+      ? []
+      : heap.shapeFields(heap.domain(allHold)).map((name) => heap.strVal(name));
   }
 
   private violated(process: number): readonly string[] {
     const { heap, program } = this;
     const holds = this.has(PROPERTIES) ? program.value(PROPERTIES, process) : this.allHold;
     if (this.allHold === holds) return [];
-    const names = recordEntries(heap, holds).flatMap(([name, value]) => (heap.boolVal(value) ? [] : [name]));
+    const names = recordEntries(heap, holds).flatMap(([name, value]) =>
+      heap.boolVal(value) ? [] : [name],
+    );
     if (names.length === 0) this.allHold = holds;
     return names;
   }
@@ -332,7 +389,9 @@ export class Specification {
     this.found.push({
       state: program.readT(),
       received: this.received,
-      sent: this.has(SENT) ? elementsOf(heap, program.value(SENT)).filter((m) => m !== this.received) : [],
+      sent: this.has(SENT)
+        ? elementsOf(heap, program.value(SENT)).filter((m) => m !== this.received)
+        : [],
       seen,
       disk: this.showsDisk ? (this.has(DISK) ? program.value(DISK, process) : seen) : undefined,
       violated: this.violated(process),

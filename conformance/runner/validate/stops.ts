@@ -10,22 +10,31 @@ export interface Limits {
   /** The number of recent messages that are kept when values are discarded. */
   readonly messages: number;
   /**
-   * The number of consecutive turns that one process may take. More turns need fewer lookups, but a process that runs too far ahead
-   * has its messages forgotten before they are received.
+   * The number of consecutive turns that one process may take. More turns need fewer lookups, but a
+   * process that runs too far ahead has its messages forgotten before they are received.
    */
   readonly ahead: number;
 }
 
 export const LIMITS: Limits = { garbage: 2 ** 20, values: 2 ** 23, messages: 2 ** 14, ahead: 1000 };
 
-/** Returns the heap size at which unused values are next discarded. @throws OutOfBounds if too many values are in use */
+/**
+ * Returns the heap size at which unused values are next discarded.
+ * @throws OutOfBounds if too many values are in use
+ */
 export function nextRenewal(live: number, { garbage, values }: Limits): number {
-  if (live > values) throw new OutOfBounds(`the state of the specification has more than ${values} values, the limit`);
+  if (live > values)
+    throw new OutOfBounds(
+      `the state of the specification has more than ${values} values, the limit`,
+    );
   // The threshold grows with the live data, so that a growing state is not copied too often.
   return live + Math.max(garbage, live);
 }
 
-/** Why a line is unexplained: no step matches it, its action fails to evaluate, or its step violates a property. */
+/**
+ * Why a line is unexplained: no step matches it, its action fails to evaluate, or its step violates
+ * a property.
+ */
 export type Why = 'no step' | 'no value' | 'violation';
 
 /** Thrown at the first line that has no explanation. */
@@ -55,14 +64,18 @@ export class Unknown extends Error {
 export class Undecided extends Unknown {}
 
 /** Runs a validation. The logs are explained if it throws none of the errors above. */
-export function outcomeOf(validate: () => void): Pick<ValidationResult, 'verdict' | 'message' | 'at' | 'unknown'> {
+export function outcomeOf(
+  validate: () => void,
+): Pick<ValidationResult, 'verdict' | 'message' | 'at' | 'unknown'> {
   try {
     validate();
     return { verdict: 'explained', message: undefined, at: undefined };
   } catch (error) {
     if (error instanceof Stuck) return { verdict: 'unexplained', message: undefined, at: error.at };
-    if (error instanceof OutOfBounds) return { verdict: 'incomplete', message: error.message, at: undefined };
-    if (error instanceof Unknown) return { verdict: 'incomplete', message: error.message, at: undefined, unknown: error.at };
+    if (error instanceof OutOfBounds)
+      return { verdict: 'incomplete', message: error.message, at: undefined };
+    if (error instanceof Unknown)
+      return { verdict: 'incomplete', message: error.message, at: undefined, unknown: error.at };
     throw error;
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Reads the files of one run, and says which lines may come next. Each file keeps its order. A line of another file must come first if it is
- * older by more than the skew.
+ * Reads the files of one run, and says which lines may come next. Each file keeps its order. A line
+ * of another file must come first if it is older by more than the skew.
  */
 import { usageError } from '../../checker/index.ts';
 import { suggestion } from '../compare/misfit.ts';
@@ -17,7 +17,10 @@ export interface TimeOptions {
   readonly time?: string | undefined;
 }
 
-/** A position in a file. Lines are read on demand, and freed once no search holds an earlier position. */
+/**
+ * A position in a file. Lines are read on demand, and freed once no search holds an earlier
+ * position.
+ */
 export class Cursor {
   readonly index: number;
   private readonly entries: Iterator<Entry, void, void>;
@@ -30,7 +33,10 @@ export class Cursor {
 
   /** The line at this position, which is undefined at the end, and the position after it. */
   get here(): NonNullable<Cursor['read']> {
-    this.read ??= { entry: this.entries.next().value ?? undefined, next: new Cursor(this.entries, this.index + 1) };
+    this.read ??= {
+      entry: this.entries.next().value ?? undefined,
+      next: new Cursor(this.entries, this.index + 1),
+    };
     return this.read;
   }
 }
@@ -72,7 +78,9 @@ export class Timeline {
 
   /** The lines that may come next, oldest first. */
   advances(cut: Cut): readonly Advance[] {
-    const heads = cut.flatMap(({ here: { entry, next } }, i) => (entry === undefined ? [] : [{ entry, cut: cut.with(i, next) }]));
+    const heads = cut.flatMap(({ here: { entry, next } }, i) =>
+      entry === undefined ? [] : [{ entry, cut: cut.with(i, next) }],
+    );
     // A server may start late, but its first line is still about the initial state.
     const start = heads.find(({ entry }) => entry.isStart);
     if (start !== undefined) return [start];
@@ -95,16 +103,30 @@ export class Timeline {
         this.skippedLines += 1;
         continue;
       }
-      if (action !== undefined && !isStart && !signatures.has(action)) throw unknownAt(place, this.unknownAction(action), action);
+      if (action !== undefined && !isStart && !signatures.has(action))
+        throw unknownAt(place, this.unknownAction(action), action);
       const time = this.timeAt(log, read);
       if (latest === undefined || time > latest) latest = time;
       if (time + this.skew < latest && !hasGoneBack) {
-        log.onNote?.(`${log.name}:${read.line}: the time goes back by more than --skew. The lines of this file keep their order`);
+        log.onNote?.(
+          `${log.name}:${read.line}: the time goes back by more than --skew. The lines of this file keep their order`,
+        );
         hasGoneBack = true;
       }
       // Spreading `observed` would take a large part of a line's time.
       const { parameters, chosen, owners, doubtful } = observed;
-      yield { action, parameters, chosen, seen, owners, doubtful, file: log.name, line: read.line, time, isStart };
+      yield {
+        action,
+        parameters,
+        chosen,
+        seen,
+        owners,
+        doubtful,
+        file: log.name,
+        line: read.line,
+        time,
+        isStart,
+      };
     }
     if (latest === undefined) this.idle.push(log.name);
   }
@@ -122,7 +144,10 @@ export class Timeline {
     const path = this.options.time;
     const time = this.logs.length === 1 ? 0n : timeOf(line, path);
     if (time !== undefined) return time;
-    const why = path === undefined ? 'no time was found in this line; name its field with --time' : `${path} is not a time in this line`;
+    const why =
+      path === undefined
+        ? 'no time was found in this line; name its field with --time'
+        : `${path} is not a time in this line`;
     throw usageError(`${name}:${line.line}: the files cannot be merged, because ${why}`);
   }
 }

@@ -39,10 +39,17 @@ export class Comparer<S, A extends Tagged> {
   private comparisons = 0;
   /** Finds the steps that are like the first one that differed. Shrinking compares only those. */
   private suspects: ((state: S) => Focus<A>) | undefined;
-  /** Whether that difference may be seen only while the code still offers an action that it refuses. */
+  /**
+   * Whether that difference may be seen only while the code still offers an action that it refuses.
+   */
   private mayBeRefusal = false;
 
-  constructor(program: Program, binding: Binding<S, A>, onProgress: LockstepOptions['onProgress'], onPair: OnPair<S, A> | undefined) {
+  constructor(
+    program: Program,
+    binding: Binding<S, A>,
+    onProgress: LockstepOptions['onProgress'],
+    onPair: OnPair<S, A> | undefined,
+  ) {
     this.onProgress = onProgress;
     this.onPair = onPair;
     this.freshCode = () => binding.code(constantReader(program.model));
@@ -91,9 +98,15 @@ export class Comparer<S, A extends Tagged> {
       const name = sides.program.instances[first.instance]?.name ?? '';
       return (state) => focuses.onNames(state, [name]);
     }
-    const action = first?.kind === 'broken' && first.rule === 'strangers' ? undefined : first && actionOf(first);
+    const action =
+      first?.kind === 'broken' && first.rule === 'strangers' ? undefined : first && actionOf(first);
     return (
-      action && ((state) => focuses.on(state, (other) => other.type === action.type && moves.of(other).kind === moves.of(action).kind))
+      action &&
+      ((state) =>
+        focuses.on(
+          state,
+          (other) => other.type === action.type && moves.of(other).kind === moves.of(action).kind,
+        ))
     );
   }
 
@@ -108,11 +121,19 @@ export class Comparer<S, A extends Tagged> {
   differenceIn(state: S): Divergence {
     const found = this.compareAgain(() => this.sides.pair(state));
     if (found instanceof TlaError || found.agrees)
-      throw usageError('The code is not deterministic: a difference did not occur when the same state was compared again');
-    return { ...divergenceAfter(this.sides, found.pair, [found.pair], this.comparison), mayBeUnreachable: true };
+      throw usageError(
+        'The code is not deterministic: a difference did not occur when the same state was compared again',
+      );
+    return {
+      ...divergenceAfter(this.sides, found.pair, [found.pair], this.comparison),
+      mayBeUnreachable: true,
+    };
   }
 
-  /** Compares every state of a run, so that the specification confirms the path to the first difference. A lost message breaks the path. */
+  /**
+   * Compares every state of a run, so that the specification confirms the path to the first
+   * difference. A lost message breaks the path.
+   */
   firstDifference({ states, actions }: Run<S, A>): Divergence | undefined {
     const { sides, comparison, moves } = this;
     const path: Pair<S>[] = [];
@@ -120,17 +141,27 @@ export class Comparer<S, A extends Tagged> {
     for (const [at, state] of states.entries()) {
       const action = actions[at - 1];
       const key = sides.hash.keyOf(state);
-      const step = action && comparison.successors.find((c) => `${c.keyA},${c.keyB}` === key && moves.of(c.action) === moves.of(action));
+      const step =
+        action &&
+        comparison.successors.find(
+          (c) => `${c.keyA},${c.keyB}` === key && moves.of(c.action) === moves.of(action),
+        );
       isBroken ||= at > 0 && step === undefined;
       const found = this.compareAgain(() => step ?? sides.pair(state));
       if (found instanceof TlaError) return undefined;
       path.push(found.pair);
-      if (!found.agrees) return isBroken ? this.differenceIn(state) : divergenceAfter(sides, found.pair, path, comparison);
+      if (!found.agrees)
+        return isBroken
+          ? this.differenceIn(state)
+          : divergenceAfter(sides, found.pair, path, comparison);
     }
     return undefined;
   }
 
-  /** A model may stop offering an action once it has refused it, and a wrong refusal would then not be seen again. */
+  /**
+   * A model may stop offering an action once it has refused it, and a wrong refusal would then not
+   * be seen again.
+   */
   private renewCode(): void {
     this.code = this.freshCode();
   }
@@ -140,10 +171,19 @@ export class Comparer<S, A extends Tagged> {
     return this.compare(pairOf);
   }
 
-  private compare(pairOf: () => Pair<S>, focus?: Focus<A>): { readonly pair: Pair<S>; readonly agrees: boolean } | TlaError {
+  private compare(
+    pairOf: () => Pair<S>,
+    focus?: Focus<A>,
+  ): { readonly pair: Pair<S>; readonly agrees: boolean } | TlaError {
     const { states, tally } = this;
     if (++this.comparisons % PROGRESS_EVERY === 0)
-      this.onProgress?.({ states, transitions: tally.transitions, depth: 0, queue: 0, seconds: tally.seconds() });
+      this.onProgress?.({
+        states,
+        transitions: tally.transitions,
+        depth: 0,
+        queue: 0,
+        seconds: tally.seconds(),
+      });
     try {
       const pair = pairOf();
       return { pair, agrees: this.comparison.compare(pair, focus) };

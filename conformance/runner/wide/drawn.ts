@@ -1,6 +1,7 @@
 /**
- * A fast-check arbitrary that is written as a function of random choices. It records the choices, and shrinks them instead of the value. So a
- * smaller value comes from the same function, and its parts still fit together.
+ * A fast-check arbitrary that is written as a function of random choices. It records the choices,
+ * and shrinks them instead of the value. So a smaller value comes from the same function, and its
+ * parts still fit together.
  */
 import { Arbitrary, type Random, Stream, Value } from 'fast-check';
 import { Random as Seeded } from '../../checker/index.ts';
@@ -12,13 +13,17 @@ interface Context {
   readonly choices: readonly number[];
   /** The number of new values that shrinking has drawn so far. */
   readonly redrawn: number;
-  /** The edit that led here. Shrinking goes on from there, because the edits before it have just failed. */
+  /**
+   * The edit that led here. Shrinking goes on from there, because the edits before it have just
+   * failed.
+   */
   readonly attempt: Attempt | undefined;
 }
 
 /**
- * An edit changes the meaning of all later choices, so edits alone seldom get from a long log to a short one. Shrinking therefore first
- * draws this many new values with low choices, and tries those that are much smaller.
+ * An edit changes the meaning of all later choices, so edits alone seldom get from a long log to a
+ * short one. Shrinking therefore first draws this many new values with low choices, and tries those
+ * that are much smaller.
  */
 const REDRAWS = 300;
 /** The first choices of a function usually decide the size of its value, so only those are low. */
@@ -43,18 +48,31 @@ function drawOf(choose: (n: number) => number): Draw {
   };
 }
 
-/** Blocks of choices, largest first. The list starts at `from` and wraps around, so that it is complete. */
+/**
+ * Blocks of choices, largest first. The list starts at `from` and wraps around, so that it is
+ * complete.
+ */
 function blocks(length: number, from: Attempt | undefined): readonly Attempt[] {
   const all: Attempt[] = [];
-  for (let size = 2 ** Math.ceil(Math.log2(length)); size >= 1; size /= 2) for (let at = 0; at < length; at += size) all.push({ at, size });
-  const first = all.findIndex(({ at, size }) => from !== undefined && (size < from.size || (size === from.size && at >= from.at)));
+  for (let size = 2 ** Math.ceil(Math.log2(length)); size >= 1; size /= 2)
+    for (let at = 0; at < length; at += size) all.push({ at, size });
+  const first = all.findIndex(
+    ({ at, size }) =>
+      from !== undefined && (size < from.size || (size === from.size && at >= from.at)),
+  );
   return first < 0 ? all : [...all.slice(first), ...all.slice(0, first)];
 }
 
-/** Smaller forms of the choices: a block is set to zero or left out, or a single choice is lowered. */
+/**
+ * Smaller forms of the choices: a block is set to zero or left out, or a single choice is lowered.
+ */
 function* edits(choices: readonly number[], { at, size }: Attempt): Generator<readonly number[]> {
   const block = choices.slice(at, at + size);
-  const replaced = (...by: readonly number[]): readonly number[] => [...choices.slice(0, at), ...by, ...choices.slice(at + size)];
+  const replaced = (...by: readonly number[]): readonly number[] => [
+    ...choices.slice(0, at),
+    ...by,
+    ...choices.slice(at + size),
+  ];
   const [first = 0] = block;
   if (block.every((choice) => choice === 0)) return;
   yield replaced(...block.map(() => 0));
@@ -67,7 +85,10 @@ function* edits(choices: readonly number[], { at, size }: Attempt): Generator<re
   }
 }
 
-/** The order in which shrinking moves: fewer choices, and then lower ones. It ensures that shrinking ends. */
+/**
+ * The order in which shrinking moves: fewer choices, and then lower ones. It ensures that shrinking
+ * ends.
+ */
 function isSmaller(a: readonly number[], b: readonly number[]): boolean {
   if (a.length !== b.length) return a.length < b.length;
   const at = a.findIndex((choice, i) => choice !== b[i]);
@@ -92,7 +113,9 @@ class Drawn<T> extends Arbitrary<T> {
   }
 
   shrink(_value: T, context: unknown): Stream<Value<T>> {
-    return context === undefined ? Stream.nil() : new Stream(this.smaller(typedAs<Context>(context)));
+    return context === undefined
+      ? Stream.nil()
+      : new Stream(this.smaller(typedAs<Context>(context)));
   }
 
   private *smaller({ choices: old, redrawn, attempt: last }: Context): Generator<Value<T>> {
@@ -102,17 +125,24 @@ class Drawn<T> extends Arbitrary<T> {
       const { value, choices } = this.built((count, position) =>
         Math.min(random.below(count), position < EARLY ? random.below(count) : count),
       );
-      if (choices.length < limit) yield new Value(value, { choices, redrawn: n + 1, attempt: undefined } satisfies Context);
+      if (choices.length < limit)
+        yield new Value(value, { choices, redrawn: n + 1, attempt: undefined } satisfies Context);
     }
     for (const attempt of blocks(old.length, last)) {
       for (const edited of edits(old, attempt)) {
-        const { value, choices } = this.built((n, position) => Math.min(edited[position] ?? 0, n - 1));
-        if (isSmaller(choices, old)) yield new Value(value, { choices, redrawn: REDRAWS, attempt } satisfies Context);
+        const { value, choices } = this.built((n, position) =>
+          Math.min(edited[position] ?? 0, n - 1),
+        );
+        if (isSmaller(choices, old))
+          yield new Value(value, { choices, redrawn: REDRAWS, attempt } satisfies Context);
       }
     }
   }
 
-  private built(choose: (n: number, position: number) => number): { readonly value: T; readonly choices: readonly number[] } {
+  private built(choose: (n: number, position: number) => number): {
+    readonly value: T;
+    readonly choices: readonly number[];
+  } {
     const choices: number[] = [];
     const draw = drawOf((n) => {
       const choice = choose(n, choices.length);

@@ -1,9 +1,11 @@
 /**
- * Runs the code alone. A step costs far less than a comparison, so a run gets to large clusters with long logs, which random walks never
- * reach. It tries actions in a random order, and takes the first that changes the state.
+ * Runs the code alone. A step costs far less than a comparison, so a run gets to large clusters
+ * with long logs, which random walks never reach. It tries actions in a random order, and takes the
+ * first that changes the state.
  *
- * With equal odds, timeouts and repeated messages would undo all progress. So a run has phases, as in swarm testing. Each phase draws a
- * weight for each kind of action, and pauses or cuts off some processes. New messages come before old ones, and some actions come in bursts.
+ * With equal odds, timeouts and repeated messages would undo all progress. So a run has phases, as
+ * in swarm testing. Each phase draws a weight for each kind of action, and pauses or cuts off some
+ * processes. New messages come before old ones, and some actions come in bursts.
  */
 import type { Model as CodeModel, Tagged } from '../../../src/core/index.ts';
 import type { Random } from '../../checker/index.ts';
@@ -11,7 +13,10 @@ import { getOrCompute } from '../../support/index.ts';
 import type { FarRuns, Wide } from '../compare/wide.ts';
 import { hasMoved, type Move, type Moves } from './moves.ts';
 
-/** A run has one more state than actions. It ends early if no action changes the state, or if the code throws. */
+/**
+ * A run has one more state than actions. It ends early if no action changes the state, or if the
+ * code throws.
+ */
 export interface Run<S, A> {
   readonly states: readonly S[];
   readonly actions: readonly A[];
@@ -23,19 +28,29 @@ export interface RunOptions<S> extends Omit<FarRuns, 'count'> {
 
 const WEIGHTS: readonly number[] = [256, 256, 256, 16];
 const RARE_WEIGHTS: readonly number[] = [1, 2, 8];
-/** The weight of a kind of message is multiplied by the first factor if one of them is new, and otherwise by the second. */
+/**
+ * The weight of a kind of message is multiplied by the first factor if one of them is new, and
+ * otherwise by the second.
+ */
 const NEW_MESSAGE = 4;
 const OLD_MESSAGE = 1 / 8;
-/** Each run draws the number of steps for which a message stays in flight. A phase lasts as long, on average. */
+/**
+ * Each run draws the number of steps for which a message stays in flight. A phase lasts as long, on
+ * average.
+ */
 const LIFETIMES: readonly number[] = [30, 60, 120];
 const BURSTS: readonly number[] = [2, 2, 4, 10];
 const BURST_ONE_IN = 12;
 
-/** A paused process takes no step. One that is cut off takes only the steps that need no message. */
+/**
+ * A paused process takes no step. One that is cut off takes only the steps that need no message.
+ */
 type Health = 'up' | 'paused' | 'cut off';
 const HEALTHS: readonly Health[] = ['up', 'up', 'up', 'up', 'up', 'up', 'paused', 'cut off'];
 
-/** The actions of one kind that a state offers. `fresh` are those that the run has not taken lately. */
+/**
+ * The actions of one kind that a state offers. `fresh` are those that the run has not taken lately.
+ */
 interface Offer<A> {
   readonly move: Move;
   readonly fresh: A[];
@@ -65,7 +80,10 @@ export class FarRun<S, A extends Tagged> {
     this.lifetime = random.pick(LIFETIMES) ?? 0;
   }
 
-  /** Yields each step. An exception in the code ends the run, and the comparison of its last state reports it. */
+  /**
+   * Yields each step. An exception in the code ends the run, and the comparison of its last state
+   * reports it.
+   */
   *from(start: S): Generator<{ readonly action: A; readonly state: S }> {
     let state = start;
     for (; this.step < this.options.depth; this.step++) {
@@ -91,27 +109,44 @@ export class FarRun<S, A extends Tagged> {
     this.last = this.moves.of(action);
     this.takenAt.set(this.last, this.step);
     if (this.burst > 0) this.burst -= 1;
-    else if (this.random.below(BURST_ONE_IN) === 0 && !this.isRare(this.last)) this.burst = this.random.pick(BURSTS) ?? 0;
+    else if (this.random.below(BURST_ONE_IN) === 0 && !this.isRare(this.last))
+      this.burst = this.random.pick(BURSTS) ?? 0;
   }
 
   /** A lost message is forgotten, so that it counts as new if it is sent again. */
   private readonly isOld = (message: object): boolean =>
-    this.step - getOrCompute(this.sentAt, message, () => this.step) >= this.lifetime && this.sentAt.delete(message);
+    this.step - getOrCompute(this.sentAt, message, () => this.step) >= this.lifetime &&
+    this.sentAt.delete(message);
 
-  /** @param withFaults false if the faults of this phase have left no step, which also ends the phase */
-  private choose(state: S, withFaults: boolean): { readonly action: A; readonly state: S } | undefined {
+  /**
+   * @param withFaults false if the faults of this phase have left no step, which also ends the
+   *   phase
+   */
+  private choose(
+    state: S,
+    withFaults: boolean,
+  ): { readonly action: A; readonly state: S } | undefined {
     if (!withFaults) this.beginPhase();
-    // Sorting by an exponential waiting time gives each kind a chance to come first that is proportional to its weight.
-    const offers = this.offers(state, withFaults).map((offer) => ({ offer, wait: this.waitingTime() / this.weightOf(offer) }));
-    const bursting = offers.find(({ offer }) => this.burst > 0 && offer.move.kind === this.last?.kind);
+    // Sorting by an exponential waiting time gives each kind a chance to come first that is
+    // proportional to its weight.
+    const offers = this.offers(state, withFaults).map((offer) => ({
+      offer,
+      wait: this.waitingTime() / this.weightOf(offer),
+    }));
+    const bursting = offers.find(
+      ({ offer }) => this.burst > 0 && offer.move.kind === this.last?.kind,
+    );
     if (bursting !== undefined) bursting.wait = 0;
     for (const { offer } of offers.sort((a, b) => a.wait - b.wait)) {
       const { fresh, stale, move } = offer;
-      for (const actions of move.hasMessage && this.random.below(8) > 0 ? [fresh, stale] : [[...fresh, ...stale]]) {
+      for (const actions of move.hasMessage && this.random.below(8) > 0
+        ? [fresh, stale]
+        : [[...fresh, ...stale]]) {
         while (actions.length > 0) {
           const [action] = actions.splice(this.random.below(actions.length), 1);
           const next = action && this.code.next(state, action);
-          if (action !== undefined && next !== undefined && hasMoved(state, next)) return { action, state: next };
+          if (action !== undefined && next !== undefined && hasMoved(state, next))
+            return { action, state: next };
         }
       }
     }
@@ -128,7 +163,9 @@ export class FarRun<S, A extends Tagged> {
         offer = { move, fresh: [], stale: [] };
         byKind.set(move.kind, offer);
       }
-      const isStale = move.hasMessage && this.step - (this.takenAt.get(move) ?? Number.NEGATIVE_INFINITY) < this.lifetime;
+      const isStale =
+        move.hasMessage &&
+        this.step - (this.takenAt.get(move) ?? Number.NEGATIVE_INFINITY) < this.lifetime;
       (isStale ? offer.stale : offer.fresh).push(action);
     }
     return [...byKind.values()];
@@ -137,7 +174,9 @@ export class FarRun<S, A extends Tagged> {
   private isBlocked(move: Move): boolean {
     let isBlocked = this.blocked.get(move);
     if (isBlocked === undefined) {
-      const healths = move.names.map((name) => getOrCompute(this.healths, name, () => this.random.pick(HEALTHS) ?? 'up'));
+      const healths = move.names.map((name) =>
+        getOrCompute(this.healths, name, () => this.random.pick(HEALTHS) ?? 'up'),
+      );
       isBlocked = healths.includes('paused') || (move.hasMessage && healths.includes('cut off'));
       this.blocked.set(move, isBlocked);
     }
@@ -149,7 +188,11 @@ export class FarRun<S, A extends Tagged> {
   }
 
   private weightOf({ move, fresh }: Offer<A>): number {
-    const weight = getOrCompute(this.weights, move.kind, () => this.random.pick(this.isRare(move) ? RARE_WEIGHTS : WEIGHTS) ?? 1);
+    const weight = getOrCompute(
+      this.weights,
+      move.kind,
+      () => this.random.pick(this.isRare(move) ? RARE_WEIGHTS : WEIGHTS) ?? 1,
+    );
     if (!move.hasMessage) return weight;
     return weight * (fresh.length > 0 ? NEW_MESSAGE : OLD_MESSAGE);
   }

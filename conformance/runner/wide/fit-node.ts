@@ -1,4 +1,7 @@
-/** Validates a binding's `wide`, because a misspelled field would silently leave a test small. The binding may be JavaScript. */
+/**
+ * Validates a binding's `wide`, because a misspelled field would silently leave a test small. The
+ * binding may be JavaScript.
+ */
 import { type FieldRule, FUNCTION, fieldMisfits } from '../adapters/binding.ts';
 import { type AnyBinding, titleOf } from '../compare/binding.ts';
 import { BindingError, type Misfit } from '../compare/misfit.ts';
@@ -10,7 +13,10 @@ const TEXTS: FieldRule = ['an array of strings', (x) => Array.isArray(x) && x.ev
 const WHOLE: FieldRule = ['a whole number', (x) => Number.isSafeInteger(x) && Number(x) >= 0];
 
 const OF_WIDE: Readonly<Record<string, FieldRule>> = {
-  models: ['an array with at least one model', (x) => Array.isArray(x) && x.length > 0 && x.every(isObject)],
+  models: [
+    'an array with at least one model',
+    (x) => Array.isArray(x) && x.length > 0 && x.every(isObject),
+  ],
   states: FUNCTION,
   lose: FUNCTION,
 };
@@ -34,8 +40,12 @@ function modelMisfits(model: WideModel, names: readonly string[]): readonly Misf
   const place = `the wide model ${model.name}: `;
   return [
     ...within(place, fieldMisfits(model, OF_MODEL, ['name', 'config'])),
-    ...(isObject(model.far) ? within(`${place}far.`, fieldMisfits(model.far, OF_FAR, ['count', 'depth'])) : []),
-    ...(names.filter((name) => name === model.name).length > 1 ? [misfit(`two models are named ${model.name}`)] : []),
+    ...(isObject(model.far)
+      ? within(`${place}far.`, fieldMisfits(model.far, OF_FAR, ['count', 'depth']))
+      : []),
+    ...(names.filter((name) => name === model.name).length > 1
+      ? [misfit(`two models are named ${model.name}`)]
+      : []),
   ];
 }
 
@@ -43,7 +53,9 @@ function modelMisfits(model: WideModel, names: readonly string[]): readonly Misf
 export function validWideModels(binding: AnyBinding): readonly WideModel[] {
   const { wide } = binding;
   if (wide === undefined) return [];
-  const own = isObject(wide) ? within('wide.', fieldMisfits(wide, OF_WIDE, ['models'])) : [misfit('wide must be an object with models')];
+  const own = isObject(wide)
+    ? within('wide.', fieldMisfits(wide, OF_WIDE, ['models']))
+    : [misfit('wide must be an object with models')];
   if (own.length > 0) throw new BindingError(titleOf(binding), own);
   const names = [...binding.models, ...wide.models].map(({ name }) => name);
   const misfits = wide.models.flatMap((model) => modelMisfits(model, names));

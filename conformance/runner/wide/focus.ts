@@ -1,8 +1,9 @@
 /**
- * Chooses the part of a state's steps that is compared. With nine servers, a state has thousands of actions, and most differ only in a
- * parameter. Time is better spent on more states.
+ * Chooses the part of a state's steps that is compared. With nine servers, a state has thousands of
+ * actions, and most differ only in a parameter. Time is better spent on more states.
  *
- * With the relation `identical`, the results of a label are compared as a set, so all actions with that label are kept or dropped together.
+ * With the relation `identical`, the results of a label are compared as a set, so all actions with
+ * that label are kept or dropped together.
  */
 import type { Tagged } from '../../../src/core/index.ts';
 import type { Random } from '../../checker/index.ts';
@@ -13,8 +14,8 @@ import type { Sides } from '../compare/sides.ts';
 import type { Moves } from './moves.ts';
 
 /**
- * A sample spends about this much on each kind of action, in units of one refused action. It keeps all actions that deliver a message,
- * because a generator has made those on purpose.
+ * A sample spends about this much on each kind of action, in units of one refused action. It keeps
+ * all actions that deliver a message, because a generator has made those on purpose.
  */
 const BUDGET_PER_KIND = 120;
 /** An enabled action also costs the translation of its result, and a step of the specification. */
@@ -36,22 +37,36 @@ export class Focuses<S, A extends Tagged> {
     this.moves = moves;
   }
 
-  /** Only the actions that are wanted, and the steps of the specification that they are bound to. */
+  /**
+   * Only the actions that are wanted, and the steps of the specification that they are bound to.
+   */
   on(state: S, isWanted: (action: A) => boolean): Focus<A> {
     const all = [...this.sides.code.actions(state)];
     const units = new Set(all.filter(isWanted).map((action) => this.unitOf(action, state)));
-    return { actions: all.filter((action) => units.has(this.unitOf(action, state))), hasLabel: (label) => units.has(label) };
+    return {
+      actions: all.filter((action) => units.has(this.unitOf(action, state))),
+      hasLabel: (label) => units.has(label),
+    };
   }
 
-  /** Only the steps of the specification with these names, and the actions that are bound to them. */
+  /**
+   * Only the steps of the specification with these names, and the actions that are bound to them.
+   */
   onNames(state: S, names: readonly string[]): Focus<A> {
     const { program, instanceOfLabel, code } = this.sides;
     const hasLabel = (unit: number | A): boolean =>
-      typeof unit === 'number' && names.includes(program.instances[instanceOfLabel[unit] ?? -1]?.name ?? '');
-    return { actions: [...code.actions(state)].filter((action) => hasLabel(this.unitOf(action, state))), hasLabel };
+      typeof unit === 'number' &&
+      names.includes(program.instances[instanceOfLabel[unit] ?? -1]?.name ?? '');
+    return {
+      actions: [...code.actions(state)].filter((action) => hasLabel(this.unitOf(action, state))),
+      hasLabel,
+    };
   }
 
-  /** Everything, or everything within another focus, except for some parameters of the actions that have many. */
+  /**
+   * Everything, or everything within another focus, except for some parameters of the actions that
+   * have many.
+   */
   sample(state: S, random: Random, within?: Focus<A>): Focus<A> {
     const all = within?.actions ?? [...this.sides.code.actions(state)];
     const dropped = new Set<number | A>();

@@ -42,7 +42,8 @@ export function failingState<S>(
     check(property(typedAs<Arbitrary<S>>(arbitrary), holds), { numRuns: count, seed });
   } catch (error) {
     // If the generator fails only while it shrinks, the difference still stands.
-    if (failing === undefined) throw usageError(`The generator of wide.states failed: ${messageOf(error)}`);
+    if (failing === undefined)
+      throw usageError(`The generator of wide.states failed: ${messageOf(error)}`);
   }
   if (thrown !== undefined) throw thrown.error;
   return failing;

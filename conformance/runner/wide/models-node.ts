@@ -15,7 +15,12 @@ export function wideModelsOf({ bindings }: Catalogue): readonly Selected[] {
   return bindings.flatMap((binding) =>
     validWideModels(binding).map((wide): Selected => {
       const { name, config, spec } = wide;
-      return { name: `${titleOf(binding)}/${name}`, binding, model: { name, config, spec, size: 'large' }, wide };
+      return {
+        name: `${titleOf(binding)}/${name}`,
+        binding,
+        model: { name, config, spec, size: 'large' },
+        wide,
+      };
     }),
   );
 }
@@ -23,20 +28,42 @@ export function wideModelsOf({ bindings }: Catalogue): readonly Selected[] {
 /** An ordinary model as a wide one: it keeps its constants, but loses its constraints. */
 export function widened({ model: { name, config, spec, walks }, ...selected }: Selected): Selected {
   const far = walks?.rare === undefined ? undefined : { ...FAR_RUNS, rare: walks.rare };
-  return { ...selected, model: { name, config, spec, size: 'large' }, wide: { name, config, spec, far } };
+  return {
+    ...selected,
+    model: { name, config, spec, size: 'large' },
+    wide: { name, config, spec, far },
+  };
 }
 
 /**
- * Like `selectModels`, with the wide models too. The mode `wide` selects only those, and widens the ordinary models of a binding that has
- * none. @throws TlaError `usage`
+ * Like `selectModels`, with the wide models too. The mode `wide` selects only those, and widens the
+ * ordinary models of a binding that has none.
+ * @throws TlaError `usage`
  */
-export function selectWithWide(catalogue: Catalogue, asked: string | undefined, mode: string): readonly Selected[] {
-  const selected = selectModels(catalogue, asked, mode === 'simulate', mode === 'simulate' ? [] : wideModelsOf(catalogue));
+export function selectWithWide(
+  catalogue: Catalogue,
+  asked: string | undefined,
+  mode: string,
+): readonly Selected[] {
+  const selected = selectModels(
+    catalogue,
+    asked,
+    mode === 'simulate',
+    mode === 'simulate' ? [] : wideModelsOf(catalogue),
+  );
   if (mode !== 'wide') return selected;
-  const ordinary = selected.filter(({ wide, binding }) => wide === undefined && (asked !== undefined || binding.wide === undefined));
+  const ordinary = selected.filter(
+    ({ wide, binding }) =>
+      wide === undefined && (asked !== undefined || binding.wide === undefined),
+  );
   const live = ordinary.find(({ binding }) => isLive(binding) || 'kit' in binding);
-  if (live !== undefined) throw usageError(`--mode wide needs pure functions, but ${titleOf(live.binding)} is a live system`);
-  return selected.flatMap((one) => (ordinary.includes(one) ? [widened(one)] : one.wide === undefined ? [] : [one]));
+  if (live !== undefined)
+    throw usageError(
+      `--mode wide needs pure functions, but ${titleOf(live.binding)} is a live system`,
+    );
+  return selected.flatMap((one) =>
+    ordinary.includes(one) ? [widened(one)] : one.wide === undefined ? [] : [one],
+  );
 }
 
 /** A configuration with the constants of a wide model. @throws TlaError */
@@ -44,25 +71,44 @@ export function wideConfig(config: Source, constants: WideModel['constants']): S
   return withOverrides(config, { constant: constants }, true);
 }
 
-/** Loads a wide model. A misspelled constant is an error, because the model would otherwise stay small. @throws TlaError */
+/**
+ * Loads a wide model. A misspelled constant is an error, because the model would otherwise stay
+ * small.
+ * @throws TlaError
+ */
 export async function loadWide(
   cwd: string,
   { spec, config }: { readonly spec: string; readonly config: string },
   constants: WideModel['constants'],
 ): Promise<Model> {
-  const names = (constants ?? []).map((given) => constantOf(given, 'A constant of a wide model').name);
+  const names = (constants ?? []).map(
+    (given) => constantOf(given, 'A constant of a wide model').name,
+  );
   const files = findSpec(cwd, spec, { config });
-  const { model } = await makeModel(cwd, files.spec, wideConfig(files.config, constants), files.read, 0, false, loadSharedModel);
+  const { model } = await makeModel(
+    cwd,
+    files.spec,
+    wideConfig(files.config, constants),
+    files.read,
+    0,
+    false,
+    loadSharedModel,
+  );
   const module = model.module.written ?? model.module;
   for (const name of names) {
     if (module.lookup(name) !== undefined) continue;
     const known = module.constants.map((constant) => constant.name);
-    throw usageError(`A wide model sets ${name}, but module ${module.name} has no such constant${suggestion(name, known)}`);
+    throw usageError(
+      `A wide model sets ${name}, but module ${module.name} has no such constant${suggestion(name, known)}`,
+    );
   }
   return unbounded(model);
 }
 
-/** Far runs leave the constraints behind, and properties need not hold in generated states. The assumptions stay. */
+/**
+ * Far runs leave the constraints behind, and properties need not hold in generated states. The
+ * assumptions stay.
+ */
 export function unbounded(model: Model): Model {
   const bounds = { constraints: [], actionConstraints: [], symmetry: undefined, view: undefined };
   return { ...withoutProperties(model), ...bounds, postconditions: [], checkDeadlock: false };

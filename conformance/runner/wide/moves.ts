@@ -1,6 +1,7 @@
 /**
- * Describes the code's actions without knowing the protocol. It relies on two habits: strings in an action name processes, and an
- * object with a `type` inside an action is a message. Code with other habits still runs, but its runs are less varied.
+ * Describes the code's actions without knowing the protocol. It relies on two habits: strings in an
+ * action name processes, and an object with a `type` inside an action is a message. Code with other
+ * habits still runs, but its runs are less varied.
  */
 import { asRecord } from '../../../src/core/assert.ts';
 import type { Tagged } from '../../../src/core/index.ts';
@@ -58,7 +59,9 @@ function moveOf(action: Tagged): Move {
   };
   types.add(action.type);
   read(action, 1);
-  const hasMessage = Object.values(unwrapped(action)).some((value) => isObject(value) && 'type' in value);
+  const hasMessage = Object.values(unwrapped(action)).some(
+    (value) => isObject(value) && 'type' in value,
+  );
   return { kind: [...types].join(' '), types: [...types], names: [...names], numbers, hasMessage };
 }
 
@@ -86,12 +89,18 @@ export class Moves {
   }
 }
 
-/** True if a step has changed the state. A model that adds history variables may return a copy of an unchanged state. */
+/**
+ * True if a step has changed the state. A model that adds history variables may return a copy of an
+ * unchanged state.
+ */
 export function hasMoved(from: unknown, to: unknown): boolean {
   if (to === undefined || to === from) return false;
   if (!isObject(from) || !isObject(to) || lengthOf(to) !== undefined) return true;
   const before = asRecord(from);
   const after = asRecord(to);
   const fields = Object.keys(after);
-  return fields.length !== Object.keys(before).length || fields.some((field) => before[field] !== after[field]);
+  return (
+    fields.length !== Object.keys(before).length ||
+    fields.some((field) => before[field] !== after[field])
+  );
 }

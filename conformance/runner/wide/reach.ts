@@ -1,4 +1,7 @@
-/** Measures the compared states, so that a verdict can say how far a test got. It looks at the specification's variables. */
+/**
+ * Measures the compared states, so that a verdict can say how far a test got. It looks at the
+ * specification's variables.
+ */
 import { type Heap, K_FN, K_INT, K_REC, K_SEQ, K_SET, type Model } from '../../checker/index.ts';
 import { functionEntries } from '../../traces/index.ts';
 import type { Largest, Reach } from '../compare/wide.ts';
@@ -8,8 +11,11 @@ type Measure = (typeof MEASURES)[number];
 
 function partsOf(heap: Heap, value: number): readonly number[] {
   const kind = heap.kind(value);
-  if (kind === K_SET) return Array.from({ length: heap.size(value) }, (_, i) => heap.elem(value, i));
-  return kind === K_SEQ || kind === K_FN || kind === K_REC ? functionEntries(heap, value).map(([, part]) => part) : [];
+  if (kind === K_SET)
+    return Array.from({ length: heap.size(value) }, (_, i) => heap.elem(value, i));
+  return kind === K_SEQ || kind === K_FN || kind === K_REC
+    ? functionEntries(heap, value).map(([, part]) => part)
+    : [];
 }
 
 export class Sizes {
@@ -29,7 +35,8 @@ export class Sizes {
 
   add(values: readonly number[]): void {
     if (this.seen.size === 0) for (const value of values) this.addDomain(value);
-    for (const [i, value] of values.entries()) this.measure(value, this.model.module.variables[i]?.name ?? '');
+    for (const [i, value] of values.entries())
+      this.measure(value, this.model.module.variables[i]?.name ?? '');
   }
 
   /** Of several equal constants, the first in the specification gives its name. */

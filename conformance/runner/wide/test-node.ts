@@ -1,7 +1,8 @@
 /**
- * Tests a wide model. Each action is a function of a state, so the sides can be compared in any state, and not only in those that a search
- * reaches. Far runs come first, because their differences come with a run. The comparison is the same as in a search, but it mostly
- * covers only a part of a state's steps.
+ * Tests a wide model. Each action is a function of a state, so the sides can be compared in any
+ * state, and not only in those that a search reaches. Far runs come first, because their
+ * differences come with a run. The comparison is the same as in a search, but it mostly covers only
+ * a part of a state's steps.
  */
 import type { Tagged } from '../../../src/core/index.ts';
 import { formatLoc, type Program, Random, usageError } from '../../checker/index.ts';
@@ -19,9 +20,14 @@ import { FarRun, type Run } from './far-run.ts';
 import { RunShrinker } from './shrink-run.ts';
 import { Unusual } from './unusual.ts';
 
-/** One in this many steps of a far run is compared. Running and comparing then take similar time. */
+/**
+ * One in this many steps of a far run is compared. Running and comparing then take similar time.
+ */
 const STEPS_PER_COMPARISON = 4;
-/** One in this many of those comparisons covers the other steps from the state too, because the code may have refused one wrongly. */
+/**
+ * One in this many of those comparisons covers the other steps from the state too, because the code
+ * may have refused one wrongly.
+ */
 const WHOLE_STATE_ONE_IN = 8;
 
 export interface WideOptions<S, A>
@@ -30,15 +36,22 @@ export interface WideOptions<S, A>
   /** The same seed gives the same states. */
   readonly seed: number;
   /**
-   * Makes the test safe for a binding that has not asked for it, whose states may grow without limit. This is then asked before each step,
-   * and every state is compared at once. A state in which the specification is undefined only ends its run.
+   * Makes the test safe for a binding that has not asked for it, whose states may grow without
+   * limit. This is then asked before each step, and every state is compared at once. A state in
+   * which the specification is undefined only ends its run.
    */
   readonly mayGoOn?: (() => boolean) | undefined;
-  /** In generated states, compares only the specification's actions with these names. It needs the relation `identical`. */
+  /**
+   * In generated states, compares only the specification's actions with these names. It needs the
+   * relation `identical`.
+   */
   readonly only?: readonly string[] | undefined;
   /** Called as soon as a difference is found. Shrinking it may take seconds. */
   readonly onDifference?: (() => void) | undefined;
-  /** Receives each far run in which the sides agree, after `onPair` has received its compared states. */
+  /**
+   * Receives each far run in which the sides agree, after `onPair` has received its compared
+   * states.
+   */
   readonly onRun?: ((run: Run<S, A>) => void) | undefined;
 }
 
@@ -49,7 +62,11 @@ export function testWide<S, A extends Tagged>(
   options: WideOptions<S, A>,
   onPair?: OnPair<S, A>,
 ): Promise<LockstepResult> {
-  return new WideTest(binding, options, new Comparer(program, binding, options.onProgress, onPair)).run();
+  return new WideTest(
+    binding,
+    options,
+    new Comparer(program, binding, options.onProgress, onPair),
+  ).run();
 }
 
 class WideTest<S, A extends Tagged> {
@@ -81,8 +98,23 @@ class WideTest<S, A extends Tagged> {
     const message = divergence === undefined ? (this.errorText() ?? tally.shortfall()) : undefined;
     const verdict = message === undefined ? 'identical' : 'incomplete';
     const { runs, steps, depth } = this;
-    const wide = { seed: this.options.seed, runs, steps, farStates, generatedStates: states - farStates, reach: sizes.reach };
-    return tally.result({ verdict: divergence ? 'divergent' : verdict, complete: false, states, depth, divergence, message, wide });
+    const wide = {
+      seed: this.options.seed,
+      runs,
+      steps,
+      farStates,
+      generatedStates: states - farStates,
+      reach: sizes.reach,
+    };
+    return tally.result({
+      verdict: divergence ? 'divergent' : verdict,
+      complete: false,
+      states,
+      depth,
+      divergence,
+      message,
+      wide,
+    });
   }
 
   /** The test goes on after such an error, because a difference says more. */
@@ -103,20 +135,32 @@ class WideTest<S, A extends Tagged> {
       const random = Random.forRun(seed, this.runs++);
       const start = random.pick(initial);
       if (start === undefined) return undefined;
-      const steps = new FarRun(comparer.freshCode(), moves, random, { ...far, lose }).from(start.state);
+      const steps = new FarRun(comparer.freshCode(), moves, random, { ...far, lose }).from(
+        start.state,
+      );
       const run: GrowingRun<S, A> = { states: [start.state], actions: [] };
-      const divergence = mayGoOn === undefined ? this.atUnusualSteps(run, steps, random) : this.atEveryStep(run, steps, mayGoOn);
+      const divergence =
+        mayGoOn === undefined
+          ? this.atUnusualSteps(run, steps, random)
+          : this.atEveryStep(run, steps, mayGoOn);
       this.steps += run.actions.length;
       this.depth = Math.max(this.depth, run.states.length);
       if (divergence !== undefined) return divergence;
       onRun?.(run);
     }
-    const unknown = far.rare?.find((type) => !comparer.sides.actionTypes.includes(type) && !moves.types.has(type));
-    if (unknown !== undefined && far.count > 0) onWarning?.(`far.rare names ${unknown}, which is not an action of this model`);
+    const unknown = far.rare?.find(
+      (type) => !comparer.sides.actionTypes.includes(type) && !moves.types.has(type),
+    );
+    if (unknown !== undefined && far.count > 0)
+      onWarning?.(`far.rare names ${unknown}, which is not an action of this model`);
     return undefined;
   }
 
-  private atUnusualSteps(run: GrowingRun<S, A>, steps: Steps<S, A>, random: Random): Divergence | undefined {
+  private atUnusualSteps(
+    run: GrowingRun<S, A>,
+    steps: Steps<S, A>,
+    random: Random,
+  ): Divergence | undefined {
     for (const { action, state } of steps) {
       run.states.push(state);
       run.actions.push(action);
@@ -131,8 +175,11 @@ class WideTest<S, A extends Tagged> {
       const outcome = comparer.test(state, action && this.focusAt(state, action, random));
       if (outcome === 'same') continue;
       const upToHere = { states: run.states.slice(0, at + 1), actions: run.actions.slice(0, at) };
-      // The specification may be undefined here because of an earlier wrong step, which was not compared.
-      return outcome === 'different' ? this.shrunk(upToHere, state) : comparer.firstDifference(upToHere);
+      // The specification may be undefined here because of an earlier wrong step, which was not
+      // compared.
+      return outcome === 'different'
+        ? this.shrunk(upToHere, state)
+        : comparer.firstDifference(upToHere);
     }
     return undefined;
   }
@@ -144,7 +191,11 @@ class WideTest<S, A extends Tagged> {
     return focuses.on(state, (other) => other.type === action.type && moves.of(other) === move);
   }
 
-  private atEveryStep(run: GrowingRun<S, A>, steps: Steps<S, A>, mayGoOn: () => boolean): Divergence | undefined {
+  private atEveryStep(
+    run: GrowingRun<S, A>,
+    steps: Steps<S, A>,
+    mayGoOn: () => boolean,
+  ): Divergence | undefined {
     for (const { action, state } of steps) {
       run.states.push(state);
       run.actions.push(action);
@@ -155,11 +206,16 @@ class WideTest<S, A extends Tagged> {
     return undefined;
   }
 
-  /** Reports the difference at the end of a run. It has no path if it occurs only after the loss of a message. */
+  /**
+   * Reports the difference at the end of a run. It has no path if it occurs only after the loss of
+   * a message.
+   */
   private shrunk(run: Run<S, A>, last: S): Divergence {
     const { comparer } = this;
     this.options.onDifference?.();
-    const shrunk = new RunShrinker(comparer.freshCode(), comparer.moves, (state: S) => comparer.differsIn(state)).shrunk(run);
+    const shrunk = new RunShrinker(comparer.freshCode(), comparer.moves, (state: S) =>
+      comparer.differsIn(state),
+    ).shrunk(run);
     return (shrunk && comparer.firstDifference(shrunk)) ?? comparer.differenceIn(last);
   }
 
@@ -169,19 +225,33 @@ class WideTest<S, A extends Tagged> {
     const { seed, only, onDifference } = this.options;
     const count = generatedCount(this.binding, this.options);
     if (count === 0) return undefined;
-    if (wide?.states === undefined) throw usageError('A wide model asks for generated states, but the binding has no wide.states');
+    if (wide?.states === undefined)
+      throw usageError(
+        'A wide model asks for generated states, but the binding has no wide.states',
+      );
     const { drawn, failingState } = await import('./generated.ts');
-    const arbitrary = wide.states({ constant: constantReader(comparer.sides.program.model), code: comparer.freshCode(), drawn });
+    const arbitrary = wide.states({
+      constant: constantReader(comparer.sides.program.model),
+      code: comparer.freshCode(),
+      drawn,
+    });
     if (typeof arbitrary?.generate !== 'function')
       throw usageError('wide.states must return a fast-check arbitrary, or the result of drawn');
     const random = new Random(seed);
     const { focuses } = comparer;
     const passes = (state: S): boolean => {
-      const outcome = comparer.test(state, focuses.sample(state, random, only && focuses.onNames(state, only)));
+      const outcome = comparer.test(
+        state,
+        focuses.sample(state, random, only && focuses.onNames(state, only)),
+      );
       if (outcome === 'different') onDifference?.();
       return outcome !== 'different';
     };
-    const failing = failingState(arbitrary, { count, seed }, { passes, stillFails: (state) => comparer.differsIn(state) });
+    const failing = failingState(
+      arbitrary,
+      { count, seed },
+      { passes, stillFails: (state) => comparer.differsIn(state) },
+    );
     return failing && comparer.differenceIn(this.withFewMessages(failing.state));
   }
 

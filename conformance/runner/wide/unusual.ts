@@ -1,7 +1,8 @@
 /**
- * Finds the unusual steps of far runs, where a comparison is most likely to show something new. The shape of a step says which fields it
- * changes, roughly how large they are, and roughly how much they change. For example, a step that shortens a long log has another shape
- * than one that appends to it.
+ * Finds the unusual steps of far runs, where a comparison is most likely to show something new. The
+ * shape of a step says which fields it changes, roughly how large they are, and roughly how much
+ * they change. For example, a step that shortens a long log has another shape than one that appends
+ * to it.
  */
 import { asRecord } from '../../../src/core/assert.ts';
 import type { Tagged } from '../../../src/core/index.ts';
@@ -32,7 +33,11 @@ export class Unusual {
   }
 
   /** Returns the positions of the states before the most unusual steps. */
-  choose<S>({ states, actions }: Run<S, Tagged>, count: number, random: Random): ReadonlySet<number> {
+  choose<S>(
+    { states, actions }: Run<S, Tagged>,
+    count: number,
+    random: Random,
+  ): ReadonlySet<number> {
     const scores = actions.map((action, at) => {
       const { kind } = this.moves.of(action);
       const changes = new Set<string>();
@@ -52,14 +57,27 @@ export class Unusual {
     return count;
   }
 
-  private collect(from: unknown, to: unknown, path: string, depth: number, changes: Set<string>): void {
+  private collect(
+    from: unknown,
+    to: unknown,
+    path: string,
+    depth: number,
+    changes: Set<string>,
+  ): void {
     if (from === to) return;
     const before = sizeOf(from);
     const after = sizeOf(to);
-    if (before !== undefined && after !== undefined) changes.add(`${path} ${roughly(before)} ${roughly(after - before)}`);
+    if (before !== undefined && after !== undefined)
+      changes.add(`${path} ${roughly(before)} ${roughly(after - before)}`);
     else if (isObject(from) && isObject(to) && depth < DEPTH) {
       for (const [field, value] of Object.entries(to))
-        this.collect(asRecord(from)[field], value, `${path}.${this.anonymous(field)}`, depth + 1, changes);
+        this.collect(
+          asRecord(from)[field],
+          value,
+          `${path}.${this.anonymous(field)}`,
+          depth + 1,
+          changes,
+        );
     } else changes.add(`${path} ${typeof to === 'string' ? this.anonymous(to) : typeof to}`);
   }
 

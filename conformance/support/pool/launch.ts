@@ -4,7 +4,10 @@ import type { ResourceLimits } from 'node:worker_threads';
 import { nodeArgs, OPTIMIZE_LATER, startThread, threadOutOfMemory } from '../threads.ts';
 import type { Order } from './messages.ts';
 
-/** Why a job has no answer. `limit` is the caller's own limit. `outside` is a signal from another program, or a failure to start. */
+/**
+ * Why a job has no answer. `limit` is the caller's own limit. `outside` is a signal from another
+ * program, or a failure to start.
+ */
 export interface Loss {
   readonly k: 'interrupted' | 'limit' | 'memory' | 'crash' | 'outside';
   readonly message: string;
@@ -34,26 +37,44 @@ export function launchThread<Reply>(
 ): Launched {
   const thread = startThread(program(), stop, limits);
   thread.on('message', onReply);
-  thread.on('error', (error) => onDeath(threadOutOfMemory(error) ? NO_MEMORY : { k: 'crash', message: `the thread crashed: ${error}` }));
-  thread.on('exit', (code) => onDeath({ k: 'crash', message: `the thread exited with code ${code} before it finished` }));
+  thread.on('error', (error) =>
+    onDeath(
+      threadOutOfMemory(error)
+        ? NO_MEMORY
+        : { k: 'crash', message: `the thread crashed: ${error}` },
+    ),
+  );
+  thread.on('exit', (code) =>
+    onDeath({ k: 'crash', message: `the thread exited with code ${code} before it finished` }),
+  );
   return { send: (order) => thread.postMessage(order), kill: () => thread.terminate() };
 }
 
 /** The number of characters to keep from the end of a process's standard error. */
 const STDERR_TAIL = 2000;
 
-/** Ctrl-C reaches a child first. This wait lets the parent notice it too, so that it starts no other job. */
+/**
+ * Ctrl-C reaches a child first. This wait lets the parent notice it too, so that it starts no other
+ * job.
+ */
 const INTERRUPT_MS = 500;
 
-export function launchProcess<Reply>(megabytes: number, { onReply, onDeath }: Listeners<Reply>): Launched {
+export function launchProcess<Reply>(
+  megabytes: number,
+  { onReply, onDeath }: Listeners<Reply>,
+): Launched {
   const flags = [`--max-old-space-size=${megabytes}`, '--stack-size=3900', OPTIMIZE_LATER];
-  const child = spawn(process.execPath, [...flags, ...nodeArgs(program())], { stdio: ['ignore', 'ignore', 'pipe', 'ipc'] });
+  const child = spawn(process.execPath, [...flags, ...nodeArgs(program())], {
+    stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
+  });
   let stderr = '';
   child.stderr?.setEncoding('utf8').on('data', (text: string) => {
     stderr = `${stderr}${text}`.slice(-STDERR_TAIL);
   });
   child.on('message', onReply);
-  child.on('error', (error) => onDeath({ k: 'outside', message: `the process could not be started: ${error.message}` }));
+  child.on('error', (error) =>
+    onDeath({ k: 'outside', message: `the process could not be started: ${error.message}` }),
+  );
   child.on('close', (code, signal) => {
     if (signal === 'SIGINT') setTimeout(() => onDeath(INTERRUPTION), INTERRUPT_MS);
     else onDeath(lossOf(code, signal, stderr));

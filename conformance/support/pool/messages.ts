@@ -1,4 +1,7 @@
-/** The contract between a pool and the `work` function that its workers run. Jobs, messages and answers must be plain data. */
+/**
+ * The contract between a pool and the `work` function that its workers run. Jobs, messages and
+ * answers must be plain data.
+ */
 import type { PackedError } from '../threads.ts';
 
 /** The second argument of `work`. */

@@ -1,10 +1,18 @@
 /**
- * The worker pool. Workers are reused, because their code is already compiled. If a worker dies or passes a limit, its job ends with a
- * `Loss` that names the cause, and the next job gets a new worker.
+ * The worker pool. Workers are reused, because their code is already compiled. If a worker dies or
+ * passes a limit, its job ends with a `Loss` that names the cause, and the next job gets a new
+ * worker.
  */
 import type { ResourceLimits } from 'node:worker_threads';
 import { moduleAddress, unpackError } from '../threads.ts';
-import { INTERRUPTION, type Launched, type Listeners, type Loss, launchProcess, launchThread } from './launch.ts';
+import {
+  INTERRUPTION,
+  type Launched,
+  type Listeners,
+  type Loss,
+  launchProcess,
+  launchThread,
+} from './launch.ts';
 import type { Reply } from './messages.ts';
 
 export interface PoolOptions {
@@ -12,10 +20,16 @@ export interface PoolOptions {
   readonly module: URL;
   readonly size: number;
   interrupted(): boolean;
-  /** Set it if `work` polls `isStopped` and then returns a partial answer. Otherwise an interruption kills the workers. */
+  /**
+   * Set it if `work` polls `isStopped` and then returns a partial answer. Otherwise an interruption
+   * kills the workers.
+   */
   readonly stopsItself?: boolean;
   readonly threadLimits?: ResourceLimits;
-  /** Makes the workers child processes with a heap of this size, for code that could crash a whole process. */
+  /**
+   * Makes the workers child processes with a heap of this size, for code that could crash a whole
+   * process.
+   */
   readonly processMegabytes?: number;
 }
 
@@ -42,7 +56,9 @@ export class PoolWorker<Job, Message, Answer> {
   private launched: Launched | undefined;
   /** A death between two jobs costs the second job, so that it cannot go unnoticed. */
   private death: Loss | undefined;
-  private running: (JobWatch<Message> & { end(ending: Ending<Answer>): void; fail(error: unknown): void }) | undefined;
+  private running:
+    | (JobWatch<Message> & { end(ending: Ending<Answer>): void; fail(error: unknown): void })
+    | undefined;
 
   constructor(options: PoolOptions, stop: Int32Array) {
     this.options = options;
@@ -97,7 +113,10 @@ export class PoolWorker<Job, Message, Answer> {
         this.running?.end(loss);
       },
     };
-    const launched = megabytes === undefined ? launchThread(this.stop, threadLimits, listeners) : launchProcess(megabytes, listeners);
+    const launched =
+      megabytes === undefined
+        ? launchThread(this.stop, threadLimits, listeners)
+        : launchProcess(megabytes, listeners);
     this.jobs = 0;
     return launched;
   }
@@ -117,7 +136,8 @@ export class PoolWorker<Job, Message, Answer> {
 
 /**
  * Calls `perform` for each task in order, with a free worker, even after an interruption.
- * @returns the results in the order of the tasks @throws the first error of `perform`, after killing all workers
+ * @returns the results in the order of the tasks
+ * @throws the first error of `perform`, after killing all workers
  */
 export async function runInPool<Task, Result, Job, Message, Answer>(
   tasks: readonly Task[],
@@ -125,7 +145,9 @@ export async function runInPool<Task, Result, Job, Message, Answer>(
   perform: (worker: PoolWorker<Job, Message, Answer>, task: Task) => Promise<Result>,
 ): Promise<readonly Result[]> {
   const stop = new Int32Array(new SharedArrayBuffer(4));
-  const workers = tasks.slice(0, options.size).map(() => new PoolWorker<Job, Message, Answer>(options, stop));
+  const workers = tasks
+    .slice(0, options.size)
+    .map(() => new PoolWorker<Job, Message, Answer>(options, stop));
   const waiting = tasks.entries();
   const results: Result[] = [];
   let isOver = false;
@@ -147,10 +169,15 @@ export async function runInPool<Task, Result, Job, Message, Answer>(
   }
 }
 
-/** For a run that needs every answer. @throws the job's own error, or an error that names the cause of the loss */
+/**
+ * For a run that needs every answer.
+ * @throws the job's own error, or an error that names the cause of the loss
+ */
 export function answerOf<Answer>(ending: Ending<Answer>): Answer {
   if (ending.k === 'done') return ending.answer;
   if (ending.k === 'threw') throw ending.error;
   // `outOfMemory` recognizes this error.
-  throw ending.k === 'memory' ? new RangeError('allocation failed: a worker ran out of memory') : new Error(ending.message);
+  throw ending.k === 'memory'
+    ? new RangeError('allocation failed: a worker ran out of memory')
+    : new Error(ending.message);
 }

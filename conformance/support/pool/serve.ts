@@ -24,7 +24,9 @@ async function run({ module, job }: Order): Promise<void> {
     },
   };
   try {
-    const { work }: { work(job: unknown, context: JobContext<unknown>): unknown } = await import(module);
+    const { work }: { work(job: unknown, context: JobContext<unknown>): unknown } = await import(
+      module
+    );
     reply({ k: 'done', answer: await work(job, context) });
   } catch (error) {
     reply({ k: 'threw', error: packError(error) });

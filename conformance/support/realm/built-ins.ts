@@ -1,10 +1,13 @@
 /**
- * Recognises built-in objects of any realm. Jest runs tests in a realm with its own `Map`, `Promise` and `Error`, so `instanceof` fails
- * there for what Node makes, such as the result of `structuredClone`.
+ * Recognises built-in objects of any realm. Jest runs tests in a realm with its own `Map`,
+ * `Promise` and `Error`, so `instanceof` fails there for what Node makes, such as the result of
+ * `structuredClone`.
  */
 
 function isForeign(x: unknown, tag: string): x is object {
-  return typeof x === 'object' && !(x instanceof Object) && Object.prototype.toString.call(x) === tag;
+  return (
+    typeof x === 'object' && !(x instanceof Object) && Object.prototype.toString.call(x) === tag
+  );
 }
 
 export function isAnyMap(x: unknown): x is Map<unknown, unknown> {
@@ -20,11 +23,17 @@ export function isAnyPromise(x: unknown): x is Promise<unknown> {
 }
 
 export function isAnyError(x: unknown, kind: new () => Error = Error): x is Error {
-  return x instanceof kind || (isForeign(x, '[object Error]') && (kind === Error || Reflect.get(x, 'name') === kind.name));
+  return (
+    x instanceof kind ||
+    (isForeign(x, '[object Error]') && (kind === Error || Reflect.get(x, 'name') === kind.name))
+  );
 }
 
 /** Whether this is the prototype of a built-in class itself, and not of a subclass. */
-export function isPrototypeFor(prototype: unknown, kind: { readonly name: string; readonly prototype: unknown }): boolean {
+export function isPrototypeFor(
+  prototype: unknown,
+  kind: { readonly name: string; readonly prototype: unknown },
+): boolean {
   if (prototype === kind.prototype) return true;
   if (prototype instanceof Object) return false;
   const maker: unknown = prototype?.constructor;

@@ -1,9 +1,11 @@
 /**
- * Decodes text files however they were saved: with a byte order mark, in UTF-16 (as Windows PowerShell redirects output), or with any
- * line endings. All of the user's files are read through `Decoder`, in Node and in the browser.
+ * Decodes text files however they were saved: with a byte order mark, in UTF-16 (as Windows
+ * PowerShell redirects output), or with any line endings. All of the user's files are read through
+ * `Decoder`, in Node and in the browser.
  *
- * An invalid UTF-8 byte becomes a lone surrogate, with a different one for each byte value. Such bytes therefore stay distinct and
- * may appear in comments, and a parser can still reject them elsewhere.
+ * An invalid UTF-8 byte becomes a lone surrogate, with a different one for each byte value. Such
+ * bytes therefore stay distinct and may appear in comments, and a parser can still reject them
+ * elsewhere.
  */
 import { isAnyError } from '../realm/built-ins.ts';
 
@@ -21,7 +23,10 @@ export function hasInvalidBytes(text: string): boolean {
   return /\p{Surrogate}/u.test(text);
 }
 
-/** Decodes a whole file. A lone CR becomes LF. CRLF is kept, so that text added to the file can use the same line endings. */
+/**
+ * Decodes a whole file. A lone CR becomes LF. CRLF is kept, so that text added to the file can use
+ * the same line endings.
+ */
 export function decodeText(bytes: Uint8Array): string {
   return new Decoder().decode(bytes, true).replace(/\r(?!\n)/g, '\n');
 }
@@ -42,7 +47,10 @@ export class LineDecoder {
     return this.split(this.decoder.decode(bytes, false));
   }
 
-  /** Returns the remaining lines. The last one is the text after the final line ending, so it is usually empty. */
+  /**
+   * Returns the remaining lines. The last one is the text after the final line ending, so it is
+   * usually empty.
+   */
   end(): readonly string[] {
     return [...this.split(this.decoder.decode(new Uint8Array(), true)), this.rest];
   }
@@ -86,10 +94,14 @@ function joined(first: Uint8Array, second: Uint8Array): Uint8Array {
   return bytes;
 }
 
-/** Without a byte order mark, UTF-16 is recognized by a zero byte, because all our formats start with an ASCII character. */
+/**
+ * Without a byte order mark, UTF-16 is recognized by a zero byte, because all our formats start
+ * with an ASCII character.
+ */
 function encodingOf([first, second]: Uint8Array): Encoding {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
-  if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0 && second !== undefined)) return 'utf-16be';
+  if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0 && second !== undefined))
+    return 'utf-16be';
   return 'utf-8';
 }
 
@@ -100,7 +112,8 @@ function endOfWholeCharacters(bytes: Uint8Array, encoding: Encoding): number {
     const high = bytes[encoding === 'utf-16le' ? end - 1 : end - 2] ?? 0;
     return (high & 0xfc) === 0xd8 ? end - 2 : end;
   }
-  for (let at = Math.max(0, bytes.length - 3); at < bytes.length; at++) if (at + sequenceLength(bytes[at] ?? 0) > bytes.length) return at;
+  for (let at = Math.max(0, bytes.length - 3); at < bytes.length; at++)
+    if (at + sequenceLength(bytes[at] ?? 0) > bytes.length) return at;
   return bytes.length;
 }
 
@@ -153,6 +166,7 @@ function validLength(bytes: Uint8Array, at: number): number {
 function damagedUtf16(bytes: Uint8Array, isLittleEndian: boolean): string {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   let text = '';
-  for (let at = 0; at + 1 < bytes.length; at += 2) text += String.fromCharCode(view.getUint16(at, isLittleEndian));
+  for (let at = 0; at + 1 < bytes.length; at += 2)
+    text += String.fromCharCode(view.getUint16(at, isLittleEndian));
   return bytes.length % 2 === 0 ? text : `${text}\ud800`;
 }

@@ -1,12 +1,19 @@
 /**
- * Escapes the user's text (names, strings, paths, messages) for each output format, so that it cannot inject markup or commands.
- * Unsafe characters are written as `\uXXXX`, which is also valid inside a JSON string.
+ * Escapes the user's text (names, strings, paths, messages) for each output format, so that it
+ * cannot inject markup or commands. Unsafe characters are written as `\uXXXX`, which is also valid
+ * inside a JSON string.
  */
 
-/** Matches control characters except tab and LF, Unicode's line and paragraph separators, and text direction controls. */
+/**
+ * Matches control characters except tab and LF, Unicode's line and paragraph separators, and text
+ * direction controls.
+ */
 const UNSAFE = /[^\P{Cc}\t\n]|[\u2028-\u202e\u2066-\u2069\ufffe\uffff]/gu;
 
-/** GitHub Actions interprets `::command::` at the start of a line, even after white space, and `##[command]` anywhere. */
+/**
+ * GitHub Actions interprets `::command::` at the start of a line, even after white space, and
+ * `##[command]` anywhere.
+ */
 const COMMAND = /^([^\S\n]*:)(:)|(##)(\[)/gm;
 
 function code(character: string): string {
@@ -28,11 +35,15 @@ export function oneLine(text: string): string {
 
 /**
  * Escapes text or JSON for a terminal or a CI log.
- * @param own matches the program's own control sequences, which are kept. It must have exactly one capture group.
+ * @param own matches the program's own control sequences, which are kept. It must have exactly one
+ *   capture group.
  */
 export function terminalText(text: string, own?: RegExp): string {
   const parts = own === undefined ? [text] : text.split(own);
-  return withoutCommands(parts.map((part, i) => (i % 2 === 0 ? visible(part) : part)).join(''), code);
+  return withoutCommands(
+    parts.map((part, i) => (i % 2 === 0 ? visible(part) : part)).join(''),
+    code,
+  );
 }
 
 /** Escapes the message of a GitHub Actions workflow command. */
@@ -56,7 +67,11 @@ function reference(character: string): string {
 const NOT_XML = /[^\t\n\r\u0020-\uD7FF\uE000-\uFFFD\u{10000}-\u{10FFFF}]/gu;
 
 export function xmlText(text: string): string {
-  const escaped = text.replace(NOT_XML, '').replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
+  const escaped = text
+    .replace(NOT_XML, '')
+    .replaceAll('&', '&amp;')
+    .replaceAll('<', '&lt;')
+    .replaceAll('>', '&gt;');
   return withoutCommands(escaped.replace(UNSAFE, reference), reference);
 }
 
@@ -71,12 +86,18 @@ export function htmlText(text: string): string {
   return xmlText(visible(text));
 }
 
-/** Escapes the content of an HTML element inside Markdown, where an empty line would end the HTML block. */
+/**
+ * Escapes the content of an HTML element inside Markdown, where an empty line would end the HTML
+ * block.
+ */
 export function htmlLine(text: string): string {
   return htmlText(oneLine(text));
 }
 
-/** Escapes one line of Markdown, such as a heading or a table cell. Bare URLs are escaped too, because GitHub would link them. */
+/**
+ * Escapes one line of Markdown, such as a heading or a table cell. Bare URLs are escaped too,
+ * because GitHub would link them.
+ */
 export function markdownText(text: string): string {
   return visible(text)
     .replace(/\s+/g, ' ')
@@ -122,5 +143,8 @@ function shellWord(word: string): string {
 }
 
 function escapedBytes(text: string, prefix: string): string {
-  return Array.from(new TextEncoder().encode(text), (byte) => prefix + byte.toString(16).padStart(2, '0')).join('');
+  return Array.from(
+    new TextEncoder().encode(text),
+    (byte) => prefix + byte.toString(16).padStart(2, '0'),
+  ).join('');
 }

@@ -20,7 +20,9 @@ export function duration(seconds: number): string {
   if (seconds < 10) return `${seconds.toFixed(2)} s`;
   if (seconds < 120) return `${seconds.toFixed(1)} s`;
   const minutes = Math.floor(seconds / 60);
-  return minutes < 60 ? `${minutes} min ${Math.floor(seconds % 60)} s` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
+  return minutes < 60
+    ? `${minutes} min ${Math.floor(seconds % 60)} s`
+    : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
 }
 
 /** Bytes in binary units: "12.4 MB". */
@@ -44,19 +46,33 @@ export function sumOf<T>(items: readonly T[], value: (item: T) => number): numbe
   return items.reduce((sum, item) => sum + value(item), 0);
 }
 
-/** Cuts a string to `length` characters, the last three of which are dots. It never splits a surrogate pair. */
+/**
+ * Cuts a string to `length` characters, the last three of which are dots. It never splits a
+ * surrogate pair.
+ */
 export function truncate(text: string, length: number): string {
-  return text.length > length ? `${text.slice(0, length - 3).replace(/[\ud800-\udbff]$/, '')}...` : text;
+  return text.length > length
+    ? `${text.slice(0, length - 3).replace(/[\ud800-\udbff]$/, '')}...`
+    : text;
 }
 
 /** Pads the cells of a table, and returns its lines. */
-export function alignColumns(rows: readonly (readonly string[])[], isRightAligned: (column: number) => boolean): readonly string[] {
-  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
-  const pad = (cell: string, n: number): string => (isRightAligned(n) ? cell.padStart(widths[n] ?? 0) : cell.padEnd(widths[n] ?? 0));
+export function alignColumns(
+  rows: readonly (readonly string[])[],
+  isRightAligned: (column: number) => boolean,
+): readonly string[] {
+  const widths = (rows[0] ?? []).map((_, column) =>
+    Math.max(...rows.map((row) => row[column]?.length ?? 0)),
+  );
+  const pad = (cell: string, n: number): string =>
+    isRightAligned(n) ? cell.padStart(widths[n] ?? 0) : cell.padEnd(widths[n] ?? 0);
   return rows.map((row) => row.map(pad).join('  ').trimEnd());
 }
 
-/** Joins blocks of text with blank lines, and leaves out empty blocks. A block is a string or a list of lines. */
+/**
+ * Joins blocks of text with blank lines, and leaves out empty blocks. A block is a string or a list
+ * of lines.
+ */
 export function joinBlocks(blocks: readonly (string | readonly string[])[]): string {
   const texts = blocks.map((block) => (typeof block === 'string' ? block : block.join('\n')));
   return `${texts.filter((text) => text !== '').join('\n\n')}\n`;

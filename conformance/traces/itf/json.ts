@@ -1,6 +1,6 @@
 /**
- * A JSON parser that records the position of every value, so that errors can name a line and a column. Numbers are kept as text, so
- * large integers lose no digits.
+ * A JSON parser that records the position of every value, so that errors can name a line and a
+ * column. Numbers are kept as text, so large integers lose no digits.
  */
 
 import type { Source } from '../../checker/index.ts';
@@ -14,7 +14,11 @@ export type JsonNode =
   | { readonly kind: 'number'; readonly at: number; readonly text: string }
   | { readonly kind: 'string'; readonly at: number; readonly value: string }
   | { readonly kind: 'array'; readonly at: number; readonly items: readonly JsonNode[] }
-  | { readonly kind: 'object'; readonly at: number; readonly entries: ReadonlyMap<string, JsonNode> };
+  | {
+      readonly kind: 'object';
+      readonly at: number;
+      readonly entries: ReadonlyMap<string, JsonNode>;
+    };
 
 const QUOTE = 34;
 const BACKSLASH = 92;
@@ -36,7 +40,10 @@ export function parseJson(text: string, path: string): JsonNode {
   return node;
 }
 
-/** Parses a sequence of JSON documents, such as newline-delimited JSON. @throws TlaError `usage` at the first syntax error */
+/**
+ * Parses a sequence of JSON documents, such as newline-delimited JSON.
+ * @throws TlaError `usage` at the first syntax error
+ */
 export function parseJsonLines(text: string, path: string): readonly JsonNode[] {
   const parser = new JsonParser({ path, text });
   const nodes: JsonNode[] = [];
@@ -54,7 +61,10 @@ export function required(source: Source, node: JsonNode, key: string): JsonNode 
   return member(node, key) ?? refuse(source, node, `"${key}" is missing`);
 }
 
-/** Serializes a value without white space and with sorted keys, so that equal values give equal strings. */
+/**
+ * Serializes a value without white space and with sorted keys, so that equal values give equal
+ * strings.
+ */
 export function canonicalJson(node: JsonNode): string {
   switch (node.kind) {
     case 'null':
@@ -107,7 +117,8 @@ export class JsonParser extends Scanner {
   /** Checks that only white space follows, up to the offset `end`. */
   finish(end: number = this.text.length, what: string = 'the JSON document'): void {
     if (this.at < end) this.space();
-    if (this.at !== end) this.fail(`unexpected ${JSON.stringify(this.text[this.at])} after the end of ${what}`);
+    if (this.at !== end)
+      this.fail(`unexpected ${JSON.stringify(this.text[this.at])} after the end of ${what}`);
   }
 
   /** Skips a value without parsing it. */
@@ -121,7 +132,8 @@ export class JsonParser extends Scanner {
       else if (c === CLOSE_BRACE || c === CLOSE_BRACKET) open--;
       else if (c !== COMMA) continue;
       if (open > 0) continue;
-      // A number or keyword ends before the next comma or closing bracket. Other values end with their own closing character.
+      // A number or keyword ends before the next comma or closing bracket. Other values end with
+      // their own closing character.
       this.at = open < 0 || c === COMMA ? i : i + 1;
       return { at, end: this.at };
     }
@@ -152,7 +164,8 @@ export class JsonParser extends Scanner {
     const { at } = this;
     const c = this.text[at];
     if (c === '{') return this.nested(() => this.object());
-    if (c === '[') return this.nested(() => ({ kind: 'array', at, items: this.elements(() => this.value()) }));
+    if (c === '[')
+      return this.nested(() => ({ kind: 'array', at, items: this.elements(() => this.value()) }));
     if (c === '"') return { kind: 'string', at, value: this.string() };
     if (this.take('true')) return { kind: 'boolean', at, value: true };
     if (this.take('false')) return { kind: 'boolean', at, value: false };
@@ -164,7 +177,8 @@ export class JsonParser extends Scanner {
     const { text } = this;
     const start = this.at++;
     for (let c = text.charCodeAt(this.at); c !== QUOTE; c = text.charCodeAt(this.at)) {
-      if (this.at >= text.length) this.fail('this string is not closed; the file may be truncated', start);
+      if (this.at >= text.length)
+        this.fail('this string is not closed; the file may be truncated', start);
       if (c < 32) this.fail('control character in a string');
       if (c !== BACKSLASH) this.at++;
       else if (this.match(ESCAPE) === undefined) this.fail('invalid escape in a string');

@@ -5,7 +5,15 @@ import { refuse } from './scanner.ts';
 import { digitsOf, listOf, pairsOf, refuseForm, specialOf } from './values.ts';
 
 /** An integer is a bigint only if it is not a safe number. Tuples and sequences are arrays. */
-export type ItfValue = boolean | number | bigint | string | readonly ItfValue[] | Set<ItfValue> | Map<ItfValue, ItfValue> | ItfRecord;
+export type ItfValue =
+  | boolean
+  | number
+  | bigint
+  | string
+  | readonly ItfValue[]
+  | Set<ItfValue>
+  | Map<ItfValue, ItfValue>
+  | ItfRecord;
 
 export type ItfRecord = { readonly [name: string]: ItfValue };
 
@@ -32,7 +40,8 @@ export function plainValue(source: Source, node: JsonNode): ItfValue {
   if (node.kind === 'array') return node.items.map(part);
   if (node.kind !== 'object') return node.value;
   const special = specialOf(source, node);
-  if (special === undefined) return Object.fromEntries([...node.entries].map(([name, field]) => [name, part(field)]));
+  if (special === undefined)
+    return Object.fromEntries([...node.entries].map(([name, field]) => [name, part(field)]));
   const [key, value] = special;
   switch (key) {
     case '#bigint':
@@ -44,7 +53,9 @@ export function plainValue(source: Source, node: JsonNode): ItfValue {
     case '#map': {
       const pairs = pairsOf(source, value);
       const map = new Map(pairs.map(([from, to]) => [part(from), part(to)]));
-      return map.size === pairs.length ? map : refuse(source, value, 'a key occurs twice in this "#map"');
+      return map.size === pairs.length
+        ? map
+        : refuse(source, value, 'a key occurs twice in this "#map"');
     }
     default:
       return refuseForm(source, key, value);
@@ -57,7 +68,8 @@ export function exactInteger(digits: string): number | bigint {
 
 /** Quint lists every `nondet` of the model in each state, as `Some(value)` or `None`. */
 export function picksOf(source: Source, node: JsonNode): ItfRecord {
-  const wrong = (): never => refuse(source, node, '"mbt::nondetPicks" must be a record of Some and None values');
+  const wrong = (): never =>
+    refuse(source, node, '"mbt::nondetPicks" must be a record of Some and None values');
   const picks = [...(node.kind === 'object' ? node.entries : wrong())].flatMap(([name, option]) => {
     const [tag, value] = ['tag', 'value'].map((key) => member(option, key));
     if (tag?.kind !== 'string' || value === undefined) return wrong();

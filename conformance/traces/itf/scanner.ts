@@ -1,7 +1,13 @@
-/** What the parsers of JSON, TLA+ values and Apalache's types share: a position in a text, and errors that name its line and column. */
+/**
+ * What the parsers of JSON, TLA+ values and Apalache's types share: a position in a text, and
+ * errors that name its line and column.
+ */
 import { type Source, TlaError } from '../../checker/index.ts';
 
-/** Creates a TlaError of class 'usage' for an offset in a text. Its message starts with `path:line:col`. */
+/**
+ * Creates a TlaError of class 'usage' for an offset in a text. Its message starts with
+ * `path:line:col`.
+ */
 export function jsonError(path: string, text: string, at: number, message: string): TlaError {
   const line = lineAt({ text }, at);
   const col = at - text.slice(0, at).lastIndexOf('\n');
@@ -9,16 +15,23 @@ export function jsonError(path: string, text: string, at: number, message: strin
 }
 
 /** Throws `jsonError` for a node of a text. */
-export function refuse({ path, text }: Source, { at }: { readonly at: number }, message: string): never {
+export function refuse(
+  { path, text }: Source,
+  { at }: { readonly at: number },
+  message: string,
+): never {
   throw jsonError(path, text, at, message);
 }
 
-/** Caches the offsets of each file's line endings, because one file may contain thousands of traces. */
+/**
+ * Caches the offsets of each file's line endings, because one file may contain thousands of traces.
+ */
 const lineEnds = new WeakMap<object, readonly number[]>();
 
 /** Returns the 1-based line of an offset. */
 export function lineAt(source: { readonly text: string }, at: number): number {
-  const ends = lineEnds.get(source) ?? Array.from(source.text.matchAll(/\n/g), ({ index }) => index);
+  const ends =
+    lineEnds.get(source) ?? Array.from(source.text.matchAll(/\n/g), ({ index }) => index);
   lineEnds.set(source, ends);
   let low = 0;
   let high = ends.length;
@@ -54,7 +67,8 @@ export class Scanner {
   }
 
   expected(what: string): never {
-    if (!this.space()) this.fail(`the ${this.noun} ends where ${what} is expected; it may be truncated`);
+    if (!this.space())
+      this.fail(`the ${this.noun} ends where ${what} is expected; it may be truncated`);
     return this.fail(`unexpected ${JSON.stringify(this.text[this.at])} where ${what} is expected`);
   }
 
@@ -77,7 +91,10 @@ export class Scanner {
     if (!this.take(word)) this.expected(JSON.stringify(word));
   }
 
-  /** Skips white space, and consumes and returns a match of the pattern, which must have the flag `y`. */
+  /**
+   * Skips white space, and consumes and returns a match of the pattern, which must have the flag
+   * `y`.
+   */
   match(pattern: RegExp): string | undefined {
     this.space();
     pattern.lastIndex = this.at;

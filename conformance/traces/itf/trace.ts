@@ -1,14 +1,23 @@
 /**
- * Traces in the Informal Trace Format: `{"#meta"?, params?, vars, states, loop?}`. Lockstep stores the action that led to a state in
- * that state's `#meta`, as in `{"index": 3, "action": {"name": "Timeout", "parameters": [...]}}`. Quint stores it in a variable.
+ * Traces in the Informal Trace Format: `{"#meta"?, params?, vars, states, loop?}`. Lockstep stores
+ * the action that led to a state in that state's `#meta`, as in `{"index": 3, "action": {"name":
+ * "Timeout", "parameters": [...]}}`. Quint stores it in a variable.
  *
- * In a lasso, `loop` is the index of the state that follows the last one. Apalache does not write `loop`. Instead, its last state
- * repeats the first state of the loop, so a replay goes round the loop once.
+ * In a lasso, `loop` is the index of the state that follows the last one. Apalache does not write
+ * `loop`. Instead, its last state repeats the first state of the loop, so a replay goes round the
+ * loop once.
  */
 
 import { type Heap, type Id, orUndefined, type Source, TlaError } from '../../checker/index.ts';
 import { getOrCompute } from '../../support/index.ts';
-import { type JsonExtent, type JsonNode, JsonParser, member, parseExtent, required } from './json.ts';
+import {
+  type JsonExtent,
+  type JsonNode,
+  JsonParser,
+  member,
+  parseExtent,
+  required,
+} from './json.ts';
 import { type ItfRecord, type PlainState, type PlainTrace, picksOf, plainValue } from './plain.ts';
 import { lineAt, refuse } from './scanner.ts';
 import { type ApalacheType, readType } from './types.ts';
@@ -43,16 +52,25 @@ export interface ReadOptions {
   readonly path?: string;
   /** Strings with these names are read as model values. */
   readonly modelValues?: ReadonlySet<string>;
-  /** The specification's variables. Auxiliary variables that tools add are dropped unless they are listed here. By default all are kept. */
+  /**
+   * The specification's variables. Auxiliary variables that tools add are dropped unless they are
+   * listed here. By default all are kept.
+   */
   readonly variables?: ReadonlySet<string>;
-  /** A cache of decoded values. It may be shared only between traces with the same heap and the same model values. */
+  /**
+   * A cache of decoded values. It may be shared only between traces with the same heap and the same
+   * model values.
+   */
   readonly texts?: KnownTexts;
 }
 
 /** A parsed trace whose values are not decoded yet, because their meaning depends on the model. */
 export interface OpenItf {
   readonly vars: readonly string[];
-  /** @throws TlaError `usage` for JSON that is not a TLA+ value, or for a set of incomparable elements */
+  /**
+   * @throws TlaError `usage` for JSON that is not a TLA+ value, or for a set of incomparable
+   *   elements
+   */
   decode(heap: Heap, options: Omit<ReadOptions, 'path'>): ItfTrace;
 }
 
@@ -64,17 +82,22 @@ const FORMAT_URL = 'https://apalache-mc.org/docs/adr/015adr-trace.html';
 
 /**
  * Parses and decodes a trace.
- * @throws TlaError `usage`, with path, line and column, for a syntax error, a missing or unknown variable, or an invalid value
+ * @throws TlaError `usage`, with path, line and column, for a syntax error, a missing or unknown
+ *   variable, or an invalid value
  */
 export function readItfTrace(text: string, heap: Heap, options: ReadOptions = {}): ItfTrace {
   return openItfTrace(text, options.path ?? 'trace').decode(heap, options);
 }
 
 /**
- * Parses a trace's structure and skips its values. Most values occur in several states, so `decode` parses each distinct text once.
+ * Parses a trace's structure and skips its values. Most values occur in several states, so `decode`
+ * parses each distinct text once.
  * @throws TlaError `usage` if the text is not a trace, or a state has missing or unknown variables
  */
-export function openItfTrace(text: string, path: string): OpenItf & { readonly lines: readonly number[]; plain(): PlainTrace } {
+export function openItfTrace(
+  text: string,
+  path: string,
+): OpenItf & { readonly lines: readonly number[]; plain(): PlainTrace } {
   const source: Source = { path, text };
   const parser = new JsonParser(source);
   const begin = parser.begin();
@@ -91,8 +114,14 @@ export function openItfTrace(text: string, path: string): OpenItf & { readonly l
   const vars = names(source, required(source, root, 'vars'), 'vars');
   const params = heads.get('params');
   const constants = params === undefined ? [] : names(source, params, 'params');
-  const found = states ?? refuse(source, required(source, root, 'states'), '"states" must be an array');
-  if (found.length === 0) return refuse(source, { at: text.indexOf('[', text.indexOf('"states"')) }, 'the trace has no state');
+  const found =
+    states ?? refuse(source, required(source, root, 'states'), '"states" must be an array');
+  if (found.length === 0)
+    return refuse(
+      source,
+      { at: text.indexOf('[', text.indexOf('"states"')) },
+      'the trace has no state',
+    );
   const known = new Set([...vars, ...constants]);
   found.forEach((state, i) => {
     checkState(source, state, i, vars, known);
@@ -102,8 +131,16 @@ export function openItfTrace(text: string, path: string): OpenItf & { readonly l
   const description = member(meta, 'description');
   const types = typesOf(meta);
   const decode: OpenItf['decode'] = (heap, { modelValues, variables, texts }) => {
-    const context: StateContext = { ...source, heap, modelValues: modelValues ?? NO_NAMES, types, texts: texts ?? new KnownTexts() };
-    const wanted = vars.filter((name) => variables === undefined || variables.has(name) || !isAuxiliary(name));
+    const context: StateContext = {
+      ...source,
+      heap,
+      modelValues: modelValues ?? NO_NAMES,
+      types,
+      texts: texts ?? new KnownTexts(),
+    };
+    const wanted = vars.filter(
+      (name) => variables === undefined || variables.has(name) || !isAuxiliary(name),
+    );
     const mark = heap.begin();
     try {
       return {
@@ -125,8 +162,15 @@ export function openItfTrace(text: string, path: string): OpenItf & { readonly l
   return { vars, lines: found.map(({ at }) => lineAt(source, at)), decode, plain };
 }
 
-/** Quint prefixes the variables of an instance, as in `main::bank::total`. The prefix is dropped if the rest is unique. */
-function plainFields(source: Source, state: StateText | undefined, names: readonly string[]): ItfRecord {
+/**
+ * Quint prefixes the variables of an instance, as in `main::bank::total`. The prefix is dropped if
+ * the rest is unique.
+ */
+function plainFields(
+  source: Source,
+  state: StateText | undefined,
+  names: readonly string[],
+): ItfRecord {
   const short = (name: string): string => name.replace(/.*::/, '');
   const fields = [...(state?.values ?? [])].filter(([name]) => names.includes(name));
   return Object.fromEntries(
@@ -137,16 +181,29 @@ function plainFields(source: Source, state: StateText | undefined, names: readon
   );
 }
 
-function plainState(source: Source, state: StateText, position: number, vars: readonly string[]): PlainState {
+function plainState(
+  source: Source,
+  state: StateText,
+  position: number,
+  vars: readonly string[],
+): PlainState {
   const { index, action } = metaOf(source, state, position);
-  if (index !== position) refuse(source, state, `state ${position + 1} has the index ${index}, not ${position}: states are missing`);
+  if (index !== position)
+    refuse(
+      source,
+      state,
+      `state ${position + 1} has the index ${index}, not ${position}: states are missing`,
+    );
   const own = vars.filter((name) => !name.startsWith('mbt::'));
   const picks = state.values.get(PICKS);
   const parameters = action?.parameters.map((node) => plainValue(source, node)) ?? [];
   return {
     variables: plainFields(source, state, own),
     action: (action ?? actionTaken(source, state, position, own))?.name,
-    picks: { ...(picks && picksOf(source, parseExtent(source, picks))), ...(parameters.length > 0 && { parameters }) },
+    picks: {
+      ...(picks && picksOf(source, parseExtent(source, picks))),
+      ...(parameters.length > 0 && { parameters }),
+    },
   };
 }
 
@@ -171,19 +228,26 @@ interface VariableType {
   readonly type: ApalacheType;
 }
 
-/** Reads the variable types that Apalache writes into a trace's header. A type that cannot be parsed is ignored. */
+/**
+ * Reads the variable types that Apalache writes into a trace's header. A type that cannot be parsed
+ * is ignored.
+ */
 function typesOf(meta: JsonNode | undefined): ReadonlyMap<string, VariableType> {
   const declared = member(meta, 'varTypes');
   const entries = declared?.kind === 'object' ? [...declared.entries] : [];
   return new Map(
     entries.flatMap(([name, node]) => {
       const type = node.kind === 'string' ? orUndefined(() => readType(node.value)) : undefined;
-      return type === undefined || node.kind !== 'string' ? [] : [[name, { text: node.value, type }] as const];
+      return type === undefined || node.kind !== 'string'
+        ? []
+        : [[name, { text: node.value, type }] as const];
     }),
   );
 }
 
-/** Caches decoded values by their JSON text, for one model. The cache is cleared when it is full. */
+/**
+ * Caches decoded values by their JSON text, for one model. The cache is cleared when it is full.
+ */
 export class KnownTexts {
   private readonly known: Map<string, Id> = new Map();
   private size = 0;
@@ -222,7 +286,10 @@ function readStates(parser: JsonParser): readonly StateText[] {
   return states;
 }
 
-/** Returns true for a variable that a tool adds to a trace. Apalache adds some for temporal properties, and Quint for action names. */
+/**
+ * Returns true for a variable that a tool adds to a trace. Apalache adds some for temporal
+ * properties, and Quint for action names.
+ */
 export function isAuxiliary(variable: string): boolean {
   return variable.startsWith('__') || variable.startsWith('mbt::');
 }
@@ -233,13 +300,18 @@ function names(context: Source, node: JsonNode, key: string): string[] {
   for (const item of node.items) {
     if (item.kind !== 'string') return refuse(context, item, `"${key}" must be an array of names`);
     // Quint appends its own variables without looking whether they are listed already.
-    if (result.has(item.value) && !item.value.startsWith('mbt::')) return refuse(context, item, `"${key}" names ${item.value} twice`);
+    if (result.has(item.value) && !item.value.startsWith('mbt::'))
+      return refuse(context, item, `"${key}" names ${item.value} twice`);
     result.add(item.value);
   }
   return [...result];
 }
 
-function decodeLoop(context: Source, node: JsonNode | undefined, length: number): number | undefined {
+function decodeLoop(
+  context: Source,
+  node: JsonNode | undefined,
+  length: number,
+): number | undefined {
   if (node === undefined || node.kind === 'null') return undefined;
   const loop = node.kind === 'number' ? Number(node.text) : Number.NaN;
   if (!Number.isInteger(loop) || loop < 0 || loop >= length) {
@@ -249,19 +321,45 @@ function decodeLoop(context: Source, node: JsonNode | undefined, length: number)
 }
 
 /** Checks that a state has exactly the declared variables. It may also have constants. */
-function checkState(source: Source, state: StateText, position: number, vars: readonly string[], known: ReadonlySet<string>): void {
+function checkState(
+  source: Source,
+  state: StateText,
+  position: number,
+  vars: readonly string[],
+  known: ReadonlySet<string>,
+): void {
   for (const [key, extent] of state.values) {
-    if (!known.has(key)) refuse(source, extent, `state ${position + 1} has the variable ${key}, which "vars" does not name`);
+    if (!known.has(key))
+      refuse(
+        source,
+        extent,
+        `state ${position + 1} has the variable ${key}, which "vars" does not name`,
+      );
   }
-  for (const name of vars) if (!state.values.has(name)) refuse(source, state, `state ${position + 1} lacks the variable ${name}`);
+  for (const name of vars)
+    if (!state.values.has(name))
+      refuse(source, state, `state ${position + 1} lacks the variable ${name}`);
 }
 
-function decodeState(context: StateContext, state: StateText, position: number, vars: readonly string[]): ItfState {
+function decodeState(
+  context: StateContext,
+  state: StateText,
+  position: number,
+  vars: readonly string[],
+): ItfState {
   const values = vars.map((name) => decodeText(context, state, position, name));
   const { index, action } = metaOf(context, state, position);
-  if (action === undefined) return { index, action: actionTaken(context, state, position, vars), values };
+  if (action === undefined)
+    return { index, action: actionTaken(context, state, position, vars), values };
   const what = `state ${position + 1}, parameters of ${action.name}`;
-  return { index, action: { ...action, parameters: action.parameters.map((item) => decodeAt(context, item, what)) }, values };
+  return {
+    index,
+    action: {
+      ...action,
+      parameters: action.parameters.map((item) => decodeAt(context, item, what)),
+    },
+    values,
+  };
 }
 
 interface Meta {
@@ -270,9 +368,11 @@ interface Meta {
 }
 
 function metaOf(context: Source, { meta }: StateText, position: number): Meta {
-  if (meta !== undefined && meta.kind !== 'object') return refuse(context, meta, `"#meta" of state ${position + 1} must be an object`);
+  if (meta !== undefined && meta.kind !== 'object')
+    return refuse(context, meta, `"#meta" of state ${position + 1} must be an object`);
   const index = meta?.entries.get('index');
-  if (index !== undefined && index.kind !== 'number') return refuse(context, index, '"index" must be a number');
+  if (index !== undefined && index.kind !== 'number')
+    return refuse(context, index, '"index" must be a number');
   return {
     index: index === undefined ? position : Number(index.text),
     action: writtenAction(context, meta?.entries.get('action'), position),
@@ -280,23 +380,44 @@ function metaOf(context: Source, { meta }: StateText, position: number): Meta {
 }
 
 function decodeText(context: StateContext, state: StateText, position: number, name: string): Id {
-  const extent = state.values.get(name) ?? refuse(context, state, `state ${position + 1} lacks the variable ${name}`);
+  const extent =
+    state.values.get(name) ??
+    refuse(context, state, `state ${position + 1} lacks the variable ${name}`);
   const declared = context.types.get(name);
   // The key includes the type, because the same JSON can mean different values for different types.
   const text = `${declared?.text ?? ''}${context.text.slice(extent.at, extent.end)}`;
-  const decode = (): Id => decodeAt(context, parseExtent(context, extent), `state ${position + 1}, variable ${name}`, declared?.type);
+  const decode = (): Id =>
+    decodeAt(
+      context,
+      parseExtent(context, extent),
+      `state ${position + 1}, variable ${name}`,
+      declared?.type,
+    );
   return getOrCompute(context.texts, text, decode);
 }
 
-/** Reads the action from Quint's `mbt::actionTaken`, unless that variable is kept as part of the state. The initial state has no action. */
-function actionTaken(context: Source, state: StateText, position: number, vars: readonly string[]): ItfAction | undefined {
+/**
+ * Reads the action from Quint's `mbt::actionTaken`, unless that variable is kept as part of the
+ * state. The initial state has no action.
+ */
+function actionTaken(
+  context: Source,
+  state: StateText,
+  position: number,
+  vars: readonly string[],
+): ItfAction | undefined {
   const extent = state.values.get(ACTION_TAKEN);
   if (position === 0 || extent === undefined || vars.includes(ACTION_TAKEN)) return undefined;
   const taken = parseExtent(context, extent);
-  return taken.kind !== 'string' || taken.value === '' ? undefined : { name: taken.value, parameters: [] };
+  return taken.kind !== 'string' || taken.value === ''
+    ? undefined
+    : { name: taken.value, parameters: [] };
 }
 
-/** Decodes a value. A heap error, such as for the set {1, "a"}, is reported with its position in the file. */
+/**
+ * Decodes a value. A heap error, such as for the set {1, "a"}, is reported with its position in the
+ * file.
+ */
 function decodeAt(context: DecodeContext, node: JsonNode, what: string, type?: ApalacheType): Id {
   try {
     return decodeValue(context, node, type);
@@ -306,7 +427,11 @@ function decodeAt(context: DecodeContext, node: JsonNode, what: string, type?: A
   }
 }
 
-function writtenAction(context: Source, node: JsonNode | undefined, position: number): Meta['action'] {
+function writtenAction(
+  context: Source,
+  node: JsonNode | undefined,
+  position: number,
+): Meta['action'] {
   if (node === undefined || node.kind === 'null') return undefined;
   const form = `"action" of state ${position + 1} must be {"name": string, "parameters": array}`;
   if (node.kind !== 'object') return refuse(context, node, form);
@@ -318,10 +443,14 @@ function writtenAction(context: Source, node: JsonNode | undefined, position: nu
   return { name: name.value, parameters: parameters.items };
 }
 
-/** Serializes a trace, with one line per state and a final line feed. Every state must have a value for every variable. */
+/**
+ * Serializes a trace, with one line per state and a final line feed. Every state must have a value
+ * for every variable.
+ */
 export function writeItfTrace(trace: ItfTrace, heap: Heap): string {
   const format = { format: 'ITF', 'format-description': FORMAT_URL };
-  const meta = trace.description === undefined ? format : { ...format, description: trace.description };
+  const meta =
+    trace.description === undefined ? format : { ...format, description: trace.description };
   const lines = [
     `  "#meta": ${JSON.stringify(meta)}`,
     `  "vars": ${JSON.stringify(trace.vars)}`,
@@ -334,10 +463,14 @@ export function writeItfTrace(trace: ItfTrace, heap: Heap): string {
 function stateLine(vars: readonly string[], state: ItfState, heap: Heap): string {
   const encode = (id: Id): Json => encodeValue(heap, id);
   const { index, action } = state;
-  const meta = action === undefined ? { index } : { index, action: { name: action.name, parameters: action.parameters.map(encode) } };
+  const meta =
+    action === undefined
+      ? { index }
+      : { index, action: { name: action.name, parameters: action.parameters.map(encode) } };
   const values = vars.map((name, i): [string, Json] => {
     const value = state.values[i];
-    if (value === undefined) throw new TlaError('usage', `State ${state.index} of the trace has no value for ${name}.`);
+    if (value === undefined)
+      throw new TlaError('usage', `State ${state.index} of the trace has no value for ${name}.`);
     return [name, encode(value)];
   });
   return JSON.stringify(Object.fromEntries([['#meta', meta] as const, ...values]));

@@ -1,4 +1,7 @@
-/** Parses the types in a trace's header, which use Apalache's Type System 1.2: `Set(Int)`, `Some(Int) | None(UNIT)`. */
+/**
+ * Parses the types in a trace's header, which use Apalache's Type System 1.2: `Set(Int)`,
+ * `Some(Int) | None(UNIT)`.
+ */
 import { TlaError } from '../../checker/index.ts';
 import { Scanner } from './scanner.ts';
 
@@ -12,7 +15,10 @@ export type ApalacheType =
   | { readonly k: 'set' | 'seq'; readonly of: ApalacheType }
   | { readonly k: 'tuple'; readonly items: readonly ApalacheType[] }
   | { readonly k: 'fn'; readonly key: ApalacheType; readonly value: ApalacheType }
-  /** `partial` marks the old record syntax `[a: Int]`, whose values may lack fields. Values of `{ a: Int }` have every field. */
+  /**
+   * `partial` marks the old record syntax `[a: Int]`, whose values may lack fields. Values of
+   * `{ a: Int }` have every field.
+   */
   | {
       readonly k: 'record';
       readonly partial: boolean;
@@ -20,8 +26,16 @@ export type ApalacheType =
       readonly row: string | undefined;
     }
   /** The type of the value for each tag. */
-  | { readonly k: 'variant'; readonly options: ReadonlyMap<string, ApalacheType>; readonly row: string | undefined }
-  | { readonly k: 'operator'; readonly parameters: readonly ApalacheType[]; readonly result: ApalacheType };
+  | {
+      readonly k: 'variant';
+      readonly options: ReadonlyMap<string, ApalacheType>;
+      readonly row: string | undefined;
+    }
+  | {
+      readonly k: 'operator';
+      readonly parameters: readonly ApalacheType[];
+      readonly result: ApalacheType;
+    };
 
 const TOKEN = /\w+|<<|[([{]/y;
 const SORT = /^[A-Z_][A-Z0-9_]*$/;
@@ -39,7 +53,12 @@ export function readType(text: string): ApalacheType {
 
 class TypeReader extends Scanner {
   override fail(): never {
-    throw new TlaError('unsupported', `Apalache writes a type that cannot be read: ${this.text}`, undefined, 'Apalache: type');
+    throw new TlaError(
+      'unsupported',
+      `Apalache writes a type that cannot be read: ${this.text}`,
+      undefined,
+      'Apalache: type',
+    );
   }
 
   /** The function arrow is right-associative. */

@@ -35,9 +35,18 @@ import { refuse } from './scanner.ts';
 import type { ApalacheType } from './types.ts';
 
 /** A JSON value, as `JSON.stringify` takes it. */
-export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
+export type Json =
+  | null
+  | boolean
+  | number
+  | string
+  | readonly Json[]
+  | { readonly [key: string]: Json };
 
-/** A boolean, integer or string as itself, and a model value as its name. Undefined for any other value. */
+/**
+ * A boolean, integer or string as itself, and a model value as its name. Undefined for any other
+ * value.
+ */
 export function scalarOf(heap: Heap, id: Id): boolean | number | string | undefined {
   switch (heap.kind(id)) {
     case K_BOOL:
@@ -64,22 +73,30 @@ export function functionEntries(heap: Heap, f: Id): readonly (readonly [key: Id,
   return heap.shapeFields(heap.domain(f)).map((key, i) => [key, heap.fnValue(f, i)]);
 }
 
-export function recordEntries(heap: Heap, record: Id): readonly (readonly [name: string, value: Id])[] {
-  return heap.shapeFields(heap.domain(record)).map((name, i) => [heap.strVal(name), heap.fnValue(record, i)]);
+export function recordEntries(
+  heap: Heap,
+  record: Id,
+): readonly (readonly [name: string, value: Id])[] {
+  return heap
+    .shapeFields(heap.domain(record))
+    .map((name, i) => [heap.strVal(name), heap.fnValue(record, i)]);
 }
 
 /** Converts a TLA+ value to ITF. */
 export function encodeValue(heap: Heap, id: Id): Json {
   const scalar = scalarOf(heap, id);
-  if (scalar !== undefined) return typeof scalar === 'number' ? { '#bigint': String(scalar) } : scalar;
+  if (scalar !== undefined)
+    return typeof scalar === 'number' ? { '#bigint': String(scalar) } : scalar;
   const encode = (part: Id): Json => encodeValue(heap, part);
   const kind = heap.kind(id);
   if (kind === K_SEQ) return sequenceItems(heap, id).map(encode);
   if (kind === K_SET) return { '#set': elementsOf(heap, id).map(encode) };
-  if (kind !== K_REC && kind !== K_FN) return heap.isEnumerable(id) ? encode(heap.norm(id)) : { '#unserializable': heap.toText(id) };
+  if (kind !== K_REC && kind !== K_FN)
+    return heap.isEnumerable(id) ? encode(heap.norm(id)) : { '#unserializable': heap.toText(id) };
   const fields = kind === K_REC ? recordEntries(heap, id) : undefined;
   // An object with a key that starts with # would be read as one of the special forms.
-  if (fields?.every(([name]) => !name.startsWith('#'))) return Object.fromEntries(fields.map(([name, value]) => [name, encode(value)]));
+  if (fields?.every(([name]) => !name.startsWith('#')))
+    return Object.fromEntries(fields.map(([name, value]) => [name, encode(value)]));
   return { '#map': functionEntries(heap, id).map((entry) => entry.map(encode)) };
 }
 
@@ -97,7 +114,10 @@ export interface DecodeContext {
 /** The type of a value, or undefined if the trace does not declare it. */
 type MaybeType = ApalacheType | undefined;
 
-/** Converts ITF to a TLA+ value. @throws TlaError `usage`, with the position, if the JSON is not a valid value */
+/**
+ * Converts ITF to a TLA+ value.
+ * @throws TlaError `usage`, with the position, if the JSON is not a valid value
+ */
 export function decodeValue(context: DecodeContext, node: JsonNode, type?: ApalacheType): Id {
   switch (node.kind) {
     case 'null':
@@ -115,15 +135,23 @@ export function decodeValue(context: DecodeContext, node: JsonNode, type?: Apala
   }
 }
 
-/** Decodes a string or a model value. Apalache writes a value of the uninterpreted type T as `name_OF_T`. */
-export function decodeName(heap: Heap, modelValues: ReadonlySet<string> | undefined, text: string): Id {
+/**
+ * Decodes a string or a model value. Apalache writes a value of the uninterpreted type T as
+ * `name_OF_T`.
+ */
+export function decodeName(
+  heap: Heap,
+  modelValues: ReadonlySet<string> | undefined,
+  text: string,
+): Id {
   if (modelValues?.has(text) === true) return heap.model(text);
   const [, name = ''] = /^(.+)_OF_[A-Z][A-Z0-9_]*$/.exec(text) ?? [];
   return modelValues?.has(name) === true ? heap.model(name) : heap.str(text);
 }
 
 export function digitsOf(source: Source, node: JsonNode): string {
-  if (node.kind !== 'string' && node.kind !== 'number') return refuse(source, node, '"#bigint" needs a string of digits');
+  if (node.kind !== 'string' && node.kind !== 'number')
+    return refuse(source, node, '"#bigint" needs a string of digits');
   const text = node.kind === 'string' ? node.value : node.text;
   return /^-?\d+$/.test(text) ? text : refuse(source, node, `${text} is not an integer`);
 }
@@ -131,10 +159,16 @@ export function digitsOf(source: Source, node: JsonNode): string {
 /** @param text the digits of an integer at `node` @throws TlaError `usage` if it is too large */
 export function int32Of(source: Source, node: { readonly at: number }, text: string): number {
   const n = Number(text);
-  return (n | 0) === n ? n : refuse(source, node, `the integer ${text} does not fit into 32 bits, TLC's range`);
+  return (n | 0) === n
+    ? n
+    : refuse(source, node, `the integer ${text} does not fit into 32 bits, TLC's range`);
 }
 
-function decodeItems(context: DecodeContext, items: readonly JsonNode[], type: MaybeType): readonly Id[] {
+function decodeItems(
+  context: DecodeContext,
+  items: readonly JsonNode[],
+  type: MaybeType,
+): readonly Id[] {
   return items.map((item, i) => decodeValue(context, item, itemType(type, i)));
 }
 
@@ -147,14 +181,20 @@ function itemType(type: MaybeType, index: number): MaybeType {
 type ObjectNode = Extract<JsonNode, { kind: 'object' }>;
 
 /** The key and the value of a form such as `{"#set": [...]}`. Undefined for a record. */
-export function specialOf(source: Source, node: ObjectNode): readonly [string, JsonNode] | undefined {
+export function specialOf(
+  source: Source,
+  node: ObjectNode,
+): readonly [string, JsonNode] | undefined {
   const special = [...node.entries].find(([key]) => key.startsWith('#'));
-  return special && node.entries.size > 1 ? refuse(source, node, `"${special[0]}" must be the only key of its object`) : special;
+  return special && node.entries.size > 1
+    ? refuse(source, node, `"${special[0]}" must be the only key of its object`)
+    : special;
 }
 
 function decodeObject(context: DecodeContext, node: ObjectNode, type: MaybeType): Id {
   const special = specialOf(context, node);
-  if (special === undefined) return decodeVariant(context, node, type) ?? decodeRecord(context, node, type);
+  if (special === undefined)
+    return decodeVariant(context, node, type) ?? decodeRecord(context, node, type);
   const [key, value] = special;
   switch (key) {
     case '#bigint':
@@ -172,7 +212,11 @@ function decodeObject(context: DecodeContext, node: ObjectNode, type: MaybeType)
 
 export function refuseForm(source: Source, key: string, value: JsonNode): never {
   if (key === '#unserializable')
-    return refuse(source, value, 'a value that the writer of the trace could not serialize ("#unserializable")');
+    return refuse(
+      source,
+      value,
+      'a value that the writer of the trace could not serialize ("#unserializable")',
+    );
   return refuse(source, value, `"${key}" is not a form of the Informal Trace Format`);
 }
 
@@ -180,10 +224,15 @@ export function listOf(context: Source, key: string, node: JsonNode): readonly J
   return node.kind === 'array' ? node.items : refuse(context, node, `"${key}" needs an array`);
 }
 
-export function pairsOf(source: Source, node: JsonNode): readonly (readonly [JsonNode, JsonNode])[] {
+export function pairsOf(
+  source: Source,
+  node: JsonNode,
+): readonly (readonly [JsonNode, JsonNode])[] {
   return listOf(source, '#map', node).map((pair) => {
     const [key, value, more] = pair.kind === 'array' ? pair.items : [];
-    return key && value && !more ? [key, value] : refuse(source, pair, '"#map" needs an array of pairs [key, value]');
+    return key && value && !more
+      ? [key, value]
+      : refuse(source, pair, '"#map" needs an array of pairs [key, value]');
   });
 }
 
@@ -193,23 +242,39 @@ function decodeMap(context: DecodeContext, node: JsonNode, type: MaybeType): Id 
   const values = new Map<Id, Id>();
   for (const [key, value] of pairsOf(context, node)) {
     const x = decodeValue(context, key, fn?.key);
-    if (values.has(x)) return refuse(context, key, `the key ${heap.toText(x)} occurs twice in this "#map"`);
+    if (values.has(x))
+      return refuse(context, key, `the key ${heap.toText(x)} occurs twice in this "#map"`);
     values.set(x, decodeValue(context, value, fn?.value));
   }
   return functionOf(heap, values);
 }
 
-/** Decodes a variant as a record with a single field named after the tag, as our module Variants represents it. */
-function decodeVariant(context: DecodeContext, { entries }: ObjectNode, type: MaybeType): Id | undefined {
+/**
+ * Decodes a variant as a record with a single field named after the tag, as our module Variants
+ * represents it.
+ */
+function decodeVariant(
+  context: DecodeContext,
+  { entries }: ObjectNode,
+  type: MaybeType,
+): Id | undefined {
   const tag = entries.get('tag');
   const value = entries.get('value');
-  if (type?.k !== 'variant' || entries.size !== 2 || tag?.kind !== 'string' || value === undefined) return undefined;
-  return recordOf(context.heap, new Map([[tag.value, decodeValue(context, value, type.options.get(tag.value))]]));
+  if (type?.k !== 'variant' || entries.size !== 2 || tag?.kind !== 'string' || value === undefined)
+    return undefined;
+  return recordOf(
+    context.heap,
+    new Map([[tag.value, decodeValue(context, value, type.options.get(tag.value))]]),
+  );
 }
 
 function decodeRecord(context: DecodeContext, node: ObjectNode, type: MaybeType): Id {
-  const typeOf = (name: string): MaybeType => (type?.k === 'record' ? type.fields.get(name) : type?.k === 'fn' ? type.value : undefined);
-  const fields = [...node.entries].map(([name, field]): [string, Id] => [name, decodeValue(context, field, typeOf(name))]);
+  const typeOf = (name: string): MaybeType =>
+    type?.k === 'record' ? type.fields.get(name) : type?.k === 'fn' ? type.value : undefined;
+  const fields = [...node.entries].map(([name, field]): [string, Id] => [
+    name,
+    decodeValue(context, field, typeOf(name)),
+  ]);
   return recordOf(context.heap, new Map(fields));
 }
 

@@ -1,22 +1,52 @@
 /** Converts the options of `lockstep check` into a task for TLC or Apalache. */
 
 import { basename } from 'node:path';
-import { type Config, loadModel, orUndefined, parseConfig, usageError } from '../../checker/index.ts';
+import {
+  type Config,
+  loadModel,
+  orUndefined,
+  parseConfig,
+  usageError,
+} from '../../checker/index.ts';
 import type { Answer, ByName, Engine } from '../../engines/index.ts';
 import { amended, openEngine } from '../../engines/index-node.ts';
 import { ENGINE_TITLES, namedSubject, type Overrides } from '../../runner/index.ts';
-import { configurationFile, findModel, type SpecFiles, shownPlace, withShownPlace } from '../../runner/index-node.ts';
+import {
+  configurationFile,
+  findModel,
+  type SpecFiles,
+  shownPlace,
+  withShownPlace,
+} from '../../runner/index-node.ts';
 import { randomShare } from '../../support/index-node.ts';
-import { type CheckFlags, type CheckTask, type Invocation, pickFlags, questionOf, seededCommand } from './question.ts';
+import {
+  type CheckFlags,
+  type CheckTask,
+  type Invocation,
+  pickFlags,
+  questionOf,
+  seededCommand,
+} from './question.ts';
 
 /** The options that Apalache takes directly. With any of them, it needs no configuration. */
-const BY_NAME = ['cinit', 'init', 'next', 'inv', 'features'] as const satisfies readonly (keyof ByName)[];
+const BY_NAME = [
+  'cinit',
+  'init',
+  'next',
+  'inv',
+  'features',
+] as const satisfies readonly (keyof ByName)[];
 
 /** Finds the model and opens the engine. @throws TlaError `usage`; EngineFailure */
-export async function externalTask({ cwd, argv }: Invocation, spec: string, given: CheckFlags): Promise<CheckTask> {
+export async function externalTask(
+  { cwd, argv }: Invocation,
+  spec: string,
+  given: CheckFlags,
+): Promise<CheckTask> {
   const symbolic = given.engine === 'apalache';
   const { invariant, inv = invariant } = given;
-  const flags = inv === undefined ? given : { ...given, inv: [...new Set([...inv, ...(invariant ?? [])])] };
+  const flags =
+    inv === undefined ? given : { ...given, inv: [...new Set([...inv, ...(invariant ?? [])])] };
   // Overrides go into a configuration file, except for those that Apalache takes as options.
   const { spec: specification, property, constant, config, library } = flags;
   const byName = pickFlags(flags, BY_NAME);
@@ -26,7 +56,8 @@ export async function externalTask({ cwd, argv }: Invocation, spec: string, give
   const { files, remove } = configurationFile(cwd, findModel(cwd, argv, spec, options), parts);
   try {
     const opened = await openEngine(flags.engine, process.env, byName);
-    if ('why' in opened) throw usageError(`${ENGINE_TITLES[flags.engine]} is not available: ${opened.why}`);
+    if ('why' in opened)
+      throw usageError(`${ENGINE_TITLES[flags.engine]} is not available: ${opened.why}`);
     refuseBeyond(opened.engine, flags);
     const { engine } = opened;
     const random = randomShare(flags.simulate ?? 0, flags.seed, undefined);
@@ -35,10 +66,16 @@ export async function externalTask({ cwd, argv }: Invocation, spec: string, give
     const parsed = orUndefined(() => amended(parseConfig(files.config), flags));
     const said = symbolic && parsed !== undefined ? asApalacheReads(parsed) : parsed;
     return {
-      engine: { ...engine, check: async (asked) => withShownPlaces(cwd, await engine.check(asked)) },
+      engine: {
+        ...engine,
+        check: async (asked) => withShownPlaces(cwd, await engine.check(asked)),
+      },
       question,
       files,
-      subject: namedSubject(basename(files.spec.path, '.tla'), files, said, { steps: simulate?.depth, deadlock: flags.deadlock }),
+      subject: namedSubject(basename(files.spec.path, '.tla'), files, said, {
+        steps: simulate?.depth,
+        deadlock: flags.deadlock,
+      }),
       command: seededCommand(argv, random.seed, simulate !== undefined),
       // Neither engine mentions a value for an unknown name. Only TLC evaluates _PERIODIC.
       warnings: configWarnings(files).filter((text) => symbolic || !text.includes('_PERIODIC')),
@@ -56,14 +93,21 @@ function configWarnings({ spec, config, read }: SpecFiles): readonly string[] {
 
 /** Apalache defaults to Init and Next, and applies no constraint or reduction. */
 function asApalacheReads(config: Config): Config {
-  const behaving = config.specification === undefined && config.init === undefined ? amended(config, { init: 'Init' }) : config;
+  const behaving =
+    config.specification === undefined && config.init === undefined
+      ? amended(config, { init: 'Init' })
+      : config;
   return { ...behaving, constraints: [], actionConstraints: [], symmetry: [], view: undefined };
 }
 
 /** Rewrites the paths in an answer as the user would type them. */
 function withShownPlaces(cwd: string, { error, reasons, ...answer }: Answer): Answer {
   const shown = reasons?.map((reason) => ({ ...reason, loc: shownPlace(cwd, reason.loc) }));
-  return { ...answer, error: error && withShownPlace(cwd, error), ...(shown === undefined ? {} : { reasons: shown }) };
+  return {
+    ...answer,
+    error: error && withShownPlace(cwd, error),
+    ...(shown === undefined ? {} : { reasons: shown }),
+  };
 }
 
 /** Rejects options that the engine does not support. @throws TlaError `usage` */
@@ -72,8 +116,11 @@ function refuseBeyond({ name, capabilities }: Engine, flags: CheckFlags): void {
   if (flags.length !== undefined && capabilities.check === 'exhaustive')
     throw usageError(`--length: ${title} checks behaviours of any length`);
   if (flags.maxDepth !== undefined && capabilities.check === 'exhaustive')
-    throw usageError(`--max-depth: ${title} cannot stop at a depth; bound the model with a CONSTRAINT, or the time with --time-limit`);
-  if (flags.simulate !== undefined && !capabilities.simulate) throw usageError(`--simulate: ${title} does not support random behaviours`);
+    throw usageError(
+      `--max-depth: ${title} cannot stop at a depth; bound the model with a CONSTRAINT, or the time with --time-limit`,
+    );
+  if (flags.simulate !== undefined && !capabilities.simulate)
+    throw usageError(`--simulate: ${title} does not support random behaviours`);
   if (flags.coverage === true && !capabilities.coverage)
     throw usageError(`--coverage: ${title} does not count how often actions are taken`);
 }

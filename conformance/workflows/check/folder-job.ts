@@ -1,4 +1,7 @@
-/** Checks one model of `lockstep check FOLDER` in a thread, and compares its result with the expected one. */
+/**
+ * Checks one model of `lockstep check FOLDER` in a thread, and compares its result with the
+ * expected one.
+ */
 
 import { basename } from 'node:path';
 import { type AuditSummary, exitCodeOf, TlaError } from '../../checker/index.ts';
@@ -28,7 +31,10 @@ import type { CheckFlags, CheckTask, Invocation } from './question.ts';
 import { checkTask, taskInputs } from './task.ts';
 import { vacuityOfModel, type Warning } from './vacuity.ts';
 
-/** The result of one configuration. It is plain data, because it travels between threads and between machines. */
+/**
+ * The result of one configuration. It is plain data, because it travels between threads and between
+ * machines.
+ */
 export interface Row {
   readonly config: string;
   /** Undefined if the module or the expectation could not be determined. */
@@ -37,7 +43,9 @@ export interface Row {
   readonly status: 'passed' | 'unexpected' | 'error' | 'incomplete' | 'vacuous';
   /** The verdict in the words of an `expect` comment, if the check reached one. */
   readonly found?: string;
-  /** Whether the limits in the configuration left states unchecked, so that a pass proves nothing. */
+  /**
+   * Whether the limits in the configuration left states unchecked, so that a pass proves nothing.
+   */
   readonly isSimulated?: true;
   readonly isCutShort?: true;
   readonly counts: Counts;
@@ -47,11 +55,18 @@ export interface Row {
   /** The reason why the status is not `passed`. */
   readonly problem?: Problem;
   readonly warnings: readonly Warning[];
-  /** The checks that a passing model did not finish, because its search stopped at the expected verdict. */
+  /**
+   * The checks that a passing model did not finish, because its search stopped at the expected
+   * verdict.
+   */
   readonly unchecked?: readonly string[] | undefined;
   readonly testedParts?: readonly string[] | undefined;
-  /** The parts of properties that this model leaves untested, each with configurations that test it. */
-  readonly testedElsewhere?: readonly (Pick<Problem, 'message' | 'places'> & { readonly by: readonly string[] })[];
+  /**
+   * The parts of properties that this model leaves untested, each with configurations that test it.
+   */
+  readonly testedElsewhere?: readonly (Pick<Problem, 'message' | 'places'> & {
+    readonly by: readonly string[];
+  })[];
   /** The command that checks only this model. */
   readonly command?: string;
   /** Set if the model holds, but the check for deadlocks is turned off. */
@@ -61,7 +76,10 @@ export interface Row {
   /** Set if the row came from `--cache`. `notCached` says why it could not be stored there. */
   readonly cached?: true;
   readonly notCached?: string | undefined;
-  /** For a model that did not pass: the document that `check --json` prints, and the diagram of its counterexample. */
+  /**
+   * For a model that did not pass: the document that `check --json` prints, and the diagram of its
+   * counterexample.
+   */
   readonly document?: object;
   readonly ways?: Exhibits['ways'];
 }
@@ -75,21 +93,38 @@ export interface FolderJob extends Invocation {
 }
 
 /** Presents an answer as the check of a single model does. */
-type Presenter = (answer: Answer, task: CheckTask) => { readonly report: Report; readonly document: object };
+type Presenter = (
+  answer: Answer,
+  task: CheckTask,
+) => { readonly report: Report; readonly document: object };
 
-/** A model that is known to have fewer states is checked faster without learning a layout for them. */
+/**
+ * A model that is known to have fewer states is checked faster without learning a layout for them.
+ */
 const FEW_STATES = 4000;
 
 /** Replaces the verdict `holds` if only some states were checked. */
 const NO_VIOLATION = 'no violation';
 
-export async function checkFolderJob(job: FolderJob, { progress }: JobContext<number>, present: Presenter): Promise<Row> {
+export async function checkFolderJob(
+  job: FolderJob,
+  { progress }: JobContext<number>,
+  present: Presenter,
+): Promise<Row> {
   const { cwd, model, flags, argv } = job;
   try {
-    const task = await checkTask(job, model.spec, { ...flags, ...limitFlags(model), config: model.config }, loadSharedModel);
+    const task = await checkTask(
+      job,
+      model.spec,
+      { ...flags, ...limitFlags(model), config: model.config },
+      loadSharedModel,
+    );
     refuseImpossible(model.expectation, task.subject, model.loc);
     let notCached: string | undefined;
-    const cache = job.cache === undefined ? undefined : new ResultCache(cwd, job.cache, (why) => (notCached = why));
+    const cache =
+      job.cache === undefined
+        ? undefined
+        : new ResultCache(cwd, job.cache, (why) => (notCached = why));
     const entry = cache?.entry<Row>(['check folder', model, argv], ...taskInputs(cwd, task));
     if (entry?.found !== undefined) return entry.found;
     const deadline = new Deadline(model);
@@ -104,7 +139,13 @@ export async function checkFolderJob(job: FolderJob, { progress }: JobContext<nu
       },
       interrupted: () => deadline.isReached,
     });
-    const row = rowOf(job, task, answer, present, deadline.isReached && answer.verdict === 'incomplete');
+    const row = rowOf(
+      job,
+      task,
+      answer,
+      present,
+      deadline.isReached && answer.verdict === 'incomplete',
+    );
     // The next run may get further in the same time.
     if (row.status === 'passed' && row.isCutShort !== true) entry?.keep(row);
     return { ...row, notCached };
@@ -112,20 +153,51 @@ export async function checkFolderJob(job: FolderJob, { progress }: JobContext<nu
     if (!(error instanceof TlaError)) throw error;
     const advice = `. The module ${basename(model.spec, '.tla')} is a guess; to use another one, add the comment \\* module: NAME`;
     const isMisfit = model.isGuessed && error.errorClass === 'config' && error.loc !== model.loc;
-    return { ...errorRow(model.config, isMisfit ? new TlaError('config', error.message + advice, error.loc) : error), ...about(job) };
+    return {
+      ...errorRow(
+        model.config,
+        isMisfit ? new TlaError('config', error.message + advice, error.loc) : error,
+      ),
+      ...about(job),
+    };
   }
 }
 
 /** The part of a row that is known before the check. */
-export function about({ model, argv }: FolderJob): Pick<Row, 'config' | 'spec' | 'expected' | 'command'> {
-  return { config: model.config, spec: model.spec, expected: expectationText(model.expectation), command: shellLine(argv) };
+export function about({
+  model,
+  argv,
+}: FolderJob): Pick<Row, 'config' | 'spec' | 'expected' | 'command'> {
+  return {
+    config: model.config,
+    spec: model.spec,
+    expected: expectationText(model.expectation),
+    command: shellLine(argv),
+  };
 }
 
 export function errorRow(config: string, error: TlaError): Row {
   const { errorClass, message, loc } = error;
-  const places = [...(loc === undefined ? [] : [placeAt(loc)]), ...(loc?.source.path === config ? [] : [{ file: config, line: 1 }])];
-  const problem = { rule: errorClass, message, places, trace: [], details: loc === undefined ? '' : error.render() };
-  return { config, status: 'error', counts: {}, seconds: 0, exit: exitCodeOf(errorClass), problem, warnings: [] };
+  const places = [
+    ...(loc === undefined ? [] : [placeAt(loc)]),
+    ...(loc?.source.path === config ? [] : [{ file: config, line: 1 }]),
+  ];
+  const problem = {
+    rule: errorClass,
+    message,
+    places,
+    trace: [],
+    details: loc === undefined ? '' : error.render(),
+  };
+  return {
+    config,
+    status: 'error',
+    counts: {},
+    seconds: 0,
+    exit: exitCodeOf(errorClass),
+    problem,
+    warnings: [],
+  };
 }
 
 /** The advice for a violation in a model that states no expectation. */
@@ -136,36 +208,64 @@ function adviceFor({ found }: Row): string {
     : `If the model exists to show this violation, and need not check anything else, ${comment}`;
 }
 
-function rowOf(job: FolderJob, task: CheckTask, answer: Answer, present: Presenter, isCutShort: boolean): Row {
+function rowOf(
+  job: FolderJob,
+  task: CheckTask,
+  answer: Answer,
+  present: Presenter,
+  isCutShort: boolean,
+): Row {
   const { subject, command, warnings: before } = task;
   const { expectation, counts: recorded, loc, config } = job.model;
   const comment: Place = loc === undefined ? { file: config, line: 1 } : placeAt(loc);
-  const remark = (rule: Problem['rule'], message: string): Problem => ({ rule, message, places: [comment], trace: [], details: '' });
+  const remark = (rule: Problem['rule'], message: string): Problem => ({
+    rule,
+    message,
+    places: [comment],
+    trace: [],
+    details: '',
+  });
   const found = verdictOf(answer);
   const counts = countsOf(answer);
-  const isSimulated = job.model.limits.simulate !== undefined && (isCutShort || found?.verdict === 'holds');
+  const isSimulated =
+    job.model.limits.simulate !== undefined && (isCutShort || found?.verdict === 'holds');
   const isMissed = isSimulated && expectation.verdict !== 'holds';
   const wrong = isMissed
     ? `expected "${briefText(expectation)}", but no random behaviour shows that`
     : found && (wrongVerdict(expectation, found) ?? wrongCounts(recorded, counts));
   const vacuity = vacuityOfModel(job.model, answer, subject);
   const row: Row = {
-    ...{ ...about(job), command, counts, seconds: 0, bounds: subject.bounds, audit: answer.search?.audit },
+    ...{
+      ...about(job),
+      command,
+      counts,
+      seconds: 0,
+      bounds: subject.bounds,
+      audit: answer.search?.audit,
+    },
     ...(found && { found: briefText(found) }),
     ...(isSimulated && { isSimulated, found: NO_VIOLATION }),
     ...(found?.verdict === 'holds' && allowsDeadlock(subject) && { allowsDeadlock: true }),
     status: 'passed',
-    warnings: [...[...before, ...(answer.warnings ?? [])].map((message) => remark('config', message)), ...vacuity],
+    warnings: [
+      ...[...before, ...(answer.warnings ?? [])].map((message) => remark('config', message)),
+      ...vacuity,
+    ],
   };
   if (isCutShort) return { ...row, isCutShort, found: NO_VIOLATION };
   if (found !== undefined && wrong === undefined)
-    return { ...row, testedParts: answer.search?.testedParts, unchecked: uncheckedAfter(found, subject) };
+    return {
+      ...row,
+      testedParts: answer.search?.testedParts,
+      unchecked: uncheckedAfter(found, subject),
+    };
   const { report, document } = present(answer, task);
   const cause = problemsOf(report).find(({ isNoted }) => !isNoted)?.problem;
   const failed = { ...row, document, ways: report.exhibits?.().ways ?? [] };
   if (wrong !== undefined) {
     // If only the counts differ, the violation itself is the expected one.
-    const violation = found !== undefined && wrongVerdict(expectation, found) !== undefined ? cause : undefined;
+    const violation =
+      found !== undefined && wrongVerdict(expectation, found) !== undefined ? cause : undefined;
     const problem = violation && {
       ...violation,
       message: job.model.isStated ? wrong : `${wrong}. ${adviceFor(row)}`,
@@ -175,7 +275,14 @@ function rowOf(job: FolderJob, task: CheckTask, answer: Answer, present: Present
     return { ...failed, status: 'unexpected', problem: problem ?? remark('unexpected', wrong) };
   }
   const problem =
-    cause === undefined ? remark('incomplete', 'the check gave no verdict') : { ...cause, places: [...cause.places, comment] };
+    cause === undefined
+      ? remark('incomplete', 'the check gave no verdict')
+      : { ...cause, places: [...cause.places, comment] };
   if (answer.verdict === 'incomplete') return { ...failed, status: 'incomplete', problem };
-  return { ...failed, status: 'error', exit: exitCodeOf(answer.error?.errorClass ?? 'evaluation'), problem };
+  return {
+    ...failed,
+    status: 'error',
+    exit: exitCodeOf(answer.error?.errorClass ?? 'evaluation'),
+    problem,
+  };
 }

@@ -5,7 +5,13 @@ import { setFlagsFromString } from 'node:v8';
 import type { Mark } from '../../runner/index.ts';
 import { type ConfigModel, modelsBelow } from '../../runner/index-node.ts';
 import { grouped, INTERRUPTED, stopwatch } from '../../support/index.ts';
-import { type Ending, OPTIMIZE_LATER_STILL, type PoolOptions, type PoolWorker, runInPool } from '../../support/index-node.ts';
+import {
+  type Ending,
+  OPTIMIZE_LATER_STILL,
+  type PoolOptions,
+  type PoolWorker,
+  runInPool,
+} from '../../support/index-node.ts';
 import { about, type FolderJob, type Row } from './folder-job.ts';
 import { PAST_DEADLOCK, pastDeadlockJob, withPastDeadlock } from './past-deadlock.ts';
 import type { CheckFlags } from './question.ts';
@@ -20,13 +26,26 @@ export interface FolderPlan extends ReturnType<typeof modelsBelow> {
 /** The plan's `models` are those to check, the largest first. */
 export function planFolder(cwd: string, folder: string, { include }: CheckFlags): FolderPlan {
   const found = modelsBelow(cwd, folder);
-  const isLeftOut = (mark: Mark | undefined): mark is Mark => mark !== undefined && mark !== include && include !== 'all';
-  const models = found.models.filter(({ mark }) => !isLeftOut(mark)).sort((a, b) => cost(b) - cost(a));
-  const leftOut = [...found.models, ...found.unusable].flatMap(({ config, mark }) => (isLeftOut(mark) ? [{ config, mark }] : []));
-  return { ...found, models, leftOut, unusable: found.unusable.filter(({ mark }) => !isLeftOut(mark)) };
+  const isLeftOut = (mark: Mark | undefined): mark is Mark =>
+    mark !== undefined && mark !== include && include !== 'all';
+  const models = found.models
+    .filter(({ mark }) => !isLeftOut(mark))
+    .sort((a, b) => cost(b) - cost(a));
+  const leftOut = [...found.models, ...found.unusable].flatMap(({ config, mark }) =>
+    isLeftOut(mark) ? [{ config, mark }] : [],
+  );
+  return {
+    ...found,
+    models,
+    leftOut,
+    unusable: found.unusable.filter(({ mark }) => !isLeftOut(mark)),
+  };
 }
 
-/** Models of about the same size keep their order, so that a thread meets the models of one module together and resolves it once. */
+/**
+ * Models of about the same size keep their order, so that a thread meets the models of one module
+ * together and resolves it once.
+ */
 function cost({ counts: { generated }, mark }: ConfigModel): number {
   if (generated === undefined) return mark === undefined ? 0 : Number.MAX_SAFE_INTEGER;
   return generated < 100_000 ? 0 : generated;
@@ -41,11 +60,20 @@ export interface FolderProgress {
 type FolderWorker = PoolWorker<FolderJob, number, Row>;
 
 /** Adds a row to `progress` for each job. */
-export async function runFolder(jobs: readonly FolderJob[], pool: PoolOptions, flags: CheckFlags, progress: FolderProgress): Promise<void> {
+export async function runFolder(
+  jobs: readonly FolderJob[],
+  pool: PoolOptions,
+  flags: CheckFlags,
+  progress: FolderProgress,
+): Promise<void> {
   const { rows, running } = progress;
   const isOutOfMemory = memoryLimit(running, flags.memory);
   setFlagsFromString(OPTIMIZE_LATER_STILL);
-  const search = async (worker: FolderWorker, job: FolderJob, defaultSeconds: number): Promise<Row> => {
+  const search = async (
+    worker: FolderWorker,
+    job: FolderJob,
+    defaultSeconds: number,
+  ): Promise<Row> => {
     const seconds = flags.timeLimit ?? defaultSeconds;
     const elapsed = stopwatch();
     running.set(job, 0);
@@ -63,9 +91,18 @@ export async function runFolder(jobs: readonly FolderJob[], pool: PoolOptions, f
   await runInPool(jobs, pool, async (worker: FolderWorker, job) => {
     // A model with its own time limit stops itself, unless an evaluation hangs.
     const seconds = DEFAULT_SECONDS + (job.model.limits.timeLimit ?? 0);
-    const row = await search(worker, job, job.model.mark === 'slow' ? Number.POSITIVE_INFINITY : seconds);
-    const isExpectedDeadlock = row.status === 'passed' && job.model.expectation.verdict === 'deadlock';
-    rows.push(isExpectedDeadlock ? withPastDeadlock(row, await search(worker, pastDeadlockJob(job), PAST_DEADLOCK.seconds)) : row);
+    const row = await search(
+      worker,
+      job,
+      job.model.mark === 'slow' ? Number.POSITIVE_INFINITY : seconds,
+    );
+    const isExpectedDeadlock =
+      row.status === 'passed' && job.model.expectation.verdict === 'deadlock';
+    rows.push(
+      isExpectedDeadlock
+        ? withPastDeadlock(row, await search(worker, pastDeadlockJob(job), PAST_DEADLOCK.seconds))
+        : row,
+    );
   });
 }
 
@@ -74,24 +111,39 @@ const NO_TIME = 'stopped at the time limit';
 
 /** Whether the run's limit of time or memory stopped the model. */
 export function wasTooLarge({ problem }: Row): boolean {
-  return problem !== undefined && (problem.message === NO_MEMORY || problem.message.startsWith(NO_TIME));
+  return (
+    problem !== undefined && (problem.message === NO_MEMORY || problem.message.startsWith(NO_TIME))
+  );
 }
 
-/** Returns a test that picks the job with the most states once the process uses too much memory, by default three quarters of the machine's. */
-function memoryLimit(running: ReadonlyMap<FolderJob, number>, given: number | undefined): (job: FolderJob) => boolean {
-  const bytes = given ?? 0.75 * Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
+/**
+ * Returns a test that picks the job with the most states once the process uses too much memory, by
+ * default three quarters of the machine's.
+ */
+function memoryLimit(
+  running: ReadonlyMap<FolderJob, number>,
+  given: number | undefined,
+): (job: FolderJob) => boolean {
+  const bytes =
+    given ?? 0.75 * Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
   let picked: FolderJob | undefined;
   return (job) => {
     // The previous pick keeps its memory until its thread has ended.
     if (picked !== undefined && running.has(picked)) return false;
-    if (running.get(job) === Math.max(...running.values()) && process.memoryUsage.rss() > bytes) picked = job;
+    if (running.get(job) === Math.max(...running.values()) && process.memoryUsage.rss() > bytes)
+      picked = job;
     return picked === job;
   };
 }
 
 function rowOf(job: FolderJob, ending: Ending<Row>, states: number): Row {
   if (ending.k === 'done') return ending.answer;
-  const row = { ...about(job), counts: states === 0 ? {} : { distinct: states }, seconds: 0, warnings: [] };
+  const row = {
+    ...about(job),
+    counts: states === 0 ? {} : { distinct: states },
+    seconds: 0,
+    warnings: [],
+  };
   const problem = { places: [{ file: job.model.config, line: 1 }], trace: [], details: '' };
   if (ending.k === 'crash' || ending.k === 'threw' || ending.k === 'outside') {
     const message = `internal error: ${ending.message}`;
@@ -101,9 +153,14 @@ function rowOf(job: FolderJob, ending: Ending<Row>, states: number): Row {
   return { ...row, status: 'incomplete', problem: { ...problem, rule: 'incomplete', message } };
 }
 
-/** Sets aside the warnings about parts that another model tests. If `isFailure`, any other vacuity warning fails its model. */
+/**
+ * Sets aside the warnings about parts that another model tests. If `isFailure`, any other vacuity
+ * warning fails its model.
+ */
 export function judgeVacuity(rows: readonly Row[], isFailure: boolean): readonly Row[] {
-  const testers = new Map(rows.flatMap(({ config, testedParts = [] }) => testedParts.map((id) => [id, config] as const)));
+  const testers = new Map(
+    rows.flatMap(({ config, testedParts = [] }) => testedParts.map((id) => [id, config] as const)),
+  );
   return rows.map((row): Row => {
     const covered = row.warnings.filter(({ parts }) => parts?.every((id) => testers.has(id)));
     const testedElsewhere = covered.map(({ message, places, parts = [] }) => ({
@@ -112,8 +169,15 @@ export function judgeVacuity(rows: readonly Row[], isFailure: boolean): readonly
       by: [...new Set(parts.flatMap((id) => testers.get(id) ?? []))],
     }));
     const left = row.warnings.filter((warning) => !covered.includes(warning));
-    const problem = isFailure && row.status === 'passed' ? left.find(({ rule }) => rule === 'vacuity') : undefined;
-    const judged = { ...row, testedElsewhere, warnings: left.filter((warning) => warning !== problem) };
+    const problem =
+      isFailure && row.status === 'passed'
+        ? left.find(({ rule }) => rule === 'vacuity')
+        : undefined;
+    const judged = {
+      ...row,
+      testedElsewhere,
+      warnings: left.filter((warning) => warning !== problem),
+    };
     return problem === undefined ? judged : { ...judged, status: 'vacuous', problem };
   });
 }

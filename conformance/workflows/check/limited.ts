@@ -5,14 +5,19 @@ import type { ConfigModel } from '../../runner/index-node.ts';
 import { DEPTH, stopwatch } from '../../support/index.ts';
 import type { CheckFlags } from './question.ts';
 
-/** A model that should violate a property is incomplete at its time limit, which the engine reports. For any other, see `Deadline`. */
+/**
+ * A model that should violate a property is incomplete at its time limit, which the engine reports.
+ * For any other, see `Deadline`.
+ */
 export function limitFlags({ limits, expectation }: ConfigModel): Partial<CheckFlags> {
   const { timeLimit: _, ...simulation } = limits;
   return expectation.verdict === 'holds' ? simulation : limits;
 }
 
 /** The options that repeat the simulation in a check of a single model. */
-export function simulationWords({ limits: { simulate, depth = DEPTH } }: ConfigModel): readonly string[] {
+export function simulationWords({
+  limits: { simulate, depth = DEPTH },
+}: ConfigModel): readonly string[] {
   return simulate === undefined ? [] : ['--simulate', String(simulate), '--depth', String(depth)];
 }
 

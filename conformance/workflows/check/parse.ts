@@ -1,4 +1,7 @@
-/** Parses modules and resolves their names and levels, as SANY does. It evaluates nothing, and needs no configuration. */
+/**
+ * Parses modules and resolves their names and levels, as SANY does. It evaluates nothing, and needs
+ * no configuration.
+ */
 import { dirname, resolve } from 'node:path';
 import { loadModule, orUndefined, TlaError } from '../../checker/index.ts';
 import { type ConfigModel, findModule, findSpec } from '../../runner/index-node.ts';
@@ -8,7 +11,10 @@ export interface Parsed {
   readonly error?: TlaError;
 }
 
-/** @param models a module may import from the libraries of the models in its folder, and of those that have its folder as a library */
+/**
+ * @param models a module may import from the libraries of the models in its folder, and of those
+ *   that have its folder as a library
+ */
 export function parseEach(
   cwd: string,
   paths: readonly string[],
@@ -20,9 +26,13 @@ export function parseEach(
     ...(orUndefined(() => findSpec(cwd, spec, { config }).libraries) ?? []),
   ]);
   return paths.map((path): Parsed => {
-    const related = searchPaths.filter((folders) => folders.some((folder) => resolve(cwd, folder) === resolve(cwd, dirname(path))));
+    const related = searchPaths.filter((folders) =>
+      folders.some((folder) => resolve(cwd, folder) === resolve(cwd, dirname(path))),
+    );
     try {
-      const { spec, read } = findModule(cwd, path, { library: [...new Set([...given, ...related.flat()])] });
+      const { spec, read } = findModule(cwd, path, {
+        library: [...new Set([...given, ...related.flat()])],
+      });
       loadModule(spec, read);
       return { path };
     } catch (error) {

@@ -11,7 +11,11 @@ import { type Shard, shellLine } from '../../support/index-node.ts';
 export const TLC_PORT = 10_997;
 
 /** The options of `lockstep check`. */
-export interface CheckFlags extends SpecOptions, ByName, Overrides, Pick<Question, 'maxStates' | 'maxDepth' | 'memory' | 'seed' | 'audit'> {
+export interface CheckFlags
+  extends SpecOptions,
+    ByName,
+    Overrides,
+    Pick<Question, 'maxStates' | 'maxDepth' | 'memory' | 'seed' | 'audit'> {
   readonly engine: EngineName;
   /** For Apalache, the maximum number of steps in a behaviour. */
   readonly length?: number;
@@ -73,26 +77,51 @@ export interface Invocation {
 }
 
 /** Copies those of the named options that are set. */
-export function pickFlags<K extends keyof CheckFlags>(flags: CheckFlags, names: readonly K[]): Partial<Pick<CheckFlags, K>> {
+export function pickFlags<K extends keyof CheckFlags>(
+  flags: CheckFlags,
+  names: readonly K[],
+): Partial<Pick<CheckFlags, K>> {
   const picked: Partial<Pick<CheckFlags, K>> = {};
   for (const name of names) if (flags[name] !== undefined) picked[name] = flags[name];
   return picked;
 }
 
-/** The command has already refused the options that its engine lacks. @param runs this machine's share of the random behaviours */
-export function questionOf(cwd: string, files: SpecFiles, flags: CheckFlags, { runs, seed }: { runs: number; seed: number }): Question {
+/**
+ * The command has already refused the options that its engine lacks.
+ * @param runs this machine's share of the random behaviours
+ */
+export function questionOf(
+  cwd: string,
+  files: SpecFiles,
+  flags: CheckFlags,
+  { runs, seed }: { runs: number; seed: number },
+): Question {
   const { depth = DEPTH, rare, guided, traceOut, checkpoint, maxDepth = flags.length } = flags;
   const folder = traceOut === undefined ? {} : { folder: resolve(cwd, traceOut) };
   return {
     spec: resolve(cwd, files.spec.path),
     config: resolve(cwd, files.config.path),
     libraries: files.libraries.map((path) => resolve(cwd, path)),
-    ...pickFlags(flags, ['workers', 'seed', 'coverage', 'audit', 'maxStates', 'memory', 'timeLimit']),
+    ...pickFlags(flags, [
+      'workers',
+      'seed',
+      'coverage',
+      'audit',
+      'maxStates',
+      'memory',
+      'timeLimit',
+    ]),
     ...(flags.deadlock ? {} : { checkDeadlock: false }),
     ...(maxDepth === undefined ? {} : { maxDepth }),
-    ...(checkpoint === undefined ? {} : { checkpoint: { folder: resolve(cwd, checkpoint), resume: flags.resume === true } }),
-    ...(flags.distributed === true ? { distributed: { host: flags.host ?? hostname(), port: flags.port ?? TLC_PORT } } : {}),
-    ...(flags.simulate === undefined ? {} : { simulate: { runs, depth, seed, rare, guided, ...folder } }),
+    ...(checkpoint === undefined
+      ? {}
+      : { checkpoint: { folder: resolve(cwd, checkpoint), resume: flags.resume === true } }),
+    ...(flags.distributed === true
+      ? { distributed: { host: flags.host ?? hostname(), port: flags.port ?? TLC_PORT } }
+      : {}),
+    ...(flags.simulate === undefined
+      ? {}
+      : { simulate: { runs, depth, seed, rare, guided, ...folder } }),
   };
 }
 

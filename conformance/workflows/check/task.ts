@@ -1,20 +1,54 @@
 /** Converts the options of `lockstep check` into a task for an engine. */
 
 import { countedFor, joinsStates, type Model, usesChance } from '../../checker/index.ts';
-import { allowEffects, embeddedEngine, type ModelLoader, makeModel, whyAlone, whyInMemory, whyInOrder } from '../../engines/index-node.ts';
+import {
+  allowEffects,
+  embeddedEngine,
+  type ModelLoader,
+  makeModel,
+  whyAlone,
+  whyInMemory,
+  whyInOrder,
+} from '../../engines/index-node.ts';
 import { refuseMisspelledOverrides, subjectOf } from '../../runner/index.ts';
 import { findModel, modelInputs, recordedStates } from '../../runner/index-node.ts';
-import { buildInputs, checkWritable, type Inputs, inputsOf, randomShare } from '../../support/index-node.ts';
-import { type CheckFlags, type CheckTask, type Invocation, questionOf, seededCommand } from './question.ts';
+import {
+  buildInputs,
+  checkWritable,
+  type Inputs,
+  inputsOf,
+  randomShare,
+} from '../../support/index-node.ts';
+import {
+  type CheckFlags,
+  type CheckTask,
+  type Invocation,
+  questionOf,
+  seededCommand,
+} from './question.ts';
 
 /** Finds the model and opens the engine. @throws TlaError; EngineFailure */
-export async function checkTask({ cwd, argv }: Invocation, spec: string, flags: CheckFlags, load?: ModelLoader): Promise<CheckTask> {
+export async function checkTask(
+  { cwd, argv }: Invocation,
+  spec: string,
+  flags: CheckFlags,
+  load?: ModelLoader,
+): Promise<CheckTask> {
   // The code for TLC and Apalache is only loaded when it is needed.
-  if (flags.engine !== 'embedded') return (await import('./external.ts')).externalTask({ cwd, argv }, spec, flags);
+  if (flags.engine !== 'embedded')
+    return (await import('./external.ts')).externalTask({ cwd, argv }, spec, flags);
   const random = randomShare(flags.simulate ?? 0, flags.seed, flags.shard);
   if (flags.checkpoint !== undefined) checkWritable(cwd, flags.checkpoint);
   const files = findModel(cwd, argv, spec, flags);
-  const read = await makeModel(cwd, files.spec, files.config, files.read, undefined, flags.skipJava, load);
+  const read = await makeModel(
+    cwd,
+    files.spec,
+    files.config,
+    files.read,
+    undefined,
+    flags.skipJava,
+    load,
+  );
   const { model } = read;
   refuseMisspelledOverrides(model, files.config);
   if (flags.allowIo === true) allowEffects(model, cwd);
@@ -22,47 +56,80 @@ export async function checkTask({ cwd, argv }: Invocation, spec: string, flags: 
   const isSearch = flags.simulate === undefined;
   return {
     engine: embeddedEngine(),
-    question: { ...question, model: read, seed: random.seed, coverage: countedFor(flags), vacuity: true },
+    question: {
+      ...question,
+      model: read,
+      seed: random.seed,
+      coverage: countedFor(flags),
+      vacuity: true,
+    },
     files,
     subject: subjectOf(model, files, { steps: question.simulate?.depth, deadlock: flags.deadlock }),
     command: seededCommand(argv, random.seed, !isSearch || usesChance(model)),
-    warnings: [...model.warnings, ...withoutEffect(model, flags), ...(isSearch ? allStatesNeeded(model) : [])],
+    warnings: [
+      ...model.warnings,
+      ...withoutEffect(model, flags),
+      ...(isSearch ? allStatesNeeded(model) : []),
+    ],
     states: isSearch ? recordedStates(cwd, files.config.path) : undefined,
   };
 }
 
 /** The inputs of a task of the embedded engine, with its options. */
 export function taskInputs(cwd: string, { question }: CheckTask): readonly Inputs[] {
-  // The libraries count by the modules that were found in them. A search uses the seed only for random choices, which rule out
-  // the cache, and a simulation has its own copy of the seed.
+  // The libraries count by the modules that were found in them. A search uses the seed only for
+  // random choices, which rule out the cache, and a simulation has its own copy of the seed.
   const { model, libraries: _, seed: __, ...options } = question;
-  return [buildInputs(cwd), inputsOf(cwd, options), model === undefined ? 'another engine checks the model' : modelInputs(model)];
+  return [
+    buildInputs(cwd),
+    inputsOf(cwd, options),
+    model === undefined ? 'another engine checks the model' : modelInputs(model),
+  ];
 }
 
 /** Warnings about options that have no effect on this model. */
-function withoutEffect(model: Model, { workers, memory, checkpoint, simulate, guided, rare = [] }: CheckFlags): readonly string[] {
+function withoutEffect(
+  model: Model,
+  { workers, memory, checkpoint, simulate, guided, rare = [] }: CheckFlags,
+): readonly string[] {
   if (simulate !== undefined) {
-    const inOrder = guided === true ? 'a guided behaviour builds on all earlier ones; use --shard instead' : whyInOrder(model);
+    const inOrder =
+      guided === true
+        ? 'a guided behaviour builds on all earlier ones; use --shard instead'
+        : whyInOrder(model);
     const why = workers > 1 ? inOrder : undefined;
     const unknown = rare.filter((name) => model.module.lookup(name) === undefined);
     return [
-      ...(why === undefined ? [] : [`--workers has no effect: one thread runs the behaviours, because ${why}`]),
-      ...(unknown.length === 0 ? [] : [`--rare names ${unknown.join(', ')}, which module ${model.module.name} does not define`]),
+      ...(why === undefined
+        ? []
+        : [`--workers has no effect: one thread runs the behaviours, because ${why}`]),
+      ...(unknown.length === 0
+        ? []
+        : [
+            `--rare names ${unknown.join(', ')}, which module ${model.module.name} does not define`,
+          ]),
     ];
   }
   const usesDisk = memory !== undefined || checkpoint !== undefined;
   const alone = workers > 1 || usesDisk ? whyAlone(model) : undefined;
   if (alone !== undefined)
-    return [`--workers, --memory and --checkpoint have no effect: one thread checks the model in memory, because ${alone}`];
+    return [
+      `--workers, --memory and --checkpoint have no effect: one thread checks the model in memory, because ${alone}`,
+    ];
   const why = usesDisk ? whyInMemory(model) : undefined;
-  return why === undefined ? [] : [`--memory and --checkpoint have no effect: all states stay in memory, because ${why}`];
+  return why === undefined
+    ? []
+    : [`--memory and --checkpoint have no effect: all states stay in memory, because ${why}`];
 }
 
 /** Warns that liveness needs a second search, without SYMMETRY or VIEW. */
 function allStatesNeeded(model: Model): readonly string[] {
   if (!joinsStates(model)) return [];
-  const names = [model.symmetry && `SYMMETRY ${model.symmetry.name}`, model.view && `VIEW ${model.view.name}`].filter(
-    (n) => n !== undefined,
-  );
-  return [`${names.join(' and ')} can hide violations of temporal properties, so a second search checks these properties on all states`];
+  const names = [
+    model.symmetry && `SYMMETRY ${model.symmetry.name}`,
+    model.view && `VIEW ${model.view.name}`,
+  ].filter((n) => n !== undefined);
+  return [
+    `${names.join(' and ')} can hide violations of temporal properties, so a second search checks these properties on all states`,
+  ];
 }

@@ -7,14 +7,24 @@ import { type ConfigModel, type Problem, placeAt } from '../../runner/index-node
 
 export type Warning = Problem & { readonly parts?: VacuityWarning['parts'] };
 
-/** A warning keeps its `parts` only if another model may make up for it. An `expect vacuous` comment that is wrong gets a warning too. */
-export function vacuityOfModel({ vacuous = [], expectation }: ConfigModel, answer: Answer, subject: Subject): readonly Warning[] {
+/**
+ * A warning keeps its `parts` only if another model may make up for it. An `expect vacuous` comment
+ * that is wrong gets a warning too.
+ */
+export function vacuityOfModel(
+  { vacuous = [], expectation }: ConfigModel,
+  answer: Answer,
+  subject: Subject,
+): readonly Warning[] {
   const found = vacuityOf(answer, subject);
   const isExpected = (name: string): boolean => vacuous.some(({ property }) => property === name);
-  const isVacuous = (name: string): boolean => found.some(({ property, isPartial }) => property === name && isPartial !== true);
-  const isUndecided = expectation.verdict === 'holds' && (answer.verdict !== 'ok' || answer.runs !== undefined);
+  const isVacuous = (name: string): boolean =>
+    found.some(({ property, isPartial }) => property === name && isPartial !== true);
+  const isUndecided =
+    expectation.verdict === 'holds' && (answer.verdict !== 'ok' || answer.runs !== undefined);
   const wrong = isUndecided ? [] : vacuous.filter(({ property }) => !isVacuous(property));
-  const message = 'the comment expects it to hold vacuously, but the model either tests it or does not check it';
+  const message =
+    'the comment expects it to hold vacuously, but the model either tests it or does not check it';
   return [
     ...found.map((warning) => ({
       ...vacuityProblem(warning, subject),
@@ -24,7 +34,10 @@ export function vacuityOfModel({ vacuous = [], expectation }: ConfigModel, answe
   ];
 }
 
-export function vacuityProblem({ property, message, loc }: ReturnType<typeof vacuityOf>[number], subject: Subject): Problem {
+export function vacuityProblem(
+  { property, message, loc }: ReturnType<typeof vacuityOf>[number],
+  subject: Subject,
+): Problem {
   const places = [loc === undefined ? { file: subject.spec, line: 1 } : placeAt(loc)];
   return { rule: 'vacuity', message: `${property}: ${message}`, places, trace: [], details: '' };
 }

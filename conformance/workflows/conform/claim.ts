@@ -4,13 +4,25 @@ import { auditText } from '../../runner/index.ts';
 import { type Colors, cachedText } from '../../runner/index-node.ts';
 import { counted, groupBy, grouped, sumOf } from '../../support/index.ts';
 import { limitClaims } from './limits.ts';
-import { type ConformReport, isWide, type KitReport, type ModelReport, type Task, violationOf } from './model-report.ts';
+import {
+  type ConformReport,
+  isWide,
+  type KitReport,
+  type ModelReport,
+  type Task,
+  violationOf,
+} from './model-report.ts';
 import { beyondText, wideText } from './wide-claim.ts';
 
-/** The word for a model's verdict. A live system that leaves out choices of the specification only refines it. */
+/**
+ * The word for a model's verdict. A live system that leaves out choices of the specification only
+ * refines it.
+ */
 export function wordOf({ relation, result, tracesOnly }: ModelReport): string {
-  if (result.verdict !== 'identical') return result.violation === undefined ? result.verdict : 'violated';
-  if (result.unproved !== undefined || result.wide !== undefined || tracesOnly === true) return 'tested';
+  if (result.verdict !== 'identical')
+    return result.violation === undefined ? result.verdict : 'violated';
+  if (result.unproved !== undefined || result.wide !== undefined || tracesOnly === true)
+    return 'tested';
   return result.choices === undefined ? relation : 'refines';
 }
 
@@ -22,8 +34,12 @@ export function claim(report: ConformReport, colors: Colors): string {
   const transitions = total(models, (r) => r.transitions);
   if (verdict === 'divergent') {
     const oneWay = models.find((m) => m.result.verdict === 'divergent')?.relation === 'refines';
-    const sides = oneWay ? 'The code does not refine the specification' : 'Specification and code differ';
-    const rejected = models.every((m) => m.tracesOnly) ? 'The code differs from a trace' : 'A trace was rejected';
+    const sides = oneWay
+      ? 'The code does not refine the specification'
+      : 'Specification and code differ';
+    const rejected = models.every((m) => m.tracesOnly)
+      ? 'The code differs from a trace'
+      : 'A trace was rejected';
     const what = models.some((m) => m.divergence !== undefined) ? sides : rejected;
     return `${colors.red(colors.bold('DIVERGENT'))} ${what}: ${message}.${cached}`;
   }
@@ -34,12 +50,20 @@ export function claim(report: ConformReport, colors: Colors): string {
   }
   if (verdict === 'incomplete') {
     const hasKit = models.some((m) => m.kit !== undefined);
-    const compared = hasKit ? '' : `; ${states} states and ${transitions} transitions compared without a difference`;
+    const compared = hasKit
+      ? ''
+      : `; ${states} states and ${transitions} transitions compared without a difference`;
     return `${colors.yellow(colors.bold('INCOMPLETE'))} Not proved: ${message}${compared}. ${bounds}`;
   }
-  const kits = models.flatMap((m) => (m.kit === undefined ? [] : [`${colors.green(colors.bold('TESTED'))} ${kitText(m, m.kit)}`]));
+  const kits = models.flatMap((m) =>
+    m.kit === undefined ? [] : [`${colors.green(colors.bold('TESTED'))} ${kitText(m, m.kit)}`],
+  );
   const others = models.filter((m) => m.kit === undefined);
-  if (kits.length > 0) return [...kits, ...(others.length === 0 ? [] : [claim({ ...report, models: others }, colors)])].join(' ');
+  if (kits.length > 0)
+    return [
+      ...kits,
+      ...(others.length === 0 ? [] : [claim({ ...report, models: others }, colors)]),
+    ].join(' ');
   const all = models.filter((m) => m.walked === undefined && !isWide(m));
   const searched = all.filter((m) => wordOf(m) !== 'tested');
   const groups = [
@@ -52,7 +76,11 @@ export function claim(report: ConformReport, colors: Colors): string {
   ];
   const shown = groups.flatMap((own) => {
     const [first] = own;
-    return first === undefined ? [] : [`${colors.green(colors.bold(wordOf(first).toUpperCase()))} ${shownText(first, own, report.task)}`];
+    return first === undefined
+      ? []
+      : [
+          `${colors.green(colors.bold(wordOf(first).toUpperCase()))} ${shownText(first, own, report.task)}`,
+        ];
   });
   const walked = models.filter((m) => m.walked !== undefined);
   const audited = auditText(...models.map(({ result }) => result.audit));
@@ -60,7 +88,9 @@ export function claim(report: ConformReport, colors: Colors): string {
   const tested = [
     ...(wide.length === models.length ? [colors.green(colors.bold('TESTED'))] : []),
     ...(walked.length === 0 ? [] : [walkedText(walked)]),
-    ...(wide.length === 0 ? [] : [`${wideText(wide, namesOf(wide, 'wide model'))}${oneWayText(wide)}`]),
+    ...(wide.length === 0
+      ? []
+      : [`${wideText(wide, namesOf(wide, 'wide model'))}${oneWayText(wide)}`]),
     ...beyondText(models),
   ];
   return [...shown, ...tested, ...limitClaims(report), audited, bounds].join(' ');
@@ -74,18 +104,27 @@ const KIT_COUNTS: Readonly<Record<string, string>> = {
   'changes of members': 'membership change',
 };
 
-function kitText({ name, bounds, result: { actions, transitions } }: ModelReport, kit: KitReport): string {
+function kitText(
+  { name, bounds, result: { actions, transitions } }: ModelReport,
+  kit: KitReport,
+): string {
   const { level, limits, warnings, assumption } = kit;
   const assuming = assumption === undefined ? '' : `, assuming that ${assumption}`;
   const count = (action: string, noun: string): string => counted(actions.get(action) ?? 0, noun);
   const broken = (prefix: string): string =>
-    [...actions.keys()].flatMap((action) => (action.startsWith(prefix) ? [`${action} in ${count(action, 'schedule')}`] : [])).join(', ');
+    [...actions.keys()]
+      .flatMap((action) =>
+        action.startsWith(prefix) ? [`${action} in ${count(action, 'schedule')}`] : [],
+      )
+      .join(', ');
   const exceptions = broken('accepted ');
   const unreported = broken('unreported ').replaceAll('unreported ', '');
   const ofLogs = level === 'steps' ? 'Figure 3 or of the rules for steps' : 'Figure 3';
   const rules = kit.hasHiddenLogs ? 'the rules for leaders and applied commands' : ofLogs;
   const long = actions.has('long schedules') ? ` and ${count('long schedules', 'long one')}` : '';
-  const also = Object.entries(KIT_COUNTS).flatMap(([action, noun]) => (actions.has(action) ? [count(action, noun)] : []));
+  const also = Object.entries(KIT_COUNTS).flatMap(([action, noun]) =>
+    actions.has(action) ? [count(action, noun)] : [],
+  );
   return [
     `Tested, not proved, for ${name}${assuming}: no violation of ${rules}`,
     `in ${count('schedules', 'schedule')}${long} with ${counted(transitions, 'step')}, ${count('elections won', 'elected leader')}`,
@@ -95,7 +134,9 @@ function kitText({ name, bounds, result: { actions, transitions } }: ModelReport
     ...(level === 'steps' && actions.has('schedules with races')
       ? ['The rules for steps were checked only up to the first race of a schedule.']
       : []),
-    ...(unreported === '' ? [] : [`The code broke rules for steps, which \`level: 'steps'\` reports: ${unreported}.`]),
+    ...(unreported === ''
+      ? []
+      : [`The code broke rules for steps, which \`level: 'steps'\` reports: ${unreported}.`]),
     `Progress after the faults was seen in ${count('recoveries', 'schedule')}.`,
     ...(actions.has('held RecoversInTime')
       ? [
@@ -117,7 +158,9 @@ function walkedText(models: readonly ModelReport[]): string {
 
 function oneWayText(models: readonly ModelReport[]): string {
   const isOneWay = models.some(({ result }) => result.oneWay === true);
-  return isOneWay ? ' The check is one-way: the binding lists no owed steps, so a skipped step is not detected.' : '';
+  return isOneWay
+    ? ' The check is one-way: the binding lists no owed steps, so a skipped step is not detected.'
+    : '';
 }
 
 /** With up to this many models, the claim lists each name and its bounds. */
@@ -127,29 +170,41 @@ export const MAX_LISTED_MODELS = 4;
 function boundsOf(models: readonly ModelReport[]): string {
   const [first] = models;
   if (models.length === 1) return first?.bounds ?? '';
-  if (models.length <= MAX_LISTED_MODELS) return models.map((m) => `${m.name}: ${m.bounds}`).join(' ');
+  if (models.length <= MAX_LISTED_MODELS)
+    return models.map((m) => `${m.name}: ${m.bounds}`).join(' ');
   return `--verbose prints the bounds of each model. To check one model, add --model ${first?.name ?? ''}`;
 }
 
 /** Lists the names of a few models. For many models, it counts them by binding. */
 function namesOf(models: readonly ModelReport[], noun: string = 'model'): string {
   if (models.length <= MAX_LISTED_MODELS) return models.map((m) => m.name).join(', ');
-  return [...groupBy(models, (m) => m.binding)].map(([title, own]) => `${title} (${counted(own.length, noun)})`).join(', ');
+  return [...groupBy(models, (m) => m.binding)]
+    .map(([title, own]) => `${title} (${counted(own.length, noun)})`)
+    .join(', ');
 }
 
-export function total(models: readonly ModelReport[], f: (r: ModelReport['result']) => number): string {
+export function total(
+  models: readonly ModelReport[],
+  f: (r: ModelReport['result']) => number,
+): string {
   return grouped(sumOf(models, (m) => f(m.result)));
 }
 
 /** The claim for a group of models that are all compared in the same way. */
-function shownText({ relation, tracesOnly, result: { oneWay, choices } }: ModelReport, models: readonly ModelReport[], task: Task): string {
+function shownText(
+  { relation, tracesOnly, result: { oneWay, choices } }: ModelReport,
+  models: readonly ModelReport[],
+  task: Task,
+): string {
   const names = namesOf(models);
   const states = total(models, (r) => r.states);
   const steps = total(models, (r) => r.transitions);
   const composite = relation === 'refines';
   const owed = oneWay === true ? '' : ', and no owed step is skipped';
   const limit = oneWayText(models);
-  const unproved = [...new Set(models.flatMap(({ result }) => result.unproved ?? []))].join(', and ');
+  const unproved = [...new Set(models.flatMap(({ result }) => result.unproved ?? []))].join(
+    ', and ',
+  );
   switch (task.mode) {
     case 'exhaustive':
     case 'wide':
@@ -169,8 +224,10 @@ function shownText({ relation, tracesOnly, result: { oneWay, choices } }: ModelR
     case 'replay': {
       const { generated, leftOut } = task;
       const seed = generated?.seed === undefined ? '' : ` (seed ${generated.seed})`;
-      const from = generated === undefined ? '' : ` from ${generated.engine} ${generated.version}${seed}`;
-      const left = leftOut.length === 0 ? '' : ` (${counted(leftOut.length, 'other file')} left out)`;
+      const from =
+        generated === undefined ? '' : ` from ${generated.engine} ${generated.version}${seed}`;
+      const left =
+        leftOut.length === 0 ? '' : ` (${counted(leftOut.length, 'other file')} left out)`;
       const count = sumOf(models, (m) => m.traces.length);
       const traces = `${counted(count, 'trace')}${from}, ${steps} step${steps === '1' ? '' : 's'}${left}`;
       if (tracesOnly === true)

@@ -1,4 +1,7 @@
-/** Explains a replayed trace: the step that is refused, the guards that refuse it, and the constants that may be the cause. */
+/**
+ * Explains a replayed trace: the step that is refused, the guards that refuse it, and the constants
+ * that may be the cause.
+ */
 
 import type { Tagged } from '../../../src/core/index.ts';
 import { formatLoc, type Model, withoutProperties } from '../../checker/index.ts';
@@ -36,8 +39,15 @@ import { groupBy } from '../../support/index.ts';
 import type { ModelReport, TraceFailureDocument, TraceReport } from './model-report.ts';
 import { type Context, emptyReport, explain, explorerOf, reportOf, styleFor } from './run.ts';
 
-/** The report of one trace on one model. @param inFull whether to explain a failure, which takes time */
-export function traceReport(run: Omit<Context, 'selected' | 'model'>, replayed: Replayed | PlainReplayed, inFull: boolean): ModelReport {
+/**
+ * The report of one trace on one model.
+ * @param inFull whether to explain a failure, which takes time
+ */
+export function traceReport(
+  run: Omit<Context, 'selected' | 'model'>,
+  replayed: Replayed | PlainReplayed,
+  inFull: boolean,
+): ModelReport {
   if (!('on' in replayed)) return plainReport(replayed);
   const { on } = replayed;
   const { selected, spec, model } = on.about;
@@ -53,14 +63,29 @@ export function traceReport(run: Omit<Context, 'selected' | 'model'>, replayed: 
   const { divergence } = result;
   if (divergence === undefined || !inFull) return report;
   const { kind, code, step, codeState } = divergence;
-  const refusal = kind === 'spec-only' && code.length === 0 && step !== undefined ? inCode(context, on, codeState, step.label) : undefined;
-  const { trace: _, ...explanation } = explain(context, result, refusal?.guard && guardText(refusal.guard));
+  const refusal =
+    kind === 'spec-only' && code.length === 0 && step !== undefined
+      ? inCode(context, on, codeState, step.label)
+      : undefined;
+  const { trace: _, ...explanation } = explain(
+    context,
+    result,
+    refusal?.guard && guardText(refusal.guard),
+  );
   return { ...report, ...explanation };
 }
 
 const MAX_DIFFERENCES = 20;
 
-function plainReport({ binding, taken, live, seconds, nearest, isFollowed, ...outcome }: PlainReplayed): ModelReport {
+function plainReport({
+  binding,
+  taken,
+  live,
+  seconds,
+  nearest,
+  isFollowed,
+  ...outcome
+}: PlainReplayed): ModelReport {
   const { name, verdict, stateNumber = 0 } = outcome;
   const { step, differences = [] } = nearest ?? {};
   const message = outcome.message && `${name}: ${outcome.message}`;
@@ -69,35 +94,89 @@ function plainReport({ binding, taken, live, seconds, nearest, isFollowed, ...ou
     ...(nearest === undefined ? [] : [`Differences after ${step ?? 'create'}:`]),
     ...differences
       .slice(0, MAX_DIFFERENCES)
-      .map((d) => `  ${d.path}: the trace has ${d.trace ?? 'nothing'}, the code has ${d.nearest ?? 'nothing'}`),
-    ...(differences.length > MAX_DIFFERENCES ? [`  and ${differences.length - MAX_DIFFERENCES} more`] : []),
+      .map(
+        (d) =>
+          `  ${d.path}: the trace has ${d.trace ?? 'nothing'}, the code has ${d.nearest ?? 'nothing'}`,
+      ),
+    ...(differences.length > MAX_DIFFERENCES
+      ? [`  and ${differences.length - MAX_DIFFERENCES} more`]
+      : []),
   ];
   const changes = { trace: null, nearest: null };
-  const failure = nearest && { state: stateNumber - 1, action: null, nearest: step ?? null, differences, changes, ...(step && { step }) };
-  const actions = new Map([...groupBy(taken, (type) => type)].map(([type, own]) => [type, own.length]));
+  const failure = nearest && {
+    state: stateNumber - 1,
+    action: null,
+    nearest: step ?? null,
+    differences,
+    changes,
+    ...(step && { step }),
+  };
+  const actions = new Map(
+    [...groupBy(taken, (type) => type)].map(([type, own]) => [type, own.length]),
+  );
   const steps = taken.length;
   return {
     ...emptyReport(`${binding.protocol} (traces only)`, ''),
     tracesOnly: true,
-    bounds: isFollowed ? "Only the recorded steps were run, because of `replay: 'recorded'`." : 'No specification was evaluated.',
-    result: { verdict, message, complete: false, states: steps + 1, transitions: steps, depth: steps + 1, actions, seconds, live },
-    traces: [{ ...outcome, steps, failure, details: message === undefined ? '' : `${lines.join('\n')}\n` }],
+    bounds: isFollowed
+      ? "Only the recorded steps were run, because of `replay: 'recorded'`."
+      : 'No specification was evaluated.',
+    result: {
+      verdict,
+      message,
+      complete: false,
+      states: steps + 1,
+      transitions: steps,
+      depth: steps + 1,
+      actions,
+      seconds,
+      live,
+    },
+    traces: [
+      { ...outcome, steps, failure, details: message === undefined ? '' : `${lines.join('\n')}\n` },
+    ],
   };
 }
 
-function oneTrace(context: Context, replayed: Replayed, result: TraceResult, inFull: boolean): TraceReport {
+function oneTrace(
+  context: Context,
+  replayed: Replayed,
+  result: TraceResult,
+  inFull: boolean,
+): TraceReport {
   const { failure, divergence: _, ...plain } = result;
   const { model, colors } = context;
-  const document = failure && { ...failureDocument(model, failure), ...(failure.step && { step: failure.step.label }) };
-  if (result.verdict === 'identical' || !inFull) return { ...plain, failure: document, details: '' };
-  const { lines = [], ...found } = failure === undefined || failure.isChoice === true ? {} : reasonsFor(context, replayed, failure);
-  const difference = failure?.step && ({ kind: 'trace', step: failure.step.label, detail: undefined } as const);
-  const explorer = failure === undefined || failure.path.length === 0 ? undefined : explorerOf(context, failure.path, difference);
-  const details = [failureText(reportModel(model), result, styleFor(colors), lines).trimEnd(), ...seeText(explorer), ''].join('\n');
-  return { ...plain, failure: document && { ...document, ...found, ...(explorer === undefined ? {} : { explorer }) }, details };
+  const document = failure && {
+    ...failureDocument(model, failure),
+    ...(failure.step && { step: failure.step.label }),
+  };
+  if (result.verdict === 'identical' || !inFull)
+    return { ...plain, failure: document, details: '' };
+  const { lines = [], ...found } =
+    failure === undefined || failure.isChoice === true
+      ? {}
+      : reasonsFor(context, replayed, failure);
+  const difference =
+    failure?.step && ({ kind: 'trace', step: failure.step.label, detail: undefined } as const);
+  const explorer =
+    failure === undefined || failure.path.length === 0
+      ? undefined
+      : explorerOf(context, failure.path, difference);
+  const details = [
+    failureText(reportModel(model), result, styleFor(colors), lines).trimEnd(),
+    ...seeText(explorer),
+    '',
+  ].join('\n');
+  return {
+    ...plain,
+    failure: document && { ...document, ...found, ...(explorer === undefined ? {} : { explorer }) },
+    details,
+  };
 }
 
-type Reasons = Pick<TraceFailureDocument, 'specGuard' | 'codeGuard' | 'constants'> & { readonly lines?: readonly string[] };
+type Reasons = Pick<TraceFailureDocument, 'specGuard' | 'codeGuard' | 'constants'> & {
+  readonly lines?: readonly string[];
+};
 
 function reasonsFor(context: Context, replayed: Replayed, failure: ReplayFailure): Reasons {
   const { model } = context;
@@ -116,42 +195,73 @@ function reasonsFor(context: Context, replayed: Replayed, failure: ReplayFailure
       ? `Specification and code both take ${step.label} in state ${state}, but reach a different state than the trace does:`
       : `Specification and code both reject ${step.label} in state ${state}:`,
     ...guards.map((guard) => `  spec: ${guardText(guard)} is false`),
-    ...(guards.length > 0 || definition === undefined ? [] : [`  spec: ${formatLoc(definition.loc)}`]),
+    ...(guards.length > 0 || definition === undefined
+      ? []
+      : [`  spec: ${formatLoc(definition.loc)}`]),
     `  code: ${code.guard === undefined ? code.place : guardText(code.guard)}`,
     ...originText(replayed, constants),
   ];
   const [specGuard] = guards.map(({ at: _, ...guard }) => guard);
-  return { lines, constants, ...(specGuard && { specGuard }), ...(code.guard && { codeGuard: code.guard }) };
+  return {
+    lines,
+    constants,
+    ...(specGuard && { specGuard }),
+    ...(code.guard && { codeGuard: code.guard }),
+  };
 }
 
 /**
- * The constants that could make the step fail. They come from its false guard or its action. If the step is unknown, they come from the
- * initial predicate or the whole model.
+ * The constants that could make the step fail. They come from its false guard or its action. If the
+ * step is unknown, they come from the initial predicate or the whole model.
  */
-function constantsOfStep(model: Model, { state, step, action }: ReplayFailure, guard: string | undefined): readonly string[] {
+function constantsOfStep(
+  model: Model,
+  { state, step, action }: ReplayFailure,
+  guard: string | undefined,
+): readonly string[] {
   const definition = step && model.module.lookup(step.action.name);
-  if (definition?.k === 'op' && definition.body !== undefined) return constantsIn(model, definition.body, guard);
+  if (definition?.k === 'op' && definition.body !== undefined)
+    return constantsIn(model, definition.body, guard);
   if (state === 0 && model.init !== undefined) return constantsIn(model, model.init.x);
-  return action === undefined || model.module.lookup(action.replace(/\(.*/s, '')) !== undefined ? settingsOf(model) : [];
+  return action === undefined || model.module.lookup(action.replace(/\(.*/s, '')) !== undefined
+    ? settingsOf(model)
+    : [];
 }
 
 /** Hints about the configuration that may have produced the trace. */
-function originText({ on, tried, fitsBug }: Replayed, constants: readonly string[]): readonly string[] {
+function originText(
+  { on, tried, fitsBug }: Replayed,
+  constants: readonly string[],
+): readonly string[] {
   const { config, changes, selected } = on.about;
   if (changes.length > 0)
-    return [`${config} changes the specification (${changes.join(', ')}). The replay uses its constants without this change.`];
-  if (fitsBug !== undefined) return [`The trace fits ${fitsBug}, a bug model. To replay it with those constants, add --config ${fitsBug}`];
+    return [
+      `${config} changes the specification (${changes.join(', ')}). The replay uses its constants without this change.`,
+    ];
+  if (fitsBug !== undefined)
+    return [
+      `The trace fits ${fitsBug}, a bug model. To replay it with those constants, add --config ${fitsBug}`,
+    ];
   const search =
-    tried === undefined || tried < 2 ? [] : [`The trace fits none of the ${tried} models; it gets furthest in ${selected.name}.`];
+    tried === undefined || tried < 2
+      ? []
+      : [`The trace fits none of the ${tried} models; it gets furthest in ${selected.name}.`];
   if (constants.length === 0) return search;
-  const advice = 'If the trace has other constants, name its configuration with --config FILE.cfg, or its model with --model.';
+  const advice =
+    'If the trace has other constants, name its configuration with --config FILE.cfg, or its model with --model.';
   return [...search, `The step depends on these constants: ${constants.join(', ')}. ${advice}`];
 }
 
-/** The code may have an action for each message in flight, but at most this many are run in the debugger. */
+/**
+ * The code may have an action for each message in flight, but at most this many are run in the
+ * debugger.
+ */
 const MAX_ATTEMPTS = 8;
 
-/** Locates a step in the code, and the guard that refuses it. If several actions match, the one that passes the most guards is reported. */
+/**
+ * Locates a step in the code, and the guard that refuses it. If several actions match, the one that
+ * passes the most guards is reported.
+ */
 function inCode(
   { catalogue, cwd }: Context,
   on: ReplayModel,
@@ -159,37 +269,70 @@ function inCode(
   step: string,
   enabled = false,
 ): { readonly place: string; readonly guard?: Guard | undefined } {
-  return on.about.selected.binding.open(<S, A extends Tagged, V extends string>(binding: Binding<S, A, V>) => {
-    const read = sourceReader(catalogue);
-    // The debugger cannot follow a live system through its awaits or into another process.
-    if (isLive(on.about.selected.binding)) {
-      const action = step.replace(/\(.*/s, '');
-      const place = codePlace(binding.source(action), read, action);
-      return { place: place === '' ? 'the binding names no `source`' : shownPath(catalogue, place, cwd) };
-    }
-    // A fresh instance of the code is needed, because an instance that has run may have cached its results.
-    const sides = new Sides(on.program(), binding);
-    const from = typedAs<S>(state);
-    const actions = [...sides.code.actions(from)].filter((action) => sides.labelFor(action, from).text === step);
-    const type = actions[0]?.type ?? sides.actionTypes.find((name) => name === step.replace(/\(.*/s, ''));
-    if (type === undefined) return { place: 'the binding maps no action of the code to this step in this state' };
-    const source = binding.source(type);
-    const place = shownPath(catalogue, codePlace(source, read), cwd);
-    if (actions.length === 0) return { place: `${place}, which the binding does not call for this step in this state` };
-    const attempts = enabled ? [] : actions.filter((action) => action.type === type).slice(0, MAX_ATTEMPTS);
-    const nth = Math.max(0, ...attempts.map((action) => returnTaken(source.name, () => sides.code.next(from, action)) ?? 0));
-    return { place, guard: guardAt(shownPath(catalogue, source.file, cwd), read(source.file) ?? '', source.name, nth) };
-  });
+  return on.about.selected.binding.open(
+    <S, A extends Tagged, V extends string>(binding: Binding<S, A, V>) => {
+      const read = sourceReader(catalogue);
+      // The debugger cannot follow a live system through its awaits or into another process.
+      if (isLive(on.about.selected.binding)) {
+        const action = step.replace(/\(.*/s, '');
+        const place = codePlace(binding.source(action), read, action);
+        return {
+          place: place === '' ? 'the binding names no `source`' : shownPath(catalogue, place, cwd),
+        };
+      }
+      // A fresh instance of the code is needed, because an instance that has run may have cached
+      // its results.
+      const sides = new Sides(on.program(), binding);
+      const from = typedAs<S>(state);
+      const actions = [...sides.code.actions(from)].filter(
+        (action) => sides.labelFor(action, from).text === step,
+      );
+      const type =
+        actions[0]?.type ?? sides.actionTypes.find((name) => name === step.replace(/\(.*/s, ''));
+      if (type === undefined)
+        return { place: 'the binding maps no action of the code to this step in this state' };
+      const source = binding.source(type);
+      const place = shownPath(catalogue, codePlace(source, read), cwd);
+      if (actions.length === 0)
+        return { place: `${place}, which the binding does not call for this step in this state` };
+      const attempts = enabled
+        ? []
+        : actions.filter((action) => action.type === type).slice(0, MAX_ATTEMPTS);
+      const nth = Math.max(
+        0,
+        ...attempts.map(
+          (action) => returnTaken(source.name, () => sides.code.next(from, action)) ?? 0,
+        ),
+      );
+      return {
+        place,
+        guard: guardAt(
+          shownPath(catalogue, source.file, cwd),
+          read(source.file) ?? '',
+          source.name,
+          nth,
+        ),
+      };
+    },
+  );
 }
 
-function failureDocument(model: Model, { state, action, nearest, expected, path }: ReplayFailure): TraceFailureDocument {
+function failureDocument(
+  model: Model,
+  { state, action, nearest, expected, path }: ReplayFailure,
+): TraceFailureDocument {
   const from = path.at(-1)?.values;
-  const changes = (to: StateValues): Changes | null => (from === undefined || to === undefined ? null : changesOf(model, from, to));
+  const changes = (to: StateValues): Changes | null =>
+    from === undefined || to === undefined ? null : changesOf(model, from, to);
   return {
     state,
     action: action ?? null,
     nearest: nearest?.label ?? null,
-    differences: changesOf(model, expected, nearest?.values).map((d) => ({ path: d.path, trace: d.before, nearest: d.after })),
+    differences: changesOf(model, expected, nearest?.values).map((d) => ({
+      path: d.path,
+      trace: d.before,
+      nearest: d.after,
+    })),
     changes: { trace: changes(expected), nearest: changes(nearest?.values) },
   };
 }

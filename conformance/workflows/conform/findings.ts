@@ -1,4 +1,7 @@
-/** Converts the result of `lockstep conform` into findings: one for each model, and one for each requirement on all models of a binding together. */
+/**
+ * Converts the result of `lockstep conform` into findings: one for each model, and one for each
+ * requirement on all models of a binding together.
+ */
 import { stripVTControlCharacters } from 'node:util';
 import { type CoverageDemand, meetsDemand } from '../../checker/index.ts';
 import type { DivergenceDocument } from '../../runner/index.ts';
@@ -29,7 +32,12 @@ export function conformReport(report: ConformReport, coverageRequired: CoverageD
     ...bindings.flatMap((binding) => actionFindings(report, binding)),
     ...(coverageRequired === false ? [] : coverageFindings(report, coverageRequired)),
   ];
-  return { findings, claim: claim(report, colorsFor(false)), command: report.command, exhibits: () => exhibitsOf(report) };
+  return {
+    findings,
+    claim: claim(report, colorsFor(false)),
+    command: report.command,
+    exhibits: () => exhibitsOf(report),
+  };
 }
 
 function exhibitsOf({ models, coverage = [] }: ConformReport): Exhibits {
@@ -38,7 +46,12 @@ function exhibitsOf({ models, coverage = [] }: ConformReport): Exhibits {
     ...NO_EXHIBITS,
     models: models.map(modelExhibit),
     coverage: counted ? coverage : [],
-    actions: counted ? [] : models.map((m) => ({ of: m.name, actions: [...m.result.actions].map(([name, count]) => ({ name, count })) })),
+    actions: counted
+      ? []
+      : models.map((m) => ({
+          of: m.name,
+          actions: [...m.result.actions].map(([name, count]) => ({ name, count })),
+        })),
     ways: models.flatMap(({ name, way }) => (way === undefined ? [] : [{ title: name, way }])),
   };
 }
@@ -46,7 +59,18 @@ function exhibitsOf({ models, coverage = [] }: ConformReport): Exhibits {
 function modelExhibit(model: ModelReport): Exhibits['models'][number] {
   const { name, binding, result, bounds } = model;
   const { verdict, states, transitions: steps, depth, seconds, levels = [] } = result;
-  return { name, of: binding, verdict: wordOf(model), good: verdict === 'identical', states, steps, depth, seconds, bounds, levels };
+  return {
+    name,
+    of: binding,
+    verdict: wordOf(model),
+    good: verdict === 'identical',
+    states,
+    steps,
+    depth,
+    seconds,
+    bounds,
+    levels,
+  };
 }
 
 function modelFinding(model: ModelReport): Finding {
@@ -57,7 +81,12 @@ function modelFinding(model: ModelReport): Finding {
   if (result.violation !== undefined) {
     const { kind, source } = result.violation;
     const rule = kind === 'assumption' ? kind : 'safety';
-    return problemFinding(of, 'failed', { rule, message: result.message ?? '', places: [parsePlace(source)], details });
+    return problemFinding(of, 'failed', {
+      rule,
+      message: result.message ?? '',
+      places: [parsePlace(source)],
+      details,
+    });
   }
   if (result.verdict === 'identical') return { ...of, verdict: 'passed' };
   if (result.verdict === 'incomplete') {
@@ -65,18 +94,26 @@ function modelFinding(model: ModelReport): Finding {
     return problemFinding(of, 'error', { rule: 'incomplete', message, places: whole, details });
   }
   const message = divergence?.message ?? result.message ?? 'specification and code differ';
-  const more = divergence && { places: placesOf(divergence, whole), trace: stepsOf(divergence, whole[0]), explorer: divergence.explorer };
+  const more = divergence && {
+    places: placesOf(divergence, whole),
+    trace: stepsOf(divergence, whole[0]),
+    explorer: divergence.explorer,
+  };
   return problemFinding(of, 'failed', { rule: 'divergence', message, details, ...more });
 }
 
 function warningFindings(model: ModelReport): readonly Finding[] {
   return (model.kit?.warnings ?? []).map(({ message, details, finding }, i) =>
-    problemFinding({ suite: model.binding, name: `${model.name}, warning ${i + 1}`, seconds: 0 }, 'noted', {
-      rule: 'safety',
-      message,
-      details,
-      places: finding === undefined ? specOf(model) : [parsePlace(finding.source)],
-    }),
+    problemFinding(
+      { suite: model.binding, name: `${model.name}, warning ${i + 1}`, seconds: 0 },
+      'noted',
+      {
+        rule: 'safety',
+        message,
+        details,
+        places: finding === undefined ? specOf(model) : [parsePlace(finding.source)],
+      },
+    ),
   );
 }
 
@@ -95,7 +132,11 @@ function beyondFindings(model: ModelReport): readonly Finding[] {
 function unreadFindings({ task }: ConformReport): readonly Finding[] {
   const unread = task.mode === 'replay' ? task.leftOut.filter(({ holdsTrace }) => holdsTrace) : [];
   return unread.map(({ path, reason }) =>
-    problemFinding({ suite: 'traces', name: path, seconds: 0 }, 'error', { rule: 'incomplete', message: reason, places: [{ file: path }] }),
+    problemFinding({ suite: 'traces', name: path, seconds: 0 }, 'error', {
+      rule: 'incomplete',
+      message: reason,
+      places: [{ file: path }],
+    }),
   );
 }
 
@@ -105,19 +146,31 @@ function specOf(model: ModelReport | undefined): readonly Place[] {
 }
 
 /** The code comes first, because it changes more often than the specification. */
-function placesOf({ codeSource, specSource }: DivergenceDocument, otherwise: readonly Place[]): readonly Place[] {
-  const place = (text: string | null, role: string): readonly Place[] => (text === null ? [] : [{ ...parsePlace(text), role }]);
+function placesOf(
+  { codeSource, specSource }: DivergenceDocument,
+  otherwise: readonly Place[],
+): readonly Place[] {
+  const place = (text: string | null, role: string): readonly Place[] =>
+    text === null ? [] : [{ ...parsePlace(text), role }];
   const places = [...place(codeSource, 'code'), ...place(specSource, 'specification')];
   return places.length > 0 ? places : otherwise;
 }
 
-/** The steps of a divergence, each with its location. The initial state gets the location `whole`. */
+/**
+ * The steps of a divergence, each with its location. The initial state gets the location `whole`.
+ */
 function stepsOf(
   { path, pathSources, step, specSource, mayBeUnreachable }: DivergenceDocument,
   whole: Place | undefined,
 ): readonly TraceStep[] {
-  const at = (text: string | null | undefined): Place | undefined => (typeof text === 'string' ? parsePlace(text) : undefined);
-  const taken = path.map((label, i): TraceStep => ({ label: label ?? 'an internal step of the code', place: at(pathSources[i]) }));
+  const at = (text: string | null | undefined): Place | undefined =>
+    typeof text === 'string' ? parsePlace(text) : undefined;
+  const taken = path.map(
+    (label, i): TraceStep => ({
+      label: label ?? 'an internal step of the code',
+      place: at(pathSources[i]),
+    }),
+  );
   return [
     { label: mayBeUnreachable ? 'a state that may be unreachable' : 'initial state', place: whole },
     ...taken,
@@ -126,21 +179,41 @@ function stepsOf(
 }
 
 /** Reports the actions that no model took, unless a model of the binding has failed already. */
-function actionFindings({ models, never, outside = [], task }: ConformReport, binding: string): readonly Finding[] {
-  if (task.mode === 'replay' || models.some((m) => m.binding === binding && m.result.verdict !== 'identical')) return [];
+function actionFindings(
+  { models, never, outside = [], task }: ConformReport,
+  binding: string,
+): readonly Finding[] {
+  if (
+    task.mode === 'replay' ||
+    models.some((m) => m.binding === binding && m.result.verdict !== 'identical')
+  )
+    return [];
   // A named model is not required to take every action.
   if (outside.some((action) => action.startsWith(`${binding}: `))) return [];
   const of = { suite: binding, name: 'every action is taken', seconds: 0 };
   const missing = never.filter((action) => action.startsWith(`${binding}: `));
   if (missing.length === 0) return [{ ...of, verdict: 'passed' }];
   const places = specOf(models.find((m) => m.binding === binding));
-  return [problemFinding(of, 'error', { rule: 'incomplete', places, message: `never taken, so not compared: ${missing.join(', ')}` })];
+  return [
+    problemFinding(of, 'error', {
+      rule: 'incomplete',
+      places,
+      message: `never taken, so not compared: ${missing.join(', ')}`,
+    }),
+  ];
 }
 
-function coverageFindings({ coverage = [], models }: ConformReport, required: CoverageDemand): readonly Finding[] {
+function coverageFindings(
+  { coverage = [], models }: ConformReport,
+  required: CoverageDemand,
+): readonly Finding[] {
   return coverage.map((covered): Finding => {
     const { protocol, full, actions } = covered;
-    const places = specOf(models.find((m) => m.binding === protocol || m.binding.split('/')[0] === protocol));
-    return coverageFinding(protocol, meetsDemand(actions, required), full, places, () => protocolTable(covered, colorsFor(false)));
+    const places = specOf(
+      models.find((m) => m.binding === protocol || m.binding.split('/')[0] === protocol),
+    );
+    return coverageFinding(protocol, meetsDemand(actions, required), full, places, () =>
+      protocolTable(covered, colorsFor(false)),
+    );
   });
 }

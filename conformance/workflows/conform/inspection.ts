@@ -1,4 +1,7 @@
-/** Looks at each state in which the sides agree, for faults that comparing their steps does not show. */
+/**
+ * Looks at each state in which the sides agree, for faults that comparing their steps does not
+ * show.
+ */
 import type { Tagged } from '../../../src/core/index.ts';
 import { type Audit, formatLoc, type Model, Visited } from '../../checker/index.ts';
 import {
@@ -39,7 +42,10 @@ export class Inspection<S, A extends Tagged> {
   private readonly audit: Audit | undefined;
   private steps = 0;
 
-  /** @param isThorough if false, nothing is evaluated, and the result only lists what was not checked */
+  /**
+   * @param isThorough if false, nothing is evaluated, and the result only lists what was not
+   *   checked
+   */
   constructor(model: Model, relation: Relation, isThorough: boolean, audit: Audit | undefined) {
     this.audit = audit;
     this.properties = isThorough ? new Properties(model, relation, audit) : undefined;
@@ -49,8 +55,10 @@ export class Inspection<S, A extends Tagged> {
 
   /** The search goes on after a violation, so that it does not hide a difference. */
   visit(at: Agreed<S, A>): void {
-    const isAudited = this.audit !== undefined && at.isRepeat !== true && this.sample(at, this.audit);
-    if (this.properties !== undefined) this.violation ??= this.violationAt(at, this.properties, isAudited);
+    const isAudited =
+      this.audit !== undefined && at.isRepeat !== true && this.sample(at, this.audit);
+    if (this.properties !== undefined)
+      this.violation ??= this.violationAt(at, this.properties, isAudited);
     if (at.sides.running !== undefined) return;
     this.visits += 1;
     for (const c of at.successors) {
@@ -58,12 +66,15 @@ export class Inspection<S, A extends Tagged> {
       if (this.takenIn[c.label] === this.visits) this.shared.add(c.claim.steps[0]?.name ?? '');
       this.takenIn[c.label] = this.visits;
     }
-    if (this.witnesses !== undefined) for (const c of at.successors) this.unproved ??= this.wrongChoice(at, c, this.witnesses);
+    if (this.witnesses !== undefined)
+      for (const c of at.successors) this.unproved ??= this.wrongChoice(at, c, this.witnesses);
   }
 
   /** Audits the specification's state if the sample includes it. @returns whether it does */
   private sample({ sides, pair, successors, depth }: Agreed<S, A>, audit: Audit): boolean {
-    for (const { claim } of successors) for (const { label } of claim.steps) for (const i of sides.instancesOf(label)) audit.sample.step(i);
+    for (const { claim } of successors)
+      for (const { label } of claim.steps)
+        for (const i of sides.instancesOf(label)) audit.sample.step(i);
     this.steps += successors.length;
     const isWanted = audit.wants(depth, this.steps);
     if (isWanted) audit.state(pair.values);
@@ -79,8 +90,16 @@ export class Inspection<S, A extends Tagged> {
     for (const { values } of (found.divergence ?? violation)?.path ?? []) audit?.state(values);
     const result = { ...found, ...(audit && { audit: audit.summary }) };
     if (result.verdict === 'divergent') return result;
-    const message = violation === undefined ? properties?.error : `${propertyTitle(violation)} does not hold`;
-    if (message !== undefined) return { ...result, verdict: 'incomplete', complete: false, message, ...(violation && { violation }) };
+    const message =
+      violation === undefined ? properties?.error : `${propertyTitle(violation)} does not hold`;
+    if (message !== undefined)
+      return {
+        ...result,
+        verdict: 'incomplete',
+        complete: false,
+        message,
+        ...(violation && { violation }),
+      };
     return {
       ...result,
       ...(properties && { properties: properties.summary }),
@@ -96,30 +115,58 @@ export class Inspection<S, A extends Tagged> {
     isAudited: boolean,
   ): Violation | undefined {
     const inState = (to: Pair<S>): ReturnType<Properties['violated']> =>
-      this.seen.add(to.fpA, to.fpB, -1) < 0 ? undefined : properties.violated('state', pair, to, isAudited);
-    for (const to of [...(depth === 1 ? [pair] : []), ...successors.filter(({ label }) => label !== STUTTER)]) {
-      const found = properties.violated(to === pair ? 'start' : 'step', pair, to, isAudited) ?? inState(to);
+      this.seen.add(to.fpA, to.fpB, -1) < 0
+        ? undefined
+        : properties.violated('state', pair, to, isAudited);
+    for (const to of [
+      ...(depth === 1 ? [pair] : []),
+      ...successors.filter(({ label }) => label !== STUTTER),
+    ]) {
+      const found =
+        properties.violated(to === pair ? 'start' : 'step', pair, to, isAudited) ?? inState(to);
       if (found === undefined) continue;
       const { kind, name, x } = found;
       const source = formatLoc(sides.program.model.module.lookup(name)?.loc ?? x.loc);
-      return { kind, name, source, path: [...path(), ...(to === pair ? [] : [to])].map((one) => pathStep(sides, one)) };
+      return {
+        kind,
+        name,
+        source,
+        path: [...path(), ...(to === pair ? [] : [to])].map((one) => pathStep(sides, one)),
+      };
     }
     return undefined;
   }
 
-  /** Pure code may encode its choices in any way, so a field that contradicts the specification prevents a proof but is no difference. */
-  private wrongChoice({ sides, pair }: Agreed<S, A>, c: CodeSuccessor<S, A>, witnesses: Witnesses): string | undefined {
+  /**
+   * Pure code may encode its choices in any way, so a field that contradicts the specification
+   * prevents a proof but is no difference.
+   */
+  private wrongChoice(
+    { sides, pair }: Agreed<S, A>,
+    c: CodeSuccessor<S, A>,
+    witnesses: Witnesses,
+  ): string | undefined {
     const step = sides.action(c.label);
     if (step === undefined || !this.shared.has(step.name)) return undefined;
     const action: Action = typedAs(c.action);
-    const names = Object.keys(action).filter((name) => name !== 'type' && step.parameters.every((p) => p.name !== name));
-    const all = (names.length === 0 ? undefined : witnesses.of(pair.values, step.name, names)) ?? [];
+    const names = Object.keys(action).filter(
+      (name) => name !== 'type' && step.parameters.every((p) => p.name !== name),
+    );
+    const all =
+      (names.length === 0 ? undefined : witnesses.of(pair.values, step.name, names)) ?? [];
     const { values: reached } = c;
     const own = all.filter(({ state }) => state.every((value, i) => value === reached[i]));
     const wrong = names.find((name, i) => {
-      const fits = (value: number | undefined): boolean => value !== undefined && this.values.fits(action[name], value);
-      return all.some(({ values }) => fits(values[i])) && own.every(({ values }) => values[i] !== undefined && !fits(values[i]));
+      const fits = (value: number | undefined): boolean =>
+        value !== undefined && this.values.fits(action[name], value);
+      return (
+        all.some(({ values }) => fits(values[i])) &&
+        own.every(({ values }) => values[i] !== undefined && !fits(values[i]))
+      );
     });
-    return wrong && `${sides.actionText(c.action)} has the result that ${step.name} gives for another ${wrong}`;
+    return (
+      wrong &&
+      `${sides.actionText(c.action)} has the result that ${step.name} gives for another ${wrong}`
+    );
   }
 }

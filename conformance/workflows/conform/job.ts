@@ -1,4 +1,7 @@
-/** Runs one job of `lockstep conform`, which compares a model or replays traces. Jobs and outcomes are plain data, so that they can pass between threads. */
+/**
+ * Runs one job of `lockstep conform`, which compares a model or replays traces. Jobs and outcomes
+ * are plain data, so that they can pass between threads.
+ */
 
 import { join, resolve, sep } from 'node:path';
 import { usageError } from '../../checker/index.ts';
@@ -47,7 +50,11 @@ export interface Outcome {
 
 export type JobMessage =
   | { readonly k: 'warning'; readonly text: string }
-  | { readonly k: 'progress'; readonly progress: LockstepProgress | undefined; readonly soFar: ModelReport };
+  | {
+      readonly k: 'progress';
+      readonly progress: LockstepProgress | undefined;
+      readonly soFar: ModelReport;
+    };
 
 /** Performs a job in a thread of the pool. */
 export function work(job: Job, context: JobContext<JobMessage>): Promise<Outcome> {
@@ -65,7 +72,8 @@ export async function perform(job: Job, watcher: Watcher): Promise<Outcome> {
   if (task.mode === 'replay') return replayFiles({ ...job, task }, watcher);
   const catalogue = await catalogueFor(argument, cwd);
   const selected = selectWithWide(catalogue, job.model, task.mode)[job.index];
-  if (selected === undefined) throw new Error('internal: the models are not those that were selected');
+  if (selected === undefined)
+    throw new Error('internal: the models are not those that were selected');
   return compare(catalogue, selected, { ...job, task }, watcher);
 }
 
@@ -77,46 +85,96 @@ function defaultWalks({ walks }: BoundModel): Walking | undefined {
 export async function compare(
   catalogue: Catalogue,
   selected: Selected,
-  job: Pick<Job, 'argument' | 'cwd' | 'colors' | 'coverage' | 'exports' | 'looksBeyond'> & { readonly task: Search },
+  job: Pick<Job, 'argument' | 'cwd' | 'colors' | 'coverage' | 'exports' | 'looksBeyond'> & {
+    readonly task: Search;
+  },
   watcher: Watcher,
 ): Promise<Outcome> {
   const { argument, cwd, colors, coverage, exports, task: asked } = job;
-  if (asked.mode === 'wide' || selected.wide !== undefined) return compareWide({ ...job, catalogue, selected }, watcher);
+  if (asked.mode === 'wide' || selected.wide !== undefined)
+    return compareWide({ ...job, catalogue, selected }, watcher);
   const walked = asked.mode === 'exhaustive' ? defaultWalks(selected.model) : undefined;
   const task = walked ?? asked;
   if (isRaftBinding(selected.binding) && task.mode === 'simulate') {
     if (asked.mode === 'exhaustive' && asked.maxStates !== undefined)
-      throw usageError('The Raft kit has no limit on states. Set `runs` in the binding, or use --mode simulate --walks N');
-    const report = await runKit(selected.binding.kit, selected, { ...task, audit: asked.audit }, { root: catalogue.root, cwd }, watcher);
+      throw usageError(
+        'The Raft kit has no limit on states. Set `runs` in the binding, or use --mode simulate --walks N',
+      );
+    const report = await runKit(
+      selected.binding.kit,
+      selected,
+      { ...task, audit: asked.audit },
+      { root: catalogue.root, cwd },
+      watcher,
+    );
     return { reports: [report], cut: report.result.message === INTERRUPTED };
   }
   if (walked !== undefined && asked.mode === 'exhaustive' && asked.maxStates !== undefined)
-    watcher.warn(`--max-states has no effect on ${selected.name}, which is checked by random walks`);
+    watcher.warn(
+      `--max-states has no effect on ${selected.name}, which is checked by random walks`,
+    );
   const paths = pathsOf(catalogue, selected, cwd);
-  const { model, files } = await loadSpec(cwd, paths.spec, { config: paths.config }, loadSharedModel);
+  const { model, files } = await loadSpec(
+    cwd,
+    paths.spec,
+    { config: paths.config },
+    loadSharedModel,
+  );
   // Coverage is judged by specification, so a model's own module counts as the one that it extends.
   const spec = shownPath(catalogue, selected.binding.spec, cwd);
   refuseMisspelledOverrides(model, files.config);
   for (const warning of model.warnings) watcher.warn(warning);
   for (const { text } of selected.binding.open(unreadParts)) watcher.warn(text);
-  const soFar = (p: LockstepProgress | undefined) => (): ModelReport => reportOf(selected, spec, model, stoppedResult(INTERRUPTED, p));
+  const soFar = (p: LockstepProgress | undefined) => (): ModelReport =>
+    reportOf(selected, spec, model, stoppedResult(INTERRUPTED, p));
   watcher.progress(undefined, soFar(undefined));
-  const listener = { onProgress: (p: LockstepProgress) => watcher.progress(p, soFar(p)), onWarning: watcher.warn };
-  const states = task.mode === 'exhaustive' ? Math.min(expectedStates(catalogue, selected), task.maxStates ?? Number.POSITIVE_INFINITY) : 0;
+  const listener = {
+    onProgress: (p: LockstepProgress) => watcher.progress(p, soFar(p)),
+    onWarning: watcher.warn,
+  };
+  const states =
+    task.mode === 'exhaustive'
+      ? Math.min(expectedStates(catalogue, selected), task.maxStates ?? Number.POSITIVE_INFINITY)
+      : 0;
   const { binding, name } = selected;
   const isShipped = resolve(cwd, paths.config).startsWith(join(packageRoot(), 'spec', sep));
-  const run = new ModelRun(model, { ...listener, task, coverage, states, isShipped, audit: asked.audit, rare: selected.model.walks?.rare });
+  const run = new ModelRun(model, {
+    ...listener,
+    task,
+    coverage,
+    states,
+    isShipped,
+    audit: asked.audit,
+    rare: selected.model.walks?.rare,
+  });
   let found: LiveResult;
   try {
     found = isLive(binding)
-      ? await run.live(binding, { root: catalogue.root, exportAs: exports === true ? name : undefined })
+      ? await run.live(binding, {
+          root: catalogue.root,
+          exportAs: exports === true ? name : undefined,
+        })
       : { result: binding.open((typed) => run.pure(typed)), paths: undefined };
   } catch (error) {
     throw withPlaces(error, binding, cwd);
   }
-  const { trace, ...explanation } = explain({ cwd, colors, catalogue, selected, model, argument, task }, found.result);
-  const report = { ...reportOf(selected, spec, model, found.result), ...explanation, ...(walked && { walked }) };
+  const { trace, ...explanation } = explain(
+    { cwd, colors, catalogue, selected, model, argument, task },
+    found.result,
+  );
+  const report = {
+    ...reportOf(selected, spec, model, found.result),
+    ...explanation,
+    ...(walked && { walked }),
+  };
   const beyond =
-    job.looksBeyond === true && !isShipped ? await lookBeyond({ ...job, catalogue, selected, model }, found.result, watcher) : undefined;
-  return { reports: [{ ...report, ...(beyond && { beyond }) }], trace, paths: found.paths, cut: found.result.message === INTERRUPTED };
+    job.looksBeyond === true && !isShipped
+      ? await lookBeyond({ ...job, catalogue, selected, model }, found.result, watcher)
+      : undefined;
+  return {
+    reports: [{ ...report, ...(beyond && { beyond }) }],
+    trace,
+    paths: found.paths,
+    cut: found.result.message === INTERRUPTED,
+  };
 }

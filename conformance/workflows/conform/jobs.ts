@@ -1,12 +1,29 @@
-/** Splits a run of `lockstep conform` into jobs, runs them, and collects their reports. The result is the same with any number of threads. */
+/**
+ * Splits a run of `lockstep conform` into jobs, runs them, and collects their reports. The result
+ * is the same with any number of threads.
+ */
 
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { type LockstepProgress, pathsFile } from '../../runner/index.ts';
-import { type Catalogue, expectedStates, isChild, loadInputs, pathsOf, selectWithWide } from '../../runner/index-node.ts';
+import {
+  type Catalogue,
+  expectedStates,
+  isChild,
+  loadInputs,
+  pathsOf,
+  selectWithWide,
+} from '../../runner/index-node.ts';
 import { counted, INTERRUPTED } from '../../support/index.ts';
-import { buildInputs, type CacheEntry, type Inputs, type ResultCache, shellLine, writeWhole } from '../../support/index-node.ts';
+import {
+  buildInputs,
+  type CacheEntry,
+  type Inputs,
+  type ResultCache,
+  shellLine,
+  writeWhole,
+} from '../../support/index-node.ts';
 import type { Outcome } from './job.ts';
 import { byModel, type Job, type ModelReport, type Replaying } from './model-report.ts';
 import { emptyReport } from './run.ts';
@@ -44,8 +61,16 @@ interface CompareOptions {
   readonly entries?: readonly CacheEntry<StoredModel>[] | undefined;
 }
 
-/** Compares specification and code in each job's model. @returns the reports in the order of the jobs @throws TlaError of the first job that fails */
-export async function compareAll(jobs: readonly Job[], options: CompareOptions, observer: Observer): Promise<readonly ModelReport[]> {
+/**
+ * Compares specification and code in each job's model.
+ * @returns the reports in the order of the jobs
+ * @throws TlaError of the first job that fails
+ */
+export async function compareAll(
+  jobs: readonly Job[],
+  options: CompareOptions,
+  observer: Observer,
+): Promise<readonly ModelReport[]> {
   const { catalogue, workers, traceOut, entries = [] } = options;
   const reports: (ModelReport | undefined)[] = jobs.map(() => undefined);
   const warnings: string[][] = jobs.map(() => []);
@@ -73,14 +98,16 @@ export async function compareAll(jobs: readonly Job[], options: CompareOptions, 
       started: (job) => observer.started?.(nameOf(job)),
       progress(job, p, soFar) {
         observer.progress?.(nameOf(job), p);
-        if (p === undefined || performance.now() - published > SO_FAR_INTERVAL_MS) publish(job, soFar());
+        if (p === undefined || performance.now() - published > SO_FAR_INTERVAL_MS)
+          publish(job, soFar());
       },
       ended(job, outcome) {
         observer.ended?.(nameOf(job), outcome);
         const report = outcome?.reports[0];
         if (report?.cached) reports[job] = report;
         else publish(job, report);
-        if (report?.result.verdict === 'identical' && !report.cached) entries[job]?.keep({ report, warnings: warnings[job] ?? [] });
+        if (report?.result.verdict === 'identical' && !report.cached)
+          entries[job]?.keep({ report, warnings: warnings[job] ?? [] });
       },
       failed(job) {
         firstFailed = job;
@@ -88,18 +115,23 @@ export async function compareAll(jobs: readonly Job[], options: CompareOptions, 
       outOfMemory: observer.outOfMemory,
       interrupted: observer.interrupted,
     });
-    if (options.exportTo !== undefined) writePaths(jobs[0]?.cwd ?? '', options.exportTo, outcomes, observer);
+    if (options.exportTo !== undefined)
+      writePaths(jobs[0]?.cwd ?? '', options.exportTo, outcomes, observer);
     const finished = withTraces(jobs[0]?.cwd ?? '', outcomes, traceOut);
     // An interruption between two jobs cuts neither, but the run must not pass.
     const skipped = outcomes.some((outcome) => outcome?.cut) ? -1 : outcomes.indexOf(undefined);
     return skipped < 0 ? finished : [...finished, emptyReport(nameOf(skipped), INTERRUPTED)];
   } finally {
     // Warnings from threads are held back, so that they appear in the order of the models.
-    if (isParallel) for (const text of warnings.slice(0, firstFailed + 1).flat()) observer.warn(text);
+    if (isParallel)
+      for (const text of warnings.slice(0, firstFailed + 1).flat()) observer.warn(text);
   }
 }
 
-/** Finds the place of each job's result. @param code the inputs of a user's code, or undefined for Lockstep's own protocols */
+/**
+ * Finds the place of each job's result.
+ * @param code the inputs of a user's code, or undefined for Lockstep's own protocols
+ */
 export async function cacheEntries(
   cache: ResultCache,
   jobs: readonly Job[],
@@ -107,16 +139,25 @@ export async function cacheEntries(
   code: Inputs | undefined,
 ): Promise<readonly CacheEntry<StoredModel>[]> {
   const { cwd } = cache;
-  const selected = jobs[0] === undefined ? [] : selectWithWide(catalogue, jobs[0].model, jobs[0].task.mode);
-  const entryOf = async ({ index, name, task, coverage }: Job): Promise<CacheEntry<StoredModel>> => {
+  const selected =
+    jobs[0] === undefined ? [] : selectWithWide(catalogue, jobs[0].model, jobs[0].task.mode);
+  const entryOf = async ({
+    index,
+    name,
+    task,
+    coverage,
+  }: Job): Promise<CacheEntry<StoredModel>> => {
     const one = selected[index];
     if (typeof code === 'string') return cache.entry(name, code);
-    if (one === undefined || isChild(one.binding)) return cache.entry(name, `${name} runs another program`);
+    if (one === undefined || isChild(one.binding))
+      return cache.entry(name, `${name} runs another program`);
     const { spec, config } = pathsOf(catalogue, one, cwd);
-    if (selected.some((other) => other !== one && other.name === name)) return cache.entry(name, `two models are named ${name}`);
+    if (selected.some((other) => other !== one && other.name === name))
+      return cache.entry(name, `two models are named ${name}`);
     // The absolute path tells a shipped model, whose properties are not evaluated, from a copy.
     const options = ['conform', name, task, coverage, resolve(cwd, config), one.wide];
-    const own = code === undefined ? [buildInputs(cwd, one.binding.protocol)] : [buildInputs(cwd), code];
+    const own =
+      code === undefined ? [buildInputs(cwd, one.binding.protocol)] : [buildInputs(cwd), code];
     return cache.entry(options, ...own, await loadInputs(cwd, spec, config));
   };
   return Promise.all(jobs.map(entryOf));
@@ -128,31 +169,55 @@ function writePaths(cwd: string, file: string, outcomes: Outcomes, observer: Obs
   const chosen = divergent.length > 0 ? divergent : outcomes;
   const paths = chosen.flatMap((outcome) => outcome?.paths ?? []);
   const why = divergent.length > 0 ? 'only Lockstep can replay a race' : 'the check is incomplete';
-  if (chosen.some((outcome) => outcome?.paths === undefined)) observer.warn(`${file} was not written, because ${why}`);
-  else if (paths.length === 0) observer.warn(`${file} was not written, because no action of the code shows the difference`);
+  if (chosen.some((outcome) => outcome?.paths === undefined))
+    observer.warn(`${file} was not written, because ${why}`);
+  else if (paths.length === 0)
+    observer.warn(`${file} was not written, because no action of the code shows the difference`);
   else {
     writeWhole(cwd, file, pathsFile(paths));
-    observer.note?.(`Wrote ${counted(paths.length, divergent.length > 0 ? 'counterexample' : 'path')} to ${file}.`);
+    observer.note?.(
+      `Wrote ${counted(paths.length, divergent.length > 0 ? 'counterexample' : 'path')} to ${file}.`,
+    );
   }
 }
 
-/** The positions of the jobs, largest model first, so that the run does not end with one long job on a single thread. */
+/**
+ * The positions of the jobs, largest model first, so that the run does not end with one long job on
+ * a single thread.
+ */
 export function longestFirst(jobs: readonly Job[], catalogue: Catalogue): readonly number[] {
   const [first] = jobs;
   const order = jobs.map((_, i) => i);
-  if (first === undefined || first.task.mode === 'simulate' || first.task.mode === 'replay') return order;
-  const states = selectWithWide(catalogue, first.model, first.task.mode).map((s) => expectedStates(catalogue, s));
+  if (first === undefined || first.task.mode === 'simulate' || first.task.mode === 'replay')
+    return order;
+  const states = selectWithWide(catalogue, first.model, first.task.mode).map((s) =>
+    expectedStates(catalogue, s),
+  );
   return order.sort((a, b) => (states[b] ?? 0) - (states[a] ?? 0));
 }
 
-/** Writes a trace for each divergence. The first goes to `traceOut` if that is given, and the others go to temporary folders. */
-function withTraces(cwd: string, outcomes: Outcomes, traceOut: string | undefined): readonly ModelReport[] {
+/**
+ * Writes a trace for each divergence. The first goes to `traceOut` if that is given, and the others
+ * go to temporary folders.
+ */
+function withTraces(
+  cwd: string,
+  outcomes: Outcomes,
+  traceOut: string | undefined,
+): readonly ModelReport[] {
   let named = traceOut;
-  const all = outcomes.flatMap((outcome) => outcome?.reports.map((report) => ({ report, trace: outcome.trace })) ?? []);
+  const all = outcomes.flatMap(
+    (outcome) => outcome?.reports.map((report) => ({ report, trace: outcome.trace })) ?? [],
+  );
   return all.map(({ report, trace }) => {
     const { divergence } = report;
     if (trace === undefined || divergence === undefined) return report;
-    const file = named ?? join(mkdtempSync(join(tmpdir(), 'lockstep-')), `${report.name.replace(/[^\w.-]/g, '-')}.itf.json`);
+    const file =
+      named ??
+      join(
+        mkdtempSync(join(tmpdir(), 'lockstep-')),
+        `${report.name.replace(/[^\w.-]/g, '-')}.itf.json`,
+      );
     named = undefined;
     writeWhole(cwd, file, trace.text);
     const replay = shellLine([...trace.replay, file]);
@@ -163,7 +228,10 @@ function withTraces(cwd: string, outcomes: Outcomes, traceOut: string | undefine
   });
 }
 
-/** The number of files in a replay job. It is independent of the number of threads, so that the report is too. */
+/**
+ * The number of files in a replay job. It is independent of the number of threads, so that the
+ * report is too.
+ */
 const FILES_PER_JOB = 50;
 
 let runs = 0;
@@ -173,7 +241,11 @@ export function replayJobCount({ files }: Replaying): number {
   return Math.ceil(files.length / FILES_PER_JOB);
 }
 
-/** Replays all files of a task in at most `workers` threads. @returns a report for each model that a trace fits @throws TlaError */
+/**
+ * Replays all files of a task in at most `workers` threads.
+ * @returns a report for each model that a trace fits
+ * @throws TlaError
+ */
 export async function replayAll(
   asked: Omit<Job, 'index' | 'name'> & { readonly task: Replaying },
   workers: number,
@@ -184,7 +256,11 @@ export async function replayAll(
   const { task } = job;
   const parts = Array.from({ length: replayJobCount(task) }, (_, i) => ({
     ...job,
-    task: { ...task, files: task.files.slice(i * FILES_PER_JOB, (i + 1) * FILES_PER_JOB), leftOut: [] },
+    task: {
+      ...task,
+      files: task.files.slice(i * FILES_PER_JOB, (i + 1) * FILES_PER_JOB),
+      leftOut: [],
+    },
   }));
   const outcomes: (Outcome | undefined)[] = parts.map(() => undefined);
   const warned = new Set<string>();
@@ -208,7 +284,10 @@ export async function replayAll(
   return merged(job, outcomes);
 }
 
-/** Merges the reports of a replay's jobs. No model passes while a job is unfinished, because that job may have traces for it. */
+/**
+ * Merges the reports of a replay's jobs. No model passes while a job is unfinished, because that
+ * job may have traces for it.
+ */
 function merged({ name }: Job, parts: Outcomes): readonly ModelReport[] {
   const reports = byModel(parts.flatMap((part) => part?.reports ?? []));
   if (parts.every((part) => part?.cut === false)) return reports;

@@ -5,10 +5,20 @@ import { dirname, resolve, sep } from 'node:path';
 import { usageError } from '../../checker/index.ts';
 import { raftBinding } from '../../clusters/index.ts';
 import { requireParts, titleOf } from '../../runner/index.ts';
-import { bindingsIn, type Catalogue, importBindings, modelsOf, packageRoot, wideModelsOf } from '../../runner/index-node.ts';
+import {
+  bindingsIn,
+  type Catalogue,
+  importBindings,
+  modelsOf,
+  packageRoot,
+  wideModelsOf,
+} from '../../runner/index-node.ts';
 import { messageOf } from '../../support/index.ts';
 
-/** Lockstep's own protocols load on demand, because they are a quarter of the command's code and a user's binding needs none of it. */
+/**
+ * Lockstep's own protocols load on demand, because they are a quarter of the command's code and a
+ * user's binding needs none of it.
+ */
 async function ownBindings(): Promise<Catalogue['bindings']> {
   return (await import('./own-bindings.ts')).bindings;
 }
@@ -25,12 +35,21 @@ export function isBindingFile(argument: string): boolean {
   return /\.([cm]?[jt]s|json)$/.test(argument);
 }
 
-/** Like `isBindingFile`, but also accepts a path without an extension, unless it names a part of a protocol, such as `storage/log-file`. */
+/**
+ * Like `isBindingFile`, but also accepts a path without an extension, unless it names a part of a
+ * protocol, such as `storage/log-file`.
+ */
 export async function isBindingPath(argument: string): Promise<boolean> {
-  return isBindingFile(argument) || (/[/\\]/.test(argument) && !(await ownBindings()).some((b) => titleOf(b) === argument));
+  return (
+    isBindingFile(argument) ||
+    (/[/\\]/.test(argument) && !(await ownBindings()).some((b) => titleOf(b) === argument))
+  );
 }
 
-/** The bindings that an argument names: `all`, a protocol of this package or a part of one, or a file that exports bindings. */
+/**
+ * The bindings that an argument names: `all`, a protocol of this package or a part of one, or a
+ * file that exports bindings.
+ */
 export async function catalogueFor(argument: string, cwd: string): Promise<Catalogue> {
   if (await isBindingPath(argument)) return fileCatalogue(argument, cwd);
   const bindings = await ownBindings();
@@ -45,10 +64,13 @@ export async function catalogueFor(argument: string, cwd: string): Promise<Catal
 
 async function fileCatalogue(path: string, cwd: string): Promise<Catalogue> {
   const file = resolve(cwd, path);
-  if (!existsSync(file)) throw usageError(`The binding ${path} cannot be read: there is no such file or folder`);
+  if (!existsSync(file))
+    throw usageError(`The binding ${path} cannot be read: there is no such file or folder`);
   const exported = await importBindings(cwd, path, raftBinding).catch((error: unknown) => {
     if (file.endsWith('.json')) throw error;
-    throw usageError(`The binding ${path} cannot be loaded: ${messageOf(error).replaceAll(`${cwd}${sep}`, '')}`);
+    throw usageError(
+      `The binding ${path} cannot be loaded: ${messageOf(error).replaceAll(`${cwd}${sep}`, '')}`,
+    );
   });
   const found = bindingsIn(exported);
   for (const binding of found) binding.open(requireParts);
@@ -57,7 +79,10 @@ async function fileCatalogue(path: string, cwd: string): Promise<Catalogue> {
 }
 
 function whatToExport(exported: Readonly<Record<string, unknown>>): string {
-  const bare = Object.entries(exported).find(([, x]) => typeof x === 'object' && x !== null && 'refinement' in x);
-  if (bare !== undefined) return `${bare[0]} must be wrapped in anyBinding(...) from lockstep-consensus/conformance`;
+  const bare = Object.entries(exported).find(
+    ([, x]) => typeof x === 'object' && x !== null && 'refinement' in x,
+  );
+  if (bare !== undefined)
+    return `${bare[0]} must be wrapped in anyBinding(...) from lockstep-consensus/conformance`;
   return 'export the result of anyBinding(...) from lockstep-consensus/conformance, or of liveBinding(...) from lockstep-consensus/live';
 }

@@ -1,9 +1,20 @@
-/** The tasks and results of `lockstep conform`. All of them are plain data, because they pass between threads. */
+/**
+ * The tasks and results of `lockstep conform`. All of them are plain data, because they pass
+ * between threads.
+ */
 
 import { type AuditMode, type Counted, mergeAudits, mergeCoverage } from '../../checker/index.ts';
 import type { Kit, RaftFinding, RaftWarning } from '../../clusters/index.ts';
 import type { LeftOut } from '../../engines/index-node.ts';
-import type { Changes, DivergenceDocument, Guard, LockstepResult, Relation, SpaceTime, TraceResult } from '../../runner/index.ts';
+import type {
+  Changes,
+  DivergenceDocument,
+  Guard,
+  LockstepResult,
+  Relation,
+  SpaceTime,
+  TraceResult,
+} from '../../runner/index.ts';
 import type { ProtocolCoverage, TraceOrigin } from '../../runner/index-node.ts';
 import { counted, groupBy, sumOf } from '../../support/index.ts';
 
@@ -15,7 +26,10 @@ interface Audited {
 export type Task = Search | Replaying;
 
 /** A task that explores the model itself, and needs no traces. */
-export type Search = (Audited & { readonly mode: 'exhaustive'; readonly maxStates: number | undefined }) | Walking | Widening;
+export type Search =
+  | (Audited & { readonly mode: 'exhaustive'; readonly maxStates: number | undefined })
+  | Walking
+  | Widening;
 
 /** Tests only wide models. An exhaustive run tests them too, with the default seed. */
 export interface Widening extends Audited {
@@ -46,7 +60,10 @@ export interface Job {
   /** The protocol or the file, as the user named it. */
   readonly argument: string;
   readonly model: string | undefined;
-  /** The position among the selected models. In a replay it is the number of the run instead, so that its jobs share loaded models. */
+  /**
+   * The position among the selected models. In a replay it is the number of the run instead, so
+   * that its jobs share loaded models.
+   */
   readonly index: number;
   /** The name of the model, such as `paxos/default`. */
   readonly name: string;
@@ -62,18 +79,29 @@ export interface Job {
 }
 
 export interface TraceFailureDocument {
-  /** The index of the unreachable state, from 0. `action` is the step to it, if the trace names one. */
+  /**
+   * The index of the unreachable state, from 0. `action` is the step to it, if the trace names one.
+   */
   readonly state: number;
   readonly action: string | null;
   /** The enabled step whose result is closest to that state, or null if no step is enabled. */
   readonly nearest: string | null;
   /** The differences between the state in the trace and the result of the nearest step. */
-  readonly differences: readonly { readonly path: string; readonly trace: string | null; readonly nearest: string | null }[];
-  /** The changes that the trace records for the step, and the changes that the nearest step makes. */
+  readonly differences: readonly {
+    readonly path: string;
+    readonly trace: string | null;
+    readonly nearest: string | null;
+  }[];
+  /**
+   * The changes that the trace records for the step, and the changes that the nearest step makes.
+   */
   readonly changes: { readonly trace: Changes | null; readonly nearest: Changes | null };
   /** The step of the specification that the trace takes there, if it is known. */
   readonly step?: string;
-  /** The guards that refuse this step. Both are absent if the step is enabled and leads to another state. */
+  /**
+   * The guards that refuse this step. Both are absent if the step is enabled and leads to another
+   * state.
+   */
   readonly specGuard?: Guard;
   readonly codeGuard?: Guard;
   /** The constants that the step depends on, in the form `N = 3`. */
@@ -94,9 +122,15 @@ export interface ModelReport {
   readonly binding: string;
   readonly relation: Relation;
   readonly result: Omit<LockstepResult, 'divergence'>;
-  /** Set if this model was checked along its default walks, in a run that searches the other models exhaustively. */
+  /**
+   * Set if this model was checked along its default walks, in a run that searches the other models
+   * exhaustively.
+   */
   readonly walked?: Walking | undefined;
-  /** What far runs found beyond the constraints of a binding that has no wide models. It never affects the verdict. */
+  /**
+   * What far runs found beyond the constraints of a binding that has no wide models. It never
+   * affects the verdict.
+   */
   readonly beyond?: Beyond | undefined;
   /** Set if the code was compared with the states of traces, and no specification was evaluated. */
   readonly tracesOnly?: true;
@@ -134,16 +168,21 @@ export interface KitReport {
 }
 
 /** The warning about a difference beyond the constraints. */
-export const DIFFERS_BEYOND = 'specification and code differ beyond the constraints. To fail on that, add a wide model to the binding';
+export const DIFFERS_BEYOND =
+  'specification and code differ beyond the constraints. To fail on that, add a wide model to the binding';
 
 /** The text of each warning of the Raft kit or of far runs. */
 export function warningsOf({ name, kit, beyond }: ModelReport): readonly string[] {
-  const far = beyond?.divergence === undefined ? [] : [{ message: DIFFERS_BEYOND, details: beyond.details }];
-  return [...(kit?.warnings ?? []), ...far].map(({ message, details }) => `${name}: ${message}.\n${details}`);
+  const far =
+    beyond?.divergence === undefined ? [] : [{ message: DIFFERS_BEYOND, details: beyond.details }];
+  return [...(kit?.warnings ?? []), ...far].map(
+    ({ message, details }) => `${name}: ${message}.\n${details}`,
+  );
 }
 
 /** The result for one trace. */
-export interface TraceReport extends Pick<TraceResult, 'name' | 'verdict' | 'steps' | 'message' | 'stateNumber' | 'line'> {
+export interface TraceReport
+  extends Pick<TraceResult, 'name' | 'verdict' | 'steps' | 'message' | 'stateNumber' | 'line'> {
   readonly failure: TraceFailureDocument | undefined;
   /** The text report of a failure. Only the first few failures of a model have one. */
   readonly details: string;
@@ -157,7 +196,11 @@ export function detailsOf({ traces, details }: ModelReport): string {
   const failed = traces.filter(({ verdict }) => verdict !== 'identical');
   const shown = failed.slice(0, EXPLAINED).map((trace) => trace.details);
   const more = failed.length - shown.length;
-  return [...shown, more > 0 ? `${counted(more, 'more trace')} failed; --json names them all\n` : '', details]
+  return [
+    ...shown,
+    more > 0 ? `${counted(more, 'more trace')} failed; --json names them all\n` : '',
+    details,
+  ]
     .filter((part) => part !== '')
     .join('\n');
 }
@@ -171,7 +214,9 @@ export interface ConformReport {
   readonly task: Task;
   /** The actions that no model took, in the form `paxos: Learn`. */
   readonly never: readonly string[];
-  /** The actions that the model in `--model` does not take. They do not count against the verdict. */
+  /**
+   * The actions that the model in `--model` does not take. They do not count against the verdict.
+   */
   readonly outside?: readonly string[];
   /** The coverage of each protocol, if it was counted. */
   readonly coverage: readonly ProtocolCoverage[] | undefined;
@@ -189,31 +234,44 @@ export function overallVerdict(
   if (worst !== undefined) {
     const { name, result, divergence } = worst;
     const isDivergent = divergence !== undefined || result.verdict === 'divergent';
-    return { verdict: isDivergent ? 'divergent' : 'incomplete', message: `${name}: ${result.message ?? divergence?.message}` };
+    return {
+      verdict: isDivergent ? 'divergent' : 'incomplete',
+      message: `${name}: ${result.message ?? divergence?.message}`,
+    };
   }
-  const unread = task?.mode === 'replay' ? task.leftOut.find(({ holdsTrace }) => holdsTrace) : undefined;
-  if (unread !== undefined) return { verdict: 'incomplete', message: `the trace ${unread.path} was not replayed` };
+  const unread =
+    task?.mode === 'replay' ? task.leftOut.find(({ holdsTrace }) => holdsTrace) : undefined;
+  if (unread !== undefined)
+    return { verdict: 'incomplete', message: `the trace ${unread.path} was not replayed` };
   if (models.length === 0) return { verdict: 'incomplete', message: 'no model was checked' };
-  if (never.length > 0) return { verdict: 'incomplete', message: `never taken, so not compared: ${never.join(', ')}` };
+  if (never.length > 0)
+    return { verdict: 'incomplete', message: `never taken, so not compared: ${never.join(', ')}` };
   return { verdict: 'identical', message: undefined };
 }
 
 /** The violation that decides a run. A difference between the sides takes precedence. */
 export function violationOf({ verdict, models }: ConformReport): LockstepResult['violation'] {
-  return verdict === 'incomplete' ? models.find((m) => m.result.violation !== undefined)?.result.violation : undefined;
+  return verdict === 'incomplete'
+    ? models.find((m) => m.result.violation !== undefined)?.result.violation
+    : undefined;
 }
 
 export function isWide({ result }: ModelReport): boolean {
   return result.wide !== undefined;
 }
 
-/** The actions that no model of their binding took. A generated state may be unreachable, so wide models count only if there are no others. */
+/**
+ * The actions that no model of their binding took. A generated state may be unreachable, so wide
+ * models count only if there are no others.
+ */
 export function neverTaken(models: readonly ModelReport[]): readonly string[] {
   const out: string[] = [];
   for (const [binding, all] of groupBy(models, (m) => m.binding)) {
     const own = all.every(isWide) ? all : all.filter((m) => !isWide(m));
     const names = new Set(own.flatMap((m) => [...m.result.actions.keys()]));
-    for (const name of names) if (own.every((m) => (m.result.actions.get(name) ?? 0) === 0)) out.push(`${binding}: ${name}`);
+    for (const name of names)
+      if (own.every((m) => (m.result.actions.get(name) ?? 0) === 0))
+        out.push(`${binding}: ${name}`);
   }
   return out;
 }
@@ -223,7 +281,10 @@ export function byModel(reports: readonly ModelReport[]): readonly ModelReport[]
   return [...groupBy(reports, ({ name }) => name).values()].map(mergeReports);
 }
 
-/** The failed report that decides a verdict. A divergence between code and specification takes precedence over a trace that both refuse. */
+/**
+ * The failed report that decides a verdict. A divergence between code and specification takes
+ * precedence over a trace that both refuse.
+ */
 function worstOf(reports: readonly ModelReport[]): ModelReport | undefined {
   return (
     reports.find((r) => r.divergence !== undefined) ??
@@ -240,7 +301,8 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
   const results = reports.map((r) => r.result);
   const coverage = results.flatMap((r) => (r.coverage === undefined ? [] : [r.coverage]));
   const actions = new Map<string, number>();
-  for (const result of results) for (const [name, n] of result.actions) actions.set(name, (actions.get(name) ?? 0) + n);
+  for (const result of results)
+    for (const [name, n] of result.actions) actions.set(name, (actions.get(name) ?? 0) + n);
   const { properties, violation } = worst.result;
   const { live } = first.result;
   const audits = results.flatMap(({ audit }) => audit ?? []);
@@ -271,7 +333,13 @@ function mergeReports(reports: readonly [ModelReport, ...ModelReport[]]): ModelR
   };
   const kits = reports.flatMap((r) => r.kit ?? []);
   const kit = worst.kit && mergeKits(worst.kit, kits);
-  return { ...worst, ...(kit && { kit }), cached: reports.find((r) => r.cached)?.cached, result, traces: reports.flatMap((r) => r.traces) };
+  return {
+    ...worst,
+    ...(kit && { kit }),
+    cached: reports.find((r) => r.cached)?.cached,
+    result,
+    traces: reports.flatMap((r) => r.traces),
+  };
 }
 
 /** A warning or a limit may occur in only one shard. */

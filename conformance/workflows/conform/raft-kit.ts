@@ -12,7 +12,12 @@ import {
   RaftSearch,
   refusalWarnings,
 } from '../../clusters/index.ts';
-import { finished, type LockstepProgress, stoppedResult, type Waiting } from '../../runner/index.ts';
+import {
+  finished,
+  type LockstepProgress,
+  stoppedResult,
+  type Waiting,
+} from '../../runner/index.ts';
 import type { Selected } from '../../runner/index-node.ts';
 import { counted, INTERRUPTED, oneLine, stopwatch } from '../../support/index.ts';
 import type { ModelReport, Walking } from './model-report.ts';
@@ -50,10 +55,17 @@ export async function runKit(
     for (; task.walks > 0 && announced < search.found.size; announced++)
       watcher.warn(`schedule ${search.tally.runs} violates ${[...search.found.keys()][announced]}`);
     if (steps++ % STEPS_PER_PROGRESS === 0)
-      watcher.progress(progress(), () => ({ ...base, result: stoppedResult(cutShort(search), progress()) }));
+      watcher.progress(progress(), () => ({
+        ...base,
+        result: stoppedResult(cutShort(search), progress()),
+      }));
   });
   function* run(): Waiting<void> {
-    if (kit.isChild) watcher.progress({ ...progress(), activity: 'starts its adapter (a first build can take minutes)' }, () => base);
+    if (kit.isChild)
+      watcher.progress(
+        { ...progress(), activity: 'starts its adapter (a first build can take minutes)' },
+        () => base,
+      );
     yield* search.run();
   }
   const stopped = await finished(run())
@@ -61,9 +73,15 @@ export async function runKit(
     .finally(() => finished(nodes.close()));
   const gap = stopped ?? gapOf(search, nodes, task) ?? timingGapOf(search, kit);
   // A cluster that shows no command cannot show progress, and the likely cause is the binding.
-  const showsProgress = search.tally.showsCommands || search.harness.features.has('hiddenLog') || !search.tally.counts.has('submit');
+  const showsProgress =
+    search.tally.showsCommands ||
+    search.harness.features.has('hiddenLog') ||
+    !search.tally.counts.has('submit');
   const shown = [...search.found].filter(([rule]) => !isLiveness(rule) || showsProgress);
-  const reports = shown.map(([rule, found]) => ({ ...found, finding: findingOf(rule, found, explorerLink(found.run, rule, cwd)) }));
+  const reports = shown.map(([rule, found]) => ({
+    ...found,
+    finding: findingOf(rule, found, explorerLink(found.run, rule, cwd)),
+  }));
   const findings = reports.map(({ finding }) => finding);
   const texts = reports.map(({ finding, run }) => {
     const twin = findings.find(({ schedule }) => schedule === finding.schedule) ?? finding;
@@ -72,23 +90,34 @@ export async function runKit(
       : `${finding.rule} is violated by the same steps as ${twin.rule}.\n${finding.statement}`;
   });
   const [first] = findings;
-  const message = first === undefined ? gap : `the code violates ${findings.map(({ rule }) => rule).join(', ')}`;
+  const message =
+    first === undefined ? gap : `the code violates ${findings.map(({ rule }) => rule).join(', ')}`;
   const limits = limitsOf(search, nodes);
   const advice = findings.some(({ rule }) => isStepRule(rule))
-    ? [`If a difference is harmless in your design, add its name to ${kit.commandLine ? '--accept' : "the binding's `accept`"}.`]
+    ? [
+        `If a difference is harmless in your design, add its name to ${kit.commandLine ? '--accept' : "the binding's `accept`"}.`,
+      ]
     : [];
   const notes = first === undefined ? [] : limits.map((limit) => `note: ${limit}`);
   const ofOverlaps = overlapWarnings(search.findings, kit.isChild, cwd);
   const assumption = ofOverlaps.length === 0 ? undefined : 'handlers never overlap';
   return {
     ...base,
-    bounds: boundsOf(kit, search.harness.features, search.tally.hasOverlapped && assumption === undefined),
+    bounds: boundsOf(
+      kit,
+      search.harness.features,
+      search.tally.hasOverlapped && assumption === undefined,
+    ),
     kit: {
       ...base.kit,
       findings,
       hasHiddenLogs: search.harness.features.has('hiddenLog') || undefined,
       limits,
-      warnings: [...ofOverlaps, ...clockWarnings(search.findings, kit.isChild, cwd), ...refusalWarnings(nodes)],
+      warnings: [
+        ...ofOverlaps,
+        ...clockWarnings(search.findings, kit.isChild, cwd),
+        ...refusalWarnings(nodes),
+      ],
       assumption,
     },
     details: [...texts, ...advice, ...notes].join('\n\n'),
@@ -98,15 +127,21 @@ export async function runKit(
       message,
       actions: new Map([...search.tally.counts].sort()),
       unproved: 'only some schedules were tried',
-      ...(first && { violation: { kind: 'property', name: first.rule, source: first.source, path: [] } }),
+      ...(first && {
+        violation: { kind: 'property', name: first.rule, source: first.source, path: [] },
+      }),
     },
   };
 }
 
 /** The message for a process that is killed before it can write its report. */
 function cutShort({ found }: RaftSearch): string {
-  const violations = [...found].map(([rule, one]) => `${rule} with the schedule "${findingOf(rule, one, undefined).schedule}"`);
-  return found.size === 0 ? INTERRUPTED : `${INTERRUPTED} after the code had violated ${violations.join(', and ')}`;
+  const violations = [...found].map(
+    ([rule, one]) => `${rule} with the schedule "${findingOf(rule, one, undefined).schedule}"`,
+  );
+  return found.size === 0
+    ? INTERRUPTED
+    : `${INTERRUPTED} after the code had violated ${violations.join(', and ')}`;
 }
 
 /** A hook, its input, and the count that shows that it has worked. */
@@ -128,17 +163,29 @@ function gapOf(
   if (steps === 0) return 'no step was taken';
   if (walks === 0 && found.size === 0) return undefined;
   if (counts.has('commands committed')) {
-    const [hook, type, effect] = EFFECTS.find(([name, , count]) => features.has(name) && !counts.has(count)) ?? [];
-    return type && `the binding has \`${hook}\`, but its requests led to no ${effect}${cause(type)}`;
+    const [hook, type, effect] =
+      EFFECTS.find(([name, , count]) => features.has(name) && !counts.has(count)) ?? [];
+    return (
+      type && `the binding has \`${hook}\`, but its requests led to no ${effect}${cause(type)}`
+    );
   }
-  if (showsCommands || features.has('hiddenLog') || !counts.has('submit')) return 'no command was ever committed';
+  if (showsCommands || features.has('hiddenLog') || !counts.has('submit'))
+    return 'no command was ever committed';
   return `no log showed a submitted command${cause('Submit')}. In \`read\`, an entry's \`command\` must be the string that was submitted`;
 }
 
 /** A binding that asks for the rules about time must not pass if they were never decided. */
-function timingGapOf({ tally: { counts } }: RaftSearch, { sharedClock, accept }: Kit): string | undefined {
-  const isUndecided = counts.has('schedules with undecided timing') && !counts.has('held LeaderStays') && !accept.includes('LeaderStays');
-  return sharedClock && isUndecided ? 'the nodes send or poll so often that LeaderStays could not be judged' : undefined;
+function timingGapOf(
+  { tally: { counts } }: RaftSearch,
+  { sharedClock, accept }: Kit,
+): string | undefined {
+  const isUndecided =
+    counts.has('schedules with undecided timing') &&
+    !counts.has('held LeaderStays') &&
+    !accept.includes('LeaderStays');
+  return sharedClock && isUndecided
+    ? 'the nodes send or poll so often that LeaderStays could not be judged'
+    : undefined;
 }
 
 function limitsOf(
@@ -148,13 +195,25 @@ function limitsOf(
   const unchecked = counts.get('schedules with unchecked reads');
   const undecided = counts.get('schedules with undecided timing');
   return [
-    ...(features.has('hiddenLog') ? ['the logs are hidden, so the rules about logs were not checked'] : []),
-    ...(undecided === undefined ? [] : [`in ${counted(undecided, 'schedule')}, the nodes took too many steps to judge their timing`]),
-    ...(unchecked === undefined ? [] : [`in ${counted(unchecked, 'schedule')}, too many commands overlapped to check all reads`]),
+    ...(features.has('hiddenLog')
+      ? ['the logs are hidden, so the rules about logs were not checked']
+      : []),
+    ...(undecided === undefined
+      ? []
+      : [
+          `in ${counted(undecided, 'schedule')}, the nodes took too many steps to judge their timing`,
+        ]),
+    ...(unchecked === undefined
+      ? []
+      : [`in ${counted(unchecked, 'schedule')}, too many commands overlapped to check all reads`]),
     ...(skipped === 0
       ? []
-      : [`${counted(skipped, 'step')} of the given schedules could not be taken, because the code or the options have changed`]),
-    ...(isDeterministic ? [] : ['the same schedule gave different results, so runs cannot be repeated exactly']),
+      : [
+          `${counted(skipped, 'step')} of the given schedules could not be taken, because the code or the options have changed`,
+        ]),
+    ...(isDeterministic
+      ? []
+      : ['the same schedule gave different results, so runs cannot be repeated exactly']),
     ...(pending === undefined ? [] : [pending]),
   ];
 }
@@ -164,10 +223,17 @@ function boundsOf(
   features: RaftSearch['harness']['features'],
   overlaps: boolean,
 ): string {
-  const faults = ['lost', 'delayed', ...(isOrdered ? [] : ['reordered']), ...(duplicates ? ['duplicated'] : [])];
+  const faults = [
+    'lost',
+    'delayed',
+    ...(isOrdered ? [] : ['reordered']),
+    ...(duplicates ? ['duplicated'] : []),
+  ];
   const nodes = [...new Set(sizes)].sort().join(', ');
   const parts = [
-    restarts ? `restarts between steps${features.has('pause') ? ' and in pauses' : ''}` : 'no restarts',
+    restarts
+      ? `restarts between steps${features.has('pause') ? ' and in pauses' : ''}`
+      : 'no restarts',
     ...(overlaps ? ['overlapping handlers'] : []),
     ...(mayOverlap ? [] : ['one handler at a time (`overlaps: false`)']),
     ...(features.has('stall') ? ['delayed goroutines'] : []),

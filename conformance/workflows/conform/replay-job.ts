@@ -9,13 +9,21 @@ import { catalogueFor } from './load.ts';
 import { byModel, EXPLAINED, type Job, type ModelReport, type Replaying } from './model-report.ts';
 import { emptyReport, limitOf, type Watcher } from './run.ts';
 
-/** Traces add values to the models, so the models are loaded again when their values exceed this many bytes. */
+/**
+ * Traces add values to the models, so the models are loaded again when their values exceed this
+ * many bytes.
+ */
 const MAX_BYTES = 2 ** 29;
 
-/** The progress that is reported between two traces. It is empty, because results are reported at the end of the job. */
+/**
+ * The progress that is reported between two traces. It is empty, because results are reported at
+ * the end of the job.
+ */
 const NO_PROGRESS: LockstepProgress = { states: 0, transitions: 0, depth: 0, queue: 0, seconds: 0 };
 
-let last: { readonly index: number; readonly catalogue: Catalogue; readonly session: Session } | undefined;
+let last:
+  | { readonly index: number; readonly catalogue: Catalogue; readonly session: Session }
+  | undefined;
 
 export async function replayFiles(
   job: Job & { readonly task: Replaying },
@@ -43,8 +51,16 @@ export async function replayFiles(
           }
           const { name } = replayed.on.about.selected;
           const failed = reports.filter((r) => r.name === name && r.result.verdict !== 'identical');
-          const isFirstDivergence = replayed.result.divergence !== undefined && failed.every((r) => r.divergence === undefined);
-          reports.push(traceReport({ cwd, colors, catalogue, argument, task }, replayed, failed.length < EXPLAINED || isFirstDivergence));
+          const isFirstDivergence =
+            replayed.result.divergence !== undefined &&
+            failed.every((r) => r.divergence === undefined);
+          reports.push(
+            traceReport(
+              { cwd, colors, catalogue, argument, task },
+              replayed,
+              failed.length < EXPLAINED || isFirstDivergence,
+            ),
+          );
           used.set(name, replayed.on);
         }
       }
@@ -55,8 +71,13 @@ export async function replayFiles(
     .finally(() => session.close());
   const counted = byModel(reports).map((report) => {
     const found = used.get(report.name)?.coverage();
-    return found === undefined ? report : { ...report, result: { ...report.result, coverage: found } };
+    return found === undefined
+      ? report
+      : { ...report, result: { ...report.result, coverage: found } };
   });
   const cut = stop === INTERRUPTED;
-  return { reports: stop === undefined || cut ? counted : [...counted, emptyReport(job.name, stop)], cut };
+  return {
+    reports: stop === undefined || cut ? counted : [...counted, emptyReport(job.name, stop)],
+    cut,
+  };
 }

@@ -1,4 +1,7 @@
-/** Runs the search or the walks on one model, and explains a divergence. An interrupted run returns a partial result. */
+/**
+ * Runs the search or the walks on one model, and explains a divergence. An interrupted run returns
+ * a partial result.
+ */
 import type { Tagged } from '../../../src/core/index.ts';
 import {
   type AuditMode,
@@ -82,11 +85,17 @@ export const OUT_OF_MEMORY = 'out of memory';
 /** Receives the warnings and the progress of a job. */
 export interface Watcher {
   readonly warn: (text: string) => void;
-  /** Reports progress. `soFar` makes the report to use if the job ends now. @throws Interrupted if the user has asked to stop */
+  /**
+   * Reports progress. `soFar` makes the report to use if the job ends now.
+   * @throws Interrupted if the user has asked to stop
+   */
   progress(p: LockstepProgress | undefined, soFar: () => ModelReport): void;
 }
 
-/** Above this many states, a trial search repays its cost, because it learns a better layout than an initial state shows. */
+/**
+ * Above this many states, a trial search repays its cost, because it learns a better layout than an
+ * initial state shows.
+ */
 const MANY_STATES = 30_000;
 
 /** How to run a model. */
@@ -95,7 +104,10 @@ interface RunOptions extends Pick<WalkOptions, 'rare'> {
   readonly coverage: Counted;
   /** An estimate of the model's size. */
   readonly states: number;
-  /** True for one of Lockstep's own models. CI checks their properties with `check`, so they are not evaluated again. */
+  /**
+   * True for one of Lockstep's own models. CI checks their properties with `check`, so they are not
+   * evaluated again.
+   */
   readonly isShipped: boolean;
   readonly audit?: AuditMode | undefined;
   /** @throws Interrupted if the user has asked to stop */
@@ -104,7 +116,10 @@ interface RunOptions extends Pick<WalkOptions, 'rare'> {
   onWarning(text: string): void;
 }
 
-/** The search or the walks that a task asks for. It remembers its progress, so that it can end with a partial result. */
+/**
+ * The search or the walks that a task asks for. It remembers its progress, so that it can end with
+ * a partial result.
+ */
 export class ModelRun {
   private readonly model: Model;
   private readonly options: RunOptions;
@@ -122,7 +137,8 @@ export class ModelRun {
   pure<S, A extends Tagged, V extends string>(binding: Binding<S, A, V>): LockstepResult {
     const { coverage, states } = this.options;
     const checked = withoutProperties(this.model);
-    const layoutFor = states > MANY_STATES && binding.relation !== 'refines' ? learnLayout : initialLayout;
+    const layoutFor =
+      states > MANY_STATES && binding.relation !== 'refines' ? learnLayout : initialLayout;
     try {
       const kept = new KeptProgram(checked, { coverage }, layoutFor(checked));
       return this.withCoverage(kept.run((program) => atOnce(this.search(program, binding))));
@@ -132,42 +148,72 @@ export class ModelRun {
   }
 
   /** Like `pure`, for a live system. */
-  async live(binding: LiveBinding, place: Pick<LiveCheck, 'root' | 'exportAs'>): Promise<LiveResult> {
+  async live(
+    binding: LiveBinding,
+    place: Pick<LiveCheck, 'root' | 'exportAs'>,
+  ): Promise<LiveResult> {
     const { coverage, task, onProgress } = this.options;
-    const { result, paths } = await KeptProgram.ofValues(withoutProperties(this.model), { coverage })
+    const { result, paths } = await KeptProgram.ofValues(withoutProperties(this.model), {
+      coverage,
+    })
       .run((program) =>
         checkLive(program, binding, {
           ...place,
           detectsGrowth: task.mode === 'exhaustive' && task.maxStates === undefined,
           keepsAllKeys: task.mode !== 'exhaustive',
           isWalk: task.mode !== 'exhaustive',
-          maxMoves: task.mode !== 'exhaustive' || task.maxStates !== undefined ? Infinity : undefined,
+          maxMoves:
+            task.mode !== 'exhaustive' || task.maxStates !== undefined ? Infinity : undefined,
           search: (started) => this.search(program, started),
           stopped: (why) => stoppedResult(why, this.last),
           onProgress: () => this.last && onProgress(this.last),
         }),
       )
-      .catch((error: unknown) => ({ result: stoppedResult(limitOf(error), this.last), paths: undefined }));
+      .catch((error: unknown) => ({
+        result: stoppedResult(limitOf(error), this.last),
+        paths: undefined,
+      }));
     return { result: this.withCoverage(result), paths };
   }
 
-  private *search<S, A extends Tagged>(program: Program, binding: Binding<S, A>): Waiting<LockstepResult> {
+  private *search<S, A extends Tagged>(
+    program: Program,
+    binding: Binding<S, A>,
+  ): Waiting<LockstepResult> {
     const { task, rare, isShipped, audit, onWarning } = this.options;
     this.program = program;
     const onProgress = (p: LockstepProgress): void => {
       this.last = p;
       this.options.onProgress(p);
     };
-    const inspection = new Inspection<S, A>(this.model, binding.relation ?? 'identical', !isShipped, auditOf(program, audit, false));
+    const inspection = new Inspection<S, A>(
+      this.model,
+      binding.relation ?? 'identical',
+      !isShipped,
+      auditOf(program, audit, false),
+    );
     const onPair: OnPair<S, A> = (pair, path, around) => {
       for (const unfit of this.uncompared)
-        if ([pair, ...around.successors].some(({ values }) => values[unfit.variable] === unfit.value)) this.uncompared.delete(unfit);
+        if (
+          [pair, ...around.successors].some(({ values }) => values[unfit.variable] === unfit.value)
+        )
+          this.uncompared.delete(unfit);
       inspection.visit({ pair, path, ...around });
     };
     const search =
       task.mode === 'simulate'
-        ? walksWaiting(program, binding, { walks: task.walks, depth: task.depth, seed: task.seed, rare, onProgress, onWarning }, onPair)
-        : lockstepWaiting(program, binding, { onProgress, onWarning, maxStates: task.maxStates, isShipped }, onPair);
+        ? walksWaiting(
+            program,
+            binding,
+            { walks: task.walks, depth: task.depth, seed: task.seed, rare, onProgress, onWarning },
+            onPair,
+          )
+        : lockstepWaiting(
+            program,
+            binding,
+            { onProgress, onWarning, maxStates: task.maxStates, isShipped },
+            onPair,
+          );
     try {
       return this.unlessUncompared(inspection.judged(yield* search));
     } catch (error) {
@@ -195,17 +241,30 @@ export function limitOf(error: unknown): string {
   if (error instanceof Interrupted) return INTERRUPTED;
   if (outOfMemory(error)) return OUT_OF_MEMORY;
   if (stackOverflow(error))
-    throw new TlaError('evaluation', 'The stack overflowed: a recursion does not terminate, or expressions are nested too deeply');
+    throw new TlaError(
+      'evaluation',
+      'The stack overflowed: a recursion does not terminate, or expressions are nested too deeply',
+    );
   throw error;
 }
 
 /** The report of a job that ended before it had loaded its model. */
 export function emptyReport(name: string, why: string): ModelReport {
-  const nothing = { spec: '', relation: 'identical', bounds: '', traces: [], divergence: undefined, details: '' } as const;
+  const nothing = {
+    spec: '',
+    relation: 'identical',
+    bounds: '',
+    traces: [],
+    divergence: undefined,
+    details: '',
+  } as const;
   return { name, binding: name, ...nothing, result: stoppedResult(why) };
 }
 
-/** The report without an explanation. It drops the divergence, which contains a state of the code and so is not plain data. */
+/**
+ * The report without an explanation. It drops the divergence, which contains a state of the code
+ * and so is not plain data.
+ */
 export function reportOf(
   { name, binding, wide }: Selected,
   spec: string,
@@ -214,7 +273,10 @@ export function reportOf(
 ): ModelReport {
   const relation = binding.relation ?? 'identical';
   const result = { properties: uncheckedProperties(model), ...found };
-  const bounds = boundsText(model, wide === undefined ? 'Bounds' : 'Constants, without constraints');
+  const bounds = boundsText(
+    model,
+    wide === undefined ? 'Bounds' : 'Constants, without constraints',
+  );
   return { ...emptyReport(name, ''), spec, binding: titleOf(binding), relation, result, bounds };
 }
 
@@ -230,23 +292,38 @@ export interface Context {
   readonly task: Task;
 }
 
-/** A trace that is not yet written. Its file is chosen at the end of the run, because only the first divergence goes to `--trace-out`. */
+/**
+ * A trace that is not yet written. Its file is chosen at the end of the run, because only the first
+ * divergence goes to `--trace-out`.
+ */
 export interface TraceDraft {
   readonly text: string;
   /** The command that replays the trace, without the file name at its end. */
   readonly replay: readonly string[];
 }
 
-type Explanation = Pick<ModelReport, 'details' | 'divergence' | 'way'> & { readonly trace?: TraceDraft | undefined };
+type Explanation = Pick<ModelReport, 'details' | 'divergence' | 'way'> & {
+  readonly trace?: TraceDraft | undefined;
+};
 
-/** Explains the divergence or the violation of a result. The explanation is empty if there is neither. */
-export function explain(context: Context, { divergence, live, violation, message = '' }: LockstepResult, codeGuard?: string): Explanation {
+/**
+ * Explains the divergence or the violation of a result. The explanation is empty if there is
+ * neither.
+ */
+export function explain(
+  context: Context,
+  { divergence, live, violation, message = '' }: LockstepResult,
+  codeGuard?: string,
+): Explanation {
   const { task } = context;
   const shown = reportModel(context.model);
   const style = styleFor(context.colors);
   if (violation !== undefined) {
     const places = { code: undefined, notes: [`spec: ${violation.source}`], shortest: false };
-    return { details: divergenceText(shown, { ...NOTHING, message, path: violation.path }, places, style), divergence: undefined };
+    return {
+      details: divergenceText(shown, { ...NOTHING, message, path: violation.path }, places, style),
+      divergence: undefined,
+    };
   }
   if (divergence === undefined) return { details: '', divergence: undefined };
   const { code, problem } = placeInCode(context, divergence.source?.action);
@@ -254,7 +331,12 @@ export function explain(context: Context, { divergence, live, violation, message
   const guards = refusingGuards(context.model, divergence);
   const places = {
     code,
-    notes: [...[problem, live?.pending, ...(live?.notes ?? [])].flatMap((note) => (note ? `note: ${note}` : [])), ...seeText(explorer)],
+    notes: [
+      ...[problem, live?.pending, ...(live?.notes ?? [])].flatMap((note) =>
+        note ? `note: ${note}` : [],
+      ),
+      ...seeText(explorer),
+    ],
     guards,
     codeGuard,
     shortest: task.mode === 'exhaustive' && live?.isPathLonger !== true,
@@ -268,21 +350,37 @@ export function explain(context: Context, { divergence, live, violation, message
       ...(codeGuard === undefined ? {} : { codeGuard }),
       ...(explorer === undefined ? {} : { explorer }),
     },
-    trace: task.mode === 'replay' || divergence.mayBeUnreachable ? undefined : draftOf(context, divergence),
+    trace:
+      task.mode === 'replay' || divergence.mayBeUnreachable
+        ? undefined
+        : draftOf(context, divergence),
     way: divergence.mayBeUnreachable ? undefined : wayOf(context.model, divergence),
   };
 }
 
 /** The false guards of the specification, for a step that only the code takes. */
-function refusingGuards(model: Model, { kind, path, step, spec, sequence }: Divergence): readonly string[] {
+function refusingGuards(
+  model: Model,
+  { kind, path, step, spec, sequence }: Divergence,
+): readonly string[] {
   const [reached] = sequence?.reached ?? [];
-  if (reached !== undefined && sequence?.refused !== undefined) return falseGuards(model, reached, sequence.refused).map(guardText);
+  if (reached !== undefined && sequence?.refused !== undefined)
+    return falseGuards(model, reached, sequence.refused).map(guardText);
   const last = path.at(-1);
-  if ((kind !== 'code-only' && kind !== 'code-failed') || spec.length > 0 || last === undefined || step?.action === undefined) return [];
+  if (
+    (kind !== 'code-only' && kind !== 'code-failed') ||
+    spec.length > 0 ||
+    last === undefined ||
+    step?.action === undefined
+  )
+    return [];
   return falseGuards(model, last.values, step.action).map(guardText);
 }
 
-/** A link that opens the last state of a path in the explorer, or undefined if the explorer cannot follow the path. */
+/**
+ * A link that opens the last state of a path in the explorer, or undefined if the explorer cannot
+ * follow the path.
+ */
 export function explorerOf(
   { selected, catalogue, model, cwd }: Context,
   path: readonly PathStep[],
@@ -299,9 +397,18 @@ export function explorerOf(
   if (end === undefined) return undefined;
   const at = { ...end, difference };
   if (isOwn) {
-    // The local page runs the same code, so it finds the difference itself, unless that is in a trace.
-    const { argv } = linkInProtocol(title, bound.name, undefined, difference?.kind === 'trace' ? at : end);
-    return linkText({ ...linkInProtocol(title, bound.name, undefined, at), argv }, hostedExplorer(cwd));
+    // The local page runs the same code, so it finds the difference itself, unless that is in a
+    // trace.
+    const { argv } = linkInProtocol(
+      title,
+      bound.name,
+      undefined,
+      difference?.kind === 'trace' ? at : end,
+    );
+    return linkText(
+      { ...linkInProtocol(title, bound.name, undefined, at), argv },
+      hostedExplorer(cwd),
+    );
   }
   const { spec, config } = pathsOf(catalogue, selected, cwd);
   const files = findSpec(cwd, spec, { config });
@@ -313,28 +420,48 @@ export function styleFor(enabled: boolean): ReportStyle {
   return { heading: colors.bold, label: colors.cyan, minor: colors.dim };
 }
 
-/** A diagram of the path and the diverging step. It shows the specification's result of that step, or the code's if only the code takes it. */
+/**
+ * A diagram of the path and the diverging step. It shows the specification's result of that step,
+ * or the code's if only the code takes it.
+ */
 function wayOf(model: Model, { path, step, spec, code, omitted }: Divergence): SpaceTime {
   const { heap, variables } = reportModel(model);
-  const moments = path.map(({ label, action, values }) => ({ label: label ?? 'an internal step of the code', action, values }));
+  const moments = path.map(({ label, action, values }) => ({
+    label: label ?? 'an internal step of the code',
+    action,
+    values,
+  }));
   const values = omitted?.reached ?? spec[0] ?? code[0];
-  const last = step === undefined || values === undefined || path.length === 0 ? [] : [{ ...step, values }];
+  const last =
+    step === undefined || values === undefined || path.length === 0 ? [] : [{ ...step, values }];
   return spaceTime(heap, variables, [...moments, ...last]);
 }
 
 /** Locates an action. `problem` says why the report has no line for it. */
-function placeInCode({ cwd, catalogue, selected }: Context, action?: string): Partial<Record<'code' | 'problem', string | undefined>> {
+function placeInCode(
+  { cwd, catalogue, selected }: Context,
+  action?: string,
+): Partial<Record<'code' | 'problem', string | undefined>> {
   if (action === undefined) return {};
   const source = selected.binding.open((binding) => binding.source(action));
   const read = sourceReader(catalogue);
   const place = codePlace(source, read, action);
-  return { code: place === '' ? undefined : shownPath(catalogue, place, cwd), problem: action && sourceProblem(source, read, action) };
+  return {
+    code: place === '' ? undefined : shownPath(catalogue, place, cwd),
+    problem: action && sourceProblem(source, read, action),
+  };
 }
 
-function draftOf({ argument, catalogue, selected, model }: Context, divergence: Divergence): TraceDraft {
+function draftOf(
+  { argument, catalogue, selected, model }: Context,
+  divergence: Divergence,
+): TraceDraft {
   const trace = divergenceTrace(reportModel(model).variables, divergence);
   const protocol = argument === 'all' ? selected.binding.protocol : argument;
-  const scope = argument === 'all' ? catalogue.bindings.filter((b) => b.protocol === protocol) : catalogue.bindings;
+  const scope =
+    argument === 'all'
+      ? catalogue.bindings.filter((b) => b.protocol === protocol)
+      : catalogue.bindings;
   const name = unambiguous({ ...catalogue, bindings: scope }, selected);
   return {
     text: writeItfTrace(trace, model.heap),

@@ -2,7 +2,12 @@
 
 import { usageError } from '../../checker/index.ts';
 import type { LockstepProgress } from '../../runner/index.ts';
-import { CONFORM_LIMITS, Interrupted, type PoolWorker, runInPool } from '../../support/index-node.ts';
+import {
+  CONFORM_LIMITS,
+  Interrupted,
+  type PoolWorker,
+  runInPool,
+} from '../../support/index-node.ts';
 import { type JobMessage, type Outcome, perform } from './job.ts';
 import type { Job, ModelReport } from './model-report.ts';
 import { emptyReport, OUT_OF_MEMORY } from './run.ts';
@@ -25,10 +30,16 @@ interface Listener {
 }
 
 /**
- * Runs the jobs, `workers` at a time. Threads start them in the given order, but the result is the same as if they ran in the order of the list:
- * an error ends the run once all earlier jobs of the list are done.
+ * Runs the jobs, `workers` at a time. Threads start them in the given order, but the result is the
+ * same as if they ran in the order of the list: an error ends the run once all earlier jobs of the
+ * list are done.
  */
-export async function runJobs(jobs: readonly Job[], order: readonly number[], workers: number, listener: Listener): Promise<Outcomes> {
+export async function runJobs(
+  jobs: readonly Job[],
+  order: readonly number[],
+  workers: number,
+  listener: Listener,
+): Promise<Outcomes> {
   if (Math.min(workers, jobs.length) > 1) return runInThreads(jobs, order, workers, listener);
   const outcomes: (Outcome | undefined)[] = jobs.map(() => undefined);
   for (const [i, job] of jobs.entries()) {
@@ -49,10 +60,21 @@ export async function runJobs(jobs: readonly Job[], order: readonly number[], wo
   return outcomes;
 }
 
-async function runInThreads(jobs: readonly Job[], order: readonly number[], size: number, listener: Listener): Promise<Outcomes> {
+async function runInThreads(
+  jobs: readonly Job[],
+  order: readonly number[],
+  size: number,
+  listener: Listener,
+): Promise<Outcomes> {
   const outcomes: (Outcome | undefined)[] = jobs.map(() => undefined);
   const module = new URL('./job.ts', import.meta.url);
-  const pool = { module, size, interrupted: listener.interrupted, stopsItself: true, threadLimits: CONFORM_LIMITS };
+  const pool = {
+    module,
+    size,
+    interrupted: listener.interrupted,
+    stopsItself: true,
+    threadLimits: CONFORM_LIMITS,
+  };
   let firstFailed = jobs.length;
   let error: Error | undefined;
   await runInPool(order, pool, async (worker: PoolWorker<Job, JobMessage, Outcome>, i) => {
@@ -73,11 +95,15 @@ async function runInThreads(jobs: readonly Job[], order: readonly number[], size
     if (ending.k === 'done') outcomes[i] = ending.answer;
     else if (ending.k === 'memory') {
       listener.outOfMemory();
-      outcomes[i] = { reports: [{ ...soFar, result: { ...soFar.result, message: OUT_OF_MEMORY } }], cut: false };
+      outcomes[i] = {
+        reports: [{ ...soFar, result: { ...soFar.result, message: OUT_OF_MEMORY } }],
+        cut: false,
+      };
     } else if (i < firstFailed) {
       firstFailed = i;
       const why = `${job.name} was not compared, because ${ending.message}`;
-      if (ending.k === 'crash') error = usageError(`${why}. Look for process.exit or an uncaught error in the code`);
+      if (ending.k === 'crash')
+        error = usageError(`${why}. Look for process.exit or an uncaught error in the code`);
       else error = ending.k === 'threw' ? ending.error : new Error(why);
       listener.failed?.(i);
     }

@@ -7,7 +7,8 @@ import { type ModelReport, neverTaken } from './model-report.ts';
 /** @param names the names of the models, as the claim lists them */
 export function wideText(models: readonly ModelReport[], names: string): string {
   const summaries = models.flatMap(({ result }) => result.wide ?? []);
-  const sum = (field: 'runs' | 'steps' | 'farStates' | 'generatedStates'): number => sumOf(summaries, (one) => one[field]);
+  const sum = (field: 'runs' | 'steps' | 'farStates' | 'generatedStates'): number =>
+    sumOf(summaries, (one) => one[field]);
   const far = `${counted(sum('farStates'), 'state')} of ${counted(sum('runs'), 'far run')}`;
   const kinds = [
     ...(sum('runs') > 0 ? [far] : []),
@@ -27,16 +28,23 @@ export function wideText(models: readonly ModelReport[], names: string): string 
 
 const LARGEST = { sequence: 'sequences of', set: 'sets of', number: 'numbers up to' } as const;
 
-/** For example, `Sizes reached: Server of 1 to 9, sequences of 70 (log) and numbers up to 65,540 (currentTerm).` */
+/**
+ * For example, `Sizes reached: Server of 1 to 9, sequences of 70 (log) and numbers up to 65,540
+ * (currentTerm).`
+ */
 function sizesText(summaries: readonly WideSummary[]): readonly string[] {
   const reaches = summaries.map(({ reach }) => reach);
-  const domains = [...new Set(reaches.flatMap(({ domains }) => Object.keys(domains)))].map((name) => {
-    const sizes = reaches.flatMap(({ domains }) => domains[name] ?? []);
-    return `${name} of ${[...new Set([Math.min(...sizes), Math.max(...sizes)])].join(' to ')}`;
-  });
+  const domains = [...new Set(reaches.flatMap(({ domains }) => Object.keys(domains)))].map(
+    (name) => {
+      const sizes = reaches.flatMap(({ domains }) => domains[name] ?? []);
+      return `${name} of ${[...new Set([Math.min(...sizes), Math.max(...sizes)])].join(' to ')}`;
+    },
+  );
   const largest = MEASURES.flatMap((measure) => {
     const [most] = reaches.flatMap((reach) => reach[measure] ?? []).sort((a, b) => b.size - a.size);
-    return most === undefined || most.size < 2 ? [] : [`${LARGEST[measure]} ${grouped(most.size)} (${most.variable})`];
+    return most === undefined || most.size < 2
+      ? []
+      : [`${LARGEST[measure]} ${grouped(most.size)} (${most.variable})`];
   });
   const all = [...domains, ...largest];
   return all.length === 0 ? [] : [`Sizes reached: ${listOf(all)}.`];
@@ -47,6 +55,8 @@ export function beyondText(models: readonly ModelReport[]): readonly string[] {
   if (models.every(({ beyond }) => beyond === undefined)) return [];
   const differs = models.some(({ beyond }) => beyond?.divergence !== undefined);
   return [
-    differs ? 'Warning: a far run found a difference beyond the constraints.' : 'Short runs without the constraints found no difference.',
+    differs
+      ? 'Warning: a far run found a difference beyond the constraints.'
+      : 'Short runs without the constraints found no difference.',
   ];
 }

@@ -1,4 +1,7 @@
-/** Selects the models and the engines for `lockstep crosscheck`. Models come from Lockstep's manifests or from the user's specifications. */
+/**
+ * Selects the models and the engines for `lockstep crosscheck`. Models come from Lockstep's
+ * manifests or from the user's specifications.
+ */
 
 import { existsSync, readdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
@@ -42,19 +45,33 @@ interface ModelOptions extends SpecOptions {
   readonly size?: Size;
 }
 
-/** The models that the arguments name: `all`, folders of spec/, or specifications. @throws TlaError `usage` */
-export function modelsNamed(cwd: string, names: readonly string[], options: ModelOptions): readonly Subject[] {
+/**
+ * The models that the arguments name: `all`, folders of spec/, or specifications.
+ * @throws TlaError `usage`
+ */
+export function modelsNamed(
+  cwd: string,
+  names: readonly string[],
+  options: ModelOptions,
+): readonly Subject[] {
   const root = join(packageRoot(), 'spec');
-  const protocols = readdirSync(root).filter((folder) => existsSync(join(root, folder, 'manifest.json')));
+  const protocols = readdirSync(root).filter((folder) =>
+    existsSync(join(root, folder, 'manifest.json')),
+  );
   const chosen = names.length === 0 ? ['all'] : names;
   const isSpec = (name: string): boolean => name !== 'all' && !protocols.includes(name);
-  if ((options.config !== undefined || options.library?.length) && (names.length !== 1 || !chosen.every(isSpec)))
+  if (
+    (options.config !== undefined || options.library?.length) &&
+    (names.length !== 1 || !chosen.every(isSpec))
+  )
     throw usageError('--config and --library need a single specification, SPEC.tla');
   const subjects = chosen.flatMap((name) => {
     if (name === 'all') return protocols.flatMap((protocol) => ofProtocol(protocol, options.size));
     if (protocols.includes(name)) return ofProtocol(name, options.size);
     if (!/[/\\.]/.test(name))
-      throw usageError(`There is no protocol ${name}; there are: ${protocols.join(', ')}, all, or a specification SPEC.tla`);
+      throw usageError(
+        `There is no protocol ${name}; there are: ${protocols.join(', ')}, all, or a specification SPEC.tla`,
+      );
     return [ofSpec(cwd, name, options)];
   });
   if (subjects.length === 0) throw usageError(`There is no model of size ${options.size}`);
@@ -79,10 +96,18 @@ function ofProtocol(protocol: string, size: Size | undefined): readonly Subject[
       expected,
       features,
     }));
-  return [...explored, ...symbolicModels(protocol, folder, manifest, wanted).map((subject) => ({ ...subject, libraries }))];
+  return [
+    ...explored,
+    ...symbolicModels(protocol, folder, manifest, wanted).map((subject) => ({
+      ...subject,
+      libraries,
+    })),
+  ];
 }
 
-/** A user's specification. If its folder has a manifest, the features for Apalache come from there. */
+/**
+ * A user's specification. If its folder has a manifest, the features for Apalache come from there.
+ */
 function ofSpec(cwd: string, path: string, options: ModelOptions): Subject {
   const files = findSpec(cwd, path, options);
   for (const source of [files.spec, files.config]) refusePipe(cwd, source);
@@ -91,16 +116,21 @@ function ofSpec(cwd: string, path: string, options: ModelOptions): Subject {
   const folder = dirname(spec);
   const features = existsSync(join(folder, 'manifest.json')) ? featuresOf(manifestOf(folder)) : [];
   const libraries = files.libraries.map((library) => resolve(cwd, library));
-  const name = options.config === undefined ? files.spec.path : `${files.spec.path} with ${files.config.path}`;
+  const name =
+    options.config === undefined ? files.spec.path : `${files.spec.path} with ${files.config.path}`;
   return { name, spec, config, libraries, expected: expectedFor(cwd, files), features };
 }
 
-/** The result that the configuration or a manifest states for this module. Without a manifest, a comment that cannot be read is taken for prose. */
+/**
+ * The result that the configuration or a manifest states for this module. Without a manifest, a
+ * comment that cannot be read is taken for prose.
+ */
 function expectedFor(cwd: string, { spec, config }: SpecFiles): Expected | undefined {
   const recorded = recordedFor(cwd, config.path);
   const read = (): ConfigModel => configModel(cwd, config, recorded);
   const model = recorded === undefined ? orUndefined(read) : read();
-  if (model?.isStated !== true || resolve(cwd, model.spec) !== resolve(cwd, spec.path)) return undefined;
+  if (model?.isStated !== true || resolve(cwd, model.spec) !== resolve(cwd, spec.path))
+    return undefined;
   return expectedResult(config, model.expectation, model.counts);
 }
 
@@ -120,13 +150,27 @@ export function repeatArguments(
 const SMALL = 20;
 const DEFAULT = 60;
 
-/** The Apalache runs of these sizes in a manifest. Incomplete entries are skipped, because the tests of the manifests report them. */
-function symbolicModels(protocol: string, folder: string, manifest: JsonNode, sizes: readonly string[]): readonly Subject[] {
+/**
+ * The Apalache runs of these sizes in a manifest. Incomplete entries are skipped, because the tests
+ * of the manifests report them.
+ */
+function symbolicModels(
+  protocol: string,
+  folder: string,
+  manifest: JsonNode,
+  sizes: readonly string[],
+): readonly Subject[] {
   return itemsOf(manifest, 'apalache').flatMap((entry) => {
     const name = stringAt(entry, 'name');
     const module = stringAt(entry, 'module');
     const run = runOf(entry);
-    if (name === undefined || module === undefined || run === undefined || !sizes.includes(sizeOf(entry))) return [];
+    if (
+      name === undefined ||
+      module === undefined ||
+      run === undefined ||
+      !sizes.includes(sizeOf(entry))
+    )
+      return [];
     // These runs need no configuration, so its path is only a placeholder.
     const spec = join(folder, `${module}.tla`);
     const config = join(folder, `${module}.cfg`);
@@ -136,7 +180,13 @@ function symbolicModels(protocol: string, folder: string, manifest: JsonNode, si
 
 /** The experimental features that Apalache needs for the modules of a folder. */
 function featuresOf(manifest: JsonNode): readonly string[] {
-  return [...new Set(itemsOf(manifest, 'apalache').flatMap((entry) => textsOf(member(entry, 'args') ?? entry, 'features')))];
+  return [
+    ...new Set(
+      itemsOf(manifest, 'apalache').flatMap((entry) =>
+        textsOf(member(entry, 'args') ?? entry, 'features'),
+      ),
+    ),
+  ];
 }
 
 function sizeOf(entry: JsonNode): string {
@@ -153,7 +203,14 @@ function runOf(entry: JsonNode): Run | undefined {
   const length = numberOf(args, 'length');
   const inv = textsOf(args, 'inv');
   const features = textsOf(args, 'features');
-  if (cinit === undefined || init === undefined || next === undefined || length === undefined || inv.length === 0) return undefined;
+  if (
+    cinit === undefined ||
+    init === undefined ||
+    next === undefined ||
+    length === undefined ||
+    inv.length === 0
+  )
+    return undefined;
   const byName = { cinit, init, next, inv, ...(features.length === 0 ? {} : { features }) };
   return { byName, length, deadlock: !isTrue(args, 'noDeadlock'), result };
 }
@@ -177,7 +234,10 @@ export interface Absent {
   readonly failed: boolean;
 }
 
-/** Opens the named engines, or all of them. A broken engine is reported as absent, with `failed` set. */
+/**
+ * Opens the named engines, or all of them. A broken engine is reported as absent, with `failed`
+ * set.
+ */
 export async function openEngines(
   wanted: readonly EngineName[] | undefined,
 ): Promise<{ readonly engines: readonly Engine[]; readonly absent: readonly Absent[] }> {

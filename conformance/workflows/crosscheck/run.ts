@@ -1,10 +1,31 @@
 /** Runs every engine on every model, one at a time, and compares the answers. */
 
-import { initialStatesOf, type Model, type Program, successorsOf, withoutProperties, withProgram } from '../../checker/index.ts';
-import { type Engine, EngineFailure, type EngineName, type Question, type StateGraph } from '../../engines/index.ts';
+import {
+  initialStatesOf,
+  type Model,
+  type Program,
+  successorsOf,
+  withoutProperties,
+  withProgram,
+} from '../../checker/index.ts';
+import {
+  type Engine,
+  EngineFailure,
+  type EngineName,
+  type Question,
+  type StateGraph,
+} from '../../engines/index.ts';
 import { ownModel, readState } from '../../engines/index-node.ts';
 import type { Expected } from '../../runner/index-node.ts';
-import { type Comparison, compare, compareRun, type Outcome, type Outcomes, outcomeOf, type Run } from './compare.ts';
+import {
+  type Comparison,
+  compare,
+  compareRun,
+  type Outcome,
+  type Outcomes,
+  outcomeOf,
+  type Run,
+} from './compare.ts';
 
 /** A model to crosscheck. */
 export interface Subject {
@@ -26,7 +47,9 @@ export interface Subject {
 export interface Report extends Comparison {
   readonly subject: Subject;
   readonly outcomes: Outcomes;
-  /** If graphs were requested: the size of the matching graph, or the reason why none was compared. */
+  /**
+   * If graphs were requested: the size of the matching graph, or the reason why none was compared.
+   */
   readonly graph?: { readonly states: number; readonly steps: number } | { readonly why: string };
 }
 
@@ -37,7 +60,9 @@ export interface CrosscheckOptions extends Pick<Question, 'timeLimit' | 'interru
   readonly workers: number;
   /** The maximum number of steps for a bounded engine. */
   readonly bound: number;
-  /** Also compare the state graphs of TLC and the embedded engine, for models that are small enough. */
+  /**
+   * Also compare the state graphs of TLC and the embedded engine, for models that are small enough.
+   */
   readonly graphs?: boolean;
   readonly onStart?: (subject: Subject, engine: EngineName) => void;
   readonly onProgress?: Question['onProgress'];
@@ -46,7 +71,10 @@ export interface CrosscheckOptions extends Pick<Question, 'timeLimit' | 'interru
 
 export type CrosscheckVerdict = Comparison['verdict'];
 
-/** Runs the crosscheck. If an engine fails on a model, the failure is recorded and the run continues. */
+/**
+ * Runs the crosscheck. If an engine fails on a model, the failure is recorded and the run
+ * continues.
+ */
 export async function crosscheck(
   subjects: readonly Subject[],
   engines: readonly Engine[],
@@ -60,12 +88,22 @@ export async function crosscheck(
       if (subject.run !== undefined && engine.name !== 'apalache') continue;
       if (options.interrupted?.() === true) return reports;
       options.onStart?.(subject, engine.name);
-      if (engine.name === 'tlc' && options.graphs === true) plan = await graphPlan(subject, outcomes.embedded);
-      outcomes[engine.name] = await ask(engine, subject, options, engine.name === 'tlc' && plan !== undefined && 'model' in plan);
+      if (engine.name === 'tlc' && options.graphs === true)
+        plan = await graphPlan(subject, outcomes.embedded);
+      outcomes[engine.name] = await ask(
+        engine,
+        subject,
+        options,
+        engine.name === 'tlc' && plan !== undefined && 'model' in plan,
+      );
     }
     if (options.interrupted?.() === true) return reports;
-    if (options.graphs === true && subject.run === undefined) plan ??= await graphPlan(subject, outcomes.embedded);
-    const comparison = subject.run === undefined ? compare(outcomes, subject.expected, options.workers) : compareRun(outcomes, subject.run);
+    if (options.graphs === true && subject.run === undefined)
+      plan ??= await graphPlan(subject, outcomes.embedded);
+    const comparison =
+      subject.run === undefined
+        ? compare(outcomes, subject.expected, options.workers)
+        : compareRun(outcomes, subject.run);
     const told = { subject, outcomes, ...comparison };
     const report = plan === undefined ? told : withGraph(told, plan);
     reports.push(report);
@@ -74,7 +112,10 @@ export async function crosscheck(
   return reports;
 }
 
-/** The model whose graphs will be compared, or the reason why not. This is decided before TLC runs, because its graph files are large. */
+/**
+ * The model whose graphs will be compared, or the reason why not. This is decided before TLC runs,
+ * because its graph files are large.
+ */
 type GraphPlan = { readonly model: Model } | { readonly why: string };
 
 async function graphPlan(subject: Subject, embedded: Outcome | undefined): Promise<GraphPlan> {
@@ -96,13 +137,23 @@ function withGraph(report: Report, plan: GraphPlan): Report {
   if (graph === undefined) return { ...report, graph: { why: 'TLC wrote none' } };
   const { states, steps, difference } = compareGraph(plan.model, graph);
   if (difference === undefined) return { ...report, graph: { states, steps } };
-  return { ...report, verdict: 'disagree', differences: [...report.differences, { field: 'graph', values: difference }] };
+  return {
+    ...report,
+    verdict: 'disagree',
+    differences: [...report.differences, { field: 'graph', values: difference }],
+  };
 }
 
-async function ask(engine: Engine, subject: Subject, options: CrosscheckOptions, graph: boolean): Promise<Outcome> {
+async function ask(
+  engine: Engine,
+  subject: Subject,
+  options: CrosscheckOptions,
+  graph: boolean,
+): Promise<Outcome> {
   const { spec, config, libraries, features = [], run, tooSlowForApalache } = subject;
   const { workers, bound, timeLimit, onProgress, interrupted } = options;
-  if (engine.name === 'apalache' && tooSlowForApalache === true) return { kind: 'not run', why: 'it is too slow for this model' };
+  if (engine.name === 'apalache' && tooSlowForApalache === true)
+    return { kind: 'not run', why: 'it is too slow for this model' };
   try {
     const answer = await engine.check({
       spec,
@@ -125,10 +176,17 @@ async function ask(engine: Engine, subject: Subject, options: CrosscheckOptions,
   }
 }
 
-/** Returns the verdict for all models: `disagree` if any model disagrees, and `agree` only if every planned model agrees. */
+/**
+ * Returns the verdict for all models: `disagree` if any model disagrees, and `agree` only if every
+ * planned model agrees.
+ */
 export function overall(reports: readonly Report[], planned: number): CrosscheckVerdict {
   if (reports.some(({ verdict }) => verdict === 'disagree')) return 'disagree';
-  return reports.length === planned && planned > 0 && reports.every(({ verdict }) => verdict === 'agree') ? 'agree' : 'incomplete';
+  return reports.length === planned &&
+    planned > 0 &&
+    reports.every(({ verdict }) => verdict === 'agree')
+    ? 'agree'
+    : 'incomplete';
 }
 
 /** The size of the compared graph, and a description of the first difference. */
@@ -150,17 +208,22 @@ interface Node {
   readonly key: Key;
 }
 
-/** Returns the reason why two engines' graphs of this model cannot be compared, or undefined if they can. */
+/**
+ * Returns the reason why two engines' graphs of this model cannot be compared, or undefined if they
+ * can.
+ */
 export function graphObstacle(model: Model): string | undefined {
   if (model.init === undefined) return 'it has no behaviour';
-  if (model.symmetry !== undefined || model.view !== undefined) return 'states are explored up to SYMMETRY or VIEW';
+  if (model.symmetry !== undefined || model.view !== undefined)
+    return 'states are explored up to SYMMETRY or VIEW';
   if (model.actionConstraints.length > 0) return 'it has action constraints';
   return undefined;
 }
 
 /**
- * Compares TLC's state graph with our engine: the initial states and each state's steps must be the same. Counts can match by chance,
- * but graphs cannot. States that violate a CONSTRAINT are ignored.
+ * Compares TLC's state graph with our engine: the initial states and each state's steps must be the
+ * same. Counts can match by chance, but graphs cannot. States that violate a CONSTRAINT are
+ * ignored.
  * @throws TlaError for a state that cannot be read
  */
 export function compareGraph(model: Model, graph: StateGraph): GraphComparison {
@@ -180,8 +243,12 @@ export function compareGraph(model: Model, graph: StateGraph): GraphComparison {
     for (const node of inModel) {
       if (difference !== undefined) break;
       states++;
-      const successors = successorsOf(program, node.values).filter(({ values }) => within(program, values));
-      const ours = new Set(successors.map(({ label, values }) => stepOf(label.name, values.join())));
+      const successors = successorsOf(program, node.values).filter(({ values }) =>
+        within(program, values),
+      );
+      const ours = new Set(
+        successors.map(({ label, values }) => stepOf(label.name, values.join())),
+      );
       steps += ours.size;
       difference = stepDifference(node, ours, theirs.get(node.key) ?? new Set());
     }
@@ -189,32 +256,57 @@ export function compareGraph(model: Model, graph: StateGraph): GraphComparison {
   });
 }
 
-function initialDifference(program: Program, nodes: readonly Node[]): GraphComparison['difference'] {
-  const ours = new Set(initialStatesOf(program).flatMap((values) => (within(program, values) ? values.join() : [])));
+function initialDifference(
+  program: Program,
+  nodes: readonly Node[],
+): GraphComparison['difference'] {
+  const ours = new Set(
+    initialStatesOf(program).flatMap((values) => (within(program, values) ? values.join() : [])),
+  );
   const theirs = new Set(nodes.filter(({ initial }) => initial).map(({ key }) => key));
   if (same(ours, theirs)) return undefined;
-  return { embedded: `${ours.size} initial states`, tlc: `${theirs.size} initial states, ${common(ours, theirs)} of them the same` };
+  return {
+    embedded: `${ours.size} initial states`,
+    tlc: `${theirs.size} initial states, ${common(ours, theirs)} of them the same`,
+  };
 }
 
 /** Groups TLC's steps between these states by their source state. */
-function stepsOf(graph: StateGraph, nodes: ReadonlyMap<string, Node>): ReadonlyMap<Key, ReadonlySet<string>> {
+function stepsOf(
+  graph: StateGraph,
+  nodes: ReadonlyMap<string, Node>,
+): ReadonlyMap<Key, ReadonlySet<string>> {
   const steps = new Map<Key, Set<string>>();
   for (const { from, to, action } of graph.edges) {
     const source = nodes.get(from);
     const target = nodes.get(to);
     if (source === undefined || target === undefined) continue;
-    steps.set(source.key, (steps.get(source.key) ?? new Set()).add(stepOf(action ?? '', target.key)));
+    steps.set(
+      source.key,
+      (steps.get(source.key) ?? new Set()).add(stepOf(action ?? '', target.key)),
+    );
   }
   return steps;
 }
 
-function stepDifference(node: Node, ours: ReadonlySet<string>, theirs: ReadonlySet<string>): GraphComparison['difference'] {
+function stepDifference(
+  node: Node,
+  ours: ReadonlySet<string>,
+  theirs: ReadonlySet<string>,
+): GraphComparison['difference'] {
   if (same(ours, theirs)) return undefined;
   const names = (a: ReadonlySet<string>, b: ReadonlySet<string>): string => {
-    const more = [...a].filter((step) => !b.has(step)).map((step) => step.slice(0, step.indexOf(' ')));
-    return more.length === 0 ? 'no step that the other has not' : `${[...new Set(more)].join(', ')} beside the common steps`;
+    const more = [...a]
+      .filter((step) => !b.has(step))
+      .map((step) => step.slice(0, step.indexOf(' ')));
+    return more.length === 0
+      ? 'no step that the other has not'
+      : `${[...new Set(more)].join(', ')} beside the common steps`;
   };
-  return { embedded: `${names(ours, theirs)}, in TLC's state ${node.fingerprint}`, tlc: names(theirs, ours) };
+  return {
+    embedded: `${names(ours, theirs)}, in TLC's state ${node.fingerprint}`,
+    tlc: names(theirs, ours),
+  };
 }
 
 function within(program: Program, values: readonly number[]): boolean {

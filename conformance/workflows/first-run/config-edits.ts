@@ -5,18 +5,26 @@ import { orUndefined, type Source } from '../../checker/index.ts';
 import { commentsOf } from '../../runner/index.ts';
 import { readTextFile, reason } from '../../support/index-node.ts';
 
-/** Appends a line. A new `expect` comment replaces the old one, because the two would contradict each other. */
+/**
+ * Appends a line. A new `expect` comment replaces the old one, because the two would contradict
+ * each other.
+ */
 export function withLine(config: Source, line: string): Source {
   const { text } = config;
   const comment = /^\\\* (expect:.*)/.exec(line)?.[1];
   const old = orUndefined(() => commentsOf(config))?.expect?.loc;
   if (comment !== undefined && old !== undefined) {
     const replace = (whole: string, index: number): string =>
-      index + 1 === old.line ? whole.slice(0, old.col - 1) + comment + whole.slice(old.endCol - 1) : whole;
+      index + 1 === old.line
+        ? whole.slice(0, old.col - 1) + comment + whole.slice(old.endCol - 1)
+        : whole;
     return { ...config, text: text.split('\n').map(replace).join('\n') };
   }
   const newline = text.includes('\r\n') ? '\r\n' : '\n';
-  return { ...config, text: `${text}${text === '' || text.endsWith('\n') ? '' : newline}${line}${newline}` };
+  return {
+    ...config,
+    text: `${text}${text === '' || text.endsWith('\n') ? '' : newline}${line}${newline}`,
+  };
 }
 
 const ENCODERS: readonly ((text: string) => Buffer)[] = [
@@ -25,7 +33,10 @@ const ENCODERS: readonly ((text: string) => Buffer)[] = [
   (text) => Buffer.from(`\ufeff${text}`, 'utf16le'),
 ];
 
-/** Writes in place, so that links and permissions stay. @returns the reason if the file was not written */
+/**
+ * Writes in place, so that links and permissions stay.
+ * @returns the reason if the file was not written
+ */
 export function saveConfig(root: string, before: Source, after: string): string | undefined {
   const path = resolve(root, before.path);
   try {
@@ -35,7 +46,10 @@ export function saveConfig(root: string, before: Source, after: string): string 
     // In an encoding such as Latin-1, lines can still be appended.
     const canAppend = after.startsWith(before.text) && !bytes.includes(0);
     if (encode === undefined && !canAppend) return 'it is not in UTF-8';
-    writeFileSync(path, encode?.(after) ?? Buffer.concat([bytes, Buffer.from(after.slice(before.text.length))]));
+    writeFileSync(
+      path,
+      encode?.(after) ?? Buffer.concat([bytes, Buffer.from(after.slice(before.text.length))]),
+    );
     return undefined;
   } catch (error) {
     return reason(error);

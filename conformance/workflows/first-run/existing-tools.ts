@@ -1,4 +1,7 @@
-/** Finds the lines of a repository that mention TLC or SANY. It only searches for words, and interprets no script. */
+/**
+ * Finds the lines of a repository that mention TLC or SANY. It only searches for words, and
+ * interprets no script.
+ */
 import { statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { attempt } from '../../support/index.ts';
@@ -13,12 +16,16 @@ export interface Mention {
 export interface ExistingTools {
   readonly tlc: readonly Mention[];
   readonly sany: readonly Mention[];
-  /** Whether a script for TLC contains `-deadlock` or `-simulate`. They only decide which proposal comes first. */
+  /**
+   * Whether a script for TLC contains `-deadlock` or `-simulate`. They only decide which proposal
+   * comes first.
+   */
   readonly mentionsDeadlock: boolean;
   readonly mentionsSimulate: boolean;
 }
 
-const SCRIPT = /^[^.]+$|\.(ya?ml|(ba|z)?sh|mk|just|py|rb|ps1|bat|cmd|[cm]?[jt]s|toml|nix|gradle|kts|bzl|bazel)$|^(package\.json|pom\.xml)$/;
+const SCRIPT =
+  /^[^.]+$|\.(ya?ml|(ba|z)?sh|mk|just|py|rb|ps1|bat|cmd|[cm]?[jt]s|toml|nix|gradle|kts|bzl|bazel)$|^(package\.json|pom\.xml)$/;
 const MAX_BYTES = 500_000;
 const COMMENT = /^(#|\/\/|echo\b|(- )?name:)/;
 const TLC = /\btlc2\.TLC\b|(?<!lockstep(?:\.mjs)? )\btlc\s.*(\.tla\b|-config\b)/;
@@ -26,7 +33,9 @@ const SANY = /\btla2sany\b|\bsany\s.*\.tla\b/;
 
 /** @param files paths from the root */
 export function existingTools(root: string, files: readonly string[]): ExistingTools {
-  const lines = files.filter((file) => SCRIPT.test(basename(file))).flatMap((file) => linesOfTlaScript(root, file));
+  const lines = files
+    .filter((file) => SCRIPT.test(basename(file)))
+    .flatMap((file) => linesOfTlaScript(root, file));
   // TLC is the jar's main class, and the jar's path is often in a variable.
   const startsJar = (text: string): boolean => /(^|[\s"'])-jar\b.*(tl[ac]|\$)/i.test(text);
   return {

@@ -11,7 +11,11 @@ export interface Repository {
 }
 
 /** The files that could provide the first missing import, nearest first. */
-export function missingImport(repository: Repository, spec: string, config: Source): readonly string[] {
+export function missingImport(
+  repository: Repository,
+  spec: string,
+  config: Source,
+): readonly string[] {
   const files = orUndefined(() => filesOf(repository, spec, config));
   if (files === undefined) return [];
   const missing: string[] = [];
@@ -26,14 +30,19 @@ export function missingImport(repository: Repository, spec: string, config: Sour
     if (!(error instanceof TlaError)) throw error;
     missing.push(...(/^Cannot find module (\w+)/.exec(error.message)?.slice(1) ?? []));
   }
-  const candidates = missing.map((name) => repository.modules.filter((path) => posix.basename(path) === `${name}.tla`));
+  const candidates = missing.map((name) =>
+    repository.modules.filter((path) => posix.basename(path) === `${name}.tla`),
+  );
   return nearestFirst(spec, candidates.find((paths) => paths.length > 0) ?? []);
 }
 
 /** Loading a module takes time, and a distant one is an unlikely match. */
 const MAX_CANDIDATES = 40;
 
-/** The modules that define everything that the configuration names. A module that lacks one of its constants only gets a warning, and comes later. */
+/**
+ * The modules that define everything that the configuration names. A module that lacks one of its
+ * constants only gets a warning, and comes later.
+ */
 export function fittingModules(repository: Repository, config: Source): readonly string[] {
   const modules = nearestFirst(config.path, repository.modules);
   // The right module may also need a library, which is proposed next.
@@ -51,12 +60,18 @@ export function fittingModules(repository: Repository, config: Source): readonly
   return fits.sort((a, b) => a.warnings - b.warnings).map(({ path }) => path);
 }
 
-function filesOf({ root }: Repository, spec: string, config: Source, library: readonly string[] = []): SpecFiles {
+function filesOf(
+  { root }: Repository,
+  spec: string,
+  config: Source,
+  library: readonly string[] = [],
+): SpecFiles {
   return findSpec(root, spec, { config: config.path, configText: config.text, library });
 }
 
 function nearestFirst(file: string, paths: readonly string[]): readonly string[] {
-  const distance = (path: string): number => posix.relative(posix.dirname(file), path).split('/').length;
+  const distance = (path: string): number =>
+    posix.relative(posix.dirname(file), path).split('/').length;
   return paths.toSorted((a, b) => distance(a) - distance(b));
 }
 

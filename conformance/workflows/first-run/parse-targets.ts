@@ -2,7 +2,10 @@
 import { groupBy } from '../../support/index.ts';
 import type { Parsed } from '../check/parse.ts';
 
-/** The fewest folders and files that contain all modules that parse today, and no other module. @param depth the length of the paths' common part */
+/**
+ * The fewest folders and files that contain all modules that parse today, and no other module.
+ * @param depth the length of the paths' common part
+ */
 export function parseTargets(modules: readonly Parsed[], depth = 0): readonly string[] {
   const valid = modules.filter(({ error }) => error === undefined);
   if (valid[0] === undefined) return [];

@@ -51,24 +51,42 @@ export function proposedSeconds({ seconds }: TrialContext): number {
   return 6 * seconds;
 }
 
-export function libraryObstacle(context: TrialContext, config: Source, { spec }: ConfigModel): Obstacle | undefined {
+export function libraryObstacle(
+  context: TrialContext,
+  config: Source,
+  { spec }: ConfigModel,
+): Obstacle | undefined {
   const paths = missingImport(context, spec, config).slice(0, MAX_ALTERNATIVES);
   if (paths[0] === undefined) return undefined;
   const proposals = paths.map(
-    (path): Proposal => ({ kind: 'library', line: `\\* library: ${pathFrom(config, posix.dirname(path))}`, effect: `Uses ${path}.` }),
+    (path): Proposal => ({
+      kind: 'library',
+      line: `\\* library: ${pathFrom(config, posix.dirname(path))}`,
+      effect: `Uses ${path}.`,
+    }),
   );
-  return { path: config.path, finding: `imports ${posix.basename(paths[0], '.tla')} from another folder`, proposals };
+  return {
+    path: config.path,
+    finding: `imports ${posix.basename(paths[0], '.tla')} from another folder`,
+    proposals,
+  };
 }
 
 /** For a model that gives no verdict, however long it runs. */
-export function errorObstacle(context: TrialContext, config: Source, { spec, problem }: Row): Obstacle {
+export function errorObstacle(
+  context: TrialContext,
+  config: Source,
+  { spec, problem }: Row,
+): Obstacle {
   const about = { path: config.path, finding: `cannot be checked: ${problem?.message}` };
   const comments = orUndefined(() => commentsOf(config));
   // A further comment cannot repair a misspelled one.
   if (comments === undefined) return { ...about, proposals: [] };
   const mayBeOtherModule = problem?.rule === 'config' && comments.module === undefined;
   const fitting = mayBeOtherModule ? fittingModules(context, config) : [];
-  const modules = (fitting.some((path) => path === spec) ? [] : fitting.slice(0, MAX_ALTERNATIVES)).map(
+  const modules = (
+    fitting.some((path) => path === spec) ? [] : fitting.slice(0, MAX_ALTERNATIVES)
+  ).map(
     (path): Proposal => ({
       kind: 'module',
       line: `\\* module: ${pathFrom(config, path)}`,
@@ -79,9 +97,16 @@ export function errorObstacle(context: TrialContext, config: Source, { spec, pro
 }
 
 /** For a model that is too large for its trial. */
-export function sizeObstacle(context: TrialContext, { config, expectation, limits }: ConfigModel, row: Row): Obstacle {
+export function sizeObstacle(
+  context: TrialContext,
+  { config, expectation, limits }: ConfigModel,
+  row: Row,
+): Obstacle {
   const states = counted(row.counts.distinct ?? 0, 'state');
-  const about = { path: config, finding: `did not finish in ${Math.floor(row.seconds)} s (${states}); without a setting, CI allows 600 s` };
+  const about = {
+    path: config,
+    finding: `did not finish in ${Math.floor(row.seconds)} s (${states}); without a setting, CI allows 600 s`,
+  };
   const leaveOut = skip('it is too large for CI');
   if (expectation.verdict !== 'holds') return { ...about, proposals: [leaveOut] };
   const seconds = proposedSeconds(context);
@@ -95,44 +120,77 @@ export function sizeObstacle(context: TrialContext, { config, expectation, limit
     line: expectLine('holds', { simulate: BEHAVIOURS, depth: DEPTH }),
     effect: 'Checks only random behaviours, so it misses the bugs that they do not reach.',
   };
-  return { ...about, proposals: [...(context.tools.mentionsSimulate ? [simulate, timeLimit] : [timeLimit, simulate]), leaveOut] };
+  return {
+    ...about,
+    proposals: [
+      ...(context.tools.mentionsSimulate ? [simulate, timeLimit] : [timeLimit, simulate]),
+      leaveOut,
+    ],
+  };
 }
 
-/** For a model with an unexpected verdict. @param isStated whether the user wrote the expectation, which then stays */
-export function verdictObstacle({ tools }: TrialContext, config: Source, model: ConfigModel, row: Row, isStated: boolean): Obstacle {
+/**
+ * For a model with an unexpected verdict.
+ * @param isStated whether the user wrote the expectation, which then stays
+ */
+export function verdictObstacle(
+  { tools }: TrialContext,
+  config: Source,
+  model: ConfigModel,
+  row: Row,
+  isStated: boolean,
+): Obstacle {
   const { found = '', problem } = row;
   const verdict = found === 'deadlock' ? 'reaches a deadlock' : found;
-  const about = { path: config.path, finding: (isStated && problem?.message) || verdict, counterexample: problem?.details };
+  const about = {
+    path: config.path,
+    finding: (isStated && problem?.message) || verdict,
+    counterexample: problem?.details,
+  };
   const canTurnOff = orUndefined(() => parseConfig(config))?.checkDeadlock === undefined;
   const turnOff = canTurnOff ? [NO_DEADLOCK] : [];
   if (model.expectation.verdict === 'deadlock')
-    return isStated ? { ...about, proposals: [] } : { ...about, finding: `${found} past the deadlock`, proposals: turnOff };
+    return isStated
+      ? { ...about, proposals: [] }
+      : { ...about, finding: `${found} past the deadlock`, proposals: turnOff };
   if (found === 'deadlock') {
     const expected = isStated || model.limits.simulate !== undefined ? [] : [EXPECTED_DEADLOCK];
-    // If the repository's TLC checks for deadlocks, a script may rely on this one, and CHECK_DEADLOCK FALSE would break that script.
+    // If the repository's TLC checks for deadlocks, a script may rely on this one, and
+    // CHECK_DEADLOCK FALSE would break that script.
     const isLikelyMeant = tools.tlc.length > 0 && !tools.mentionsDeadlock;
-    return { ...about, proposals: isLikelyMeant ? [...expected, ...turnOff] : [...turnOff, ...expected] };
+    return {
+      ...about,
+      proposals: isLikelyMeant ? [...expected, ...turnOff] : [...turnOff, ...expected],
+    };
   }
-  if (isStated || found === expectationText(model.expectation)) return { ...about, finding: problem?.message ?? found, proposals: [] };
+  if (isStated || found === expectationText(model.expectation))
+    return { ...about, finding: problem?.message ?? found, proposals: [] };
   const { timeLimit: _, ...limits } = model.limits;
-  const effect = "Only for a deliberate bug. CI then fails if this violation disappears, and does not check the model's other properties.";
+  const effect =
+    "Only for a deliberate bug. CI then fails if this violation disappears, and does not check the model's other properties.";
   return { ...about, proposals: [{ kind: 'violation', line: expectLine(found, limits), effect }] };
 }
 
 const NO_DEADLOCK: Proposal = {
   kind: 'no-deadlock',
   line: 'CHECK_DEADLOCK FALSE',
-  effect: "For a system that may stop, like TLC's -deadlock. Neither Lockstep nor TLC then reports any deadlock of this model.",
+  effect:
+    "For a system that may stop, like TLC's -deadlock. Neither Lockstep nor TLC then reports any deadlock of this model.",
 };
 
 const EXPECTED_DEADLOCK: Proposal = {
   kind: 'deadlock',
   line: expectLine('deadlock', {}),
-  effect: 'For a model that exists to show a deadlock. CI then accepts any deadlock, and fails if there is none.',
+  effect:
+    'For a model that exists to show a deadlock. CI then accepts any deadlock, and fails if there is none.',
 };
 
 function skip(why: string): Proposal {
-  return { kind: 'skip', line: expectLine(`skip, because ${why}`, {}), effect: 'CI then checks nothing of this model.' };
+  return {
+    kind: 'skip',
+    line: expectLine(`skip, because ${why}`, {}),
+    effect: 'CI then checks nothing of this model.',
+  };
 }
 
 function expectLine(verdict: string, limits: Limits): string {

@@ -1,4 +1,7 @@
-/** Tries each model of a repository, and tries it again after each setting, because one obstacle can hide the next. It writes no files. */
+/**
+ * Tries each model of a repository, and tries it again after each setting, because one obstacle can
+ * hide the next. It writes no files.
+ */
 import { orUndefined, type Source, TlaError } from '../../checker/index.ts';
 import { limitsText } from '../../runner/index.ts';
 import { type ConfigModel, configModel, recordedFor } from '../../runner/index-node.ts';
@@ -21,32 +24,49 @@ export interface TrialHost {
   run(jobs: readonly FolderJob[], seconds: number): Promise<readonly Row[]>;
   /** Returns the proposal that the user confirms, if any. */
   confirm(obstacle: Obstacle): Promise<Proposal | undefined>;
-  /** Whether to look behind an unconfirmed proposal, so that a user who cannot be asked sees all proposals at once. */
+  /**
+   * Whether to look behind an unconfirmed proposal, so that a user who cannot be asked sees all
+   * proposals at once.
+   */
   readonly looksAhead: boolean;
 }
 
 export interface Trial {
   readonly original: Source;
   readonly confirmed: readonly Proposal[];
-  /** The obstacles that remain. Each was found by assuming the first proposal of the previous one. */
+  /**
+   * The obstacles that remain. Each was found by assuming the first proposal of the previous one.
+   */
   readonly open: readonly Obstacle[];
   readonly isDone: boolean;
 }
 
-export async function tryModels(context: TrialContext, configs: readonly Source[], host: TrialHost): Promise<readonly Trial[]> {
-  const trials = configs.map((original): Trial => ({ original, confirmed: [], open: [], isDone: false }));
+export async function tryModels(
+  context: TrialContext,
+  configs: readonly Source[],
+  host: TrialHost,
+): Promise<readonly Trial[]> {
+  const trials = configs.map(
+    (original): Trial => ({ original, confirmed: [], open: [], isDone: false }),
+  );
   while (trials.some(({ isDone }) => !isDone)) {
-    // The long trials come last, so that the user does not wait for them before the other questions.
+    // The long trials come last, so that the user does not wait for them before the other
+    // questions.
     const isLong = trials.every((trial) => trial.isDone || isLimited(trial));
     const round = [...trials.entries()]
       .filter(([, trial]) => !trial.isDone && isLimited(trial) === isLong)
       .map(([index, trial]) => ({ index, trial, start: jobOrObstacle(context, draftOf(trial)) }));
     const jobs = round.flatMap(({ start }) => ('model' in start ? [start] : []));
-    const rows = jobs.length === 0 ? [] : await host.run(jobs, isLong ? 2 * proposedSeconds(context) : context.seconds);
+    const rows =
+      jobs.length === 0
+        ? []
+        : await host.run(jobs, isLong ? 2 * proposedSeconds(context) : context.seconds);
     for (const { index, trial, start } of round) {
       const row = rows.find(({ config }) => config === trial.original.path);
-      const obstacle = 'model' in start ? row && obstacleIn(context, trial, start.model, row) : start;
-      trials[index] = obstacle === undefined ? finished(trial, row) : await answered(trial, obstacle, host);
+      const obstacle =
+        'model' in start ? row && obstacleIn(context, trial, start.model, row) : start;
+      trials[index] =
+        obstacle === undefined ? finished(trial, row) : await answered(trial, obstacle, host);
     }
   }
   return trials;
@@ -68,7 +88,10 @@ function isLimit({ kind }: Proposal): boolean {
   return kind === 'simulate' || kind === 'time-limit';
 }
 
-/** A model with a new limit runs as long as it will in CI, because CI would otherwise be the first to meet its later violations. */
+/**
+ * A model with a new limit runs as long as it will in CI, because CI would otherwise be the first
+ * to meet its later violations.
+ */
 function isLimited({ confirmed }: Trial): boolean {
   return confirmed.some(isLimit);
 }
@@ -80,9 +103,20 @@ function modelOf({ root }: TrialContext, config: Source): ConfigModel {
 function jobOrObstacle(context: TrialContext, config: Source): FolderJob | Obstacle {
   try {
     const model = modelOf(context, config);
-    const flags = { engine: 'embedded', workers: 1, deadlock: true, seed: 0, configText: config.text } as const;
+    const flags = {
+      engine: 'embedded',
+      workers: 1,
+      deadlock: true,
+      seed: 0,
+      configText: config.text,
+    } as const;
     return (
-      libraryObstacle(context, config, model) ?? { cwd: context.root, model, flags, argv: ['check', model.spec, '--config', config.path] }
+      libraryObstacle(context, config, model) ?? {
+        cwd: context.root,
+        model,
+        flags,
+        argv: ['check', model.spec, '--config', config.path],
+      }
     );
   } catch (error) {
     if (!(error instanceof TlaError)) throw error;
@@ -90,7 +124,12 @@ function jobOrObstacle(context: TrialContext, config: Source): FolderJob | Obsta
   }
 }
 
-function obstacleIn(context: TrialContext, trial: Trial, model: ConfigModel, row: Row): Obstacle | undefined {
+function obstacleIn(
+  context: TrialContext,
+  trial: Trial,
+  model: ConfigModel,
+  row: Row,
+): Obstacle | undefined {
   if (row.status === 'passed') return undefined;
   const asWritten = withProposals(
     trial.original,
@@ -98,36 +137,55 @@ function obstacleIn(context: TrialContext, trial: Trial, model: ConfigModel, row
   );
   const written = orUndefined(() => modelOf(context, asWritten));
   // An earlier run may have written `holds` only to attach a limit.
-  const isStated = written?.isStated === true && (written.expectation.verdict !== 'holds' || limitsText(written.limits) === '');
-  if (row.status === 'unexpected') return verdictObstacle(context, draftOf(trial), model, row, isStated);
+  const isStated =
+    written?.isStated === true &&
+    (written.expectation.verdict !== 'holds' || limitsText(written.limits) === '');
+  if (row.status === 'unexpected')
+    return verdictObstacle(context, draftOf(trial), model, row, isStated);
   if (!wasTooLarge(row)) return errorObstacle(context, draftOf(trial), row);
   // A user who has set a limit or expects a violation has already decided how the model ends.
   const isDecided = limitsText(model.limits) !== '' || model.expectation.verdict !== 'holds';
   return isDecided && !isLimited(trial) ? undefined : sizeObstacle(context, model, row);
 }
 
-/** Drops a time limit that the model did not reach, because it would only weaken the check on a slower machine. */
+/**
+ * Drops a time limit that the model did not reach, because it would only weaken the check on a
+ * slower machine.
+ */
 function finished(trial: Trial, row: Row | undefined): Trial {
-  const confirmed = trial.confirmed.filter(({ kind }) => kind !== 'time-limit' || row?.isCutShort === true);
+  const confirmed = trial.confirmed.filter(
+    ({ kind }) => kind !== 'time-limit' || row?.isCutShort === true,
+  );
   return { ...trial, confirmed, isDone: true };
 }
 
 async function answered(trial: Trial, found: Obstacle, host: TrialHost): Promise<Trial> {
   // A setting that did not help is not proposed again, so the trials end.
   const isNew = (proposal: Proposal): boolean =>
-    !appliedIn(trial).some(({ kind, line }) => line === proposal.line || (kind === proposal.kind && kind !== 'library'));
+    !appliedIn(trial).some(
+      ({ kind, line }) => line === proposal.line || (kind === proposal.kind && kind !== 'library'),
+    );
   const obstacle = { ...found, proposals: found.proposals.filter(isNew) };
   const [first] = obstacle.proposals;
-  const chosen = first === undefined || trial.open.length > 0 ? undefined : await host.confirm(obstacle);
+  const chosen =
+    first === undefined || trial.open.length > 0 ? undefined : await host.confirm(obstacle);
   if (chosen === undefined) {
-    const hidesMore = first !== undefined && ['module', 'library', 'no-deadlock'].includes(first.kind);
-    const goesOn = host.looksAhead && hidesMore && !trial.confirmed.some(({ kind }) => kind === 'deadlock');
-    // With the time limit saved, the next run would make only a brief trial, and would not meet this obstacle again.
+    const hidesMore =
+      first !== undefined && ['module', 'library', 'no-deadlock'].includes(first.kind);
+    const goesOn =
+      host.looksAhead && hidesMore && !trial.confirmed.some(({ kind }) => kind === 'deadlock');
+    // With the time limit saved, the next run would make only a brief trial, and would not meet
+    // this obstacle again.
     const confirmed = trial.confirmed.filter(({ kind }) => kind !== 'time-limit');
     return { ...trial, confirmed, open: [...trial.open, obstacle], isDone: !goesOn };
   }
   // A violation needs no further trial, because the same search has just found it.
   const isDone = chosen.kind === 'skip' || chosen.kind === 'violation';
-  const isReplaced = (old: Proposal): boolean => (old.kind === 'deadlock' && chosen.kind === 'no-deadlock') || (isDone && isLimit(old));
-  return { ...trial, confirmed: [...trial.confirmed.filter((old) => !isReplaced(old)), chosen], isDone };
+  const isReplaced = (old: Proposal): boolean =>
+    (old.kind === 'deadlock' && chosen.kind === 'no-deadlock') || (isDone && isLimit(old));
+  return {
+    ...trial,
+    confirmed: [...trial.confirmed.filter((old) => !isReplaced(old)), chosen],
+    isDone,
+  };
 }

@@ -1,5 +1,11 @@
 /** Finds the constants and constant definitions of a model that are small sets. */
-import { constantValue, elementsOf, levelOfOperator, type Model, orUndefined } from '../../checker/index.ts';
+import {
+  constantValue,
+  elementsOf,
+  levelOfOperator,
+  type Model,
+  orUndefined,
+} from '../../checker/index.ts';
 import { calledDefinitions } from '../../runner/index.ts';
 
 export interface ConstantSet {
@@ -17,7 +23,10 @@ export function constantSetsOf(model: Model): readonly ConstantSet[] {
   const used = calledDefinitions([model.init, model.next].flatMap((formula) => formula?.x ?? []));
   const names = [
     ...module.constants,
-    ...module.definitions.filter((d) => used.has(d) && d.body !== undefined && d.params.length === 0 && levelOfOperator(d) === 0),
+    ...module.definitions.filter(
+      (d) =>
+        used.has(d) && d.body !== undefined && d.params.length === 0 && levelOfOperator(d) === 0,
+    ),
   ];
   const setNamed = (name: string): readonly ConstantSet[] => {
     const value = constantValue(model, name);
@@ -28,6 +37,11 @@ export function constantSetsOf(model: Model): readonly ConstantSet[] {
 }
 
 /** Returns the smallest set that contains all the values. */
-export function smallestWith(sets: readonly ConstantSet[], values: ReadonlySet<number>): ConstantSet | undefined {
-  return sets.filter(({ members }) => [...values].every((v) => members.has(v))).sort((a, b) => a.members.size - b.members.size)[0];
+export function smallestWith(
+  sets: readonly ConstantSet[],
+  values: ReadonlySet<number>,
+): ConstantSet | undefined {
+  return sets
+    .filter(({ members }) => [...values].every((v) => members.has(v)))
+    .sort((a, b) => a.members.size - b.members.size)[0];
 }

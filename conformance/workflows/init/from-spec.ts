@@ -1,4 +1,7 @@
-/** Makes the project for `lockstep init --from`: the user's specification, its types, and skeletons of the code, the binding and a test. */
+/**
+ * Makes the project for `lockstep init --from`: the user's specification, its types, and skeletons
+ * of the code, the binding and a test.
+ */
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, posix, relative, resolve, sep } from 'node:path';
 import {
@@ -39,7 +42,8 @@ interface FromProject {
   readonly install: string;
 }
 
-const USE_LIVE = 'The stubs are pure functions. If your code is a class or another object with state, run init with --live instead.';
+const USE_LIVE =
+  'The stubs are pure functions. If your code is a class or another object with state, run init with --live instead.';
 
 const useChoices = (learned: Learned): string =>
   `Some actions choose a value from the state. To pass it to your code, use the type ${new Emitter(learned, 'json').handlerType()}WithChoices, and list the \`actions\` in binding.ts.`;
@@ -56,15 +60,29 @@ const MAX_INITIAL = 4;
  * @param live whether the code is a class with a live binding, instead of pure functions
  * @throws TlaError
  */
-export async function projectFrom(cwd: string, path: string, folder: string, live = false): Promise<FromProject> {
+export async function projectFrom(
+  cwd: string,
+  path: string,
+  folder: string,
+  live = false,
+): Promise<FromProject> {
   const brought = await loadUserSpec(cwd, path, live);
   const { specFolder, files: specFiles } = placed(cwd, brought, folder);
   const spec = posix.join(specFolder, `${brought.name}.tla`);
   const { input, hints } = skeletonOf(brought, spec, live);
   const { code, binding, test } = live ? liveSkeleton(input) : pureSkeleton(input);
   const [first] = brought.configs;
-  const config = first.file === `${brought.name}.cfg` ? [] : ['--config', spec.replace(/[^/]*$/, first.file)];
-  const command = shellWords(['lockstep', 'codegen', spec, ...config, ...(live ? ['--live'] : []), '--out', 'types.ts']);
+  const config =
+    first.file === `${brought.name}.cfg` ? [] : ['--config', spec.replace(/[^/]*$/, first.file)];
+  const command = shellWords([
+    'lockstep',
+    'codegen',
+    spec,
+    ...config,
+    ...(live ? ['--live'] : []),
+    '--out',
+    'types.ts',
+  ]);
   const common = filesOf(undefined, folder);
   const kept = common.filter((f) => existsSync(join(folder, f.path)));
   return {
@@ -80,7 +98,9 @@ export async function projectFrom(cwd: string, path: string, folder: string, liv
     notes: [
       ...brought.notes,
       ...hints,
-      ...([...brought.learned.choices.values()].flat().length > 0 ? [useChoices(brought.learned)] : []),
+      ...([...brought.learned.choices.values()].flat().length > 0
+        ? [useChoices(brought.learned)]
+        : []),
       ...(live ? [] : [USE_LIVE]),
     ],
     install: installing(kept, folder),
@@ -88,14 +108,26 @@ export async function projectFrom(cwd: string, path: string, folder: string, liv
   };
 }
 
-/** The `npm install` command. It adds the settings and packages from the files that were not written. @param kept the common files that already existed */
+/**
+ * The `npm install` command. It adds the settings and packages from the files that were not
+ * written.
+ * @param kept the common files that already existed
+ */
 function installing(kept: readonly ProjectFile[], project: string): string {
   const manifest = kept.find(({ path }) => path === 'package.json');
-  const settings = kept.some(({ path }) => path === '.npmrc') ? npmSettings(ownOrigin(project)) : [];
+  const settings = kept.some(({ path }) => path === '.npmrc')
+    ? npmSettings(ownOrigin(project))
+    : [];
   const install = ['npm install', ...settings.map((setting) => `--${setting}`)].join(' ');
   if (manifest === undefined) return install;
-  const { devDependencies: needed = {} }: { readonly devDependencies?: Readonly<Record<string, string>> } = JSON.parse(manifest.text);
-  return [install, '--save-dev', ...Object.entries(needed).map(([name, version]) => `${name}@${version}`)].join(' ');
+  const {
+    devDependencies: needed = {},
+  }: { readonly devDependencies?: Readonly<Record<string, string>> } = JSON.parse(manifest.text);
+  return [
+    install,
+    '--save-dev',
+    ...Object.entries(needed).map(([name, version]) => `${name}@${version}`),
+  ].join(' ');
 }
 
 /** Files that are already inside the project stay in place. Other files are copied into `spec`. */
@@ -108,7 +140,10 @@ function placed(
   const from = resolve(cwd, dirname(own?.path ?? ''));
   const inside = relative(folder, from);
   const isHere =
-    own?.isShipped !== true && !inside.startsWith('..') && resolve(folder, inside) === from && basename(own?.path ?? '') === `${name}.tla`;
+    own?.isShipped !== true &&
+    !inside.startsWith('..') &&
+    resolve(folder, inside) === from &&
+    basename(own?.path ?? '') === `${name}.tla`;
   const specFolder = isHere ? inside.split(sep).join('/') : 'spec';
   const all = [
     ...[...modules].map(([module, { text }]) => ({ path: `${module}.tla`, text })),
@@ -133,7 +168,11 @@ function skeletonOf(
       .replaceAll('_', '-')
       .toLowerCase(),
     spec,
-    models: configs.map(({ file }, i) => ({ name: modelName(file, name, i), config: file, size: i === 0 ? 'default' : 'large' })),
+    models: configs.map(({ file }, i) => ({
+      name: modelName(file, name, i),
+      config: file,
+      size: i === 0 ? 'default' : 'large',
+    })),
     modelValues: new Set(configs.flatMap((config) => [...config.model.modelValues])),
     ...initialOf(model),
     constantOf: (values) => {
@@ -157,15 +196,32 @@ function initialOf(model: Model): Pick<SkeletonInput, 'initial' | 'start'> {
     initUpTo(program, MAX_STATES, { action: -1, steps: false, offer: () => true, take });
     const states = [...found.values()];
     const canMove = (state: readonly number[]): boolean =>
-      orUndefined(() => successorsOf(program, state))?.some(({ values }) => values.join() !== state.join()) === true;
-    return { initial: states.length > MAX_INITIAL ? undefined : states, start: states.find(canMove) ?? states[0] ?? [] };
+      orUndefined(() => successorsOf(program, state))?.some(
+        ({ values }) => values.join() !== state.join(),
+      ) === true;
+    return {
+      initial: states.length > MAX_INITIAL ? undefined : states,
+      start: states.find(canMove) ?? states[0] ?? [],
+    };
   });
 }
 
-/** The comment for an action in the skeleton: its location, and hints for implementing it. @param unnamed the hints for the next-state relation */
-function aboutAction(model: Model, action: string, spec: string, unnamed: readonly string[], live: boolean): readonly string[] {
+/**
+ * The comment for an action in the skeleton: its location, and hints for implementing it.
+ * @param unnamed the hints for the next-state relation
+ */
+function aboutAction(
+  model: Model,
+  action: string,
+  spec: string,
+  unnamed: readonly string[],
+  live: boolean,
+): readonly string[] {
   const defined = model.module.lookup(action);
-  const place = defined?.k === 'op' ? `${projectPath(defined.loc.source, spec)}:${defined.loc.line}.` : `${spec}.`;
+  const place =
+    defined?.k === 'op'
+      ? `${projectPath(defined.loc.source, spec)}:${defined.loc.line}.`
+      : `${spec}.`;
   if (action === model.next?.name && unnamed.length > 0) return [place, ...unnamed];
   const chosen = defined?.k === 'op' ? choicesOf(defined) : [];
   if (chosen.length === 0) return [place];
@@ -176,7 +232,10 @@ function aboutAction(model: Model, action: string, spec: string, unnamed: readon
 }
 
 function projectPath({ path, isShipped }: Source, spec: string): string {
-  const folder = isShipped === true ? `node_modules/lockstep-consensus/spec/${basename(dirname(path))}/` : spec.replace(/[^/]*$/, '');
+  const folder =
+    isShipped === true
+      ? `node_modules/lockstep-consensus/spec/${basename(dirname(path))}/`
+      : spec.replace(/[^/]*$/, '');
   return folder + basename(path);
 }
 
@@ -215,13 +274,21 @@ function guessesFor(constant: string): readonly string[] {
 
 const MAX_GUESSES = 200;
 
-const GUESSED = '\\* The values of the constants are a guess. Choose your own, small enough to explore all states.';
+const GUESSED =
+  '\\* The values of the constants are a guess. Choose your own, small enough to explore all states.';
 
-/** Loads the user's specification and its configurations. @throws TlaError if the specification has an error, or if no configuration can be found or guessed */
+/**
+ * Loads the user's specification and its configurations.
+ * @throws TlaError if the specification has an error, or if no configuration can be found or
+ *   guessed
+ */
 async function loadUserSpec(cwd: string, path: string, live: boolean): Promise<Specification> {
   const shipped = shippedPath(cwd, path);
   const made = shipped === undefined ? undefined : shippedModel(shipped);
-  const { spec, read } = made === undefined ? findModule(cwd, shipped ?? path, {}) : { ...made, read: orShipped(() => undefined) };
+  const { spec, read } =
+    made === undefined
+      ? findModule(cwd, shipped ?? path, {})
+      : { ...made, read: orShipped(() => undefined) };
   const name = /^\s*-{4,}\s*MODULE\s+(\w+)/m.exec(spec.text)?.[1] ?? basename(spec.path, '.tla');
   const modules = new Map([[name, spec]]);
   // In the project the file is named after its module, whatever its name is now.
@@ -239,24 +306,40 @@ async function loadUserSpec(cwd: string, path: string, live: boolean): Promise<S
     made === undefined
       ? await configsOf(cwd, spec, name, load, notes)
       : [{ file: made.config.path, text: made.config.text, model: await load(made.config) }];
-  // A guess needs another name than an unusable configuration, which stays in place if the project is in the same folder.
+  // A guess needs another name than an unusable configuration, which stays in place if the project
+  // is in the same folder.
   const isTaken = existsSync(resolve(cwd, dirname(spec.path), `${name}.cfg`));
-  const first = configs[0] ?? (await guessed(loadModule(root, read), `${name}${isTaken ? '_guess' : ''}.cfg`, load, notes));
+  const first =
+    configs[0] ??
+    (await guessed(loadModule(root, read), `${name}${isTaken ? '_guess' : ''}.cfg`, load, notes));
   const learned = learn(first.model, { maxStates: MAX_STATES, partial: true, live });
   return { name, modules, configs: [first, ...configs.slice(1)], learned, notes };
 }
 
 type Load = (config: Source) => Promise<Model>;
 
-/** The configurations in the specification's folder, except those named after another module. The one with the specification's name comes first. */
-async function configsOf(cwd: string, spec: Source, name: string, load: Load, notes: string[]): Promise<UserConfig[]> {
+/**
+ * The configurations in the specification's folder, except those named after another module. The
+ * one with the specification's name comes first.
+ */
+async function configsOf(
+  cwd: string,
+  spec: Source,
+  name: string,
+  load: Load,
+  notes: string[],
+): Promise<UserConfig[]> {
   const folder = dirname(spec.path);
   const files = readdirSync(resolve(cwd, folder)).sort();
   const stems = files.filter((f) => f.endsWith('.tla')).map((f) => basename(f, '.tla'));
   const own = basename(spec.path, '.tla');
   const owner = (config: string): string | undefined =>
-    stems.filter((stem) => config === `${stem}.cfg` || config.startsWith(`${stem}_`)).sort((a, b) => b.length - a.length)[0];
-  const candidates = configsIn(cwd, folder).filter((f) => [own, undefined].includes(owner(basename(f))));
+    stems
+      .filter((stem) => config === `${stem}.cfg` || config.startsWith(`${stem}_`))
+      .sort((a, b) => b.length - a.length)[0];
+  const candidates = configsIn(cwd, folder).filter((f) =>
+    [own, undefined].includes(owner(basename(f))),
+  );
   candidates.sort((a, b) => Number(b === `${own}.cfg`) - Number(a === `${own}.cfg`));
   const found: UserConfig[] = [];
   for (const file of candidates) {
@@ -264,7 +347,8 @@ async function configsOf(cwd: string, spec: Source, name: string, load: Load, no
     const text = readText(cwd, path, 'The configuration');
     try {
       const model = await load({ path, text });
-      if (model.next === undefined) throw usageError('it names neither SPECIFICATION nor INIT and NEXT');
+      if (model.next === undefined)
+        throw usageError('it names neither SPECIFICATION nor INIT and NEXT');
       found.push({ file: file === `${own}.cfg` ? `${name}.cfg` : basename(file), text, model });
     } catch (error) {
       if (!(error instanceof TlaError)) throw error;
@@ -276,18 +360,35 @@ async function configsOf(cwd: string, spec: Source, name: string, load: Load, no
   return found;
 }
 
-/** Guesses a configuration by trying values for the constants until the specification can take a step. */
-async function guessed(module: ResolvedModule, file: string, load: Load, notes: string[]): Promise<UserConfig> {
+/**
+ * Guesses a configuration by trying values for the constants until the specification can take a
+ * step.
+ */
+async function guessed(
+  module: ResolvedModule,
+  file: string,
+  load: Load,
+  notes: string[],
+): Promise<UserConfig> {
   const behaviour = behaviourOf(module);
   const constants = module.constants.map((c) => c.name);
   const combinations = constants.reduce((product, c) => product * guessesFor(c).length, 1);
   for (let n = 0; n < Math.min(combinations, MAX_GUESSES) && behaviour !== undefined; n++) {
     // Each digit of `n` chooses the value of one constant.
-    const values = constants.map(guessesFor).map((all, i) => `  ${constants[i]} = ${all[Math.floor(n / all.length ** i) % all.length]}`);
-    const text = [...(values.length === 0 ? [] : [GUESSED, 'CONSTANTS', ...values]), behaviour, ''].join('\n');
+    const values = constants
+      .map(guessesFor)
+      .map((all, i) => `  ${constants[i]} = ${all[Math.floor(n / all.length ** i) % all.length]}`);
+    const text = [
+      ...(values.length === 0 ? [] : [GUESSED, 'CONSTANTS', ...values]),
+      behaviour,
+      '',
+    ].join('\n');
     const model = await runs(load, { path: file, text });
     if (model === undefined) continue;
-    const open = constants.length === 0 ? '' : `. The values of ${constants.join(', ')} in it are a guess: check them first`;
+    const open =
+      constants.length === 0
+        ? ''
+        : `. The values of ${constants.join(', ')} in it are a guess: check them first`;
     notes.push(`The specification had no usable configuration, so init wrote ${file}${open}`);
     return { file, text, model };
   }
@@ -296,12 +397,21 @@ async function guessed(module: ResolvedModule, file: string, load: Load, notes: 
     behaviour === undefined ? 'SPECIFICATION, or INIT and NEXT' : behaviour.replace('\n', ' and '),
   ];
   const advice = `Write ${module.name}.cfg beside it, with ${needed.join(', and ')}. Nothing was written`;
-  throw usageError([`${module.name} has no usable configuration, and init could not guess one. ${advice}`, ...notes].join('\n'));
+  throw usageError(
+    [
+      `${module.name} has no usable configuration, and init could not guess one. ${advice}`,
+      ...notes,
+    ].join('\n'),
+  );
 }
 
-/** The INIT and NEXT lines, or the SPECIFICATION line, guessed from the definitions. Undefined if none fits. */
+/**
+ * The INIT and NEXT lines, or the SPECIFICATION line, guessed from the definitions. Undefined if
+ * none fits.
+ */
 function behaviourOf(module: ResolvedModule): string | undefined {
-  if (module.lookup('Init') !== undefined && module.lookup('Next') !== undefined) return 'INIT Init\nNEXT Next';
+  if (module.lookup('Init') !== undefined && module.lookup('Next') !== undefined)
+    return 'INIT Init\nNEXT Next';
   const formulas = module.definitions
     .filter((d) => d.params.length === 0 && d.body !== undefined && levelOf(d.body) === 3)
     .map((d) => d.name);
@@ -313,7 +423,9 @@ function behaviourOf(module: ResolvedModule): string | undefined {
 async function runs(load: Load, config: Source): Promise<Model | undefined> {
   try {
     const model = await load(config);
-    return (learn(model, { maxStates: TRIAL_STATES, partial: true }).states ?? 0) > 1 ? model : undefined;
+    return (learn(model, { maxStates: TRIAL_STATES, partial: true }).states ?? 0) > 1
+      ? model
+      : undefined;
   } catch (error) {
     if (error instanceof TlaError) return undefined;
     throw error;

@@ -1,4 +1,7 @@
-/** Decides how a runner installs Lockstep and the packages that the bindings need. All paths are relative to the repository's root. */
+/**
+ * Decides how a runner installs Lockstep and the packages that the bindings need. All paths are
+ * relative to the repository's root.
+ */
 
 import { existsSync } from 'node:fs';
 import { join, posix } from 'node:path';
@@ -31,7 +34,10 @@ interface Checkout {
   readonly files: ReadonlySet<string>;
 }
 
-/** The commands of a package manager. `frozen` refuses to change the lockfile, and `updating` changes what package.json requires. */
+/**
+ * The commands of a package manager. `frozen` refuses to change the lockfile, and `updating`
+ * changes what package.json requires.
+ */
 interface Manager {
   readonly frozen: string;
   readonly updating: string;
@@ -43,8 +49,13 @@ const PNPM: Manager = {
   frozen: 'corepack enable && pnpm install --frozen-lockfile',
   updating: 'corepack enable && pnpm install --no-frozen-lockfile',
 };
-const YARN_1: Manager = { frozen: 'corepack enable && yarn install --frozen-lockfile', updating: 'corepack enable && yarn install' };
-/** By default, later versions of Yarn make no node_modules, where the runner looks for the action. */
+const YARN_1: Manager = {
+  frozen: 'corepack enable && yarn install --frozen-lockfile',
+  updating: 'corepack enable && yarn install',
+};
+/**
+ * By default, later versions of Yarn make no node_modules, where the runner looks for the action.
+ */
 const YARN: Manager = {
   frozen: 'corepack enable && YARN_NODE_LINKER=node-modules yarn install --immutable',
   updating: 'corepack enable && YARN_NODE_LINKER=node-modules yarn install --no-immutable',
@@ -71,7 +82,10 @@ interface Project {
 }
 
 /** Node 25 and later do not include Corepack. */
-const GET_COREPACK: InstallStep = { folder: '.', commands: ['npm install --global --force corepack@0.34'] };
+const GET_COREPACK: InstallStep = {
+  folder: '.',
+  commands: ['npm install --global --force corepack@0.34'],
+};
 const INSTALL_COPY = `npm install --prefix ${COPY_FOLDER} --no-save --ignore-scripts ./${COPY}`;
 const INSTALLED_COPY = `${COPY_FOLDER}/node_modules/${OWN}`;
 const LINK_COPY = `mkdir -p node_modules && ln -sf ../${INSTALLED_COPY} node_modules/`;
@@ -84,15 +98,22 @@ export function installationFor(
   notes: string[],
 ): Installation {
   const folders = new Set([...configs, ...bindings].flatMap(foldersAbove));
-  const projects = [...folders].filter((folder) => checkout.files.has(manifestIn(folder))).map((folder) => projectIn(checkout, folder));
-  const above = (file: string): readonly Project[] => foldersAbove(file).flatMap((one) => projects.filter(({ folder }) => folder === one));
+  const projects = [...folders]
+    .filter((folder) => checkout.files.has(manifestIn(folder)))
+    .map((folder) => projectIn(checkout, folder));
+  const above = (file: string): readonly Project[] =>
+    foldersAbove(file).flatMap((one) => projects.filter(({ folder }) => folder === one));
   const dependents = projects.filter(({ wanted }) => wanted !== undefined);
   // These bindings import Lockstep, although no package.json provides it.
-  const unprovided = bindings.filter((file) => !file.endsWith('.json') && !above(file).some((one) => dependents.includes(one)));
+  const unprovided = bindings.filter(
+    (file) => !file.endsWith('.json') && !above(file).some((one) => dependents.includes(one)),
+  );
   const installed = [...dependents, ...unprovided.flatMap(above)];
   const unreachable = dependents.filter((project) => !isReachable(checkout, project));
   for (const { folder, wanted } of unreachable)
-    notes.push(`${manifestIn(folder)} takes ${OWN} from ${wanted}, which a runner cannot reach, so the workflow installs ${COPY} instead.`);
+    notes.push(
+      `${manifestIn(folder)} takes ${OWN} from ${wanted}, which a runner cannot reach, so the workflow installs ${COPY} instead.`,
+    );
 
   const steps = [...groupBy(installed, ({ top }) => top)].map(([folder, members]): InstallStep => {
     const replaced = members.filter((one) => unreachable.includes(one));
@@ -100,9 +121,22 @@ export function installationFor(
   });
   const [first] = dependents;
   const isCopyApart = first === undefined || unprovided.length > 0;
-  if (isCopyApart) steps.push({ folder: '.', commands: unprovided.length > 0 ? [INSTALL_COPY, LINK_COPY] : [INSTALL_COPY] });
-  const nodeFile = nodeVersionFile(checkout.root, bindings.flatMap(foldersAbove), checkout.files, notes);
-  if (nodeFile !== undefined && installed.some(({ manager }) => manager?.frozen.startsWith('corepack'))) steps.unshift(GET_COREPACK);
+  if (isCopyApart)
+    steps.push({
+      folder: '.',
+      commands: unprovided.length > 0 ? [INSTALL_COPY, LINK_COPY] : [INSTALL_COPY],
+    });
+  const nodeFile = nodeVersionFile(
+    checkout.root,
+    bindings.flatMap(foldersAbove),
+    checkout.files,
+    notes,
+  );
+  if (
+    nodeFile !== undefined &&
+    installed.some(({ manager }) => manager?.frozen.startsWith('corepack'))
+  )
+    steps.unshift(GET_COREPACK);
   return {
     nodeFile,
     needsBun: installed.some(({ manager }) => manager === BUN),
@@ -123,12 +157,16 @@ function manifestIn(folder: string): string {
 
 function projectIn({ root, files }: Checkout, folder: string): Project {
   const read = (path: string): string => (files.has(path) ? readTextFile(join(root, path)) : '');
-  const wanted = read(manifestIn(folder)).includes(OWN) ? wantedBy(join(root, folder), OWN) : undefined;
+  const wanted = read(manifestIn(folder)).includes(OWN)
+    ? wantedBy(join(root, folder), OWN)
+    : undefined;
   const isWorkspace = (top: string): boolean =>
-    read(manifestIn(top)).includes('"workspaces"') || files.has(posix.join(top, 'pnpm-workspace.yaml'));
+    read(manifestIn(top)).includes('"workspaces"') ||
+    files.has(posix.join(top, 'pnpm-workspace.yaml'));
   const tops = foldersAbove(manifestIn(folder)).filter((top) => top === folder || isWorkspace(top));
   for (const top of tops) {
-    const [lockfile, manager] = Object.entries(LOCKFILES).find(([name]) => files.has(posix.join(top, name))) ?? [];
+    const [lockfile, manager] =
+      Object.entries(LOCKFILES).find(([name]) => files.has(posix.join(top, name))) ?? [];
     if (lockfile === undefined) continue;
     const isLaterYarn = manager === YARN_1 && /^__metadata:/m.test(read(posix.join(top, lockfile)));
     return { folder, top, manager: isLaterYarn ? YARN : manager, wanted };
@@ -141,26 +179,42 @@ function isReachable({ files }: Checkout, { folder, manager, wanted = '' }: Proj
   if (isOfRegistry(wanted) && !wanted.endsWith('.tgz')) return manager !== undefined;
   const path = isOfRegistry(wanted) ? wanted : pathOf(wanted);
   if (path === undefined) return !/^(git\+file|portal):/.test(wanted);
-  return !posix.isAbsolute(path) && [path, manifestIn(path)].some((one) => files.has(posix.join(folder, one)));
+  return (
+    !posix.isAbsolute(path) &&
+    [path, manifestIn(path)].some((one) => files.has(posix.join(folder, one)))
+  );
 }
 
 /** @param replaced the projects that get the packed copy in place of their own dependency */
-function installCommands({ root }: Checkout, manager: Manager | undefined, replaced: readonly Project[]): readonly string[] {
-  // A review would count a new lockfile or an edited manifest as a part of the pull request, so the commands leave neither.
+function installCommands(
+  { root }: Checkout,
+  manager: Manager | undefined,
+  replaced: readonly Project[],
+): readonly string[] {
+  // A review would count a new lockfile or an edited manifest as a part of the pull request, so the
+  // commands leave neither.
   const unlocked = 'npm install --no-package-lock';
   if (replaced.length === 0) return [manager?.frozen ?? unlocked];
   const edits = replaced.map(({ folder, top }) => {
     const manifest = JSON.parse(readTextFile(join(root, manifestIn(folder))));
     const kinds = DEPENDENCY_KINDS.filter((kind) => manifest[kind]?.[OWN] !== undefined);
     const settings = kinds.map((kind) => `${kind}.${OWN}=file:${posix.relative(folder, COPY)}`);
-    return shellWords(['npm', 'pkg', 'set', ...(folder === top ? [] : ['--prefix', `./${posix.relative(top, folder)}`]), ...settings]);
+    return shellWords([
+      'npm',
+      'pkg',
+      'set',
+      ...(folder === top ? [] : ['--prefix', `./${posix.relative(top, folder)}`]),
+      ...settings,
+    ]);
   });
   return [...edits, manager?.updating ?? unlocked, 'git restore .'];
 }
 
 function packageFolder({ root }: Checkout, { folder, top, manager }: Project): string {
   const packageIn = (one: string): string => posix.join(one, 'node_modules', OWN);
-  const present = foldersAbove(manifestIn(folder)).find((one) => existsSync(join(root, packageIn(one))));
+  const present = foldersAbove(manifestIn(folder)).find((one) =>
+    existsSync(join(root, packageIn(one))),
+  );
   // Only pnpm never moves a package to the top of a workspace.
   return packageIn(present ?? (manager === PNPM ? folder : top));
 }

@@ -1,4 +1,7 @@
-/** Copies the adapter library for Go, Rust or Python into a project, because the libraries are in no package registry. */
+/**
+ * Copies the adapter library for Go, Rust or Python into a project, because the libraries are in no
+ * package registry.
+ */
 
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -39,9 +42,13 @@ const LIBRARIES: Readonly<Record<Language, Library>> = {
     source: 'system.go',
     steps: (project) => {
       const manifest = join(project, 'go.mod');
-      const module = /^module\s+"?([^\s"]+)/m.exec(existsSync(manifest) ? readTextFile(manifest) : '')?.[1];
+      const module = /^module\s+"?([^\s"]+)/m.exec(
+        existsSync(manifest) ? readTextFile(manifest) : '',
+      )?.[1];
       return [
-        ...(module === undefined ? ['Unless this folder is inside a Go module, run: go mod init MODULE'] : []),
+        ...(module === undefined
+          ? ['Unless this folder is inside a Go module, run: go mod init MODULE']
+          : []),
         `Write adapter/main.go: import "${module ?? 'MODULE'}/lockstep", fill in a lockstep.Adapter, and call its Serve method.`,
       ];
     },
@@ -64,13 +71,21 @@ const LIBRARIES: Readonly<Record<Language, Library>> = {
     raftPaths: ['lockstep_raft.py'],
     command: ['python3', 'adapter.py'],
     source: 'system.py',
-    steps: () => ['Write adapter.py: import lockstep, create a lockstep.Adapter, and call its serve method.'],
+    steps: () => [
+      'Write adapter.py: import lockstep, create a lockstep.Adapter, and call its serve method.',
+    ],
   },
 };
 
-export function libraryFiles(language: Language, part: 'paths' | 'raftPaths' = 'paths'): readonly ProjectFile[] {
+export function libraryFiles(
+  language: Language,
+  part: 'paths' | 'raftPaths' = 'paths',
+): readonly ProjectFile[] {
   const originals = join(packageRoot(), 'conformance/runner/adapters', language);
-  return LIBRARIES[language][part].map((path) => ({ path, text: readTextFile(join(originals, basename(path))) }));
+  return LIBRARIES[language][part].map((path) => ({
+    path,
+    text: readTextFile(join(originals, basename(path))),
+  }));
 }
 
 export interface Scaffold {
@@ -79,7 +94,10 @@ export interface Scaffold {
   readonly steps: readonly string[];
 }
 
-/** The files to write and the user's next steps. @throws TlaError `usage` if one of the files exists */
+/**
+ * The files to write and the user's next steps.
+ * @throws TlaError `usage` if one of the files exists
+ */
 export function libraryFor(language: Language, project: string): Scaffold {
   const { name, paths, command, source, steps } = LIBRARIES[language];
   const existing = paths.filter((path) => existsSync(join(project, path)));
@@ -91,6 +109,10 @@ export function libraryFor(language: Language, project: string): Scaffold {
   return {
     title: `the ${name} library for adapters`,
     files: libraryFiles(language),
-    steps: [...steps(project), `Write binding.json, with your own file names: ${binding}`, `Run: ${lockstepCommandIn(project)} conform`],
+    steps: [
+      ...steps(project),
+      `Write binding.json, with your own file names: ${binding}`,
+      `Run: ${lockstepCommandIn(project)} conform`,
+    ],
   };
 }

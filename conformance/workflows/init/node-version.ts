@@ -1,4 +1,7 @@
-/** Finds the version of Node that a project asks for, because `conform` and `review` run the project's code. */
+/**
+ * Finds the version of Node that a project asks for, because `conform` and `review` run the
+ * project's code.
+ */
 
 import { join, posix } from 'node:path';
 import { attempt } from '../../support/index.ts';
@@ -20,10 +23,19 @@ const READERS: Readonly<Record<string, (text: string) => unknown>> = {
   },
 };
 
-/** The first file in some folders that names a version, unless Lockstep cannot run on that version. */
-export function nodeVersionFile(root: string, folders: readonly string[], files: ReadonlySet<string>, notes: string[]): string | undefined {
+/**
+ * The first file in some folders that names a version, unless Lockstep cannot run on that version.
+ */
+export function nodeVersionFile(
+  root: string,
+  folders: readonly string[],
+  files: ReadonlySet<string>,
+  notes: string[],
+): string | undefined {
   for (const [name, read] of Object.entries(READERS)) {
-    for (const file of folders.map((folder) => posix.join(folder, name)).filter((one) => files.has(one))) {
+    for (const file of folders
+      .map((folder) => posix.join(folder, name))
+      .filter((one) => files.has(one))) {
       const version = read(readTextFile(join(root, file)));
       if (typeof version !== 'string') continue;
       if (!version.split('||').every(isTooOld)) return file;
@@ -40,7 +52,12 @@ export function nodeVersionFile(root: string, folders: readonly string[], files:
 function isTooOld(range: string): boolean {
   // The names of the long-term releases are in alphabetical order, and Node 20 is Iron.
   if (/^lts\/[a-h]/i.test(range)) return true;
-  const [, operator, major, minor] = /(<=?|-)\s*(\d+)(?:\.(\d+))?/.exec(range) ?? /^\s*([~^=]?)v?(\d+)(?:\.(\d+))?/.exec(range) ?? [];
+  const [, operator, major, minor] =
+    /(<=?|-)\s*(\d+)(?:\.(\d+))?/.exec(range) ??
+    /^\s*([~^=]?)v?(\d+)(?:\.(\d+))?/.exec(range) ??
+    [];
   if (Number(major) !== OLDEST.major) return Number(major) < OLDEST.major;
-  return operator === '<' ? Number(minor ?? 0) <= OLDEST.minor : operator !== '^' && Number(minor) < OLDEST.minor;
+  return operator === '<'
+    ? Number(minor ?? 0) <= OLDEST.minor
+    : operator !== '^' && Number(minor) < OLDEST.minor;
 }

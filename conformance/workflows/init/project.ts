@@ -1,10 +1,26 @@
-/** Makes the example projects of `lockstep init` from templates, and writes a project to its folder. */
+/**
+ * Makes the example projects of `lockstep init` from templates, and writes a project to its folder.
+ */
 
-import { existsSync, mkdirSync, readdirSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
 import { packageRoot } from '../../runner/index-node.ts';
-import { lockstepCommand, orUsageError, packageOf, readTextFile, reason } from '../../support/index-node.ts';
+import {
+  lockstepCommand,
+  orUsageError,
+  packageOf,
+  readTextFile,
+  reason,
+} from '../../support/index-node.ts';
 
 /** The examples. Each has a folder of templates. */
 export const EXAMPLES = {
@@ -20,7 +36,10 @@ export type Example = keyof typeof EXAMPLES;
 /** The example that is a program to run. The others only have tests. */
 export const APPLICATION: Example = 'replicated-list';
 
-/** The path of the templates from the root of the package. It is the same in a clone and in an installed package. */
+/**
+ * The path of the templates from the root of the package. It is the same in a clone and in an
+ * installed package.
+ */
 const TEMPLATES = 'conformance/workflows/init/templates';
 
 /** A file to write, with its path in the project. */
@@ -36,24 +55,42 @@ export interface BinaryFile {
 
 export function templateFiles(name: string): readonly ProjectFile[] {
   const folder = join(packageRoot(), TEMPLATES, name);
-  const entries = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  const entries = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) =>
+    entry.isFile(),
+  );
   return entries.map((entry) => {
     const path = relative(folder, join(entry.parentPath, entry.name));
     return { path, text: readTextFile(join(folder, path)) };
   });
 }
 
-/** The files that every project has, followed by the files of the example, if there is one. @param project the folder of the project */
-export function filesOf(example: Example | 'raft' | undefined, project: string): readonly ProjectFile[] {
+/**
+ * The files that every project has, followed by the files of the example, if there is one.
+ * @param project the folder of the project
+ */
+export function filesOf(
+  example: Example | 'raft' | undefined,
+  project: string,
+): readonly ProjectFile[] {
   const isApplication = example === APPLICATION;
   const files = (example === undefined ? ['common'] : ['common', example])
     .flatMap(templateFiles)
-    .map(({ path, text }) => ({ path, text: path === 'package.json' ? manifestText(text, project, isApplication) : text }));
+    .map(({ path, text }) => ({
+      path,
+      text: path === 'package.json' ? manifestText(text, project, isApplication) : text,
+    }));
   const allowed = npmSettings(ownOrigin(project)).map((setting): ProjectFile => {
-    return { path: '.npmrc', text: `# From version 12 on, npm installs ${OWN} from a URL only with this setting.\n${setting}\n` };
+    return {
+      path: '.npmrc',
+      text: `# From version 12 on, npm installs ${OWN} from a URL only with this setting.\n${setting}\n`,
+    };
   });
   // `.gitignore` cannot be a template, because npm leaves it out of packages.
-  return [{ path: '.gitignore', text: isApplication ? 'node_modules\ndata\n' : 'node_modules\n' }, ...allowed, ...files];
+  return [
+    { path: '.gitignore', text: isApplication ? 'node_modules\ndata\n' : 'node_modules\n' },
+    ...allowed,
+    ...files,
+  ];
 }
 
 export const OWN = 'lockstep-consensus';
@@ -62,17 +99,25 @@ export function ownOrigin(project: string): string {
   return originFor(packageRoot(), { name: OWN, version: packageOf().version }, project);
 }
 
-/** The settings that let npm 12 install a dependency from this origin. Older versions accept them, but do not need them. */
+/**
+ * The settings that let npm 12 install a dependency from this origin. Older versions accept them,
+ * but do not need them.
+ */
 export function npmSettings(origin: string): readonly string[] {
-  if (/^(git(\+\w+)?|github|gitlab|bitbucket|gist):|^git@|^[\w-]+\/[\w.-]+(#|$)|^https?:.*\.git(#|$)/.test(origin))
+  if (
+    /^(git(\+\w+)?|github|gitlab|bitbucket|gist):|^git@|^[\w-]+\/[\w.-]+(#|$)|^https?:.*\.git(#|$)/.test(
+      origin,
+    )
+  )
     return ['allow-git=root'];
   return /^https?:/.test(origin) ? ['allow-remote=root'] : [];
 }
 
 /**
- * Fills in the project's name and its dependency on this package. The dependency points to this very installation, because the templates are
- * tested with no other version.
- * @param isApplication whether the project needs this package at run time, and tsx because Node 20 cannot run TypeScript
+ * Fills in the project's name and its dependency on this package. The dependency points to this
+ * very installation, because the templates are tested with no other version.
+ * @param isApplication whether the project needs this package at run time, and tsx because Node 20
+ *   cannot run TypeScript
  */
 function manifestText(text: string, project: string, isApplication: boolean): string {
   const manifest: Manifest = JSON.parse(text);
@@ -96,10 +141,20 @@ export function packageName(folder: string): string {
   return name === '' ? 'example' : name;
 }
 
-/** Writes all files or none, and never overwrites a file. @param shown the folder as the user named it @throws TlaError `usage` */
-export function writeProject(folder: string, shown: string, files: readonly (ProjectFile | BinaryFile)[]): void {
+/**
+ * Writes all files or none, and never overwrites a file.
+ * @param shown the folder as the user named it
+ * @throws TlaError `usage`
+ */
+export function writeProject(
+  folder: string,
+  shown: string,
+  files: readonly (ProjectFile | BinaryFile)[],
+): void {
   if (existsSync(folder) && !statSync(folder).isDirectory())
-    throw usageError(`The project cannot be written to ${shown}: it is a file. Nothing was written`);
+    throw usageError(
+      `The project cannot be written to ${shown}: it is a file. Nothing was written`,
+    );
   const there = files.filter(({ path }) => existsSync(join(folder, path))).map(({ path }) => path);
   if (there.length > 0)
     throw usageError(
@@ -117,7 +172,9 @@ export function writeProject(folder: string, shown: string, files: readonly (Pro
     }
   } catch (error) {
     for (const path of made.reverse()) rmSync(path, { recursive: true, force: true });
-    throw usageError(`The project cannot be written to ${shown}: ${reason(error)}. Nothing was written`);
+    throw usageError(
+      `The project cannot be written to ${shown}: ${reason(error)}. Nothing was written`,
+    );
   }
 }
 
@@ -138,9 +195,11 @@ export function originFor(
   { name, version }: { readonly name: string; readonly version: string },
   project: string,
 ): string {
-  const user = basename(dirname(installed)) === 'node_modules' ? dirname(dirname(installed)) : undefined;
+  const user =
+    basename(dirname(installed)) === 'node_modules' ? dirname(dirname(installed)) : undefined;
   const wanted = user === undefined ? undefined : wantedBy(user, name);
-  // The origin of a clone or a global installation is not recorded, so the project refers to its folder.
+  // The origin of a clone or a global installation is not recorded, so the project refers to its
+  // folder.
   if (user === undefined || wanted === undefined) return fileAddress(installed, project);
   if (isOfRegistry(wanted)) return version;
   const path = pathOf(wanted);
@@ -152,13 +211,19 @@ export function pathOf(wanted: string): string | undefined {
   return /^(?:file:|link:|(?=[./]|~\/))(.+)$/.exec(wanted)?.[1];
 }
 
-export const DEPENDENCY_KINDS: readonly string[] = ['dependencies', 'devDependencies', 'optionalDependencies'];
+export const DEPENDENCY_KINDS: readonly string[] = [
+  'dependencies',
+  'devDependencies',
+  'optionalDependencies',
+];
 
 /** The specifier with which the package.json in a folder depends on a package. */
 export function wantedBy(user: string, name: string): string | undefined {
   const file = join(user, 'package.json');
   if (!existsSync(file)) return undefined;
-  const manifest: Manifest = orUsageError('The manifest', file, () => JSON.parse(readTextFile(file)));
+  const manifest: Manifest = orUsageError('The manifest', file, () =>
+    JSON.parse(readTextFile(file)),
+  );
   return DEPENDENCY_KINDS.map((kind) => manifest[kind]?.[name]).find((text) => text !== undefined);
 }
 
@@ -168,5 +233,7 @@ function fileAddress(target: string, project: string): string {
 }
 
 function realFolder(folder: string): string {
-  return existsSync(folder) ? realpathSync(folder) : join(realFolder(dirname(folder)), basename(folder));
+  return existsSync(folder)
+    ? realpathSync(folder)
+    : join(realFolder(dirname(folder)), basename(folder));
 }

@@ -19,21 +19,35 @@ interface Workflow extends Omit<Scaffold, 'files'> {
   readonly notes: readonly string[];
 }
 
-/** @param folder the part of a repository to search @param parsed the paths for `check --parse-only` @throws TlaError `usage` */
+/**
+ * @param folder the part of a repository to search
+ * @param parsed the paths for `check --parse-only`
+ * @throws TlaError `usage`
+ */
 export function workflowFor(folder: string, parsed: readonly string[]): Workflow {
   const found = survey(folder);
   const { root, models, bindings, installation } = found;
   if (models === undefined && bindings.length === 0 && parsed.length === 0)
     throw usageError(
-      ['There is nothing to check, because no .cfg file and no binding was found. Nothing was written.', ...found.notes].join('\n'),
+      [
+        'There is nothing to check, because no .cfg file and no binding was found. Nothing was written.',
+        ...found.notes,
+      ].join('\n'),
     );
   const { needsCopy } = installation;
-  const files = [{ path: PATH, text: workflowText(found, parsed) }, ...(needsCopy ? copyFiles(root) : [])];
-  const copy = existsSync(join(root, COPY)) ? 'which was already there and may be another version' : 'a copy of this version';
+  const files = [
+    { path: PATH, text: workflowText(found, parsed) },
+    ...(needsCopy ? copyFiles(root) : []),
+  ];
+  const copy = existsSync(join(root, COPY))
+    ? 'which was already there and may be another version'
+    : 'a copy of this version';
   const notes = [
     ...(models === undefined ? [] : [`Runs check on the models in ${models}/`]),
     ...parsed.map((path) => `Runs check --parse-only on ${path}`),
-    ...bindings.map(({ file, isKit }) => (isKit ? `Runs the Raft kit with ${file}` : `Runs conform and review with ${file}`)),
+    ...bindings.map(({ file, isKit }) =>
+      isKit ? `Runs the Raft kit with ${file}` : `Runs conform and review with ${file}`,
+    ),
     ...(needsCopy ? [`Installs Lockstep from ${COPY}, ${copy}`] : []),
     ...found.notes.map((note) => `Warning: ${note}`),
   ];
@@ -44,24 +58,36 @@ export function workflowFor(folder: string, parsed: readonly string[]): Workflow
   return { root, title: 'a workflow for GitHub Actions', files, notes, steps };
 }
 
-function workflowText({ root, models, bindings, installation }: Survey, parsed: readonly string[]): string {
+function workflowText(
+  { root, models, bindings, installation }: Survey,
+  parsed: readonly string[],
+): string {
   const { nodeFile, needsBun, steps, action } = installation;
   const row = (name: string, run: string, folder: string, path: string): string =>
     `- { name: ${scalar(name)}, run: ${run}, folder: ${scalar(folder)}, arguments: ${scalar(argument(path))} }`;
   const checks = [
     ...(models === undefined ? [] : [row('check', 'check', '.', models)]),
     ...parsed.map(parseRow),
-    ...bindings.map(({ file }) => row(`conform ${file}`, 'conform', dirname(file), `./${basename(file)}`)),
+    ...bindings.map(({ file }) =>
+      row(`conform ${file}`, 'conform', dirname(file), `./${basename(file)}`),
+    ),
   ];
   const reviews = bindings.flatMap(({ file, isKit }) =>
-    isKit ? [] : `- { name: ${scalar(file)}, folder: ${scalar(dirname(file))}, binding: ${scalar(argument(basename(file)))} }`,
+    isKit
+      ? []
+      : `- { name: ${scalar(file)}, folder: ${scalar(dirname(file))}, binding: ${scalar(argument(basename(file)))} }`,
   );
-  const node = nodeFile === undefined ? `node-version: ${DEFAULT_NODE}` : `node-version-file: ${scalar(nodeFile)}`;
+  const node =
+    nodeFile === undefined
+      ? `node-version: ${DEFAULT_NODE}`
+      : `node-version-file: ${scalar(nodeFile)}`;
   const install = [
     '- uses: actions/setup-node@v5',
     `  with: { ${node}, package-manager-cache: false }`,
     ...(needsBun ? ['- uses: oven-sh/setup-bun@v2'] : []),
-    ...(bindings.some(({ needsGo }) => needsGo) ? ['- uses: actions/setup-go@v6', '  with: { go-version: stable, cache: false }'] : []),
+    ...(bindings.some(({ needsGo }) => needsGo)
+      ? ['- uses: actions/setup-go@v6', '  with: { go-version: stable, cache: false }']
+      : []),
     ...steps.flatMap(stepLines),
   ];
   const main = orUndefined(() =>
@@ -78,8 +104,10 @@ function workflowText({ root, models, bindings, installation }: Survey, parsed: 
   };
   const [template] = templateFiles('ci');
   const [always = '', review = ''] = template?.text.split(/(?=\n {2}review:)/) ?? [];
-  return (reviews.length === 0 ? always : always + review).replace(/^( *)%(\w+)%\n/gm, (_, indent: string, name: string) =>
-    (lines[name] ?? []).map((line) => `${indent}${line}\n`).join(''),
+  return (reviews.length === 0 ? always : always + review).replace(
+    /^( *)%(\w+)%\n/gm,
+    (_, indent: string, name: string) =>
+      (lines[name] ?? []).map((line) => `${indent}${line}\n`).join(''),
   );
 }
 
@@ -87,14 +115,27 @@ function parseRow(path: string): string {
   return `- { name: ${scalar(`parse ${path}`)}, run: check, folder: ".", arguments: ${scalar(`--parse-only ${argument(path)}`)} }`;
 }
 
-/** Adds the missing rows to the existing workflow. @returns whether it changed @throws TlaError `usage` if its matrix has another form */
+/**
+ * Adds the missing rows to the existing workflow.
+ * @returns whether it changed
+ * @throws TlaError `usage` if its matrix has another form
+ */
 export function addParseRows(root: string, paths: readonly string[]): boolean {
   const text = readText(root, PATH, 'The workflow');
   const rows = paths.map(parseRow).filter((row) => !text.includes(row));
   if (rows.length === 0) return false;
   const first = /(\r?\n *)- \{ name: .*, run: /.exec(text);
-  if (first === null) throw usageError([`${PATH} has been edited, so add these rows to its matrix yourself:`, ...rows].join('\n'));
-  writeWhole(root, PATH, text.slice(0, first.index) + rows.map((row) => `${first[1]}${row}`).join('') + text.slice(first.index));
+  if (first === null)
+    throw usageError(
+      [`${PATH} has been edited, so add these rows to its matrix yourself:`, ...rows].join('\n'),
+    );
+  writeWhole(
+    root,
+    PATH,
+    text.slice(0, first.index) +
+      rows.map((row) => `${first[1]}${row}`).join('') +
+      text.slice(first.index),
+  );
   return true;
 }
 
@@ -114,7 +155,9 @@ function scalar(text: string): string {
 /** Returns the text as it is. @throws TlaError `usage` if GitHub would evaluate a part of it */
 function literal(text: string): string {
   if (/\$\{\{|\p{Cc}/u.test(text))
-    throw usageError(`A workflow cannot contain the name ${JSON.stringify(text)}. Rename it. Nothing was written`);
+    throw usageError(
+      `A workflow cannot contain the name ${JSON.stringify(text)}. Rename it. Nothing was written`,
+    );
   return text;
 }
 

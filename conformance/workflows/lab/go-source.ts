@@ -1,19 +1,32 @@
-/** Reads and edits Go source with patterns. No edit moves a line, so messages about the copy also fit the original. */
+/**
+ * Reads and edits Go source with patterns. No edit moves a line, so messages about the copy also
+ * fit the original.
+ */
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { isRegularFile, readTextFile } from '../../support/index-node.ts';
 
-const COMMENTS_AND_LITERALS = /\/\/.*|\/\*[\s\S]*?\*\/|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`[^`]*`/g;
+const COMMENTS_AND_LITERALS =
+  /\/\/.*|\/\*[\s\S]*?\*\/|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`[^`]*`/g;
 const IMPORTS = /\bimport\s*(?:\([^)]*\)|[\w.]*\s*"[^"]*")/g;
 
 /** The source with spaces in place of its comments, and of the text between its quotes. */
 export function codeOf(source: string): string {
   const blank = (text: string): string => text.replace(/[^\n]/g, ' ');
-  return source.replace(COMMENTS_AND_LITERALS, (text) => (text.startsWith('/') ? blank(text) : `"${blank(text.slice(1, -1))}"`));
+  return source.replace(COMMENTS_AND_LITERALS, (text) =>
+    text.startsWith('/') ? blank(text) : `"${blank(text.slice(1, -1))}"`,
+  );
 }
 
-/** Replaces the matches that are outside comments and literals. @param edit gets the original text of a match */
-export function replaceCode(source: string, pattern: RegExp, edit: (text: string) => string): string {
+/**
+ * Replaces the matches that are outside comments and literals.
+ * @param edit gets the original text of a match
+ */
+export function replaceCode(
+  source: string,
+  pattern: RegExp,
+  edit: (text: string) => string,
+): string {
   return [...codeOf(source).matchAll(pattern)].reduceRight((text, { index, 0: match }) => {
     const end = index + match.length;
     return text.slice(0, index) + edit(text.slice(index, end)) + text.slice(end);
@@ -21,7 +34,9 @@ export function replaceCode(source: string, pattern: RegExp, edit: (text: string
 }
 
 export function replaceImports(source: string, edit: (path: string) => string): string {
-  return replaceCode(source, IMPORTS, (block) => replaceCode(block, /"[^"]*"/g, (quoted) => `"${edit(quoted.slice(1, -1))}"`));
+  return replaceCode(source, IMPORTS, (block) =>
+    replaceCode(block, /"[^"]*"/g, (quoted) => `"${edit(quoted.slice(1, -1))}"`),
+  );
 }
 
 export function importsOf(source: string): readonly string[] {
@@ -40,6 +55,8 @@ export function isSource(name: string): boolean {
 
 /** The text of each file of a package, by its name. */
 export function sourcesIn(folder: string): ReadonlyMap<string, string> {
-  const names = readdirSync(folder).filter((name) => isSource(name) && isRegularFile(join(folder, name)));
+  const names = readdirSync(folder).filter(
+    (name) => isSource(name) && isRegularFile(join(folder, name)),
+  );
   return new Map(names.map((name) => [name, readTextFile(join(folder, name))]));
 }

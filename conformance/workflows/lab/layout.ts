@@ -3,7 +3,13 @@ import { readdirSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, posix, relative, resolve } from 'node:path';
 import { usageError } from '../../checker/index.ts';
 import { attempt } from '../../support/index.ts';
-import { isFolder, isRegularFile, pathIn, readTextFile, shellLine } from '../../support/index-node.ts';
+import {
+  isFolder,
+  isRegularFile,
+  pathIn,
+  readTextFile,
+  shellLine,
+} from '../../support/index-node.ts';
 import { codeOf, importsOf, sourcesIn } from './go-source.ts';
 
 /** All folders are absolute. */
@@ -15,14 +21,20 @@ export interface Layout {
   readonly module: string;
   /** The text of go.mod. */
   readonly manifest: string;
-  /** Set if the imports do not follow a go.mod. It is the text before `labrpc` in the import of that package. */
+  /**
+   * Set if the imports do not follow a go.mod. It is the text before `labrpc` in the import of that
+   * package.
+   */
   readonly oldPrefix?: string;
 }
 
 /** The adapter's main package, in the Raft's folder. */
 export const ADAPTER = 'lockstep_lab';
 const MAX_DEPTH = 6;
-/** Go compiles code outside a module as this version, in which all rounds of a loop share its variables. */
+/**
+ * Go compiles code outside a module as this version, in which all rounds of a loop share its
+ * variables.
+ */
 const VERSION_WITHOUT_MODULE = 'go 1.21';
 
 export function isIgnoredFolder(name: string): boolean {
@@ -54,12 +66,14 @@ interface Solution {
 
 function solutionsBelow(folder: string, depth: number): readonly Solution[] {
   const sources = [...(attempt(() => sourcesIn(folder))?.values() ?? [])];
-  const declares = (pattern: RegExp): boolean => sources.some((source) => pattern.test(source) && pattern.test(codeOf(source)));
+  const declares = (pattern: RegExp): boolean =>
+    sources.some((source) => pattern.test(source) && pattern.test(codeOf(source)));
   if (declares(/\bfunc\s+Make\s*\(/) && declares(/\)\s*GetState\s*\(/)) {
     const imported = sources.flatMap(importsOf).find((path) => posix.basename(path) === 'labrpc');
     if (imported !== undefined) return [{ raft: folder, imported }];
   }
-  const entries = depth === 0 ? [] : (attempt(() => readdirSync(folder, { withFileTypes: true })) ?? []);
+  const entries =
+    depth === 0 ? [] : (attempt(() => readdirSync(folder, { withFileTypes: true })) ?? []);
   return entries
     .filter((entry) => entry.isDirectory() && !isIgnoredFolder(entry.name))
     .flatMap(({ name }) => solutionsBelow(join(folder, name), depth - 1));
@@ -71,14 +85,24 @@ function layoutOf({ raft, imported }: Solution): Layout {
   const module = /^\s*module\s+"?([^\s"]+)/m.exec(manifest)?.[1];
   if (home !== undefined && module !== undefined && imported.startsWith(`${module}/`)) {
     const labrpc = join(home, imported.slice(module.length));
-    if (isFolder(labrpc, '.')) return { raft, labrpc, root: home, module, manifest: withAbsolutePaths(manifest, home) };
+    if (isFolder(labrpc, '.'))
+      return { raft, labrpc, root: home, module, manifest: withAbsolutePaths(manifest, home) };
   }
   const root = nearest(raft, (folder) => isFolder(folder, 'labrpc'));
   if (root === undefined)
-    throw usageError(`${raft} imports "${imported}", but that folder is missing. Put the solution into the course's repository`);
+    throw usageError(
+      `${raft} imports "${imported}", but that folder is missing. Put the solution into the course's repository`,
+    );
   const version = /^go\s+\S+/m.exec(manifest)?.[0] ?? VERSION_WITHOUT_MODULE;
   const oldPrefix = imported.slice(0, -'labrpc'.length);
-  return { raft, labrpc: join(root, 'labrpc'), root, module: 'lab', manifest: `module lab\n\n${version}\n`, oldPrefix };
+  return {
+    raft,
+    labrpc: join(root, 'labrpc'),
+    root,
+    module: 'lab',
+    manifest: `module lab\n\n${version}\n`,
+    oldPrefix,
+  };
 }
 
 /** A `replace` may name a folder outside the module, which is not copied. */

@@ -1,4 +1,7 @@
-/** Decides how the service above a solution behaves. It follows the tests of the solution's year, which are in the same package. */
+/**
+ * Decides how the service above a solution behaves. It follows the tests of the solution's year,
+ * which are in the same package.
+ */
 import { codeOf } from './go-source.ts';
 
 /** The fields of `Lab` in lab.go, which explains them. */
@@ -13,15 +16,19 @@ export interface Service {
 export function serviceFor(sources: ReadonlyMap<string, string>, wantsSnapshots: boolean): Service {
   const code = [...sources.values()].map(codeOf).join('\n');
   const tests = codeOf(sources.get('config.go') ?? '');
-  const hasMethod = (name: string): boolean => new RegExp(`\\bfunc\\s*\\([^)]*\\)\\s*${name}\\s*\\(`).test(code);
-  // Before 2021, each solution had its own interface for snapshots. In the course's skeleton, the method is empty.
+  const hasMethod = (name: string): boolean =>
+    new RegExp(`\\bfunc\\s*\\([^)]*\\)\\s*${name}\\s*\\(`).test(code);
+  // Before 2021, each solution had its own interface for snapshots. In the course's skeleton, the
+  // method is empty.
   const hasSnapshots = /\bSnapshotValid\b/.test(code) || /\braftapi\./.test(code);
   const isEmpty = /\bRaft\s*\)\s*Snapshot\s*\([^)]*\)\s*\{\s*\}/.test(code);
   const hasOlderTests = /\bmake_config\b/.test(tests) && !/\.Snapshot\(/.test(tests);
-  const snapshots = wantsSnapshots && hasSnapshots && hasMethod('Snapshot') && !isEmpty && !hasOlderTests;
+  const snapshots =
+    wantsSnapshots && hasSnapshots && hasMethod('Snapshot') && !isEmpty && !hasOlderTests;
   // Some later solutions still have the method, which their tests never call.
   const isUncalled = /\bmake_config\b/.test(tests) && !/\.CondInstallSnapshot\(/.test(tests);
-  const asksToInstall = snapshots && hasMethod('CondInstallSnapshot') && !isUncalled && !/\braftapi\./.test(code);
+  const asksToInstall =
+    snapshots && hasMethod('CondInstallSnapshot') && !isUncalled && !/\braftapi\./.test(code);
   // Only the tests with snapshots reject a repeated index, and only since 2022.
   const isLenient = !snapshots || (asksToInstall && !/\bingestSnap\b/.test(code));
   return { snapshots, asksToInstall, isLenient, readsLog: hasMethod('LockstepLog') };

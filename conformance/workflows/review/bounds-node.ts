@@ -54,11 +54,21 @@ export function blameOldVersion(error: unknown): never {
   throw new OldVersionError(messageOf(error));
 }
 
-/** The binding of a job in one version. If the model has its own module, that becomes the binding's specification. */
-export async function bindingOf({ url }: Ready['loaded'], job: ModelJob): Promise<AnyBinding | undefined> {
-  const bindings = bindingsIn(await importBindings('', fileURLToPath(url))).filter((binding) => titleOf(binding) === job.binding);
+/**
+ * The binding of a job in one version. If the model has its own module, that becomes the binding's
+ * specification.
+ */
+export async function bindingOf(
+  { url }: Ready['loaded'],
+  job: ModelJob,
+): Promise<AnyBinding | undefined> {
+  const bindings = bindingsIn(await importBindings('', fileURLToPath(url))).filter(
+    (binding) => titleOf(binding) === job.binding,
+  );
   const found = modelIn(bindings, job);
-  return found === undefined ? bindings[0] : { ...found.binding, spec: found.model.spec ?? found.binding.spec };
+  return found === undefined
+    ? bindings[0]
+    : { ...found.binding, spec: found.model.spec ?? found.binding.spec };
 }
 
 function modelIn(bindings: readonly AnyBinding[], job: ModelJob): Selected | undefined {
@@ -68,11 +78,16 @@ function modelIn(bindings: readonly AnyBinding[], job: ModelJob): Selected | und
 /** The model of a job, as the new version declares it. */
 export function selectedIn(after: AnyBinding, job: ModelJob): Selected {
   const selected = modelIn([after], job);
-  if (selected === undefined) throw new Error(`internal: there is no model ${job.binding}/${job.model}`);
+  if (selected === undefined)
+    throw new Error(`internal: there is no model ${job.binding}/${job.model}`);
   return selected;
 }
 
-/** Loads the new model as `conform` does, with its properties. The paths of data files start at the current folder. @throws TlaError */
+/**
+ * Loads the new model as `conform` does, with its properties. The paths of data files start at the
+ * current folder.
+ * @throws TlaError
+ */
 export async function newModel(job: ModelJob, after: AnyBinding): Promise<Model> {
   const { home } = job.after;
   const { spec } = after;
@@ -80,7 +95,17 @@ export async function newModel(job: ModelJob, after: AnyBinding): Promise<Model>
   const config = join(dirname(spec), bound.config);
   const files = findSpec(home, spec, { config });
   const ordinary = async (): Promise<Model> =>
-    (await makeModel(job.cwd, files.spec, wideConfig(files.config, wide?.constants), files.read, 0, false, loadSharedModel)).model;
+    (
+      await makeModel(
+        job.cwd,
+        files.spec,
+        wideConfig(files.config, wide?.constants),
+        files.read,
+        0,
+        false,
+        loadSharedModel,
+      )
+    ).model;
   if (wide === undefined) return ordinary();
   const model = await loadWide(home, { spec, config }, wide.constants);
   if (readsData(model.module)) model.run.outside = (await ordinary()).run.outside;
@@ -108,11 +133,14 @@ interface ModelTexts {
 const modules = new Map<string, ResolvedModule>();
 
 function moduleOf({ home, root, read }: ModelTexts): ResolvedModule {
-  return getOrCompute(modules, [home, root.path, root.text].join('\n'), () => loadSharedModule(root, read));
+  return getOrCompute(modules, [home, root.path, root.text].join('\n'), () =>
+    loadSharedModule(root, read),
+  );
 }
 
 /**
- * Builds both versions with the new bounds, or with the old bounds if the old specification cannot use the new ones.
+ * Builds both versions with the new bounds, or with the old bounds if the old specification cannot
+ * use the new ones.
  * @param loaded the new version with its own bounds, if it is already loaded
  * @throws TlaError if the new version cannot be loaded
  * @throws OldVersionError
@@ -124,36 +152,64 @@ export async function boundAlike(
   loaded?: Bound,
 ): Promise<readonly [before: Bound, after: Bound]> {
   const heap = loaded?.model.heap ?? new Heap();
-  const bound = (binding: AnyBinding, texts: ModelTexts): Bound => boundTo(binding, buildModel(moduleOf(texts), texts.config, heap));
+  const bound = (binding: AnyBinding, texts: ModelTexts): Bound =>
+    boundTo(binding, buildModel(moduleOf(texts), texts.config, heap));
   const selected = selectedIn(after, job);
   const now = textsOf(job.after.home, after.spec, selected);
   // An error in the new version is thrown here, so that it is not blamed on the old version.
   if (loaded === undefined) buildModel(moduleOf(now), now.config, new Heap());
-  const old = inOldVersion(() => textsOf(job.before.home, before.spec, modelIn([before], job) ?? selected));
+  const old = inOldVersion(() =>
+    textsOf(job.before.home, before.spec, modelIn([before], job) ?? selected),
+  );
   const today = { ...now.config, ...constantsOf(now.config, old), ...behaviourOf(old.config) };
   const earlier = { ...old.config, ...constantsOf(old.config, now), ...behaviourOf(now.config) };
-  // A root module that declares no variables only adds bounds, so it can also extend the old specification.
+  // A root module that declares no variables only adds bounds, so it can also extend the old
+  // specification.
   const isFrame = moduleOf(now).variables.every(({ loc }) => loc.source.path !== now.root.path);
   const withNewBounds = (root: Source) => (): readonly [Bound, Bound] => [
     bound(before, { ...old, root, config: today }),
     loaded ?? bound(after, now),
   ];
-  const withOldBounds = (): readonly [Bound, Bound] => [bound(before, old), bound(after, { ...now, config: earlier })];
-  const both = inOldVersion(withNewBounds(old.root), ...(isFrame ? [withNewBounds(now.root)] : []), withOldBounds);
-  for (const { model } of both) if (readsData(model.module)) model.run.outside = (await newModel(job, after)).run.outside;
+  const withOldBounds = (): readonly [Bound, Bound] => [
+    bound(before, old),
+    bound(after, { ...now, config: earlier }),
+  ];
+  const both = inOldVersion(
+    withNewBounds(old.root),
+    ...(isFrame ? [withNewBounds(now.root)] : []),
+    withOldBounds,
+  );
+  for (const { model } of both)
+    if (readsData(model.module)) model.run.outside = (await newModel(job, after)).run.outside;
   return both;
 }
 
-const NO_BOUNDS: Partial<Config> = { constraints: [], actionConstraints: [], symmetry: [], view: undefined };
+const NO_BOUNDS: Partial<Config> = {
+  constraints: [],
+  actionConstraints: [],
+  symmetry: [],
+  view: undefined,
+};
 
 function textsOf(home: string, spec: string, { model, wide }: Selected): ModelTexts {
   const path = join(dirname(spec), model.config);
-  const { spec: root, read, config: source } = findSpec(home, spec, { config: path, ...(isFile(home, path) ? {} : { configText: '' }) });
-  const config = { ...parseConfig(wideConfig(source, wide?.constants)), ...NO_PROPERTIES, ...(wide && NO_BOUNDS) };
+  const {
+    spec: root,
+    read,
+    config: source,
+  } = findSpec(home, spec, { config: path, ...(isFile(home, path) ? {} : { configText: '' }) });
+  const config = {
+    ...parseConfig(wideConfig(source, wide?.constants)),
+    ...NO_PROPERTIES,
+    ...(wide && NO_BOUNDS),
+  };
   return { home, root, read, config };
 }
 
-/** Returns the result of the first function that succeeds. @throws OldVersionError with the first error, if all fail */
+/**
+ * Returns the result of the first function that succeeds.
+ * @throws OldVersionError with the first error, if all fail
+ */
 function inOldVersion<T>(...attempts: readonly (() => T)[]): T {
   const errors: unknown[] = [];
   for (const attempt of attempts) {
@@ -172,7 +228,10 @@ function behaviourOf({ specification, init, next }: Config): Partial<Config> {
 }
 
 /** The constants of a configuration, plus the constants that only the other version sets. */
-function constantsOf({ assignments, replacements }: Config, other: ModelTexts): Pick<Config, 'assignments' | 'replacements'> {
+function constantsOf(
+  { assignments, replacements }: Config,
+  other: ModelTexts,
+): Pick<Config, 'assignments' | 'replacements'> {
   const known = new Set([...assignments, ...replacements].map(({ name }) => name));
   const isNew = ({ name }: { readonly name: string }): boolean => !known.has(name);
   return {

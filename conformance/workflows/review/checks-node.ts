@@ -1,9 +1,25 @@
-/** Compares what the models of two versions check. Equal steps say nothing about a dropped model, a weaker property or a smaller bound. */
+/**
+ * Compares what the models of two versions check. Equal steps say nothing about a dropped model, a
+ * weaker property or a smaller bound.
+ */
 import { realpathSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { type CfgValue, type Config, type Loc, orUndefined, parseConfig, type ResolvedModule } from '../../checker/index.ts';
+import {
+  type CfgValue,
+  type Config,
+  type Loc,
+  orUndefined,
+  parseConfig,
+  type ResolvedModule,
+} from '../../checker/index.ts';
 import { remembering } from '../../engines/index-node.ts';
-import { type AnyBinding, commentsOf, expectText, FAR_RUNS, generatedCount } from '../../runner/index.ts';
+import {
+  type AnyBinding,
+  commentsOf,
+  expectText,
+  FAR_RUNS,
+  generatedCount,
+} from '../../runner/index.ts';
 import {
   findSpec,
   isLive,
@@ -25,7 +41,10 @@ export interface CheckChange {
   /** The values, or null for a formula. */
   readonly before: string | null;
   readonly after: string | null;
-  /** False only for a new model or property. The review does not decide whether an edited formula or bound is stronger. */
+  /**
+   * False only for a new model or property. The review does not decide whether an edited formula or
+   * bound is stronger.
+   */
   readonly mayWeaken: boolean;
   readonly models: readonly string[];
 }
@@ -62,7 +81,10 @@ interface Loaded {
   readonly hashes: Map<string, string | undefined>;
 }
 
-/** Each fingerprint is computed once for all models of a specification, and for both versions if it has not changed. */
+/**
+ * Each fingerprint is computed once for all models of a specification, and for both versions if it
+ * has not changed.
+ */
 const fingerprints = new WeakMap<ResolvedModule, Loaded['hashes']>();
 
 /** The ordinary models of some bindings, followed by their wide models. */
@@ -73,7 +95,12 @@ export function allModelsOf(bindings: readonly AnyBinding[]): readonly Selected[
 
 export function checksOf(bindings: readonly AnyBinding[], home: string): Checks {
   const cache = new Map<string, Loaded>();
-  return new Map(allModelsOf(bindings).map((one) => [one.name, orUndefined(() => modelChecks(one, home, cache))]));
+  return new Map(
+    allModelsOf(bindings).map((one) => [
+      one.name,
+      orUndefined(() => modelChecks(one, home, cache)),
+    ]),
+  );
 }
 
 function modelChecks(selected: Selected, home: string, cache: Map<string, Loaded>): ModelChecks {
@@ -86,15 +113,24 @@ function modelChecks(selected: Selected, home: string, cache: Map<string, Loaded
     return { module, paths, hashes: getOrCompute(fingerprints, module, () => new Map()) };
   });
   const config = parseConfig(wideConfig(files.config, selected.wide?.constants));
-  const isUsed = ([subject]: Entry): boolean => selected.wide === undefined || /^(CONSTANT|VARIABLE|ASSUME)\b/.test(subject);
+  const isUsed = ([subject]: Entry): boolean =>
+    selected.wide === undefined || /^(CONSTANT|VARIABLE|ASSUME)\b/.test(subject);
   const expect = orUndefined(() => commentsOf(files.config))?.expect;
-  const expected: Entry = ['expect', { value: expect === undefined ? 'holds' : expectText(expect), loc: expect?.loc }];
-  const entries = [...bindingSettings(selected), ...[...configSettings(config, loaded), expected].filter(isUsed)];
+  const expected: Entry = [
+    'expect',
+    { value: expect === undefined ? 'holds' : expectText(expect), loc: expect?.loc },
+  ];
+  const entries = [
+    ...bindingSettings(selected),
+    ...[...configSettings(config, loaded), expected].filter(isUsed),
+  ];
   return {
     module: loaded.module,
     config: files.config.path,
     settings: new Map(entries.filter(([, { value, hash }]) => (value ?? hash) !== undefined)),
-    steps: [config.specification, config.init, config.next].map((one) => one && hashOf(loaded, one.name)).join(),
+    steps: [config.specification, config.init, config.next]
+      .map((one) => one && hashOf(loaded, one.name))
+      .join(),
     files: [...loaded.paths, files.config.path].map((path) => realpathSync(resolve(home, path))),
     readsData: readsData(loaded.module),
   };
@@ -106,9 +142,18 @@ function hashOf(loaded: Loaded, name: string): string | undefined {
 
 /** Whether a subject is set in the binding, and not in the specification or its configuration. */
 export function isOfBinding(subject: string): boolean {
-  return ['model', 'size', 'walks', 'far', 'generated', 'relation', 'network', 'concurrency', 'neverOverlap', 'lateTimers'].includes(
-    subject,
-  );
+  return [
+    'model',
+    'size',
+    'walks',
+    'far',
+    'generated',
+    'relation',
+    'network',
+    'concurrency',
+    'neverOverlap',
+    'lateTimers',
+  ].includes(subject);
 }
 
 export function generatedIn({ binding, wide }: Selected): number {
@@ -145,21 +190,50 @@ function configSettings(config: Config, loaded: Loaded): readonly Entry[] {
     SYMMETRY: config.symmetry,
     VIEW: config.view === undefined ? [] : [config.view],
   };
-  const constant = ({ name, module: within, args }: Omit<Config['assignments'][number], 'value'>): string =>
+  const constant = ({
+    name,
+    module: within,
+    args,
+  }: Omit<Config['assignments'][number], 'value'>): string =>
     `CONSTANT ${within === undefined ? '' : `${within}!`}${name}${args === undefined ? '' : `(${args.map(valueText).join(', ')})`}`;
   const specification = config.specification && module.lookup(config.specification.name);
   const body = specification?.k === 'op' ? specification.body : undefined;
   const [assumed] = module.assumes;
   return [
     ...Object.entries(formulas).flatMap(([kind, all]) =>
-      all.map(({ name }): Entry => [`${kind} ${name}`, { hash: hashOf(loaded, name), loc: module.lookup(name)?.loc }]),
+      all.map(
+        ({ name }): Entry => [
+          `${kind} ${name}`,
+          { hash: hashOf(loaded, name), loc: module.lookup(name)?.loc },
+        ],
+      ),
     ),
-    ...config.assignments.map((one): Entry => [constant(one), { value: valueText(one.value), loc: one.loc }]),
-    ...config.replacements.map((one): Entry => [constant(one), { value: one.by, hash: hashOf(loaded, one.by), loc: one.loc }]),
+    ...config.assignments.map(
+      (one): Entry => [constant(one), { value: valueText(one.value), loc: one.loc }],
+    ),
+    ...config.replacements.map(
+      (one): Entry => [
+        constant(one),
+        { value: one.by, hash: hashOf(loaded, one.by), loc: one.loc },
+      ],
+    ),
     ...module.variables.map(({ name, loc }): Entry => [`VARIABLE ${name}`, { hash: '', loc }]),
-    ['ASSUME', { hash: assumed && getOrCompute(hashes, 'ASSUME', () => fingerprintOf(module.assumes).hash), loc: assumed?.body.loc }],
+    [
+      'ASSUME',
+      {
+        hash: assumed && getOrCompute(hashes, 'ASSUME', () => fingerprintOf(module.assumes).hash),
+        loc: assumed?.body.loc,
+      },
+    ],
     ['CHECK_DEADLOCK', { value: config.checkDeadlock === false ? 'FALSE' : 'TRUE' }],
-    ['fairness', { hash: body && getOrCompute(hashes, `fairness ${specification?.name}`, () => fairnessOf(body)), loc: body?.loc }],
+    [
+      'fairness',
+      {
+        hash:
+          body && getOrCompute(hashes, `fairness ${specification?.name}`, () => fairnessOf(body)),
+        loc: body?.loc,
+      },
+    ],
   ];
 }
 
@@ -176,8 +250,14 @@ export function changedChecks(before: Checks, after: Checks): readonly CheckChan
     const old = before.get(name);
     const now = after.get(name);
     const presence = (checks: Checks): ModelChecks['settings'] =>
-      new Map(checks.has(name) ? [['model', { value: checks.get(name) === undefined ? 'cannot be loaded' : undefined }]] : []);
-    for (const one of old && now ? differences(old.settings, now.settings) : differences(presence(before), presence(after))) {
+      new Map(
+        checks.has(name)
+          ? [['model', { value: checks.get(name) === undefined ? 'cannot be loaded' : undefined }]]
+          : [],
+      );
+    for (const one of old && now
+      ? differences(old.settings, now.settings)
+      : differences(presence(before), presence(after))) {
       const key = JSON.stringify(one);
       found.set(key, { ...one, models: [...(found.get(key)?.models ?? []), name] });
     }
@@ -185,14 +265,23 @@ export function changedChecks(before: Checks, after: Checks): readonly CheckChan
   return [...found.values()].sort((a, b) => Number(b.mayWeaken) - Number(a.mayWeaken));
 }
 
-function differences(before: ModelChecks['settings'], after: ModelChecks['settings']): readonly Omit<CheckChange, 'models'>[] {
+function differences(
+  before: ModelChecks['settings'],
+  after: ModelChecks['settings'],
+): readonly Omit<CheckChange, 'models'>[] {
   return [...new Set([...before.keys(), ...after.keys()])].flatMap((subject) => {
     const old = before.get(subject);
     const now = after.get(subject);
-    if (old?.value === now?.value && old?.hash === now?.hash && before.has(subject) === after.has(subject)) return [];
+    if (
+      old?.value === now?.value &&
+      old?.hash === now?.hash &&
+      before.has(subject) === after.has(subject)
+    )
+      return [];
     const fate = now === undefined ? 'removed' : 'changed';
     const change = old === undefined ? 'added' : fate;
-    const mayWeaken = change !== 'added' || !/^(model|INVARIANT|PROPERTY|POSTCONDITION|ASSUME)\b/.test(subject);
+    const mayWeaken =
+      change !== 'added' || !/^(model|INVARIANT|PROPERTY|POSTCONDITION|ASSUME)\b/.test(subject);
     return [{ subject, change, before: old?.value ?? null, after: now?.value ?? null, mayWeaken }];
   });
 }

@@ -1,4 +1,7 @@
-/** Runs the models of a review in threads. Every model gets a result or is dropped after a refutation, or the review fails. */
+/**
+ * Runs the models of a review in threads. Every model gets a result or is dropped after a
+ * refutation, or the review fails.
+ */
 
 import { usageError } from '../../checker/index.ts';
 import { answerOf, type PoolWorker, runInPool } from '../../support/index-node.ts';
@@ -13,34 +16,53 @@ export interface Compared {
 }
 
 /**
- * Compares the versions in each model. They run in one thread, where shared state could make them seem equal. If that is possible, equality
- * is confirmed by running each version in threads of its own.
+ * Compares the versions in each model. They run in one thread, where shared state could make them
+ * seem equal. If that is possible, equality is confirmed by running each version in threads of its
+ * own.
  */
-export async function compareModels({ looks, jobs, mayShareState }: Plan, size: number, watcher: ReviewWatcher): Promise<Compared> {
+export async function compareModels(
+  { looks, jobs, mayShareState }: Plan,
+  size: number,
+  watcher: ReviewWatcher,
+): Promise<Compared> {
   let models = await run([...looks, ...jobs], size, watcher);
   const dropped = jobs.map(nameOf).filter((name) => !models.some((model) => model.name === name));
   for (const version of mayShareState ? (['after', 'before'] as const) : []) {
     if (models.some(({ refuted, changes }) => refuted + changes.length > 0)) break;
-    // The old version runs with its own bounds here, so its counts are comparable only if the bounds are the same.
+    // The old version runs with its own bounds here, so its counts are comparable only if the
+    // bounds are the same.
     const again = jobs.filter(
-      ({ compares }, i) => models[i]?.complete === true && compares.code && (version === 'after' || !compares.checks),
+      ({ compares }, i) =>
+        models[i]?.complete === true && compares.code && (version === 'after' || !compares.checks),
     );
     const compares = { code: false, spec: false, checks: false };
-    const single = again.map((job) => ({ ...job, before: job[version], after: job[version], compares }));
+    const single = again.map((job) => ({
+      ...job,
+      before: job[version],
+      after: job[version],
+      compares,
+    }));
     const results = await run(single, size, { ...watcher, onModel() {}, onDifference() {} });
     models = models.map((model) => {
       const alone = results.find(({ name }) => name === model.name);
       if (alone === undefined) return model;
-      return version === 'after' && alone.refuted > 0 ? alone : confirmed(model, alone, model.digests[version]);
+      return version === 'after' && alone.refuted > 0
+        ? alone
+        : confirmed(model, alone, model.digests[version]);
     });
   }
   return { models, dropped };
 }
 
-function confirmed(model: ModelReview, alone: ModelReview, digest: string | undefined): ModelReview {
+function confirmed(
+  model: ModelReview,
+  alone: ModelReview,
+  digest: string | undefined,
+): ModelReview {
   if (!alone.complete) return { ...model, complete: false, leftOut: alone.unread ?? alone.leftOut };
   if (alone.digests.after === digest && alone.refuted === 0) return model;
-  const leftOut = 'a version takes other steps when it runs alone, so the versions seem to share global state';
+  const leftOut =
+    'a version takes other steps when it runs alone, so the versions seem to share global state';
   return { ...model, complete: false, leftOut };
 }
 
@@ -48,12 +70,18 @@ function nameOf({ binding, model }: ModelJob): string {
   return `${binding}/${model}`;
 }
 
-/** After a refutation, only the start of a few searches is worth waiting for. It may give a shortest path, and the step of the old version. */
+/**
+ * After a refutation, only the start of a few searches is worth waiting for. It may give a shortest
+ * path, and the step of the old version.
+ */
 const AFTERWARDS = { searches: 2, states: 1000 };
 
 /** Decides how much time and how many states each job gets. */
 class Schedule {
-  /** Each method has its own clock, so that tests take no time from searches. It starts when a thread has loaded the versions for its first job. */
+  /**
+   * Each method has its own clock, so that tests take no time from searches. It starts when a
+   * thread has loaded the versions for its first job.
+   */
   private readonly started: Map<Method, number> = new Map();
   private readonly refuted: Set<string> = new Set();
   /** The test that was the first to find a difference. It goes on until it has shrunk that. */
@@ -96,52 +124,76 @@ class Schedule {
     return true;
   }
 
-  /** Takes note of a result. @returns false if it was cut short after a refutation, and shows nothing */
+  /**
+   * Takes note of a result.
+   * @returns false if it was cut short after a refutation, and shows nothing
+   */
   accept({ binding, refuted, complete, changes, violated }: ModelReview): boolean {
     if (refuted > 0) this.refuted.add(binding);
-    return this.refuted.size === 0 || complete || refuted + changes.length > 0 || violated !== undefined;
+    return (
+      this.refuted.size === 0 || complete || refuted + changes.length > 0 || violated !== undefined
+    );
   }
 }
 
-/** After the time limit, the threads may be silent for this long, because not every phase of a model reports progress. */
+/**
+ * After the time limit, the threads may be silent for this long, because not every phase of a model
+ * reports progress.
+ */
 const SILENCE_MS = 60_000;
 
 const NOT_NEEDED = 'the change is already refuted';
 
-async function run(jobs: readonly ModelJob[], size: number, watcher: ReviewWatcher): Promise<readonly ModelReview[]> {
-  const pool = { size, interrupted: watcher.interrupted, module: new URL('./model-node.ts', import.meta.url), stopsItself: true };
+async function run(
+  jobs: readonly ModelJob[],
+  size: number,
+  watcher: ReviewWatcher,
+): Promise<readonly ModelReview[]> {
+  const pool = {
+    size,
+    interrupted: watcher.interrupted,
+    module: new URL('./model-node.ts', import.meta.url),
+    stopsItself: true,
+  };
   const schedule = new Schedule();
   let heard = Date.now();
-  const results = await runInPool(jobs, pool, async (worker: PoolWorker<ModelJob, JobMessage, ModelReview>, planned) => {
-    const job = schedule.admit(planned);
-    if (job === undefined) return [];
-    const name = nameOf(job);
-    let reached = 0;
-    heard = Date.now();
-    const ending = await worker.run(job, {
-      onMessage(message) {
-        schedule.start(job);
-        heard = Date.now();
-        if (message !== 'differs') {
-          reached = message;
-          watcher.onModelProgress(name, message);
-        } else if (schedule.refute(job)) watcher.onDifference(name);
-      },
-      limit() {
-        if (!schedule.isWanted(job, reached)) return NOT_NEEDED;
-        const isSilent = Date.now() > Math.max(heard, schedule.deadline(planned) ?? heard + planned.milliseconds) + SILENCE_MS;
-        return isSilent ? 'the thread stopped responding' : undefined;
-      },
-    });
-    if (ending.k === 'limit' && ending.message === NOT_NEEDED) return [];
-    if (ending.k === 'crash' || ending.k === 'limit')
-      throw usageError(
-        `${name} was not compared, because ${ending.message}. Look for process.exit, an uncaught error or an endless loop in the code`,
-      );
-    const review = answerOf(ending);
-    if ((job.only !== undefined && review.refuted === 0) || !schedule.accept(review)) return [];
-    watcher.onModel(review);
-    return [review];
-  });
+  const results = await runInPool(
+    jobs,
+    pool,
+    async (worker: PoolWorker<ModelJob, JobMessage, ModelReview>, planned) => {
+      const job = schedule.admit(planned);
+      if (job === undefined) return [];
+      const name = nameOf(job);
+      let reached = 0;
+      heard = Date.now();
+      const ending = await worker.run(job, {
+        onMessage(message) {
+          schedule.start(job);
+          heard = Date.now();
+          if (message !== 'differs') {
+            reached = message;
+            watcher.onModelProgress(name, message);
+          } else if (schedule.refute(job)) watcher.onDifference(name);
+        },
+        limit() {
+          if (!schedule.isWanted(job, reached)) return NOT_NEEDED;
+          const isSilent =
+            Date.now() >
+            Math.max(heard, schedule.deadline(planned) ?? heard + planned.milliseconds) +
+              SILENCE_MS;
+          return isSilent ? 'the thread stopped responding' : undefined;
+        },
+      });
+      if (ending.k === 'limit' && ending.message === NOT_NEEDED) return [];
+      if (ending.k === 'crash' || ending.k === 'limit')
+        throw usageError(
+          `${name} was not compared, because ${ending.message}. Look for process.exit, an uncaught error or an endless loop in the code`,
+        );
+      const review = answerOf(ending);
+      if ((job.only !== undefined && review.refuted === 0) || !schedule.accept(review)) return [];
+      watcher.onModel(review);
+      return [review];
+    },
+  );
   return results.flat();
 }

@@ -1,4 +1,7 @@
-/** Compiles Lockstep's own modules for a Node that cannot load TypeScript. That takes seconds, so the results are kept for the next review. */
+/**
+ * Compiles Lockstep's own modules for a Node that cannot load TypeScript. That takes seconds, so
+ * the results are kept for the next review.
+ */
 import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,7 +23,10 @@ export class CompiledModules {
   constructor(ts: Compiler, root: string) {
     this.ts = ts;
     this.folder = join(root, 'node_modules', '.cache', 'lockstep');
-    this.stored = attempt(() => new Map<string, string>(JSON.parse(readFileSync(join(this.folder, FILE), 'utf8')))) ?? new Map();
+    this.stored =
+      attempt(
+        () => new Map<string, string>(JSON.parse(readFileSync(join(this.folder, FILE), 'utf8'))),
+      ) ?? new Map();
   }
 
   readonly compile: Compile = (path, text) => {
@@ -28,7 +34,11 @@ export class CompiledModules {
     const key = createHash('sha256')
       .update(JSON.stringify([this.ts.version, String(transpile), path, text]))
       .digest('hex');
-    return getOrCompute(this.used, key, () => this.stored.get(key) ?? transpile(this.ts, path, text));
+    return getOrCompute(
+      this.used,
+      key,
+      () => this.stored.get(key) ?? transpile(this.ts, path, text),
+    );
   };
 
   /** Stores the modules of this review in place of the earlier ones. A failure only costs time. */

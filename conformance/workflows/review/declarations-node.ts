@@ -1,6 +1,15 @@
-/** Finds the declarations of one version and their dependencies, so that a change can be traced to the bindings that it affects. */
+/**
+ * Finds the declarations of one version and their dependencies, so that a change can be traced to
+ * the bindings that it affects.
+ */
 import { posix } from 'node:path';
-import type { BindingName, ExportDeclaration, ImportDeclaration, Node, SourceFile } from 'typescript';
+import type {
+  BindingName,
+  ExportDeclaration,
+  ImportDeclaration,
+  Node,
+  SourceFile,
+} from 'typescript';
 import { armOf, type Compiler, memberName } from '../../mutation/index-node.ts';
 import { definitionsIn } from '../../runner/index.ts';
 import { getOrCompute, groupBy, once } from '../../support/index.ts';
@@ -14,21 +23,32 @@ export interface Declaration {
   /** The first and last line, counted from 1. The comment above is not included. */
   readonly line: number;
   readonly endLine: number;
-  /** The code without comments, types and whitespace. Only a change to this can change behaviour. */
+  /**
+   * The code without comments, types and whitespace. Only a change to this can change behaviour.
+   */
   readonly meaning: string;
   /** The lines to show. */
   readonly text: readonly string[];
-  /** The meaning of the `match` arms, by the `type` that they match. The key `''` has the rest of the declaration. */
+  /**
+   * The meaning of the `match` arms, by the `type` that they match. The key `''` has the rest of
+   * the declaration.
+   */
   readonly arms: ReadonlyMap<string, string>;
   /** The comment above the declaration. */
   readonly comment: string;
-  /** For a class, its methods and fields, named as in `Lock.acquire`. The first entry is the class without its members. */
+  /**
+   * For a class, its methods and fields, named as in `Lock.acquire`. The first entry is the class
+   * without its members.
+   */
   readonly members?: readonly Declaration[];
 }
 
 export interface Module {
   readonly declarations: ReadonlyMap<string, Declaration>;
-  /** The names that each declaration uses, from any module. The key `''` is for the statements that run at load time. */
+  /**
+   * The names that each declaration uses, from any module. The key `''` is for the statements that
+   * run at load time.
+   */
   readonly needs: ReadonlyMap<string, readonly Name[]>;
   /** The re-exports, by exported name. `whole` lists the modules of `export *`. */
   readonly reexports: ReadonlyMap<string, Name>;
@@ -42,7 +62,10 @@ export interface Name {
 }
 
 const ALL = '*';
-/** Means the exports of a module that are accessed as a property anywhere. It is used when a whole module is a default argument. */
+/**
+ * Means the exports of a module that are accessed as a property anywhere. It is used when a whole
+ * module is a default argument.
+ */
 const ACCESSED = '*.';
 
 export class Declarations {
@@ -53,13 +76,20 @@ export class Declarations {
 
   /**
    * @param texts the source of each module, by path
-   * @param read a cache of parsed modules, which is shared between versions because most modules are the same
+   * @param read a cache of parsed modules, which is shared between versions because most modules
+   *   are the same
    * @param imports the resolved specifiers; any other specifier is taken as a relative path
    */
-  constructor(ts: Compiler, texts: Version['texts'], read: Map<string, Module>, imports: Version['imports'] = new Map()) {
+  constructor(
+    ts: Compiler,
+    texts: Version['texts'],
+    read: Map<string, Module>,
+    imports: Version['imports'] = new Map(),
+  ) {
     for (const [path, text] of texts) {
       const files = imports.get(path) ?? new Map<string, string>();
-      const parse = (): Module => (path.endsWith('.json') ? whole(path, text) : new Reader(ts, path, text, files).read());
+      const parse = (): Module =>
+        path.endsWith('.json') ? whole(path, text) : new Reader(ts, path, text, files).read();
       this.modules.set(
         path,
         once(() => getOrCompute(read, `${path}\n${[...files]}\n${text}`, parse)),
@@ -84,25 +114,42 @@ export class Declarations {
       waiting.push({ file: next.file, name: '' }, ...(module.needs.get(next.name) ?? []));
       if (next.name === ALL || next.name === ACCESSED) {
         const isMeant = (name: string): boolean => next.name === ALL || this.accessed.has(name);
-        const own = [...module.declarations.keys()].map((name) => [name, { file: next.file, name }] as const);
-        waiting.push(...[...own, ...module.reexports].flatMap(([name, what]) => (isMeant(name) ? [what] : [])));
+        const own = [...module.declarations.keys()].map(
+          (name) => [name, { file: next.file, name }] as const,
+        );
+        waiting.push(
+          ...[...own, ...module.reexports].flatMap(([name, what]) => (isMeant(name) ? [what] : [])),
+        );
         waiting.push(...module.whole.map((file) => ({ file, name: next.name })));
       } else if (declaration === undefined && next.name !== '') {
         const reexports = module.reexports.get(next.name);
-        waiting.push(...(reexports === undefined ? module.whole.map((file) => ({ file, name: next.name })) : [reexports]));
+        waiting.push(
+          ...(reexports === undefined
+            ? module.whole.map((file) => ({ file, name: next.name }))
+            : [reexports]),
+        );
       }
     }
     return found;
   }
 
-  /** Returns the roots for an export of a module. If the export is an array, `element` selects one element. */
+  /**
+   * Returns the roots for an export of a module. If the export is an array, `element` selects one
+   * element.
+   */
   rootsOf(file: string, name: string, element: number | undefined): readonly Name[] {
-    const numbered = element === undefined ? undefined : this.modules.get(file)?.().needs.get(`${name}[${element}]`);
+    const numbered =
+      element === undefined
+        ? undefined
+        : this.modules.get(file)?.().needs.get(`${name}[${element}]`);
     return numbered ?? [{ file, name }];
   }
 }
 
-/** Returns the types of the `match` arms that differ between two versions, or no types if code outside the arms differs too. */
+/**
+ * Returns the types of the `match` arms that differ between two versions, or no types if code
+ * outside the arms differs too.
+ */
 export function changedArms(before: Declaration, after: Declaration): readonly string[] {
   const types = [...new Set([...before.arms.keys(), ...after.arms.keys()])];
   const changed = types.filter((type) => before.arms.get(type) !== after.arms.get(type));
@@ -113,7 +160,11 @@ export function changedArms(before: Declaration, after: Declaration): readonly s
 function merged(parts: readonly Declaration[]): Declaration {
   const [first] = parts;
   if (first === undefined) throw new Error('internal: there is no declaration to merge');
-  return { ...first, meaning: parts.map(({ meaning }) => meaning).join('\n'), text: parts.flatMap(({ text }) => text) };
+  return {
+    ...first,
+    meaning: parts.map(({ meaning }) => meaning).join('\n'),
+    text: parts.flatMap(({ text }) => text),
+  };
 }
 
 const UNPARSED: Pick<Declaration, 'arms' | 'comment'> = { arms: new Map(), comment: '' };
@@ -121,11 +172,27 @@ const UNPARSED: Pick<Declaration, 'arms' | 'comment'> = { arms: new Map(), comme
 /** Treats a whole module as one declaration. */
 function whole(file: string, text: string): Module {
   const lines = text.split('\n');
-  const declaration = { ...UNPARSED, file, name: file, line: 1, endLine: lines.length, meaning: text, text: excerptOf(lines) };
-  return { declarations: new Map([[file, declaration]]), needs: new Map([['', [{ file, name: file }]]]), reexports: new Map(), whole: [] };
+  const declaration = {
+    ...UNPARSED,
+    file,
+    name: file,
+    line: 1,
+    endLine: lines.length,
+    meaning: text,
+    text: excerptOf(lines),
+  };
+  return {
+    declarations: new Map([[file, declaration]]),
+    needs: new Map([['', [{ file, name: file }]]]),
+    reexports: new Map(),
+    whole: [],
+  };
 }
 
-/** The functions of a file that the compiler does not read, such as a Go file. A function ends where its indentation does. */
+/**
+ * The functions of a file that the compiler does not read, such as a Go file. A function ends where
+ * its indentation does.
+ */
 export function functionsIn(file: string, source: string): readonly Declaration[] {
   const lines = source.split('\n');
   const functions = definitionsIn(source, file).filter(({ isFunction }) => isFunction);
@@ -133,12 +200,22 @@ export function functionsIn(file: string, source: string): readonly Declaration[
     const line = source.slice(0, start).split('\n').length;
     const depth = indentOf(lines[line - 1] ?? '');
     const isInside = (one: string): boolean =>
-      one.trim() === '' || indentOf(one) > depth || (indentOf(one) === depth && /^\s*([{})\]]|where\b)/.test(one));
+      one.trim() === '' ||
+      indentOf(one) > depth ||
+      (indentOf(one) === depth && /^\s*([{})\]]|where\b)/.test(one));
     const next = lines.findIndex((one, i) => i >= line && !isInside(one));
     const endLine = next < 0 ? lines.length : next;
     const text = excerptOf(lines.slice(line - 1, endLine));
     const meaning = text.filter((one) => !/^\s*(\/\/|# )/.test(one)).join('\n');
-    return { ...UNPARSED, file, name: owner === undefined ? name : `${owner}.${name}`, line, endLine, meaning, text };
+    return {
+      ...UNPARSED,
+      file,
+      name: owner === undefined ? name : `${owner}.${name}`,
+      line,
+      endLine,
+      meaning,
+      text,
+    };
   });
 }
 
@@ -164,27 +241,44 @@ class Reader {
   read(): Module {
     const { ts, file } = this;
     for (const statement of file.statements) {
-      if (ts.isImportDeclaration(statement) || ts.isExportDeclaration(statement)) this.addImportOrExport(statement);
-      else if (ts.isInterfaceDeclaration(statement) || ts.isTypeAliasDeclaration(statement)) continue;
+      if (ts.isImportDeclaration(statement) || ts.isExportDeclaration(statement))
+        this.addImportOrExport(statement);
+      else if (ts.isInterfaceDeclaration(statement) || ts.isTypeAliasDeclaration(statement))
+        continue;
       else if (ts.isExportAssignment(statement)) this.declare('default', statement, statement);
       else if (ts.isVariableStatement(statement)) {
         for (const declared of statement.declarationList.declarations) {
           for (const name of this.namesIn(declared.name)) this.declare(name, declared, statement);
           const { initializer } = declared;
           if (initializer !== undefined && ts.isArrayLiteralExpression(initializer))
-            initializer.elements.forEach((element, i) => this.nodes.set(`${declared.name.getText(file)}[${i}]`, [element]));
+            initializer.elements.forEach((element, i) =>
+              this.nodes.set(`${declared.name.getText(file)}[${i}]`, [element]),
+            );
         }
-      } else if (ts.isFunctionDeclaration(statement) || ts.isClassDeclaration(statement) || ts.isEnumDeclaration(statement)) {
+      } else if (
+        ts.isFunctionDeclaration(statement) ||
+        ts.isClassDeclaration(statement) ||
+        ts.isEnumDeclaration(statement)
+      ) {
         const name = statement.name?.text ?? 'default';
         this.declare(name, statement, statement);
-        if (ts.getCombinedModifierFlags(statement) & ts.ModifierFlags.Default) this.reexports.set('default', { file: this.path, name });
+        if (ts.getCombinedModifierFlags(statement) & ts.ModifierFlags.Default)
+          this.reexports.set('default', { file: this.path, name });
       } else this.nodes.set('', [...(this.nodes.get('') ?? []), statement]);
     }
-    const loading = (this.nodes.get('') ?? []).map((statement) => this.described(this.path, statement, statement));
+    const loading = (this.nodes.get('') ?? []).map((statement) =>
+      this.described(this.path, statement, statement),
+    );
     if (loading.length > 0) this.declarations.set('', merged(loading));
     // `export { name }` may export an import.
-    for (const [name, own] of this.reexports) if (own.file === this.path) this.reexports.set(name, this.imported.get(own.name) ?? own);
-    const needs = new Map([...this.nodes].map(([name, nodes]) => [name, nodes.flatMap((node) => this.referencesIn(node))]));
+    for (const [name, own] of this.reexports)
+      if (own.file === this.path) this.reexports.set(name, this.imported.get(own.name) ?? own);
+    const needs = new Map(
+      [...this.nodes].map(([name, nodes]) => [
+        name,
+        nodes.flatMap((node) => this.referencesIn(node)),
+      ]),
+    );
     return { declarations: this.declarations, needs, reexports: this.reexports, whole: this.whole };
   }
 
@@ -198,18 +292,22 @@ class Reader {
     const head = { ...declaration, meaning, text: declaration.text.slice(0, 1) };
     // A getter and its setter share a name, and so do the overloads of a method.
     const parts = value.members.filter((member) => !ts.isSemicolonClassElement(member));
-    const all = parts.map((member) => this.described(`${name}.${memberName(member)}`, member, member));
+    const all = parts.map((member) =>
+      this.described(`${name}.${memberName(member)}`, member, member),
+    );
     const members = [...groupBy(all, (one) => one.name).values()].map(merged);
     this.declarations.set(name, { ...declaration, members: [head, ...members] });
   }
 
   private described(name: string, node: Node, statement: Node): Declaration {
     const { file } = this;
-    const lineOf = (position: number): number => file.getLineAndCharacterOfPosition(position).line + 1;
+    const lineOf = (position: number): number =>
+      file.getLineAndCharacterOfPosition(position).line + 1;
     const line = lineOf(statement.getStart(file));
     const endLine = lineOf(statement.end);
     const comment = file.text.slice(statement.pos, statement.getStart(file)).trim();
-    const indent = /^[ \t]*/.exec(file.text.slice(file.getPositionOfLineAndCharacter(line - 1, 0)))?.[0] ?? '';
+    const indent =
+      /^[ \t]*/.exec(file.text.slice(file.getPositionOfLineAndCharacter(line - 1, 0)))?.[0] ?? '';
     const text = excerptOf(`${indent}${statement.getText(file)}`.split('\n'));
     return { file: this.path, name, line, endLine, ...this.meaningOf(node), text, comment };
   }
@@ -217,22 +315,29 @@ class Reader {
   /** Returns the names that a variable or a destructuring pattern binds. */
   private namesIn(name: BindingName): readonly string[] {
     if (this.ts.isIdentifier(name)) return [name.text];
-    return name.elements.flatMap((element) => (this.ts.isOmittedExpression(element) ? [] : this.namesIn(element.name)));
+    return name.elements.flatMap((element) =>
+      this.ts.isOmittedExpression(element) ? [] : this.namesIn(element.name),
+    );
   }
 
   private addImportOrExport(statement: ImportDeclaration | ExportDeclaration): void {
     const { ts } = this;
     const { moduleSpecifier: module } = statement;
     const from = module !== undefined && ts.isStringLiteral(module) ? module.text : undefined;
-    const file = from === undefined ? this.path : (this.files.get(from) ?? posix.join(posix.dirname(this.path), from));
+    const file =
+      from === undefined
+        ? this.path
+        : (this.files.get(from) ?? posix.join(posix.dirname(this.path), from));
     if (ts.isExportDeclaration(statement)) {
       const { exportClause: clause, isTypeOnly } = statement;
       if (isTypeOnly) return;
       if (clause === undefined) this.whole.push(file);
-      else if (ts.isNamespaceExport(clause)) this.reexports.set(clause.name.text, { file, name: ALL });
+      else if (ts.isNamespaceExport(clause))
+        this.reexports.set(clause.name.text, { file, name: ALL });
       else
         for (const one of clause.elements)
-          if (!one.isTypeOnly) this.reexports.set(one.name.text, { file, name: (one.propertyName ?? one.name).text });
+          if (!one.isTypeOnly)
+            this.reexports.set(one.name.text, { file, name: (one.propertyName ?? one.name).text });
       return;
     }
     const clause = statement.importClause;
@@ -242,10 +347,14 @@ class Reader {
     if (ts.isNamespaceImport(named)) this.imported.set(named.name.text, { file, name: ALL });
     else
       for (const one of named.elements)
-        if (!one.isTypeOnly) this.imported.set(one.name.text, { file, name: (one.propertyName ?? one.name).text });
+        if (!one.isTypeOnly)
+          this.imported.set(one.name.text, { file, name: (one.propertyName ?? one.name).text });
   }
 
-  /** Returns the declarations and imports that a node refers to. A local variable with the same name only adds a needless dependency. */
+  /**
+   * Returns the declarations and imports that a node refers to. A local variable with the same name
+   * only adds a needless dependency.
+   */
   private referencesIn(node: Node): readonly Name[] {
     const { ts } = this;
     const found: Name[] = [];
@@ -256,13 +365,16 @@ class Reader {
         if (whole?.name === ALL) return void found.push({ file: whole.file, name: at.name.text });
         return visit(at.expression);
       }
-      // If a parameter defaults to a whole module, the function uses that module's exports as properties.
+      // If a parameter defaults to a whole module, the function uses that module's exports as
+      // properties.
       if (ts.isParameter(at) && at.initializer !== undefined && ts.isIdentifier(at.initializer)) {
         const whole = this.imported.get(at.initializer.text);
         if (whole?.name === ALL) return void found.push({ file: whole.file, name: ACCESSED });
       }
       if (ts.isIdentifier(at) && !this.isLocal(at)) {
-        const name = this.imported.get(at.text) ?? (this.declarations.has(at.text) ? { file: this.path, name: at.text } : undefined);
+        const name =
+          this.imported.get(at.text) ??
+          (this.declarations.has(at.text) ? { file: this.path, name: at.text } : undefined);
         if (name !== undefined) found.push(name);
       }
       ts.forEachChild(at, visit);
@@ -271,13 +383,21 @@ class Reader {
     return found;
   }
 
-  /** Returns whether an identifier is the key of a field or a parameter, such as the draft of a recipe, and so names no declaration. */
+  /**
+   * Returns whether an identifier is the key of a field or a parameter, such as the draft of a
+   * recipe, and so names no declaration.
+   */
   private isLocal(identifier: Node): boolean {
     const { ts } = this;
     const { parent } = identifier;
-    if ((ts.isPropertyAssignment(parent) || ts.isPropertyAccessExpression(parent)) && parent.name === identifier) return true;
+    if (
+      (ts.isPropertyAssignment(parent) || ts.isPropertyAccessExpression(parent)) &&
+      parent.name === identifier
+    )
+      return true;
     const binds = (above: Node): boolean =>
-      ts.isFunctionLike(above) && above.parameters.some(({ name }) => this.namesIn(name).includes(identifier.getText()));
+      ts.isFunctionLike(above) &&
+      above.parameters.some(({ name }) => this.namesIn(name).includes(identifier.getText()));
     return ts.findAncestor(identifier, binds) !== undefined;
   }
 
@@ -286,7 +406,12 @@ class Reader {
     const arms = new Map<string, string>();
     const rest = this.wordsOf(node, (at) => {
       const arm = armOf(ts, at);
-      if (arm === undefined || !ts.isCallExpression(at) || !ts.isPropertyAccessExpression(at.expression)) return at;
+      if (
+        arm === undefined ||
+        !ts.isCallExpression(at) ||
+        !ts.isPropertyAccessExpression(at.expression)
+      )
+        return at;
       const types = arm.patterns.flatMap((pattern) => this.typesIn(pattern));
       const words = at.arguments.map((argument) => this.wordsOf(argument)).join(' ');
       for (const type of types) arms.set(type, `${arms.get(type) ?? ''}${words}\n`);
@@ -296,16 +421,24 @@ class Reader {
     return { meaning: arms.size === 0 ? rest : this.wordsOf(node), arms: arms.set('', rest) };
   }
 
-  /** Returns the strings in the `type` field of a pattern, or in a guard such as `is('Timeout')`. `P.union` can have several. */
+  /**
+   * Returns the strings in the `type` field of a pattern, or in a guard such as `is('Timeout')`.
+   * `P.union` can have several.
+   */
   private typesIn(pattern: Node): readonly string[] {
     const [, guarded] = /^is\(['"](\w+)['"]\)$/.exec(pattern.getText()) ?? [];
     if (guarded !== undefined) return [guarded];
     const fields = this.ts.isObjectLiteralExpression(pattern) ? pattern.properties : [];
     const text = fields.find(({ name }) => name?.getText() === 'type')?.getText() ?? '';
-    return text.includes('P.not') ? [] : [...text.matchAll(/['"](\w+)['"]/g)].map(([, type = '']) => type);
+    return text.includes('P.not')
+      ? []
+      : [...text.matchAll(/['"](\w+)['"]/g)].map(([, type = '']) => type);
   }
 
-  /** Returns the tokens that affect behaviour. `substitute` may return another node to read in place of a node. */
+  /**
+   * Returns the tokens that affect behaviour. `substitute` may return another node to read in place
+   * of a node.
+   */
   private wordsOf(node: Node, substitute: (node: Node) => Node = (same) => same): string {
     const { ts, file } = this;
     const words: string[] = [];
@@ -330,4 +463,15 @@ class Reader {
 }
 
 /** Tokens that matter only to readers, the type checker or the formatter. */
-const IGNORED_TOKENS: ReadonlySet<string> = new Set(['', ':', '?', ',', ';', 'export', 'readonly', 'public', 'private', 'protected']);
+const IGNORED_TOKENS: ReadonlySet<string> = new Set([
+  '',
+  ':',
+  '?',
+  ',',
+  ';',
+  'export',
+  'readonly',
+  'public',
+  'private',
+  'protected',
+]);

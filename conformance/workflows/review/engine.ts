@@ -1,5 +1,18 @@
-/** Stands in for the engine when `review` loads Lockstep's own bindings from a commit. It exports every name that they have ever imported. */
+/**
+ * Stands in for the engine when `review` loads Lockstep's own bindings from a commit. It exports
+ * every name that they have ever imported.
+ */
 export { Random, TlaError } from '../../checker/index.ts';
 export { anySubject, boundByModels, propertiesOf } from '../../mutation/index.ts';
-export { anyBinding, asMap, asMaps, asName, asNames, asNumber, asNumbers, asSets, ofPart } from '../../runner/index.ts';
+export {
+  anyBinding,
+  asMap,
+  asMaps,
+  asName,
+  asNames,
+  asNumber,
+  asNumbers,
+  asSets,
+  ofPart,
+} from '../../runner/index.ts';
 export * from '../../support/index.ts';

@@ -3,16 +3,28 @@ import { type Compiler, escapeIn } from '../../mutation/index-node.ts';
 import { BINDING_API } from './snapshot-node.ts';
 import type { Version } from './versions-node.ts';
 
-/** True if `texts` certainly contains all the code and data of a version. Any package, Node module or dynamic import makes it false. */
+/**
+ * True if `texts` certainly contains all the code and data of a version. Any package, Node module
+ * or dynamic import makes it false.
+ */
 export function isSelfContained(ts: Compiler, { texts, imports, snapshot }: Version): boolean {
   return [...texts].every(([path, text]) => {
-    const isKnown = (specifier: string): boolean => BINDING_API.test(specifier) || imports.get(path)?.has(specifier) === true;
+    const isKnown = (specifier: string): boolean =>
+      BINDING_API.test(specifier) || imports.get(path)?.has(specifier) === true;
     return snapshot.files.has(path) && escapeIn(ts, path, text, isKnown) === undefined;
   });
 }
 
-/** True if two self-contained versions differ only in comments and types. The modules and git's list of changes must both show that. */
-export function isSameCode(ts: Compiler, before: Version, after: Version, changed: readonly string[]): boolean {
+/**
+ * True if two self-contained versions differ only in comments and types. The modules and git's list
+ * of changes must both show that.
+ */
+export function isSameCode(
+  ts: Compiler,
+  before: Version,
+  after: Version,
+  changed: readonly string[],
+): boolean {
   const compilerOptions = {
     target: ts.ScriptTarget.ESNext,
     module: ts.ModuleKind.Preserve,
@@ -23,10 +35,17 @@ export function isSameCode(ts: Compiler, before: Version, after: Version, change
     const old = before.texts.get(fileName);
     const now = after.texts.get(fileName);
     if (old === undefined || now === undefined) return false;
-    const stripped = (text: string): string => ts.transpileModule(text, { fileName, compilerOptions }).outputText;
-    return old === now || (/(?<!\.d)\.[cm]?[jt]s$/.test(fileName) && stripped(old) === stripped(now));
+    const stripped = (text: string): string =>
+      ts.transpileModule(text, { fileName, compilerOptions }).outputText;
+    return (
+      old === now || (/(?<!\.d)\.[cm]?[jt]s$/.test(fileName) && stripped(old) === stripped(now))
+    );
   };
-  return [...new Set([...before.texts.keys(), ...after.texts.keys(), ...changed.filter((path) => !/\.(tla|cfg|md)$/.test(path))])].every(
-    isSame,
-  );
+  return [
+    ...new Set([
+      ...before.texts.keys(),
+      ...after.texts.keys(),
+      ...changed.filter((path) => !/\.(tla|cfg|md)$/.test(path)),
+    ]),
+  ].every(isSame);
 }

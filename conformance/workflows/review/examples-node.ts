@@ -1,9 +1,34 @@
-/** Builds the example for a changed step: a shortest path to it, its effect in each version, and its position in the explorer. */
+/**
+ * Builds the example for a changed step: a shortest path to it, its effect in each version, and its
+ * position in the explorer.
+ */
 
 import type { ActionLabel, Heap } from '../../checker/index.ts';
-import { type At, atOf, detailOf, type Machine, type State, type StepDifference, waysThrough } from '../../explorer/index.ts';
-import { differenceLines, type Moment, type ReportModel, type SpaceTime, spaceTime, stateDifferences } from '../../runner/index.ts';
-import { type ChangeKind, type Example, type Graph, type Labels, REFUSED, type Way } from './graph.ts';
+import {
+  type At,
+  atOf,
+  detailOf,
+  type Machine,
+  type State,
+  type StepDifference,
+  waysThrough,
+} from '../../explorer/index.ts';
+import {
+  differenceLines,
+  type Moment,
+  type ReportModel,
+  type SpaceTime,
+  spaceTime,
+  stateDifferences,
+} from '../../runner/index.ts';
+import {
+  type ChangeKind,
+  type Example,
+  type Graph,
+  type Labels,
+  REFUSED,
+  type Way,
+} from './graph.ts';
 
 /** A step of a path, and the changes that it makes. */
 export interface ShownStep {
@@ -11,14 +36,20 @@ export interface ShownStep {
   readonly changes: readonly string[];
 }
 
-/** The changes that a step makes in one version. `refused` means that the step is disabled, and `same` that the other version has all of its results too. */
+/**
+ * The changes that a step makes in one version. `refused` means that the step is disabled, and
+ * `same` that the other version has all of its results too.
+ */
 export type StepOutcome = readonly string[] | 'refused' | 'same';
 
 export interface ShownExample {
   readonly path: readonly ShownStep[];
   /** Set if a test has found the step, so that a shorter path may exist. */
   readonly isTested?: true;
-  /** The variables of the state before the step, if no path to it is known. Such a state may be unreachable. */
+  /**
+   * The variables of the state before the step, if no path to it is known. Such a state may be
+   * unreachable.
+   */
   readonly state?: readonly string[];
   readonly step: string;
   /** The effect of the step in each version. */
@@ -28,12 +59,18 @@ export interface ShownExample {
   readonly way: SpaceTime;
 }
 
-/** Parses a label such as `Vote(a1, 2)`. The diagram uses the first parameter as the process that takes the step. */
+/**
+ * Parses a label such as `Vote(a1, 2)`. The diagram uses the first parameter as the process that
+ * takes the step.
+ */
 function actionFor(heap: Heap, text: string): ActionLabel | undefined {
   const [, name, parameters = ''] = /^(\w+)\((.*)\)$/s.exec(text) ?? [];
   return name === undefined
     ? undefined
-    : { name, parameters: parameters.split(', ').map((word) => ({ name: '', value: heap.model(word) })) };
+    : {
+        name,
+        parameters: parameters.split(', ').map((word) => ({ name: '', value: heap.model(word) })),
+      };
 }
 
 export function shownExample(
@@ -43,7 +80,8 @@ export function shownExample(
   { label, before, after }: Example,
 ): ShownExample {
   const { heap, variables } = model;
-  const valuesOf = (state: number): readonly number[] => variables.map((_, i) => heap.fnValue(state, i));
+  const valuesOf = (state: number): readonly number[] =>
+    variables.map((_, i) => heap.fnValue(state, i));
   const changes = (a: number, b: number): readonly string[] =>
     differenceLines(model, stateDifferences(heap, variables, valuesOf(a), valuesOf(b)));
   const names = taken.map((one) => labels.texts[one] ?? '');
@@ -54,12 +92,25 @@ export function shownExample(
     return own === undefined ? 'same' : changes(at, own);
   };
   const step = labels.texts[label] ?? '';
-  const moment = (state: number, name: string): Moment => ({ label: name, action: actionFor(heap, name), values: valuesOf(state) });
-  const different = [...after.filter((to) => !before.includes(to)), ...before.filter((to) => !after.includes(to))];
+  const moment = (state: number, name: string): Moment => ({
+    label: name,
+    action: actionFor(heap, name),
+    values: valuesOf(state),
+  });
+  const different = [
+    ...after.filter((to) => !before.includes(to)),
+    ...before.filter((to) => !after.includes(to)),
+  ];
   const last = different.find((state) => state !== REFUSED);
-  const way = [...states.map((state, i) => moment(state, names[i - 1] ?? '')), ...(last === undefined ? [] : [moment(last, step)])];
+  const way = [
+    ...states.map((state, i) => moment(state, names[i - 1] ?? '')),
+    ...(last === undefined ? [] : [moment(last, step)]),
+  ];
   return {
-    path: names.map((name, i) => ({ label: name, changes: changes(states[i] ?? 0, states[i + 1] ?? 0) })),
+    path: names.map((name, i) => ({
+      label: name,
+      changes: changes(states[i] ?? 0, states[i + 1] ?? 0),
+    })),
     step,
     before: leads(before, after),
     after: leads(after, before),
@@ -72,18 +123,30 @@ export function stateLines({ heap, variables }: ReportModel, state: number): rea
 }
 
 /** The example for changed initial states: one state that was removed, and one that was added. */
-export function shownInitial({ heap, variables }: ReportModel, { before, after }: Pick<Example, 'before' | 'after'>): ShownExample {
+export function shownInitial(
+  { heap, variables }: ReportModel,
+  { before, after }: Pick<Example, 'before' | 'after'>,
+): ShownExample {
   const only = (own: readonly number[], other: readonly number[]): StepOutcome => {
     const others = new Set(other);
     const state = own.find((one) => !others.has(one));
     return state === undefined ? 'same' : stateLines({ heap, variables }, state);
   };
-  return { path: [], step: 'Init', before: only(before, after), after: only(after, before), way: spaceTime(heap, variables, []) };
+  return {
+    path: [],
+    step: 'Init',
+    before: only(before, after),
+    after: only(after, before),
+    way: spaceTime(heap, variables, []),
+  };
 }
 
 const REFUTED = { appeared: 'code-only', vanished: 'spec-only', elsewhere: 'disagree' } as const;
 
-/** Summarizes an example for its link. @param isRefuted whether the new code and the new specification disagree on this very step */
+/**
+ * Summarizes an example for its link.
+ * @param isRefuted whether the new code and the new specification disagree on this very step
+ */
 export function differenceOf(
   side: 'code' | 'specification' | 'both',
   kind: ChangeKind,
@@ -91,7 +154,10 @@ export function differenceOf(
   { step, before, after }: ShownExample,
 ): StepDifference {
   const effect = (when: string, own: StepOutcome, other: StepOutcome): readonly string[] => {
-    const lines = typeof own === 'string' ? [] : own.filter((line) => typeof other === 'string' || !other.includes(line));
+    const lines =
+      typeof own === 'string'
+        ? []
+        : own.filter((line) => typeof other === 'string' || !other.includes(line));
     return lines.length === 0 ? [] : [`${when}, ${lines.join(', ')}`];
   };
   const who = `the ${side === 'both' ? 'code and the specification' : side} changed`;
@@ -107,7 +173,12 @@ export function differenceOf(
  * @param identity maps a state of the machine to its id in the graph
  * @returns undefined if the machine cannot follow the path
  */
-export function wayTo<T extends State>(machine: Machine<T>, graph: Graph, to: number, identity: (state: T) => number): At | undefined {
+export function wayTo<T extends State>(
+  machine: Machine<T>,
+  graph: Graph,
+  to: number,
+  identity: (state: T) => number,
+): At | undefined {
   const states = graph.reached.path(to).map((n) => graph.states[n]);
   try {
     const ways = waysThrough(machine, states.length, (state, n) => identity(state) === states[n]);

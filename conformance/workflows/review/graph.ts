@@ -1,6 +1,7 @@
 /**
- * Builds the state graph of one version of a protocol in a bounded model. States are expressed in the variables of the specification, so
- * two versions can be compared even if their code stores the state differently.
+ * Builds the state graph of one version of a protocol in a bounded model. States are expressed in
+ * the variables of the specification, so two versions can be compared even if their code stores the
+ * state differently.
  */
 
 import type { Tagged } from '../../../src/core/index.ts';
@@ -56,13 +57,22 @@ export function partsOfStep(step: number): { readonly label: number; readonly to
   return { label: Math.floor(step / RADIX), to: step % RADIX };
 }
 
-/** The explored part of a model. States are numbered in breadth-first order, and each form of a state has its own number. */
+/**
+ * The explored part of a model. States are numbered in breadth-first order, and each form of a
+ * state has its own number.
+ */
 export interface Graph {
-  /** The variables of each state, as one value of the heap. Code states that map to the same specification state have the same value. */
+  /**
+   * The variables of each state, as one value of the heap. Code states that map to the same
+   * specification state have the same value.
+   */
   readonly states: readonly number[];
   /** The steps from each state, or `undefined` for a state that was not expanded. */
   readonly steps: readonly (readonly number[] | undefined)[];
-  /** For each state, the labels of the steps on which the code and the specification of this version disagree. */
+  /**
+   * For each state, the labels of the steps on which the code and the specification of this version
+   * disagree.
+   */
   readonly refuted: ReadonlyMap<number, ReadonlySet<number>>;
   /** The path on which each state was first reached. A choice is the label of a step. */
   readonly reached: Pick<Reached<Keyed>, 'path' | 'parentOf' | 'choiceOf'>;
@@ -91,14 +101,23 @@ export interface Side<N extends Keyed> {
   /** May stop after more than `limit` different states. */
   initial(limit: number): readonly N[];
   next(from: N): readonly Step<N>[];
-  /** Returns a promise if the state at `index` must be prepared before `next`. It may prepare later states too. */
+  /**
+   * Returns a promise if the state at `index` must be prepared before `next`. It may prepare later
+   * states too.
+   */
   prepare?(states: readonly N[], index: number): Promise<void> | undefined;
   readonly hasRaces?: boolean;
   /** True if the bounds depend on the step, and not only on its target. */
   readonly boundsSteps?: boolean;
-  /** Returns whether a state is within the model's bounds. Unless the state is initial, call this right after the `next` that found it. */
+  /**
+   * Returns whether a state is within the model's bounds. Unless the state is initial, call this
+   * right after the `next` that found it.
+   */
   isWithin(to: N, isInitial: boolean): boolean;
-  /** The labels of the steps from the last expanded state on which the code and the specification disagree. */
+  /**
+   * The labels of the steps from the last expanded state on which the code and the specification
+   * disagree.
+   */
   readonly refuted?: readonly number[];
 }
 
@@ -115,9 +134,13 @@ const PROGRESS_EVERY = 512;
 const BATCH = 64;
 
 /** Returns a function that packs the given variables of a state into one value of the heap. */
-export function identityOf(heap: Heap, variables: readonly number[]): (state: Pick<Keyed, 'values'>) => number {
+export function identityOf(
+  heap: Heap,
+  variables: readonly number[],
+): (state: Pick<Keyed, 'values'>) => number {
   const { seq } = createTla(heap);
-  return ({ values }) => seq(variables.map((v): TlaValue => tlaValue(explicit(heap, values[v] ?? 0))));
+  return ({ values }) =>
+    seq(variables.map((v): TlaValue => tlaValue(explicit(heap, values[v] ?? 0))));
 }
 
 /** Explores a side breadth first. */
@@ -140,7 +163,11 @@ export async function explore<N extends Keyed>(
       n = reached.add(to, from, label, isWithin);
       states[n] = identity(to);
       if (!isWithin) outside.add(n);
-    } else if (to.state !== from?.node.state && !outside.has(n) && (side.boundsSteps !== true || side.isWithin(to, from === undefined)))
+    } else if (
+      to.state !== from?.node.state &&
+      !outside.has(n) &&
+      (side.boundsSteps !== true || side.isWithin(to, from === undefined))
+    )
       reached.meet(to, n, from, label);
     return states[n] ?? 0;
   };
@@ -179,7 +206,9 @@ export async function explore<N extends Keyed>(
         const prepared = side.prepare?.(nodes, i);
         if (prepared !== undefined) await prepared;
         expand(from);
-        isOver = reached.states > maxStates || ((done % PROGRESS_EVERY === 0 || prepared !== undefined) && !onProgress(reached.states));
+        isOver =
+          reached.states > maxStates ||
+          ((done % PROGRESS_EVERY === 0 || prepared !== undefined) && !onProgress(reached.states));
         if (isOver) break;
       }
     }
@@ -189,18 +218,39 @@ export async function explore<N extends Keyed>(
   }
   const { sameness } = reached;
   stopped ??= invalidBy(sameness);
-  const counts = { count: reached.states, initial, transitions, depth, complete: !isOver && stopped === undefined };
-  return { states, steps, refuted, reached, hasRaces: side.hasRaces === true, stopped, sameness, ...counts };
+  const counts = {
+    count: reached.states,
+    initial,
+    transitions,
+    depth,
+    complete: !isOver && stopped === undefined,
+  };
+  return {
+    states,
+    steps,
+    refuted,
+    reached,
+    hasRaces: side.hasRaces === true,
+    stopped,
+    sameness,
+    ...counts,
+  };
 }
 
-/** A step `appeared` if only the new version takes it, `vanished` if only the old one does, and leads `elsewhere` if the targets differ. */
+/**
+ * A step `appeared` if only the new version takes it, `vanished` if only the old one does, and
+ * leads `elsewhere` if the targets differ.
+ */
 export type ChangeKind = 'appeared' | 'vanished' | 'elsewhere';
 
 /** Steps of one action that changed in the same way. */
 export interface Change {
   readonly action: string;
   readonly kind: ChangeKind;
-  /** The number of changed steps. A step here is an action with its parameters, in a state that both versions reach. */
+  /**
+   * The number of changed steps. A step here is an action with its parameters, in a state that both
+   * versions reach.
+   */
   readonly steps: number;
   /** The number of those steps on which the new code and the new specification disagree. */
   readonly refuted: number;
@@ -221,12 +271,15 @@ export interface Example {
 export interface Comparison {
   readonly changes: readonly Change[];
   /** The initial states of both versions, if they differ. */
-  readonly initial: { readonly before: readonly number[]; readonly after: readonly number[] } | undefined;
+  readonly initial:
+    | { readonly before: readonly number[]; readonly after: readonly number[] }
+    | undefined;
 }
 
 /**
- * A placeholder for the target of a step. It marks a step that only some of the code states of one specification state can take. It cannot
- * collide with a real state, because a state is a sequence and no sequence has this number.
+ * A placeholder for the target of a step. It marks a step that only some of the code states of one
+ * specification state can take. It cannot collide with a real state, because a state is a sequence
+ * and no sequence has this number.
  */
 export const REFUSED = 0;
 
@@ -235,8 +288,14 @@ export function actionOf(label: string): string {
   return label.replace(/[(:;].*$/s, '');
 }
 
-/** The steps from one state that differ between the versions. Both lists must be sorted and without duplicates. */
-export function differingSteps(left: readonly number[], right: readonly number[]): readonly Omit<Example, 'from'>[] {
+/**
+ * The steps from one state that differ between the versions. Both lists must be sorted and without
+ * duplicates.
+ */
+export function differingSteps(
+  left: readonly number[],
+  right: readonly number[],
+): readonly Omit<Example, 'from'>[] {
   if (isSame(left, right)) return [];
   const was = byLabel(left);
   const is = byLabel(right);
@@ -261,7 +320,13 @@ export class Changes {
     const fate = example.after.length === 0 ? 'vanished' : 'elsewhere';
     const kind: ChangeKind = example.before.length === 0 ? 'appeared' : fate;
     const action = actionOf(this.labels.texts[example.label] ?? '');
-    const change = getOrCompute(this.found, `${kind} ${action}`, () => ({ action, kind, steps: 0, refuted: 0, nearest: example }));
+    const change = getOrCompute(this.found, `${kind} ${action}`, () => ({
+      action,
+      kind,
+      steps: 0,
+      refuted: 0,
+      nearest: example,
+    }));
     change.steps += 1;
     if (isRefuted) change.refuted += 1;
   }
@@ -279,7 +344,10 @@ export interface Way {
 
 export function wayIn({ states, reached }: Graph, to: number): Way {
   const numbers = reached.path(to);
-  return { states: numbers.map((n) => states[n] ?? 0), labels: numbers.slice(1).map((n) => reached.choiceOf(n)) };
+  return {
+    states: numbers.map((n) => states[n] ?? 0),
+    labels: numbers.slice(1).map((n) => reached.choiceOf(n)),
+  };
 }
 
 export function compareGraphs(before: Graph, after: Graph, labels: Labels): Comparison {
@@ -289,8 +357,10 @@ export function compareGraphs(before: Graph, after: Graph, labels: Labels): Comp
     if (noted.has(state)) return;
     for (const step of differingSteps(stepsFrom(before, others), stepsFrom(after, numbers))) {
       noted.add(state);
-      const shows = (n: number): boolean => !isSame(distinct(byLabel(after.steps[n] ?? []).get(step.label) ?? []), step.before);
-      const from = (after.sameness.formMatters ? numbers.find(shows) : undefined) ?? numbers[0] ?? 0;
+      const shows = (n: number): boolean =>
+        !isSame(distinct(byLabel(after.steps[n] ?? []).get(step.label) ?? []), step.before);
+      const from =
+        (after.sameness.formMatters ? numbers.find(shows) : undefined) ?? numbers[0] ?? 0;
       changes.add({ ...step, from }, after.refuted.get(from)?.has(step.label) === true);
     }
   };
@@ -302,7 +372,8 @@ export function compareGraphs(before: Graph, after: Graph, labels: Labels): Comp
     }
   };
   compareBy(before.states, after.states);
-  // Taking the last element of a set instead of the first gives the same steps over all orders, but not after the same path.
+  // Taking the last element of a set instead of the first gives the same steps over all orders, but
+  // not after the same path.
   if (before.sameness.formMatters || after.sameness.formMatters) {
     const paths = new Labels();
     compareBy(pathsIn(before, paths), pathsIn(after, paths));
@@ -311,14 +382,23 @@ export function compareGraphs(before: Graph, after: Graph, labels: Labels): Comp
   return { changes: changes.all(), initial: differingStarts(initialOf(before), initialOf(after)) };
 }
 
-export function differingStarts(old: readonly number[], now: readonly number[]): Comparison['initial'] {
+export function differingStarts(
+  old: readonly number[],
+  now: readonly number[],
+): Comparison['initial'] {
   const before = distinct(old);
   const after = distinct(now);
   return isSame(before, after) ? undefined : { before, after };
 }
 
-/** Groups the numbers of the expanded states, because several code states may map to one specification state. */
-function expandedBy({ steps }: Graph, keys: readonly number[]): ReadonlyMap<number, readonly number[]> {
+/**
+ * Groups the numbers of the expanded states, because several code states may map to one
+ * specification state.
+ */
+function expandedBy(
+  { steps }: Graph,
+  keys: readonly number[],
+): ReadonlyMap<number, readonly number[]> {
   const expanded = [...keys.keys()].filter((n) => steps[n] !== undefined);
   return groupBy(expanded, (n) => keys[n] ?? 0);
 }
@@ -326,11 +406,15 @@ function expandedBy({ steps }: Graph, keys: readonly number[]): ReadonlyMap<numb
 /** Numbers the path to each state, so that equal paths in two graphs have the same number. */
 function pathsIn({ states, reached }: Graph, numbering: Labels): readonly number[] {
   const paths: number[] = [];
-  for (const [n, state] of states.entries()) paths.push(numbering.of(`${paths[reached.parentOf(n)]} ${reached.choiceOf(n)} ${state}`));
+  for (const [n, state] of states.entries())
+    paths.push(numbering.of(`${paths[reached.parentOf(n)]} ${reached.choiceOf(n)} ${state}`));
   return paths;
 }
 
-/** Returns all steps from the given states, and a `REFUSED` step for each label that only some of them take. */
+/**
+ * Returns all steps from the given states, and a `REFUSED` step for each label that only some of
+ * them take.
+ */
 function stepsFrom({ steps, hasRaces }: Graph, numbers: readonly number[]): readonly number[] {
   const all = numbers.map((n) => steps[n] ?? []);
   const [first = [], ...others] = all;
@@ -338,7 +422,9 @@ function stepsFrom({ steps, hasRaces }: Graph, numbers: readonly number[]): read
   if (hasRaces) return distinct(all.flat());
   const taken = all.map((one) => new Set(one.map((step) => partsOfStep(step).label)));
   const labels = new Set(taken.flatMap((one) => [...one]));
-  const refused = [...labels].filter((label) => !taken.every((one) => one.has(label))).map((label) => stepOf(label, REFUSED));
+  const refused = [...labels]
+    .filter((label) => !taken.every((one) => one.has(label)))
+    .map((label) => stepOf(label, REFUSED));
   return distinct([...all.flat(), ...refused]);
 }
 
@@ -368,7 +454,10 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   private readonly labels: Labels;
   private readonly check: PairCheck<S, A> | undefined;
   private readonly known: Map<number, number> = new Map();
-  /** The last wrong results of a live system. The search ends there, because only the specification gives its variables a meaning. */
+  /**
+   * The last wrong results of a live system. The search ends there, because only the specification
+   * gives its variables a meaning.
+   */
   private unexplained: ReadonlySet<Pair<S>> = new Set();
   private readonly ofAction: WeakMap<A, number> = new WeakMap();
 
@@ -388,13 +477,17 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
   prepare(pairs: readonly Pair<S>[], index: number): Promise<void> | undefined {
     const { running } = this.sides;
     const first = pairs[index];
-    if (running === undefined || first === undefined || running.isPrepared(first.state)) return undefined;
+    if (running === undefined || first === undefined || running.isPrepared(first.state))
+      return undefined;
     return finished(running.prepare(pairs.slice(index, index + BATCH).map(({ state }) => state)));
   }
 
   next(from: Pair<S>): readonly Step<Pair<S>>[] {
     const { sides, check } = this;
-    const unchecked: { successors: CodeSuccessor<S, A>[]; mismatches: Mismatch<S, A>[] } = { successors: [], mismatches: [] };
+    const unchecked: { successors: CodeSuccessor<S, A>[]; mismatches: Mismatch<S, A>[] } = {
+      successors: [],
+      mismatches: [],
+    };
     if (check === undefined) sides.codeSuccessors(from, unchecked.successors, unchecked.mismatches);
     else check.compare(from);
     const { successors, mismatches } = check ?? unchecked;
@@ -406,9 +499,18 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
       const [text] = messageOf(m.error).split('\n');
       return [{ label: this.labels.of(`${m.action.type}: ${text}`), to: from }];
     });
-    const wrong = new Set<Pair<S>>(mismatches.flatMap((m) => ('successor' in m ? [m.successor] : [])));
+    const wrong = new Set<Pair<S>>(
+      mismatches.flatMap((m) => ('successor' in m ? [m.successor] : [])),
+    );
     this.unexplained = sides.running === undefined ? new Set() : wrong;
-    return [...successors.map((c) => ({ label: this.labelOf(c), to: c, isHidden: !wrong.has(c) && this.isHidden(c) })), ...failed];
+    return [
+      ...successors.map((c) => ({
+        label: this.labelOf(c),
+        to: c,
+        isHidden: !wrong.has(c) && this.isHidden(c),
+      })),
+      ...failed,
+    ];
   }
 
   /** The step to a successor that the specification has confirmed. */
@@ -418,17 +520,25 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
 
   /** The label of an action of pure code. */
   labelOfAction(action: A, from: S): number {
-    const label = this.sides.relation === 'identical' ? this.sides.labelFor(action, from).label : STUTTER;
+    const label =
+      this.sides.relation === 'identical' ? this.sides.labelFor(action, from).label : STUTTER;
     return label >= 0 ? this.labelOfSpec(label) : this.ownLabel(action);
   }
 
-  /** A live system may change its hidden state, or let other calls overlap, without changing its behaviour. */
+  /**
+   * A live system may change its hidden state, or let other calls overlap, without changing its
+   * behaviour.
+   */
   private isHidden({ label, claim }: CodeSuccessor<S, A>): boolean {
-    return this.sides.running !== undefined && (label === STUTTER || (this.hasRaces && claim.steps.length > 1));
+    return (
+      this.sides.running !== undefined &&
+      (label === STUTTER || (this.hasRaces && claim.steps.length > 1))
+    );
   }
 
   private labelOfMismatch(m: Mismatch<S, A>): number {
-    if (m.kind === 'spec-only') return this.labelOfSpec(this.sides.labelOfInstance[m.instance] ?? -1);
+    if (m.kind === 'spec-only')
+      return this.labelOfSpec(this.sides.labelOfInstance[m.instance] ?? -1);
     return 'successor' in m ? this.labelOf(m.successor) : this.ownLabel(m.action);
   }
 
@@ -441,12 +551,19 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
     return constraints.every((c) => c.holds());
   }
 
-  /** Uses the code's own action name if one step of the code may be several steps of the specification. */
+  /**
+   * Uses the code's own action name if one step of the code may be several steps of the
+   * specification.
+   */
   private labelOf(c: CodeSuccessor<S, A>): number {
-    if (this.hasRaces && c.claim.steps.length > 1 && !c.matched) return this.labels.of(`A race in ${c.claim.text}`);
+    if (this.hasRaces && c.claim.steps.length > 1 && !c.matched)
+      return this.labels.of(`A race in ${c.claim.text}`);
     // The actions of a live system name messages and awaits, which another version may rename.
-    if (this.sides.running !== undefined && c.claim.steps.length > 0) return this.labels.of(c.claim.text);
-    return c.label >= 0 && this.sides.relation === 'identical' ? this.labelOfSpec(c.label) : this.ownLabel(c.action);
+    if (this.sides.running !== undefined && c.claim.steps.length > 0)
+      return this.labels.of(c.claim.text);
+    return c.label >= 0 && this.sides.relation === 'identical'
+      ? this.labelOfSpec(c.label)
+      : this.ownLabel(c.action);
   }
 
   private labelOfSpec(spec: number): number {
@@ -455,7 +572,9 @@ export class CodeSide<S, A extends Tagged> implements Side<Pair<S>> {
 
   private ownLabel(action: A): number {
     const { sides, labels } = this;
-    return getOrCompute(this.ofAction, action, () => labels.of(sides.running === undefined ? ownText(action) : sides.actionText(action)));
+    return getOrCompute(this.ofAction, action, () =>
+      labels.of(sides.running === undefined ? ownText(action) : sides.actionText(action)),
+    );
   }
 }
 
@@ -467,7 +586,9 @@ export class SpecSide implements Side<SpecState> {
   constructor(program: Program, labels: Labels) {
     const { heap } = program.model;
     this.program = program;
-    this.labels = program.instances.map((instance) => labels.of(oneLine(actionText(heap, instance))));
+    this.labels = program.instances.map((instance) =>
+      labels.of(oneLine(actionText(heap, instance))),
+    );
   }
 
   initial(limit: number): readonly SpecState[] {
@@ -491,18 +612,25 @@ export class SpecSide implements Side<SpecState> {
   private found(generate: (sink: Sink) => void): readonly Step<SpecState>[] {
     const { program, labels } = this;
     const steps: Step<SpecState>[] = [];
-    const sink = new StateCollector(program, (to, instance) => steps.push({ label: labels[instance] ?? -1, to }));
+    const sink = new StateCollector(program, (to, instance) =>
+      steps.push({ label: labels[instance] ?? -1, to }),
+    );
     program.setSink(sink);
     evaluate(program, () => generate(sink));
     return steps;
   }
 }
 
-/** Formats an action of the code with its parameters. A message shows only its type, because another version may rename its fields. */
+/**
+ * Formats an action of the code with its parameters. A message shows only its type, because another
+ * version may rename its fields.
+ */
 function ownText({ type, ...fields }: Tagged): string {
   const parameters = Object.values<unknown>(fields).map((value) => {
     if (typeof value !== 'object' || value === null) return String(value);
-    return 'type' in value && typeof value.type === 'string' ? value.type : Object.values(value).join('/');
+    return 'type' in value && typeof value.type === 'string'
+      ? value.type
+      : Object.values(value).join('/');
   });
   return callText(type, parameters);
 }

@@ -1,4 +1,7 @@
-/** The job of reviewing one model, and its result. Both are plain data, because they pass between threads. */
+/**
+ * The job of reviewing one model, and its result. Both are plain data, because they pass between
+ * threads.
+ */
 import type { StateLink } from '../../explorer/index.ts';
 import type { DivergenceDocument } from '../../runner/index.ts';
 import type { ShownExample } from './examples-node.ts';
@@ -19,13 +22,22 @@ export interface ModelJob extends LinkedModel {
   readonly compares: { readonly code: boolean; readonly spec: boolean; readonly checks: boolean };
   /** Undefined for Lockstep's own protocols, which read no files, and for a new binding. */
   readonly watched: Watched | undefined;
-  /** The reason why equal steps would not show that the code is unchanged, if that is known in advance. */
+  /**
+   * The reason why equal steps would not show that the code is unchanged, if that is known in
+   * advance.
+   */
   readonly doubt: string | undefined;
-  /** The folder in which a child process runs the new version. Undefined if that version is not checked out. */
+  /**
+   * The folder in which a child process runs the new version. Undefined if that version is not
+   * checked out.
+   */
   readonly checkedOut: string | undefined;
   readonly maxStates: number;
   readonly method: Method;
-  /** Set for a quick look at a wide model, which compares only these actions, and only in generated states. It counts only if it refutes. */
+  /**
+   * Set for a quick look at a wide model, which compares only these actions, and only in generated
+   * states. It counts only if it refutes.
+   */
   readonly only?: readonly string[] | undefined;
   /** The time that is left for the job, once its thread has loaded the versions. */
   readonly milliseconds: number;
@@ -37,7 +49,10 @@ export type Method = 'search' | 'walks' | 'wide';
 /** Receives the number of states from time to time. It returns false if the job must end. */
 export type OnProgress = (states: number) => boolean;
 
-/** What a thread tells during a job: a number of states, or that it has found a difference, which it is now shrinking. */
+/**
+ * What a thread tells during a job: a number of states, or that it has found a difference, which it
+ * is now shrinking.
+ */
 export type JobMessage = number | 'differs';
 
 /** Thrown to end a check when the time is up. */
@@ -51,7 +66,8 @@ export function rootOf({ checkedOut, after }: ModelJob): string {
 export const ONLY_NEW =
   'the code runs in a child process, so only its new version was compared with the specification, and no mutants were tried';
 
-export const NOT_CHECKED_OUT = 'a child process runs only in the working tree, so check out the version under review';
+export const NOT_CHECKED_OUT =
+  'a child process runs only in the working tree, so check out the version under review';
 
 /** Steps of one action that changed in the same way in one model. */
 export interface ModelChange extends Omit<Change, 'nearest'> {
@@ -79,7 +95,10 @@ export interface ModelReview {
   readonly digests: { readonly before?: string | undefined; readonly after?: string | undefined };
   /** The actions that the version under review takes. */
   readonly taken: readonly string[];
-  /** A property that the new specification violates. It is only checked if the specification's steps, properties or bounds have changed. */
+  /**
+   * A property that the new specification violates. It is only checked if the specification's
+   * steps, properties or bounds have changed.
+   */
   readonly violated?: Violated | undefined;
   /** The properties that were left to `lockstep check`, if the others were checked. */
   readonly notChecked?: readonly string[] | undefined;

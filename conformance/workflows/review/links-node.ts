@@ -34,32 +34,51 @@ export interface LinkedModel {
   readonly after: { readonly home: string };
 }
 
-function found({ binding, program, find }: Target, withCode: boolean, difference: StepDifference | undefined): At | undefined {
-  const at = program.run((compiled) => binding.open((typed) => find(machineFor(compiled, typed, withCode))));
+function found(
+  { binding, program, find }: Target,
+  withCode: boolean,
+  difference: StepDifference | undefined,
+): At | undefined {
+  const at = program.run((compiled) =>
+    binding.open((typed) => find(machineFor(compiled, typed, withCode))),
+  );
   return at && { ...at, difference };
 }
 
 /** A link that contains the specification under review. */
 function linkWithFiles({ model, folder, after }: LinkedModel, target: Target, at: At): StateLink {
   const { spec, models } = target.binding;
-  const config = posix.join(posix.dirname(spec), models.find(({ name }) => name === model)?.config ?? '');
-  const words = wordsFor({ spec: { path: posix.join(folder, spec), text: '' } }, { config: posix.join(folder, config) });
+  const config = posix.join(
+    posix.dirname(spec),
+    models.find(({ name }) => name === model)?.config ?? '',
+  );
+  const words = wordsFor(
+    { spec: { path: posix.join(folder, spec), text: '' } },
+    { config: posix.join(folder, config) },
+  );
   return linkInFiles(findSpec(after.home, spec, { config }), words, at);
 }
 
 /**
- * A link to a state of the version under review, or undefined if the explorer cannot reach the state.
- * @param old the same state in the old version. A hosted explorer contains the built-in protocols without the change, so its link must
- * follow the old version's steps.
+ * A link to a state of the version under review, or undefined if the explorer cannot reach the
+ * state.
+ * @param old the same state in the old version. A hosted explorer contains the built-in protocols
+ *   without the change, so its link must follow the old version's steps.
  */
-export function reviewLink(of: LinkedModel, now: Target, old?: Target, difference?: StepDifference): StateLink | undefined {
+export function reviewLink(
+  of: LinkedModel,
+  now: Target,
+  old?: Target,
+  difference?: StepDifference,
+): StateLink | undefined {
   const builtIn = (target: Target | undefined): StateLink | undefined => {
     const at = of.isExplored && target !== undefined ? found(target, true, difference) : undefined;
     return at && linkInProtocol(titleOf(now.binding), of.model, undefined, at);
   };
   const local = builtIn(now);
   const hosted = builtIn(old);
-  const at = local === undefined || hosted === undefined ? found(now, false, difference) : undefined;
+  const at =
+    local === undefined || hosted === undefined ? found(now, false, difference) : undefined;
   const withFiles = at && linkWithFiles(of, now, at);
   const argv = (local ?? withFiles)?.argv;
   return argv && { argv, hash: (hosted ?? withFiles)?.hash };

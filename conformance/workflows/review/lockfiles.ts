@@ -1,7 +1,10 @@
 /** Names the packages in which two versions of a lockfile differ. */
 import { attempt } from '../../support/index.ts';
 
-/** Each statement of a lockfile, with the package that it describes. A statement without a package may concern all of them. */
+/**
+ * Each statement of a lockfile, with the package that it describes. A statement without a package
+ * may concern all of them.
+ */
 type Statements = ReadonlyMap<string, string | undefined>;
 
 const READERS: Readonly<Record<string, (text: string) => Statements>> = {
@@ -12,10 +15,16 @@ const READERS: Readonly<Record<string, (text: string) => Statements>> = {
 };
 
 /** @returns undefined if the format is unknown, or if a difference belongs to no single package */
-export function updatedPackages(fileName: string, before: string, after: string): readonly string[] | undefined {
+export function updatedPackages(
+  fileName: string,
+  before: string,
+  after: string,
+): readonly string[] | undefined {
   const [old, now] = [before, after].map((text) => attempt(() => READERS[fileName]?.(text)));
   if (old === undefined || now === undefined) return undefined;
-  const names = [...old, ...now].filter(([statement]) => old.has(statement) !== now.has(statement)).map(([, name]) => name);
+  const names = [...old, ...now]
+    .filter(([statement]) => old.has(statement) !== now.has(statement))
+    .map(([, name]) => name);
   return names.every((name) => name !== undefined) ? [...new Set(names)] : undefined;
 }
 
@@ -26,13 +35,21 @@ export function packageAt(path: string): string | undefined {
 
 /** @throws for version 1 of the format, which has no `packages` */
 function npmStatements(text: string): Statements {
-  // The entries outside node_modules only repeat the manifests of the project and of its linked folders.
-  const installed = Object.entries(JSON.parse(text).packages).filter(([path]) => packageAt(path) !== undefined);
-  return new Map(installed.map(([path, entry]) => [JSON.stringify([path, entry]), packageAt(path)]));
+  // The entries outside node_modules only repeat the manifests of the project and of its linked
+  // folders.
+  const installed = Object.entries(JSON.parse(text).packages).filter(
+    ([path]) => packageAt(path) !== undefined,
+  );
+  return new Map(
+    installed.map(([path, entry]) => [JSON.stringify([path, entry]), packageAt(path)]),
+  );
 }
 
 /** Here a statement is a line, together with the less indented lines that it belongs to. */
-function indentedStatements(text: string, packageOf: (lines: readonly string[]) => string | undefined): Statements {
+function indentedStatements(
+  text: string,
+  packageOf: (lines: readonly string[]) => string | undefined,
+): Statements {
   const statements = new Map<string, string | undefined>();
   let open: readonly string[] = [];
   for (const line of text.split(/\r?\n/).filter((one) => !/^\s*(#|$)/.test(one))) {
@@ -53,7 +70,9 @@ function yarnPackage([keys = '']: readonly string[]): string | undefined {
   return others.length === 0 ? name : undefined;
 }
 
-function pnpmPackage([section = '', key = '', , dependency = '']: readonly string[]): string | undefined {
+function pnpmPackage([section = '', key = '', , dependency = '']: readonly string[]):
+  | string
+  | undefined {
   if (section === 'importers:') return /^\s*'?([@\w./-]+)'?:/.exec(dependency)?.[1];
   return ['packages:', 'snapshots:'].includes(section) ? versionedName(key) : undefined;
 }

@@ -7,16 +7,26 @@ import { searchModel } from './search-node.ts';
 import { testModel } from './test-node.ts';
 import { sharedInput, startWatching } from './watch-node.ts';
 
-/** The first message is sent when both versions are loaded. @throws TlaError if the new version cannot be loaded */
-export async function work(job: ModelJob, { send, progress, isStopped }: JobContext<JobMessage>): Promise<ModelReview> {
+/**
+ * The first message is sent when both versions are loaded.
+ * @throws TlaError if the new version cannot be loaded
+ */
+export async function work(
+  job: ModelJob,
+  { send, progress, isStopped }: JobContext<JobMessage>,
+): Promise<ModelReview> {
   const seconds = stopwatch();
   if (job.watched !== undefined) await startWatching();
   const before = await bindingOf(job.before, job);
   const after = await bindingOf(job.after, job);
-  if (before === undefined || after === undefined) throw new Error(`internal: there is no binding ${job.binding}`);
+  if (before === undefined || after === undefined)
+    throw new Error(`internal: there is no binding ${job.binding}`);
   send(0);
   const until = Date.now() + job.milliseconds;
-  const nothing = { ...emptyReview(`${job.binding}/${job.model}`, job.binding, job.method), isNew: job.isNew };
+  const nothing = {
+    ...emptyReview(`${job.binding}/${job.model}`, job.binding, job.method),
+    isNew: job.isNew,
+  };
   const unread = (why: string): ModelReview => ({ ...nothing, seconds: seconds(), unread: why });
   const onProgress = (states: number): boolean => {
     progress(() => states);
@@ -24,16 +34,23 @@ export async function work(job: ModelJob, { send, progress, isStopped }: JobCont
   };
   if (!onProgress(0)) return unread('the time limit was reached');
   const compared = async (): Promise<Partial<ModelReview>> => {
-    if (job.method !== 'search') return testModel(job, before, after, { onProgress, onDifference: () => send('differs') });
+    if (job.method !== 'search')
+      return testModel(job, before, after, { onProgress, onDifference: () => send('differs') });
     return searchModel(job, { before, after }, onProgress);
   };
   try {
     const found = { ...nothing, ...(await compared()) };
     if (found.unread !== undefined) return { ...found, seconds: seconds() };
     const leftOut = found.leftOut ?? job.doubt ?? (job.watched && (await sharedInput(job.watched)));
-    return { ...found, leftOut, complete: found.complete && leftOut === undefined, seconds: seconds() };
+    return {
+      ...found,
+      leftOut,
+      complete: found.complete && leftOut === undefined,
+      seconds: seconds(),
+    };
   } catch (error) {
-    if (error instanceof OldVersionError) return unread(`the earlier version does not run: ${error.message}`);
+    if (error instanceof OldVersionError)
+      return unread(`the earlier version does not run: ${error.message}`);
     throw error;
   }
 }

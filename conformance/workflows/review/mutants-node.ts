@@ -1,6 +1,6 @@
 /**
- * Tests whether the models would catch a mistake in the changed lines. It generates mutants there (called slips in the output), and finds a
- * model that kills each.
+ * Tests whether the models would catch a mistake in the changed lines. It generates mutants there
+ * (called slips in the output), and finds a model that kills each.
  */
 import { join, posix } from 'node:path';
 import { type MutantReport, MutationSetupError } from '../../mutation/index.ts';
@@ -47,32 +47,58 @@ export interface Slips {
 const NO_SLIPS: Slips = { slips: [], moreSlips: 0, notes: [] };
 
 /** Generates mutants in the changed lines, and tries them. */
-export async function slipsOf(request: ReviewRequest, watcher: ReviewWatcher, plan: Plan, models: readonly ModelReview[]): Promise<Slips> {
+export async function slipsOf(
+  request: ReviewRequest,
+  watcher: ReviewWatcher,
+  plan: Plan,
+  models: readonly ModelReview[],
+): Promise<Slips> {
   const { slipSeconds, workers, known, program } = request;
   const { after: version, isChanged, changed } = plan;
   if (slipSeconds === 0) return NO_SLIPS;
   // If the code already differs from the specification, every mutant would seem caught.
   if (models.some((model) => model.refuted > 0))
-    return { ...NO_SLIPS, notes: changed.length === 0 ? [] : ['No mutants were tried, because code and specification already differ.'] };
+    return {
+      ...NO_SLIPS,
+      notes:
+        changed.length === 0
+          ? []
+          : ['No mutants were tried, because code and specification already differ.'],
+    };
   const children = version.bindings.filter(isChild).map(titleOf);
-  // Each model is a stage of its own, so that the small ones kill most mutants before the time is up.
+  // Each model is a stage of its own, so that the small ones kill most mutants before the time is
+  // up.
   const stages = models
     .filter(({ binding, method }) => method === 'search' && !children.includes(binding))
-    .map(({ binding, name }) => [{ protocol: binding, models: [name.slice(binding.length + 1)], prefix: `${binding}/` }]);
+    .map(({ binding, name }) => [
+      { protocol: binding, models: [name.slice(binding.length + 1)], prefix: `${binding}/` },
+    ]);
   if (stages.length === 0) return NO_SLIPS;
   const { home, entry } = version;
   const root = join(loadable(version).folder, home);
   const inRepository = (file: string): string => posix.join(home, file);
   // Only Lockstep's own protocols are known to be pure.
   const isPure = version.isOwn;
-  const isMutated = (file: string): boolean => isCode(version, inRepository(file)) && isChanged(inRepository(file), 1, Infinity);
+  const isMutated = (file: string): boolean =>
+    isCode(version, inRepository(file)) && isChanged(inRepository(file), 1, Infinity);
   if (![...version.texts.keys()].some((file) => isMutated(posix.relative(home, file))))
     return { ...NO_SLIPS, notes: withoutMutants(plan, []) };
   try {
-    const generated = await generateAll({ root, entry: posix.relative(home, entry), isMutated, isPure, exportsBindings: true });
-    const all = generated.mutants.filter(({ file, line, lastLine }) => isChanged(inRepository(file), line, lastLine));
+    const generated = await generateAll({
+      root,
+      entry: posix.relative(home, entry),
+      isMutated,
+      isPure,
+      exportsBindings: true,
+    });
+    const all = generated.mutants.filter(({ file, line, lastLine }) =>
+      isChanged(inRepository(file), line, lastLine),
+    );
     const mutants = spreadOut(all, MAX_SLIPS);
-    const located = (mutant: GeneratedMutant): GeneratedMutant => ({ ...mutant, file: inRepository(mutant.file) });
+    const located = (mutant: GeneratedMutant): GeneratedMutant => ({
+      ...mutant,
+      file: inRepository(mutant.file),
+    });
     const notes = withoutMutants(plan, all.map(located));
     if (mutants.length === 0) return { ...NO_SLIPS, notes };
     const end = performance.now() + slipSeconds * 1000;
@@ -96,29 +122,60 @@ export async function slipsOf(request: ReviewRequest, watcher: ReviewWatcher, pl
 }
 
 /** Names the changed declarations for which there is no mutant. */
-function withoutMutants({ changed, after: version }: Plan, mutants: readonly GeneratedMutant[]): readonly string[] {
+function withoutMutants(
+  { changed, after: version }: Plan,
+  mutants: readonly GeneratedMutant[],
+): readonly string[] {
   const hasMutant = ({ file, line, endLine }: Declaration): boolean =>
     mutants.some((mutant) => mutant.file === file && line <= mutant.line && mutant.line <= endLine);
   const bare = changed.filter((one) => !hasMutant(one));
   const names = new Set(bare.filter(({ file }) => isCode(version, file)).map(({ name }) => name));
   const files = new Set(bare.map(({ file }) => file).filter((file) => !isCode(version, file)));
   return [
-    ...(names.size === 0 ? [] : [`No kind of mutant applies to the changed lines of ${[...names].join(', ')}.`]),
-    ...(files.size === 0 ? [] : [`No mutants were made in ${[...files].join(', ')}, because bindings are not mutated.`]),
+    ...(names.size === 0
+      ? []
+      : [`No kind of mutant applies to the changed lines of ${[...names].join(', ')}.`]),
+    ...(files.size === 0
+      ? []
+      : [`No mutants were made in ${[...files].join(', ')}, because bindings are not mutated.`]),
   ];
 }
 
 /** Picks at most `most` items, evenly spaced. */
 function spreadOut<T>(all: readonly T[], most: number): readonly T[] {
-  return all.length <= most ? all : all.filter((_, i) => Math.floor((i * most) / all.length) !== Math.floor(((i - 1) * most) / all.length));
+  return all.length <= most
+    ? all
+    : all.filter(
+        (_, i) => Math.floor((i * most) / all.length) !== Math.floor(((i - 1) * most) / all.length),
+      );
 }
 
 /** @param report is undefined if no model reaches the mutant */
-function slipOf({ id, title, file, line }: GeneratedMutant, report: MutantReport | undefined, reasons: ReviewRequest['known']): Slip {
-  const alive = { id, title, file, line, model: undefined, by: undefined, isMet: report !== undefined, isOpen: false, untried: undefined };
-  if (report?.verdict === 'killed') return { ...alive, model: report.models.at(-1), by: report.by?.replace(/^lockstep: /, '') };
+function slipOf(
+  { id, title, file, line }: GeneratedMutant,
+  report: MutantReport | undefined,
+  reasons: ReviewRequest['known'],
+): Slip {
+  const alive = {
+    id,
+    title,
+    file,
+    line,
+    model: undefined,
+    by: undefined,
+    isMet: report !== undefined,
+    isOpen: false,
+    untried: undefined,
+  };
+  if (report?.verdict === 'killed')
+    return { ...alive, model: report.models.at(-1), by: report.by?.replace(/^lockstep: /, '') };
   if (reasons.has(id)) return { ...alive, by: reasons.get(id) };
   if (report?.verdict !== 'incomplete') return alive;
   if (report.message === INTERRUPTED) return { ...alive, isOpen: true };
-  return { ...alive, untried: report.unloadable ? 'the mutated code does not load' : `the search did not end: ${report.message}` };
+  return {
+    ...alive,
+    untried: report.unloadable
+      ? 'the mutated code does not load'
+      : `the search did not end: ${report.message}`,
+  };
 }

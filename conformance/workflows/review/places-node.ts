@@ -1,4 +1,7 @@
-/** Locates a change. It pairs each changed function with the specification's definition of the same name, and finds the part of the paper that both cite. */
+/**
+ * Locates a change. It pairs each changed function with the specification's definition of the same
+ * name, and finds the part of the paper that both cite.
+ */
 
 import { existsSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
@@ -60,7 +63,9 @@ export interface Definitions {
   readonly pieces: Pieces;
   /** The names of the definitions that affect the steps. */
   readonly steps: ReadonlySet<string>;
-  /** The constants that the steps depend on. Constants that only occur in constraints are left out. */
+  /**
+   * The constants that the steps depend on. Constants that only occur in constraints are left out.
+   */
   readonly constants: ReadonlySet<string>;
 }
 
@@ -69,7 +74,12 @@ export interface Definitions {
  * @param path the configuration
  * @param folder the path of `home` within the repository
  */
-export function definitionsOf(home: string, spec: string, path: string, folder: string): Definitions {
+export function definitionsOf(
+  home: string,
+  spec: string,
+  path: string,
+  folder: string,
+): Definitions {
   let module: ResolvedModule;
   let config: Config;
   try {
@@ -79,14 +89,28 @@ export function definitionsOf(home: string, spec: string, path: string, folder: 
   } catch {
     return { pieces: new Map(), steps: new Set(), constants: new Set() };
   }
-  const { specification, init, next, constraints, actionConstraints, replacements, invariants, properties } = config;
-  const namesOf = (parts: readonly Config['init'][]): readonly string[] => parts.flatMap((one) => one?.name ?? []);
+  const {
+    specification,
+    init,
+    next,
+    constraints,
+    actionConstraints,
+    replacements,
+    invariants,
+    properties,
+  } = config;
+  const namesOf = (parts: readonly Config['init'][]): readonly string[] =>
+    parts.flatMap((one) => one?.name ?? []);
   const named = namesOf([specification, init, next, ...constraints, ...actionConstraints]);
   const steps = neededBy(module, [...named, ...replacements.map(({ by }) => by)]);
   const others = neededBy(module, namesOf([...invariants, ...properties]));
-  const all = [...new Set([...[...steps].toReversed(), ...module.definitions, ...others])].filter(isWritten);
+  const all = [...new Set([...[...steps].toReversed(), ...module.definitions, ...others])].filter(
+    isWritten,
+  );
   // A LET definition is shown as a part of the definition around it.
-  const outer = all.filter((inner) => !all.some((one) => encloses(one, inner))).map((one) => pieceOf(one, folder));
+  const outer = all
+    .filter((inner) => !all.some((one) => encloses(one, inner)))
+    .map((one) => pieceOf(one, folder));
   const behaviour = neededBy(module, namesOf([specification, init, next]));
   return {
     constants: constantNames(behaviour),
@@ -128,15 +152,27 @@ function pieceOf({ name, loc, body }: OpSym, folder: string): Piece {
   const code = codeOf({ ...loc, endLine, endCol: Number.POSITIVE_INFINITY });
   const text = excerptOf(`${' '.repeat(loc.col - 1)}${code}`.split('\n'));
   // Indentation counts, because it decides how conjuncts and disjuncts nest.
-  return { name, file: posix.join(folder, path), line: loc.line, meaning: text.join('\n'), comment: comment.join(' '), text };
+  return {
+    name,
+    file: posix.join(folder, path),
+    line: loc.line,
+    meaning: text.join('\n'),
+    comment: comment.join(' '),
+    text,
+  };
 }
 
 /** Where a binding says that the code of an action is. */
-export type Locate = (action: string) => { readonly file: string; readonly name: string } | undefined;
+export type Locate = (
+  action: string,
+) => { readonly file: string; readonly name: string } | undefined;
 
 const shortName = (name: string): string => name.slice(name.indexOf('.') + 1);
 
-/** Finds the functions with a name in any spelling: `TryAcquire` also finds `Lock.tryAcquire` and `try_acquire`. */
+/**
+ * Finds the functions with a name in any spelling: `TryAcquire` also finds `Lock.tryAcquire` and
+ * `try_acquire`.
+ */
 function spelled<T extends Pick<Piece, 'name'>>(all: readonly T[], wanted: string): readonly T[] {
   const letters = (name: string): string => name.replace(/[#_.:]/g, '').toLowerCase();
   const asked = letters(wanted);
@@ -144,7 +180,10 @@ function spelled<T extends Pick<Piece, 'name'>>(all: readonly T[], wanted: strin
 }
 
 /** A method wins over a class with the same name, because it comes later. */
-function located<T extends Pick<Piece, 'name' | 'file'>>(all: readonly T[], source: ReturnType<Locate>): T | undefined {
+function located<T extends Pick<Piece, 'name' | 'file'>>(
+  all: readonly T[],
+  source: ReturnType<Locate>,
+): T | undefined {
   return (
     source &&
     spelled(
@@ -155,7 +194,8 @@ function located<T extends Pick<Piece, 'name' | 'file'>>(all: readonly T[], sour
 }
 
 /**
- * The code of a version, by name. A class is split into its members. A function that implements exactly one definition gets that definition's name.
+ * The code of a version, by name. A class is split into its members. A function that implements
+ * exactly one definition gets that definition's name.
  * @param functions the functions that the compiler has not read
  * @param defined the names of the specification's definitions
  */
@@ -176,8 +216,14 @@ export function piecesOf(
     const [only = one.name, ...others] = implemented.get(one) ?? [];
     return others.length === 0 ? only : one.name;
   };
-  const plain = (comment: string): string => comment.replace(/^\/\*\*?|\*\/$/g, '').replace(/\n\s*\* ?/g, ' ');
-  return new Map([...groupBy(all, nameOf)].map(([name, own]) => [name, own.map((one) => ({ ...one, comment: plain(one.comment) }))]));
+  const plain = (comment: string): string =>
+    comment.replace(/^\/\*\*?|\*\/$/g, '').replace(/\n\s*\* ?/g, ' ');
+  return new Map(
+    [...groupBy(all, nameOf)].map(([name, own]) => [
+      name,
+      own.map((one) => ({ ...one, comment: plain(one.comment) })),
+    ]),
+  );
 }
 
 /** The code and the specification of one binding, in both versions. */
@@ -192,48 +238,72 @@ export interface Pairing {
 
 /** Pairs each changed function or definition with its namesake on the other side. */
 export function counterparts(pairing: Pairing): readonly Counterpart[] {
-  const names = new Set([...pairing.code, ...pairing.specification].flatMap((pieces) => [...pieces.keys()]));
-  const isEdited = (name: string): boolean => [pairing.code, pairing.specification].some((side) => sidesOf(name, side).some(hasChanged));
+  const names = new Set(
+    [...pairing.code, ...pairing.specification].flatMap((pieces) => [...pieces.keys()]),
+  );
+  const isEdited = (name: string): boolean =>
+    [pairing.code, pairing.specification].some((side) => sidesOf(name, side).some(hasChanged));
   return [...names].filter(isEdited).flatMap((name) => paired(pairing, name, name));
 }
 
-/** An action's rule and code, even if they are unchanged, followed by the changed helpers that they use. */
+/**
+ * An action's rule and code, even if they are unchanged, followed by the changed helpers that they
+ * use.
+ */
 export function counterpartsFor(pairing: Pairing, action: string): readonly Counterpart[] {
   const { code, specification, locate } = pairing;
   const source = located([...code[1].values()].flat(), locate(action));
-  const [own = action] = [...code[1]].find(([, pieces]) => source !== undefined && pieces.includes(source)) ?? [];
+  const [own = action] =
+    [...code[1]].find(([, pieces]) => source !== undefined && pieces.includes(source)) ?? [];
   const used = new Set([...mentionedBy(action, specification[1]), ...mentionedBy(own, code[1])]);
   const isHelper = ({ name, usedBy }: Counterpart): boolean =>
     name !== action && name !== own && (used.has(name) || usedBy.includes(action));
   return [...paired(pairing, action, own), ...counterparts(pairing).filter(isHelper)];
 }
 
-/** The definitions among `steps` whose rule or code has changed, or uses something that has. This is a guess, to decide what to compare first. */
+/**
+ * The definitions among `steps` whose rule or code has changed, or uses something that has. This is
+ * a guess, to decide what to compare first.
+ */
 export function touchedSteps(pairing: Pairing, steps: ReadonlySet<string>): readonly string[] {
   const edited = counterparts(pairing);
   const names = new Set(edited.map(({ name }) => name));
   const users = new Set(edited.flatMap(({ usedBy }) => usedBy));
   const usesEdited = (name: string): boolean =>
-    [pairing.code[1], pairing.specification[1]].some((pieces) => [...mentionedBy(name, pieces)].some((used) => names.has(used)));
+    [pairing.code[1], pairing.specification[1]].some((pieces) =>
+      [...mentionedBy(name, pieces)].some((used) => names.has(used)),
+    );
   return [...steps].filter((name) => users.has(name) || usesEdited(name));
 }
 
-/** A name and all names that its text mentions, transitively. Words are enough to choose what to show, and work in every language. */
+/**
+ * A name and all names that its text mentions, transitively. Words are enough to choose what to
+ * show, and work in every language.
+ */
 function mentionedBy(name: string, pieces: Pieces): ReadonlySet<string> {
   const byWord = groupBy([...pieces], ([key, [first]]) => shortName(first?.name ?? key));
   const found = new Set([name]);
   for (const next of found) {
-    const words = (pieces.get(next) ?? []).flatMap(({ meaning }) => meaning.match(/[\w$#]+/g) ?? []);
+    const words = (pieces.get(next) ?? []).flatMap(
+      ({ meaning }) => meaning.match(/[\w$#]+/g) ?? [],
+    );
     for (const [key] of words.flatMap((word) => byWord.get(word) ?? [])) found.add(key);
   }
   return found;
 }
 
-/** Pairs a definition with a function. There are several pairs if the name changed in several files. */
-function paired({ code, specification, usersOf, isChanged, root }: Pairing, name: string, functionName: string): readonly Counterpart[] {
+/**
+ * Pairs a definition with a function. There are several pairs if the name changed in several files.
+ */
+function paired(
+  { code, specification, usersOf, isChanged, root }: Pairing,
+  name: string,
+  functionName: string,
+): readonly Counterpart[] {
   const functions = sidesOf(functionName, code);
   const definitions = sidesOf(name, specification);
-  const main = (key: string, [before, after]: Versions): Piece | undefined => (after.get(key) ?? before.get(key))?.[0];
+  const main = (key: string, [before, after]: Versions): Piece | undefined =>
+    (after.get(key) ?? before.get(key))?.[0];
   const definition = main(name, specification);
   return Array.from({ length: Math.max(functions.length, definitions.length) }, (_, i) => ({
     name,
@@ -252,16 +322,23 @@ const hasChanged = ({ change }: Side): boolean => change !== 'unchanged';
 function sidesOf(name: string, [before, after]: Versions): readonly Side[] {
   const old = before.get(name) ?? [];
   const now = after.get(name) ?? [];
-  const isAmong = (all: readonly Piece[], { meaning }: Piece): boolean => all.some((one) => one.meaning === meaning);
+  const isAmong = (all: readonly Piece[], { meaning }: Piece): boolean =>
+    all.some((one) => one.meaning === meaning);
   const gone = old.filter((one) => !isAmong(now, one));
   const fresh = now.filter((one) => !isAmong(old, one));
-  const side = ({ file, line }: Piece, change: Side['change'], was: Piece | undefined, is: Piece | undefined): Side => ({
+  const side = (
+    { file, line }: Piece,
+    change: Side['change'],
+    was: Piece | undefined,
+    is: Piece | undefined,
+  ): Side => ({
     file,
     line,
     change,
     lines: diffOf(was?.text ?? [], is?.text ?? []),
   });
-  if (gone.length + fresh.length === 0) return now.slice(0, 1).map((is) => side(is, 'unchanged', is, is));
+  if (gone.length + fresh.length === 0)
+    return now.slice(0, 1).map((is) => side(is, 'unchanged', is, is));
   return [
     ...fresh.map((is, i) => side(is, i < gone.length ? 'changed' : 'added', gone[i], is)),
     ...gone.slice(fresh.length).map((was) => side(was, 'removed', was, undefined)),
@@ -269,9 +346,12 @@ function sidesOf(name: string, [before, after]: Versions): readonly Side[] {
 }
 
 /** Matches a citation such as "Figure 2" or "section 5.4". */
-const CITED = /\b(?:figure|fig\.|section|thesis|chapter|algorithm|theorem|lemma|rule|§)\s*\d+(?:\.\d+)*/gi;
+const CITED =
+  /\b(?:figure|fig\.|section|thesis|chapter|algorithm|theorem|lemma|rule|§)\s*\d+(?:\.\d+)*/gi;
 
-/** The first sentence of the specification's comment that shares a citation with the code's comment. */
+/**
+ * The first sentence of the specification's comment that shares a citation with the code's comment.
+ */
 function sourceOf(specification = '', code = ''): string | undefined {
   const cited = new Set((code.match(CITED) ?? []).map((one) => one.toLowerCase()));
   return specification
@@ -283,7 +363,10 @@ function sourceOf(specification = '', code = ''): string | undefined {
 /** Matches the links to source lines in a README: `Definition` [`quoted code`](file#L12). */
 const LINK = /`(\w+)` \[`[^`]+`\]\(([^()#\s]+)#L(\d+)\)/g;
 
-/** Finds the table rows in a specification's README that link to changed lines, and returns their first cells. */
+/**
+ * Finds the table rows in a specification's README that link to changed lines, and returns their
+ * first cells.
+ */
 function rulesOf(root: string, spec: string, name: string, isChanged: Changed): readonly string[] {
   const folder = dirname(spec);
   const readme = join(root, folder, 'README.md');
@@ -294,13 +377,17 @@ function rulesOf(root: string, spec: string, name: string, isChanged: Changed): 
   return rows.flatMap((row) => {
     const links = [...row.matchAll(LINK)];
     const isMeant = links.some(
-      ([, definition, file = '', line]) => definition === name && isChanged(posix.join(folder, file), Number(line), Number(line)),
+      ([, definition, file = '', line]) =>
+        definition === name && isChanged(posix.join(folder, file), Number(line), Number(line)),
     );
     return isMeant ? [row.slice(2, row.indexOf(' |', 2)).replace(/\*\*/g, '')] : [];
   });
 }
 
-/** A feature that the change touches, and the features that no model combines with it. A feature is a constant that only some models switch on. */
+/**
+ * A feature that the change touches, and the features that no model combines with it. A feature is
+ * a constant that only some models switch on.
+ */
 export interface Apart {
   readonly binding: string;
   readonly feature: string;
@@ -312,7 +399,9 @@ export interface Apart {
 /** `FALSE`, `{}` and `0` switch something off. */
 function isOff(value: CfgValue): boolean {
   return (
-    (value.k === 'bool' && !value.value) || (value.k === 'set' && value.items.length === 0) || (value.k === 'num' && value.value === 0n)
+    (value.k === 'bool' && !value.value) ||
+    (value.k === 'set' && value.items.length === 0) ||
+    (value.k === 'num' && value.value === 0n)
   );
 }
 
@@ -328,22 +417,36 @@ export function apartOf(
   counterparts: readonly Counterpart[],
 ): readonly Apart[] {
   const title = titleOf(binding);
-  if (binding.relation === 'refines' || !reviewed.some((model) => model.binding === title)) return [];
+  if (binding.relation === 'refines' || !reviewed.some((model) => model.binding === title))
+    return [];
   /** The constants that each model switches on, by the model's full name. */
   const on = new Map<string, ReadonlySet<string>>();
   const off = new Set<string>();
   for (const { name, config } of binding.models.filter(({ size }) => size === 'default')) {
-    const { assignments } = parseConfig(findSpec(home, binding.spec, { config: join(dirname(binding.spec), config) }).config);
-    on.set(`${title}/${name}`, new Set(assignments.flatMap((a) => (isOff(a.value) ? [] : [a.name]))));
+    const { assignments } = parseConfig(
+      findSpec(home, binding.spec, { config: join(dirname(binding.spec), config) }).config,
+    );
+    on.set(
+      `${title}/${name}`,
+      new Set(assignments.flatMap((a) => (isOff(a.value) ? [] : [a.name]))),
+    );
     for (const a of assignments) if (isOff(a.value)) off.add(a.name);
   }
-  const features = [...off].filter((name) => asked.has(name) && [...on.values()].some((one) => one.has(name)));
-  const areTogether = (a: string, b: string): boolean => [...on.values()].some((one) => one.has(a) && one.has(b));
+  const features = [...off].filter(
+    (name) => asked.has(name) && [...on.values()].some((one) => one.has(name)),
+  );
+  const areTogether = (a: string, b: string): boolean =>
+    [...on.values()].some((one) => one.has(a) && one.has(b));
   return features.flatMap((feature): readonly Apart[] => {
     const mentions = (line: string): boolean => new RegExp(`\\b${feature}\\b`).test(line);
     const takes = (action: string, hasIt: boolean): boolean =>
-      reviewed.some(({ name, taken }) => taken.includes(action) && on.get(name)?.has(feature) === hasIt);
-    const by = counterparts.find(({ name, definition }) => definition.some(mentions) || (takes(name, true) && !takes(name, false)))?.name;
+      reviewed.some(
+        ({ name, taken }) => taken.includes(action) && on.get(name)?.has(feature) === hasIt,
+      );
+    const by = counterparts.find(
+      ({ name, definition }) =>
+        definition.some(mentions) || (takes(name, true) && !takes(name, false)),
+    )?.name;
     const never = features.filter((other) => other !== feature && !areTogether(feature, other));
     return by === undefined || never.length === 0 ? [] : [{ binding: title, feature, by, never }];
   });

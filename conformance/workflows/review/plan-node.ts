@@ -1,4 +1,6 @@
-/** Plans a review. It prepares both versions for loading, and locates the change in each binding. */
+/**
+ * Plans a review. It prepares both versions for loading, and locates the change in each binding.
+ */
 
 import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -10,7 +12,14 @@ import { groupBy, messageOf } from '../../support/index.ts';
 import { isFile, readTextFile } from '../../support/index-node.ts';
 import { allModelsOf, type CheckChange, checksOf } from './checks-node.ts';
 import { CompiledModules } from './compiled-node.ts';
-import { changedArms, type Declaration, Declarations, functionsIn, type Module, type Name } from './declarations-node.ts';
+import {
+  changedArms,
+  type Declaration,
+  Declarations,
+  functionsIn,
+  type Module,
+  type Name,
+} from './declarations-node.ts';
 import type { Method, ModelJob, ModelReview } from './job.ts';
 import {
   type Apart,
@@ -28,7 +37,14 @@ import {
 import type { Repository } from './repository-node.ts';
 import { type PlannedJob, Scope, type ScopeOptions } from './scope-node.ts';
 import { Snapshot } from './snapshot-node.ts';
-import { isCode, isOwnEntry, isOwnInput, loadable, type Ready, readVersion } from './versions-node.ts';
+import {
+  isCode,
+  isOwnEntry,
+  isOwnInput,
+  loadable,
+  type Ready,
+  readVersion,
+} from './versions-node.ts';
 
 export interface Plan {
   /** The titles of changed bindings that have none of the selected models. */
@@ -37,7 +53,10 @@ export interface Plan {
   readonly notRun: readonly string[];
   readonly after: Ready;
   readonly checks: readonly CheckChange[];
-  /** Whether the versions could influence each other in one thread, through a global variable or a package. */
+  /**
+   * Whether the versions could influence each other in one thread, through a global variable or a
+   * package.
+   */
   readonly mayShareState: boolean;
   /** Quick looks at the changed actions in the wide models, which run before the jobs. */
   readonly looks: readonly ModelJob[];
@@ -57,45 +76,74 @@ export interface Plan {
 
 /**
  * @param entry the module that exports the bindings, relative to the root of the repository
- * @param folder a temporary folder that exists until the review ends @throws TlaError `usage` if the bindings cannot be loaded
+ * @param folder a temporary folder that exists until the review ends
+ * @throws TlaError `usage` if the bindings cannot be loaded
  */
-export async function planned(repository: Repository, options: ScopeOptions, entry: string, folder: string): Promise<Plan> {
+export async function planned(
+  repository: Repository,
+  options: ScopeOptions,
+  entry: string,
+  folder: string,
+): Promise<Plan> {
   const { range, model } = options;
   const changedFiles = repository.changed(range);
   const compiler = loadCompiler();
   const compiled = new CompiledModules(compiler, repository.root);
   const only = isOwnEntry(repository.root, entry) ? isOwnInput : undefined;
   const base = new Snapshot(repository, range.base, join(folder, 'old'), only);
-  const earlier = isFile(base.root, entry) ? await versionOf(base, range.names[0], entry, compiled) : undefined;
-  const second = await versionOf(new Snapshot(repository, range.head, join(folder, 'new'), only), range.names[1], entry, compiled);
+  const earlier = isFile(base.root, entry)
+    ? await versionOf(base, range.names[0], entry, compiled)
+    : undefined;
+  const second = await versionOf(
+    new Snapshot(repository, range.head, join(folder, 'new'), only),
+    range.names[1],
+    entry,
+    compiled,
+  );
   const first = earlier ?? withoutBindings(base, second);
   compiled.keep();
   const names = allModelsOf(second.bindings).map(({ name }) => name);
-  if (allModelsOf(first.bindings).length + names.length === 0) throw usageError(`${entry} exports no binding with a model`);
+  if (allModelsOf(first.bindings).length + names.length === 0)
+    throw usageError(`${entry} exports no binding with a model`);
   if (model !== undefined && !names.some((name) => name === model || name.endsWith(`/${model}`)))
     throw usageError(`There is no model ${model}; there are: ${names.join(', ')}`);
   const isChanged = changedLines(repository.root, range.base, range.head);
   const parsed = new Map<string, Module>();
   const oldDeclarations = new Declarations(compiler, first.texts, parsed, first.imports);
   const newDeclarations = new Declarations(compiler, second.texts, parsed, second.imports);
-  // If only code has changed, the declarations show which of Lockstep's own bindings are affected. Loading the others would take seconds.
-  const isOnlyCode = second.isOwn && range.head === undefined && changedFiles.every((file) => /\.(ts|md)$/.test(file));
+  // If only code has changed, the declarations show which of Lockstep's own bindings are affected.
+  // Loading the others would take seconds.
+  const isOnlyCode =
+    second.isOwn &&
+    range.head === undefined &&
+    changedFiles.every((file) => /\.(ts|md)$/.test(file));
   const traced = second.bindings.flatMap((binding) => {
-    const roots = { old: rootsOf(binding, first, oldDeclarations, second), now: rootsOf(binding, second, newDeclarations, second) };
+    const roots = {
+      old: rootsOf(binding, first, oldDeclarations, second),
+      now: rootsOf(binding, second, newDeclarations, second),
+    };
     if (isOnlyCode && !importsAny(second, [...roots.old, ...roots.now], changedFiles)) return [];
     const isNew = namesakeIn(first, binding) === undefined;
     const now = newDeclarations.neededBy(roots.now);
     // The code of a new binding may have existed before, and must then not be shown as added.
     const old = oldDeclarations.neededBy(isNew ? [...now.values()] : roots.old);
-    const isCodeChanged = isNew || [...old.keys(), ...now.keys()].some((key) => old.get(key)?.meaning !== now.get(key)?.meaning);
+    const isCodeChanged =
+      isNew ||
+      [...old.keys(), ...now.keys()].some((key) => old.get(key)?.meaning !== now.get(key)?.meaning);
     return isOnlyCode && !isCodeChanged ? [] : [{ binding, code: { old, now }, isCodeChanged }];
   });
   const isTouched = (one: AnyBinding): boolean =>
-    namesakeIn(second, one) === undefined || traced.some(({ binding }) => titleOf(binding) === titleOf(one));
-  const configs = new Set(allModelsOf([...first.bindings, ...second.bindings].filter(isTouched)).map(configOf));
+    namesakeIn(second, one) === undefined ||
+    traced.some(({ binding }) => titleOf(binding) === titleOf(one));
+  const configs = new Set(
+    allModelsOf([...first.bindings, ...second.bindings].filter(isTouched)).map(configOf),
+  );
   const ready = (version: Loaded): Ready => {
     if (only !== undefined) version.snapshot.add((path) => configs.has(path));
-    return { ...version, checks: checksOf(version.bindings.filter(isTouched), version.loaded.home) };
+    return {
+      ...version,
+      checks: checksOf(version.bindings.filter(isTouched), version.loaded.home),
+    };
   };
   const before = ready(first);
   const after = ready(second);
@@ -103,39 +151,78 @@ export async function planned(repository: Repository, options: ScopeOptions, ent
   const found = traced.map(({ binding, code, isCodeChanged }) => {
     const old = usedBy(binding, before, oldDeclarations, code.old);
     const now = usedBy(binding, after, newDeclarations, code.now);
-    const pairing = { ...pairingOf(binding, old, now, changedFiles), isChanged, root: repository.root };
-    return { binding, title: titleOf(binding), old, now, pairing, ...scope.modelsFor(binding, isCodeChanged) };
+    const pairing = {
+      ...pairingOf(binding, old, now, changedFiles),
+      isChanged,
+      root: repository.root,
+    };
+    return {
+      binding,
+      title: titleOf(binding),
+      old,
+      now,
+      pairing,
+      ...scope.modelsFor(binding, isCodeChanged),
+    };
   });
   const edited = distinct(found.flatMap(({ pairing }) => counterparts(pairing)));
   return {
-    leftOut: found.filter(({ jobs, notRun }) => jobs.length === 0 && notRun.length > 0).map(({ title }) => title),
+    leftOut: found
+      .filter(({ jobs, notRun }) => jobs.length === 0 && notRun.length > 0)
+      .map(({ title }) => title),
     notRun: found.flatMap(({ notRun }) => notRun),
     after,
     checks: scope.checks,
     mayShareState: !scope.isClosed,
-    looks: inOrder(found.flatMap(({ binding, jobs, pairing, now }) => looksAt(binding, jobs, () => touchedSteps(pairing, now.steps)))),
+    looks: inOrder(
+      found.flatMap(({ binding, jobs, pairing, now }) =>
+        looksAt(binding, jobs, () => touchedSteps(pairing, now.steps)),
+      ),
+    ),
     jobs: inOrder(found.flatMap(({ jobs }) => jobs)),
-    apart: (reviewed) => found.flatMap(({ binding, now }) => apartOf(binding, now.constants, after.loaded.home, reviewed, edited)),
+    apart: (reviewed) =>
+      found.flatMap(({ binding, now }) =>
+        apartOf(binding, now.constants, after.loaded.home, reviewed, edited),
+      ),
     counterparts: edited,
     counterpartsFor: (binding, action) =>
-      found.flatMap(({ title, pairing }) => (title === binding ? counterpartsFor(pairing, action) : [])),
+      found.flatMap(({ title, pairing }) =>
+        title === binding ? counterpartsFor(pairing, action) : [],
+      ),
     besides: scope.besides,
     isChanged,
     changed: found.flatMap(({ old, now }) => changedIn(old.code, now.code)),
   };
 }
 
-/** Wide models find the most bugs for their time, so they come first, and the bindings take turns. The searches and then the walks follow, smallest first. */
+/**
+ * Wide models find the most bugs for their time, so they come first, and the bindings take turns.
+ * The searches and then the walks follow, smallest first.
+ */
 function inOrder(jobs: readonly PlannedJob[]): readonly ModelJob[] {
   const of = (method: Method): readonly PlannedJob[] => jobs.filter((job) => job.method === method);
-  const turns = [...groupBy(of('wide'), ({ binding }) => binding).values()].flatMap((own) => [...own.entries()]);
-  const others = [of('search'), of('walks')].flatMap((some) => some.toSorted((a, b) => a.expectedStates - b.expectedStates));
+  const turns = [...groupBy(of('wide'), ({ binding }) => binding).values()].flatMap((own) => [
+    ...own.entries(),
+  ]);
+  const others = [of('search'), of('walks')].flatMap((some) =>
+    some.toSorted((a, b) => a.expectedStates - b.expectedStates),
+  );
   return [...turns.sort(([a], [b]) => a - b).map(([, job]) => job), ...others];
 }
 
-/** The actions of a binding that only refines its specification are events, whose names do not tell which code they run. */
-function looksAt(binding: AnyBinding, jobs: readonly PlannedJob[], touched: () => readonly string[]): readonly PlannedJob[] {
-  const wide = binding.relation === 'refines' ? [] : jobs.filter(({ hasGeneratedStates }) => hasGeneratedStates);
+/**
+ * The actions of a binding that only refines its specification are events, whose names do not tell
+ * which code they run.
+ */
+function looksAt(
+  binding: AnyBinding,
+  jobs: readonly PlannedJob[],
+  touched: () => readonly string[],
+): readonly PlannedJob[] {
+  const wide =
+    binding.relation === 'refines'
+      ? []
+      : jobs.filter(({ hasGeneratedStates }) => hasGeneratedStates);
   const only = wide.length === 0 ? [] : touched();
   return only.length === 0 ? [] : wide.map((job) => ({ ...job, only }));
 }
@@ -143,7 +230,12 @@ function looksAt(binding: AnyBinding, jobs: readonly PlannedJob[], touched: () =
 type Loaded = Omit<Ready, 'checks'>;
 
 /** Loads the bindings of a version. @throws TlaError `usage` */
-async function versionOf(snapshot: Snapshot, name: string, entry: string, { compile }: CompiledModules): Promise<Loaded> {
+async function versionOf(
+  snapshot: Snapshot,
+  name: string,
+  entry: string,
+  { compile }: CompiledModules,
+): Promise<Loaded> {
   if (!isFile(snapshot.root, entry)) throw usageError(`There is no ${entry} in ${name}`);
   const refuse = (error: unknown): never => {
     throw usageError(
@@ -155,8 +247,13 @@ async function versionOf(snapshot: Snapshot, name: string, entry: string, { comp
   const exported = await importBindings('', fileURLToPath(url)).catch(refuse);
   const bindings = bindingsIn(exported);
   const home = join(snapshot.root, version.home);
-  const twice = allModelsOf(bindings).find((one, i, all) => all.findIndex((other) => other.name === one.name) < i);
-  if (twice !== undefined) throw usageError(`Two models in ${name} are named ${twice.name}: give each binding its own \`protocol\``);
+  const twice = allModelsOf(bindings).find(
+    (one, i, all) => all.findIndex((other) => other.name === one.name) < i,
+  );
+  if (twice !== undefined)
+    throw usageError(
+      `Two models in ${name} are named ${twice.name}: give each binding its own \`protocol\``,
+    );
   return { ...version, loaded: { url, home }, exported, bindings };
 }
 
@@ -169,7 +266,10 @@ function withoutBindings(snapshot: Snapshot, after: Loaded): Loaded {
 }
 
 /** The export of a binding: its name, and the index if the export is a list. */
-function exportOf({ exported }: Loaded, binding: AnyBinding): { readonly name: string; readonly element?: number } {
+function exportOf(
+  { exported }: Loaded,
+  binding: AnyBinding,
+): { readonly name: string; readonly element?: number } {
   for (const [name, value] of Object.entries(exported)) {
     if (value === binding) return { name };
     const element = Array.isArray(value) ? value.indexOf(binding) : -1;
@@ -192,16 +292,28 @@ function namesakeIn({ bindings }: Loaded, binding: AnyBinding): AnyBinding | und
 }
 
 /** @param binding a binding of `after` */
-function rootsOf(binding: AnyBinding, version: Loaded, declarations: Declarations, after: Loaded): readonly Name[] {
+function rootsOf(
+  binding: AnyBinding,
+  version: Loaded,
+  declarations: Declarations,
+  after: Loaded,
+): readonly Name[] {
   const own = namesakeIn(version, binding);
   const { name, element } = own === undefined ? exportOf(after, binding) : exportOf(version, own);
   return declarations.rootsOf(version.entry, name, element);
 }
 
-/** Whether the entry, the modules of some names, or any module that these import is among the files. */
-function importsAny({ imports, entry }: Loaded, names: readonly Name[], files: readonly string[]): boolean {
+/**
+ * Whether the entry, the modules of some names, or any module that these import is among the files.
+ */
+function importsAny(
+  { imports, entry }: Loaded,
+  names: readonly Name[],
+  files: readonly string[],
+): boolean {
   const reached = new Set(names.map(({ file }) => file));
-  for (const file of reached) for (const imported of imports.get(file)?.values() ?? []) reached.add(imported);
+  for (const file of reached)
+    for (const imported of imports.get(file)?.values() ?? []) reached.add(imported);
   return files.some((file) => file === entry || reached.has(file));
 }
 
@@ -209,39 +321,77 @@ function configOf({ binding, model }: Selected): string {
   return posix.join(posix.dirname(model.spec ?? binding.spec), model.config);
 }
 
-function usedBy(binding: AnyBinding, version: Ready, declarations: Declarations, code: Used['code']): Used {
+function usedBy(
+  binding: AnyBinding,
+  version: Ready,
+  declarations: Declarations,
+  code: Used['code'],
+): Used {
   const { spec, models } = namesakeIn(version, binding) ?? binding;
-  const definitions = definitionsOf(version.loaded.home, spec, join(posix.dirname(spec), models[0]?.config ?? ''), version.home);
+  const definitions = definitionsOf(
+    version.loaded.home,
+    spec,
+    join(posix.dirname(spec), models[0]?.config ?? ''),
+    version.home,
+  );
   return { ...definitions, version, declarations, code };
 }
 
-function pairingOf(binding: AnyBinding, old: Used, now: Used, changedFiles: readonly string[]): Omit<Pairing, 'isChanged' | 'root'> {
+function pairingOf(
+  binding: AnyBinding,
+  old: Used,
+  now: Used,
+  changedFiles: readonly string[],
+): Omit<Pairing, 'isChanged' | 'root'> {
   const after = now.version;
   const defined = new Set([...old.pieces.keys(), ...now.pieces.keys()]);
   const locate = locator(binding, after.home);
   // The files of bindings have no counterparts.
-  const bound = ({ code }: Used): Declaration[] => [...code.values()].filter(({ file }) => file !== after.entry && isCode(after, file));
-  // Imports do not show which files another program consists of, so the changed sources below the binding count too.
-  const edited = changedFiles.filter((file) => isChild(binding) && SOURCE.test(file) && !posix.relative(after.home, file).startsWith('..'));
+  const bound = ({ code }: Used): Declaration[] =>
+    [...code.values()].filter(({ file }) => file !== after.entry && isCode(after, file));
+  // Imports do not show which files another program consists of, so the changed sources below the
+  // binding count too.
+  const edited = changedFiles.filter(
+    (file) =>
+      isChild(binding) && SOURCE.test(file) && !posix.relative(after.home, file).startsWith('..'),
+  );
   const named = after.isOwn ? [] : [...defined].flatMap((action) => locate(action)?.file ?? []);
-  const unread = [...new Set([...named, ...edited])].filter((file) => ![old, now].flatMap(bound).some((one) => one.file === file));
+  const unread = [...new Set([...named, ...edited])].filter(
+    (file) => ![old, now].flatMap(bound).some((one) => one.file === file),
+  );
   const pieces = (side: Used): Definitions['pieces'] => {
     const { root } = side.version.snapshot;
-    const functions = unread.flatMap((file) => (isFile(root, file) ? functionsIn(file, readTextFile(join(root, file))) : []));
+    const functions = unread.flatMap((file) =>
+      isFile(root, file) ? functionsIn(file, readTextFile(join(root, file))) : [],
+    );
     return piecesOf(bound(side), functions, defined, locate);
   };
-  return { code: [pieces(old), pieces(now)], specification: [old.pieces, now.pieces], locate, usersOf: (name) => usersOf(name, old, now) };
+  return {
+    code: [pieces(old), pieces(now)],
+    specification: [old.pieces, now.pieces],
+    locate,
+    usersOf: (name) => usersOf(name, old, now),
+  };
 }
 
-/** Returns the definitions of the specification whose code uses a function. If only arms of its `match` changed, returns their actions. */
-function usersOf(name: string, old: Used, { code, declarations, steps: defined }: Used): readonly string[] {
+/**
+ * Returns the definitions of the specification whose code uses a function. If only arms of its
+ * `match` changed, returns their actions.
+ */
+function usersOf(
+  name: string,
+  old: Used,
+  { code, declarations, steps: defined }: Used,
+): readonly string[] {
   const arms = [...code].flatMap(([key, after]) => {
     const before = old.code.get(key);
     return after.name === name && before !== undefined ? changedArms(before, after) : [];
   });
   if (arms.length > 0 && arms.every((type) => defined.has(type))) return [...new Set(arms)];
   const users = [...code.values()].filter((one) => defined.has(one.name));
-  return users.flatMap((user) => ([...declarations.neededBy([user]).values()].some((one) => one.name === name) ? [user.name] : []));
+  return users.flatMap((user) =>
+    [...declarations.neededBy([user]).values()].some((one) => one.name === name) ? [user.name] : [],
+  );
 }
 
 const SOURCE = /\.(go|rs|py|[cm]?[jt]s)$/;
@@ -262,12 +412,17 @@ function changedIn(before: Used['code'], after: Used['code']): readonly Declarat
   return [...after].flatMap(([key, now]) => {
     const old = before.get(key);
     const known = old?.members ?? [old];
-    return (now.members ?? [now]).filter(({ name, meaning }) => !known.some((one) => one?.name === name && one.meaning === meaning));
+    return (now.members ?? [now]).filter(
+      ({ name, meaning }) => !known.some((one) => one?.name === name && one.meaning === meaning),
+    );
   });
 }
 
-/** Removes duplicates, which arise because the bindings of one protocol share most of their code. */
+/**
+ * Removes duplicates, which arise because the bindings of one protocol share most of their code.
+ */
 function distinct(all: readonly Counterpart[]): readonly Counterpart[] {
-  const keyOf = ({ name, code, specification }: Counterpart): string => `${name} ${code?.file} ${specification?.file}`;
+  const keyOf = ({ name, code, specification }: Counterpart): string =>
+    `${name} ${code?.file} ${specification?.file}`;
   return [...new Map(all.map((one) => [keyOf(one), one])).values()];
 }

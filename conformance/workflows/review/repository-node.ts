@@ -50,7 +50,9 @@ export class Repository {
   }
 
   /**
-   * Resolves `BASE`, `BASE..HEAD` or no argument. Commits on BASE after the merge base are not part of the change. @throws TlaError `usage`
+   * Resolves `BASE`, `BASE..HEAD` or no argument. Commits on BASE after the merge base are not part
+   * of the change.
+   * @throws TlaError `usage`
    */
   range(text: string | undefined): Range {
     const [from = '', to = ''] = (text ?? '').split(/\.{2,3}/);
@@ -60,20 +62,30 @@ export class Repository {
     return {
       base,
       head,
-      names: [name === 'origin/HEAD' ? this.git('rev-parse', '--abbrev-ref', name).trim() : name, to === '' ? 'the working tree' : to],
+      names: [
+        name === 'origin/HEAD' ? this.git('rev-parse', '--abbrev-ref', name).trim() : name,
+        to === '' ? 'the working tree' : to,
+      ],
     };
   }
 
-  /** @throws TlaError `usage` if there is no merge base, or if the missing part of a shallow history could contain a later one */
+  /**
+   * @throws TlaError `usage` if there is no merge base, or if the missing part of a shallow history
+   *   could contain a later one
+   */
   private mergeBase(name: string, head: string): string {
     const tips = [commitOf(this.root, name), commitOf(this.root, head)];
     const base = orUndefined(() => this.git('merge-base', ...tips).trim());
     const isShallow = this.git('rev-parse', '--is-shallow-repository').trim() === 'true';
-    if (base === undefined && !isShallow) throw usageError(`${name} and ${head} have no common ancestor`);
+    if (base === undefined && !isShallow)
+      throw usageError(`${name} and ${head} have no common ancestor`);
     // Where a shallow history is cut off, a commit seems to have no parents.
-    const isCutAbove = (commit: string): boolean => this.git('rev-list', '--max-parents=0', ...tips, `^${commit}`) !== '';
+    const isCutAbove = (commit: string): boolean =>
+      this.git('rev-list', '--max-parents=0', ...tips, `^${commit}`) !== '';
     if (base === undefined || (isShallow && !tips.includes(base) && isCutAbove(base)))
-      throw usageError(`This checkout is too shallow to show where ${head} diverged from ${name}. ${FETCH_ALL}`);
+      throw usageError(
+        `This checkout is too shallow to show where ${head} diverged from ${name}. ${FETCH_ALL}`,
+      );
     return base;
   }
 
@@ -81,7 +93,9 @@ export class Repository {
     const known = ['origin/HEAD', 'origin/main', 'origin/master', 'main', 'master'];
     const found = known.find((name) => orUndefined(() => commitOf(this.root, name)) !== undefined);
     if (found === undefined)
-      throw usageError(`There is no branch ${known.slice(1).join(', ')} here: name the revision to compare with. ${FETCH_ALL}`);
+      throw usageError(
+        `There is no branch ${known.slice(1).join(', ')} here: name the revision to compare with. ${FETCH_ALL}`,
+      );
     return found;
   }
 
@@ -89,7 +103,13 @@ export class Repository {
   changed({ base, head }: Pick<Range, 'base' | 'head'>): readonly string[] {
     const commits = head === undefined ? [base] : [base, head];
     return getOrCompute(this.changes, commits.join(), () => {
-      const differing = this.paths('diff', '--name-only', '--no-renames', '--ignore-submodules=none', ...commits);
+      const differing = this.paths(
+        'diff',
+        '--name-only',
+        '--no-renames',
+        '--ignore-submodules=none',
+        ...commits,
+      );
       return [...differing, ...(head === undefined ? this.paths('ls-files', ...UNTRACKED) : [])];
     });
   }
@@ -105,7 +125,8 @@ export class Repository {
   }
 
   /**
-   * Writes a commit to a folder. Returns its paths, each with the commit that it points to if it is a submodule.
+   * Writes a commit to a folder. Returns its paths, each with the commit that it points to if it is
+   * a submodule.
    * @param only selects the files, instead of all
    */
   checkOut(commit: string, to: string, only?: Selection): ReadonlyMap<string, string | undefined> {
@@ -115,10 +136,13 @@ export class Repository {
     const found = new Map(entries.filter(([path]) => only?.(path) !== false));
     // A separate index leaves the repository untouched.
     const env = { ...process.env, GIT_INDEX_FILE: `${to}.lockstep-index` };
-    const write = (...paths: readonly string[]): string => git(this.root, ['checkout-index', `--prefix=${to}/`, ...paths], env);
+    const write = (...paths: readonly string[]): string =>
+      git(this.root, ['checkout-index', `--prefix=${to}/`, ...paths], env);
     git(this.root, ['read-tree', '--no-sparse-checkout', commit], env);
     if (only === undefined) write('--all');
-    else for (let at = 0; at < found.size; at += PATHS_PER_CALL) write('--', ...[...found.keys()].slice(at, at + PATHS_PER_CALL));
+    else
+      for (let at = 0; at < found.size; at += PATHS_PER_CALL)
+        write('--', ...[...found.keys()].slice(at, at + PATHS_PER_CALL));
     rmSync(env.GIT_INDEX_FILE);
     return found;
   }

@@ -1,4 +1,7 @@
-/** Runs a review: finds the models that a change affects, compares both versions in each, and tries mutants in the changed lines. */
+/**
+ * Runs a review: finds the models that a change affects, compares both versions in each, and tries
+ * mutants in the changed lines.
+ */
 
 import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -18,14 +21,19 @@ import { Repository } from './repository-node.ts';
 import type { ReviewRequest, ReviewWatcher } from './request.ts';
 import type { Ready } from './versions-node.ts';
 
-export interface Review extends Slips, Pick<Plan, 'checks' | 'notRun' | 'counterparts' | 'besides'> {
+export interface Review
+  extends Slips,
+    Pick<Plan, 'checks' | 'notRun' | 'counterparts' | 'besides'> {
   /** The two versions, as the user named them. */
   readonly names: readonly [before: string, after: string];
   readonly models: readonly ModelReview[];
   /** The rule and the code of a model's action, followed by the changed helpers that they use. */
   counterpartsFor(model: string, action: string): readonly Counterpart[];
   readonly apart: readonly Apart[];
-  /** Locates a check or a definition of a model. Without either, it returns the model's configuration. */
+  /**
+   * Locates a check or a definition of a model. Without either, it returns the model's
+   * configuration.
+   */
   placeOf(model: string, subject?: string): Place;
   readonly command: string;
   /** The URL of the hosted explorer, if there is one. */
@@ -41,14 +49,21 @@ export interface ActionChange extends Omit<ModelChange, 'side'> {
   readonly model: string;
 }
 
-const SIDES = { code: ['code'], specification: ['specification'], both: ['code', 'specification'] } as const;
+const SIDES = {
+  code: ['code'],
+  specification: ['specification'],
+  both: ['code', 'specification'],
+} as const;
 
 /** An example without a path counts as farther than any path. */
 function distanceOf({ example }: Pick<ModelChange, 'example'>): number {
   return example.state === undefined ? example.path.length : Number.MAX_SAFE_INTEGER;
 }
 
-/** Merges the changes of all models, and keeps the shortest example of each. Changes that the specification refutes come first. */
+/**
+ * Merges the changes of all models, and keeps the shortest example of each. Changes that the
+ * specification refutes come first.
+ */
 export function changesOf({ models }: Review): readonly ActionChange[] {
   const found = new Map<string, ActionChange>();
   for (const { name, changes } of models) {
@@ -58,8 +73,11 @@ export function changesOf({ models }: Review): readonly ActionChange[] {
       const isNearer = known === undefined || distanceOf(change) < distanceOf(known);
       const nearest = isNearer ? { ...change, model: name } : known;
       // A step that changed in both code and specification counts once.
-      const earlier = changes.find((one) => one.action === change.action && one.kind === change.kind);
-      const steps = earlier === change ? change.steps : Math.max(0, change.steps - (earlier?.steps ?? 0));
+      const earlier = changes.find(
+        (one) => one.action === change.action && one.kind === change.kind,
+      );
+      const steps =
+        earlier === change ? change.steps : Math.max(0, change.steps - (earlier?.steps ?? 0));
       found.set(key, {
         ...nearest,
         sides: [...new Set([...(known?.sides ?? []), ...SIDES[change.side]])],
@@ -69,25 +87,33 @@ export function changesOf({ models }: Review): readonly ActionChange[] {
       });
     }
   }
-  return [...found.values()].sort((a, b) => Number(b.refuted > 0) - Number(a.refuted > 0) || distanceOf(a) - distanceOf(b));
+  return [...found.values()].sort(
+    (a, b) => Number(b.refuted > 0) - Number(a.refuted > 0) || distanceOf(a) - distanceOf(b),
+  );
 }
 
 /**
- * `unchanged` means that both versions take the same steps. `changed` means that steps or checks differ, but the new code matches the new specification.
- * `refuted` means that the new code does not match it. `violated` means that the specification violates a property. `incomplete` means that a
- * limit was reached or a model could not run. `new` means that a new binding matches its specification, and that all others are unchanged.
+ * `unchanged` means that both versions take the same steps. `changed` means that steps or checks
+ * differ, but the new code matches the new specification. `refuted` means that the new code does
+ * not match it. `violated` means that the specification violates a property. `incomplete` means
+ * that a limit was reached or a model could not run. `new` means that a new binding matches its
+ * specification, and that all others are unchanged.
  */
 export type ReviewVerdict = 'unchanged' | 'new' | 'changed' | 'refuted' | 'violated' | 'incomplete';
 
 export function verdictOf({ models, checks }: Review): ReviewVerdict {
   if (models.some((model) => model.refuted > 0)) return 'refuted';
   if (models.some((model) => model.violated !== undefined)) return 'violated';
-  if (models.some((model) => model.changes.length > 0) || checks.some(({ mayWeaken }) => mayWeaken)) return 'changed';
+  if (models.some((model) => model.changes.length > 0) || checks.some(({ mayWeaken }) => mayWeaken))
+    return 'changed';
   if (models.some((model) => !model.complete)) return 'incomplete';
   return models.some((model) => model.isNew) ? 'new' : 'unchanged';
 }
 
-export async function runReview(request: ReviewRequest, watcher: ReviewWatcher): Promise<Omit<Review, 'command' | 'explorer' | 'seconds'>> {
+export async function runReview(
+  request: ReviewRequest,
+  watcher: ReviewWatcher,
+): Promise<Omit<Review, 'command' | 'explorer' | 'seconds'>> {
   const { cwd, model, workers } = request;
   const repository = new Repository(cwd);
   const range = repository.range(request.change);
@@ -97,8 +123,13 @@ export async function runReview(request: ReviewRequest, watcher: ReviewWatcher):
     const plan = await planned(repository, { ...request, range }, entry, folder);
     watcher.onPlanned(plan.jobs.length);
     const { models, dropped } = await compareModels(plan, workers, watcher);
-    const here = (side: Side | undefined): Side | undefined => side && { ...side, file: repository.fromHere(side.file) };
-    const fromHere = (one: Counterpart): Counterpart => ({ ...one, code: here(one.code), specification: here(one.specification) });
+    const here = (side: Side | undefined): Side | undefined =>
+      side && { ...side, file: repository.fromHere(side.file) };
+    const fromHere = (one: Counterpart): Counterpart => ({
+      ...one,
+      code: here(one.code),
+      specification: here(one.specification),
+    });
     const { slips, moreSlips, notes } = await slipsOf(request, watcher, plan, models);
     return {
       names: range.names,
@@ -106,7 +137,10 @@ export async function runReview(request: ReviewRequest, watcher: ReviewWatcher):
       checks: plan.checks,
       notRun: [...dropped, ...plan.notRun],
       counterparts: plan.counterparts.map(fromHere),
-      counterpartsFor: (name, action) => plan.counterpartsFor(models.find((one) => one.name === name)?.binding ?? '', action).map(fromHere),
+      counterpartsFor: (name, action) =>
+        plan
+          .counterpartsFor(models.find((one) => one.name === name)?.binding ?? '', action)
+          .map(fromHere),
       besides: plan.besides.map((file) => repository.fromHere(file)),
       slips: slips.map((slip) => ({ ...slip, file: repository.fromHere(slip.file) })),
       moreSlips,
@@ -119,22 +153,34 @@ export async function runReview(request: ReviewRequest, watcher: ReviewWatcher):
   }
 }
 
-function placeIn(repository: Repository, { checks, entry, loaded, snapshot }: Ready, model: string, subject: string): Place {
+function placeIn(
+  repository: Repository,
+  { checks, entry, loaded, snapshot }: Ready,
+  model: string,
+  subject: string,
+): Place {
   const found = checks.get(model);
   if (found === undefined || isOfBinding(subject)) return { file: repository.fromHere(entry) };
   const loc = found.settings.get(subject)?.loc ?? found.module.lookup(subject)?.loc;
-  const inRepository = (path: string): string | undefined => pathIn(snapshot.root, resolve(loaded.home, path));
+  const inRepository = (path: string): string | undefined =>
+    pathIn(snapshot.root, resolve(loaded.home, path));
   // A definition may come from a library outside the repository.
   const file = loc && inRepository(loc.source.path);
-  if (loc !== undefined && file !== undefined) return { file: repository.fromHere(file), line: loc.line };
+  if (loc !== undefined && file !== undefined)
+    return { file: repository.fromHere(file), line: loc.line };
   return { file: repository.fromHere(inRepository(found.config) ?? entry) };
 }
 
 export function defaultEntryIn(cwd: string): string | undefined {
-  return ['conformance/bindings/index.ts', ...BINDING_FILES].find((name) => existsSync(join(cwd, name)));
+  return ['conformance/bindings/index.ts', ...BINDING_FILES].find((name) =>
+    existsSync(join(cwd, name)),
+  );
 }
 
-/** The module that exports the bindings, relative to the root of the repository. @throws TlaError `usage` */
+/**
+ * The module that exports the bindings, relative to the root of the repository.
+ * @throws TlaError `usage`
+ */
 function entryOf(repository: Repository, cwd: string, given: string | undefined): string {
   const found = given ?? defaultEntryIn(cwd);
   if (found === undefined || !existsSync(join(cwd, found)))
@@ -147,12 +193,18 @@ function entryOf(repository: Repository, cwd: string, given: string | undefined)
 const KIT_NOT_RUN = '`review` does not run the Raft kit, but `lockstep conform` does';
 
 /**
- * Entries for the changed bindings that have no model to run, so that the review does not call them unchanged. They are omitted if `--model`
- * selected a model that ran.
+ * Entries for the changed bindings that have no model to run, so that the review does not call them
+ * unchanged. They are omitted if `--model` selected a model that ran.
  */
-function uncompared({ leftOut, jobs, after }: Plan, model: string | undefined): readonly ModelReview[] {
+function uncompared(
+  { leftOut, jobs, after }: Plan,
+  model: string | undefined,
+): readonly ModelReview[] {
   if (model !== undefined && jobs.length > 0) return [];
   const unread = `the change may affect it, but not in ${model === undefined ? 'a default model' : `the model ${model}`}`;
   const kits = after.bindings.filter(isRaftBinding).map(titleOf);
-  return leftOut.map((title) => ({ ...emptyReview(title, title), unread: kits.includes(title) ? KIT_NOT_RUN : unread }));
+  return leftOut.map((title) => ({
+    ...emptyReview(title, title),
+    unread: kits.includes(title) ? KIT_NOT_RUN : unread,
+  }));
 }

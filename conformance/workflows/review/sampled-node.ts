@@ -68,7 +68,8 @@ export class SampledChanges {
     const bindings = [this.options.old.binding, this.options.now.binding];
     const hasChoice = this.hasChoice();
     const hasRaces = bindings.some((binding) => isLive(binding) && binding.live.hasRaces);
-    const initialOf = ({ initial }: Trails): readonly number[] => initial.map((stop) => stop.state());
+    const initialOf = ({ initial }: Trails): readonly number[] =>
+      initial.map((stop) => stop.state());
     this.compareStarts('code', initialOf(old), initialOf(now));
     for (const { stop, way, before, after } of twinsOf(old, now, { hasChoice, hasRaces })) {
       this.options.goOn();
@@ -78,20 +79,27 @@ export class SampledChanges {
 
   /** Whether the code may take only some steps of its specification. */
   private hasChoice(): boolean {
-    return [this.options.old, this.options.now].some(({ binding }) => binding.relation === 'refines' || isLive(binding));
+    return [this.options.old, this.options.now].some(
+      ({ binding }) => binding.relation === 'refines' || isLive(binding),
+    );
   }
 
-  /** A specification is a function of its variables, so the old one can be asked in the states of the new version. */
+  /**
+   * A specification is a function of its variables, so the old one can be asked in the states of
+   * the new version.
+   */
   inSpecification(trails: Trails): void {
     const { old, now, variables, maxStates, goOn } = this.options;
     const positions = namesOf(old.model).map((name) => namesOf(now.model).indexOf(name));
     if (positions.length > variables.length) {
-      this.leftOut = 'a variable was removed, so the earlier specification has no steps from the tested states';
+      this.leftOut =
+        'a variable was removed, so the earlier specification has no steps from the tested states';
       return;
     }
     const was = this.specification(old);
     const is = this.specification(now);
-    if (Math.max(was.initial.length, is.initial.length) <= maxStates) this.compareStarts('specification', was.initial, is.initial);
+    if (Math.max(was.initial.length, is.initial.length) <= maxStates)
+      this.compareStarts('specification', was.initial, is.initial);
     const seen = new Set<number>();
     for (const { stop, way } of comparedPlaces(trails)) {
       if (seen.has(stop.state())) continue;
@@ -105,10 +113,14 @@ export class SampledChanges {
     }
   }
 
-  /** A test tries only some steps of a state, so it may pass although others are undefined. That is no change if it holds for both versions. */
+  /**
+   * A test tries only some steps of a state, so it may pass although others are undefined. That is
+   * no change if it holds for both versions.
+   */
   private undefinedIn(before: unknown, after: unknown): void {
     const [error, ...others] = [before, after].filter((one) => one instanceof TlaError);
-    if (others.length === 0) this.leftOut ??= `only one version of the specification is defined in a tested state: ${error?.message}`;
+    if (others.length === 0)
+      this.leftOut ??= `only one version of the specification is defined in a tested state: ${error?.message}`;
   }
 
   private specification(version: Bound): {
@@ -118,7 +130,9 @@ export class SampledChanges {
     const { labels, maxStates } = this.options;
     const identity = this.identityIn(version);
     return version.program.run((program) => {
-      const numbers = program.instances.map((instance) => labels.of(oneLine(actionText(version.model.heap, instance))));
+      const numbers = program.instances.map((instance) =>
+        labels.of(oneLine(actionText(version.model.heap, instance))),
+      );
       const steps = (values: readonly number[]): readonly number[] | TlaError => {
         let found: ReturnType<typeof successorsOf> = [];
         try {
@@ -142,13 +156,21 @@ export class SampledChanges {
     // The comparison of the versions tells better which side has changed.
     if (this.all(false).some(({ action }) => action === actionOf(text))) return;
     const identity = this.identityIn(old);
-    const statesOf = (all: readonly (readonly number[])[]): readonly number[] => distinct(all.map((values) => identity({ values })));
+    const statesOf = (all: readonly (readonly number[])[]): readonly number[] =>
+      distinct(all.map((values) => identity({ values })));
     const states = path.map(identity);
     const state = states.at(-1);
-    if (state === undefined) return this.addStarts('code', { before: statesOf(code), after: statesOf(spec) });
-    const way = (): Way => ({ states, labels: path.slice(1).map(({ label }) => labels.of(label ?? 'an internal step of the code')) });
+    if (state === undefined)
+      return this.addStarts('code', { before: statesOf(code), after: statesOf(spec) });
+    const way = (): Way => ({
+      states,
+      labels: path.slice(1).map(({ label }) => labels.of(label ?? 'an internal step of the code')),
+    });
     const from = this.origins.push({ state, way: mayBeUnreachable ? undefined : way }) - 1;
-    this.steps.code.add({ label: labels.of(text), from, before: statesOf(code), after: statesOf(spec) }, false);
+    this.steps.code.add(
+      { label: labels.of(text), from, before: statesOf(code), after: statesOf(spec) },
+      false,
+    );
   }
 
   private compareStarts(side: SideName, before: readonly number[], after: readonly number[]): void {
@@ -158,24 +180,45 @@ export class SampledChanges {
 
   private addStarts(side: SideName, initial: Parameters<typeof shownInitial>[1]): void {
     const example = shownInitial(this.shown, initial);
-    this.starts.push({ side, action: example.step, kind: 'elsewhere', steps: 1, refuted: 0, example, link: undefined });
+    this.starts.push({
+      side,
+      action: example.step,
+      kind: 'elsewhere',
+      steps: 1,
+      refuted: 0,
+      example,
+      link: undefined,
+    });
   }
 
-  private compareSteps(side: SideName, origin: Origin, before: readonly number[], after: readonly number[]): void {
+  private compareSteps(
+    side: SideName,
+    origin: Origin,
+    before: readonly number[],
+    after: readonly number[],
+  ): void {
     const differing = differingSteps(before, after);
     if (differing.length === 0) return;
     const from = this.origins.push(origin) - 1;
     for (const step of differing) this.steps[side].add({ ...step, from }, false);
   }
 
-  /** @param hasOldPassed whether the old code has passed its test too. Code without a choice has then changed like its specification. */
+  /**
+   * @param hasOldPassed whether the old code has passed its test too. Code without a choice has
+   *   then changed like its specification.
+   */
   all(hasOldPassed: boolean): readonly ModelChange[] {
     const { shown, options } = this;
     const isAlike = hasOldPassed && !this.hasChoice();
     const changesIn = (side: SideName): readonly ModelChange[] =>
       this.steps[side].all().map(({ nearest, ...change }) => {
         const { state = 0, way } = this.origins[nearest.from] ?? {};
-        const example = shownExample(shown, options.labels, way?.() ?? { states: [state], labels: [] }, nearest);
+        const example = shownExample(
+          shown,
+          options.labels,
+          way?.() ?? { states: [state], labels: [] },
+          nearest,
+        );
         const where = way === undefined ? { state: stateLines(shown, state) } : {};
         return {
           side: isAlike && side === 'specification' ? 'both' : side,

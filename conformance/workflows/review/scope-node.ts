@@ -1,4 +1,6 @@
-/** Decides which models run. A model is skipped only with evidence that the change cannot affect it. */
+/**
+ * Decides which models run. A model is skipped only with evidence that the change cannot affect it.
+ */
 import { join } from 'node:path';
 import { isRaftBinding } from '../../clusters/index.ts';
 import type { Compiler } from '../../mutation/index-node.ts';
@@ -32,9 +34,18 @@ export class Scope {
   private readonly options: ScopeOptions;
   private readonly changed: readonly string[];
   private readonly isSameCode: boolean;
-  private readonly common: Omit<ModelJob, 'binding' | 'model' | 'method' | 'compares' | 'isExplored' | 'isNew'>;
+  private readonly common: Omit<
+    ModelJob,
+    'binding' | 'model' | 'method' | 'compares' | 'isExplored' | 'isNew'
+  >;
 
-  constructor(repository: Repository, before: Ready, after: Ready, ts: Compiler, options: ScopeOptions) {
+  constructor(
+    repository: Repository,
+    before: Ready,
+    after: Ready,
+    ts: Compiler,
+    options: ScopeOptions,
+  ) {
     const { cwd, range, maxStates, seconds } = options;
     const { root: working } = repository;
     const both = [before, after];
@@ -45,13 +56,20 @@ export class Scope {
     const changed = repository.changed(range);
     this.changed = changed;
     const hasChild = both.some(({ bindings }) => bindings.some(isChild));
-    const isContained = !after.isOwn && !hasChild && both.every((version) => isSelfContained(ts, version));
-    // Lockstep's own protocols are pure functions, so their declarations show everything that they use.
+    const isContained =
+      !after.isOwn && !hasChild && both.every((version) => isSelfContained(ts, version));
+    // Lockstep's own protocols are pure functions, so their declarations show everything that they
+    // use.
     this.isClosed = isContained || after.isOwn;
     this.isSameCode = isContained && isSameCode(ts, before, after, changed);
-    const specifications = new Set(both.flatMap((version) => [...version.checks.keys()].flatMap((name) => filesOf(version, name))));
+    const specifications = new Set(
+      both.flatMap((version) =>
+        [...version.checks.keys()].flatMap((name) => filesOf(version, name)),
+      ),
+    );
     const others = changed.filter((path) => !specifications.has(path));
-    const isUnused = (path: string): boolean => this.isClosed && /\.[cm]?[jt]s$/.test(path) && !both.some(({ texts }) => texts.has(path));
+    const isUnused = (path: string): boolean =>
+      this.isClosed && /\.[cm]?[jt]s$/.test(path) && !both.some(({ texts }) => texts.has(path));
     this.besides = others.filter((path) => path.endsWith('.tla') || isUnused(path));
     const since = (base: string | undefined): readonly string[] =>
       base === undefined ? [] : repository.changed({ base, head: undefined });
@@ -59,8 +77,12 @@ export class Scope {
     const now = since(range.head);
     const dependencies = isContained
       ? []
-      : [...changedDependencies(before.snapshot, working, old), ...changedDependencies(after.snapshot, working, now)];
-    const isCheckedOut = range.head === undefined || repository.git('diff', '--name-only', range.head, '--') === '';
+      : [
+          ...changedDependencies(before.snapshot, working, old),
+          ...changedDependencies(after.snapshot, working, now),
+        ];
+    const isCheckedOut =
+      range.head === undefined || repository.git('diff', '--name-only', range.head, '--') === '';
     const watched = {
       working,
       snapshots: both.map(({ snapshot }) => snapshot.root),
@@ -83,7 +105,10 @@ export class Scope {
     };
   }
 
-  /** Divides the affected models of a binding into jobs, and the names of the models that are not selected. */
+  /**
+   * Divides the affected models of a binding into jobs, and the names of the models that are not
+   * selected.
+   */
   modelsFor(
     binding: AnyBinding,
     isDeclarationChanged: boolean,
@@ -91,16 +116,22 @@ export class Scope {
     const { after, common, options } = this;
     const title = titleOf(binding);
     const catalogue = { bindings: [binding], root: after.loaded.home };
-    const mayDiffer = after.isOwn ? isDeclarationChanged || common.doubt !== undefined : !this.isSameCode;
-    // A child process has no old version to run. Without an edit, it only has to match the specification.
+    const mayDiffer = after.isOwn
+      ? isDeclarationChanged || common.doubt !== undefined
+      : !this.isSameCode;
+    // A child process has no old version to run. Without an edit, it only has to match the
+    // specification.
     const code = isChild(binding) ? common.watched?.isEdited !== false : mayDiffer;
     const affected = allModelsOf([binding])
       .map((one) => ({ ...one, compares: { code, ...this.specificationOf(one.name) } }))
       .filter(({ compares }) => mayDiffer || compares.spec || compares.checks);
     const isChosen = ({ name, model, wide }: Selected): boolean =>
       !isRaftBinding(binding) &&
-      (options.model === undefined ? isDefault(model) || wide !== undefined : [name, model.name].includes(options.model));
-    // Each of Lockstep's specifications is compared only once, preferably by a binding that matches it step for step.
+      (options.model === undefined
+        ? isDefault(model) || wide !== undefined
+        : [name, model.name].includes(options.model));
+    // Each of Lockstep's specifications is compared only once, preferably by a binding that matches
+    // it step for step.
     const isCovered =
       after.isOwn &&
       binding.relation === 'refines' &&
@@ -124,33 +155,55 @@ export class Scope {
     };
   }
 
-  /** A new binding is compared only with its specification. That must not hide an edit of a model or a binding that existed before. */
-  private withoutOldVersion(model: string): Pick<ModelJob, 'before' | 'compares' | 'watched' | 'doubt'> {
+  /**
+   * A new binding is compared only with its specification. That must not hide an edit of a model or
+   * a binding that existed before.
+   */
+  private withoutOldVersion(
+    model: string,
+  ): Pick<ModelJob, 'before' | 'compares' | 'watched' | 'doubt'> {
     const { before, after, changed } = this;
     const bindingFiles = ({ snapshot: { root } }: Ready): readonly string[] => {
       const present = changed.filter((path) => isFile(root, path));
       const found = bindingsAmong(root, present).bindings.map(({ file }) => file);
-      return present.filter((path) => found.includes(path) || /binding[^/]*\.([cm]?[jt]s|json)$/i.test(path));
+      return present.filter(
+        (path) => found.includes(path) || /binding[^/]*\.([cm]?[jt]s|json)$/i.test(path),
+      );
     };
     const kept = bindingFiles(after);
     const removed = bindingFiles(before).filter((path) => !kept.includes(path));
-    const edited = filesOf(after, model).filter((path) => changed.includes(path) && before.snapshot.files.has(path));
+    const edited = filesOf(after, model).filter(
+      (path) => changed.includes(path) && before.snapshot.files.has(path),
+    );
     const [doubt] = [
-      ...removed.map((path) => `the binding is new, and was not compared with the removed binding in ${path}`),
-      ...edited.map((path) => `the binding is new, so ${path} was not compared with its earlier version`),
+      ...removed.map(
+        (path) => `the binding is new, and was not compared with the removed binding in ${path}`,
+      ),
+      ...edited.map(
+        (path) => `the binding is new, so ${path} was not compared with its earlier version`,
+      ),
     ];
-    return { before: after.loaded, compares: { code: false, spec: false, checks: true }, watched: undefined, doubt };
+    return {
+      before: after.loaded,
+      compares: { code: false, spec: false, checks: true },
+      watched: undefined,
+      doubt,
+    };
   }
 
   private specificationOf(name: string): Omit<ModelJob['compares'], 'code'> {
     const { before, after } = this;
     const isKnown = [before, after].every(
       (version) =>
-        version.checks.get(name)?.readsData === false && filesOf(version, name).every((path) => version.snapshot.files.has(path)),
+        version.checks.get(name)?.readsData === false &&
+        filesOf(version, name).every((path) => version.snapshot.files.has(path)),
     );
     const checks = !isKnown || this.checks.some(({ models }) => models.includes(name));
     // An operator that replaces a constant is among the checks, and it can change the steps too.
-    return { spec: checks || before.checks.get(name)?.steps !== after.checks.get(name)?.steps, checks };
+    return {
+      spec: checks || before.checks.get(name)?.steps !== after.checks.get(name)?.steps,
+      checks,
+    };
   }
 }
 
@@ -159,7 +212,9 @@ function methodOf({ model, wide }: Selected): Method {
   return model.walks === undefined ? 'search' : 'walks';
 }
 
-/** The modules and the configuration of a model, relative to the root if they are in the snapshot. */
+/**
+ * The modules and the configuration of a model, relative to the root if they are in the snapshot.
+ */
 function filesOf({ checks, snapshot }: Ready, model: string): readonly string[] {
   return (checks.get(model)?.files ?? []).map((file) => pathIn(snapshot.root, file) ?? file);
 }

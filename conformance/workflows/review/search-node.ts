@@ -22,8 +22,21 @@ import {
 } from '../../runner/index.ts';
 import { isChild, isLive, startedBinding } from '../../runner/index-node.ts';
 import { oneLine } from '../../support/index.ts';
-import { type Bindings, type Bound, blameOldVersion, boundAlike, namesOf, newModel } from './bounds-node.ts';
-import { differenceOf, type ShownExample, shownExample, shownInitial, wayTo } from './examples-node.ts';
+import {
+  type Bindings,
+  type Bound,
+  blameOldVersion,
+  boundAlike,
+  namesOf,
+  newModel,
+} from './bounds-node.ts';
+import {
+  differenceOf,
+  type ShownExample,
+  shownExample,
+  shownInitial,
+  wayTo,
+} from './examples-node.ts';
 import {
   actionOf,
   type Change,
@@ -51,23 +64,41 @@ import {
 } from './job.ts';
 import { reviewLink, type Target } from './links-node.ts';
 
-/** Compares two versions in one model by a search. @throws TlaError if the new version cannot be loaded @throws OldVersionError */
-export async function searchModel(job: ModelJob, { before, after }: Bindings, onProgress: OnProgress): Promise<Partial<ModelReview>> {
+/**
+ * Compares two versions in one model by a search.
+ * @throws TlaError if the new version cannot be loaded
+ * @throws OldVersionError
+ */
+export async function searchModel(
+  job: ModelJob,
+  { before, after }: Bindings,
+  onProgress: OnProgress,
+): Promise<Partial<ModelReview>> {
   const both = await boundAlike(job, before, after);
   const found = await new Versions(job, ...both, onProgress).compare();
   const isChecked = job.compares.checks || found.changes.some(({ side }) => side !== 'code');
   const maxStates = Math.max(MIN_STATE_LIMIT, MAX_GROWTH * found.states);
-  const { unchecked, ...checked } = isChecked ? await checkProperties(job, after, maxStates, onProgress) : {};
+  const { unchecked, ...checked } = isChecked
+    ? await checkProperties(job, after, maxStates, onProgress)
+    : {};
   return { ...found, ...checked, leftOut: found.leftOut ?? unchecked };
 }
 
-/** Finds the first invariant or action property that the specification violates. Liveness is left to `lockstep check`. */
+/**
+ * Finds the first invariant or action property that the specification violates. Liveness is left to
+ * `lockstep check`.
+ */
 async function checkProperties(
   job: ModelJob,
   binding: AnyBinding,
   maxStates: number,
   onProgress: OnProgress,
-): Promise<{ readonly violated?: Violated; readonly unchecked?: string } & Pick<ModelReview, 'notChecked' | 'warnings'>> {
+): Promise<
+  { readonly violated?: Violated; readonly unchecked?: string } & Pick<
+    ModelReview,
+    'notChecked' | 'warnings'
+  >
+> {
   const model = await newModel(job, binding);
   const { heap } = model;
   const { verdict, property, trace } = checkModel(
@@ -77,18 +108,34 @@ async function checkProperties(
   if (verdict === 'ok')
     return {
       warnings: model.warnings,
-      notChecked: uncheckedProperties({ ...withoutProperties(model), assumes: [], liveness: model.liveness }).notChecked,
+      notChecked: uncheckedProperties({
+        ...withoutProperties(model),
+        assumes: [],
+        liveness: model.liveness,
+      }).notChecked,
     };
-  if (verdict !== 'safety') return { unchecked: `the check of the properties ended with the verdict "${verdict}"; run lockstep check` };
-  const path = (trace?.states ?? []).flatMap(({ action }) => (action === undefined ? [] : oneLine(actionText(heap, action))));
+  if (verdict !== 'safety')
+    return {
+      unchecked: `the check of the properties ended with the verdict "${verdict}"; run lockstep check`,
+    };
+  const path = (trace?.states ?? []).flatMap(({ action }) =>
+    action === undefined ? [] : oneLine(actionText(heap, action)),
+  );
   const way = (trace?.states ?? []).map(({ values }) => values);
   const program = KeptProgram.ofValues(withoutProperties(model));
   return {
-    violated: { property: property ?? '', path, link: reviewLink(job, { binding, program, find: (machine) => endOf(machine, way) }) },
+    violated: {
+      property: property ?? '',
+      path,
+      link: reviewLink(job, { binding, program, find: (machine) => endOf(machine, way) }),
+    },
   };
 }
 
-/** The new version is explored up to `MAX_GROWTH` the states of the old one, but at least up to `MIN_STATE_LIMIT` states. */
+/**
+ * The new version is explored up to `MAX_GROWTH` the states of the old one, but at least up to
+ * `MIN_STATE_LIMIT` states.
+ */
 const MIN_STATE_LIMIT = 10_000;
 const MAX_GROWTH = 5;
 
@@ -104,7 +151,10 @@ class Versions {
   private readonly before: Bound;
   private readonly after: Bound;
   private readonly onProgress: OnProgress;
-  /** The limit on states. It shrinks once the old version is explored, because the new version may have infinitely many states. */
+  /**
+   * The limit on states. It shrinks once the old version is explored, because the new version may
+   * have infinitely many states.
+   */
   private limit: number;
   /** The variables that both versions have. */
   private readonly variables: readonly string[];
@@ -121,41 +171,62 @@ class Versions {
   async compare(): Promise<Partial<ModelReview> & Pick<ModelReview, 'states' | 'changes'>> {
     const { job, after } = this;
     if (isChild(after.binding) && job.checkedOut === undefined) return this.withoutCode();
-    const startsApart = await this.withSides(after, async (sides) => 'divergence' in initialPairs(sides));
+    const startsApart = await this.withSides(
+      after,
+      async (sides) => 'divergence' in initialPairs(sides),
+    );
     const { own, pairs } = await this.explored(startsApart);
     const changes = pairs.flatMap((pair) => this.changesIn(pair, startsApart));
     const found = (own?.refuted.size ?? 0) + Number(startsApart);
     // The test of a live system's key may find a difference that the search has missed.
-    const isNeeded = (found > 0 || isLive(after.binding)) && !changes.some((change) => change.refuted > 0);
+    const isNeeded =
+      (found > 0 || isLive(after.binding)) && !changes.some((change) => change.refuted > 0);
     const checked = isNeeded ? await this.conform() : undefined;
     const divergence = checked?.divergence;
     const isCut = isNeeded && (checked === undefined || checked.verdict === 'incomplete');
     const graphs = [...(own === undefined ? [] : [own]), ...pairs.flatMap(([, ...both]) => both)];
-    const isChildChanged = job.compares.code && [this.before, after].some(({ binding }) => isChild(binding));
+    const isChildChanged =
+      job.compares.code && [this.before, after].some(({ binding }) => isChild(binding));
     return {
       ...(own && { transitions: own.transitions, depth: own.depth, taken: this.taken(own) }),
       states: own?.count ?? 0,
-      complete: own !== undefined && !isChildChanged && !isCut && graphs.every((graph) => graph.complete),
+      complete:
+        own !== undefined && !isChildChanged && !isCut && graphs.every((graph) => graph.complete),
       changes,
-      digests: { before: this.digest(pairs.find(([side]) => side !== 'specification')?.[1]), after: this.digest(own) },
+      digests: {
+        before: this.digest(pairs.find(([side]) => side !== 'specification')?.[1]),
+        after: this.digest(own),
+      },
       refuted: Math.max(found, Number(divergence !== undefined)),
-      difference: divergence && { ...divergenceDocument(after.model, divergence, undefined), link: this.divergenceLink(divergence) },
+      difference: divergence && {
+        ...divergenceDocument(after.model, divergence, undefined),
+        link: this.divergenceLink(divergence),
+      },
       leftOut:
         (isCut ? checked?.message : checked?.live?.pending) ??
         graphs.find((graph) => graph.stopped !== undefined)?.stopped ??
         (isChildChanged ? ONLY_NEW : this.unreported()),
-      unproved: checked?.live?.unproved ?? (graphs.some(({ sameness }) => sameness.formMatters) ? ORDER_MATTERS : undefined),
+      unproved:
+        checked?.live?.unproved ??
+        (graphs.some(({ sameness }) => sameness.formMatters) ? ORDER_MATTERS : undefined),
       hasAllOrders: graphs.every(({ sameness }) => sameness.hasAllForms),
     };
   }
 
-  /** The specification supplies any variable that `read` leaves out, so the steps stay the same when the binding drops a variable. */
+  /**
+   * The specification supplies any variable that `read` leaves out, so the steps stay the same when
+   * the binding drops a variable.
+   */
   private unreported(): string | undefined {
     const old = this.before.reported;
     const now = this.after.reported;
-    const dropped = this.variables.filter((name) => old?.has(name) !== false && now?.has(name) === false);
+    const dropped = this.variables.filter(
+      (name) => old?.has(name) !== false && now?.has(name) === false,
+    );
     const isKnown = old !== undefined || !isLive(this.before.binding);
-    return isKnown && dropped.length > 0 ? `the binding no longer reads ${dropped.join(', ')} from the code` : undefined;
+    return isKnown && dropped.length > 0
+      ? `the binding no longer reads ${dropped.join(', ')} from the code`
+      : undefined;
   }
 
   /** Compares only the specifications. */
@@ -165,7 +236,11 @@ class Versions {
     const old = await this.specification(this.before).catch(blameOldVersion);
     this.limitBy(old);
     const now = await this.specification(this.after);
-    return { states: now.count, changes: this.changesIn(['specification', old, now], false), unread };
+    return {
+      states: now.count,
+      changes: this.changesIn(['specification', old, now], false),
+      unread,
+    };
   }
 
   private changesIn(pair: GraphPair, startsApart: boolean): readonly ModelChange[] {
@@ -180,20 +255,34 @@ class Versions {
     if (initial === undefined) return steps;
     const example = shownInitial(shown, initial);
     const refuted = Number(startsApart && side === 'code');
-    return [{ side, action: example.step, kind: 'elsewhere', steps: 1, refuted, example, link: undefined }, ...steps];
+    return [
+      {
+        side,
+        action: example.step,
+        kind: 'elsewhere',
+        steps: 1,
+        refuted,
+        example,
+        link: undefined,
+      },
+      ...steps,
+    ];
   }
 
   /**
-   * Explores the graphs, and pairs them for comparison. The old version comes first, because its size limits the new one. `own` is undefined if a
-   * live system starts in a wrong state.
+   * Explores the graphs, and pairs them for comparison. The old version comes first, because its
+   * size limits the new one. `own` is undefined if a live system starts in a wrong state.
    */
-  private async explored(startsApart: boolean): Promise<{ readonly own: Graph | undefined; readonly pairs: readonly GraphPair[] }> {
+  private async explored(
+    startsApart: boolean,
+  ): Promise<{ readonly own: Graph | undefined; readonly pairs: readonly GraphPair[] }> {
     const { before, after } = this;
     const { spec } = this.job.compares;
     const bindings = [before.binding, after.binding];
     const isStuck = startsApart && isLive(after.binding);
     const code = this.job.compares.code && !isStuck && !bindings.some(isChild);
-    // A live system may leave out choices of its specification, so it does not show all changes of the specification.
+    // A live system may leave out choices of its specification, so it does not show all changes of
+    // the specification.
     const isSame = bindings.every((binding) => binding.relation !== 'refines' && !isLive(binding));
     const old = code ? await this.code(before, spec && isSame).catch(blameOldVersion) : undefined;
     const oldSpec = (): Promise<Graph> => this.specification(before).catch(blameOldVersion);
@@ -203,29 +292,40 @@ class Versions {
     const pairs: GraphPair[] = [];
     if (old !== undefined && own !== undefined) {
       // If code and specification agree in both versions, one comparison covers both sides.
-      if (spec && isSame && old.refuted.size === 0 && own.refuted.size === 0 && !startsApart) return { own, pairs: [['both', old, own]] };
+      if (spec && isSame && old.refuted.size === 0 && own.refuted.size === 0 && !startsApart)
+        return { own, pairs: [['both', old, own]] };
       pairs.push(['code', old, own]);
     }
-    if (spec) pairs.push(['specification', said ?? (await oldSpec()), await this.specification(after)]);
+    if (spec)
+      pairs.push(['specification', said ?? (await oldSpec()), await this.specification(after)]);
     return { own, pairs };
   }
 
   private limitBy(...old: readonly (Graph | undefined)[]): void {
-    this.limit = Math.min(this.limit, Math.max(MIN_STATE_LIMIT, ...old.map((graph) => MAX_GROWTH * (graph?.count ?? 0))));
+    this.limit = Math.min(
+      this.limit,
+      Math.max(MIN_STATE_LIMIT, ...old.map((graph) => MAX_GROWTH * (graph?.count ?? 0))),
+    );
   }
 
   private taken({ steps }: Graph): readonly string[] {
-    const labels = new Set(steps.flatMap((some) => some?.map((step) => partsOfStep(step).label) ?? []));
+    const labels = new Set(
+      steps.flatMap((some) => some?.map((step) => partsOfStep(step).label) ?? []),
+    );
     return [...new Set([...labels].map((label) => actionOf(this.labels.texts[label] ?? '')))];
   }
 
-  /** Uses the numbers of the states, because the ids of values and labels differ between threads. */
+  /**
+   * Uses the numbers of the states, because the ids of values and labels differ between threads.
+   */
   private digest(graph: Graph | undefined): string | undefined {
     if (graph === undefined || this.job.watched === undefined) return undefined;
     const numbers = new Map(graph.states.map((state, n) => [state, n]));
     const hash = createHash('sha256');
     for (const steps of graph.steps) {
-      const texts = steps?.map(partsOfStep).map(({ label, to }) => `${this.labels.texts[label]} ${numbers.get(to)}`);
+      const texts = steps
+        ?.map(partsOfStep)
+        .map(({ label, to }) => `${this.labels.texts[label]} ${numbers.get(to)}`);
       hash.update(`${texts?.sort()}\n`);
     }
     return hash.digest('hex');
@@ -236,20 +336,34 @@ class Versions {
     const isCompared = isHeld || isLive(binding);
     const hasRaces = isLive(binding) && binding.live.hasRaces;
     return this.withSides(version, (sides) =>
-      explore(model.heap, new CodeSide(sides, this.labels, isCompared, hasRaces), this.options(model)),
+      explore(
+        model.heap,
+        new CodeSide(sides, this.labels, isCompared, hasRaces),
+        this.options(model),
+      ),
     );
   }
 
   /** Sets up both sides of a version. A live system is started, and closed afterwards. */
-  private withSides<T>(version: Bound, use: <S, A extends Tagged>(sides: Sides<S, A>) => Promise<T>): Promise<T> {
+  private withSides<T>(
+    version: Bound,
+    use: <S, A extends Tagged>(sides: Sides<S, A>) => Promise<T>,
+  ): Promise<T> {
     const { binding } = version;
     return version.program.run(async (program) => {
       if (!isLive(binding)) return binding.open((typed) => use(new Sides(program, typed)));
-      const live = new LiveModel(program, binding.live, { root: rootOf(this.job), detectsGrowth: true });
+      const live = new LiveModel(program, binding.live, {
+        root: rootOf(this.job),
+        detectsGrowth: true,
+      });
       try {
         await finished(live.prepare([]));
         const result = await use(new Sides(program, startedBinding(binding, live)));
-        version.reported = new Set(live.globals.flatMap(({ locals }) => locals.flatMap(({ seen }) => Object.keys(seen.variables))));
+        version.reported = new Set(
+          live.globals.flatMap(({ locals }) =>
+            locals.flatMap(({ seen }) => Object.keys(seen.variables)),
+          ),
+        );
         return result;
       } finally {
         live.close();
@@ -258,39 +372,63 @@ class Versions {
   }
 
   private specification({ model, program: kept }: Bound): Promise<Graph> {
-    return kept.run((program) => explore(model.heap, new SpecSide(program, this.labels), this.options(model)));
+    return kept.run((program) =>
+      explore(model.heap, new SpecSide(program, this.labels), this.options(model)),
+    );
   }
 
   /** A link to the state before a changed step. */
-  private changeLink([side, before, after]: GraphPair, { kind, nearest }: Change, example: ShownExample): StateLink | undefined {
+  private changeLink(
+    [side, before, after]: GraphPair,
+    { kind, nearest }: Change,
+    example: ShownExample,
+  ): StateLink | undefined {
     const target = (version: Bound, graph: Graph, to: number): Target => {
       const identity = identityOf(version.model.heap, this.options(version.model).variables);
       return { ...version, find: (machine) => wayTo(machine, graph, to, identity) };
     };
     const { from, label } = nearest;
     const old = target(this.before, before, before.states.indexOf(after.states[from] ?? -1));
-    const difference = differenceOf(side, kind, after.refuted.get(from)?.has(label) === true, example);
+    const difference = differenceOf(
+      side,
+      kind,
+      after.refuted.get(from)?.has(label) === true,
+      example,
+    );
     return reviewLink(this.job, target(this.after, after, from), old, difference);
   }
 
   /** A link to the state in which the new code and the new specification differ. */
   private divergenceLink(divergence: Divergence): StateLink | undefined {
     const way = divergence.path.map(({ values }) => values);
-    const target = (version: Bound): Target => ({ ...version, find: (machine) => endOf(machine, way) });
+    const target = (version: Bound): Target => ({
+      ...version,
+      find: (machine) => endOf(machine, way),
+    });
     const difference = stepDifference(reportModel(this.after.model), divergence);
     return difference && reviewLink(this.job, target(this.after), target(this.before), difference);
   }
 
   private options(model: Model): ExploreOptions {
     const names = namesOf(model);
-    return { variables: this.variables.map((name) => names.indexOf(name)), maxStates: this.limit, onProgress: this.onProgress };
+    return {
+      variables: this.variables.map((name) => names.indexOf(name)),
+      maxStates: this.limit,
+      onProgress: this.onProgress,
+    };
   }
 
-  /** Compares the new code with the new specification, as `conform` does. Returns undefined if the time runs out. */
+  /**
+   * Compares the new code with the new specification, as `conform` does. Returns undefined if the
+   * time runs out.
+   */
   private async conform(): Promise<LockstepResult | undefined> {
     const { binding, program: kept } = this.after;
     const maxStates = 2 * this.limit;
-    if (!isLive(binding)) return kept.run((program) => binding.open((typed) => lockstep(program, typed, { maxStates })));
+    if (!isLive(binding))
+      return kept.run((program) =>
+        binding.open((typed) => lockstep(program, typed, { maxStates })),
+      );
     const onProgress = ({ states }: LockstepProgress): void => {
       if (!this.onProgress(states)) throw new TimeUp();
     };

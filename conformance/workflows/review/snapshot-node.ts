@@ -1,4 +1,7 @@
-/** Copies a whole version of a repository, so that its code finds modules and data files in the usual way. */
+/**
+ * Copies a whole version of a repository, so that its code finds modules and data files in the
+ * usual way.
+ */
 
 import {
   copyFileSync,
@@ -16,13 +19,22 @@ import {
 import { basename, dirname, join, posix } from 'node:path';
 import { orUndefined } from '../../checker/index.ts';
 import { readTsconfig } from '../../runner/index-node.ts';
-import { isFolder, isRegularFile, moduleAddress, packageOf, pathIn } from '../../support/index-node.ts';
+import {
+  isFolder,
+  isRegularFile,
+  moduleAddress,
+  packageOf,
+  pathIn,
+} from '../../support/index-node.ts';
 import { Repository, type Selection } from './repository-node.ts';
 
 export const ENGINE_PACKAGE = 'lockstep-consensus';
 export const BINDING_API: RegExp = /^lockstep-consensus\/(live|conformance)$/;
 
-/** One version on disk. Git stores neither installed packages nor ignored files, so these are links to the working tree. */
+/**
+ * One version on disk. Git stores neither installed packages nor ignored files, so these are links
+ * to the working tree.
+ */
 export class Snapshot {
   /** The copy of the repository's root. */
   readonly root: string;
@@ -41,7 +53,12 @@ export class Snapshot {
    * @param folder a new folder, whose path contains no symbolic link
    * @param only selects the files, if it is known that the code needs no others
    */
-  constructor(repository: Repository, commit: string | undefined, folder: string, only?: Selection) {
+  constructor(
+    repository: Repository,
+    commit: string | undefined,
+    folder: string,
+    only?: Selection,
+  ) {
     this.working = repository.root;
     this.repository = repository;
     this.commit = commit;
@@ -51,13 +68,15 @@ export class Snapshot {
     writeEngine(join(folder, 'node_modules', ENGINE_PACKAGE));
     for (let below = this.working; below !== dirname(below); below = dirname(below))
       this.linkPackages(join(dirname(below), 'node_modules'), join(folder, 'node_modules'));
-    const above = existsSync(join(this.root, 'tsconfig.json')) ? undefined : readTsconfig(dirname(this.working));
+    const above = existsSync(join(this.root, 'tsconfig.json'))
+      ? undefined
+      : readTsconfig(dirname(this.working));
     writeText(join(folder, 'tsconfig.json'), JSON.stringify({ extends: above?.path }));
   }
 
   /**
-   * Returns the path of a module in this version, or undefined if it is elsewhere. An ignored module is copied in first, because it would
-   * otherwise import the working tree's modules.
+   * Returns the path of a module in this version, or undefined if it is elsewhere. An ignored
+   * module is copied in first, because it would otherwise import the working tree's modules.
    */
   adopt(file: string): string | undefined {
     const own = pathIn(this.root, file);
@@ -74,19 +93,33 @@ export class Snapshot {
 
   /** Adds files that the constructor has left out. */
   add(isWanted: Selection): void {
-    for (const [path] of writeVersion(this.repository, this.commit, this.root, (one) => isWanted(one) && !this.files.has(one)))
+    for (const [path] of writeVersion(
+      this.repository,
+      this.commit,
+      this.root,
+      (one) => isWanted(one) && !this.files.has(one),
+    ))
       this.files.add(path);
   }
 
-  private write(repository: Repository, commit: string | undefined, prefix: string, only?: Selection): void {
+  private write(
+    repository: Repository,
+    commit: string | undefined,
+    prefix: string,
+    only?: Selection,
+  ): void {
     const to = join(this.root, prefix);
     mkdirSync(to, { recursive: true });
     for (const [path, pinned] of writeVersion(repository, commit, to, only)) {
       const from = join(repository.root, path);
       const name = posix.join(prefix, path);
       this.files.add(name);
-      const isSubmodule = (commit === undefined || pinned !== undefined) && existsSync(join(from, '.git')) && lstatSync(from).isDirectory();
-      // A submodule whose commit was never fetched stays empty, which matters only if the code uses it.
+      const isSubmodule =
+        (commit === undefined || pinned !== undefined) &&
+        existsSync(join(from, '.git')) &&
+        lstatSync(from).isDirectory();
+      // A submodule whose commit was never fetched stays empty, which matters only if the code uses
+      // it.
       if (isSubmodule) orUndefined(() => this.write(new Repository(from), pinned, name));
     }
     const ignored = repository.ignored();
@@ -100,16 +133,28 @@ export class Snapshot {
     }
   }
 
-  /** False for a path that leads through a symbolic link, because writing there could alter the user's files. */
+  /**
+   * False for a path that leads through a symbolic link, because writing there could alter the
+   * user's files.
+   */
   private isWritable(path: string): boolean {
-    return path === this.root || (this.isWritable(dirname(path)) && (lstatSync(path, { throwIfNoEntry: false })?.isDirectory() ?? true));
+    return (
+      path === this.root ||
+      (this.isWritable(dirname(path)) &&
+        (lstatSync(path, { throwIfNoEntry: false })?.isDirectory() ?? true))
+    );
   }
 
   /** Links each installed package. The link of a workspace package points into this version. */
   private linkPackages(from: string, to: string): void {
-    const namesIn = (scope: string): readonly string[] => (isFolder(from, scope) ? readdirSync(join(from, scope)) : []);
-    const names = namesIn('.').flatMap((name) => (name.startsWith('@') ? namesIn(name).map((one) => `${name}/${one}`) : [name]));
-    for (const name of names.filter((one) => one !== ENGINE_PACKAGE && existsSync(join(from, one)))) {
+    const namesIn = (scope: string): readonly string[] =>
+      isFolder(from, scope) ? readdirSync(join(from, scope)) : [];
+    const names = namesIn('.').flatMap((name) =>
+      name.startsWith('@') ? namesIn(name).map((one) => `${name}/${one}`) : [name],
+    );
+    for (const name of names.filter(
+      (one) => one !== ENGINE_PACKAGE && existsSync(join(from, one)),
+    )) {
       const real = realpathSync(join(from, name));
       const path = pathIn(this.working, real);
       const isWorkspace = path !== undefined && !isInPackage(path);
@@ -125,12 +170,20 @@ function writeVersion(
   to: string,
   only?: Selection,
 ): ReadonlyMap<string, string | undefined> {
-  return commit === undefined ? copyFiles(repository, to, only) : repository.checkOut(commit, to, only);
+  return commit === undefined
+    ? copyFiles(repository, to, only)
+    : repository.checkOut(commit, to, only);
 }
 
 /** Like `Repository.checkOut`, for the working tree. */
-function copyFiles(repository: Repository, to: string, only?: Selection): ReadonlyMap<string, undefined> {
-  const found = repository.files().filter((path) => only?.(path) !== false && existsSync(join(repository.root, path)));
+function copyFiles(
+  repository: Repository,
+  to: string,
+  only?: Selection,
+): ReadonlyMap<string, undefined> {
+  const found = repository
+    .files()
+    .filter((path) => only?.(path) !== false && existsSync(join(repository.root, path)));
   for (const path of found) {
     const from = join(repository.root, path);
     const copy = join(to, path);
@@ -170,7 +223,10 @@ function writeEngine(folder: string): void {
     text: reexportOf(new URL(`../../../${source}`, import.meta.url)),
   }));
   const exports = Object.fromEntries(parts.map(({ path, file }) => [path, file]));
-  writeText(join(folder, 'package.json'), JSON.stringify({ name: ENGINE_PACKAGE, type: 'module', exports }));
+  writeText(
+    join(folder, 'package.json'),
+    JSON.stringify({ name: ENGINE_PACKAGE, type: 'module', exports }),
+  );
   for (const { file, text } of parts) writeText(join(folder, file), text);
 }
 

@@ -1,6 +1,7 @@
 /**
- * Reviews a model that is too large for a search: one with random walks, or a wide model. The new version first takes the test that `conform`
- * gives it. If it passes, it is compared with the old version in the states of that test.
+ * Reviews a model that is too large for a search: one with random walks, or a wide model. The new
+ * version first takes the test that `conform` gives it. If it passes, it is compared with the old
+ * version in the states of that test.
  */
 import { createHash } from 'node:crypto';
 import type { Tagged } from '../../../src/core/index.ts';
@@ -26,9 +27,25 @@ import {
 import { checkLive, isChild, isLive, type Selected, testWide } from '../../runner/index-node.ts';
 import { messageOf } from '../../support/index.ts';
 import { Inspection } from '../conform/inspection.ts';
-import { type Bound, boundAlike, boundTo, namesOf, newModel, OldVersionError, selectedIn } from './bounds-node.ts';
+import {
+  type Bound,
+  boundAlike,
+  boundTo,
+  namesOf,
+  newModel,
+  OldVersionError,
+  selectedIn,
+} from './bounds-node.ts';
 import { identityOf, Labels } from './graph.ts';
-import { type ModelJob, type ModelReview, NOT_CHECKED_OUT, ONLY_NEW, type OnProgress, rootOf, TimeUp } from './job.ts';
+import {
+  type ModelJob,
+  type ModelReview,
+  NOT_CHECKED_OUT,
+  ONLY_NEW,
+  type OnProgress,
+  rootOf,
+  TimeUp,
+} from './job.ts';
 import { reviewLink } from './links-node.ts';
 import { SampledChanges } from './sampled-node.ts';
 import { type Identity, Recorder, type Trails } from './trails.ts';
@@ -40,7 +57,12 @@ export interface Listener {
 }
 
 /** @throws TlaError if the new version cannot be loaded */
-export async function testModel(job: ModelJob, before: AnyBinding, after: AnyBinding, listener: Listener): Promise<Partial<ModelReview>> {
+export async function testModel(
+  job: ModelJob,
+  before: AnyBinding,
+  after: AnyBinding,
+  listener: Listener,
+): Promise<Partial<ModelReview>> {
   if (isChild(after) && job.checkedOut === undefined) return { unread: NOT_CHECKED_OUT };
   const test = new ModelTest(job, selectedIn(after, job), listener);
   let found: Partial<ModelReview> = {};
@@ -53,8 +75,10 @@ export async function testModel(job: ModelJob, before: AnyBinding, after: AnyBin
     const { leftOut = found.leftOut, ...compared } = await test.compare(before, own);
     return { ...found, ...compared, leftOut, complete: true };
   } catch (error) {
-    if (error instanceof TimeUp) return { states: test.states, ...found, leftOut: 'the time limit was reached' };
-    if (error instanceof OldVersionError) return { ...found, leftOut: `the earlier version does not run: ${error.message}` };
+    if (error instanceof TimeUp)
+      return { states: test.states, ...found, leftOut: 'the time limit was reached' };
+    if (error instanceof OldVersionError)
+      return { ...found, leftOut: `the earlier version does not run: ${error.message}` };
     throw error;
   }
 }
@@ -70,8 +94,10 @@ interface Tested {
 function findingsOf(job: ModelJob, version: Bound, result: LockstepResult): Partial<ModelReview> {
   const { states, transitions, depth, divergence, violation, message, live, properties } = result;
   const counts = { states, transitions, depth };
-  if (divergence !== undefined) return { ...counts, ...refutation(job, version, divergence), complete: true };
-  if (violation === undefined) return { ...counts, leftOut: message ?? live?.pending, notChecked: properties?.notChecked };
+  if (divergence !== undefined)
+    return { ...counts, ...refutation(job, version, divergence), complete: true };
+  if (violation === undefined)
+    return { ...counts, leftOut: message ?? live?.pending, notChecked: properties?.notChecked };
   const path = violation.path.slice(1).flatMap(({ label }) => label ?? []);
   return { ...counts, violated: { property: violation.name, path, link: undefined } };
 }
@@ -81,11 +107,17 @@ function refutation(job: ModelJob, version: Bound, divergence: Divergence): Part
   const way = divergence.path.map(({ values }) => values);
   // A link can only name a model that has a configuration of its own.
   const difference = job.method === 'wide' ? undefined : stepDifference(shown, divergence);
-  const link = difference && reviewLink(job, { ...version, find: (machine) => endOf(machine, way) }, undefined, difference);
+  const link =
+    difference &&
+    reviewLink(job, { ...version, find: (machine) => endOf(machine, way) }, undefined, difference);
   return {
     refuted: 1,
     difference: { ...divergenceDocument(version.model, divergence, undefined), link },
-    details: divergenceText(shown, divergence, { code: undefined, notes: [], shortest: false }).trimEnd(),
+    details: divergenceText(shown, divergence, {
+      code: undefined,
+      notes: [],
+      shortest: false,
+    }).trimEnd(),
   };
 }
 
@@ -119,7 +151,10 @@ class ModelTest {
     this.listener.onDifference();
   };
 
-  /** Tests a version against its own specification, with the settings of the new model. @param isReviewed true for the new version in its own bounds */
+  /**
+   * Tests a version against its own specification, with the settings of the new model.
+   * @param isReviewed true for the new version in its own bounds
+   */
   run(version: Bound, isReviewed: boolean): Promise<Tested> {
     const { checks, spec } = this.job.compares;
     const { binding } = version;
@@ -132,7 +167,12 @@ class ModelTest {
       readonly onPair: OnPair<S, A>;
     } => {
       const recorder = new Recorder<S, A>(this.labels, isLive(binding) && binding.live.hasRaces);
-      const inspection = new Inspection<S, A>(version.model, binding.relation ?? 'identical', isReviewed && (checks || spec), undefined);
+      const inspection = new Inspection<S, A>(
+        version.model,
+        binding.relation ?? 'identical',
+        isReviewed && (checks || spec),
+        undefined,
+      );
       trails = (identity) => recorder.trails(identity);
       const onPair: OnPair<S, A> = (pair, path, around) => {
         inspection.visit({ pair, path, ...around });
@@ -140,13 +180,22 @@ class ModelTest {
       };
       return { recorder, inspection, onPair };
     };
-    function* walked<S, A extends Tagged>(program: Program, typed: Binding<S, A>, isSecond = false): Waiting<LockstepResult> {
+    function* walked<S, A extends Tagged>(
+      program: Program,
+      typed: Binding<S, A>,
+      isSecond = false,
+    ): Waiting<LockstepResult> {
       // The versions are compared on the walks of single calls.
       if (isSecond) return yield* searchWaiting(program, typed, { walks: model.walks, onProgress });
       const { inspection, onPair } = observers<S, A>();
-      return inspection.judged(yield* searchWaiting(program, typed, { walks: model.walks, onProgress }, onPair));
+      return inspection.judged(
+        yield* searchWaiting(program, typed, { walks: model.walks, onProgress }, onPair),
+      );
     }
-    const pure = async <S, A extends Tagged>(program: Program, typed: Binding<S, A>): Promise<LockstepResult> => {
+    const pure = async <S, A extends Tagged>(
+      program: Program,
+      typed: Binding<S, A>,
+    ): Promise<LockstepResult> => {
       if (wide === undefined) return finished(walked(program, typed));
       const { recorder, inspection, onPair } = observers<S, A>();
       // The old version may have no generator.
@@ -173,19 +222,36 @@ class ModelTest {
     };
     return version.program.run(async (program) => {
       const result = isLive(binding)
-        ? (await checkLive(program, binding, { ...options, search: (started, isSecond) => walked(program, started, isSecond) })).result
+        ? (
+            await checkLive(program, binding, {
+              ...options,
+              search: (started, isSecond) => walked(program, started, isSecond),
+            })
+          ).result
         : await binding.open((typed) => pure(program, typed));
       return { version, result, trails };
     });
   }
 
-  /** Looks for a difference in some actions. Generated states show one soonest, but a far run also shows that it is reachable. */
+  /**
+   * Looks for a difference in some actions. Generated states show one soonest, but a far run also
+   * shows that it is reachable.
+   */
   async look(version: Bound, only: readonly string[]): Promise<LockstepResult> {
     const { far, generated } = this.selected.wide ?? {};
-    const test = (options: Pick<WideModel, 'far' | 'generated'>, onDifference?: () => void): Promise<LockstepResult> =>
+    const test = (
+      options: Pick<WideModel, 'far' | 'generated'>,
+      onDifference?: () => void,
+    ): Promise<LockstepResult> =>
       version.program.run((program) =>
         version.binding.open((typed) =>
-          testWide(program, typed, { ...options, only, onDifference, seed: DEFAULT_SEED, onProgress: this.goOn }),
+          testWide(program, typed, {
+            ...options,
+            only,
+            onDifference,
+            seed: DEFAULT_SEED,
+            onProgress: this.goOn,
+          }),
         ),
       );
     const inStates = { far: { count: 0, depth: 0 }, generated };
@@ -201,11 +267,17 @@ class ModelTest {
     const result = inRuns.divergence === undefined ? await test(inStates) : inRuns;
     // The other models have been dropped by now, so the review must not pass.
     if (result.divergence === undefined)
-      throw usageError('The code is not deterministic: a difference did not occur when the same test was repeated');
+      throw usageError(
+        'The code is not deterministic: a difference did not occur when the same test was repeated',
+      );
     return result;
   }
 
-  /** Finds the steps that have changed. @param own the test that the new version has passed @throws OldVersionError */
+  /**
+   * Finds the steps that have changed.
+   * @param own the test that the new version has passed
+   * @throws OldVersionError
+   */
   async compare(before: AnyBinding, own: Tested): Promise<Partial<ModelReview>> {
     const { job, labels } = this;
     const { binding: after } = own.version;
@@ -215,9 +287,19 @@ class ModelTest {
     if (!code && !job.compares.spec) return { leftOut, digests: { after: this.digest(own) } };
     const [old, now] = await boundAlike(job, before, after, own.version);
     const variables = namesOf(now.model).filter((name) => namesOf(old.model).includes(name));
-    const changes = new SampledChanges({ old, now, variables, labels, maxStates: job.maxStates, goOn: () => this.goOn() });
-    const trails = (now === own.version ? own : await this.run(now, false)).trails(changes.identityIn(now));
-    if (trails === undefined) return { leftOut: 'the new version takes no step within the earlier bounds' };
+    const changes = new SampledChanges({
+      old,
+      now,
+      variables,
+      labels,
+      maxStates: job.maxStates,
+      goOn: () => this.goOn(),
+    });
+    const trails = (now === own.version ? own : await this.run(now, false)).trails(
+      changes.identityIn(now),
+    );
+    if (trails === undefined)
+      return { leftOut: 'the new version takes no step within the earlier bounds' };
     const earlier = code ? await this.run(old, false).catch(blameOnOld) : undefined;
     const oldTrails = earlier?.trails(changes.identityIn(old));
     if (job.compares.spec) changes.inSpecification(trails);
@@ -227,14 +309,20 @@ class ModelTest {
     return {
       changes: changes.all(earlier?.result.verdict === 'identical'),
       digests: { before: earlier && this.digest(earlier), after: this.digest(own) },
-      leftOut: leftOut ?? (message && `in the earlier version, ${message}`) ?? changes.leftOut ?? unreported(earlier, own),
+      leftOut:
+        leftOut ??
+        (message && `in the earlier version, ${message}`) ??
+        changes.leftOut ??
+        unreported(earlier, own),
     };
   }
 
   /** Uses the texts of the labels, because the ids of values and labels differ between threads. */
   private digest({ version, result, trails }: Tested): string | undefined {
     if (this.job.watched === undefined) return undefined;
-    const runs = trails(identityOf(version.model.heap, []))?.runs.map((run) => run.map(({ label }) => this.labels.texts[label]));
+    const runs = trails(identityOf(version.model.heap, []))?.runs.map((run) =>
+      run.map(({ label }) => this.labels.texts[label]),
+    );
     return createHash('sha256')
       .update(JSON.stringify([result.states, result.transitions, runs]))
       .digest('hex');
@@ -245,9 +333,16 @@ function blameOnOld(error: unknown): never {
   throw error instanceof TimeUp ? error : new OldVersionError(messageOf(error));
 }
 
-/** The specification supplies any variable that `read` leaves out, so the steps stay the same when the binding drops a variable. */
+/**
+ * The specification supplies any variable that `read` leaves out, so the steps stay the same when
+ * the binding drops a variable.
+ */
 function unreported(old: Tested | undefined, now: Tested): string | undefined {
   const dropped =
-    now.result.live?.notCompared.filter((name) => old !== undefined && old.result.live?.notCompared.includes(name) !== true) ?? [];
-  return dropped.length > 0 ? `the binding no longer reads ${dropped.join(', ')} from the code` : undefined;
+    now.result.live?.notCompared.filter(
+      (name) => old !== undefined && old.result.live?.notCompared.includes(name) !== true,
+    ) ?? [];
+  return dropped.length > 0
+    ? `the binding no longer reads ${dropped.join(', ')} from the code`
+    : undefined;
 }

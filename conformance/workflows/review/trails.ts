@@ -1,14 +1,18 @@
 /**
- * Compares two versions in the states that a test has visited. A sample cannot be compared as a graph, because code may keep more than the
- * specification's variables, and so take other steps in a state that looks the same. Two states are therefore compared only if the same
- * steps have led to both, or if the generators have made them from the same random choices.
+ * Compares two versions in the states that a test has visited. A sample cannot be compared as a
+ * graph, because code may keep more than the specification's variables, and so take other steps in
+ * a state that looks the same. Two states are therefore compared only if the same steps have led to
+ * both, or if the generators have made them from the same random choices.
  */
 import type { Tagged } from '../../../src/core/index.ts';
 import { CodeSuccessor, type OnPair, type Pair, type Run, type Sides } from '../../runner/index.ts';
 import { once } from '../../support/index.ts';
 import { CodeSide, distinct, type Labels, type Step, stepOf, type Way } from './graph.ts';
 
-/** A state of one version's code, with the step that has led to it. Far runs are long, so its parts are computed on demand. */
+/**
+ * A state of one version's code, with the step that has led to it. Far runs are long, so its parts
+ * are computed on demand.
+ */
 export interface Stop {
   readonly label: number;
   readonly isHidden: boolean;
@@ -40,7 +44,10 @@ export class Recorder<S, A extends Tagged> {
   private readonly hasRaces: boolean;
   private readonly walks: Step<Pair<S>>[][] = [];
   private readonly farRuns: { readonly run: Run<S, A>; readonly compared: ReadonlySet<S> }[] = [];
-  /** The states that were compared since the last far run. At the end, they are the generated states. */
+  /**
+   * The states that were compared since the last far run. At the end, they are the generated
+   * states.
+   */
   private latest: S[] = [];
   /** A live system is closed after its test, so its steps are kept. */
   private readonly liveSteps: Map<S, readonly Step<Pair<S>>[]> = new Map();
@@ -55,7 +62,9 @@ export class Recorder<S, A extends Tagged> {
     const { side } = this.see(sides);
     const stepTo = (c: CodeSuccessor<S, A>): Step<Pair<S>> => side.stepTo(c);
     if (depth === 1) this.walks.push([]);
-    this.walks.at(-1)?.push(pair instanceof CodeSuccessor ? stepTo(pair) : { label: START, to: pair });
+    this.walks
+      .at(-1)
+      ?.push(pair instanceof CodeSuccessor ? stepTo(pair) : { label: START, to: pair });
     if (sides.running !== undefined) this.liveSteps.set(pair.state, successors.map(stepTo));
   };
 
@@ -85,9 +94,13 @@ export class Recorder<S, A extends Tagged> {
       isHidden,
       values: () => pair().values,
       state: once(() => identity(pair())),
-      next: () => (sides.running === undefined ? side.next(pair()) : this.liveSteps.get(pair().state))?.map(reached),
+      next: () =>
+        (sides.running === undefined ? side.next(pair()) : this.liveSteps.get(pair().state))?.map(
+          reached,
+        ),
     });
-    const reached = ({ label, to, isHidden }: Step<Pair<S>>): Stop => stop(label, () => to, isHidden);
+    const reached = ({ label, to, isHidden }: Step<Pair<S>>): Stop =>
+      stop(label, () => to, isHidden);
     const inState = (state: S, label: number): Stop =>
       stop(
         label,
@@ -98,13 +111,21 @@ export class Recorder<S, A extends Tagged> {
     const farRuns = this.farRuns.map(({ run: { states, actions }, compared: own }) =>
       states.map((state, at) => {
         const [action, from = state] = [actions[at - 1], states[at - 1]];
-        const made = inState(state, action === undefined ? START : side.labelOfAction(action, from));
+        const made = inState(
+          state,
+          action === undefined ? START : side.labelOfAction(action, from),
+        );
         if (own.has(state)) compared.add(made);
         return made;
       }),
     );
     const generated = this.latest.map((state) => inState(state, START));
-    return { initial: initial.map((to) => reached({ label: START, to })), runs: [...walks, ...farRuns], generated, compared };
+    return {
+      initial: initial.map((to) => reached({ label: START, to })),
+      runs: [...walks, ...farRuns],
+      generated,
+      compared,
+    };
   }
 }
 
@@ -124,14 +145,18 @@ export interface Place {
 function placeIn(run: readonly Stop[], at: number, stop: Stop): Place {
   const way = (): Way => {
     const stops = run.slice(0, at + 1);
-    return { states: stops.map((one) => one.state()), labels: stops.slice(1).map(({ label }) => label) };
+    return {
+      states: stops.map((one) => one.state()),
+      labels: stops.slice(1).map(({ label }) => label),
+    };
   };
   return { stop, way };
 }
 
 /** The states in which a test has asked the specification. */
 export function* comparedPlaces({ runs, generated, compared }: Trails): Generator<Place> {
-  for (const run of runs) for (const [at, stop] of run.entries()) if (compared.has(stop)) yield placeIn(run, at, stop);
+  for (const run of runs)
+    for (const [at, stop] of run.entries()) if (compared.has(stop)) yield placeIn(run, at, stop);
   for (const stop of generated) yield { stop, way: undefined };
 }
 
@@ -142,23 +167,37 @@ export interface Twins extends Place {
 }
 
 export interface TwinOptions {
-  /** Whether the specification leaves the code a choice. Otherwise the tests have shown the steps of both versions in the compared states. */
+  /**
+   * Whether the specification leaves the code a choice. Otherwise the tests have shown the steps of
+   * both versions in the compared states.
+   */
   readonly hasChoice: boolean;
   readonly hasRaces: boolean;
 }
 
-/** Follows the new version's trails in the old version. Both tests have the same seed, so their runs are the same until a step differs. */
-export function* twinsOf(old: Trails, now: Trails, { hasChoice, hasRaces }: TwinOptions): Generator<Twins> {
+/**
+ * Follows the new version's trails in the old version. Both tests have the same seed, so their runs
+ * are the same until a step differs.
+ */
+export function* twinsOf(
+  old: Trails,
+  now: Trails,
+  { hasChoice, hasRaces }: TwinOptions,
+): Generator<Twins> {
   for (const [n, run] of now.runs.entries()) {
     const other = old.runs[n] ?? [];
     let twin = [...other.slice(0, 1), ...old.initial].find((one) => isAlike(one, run[0]));
     for (const [at, stop] of run.entries()) {
       // After a hidden step, the versions may have different calls in progress.
       if (twin === undefined || (hasRaces && stop.isHidden)) break;
-      const [next, own]: readonly (Stop | undefined)[] = [run[at + 1], twin === other[at] ? other[at + 1] : undefined];
+      const [next, own]: readonly (Stop | undefined)[] = [
+        run[at + 1],
+        twin === other[at] ? other[at + 1] : undefined,
+      ];
       const isTogether = isAlike(own, next);
       const isCompared = now.compared.has(stop) || old.compared.has(twin);
-      const steps: readonly Stop[] | undefined = !isTogether || (hasChoice && isCompared) ? twin.next() : undefined;
+      const steps: readonly Stop[] | undefined =
+        !isTogether || (hasChoice && isCompared) ? twin.next() : undefined;
       yield* twins(placeIn(run, at, stop), steps);
       // The runs also part if the code only lists its actions in another order.
       twin = isTogether ? own : steps?.find((one) => isAlike(one, next));
@@ -176,9 +215,13 @@ function isAlike(a: Stop | undefined, b: Stop | undefined): boolean {
 
 function twins(place: Place, before: readonly Stop[] | undefined): readonly Twins[] {
   const after = before && place.stop.next();
-  return before === undefined || after === undefined ? [] : [{ ...place, before: packed(before), after: packed(after) }];
+  return before === undefined || after === undefined
+    ? []
+    : [{ ...place, before: packed(before), after: packed(after) }];
 }
 
 function packed(stops: readonly Stop[]): readonly number[] {
-  return distinct(stops.filter(({ isHidden }) => !isHidden).map((stop) => stepOf(stop.label, stop.state())));
+  return distinct(
+    stops.filter(({ isHidden }) => !isHidden).map((stop) => stepOf(stop.label, stop.state())),
+  );
 }

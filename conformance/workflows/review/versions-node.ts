@@ -1,4 +1,7 @@
-/** Finds and loads the modules of one version. The running engine compares the versions, even if one was written for another engine. */
+/**
+ * Finds and loads the modules of one version. The running engine compares the versions, even if one
+ * was written for another engine.
+ */
 
 import { readFileSync, realpathSync } from 'node:fs';
 import { join, posix } from 'node:path';
@@ -9,19 +12,33 @@ import { decodeText } from '../../support/index.ts';
 import { isFile } from '../../support/index-node.ts';
 import type { Checks } from './checks-node.ts';
 import type { Compile } from './compiled-node.ts';
-import { ENGINE_PACKAGE, isInPackage, reexportOf, type Snapshot, writeText } from './snapshot-node.ts';
+import {
+  ENGINE_PACKAGE,
+  isInPackage,
+  reexportOf,
+  type Snapshot,
+  writeText,
+} from './snapshot-node.ts';
 
-/** The modules that the bindings of one version import by a literal name. The code may load more files when it runs. */
+/**
+ * The modules that the bindings of one version import by a literal name. The code may load more
+ * files when it runs.
+ */
 export interface Version {
   readonly snapshot: Snapshot;
-  /** The module that exports the bindings, relative to the root. Paths in the bindings are relative to `home`. */
+  /**
+   * The module that exports the bindings, relative to the root. Paths in the bindings are relative
+   * to `home`.
+   */
   readonly entry: string;
   readonly home: string;
   /** Whether these are the bindings of Lockstep's own protocols. */
   readonly isOwn: boolean;
   /** The text of each module, by its path from the root. */
   readonly texts: ReadonlyMap<string, string>;
-  /** For each module, the path that each of its specifiers names. Installed packages are left out. */
+  /**
+   * For each module, the path that each of its specifiers names. Installed packages are left out.
+   */
   readonly imports: ReadonlyMap<string, ReadonlyMap<string, string>>;
   /** The modules of the engine that the bindings import. The running engine replaces them. */
   readonly engine: ReadonlySet<string>;
@@ -29,7 +46,10 @@ export interface Version {
 
 /** A version whose bindings are loaded. */
 export interface Ready extends Version {
-  /** The URL of the module that exports the bindings, and the folder that their paths are relative to. */
+  /**
+   * The URL of the module that exports the bindings, and the folder that their paths are relative
+   * to.
+   */
   readonly loaded: { readonly url: string; readonly home: string };
   readonly exported: Readonly<Record<string, unknown>>;
   readonly bindings: readonly AnyBinding[];
@@ -42,9 +62,14 @@ export function isOwnEntry(root: string, entry: string): boolean {
   return JSON.parse(decodeText(readFileSync(join(root, 'package.json')))).name === ENGINE_PACKAGE;
 }
 
-/** Whether Lockstep's own bindings may need a file, apart from the configurations of their models. They read no files as they run. */
+/**
+ * Whether Lockstep's own bindings may need a file, apart from the configurations of their models.
+ * They read no files as they run.
+ */
 export function isOwnInput(path: string): boolean {
-  return /^([^/]+\.json$|(src|conformance)\/tsconfig|src\/(?!node\/)|conformance\/(bindings|system)\/|spec\/.*(?<!\.cfg|\.md)$)/.test(path);
+  return /^([^/]+\.json$|(src|conformance)\/tsconfig|src\/(?!node\/)|conformance\/(bindings|system)\/|spec\/.*(?<!\.cfg|\.md)$)/.test(
+    path,
+  );
 }
 
 /** Reads the modules of a version. The entry must exist. */
@@ -58,7 +83,8 @@ export async function readVersion(snapshot: Snapshot, entry: string): Promise<Ve
     // The snapshot need not contain the engine.
     const beside = posix.join(posix.dirname(from), name);
     if (isOwn && name.startsWith('.') && ENGINE.test(beside)) return [[name, beside]];
-    const found = name.split('/')[0] === ENGINE_PACKAGE ? undefined : resolve(name, join(root, from), false);
+    const found =
+      name.split('/')[0] === ENGINE_PACKAGE ? undefined : resolve(name, join(root, from), false);
     const path = found && snapshot.adopt(found.file);
     return path === undefined || isInPackage(path) || !isFile(root, path) ? [] : [[name, path]];
   };
@@ -77,7 +103,10 @@ export async function readVersion(snapshot: Snapshot, entry: string): Promise<Ve
   return { snapshot, entry, home, isOwn, texts, imports, engine };
 }
 
-/** Matches the engine's modules. Lockstep's own bindings import them by path, while other projects import the package. */
+/**
+ * Matches the engine's modules. Lockstep's own bindings import them by path, while other projects
+ * import the package.
+ */
 const ENGINE = /^conformance\/(?!bindings\/|system\/)/;
 
 /** Returns the specifiers that a module imports at run time, so `import type` is skipped. */
@@ -94,10 +123,11 @@ const loadsTypes = Boolean(Reflect.get(process.features, 'typescript'));
 const TYPED = /\.([cm]?)ts$/;
 
 /**
- * Prepares the modules of a version for Node. A user's modules run in the snapshot as they are. Lockstep's own modules are copied, with a
- * stand-in for the engine.
+ * Prepares the modules of a version for Node. A user's modules run in the snapshot as they are.
+ * Lockstep's own modules are copied, with a stand-in for the engine.
  * @param compile undefined keeps the TypeScript, so that mutants can be made from it
- * @returns the folder that corresponds to the root of the repository, and the URL of the entry module
+ * @returns the folder that corresponds to the root of the repository, and the URL of the entry
+ *   module
  */
 export function loadable(
   { snapshot, texts, engine, entry, isOwn }: Version,
@@ -107,16 +137,21 @@ export function loadable(
   const folder = join(snapshot.root, compile === undefined ? '.review-sources' : '.review-modules');
   // There are many modules, so they are compiled once for all threads.
   const compiler = loadsTypes ? undefined : compile;
-  const fileOf = (path: string): string => join(folder, compiler === undefined ? path : path.replace(TYPED, '.$1js'));
+  const fileOf = (path: string): string =>
+    join(folder, compiler === undefined ? path : path.replace(TYPED, '.$1js'));
   for (const [path, text] of texts) {
     const isCompiled = compiler !== undefined && TYPED.test(path);
     writeText(fileOf(path), isCompiled ? compiler(path, text) : text);
   }
-  for (const path of engine) writeText(fileOf(path), reexportOf(new URL('./engine.ts', import.meta.url)));
+  for (const path of engine)
+    writeText(fileOf(path), reexportOf(new URL('./engine.ts', import.meta.url)));
   return { folder, url: pathToFileURL(fileOf(entry)).href };
 }
 
-/** Whether a file may contain code. In Lockstep's repository the bindings have a folder of their own. */
+/**
+ * Whether a file may contain code. In Lockstep's repository the bindings have a folder of their
+ * own.
+ */
 export function isCode({ isOwn }: Version, file: string): boolean {
   return !isOwn || !file.startsWith('conformance/');
 }

@@ -1,6 +1,7 @@
 /**
- * Watches which files a thread uses. Code can leave its snapshot, for example by a path from the current folder. Both versions then read the
- * same file, and would seem equal even if that file has changed.
+ * Watches which files a thread uses. Code can leave its snapshot, for example by a path from the
+ * current folder. Both versions then read the same file, and would seem equal even if that file has
+ * changed.
  */
 import childProcess from 'node:child_process';
 import fs from 'node:fs';
@@ -25,12 +26,16 @@ export interface Watched {
   readonly isEdited: boolean;
 }
 
-const READERS = /^(readFile|open|openAsBlob|opendir|readdir|readlink|createReadStream|exists|access|l?stat|copyFile|cp)(Sync)?$/;
+const READERS =
+  /^(readFile|open|openAsBlob|opendir|readdir|readlink|createReadStream|exists|access|l?stat|copyFile|cp)(Sync)?$/;
 
 /** The records cover all jobs of the thread, because a module is loaded only once. */
 const opened = new Set<string>();
 const listed = new Set<string>();
-/** The modules that the thread had loaded before any version, such as the modules of `node --import`. */
+/**
+ * The modules that the thread had loaded before any version, such as the modules of
+ * `node --import`.
+ */
 let preloaded: ReadonlySet<string> | undefined;
 let hasStartedProgram = false;
 
@@ -41,7 +46,8 @@ export async function startWatching(): Promise<void> {
   for (const api of [fs, fs.promises])
     observe(api, READERS, (name, path) => {
       const file = path instanceof URL ? fileURLToPath(path) : path;
-      if (typeof file === 'string' || Buffer.isBuffer(file)) (name.includes('dir') ? listed : opened).add(resolve(String(file)));
+      if (typeof file === 'string' || Buffer.isBuffer(file))
+        (name.includes('dir') ? listed : opened).add(resolve(String(file)));
     });
   for (const api of [childProcess, childProcess.ChildProcess.prototype, workerThreads])
     observe(api, /^(spawn|exec|fork|Worker$)/, () => {
@@ -66,7 +72,9 @@ function observe(api: object, names: RegExp, note: (name: string, first: unknown
   }
 }
 
-/** Asks V8 for the loaded modules, because Node's loader does not always use the functions of `fs`. */
+/**
+ * Asks V8 for the loaded modules, because Node's loader does not always use the functions of `fs`.
+ */
 async function loadedModules(): Promise<readonly string[]> {
   const session = new (await import('node:inspector')).Session();
   const urls: string[] = [];
@@ -76,10 +84,15 @@ async function loadedModules(): Promise<readonly string[]> {
   session.disconnect();
   // V8 does not list native addons and JSON modules.
   urls.push(...Object.keys(createRequire(import.meta.url).cache));
-  return urls.map((url) => (url.startsWith('file:') ? fileURLToPath(url) : url)).filter((file) => isAbsolute(file));
+  return urls
+    .map((url) => (url.startsWith('file:') ? fileURLToPath(url) : url))
+    .filter((file) => isAbsolute(file));
 }
 
-/** Returns the reason why a version may not have run with its own files, or undefined if there is none. */
+/**
+ * Returns the reason why a version may not have run with its own files, or undefined if there is
+ * none.
+ */
 export async function sharedInput(watched: Watched): Promise<string | undefined> {
   const modules = new Set((await loadedModules()).filter((file) => preloaded?.has(file) !== true));
   const engine = fs.realpathSync(packageOf().root);
@@ -87,7 +100,9 @@ export async function sharedInput(watched: Watched): Promise<string | undefined>
   for (const file of new Set([...modules, ...opened, ...listed])) {
     const real = fs.existsSync(file) ? fs.realpathSync(file) : file;
     // A project may be inside Lockstep's folder.
-    const isEngine = ['dist', 'bin', 'conformance', 'src', 'package.json'].some((part) => pathIn(join(engine, part), real) !== undefined);
+    const isEngine = ['dist', 'bin', 'conformance', 'src', 'package.json'].some(
+      (part) => pathIn(join(engine, part), real) !== undefined,
+    );
     if (isEngine) continue;
     // A link and its target may name different packages.
     files.push(...new Set([file, real]));
@@ -96,7 +111,11 @@ export async function sharedInput(watched: Watched): Promise<string | undefined>
   }
   return hasStartedProgram && watched.isEdited
     ? 'the code starts a process or a thread, which may read the working tree in both versions'
-    : dependencyDoubt(watched.dependencies, { files, preloaded: [...(preloaded ?? [])], hasStartedProgram });
+    : dependencyDoubt(watched.dependencies, {
+        files,
+        preloaded: [...(preloaded ?? [])],
+        hasStartedProgram,
+      });
 }
 
 function doubtAbout(
@@ -106,13 +125,20 @@ function doubtAbout(
   isListed: boolean,
 ): string | undefined {
   const [copied] = snapshots.flatMap((root) => pathIn(root, file) ?? []);
-  if (copied === undefined && snapshots.some((root) => pathIn(dirname(root), file) !== undefined)) return undefined;
+  if (copied === undefined && snapshots.some((root) => pathIn(dirname(root), file) !== undefined))
+    return undefined;
   const path = copied ?? pathIn(working, file);
   if (isInPackage(path ?? file)) return undefined;
-  if (path === undefined) return isModule ? `${file} is outside the repository, so its earlier version is unknown` : undefined;
+  if (path === undefined)
+    return isModule
+      ? `${file} is outside the repository, so its earlier version is unknown`
+      : undefined;
   const isMeant = (one: string): boolean => `${path}/`.startsWith(`${one}/`);
-  if (ignored.some(isMeant) && (isListed || isRegularFile(file))) return `git ignores ${path}, so its earlier version is unknown`;
+  if (ignored.some(isMeant) && (isListed || isRegularFile(file)))
+    return `git ignores ${path}, so its earlier version is unknown`;
   if (copied !== undefined) return undefined;
-  const shared = changed.find((one) => isMeant(one) || (isListed && pathIn(file, join(working, one)) !== undefined));
+  const shared = changed.find(
+    (one) => isMeant(one) || (isListed && pathIn(file, join(working, one)) !== undefined),
+  );
   return shared && `${shared} has changed, but both versions read it from the working tree`;
 }

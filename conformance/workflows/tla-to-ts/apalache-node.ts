@@ -17,15 +17,30 @@ export interface TypesQuestion {
   readonly command: string;
 }
 
-/** Returns the TypeScript source of the types. No configuration is needed, because constants need no values. @throws TlaError, EngineFailure */
-export async function askApalache(cwd: string, question: TypesQuestion, interrupted: () => boolean): Promise<string> {
+/**
+ * Returns the TypeScript source of the types. No configuration is needed, because constants need no
+ * values.
+ * @throws TlaError, EngineFailure
+ */
+export async function askApalache(
+  cwd: string,
+  question: TypesQuestion,
+  interrupted: () => boolean,
+): Promise<string> {
   const { spec, library, next, features, command } = question;
   const files = findModule(cwd, spec, { library });
   const module = loadModule(files.spec, files.read);
   const opened = await openApalache(process.env);
   if ('why' in opened) throw usageError(`Apalache is not available: ${opened.why}`);
-  const absolute = { spec: resolve(cwd, files.spec.path), libraries: files.libraries.map((folder) => resolve(cwd, folder)) };
-  const { outcome } = await opened.program.typecheck(absolute.spec, { features, libraries: absolute.libraries, interrupted });
+  const absolute = {
+    spec: resolve(cwd, files.spec.path),
+    libraries: files.libraries.map((folder) => resolve(cwd, folder)),
+  };
+  const { outcome } = await opened.program.typecheck(absolute.spec, {
+    features,
+    libraries: absolute.libraries,
+    interrupted,
+  });
   switch (outcome.kind) {
     case 'refused':
       throw withShownPlace(cwd, refusalError(outcome.refusal, outcome.complaints, absolute));

@@ -2,7 +2,10 @@
 import { type Emitter, member, propertyName, quoted } from './emit.ts';
 import type { Shape, Variant } from './learn.ts';
 
-/** Returns the source of `toTla`, the function that converts data whose type does not determine the TLA+ value. */
+/**
+ * Returns the source of `toTla`, the function that converts data whose type does not determine the
+ * TLA+ value.
+ */
 export function toTlaText(modelValues: ReadonlySet<string>): string {
   return `/** Model values are strings in the code. Add a name here when you add it to a configuration. */
 const MODEL_VALUES = new Set<string>([${[...modelValues].map(quoted).join(', ')}]);
@@ -36,11 +39,22 @@ export class Builders {
    */
   build(shape: Shape, x: string, outer: readonly Shape[] = []): string {
     const scalars = scalarsOf(shape);
-    const collections = [shape.set, shape.sequence, shape.fn, ...(shape.records.size > 0 ? [shape.records] : [])].filter(Boolean);
+    const collections = [
+      shape.set,
+      shape.sequence,
+      shape.fn,
+      ...(shape.records.size > 0 ? [shape.records] : []),
+    ].filter(Boolean);
     const isAmbiguous =
-      (shape.models.size > 0 && shape.strings.size > 0) || collections.length > 1 || !hasDistinctTags([...shape.records.values()]);
-    if (isAmbiguous || outer.includes(shape) || scalars.length + collections.length === 0) return this.general(shape, x);
-    const results = scalars.map(({ type, builder }) => ({ test: `typeof ${x} === '${type}'`, result: `t.${builder}(${x})` }));
+      (shape.models.size > 0 && shape.strings.size > 0) ||
+      collections.length > 1 ||
+      !hasDistinctTags([...shape.records.values()]);
+    if (isAmbiguous || outer.includes(shape) || scalars.length + collections.length === 0)
+      return this.general(shape, x);
+    const results = scalars.map(({ type, builder }) => ({
+      test: `typeof ${x} === '${type}'`,
+      result: `t.${builder}(${x})`,
+    }));
     return choice([...results, ...this.collections(shape, x, [...outer, shape])]);
   }
 
@@ -50,17 +64,28 @@ export class Builders {
     return `notWritten(${quoted(`The conversion in binding.ts that tells the string "${clash}" from the model value ${clash}`)}, ${x})`;
   }
 
-  private collections({ set, sequence, fn, records }: Shape, x: string, outer: readonly Shape[]): readonly Branch[] {
+  private collections(
+    { set, sequence, fn, records }: Shape,
+    x: string,
+    outer: readonly Shape[],
+  ): readonly Branch[] {
     // Each level of nesting needs its own parameter names.
-    const [item, key, value] = ['x', 'key', 'value'].map((name) => (outer.length === 1 ? name : `${name}${outer.length}`));
+    const [item, key, value] = ['x', 'key', 'value'].map((name) =>
+      outer.length === 1 ? name : `${name}${outer.length}`,
+    );
     const each = (shape: Shape): string => {
       const result = this.build(shape, `${item}`, outer);
       return /^(t\.\w+)\(\w+\)$/.exec(result)?.[1] ?? `(${item}) => ${result}`;
     };
     if (set !== undefined) return [{ result: `t.set([...${x}].map(${each(set)}))` }];
     if (sequence !== undefined) {
-      if (!this.emitter.isTuple(sequence)) return [{ result: `t.seq(${x}.map(${each(sequence.item)}))` }];
-      return [{ result: `t.seq([${sequence.items.map((shape, i) => this.build(shape, `${x}[${i}]`, outer)).join(', ')}])` }];
+      if (!this.emitter.isTuple(sequence))
+        return [{ result: `t.seq(${x}.map(${each(sequence.item)}))` }];
+      return [
+        {
+          result: `t.seq([${sequence.items.map((shape, i) => this.build(shape, `${x}[${i}]`, outer)).join(', ')}])`,
+        },
+      ];
     }
     if (fn !== undefined) {
       const entries = this.emitter.isObjectKey(fn.key) ? `Object.entries(${x})` : `[...${x}]`;
@@ -68,8 +93,13 @@ export class Builders {
       return [{ result: `t.map(${entries}.map(([${key}, ${value}]) => ${pair}))` }];
     }
     return [...records.values()].map(({ tag, fields }) => {
-      const built = [...fields].map(([name, shape]) => `${propertyName(name)}: ${this.build(shape, member(x, name), outer)}`);
-      return { test: tag && `${member(x, tag.field)} === ${quoted(tag.value)}`, result: `t.record({ ${built.join(', ')} })` };
+      const built = [...fields].map(
+        ([name, shape]) => `${propertyName(name)}: ${this.build(shape, member(x, name), outer)}`,
+      );
+      return {
+        test: tag && `${member(x, tag.field)} === ${quoted(tag.value)}`,
+        result: `t.record({ ${built.join(', ')} })`,
+      };
     });
   }
 }
@@ -81,7 +111,9 @@ interface Branch {
 
 /** Chains conditional expressions. The last branch needs no test. */
 function choice(branches: readonly Branch[]): string {
-  return branches.map(({ test, result }, i) => (i === branches.length - 1 ? result : `${test} ? ${result} : `)).join('');
+  return branches
+    .map(({ test, result }, i) => (i === branches.length - 1 ? result : `${test} ? ${result} : `))
+    .join('');
 }
 
 function scalarsOf(shape: Shape): readonly { readonly type: string; readonly builder: string }[] {
@@ -96,7 +128,9 @@ function scalarsOf(shape: Shape): readonly { readonly type: string; readonly bui
 /** True if one field tells all these kinds of record apart. */
 function hasDistinctTags(variants: readonly Variant[]): boolean {
   const field = variants[0]?.tag?.field;
-  const values = new Set(variants.flatMap(({ tag }) => (tag !== undefined && tag.field === field ? [tag.value] : [])));
+  const values = new Set(
+    variants.flatMap(({ tag }) => (tag !== undefined && tag.field === field ? [tag.value] : [])),
+  );
   return variants.length <= 1 || values.size === variants.length;
 }
 
@@ -105,6 +139,16 @@ function stringsIn(shape: Shape | undefined, seen: Set<Shape>): readonly string[
   if (shape === undefined || seen.has(shape)) return [];
   seen.add(shape);
   const fields = [...shape.records.values()].flatMap((variant) => [...variant.fields]);
-  const parts = [shape.set, shape.sequence?.item, shape.fn?.key, shape.fn?.value, ...fields.map(([, field]) => field)];
-  return [...shape.strings, ...fields.map(([name]) => name), ...parts.flatMap((part) => stringsIn(part, seen))];
+  const parts = [
+    shape.set,
+    shape.sequence?.item,
+    shape.fn?.key,
+    shape.fn?.value,
+    ...fields.map(([, field]) => field),
+  ];
+  return [
+    ...shape.strings,
+    ...fields.map(([name]) => name),
+    ...parts.flatMap((part) => stringsIn(part, seen)),
+  ];
 }

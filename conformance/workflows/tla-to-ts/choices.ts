@@ -1,4 +1,7 @@
-/** Finds the parameters that a step's label lacks, because they are chosen from a set that depends on the state, as in `\E m \in msgs`. */
+/**
+ * Finds the parameters that a step's label lacks, because they are chosen from a set that depends
+ * on the state, as in `\E m \in msgs`.
+ */
 import { forEachChild, levelOf, type OpSym, type X } from '../../checker/index.ts';
 import { groupBy } from '../../support/index.ts';
 
@@ -6,7 +9,10 @@ type Binder = Extract<X, { readonly k: 'quant' }>['bounds'][number];
 
 export interface Choice {
   readonly name: string;
-  /** The set that the value comes from, once for each place that binds it. Undefined if the value is not a whole element of a set. */
+  /**
+   * The set that the value comes from, once for each place that binds it. Undefined if the value is
+   * not a whole element of a set.
+   */
   readonly sets: readonly (X | undefined)[];
   /** True if some branch of the action does not make this choice. */
   readonly isOptional: boolean;
@@ -19,28 +25,53 @@ export interface Part {
 }
 
 /** Returns the definition that an expression calls. */
-export const callee = (x: X): OpSym | undefined => (x.k === 'call' && x.op.k === 'op' ? x.op : undefined);
+export const callee = (x: X): OpSym | undefined =>
+  x.k === 'call' && x.op.k === 'op' ? x.op : undefined;
 
-/** The choices of each action. An action that the relation `next` calls under such an \E is listed by its own name. */
-export function choicesByAction(parts: readonly Part[], next: string | undefined): ReadonlyMap<string, readonly Choice[]> {
+/**
+ * The choices of each action. An action that the relation `next` calls under such an \E is listed
+ * by its own name.
+ */
+export function choicesByAction(
+  parts: readonly Part[],
+  next: string | undefined,
+): ReadonlyMap<string, readonly Choice[]> {
   // Two actions share a formula if both only call the same definition.
-  const distinct = [...groupBy(parts, ({ x }) => x).values()].flatMap((same) => [...groupBy(same, ({ name }) => name).values()]);
+  const distinct = [...groupBy(parts, ({ x }) => x).values()].flatMap((same) => [
+    ...groupBy(same, ({ name }) => name).values(),
+  ]);
   const branches = distinct.flatMap(([{ x: whole, name }]) =>
     alternatives(whole, []).map(({ x, binders }) => {
       const op = callee(x);
       const inner = choicesIn(x);
-      if (name !== next || op === undefined || x.k !== 'call') return { name, choices: together([...boundBy(binders), ...inner]) };
-      const parameters = op.params.map(({ name }, i) => ({ name, sets: [setOf(x.args[i], binders)], isOptional: false }));
-      const values = parameters.filter((_, i) => i >= op.instanceParams && x.args[i]?.k !== 'opArg');
+      if (name !== next || op === undefined || x.k !== 'call')
+        return { name, choices: together([...boundBy(binders), ...inner]) };
+      const parameters = op.params.map(({ name }, i) => ({
+        name,
+        sets: [setOf(x.args[i], binders)],
+        isOptional: false,
+      }));
+      const values = parameters.filter(
+        (_, i) => i >= op.instanceParams && x.args[i]?.k !== 'opArg',
+      );
       return { name: op.name, choices: together([...values, ...inner]) };
     }),
   );
-  return new Map([...groupBy(branches, ({ name }) => name)].map(([name, own]) => [name, either(own.map(({ choices }) => choices))]));
+  return new Map(
+    [...groupBy(branches, ({ name }) => name)].map(([name, own]) => [
+      name,
+      either(own.map(({ choices }) => choices)),
+    ]),
+  );
 }
 
 /** Splits a formula at disjunctions, and collects the existential quantifiers around each part. */
-export function alternatives(x: X, binders: readonly Binder[]): readonly { readonly x: X; readonly binders: readonly Binder[] }[] {
-  if (x.k === 'prim' && x.op === '\\/') return x.args.flatMap((part) => alternatives(part, binders));
+export function alternatives(
+  x: X,
+  binders: readonly Binder[],
+): readonly { readonly x: X; readonly binders: readonly Binder[] }[] {
+  if (x.k === 'prim' && x.op === '\\/')
+    return x.args.flatMap((part) => alternatives(part, binders));
   if (x.k === 'quant' && x.q === 'E') return alternatives(x.body, [...binders, ...x.bounds]);
   return [{ x, binders }];
 }
@@ -52,20 +83,36 @@ function choicesIn(x: X | undefined): readonly Choice[] {
   if (x.k === 'prim' && x.op === '/\\') return together(x.args.flatMap(choicesIn));
   if (x.k === 'prim' && x.op === '\\/') return either(x.args.map(choicesIn));
   if (x.k === 'if') return either([x.then, x.else].map(choicesIn));
-  if (x.k === 'case') return either([...x.arms.map(({ value }) => value), ...(x.other === undefined ? [] : [x.other])].map(choicesIn));
+  if (x.k === 'case')
+    return either(
+      [...x.arms.map(({ value }) => value), ...(x.other === undefined ? [] : [x.other])].map(
+        choicesIn,
+      ),
+    );
   if (x.k === 'let') return choicesIn(x.body);
   const op = callee(x);
   return op?.recursive ? [] : choicesIn(op?.body);
 }
 
-/** A constant set beside one that depends on the state counts too, because the label then lacks both values. */
+/**
+ * A constant set beside one that depends on the state counts too, because the label then lacks both
+ * values.
+ */
 function boundBy(binders: readonly Binder[]): readonly Choice[] {
   if (binders.every(({ set }) => levelOf(set) === 0)) return [];
-  return binders.flatMap(({ syms, set, tuple }) => syms.map(({ name }) => ({ name, sets: [tuple ? undefined : set], isOptional: false })));
+  return binders.flatMap(({ syms, set, tuple }) =>
+    syms.map(({ name }) => ({ name, sets: [tuple ? undefined : set], isOptional: false })),
+  );
 }
 
-function setOf(argument: X | { readonly k: 'opArg' } | undefined, binders: readonly Binder[]): X | undefined {
-  return binders.find(({ syms, tuple }) => !tuple && syms.some((sym) => argument?.k === 'ref' && argument.sym === sym))?.set;
+function setOf(
+  argument: X | { readonly k: 'opArg' } | undefined,
+  binders: readonly Binder[],
+): X | undefined {
+  return binders.find(
+    ({ syms, tuple }) =>
+      !tuple && syms.some((sym) => argument?.k === 'ref' && argument.sym === sym),
+  )?.set;
 }
 
 /** The outermost choice of a name hides the others. */

@@ -1,4 +1,6 @@
-/** Generates TypeScript types from the shapes that learn.ts found. The output is already formatted. */
+/**
+ * Generates TypeScript types from the shapes that learn.ts found. The output is already formatted.
+ */
 
 import type { Model, ResolvedModule } from '../../checker/index.ts';
 import { fieldName } from '../../runner/index.ts';
@@ -19,7 +21,10 @@ import {
 } from './learn.ts';
 
 const LINE = 140;
-/** A place with more distinct strings than this gets the type `string` instead of a union of literals. */
+/**
+ * A place with more distinct strings than this gets the type `string` instead of a union of
+ * literals.
+ */
 const MAX_LITERALS = 8;
 /** Names that the generated file uses for itself, or that mean something else in TypeScript. */
 const RESERVED: ReadonlySet<string> = new Set(
@@ -32,20 +37,33 @@ const RESERVED: ReadonlySet<string> = new Set(
 const FURTHER_TYPES = {
   ActionWithChoices:
     '/** The actions with the values that they choose from the state. A binding that uses this type must list its `actions`. */',
-  HandlerAction: '/** The actions for `handlers`, under the names that the next-state relation lists. `Action` has the names for `act`. */',
+  HandlerAction:
+    '/** The actions for `handlers`, under the names that the next-state relation lists. `Action` has the names for `act`. */',
   HandlerActionWithChoices: '/** Like `ActionWithChoices`, but for `handlers`. */',
 } as const;
 
-/** If a file only lacks the last types of the expected text, as one from an earlier release does, returns the first that it lacks. */
+/**
+ * If a file only lacks the last types of the expected text, as one from an earlier release does,
+ * returns the first that it lacks.
+ */
 export function missingType(actual: string, expected: string): string | undefined {
-  return Object.entries(FURTHER_TYPES).find(([, comment]) => expected.startsWith(`${actual}\n${comment}`))?.[0];
+  return Object.entries(FURTHER_TYPES).find(([, comment]) =>
+    expected.startsWith(`${actual}\n${comment}`),
+  )?.[0];
 }
 
-/** How values appear in the code. `collections` uses Set and Map. `json` uses only arrays and objects, as a live binding does. */
+/**
+ * How values appear in the code. `collections` uses Set and Map. `json` uses only arrays and
+ * objects, as a live binding does.
+ */
 export type Form = 'collections' | 'json';
 
 /** Returns the text of the file. @param origin header lines that say how the file was generated */
-export function emit(learned: Learned, origin: readonly string[], form: Form = 'collections'): string {
+export function emit(
+  learned: Learned,
+  origin: readonly string[],
+  form: Form = 'collections',
+): string {
   const emitter = new Emitter(learned, form);
   return `${[header(learned, origin), ...emitter.sections()].join('\n\n')}\n`;
 }
@@ -74,7 +92,9 @@ export class Emitter {
     this.learned = learned;
     const used = new Set([...RESERVED, ...(learned.constants === undefined ? [] : ['Constants'])]);
     this.typeNames = new Map(learned.nameSets.map((set) => [set.name, unused(set.name, used)]));
-    this.messageNames = new Map(learned.messages.map((m) => [m, unused(`Message${pascal(m.tag?.value ?? '')}`, used)]));
+    this.messageNames = new Map(
+      learned.messages.map((m) => [m, unused(`Message${pascal(m.tag?.value ?? '')}`, used)]),
+    );
   }
 
   sections(): readonly string[] {
@@ -96,13 +116,21 @@ export class Emitter {
   }
 
   private nameSections(): readonly string[] {
-    return this.learned.nameSets.map(({ name, about }) => `/** ${about} */\nexport type ${this.typeNames.get(name) ?? name} = string;`);
+    return this.learned.nameSets.map(
+      ({ name, about }) =>
+        `/** ${about} */\nexport type ${this.typeNames.get(name) ?? name} = string;`,
+    );
   }
 
   private constantSections(): readonly string[] {
-    const fields = this.learned.constants?.map(({ name, shape }): Field => [name, this.type(shape)]);
+    const fields = this.learned.constants?.map(
+      ({ name, shape }): Field => [name, this.type(shape)],
+    );
     if (fields === undefined) return [];
-    const text = fields.length === 0 ? 'export type Constants = Readonly<Record<string, never>>;' : interfaceText('Constants', fields);
+    const text =
+      fields.length === 0
+        ? 'export type Constants = Readonly<Record<string, never>>;'
+        : interfaceText('Constants', fields);
     return [`/** The constants of a model. */\n${text}`];
   }
 
@@ -113,7 +141,10 @@ export class Emitter {
     const each = messages.map((m) =>
       interfaceText(
         nameOf(m),
-        [...m.fields].map(([field, shape]) => [field, field === m.tag?.field ? quoted(m.tag.value) : this.type(shape)]),
+        [...m.fields].map(([field, shape]) => [
+          field,
+          field === m.tag?.field ? quoted(m.tag.value) : this.type(shape),
+        ]),
       ),
     );
     return [
@@ -125,7 +156,8 @@ export class Emitter {
   private actionSections(): readonly string[] {
     const { actions } = this.learned;
     const table = [...groupBy(actions, (a) => a.name)].map(
-      ([name, [{ parameters }]]) => `  ${propertyName(name)}: [${parameters.map((p) => quoted(p.name)).join(', ')}],`,
+      ([name, [{ parameters }]]) =>
+        `  ${propertyName(name)}: [${parameters.map((p) => quoted(p.name)).join(', ')}],`,
     );
     return [
       `/** The actions in the order of the next-state relation, with the names of their parameters in order. */\nexport const ACTIONS = {\n${table.join('\n')}\n} as const;`,
@@ -134,7 +166,10 @@ export class Emitter {
   }
 
   private furtherSections(): readonly string[] {
-    const section = (name: keyof typeof FURTHER_TYPES, members: readonly string[]): readonly string[] =>
+    const section = (
+      name: keyof typeof FURTHER_TYPES,
+      members: readonly string[],
+    ): readonly string[] =>
       members.length === 0 ? [] : [`${FURTHER_TYPES[name]}\n${unionAlias(name, members)}`];
     const common = section('ActionWithChoices', this.membersWithChoices(this.learned));
     const { handled } = this.learned;
@@ -149,7 +184,9 @@ export class Emitter {
   /** Returns the name of the type that fits `handlers`. */
   handlerType(): 'Action' | 'HandlerAction' {
     const { handled = this.learned } = this.learned;
-    return this.members(handled).join() === this.members(this.learned).join() ? 'Action' : 'HandlerAction';
+    return this.members(handled).join() === this.members(this.learned).join()
+      ? 'Action'
+      : 'HandlerAction';
   }
 
   private members({ actions }: LearnedActions): readonly string[] {
@@ -160,12 +197,17 @@ export class Emitter {
     if ([...choices.values()].flat().length === 0) return [];
     return [...choices].flatMap(([name, own]) => {
       const labels = actions.filter((action) => action.name === name);
-      return (labels.length > 0 ? labels : [{ name, parameters: [] }]).map((action) => this.action(action, own));
+      return (labels.length > 0 ? labels : [{ name, parameters: [] }]).map((action) =>
+        this.action(action, own),
+      );
     });
   }
 
   private action(action: LearnedAction, choices: readonly LearnedChoice[] = []): string {
-    const fields = action.parameters.map((p): [string, string] => [fieldName(p.name), this.type(p.shape)]);
+    const fields = action.parameters.map((p): [string, string] => [
+      fieldName(p.name),
+      this.type(p.shape),
+    ]);
     const chosen = choices
       .filter(({ name }) => action.parameters.every((p) => p.name !== name))
       .map(
@@ -212,7 +254,11 @@ export class Emitter {
   /** True if a function with these keys is an object. */
   isObjectKey({ bool, int, set, sequence, fn, records }: Shape): boolean {
     return (
-      (this.form === 'json' || (!bool && !int)) && set === undefined && sequence === undefined && fn === undefined && records.size === 0
+      (this.form === 'json' || (!bool && !int)) &&
+      set === undefined &&
+      sequence === undefined &&
+      fn === undefined &&
+      records.size === 0
     );
   }
 
@@ -227,7 +273,10 @@ export class Emitter {
     if (shape.bool) parts.push('boolean');
     if (shape.int) parts.push('number');
     parts.push(...this.names(shape));
-    if (shape.set !== undefined) parts.push(this.form === 'json' ? this.array(shape.set) : `ReadonlySet<${this.type(shape.set)}>`);
+    if (shape.set !== undefined)
+      parts.push(
+        this.form === 'json' ? this.array(shape.set) : `ReadonlySet<${this.type(shape.set)}>`,
+      );
     if (shape.sequence !== undefined) parts.push(this.sequence(shape.sequence));
     if (shape.fn !== undefined) parts.push(this.fn(shape.fn));
     parts.push(...this.records(shape));
@@ -235,7 +284,10 @@ export class Emitter {
     return [...new Set(parts)];
   }
 
-  /** Returns the types of a shape's strings and model values: first the constants that contain them, then literals for the rest. */
+  /**
+   * Returns the types of a shape's strings and model values: first the constants that contain them,
+   * then literals for the rest.
+   */
   private names(shape: Shape): string[] {
     const rest = new Set([...shape.models, ...shape.strings]);
     const parts: string[] = [];
@@ -249,32 +301,45 @@ export class Emitter {
   }
 
   private sequence(shape: SequenceShape): string {
-    if (this.isTuple(shape)) return `readonly [${shape.items.map((item) => this.type(item)).join(', ')}]`;
+    if (this.isTuple(shape))
+      return `readonly [${shape.items.map((item) => this.type(item)).join(', ')}]`;
     return this.array(shape.item);
   }
 
   private array(element: Shape): string {
     const union = this.union(element);
     const [item = 'never'] = union;
-    return union.length > 1 || item.startsWith('readonly ') ? `readonly (${union.join(' | ')})[]` : `readonly ${item}[]`;
+    return union.length > 1 || item.startsWith('readonly ')
+      ? `readonly (${union.join(' | ')})[]`
+      : `readonly ${item}[]`;
   }
 
   private fn({ key, value, domains }: FunctionShape): string {
     const keys = this.type(key);
     const values = this.type(value);
     if (!this.isObjectKey(key))
-      return this.form === 'json' ? `readonly (readonly [${keys}, ${values}])[]` : `ReadonlyMap<${keys}, ${values}>`;
+      return this.form === 'json'
+        ? `readonly (readonly [${keys}, ${values}])[]`
+        : `ReadonlyMap<${keys}, ${values}>`;
     if (key.bool) return `Readonly<Record<string, ${values}>>`;
     // A Record over string literals requires every key.
-    const mayLackKeys = domains.size > 1 && this.union(key).every((part) => part.startsWith("'") || part === 'number') && keys !== 'number';
-    return mayLackKeys ? `Readonly<Partial<Record<${keys}, ${values}>>>` : `Readonly<Record<${keys}, ${values}>>`;
+    const mayLackKeys =
+      domains.size > 1 &&
+      this.union(key).every((part) => part.startsWith("'") || part === 'number') &&
+      keys !== 'number';
+    return mayLackKeys
+      ? `Readonly<Partial<Record<${keys}, ${values}>>>`
+      : `Readonly<Record<${keys}, ${values}>>`;
   }
 
   private records(shape: Shape): string[] {
     const variants = [...shape.records].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, v]) => v);
     const { messages } = this.learned;
     if (messages.length > 1 && messages.every((m) => variants.includes(m))) {
-      return ['Message', ...variants.filter((v) => !messages.includes(v)).map((v) => this.record(v))];
+      return [
+        'Message',
+        ...variants.filter((v) => !messages.includes(v)).map((v) => this.record(v)),
+      ];
     }
     return variants.map((v) => this.record(v));
   }
@@ -304,12 +369,16 @@ function interfaceText(name: string, fields: readonly Field[]): string {
 /** Writes a union type on one line if it fits, and otherwise with one member per line. */
 function unionAlias(name: string, members: readonly string[]): string {
   const flat = `export type ${name} = ${members.length === 0 ? 'never' : members.join(' | ')};`;
-  return flat.length <= LINE ? flat : `export type ${name} =\n${members.map((m) => `  | ${m}`).join('\n')};`;
+  return flat.length <= LINE
+    ? flat
+    : `export type ${name} =\n${members.map((m) => `  | ${m}`).join('\n')};`;
 }
 
 function constArray(name: string, items: readonly string[]): string {
   const flat = `export const ${name} = [${items.map(quoted).join(', ')}] as const;`;
-  return flat.length <= LINE ? flat : `export const ${name} = [\n${items.map((i) => `  ${quoted(i)},`).join('\n')}\n] as const;`;
+  return flat.length <= LINE
+    ? flat
+    : `export const ${name} = [\n${items.map((i) => `  ${quoted(i)},`).join('\n')}\n] as const;`;
 }
 
 export function quoted(text: string): string {
@@ -336,15 +405,25 @@ function pascal(text: string): string {
 
 /** Returns an unused type name. A TLA+ name that starts with a digit gets a prefix. */
 function unused(wanted: string, used: Set<string>): string {
-  const start = /^[A-Za-z]/.test(wanted) ? wanted.charAt(0).toUpperCase() + wanted.slice(1) : `Tla${wanted}`;
+  const start = /^[A-Za-z]/.test(wanted)
+    ? wanted.charAt(0).toUpperCase() + wanted.slice(1)
+    : `Tla${wanted}`;
   let name = start;
   for (let n = 2; used.has(name); n++) name = `${start}${n}`;
   used.add(name);
   return name;
 }
 
-/** Generates a module with the types of a specification's variables, messages and actions. @throws TlaError */
-export function generateTypes(model: Model, origin: readonly string[], options: LearnOptions, form?: Form): string {
+/**
+ * Generates a module with the types of a specification's variables, messages and actions.
+ * @throws TlaError
+ */
+export function generateTypes(
+  model: Model,
+  origin: readonly string[],
+  options: LearnOptions,
+  form?: Form,
+): string {
   return emit(learn(model, { ...options, live: form === 'json' }), origin, form);
 }
 
@@ -353,6 +432,11 @@ export function generateTypes(model: Model, origin: readonly string[], options: 
  * @param next the name of the next-state relation
  * @throws TlaError
  */
-export function typesFromApalache(module: ResolvedModule, next: string, types: TypeTexts, origin: readonly string[]): string {
+export function typesFromApalache(
+  module: ResolvedModule,
+  next: string,
+  types: TypeTexts,
+  origin: readonly string[],
+): string {
   return emit(learnFromTypes(module, next, types), origin);
 }

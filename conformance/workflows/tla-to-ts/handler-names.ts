@@ -1,6 +1,7 @@
 /**
- * Chooses the definitions that get a handler. A binding may handle any definition on the way from Next to a step. This takes the outermost
- * one that is not a mere list of other actions, because that is the operation that a caller of the code knows.
+ * Chooses the definitions that get a handler. A binding may handle any definition on the way from
+ * Next to a step. This takes the outermost one that is not a mere list of other actions, because
+ * that is the operation that a caller of the code knows.
  */
 import type { ActionInstance, Program, X } from '../../checker/index.ts';
 import { isOverEmptySet, possibleLabels } from '../../runner/index.ts';
@@ -16,13 +17,19 @@ export function handledInstances({ instances, model }: Program): readonly Action
     const { name, parameters } = paths[i]?.find((label) => !groups.has(label.name)) ?? instance;
     return { ...instance, name, parameters };
   });
-  const withSteps = new Set(named.filter((instance) => !isOverEmptySet(instance)).map(({ name }) => name));
+  const withSteps = new Set(
+    named.filter((instance) => !isOverEmptySet(instance)).map(({ name }) => name),
+  );
   return named.filter((instance) => !isOverEmptySet(instance) || !withSteps.has(instance.name));
 }
 
-/** The definitions below `next` that list alternatives. This reads the text, so that the size of a constant set cannot change a name. */
+/**
+ * The definitions below `next` that list alternatives. This reads the text, so that the size of a
+ * constant set cannot change a name.
+ */
 function groupsIn(next: X | undefined): Set<string> {
-  const calledBy = (body: X | undefined) => (body === undefined ? [] : alternatives(body, []).flatMap(({ x }) => callee(x) ?? []));
+  const calledBy = (body: X | undefined) =>
+    body === undefined ? [] : alternatives(body, []).flatMap(({ x }) => callee(x) ?? []);
   const definitions = new Set(calledBy(next));
   for (const { body } of definitions) for (const op of calledBy(body)) definitions.add(op);
   return new Set([...definitions].filter(({ body }) => isGroup(body)).map(({ name }) => name));
@@ -33,5 +40,10 @@ function isGroup(body: X | undefined): boolean {
   if (body === undefined) return false;
   if (alternatives(body, [])[0]?.x !== body) return true;
   const op = callee(body);
-  return body.k === 'call' && !op?.recursive && body.args.every((a) => a.k === 'ref' && a.sym.k === 'param') && isGroup(op?.body);
+  return (
+    body.k === 'call' &&
+    !op?.recursive &&
+    body.args.every((a) => a.k === 'ref' && a.sym.k === 'param') &&
+    isGroup(op?.body)
+  );
 }

@@ -4,7 +4,9 @@
 const RESERVED: readonly string[] =
   `break case catch class const continue debugger default delete do else enum export extends false finally for function if import in instanceof new null return
   super switch this throw true try typeof var void while with yield let static await implements interface package private protected public arguments eval undefined
-  Array Map Object Set Error Extract Partial Readonly ReadonlyMap ReadonlySet Record notWritten`.split(/\s+/);
+  Array Map Object Set Error Extract Partial Readonly ReadonlyMap ReadonlySet Record notWritten`.split(
+    /\s+/,
+  );
 
 /** The identifiers of one scope. */
 export class Identifiers {

@@ -1,6 +1,6 @@
 /**
- * Finds the names and shapes of a specification's variables, messages and actions. The shapes come either from the reachable states
- * of a model or from Apalache's type checker.
+ * Finds the names and shapes of a specification's variables, messages and actions. The shapes come
+ * either from the reachable states of a model or from Apalache's type checker.
  */
 
 import {
@@ -37,8 +37,15 @@ import { handledInstances } from './handler-names.ts';
 
 export interface LearnedAction {
   readonly name: string;
-  /** The parameters, in the order of the definition. If a model was explored, `values` has the values that each one takes. */
-  readonly parameters: readonly { readonly name: string; readonly shape: Shape; readonly values?: ReadonlySet<number> }[];
+  /**
+   * The parameters, in the order of the definition. If a model was explored, `values` has the
+   * values that each one takes.
+   */
+  readonly parameters: readonly {
+    readonly name: string;
+    readonly shape: Shape;
+    readonly values?: ReadonlySet<number>;
+  }[];
 }
 
 export interface LearnedChoice extends Choice {
@@ -78,7 +85,10 @@ export interface Learned extends LearnedActions {
 
 export interface LearnOptions {
   readonly maxStates: number;
-  /** If the model exceeds `maxStates`, use the states found so far instead of failing. The header then says so. */
+  /**
+   * If the model exceeds `maxStates`, use the states found so far instead of failing. The header
+   * then says so.
+   */
   readonly partial?: boolean;
   /** Also finds the shapes of the constants, and the actions of the handlers. */
   readonly live?: boolean;
@@ -86,9 +96,10 @@ export interface LearnOptions {
 }
 
 /**
- * Explores a whole model and collects the shapes of all values. Properties, symmetry and views are disabled, because a violation
- * would end the search early and the other two would hide states.
- * @throws TlaError `usage` if the model exceeds the limit, because the shapes could then be incomplete
+ * Explores a whole model and collects the shapes of all values. Properties, symmetry and views are
+ * disabled, because a violation would end the search early and the other two would hide states.
+ * @throws TlaError `usage` if the model exceeds the limit, because the shapes could then be
+ *   incomplete
  */
 export function learn(model: Model, options: LearnOptions): Learned {
   const bare: Model = {
@@ -129,7 +140,8 @@ export function learn(model: Model, options: LearnOptions): Learned {
     throw usageError(
       `The types would be incomplete: ${search.stop?.message ?? 'the search was not complete'}; use a smaller model or a higher --max-states`,
     );
-  if (search.visited.count === 0) throw usageError('The types would be empty: the model has no initial state');
+  if (search.visited.count === 0)
+    throw usageError('The types would be empty: the model has no initial state');
   const witnesses = new Witnesses(model);
   // Both can add kinds of message.
   const actions = learnedActions(program.instances, (values) => shapes.of(values));
@@ -140,7 +152,9 @@ export function learn(model: Model, options: LearnOptions): Learned {
     const values = [...new Set(chosen.flatMap((one) => one.values[0] ?? []))];
     if (values.length === 0) return [];
     // The code must also be offered the elements for which the action is disabled.
-    const sources = variables.filter((v) => sets.flatMap(variablesIn).includes(v.name)).flatMap(({ shape }) => elementShapes(shape));
+    const sources = variables
+      .filter((v) => sets.flatMap(variablesIn).includes(v.name))
+      .flatMap(({ shape }) => elementShapes(shape));
     const source = sources.find(({ known }) => values.every((value) => known.has(value)));
     // These values may be in no state, so they must not widen the types of the messages.
     return [source ?? new Shapes(model.heap).of(values)];
@@ -154,7 +168,9 @@ export function learn(model: Model, options: LearnOptions): Learned {
     ],
     variables,
     constants,
-    messages: [...shapes.messages.entries()].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, variant]) => variant),
+    messages: [...shapes.messages.entries()]
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .map(([, variant]) => variant),
     actions,
     choices: withShapes(choices, variables, infer),
     handled: handled && {
@@ -165,7 +181,10 @@ export function learn(model: Model, options: LearnOptions): Learned {
   };
 }
 
-/** A choice from a variable gets the shape of the variable's elements, and `infer` finds the other shapes. */
+/**
+ * A choice from a variable gets the shape of the variable's elements, and `infer` finds the other
+ * shapes.
+ */
 function withShapes(
   choices: ReadonlyMap<string, readonly Choice[]>,
   variables: Learned['variables'],
@@ -173,17 +192,31 @@ function withShapes(
 ): Learned['choices'] {
   const shaped = (action: string, choice: Choice): LearnedChoice => {
     const known = choice.sets.flatMap(
-      (set) => variables.find(({ name }) => set?.k === 'ref' && variablesIn(set)[0] === name)?.shape.set ?? [],
+      (set) =>
+        variables.find(({ name }) => set?.k === 'ref' && variablesIn(set)[0] === name)?.shape.set ??
+        [],
     );
-    return { ...choice, shapes: known.length === choice.sets.length ? known : (orUndefined(() => infer(action, choice)) ?? []) };
+    return {
+      ...choice,
+      shapes:
+        known.length === choice.sets.length
+          ? known
+          : (orUndefined(() => infer(action, choice)) ?? []),
+    };
   };
-  return new Map([...choices].map(([action, own]) => [action, own.map((choice) => shaped(action, choice))]));
+  return new Map(
+    [...choices].map(([action, own]) => [action, own.map((choice) => shaped(action, choice))]),
+  );
 }
 
 /** The shapes of the elements and keys of the collections in a value. */
 function elementShapes({ set, fn, sequence, records }: Shape): readonly Shape[] {
-  const fields = [...records.values()].filter(({ tag }) => tag === undefined).flatMap((variant) => [...variant.fields.values()]);
-  const inner = [fn?.value, sequence?.item, ...fields].flatMap((part) => (part === undefined ? [] : elementShapes(part)));
+  const fields = [...records.values()]
+    .filter(({ tag }) => tag === undefined)
+    .flatMap((variant) => [...variant.fields.values()]);
+  const inner = [fn?.value, sequence?.item, ...fields].flatMap((part) =>
+    part === undefined ? [] : elementShapes(part),
+  );
   return [set, fn?.key, sequence?.item, ...inner].filter((shape) => shape !== undefined);
 }
 
@@ -200,8 +233,13 @@ function learnedConstants(model: Model, shapes: Shapes): Learned['constants'] {
 type Instances = ReturnType<typeof compileProgram>['instances'];
 
 /** Returns one action for each name and parameter list, in the order of the next-state relation. */
-function learnedActions(instances: Instances, shapeOf: (values: ReadonlySet<number>) => Shape): readonly LearnedAction[] {
-  const actions = groupBy(instances, ({ name, parameters }) => JSON.stringify([name, ...parameters.map((p) => p.name)]));
+function learnedActions(
+  instances: Instances,
+  shapeOf: (values: ReadonlySet<number>) => Shape,
+): readonly LearnedAction[] {
+  const actions = groupBy(instances, ({ name, parameters }) =>
+    JSON.stringify([name, ...parameters.map((p) => p.name)]),
+  );
   return [...actions.values()].map((own) => ({
     name: own[0].name,
     parameters: own[0].parameters.map(({ name }, i) => {
@@ -211,10 +249,19 @@ function learnedActions(instances: Instances, shapeOf: (values: ReadonlySet<numb
   }));
 }
 
-/** Reuses the shape of a parameter with the same values. Other values must not widen the messages, because existing code uses their types. */
-function shapeBeside(actions: readonly LearnedAction[], values: ReadonlySet<number>, heap: Heap): Shape {
+/**
+ * Reuses the shape of a parameter with the same values. Other values must not widen the messages,
+ * because existing code uses their types.
+ */
+function shapeBeside(
+  actions: readonly LearnedAction[],
+  values: ReadonlySet<number>,
+  heap: Heap,
+): Shape {
   const parameters = actions.flatMap((action) => action.parameters);
-  const same = parameters.find((p) => p.values?.size === values.size && [...p.values].every((value) => values.has(value)));
+  const same = parameters.find(
+    (p) => p.values?.size === values.size && [...p.values].every((value) => values.has(value)),
+  );
   return same?.shape ?? new Shapes(heap).of(values);
 }
 
@@ -228,7 +275,13 @@ function nameSets(model: Model): readonly NameSet[] {
     if (![K_MODEL, K_STR].some((k) => kinds.size === 1 && kinds.has(k))) return [];
     const isModel = kinds.has(K_MODEL);
     const names = members.map((m) => (isModel ? heap.modelName(m) : heap.strVal(m))).sort();
-    return [{ name: constant.name, about: `An element of ${constant.name}; in this model ${names.join(', ')}.`, members: names }];
+    return [
+      {
+        name: constant.name,
+        about: `An element of ${constant.name}; in this model ${names.join(', ')}.`,
+        members: names,
+      },
+    ];
   });
 }
 
@@ -240,7 +293,10 @@ export interface Shape {
   text: boolean;
   readonly strings: Set<string>;
   readonly models: Set<string>;
-  /** The names of constants whose elements may occur here. Used when the elements themselves are unknown. */
+  /**
+   * The names of constants whose elements may occur here. Used when the elements themselves are
+   * unknown.
+   */
   readonly nameSets: Set<string>;
   set: Shape | undefined;
   sequence: SequenceShape | undefined;
@@ -387,12 +443,22 @@ class Shapes {
 
   private addRecord(shape: Shape, id: number): void {
     const { heap } = this;
-    const values = new Map(heap.shapeFields(heap.domain(id)).map((field, i) => [heap.strVal(field), heap.fnValue(id, i)] as const));
+    const values = new Map(
+      heap
+        .shapeFields(heap.domain(id))
+        .map((field, i) => [heap.strVal(field), heap.fnValue(id, i)] as const),
+    );
     const tag = this.tagOf(values);
-    const names = [...values.keys()].sort((a, b) => Number(b === tag?.field) - Number(a === tag?.field) || (a < b ? -1 : 1));
+    const names = [...values.keys()].sort(
+      (a, b) => Number(b === tag?.field) - Number(a === tag?.field) || (a < b ? -1 : 1),
+    );
     const key = JSON.stringify([tag?.field, tag?.value, ...names]);
     const variants = tag === undefined ? shape.records : this.messages;
-    const variant = variants.get(key) ?? { tag, partial: false, fields: new Map(names.map((name) => [name, emptyShape()])) };
+    const variant = variants.get(key) ?? {
+      tag,
+      partial: false,
+      fields: new Map(names.map((name) => [name, emptyShape()])),
+    };
     variants.set(key, variant);
     shape.records.set(key, variant);
     for (const [name, value] of values) {
@@ -419,17 +485,21 @@ export interface TypeTexts {
 }
 
 /**
- * Derives the shapes from Apalache's types. The variables, actions and parameters still come from our own parser.
+ * Derives the shapes from Apalache's types. The variables, actions and parameters still come from
+ * our own parser.
  * @param next the name of the next-state relation
- * @throws TlaError `usage` if that relation does not exist; `unsupported` for an unresolved type, or one that TypeScript cannot
- * express
+ * @throws TlaError `usage` if that relation does not exist; `unsupported` for an unresolved type,
+ *   or one that TypeScript cannot express
  */
 export function learnFromTypes(module: ResolvedModule, next: string, types: TypeTexts): Learned {
   const relation = module.lookup(next);
   if (relation?.k !== 'op' || relation.body === undefined || relation.params.length > 0)
     throw usageError(`Module ${module.name} does not define a next-state relation ${next}`);
   const sorts = new Sorts(module, types.constants);
-  const variables = module.variables.map(({ name }) => ({ name, shape: sorts.shape(typeFor(types.variables, name), name) }));
+  const variables = module.variables.map(({ name }) => ({
+    name,
+    shape: sorts.shape(typeFor(types.variables, name), name),
+  }));
   const parts: Part[] = [];
   const actions = actionsOf(relation, (part) => parts.push(part)).map((action): LearnedAction => {
     const { name } = action;
@@ -441,7 +511,10 @@ export function learnFromTypes(module: ResolvedModule, next: string, types: Type
     const given = type.parameters.slice(-parameters.length);
     return {
       name,
-      parameters: parameters.map((p, i) => ({ name: p.name, shape: sorts.shape(given[i], `the parameter ${p.name} of ${name}`) })),
+      parameters: parameters.map((p, i) => ({
+        name: p.name,
+        shape: sorts.shape(given[i], `the parameter ${p.name} of ${name}`),
+      })),
     };
   });
   const choices = choicesByAction(parts, next);
@@ -466,17 +539,28 @@ export function learnFromTypes(module: ResolvedModule, next: string, types: Type
 
 function typeFor(types: ReadonlyMap<string, string>, name: string): ApalacheType {
   const text = types.get(name);
-  if (text === undefined) throw new TlaError('unsupported', `Apalache tells no type of ${name}`, undefined, 'Apalache: type');
+  if (text === undefined)
+    throw new TlaError(
+      'unsupported',
+      `Apalache tells no type of ${name}`,
+      undefined,
+      'Apalache: type',
+    );
   return readType(text);
 }
 
 function unfit(what: string, why: string): TlaError {
-  return new TlaError('unsupported', `The type that Apalache finds for ${what} ${why}`, undefined, 'Apalache: type');
+  return new TlaError(
+    'unsupported',
+    `The type that Apalache finds for ${what} ${why}`,
+    undefined,
+    'Apalache: type',
+  );
 }
 
 /**
- * Converts Apalache's types to shapes. An uninterpreted type is named after the first constant that is a set of its values, if there
- * is one.
+ * Converts Apalache's types to shapes. An uninterpreted type is named after the first constant that
+ * is a set of its values, if there is one.
  */
 class Sorts {
   private readonly sets: Map<string, NameSet> = new Map();
@@ -486,7 +570,11 @@ class Sorts {
       const text = constants.get(name);
       const type = text === undefined ? undefined : readType(text);
       if (type?.k === 'set' && type.of.k === 'sort' && !this.sets.has(type.of.name))
-        this.sets.set(type.of.name, { name, about: `An element of ${name}, to Apalache of type ${type.of.name}.`, members: [] });
+        this.sets.set(type.of.name, {
+          name,
+          about: `An element of ${name}, to Apalache of type ${type.of.name}.`,
+          members: [],
+        });
     }
   }
 
@@ -495,7 +583,11 @@ class Sorts {
   }
 
   private nameOf(sort: string): string {
-    return getOrCompute(this.sets, sort, () => ({ name: sort, about: `A value of Apalache's type ${sort}.`, members: [] })).name;
+    return getOrCompute(this.sets, sort, () => ({
+      name: sort,
+      about: `A value of Apalache's type ${sort}.`,
+      members: [],
+    })).name;
   }
 
   /** @param what names the owner of the type in error messages @throws TlaError `unsupported` */
@@ -518,11 +610,22 @@ class Sorts {
       }
       case 'tuple': {
         const items = type.items.map((item) => this.shape(item, what));
-        // `item` is used only if all positions have the same type, so the first position can represent them.
-        return { ...shape, sequence: { lengths: new Set([items.length]), items, item: items[0] ?? emptyShape() } };
+        // `item` is used only if all positions have the same type, so the first position can
+        // represent them.
+        return {
+          ...shape,
+          sequence: { lengths: new Set([items.length]), items, item: items[0] ?? emptyShape() },
+        };
       }
       case 'fn':
-        return { ...shape, fn: { key: this.shape(type.key, what), value: this.shape(type.value, what), domains: new Set() } };
+        return {
+          ...shape,
+          fn: {
+            key: this.shape(type.key, what),
+            value: this.shape(type.value, what),
+            domains: new Set(),
+          },
+        };
       case 'record':
         return this.record(type, what);
       case 'variant':
@@ -535,34 +638,52 @@ class Sorts {
     }
   }
 
-  private record({ fields, partial, row }: ApalacheType & { readonly k: 'record' }, what: string): Shape {
+  private record(
+    { fields, partial, row }: ApalacheType & { readonly k: 'record' },
+    what: string,
+  ): Shape {
     if (row !== undefined) throw unfit(what, 'is a record whose other fields are left open');
     const names = [...fields.keys()].sort();
     const shapes = new Map(names.map((name) => [name, this.shape(fields.get(name), what)]));
-    return { ...emptyShape(), records: new Map([['', { tag: undefined, partial, fields: shapes }]]) };
+    return {
+      ...emptyShape(),
+      records: new Map([['', { tag: undefined, partial, fields: shapes }]]),
+    };
   }
 }
 
 /** An action of the next-state relation, found without a model. */
 interface NamedAction {
   readonly name: string;
-  /** The definition that supplies the action's parameters. Undefined if the arguments depend on the state, so that it has no parameters. */
+  /**
+   * The definition that supplies the action's parameters. Undefined if the arguments depend on the
+   * state, so that it has no parameters.
+   */
   readonly definition: OpSym | undefined;
 }
 
 /**
- * Lists the actions as the engine would split them (`compile/split.ts`), each once and in order. It descends through disjunctions, \E
- * over constant sets, and calls with constant arguments. The engine's result differs if such a set is empty or infinite, which cannot
- * be known without a model.
+ * Lists the actions as the engine would split them (`compile/split.ts`), each once and in order. It
+ * descends through disjunctions, \E over constant sets, and calls with constant arguments. The
+ * engine's result differs if such a set is empty or infinite, which cannot be known without a
+ * model.
  */
 export function actionsOf(next: OpSym, onPart?: (part: Part) => void): readonly NamedAction[] {
   const found = new Map<string, NamedAction>();
   const visit = (x: X, at: NamedAction): void => {
     if (x.k === 'prim' && x.op === '\\/') return x.args.forEach((a) => visit(a, at));
-    if (x.k === 'quant' && x.q === 'E' && x.bounds.every((b) => !b.tuple && levelOf(b.set) === 0)) return visit(x.body, at);
-    if (x.k === 'call' && x.op.k === 'op' && x.op.body !== undefined && !x.op.recursive && !x.op.captures) {
+    if (x.k === 'quant' && x.q === 'E' && x.bounds.every((b) => !b.tuple && levelOf(b.set) === 0))
+      return visit(x.body, at);
+    if (
+      x.k === 'call' &&
+      x.op.k === 'op' &&
+      x.op.body !== undefined &&
+      !x.op.recursive &&
+      !x.op.captures
+    ) {
       const { op } = x;
-      if (x.args.every((a) => a.k !== 'opArg' && levelOf(a) === 0)) return visit(bodyOf(op), { name: op.name, definition: op });
+      if (x.args.every((a) => a.k !== 'opArg' && levelOf(a) === 0))
+        return visit(bodyOf(op), { name: op.name, definition: op });
       return leaf(x, { name: op.name, definition: undefined });
     }
     leaf(x, at);

@@ -4,8 +4,16 @@ import { scalarOf } from '../../traces/index.ts';
 import { type Emitter, propertyName, quoted } from './emit.ts';
 import { emptyShape, type Shape } from './learn.ts';
 
-/** @param shape the shape of the place that holds the value. It decides, for example, whether a function is an object or a Map */
-export function literal(heap: Heap, emitter: Emitter, id: number, shape: Shape = emptyShape()): string {
+/**
+ * @param shape the shape of the place that holds the value. It decides, for example, whether a
+ *   function is an object or a Map
+ */
+export function literal(
+  heap: Heap,
+  emitter: Emitter,
+  id: number,
+  shape: Shape = emptyShape(),
+): string {
   const part = (value: number, of: Shape | undefined): string => literal(heap, emitter, value, of);
   const collection = (kind: string, items: readonly string[]): string => {
     if (emitter.form === 'json') return `[${items.join(', ')}]`;
@@ -24,8 +32,11 @@ export function literal(heap: Heap, emitter: Emitter, id: number, shape: Shape =
     }
     case K_FN: {
       const { key = emptyShape(), value = emptyShape() } = shape.fn ?? {};
-      const entries = elementsOf(heap, heap.domain(id)).map((k, i) => [k, part(heap.fnValue(id, i), value)] as const);
-      if (emitter.isObjectKey(key)) return object(entries.map(([k, text]) => [String(scalarOf(heap, k)), text]));
+      const entries = elementsOf(heap, heap.domain(id)).map(
+        (k, i) => [k, part(heap.fnValue(id, i), value)] as const,
+      );
+      if (emitter.isObjectKey(key))
+        return object(entries.map(([k, text]) => [String(scalarOf(heap, k)), text]));
       // The compiler does not infer a union from entries of different types.
       return collection(
         `Map<${emitter.type(key)}, ${emitter.type(value)}>`,
@@ -33,11 +44,19 @@ export function literal(heap: Heap, emitter: Emitter, id: number, shape: Shape =
       );
     }
     case K_REC: {
-      const values = new Map(heap.shapeFields(heap.domain(id)).map((field, i) => [heap.strVal(field), heap.fnValue(id, i)]));
-      const variant = [...shape.records.values()].find(
-        ({ fields }) => fields.size === values.size && [...values].every(([name, value]) => fields.get(name)?.known.has(value)),
+      const values = new Map(
+        heap
+          .shapeFields(heap.domain(id))
+          .map((field, i) => [heap.strVal(field), heap.fnValue(id, i)]),
       );
-      return object([...values].map(([name, value]) => [name, part(value, variant?.fields.get(name))]));
+      const variant = [...shape.records.values()].find(
+        ({ fields }) =>
+          fields.size === values.size &&
+          [...values].every(([name, value]) => fields.get(name)?.known.has(value)),
+      );
+      return object(
+        [...values].map(([name, value]) => [name, part(value, variant?.fields.get(name))]),
+      );
     }
     default: {
       // `strVal` throws for a value that has no literal.

@@ -18,7 +18,11 @@ import {
 interface Class {
   readonly name: string;
   /** A field for each variable, in the order of the specification. */
-  readonly fields: readonly { readonly variable: string; readonly identifier: string; readonly shape: Shape }[];
+  readonly fields: readonly {
+    readonly variable: string;
+    readonly identifier: string;
+    readonly shape: Shape;
+  }[];
   readonly methods: readonly Stub[];
 }
 
@@ -30,8 +34,14 @@ export function liveSkeleton(input: SkeletonInput): Skeleton {
   const members = new Identifiers([], ['constructor', 'constants', 'then']);
   const system: Class = {
     name: scope.add(learned.module.replace(/^./, (letter) => letter.toUpperCase())),
-    fields: learned.variables.map(({ name, shape }) => ({ variable: name, identifier: members.add(name), shape })),
-    methods: stubsOf(learned.handled ?? learned, emitter, (action) => members.add(methodName(action))),
+    fields: learned.variables.map(({ name, shape }) => ({
+      variable: name,
+      identifier: members.add(name),
+      shape,
+    })),
+    methods: stubsOf(learned.handled ?? learned, emitter, (action) =>
+      members.add(methodName(action)),
+    ),
   };
   const exported = bindingName(input, scope);
   return {
@@ -46,10 +56,17 @@ function methodName(action: string): string {
   return camel(action).replace(/^[A-Z]+(?![a-z])|^[A-Z]/, (letters) => letters.toLowerCase());
 }
 
-function codeText(input: SkeletonInput, emitter: Emitter, { name, fields, methods }: Class): string {
+function codeText(
+  input: SkeletonInput,
+  emitter: Emitter,
+  { name, fields, methods }: Class,
+): string {
   const declarations = fields.map(({ variable, identifier, shape }, i) => {
     const value = literal(input.heap, emitter, input.start[i] ?? 0, shape);
-    const initial = value.length <= MAX_INIT_LENGTH ? value : `notWritten(${quoted(`The initial value of ${variable}`)})`;
+    const initial =
+      value.length <= MAX_INIT_LENGTH
+        ? value
+        : `notWritten(${quoted(`The initial value of ${variable}`)})`;
     return `  ${identifier}: ${emitter.type(shape)} = ${initial};`;
   });
   const stubs = methods.map((method) => {
@@ -62,7 +79,10 @@ function codeText(input: SkeletonInput, emitter: Emitter, { name, fields, method
     ];
     return lines.map((line) => `  ${line}`).join('\n');
   });
-  const types = [...fields.map((f) => emitter.type(f.shape)), ...methods.flatMap((m) => m.parameters.map((p) => p.type))];
+  const types = [
+    ...fields.map((f) => emitter.type(f.shape)),
+    ...methods.flatMap((m) => m.parameters.map((p) => p.type)),
+  ];
   return `/**
  * The code for ${input.spec}. Each action is a method, which may be async. If the action is not enabled, the method must change nothing.
  * Replace each \`notWritten\`. The test names the one to write next.
@@ -89,7 +109,12 @@ ${stubs.join('\n\n')}
 `;
 }
 
-function bindingText(input: SkeletonInput, { name, fields, methods }: Class, exported: string, actionType: string): string {
+function bindingText(
+  input: SkeletonInput,
+  { name, fields, methods }: Class,
+  exported: string,
+  actionType: string,
+): string {
   const file = `src/${input.name}.ts`;
   const handlers = methods.map(({ action, identifier, parameters }) => {
     const call = `system.${identifier}(${parameters.map((p) => p.argument).join(', ')})`;

@@ -19,14 +19,21 @@ import {
 } from './stubs.ts';
 
 /** The names that the generated files use themselves. */
-const TAKEN = 'init anyBinding asNames asNumbers constant s a toTla MODEL_VALUES Tla TlaValue Specified'.split(' ');
+const TAKEN =
+  'init anyBinding asNames asNumbers constant s a toTla MODEL_VALUES Tla TlaValue Specified'.split(
+    ' ',
+  );
 
 export function pureSkeleton(input: SkeletonInput): Skeleton {
   const emitter = new Emitter(input.learned);
   const scope = new Identifiers([...TAKEN, ...emitter.exported()]);
   const stubs = stubsOf(input.learned, emitter, (action) => scope.add(action));
   const exported = bindingName(input, scope);
-  return { code: codeText(input, emitter, stubs), binding: bindingText(input, emitter, stubs, exported), test: testText(input, exported) };
+  return {
+    code: codeText(input, emitter, stubs),
+    binding: bindingText(input, emitter, stubs, exported),
+    test: testText(input, exported),
+  };
 }
 
 function codeText(input: SkeletonInput, emitter: Emitter, stubs: readonly Stub[]): string {
@@ -40,7 +47,10 @@ function codeText(input: SkeletonInput, emitter: Emitter, stubs: readonly Stub[]
     ].join('\n');
   });
   const states = initialText(input, emitter);
-  const used = emitter.namesIn([states ?? '', ...stubs.flatMap((stub) => stub.parameters.map((p) => p.type))]);
+  const used = emitter.namesIn([
+    states ?? '',
+    ...stubs.flatMap((stub) => stub.parameters.map((p) => p.type)),
+  ]);
   return `/**
  * The code for ${input.spec}. Each action is a pure function that returns the next state, or undefined if the action is not enabled.
  * Replace each \`notWritten\`. The test names the one to write next.
@@ -64,25 +74,39 @@ ${functions.join('\n\n')}
 }
 
 /** The array of initial states, or undefined if it would be too long. */
-function initialText({ learned, heap, initial }: SkeletonInput, emitter: Emitter): string | undefined {
+function initialText(
+  { learned, heap, initial }: SkeletonInput,
+  emitter: Emitter,
+): string | undefined {
   if (initial === undefined) return undefined;
   const states = initial.map((values) => {
-    const fields = learned.variables.map((v, i) => `${propertyName(v.name)}: ${literal(heap, emitter, values[i] ?? 0, v.shape)}`);
+    const fields = learned.variables.map(
+      (v, i) => `${propertyName(v.name)}: ${literal(heap, emitter, values[i] ?? 0, v.shape)}`,
+    );
     return `{ ${fields.join(', ')} }`;
   });
   const isShort = states.join().length <= MAX_INIT_LENGTH;
   return isShort ? `[\n${states.map((s) => `    ${s},`).join('\n')}\n  ]` : undefined;
 }
 
-function bindingText(input: SkeletonInput, emitter: Emitter, stubs: readonly Stub[], exported: string): string {
+function bindingText(
+  input: SkeletonInput,
+  emitter: Emitter,
+  stubs: readonly Stub[],
+  exported: string,
+): string {
   const { learned, name, spec, modelValues } = input;
   const builders = new Builders(emitter, modelValues);
   const listed = learned.actions.map((action) => listText(action, input, emitter)).join('\n');
-  const variables = learned.variables.map((v) => `      ${propertyName(v.name)}: (s) => ${builders.build(v.shape, member('s', v.name))},`);
+  const variables = learned.variables.map(
+    (v) => `      ${propertyName(v.name)}: (s) => ${builders.build(v.shape, member('s', v.name))},`,
+  );
   const cases = stubs.map(({ action, identifier, parameters }) => {
     return `        case ${quoted(action)}:\n          return ${identifier}(${['s', ...parameters.map((p) => p.argument)].join(', ')});`;
   });
-  const renamed = stubs.filter((s) => s.identifier !== s.action).map((s) => `[${quoted(s.action)}, ${quoted(s.identifier)}]`);
+  const renamed = stubs
+    .filter((s) => s.identifier !== s.action)
+    .map((s) => `[${quoted(s.action)}, ${quoted(s.identifier)}]`);
   const body = `export const ${exported} = anyBinding<State, Action, Variable>({
   protocol: ${quoted(name)},
   spec: ${quoted(spec)},
@@ -119,7 +143,9 @@ ${stubs.map((stub) => stepText(stub, builders)).join('\n')}
   const helpers = ['asNames', 'asNumbers', 'notWritten'].filter((f) => body.includes(`${f}(`));
   const imported = ['anyBinding', ...helpers, ...(needsToTla ? ['type Tla', 'type TlaValue'] : [])];
   const code = [...stubs.map((s) => s.identifier), 'init'].sort();
-  const types = emitter.namesIn(learned.actions.flatMap((a) => a.parameters.map((p) => valuesText(p, input, emitter))));
+  const types = emitter.namesIn(
+    learned.actions.flatMap((a) => a.parameters.map((p) => valuesText(p, input, emitter))),
+  );
   return `/** Maps the states and actions of src/${name}.ts to ${spec}. */
 import { ${imported.join(', ')} } from 'lockstep-consensus/conformance';
 import { ${code.join(', ')}, type State } from './src/${name}.ts';
@@ -130,19 +156,38 @@ ${needsToTla ? `${toTlaText(modelValues)}\n\n` : ''}${body}`;
 
 /** Generates the entry of `refinement.actions` for an action. */
 function stepText({ action, variants, parameters }: Stub, builders: Builders): string {
-  const values = variants.flatMap((variant) => variant.parameters).map((p) => builders.build(p.shape, member('a', fieldName(p.name))));
-  const list = variants.length > 1 ? 'Object.values(a).slice(1).map((x) => toTla(t, x))' : `[${values.join(', ')}]`;
+  const values = variants
+    .flatMap((variant) => variant.parameters)
+    .map((p) => builders.build(p.shape, member('a', fieldName(p.name))));
+  const list =
+    variants.length > 1
+      ? 'Object.values(a).slice(1).map((x) => toTla(t, x))'
+      : `[${values.join(', ')}]`;
   return `      ${propertyName(action)}: (${parameters.length === 0 ? '' : 'a'}) => [{ name: ${quoted(action)}, parameters: ${list} }],`;
 }
 
-/** Generates the expression that lists an action's instances. Each parameter ranges over the same constant as in the specification. */
-function listText({ name, parameters }: LearnedAction, input: SkeletonInput, emitter: Emitter): string {
+/**
+ * Generates the expression that lists an action's instances. Each parameter ranges over the same
+ * constant as in the specification.
+ */
+function listText(
+  { name, parameters }: LearnedAction,
+  input: SkeletonInput,
+  emitter: Emitter,
+): string {
   if (parameters.length === 0) return `      { type: ${quoted(name)} },`;
   const scope = new Identifiers(['constant', 'asNames', 'asNumbers']);
-  const named = parameters.map((p) => ({ field: fieldName(p.name), variable: scope.add(p.name), values: valuesText(p, input, emitter) }));
-  const fields = named.map(({ field, variable }) => (field === variable ? field : `${propertyName(field)}: ${variable}`));
+  const named = parameters.map((p) => ({
+    field: fieldName(p.name),
+    variable: scope.add(p.name),
+    values: valuesText(p, input, emitter),
+  }));
+  const fields = named.map(({ field, variable }) =>
+    field === variable ? field : `${propertyName(field)}: ${variable}`,
+  );
   const text = named.reduceRight(
-    (inner, { variable, values }, i) => `${values}.${i === named.length - 1 ? 'map' : 'flatMap'}((${variable}) => ${inner})`,
+    (inner, { variable, values }, i) =>
+      `${values}.${i === named.length - 1 ? 'map' : 'flatMap'}((${variable}) => ${inner})`,
     `({ ${[`type: ${quoted(name)}`, ...fields].join(', ')} }) as const`,
   );
   return `      ...${text},`;
@@ -157,8 +202,11 @@ function valuesText(
   const type = emitter.type(shape);
   const anyName = ['string', ...learned.nameSets.map((set) => emitter.nameOf(set.name))];
   const isName =
-    shape.models.size + shape.strings.size > 0 && emitter.isObjectKey(shape) && type.split(' | ').some((t) => anyName.includes(t));
-  if (constant !== undefined && type === 'number') return `asNumbers(constant(${quoted(constant)}))`;
+    shape.models.size + shape.strings.size > 0 &&
+    emitter.isObjectKey(shape) &&
+    type.split(' | ').some((t) => anyName.includes(t));
+  if (constant !== undefined && type === 'number')
+    return `asNumbers(constant(${quoted(constant)}))`;
   if (constant !== undefined && isName) return `asNames(constant(${quoted(constant)}))`;
   return `Array.of<${type}>(${[...values].map((v) => literal(heap, emitter, v, shape)).join(', ')})`;
 }

@@ -1,4 +1,7 @@
-/** The parts that both kinds of starter project share: the input, the stubs for the actions, and the test. */
+/**
+ * The parts that both kinds of starter project share: the input, the stubs for the actions, and the
+ * test.
+ */
 import type { Heap } from '../../checker/index.ts';
 import { fieldName } from '../../runner/index.ts';
 import { groupBy } from '../../support/index.ts';
@@ -13,16 +16,28 @@ export interface SkeletonInput {
   readonly name: string;
   /** The path of the specification, relative to the project's folder. */
   readonly spec: string;
-  readonly models: readonly { readonly name: string; readonly config: string; readonly size: string }[];
+  readonly models: readonly {
+    readonly name: string;
+    readonly config: string;
+    readonly size: string;
+  }[];
   /** The model values of all models. */
   readonly modelValues: ReadonlySet<string>;
-  /** The values of the variables in each initial state. Undefined if there are too many initial states. */
+  /**
+   * The values of the variables in each initial state. Undefined if there are too many initial
+   * states.
+   */
   readonly initial: readonly (readonly number[])[] | undefined;
   /** One initial state, if possible one in which a step is enabled. */
   readonly start: readonly number[];
-  /** Returns the name of a constant or constant definition whose elements are exactly these values. */
+  /**
+   * Returns the name of a constant or constant definition whose elements are exactly these values.
+   */
   readonly constantOf: (values: ReadonlySet<number>) => string | undefined;
-  /** Returns the lines of an action's doc comment. The first one is its location in the specification. */
+  /**
+   * Returns the lines of an action's doc comment. The first one is its location in the
+   * specification.
+   */
   readonly about: (action: string) => readonly string[];
 }
 
@@ -40,39 +55,73 @@ export const MAX_INIT_LENGTH = 1500;
 export interface Stub {
   readonly action: string;
   readonly identifier: string;
-  /** The action once for each parameter list. A specification can use a name with and without parameters, or in two instances. */
+  /**
+   * The action once for each parameter list. A specification can use a name with and without
+   * parameters, or in two instances.
+   */
   readonly variants: readonly LearnedAction[];
-  /** `argument` reads the parameter from the action `a`. With several variants, the only parameter is the action itself. */
-  readonly parameters: readonly { readonly name: string; readonly type: string; readonly argument: string }[];
+  /**
+   * `argument` reads the parameter from the action `a`. With several variants, the only parameter
+   * is the action itself.
+   */
+  readonly parameters: readonly {
+    readonly name: string;
+    readonly type: string;
+    readonly argument: string;
+  }[];
 }
 
 /** @param identify returns the identifier for an action's name */
-export function stubsOf({ actions }: LearnedActions, emitter: Emitter, identify: (action: string) => string): readonly Stub[] {
+export function stubsOf(
+  { actions }: LearnedActions,
+  emitter: Emitter,
+  identify: (action: string) => string,
+): readonly Stub[] {
   return [...groupBy(actions, (a) => a.name)].map(([action, variants]) => {
     const scope = new Identifiers(['state']);
     const parameters =
       variants.length > 1
-        ? [{ name: 'action', type: `Extract<${emitter.handlerType()}, { type: ${quoted(action)} }>`, argument: 'a' }]
+        ? [
+            {
+              name: 'action',
+              type: `Extract<${emitter.handlerType()}, { type: ${quoted(action)} }>`,
+              argument: 'a',
+            },
+          ]
         : variants
             .flatMap((variant) => variant.parameters)
-            .map((p) => ({ name: scope.add(p.name), type: emitter.type(p.shape), argument: member('a', fieldName(p.name)) }));
+            .map((p) => ({
+              name: scope.add(p.name),
+              type: emitter.type(p.shape),
+              argument: member('a', fieldName(p.name)),
+            }));
     return { action, identifier: identify(action), variants, parameters };
   });
 }
 
 /** The lines of a stub's doc comment. */
-export function commentLines({ learned, about }: SkeletonInput, { action }: Stub): readonly string[] {
+export function commentLines(
+  { learned, about }: SkeletonInput,
+  { action }: Stub,
+): readonly string[] {
   const [place, ...hints] = about(action);
   const first = `${learned.module}!${action}, ${place}`;
-  return hints.length === 0 ? [`/** ${first} */`] : ['/**', ...[first, ...hints].map((line) => ` * ${line}`), ' */'];
+  return hints.length === 0
+    ? [`/** ${first} */`]
+    : ['/**', ...[first, ...hints].map((line) => ` * ${line}`), ' */'];
 }
 
 export function modelsText({ models }: SkeletonInput): string {
-  const lines = models.map((m) => `    { name: ${quoted(m.name)}, config: ${quoted(m.config)}, size: ${quoted(m.size)} },`);
+  const lines = models.map(
+    (m) => `    { name: ${quoted(m.name)}, config: ${quoted(m.config)}, size: ${quoted(m.size)} },`,
+  );
   return `[\n${lines.join('\n')}\n  ]`;
 }
 
-/** Returns the name under which `binding.ts` exports the binding. @param scope the identifiers of that file */
+/**
+ * Returns the name under which `binding.ts` exports the binding.
+ * @param scope the identifiers of that file
+ */
 export function bindingName({ name }: SkeletonInput, scope: Identifiers): string {
   const wanted = camel(name);
   // The test file imports the binding beside these two functions.

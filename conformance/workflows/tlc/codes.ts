@@ -78,7 +78,15 @@ const WRITTEN_CODE = {
 export const CODE: typeof READ_CODE & typeof WRITTEN_CODE = { ...READ_CODE, ...WRITTEN_CODE };
 
 const EXITS: readonly (readonly [exit: number, codes: readonly number[]])[] = [
-  [10, [CODE.assumptionFalse, CODE.assumptionFailed, CODE.postconditionFalse, CODE.postconditionFailed]],
+  [
+    10,
+    [
+      CODE.assumptionFalse,
+      CODE.assumptionFailed,
+      CODE.postconditionFalse,
+      CODE.postconditionFailed,
+    ],
+  ],
   [11, [CODE.deadlock]],
   [12, [CODE.invariantInitial, CODE.invariant]],
   [13, [CODE.actionProperty, CODE.actionPropertyFailed, CODE.temporal, CODE.propertyInitial]],
@@ -88,9 +96,39 @@ const EXITS: readonly (readonly [exit: number, codes: readonly number[]])[] = [
   [77, [CODE.tautology]],
   [150, [CODE.parsingFailed]],
   // Errors in the configuration.
-  [151, [CODE.noValue, CODE.replacedAlready, CODE.wrongReplacement, CODE.wrongArguments, CODE.notInSpecification, CODE.noSuchModule]],
-  [151, [CODE.bothSpecAndInit, CODE.takesArguments, CODE.notDefined, CODE.hasValue, CODE.noInit, CODE.noNext, CODE.isConstant]],
-  [151, [CODE.isNoSpecification, CODE.isFalse, CODE.noSuchConjunct, CODE.twoNextStates, CODE.notConstant]],
+  [
+    151,
+    [
+      CODE.noValue,
+      CODE.replacedAlready,
+      CODE.wrongReplacement,
+      CODE.wrongArguments,
+      CODE.notInSpecification,
+      CODE.noSuchModule,
+    ],
+  ],
+  [
+    151,
+    [
+      CODE.bothSpecAndInit,
+      CODE.takesArguments,
+      CODE.notDefined,
+      CODE.hasValue,
+      CODE.noInit,
+      CODE.noNext,
+      CODE.isConstant,
+    ],
+  ],
+  [
+    151,
+    [
+      CODE.isNoSpecification,
+      CODE.isFalse,
+      CODE.noSuchConjunct,
+      CODE.twoNextStates,
+      CODE.notConstant,
+    ],
+  ],
   [151, [CODE.actionLevel, CODE.boxLevel, CODE.angleLevel]],
 ];
 
@@ -102,7 +140,8 @@ export function exitOf(code: number): number {
 /** Maps the engine's error messages to codes. The first pattern that matches wins. */
 type Patterns = readonly (readonly [RegExp, number])[];
 
-const lookUp = (patterns: Patterns, { message }: TlaError): number | undefined => patterns.find(([pattern]) => pattern.test(message))?.[1];
+const lookUp = (patterns: Patterns, { message }: TlaError): number | undefined =>
+  patterns.find(([pattern]) => pattern.test(message))?.[1];
 
 /** In TLC, only the operators of the standard modules raise errors with a code of their own. */
 const EVALUATION: Patterns = [
@@ -132,22 +171,34 @@ const MODEL: Patterns = [
   [/^The configuration gives no value to the constant/, CODE.noValue],
   [/^The configuration replaces \S+ by \S+, which module/, CODE.wrongReplacement],
   [/^\S+ has \w+ arguments?, but \S+, which is to replace it/, CODE.wrongArguments],
-  [/^The configuration (gives a value to \S+, which is no constant|replaces \S+ of module)/, CODE.notInSpecification],
+  [
+    /^The configuration (gives a value to \S+, which is no constant|replaces \S+ of module)/,
+    CODE.notInSpecification,
+  ],
   [/^The configuration replaces the constant \S+ by \S+, which is not constant/, CODE.notConstant],
   [/^The configuration names module/, CODE.noSuchModule],
   [/^The configuration has both SPECIFICATION/, CODE.bothSpecAndInit],
   [/^The .+ is (not defined in module|a variable, not a definition)/, CODE.notDefined],
   [/^The .+ takes arguments/, CODE.takesArguments],
-  [/^The (configuration has NEXT without INIT|specification \S+ has no initial predicate)/, CODE.noInit],
+  [
+    /^The (configuration has NEXT without INIT|specification \S+ has no initial predicate)/,
+    CODE.noInit,
+  ],
   [/^The invariant \S+ is about more than one state/, CODE.notAStatePredicate],
   [/^The (constraint|view) \S+ is about more than one state/, CODE.nestedExpression],
   [/^The symmetry \S+ is not a set of permutations/, CODE.general],
   [/more than one next-state relation/, CODE.twoNextStates],
-  [/^(\[\] of a state predicate|This temporal formula cannot be checked|A temporal formula can be quantified)/, CODE.temporalFormula],
+  [
+    /^(\[\] of a state predicate|This temporal formula cannot be checked|A temporal formula can be quantified)/,
+    CODE.temporalFormula,
+  ],
   [/^The specification \S+ has a conjunct/, CODE.noSuchConjunct],
 ];
 
-/** The code for a configuration that does not fit its specification, or undefined if TLC has none for this error. */
+/**
+ * The code for a configuration that does not fit its specification, or undefined if TLC has none
+ * for this error.
+ */
 export function modelCode(error: TlaError): number | undefined {
   return error instanceof RuleViolation ? CODE[error.rule] : lookUp(MODEL, error);
 }

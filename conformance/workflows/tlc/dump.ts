@@ -16,7 +16,10 @@ const COLORS = 'paired12';
 /** At the start of a file name, this is replaced by the folder of `-metadir`. */
 const METADIR = /^\$\{metadir\}/;
 
-/** Creates the files of `-dump` and `-userFile` before the search, so that a wrong path fails early. @throws WrongCommandLine */
+/**
+ * Creates the files of `-dump` and `-userFile` before the search, so that a wrong path fails early.
+ * @throws WrongCommandLine
+ */
 export function prepareOutputs(cwd: string, command: TlcCommand): TlcCommand {
   const { dump, userFile, folder } = command;
   const create = (option: string, typed: string): string => {
@@ -26,7 +29,9 @@ export function prepareOutputs(cwd: string, command: TlcCommand): TlcCommand {
       writeFileSync(resolve(cwd, file), '');
       return file;
     } catch (error) {
-      throw new WrongCommandLine(`The file ${file} of ${option} cannot be written: ${reason(error)}`);
+      throw new WrongCommandLine(
+        `The file ${file} of ${option} cannot be written: ${reason(error)}`,
+      );
     }
   };
   return {
@@ -83,7 +88,8 @@ export class StatesFile {
     if (this.dump.dot !== undefined) this.write(this.end());
     this.flush();
     closeSync(this.file);
-    if (this.dump.dot?.includes('snapshot') === true) copyFileSync(this.path, this.path.replace(/\.dot$/, '_snapshot.dot'));
+    if (this.dump.dot?.includes('snapshot') === true)
+      copyFileSync(this.path, this.path.replace(/\.dot$/, '_snapshot.dot'));
   }
 
   private label(action: ActionInstance | undefined): string {
@@ -101,12 +107,18 @@ export class StatesFile {
     return color;
   }
 
-  /** The end of the graph, which puts the states of each level in one row and adds a legend of the colors. */
+  /**
+   * The end of the graph, which puts the states of each level in one row and adds a legend of the
+   * colors.
+   */
   private end(): string {
     const ranks: string[] = [];
-    for (const [n, level] of this.levels.entries()) ranks[level - 1] = `${ranks[level - 1] ?? ''}${n};`;
+    for (const [n, level] of this.levels.entries())
+      ranks[level - 1] = `${ranks[level - 1] ?? ''}${n};`;
     const lines = ranks.map((states) => `{rank = same; ${states}}\n`);
-    const legend = [...this.colors].map(([name, color]) => `${name.replaceAll('!', ':')} [label="${name}",fillcolor=${color}]\n`);
+    const legend = [...this.colors].map(
+      ([name, color]) => `${name.replaceAll('!', ':')} [label="${name}",fillcolor=${color}]\n`,
+    );
     const head = `subgraph cluster_legend {graph[style=bold];label = "Next State Actions" style="solid"\nnode [ labeljust="l",colorscheme="${COLORS}",style=filled,shape=record ]\n`;
     return `${lines.join('')}}\n${legend.length > 1 ? `${head}${legend.join('')}}` : ''}}`;
   }

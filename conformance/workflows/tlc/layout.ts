@@ -26,7 +26,8 @@ function placesOf(text: string, word: string): readonly number[] {
   for (let at = 0; at < text.length; at++) {
     const c = text.charAt(at);
     if (c === '"') {
-      for (at += 1; text.charAt(at) !== '"' && at < text.length; at++) if (text.charAt(at) === '\\') at += 1;
+      for (at += 1; text.charAt(at) !== '"' && at < text.length; at++)
+        if (text.charAt(at) === '\\') at += 1;
     } else if (depth === 0 && text.startsWith(word, at)) places.push(at);
     else if ('{(['.includes(c)) depth += 1;
     else if ('})]'.includes(c)) depth -= 1;
@@ -40,7 +41,9 @@ function placesOf(text: string, word: string): readonly number[] {
 
 function split(text: string, word: string): readonly string[] {
   const ends = [...placesOf(text, word), text.length];
-  return ends.map((end, n) => text.slice(n === 0 ? 0 : (ends[n - 1] ?? 0) + word.length, end).trim());
+  return ends.map((end, n) =>
+    text.slice(n === 0 ? 0 : (ends[n - 1] ?? 0) + word.length, end).trim(),
+  );
 }
 
 /**
@@ -54,32 +57,55 @@ function laidOut(text: string, width: number, trailer: number, margin: string): 
   const elements = form && split(text.slice(form.open.length, -form.close.length), form.separator);
   const { arrow } = form ?? {};
   // Other expressions in brackets, such as [S -> T], are not broken.
-  if (form === undefined || elements === undefined || (arrow !== undefined && elements.some((e) => placesOf(e, arrow).length === 0)))
+  if (
+    form === undefined ||
+    elements === undefined ||
+    (arrow !== undefined && elements.some((e) => placesOf(e, arrow).length === 0))
+  )
     return text;
   const inner = margin + ' '.repeat(form.open.length + 1);
   const room = width - form.open.length - 1;
   const lines = elements.map((element, n) => {
     const isLast = n === elements.length - 1;
     const after = isLast ? trailer + form.close.length + 1 : form.separator.length;
-    const shown = arrow === undefined ? laidOut(element, room, after, inner) : pair(element, arrow, room, after, inner);
+    const shown =
+      arrow === undefined
+        ? laidOut(element, room, after, inner)
+        : pair(element, arrow, room, after, inner);
     return isLast ? shown : shown + form.separator;
   });
   return `${form.open} ${lines.join(`\n${inner}`)} ${form.close}`;
 }
 
-function pair(element: string, arrow: string, width: number, after: number, margin: string): string {
+function pair(
+  element: string,
+  arrow: string,
+  width: number,
+  after: number,
+  margin: string,
+): string {
   const [argument = '', ...rest] = split(element, arrow);
   const value = rest.join(`${arrow} `);
-  if (argument.length + arrow.length + 1 + value.length + after <= width) return `${argument}${arrow} ${value}`;
-  const above = argument.length + arrow.length <= width ? argument : laidOut(argument, width, after + arrow.length, margin);
+  if (argument.length + arrow.length + 1 + value.length + after <= width)
+    return `${argument}${arrow} ${value}`;
+  const above =
+    argument.length + arrow.length <= width
+      ? argument
+      : laidOut(argument, width, after + arrow.length, margin);
   return `${above}${arrow}\n${margin}${INDENT}${laidOut(value, width - INDENT.length, after, margin + INDENT)}`;
 }
 
 const STRING = /"(?:[^"\\]|\\.)*"/g;
 
-/** TLC does not break a value that contains a name with an underscore, or a string with a quotation mark. */
+/**
+ * TLC does not break a value that contains a name with an underscore, or a string with a quotation
+ * mark.
+ */
 function staysOnOneLine(value: string): boolean {
-  return value.replace(STRING, '').includes('_') || (value.match(STRING) ?? []).some((text) => text.slice(1, -1).includes('"'));
+  return (
+    value.replace(STRING, '').includes('_') ||
+    (value.match(STRING) ?? []).some((text) => text.slice(1, -1).includes('"'))
+  );
 }
 
 export function layout(value: string): string {

@@ -1,4 +1,7 @@
-/** Prints messages in TLC's two formats: plain text, or with `-tool`, each message between two marker lines that give its code and class. */
+/**
+ * Prints messages in TLC's two formats: plain text, or with `-tool`, each message between two
+ * marker lines that give its code and class.
+ */
 
 import { type Loc, placeOf } from '../../checker/index.ts';
 import { CLASS } from '../../engines/index.ts';
@@ -17,8 +20,17 @@ export class Refused extends Error {
   }
 }
 
-/** A message of the engine, followed by its location on a line of its own. Only modules have locations in TLC's form. */
-export function located({ message, loc }: { readonly message: string; readonly loc: Loc | undefined }): string {
+/**
+ * A message of the engine, followed by its location on a line of its own. Only modules have
+ * locations in TLC's form.
+ */
+export function located({
+  message,
+  loc,
+}: {
+  readonly message: string;
+  readonly loc: Loc | undefined;
+}): string {
   if (loc === undefined) return message;
   return `${message}\n${loc.source.path.endsWith('.tla') ? placeOf(loc) : `in the configuration file at line ${loc.line}`}`;
 }
@@ -60,7 +72,8 @@ export class Messages {
   warn(code: number, text: string): void {
     const { isStrict, fatal, warns } = this.settings;
     if (isStrict === true || fatal?.includes(code) === true) throw new Refused(code, text);
-    if (warns && !this.isHidden(code)) this.write(code, CLASS.warning, this.forPrograms ? text : `Warning: ${text}`);
+    if (warns && !this.isHidden(code))
+      this.write(code, CLASS.warning, this.forPrograms ? text : `Warning: ${text}`);
   }
 
   /** Prints the n-th state of a trace. */
@@ -69,7 +82,9 @@ export class Messages {
   }
 
   back(n: number, step: string): void {
-    const text = this.forPrograms ? `${n}: Back to state: ${step}\n` : `Back to state ${n}: ${step}\n`;
+    const text = this.forPrograms
+      ? `${n}: Back to state: ${step}\n`
+      : `Back to state ${n}: ${step}\n`;
     this.write(CODE.backToState, CLASS.state, text);
   }
 

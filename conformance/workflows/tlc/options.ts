@@ -55,7 +55,10 @@ export interface TlcCommand extends JavaSettings {
   readonly fatal: readonly number[];
   readonly seed?: bigint;
   readonly aril: bigint;
-  /** The index of the fingerprint polynomial. It matters because operators such as TLCFP return fingerprints. */
+  /**
+   * The index of the fingerprint polynomial. It matters because operators such as TLCFP return
+   * fingerprints.
+   */
   readonly fingerprint: number;
   /** Whether to write the trace specification. If undefined, the other options decide. */
   readonly explains?: boolean;
@@ -93,12 +96,23 @@ type Draft = Omit<TlcCommand, 'spec' | 'folder'> & { readonly folder?: string };
 const SET_SIZE = 1_000_000;
 
 const DEFAULTS: Omit<Draft, keyof JavaSettings> = {
-  ...{ workers: 1, deadlock: true, forPrograms: false, warns: true, differences: false, goesOn: false, coverage: false },
+  ...{
+    workers: 1,
+    deadlock: true,
+    forPrograms: false,
+    warns: true,
+    differences: false,
+    goesOn: false,
+    coverage: false,
+  },
   ...{ traces: [], invariants: [], aril: 0n, fingerprint: 0, depth: 100 },
   ...{ postconditions: [], hidden: [], fatal: [], hasBinary: true },
 };
 
-/** Reads the arguments from left to right. Its methods throw `WrongCommandLine` if an option's value is missing or invalid. */
+/**
+ * Reads the arguments from left to right. Its methods throw `WrongCommandLine` if an option's value
+ * is missing or invalid.
+ */
 class Words {
   /** The option that is being read, as it was typed. */
   option = '';
@@ -124,7 +138,10 @@ class Words {
   }
 
   number(least: number, most?: number): number {
-    const expected = most === undefined ? `an integer of at least ${least}` : `an integer from ${least} to ${most}`;
+    const expected =
+      most === undefined
+        ? `an integer of at least ${least}`
+        : `an integer from ${least} to ${most}`;
     const n = Number(this.value(expected, /^-?\d{1,9}$/));
     if (n < least || n > (most ?? n)) throw this.wrong(expected, String(n));
     return n;
@@ -142,7 +159,9 @@ class Words {
   }
 
   wrong(expected: string, given: string | undefined): WrongCommandLine {
-    return new WrongCommandLine(`${this.option} needs ${expected}${given === undefined ? '' : `, not ${given}`}`);
+    return new WrongCommandLine(
+      `${this.option} needs ${expected}${given === undefined ? '' : `, not ${given}`}`,
+    );
   }
 }
 
@@ -160,9 +179,18 @@ const OPTIONS: ReadonlyMap<string, Take> = new Map<string, Take>([
   ['-workers', (words) => ({ workers: workers(words) })],
   ['-deadlock', () => ({ deadlock: false })],
   ['-tool', () => ({ forPrograms: true })],
-  ...['-nogeneratespecte', '-note'].map((name): [string, Take] => [name, () => ({ explains: false })]),
-  ...['-nogeneratespectebin', '-notebin'].map((name): [string, Take] => [name, () => ({ hasBinary: false })]),
-  ['-generatespecte', (words) => ({ ...(words.peek() === 'nomonolith' ? skipValue(words) : {}), explains: true })],
+  ...['-nogeneratespecte', '-note'].map((name): [string, Take] => [
+    name,
+    () => ({ explains: false }),
+  ]),
+  ...['-nogeneratespectebin', '-notebin'].map((name): [string, Take] => [
+    name,
+    () => ({ hasBinary: false }),
+  ]),
+  [
+    '-generatespecte',
+    (words) => ({ ...(words.peek() === 'nomonolith' ? skipValue(words) : {}), explains: true }),
+  ],
   ['-tespecoutdir', (words) => ({ explanation: words.value('a path') })],
   ['-nowarning', () => ({ warns: false })],
   ['-difftrace', () => ({ differences: true })],
@@ -177,9 +205,18 @@ const OPTIONS: ReadonlyMap<string, Take> = new Map<string, Take>([
   ['-generate', simulation],
   ['-dump', (words) => ({ dump: dump(words) })],
   ['-dumptrace', (words, { traces }) => ({ traces: [...traces, trace(words)] })],
-  ['-inv', (words, { invariants }) => ({ invariants: [...invariants, words.value('an expression')] })],
-  ['-invlevel', (words, { invariants }) => ({ invariants: [...invariants, levelBelow(words.number(0))] })],
-  ['-postcondition', (words, { postconditions }) => ({ postconditions: [...postconditions, postcondition(words)] })],
+  [
+    '-inv',
+    (words, { invariants }) => ({ invariants: [...invariants, words.value('an expression')] }),
+  ],
+  [
+    '-invlevel',
+    (words, { invariants }) => ({ invariants: [...invariants, levelBelow(words.number(0))] }),
+  ],
+  [
+    '-postcondition',
+    (words, { postconditions }) => ({ postconditions: [...postconditions, postcondition(words)] }),
+  ],
   ['-suppressmessages', (words, { hidden }) => ({ hidden: [...hidden, ...words.codes()] })],
   ['-messagesaserrors', (words, { fatal }) => ({ fatal: [...fatal, ...words.codes()] })],
   ['-checkpoint', (words) => ({ checkpoint: words.number(0) })],
@@ -190,7 +227,10 @@ const OPTIONS: ReadonlyMap<string, Take> = new Map<string, Take>([
   ['-terse', (_, draft) => ignoring(draft, '-terse has no effect: values are printed in full.')],
   ['-view', (_, draft) => ignoring(draft, '-view has no effect: states are printed in full.')],
   ['-maxsetsize', maxSetSize],
-  ...['-cleanup', '-debug', '-gzip', '-modelcheck'].map((name): [string, Take] => [name, () => ({})]),
+  ...['-cleanup', '-debug', '-gzip', '-modelcheck'].map((name): [string, Take] => [
+    name,
+    () => ({}),
+  ]),
   ['-fpbits', skipValue],
   ['-fpmem', skipValue],
 ]);
@@ -200,7 +240,16 @@ function ignoring({ ignored }: Draft, ...warnings: readonly string[]): Partial<D
 }
 
 /** Warnings about options that the chosen kind of search does not use. */
-function unusedByMode({ simulation, levels, goesOn, dump, coverage, checkpoint = 0, recover, cycles }: Draft): readonly string[] {
+function unusedByMode({
+  simulation,
+  levels,
+  goesOn,
+  dump,
+  coverage,
+  checkpoint = 0,
+  recover,
+  cycles,
+}: Draft): readonly string[] {
   if (simulation === undefined && levels === undefined) return [];
   const given = {
     '-continue': goesOn,
@@ -212,7 +261,9 @@ function unusedByMode({ simulation, levels, goesOn, dump, coverage, checkpoint =
     '-lncheck off': simulation !== undefined && cycles === 'never',
   };
   const mode = simulation === undefined ? 'with -dfid' : 'in a simulation';
-  return Object.entries(given).flatMap(([option, isGiven]) => (isGiven ? [`${option} has no effect ${mode}.`] : []));
+  return Object.entries(given).flatMap(([option, isGiven]) =>
+    isGiven ? [`${option} has no effect ${mode}.`] : [],
+  );
 }
 
 /** `-messagesAsErrors` cannot end a run for a message that lockstep never prints. */
@@ -227,7 +278,9 @@ function unknownWarnings({ fatal }: Draft): readonly string[] {
 export function readTlcCommand(typed: readonly string[]): TlcCommand {
   const { words: own, settings } = readJava(typed, process.env);
   if (settings.properties.has(OVERRIDES) && settings.properties.get(OVERRIDES) !== OVERRIDES)
-    throw new WrongCommandLine(`-D${OVERRIDES} needs Java: lockstep runs no Java classes in place of definitions`);
+    throw new WrongCommandLine(
+      `-D${OVERRIDES} needs Java: lockstep runs no Java classes in place of definitions`,
+    );
   const words = new Words(own);
   let draft: Draft = { ...DEFAULTS, ...settings };
   let spec: string | undefined;
@@ -236,24 +289,38 @@ export function readTlcCommand(typed: readonly string[]): TlcCommand {
     const name = word.toLowerCase();
     const take = OPTIONS.get(name);
     if (!word.startsWith('-')) {
-      if (spec !== undefined) throw new WrongCommandLine(`Give one specification, not both ${spec} and ${word}`);
+      if (spec !== undefined)
+        throw new WrongCommandLine(`Give one specification, not both ${spec} and ${word}`);
       spec = word.replace(/\.tla$/, '');
     } else if (take !== undefined) {
       draft = { ...draft, ...take(words, draft) };
-    } else if (UNSUPPORTED.has(name)) throw new WrongCommandLine(`${word} is not supported: ${UNSUPPORTED.get(name)}`);
+    } else if (UNSUPPORTED.has(name))
+      throw new WrongCommandLine(`${word} is not supported: ${UNSUPPORTED.get(name)}`);
     else throw new WrongCommandLine(`Unknown option ${word}`);
   }
   if (spec === undefined) throw new WrongCommandLine('Give the specification to check');
   const both = draft.hidden.filter((code) => draft.fatal.includes(code));
-  if (!draft.warns && draft.hidden.length > 0) throw new WrongCommandLine('Use either -nowarning or -suppressMessages');
-  if (both.length > 0) throw new WrongCommandLine(`-suppressMessages and -messagesAsErrors both list ${both.join(', ')}`);
-  return { spec, folder: join(dirname(spec), 'states'), ...draft, ...ignoring(draft, ...unusedByMode(draft), ...unknownWarnings(draft)) };
+  if (!draft.warns && draft.hidden.length > 0)
+    throw new WrongCommandLine('Use either -nowarning or -suppressMessages');
+  if (both.length > 0)
+    throw new WrongCommandLine(
+      `-suppressMessages and -messagesAsErrors both list ${both.join(', ')}`,
+    );
+  return {
+    spec,
+    folder: join(dirname(spec), 'states'),
+    ...draft,
+    ...ignoring(draft, ...unusedByMode(draft), ...unknownWarnings(draft)),
+  };
 }
 
 function configuration(words: Words, draft: Draft): Partial<Draft> {
   const config = words.value('a file name');
   if (draft.config === undefined || draft.config === config) return { config };
-  return { config, ...ignoring(draft, `-config ${draft.config} has no effect: only the last -config is used.`) };
+  return {
+    config,
+    ...ignoring(draft, `-config ${draft.config} has no effect: only the last -config is used.`),
+  };
 }
 
 function workers(words: Words): number {
@@ -270,30 +337,50 @@ function livenessCheck(typed: string): Partial<Draft> {
 
 function maxSetSize(words: Words, draft: Draft): Partial<Draft> {
   const size = words.value('an integer');
-  return Number(size) === SET_SIZE ? {} : ignoring(draft, `-maxSetSize ${size} has no effect: the limit is ${SET_SIZE} elements.`);
+  return Number(size) === SET_SIZE
+    ? {}
+    : ignoring(draft, `-maxSetSize ${size} has no effect: the limit is ${SET_SIZE} elements.`);
 }
 
 /** Reads `num=10,file=F`. Both parts are optional. */
 function simulation(words: Words, draft: Draft): Partial<Draft> {
   const parts = /stats=|file=|num=|sched/.test(words.peek()) ? (words.next() ?? '').split(',') : [];
-  const part = (name: string): string | undefined => parts.find((one) => one.startsWith(`${name}=`))?.slice(name.length + 1);
+  const part = (name: string): string | undefined =>
+    parts.find((one) => one.startsWith(`${name}=`))?.slice(name.length + 1);
   const runs = part('num');
   const file = part('file');
-  if (runs !== undefined && !/^\d{1,15}$/.test(runs)) throw new WrongCommandLine(`num is a number of behaviours, not ${runs}`);
-  if (file !== undefined && runs === undefined) throw new WrongCommandLine('file= needs num= too, as in num=5,file=walk');
-  const others = parts.filter((one) => !/^(num|file)=/.test(one)).map((one) => `${one} has no effect: a simulation takes num and file.`);
-  return { simulation: { runs: runs === undefined ? undefined : Number(runs), file }, ...ignoring(draft, ...others) };
+  if (runs !== undefined && !/^\d{1,15}$/.test(runs))
+    throw new WrongCommandLine(`num is a number of behaviours, not ${runs}`);
+  if (file !== undefined && runs === undefined)
+    throw new WrongCommandLine('file= needs num= too, as in num=5,file=walk');
+  const others = parts
+    .filter((one) => !/^(num|file)=/.test(one))
+    .map((one) => `${one} has no effect: a simulation takes num and file.`);
+  return {
+    simulation: { runs: runs === undefined ? undefined : Number(runs), file },
+    ...ignoring(draft, ...others),
+  };
 }
 
 function dump(words: Words): Dump {
   const first = words.value('a file name');
-  if (first.startsWith('class,')) throw new WrongCommandLine('-dump class needs Java; -dump dot,actionlabels FILE writes the graph');
-  const ending = (file: string, suffix: string): string => (file.endsWith(suffix) ? file : file + suffix);
-  if (!first.startsWith('dot') || words.peek() === '') return { file: ending(first, '.dump'), dot: undefined };
+  if (first.startsWith('class,'))
+    throw new WrongCommandLine(
+      '-dump class needs Java; -dump dot,actionlabels FILE writes the graph',
+    );
+  const ending = (file: string, suffix: string): string =>
+    file.endsWith(suffix) ? file : file + suffix;
+  if (!first.startsWith('dot') || words.peek() === '')
+    return { file: ending(first, '.dump'), dot: undefined };
   const dot = first.toLowerCase();
-  if (dot.includes('stuttering')) throw new WrongCommandLine('-dump dot,stuttering is not supported: any state may stay as it is');
+  if (dot.includes('stuttering'))
+    throw new WrongCommandLine(
+      '-dump dot,stuttering is not supported: any state may stay as it is',
+    );
   if (dot.includes('constrained'))
-    throw new WrongCommandLine('-dump dot,constrained is not supported: states beyond the constraints are not written');
+    throw new WrongCommandLine(
+      '-dump dot,constrained is not supported: states beyond the constraints are not written',
+    );
   return { file: ending(words.value('a file name'), '.dot'), dot };
 }
 
@@ -301,7 +388,8 @@ function trace(words: Words): TlcCommand['traces'][number] {
   const typed = words.value('a format and a file name');
   const file = words.value('a format and a file name');
   const format = TRACE_FORMATS.find((one) => one === typed.toLowerCase());
-  if (format === undefined) throw words.wrong(`one of the formats ${TRACE_FORMATS.join(', ')}`, typed);
+  if (format === undefined)
+    throw words.wrong(`one of the formats ${TRACE_FORMATS.join(', ')}`, typed);
   return { format, file };
 }
 
@@ -310,7 +398,10 @@ function postcondition(words: Words): TlcCommand['postconditions'][number] {
   return { module, operator };
 }
 
-/** An invariant that limits the depth of the search. It has its own instances, so the specification need not extend TLC. */
+/**
+ * An invariant that limits the depth of the search. It has its own instances, so the specification
+ * need not extend TLC.
+ */
 function levelBelow(limit: number): string {
   return `LET _T == INSTANCE TLC _N == INSTANCE Naturals IN _N!<(_T!TLCGet("level"), ${limit})`;
 }

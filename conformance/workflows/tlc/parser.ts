@@ -1,4 +1,7 @@
-/** Prints the files, errors and warnings of the parser in the format of SANY, TLC's parser, so that editors can find the locations. */
+/**
+ * Prints the files, errors and warnings of the parser in the format of SANY, TLC's parser, so that
+ * editors can find the locations.
+ */
 
 import { basename, resolve } from 'node:path';
 import {
@@ -31,7 +34,10 @@ const OUTDATED = {
 const moduleName = ({ path }: Source): string => basename(path, '.tla');
 
 /** @param files the user's modules; the standard modules cause no warnings */
-export function parserWarnings(files: readonly Source[], { module }: Model): readonly ParserWarning[] {
+export function parserWarnings(
+  files: readonly Source[],
+  { module }: Model,
+): readonly ParserWarning[] {
   const outdated = files.flatMap((file) => {
     const { changed } = translationState(file.text);
     if (changed === undefined) return [];
@@ -61,12 +67,21 @@ export function parserLines(
   error?: TlaError,
 ): readonly string[] {
   const parsing = (file: Source): string => `Parsing file ${resolve(cwd, file.path)}`;
-  const broken = error === undefined ? undefined : files.find((file) => orUndefined(() => parseModules(file)) === undefined);
+  const broken =
+    error === undefined
+      ? undefined
+      : files.find((file) => orUndefined(() => parseModules(file)) === undefined);
   // Editors attribute a syntax error to the last file that was listed.
   if (error !== undefined && broken !== undefined)
-    return [...files.filter((file) => file !== broken).map(parsing), parsing(broken), ...syntaxError(moduleName(broken), error)];
-  // For an untranslated PlusCal algorithm, `cause` holds all the errors, and `error` is the first one with a hint added.
-  const [, ...others] = error === undefined ? [] : allOf(error.cause instanceof TlaError ? error.cause : error);
+    return [
+      ...files.filter((file) => file !== broken).map(parsing),
+      parsing(broken),
+      ...syntaxError(moduleName(broken), error),
+    ];
+  // For an untranslated PlusCal algorithm, `cause` holds all the errors, and `error` is the first
+  // one with a hint added.
+  const [, ...others] =
+    error === undefined ? [] : allOf(error.cause instanceof TlaError ? error.cause : error);
   const errors = (error === undefined ? [] : [error, ...others]).map(({ loc, message }) => ({
     place: loc === undefined ? 'Unknown location' : placeOf(loc),
     text: message.replace(LIBRARY_ADVICE, 'add -DTLA-Library=FOLDER to JAVA_TOOL_OPTIONS'),
@@ -79,10 +94,17 @@ export function parserLines(
   ];
 }
 
-function section(title: string, entries: readonly Omit<ParserWarning, 'code'>[]): readonly string[] {
+function section(
+  title: string,
+  entries: readonly Omit<ParserWarning, 'code'>[],
+): readonly string[] {
   return entries.length === 0
     ? []
-    : [`*** ${title}: ${entries.length}`, '', ...entries.flatMap(({ place, text }) => [place, '', text, '', ''])];
+    : [
+        `*** ${title}: ${entries.length}`,
+        '',
+        ...entries.flatMap(({ place, text }) => [place, '', text, '', '']),
+      ];
 }
 
 function syntaxError(module: string, { message, loc }: TlaError): readonly string[] {
@@ -93,6 +115,11 @@ function syntaxError(module: string, { message, loc }: TlaError): readonly strin
     '',
     `Fatal errors while parsing TLA+ spec in file ${module}`,
     '',
-    ...section('Errors', [{ place: `In module ${module}`, text: `Could not parse module ${module} from file ${module}.tla` }]),
+    ...section('Errors', [
+      {
+        place: `In module ${module}`,
+        text: `Could not parse module ${module} from file ${module}.tla`,
+      },
+    ]),
   ];
 }

@@ -32,7 +32,10 @@ export async function runAsTlc(io: TlcIo, words: readonly string[]): Promise<num
     if (!(error instanceof WrongCommandLine)) throw error;
     const messages = new Messages(io.out, { forPrograms: words.includes('-tool') });
     messages.say(CODE.version, BANNER);
-    messages.error(CODE.wrongCommandLine, `${error.message}\nUsage: ${lockstepCommand()} tlc [options] <spec>`);
+    messages.error(
+      CODE.wrongCommandLine,
+      `${error.message}\nUsage: ${lockstepCommand()} tlc [options] <spec>`,
+    );
     return exitCodeOf('usage');
   }
   const messages = new Messages(io.out, command);
@@ -50,7 +53,10 @@ export async function runAsTlc(io: TlcIo, words: readonly string[]): Promise<num
     exit = exitOf(error.code);
   }
   const passed = performance.now() - began;
-  messages.say(CODE.finished, `Finished in ${command.forPrograms ? `${Math.round(passed)}ms` : duration(passed)} at (${moment()})`);
+  messages.say(
+    CODE.finished,
+    `Finished in ${command.forPrograms ? `${Math.round(passed)}ms` : duration(passed)} at (${moment()})`,
+  );
   if (run !== undefined) writeTraceSpec(run);
   return exit;
 }
@@ -58,25 +64,44 @@ export async function runAsTlc(io: TlcIo, words: readonly string[]): Promise<num
 /** @throws Refused */
 async function load(io: TlcIo, command: TlcCommand, messages: Messages): Promise<TlcRun> {
   // TLC's seeds have 64 bits. The engine uses the lower 32.
-  const seed = command.seed === undefined ? anySeed() : Number(BigInt.asUintN(32, command.seed + command.aril));
+  const seed =
+    command.seed === undefined
+      ? anySeed()
+      : Number(BigInt.asUintN(32, command.seed + command.aril));
   tellMode(command, command.seed ?? seed, messages);
   for (const warning of command.ignored) messages.warn(CODE.general, warning);
   const { userFile, seconds = Number.POSITIVE_INFINITY } = command;
   const onPrint = (text: string): void =>
-    userFile === undefined ? messages.plain(layout(text)) : appendFileSync(resolve(io.cwd, userFile), `${layout(text)}\n`);
+    userFile === undefined
+      ? messages.plain(layout(text))
+      : appendFileSync(resolve(io.cwd, userFile), `${layout(text)}\n`);
   const read = await readForTlc(io.cwd, command, messages, onPrint);
   const deadline = performance.now() + 1000 * seconds;
   const options = { seed, onPrint, ...(command.deadlock ? {} : { checkDeadlock: false }) };
   const behaviours = new Behaviours(read, messages, command);
-  return { ...read, io, command, messages, behaviours, options, isLate: () => performance.now() > deadline };
+  return {
+    ...read,
+    io,
+    command,
+    messages,
+    behaviours,
+    options,
+    isLate: () => performance.now() > deadline,
+  };
 }
 
-function tellMode({ workers, simulation, levels, fingerprint }: TlcCommand, seed: bigint | number, messages: Messages): void {
+function tellMode(
+  { workers, simulation, levels, fingerprint }: TlcCommand,
+  seed: bigint | number,
+  messages: Messages,
+): void {
   const memory = `${Math.round(totalmem() / 2 ** 20)}MB heap and 0MB offheap memory`;
   const resources = `${workers} worker${workers === 1 ? '' : 's'} on ${availableParallelism()} cores with ${memory} [pid: ${process.pid}]`;
   const system = `${process.platform} ${release()} ${process.arch}, Node.js ${process.versions.node}, lockstep`;
   const rest = `seed ${seed} with ${resources} (${system}).`;
-  if (simulation !== undefined) return messages.say(CODE.simulation, `Running Random Simulation with ${rest}`);
-  const [code, order] = levels === undefined ? [CODE.mode, 'breadth-first'] : [CODE.deepening, 'depth-first'];
+  if (simulation !== undefined)
+    return messages.say(CODE.simulation, `Running Random Simulation with ${rest}`);
+  const [code, order] =
+    levels === undefined ? [CODE.mode, 'breadth-first'] : [CODE.deepening, 'depth-first'];
   messages.say(code, `Running ${order} search Model-Checking with fp ${fingerprint} and ${rest}`);
 }

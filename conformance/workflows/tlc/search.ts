@@ -1,4 +1,7 @@
-/** Runs the breadth-first search of `lockstep tlc`, and prints its status lines. Simulation and `-dfid` share the helpers in this file. */
+/**
+ * Runs the breadth-first search of `lockstep tlc`, and prints its status lines. Simulation and
+ * `-dfid` share the helpers in this file.
+ */
 
 import { mkdirSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
@@ -15,8 +18,18 @@ import {
   TlaError,
   type Trace,
 } from '../../checker/index.ts';
-import { checkInParallel, type ParallelOptions, whyAlone, whyInMemory } from '../../engines/index-node.ts';
-import { checkWritable, Interrupted, outOfMemory, stackOverflow } from '../../support/index-node.ts';
+import {
+  checkInParallel,
+  type ParallelOptions,
+  whyAlone,
+  whyInMemory,
+} from '../../engines/index-node.ts';
+import {
+  checkWritable,
+  Interrupted,
+  outOfMemory,
+  stackOverflow,
+} from '../../support/index-node.ts';
 import { type TlcRun, tellFormula, tellVerdict, tellViolation } from './answer.ts';
 import { CODE, exitOf, modelCode } from './codes.ts';
 import { StatesFile } from './dump.ts';
@@ -37,7 +50,10 @@ export function searchAsTlc(run: TlcRun): number {
   const minutes = (): number => (performance.now() - began) / MINUTE;
   const start = new Start(messages);
   if (model.liveness.length > 0 && model.symmetry !== undefined)
-    messages.warn(CODE.symmetryInLiveness, 'SYMMETRY does not apply to temporal properties, so a second search checks them on all states.');
+    messages.warn(
+      CODE.symmetryInLiveness,
+      'SYMMETRY does not apply to temporal properties, so a second search checks them on all states.',
+    );
   const branches = model.liveness.length === 0 ? 0 : branchesFor(model, messages);
   const states = command.dump && new StatesFile(run.io.cwd, command.dump, run.behaviours);
   // With -continue, the exit code of the first violation.
@@ -47,7 +63,10 @@ export function searchAsTlc(run: TlcRun): number {
     violated ??= exit;
   };
   const options = { ...optionsOf(run, start), ...(command.goesOn ? { onViolation } : {}) };
-  const searched = attempt(() => search(run, states === undefined ? options : { ...options, witness: states }), messages);
+  const searched = attempt(
+    () => search(run, states === undefined ? options : { ...options, witness: states }),
+    messages,
+  );
   states?.close();
   if (typeof searched === 'number') {
     // TLC reports a stack overflow in the initial predicate as an evaluation error.
@@ -58,7 +77,8 @@ export function searchAsTlc(run: TlcRun): number {
   const failedAssumption = searched.verdict === 'assumption' && searched.generated === 0;
   if (!failedAssumption && command.recover === undefined) start.finish(searched);
   tellWarnings(run);
-  const hasTemporal = model.liveness.length > 0 && (searched.complete || searched.verdict === 'liveness');
+  const hasTemporal =
+    model.liveness.length > 0 && (searched.complete || searched.verdict === 'liveness');
   const isViolated = searched.verdict === 'liveness' || searched.verdict === 'safety';
   const findsCycles = command.cycles !== 'never';
   if (hasTemporal) tellTemporal(searched, findsCycles ? branches : undefined, messages);
@@ -66,9 +86,16 @@ export function searchAsTlc(run: TlcRun): number {
   const result = attempt(() => withPostconditions(searched, run), messages);
   if (typeof result === 'number') return result;
   const isCut = searched.verdict === 'ok' && !searched.complete && run.isLate();
-  if (isCut) messages.say(CODE.general, `The search is incomplete: tlc2.TLC.stopAfter ended it after ${command.seconds} s.`);
+  if (isCut)
+    messages.say(
+      CODE.general,
+      `The search is incomplete: tlc2.TLC.stopAfter ended it after ${command.seconds} s.`,
+    );
   // A search that TLCSet("exit", TRUE) ended counts as a success too.
-  const { exit, summary } = tellVerdict({ ...result, complete: !isCut && violated === undefined }, judgingTraces(searched, run));
+  const { exit, summary } = tellVerdict(
+    { ...result, complete: !isCut && violated === undefined },
+    judgingTraces(searched, run),
+  );
   if (hasTemporal && result.verdict === 'liveness') tellTemporalEnd(messages);
   if (summary !== 'none') {
     if (command.coverage) tellCoverage(result, model, messages);
@@ -99,7 +126,10 @@ export function withPostconditions(found: CheckResult, { model, options }: TlcRu
   return { ...found, ...postconditionsAfter(model, found, options.onPrint) };
 }
 
-/** After a violation, the postconditions are evaluated with the counterexample. The violation decides the exit code, even if one of them fails. */
+/**
+ * After a violation, the postconditions are evaluated with the counterexample. The violation
+ * decides the exit code, even if one of them fails.
+ */
 export function judgingTraces(found: CheckResult, run: TlcRun): TlcRun {
   const { model, messages, options } = run;
   if (model.postconditions.length === 0 || found.verdict === 'ok') return run;
@@ -110,7 +140,10 @@ export function judgingTraces(found: CheckResult, run: TlcRun): TlcRun {
   return { ...run, onTrace: (trace) => attempt(() => judge(trace), messages) };
 }
 
-/** Prints and returns the number of cases into which TLC splits the temporal properties. @throws Refused if they cannot be checked or cannot fail */
+/**
+ * Prints and returns the number of cases into which TLC splits the temporal properties.
+ * @throws Refused if they cannot be checked or cannot fail
+ */
 function branchesFor(model: Model, messages: Messages): number {
   let branches: number | undefined;
   try {
@@ -120,8 +153,15 @@ function branchesFor(model: Model, messages: Messages): number {
     refuseKnown(error);
   }
   if (branches === 0)
-    throw new Refused(CODE.tautology, 'The temporal properties hold for every behaviour, so checking them shows nothing.');
-  if (branches !== undefined) messages.say(CODE.branches, `Implied-temporal checking--satisfiability problem has ${branches} branches.`);
+    throw new Refused(
+      CODE.tautology,
+      'The temporal properties hold for every behaviour, so checking them shows nothing.',
+    );
+  if (branches !== undefined)
+    messages.say(
+      CODE.branches,
+      `Implied-temporal checking--satisfiability problem has ${branches} branches.`,
+    );
   return branches ?? 1;
 }
 
@@ -131,7 +171,10 @@ function refuseKnown(error: TlaError): void {
   if (code !== undefined) throw new Refused(code, located(error));
 }
 
-/** Runs `work`. If it throws an error in the model or runs out of memory or stack, this prints the error and returns an exit code. */
+/**
+ * Runs `work`. If it throws an error in the model or runs out of memory or stack, this prints the
+ * error and returns an exit code.
+ */
 export function attempt<T>(work: () => T, messages: Messages): T | number {
   try {
     return work();
@@ -142,27 +185,46 @@ export function attempt<T>(work: () => T, messages: Messages): T | number {
       return exitCodeOf(error.errorClass);
     }
     if (stackOverflow(error))
-      messages.error(CODE.stackOverflow, 'The evaluation is nested too deeply; a recursive definition may have no end');
-    else if (outOfMemory(error)) messages.error(CODE.outOfMemory, 'Out of memory. A larger heap: NODE_OPTIONS=--max-old-space-size=<MB>');
+      messages.error(
+        CODE.stackOverflow,
+        'The evaluation is nested too deeply; a recursive definition may have no end',
+      );
+    else if (outOfMemory(error))
+      messages.error(
+        CODE.outOfMemory,
+        'Out of memory. A larger heap: NODE_OPTIONS=--max-old-space-size=<MB>',
+      );
     else throw error;
     return exitOf(CODE.general);
   }
 }
 
 /** Searches with worker threads if the options allow it, and in this thread otherwise. */
-function search({ io, model: whole, sources, command, messages, isLate }: TlcRun, options: CheckOptions): CheckResult {
+function search(
+  { io, model: whole, sources, command, messages, isLate }: TlcRun,
+  options: CheckOptions,
+): CheckResult {
   const { workers } = command;
   const model = { ...whole, postconditions: [] };
   const saving = savingOf(io.cwd, command);
   const flag = command.goesOn ? '-continue' : command.dump && '-dump';
-  // `whole` still has its postconditions, which may read statistics that only a single-threaded search keeps.
+  // `whole` still has its postconditions, which may read statistics that only a single-threaded
+  // search keeps.
   const why = flag === undefined ? whyInMemory(whole) : `${flag} needs a search by one thread`;
   if (why === undefined && (workers > 1 || saving !== undefined)) {
-    const parallel = (all: CheckOptions): CheckResult => checkInParallel(model, sources, { ...all, ...saving, workers });
-    return untilLate(isLate, options, saving === undefined ? parallel : (all) => saved(saving, messages, all, parallel));
+    const parallel = (all: CheckOptions): CheckResult =>
+      checkInParallel(model, sources, { ...all, ...saving, workers });
+    return untilLate(
+      isLate,
+      options,
+      saving === undefined ? parallel : (all) => saved(saving, messages, all, parallel),
+    );
   }
   if (saving !== undefined)
-    messages.warn(CODE.general, `${saving.resume ? '-recover has no effect, and nothing' : 'Nothing'} is saved of this search: ${why}.`);
+    messages.warn(
+      CODE.general,
+      `${saving.resume ? '-recover has no effect, and nothing' : 'Nothing'} is saved of this search: ${why}.`,
+    );
   const onProgress = (progress: Progress): void => {
     options.onProgress?.(progress);
     model.run.ended ||= isLate();
@@ -174,7 +236,11 @@ function search({ io, model: whole, sources, command, messages, isLate }: TlcRun
 }
 
 /** Stops a parallel search at the time limit. The workers stop when `onProgress` throws. */
-function untilLate(isLate: () => boolean, options: CheckOptions, search: (options: CheckOptions) => CheckResult): CheckResult {
+function untilLate(
+  isLate: () => boolean,
+  options: CheckOptions,
+  search: (options: CheckOptions) => CheckResult,
+): CheckResult {
   let last: Progress | undefined;
   const onProgress = (progress: Progress): void => {
     options.onProgress?.(progress);
@@ -235,11 +301,17 @@ class Start {
     const [code, counts] =
       generated === distinct
         ? [CODE.initial, `${generated} distinct ${states} generated`]
-        : [CODE.initialOfMany, `${generated} ${states} generated, with ${distinct} of them distinct`];
+        : [
+            CODE.initialOfMany,
+            `${generated} ${states} generated, with ${distinct} of them distinct`,
+          ];
     this.messages.say(code, `Finished computing initial states: ${counts} at ${moment()}.`);
   }
 
-  /** Prints the lines that are still missing after the search, because worker threads do not report the initial states. */
+  /**
+   * Prints the lines that are still missing after the search, because worker threads do not report
+   * the initial states.
+   */
   finish({ initial, distinct, verdict, trace }: CheckResult): void {
     this.begin();
     // A parallel search that was stopped early has no count of its initial states.
@@ -251,12 +323,17 @@ class Start {
 
   /** TLC prints a line each time the number of initial states doubles. */
   private counted(generated: number): void {
-    for (let n = 2; n < generated; n *= 2) this.messages.say(CODE.computed, `Computed ${n} initial states...`);
+    for (let n = 2; n < generated; n *= 2)
+      this.messages.say(CODE.computed, `Computed ${n} initial states...`);
   }
 }
 
 /** @param branches undefined with `-lncheck off` */
-function tellTemporal({ depth, generated, distinct, complete }: CheckResult, branches: number | undefined, messages: Messages): void {
+function tellTemporal(
+  { depth, generated, distinct, complete }: CheckResult,
+  branches: number | undefined,
+  messages: Messages,
+): void {
   if (complete) messages.say(CODE.progress, progressText({ depth, generated, distinct, queue: 0 }));
   if (branches === undefined) return;
   const where = `the ${complete ? 'complete' : 'current'} state space with ${distinct * branches} total distinct states`;
@@ -287,14 +364,25 @@ function savingOf(cwd: string, { checkpoint, recover, folder }: TlcCommand): Sav
   };
 }
 
-/** Runs a search with checkpoints, and prints TLC's status lines for recovery and for an interruption. */
-function saved(saving: Saving, messages: Messages, options: CheckOptions, search: (options: CheckOptions) => CheckResult): CheckResult {
+/**
+ * Runs a search with checkpoints, and prints TLC's status lines for recovery and for an
+ * interruption.
+ */
+function saved(
+  saving: Saving,
+  messages: Messages,
+  options: CheckOptions,
+  search: (options: CheckOptions) => CheckResult,
+): CheckResult {
   const { checkpoint = '', resume = false } = saving;
   if (resume) messages.say(CODE.recovering, `Starting recovery from checkpoint ${checkpoint}/`);
   let hasReported = !resume;
   const onProgress = (progress: Progress): void => {
     if (!hasReported)
-      messages.say(CODE.recovered, `Recovery completed. ${progress.distinct} states examined. ${progress.queue} states on queue.`);
+      messages.say(
+        CODE.recovered,
+        `Recovery completed. ${progress.distinct} states examined. ${progress.queue} states on queue.`,
+      );
     hasReported = true;
     options.onProgress?.(progress);
   };

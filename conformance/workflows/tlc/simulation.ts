@@ -1,4 +1,7 @@
-/** `-simulate`: generates random behaviours until one violates a property or the requested number is reached. */
+/**
+ * `-simulate`: generates random behaviours until one violates a property or the requested number is
+ * reached.
+ */
 
 import type { Progress, SimulateResult, Trace } from '../../checker/index.ts';
 import { simulateInParallel } from '../../engines/index-node.ts';
@@ -32,7 +35,10 @@ export function simulateAsTlc(run: TlcRun, simulation: Simulation): number {
   };
   const result = attempt(() => simulateInParallel(model, sources, options), messages);
   if (typeof result === 'number') return result;
-  if (simulation.file !== undefined) result.behaviours.forEach((trace, n) => writeBehaviour(run, trace, `${simulation.file}_0_${n}`));
+  if (simulation.file !== undefined)
+    result.behaviours.forEach((trace, n) =>
+      writeBehaviour(run, trace, `${simulation.file}_0_${n}`),
+    );
   return tell(result, run);
 }
 
@@ -43,7 +49,11 @@ function tell(result: SimulateResult, run: TlcRun): number {
   if (verdict !== 'assumption' && hasStates) {
     messages.say(CODE.computed, `Computed ${initial} initial states...`);
     const isAtStart = verdict === 'safety' && result.trace?.states.length === 1;
-    if (!isAtStart) messages.say(CODE.initial, `Finished computing initial states: ${initial} distinct state generated at ${moment()}.`);
+    if (!isAtStart)
+      messages.say(
+        CODE.initial,
+        `Finished computing initial states: ${initial} distinct state generated at ${moment()}.`,
+      );
   }
   // A simulation cannot show that the model is correct, so it prints no success message.
   const { exit, summary } = tellVerdict({ ...result, complete: false }, run);
@@ -52,12 +62,18 @@ function tell(result: SimulateResult, run: TlcRun): number {
   if (verdict === 'ok') tellProgress(result, messages);
   if (messages.forPrograms) tellProgress(result, messages);
   const { seed = BigInt(run.options.seed), aril } = run.command;
-  messages.say(CODE.statsSimulation, `The number of states generated: ${result.generated}\nSimulation using seed ${seed} and aril ${aril}`);
+  messages.say(
+    CODE.statsSimulation,
+    `The number of states generated: ${result.generated}\nSimulation using seed ${seed} and aril ${aril}`,
+  );
   if (verdict !== 'ok') tellProgress(result, messages);
   return exit;
 }
 
-function tellProgress({ generated, simulation, lengths }: SimulateResult, messages: Messages): void {
+function tellProgress(
+  { generated, simulation, lengths }: SimulateResult,
+  messages: Messages,
+): void {
   const { runs } = simulation;
   const { mean = 0, variance = 0 } = lengths ?? {};
   const shape = `trace length: mean=${Math.round(mean)}, var(x)=${Math.round(variance)}, sd=${Math.round(Math.sqrt(variance))}`;
@@ -70,7 +86,12 @@ function tellProgress({ generated, simulation, lengths }: SimulateResult, messag
 /** Writes a behaviour as a module with one definition for each state. */
 function writeBehaviour({ io, behaviours }: TlcRun, trace: Trace, file: string): void {
   const states = trace.states.map(
-    ({ values }, i) => `\\* ${behaviours.heading(trace, i)}\nSTATE_${i + 1} == \n${behaviours.text(values)}\n\n`,
+    ({ values }, i) =>
+      `\\* ${behaviours.heading(trace, i)}\nSTATE_${i + 1} == \n${behaviours.text(values)}\n\n`,
   );
-  writeWhole(io.cwd, file, `---------------- MODULE ${file} -----------------\n${states.join('')}${'='.repeat(49)}\n`);
+  writeWhole(
+    io.cwd,
+    file,
+    `---------------- MODULE ${file} -----------------\n${states.join('')}${'='.repeat(49)}\n`,
+  );
 }

@@ -1,13 +1,19 @@
 /**
- * The lockstep check as an assertion, for vitest and any other runner that treats a thrown error as a failure. The check runs in the test's
- * thread, where a runner cannot interrupt it. Use `lockstep conform` for models that take longer than a minute.
+ * The lockstep check as an assertion, for vitest and any other runner that treats a thrown error as
+ * a failure. The check runs in the test's thread, where a runner cannot interrupt it. Use
+ * `lockstep conform` for models that take longer than a minute.
  */
 
 import type { Tagged } from '../../../src/core/index.ts';
 import { TlaError } from '../../checker/index.ts';
 import { withSchedule } from '../../clusters/index.ts';
 import type { AnyBinding, Binding } from '../../runner/index.ts';
-import { colorsFor, problemsOf, protocolCoverage, selectWithWide } from '../../runner/index-node.ts';
+import {
+  colorsFor,
+  problemsOf,
+  protocolCoverage,
+  selectWithWide,
+} from '../../runner/index-node.ts';
 import { anySeed, DEPTH, sumOf } from '../../support/index.ts';
 import { claim } from '../conform/claim.ts';
 import { conformReport } from '../conform/findings.ts';
@@ -25,22 +31,36 @@ import { catalogueOf } from './replay.ts';
 
 export { type LeftOut, readTraces, type TraceInFile } from '../../engines/index-node.ts';
 export type { Guard } from '../../runner/index.ts';
-export { expectRefusal, expectReplay, type Refusal, type ReplayOptions, replayTests, type TracesReplayed } from './replay.ts';
+export {
+  expectRefusal,
+  expectReplay,
+  type Refusal,
+  type ReplayOptions,
+  replayTests,
+  type TracesReplayed,
+} from './replay.ts';
 
 /** The options of `expectLockstep`. */
 export interface ExpectOptions {
   /** The name of one model. By default, the default models and the wide models are checked. */
   readonly model?: string;
-  /** The folder that the binding's paths are relative to. The default is the folder of the binding's file, unless the paths fit the working directory. */
+  /**
+   * The folder that the binding's paths are relative to. The default is the folder of the binding's
+   * file, unless the paths fit the working directory.
+   */
   readonly root?: string;
   /**
-   * The required coverage. `actions` (the default) requires that every action is taken. `guards` also requires that every guard of the
-   * specification is seen both true and false. `none` is for a model that is known to leave something out.
+   * The required coverage. `actions` (the default) requires that every action is taken. `guards`
+   * also requires that every guard of the specification is seen both true and false. `none` is for
+   * a model that is known to leave something out.
    */
   readonly coverage?: 'actions' | 'guards' | 'none';
   /** The check fails if the model has more states than this. */
   readonly maxStates?: number;
-  /** Takes this many random walks instead of exploring all states. Use it for a model that is too large. */
+  /**
+   * Takes this many random walks instead of exploring all states. Use it for a model that is too
+   * large.
+   */
   readonly walks?: number;
   /** The number of steps in each walk. */
   readonly depth?: number;
@@ -61,8 +81,10 @@ export interface Compared {
 }
 
 /**
- * Expects that code and specification take the same steps in every reachable state of a model. Otherwise it throws an error with the report of
- * `lockstep conform`: a shortest path, the difference, and the locations in both sources. It also throws if an invariant fails, or if a limit ends the check early.
+ * Expects that code and specification take the same steps in every reachable state of a model.
+ * Otherwise it throws an error with the report of `lockstep conform`: a shortest path, the
+ * difference, and the locations in both sources. It also throws if an invariant fails, or if a
+ * limit ends the check early.
  */
 export async function expectLockstep<S, A extends Tagged, V extends string>(
   binding: AnyBinding | Binding<S, A, V>,
@@ -70,14 +92,28 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
 ): Promise<Compared> {
   const { coverage = 'actions' } = options;
   const { bindings, root } = catalogueOf(binding, options.root);
-  const catalogue = { root, bindings: bindings.map((one) => (options.schedule === undefined ? one : withSchedule(one, options.schedule))) };
+  const catalogue = {
+    root,
+    bindings: bindings.map((one) =>
+      options.schedule === undefined ? one : withSchedule(one, options.schedule),
+    ),
+  };
   const task = taskOf(options);
   const models: ModelReport[] = [];
   const warnings = new Set<string>();
   try {
     for (const selected of selectWithWide(catalogue, options.model, task.mode)) {
-      const asked = { argument: binding.protocol, cwd: process.cwd(), colors: false, coverage: coverage === 'guards', task };
-      const { reports } = await compare(catalogue, selected, asked, { warn: (text) => warnings.add(text), progress: () => {} });
+      const asked = {
+        argument: binding.protocol,
+        cwd: process.cwd(),
+        colors: false,
+        coverage: coverage === 'guards',
+        task,
+      };
+      const { reports } = await compare(catalogue, selected, asked, {
+        warn: (text) => warnings.add(text),
+        progress: () => {},
+      });
       models.push(...reports);
     }
   } catch (error) {
@@ -90,14 +126,20 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
     task,
     never,
     outside: coverage === 'none' ? neverTaken(models) : [],
-    coverage: coverage === 'guards' ? protocolCoverage(models.filter((m) => !isWide(m))) : undefined,
+    coverage:
+      coverage === 'guards' ? protocolCoverage(models.filter((m) => !isWide(m))) : undefined,
     command: '',
   };
   const problem = problemText(report);
   const ofKit = models.flatMap(warningsOf);
-  if (problem !== undefined) throw new Error([problem, ...[...warnings, ...ofKit].map((text) => `Warning: ${text}`)].join('\n\n'));
-  // Few tests read the claim, so a possible bug or a saved schedule that no longer applies would go unnoticed.
-  for (const text of [...ofKit, ...models.flatMap(({ kit }) => kit?.limits ?? [])]) process.emitWarning(text, 'Lockstep');
+  if (problem !== undefined)
+    throw new Error(
+      [problem, ...[...warnings, ...ofKit].map((text) => `Warning: ${text}`)].join('\n\n'),
+    );
+  // Few tests read the claim, so a possible bug or a saved schedule that no longer applies would go
+  // unnoticed.
+  for (const text of [...ofKit, ...models.flatMap(({ kit }) => kit?.limits ?? [])])
+    process.emitWarning(text, 'Lockstep');
   return {
     states: sumOf(models, (m) => m.result.states),
     transitions: sumOf(models, (m) => m.result.transitions),
@@ -107,24 +149,37 @@ export async function expectLockstep<S, A extends Tagged, V extends string>(
 }
 
 function taskOf({ walks, maxStates, depth = DEPTH, seed = anySeed() }: ExpectOptions): Search {
-  return walks === undefined ? { mode: 'exhaustive', maxStates } : { mode: 'simulate', walks, depth, seed };
+  return walks === undefined
+    ? { mode: 'exhaustive', maxStates }
+    : { mode: 'simulate', walks, depth, seed };
 }
 
 /** The full reports of all problems, or undefined if there are none. */
 function problemText(report: ConformReport): string | undefined {
   const { task, verdict } = report;
   // A divergence ends the search early, so missing coverage is not reported with it.
-  const problems = problemsOf(conformReport(report, verdict !== 'divergent')).filter(({ isNoted }) => !isNoted);
+  const problems = problemsOf(conformReport(report, verdict !== 'divergent')).filter(
+    ({ isNoted }) => !isNoted,
+  );
   if (problems.length === 0) return undefined;
   const texts = problems.map(({ names, problem: { rule, message, details } }) => {
     // The report of a divergence or a violation begins with its message.
-    const text = ['divergence', 'safety', 'assumption'].includes(rule) && details !== '' ? details : `${message}\n${details}`;
+    const text =
+      ['divergence', 'safety', 'assumption'].includes(rule) && details !== ''
+        ? details
+        : `${message}\n${details}`;
     return `${names.join(', ')}: ${text.trimEnd()}`;
   });
-  return [...texts, ...(task.mode === 'simulate' ? [`To repeat the walks, use the seed ${task.seed}.`] : [])].join('\n\n');
+  return [
+    ...texts,
+    ...(task.mode === 'simulate' ? [`To repeat the walks, use the seed ${task.seed}.`] : []),
+  ].join('\n\n');
 }
 
-/** Renders an error in the user's files. A missing file gets a hint, because the usual cause is a wrong root folder. */
+/**
+ * Renders an error in the user's files. A missing file gets a hint, because the usual cause is a
+ * wrong root folder.
+ */
 function explained(error: TlaError, { root }: ExpectOptions): string {
   const text = error.render();
   if (root !== undefined || !/cannot be read: there is no such file/.test(text)) return text;

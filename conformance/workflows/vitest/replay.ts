@@ -1,11 +1,27 @@
-/** Replay as assertions and as tests. Nothing here imports a test runner, so it also works in a plain script. */
+/**
+ * Replay as assertions and as tests. Nothing here imports a test runner, so it also works in a
+ * plain script.
+ */
 
 import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Tagged } from '../../../src/core/index.ts';
 import { TlaError } from '../../checker/index.ts';
-import { findTraces, type LeftOut, readTraceFile, readTraces, type TraceInFile } from '../../engines/index-node.ts';
-import { type AnyBinding, anyBinding, type Binding, type Guard, requireParts, typedAs } from '../../runner/index.ts';
+import {
+  findTraces,
+  type LeftOut,
+  readTraceFile,
+  readTraces,
+  type TraceInFile,
+} from '../../engines/index-node.ts';
+import {
+  type AnyBinding,
+  anyBinding,
+  type Binding,
+  type Guard,
+  requireParts,
+  typedAs,
+} from '../../runner/index.ts';
 import { type Catalogue, colorsFor, Session } from '../../runner/index-node.ts';
 import { once } from '../../support/index.ts';
 import { claim } from '../conform/claim.ts';
@@ -21,42 +37,68 @@ type Subject<S, A extends Tagged, V extends string> = AnyBinding | Binding<S, A,
 type Paths = string | URL | readonly (string | URL)[];
 
 export interface ReplayOptions {
-  /** The name of one of the binding's models. Without `model` and `config`, each trace is replayed on the models that it fits. */
+  /**
+   * The name of one of the binding's models. Without `model` and `config`, each trace is replayed
+   * on the models that it fits.
+   */
   readonly model?: string;
   /** The `.cfg` file that the traces were made with. */
   readonly config?: string | URL;
-  /** The folder that the binding's paths are relative to. The default is the folder of the binding's file, unless the paths fit the working directory. */
+  /**
+   * The folder that the binding's paths are relative to. The default is the folder of the binding's
+   * file, unless the paths fit the working directory.
+   */
   readonly root?: string;
 }
 
 export interface TracesReplayed {
   /** Each trace, with the model that it was replayed on. */
-  readonly traces: readonly { readonly name: string; readonly model: string; readonly steps: number }[];
+  readonly traces: readonly {
+    readonly name: string;
+    readonly model: string;
+    readonly steps: number;
+  }[];
   /** The entries of folders that contain no trace. */
   readonly leftOut: readonly LeftOut[];
-  /** Set if the code was compared only with the states of a trace. It states what was compared, and what was not. */
+  /**
+   * Set if the code was compared only with the states of a trace. It states what was compared, and
+   * what was not.
+   */
   readonly claim?: string;
 }
 
 /** The step of a trace that neither the specification nor the code takes. */
 export interface Refusal {
-  /** The number of the unreachable state, counted from 1 as in TLC. `line` is its line in the file. */
+  /**
+   * The number of the unreachable state, counted from 1 as in TLC. `line` is its line in the file.
+   */
   readonly stateNumber: number;
   readonly line: number | undefined;
-  /** The step as the specification calls it, such as `Phase2b(a1, 1, v1)`. Undefined if the trace does not tell which step it is. */
+  /**
+   * The step as the specification calls it, such as `Phase2b(a1, 1, v1)`. Undefined if the trace
+   * does not tell which step it is.
+   */
   readonly step: string | undefined;
-  /** The guards that refuse the step. They are undefined if the step is enabled and leads to another state. */
+  /**
+   * The guards that refuse the step. They are undefined if the step is enabled and leads to another
+   * state.
+   */
   readonly specGuard: Guard | undefined;
   readonly codeGuard: Guard | undefined;
   /** How the state of the trace differs from the state that the step leads to. */
-  readonly differences: readonly { readonly path: string; readonly trace: string | null; readonly code: string | null }[];
+  readonly differences: readonly {
+    readonly path: string;
+    readonly trace: string | null;
+    readonly code: string | null;
+  }[];
   /** The report that `lockstep replay` would print. */
   readonly report: string;
 }
 
 /**
- * Expects that every trace is a behaviour of specification and code, and that both allow the same steps in each of its states. Otherwise it throws
- * an error with the report of `lockstep replay`. It also throws if there is no trace, or if a trace cannot be read.
+ * Expects that every trace is a behaviour of specification and code, and that both allow the same
+ * steps in each of its states. Otherwise it throws an error with the report of `lockstep replay`.
+ * It also throws if there is no trace, or if a trace cannot be read.
  */
 export function expectReplay<S, A extends Tagged, V extends string>(
   binding: Subject<S, A, V>,
@@ -66,20 +108,36 @@ export function expectReplay<S, A extends Tagged, V extends string>(
   return plainErrors(async () => {
     const { traces, leftOut } = readTraces(paths);
     const reports = await (await replayerFor(binding, options))(traces);
-    fail([...reports.map(detailsOf), ...leftOut.filter(({ holdsTrace }) => holdsTrace).map(leftOutText)]);
+    fail([
+      ...reports.map(detailsOf),
+      ...leftOut.filter(({ holdsTrace }) => holdsTrace).map(leftOutText),
+    ]);
     const task = { mode: 'replay', files: [], leftOut, config: undefined } as const;
-    const whole = { ...overallVerdict(reports, []), models: byModel(reports), task, never: [], coverage: undefined, command: '' };
+    const whole = {
+      ...overallVerdict(reports, []),
+      models: byModel(reports),
+      task,
+      never: [],
+      coverage: undefined,
+      command: '',
+    };
     return {
-      traces: reports.flatMap((report) => report.traces.map(({ name, steps }) => ({ name, model: report.name, steps }))),
+      traces: reports.flatMap((report) =>
+        report.traces.map(({ name, steps }) => ({ name, model: report.name, steps })),
+      ),
       leftOut,
-      ...(reports.some(({ tracesOnly }) => tracesOnly) && { claim: claim(whole, colorsFor(false)) }),
+      ...(reports.some(({ tracesOnly }) => tracesOnly) && {
+        claim: claim(whole, colorsFor(false)),
+      }),
     };
   });
 }
 
 /**
- * Expects that the code refuses a trace, such as the counterexample of a broken specification. It throws if the code takes the whole trace, or if
- * the code and the binding's specification differ on the way. @returns the step and the guards, for the test to assert
+ * Expects that the code refuses a trace, such as the counterexample of a broken specification. It
+ * throws if the code takes the whole trace, or if the code and the binding's specification differ
+ * on the way.
+ * @returns the step and the guards, for the test to assert
  */
 export function expectRefusal<S, A extends Tagged, V extends string>(
   binding: Subject<S, A, V>,
@@ -89,7 +147,8 @@ export function expectRefusal<S, A extends Tagged, V extends string>(
   return plainErrors(async () => {
     const { traces } = readTraces(file);
     const [only, ...others] = traces;
-    if (only === undefined || others.length > 0) throw new Error(`expectRefusal takes one trace, but ${pathOf(file)} has ${traces.length}`);
+    if (only === undefined || others.length > 0)
+      throw new Error(`expectRefusal takes one trace, but ${pathOf(file)} has ${traces.length}`);
     const [first, ...more] = (await (await replayerFor(binding, options))([only])).map(refusalOf);
     if (first === undefined || more.length > 0)
       throw new Error(`${only.name} fits ${more.length + 1} bindings, but expectRefusal takes one`);
@@ -104,8 +163,11 @@ function refusalOf(report: ModelReport): Refusal {
       `${trace?.name} was replayed without a specification's guards, which expectRefusal needs to tell a refusal from a bug in the code`,
     );
   if (trace?.verdict === 'identical')
-    throw new Error(`${trace.name} was not refused: the code takes all its ${trace.steps} steps in ${report.name}`);
-  if (trace?.failure === undefined || trace.verdict === 'incomplete') throw new Error(detailsOf(report));
+    throw new Error(
+      `${trace.name} was not refused: the code takes all its ${trace.steps} steps in ${report.name}`,
+    );
+  if (trace?.failure === undefined || trace.verdict === 'incomplete')
+    throw new Error(detailsOf(report));
   const { state, step, specGuard, codeGuard, differences } = trace.failure;
   return {
     stateNumber: state + 1,
@@ -119,9 +181,16 @@ function refusalOf(report: ModelReport): Refusal {
 }
 
 /** The `test` function of vitest or of `node:test`. */
-type Test = (name: string, options: { timeout?: number; skip?: boolean }, body: () => Promise<void>) => unknown;
+type Test = (
+  name: string,
+  options: { timeout?: number; skip?: boolean },
+  body: () => Promise<void>,
+) => unknown;
 
-/** The `test` function of Jest. It has no call signature here, so that a function literal still gets its parameter types from `Test`. */
+/**
+ * The `test` function of Jest. It has no call signature here, so that a function literal still gets
+ * its parameter types from `Test`.
+ */
 interface JestTest {
   readonly failing: unknown;
   readonly skip: (name: string, body: () => Promise<void>, timeout?: number) => unknown;
@@ -130,15 +199,20 @@ interface JestTest {
 /** Jest takes the timeout after the body, and has no options. */
 function withOptions(test: Test | JestTest): Test {
   if (!('failing' in test)) return test;
-  return (name, { timeout, skip }, body) => (skip === true ? test.skip : typedAs<JestTest['skip']>(test))(name, body, timeout);
+  return (name, { timeout, skip }, body) =>
+    (skip === true ? test.skip : typedAs<JestTest['skip']>(test))(name, body, timeout);
 }
 
-/** The first test also loads the models, which takes longer than vitest's default of 5 seconds on a busy machine. */
+/**
+ * The first test also loads the models, which takes longer than vitest's default of 5 seconds on a
+ * busy machine.
+ */
 const TIMEOUT = 120_000;
 
 /**
- * Defines a test for each trace in files and folders, which passes as `expectReplay` does. If there is no trace, or a trace cannot be read, a test
- * fails. Other files of a folder are listed as skipped tests.
+ * Defines a test for each trace in files and folders, which passes as `expectReplay` does. If there
+ * is no trace, or a trace cannot be read, a test fails. Other files of a folder are listed as
+ * skipped tests.
  */
 export function replayTests<S, A extends Tagged, V extends string>(
   test: Test | JestTest,
@@ -166,7 +240,8 @@ export function replayTests<S, A extends Tagged, V extends string>(
           define(trace.name, async () => fail((await (await replayer())([trace])).map(detailsOf)));
       });
     }
-    for (const entry of leftOut) define(leftOutText(entry), async () => fail([leftOutText(entry)]), !entry.holdsTrace);
+    for (const entry of leftOut)
+      define(leftOutText(entry), async () => fail([leftOutText(entry)]), !entry.holdsTrace);
   });
 }
 
@@ -175,17 +250,23 @@ async function replayerFor<S, A extends Tagged, V extends string>(
   options: ReplayOptions,
 ): Promise<(traces: readonly TraceInFile[]) => Promise<readonly ModelReport[]>> {
   const cwd = process.cwd();
-  const catalogue = typeof subject === 'string' ? await catalogueFor(subject, cwd) : catalogueOf(subject, options.root);
+  const catalogue =
+    typeof subject === 'string'
+      ? await catalogueFor(subject, cwd)
+      : catalogueOf(subject, options.root);
   const config = options.config === undefined ? undefined : pathOf(options.config);
-  const session = await Session.open({ catalogue, cwd, model: options.model, config, coverage: false }, (text) =>
-    process.emitWarning(text),
+  const session = await Session.open(
+    { catalogue, cwd, model: options.model, config, coverage: false },
+    (text) => process.emitWarning(text),
   );
   const task = { mode: 'replay', files: [], leftOut: [], config } as const;
   const replayAll = async (traces: readonly TraceInFile[]): Promise<readonly ModelReport[]> => {
     const reports: ModelReport[] = [];
     for (const trace of traces)
       for (const replayed of await session.replay(trace))
-        reports.push(traceReport({ cwd, colors: false, catalogue, argument: '', task }, replayed, true));
+        reports.push(
+          traceReport({ cwd, colors: false, catalogue, argument: '', task }, replayed, true),
+        );
     return reports;
   };
   // Concurrent tests take turns, because they share the session.
@@ -204,7 +285,10 @@ export function catalogueOf<S, A extends Tagged, V extends string>(
   const given = 'open' in binding ? binding : anyBinding(binding);
   given.open(requireParts);
   // An unwrapped binding has no record of its file, and the stack trace above is the test's.
-  return { bindings: [given], root: root ?? rootOf(given === binding ? given : { ...given, madeAt: undefined }) };
+  return {
+    bindings: [given],
+    root: root ?? rootOf(given === binding ? given : { ...given, madeAt: undefined }),
+  };
 }
 
 function pathOf(path: string | URL): string {
@@ -220,7 +304,9 @@ function fail(problems: readonly string[]): void {
   if (text !== '') throw new Error(text);
 }
 
-/** A test runner prints only the message of an error, so the message needs the file and the line. */
+/**
+ * A test runner prints only the message of an error, so the message needs the file and the line.
+ */
 async function plainErrors<T>(run: () => Promise<T>): Promise<T> {
   try {
     return await run();

@@ -1,4 +1,7 @@
-/** Finds the folder where a binding's paths start. The command is given the binding's file, but a test has only the binding. */
+/**
+ * Finds the folder where a binding's paths start. The command is given the binding's file, but a
+ * test has only the binding.
+ */
 
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, isAbsolute, join } from 'node:path';
@@ -8,8 +11,9 @@ import { callersOf, isLive, packageRoot } from '../../runner/index-node.ts';
 import { attempt, listOf, uniqueBy } from '../../support/index.ts';
 
 /**
- * A helper may have made the binding, so every file on its stack trace is a candidate, and the binding's paths decide among them.
- * The working directory comes first, because tests written for release 0.3.0 must keep checking the same files.
+ * A helper may have made the binding, so every file on its stack trace is a candidate, and the
+ * binding's paths decide among them. The working directory comes first, because tests written for
+ * release 0.3.0 must keep checking the same files.
  */
 export function rootOf(binding: AnyBinding): string {
   const cwd = process.cwd();
@@ -36,7 +40,10 @@ export function rootOf(binding: AnyBinding): string {
 }
 
 /** The distinct files that the first existing path names in each folder. */
-function filesIn(folders: readonly string[], paths: readonly string[]): readonly Readonly<Record<'folder' | 'path' | 'file', string>>[] {
+function filesIn(
+  folders: readonly string[],
+  paths: readonly string[],
+): readonly Readonly<Record<'folder' | 'path' | 'file', string>>[] {
   const files = folders.flatMap((folder) => {
     const path = paths.find((one) => existsSync(join(folder, one)));
     return path === undefined ? [] : [{ folder, path, file: realpathSync(join(folder, path)) }];
@@ -46,7 +53,11 @@ function filesIn(folders: readonly string[], paths: readonly string[]): readonly
 
 /** The words of a binding's command that look like paths, or else its source file. */
 function codePathsOf(binding: AnyBinding): readonly string[] {
-  const command = isRaftBinding(binding) ? binding.kit.command : isLive(binding) ? binding.live.command : undefined;
+  const command = isRaftBinding(binding)
+    ? binding.kit.command
+    : isLive(binding)
+      ? binding.live.command
+      : undefined;
   if (command !== undefined) return relativeOnes(command.filter((word) => /[./\\]/.test(word)));
   return relativeOnes([attempt(() => binding.open((typed) => typed.source('*').file)) ?? '']);
 }

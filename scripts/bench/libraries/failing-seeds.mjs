@@ -1,4 +1,7 @@
-/** Prints the seeds from 1 to COUNT with which fast-check finds a difference. Usage: node failing-seeds.mjs LIBRARY COUNT */
+/**
+ * Prints the seeds from 1 to COUNT with which fast-check finds a difference. Usage: node
+ * failing-seeds.mjs LIBRARY COUNT
+ */
 import { AssertionError } from 'node:assert';
 import fc from 'fast-check';
 

@@ -1,4 +1,7 @@
-/** The clock of the fast-check models. It is a separate module, so that the models without timers do not load node:test. */
+/**
+ * The clock of the fast-check models. It is a separate module, so that the models without timers do
+ * not load node:test.
+ */
 import { mock } from 'node:test';
 
 /** Starts after time 0, because lru-cache takes 0 for a missing timestamp. */

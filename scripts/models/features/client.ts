@@ -11,7 +11,8 @@ export const clientFeatures: Features<ClientModelConfig, Settings> = {
   // Running servers call the actions directly, so there is no separate binding for their events.
   sources: [{ binding: { ...clientBinding(), relation: 'refines' }, config: clientConfig }],
   features: {
-    'second session': ({ bounds }) => Object.values(bounds.writes).filter((serials) => serials.length > 0).length > 1,
+    'second session': ({ bounds }) =>
+      Object.values(bounds.writes).filter((serials) => serials.length > 0).length > 1,
     'second server': ({ servers }) => servers.length > 1,
     'two operations at once': ({ window }) => window > 1,
     'long log': ({ bounds }) => bounds.maxLog > 10,
@@ -33,8 +34,17 @@ export const clientFeatures: Features<ClientModelConfig, Settings> = {
       timeout: true,
       filters: true,
       machine: "it is the application's; the binding checks the arguments that it gets",
-      bounds: 'running servers have none; the binding checks that each step is the same without them',
+      bounds:
+        'running servers have none; the binding checks that each step is the same without them',
     },
-    servers: { 'the server and the library': { window: 10_000, retries: true, timeout: 3_600_000, filters: true, machine: list } },
+    servers: {
+      'the server and the library': {
+        window: 10_000,
+        retries: true,
+        timeout: 3_600_000,
+        filters: true,
+        machine: list,
+      },
+    },
   },
 };

@@ -1,17 +1,40 @@
 /** MultiPaxos: the features and settings that the default models must cover. */
-import { multiPaxosBinding, multiPaxosConfig } from '../../../conformance/bindings/multi-paxos/binding.ts';
-import { extendedConfig, multiPaxosExtendedBinding } from '../../../conformance/bindings/multi-paxos/extended.ts';
+import {
+  multiPaxosBinding,
+  multiPaxosConfig,
+} from '../../../conformance/bindings/multi-paxos/binding.ts';
+import {
+  extendedConfig,
+  multiPaxosExtendedBinding,
+} from '../../../conformance/bindings/multi-paxos/extended.ts';
 import { multiPaxosExtendedStepBinding } from '../../../conformance/bindings/multi-paxos/extended-step.ts';
-import { membersBinding, membersConfig, membersStepBinding } from '../../../conformance/bindings/multi-paxos/members.ts';
-import { snapshotsBinding, snapshotsConfig, snapshotsStepBinding } from '../../../conformance/bindings/multi-paxos/snapshots.ts';
+import {
+  membersBinding,
+  membersConfig,
+  membersStepBinding,
+} from '../../../conformance/bindings/multi-paxos/members.ts';
+import {
+  snapshotsBinding,
+  snapshotsConfig,
+  snapshotsStepBinding,
+} from '../../../conformance/bindings/multi-paxos/snapshots.ts';
 import { multiPaxosStepBinding } from '../../../conformance/bindings/multi-paxos/step.ts';
 import type { MultiPaxosConfig, MultiPaxosModelConfig } from '../../../src/multi-paxos/index.ts';
 import { multiPaxos } from '../../../src/replica/protocols/multi-paxos.ts';
 import type { Features } from './coverage.ts';
 
-/** The settings of a server in a cluster that started with three members, and that two more servers may join. */
+/**
+ * The settings of a server in a cluster that started with three members, and that two more servers
+ * may join.
+ */
 function server(acceptQuorum?: number): MultiPaxosConfig {
-  return multiPaxos.config(['a', 'b', 'c'], (machine) => machine, ['a', 'b', 'c', 'd', 'e'], undefined, acceptQuorum);
+  return multiPaxos.config(
+    ['a', 'b', 'c'],
+    (machine) => machine,
+    ['a', 'b', 'c', 'd', 'e'],
+    undefined,
+    acceptQuorum,
+  );
 }
 
 export const multiPaxosFeatures: Features<MultiPaxosModelConfig, MultiPaxosConfig> = {
@@ -30,7 +53,8 @@ export const multiPaxosFeatures: Features<MultiPaxosModelConfig, MultiPaxosConfi
     'three voters': ({ replicas, voters = replicas }) => voters.length >= 3,
     'five members': ({ replicas }) => replicas.length >= 5,
     'two leaders': ({ order, bounds }) => Math.min(order.length, bounds.maxBallot) > 1,
-    'two commands': ({ bounds }) => bounds.maxSlot > 1 && new Set(Object.values(bounds.input).flat()).size > 1,
+    'two commands': ({ bounds }) =>
+      bounds.maxSlot > 1 && new Set(Object.values(bounds.input).flat()).size > 1,
     'long log': ({ bounds }) => bounds.maxSlot > 10,
     reads: ({ reads }) => reads.length > 0,
     crash: ({ bounds }) => bounds.crashable.length > 0,

@@ -1,15 +1,20 @@
-/** Every setting of a running server, and whether the models must give different servers different values of it. */
+/**
+ * Every setting of a running server, and whether the models must give different servers different
+ * values of it.
+ */
 import type { Settings } from '../../../src/node/server/contract/server.ts';
 import type { RawNodeOptions } from '../../../src/replica/index.ts';
 
 const AGREED = 'all servers must have the same value';
 const NO_STEP = 'it does not change the steps of a protocol';
-const PACE = 'it only chooses when a server takes a step, and the servers of a model take their steps at any time';
-const NAMES = 'a server ignores the servers that it does not know, which the models cover as lost messages';
+const PACE =
+  'it only chooses when a server takes a step, and the servers of a model take their steps at any time';
+const NAMES =
+  'a server ignores the servers that it does not know, which the models cover as lost messages';
 
 /**
- * A list names the folders in spec/ whose default models must mix the setting with every feature. A text says why no model has to. A new setting
- * does not compile until it is listed here.
+ * A list names the folders in spec/ whose default models must mix the setting with every feature. A
+ * text says why no model has to. A new setting does not compile until it is listed here.
  */
 const SERVER_SETTINGS = {
   leaseReads: ['raft'],
@@ -20,7 +25,8 @@ const SERVER_SETTINGS = {
   syncFrom: ['pull-raft'],
   snapshotSize: ['raft', 'pull-raft', 'multi-paxos'],
   leastSnapshotSize: 'it has the same effect as snapshotSize',
-  recoverWithout: 'it gives up the writes of the listed servers, so the properties do not hold with it',
+  recoverWithout:
+    'it gives up the writes of the listed servers, so the properties do not hold with it',
   heartbeat: PACE,
   pipeline: PACE,
   random: PACE,
@@ -35,7 +41,10 @@ const SERVER_SETTINGS = {
   sessionTimeout: AGREED,
   batchSize: NO_STEP,
   trace: NO_STEP,
-} as const satisfies Record<Exclude<keyof Settings | keyof RawNodeOptions, 'self' | 'name' | 'stored'>, string | readonly string[]>;
+} as const satisfies Record<
+  Exclude<keyof Settings | keyof RawNodeOptions, 'self' | 'name' | 'stored'>,
+  string | readonly string[]
+>;
 
 export type ServerSetting = keyof typeof SERVER_SETTINGS;
 

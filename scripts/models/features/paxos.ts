@@ -1,4 +1,7 @@
-/** Paxos: the features that the default models must cover. No server runs this protocol, so it has no settings to compare. */
+/**
+ * Paxos: the features that the default models must cover. No server runs this protocol, so it has
+ * no settings to compare.
+ */
 import { paxosBinding, paxosConfig } from '../../../conformance/bindings/paxos/binding.ts';
 import type { Features } from './coverage.ts';
 

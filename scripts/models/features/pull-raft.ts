@@ -1,22 +1,35 @@
 /** Pull-based Raft: the features and settings that the default models must cover. */
-import { pullRaftBinding, pullRaftConfig } from '../../../conformance/bindings/pull-raft/binding.ts';
+import {
+  pullRaftBinding,
+  pullRaftConfig,
+} from '../../../conformance/bindings/pull-raft/binding.ts';
 import {
   pullRaftMembersBinding,
   pullRaftMembersConfig,
   pullRaftMembersStepBinding,
 } from '../../../conformance/bindings/pull-raft/members.ts';
-import { pullRaftSyncBinding, pullRaftSyncConfig, pullRaftSyncStepBinding } from '../../../conformance/bindings/pull-raft/snapshots.ts';
+import {
+  pullRaftSyncBinding,
+  pullRaftSyncConfig,
+  pullRaftSyncStepBinding,
+} from '../../../conformance/bindings/pull-raft/snapshots.ts';
 import { pullRaftStepBinding } from '../../../conformance/bindings/pull-raft/step.ts';
 import type { PullRaftConfig, PullRaftModelConfig } from '../../../src/pull-raft/index.ts';
 import { pullRaft } from '../../../src/replica/protocols/pull-raft.ts';
 import type { Features } from './coverage.ts';
 
-/** True if a member can pull from a primary after it has led or has pulled from an earlier primary. With two voters, logs never diverge. */
+/**
+ * True if a member can pull from a primary after it has led or has pulled from an earlier primary.
+ * With two voters, logs never diverge.
+ */
 function rollsBack({ voters, bounds: { electable, syncFrom } }: PullRaftModelConfig): boolean {
   const pullsFromNext = ([i, sources]: readonly [string, readonly string[]]): boolean =>
     electable.some((next, t) => {
       const before = electable.slice(0, t).flat();
-      return next.some((j) => sources.includes(j) && before.some((k) => k !== j && (k === i || sources.includes(k))));
+      return next.some(
+        (j) =>
+          sources.includes(j) && before.some((k) => k !== j && (k === i || sources.includes(k))),
+      );
     });
   return voters.length > 2 && Object.entries(syncFrom).some(pullsFromNext);
 }
@@ -25,13 +38,16 @@ function rollsBack({ voters, bounds: { electable, syncFrom } }: PullRaftModelCon
 function mixesSources({ bounds: { electable, syncFrom } }: PullRaftModelConfig): boolean {
   const primaries = electable.flat();
   return Object.entries(syncFrom).some(([i, sources]) =>
-    sources.some((j) => j !== i && syncFrom[j]?.some((k) => k !== i && k !== j && primaries.includes(k))),
+    sources.some(
+      (j) => j !== i && syncFrom[j]?.some((k) => k !== i && k !== j && primaries.includes(k)),
+    ),
   );
 }
 
 const THREE = ['a', 'b', 'c'];
 
-// The bindings of reconfig.ts and arbiters.ts are absent, because servers do not run that code and it has none of these settings.
+// The bindings of reconfig.ts and arbiters.ts are absent, because servers do not run that code and
+// it has none of these settings.
 export const pullRaftFeatures: Features<PullRaftModelConfig, PullRaftConfig> = {
   title: 'pull-based Raft',
   sources: [
@@ -68,7 +84,10 @@ export const pullRaftFeatures: Features<PullRaftModelConfig, PullRaftConfig> = {
     syncFrom: mixesSources,
     snapshotSize: ({ bounds: { compacting = [] } }) => compacting.length > 0,
   },
-  apart: { 'syncFrom, five members': 'Three members are enough for a chain, so only random walks chain five.' },
+  apart: {
+    'syncFrom, five members':
+      'Three members are enough for a chain, so only random walks chain five.',
+  },
   settings: {
     fields: {
       servers: true,

@@ -1,6 +1,9 @@
 /** Raft: the features and settings that the default models must cover. */
 import { raftBinding, raftConfig } from '../../../conformance/bindings/raft/binding.ts';
-import { raftExtendedBinding, raftExtendedConfig } from '../../../conformance/bindings/raft/extended.ts';
+import {
+  raftExtendedBinding,
+  raftExtendedConfig,
+} from '../../../conformance/bindings/raft/extended.ts';
 import { raftExtendedStepBinding } from '../../../conformance/bindings/raft/extended-step.ts';
 import { raftLeaseBinding, raftLeaseConfig } from '../../../conformance/bindings/raft/leases.ts';
 import { raftStepBinding } from '../../../conformance/bindings/raft/step.ts';
@@ -52,7 +55,8 @@ export const raftFeatures: Features<RaftModelConfig, RaftConfig> = {
   mixes: {
     leaseReads: (c) => differ(c.servers.map((i) => leaseTimesOf(c, i) === undefined)),
     election: (c) => differ(timesIn(c).map(({ electionTimeout }) => electionTimeout)),
-    clockDrift: (c) => differ(timesIn(c).map(({ electionTimeout, leaseTime }) => leaseTime / electionTimeout)),
+    clockDrift: (c) =>
+      differ(timesIn(c).map(({ electionTimeout, leaseTime }) => leaseTime / electionTimeout)),
     followerReads: ({ followerReads, reads }) => followerReads === true && reads.length > 0,
     snapshotSize: ({ bounds }) => bounds.compacting.length > 0,
   },
@@ -79,13 +83,17 @@ export const raftFeatures: Features<RaftModelConfig, RaftConfig> = {
       followerReads: true,
       chunkSize: true,
       maxRetained: true,
-      condense: 'it replaces applied commands, which the specification keeps; the unit tests of snapshots cover it',
+      condense:
+        'it replaces applied commands, which the specification keeps; the unit tests of snapshots cover it',
       leases: true,
       bounds: 'running servers have none',
     },
     servers: {
       'the default server': raft.config(THREE, (machine) => machine, THREE),
-      'a server with leases': raft.config(THREE, (machine) => machine, THREE, { electionTimeout: 1000, leaseTime: 800 }),
+      'a server with leases': raft.config(THREE, (machine) => machine, THREE, {
+        electionTimeout: 1000,
+        leaseTime: 800,
+      }),
     },
   },
 };

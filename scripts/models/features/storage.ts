@@ -32,7 +32,8 @@ export const pageStoreFeatures: Features<ReturnType<typeof pageStoreConfig>> = {
     'third data page': ({ dataPages }) => dataPages > 2,
   },
   apart: {
-    'no first sync, no second sync': 'a store without any sync is unsafe, because a crash can leave no readable meta page',
+    'no first sync, no second sync':
+      'a store without any sync is unsafe, because a crash can leave no readable meta page',
   },
 };
 

@@ -41,7 +41,10 @@ class Link {
     });
   }
 
-  /** @param keeps whether held-back data is still delivered. Otherwise the connections close, as after a long outage. */
+  /**
+   * @param keeps whether held-back data is still delivered. Otherwise the connections close, as
+   *   after a long outage.
+   */
   set(condition: Condition, keeps: boolean): void {
     this.condition = condition;
     if (condition === 'shut') return;
@@ -78,7 +81,10 @@ class Link {
   }
 }
 
-/** The links between all servers, which are numbered from 0. The replacement of server n has the number n + `places`. */
+/**
+ * The links between all servers, which are numbered from 0. The replacement of server n has the
+ * number n + `places`.
+ */
 export class Links {
   private readonly places: number;
   private readonly count: number;
@@ -95,7 +101,8 @@ export class Links {
   }
 
   async listen(): Promise<void> {
-    for (const [from, to] of this.pairs()) await this.links.get(`${from} ${to}`)?.listen(this.port(from, to));
+    for (const [from, to] of this.pairs())
+      await this.links.get(`${from} ${to}`)?.listen(this.port(from, to));
   }
 
   /** The proxy port through which `from` reaches `to`. */
@@ -105,7 +112,8 @@ export class Links {
 
   /** Sets the conditions of all links, by the places of the servers. */
   set(condition: (from: number, to: number) => Condition, keeps = true): void {
-    for (const [from, to] of this.pairs()) this.links.get(`${from} ${to}`)?.set(condition(from % this.places, to % this.places), keeps);
+    for (const [from, to] of this.pairs())
+      this.links.get(`${from} ${to}`)?.set(condition(from % this.places, to % this.places), keeps);
   }
 
   close(): void {
@@ -170,7 +178,11 @@ export class Cluster {
     this.replaced = this.servers.map(() => 0);
     const { nodes, spares, port } = options;
     this.links = new Links(nodes, nodes * (spares + 1), port + 3 * STRIDE, (n) => port + n);
-    this.nodes = new Nodes([], undefined, (name, how) => this.watched.delete(name) && options.died(name, how));
+    this.nodes = new Nodes(
+      [],
+      undefined,
+      (name, how) => this.watched.delete(name) && options.died(name, how),
+    );
   }
 
   name(server: number): string {
@@ -216,13 +228,37 @@ export class Cluster {
     const { protocol, traces } = this.options;
     const name = this.name(server);
     mkdirSync(this.dataOf(server), { recursive: true });
-    const ports = ['--resp-port', String(this.respPort(server)), '--http-port', String(this.httpPort(server))];
-    const flags = ['--name', name, '--peers', this.peersOf(server), '--data', this.dataOf(server), ...ports, ...this.membersOf(name)];
+    const ports = [
+      '--resp-port',
+      String(this.respPort(server)),
+      '--http-port',
+      String(this.httpPort(server)),
+    ];
+    const flags = [
+      '--name',
+      name,
+      '--peers',
+      this.peersOf(server),
+      '--data',
+      this.dataOf(server),
+      ...ports,
+      ...this.membersOf(name),
+    ];
     const times = ['--heartbeat', String(ELECTION / 10), '--election', String(ELECTION)];
     const trace = traces ? ['--trace', this.traceOf(name)] : [];
     this.started.add(name);
     const { node, command } = this.options.args(server);
-    const args = [...node, program, 'node', ...flags, ...times, ...trace, '--protocol', protocol, ...command];
+    const args = [
+      ...node,
+      program,
+      'node',
+      ...flags,
+      ...times,
+      ...trace,
+      '--protocol',
+      protocol,
+      ...command,
+    ];
     this.watched.add(name);
     void this.nodes.relaunch({ name, args, log: this.logFile(server) });
   }
@@ -235,13 +271,19 @@ export class Cluster {
 
   /**
    * Waits for an expected exit.
-   * @param isOver returns true to stop waiting @returns a signal or, for example, `exit code 1`, or undefined if the process is still running
+   * @param isOver returns true to stop waiting
+   * @returns a signal or, for example, `exit code 1`, or undefined if the process is still running
    */
-  async endOf(server: number, milliseconds: number, isOver: () => boolean = () => false): Promise<string | undefined> {
+  async endOf(
+    server: number,
+    milliseconds: number,
+    isOver: () => boolean = () => false,
+  ): Promise<string | undefined> {
     const name = this.name(server);
     if (!this.watched.delete(name)) throw new Error(`${name} does not run`);
     const until = performance.now() + milliseconds;
-    while (this.nodes.life(name).is === 'running' && !isOver() && performance.now() < until) await sleep(20);
+    while (this.nodes.life(name).is === 'running' && !isOver() && performance.now() < until)
+      await sleep(20);
     const life = this.nodes.life(name);
     if (life.is === 'down') return life.why;
     this.watched.add(name);
@@ -256,7 +298,10 @@ export class Cluster {
   /** Limits the size of the server's files. @returns false if `prlimit` fails or is missing */
   limitFiles(server: number, bytes: number | 'unlimited'): boolean {
     const life = this.nodes.life(this.name(server));
-    return life.is === 'running' && spawnSync('prlimit', ['--pid', String(life.pid), `--fsize=${bytes}:`]).status === 0;
+    return (
+      life.is === 'running' &&
+      spawnSync('prlimit', ['--pid', String(life.pid), `--fsize=${bytes}:`]).status === 0
+    );
   }
 
   pause(server: number, isPaused: boolean): void {
@@ -304,7 +349,10 @@ export class Cluster {
     return all.join(',');
   }
 
-  /** The membership arguments if there are spares. Spares start later, so a new server must not wait for all its peers. */
+  /**
+   * The membership arguments if there are spares. Spares start later, so a new server must not wait
+   * for all its peers.
+   */
   private membersOf(name: string): readonly string[] {
     if (this.options.spares === 0) return [];
     const members = this.servers.map((server) => `n${server + 1}`);

@@ -9,8 +9,13 @@ export type Reply =
 
 const CRLF = '\r\n';
 
-/** Parses the first reply, or returns `undefined` if it is incomplete. @throws Error for an unsupported reply type */
-export function readReply(text: string): { readonly reply: Reply; readonly rest: string } | undefined {
+/**
+ * Parses the first reply, or returns `undefined` if it is incomplete.
+ * @throws Error for an unsupported reply type
+ */
+export function readReply(
+  text: string,
+): { readonly reply: Reply; readonly rest: string } | undefined {
   const end = text.indexOf(CRLF);
   if (end < 0) return undefined;
   const kind = text[0];
@@ -29,7 +34,10 @@ export function readReply(text: string): { readonly reply: Reply; readonly rest:
       const length = Number(line);
       if (length < 0) return { reply: { type: 'nothing' }, rest };
       if (rest.length < length + CRLF.length) return undefined;
-      return { reply: { type: 'text', text: rest.slice(0, length) }, rest: rest.slice(length + CRLF.length) };
+      return {
+        reply: { type: 'text', text: rest.slice(0, length) },
+        rest: rest.slice(length + CRLF.length),
+      };
     }
     default:
       throw new Error(`an answer that is none: ${JSON.stringify(text.slice(0, 40))}`);
@@ -71,7 +79,10 @@ export class RedisClient {
     return this.socket.writable;
   }
 
-  /** Sends a command whose arguments are byte strings. @returns undefined if the connection closes before the reply */
+  /**
+   * Sends a command whose arguments are byte strings.
+   * @returns undefined if the connection closes before the reply
+   */
   ask(...words: readonly string[]): Promise<Reply | undefined> {
     if (this.socket.destroyed) return Promise.resolve(undefined);
     return new Promise((resolve) => {

@@ -1,8 +1,24 @@
-import { cpSync, existsSync, readdirSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { basename, join } from 'node:path';
 import { isLockFile } from '../../../src/node/server/disk/folder-lock.ts';
 import { MARK, MarkFile } from '../../../src/node/server/disk/high-water-mark.ts';
-import { BLOCK, encodeRecord, HEAD, headOf, seedOf, spaceFor } from '../../../src/node/server/disk/records.ts';
+import {
+  BLOCK,
+  encodeRecord,
+  HEAD,
+  headOf,
+  seedOf,
+  spaceFor,
+} from '../../../src/node/server/disk/records.ts';
 import type { Random } from '../../../src/replica/random.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { RedisClient } from '../cluster/redis-client.ts';
@@ -50,20 +66,27 @@ function piecesOf(folder: string, file: string): readonly Piece[] {
 function contentsOf(folder: string): Contents {
   const numbers = (kind: string): readonly number[] =>
     readdirSync(folder)
-      .flatMap((name) => (new RegExp(`^${kind}-\\d+$`).test(name) ? [Number(name.slice(kind.length + 1))] : []))
+      .flatMap((name) =>
+        new RegExp(`^${kind}-\\d+$`).test(name) ? [Number(name.slice(kind.length + 1))] : [],
+      )
       .sort((a, b) => a - b);
   const base = numbers('base').at(-1) ?? 0;
   const mark = new MarkFile(folder, storeOf(folder)).read() ?? { log: base + 1, count: 1 };
-  // The text after the object is excluded, because the file is valid without it in an earlier format.
-  const known: Piece[] = [{ file: IDENTITY, from: 0, to: readFileSync(join(folder, IDENTITY)).lastIndexOf('}') }];
+  // The text after the object is excluded, because the file is valid without it in an earlier
+  // format.
+  const known: Piece[] = [
+    { file: IDENTITY, from: 0, to: readFileSync(join(folder, IDENTITY)).lastIndexOf('}') },
+  ];
   if (base > 0) known.push(...piecesOf(folder, `base-${base}`));
   let last = { file: '', next: 0, end: 0 };
   for (const number of numbers('log').filter((n) => n > base)) {
     const pieces = piecesOf(folder, `log-${number}`);
-    if (number <= mark.log) known.push(...pieces.slice(0, number < mark.log ? pieces.length : mark.count));
+    if (number <= mark.log)
+      known.push(...pieces.slice(0, number < mark.log ? pieces.length : mark.count));
     const end = pieces.at(-1)?.to ?? 0;
     // The next log file is created in advance, so it may still be unused.
-    if (last.next === 0 || pieces.length > 1) last = { file: `log-${number}`, next: pieces.length, end: Math.ceil(end / BLOCK) * BLOCK };
+    if (last.next === 0 || pieces.length > 1)
+      last = { file: `log-${number}`, next: pieces.length, end: Math.ceil(end / BLOCK) * BLOCK };
   }
   return { folder, known, ...last };
 }
@@ -106,7 +129,11 @@ type Expected = 'refuses' | 'drops a write';
 interface Damage {
   readonly expected: Expected;
   /** @returns a description of the damage, or `undefined` if it does not apply to this folder */
-  readonly make: (contents: Contents, random: Random, older: string | undefined) => string | undefined;
+  readonly make: (
+    contents: Contents,
+    random: Random,
+    older: string | undefined,
+  ) => string | undefined;
 }
 
 const refused = (make: Damage['make']): Damage => ({ expected: 'refuses', make });
@@ -122,13 +149,19 @@ const DAMAGES: readonly Damage[] = [
     const { file, from, to } = pieceOf(random, contents);
     const at = from + random.below(to - from);
     const bit = random.below(8);
-    edit(contents.folder, file, (bytes) => void bytes.writeUInt8(bytes.readUInt8(at) ^ (1 << bit), at));
+    edit(
+      contents.folder,
+      file,
+      (bytes) => void bytes.writeUInt8(bytes.readUInt8(at) ^ (1 << bit), at),
+    );
     return `bit ${bit} of byte ${at} of ${file} has changed`;
   }),
   refused((contents, random) => {
     const one = blockOf(random, contents);
     const other = blockOf(random, contents);
-    const [a, b] = [one, other].map(({ file, from }) => readFileSync(join(contents.folder, file)).subarray(from, from + BLOCK));
+    const [a, b] = [one, other].map(({ file, from }) =>
+      readFileSync(join(contents.folder, file)).subarray(from, from + BLOCK),
+    );
     if (a === undefined || b === undefined || a.equals(b)) return undefined;
     edit(contents.folder, one.file, (bytes) => void b.copy(bytes, one.from));
     edit(contents.folder, other.file, (bytes) => void a.copy(bytes, other.from));
@@ -151,7 +184,10 @@ const DAMAGES: readonly Damage[] = [
     const files = readdirSync(older).filter((file) => {
       const before = readFileSync(join(older, file));
       // A stale identity file is harmless, because the peers resend the missing information.
-      return file !== IDENTITY && contents.known.some((piece) => piece.file === file && !isSame(piece, before, now(file)));
+      return (
+        file !== IDENTITY &&
+        contents.known.some((piece) => piece.file === file && !isSame(piece, before, now(file)))
+      );
     });
     if (files.length === 0) return undefined;
     const file = anyOf(random, files);
@@ -171,7 +207,9 @@ const DAMAGES: readonly Damage[] = [
     expected: 'drops a write',
     make: ({ folder, file, next, end }, random) => {
       const key = { group: 0, part: 'log', index: 1 } as const;
-      const record = encodeRecord(seedOf(storeOf(folder), file), next, 'changes', [{ key, value: 'x'.repeat(2.5 * BLOCK) }]);
+      const record = encodeRecord(seedOf(storeOf(folder), file), next, 'changes', [
+        { key, value: 'x'.repeat(2.5 * BLOCK) },
+      ]);
       const missing = random.below(record.length / BLOCK);
       record.fill(0, missing * BLOCK, (missing + 1) * BLOCK);
       if (end + record.length > readFileSync(join(folder, file)).length) return undefined;
@@ -186,7 +224,11 @@ function isSame({ from, to }: Piece, a: Buffer, b: Buffer): boolean {
 }
 
 /** Damages a folder. @param older an earlier copy of the folder */
-function damage(folder: string, random: Random, older: string | undefined): { readonly what: string; readonly expected: Expected } {
+function damage(
+  folder: string,
+  random: Random,
+  older: string | undefined,
+): { readonly what: string; readonly expected: Expected } {
   const contents = contentsOf(folder);
   for (;;) {
     const { expected, make } = anyOf(random, DAMAGES);
@@ -197,7 +239,10 @@ function damage(folder: string, random: Random, older: string | undefined): { re
 
 /** Milliseconds for a server to detect the damage. Starting is slow on a busy machine. */
 const NOTICED = 180_000;
-/** The file size limit that simulates a full disk. It leaves room for log output and a few more writes. */
+/**
+ * The file size limit that simulates a full disk. It leaves room for log output and a few more
+ * writes.
+ */
 const FULL = 1_000_000;
 
 /** Writes long values through another server, until the disk of this one would have to grow. */
@@ -209,8 +254,8 @@ async function fill(cluster: Cluster, server: number, isOver: () => boolean): Pr
 }
 
 /**
- * A server's files can no longer grow. The state of its disk is then unknown, so it must exit with an explanation while the others continue. It is restarted
- * once there is room.
+ * A server's files can no longer grow. The state of its disk is then unknown, so it must exit with
+ * an explanation while the others continue. It is restarted once there is room.
  */
 export const diskFull: Fault = {
   name: 'disk-full',
@@ -218,7 +263,8 @@ export const diskFull: Fault = {
   happen: async (cluster, random, say) => {
     const server = random.below(cluster.servers.length);
     const name = cluster.name(server);
-    if (!cluster.limitFiles(server, FULL)) return say('skipped: a full disk needs prlimit, which is not on this machine');
+    if (!cluster.limitFiles(server, FULL))
+      return say('skipped: a full disk needs prlimit, which is not on this machine');
     say(`the disk of ${name} is full`);
     let isOver = false;
     const filling = fill(cluster, server, () => isOver);
@@ -240,22 +286,34 @@ const DROPPED = /dropped the last write/;
 const SERVES = /serving clients/;
 
 /** Checks that the server detects the damage to its folder. @throws Problem */
-async function notice(cluster: Cluster, server: number, what: string, expected: Expected): Promise<void> {
+async function notice(
+  cluster: Cluster,
+  server: number,
+  what: string,
+  expected: Expected,
+): Promise<void> {
   const before = cluster.logOf(server).length;
   const said = (): string => cluster.logOf(server).slice(before);
   const says = (text: RegExp) => (): boolean => text.test(said());
   const name = cluster.name(server);
   cluster.start(server);
   const how = await cluster.endOf(server, NOTICED, says(SERVES));
-  if (expected === 'refuses' ? how === 'exit code 1' && says(REFUSAL)() : how === undefined && says(DROPPED)()) return;
+  if (
+    expected === 'refuses'
+      ? how === 'exit code 1' && says(REFUSAL)()
+      : how === undefined && says(DROPPED)()
+  )
+    return;
   const problem = `${what}, and ${name} ${how === undefined ? 'did not end' : `ended with ${how}`}, and said ${JSON.stringify(said())}`;
-  if (how === undefined && !says(SERVES)()) throw new Problem('liveness', `${problem} within ${NOTICED / 1000} s`);
+  if (how === undefined && !says(SERVES)())
+    throw new Problem('liveness', `${problem} within ${NOTICED / 1000} s`);
   throw new Problem('safety', problem);
 }
 
 /**
- * Damages a server's folder. If durable data is lost, the server must report that and refuse to start. Its folder is then restored, or the server is replaced.
- * If only an unfinished write is damaged, the server must drop that write and report it.
+ * Damages a server's folder. If durable data is lost, the server must report that and refuse to
+ * start. Its folder is then restored, or the server is replaced. If only an unfinished write is
+ * damaged, the server must drop that write and report it.
  */
 export const corrupt: Fault = {
   name: 'corrupt',

@@ -6,19 +6,28 @@ import type { Cluster, ServerArgs } from '../cluster/cluster.ts';
 export interface Fault {
   /** The name in `--faults`. */
   readonly name: string;
-  /** Injects the fault, logs it with `say`, and resolves when the fault is undone. @throws Problem */
+  /**
+   * Injects the fault, logs it with `say`, and resolves when the fault is undone.
+   * @throws Problem
+   */
   readonly happen: (cluster: Cluster, random: Random, say: (text: string) => void) => Promise<void>;
   /** The fault needs spare servers that can replace members. */
   readonly hasSpares?: boolean;
   /** The number of servers, if the fault needs more than usual. */
   readonly servers?: number;
-  /** The fault would leave gaps in trace logs, so a run with it writes none. It is used only on request. */
+  /**
+   * The fault would leave gaps in trace logs, so a run with it writes none. It is used only on
+   * request.
+   */
   readonly leavesGaps?: boolean;
   /** Returns the extra arguments that each server needs for this fault. */
   readonly args?: (server: number, protocol: string) => Partial<ServerArgs>;
 }
 
-/** `safety`: a property was violated. `liveness`: the cluster did not recover. `incomplete`: the run or its checks did not finish. */
+/**
+ * `safety`: a property was violated. `liveness`: the cluster did not recover. `incomplete`: the run
+ * or its checks did not finish.
+ */
 export type RunVerdict = 'ok' | 'safety' | 'liveness' | 'incomplete';
 
 /** From the best to the worst. */
@@ -29,7 +38,10 @@ export function worst(verdicts: readonly RunVerdict[]): RunVerdict {
   return VERDICTS.findLast((verdict) => verdicts.includes(verdict)) ?? 'ok';
 }
 
-/** The check that noticed a problem: the clients' histories, the validation of trace logs, or the inspection of the servers. */
+/**
+ * The check that noticed a problem: the clients' histories, the validation of trace logs, or the
+ * inspection of the servers.
+ */
 export type Witness = 'clients' | 'logs' | 'servers';
 
 /** A problem that ends a run early. */

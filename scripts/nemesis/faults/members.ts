@@ -6,15 +6,27 @@ import { RedisClient } from '../cluster/redis-client.ts';
 import { type Fault, Problem } from './fault.ts';
 import { kill, pause } from './processes.ts';
 
-/** Membership faults, such as replacing a server that has lost its folder (see docs/operating.md). */
+/**
+ * Membership faults, such as replacing a server that has lost its folder (see docs/operating.md).
+ */
 
 /** The timeout for a membership change, in milliseconds. */
 const PATIENCE = 60_000;
 
 /** Calls a server's admin API. @returns the response or the error message */
 async function ask(port: number, path: string, body?: object): Promise<string> {
-  const post = body === undefined ? {} : { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) };
-  return fetch(`http://127.0.0.1:${port}${path}`, { ...post, signal: AbortSignal.timeout(2000) }).then(
+  const post =
+    body === undefined
+      ? {}
+      : {
+          method: 'POST',
+          headers: { 'content-type': 'application/json' },
+          body: JSON.stringify(body),
+        };
+  return fetch(`http://127.0.0.1:${port}${path}`, {
+    ...post,
+    signal: AbortSignal.timeout(2000),
+  }).then(
     (answer) => answer.text(),
     (error: Error) => error.message,
   );
@@ -40,13 +52,21 @@ interface Wish {
   readonly body: object;
 }
 
-const wish = (change: string, more: object): Wish => ({ path: '/members', body: { change, ...more } });
+const wish = (change: string, more: object): Wish => ({
+  path: '/members',
+  body: { change, ...more },
+});
 
 /**
- * Sends changes to the leader until none is left and all are committed. It retries, because a leader may refuse changes for a while.
+ * Sends changes to the leader until none is left and all are committed. It retries, because a
+ * leader may refuse changes for a while.
  * @param next returns the next request, or undefined when done @throws Problem
  */
-async function settle(cluster: Cluster, what: string, next: (group: Group, leader: string) => Wish | undefined): Promise<void> {
+async function settle(
+  cluster: Cluster,
+  what: string,
+  next: (group: Group, leader: string) => Wish | undefined,
+): Promise<void> {
   const end = performance.now() + PATIENCE;
   let said = 'nobody leads';
   /** The leader's term and last index when no change was left. */
@@ -56,7 +76,9 @@ async function settle(cluster: Cluster, what: string, next: (group: Group, leade
     if (leader !== undefined) {
       const port = cluster.httpPort(leader);
       const status = await ask(port, '/status');
-      const group: Group | undefined = status.startsWith('{') ? JSON.parse(status).groups[0] : undefined;
+      const group: Group | undefined = status.startsWith('{')
+        ? JSON.parse(status).groups[0]
+        : undefined;
       if (group?.role === 'leader' && group.outgoing === undefined) {
         const wish = next(group, cluster.name(leader));
         if (wish !== undefined) said = `${status} ${await ask(port, wish.path, wish.body)}`;
@@ -71,14 +93,25 @@ async function settle(cluster: Cluster, what: string, next: (group: Group, leade
 }
 
 /** Repeats a change until it takes effect. @throws Problem */
-function change(cluster: Cluster, wanted: string, server: string, list: List, isThere: boolean): Promise<void> {
+function change(
+  cluster: Cluster,
+  wanted: string,
+  server: string,
+  list: List,
+  isThere: boolean,
+): Promise<void> {
   return settle(cluster, `${wanted} ${server}`, (group) =>
     group[list].includes(server) === isThere ? undefined : wish(wanted, { server }),
   );
 }
 
 /** @throws Problem if the membership does not change */
-export async function replace(cluster: Cluster, server: number, say: (text: string) => void, isAtOnce = true): Promise<void> {
+export async function replace(
+  cluster: Cluster,
+  server: number,
+  say: (text: string) => void,
+  isAtOnce = true,
+): Promise<void> {
   const old = cluster.name(server);
   cluster.rename(server);
   const name = cluster.name(server);
@@ -88,8 +121,8 @@ export async function replace(cluster: Cluster, server: number, say: (text: stri
 }
 
 /**
- * Adds a server that never starts. It must not become a voter, and must block neither writes nor the next membership change, which either removes it or
- * replaces another server.
+ * Adds a server that never starts. It must not become a voter, and must block neither writes nor
+ * the next membership change, which either removes it or replaces another server.
  */
 export const absent: Fault = {
   name: 'absent',
@@ -114,8 +147,12 @@ export const absent: Fault = {
 async function promoted(cluster: Cluster, name: string): Promise<void> {
   const leader = await cluster.leader();
   if (leader === undefined) return;
-  const answer = await ask(cluster.httpPort(leader), '/members', { change: 'add-server', server: name });
-  if (answer.includes('"taken":true')) throw new Problem('safety', `${name} gets a vote, and has never started`);
+  const answer = await ask(cluster.httpPort(leader), '/members', {
+    change: 'add-server',
+    server: name,
+  });
+  if (answer.includes('"taken":true'))
+    throw new Problem('safety', `${name} gets a vote, and has never started`);
 }
 
 /** Retries a write on any server until it succeeds. @throws Problem */
@@ -130,7 +167,10 @@ async function written(cluster: Cluster): Promise<void> {
     if (reply?.type === 'text') return;
     await sleep(50);
   }
-  throw new Problem('liveness', `nothing could be written within ${PATIENCE / 1000} s while a learner was away`);
+  throw new Problem(
+    'liveness',
+    `nothing could be written within ${PATIENCE / 1000} s while a learner was away`,
+  );
 }
 
 /** The `members` fault runs every kind of membership operation in turn. */
@@ -156,10 +196,13 @@ function elect(cluster: Cluster, wanted: readonly string[], isAtOnce: boolean): 
 /** A random subset of at least `least` elements, in random order. */
 function some<T>(random: Random, all: readonly T[], least: number): readonly T[] {
   const left = [...all];
-  return Array.from({ length: least + random.below(all.length - least + 1) }, () => left.splice(random.below(left.length), 1)).flat();
+  return Array.from({ length: least + random.below(all.length - least + 1) }, () =>
+    left.splice(random.below(left.length), 1),
+  ).flat();
 }
 
-const namesOf = (cluster: Cluster, servers: readonly number[]): readonly string[] => servers.map((server) => cluster.name(server));
+const namesOf = (cluster: Cluster, servers: readonly number[]): readonly string[] =>
+  servers.map((server) => cluster.name(server));
 
 type Step = (cluster: Cluster, random: Random, say: (text: string) => void) => Promise<void>;
 
@@ -181,7 +224,10 @@ const otherLeader: Step = async (cluster, random, say) => {
   });
 };
 
-/** Replaces a server that has lost its folder. All servers vote at that time, so the others still form a quorum. */
+/**
+ * Replaces a server that has lost its folder. All servers vote at that time, so the others still
+ * form a quorum.
+ */
 const otherServer: Step = async (cluster, random, say) => {
   const server = random.below(cluster.servers.length);
   if (!cluster.hasSpare(server)) return;
@@ -191,22 +237,28 @@ const otherServer: Step = async (cluster, random, say) => {
   await replace(cluster, server, say, random.chance(0.5));
 };
 
-/** Ends with at least three voters and the rest as learners, so all servers serve and one may fail. */
+/**
+ * Ends with at least three voters and the rest as learners, so all servers serve and one may fail.
+ */
 export const members: Fault = {
   name: 'members',
   hasSpares: true,
   servers: 4,
   happen: async (cluster, random, say) => {
     for (let n = 1 + random.below(3); n > 0; n--) {
-      const step = [otherVoters, otherVoters, otherLeader, otherServer][random.below(4)] ?? otherVoters;
+      const step =
+        [otherVoters, otherVoters, otherLeader, otherServer][random.below(4)] ?? otherVoters;
       // A server that has lost its folder cannot restart.
-      const trouble = step !== otherServer && random.chance(0.3) ? [kill, pause][random.below(2)] : undefined;
+      const trouble =
+        step !== otherServer && random.chance(0.3) ? [kill, pause][random.below(2)] : undefined;
       await Promise.all([step(cluster, random, say), trouble?.happen(cluster, random, say)]);
     }
     await elect(cluster, namesOf(cluster, some(random, cluster.servers, 3)), random.chance(0.5));
     for (const name of namesOf(cluster, cluster.servers))
       await settle(cluster, `${name} as a member`, ({ voters, learners }) =>
-        voters.includes(name) || learners.includes(name) ? undefined : wish('add-learner', { server: name }),
+        voters.includes(name) || learners.includes(name)
+          ? undefined
+          : wish('add-learner', { server: name }),
       );
   },
 };

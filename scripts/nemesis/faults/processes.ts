@@ -21,7 +21,8 @@ async function victims(cluster: Cluster, random: Random): Promise<readonly numbe
   }
 }
 
-const names = (cluster: Cluster, servers: readonly number[]): string => servers.map((server) => cluster.name(server)).join(', ');
+const names = (cluster: Cluster, servers: readonly number[]): string =>
+  servers.map((server) => cluster.name(server)).join(', ');
 
 /** Kills all victims at once with SIGKILL, and restarts them one after another. */
 export const kill: Fault = {

@@ -1,6 +1,9 @@
 /** Checks a trial's logs against the specification, and its history for linearizability. */
 import { createHash } from 'node:crypto';
-import { judgeHistory, violationText } from '../../../conformance/clusters/linearizability/index.ts';
+import {
+  judgeHistory,
+  violationText,
+} from '../../../conformance/clusters/linearizability/index.ts';
 import { keyValueModel } from '../../../conformance/clusters/linearizability/key-value.ts';
 import { findSpec } from '../../../conformance/runner/project/spec-files.ts';
 import { ProcessLog } from '../../../conformance/runner/validate/log.ts';
@@ -24,13 +27,19 @@ export interface Judged {
 /** @param spec the trace specification @throws Error if a check could not finish */
 export function judgeTrial(root: string, spec: string, { logs, history }: Trial): Judged {
   const judged = judgeHistory(keyValueModel, history);
-  const open = (): readonly ProcessLog[] => [...logs].map(([name, lines]) => new ProcessLog({ name, lines }, 0));
+  const open = (): readonly ProcessLog[] =>
+    [...logs].map(([name, lines]) => new ProcessLog({ name, lines }, 0));
   const [first] = open();
   const specification = new Specification(findSpec(root, spec, {}), first?.header.groups[0] ?? {});
-  const { verdict, at, message } = new Validator(specification, open(), 0, { areWhole: true }).run();
+  const { verdict, at, message } = new Validator(specification, open(), 0, {
+    areWhole: true,
+  }).run();
   if (verdict === 'incomplete') throw new Error(`the logs could not be judged: ${message}`);
   return {
-    history: judged.verdict === 'violation' ? judged.violations.map(violationText).join('\n') : undefined,
-    logs: at && `${at.file}:${at.line}: ${at.action}: ${at.message} ${at.differences.map((d) => d.variable).join(' ')}`.trim(),
+    history:
+      judged.verdict === 'violation' ? judged.violations.map(violationText).join('\n') : undefined,
+    logs:
+      at &&
+      `${at.file}:${at.line}: ${at.action}: ${at.message} ${at.differences.map((d) => d.variable).join(' ')}`.trim(),
   };
 }

@@ -1,4 +1,7 @@
-/** Tests one mutant. `run.ts` starts this as a separate process, because a mutant may hang or exhaust memory. */
+/**
+ * Tests one mutant. `run.ts` starts this as a separate process, because a mutant may hang or
+ * exhaust memory.
+ */
 import { traceSpecifications } from '../../../conformance/bindings/traces.ts';
 import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
 import { digestOf, judgeTrial } from './judge.ts';
@@ -35,7 +38,8 @@ export async function work({ root, protocol, url, trials }: Job): Promise<Findin
     if (digestOf(tried) === digest) continue;
     different += 1;
     const { history, logs } = judgeTrial(root, spec, tried);
-    if (history !== undefined || logs !== undefined) return { seen: setting, tried: n + 1, different, history, logs };
+    if (history !== undefined || logs !== undefined)
+      return { seen: setting, tried: n + 1, different, history, logs };
   }
   return { seen: undefined, tried: trials.length, different, history: undefined, logs: undefined };
 }

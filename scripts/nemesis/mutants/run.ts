@@ -2,7 +2,11 @@ import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { catalogues } from '../../../conformance/bindings/mutants.ts';
 import type { Catalogue, Mutant } from '../../../conformance/mutation/catalogue.ts';
-import { readSources, type Sources, writeCopy } from '../../../conformance/mutation/code/sources-node.ts';
+import {
+  readSources,
+  type Sources,
+  writeCopy,
+} from '../../../conformance/mutation/code/sources-node.ts';
 import { answerOf, type PoolWorker, runInPool } from '../../../conformance/support/pool/pool.ts';
 import type { ProtocolName } from '../../../src/replica/protocols/index.ts';
 import { digestOf } from './judge.ts';
@@ -44,12 +48,21 @@ async function tried(
   const copy = writeCopy(sources, mutant);
   try {
     const deadline = performance.now() + MINUTES * 60_000;
-    const limit = (): string | undefined => (performance.now() > deadline ? `it did not end within ${MINUTES} minutes` : undefined);
-    const finding = answerOf(await worker.run({ root: ROOT, protocol, url: copy.url, trials }, { limit }));
+    const limit = (): string | undefined =>
+      performance.now() > deadline ? `it did not end within ${MINUTES} minutes` : undefined;
+    const finding = answerOf(
+      await worker.run({ root: ROOT, protocol, url: copy.url, trials }, { limit }),
+    );
     const isCaught = finding.history !== undefined || finding.logs !== undefined;
     return { id, title, control, verdict: isCaught ? 'caught' : 'not caught', finding };
   } catch (error) {
-    return { id, title, control, verdict: 'failed', message: error instanceof Error ? error.message : String(error) };
+    return {
+      id,
+      title,
+      control,
+      verdict: 'failed',
+      message: error instanceof Error ? error.message : String(error),
+    };
   } finally {
     copy.remove();
   }
@@ -65,8 +78,12 @@ export async function runMutants(options: MutantOptions): Promise<readonly Mutan
   const waiting = catalogue.mutants.filter(({ id }) => ids.length === 0 || ids.includes(id));
   if (waiting.length === 0) return [];
   const settings: Setting[] = Array.from({ length: seeds }, (_, n) => ({ seed: n + 1 }));
-  if (protocol === 'raft') settings.push(...Object.keys(scenes).map((scene) => ({ seed: 1, scene })));
-  const trials = settings.map((setting) => ({ ...setting, digest: digestOf(trial(protocol, setting)) }));
+  if (protocol === 'raft')
+    settings.push(...Object.keys(scenes).map((scene) => ({ seed: 1, scene })));
+  const trials = settings.map((setting) => ({
+    ...setting,
+    digest: digestOf(trial(protocol, setting)),
+  }));
   const pool = {
     module: new URL('./one.ts', import.meta.url),
     size: availableParallelism(),

@@ -17,7 +17,11 @@ export class Director<Op, Response> {
   private awaited: (() => boolean) | undefined = () => true;
 
   /** @param ask sends a client write to a server */
-  constructor(machines: Machines<Server<Op, Response>>, play: Scene, ask: (server: string) => void) {
+  constructor(
+    machines: Machines<Server<Op, Response>>,
+    play: Scene,
+    ask: (server: string) => void,
+  ) {
     this.machines = machines;
     this.scene = play(this.stage(ask));
   }
@@ -46,7 +50,8 @@ export class Director<Op, Response> {
       ...world,
       send: (to, envelopes) => {
         for (const envelope of envelopes)
-          if (envelope.kind === 'protocol') this.sent.push({ from, to, m: JSON.parse(JSON.stringify(envelope.m)) });
+          if (envelope.kind === 'protocol')
+            this.sent.push({ from, to, m: JSON.parse(JSON.stringify(envelope.m)) });
         if (this.sent.length > REMEMBERED) this.sent.splice(0, this.sent.length - REMEMBERED);
         world.send(to, envelopes);
       },
@@ -55,9 +60,14 @@ export class Director<Op, Response> {
 
   private divide(groups: readonly (readonly string[])[]): void {
     const { names, network } = this.machines;
-    const areTogether = (a: string, b: string): boolean => groups.some((group) => group.includes(a) && group.includes(b));
+    const areTogether = (a: string, b: string): boolean =>
+      groups.some((group) => group.includes(a) && group.includes(b));
     this.mend();
-    this.mend = network.cut(names.flatMap((from) => names.filter((to) => !areTogether(from, to)).map((to) => [from, to] as const)));
+    this.mend = network.cut(
+      names.flatMap((from) =>
+        names.filter((to) => !areTogether(from, to)).map((to) => [from, to] as const),
+      ),
+    );
   }
 
   private stage(ask: (server: string) => void): Stage {
@@ -76,17 +86,21 @@ export class Director<Op, Response> {
         };
       },
       ask,
-      change: (leader, change) => machines.tell(leader, (server) => server.change(0, { ...change, force: true }, () => {})),
+      change: (leader, change) =>
+        machines.tell(leader, (server) => server.change(0, { ...change, force: true }, () => {})),
       last: (isSuch) => this.sent.findLast(isSuch),
       repeat: ({ from, to, m }, after) =>
-        machines.after(after, () => machines.tell(to, (server) => server.receive(from, [{ kind: 'protocol', group: 0, m }]))),
+        machines.after(after, () =>
+          machines.tell(to, (server) => server.receive(from, [{ kind: 'protocol', group: 0, m }])),
+        ),
     };
   }
 }
 
 /**
- * Raft scenarios that random faults rarely produce, because several events must happen in order. A scene partitions the network and redelivers messages at the
- * right moments, but does not control how the servers react.
+ * Raft scenarios that random faults rarely produce, because several events must happen in order. A
+ * scene partitions the network and redelivers messages at the right moments, but does not control
+ * how the servers react.
  */
 
 /** A message of the protocol, as it was sent. */
@@ -134,12 +148,18 @@ function* passed(stage: Stage, milliseconds: number): Generator<() => boolean, v
 const BEGUN = 20;
 
 /** Waits until all servers have committed the same log. @returns the leader and the followers */
-function* settled(stage: Stage): Generator<() => boolean, readonly [leader: string, a: string, b: string]> {
+function* settled(
+  stage: Stage,
+): Generator<() => boolean, readonly [leader: string, a: string, b: string]> {
   const { servers } = stage;
   const leader = (): string | undefined => servers.find((one) => leads(stage, one));
   yield () => {
     const last = lastOf(stage, servers[0] ?? '');
-    return leader() !== undefined && last > BEGUN && servers.every((one) => lastOf(stage, one) === last && commitOf(stage, one) === last);
+    return (
+      leader() !== undefined &&
+      last > BEGUN &&
+      servers.every((one) => lastOf(stage, one) === last && commitOf(stage, one) === last)
+    );
   };
   const first = leader() ?? '';
   const [a = '', b = ''] = servers.filter((one) => one !== first);
@@ -147,8 +167,9 @@ function* settled(stage: Stage): Generator<() => boolean, readonly [leader: stri
 }
 
 /**
- * Figure 8 of the Raft paper. A new leader has an uncommitted entry of an older term. Its first message to a lagging follower ends with that entry, which
- * therefore reaches a majority before any entry of the new term. Then the follower's earlier rejection is redelivered.
+ * Figure 8 of the Raft paper. A new leader has an uncommitted entry of an older term. Its first
+ * message to a lagging follower ends with that entry, which therefore reaches a majority before any
+ * entry of the new term. Then the follower's earlier rejection is redelivered.
  */
 function* oldEntry(stage: Stage): Generator<() => boolean, void> {
   for (;;) {
@@ -156,7 +177,8 @@ function* oldEntry(stage: Stage): Generator<() => boolean, void> {
     stage.divide([leader, heir], [away]);
     const missing = (): number => lastOf(stage, heir) - lastOf(stage, away);
     yield () => missing() >= MAX_ENTRIES;
-    if (missing() === MAX_ENTRIES && commitOf(stage, heir) < lastOf(stage, heir)) return yield* caughtUp(stage, heir, away);
+    if (missing() === MAX_ENTRIES && commitOf(stage, heir) < lastOf(stage, heir))
+      return yield* caughtUp(stage, heir, away);
     stage.divide(stage.servers);
   }
 }
@@ -166,10 +188,19 @@ function* caughtUp(stage: Stage, heir: string, away: string): Generator<() => bo
   const end = lastOf(stage, heir);
   const asked = (prevLogIndex: number) => (): boolean =>
     stage.last(
-      ({ from, to, m }) => from === heir && to === away && m.type === 'AppendEntriesRequest' && m.prevLogIndex === prevLogIndex,
+      ({ from, to, m }) =>
+        from === heir &&
+        to === away &&
+        m.type === 'AppendEntriesRequest' &&
+        m.prevLogIndex === prevLogIndex,
     ) !== undefined;
   const answer = (found: Readonly<Record<string, unknown>>) => (): Sent | undefined =>
-    stage.last(({ from, m }) => from === away && m.type === 'AppendEntriesResponse' && Object.entries(found).every(([k, v]) => m[k] === v));
+    stage.last(
+      ({ from, m }) =>
+        from === away &&
+        m.type === 'AppendEntriesResponse' &&
+        Object.entries(found).every(([k, v]) => m[k] === v),
+    );
   const rejection = answer({ success: false, prevLogIndex: end });
   const success = answer({ success: true, matchIndex: end });
   const begin = lastOf(stage, away);
@@ -187,7 +218,10 @@ function* caughtUp(stage: Stage, heir: string, away: string): Generator<() => bo
   stage.divide([heir, away]);
 }
 
-/** An isolated leader builds a longer log than the new leader's, but with older terms, and then gets a chance to be elected. */
+/**
+ * An isolated leader builds a longer log than the new leader's, but with older terms, and then gets
+ * a chance to be elected.
+ */
 function* longLog(stage: Stage): Generator<() => boolean, void> {
   for (;;) {
     const [leader, a, b] = yield* settled(stage);
@@ -197,7 +231,8 @@ function* longLog(stage: Stage): Generator<() => boolean, void> {
       stage.ask(leader);
       yield () => lastOf(stage, leader) >= end + more;
     }
-    const follower = (): string | undefined => (leads(stage, a) ? b : leads(stage, b) ? a : undefined);
+    const follower = (): string | undefined =>
+      leads(stage, a) ? b : leads(stage, b) ? a : undefined;
     yield () => lastOf(stage, follower() ?? '') > end;
     const heir = follower() ?? '';
     stage.divide([leader, heir]);
@@ -208,7 +243,12 @@ function* longLog(stage: Stage): Generator<() => boolean, void> {
 }
 
 /** Retries a change until it takes effect, because a leader may refuse it for a while. */
-function* changed(stage: Stage, leader: string, change: Change, isThere: () => boolean): Generator<() => boolean, void> {
+function* changed(
+  stage: Stage,
+  leader: string,
+  change: Change,
+  isThere: () => boolean,
+): Generator<() => boolean, void> {
   while (!isThere()) {
     stage.change(leader, change);
     const later = stage.now() + 100;
@@ -223,7 +263,9 @@ function* oldSnapshot(stage: Stage): Generator<() => boolean, void> {
   yield () => (stage.view(leader)?.first ?? 0) > lastOf(stage, away) + 1;
   stage.divide(stage.servers);
   const answer = (): Sent | undefined =>
-    stage.last(({ to, m }) => to === leader && m.type === 'InstallSnapshotResponse' && m.matchIndex !== 0);
+    stage.last(
+      ({ to, m }) => to === leader && m.type === 'InstallSnapshotResponse' && m.matchIndex !== 0,
+    );
   yield () => answer() !== undefined;
   const answered = answer();
   for (const [from, to] of [
@@ -236,10 +278,17 @@ function* oldSnapshot(stage: Stage): Generator<() => boolean, void> {
 }
 
 /**
- * A leader makes one server the only voter, and is then partitioned. It must commit nothing without both a majority of the old voters and the new voter. @param
- * choose picks the new voter, and the servers that the leader can reach
+ * A leader makes one server the only voter, and is then partitioned. It must commit nothing without
+ * both a majority of the old voters and the new voter.
+ * @param choose picks the new voter, and the servers that the leader can reach
  */
-function handedOver(choose: (leader: string, a: string, b: string) => readonly [voter: string, ...reached: readonly string[]]): Scene {
+function handedOver(
+  choose: (
+    leader: string,
+    a: string,
+    b: string,
+  ) => readonly [voter: string, ...reached: readonly string[]],
+): Scene {
   return function* (stage) {
     for (;;) {
       const [leader, a, b] = yield* settled(stage);
@@ -254,10 +303,15 @@ function handedOver(choose: (leader: string, a: string, b: string) => readonly [
 }
 
 /** The scenes by name, each with its snapshot threshold. */
-export const scenes: Readonly<Record<string, { readonly play: Scene; readonly snapshotSize: number }>> = {
+export const scenes: Readonly<
+  Record<string, { readonly play: Scene; readonly snapshotSize: number }>
+> = {
   'an old entry on a majority': { play: oldEntry, snapshotSize: 1e9 },
   'a long log of an old term': { play: longLog, snapshotSize: 1e9 },
   'an old answer to a snapshot': { play: oldSnapshot, snapshotSize: 1000 },
   'all votes for one who is away': { play: handedOver((_, a, b) => [b, a]), snapshotSize: 1e9 },
-  'all votes for a leader that is alone': { play: handedOver((leader) => [leader]), snapshotSize: 1e9 },
+  'all votes for a leader that is alone': {
+    play: handedOver((leader) => [leader]),
+    snapshotSize: 1e9,
+  },
 };

@@ -1,6 +1,6 @@
 /**
- * Runs a simulated cluster, and returns the servers' trace logs and the clients' history. This module checks nothing itself, because it is loaded with mutated
- * imports.
+ * Runs a simulated cluster, and returns the servers' trace logs and the clients' history. This
+ * module checks nothing itself, because it is loaded with mutated imports.
  */
 
 import type { Operation } from '../../../conformance/clusters/linearizability/index.ts';
@@ -12,7 +12,12 @@ import { Machines } from '../../../src/node/server/simulation/machines.ts';
 import { CALM } from '../../../src/node/server/simulation/network.ts';
 import type { World } from '../../../src/node/server/world/world.ts';
 import { keyStore } from '../../../src/node/store/kv/key-store.ts';
-import type { KeyOp, KeyResponse, KvOp, KvResponse } from '../../../src/node/store/kv/operations.ts';
+import type {
+  KeyOp,
+  KeyResponse,
+  KvOp,
+  KvResponse,
+} from '../../../src/node/store/kv/operations.ts';
 import type { Runnable } from '../../../src/replica/contract/runnable.ts';
 import { type ProtocolName, withProtocol } from '../../../src/replica/protocols/index.ts';
 import { type Random, randomOf } from '../../../src/replica/random.ts';
@@ -50,9 +55,15 @@ interface Course {
   readonly plan: Plan;
   /** The minimum election timeout. Slower messages cause competing candidates and stale votes. */
   readonly election: number;
-  /** The longest pause between a client's operations, in milliseconds. Some bugs show only in a quiet cluster. */
+  /**
+   * The longest pause between a client's operations, in milliseconds. Some bugs show only in a
+   * quiet cluster.
+   */
   readonly pause: number;
-  /** The longest pause between membership changes, in milliseconds. Without it, the members never change. */
+  /**
+   * The longest pause between membership changes, in milliseconds. Without it, the members never
+   * change.
+   */
   readonly changes?: number;
   readonly snapshotSize: number;
 }
@@ -63,16 +74,33 @@ const CONDITIONS = { least: 0.1, most: 20, loss: 0.03, duplication: 0.1, latenes
 /** The seed selects one of four kinds of trial. */
 function courseOf({ seed, scene }: Setting): Course {
   if (scene !== undefined) {
-    const plan: Plan = { ...planOf(seed), kinds: [], conditions: CALM, latency: [0.1, 2], drift: 0 };
+    const plan: Plan = {
+      ...planOf(seed),
+      kinds: [],
+      conditions: CALM,
+      latency: [0.1, 2],
+      drift: 0,
+    };
     return { plan, election: 50, pause: 20, snapshotSize: scenes[scene]?.snapshotSize ?? 1e9 };
   }
   const random = randomOf(seed, 'course');
   const drawn = planOf(seed);
-  const plan: Plan = { ...drawn, kinds: ['crash', 'pause', 'partition', 'one-way'], conditions: CONDITIONS, gap: 60, length: 80 };
+  const plan: Plan = {
+    ...drawn,
+    kinds: ['crash', 'pause', 'partition', 'one-way'],
+    conditions: CONDITIONS,
+    gap: 60,
+    length: 80,
+  };
   switch (seed % 4) {
     case 0: {
       // The simulator's usual random faults.
-      const usual = { plan: drawn, election: random.pick([30, 100, 300]), pause: random.pick([20, 100, 500]), snapshotSize: 1000 };
+      const usual = {
+        plan: drawn,
+        election: random.pick([30, 100, 300]),
+        pause: random.pick([20, 100, 500]),
+        snapshotSize: 1000,
+      };
       return random.chance(0.5) ? usual : { ...usual, changes: 1500 };
     }
     case 1:
@@ -80,10 +108,21 @@ function courseOf({ seed, scene }: Setting): Course {
       return { plan, election: 30, pause: random.pick([20, 100]), snapshotSize: 1000 };
     case 2:
       // The members change often too.
-      return { plan: { ...plan, gap: 150 }, election: 30, pause: 100, changes: 40, snapshotSize: random.pick([1000, 1e9]) };
+      return {
+        plan: { ...plan, gap: 150 },
+        election: 30,
+        pause: 100,
+        changes: 40,
+        snapshotSize: random.pick([1000, 1e9]),
+      };
     default:
       // A returning server lags by more entries than one message can carry.
-      return { plan: { ...plan, gap: 400, length: 500 }, election: 50, pause: 2, snapshotSize: 1e9 };
+      return {
+        plan: { ...plan, gap: 400, length: 500 },
+        election: 50,
+        pause: 2,
+        snapshotSize: 1e9,
+      };
   }
 }
 
@@ -136,7 +175,8 @@ class Cluster<C, S, M, I extends Tagged, D> {
     this.director?.end();
     this.faults.end();
     machines.run(PEACE);
-    for (const key of new Set(this.history.map(({ op }) => op.key))) this.submit('reader', { type: 'get', key }, () => {});
+    for (const key of new Set(this.history.map(({ op }) => op.key)))
+      this.submit('reader', { type: 'get', key }, () => {});
     machines.run(READING);
   }
 
@@ -165,11 +205,19 @@ class Cluster<C, S, M, I extends Tagged, D> {
       act: runnable.act,
       write: (text) => void this.logs.get(self)?.push(...text.trimEnd().split('\n')),
     });
-    return createServer(settings, runnable, keyStore, this.director?.overheard(self, world) ?? world, tracer);
+    return createServer(
+      settings,
+      runnable,
+      keyStore,
+      this.director?.overheard(self, world) ?? world,
+      tracer,
+    );
   }
 
   private leader(): string | undefined {
-    return this.servers.find((name) => this.machines.process(name)?.status().groups[0]?.role === 'leader');
+    return this.servers.find(
+      (name) => this.machines.process(name)?.status().groups[0]?.role === 'leader',
+    );
   }
 
   /** Runs a client, which sends its next operation after a response or a timeout. */
@@ -186,7 +234,10 @@ class Cluster<C, S, M, I extends Tagged, D> {
     machines.after(2000, next);
   }
 
-  /** Submits an operation to the chosen or a random server, and records it as pending until it is answered. */
+  /**
+   * Submits an operation to the chosen or a random server, and records it as pending until it is
+   * answered.
+   */
   private submit(client: string, op: KeyOp, done: () => void, chosen?: string): void {
     const { machines, history } = this;
     const place = history.length;
@@ -194,13 +245,20 @@ class Cluster<C, S, M, I extends Tagged, D> {
     history.push({ client, op, asked });
     const settle = (result: Result<KvResponse>): void => {
       if (result.type === 'done' && !('responses' in result.response)) {
-        history[place] = { client, op, asked, answer: { at: machines.now, response: result.response } };
+        history[place] = {
+          client,
+          op,
+          asked,
+          answer: { at: machines.now, response: result.response },
+        };
         this.work.told(op, result.response);
       }
       done();
     };
     // Skip servers that are not members, because they would keep clients waiting.
-    const able = this.servers.filter((name) => machines.process(name)?.status().groups[0]?.leader !== undefined);
+    const able = this.servers.filter(
+      (name) => machines.process(name)?.status().groups[0]?.leader !== undefined,
+    );
     const server = chosen ?? able[this.random.below(able.length)];
     if (server !== undefined) machines.tell(server, (process) => process.submit(op, settle));
   }
@@ -211,9 +269,16 @@ class Cluster<C, S, M, I extends Tagged, D> {
     const { changes } = this.course;
     if (changes === undefined) return;
     const leader = this.leader();
-    const type = random.pick<Change['type']>(['AddLearner', 'AddServer', 'AddServer', 'RemoveServer', 'TransferLeadership']);
+    const type = random.pick<Change['type']>([
+      'AddLearner',
+      'AddServer',
+      'AddServer',
+      'RemoveServer',
+      'TransferLeadership',
+    ]);
     const change: Change = { type, j: this.servers[random.below(this.servers.length)] ?? '' };
-    if (leader !== undefined) machines.tell(leader, (server) => server.change(0, { ...change, force: true }, () => {}));
+    if (leader !== undefined)
+      machines.tell(leader, (server) => server.change(0, { ...change, force: true }, () => {}));
     machines.after(random.between(changes / 30, changes), () => this.operate());
   }
 }

@@ -10,7 +10,10 @@ import { drift, partition } from '../faults/network.ts';
 import { kill, pause } from '../faults/processes.ts';
 import { nemesis, type RunOptions } from '../run.ts';
 
-/** Plants bugs of the server, rather than of a protocol, in a copy of the sources, and runs real clusters until they expose each bug. */
+/**
+ * Plants bugs of the server, rather than of a protocol, in a copy of the sources, and runs real
+ * clusters until they expose each bug.
+ */
 
 export type Planted = Edits & {
   readonly why: string;
@@ -81,7 +84,8 @@ export const planted: readonly Planted[] = [
     file: 'src/replica/replica.ts',
     in: 'ProtocolReplica',
     find: 'runnable.restored(config, stored)',
-    replace: 'runnable.restored(config, { ...stored, meta: { ...stored.meta, votedFor: undefined } })',
+    replace:
+      'runnable.restored(config, { ...stored, meta: { ...stored.meta, votedFor: undefined } })',
     faults: [kill],
   },
   {
@@ -128,7 +132,14 @@ export async function runPlanted(
     try {
       while (rounds < options.rounds && seen[bug.by ?? 'clients'] === undefined) {
         const folder = mkdtempSync(join(tmpdir(), `lockstep-planted-${bug.id}-`));
-        const run = { ...options, rounds: RUN, seed: options.seed + rounds, faults: bug.faults, until: Number.POSITIVE_INFINITY, folder };
+        const run = {
+          ...options,
+          rounds: RUN,
+          seed: options.seed + rounds,
+          faults: bug.faults,
+          until: Number.POSITIVE_INFINITY,
+          folder,
+        };
         const report = await nemesis({ ...run, program: fileURLToPath(copy.url) });
         rounds += Math.min(RUN, report.rounds + 1);
         for (const { by } of report.problems) seen[by] ??= rounds;

@@ -1,4 +1,7 @@
-/** A server without the rest of the command, so that it can be built with a bug in it. It takes the arguments of `lockstep node`. */
+/**
+ * A server without the rest of the command, so that it can be built with a bug in it. It takes the
+ * arguments of `lockstep node`.
+ */
 import { parseArgs } from 'node:util';
 import { startNode } from '../../../src/node/store/start-node.ts';
 import { protocolName } from '../../../src/replica/protocols/index.ts';
@@ -9,12 +12,17 @@ const { values } = parseArgs({
   options: {
     ...{ name: text, peers: text, members: text, data: text, 'resp-port': text, 'http-port': text },
     ...{ heartbeat: text, election: text, protocol: text, trace: text, 'clock-drift': text },
-    ...{ new: { type: 'boolean', default: false }, 'lease-reads': { type: 'boolean', default: false } },
+    ...{
+      new: { type: 'boolean', default: false },
+      'lease-reads': { type: 'boolean', default: false },
+    },
   },
 });
 const node = await startNode({
   self: values.name,
-  peers: Object.fromEntries(values.peers.split(',').map((pair) => [pair.split('=')[0] ?? '', pair.split('=')[1] ?? ''])),
+  peers: Object.fromEntries(
+    values.peers.split(',').map((pair) => [pair.split('=')[0] ?? '', pair.split('=')[1] ?? '']),
+  ),
   data: values.data,
   respPort: Number(values['resp-port']),
   httpPort: Number(values['http-port']),

@@ -4,24 +4,31 @@ import { read } from '../../core/index.ts';
 export type Batch = readonly [header: Initial | Header, ...commands: readonly unknown[]];
 
 /**
- * The text from `initialText`, with a prefix such as `v2:` from version 2 on. Only the log's first batch uses it. A member sends `null` once it knows that
- * the log contains an initial state.
+ * The text from `initialText`, with a prefix such as `v2:` from version 2 on. Only the log's first
+ * batch uses it. A member sends `null` once it knows that the log contains an initial state.
  */
 type Initial = string | null;
 
 export interface Header {
   /**
-   * The version whose codecs encode the commands and their results. The state is migrated to it before the commands. Releases without versions cannot
-   * decode a batch for version 2, so they stop at it.
+   * The version whose codecs encode the commands and their results. The state is migrated to it
+   * before the commands. Releases without versions cannot decode a batch for version 2, so they
+   * stop at it.
    */
   readonly version: number;
   readonly initial: Initial;
-  /** The `Box.floor` of the state, if this batch migrates it. Release 0.2.1 sets none, so its logs replay as they first ran. */
+  /**
+   * The `Box.floor` of the state, if this batch migrates it. Release 0.2.1 sets none, so its logs
+   * replay as they first ran.
+   */
   readonly floor?: number | undefined;
 }
 
 export function batchOf({ version, initial, floor }: Header, commands: readonly unknown[]): Batch {
-  return [version === 1 ? initial : { version, initial, ...(floor !== undefined && { floor }) }, ...commands];
+  return [
+    version === 1 ? initial : { version, initial, ...(floor !== undefined && { floor }) },
+    ...commands,
+  ];
 }
 
 export function headerOf([header]: Batch): Header {
@@ -37,7 +44,9 @@ export function readBatch(x: unknown): Batch | undefined {
   if (!Array.isArray(x)) return undefined;
   const [header, ...commands] = x;
   const versions = [read.peek(header, 'version'), read.peek(header, 'floor') ?? 1];
-  const isValid = isInitial(header) || (versions.every((n) => read.index(n) !== undefined) && isInitial(read.peek(header, 'initial')));
+  const isValid =
+    isInitial(header) ||
+    (versions.every((n) => read.index(n) !== undefined) && isInitial(read.peek(header, 'initial')));
   return isValid ? [header, ...commands] : undefined;
 }
 
@@ -45,7 +54,10 @@ export function encodeInitial(version: number, json: string): string {
   return version === 1 ? json : `v${version}:${json}`;
 }
 
-export function decodeInitial(initial: string): { readonly version: number; readonly json: string } {
+export function decodeInitial(initial: string): {
+  readonly version: number;
+  readonly json: string;
+} {
   const [prefix = '', version = '1'] = /^v(\d+):/.exec(initial) ?? [];
   return { version: Number(version), json: initial.slice(prefix.length) };
 }

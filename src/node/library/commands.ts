@@ -3,7 +3,10 @@ import type { Withdraw } from '../server/requests/gateway.ts';
 import type { Outcome } from './machine.ts';
 import type { Encoding, Sender } from './sender.ts';
 
-/** Sends a member's commands to the leader. Only one batch is in flight at a time, so commands are applied in the order of the calls. */
+/**
+ * Sends a member's commands to the leader. Only one batch is in flight at a time, so commands are
+ * applied in the order of the calls.
+ */
 
 /** A command that waits for its answer. */
 export interface Queued {
@@ -81,7 +84,10 @@ export class CommandQueue<S, C> {
     });
   }
 
-  /** Returns the next batch's commands with their data, and refuses the commands that this version cannot encode. */
+  /**
+   * Returns the next batch's commands with their data, and refuses the commands that this version
+   * cannot encode.
+   */
   private nextBatch(version: number): ReadonlyMap<Queued, unknown> {
     const batch = new Map<Queued, unknown>();
     let length = 0;
@@ -108,13 +114,18 @@ export class CommandQueue<S, C> {
     flight.withdraw = this.sender.send(version, [...batch.values()], (result) => {
       if (this.flight !== flight) return;
       this.flight = undefined;
-      // A batch ends early if its results are long, or a migration has overtaken it. Its other commands go on waiting.
-      const results = result.type === 'done' ? result.response.map((response) => ({ ...result, response })) : commands.map(() => result);
+      // A batch ends early if its results are long, or a migration has overtaken it. Its other
+      // commands go on waiting.
+      const results =
+        result.type === 'done'
+          ? result.response.map((response) => ({ ...result, response }))
+          : commands.map(() => result);
       for (const [n, answer] of results.entries()) {
         const command = commands[n];
         if (command !== undefined && this.waiting.delete(command)) command.done(answer, version);
       }
-      // With a later schedule, the leader's own next commands would just miss the entry that it appends for the other members.
+      // With a later schedule, the leader's own next commands would just miss the entry that it
+      // appends for the other members.
       this.schedule('afterCallers');
     });
   }

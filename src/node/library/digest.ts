@@ -6,11 +6,14 @@ import { isSortedMap, rootOf } from '../server/values/sorted-map.ts';
 import { childOf, type Tree } from '../server/values/sorted-tree.ts';
 import type { Steps } from '../server/world/steps.ts';
 
-/** Hashes JSON data to 32 bits, regardless of the order of keys. Members store and exchange these hashes, so the function must not change. */
+/**
+ * Hashes JSON data to 32 bits, regardless of the order of keys. Members store and exchange these
+ * hashes, so the function must not change.
+ */
 
 /**
- * `frozen` data cannot change, so the hashes of its large parts are reused. In `encoded` data the order of lists is ignored too, because a codec may
- * list equal maps or sets in different orders.
+ * `frozen` data cannot change, so the hashes of its large parts are reused. In `encoded` data the
+ * order of lists is ignored too, because a codec may list equal maps or sets in different orders.
  */
 export type Source = 'plain' | 'frozen' | 'encoded';
 
@@ -45,7 +48,10 @@ interface Frame {
   hash: number;
 }
 
-/** A node of a `SortedMap` that is being hashed. Its hash is the sum over its entries, so the shape of the tree does not matter. */
+/**
+ * A node of a `SortedMap` that is being hashed. Its hash is the sum over its entries, so the shape
+ * of the tree does not matter.
+ */
 interface TreeFrame {
   readonly tree: Tree;
   readonly isRoot: boolean;
@@ -68,7 +74,11 @@ class Hasher {
 
   step(): void {
     const end = this.cost + STEP;
-    for (let frame = this.frames.at(-1); frame !== undefined && this.cost < end; frame = this.frames.at(-1)) {
+    for (
+      let frame = this.frames.at(-1);
+      frame !== undefined && this.cost < end;
+      frame = this.frames.at(-1)
+    ) {
       if ('tree' in frame) this.advanceInTree(frame);
       else this.advance(frame);
     }
@@ -84,7 +94,8 @@ class Hasher {
   }
 
   private advanceInTree({ tree, isRoot, next, hash }: TreeFrame): void {
-    if (next < tree.items.length) return tree.isLeaf ? this.visit(tree.items[next]) : this.enter(childOf(tree, next), false);
+    if (next < tree.items.length)
+      return tree.isLeaf ? this.visit(tree.items[next]) : this.enter(childOf(tree, next), false);
     if (this.source === 'frozen') tree.hash = hash;
     this.frames.pop();
     this.inner -= Number(!isRoot);
@@ -95,7 +106,12 @@ class Hasher {
     const hash = this.source === 'frozen' ? tree.hash : undefined;
     this.cost += 1;
     this.inner += Number(!isRoot);
-    this.frames.push({ tree, isRoot, next: hash === undefined ? 0 : tree.items.length, hash: hash ?? 0 });
+    this.frames.push({
+      tree,
+      isRoot,
+      next: hash === undefined ? 0 : tree.items.length,
+      hash: hash ?? 0,
+    });
   }
 
   private visit(x: unknown): void {
@@ -108,7 +124,14 @@ class Hasher {
     if (!(Array.isArray(x) || isPlain(x))) throw new TypeError(NOT_JSON);
     const source = asRecord(x);
     const keys = Array.isArray(x) ? undefined : keysOf(x);
-    this.frames.push({ source, keys, length: keys?.length ?? Number(source.length), costBefore: this.cost, next: 0, hash: 0 });
+    this.frames.push({
+      source,
+      keys,
+      length: keys?.length ?? Number(source.length),
+      costBefore: this.cost,
+      next: 0,
+      hash: 0,
+    });
   }
 
   private leave({ source, keys, hash, costBefore }: Frame): void {

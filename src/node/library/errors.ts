@@ -3,7 +3,10 @@ import { messageOf } from '../server/world/errors.ts';
 
 /** The base class of the errors with which a member's calls fail. */
 export class ReplicationError extends Error {
-  /** If false, the call has had no effect and never will, so it is safe to repeat. If true, it takes effect at most once, perhaps later. */
+  /**
+   * If false, the call has had no effect and never will, so it is safe to repeat. If true, it takes
+   * effect at most once, perhaps later.
+   */
   readonly mayHaveApplied: boolean;
 
   constructor(message: string, mayHaveApplied: boolean, options?: { readonly cause?: unknown }) {
@@ -13,7 +16,10 @@ export class ReplicationError extends Error {
   }
 }
 
-/** Throw it in `apply` to refuse a command: the state stays as it was, and `submit` fails with the same message. An impossible change of members fails with it, too. */
+/**
+ * Throw it in `apply` to refuse a command: the state stays as it was, and `submit` fails with the
+ * same message. An impossible change of members fails with it, too.
+ */
 export class RejectedError extends ReplicationError {
   constructor(message: string) {
     super(message, false);
@@ -21,7 +27,10 @@ export class RejectedError extends ReplicationError {
   }
 }
 
-/** A command, a new state or a result cannot be encoded and decoded without loss. The command was applied only if the invalid value is its result. */
+/**
+ * A command, a new state or a result cannot be encoded and decoded without loss. The command was
+ * applied only if the invalid value is its result.
+ */
 export class InvalidValueError extends ReplicationError {
   /** The location of the invalid value, such as `command.items[2].due`. */
   readonly path: string;
@@ -57,7 +66,10 @@ export class AbortError extends ReplicationError {
   }
 }
 
-/** This member was stopped, has failed, or was removed from the cluster. After a failure, `cause` is the error. */
+/**
+ * This member was stopped, has failed, or was removed from the cluster. After a failure, `cause` is
+ * the error.
+ */
 export class StoppedError extends ReplicationError {
   constructor(message: string, mayHaveApplied: boolean, cause?: unknown) {
     super(message, mayHaveApplied, cause === undefined ? {} : { cause });

@@ -8,7 +8,10 @@ interface Captured {
   readonly lines: Iterable<Buffer>;
 }
 
-/** One call of `exportSnapshot`. It reads the state once its draft exists, or earlier if the member stops. */
+/**
+ * One call of `exportSnapshot`. It reads the state once its draft exists, or earlier if the member
+ * stops.
+ */
 export class Export {
   private readonly path: string;
   private readonly capture: () => Promise<Captured>;
@@ -46,11 +49,17 @@ export class Export {
     return early === undefined ? undefined : origin;
   }
 
-  /** A backup that began between the early read and the draft's creation could not delete that draft. */
+  /**
+   * A backup that began between the early read and the draft's creation could not delete that
+   * draft.
+   */
   private async checkNotOvertaken(early: Origin | undefined): Promise<void> {
     if (early === undefined) return;
     const present = await readOrigin(this.path).catch(() => undefined);
     if (present?.cluster === early.cluster && present.time > early.time)
-      throw new StoppedError(`the member was stopped, and ${this.path} already contains a later state`, false);
+      throw new StoppedError(
+        `the member was stopped, and ${this.path} already contains a later state`,
+        false,
+      );
   }
 }

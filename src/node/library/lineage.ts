@@ -10,27 +10,39 @@ const CODECS = ['state', 'command', 'result'] as const;
 /** @throws OptionError */
 function checkMachine<S, C>({ apply, codec = {} }: Machine<S, C>): void {
   if (typeof apply !== 'function') throw new OptionError('apply must be a function');
-  if (apply.constructor.name === 'AsyncFunction') throw new OptionError('apply must not be async: it gives the next state at once');
+  if (apply.constructor.name === 'AsyncFunction')
+    throw new OptionError('apply must not be async: it gives the next state at once');
   for (const [name, part] of Object.entries<Codec<unknown> | undefined>(codec)) {
-    const isWhole = part === undefined || (typeof part.encode === 'function' && typeof part.decode === 'function');
+    const isWhole =
+      part === undefined ||
+      (typeof part.encode === 'function' && typeof part.decode === 'function');
     if (!CODECS.some((known) => known === name) || !isWhole)
-      throw new OptionError(`codec.${name} is wrong: codec takes state, command and result, each as { encode, decode }`);
+      throw new OptionError(
+        `codec.${name} is wrong: codec takes state, command and result, each as { encode, decode }`,
+      );
   }
 }
 
 /** @throws OptionError */
 function checkVersion<S, C>({ version = 1, previous, migrate }: Machine<S, C>): void {
-  if (!Number.isSafeInteger(version) || version < 1) throw new OptionError(`version must be a whole number from 1, not ${version}`);
+  if (!Number.isSafeInteger(version) || version < 1)
+    throw new OptionError(`version must be a whole number from 1, not ${version}`);
   if (previous === undefined && migrate === undefined) return;
   if ((previous?.version ?? 1) !== version - 1 || !previous)
     throw new OptionError(
       'previous must be the state machine whose version is one lower, because it applies the commands before the migration',
     );
-  if (migrate !== undefined && (typeof migrate !== 'function' || migrate.constructor.name === 'AsyncFunction'))
+  if (
+    migrate !== undefined &&
+    (typeof migrate !== 'function' || migrate.constructor.name === 'AsyncFunction')
+  )
     throw new OptionError('migrate must be a function that returns the new state at once');
 }
 
-function sharesCodecs<S, C>({ codec }: Machine<S, C>, previous: Machine<S, C> | undefined): boolean {
+function sharesCodecs<S, C>(
+  { codec }: Machine<S, C>,
+  previous: Machine<S, C> | undefined,
+): boolean {
   return previous !== undefined && CODECS.every((name) => codec?.[name] === previous.codec?.[name]);
 }
 
@@ -49,7 +61,10 @@ export class Lineage<S, C> {
   /** @throws OptionError */
   constructor(machine: Machine<S, C>) {
     // An instance of a class may have a field `version` or `previous` for its own purposes.
-    const isVersioned = isPlain(machine) || typeof machine.migrate === 'function' || typeof machine.previous?.apply === 'function';
+    const isVersioned =
+      isPlain(machine) ||
+      typeof machine.migrate === 'function' ||
+      typeof machine.previous?.apply === 'function';
     const machines = [machine];
     for (const one of machines) {
       checkMachine(one);
@@ -60,7 +75,9 @@ export class Lineage<S, C> {
     this.machines = machines;
     this.latest = isVersioned ? (machine.version ?? 1) : 1;
     this.oldest = this.latest + 1 - machines.length;
-    const changed = machines.flatMap((one, n) => (sharesCodecs(one, machines[n + 1]) ? [] : [this.latest - n]));
+    const changed = machines.flatMap((one, n) =>
+      sharesCodecs(one, machines[n + 1]) ? [] : [this.latest - n],
+    );
     this.breaks = changed.filter((version) => version > 1).toReversed();
   }
 
@@ -68,17 +85,27 @@ export class Lineage<S, C> {
   at(version: number = 1): Machine<S, C> {
     const machine = this.machines[this.latest - version];
     if (machine !== undefined) return machine;
-    const own = version > this.latest ? `has only version ${this.latest}` : 'does not pass it as the option previous';
-    throw new UnreadableError(`the data needs version ${version} of the state machine, but this program ${own}`);
+    const own =
+      version > this.latest
+        ? `has only version ${this.latest}`
+        : 'does not pass it as the option previous';
+    throw new UnreadableError(
+      `the data needs version ${version} of the state machine, but this program ${own}`,
+    );
   }
 
   /** Brings a state up to a version. @throws Error if a migration fails */
   migrated(box: Box<S>, target: number): Box<S> {
     const version = (box.version ?? 1) + 1;
-    return version > target ? box : this.migrated({ state: this.migrate(box.state, version), version }, target);
+    return version > target
+      ? box
+      : this.migrated({ state: this.migrate(box.state, version), version }, target);
   }
 
-  /** The state in the form of the latest version, so that a program sees one form even before the cluster has migrated. */
+  /**
+   * The state in the form of the latest version, so that a program sees one form even before the
+   * cluster has migrated.
+   */
   preview(box: Box<S>): S {
     if ((box.version ?? 1) === this.latest) return box.state;
     const preview = this.previews.get(box) ?? this.migrated(this.copied(box), this.latest);
@@ -86,7 +113,9 @@ export class Lineage<S, C> {
     return preview.state;
   }
 
-  /** Passes a state through its codec, if it has one. `migrate` may change such a state in place. */
+  /**
+   * Passes a state through its codec, if it has one. `migrate` may change such a state in place.
+   */
   copied(box: Box<S>): Box<S> {
     const codec = this.at(box.version).codec?.state;
     return codec === undefined ? box : { ...box, state: reloaded(box.state, codec) };
@@ -97,13 +126,16 @@ export class Lineage<S, C> {
     const isFrozen = machine.codec?.state === undefined;
     try {
       // Frozen parts must not get into a state that `apply` changes in place.
-      const old = !isFrozen && this.at(version - 1).codec?.state === undefined ? cloneJson(state) : state;
+      const old =
+        !isFrozen && this.at(version - 1).codec?.state === undefined ? cloneJson(state) : state;
       const next = machine.migrate === undefined ? old : machine.migrate(asGiven(old));
       const checked = isFrozen || next === undefined ? frozenCopy(next, 'state') : { copy: next };
       if (checked.fault !== undefined) throw new TypeError(checked.fault.message);
       return asGiven(checked.copy);
     } catch (error) {
-      throw new Error(`the migration to version ${version} failed: ${messageOf(error)}`, { cause: error });
+      throw new Error(`the migration to version ${version} failed: ${messageOf(error)}`, {
+        cause: error,
+      });
     }
   }
 }

@@ -1,5 +1,12 @@
 import { asGiven } from '../../core/assert.ts';
-import { type Copied, cloneJson, type Fault, firstDifference, frozenCopy, jsonCopy } from '../server/values/json.ts';
+import {
+  type Copied,
+  cloneJson,
+  type Fault,
+  firstDifference,
+  frozenCopy,
+  jsonCopy,
+} from '../server/values/json.ts';
 import { messageOf } from '../server/world/errors.ts';
 import type { Steps } from '../server/world/steps.ts';
 import { InvalidValueError, RejectedError } from './errors.ts';
@@ -10,50 +17,85 @@ import { Thawed } from './thawed.ts';
 /** Converts values that JSON cannot hold, such as a Map or a Date, to JSON data and back. */
 export interface Codec<T> {
   encode(value: T): unknown;
-  /** Receives the output of `encode` after a round trip through JSON. It may throw to refuse a command. */
+  /**
+   * Receives the output of `encode` after a round trip through JSON. It may throw to refuse a
+   * command.
+   */
   decode(data: unknown): T;
 }
 
 /** The return type of `apply`: the next state and the command's result. */
-export type Next<S, R> = undefined extends R ? { readonly state: S; readonly result?: R } : { readonly state: S; readonly result: R };
+export type Next<S, R> = undefined extends R
+  ? { readonly state: S; readonly result?: R }
+  : { readonly state: S; readonly result: R };
 
 /** The type of an `apply` function that returns `N`. */
-export type Apply<S, C, N = { readonly state: S }> = (state: S, command: C, context: { readonly time: number }) => N;
+export type Apply<S, C, N = { readonly state: S }> = (
+  state: S,
+  command: C,
+  context: { readonly time: number },
+) => N;
 
 /** The union of the result types that the `apply` function `F` can return. */
 export type ResultOf<F> = F extends (...args: never) => infer N ? ResultIn<N> : never;
 
-type ResultIn<N> = N extends { readonly result: infer R } ? R : 'result' extends keyof N ? N['result' & keyof N] : undefined;
+type ResultIn<N> = N extends { readonly result: infer R }
+  ? R
+  : 'result' extends keyof N
+    ? N['result' & keyof N]
+    : undefined;
 
 /** The options that govern changes to a state machine's code. */
 export interface Evolving<S> {
-  /** Raise it by one whenever `apply` gives another state or result for an old command, or the state's form or a codec changes. Default: 1. */
+  /**
+   * Raise it by one whenever `apply` gives another state or result for an old command, or the
+   * state's form or a codec changes. Default: 1.
+   */
   readonly version?: number;
-  /** The state machine of the version before. It applies all commands until every member has the new version. */
+  /**
+   * The state machine of the version before. It applies all commands until every member has the new
+   * version.
+   */
   readonly previous?: Evolving<unknown> & {
     readonly initial: unknown;
     readonly apply: Apply<never, never, unknown>;
     readonly codec?: unknown;
   };
-  /** Converts the state of `previous`. Like `apply`, it must depend on its argument alone. Default: the state stays as it is. */
+  /**
+   * Converts the state of `previous`. Like `apply`, it must depend on its argument alone. Default:
+   * the state stays as it is.
+   */
   readonly migrate?: (state: never) => S;
-  /** With false, this member does not notice that it applies commands differently, and deletes its stored digests. Default: true. */
+  /**
+   * With false, this member does not notice that it applies commands differently, and deletes its
+   * stored digests. Default: true.
+   */
   readonly digests?: boolean;
 }
 
-/** A state machine to replicate. `S` is the type of its state, `C` of its commands, and `R` of their results. */
+/**
+ * A state machine to replicate. `S` is the type of its state, `C` of its commands, and `R` of their
+ * results.
+ */
 export interface StateMachine<S, C, R = undefined> extends Evolving<S> {
-  /** The state before the first command. All members adopt the value of the member that submits that command, and ignore this option afterwards. */
+  /**
+   * The state before the first command. All members adopt the value of the member that submits that
+   * command, and ignore this option afterwards.
+   */
   readonly initial: S;
   /**
-   * Gives the next state, and a result for the caller of `submit`. Every member runs it for every command, so it must depend on its arguments alone.
-   * `time` is the leader's clock when it took the command, in milliseconds since 1970. It never goes back.
+   * Gives the next state, and a result for the caller of `submit`. Every member runs it for every
+   * command, so it must depend on its arguments alone. `time` is the leader's clock when it took
+   * the command, in milliseconds since 1970. It never goes back.
    *
-   * Throw `RejectedError` to refuse a command. Any other exception stops the member, because another member might not throw. To recover, correct `apply`
-   * and start the member again.
+   * Throw `RejectedError` to refuse a command. Any other exception stops the member, because
+   * another member might not throw. To recover, correct `apply` and start the member again.
    */
   readonly apply: Apply<S, C, Next<S, R>>;
-  /** Without a codec, a value must be JSON data. A state without a codec may also contain `SortedMap`s, and is checked and frozen after every command. */
+  /**
+   * Without a codec, a value must be JSON data. A state without a codec may also contain
+   * `SortedMap`s, and is checked and frozen after every command.
+   */
   readonly codec?: {
     readonly state?: Codec<S>;
     readonly command?: Codec<C>;
@@ -72,14 +114,23 @@ export interface Inferred<S, C, F> extends Evolving<NoInfer<S>> {
 /** A state machine with any result type. */
 export type Machine<S, C> = StateMachine<S, C, unknown>;
 
-/** Wraps the state. Each command creates a new box, so a change is visible even if `apply` changes the state in place. */
+/**
+ * Wraps the state. Each command creates a new box, so a change is visible even if `apply` changes
+ * the state in place.
+ */
 export interface Box<S> {
   readonly state: S;
   /** The version of the state machine that the state belongs to. Default: 1. */
   readonly version?: number;
-  /** Batches of versions below this one were encoded with other codecs. They have no effect, and their members encode the commands again. */
+  /**
+   * Batches of versions below this one were encoded with other codecs. They have no effect, and
+   * their members encode the commands again.
+   */
   readonly floor?: number | undefined;
-  /** No command was applied yet, so this is the member's own initial state, which the log will replace. */
+  /**
+   * No command was applied yet, so this is the member's own initial state, which the log will
+   * replace.
+   */
   readonly isLocal?: true;
 }
 
@@ -93,8 +144,9 @@ export interface Outcome {
 }
 
 /**
- * The maximum JSON length of one command or result. A batch stops when its results reach this total, and the member resends the remaining commands.
- * Replaying a log depends on this number, so it must not change.
+ * The maximum JSON length of one command or result. A batch stops when its results reach this
+ * total, and the member resends the remaining commands. Replaying a log depends on this number, so
+ * it must not change.
  */
 export const MAX_VALUE: number = 2 ** 22;
 
@@ -107,37 +159,65 @@ export function reloaded<T>(value: T, codec: Codec<T>): T {
   return codec.decode(cloneJson(codec.encode(value)));
 }
 
-/** Encodes a value as JSON data, and checks that decoding restores it. @param root the value's name in error paths */
+/**
+ * Encodes a value as JSON data, and checks that decoding restores it.
+ * @param root the value's name in error paths
+ */
 export function encoded<T>(value: T, codec: Codec<T> | undefined, root: string): Copied {
   if (codec === undefined) return jsonCopy(value, root);
   try {
     const data = jsonCopy(codec.encode(value), `encode(${root})`);
     if (data.fault !== undefined) return data;
     const path = firstDifference(value, decoded(cloneJson(data.copy), codec), root);
-    return path === undefined ? data : { fault: { path, message: `${path} is different after encode and decode` } };
+    return path === undefined
+      ? data
+      : { fault: { path, message: `${path} is different after encode and decode` } };
   } catch (error) {
-    return { fault: { path: root, message: `the codec threw for the ${root}: ${messageOf(error)}` } };
+    return {
+      fault: { path: root, message: `the codec threw for the ${root}: ${messageOf(error)}` },
+    };
   }
 }
 
 /** Decodes the result for the caller of `submit`. @throws ReplicationError */
-export function resultOf<R>({ result, rejected, invalid, isApplied }: Outcome, codec: Codec<R> | undefined): R {
+export function resultOf<R>(
+  { result, rejected, invalid, isApplied }: Outcome,
+  codec: Codec<R> | undefined,
+): R {
   if (rejected !== undefined) throw new RejectedError(rejected);
   if (invalid !== undefined) throw new InvalidValueError(invalid, isApplied);
   try {
     return result === undefined ? asGiven(result) : decoded(cloneJson(result), codec);
   } catch (error) {
-    throw new InvalidValueError({ path: 'result', message: `the codec threw for the result: ${messageOf(error)}` }, true);
+    throw new InvalidValueError(
+      { path: 'result', message: `the codec threw for the result: ${messageOf(error)}` },
+      true,
+    );
   }
 }
 
 /** Returns a fault if `length` exceeds the limit. */
-export function tooLong(path: string, length: number, limit: number = MAX_VALUE): Fault | undefined {
-  return length > limit ? { path, message: `${path} has ${length} characters as JSON, but the limit is ${limit}` } : undefined;
+export function tooLong(
+  path: string,
+  length: number,
+  limit: number = MAX_VALUE,
+): Fault | undefined {
+  return length > limit
+    ? { path, message: `${path} has ${length} characters as JSON, but the limit is ${limit}` }
+    : undefined;
 }
 
-/** Runs `apply` again on an unfrozen copy, to detect writes that JavaScript silently ignores outside strict mode. @throws TypeError */
-export function checkIgnoredWrites<S, C>(machine: Machine<S, C>, state: S, data: unknown, time: number): void {
+/**
+ * Runs `apply` again on an unfrozen copy, to detect writes that JavaScript silently ignores outside
+ * strict mode.
+ * @throws TypeError
+ */
+export function checkIgnoredWrites<S, C>(
+  machine: Machine<S, C>,
+  state: S,
+  data: unknown,
+  time: number,
+): void {
   const thawed = new Thawed();
   machine.apply(thawed.copyOf(state), decoded(cloneJson(data), machine.codec?.command), { time });
   if (thawed.isChanged()) throw new TypeError(`apply changes its argument (${FROZEN})`);
@@ -146,15 +226,22 @@ export function checkIgnoredWrites<S, C>(machine: Machine<S, C>, state: S, data:
 const FROZEN = 'the state is frozen: return a changed copy';
 
 /** @throws Error if `apply` throws anything but a RejectedError, or returns no state */
-function execute<S, C>(machine: Machine<S, C>, box: Box<S>, data: unknown, time: number): readonly [Box<S>, Outcome] {
+function execute<S, C>(
+  machine: Machine<S, C>,
+  box: Box<S>,
+  data: unknown,
+  time: number,
+): readonly [Box<S>, Outcome] {
   const { codec } = machine;
   const command = decoded(data, codec?.command);
   let next: Next<S, unknown>;
   try {
     next = machine.apply(box.state, command, { time });
   } catch (error) {
-    if (error instanceof RejectedError) return [box, { rejected: error.message.slice(0, MAX_VALUE) }];
-    const isFrozen = error instanceof TypeError && /not extensible|read only|Cannot delete/.test(error.message);
+    if (error instanceof RejectedError)
+      return [box, { rejected: error.message.slice(0, MAX_VALUE) }];
+    const isFrozen =
+      error instanceof TypeError && /not extensible|read only|Cannot delete/.test(error.message);
     throw isFrozen ? new TypeError(`${error.message} (${FROZEN})`, { cause: error }) : error;
   }
   if (typeof next !== 'object' || next === null || !('state' in next))
@@ -164,10 +251,18 @@ function execute<S, C>(machine: Machine<S, C>, box: Box<S>, data: unknown, time:
   const after = { ...box, state: asGiven<S>(state.copy) };
   if (next.result === undefined) return [after, {}];
   const result = encoded(next.result, codec?.result, 'result');
-  return [after, result.fault === undefined ? { result: result.copy } : { invalid: result.fault, isApplied: true }];
+  return [
+    after,
+    result.fault === undefined
+      ? { result: result.copy }
+      : { invalid: result.fault, isApplied: true },
+  ];
 }
 
-/** Applies commands until their results are too long for one answer. @param recheck called for each command that left the state unchanged */
+/**
+ * Applies commands until their results are too long for one answer.
+ * @param recheck called for each command that left the state unchanged
+ */
 export function* executeBatch<S, C>(
   machine: Machine<S, C>,
   before: Box<S>,

@@ -22,14 +22,20 @@ import { snapshotLines } from './snapshot-file.ts';
 /** The promise-based API of one cluster member, on top of the callback-based server. */
 
 export interface CallOptions {
-  /** Milliseconds until the call fails with `TimeoutError`; `Infinity` waits for ever. Default: the member's `timeout`. */
+  /**
+   * Milliseconds until the call fails with `TimeoutError`; `Infinity` waits for ever. Default: the
+   * member's `timeout`.
+   */
   readonly timeout?: number | undefined;
   /** Makes the call fail with `AbortError`. */
   readonly signal?: AbortSignal | undefined;
 }
 
 export interface ChangeOptions extends CallOptions {
-  /** Makes the change even if no majority of the new voters is up. The cluster then stands still until one is. */
+  /**
+   * Makes the change even if no majority of the new voters is up. The cluster then stands still
+   * until one is.
+   */
   readonly force?: boolean | undefined;
 }
 
@@ -45,7 +51,10 @@ export interface MemberLag {
 
 /** The cluster, as one member knows it. It may be out of date. */
 export interface MemberStatus {
-  /** `learner` also covers a server that is not a member. A voter that has failed or stopped is a `follower` without a leader. */
+  /**
+   * `learner` also covers a server that is not a member. A voter that has failed or stopped is a
+   * `follower` without a leader.
+   */
   readonly role: Role;
   readonly leader: string | undefined;
   /** In pull-based Raft, the member from which this one pulls entries. */
@@ -65,46 +74,87 @@ export interface MemberEvents<S> {
   readonly error: Error;
 }
 
-/** One member of a cluster. Every call works on every member, leader or not, and settles exactly once. Calls fail with a `ReplicationError`. */
+/**
+ * One member of a cluster. Every call works on every member, leader or not, and settles exactly
+ * once. Calls fail with a `ReplicationError`.
+ */
 export interface Member<S, C, R = undefined> {
   readonly name: string;
-  /** This member's copy of the state. It may lack recent commands, even the member's own. Use `read` for an up-to-date state. */
+  /**
+   * This member's copy of the state. It may lack recent commands, even the member's own. Use `read`
+   * for an up-to-date state.
+   */
   readonly state: S;
   readonly status: MemberStatus;
   /** The cluster's unique id, once this member has learned it. */
   readonly clusterId: string | undefined;
-  /** The index of the last log entry that this member has applied. An entry contains any number of commands. */
+  /**
+   * The index of the last log entry that this member has applied. An entry contains any number of
+   * commands.
+   */
   readonly applied: number;
-  /** The lag of every voter and learner, by name. It is `undefined` for a member that has not reported since this one started. */
+  /**
+   * The lag of every voter and learner, by name. It is `undefined` for a member that has not
+   * reported since this one started.
+   */
   readonly lag: Readonly<Record<string, MemberLag | undefined>>;
-  /** The version of the state machine that this member has reached in the log. It is below the option `version` until every member is upgraded. */
+  /**
+   * The version of the state machine that this member has reached in the log. It is below the
+   * option `version` until every member is upgraded.
+   */
   readonly version: number;
-  /** Applies a command once, on all members, and gives its result. The commands of one member are applied in the order of the calls. */
+  /**
+   * Applies a command once, on all members, and gives its result. The commands of one member are
+   * applied in the order of the calls.
+   */
   submit(command: C, options?: CallOptions): Promise<R>;
-  /** A linearizable read. The state includes every command that any member had answered before this call. */
+  /**
+   * A linearizable read. The state includes every command that any member had answered before this
+   * call.
+   */
   read(options?: CallOptions): Promise<S>;
   /** A linearizable read that returns `query(state)`. The query runs on this member. */
   read<T>(query: (state: S) => T, options?: CallOptions): Promise<T>;
   /**
-   * Adds a member that listens at `host:port`, and waits until it has caught up and votes. With `learner`, it gets the commands but no vote. After a
-   * timeout it may be left as a learner: call this again, or remove it.
+   * Adds a member that listens at `host:port`, and waits until it has caught up and votes. With
+   * `learner`, it gets the commands but no vote. After a timeout it may be left as a learner: call
+   * this again, or remove it.
    */
-  addMember(name: string, address: string, options?: ChangeOptions & { readonly learner?: boolean }): Promise<void>;
-  /** Removes a member, which may be the leader or this member. Stop the removed member afterwards. Removing a name that is not a member succeeds. */
+  addMember(
+    name: string,
+    address: string,
+    options?: ChangeOptions & { readonly learner?: boolean },
+  ): Promise<void>;
+  /**
+   * Removes a member, which may be the leader or this member. Stop the removed member afterwards.
+   * Removing a name that is not a member succeeds.
+   */
   removeMember(name: string, options?: ChangeOptions): Promise<void>;
-  /** Makes all members connect to a member at a new `host:port`, and waits until a majority has stored that. Restart that member with the new `address`. */
+  /**
+   * Makes all members connect to a member at a new `host:port`, and waits until a majority has
+   * stored that. Restart that member with the new `address`.
+   */
   changeAddress(name: string, address: string, options?: CallOptions): Promise<void>;
   /** Makes a member the leader. */
   transferLeadership(name: string, options?: CallOptions): Promise<void>;
-  /** Saves the whole state in this member's folder, and drops the log before it. Gives the index of the snapshot's last entry. */
+  /**
+   * Saves the whole state in this member's folder, and drops the log before it. Gives the index of
+   * the snapshot's last entry.
+   */
   snapshot(options?: CallOptions): Promise<number>;
-  /** Writes the state of a linearizable read to a file for `restore`. The options apply to that read. If the write fails, the system's error is thrown. */
+  /**
+   * Writes the state of a linearizable read to a file for `restore`. The options apply to that
+   * read. If the write fails, the system's error is thrown.
+   */
   exportSnapshot(path: string, options?: CallOptions): Promise<void>;
   /** @returns a function that removes the listener */
-  on<E extends keyof MemberEvents<S>>(event: E, listener: (value: MemberEvents<S>[E]) => void): () => void;
+  on<E extends keyof MemberEvents<S>>(
+    event: E,
+    listener: (value: MemberEvents<S>[E]) => void,
+  ): () => void;
   /**
-   * Refuses new calls, gives the pending ones 3 seconds to finish, hands over leadership, and closes the connections and the folder. The member
-   * remains part of the cluster.
+   * Refuses new calls, gives the pending ones 3 seconds to finish, hands over leadership, and
+   * closes the connections and the folder. The member remains part of the cluster.
    */
   stop(): Promise<void>;
 }
@@ -116,7 +166,10 @@ export interface Host<S> extends Scheduler {
   readonly cluster?: string;
   /** A test cluster has no addresses and no connections. */
   readonly directory?: Pick<Directory, 'addressOf' | 'introduce'>;
-  /** Takes the place of an export's file, in a simulation. It must take the first piece at once, which fixes the state. */
+  /**
+   * Takes the place of an export's file, in a simulation. It must take the first piece at once,
+   * which fixes the state.
+   */
   readonly keepExport?: (path: string, pieces: Iterable<unknown>) => Promise<void>;
   problemWith?(name: string): string | undefined;
   after(milliseconds: number, f: () => void): Cancel;
@@ -124,7 +177,10 @@ export interface Host<S> extends Scheduler {
   track?(): () => void;
   /** Returns the reason why a member cannot be added at this address, if there is one. */
   whyNotAt(name: string, address: string, hasVote: boolean): string | undefined;
-  /** @param halt to be called when `isIdle` holds or the host cannot wait any longer, before the server ends */
+  /**
+   * @param halt to be called when `isIdle` holds or the host cannot wait any longer, before the
+   *   server ends
+   */
   stop(halt: () => void, isIdle: () => boolean): Promise<void>;
 }
 
@@ -175,7 +231,10 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
   /** For each pending call, a function that fails it. */
   private readonly open: Set<(error: (mayHaveApplied: boolean) => Error) => void> = new Set();
   private readonly exports: Set<Export> = new Set();
-  /** Reads that arrive during a confirmation round wait here, and are confirmed together in the next round. */
+  /**
+   * Reads that arrive during a confirmation round wait here, and are confirmed together in the next
+   * round.
+   */
   private readers: Set<(box: Box<S>) => void> = new Set();
   private reading: Set<(box: Box<S>) => void> | undefined;
   private seen: { readonly view: View; readonly box: Box<S> } | undefined;
@@ -183,7 +242,12 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
   private isHalted = false;
   private stopping: Promise<void> | undefined;
 
-  constructor(name: string, prepared: Prepared<S, C>, host: Host<S>, timeout: number = DEFAULT_TIMEOUT) {
+  constructor(
+    name: string,
+    prepared: Prepared<S, C>,
+    host: Host<S>,
+    timeout: number = DEFAULT_TIMEOUT,
+  ) {
     [this.name, this.lineage, this.host, this.timeout] = [name, prepared.lineage, host, timeout];
     this.sender = new Sender(host.server, prepared);
     this.commands = new CommandQueue(this.sender, host);
@@ -202,8 +266,22 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
   }
 
   get status(): MemberStatus {
-    const { role = 'learner', leader, syncSource, term = 0, voters = [], learners = [] } = this.seen?.view ?? {};
-    return { role, leader, term, voters: [...voters], learners: [...learners], ...(syncSource !== undefined && { syncSource }) };
+    const {
+      role = 'learner',
+      leader,
+      syncSource,
+      term = 0,
+      voters = [],
+      learners = [],
+    } = this.seen?.view ?? {};
+    return {
+      role,
+      leader,
+      term,
+      voters: [...voters],
+      learners: [...learners],
+      ...(syncSource !== undefined && { syncSource }),
+    };
   }
 
   get clusterId(): string | undefined {
@@ -218,7 +296,14 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     const { control } = this.host.server;
     const now = control.clock.now();
     const ageOf = (name: string): number => Math.round(now - (control.reports.of(name)?.at ?? now));
-    const known = new Map(control.lag(0).map(({ server, applied, entries }) => [server, { applied, entries, reportAge: ageOf(server) }]));
+    const known = new Map(
+      control
+        .lag(0)
+        .map(({ server, applied, entries }) => [
+          server,
+          { applied, entries, reportAge: ageOf(server) },
+        ]),
+    );
     return Object.fromEntries(this.names.map((name) => [name, known.get(name)]));
   }
 
@@ -238,7 +323,10 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
       const queued: Queued = {
         encodingFor,
         done: (result, version) => {
-          if (result.type === 'done') settle(() => asGiven<R>(resultOf(result.response, this.lineage.at(version).codec?.result)));
+          if (result.type === 'done')
+            settle(() =>
+              asGiven<R>(resultOf(result.response, this.lineage.at(version).codec?.result)),
+            );
           else if (result.type === 'unknown') settle(fails(new TimeoutError(result.message, true)));
           else settle(fails(new StoppedError(result.message, result.type === 'stopped')));
         },
@@ -251,7 +339,8 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
   read(options?: CallOptions): Promise<S>;
   read<T>(query: (state: S) => T, options?: CallOptions): Promise<T>;
   read(first?: CallOptions | ((state: S) => unknown), second?: CallOptions): Promise<unknown> {
-    const [query, options = {}] = typeof first === 'function' ? [first, second] : [(state: S) => state, first];
+    const [query, options = {}] =
+      typeof first === 'function' ? [first, second] : [(state: S) => state, first];
     return this.look(options, (box) => {
       try {
         return query(this.lineage.preview(box));
@@ -265,14 +354,19 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     await this.look(options, () => {});
     return this.call(options, (settle) => {
       const cancel = this.host.server.firstGroup.snapshots.request((index) => settle(() => index));
-      return { giveUp: cancelling(cancel, true), reason: () => 'the snapshot is not finished; a large state needs a longer timeout' };
+      return {
+        giveUp: cancelling(cancel, true),
+        reason: () => 'the snapshot is not finished; a large state needs a longer timeout',
+      };
     });
   }
 
   async exportSnapshot(path: string, options: CallOptions = {}): Promise<void> {
-    if (typeof path !== 'string' || path === '') throw new OptionError('exportSnapshot takes the path of a file');
+    if (typeof path !== 'string' || path === '')
+      throw new OptionError('exportSnapshot takes the path of a file');
     const { cluster = '', keepExport } = this.host;
-    if (keepExport !== undefined) return this.look(options, (box) => keepExport(path, saved(box, this.lineage)));
+    if (keepExport !== undefined)
+      return this.look(options, (box) => keepExport(path, saved(box, this.lineage)));
     const pending = new Export(path, () =>
       this.look(options, (box) => {
         const origin = { cluster, time: this.host.server.firstGroup.machine.time() };
@@ -291,10 +385,18 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     });
   }
 
-  async addMember(name: string, address: string, options: ChangeOptions & { readonly learner?: boolean } = {}): Promise<void> {
-    const refusal = whyNoName(name) ?? this.host.whyNotAt(name, address, this.status.voters.includes(name));
+  async addMember(
+    name: string,
+    address: string,
+    options: ChangeOptions & { readonly learner?: boolean } = {},
+  ): Promise<void> {
+    const refusal =
+      whyNoName(name) ?? this.host.whyNotAt(name, address, this.status.voters.includes(name));
     if (refusal !== undefined) throw new RejectedError(refusal);
-    return this.pursue({ be: options.learner === true ? 'learner' : 'voter', name, address }, options);
+    return this.pursue(
+      { be: options.learner === true ? 'learner' : 'voter', name, address },
+      options,
+    );
   }
 
   removeMember(name: string, options: ChangeOptions = {}): Promise<void> {
@@ -303,15 +405,20 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
 
   async changeAddress(name: string, address: string, options: CallOptions = {}): Promise<void> {
     const { directory } = this.host;
-    if (directory !== undefined && !isAddress(address)) throw new RejectedError(`not HOST:PORT: ${JSON.stringify(address)}`);
+    if (directory !== undefined && !isAddress(address))
+      throw new RejectedError(`not HOST:PORT: ${JSON.stringify(address)}`);
     // This member may not have heard of a recent addition yet.
     if (!this.names.includes(name)) await this.look(options, () => {});
-    if (!this.names.includes(name)) throw new RejectedError(`${name} is not a member: add it with addMember`);
+    if (!this.names.includes(name))
+      throw new RejectedError(`${name} is not a member: add it with addMember`);
     return this.call(options, (settle) => {
       let forget: () => void;
-      // The address spreads without a leader, because the majority may need the moved member. It travels ahead of the messages that confirm a read.
+      // The address spreads without a leader, because the majority may need the moved member. It
+      // travels ahead of the messages that confirm a read.
       const announce = (): void => {
-        forget = this.addReader(() => ((directory?.addressOf(name) ?? address) === address ? settle(() => {}) : announce()));
+        forget = this.addReader(() =>
+          (directory?.addressOf(name) ?? address) === address ? settle(() => {}) : announce(),
+        );
         directory?.introduce(name, address, true);
       };
       forget = this.host.after(0, announce);
@@ -323,8 +430,12 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     return this.pursue({ be: 'leader', name }, options);
   }
 
-  on<E extends keyof MemberEvents<S>>(event: E, listener: (value: MemberEvents<S>[E]) => void): () => void {
-    if (!['role', 'state', 'error'].includes(event)) throw new OptionError(`there is no event ${event}: choose role, state or error`);
+  on<E extends keyof MemberEvents<S>>(
+    event: E,
+    listener: (value: MemberEvents<S>[E]) => void,
+  ): () => void {
+    if (!['role', 'state', 'error'].includes(event))
+      throw new OptionError(`there is no event ${event}: choose role, state or error`);
     this.events.on(event, listener);
     return () => void this.events.off(event, listener);
   }
@@ -335,7 +446,10 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     this.ended ??= { message };
     this.stopping ??= this.host.stop(
       () => this.halt(this.host.server.control.disk.explain(message)),
-      () => this.open.size === 0 && this.exports.size === 0 && this.host.server.firstGroup.digests?.finish() !== false,
+      () =>
+        this.open.size === 0 &&
+        this.exports.size === 0 &&
+        this.host.server.firstGroup.digests?.finish() !== false,
     );
     return this.stopping;
   }
@@ -345,7 +459,8 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     this.ended ??= { message, ...(cause && { cause }) };
     this.isHalted = true;
     if (this.seen !== undefined) this.see(this.seen.view, this.seen.box);
-    for (const fail of this.open) fail((mayHaveApplied) => new StoppedError(message, mayHaveApplied, cause));
+    for (const fail of this.open)
+      fail((mayHaveApplied) => new StoppedError(message, mayHaveApplied, cause));
   }
 
   /** Emits `error` only after the pending calls have failed and the folder is unlocked. */
@@ -358,12 +473,21 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     return new Promise((resolve, reject) => {
       const { timeout = this.timeout, signal } = options;
       checkTimeout(timeout);
-      if (this.ended !== undefined) throw new StoppedError(this.ended.message, false, this.ended.cause);
+      if (this.ended !== undefined)
+        throw new StoppedError(this.ended.message, false, this.ended.cause);
       if (signal?.aborted === true) throw new AbortError(false, signal.reason);
-      const fail = (error: (mayHaveApplied: boolean) => Error): void => settle(fails(error(waiting.giveUp())));
-      const abort = (): void => fail((mayHaveApplied) => new AbortError(mayHaveApplied, signal?.reason));
-      const why = (): string => this.host.server.control.disk.stall ?? (waiting.reason?.() ?? this.whyLate()) + this.connectionProblems();
-      const late = (): void => fail((mayHaveApplied) => new TimeoutError(`no answer in ${timeout} ms: ${why()}`, mayHaveApplied));
+      const fail = (error: (mayHaveApplied: boolean) => Error): void =>
+        settle(fails(error(waiting.giveUp())));
+      const abort = (): void =>
+        fail((mayHaveApplied) => new AbortError(mayHaveApplied, signal?.reason));
+      const why = (): string =>
+        this.host.server.control.disk.stall ??
+        (waiting.reason?.() ?? this.whyLate()) + this.connectionProblems();
+      const late = (): void =>
+        fail(
+          (mayHaveApplied) =>
+            new TimeoutError(`no answer in ${timeout} ms: ${why()}`, mayHaveApplied),
+        );
       signal?.addEventListener('abort', abort);
       const cancelTimer = timeout > MAX_TIMEOUT ? undefined : this.host.after(timeout, late);
       const untrack = this.host.track?.();
@@ -385,14 +509,21 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
 
   private connectionProblems(): string {
     const problems = this.names.map((name) => [name, this.host.problemWith?.(name)]);
-    return problems.map(([name, why]) => (why === undefined ? '' : `. The connection with ${name} fails: ${why}`)).join('');
+    return problems
+      .map(([name, why]) =>
+        why === undefined ? '' : `. The connection with ${name} fails: ${why}`,
+      )
+      .join('');
   }
 
   private whyLate(): string {
     const { leader, voters } = this.status;
-    if (!this.names.includes(this.name)) return `${this.name} is not a member; call addMember on one that is`;
+    if (!this.names.includes(this.name))
+      return `${this.name} is not a member; call addMember on one that is`;
     const majority = `a majority of ${voters.join(', ')} must be running and connected`;
-    return leader === undefined ? `${this.name} knows no leader; ${majority}` : `${leader} was the last leader; ${majority}`;
+    return leader === undefined
+      ? `${this.name} knows no leader; ${majority}`
+      : `${leader} was the last leader; ${majority}`;
   }
 
   /** Returns a function that withdraws the read. */
@@ -412,7 +543,8 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     this.host.server.look(0, (result) => {
       this.reading = undefined;
       const isDisputed = this.host.server.firstGroup.digests?.disputes.holdsClients === true;
-      if (result.type === 'done' && !isDisputed) for (const reader of readers) reader(result.response);
+      if (result.type === 'done' && !isDisputed)
+        for (const reader of readers) reader(result.response);
       // The reads are retried until each call's own timeout.
       else this.readers = new Set([...readers, ...this.readers]);
       if (result.type === 'stopped') return;
@@ -426,12 +558,15 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     if (refusal !== undefined) throw new RejectedError(refusal);
     return this.call(options, (settle) => {
       let last: string | undefined;
-      const cancel = this.host.server.membership.pursue({ ...goal, force: options.force === true }, ({ state, reason }) => {
-        last = reason;
-        if (state === 'waiting') return;
-        cancel();
-        settle(state === 'reached' ? () => undefined : fails(new RejectedError(reason)));
-      });
+      const cancel = this.host.server.membership.pursue(
+        { ...goal, force: options.force === true },
+        ({ state, reason }) => {
+          last = reason;
+          if (state === 'waiting') return;
+          cancel();
+          settle(state === 'reached' ? () => undefined : fails(new RejectedError(reason)));
+        },
+      );
       return { giveUp: cancelling(cancel, true), reason: () => last };
     });
   }
@@ -441,8 +576,10 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
     const before = this.seen;
     this.seen = { view, box };
     if (before === undefined) return;
-    if (view.role !== before.view.role || view.leader !== before.view.leader) this.emit('role', this.status);
-    if (box !== before.box && this.events.listenerCount('state') > 0) this.emit('state', this.state);
+    if (view.role !== before.view.role || view.leader !== before.view.leader)
+      this.emit('role', this.status);
+    if (box !== before.box && this.events.listenerCount('state') > 0)
+      this.emit('state', this.state);
     if (this.isHalted) return;
     this.sender.follow(box);
     if (this.lineage.latest > 1) this.commands.resume();
@@ -450,6 +587,7 @@ export class MemberHandle<S, C, R> implements Member<S, C, R> {
 
   /** Listeners run outside the server's turn, so that one that throws does not stop the server. */
   private emit<E extends keyof MemberEvents<S>>(event: E, value: MemberEvents<S>[E]): void {
-    if (event === 'error' || this.events.listenerCount(event) > 0) queueMicrotask(() => this.events.emit(event, value));
+    if (event === 'error' || this.events.listenerCount(event) > 0)
+      queueMicrotask(() => this.events.emit(event, value));
   }
 }

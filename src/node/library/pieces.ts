@@ -1,22 +1,34 @@
 import { asRecord } from '../../core/assert.ts';
 import type { Loader } from '../server/contract/application.ts';
-import { freezeJson, isPlain, jsonFault, keysOf, MAX_DEPTH, setField } from '../server/values/json.ts';
+import {
+  freezeJson,
+  isPlain,
+  jsonFault,
+  keysOf,
+  MAX_DEPTH,
+  setField,
+} from '../server/values/json.ts';
 import { isSortedMap, mapOf } from '../server/values/sorted-map.ts';
 import { TreeBuilder } from '../server/values/sorted-tree.ts';
 
 /**
- * Splits JSON data of any shape into pieces, and joins the pieces again. The data becomes a flat sequence of tokens, which can be cut anywhere:
+ * Splits JSON data of any shape into pieces, and joins the pieces again. The data becomes a flat
+ * sequence of tokens, which can be cut anywhere:
  *
  *     {"a":[1,"long"]}     [1],"a",[0],1,[2],"lo","ng",[],[]
  *
- * A scalar or a key is its own token. The other tokens are the five lists below. Snapshots store this format, so it must not change.
+ * A scalar or a key is its own token. The other tokens are the five lists below. Snapshots store
+ * this format, so it must not change.
  */
 
 const LIST = [0] as const;
 const OBJECT = [1] as const;
 /** The next token is a part of a string, and more parts follow. */
 const PART = [2] as const;
-/** Begins a `SortedMap`. Its keys and values follow as in an object, with the keys in ascending order. */
+/**
+ * Begins a `SortedMap`. Its keys and values follow as in an object, with the keys in ascending
+ * order.
+ */
 const MAP = [3] as const;
 /** Ends the innermost list, object or map. */
 const END = [] as const;
@@ -64,7 +76,11 @@ class Splitter {
     this.room = size;
     this.rest = undefined;
     if (rest !== undefined) this.text(rest);
-    for (let cursor = cursors.at(-1); cursor !== undefined && this.room > 0; cursor = cursors.at(-1)) {
+    for (
+      let cursor = cursors.at(-1);
+      cursor !== undefined && this.room > 0;
+      cursor = cursors.at(-1)
+    ) {
       if (!('entries' in cursor ? this.stepInMap(cursor) : this.step(cursor))) return undefined;
     }
     return this.tokens;
@@ -130,14 +146,20 @@ class Splitter {
 }
 
 /**
- * Splits data lazily. The data must not change until the last piece is taken. The pieces share only strings with it.
+ * Splits data lazily. The data must not change until the last piece is taken. The pieces share only
+ * strings with it.
  * @param root the data's name in error paths
  * @throws TypeError if the data is not JSON
  */
-export function* split(data: unknown, root: string, size: number = PIECE): Generator<readonly unknown[], undefined> {
+export function* split(
+  data: unknown,
+  root: string,
+  size: number = PIECE,
+): Generator<readonly unknown[], undefined> {
   for (const splitter = new Splitter(data); !splitter.isDone; ) {
     const piece = splitter.piece(size);
-    if (piece === undefined) throw new TypeError(jsonFault(data, root)?.message ?? `${root} is not JSON data`);
+    if (piece === undefined)
+      throw new TypeError(jsonFault(data, root)?.message ?? `${root} is not JSON data`);
     if (piece.length > 0) yield piece;
   }
 }
@@ -157,7 +179,10 @@ function acceptsKey(target: object, key: string): boolean {
   return target instanceof TreeBuilder ? target.accepts(key) : !Object.hasOwn(target, key);
 }
 
-/** A list that grows item by item reserves 17 slots at once, so a shorter list is copied to save memory. */
+/**
+ * A list that grows item by item reserves 17 slots at once, so a shorter list is copied to save
+ * memory.
+ */
 const SHORT_LIST = 17;
 
 /** Joins the pieces of `split`, which are untrusted data. */
@@ -175,7 +200,9 @@ export class Joiner implements Loader<unknown> {
   }
 
   add(piece: unknown): boolean {
-    return Array.isArray(piece) && piece.every((token) => this.data === undefined && this.token(token));
+    return (
+      Array.isArray(piece) && piece.every((token) => this.data === undefined && this.token(token))
+    );
   }
 
   finish(): unknown {
@@ -204,9 +231,17 @@ export class Joiner implements Loader<unknown> {
   }
 
   private begin(kind: unknown): boolean {
-    if (kind === LIST[0]) this.open.push({ target: [], keys: undefined, key: undefined, deepest: 0 });
-    else if (kind === OBJECT[0]) this.open.push({ target: {}, keys: [], key: undefined, deepest: 0 });
-    else if (kind === MAP[0]) this.open.push({ target: new TreeBuilder(this.freezes), keys: undefined, key: undefined, deepest: 0 });
+    if (kind === LIST[0])
+      this.open.push({ target: [], keys: undefined, key: undefined, deepest: 0 });
+    else if (kind === OBJECT[0])
+      this.open.push({ target: {}, keys: [], key: undefined, deepest: 0 });
+    else if (kind === MAP[0])
+      this.open.push({
+        target: new TreeBuilder(this.freezes),
+        keys: undefined,
+        key: undefined,
+        deepest: 0,
+      });
     else return false;
     return this.open.length <= MAX_DEPTH;
   }
@@ -215,7 +250,8 @@ export class Joiner implements Loader<unknown> {
     const ended = this.open.pop();
     if (ended === undefined || ended.key !== undefined) return false;
     const { target, keys, deepest } = ended;
-    if (target instanceof TreeBuilder) return this.value(mapOf(target.finish(), target.size), deepest + 1);
+    if (target instanceof TreeBuilder)
+      return this.value(mapOf(target.finish(), target.size), deepest + 1);
     const whole = Array.isArray(target) && target.length < SHORT_LIST ? target.slice() : target;
     if (this.freezes) freezeJson(whole, deepest + 1, keys);
     return this.value(whole, deepest + 1);

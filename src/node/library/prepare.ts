@@ -7,7 +7,14 @@ import { digestWith } from './codec-digest.ts';
 import { digestOf, mix } from './digest.ts';
 import { InvalidValueError } from './errors.ts';
 import { Lineage } from './lineage.ts';
-import { type Box, checkIgnoredWrites, executeBatch, type Machine, type Outcome, tooLong } from './machine.ts';
+import {
+  type Box,
+  checkIgnoredWrites,
+  executeBatch,
+  type Machine,
+  type Outcome,
+  tooLong,
+} from './machine.ts';
 import { initialText, loaded, loaderOf, saved } from './saving.ts';
 
 /** Adapts a user's state machine to the server's `Application` interface. */
@@ -16,7 +23,12 @@ const MAX_INITIAL = 2 ** 24;
 /** How many commands `checkIgnoredWrites` checks at most. */
 const MAX_RECHECKS = 10;
 
-type App<S> = Required<Omit<EmbeddedApplication<Box<S>, Batch, readonly Outcome[]>, 'isEarly' | 'saveToFiles' | 'size' | 'initialTime'>>;
+type App<S> = Required<
+  Omit<
+    EmbeddedApplication<Box<S>, Batch, readonly Outcome[]>,
+    'isEarly' | 'saveToFiles' | 'size' | 'initialTime'
+  >
+>;
 
 /** Logs a warning. */
 export type Warn = (event: string, reason: string) => void;
@@ -49,7 +61,10 @@ function advanced<S, C>(before: Box<S>, batch: Batch, lineage: Lineage<S, C>): B
   const { version, initial, floor = before.floor } = headerOf(batch);
   const old = before.isLocal ? begun(initial, lineage) : before;
   // The next codec may not add the same defaults, so all members add them now.
-  const box = lineage.migrated((floor ?? 1) > (old.version ?? 1) ? lineage.copied(old) : old, version);
+  const box = lineage.migrated(
+    (floor ?? 1) > (old.version ?? 1) ? lineage.copied(old) : old,
+    version,
+  );
   if (box === before) return box;
   // See `Sender.open` for the empty batch whose initial state is newer than its header.
   return { ...box, floor: batch.length === 1 && box.version !== version ? box.version : floor };
@@ -63,17 +78,27 @@ function executorOf<S, C>(lineage: Lineage<S, C>, warn: Warn): App<S>['executeIn
     const box = advanced(before, batch, lineage);
     const machine = lineage.at(box.version);
     const executed = yield* executeBatch(machine, box, batch.slice(1), time, (state, command) => {
-      if (machine.codec?.state === undefined && rechecks-- > 0) checkIgnoredWrites(machine, state, command, time);
+      if (machine.codec?.state === undefined && rechecks-- > 0)
+        checkIgnoredWrites(machine, state, command, time);
     });
     // A replay has no caller to tell, and a folder of an earlier release has no digests.
-    const fault = hasWarned ? undefined : executed.response.find(({ invalid, isApplied }) => invalid && !isApplied)?.invalid;
-    if (fault !== undefined) warn('invalid-state', `a command was refused, because ${fault.message}. Further such commands are not logged`);
+    const fault = hasWarned
+      ? undefined
+      : executed.response.find(({ invalid, isApplied }) => invalid && !isApplied)?.invalid;
+    if (fault !== undefined)
+      warn(
+        'invalid-state',
+        `a command was refused, because ${fault.message}. Further such commands are not logged`,
+      );
     hasWarned ||= fault !== undefined;
     return executed;
   };
 }
 
-function digesterOf<S, C>(lineage: Lineage<S, C>, warn: Warn): Digester<Box<S>, readonly Outcome[]> {
+function digesterOf<S, C>(
+  lineage: Lineage<S, C>,
+  warn: Warn,
+): Digester<Box<S>, readonly Outcome[]> {
   return {
     isOn: lineage.at(lineage.latest).digests !== false,
     *outcome(outcomes, { version }) {
@@ -82,7 +107,10 @@ function digesterOf<S, C>(lineage: Lineage<S, C>, warn: Warn): Digester<Box<S>, 
       for (const { result, rejected, invalid, isApplied } of outcomes) {
         // The wording of a refusal may change.
         const isRefused = rejected !== undefined || (invalid !== undefined && isApplied !== true);
-        sum = mix(sum, result === undefined ? Number(isRefused) : (yield* digestOf(result, source)).digest);
+        sum = mix(
+          sum,
+          result === undefined ? Number(isRefused) : (yield* digestOf(result, source)).digest,
+        );
       }
       return sum >>> 0;
     },
@@ -95,7 +123,8 @@ function digesterOf<S, C>(lineage: Lineage<S, C>, warn: Warn): Digester<Box<S>, 
         lineage.isChangedByLoading ||= digest.reloaded !== undefined;
         return digest;
       } catch {
-        // A snapshot reports a codec that fails. Without a digest, the corrected codec raises no alarm.
+        // A snapshot reports a codec that fails. Without a digest, the corrected codec raises no
+        // alarm.
         return undefined;
       }
     },
@@ -113,7 +142,11 @@ export function prepare<S, C>(machine: Machine<S, C>, warn: Warn = () => {}): Pr
   const init: Box<S> = { ...begun(initials[0], lineage), isLocal: true };
   const executeInSteps = executorOf(lineage, warn);
   const app: App<S> = {
-    machine: { init, execute: (box, batch, time = 0) => runAll(executeInSteps(box, batch, time)), query: () => [] },
+    machine: {
+      init,
+      execute: (box, batch, time = 0) => runAll(executeInSteps(box, batch, time)),
+      query: () => [],
+    },
     executeInSteps,
     digester: digesterOf(lineage, warn),
     formats: {
@@ -134,7 +167,10 @@ export function prepare<S, C>(machine: Machine<S, C>, warn: Warn = () => {}): Pr
   };
   const withInitial = (batch: Batch): Batch => {
     const { version, initial, floor } = headerOf(batch);
-    return batchOf({ version, floor, initial: initial ?? initials[latest - Math.max(version, oldest)] ?? null }, batch.slice(1));
+    return batchOf(
+      { version, floor, initial: initial ?? initials[latest - Math.max(version, oldest)] ?? null },
+      batch.slice(1),
+    );
   };
   return { app, lineage, withInitial };
 }

@@ -23,9 +23,15 @@ export type ReplicateOptions<S, C, R = undefined> = StateMachine<S, C, R> & Memb
 export interface MemberOptions {
   /** The name of this member. A member that has lost its folder must come back under a new name. */
   readonly name: string;
-  /** The members that the cluster begins with, each with its `host:port`. A member that joins later passes the same names. */
+  /**
+   * The members that the cluster begins with, each with its `host:port`. A member that joins later
+   * passes the same names.
+   */
   readonly members: Readonly<Record<string, string>>;
-  /** The `host:port` at which this member listens. Required if `members` does not list this member, or lists an address behind NAT. */
+  /**
+   * The `host:port` at which this member listens. Required if `members` does not list this member,
+   * or lists an address behind NAT.
+   */
   readonly address?: string | undefined;
   /** This member's own folder. It is created if it is missing. */
   readonly data: string;
@@ -35,26 +41,53 @@ export interface MemberOptions {
   readonly timeout?: number | undefined;
   /** Milliseconds between a leader's heartbeats. Default: 100. */
   readonly heartbeat?: number | undefined;
-  /** The election timeout in milliseconds. A member that hears no leader runs for election after 1 to 1.5 times this time. Default: 1000. */
+  /**
+   * The election timeout in milliseconds. A member that hears no leader runs for election after 1
+   * to 1.5 times this time. Default: 1000.
+   */
   readonly election?: number | undefined;
-  /** The cluster's name, which is stored in the folder. Members with different cluster names refuse each other. */
+  /**
+   * The cluster's name, which is stored in the folder. Members with different cluster names refuse
+   * each other.
+   */
   readonly cluster?: string | undefined;
-  /** A shared secret of at least 16 characters. Listening on an address other than localhost requires `key`, `tls` or `insecure`. */
+  /**
+   * A shared secret of at least 16 characters. Listening on an address other than localhost
+   * requires `key`, `tls` or `insecure`.
+   */
   readonly key?: string | undefined;
   /** Encrypts the connections between members. */
   readonly tls?: Certificates | undefined;
   readonly insecure?: boolean | undefined;
-  /** Skips the wait for the other members at the very first start. Never set it for a member that has lost its folder. */
+  /**
+   * Skips the wait for the other members at the very first start. Never set it for a member that
+   * has lost its folder.
+   */
   readonly isNew?: boolean | undefined;
-  /** With `false`, a member that `members` lists refuses an empty folder instead of founding a cluster. `restore` still works. Default: true. */
+  /**
+   * With `false`, a member that `members` lists refuses an empty folder instead of founding a
+   * cluster. `restore` still works. Default: true.
+   */
   readonly bootstrap?: boolean | undefined;
-  /** Members that are gone for ever. A member whose folder is an old copy otherwise waits for every voter. */
+  /**
+   * Members that are gone for ever. A member whose folder is an old copy otherwise waits for every
+   * voter.
+   */
   readonly recoverWithout?: readonly string[] | undefined;
-  /** For pull-based Raft: the members to pull from instead of the leader, best first (spec/pull-raft/chaining.md). */
+  /**
+   * For pull-based Raft: the members to pull from instead of the leader, best first
+   * (spec/pull-raft/chaining.md).
+   */
   readonly syncFrom?: readonly string[] | undefined;
-  /** The path of a trace log for `lockstep validate`. The log ends when a member is added that `members` does not list. */
+  /**
+   * The path of a trace log for `lockstep validate`. The log ends when a member is added that
+   * `members` does not list.
+   */
   readonly trace?: string | undefined;
-  /** Receives each event for operators as one line of JSON. By default, warnings and errors go to `console.warn`. */
+  /**
+   * Receives each event for operators as one line of JSON. By default, warnings and errors go to
+   * `console.warn`.
+   */
   readonly log?: (message: string) => void;
   /** Ends the wait for the other members at the very first start. */
   readonly signal?: AbortSignal | undefined;
@@ -65,7 +98,10 @@ const KNOWN: readonly string[] =
     ' ',
   );
 
-/** Rejects misspelt options. Class instances are not checked, because they may have other fields. @throws OptionError */
+/**
+ * Rejects misspelt options. Class instances are not checked, because they may have other fields.
+ * @throws OptionError
+ */
 export function checkKeys(options: object, known: readonly string[]): void {
   const unknown = Object.keys(options).find((key) => !known.includes(key));
   if (unknown !== undefined && Object.hasOwn(options, 'apply'))
@@ -73,30 +109,57 @@ export function checkKeys(options: object, known: readonly string[]): void {
 }
 
 /** Checks the options that `replicate` and `createTestCluster` share. @throws OptionError */
-export function checkCommon(names: readonly string[], { protocol = 'raft', timeout }: Pick<MemberOptions, 'protocol' | 'timeout'>): void {
+export function checkCommon(
+  names: readonly string[],
+  { protocol = 'raft', timeout }: Pick<MemberOptions, 'protocol' | 'timeout'>,
+): void {
   if (names.length === 0) throw new OptionError('members must name at least one member');
   const refusal = names.map(whyNoName).find((why) => why !== undefined);
   if (refusal !== undefined) throw new OptionError(refusal);
   if (protocolName(protocol) === undefined)
-    throw new OptionError(`there is no protocol ${protocol}: choose one of ${PROTOCOLS.join(', ')}`);
+    throw new OptionError(
+      `there is no protocol ${protocol}: choose one of ${PROTOCOLS.join(', ')}`,
+    );
   checkTimeout(timeout);
 }
 
 /** @throws OptionError */
 export function serverOptions(options: MemberOptions): ServerOptions {
-  const { name, members, address, data, heartbeat = 100, election = 1000, cluster = 'library', insecure, signal } = options;
+  const {
+    name,
+    members,
+    address,
+    data,
+    heartbeat = 100,
+    election = 1000,
+    cluster = 'library',
+    insecure,
+    signal,
+  } = options;
   const { protocol, key, tls, trace, bootstrap, syncFrom } = options;
   checkKeys(options, KNOWN);
   if (typeof members !== 'object' || members === null || Array.isArray(members))
-    throw new OptionError("members must be an object of names and addresses, such as { a: '127.0.0.1:7001' }");
+    throw new OptionError(
+      "members must be an object of names and addresses, such as { a: '127.0.0.1:7001' }",
+    );
   checkCommon(Object.keys(members), options);
   checkCommon([name], options);
-  if (typeof data !== 'string' || data === '') throw new OptionError('data must be the path of a folder');
-  if (!(heartbeat > 0 && election > heartbeat)) throw new OptionError('heartbeat must be above 0, and election above heartbeat');
-  if (tls !== undefined && ![tls.cert, tls.key, tls.ca].every((pem) => String(pem).includes('-----BEGIN')))
-    throw new OptionError('tls takes cert, key and ca as the contents of PEM files, not their paths');
+  if (typeof data !== 'string' || data === '')
+    throw new OptionError('data must be the path of a folder');
+  if (!(heartbeat > 0 && election > heartbeat))
+    throw new OptionError('heartbeat must be above 0, and election above heartbeat');
+  if (
+    tls !== undefined &&
+    ![tls.cert, tls.key, tls.ca].every((pem) => String(pem).includes('-----BEGIN'))
+  )
+    throw new OptionError(
+      'tls takes cert, key and ca as the contents of PEM files, not their paths',
+    );
   const own = members[name] ?? address;
-  if (own === undefined) throw new OptionError(`members does not list ${name}. To join a running cluster, give it an address`);
+  if (own === undefined)
+    throw new OptionError(
+      `members does not list ${name}. To join a running cluster, give it an address`,
+    );
   return {
     ...defined({ protocol, key, tls, trace, bootstrap, syncFrom }),
     ...(signal && { signal }),
@@ -109,23 +172,32 @@ export function serverOptions(options: MemberOptions): ServerOptions {
     peers: { ...members, [name]: own },
     listen: address ?? own,
     tuning: { heartbeat, election },
-    // A joining member need not wait for the others, because it is passive until it is added. They tell it if it has lost a folder.
+    // A joining member need not wait for the others, because it is passive until it is added. They
+    // tell it if it has lost a folder.
     isNew: options.isNew === true || members[name] === undefined,
   };
 }
 
 /** Rethrows a startup error with advice for users of the library. */
 function explained(error: unknown, signal: AbortSignal | undefined): never {
-  if (signal?.aborted === true && error instanceof Error && error.name === 'Error' && !('code' in error))
+  if (
+    signal?.aborted === true &&
+    error instanceof Error &&
+    error.name === 'Error' &&
+    !('code' in error)
+  )
     throw new AbortError(false, signal.reason);
   // The lists of first members usually differ because a joining member has listed itself.
-  if (!(error instanceof StoreError && /refuses: \S+ has members /.test(error.message))) throw error;
-  throw new StoreError(`${error.message}. To join a running cluster, leave members as they were, set address, and call addMember`);
+  if (!(error instanceof StoreError && /refuses: \S+ has members /.test(error.message)))
+    throw error;
+  throw new StoreError(
+    `${error.message}. To join a running cluster, leave members as they were, set address, and call addMember`,
+  );
 }
 
 /**
- * Starts one member of a replicated state machine. At the very first start it waits until all `members` run, so start them at the same time. Later, a
- * majority is enough.
+ * Starts one member of a replicated state machine. At the very first start it waits until all
+ * `members` run, so start them at the same time. Later, a majority is enough.
  * @throws OptionError if an option is wrong
  * @throws InvalidValueError if the initial state would not survive its codec
  * @throws StoreError if the folder is in use, damaged, or belongs to another member or cluster
@@ -136,7 +208,11 @@ export async function replicate<S, C, R = unknown, F extends Apply<S, C> = Apply
   options: Inferred<S, C, F> & MemberOptions,
 ): Promise<Member<S, C, ResultOf<F>>> {
   const given = serverOptions(options);
-  const { member } = await startMember<S, C, ResultOf<F>>(options, given, prepare(asGiven<Machine<S, C>>(options), warnerOf(given)));
+  const { member } = await startMember<S, C, ResultOf<F>>(
+    options,
+    given,
+    prepare(asGiven<Machine<S, C>>(options), warnerOf(given)),
+  );
   return member;
 }
 
@@ -153,7 +229,9 @@ export async function startMember<S, C, R>(
   isRestoring = false,
 ): Promise<{ readonly member: Member<S, C, R>; finishRestore(): void }> {
   const starting = startEmbedded(given, prepared.app, Object.keys(options.members), isRestoring);
-  const { server, connections, store, stop } = await starting.catch((error) => explained(error, options.signal));
+  const { server, connections, store, stop } = await starting.catch((error) =>
+    explained(error, options.signal),
+  );
   const { directory } = connections;
   const host: Host<S> = {
     server,
@@ -166,9 +244,14 @@ export async function startMember<S, C, R>(
     whyNotAt: (name, address, hasVote) => {
       if (!isAddress(address)) return `not HOST:PORT: ${JSON.stringify(address)}`;
       const known = directory.addressOf(name) ?? address;
-      return hasVote && known !== address ? `${name} is a member already, at ${known}: move it with changeAddress` : undefined;
+      return hasVote && known !== address
+        ? `${name} is a member already, at ${known}: move it with changeAddress`
+        : undefined;
     },
     stop,
   };
-  return { member: new MemberHandle(options.name, prepared, host, options.timeout), finishRestore: () => store.finishRestore() };
+  return {
+    member: new MemberHandle(options.name, prepared, host, options.timeout),
+    finishRestore: () => store.finishRestore(),
+  };
 }

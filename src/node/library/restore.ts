@@ -15,26 +15,39 @@ import { readSnapshotFile } from './snapshot-file.ts';
 
 /** Founds a new cluster with the state of an old one. */
 
-/** The application that replays a member's folder. A log of MultiPaxos may lack the batch with the initial state. */
+/**
+ * The application that replays a member's folder. A log of MultiPaxos may lack the batch with the
+ * initial state.
+ */
 export function salvaging<S, C>({ app, withInitial }: Prepared<S, C>): Prepared<S, C>['app'] {
-  return { ...app, executeInSteps: (box, batch, time) => app.executeInSteps(box, withInitial(batch), time) };
+  return {
+    ...app,
+    executeInSteps: (box, batch, time) => app.executeInSteps(box, withInitial(batch), time),
+  };
 }
 
 async function readSource<S, C>(path: string, prepared: Prepared<S, C>): Promise<Salvaged<Box<S>>> {
   const found = await inBackupFolder(path, () => stat(path)).catch(() => undefined);
-  if (found === undefined) throw new StoreError(`${path} does not exist: give a file from exportSnapshot, or the data folder of a member`);
+  if (found === undefined)
+    throw new StoreError(
+      `${path} does not exist: give a file from exportSnapshot, or the data folder of a member`,
+    );
   try {
     if (found.isDirectory()) return await salvage(path, salvaging(prepared));
     return await inBackupFolder(path, () => readSnapshotFile(path, prepared.app.loader()));
   } catch (error) {
-    throw error instanceof UnreadableError || error instanceof ChunkError ? new StoreError(`${path}: ${error.message}`) : error;
+    throw error instanceof UnreadableError || error instanceof ChunkError
+      ? new StoreError(`${path}: ${error.message}`)
+      : error;
   }
 }
 
 /**
- * Starts the only member of a new cluster, with the state of an old cluster. Add the other members with `addMember`, and use `replicate` with the
- * same options for later starts. If it fails or is killed, call it again: `replicate` refuses the unfinished folder.
- * @param source a file from `exportSnapshot`, or the data folder of a stopped member. Every command in that member's log is applied.
+ * Starts the only member of a new cluster, with the state of an old cluster. Add the other members
+ * with `addMember`, and use `replicate` with the same options for later starts. If it fails or is
+ * killed, call it again: `replicate` refuses the unfinished folder.
+ * @param source a file from `exportSnapshot`, or the data folder of a stopped member. Every command
+ *   in that member's log is applied.
  * @throws OptionError unless `members` lists only this member, and `cluster` is a new name
  * @throws StoreError if `data` is not empty, or if the source is missing, damaged or in use
  */
@@ -45,15 +58,29 @@ export async function restore<S, C, R = unknown, F extends Apply<S, C> = Apply<S
   const given = serverOptions(options);
   const { name, members, data, signal } = options;
   if (Object.keys(members).join() !== name)
-    throw new OptionError(`members must list only ${name}: add the others with addMember afterwards`);
+    throw new OptionError(
+      `members must list only ${name}: add the others with addMember afterwards`,
+    );
   checkRestorable(data);
   const prepared = prepare(asGiven<Machine<S, C>>(options), warnerOf(given));
   const { cluster, value, time } = await readSource(source, prepared);
-  if (value.isLocal) throw new StoreError(`${source} contains no command: restore from another member`);
+  if (value.isLocal)
+    throw new StoreError(`${source} contains no command: restore from another member`);
   if (options.cluster === undefined || options.cluster === cluster)
-    throw new OptionError(`set cluster to a new name, not ${JSON.stringify(cluster)}, so that the old members cannot connect`);
-  const app = { ...prepared.app, machine: { ...prepared.app.machine, init: value }, initialTime: time };
-  const { member, finishRestore } = await startMember<S, C, ResultOf<F>>(options, given, { ...prepared, app }, true);
+    throw new OptionError(
+      `set cluster to a new name, not ${JSON.stringify(cluster)}, so that the old members cannot connect`,
+    );
+  const app = {
+    ...prepared.app,
+    machine: { ...prepared.app.machine, init: value },
+    initialTime: time,
+  };
+  const { member, finishRestore } = await startMember<S, C, ResultOf<F>>(
+    options,
+    given,
+    { ...prepared, app },
+    true,
+  );
   // Until the member is returned, a failure must reject this call instead of ending the process.
   const removeListener = member.on('error', () => {});
   try {

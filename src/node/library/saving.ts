@@ -11,9 +11,15 @@ import type { Lineage } from './lineage.ts';
 import { type Box, type Codec, decoded, encoded } from './machine.ts';
 import { Joiner, split } from './pieces.ts';
 
-/** Saves a state as pieces, and loads it again. From version 2 of a state machine on, the first piece is `{ version, floor? }`. */
+/**
+ * Saves a state as pieces, and loads it again. From version 2 of a state machine on, the first
+ * piece is `{ version, floor? }`.
+ */
 
-/** Precedes the tokens of an initial state that contains a `SortedMap`. Any other initial state is JSON, which earlier releases can read. */
+/**
+ * Precedes the tokens of an initial state that contains a `SortedMap`. Any other initial state is
+ * JSON, which earlier releases can read.
+ */
 const TOKENS = 'tokens:';
 
 /** Writes an initial state for the log. @throws InvalidValueError */
@@ -38,20 +44,31 @@ export function loaded<S>(text: string, codec: Codec<S> | undefined): Box<S> | u
   return state.fault === undefined ? { state: asGiven(state.copy) } : undefined;
 }
 
-/** Splits the encoded state in one go, because it may share objects with the state, which `apply` changes in place. */
+/**
+ * Splits the encoded state in one go, because it may share objects with the state, which `apply`
+ * changes in place.
+ */
 function captured<S>(state: S, codec: Codec<S>): readonly unknown[] {
   try {
     return [...split(codec.encode(state), 'encode(state)')];
   } catch (error) {
-    throw new Error(`the state cannot be saved: ${messageOf(error)}. Correct the codec, and start the member again`, { cause: error });
+    throw new Error(
+      `the state cannot be saved: ${messageOf(error)}. Correct the codec, and start the member again`,
+      { cause: error },
+    );
   }
 }
 
 /**
- * Saves a state that has a codec, as it is when the first piece is taken. The last step tries `decode`, so that the two pauses do not add up.
+ * Saves a state that has a codec, as it is when the first piece is taken. The last step tries
+ * `decode`, so that the two pauses do not add up.
  * @throws Error if the state could not be loaded again. The log is still complete at that point.
  */
-function* savedWith<S, C>(state: S, codec: Codec<S>, lineage: Lineage<S, C>): Generator<unknown, undefined> {
+function* savedWith<S, C>(
+  state: S,
+  codec: Codec<S>,
+  lineage: Lineage<S, C>,
+): Generator<unknown, undefined> {
   const joiner = new Joiner(false);
   for (const piece of captured(state, codec)) {
     joiner.add(piece);
@@ -69,7 +86,10 @@ function* savedWith<S, C>(state: S, codec: Codec<S>, lineage: Lineage<S, C>): Ge
 }
 
 /** Saves the state as it is when the first piece is taken. */
-export function* saved<S, C>({ state, version = 1, floor }: Box<S>, lineage: Lineage<S, C>): Generator<unknown, undefined> {
+export function* saved<S, C>(
+  { state, version = 1, floor }: Box<S>,
+  lineage: Lineage<S, C>,
+): Generator<unknown, undefined> {
   const codec = lineage.at(version).codec?.state;
   const pieces = codec === undefined ? split(state, 'state') : savedWith(state, codec, lineage);
   const first = pieces.next().value;
@@ -86,7 +106,9 @@ function stateLoader<S>(codec: Codec<S> | undefined): Loader<Box<S>> {
   return {
     add: (piece) => {
       count += 1;
-      return typeof piece === 'string' ? texts.push(piece) === count : texts.length === 0 && joiner.add(piece);
+      return typeof piece === 'string'
+        ? texts.push(piece) === count
+        : texts.length === 0 && joiner.add(piece);
     },
     finish: () => {
       if (texts.length > 0) return loaded(texts.join(''), codec);

@@ -9,7 +9,9 @@ import { type Box, type Codec, encoded, type Outcome, tooLong } from './machine.
 import type { Prepared } from './prepare.ts';
 
 /** A command as JSON data, with its length in characters. */
-export type Encoding = { readonly data: unknown; readonly length: number; readonly fault?: undefined } | { readonly fault: Fault };
+export type Encoding =
+  | { readonly data: unknown; readonly length: number; readonly fault?: undefined }
+  | { readonly fault: Fault };
 
 function encodingOf<C>(command: C, codec: Codec<C> | undefined): Encoding {
   const data = encoded(command, codec, 'command');
@@ -19,7 +21,10 @@ function encodingOf<C>(command: C, codec: Codec<C> | undefined): Encoding {
   return fault === undefined ? { data: data.copy, length } : { fault };
 }
 
-/** Writes a member's batches for the version that the cluster runs, which is older than the member's own during an upgrade. */
+/**
+ * Writes a member's batches for the version that the cluster runs, which is older than the member's
+ * own during an upgrade.
+ */
 export class Sender<S, C> {
   private readonly server: LockstepServer<Box<S>, Batch, readonly Outcome[]>;
   private readonly prepared: Prepared<S, C>;
@@ -32,10 +37,16 @@ export class Sender<S, C> {
     [this.server, this.prepared] = [server, prepared];
   }
 
-  /** Encodes a command at once for every version that may apply it, because the caller may change it later. @throws InvalidValueError */
+  /**
+   * Encodes a command at once for every version that may apply it, because the caller may change it
+   * later.
+   * @throws InvalidValueError
+   */
   encode(command: C): (version: number) => Encoding {
     const { machines, latest } = this.prepared.lineage;
-    const encodings = machines.slice(0, latest + 1 - (this.server.format ?? 1)).map(({ codec }) => encodingOf(command, codec?.command));
+    const encodings = machines
+      .slice(0, latest + 1 - (this.server.format ?? 1))
+      .map(({ codec }) => encodingOf(command, codec?.command));
     if (encodings[0]?.fault !== undefined) throw new InvalidValueError(encodings[0].fault);
     return (version) => {
       const encoding = encodings[latest - version];
@@ -43,7 +54,12 @@ export class Sender<S, C> {
       const { fault } = encoding;
       return fault === undefined
         ? encoding
-        : { fault: { ...fault, message: `the cluster still runs version ${version}, where ${fault.message}` } };
+        : {
+            fault: {
+              ...fault,
+              message: `the cluster still runs version ${version}, where ${fault.message}`,
+            },
+          };
     };
   }
 
@@ -51,14 +67,22 @@ export class Sender<S, C> {
   open(): number | undefined {
     const version = this.server.format;
     if (version === undefined || version >= this.prepared.lineage.oldest) return version;
-    // This program lacks that version's codecs. If the cluster is new, this member's initial state raises the version.
+    // This program lacks that version's codecs. If the cluster is new, this member's initial state
+    // raises the version.
     this.request(version);
     return undefined;
   }
 
-  send(version: number, commands: readonly unknown[], done: (result: Result<readonly Outcome[]>) => void): Withdraw {
+  send(
+    version: number,
+    commands: readonly unknown[],
+    done: (result: Result<readonly Outcome[]>) => void,
+  ): Withdraw {
     const { lineage, withInitial } = this.prepared;
-    const batch = batchOf({ version, initial: null, floor: lineage.breaks.findLast((n) => n <= version) }, commands);
+    const batch = batchOf(
+      { version, initial: null, floor: lineage.breaks.findLast((n) => n <= version) },
+      commands,
+    );
     return this.server.enqueue(this.isBegun ? batch : withInitial(batch), (result) => {
       this.isBegun ||= result.type === 'done';
       done(result);

@@ -8,7 +8,10 @@ import type { Loader } from '../server/contract/application.ts';
 import { StoreError } from '../server/disk/identity.ts';
 import type { Salvaged } from '../server/recovery/salvage.ts';
 
-/** An exported snapshot, as lines of JSON: a header, the pieces of the state, and a checksum. Every later release must be able to read it. */
+/**
+ * An exported snapshot, as lines of JSON: a header, the pieces of the state, and a checksum. Every
+ * later release must be able to read it.
+ */
 
 const FORMAT = 'lockstep-snapshot';
 const VERSION = 1;
@@ -16,13 +19,21 @@ const VERSION = 1;
 /** The source of an exported state. Releases up to 0.3.0 neither write nor read its `time`. */
 export type Origin = Omit<Salvaged<unknown>, 'value'>;
 
-/** Returns the lines of a file. The first piece is taken before this function returns, which fixes the state that is saved. */
-export function snapshotLines({ cluster, time }: Origin, pieces: Iterable<unknown>): Iterable<Buffer> {
+/**
+ * Returns the lines of a file. The first piece is taken before this function returns, which fixes
+ * the state that is saved.
+ */
+export function snapshotLines(
+  { cluster, time }: Origin,
+  pieces: Iterable<unknown>,
+): Iterable<Buffer> {
   const source = pieces[Symbol.iterator]();
   const first = source.next();
   const hash = createHash('sha256');
   const line = (x: unknown): Buffer => {
-    const bytes = Buffer.from(`${JSON.stringify(x).replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029')}\n`);
+    const bytes = Buffer.from(
+      `${JSON.stringify(x).replaceAll('\u2028', '\\u2028').replaceAll('\u2029', '\\u2029')}\n`,
+    );
     hash.update(bytes);
     return bytes;
   };
@@ -36,8 +47,10 @@ export function snapshotLines({ cluster, time }: Origin, pieces: Iterable<unknow
 
 function originIn(head: unknown, path: string): Origin {
   const cluster = read.text(read.peek(head, 'cluster'));
-  if (read.peek(head, 'format') !== FORMAT || cluster === undefined) throw new StoreError(`${path} is not a file from exportSnapshot`);
-  if (read.peek(head, 'version') !== VERSION) throw new StoreError(`${path} was written by a newer version of lockstep`);
+  if (read.peek(head, 'format') !== FORMAT || cluster === undefined)
+    throw new StoreError(`${path} is not a file from exportSnapshot`);
+  if (read.peek(head, 'version') !== VERSION)
+    throw new StoreError(`${path} was written by a newer version of lockstep`);
   return { cluster, time: read.index(read.peek(head, 'time')) ?? 0 };
 }
 
@@ -66,7 +79,8 @@ export async function readSnapshotFile<V>(path: string, loader: Loader<V>): Prom
     const data = parsed(line);
     const checksum = read.text(read.peek(data, 'sha256'));
     if (origin === undefined) origin = originIn(data, path);
-    else if (!isWhole && checksum !== undefined && checksum === hash.copy().digest('hex')) isWhole = true;
+    else if (!isWhole && checksum !== undefined && checksum === hash.copy().digest('hex'))
+      isWhole = true;
     else if (isWhole || !loader.add(data)) throw damaged;
     hash.update(`${line}\n`);
   }

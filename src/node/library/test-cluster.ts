@@ -8,7 +8,15 @@ import { Machines } from '../server/simulation/machines.ts';
 import { anyDifference } from '../server/values/json.ts';
 import type { World } from '../server/world/world.ts';
 import { InvalidValueError } from './errors.ts';
-import { type Apply, encoded, type Inferred, type Machine, type Next, type ResultOf, reloaded } from './machine.ts';
+import {
+  type Apply,
+  encoded,
+  type Inferred,
+  type Machine,
+  type Next,
+  type ResultOf,
+  reloaded,
+} from './machine.ts';
 import { type Host, type Member, MemberHandle } from './member.ts';
 import { prepare } from './prepare.ts';
 import { checkCommon, checkKeys } from './replicate.ts';
@@ -27,8 +35,9 @@ export interface TestClusterOptions {
 }
 
 /**
- * A cluster in memory. Its clock runs only while a call waits, and jumps from one event to the next. It needs no cleaning up. Members take snapshots
- * after a few dozen commands, so that short tests use the state's codec.
+ * A cluster in memory. Its clock runs only while a call waits, and jumps from one event to the
+ * next. It needs no cleaning up. Members take snapshots after a few dozen commands, so that short
+ * tests use the state's codec.
  */
 export interface TestCluster<S, C, R = undefined> {
   /** Simulated milliseconds since the start. */
@@ -44,15 +53,20 @@ export interface TestCluster<S, C, R = undefined> {
   heal(): void;
   /** Kills a member, like `kill -9`. The data on its disk survives. */
   crash(name: string): void;
-  /** Starts a member from its disk. A new name starts with an empty disk, and waits for `addMember`, which takes any address. */
+  /**
+   * Starts a member from its disk. A new name starts with an empty disk, and waits for `addMember`,
+   * which takes any address.
+   */
   start(name: string): Member<S, C, R>;
   /**
-   * Deploys other code: members that start from now on run this state machine, and running members keep theirs. Returns this cluster with the new types.
+   * Deploys other code: members that start from now on run this state machine, and running members
+   * keep theirs. Returns this cluster with the new types.
    */
   deploy<T, D, F extends Apply<T, D>>(machine: Inferred<T, D, F>): TestCluster<T, D, ResultOf<F>>;
   /**
    * Waits until all running members have applied all commands, and gives their state.
-   * @throws Error if a member has failed, if their states differ, or if they do not catch up in a simulated minute
+   * @throws Error if a member has failed, if their states differ, or if they do not catch up in a
+   *   simulated minute
    * @throws InvalidValueError if the state would not survive its codec
    */
   settle(): Promise<S>;
@@ -60,7 +74,19 @@ export interface TestCluster<S, C, R = undefined> {
 
 type Options<S, C> = Machine<S, C> & TestClusterOptions;
 
-const KNOWN = ['initial', 'apply', 'codec', 'version', 'previous', 'migrate', 'digests', 'members', 'protocol', 'seed', 'timeout'];
+const KNOWN = [
+  'initial',
+  'apply',
+  'codec',
+  'version',
+  'previous',
+  'migrate',
+  'digests',
+  'members',
+  'protocol',
+  'seed',
+  'timeout',
+];
 const SNAPSHOT_SIZE = 2000;
 /** How long `leader` and `settle` wait, and how often they poll, in simulated milliseconds. */
 const MAX_WAIT = 60_000;
@@ -68,8 +94,16 @@ const POLL = 10;
 /** The maximum number of events before the simulation yields to the test's own code. */
 const SLICE = 10_000;
 
-/** The environment of a member on a simulated machine. `lockstep simulate` uses it too. @param kill ends the member's process */
-export function simulatedHost<S>(server: Host<S>['server'], world: World, track: () => () => void, kill: () => void): Host<S> {
+/**
+ * The environment of a member on a simulated machine. `lockstep simulate` uses it too.
+ * @param kill ends the member's process
+ */
+export function simulatedHost<S>(
+  server: Host<S>['server'],
+  world: World,
+  track: () => () => void,
+  kill: () => void,
+): Host<S> {
   return {
     server,
     after: world.after,
@@ -89,7 +123,10 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
   /** The state machine of the members that start next. */
   private deployed: Machine<S, C>;
   /** Each member's latest run, even if it has ended. */
-  private readonly runs: Map<string, { readonly machine: Machine<S, C>; readonly server: Host<S>['server'] }> = new Map();
+  private readonly runs: Map<
+    string,
+    { readonly machine: Machine<S, C>; readonly server: Host<S>['server'] }
+  > = new Map();
   private readonly members: readonly string[];
   private readonly machines: Machines<Host<S>['server']>;
   private readonly handles: Map<string, MemberHandle<S, C, R>> = new Map();
@@ -102,7 +139,8 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
 
   constructor(options: Options<S, C>) {
     const { members = ['a', 'b', 'c'], seed = 1 } = options;
-    if (!Array.isArray(members)) throw new OptionError("members must be a list of names, such as ['a', 'b', 'c']");
+    if (!Array.isArray(members))
+      throw new OptionError("members must be a list of names, such as ['a', 'b', 'c']");
     checkKeys(options, KNOWN);
     checkCommon(members, options);
     [this.options, this.members] = [options, [...new Set(members)].toSorted()];
@@ -120,7 +158,8 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
 
   member(name: string): Member<S, C, R> {
     const handle = this.handles.get(name);
-    if (handle === undefined) throw new OptionError(`there is no member ${name}, only ${this.machines.names.join(', ')}`);
+    if (handle === undefined)
+      throw new OptionError(`there is no member ${name}, only ${this.machines.names.join(', ')}`);
     return handle;
   }
 
@@ -129,7 +168,8 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
   }
 
   advance(milliseconds: number): Promise<void> {
-    if (!Number.isFinite(milliseconds) || milliseconds < 0) throw new OptionError('advance takes a number of milliseconds');
+    if (!Number.isFinite(milliseconds) || milliseconds < 0)
+      throw new OptionError('advance takes a number of milliseconds');
     const untrack = this.track();
     return new Promise((resolve) =>
       this.machines.after(milliseconds, () => {
@@ -184,12 +224,16 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
     const { leader, members } = await this.until('the members did not catch up', () => {
       const [failure] = this.failures.values();
       // The states show where the members differ, which digests cannot.
-      if (failure instanceof DivergenceError) this.compare([...this.handles.values()], { cause: failure });
+      if (failure instanceof DivergenceError)
+        this.compare([...this.handles.values()], { cause: failure });
       if (failure !== undefined) throw failure;
       return this.findCaughtUp();
     });
     this.compare([leader, ...members]);
-    const newest = members.reduce((best, member) => (this.versionOf(member) > this.versionOf(best) ? member : best), leader);
+    const newest = members.reduce(
+      (best, member) => (this.versionOf(member) > this.versionOf(best) ? member : best),
+      leader,
+    );
     const codec = this.runs.get(newest.name)?.machine.codec?.state;
     const fault = codec && encoded(newest.state, codec, 'state').fault;
     if (fault !== undefined) throw new InvalidValueError(fault);
@@ -200,14 +244,18 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
     return this.runs.get(name)?.machine.version ?? 1;
   }
 
-  /** @throws Error if members with the same version of the code have different states after the same entry */
+  /**
+   * @throws Error if members with the same version of the code have different states after the same
+   *   entry
+   */
   private compare(members: readonly Member<S, C, R>[], options?: ErrorOptions): void {
     const placeOf = (member: Member<S, C, R>): string =>
       `${this.versionOf(member)} ${this.runs.get(member.name)?.server.status().groups[0]?.applied}`;
     for (const member of members) {
       const first = members.find((other) => placeOf(other) === placeOf(member)) ?? member;
       const path =
-        anyDifference(first.state, member.state, 'state') && anyDifference(this.withDefaults(first), this.withDefaults(member), 'state');
+        anyDifference(first.state, member.state, 'state') &&
+        anyDifference(this.withDefaults(first), this.withDefaults(member), 'state');
       if (path !== undefined)
         throw new Error(
           `${first.name} and ${member.name} differ at ${path}: apply depends on more than its arguments, or a codec loses data`,
@@ -216,10 +264,15 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
     }
   }
 
-  /** The state with the defaults that its codec adds, which a member has only if it has loaded a snapshot. */
+  /**
+   * The state with the defaults that its codec adds, which a member has only if it has loaded a
+   * snapshot.
+   */
   private withDefaults({ name, state }: Member<S, C, R>): S {
     const codec = this.runs.get(name)?.machine.codec?.state;
-    return codec === undefined || encoded(state, codec, 'state').fault !== undefined ? state : reloaded(state, codec);
+    return codec === undefined || encoded(state, codec, 'state').fault !== undefined
+      ? state
+      : reloaded(state, codec);
   }
 
   private boot(name: string, world: World): Host<S>['server'] {
@@ -227,10 +280,16 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
     const { protocol = 'raft' } = options;
     const peers = Object.fromEntries([...this.members, name].map((server) => [server, '']));
     const given = { self: name, peers, protocol, tuning: { snapshotSize: SNAPSHOT_SIZE } };
-    const listed = settingsFor(given, { members: this.members.join(',') }, `${name}.${++this.starts}`);
+    const listed = settingsFor(
+      given,
+      { members: this.members.join(',') },
+      `${name}.${++this.starts}`,
+    );
     const settings = { ...listed, acceptsUnlisted: true, followerReads: true };
     const prepared = prepare(this.deployed);
-    const server = withProtocol(protocol, (runnable) => createEmbedded(settings, runnable, prepared.app, world));
+    const server = withProtocol(protocol, (runnable) =>
+      createEmbedded(settings, runnable, prepared.app, world),
+    );
     const kill = (): void => {
       if (machines.process(name) === server) machines.crash(name);
     };
@@ -250,7 +309,9 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
   }
 
   private running(): readonly Member<S, C, R>[] {
-    return [...this.handles.values()].filter(({ name }) => this.machines.process(name) !== undefined);
+    return [...this.handles.values()].filter(
+      ({ name }) => this.machines.process(name) !== undefined,
+    );
   }
 
   private findLeader(): Member<S, C, R> | undefined {
@@ -265,15 +326,24 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
     });
   }
 
-  private findCaughtUp(): { readonly leader: Member<S, C, R>; readonly members: readonly Member<S, C, R>[] } | undefined {
+  private findCaughtUp():
+    | { readonly leader: Member<S, C, R>; readonly members: readonly Member<S, C, R>[] }
+    | undefined {
     const leader = this.findLeader();
     if (leader === undefined) return undefined;
     const logOf = ({ name }: Member<S, C, R>) => this.machines.process(name)?.status().groups[0];
     const { voters, learners } = leader.status;
-    const members = this.running().filter(({ name }) => voters.includes(name) || learners.includes(name));
+    const members = this.running().filter(
+      ({ name }) => voters.includes(name) || learners.includes(name),
+    );
     const isIdle = members.every(({ name }) => this.handles.get(name)?.hasCommands === false);
-    const isMigrated = members.every(({ name, version }) => version >= (this.machines.process(name)?.format ?? Number.POSITIVE_INFINITY));
-    return isIdle && isMigrated && members.every((member) => logOf(member)?.applied === logOf(leader)?.last)
+    const isMigrated = members.every(
+      ({ name, version }) =>
+        version >= (this.machines.process(name)?.format ?? Number.POSITIVE_INFINITY),
+    );
+    return isIdle &&
+      isMigrated &&
+      members.every((member) => logOf(member)?.applied === logOf(leader)?.last)
       ? { leader, members }
       : undefined;
   }
@@ -285,7 +355,9 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
     }
     const running = this.running().map(({ name }) => name);
     const cut = this.cuts.map(({ names }) => `; cut off: ${names.join(', ')}`).join('');
-    throw new Error(`${failure} in ${MAX_WAIT / 1000} simulated seconds (running: ${running.join(', ') || 'none'}${cut})`);
+    throw new Error(
+      `${failure} in ${MAX_WAIT / 1000} simulated seconds (running: ${running.join(', ') || 'none'}${cut})`,
+    );
   }
 
   private track(): () => void {
@@ -296,7 +368,10 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
     };
   }
 
-  /** Runs the simulation, and pauses whenever a call settles, so that the test continues at that simulated time. */
+  /**
+   * Runs the simulation, and pauses whenever a call settles, so that the test continues at that
+   * simulated time.
+   */
   private async run(): Promise<void> {
     this.isRunning = true;
     for (await yieldToCallers(); this.settled < this.calls; await yieldToCallers()) {
@@ -308,8 +383,11 @@ class SimulatedCluster<S, C, R> implements TestCluster<S, C, R> {
 }
 
 /** Starts a cluster in memory. @throws OptionError, InvalidValueError */
-export function createTestCluster<S, C, R = unknown, F extends Apply<S, C> = Apply<S, C, Next<S, R>>>(
-  options: Inferred<S, C, F> & TestClusterOptions,
-): TestCluster<S, C, ResultOf<F>> {
+export function createTestCluster<
+  S,
+  C,
+  R = unknown,
+  F extends Apply<S, C> = Apply<S, C, Next<S, R>>,
+>(options: Inferred<S, C, F> & TestClusterOptions): TestCluster<S, C, ResultOf<F>> {
   return new SimulatedCluster(asGiven<Options<S, C>>(options));
 }

@@ -1,13 +1,18 @@
 import { asGiven, asRecord } from '../../core/assert.ts';
 import { isSortedMap, mapOf, rootOf } from '../server/values/sorted-map.ts';
 
-/** Writable copies of frozen states. Each list or object is copied when it is first read, so the parts that nobody reads cost nothing. */
+/**
+ * Writable copies of frozen states. Each list or object is copied when it is first read, so the
+ * parts that nobody reads cost nothing.
+ */
 export class Thawed {
   private readonly copies: Map<object, object> = new Map();
 
   copyOf<T>(x: T): T {
     if (typeof x !== 'object' || x === null) return x;
-    const copy = this.copies.get(x) ?? (isSortedMap(x) ? mapOf(this.copyOf(rootOf(x)), x.size, false) : this.lazyCopy(x));
+    const copy =
+      this.copies.get(x) ??
+      (isSortedMap(x) ? mapOf(this.copyOf(rootOf(x)), x.size, false) : this.lazyCopy(x));
     this.copies.set(x, copy);
     return asGiven(copy);
   }

@@ -16,8 +16,8 @@ import type { Envelope } from './world/envelope.ts';
 const MAX_MESSAGES = 1000;
 
 /**
- * Wraps a log so that repeated messages are suppressed. Otherwise every reconnection would repeat its error, and anyone who can reach the port could
- * fill the disk.
+ * Wraps a log so that repeated messages are suppressed. Otherwise every reconnection would repeat
+ * its error, and anyone who can reach the port could fill the disk.
  * @param pause milliseconds until the same message is logged again
  */
 export function quietLog(log: (message: string) => void, pause: number): (message: string) => void {
@@ -37,7 +37,10 @@ export function quietLog(log: (message: string) => void, pause: number): (messag
 const WAITING_MS = 3000;
 const QUIET_MS = 60_000;
 
-type Receiver = Pick<LockstepServer<unknown, unknown, unknown>, 'receive' | 'status' | 'meet' | 'fail' | 'settings'> &
+type Receiver = Pick<
+  LockstepServer<unknown, unknown, unknown>,
+  'receive' | 'status' | 'meet' | 'fail' | 'settings'
+> &
   Pick<TrafficOptions, 'world' | 'groups'>;
 
 /** A server's connections, with the directory that admits them and the latest problem of each. */
@@ -51,32 +54,60 @@ export class Connections {
   private traffic: Traffic | undefined;
 
   /** @param isOpen whether servers that the options do not list may become members */
-  constructor({ self, peers, key, tls }: ServerOptions, store: DataFolder, isOpen: boolean, emit: Emit) {
+  constructor(
+    { self, peers, key, tls }: ServerOptions,
+    store: DataFolder,
+    isOpen: boolean,
+    emit: Emit,
+  ) {
     const directory = new Directory(store, peers, isOpen);
     const { store: id, agreed } = store.identity;
     const clusterId = (): string => store.identity.clusterId ?? '';
-    const others = Object.entries(peers).flatMap(([name, text]) => (name === self ? [] : [[name, addressOf(text)] as const]));
-    const log = quietLog((reason) => emit({ level: 'warn', event: 'connection-problem', reason }), QUIET_MS);
+    const others = Object.entries(peers).flatMap(([name, text]) =>
+      name === self ? [] : [[name, addressOf(text)] as const],
+    );
+    const log = quietLog(
+      (reason) => emit({ level: 'warn', event: 'connection-problem', reason }),
+      QUIET_MS,
+    );
     this.directory = directory;
-    this.party = { self, store: id, joined: true, agreed, clusterId, memory: directory, ...(key && { key: keyFrom(key) }) };
+    this.party = {
+      self,
+      store: id,
+      joined: true,
+      agreed,
+      clusterId,
+      memory: directory,
+      ...(key && { key: keyFrom(key) }),
+    };
     this.peers = new Peers({
       party: this.party,
       others: Object.fromEntries(others),
       tls,
       directory,
       meet: (visitor) => directory.meet(visitor),
-      receive: (from, items) => (directory.admits(from) ? this.traffic?.receive(from, items) : undefined),
+      receive: (from, items) =>
+        directory.admits(from) ? this.traffic?.receive(from, items) : undefined,
       broken: (who, why) => {
-        // A removed member is still dialled, so that it learns of its removal. Its successor may reuse the address, so errors are not logged.
+        // A removed member is still dialled, so that it learns of its removal. Its successor may
+        // reuse the address, so errors are not logged.
         if (this.wasRemoved(who)) return;
-        if (Object.hasOwn(peers, who) || directory.addressOf(who) !== undefined) this.problems.set(who, { why, at: performance.now() });
+        if (Object.hasOwn(peers, who) || directory.addressOf(who) !== undefined)
+          this.problems.set(who, { why, at: performance.now() });
         log(`${who}: ${why}`);
       },
     });
   }
 
-  /** At the first start, waits until all other servers accept this one. This keeps a server that has lost its folder from rejoining under its old name. */
-  async join({ isNew = false, signal }: ServerOptions, store: DataFolder, emit: Emit): Promise<void> {
+  /**
+   * At the first start, waits until all other servers accept this one. This keeps a server that has
+   * lost its folder from rejoining under its old name.
+   */
+  async join(
+    { isNew = false, signal }: ServerOptions,
+    store: DataFolder,
+    emit: Emit,
+  ): Promise<void> {
     if (store.identity.joined) return;
     if (!isNew) {
       const asked = this.peers.ask({ ...this.party, joined: false }, signal);
@@ -127,11 +158,15 @@ export class Connections {
   /** The latest error of the connection with a server, if it is recent. */
   problemWith(name: string): string | undefined {
     const problem = this.problems.get(name);
-    return problem !== undefined && performance.now() - problem.at < WAITING_MS ? problem.why : undefined;
+    return problem !== undefined && performance.now() - problem.at < WAITING_MS
+      ? problem.why
+      : undefined;
   }
 
   whyUnreachable(name: string): string | undefined {
-    return this.peers.isThere(name) ? undefined : (this.problemWith(name) ?? 'the connection was closed, or cannot be opened');
+    return this.peers.isThere(name)
+      ? undefined
+      : (this.problemWith(name) ?? 'the connection was closed, or cannot be opened');
   }
 
   private wasRemoved(name: string): boolean {

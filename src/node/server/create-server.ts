@@ -6,7 +6,14 @@ import type { Records } from '../../replica/records.ts';
 import { openReplica, type Replica } from '../../replica/replica.ts';
 import type { Tracer } from '../../replica/trace/tracer.ts';
 import { type Application, type EmbeddedApplication, whyNotSend } from './contract/application.ts';
-import type { Result, Server, SessionRequest, Settings, Status, Change as Wanted } from './contract/server.ts';
+import type {
+  Result,
+  Server,
+  SessionRequest,
+  Settings,
+  Status,
+  Change as Wanted,
+} from './contract/server.ts';
 import { Journal } from './digests/journal.ts';
 import { isDigestRecord } from './digests/track.ts';
 import { Membership } from './membership/membership.ts';
@@ -26,11 +33,19 @@ import type { World } from './world/world.ts';
 
 /** Access to the whole state of a server's groups. */
 export interface Cutting<V> {
-  /** Returns the states of all groups at one moment. They include every write that was acknowledged before the call. */
+  /**
+   * Returns the states of all groups at one moment. They include every write that was acknowledged
+   * before the call.
+   */
   cut(done: (result: Result<readonly V[]>) => void): void;
-  /** Returns the state of one group. It includes every write that was acknowledged before the call. */
+  /**
+   * Returns the state of one group. It includes every write that was acknowledged before the call.
+   */
   look(group: number, done: (result: Result<V>) => void): void;
-  /** Calls `see` with this server's copy of a group's state, now and after each applied entry. Returns a function that unsubscribes. */
+  /**
+   * Calls `see` with this server's copy of a group's state, now and after each applied entry.
+   * Returns a function that unsubscribes.
+   */
   watch(group: number, see: (value: V) => void): () => void;
 }
 
@@ -43,19 +58,33 @@ interface ProtocolBinding {
 
 type SharedByGroups<V, O, R> = Omit<GroupParts<V, O, R>, 'replica' | 'machine' | 'group'>;
 
-function openGroups<V, O, R>(shared: SharedByGroups<V, O, R>, protocol: ProtocolBinding, records: Records): readonly Group<V, O, R>[] {
+function openGroups<V, O, R>(
+  shared: SharedByGroups<V, O, R>,
+  protocol: ProtocolBinding,
+  records: Records,
+): readonly Group<V, O, R>[] {
   const { settings, app, world } = shared;
   const own = Array.from({ length: settings.boundaries.length + 1 }, (): Records[number][] => []);
   for (const record of records)
-    if (!isFormatRecord(record[0]) && !isLedgerRecord(record[0]) && !isDigestRecord(record[0])) own[record[0].group]?.push(record);
+    if (!isFormatRecord(record[0]) && !isLedgerRecord(record[0]) && !isDigestRecord(record[0]))
+      own[record[0].group]?.push(record);
   return own.map((recordsOfGroup, group) => {
     const journal = app.digester && new Journal(app.digester, records, world);
     const machine = new Replicated(app, settings.sessionTimeout, journal);
-    return new Group({ ...shared, group, machine, replica: protocol.open(group, recordsOfGroup), journal });
+    return new Group({
+      ...shared,
+      group,
+      machine,
+      replica: protocol.open(group, recordsOfGroup),
+      journal,
+    });
   });
 }
 
-/** A server whose groups share one timer, one disk and one set of connections. This class builds its components, and accepts the calls of its users. */
+/**
+ * A server whose groups share one timer, one disk and one set of connections. This class builds its
+ * components, and accepts the calls of its users.
+ */
 export class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V>, Components<V, O, R> {
   readonly settings: Settings;
   readonly world: World;
@@ -72,7 +101,12 @@ export class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V>, Compon
   private readonly router: Router<V, O, R> = new Router(this);
   private readonly protocol: string;
 
-  constructor(settings: Settings, app: EmbeddedApplication<V, O, R>, world: World, protocol: ProtocolBinding) {
+  constructor(
+    settings: Settings,
+    app: EmbeddedApplication<V, O, R>,
+    world: World,
+    protocol: ProtocolBinding,
+  ) {
     this.settings = settings;
     this.app = app;
     this.world = world;
@@ -82,12 +116,19 @@ export class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V>, Compon
     const records = world.disk.read();
     const stray = records.find(([key]) => key.group > settings.boundaries.length);
     if (stray !== undefined)
-      throw new Error(`the disk has records of group ${stray[0].group}, but there are only ${settings.boundaries.length + 1} groups`);
+      throw new Error(
+        `the disk has records of group ${stray[0].group}, but there are only ${settings.boundaries.length + 1} groups`,
+      );
     const send: Send = (to, envelope) => turns.send(to, envelope);
     const shared = { settings, world, send, wake: () => turns.wake(), others: () => this.others() };
     const stored = records.find(([key]) => isFormatRecord(key))?.[1];
-    this.versions = app.formats && new Versions({ ...shared, formats: app.formats, stored, groups: () => this.groups });
-    this.reports = new Reports({ ...shared, positions: () => this.groups.map((g) => g.position()) });
+    this.versions =
+      app.formats &&
+      new Versions({ ...shared, formats: app.formats, stored, groups: () => this.groups });
+    this.reports = new Reports({
+      ...shared,
+      positions: () => this.groups.map((g) => g.position()),
+    });
     const forGroups: SharedByGroups<V, O, R> = {
       ...shared,
       app,
@@ -102,9 +143,21 @@ export class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V>, Compon
     this.groups = groups;
     this.firstGroup = groups[0];
     this.rollbacks = new Rollbacks({ ...shared, records, groups });
-    this.cuts = new Cuts({ self: settings.self, client: `${settings.gateway.client}.cuts`, groups, world, send });
+    this.cuts = new Cuts({
+      self: settings.self,
+      client: `${settings.gateway.client}.cuts`,
+      groups,
+      world,
+      send,
+    });
     this.membership = new Membership({ ...shared, group: this.firstGroup });
-    this.control = new Control({ ...shared, groups, reports: this.reports, rollbacks: this.rollbacks, cuts: this.cuts });
+    this.control = new Control({
+      ...shared,
+      groups,
+      reports: this.reports,
+      rollbacks: this.rollbacks,
+      cuts: this.cuts,
+    });
     turns.begin();
   }
 
@@ -129,9 +182,15 @@ export class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V>, Compon
     for (const { replica } of this.groups) replica.meet(server);
   }
 
-  request(group: number, { client, command }: SessionRequest<O>, done: (result: Result<Reply<R>>) => void): void {
+  request(
+    group: number,
+    { client, command }: SessionRequest<O>,
+    done: (result: Result<Reply<R>>) => void,
+  ): void {
     const request: LoggedRequest<O> =
-      command === undefined ? { type: 'RegisterRequest', client } : { type: 'CommandRequest', client, ...command };
+      command === undefined
+        ? { type: 'RegisterRequest', client }
+        : { type: 'CommandRequest', client, ...command };
     const refusal = command && this.router.whyNotAppend(command.op);
     if (refusal !== undefined) return this.failAsRetryable(refusal, done);
     this.group(group, done)?.relay(request, done);
@@ -142,7 +201,8 @@ export class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V>, Compon
   }
 
   look(group: number, done: (result: Result<V>) => void): void {
-    if (this.maySurvey(this.groups.slice(group, group + 1), done)) this.cuts.look(group, this.blamingDisk(done));
+    if (this.maySurvey(this.groups.slice(group, group + 1), done))
+      this.cuts.look(group, this.blamingDisk(done));
   }
 
   watch(group: number, see: (value: V) => void): () => void {
@@ -154,7 +214,11 @@ export class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V>, Compon
     return after < 0 ? this.settings.boundaries.length : after;
   }
 
-  change(group: number, wanted: Wanted | NewVoters, done: (refusal: string | undefined) => void): void {
+  change(
+    group: number,
+    wanted: Wanted | NewVoters,
+    done: (refusal: string | undefined) => void,
+  ): void {
     const refusal = this.whyNoChange(group, wanted);
     if (refusal === undefined) this.groups[group]?.change(wanted, done);
     else this.world.soon(() => done(refusal));
@@ -169,8 +233,19 @@ export class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V>, Compon
       ...this.rollbacks.status(n),
     }));
     const clusterId = this.world.clusterId?.();
-    const optional = { ...(clusterId !== undefined && { clusterId }), ...(this.versions && { format: this.versions.status() }) };
-    return { self, protocol: this.protocol, members, groups, ...optional, ...this.turns.counts, ...this.router.counts };
+    const optional = {
+      ...(clusterId !== undefined && { clusterId }),
+      ...(this.versions && { format: this.versions.status() }),
+    };
+    return {
+      self,
+      protocol: this.protocol,
+      members,
+      groups,
+      ...optional,
+      ...this.turns.counts,
+      ...this.router.counts,
+    };
   }
 
   receive(from: string, envelopes: readonly Envelope[]): void {
@@ -190,35 +265,64 @@ export class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V>, Compon
   /** All other servers that are listed, or are members of a group. */
   private others(): readonly string[] {
     const members = this.groups.flatMap(({ loop: { view } }) => membersOf(view));
-    return [...new Set([...this.settings.servers, ...members])].filter((name) => name !== this.settings.self);
+    return [...new Set([...this.settings.servers, ...members])].filter(
+      (name) => name !== this.settings.self,
+    );
   }
 
   private whyNoChange(group: number, wanted: Wanted | NewVoters): string | undefined {
     if (this.groups[group] === undefined) return `there is no group ${group}`;
     if (this.turns.state !== 'running') return 'the server is stopping';
-    const unknown = ('j' in wanted ? [wanted.j] : wanted.voters).find((name) => !this.settings.servers.includes(name));
-    if (unknown !== undefined && this.settings.acceptsUnlisted !== true) return `${unknown} is not a server that this one knows`;
-    // The first release supports only Raft's single-server changes. It would ignore any other change, and keep counting the old majorities.
-    const isLater = wanted.type === 'ChangeVoters' || (wanted.type !== 'TransferLeadership' && this.protocol !== 'raft');
-    const outdated = this.versions?.outdated().find((name) => isLater && !(wanted.type === 'RemoveServer' && wanted.j === name));
-    return outdated === undefined ? undefined : `${outdated} is not known to support this change: upgrade it first`;
+    const unknown = ('j' in wanted ? [wanted.j] : wanted.voters).find(
+      (name) => !this.settings.servers.includes(name),
+    );
+    if (unknown !== undefined && this.settings.acceptsUnlisted !== true)
+      return `${unknown} is not a server that this one knows`;
+    // The first release supports only Raft's single-server changes. It would ignore any other
+    // change, and keep counting the old majorities.
+    const isLater =
+      wanted.type === 'ChangeVoters' ||
+      (wanted.type !== 'TransferLeadership' && this.protocol !== 'raft');
+    const outdated = this.versions
+      ?.outdated()
+      .find((name) => isLater && !(wanted.type === 'RemoveServer' && wanted.j === name));
+    return outdated === undefined
+      ? undefined
+      : `${outdated} is not known to support this change: upgrade it first`;
   }
 
   private blamingDisk<T>(done: (result: Result<T>) => void): (result: Result<T>) => void {
-    return (result) => done(result.type === 'timeout' ? { ...result, message: this.control.disk.stall ?? result.message } : result);
+    return (result) =>
+      done(
+        result.type === 'timeout'
+          ? { ...result, message: this.control.disk.stall ?? result.message }
+          : result,
+      );
   }
 
-  /** `timeout` is the result that tells a caller that its operation was not executed, so a refusal has that type too. */
+  /**
+   * `timeout` is the result that tells a caller that its operation was not executed, so a refusal
+   * has that type too.
+   */
   private failAsRetryable(message: string, done: (result: Result<never>) => void): void {
     this.world.soon(() => done({ type: 'timeout', message }));
   }
 
-  /** Answers `done` and returns false if the leaders cannot be surveyed. A leader that cannot decode the probe also drops surveys. */
-  private maySurvey(groups: readonly Group<V, O, R>[], done: (result: Result<never>) => void): boolean {
+  /**
+   * Answers `done` and returns false if the leaders cannot be surveyed. A leader that cannot decode
+   * the probe also drops surveys.
+   */
+  private maySurvey(
+    groups: readonly Group<V, O, R>[],
+    done: (result: Result<never>) => void,
+  ): boolean {
     const { formats } = this.app;
     for (const group of groups) {
       const { leader } = group.loop.view;
-      const admission = formats && leader !== undefined ? this.versions?.admit('read', formats.probe, leader) : undefined;
+      const admission =
+        formats && leader !== undefined
+          ? this.versions?.admit('read', formats.probe, leader)
+          : undefined;
       if (typeof admission !== 'object') continue;
       this.failAsRetryable(admission.refusal, done);
       return false;
@@ -231,7 +335,8 @@ export class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V>, Compon
     if (this.control.isRefusing) return void this.failAsRetryable(STOPPING, done);
     const found = this.turns.state === 'running' ? this.groups[n] : undefined;
     if (found === undefined) {
-      const message = this.turns.state === 'running' ? `there is no group ${n}` : 'the server is stopping';
+      const message =
+        this.turns.state === 'running' ? `there is no group ${n}` : 'the server is stopping';
       this.world.soon(() => done({ type: 'stopped', message }));
     }
     return found;
@@ -242,8 +347,9 @@ export class LockstepServer<V, O, R> implements Server<O, R>, Cutting<V>, Compon
 const CLOCK_DRIFT = 20;
 
 /**
- * Computes a lease time that ends on a slow clock before an election timeout ends on a fast one (RaftLease!DriftAssumption). One millisecond is
- * subtracted for each clock, because both are rounded down.
+ * Computes a lease time that ends on a slow clock before an election timeout ends on a fast one
+ * (RaftLease!DriftAssumption). One millisecond is subtracted for each clock, because both are
+ * rounded down.
  */
 export function leaseTimesFor({
   election,
@@ -252,7 +358,8 @@ export function leaseTimesFor({
 }: Pick<Settings, 'election' | 'leaseReads' | 'clockDrift'>): LeaseTimes | undefined {
   if (leaseReads !== true) return undefined;
   const electionTimeout = Math.ceil(election);
-  const leaseTime = Math.floor(((electionTimeout - 1) * (100 - clockDrift)) / (100 + clockDrift)) - 1;
+  const leaseTime =
+    Math.floor(((electionTimeout - 1) * (100 - clockDrift)) / (100 + clockDrift)) - 1;
   return { electionTimeout, leaseTime: Math.max(0, leaseTime) };
 }
 
@@ -263,8 +370,19 @@ export function configFor<C, S, M, I extends Tagged, D>(
   condense: Condense = (machine) => machine,
 ): (known?: readonly string[]) => C {
   return (known = settings.servers) => {
-    const plain = runnable.config(settings.members, condense, known, leaseTimesFor(settings), settings.acceptQuorum);
-    const c = runnable.withSyncSources?.(plain, settings.syncFrom ?? [], settings.election / settings.heartbeat) ?? plain;
+    const plain = runnable.config(
+      settings.members,
+      condense,
+      known,
+      leaseTimesFor(settings),
+      settings.acceptQuorum,
+    );
+    const c =
+      runnable.withSyncSources?.(
+        plain,
+        settings.syncFrom ?? [],
+        settings.election / settings.heartbeat,
+      ) ?? plain;
     return settings.followerReads === true ? (runnable.withFollowerReads?.(c) ?? c) : c;
   };
 }
@@ -292,12 +410,17 @@ export function createEmbedded<C, S, M, I extends Tagged, D, V, O, R>(
   tracer?: Tracer<S, M, I>,
 ): LockstepServer<V, O, R> {
   const followerReads = given.followerReads === true && runnable.withFollowerReads !== undefined;
-  const settings = { ...given, followerReads, pipeline: Math.min(given.pipeline, runnable.mostOpen ?? given.pipeline) };
+  const settings = {
+    ...given,
+    followerReads,
+    pipeline: Math.min(given.pipeline, runnable.mostOpen ?? given.pipeline),
+  };
   const { self, servers, sessionTimeout, acceptsUnlisted = false } = settings;
   const config = configFor(runnable, settings, condenser(app, sessionTimeout));
   return new LockstepServer(settings, app, world, {
     name: runnable.name,
-    open: (group, records) => openReplica({ runnable, self, group, servers, acceptsUnlisted, config, records, tracer }),
+    open: (group, records) =>
+      openReplica({ runnable, self, group, servers, acceptsUnlisted, config, records, tracer }),
     flushTrace: () => tracer?.flush(),
   });
 }

@@ -4,13 +4,24 @@ import type { Emit } from './monitoring/events.ts';
 import { STOPPING } from './requests/gateway.ts';
 import { type Clock, sleep, until } from './world/waiting.ts';
 
-/** The steps before a server exits on request: it finishes the operations that it has accepted, and then hands over leadership. */
+/**
+ * The steps before a server exits on request: it finishes the operations that it has accepted, and
+ * then hands over leadership.
+ */
 
-/** Milliseconds for finishing the accepted operations, and then for the handover. Without a quorum, neither can succeed. */
+/**
+ * Milliseconds for finishing the accepted operations, and then for the handover. Without a quorum,
+ * neither can succeed.
+ */
 const TIMEOUTS = { drain: 3000, handover: 3000 } as const;
-/** A successor must apply within this many milliseconds what was committed when the search began. */
+/**
+ * A successor must apply within this many milliseconds what was committed when the search began.
+ */
 const CATCH_UP = 500;
-/** Milliseconds for which a leader appends no commands, so that its successor gets the whole log and wins the election. */
+/**
+ * Milliseconds for which a leader appends no commands, so that its successor gets the whole log and
+ * wins the election.
+ */
 const HOLD = 300;
 /** Milliseconds for which a voter's answer is awaited. */
 const ANSWER = 200;
@@ -24,7 +35,10 @@ export interface StopParts {
   readonly emit: Emit;
 }
 
-/** The clients of a server that accept commands of their own, and submit them in several steps or later. */
+/**
+ * The clients of a server that accept commands of their own, and submit them in several steps or
+ * later.
+ */
 export interface Clients {
   /** Whether all accepted commands are answered. */
   isIdle(): boolean;
@@ -57,9 +71,16 @@ class Handover {
       if (successor !== undefined) await this.transfer(successor.name);
     }
     if (this.tried.size === 0) return undefined;
-    // The successor may need this server's vote, and the other servers need to hear of the successor.
+    // The successor may need this server's vote, and the other servers need to hear of the
+    // successor.
     const { self, heartbeat } = this.p.control.settings;
-    await this.until(() => (this.group.loop.view.leader ?? self) !== self || this.others().length === 0 || this.p.hasFailed(), this.end);
+    await this.until(
+      () =>
+        (this.group.loop.view.leader ?? self) !== self ||
+        this.others().length === 0 ||
+        this.p.hasFailed(),
+      this.end,
+    );
     await sleep(Math.min(heartbeat, HOLD), this.clock);
     return undefined;
   }
@@ -69,11 +90,17 @@ class Handover {
   }
 
   private leads(): boolean {
-    return this.group.loop.view.role === 'leader' && !this.p.hasFailed() && !this.p.control.disk.isStalled;
+    return (
+      this.group.loop.view.role === 'leader' &&
+      !this.p.hasFailed() &&
+      !this.p.control.disk.isStalled
+    );
   }
 
   private others(): readonly string[] {
-    return this.group.loop.view.voters.filter((name) => name !== this.p.control.settings.self && this.p.isConnected(name));
+    return this.group.loop.view.voters.filter(
+      (name) => name !== this.p.control.settings.self && this.p.isConnected(name),
+    );
   }
 
   /** Finds the voter with the longest log among those that keep up. */
@@ -82,14 +109,24 @@ class Handover {
     const end = Math.min(this.end, this.clock.now() + CATCH_UP);
     while (this.leads() && this.others().length > 0 && this.clock.now() < end) {
       const voters = await Promise.all(
-        this.others().map(async (name) => ({ name, standing: (await this.p.control.ask(this.n, name, ANSWER))?.standing })),
+        this.others().map(async (name) => ({
+          name,
+          standing: (await this.p.control.ask(this.n, name, ANSWER))?.standing,
+        })),
       );
-      if (voters.length > 0 && voters.every(({ standing }) => standing?.isStopping)) return 'nobody';
+      if (voters.length > 0 && voters.every(({ standing }) => standing?.isStopping))
+        return 'nobody';
       const fit = voters
         .filter(({ name, standing }) =>
-          standing ? standing.obstacle === undefined && standing.applied >= commit : this.isOldAndFit(name, commit),
+          standing
+            ? standing.obstacle === undefined && standing.applied >= commit
+            : this.isOldAndFit(name, commit),
         )
-        .toSorted((a, b) => (b.standing?.last ?? -1) - (a.standing?.last ?? -1) || (b.standing?.applied ?? 0) - (a.standing?.applied ?? 0));
+        .toSorted(
+          (a, b) =>
+            (b.standing?.last ?? -1) - (a.standing?.last ?? -1) ||
+            (b.standing?.applied ?? 0) - (a.standing?.applied ?? 0),
+        );
       const best = fit.find(({ name }) => !this.tried.has(name)) ?? fit[0];
       if (best !== undefined) return best;
       await sleep(4 * POLL, this.clock);
@@ -97,21 +134,30 @@ class Handover {
     return undefined;
   }
 
-  /** An earlier release does not tell its state. Raft's leader knows its log, and the other protocols refuse a successor that is behind. */
+  /**
+   * An earlier release does not tell its state. Raft's leader knows its log, and the other
+   * protocols refuse a successor that is behind.
+   */
   private isOldAndFit(name: string, commit: number): boolean {
     const { loop, replica } = this.group;
     const match = replica.followers()?.find(({ server }) => server === name)?.match ?? commit;
-    return this.p.control.reports.of(name) === undefined && loop.timers.hears(name) && match >= commit;
+    return (
+      this.p.control.reports.of(name) === undefined && loop.timers.hears(name) && match >= commit
+    );
   }
 
-  /** Pull-based Raft hands over only to a voter with the whole log, which needs a pause in the writes. */
+  /**
+   * Pull-based Raft hands over only to a voter with the whole log, which needs a pause in the
+   * writes.
+   */
   private async transfer(j: string): Promise<void> {
     this.tried.add(j);
     const end = Math.min(this.end, this.clock.now() + HOLD);
     const ask = (): Promise<string | undefined> =>
       new Promise((done) => this.p.server.change(this.n, { type: 'TransferLeadership', j }, done));
     this.group.hold(HOLD);
-    while (this.leads() && this.clock.now() < end && (await ask()) !== undefined) await sleep(POLL, this.clock);
+    while (this.leads() && this.clock.now() < end && (await ask()) !== undefined)
+      await sleep(POLL, this.clock);
     await this.until(() => !this.leads(), end);
     this.group.hold(0);
     // Clients are served for a while before the next attempt.
@@ -126,19 +172,25 @@ export async function prepareStop(p: StopParts, clients: Clients): Promise<void>
   if (!hasFailed()) emit({ level: 'info', event: 'stopping', reason: 'a stop was requested' });
   const { clock } = control;
   const end = clock.now() + TIMEOUTS.drain;
-  const drain = (isIdle: () => boolean): Promise<boolean> => until(() => isIdle() || hasFailed(), end - clock.now(), clock);
+  const drain = (isIdle: () => boolean): Promise<boolean> =>
+    until(() => isIdle() || hasFailed(), end - clock.now(), clock);
   // Without waiting clients, the refusals begin before this function returns.
   const areClientsDone = clients.isIdle() || (await drain(clients.isIdle));
   clients.halt();
   control.isRefusing = true;
   if (!(await drain(() => control.isIdle)) || !areClientsDone) {
-    emit({ level: 'warn', event: 'stop-unfinished', reason: `some commands did not finish within ${TIMEOUTS.drain} ms` });
+    emit({
+      level: 'warn',
+      event: 'stop-unfinished',
+      reason: `some commands did not finish within ${TIMEOUTS.drain} ms`,
+    });
     for (const { group } of control.groups) group.gateway.refuseUnsent(STOPPING);
   }
   await Promise.all(
     control.groups.map(async ({ group }, n) => {
       const reason = await new Handover(p, n, group).run();
-      if (reason !== undefined && group.loop.view.voters.length > 1) emit({ level: 'info', event: 'no-handover', group: n, reason });
+      if (reason !== undefined && group.loop.view.voters.length > 1)
+        emit({ level: 'info', event: 'no-handover', group: n, reason });
     }),
   );
 }

@@ -27,7 +27,9 @@ export interface Components<V, O, R> {
   readonly control: Control;
 }
 
-/** Passes each envelope that arrives to its component, and collects the envelopes for other servers. */
+/**
+ * Passes each envelope that arrives to its component, and collects the envelopes for other servers.
+ */
 export class Router<V, O, R> {
   readonly counts = { sent: 0, received: 0, dropped: 0 };
   private readonly server: Components<V, O, R>;
@@ -71,21 +73,25 @@ export class Router<V, O, R> {
   whyNotAppend(op: O): string | undefined {
     const refusal = whyNotSend(op, { decode: this.server.app.decode, isRead: () => false });
     if (refusal !== undefined) return refusal;
-    const admission = this.server.versions?.admit('command', op, this.server.settings.self) ?? 'send';
-    if (admission === 'wait') return 'it was not executed: the versions of the other members are not known yet';
+    const admission =
+      this.server.versions?.admit('command', op, this.server.settings.self) ?? 'send';
+    if (admission === 'wait')
+      return 'it was not executed: the versions of the other members are not known yet';
     return admission === 'send' ? undefined : admission.refusal;
   }
 
   /** Routes an envelope to its handler. The application decodes operations and responses. */
   private take(from: string, envelope: Envelope): void {
-    const { app, groups, firstGroup, versions, reports, rollbacks, cuts, membership, control } = this.server;
+    const { app, groups, firstGroup, versions, reports, rollbacks, cuts, membership, control } =
+      this.server;
     const group = groups[envelope.group];
     const drop = (): void => {
       this.counts.dropped += 1;
     };
     const isProbe = versions?.heard(from, envelope) === true;
     const isDigests = firstGroup.digests?.disputes.heard(from, envelope) === true;
-    if (rollbacks.heard(from, envelope) || isProbe || isDigests || reports.heard(from, envelope)) return;
+    if (rollbacks.heard(from, envelope) || isProbe || isDigests || reports.heard(from, envelope))
+      return;
     if (group === undefined) return drop();
     if (control.heard(from, envelope)) return;
     switch (envelope.kind) {
@@ -100,16 +106,23 @@ export class Router<V, O, R> {
         const { request } = envelope;
         if (request.type === 'RegisterRequest') return group.request(from, request);
         const op = app.decode(request.op);
-        // Older releases send commands unchecked. The sender gets no refusal, because another leader may have accepted the same command.
-        if (op === undefined || (request.type === 'CommandRequest' && this.whyNotAppend(op) !== undefined)) return drop();
+        // Older releases send commands unchecked. The sender gets no refusal, because another
+        // leader may have accepted the same command.
+        if (
+          op === undefined ||
+          (request.type === 'CommandRequest' && this.whyNotAppend(op) !== undefined)
+        )
+          return drop();
         return group.request(from, { ...request, op });
       }
       case 'reply': {
         if (cuts.surveys.reply(envelope) || membership.reply(envelope)) return;
         const { reply } = envelope;
         if (reply.type !== 'Answer') return group.reply(reply);
-        if (envelope.failure !== undefined) return group.gateway.failed(reply.client, reply.serial, envelope.failure);
-        if (envelope.isVoid === true) return group.reply({ ...reply, response: asGiven(undefined) });
+        if (envelope.failure !== undefined)
+          return group.gateway.failed(reply.client, reply.serial, envelope.failure);
+        if (envelope.isVoid === true)
+          return group.reply({ ...reply, response: asGiven(undefined) });
         const response = app.decodeResponse(reply.response);
         return response === undefined ? drop() : group.reply({ ...reply, response });
       }

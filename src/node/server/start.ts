@@ -5,7 +5,14 @@ import { protocolName, withProtocol } from '../../replica/protocols/index.ts';
 import { createTracer } from '../../replica/trace/tracer.ts';
 import { Connections } from './connections.ts';
 import { type Application, UnreadableError } from './contract/application.ts';
-import { addressOf, agreement, checkOptions, OptionError, type ServerOptions, settingsFor } from './contract/options.ts';
+import {
+  addressOf,
+  agreement,
+  checkOptions,
+  OptionError,
+  type ServerOptions,
+  settingsFor,
+} from './contract/options.ts';
 import type { Server, Settings } from './contract/server.ts';
 import { type Cutting, configFor, createEmbedded, type LockstepServer } from './create-server.ts';
 import { type DataFolder, openDataFolder } from './disk/data-folder.ts';
@@ -28,8 +35,9 @@ export interface RunningServer<O, R> {
   /** Resolves only if the server fails. The process must then exit. */
   readonly failed: Promise<Error>;
   /**
-   * Refuses new operations with `timeout`, finishes the accepted ones, hands over leadership, and closes the connections and the folder. Without a
-   * quorum, it gives up after 3 seconds for the operations and 3 more for the handover.
+   * Refuses new operations with `timeout`, finishes the accepted ones, hands over leadership, and
+   * closes the connections and the folder. Without a quorum, it gives up after 3 seconds for the
+   * operations and 3 more for the handover.
    */
   stop(): Promise<void>;
 }
@@ -38,8 +46,16 @@ const POLL_MS = 10;
 /** How long a stop waits for the folder's last writes. */
 const CLOSING_MS = { normal: 10_000, stalled: 1000 } as const;
 
-/** Stops waiting if the disk does not answer. The lock is held until the writes have ended, because a late write would damage the next server's log. */
-async function closeFolder(store: DataFolder, trace: TraceFile | undefined, isStalled: boolean, emit: Emit): Promise<void> {
+/**
+ * Stops waiting if the disk does not answer. The lock is held until the writes have ended, because
+ * a late write would damage the next server's log.
+ */
+async function closeFolder(
+  store: DataFolder,
+  trace: TraceFile | undefined,
+  isStalled: boolean,
+  emit: Emit,
+): Promise<void> {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<'late'>((resolve) => {
     timer = setTimeout(resolve, CLOSING_MS[isStalled ? 'stalled' : 'normal'], 'late');
@@ -49,7 +65,8 @@ async function closeFolder(store: DataFolder, trace: TraceFile | undefined, isSt
     emit({
       level: 'error',
       event: 'disk-stalled',
-      reason: 'the server has stopped, but its folder stays locked until the disk finishes its writes',
+      reason:
+        'the server has stopped, but its folder stays locked until the disk finishes its writes',
     });
 }
 
@@ -65,18 +82,41 @@ function create<V, O, R>(
   return withProtocol(protocol, (runnable, traced) => {
     const config = configFor(runnable, settings);
     const groups = settings.boundaries.length + 1;
-    const tracer = trace && createTracer({ self: settings.self, groups, traced, config, act: runnable.act, write: trace.write });
-    return createEmbedded(settings, runnable, app, { ...world, ...(trace && { afterTrace: trace.afterWrites }) }, tracer);
+    const tracer =
+      trace &&
+      createTracer({
+        self: settings.self,
+        groups,
+        traced,
+        config,
+        act: runnable.act,
+        write: trace.write,
+      });
+    return createEmbedded(
+      settings,
+      runnable,
+      app,
+      { ...world, ...(trace && { afterTrace: trace.afterWrites }) },
+      tracer,
+    );
   });
 }
 
 /**
- * Waits until all groups have loaded the snapshots that were on the disk. The server already votes and stores entries meanwhile. Loading a newer snapshot
- * from the leader is part of catching up, which goes on after the start.
+ * Waits until all groups have loaded the snapshots that were on the disk. The server already votes
+ * and stores entries meanwhile. Loading a newer snapshot from the leader is part of catching up,
+ * which goes on after the start.
  * @throws Error if it fails
  */
-async function untilLoaded<V, O, R>(server: LockstepServer<V, O, R>, signal: AbortSignal | undefined): Promise<void> {
-  while (server.status().groups.some(({ snapshot, applied }) => snapshot?.isLoading === true && applied === 0)) {
+async function untilLoaded<V, O, R>(
+  server: LockstepServer<V, O, R>,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  while (
+    server
+      .status()
+      .groups.some(({ snapshot, applied }) => snapshot?.isLoading === true && applied === 0)
+  ) {
     if (signal?.aborted === true) throw new Error('stopped before it had loaded its data');
     await sleep(POLL_MS);
     if (server.turns.failure !== undefined) throw server.turns.failure;
@@ -84,18 +124,26 @@ async function untilLoaded<V, O, R>(server: LockstepServer<V, O, R>, signal: Abo
 }
 
 /**
- * Starts a server that replicates an application, with a data folder and connections to the other servers. At its first start a server waits for all
- * others, so start the servers of a new cluster concurrently.
+ * Starts a server that replicates an application, with a data folder and connections to the other
+ * servers. At its first start a server waits for all others, so start the servers of a new cluster
+ * concurrently.
  * @throws OptionError if an option is invalid
  * @throws StoreError if the folder is damaged or belongs to another server
  * @throws Error if a port is taken, or another server refuses this one
  */
-export async function startServer<V, O, R>(options: ServerOptions, app: Application<V, O, R>): Promise<RunningServer<O, R> & Cutting<V>> {
+export async function startServer<V, O, R>(
+  options: ServerOptions,
+  app: Application<V, O, R>,
+): Promise<RunningServer<O, R> & Cutting<V>> {
   return published(await startEmbedded(options, app));
 }
 
 /** Hides the extras of a running server. */
-export function published<V, O, R>({ server, failed, stop }: Started<V, O, R>): RunningServer<O, R> & Cutting<V> {
+export function published<V, O, R>({
+  server,
+  failed,
+  stop,
+}: Started<V, O, R>): RunningServer<O, R> & Cutting<V> {
   return {
     server,
     failed,
@@ -117,17 +165,33 @@ export interface Started<V, O, R> extends RunningServer<O, R> {
 }
 
 /** @throws OptionError if the folder's protocol does not support an option */
-function checkProtocol({ leaseReads, syncFrom }: ServerOptions, agreed: Readonly<Record<string, string>>): void {
+function checkProtocol(
+  { leaseReads, syncFrom }: ServerOptions,
+  agreed: Readonly<Record<string, string>>,
+): void {
   const refusal = whyNoSources(syncFrom, agreed.protocol);
   if (refusal !== undefined) throw new OptionError(refusal);
-  if (leaseReads === true && agreed.protocol !== 'raft') throw new OptionError(`${agreed.protocol} has no leases; only Raft does`);
+  if (leaseReads === true && agreed.protocol !== 'raft')
+    throw new OptionError(`${agreed.protocol} has no leases; only Raft does`);
   if (agreed['accept-quorum'] !== undefined && agreed.protocol !== 'multi-paxos')
-    throw new OptionError(`${agreed.protocol} always needs a majority; only MultiPaxos has other quorums`);
+    throw new OptionError(
+      `${agreed.protocol} always needs a majority; only MultiPaxos has other quorums`,
+    );
 }
 
-/** Rejects names that were added to the options after the cluster was created, because that does not make them members. @throws OptionError */
-function checkMembers({ data }: ServerOptions, names: readonly string[], { agreed, addresses = {} }: Identity): void {
-  const unknown = names.find((name) => !agreed.members?.split(',').includes(name) && !Object.hasOwn(addresses, name));
+/**
+ * Rejects names that were added to the options after the cluster was created, because that does not
+ * make them members.
+ * @throws OptionError
+ */
+function checkMembers(
+  { data }: ServerOptions,
+  names: readonly string[],
+  { agreed, addresses = {} }: Identity,
+): void {
+  const unknown = names.find(
+    (name) => !agreed.members?.split(',').includes(name) && !Object.hasOwn(addresses, name),
+  );
   if (unknown !== undefined)
     throw new OptionError(
       `members lists ${unknown}, but the cluster of ${data} began with ${agreed.members}: leave ${unknown} out, and add it with addMember. If this member has never been added, delete its folder instead`,
@@ -135,9 +199,13 @@ function checkMembers({ data }: ServerOptions, names: readonly string[], { agree
 }
 
 /** @throws StoreError if this would be the first start of a first member */
-function forbidFounding({ self, data, members, peers }: ServerOptions, firstMembers: readonly string[] | undefined): void {
+function forbidFounding(
+  { self, data, members, peers }: ServerOptions,
+  firstMembers: readonly string[] | undefined,
+): void {
   const stored = readIdentity(data);
-  const founders = firstMembers ?? members ?? stored?.agreed.members?.split(',') ?? Object.keys(peers);
+  const founders =
+    firstMembers ?? members ?? stored?.agreed.members?.split(',') ?? Object.keys(peers);
   if (stored?.joined !== true && founders.includes(self))
     throw new StoreError(
       `${data} contains no cluster, and ${self} may not found a cluster because bootstrap is off: check the path, or repeat an unfinished restore. If the folder is lost, join under a new name`,
@@ -148,7 +216,9 @@ function forbidFounding({ self, data, members, peers }: ServerOptions, firstMemb
 function checkSources({ syncFrom, peers }: ServerOptions): void {
   const stranger = syncFrom?.find((name) => peers[name] === undefined);
   if (stranger !== undefined)
-    throw new OptionError(`the sync source ${stranger} is not among the servers: ${Object.keys(peers).join(', ')}`);
+    throw new OptionError(
+      `the sync source ${stranger} is not among the servers: ${Object.keys(peers).join(', ')}`,
+    );
 }
 
 function worldOf(store: DataFolder, connections: Connections, fail: World['fail']): World {
@@ -164,7 +234,12 @@ function worldOf(store: DataFolder, connections: Connections, fail: World['fail'
 }
 
 /** Logs the server's changes and its failure. */
-function startMonitor<V, O, R>(server: LockstepServer<V, O, R>, store: DataFolder, connections: Connections, emit: Emit): Monitor {
+function startMonitor<V, O, R>(
+  server: LockstepServer<V, O, R>,
+  store: DataFolder,
+  connections: Connections,
+  emit: Emit,
+): Monitor {
   const monitor = new Monitor({
     status: () => server.status(),
     control: server.control,
@@ -183,7 +258,10 @@ function startMonitor<V, O, R>(server: LockstepServer<V, O, R>, store: DataFolde
   return monitor;
 }
 
-/** Returns a function that takes the steps of a planned stop, and then calls `close`. Further calls only wait. */
+/**
+ * Returns a function that takes the steps of a planned stop, and then calls `close`. Further calls
+ * only wait.
+ */
 function stopperOf<V, O, R>(
   server: LockstepServer<V, O, R>,
   peers: Peers,
@@ -194,7 +272,10 @@ function stopperOf<V, O, R>(
   const hasFailed = (): boolean => server.turns.failure !== undefined;
   let stopping: Promise<void> | undefined;
   return (halt = () => {}, isIdle = () => true) => {
-    stopping ??= prepareStop({ server, control: server.control, isConnected, hasFailed, emit }, { halt, isIdle })
+    stopping ??= prepareStop(
+      { server, control: server.control, isConnected, hasFailed, emit },
+      { halt, isIdle },
+    )
       .finally(close)
       .then(() => {
         // From now on the result is `stopped`, so that callers who retry after `timeout` give up.
@@ -204,7 +285,11 @@ function stopperOf<V, O, R>(
   };
 }
 
-/** Like `startServer`. @param firstMembers enables members that are not listed in `peers`. Only a new folder stores these names. */
+/**
+ * Like `startServer`.
+ * @param firstMembers enables members that are not listed in `peers`. Only a new folder stores
+ *   these names.
+ */
 export async function startEmbedded<V, O, R>(
   options: ServerOptions,
   app: Application<V, O, R>,
@@ -223,7 +308,12 @@ export async function startEmbedded<V, O, R>(
     for (const close of closers.splice(0).reverse()) await close();
   };
   try {
-    const owner = { name: options.self, ...agreement(options, firstMembers), isComplete: isLibraryMember, isRestoring };
+    const owner = {
+      name: options.self,
+      ...agreement(options, firstMembers),
+      isComplete: isLibraryMember,
+      isRestoring,
+    };
     const store = await openDataFolder(options.data, owner, warn);
     let server: LockstepServer<V, O, R> | undefined;
     let trace: TraceFile | undefined;
@@ -239,11 +329,15 @@ export async function startEmbedded<V, O, R>(
     await connections.peers.listen(addressOf(options.listen ?? options.peers[options.self] ?? ''));
     await connections.join(options, store, emit);
 
-    const traceEnded = (error: unknown): void => warn(`the trace log ends here: ${error}`, 'trace-ended');
-    trace = options.trace === undefined ? undefined : await openTraceFile(options.trace, traceEnded);
+    const traceEnded = (error: unknown): void =>
+      warn(`the trace log ends here: ${error}`, 'trace-ended');
+    trace =
+      options.trace === undefined ? undefined : await openTraceFile(options.trace, traceEnded);
     const listed = settingsFor(options, agreed, `${options.self}.${randomUUID()}`);
     const servers = [...new Set([...listed.servers, ...listed.members])].toSorted();
-    const settings = isLibraryMember ? { ...listed, servers, acceptsUnlisted: true, followerReads: true } : listed;
+    const settings = isLibraryMember
+      ? { ...listed, servers, acceptsUnlisted: true, followerReads: true }
+      : listed;
     let fail = (_: Error): void => {};
     const failed = new Promise<Error>((resolve) => {
       fail = resolve;
@@ -257,9 +351,18 @@ export async function startEmbedded<V, O, R>(
     closers.push(() => monitor.close());
     connections.serve(server);
     await untilLoaded(server, options.signal);
-    return { server, connections, monitor, store, failed, stop: stopperOf(server, connections.peers, emit, closeAll) };
+    return {
+      server,
+      connections,
+      monitor,
+      store,
+      failed,
+      stop: stopperOf(server, connections.peers, emit, closeAll),
+    };
   } catch (error) {
     await closeAll();
-    throw error instanceof UnreadableError || error instanceof ChunkError ? new StoreError(`${options.data}: ${error.message}`) : error;
+    throw error instanceof UnreadableError || error instanceof ChunkError
+      ? new StoreError(`${options.data}: ${error.message}`)
+      : error;
   }
 }

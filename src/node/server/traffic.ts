@@ -1,9 +1,18 @@
-/** Puts a server's envelopes through its `Links`, which all of its groups share. It sits between the server and TCP or the simulated network. */
+/**
+ * Puts a server's envelopes through its `Links`, which all of its groups share. It sits between the
+ * server and TCP or the simulated network.
+ */
 import type { Payload } from '../../replica/contract/runnable.ts';
 import { Links, type LinksOptions } from '../../replica/links/links.ts';
 import type { Loop } from '../../replica/loop.ts';
 import type { Replica } from '../../replica/replica.ts';
-import { decodeEnvelopes, type Envelope, hasSignalKind, NO_GROUP, type WireItem } from './world/envelope.ts';
+import {
+  decodeEnvelopes,
+  type Envelope,
+  hasSignalKind,
+  NO_GROUP,
+  type WireItem,
+} from './world/envelope.ts';
 import type { Cancel, World } from './world/world.ts';
 
 interface Group {
@@ -12,7 +21,8 @@ interface Group {
   readonly snapshots: { postpone(): void };
 }
 
-export interface TrafficOptions extends Pick<LinksOptions<Envelope>, 'sizes' | 'election' | 'takesSignals' | 'transmit'> {
+export interface TrafficOptions
+  extends Pick<LinksOptions<Envelope>, 'sizes' | 'election' | 'takesSignals' | 'transmit'> {
   /** Differs at each start of the server. */
   readonly run: string;
   readonly world: Pick<World, 'now' | 'after'>;
@@ -24,7 +34,8 @@ export class Traffic {
   private readonly options: TrafficOptions;
   private readonly links: Links<Envelope>;
   /** For each group, the entry whose commit is being timed. */
-  private readonly watched: Map<Group, { readonly index: number; readonly since: number }> = new Map();
+  private readonly watched: Map<Group, { readonly index: number; readonly since: number }> =
+    new Map();
   private cancelTick: Cancel | undefined;
   private isClosed = false;
 
@@ -36,7 +47,12 @@ export class Traffic {
       originOf: () => options.run,
       payloadOf: (envelope) => {
         const payload = this.payloadOf(envelope);
-        return payload && { name: `${envelope.kind} ${envelope.group} ${payload.name}`, heldUntil: payload.heldUntil };
+        return (
+          payload && {
+            name: `${envelope.kind} ${envelope.group} ${payload.name}`,
+            heldUntil: payload.heldUntil,
+          }
+        );
       },
       delayed: (peer, delay) => {
         for (const { loop } of options.groups) loop.delayed(peer, delay);
@@ -52,10 +68,13 @@ export class Traffic {
   receive(from: string, items: readonly WireItem[]): void {
     const envelopes: Envelope[] = [];
     for (const item of items) {
-      if (hasSignalKind(item)) for (const envelope of decodeEnvelopes(this.links.receive(from, item)) ?? []) envelopes.push(envelope);
+      if (hasSignalKind(item))
+        for (const envelope of decodeEnvelopes(this.links.receive(from, item)) ?? [])
+          envelopes.push(envelope);
       else envelopes.push(item);
     }
-    if (envelopes.some(({ kind, group }) => kind === 'refusal' && group !== NO_GROUP)) this.links.refusedBy(from);
+    if (envelopes.some(({ kind, group }) => kind === 'refusal' && group !== NO_GROUP))
+      this.links.refusedBy(from);
     if (envelopes.length > 0) this.options.deliver(from, envelopes);
     this.tickLater();
   }
@@ -75,12 +94,18 @@ export class Traffic {
       case 'request': {
         const { request } = envelope;
         if (request.type === 'RegisterRequest') return undefined;
-        if (request.type === 'ReadRequest') return { name: `${request.client} ${request.serial}`, heldUntil: 'handled' };
-        return { name: `${request.client} ${request.session} ${request.serial}`, heldUntil: 'committed' };
+        if (request.type === 'ReadRequest')
+          return { name: `${request.client} ${request.serial}`, heldUntil: 'handled' };
+        return {
+          name: `${request.client} ${request.session} ${request.serial}`,
+          heldUntil: 'committed',
+        };
       }
       case 'reply': {
         const { reply } = envelope;
-        return reply.type === 'Answer' ? { name: `${reply.client} ${reply.serial}`, heldUntil: 'handled' } : undefined;
+        return reply.type === 'Answer'
+          ? { name: `${reply.client} ${reply.serial}`, heldUntil: 'handled' }
+          : undefined;
       }
       default:
         return undefined;
@@ -94,12 +119,16 @@ export class Traffic {
     this.links.tick(waits.some((wait) => wait >= election / 2));
   }
 
-  /** Returns how long the watched entry has been uncommitted. Once it is committed, the log's last entry is watched. */
+  /**
+   * Returns how long the watched entry has been uncommitted. Once it is committed, the log's last
+   * entry is watched.
+   */
   private measureCommitWait(group: Group): number {
     const { commit, last } = group.loop.view;
     const now = this.options.world.now();
     const watched = this.watched.get(group);
-    if (watched !== undefined && commit < watched.index && watched.index <= last) return now - watched.since;
+    if (watched !== undefined && commit < watched.index && watched.index <= last)
+      return now - watched.since;
     this.watched.set(group, { index: last, since: now });
     return 0;
   }

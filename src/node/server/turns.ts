@@ -9,8 +9,9 @@ import type { Envelope } from './world/envelope.ts';
 import type { Cancel, Change } from './world/world.ts';
 
 /**
- * Drives a server from its start until it stops or fails. A turn handles all pending input and writes the changes in one disk write.
- * Messages that depend on that write are sent after it completes. Input that arrives meanwhile waits for the next turn.
+ * Drives a server from its start until it stops or fails. A turn handles all pending input and
+ * writes the changes in one disk write. Messages that depend on that write are sent after it
+ * completes. Input that arrives meanwhile waits for the next turn.
  */
 export class Turns<V, O, R> {
   state: 'running' | 'stopping' | 'stopped' = 'running';
@@ -23,9 +24,14 @@ export class Turns<V, O, R> {
   private readonly failureListeners: ((error: Error) => void)[] = [];
   private onStopped: (() => void)[] = [];
   private phase: 'idle' | 'scheduled' | 'writing' = 'idle';
-  /** While this is set, sending a message does not schedule another turn, because the outbox is about to be flushed. */
+  /**
+   * While this is set, sending a message does not schedule another turn, because the outbox is
+   * about to be flushed.
+   */
   private isReleasing = false;
-  /** Set from a stall of the disk until the next turn, because the groups' roles are out of date. */
+  /**
+   * Set from a stall of the disk until the next turn, because the groups' roles are out of date.
+   */
   private isOutdated = false;
   private beatAt = 0;
   private cancelTick: Cancel = () => {};
@@ -56,20 +62,31 @@ export class Turns<V, O, R> {
     this.server.world.soon(() => this.guard(() => this.turn()));
   }
 
-  /** Stops the server if `f` throws, because a server with a broken invariant could harm the others. */
+  /**
+   * Stops the server if `f` throws, because a server with a broken invariant could harm the others.
+   */
   guard(f: () => void): void {
     try {
       f();
     } catch (error) {
-      if (error instanceof UnreadableError || error instanceof ApplyError || error instanceof ChunkError) return this.fail(error);
-      if (error instanceof DivergedError || error instanceof DivergenceError) return this.fail(error);
+      if (
+        error instanceof UnreadableError ||
+        error instanceof ApplyError ||
+        error instanceof ChunkError
+      )
+        return this.fail(error);
+      if (error instanceof DivergedError || error instanceof DivergenceError)
+        return this.fail(error);
       if (error instanceof DiskError) return this.fail(error.cause);
       // The message includes the stack, because the operator has no other way to locate the bug.
       this.fail(new Error(error instanceof Error ? error.stack : String(error), { cause: error }));
     }
   }
 
-  /** Calls `see` now and after each turn, with the group's view and its state. It replaces the previous observer. */
+  /**
+   * Calls `see` now and after each turn, with the group's view and its state. It replaces the
+   * previous observer.
+   */
   observe(see: (view: View, value: V) => void): void {
     this.observer = see;
     this.show();
@@ -90,7 +107,10 @@ export class Turns<V, O, R> {
     this.server.world.soon(() => this.stopped());
   }
 
-  /** Calls `tell` when the server fails, before pending calls are answered. If it has already failed, `tell` is called at once. */
+  /**
+   * Calls `tell` when the server fails, before pending calls are answered. If it has already
+   * failed, `tell` is called at once.
+   */
   onFailure(tell: (error: Error) => void): void {
     if (this.failure === undefined) this.failureListeners.push(tell);
     else tell(this.failure);
@@ -125,7 +145,8 @@ export class Turns<V, O, R> {
     this.flushTrace();
     const { world, control } = this.server;
     if (world.afterTrace === undefined) return this.write(changes);
-    // The turn must have no effect before it is in the trace log. Otherwise a kill would leave a gap there.
+    // The turn must have no effect before it is in the trace log. Otherwise a kill would leave a
+    // gap there.
     this.phase = 'writing';
     world.afterTrace(() => {
       control.disk.responded();
@@ -141,7 +162,8 @@ export class Turns<V, O, R> {
     this.server.control.disk.writing();
     this.server.world.disk.write(changes, (error) => {
       this.server.control.disk.written();
-      // After a failed write the disk's contents are unknown, so the server cannot keep any further promise.
+      // After a failed write the disk's contents are unknown, so the server cannot keep any further
+      // promise.
       if (error !== undefined) return this.fail(error);
       if (this.state === 'stopped') return;
       this.guard(() => {
@@ -167,16 +189,25 @@ export class Turns<V, O, R> {
     if (this.state === 'stopping') this.stopped();
   }
 
-  /** Schedules the next tick, no later than the next heartbeat or election timeout. Rounding election timeouts to ticks would make servers collide. */
+  /**
+   * Schedules the next tick, no later than the next heartbeat or election timeout. Rounding
+   * election timeouts to ticks would make servers collide.
+   */
   private tickLater(): void {
     const { heartbeat, election } = this.server.settings;
     const now = this.server.world.now();
-    const due = Math.min(election / 10, this.beatAt - now, ...this.server.groups.map((g) => g.loop.timers.untilElection(g.loop.view)));
+    const due = Math.min(
+      election / 10,
+      this.beatAt - now,
+      ...this.server.groups.map((g) => g.loop.timers.untilElection(g.loop.view)),
+    );
     const period = Math.max(1, this.server.control.disk.isStalled ? heartbeat : due);
     this.cancelTick = this.server.world.after(period, () => {
       const beat = this.server.world.now() >= this.beatAt;
       // Missed heartbeats are skipped.
-      if (beat) this.beatAt += heartbeat * Math.ceil((this.server.world.now() - this.beatAt + 1) / heartbeat);
+      if (beat)
+        this.beatAt +=
+          heartbeat * Math.ceil((this.server.world.now() - this.beatAt + 1) / heartbeat);
       this.guard(() => this.tick(beat, period));
       if (this.state !== 'stopped') this.tickLater();
     });
@@ -194,7 +225,9 @@ export class Turns<V, O, R> {
     this.server.rollbacks.beat();
   }
 
-  /** The protocols can step down only in the turn after the write, so the status anticipates that. */
+  /**
+   * The protocols can step down only in the turn after the write, so the status anticipates that.
+   */
   private stalled(cause: string): void {
     if (!this.isOutdated) {
       this.isOutdated = true;

@@ -43,7 +43,10 @@ function sectionsOf(status: Status, figures: Figures): Readonly<Record<string, S
     persistence: { loading: 0, aof_enabled: 1 },
     // A node never evicts keys.
     memory: { maxmemory: 0, maxmemory_policy: 'noeviction' },
-    stats: { total_connections_received: figures.connections, total_commands_processed: figures.commands },
+    stats: {
+      total_connections_received: figures.connections,
+      total_commands_processed: figures.commands,
+    },
     // Every node accepts every command, so each reports itself as a master.
     replication: { role: 'master', connected_slaves: 0 },
     lockstep: { node: self, protocol, members: members.join(','), ...ofGroups },
@@ -52,8 +55,11 @@ function sectionsOf(status: Status, figures: Figures): Readonly<Record<string, S
 
 /** Formats the text of `INFO`. @param wanted lower-case section names, or none for all sections */
 function infoOf(status: Status, figures: Figures, wanted: readonly string[]): string {
-  const isAll = wanted.length === 0 || wanted.some((name) => ['all', 'default', 'everything'].includes(name));
-  const chosen = Object.entries(sectionsOf(status, figures)).filter(([name]) => isAll || wanted.includes(name));
+  const isAll =
+    wanted.length === 0 || wanted.some((name) => ['all', 'default', 'everything'].includes(name));
+  const chosen = Object.entries(sectionsOf(status, figures)).filter(
+    ([name]) => isAll || wanted.includes(name),
+  );
   return chosen
     .map(([name, section]) => {
       const lines = Object.entries(section).map(([field, value]) => `${field}:${value}\r\n`);
@@ -78,7 +84,8 @@ interface RespOptions {
 const MAX_HELD = 268_435_456;
 
 /**
- * Serves the key-value store to Redis clients, over RESP2 or RESP3. docs/running.md lists the commands.
+ * Serves the key-value store to Redis clients, over RESP2 or RESP3. docs/running.md lists the
+ * commands.
  * @throws Error if the port is not available
  */
 export async function serveResp(
@@ -110,31 +117,51 @@ export async function serveResp(
       const seconds = (performance.now() - since) / 1000;
       return infoOf(
         server.status(),
-        { port: bound, clients: sockets.size, maxClients, connections, commands: shared.commands, seconds },
+        {
+          port: bound,
+          clients: sockets.size,
+          maxClients,
+          connections,
+          commands: shared.commands,
+          seconds,
+        },
         sections,
       );
     },
   };
   // A client that has half-closed its connection still gets its answers.
-  const listener = createServer({ noDelay: true, keepAlive: true, allowHalfOpen: true }, (socket) => {
-    connections += 1;
-    if (sockets.size >= maxClients) {
-      refusals += 1;
-      socket.on('error', () => {});
-      socket.write(reply.error('ERR', 'max number of clients reached'));
-      return socket.destroySoon();
-    }
-    const address = `${socket.remoteAddress}:${socket.remotePort}`;
-    const client: Client = { id: connections, address, name: '', version: 2, isLeaving: false, user: access?.guest };
-    clients.add(client);
-    socket.on('close', () => {
-      sockets.delete(socket);
-      clients.delete(client);
-    });
-    sockets.set(socket, new Connection(socket, client, shared));
-  });
+  const listener = createServer(
+    { noDelay: true, keepAlive: true, allowHalfOpen: true },
+    (socket) => {
+      connections += 1;
+      if (sockets.size >= maxClients) {
+        refusals += 1;
+        socket.on('error', () => {});
+        socket.write(reply.error('ERR', 'max number of clients reached'));
+        return socket.destroySoon();
+      }
+      const address = `${socket.remoteAddress}:${socket.remotePort}`;
+      const client: Client = {
+        id: connections,
+        address,
+        name: '',
+        version: 2,
+        isLeaving: false,
+        user: access?.guest,
+      };
+      clients.add(client);
+      socket.on('close', () => {
+        sockets.delete(socket);
+        clients.delete(client);
+      });
+      sockets.set(socket, new Connection(socket, client, shared));
+    },
+  );
   const isIdle = (): boolean => [...sockets.values()].every((connection) => connection.isIdle);
-  /** Ends the connections in order, because a reset could discard answers that a client has not read yet. */
+  /**
+   * Ends the connections in order, because a reset could discard answers that a client has not read
+   * yet.
+   */
   const hangUp = async (): Promise<void> => {
     await until(isIdle, LAST_ANSWERS);
     for (const socket of sockets.keys()) socket.end();
@@ -161,7 +188,12 @@ export async function serveResp(
     },
     limits: () => [
       { name: 'redis_clients', used: sockets.size, max: maxClients, refusals },
-      { name: 'incomplete_request_bytes', used: shared.held, max: MAX_HELD, refusals: shared.heldRefusals },
+      {
+        name: 'incomplete_request_bytes',
+        used: shared.held,
+        max: MAX_HELD,
+        refusals: shared.heldRefusals,
+      },
     ],
   };
 }

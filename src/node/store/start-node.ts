@@ -20,7 +20,10 @@ export interface NodeOptions extends ServerOptions {
   readonly httpPort: number;
   /** The address on which to listen for clients. Default: 127.0.0.1. */
   readonly host?: string;
-  /** The contents of a Redis ACL file, which lists the users and their permissions. Without `users` or `password`, everything is allowed. */
+  /**
+   * The contents of a Redis ACL file, which lists the users and their permissions. Without `users`
+   * or `password`, everything is allowed.
+   */
   readonly users?: string;
   /** A password that grants all permissions. */
   readonly password?: string;
@@ -41,7 +44,10 @@ function accessIn({ users, password }: NodeOptions): Access | undefined {
   return password === undefined ? undefined : accessBy(password);
 }
 
-/** Starts a node of the key-value store, and serves its clients. @throws the same errors as `startServer` */
+/**
+ * Starts a node of the key-value store, and serves its clients.
+ * @throws the same errors as `startServer`
+ */
 export async function startNode(options: NodeOptions): Promise<RunningNode> {
   const { host = '127.0.0.1', respPort, httpPort, insecure = false } = options;
   const access = accessIn(options);
@@ -66,7 +72,10 @@ export async function startNode(options: NodeOptions): Promise<RunningNode> {
   };
   try {
     const states = { look: running.look, watch: running.watch };
-    const resp = await serveResp({ ...clients.server, ...states }, { host, port: respPort, access });
+    const resp = await serveResp(
+      { ...clients.server, ...states },
+      { host, port: respPort, access },
+    );
     listening.push(resp);
     const http = await serveHttp(clients.server, {
       host,

@@ -1,15 +1,24 @@
 import type { List, Outcome, Tagged, Taken } from '../../core/index.ts';
 
 /**
- * The interface between a protocol and the replica loop. The loop is the same for all protocols. It treats messages as opaque, and makes no decision
- * that a specification covers.
+ * The interface between a protocol and the replica loop. The loop is the same for all protocols. It
+ * treats messages as opaque, and makes no decision that a specification covers.
  */
 
-/** An input to a replica of any protocol. An event that the protocol refuses or does not support changes nothing. */
+/**
+ * An input to a replica of any protocol. An event that the protocol refuses or does not support
+ * changes nothing.
+ */
 export type ReplicaEvent<M> =
   | { readonly type: 'Receive'; readonly m: M }
-  /** `entries` limits how many entries a `HeartbeatTimeout` sends to each follower (see `Runnable.followers`). Unlisted followers are sent nothing. */
-  | { readonly type: 'ElectionTimeout' | 'HeartbeatTimeout'; readonly entries?: Readonly<Record<string, number>> }
+  /**
+   * `entries` limits how many entries a `HeartbeatTimeout` sends to each follower (see
+   * `Runnable.followers`). Unlisted followers are sent nothing.
+   */
+  | {
+      readonly type: 'ElectionTimeout' | 'HeartbeatTimeout';
+      readonly entries?: Readonly<Record<string, number>>;
+    }
   /** `machine` is the serialized state machine for `TakeSnapshot`. */
   | { readonly type: 'TakeSnapshot'; readonly machine?: readonly string[] }
   | { readonly type: 'AbortTransfer' }
@@ -18,8 +27,13 @@ export type ReplicaEvent<M> =
   | { readonly type: 'AddLearner' | 'AddServer' | 'RemoveServer'; readonly j: string }
   | { readonly type: 'TransferLeadership'; readonly j: string };
 
-/** An input for protocols with leases: `d` milliseconds have passed, or a read arrives that a leader with a lease answers at once. */
-export type TimedEvent = { readonly type: 'Elapse'; readonly d: number } | { readonly type: 'LeaseRead'; readonly r: string };
+/**
+ * An input for protocols with leases: `d` milliseconds have passed, or a read arrives that a leader
+ * with a lease answers at once.
+ */
+export type TimedEvent =
+  | { readonly type: 'Elapse'; readonly d: number }
+  | { readonly type: 'LeaseRead'; readonly r: string };
 
 /** The timing of leases, in milliseconds (src/raft/types.ts). */
 export interface LeaseTimes {
@@ -33,13 +47,19 @@ export interface NewVoters {
   readonly voters: readonly string[];
 }
 
-/** The size class of a message that a later one supersedes: `light` for a heartbeat, `heavy` for entries, or `snapshot`. */
+/**
+ * The size class of a message that a later one supersedes: `light` for a heartbeat, `heavy` for
+ * entries, or `snapshot`.
+ */
 export type Weight = 'light' | 'heavy' | 'snapshot';
 
 /** Identifies data that its sender may repeat, so that a link can drop needless copies. */
 export interface Payload {
   readonly name: string;
-  /** Copies are dropped until the data has arrived, until the receiver has had time to handle it, or until it has had time to commit it. */
+  /**
+   * Copies are dropped until the data has arrived, until the receiver has had time to handle it, or
+   * until it has had time to commit it.
+   */
   readonly heldUntil: 'arrived' | 'handled' | 'committed';
 }
 
@@ -57,16 +77,24 @@ export interface View {
   readonly syncSource?: string;
   /** The highest index that the replica knows to be committed, or 0. */
   readonly commit: number;
-  /** The index of the log's first entry. `last` is the index of its last entry, or `first - 1` if the log is empty. */
+  /**
+   * The index of the log's first entry. `last` is the index of its last entry, or `first - 1` if
+   * the log is empty.
+   */
   readonly first: number;
   readonly last: number;
   readonly voters: readonly string[];
   readonly learners: readonly string[];
-  /** The old voters, while several voters are being replaced. Decisions still need their agreement. */
+  /**
+   * The old voters, while several voters are being replaced. Decisions still need their agreement.
+   */
   readonly outgoing?: readonly string[];
 }
 
-/** A leader's record of a follower. `next` is the next index to send, and `match` is the last index confirmed in this term, or 0. */
+/**
+ * A leader's record of a follower. `next` is the next index to send, and `match` is the last index
+ * confirmed in this term, or 0.
+ */
 export interface Follower {
   readonly server: string;
   readonly next: number;
@@ -104,7 +132,10 @@ export interface Terms {
   readonly term: number | undefined;
   /** If the message requests or grants a vote, the term of that election. */
   readonly election: number | undefined;
-  /** A leader's handover counts as a vote in the next term, because an only voter needs nothing more to win. */
+  /**
+   * A leader's handover counts as a vote in the next term, because an only voter needs nothing more
+   * to win.
+   */
   readonly isGrant: boolean;
 }
 
@@ -119,60 +150,92 @@ export interface Recoverable<S> {
   rank(state: S): Rank;
   /** Orders the lists of voters, if the protocol keeps them outside its log. */
   configId?(state: S): Rank;
-  /** The servers whose promises a candidate holds, if the protocol's candidates learn entries from promises. */
+  /**
+   * The servers whose promises a candidate holds, if the protocol's candidates learn entries from
+   * promises.
+   */
   promised?(state: S): readonly string[];
   /** Forgets what another server has confirmed, because that server has lost it. */
   forget(state: S, server: string): S;
 }
 
 /**
- * A protocol, as the replica loop runs it. `C` is its configuration, `S` a replica's state, `M` its messages, `I` its actions, and `D` the durable part
- * of the state.
+ * A protocol, as the replica loop runs it. `C` is its configuration, `S` a replica's state, `M` its
+ * messages, `I` its actions, and `D` the durable part of the state.
  */
 export interface Runnable<C, S, M, I extends Tagged, D> {
   readonly name: string;
   /**
    * Builds the constants of a group, without the bounds of model checking.
    * @param members the first members, sorted
-   * @param condense compacts a snapshot, for protocols that do not take its state machine from the event
+   * @param condense compacts a snapshot, for protocols that do not take its state machine from the
+   *   event
    * @param servers all servers that can ever take part, sorted
    * @param leases omit it to disable leases
-   * @param acceptQuorum how many members must accept a command, if the protocol offers a choice. Default: a majority.
+   * @param acceptQuorum how many members must accept a command, if the protocol offers a choice.
+   *   Default: a majority.
    */
-  config(members: readonly string[], condense: Condense, servers: readonly string[], leases?: LeaseTimes, acceptQuorum?: number): C;
+  config(
+    members: readonly string[],
+    condense: Condense,
+    servers: readonly string[],
+    leases?: LeaseTimes,
+    acceptQuorum?: number,
+  ): C;
   /** Lets followers accept `ClientRead`. It is absent if the protocol has no follower reads. */
   withFollowerReads?(c: C): C;
-  /** Tells a follower how to choose its sync source. It is absent if the protocol's followers do not pull. */
+  /**
+   * Tells a follower how to choose its sync source. It is absent if the protocol's followers do not
+   * pull.
+   */
   withSyncSources?(c: C, preferred: readonly string[], beatsPerElection: number): C;
   init(c: C, self: string): S;
   restart(c: C, self: string, durable: D): S;
   durable(state: S): D;
-  /** Takes one action of the specification. The tracer uses it to compute the intermediate states of a step. */
+  /**
+   * Takes one action of the specification. The tracer uses it to compute the intermediate states of
+   * a step.
+   */
   act(c: C, self: string, state: S, action: I): Outcome<S, M>;
-  /** Handles an event with all the actions that follow from it. `taken` is empty if the event was refused. */
+  /**
+   * Handles an event with all the actions that follow from it. `taken` is empty if the event was
+   * refused.
+   */
   step(c: C, self: string, state: S, event: ReplicaEvent<M>): Taken<S, M, I>;
   /** Like `step`, for time-related events. It is absent if the protocol has no leases. */
   timed?(c: C, self: string, state: S, event: TimedEvent): Taken<S, M, I>;
   /**
-   * CheckQuorum (Ongaro's dissertation, 6.2): a leader steps down unless it forms a quorum with the servers in `heard`. The loop calls this before a
-   * leader's heartbeats. `taken` must be empty if the leader stays. Without this method, a leader that can send but not receive is never replaced.
+   * CheckQuorum (Ongaro's dissertation, 6.2): a leader steps down unless it forms a quorum with the
+   * servers in `heard`. The loop calls this before a leader's heartbeats. `taken` must be empty if
+   * the leader stays. Without this method, a leader that can send but not receive is never
+   * replaced.
    * @param heard the other voters that sent a message during the last election timeout, sorted
    */
   checkQuorum?(c: C, self: string, state: S, heard: readonly string[]): Taken<S, M, I>;
   /** Validates untrusted data as a message. */
   decode(x: unknown): M | undefined;
-  /** The server that gets the reply to a message, if the message does not name it. The message counts only if it came from there. */
+  /**
+   * The server that gets the reply to a message, if the message does not name it. The message
+   * counts only if it came from there.
+   */
   impliedSender?(c: C, m: M): string | undefined;
-  /** The servers about which a message reports. The replica meets them first, so that it handles the whole report. */
+  /**
+   * The servers about which a message reports. The replica meets them first, so that it handles the
+   * whole report.
+   */
   mentioned?(m: M): readonly string[];
   /** Returns the server that a message is for, or `undefined` for a reply to a client. */
   receiver(m: M): string | undefined;
   readAt(m: M): ReadAt | undefined;
-  /** A leader's reads that wait for a round, and the reads of its current round. Without it, the loop starts one read at a time. */
+  /**
+   * A leader's reads that wait for a round, and the reads of its current round. Without it, the
+   * loop starts one read at a time.
+   */
   reading?(state: S): { readonly queue: readonly unknown[]; readonly batch: readonly unknown[] };
   /**
-   * Returns a weight if the next message of the same kind to the same server supersedes this one. The loop then sends only the last of them, and limits
-   * heavy messages to a server that does not answer.
+   * Returns a weight if the next message of the same kind to the same server supersedes this one.
+   * The loop then sends only the last of them, and limits heavy messages to a server that does not
+   * answer.
    */
   replaceable(m: M): Weight | undefined;
   /**
@@ -180,61 +243,104 @@ export interface Runnable<C, S, M, I extends Tagged, D> {
    * @param written the state on the disk, or `undefined` if the disk is empty
    */
   leavesEarly?(m: M, written: S | undefined, state: S): boolean;
-  /** Whether the changes since `written` may wait for a later write, at the risk of losing them in a crash. By default, every change is written at once. */
+  /**
+   * Whether the changes since `written` may wait for a later write, at the risk of losing them in a
+   * crash. By default, every change is written at once.
+   */
   maySkip?(written: S, state: S): boolean;
-  /** If the message resends a committed entry to a server that missed it, returns the entry's index. Such messages have low priority and are rate-limited. */
+  /**
+   * If the message resends a committed entry to a server that missed it, returns the entry's index.
+   * Such messages have low priority and are rate-limited.
+   */
   missed?(m: M, state: S): number | undefined;
   /** Identifies the entries or the snapshot in a message. Without it, every copy is sent. */
   payload?(m: M): Payload | undefined;
-  /** The name of the payload that a reply acknowledges, for a protocol that would still repeat it. The reply is not validated yet. */
+  /**
+   * The name of the payload that a reply acknowledges, for a protocol that would still repeat it.
+   * The reply is not validated yet.
+   */
   acknowledges?(m: unknown): string | undefined;
-  /** The maximum number of uncommitted entries of a leader. By default, only the settings limit it. */
+  /**
+   * The maximum number of uncommitted entries of a leader. By default, only the settings limit it.
+   */
   readonly mostOpen?: number;
   /** Explains why a leader has refused an operator's change. */
   whyRefused?(self: string, state: S, event: ReplicaEvent<M>, c: C): string;
-  /** Explains why a leader cannot yet confirm that its members are final. Returns `undefined` if it can. */
+  /**
+   * Explains why a leader cannot yet confirm that its members are final. Returns `undefined` if it
+   * can.
+   */
   whyUnsettled?(c: C, self: string, state: S): string | undefined;
-  /** `step` and `whyRefused` for changes of several voters at once. It is absent if the protocol does not support them. */
+  /**
+   * `step` and `whyRefused` for changes of several voters at once. It is absent if the protocol
+   * does not support them.
+   */
   readonly newVoters?: {
     step(c: C, self: string, state: S, change: NewVoters): Taken<S, M, I>;
     whyRefused(state: S, change: NewVoters, c: C, self: string): string;
-    /** The sets of voters on the way, including the last. It is absent if the protocol goes there directly. */
+    /**
+     * The sets of voters on the way, including the last. It is absent if the protocol goes there
+     * directly.
+     */
     stages?(from: readonly string[], to: readonly string[]): readonly (readonly string[])[];
   };
-  /** Whether the message requests entries. Identical requests are rate-limited, because each may cause the same large reply. */
+  /**
+   * Whether the message requests entries. Identical requests are rate-limited, because each may
+   * cause the same large reply.
+   */
   isQuestion?(m: M): boolean;
   /**
-   * Lists a leader's followers. A protocol with this method sends entries only on `HeartbeatTimeout`, within the limits that the event gives. A protocol
-   * without it sends new entries by itself.
+   * Lists a leader's followers. A protocol with this method sends entries only on
+   * `HeartbeatTimeout`, within the limits that the event gives. A protocol without it sends new
+   * entries by itself.
    */
   followers?(self: string, state: S): readonly Follower[];
   view(c: C, self: string, state: S): View;
-  /** Returns the client value at index `k`, or `undefined` for a no-op, a configuration or a missing entry. */
+  /**
+   * Returns the client value at index `k`, or `undefined` for a no-op, a configuration or a missing
+   * entry.
+   */
   value(state: S, k: number): string | undefined;
   /** Returns the snapshot, if there is one. */
   machineAt(state: S): MachineAt | undefined;
-  /** The fields that lead from a message to its snapshot's state machine. With them, a server can send the state outside the message. */
+  /**
+   * The fields that lead from a message to its snapshot's state machine. With them, a server can
+   * send the state outside the message.
+   */
   readonly snapshotPath?: readonly string[];
   stored(durable: D): Stored;
   /** The inverse of `stored`, for untrusted data. Returns `undefined` if the data is invalid. */
   restored(c: C, x: Stored): D | undefined;
   /**
-   * Whether `ElectionTimeout` only starts a pre-vote and makes the replica forget its leader (Ongaro's dissertation, 9.6). If so, the loop may take a
-   * timeout without sending its messages, so that the replica supports the first candidate.
+   * Whether `ElectionTimeout` only starts a pre-vote and makes the replica forget its leader
+   * (Ongaro's dissertation, 9.6). If so, the loop may take a timeout without sending its messages,
+   * so that the replica supports the first candidate.
    */
   readonly hasPreVote?: boolean;
   /** Whether the message grants a pre-vote. The loop drops it while the replica hears a leader. */
   invitesElection?(m: M): boolean;
-  /** For a protocol without a pre-vote: the loop polls the other servers before each `ElectionTimeout` (../poll.ts). */
+  /**
+   * For a protocol without a pre-vote: the loop polls the other servers before each
+   * `ElectionTimeout` (../poll.ts).
+   */
   readonly poll?: {
     mayRun(c: C, self: string, state: S): boolean;
     wouldElect(c: C, state: S, supporters: readonly string[]): boolean;
   };
-  /** Without this, a replica whose disk is old still waits for the other voters, but then votes before it has caught up. */
+  /**
+   * Without this, a replica whose disk is old still waits for the other voters, but then votes
+   * before it has caught up.
+   */
   readonly recovery?: Recoverable<S>;
-  /** The sets of voters that would elect this replica, for a protocol in which the view's newest voters do not count until they are committed. */
+  /**
+   * The sets of voters that would elect this replica, for a protocol in which the view's newest
+   * voters do not count until they are committed.
+   */
   electorates?(c: C, state: S): readonly (readonly string[])[];
-  /** Whether the step resets the election timer, because the replica heard from a leader, voted, or ran for election (Raft, section 5.2). */
+  /**
+   * Whether the step resets the election timer, because the replica heard from a leader, voted, or
+   * ran for election (Raft, section 5.2).
+   */
   restartsTimer(before: S, after: S, taken: readonly I[]): boolean;
 }
 

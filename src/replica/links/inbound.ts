@@ -1,8 +1,12 @@
-/** The receiving end of a link. It joins the parts of large messages, and collects the next receipt. */
+/**
+ * The receiving end of a link. It joins the parts of large messages, and collects the next receipt.
+ */
 import { type Packet, type Part, type Probe, type Receipt, SILENT_TICKS } from './signals.ts';
 import { messageOf } from './text.ts';
 
-/** Only lost packets leave several messages unfinished. Beyond this number, the oldest is dropped. */
+/**
+ * Only lost packets leave several messages unfinished. Beyond this number, the oldest is dropped.
+ */
 const MAX_UNFINISHED = 64;
 
 export class Inbound {

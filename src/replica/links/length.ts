@@ -4,7 +4,10 @@ import { asRecord } from '../../core/assert.ts';
 
 /** A typical length of a number. */
 const SCALAR = 5;
-/** Counting stops here, above the length of any string. With a larger number, V8 would allocate each intermediate result. */
+/**
+ * Counting stops here, above the length of any string. With a larger number, V8 would allocate each
+ * intermediate result.
+ */
 const MAX_LENGTH = 2 ** 30 - 1;
 
 /** Whether the estimated length exceeds `limit`. The walk stops as soon as it does. */

@@ -1,21 +1,25 @@
 /**
- * Flow control between replicas, for every protocol and without I/O. Servers, raw nodes and the simulator all put it between their
- * messages and their transport.
+ * Flow control between replicas, for every protocol and without I/O. Servers, raw nodes and the
+ * simulator all put it between their messages and their transport.
  *
- * The protocols repeat a message when its answer is late, and elect a leader when the old one is silent. On a slow link both make things
- * worse. For example, 3 MB take 2.4 s at 10 Mbit/s. In that time MultiPaxos would queue 24 copies of the entry, and the followers would
- * miss the heartbeats that wait behind it. So a link must tell "slow" from "lost", which no timeout can do:
+ * The protocols repeat a message when its answer is late, and elect a leader when the old one is
+ * silent. On a slow link both make things worse. For example, 3 MB take 2.4 s at 10 Mbit/s. In that
+ * time MultiPaxos would queue 24 copies of the entry, and the followers would miss the heartbeats
+ * that wait behind it. So a link must tell "slow" from "lost", which no timeout can do:
  *
- * - Large messages travel as numbered packets, and receipts confirm them. Only a window of data is unconfirmed, and the rest waits in a
- *   queue of limited size. Messages keep their order.
+ * - Large messages travel as numbered packets, and receipts confirm them. Only a window of data is
+ *   unconfirmed, and the rest waits in a queue of limited size. Messages keep their order.
  * - A message is dropped if its payload is queued or in flight, or has only just arrived.
- * - A packet counts as lost only if a later probe has arrived, or if the peer is silent for two election timeouts.
- * - Each packet and receipt is reported as a `Delay`, which pauses the timers that wait for this peer (see `Timers.delayed`).
+ * - A packet counts as lost only if a later probe has arrived, or if the peer is silent for two
+ *   election timeouts.
+ * - Each packet and receipt is reported as a `Delay`, which pauses the timers that wait for this
+ *   peer (see `Timers.delayed`).
  *
- * Small messages on an idle link bypass all of this, because a copy of them costs less than a receipt.
+ * Small messages on an idle link bypass all of this, because a copy of them costs less than a
+ * receipt.
  *
- * A link only delays, drops or repeats whole messages, which every specification allows. Its signals never reach a protocol, so they
- * confirm no entry, read or lease.
+ * A link only delays, drops or repeats whole messages, which every specification allows. Its
+ * signals never reach a protocol, so they confirm no entry, read or lease.
  */
 import { Inbound } from './inbound.ts';
 import { Outbound, type OutboundOptions } from './outbound.ts';
@@ -24,7 +28,10 @@ import { type Delay, SILENT_TICKS, type Signal, TICKS } from './signals.ts';
 export interface LinksOptions<T> extends OutboundOptions<T> {
   /** A monotonic clock in milliseconds, which is never negative. */
   now(): number;
-  /** Whether a peer is known to understand signals. Releases up to 0.3.0 do not, so they get every message as it is. */
+  /**
+   * Whether a peer is known to understand signals. Releases up to 0.3.0 do not, so they get every
+   * message as it is.
+   */
   takesSignals(peer: string): boolean;
   transmit(to: string, items: readonly (T | Signal<T>)[]): void;
   delayed(peer: string, delay: Delay): void;
@@ -33,7 +40,10 @@ export interface LinksOptions<T> extends OutboundOptions<T> {
 interface Link<T extends object> {
   readonly outbound: Outbound<T>;
   readonly inbound: Inbound;
-  /** How long the packets in flight have waited for any signal. It is counted in ticks, so that a pause of this process adds nothing. */
+  /**
+   * How long the packets in flight have waited for any signal. It is counted in ticks, so that a
+   * pause of this process adds nothing.
+   */
   silentTicks: number;
 }
 
@@ -55,7 +65,8 @@ export class Links<T extends object> {
   }
 
   get needsTick(): boolean {
-    for (const { inbound, outbound } of this.links.values()) if (!inbound.isIdle || !outbound.isIdle) return true;
+    for (const { inbound, outbound } of this.links.values())
+      if (!inbound.isIdle || !outbound.isIdle) return true;
     return false;
   }
 
@@ -66,7 +77,12 @@ export class Links<T extends object> {
 
   send(to: string, messages: readonly T[]): void {
     const link = this.linkTo(to);
-    if (this.options.takesSignals(to)) return this.transmit(to, link, link.outbound.send(messages, this.now, link.inbound.isReceiving));
+    if (this.options.takesSignals(to))
+      return this.transmit(
+        to,
+        link,
+        link.outbound.send(messages, this.now, link.inbound.isReceiving),
+      );
     if (!link.outbound.isIdle) link.outbound.clear();
     this.options.transmit(to, messages);
   }
@@ -83,9 +99,11 @@ export class Links<T extends object> {
       if (packets.length > 0) this.transmit(from, link, packets);
       return [];
     }
-    if (signal.kind !== 'probe') this.options.delayed(from, { direction: 'in', queuedAt: signal.queuedAt });
+    if (signal.kind !== 'probe')
+      this.options.delayed(from, { direction: 'in', queuedAt: signal.queuedAt });
     const messages = inbound.receive(signal);
-    if (inbound.unconfirmed >= RECEIPT_SHARE * this.options.sizes.window) this.transmit(from, link, []);
+    if (inbound.unconfirmed >= RECEIPT_SHARE * this.options.sizes.window)
+      this.transmit(from, link, []);
     return messages;
   }
 
@@ -94,7 +112,10 @@ export class Links<T extends object> {
     this.links.get(peer)?.outbound.forgetArrivals();
   }
 
-  /** @param isCommitSlow whether commands wait for other links, such as those between the leader and its majority */
+  /**
+   * @param isCommitSlow whether commands wait for other links, such as those between the leader and
+   *   its majority
+   */
   tick(isCommitSlow = false): void {
     for (const [peer, link] of this.links) {
       const { inbound, outbound } = link;
@@ -112,7 +133,9 @@ export class Links<T extends object> {
     return Math.floor(this.options.now());
   }
 
-  /** The receipt goes first, so that the peer knows what had arrived when these messages were sent. */
+  /**
+   * The receipt goes first, so that the peer knows what had arrived when these messages were sent.
+   */
   private transmit(to: string, { inbound }: Link<T>, items: readonly (T | Signal<T>)[]): void {
     const receipt = inbound.takeReceipt();
     const all = receipt === undefined ? items : [receipt, ...items];

@@ -1,4 +1,7 @@
-/** The sending end of a link. It keeps the queue and the window, and drops copies of data that is on its way. */
+/**
+ * The sending end of a link. It keeps the queue and the window, and drops copies of data that is on
+ * its way.
+ */
 import type { Payload } from '../contract/runnable.ts';
 import { lengthOf } from './length.ts';
 import { type Packet, type Probe, type Receipt, type Sizes, TICKS } from './signals.ts';
@@ -11,8 +14,8 @@ export interface OutboundOptions<T> {
   /** Identifies the data in a message that its sender may repeat. */
   payloadOf(message: T): Payload | undefined;
   /**
-   * Tells this text from those of the sender's earlier runs, whose packets had the same numbers. Otherwise a receiver could join parts of
-   * two messages.
+   * Tells this text from those of the sender's earlier runs, whose packets had the same numbers.
+   * Otherwise a receiver could join parts of two messages.
    */
   originOf(text: string): string;
 }
@@ -41,9 +44,15 @@ interface Hold {
   readonly limit: number;
 }
 
-/** A link counts as busy while this many full packets are in flight. Many copies of small messages could then overload it too. */
+/**
+ * A link counts as busy while this many full packets are in flight. Many copies of small messages
+ * could then overload it too.
+ */
 const BUSY_PACKETS = 4;
-/** Copies are dropped for at most this many election timeouts after the data has arrived, because its answer may be lost. */
+/**
+ * Copies are dropped for at most this many election timeouts after the data has arrived, because
+ * its answer may be lost.
+ */
 const MAX_HOLD = 10;
 /** A longer message travels whole, because its text could exceed the longest possible string. */
 const MAX_TEXT = 2 ** 28;
@@ -84,26 +93,35 @@ export class Outbound<T extends object> {
 
   /**
    * Returns what to transmit now.
-   * @param isPeerBusy whether a large message of the peer is arriving. A repeated request may wait behind it, and must not be answered twice.
+   * @param isPeerBusy whether a large message of the peer is arriving. A repeated request may wait
+   *   behind it, and must not be answered twice.
    */
   send(messages: readonly T[], now: number, isPeerBusy: boolean): readonly (T | Packet<T>)[] {
     const { small, packet } = this.options.sizes;
     const lengths = messages.map(lengthOf);
     const isBusy = isPeerBusy || this.isBusy;
-    if (!isBusy && lengths.every((length) => length < small) && lengths.reduce((a, b) => a + b, 0) < packet) return messages;
+    if (
+      !isBusy &&
+      lengths.every((length) => length < small) &&
+      lengths.reduce((a, b) => a + b, 0) < packet
+    )
+      return messages;
     const huge: T[] = [];
     let n = 0;
     for (const message of messages) {
       const length = lengths[n++] ?? 0;
       const payload = isBusy || length >= small ? this.options.payloadOf(message) : undefined;
       if (length > MAX_TEXT) huge.push(message);
-      else if (this.hasRoomFor(length) && !(payload && this.isCopy(payload, now))) this.enqueue(message, length, payload, now);
+      else if (this.hasRoomFor(length) && !(payload && this.isCopy(payload, now)))
+        this.enqueue(message, length, payload, now);
     }
     const packets = this.fillWindow(now);
     return huge.length === 0 ? packets : [...packets, ...huge];
   }
 
-  /** Handles a receipt. Returns the time at which its last packet was queued, if it confirms any. */
+  /**
+   * Handles a receipt. Returns the time at which its last packet was queued, if it confirms any.
+   */
   confirm({ numbers, completing, probes }: Receipt, now: number): number | undefined {
     let queuedAt: number | undefined;
     for (const number of numbers) {
@@ -113,7 +131,8 @@ export class Outbound<T extends object> {
       shipment.unconfirmed -= 1;
       shipment.hasConfirmedPart = true;
       const isComplete = completing.includes(number);
-      if (isComplete) for (const payload of shipment.payloads) this.hold(payload, now - queuedAt, now);
+      if (isComplete)
+        for (const payload of shipment.payloads) this.hold(payload, now - queuedAt, now);
       if (isComplete || shipment.unconfirmed === 0) this.finish(shipment);
     }
     // A probe from the future belongs to an earlier run.
@@ -137,14 +156,21 @@ export class Outbound<T extends object> {
     return packets;
   }
 
-  /** Returns a probe if a receipt is overdue. @param areAnswersLate whether answers to commands wait for something slow, so that they do not count as lost */
+  /**
+   * Returns a probe if a receipt is overdue.
+   * @param areAnswersLate whether answers to commands wait for something slow, so that they do not
+   *   count as lost
+   */
   tick(now: number, areAnswersLate: boolean): readonly Probe[] {
     for (const [name, hold] of this.arrived) {
-      if (areAnswersLate) hold.until = Math.min(Math.max(hold.until, now + this.options.election), hold.limit);
+      if (areAnswersLate)
+        hold.until = Math.min(Math.max(hold.until, now + this.options.election), hold.limit);
       if (hold.until <= now) this.arrived.delete(name);
     }
     const [oldest] = this.inFlight.values();
-    return oldest !== undefined && now - oldest.sentAt >= this.tolerance ? [{ kind: 'probe', sentAt: now }] : [];
+    return oldest !== undefined && now - oldest.sentAt >= this.tolerance
+      ? [{ kind: 'probe', sentAt: now }]
+      : [];
   }
 
   forgetArrivals(): void {
@@ -186,7 +212,15 @@ export class Outbound<T extends object> {
     const { packet, window } = this.options.sizes;
     let last = this.queue.at(-1);
     if (last === undefined || last.length + length > packet) {
-      last = { messages: [], payloads: [], queuedAt: now, length: 0, unconfirmed: 0, hasConfirmedPart: false, isFinished: false };
+      last = {
+        messages: [],
+        payloads: [],
+        queuedAt: now,
+        length: 0,
+        unconfirmed: 0,
+        hasConfirmedPart: false,
+        isFinished: false,
+      };
       this.queue.push(last);
     }
     last.messages.push(message);
@@ -209,12 +243,22 @@ export class Outbound<T extends object> {
   private packetsOf({ messages, length, queuedAt }: Shipment<T>): readonly Packet<T>[] {
     const { packet } = this.options.sizes;
     const [only] = messages;
-    if (length <= packet || only === undefined) return [{ kind: 'bundle', number: this.numbers++, queuedAt, length, messages }];
+    if (length <= packet || only === undefined)
+      return [{ kind: 'bundle', number: this.numbers++, queuedAt, length, messages }];
     const whole = textOf(only);
     const parts = partsOf(whole, packet);
     const name = `${this.options.originOf(whole)} ${this.numbers}`;
     const count = parts.length;
-    return parts.map((text, index) => ({ kind: 'part', queuedAt, name, count, number: this.numbers++, length: text.length, index, text }));
+    return parts.map((text, index) => ({
+      kind: 'part',
+      queuedAt,
+      name,
+      count,
+      number: this.numbers++,
+      length: text.length,
+      index,
+      text,
+    }));
   }
 
   private leaveWindow(number: number): Shipment<T> | undefined {
@@ -225,8 +269,9 @@ export class Outbound<T extends object> {
   }
 
   /**
-   * Gives up on the packets that were sent until this time. The parts of a message that has partly arrived are sent again, or a lossy link
-   * would never deliver a large message. Any other message is left to its sender, which knows whether it is still needed.
+   * Gives up on the packets that were sent until this time. The parts of a message that has partly
+   * arrived are sent again, or a lossy link would never deliver a large message. Any other message
+   * is left to its sender, which knows whether it is still needed.
    */
   private loseUntil(time: number): void {
     const lost = [...this.inFlight.values()].filter(({ sentAt }) => sentAt <= time);
@@ -237,7 +282,10 @@ export class Outbound<T extends object> {
     if (lost.length > 0) this.unsent = [...lost, ...this.unsent];
   }
 
-  /** @param transit how long the payload took to arrive. A command then needs about as long again to reach the followers. */
+  /**
+   * @param transit how long the payload took to arrive. A command then needs about as long again to
+   *   reach the followers.
+   */
   private hold({ name, heldUntil }: Payload, transit: number, now: number): void {
     if (heldUntil === 'arrived') return;
     const { election } = this.options;

@@ -1,4 +1,7 @@
-/** The data that the two ends of a link exchange besides plain messages, and the limits of a link. links.ts explains their use. */
+/**
+ * The data that the two ends of a link exchange besides plain messages, and the limits of a link.
+ * links.ts explains their use.
+ */
 import { propertiesOf } from '../../core/assert.ts';
 import { isIndex } from '../../core/json.ts';
 
@@ -6,7 +9,9 @@ import { isIndex } from '../../core/json.ts';
 export interface Sizes {
   /** On an idle link, a shorter message travels by itself, because a copy of it costs little. */
   readonly small: number;
-  /** The most data in one packet. A link must carry a packet in a fraction of an election timeout. */
+  /**
+   * The most data in one packet. A link must carry a packet in a fraction of an election timeout.
+   */
   readonly packet: number;
   /** The most data that is sent but not confirmed. */
   readonly window: number;
@@ -47,7 +52,10 @@ export interface Part extends Numbered {
 
 export type Packet<T> = Bundle<T> | Part;
 
-/** Asks for a receipt. A link keeps its order, so a packet that was sent well before the probe has arrived by then, or is lost. */
+/**
+ * Asks for a receipt. A link keeps its order, so a packet that was sent well before the probe has
+ * arrived by then, or is lost.
+ */
 export interface Probe {
   readonly kind: 'probe';
   readonly sentAt: number;
@@ -57,7 +65,10 @@ export interface Receipt {
   readonly kind: 'receipt';
   /** The packets that have arrived since the last receipt. */
   readonly numbers: readonly number[];
-  /** Those that have completed their messages. A receiver that has restarted confirms parts, but completes nothing. */
+  /**
+   * Those that have completed their messages. A receiver that has restarted confirms parts, but
+   * completes nothing.
+   */
   readonly completing: readonly number[];
   /** The times of the probes that have arrived. */
   readonly probes: readonly number[];
@@ -65,23 +76,36 @@ export interface Receipt {
 
 export type Signal<T> = Packet<T> | Probe | Receipt;
 
-/** Shows that a link is moving, and is still carrying the data that was queued at this time. Each direction has its own clock. */
+/**
+ * Shows that a link is moving, and is still carrying the data that was queued at this time. Each
+ * direction has its own clock.
+ */
 export interface Delay {
   readonly direction: 'in' | 'out';
   readonly queuedAt: number;
 }
 
 const isIndexes = (x: unknown): boolean => Array.isArray(x) && x.every(isIndex);
-const isNumbered = (x: Readonly<Record<string, unknown>>): boolean => isIndex(x.number) && isIndex(x.queuedAt) && isIndex(x.length);
+const isNumbered = (x: Readonly<Record<string, unknown>>): boolean =>
+  isIndex(x.number) && isIndex(x.queuedAt) && isIndex(x.length);
 
-/** Validates a signal, except for the messages in it. This runs for every message, so it copies nothing. Later releases may add fields. */
+/**
+ * Validates a signal, except for the messages in it. This runs for every message, so it copies
+ * nothing. Later releases may add fields.
+ */
 export function isSignal(given: unknown): given is Signal<unknown> {
   const x = propertiesOf(given);
   switch (x.kind) {
     case 'bundle':
       return isNumbered(x) && Array.isArray(x.messages);
     case 'part':
-      return isNumbered(x) && isIndex(x.index) && isIndex(x.count) && typeof x.name === 'string' && typeof x.text === 'string';
+      return (
+        isNumbered(x) &&
+        isIndex(x.index) &&
+        isIndex(x.count) &&
+        typeof x.name === 'string' &&
+        typeof x.text === 'string'
+      );
     case 'probe':
       return isIndex(x.sentAt);
     case 'receipt':

@@ -1,6 +1,7 @@
 /**
- * Turns a large message into a text that can be cut anywhere, and back. The transport encodes each part as JSON, so plain JSON here would
- * encode all data twice. The long strings, which are nearly all of a message, therefore follow the JSON unchanged:
+ * Turns a large message into a text that can be cut anywhere, and back. The transport encodes each
+ * part as JSON, so plain JSON here would encode all data twice. The long strings, which are nearly
+ * all of a message, therefore follow the JSON unchanged:
  *
  *     {"rest":{"slot":7,"value":""},"strings":[{"path":["value"],"length":3000000}]}
  *     ...the 3,000,000 characters of the value...
@@ -18,7 +19,9 @@ interface Place {
   readonly length: number;
 }
 
-const readPlaces = read.list(read.object<Place>({ path: read.list(read.text), length: read.index }));
+const readPlaces = read.list(
+  read.object<Place>({ path: read.list(read.text), length: read.index }),
+);
 
 export function textOf(message: object): string {
   const strings: Place[] = [];
@@ -34,7 +37,9 @@ export function textOf(message: object): string {
     visits += Array.isArray(x) ? x.length : Object.keys(x).length;
     if (visits > MAX_VISITS) return x;
     if (Array.isArray(x)) return x.map((value, n) => withoutStrings(value, [...path, String(n)]));
-    return Object.fromEntries(Object.entries(x).map(([key, value]) => [key, withoutStrings(value, [...path, key])]));
+    return Object.fromEntries(
+      Object.entries(x).map(([key, value]) => [key, withoutStrings(value, [...path, key])]),
+    );
   }
   const rest = withoutStrings(message, []);
   return `${JSON.stringify({ rest, strings })}\n${tail}`;
@@ -54,7 +59,10 @@ export function messageOf(text: string): unknown {
   return at === text.length ? rest : undefined;
 }
 
-/** Cuts a text into parts. It never splits a surrogate pair, because a transport that uses UTF-8 would damage the halves. */
+/**
+ * Cuts a text into parts. It never splits a surrogate pair, because a transport that uses UTF-8
+ * would damage the halves.
+ */
 export function partsOf(text: string, length: number): readonly string[] {
   const parts: string[] = [];
   for (let start = 0; start < text.length; ) {
@@ -66,7 +74,10 @@ export function partsOf(text: string, length: number): readonly string[] {
   return parts;
 }
 
-/** A hash of 64 bits. It tells texts apart that differ by chance, but not texts that an attacker has chosen. */
+/**
+ * A hash of 64 bits. It tells texts apart that differ by chance, but not texts that an attacker has
+ * chosen.
+ */
 export function hashOf(text: string): string {
   let low = text.length;
   let high = ~low;

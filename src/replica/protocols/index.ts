@@ -14,9 +14,15 @@ export const PROTOCOLS = ['raft', 'pull-raft', 'multi-paxos'] as const;
 export type ProtocolName = (typeof PROTOCOLS)[number];
 
 /** A function that works with any protocol. `traced` describes the protocol's trace log. */
-export type WithProtocol<T> = <C, S, M, I extends Tagged, D>(runnable: Runnable<C, S, M, I, D>, traced: Traced<C, S, M, I>) => T;
+export type WithProtocol<T> = <C, S, M, I extends Tagged, D>(
+  runnable: Runnable<C, S, M, I, D>,
+  traced: Traced<C, S, M, I>,
+) => T;
 
-/** Calls `f` with the named protocol. A generic callback is needed because each protocol has its own types. */
+/**
+ * Calls `f` with the named protocol. A generic callback is needed because each protocol has its own
+ * types.
+ */
 export function withProtocol<T>(name: ProtocolName, f: WithProtocol<T>): T {
   switch (name) {
     case 'raft':

@@ -25,50 +25,91 @@ import { IsPrepareQuorum } from '../../multi-paxos/log.ts';
 import { whyNotNow } from '../../multi-paxos/members.ts';
 import { sharedDurable } from '../../multi-paxos/protocol.ts';
 import { mayRunForElection } from '../../multi-paxos/step.ts';
-import type { NewVoters, Payload, Recoverable, ReplicaEvent, Role, Runnable, View, Weight } from '../contract/runnable.ts';
+import type {
+  NewVoters,
+  Payload,
+  Recoverable,
+  ReplicaEvent,
+  Role,
+  Runnable,
+  View,
+  Weight,
+} from '../contract/runnable.ts';
 
 /** Adapts src/multi-paxos to the replica loop. */
 
-/** The most slots that a leader resends at once to a replica that is behind. Each slot contains a batch of commands. */
+/**
+ * The most slots that a leader resends at once to a replica that is behind. Each slot contains a
+ * batch of commands.
+ */
 const MAX_ENTRIES = 16;
 
 /**
- * A membership change takes effect this many slots later, which also limits the number of uncommitted slots. The value must be the same on
- * all servers of a cluster, and must never change.
+ * A membership change takes effect this many slots later, which also limits the number of
+ * uncommitted slots. The value must be the same on all servers of a cluster, and must never change.
  */
 export const ALPHA = 32;
 
-const ROLES: Readonly<Record<MultiPaxosState['phase'], Role>> = { idle: 'follower', prepare: 'candidate', lead: 'leader' };
+const ROLES: Readonly<Record<MultiPaxosState['phase'], Role>> = {
+  idle: 'follower',
+  prepare: 'candidate',
+  lead: 'leader',
+};
 
-/** The owner of the highest ballot is assumed to be the leader, unless the owner is this replica and it does not lead. */
+/**
+ * The owner of the highest ballot is assumed to be the leader, unless the owner is this replica and
+ * it does not lead.
+ */
 function leaderOf(c: MultiPaxosConfig, self: string, s: MultiPaxosState): string | undefined {
   if (s.phase === 'lead') return self;
   const owner = Owner(c, s.maxBal);
   return owner === self ? undefined : owner;
 }
 
-/** The election timer restarts when the replica starts a ballot, makes a promise, or hears from a leader. */
-function restartsTimer(_: MultiPaxosState, __: MultiPaxosState, taken: readonly MultiPaxosInput[]): boolean {
-  const reasons: readonly MultiPaxosInput['type'][] = ['Phase1a', 'Phase1b', 'Phase2b', 'HandleHeartbeat'];
+/**
+ * The election timer restarts when the replica starts a ballot, makes a promise, or hears from a
+ * leader.
+ */
+function restartsTimer(
+  _: MultiPaxosState,
+  __: MultiPaxosState,
+  taken: readonly MultiPaxosInput[],
+): boolean {
+  const reasons: readonly MultiPaxosInput['type'][] = [
+    'Phase1a',
+    'Phase1b',
+    'Phase2b',
+    'HandleHeartbeat',
+  ];
   return taken.some((input) => reasons.includes(input.type));
 }
 
 /**
- * A leader may send a proposal before its own vote is on disk, if its ballot is already there. After a crash it starts a higher ballot, so
- * it cannot propose a different value at the old one.
+ * A leader may send a proposal before its own vote is on disk, if its ballot is already there.
+ * After a crash it starts a higher ballot, so it cannot propose a different value at the old one.
  */
-function maySendBeforeWrite(m: MultiPaxosMessage, written: MultiPaxosState | undefined, s: MultiPaxosState): boolean {
+function maySendBeforeWrite(
+  m: MultiPaxosMessage,
+  written: MultiPaxosState | undefined,
+  s: MultiPaxosState,
+): boolean {
   return m.type === '2a' && written?.maxBal === s.maxBal;
 }
 
-/** Whether j needs proposals and heartbeats, because it is a learner or votes in one of the next slots. */
+/**
+ * Whether j needs proposals and heartbeats, because it is a learner or votes in one of the next
+ * slots.
+ */
 function isListener(c: MultiPaxosConfig, s: MultiPaxosState, j: string): boolean {
-  return Newest(c, s).learners.includes(j) || Electorates(c, s).some((voters) => voters.includes(j));
+  return (
+    Newest(c, s).learners.includes(j) || Electorates(c, s).some((voters) => voters.includes(j))
+  );
 }
 
 /**
- * Handles an event, and drops proposals and heartbeats to non-members, which is safe because any message may be lost. Prepare requests
- * still go to every known server, so that a removed leader learns about the new ballot.
+ * Handles an event, and drops proposals and heartbeats to non-members, which is safe because any
+ * message may be lost. Prepare requests still go to every known server, so that a removed leader
+ * learns about the new ballot.
  */
 function step(
   c: MultiPaxosConfig,
@@ -83,12 +124,20 @@ function step(
   if (send.length === 0 || Newest(c, state).voters.length === c.replicas.length) return result;
   // The state before the step counts too, so that a replica is told when it has lost its vote.
   const isWanted = (m: MultiPaxosMessage): boolean =>
-    (m.type !== '2a' && m.type !== 'Heartbeat') || isListener(c, state, m.to) || isListener(c, s, m.to);
+    (m.type !== '2a' && m.type !== 'Heartbeat') ||
+    isListener(c, state, m.to) ||
+    isListener(c, s, m.to);
   return send.every(isWanted) ? result : { ...result, send: send.filter(isWanted) };
 }
 
-function whyRefused(c: MultiPaxosConfig, self: string, s: MultiPaxosState, change: MembershipRequest): string {
-  if (change.type === 'TransferLeadership') return whyNoSuccessor(self, Newest(c, s).voters, change.j) ?? notCaughtUp(change.j);
+function whyRefused(
+  c: MultiPaxosConfig,
+  self: string,
+  s: MultiPaxosState,
+  change: MembershipRequest,
+): string {
+  if (change.type === 'TransferLeadership')
+    return whyNoSuccessor(self, Newest(c, s).voters, change.j) ?? notCaughtUp(change.j);
   const wanted = membersAfter(c, self, s, change);
   return typeof wanted === 'string' ? wanted : 'too much is under way';
 }
@@ -116,24 +165,38 @@ function payload(m: MultiPaxosMessage): Payload | undefined {
 }
 
 function acknowledges(m: unknown): string | undefined {
-  return read.peek(m, 'type') === '2b' ? `${read.index(read.peek(m, 'bal'))} ${read.index(read.peek(m, 'slot'))}` : undefined;
+  return read.peek(m, 'type') === '2b'
+    ? `${read.index(read.peek(m, 'bal'))} ${read.index(read.peek(m, 'slot'))}`
+    : undefined;
 }
 
 const recovery: Recoverable<MultiPaxosState> = {
   terms: (m) => {
     const type = read.peek(m, 'type');
     const term = read.index(read.peek(m, 'bal'));
-    if (type === 'HandOver' && term !== undefined) return { term, election: term + 1, isGrant: true };
-    return { term, election: type === '1a' || type === '1b' ? term : undefined, isGrant: type === '1b' };
+    if (type === 'HandOver' && term !== undefined)
+      return { term, election: term + 1, isGrant: true };
+    return {
+      term,
+      election: type === '1a' || type === '1b' ? term : undefined,
+      isGrant: type === '1b',
+    };
   },
-  // The commit comes first, so that no copy is left out of an election while it knows more decisions than one that takes part.
+  // The commit comes first, so that no copy is left out of an election while it knows more
+  // decisions than one that takes part.
   rank: (s) => [s.commit, LastSlot(s)],
   promised: (s) => s.promised,
   // A replica asks for the slots that it lacks, whatever it has accepted before.
   forget: (s) => s,
 };
 
-export const multiPaxos: Runnable<MultiPaxosConfig, MultiPaxosState, MultiPaxosMessage, MultiPaxosInput, MultiPaxosDurable> = {
+export const multiPaxos: Runnable<
+  MultiPaxosConfig,
+  MultiPaxosState,
+  MultiPaxosMessage,
+  MultiPaxosInput,
+  MultiPaxosDurable
+> = {
   name: 'multi-paxos',
   config: (voters, _, servers, __, acceptQuorum) => ({
     replicas: servers,
@@ -142,7 +205,10 @@ export const multiPaxos: Runnable<MultiPaxosConfig, MultiPaxosState, MultiPaxosM
     alpha: ALPHA,
     maxEntries: MAX_ENTRIES,
     checkQuorum: true,
-    ...(acceptQuorum !== undefined && { acceptSize: acceptQuorum, prepareSize: voters.length + 1 - acceptQuorum }),
+    ...(acceptQuorum !== undefined && {
+      acceptSize: acceptQuorum,
+      prepareSize: voters.length + 1 - acceptQuorum,
+    }),
   }),
   init: protocol.init,
   restart: protocol.restart,
@@ -151,18 +217,22 @@ export const multiPaxos: Runnable<MultiPaxosConfig, MultiPaxosState, MultiPaxosM
   step,
   checkQuorum: (c, self, s, heard) => handleEvent(c, self, s, { type: 'QuorumTimeout', heard }),
   newVoters: { step, whyRefused: (s, change, c, self) => whyRefused(c, self, s, change) },
-  whyRefused: (self, s, event, c) => ('j' in event ? whyRefused(c, self, s, event) : 'it makes no sense'),
+  whyRefused: (self, s, event, c) =>
+    'j' in event ? whyRefused(c, self, s, event) : 'it makes no sense',
   whyUnsettled: (c, _, s) => whyNotNow(c, s),
   decode: decode,
-  // A sender that has not met the owner of its ballots would otherwise obtain promises and votes for that owner.
+  // A sender that has not met the owner of its ballots would otherwise obtain promises and votes
+  // for that owner.
   impliedSender: (c, m) => ('from' in m ? undefined : Owner(c, m.bal)),
   receiver: (m) => m.to,
   withFollowerReads: (c) => ({ ...c, followerReads: true }),
   reading: (s) => s.reading,
   readAt: (m) => (m.type === 'ReadResponse' ? { read: m.read, index: m.index } : undefined),
   leavesEarly: maySendBeforeWrite,
-  // `commit` is written only with the next vote, ballot or snapshot. MultiPaxosOnDisk.tla shows that this is safe.
-  maySkip: (written, s) => written.votes === s.votes && written.maxBal === s.maxBal && written.snapshot === s.snapshot,
+  // `commit` is written only with the next vote, ballot or snapshot. MultiPaxosOnDisk.tla shows
+  // that this is safe.
+  maySkip: (written, s) =>
+    written.votes === s.votes && written.maxBal === s.maxBal && written.snapshot === s.snapshot,
   replaceable,
   payload,
   acknowledges,
@@ -184,11 +254,15 @@ export const multiPaxos: Runnable<MultiPaxosConfig, MultiPaxosState, MultiPaxosM
     const { val } = VoteOf(s, k);
     return val?.type === 'value' && val.members === undefined ? val.value : undefined;
   },
-  machineAt: ({ snapshot }) => (snapshot === undefined ? undefined : { index: snapshot.slot, machine: snapshot.machine }),
+  machineAt: ({ snapshot }) =>
+    snapshot === undefined ? undefined : { index: snapshot.slot, machine: snapshot.machine },
   snapshotPath: ['machine'],
   stored: ({ votes, snapshot, ...meta }) => ({
     meta,
-    snapshot: { lastIncludedIndex: snapshot?.slot ?? 0, ...(snapshot?.members && { members: snapshot.members }) },
+    snapshot: {
+      lastIncludedIndex: snapshot?.slot ?? 0,
+      ...(snapshot?.members && { members: snapshot.members }),
+    },
     machine: snapshot?.machine ?? none(),
     first: (snapshot?.slot ?? 0) + 1,
     log: votes,
@@ -196,12 +270,17 @@ export const multiPaxos: Runnable<MultiPaxosConfig, MultiPaxosState, MultiPaxosM
   restored: (_, { meta, snapshot, machine, first, log }) => {
     if (typeof meta !== 'object') return undefined;
     const { lastIncludedIndex: slot = 0, ...rest } = propertiesOf(snapshot);
-    const durable = decodeDurable({ ...meta, votes: log, ...(slot !== 0 && { snapshot: { slot, machine, ...rest } }) });
+    const durable = decodeDurable({
+      ...meta,
+      votes: log,
+      ...(slot !== 0 && { snapshot: { slot, machine, ...rest } }),
+    });
     return durable !== undefined && first === Base(durable) + 1 ? durable : undefined;
   },
   poll: {
     mayRun: (c, self, s) => s.phase !== 'lead' && mayRunForElection(c, self, s),
-    wouldElect: (c, s, supporters) => Electorates(c, s).every((voters) => IsPrepareQuorum(c, supporters, voters)),
+    wouldElect: (c, s, supporters) =>
+      Electorates(c, s).every((voters) => IsPrepareQuorum(c, supporters, voters)),
   },
   recovery,
   electorates: Electorates,

@@ -29,7 +29,10 @@ import { stepWithRejoins, unconfirmedVoter } from './pull-raft-rejoin.ts';
 /** The maximum number of entries in one response. Each entry is a batch of commands. */
 const MAX_ENTRIES = 16;
 
-/** A member reviews its source twice per election timeout, but a single late heartbeat must not make it switch. */
+/**
+ * A member reviews its source twice per election timeout, but a single late heartbeat must not make
+ * it switch.
+ */
 const MIN_REVIEW_INTERVAL = 2;
 
 /** A member without a vote is shown as a learner, unless it is still primary. */
@@ -49,47 +52,93 @@ const ROLES: Readonly<Record<RunningMember['state'], Role>> = {
   Primary: 'leader',
 };
 
-/** The election timer restarts when the member hears from the primary, grants a vote or runs for election. */
-function restartsTimer(before: RunningMember, after: RunningMember, taken: readonly PullRaftInput[]): boolean {
-  const votes = after.votedFor !== undefined && (after.votedFor !== before.votedFor || after.currentTerm !== before.currentTerm);
+/**
+ * The election timer restarts when the member hears from the primary, grants a vote or runs for
+ * election.
+ */
+function restartsTimer(
+  before: RunningMember,
+  after: RunningMember,
+  taken: readonly PullRaftInput[],
+): boolean {
+  const votes =
+    after.votedFor !== undefined &&
+    (after.votedFor !== before.votedFor || after.currentTerm !== before.currentTerm);
   return votes || taken.some((input) => input.type === 'Timeout' || isFromPrimary(after, input));
 }
 
 function isFromPrimary(s: RunningMember, input: PullRaftInput): boolean {
-  if (input.type === 'HandlePullEntriesResponse' || input.type === 'InitialSync') return input.m.primary && input.m.term === s.currentTerm;
+  if (input.type === 'HandlePullEntriesResponse' || input.type === 'InitialSync')
+    return input.m.primary && input.m.term === s.currentTerm;
   return input.type === 'HandleHeartbeatRequest' && input.m.term === s.currentTerm;
 }
 
 /**
- * A primary may send entries while it is still writing them to disk, as PullRaftOnDisk.tla shows. The first entry of its term must already
- * be on its disk. The commit point in the response must be too, because the primary may have counted itself in the majority, and so must
- * the configuration that defines the majority.
+ * A primary may send entries while it is still writing them to disk, as PullRaftOnDisk.tla shows.
+ * The first entry of its term must already be on its disk. The commit point in the response must be
+ * too, because the primary may have counted itself in the majority, and so must the configuration
+ * that defines the majority.
  */
-function leavesEarly(m: PullRaftMessage, written: RunningMember | undefined, s: RunningMember): boolean {
-  if (m.type !== 'PullEntriesResponse' || m.snapshot !== undefined || written === undefined || Base(written) !== Base(s)) return false;
+function leavesEarly(
+  m: PullRaftMessage,
+  written: RunningMember | undefined,
+  s: RunningMember,
+): boolean {
+  if (
+    m.type !== 'PullEntriesResponse' ||
+    m.snapshot !== undefined ||
+    written === undefined ||
+    Base(written) !== Base(s)
+  )
+    return false;
   if (written.config !== s.config) return false;
-  return Writable(written) && written.currentTerm === s.currentTerm && m.commitPoint.index <= LastIndex(written);
+  return (
+    Writable(written) &&
+    written.currentTerm === s.currentTerm &&
+    m.commitPoint.index <= LastIndex(written)
+  );
 }
 
 /** Explains why the primary cannot hand over to j now. */
 function whyNoTransfer(c: PullRaftConfig, self: string, s: RunningMember, j: string): string {
-  return whyNoSuccessor(self, ConfigOf(c, s).voters, j) ?? notCaughtUp(j, { has: s.lastPosition[j]?.index ?? 0, needs: LastIndex(s) });
+  return (
+    whyNoSuccessor(self, ConfigOf(c, s).voters, j) ??
+    notCaughtUp(j, { has: s.lastPosition[j]?.index ?? 0, needs: LastIndex(s) })
+  );
 }
 
-function whyNoChange(c: PullRaftConfig, self: string, s: RunningMember, change: MemberChange): string {
+function whyNoChange(
+  c: PullRaftConfig,
+  self: string,
+  s: RunningMember,
+  change: MemberChange,
+): string {
   const unconfirmed = unconfirmedVoter(s, change);
-  return whyRefused(c, self, s, change) ?? (unconfirmed === undefined ? 'it makes no sense' : notCaughtUp(unconfirmed));
+  return (
+    whyRefused(c, self, s, change) ??
+    (unconfirmed === undefined ? 'it makes no sense' : notCaughtUp(unconfirmed))
+  );
 }
 
-/** The current members. During a change, these are the requested members, and `outgoing` lists the current voters. */
-function membersIn(c: PullRaftConfig, s: RunningMember): Pick<View, 'voters' | 'learners' | 'outgoing'> {
+/**
+ * The current members. During a change, these are the requested members, and `outgoing` lists the
+ * current voters.
+ */
+function membersIn(
+  c: PullRaftConfig,
+  s: RunningMember,
+): Pick<View, 'voters' | 'learners' | 'outgoing'> {
   const { voters, learners } = ConfigOf(c, s);
   return s.wanted === undefined ? { voters, learners } : { ...s.wanted, outgoing: voters };
 }
 
-/** Two responses to the same query count as copies, even if the later one has more entries. The member asks for those next. */
+/**
+ * Two responses to the same query count as copies, even if the later one has more entries. The
+ * member asks for those next.
+ */
 function payload(m: PullRaftMessage): Payload | undefined {
-  if (m.type !== 'PullEntriesResponse' || (m.entries.length === 0 && m.snapshot === undefined)) return undefined;
+  if (m.type !== 'PullEntriesResponse' || (m.entries.length === 0 && m.snapshot === undefined))
+    return undefined;
   return { name: `${m.term} ${m.rollbackId} ${m.index} ${m.exclusive}`, heldUntil: 'handled' };
 }
 
@@ -100,20 +149,31 @@ const recovery: Recoverable<RunningMember> = {
     const isGrant = read.peek(m, 'voteGranted') === true || type === 'StepUpRequest';
     const isVote = isGrant || type === 'RequestVoteRequest';
     const isForNextTerm = read.peek(m, 'dryRun') === true || type === 'StepUpRequest';
-    return { term, election: isVote && term !== undefined ? term + Number(isForNextTerm) : undefined, isGrant };
+    return {
+      term,
+      election: isVote && term !== undefined ? term + Number(isForNextTerm) : undefined,
+      isGrant,
+    };
   },
   rank: (s) => [LastTerm(s), LastIndex(s)],
   configId: ({ config }) => [Id(config).term, Id(config).version],
   forget: (s, j) => ({
     ...s,
     lastPosition: except(s.lastPosition, j, NoPosition),
-    // The old copy also has an old rollback id, so that id no longer shows whether the log of j has changed.
+    // The old copy also has an old rollback id, so that id no longer shows whether the log of j has
+    // changed.
     cursor: s.syncSource === j ? -1 : s.cursor,
     ...(s.heldBy && { heldBy: s.heldBy.filter((name) => name !== j) }),
   }),
 };
 
-export const pullRaft: Runnable<PullRaftConfig, RunningMember, PullRaftMessage, PullRaftInput, PullRaftDurable> = {
+export const pullRaft: Runnable<
+  PullRaftConfig,
+  RunningMember,
+  PullRaftMessage,
+  PullRaftInput,
+  PullRaftDurable
+> = {
   name: 'pull-raft',
   config: (voters, _, servers) => ({
     servers,
@@ -131,14 +191,20 @@ export const pullRaft: Runnable<PullRaftConfig, RunningMember, PullRaftMessage, 
   }),
   withSyncSources: (c, preferred, beatsPerElection) => ({
     ...c,
-    sources: { preferred, interval: Math.max(MIN_REVIEW_INTERVAL, Math.ceil(beatsPerElection / 2)) },
+    sources: {
+      preferred,
+      interval: Math.max(MIN_REVIEW_INTERVAL, Math.ceil(beatsPerElection / 2)),
+    },
   }),
   init: runningProtocol.init,
   restart: runningProtocol.restart,
   durable: sharedDurable,
   act: runningProtocol.step,
   // A handover takes one step, so there is never one to abort.
-  step: (c, i, s, event) => (event.type === 'AbortTransfer' ? { state: s, send: [], taken: [] } : stepWithRejoins(c, i, s, event)),
+  step: (c, i, s, event) =>
+    event.type === 'AbortTransfer'
+      ? { state: s, send: [], taken: [] }
+      : stepWithRejoins(c, i, s, event),
   checkQuorum: (c, i, s, heard) => step(c, i, s, { type: 'QuorumTimeout', heard }),
   newVoters: {
     step: stepWithRejoins,
@@ -148,7 +214,9 @@ export const pullRaft: Runnable<PullRaftConfig, RunningMember, PullRaftMessage, 
   whyRefused: (self, s, event, c) => {
     if (!('j' in event)) return 'it makes no sense';
     const { type, j } = event;
-    return type === 'TransferLeadership' ? whyNoTransfer(c, self, s, j) : whyNoChange(c, self, s, { type, j });
+    return type === 'TransferLeadership'
+      ? whyNoTransfer(c, self, s, j)
+      : whyNoChange(c, self, s, { type, j });
   },
   whyUnsettled: whyNotNow,
   decode,
@@ -176,11 +244,15 @@ export const pullRaft: Runnable<PullRaftConfig, RunningMember, PullRaftMessage, 
     ...membersIn(c, s),
   }),
   value: (s, k) => EntryAt(s, k)?.value,
-  machineAt: ({ snapshot }) => snapshot && { index: snapshot.position.index, machine: snapshot.machine },
+  machineAt: ({ snapshot }) =>
+    snapshot && { index: snapshot.position.index, machine: snapshot.machine },
   snapshotPath: ['snapshot', 'machine'],
   stored: ({ log, snapshot, ...meta }) => ({
     meta,
-    snapshot: { lastIncludedIndex: snapshot?.position.index ?? 0, lastIncludedTerm: snapshot?.position.term ?? 0 },
+    snapshot: {
+      lastIncludedIndex: snapshot?.position.index ?? 0,
+      lastIncludedTerm: snapshot?.position.term ?? 0,
+    },
     machine: snapshot?.machine ?? none(),
     first: (snapshot?.position.index ?? 0) + 1,
     log,
@@ -189,7 +261,15 @@ export const pullRaft: Runnable<PullRaftConfig, RunningMember, PullRaftMessage, 
     if (typeof meta !== 'object') return undefined;
     // A folder that was written before snapshots existed has no snapshot record.
     const index = first - 1;
-    const taken = index === 0 ? {} : { snapshot: { position: { term: read.peek(snapshot, 'lastIncludedTerm'), index }, machine } };
+    const taken =
+      index === 0
+        ? {}
+        : {
+            snapshot: {
+              position: { term: read.peek(snapshot, 'lastIncludedTerm'), index },
+              machine,
+            },
+          };
     const isWhole = index === (read.peek(snapshot, 'lastIncludedIndex') ?? 0);
     return isWhole ? decodeDurable({ votedFor: undefined, ...meta, log, ...taken }) : undefined;
   },

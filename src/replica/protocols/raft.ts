@@ -1,4 +1,7 @@
-/** Raft as a replica runs it: src/raft/step.ts with PreVote, CheckQuorum, pipelining, and the no-op that reads and membership changes need. */
+/**
+ * Raft as a replica runs it: src/raft/step.ts with PreVote, CheckQuorum, pipelining, and the no-op
+ * that reads and membership changes need.
+ */
 import { assert, except, read, type Taken } from '../../core/index.ts';
 import { changeMembers, notCaughtUp, whyNoSuccessor } from '../../core/members.ts';
 import {
@@ -27,7 +30,14 @@ import {
 import { matchIndexOf, nextIndexOf } from '../../raft/log.ts';
 import { sharedDurable } from '../../raft/protocol.ts';
 import type { ReplicaInput } from '../../raft/types.ts';
-import type { NewVoters, Payload, Recoverable, ReplicaEvent, Role, Runnable } from '../contract/runnable.ts';
+import type {
+  NewVoters,
+  Payload,
+  Recoverable,
+  ReplicaEvent,
+  Role,
+  Runnable,
+} from '../contract/runnable.ts';
 
 /** The largest number of entries in one message. Each entry is a batch of commands. */
 export const MAX_ENTRIES = 64;
@@ -38,87 +48,146 @@ function roleOf(self: string, s: RaftState): Role {
   return Electors(Config(s)).includes(self) ? 'follower' : 'learner';
 }
 
-/** Section 5.2: the election timer restarts when a server hears from its leader, grants a vote, or runs for election. */
-function restartsTimer(before: RaftState, after: RaftState, taken: readonly ReplicaInput[]): boolean {
-  const votes = after.votedFor !== undefined && (after.votedFor !== before.votedFor || after.currentTerm !== before.currentTerm);
+/**
+ * Section 5.2: the election timer restarts when a server hears from its leader, grants a vote, or
+ * runs for election.
+ */
+function restartsTimer(
+  before: RaftState,
+  after: RaftState,
+  taken: readonly ReplicaInput[],
+): boolean {
+  const votes =
+    after.votedFor !== undefined &&
+    (after.votedFor !== before.votedFor || after.currentTerm !== before.currentTerm);
   return votes || taken.some((input) => input.type === 'Timeout' || isFromLeader(after, input));
 }
 
 function isFromLeader(s: RaftState, input: ReplicaInput): boolean {
-  const isRequest = input.type === 'HandleAppendEntriesRequest' || input.type === 'HandleInstallSnapshotRequest';
+  const isRequest =
+    input.type === 'HandleAppendEntriesRequest' || input.type === 'HandleInstallSnapshotRequest';
   return isRequest && input.m.term === s.currentTerm;
 }
 
 /**
- * Thesis 10.2.1: a leader may send its entries while it is still writing them (RaftOnDisk!AppendEntries), on three conditions:
+ * Thesis 10.2.1: a leader may send its entries while it is still writing them
+ * (RaftOnDisk!AppendEntries), on three conditions:
  *
- * - Its term and vote are on disk. Otherwise it could crash and lead the same term again with different entries.
- * - The entries that it announces as committed are on disk. A leader that is the only voter commits before it writes.
- * - No new snapshot or configuration is being written. A crash would lose it with later commits, which no order of actions explains.
+ * - Its term and vote are on disk. Otherwise it could crash and lead the same term again with
+ *   different entries.
+ * - The entries that it announces as committed are on disk. A leader that is the only voter commits
+ *   before it writes.
+ * - No new snapshot or configuration is being written. A crash would lose it with later commits,
+ *   which no order of actions explains.
  *
  * The leader handles no replies until the write is done, so it cannot count its own copy too early.
  */
 function leavesEarly(m: RaftMessage, written: RaftState | undefined, s: RaftState): boolean {
-  if (m.type !== 'AppendEntriesRequest' || written === undefined || Base(written) !== Base(s)) return false;
+  if (m.type !== 'AppendEntriesRequest' || written === undefined || Base(written) !== Base(s))
+    return false;
   if (Config(written) !== Config(s)) return false;
-  return written.currentTerm === s.currentTerm && written.votedFor === s.votedFor && m.leaderCommit <= LastIndex(written);
+  return (
+    written.currentTerm === s.currentTerm &&
+    written.votedFor === s.votedFor &&
+    m.leaderCommit <= LastIndex(written)
+  );
 }
 
 /**
- * Asserts the invariants of Raft.tla that concern a single server. The actions rely on them without checking, and a server that violates
- * them could make others lose committed entries.
+ * Asserts the invariants of Raft.tla that concern a single server. The actions rely on them without
+ * checking, and a server that violates them could make others lose committed entries.
  */
 function checkState(self: string, s: RaftState): void {
-  assert(Base(s) <= s.lastApplied && s.lastApplied <= s.commitIndex, 'StateMachineSafety: a server has applied no more than is committed');
-  assert(s.commitIndex <= LastIndex(s), 'StateMachineSafety: a server holds what it knows to be committed');
+  assert(
+    Base(s) <= s.lastApplied && s.lastApplied <= s.commitIndex,
+    'StateMachineSafety: a server has applied no more than is committed',
+  );
+  assert(
+    s.commitIndex <= LastIndex(s),
+    'StateMachineSafety: a server holds what it knows to be committed',
+  );
   assert(LastTerm(s) <= s.currentTerm, 'TermsGrow: no entry is newer than the term of its server');
   assert(s.state !== 'Leader' || s.leaderId === self, 'OnlyLeadersLead: who leads follows itself');
-  assert(s.state === 'Leader' || s.transferee === undefined, 'StateHasItsOwn: only a leader hands over');
+  assert(
+    s.state === 'Leader' || s.transferee === undefined,
+    'StateHasItsOwn: only a leader hands over',
+  );
 }
 
-/** RaftRejoin!ForgetProgress. A learner rejects an entry that it has acknowledged, so it may have been added again with an empty disk. */
+/**
+ * RaftRejoin!ForgetProgress. A learner rejects an entry that it has acknowledged, so it may have
+ * been added again with an empty disk.
+ */
 function ForgetProgress(s: RaftState, m: AppendEntriesResponse): RaftOutcome {
   if (m.term !== s.currentTerm || m.success) return undefined;
   if (m.prevLogIndex === 0 || m.prevLogIndex !== matchIndexOf(s, m.from)) return undefined;
-  if (!Config(s).learners.includes(m.from) || matchIndexOf(s, m.from) >= s.commitIndex) return undefined;
+  if (!Config(s).learners.includes(m.from) || matchIndexOf(s, m.from) >= s.commitIndex)
+    return undefined;
   return { state: recovery.forget(s, m.from), send: [] };
 }
 
-function checkedStep(c: RaftConfig, self: string, s: RaftState, event: RaftEvent): Taken<RaftState, RaftMessage, ReplicaInput> {
+function checkedStep(
+  c: RaftConfig,
+  self: string,
+  s: RaftState,
+  event: RaftEvent,
+): Taken<RaftState, RaftMessage, ReplicaInput> {
   checkState(self, s);
   const result = step(c, self, s, event);
   const [first] = result.taken;
   if (first?.type !== 'HandleAppendEntriesResponse') return result;
   const forgotten = ForgetProgress(result.state, first.m);
   if (forgotten === undefined) return result;
-  return { ...result, state: forgotten.state, taken: [...result.taken, { type: 'ForgetProgress', m: first.m }] };
+  return {
+    ...result,
+    state: forgotten.state,
+    taken: [...result.taken, { type: 'ForgetProgress', m: first.m }],
+  };
 }
 
 /** Says which guard of Raft!MayReconfigure fails on a leader, if any. */
 function whyNotNow(s: RaftState): string | undefined {
   if (s.transferee !== undefined) return `it is handing over to ${s.transferee}`;
-  if (IsJoint(Config(s)) || !ConfigIsCommitted(s)) return 'the previous change is not committed yet';
+  if (IsJoint(Config(s)) || !ConfigIsCommitted(s))
+    return 'the previous change is not committed yet';
   return HasCommittedInTerm(s) ? undefined : 'it has committed nothing in its term yet';
 }
 
 /** Says which guard of an operator's action failed. */
-function whyRefused(self: string, s: RaftState, event: ReplicaEvent<RaftMessage> | NewVoters, c: RaftConfig): string {
+function whyRefused(
+  self: string,
+  s: RaftState,
+  event: ReplicaEvent<RaftMessage> | NewVoters,
+  c: RaftConfig,
+): string {
   if (!('j' in event || 'voters' in event)) return 'it makes no sense';
   const { voters } = Config(s);
   const why = whyNotNow(s);
   if (event.type === 'TransferLeadership')
-    return (s.transferee === undefined ? whyNoSuccessor(self, voters, event.j) : why) ?? 'it makes no sense';
+    return (
+      (s.transferee === undefined ? whyNoSuccessor(self, voters, event.j) : why) ??
+      'it makes no sense'
+    );
   if (why !== undefined) return why;
-  if (event.type === 'RemoveServer' && voters.includes(event.j)) return `${event.j} is the only one with a vote`;
+  if (event.type === 'RemoveServer' && voters.includes(event.j))
+    return `${event.j} is the only one with a vote`;
   const members = changeMembers(Config(s), event, c.servers);
   if (typeof members === 'string') return members;
-  const behind = members.voters.find((j) => !voters.includes(j) && matchIndexOf(s, j) < s.commitIndex);
-  return behind === undefined ? 'it makes no sense' : notCaughtUp(behind, { has: matchIndexOf(s, behind), needs: s.commitIndex });
+  const behind = members.voters.find(
+    (j) => !voters.includes(j) && matchIndexOf(s, j) < s.commitIndex,
+  );
+  return behind === undefined
+    ? 'it makes no sense'
+    : notCaughtUp(behind, { has: matchIndexOf(s, behind), needs: s.commitIndex });
 }
 
-/** A leader repeats entries only after a rejection, so a copy is needed as soon as the first one has arrived. */
+/**
+ * A leader repeats entries only after a rejection, so a copy is needed as soon as the first one has
+ * arrived.
+ */
 function payload(m: RaftMessage): Payload | undefined {
-  if (m.type === 'InstallSnapshotRequest') return { name: `${m.term} snapshot ${m.lastIncludedIndex}`, heldUntil: 'handled' };
+  if (m.type === 'InstallSnapshotRequest')
+    return { name: `${m.term} snapshot ${m.lastIncludedIndex}`, heldUntil: 'handled' };
   if (m.type !== 'AppendEntriesRequest' || m.entries.length === 0) return undefined;
   return { name: `${m.term} ${m.prevLogIndex}`, heldUntil: 'arrived' };
 }
@@ -129,12 +198,20 @@ const recovery: Recoverable<RaftState> = {
     const term = read.index(read.peek(m, 'term'));
     const isGrant = read.peek(m, 'voteGranted') === true || type === 'TimeoutNowRequest';
     const isVote = isGrant || type === 'RequestVoteRequest' || type === 'RequestPreVoteRequest';
-    const isForNextTerm = type === 'RequestPreVoteRequest' || type === 'RequestPreVoteResponse' || type === 'TimeoutNowRequest';
-    return { term, election: isVote && term !== undefined ? term + Number(isForNextTerm) : undefined, isGrant };
+    const isForNextTerm =
+      type === 'RequestPreVoteRequest' ||
+      type === 'RequestPreVoteResponse' ||
+      type === 'TimeoutNowRequest';
+    return {
+      term,
+      election: isVote && term !== undefined ? term + Number(isForNextTerm) : undefined,
+      isGrant,
+    };
   },
   rank: (s) => [LastTerm(s), LastIndex(s)],
   // RaftRecovery!Forgotten. A leader never resends the entries up to matchIndex.
-  forget: (s, j) => (matchIndexOf(s, j) === 0 ? s : { ...s, matchIndex: except(s.matchIndex, j, 0) }),
+  forget: (s, j) =>
+    matchIndexOf(s, j) === 0 ? s : { ...s, matchIndex: except(s.matchIndex, j, 0) },
 };
 
 export const raft: Runnable<RaftConfig, RaftState, RaftMessage, ReplicaInput, RaftDurable> = {
@@ -151,13 +228,18 @@ export const raft: Runnable<RaftConfig, RaftState, RaftMessage, ReplicaInput, Ra
     condense,
     ...(leases && { leases }),
   }),
-  // The first start is treated as a restart, so that the other servers and the trace log see no difference.
+  // The first start is treated as a restart, so that the other servers and the trace log see no
+  // difference.
   init: (c, self) => protocol.restart(c, self, protocol.durable(protocol.init(c, self))),
   restart: protocol.restart,
   durable: sharedDurable,
-  act: (c, self, s, input) => (input.type === 'ForgetProgress' ? ForgetProgress(s, input.m) : protocol.step(c, self, s, input)),
+  act: (c, self, s, input) =>
+    input.type === 'ForgetProgress' ? ForgetProgress(s, input.m) : protocol.step(c, self, s, input),
   step: checkedStep,
-  newVoters: { step: checkedStep, whyRefused: (s, change, c, self) => whyRefused(self, s, change, c) },
+  newVoters: {
+    step: checkedStep,
+    whyRefused: (s, change, c, self) => whyRefused(self, s, change, c),
+  },
   timed: step,
   checkQuorum: (c, self, s, heard) => checkedStep(c, self, s, { type: 'QuorumTimeout', heard }),
   decode,
@@ -191,7 +273,8 @@ export const raft: Runnable<RaftConfig, RaftState, RaftMessage, ReplicaInput, Ra
     const entry = EntryAt(s, k);
     return entry?.type === 'value' ? entry.value : undefined;
   },
-  machineAt: ({ snapshot: { lastIncludedIndex: index, machine } }) => (index === 0 ? undefined : { index, machine }),
+  machineAt: ({ snapshot: { lastIncludedIndex: index, machine } }) =>
+    index === 0 ? undefined : { index, machine },
   snapshotPath: ['data', 'machine'],
   stored: ({ log, snapshot: { machine, ...snapshot }, ...meta }) => ({
     meta,
@@ -202,7 +285,12 @@ export const raft: Runnable<RaftConfig, RaftState, RaftMessage, ReplicaInput, Ra
   }),
   restored: (_, { meta, snapshot, machine, first, log }) => {
     if (typeof meta !== 'object' || typeof snapshot !== 'object') return undefined;
-    const durable = decodeDurable({ votedFor: undefined, ...meta, log, snapshot: { ...snapshot, machine } });
+    const durable = decodeDurable({
+      votedFor: undefined,
+      ...meta,
+      log,
+      snapshot: { ...snapshot, machine },
+    });
     return durable !== undefined && first === Base(durable) + 1 ? durable : undefined;
   },
   recovery,

@@ -1,4 +1,7 @@
-/** Formats MultiPaxos for trace logs, with the names of MultiPaxos.tla and the abbreviations of TraceMultiPaxos.tla. */
+/**
+ * Formats MultiPaxos for trace logs, with the names of MultiPaxos.tla and the abbreviations of
+ * TraceMultiPaxos.tla.
+ */
 import { items, type Taken } from '../../core/index.ts';
 import {
   Base,
@@ -19,7 +22,9 @@ import {
 import type { ReplicaEvent } from '../contract/runnable.ts';
 import { commandId, NO_LIMIT, type Traced } from './tracer.ts';
 
-/** Encodes members as one string, with commas around each voter and semicolons around each learner. */
+/**
+ * Encodes members as one string, with commas around each voter and semicolons around each learner.
+ */
 function shortMembers({ voters, learners }: Members): string {
   return `,${voters.map((name) => `${name},`).join('')}${learners.map((name) => `;${name};`).join('')}`;
 }
@@ -44,7 +49,10 @@ function message(m: MultiPaxosMessage): Readonly<Record<string, unknown>> {
   return m.type === '2a' ? { ...m, val: shortEntry(m.val) } : { ...m };
 }
 
-function parameters(c: MultiPaxosConfig, input: MultiPaxosInput): Readonly<Record<string, unknown>> {
+function parameters(
+  c: MultiPaxosConfig,
+  input: MultiPaxosInput,
+): Readonly<Record<string, unknown>> {
   switch (input.type) {
     case 'Propose':
       return { v: input.members === undefined ? commandId(input.v) : shortMembers(input.members) };
@@ -73,7 +81,10 @@ function parameters(c: MultiPaxosConfig, input: MultiPaxosInput): Readonly<Recor
   }
 }
 
-/** The actions that an event requires, if they are enabled. Trace validation reports a replica that skips one. */
+/**
+ * The actions that an event requires, if they are enabled. Trace validation reports a replica that
+ * skips one.
+ */
 function due(
   c: MultiPaxosConfig,
   i: string,
@@ -82,7 +93,9 @@ function due(
 ): readonly MultiPaxosInput[] {
   switch (event.type) {
     case 'Receive':
-      return event.m.to === i && !isFromRemovedReplica(c, state, event.m) ? delivered(c, event.m) : [];
+      return event.m.to === i && !isFromRemovedReplica(c, state, event.m)
+        ? delivered(c, event.m)
+        : [];
     case 'ElectionTimeout':
       return mayRunForElection(c, i, state) ? [{ type: 'Phase1a' }] : [];
     case 'HeartbeatTimeout':
@@ -119,7 +132,12 @@ function seen(s: MultiPaxosState, c?: MultiPaxosConfig): Readonly<Record<string,
   };
 }
 
-export const tracedMultiPaxos: Traced<MultiPaxosConfig, MultiPaxosState, MultiPaxosMessage, MultiPaxosInput> = {
+export const tracedMultiPaxos: Traced<
+  MultiPaxosConfig,
+  MultiPaxosState,
+  MultiPaxosMessage,
+  MultiPaxosInput
+> = {
   protocol: 'multi-paxos',
   constants: (c) => ({
     Replica: c.replicas,
@@ -130,7 +148,10 @@ export const tracedMultiPaxos: Traced<MultiPaxosConfig, MultiPaxosState, MultiPa
       FirstVoters: c.voters ?? c.replicas,
       Place: Object.fromEntries(c.replicas.map((name) => [name, PlaceOf(c, name)])),
     }),
-    ...(c.acceptSize !== undefined && { AcceptSize: c.acceptSize, PrepareSize: c.prepareSize ?? c.acceptSize }),
+    ...(c.acceptSize !== undefined && {
+      AcceptSize: c.acceptSize,
+      PrepareSize: c.prepareSize ?? c.acceptSize,
+    }),
   }),
   names: ['Replica', 'Place'],
   parameters,

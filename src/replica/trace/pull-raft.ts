@@ -1,6 +1,6 @@
 /**
- * Writes pull-based Raft to a trace log, with the names of spec/pull-raft/PullRaft.tla. Long variables are abbreviated as in
- * TracePullRaft.tla.
+ * Writes pull-based Raft to a trace log, with the names of spec/pull-raft/PullRaft.tla. Long
+ * variables are abbreviated as in TracePullRaft.tla.
  */
 import { match, P } from 'ts-pattern';
 import { items, type Taken } from '../../core/index.ts';
@@ -30,7 +30,12 @@ function message(m: PullRaftMessage): Readonly<Record<string, unknown>> {
   if (snapshot !== undefined) {
     // The contents of a snapshot are omitted, because the sender's trace log already shows them.
     const { entries: _, ...told } = rest;
-    return { ...told, type: 'SnapshotResponse', base: snapshot.position.index, syncSource: m.syncSource ?? 'Nil' };
+    return {
+      ...told,
+      type: 'SnapshotResponse',
+      base: snapshot.position.index,
+      syncSource: m.syncSource ?? 'Nil',
+    };
   }
   return { ...m, entries: m.entries.map(shortEntry), syncSource: m.syncSource ?? 'Nil' };
 }
@@ -48,7 +53,10 @@ function parameters(_: PullRaftConfig, input: PullRaftInput): Readonly<Record<st
     .otherwise((other) => ('m' in other ? { j: other.m.from } : {}));
 }
 
-/** The actions that an event should cause. The log records any that were not taken, so validation can check that they were not enabled. */
+/**
+ * The actions that an event should cause. The log records any that were not taken, so validation
+ * can check that they were not enabled.
+ */
 function due(
   c: PullRaftConfig,
   i: string,
@@ -61,13 +69,20 @@ function due(
       // A query may wait until there are new entries.
       if (!isBetweenMembers(c, m) || m.to !== i || m.type === 'PullEntriesRequest') return [];
       const handlers = inputs(m);
-      return [{ type: 'UpdateTerm', t: m.term }, ...('snapshot' in m ? handlers.filter(({ type }) => type === 'InitialSync') : handlers)];
+      return [
+        { type: 'UpdateTerm', t: m.term },
+        ...('snapshot' in m ? handlers.filter(({ type }) => type === 'InitialSync') : handlers),
+      ];
     })
     .with({ type: 'ElectionTimeout' }, () => [{ type: 'Timeout' }])
-    .with({ type: 'HeartbeatTimeout' }, () => (mayCommit(c, state) ? [{ type: 'AdvanceCommitPoint' }] : []))
+    .with({ type: 'HeartbeatTimeout' }, () =>
+      mayCommit(c, state) ? [{ type: 'AdvanceCommitPoint' }] : [],
+    )
     .with({ type: 'ClientRequest' }, { type: 'ClientRead' }, (request) => [request])
     .with({ type: 'TakeSnapshot' }, () => [{ type: 'TakeSnapshot' }])
-    .with({ type: 'TransferLeadership' }, ({ j }) => (c.servers.includes(j) ? [{ type: 'StepDown', j }] : []))
+    .with({ type: 'TransferLeadership' }, ({ j }) =>
+      c.servers.includes(j) ? [{ type: 'StepDown', j }] : [],
+    )
     .otherwise(() => []);
 }
 
@@ -91,23 +106,24 @@ function seen(s: PullRaftState): Readonly<Record<string, unknown>> {
   };
 }
 
-export const tracedPullRaft: Traced<PullRaftConfig, PullRaftState, PullRaftMessage, PullRaftInput> = {
-  protocol: 'pull-raft',
-  constants: (c) => ({
-    Server: c.servers,
-    Voter: c.voters,
-    PositionTerm: c.positionTerm,
-    SourceTermChecked: c.sourceTermChecked,
-    Chaining: c.chaining,
-    DryRun: c.dryRun,
-    Cursor: c.cursor,
-    MaxEntries: c.maxEntries ?? NO_LIMIT,
-  }),
-  names: ['Server'],
-  parameters,
-  due,
-  handled: (input) => ('m' in input ? input.m : undefined),
-  message,
-  seen,
-  long: (s) => ({ log: items(s.log).map(shortEntry) }),
-};
+export const tracedPullRaft: Traced<PullRaftConfig, PullRaftState, PullRaftMessage, PullRaftInput> =
+  {
+    protocol: 'pull-raft',
+    constants: (c) => ({
+      Server: c.servers,
+      Voter: c.voters,
+      PositionTerm: c.positionTerm,
+      SourceTermChecked: c.sourceTermChecked,
+      Chaining: c.chaining,
+      DryRun: c.dryRun,
+      Cursor: c.cursor,
+      MaxEntries: c.maxEntries ?? NO_LIMIT,
+    }),
+    names: ['Server'],
+    parameters,
+    due,
+    handled: (input) => ('m' in input ? input.m : undefined),
+    message,
+    seen,
+    long: (s) => ({ log: items(s.log).map(shortEntry) }),
+  };

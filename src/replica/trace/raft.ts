@@ -1,4 +1,7 @@
-/** Raft in a trace log. The names come from spec/raft/Raft.tla, and from spec/raft/TraceRaft.tla for variables that are too long to log. */
+/**
+ * Raft in a trace log. The names come from spec/raft/Raft.tla, and from spec/raft/TraceRaft.tla for
+ * variables that are too long to log.
+ */
 import { match, P } from 'ts-pattern';
 import { items, type Taken } from '../../core/index.ts';
 import {
@@ -23,7 +26,10 @@ function shortEntry(e: Entry): Entry {
   return e.type === 'value' ? { ...e, value: commandId(e.value) } : e;
 }
 
-/** A message as it is logged. Commands are replaced by their ids. Snapshot data is left out, and so are the fields that leases add. */
+/**
+ * A message as it is logged. Commands are replaced by their ids. Snapshot data is left out, and so
+ * are the fields that leases add.
+ */
 function message(m: RaftMessage): Readonly<Record<string, unknown>> {
   return match(m)
     .with({ type: 'AppendEntriesRequest' }, (m) => ({ ...m, entries: m.entries.map(shortEntry) }))
@@ -34,14 +40,21 @@ function message(m: RaftMessage): Readonly<Record<string, unknown>> {
 }
 
 /**
- * The logged parameters of an action. With pipelining, `n` is logged for the actions that pipelining changes, so that the validator can
- * tell that it is on. `revised` marks a change of voters, whose rules differed in earlier releases, so that the validator does not blame
- * such a release for a wrong line.
+ * The logged parameters of an action. With pipelining, `n` is logged for the actions that
+ * pipelining changes, so that the validator can tell that it is on. `revised` marks a change of
+ * voters, whose rules differed in earlier releases, so that the validator does not blame such a
+ * release for a wrong line.
  */
-function parameters({ pipelining = false }: RaftConfig, input: ReplicaInput): Readonly<Record<string, unknown>> {
+function parameters(
+  { pipelining = false }: RaftConfig,
+  input: ReplicaInput,
+): Readonly<Record<string, unknown>> {
   return match(input)
     .with({ type: 'AppendEntries' }, ({ j, n }) => ({ j, ...(pipelining && { n }) }))
-    .with({ type: 'HandleAppendEntriesResponse' }, ({ m }) => ({ j: m.from, ...(pipelining && !m.success && { n: 0 }) }))
+    .with({ type: 'HandleAppendEntriesResponse' }, ({ m }) => ({
+      j: m.from,
+      ...(pipelining && !m.success && { n: 0 }),
+    }))
     .with({ type: 'UpdateTerm' }, ({ t }) => ({ t }))
     .with({ type: 'ClientRequest' }, ({ v }) => ({ v: commandId(v) }))
     .with({ r: P.string }, ({ r }) => ({ r }))
@@ -56,7 +69,8 @@ function parameters({ pipelining = false }: RaftConfig, input: ReplicaInput): Re
 }
 
 /**
- * The actions that the server must take for this event if they are enabled. By each heartbeat, a leader must have advanced its commitIndex.
+ * The actions that the server must take for this event if they are enabled. By each heartbeat, a
+ * leader must have advanced its commitIndex.
  */
 function due(
   c: RaftConfig,
@@ -65,11 +79,20 @@ function due(
   { state, taken }: Taken<RaftState, RaftMessage, ReplicaInput>,
 ): readonly RaftInput[] {
   return match<ReplicaEvent<RaftMessage>, readonly RaftInput[]>(event)
-    .with({ type: 'Receive' }, ({ m }) => (isBetweenServers(c, m) && m.to === i ? [{ type: 'UpdateTerm', t: m.term }, delivery(m)] : []))
-    .with({ type: 'ElectionTimeout' }, () => (taken.length > 0 ? [] : [{ type: 'Timeout' }, { type: 'ForgetLeader' }]))
-    .with({ type: 'HeartbeatTimeout' }, () => (mayCommit(i, state) ? [{ type: 'AdvanceCommitIndex' }] : []))
+    .with({ type: 'Receive' }, ({ m }) =>
+      isBetweenServers(c, m) && m.to === i ? [{ type: 'UpdateTerm', t: m.term }, delivery(m)] : [],
+    )
+    .with({ type: 'ElectionTimeout' }, () =>
+      taken.length > 0 ? [] : [{ type: 'Timeout' }, { type: 'ForgetLeader' }],
+    )
+    .with({ type: 'HeartbeatTimeout' }, () =>
+      mayCommit(i, state) ? [{ type: 'AdvanceCommitIndex' }] : [],
+    )
     .with({ j: P.string }, (request) => (c.servers.includes(request.j) ? [request] : []))
-    .with({ type: P.union('ClientRequest', 'ClientRead', 'TakeSnapshot', 'AbortTransfer') }, (request) => [request])
+    .with(
+      { type: P.union('ClientRequest', 'ClientRead', 'TakeSnapshot', 'AbortTransfer') },
+      (request) => [request],
+    )
     .exhaustive();
 }
 

@@ -1,9 +1,10 @@
 /**
- * Writes a server's trace log, with one line of JSON per specification action (docs/trace-log.md). `lockstep validate` searches for a behaviour of the
- * specification that explains all lines.
+ * Writes a server's trace log, with one line of JSON per specification action (docs/trace-log.md).
+ * `lockstep validate` searches for a behaviour of the specification that explains all lines.
  *
- * A turn is logged before its disk write starts and before its messages are sent. So after a kill, the last logged turn may not have happened. But the
- * log contains everything that another process has seen, unless the end of the file was lost.
+ * A turn is logged before its disk write starts and before its messages are sent. So after a kill,
+ * the last logged turn may not have happened. But the log contains everything that another process
+ * has seen, unless the end of the file was lost.
  */
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
@@ -13,7 +14,10 @@ import type { NewVoters, ReplicaEvent } from '../contract/runnable.ts';
 /** The value of a model's bounds in a real run, which is unbounded. */
 export const NO_LIMIT: number = 2 ** 31 - 1;
 
-/** The length of a command id in hexadecimal digits. Among a million commands, a collision has a probability below 1 in 500,000. */
+/**
+ * The length of a command id in hexadecimal digits. Among a million commands, a collision has a
+ * probability below 1 in 500,000.
+ */
 const DIGITS = 15;
 
 /** Identifies a command by a prefix of its SHA-256, so that trace logs contain no client data. */
@@ -22,8 +26,8 @@ export function commandId(text: string): string {
 }
 
 /**
- * Converts a protocol's data to the form that its specification uses. Missing values become 'Nil', because no tool reads JSON's null as a TLA+ value.
- * Commands are replaced by their `commandId`.
+ * Converts a protocol's data to the form that its specification uses. Missing values become 'Nil',
+ * because no tool reads JSON's null as a TLA+ value. Commands are replaced by their `commandId`.
  */
 export interface Traced<C, S, M, I extends Tagged> {
   readonly protocol: string;
@@ -36,7 +40,8 @@ export interface Traced<C, S, M, I extends Tagged> {
   /** The parameters of a restart, if it has any. */
   restart?(state: S): Readonly<Record<string, unknown>>;
   /**
-   * Lists the actions that an event should trigger. Each one that was not taken is logged as disabled. Actions that were taken may be left out.
+   * Lists the actions that an event should trigger. Each one that was not taken is logged as
+   * disabled. Actions that were taken may be left out.
    * @param result the effects of the event
    */
   due(c: C, self: string, event: ReplicaEvent<M>, result: Taken<S, M, I>): readonly I[];
@@ -46,17 +51,25 @@ export interface Traced<C, S, M, I extends Tagged> {
   handled(input: I): M | undefined;
   /** A received message, without its bulk data. */
   message(m: M): Readonly<Record<string, unknown>>;
-  /** The variables of a process. Long sequences are shown as their length and their last element. */
+  /**
+   * The variables of a process. Long sequences are shown as their length and their last element.
+   */
   seen(state: S, c?: C): Readonly<Record<string, unknown>>;
   /** The long sequences in full, which are logged after a restart. */
   long(state: S): Readonly<Record<string, unknown>>;
 }
 
-/** Logs the actions of one server. `S`, `M` and `I` are the states, messages and actions of its protocol. */
+/**
+ * Logs the actions of one server. `S`, `M` and `I` are the states, messages and actions of its
+ * protocol.
+ */
 export interface Tracer<S, M, I extends Tagged> {
   /** Logs the start or restart of a group's replica. */
   restarted(group: number, state: S): void;
-  /** Logs the actions that an event triggered in the state `before`, and those that it should have triggered but found disabled. */
+  /**
+   * Logs the actions that an event triggered in the state `before`, and those that it should have
+   * triggered but found disabled.
+   */
   event(group: number, before: S, event: ReplicaEvent<M>, result: Taken<S, M, I>): void;
   /** Like `event`, for leases and CheckQuorum. It logs only the actions that were taken. */
   timed?(group: number, before: S, result: Taken<S, M, I>): void;
@@ -72,7 +85,9 @@ export interface Tracer<S, M, I extends Tagged> {
 
 export interface TracerSettings<C, S, M, I extends Tagged> {
   readonly self: string;
-  /** The constants for these servers, or by default for the servers that are known from the start. */
+  /**
+   * The constants for these servers, or by default for the servers that are known from the start.
+   */
   config(servers?: readonly string[]): C;
   readonly groups: number;
   readonly traced: Traced<C, S, M, I>;
@@ -85,24 +100,42 @@ export interface TracerSettings<C, S, M, I extends Tagged> {
 const TRACE_VERSION = 1;
 
 /** Returns the properties of `after` that differ from `before`. */
-function changed(before: Readonly<Record<string, unknown>>, after: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
-  return Object.fromEntries(Object.entries(after).filter(([name, value]) => compare(before[name], value) !== 0));
+function changed(
+  before: Readonly<Record<string, unknown>>,
+  after: Readonly<Record<string, unknown>>,
+): Readonly<Record<string, unknown>> {
+  return Object.fromEntries(
+    Object.entries(after).filter(([name, value]) => compare(before[name], value) !== 0),
+  );
 }
 
 /** Creates a tracer, and queues the log's header. */
-export function createTracer<C, S, M, I extends Tagged>(settings: TracerSettings<C, S, M, I>): Tracer<S, M, I> {
+export function createTracer<C, S, M, I extends Tagged>(
+  settings: TracerSettings<C, S, M, I>,
+): Tracer<S, M, I> {
   const { self, groups, traced, act, write } = settings;
   const first = settings.config();
   const configs = Array.from({ length: groups }, () => first);
   let lines: string[] = [];
   let turn = 0;
 
-  const line = (data: Readonly<Record<string, unknown>>): void => void lines.push(`${JSON.stringify(data)}\n`);
+  const line = (data: Readonly<Record<string, unknown>>): void =>
+    void lines.push(`${JSON.stringify(data)}\n`);
 
-  line({ trace: TRACE_VERSION, protocol: traced.protocol, process: self, groups: configs.map((c) => traced.constants(c)) });
+  line({
+    trace: TRACE_VERSION,
+    protocol: traced.protocol,
+    process: self,
+    groups: configs.map((c) => traced.constants(c)),
+  });
 
   /** Logs the actions that were taken, in order. */
-  const actions = (c: C, before: S, taken: readonly I[], lineOf: (input: I) => Readonly<Record<string, unknown>>): void => {
+  const actions = (
+    c: C,
+    before: S,
+    taken: readonly I[],
+    lineOf: (input: I) => Readonly<Record<string, unknown>>,
+  ): void => {
     let state = before;
     let seen = taken.length === 0 ? {} : traced.seen(before, c);
     for (const input of taken) {
@@ -116,26 +149,49 @@ export function createTracer<C, S, M, I extends Tagged>(settings: TracerSettings
   };
 
   /** Logs the actions that were taken, and the expected actions that were disabled. */
-  const written = (group: number, before: S, { taken }: Taken<S, M, I>, received: M | undefined, due: (c: C) => readonly I[]): void => {
+  const written = (
+    group: number,
+    before: S,
+    { taken }: Taken<S, M, I>,
+    received: M | undefined,
+    due: (c: C) => readonly I[],
+  ): void => {
     const c = configs[group];
     if (c === undefined) return;
     const actionOf = (input: I): Readonly<Record<string, unknown>> => {
       // `UpdateTerm` handles no message, so it is logged with the one that carried the term.
       const m = input.type === 'UpdateTerm' ? received : traced.handled(input);
-      return { g: group, turn, action: input.type, ...traced.parameters(c, input), ...(m !== undefined && { m: traced.message(m) }) };
+      return {
+        g: group,
+        turn,
+        action: input.type,
+        ...traced.parameters(c, input),
+        ...(m !== undefined && { m: traced.message(m) }),
+      };
     };
     actions(c, before, taken, actionOf);
     // If the message was handled, no other action is expected.
-    const isHandled = received !== undefined && taken.some((input) => traced.handled(input) !== undefined);
+    const isHandled =
+      received !== undefined && taken.some((input) => traced.handled(input) !== undefined);
     for (const input of isHandled ? [] : due(c))
-      if (!taken.some(({ type }) => type === input.type)) line({ ...actionOf(input), taken: false });
+      if (!taken.some(({ type }) => type === input.type))
+        line({ ...actionOf(input), taken: false });
   };
 
   return {
     restarted: (group, state) =>
-      line({ g: group, turn, action: 'Restart', ...traced.restart?.(state), seen: traced.seen(state, first), disk: traced.long(state) }),
+      line({
+        g: group,
+        turn,
+        action: 'Restart',
+        ...traced.restart?.(state),
+        seen: traced.seen(state, first),
+        disk: traced.long(state),
+      }),
     event: (group, before, event, result) =>
-      written(group, before, result, event.type === 'Receive' ? event.m : undefined, (c) => traced.due(c, self, event, result)),
+      written(group, before, result, event.type === 'Receive' ? event.m : undefined, (c) =>
+        traced.due(c, self, event, result),
+      ),
     newVoters: (group, before, change, result) => {
       const input = traced.newVoters?.(change);
       written(group, before, result, undefined, () => (input === undefined ? [] : [input]));

@@ -1,8 +1,9 @@
 import { assert, insert, type Model, none, type Tagged } from '../../core/index.ts';
 
 /**
- * A file behind the operating system's page cache, as in spec/storage/Disk.tla. The functions are pure: the caller says which dirty
- * blocks a failure leaves written or torn. A checker can therefore try every outcome, and a simulator can pick one at random.
+ * A file behind the operating system's page cache, as in spec/storage/Disk.tla. The functions are
+ * pure: the caller says which dirty blocks a failure leaves written or torn. A checker can
+ * therefore try every outcome, and a simulator can pick one at random.
  */
 
 /** The blocks of a file, by block number. */
@@ -18,7 +19,10 @@ export interface Disk<C> {
   readonly dirty: readonly number[];
 }
 
-/** The effect of a crash or a failed fsync on the dirty blocks: `kept` blocks were written completely, `torn` blocks only in part. */
+/**
+ * The effect of a crash or a failed fsync on the dirty blocks: `kept` blocks were written
+ * completely, `torn` blocks only in part.
+ */
 export interface Left {
   readonly kept: readonly number[];
   readonly torn: readonly number[];
@@ -29,14 +33,20 @@ export function clean<C>(blocks: Blocks<C>): Disk<C> {
   return { cache: blocks, disk: blocks, dirty: none() };
 }
 
-/** Returns a block, which must exist. Block numbers come from the configuration, so a missing block is a bug. */
+/**
+ * Returns a block, which must exist. Block numbers come from the configuration, so a missing block
+ * is a bug.
+ */
 export function blockOf<C>(blocks: Blocks<C>, b: number): C {
   const content = blocks[b];
   assert(content !== undefined, `there is no block ${b}`);
   return content;
 }
 
-/** Disk!Partly. The disk's contents after some dirty blocks were written. Each torn block gets the content `torn`. */
+/**
+ * Disk!Partly. The disk's contents after some dirty blocks were written. Each torn block gets the
+ * content `torn`.
+ */
 function partly<C>(d: Disk<C>, left: Left, torn: C): Blocks<C> {
   const after: Record<number, C> = { ...d.disk };
   for (const b of left.kept) after[b] = blockOf(d.cache, b);
@@ -53,7 +63,11 @@ function canBeLeft<C>(d: Disk<C>, { kept, torn }: Left): boolean {
 /** Disk!Write. The program writes blocks to the cache. They reach the disk later. */
 export function write<C>(d: Disk<C>, blocks: Blocks<C>): Disk<C> {
   const numbers = Object.keys(blocks).map(Number);
-  return { cache: { ...d.cache, ...blocks }, disk: d.disk, dirty: numbers.reduce<readonly number[]>(insert, d.dirty) };
+  return {
+    cache: { ...d.cache, ...blocks },
+    disk: d.disk,
+    dirty: numbers.reduce<readonly number[]>(insert, d.dirty),
+  };
 }
 
 /** Disk!Fsync. Every dirty block reaches the disk. */
@@ -63,19 +77,32 @@ export function fsync<C>(d: Disk<C>): Disk<C> {
   return { cache: d.cache, disk: after, dirty: none() };
 }
 
-/** Disk!FsyncFails. Some dirty blocks reach the disk, and the kernel marks them all clean. Returns `undefined` if `left` is impossible. */
+/**
+ * Disk!FsyncFails. Some dirty blocks reach the disk, and the kernel marks them all clean. Returns
+ * `undefined` if `left` is impossible.
+ */
 export function fsyncFails<C>(d: Disk<C>, left: Left, torn: C): Disk<C> | undefined {
   if (!canBeLeft(d, left)) return undefined;
   return { cache: d.cache, disk: partly(d, left, torn), dirty: none() };
 }
 
-/** Disk!KernelWrites. The kernel writes a dirty block in the background. Returns `undefined` if the block is not dirty. */
+/**
+ * Disk!KernelWrites. The kernel writes a dirty block in the background. Returns `undefined` if the
+ * block is not dirty.
+ */
 export function kernelWrites<C>(d: Disk<C>, b: number): Disk<C> | undefined {
   if (!d.dirty.includes(b)) return undefined;
-  return { cache: d.cache, disk: { ...d.disk, [b]: blockOf(d.cache, b) }, dirty: d.dirty.filter((other) => other !== b) };
+  return {
+    cache: d.cache,
+    disk: { ...d.disk, [b]: blockOf(d.cache, b) },
+    dirty: d.dirty.filter((other) => other !== b),
+  };
 }
 
-/** Disk!PowerFails. The machine restarts and loses its cache. Returns `undefined` if `left` is impossible. */
+/**
+ * Disk!PowerFails. The machine restarts and loses its cache. Returns `undefined` if `left` is
+ * impossible.
+ */
 export function powerFails<C>(d: Disk<C>, left: Left, torn: C): Disk<C> | undefined {
   if (!canBeLeft(d, left)) return undefined;
   return clean(partly(d, left, torn));
@@ -110,7 +137,14 @@ export interface Storage<C, S, A extends Tagged> {
 }
 
 /** Builds the model of a storage for one configuration. */
-export function storageModel<C, S, A extends Tagged>(storage: Storage<C, S, A>, config: C): Model<S, A> {
+export function storageModel<C, S, A extends Tagged>(
+  storage: Storage<C, S, A>,
+  config: C,
+): Model<S, A> {
   const all = storage.actions(config);
-  return { init: () => [storage.init(config)], actions: () => all, next: (s, action) => storage.step(config, s, action) };
+  return {
+    init: () => [storage.init(config)],
+    actions: () => all,
+    next: (s, action) => storage.step(config, s, action),
+  };
 }

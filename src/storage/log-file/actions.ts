@@ -1,5 +1,13 @@
 import { compare } from '../../core/index.ts';
-import { blockOf, fsync, fsyncFails, kernelWrites, powerFails, rots, write } from '../disk/index.ts';
+import {
+  blockOf,
+  fsync,
+  fsyncFails,
+  kernelWrites,
+  powerFails,
+  rots,
+  write,
+} from '../disk/index.ts';
 import {
   Behind,
   CanRot,
@@ -17,13 +25,16 @@ import {
 } from './types.ts';
 
 /**
- * The actions of spec/storage/LogFile.tla, one function each, with the same names and in the same order. Each guard is an early
- * `return undefined`, in the order of the conjuncts.
+ * The actions of spec/storage/LogFile.tla, one function each, with the same names and in the same
+ * order. Each guard is an early `return undefined`, in the order of the conjuncts.
  */
 
 type After = LogFileState | undefined;
 
-/** LogFile!WriteRecord. The server appends a record, whose mark is the number of records that are durable so far. */
+/**
+ * LogFile!WriteRecord. The server appends a record, whose mark is the number of records that are
+ * durable so far.
+ */
 export function WriteRecord(c: LogFileConfig, s: LogFileState, v: Value): After {
   if (s.status !== 'up') return undefined;
   if (s.length >= c.blocks.length) return undefined;
@@ -37,21 +48,29 @@ export function WriteRecord(c: LogFileConfig, s: LogFileState, v: Value): After 
 }
 
 /**
- * LogFile!MaySync. The server syncs its unsynced writes, even if the kernel has already written them. It must not retry a failed fsync,
- * because the retry would find nothing dirty and report success.
+ * LogFile!MaySync. The server syncs its unsynced writes, even if the kernel has already written
+ * them. It must not retry a failed fsync, because the retry would find nothing dirty and report
+ * success.
  */
 function MaySync(s: LogFileState): boolean {
   return s.status === 'repair' || (s.status === 'up' && s.synced < s.length);
 }
 
-/** LogFile!Sync. A successful fsync makes every record durable, and completes a repair if one is in progress. */
+/**
+ * LogFile!Sync. A successful fsync makes every record durable, and completes a repair if one is in
+ * progress.
+ */
 export function Sync(s: LogFileState): After {
   if (!MaySync(s)) return undefined;
   return { ...s, file: fsync(s.file), status: 'up', synced: s.length };
 }
 
 /** LogFile!SyncFails. The cache no longer shows what is on the disk, so the server must stop. */
-export function SyncFails(s: LogFileState, kept: readonly number[], torn: readonly number[]): After {
+export function SyncFails(
+  s: LogFileState,
+  kept: readonly number[],
+  torn: readonly number[],
+): After {
   if (s.file.dirty.length === 0) return undefined;
   const file = fsyncFails(s.file, { kept, torn }, TORN);
   if (file === undefined) return undefined;
@@ -79,7 +98,10 @@ export function Ack(s: LogFileState, n: number): After {
   return { ...s, history: { ...s.history, acked: log(s).slice(0, n) } };
 }
 
-/** LogFile!Applicable. The kernel may save a memory-mapped page at any time, so such a page may reflect only durable records. */
+/**
+ * LogFile!Applicable. The kernel may save a memory-mapped page at any time, so such a page may
+ * reflect only durable records.
+ */
 function Applicable(c: LogFileConfig, s: LogFileState): number {
   return c.mapped ? s.synced : s.length;
 }
@@ -97,7 +119,10 @@ function Saved(s: LogFileState): Machine {
   return s.memory;
 }
 
-/** LogFile!Save. The program saves the page once every applied record is durable. The kernel may save a mapped page at any time. */
+/**
+ * LogFile!Save. The program saves the page once every applied record is durable. The kernel may
+ * save a mapped page at any time.
+ */
 export function Save(c: LogFileConfig, s: LogFileState): After {
   if (s.status !== 'up') return undefined;
   if (compare(s.page, s.memory) === 0) return undefined;
@@ -113,7 +138,10 @@ export function Crash(s: LogFileState, kept: readonly number[], torn: readonly n
   return { ...s, file, status: 'down', length: 0, synced: 0, memory: s.page };
 }
 
-/** LogFile!Rot. A record on the disk becomes unreadable. Only losses that recovery can detect are modelled. */
+/**
+ * LogFile!Rot. A record on the disk becomes unreadable. Only losses that recovery can detect are
+ * modelled.
+ */
 export function Rot(c: LogFileConfig, s: LogFileState, b: number): After {
   if (s.status !== 'down') return undefined;
   if (s.history.rotten) return undefined;
@@ -122,7 +150,10 @@ export function Rot(c: LogFileConfig, s: LogFileState, b: number): After {
   return { ...s, file: rots(s.file, b, TORN), history: { ...s.history, rotten: true } };
 }
 
-/** LogFile!Recover. The server reads the log and finds every record that was durable. It erases the unfinished writes after them. */
+/**
+ * LogFile!Recover. The server reads the log and finds every record that was durable. It erases the
+ * unfinished writes after them.
+ */
 export function Recover(c: LogFileConfig, s: LogFileState): After {
   const { disk } = s.file;
   const readable = Readable(c, disk);
@@ -130,7 +161,13 @@ export function Recover(c: LogFileConfig, s: LogFileState): After {
   if (readable < Marked(c, disk)) return undefined;
   const behind = Behind(c, disk);
   const file = write(s.file, Object.fromEntries(behind.map((b) => [b, EMPTY])));
-  return { ...s, file, status: behind.length === 0 ? 'up' : 'repair', length: readable, synced: readable };
+  return {
+    ...s,
+    file,
+    status: behind.length === 0 ? 'up' : 'repair',
+    length: readable,
+    synced: readable,
+  };
 }
 
 /** LogFile!Refuse. A record that was durable is missing, so the server refuses to start. */

@@ -1,4 +1,7 @@
-/** A log stored as a file of records, and the state machine that applies it: spec/storage/LogFile.tla as pure functions. */
+/**
+ * A log stored as a file of records, and the state machine that applies it:
+ * spec/storage/LogFile.tla as pure functions.
+ */
 export * as actions from './actions.ts';
 export { type Invariant, invariants, logFile, type StepProperty, stepProperties } from './model.ts';
 export {

@@ -1,8 +1,8 @@
 import { type Blocks, blockOf, type Disk } from '../disk/index.ts';
 
 /**
- * The types and operators of spec/storage/LogFile.tla, with the same names. The table shows where each variable of the
- * specification is in a `LogFileState` `s`.
+ * The types and operators of spec/storage/LogFile.tla, with the same names. The table shows where
+ * each variable of the specification is in a `LogFileState` `s`.
  *
  * | LogFile.tla                 | code                             | differences in form                                      |
  * |-----------------------------|----------------------------------|----------------------------------------------------------|
@@ -17,7 +17,10 @@ import { type Blocks, blockOf, type Disk } from '../disk/index.ts';
 /** A value in the log. */
 export type Value = string;
 
-/** The result of reading a value: `undefined` if nothing was written, and `null` if the checksum is wrong. */
+/**
+ * The result of reading a value: `undefined` if nothing was written, and `null` if the checksum is
+ * wrong.
+ */
 export type Content = Value | undefined | null;
 
 /** A record of the file. */
@@ -33,7 +36,10 @@ export const EMPTY: LogRecord = { value: undefined, mark: 0 };
 /** `TornRecord`: the result of reading a torn record. */
 export const TORN: LogRecord = { value: null, mark: 0 };
 
-/** A state machine that applies the log. Its state is the list of applied values, and `index` is the last applied record. */
+/**
+ * A state machine that applies the log. Its state is the list of applied values, and `index` is the
+ * last applied record.
+ */
 export interface Machine {
   readonly state: readonly Content[];
   readonly index: number;
@@ -51,7 +57,10 @@ export interface LogFileConfig {
   readonly openBlocks?: readonly number[];
 }
 
-/** `repair`: the log's tail is being erased. `failed`: an fsync has failed. `refused`: recovery found that a durable record is missing. */
+/**
+ * `repair`: the log's tail is being erased. `failed`: an fsync has failed. `refused`: recovery
+ * found that a durable record is missing.
+ */
 export type Status = 'up' | 'repair' | 'failed' | 'down' | 'refused';
 
 /** The history variables, which only properties read. */
@@ -82,7 +91,11 @@ export interface LogFileState {
 export type LogFileAction =
   | { readonly type: 'WriteRecord'; readonly v: Value }
   | { readonly type: 'Sync' }
-  | { readonly type: 'SyncFails'; readonly kept: readonly number[]; readonly torn: readonly number[] }
+  | {
+      readonly type: 'SyncFails';
+      readonly kept: readonly number[];
+      readonly torn: readonly number[];
+    }
   | { readonly type: 'WriteBack'; readonly b: number }
   | { readonly type: 'Ack'; readonly n: number }
   | { readonly type: 'Apply' }
@@ -127,7 +140,10 @@ export function Behind(c: LogFileConfig, disk: Blocks<LogRecord>): readonly numb
   return c.blocks.filter((b) => b > Readable(c, disk) && blockOf(disk, b).value !== undefined);
 }
 
-/** LogFile!CanRot: the loss of record b would be detected, because the mark of another good record covers it. */
+/**
+ * LogFile!CanRot: the loss of record b would be detected, because the mark of another good record
+ * covers it.
+ */
 export function CanRot(c: LogFileConfig, disk: Blocks<LogRecord>, b: number): boolean {
   return c.blocks.some((n) => Good(blockOf(disk, n)) && blockOf(disk, n).mark >= b);
 }

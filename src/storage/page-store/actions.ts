@@ -1,14 +1,26 @@
 import { fsync, fsyncFails, kernelWrites, powerFails, rots, write } from '../disk/index.ts';
-import { CanRot, DataPage, MetaPage, Newest, NOTHING, type PageStoreConfig, type PageStoreState, type Phase } from './types.ts';
+import {
+  CanRot,
+  DataPage,
+  MetaPage,
+  Newest,
+  NOTHING,
+  type PageStoreConfig,
+  type PageStoreState,
+  type Phase,
+} from './types.ts';
 
 /**
- * The actions of spec/storage/PageStore.tla, one function each, with the same names and in the same order. Each guard is an early
- * `return undefined`, in the order of the conjuncts.
+ * The actions of spec/storage/PageStore.tla, one function each, with the same names and in the same
+ * order. Each guard is an early `return undefined`, in the order of the conjuncts.
  */
 
 type After = PageStoreState | undefined;
 
-/** PageStore!WriteData. A transaction writes its data to a page that the current meta page does not point to. */
+/**
+ * PageStore!WriteData. A transaction writes its data to a page that the current meta page does not
+ * point to.
+ */
 export function WriteData(c: PageStoreConfig, s: PageStoreState): After {
   if (s.status !== 'up') return undefined;
   if (s.phase !== 'idle') return undefined;
@@ -27,7 +39,10 @@ function MaySyncMeta(c: PageStoreConfig, s: PageStoreState): boolean {
   return c.metaSync && s.status === 'up' && s.phase === 'meta';
 }
 
-/** PageStore!SyncData. The first sync puts the data on the disk before the meta page that points to it is written. */
+/**
+ * PageStore!SyncData. The first sync puts the data on the disk before the meta page that points to
+ * it is written.
+ */
 export function SyncData(c: PageStoreConfig, s: PageStoreState): After {
   if (!MaySyncData(c, s)) return undefined;
   return { ...s, file: fsync(s.file), phase: 'synced' };
@@ -45,14 +60,22 @@ export function WriteMeta(c: PageStoreConfig, s: PageStoreState): After {
   return { ...s, file: write(s.file, { [MetaPage(next)]: next }), phase: 'meta' };
 }
 
-/** PageStore!SyncMeta. The second sync puts the meta page on the disk before the client gets a reply. */
+/**
+ * PageStore!SyncMeta. The second sync puts the meta page on the disk before the client gets a
+ * reply.
+ */
 export function SyncMeta(c: PageStoreConfig, s: PageStoreState): After {
   if (!MaySyncMeta(c, s)) return undefined;
   return { ...s, file: fsync(s.file), phase: 'durable' };
 }
 
 /** PageStore!SyncFails. One of the two syncs fails, so the server must stop. */
-export function SyncFails(c: PageStoreConfig, s: PageStoreState, kept: readonly number[], torn: readonly number[]): After {
+export function SyncFails(
+  c: PageStoreConfig,
+  s: PageStoreState,
+  kept: readonly number[],
+  torn: readonly number[],
+): After {
   if (!(MaySyncData(c, s) || MaySyncMeta(c, s))) return undefined;
   const file = fsyncFails(s.file, { kept, torn }, NOTHING);
   if (file === undefined) return undefined;
@@ -87,7 +110,10 @@ export function Crash(s: PageStoreState, kept: readonly number[], torn: readonly
   return { ...s, file, status: 'down', phase: 'idle', txn: 0 };
 }
 
-/** PageStore!Rot. A meta page on the disk becomes unreadable. Only losses that recovery can detect are modelled. */
+/**
+ * PageStore!Rot. A meta page on the disk becomes unreadable. Only losses that recovery can detect
+ * are modelled.
+ */
 export function Rot(c: PageStoreConfig, s: PageStoreState, b: number): After {
   if (s.status !== 'down') return undefined;
   if (!CanRot(c, s.file.disk, b)) return undefined;

@@ -1,6 +1,15 @@
-/** A copy-on-write database in one file, with two meta pages: spec/storage/PageStore.tla as pure functions. */
+/**
+ * A copy-on-write database in one file, with two meta pages: spec/storage/PageStore.tla as pure
+ * functions.
+ */
 export * as actions from './actions.ts';
-export { type Invariant, invariants, pageStore, type StepProperty, stepProperties } from './model.ts';
+export {
+  type Invariant,
+  invariants,
+  pageStore,
+  type StepProperty,
+  stepProperties,
+} from './model.ts';
 export {
   DataPage,
   MetaPage,

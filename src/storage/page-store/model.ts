@@ -1,7 +1,28 @@
 import { unreachable } from '../../core/index.ts';
 import { blockOf, clean, lefts, type Storage } from '../disk/index.ts';
-import { Ack, Crash, Recover, Refuse, Rot, SyncData, SyncFails, SyncMeta, WriteBack, WriteData, WriteMeta } from './actions.ts';
-import { DataPage, MetaPage, Newest, NOTHING, type PageStoreAction, type PageStoreConfig, type PageStoreState, type Txn } from './types.ts';
+import {
+  Ack,
+  Crash,
+  Recover,
+  Refuse,
+  Rot,
+  SyncData,
+  SyncFails,
+  SyncMeta,
+  WriteBack,
+  WriteData,
+  WriteMeta,
+} from './actions.ts';
+import {
+  DataPage,
+  MetaPage,
+  Newest,
+  NOTHING,
+  type PageStoreAction,
+  type PageStoreConfig,
+  type PageStoreState,
+  type Txn,
+} from './types.ts';
 
 /** The initial state, the next-state relation and the properties of spec/storage/PageStore.tla. */
 
@@ -34,8 +55,15 @@ function actions({ blocks }: PageStoreConfig): readonly PageStoreAction[] {
   ];
 }
 
-/** Dispatches with `switch`, because every action is tried in every state and `match` would double the time of a check. */
-function step(c: PageStoreConfig, s: PageStoreState, a: PageStoreAction): PageStoreState | undefined {
+/**
+ * Dispatches with `switch`, because every action is tried in every state and `match` would double
+ * the time of a check.
+ */
+function step(
+  c: PageStoreConfig,
+  s: PageStoreState,
+  a: PageStoreAction,
+): PageStoreState | undefined {
   switch (a.type) {
     case 'WriteData':
       return WriteData(c, s);
@@ -65,7 +93,11 @@ function step(c: PageStoreConfig, s: PageStoreState, a: PageStoreAction): PageSt
 }
 
 /** The model of the page store. */
-export const pageStore: Storage<PageStoreConfig, PageStoreState, PageStoreAction> = { init, actions, step };
+export const pageStore: Storage<PageStoreConfig, PageStoreState, PageStoreAction> = {
+  init,
+  actions,
+  step,
+};
 
 /** An invariant of the specification. */
 
@@ -84,7 +116,8 @@ export const TypeOK: Invariant = (c, s) => {
   const isTxn = (n: Txn): boolean => Number.isInteger(n) && n >= 0 && n <= c.maxTxn;
   const isContent = (n: Txn): boolean => n === NOTHING || isTxn(n);
   const { cache, disk, dirty } = s.file;
-  if (!c.blocks.every((b) => isContent(blockOf(cache, b)) && isContent(blockOf(disk, b)))) return false;
+  if (!c.blocks.every((b) => isContent(blockOf(cache, b)) && isContent(blockOf(disk, b))))
+    return false;
   return dirty.every((b) => c.blocks.includes(b)) && isTxn(s.txn) && isTxn(s.history.acked);
 };
 
@@ -104,7 +137,8 @@ export const MetaImpliesData: Invariant = (c, s) => {
 export const AckedSurvivesCrash: Invariant = (_, s) => !Serves(s) || s.txn >= s.history.acked;
 
 /** The server's current transaction has its data page intact. */
-export const RecoveredIsPrefix: Invariant = (c, s) => !Serves(s) || blockOf(s.file.cache, DataPage(c, s.txn)) === s.txn;
+export const RecoveredIsPrefix: Invariant = (c, s) =>
+  !Serves(s) || blockOf(s.file.cache, DataPage(c, s.txn)) === s.txn;
 
 /** The server refuses to start only if a meta page has rotted. */
 export const RefusesOnlyCorrupt: Invariant = (_, s) => s.status !== 'refused' || s.history.rotten;
@@ -114,7 +148,8 @@ export const FailStop: StepProperty = (_, s, t) =>
   Serves(s) || (t.history.acked === s.history.acked && (t.phase === s.phase || t.phase === 'idle'));
 
 /** The server fails only during a transaction. */
-export const FailsOnlyWriting: StepProperty = (_, s, t) => t.status !== 'failed' || s.phase !== 'idle';
+export const FailsOnlyWriting: StepProperty = (_, s, t) =>
+  t.status !== 'failed' || s.phase !== 'idle';
 
 /** The invariants by name, in the order of the specification. */
 export const invariants: Readonly<Record<string, Invariant>> = {
@@ -127,4 +162,7 @@ export const invariants: Readonly<Record<string, Invariant>> = {
 };
 
 /** The step properties by name, in the order of the specification. */
-export const stepProperties: Readonly<Record<string, StepProperty>> = { FailStop, FailsOnlyWriting };
+export const stepProperties: Readonly<Record<string, StepProperty>> = {
+  FailStop,
+  FailsOnlyWriting,
+};

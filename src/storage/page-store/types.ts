@@ -1,11 +1,12 @@
 import { type Blocks, blockOf, type Disk } from '../disk/index.ts';
 
 /**
- * The types and operators of spec/storage/PageStore.tla, with the same names. For a `PageStoreState` `s`, the variables `cache`,
- * `disk` and `dirty` are in `s.file`, `acked` and `rotten` are in `s.history`, and the others are fields of `s`.
+ * The types and operators of spec/storage/PageStore.tla, with the same names. For a
+ * `PageStoreState` `s`, the variables `cache`, `disk` and `dirty` are in `s.file`, `acked` and
+ * `rotten` are in `s.history`, and the others are fields of `s`.
  *
- * A page contains the number of the transaction that wrote it, or `NOTHING` if it is torn or was never written. Pages 0 and 1 are the
- * meta pages, and the rest are data pages.
+ * A page contains the number of the transaction that wrote it, or `NOTHING` if it is torn or was
+ * never written. Pages 0 and 1 are the meta pages, and the rest are data pages.
  */
 
 /** The number of a transaction; 0 is the empty database. */
@@ -61,7 +62,11 @@ export type PageStoreAction =
   | { readonly type: 'SyncData' }
   | { readonly type: 'WriteMeta' }
   | { readonly type: 'SyncMeta' }
-  | { readonly type: 'SyncFails'; readonly kept: readonly number[]; readonly torn: readonly number[] }
+  | {
+      readonly type: 'SyncFails';
+      readonly kept: readonly number[];
+      readonly torn: readonly number[];
+    }
   | { readonly type: 'Ack' }
   | { readonly type: 'WriteBack'; readonly b: number }
   | { readonly type: 'Crash'; readonly kept: readonly number[]; readonly torn: readonly number[] }
@@ -79,7 +84,10 @@ export function DataPage(c: PageStoreConfig, n: Txn): number {
   return 2 + (n % c.dataPages);
 }
 
-/** PageStore!Readable: the transactions whose meta page is readable. With checksums, their data must be intact too. */
+/**
+ * PageStore!Readable: the transactions whose meta page is readable. With checksums, their data must
+ * be intact too.
+ */
 export function Readable(c: PageStoreConfig, disk: Blocks<Txn>): readonly Txn[] {
   const all = Array.from({ length: c.maxTxn + 1 }, (_, n) => n);
   const hasData = (n: Txn): boolean => blockOf(disk, DataPage(c, n)) === n;
@@ -91,7 +99,9 @@ export function Newest(c: PageStoreConfig, disk: Blocks<Txn>): Txn | undefined {
   return Readable(c, disk).at(-1);
 }
 
-/** PageStore!CanRot: the loss of meta page b would be detected, because it is the only readable one. */
+/**
+ * PageStore!CanRot: the loss of meta page b would be detected, because it is the only readable one.
+ */
 export function CanRot(c: PageStoreConfig, disk: Blocks<Txn>, b: number): boolean {
   const readable = Readable(c, disk);
   return readable.some((n) => b === MetaPage(n) && readable.length === 1);

@@ -21,21 +21,38 @@ import {
 } from './types.ts';
 
 /**
- * The actions of spec/storage/RaftOnDisk.tla, one function each, with the same names and in the same order. Each guard is an early
- * `return undefined`, in the order of the conjuncts.
+ * The actions of spec/storage/RaftOnDisk.tla, one function each, with the same names and in the
+ * same order. Each guard is an early `return undefined`, in the order of the conjuncts.
  *
- * Section numbers refer to Diego Ongaro and John Ousterhout, "In Search of an Understandable Consensus Algorithm" (2014).
+ * Section numbers refer to Diego Ongaro and John Ousterhout, "In Search of an Understandable
+ * Consensus Algorithm" (2014).
  */
 
 type After = RaftOnDiskState | undefined;
 
-/** RaftOnDisk!NewTerm. The server enters a new term, clears its vote, and starts writing the change to disk. */
-function NewTerm(c: RaftOnDiskConfig, s: RaftOnDiskState, i: string, term: number, role: Role): RaftOnDiskState {
+/**
+ * RaftOnDisk!NewTerm. The server enters a new term, clears its vote, and starts writing the change
+ * to disk.
+ */
+function NewTerm(
+  c: RaftOnDiskConfig,
+  s: RaftOnDiskState,
+  i: string,
+  term: number,
+  role: Role,
+): RaftOnDiskState {
   const p = server(s, i);
-  return changed(s, i, { memory: { ...p.memory, term, vote: undefined }, dirty: dirtied(p, TermParts(c)), role });
+  return changed(s, i, {
+    memory: { ...p.memory, term, vote: undefined },
+    dirty: dirtied(p, TermParts(c)),
+    role,
+  });
 }
 
-/** RaftOnDisk!Timeout, section 5.2. The server runs for election in the next term. It votes for itself later, with `Vote`. */
+/**
+ * RaftOnDisk!Timeout, section 5.2. The server runs for election in the next term. It votes for
+ * itself later, with `Vote`.
+ */
 export function Timeout(c: RaftOnDiskConfig, s: RaftOnDiskState, i: string): After {
   const { memory, role } = server(s, i);
   if (role === 'Leader') return undefined;
@@ -51,7 +68,10 @@ export function UpdateTerm(c: RaftOnDiskConfig, s: RaftOnDiskState, i: string, j
   return NewTerm(c, s, i, memory.term, 'Follower');
 }
 
-/** RaftOnDisk!Vote, sections 5.2 and 5.4.1. Server i records a vote for candidate j, but does not reply yet. */
+/**
+ * RaftOnDisk!Vote, sections 5.2 and 5.4.1. Server i records a vote for candidate j, but does not
+ * reply yet.
+ */
 export function Vote(c: RaftOnDiskConfig, s: RaftOnDiskState, i: string, j: string): After {
   const p = server(s, i);
   if (!MayVote(p, server(s, j))) return undefined;
@@ -67,7 +87,10 @@ export function Sync(s: RaftOnDiskState, i: string): After {
   return changed(s, i, { disk: Partly(p, p.dirty), dirty: none() });
 }
 
-/** RaftOnDisk!Reply, section 5.2. Server i sends its vote to candidate j. The vote must be durable, or a crash could undo it. */
+/**
+ * RaftOnDisk!Reply, section 5.2. Server i sends its vote to candidate j. The vote must be durable,
+ * or a crash could undo it.
+ */
 export function Reply(s: RaftOnDiskState, i: string, j: string): After {
   const p = server(s, i);
   if (!MayVote(p, server(s, j))) return undefined;
@@ -90,7 +113,10 @@ function Appended(s: RaftOnDiskState, i: string, entry: number): RaftOnDiskState
   return changed(s, i, { memory: { ...p.memory, entry }, dirty: dirtied(p, ['entry']) });
 }
 
-/** RaftOnDisk!ClientRequest, section 5.3. The leader gets a command from a client and appends it to its log. */
+/**
+ * RaftOnDisk!ClientRequest, section 5.3. The leader gets a command from a client and appends it to
+ * its log.
+ */
 export function ClientRequest(s: RaftOnDiskState, i: string): After {
   const { role, memory } = server(s, i);
   if (role !== 'Leader') return undefined;
@@ -98,7 +124,10 @@ export function ClientRequest(s: RaftOnDiskState, i: string): After {
   return Appended(s, i, memory.term);
 }
 
-/** RaftOnDisk!AppendEntries, section 5.3. Follower j copies the entry of leader i, even if the leader's copy is not yet durable. */
+/**
+ * RaftOnDisk!AppendEntries, section 5.3. Follower j copies the entry of leader i, even if the
+ * leader's copy is not yet durable.
+ */
 export function AppendEntries(s: RaftOnDiskState, i: string, j: string): After {
   const leader = server(s, i);
   const follower = server(s, j);
@@ -125,7 +154,10 @@ export function Acknowledge(s: RaftOnDiskState, i: string): After {
   return Acknowledges(s, i);
 }
 
-/** RaftOnDisk!CountItself, section 5.3. The leader counts itself toward the quorum once its own copy is durable. */
+/**
+ * RaftOnDisk!CountItself, section 5.3. The leader counts itself toward the quorum once its own copy
+ * is durable.
+ */
 export function CountItself(s: RaftOnDiskState, i: string): After {
   const leader = server(s, i);
   if (leader.role !== 'Leader') return undefined;
@@ -133,7 +165,10 @@ export function CountItself(s: RaftOnDiskState, i: string): After {
   return Acknowledges(s, i);
 }
 
-/** RaftOnDisk!Commit, section 5.4.2. The leader commits the entry of its term once a quorum has it, and replies to the client. */
+/**
+ * RaftOnDisk!Commit, section 5.4.2. The leader commits the entry of its term once a quorum has it,
+ * and replies to the client.
+ */
 export function Commit(c: RaftOnDiskConfig, s: RaftOnDiskState, i: string): After {
   const { role, memory } = server(s, i);
   if (role !== 'Leader') return undefined;
@@ -141,8 +176,16 @@ export function Commit(c: RaftOnDiskConfig, s: RaftOnDiskState, i: string): Afte
   return { ...s, committed: insert(s.committed, memory.term) };
 }
 
-/** RaftOnDisk!Crash, section 5.1. The server crashes and restarts. Any subset of its pending writes may have reached the disk. */
-export function Crash(c: RaftOnDiskConfig, s: RaftOnDiskState, i: string, kept: readonly Part[]): After {
+/**
+ * RaftOnDisk!Crash, section 5.1. The server crashes and restarts. Any subset of its pending writes
+ * may have reached the disk.
+ */
+export function Crash(
+  c: RaftOnDiskConfig,
+  s: RaftOnDiskState,
+  i: string,
+  kept: readonly Part[],
+): After {
   const p = server(s, i);
   if (!CanBeLeft(c, p, kept)) return undefined;
   const disk = Partly(p, kept);

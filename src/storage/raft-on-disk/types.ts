@@ -1,9 +1,10 @@
 import { at, except } from '../../core/index.ts';
 
 /**
- * The types and operators of spec/storage/RaftOnDisk.tla, with the same names. For a `RaftOnDiskState` `s`, the variables `memory`,
- * `disk`, `dirty` and `role` are fields of `s.servers[i]`, and the others are fields of `s`. `None` is `undefined`, and sets are
- * sorted lists.
+ * The types and operators of spec/storage/RaftOnDisk.tla, with the same names. For a
+ * `RaftOnDiskState` `s`, the variables `memory`, `disk`, `dirty` and `role` are fields of
+ * `s.servers[i]`, and the others are fields of `s`. `None` is `undefined`, and sets are sorted
+ * lists.
  */
 
 /** A part of a server's persistent state. Each part can reach the disk separately. */
@@ -104,7 +105,10 @@ export function Partly(p: Server, kept: readonly Part[]): Content {
   };
 }
 
-/** RaftOnDisk!CanBeLeft: a crash can keep exactly these parts. With `oneRecord`, it keeps both term and vote or neither. */
+/**
+ * RaftOnDisk!CanBeLeft: a crash can keep exactly these parts. With `oneRecord`, it keeps both term
+ * and vote or neither.
+ */
 export function CanBeLeft(c: RaftOnDiskConfig, p: Server, kept: readonly Part[]): boolean {
   if (!kept.every((part) => p.dirty.includes(part))) return false;
   return !c.oneRecord || kept.includes('term') === kept.includes('vote');
@@ -120,7 +124,10 @@ export function VoteParts(c: RaftOnDiskConfig): readonly Part[] {
   return c.oneRecord ? ['term', 'vote'] : ['vote'];
 }
 
-/** RaftOnDisk!MayWriteVote. A separately written vote must wait for the term, or a crash could pair it with an older term. */
+/**
+ * RaftOnDisk!MayWriteVote. A separately written vote must wait for the term, or a crash could pair
+ * it with an older term.
+ */
 export function MayWriteVote(c: RaftOnDiskConfig, p: Server): boolean {
   return c.oneRecord || !p.dirty.includes('term');
 }
@@ -140,7 +147,10 @@ function UpToDate(p: Server, q: Server): boolean {
   return p.memory.entry >= q.memory.entry;
 }
 
-/** RaftOnDisk!MayVote: the candidate is in the server's term, has that term on disk, and has an up-to-date log. */
+/**
+ * RaftOnDisk!MayVote: the candidate is in the server's term, has that term on disk, and has an
+ * up-to-date log.
+ */
 export function MayVote(p: Server, candidate: Server): boolean {
   if (candidate.role !== 'Candidate') return false;
   if (candidate.memory.term !== p.memory.term) return false;

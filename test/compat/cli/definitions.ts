@@ -33,7 +33,9 @@ export function commandLineOf(program: Command, parents = ''): CommandLine {
       const name = `${parents}${command.name()}`;
       const options = command.options.flatMap((o) => {
         const record = taken(o, o.required ? 'value' : o.optional ? 'maybe' : 'nothing');
-        return [o.long, o.short].flatMap((flag) => (typeof flag === 'string' ? [[flag, record] as const] : []));
+        return [o.long, o.short].flatMap((flag) =>
+          typeof flag === 'string' ? [[flag, record] as const] : [],
+        );
       });
       const own = {
         arguments: command.registeredArguments.map((a) => taken(a, a.required ? 'value' : 'maybe')),
@@ -47,17 +49,23 @@ export function commandLineOf(program: Command, parents = ''): CommandLine {
 function changed(old: Taken, now: Taken | undefined, place: string): readonly string[] {
   if (now === undefined) return [`${place} is gone`];
   const same = (x: unknown, y: unknown): boolean => JSON.stringify(x) === JSON.stringify(y);
-  const lost = old.choices?.filter((choice) => now.choices !== undefined && !now.choices.includes(choice)) ?? [];
+  const lost =
+    old.choices?.filter((choice) => now.choices !== undefined && !now.choices.includes(choice)) ??
+    [];
   return [
     ...(old.takes === now.takes || (now.takes === 'maybe' && !place.includes('--'))
       ? []
       : [`${place} took ${old.takes}, and takes ${now.takes}`]),
     ...(old.several === true && now.several !== true ? [`${place} takes one only`] : []),
-    ...(old.choices === undefined && now.choices !== undefined ? [`${place} takes only ${now.choices}`] : []),
+    ...(old.choices === undefined && now.choices !== undefined
+      ? [`${place} takes only ${now.choices}`]
+      : []),
     ...lost.map((choice) => `${place} does not take ${choice}`),
     ...(same(old.default, now.default)
       ? []
-      : [`${place} was ${JSON.stringify(old.default)} by default, and is ${JSON.stringify(now.default)}`]),
+      : [
+          `${place} was ${JSON.stringify(old.default)} by default, and is ${JSON.stringify(now.default)}`,
+        ]),
   ];
 }
 
@@ -66,11 +74,17 @@ export function brokenIn(old: CommandLine, now: CommandLine): readonly string[] 
   return Object.entries(old).flatMap(([name, command]) => {
     const today = now[name];
     if (today === undefined) return [`${name} is gone`];
-    const added = today.arguments.slice(command.arguments.length).filter(({ takes }) => takes === 'value');
+    const added = today.arguments
+      .slice(command.arguments.length)
+      .filter(({ takes }) => takes === 'value');
     return [
-      ...command.arguments.flatMap((argument, n) => changed(argument, today.arguments[n], `${name}, argument ${n + 1},`)),
+      ...command.arguments.flatMap((argument, n) =>
+        changed(argument, today.arguments[n], `${name}, argument ${n + 1},`),
+      ),
       ...added.map(() => `${name} needs one more argument`),
-      ...Object.entries(command.options).flatMap(([flag, option]) => changed(option, today.options[flag], `${name} ${flag}`)),
+      ...Object.entries(command.options).flatMap(([flag, option]) =>
+        changed(option, today.options[flag], `${name} ${flag}`),
+      ),
     ];
   });
 }

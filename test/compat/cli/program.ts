@@ -8,7 +8,16 @@ export async function commandLine(): Promise<CommandLine> {
   const refuse = (): never => {
     throw new Error('a definition has run its command');
   };
-  const io = { cwd: '.', columns: 100, colors: false, live: false, out: refuse, err: refuse, interrupted: refuse, lastWords: refuse };
+  const io = {
+    cwd: '.',
+    columns: 100,
+    colors: false,
+    live: false,
+    out: refuse,
+    err: refuse,
+    interrupted: refuse,
+    lastWords: refuse,
+  };
   const program = new Command('lockstep');
   await addAllCommands(program, { io, argv: [], exit: refuse, report: refuse });
   return commandLineOf(program);

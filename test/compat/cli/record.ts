@@ -1,5 +1,6 @@
 /**
- * Records what the command line of the latest release takes and answers. Run it in a clone of that release:
+ * Records what the command line of the latest release takes and answers. Run it in a clone of that
+ * release:
  *
  *     node --import tsx test/compat/cli/record.ts | gzip -9n > test/compat/cli/RELEASE.gz
  */

@@ -52,7 +52,9 @@ export default anyBinding({
 
 interface Case {
   readonly argv: readonly string[];
-  /** Compares only the fields and not their values, because a protocol may gain actions or states. */
+  /**
+   * Compares only the fields and not their values, because a protocol may gain actions or states.
+   */
   readonly fieldsOnly?: true;
   /** Matches the parts of stdout that scripts parse. */
   readonly parsed?: RegExp;
@@ -64,13 +66,19 @@ const FIRST: readonly Case[] = [
   { argv: ['check', 'Door.tla', '--config', 'Stuck.cfg', '--json'] },
   { argv: ['check', 'Door.tla', '--config', 'Worn.cfg', '--json'] },
   { argv: ['check', 'Door.tla', '--max-states', '2', '--json'] },
-  { argv: ['check', 'Door.tla', '--simulate', '3', '--depth', '5', '--seed', '1', '--json'], fieldsOnly: true },
+  {
+    argv: ['check', 'Door.tla', '--simulate', '3', '--depth', '5', '--seed', '1', '--json'],
+    fieldsOnly: true,
+  },
   { argv: ['check', 'Door.tla', '--coverage', '--json'] },
   { argv: ['check', 'Typo.tla', '--json'], fieldsOnly: true },
   { argv: ['check', 'Nowhere.tla', '--json'], fieldsOnly: true },
   { argv: ['conform', 'paxos', '--model', 'small', '--json'], fieldsOnly: true },
   { argv: ['mutate', 'paxos', '--only', 'X1', '--workers', '1', '--json'], fieldsOnly: true },
-  { argv: ['simulate', 'raft', '--seeds', '1', '--steps', '200', '--workers', '1', '--json'], fieldsOnly: true },
+  {
+    argv: ['simulate', 'raft', '--seeds', '1', '--steps', '200', '--workers', '1', '--json'],
+    fieldsOnly: true,
+  },
   { argv: ['codegen', 'Door.tla', '--out', 'door.ts'] },
   { argv: ['init', 'counter'] },
   { argv: ['init', 'commit', '--example', 'two-phase-commit'] },
@@ -81,22 +89,43 @@ const FIRST: readonly Case[] = [
 const TLC_LINES =
   /^(Model checking completed.*|Error: (Invariant|Deadlock|Temporal).*|\d+ states generated.*|The depth of .*|State \d+: .*|\/\\ .*)$/gm;
 /** The codes of `-tool` for the start, the verdicts, the states, the counts and the end. */
-const TOOL_CODES = /^@!@!@STARTMSG (2185|2193|2110|2114|2116|2121|2217|2218|2199|2194|2186):\d+ @!@!@$/gm;
+const TOOL_CODES =
+  /^@!@!@STARTMSG (2185|2193|2110|2114|2116|2121|2217|2218|2199|2194|2186):\d+ @!@!@$/gm;
 
 const SECOND: readonly Case[] = [
   ...FIRST,
   { argv: ['check', 'Door.tla', '--invariant', 'Two', '--json'] },
   { argv: ['check', 'Door.tla', '--invariant', 'Nope', '--json'], fieldsOnly: true },
-  { argv: ['check', 'Door.tla', '--config', 'Two.cfg', '--reporter', 'github'], parsed: /^::error file=[^,]+,line=\d+/gm },
+  {
+    argv: ['check', 'Door.tla', '--config', 'Two.cfg', '--reporter', 'github'],
+    parsed: /^::error file=[^,]+,line=\d+/gm,
+  },
   { argv: ['conform', 'Door.mjs', '--json'], fieldsOnly: true },
   { argv: ['pcal', 'Add.tla', '--json'], fieldsOnly: true },
   { argv: ['init', 'door', '--from', 'Door.tla'] },
   ...['Door', 'Two', 'Stuck', 'Worn'].flatMap((config) => [
-    { argv: ['tlc', '-config', `${config}.cfg`, '-noGenerateSpecTE', 'Door.tla'], parsed: TLC_LINES },
-    { argv: ['tlc', '-tool', '-config', `${config}.cfg`, '-noGenerateSpecTE', 'Door.tla'], parsed: TOOL_CODES },
+    {
+      argv: ['tlc', '-config', `${config}.cfg`, '-noGenerateSpecTE', 'Door.tla'],
+      parsed: TLC_LINES,
+    },
+    {
+      argv: ['tlc', '-tool', '-config', `${config}.cfg`, '-noGenerateSpecTE', 'Door.tla'],
+      parsed: TOOL_CODES,
+    },
   ]),
   { argv: ['tlc', 'Typo.tla'] },
-  { argv: ['tlc', '-config', 'Two.cfg', '-noGenerateSpecTE', '-dumpTrace', 'json', 'trace.json', 'Door.tla'] },
+  {
+    argv: [
+      'tlc',
+      '-config',
+      'Two.cfg',
+      '-noGenerateSpecTE',
+      '-dumpTrace',
+      'json',
+      'trace.json',
+      'Door.tla',
+    ],
+  },
 ];
 
 /** The recorded cases of each release, oldest first. */
@@ -135,10 +164,25 @@ export async function answerTo({ argv, parsed }: Case): Promise<Answer> {
 }
 
 /** The resources that a run needs, and explanations, which may be reworded. */
-const NOT_PROMISED: ReadonlySet<string> = new Set(['seconds', 'memory', 'collisionProbability', 'message', 'time', 'claim', 'explorer']);
+const NOT_PROMISED: ReadonlySet<string> = new Set([
+  'seconds',
+  'memory',
+  'collisionProbability',
+  'message',
+  'time',
+  'claim',
+  'explorer',
+]);
 
-/** Lists the fields of the old document that are now missing or changed. Added fields are allowed. */
-export function missing(old: unknown, now: unknown, fieldsOnly: boolean, path = ''): readonly string[] {
+/**
+ * Lists the fields of the old document that are now missing or changed. Added fields are allowed.
+ */
+export function missing(
+  old: unknown,
+  now: unknown,
+  fieldsOnly: boolean,
+  path = '',
+): readonly string[] {
   const isSame = fieldsOnly ? typeof old === typeof now : old === now;
   if (typeof old !== 'object' || old === null || typeof now !== 'object' || now === null) {
     return isSame ? [] : [`${path} was ${JSON.stringify(old)} and is ${JSON.stringify(now)}`];

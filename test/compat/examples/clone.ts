@@ -7,7 +7,10 @@ import type { Files } from './example.ts';
 
 export class Clone {
   readonly root: string;
-  private readonly manifest: { readonly version: string; readonly bin: { readonly lockstep: string } };
+  private readonly manifest: {
+    readonly version: string;
+    readonly bin: { readonly lockstep: string };
+  };
 
   constructor(root: string) {
     this.root = root;
@@ -23,7 +26,10 @@ export class Clone {
     return this.lockstep(this.root, ['init', '--help']);
   }
 
-  /** The files that the release's `init` writes into an empty folder. @param beside the files that the arguments name, as `../NAME` */
+  /**
+   * The files that the release's `init` writes into an empty folder.
+   * @param beside the files that the arguments name, as `../NAME`
+   */
   init(args: readonly string[], beside: Files = {}): Files {
     const parent = mkdtempSync(join(tmpdir(), 'lockstep-record-'));
     const project = join(parent, 'example');
@@ -31,9 +37,15 @@ export class Clone {
       mkdirSync(project);
       for (const [name, text] of Object.entries(beside)) writeFileSync(join(parent, name), text);
       this.lockstep(project, ['init', ...args]);
-      const entries = readdirSync(project, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
-      const paths = entries.map((entry) => relative(project, join(entry.parentPath, entry.name))).toSorted();
-      return Object.fromEntries(paths.map((path) => [path, this.asInstalled(readFileSync(join(project, path), 'utf8'))]));
+      const entries = readdirSync(project, { recursive: true, withFileTypes: true }).filter(
+        (entry) => entry.isFile(),
+      );
+      const paths = entries
+        .map((entry) => relative(project, join(entry.parentPath, entry.name)))
+        .toSorted();
+      return Object.fromEntries(
+        paths.map((path) => [path, this.asInstalled(readFileSync(join(project, path), 'utf8'))]),
+      );
     } finally {
       rmSync(parent, { recursive: true, force: true });
     }
@@ -41,10 +53,17 @@ export class Clone {
 
   private lockstep(cwd: string, args: readonly string[]): string {
     const env = { ...process.env, LOCKSTEP_COMMAND: 'lockstep', LOCKSTEP_BUILT: '1' };
-    return execFileSync(process.execPath, [join(this.root, this.manifest.bin.lockstep), ...args], { cwd, env, encoding: 'utf8' });
+    return execFileSync(process.execPath, [join(this.root, this.manifest.bin.lockstep), ...args], {
+      cwd,
+      env,
+      encoding: 'utf8',
+    });
   }
 
-  /** A clone makes a project depend on the clone's folder. A package from a registry writes its version instead. */
+  /**
+   * A clone makes a project depend on the clone's folder. A package from a registry writes its
+   * version instead.
+   */
   private asInstalled(text: string): string {
     return text.replace(/("lockstep-consensus": )"file:.*?"/, `$1"${this.manifest.version}"`);
   }

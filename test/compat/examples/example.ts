@@ -28,7 +28,10 @@ export interface Application {
   readonly name: string;
   readonly main: string;
   readonly files: Files;
-  /** The whole output of a program that ends by itself. The other programs are to-do lists that read commands from stdin. */
+  /**
+   * The whole output of a program that ends by itself. The other programs are to-do lists that read
+   * commands from stdin.
+   */
   readonly prints?: string;
 }
 

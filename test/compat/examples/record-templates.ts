@@ -15,29 +15,54 @@ const BLOCKS = /TwoPhaseCommit_blocked_bug\.cfg$/;
 
 const TYPES: Step = { line: 'npm run types', exit: 0 };
 
-function project(clone: Clone, args: readonly string[], kind: Example['kind'], language?: Language): Recorded {
+function project(
+  clone: Clone,
+  args: readonly string[],
+  kind: Example['kind'],
+  language?: Language,
+): Recorded {
   const name = `init ${args.join(' ')}`;
   const files = clone.init(args);
   const { commands } = pageCommands(files['README.md'] ?? '');
   const leftOut = commands.flatMap(({ line }): readonly LeftOut[] =>
     NOT_RUN.filter(([pattern]) => pattern.test(line)).map(([, why]) => ({ line, why })),
   );
-  const run = commands.filter(({ line }) => !line.startsWith('npm start ') && !leftOut.some((one) => one.line === line));
+  const run = commands.filter(
+    ({ line }) => !line.startsWith('npm start ') && !leftOut.some((one) => one.line === line),
+  );
   if (run.length === 0) throw new Error(`The README of "${name}" has no commands`);
   const steps = run.map(({ line, exit }): Step => ({ line, exit: BLOCKS.test(line) ? 13 : exit }));
-  const sources: Files = Object.fromEntries(Object.entries(files).filter(([path]) => path.startsWith('src/')));
+  const sources: Files = Object.fromEntries(
+    Object.entries(files).filter(([path]) => path.startsWith('src/')),
+  );
   return {
-    examples: [{ name, kind, files, ...(language === undefined ? { steps: [...steps, TYPES] } : { steps, language }) }],
-    applications: commands.some(({ line }) => line.startsWith('npm start ')) ? [{ name, main: 'src/main.ts', files: sources }] : [],
+    examples: [
+      {
+        name,
+        kind,
+        files,
+        ...(language === undefined ? { steps: [...steps, TYPES] } : { steps, language }),
+      },
+    ],
+    applications: commands.some(({ line }) => line.startsWith('npm start '))
+      ? [{ name, main: 'src/main.ts', files: sources }]
+      : [],
     leftOut,
   };
 }
 
-/** A skeleton lacks the user's code. So it must compile, and its test must name the first missing action. */
+/**
+ * A skeleton lacks the user's code. So it must compile, and its test must name the first missing
+ * action.
+ */
 function skeleton(clone: Clone, options: readonly string[]): Recorded {
   const files = clone.init(['--from', '../FairLock.tla', ...options], FILES);
   const steps = [TYPES, { line: 'npm test', exit: 1, prints: 'Acquire is not written yet' }];
-  return { examples: [{ name: ['init --from', ...options].join(' '), kind: 'template', files, steps }], applications: [], leftOut: [] };
+  return {
+    examples: [{ name: ['init --from', ...options].join(' '), kind: 'template', files, steps }],
+    applications: [],
+    leftOut: [],
+  };
 }
 
 export function templatesOf(clone: Clone): readonly Recorded[] {
@@ -52,7 +77,11 @@ export function templatesOf(clone: Clone): readonly Recorded[] {
     ...(offers('--from') ? [skeleton(clone, [])] : []),
     ...(offers('--live') ? [skeleton(clone, ['--live'])] : []),
     ...(offers('--raft') ? [project(clone, ['--raft'], 'kit')] : []),
-    ...(offers('--raft') ? LANGUAGES.map((language) => project(clone, ['--raft', '--language', language], 'kit', language)) : []),
+    ...(offers('--raft')
+      ? LANGUAGES.map((language) =>
+          project(clone, ['--raft', '--language', language], 'kit', language),
+        )
+      : []),
     ...(offers('--ci') ? [{ examples: [], applications: [], leftOut: [workflow] }] : []),
   ];
 }

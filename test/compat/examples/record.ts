@@ -1,5 +1,6 @@
 /**
- * Records the projects that a release's `init` writes, and the examples of its manual. Run it on a built clone of that release:
+ * Records the projects that a release's `init` writes, and the examples of its manual. Run it on a
+ * built clone of that release:
  *
  *     node --import tsx test/compat/examples/record.ts CLONE | gzip -9n > test/compat/examples/RELEASE.gz
  */
@@ -15,7 +16,10 @@ const clone = new Clone(resolve(process.argv[2] ?? '.'));
 const templates = templatesOf(clone);
 const projects = templates.flatMap(({ examples }) => examples);
 const pages = markdownFiles(clone.root).map(
-  (path): Recorded => (path === TUTORIAL ? { examples: tutorialsOf(clone), applications: [], leftOut: [] } : pageOf(clone, path, projects)),
+  (path): Recorded =>
+    path === TUTORIAL
+      ? { examples: tutorialsOf(clone), applications: [], leftOut: [] }
+      : pageOf(clone, path, projects),
 );
 const parts = [...templates, ...pages];
 const recorded: Recorded = {

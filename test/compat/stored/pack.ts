@@ -17,9 +17,15 @@ export function pack(folder: string): Buffer {
     .map((entry) => join(entry.parentPath, entry.name))
     .toSorted();
   const contents = files.map((file) => readFileSync(file));
-  const kept = contents.map((bytes) => bytes.subarray(0, bytes.findLastIndex((byte) => byte !== 0) + 1));
+  const kept = contents.map((bytes) =>
+    bytes.subarray(0, bytes.findLastIndex((byte) => byte !== 0) + 1),
+  );
   const head = files.map((file, n): Packed => {
-    return { path: relative(folder, file), length: contents[n]?.length ?? 0, kept: kept[n]?.length ?? 0 };
+    return {
+      path: relative(folder, file),
+      length: contents[n]?.length ?? 0,
+      kept: kept[n]?.length ?? 0,
+    };
   });
   return gzipSync(Buffer.concat([Buffer.from(`${JSON.stringify(head)}\n`), ...kept]), { level: 9 });
 }

@@ -1,5 +1,10 @@
 /** Raw nodes that start from stored records, in virtual time. */
-import { createRawNode, type ProtocolName, type RawNode, type RawNodeOptions } from 'lockstep-consensus/replica';
+import {
+  createRawNode,
+  type ProtocolName,
+  type RawNode,
+  type RawNodeOptions,
+} from 'lockstep-consensus/replica';
 
 export interface Member {
   readonly name: string;
@@ -15,15 +20,23 @@ export function rawCluster(
   records: Readonly<Record<string, NonNullable<RawNodeOptions['stored']>>>,
 ): readonly Member[] {
   const options = { members: ['a', 'b', 'c'], protocol, followerReads: protocol !== 'pull-raft' };
-  return Object.entries(records).map(([name, stored]) => ({ name, node: createRawNode({ ...options, name, stored }), values: [] }));
+  return Object.entries(records).map(([name, stored]) => ({
+    name,
+    node: createRawNode({ ...options, name, stored }),
+    values: [],
+  }));
 }
 
 /** Writes are dropped, because no node restarts. */
 function drain(member: Member, all: readonly Member[]): void {
   for (let ready = member.node.ready(); ready !== undefined; ready = member.node.ready()) {
     for (const message of [...ready.sendNow, ...ready.sendAfterWrite])
-      all.find(({ name }) => name === message.to)?.node.receive(JSON.parse(JSON.stringify(message)));
-    const before: readonly unknown[] = ready.snapshot ? JSON.parse(ready.snapshot.state) : member.values;
+      all
+        .find(({ name }) => name === message.to)
+        ?.node.receive(JSON.parse(JSON.stringify(message)));
+    const before: readonly unknown[] = ready.snapshot
+      ? JSON.parse(ready.snapshot.state)
+      : member.values;
     member.values = [...before, ...ready.apply.map(({ value }) => value)];
     member.node.advance();
   }

@@ -29,7 +29,8 @@ export const QUIET = { timeout: Number.POSITIVE_INFINITY, log: (): void => {} };
 
 /** Waits until each group has a leader. */
 export async function untilLed(nodes: readonly RunningNode[]): Promise<void> {
-  const isLed = (group: number): boolean => nodes.some((node) => node.server.status().groups[group]?.role === 'leader');
+  const isLed = (group: number): boolean =>
+    nodes.some((node) => node.server.status().groups[group]?.role === 'leader');
   while (!nodes[0]?.server.status().groups.every(({ group }) => isLed(group))) await sleep(10);
 }
 
@@ -46,7 +47,9 @@ export async function withServers(
   const ports = await freePorts(known.length);
   const peers = Object.fromEntries(known.map((name, n) => [name, `127.0.0.1:${ports[n]}`]));
   const nodes = await Promise.all(
-    names.map((self) => startNode({ self, peers, data: join(data, self), respPort: 0, httpPort: 0, tuning })),
+    names.map((self) =>
+      startNode({ self, peers, data: join(data, self), respPort: 0, httpPort: 0, tuning }),
+    ),
   );
   try {
     await untilLed(nodes);
@@ -57,7 +60,9 @@ export async function withServers(
 }
 
 export async function submit(node: RunningNode | undefined, op: KvOp): Promise<KvResponse> {
-  const result = await new Promise<Parameters<Parameters<RunningNode['server']['submit']>[1]>[0]>((done) => node?.server.submit(op, done));
+  const result = await new Promise<Parameters<Parameters<RunningNode['server']['submit']>[1]>[0]>(
+    (done) => node?.server.submit(op, done),
+  );
   if (result.type !== 'done') throw new Error(result.message);
   return result.response;
 }

@@ -1,14 +1,21 @@
 /**
- * Writes what a release stores: for each protocol the folders of three servers with two groups, and their trace logs. Copy this folder into a built
- * clone of that release, and run it there:
+ * Writes what a release stores: for each protocol the folders of three servers with two groups, and
+ * their trace logs. Copy this folder into a built clone of that release, and run it there:
  *
  *     node --import tsx test/compat/stored/write.ts FOLDER
  *
- * Each folder in FOLDER is packed beside itself. The checkpoint was made with `lockstep check Jugs.tla --checkpoint saved`, interrupted after a moment.
+ * Each folder in FOLDER is packed beside itself. The checkpoint was made with
+ * `lockstep check Jugs.tla --checkpoint saved`, interrupted after a moment.
  */
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type KvOp, PROTOCOLS, type ProtocolName, type RunningNode, startNode } from 'lockstep-consensus/node';
+import {
+  type KvOp,
+  PROTOCOLS,
+  type ProtocolName,
+  type RunningNode,
+  startNode,
+} from 'lockstep-consensus/node';
 import { pack } from './pack.ts';
 import { freePorts, NAMES, submit, untilLed } from './servers.ts';
 
@@ -44,7 +51,14 @@ async function write(protocol: ProtocolName, folder: string): Promise<void> {
     const nodes: readonly RunningNode[] = await Promise.all(
       NAMES.map((self) =>
         startNode({
-          ...{ self, peers, protocol, data: join(folder, protocol, self), respPort: 0, httpPort: 0 },
+          ...{
+            self,
+            peers,
+            protocol,
+            data: join(folder, protocol, self),
+            respPort: 0,
+            httpPort: 0,
+          },
           boundaries: ['m'],
           ...(round === 0 ? { trace: join(traces, `${self}.ndjson`) } : {}),
           // So small that Raft takes snapshots.
@@ -60,4 +74,5 @@ async function write(protocol: ProtocolName, folder: string): Promise<void> {
 
 const [, , folder = 'stored'] = process.argv;
 for (const protocol of PROTOCOLS) await write(protocol, folder);
-for (const name of readdirSync(folder)) writeFileSync(join(folder, `${name}.gz`), pack(join(folder, name)));
+for (const name of readdirSync(folder))
+  writeFileSync(join(folder, `${name}.gz`), pack(join(folder, name)));

@@ -22,10 +22,15 @@ const COMPILER_OPTIONS: ts.CompilerOptions = {
 
 /** The declarations of each part of a package, by the part's path. */
 export function partsOf(root: string): ReadonlyMap<string, string> {
-  const { exports }: { readonly exports: Readonly<Record<string, string | { readonly types: string }>> } = JSON.parse(
-    readFileSync(join(root, 'package.json'), 'utf8'),
+  const {
+    exports,
+  }: { readonly exports: Readonly<Record<string, string | { readonly types: string }>> } =
+    JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'));
+  return new Map(
+    Object.entries(exports).flatMap(([path, target]) =>
+      typeof target === 'string' ? [] : [[path, target.types] as const],
+    ),
   );
-  return new Map(Object.entries(exports).flatMap(([path, target]) => (typeof target === 'string' ? [] : [[path, target.types] as const])));
 }
 
 /** The files of a record, by their paths. */
@@ -34,7 +39,9 @@ export function filesOf(record: string): ReadonlyMap<string, string> {
     record
       .split(`\n${HEADING}`)
       .map((text) => text.replace(HEADING, ''))
-      .map((text) => [text.slice(0, text.indexOf('\n')), text.slice(text.indexOf('\n') + 1)] as const),
+      .map(
+        (text) => [text.slice(0, text.indexOf('\n')), text.slice(text.indexOf('\n') + 1)] as const,
+      ),
   );
 }
 
@@ -42,11 +49,15 @@ export function filesOf(record: string): ReadonlyMap<string, string> {
 const parsed = new Map<string, ts.SourceFile | undefined>();
 
 /** Creates a TypeScript program. `unwritten` contains in-memory files by path. */
-export function programOf(files: readonly string[], unwritten: ReadonlyMap<string, string> = new Map()): ts.Program {
+export function programOf(
+  files: readonly string[],
+  unwritten: ReadonlyMap<string, string> = new Map(),
+): ts.Program {
   const host = ts.createCompilerHost(COMPILER_OPTIONS);
   const { fileExists, readFile, getSourceFile, directoryExists } = host;
   const folders = new Set<string>();
-  for (const path of unwritten.keys()) for (let at = dirname(path); !folders.has(at); at = dirname(at)) folders.add(at);
+  for (const path of unwritten.keys())
+    for (let at = dirname(path); !folders.has(at); at = dirname(at)) folders.add(at);
   host.fileExists = (path) => unwritten.has(path) || fileExists(path);
   host.directoryExists = (path) => folders.has(path) || directoryExists?.(path) !== false;
   host.readFile = (path) => unwritten.get(path) ?? readFile(path);

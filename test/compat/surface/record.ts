@@ -1,7 +1,8 @@
 /**
- * Records what a release exports: its declarations, as far as they can be reached from package.json's exports, without comments. One
- * placeholder stands for the private members of a class, because they decide whether a program can implement the class.
- * Run it on a built clone of that release:
+ * Records what a release exports: its declarations, as far as they can be reached from
+ * package.json's exports, without comments. One placeholder stands for the private members of a
+ * class, because they decide whether a program can implement the class. Run it on a built clone of
+ * that release:
  *
  *     node --import tsx test/compat/surface/record.ts CLONE | gzip -9n > test/compat/surface/VERSION.gz
  */
@@ -25,25 +26,41 @@ const checker = program.getTypeChecker();
 const kept = new Set<ts.Statement>();
 
 const isInside = (file: string): boolean => INSIDE.some((pattern) => pattern.test(file));
-const resolved = (symbol: ts.Symbol): ts.Symbol => (symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol);
+const resolved = (symbol: ts.Symbol): ts.Symbol =>
+  symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol;
 
 function statementOf(node: ts.Node): ts.Statement | undefined {
-  for (let at = node; at.parent !== undefined; at = at.parent) if (ts.isSourceFile(at.parent) && ts.isStatement(at)) return at;
+  for (let at = node; at.parent !== undefined; at = at.parent)
+    if (ts.isSourceFile(at.parent) && ts.isStatement(at)) return at;
   return undefined;
 }
 
 const isPrivate = (node: ts.Node): boolean =>
-  ts.isClassElement(node) && (ts.getCombinedModifierFlags(node) & (ts.ModifierFlags.Private | ts.ModifierFlags.Protected)) !== 0;
+  ts.isClassElement(node) &&
+  (ts.getCombinedModifierFlags(node) & (ts.ModifierFlags.Private | ts.ModifierFlags.Protected)) !==
+    0;
 
 const isPrivateInInstances = (member: ts.ClassElement): boolean =>
-  isPrivate(member) && !ts.isConstructorDeclaration(member) && (ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Static) === 0;
+  isPrivate(member) &&
+  !ts.isConstructorDeclaration(member) &&
+  (ts.getCombinedModifierFlags(member) & ts.ModifierFlags.Static) === 0;
 
-/** The placeholder for the first private member of a class, and nothing for the others. Its name is unique, because a subclass cannot repeat it. */
+/**
+ * The placeholder for the first private member of a class, and nothing for the others. Its name is
+ * unique, because a subclass cannot repeat it.
+ */
 function placeholderFor(node: ts.Node): ts.Node | undefined {
   const { parent } = node;
-  if (!ts.isClassDeclaration(parent) || parent.members.find(isPrivateInInstances) !== node) return undefined;
+  if (!ts.isClassDeclaration(parent) || parent.members.find(isPrivateInInstances) !== node)
+    return undefined;
   const modifiers = [ts.factory.createModifier(ts.SyntaxKind.PrivateKeyword)];
-  return ts.factory.createPropertyDeclaration(modifiers, `privateIn${parent.name?.text}`, undefined, undefined, undefined);
+  return ts.factory.createPropertyDeclaration(
+    modifiers,
+    `privateIn${parent.name?.text}`,
+    undefined,
+    undefined,
+    undefined,
+  );
 }
 
 /** Keeps a symbol's declarations and everything that they reference. */
@@ -68,7 +85,9 @@ function keep(symbol: ts.Symbol): void {
   }
 }
 
-for (const file of files) for (const exported of checker.getExportsOfModule(moduleAt(program, file))) keep(resolved(exported));
+for (const file of files)
+  for (const exported of checker.getExportsOfModule(moduleAt(program, file)))
+    keep(resolved(exported));
 
 /** Prints the kept declarations of a file, without the imports and re-exports of dropped names. */
 function textOf(file: ts.SourceFile): string {
@@ -76,8 +95,12 @@ function textOf(file: ts.SourceFile): string {
     const symbol = checker.getSymbolAtLocation(element.name);
     const found = symbol && resolved(symbol).declarations?.map((d) => statementOf(d));
     return (
-      found?.some((statement) => statement === undefined || kept.has(statement) || !statement.getSourceFile().fileName.startsWith(dist)) ??
-      false
+      found?.some(
+        (statement) =>
+          statement === undefined ||
+          kept.has(statement) ||
+          !statement.getSourceFile().fileName.startsWith(dist),
+      ) ?? false
     );
   };
   const short: ts.TransformerFactory<ts.SourceFile> = (context) => (source) => {
@@ -87,7 +110,8 @@ function textOf(file: ts.SourceFile): string {
         if (!passes && !kept.has(node)) return undefined;
       }
       if (isPrivate(node)) return placeholderFor(node);
-      if ((ts.isImportSpecifier(node) || ts.isExportSpecifier(node)) && !isKept(node)) return undefined;
+      if ((ts.isImportSpecifier(node) || ts.isExportSpecifier(node)) && !isKept(node))
+        return undefined;
       return ts.visitEachChild(node, visit, context);
     };
     return ts.visitEachChild(source, visit, context);

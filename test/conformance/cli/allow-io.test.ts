@@ -1,4 +1,7 @@
-/** Specifications that write files and start programs. The expected file contents come from TLC on the same models. */
+/**
+ * Specifications that write files and start programs. The expected file contents come from TLC on
+ * the same models.
+ */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Folder } from './support.ts';
 
@@ -9,7 +12,10 @@ beforeEach(() => {
 afterEach(() => folder.remove());
 
 /** Checks a module with one ASSUME per line, and returns the exit code and the output. */
-async function assume(lines: readonly string[], command: readonly string[] = ['check', '--allow-io', '--quiet']) {
+async function assume(
+  lines: readonly string[],
+  command: readonly string[] = ['check', '--allow-io', '--quiet'],
+) {
   const body = lines.map((line) => `ASSUME ${line}`).join('\n');
   folder.write({
     'Asks.tla': `---- MODULE Asks ----\nEXTENDS CSV, Integers, IOUtils, Json, Sequences, SVG, TLC\n${body}\n====\n`,
@@ -53,11 +59,14 @@ describe('files that a specification writes', () => {
     expect(folder.read('f.csv')).toBe('100%|"a" |   2|2|2|"\n');
     expect(folder.read('deep/down/v.json')).toBe('{"b":[true,"\\""],"a":[1,2]}');
     expect(folder.read('v.ndjson')).toBe('1\n{"a":1}\n[]\n');
-    expect(folder.read('frame_007.svg')).toContain("<line stroke='red' x1='0' y1='1' x2='2' y2='3'></line></svg>");
+    expect(folder.read('frame_007.svg')).toContain(
+      "<line stroke='red' x1='0' y1='1' x2='2' y2='3'></line></svg>",
+    );
   });
 
   it('CSVWrite inside a constraint, invariant or property writes as many lines as it does under TLC', async () => {
-    const write = (what: string, file: string): string => `CSVWrite("%s", <<<<${what}>>>>, "${file}.csv")`;
+    const write = (what: string, file: string): string =>
+      `CSVWrite("%s", <<<<${what}>>>>, "${file}.csv")`;
     folder.write({
       'Walk.tla': [
         '---- MODULE Walk ----',
@@ -73,13 +82,22 @@ describe('files that a specification writes', () => {
         'Done == Once /\\ Once',
         '====',
       ].join('\n'),
-      'Walk.cfg': 'INIT Init\nNEXT Next\nCONSTRAINT Seen\nACTION_CONSTRAINT Taken\nINVARIANT New\nPROPERTY Property\nPOSTCONDITION Done\n',
+      'Walk.cfg':
+        'INIT Init\nNEXT Next\nCONSTRAINT Seen\nACTION_CONSTRAINT Taken\nINVARIANT New\nPROPERTY Property\nPOSTCONDITION Done\n',
     });
     const { code } = await folder.run(['check', '--allow-io', '--workers', '4', 'Walk.tla']);
     expect(code).toBe(0);
-    const lines = (name: string): readonly string[] => folder.read(`${name}.csv`).split('\n').slice(0, -1);
-    expect(['states', 'steps', 'new', 'judged', 'once'].map((name) => lines(name).length)).toEqual([50, 48, 16, 48, 1]);
-    expect(lines('steps').slice(0, 4)).toEqual(['<<0, 0, 1, 0>>', '<<0, 0, 0, 1>>', '<<0, 0, 0, 0>>', '<<1, 0, 2, 0>>']);
+    const lines = (name: string): readonly string[] =>
+      folder.read(`${name}.csv`).split('\n').slice(0, -1);
+    expect(['states', 'steps', 'new', 'judged', 'once'].map((name) => lines(name).length)).toEqual([
+      50, 48, 16, 48, 1,
+    ]);
+    expect(lines('steps').slice(0, 4)).toEqual([
+      '<<0, 0, 1, 0>>',
+      '<<0, 0, 0, 1>>',
+      '<<0, 0, 0, 0>>',
+      '<<1, 0, 2, 0>>',
+    ]);
     expect(lines('new').join(' ')).toContain('<<0, 0>> <<1, 0>> <<0, 1>> <<2, 0>> <<1, 1>>');
   });
 });

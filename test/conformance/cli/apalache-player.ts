@@ -12,8 +12,9 @@ export interface Call {
 }
 
 /**
- * Installs the fake, and returns a function that lists its calls so far. `runs` maps each Apalache command to a recording, and optionally to the `json`
- * that the command writes as its intermediate representation.
+ * Installs the fake, and returns a function that lists its calls so far. `runs` maps each Apalache
+ * command to a recording, and optionally to the `json` that the command writes as its intermediate
+ * representation.
  */
 export function playApalache(
   folder: string,
@@ -44,7 +45,10 @@ process.exitCode = run.exit;`,
   );
   vi.stubEnv('JAVA_HOME', join(folder, 'java'));
   vi.stubEnv('APALACHE_HOME', home);
-  return () => (existsSync(calls) ? readFileSync(calls, 'utf8').trim().split('\n') : []).map((line): Call => JSON.parse(line));
+  return () =>
+    (existsSync(calls) ? readFileSync(calls, 'utf8').trim().split('\n') : []).map(
+      (line): Call => JSON.parse(line),
+    );
 }
 
 function program(path: string, text: string): void {

@@ -1,4 +1,7 @@
-/** Follows the pages about bindings: writes their files into a folder, and checks that they fail and pass as described. */
+/**
+ * Follows the pages about bindings: writes their files into a folder, and checks that they fail and
+ * pass as described.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -50,7 +53,11 @@ function project({ block }: typeof live, ...edits: readonly Edit[]): Folder {
   return folder;
 }
 
-async function compare({ path: root }: Folder, coverage: 'guards' | 'none' = 'guards', file = 'binding.ts') {
+async function compare(
+  { path: root }: Folder,
+  coverage: 'guards' | 'none' = 'guards',
+  file = 'binding.ts',
+) {
   const [binding]: readonly AnyBinding[] = Object.values(await import(join(root, file)));
   if (binding === undefined) throw new Error(`${file} exports nothing`);
   return expectLockstep(binding, { root, coverage });
@@ -63,7 +70,11 @@ async function failure(check: Promise<unknown>): Promise<string> {
   return `${(error as Error).message.replaceAll(/[^\s(]*\/(?=FairLock\.|lock\.|binding\.)/g, '')}\n`;
 }
 
-const FIX: Edit = ['lock.ts', /(acquire\(.*\n)/, `$1${live.block('// lock.ts, in acquire').replace(/^.*\n/, '')}`];
+const FIX: Edit = [
+  'lock.ts',
+  /(acquire\(.*\n)/,
+  `$1${live.block('// lock.ts, in acquire').replace(/^.*\n/, '')}`,
+];
 
 test("the manual's example lock specification passes the model check with the state count that the manual gives", async () => {
   const { code, out } = await project(live).run(['check', 'FairLock.tla', '--json']);
@@ -73,7 +84,10 @@ test("the manual's example lock specification passes the model check with the st
 
 test("the example code on the manual's two pages about bindings compiles without type errors", () => {
   for (const { path } of [project(live, FIX), project(pure)])
-    expect(compiled(path)).toEqual({ files: ['binding.ts', 'lock.test.ts', 'lock.ts'], complaints: [] });
+    expect(compiled(path)).toEqual({
+      files: ['binding.ts', 'lock.test.ts', 'lock.ts'],
+      complaints: [],
+    });
 });
 
 test.each<[string, string | RegExp, string, RegExp]>([
@@ -82,7 +96,9 @@ test.each<[string, string | RegExp, string, RegExp]>([
   ['a misspelled parameter', '{ c }', '{ client: c }', /client/],
   ['a parameter of the wrong type', 'lock.acquire(c)', 'lock.acquire(c.toFixed())', /toFixed/],
 ])("%s in the manual's binding is a compile error", (_, from, to, complaint) => {
-  expect(compiled(project(live, ['binding.ts', from, to]).path).complaints).toEqual([expect.stringMatching(complaint)]);
+  expect(compiled(project(live, ['binding.ts', from, to]).path).complaints).toEqual([
+    expect.stringMatching(complaint),
+  ]);
 });
 
 test("the manual's async bindings compile, including the snippet about calls that wait", () => {
@@ -96,27 +112,43 @@ export const mutex = liveBinding({
   spec: 'Mutex.tla',
 ${races.block('// a binding of a mutex, whose acquire() resolves to a function that releases it')}});`,
   });
-  expect(compiled(folder.path)).toEqual({ files: expect.arrayContaining(['bank.ts', 'call.ts', 'mutex.ts']), complaints: [] });
+  expect(compiled(folder.path)).toEqual({
+    files: expect.arrayContaining(['bank.ts', 'call.ts', 'mutex.ts']),
+    complaints: [],
+  });
 });
 
 test("the manual's buggy example lock fails with the report that the manual shows, and passes after its one-line fix", async () => {
-  const text = live.block('FairLock/default: The code takes Acquire(c1) here, the specification does not.');
+  const text = live.block(
+    'FairLock/default: The code takes Acquire(c1) here, the specification does not.',
+  );
   expect(await failure(compare(project(live)))).toBe(text);
-  await expect(compare(project(live, FIX))).resolves.toMatchObject({ states: 16, claim: expect.stringContaining('IDENTICAL Proved') });
+  await expect(compare(project(live, FIX))).resolves.toMatchObject({
+    states: 16,
+    claim: expect.stringContaining('IDENTICAL Proved'),
+  });
 });
 
 test("the manual's example lock conforms to its specification when the binding maps one method call to two TLA+ steps", async () => {
-  const reports: Edit = ['binding.ts', /^ {2}handlers: \{\n.*?^ {2}\},\n/ms, live.block('// binding.ts, with several steps')];
+  const reports: Edit = [
+    'binding.ts',
+    /^ {2}handlers: \{\n.*?^ {2}\},\n/ms,
+    live.block('// binding.ts, with several steps'),
+  ];
   const requeues: Edit = [
     'lock.ts',
     'this.holder = this.waiting.shift();',
     '{ this.holder = this.waiting.shift(); this.acquire(client); }',
   ];
-  await expect(compare(project(live, FIX, reports, requeues), 'none')).resolves.toMatchObject({ states: 16 });
-  await expect(compare(project(live, FIX, reports), 'none')).rejects.toThrow('Release(c1); Acquire(c1)');
-  await expect(compare(project(live, FIX, reports, requeues, ['lock.ts', /else this.waiting.*/, '']), 'none')).rejects.toThrow(
-    'Acquire(c2)',
+  await expect(compare(project(live, FIX, reports, requeues), 'none')).resolves.toMatchObject({
+    states: 16,
+  });
+  await expect(compare(project(live, FIX, reports), 'none')).rejects.toThrow(
+    'Release(c1); Acquire(c1)',
   );
+  await expect(
+    compare(project(live, FIX, reports, requeues, ['lock.ts', /else this.waiting.*/, '']), 'none'),
+  ).rejects.toThrow('Acquire(c2)');
 });
 
 test("checking the manual's buggy bank example prints the failure report that the manual shows", async () => {
@@ -127,7 +159,8 @@ test("checking the manual's buggy bank example prints the failure report that th
     'bank.ts': races.block('// bank.ts'),
   });
   const report = await failure(compare(folder, 'none', 'bank.ts'));
-  for (const first of ['The path there, 4 steps:', 'Deposit(b): db.set(1) runs and returns:']) expect(report).toContain(races.block(first));
+  for (const first of ['The path there, 4 steps:', 'Deposit(b): db.set(1) runs and returns:'])
+    expect(report).toContain(races.block(first));
 });
 
 test("the manual's call with a timeout passes on the virtual clock, and fails if the timeout is 1 ms longer", async () => {
@@ -148,8 +181,14 @@ test("the manual's example lock, written as pure functions, conforms to its spec
 });
 
 test('misspelled action and variable names in a binding produce the error report that the manual shows', async () => {
-  const folder = project(pure, ['binding.ts', 'waiting: (s)', 'waitng: (s)'], ['binding.ts', "name: 'Acquire'", "name: 'Aquire'"]);
-  expect((await failure(compare(folder))).trim()).toBe(pure.block('The binding of lock does not fit its specification:').trim());
+  const folder = project(
+    pure,
+    ['binding.ts', 'waiting: (s)', 'waitng: (s)'],
+    ['binding.ts', "name: 'Acquire'", "name: 'Aquire'"],
+  );
+  expect((await failure(compare(folder))).trim()).toBe(
+    pure.block('The binding of lock does not fit its specification:').trim(),
+  );
 });
 
 test('a lock that ignores Acquire requests still refines its specification, unless the binding says that the code must take that step', async () => {
@@ -167,7 +206,11 @@ test('a lock that ignores Acquire requests still refines its specification, unle
 
 test("the manual's wide model finds a bug that the small model misses, and its generator passes the correct lock", async () => {
   const bug: Edit = ['lock.ts', 's.waiting.includes(c)', 's.waiting.join().includes(c)'];
-  const model: Edit = ['binding.ts', /^ {2}code: /m, `${wide.block('// binding.ts, after models')}  code: `];
+  const model: Edit = [
+    'binding.ts',
+    /^ {2}code: /m,
+    `${wide.block('// binding.ts, after models')}  code: `,
+  ];
   const generator: readonly Edit[] = [
     ['binding.ts', 'wide: {\n', `wide: {\n${wide.block('// binding.ts, in wide')}`],
     ['binding.ts', 'import {', "import fc from 'fast-check';\nimport {"],

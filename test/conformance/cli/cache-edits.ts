@@ -1,4 +1,7 @@
-/** A small project, and edits to it that change the result of some command. A cache that misses one of them returns an old result. */
+/**
+ * A small project, and edits to it that change the result of some command. A cache that misses one
+ * of them returns an old result.
+ */
 import { LOCK_FILES } from './lock-example.ts';
 
 type Files = Readonly<Record<string, string | null>>;
@@ -20,20 +23,38 @@ export interface Edit {
 
 const module = (name: string, body: string): string => `---- MODULE ${name} ----\n${body}\n====\n`;
 const library = (name: string, text: string, main = 'index.js'): Files => ({
-  [`node_modules/${name}/package.json`]: JSON.stringify({ name, type: 'module', exports: `./${main}` }),
+  [`node_modules/${name}/package.json`]: JSON.stringify({
+    name,
+    type: 'module',
+    exports: `./${main}`,
+  }),
   [`node_modules/${name}/${main}`]: text,
 });
 
-const spec = LOCK_FILES['Lock.tla'].replace('CONSTANTS', 'EXTENDS Rules\nCONSTANTS').replace('Release(c) ==', '$&\n    /\\ MayRelease');
+const spec = LOCK_FILES['Lock.tla']
+  .replace('CONSTANTS', 'EXTENDS Rules\nCONSTANTS')
+  .replace('Release(c) ==', '$&\n    /\\ MayRelease');
 const config = `${LOCK_FILES['Lock.cfg']}CHECK_DEADLOCK TRUE\n`;
 const code = LOCK_FILES['lock.mjs'].replace('s.holder !== c', '$& || !mayRelease');
-const codeFrom = (from: string): Files => ({ 'lock.mjs': `import { mayRelease } from '${from}';\n${code}` });
-const rules = (value: string, head = ''): string => module('Rules', `${head}\nMayRelease == ${value}`);
+const codeFrom = (from: string): Files => ({
+  'lock.mjs': `import { mayRelease } from '${from}';\n${code}`,
+});
+const rules = (value: string, head = ''): string =>
+  module('Rules', `${head}\nMayRelease == ${value}`);
 const may = (value: string | boolean): string => `export const mayRelease = ${value};\n`;
-const tsconfig = (compilerOptions: object): Files => ({ 'tsconfig.json': JSON.stringify({ compilerOptions }) });
+const tsconfig = (compilerOptions: object): Files => ({
+  'tsconfig.json': JSON.stringify({ compilerOptions }),
+});
 const deep = (value: string): Files => ({ 'Deep.tla': module('Deep', `Allowed == ${value}`) });
-const inLibrary = (folder: string): Files => ({ 'manifest.json': JSON.stringify({ library: [folder], models: [] }) });
-const IN_LIBRARY: Files = { 'Rules.tla': null, 'one/Rules.tla': rules('TRUE'), 'two/Rules.tla': rules('FALSE'), ...inLibrary('one') };
+const inLibrary = (folder: string): Files => ({
+  'manifest.json': JSON.stringify({ library: [folder], models: [] }),
+});
+const IN_LIBRARY: Files = {
+  'Rules.tla': null,
+  'one/Rules.tla': rules('TRUE'),
+  'two/Rules.tla': rules('FALSE'),
+  ...inLibrary('one'),
+};
 /** With a binding in TypeScript, Lockstep compiles the code itself. */
 const TYPED: Files = {
   'binding.ts': LOCK_FILES['binding.mjs'].replace('./lock.mjs', './lock.ts'),
@@ -53,7 +74,10 @@ export const PROJECT: Files = {
 
 export const SPEC_EDITS: readonly Edit[] = [
   { name: 'an action', files: { 'Lock.tla': spec.replace('holder # c', 'TRUE') } },
-  { name: 'an invariant', files: { 'Lock.tla': spec.replace('holder \\notin waiting', 'holder = None') } },
+  {
+    name: 'an invariant',
+    files: { 'Lock.tla': spec.replace('holder \\notin waiting', 'holder = None') },
+  },
   { name: 'a new assumption', files: { 'Lock.tla': spec.replace('====', 'ASSUME FALSE\n====') } },
   { name: 'a constant', files: { 'Lock.cfg': config.replace('bob', 'bob, carol') }, mutates: true },
   {
@@ -62,7 +86,10 @@ export const SPEC_EDITS: readonly Edit[] = [
     files: { 'Lock.cfg': `${config}INVARIANT Free\n` },
   },
   { name: 'an override', files: { 'Lock.cfg': `${config}CONSTANT MayRelease = FALSE\n` } },
-  { name: 'the expected verdict', files: { 'Lock.cfg': `\\* expect: violates HolderDoesNotWait\n${config}` } },
+  {
+    name: 'the expected verdict',
+    files: { 'Lock.cfg': `\\* expect: violates HolderDoesNotWait\n${config}` },
+  },
   { name: 'an extended module', files: { 'Rules.tla': rules('FALSE') } },
   {
     name: 'a module that is extended indirectly',
@@ -78,7 +105,11 @@ export const SPEC_EDITS: readonly Edit[] = [
   { name: 'a deleted module', files: { 'Rules.tla': null } },
   { name: 'a module in a library', both: IN_LIBRARY, files: { 'one/Rules.tla': rules('FALSE') } },
   { name: 'the list of libraries', both: IN_LIBRARY, files: inLibrary('two') },
-  { name: 'a module that newly shadows one in a library', both: IN_LIBRARY, files: { 'Rules.tla': rules('FALSE') } },
+  {
+    name: 'a module that newly shadows one in a library',
+    both: IN_LIBRARY,
+    files: { 'Rules.tla': rules('FALSE') },
+  },
   {
     name: 'a module that newly shadows a shipped one',
     both: { 'Rules.tla': rules('TRUE', 'LOCAL INSTANCE SequenceMaps') },
@@ -87,7 +118,10 @@ export const SPEC_EDITS: readonly Edit[] = [
   { name: 'a new Java class', files: { 'Rules.class': '' } },
   {
     name: 'a data file of the specification',
-    both: { 'Rules.tla': rules('JsonDeserialize("may.json").may', 'EXTENDS Json'), 'may.json': '{"may":true}' },
+    both: {
+      'Rules.tla': rules('JsonDeserialize("may.json").may', 'EXTENDS Json'),
+      'may.json': '{"may":true}',
+    },
     files: { 'may.json': '{"may":false}' },
     doubt: 'may read files',
   },
@@ -107,8 +141,16 @@ export const SPEC_EDITS: readonly Edit[] = [
 ];
 
 export const CODE_EDITS: readonly Edit[] = [
-  { name: 'the binding', files: { 'binding.mjs': LOCK_FILES['binding.mjs'].replace("?? 'None'", "?? 'alice'") } },
-  { name: 'an imported file', files: { 'lock.mjs': `${may(true)}${code.replace('if (s.holder !== undefined) return undefined;', '')}` } },
+  {
+    name: 'the binding',
+    files: { 'binding.mjs': LOCK_FILES['binding.mjs'].replace("?? 'None'", "?? 'alice'") },
+  },
+  {
+    name: 'an imported file',
+    files: {
+      'lock.mjs': `${may(true)}${code.replace('if (s.holder !== undefined) return undefined;', '')}`,
+    },
+  },
   { name: 'a file that is imported indirectly', files: { 'rules.mjs': may(false) }, mutates: true },
   {
     name: 'a re-exported file',
@@ -123,7 +165,11 @@ export const CODE_EDITS: readonly Edit[] = [
   { name: 'a file that newly shadows a folder', both: TYPED, files: { 'rules.ts': may(false) } },
   {
     name: 'the paths of tsconfig.json',
-    both: { ...codeFrom('@rules'), 'no.mjs': may(false), ...tsconfig({ paths: { '@rules': ['./rules.mjs'] } }) },
+    both: {
+      ...codeFrom('@rules'),
+      'no.mjs': may(false),
+      ...tsconfig({ paths: { '@rules': ['./rules.mjs'] } }),
+    },
     files: tsconfig({ paths: { '@rules': ['./no.mjs'] } }),
   },
   {
@@ -137,18 +183,33 @@ export const CODE_EDITS: readonly Edit[] = [
   },
   {
     name: 'the imports of package.json',
-    both: { ...codeFrom('#rules'), 'no.mjs': may(false), 'package.json': '{"imports":{"#rules":"./rules.mjs"}}' },
+    both: {
+      ...codeFrom('#rules'),
+      'no.mjs': may(false),
+      'package.json': '{"imports":{"#rules":"./rules.mjs"}}',
+    },
     files: { 'package.json': '{"imports":{"#rules":"./no.mjs"}}' },
   },
   {
     name: 'imported JSON',
-    both: { 'rules.mjs': `import data from './may.json';\n${may('data.may')}`, 'may.json': '{"may":true}' },
+    both: {
+      'rules.mjs': `import data from './may.json';\n${may('data.may')}`,
+      'may.json': '{"may":true}',
+    },
     files: { 'may.json': '{"may":false}' },
   },
-  { name: 'a dependency', both: { ...codeFrom('rules'), ...library('rules', may(true)) }, files: library('rules', may(false)) },
+  {
+    name: 'a dependency',
+    both: { ...codeFrom('rules'), ...library('rules', may(true)) },
+    files: library('rules', may(false)),
+  },
   {
     name: 'the dependency of a dependency',
-    both: { ...codeFrom('rules'), ...library('rules', "export * from 'deep';"), ...library('deep', may(true)) },
+    both: {
+      ...codeFrom('rules'),
+      ...library('rules', "export * from 'deep';"),
+      ...library('deep', may(true)),
+    },
     files: library('deep', may(false)),
   },
   {
@@ -158,12 +219,18 @@ export const CODE_EDITS: readonly Edit[] = [
   },
   {
     name: 'a package that a path of tsconfig.json seems to hide',
-    both: { ...codeFrom('rules'), ...library('rules', may(true)), ...tsconfig({ paths: { rules: ['./rules.mjs'] } }) },
+    both: {
+      ...codeFrom('rules'),
+      ...library('rules', may(true)),
+      ...tsconfig({ paths: { rules: ['./rules.mjs'] } }),
+    },
     files: library('rules', may(false)),
   },
   {
     name: 'a data file of the code',
-    both: { 'rules.mjs': `import { existsSync } from 'node:fs';\n${may("!existsSync(new URL('./forbid', import.meta.url))")}` },
+    both: {
+      'rules.mjs': `import { existsSync } from 'node:fs';\n${may("!existsSync(new URL('./forbid', import.meta.url))")}`,
+    },
     files: { forbid: '' },
     doubt: "rules.mjs, line 1 uses 'node:fs'",
   },
@@ -181,7 +248,10 @@ export const CODE_EDITS: readonly Edit[] = [
   },
   {
     name: 'a file that is imported by a computed name',
-    both: { 'rules.mjs': "export const { mayRelease } = await import('./de' + 'ep.mjs');", 'deep.mjs': may(true) },
+    both: {
+      'rules.mjs': "export const { mayRelease } = await import('./de' + 'ep.mjs');",
+      'deep.mjs': may(true),
+    },
     files: { 'deep.mjs': may(false) },
     doubt: 'line 1 uses import',
   },

@@ -15,22 +15,51 @@ it('shares the folder between processes and installations, and notices a patch o
   const cache = join(place.path, 'cache');
   const install = (name: string) => {
     const folder = join(place.path, name);
-    const parts = ['package.json', 'spec/paxos', 'spec/consensus', 'dist/digests.json', 'dist/src', 'dist/conformance', 'dist/chunks'];
-    for (const part of [...parts, 'node_modules/immer', 'node_modules/ts-pattern', 'node_modules/@noble'])
+    const parts = [
+      'package.json',
+      'spec/paxos',
+      'spec/consensus',
+      'dist/digests.json',
+      'dist/src',
+      'dist/conformance',
+      'dist/chunks',
+    ];
+    for (const part of [
+      ...parts,
+      'node_modules/immer',
+      'node_modules/ts-pattern',
+      'node_modules/@noble',
+    ])
       cpSync(join(root, part), join(folder, part), { recursive: true, dereference: true });
     return folder;
   };
   const walk = ['--mode', 'simulate', '--walks', '1', '--depth', '2', '--seed', '1'];
   const isCached = async (folder: string) => {
-    const argv = ['dist/conformance/cli/main.js', 'conform', 'paxos', '--model', 'small', ...walk, '--json', '--cache', cache];
-    return JSON.parse((await promisify(execFile)(process.execPath, argv, { cwd: folder })).stdout).models[0].cached === true;
+    const argv = [
+      'dist/conformance/cli/main.js',
+      'conform',
+      'paxos',
+      '--model',
+      'small',
+      ...walk,
+      '--json',
+      '--cache',
+      cache,
+    ];
+    return (
+      JSON.parse((await promisify(execFile)(process.execPath, argv, { cwd: folder })).stdout)
+        .models[0].cached === true
+    );
   };
   const one = install('one');
   const other = install('other');
   await Promise.all([isCached(one), isCached(one)]);
   expect(readdirSync(cache)).toHaveLength(1);
   expect(await isCached(other)).toBe(true);
-  for (const file of [join(one, 'dist/chunks/engine.js'), join(other, 'node_modules/immer/dist/immer.mjs')])
+  for (const file of [
+    join(one, 'dist/chunks/engine.js'),
+    join(other, 'node_modules/immer/dist/immer.mjs'),
+  ])
     writeFileSync(file, `${readFileSync(file, 'utf8')}\n// patched\n`);
   expect([await isCached(one), await isCached(other)]).toEqual([false, false]);
 });

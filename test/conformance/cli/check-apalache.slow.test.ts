@@ -1,4 +1,7 @@
-/** `lockstep check --engine apalache` and its options, with a fake Apalache that replays recorded output. */
+/**
+ * `lockstep check --engine apalache` and its options, with a fake Apalache that replays recorded
+ * output.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -12,18 +15,24 @@ let calls: () => readonly Call[];
 beforeEach(() => {
   folder = new Folder();
   folder.write({ 'Lift.tla': '---- MODULE Lift ----\nCONSTANT Top\n====\n' });
-  calls = playApalache(folder.path, { check: { recorded: 'ok' }, simulate: { recorded: 'simulate' } });
+  calls = playApalache(folder.path, {
+    check: { recorded: 'ok' },
+    simulate: { recorded: 'simulate' },
+  });
 });
 afterEach(() => {
   vi.unstubAllEnvs();
   folder.remove();
 });
 
-const check = (...flags: readonly string[]) => folder.run(['check', 'Lift', '--engine', 'apalache', '--length', '4', ...flags]);
+const check = (...flags: readonly string[]) =>
+  folder.run(['check', 'Lift', '--engine', 'apalache', '--length', '4', ...flags]);
 
 /** The options of the last call that are about the model. */
 function asked(): readonly string[] {
-  return (calls().at(-1)?.args ?? []).filter((arg) => /^--(cinit|init|next|inv|features|config|length|no-deadlock)=/.test(arg));
+  return (calls().at(-1)?.args ?? []).filter((arg) =>
+    /^--(cinit|init|next|inv|features|config|length|no-deadlock)=/.test(arg),
+  );
 }
 
 it.for([
@@ -37,7 +46,9 @@ it.for([
     vi.stubEnv('PLAYED_VERSION', version);
     const { err, out } = await check('--inv', 'Safe');
     expect(err.includes(`Warning: Apalache ${version} can give a wrong verdict`)).toBe(isWarned);
-    expect(out.includes('Not proved, because this version of Apalache can miss violations.')).toBe(isWarned);
+    expect(out.includes('Not proved, because this version of Apalache can miss violations.')).toBe(
+      isWarned,
+    );
   },
 );
 
@@ -54,7 +65,10 @@ it("Apalache is started without the user's own settings, such as the environment
 it.for([
   ['', ['deadlock']],
   ['CHECK_DEADLOCK FALSE', undefined],
-  ['PROPERTY P POSTCONDITION Q _POSSIBLE R CHECK_DEADLOCK FALSE', ['property P', 'postcondition Q', '_POSSIBLE R']],
+  [
+    'PROPERTY P POSTCONDITION Q _POSSIBLE R CHECK_DEADLOCK FALSE',
+    ['property P', 'postcondition Q', '_POSSIBLE R'],
+  ],
 ] as const)(
   '`check --json` lists what Apalache did not check, such as deadlock or a PROPERTY (.cfg lines: "%s")',
   async ([more, expected]) => {
@@ -65,16 +79,34 @@ it.for([
 );
 
 it('with Apalache, `check` prints "Not checked: assertions" for a specification that calls Assert', async () => {
-  folder.write({ 'Lift.tla': '---- MODULE Lift ----\nEXTENDS TLC\nNext == Assert(FALSE, "stuck")\n====\n' });
-  expect((await check('--inv', 'Safe', '--no-deadlock')).out).toMatch(/ Not checked: assertions, deadlock\.\n$/);
+  folder.write({
+    'Lift.tla': '---- MODULE Lift ----\nEXTENDS TLC\nNext == Assert(FALSE, "stuck")\n====\n',
+  });
+  expect((await check('--inv', 'Safe', '--no-deadlock')).out).toMatch(
+    / Not checked: assertions, deadlock\.\n$/,
+  );
 });
 
 describe('model options on the command line', () => {
   it('check --engine apalache passes --cinit, --inv and --features to Apalache without needing a configuration file', async () => {
-    const ran = await check('--cinit', 'ConstInit', '--inv', 'TypeOK,V!Safe', '--features', 'no-rows');
+    const ran = await check(
+      '--cinit',
+      'ConstInit',
+      '--inv',
+      'TypeOK,V!Safe',
+      '--features',
+      'no-rows',
+    );
     expect([ran.code, ran.err]).toEqual([0, '']);
-    expect(asked()).toEqual(['--features=no-rows', '--cinit=ConstInit', '--inv=TypeOK,V!Safe', '--length=4']);
-    expect(ran.out).toMatch(/\nNo violation for Lift within 4 steps, by Apalache: invariants TypeOK, V!Safe\. Not checked: deadlock\.\n$/);
+    expect(asked()).toEqual([
+      '--features=no-rows',
+      '--cinit=ConstInit',
+      '--inv=TypeOK,V!Safe',
+      '--length=4',
+    ]);
+    expect(ran.out).toMatch(
+      /\nNo violation for Lift within 4 steps, by Apalache: invariants TypeOK, V!Safe\. Not checked: deadlock\.\n$/,
+    );
   });
 
   it('with Apalache, `check --init` and `--inv` override INIT and INVARIANTS in the .cfg file', async () => {
@@ -89,7 +121,9 @@ describe('model options on the command line', () => {
   it("with Apalache, `check --constant` writes the constant's value into a generated .cfg file", async () => {
     const ran = await check('--constant', 'Top=3', '--invariant', 'K', '--inv', 'L');
     expect([ran.code, ran.err]).toEqual([0, '']);
-    expect(calls().map(({ config }) => config)).toEqual(['INIT Init\nNEXT Next\nCONSTANT Top = 3\n']);
+    expect(calls().map(({ config }) => config)).toEqual([
+      'INIT Init\nNEXT Next\nCONSTANT Top = 3\n',
+    ]);
     expect(asked()).toContain('--inv=L,K');
   });
 
@@ -117,13 +151,27 @@ describe('model options on the command line', () => {
     folder.write({ 'Lift.cfg': 'SPECIFICATION Spec' });
     const ran = await check('--init', 'Start');
     expect([ran.code, calls()]).toEqual([151, []]);
-    expect(ran.out).toMatch(/Lift\.cfg:1:15: Only one of the initial predicate and the next-state relation is named/);
+    expect(ran.out).toMatch(
+      /Lift\.cfg:1:15: Only one of the initial predicate and the next-state relation is named/,
+    );
   });
 });
 
 describe('random behaviours', () => {
   const simulate = (...flags: readonly string[]) =>
-    folder.run(['check', 'Lift', '--engine', 'apalache', '--cinit', 'ConstInit', '--simulate', '2', '--depth', '3', ...flags]);
+    folder.run([
+      'check',
+      'Lift',
+      '--engine',
+      'apalache',
+      '--cinit',
+      'ConstInit',
+      '--simulate',
+      '2',
+      '--depth',
+      '3',
+      ...flags,
+    ]);
 
   it('the JSON result of a random simulation with Apalache does not claim an exhaustive search to any depth', async () => {
     expect((await simulate()).out).toMatch(/^OK no violation in any state explored\n/);
@@ -135,13 +183,21 @@ describe('random behaviours', () => {
   it('an Apalache simulation with --trace-out writes one JSON trace file for each random run', async () => {
     const ran = await simulate('--trace-out', 'traces');
     expect([ran.code, ran.err]).toEqual([0, '']);
-    expect(calls().at(-1)?.args).toEqual(expect.arrayContaining(['--max-run=2', '--output-traces=true']));
-    expect(ran.out).toContain('2 behaviours written to traces; to replay them in the code: lockstep conform --mode replay --traces traces');
+    expect(calls().at(-1)?.args).toEqual(
+      expect.arrayContaining(['--max-run=2', '--output-traces=true']),
+    );
+    expect(ran.out).toContain(
+      '2 behaviours written to traces; to replay them in the code: lockstep conform --mode replay --traces traces',
+    );
     const names = readdirSync(join(folder.path, 'traces')).sort();
     expect(names).toEqual(['behaviour-1.itf.json', 'behaviour-2.itf.json']);
     const heap = new Heap();
     for (const name of names) {
-      const { vars, states } = readItfTrace(readFileSync(join(folder.path, 'traces', name), 'utf8'), heap, { path: name });
+      const { vars, states } = readItfTrace(
+        readFileSync(join(folder.path, 'traces', name), 'utf8'),
+        heap,
+        { path: name },
+      );
       expect([vars, states.length]).toEqual([['seen', 'floor'], 4]);
     }
   });
@@ -160,20 +216,32 @@ describe('usage errors', () => {
     [['--inv', 'A,,B'], /^error: --inv needs names of operators, separated by commas, not "A,,B"/],
     [['--init', 'A B'], /^error: --init needs the name of an operator, not "A B"/],
     [['--features', ''], /^error: --features needs names of features/],
-    [['--length', '-1', '--cinit', 'C'], /^error: --length needs a whole number, 0 or more, not "-1"/],
+    [
+      ['--length', '-1', '--cinit', 'C'],
+      /^error: --length needs a whole number, 0 or more, not "-1"/,
+    ],
   ];
-  it.each(refused)('check rejects the invalid options %j without starting Apalache', async (flags, message) => {
-    const ran = await check(...flags);
-    expect([ran.code, ran.out, calls()]).toEqual([1, '', []]);
-    expect(ran.err).toMatch(message);
-    expect(folder.list()).not.toContain('traces');
-  });
+  it.each(refused)(
+    'check rejects the invalid options %j without starting Apalache',
+    async (flags, message) => {
+      const ran = await check(...flags);
+      expect([ran.code, ran.out, calls()]).toEqual([1, '', []]);
+      expect(ran.err).toMatch(message);
+      expect(folder.list()).not.toContain('traces');
+    },
+  );
 
-  it.each(['embedded', 'tlc'])('`check` rejects --cinit and --features unless the engine is Apalache (engine: %s)', async (engine) => {
-    folder.write({ 'Lift.cfg': 'INIT Init NEXT Next' });
-    for (const option of ['cinit', 'features']) {
-      const ran = await folder.run(['check', 'Lift', '--engine', engine, `--${option}`, 'A']);
-      expect([ran.code, ran.err]).toEqual([1, expect.stringMatching(`^error: --${option} needs --engine apalache`)]);
-    }
-  });
+  it.each(['embedded', 'tlc'])(
+    '`check` rejects --cinit and --features unless the engine is Apalache (engine: %s)',
+    async (engine) => {
+      folder.write({ 'Lift.cfg': 'INIT Init NEXT Next' });
+      for (const option of ['cinit', 'features']) {
+        const ran = await folder.run(['check', 'Lift', '--engine', engine, `--${option}`, 'A']);
+        expect([ran.code, ran.err]).toEqual([
+          1,
+          expect.stringMatching(`^error: --${option} needs --engine apalache`),
+        ]);
+      }
+    },
+  );
 });

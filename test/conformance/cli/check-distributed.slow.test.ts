@@ -1,4 +1,7 @@
-/** `lockstep check --engine tlc --distributed`, with a shell script in place of Java, and with a real TLC 1.7 if there is one. */
+/**
+ * `lockstep check --engine tlc --distributed`, with a shell script in place of Java, and with a
+ * real TLC 1.7 if there is one.
+ */
 import { spawn } from 'node:child_process';
 import { chmodSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,14 +21,22 @@ afterEach(() => {
 });
 
 const DISTRIBUTED = ['--engine', 'tlc', '--distributed', '--host', '127.0.0.1', '--port', '21997'];
-const small = (config: string): readonly string[] => ['check', join(SPECS, 'MCSmall.tla'), '--config', join(SPECS, `${config}.cfg`)];
+const small = (config: string): readonly string[] => [
+  'check',
+  join(SPECS, 'MCSmall.tla'),
+  '--config',
+  join(SPECS, `${config}.cfg`),
+];
 
 const message = (code: number, text: string, kind = 0): string =>
   `@!@!@STARTMSG ${code}:${kind} @!@!@\n${text}\n@!@!@ENDMSG ${code} @!@!@\n`;
 const JOINED = message(7001, 'Registration for worker at rmi://localhost:0/0 completed');
 const DISMISSED = message(7003, 'Worker: rmi://localhost:0/0 Sent: 79 Rcvd: 78');
 const LOST = message(7006, 'TLC worker connection lost rmi://far:0/0');
-const REPEATED = message(7007, 'Trying to limit max block size (to recover from transport failure): 4');
+const REPEATED = message(
+  7007,
+  'Trying to limit max block size (to recover from transport failure): 4',
+);
 const FINISHED = message(2186, 'Finished in 01s') + message(2211, 'work completed. Thank you!');
 /** The server's figure for the 137 generated states of ok.cfg, in three blocks. */
 const SUCCESS = [
@@ -36,7 +47,9 @@ const SUCCESS = [
   FINISHED,
 ].join('');
 const VIOLATION =
-  message(2121, 'The behavior up to this point is:', 1) + message(2217, '1: <Initial predicate>\n/\\ owner = p2\n', 4) + FINISHED;
+  message(2121, 'The behavior up to this point is:', 1) +
+  message(2217, '1: <Initial predicate>\n/\\ owner = p2\n', 4) +
+  FINISHED;
 
 interface Script {
   readonly version?: string;
@@ -49,7 +62,13 @@ interface Script {
   readonly worker?: string;
 }
 
-function pretend({ version = '2.19 of 08 August 2024', local = 'ok', start = message(7000, 'ready'), end = '', worker }: Script): void {
+function pretend({
+  version = '2.19 of 08 August 2024',
+  local = 'ok',
+  start = message(7000, 'ready'),
+  end = '',
+  worker,
+}: Script): void {
   const recording = RECORDED.find(({ name }) => name === local);
   if (recording === undefined) throw new Error(`there is no recording ${local}`);
   const java = `#!/bin/sh
@@ -65,7 +84,13 @@ case " $* " in
   *) note local; cat "$HERE/local"; exit ${recording.exit} ;;
 esac
 `;
-  folder.write({ 'bin/java': java, 'tla2tools.jar': '', local: `${linesOf(recording).join('\n')}\n`, start, end: JOINED + end });
+  folder.write({
+    'bin/java': java,
+    'tla2tools.jar': '',
+    local: `${linesOf(recording).join('\n')}\n`,
+    start,
+    end: JOINED + end,
+  });
   chmodSync(join(folder.path, 'bin/java'), 0o755);
   vi.stubEnv('JAVA_HOME', folder.path);
   vi.stubEnv('TLA2TOOLS_JAR', join(folder.path, 'tla2tools.jar'));
@@ -84,7 +109,8 @@ function isAlive(name: string): boolean {
 /** Waits until the programs have ended and their scratch folders are gone. */
 async function expectReaped(names: readonly string[] = ['server', 'worker']): Promise<void> {
   expect(['server', 'worker'].filter(started)).toEqual(names);
-  const hasFolder = (name: string): boolean => existsSync(folder.read(`${name}.args`).split(' ')[0] ?? '');
+  const hasFolder = (name: string): boolean =>
+    existsSync(folder.read(`${name}.args`).split(' ')[0] ?? '');
   await expect.poll(() => names.filter((name) => isAlive(name) || hasFolder(name))).toEqual([]);
 }
 
@@ -97,8 +123,17 @@ describe('a distributed search', () => {
   it('a distributed TLC run prints the command that starts an additional worker', async () => {
     const ran = await check({ end: SUCCESS }, '--workers', '3', '--json');
     const document = JSON.parse(ran.out);
-    expect(document).toMatchObject({ verdict: 'ok', complete: true, generated: 137, distinct: 79, depth: null });
-    expect(document.distributed).toEqual({ workers: 1, workerCommand: expect.stringMatching(/port=21997 \S+TLCWorker 127\.0\.0\.1$/) });
+    expect(document).toMatchObject({
+      verdict: 'ok',
+      complete: true,
+      generated: 137,
+      distinct: 79,
+      depth: null,
+    });
+    expect(document.distributed).toEqual({
+      workers: 1,
+      workerCommand: expect.stringMatching(/port=21997 \S+TLCWorker 127\.0\.0\.1$/),
+    });
     expect(ran.err).toContain(document.distributed.workerCommand);
     expect(ran.err).toContain('"printed"\n');
     expect(ran.err).not.toContain('TLC Worker Version');
@@ -119,49 +154,79 @@ describe('a distributed search', () => {
   });
 
   it('a distributed TLC run warns that states may have been missed if a worker hit an error and carried on', async () => {
-    expect(await check({ end: REPEATED + SUCCESS })).toMatchObject({ code: 21, out: expect.stringContaining('may have been missed') });
+    expect(await check({ end: REPEATED + SUCCESS })).toMatchObject({
+      code: 21,
+      out: expect.stringContaining('may have been missed'),
+    });
   });
 
   it('after distributed TLC finds a violation, check runs TLC locally to get the property name and the trace', async () => {
     const ran = await check({ local: 'safety', end: VIOLATION }, '--json');
     expect(ran.code).toBe(12);
-    expect(JSON.parse(ran.out)).toMatchObject({ property: 'Few', generated: 4, depth: 2, trace: { states: [{}, {}] } });
+    expect(JSON.parse(ran.out)).toMatchObject({
+      property: 'Few',
+      generated: 4,
+      depth: 2,
+      trace: { states: [{}, {}] },
+    });
     expect(ran.err).toContain('in this state:\n/\\ owner = p2\n');
     expect(folder.read('server.args')).not.toContain(' -deadlock ');
     await expectReaped();
   });
 
   it('check exits with 255 if distributed TLC reports a violation that a local TLC run does not find', async () => {
-    expect(await check({ end: VIOLATION })).toMatchObject({ code: 255, err: expect.stringContaining('found none') });
+    expect(await check({ end: VIOLATION })).toMatchObject({
+      code: 255,
+      err: expect.stringContaining('found none'),
+    });
   });
 
   it('a distributed TLC run fails if its local worker process exits early', async () => {
     const ran = await check({ worker: 'echo no memory >&2' });
-    expect(ran).toMatchObject({ code: 255, err: expect.stringMatching(/local worker ended before the search did[\s\S]*no memory/) });
+    expect(ran).toMatchObject({
+      code: 255,
+      err: expect.stringMatching(/local worker ended before the search did[\s\S]*no memory/),
+    });
     await expectReaped();
   });
 
   it("a distributed TLC run starts no worker if the server's port is in use", async () => {
-    const ran = await check({ start: message(1000, 'java.rmi.server.ExportException: Port already in use: 21997; nested', 1) });
-    expect(ran).toMatchObject({ code: 255, err: expect.stringContaining('Port already in use: 21997; choose another with --port') });
+    const ran = await check({
+      start: message(
+        1000,
+        'java.rmi.server.ExportException: Port already in use: 21997; nested',
+        1,
+      ),
+    });
+    expect(ran).toMatchObject({
+      code: 255,
+      err: expect.stringContaining('Port already in use: 21997; choose another with --port'),
+    });
     await expectReaped(['server']);
   });
 
   it('Ctrl-C during a distributed TLC run stops both the server process and the worker process', async () => {
     pretend({});
-    const ran = await folder.run([...small('ok'), ...DISTRIBUTED], { interrupted: () => started('worker') });
+    const ran = await folder.run([...small('ok'), ...DISTRIBUTED], {
+      interrupted: () => started('worker'),
+    });
     expect(ran).toMatchObject({ code: 21, out: expect.stringContaining('INCOMPLETE interrupted') });
     await expectReaped();
   });
 
   it('a distributed TLC run that reaches --time-limit stops and exits with code 21', async () => {
     const ran = await check({}, '--time-limit', '1');
-    expect(ran).toMatchObject({ code: 21, out: expect.stringContaining('INCOMPLETE the time limit of 1 s is reached') });
+    expect(ran).toMatchObject({
+      code: 21,
+      out: expect.stringContaining('INCOMPLETE the time limit of 1 s is reached'),
+    });
   });
 
   it('check --distributed leaves no processes or scratch folders behind if the command is killed', async () => {
     pretend({});
-    const command = spawn(process.execPath, [...LOCKSTEP, ...small('ok'), ...DISTRIBUTED], { stdio: 'ignore' });
+    const command = spawn(process.execPath, [...LOCKSTEP, ...small('ok'), ...DISTRIBUTED], {
+      stdio: 'ignore',
+    });
     try {
       await expect.poll(() => isAlive('worker') && isAlive('server')).toBe(true);
     } finally {
@@ -185,20 +250,35 @@ describe('usage errors of --distributed', () => {
     [[...DISTRIBUTED, '--coverage'], 'does not count how often'],
     [[...DISTRIBUTED, '--port', '65536'], 'a port from 1 to 65535'],
     [[...DISTRIBUTED, '--host', 'a b'], 'a host name or an IPv4 address'],
-  ])('check exits with 1 and explains why the options %j are invalid for a distributed run', async (flags, why) => {
-    expect(await folder.run([...small('ok'), ...flags])).toMatchObject({ code: 1, err: expect.stringContaining(why) });
-  });
+  ])(
+    'check exits with 1 and explains why the options %j are invalid for a distributed run',
+    async (flags, why) => {
+      expect(await folder.run([...small('ok'), ...flags])).toMatchObject({
+        code: 1,
+        err: expect.stringContaining(why),
+      });
+    },
+  );
 
   it('--distributed rejects a TLC version after 1.7', async () => {
     const ran = await check({ version: '2026.04.29.170100' });
-    expect(ran).toMatchObject({ code: 1, err: expect.stringMatching(/needs TLC 1\.7\.4, but .* is version 2026\.04\.29/) });
+    expect(ran).toMatchObject({
+      code: 1,
+      err: expect.stringMatching(/needs TLC 1\.7\.4, but .* is version 2026\.04\.29/),
+    });
   });
 
   it('check --distributed rejects a model with features that distributed TLC mishandles, and lists them all', async () => {
     pretend({});
     const body = `Init == x = 0\nNext == x' = RandomElement({0, 1})\nLive == <>(x = 1)\nUp == [][x' >= x]_x\nStep == x' > x\nV == x
 Near == TLCGet("level") < 3\nPost == TRUE`;
-    folder.write(spec('M', body, 'INIT Init NEXT Next PROPERTY Live Up ACTION_CONSTRAINT Step VIEW V CONSTRAINT Near POSTCONDITION Post'));
+    folder.write(
+      spec(
+        'M',
+        body,
+        'INIT Init NEXT Next PROPERTY Live Up ACTION_CONSTRAINT Step VIEW V CONSTRAINT Near POSTCONDITION Post',
+      ),
+    );
     const ran = await folder.run(['check', 'M.tla', ...DISTRIBUTED]);
     const parts = [...ran.err.matchAll(/^ +(.+?): /gm)].map(([, name]) => name);
     expect(parts).toEqual(['Live', 'Up', 'Step', 'V', 'Post', 'TLCGet, TLCSet', 'random choices']);
@@ -217,17 +297,33 @@ Low == x[1] + x[2] < 12\nSmall == x[3] < 5\nDefined == 1 \\div (5 - x[1]) < 2`;
     ['safety', 'INVARIANT Low'],
     ['deadlock', ''],
     ['error', 'INVARIANT Defined'],
-  ] as const)('distributed TLC gives the same verdict (%s), counts and trace as a local TLC run', async ([verdict, config], ctx) => {
-    await realTlc17(ctx);
-    // The configuration beside the module has the same name, and must not reach the workers.
-    folder.write({ ...spec('spec/M', ''), 'spec/M.tla': spec('M', body)['M.tla'] ?? '', 'M.cfg': `INIT Init NEXT Next ${config}` });
-    const result = async (flags: readonly string[]): Promise<object> => {
-      const { code, out } = await folder.run(['check', 'spec/M.tla', '--config', 'M.cfg', '--json', ...flags]);
-      const { verdict, property, generated, distinct, trace } = JSON.parse(out);
-      return { code, verdict, property, generated, distinct, trace };
-    };
-    const local = await result(['--engine', 'tlc']);
-    expect(local).toMatchObject({ verdict });
-    expect(await result([...DISTRIBUTED, '--workers', verdict === 'ok' ? '2' : '1'])).toEqual(local);
-  });
+  ] as const)(
+    'distributed TLC gives the same verdict (%s), counts and trace as a local TLC run',
+    async ([verdict, config], ctx) => {
+      await realTlc17(ctx);
+      // The configuration beside the module has the same name, and must not reach the workers.
+      folder.write({
+        ...spec('spec/M', ''),
+        'spec/M.tla': spec('M', body)['M.tla'] ?? '',
+        'M.cfg': `INIT Init NEXT Next ${config}`,
+      });
+      const result = async (flags: readonly string[]): Promise<object> => {
+        const { code, out } = await folder.run([
+          'check',
+          'spec/M.tla',
+          '--config',
+          'M.cfg',
+          '--json',
+          ...flags,
+        ]);
+        const { verdict, property, generated, distinct, trace } = JSON.parse(out);
+        return { code, verdict, property, generated, distinct, trace };
+      };
+      const local = await result(['--engine', 'tlc']);
+      expect(local).toMatchObject({ verdict });
+      expect(await result([...DISTRIBUTED, '--workers', verdict === 'ok' ? '2' : '1'])).toEqual(
+        local,
+      );
+    },
+  );
 });

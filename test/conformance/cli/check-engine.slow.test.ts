@@ -1,4 +1,7 @@
-/** `lockstep check --engine tlc`, with a fake Java that replays recorded output. The adapter's tests run the real TLC. */
+/**
+ * `lockstep check --engine tlc`, with a fake Java that replays recorded output. The adapter's tests
+ * run the real TLC.
+ */
 import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
@@ -15,7 +18,10 @@ afterEach(() => {
   folder.remove();
 });
 
-/** Installs a fake Java that prints its version, TLC's help or these lines, depending on its arguments. */
+/**
+ * Installs a fake Java that prints its version, TLC's help or these lines, depending on its
+ * arguments.
+ */
 function pretend(lines: readonly string[], exit: number, help = '-suppressMessages'): void {
   const home = join(folder.path, 'java');
   const program = join(home, 'bin', 'java');
@@ -42,13 +48,29 @@ async function check(name: string, ...flags: readonly string[]): Promise<Ran> {
   if (found === undefined) throw new Error(`there is no recording ${name}`);
   pretend(linesOf(found), found.exit);
   const spec = join(SPECS, found.module);
-  return folder.run(['check', spec, '--config', join(SPECS, `${found.config}.cfg`), '--engine', 'tlc', ...flags]);
+  return folder.run([
+    'check',
+    spec,
+    '--config',
+    join(SPECS, `${found.config}.cfg`),
+    '--engine',
+    'tlc',
+    ...flags,
+  ]);
 }
 
 describe('a verdict of TLC', () => {
   const cases: readonly (readonly [name: string, code: number, out: RegExp])[] = [
-    ['ok', 0, /^OK no violation in any reachable state\n\nstates {5}79 distinct, 137 generated\ndepth {6}7\n/],
-    ['live', 0, /\nProved for MCSmall by TLC, in all 79 reachable states, to depth 7: property Empties\. Not checked: deadlock\.$/],
+    [
+      'ok',
+      0,
+      /^OK no violation in any reachable state\n\nstates {5}79 distinct, 137 generated\ndepth {6}7\n/,
+    ],
+    [
+      'live',
+      0,
+      /\nProved for MCSmall by TLC, in all 79 reachable states, to depth 7: property Empties\. Not checked: deadlock\.$/,
+    ],
     ['none', 21, /^INCOMPLETE nothing was checked: the initial predicate has no solution\n/],
     [
       'safety',
@@ -60,7 +82,11 @@ describe('a verdict of TLC', () => {
     ['lasso', 13, /\nBack to state 1 {2}FlipNext\n/],
     ['stuttering', 13, /\nState 1 repeats for ever \(stuttering\)\n/],
     ['Assumes', 10, /^VIOLATED Assumption Wrong is false\n/],
-    ['evaluation', 75, /MCSmall\.tla:16:23: Attempted to access index 3 of tuple\n[\s\S]*\n {27}\^{6}\n/],
+    [
+      'evaluation',
+      75,
+      /MCSmall\.tla:16:23: Attempted to access index 3 of tuple\n[\s\S]*\n {27}\^{6}\n/,
+    ],
     ['Syntax', 150, /Syntax\.tla:4:15: Was expecting/],
     ['config', 151, /^ERROR\nThe name Nothing specified in the configuration file/],
     ['coverage', 0, /\nStep +70 +32\nDrop +66 +46\n/],
@@ -70,12 +96,20 @@ describe('a verdict of TLC', () => {
       /\nNo violation for MCSmall in 5 random behaviours of up to 6 steps \(seed 1\), by TLC\. States that they did not reach were not checked\. Not checked: deadlock\.$/,
     ],
   ];
-  it.each(cases)("`check --engine tlc` derives its verdict and exit code from TLC's output (case: %s)", async (name, code, out) => {
-    const flags = name === 'simulate' ? ['--simulate', '5', '--depth', '6', '--seed', '1'] : name === 'coverage' ? ['--coverage'] : [];
-    const ran = await check(name, ...flags);
-    expect(ran.out.trimEnd()).toMatch(out);
-    expect(ran.code).toBe(code);
-  });
+  it.each(cases)(
+    "`check --engine tlc` derives its verdict and exit code from TLC's output (case: %s)",
+    async (name, code, out) => {
+      const flags =
+        name === 'simulate'
+          ? ['--simulate', '5', '--depth', '6', '--seed', '1']
+          : name === 'coverage'
+            ? ['--coverage']
+            : [];
+      const ran = await check(name, ...flags);
+      expect(ran.out.trimEnd()).toMatch(out);
+      expect(ran.code).toBe(code);
+    },
+  );
 
   it("--json reports TLC's violations and evaluation errors", async () => {
     const violated = await check('action', '--json');
@@ -92,12 +126,21 @@ describe('a verdict of TLC', () => {
     });
     const failed = await check('evaluation', '--json');
     expect(failed.code).toBe(75);
-    expect(JSON.parse(failed.out)).toMatchObject({ verdict: 'error', error: { class: 'evaluation', line: 16, col: 23 } });
+    expect(JSON.parse(failed.out)).toMatchObject({
+      verdict: 'error',
+      error: { class: 'evaluation', line: 16, col: 23 },
+    });
   });
 
   it('--json has null for the counts that TLC does not print', async () => {
-    expect(JSON.parse((await check('initial', '--json')).out)).toMatchObject({ generated: null, distinct: null, depth: null });
-    expect(JSON.parse((await check('simulate', '--json', '--simulate', '5', '--seed', '1')).out)).toMatchObject({
+    expect(JSON.parse((await check('initial', '--json')).out)).toMatchObject({
+      generated: null,
+      distinct: null,
+      depth: null,
+    });
+    expect(
+      JSON.parse((await check('simulate', '--json', '--simulate', '5', '--seed', '1')).out),
+    ).toMatchObject({
       generated: expect.any(Number),
       distinct: null,
       simulation: { runs: 5, depth: 100, seed: 1 },
@@ -109,7 +152,10 @@ describe('a verdict of TLC', () => {
     expect(ran.out).toMatch(
       /^VIOLATED Temporal property Settles was violated\n\nThe trace of 2 states was written to lasso.itf.json\nViolated for/,
     );
-    expect(JSON.parse(folder.read('lasso.itf.json'))).toMatchObject({ vars: ['count', 'log', 'owner'], loop: 0 });
+    expect(JSON.parse(folder.read('lasso.itf.json'))).toMatchObject({
+      vars: ['count', 'log', 'owner'],
+      loop: 0,
+    });
   });
 
   it("check --engine tlc translates --workers, --seed, --no-deadlock and --library into TLC's options", async () => {
@@ -123,7 +169,8 @@ describe('a verdict of TLC', () => {
   it('check --engine tlc gives TLC a temporary configuration for --invariant, then deletes it', async () => {
     const ran = await check('ok', '--invariant', 'Few', '--json');
     expect(ran.code, ran.err).toBe(0);
-    const [, config = ''] = /"-config","([^"]*)"/.exec(readFileSync(join(folder.path, 'java', 'args'), 'utf8')) ?? [];
+    const [, config = ''] =
+      /"-config","([^"]*)"/.exec(readFileSync(join(folder.path, 'java', 'args'), 'utf8')) ?? [];
     expect(config).toMatch(/MCSmall\.cfg$/);
     expect(existsSync(config)).toBe(false);
   });
@@ -134,7 +181,15 @@ describe('a TLC whose version is recent, but whose help is that of an older sour
     const found = RECORDED.find((r) => r.name === name);
     if (found === undefined) throw new Error(`there is no recording ${name}`);
     pretend(linesOf(found), found.exit, '');
-    return folder.run(['check', join(SPECS, found.module), '--config', join(SPECS, `${found.config}.cfg`), '--engine', 'tlc', ...flags]);
+    return folder.run([
+      'check',
+      join(SPECS, found.module),
+      '--config',
+      join(SPECS, `${found.config}.cfg`),
+      '--engine',
+      'tlc',
+      ...flags,
+    ]);
   }
   const warning = 'TLC 2.20 of Day Month 2026 -noGenerateSpecTE can give a wrong verdict';
   const doubt = 'Not proved, because this version of TLC can miss violations.';
@@ -152,10 +207,16 @@ describe('a TLC whose version is recent, but whose help is that of an older sour
   );
 
   it('the JSON and every report have the warning', async () => {
-    const reporters = ['junit', 'sarif', 'github'].flatMap((name) => ['--reporter', `${name}=${name}.txt`]);
+    const reporters = ['junit', 'sarif', 'github'].flatMap((name) => [
+      '--reporter',
+      `${name}=${name}.txt`,
+    ]);
     vi.stubEnv('GITHUB_STEP_SUMMARY', join(folder.path, 'summary.txt'));
     const { out } = await checkOld('live', '--json', ...reporters);
-    expect(JSON.parse(out)).toMatchObject({ unsound: expect.stringContaining(warning), warnings: [expect.stringContaining(warning)] });
+    expect(JSON.parse(out)).toMatchObject({
+      unsound: expect.stringContaining(warning),
+      warnings: [expect.stringContaining(warning)],
+    });
     for (const name of ['junit', 'sarif', 'github', 'summary']) {
       expect(folder.read(`${name}.txt`).replaceAll('\\', ''), name).toContain(warning);
       expect(folder.read(`${name}.txt`), name).not.toContain('Proved');
@@ -165,8 +226,17 @@ describe('a TLC whose version is recent, but whose help is that of an older sour
 
 describe('a report', () => {
   const cases = (document: string): readonly string[] =>
-    elements(readXml(document), 'testcase').map(({ attributes, children }) => `${attributes.name}: ${children[0]?.attributes.type}`);
-  const argv = ['check', join(SPECS, 'MCSmall'), '--config', join(SPECS, 'ok.cfg'), '--engine', 'tlc'];
+    elements(readXml(document), 'testcase').map(
+      ({ attributes, children }) => `${attributes.name}: ${children[0]?.attributes.type}`,
+    );
+  const argv = [
+    'check',
+    join(SPECS, 'MCSmall'),
+    '--config',
+    join(SPECS, 'ok.cfg'),
+    '--engine',
+    'tlc',
+  ];
 
   it('GitHub and SARIF reports locate the violated invariant and the steps of the trace', async () => {
     const ran = await check('safety', '--reporter', 'github', '--reporter', 'sarif=out.json');
@@ -195,7 +265,14 @@ describe('a report', () => {
       'MCSmall.cfg': 'SPECIFICATION Spec\nINVARIANT Few\n',
     });
     pretend(found === undefined ? [] : linesOf(found), 12);
-    const ran = await folder.run(['check', 'MCSmall.tla', '--engine', 'tlc', '--reporter', 'github']);
+    const ran = await folder.run([
+      'check',
+      'MCSmall.tla',
+      '--engine',
+      'tlc',
+      '--reporter',
+      'github',
+    ]);
     expect(ran.code).toBe(12);
     expect(ran.out).toMatch(/^::error file=MCSmall\.tla,line=1,title=/);
   });
@@ -218,7 +295,14 @@ describe('a report', () => {
 describe('runs that end without a verdict', () => {
   it("`check --engine tlc` exits with code 255 if TLC's output breaks off before the end", async () => {
     pretend(['@!@!@STARTMSG 2193:0 @!@!@', 'All is well.', '@!@!@ENDMSG 2193 @!@!@'], 0);
-    const argv = ['check', join(SPECS, 'MCSmall'), '--config', join(SPECS, 'ok.cfg'), '--engine', 'tlc'];
+    const argv = [
+      'check',
+      join(SPECS, 'MCSmall'),
+      '--config',
+      join(SPECS, 'ok.cfg'),
+      '--engine',
+      'tlc',
+    ];
     const ran = await folder.run(argv);
     expect([ran.code, ran.out]).toEqual([255, '']);
     expect(ran.err).toMatch(
@@ -229,16 +313,29 @@ describe('runs that end without a verdict', () => {
   });
 
   it('check --engine tlc explains what to install if TLC or Java is missing', async () => {
-    const argv = ['check', join(SPECS, 'MCSmall'), '--config', join(SPECS, 'ok.cfg'), '--engine', 'tlc'];
+    const argv = [
+      'check',
+      join(SPECS, 'MCSmall'),
+      '--config',
+      join(SPECS, 'ok.cfg'),
+      '--engine',
+      'tlc',
+    ];
     vi.stubEnv('TLA2TOOLS_JAR', '');
     vi.stubEnv('LOCKSTEP_ENGINES', folder.path);
     vi.stubEnv('PATH', folder.path);
     const without = await folder.run(argv);
-    expect([without.code, without.err]).toEqual([1, expect.stringMatching(/lockstep engines install tlc.*TLA2TOOLS_JAR/)]);
+    expect([without.code, without.err]).toEqual([
+      1,
+      expect.stringMatching(/lockstep engines install tlc.*TLA2TOOLS_JAR/),
+    ]);
     pretend([], 0);
     vi.stubEnv('JAVA_HOME', '');
     const lame = await folder.run(argv);
-    expect([lame.code, lame.err]).toEqual([1, expect.stringMatching(/TLC is not available: it needs Java/)]);
+    expect([lame.code, lame.err]).toEqual([
+      1,
+      expect.stringMatching(/TLC is not available: it needs Java/),
+    ]);
   });
 
   const refused: readonly (readonly [flags: readonly string[], message: RegExp])[] = [
@@ -249,18 +346,41 @@ describe('runs that end without a verdict', () => {
     [['--max-depth', '5'], /--max-depth: TLC cannot stop at a depth/],
     [['--depth', '5'], /--depth needs --simulate/],
   ];
-  it.each(refused)('check --engine tlc rejects the unsupported options %s', async (flags, message) => {
-    const ran = await check('ok', ...flags);
-    expect([ran.code, ran.err]).toEqual([1, expect.stringMatching(message)]);
-  });
+  it.each(refused)(
+    'check --engine tlc rejects the unsupported options %s',
+    async (flags, message) => {
+      const ran = await check('ok', ...flags);
+      expect([ran.code, ran.err]).toEqual([1, expect.stringMatching(message)]);
+    },
+  );
 
   it('check rejects the option --length when it uses the built-in checker', async () => {
-    const ran = await folder.run(['check', join(SPECS, 'MCSmall'), '--config', join(SPECS, 'ok.cfg'), '--length', '3']);
-    expect([ran.code, ran.err]).toEqual([1, expect.stringMatching(/--length is for --engine apalache/)]);
+    const ran = await folder.run([
+      'check',
+      join(SPECS, 'MCSmall'),
+      '--config',
+      join(SPECS, 'ok.cfg'),
+      '--length',
+      '3',
+    ]);
+    expect([ran.code, ran.err]).toEqual([
+      1,
+      expect.stringMatching(/--length is for --engine apalache/),
+    ]);
   });
 
   it('`check --time-limit` on a single model is a usage error unless the engine is TLC or Apalache', async () => {
-    const ran = await folder.run(['check', join(SPECS, 'MCSmall'), '--config', join(SPECS, 'ok.cfg'), '--time-limit', '5']);
-    expect([ran.code, ran.err]).toEqual([1, expect.stringMatching(/--time-limit needs another engine \(--engine tlc, apalache\)/)]);
+    const ran = await folder.run([
+      'check',
+      join(SPECS, 'MCSmall'),
+      '--config',
+      join(SPECS, 'ok.cfg'),
+      '--time-limit',
+      '5',
+    ]);
+    expect([ran.code, ran.err]).toEqual([
+      1,
+      expect.stringMatching(/--time-limit needs another engine \(--engine tlc, apalache\)/),
+    ]);
   });
 });

@@ -1,4 +1,7 @@
-/** Reports built from recorded answers of TLC, and from answers of Apalache, which leaves some properties unchecked. */
+/**
+ * Reports built from recorded answers of TLC, and from answers of Apalache, which leaves some
+ * properties unchecked.
+ */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parseConfig } from '../../../conformance/checker/index.ts';
@@ -8,9 +11,17 @@ import { namedSubject, type Subject } from '../../../conformance/runner/project/
 import { type Report, wordOf } from '../../../conformance/runner/report/finding.ts';
 import { answerTo, linesOf, modelOf, questionOf, RECORDED } from '../engines/tlc/recorded.ts';
 
-/** Describes the checked model. `config` is the configuration's text, or undefined if it is unreadable. */
+/**
+ * Describes the checked model. `config` is the configuration's text, or undefined if it is
+ * unreadable.
+ */
 function subject(module: string, config: string | undefined, more: Partial<Subject> = {}): Subject {
-  const files = { spec: { path: `${module}.tla`, text: '' }, config: { path: 'M.cfg', text: '' }, read: () => undefined, libraries: [] };
+  const files = {
+    spec: { path: `${module}.tla`, text: '' },
+    config: { path: 'M.cfg', text: '' },
+    read: () => undefined,
+    libraries: [],
+  };
   const read = config === undefined ? undefined : parseConfig({ path: 'M.cfg', text: config });
   return { ...namedSubject(module, files, read, { steps: undefined, deadlock: true }), ...more };
 }
@@ -32,7 +43,8 @@ async function reportOf(name: string, more: Partial<Subject> = {}): Promise<Repo
   return checkReport(answerTo(linesOf(found), found.exit, question, model), asked, how);
 }
 
-const cases = ({ findings }: Report): readonly string[] => findings.map((finding) => `${finding.name}: ${wordOf(finding)}`);
+const cases = ({ findings }: Report): readonly string[] =>
+  findings.map((finding) => `${finding.name}: ${wordOf(finding)}`);
 const states = 'all reachable states';
 
 describe('a report of TLC', () => {
@@ -40,8 +52,24 @@ describe('a report of TLC', () => {
     ['ok', [`${states}: passed`]],
     ['live', [`${states}: passed`, 'property Empties: passed']],
     ['none', [`${states}: incomplete`, 'no deadlock: incomplete']],
-    ['safety', ['invariant Few: safety', `${states}: undecided`, 'invariant Short: undecided', 'no deadlock: undecided']],
-    ['action', ['property Never: safety', `${states}: undecided`, 'property Grows: undecided', 'no deadlock: undecided']],
+    [
+      'safety',
+      [
+        'invariant Few: safety',
+        `${states}: undecided`,
+        'invariant Short: undecided',
+        'no deadlock: undecided',
+      ],
+    ],
+    [
+      'action',
+      [
+        'property Never: safety',
+        `${states}: undecided`,
+        'property Grows: undecided',
+        'no deadlock: undecided',
+      ],
+    ],
     ['deadlock', ['no deadlock: deadlock', `${states}: undecided`]],
     ['lasso', ['property Settles: liveness', `${states}: undecided`, 'no deadlock: undecided']],
     ['post', ['postcondition Finally: assumption', `${states}: undecided`]],
@@ -51,9 +79,12 @@ describe('a report of TLC', () => {
     ['Syntax', [`${states}: parse`, 'no deadlock: undecided']],
     ['simulate', ['random behaviours: passed', 'invariant Short: passed']],
     ['simulate-deadlock', ['no deadlock: deadlock', 'random behaviours: undecided']],
-  ])('the report of a TLC run has a separate result for each invariant and property in the .cfg file (case: %s)', async (name, found) => {
-    expect(cases(await reportOf(name))).toEqual(found);
-  });
+  ])(
+    'the report of a TLC run has a separate result for each invariant and property in the .cfg file (case: %s)',
+    async (name, found) => {
+      expect(cases(await reportOf(name))).toEqual(found);
+    },
+  );
 
   it("each result in a check's report names the engine, module and configuration", async () => {
     const { findings, claim } = await reportOf('live');
@@ -61,15 +92,21 @@ describe('a report of TLC', () => {
       ['MCSmall (live.cfg) by TLC', 1],
       ['MCSmall (live.cfg) by TLC', 0],
     ]);
-    expect(claim).toBe('Proved for MCSmall by TLC, in all 79 reachable states, to depth 7: property Empties. Not checked: deadlock.');
+    expect(claim).toBe(
+      'Proved for MCSmall by TLC, in all 79 reachable states, to depth 7: property Empties. Not checked: deadlock.',
+    );
   });
 
   it('for a model without Init and Next, the report says only that its ASSUME statements hold', async () => {
-    expect((await reportOf('Constant')).claim).toBe('Proved for Constant by TLC: its assumptions hold; there is no behaviour to explore.');
+    expect((await reportOf('Constant')).claim).toBe(
+      'Proved for Constant by TLC: its assumptions hold; there is no behaviour to explore.',
+    );
   });
 
   it('the report of a successful TLC run does not say "Proved" if Lockstep cannot read which properties the .cfg file lists', async () => {
-    expect((await reportOf('ok', { wanted: undefined, deadlock: true })).claim).not.toMatch(/Proved|no deadlock/);
+    expect((await reportOf('ok', { wanted: undefined, deadlock: true })).claim).not.toMatch(
+      /Proved|no deadlock/,
+    );
   });
 
   it('the report\'s "Bounds" line names the CONSTRAINT and VIEW that limit the search', () => {
@@ -83,7 +120,9 @@ describe('a report of TLC', () => {
     expect(lasso).toMatchObject({
       problem: {
         trace: [{ label: 'initial state' }, { label: 'FlipNext', place: { line: 12 } }],
-        details: expect.stringMatching(/^State 1 {2}initial state\n[\s\S]*\nBack to state 1 {2}FlipNext$/),
+        details: expect.stringMatching(
+          /^State 1 {2}initial state\n[\s\S]*\nBack to state 1 {2}FlipNext$/,
+        ),
       },
     });
     const [evaluation] = (await reportOf('evaluation')).findings;
@@ -96,8 +135,13 @@ describe('a report of TLC', () => {
   });
 
   it('a report places a violation at line 1 of the module if the line of the violated invariant is unknown', async () => {
-    expect(cases(await reportOf('safety', { wanted: undefined }))).toEqual(['Few: safety', `${states}: undecided`]);
-    const failed = (await reportOf('safety', { definitionOf: () => undefined })).findings.find((f) => f.verdict === 'failed');
+    expect(cases(await reportOf('safety', { wanted: undefined }))).toEqual([
+      'Few: safety',
+      `${states}: undecided`,
+    ]);
+    const failed = (await reportOf('safety', { definitionOf: () => undefined })).findings.find(
+      (f) => f.verdict === 'failed',
+    );
     if (failed?.verdict !== 'failed') throw new Error('nothing failed');
     const { places, trace } = failed.problem;
     expect(places).toEqual([{ file: 'MCSmall.tla', line: 1 }]);
@@ -122,7 +166,10 @@ describe('a report of Apalache', () => {
     seconds: 2,
     trace: undefined,
   };
-  const asked = subject('M', 'INIT Init NEXT Next INVARIANT Inv PROPERTY Live POSTCONDITION Post\n');
+  const asked = subject(
+    'M',
+    'INIT Init NEXT Next INVARIANT Inv PROPERTY Live POSTCONDITION Post\n',
+  );
   const reported = (said: Answer): Report => checkReport(said, asked, { ...how, bounded: true });
 
   it('properties that Apalache did not check are reported as undecided', () => {
@@ -133,13 +180,21 @@ describe('a report of Apalache', () => {
       'no deadlock: undecided',
       'postcondition Post: undecided',
     ]);
-    expect(reported(answer).findings.at(-1)).toMatchObject({ message: 'Apalache did not check it' });
+    expect(reported(answer).findings.at(-1)).toMatchObject({
+      message: 'Apalache did not check it',
+    });
   });
 
   it('the report marks every check as an error if Apalache reached its time limit', () => {
     const { bound: _, ...unbounded } = answer;
-    const found = reported({ ...unbounded, verdict: 'incomplete', message: 'time limit reached' }).findings;
+    const found = reported({
+      ...unbounded,
+      verdict: 'incomplete',
+      message: 'time limit reached',
+    }).findings;
     expect(found.map((f) => f.verdict)).toEqual(['error', 'error', 'error', 'error', 'error']);
-    expect(found[0]).toMatchObject({ problem: { rule: 'incomplete', message: 'time limit reached' } });
+    expect(found[0]).toMatchObject({
+      problem: { rule: 'incomplete', message: 'time limit reached' },
+    });
   });
 });

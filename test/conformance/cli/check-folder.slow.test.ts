@@ -47,10 +47,20 @@ interface Model {
 }
 
 /** The exit code, and the status and message of each configuration. */
-async function check(...options: readonly string[]): Promise<readonly [number, Readonly<Record<string, string>>]> {
+async function check(
+  ...options: readonly string[]
+): Promise<readonly [number, Readonly<Record<string, string>>]> {
   const { code, out } = await folder.run(['check', '.', '--json', '--workers', '1', ...options]);
   const { models }: { readonly models: readonly Model[] } = JSON.parse(out);
-  return [code, Object.fromEntries(models.map((m) => [m.config, m.message === undefined ? m.status : `${m.status}: ${m.message}`]))];
+  return [
+    code,
+    Object.fromEntries(
+      models.map((m) => [
+        m.config,
+        m.message === undefined ? m.status : `${m.status}: ${m.message}`,
+      ]),
+    ),
+  ];
 }
 
 const lastLine = (text: string): string => text.trimEnd().split('\n').at(-1) ?? '';
@@ -71,7 +81,14 @@ describe('lockstep check FOLDER', () => {
     });
     symlinkSync('..', join(folder.path, 'more/loop'));
     symlinkSync('more', join(folder.path, 'also'));
-    const { code, out } = await folder.run(['check', '.', '--reporter', 'junit=r.xml', '--report', 'report']);
+    const { code, out } = await folder.run([
+      'check',
+      '.',
+      '--reporter',
+      'junit=r.xml',
+      '--report',
+      'report',
+    ]);
     expect(out).toMatch(/^ok +more\/M-live.cfg +M +violates Ends +4 /m);
     expect(out).toContain('Not TLC configurations: setup.cfg\n');
     expect(lastLine(out)).toMatch(
@@ -116,8 +133,10 @@ describe('lockstep check FOLDER', () => {
         'released.cfg': 'passed',
         'M_fixed.cfg': 'unexpected: expected "violates Small", but found "holds"',
         'M_other.cfg': 'unexpected: expected "violates Small", but found "violates Tiny"',
-        'M_kind.cfg': 'unexpected: expected "violates safety property Ends", but found "violates liveness property Ends"',
-        'M_count.cfg': 'unexpected: distinct is 4, but the manifest has 5; trace is 4, but the manifest has 3',
+        'M_kind.cfg':
+          'unexpected: expected "violates safety property Ends", but found "violates liveness property Ends"',
+        'M_count.cfg':
+          'unexpected: distinct is 4, but the manifest has 5; trace is 4, but the manifest has 3',
         'M_typo.cfg': matching(/^error: .*does not check it; did you mean Small\?$/),
         'M_stuck.cfg': matching(/^error: A deadlock is expected, but/),
         'M_zero.cfg': matching(/^error: assumption Positive could not be evaluated/),
@@ -132,43 +151,77 @@ describe('lockstep check FOLDER', () => {
 
   it('checking a folder prints an unexpected counterexample, with the command that checks that model alone', async () => {
     folder.write({ 'M.cfg': config('') });
-    const { out } = await folder.run(['check', '.', '--max-states', '50', '--reporter', 'sarif=r.sarif']);
+    const { out } = await folder.run([
+      'check',
+      '.',
+      '--max-states',
+      '50',
+      '--reporter',
+      'sarif=r.sarif',
+    ]);
     expect(out).toMatch(
       /UNEXPECTED M.cfg: expected "holds", but found "violates Small". If .* expect: violates Small\n.*x = 0.*\nCheck it alone: lockstep check M.tla --config M.cfg --max-states 50\n/s,
     );
-    expect(JSON.parse(folder.read('r.sarif')).runs[0].results).toMatchObject([{ ruleId: matching(/safety/), codeFlows: [{}] }]);
+    expect(JSON.parse(folder.read('r.sarif')).runs[0].results).toMatchObject([
+      { ruleId: matching(/safety/), codeFlows: [{}] },
+    ]);
   });
 
   it('checking a folder warns of a vacuously true invariant, and fails on it only with --fail-on-vacuity', async () => {
     folder.write({ 'M.cfg': config('', 'INVARIANT Idle') });
-    expect(await folder.run(['check', '.'])).toMatchObject({ code: 0, out: matching(/^Warning M.cfg: M.tla:\d+: Idle: .*1 warning\)/ms) });
-    expect(await check('--fail-on-vacuity')).toEqual([21, { 'M.cfg': matching(/^vacuous: Idle: /) }]);
+    expect(await folder.run(['check', '.'])).toMatchObject({
+      code: 0,
+      out: matching(/^Warning M.cfg: M.tla:\d+: Idle: .*1 warning\)/ms),
+    });
+    expect(await check('--fail-on-vacuity')).toEqual([
+      21,
+      { 'M.cfg': matching(/^vacuous: Idle: /) },
+    ]);
   });
 
   it('an untested part of a property passes only if another model of the folder tests it', async () => {
-    folder.write({ 'M.cfg': config('', 'INVARIANT Parts', 2), 'M_more.cfg': config('', 'INVARIANT Parts', 3) });
+    folder.write({
+      'M.cfg': config('', 'INVARIANT Parts', 2),
+      'M_more.cfg': config('', 'INVARIANT Parts', 3),
+    });
     const vacuous = matching(/^vacuous: Parts: /);
-    expect(await check('--fail-on-vacuity')).toEqual([21, { 'M.cfg': vacuous, 'M_more.cfg': vacuous }]);
+    expect(await check('--fail-on-vacuity')).toEqual([
+      21,
+      { 'M.cfg': vacuous, 'M_more.cfg': vacuous },
+    ]);
     folder.write({ 'M_more.cfg': config('', 'INVARIANT Parts', 4) });
     const { code, out } = await folder.run(['check', '.', '--fail-on-vacuity', '--json']);
-    expect([code, JSON.parse(out).models[0]]).toMatchObject([0, { warnings: [], testedElsewhere: [{ by: ['M_more.cfg'] }] }]);
+    expect([code, JSON.parse(out).models[0]]).toMatchObject([
+      0,
+      { warnings: [], testedElsewhere: [{ by: ['M_more.cfg'] }] },
+    ]);
     expect((await folder.run(['check', 'M.tla', '--fail-on-vacuity'])).code).toBe(21);
   });
 
   it.each(['IsHigh <- IsLow', 'IsHigh = TRUE'])(
     'a model with %s does not test the original premise for another model',
     async (override) => {
-      const definitions = 'IsHigh == x > 9\nIsLow == x < 9\nInv == (IsLow => x >= 0) /\\ (IsHigh => x < 20)';
+      const definitions =
+        'IsHigh == x > 9\nIsLow == x < 9\nInv == (IsLow => x >= 0) /\\ (IsHigh => x < 20)';
       const text = 'INIT Init\nNEXT Next\nINVARIANT Inv\n';
       folder.write(spec('M', `Init == x = 0\nNext == x' = 1 - x\n${definitions}`, text));
       folder.write({ 'M_other.cfg': `${text}CONSTANT ${override}` });
-      expect(await check('--fail-on-vacuity')).toEqual([21, { 'M.cfg': matching(/^vacuous: Inv: /), 'M_other.cfg': 'passed' }]);
+      expect(await check('--fail-on-vacuity')).toEqual([
+        21,
+        { 'M.cfg': matching(/^vacuous: Inv: /), 'M_other.cfg': 'passed' },
+      ]);
     },
   );
 
   it('two models may each test another call of the same helper', async () => {
-    folder.write({ 'M.cfg': config('', 'INVARIANT Either', 2), 'M_more.cfg': config('', 'INVARIANT Either', 3) });
-    expect(await check('--fail-on-vacuity')).toEqual([0, { 'M.cfg': 'passed', 'M_more.cfg': 'passed' }]);
+    folder.write({
+      'M.cfg': config('', 'INVARIANT Either', 2),
+      'M_more.cfg': config('', 'INVARIANT Either', 3),
+    });
+    expect(await check('--fail-on-vacuity')).toEqual([
+      0,
+      { 'M.cfg': 'passed', 'M_more.cfg': 'passed' },
+    ]);
   });
 
   it('a wholly vacuous property fails although another model tests it, and `lockstep merge` judges the parts of all shards', async () => {
@@ -177,13 +230,15 @@ describe('lockstep check FOLDER', () => {
       'M_late.cfg': config('', 'INVARIANT Late', 2),
       'M_more.cfg': config('', 'INVARIANT Late Parts', 4),
     });
-    for (const shard of ['1/3', '2/3', '3/3']) await folder.run(['check', '.', '--fail-on-vacuity', '--shard', shard]);
+    for (const shard of ['1/3', '2/3', '3/3'])
+      await folder.run(['check', '.', '--fail-on-vacuity', '--shard', shard]);
     const out = matching(/^VACUOUS M_late.cfg: Late: .*^In 1 model, a property .*; 1 vacuous/ms);
     expect(await folder.run(['merge'])).toMatchObject({ code: 21, out });
   });
 
   it('`expect vacuous` accepts only the named properties, and only if they are vacuous here and tested by another model', async () => {
-    const expecting = (names: string, n: number): string => config('', `INVARIANT ${names}\n\\* expect vacuous: Late`, n);
+    const expecting = (names: string, n: number): string =>
+      config('', `INVARIANT ${names}\n\\* expect vacuous: Late`, n);
     const result = async (text: string): Promise<string | undefined> => {
       folder.write({ 'M.cfg': text });
       return (await check('--fail-on-vacuity'))[1]['M.cfg'];
@@ -199,45 +254,77 @@ describe('lockstep check FOLDER', () => {
   it('checking a folder gives up on an infinite model with exit code 21 at the time limit, at the memory limit or on Ctrl-C', async () => {
     folder.write({ 'A.cfg': config('', 'NEXT Endless') });
     rmSync(join(folder.path, 'M.cfg'));
-    expect(await check('--time-limit', '1')).toEqual([21, { 'A.cfg': matching(/^incomplete: stopped at the time limit of 1 s/) }]);
-    expect(await check('--memory', '1MB')).toEqual([21, { 'A.cfg': 'incomplete: stopped because the memory ran out' }]);
+    expect(await check('--time-limit', '1')).toEqual([
+      21,
+      { 'A.cfg': matching(/^incomplete: stopped at the time limit of 1 s/) },
+    ]);
+    expect(await check('--memory', '1MB')).toEqual([
+      21,
+      { 'A.cfg': 'incomplete: stopped because the memory ran out' },
+    ]);
     folder.write({ 'M.cfg': config('violates Small') });
     const until = performance.now() + 200;
-    const { code, out } = await folder.run(['check', '.', '--workers', '1'], { interrupted: () => performance.now() > until });
+    const { code, out } = await folder.run(['check', '.', '--workers', '1'], {
+      interrupted: () => performance.now() > until,
+    });
     expect([code, lastLine(out)]).toEqual([21, matching(/^Interrupted: 0 of 2 .*; 2 incomplete/)]);
   });
 
   it('`lockstep merge` refuses to combine the results of `check --shard` runs if one shard is missing', async () => {
     folder.write({ 'M_bug.cfg': config('holds') });
-    const shard = async (i: number): Promise<number> => (await folder.run(['check', '.', '--shard', `${i}/3`])).code;
+    const shard = async (i: number): Promise<number> =>
+      (await folder.run(['check', '.', '--shard', `${i}/3`])).code;
     expect([await shard(1), await shard(3)]).toEqual([0, 0]);
-    expect(await folder.run(['merge'])).toMatchObject({ code: 1, err: matching(/lacks share 2 of 3/) });
+    expect(await folder.run(['merge'])).toMatchObject({
+      code: 1,
+      err: matching(/lacks share 2 of 3/),
+    });
     expect(await shard(2)).toBe(20);
     const { code, out } = await folder.run(['merge']);
     expect([code, lastLine(out)]).toEqual([20, matching(/^1 of 2 .*; 1 unexpected/)]);
     rmSync(join(folder.path, 'M_bug.cfg'));
     await shard(2);
-    expect(await folder.run(['merge'])).toMatchObject({ code: 1, err: matching(/different inputs: the list of configurations/) });
+    expect(await folder.run(['merge'])).toMatchObject({
+      code: 1,
+      err: matching(/different inputs: the list of configurations/),
+    });
   });
 
-  it.each(['a', 'b'])('`lockstep merge` of several runs fails if any of them failed (the run in folder %s)', async (failing) => {
-    for (const name of ['a', 'b']) {
-      folder.write({
-        [`${name}/M.tla`]: folder.read('M.tla'),
-        [`${name}/M.cfg`]: config('holds', 'INVARIANT Small', name === failing ? 3 : 2),
-      });
-      expect((await folder.run(['check', name, '--shard', '1/1'])).code).toBe(name === failing ? 20 : 0);
-    }
-    expect((await folder.run(['merge'])).code).toBe(20);
-  });
+  it.each(['a', 'b'])(
+    '`lockstep merge` of several runs fails if any of them failed (the run in folder %s)',
+    async (failing) => {
+      for (const name of ['a', 'b']) {
+        folder.write({
+          [`${name}/M.tla`]: folder.read('M.tla'),
+          [`${name}/M.cfg`]: config('holds', 'INVARIANT Small', name === failing ? 3 : 2),
+        });
+        expect((await folder.run(['check', name, '--shard', '1/1'])).code).toBe(
+          name === failing ? 20 : 0,
+        );
+      }
+      expect((await folder.run(['merge'])).code).toBe(20);
+    },
+  );
 
   it('checking a folder exits with 21 if it has no model or all its models are skipped', async () => {
     folder.write({ 'M/readme.txt': '', 'M.cfg': config('skip', 'INVARIANT Small', 2) });
-    expect(await folder.run(['check', 'M/'])).toMatchObject({ code: 21, out: matching(/Nothing was checked/) });
+    expect(await folder.run(['check', 'M/'])).toMatchObject({
+      code: 21,
+      out: matching(/Nothing was checked/),
+    });
     expect(await check()).toEqual([21, {}]);
-    expect(await folder.run(['check', 'M'])).toMatchObject({ code: 0, out: matching(/Proved for M/) });
-    expect(await folder.run(['check', '.', '--simulate', '5'])).toMatchObject({ code: 1, err: matching(/--simulate needs a single/) });
-    expect(await folder.run(['check', 'M', '--include', 'all'])).toMatchObject({ code: 1, err: matching(/--include needs a folder/) });
+    expect(await folder.run(['check', 'M'])).toMatchObject({
+      code: 0,
+      out: matching(/Proved for M/),
+    });
+    expect(await folder.run(['check', '.', '--simulate', '5'])).toMatchObject({
+      code: 1,
+      err: matching(/--simulate needs a single/),
+    });
+    expect(await folder.run(['check', 'M', '--include', 'all'])).toMatchObject({
+      code: 1,
+      err: matching(/--include needs a folder/),
+    });
   });
 
   it('every model in the `lockstep init` templates gives the verdict that its configuration declares', async () => {
@@ -255,12 +342,21 @@ describe('lockstep check FOLDER', () => {
 describe('lockstep check SPEC.tla', () => {
   it.each([
     ['violates Small', true, /^As the configuration expects: violates Small$/m],
-    ['holds', false, /^Not as the configuration expects: expected "holds", but found "violates Small"$/m],
+    [
+      'holds',
+      false,
+      /^Not as the configuration expects: expected "holds", but found "violates Small"$/m,
+    ],
     ['violate Small', null, /^Warning: M.cfg:1:4: .*did you mean violates/m],
-  ])('`check` says whether its verdict is the one that a comment in the .cfg file predicts ("expect: %s")', async (comment, met, line) => {
-    folder.write({ 'M.cfg': config(comment) });
-    expect(await folder.run(['check', 'M'])).toMatchObject({ code: 12, out: matching(line) });
-    expect(JSON.parse((await folder.run(['check', 'M', '--json'])).out).expected).toMatchObject({ met });
-    expect((await folder.run(['check', 'M', '--constant', 'N=2'])).out).not.toMatch(/expect/);
-  });
+  ])(
+    '`check` says whether its verdict is the one that a comment in the .cfg file predicts ("expect: %s")',
+    async (comment, met, line) => {
+      folder.write({ 'M.cfg': config(comment) });
+      expect(await folder.run(['check', 'M'])).toMatchObject({ code: 12, out: matching(line) });
+      expect(JSON.parse((await folder.run(['check', 'M', '--json'])).out).expected).toMatchObject({
+        met,
+      });
+      expect((await folder.run(['check', 'M', '--constant', 'N=2'])).out).not.toMatch(/expect/);
+    },
+  );
 });

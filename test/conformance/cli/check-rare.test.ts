@@ -5,7 +5,10 @@ import { Folder, spec } from './support.ts';
 const folder = new Folder();
 afterAll(() => folder.remove());
 
-/** The state is a pair of a height and the number of crashes, so a crash always leads to a new state. */
+/**
+ * The state is a pair of a height and the number of crashes, so a crash always leads to a new
+ * state.
+ */
 const CLIMB = `Init == x = <<0, 0>>
 Up == x[1] < 30 /\\ x' = <<x[1] + 1, x[2]>>
 Crash == x' = <<0, x[2] + 1>>
@@ -13,7 +16,8 @@ Next == Up \\/ Crash
 Low == x[1] < 30`;
 folder.write(spec('Climb', CLIMB));
 
-const simulate = (...more: readonly string[]) => folder.run(['check', 'Climb.tla', '--simulate', '5', '--seed', '1', ...more]);
+const simulate = (...more: readonly string[]) =>
+  folder.run(['check', 'Climb.tla', '--simulate', '5', '--seed', '1', ...more]);
 
 it('`--rare Crash` makes a simulation take the Crash action less often, so it finds a violation that it otherwise misses', async () => {
   expect((await simulate('--invariant', 'Low')).code).toBe(0);
@@ -29,7 +33,13 @@ it('a simulation still sometimes takes an action whose probability is lowered wi
 });
 
 it('`check` explains a misuse of --rare, such as a misspelled action name or a missing --simulate', async () => {
-  expect((await simulate('--rare', 'Crash,Crush')).err).toContain('--rare names Crush, which module Climb does not define');
-  expect((await folder.run(['check', 'Climb.tla', '--rare', 'Crash'])).err).toContain('--rare needs --simulate');
-  expect((await simulate('--rare', 'Crash', '--engine', 'tlc')).err).toContain('--rare works only with the embedded engine');
+  expect((await simulate('--rare', 'Crash,Crush')).err).toContain(
+    '--rare names Crush, which module Climb does not define',
+  );
+  expect((await folder.run(['check', 'Climb.tla', '--rare', 'Crash'])).err).toContain(
+    '--rare needs --simulate',
+  );
+  expect((await simulate('--rare', 'Crash', '--engine', 'tlc')).err).toContain(
+    '--rare works only with the embedded engine',
+  );
 });

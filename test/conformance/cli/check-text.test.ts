@@ -29,7 +29,9 @@ describe('text output', () => {
       /^VIOLATED Invariant Few is violated\nM\.tla:(\d+):33: this part is false, for\n {4,}n = 1\n\1 \| Few == \\A n \\in 1\.\.3 : n > 0 \/\\ x < 2 \* n\n {36,}\^{9}\n\n/,
     );
     const { out } = await folder.run(['check', 'M.tla', '--json']);
-    expect(JSON.parse(out).reasons).toMatchObject([{ formula: 'x < 2 * n', value: false, names: { n: '1' }, file: 'M.tla', col: 33 }]);
+    expect(JSON.parse(out).reasons).toMatchObject([
+      { formula: 'x < 2 * n', value: false, names: { n: '1' }, file: 'M.tla', col: 33 },
+    ]);
     const github = await folder.run(['check', 'M.tla', '--reporter', 'github']);
     expect(github.out).toContain('::Invariant Few is violated: x < 2 * n is false for n = 1%0A');
   });
@@ -42,7 +44,14 @@ describe('text output', () => {
       'Few == net = {}',
     ];
     const files = spec('M', body.join('\n'), 'INIT Init\nNEXT Next\nINVARIANT Few\n');
-    folder.write(Object.fromEntries(Object.entries(files).map(([name, text]) => [name, text.replace('VARIABLE x', 'VARIABLE x, net')])));
+    folder.write(
+      Object.fromEntries(
+        Object.entries(files).map(([name, text]) => [
+          name,
+          text.replace('VARIABLE x', 'VARIABLE x, net'),
+        ]),
+      ),
+    );
     const { out } = await folder.run(['check', 'M.tla'], { columns: 80, isRead: true });
     expect(out).toContain('* net + "a" -> "b" Vote [term |-> 1]');
     expect(out).toMatch(
@@ -63,7 +72,9 @@ describe('text output', () => {
     const [, step = ''] = /\nState 2 {2}Step\(7\)\n([\s\S]*?)\n\n/.exec(out) ?? [];
     expect(step.split('\n').sort()).toEqual(changes.map((change) => `* ${change}`).sort());
     const whole = await folder.run(['check', 'M.tla', '--whole-states']);
-    expect(/\nState 2 {2}Step\(7\)\n([\s\S]*?)\n\n/.exec(whole.out)?.[1]).toMatch(/^\* x = [\s\S]*other \|-> /);
+    expect(/\nState 2 {2}Step\(7\)\n([\s\S]*?)\n\n/.exec(whole.out)?.[1]).toMatch(
+      /^\* x = [\s\S]*other \|-> /,
+    );
   });
 
   it('a printed trace colours only the changed parts of a state', async () => {
@@ -75,15 +86,19 @@ describe('text output', () => {
   });
 
   it('a printed trace wraps a long value between its elements', async () => {
-    const long = 'Init == x = [i \\in 1..12 |-> [name |-> "a long text", number |-> i]]\nNext == x\' = x\nNo == FALSE';
+    const long =
+      'Init == x = [i \\in 1..12 |-> [name |-> "a long text", number |-> i]]\nNext == x\' = x\nNo == FALSE';
     folder.write(spec('M', long, 'INIT Init\nNEXT Next\nINVARIANT No\n'));
     const { out } = await folder.run(['check', 'M.tla'], { columns: 60 });
-    for (const line of out.split('\n').filter((l) => l.includes('|->'))) expect(line.length).toBeLessThanOrEqual(62);
+    for (const line of out.split('\n').filter((l) => l.includes('|->')))
+      expect(line.length).toBeLessThanOrEqual(62);
     expect(out).toMatch(/x = << \[.*number \|-> 1.*\],\n {9}\[/);
   });
 
   it('check warns of actions that were never taken in a complete search', async () => {
-    folder.write(spec('M', "Init == x = 0\nStay == x' = x\nNever == x > 9 /\\ x' = x\nNext == Stay \\/ Never"));
+    folder.write(
+      spec('M', "Init == x = 0\nStay == x' = x\nNever == x > 9 /\\ x' = x\nNext == Stay \\/ Never"),
+    );
     const { out } = await folder.run(['check', 'M.tla']);
     expect(out).toMatch(/^Never +0 +0 +never taken$/m);
     expect(out).toMatch(/Warning 1 action never taken: Never\./);
@@ -95,9 +110,15 @@ describe('text output', () => {
     folder.write(spec('S', body, 'SPECIFICATION Spec\nPROPERTY Again\nCONSTRAINT Few\n'));
     const { code, out, err } = await folder.run(['check', 'S.tla', '--quiet']);
     expect(code).toBe(0);
-    expect(out).toMatch(/^OK .*, but no fair behaviour stays within the constraint, so nothing is proved about property Again$/m);
-    expect(out).toMatch(/^Proved for S.*: no deadlock\. Not proved, because there is no fair behaviour: Again\./m);
-    expect(err).toMatch(/^Warning: S\.tla:\d+:\d+: EXCEPT changes nothing here, as 2 is not in the domain$/m);
+    expect(out).toMatch(
+      /^OK .*, but no fair behaviour stays within the constraint, so nothing is proved about property Again$/m,
+    );
+    expect(out).toMatch(
+      /^Proved for S.*: no deadlock\. Not proved, because there is no fair behaviour: Again\./m,
+    );
+    expect(err).toMatch(
+      /^Warning: S\.tla:\d+:\d+: EXCEPT changes nothing here, as 2 is not in the domain$/m,
+    );
   });
 
   it('the last line that `check` prints lists the constant values and constraints from the .cfg file', async () => {

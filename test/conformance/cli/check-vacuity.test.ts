@@ -20,19 +20,25 @@ folder.write({
 });
 afterAll(() => folder.remove());
 
-const check = (...args: readonly string[]): ReturnType<Folder['run']> => folder.run(['check', 'Light.tla', ...args]);
-const NEVER = 'Light.tla:7:10: Never: `x = 7` is false in every checked state, so the right side of => was never tested';
-const LEADS = 'Light.tla:8:11: Leads: `x = 7` is false in every checked state, so the right side of ~> was never tested';
+const check = (...args: readonly string[]): ReturnType<Folder['run']> =>
+  folder.run(['check', 'Light.tla', ...args]);
+const NEVER =
+  'Light.tla:7:10: Never: `x = 7` is false in every checked state, so the right side of => was never tested';
+const LEADS =
+  'Light.tla:8:11: Leads: `x = 7` is false in every checked state, so the right side of ~> was never tested';
 
 describe('check', () => {
-  it.each([[[]], [['--coverage']]])('check warns of vacuity if the left side of => or ~> is never true (options %j)', async (args) => {
-    const { code, out } = await check(...args);
-    expect(code).toBe(0);
-    expect(out).toContain(`\nWarning ${NEVER}\nWarning ${LEADS}\n`);
-    expect(out).toMatch(
-      /\nProved for Light, .* But Never, Leads may hold vacuously \(2 warnings\)\. Bounds: none\. Audited \d+ states; could not evaluate Leads \(a temporal property\)\.\n$/,
-    );
-  });
+  it.each([[[]], [['--coverage']]])(
+    'check warns of vacuity if the left side of => or ~> is never true (options %j)',
+    async (args) => {
+      const { code, out } = await check(...args);
+      expect(code).toBe(0);
+      expect(out).toContain(`\nWarning ${NEVER}\nWarning ${LEADS}\n`);
+      expect(out).toMatch(
+        /\nProved for Light, .* But Never, Leads may hold vacuously \(2 warnings\)\. Bounds: none\. Audited \d+ states; could not evaluate Leads \(a temporal property\)\.\n$/,
+      );
+    },
+  );
 
   it('a vacuously true property fails the check under --fail-on-vacuity, and the cause is printed even with --quiet', async () => {
     const { code, out } = await check('--fail-on-vacuity', '--quiet');
@@ -44,14 +50,19 @@ describe('check', () => {
   it('`check --fail-on-vacuity` fails if a liveness property holds only because the CONSTRAINT excludes every fair behaviour', async () => {
     const { code, out } = await check('--fail-on-vacuity', '--config', 'Cut.cfg');
     expect(code).toBe(21);
-    expect(out).toContain('Error Light.tla:12:1: Again: no fair behaviour stays within the constraint');
+    expect(out).toContain(
+      'Error Light.tla:12:1: Again: no fair behaviour stays within the constraint',
+    );
   });
 
   it('a vacuity warning points into the PlusCal algorithm, not into its translation', async () => {
-    const algorithm = '(* --algorithm A { variable n = 0;\ndefine { Never == n = 7 => FALSE }\n{ a: n := 1 } } *)';
+    const algorithm =
+      '(* --algorithm A { variable n = 0;\ndefine { Never == n = 7 => FALSE }\n{ a: n := 1 } } *)';
     folder.write({ 'A.tla': `---- MODULE A ----\n${algorithm}\n====\n` });
     await folder.run(['pcal', 'A.tla']);
-    expect((await folder.run(['check', 'A.tla', '--invariant', 'Never'])).out).toContain('Warning A.tla:3:19: Never: `n = 7`');
+    expect((await folder.run(['check', 'A.tla', '--invariant', 'Never'])).out).toContain(
+      'Warning A.tla:3:19: Never: `n = 7`',
+    );
   });
 
   it('--json lists the vacuity warnings with their locations', async () => {
@@ -79,6 +90,9 @@ describe('check', () => {
     const { out } = await check('--simulate', '2', '--inv', 'Never,Same', '--json');
     expect(JSON.parse(out).vacuity).toMatchObject([{ kind: 'constant', property: 'Same' }]);
     const refused = await check('--simulate', '2', '--fail-on-vacuity');
-    expect([refused.code, refused.err]).toEqual([1, expect.stringContaining('--fail-on-vacuity needs a search')]);
+    expect([refused.code, refused.err]).toEqual([
+      1,
+      expect.stringContaining('--fail-on-vacuity needs a search'),
+    ]);
   });
 });

@@ -4,7 +4,12 @@ import { makeModel } from '../../../conformance/engines/index-node.ts';
 
 async function question(next: string) {
   const text = `---- MODULE M ----\nEXTENDS TLC\nVARIABLE x\nInit == x = 0\nNext == ${next}\n====\n`;
-  const model = await makeModel('.', { path: 'M.tla', text }, { path: 'M.cfg', text: 'INIT Init NEXT Next' }, () => undefined);
+  const model = await makeModel(
+    '.',
+    { path: 'M.tla', text },
+    { path: 'M.cfg', text: 'INIT Init NEXT Next' },
+    () => undefined,
+  );
   return { spec: 'M.tla', config: 'M.cfg', libraries: [], model };
 }
 

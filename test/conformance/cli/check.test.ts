@@ -22,7 +22,14 @@ function expectClean(text: string): void {
 }
 
 describe('a verdict', () => {
-  const cases: readonly (readonly [name: string, body: string, config: string, code: number, verdict: string, out: RegExp])[] = [
+  const cases: readonly (readonly [
+    name: string,
+    body: string,
+    config: string,
+    code: number,
+    verdict: string,
+    out: RegExp,
+  ])[] = [
     [
       'ok',
       "Init == x = 0\nNext == x' = 1 - x\nSmall == x < 2",
@@ -39,7 +46,14 @@ describe('a verdict', () => {
       'assumption',
       /VIOLATED Assumption Wrong is false\nM\.tla:4:/,
     ],
-    ['deadlock', counter, 'INIT Init\nNEXT Next\n', 11, 'deadlock', /a state without a successor is reached after 3 steps/],
+    [
+      'deadlock',
+      counter,
+      'INIT Init\nNEXT Next\n',
+      11,
+      'deadlock',
+      /a state without a successor is reached after 3 steps/,
+    ],
     [
       'invariant',
       counter,
@@ -79,11 +93,18 @@ describe('a verdict', () => {
     expect(states.out).toMatch(/Not proved for M: the limit of 10 distinct states was reached/);
     const depth = await folder.run(['check', 'M.tla', '--max-depth', '5', '--json']);
     expect(depth.code).toBe(21);
-    expect(JSON.parse(depth.out)).toMatchObject({ verdict: 'incomplete', complete: false, depth: 5 });
+    expect(JSON.parse(depth.out)).toMatchObject({
+      verdict: 'incomplete',
+      complete: false,
+      depth: 5,
+    });
   });
 
   it('`check` exits with code 21 instead of passing if no state satisfies Init or the .cfg file is empty', async () => {
-    folder.write({ ...spec('Empty', "Init == x = 0 /\\ x = 1\nNext == x' = x"), ...spec('None', "Init == x = 0\nNext == x' = x", '\n') });
+    folder.write({
+      ...spec('Empty', "Init == x = 0 /\\ x = 1\nNext == x' = x"),
+      ...spec('None', "Init == x = 0\nNext == x' = x", '\n'),
+    });
     const empty = await folder.run(['check', 'Empty.tla']);
     expect(empty.code).toBe(21);
     expect(empty.out).toMatch(/nothing was checked: the initial predicate has no solution/);
@@ -95,7 +116,9 @@ describe('a verdict', () => {
   it('check explains a deadlock and suggests --no-deadlock', async () => {
     folder.write(spec('M', counter));
     const ran = await folder.run(['check', 'M.tla']);
-    expect(ran.out).toMatch(/In a deadlock, no step of the specification is possible.*\n.*--no-deadlock, or CHECK_DEADLOCK FALSE/);
+    expect(ran.out).toMatch(
+      /In a deadlock, no step of the specification is possible.*\n.*--no-deadlock, or CHECK_DEADLOCK FALSE/,
+    );
     const other = await folder.run(['check', 'M.tla', '--no-deadlock']);
     expect(other.out).not.toMatch(/A deadlock/);
   });
@@ -119,7 +142,10 @@ it('check reports all unknown names or misplaced primes in a module at once, ins
     'M.tla:6:14: The operator F requires 1 argument, but 2 are given',
   ]);
   const { error } = JSON.parse((await folder.run(['check', 'M.tla', '--json'])).out);
-  expect([error.line, error.others]).toEqual([4, [expect.objectContaining({ line: 5 }), expect.objectContaining({ line: 6 })]]);
+  expect([error.line, error.others]).toEqual([
+    4,
+    [expect.objectContaining({ line: 5 }), expect.objectContaining({ line: 6 })],
+  ]);
   folder.write(spec('M', "Init == x = 0\nNext == x' = x''\nBad == []Next"));
   const levels = await folder.run(['check', 'M.tla']);
   expect(levels.err.match(/^M\.tla:\d+/gm)).toEqual(['M.tla:5', 'M.tla:6']);
@@ -127,7 +153,13 @@ it('check reports all unknown names or misplaced primes in a module at once, ins
 
 describe('errors in the specification or configuration', () => {
   const init = 'Init == x = 0\n';
-  const cases: readonly (readonly [name: string, body: string, config: string, code: number, message: RegExp])[] = [
+  const cases: readonly (readonly [
+    name: string,
+    body: string,
+    config: string,
+    code: number,
+    message: RegExp,
+  ])[] = [
     ['syntax', `${init}Next == x' = (x +`, '', 150, /^M\.tla:\d+:\d+: .*\n\d+ \| .*\n +\^/],
     [
       'unknown operator',
@@ -143,7 +175,13 @@ describe('errors in the specification or configuration', () => {
       150,
       /^M\.tla:6:14: The operator F requires 2 arguments, but 1 is given/,
     ],
-    ['unknown module', `F == INSTANCE Nowhere\n${init}Next == x' = x`, '', 150, /^M\.tla:4:\d+: Cannot find module Nowhere/],
+    [
+      'unknown module',
+      `F == INSTANCE Nowhere\n${init}Next == x' = x`,
+      '',
+      150,
+      /^M\.tla:4:\d+: Cannot find module Nowhere/,
+    ],
     [
       'unknown invariant',
       `${init}Next == x' = x`,
@@ -151,19 +189,50 @@ describe('errors in the specification or configuration', () => {
       151,
       /^M\.cfg:3:11: The invariant Nope is not defined in module M\n3 \| INVARIANT Nope\n {14}\^+/,
     ],
-    ['unknown replacement', `${init}Next == x' = x`, 'CONSTANT N <- Init\n', 151, /^M\.cfg:3:10: .*\bN\b/],
+    [
+      'unknown replacement',
+      `${init}Next == x' = x`,
+      'CONSTANT N <- Init\n',
+      151,
+      /^M\.cfg:3:10: .*\bN\b/,
+    ],
     ['configuration syntax', `${init}Next == x' = x`, 'BOO Hoo\n', 151, /^M\.cfg:3:1: /],
-    ['unbounded set', "Init == x \\in Nat\nNext == x' = x", '', 75, /^ERROR\nM\.tla:4:15: .*\n?Nat/],
-    ['overflow', "Init == x = 2147483646\nNext == x' = x + 1", '', 75, /^ERROR\nM\.tla:5:14: .*[Oo]verflow/],
-    ['strings and integers', `${init}Next == x' = IF x = "a" THEN 1 ELSE 0`, '', 75, /^ERROR\nM\.tla:5:17: /],
-    ['outside the domain', "Init == x = <<1>>\nNext == x' = <<x[2]>>", '', 75, /^ERROR\nM\.tla:5:\d+: 2 is outside the domain of <<1>>/],
+    [
+      'unbounded set',
+      "Init == x \\in Nat\nNext == x' = x",
+      '',
+      75,
+      /^ERROR\nM\.tla:4:15: .*\n?Nat/,
+    ],
+    [
+      'overflow',
+      "Init == x = 2147483646\nNext == x' = x + 1",
+      '',
+      75,
+      /^ERROR\nM\.tla:5:14: .*[Oo]verflow/,
+    ],
+    [
+      'strings and integers',
+      `${init}Next == x' = IF x = "a" THEN 1 ELSE 0`,
+      '',
+      75,
+      /^ERROR\nM\.tla:5:17: /,
+    ],
+    [
+      'outside the domain',
+      "Init == x = <<1>>\nNext == x' = <<x[2]>>",
+      '',
+      75,
+      /^ERROR\nM\.tla:5:\d+: 2 is outside the domain of <<1>>/,
+    ],
   ];
   it.each(cases)(
     "check reports a faulty specification or configuration with the error's location and exit code (case: %s)",
     async (_, body, config, code, message) => {
       folder.write(spec('M', body, `INIT Init\nNEXT Next\n${config}`));
       const ran = await folder.run(['check', 'M.tla']);
-      // An evaluation error is a search result with a trace, so it goes to stdout. Other errors go to stderr.
+      // An evaluation error is a search result with a trace, so it goes to stdout. Other errors go
+      // to stderr.
       const text = code === 75 ? ran.out : ran.err;
       expectClean(text);
       expect(text).toMatch(message);
@@ -202,34 +271,53 @@ describe('errors in the specification or configuration', () => {
 
 describe('wrong usage', () => {
   const cases: readonly (readonly [argv: readonly string[], message: RegExp])[] = [
-    [['check', 'Missing.tla'], /^error: The specification Missing\.tla cannot be read: there is no such file/],
+    [
+      ['check', 'Missing.tla'],
+      /^error: The specification Missing\.tla cannot be read: there is no such file/,
+    ],
     [
       ['check', 'Lonely.tla'],
       /^error: The configuration Lonely\.cfg cannot be read: there is no such file; name another one with --config/,
     ],
-    [['check', 'M.tla', '--config', 'Other.cfg'], /^error: The configuration Other\.cfg cannot be read/],
-    [['check', 'M.tla', '--library', 'nowhere'], /^error: The library folder nowhere cannot be read/],
+    [
+      ['check', 'M.tla', '--config', 'Other.cfg'],
+      /^error: The configuration Other\.cfg cannot be read/,
+    ],
+    [
+      ['check', 'M.tla', '--library', 'nowhere'],
+      /^error: The library folder nowhere cannot be read/,
+    ],
     [
       ['check', 'M.tla', '--trace-out', 'nowhere/t.itf.json'],
       /^error: The file nowhere\/t\.itf\.json cannot be written: there is no folder nowhere/,
     ],
-    [['check', 'M.tla', '--max-states', 'many'], /^error: --max-states needs a positive whole number, not "many"/],
+    [
+      ['check', 'M.tla', '--max-states', 'many'],
+      /^error: --max-states needs a positive whole number, not "many"/,
+    ],
     [['check', 'M.tla', '--engine', 'oracle'], /engine/],
     [['check', 'M.tla', '--colour'], /^error: unknown option '--colour'/],
     [['check'], /^error: missing required argument 'spec'/],
     [['chekc', 'M.tla'], /^error: unknown command 'chekc'\n\(Did you mean check\?\)/],
     [[], /Usage: lockstep/],
   ];
-  it.each(cases)('the invalid command-line arguments %j give a usage error with exit code 1', async (argv, message) => {
-    folder.write({ ...spec('M', "Init == x = 0\nNext == x' = x"), 'Lonely.tla': '---- MODULE Lonely ----\n====\n' });
-    const ran = await folder.run(argv);
-    expect(ran.err).toMatch(message);
-    expectClean(ran.err);
-    expect(ran.out).toBe('');
-    expect(ran.code).toBe(1);
-    const json = await folder.run([...argv, '--json']);
-    if (argv.length > 0) expect(JSON.parse(json.out)).toMatchObject({ verdict: 'error', error: { class: 'usage' } });
-  });
+  it.each(cases)(
+    'the invalid command-line arguments %j give a usage error with exit code 1',
+    async (argv, message) => {
+      folder.write({
+        ...spec('M', "Init == x = 0\nNext == x' = x"),
+        'Lonely.tla': '---- MODULE Lonely ----\n====\n',
+      });
+      const ran = await folder.run(argv);
+      expect(ran.err).toMatch(message);
+      expectClean(ran.err);
+      expect(ran.out).toBe('');
+      expect(ran.code).toBe(1);
+      const json = await folder.run([...argv, '--json']);
+      if (argv.length > 0)
+        expect(JSON.parse(json.out)).toMatchObject({ verdict: 'error', error: { class: 'usage' } });
+    },
+  );
 
   it('--help and --version exit with 0', async () => {
     const help = await folder.run(['check', '--help']);
@@ -243,9 +331,21 @@ describe('wrong usage', () => {
 
 describe('models that need a single thread', () => {
   it.each([
-    ['RandomElement(0..1)', [], 'one thread checks the model in memory, because the specification makes random choices'],
-    ['RandomElement(0..1)', ['--simulate', '3'], 'one thread runs the behaviours, because the specification makes random choices'],
-    ['TLCGet("distinct")', ['--simulate', '3'], 'one thread runs the behaviours, because the specification uses registers'],
+    [
+      'RandomElement(0..1)',
+      [],
+      'one thread checks the model in memory, because the specification makes random choices',
+    ],
+    [
+      'RandomElement(0..1)',
+      ['--simulate', '3'],
+      'one thread runs the behaviours, because the specification makes random choices',
+    ],
+    [
+      'TLCGet("distinct")',
+      ['--simulate', '3'],
+      'one thread runs the behaviours, because the specification uses registers',
+    ],
     ['TLCGet("level")', ['--simulate', '3'], undefined],
   ])(
     '`check` warns that --workers has no effect exactly when the specification needs a single thread (it uses %s, options %j)',
@@ -259,7 +359,8 @@ describe('models that need a single thread', () => {
 });
 
 describe('module lookup', () => {
-  const user = "---- MODULE User ----\nEXTENDS Lib\nVARIABLE x\nInit == x = Zero\nNext == x' = x\n====\n";
+  const user =
+    "---- MODULE User ----\nEXTENDS Lib\nVARIABLE x\nInit == x = Zero\nNext == x' = x\n====\n";
   const lib = '---- MODULE Lib ----\nZero == 0\n====\n';
   const cfg = 'INIT Init\nNEXT Next\n';
 
@@ -271,16 +372,27 @@ describe('module lookup', () => {
   it('check finds an extended module in one of several --library folders', async () => {
     folder.write({ 'a/User.tla': user, 'a/User.cfg': cfg, 'b/None.tla': '', 'c/Lib.tla': lib });
     expect((await folder.run(['check', 'a/User.tla'])).code).toBe(150);
-    expect((await folder.run(['check', 'a/User.tla', '--library', 'b', '--library', 'c'])).code).toBe(0);
+    expect(
+      (await folder.run(['check', 'a/User.tla', '--library', 'b', '--library', 'c'])).code,
+    ).toBe(0);
   });
 
   it('`check` finds an extended module in a folder that manifest.json lists by a relative path', async () => {
-    folder.write({ 'a/User.tla': user, 'a/User.cfg': cfg, 'c/Lib.tla': lib, 'a/manifest.json': '{"library": ["../c"]}' });
+    folder.write({
+      'a/User.tla': user,
+      'a/User.cfg': cfg,
+      'c/Lib.tla': lib,
+      'a/manifest.json': '{"library": ["../c"]}',
+    });
     expect((await folder.run(['check', 'a/User.tla'])).code).toBe(0);
   });
 
   it('check reports an invalid manifest.json with its line and column', async () => {
-    folder.write({ 'a/User.tla': user, 'a/User.cfg': cfg, 'a/manifest.json': '{\n  "library": ["../d"]}' });
+    folder.write({
+      'a/User.tla': user,
+      'a/User.cfg': cfg,
+      'a/manifest.json': '{\n  "library": ["../d"]}',
+    });
     const gone = await folder.run(['check', 'a/User.tla']);
     expect(gone.err).toMatch(/a\/manifest\.json:2:15: the library folder d is not there/);
     expect(gone.code).toBe(1);
@@ -377,7 +489,11 @@ describe('Ctrl-C', () => {
     const interrupted = (): boolean => ++asked > 5;
     const ran = await folder.run(['check', 'M.tla', '--json'], { interrupted });
     expect(ran.code).toBe(21);
-    expect(JSON.parse(ran.out)).toMatchObject({ verdict: 'incomplete', message: 'interrupted', complete: false });
+    expect(JSON.parse(ran.out)).toMatchObject({
+      verdict: 'incomplete',
+      message: 'interrupted',
+      complete: false,
+    });
     expect(JSON.parse(ran.out).distinct).toBeGreaterThan(0);
   });
 
@@ -385,7 +501,10 @@ describe('Ctrl-C', () => {
     folder.write(endless);
     const json = await folder.run(['check', 'M.tla', '--json'], { interrupted: () => true });
     expect(json.lastWords?.exitCode).toBe(21);
-    expect(JSON.parse(json.lastWords?.stdout ?? '')).toMatchObject({ verdict: 'incomplete', message: 'interrupted' });
+    expect(JSON.parse(json.lastWords?.stdout ?? '')).toMatchObject({
+      verdict: 'incomplete',
+      message: 'interrupted',
+    });
     const text = await folder.run(['check', 'M.tla'], { interrupted: () => true });
     expect(text.lastWords?.stdout).toMatch(/^INCOMPLETE interrupted/);
   });
@@ -399,10 +518,15 @@ describe('internal errors', () => {
     };
     const ran = await folder.run(['check', 'M.tla', '--json'], { interrupted: broken });
     expect(ran.code).toBe(70);
-    expect(ran.err).toMatch(/^internal error: Error: a bolt is loose\nThis is a bug in lockstep \d/);
+    expect(ran.err).toMatch(
+      /^internal error: Error: a bolt is loose\nThis is a bug in lockstep \d/,
+    );
     expect(ran.err).toMatch(/with the files and this command: lockstep check M\.tla --json\n/);
     expect(ran.err).not.toMatch(/\n\s+at /);
-    expect(JSON.parse(ran.out)).toEqual({ verdict: 'error', error: { class: 'internal', message: 'Error: a bolt is loose' } });
+    expect(JSON.parse(ran.out)).toEqual({
+      verdict: 'error',
+      error: { class: 'internal', message: 'Error: a bolt is loose' },
+    });
   });
 });
 
@@ -416,7 +540,19 @@ describe('progress', () => {
       texts.push(text);
     };
     use(
-      progressLine({ cwd: '', columns: 120, colors: false, live, out: () => {}, err, interrupted: () => false, lastWords: () => {} }, true),
+      progressLine(
+        {
+          cwd: '',
+          columns: 120,
+          colors: false,
+          live,
+          out: () => {},
+          err,
+          interrupted: () => false,
+          lastWords: () => {},
+        },
+        true,
+      ),
     );
     return texts.join('');
   }
@@ -448,9 +584,15 @@ describe('progress', () => {
 
 it('`check --audit all` double-checks every state with a second evaluator, while the default double-checks only a sample', async () => {
   folder.write(spec('M', "Init == x = 0\nNext == x' = (x + 1) % 500", 'INIT Init\nNEXT Next\n'));
-  const out = async (...flags: readonly string[]) => (await folder.run(['check', 'M.tla', ...flags])).out;
+  const out = async (...flags: readonly string[]) =>
+    (await folder.run(['check', 'M.tla', ...flags])).out;
   expect(JSON.parse(await out('--json')).audit.states).toBeLessThan(300);
-  expect(JSON.parse(await out('--json', '--audit', 'all', '--workers', '2')).audit).toEqual({ states: 500, unevaluated: [] });
-  expect(await out('--simulate', '2', '--depth', '100', '--audit', 'all')).toMatch(/ Audited 200 states\.\n$/);
+  expect(JSON.parse(await out('--json', '--audit', 'all', '--workers', '2')).audit).toEqual({
+    states: 500,
+    unevaluated: [],
+  });
+  expect(await out('--simulate', '2', '--depth', '100', '--audit', 'all')).toMatch(
+    / Audited 200 states\.\n$/,
+  );
   expect(await out('--audit', 'off')).toMatch(/ Not audited\.\n$/);
 });

@@ -1,4 +1,6 @@
-/** A checkpoint that cannot be saved is refused before the search, not when the user interrupts it. */
+/**
+ * A checkpoint that cannot be saved is refused before the search, not when the user interrupts it.
+ */
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +11,8 @@ const folder = new Folder();
 folder.write(spec('Ring', "Init == x = 0\nNext == x' = (x + 1) % 3"));
 afterAll(() => folder.remove());
 
-const check = (checkpoint: string): Promise<Ran> => folder.run(['check', 'Ring.tla', '--workers', '1', '--checkpoint', checkpoint]);
+const check = (checkpoint: string): Promise<Ran> =>
+  folder.run(['check', 'Ring.tla', '--workers', '1', '--checkpoint', checkpoint]);
 
 test('a finished check leaves no checkpoint folder behind', async () => {
   const before = folder.list();
@@ -18,12 +21,21 @@ test('a finished check leaves no checkpoint folder behind', async () => {
 });
 
 test('`check` rejects a checkpoint folder whose parent is a file instead of a folder', async () => {
-  const err = expect.stringContaining('The folder Ring.cfg/saved cannot be made: a part of the path is not a folder');
+  const err = expect.stringContaining(
+    'The folder Ring.cfg/saved cannot be made: a part of the path is not a folder',
+  );
   expect(await check('Ring.cfg/saved')).toMatchObject({ code: 1, out: '', err });
 });
 
 test('`lockstep tlc` rejects a -metadir folder whose parent is a file instead of a folder', async () => {
-  const { code, out, err } = await folder.run(['tlc', '-checkpoint', '1', '-metadir', 'Ring.cfg/saved', 'Ring.tla']);
+  const { code, out, err } = await folder.run([
+    'tlc',
+    '-checkpoint',
+    '1',
+    '-metadir',
+    'Ring.cfg/saved',
+    'Ring.tla',
+  ]);
   expect(code).not.toBe(0);
   expect(out + err).toContain('The folder Ring.cfg/saved cannot be made');
 });
@@ -36,9 +48,13 @@ test('a read-only checkpoint folder is rejected', () => {
     if (process.getuid() === 0) process.setuid(65534);
     for (const path of ['locked/saved', 'locked'])
       try { checkWritable(process.argv[1], path); } catch (error) { console.log(error.message); }`;
-  const { stdout } = spawnSync(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', script, folder.path], {
-    encoding: 'utf8',
-  });
+  const { stdout } = spawnSync(
+    process.execPath,
+    ['--import', 'tsx', '--input-type=module', '-e', script, folder.path],
+    {
+      encoding: 'utf8',
+    },
+  );
   expect(stdout).toBe(
     'The folder locked/saved cannot be made: permission denied\nThe folder locked cannot be written: permission denied\n',
   );

@@ -36,10 +36,14 @@ describe('lockstep codegen', () => {
     expect(out).toContain('lockstep codegen Net.tla\n');
     expect(out).toContain("export const VARIABLES = ['vote', 'log', 'msgs', 'pair'] as const;");
     expect(out).toContain("  readonly vote: Readonly<Record<Server, Server | 'Nil'>>;");
-    expect(out).toContain('  readonly log: readonly { readonly ok: boolean; readonly who: Server }[];');
+    expect(out).toContain(
+      '  readonly log: readonly { readonly ok: boolean; readonly who: Server }[];',
+    );
     expect(out).toContain('  readonly msgs: ReadonlySet<Message>;');
     expect(out).toContain("  readonly pair: readonly [number, 'busy' | 'idle'];");
-    expect(out).toContain("export interface MessageAsk {\n  readonly type: 'ask';\n  readonly from: Server;\n}");
+    expect(out).toContain(
+      "export interface MessageAsk {\n  readonly type: 'ask';\n  readonly from: Server;\n}",
+    );
     expect(out).toContain('export type Message = MessageAsk | MessageGrant;');
     expect(out).toContain("  Grant: ['s', 'm'],");
     expect(out).toContain("{ readonly type: 'Grant'; readonly s: Server; readonly m: Server }");
@@ -58,7 +62,9 @@ Next == Len(log) < 3 /\\ \\E e \\in {[seen |-> {1}], [left |-> 1]} : log' = Appe
     });
     const { out, err } = await folder.run(['codegen', 'Log.tla']);
     expect(err).toBe('');
-    expect(out).toContain('  readonly log: readonly ({ readonly left: number } | { readonly seen: ReadonlySet<number> })[];');
+    expect(out).toContain(
+      '  readonly log: readonly ({ readonly left: number } | { readonly seen: ReadonlySet<number> })[];',
+    );
   });
 
   it('running codegen twice writes an identical file, which passes codegen --check', async () => {
@@ -74,7 +80,9 @@ Next == Len(log) < 3 /\\ \\E e \\in {[seen |-> {1}], [left |-> 1]} : log' = Appe
   it('`codegen --check` fails if the generated TypeScript file is outdated or missing', async () => {
     const missing = await folder.run(['codegen', 'Net.tla', '--out', 'net.ts', '--check']);
     expect(missing.code).toBe(20);
-    expect(missing.err).toMatch(/^net\.ts does not exist\nTo update it: lockstep codegen Net\.tla --out net\.ts\n$/);
+    expect(missing.err).toMatch(
+      /^net\.ts does not exist\nTo update it: lockstep codegen Net\.tla --out net\.ts\n$/,
+    );
     await folder.run(['codegen', 'Net.tla', '--out', 'net.ts']);
     const stale = folder.read('net.ts').replace("'vote'", "'votes'");
     folder.write({ 'net.ts': stale });
@@ -87,13 +95,18 @@ Next == Len(log) < 3 /\\ \\E e \\in {[seen |-> {1}], [left |-> 1]} : log' = Appe
   it('codegen writes no types if --max-states cuts the search short', async () => {
     const ran = await folder.run(['codegen', 'Net.tla', '--max-states', '3', '--out', 'net.ts']);
     expect(ran.code).toBe(1);
-    expect(ran.err).toMatch(/^error: The types would be incomplete: the limit of 3 distinct states was reached/);
+    expect(ran.err).toMatch(
+      /^error: The types would be incomplete: the limit of 3 distinct states was reached/,
+    );
     expect(folder.list()).toEqual(['Net.cfg', 'Net.tla']);
   });
 
   it('`codegen --check` is a usage error unless --out names the file to check', async () => {
     const ran = await folder.run(['codegen', 'Net.tla', '--check']);
-    expect([ran.code, ran.err]).toEqual([1, 'error: --check needs --out FILE, the file to be checked\n']);
+    expect([ran.code, ran.err]).toEqual([
+      1,
+      'error: --check needs --out FILE, the file to be checked\n',
+    ]);
   });
 });
 
@@ -120,16 +133,29 @@ describe('lockstep codegen --engine apalache', () => {
   it('`codegen --engine apalache` generates TypeScript types from the types that Apalache infers', async () => {
     const calls = playApalache(folder.path, { typecheck });
     folder.write({ 'Net.cfg': 'not read' });
-    const { code, out, err } = await folder.run(['codegen', 'Net.tla', '--engine', 'apalache', '--features', 'no-rows']);
+    const { code, out, err } = await folder.run([
+      'codegen',
+      'Net.tla',
+      '--engine',
+      'apalache',
+      '--features',
+      'no-rows',
+    ]);
     expect([code, err]).toEqual([0, '']);
     expect(out).toContain('lockstep codegen Net.tla --engine apalache --features no-rows\n');
     expect(out).toContain("export const VARIABLES = ['vote', 'log', 'msgs', 'pair'] as const;");
     expect(out).toContain('  readonly vote: Readonly<Record<Server, Server>>;');
-    expect(out).toContain('  readonly log: readonly { readonly ok: boolean; readonly who: Server }[];');
-    expect(out).toContain('  readonly msgs: ReadonlySet<{ readonly from?: Server; readonly type?: string }>;');
+    expect(out).toContain(
+      '  readonly log: readonly { readonly ok: boolean; readonly who: Server }[];',
+    );
+    expect(out).toContain(
+      '  readonly msgs: ReadonlySet<{ readonly from?: Server; readonly type?: string }>;',
+    );
     expect(out).toContain('  readonly pair: readonly [number, string];');
     expect(out).toContain("{ readonly type: 'Grant'; readonly s: Server; readonly m: Server }");
-    expect(calls().map(({ args }) => [args[0], args.includes('--features=no-rows')])).toEqual([['typecheck', true]]);
+    expect(calls().map(({ args }) => [args[0], args.includes('--features=no-rows')])).toEqual([
+      ['typecheck', true],
+    ]);
   });
 
   it('`codegen --check` fails if Apalache now infers a different type than the generated file has', async () => {
@@ -153,7 +179,9 @@ describe('lockstep codegen --engine apalache', () => {
     playApalache(folder.path, { typecheck: { recorded: 'typecheck' } });
     const failed = await folder.run(argv);
     expect([failed.code, failed.out]).toEqual([255, '']);
-    expect(failed.err).toMatch(/^error: Apalache did not write the file that it was told to write\nThe last output of Apalache:\n/);
+    expect(failed.err).toMatch(
+      /^error: Apalache did not write the file that it was told to write\nThe last output of Apalache:\n/,
+    );
   });
 
   it.each([
@@ -161,7 +189,10 @@ describe('lockstep codegen --engine apalache', () => {
     [['--engine', 'apalache', '--max-states', '3'], '--max-states needs --engine embedded'],
     [['--next', 'Next'], '--next needs --engine apalache'],
     [['--features', 'no-rows'], '--features needs --engine apalache'],
-    [['--engine', 'apalache', '--next', 'Steps'], 'Module Net does not define a next-state relation Steps'],
+    [
+      ['--engine', 'apalache', '--next', 'Steps'],
+      'Module Net does not define a next-state relation Steps',
+    ],
   ])('codegen rejects the invalid options %j as a usage error', async (flags, message) => {
     playApalache(folder.path, { typecheck });
     const ran = await folder.run(['codegen', 'Net.tla', ...flags]);
@@ -171,7 +202,9 @@ describe('lockstep codegen --engine apalache', () => {
 
 describe('the generated files of this repository', () => {
   it('the generated Paxos types contain the command that regenerates them', () => {
-    const path = fileURLToPath(new URL('../../../conformance/bindings/paxos/generated.ts', import.meta.url));
+    const path = fileURLToPath(
+      new URL('../../../conformance/bindings/paxos/generated.ts', import.meta.url),
+    );
     expect(readFileSync(path, 'utf8')).toContain('`npm run codegen` from spec/paxos/MCPaxos.tla');
   });
 });

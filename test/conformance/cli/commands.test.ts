@@ -19,7 +19,8 @@ describe('lockstep --help', () => {
     for (const [name = '', ...words] of examples) {
       const help = await folder.run([name, '--help']);
       expect(help.out).toMatch(new RegExp(`^Usage: lockstep ${name} `));
-      for (const option of words.filter((word) => word.startsWith('--'))) expect(help.out).toContain(` ${option} `);
+      for (const option of words.filter((word) => word.startsWith('--')))
+        expect(help.out).toContain(` ${option} `);
     }
   });
 
@@ -30,6 +31,8 @@ describe('lockstep --help', () => {
 
   it("the CLI helps with a command's usage: `help check` prints it, and `check` without a file suggests `check --help`", async () => {
     expect((await folder.run(['help', 'check'])).out).toMatch(/^Usage: lockstep check /);
-    expect((await folder.run(['check'])).err).toMatch(/missing required argument 'spec'\n\(lockstep check --help /);
+    expect((await folder.run(['check'])).err).toMatch(
+      /missing required argument 'spec'\n\(lockstep check --help /,
+    );
   });
 });

@@ -7,8 +7,14 @@ import { fileURLToPath } from 'node:url';
 
 const own = (file: string): string => fileURLToPath(new URL(`../../../${file}`, import.meta.url));
 
-/** Returns the project's files and compiler errors, using the template's tsconfig plus the checks for unused names. */
-export function compiled(root: string): { readonly files: readonly string[]; readonly complaints: readonly string[] } {
+/**
+ * Returns the project's files and compiler errors, using the template's tsconfig plus the checks
+ * for unused names.
+ */
+export function compiled(root: string): {
+  readonly files: readonly string[];
+  readonly complaints: readonly string[];
+} {
   const place = mkdtempSync(join(tmpdir(), 'lockstep-compile-'));
   const project = {
     extends: own('conformance/workflows/init/templates/common/tsconfig.json'),
@@ -30,13 +36,27 @@ export function compiled(root: string): { readonly files: readonly string[]; rea
   };
   try {
     writeFileSync(join(place, 'tsconfig.json'), JSON.stringify(project));
-    const args = [own('node_modules/typescript-7/bin/tsc'), '--project', place, '--listFiles', '--pretty', 'false'];
-    const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd: root, encoding: 'utf8' });
+    const args = [
+      own('node_modules/typescript-7/bin/tsc'),
+      '--project',
+      place,
+      '--listFiles',
+      '--pretty',
+      'false',
+    ];
+    const { status, stdout, stderr } = spawnSync(process.execPath, args, {
+      cwd: root,
+      encoding: 'utf8',
+    });
     const lines = stdout.split('\n').filter((line) => line !== '');
     const complaints = lines.filter((line) => /\berror TS\d+: /.test(line));
-    if (complaints.length === 0 && status !== 0) throw new Error(`the compiler ended with ${status}: ${stderr}`);
+    if (complaints.length === 0 && status !== 0)
+      throw new Error(`the compiler ended with ${status}: ${stderr}`);
     const files = lines.filter((line) => line.startsWith(join(root, '/')));
-    return { files: files.map((file) => relative(root, file).replaceAll('\\', '/')).sort(), complaints };
+    return {
+      files: files.map((file) => relative(root, file).replaceAll('\\', '/')).sort(),
+      complaints,
+    };
   } finally {
     rmSync(place, { recursive: true, force: true });
   }

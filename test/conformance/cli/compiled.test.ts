@@ -13,13 +13,18 @@ const folder = join(place, 'compiled');
 
 /** Loads the script as a command would, calls its `answer`, and saves V8's code cache. */
 function answer(folderOfThis = folder): unknown {
-  const { module, keep } = loadCompiled<{ readonly answer: () => unknown }>(pathToFileURL(script), folderOfThis);
+  const { module, keep } = loadCompiled<{ readonly answer: () => unknown }>(
+    pathToFileURL(script),
+    folderOfThis,
+  );
   const said = module.answer();
   keep();
   return said;
 }
 
-/** All versions have the same length, because V8 validates a code cache only by the script's length. */
+/**
+ * All versions have the same length, because V8 validates a code cache only by the script's length.
+ */
 function write(value: 1 | 2 | 3): void {
   writeFileSync(
     script,
@@ -29,7 +34,11 @@ function write(value: 1 | 2 | 3): void {
 
 it("if the CLI's JavaScript bundle changes, the new code runs instead of the cached V8 bytecode of the old bundle", () => {
   write(1);
-  expect(answer()).toEqual({ n: 1, sep: expect.any(String), dist: expect.stringMatching(/^file:.*\/$/) });
+  expect(answer()).toEqual({
+    n: 1,
+    sep: expect.any(String),
+    dist: expect.stringMatching(/^file:.*\/$/),
+  });
   const [kept = ''] = readdirSync(folder);
   for (let run = 1; run < CACHED_RUNS; run++) answer();
   const compiled = readFileSync(join(folder, kept));
@@ -61,9 +70,16 @@ it('the bundled CLI loads a seldom used module only on first use', () => {
   const own = join(place, 'node_modules/immer');
   mkdirSync(own, { recursive: true });
   writeFileSync(join(own, 'index.js'), "throw new Error('immer was loaded');");
-  const uses = "exports.produce = () => immer.produce; exports.deflated = () => zlib.deflateSync('a').length;";
-  writeFileSync(script, `/*${'4'.repeat(16)}*/const immer = require('immer'), zlib = require('node:zlib'); ${uses}`);
-  const { module } = loadCompiled<Readonly<Record<'produce' | 'deflated', () => unknown>>>(pathToFileURL(script), folder);
+  const uses =
+    "exports.produce = () => immer.produce; exports.deflated = () => zlib.deflateSync('a').length;";
+  writeFileSync(
+    script,
+    `/*${'4'.repeat(16)}*/const immer = require('immer'), zlib = require('node:zlib'); ${uses}`,
+  );
+  const { module } = loadCompiled<Readonly<Record<'produce' | 'deflated', () => unknown>>>(
+    pathToFileURL(script),
+    folder,
+  );
   expect(module.deflated()).toBeGreaterThan(0);
   expect(module.produce).toThrow('immer was loaded');
 });

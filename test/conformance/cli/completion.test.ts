@@ -24,7 +24,11 @@ async function answers(...words: readonly string[]): Promise<readonly string[]> 
 }
 
 describe('completion candidates', () => {
-  const cases: readonly (readonly [words: readonly string[], some: readonly string[], not: readonly string[]])[] = [
+  const cases: readonly (readonly [
+    words: readonly string[],
+    some: readonly string[],
+    not: readonly string[],
+  ])[] = [
     [['che'], ['check', 'conform', 'completion'], ['--json']],
     [['check', '--'], ['--invariant', '--config', '--json'], ['check']],
     [['check', ''], [':file tla'], [':dir']],
@@ -43,11 +47,14 @@ describe('completion candidates', () => {
     // The completion command must not treat these words as its own options.
     [['check', '--reporter', 'junit', '--json', '--re'], ['--report'], []],
   ];
-  it.each(cases)('shell completion offers only the words that can follow the partial command line %j', async (words, some, not) => {
-    const found = await answers(...words);
-    expect(found).toEqual(expect.arrayContaining([...some]));
-    for (const word of not) expect(found).not.toContain(word);
-  });
+  it.each(cases)(
+    'shell completion offers only the words that can follow the partial command line %j',
+    async (words, some, not) => {
+      const found = await answers(...words);
+      expect(found).toEqual(expect.arrayContaining([...some]));
+      for (const word of not) expect(found).not.toContain(word);
+    },
+  );
 
   it('every argument or option for which shell completion suggests values exists in the CLI', async () => {
     const program = new Command();
@@ -64,9 +71,10 @@ describe('completion candidates', () => {
     };
     await addAllCommands(program, { io, argv: [], exit: nothing, report: nothing });
     const takers = program.commands.flatMap((command) =>
-      [...command.registeredArguments.map((a) => a.name()), ...command.options.map((o) => o.long)].map(
-        (name) => `${command.name()} ${name}`,
-      ),
+      [
+        ...command.registeredArguments.map((a) => a.name()),
+        ...command.options.map((o) => o.long),
+      ].map((name) => `${command.name()} ${name}`),
     );
     expect(takers).toEqual(expect.arrayContaining(Object.keys(NAMES)));
   });
@@ -74,7 +82,11 @@ describe('completion candidates', () => {
 
 describe('in bash', () => {
   it('the bash script completes commands, files and options without executing the typed text', () => {
-    folder.write({ lockstep: `#!/bin/sh\nexec ${shellWords([process.execPath, ...LOCKSTEP])} "$@"\n`, 'a b.tla': '', 'c.txt': '' });
+    folder.write({
+      lockstep: `#!/bin/sh\nexec ${shellWords([process.execPath, ...LOCKSTEP])} "$@"\n`,
+      'a b.tla': '',
+      'c.txt': '',
+    });
     chmodSync(join(folder.path, 'lockstep'), 0o755);
     const script = `source <(lockstep completion bash)
 try() { COMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _lockstep; (IFS='|'; echo "\${COMPREPLY[*]}"); }
@@ -83,7 +95,11 @@ try lockstep check ''
 try lockstep check '$(touch ran)' --no-d
 complete -p lockstep`;
     const env = { ...process.env, PATH: `${folder.path}:${process.env.PATH}` };
-    const { stdout, stderr } = spawnSync('bash', ['-c', script], { cwd: folder.path, env, encoding: 'utf8' });
+    const { stdout, stderr } = spawnSync('bash', ['-c', script], {
+      cwd: folder.path,
+      env,
+      encoding: 'utf8',
+    });
     expect(stdout, stderr).toBe('check\na b.tla\n--no-deadlock\ncomplete -F _lockstep lockstep\n');
     expect(existsSync(join(folder.path, 'ran'))).toBe(false);
   });

@@ -1,4 +1,7 @@
-/** `lockstep check` with configuration options on the command line, with and without a configuration file. */
+/**
+ * `lockstep check` with configuration options on the command line, with and without a configuration
+ * file.
+ */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Folder } from './support.ts';
 
@@ -39,12 +42,18 @@ describe('without a configuration', () => {
   });
 
   it('a liveness property that needs fairness holds once `check --spec` names the formula with that fairness', async () => {
-    expect(await claim(...constants, '--property', 'Live')).toMatch(/^Violated for M: Live does not hold in an infinite behaviour/);
-    expect(await claim(...constants, '--property', 'Live', '--spec', 'Spec')).toMatch(/^Proved for M.*: property Live; no deadlock/);
+    expect(await claim(...constants, '--property', 'Live')).toMatch(
+      /^Violated for M: Live does not hold in an infinite behaviour/,
+    );
+    expect(await claim(...constants, '--property', 'Live', '--spec', 'Spec')).toMatch(
+      /^Proved for M.*: property Live; no deadlock/,
+    );
   });
 
   it('check accepts a custom --init and a negative --constant', async () => {
-    expect(await claim('--constant', 'N=-3', '--constant', 'S=s', '--init', 'Other')).toMatch(/Bounds: N = -3/);
+    expect(await claim('--constant', 'N=-3', '--constant', 'S=s', '--init', 'Other')).toMatch(
+      /Bounds: N = -3/,
+    );
   });
 
   it('`check --workers 2` finds a violation of an invariant that is named on the command line', async () => {
@@ -57,23 +66,36 @@ describe('without a configuration', () => {
     const ran = await folder.run(['check', 'M.tla', '--quiet']);
     expect([ran.code, ran.out]).toEqual([1, '']);
     const [, command = ''] = /\n {2}lockstep (.*)\n$/.exec(ran.err) ?? [];
-    expect(command).toBe("check M.tla --quiet --spec Spec --invariant TypeOK --constant 'N=?' --constant 'S=?'");
+    expect(command).toBe(
+      "check M.tla --quiet --spec Spec --invariant TypeOK --constant 'N=?' --constant 'S=?'",
+    );
     const unchanged = await folder.run(command.replaceAll("'", '').split(' '));
-    expect(unchanged.err).toMatch(/^error: --constant needs NAME=VALUE, .*a value \(.*\) is expected here, not \?/);
+    expect(unchanged.err).toMatch(
+      /^error: --constant needs NAME=VALUE, .*a value \(.*\) is expected here, not \?/,
+    );
     const right = await folder.run(command.replaceAll("'", '').replaceAll('?', '2').split(' '));
     expect(right.code, right.err).toBe(0);
   });
 
   it('without a .cfg file, check suggests --init and --next for definitions with names like QInit and QNext', async () => {
-    folder.write({ 'Q.tla': "---- MODULE Q ----\nVARIABLE x\nInitial == 7\nQInit == x = 0\nQNext == x' = x\nInv(a) == a\n====\n" });
-    expect((await folder.run(['check', 'Q'])).err).toMatch(/\n {2}lockstep check Q --init QInit --next QNext\n$/);
+    folder.write({
+      'Q.tla':
+        "---- MODULE Q ----\nVARIABLE x\nInitial == 7\nQInit == x = 0\nQNext == x' = x\nInv(a) == a\n====\n",
+    });
+    expect((await folder.run(['check', 'Q'])).err).toMatch(
+      /\n {2}lockstep check Q --init QInit --next QNext\n$/,
+    );
     folder.write({ 'E.tla': '---- MODULE E ----\n====\n' });
-    expect((await folder.run(['check', 'E'])).err).toMatch(/^error: The configuration E\.cfg cannot be read: .* with --config\n$/);
+    expect((await folder.run(['check', 'E'])).err).toMatch(
+      /^error: The configuration E\.cfg cannot be read: .* with --config\n$/,
+    );
   });
 
   it("check lists the module's other configurations if the default configuration is missing", async () => {
     folder.write({ 'M_small.cfg': '', 'M_large.cfg': '', 'Other.cfg': '' });
-    expect((await folder.run(['check', 'M.tla'])).err).toMatch(/There are:\n {2}--config M_large\.cfg\n {2}--config M_small\.cfg\n$/);
+    expect((await folder.run(['check', 'M.tla'])).err).toMatch(
+      /There are:\n {2}--config M_large\.cfg\n {2}--config M_small\.cfg\n$/,
+    );
   });
 });
 
@@ -88,23 +110,43 @@ INVARIANT TypeOK
 
   it('an option such as --invariant replaces the matching entry of the .cfg file and keeps the other entries', async () => {
     expect(await claim()).toMatch(/Small does not hold/);
-    expect(await claim('--invariant', 'TypeOK')).toMatch(/: invariant TypeOK; no deadlock\. Bounds: N = 3, S = \{a\}\. Audited/);
-    expect(await claim('--constant', 'N=1')).toMatch(/in all 2 reachable states.*: invariants TypeOK, Small; no deadlock/);
-    expect(await claim('--constant', 'N=1', '--init', 'Other')).toMatch(/in all 2 reachable states/);
-    expect(await claim('--constant', 'N=1', '--spec', 'Spec', '--property', 'Live')).toMatch(/: invariants TypeOK, Small; property Live;/);
+    expect(await claim('--invariant', 'TypeOK')).toMatch(
+      /: invariant TypeOK; no deadlock\. Bounds: N = 3, S = \{a\}\. Audited/,
+    );
+    expect(await claim('--constant', 'N=1')).toMatch(
+      /in all 2 reachable states.*: invariants TypeOK, Small; no deadlock/,
+    );
+    expect(await claim('--constant', 'N=1', '--init', 'Other')).toMatch(
+      /in all 2 reachable states/,
+    );
+    expect(await claim('--constant', 'N=1', '--spec', 'Spec', '--property', 'Live')).toMatch(
+      /: invariants TypeOK, Small; property Live;/,
+    );
   });
 
   it('--constant overrides a constant of the .cfg file, whether it is written as `N = 1` or as `N <- Three`', async () => {
-    folder.write({ 'M.tla': module.replace('====', 'Three == 3\n===='), 'M.cfg': config.replace('N = 3', 'N <- Three') });
-    expect(await claim('--constant', 'N=1')).toMatch(/in all 2 reachable states.* Bounds: S = \{a\}, N = 1\. Audited/);
-    expect(await claim('--constant', 'S <- Three', '--inv', 'TypeOK')).toMatch(/Bounds: N <- Three, S <- Three\. Audited/);
+    folder.write({
+      'M.tla': module.replace('====', 'Three == 3\n===='),
+      'M.cfg': config.replace('N = 3', 'N <- Three'),
+    });
+    expect(await claim('--constant', 'N=1')).toMatch(
+      /in all 2 reachable states.* Bounds: S = \{a\}, N = 1\. Audited/,
+    );
+    expect(await claim('--constant', 'S <- Three', '--inv', 'TypeOK')).toMatch(
+      /Bounds: N <- Three, S <- Three\. Audited/,
+    );
   });
 
   it('`check` quotes an invalid configuration entry, whether the entry is in the .cfg file or on the command line', async () => {
     const ran = await folder.run(['check', 'M.tla', '--invariant', 'Nope']);
-    expect([ran.code, ran.err]).toEqual([151, expect.stringMatching(/^M\.cfg:6:11: .*\n6 \| INVARIANT Nope \\\* on the command line\n/)]);
+    expect([ran.code, ran.err]).toEqual([
+      151,
+      expect.stringMatching(/^M\.cfg:6:11: .*\n6 \| INVARIANT Nope \\\* on the command line\n/),
+    ]);
     folder.write({ 'M.cfg': `${config}VIEW Nope\n` });
-    expect((await folder.run(['check', 'M.tla', '--constant', 'N=1'])).err).toMatch(/^M\.cfg:6:6: .*\n6 \| VIEW Nope\n/);
+    expect((await folder.run(['check', 'M.tla', '--constant', 'N=1'])).err).toMatch(
+      /^M\.cfg:6:6: .*\n6 \| VIEW Nope\n/,
+    );
   });
 
   const refused: readonly (readonly [flags: readonly string[], message: RegExp])[] = [
@@ -114,14 +156,19 @@ INVARIANT TypeOK
     [['--constant', 'N=1 S=2'], /^error: --constant needs NAME=VALUE/],
     [['--invariant', 'x < 3'], /^error: --invariant needs the name of an operator/],
   ];
-  it.each(refused)('check rejects the invalid configuration options %j as a usage error', async (flags, message) => {
-    const ran = await folder.run(['check', 'M.tla', ...flags]);
-    expect([ran.code, ran.err]).toEqual([1, expect.stringMatching(message)]);
-  });
+  it.each(refused)(
+    'check rejects the invalid configuration options %j as a usage error',
+    async (flags, message) => {
+      const ran = await folder.run(['check', 'M.tla', ...flags]);
+      expect([ran.code, ran.err]).toEqual([1, expect.stringMatching(message)]);
+    },
+  );
 
   it('`check` rejects --init without --next if the .cfg file has a SPECIFICATION', async () => {
     folder.write({ 'M.cfg': 'SPECIFICATION Spec CONSTANTS N = 3 S = 1' });
-    expect((await folder.run(['check', 'M.tla', '--init', 'Other'])).err).toMatch(/^error: --init and --next are needed together here/);
+    expect((await folder.run(['check', 'M.tla', '--init', 'Other'])).err).toMatch(
+      /^error: --init and --next are needed together here/,
+    );
     expect(await claim('--init', 'Other', '--next', 'Next')).toMatch(/in all 4 reachable states/);
   });
 });

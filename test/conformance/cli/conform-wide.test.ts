@@ -19,10 +19,12 @@ function project(bugs: string, wide = 'undefined') {
 const typed = mail(${bugs}, ${wide});
 export const binding = { ...typed, open: (use) => use(typed) };`,
   });
-  return (...options: readonly string[]) => folder.run(['conform', file, '--workers', '1', ...options]);
+  return (...options: readonly string[]) =>
+    folder.run(['conform', file, '--workers', '1', ...options]);
 }
 
-const WIDE = "{ models: [{ name: 'seven', config: 'Mail.cfg', constants: [voters(7)], far: { count: 2, depth: 100 } }] }";
+const WIDE =
+  "{ models: [{ name: 'seven', config: 'Mail.cfg', constants: [voters(7)], far: { count: 2, depth: 100 } }] }";
 const AT_MOST_THREE = '{ isMajority: (count, of) => 2 * count > Math.min(of, 5) }';
 const FROM_ROUND_FOUR = '{ isMajority: (count, of, s) => 2 * count > of || s.round > 3 }';
 
@@ -30,10 +32,27 @@ test('a wide model runs by default, and the trace of its difference can be repla
   const conform = project(AT_MOST_THREE, WIDE);
   const { code, out } = await conform('--json', '--trace-out', 'far.itf.json');
   const [small, wide] = JSON.parse(out).models;
-  expect([code, small.verdict, wide.verdict, wide.divergence.path.length]).toEqual([20, 'identical', 'divergent', 6]);
-  expect(wide.divergence.replay).toContain('--model mail/seven --mode replay --traces far.itf.json');
-  const replayed = await conform('--model', 'mail/seven', '--mode', 'replay', '--traces', 'far.itf.json');
-  expect([replayed.code, replayed.out]).toEqual([20, expect.stringContaining('The code takes Close here')]);
+  expect([code, small.verdict, wide.verdict, wide.divergence.path.length]).toEqual([
+    20,
+    'identical',
+    'divergent',
+    6,
+  ]);
+  expect(wide.divergence.replay).toContain(
+    '--model mail/seven --mode replay --traces far.itf.json',
+  );
+  const replayed = await conform(
+    '--model',
+    'mail/seven',
+    '--mode',
+    'replay',
+    '--traces',
+    'far.itf.json',
+  );
+  expect([replayed.code, replayed.out]).toEqual([
+    20,
+    expect.stringContaining('The code takes Close here'),
+  ]);
   expect((await project('{}', WIDE)('--model', 'seven', '--traces', 'far.itf.json')).code).toBe(0);
 });
 
@@ -41,16 +60,24 @@ test('--mode wide runs only the wide models, and its seed is fixed unless one is
   const conform = project('{}', WIDE);
   const run = async (...options: readonly string[]) => {
     const { models } = JSON.parse((await conform('--mode', 'wide', '--json', ...options)).out);
-    return models.map(({ name, complete, wide, actions }: Record<string, unknown>) => ({ name, complete, wide, actions }));
+    return models.map(({ name, complete, wide, actions }: Record<string, unknown>) => ({
+      name,
+      complete,
+      wide,
+      actions,
+    }));
   };
   const first = await run();
-  expect(first).toMatchObject([{ name: 'mail/seven', complete: false, wide: { seed: 1, runs: 2, steps: 200 } }]);
+  expect(first).toMatchObject([
+    { name: 'mail/seven', complete: false, wide: { seed: 1, runs: 2, steps: 200 } },
+  ]);
   expect(await run()).toEqual(first);
   expect((await run('--seed', '2'))[0].actions).not.toEqual(first[0].actions);
 });
 
 test('guards are counted only in the models that are searched', async () => {
-  const coverage = async (wide?: string) => JSON.parse((await project('{}', wide)('--coverage', '--json')).out).coverage;
+  const coverage = async (wide?: string) =>
+    JSON.parse((await project('{}', wide)('--coverage', '--json')).out).coverage;
   expect(await coverage(WIDE)).toEqual(await coverage());
   expect((await project('{}', WIDE)('--mode', 'wide', '--require-coverage')).code).toBe(1);
 });
@@ -59,8 +86,12 @@ test('a binding without wide models keeps its exit code, and is warned of a diff
   const conform = project(FROM_ROUND_FOUR);
   const { code, out } = await conform();
   expect(code).toBe(0);
-  expect(out).toMatch(/WARNING mail\/default: specification and code differ beyond the constraints.*The path there, 15 steps/s);
-  expect(out).toMatch(/IDENTICAL Proved .* Warning: a far run found a difference beyond the constraints/);
+  expect(out).toMatch(
+    /WARNING mail\/default: specification and code differ beyond the constraints.*The path there, 15 steps/s,
+  );
+  expect(out).toMatch(
+    /IDENTICAL Proved .* Warning: a far run found a difference beyond the constraints/,
+  );
   expect(JSON.parse((await conform('--json')).out).models[0].beyond.divergence.step).toBe('Close');
   expect((await conform('--mode', 'wide')).code).toBe(20);
 });

@@ -87,7 +87,9 @@ interface Document {
   }[];
 }
 
-async function json(argv: readonly string[]): Promise<{ readonly code: number; readonly document: Document; readonly err: string }> {
+async function json(
+  argv: readonly string[],
+): Promise<{ readonly code: number; readonly document: Document; readonly err: string }> {
   const { code, out, err } = await folder.run(['conform', ...argv, '--json']);
   expect(out.trimEnd().split('\n')).toHaveLength(1);
   return { code, document: JSON.parse(out), err };
@@ -95,7 +97,8 @@ async function json(argv: readonly string[]): Promise<{ readonly code: number; r
 
 /** Removes the temporary folder that holds the trace when there is no --trace-out. */
 function forget(trace: string | null | undefined): void {
-  if (typeof trace === 'string' && trace.includes('lockstep-')) rmSync(dirname(trace), { recursive: true, force: true });
+  if (typeof trace === 'string' && trace.includes('lockstep-'))
+    rmSync(dirname(trace), { recursive: true, force: true });
 }
 
 describe('conforming code', () => {
@@ -106,7 +109,18 @@ describe('conforming code', () => {
     const actions = { Up: 7, Down: 4 };
     expect(document).toMatchObject({
       verdict: 'identical',
-      models: [{ name: 'count/default', verdict: 'identical', complete: true, states: 5, transitions: 11, depth: 3, actions, seconds }],
+      models: [
+        {
+          name: 'count/default',
+          verdict: 'identical',
+          complete: true,
+          states: 5,
+          transitions: 11,
+          depth: 3,
+          actions,
+          seconds,
+        },
+      ],
     });
   });
 
@@ -130,10 +144,15 @@ describe('conforming code', () => {
   });
 
   test('conform summarizes many models in one line per protocol, unless --verbose is given', async () => {
-    const models = Array.from({ length: 13 }, (_, i) => `{ name: 'm${i}', config: 'Count.cfg', size: 'default' }`).join();
+    const models = Array.from(
+      { length: 13 },
+      (_, i) => `{ name: 'm${i}', config: 'Count.cfg', size: 'default' }`,
+    ).join();
     const binding = write(CODE, BINDING.replace(/models: \[[^\]]*\]/, `models: [${models}]`));
     const short = await folder.run(['conform', binding, '--workers', '1']);
-    expect(short.out).toMatch(/^protocol {2}verdict +models +states +transitions +time\ncount +identical +13 +65 +143 +[\d.]+ s\n\n/);
+    expect(short.out).toMatch(
+      /^protocol {2}verdict +models +states +transitions +time\ncount +identical +13 +65 +143 +[\d.]+ s\n\n/,
+    );
     const long = await folder.run(['conform', binding, '--workers', '1', '--verbose']);
     expect(long.out).toMatch(/\ncount\/m12 +identical +5 +11 +3 /);
     expect(long.out).toContain('\ncount/m12: Bounds: Max = 4.\n');
@@ -142,7 +161,9 @@ describe('conforming code', () => {
   test('the built-in Paxos binding passes from any working directory', async () => {
     const { code, document } = await json(['paxos', '--model', 'small']);
     expect(code).toBe(0);
-    expect(document.models).toMatchObject([{ name: 'paxos/small', verdict: 'identical', complete: true, states: 6521, depth: 22 }]);
+    expect(document.models).toMatchObject([
+      { name: 'paxos/small', verdict: 'identical', complete: true, states: 6521, depth: 22 },
+    ]);
     expect(Object.values(document.models[0]?.actions ?? {}).every((n) => n > 0)).toBe(true);
   });
 });
@@ -163,10 +184,24 @@ describe('divergent code', () => {
       `Repeat: lockstep conform ${binding} --trace-out d.itf.json\nDIVERGENT `,
     ])
       expect(out).toContain(part);
-    const again = await folder.run(['conform', binding, '--mode', 'replay', '--traces', 'd.itf.json']);
+    const again = await folder.run([
+      'conform',
+      binding,
+      '--mode',
+      'replay',
+      '--traces',
+      'd.itf.json',
+    ]);
     expect(again.code).toBe(20);
     expect(again.out).toContain('Down leads to different states.');
-    const mended = await folder.run(['conform', write(), '--mode', 'replay', '--traces', 'd.itf.json']);
+    const mended = await folder.run([
+      'conform',
+      write(),
+      '--mode',
+      'replay',
+      '--traces',
+      'd.itf.json',
+    ]);
     expect(mended.code).toBe(0);
   });
 
@@ -183,7 +218,9 @@ describe('divergent code', () => {
         differences: [{ path: 'n', spec: '3', code: '2' }],
       });
       expect(existsSync(divergence?.trace ?? '')).toBe(true);
-      expect(JSON.parse(readFileSync(divergence?.trace ?? '', 'utf8'))).toMatchObject({ vars: ['n'] });
+      expect(JSON.parse(readFileSync(divergence?.trace ?? '', 'utf8'))).toMatchObject({
+        vars: ['n'],
+      });
     } finally {
       forget(divergence?.trace);
     }
@@ -195,14 +232,20 @@ describe('incomplete runs', () => {
   test('`conform` exits with code 21 instead of passing if --max-states cuts the comparison of code and specification short', async () => {
     const { code, document } = await json([write(), '--max-states', '2']);
     expect(code).toBe(21);
-    expect(document).toMatchObject({ verdict: 'incomplete', message: 'count/default: the limit of 2 states was reached' });
+    expect(document).toMatchObject({
+      verdict: 'incomplete',
+      message: 'count/default: the limit of 2 states was reached',
+    });
     expect(document.models[0]?.complete).toBe(false);
   });
 
   test('`conform` exits with code 21 instead of passing if no action is ever enabled, because no step was compared', async () => {
     const { code, document } = await json([write(), '--model', 'still']);
     expect(code).toBe(21);
-    expect(document.models[0]).toMatchObject({ verdict: 'incomplete', message: 'no step was compared' });
+    expect(document.models[0]).toMatchObject({
+      verdict: 'incomplete',
+      message: 'no step was compared',
+    });
   });
 
   test("`conform` exits with code 21 instead of passing if one of the specification's actions was never taken", async () => {
@@ -218,11 +261,17 @@ describe('incomplete runs', () => {
   test('`conform` exits with code 21 instead of passing if Ctrl-C interrupts it', async () => {
     let asked = 0;
     const interrupted = (): boolean => ++asked > 1;
-    const { code, out, lastWords } = await folder.run(['conform', write(), '--mode', 'simulate', '--walks', '100', '--json'], {
-      interrupted,
-    });
+    const { code, out, lastWords } = await folder.run(
+      ['conform', write(), '--mode', 'simulate', '--walks', '100', '--json'],
+      {
+        interrupted,
+      },
+    );
     expect(code).toBe(21);
-    expect(JSON.parse(out)).toMatchObject({ verdict: 'incomplete', models: [{ message: 'interrupted' }] });
+    expect(JSON.parse(out)).toMatchObject({
+      verdict: 'incomplete',
+      models: [{ message: 'interrupted' }],
+    });
     expect(JSON.parse(lastWords?.stdout ?? '')).toMatchObject({ verdict: 'incomplete' });
     expect(lastWords?.exitCode).toBe(21);
   });
@@ -237,7 +286,9 @@ describe('simulate', () => {
     expect(first.document.models[0]).toMatchObject({ verdict: 'identical', complete: false });
     expect(first.document.command).toMatch(new RegExp(`--seed ${first.document.seed}$`));
     const again = await json([...argv, '--seed', String(first.document.seed)]);
-    expect(again.document.models).toEqual(first.document.models.map((m) => ({ ...m, seconds: expect.any(Number) })));
+    expect(again.document.models).toEqual(
+      first.document.models.map((m) => ({ ...m, seconds: expect.any(Number) })),
+    );
   });
 
   test('conform --mode simulate finds a bug planted in the code', async () => {
@@ -249,7 +300,18 @@ describe('simulate', () => {
 
 describe('replay', () => {
   const check = async (): Promise<void> => {
-    const made = await folder.run(['check', 'Count.tla', '--simulate', '4', '--depth', '9', '--seed', '3', '--trace-out', 'traces']);
+    const made = await folder.run([
+      'check',
+      'Count.tla',
+      '--simulate',
+      '4',
+      '--depth',
+      '9',
+      '--seed',
+      '3',
+      '--trace-out',
+      'traces',
+    ]);
     expect(made.code).toBe(0);
     expect(made.out).toContain('4 behaviours written to traces');
     expect(made.out).toMatch(
@@ -268,8 +330,16 @@ describe('replay', () => {
       states: 40,
       traces: expect.arrayContaining([expect.objectContaining({ steps: 9 })]),
     });
-    const { out } = await folder.run(['conform', file, '--traces', 'traces/behaviour-1.itf.json', 'traces/behaviour-2.itf.json']);
-    expect(out.trimEnd().split('\n').at(-1)).toMatch(/^IDENTICAL 2 traces, 18 steps: .* Bounds: Max = 4\.$/);
+    const { out } = await folder.run([
+      'conform',
+      file,
+      '--traces',
+      'traces/behaviour-1.itf.json',
+      'traces/behaviour-2.itf.json',
+    ]);
+    expect(out.trimEnd().split('\n').at(-1)).toMatch(
+      /^IDENTICAL 2 traces, 18 steps: .* Bounds: Max = 4\.$/,
+    );
   });
 
   test('replay rejects a trace with an altered state, and names that state', async () => {
@@ -281,7 +351,9 @@ describe('replay', () => {
     folder.write({ [name]: JSON.stringify(trace) });
     const { code, out } = await folder.run(['conform', file, '--traces', 'traces']);
     expect(code).toBe(20);
-    expect(out).toMatch(/traces\/behaviour-2\.itf\.json: \w+(\(\d\))? does not lead to state 5 of the trace \(line \d+, ITF index 4\)\n/);
+    expect(out).toMatch(
+      /traces\/behaviour-2\.itf\.json: \w+(\(\d\))? does not lead to state 5 of the trace \(line \d+, ITF index 4\)\n/,
+    );
     expect(out).toMatch(/ {2}n: the trace 99, \w+(\(\d\))? \d\n/);
   });
 
@@ -289,17 +361,24 @@ describe('replay', () => {
     ['truncated', (text: string) => text.slice(0, 200), /it may be truncated|may be truncated/],
     ['empty', () => '', /the file is empty/],
     ['missing its states', () => '{"vars":["n"],"states":[]}', /the trace has no state/],
-    ['from another specification', () => '{"vars":["m"],"states":[{"m":1}]}', /lacks the variables n/],
-  ])('replaying an unusable trace file fails with an explanation and no stack trace (the file is %s)', async (_, change, message) => {
-    const file = write();
-    await check();
-    const name = 'traces/behaviour-1.itf.json';
-    folder.write({ [name]: change(folder.read(name)) });
-    const { code, out, err } = await folder.run(['conform', file, '--traces', name]);
-    expect([1, 20]).toContain(code);
-    expect(out + err).toMatch(message);
-    expect(out + err).not.toMatch(/\n\s+at /);
-  });
+    [
+      'from another specification',
+      () => '{"vars":["m"],"states":[{"m":1}]}',
+      /lacks the variables n/,
+    ],
+  ])(
+    'replaying an unusable trace file fails with an explanation and no stack trace (the file is %s)',
+    async (_, change, message) => {
+      const file = write();
+      await check();
+      const name = 'traces/behaviour-1.itf.json';
+      folder.write({ [name]: change(folder.read(name)) });
+      const { code, out, err } = await folder.run(['conform', file, '--traces', name]);
+      expect([1, 20]).toContain(code);
+      expect(out + err).toMatch(message);
+      expect(out + err).not.toMatch(/\n\s+at /);
+    },
+  );
 
   test('replaying a trace with only an initial state does not pass, because no step was compared', async () => {
     const file = write();
@@ -310,24 +389,45 @@ describe('replay', () => {
   });
 });
 
-test.each(['1', '2'])('--model takes several short or full names, with --workers %s', async (workers) => {
-  const { code, document } = await json([write(), '--model', 'large, count/default', '--workers', workers]);
-  expect(code).toBe(0);
-  expect(document.models.map(({ states }) => states)).toEqual([5, 10]);
-});
+test.each(['1', '2'])(
+  '--model takes several short or full names, with --workers %s',
+  async (workers) => {
+    const { code, document } = await json([
+      write(),
+      '--model',
+      'large, count/default',
+      '--workers',
+      workers,
+    ]);
+    expect(code).toBe(0);
+    expect(document.models.map(({ states }) => states)).toEqual([5, 10]);
+  },
+);
 
 describe('wrong usage', () => {
   test.each<[readonly string[], RegExp]>([
     [['raft2'], /There is no protocol raft2; there are: paxos/],
     [['./none.mjs'], /The binding \.\/none\.mjs cannot be read/],
-    [['BINDING', '--model', 'huge'], /There is no model huge; there are: count\/default, count\/large/],
+    [
+      ['BINDING', '--model', 'huge'],
+      /There is no model huge; there are: count\/default, count\/large/,
+    ],
     [['BINDING', '--model', 'default,huge'], /There is no model huge; there are: /],
     [['BINDING', '--mode', 'replay'], /--mode replay needs --traces FILE/],
-    [['BINDING', '--mode', 'replay', '--traces', 'none.itf.json'], /The trace none\.itf\.json cannot be read/],
+    [
+      ['BINDING', '--mode', 'replay', '--traces', 'none.itf.json'],
+      /The trace none\.itf\.json cannot be read/,
+    ],
     [['BINDING', '--mode', 'replay', '--traces', '.'], /There is no trace in the folder \./],
-    [['BINDING', '--traces', 'x', '--trace-out', 'y'], /--trace-out has no effect with --mode replay/],
+    [
+      ['BINDING', '--traces', 'x', '--trace-out', 'y'],
+      /--trace-out has no effect with --mode replay/,
+    ],
     [['BINDING', '--seed', '4'], /--seed needs --mode simulate/],
-    [['BINDING', '--mode', 'simulate', '--max-states', '4'], /--max-states needs --mode exhaustive/],
+    [
+      ['BINDING', '--mode', 'simulate', '--max-states', '4'],
+      /--max-states needs --mode exhaustive/,
+    ],
     [['BINDING', '--mode', 'simulate', '--traces', 'x'], /--traces needs --mode replay/],
     [['BINDING', '--mode', 'simulate', '--seed', '-1'], /--seed needs a whole number/],
     [['BINDING', '--mode', 'simulate', '--seed', '4294967296'], /--seed needs a whole number/],
@@ -336,34 +436,58 @@ describe('wrong usage', () => {
     [['BINDING', '--trace-out', 'no/such/folder.json'], /cannot be written: there is no folder/],
   ])('conform rejects the invalid arguments %s as a usage error', async (argv, message) => {
     const file = write();
-    const { code, out, err } = await folder.run(['conform', ...argv.map((a) => (a === 'BINDING' ? file : a))]);
+    const { code, out, err } = await folder.run([
+      'conform',
+      ...argv.map((a) => (a === 'BINDING' ? file : a)),
+    ]);
     expect(code).toBe(1);
     expect(err).toMatch(message);
     expect(out).toBe('');
   });
 
   test('`conform` explains the error if the binding file is unusable, for example if it throws on import or exports no binding', async () => {
-    folder.write({ 'none.mjs': 'export const x = 1;', 'broken.mjs': "throw new Error('no luck');" });
-    expect((await folder.run(['conform', 'none.mjs'])).err).toContain('none.mjs exports no binding');
-    expect((await folder.run(['conform', './broken.mjs'])).err).toContain('The binding ./broken.mjs cannot be loaded: no luck');
-    const misfit = await folder.run(['conform', write(CODE, BINDING.replace('variables: { n:', 'variables: { m:'))]);
+    folder.write({
+      'none.mjs': 'export const x = 1;',
+      'broken.mjs': "throw new Error('no luck');",
+    });
+    expect((await folder.run(['conform', 'none.mjs'])).err).toContain(
+      'none.mjs exports no binding',
+    );
+    expect((await folder.run(['conform', './broken.mjs'])).err).toContain(
+      'The binding ./broken.mjs cannot be loaded: no luck',
+    );
+    const misfit = await folder.run([
+      'conform',
+      write(CODE, BINDING.replace('variables: { n:', 'variables: { m:')),
+    ]);
     expect(misfit).toMatchObject({
       code: 151,
-      err: expect.stringContaining('variables.m: the specification has no variable m; it has n (Count.tla:4:10)'),
+      err: expect.stringContaining(
+        'variables.m: the specification has no variable m; it has n (Count.tla:4:10)',
+      ),
     });
-    const { code, document } = await json([write(CODE, BINDING.replace("'Count.cfg'", "'Gone.cfg'"))]);
+    const { code, document } = await json([
+      write(CODE, BINDING.replace("'Count.cfg'", "'Gone.cfg'")),
+    ]);
     expect([code, document.verdict]).toEqual([1, 'error']);
   });
 
   test('`check` explains invalid simulation options, such as --depth without --simulate', async () => {
     write();
     folder.write({ file: '' });
-    const err = async (...argv: readonly string[]): Promise<string> => (await folder.run(['check', 'Count.tla', ...argv])).err;
+    const err = async (...argv: readonly string[]): Promise<string> =>
+      (await folder.run(['check', 'Count.tla', ...argv])).err;
     expect(await err('--depth', '1')).toMatch('--depth needs --simulate');
-    expect(await err('--simulate', '1', '--max-states', '5')).toMatch('use --simulate and --depth to bound random behaviours');
+    expect(await err('--simulate', '1', '--max-states', '5')).toMatch(
+      'use --simulate and --depth to bound random behaviours',
+    );
     expect(await err('--simulate', '1', '--memory', '1GB')).toMatch('--memory bounds a search');
-    expect(await err('--simulate', '1', '--workers', '0')).toMatch('--workers needs a positive whole number');
+    expect(await err('--simulate', '1', '--workers', '0')).toMatch(
+      '--workers needs a positive whole number',
+    );
     expect(await err('--simulate', '1', '--trace-out', 'file')).toMatch('it is a file');
-    expect(await err('--simulate', '1', '--trace-out', 'no/such/folder')).toMatch('there is no folder no/such');
+    expect(await err('--simulate', '1', '--trace-out', 'no/such/folder')).toMatch(
+      'there is no folder no/such',
+    );
   });
 });

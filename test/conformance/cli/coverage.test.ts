@@ -36,7 +36,11 @@ Next == Up \\/ Back \\/ Lost`;
 
   it.each([
     ['a handler', 'Next == \\E m \\in {x} : Flip \\/ Pick', 'Pick'],
-    ['a handler whose choice is an assignment', "Next == \\E m \\in {x} : Flip \\/ x' \\in Open", "x' \\in Open"],
+    [
+      'a handler whose choice is an assignment',
+      "Next == \\E m \\in {x} : Flip \\/ x' \\in Open",
+      "x' \\in Open",
+    ],
     ['an IF branch', 'Try == IF x = 0 THEN Flip ELSE Pick\nNext == Flip \\/ Try', 'Pick'],
     ['a CASE arm', 'Try == CASE x = 0 -> Pick [] OTHER -> Flip\nNext == Flip \\/ Try', 'Pick'],
     ['a disjunct without a name', "Next == x' = 1 - x \\/ \\E r \\in Open : x' = r", "x' = r"],
@@ -45,17 +49,26 @@ Next == Up \\/ Back \\/ Lost`;
       "Next == (Flip \\/ x' = 2 - Cardinality(Open)) /\\ \\E r \\in {x} : x' < 2 /\\ x' # r",
       "x' = 2 - Cardinality(Open)",
     ],
-  ])('`check --require-coverage` fails if one branch of an action is never taken (branch: %s)', async (_, next, dead) => {
-    const run = (open: string) => {
-      folder.write(spec('M', `Init == x = 0\nOpen == ${open}\nFlip == x' = 1 - x\nPick == \\E r \\in Open : x' = r\n${next}`, CONFIG));
-      return folder.run(['check', 'M.tla', '--require-coverage']);
-    };
-    expect(await run('{x} \\ {x}')).toMatchObject({
-      code: 21,
-      out: expect.stringContaining(`1 alternative never fired (${dead} at M.tla:`),
-    });
-    expect((await run('{x}')).code).toBe(0);
-  });
+  ])(
+    '`check --require-coverage` fails if one branch of an action is never taken (branch: %s)',
+    async (_, next, dead) => {
+      const run = (open: string) => {
+        folder.write(
+          spec(
+            'M',
+            `Init == x = 0\nOpen == ${open}\nFlip == x' = 1 - x\nPick == \\E r \\in Open : x' = r\n${next}`,
+            CONFIG,
+          ),
+        );
+        return folder.run(['check', 'M.tla', '--require-coverage']);
+      };
+      expect(await run('{x} \\ {x}')).toMatchObject({
+        code: 21,
+        out: expect.stringContaining(`1 alternative never fired (${dead} at M.tla:`),
+      });
+      expect((await run('{x}')).code).toBe(0);
+    },
+  );
 
   it('the output includes coverage only with --coverage', async () => {
     folder.write(spec('M', FULL, CONFIG));
@@ -63,8 +76,16 @@ Next == Up \\/ Back \\/ Lost`;
     const at = expect.stringMatching(/^M\.tla:\d+:\d+$/);
     expect(JSON.parse(out).coverage).toEqual({
       actions: [
-        { name: 'Up', fired: 2, guards: [{ at, text: 'x < 2', kind: 'guard', decides: 'alone', true: 2, false: 1 }] },
-        { name: 'Back', fired: 1, guards: [{ at, text: 'x = 2', kind: 'guard', decides: 'alone', true: 1, false: 2 }] },
+        {
+          name: 'Up',
+          fired: 2,
+          guards: [{ at, text: 'x < 2', kind: 'guard', decides: 'alone', true: 2, false: 1 }],
+        },
+        {
+          name: 'Back',
+          fired: 1,
+          guards: [{ at, text: 'x = 2', kind: 'guard', decides: 'alone', true: 1, false: 2 }],
+        },
       ],
     });
     const plain = await folder.run(['check', 'M.tla', '--json']);
@@ -77,13 +98,24 @@ Next == Up \\/ Back \\/ Lost`;
     const full = await folder.run(['check', 'M.tla', '--require-coverage']);
     expect([full.code, full.out]).toEqual([
       0,
-      expect.stringContaining('\ncoverage: 2 actions fired of 2, 2 guards, 2 both true and false\n'),
+      expect.stringContaining(
+        '\ncoverage: 2 actions fired of 2, 2 guards, 2 both true and false\n',
+      ),
     ]);
     folder.write(spec('M', ONE_SIDED, CONFIG));
     const quiet = await folder.run(['check', 'M.tla', '--require-coverage', '--quiet']);
     expect([quiet.code, quiet.out]).toEqual([21, expect.stringMatching(/^COVERAGE NOT FULL/m)]);
     expect(quiet.out).not.toContain('x >= 0');
-    const simulated = await folder.run(['check', 'M.tla', '--require-coverage', '--simulate', '2', '--seed', '1', '--json']);
+    const simulated = await folder.run([
+      'check',
+      'M.tla',
+      '--require-coverage',
+      '--simulate',
+      '2',
+      '--seed',
+      '1',
+      '--json',
+    ]);
     expect([simulated.code, JSON.parse(simulated.out).coverage.actions.length]).toEqual([21, 3]);
   });
 
@@ -140,8 +172,15 @@ describe('conform', () => {
       'None.cfg': 'CONSTANT Max = 0\nINIT Init\nNEXT Next\n',
     });
   });
-  const run = (...argv: readonly string[]): ReturnType<Folder['run']> => folder.run(['conform', 'binding.mjs', ...argv]);
-  const guard = (at: string, text: string, yes: number, no: number, decides = 'alone'): unknown => ({
+  const run = (...argv: readonly string[]): ReturnType<Folder['run']> =>
+    folder.run(['conform', 'binding.mjs', ...argv]);
+  const guard = (
+    at: string,
+    text: string,
+    yes: number,
+    no: number,
+    decides = 'alone',
+  ): unknown => ({
     at,
     text,
     kind: 'guard',
@@ -150,24 +189,36 @@ describe('conform', () => {
     decides,
   });
 
-  test.each([['1'], ['2']])('`conform --coverage` sums over all models how often each action was taken (--workers %s)', async (workers) => {
-    const { code, out } = await run('--coverage', '--require-coverage', '--json', '--workers', workers);
-    expect(code).toBe(0);
-    expect(JSON.parse(out).coverage).toEqual([
-      {
-        protocol: 'count',
-        full: true,
-        actions: [
-          {
-            name: 'Up',
-            fired: 2,
-            guards: [guard('Count.tla:6:7', 'Max > 0', 3, 2, 'never'), guard('Count.tla:6:18', 'n < Max', 2, 1)],
-          },
-          { name: 'Down', fired: 3, guards: [guard('Count.tla:7:9', 'n > 0', 3, 2)] },
-        ],
-      },
-    ]);
-  });
+  test.each([['1'], ['2']])(
+    '`conform --coverage` sums over all models how often each action was taken (--workers %s)',
+    async (workers) => {
+      const { code, out } = await run(
+        '--coverage',
+        '--require-coverage',
+        '--json',
+        '--workers',
+        workers,
+      );
+      expect(code).toBe(0);
+      expect(JSON.parse(out).coverage).toEqual([
+        {
+          protocol: 'count',
+          full: true,
+          actions: [
+            {
+              name: 'Up',
+              fired: 2,
+              guards: [
+                guard('Count.tla:6:7', 'Max > 0', 3, 2, 'never'),
+                guard('Count.tla:6:18', 'n < Max', 2, 1),
+              ],
+            },
+            { name: 'Down', fired: 3, guards: [guard('Count.tla:7:9', 'n > 0', 3, 2)] },
+          ],
+        },
+      ]);
+    },
+  );
 
   it('`conform --require-decisive` fails on a redundant guard, which is false only when another guard of its action is false too', async () => {
     const { code, out } = await run('--require-decisive', '--coverage');
@@ -182,13 +233,17 @@ describe('conform', () => {
     const { code, out } = await run('--coverage', '--model', 'two');
     expect(code).toBe(0);
     expect(out).toMatch(/Count\.tla:6:7 +Max > 0 +3 +0 {2}never false\n/);
-    expect(out).toContain('\nCOVERAGE NOT FULL coverage count: 2 actions fired of 2, 3 guards, 2 both true and false; 1 guard one-sided\n');
+    expect(out).toContain(
+      '\nCOVERAGE NOT FULL coverage count: 2 actions fired of 2, 3 guards, 2 both true and false; 1 guard one-sided\n',
+    );
     expect((await run('--require-coverage', '--model', 'two')).code).toBe(21);
   });
 
   it('`conform --require-coverage` says that its counts are lower bounds, unless another option makes them exact', async () => {
     const required = ['--require-coverage', '--model', 'two'];
-    expect((await run(...required)).out).toMatch(/Max > 0 +1 +0 {2}never false\n.*Counts above 0 are only lower bounds/s);
+    expect((await run(...required)).out).toMatch(
+      /Max > 0 +1 +0 {2}never false\n.*Counts above 0 are only lower bounds/s,
+    );
     for (const exact of [['--coverage'], ['--require-decisive'], ['--report', 'report']]) {
       const { out } = await run(...required, ...exact);
       expect(out).toMatch(/Max > 0 +3 +0 {2}never false\n/);
@@ -210,7 +265,18 @@ describe('conform', () => {
   });
 
   it('`conform --mode simulate --coverage` includes the coverage of its random runs in the JSON output', async () => {
-    const walked = await run('--coverage', '--mode', 'simulate', '--walks', '3', '--seed', '1', '--json', '--model', 'two');
+    const walked = await run(
+      '--coverage',
+      '--mode',
+      'simulate',
+      '--walks',
+      '3',
+      '--seed',
+      '1',
+      '--json',
+      '--model',
+      'two',
+    );
     expect(JSON.parse(walked.out).coverage[0].full).toBe(false);
     const plain = await run('--json', '--model', 'two');
     expect(JSON.parse(plain.out)).not.toHaveProperty('coverage');
@@ -219,12 +285,24 @@ describe('conform', () => {
 
 describe('the coverage of a protocol', () => {
   const action = (fired: number): ActionCoverage => ({ name: 'Crash', fired, guards: [] });
-  const model = (binding: string, spec: string, fired: number) => ({ binding, spec, result: { coverage: [action(fired)] } });
+  const model = (binding: string, spec: string, fired: number) => ({
+    binding,
+    spec,
+    result: { coverage: [action(fired)] },
+  });
 
   it('coverage adds up the action counts of two models only if both use the same .tla file', () => {
-    const parts = [model('disk/log', 'Log.tla', 1), model('disk/log', 'Log.tla', 2), model('disk/pages', 'Pages.tla', 0)];
+    const parts = [
+      model('disk/log', 'Log.tla', 1),
+      model('disk/log', 'Log.tla', 2),
+      model('disk/pages', 'Pages.tla', 0),
+    ];
     const steps = [model('raft', 'Raft.tla', 0), model('raft/step', 'Raft.tla', 4)];
-    const found = protocolCoverage([...parts, ...steps]).map((c) => [c.protocol, c.full, c.actions.map((a) => a.fired)]);
+    const found = protocolCoverage([...parts, ...steps]).map((c) => [
+      c.protocol,
+      c.full,
+      c.actions.map((a) => a.fired),
+    ]);
     expect(found.map(([name, , fired]) => [name, fired])).toEqual([
       ['disk/log', [3]],
       ['disk/pages', [0]],
@@ -242,10 +320,19 @@ test.each([
   (at, full) => {
     const guard = { at: 'Base.tla:2:1', text: 'x > 0', kind: 'guard', true: 1, false: 1 } as const;
     const call = { at: 'More.tla:5:1', text: 'Down(i)', fired: 0 };
-    const caller = { name: 'Rest', fired: 1, guards: [{ ...guard, via: [call.at] }], alternatives: [call] };
+    const caller = {
+      name: 'Rest',
+      fired: 1,
+      guards: [{ ...guard, via: [call.at] }],
+      alternatives: [call],
+    };
     const [more] = protocolCoverage([
       { binding: 'p/more', spec: 'More.tla', result: { coverage: [caller] } },
-      { binding: 'p', spec: 'Base.tla', result: { coverage: [{ name: 'Down', fired: 1, guards: [{ ...guard, at }] }] } },
+      {
+        binding: 'p',
+        spec: 'Base.tla',
+        result: { coverage: [{ name: 'Down', fired: 1, guards: [{ ...guard, at }] }] },
+      },
     ]);
     expect(more?.full).toBe(full);
   },

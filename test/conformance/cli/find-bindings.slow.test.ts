@@ -17,7 +17,9 @@ afterEach(() => project.remove());
 
 /** Any size but 3 is a bug. */
 function add(file: string, size = 3): void {
-  new Folder(join(project.path, file, '..')).write(spec('Dial', "Init == x = 0\nTurn == x' = (x + 1) % 3\nNext == Turn"));
+  new Folder(join(project.path, file, '..')).write(
+    spec('Dial', "Init == x = 0\nTurn == x' = (x + 1) % 3\nNext == Turn"),
+  );
   project.write({
     [file]: `import { liveBinding } from 'lockstep-consensus/live';
 export const dial = liveBinding({ spec: 'Dial.tla', create: () => ({ x: 0 }), act(s) { s.x = (s.x + 1) % ${size}; }, read: (s) => s });`,
@@ -25,10 +27,14 @@ export const dial = liveBinding({ spec: 'Dial.tla', create: () => ({ x: 0 }), ac
 }
 
 function lockstep(...args: readonly string[]) {
-  return spawnSync(process.execPath, ['node_modules/lockstep-consensus/bin/lockstep.mjs', ...args], {
-    cwd: project.path,
-    encoding: 'utf8',
-  });
+  return spawnSync(
+    process.execPath,
+    ['node_modules/lockstep-consensus/bin/lockstep.mjs', ...args],
+    {
+      cwd: project.path,
+      encoding: 'utf8',
+    },
+  );
 }
 
 test('conform finds the only binding, and names what it leaves out', () => {
@@ -47,7 +53,10 @@ test('conform runs every file, and a later pass hides no failure', () => {
   expect(stdout.match(/(?<=dial\.mjs: exit code )\d+/g)).toEqual(['0', '20', '1', '0']);
   expect(status).toBe(20);
   expect(project.read('out.xml')).toMatch(/<failure.*<error/s);
-  expect(lockstep('conform', '--json')).toMatchObject({ status: 1, stderr: expect.stringContaining('conform ./d/dial.mjs --json') });
+  expect(lockstep('conform', '--json')).toMatchObject({
+    status: 1,
+    stderr: expect.stringContaining('conform ./d/dial.mjs --json'),
+  });
 });
 
 test('conform searches neither beside a default file, nor in a folder that is no project', () => {
@@ -62,7 +71,11 @@ test('review runs every file that git does not ignore', () => {
   add('b/dial.mjs');
   add('built/dial.mjs');
   project.write({ '.gitignore': 'node_modules\nbuilt\n' });
-  for (const line of ['init -b main', 'add .', '-c user.name=a -c user.email=a@example.com commit -m first'])
+  for (const line of [
+    'init -b main',
+    'add .',
+    '-c user.name=a -c user.email=a@example.com commit -m first',
+  ])
     git(project.path, line.split(' '));
   add('b/dial.mjs', 2);
   const { status, stdout } = lockstep('review', 'HEAD', '--exit-code', '--mutant-seconds', '0');

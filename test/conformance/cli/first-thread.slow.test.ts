@@ -61,8 +61,13 @@ describe('choice of thread', () => {
   });
 });
 
-/** Runs a command in the main thread. Returns its exit code or a request to restart, and its output. */
-async function tried(argv: readonly string[], moment = 600_000): Promise<{ readonly ended: unknown; readonly said: readonly string[] }> {
+/**
+ * Runs a command in the main thread. Returns its exit code or a request to restart, and its output.
+ */
+async function tried(
+  argv: readonly string[],
+  moment = 600_000,
+): Promise<{ readonly ended: unknown; readonly said: readonly string[] }> {
   const said: string[] = [];
   const thread = new FirstThread((to, text) => void said.push(`${to}: ${text}`), moment);
   return { ended: await thread.run(run, argv, { ...terminal, live: false }), said };
@@ -70,9 +75,15 @@ async function tried(argv: readonly string[], moment = 600_000): Promise<{ reado
 
 describe('a command in the main thread', () => {
   it('`check` returns its usual exit codes when it runs in the main thread instead of a worker thread', async () => {
-    expect(await tried(['check', 'One.tla', '--quiet'])).toEqual({ ended: 0, said: [expect.stringMatching(/^stdout: OK/)] });
+    expect(await tried(['check', 'One.tla', '--quiet'])).toEqual({
+      ended: 0,
+      said: [expect.stringMatching(/^stdout: OK/)],
+    });
     expect((await tried(['check', 'Wrong'])).ended).toBe(12);
-    expect(await tried(['check', 'Unknown'])).toEqual({ ended: 150, said: [expect.stringMatching(/^stderr: .*\n.*y/)] });
+    expect(await tried(['check', 'Unknown'])).toEqual({
+      ended: 150,
+      said: [expect.stringMatching(/^stderr: .*\n.*y/)],
+    });
     expect((await tried(['check', 'Missing'])).ended).toBe(1);
   });
 
@@ -106,18 +117,30 @@ it('a function that is called with a time limit is stopped with a timeout error 
 });
 
 it("if a formula is nested too deeply for the main thread's stack, `check` stops silently, so that a worker thread can redo it", async () => {
-  writeFileSync(join(place, 'Nested.tla'), `---- MODULE Nested ----\nASSUME ${'('.repeat(20_000)}TRUE${')'.repeat(20_000)}\n====\n`);
+  writeFileSync(
+    join(place, 'Nested.tla'),
+    `---- MODULE Nested ----\nASSUME ${'('.repeat(20_000)}TRUE${')'.repeat(20_000)}\n====\n`,
+  );
   writeFileSync(join(place, 'Nested.cfg'), '');
   const said: string[] = [];
   const thread = new FirstThread((_, text) => void said.push(text), 600_000);
-  const ended = await thread.run(run, ['check', 'Nested'], { cwd: place, columns: 100, colors: false, isRead: false, live: false });
+  const ended = await thread.run(run, ['check', 'Nested'], {
+    cwd: place,
+    columns: 100,
+    colors: false,
+    isRead: false,
+    live: false,
+  });
   expect({ ended, said }).toEqual({ ended: { written: 0 }, said: [] });
 });
 
 describe('the process of a command', () => {
   it('the CLI, run as a child process, prints its version and verdicts on stdout and errors on stderr', () => {
     const says = (...args: readonly string[]): readonly unknown[] => {
-      const { status, stdout, stderr } = spawnSync(process.execPath, [...LOCKSTEP, ...args], { cwd: place, encoding: 'utf8' });
+      const { status, stdout, stderr } = spawnSync(process.execPath, [...LOCKSTEP, ...args], {
+        cwd: place,
+        encoding: 'utf8',
+      });
       return [status, stdout.split('\n')[0], stderr.split('\n')[0]];
     };
     expect(says('--version')).toEqual([0, expect.stringMatching(/^\d+\.\d+\.\d+$/), '']);
@@ -129,12 +152,19 @@ describe('the process of a command', () => {
     ]);
   });
 
-  // Early signals arrive during loading or in the main thread. The last arrives while the worker thread runs.
-  it.each([150, 250, 350, 500, 1500])('Ctrl-C after %i ms stops a check that is stuck in one evaluation', async (ms) => {
-    const child = spawn(process.execPath, [...LOCKSTEP, 'check', 'Endless'], { cwd: place, stdio: 'ignore' });
-    setTimeout(() => child.kill('SIGINT'), ms);
-    const [code, signal]: readonly unknown[] = await once(child, 'exit');
-    // The signal may arrive before Node.js has installed our handler.
-    expect(code === 21 || signal === 'SIGINT').toBe(true);
-  });
+  // Early signals arrive during loading or in the main thread. The last arrives while the worker
+  // thread runs.
+  it.each([150, 250, 350, 500, 1500])(
+    'Ctrl-C after %i ms stops a check that is stuck in one evaluation',
+    async (ms) => {
+      const child = spawn(process.execPath, [...LOCKSTEP, 'check', 'Endless'], {
+        cwd: place,
+        stdio: 'ignore',
+      });
+      setTimeout(() => child.kill('SIGINT'), ms);
+      const [code, signal]: readonly unknown[] = await once(child, 'exit');
+      // The signal may arrive before Node.js has installed our handler.
+      expect(code === 21 || signal === 'SIGINT').toBe(true);
+    },
+  );
 });

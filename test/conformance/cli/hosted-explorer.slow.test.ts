@@ -1,4 +1,7 @@
-/** One setting decides whether reports contain links to a hosted explorer. Without it they contain commands, and never a local URL. */
+/**
+ * One setting decides whether reports contain links to a hosted explorer. Without it they contain
+ * commands, and never a local URL.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +16,12 @@ const project = new Folder(join(folder.path, 'project'));
 const HOSTED = 'https://example.org/explorer/';
 
 function set(explorer: unknown): void {
-  project.write({ 'package.json': JSON.stringify({ ...JSON.parse(project.read('package.json')), lockstep: { explorer } }) });
+  project.write({
+    'package.json': JSON.stringify({
+      ...JSON.parse(project.read('package.json')),
+      lockstep: { explorer },
+    }),
+  });
 }
 
 beforeAll(async () => {
@@ -25,7 +33,11 @@ beforeAll(async () => {
     execFileSync('git', [...identity, ...args], { cwd: project.path, stdio: 'ignore' });
   project.write({
     'src/counter.ts': project.read('src/counter.ts').replace('> limit', '>= limit'),
-    ...spec('M', "Init == x = 0\nNext == x' = x + 1\nSmall == x < 2", 'INIT Init\nNEXT Next\nINVARIANT Small\n'),
+    ...spec(
+      'M',
+      "Init == x = 0\nNext == x' = x + 1\nSmall == x < 2",
+      'INIT Init\nNEXT Next\nINVARIANT Small\n',
+    ),
   });
 });
 afterEach(() => vi.unstubAllEnvs());
@@ -34,7 +46,15 @@ afterAll(() => folder.remove());
 /** Runs a command that finds a failure. @returns each document that it writes, by name */
 async function documentsOf(argv: readonly string[]): Promise<Readonly<Record<string, string>>> {
   const markdown = argv[0] === 'review' ? ['--markdown', 'review.md'] : [];
-  const { out } = await project.run([...argv, '--json', '--report', 'report', '--reporter', 'junit=out.xml', ...markdown]);
+  const { out } = await project.run([
+    ...argv,
+    '--json',
+    '--report',
+    'report',
+    '--reporter',
+    'junit=out.xml',
+    ...markdown,
+  ]);
   const files = ['report/index.html', 'report/summary.md', 'out.xml', ...markdown.slice(1)];
   return { json: out, ...Object.fromEntries(files.map((file) => [file, project.read(file)])) };
 }
@@ -58,12 +78,19 @@ it.for([['check', 'M.tla'], ['conform'], ['review', 'HEAD', '--workers', '1', '-
 
 it('the report of lockstep mutate links to the state explorer URL that the project configures', async () => {
   set(HOSTED);
-  // Mutants run in child processes, which inherit the current folder, so the command needs its own process.
-  const out = execFileSync(process.execPath, [...LOCKSTEP, 'mutate', 'paxos', '--only', 'X5', '--model', 'small', '--json'], {
-    cwd: project.path,
-    encoding: 'utf8',
-  });
-  expect(JSON.parse(out).mutants).toMatchObject([{ explorer: expect.stringContaining(`${HOSTED}#paxos/small/X5?path=`) }]);
+  // Mutants run in child processes, which inherit the current folder, so the command needs its own
+  // process.
+  const out = execFileSync(
+    process.execPath,
+    [...LOCKSTEP, 'mutate', 'paxos', '--only', 'X5', '--model', 'small', '--json'],
+    {
+      cwd: project.path,
+      encoding: 'utf8',
+    },
+  );
+  expect(JSON.parse(out).mutants).toMatchObject([
+    { explorer: expect.stringContaining(`${HOSTED}#paxos/small/X5?path=`) },
+  ]);
 });
 
 it("the environment variable LOCKSTEP_EXPLORER overrides the project's URL for the explorer web page", () => {
@@ -80,7 +107,16 @@ it.for(['http://127.0.0.1:4747/', 'http://localhost/', 'example.org', `${HOSTED}
   'commands reject the local or malformed explorer URL %s',
   async (url) => {
     set(url);
-    for (const argv of [['check', 'M.tla'], ['conform'], ['review'], ['mutate', 'paxos'], ['explore']])
-      expect(await project.run(argv), argv[0]).toMatchObject({ code: 1, err: expect.stringContaining('that other people can open') });
+    for (const argv of [
+      ['check', 'M.tla'],
+      ['conform'],
+      ['review'],
+      ['mutate', 'paxos'],
+      ['explore'],
+    ])
+      expect(await project.run(argv), argv[0]).toMatchObject({
+        code: 1,
+        err: expect.stringContaining('that other people can open'),
+      });
   },
 );

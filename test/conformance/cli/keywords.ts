@@ -1,4 +1,7 @@
-/** Plants each keyword of a configuration in the counter, with a formula that is false where it can be. */
+/**
+ * Plants each keyword of a configuration in the counter, with a formula that is false where it can
+ * be.
+ */
 import type { Config } from '../../../conformance/checker/index.ts';
 import { COUNT_FILES } from './count-example.ts';
 
@@ -31,11 +34,18 @@ const BY_KEYWORD: Readonly<Record<Keyword, readonly Plant[]>> = {
   alias: [],
 };
 
-export const PLANTS: readonly Plant[] = [...Object.values(BY_KEYWORD).flat(), ['', 'ASSUME Planted == Max < 0']];
+export const PLANTS: readonly Plant[] = [
+  ...Object.values(BY_KEYWORD).flat(),
+  ['', 'ASSUME Planted == Max < 0'],
+];
 
 /** Matches output that names the planted part. */
 export function mentionOf([config]: Plant): RegExp {
-  return config === '' ? /assumption/i : config.startsWith('CHECK_DEADLOCK') ? /deadlock/i : /Planted/;
+  return config === ''
+    ? /assumption/i
+    : config.startsWith('CHECK_DEADLOCK')
+      ? /deadlock/i
+      : /Planted/;
 }
 
 /** `Copy.cfg` is a copy that no binding lists. */
@@ -47,7 +57,9 @@ export function plantedFiles([config, definition]: Plant): Readonly<Record<strin
     'Count.tla': spec,
     'Count.cfg': text,
     'Copy.cfg': text,
-    'Logged.tla': '---- MODULE Logged ----\nEXTENDS Count\nCONSTANT Header\nTraceStep(i, line) == Up\nTraceSeen(i) == [n |-> n]\n====\n',
-    'a.ndjson': '{"trace":1,"protocol":"count","process":"a","groups":[{}]}\n{"action":"Up","seen":{"n":1}}\n',
+    'Logged.tla':
+      '---- MODULE Logged ----\nEXTENDS Count\nCONSTANT Header\nTraceStep(i, line) == Up\nTraceSeen(i) == [n |-> n]\n====\n',
+    'a.ndjson':
+      '{"trace":1,"protocol":"count","process":"a","groups":[{}]}\n{"action":"Up","seen":{"n":1}}\n',
   };
 }

@@ -1,4 +1,7 @@
-/** A lock with a specification, code and a correct binding in JavaScript. Tests depend on the line numbers. */
+/**
+ * A lock with a specification, code and a correct binding in JavaScript. Tests depend on the line
+ * numbers.
+ */
 export const LOCK_FILES = {
   'Lock.tla': String.raw`---- MODULE Lock ----
 CONSTANTS Client, None

@@ -23,14 +23,19 @@ function machine(files: Files): Folder {
 /** Runs a shard in a folder of its own. `$PWD` stands for that folder. */
 async function shard(command: string, files: Files, share: string): Promise<Folder> {
   const folder = machine(files);
-  const ran = await folder.run([...command.split(' ').map((word) => word.replace('$PWD', folder.path)), '--shard', share]);
+  const ran = await folder.run([
+    ...command.split(' ').map((word) => word.replace('$PWD', folder.path)),
+    '--shard',
+    share,
+  ]);
   expect(ran.err).toContain(' is in ');
   return folder;
 }
 
 function merge(...machines: readonly Folder[]): Promise<Ran> {
   const folder = machine({});
-  for (const { path } of machines) cpSync(join(path, SHARDS), join(folder.path, SHARDS), { recursive: true });
+  for (const { path } of machines)
+    cpSync(join(path, SHARDS), join(folder.path, SHARDS), { recursive: true });
   return folder.run(['merge']);
 }
 
@@ -48,15 +53,24 @@ describe.each([
 ] as const)('the shards of `lockstep %s`', (command, inputs) => {
   it('merge although folders, line endings and workers differ, but not if a file that they read differs', async () => {
     const first = await shard(`${command} --workers 1`, COUNT_FILES, '1/2');
-    const windows = Object.fromEntries(Object.entries(COUNT_FILES).map(([name, text]) => [name, text.replaceAll('\n', '\r\n')]));
+    const windows = Object.fromEntries(
+      Object.entries(COUNT_FILES).map(([name, text]) => [name, text.replaceAll('\n', '\r\n')]),
+    );
     const second = await shard(`${command} --workers=2`, { ...windows, 'notes.txt': '' }, '2/2');
     expect(await merge(first, second)).toMatchObject({ code: 0 });
-    const edited = Object.fromEntries(Object.entries(COUNT_FILES).map(([name, text]) => [name, `${text}\n`]));
+    const edited = Object.fromEntries(
+      Object.entries(COUNT_FILES).map(([name, text]) => [name, `${text}\n`]),
+    );
     // A message names five files at most.
     for (const names of [inputs.slice(0, 2), inputs.slice(2)]) {
-      const files = { ...COUNT_FILES, ...Object.fromEntries(names.map((name) => [name, edited[name] ?? ''])) };
+      const files = {
+        ...COUNT_FILES,
+        ...Object.fromEntries(names.map((name) => [name, edited[name] ?? ''])),
+      };
       const { code, err } = await merge(first, await shard(`${command} --workers 1`, files, '2/2'));
-      expect([code, /saw different inputs: (.*)\. Run/.exec(err)?.[1]?.split(', ').sort()]).toEqual([1, [...names].sort()]);
+      expect([code, /saw different inputs: (.*)\. Run/.exec(err)?.[1]?.split(', ').sort()]).toEqual(
+        [1, [...names].sort()],
+      );
     }
   });
 });
@@ -65,10 +79,20 @@ it('merge refuses shards whose equal code selected different models, and names w
   const models = "].slice(readFileSync(new URL('first.txt', import.meta.url)).length),\n  code";
   const binding = `import { readFileSync } from 'node:fs';\n${COUNT_FILES['binding.mjs'].replace('],\n  code', models)}`;
   const run = (first: string, share: string): Promise<Folder> =>
-    shard('conform --workers 1', { ...COUNT_FILES, 'binding.mjs': binding, 'first.txt': first }, share);
+    shard(
+      'conform --workers 1',
+      { ...COUNT_FILES, 'binding.mjs': binding, 'first.txt': first },
+      share,
+    );
   const one = await run('', '1/2');
-  expect(await merge(one, await run('x', '2/2'))).toMatchObject({ code: 1, err: expect.stringContaining('the list of models') });
-  expect(await merge(one, await run('', '2/2'))).toMatchObject({ code: 0, err: expect.stringMatching(/Not compared .* the code uses/) });
+  expect(await merge(one, await run('x', '2/2'))).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('the list of models'),
+  });
+  expect(await merge(one, await run('', '2/2'))).toMatchObject({
+    code: 0,
+    err: expect.stringMatching(/Not compared .* the code uses/),
+  });
 });
 
 describe('the files of two shards', () => {
@@ -81,25 +105,51 @@ describe('the files of two shards', () => {
 
   it.each([
     ['a doubled shard', (text: string) => text, true, 'one share 1 of 2 too many'],
-    ['a shard of another version', (text: string) => text.replace(/"version":"[^"]*"/, '"version":"0.0.1"'), false, 'lockstep 0.0.1'],
-    ['a shard without digests', (text: string) => text.replace(/"format":\d+/, '"format":1'), false, 'run that shard again'],
-    ['a shard with other options', (text: string) => text.replace('"4"', '"5"'), false, 'another command line'],
+    [
+      'a shard of another version',
+      (text: string) => text.replace(/"version":"[^"]*"/, '"version":"0.0.1"'),
+      false,
+      'lockstep 0.0.1',
+    ],
+    [
+      'a shard without digests',
+      (text: string) => text.replace(/"format":\d+/, '"format":1'),
+      false,
+      'run that shard again',
+    ],
+    [
+      'a shard with other options',
+      (text: string) => text.replace('"4"', '"5"'),
+      false,
+      'another command line',
+    ],
   ])('merge refuses %s', async (_, edit, isCopy, message) => {
     const [folder, file] = await both();
     folder.write({ [isCopy ? file.replace('check-', 'copy-') : file]: edit(folder.read(file)) });
-    expect(await folder.run(['merge'])).toMatchObject({ code: 1, err: expect.stringContaining(message) });
+    expect(await folder.run(['merge'])).toMatchObject({
+      code: 1,
+      err: expect.stringContaining(message),
+    });
   });
 
   it('are out of date once the specification in the folder has changed', async () => {
     const [folder] = await both();
     folder.write({ 'Steps.tla': COUNT_FILES['Steps.tla'].replace('n < Max', 'TRUE') });
-    expect(await folder.run(['merge'])).toMatchObject({ code: 1, err: expect.stringMatching(/out of date.*Steps\.tla/) });
+    expect(await folder.run(['merge'])).toMatchObject({
+      code: 1,
+      err: expect.stringMatching(/out of date.*Steps\.tla/),
+    });
   });
 
   it('do not stand in for a later run that fails before it has a result', async () => {
     const [folder] = await both();
     rmSync(join(folder.path, 'Steps.tla'));
-    expect(await folder.run([...SIMULATION.split(' '), '--shard', '1/2'])).toMatchObject({ code: 150 });
-    expect(await folder.run(['merge'])).toMatchObject({ code: 1, err: expect.stringContaining('lacks share 1') });
+    expect(await folder.run([...SIMULATION.split(' '), '--shard', '1/2'])).toMatchObject({
+      code: 150,
+    });
+    expect(await folder.run(['merge'])).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('lacks share 1'),
+    });
   });
 });

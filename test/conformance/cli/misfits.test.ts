@@ -1,15 +1,23 @@
-/** Bindings that do not fit their specification. Each test adds a typical JavaScript mistake to a correct binding. */
+/**
+ * Bindings that do not fit their specification. Each test adds a typical JavaScript mistake to a
+ * correct binding.
+ */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { EXIT } from '../../../conformance/cli/shared/host.ts';
 import { LOCK_FILES as files } from './lock-example.ts';
 import { Folder } from './support.ts';
 
-/** Minimal stand-ins for the package's exports, because the temporary folder has no node_modules. */
+/**
+ * Minimal stand-ins for the package's exports, because the temporary folder has no node_modules.
+ */
 const PACKAGE = [
   'const anyBinding = (b) => ({ protocol: b.protocol, spec: b.spec, models: b.models, madeAt: new Error().stack, open: (use) => use(b) });',
   'const asNames = (x) => x;',
 ].join(' ');
-const BINDING = files['binding.mjs'].replace(/^import .* from 'lockstep-consensus\/conformance';$/m, PACKAGE);
+const BINDING = files['binding.mjs'].replace(
+  /^import .* from 'lockstep-consensus\/conformance';$/m,
+  PACKAGE,
+);
 
 const folder = new Folder();
 beforeAll(() => folder.write(files));
@@ -76,7 +84,12 @@ describe('one mistake', () => {
       "name: 'Release', parameters: []",
       'the action Release(c) (Lock.tla:19:1) has 1 parameter, but the binding gives 0',
     ],
-    ['no parameter list', RELEASE, "name: 'Release'", 'the step Release needs a list of its parameters: [c]'],
+    [
+      'no parameter list',
+      RELEASE,
+      "name: 'Release'",
+      'the step Release needs a list of its parameters: [c]',
+    ],
     [
       'a plain JavaScript value as a parameter',
       RELEASE,
@@ -125,12 +138,15 @@ describe('one mistake', () => {
       'nxt: (s, a)',
       'binding.mjs:13: what code returns has no next: the state after an action; did you mean nxt?',
     ],
-  ])('`conform` rejects a malformed binding with exit code 151 and explains the mistake (mistake: %s)', async (_, right, wrong, says) => {
-    const { code, err } = await told([right, wrong]);
-    expect(err).toContain(says);
-    expect(err).toMatch(/^error: The binding of lock does not fit its specification:\n {2}/);
-    expect(code).toBe(151);
-  });
+  ])(
+    '`conform` rejects a malformed binding with exit code 151 and explains the mistake (mistake: %s)',
+    async (_, right, wrong, says) => {
+      const { code, err } = await told([right, wrong]);
+      expect(err).toContain(says);
+      expect(err).toMatch(/^error: The binding of lock does not fit its specification:\n {2}/);
+      expect(code).toBe(151);
+    },
+  );
 });
 
 test('conform reports all mistakes in a binding together, without duplicates', async () => {
@@ -149,7 +165,11 @@ test('conform reports all mistakes in a binding together, without duplicates', a
 });
 
 test('`conform` reports that code and specification disagree if the code takes an action that is missing from Next', async () => {
-  folder.write({ 'Short.tla': files['Lock.tla'].replace('MODULE Lock', 'MODULE Short').replace(' \\/ Release(c)', '') });
+  folder.write({
+    'Short.tla': files['Lock.tla']
+      .replace('MODULE Lock', 'MODULE Short')
+      .replace(' \\/ Release(c)', ''),
+  });
   const { code, err } = await told(["spec: 'Lock.tla'", "spec: 'Short.tla'"]);
   expect([code, err]).toEqual([EXIT.divergence, '']);
 });
@@ -171,8 +191,12 @@ test('`conform` only warns of harmless mistakes in the mapping from code to spec
     ['code[a.type](s, a.c)', 'code[a.type]?.(s, a.c)'],
     ['source:', 'sourse:'],
   );
-  expect(err).toContain('Warning: sourse is not part of a binding and has no effect; did you mean source?\n');
-  expect(err).toContain("Warning: actions.Steal is missing: it must map the code's action Steal to steps of the specification");
+  expect(err).toContain(
+    'Warning: sourse is not part of a binding and has no effect; did you mean source?\n',
+  );
+  expect(err).toContain(
+    "Warning: actions.Steal is missing: it must map the code's action Steal to steps of the specification",
+  );
   expect(code).toBe(EXIT.ok);
 });
 
@@ -201,7 +225,11 @@ describe('a choice from a state-dependent set inside an action', () => {
   });
 
   test('`conform` fails if the specification grants a lock to any waiting client, but the code only to the first', async () => {
-    const firstOnly = "a.type === 'Take' && a.c !== s.waiting[0] ? undefined : code[a.type](s, a.c)";
-    expect(await told(...changes, ['code[a.type](s, a.c)', firstOnly])).toEqual({ code: EXIT.divergence, err: '' });
+    const firstOnly =
+      "a.type === 'Take' && a.c !== s.waiting[0] ? undefined : code[a.type](s, a.c)";
+    expect(await told(...changes, ['code[a.type](s, a.c)', firstOnly])).toEqual({
+      code: EXIT.divergence,
+      err: '',
+    });
   });
 });

@@ -1,4 +1,7 @@
-/** Mistakes whose message must name the real cause: wrong substitutions, unset variables, and assumptions without a value. */
+/**
+ * Mistakes whose message must name the real cause: wrong substitutions, unset variables, and
+ * assumptions without a value.
+ */
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { Folder, type Ran, spec } from './support.ts';
 
@@ -21,12 +24,36 @@ describe('a substitution', () => {
   };
 
   it.each([
-    ['CONSTANT C(_)', 'INSTANCE Inner WITH C <- zero', 'C takes 1 argument, but its substitute takes no arguments'],
-    ['CONSTANT C(_)', 'I == INSTANCE Inner WITH C <- LAMBDA a, b : a', 'C takes 1 argument, but its substitute takes 2 arguments'],
-    ['CONSTANT C', 'INSTANCE Inner WITH C <- one', 'C takes no arguments, but its substitute takes 1 argument'],
-    ['VARIABLE v', 'INSTANCE Inner WITH v <- two', 'v takes no arguments, but its substitute takes 2 arguments'],
-    ['CONSTANT C(_)', 'INSTANCE Inner WITH C <- higher', 'C takes values as arguments, but its substitute takes an operator'],
-    ['CONSTANT two(_)', 'I == INSTANCE Inner', 'the two of this module, which replaces it implicitly, takes 2 arguments'],
+    [
+      'CONSTANT C(_)',
+      'INSTANCE Inner WITH C <- zero',
+      'C takes 1 argument, but its substitute takes no arguments',
+    ],
+    [
+      'CONSTANT C(_)',
+      'I == INSTANCE Inner WITH C <- LAMBDA a, b : a',
+      'C takes 1 argument, but its substitute takes 2 arguments',
+    ],
+    [
+      'CONSTANT C',
+      'INSTANCE Inner WITH C <- one',
+      'C takes no arguments, but its substitute takes 1 argument',
+    ],
+    [
+      'VARIABLE v',
+      'INSTANCE Inner WITH v <- two',
+      'v takes no arguments, but its substitute takes 2 arguments',
+    ],
+    [
+      'CONSTANT C(_)',
+      'INSTANCE Inner WITH C <- higher',
+      'C takes values as arguments, but its substitute takes an operator',
+    ],
+    [
+      'CONSTANT two(_)',
+      'I == INSTANCE Inner',
+      'the two of this module, which replaces it implicitly, takes 2 arguments',
+    ],
     ['CONSTANT C', 'INSTANCE Inner WITH C <- 1, C <- 2', 'C is substituted twice'],
     ['', 'N == INSTANCE Naturals WITH C <- 1', 'declares no constant or variable C'],
   ])(
@@ -40,28 +67,58 @@ describe('a substitution', () => {
   );
 
   it('a WITH substitution with the wrong number of arguments is reported at the INSTANCE, not inside the instantiated module', async () => {
-    const { err } = await instance('CONSTANT C(_, _)', 'INSTANCE Inner WITH C <- one', 'Use == C(1, 2)');
+    const { err } = await instance(
+      'CONSTANT C(_, _)',
+      'INSTANCE Inner WITH C <- one',
+      'Use == C(1, 2)',
+    );
     expect(err).toMatch(/^M\.tla:5:/);
     expect(err).not.toContain('Inner.tla');
   });
 
   it('`check` accepts valid substitutions for an operator constant, such as `INSTANCE Inner WITH C <- \\cup`', async () => {
-    expect(await instance('CONSTANT C(_, _)', 'INSTANCE Inner WITH C <- \\cup\nASSUME Use = {1, 2}', 'Use == C({1}, {2})')).toMatchObject({
+    expect(
+      await instance(
+        'CONSTANT C(_, _)',
+        'INSTANCE Inner WITH C <- \\cup\nASSUME Use = {1, 2}',
+        'Use == C({1}, {2})',
+      ),
+    ).toMatchObject({
       code: 0,
     });
-    folder.write({ 'Mid.tla': '---- MODULE Mid ----\nCONSTANT K\nC(a) == <<K, a>>\nINSTANCE Inner\n====\n' });
-    expect(await instance('CONSTANT C(_)', 'I(K) == INSTANCE Mid\nASSUME I(3)!Use = <<3, 4>>', 'Use == C(4)')).toMatchObject({ code: 0 });
+    folder.write({
+      'Mid.tla': '---- MODULE Mid ----\nCONSTANT K\nC(a) == <<K, a>>\nINSTANCE Inner\n====\n',
+    });
+    expect(
+      await instance(
+        'CONSTANT C(_)',
+        'I(K) == INSTANCE Mid\nASSUME I(3)!Use = <<3, 4>>',
+        'Use == C(4)',
+      ),
+    ).toMatchObject({ code: 0 });
   });
 
   it.each([
     ['one <- two', 'one has 1 argument, but two, which is to replace it, has 2 arguments'],
-    ['one <- higher', 'Argument 1 of one is a value, but its replacement higher takes an operator with 1 argument'],
-    ['higher <- one', 'Argument 1 of higher is an operator with 1 argument, but its replacement one takes a value'],
-  ])('check rejects a configuration substitution with mismatched arguments: %s', async (line, message) => {
-    const { code, err } = await check(`${OPERATORS}\nASSUME one(1) = higher(one)`, `CONSTANT ${line}`);
-    expect(err).toContain(`M.cfg:1:10: ${message}`);
-    expect(code).toBe(151);
-  });
+    [
+      'one <- higher',
+      'Argument 1 of one is a value, but its replacement higher takes an operator with 1 argument',
+    ],
+    [
+      'higher <- one',
+      'Argument 1 of higher is an operator with 1 argument, but its replacement one takes a value',
+    ],
+  ])(
+    'check rejects a configuration substitution with mismatched arguments: %s',
+    async (line, message) => {
+      const { code, err } = await check(
+        `${OPERATORS}\nASSUME one(1) = higher(one)`,
+        `CONSTANT ${line}`,
+      );
+      expect(err).toContain(`M.cfg:1:10: ${message}`);
+      expect(code).toBe(151);
+    },
+  );
 });
 
 describe('a variable without a value', () => {
@@ -88,8 +145,12 @@ describe('a variable without a value', () => {
 
   it("`x' > 0 /\\ x' = 1` is an error, because it reads x' before giving it a value", async () => {
     const early = await check("Init == x = 1\nNext == x' > 0 /\\ x' = 1", STEPS);
-    expect(early.out).toContain('x has no value in the next state yet. An earlier conjunct must set it');
-    expect(await check("Init == x = <<1>>\nNext == x' = x /\\ x'[1] = 1", STEPS)).toMatchObject({ code: 0 });
+    expect(early.out).toContain(
+      'x has no value in the next state yet. An earlier conjunct must set it',
+    );
+    expect(await check("Init == x = <<1>>\nNext == x' = x /\\ x'[1] = 1", STEPS)).toMatchObject({
+      code: 0,
+    });
   });
 });
 
@@ -97,19 +158,29 @@ describe('a formula that cannot be evaluated', () => {
   it.each([
     ['assumption 1', 'ASSUME <<1>>[2] = 1', ''],
     ['assumption Named', 'ASSUME Named == 1 \\div 0 = 1', ''],
-    ['postcondition Post', "Post == Head(<<>>)\nInit == x = 0\nNext == x' = x", 'INIT Init\nNEXT Next\nPOSTCONDITION Post'],
-  ])('a formula that cannot be evaluated is reported as an error, not as false: %s', async (name, body, config) => {
-    const { code, out } = await check(body, config);
-    expect(code).toBe(10);
-    expect(out).toContain(`ERROR ${name} could not be evaluated\nM.tla:4:`);
-    expect(out).toContain(`Not proved for M: ${name} could not be evaluated.`);
-    expect(out).not.toMatch(/violated|does not hold/i);
-    const json = await check(body, config, '--json');
-    expect(JSON.parse(json.out)).toMatchObject({ verdict: 'assumption', error: { class: 'evaluation', file: 'M.tla', line: 4 } });
-    for (const reporter of ['junit', 'sarif', 'github']) {
-      const report = await check(body, config, '--reporter', reporter);
-      expect(report.out).toContain(`${name} could not be evaluated: `);
-      expect(report.out).not.toMatch(/<failure|"ruleId": ?"assumption"|at the violation/);
-    }
-  });
+    [
+      'postcondition Post',
+      "Post == Head(<<>>)\nInit == x = 0\nNext == x' = x",
+      'INIT Init\nNEXT Next\nPOSTCONDITION Post',
+    ],
+  ])(
+    'a formula that cannot be evaluated is reported as an error, not as false: %s',
+    async (name, body, config) => {
+      const { code, out } = await check(body, config);
+      expect(code).toBe(10);
+      expect(out).toContain(`ERROR ${name} could not be evaluated\nM.tla:4:`);
+      expect(out).toContain(`Not proved for M: ${name} could not be evaluated.`);
+      expect(out).not.toMatch(/violated|does not hold/i);
+      const json = await check(body, config, '--json');
+      expect(JSON.parse(json.out)).toMatchObject({
+        verdict: 'assumption',
+        error: { class: 'evaluation', file: 'M.tla', line: 4 },
+      });
+      for (const reporter of ['junit', 'sarif', 'github']) {
+        const report = await check(body, config, '--reporter', reporter);
+        expect(report.out).toContain(`${name} could not be evaluated: `);
+        expect(report.out).not.toMatch(/<failure|"ruleId": ?"assumption"|at the violation/);
+      }
+    },
+  );
 });

@@ -28,7 +28,8 @@ OwnerKnows == Valid => belief[owner] = token
 Always == token >= 0
 ====
 `,
-  'Lease.cfg': 'CONSTANTS Client = {c1, c2} None = None\nINIT Init\nNEXT Next\nINVARIANTS OwnerKnows Always\nCHECK_DEADLOCK FALSE\n',
+  'Lease.cfg':
+    'CONSTANTS Client = {c1, c2} None = None\nINIT Init\nNEXT Next\nINVARIANTS OwnerKnows Always\nCHECK_DEADLOCK FALSE\n',
 };
 
 let folder: Folder;
@@ -39,8 +40,10 @@ beforeEach(() => {
 afterEach(() => folder.remove());
 
 /** The time limit is for a busy machine. */
-const mutate = (...more: readonly string[]) => folder.run(['mutate', 'Lease.tla', '--workers', '1', '--time-limit', '200', ...more]);
-const json = async (...more: readonly string[]) => JSON.parse((await mutate('--json', ...more)).out);
+const mutate = (...more: readonly string[]) =>
+  folder.run(['mutate', 'Lease.tla', '--workers', '1', '--time-limit', '200', ...more]);
+const json = async (...more: readonly string[]) =>
+  JSON.parse((await mutate('--json', ...more)).out);
 const verdicts = (document: { mutants: { id: string; verdict: string }[] }) =>
   document.mutants.map(({ id, verdict }) => `${id} ${verdict}`);
 
@@ -56,9 +59,15 @@ describe('lockstep mutate SPEC.tla', () => {
         '    last state     now = 0, owner = c2, expires = 2, token = 2, belief = (c1 :> 1 @@ c2 :> 2)',
       ].join('\n'),
     );
-    expect(out).toMatch(/^survived {2}Lease.tla:12 {2}Acquire without ~ Valid {2}\(Acquire-\w{5}\)$/m);
-    expect(out).toMatch(/^16 +Acquire leaves token unchanged +1 {2}\. {2}killed by OwnerKnows after 1 step$/m);
-    expect(out).toMatch(/^B {2}Always +0 +0\n\nNo mutant is noticed by Always, as far as they were searched/m);
+    expect(out).toMatch(
+      /^survived {2}Lease.tla:12 {2}Acquire without ~ Valid {2}\(Acquire-\w{5}\)$/m,
+    );
+    expect(out).toMatch(
+      /^16 +Acquire leaves token unchanged +1 {2}\. {2}killed by OwnerKnows after 1 step$/m,
+    );
+    expect(out).toMatch(
+      /^B {2}Always +0 +0\n\nNo mutant is noticed by Always, as far as they were searched/m,
+    );
     expect(folder.read('out.sarif')).toContain('Acquire without ~ Valid: no property notices it');
     expect(code).toBe(22);
   });
@@ -68,11 +77,15 @@ describe('lockstep mutate SPEC.tla', () => {
     expect(score).toBe(40);
     expect((await mutate('--kinds', 'assignment', '--min-score', '40')).code).toBe(0);
     expect((await mutate('--kinds', 'assignment', '--min-score', '41')).code).toBe(22);
-    const accepted = Object.fromEntries([...mutants, { id: 'Gone-00000' }].map(({ id }) => [id, 'Harmless.']));
+    const accepted = Object.fromEntries(
+      [...mutants, { id: 'Gone-00000' }].map(({ id }) => [id, 'Harmless.']),
+    );
     folder.write({ 'Lease.survivors.json': JSON.stringify(accepted) });
     const { out, code } = await mutate('--kinds', 'assignment');
     expect(out).toContain('It is listed as a survivor. Remove it from the list.');
-    expect(out).toContain('Lease.survivors.json lists mutants that this run does not have: Gone-00000.');
+    expect(out).toContain(
+      'Lease.survivors.json lists mutants that this run does not have: Gone-00000.',
+    );
     expect(code).toBe(0);
   });
 
@@ -85,12 +98,16 @@ describe('lockstep mutate SPEC.tla', () => {
 
   it('`mutate --since HEAD` mutates only the lines that changed since the last commit', async () => {
     const git = (...args: string[]) =>
-      execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...args], { cwd: folder.path });
+      execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...args], {
+        cwd: folder.path,
+      });
     git('init', '-q');
     git('add', '.');
     git('commit', '-qm', 'first');
     folder.write({ 'Lease.tla': LOCK['Lease.tla'].replace('now + 2', 'now + 1') });
-    expect((await json('--since', 'HEAD')).mutants).toMatchObject([{ title: 'Acquire leaves expires unchanged' }]);
+    expect((await json('--since', 'HEAD')).mutants).toMatchObject([
+      { title: 'Acquire leaves expires unchanged' },
+    ]);
   });
 
   it('`mutate --time-limit` stops the run even in the middle of evaluating a very slow expression', async () => {
@@ -101,15 +118,29 @@ describe('lockstep mutate SPEC.tla', () => {
         'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE',
       ),
     );
-    const { out, code } = await folder.run(['mutate', 'Slow', '--kinds', 'guard', '--time-limit', '2']);
+    const { out, code } = await folder.run([
+      'mutate',
+      'Slow',
+      '--kinds',
+      'guard',
+      '--time-limit',
+      '2',
+    ]);
     expect(out).toMatch(/Next without x = 1 +undecided/);
-    expect(out).toMatch(/Left out: the verdict on \d mutants?, .* The time limit of 2.00 s was reached/);
+    expect(out).toMatch(
+      /Left out: the verdict on \d mutants?, .* The time limit of 2.00 s was reached/,
+    );
     expect(code).toBe(21);
   });
 
   it('`mutate` exits with code 21 instead of passing if it is interrupted or generates no mutants', async () => {
-    const interrupted = await folder.run(['mutate', 'Lease.tla', '--min-score', '0'], { interrupted: () => true });
-    expect([interrupted.code, interrupted.out]).toEqual([21, expect.stringContaining('The run was interrupted.')]);
+    const interrupted = await folder.run(['mutate', 'Lease.tla', '--min-score', '0'], {
+      interrupted: () => true,
+    });
+    expect([interrupted.code, interrupted.out]).toEqual([
+      21,
+      expect.stringContaining('The run was interrupted.'),
+    ]);
     expect((await mutate('--kinds', 'fairness', '--min-score', '0')).code).toBe(21);
   });
 
@@ -118,7 +149,10 @@ describe('lockstep mutate SPEC.tla', () => {
     [['--modules', 'Least'], /no mutants in module Least; there are some in: Lease/],
     [['--kinds', 'gard'], /--kinds takes guard, .* but not "gard"/],
     [['--generated'], /--generated applies only to code/],
-    [['--invariant', 'Valid'], /Lease must pass lockstep check before it is mutated, but it does not: Invariant Valid is violated/],
+    [
+      ['--invariant', 'Valid'],
+      /Lease must pass lockstep check before it is mutated, but it does not: Invariant Valid is violated/,
+    ],
   ])('mutate rejects the invalid options %j as a usage error', async (args, message) => {
     expect(await mutate(...args)).toMatchObject({ code: 1, err: expect.stringMatching(message) });
   });
@@ -139,13 +173,24 @@ describe('lockstep mutate PROTOCOL --specification', () => {
     expect(JSON.parse(out)).toMatchObject({
       verdict: 'ok',
       mutants: [
-        { guard: 'b > maxBal[a]', verdict: 'killed', violation: { property: 'MonotonicMaxBal', depth: 4 }, models: ['small'] },
-        { guard: 'm.acc = a', verdict: 'equivalent', file: expect.stringMatching(/spec\/paxos\/Paxos.tla$/) },
+        {
+          guard: 'b > maxBal[a]',
+          verdict: 'killed',
+          violation: { property: 'MonotonicMaxBal', depth: 4 },
+          models: ['small'],
+        },
+        {
+          guard: 'm.acc = a',
+          verdict: 'equivalent',
+          file: expect.stringMatching(/spec\/paxos\/Paxos.tla$/),
+        },
       ],
     });
   });
 
   it('`mutate paxos` rejects --no-deadlock, because it mutates code and that option applies only to mutating a specification', async () => {
-    expect((await folder.run(['mutate', 'paxos', '--no-deadlock'])).err).toMatch(/--no-deadlock applies only to a specification/);
+    expect((await folder.run(['mutate', 'paxos', '--no-deadlock'])).err).toMatch(
+      /--no-deadlock applies only to a specification/,
+    );
   });
 });

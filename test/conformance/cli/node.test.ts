@@ -9,8 +9,20 @@ it.each(['--no-bootstrap', '--config=node.json'])(
     onTestFinished(() => folder.remove());
     folder.write({ 'node.json': '{"no-bootstrap": true}' });
     const [port] = await new Ports().any(1);
-    const ran = await folder.run(['node', '--name', 'n1', '--peers', `n1=127.0.0.1:${port}`, '--data', 'data', flag]);
-    expect(ran).toMatchObject({ code: 1, err: expect.stringContaining('n1 may not found a cluster') });
+    const ran = await folder.run([
+      'node',
+      '--name',
+      'n1',
+      '--peers',
+      `n1=127.0.0.1:${port}`,
+      '--data',
+      'data',
+      flag,
+    ]);
+    expect(ran).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('n1 may not found a cluster'),
+    });
     expect(folder.list()).toEqual(['node.json']);
   },
 );

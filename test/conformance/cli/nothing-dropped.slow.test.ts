@@ -8,7 +8,10 @@ import { Folder } from './support.ts';
 /** Bounds are applied, and these commands do not print them. */
 const CHECKS = PLANTS.filter(([config]) => !/CONSTRAINT|SYMMETRY|VIEW/.test(config));
 
-async function silentIn(command: string, prepare: (folder: Folder) => void = () => {}): Promise<readonly string[]> {
+async function silentIn(
+  command: string,
+  prepare: (folder: Folder) => void = () => {},
+): Promise<readonly string[]> {
   const silent: string[] = [];
   for (const plant of CHECKS) {
     const folder = new Folder();
@@ -29,11 +32,16 @@ it('`lockstep review` names every check that is planted in the configuration, if
   const change = (folder: Folder): void => {
     const identity = ['-c', 'user.name=Somebody', '-c', 'user.email=somebody@example.org'];
     for (const command of ['init --initial-branch main', 'add --all', 'commit --message Begin'])
-      execFileSync('git', [...identity, ...command.split(' ')], { cwd: folder.path, stdio: 'ignore' });
+      execFileSync('git', [...identity, ...command.split(' ')], {
+        cwd: folder.path,
+        stdio: 'ignore',
+      });
     folder.write({
       'Steps.tla': COUNT_FILES['Steps.tla'].replace('n < Max', 'n <= Max'),
       'code.mjs': COUNT_FILES['code.mjs'].replace('s.n < max', 's.n <= max'),
     });
   };
-  expect(await silentIn('review --model one --workers 1 --seconds 600 --mutant-seconds 0', change)).toEqual([]);
+  expect(
+    await silentIn('review --model one --workers 1 --seconds 600 --mutant-seconds 0', change),
+  ).toEqual([]);
 });

@@ -22,7 +22,9 @@ it.each([
 ])('`lockstep %s` names every keyword that is planted in its configuration', async (command) => {
   const silent: string[] = [];
   // A replay never merges states, so it has no use for a reduction.
-  for (const plant of PLANTS.filter(([config]) => !(command.startsWith('replay') && /SYMMETRY|VIEW/.test(config)))) {
+  for (const plant of PLANTS.filter(
+    ([config]) => !(command.startsWith('replay') && /SYMMETRY|VIEW/.test(config)),
+  )) {
     folder.write(plantedFiles(plant));
     const { code, out, err } = await folder.run(command.split(' '));
     if (code === 70 || !mentionOf(plant).test(out + err)) silent.push(plant.join(': '));
@@ -32,23 +34,34 @@ it.each([
 
 describe('options', () => {
   const run = (command: string): ReturnType<Folder['run']> => {
-    folder.write({ ...COUNT_FILES, 'Count.tla': COUNT_FILES['Count.tla'].replace('====', 'Small == n < 2\n====') });
+    folder.write({
+      ...COUNT_FILES,
+      'Count.tla': COUNT_FILES['Count.tla'].replace('====', 'Small == n < 2\n===='),
+    });
     return folder.run(command.split(' '));
   };
 
   it.each([
-    ['check Count.tla --config Other.cfg --config Count.cfg', '--config Other.cfg has no effect: only the last --config is used'],
+    [
+      'check Count.tla --config Other.cfg --config Count.cfg',
+      '--config Other.cfg has no effect: only the last --config is used',
+    ],
     ['check Count.tla --audit all --audit off', '--audit all has no effect'],
     ['check Count.tla --simulate 1 --rare Up --rare Next', '--rare Up has no effect'],
     ['check Count.tla --quiet --coverage', '--coverage has no effect with --quiet'],
     ['conform --model two --model one --workers 1', '--model two has no effect'],
     ['conform --verbose --json --workers 1', '--verbose has no effect with --json'],
   ])('`lockstep %s` passes with a warning', async (command, warning) => {
-    expect(await run(command)).toMatchObject({ code: 0, err: expect.stringContaining(`Warning: ${warning}`) });
+    expect(await run(command)).toMatchObject({
+      code: 0,
+      err: expect.stringContaining(`Warning: ${warning}`),
+    });
   });
 
   it('`lockstep tlc` warns of a second -config', async () => {
-    expect((await run('tlc -config Other.cfg -config Count.cfg Count.tla')).out).toContain('-config Other.cfg has no effect');
+    expect((await run('tlc -config Other.cfg -config Count.cfg Count.tla')).out).toContain(
+      '-config Other.cfg has no effect',
+    );
   });
 
   it.each([
@@ -65,7 +78,10 @@ describe('options', () => {
 
   it('the last value of a constant is used, with a warning', async () => {
     const { out, err } = await run('check Count.tla --constant Max=1 --constant Max=2');
-    expect([out, err]).toEqual([expect.stringContaining('Bounds: Max = 2'), expect.stringContaining('--constant has no effect')]);
+    expect([out, err]).toEqual([
+      expect.stringContaining('Bounds: Max = 2'),
+      expect.stringContaining('--constant has no effect'),
+    ]);
   });
 
   it('validate refuses --spec with --from, which would check another specification', async () => {
@@ -77,8 +93,13 @@ describe('options', () => {
     const program = new Command();
     await addAllCommands(program, { argv: [], io: {} } as unknown as Host);
     const unknown = Object.entries(RULES).flatMap(([name, rules]) => {
-      const known = program.commands.find((command) => command.name() === name)?.options.map(({ long }) => long) ?? [];
-      return rules.flatMap(([options]) => options.split(' ')).filter((option) => !known.includes(option));
+      const known =
+        program.commands
+          .find((command) => command.name() === name)
+          ?.options.map(({ long }) => long) ?? [];
+      return rules
+        .flatMap(([options]) => options.split(' '))
+        .filter((option) => !known.includes(option));
     });
     expect(unknown).toEqual([]);
   });

@@ -20,7 +20,9 @@ describe('lockstep pcal', () => {
     const before = folder.read('Count.tla');
     const { code, out, err } = await folder.run(['pcal', 'Count']);
     expect([code, err]).toEqual([0, '']);
-    expect(out).toBe('Count.tla: translated; Count.cfg was written\n  label Lbl_1 was added at line 6, column 3\n');
+    expect(out).toBe(
+      'Count.tla: translated; Count.cfg was written\n  label Lbl_1 was added at line 6, column 3\n',
+    );
     expect(folder.list()).toEqual(['Count.cfg', 'Count.old', 'Count.tla']);
     expect(folder.read('Count.old')).toBe(before);
     const checked = await folder.run(['check', 'Count.tla']);
@@ -51,10 +53,21 @@ describe('lockstep pcal', () => {
     expect(one).toContain('\nstep1 == ');
     expect(one).toContain('/\\ WF_vars(Next)\n');
     expect(folder.list()).not.toContain('Count.cfg');
-    const { code, out } = await folder.run(['pcal', '--label-root', 'step', '--termination', '--nocfg', '--json', 'Count.tla']);
+    const { code, out } = await folder.run([
+      'pcal',
+      '--label-root',
+      'step',
+      '--termination',
+      '--nocfg',
+      '--json',
+      'Count.tla',
+    ]);
     expect([code, folder.read('Count.tla')]).toEqual([0, one]);
     const labels = [{ label: 'step1', line: 6, col: 3 }];
-    expect(JSON.parse(out)).toMatchObject({ verdict: 'ok', files: [{ file: 'Count.tla', changed: false, labels, renamed: [] }] });
+    expect(JSON.parse(out)).toMatchObject({
+      verdict: 'ok',
+      files: [{ file: 'Count.tla', changed: false, labels, renamed: [] }],
+    });
   });
 
   it('pcal writes nothing if one of the input files has a syntax error', async () => {
@@ -70,29 +83,53 @@ describe('lockstep pcal', () => {
   it('pcal rejects a missing file, a file that is not UTF-8, and unknown options', async () => {
     writeFileSync(join(folder.path, 'Latin.tla'), Buffer.from(count('skip; \\* \u00e9'), 'latin1'));
     expect((await folder.run(['pcal', 'Latin.tla'])).err).toContain('it is not UTF-8');
-    expect(await folder.run(['pcal', 'None.tla'])).toMatchObject({ code: 1, err: expect.stringContaining('there is no such file') });
-    expect(await folder.run(['pcal', '-fast', 'Count.tla'])).toMatchObject({ code: 1, err: expect.stringContaining('no option -fast') });
-    expect(await folder.run(['pcal', '--fast', 'Count.tla'])).toMatchObject({ code: 1, err: expect.stringContaining("'--fast'") });
+    expect(await folder.run(['pcal', 'None.tla'])).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('there is no such file'),
+    });
+    expect(await folder.run(['pcal', '-fast', 'Count.tla'])).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('no option -fast'),
+    });
+    expect(await folder.run(['pcal', '--fast', 'Count.tla'])).toMatchObject({
+      code: 1,
+      err: expect.stringContaining("'--fast'"),
+    });
   });
 });
 
 describe('lockstep check', () => {
   it('check warns of a stale or edited translation, even in an extended module', async () => {
     await folder.run(['pcal', 'Count.tla']);
-    folder.write({ 'Root.tla': '---- MODULE Root ----\nEXTENDS Count\n====\n', 'Root.cfg': 'SPECIFICATION Spec\n' });
+    folder.write({
+      'Root.tla': '---- MODULE Root ----\nEXTENDS Count\n====\n',
+      'Root.cfg': 'SPECIFICATION Spec\n',
+    });
     expect((await folder.run(['check', 'Root.tla'])).err).toBe('');
     const current = folder.read('Count.tla');
     const end = 'changed since the last translation; run lockstep pcal Count.tla to update it\n';
     folder.write({ 'Count.tla': current.replace('x := x + 1', 'x := x + 2') });
-    expect(await folder.run(['check', 'Count.tla'])).toMatchObject({ code: 0, err: `Warning: In Count.tla, the algorithm ${end}` });
-    expect(await folder.run(['check', 'Root.tla'])).toMatchObject({ code: 0, err: `Warning: In Count.tla, the algorithm ${end}` });
+    expect(await folder.run(['check', 'Count.tla'])).toMatchObject({
+      code: 0,
+      err: `Warning: In Count.tla, the algorithm ${end}`,
+    });
+    expect(await folder.run(['check', 'Root.tla'])).toMatchObject({
+      code: 0,
+      err: `Warning: In Count.tla, the algorithm ${end}`,
+    });
     folder.write({ 'Count.tla': current.replace("x' = x + 1", "x' = x + 2") });
-    expect((await folder.run(['check', 'Count.tla'])).err).toBe(`Warning: In Count.tla, the translation ${end}`);
+    expect((await folder.run(['check', 'Count.tla'])).err).toBe(
+      `Warning: In Count.tla, the translation ${end}`,
+    );
   });
 
   it('check suggests lockstep pcal if the algorithm was never translated', async () => {
-    const hint = 'Count.tla has a PlusCal algorithm that was never translated: lockstep pcal Count.tla\n';
-    expect(await folder.run(['check', 'Count.tla'])).toMatchObject({ code: 1, err: expect.stringContaining(hint) });
+    const hint =
+      'Count.tla has a PlusCal algorithm that was never translated: lockstep pcal Count.tla\n';
+    expect(await folder.run(['check', 'Count.tla'])).toMatchObject({
+      code: 1,
+      err: expect.stringContaining(hint),
+    });
     folder.write({ 'Count.cfg': 'SPECIFICATION Spec\n' });
     const { code, err } = await folder.run(['check', 'Count.tla']);
     expect(code).toBe(151);
@@ -102,14 +139,27 @@ describe('lockstep check', () => {
 
 describe('an algorithm with a misleading translation', () => {
   it('`pcal` warns that an operator from the `define` block reads the old value of x after `x := 1` in the same step', async () => {
-    folder.write({ 'Count.tla': count('x := 1; await Now = 0;').replace('begin', 'define Now == x end define; begin') });
-    folder.write({ 'Root.tla': '---- MODULE Root ----\nVARIABLES pc, x\nINSTANCE Count\n====\n', 'Root.cfg': 'SPECIFICATION Spec\n' });
+    folder.write({
+      'Count.tla': count('x := 1; await Now = 0;').replace(
+        'begin',
+        'define Now == x end define; begin',
+      ),
+    });
+    folder.write({
+      'Root.tla': '---- MODULE Root ----\nVARIABLES pc, x\nINSTANCE Count\n====\n',
+      'Root.cfg': 'SPECIFICATION Spec\n',
+    });
     const warning = 'Count.tla:6:17: Now reads the old value of x';
     const { code, out, err } = await folder.run(['pcal', 'Count.tla', '--json']);
     expect([code, err]).toEqual([0, expect.stringContaining(`Warning: ${warning}`)]);
-    expect(JSON.parse(out).files[0].warnings).toEqual([{ line: 6, col: 17, message: expect.stringContaining('Now reads') }]);
+    expect(JSON.parse(out).files[0].warnings).toEqual([
+      { line: 6, col: 17, message: expect.stringContaining('Now reads') },
+    ]);
     const checked = await folder.run(['check', 'Root.tla', '--json']);
-    expect([checked.code, checked.err]).toEqual([0, expect.stringContaining(`Warning: ${warning}`)]);
+    expect([checked.code, checked.err]).toEqual([
+      0,
+      expect.stringContaining(`Warning: ${warning}`),
+    ]);
     expect(JSON.parse(checked.out).warnings).toEqual([expect.stringContaining(warning)]);
     expect((await folder.run(['tlc', 'Count.tla'])).out).toContain(`Warning: ${warning}`);
   });
@@ -118,7 +168,10 @@ describe('an algorithm with a misleading translation', () => {
     folder.write({ 'Count.tla': count('x := self;') });
     await folder.run(['pcal', 'Count.tla']);
     const { code, out, err } = await folder.run(['check', 'Count.tla', '--json']);
-    expect([code, err]).toEqual([150, expect.stringMatching(/^Count.tla:6:8: self has no meaning/)]);
+    expect([code, err]).toEqual([
+      150,
+      expect.stringMatching(/^Count.tla:6:8: self has no meaning/),
+    ]);
     expect(out).toContain('self has no meaning');
   });
 });

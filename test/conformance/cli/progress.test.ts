@@ -1,6 +1,12 @@
 /** Progress output with and without a terminal, and estimates of the remaining time. */
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { Board, liveLine, progressLine, steadyLine, timeLeft } from '../../../conformance/cli/print/progress.ts';
+import {
+  Board,
+  liveLine,
+  progressLine,
+  steadyLine,
+  timeLeft,
+} from '../../../conformance/cli/print/progress.ts';
 import type { Io } from '../../../conformance/cli/shared/host.ts';
 
 let said: string[];
@@ -49,13 +55,18 @@ describe('without a terminal', () => {
 
 describe('on a terminal', () => {
   it('the progress line of several models lists the states and the speed of each running model', () => {
-    const board = new Board(io(true), new Map(['a/m', 'b/m', 'c/m'].map((name) => [name, undefined])));
+    const board = new Board(
+      io(true),
+      new Map(['a/m', 'b/m', 'c/m'].map((name) => [name, undefined])),
+    );
     board.update('a/m', { states: 1234, transitions: 0, depth: 3, queue: 0, seconds: 12.37 });
     board.start('b/m');
     vi.advanceTimersByTime(12_340);
     board.finish('c/m');
     board.line.end();
-    expect(said.at(-2)).toBe('\r\u001b[2K1 of 3 models done · a/m 1,234 states, 100/s · b/m starts · 12.3 s');
+    expect(said.at(-2)).toBe(
+      '\r\u001b[2K1 of 3 models done · a/m 1,234 states, 100/s · b/m starts · 12.3 s',
+    );
   });
 
   it('on a terminal, the progress line is redrawn on a timer even without updates', () => {
@@ -92,7 +103,10 @@ describe('remaining time', () => {
     const progress = { generated: 0, distinct: 250, depth: 3, queue: 5, seconds: 10 };
     progressLine(io(true), true, 1000).update(progress);
     progressLine(io(true), true).update(progress);
-    expect(said.map((text) => text.includes('about 30 s left · 250 distinct states'))).toEqual([true, false]);
+    expect(said.map((text) => text.includes('about 30 s left · 250 distinct states'))).toEqual([
+      true,
+      false,
+    ]);
   });
 
   it('the progress line for two models omits the remaining time if the total number of states of one model is unknown', () => {
@@ -111,7 +125,9 @@ describe('remaining time', () => {
       vi.advanceTimersByTime(300);
       board.line.end();
       expect(said.at(-2)).toMatch(
-        second === undefined ? /0 of 2 models done · a 50 states/ : /0 of 2 models done · about \d+ s left · a 50/,
+        second === undefined
+          ? /0 of 2 models done · a 50 states/
+          : /0 of 2 models done · about \d+ s left · a 50/,
       );
     }
   });

@@ -1,4 +1,7 @@
-/** `lockstep conform --mode replay`: traces of several tools, one or thousands, in one thread or in several. */
+/**
+ * `lockstep conform --mode replay`: traces of several tools, one or thousands, in one thread or in
+ * several.
+ */
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Folder, type Ran } from './support.ts';
@@ -27,7 +30,11 @@ interface Document {
         readonly state: number;
         readonly action: string | null;
         readonly nearest: string | null;
-        readonly differences: readonly { readonly path: string; readonly trace: string | null; readonly nearest: string | null }[];
+        readonly differences: readonly {
+          readonly path: string;
+          readonly trace: string | null;
+          readonly nearest: string | null;
+        }[];
       };
     }[];
   }[];
@@ -37,17 +44,31 @@ function conform(...argv: readonly string[]): Promise<Ran> {
   return folder.run(['conform', 'paxos', '--model', 'small', '--mode', 'replay', ...argv]);
 }
 
-async function json(...argv: readonly string[]): Promise<{ readonly code: number; readonly document: Document; readonly err: string }> {
+async function json(
+  ...argv: readonly string[]
+): Promise<{ readonly code: number; readonly document: Document; readonly err: string }> {
   const { code, out, err } = await conform(...argv, '--json');
   return { code, document: JSON.parse(out), err };
 }
 
 /** In state 5, acceptor a1 has promised ballot 1. Each edit changes that ballot to 2. */
 const CHANGED: readonly (readonly [string, (text: string) => string])[] = [
-  ['counterexample.json.txt', (text) => inState(text, /\[5,\{"phase".*?\}\}\]/g, '"maxBal":{"a1":1', '"maxBal":{"a1":2')],
-  ['counterexample.tla', (text) => inState(text, /<<5, \[phase.*?\]>>/g, 'maxBal |-> (a1 :> 1', 'maxBal |-> (a1 :> 2')],
-  ['output.txt', (text) => inState(text, /State 5: [\s\S]*?State 6/g, 'maxBal = (a1 :> 1', 'maxBal = (a1 :> 2')],
-  ['output-tool.txt', (text) => inState(text, /5: <[\s\S]*?ENDMSG/g, 'maxBal = (a1 :> 1', 'maxBal = (a1 :> 2')],
+  [
+    'counterexample.json.txt',
+    (text) => inState(text, /\[5,\{"phase".*?\}\}\]/g, '"maxBal":{"a1":1', '"maxBal":{"a1":2'),
+  ],
+  [
+    'counterexample.tla',
+    (text) => inState(text, /<<5, \[phase.*?\]>>/g, 'maxBal |-> (a1 :> 1', 'maxBal |-> (a1 :> 2'),
+  ],
+  [
+    'output.txt',
+    (text) => inState(text, /State 5: [\s\S]*?State 6/g, 'maxBal = (a1 :> 1', 'maxBal = (a1 :> 2'),
+  ],
+  [
+    'output-tool.txt',
+    (text) => inState(text, /5: <[\s\S]*?ENDMSG/g, 'maxBal = (a1 :> 1', 'maxBal = (a1 :> 2'),
+  ],
 ];
 
 /** Edits every occurrence of a state in a trace. */
@@ -58,39 +79,52 @@ function inState(text: string, state: RegExp, before: string, after: string): st
 }
 
 describe("TLC's trace formats", () => {
-  test.each(CHANGED)("replay accepts TLC's trace file %s, and reports the step at which a copy of it was altered", async (name, change) => {
-    folder.write({ [name]: recorded(name), [`changed-${name}`]: change(recorded(name)) });
-    const good = await json('--traces', name);
-    expect(good).toMatchObject({
-      code: 0,
-      document: { verdict: 'identical', models: [{ transitions: 9, traces: [{ file: name, steps: 9 }] }] },
-    });
-    const bad = await json('--traces', `changed-${name}`);
-    expect(bad.code).toBe(20);
-    expect(bad.document.models[0]?.traces[0]).toEqual({
-      file: `changed-${name}`,
-      verdict: 'divergent',
-      steps: 3,
-      message: expect.stringMatching(/^ReceivePromise\("?p1"?, "?a1"?, 1\) does not lead to state 5 of the trace \(line \d+\)$/),
-      stateNumber: 5,
-      line: expect.any(Number),
-      failure: {
-        state: 4,
-        action: expect.stringMatching(/^ReceivePromise/),
-        step: 'ReceivePromise(p1, a1, 1)',
-        constants: ['Quorum <- Majorities'],
-        nearest: 'ReceivePromise(p1, a1, 1)',
-        differences: [{ path: 'maxBal[a1]', trace: '2', nearest: '1' }],
-        changes: { trace: expect.arrayContaining([{ path: 'maxBal[a1]', before: '1', after: '2' }]), nearest: expect.any(Array) },
-        explorer: expect.stringContaining('explore paxos --model small --at '),
-      },
-    });
-  });
+  test.each(CHANGED)(
+    "replay accepts TLC's trace file %s, and reports the step at which a copy of it was altered",
+    async (name, change) => {
+      folder.write({ [name]: recorded(name), [`changed-${name}`]: change(recorded(name)) });
+      const good = await json('--traces', name);
+      expect(good).toMatchObject({
+        code: 0,
+        document: {
+          verdict: 'identical',
+          models: [{ transitions: 9, traces: [{ file: name, steps: 9 }] }],
+        },
+      });
+      const bad = await json('--traces', `changed-${name}`);
+      expect(bad.code).toBe(20);
+      expect(bad.document.models[0]?.traces[0]).toEqual({
+        file: `changed-${name}`,
+        verdict: 'divergent',
+        steps: 3,
+        message: expect.stringMatching(
+          /^ReceivePromise\("?p1"?, "?a1"?, 1\) does not lead to state 5 of the trace \(line \d+\)$/,
+        ),
+        stateNumber: 5,
+        line: expect.any(Number),
+        failure: {
+          state: 4,
+          action: expect.stringMatching(/^ReceivePromise/),
+          step: 'ReceivePromise(p1, a1, 1)',
+          constants: ['Quorum <- Majorities'],
+          nearest: 'ReceivePromise(p1, a1, 1)',
+          differences: [{ path: 'maxBal[a1]', trace: '2', nearest: '1' }],
+          changes: {
+            trace: expect.arrayContaining([{ path: 'maxBal[a1]', before: '1', after: '2' }]),
+            nearest: expect.any(Array),
+          },
+          explorer: expect.stringContaining('explore paxos --model small --at '),
+        },
+      });
+    },
+  );
 
   test('a trace from a TLC simulation no longer replays once one of its states is removed', async () => {
     const text = recorded('simulation');
     const second = /^\\\* <[^\n]*\nSTATE_3[\s\S]*?(?=^\\\* <[^\n]*\nSTATE_4)/m;
-    const renumbered = text.replace(second, '').replace(/STATE_(\d+)/g, (_, n: string) => `STATE_${Number(n) > 3 ? Number(n) - 1 : n}`);
+    const renumbered = text
+      .replace(second, '')
+      .replace(/STATE_(\d+)/g, (_, n: string) => `STATE_${Number(n) > 3 ? Number(n) - 1 : n}`);
     folder.write({ t_0_0: text, t_0_1: renumbered });
     expect((await json('--traces', 't_0_0')).document).toMatchObject({ verdict: 'identical' });
     expect((await json('--traces', 't_0_1')).code).toBe(20);
@@ -104,7 +138,9 @@ describe("TLC's trace formats", () => {
       recorded(name)
         .split('\n')
         .findIndex((text) => text.startsWith('State 5:')) + 1;
-    expect(out).toContain(`bad.txt: ReceivePromise(p1, a1, 1) does not lead to state 5 of the trace (line ${line})\n`);
+    expect(out).toContain(
+      `bad.txt: ReceivePromise(p1, a1, 1) does not lead to state 5 of the trace (line ${line})\n`,
+    );
     expect(out).toContain('\nChanges in the trace:\n  promises[p1]: + ');
     expect(out).toContain('\nChanges made by ReceivePromise(p1, a1, 1):\n  promises[p1]: + ');
     expect(out).toContain(
@@ -115,7 +151,10 @@ describe("TLC's trace formats", () => {
   });
 
   test("replay infers each step's action if the trace has no action names", async () => {
-    const text = recorded('output.txt').replace(/^(State \d+:) <.*>$/gm, '$1 <Action line 1, col 1 to line 1, col 2 of module M>');
+    const text = recorded('output.txt').replace(
+      /^(State \d+:) <.*>$/gm,
+      '$1 <Action line 1, col 1 to line 1, col 2 of module M>',
+    );
     folder.write({ 'unnamed.txt': text });
     const { out } = await conform('--traces', 'unnamed.txt', '--verbose');
     expect(out).toMatch(/^IDENTICAL 1 trace, 9 steps/m);
@@ -144,7 +183,8 @@ describe('many traces', () => {
       const name = `many/behaviour-${i}.itf.json`;
       const text = folder.read(name);
       // The last state says that the learner knows something that nobody proposed.
-      const at = text.lastIndexOf('"learned":{"#map":[["l1","') + '"learned":{"#map":[["l1","'.length;
+      const at =
+        text.lastIndexOf('"learned":{"#map":[["l1","') + '"learned":{"#map":[["l1","'.length;
       folder.write({ [name]: `${text.slice(0, at)}odd${text.slice(text.indexOf('"', at))}` });
     }
   });
@@ -153,15 +193,19 @@ describe('many traces', () => {
     // Each thread draws its own sample for the audit, so only a full audit has a fixed size.
     const one = await json('--traces', 'many', '--workers', '1', '--audit', 'all');
     const two = await json('--traces', 'many', '--workers', '2', '--audit', 'all');
-    const plain = ({ models, ...rest }: Document): unknown => ({ ...rest, command: '', models: models.map((m) => ({ ...m, seconds: 0 })) });
+    const plain = ({ models, ...rest }: Document): unknown => ({
+      ...rest,
+      command: '',
+      models: models.map((m) => ({ ...m, seconds: 0 })),
+    });
     expect(one.code).toBe(20);
     expect(two.code).toBe(20);
     expect(plain(two.document)).toEqual(plain(one.document));
     const [model] = one.document.models;
     expect(model?.traces).toHaveLength(120);
-    expect(model?.traces.filter((t) => t.verdict !== 'identical').map((t) => [t.file, t.failure?.state])).toEqual(
-      [3, 57, 58, 120].map((i) => [`many/behaviour-${i}.itf.json`, 12]),
-    );
+    expect(
+      model?.traces.filter((t) => t.verdict !== 'identical').map((t) => [t.file, t.failure?.state]),
+    ).toEqual([3, 57, 58, 120].map((i) => [`many/behaviour-${i}.itf.json`, 12]));
     expect(model?.transitions).toBe(120 * 12 - 4);
   });
 
@@ -178,7 +222,11 @@ describe('many traces', () => {
   });
 
   test('replay skips and lists files that are not traces, but rejects an empty file', async () => {
-    folder.write({ 'mixed/a.txt': recorded('output.txt'), 'mixed/M.tla': '---- MODULE M ----\n====\n', 'mixed/notes.md': '# Notes\n' });
+    folder.write({
+      'mixed/a.txt': recorded('output.txt'),
+      'mixed/M.tla': '---- MODULE M ----\n====\n',
+      'mixed/notes.md': '# Notes\n',
+    });
     const { code, out } = await conform('--traces', 'mixed');
     expect(code).toBe(0);
     expect(out).toMatch(/\nLeft out:\n {2}mixed\/M\.tla: .*\n {2}mixed\/notes\.md: .*\n/);
@@ -194,14 +242,27 @@ describe('many traces', () => {
   test.each([
     [20, 20, 'divergent', expect.stringMatching(/behaviour-3\.itf\.json: /)],
     [2, 21, 'incomplete', 'paxos/small: interrupted'],
-  ])('an interrupted replay reports the %i traces that it had finished', async (most, exitCode, verdict, message) => {
-    let asked = 0;
-    const interrupted = (): boolean => ++asked > most;
-    const argv = ['conform', 'paxos', '--model', 'small', '--traces', 'many', '--workers', '1', '--json'];
-    const { code, out } = await folder.run(argv, { interrupted });
-    const document: Document = JSON.parse(out);
-    expect(code).toBe(exitCode);
-    expect(document).toMatchObject({ verdict, message });
-    expect(document.models[0]?.traces).toHaveLength(most);
-  });
+  ])(
+    'an interrupted replay reports the %i traces that it had finished',
+    async (most, exitCode, verdict, message) => {
+      let asked = 0;
+      const interrupted = (): boolean => ++asked > most;
+      const argv = [
+        'conform',
+        'paxos',
+        '--model',
+        'small',
+        '--traces',
+        'many',
+        '--workers',
+        '1',
+        '--json',
+      ];
+      const { code, out } = await folder.run(argv, { interrupted });
+      const document: Document = JSON.parse(out);
+      expect(code).toBe(exitCode);
+      expect(document).toMatchObject({ verdict, message });
+      expect(document.models[0]?.traces).toHaveLength(most);
+    },
+  );
 });

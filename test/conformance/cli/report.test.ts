@@ -1,7 +1,14 @@
-/** `--report` writes an HTML page and a Markdown summary. Both are accurate from the start of the run, and escape users' text. */
+/**
+ * `--report` writes an HTML page and a Markdown summary. Both are accurate from the start of the
+ * run, and escape users' text.
+ */
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { MutantReport } from '../../../conformance/mutation/verdict.ts';
-import { type Exhibits, NO_EXHIBITS, type Run } from '../../../conformance/runner/report/finding.ts';
+import {
+  type Exhibits,
+  NO_EXHIBITS,
+  type Run,
+} from '../../../conformance/runner/report/finding.ts';
 import { page, summary } from '../../../conformance/runner/report/page-node.ts';
 import { Folder, spec } from './support.ts';
 
@@ -82,9 +89,18 @@ const binding = {
 export const up = { ...binding, open: (use) => use(binding) };
 `,
   });
-  const { code } = await folder.run(['conform', './binding.mjs', '--report', 'r', '--trace-out', 't.itf.json']);
+  const { code } = await folder.run([
+    'conform',
+    './binding.mjs',
+    '--report',
+    'r',
+    '--trace-out',
+    't.itf.json',
+  ]);
   expect(code).toBe(20);
-  expect(shown(folder.read('during-index.html'))).toContain('lockstep conform: incomplete Not proved: the run did not end.');
+  expect(shown(folder.read('during-index.html'))).toContain(
+    'lockstep conform: incomplete Not proved: the run did not end.',
+  );
   expect(folder.read('during-summary.md')).toContain('### lockstep conform: incomplete');
   const html = folder.read('r/index.html');
   expect(shown(html)).toContain('the specification takes Up here, the code does not');
@@ -134,7 +150,11 @@ describe('the scoreboard', () => {
   });
 
   test('the mutation report does not count deliberately harmless mutants in its total number of bugs', () => {
-    const mutants = [mutant('M1', 'killed'), mutant('M2', 'survived'), mutant('C1', 'equivalent', true)];
+    const mutants = [
+      mutant('M1', 'killed'),
+      mutant('M2', 'survived'),
+      mutant('C1', 'equivalent', true),
+    ];
     const html = page(run({ mutants }));
     expect(html).toContain('<p class="bad">1 of 2 bugs caught; 1 of 1 control (harmless changes)');
     expect(html).toContain('bug &amp; &lt;b&gt;M2&lt;/b&gt;');

@@ -1,4 +1,7 @@
-/** `--reporter`: where reports go and what they contain. A failed run must never leave a passing report. */
+/**
+ * `--reporter`: where reports go and what they contain. A failed run must never leave a passing
+ * report.
+ */
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { mutationReport } from '../../../conformance/cli/print/mutation.ts';
 import { Reporting } from '../../../conformance/cli/shared/reporting.ts';
@@ -18,7 +21,8 @@ afterEach(() => {
   folder.remove();
 });
 
-const counter = "Init == x = 0\nUp == x < 3 /\\ x' = x + 1\nNext == Up\nSmall == x < 2\nLow == x < 9\n";
+const counter =
+  "Init == x = 0\nUp == x < 3 /\\ x' = x + 1\nNext == Up\nSmall == x < 2\nLow == x < 9\n";
 const OK = 'INIT Init\nNEXT Next\nINVARIANT Low\nCHECK_DEADLOCK FALSE\n';
 
 /** The test cases of a JUnit report, as "name: verdict". */
@@ -46,16 +50,33 @@ function passes(name: string, text: string): boolean {
 const NAMES = ['junit', 'github', 'sarif'] as const;
 
 describe('a check', () => {
-  const outcomes: readonly (readonly [name: string, body: string, config: string, code: number, found: readonly string[]])[] = [
+  const outcomes: readonly (readonly [
+    name: string,
+    body: string,
+    config: string,
+    code: number,
+    found: readonly string[],
+  ])[] = [
     ['ok', counter, OK, 0, ['all reachable states: passed', 'invariant Low: passed']],
     [
       'safety',
       counter,
       'INIT Init\nNEXT Next\nINVARIANTS Low Small\n',
       12,
-      ['invariant Small: safety', 'all reachable states: skipped', 'invariant Low: skipped', 'no deadlock: skipped'],
+      [
+        'invariant Small: safety',
+        'all reachable states: skipped',
+        'invariant Low: skipped',
+        'no deadlock: skipped',
+      ],
     ],
-    ['deadlock', counter, 'INIT Init\nNEXT Next\n', 11, ['no deadlock: deadlock', 'all reachable states: skipped']],
+    [
+      'deadlock',
+      counter,
+      'INIT Init\nNEXT Next\n',
+      11,
+      ['no deadlock: deadlock', 'all reachable states: skipped'],
+    ],
     [
       'liveness',
       "Init == x = 0\nNext == x' = 1 - x\nSpec == Init /\\ [][Next]_x\nOnce == <>(x = 1)",
@@ -93,7 +114,10 @@ describe('a check', () => {
       expect(ran.code).toBe(code);
       expect(cases(readXml(ran.out))).toEqual(found);
       for (const name of NAMES)
-        expect(passes(name, (await folder.run(['check', 'M.tla', `--reporter=${name}`])).out), name).toBe(code === 0);
+        expect(
+          passes(name, (await folder.run(['check', 'M.tla', `--reporter=${name}`])).out),
+          name,
+        ).toBe(code === 0);
     },
   );
 
@@ -115,7 +139,8 @@ describe('a check', () => {
     folder.write({
       'Lamp.tla':
         "---- MODULE Lamp ----\nVARIABLE on\nInit == on = FALSE\nSwitch == on' = ~on\nNext == Switch\nSpec == Init /\\ [][Next]_on\n====\n",
-      'Room.tla': '---- MODULE Room ----\nVARIABLE bright\nL == INSTANCE Lamp WITH on <- bright\nSpec == L!Spec\nDark == ~bright\n====\n',
+      'Room.tla':
+        '---- MODULE Room ----\nVARIABLE bright\nL == INSTANCE Lamp WITH on <- bright\nSpec == L!Spec\nDark == ~bright\n====\n',
       'Room.cfg': 'SPECIFICATION Spec\nINVARIANT Dark\n',
     });
     const { out } = await folder.run(['check', 'Room.tla', '--reporter', 'sarif']);
@@ -130,18 +155,24 @@ describe('a check', () => {
     folder.write(spec('M', counter, 'INIT Init\nNEXT Next\nINVARIANT Small\n'));
     const { out } = await folder.run(['check', 'M.tla', '--reporter', 'sarif']);
     const [result] = JSON.parse(out).runs[0].results;
-    const line = (location: { readonly physicalLocation: { readonly region: { readonly startLine: number } } }): number =>
-      location.physicalLocation.region.startLine;
+    const line = (location: {
+      readonly physicalLocation: { readonly region: { readonly startLine: number } };
+    }): number => location.physicalLocation.region.startLine;
     expect(result.locations.map(line)).toEqual([7]);
-    const steps: readonly { readonly location: Parameters<typeof line>[0] & { readonly message: { readonly text: string } } }[] =
-      result.codeFlows[0].threadFlows[0].locations;
+    const steps: readonly {
+      readonly location: Parameters<typeof line>[0] & {
+        readonly message: { readonly text: string };
+      };
+    }[] = result.codeFlows[0].threadFlows[0].locations;
     expect(steps.map((s) => [s.location.message.text, line(s.location)])).toEqual([
       ['initial state', 4],
       ['Up', 5],
       ['Up', 5],
     ]);
     const { out: github } = await folder.run(['check', 'M.tla', '--reporter', 'github']);
-    expect(github).toMatch(/^::error file=M\.tla,line=7,col=1,title=lockstep check%3A safety%3A M \(M\.cfg\)%3A invariant Small::/);
+    expect(github).toMatch(
+      /^::error file=M\.tla,line=7,col=1,title=lockstep check%3A safety%3A M \(M\.cfg\)%3A invariant Small::/,
+    );
   });
 });
 
@@ -155,7 +186,11 @@ describe('report destinations', () => {
   });
 
   it('several reporters can write to files while stdout keeps the normal output', async () => {
-    const argv = ['check', 'M.tla', ...NAMES.flatMap((name) => ['--reporter', `${name}=out.${name}`])];
+    const argv = [
+      'check',
+      'M.tla',
+      ...NAMES.flatMap((name) => ['--reporter', `${name}=out.${name}`]),
+    ];
     const ran = await folder.run([...argv, '--json']);
     expect(JSON.parse(ran.out)).toMatchObject({ verdict: 'ok' });
     expect((await folder.run(argv)).out).toMatch(/^OK no violation/);
@@ -164,23 +199,36 @@ describe('report destinations', () => {
   });
 
   const wrong: readonly (readonly [argv: readonly string[], message: RegExp])[] = [
-    [['--reporter', 'xml'], /--reporter needs junit, github, sarif, alone or with =FILE, not "xml"/],
+    [
+      ['--reporter', 'xml'],
+      /--reporter needs junit, github, sarif, alone or with =FILE, not "xml"/,
+    ],
     [['--reporter', 'junit='], /--reporter needs/],
     [['--reporter', 'toString'], /--reporter needs/],
-    [['--reporter', 'junit', '--reporter', 'sarif'], /Only one reporter can print on stdout, not junit and sarif/],
+    [
+      ['--reporter', 'junit', '--reporter', 'sarif'],
+      /Only one reporter can print on stdout, not junit and sarif/,
+    ],
     [['--reporter', 'junit', '--json'], /--json and --reporter junit cannot both print on stdout/],
-    [['--reporter', 'junit=a', '--reporter', 'sarif=./a'], /Two reporters cannot write to the same file/],
+    [
+      ['--reporter', 'junit=a', '--reporter', 'sarif=./a'],
+      /Two reporters cannot write to the same file/,
+    ],
     [['--reporter', 'junit=nowhere/a.xml'], /there is no folder nowhere/],
   ];
-  it.each(wrong)('check exits with a usage error for the invalid reporter options %j', async (argv, message) => {
-    const ran = await folder.run(['check', 'M.tla', ...argv]);
-    expect(ran.code).toBe(1);
-    expect(ran.err).toMatch(message);
-    // Any report that is still written must not show a pass.
-    if (argv.includes('--json')) expect(JSON.parse(ran.out)).toMatchObject({ verdict: 'error', error: { class: 'usage' } });
-    else if (ran.out !== '') expect(passes('junit', ran.out)).toBe(false);
-    expect(ran.err).not.toMatch(/internal/);
-  });
+  it.each(wrong)(
+    'check exits with a usage error for the invalid reporter options %j',
+    async (argv, message) => {
+      const ran = await folder.run(['check', 'M.tla', ...argv]);
+      expect(ran.code).toBe(1);
+      expect(ran.err).toMatch(message);
+      // Any report that is still written must not show a pass.
+      if (argv.includes('--json'))
+        expect(JSON.parse(ran.out)).toMatchObject({ verdict: 'error', error: { class: 'usage' } });
+      else if (ran.out !== '') expect(passes('junit', ran.out)).toBe(false);
+      expect(ran.err).not.toMatch(/internal/);
+    },
+  );
 
   it('--help writes no report', async () => {
     const ran = await folder.run(['check', '--help', '--reporter', 'junit=a.xml']);
@@ -197,17 +245,28 @@ describe('report destinations', () => {
     await folder.run(['check', 'M.tla', '--reporter', 'github', '--reporter', 'junit=a.xml']);
     expect(folder.read('summary.md')).toMatch(/^before\n### lockstep check: passed\n[^#]*$/);
     await folder.run(['check', 'Nowhere.tla', '--reporter', 'github']);
-    expect(folder.read('summary.md')).toMatch(/### lockstep check: failed\n\nNot proved: The specification Nowhere\.tla cannot be read/);
+    expect(folder.read('summary.md')).toMatch(
+      /### lockstep check: failed\n\nNot proved: The specification Nowhere\.tla cannot be read/,
+    );
   });
 
   it('annotation paths are relative to GITHUB_WORKSPACE if it contains the working directory', async () => {
-    folder.write({ 'part/M.tla': folder.read('M.tla'), 'part/M.cfg': 'INIT Init\nNEXT Next\nINVARIANT Small\n' });
+    folder.write({
+      'part/M.tla': folder.read('M.tla'),
+      'part/M.cfg': 'INIT Init\nNEXT Next\nINVARIANT Small\n',
+    });
     const part = new Folder(`${folder.path}/part`);
-    expect((await part.run(['check', 'M.tla', '--reporter', 'github'])).out).toMatch(/^::error file=M\.tla,/);
+    expect((await part.run(['check', 'M.tla', '--reporter', 'github'])).out).toMatch(
+      /^::error file=M\.tla,/,
+    );
     vi.stubEnv('GITHUB_WORKSPACE', folder.path);
-    expect((await part.run(['check', 'M.tla', '--reporter', 'github'])).out).toMatch(/^::error file=part\/M\.tla,/);
+    expect((await part.run(['check', 'M.tla', '--reporter', 'github'])).out).toMatch(
+      /^::error file=part\/M\.tla,/,
+    );
     vi.stubEnv('GITHUB_WORKSPACE', `${folder.path}/other`);
-    expect((await part.run(['check', 'M.tla', '--reporter', 'github'])).out).toMatch(/^::error file=M\.tla,/);
+    expect((await part.run(['check', 'M.tla', '--reporter', 'github'])).out).toMatch(
+      /^::error file=M\.tla,/,
+    );
   });
 });
 
@@ -231,7 +290,9 @@ function bind(step: string, open = 'use(binding)'): string {
   folder.write({
     ...spec('M', counter, OK),
     [code]: 'export const Up = 1;\n',
-    [`b${modules}.mjs`]: BINDING.replace('STEP', step).replace('OPEN', open).replace('code.mjs', code),
+    [`b${modules}.mjs`]: BINDING.replace('STEP', step)
+      .replace('OPEN', open)
+      .replace('code.mjs', code),
   });
   return `b${modules}.mjs`;
 }
@@ -241,27 +302,47 @@ describe('a conformance run', () => {
     const file = bind('(s.x < 3 ? { x: s.x + 1 } : undefined)');
     const ran = await folder.run(['conform', file, '--reporter', 'junit']);
     expect(ran.code).toBe(0);
-    expect(cases(readXml(ran.out))).toEqual(['count/default: passed', 'every action is taken: passed']);
+    expect(cases(readXml(ran.out))).toEqual([
+      'count/default: passed',
+      'every action is taken: passed',
+    ]);
   });
 
   it('when code and specification disagree, the GitHub annotations of `conform` point to a line in each', async () => {
     const file = bind('(s.x < 3 ? { x: s.x === 1 ? 1 : s.x + 1 } : undefined)');
-    const argv = ['conform', file, '--trace-out', 'd.itf.json', '--reporter', 'sarif=a.sarif', '--reporter', 'github'];
+    const argv = [
+      'conform',
+      file,
+      '--trace-out',
+      'd.itf.json',
+      '--reporter',
+      'sarif=a.sarif',
+      '--reporter',
+      'github',
+    ];
     const ran = await folder.run(argv, { colors: true });
     expect(ran.code).toBe(20);
     const code = `code${modules}.mjs`;
     const [error, notice] = ran.out.split('\n');
     expect(error).toMatch(
-      new RegExp(`^::error file=${code.replace('.', '\\.')},line=1,title=lockstep conform%3A divergence%3A count%3A count/default::`),
+      new RegExp(
+        `^::error file=${code.replace('.', '\\.')},line=1,title=lockstep conform%3A divergence%3A count%3A count/default::`,
+      ),
     );
     expect(notice).toMatch(/^::notice file=M\.tla,line=5,col=1,.*::The specification of this: /);
     const [result] = JSON.parse(folder.read('a.sarif')).runs[0].results;
     const flow: readonly { readonly location: { readonly message: { readonly text: string } } }[] =
       result.codeFlows[0].threadFlows[0].locations;
     expect(flow.map((f) => f.location.message.text)).toEqual(['initial state', 'Up', 'Up']);
-    expect(flow[0]).toMatchObject({ location: { physicalLocation: { artifactLocation: { uri: 'M.tla' }, region: { startLine: 1 } } } });
+    expect(flow[0]).toMatchObject({
+      location: {
+        physicalLocation: { artifactLocation: { uri: 'M.tla' }, region: { startLine: 1 } },
+      },
+    });
     const endColumn = (folder.read('M.tla').split('\n')[4]?.length ?? 0) + 1;
-    expect(flow[1]).toMatchObject({ location: { physicalLocation: { region: { startLine: 5, endColumn } } } });
+    expect(flow[1]).toMatchObject({
+      location: { physicalLocation: { region: { startLine: 5, endColumn } } },
+    });
     expect(result.properties.details).toContain('x: spec 2, code 1');
     expect(result.properties.details).not.toContain('\u001b');
   });
@@ -269,24 +350,43 @@ describe('a conformance run', () => {
   it('the CI reports of `conform` show no pass if an action was never taken or --max-states was reached', async () => {
     const file = bind('(s.x < 3 ? { x: s.x + 1 } : undefined)');
     for (const name of NAMES) {
-      expect(passes(name, (await folder.run(['conform', file, '--max-states', '2', '--reporter', name])).out), name).toBe(false);
+      expect(
+        passes(
+          name,
+          (await folder.run(['conform', file, '--max-states', '2', '--reporter', name])).out,
+        ),
+        name,
+      ).toBe(false);
     }
     const never = bind("a.type === 'Up' && s.x < 3 ? { x: s.x + 1 } : undefined");
     folder.write({
-      'M.tla': folder.read('M.tla').replace('Next == Up', "Never == x > 9 /\\ x' = 0\nNext == Up \\/ Never"),
+      'M.tla': folder
+        .read('M.tla')
+        .replace('Next == Up', "Never == x > 9 /\\ x' = 0\nNext == Up \\/ Never"),
       [never]: folder
         .read(never)
         .replace("[{ type: 'Up' }]", "[{ type: 'Up' }, { type: 'Never' }]")
-        .replace('actions: { Up:', "actions: { Never: () => [{ name: 'Never', parameters: [] }], Up:"),
+        .replace(
+          'actions: { Up:',
+          "actions: { Never: () => [{ name: 'Never', parameters: [] }], Up:",
+        ),
     });
     const ran = await folder.run(['conform', never, '--reporter', 'junit']);
     expect(ran.code).toBe(21);
-    expect(cases(readXml(ran.out))).toEqual(['count/default: passed', 'every action is taken: incomplete']);
+    expect(cases(readXml(ran.out))).toEqual([
+      'count/default: passed',
+      'every action is taken: incomplete',
+    ]);
   });
 });
 
 describe('errors and interrupts', () => {
-  const ends: readonly (readonly [name: string, argv: () => readonly string[], code: number, rule: string])[] = [
+  const ends: readonly (readonly [
+    name: string,
+    argv: () => readonly string[],
+    code: number,
+    rule: string,
+  ])[] = [
     ['wrong option', () => ['check', 'M.tla', '--bogus'], 1, 'usage'],
     ['wrong value', () => ['check', 'M.tla', '--max-states', 'many'], 1, 'usage'],
     ['wrong command', () => ['chekc', 'M.tla'], 1, 'usage'],
@@ -294,19 +394,33 @@ describe('errors and interrupts', () => {
     ['syntax', () => ['check', 'P.tla'], 150, 'parse'],
     ['configuration', () => ['check', 'M.tla', '--config', 'Bad.cfg'], 151, 'config'],
     ['evaluation of a binding', () => ['conform', 'nowhere.mjs'], 1, 'usage'],
-    ['defect', () => ['conform', bind('undefined', '{ throw new Error("planted"); }')], 70, 'internal'],
+    [
+      'defect',
+      () => ['conform', bind('undefined', '{ throw new Error("planted"); }')],
+      70,
+      'internal',
+    ],
   ];
   it.each(ends)(
     'a run that ends in an error overwrites earlier report files with failing ones (error: %s)',
     async (_, argv, code, rule) => {
-      folder.write({ ...spec('M', counter, OK), ...spec('P', 'Init == x = (0'), 'Bad.cfg': `${OK}INVARIANT Nope\n` });
+      folder.write({
+        ...spec('M', counter, OK),
+        ...spec('P', 'Init == x = (0'),
+        'Bad.cfg': `${OK}INVARIANT Nope\n`,
+      });
       // Reports from an earlier run must be overwritten.
       folder.write(Object.fromEntries(NAMES.map((name) => [`out.${name}`, 'passed'])));
       const words = argv();
-      const ran = await folder.run([...words, ...NAMES.flatMap((name) => ['--reporter', `${name}=out.${name}`])]);
+      const ran = await folder.run([
+        ...words,
+        ...NAMES.flatMap((name) => ['--reporter', `${name}=out.${name}`]),
+      ]);
       expect(ran.code).toBe(code);
       for (const name of NAMES) expect(passes(name, folder.read(`out.${name}`)), name).toBe(false);
-      expect(elements(readXml(folder.read('out.junit')), 'error').map((e) => e.attributes.type)).toEqual([rule]);
+      expect(
+        elements(readXml(folder.read('out.junit')), 'error').map((e) => e.attributes.type),
+      ).toEqual([rule]);
       expect(folder.read('out.github')).toMatch(new RegExp(`^::error .*%3A ${rule}%3A`));
       const printed = await folder.run([...words, '--reporter', 'junit']);
       expect(passes('junit', printed.out)).toBe(false);
@@ -322,24 +436,47 @@ describe('errors and interrupts', () => {
   it('no reporter shows a pass after an interrupt', async () => {
     folder.write(spec('M', "Init == x = 0\nNext == x' = x + 1", 'INIT Init\nNEXT Next\n'));
     for (const name of NAMES) {
-      const ran = await folder.run(['check', 'M.tla', '--reporter', name, '--max-states', '100000'], { interrupted: () => true });
+      const ran = await folder.run(
+        ['check', 'M.tla', '--reporter', name, '--max-states', '100000'],
+        { interrupted: () => true },
+      );
       expect(ran.code).toBe(21);
       expect(passes(name, ran.out), name).toBe(false);
     }
   });
 
   it('while `check` runs, its JUnit file marks the run as unfinished, so a killed process leaves no earlier pass behind', async () => {
-    folder.write({ ...spec('M', "Init == x = 0\nNext == x' = x + 1", 'INIT Init\nNEXT Next\n'), 'out.xml': 'passed' });
-    let during = '';
-    const ran = await folder.run(['check', 'M.tla', '--max-states', '100000', '--reporter', 'github', '--reporter', 'junit=out.xml'], {
-      interrupted() {
-        during = folder.read('out.xml');
-        return true;
-      },
+    folder.write({
+      ...spec('M', "Init == x = 0\nNext == x' = x + 1", 'INIT Init\nNEXT Next\n'),
+      'out.xml': 'passed',
     });
+    let during = '';
+    const ran = await folder.run(
+      [
+        'check',
+        'M.tla',
+        '--max-states',
+        '100000',
+        '--reporter',
+        'github',
+        '--reporter',
+        'junit=out.xml',
+      ],
+      {
+        interrupted() {
+          during = folder.read('out.xml');
+          return true;
+        },
+      },
+    );
     expect(cases(readXml(during))).toEqual(['the run: incomplete']);
-    expect(cases(readXml(folder.read('out.xml')))).toEqual(['all reachable states: incomplete', 'no deadlock: incomplete']);
-    expect(ran.lastWords?.stdout).toMatch(/^::error title=lockstep check%3A incomplete%3A lockstep check%3A the run::the run did not end/);
+    expect(cases(readXml(folder.read('out.xml')))).toEqual([
+      'all reachable states: incomplete',
+      'no deadlock: incomplete',
+    ]);
+    expect(ran.lastWords?.stdout).toMatch(
+      /^::error title=lockstep check%3A incomplete%3A lockstep check%3A the run::the run did not end/,
+    );
     expect(ran.lastWords?.unended).toBe(ran.lastWords?.stdout);
     expect(ran.lastWords?.stderr).toMatch(/^INCOMPLETE interrupted/);
     expect(ran.lastWords?.exitCode).toBe(21);
@@ -370,7 +507,14 @@ describe('mutants', () => {
       report('C2', 'killed', true),
     ];
     const places = reports.map(({ id }) => [id, { file: `${id}.ts` }] as const);
-    const run = { reports, places, generated: [], noProgram: 0, seconds: 0, command: 'lockstep mutate' };
+    const run = {
+      reports,
+      places,
+      generated: [],
+      noProgram: 0,
+      seconds: 0,
+      command: 'lockstep mutate',
+    };
     const { findings } = mutationReport({ ...run, verdict: 'survived' });
     expect(
       findings.map((f) =>
@@ -403,14 +547,21 @@ describe('a report that does not fit the exit code', () => {
       interrupted: () => false,
       lastWords: () => {},
     };
-    const reporting = new Reporting(['check', '--reporter', 'junit'], io, '1.0.0', { workspace: undefined, summary: undefined });
+    const reporting = new Reporting(['check', '--reporter', 'junit'], io, '1.0.0', {
+      workspace: undefined,
+      summary: undefined,
+    });
     reporting.begin();
     if (report !== undefined) reporting.report(report);
     reporting.end(code);
     return cases(readXml(out));
   };
   const one: Finding = { suite: 'S', name: 'one', seconds: 0, verdict: 'passed' };
-  const of = (...findings: readonly Finding[]): Report => ({ findings, claim: '', command: 'lockstep check' });
+  const of = (...findings: readonly Finding[]): Report => ({
+    findings,
+    claim: '',
+    command: 'lockstep check',
+  });
 
   it('if a command exits with a non-zero code although all its checks passed, its CI report marks the run as unfinished', () => {
     expect(end(0, of(one))).toEqual(['one: passed']);
@@ -420,9 +571,8 @@ describe('a report that does not fit the exit code', () => {
   it('if a command exits with 0 but no check passed or failed, its CI report marks the run as unfinished', () => {
     expect(end(0)).toEqual(['the run: incomplete']);
     expect(end(0, of())).toEqual(['the run: incomplete']);
-    expect(end(0, of({ suite: 'S', name: 'one', seconds: 0, verdict: 'undecided', message: 'why' }))).toEqual([
-      'one: skipped',
-      'the run: incomplete',
-    ]);
+    expect(
+      end(0, of({ suite: 'S', name: 'one', seconds: 0, verdict: 'undecided', message: 'why' })),
+    ).toEqual(['one: skipped', 'the run: incomplete']);
   });
 });

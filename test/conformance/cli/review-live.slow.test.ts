@@ -84,8 +84,12 @@ async function reviewed(args: string, ...edits: readonly Edit[]): Promise<string
 describe('a class', () => {
   test('when an edit to a class allows a new step, review reports the step and the line of the changed method', async () => {
     const out = await reviewed('binding.ts', ['counter.ts', 'this.x === this.limit', 'this.x > 1']);
-    expect(out).toMatch(/^Reset is possible where it was not before, in the code; the specification disagrees\n.*2 steps:/);
-    expect(out).toMatch(/specification: Counter.tla:6 \(unchanged\).*code: counter.ts:9 \(changed\)\n +reset\(\) \{\n +- /s);
+    expect(out).toMatch(
+      /^Reset is possible where it was not before, in the code; the specification disagrees\n.*2 steps:/,
+    );
+    expect(out).toMatch(
+      /specification: Counter.tla:6 \(unchanged\).*code: counter.ts:9 \(changed\)\n +reset\(\) \{\n +- /s,
+    );
     expect(out).toContain('\nREFUTED');
   });
 
@@ -97,21 +101,35 @@ describe('a class', () => {
       ['counter.ts', 'x = 0;', 'x = 0; isUsed = false;'],
     );
     expect(out).toContain('2 of 3 mutants killed: Counter/default 2');
-    expect(out).toContain('no model kills this mutant: Counter.add: this.isUsed = !this.isUsed becomes nothing (counter.ts:5)');
+    expect(out).toContain(
+      'no model kills this mutant: Counter.add: this.isUsed = !this.isUsed becomes nothing (counter.ts:5)',
+    );
     expect(out).toContain('No kind of mutant applies to the changed lines of Counter.isUsed.');
     expect(out).toContain('\nUNCHANGED');
   });
 
   test('if an edit adds an unbounded counter to the code, `review` reports an incomplete check because the state space seems infinite', async () => {
-    const out = await reviewed('binding.ts --mutant-seconds 0', ['counter.ts', 'await null;', 'this.calls = (this.calls ?? 0) + 1;']);
-    expect(out).toMatch(/Partly compared: Counter\/default: the code seems to have infinitely many states.*\nINCOMPLETE/s);
+    const out = await reviewed('binding.ts --mutant-seconds 0', [
+      'counter.ts',
+      'await null;',
+      'this.calls = (this.calls ?? 0) + 1;',
+    ]);
+    expect(out).toMatch(
+      /Partly compared: Counter\/default: the code seems to have infinitely many states.*\nINCOMPLETE/s,
+    );
   });
 });
 
 describe('with overlapping calls', () => {
   test('when an edit introduces a race condition, review reports it with the order of awaits that triggers it', async () => {
-    const out = await reviewed('races.mjs', ['bank.mjs', 'db.add()', 'db.set((await db.get()) + 1)']);
-    expect(out).toMatch(/^A race in Deposit is possible where it was not before.*Deposit\(b\): db.get\(\) runs and returns 0.*\nREFUTED/s);
+    const out = await reviewed('races.mjs', [
+      'bank.mjs',
+      'db.add()',
+      'db.set((await db.get()) + 1)',
+    ]);
+    expect(out).toMatch(
+      /^A race in Deposit is possible where it was not before.*Deposit\(b\): db.get\(\) runs and returns 0.*\nREFUTED/s,
+    );
   });
 
   test('review reports UNCHANGED if an edit only adds a harmless await', async () => {
@@ -133,13 +151,19 @@ describe('a child process', () => {
   test('if the implementation is an external program, `review` notes that it checked the edited version but not the previous version', async () => {
     const out = await reviewed('child.json', ...earlier);
     expect(out).toMatch(/^Reset is possible where it was not before, in the specification/);
-    expect(out).toMatch(/only its new version was compared with the specification, and no mutants were tried\n\nCHANGED/);
+    expect(out).toMatch(
+      /only its new version was compared with the specification, and no mutants were tried\n\nCHANGED/,
+    );
     expect(out).not.toContain('No model runs');
   });
 
   test('if an edit plants a bug in an implementation that is an external program, `review` reports that it contradicts the specification', async () => {
-    expect(await reviewed('child.json', ...earlier.slice(1))).toMatch(/disagree on Reset: only the code takes it.*\nREFUTED/s);
-    expect(await reviewed('child.json', ['adapter.cjs', 'x + 1', '1 + x'])).toContain('\nINCOMPLETE');
+    expect(await reviewed('child.json', ...earlier.slice(1))).toMatch(
+      /disagree on Reset: only the code takes it.*\nREFUTED/s,
+    );
+    expect(await reviewed('child.json', ['adapter.cjs', 'x + 1', '1 + x'])).toContain(
+      '\nINCOMPLETE',
+    );
   });
 
   test('if an external program contradicts the specification, `review` shows the rule and the changed function', async () => {
@@ -153,7 +177,16 @@ describe('a child process', () => {
     edit(earlier);
     git('commit', '--all', '--message', 'Reset earlier');
     git('checkout', 'main');
-    const { out } = await folder.run(['review', 'main..other', '--binding', 'child.json', '--workers', '1']);
-    expect(out).toMatch(/check out the version under review\n\nCHANGED 1 action changed \(Reset\); the code was not compared/);
+    const { out } = await folder.run([
+      'review',
+      'main..other',
+      '--binding',
+      'child.json',
+      '--workers',
+      '1',
+    ]);
+    expect(out).toMatch(
+      /check out the version under review\n\nCHANGED 1 action changed \(Reset\); the code was not compared/,
+    );
   });
 });

@@ -26,22 +26,37 @@ beforeAll(async () => {
 afterAll(() => folder.remove());
 
 /** Reviews the project after a temporary text replacement in one file. */
-async function reviewed(file: string, right: string, wrong: string, ...more: readonly string[]): Promise<Ran> {
+async function reviewed(
+  file: string,
+  right: string,
+  wrong: string,
+  ...more: readonly string[]
+): Promise<Ran> {
   const before = project.read(file);
   expect(before).toContain(right);
   project.write({ [file]: before.replace(right, wrong) });
   const mutantLimit = more.includes('--slips') ? [] : ['--mutant-seconds', '600'];
   try {
-    return await project.run(['review', '--workers', '1', '--seconds', '600', ...mutantLimit, ...more]);
+    return await project.run([
+      'review',
+      '--workers',
+      '1',
+      '--seconds',
+      '600',
+      ...mutantLimit,
+      ...more,
+    ]);
   } finally {
     project.write({ [file]: before });
   }
 }
 
 /** The sample outputs in docs/review.md, which omit timings. */
-const shown = [...readFileSync(new URL('../../../docs/review.md', import.meta.url), 'utf8').matchAll(/```text\n(.*?)```/gs)].map(
-  ([, text]) => text,
-);
+const shown = [
+  ...readFileSync(new URL('../../../docs/review.md', import.meta.url), 'utf8').matchAll(
+    /```text\n(.*?)```/gs,
+  ),
+].map(([, text]) => text);
 const withoutTime = (text: string): string => text.replace(/ \([\d.]+ s\)\n$/, '\n');
 
 describe('a change of the code', () => {
@@ -52,7 +67,12 @@ describe('a change of the code', () => {
   });
 
   test('`review` reports unchanged behaviour if an edit only rewrites `count + k > limit` as `limit < k + count`', async () => {
-    const { out, code } = await reviewed('src/counter.ts', 's.count + k > limit', 'limit < k + s.count', '--exit-code');
+    const { out, code } = await reviewed(
+      'src/counter.ts',
+      's.count + k > limit',
+      'limit < k + s.count',
+      '--exit-code',
+    );
     expect(code).toBe(0);
     expect(out).toMatch(/\d of \d mutants? killed: counter\/default/);
     expect(withoutTime(out).trimEnd().split('\n').at(-1)).toBe(shown[1]?.trimEnd());
@@ -62,7 +82,18 @@ describe('a change of the code', () => {
     '`review` skips mutation testing if its time budget is 0 seconds (option %s)',
     async (option) => {
       const mutants = async (seconds: string): Promise<readonly unknown[]> =>
-        JSON.parse((await reviewed('src/counter.ts', 's.count + k > limit', 'limit < k + s.count', '--json', option, seconds)).out).slips;
+        JSON.parse(
+          (
+            await reviewed(
+              'src/counter.ts',
+              's.count + k > limit',
+              'limit < k + s.count',
+              '--json',
+              option,
+              seconds,
+            )
+          ).out,
+        ).slips;
       expect(await mutants('0')).toEqual([]);
       expect(await mutants('600')).not.toEqual([]);
     },
@@ -93,45 +124,85 @@ test('review reports a property violation if code and specification make the sam
   const wrong = spec.replace('count + k <= Limit', 'count + k <= Limit + 1');
   expect(wrong).not.toBe(spec);
   project.write({ 'spec/Counter.tla': wrong });
-  const { code, out } = await reviewed('src/counter.ts', '> limit', '> limit + 1', '--exit-code', '--json');
+  const { code, out } = await reviewed(
+    'src/counter.ts',
+    '> limit',
+    '> limit + 1',
+    '--exit-code',
+    '--json',
+  );
   project.write({ 'spec/Counter.tla': spec });
   expect(code).toBe(12);
   const { verdict, changes, models } = JSON.parse(out);
   expect(verdict).toBe('violated');
-  expect(changes).toMatchObject([{ action: 'Add', kind: 'appeared', sides: ['code', 'specification'], before: 'refused' }]);
+  expect(changes).toMatchObject([
+    { action: 'Add', kind: 'appeared', sides: ['code', 'specification'], before: 'refused' },
+  ]);
   expect(models).toMatchObject([{ name: 'counter/default', refuted: 0, unread: null }]);
 });
 
 test('if an edit loosens only the specification, review reports the step that the specification takes and the code does not', async () => {
-  const { out } = await reviewed('spec/Counter.tla', 'count + k <= Limit', 'count + k <= Limit + 1');
-  expect(out).toMatch(/Code and specification disagree on Add\(\d\): only the specification takes it/);
+  const { out } = await reviewed(
+    'spec/Counter.tla',
+    'count + k <= Limit',
+    'count + k <= Limit + 1',
+  );
+  expect(out).toMatch(
+    /Code and specification disagree on Add\(\d\): only the specification takes it/,
+  );
 });
 
 test('review writes the review as a pull request comment, as SARIF and as HTML', async () => {
-  const files = ['--markdown', 'review.md', '--reporter', 'sarif=review.sarif', '--report', 'report'];
+  const files = [
+    '--markdown',
+    'review.md',
+    '--reporter',
+    'sarif=review.sarif',
+    '--report',
+    'report',
+  ];
   await reviewed('src/counter.ts', '> limit', '>= limit', ...files);
-  expect(project.read('review.md')).toMatch(/^<!-- lockstep review -->\n\n### REFUTED 1 action changed \(Add\)/);
+  expect(project.read('review.md')).toMatch(
+    /^<!-- lockstep review -->\n\n### REFUTED 1 action changed \(Add\)/,
+  );
   const [{ results }] = JSON.parse(project.read('review.sarif')).runs;
   expect(results).toMatchObject([
-    { ruleId: 'divergence', level: 'warning', locations: [{ physicalLocation: { region: { startLine: 10 } } }] },
+    {
+      ruleId: 'divergence',
+      level: 'warning',
+      locations: [{ physicalLocation: { region: { startLine: 10 } } }],
+    },
   ]);
   expect(project.read('report/index.html')).toContain('The path there: Add is no longer possible');
 });
 
 test('review rejects an unknown revision, binding or model, and a folder outside git', async () => {
   expect(await project.run(['review', 'nobody'])).toMatchObject({ code: 1 });
-  expect((await project.run(['review', '--binding', 'none.ts'])).err).toContain('There is no file none.ts');
-  expect((await project.run(['review', '--model', 'none'])).err).toContain('There is no model none; there are: counter/default');
+  expect((await project.run(['review', '--binding', 'none.ts'])).err).toContain(
+    'There is no file none.ts',
+  );
+  expect((await project.run(['review', '--model', 'none'])).err).toContain(
+    'There is no model none; there are: counter/default',
+  );
   expect((await folder.run(['review'])).err).toContain('not a git repository');
 });
 
 test('when an edit changes a guard, `review` links to the explorer web page at a state where the change matters', async () => {
-  const { out } = await reviewed('src/counter.ts', '> limit', '>= limit', '--json', '--explorer', 'https://example.org/explorer/');
+  const { out } = await reviewed(
+    'src/counter.ts',
+    '> limit',
+    '>= limit',
+    '--json',
+    '--explorer',
+    'https://example.org/explorer/',
+  );
   const [{ explorer }] = JSON.parse(out).changes;
   const link = parseLink(new URL(explorer).hash);
   const subject = await parseSubject(link?.subject ?? '', async () => undefined);
   const session = await (await createLibrary(nodeHost)).open(subject);
-  const { fingerprint, variables } = await session.view(link?.trail.path ?? { initial: 0, steps: [] });
+  const { fingerprint, variables } = await session.view(
+    link?.trail.path ?? { initial: 0, steps: [] },
+  );
   expect(fingerprint).toBe(link?.state);
   expect(variables).toEqual([{ name: 'count', value: { kind: 'atom', text: '7' } }]);
 });
@@ -156,9 +227,18 @@ export function step(limit, s, action) {
 }
 `;
   beforeAll(() => {
-    symlinkSync(fileURLToPath(new URL('../../../node_modules', import.meta.url)), join(folder.path, 'node_modules'), 'junction');
-    const binding = project.read('binding.ts').replace(/next: .*/, 'next: (s, a) => step(limit, s, a),');
-    project.write({ 'src/step.ts': STEP, 'binding.ts': `import { step } from './src/step.ts';\n${binding}` });
+    symlinkSync(
+      fileURLToPath(new URL('../../../node_modules', import.meta.url)),
+      join(folder.path, 'node_modules'),
+      'junction',
+    );
+    const binding = project
+      .read('binding.ts')
+      .replace(/next: .*/, 'next: (s, a) => step(limit, s, a),');
+    project.write({
+      'src/step.ts': STEP,
+      'binding.ts': `import { step } from './src/step.ts';\n${binding}`,
+    });
     git('add', '--all');
     git('commit', '--message', 'Use match');
   });

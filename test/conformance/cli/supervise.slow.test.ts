@@ -6,20 +6,34 @@ import { describe, expect, it } from 'vitest';
 interface Started {
   readonly child: ChildProcessWithoutNullStreams;
   /** Resolves to the stdout, exit code and signal when the process ends. */
-  readonly ended: Promise<{ readonly out: string; readonly code: unknown; readonly signal: unknown }>;
+  readonly ended: Promise<{
+    readonly out: string;
+    readonly code: unknown;
+    readonly signal: unknown;
+  }>;
 }
 
 /**
  * Starts a command, and waits for its first result.
- * @param manner `heeds` ends on request, `waits` ends after a second SIGTERM, `deaf` never ends, and `lingers` ends but leaves a timer running
+ * @param manner `heeds` ends on request, `waits` ends after a second SIGTERM, `deaf` never ends,
+ *   and `lingers` ends but leaves a timer running
  */
 async function start(manner: 'heeds' | 'waits' | 'deaf' | 'lingers'): Promise<Started> {
-  const child = spawn(process.execPath, ['--import', 'tsx', fileURLToPath(new URL('./supervised.ts', import.meta.url)), manner]);
+  const child = spawn(process.execPath, [
+    '--import',
+    'tsx',
+    fileURLToPath(new URL('./supervised.ts', import.meta.url)),
+    manner,
+  ]);
   let out = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
     out += text;
   });
-  const ended = once(child, 'close').then(([code, signal]: readonly unknown[]) => ({ out, code, signal }));
+  const ended = once(child, 'close').then(([code, signal]: readonly unknown[]) => ({
+    out,
+    code,
+    signal,
+  }));
   await once(child.stderr, 'data');
   return { child, ended };
 }

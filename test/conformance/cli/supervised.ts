@@ -1,4 +1,7 @@
-/** A supervised worker thread for supervise.slow.test.ts. The argument selects how the thread reacts to a stop request. */
+/**
+ * A supervised worker thread for supervise.slow.test.ts. The argument selects how the thread reacts
+ * to a stop request.
+ */
 import { Worker } from 'node:worker_threads';
 import type { LastWords } from '../../../conformance/cli/shared/host.ts';
 import { supervise } from '../../../conformance/cli/start.ts';
@@ -7,7 +10,12 @@ const [manner = ''] = process.argv.slice(2);
 const stop = new Int32Array(new SharedArrayBuffer(4));
 /** The number of SIGTERMs so far. */
 const terms = new Int32Array(new SharedArrayBuffer(4));
-const words: LastWords = { stdout: 'last words\n', stderr: '', exitCode: 21, patience: manner === 'deaf' ? 100 : 3_600_000 };
+const words: LastWords = {
+  stdout: 'last words\n',
+  stderr: '',
+  exitCode: 21,
+  patience: manner === 'deaf' ? 100 : 3_600_000,
+};
 
 // The thread polls the stop flag, as a long computation does.
 const thread = `

@@ -78,7 +78,11 @@ export class Folder {
 }
 
 /** A module with one variable `x` and its configuration. */
-export function spec(name: string, body: string, config: string = 'INIT Init\nNEXT Next\n'): Readonly<Record<string, string>> {
+export function spec(
+  name: string,
+  body: string,
+  config: string = 'INIT Init\nNEXT Next\n',
+): Readonly<Record<string, string>> {
   return {
     [`${name}.tla`]: `---- MODULE ${name} ----\nEXTENDS Integers, Sequences, FiniteSets, TLC\nVARIABLE x\n${body}\n====\n`,
     [`${name}.cfg`]: config,

@@ -1,4 +1,7 @@
-/** The command in a real terminal: live displays fit its width, and printed commands work when they are typed into it. */
+/**
+ * The command in a real terminal: live displays fit its width, and printed commands work when they
+ * are typed into it.
+ */
 
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
@@ -20,7 +23,8 @@ const COMMAND = shellWords([process.execPath, ...LOCKSTEP]);
 describe('live displays', () => {
   it('lockstep cluster redraws its status table in place, at 80 columns and after the window shrinks', async (ctx) => {
     const terminal = new Terminal(ctx, `exec ${COMMAND} cluster --nodes 1 --resp-port 0`, { cwd });
-    const headers = (lines: readonly string[]): number => lines.filter((line) => /^node +redis/.test(line)).length;
+    const headers = (lines: readonly string[]): number =>
+      lines.filter((line) => /^node +redis/.test(line)).length;
     const afterRedraws = async (): Promise<number> => {
       const before = headers(terminal.erased);
       const seen = (): number => headers([...terminal.erased, ...terminal.screen.split('\n')]);
@@ -42,7 +46,8 @@ describe('live displays', () => {
 
   it("conform's progress line fits 80 columns without cutting a field in half", async (ctx) => {
     const terminal = new Terminal(ctx, `exec ${COMMAND} conform raft --workers 2`, { cwd });
-    // From the second line on, two models run, and their names do not fit beside the long form of the count.
+    // From the second line on, two models run, and their names do not fit beside the long form of
+    // the count.
     await expect.poll(() => terminal.erased.length).toBeGreaterThan(2);
     const part = /about \d+ \w+ left|raft\S+ (starts|[\d,]+ states?(, [\d,]+\/s)?)/.source;
     const whole = new RegExp(`^(\\d+ of \\d+ models|\\d+/\\d+) done( · (${part}))* · [\\d.]+ s$`);
@@ -72,22 +77,43 @@ describe('printed commands', () => {
   const local = link('project/node_modules/.bin/lockstep');
   const global = link('global/lockstep');
   const project = new Folder(join(cwd, 'project'));
-  const files = spec('M', "Init == x = 0\nNext == x' = x + 1\nSmall == x < 2", 'INIT Init\nNEXT Next\nINVARIANT Small\n');
+  const files = spec(
+    'M',
+    "Init == x = 0\nNext == x' = x + 1\nSmall == x < 2",
+    'INIT Init\nNEXT Next\nINVARIANT Small\n',
+  );
   folder.write({ ...files, 'other/lockstep': '#!/bin/sh\n' });
   project.write({ ...files, 'package.json': '{}' });
-  const system = (process.env.PATH ?? '').split(delimiter).filter((entry) => !entry.includes('node_modules'));
-  const pathWith = (...entries: readonly string[]): string => [...entries, ...system].join(delimiter);
+  const system = (process.env.PATH ?? '')
+    .split(delimiter)
+    .filter((entry) => !entry.includes('node_modules'));
+  const pathWith = (...entries: readonly string[]): string =>
+    [...entries, ...system].join(delimiter);
 
   it.for([
     // This is the environment in which npx and npm scripts run the command.
-    { start: 'npx lockstep', cwd: project.path, first: { PATH: pathWith(local), npm_config_user_agent: 'npm' }, PATH: pathWith() },
+    {
+      start: 'npx lockstep',
+      cwd: project.path,
+      first: { PATH: pathWith(local), npm_config_user_agent: 'npm' },
+      PATH: pathWith(),
+    },
     { start: 'lockstep', cwd, first: {}, PATH: pathWith(global) },
     { start: shellWords(['node', program]), cwd, first: {}, PATH: pathWith(join(cwd, 'other')) },
   ])(
     'the command that `check` prints for repeating a run works in a shell, however Lockstep was started (started as $start)',
     async ({ start, cwd: place, first, PATH }, ctx) => {
-      const env = { LOCKSTEP_COMMAND: '', npm_config_user_agent: undefined, npm_config_yes: 'false', PATH };
-      const before = new Terminal(ctx, `${COMMAND} check M.tla`, { cwd: place, columns: 300, env: { ...env, ...first } });
+      const env = {
+        LOCKSTEP_COMMAND: '',
+        npm_config_user_agent: undefined,
+        npm_config_yes: 'false',
+        PATH,
+      };
+      const before = new Terminal(ctx, `${COMMAND} check M.tla`, {
+        cwd: place,
+        columns: 300,
+        env: { ...env, ...first },
+      });
       await before.ended;
       expect(before.screen).toContain(`\nSee it: ${start} explore M.tla --at `);
       const [, repeat] = /^Repeat: (.*)$/m.exec(before.screen) ?? [];
@@ -95,17 +121,23 @@ describe('printed commands', () => {
       const again = new Terminal(ctx, `${repeat} --json`, { cwd: place, columns: 5000, env });
       await again.ended;
       const [document = ''] = /\{.*\}/.exec(again.screen) ?? [];
-      expect(JSON.parse(document)).toMatchObject({ property: 'Small', command: 'lockstep check M.tla --json' });
+      expect(JSON.parse(document)).toMatchObject({
+        property: 'Small',
+        command: 'lockstep check M.tla --json',
+      });
     },
   );
 
   it('suggested commands start with "npm run lockstep" in a clone, "npx lockstep" under pnpm, or LOCKSTEP_COMMAND if set', () => {
     expect(lockstepCommandIn(packageRoot(), { PATH: global })).toBe('npm run lockstep --');
     folder.write({
-      'pnpm/node_modules/.bin/lockstep': '#!/bin/sh\nexec node "$basedir/../lockstep-consensus/bin/lockstep.mjs" "$@"\n',
+      'pnpm/node_modules/.bin/lockstep':
+        '#!/bin/sh\nexec node "$basedir/../lockstep-consensus/bin/lockstep.mjs" "$@"\n',
     });
     symlinkSync(packageRoot(), join(cwd, 'pnpm/node_modules/lockstep-consensus'));
     expect(lockstepCommandIn(join(cwd, 'pnpm/src'), {})).toBe('npx lockstep');
-    expect(lockstepCommandIn(cwd, { LOCKSTEP_COMMAND: 'docker run checker' })).toBe('docker run checker');
+    expect(lockstepCommandIn(cwd, { LOCKSTEP_COMMAND: 'docker run checker' })).toBe(
+      'docker run checker',
+    );
   });
 });

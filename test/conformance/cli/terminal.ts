@@ -31,13 +31,19 @@ export class Terminal {
   constructor(ctx: TestContext, command: string, { cwd, columns = 80, env }: Options) {
     this.columns = columns;
     const script = `tty; stty cols ${columns} rows 50; ${command}`;
-    this.child = spawn(realPython(ctx), ['-c', PTY, script], { cwd, env: { ...process.env, TERM: 'xterm', ...env } });
+    this.child = spawn(realPython(ctx), ['-c', PTY, script], {
+      cwd,
+      env: { ...process.env, TERM: 'xterm', ...env },
+    });
     this.child.stdout.setEncoding('utf8').on('data', (text: string) => this.show(text));
     this.ended = once(this.child, 'close');
     ctx.onTestFinished(() => this.interrupt());
   }
 
-  /** The screen, including the lines that have scrolled away. The first line is left out, because it is the terminal's name. */
+  /**
+   * The screen, including the lines that have scrolled away. The first line is left out, because it
+   * is the terminal's name.
+   */
   get screen(): string {
     return this.lines.slice(1).join('\n');
   }
@@ -90,6 +96,7 @@ export class Terminal {
     if (control === 'A') this.row -= count;
     if (control === 'G') this.column = 0;
     if (control === 'J') this.erased.push(...this.lines.splice(this.row));
-    if (control === 'K') this.erased.push(...this.lines.splice(this.row, 1, '').filter((line) => line !== ''));
+    if (control === 'K')
+      this.erased.push(...this.lines.splice(this.row, 1, '').filter((line) => line !== ''));
   }
 }

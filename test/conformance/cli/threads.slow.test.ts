@@ -49,7 +49,8 @@ function write(list: string): void {
     'Short.cfg': 'CONSTANT Max = 4\nINIT Init\nNEXT Next\n',
     'Long.cfg': 'CONSTANT Max = 500\nINIT Init\nNEXT Next\n',
     'Endless.cfg': 'CONSTANT Max = 2000000\nINIT Init\nNEXT Next\n',
-    'manifest.json': '{ "models": [{ "config": "Long.cfg", "distinct": 501 }, { "config": "Short.cfg", "distinct": 5 }] }',
+    'manifest.json':
+      '{ "models": [{ "config": "Long.cfg", "distinct": 501 }, { "config": "Short.cfg", "distinct": 5 }] }',
     [`b${runs}.mjs`]: `${BINDINGS}export const bindings = [${list}];\n`,
   });
 }
@@ -89,11 +90,20 @@ describe('several models', () => {
 
   test("if the code diverges in two models, conform reports both and writes the first one's trace to --trace-out", async () => {
     const list = "short('a', { wrong: 4 }), short('b'), short('c', { wrong: 3 })";
-    const { code, out } = await conform(list, ['--workers', '3', '--trace-out', 'd.itf.json', '--json']);
+    const { code, out } = await conform(list, [
+      '--workers',
+      '3',
+      '--trace-out',
+      'd.itf.json',
+      '--json',
+    ]);
     expect(code).toBe(20);
     const document: {
       readonly message: string;
-      readonly models: readonly { readonly verdict: string; readonly divergence?: { readonly trace: string; readonly replay: string } }[];
+      readonly models: readonly {
+        readonly verdict: string;
+        readonly divergence?: { readonly trace: string; readonly replay: string };
+      }[];
     } = JSON.parse(out);
     expect(document.models.map((m) => m.verdict)).toEqual(['divergent', 'identical', 'divergent']);
     expect(document.message).toMatch(/^a\/m: /);
@@ -103,7 +113,16 @@ describe('several models', () => {
     });
     const other = document.models[2]?.divergence?.trace ?? '';
     expect(existsSync(other)).toBe(true);
-    const again = await folder.run(['conform', `b${runs}.mjs`, '--model', 'c/m', '--mode', 'replay', '--traces', other]);
+    const again = await folder.run([
+      'conform',
+      `b${runs}.mjs`,
+      '--model',
+      'c/m',
+      '--mode',
+      'replay',
+      '--traces',
+      other,
+    ]);
     expect(again.code).toBe(20);
     new Folder(other.replace(/\/[^/]*$/, '')).remove();
   });
@@ -151,19 +170,27 @@ describe('several models', () => {
       { interrupted },
     );
     expect(code).toBe(21);
-    expect(JSON.parse(out)).toMatchObject({ verdict: 'incomplete', models: [{ message: 'interrupted' }, { message: 'interrupted' }] });
+    expect(JSON.parse(out)).toMatchObject({
+      verdict: 'incomplete',
+      models: [{ message: 'interrupted' }, { message: 'interrupted' }],
+    });
     expect(JSON.parse(lastWords?.stdout ?? '')).toMatchObject({ verdict: 'incomplete' });
   });
 
   test('the progress line on a terminal lists the running models', async () => {
-    const { err } = await conform("short('a'), short('b'), short('c')", ['--workers', '2'], { live: true });
+    const { err } = await conform("short('a'), short('b'), short('c')", ['--workers', '2'], {
+      live: true,
+    });
     expect(err).toContain('\r\u001b[2K0 of 3 models done · a/m starts · 0.');
     expect(err.endsWith('\r\u001b[2K')).toBe(true);
   });
 });
 
 describe('a binding that maps one code step to several specification steps', () => {
-  /** A binding that counts up by two. `claim` is the list of specification steps that it maps this step to. */
+  /**
+   * A binding that counts up by two. `claim` is the list of specification steps that it maps this
+   * step to.
+   */
   const twice = (claim: string): string => `(() => {
     const up = { name: 'Up', parameters: [] };
     const binding = {
@@ -185,7 +212,9 @@ describe('a binding that maps one code step to several specification steps', () 
     expect(code).toBe(0);
     expect(out).toContain('a/m       identical       5            8      5');
     expect(out).toContain('a/step/m  refines         3            5      3');
-    expect(out).toMatch(/steps of the specification in one step of the code {2}a\/step\/m\n\(none\) +3\nUp; Up +2\n/);
+    expect(out).toMatch(
+      /steps of the specification in one step of the code {2}a\/step\/m\n\(none\) +3\nUp; Up +2\n/,
+    );
     expect(out.trimEnd().split('\n').at(-1)).toBe(
       'IDENTICAL Proved for a/m: specification and code take the same steps in all 5 reachable states, 8 transitions. ' +
         'REFINES Proved for a/step/m: every step of the code is a sequence of steps of the specification, in all 3 reachable states, ' +
@@ -193,14 +222,29 @@ describe('a binding that maps one code step to several specification steps', () 
         LIMITS +
         'Not checked (use `lockstep check`): deadlock. Audited 8 states. a/m: Bounds: Max = 4. a/step/m: Bounds: Max = 4.',
     );
-    const { out: json } = await folder.run(['conform', `b${runs}.mjs`, '--model', 'a/step/m', '--json']);
+    const { out: json } = await folder.run([
+      'conform',
+      `b${runs}.mjs`,
+      '--model',
+      'a/step/m',
+      '--json',
+    ]);
     const sequences = [
       { steps: [], count: 3 },
       { steps: ['Up', 'Up'], count: 2 },
     ];
     expect(JSON.parse(json)).toMatchObject({
       verdict: 'identical',
-      models: [{ name: 'a/step/m', relation: 'refines', oneWay: true, verdict: 'identical', actions: { Jump: 2, Stay: 3 }, sequences }],
+      models: [
+        {
+          name: 'a/step/m',
+          relation: 'refines',
+          oneWay: true,
+          verdict: 'identical',
+          actions: { Jump: 2, Stay: 3 },
+          sequences,
+        },
+      ],
     });
   });
 
@@ -208,30 +252,55 @@ describe('a binding that maps one code step to several specification steps', () 
     const list = `short('a'), ${twice('from.n === 2 ? [up] : [up, up]')}`;
     const { code, out } = await conform(list, ['--workers', '1', '--trace-out', 'd.itf.json']);
     expect(code).toBe(20);
-    expect(out).toContain("The code's Jump(2) is bound to Up: the specification can take it, but reaches another state.");
+    expect(out).toContain(
+      "The code's Jump(2) is bound to Up: the specification can take it, but reaches another state.",
+    );
     expect(out).toContain('  1  Jump(2) = Up; Up\n     n: 0 -> 2\n');
-    expect(out).toContain(`replay: lockstep conform b${runs}.mjs --model a/step/m --mode replay --traces d.itf.json\n`);
-    expect(out.trimEnd().split('\n').at(-1)).toMatch(/^DIVERGENT The code does not refine the specification: a\/step\/m: the code's Jump/);
-    const again = await folder.run(['conform', `b${runs}.mjs`, '--model', 'a/step/m', '--mode', 'replay', '--traces', 'd.itf.json']);
-    expect(again).toMatchObject({ code: 20, out: expect.stringContaining("The code's Jump(2) is bound to Up") });
+    expect(out).toContain(
+      `replay: lockstep conform b${runs}.mjs --model a/step/m --mode replay --traces d.itf.json\n`,
+    );
+    expect(out.trimEnd().split('\n').at(-1)).toMatch(
+      /^DIVERGENT The code does not refine the specification: a\/step\/m: the code's Jump/,
+    );
+    const again = await folder.run([
+      'conform',
+      `b${runs}.mjs`,
+      '--model',
+      'a/step/m',
+      '--mode',
+      'replay',
+      '--traces',
+      'd.itf.json',
+    ]);
+    expect(again).toMatchObject({
+      code: 20,
+      out: expect.stringContaining("The code's Jump(2) is bound to Up"),
+    });
   });
 
   test('a trace that merges two specification steps into one replays only against an implementation that also merges those steps', async () => {
-    const trace = (...states: readonly number[]): string => JSON.stringify({ vars: ['n'], states: states.map((n) => ({ n })) });
+    const trace = (...states: readonly number[]): string =>
+      JSON.stringify({ vars: ['n'], states: states.map((n) => ({ n })) });
     await conform(`short('a'), ${twice('[up, up]')}`, ['--workers', '1']);
     folder.write({ 'one.itf.json': trace(0, 1, 2), 'two.itf.json': trace(0, 2) });
-    const run = (...argv: readonly string[]): Promise<Ran> => folder.run(['conform', `b${runs}.mjs`, '--mode', 'replay', ...argv]);
+    const run = (...argv: readonly string[]): Promise<Ran> =>
+      folder.run(['conform', `b${runs}.mjs`, '--mode', 'replay', ...argv]);
     expect((await run('--traces', 'one.itf.json')).code).toBe(0);
     expect((await run('--traces', 'two.itf.json')).code).toBe(20);
     const named = await run('--traces', 'two.itf.json', '--model', 'a/step/m');
     expect(named.code).toBe(0);
-    expect(named.out).toContain('REFINES 1 trace, 1 step: every step of the code is a sequence of steps');
+    expect(named.out).toContain(
+      'REFINES 1 trace, 1 step: every step of the code is a sequence of steps',
+    );
   });
 });
 
 describe('many models', () => {
   test("after comparing five models, `conform` ends with their total state count instead of listing each model's constants", async () => {
-    const { code, out } = await conform(['a', 'b', 'c', 'd', 'e'].map((name) => `short('${name}')`).join(', '), ['--workers', '1']);
+    const { code, out } = await conform(
+      ['a', 'b', 'c', 'd', 'e'].map((name) => `short('${name}')`).join(', '),
+      ['--workers', '1'],
+    );
     expect(code).toBe(0);
     expect(out.trimEnd().split('\n').at(-1)).toBe(
       'IDENTICAL Proved for a (1 model), b (1 model), c (1 model), d (1 model), e (1 model): specification and ' +

@@ -33,13 +33,17 @@ afterAll(() => folder.remove());
 
 const CARS = ['red', 'blue', 'green'];
 
-/** A state of the module: for each car, the number of its steps modulo 6, because two trips of three steps restore its variables. */
+/**
+ * A state of the module: for each car, the number of its steps modulo 6, because two trips of three
+ * steps restore its variables.
+ */
 type State = readonly number[];
 
 const ACTIONS = ['Enter', 'Leave', 'Return'];
 const isAtGate = (steps: number): boolean => steps % 3 === 1;
 const hasOddTrips = (steps: number): boolean => steps >= 2 && steps <= 4;
-const stepsOf = (car: number, states: readonly State[]): readonly number[] => states.map((state) => state[car] ?? 0);
+const stepsOf = (car: number, states: readonly State[]): readonly number[] =>
+  states.map((state) => state[car] ?? 0);
 
 /** The only action that a car can take, if any. */
 function enabled(state: State, car: number): string | undefined {
@@ -48,10 +52,15 @@ function enabled(state: State, car: number): string | undefined {
 }
 
 /** Replays the printed steps, which must be enabled and must close the cycle. */
-function replayed(out: string): { readonly states: readonly State[]; readonly cycle: readonly State[] } {
+function replayed(out: string): {
+  readonly states: readonly State[];
+  readonly cycle: readonly State[];
+} {
   let state: State = [0, 0, 0];
   const states = [state];
-  for (const [, action, name = ''] of out.matchAll(/^(?:State|Back to state) \d+: <(\w+)\((\w+)\) line/gm)) {
+  for (const [, action, name = ''] of out.matchAll(
+    /^(?:State|Back to state) \d+: <(\w+)\((\w+)\) line/gm,
+  )) {
     const car = CARS.indexOf(name);
     expect(action).toBe(enabled(state, car));
     state = state.map((steps, i) => (i === car ? (steps + 1) % 6 : steps));
@@ -67,7 +76,11 @@ const IS_FAIR = {
   Weak: (cycle: readonly State[]) => cycle.length > 1,
   // A car that moves in a cycle takes all three actions.
   Strong: (cycle: readonly State[]) =>
-    CARS.every((_, car) => new Set(stepsOf(car, cycle)).size > 1 || cycle.every((state) => (enabled(state, car) ?? 'Return') === 'Return')),
+    CARS.every(
+      (_, car) =>
+        new Set(stepsOf(car, cycle)).size > 1 ||
+        cycle.every((state) => (enabled(state, car) ?? 'Return') === 'Return'),
+    ),
 };
 
 const HOLDS = {
@@ -103,10 +116,16 @@ it.each([
 );
 
 it('checkModel still accepts the option showAsTlc, which changes nothing', () => {
-  const config = { path: 'Yard.cfg', text: `SPECIFICATION Weak PROPERTY Calm CONSTANTS None = none Cars = {${CARS}}` };
+  const config = {
+    path: 'Yard.cfg',
+    text: `SPECIFICATION Weak PROPERTY Calm CONSTANTS None = none Cars = {${CARS}}`,
+  };
   const model = loadModel({ path: 'Yard.tla', text: MODULE }, config, () => undefined);
   const { trace } = checkModel(model);
-  expect(checkModel(model, { showAsTlc: { variables: [0, 1, 2] } })).toMatchObject({ verdict: 'liveness', trace });
+  expect(checkModel(model, { showAsTlc: { variables: [0, 1, 2] } })).toMatchObject({
+    verdict: 'liveness',
+    trace,
+  });
 });
 
 it("like TLC, `lockstep tlc` omits an action's arguments in a counterexample if the action calls an operator declared as a CONSTANT", async () => {
@@ -123,11 +142,18 @@ Empty == mem = {}
 `,
     'Memory.cfg': 'CONSTANTS Send <- MCSend Proc = {p1}\nINIT Init\nNEXT Next\nINVARIANT Empty\n',
   });
-  expect((await folder.run(['tlc', 'Memory'])).out).toContain('State 2: <Put line 7, col 25 to line 7, col 30 of module Memory>');
-  expect((await folder.run(['check', 'Memory.tla', '--workers', '1'])).out).toContain('State 2  Put(p1)');
+  expect((await folder.run(['tlc', 'Memory'])).out).toContain(
+    'State 2: <Put line 7, col 25 to line 7, col 30 of module Memory>',
+  );
+  expect((await folder.run(['check', 'Memory.tla', '--workers', '1'])).out).toContain(
+    'State 2  Put(p1)',
+  );
 });
 
-/** TLC does not expand `Always` inside an instance, so it checks the property only after generating a state's successors. */
+/**
+ * TLC does not expand `Always` inside an instance, so it checks the property only after generating
+ * a state's successors.
+ */
 it('`lockstep tlc` finds a violation of a temporal property that an instantiated module defines with parameters', async () => {
   folder.write({
     'Clock.tla': `---- MODULE Clock ----
@@ -155,5 +181,7 @@ Outer(P(_), a) == Always(P, a)
   expect(out).toContain('Error: Temporal property Stays was violated.');
   expect(out).toContain('5 states generated, 5 distinct states found, 1 states left on queue.');
   folder.write({ 'Clock.cfg': 'SPECIFICATION Spec\nPROPERTY Ticks\n' });
-  expect((await folder.run(['tlc', 'Clock'])).out).toContain('satisfiability problem has 4 branches.');
+  expect((await folder.run(['tlc', 'Clock'])).out).toContain(
+    'satisfiability problem has 4 branches.',
+  );
 });

@@ -1,4 +1,7 @@
-/** How `lockstep tlc` reports errors: with TLC's exit codes, message codes and form of locations, and with the engine's own messages. */
+/**
+ * How `lockstep tlc` reports errors: with TLC's exit codes, message codes and form of locations,
+ * and with the engine's own messages.
+ */
 import { afterAll, describe, expect, it } from 'vitest';
 import { Folder } from './support.ts';
 
@@ -10,7 +13,10 @@ Init == x = 2 /\\ y = <<>>
 Step == x > 0 /\\ x' = x - 1 /\\ UNCHANGED y
 `;
 
-/** Formulas that fail when x is 1, with TLC's exit code and message code, and the part of the formula that the error points at. */
+/**
+ * Formulas that fail when x is 1, with TLC's exit code and message code, and the part of the
+ * formula that the error points at.
+ */
 const FAILING: readonly (readonly [formula: string, exit: number, code: number, part: string])[] = [
   ['D(x - 1) = 3', 255, 2179, '10 \\div a'],
   ['\\E i \\in 0..2 : D(i) = 7', 255, 2179, '10 \\div a'],
@@ -38,7 +44,13 @@ const FAILING: readonly (readonly [formula: string, exit: number, code: number, 
 ];
 
 /** Errors outside the next-state relation, with TLC's exit code. */
-const ELSEWHERE: readonly (readonly [what: string, body: string, config: string, exit: number, says: string])[] = [
+const ELSEWHERE: readonly (readonly [
+  what: string,
+  body: string,
+  config: string,
+  exit: number,
+  says: string,
+])[] = [
   [
     'an invariant',
     'Next == Step\nInv == D(x) > 0\n',
@@ -75,8 +87,20 @@ const ELSEWHERE: readonly (readonly [what: string, body: string, config: string,
     255,
     'Evaluating action property Act failed.\nDivision by zero',
   ],
-  ['a temporal property', 'Next == Step\nLive == <>(D(x) = 1)\n', 'PROPERTY Live', 255, '0. Line 5, column 9 to line 5, column 17 in M\n'],
-  ['a view', 'Next == Step\nView == IF x = 1 THEN f[3] ELSE x\n', 'VIEW View', 75, '0. Line 9, column 23 to line 9, column 26 in M\n'],
+  [
+    'a temporal property',
+    'Next == Step\nLive == <>(D(x) = 1)\n',
+    'PROPERTY Live',
+    255,
+    '0. Line 5, column 9 to line 5, column 17 in M\n',
+  ],
+  [
+    'a view',
+    'Next == Step\nView == IF x = 1 THEN f[3] ELSE x\n',
+    'VIEW View',
+    75,
+    '0. Line 9, column 23 to line 9, column 26 in M\n',
+  ],
   [
     'an alias',
     'Next == Step\nInv == x > 0\nAl == [v |-> x, w |-> IF x = 1 THEN f[3] ELSE x]\n',
@@ -108,7 +132,13 @@ const ELSEWHERE: readonly (readonly [what: string, body: string, config: string,
 ];
 
 /** Models that TLC rejects before the search, and similar ones that it accepts. */
-const REFUSED: readonly (readonly [what: string, body: string, config: string, exit: number, says: string])[] = [
+const REFUSED: readonly (readonly [
+  what: string,
+  body: string,
+  config: string,
+  exit: number,
+  says: string,
+])[] = [
   [
     'a variable for a constant',
     'CONSTANT C\nFoo == 1 + Len(y)\nNext == Step\n',
@@ -116,7 +146,13 @@ const REFUSED: readonly (readonly [what: string, body: string, config: string, e
     151,
     'C by Foo, which is not constant\nline 9, col 16 to line 9, col 16 of module Refused\n',
   ],
-  ['a malformed set element', 'CONSTANT C\nNext == Step\n', 'CONSTANT C = {%1%} INIT Init NEXT Next', 255, 'is expected here'],
+  [
+    'a malformed set element',
+    'CONSTANT C\nNext == Step\n',
+    'CONSTANT C = {%1%} INIT Init NEXT Next',
+    255,
+    'is expected here',
+  ],
   [
     'a FALSE conjunct after [][Next]_v',
     'No == 1 > 2\nSpec == Init /\\ [][Step]_x /\\ No\n',
@@ -138,7 +174,13 @@ const REFUSED: readonly (readonly [what: string, body: string, config: string, e
     255,
     '0. Line 9, column 12 to line 9, column 18',
   ],
-  ['an action for a property', "Act == x' = x\nNext == Step\n", 'INIT Init NEXT Next PROPERTY Act', 151, 'The property Act is an action'],
+  [
+    'an action for a property',
+    "Act == x' = x\nNext == Step\n",
+    'INIT Init NEXT Next PROPERTY Act',
+    151,
+    'The property Act is an action',
+  ],
   [
     '[]P in a specification',
     'Spec == Init /\\ [][Step]_x /\\ [](x > 0)\n',
@@ -146,7 +188,13 @@ const REFUSED: readonly (readonly [what: string, body: string, config: string, e
     255,
     'cannot be a conjunct of the specification Spec',
   ],
-  ['a name that is not defined', 'Next == Step\n', 'INIT Init NEXT Nothing', 151, 'The next-state relation Nothing is not defined'],
+  [
+    'a name that is not defined',
+    'Next == Step\n',
+    'INIT Init NEXT Nothing',
+    151,
+    'The next-state relation Nothing is not defined',
+  ],
   [
     'a tautology',
     'Spec == Init /\\ [][Step]_x\nLive == <>[]TRUE => TRUE\n',
@@ -189,7 +237,13 @@ const REFUSED: readonly (readonly [what: string, body: string, config: string, e
     255,
     'NEXT is given twice\nin the configuration file at line 3\n',
   ],
-  ['a comma between names', 'Next == Step\n', 'INIT Init NEXT Next INVARIANT D, Init', 151, 'The invariant D takes arguments'],
+  [
+    'a comma between names',
+    'Next == Step\n',
+    'INIT Init NEXT Next INVARIANT D, Init',
+    151,
+    'The invariant D takes arguments',
+  ],
   [
     'text after a stray semicolon is only a warning',
     "Next == x' = x /\\ y' = y\n",
@@ -211,7 +265,13 @@ const REFUSED: readonly (readonly [what: string, body: string, config: string, e
     151,
     'A conjunct of the specification is always FALSE',
   ],
-  ['a specification that is a variable', 'Spec == x\n', 'SPECIFICATION Spec', 151, 'The variable x cannot be a conjunct'],
+  [
+    'a specification that is a variable',
+    'Spec == x\n',
+    'SPECIFICATION Spec',
+    151,
+    'The variable x cannot be a conjunct',
+  ],
   [
     'a constant for an initial predicate',
     'All == TRUE\nNext == Step\n',
@@ -219,11 +279,29 @@ const REFUSED: readonly (readonly [what: string, body: string, config: string, e
     151,
     'The initial predicate All is always TRUE',
   ],
-  ['no initial predicate', 'Spec == [][Step]_x\n', 'SPECIFICATION Spec', 151, 'has no initial predicate'],
+  [
+    'no initial predicate',
+    'Spec == [][Step]_x\n',
+    'SPECIFICATION Spec',
+    151,
+    'has no initial predicate',
+  ],
   ['an empty configuration', 'Next == Step\n', '', 151, 'gives no initial predicate'],
-  ['an initial set of mixed kinds', 'Mixed == x = {1, "a"} /\\ y = 1\n', 'INIT Mixed NEXT Step', 255, 'Cannot compare'],
+  [
+    'an initial set of mixed kinds',
+    'Mixed == x = {1, "a"} /\\ y = 1\n',
+    'INIT Mixed NEXT Step',
+    255,
+    'Cannot compare',
+  ],
   ['INIT without NEXT', 'Next == Step\n', 'INIT Init', 75, 'INIT without NEXT'],
-  ['a specification for an initial predicate', 'Spec == Init /\\ [][Step]_x\n', 'INIT Spec NEXT Step', 75, 'A temporal formula ([]A)'],
+  [
+    'a specification for an initial predicate',
+    'Spec == Init /\\ [][Step]_x\n',
+    'INIT Spec NEXT Step',
+    75,
+    'A temporal formula ([]A)',
+  ],
   [
     'an invariant and an action before an unknown property',
     "Act == x' = x\nNext == Step\n",
@@ -238,8 +316,20 @@ const REFUSED: readonly (readonly [what: string, body: string, config: string, e
     151,
     'replaces One by Two, which is replaced itself',
   ],
-  ['a constraint on steps', "Act == x' = x\nNext == Step\n", 'INIT Init NEXT Next CONSTRAINT Act', 75, 'The constraint Act'],
-  ['an infinite set for a variable', "Next == x' \\in Nat /\\ y' = y\n", 'INIT Init NEXT Next', 75, 'Cannot list the elements of Nat'],
+  [
+    'a constraint on steps',
+    "Act == x' = x\nNext == Step\n",
+    'INIT Init NEXT Next CONSTRAINT Act',
+    75,
+    'The constraint Act',
+  ],
+  [
+    'an infinite set for a variable',
+    "Next == x' \\in Nat /\\ y' = y\n",
+    'INIT Init NEXT Next',
+    75,
+    'Cannot list the elements of Nat',
+  ],
   [
     'infinite recursion in the initial predicate',
     'RECURSIVE F(_)\nF(n) == 1 + F(n + 1)\nBegin == x = F(0) /\\ y = <<>>\n',
@@ -280,18 +370,28 @@ const REFUSED: readonly (readonly [what: string, body: string, config: string, e
 const folder = new Folder();
 afterAll(() => folder.remove());
 
-const moduleOf = (name: string, body: string): string => `---- MODULE ${name} ----\n${HEAD}${body}====\n`;
+const moduleOf = (name: string, body: string): string =>
+  `---- MODULE ${name} ----\n${HEAD}${body}====\n`;
 
 describe('an evaluation error', () => {
   it.each(FAILING)(
     '`lockstep tlc` reports an evaluation error with the same exit code and message code as TLC (formula %s, exit %i, message %i)',
     async (formula, exit, code, part) => {
-      const text = moduleOf('M', `Next == Step \\/ (x = 1 /\\ (${formula}) /\\ UNCHANGED <<x, y>>)\n`);
+      const text = moduleOf(
+        'M',
+        `Next == Step \\/ (x = 1 /\\ (${formula}) /\\ UNCHANGED <<x, y>>)\n`,
+      );
       folder.write({ 'M.tla': text, 'M.cfg': 'INIT Init NEXT Next' });
       const tlc = await folder.run(['tlc', '-tool', 'M.tla']);
       const [, found, message = 'no message'] = /STARTMSG (\d+):1 .*\n(.*)/.exec(tlc.out) ?? [];
-      const [, line, from, to] = (/^0\. Line (\d+), column (\d+) to line \d+, column (\d+) in M$/m.exec(tlc.out) ?? []).map(Number);
-      expect([tlc.code, Number(found), text.split('\n')[(line ?? 0) - 1]?.slice((from ?? 0) - 1, to)]).toEqual([exit, code, part]);
+      const [, line, from, to] = (
+        /^0\. Line (\d+), column (\d+) to line \d+, column (\d+) in M$/m.exec(tlc.out) ?? []
+      ).map(Number);
+      expect([
+        tlc.code,
+        Number(found),
+        text.split('\n')[(line ?? 0) - 1]?.slice((from ?? 0) - 1, to),
+      ]).toEqual([exit, code, part]);
       expect((await folder.run(['check', 'M.tla'])).out).toContain(message);
     },
   );
@@ -316,8 +416,13 @@ it.each(REFUSED)(
 );
 
 it("lockstep tlc reports an unsupported temporal formula with TLC's message code", async () => {
-  folder.write({ 'Odd.tla': moduleOf('Odd', 'Live == (<>(x = 0)) -+-> <>(x = 1)\n'), 'Odd.cfg': 'INIT Init NEXT Step PROPERTY Live' });
-  expect((await folder.run(['tlc', '-tool', 'Odd.tla'])).out).toContain('@!@!@STARTMSG 2213:1 @!@!@');
+  folder.write({
+    'Odd.tla': moduleOf('Odd', 'Live == (<>(x = 0)) -+-> <>(x = 1)\n'),
+    'Odd.cfg': 'INIT Init NEXT Step PROPERTY Live',
+  });
+  expect((await folder.run(['tlc', '-tool', 'Odd.tla'])).out).toContain(
+    '@!@!@STARTMSG 2213:1 @!@!@',
+  );
 });
 
 it('lockstep tlc rejects a module with a Java override class, unless --skip-java is given', async () => {
@@ -325,7 +430,10 @@ it('lockstep tlc rejects a module with a Java override class, unless --skip-java
   folder.write({ 'Compiled.tla': text, 'Compiled.cfg': 'INIT Init NEXT Next' });
   expect(await folder.run(['tlc', 'Compiled.tla'])).toMatchObject({ code: 0 });
   folder.write({ 'Compiled.class': '' });
-  expect(await folder.run(['tlc', 'Compiled.tla'])).toMatchObject({ code: 150, out: expect.stringContaining('Compiled.class') });
+  expect(await folder.run(['tlc', 'Compiled.tla'])).toMatchObject({
+    code: 150,
+    out: expect.stringContaining('Compiled.class'),
+  });
   const { code, out, err } = await folder.run(['check', '--skip-java', 'Compiled.tla']);
   expect([code, out + err]).toEqual([0, expect.stringContaining('Compiled.class')]);
 });

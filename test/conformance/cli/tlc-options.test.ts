@@ -5,8 +5,13 @@ import { Folder, spec } from './support.ts';
 let folder: Folder;
 beforeAll(() => {
   folder = new Folder();
-  folder.write({ ...spec('M', "Init == x = 0\nNext == x < 2 /\\ x' = x + 1\nFew == x < 9"), 'sub/Other.cfg': 'INIT Init\nNEXT Next\n' });
-  folder.write({ 'sub/N.tla': "---- MODULE N ----\nVARIABLE x\nInit == x = 0\nNext == x' = x\n====\n" });
+  folder.write({
+    ...spec('M', "Init == x = 0\nNext == x < 2 /\\ x' = x + 1\nFew == x < 9"),
+    'sub/Other.cfg': 'INIT Init\nNEXT Next\n',
+  });
+  folder.write({
+    'sub/N.tla': "---- MODULE N ----\nVARIABLE x\nInit == x = 0\nNext == x' = x\n====\n",
+  });
 });
 afterAll(() => folder.remove());
 
@@ -67,17 +72,20 @@ const options: readonly (readonly string[])[] = [
 ];
 
 describe('an option of TLC', () => {
-  it.each(options)('given a TLC-style option (%s %s %s), check fails and suggests an equivalent command that works', async (...typed) => {
-    const given = typed.filter((word) => word !== undefined);
-    const ran = await folder.run(['check', ...given, 'M.tla']);
-    expect([ran.code, ran.out]).toEqual([1, '']);
-    expect(ran.err).toContain(`  ${given.join(' ')}  is `);
-    const right = commandIn(ran.err);
-    expect(right).toContain('M.tla');
-    // The model deadlocks, unless the option turns off that check.
-    const again = await folder.run(right);
-    expect([0, 11], again.err).toContain(again.code);
-  });
+  it.each(options)(
+    'given a TLC-style option (%s %s %s), check fails and suggests an equivalent command that works',
+    async (...typed) => {
+      const given = typed.filter((word) => word !== undefined);
+      const ran = await folder.run(['check', ...given, 'M.tla']);
+      expect([ran.code, ran.out]).toEqual([1, '']);
+      expect(ran.err).toContain(`  ${given.join(' ')}  is `);
+      const right = commandIn(ran.err);
+      expect(right).toContain('M.tla');
+      // The model deadlocks, unless the option turns off that check.
+      const again = await folder.run(right);
+      expect([0, 11], again.err).toContain(again.code);
+    },
+  );
 
   it("given TLC's option -deadlock, check suggests --no-deadlock", async () => {
     const ran = await folder.run(['check', 'M.tla', '-deadlock']);
@@ -86,10 +94,13 @@ describe('an option of TLC', () => {
   });
 
   it("check suggests an equivalent for TLC's option -depth only if -simulate is given too", async () => {
-    expect(commandIn((await folder.run(['check', 'M.tla', '-depth', '5', '-simulate', 'num=3'])).err)).toEqual(
-      'check M.tla --depth 5 --simulate 3'.split(' '),
-    );
-    expect(commandIn((await folder.run(['check', 'M.tla', '-depth', '5'])).err)).toEqual(['check', 'M.tla']);
+    expect(
+      commandIn((await folder.run(['check', 'M.tla', '-depth', '5', '-simulate', 'num=3'])).err),
+    ).toEqual('check M.tla --depth 5 --simulate 3'.split(' '));
+    expect(commandIn((await folder.run(['check', 'M.tla', '-depth', '5'])).err)).toEqual([
+      'check',
+      'M.tla',
+    ]);
   });
 
   it("when `check` suggests --config in place of TLC's -config, it prefixes the file name with the specification's folder", async () => {
@@ -100,7 +111,9 @@ describe('an option of TLC', () => {
 
   it('check suggests two dashes for a Lockstep option typed with one, and keeps the other arguments', async () => {
     const ran = await folder.run(['check', 'M.tla', '-max-states', '5', '--quiet', '-no-deadlock']);
-    expect(commandIn(ran.err)).toEqual('check M.tla --max-states 5 --quiet --no-deadlock'.split(' '));
+    expect(commandIn(ran.err)).toEqual(
+      'check M.tla --max-states 5 --quiet --no-deadlock'.split(' '),
+    );
   });
 
   it('with --json, a TLC option gives a usage error in JSON', async () => {

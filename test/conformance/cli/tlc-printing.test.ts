@@ -1,4 +1,7 @@
-/** When and how often `lockstep tlc` evaluates Print and PrintT. Up to the first error, the expected output is TLC's. */
+/**
+ * When and how often `lockstep tlc` evaluates Print and PrintT. Up to the first error, the expected
+ * output is TLC's.
+ */
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Folder } from './support.ts';
 
@@ -71,7 +74,10 @@ beforeAll(() => {
 });
 afterAll(() => folder.remove());
 
-/** Abbreviates the output to the printed values, `!` for an error, S1 for trace state 1, and `|` for the end of the initial states. */
+/**
+ * Abbreviates the output to the printed values, `!` for an error, S1 for trace state 1, and `|` for
+ * the end of the initial states.
+ */
 function lines(out: string): readonly string[] {
   const line = /^(?:"(\w+)"|(\d+)$|(Error:)|State (\d+):|(Finished computing))/gm;
   return [...out.matchAll(line)].map(([, text, n, error, state, start]) => {
@@ -95,11 +101,14 @@ describe('Print and PrintT in lockstep tlc', () => {
     expect(lines(out).join()).toBe('forC,two,one,1,2,before,assume,forC,|,op,forC,op,forC');
   });
 
-  it.each(['Weak', 'Strong'])('PrintT in an action under %s fairness prints as many times as in TLC', async (name) => {
-    folder.write({ 'Fair.cfg': `SPECIFICATION ${name} PROPERTY Often` });
-    const { out } = await folder.run(['tlc', 'Fair.tla']);
-    expect(lines(out).join()).toBe('|,0,0,0,0,1,1,1,1,2,2');
-  });
+  it.each(['Weak', 'Strong'])(
+    'PrintT in an action under %s fairness prints as many times as in TLC',
+    async (name) => {
+      folder.write({ 'Fair.cfg': `SPECIFICATION ${name} PROPERTY Often` });
+      const { out } = await folder.run(['tlc', 'Fair.tla']);
+      expect(lines(out).join()).toBe('|,0,0,0,0,1,1,1,1,2,2');
+    },
+  );
 
   it('when checking fairness, `lockstep tlc` stops evaluating ENABLED A at the first successor state of A', async () => {
     const { out } = await folder.run(['tlc', 'Many.tla']);

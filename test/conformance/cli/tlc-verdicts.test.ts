@@ -54,7 +54,10 @@ describe('-continue', () => {
 
   it('`lockstep tlc -continue` still exits with code 11 at a deadlock', async () => {
     expect((await tlc('INIT Init NEXT Stuck INVARIANT NotFour', '-continue')).code).toBe(11);
-    expect(await tlc('SPECIFICATION Spec', '-continue')).toMatchObject({ code: 0, out: expect.stringContaining(SUCCESS) });
+    expect(await tlc('SPECIFICATION Spec', '-continue')).toMatchObject({
+      code: 0,
+      out: expect.stringContaining(SUCCESS),
+    });
   });
 });
 
@@ -77,8 +80,13 @@ describe('tlc2.TLC.stopAfter', () => {
 
   it("postconditions and liveness are still checked after TLC's stopAfter time limit ends the search", async () => {
     expect((await tlc('INIT Init NEXT Endless POSTCONDITION Never', soon)).code).toBe(10);
-    expect((await tlc('INIT Init NEXT Endless PROPERTY Settles', `${soon} -lncheck final`)).code).toBe(13);
-    expect((await tlc('INIT Init NEXT Endless PROPERTY Settles', `${soon} -lncheck final -workers 2`)).code).toBe(13);
+    expect(
+      (await tlc('INIT Init NEXT Endless PROPERTY Settles', `${soon} -lncheck final`)).code,
+    ).toBe(13);
+    expect(
+      (await tlc('INIT Init NEXT Endless PROPERTY Settles', `${soon} -lncheck final -workers 2`))
+        .code,
+    ).toBe(13);
   });
 });
 
@@ -101,9 +109,15 @@ describe('an option', () => {
     ['-dfid 9 -dump all', '-dump'],
     ['-continue -recover old', '-recover'],
     ['-messagesAsErrors 2143', '-messagesAsErrors 2143'],
-    ['-Dtlc2.tool.queue.IStateQueue=StateDeque tlc2.TLC', '-Dtlc2.tool.queue.IStateQueue=StateDeque'],
+    [
+      '-Dtlc2.tool.queue.IStateQueue=StateDeque tlc2.TLC',
+      '-Dtlc2.tool.queue.IStateQueue=StateDeque',
+    ],
     ['-Dtlc2.TLC.stopAfter=1h tlc2.TLC', '-Dtlc2.TLC.stopAfter=1h'],
-    ['-Dtlc2.tool.impl.Tool.probabilistic=true tlc2.TLC', '-Dtlc2.tool.impl.Tool.probabilistic=true'],
+    [
+      '-Dtlc2.tool.impl.Tool.probabilistic=true tlc2.TLC',
+      '-Dtlc2.tool.impl.Tool.probabilistic=true',
+    ],
   ])('lockstep tlc warns that it ignores the option %s', async (line, named) => {
     expect(await tlc('SPECIFICATION Spec', line)).toMatchObject({
       code: 0,
@@ -112,7 +126,8 @@ describe('an option', () => {
   });
 
   it('options that only tune Java or storage cause no warning', async () => {
-    const line = '-Xmx1g -Dfile.encoding=UTF-8 -Dtlc2.TLC.ide=vscode -Dtlc2.tool.fp.FPSet.impl=X tlc2.TLC -fpmem 0.5 -maxSetSize 1000000';
+    const line =
+      '-Xmx1g -Dfile.encoding=UTF-8 -Dtlc2.TLC.ide=vscode -Dtlc2.tool.fp.FPSet.impl=X tlc2.TLC -fpmem 0.5 -maxSetSize 1000000';
     expect((await tlc('SPECIFICATION Spec', line)).out).not.toContain('Warning');
   });
 
@@ -120,14 +135,32 @@ describe('an option', () => {
     ['-dump missing/all', 'missing/all.dump of -dump cannot be written'],
     ['-userFile missing/log', 'missing/log of -userFile cannot be written'],
     ['-Dtlc2.overrides.TLCOverrides=my.Overrides tlc2.TLC', 'needs Java'],
-  ])('lockstep tlc exits with 1 and says why if an option needs Java or names an unwritable file: %s', async (line, why) => {
-    expect(await tlc('SPECIFICATION Spec', line)).toMatchObject({ code: 1, out: expect.stringContaining(why) });
-  });
+  ])(
+    'lockstep tlc exits with 1 and says why if an option needs Java or names an unwritable file: %s',
+    async (line, why) => {
+      expect(await tlc('SPECIFICATION Spec', line)).toMatchObject({
+        code: 1,
+        out: expect.stringContaining(why),
+      });
+    },
+  );
 
   it("`lockstep tlc` obeys TLC's Java system properties, such as the property that turns warnings into errors", async () => {
-    expect((await tlc('SPECIFICATION Spec POSTCONDITION Given', '-Dsize=small -Dsize=large tlc2.TLC')).code).toBe(0);
-    expect((await tlc('SPECIFICATION Spec', '-Dtlc2.output.MP.warning2error=true tlc2.TLC -view')).code).toBe(255);
-    expect((await tlc('SPECIFICATION Spec SYMMETRY Never', '-Dtlc2.tool.impl.ModelConfig.nosymmetry=true tlc2.TLC')).code).toBe(0);
+    expect(
+      (await tlc('SPECIFICATION Spec POSTCONDITION Given', '-Dsize=small -Dsize=large tlc2.TLC'))
+        .code,
+    ).toBe(0);
+    expect(
+      (await tlc('SPECIFICATION Spec', '-Dtlc2.output.MP.warning2error=true tlc2.TLC -view')).code,
+    ).toBe(255);
+    expect(
+      (
+        await tlc(
+          'SPECIFICATION Spec SYMMETRY Never',
+          '-Dtlc2.tool.impl.ModelConfig.nosymmetry=true tlc2.TLC',
+        )
+      ).code,
+    ).toBe(0);
     folder.write(spec('Clash', "Init == x = 0\nNext == x' = [Init |-> 0].Init"));
     expect((await folder.run(['tlc', 'Clash'])).code).toBe(0);
     expect((await folder.run(['tlc', '-messagesAsErrors', '4802', 'Clash'])).code).toBe(150);
@@ -139,12 +172,22 @@ describe('modules in a cycle', () => {
     [{ A: 'EXTENDS A' }, 'A -> A'],
     [{ A: 'EXTENDS B', B: 'EXTENDS C', C: 'EXTENDS B' }, 'B -> C -> B'],
     [{ A: 'INSTANCE B', B: 'Inner == INSTANCE A' }, 'A -> B -> A'],
-    [{ A: 'EXTENDS Functions', Functions: 'EXTENDS SequencesExt' }, 'Functions -> SequencesExt -> '],
-  ])('lockstep tlc rejects the circular imports %j and prints the cycle', async (modules, cycle) => {
-    for (const [name, body] of Object.entries(modules)) folder.write({ [`${name}.tla`]: `---- MODULE ${name} ----\n${body}\n====\n` });
-    folder.write({ 'A.cfg': '' });
-    expect(await folder.run(['tlc', 'A'])).toMatchObject({ code: 150, out: expect.stringContaining(cycle) });
-  });
+    [
+      { A: 'EXTENDS Functions', Functions: 'EXTENDS SequencesExt' },
+      'Functions -> SequencesExt -> ',
+    ],
+  ])(
+    'lockstep tlc rejects the circular imports %j and prints the cycle',
+    async (modules, cycle) => {
+      for (const [name, body] of Object.entries(modules))
+        folder.write({ [`${name}.tla`]: `---- MODULE ${name} ----\n${body}\n====\n` });
+      folder.write({ 'A.cfg': '' });
+      expect(await folder.run(['tlc', 'A'])).toMatchObject({
+        code: 150,
+        out: expect.stringContaining(cycle),
+      });
+    },
+  );
 });
 
 describe('Print', () => {
@@ -159,7 +202,12 @@ describe('Print', () => {
     ['ToString(<<DOMAIN <<5, 6>>>>)', '"<<1..2>>"'],
     ['x', '4..6'],
   ])("PrintT prints the expression %s in TLC's notation, as %s", async (expression, text) => {
-    folder.write(spec('Shown', `Up(n) == 1..n\nShow(v) == PrintT(v)\nInit == x = 4..6\nNext == x' = x /\\ Show(${expression})`));
+    folder.write(
+      spec(
+        'Shown',
+        `Up(n) == 1..n\nShow(v) == PrintT(v)\nInit == x = 4..6\nNext == x' = x /\\ Show(${expression})`,
+      ),
+    );
     expect((await folder.run(['tlc', 'Shown'])).out.split('\n')).toContain(text);
   });
 });
@@ -168,7 +216,8 @@ describe('a JSON number that is not a 32-bit integer', () => {
   it('lockstep tlc warns when a JSON number does not fit in 32 bits', async () => {
     folder.write({
       'log.json': '{"at": 4294967298}\n',
-      'Log.tla': '---- MODULE Log ----\nEXTENDS Json\nASSUME ndJsonDeserialize("log.json")[1].at = 2\n====\n',
+      'Log.tla':
+        '---- MODULE Log ----\nEXTENDS Json\nASSUME ndJsonDeserialize("log.json")[1].at = 2\n====\n',
       'Log.cfg': '',
     });
     const warning = 'Warning: The JSON number 4294967298 is read as 2';
@@ -198,7 +247,12 @@ INIT Init NEXT Next VIEW View PROPERTY Stops
 ====
 \\* The end.`;
 
-  it.each(['tlc Loop', 'tlc -config Loop.tla Loop.tla', 'check Loop.tla', 'check Loop.tla --config Loop.tla'])(
+  it.each([
+    'tlc Loop',
+    'tlc -config Loop.tla Loop.tla',
+    'check Loop.tla',
+    'check Loop.tla --config Loop.tla',
+  ])(
     'a violation is found even if the modules and their configuration are all in one .tla file (command: %s)',
     async (line) => {
       folder.write({ 'Loop.tla': TRACE });

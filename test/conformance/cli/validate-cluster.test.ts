@@ -1,4 +1,7 @@
-/** `lockstep validate` with logs as servers write them: one file each, with their own values and other field names. */
+/**
+ * `lockstep validate` with logs as servers write them: one file each, with their own values and
+ * other field names.
+ */
 import { afterAll, expect, it } from 'vitest';
 import { Folder } from './support.ts';
 
@@ -24,8 +27,15 @@ NoOne == \\A m \\in msgs : m.n # 1
   'Inv.cfg': `${CONFIG} INVARIANT NoOne`,
 });
 
-async function expectResult(logs: readonly (readonly object[])[], options: string, code: number, text: string) {
-  const files = Object.fromEntries(logs.map((lines, n) => [`${n}.log`, lines.map((line) => `${JSON.stringify(line)}\n`).join('')]));
+async function expectResult(
+  logs: readonly (readonly object[])[],
+  options: string,
+  code: number,
+  text: string,
+) {
+  const files = Object.fromEntries(
+    logs.map((lines, n) => [`${n}.log`, lines.map((line) => `${JSON.stringify(line)}\n`).join('')]),
+  );
   folder.write(files);
   const ran = await folder.run([
     'validate',
@@ -36,7 +46,10 @@ async function expectResult(logs: readonly (readonly object[])[], options: strin
     '1',
     ...options.split(' ').filter(Boolean),
   ]);
-  expect({ code: ran.code, text: ran.out + ran.err }).toEqual({ code, text: expect.stringContaining(text) });
+  expect({ code: ran.code, text: ran.out + ran.err }).toEqual({
+    code,
+    text: expect.stringContaining(text),
+  });
 }
 
 const promote = { action: 'Promote', i: 'a' };
@@ -45,37 +58,181 @@ const send = { action: 'Send', i: 'a' };
 const receive = { action: 'Receive', i: 'b' };
 
 it.each<[string, readonly object[], string, number, string]>([
-  ["the server's own part", [{ ...promote, leads: true }], '', 0, 'Variables shown in part: leads.'],
-  ["a value that fits only another server's part", [{ ...promote, leads: false }], '', 20, 'disagrees on leads["a"]'],
+  [
+    "the server's own part",
+    [{ ...promote, leads: true }],
+    '',
+    0,
+    'Variables shown in part: leads.',
+  ],
+  [
+    "a value that fits only another server's part",
+    [{ ...promote, leads: false }],
+    '',
+    20,
+    'disagrees on leads["a"]',
+  ],
   ['a named part', [{ ...write, 'sent[i][j]': [70_000], 'sent[b][a]': [] }], '', 0, ''],
-  ['a wrong mapped part', [{ ...write, sent: [] }], '--field sent[i][j]=sent', 20, 'specification: {70000}'],
+  [
+    'a wrong mapped part',
+    [{ ...write, sent: [] }],
+    '--field sent[i][j]=sent',
+    20,
+    'specification: {70000}',
+  ],
   ['a part without its index', [{ ...promote, 'sent[i][j]': [] }], '', 21, 'but has no field j'],
-  ['an argument outside an infinite set', [{ ...write, v: -1 }], '', 20, 'false here: v \\in Value'],
+  [
+    'an argument outside an infinite set',
+    [{ ...write, v: -1 }],
+    '',
+    20,
+    'false here: v \\in Value',
+  ],
   ['a choice that a guard forbids', [{ ...send, n: 5 }], '', 20, 'false here: n # 5'],
-  ['a choice outside its set', [{ ...send, n: 10 }], '', 20, 'the value that Send chooses, add --ignore n'],
+  [
+    'a choice outside its set',
+    [{ ...send, n: 10 }],
+    '',
+    20,
+    'the value that Send chooses, add --ignore n',
+  ],
   ['a chosen record in part', [send, { ...receive, msg: { n: 2 } }], '', 0, ''],
-  ['a message that was not sent', [send, { ...receive, msg: { from: 'b' } }], '', 20, 'false here: msg \\in msgs'],
-  ["a logger's field with a bound name", [send, { ...receive, msg: 'hello' }], '', 0, 'Ignored fields: msg.'],
-  ['the action in another field', [promote, { event: { type: 'promote' } }], '', 21, "add --field 'action=action|event.type' or"],
-  ['an argument in another field', [promote, { action: 'Demote', node: 'b' }], '', 21, "add --field 'i=i|node' or --ignore node"],
-  ['an argument in a list', [{ action: 'Promote', args: ['b'] }], '', 21, 'add --field i=args.0 or'],
-  ['an impossible argument in an object', [{ action: 'Promote', params: { i: 'z' } }], '', 21, 'add --field i=params.i or'],
-  ['an ignored argument', [{ action: 'Promote', node: 'b' }], '--ignore node', 0, 'Parameters that no line showed: i of Promote.'],
-  ['an argument that is only read as an index', [{ action: 'Promote', node: 'a', leads: true }], '--field leads[node]=leads', 21, 'i=node'],
-  ['an argument under two names', [promote, { action: 'Demote', node: 'b' }], '--field i=i|node', 20, 'false here: leads[i]'],
-  ['a mapped action in another field', [promote, { event: 'won' }], '--action won=Promote', 21, 'holds the action "won"'],
+  [
+    'a message that was not sent',
+    [send, { ...receive, msg: { from: 'b' } }],
+    '',
+    20,
+    'false here: msg \\in msgs',
+  ],
+  [
+    "a logger's field with a bound name",
+    [send, { ...receive, msg: 'hello' }],
+    '',
+    0,
+    'Ignored fields: msg.',
+  ],
+  [
+    'the action in another field',
+    [promote, { event: { type: 'promote' } }],
+    '',
+    21,
+    "add --field 'action=action|event.type' or",
+  ],
+  [
+    'an argument in another field',
+    [promote, { action: 'Demote', node: 'b' }],
+    '',
+    21,
+    "add --field 'i=i|node' or --ignore node",
+  ],
+  [
+    'an argument in a list',
+    [{ action: 'Promote', args: ['b'] }],
+    '',
+    21,
+    'add --field i=args.0 or',
+  ],
+  [
+    'an impossible argument in an object',
+    [{ action: 'Promote', params: { i: 'z' } }],
+    '',
+    21,
+    'add --field i=params.i or',
+  ],
+  [
+    'an ignored argument',
+    [{ action: 'Promote', node: 'b' }],
+    '--ignore node',
+    0,
+    'Parameters that no line showed: i of Promote.',
+  ],
+  [
+    'an argument that is only read as an index',
+    [{ action: 'Promote', node: 'a', leads: true }],
+    '--field leads[node]=leads',
+    21,
+    'i=node',
+  ],
+  [
+    'an argument under two names',
+    [promote, { action: 'Demote', node: 'b' }],
+    '--field i=i|node',
+    20,
+    'false here: leads[i]',
+  ],
+  [
+    'a mapped action in another field',
+    [promote, { event: 'won' }],
+    '--action won=Promote',
+    21,
+    'holds the action "won"',
+  ],
   ['an action in a namespace', [promote, { event: 'lease.promote' }], '', 21, 'holds the action'],
-  ['an event inside a string', [promote, { message: JSON.stringify(promote) }], '', 21, 'seems to be an event'],
+  [
+    'an event inside a string',
+    [promote, { message: JSON.stringify(promote) }],
+    '',
+    21,
+    'seems to be an event',
+  ],
   ['a choice in an object', [{ ...send, params: { n: 10 } }], '', 21, 'add --field n=params.n or'],
-  ['a word in a field with the name of a chosen number', [{ ...send, n: 'first' }], '', 0, 'Ignored fields: n.'],
-  ['a mapped choice of another kind', [send, { ...receive, id: 1 }], '--field msg=id', 21, 'of another kind than msg'],
-  ['a part without its server', [{ action: 'Init', leads: false }], '', 20, "add --field 'leads[FIELD]=leads'"],
-  ['other messages', [{ action: 'up in 4 ms' }, promote], '--skip-other-messages', 0, 'Skipped messages: "up in 4 ms".'],
-  ['a misspelt action among them', [promote, { action: 'promoted' }], '--skip-other-messages', 21, 'add --action promoted=Promote or'],
+  [
+    'a word in a field with the name of a chosen number',
+    [{ ...send, n: 'first' }],
+    '',
+    0,
+    'Ignored fields: n.',
+  ],
+  [
+    'a mapped choice of another kind',
+    [send, { ...receive, id: 1 }],
+    '--field msg=id',
+    21,
+    'of another kind than msg',
+  ],
+  [
+    'a part without its server',
+    [{ action: 'Init', leads: false }],
+    '',
+    20,
+    "add --field 'leads[FIELD]=leads'",
+  ],
+  [
+    'other messages',
+    [{ action: 'up in 4 ms' }, promote],
+    '--skip-other-messages',
+    0,
+    'Skipped messages: "up in 4 ms".',
+  ],
+  [
+    'a misspelt action among them',
+    [promote, { action: 'promoted' }],
+    '--skip-other-messages',
+    21,
+    'add --action promoted=Promote or',
+  ],
   ['too many states', [send, send], '--max-states 10', 0, ''],
-  ['too many states for its invariant', [send, send], '--max-states 10 --config Inv.cfg', 21, 'which differ in msgs'],
-  ['one accepted behaviour', [send, send], '--one-behaviour --config Inv.cfg', 0, 'Checked in this behaviour, but not in others'],
-  ['a certain violation', [{ ...send, n: 1 }], '--one-behaviour --config Inv.cfg', 12, 'invariant NoOne'],
+  [
+    'too many states for its invariant',
+    [send, send],
+    '--max-states 10 --config Inv.cfg',
+    21,
+    'which differ in msgs',
+  ],
+  [
+    'one accepted behaviour',
+    [send, send],
+    '--one-behaviour --config Inv.cfg',
+    0,
+    'Checked in this behaviour, but not in others',
+  ],
+  [
+    'a certain violation',
+    [{ ...send, n: 1 }],
+    '--one-behaviour --config Inv.cfg',
+    12,
+    'invariant NoOne',
+  ],
 ])('a log with %s', (_, log, options, code, text) => expectResult([log], options, code, text));
 
 const first = [
@@ -93,4 +250,6 @@ it.each<[object, string, number, string]>([
   [second, '--merge ./1.log', 1, 'is named twice'],
   [promote, '--merge', 1, '1.log:1: the files cannot be merged'],
   [{ text: 'hello' }, '--merge', 21, 'nothing was compared in 1.log'],
-])('a second file with %j and "%s" exits with %i', (line, options, code, text) => expectResult([first, [line]], options, code, text));
+])('a second file with %j and "%s" exits with %i', (line, options, code, text) =>
+  expectResult([first, [line]], options, code, text),
+);

@@ -1,4 +1,7 @@
-/** `lockstep validate` checks the configuration's properties, and notices the fields that a line leaves out. */
+/**
+ * `lockstep validate` checks the configuration's properties, and notices the fields that a line
+ * leaves out.
+ */
 import { afterAll, describe, expect, it } from 'vitest';
 import { Folder, type Ran } from './support.ts';
 
@@ -16,17 +19,33 @@ interface Case {
 function validate({ body, config = '', logs }: Case, ...options: readonly string[]): Promise<Ran> {
   const files = Object.entries(logs).map(([process, lines]) => {
     const header = { trace: 1, protocol: 'own', process, groups: [{}] };
-    return [`${process}.ndjson`, [header, ...lines].map((line) => `${JSON.stringify(line)}\n`).join('')] as const;
+    return [
+      `${process}.ndjson`,
+      [header, ...lines].map((line) => `${JSON.stringify(line)}\n`).join(''),
+    ] as const;
   });
   const seen = body.includes('TraceSeen') ? '' : 'TraceSeen(i) == [x |-> x]';
   const text = `---- MODULE M ----\nEXTENDS Integers, Sequences, TLC\nCONSTANT Header\nVARIABLES x, y\n${body}\nNext == UNCHANGED <<x, y>>\n${seen}\n====\n`;
-  folder.write({ 'M.tla': text, 'M.cfg': `INIT Init NEXT Next ${config}`, ...Object.fromEntries(files) });
-  return folder.run(['validate', ...files.map(([name]) => name), '--spec', 'M.tla', '--workers', '1', ...options]);
+  folder.write({
+    'M.tla': text,
+    'M.cfg': `INIT Init NEXT Next ${config}`,
+    ...Object.fromEntries(files),
+  });
+  return folder.run([
+    'validate',
+    ...files.map(([name]) => name),
+    '--spec',
+    'M.tla',
+    '--workers',
+    '1',
+    ...options,
+  ]);
 }
 
 describe('the properties of the configuration', () => {
   const COUNTER = "Init == x = 0 /\\ y = 0\nTraceStep(i, line) == x' = x + line.n /\\ y' = y + 1\n";
-  const add = (...amounts: readonly number[]): readonly object[] => amounts.map((n) => ({ action: 'Add', n }));
+  const add = (...amounts: readonly number[]): readonly object[] =>
+    amounts.map((n) => ({ action: 'Add', n }));
   const counter = (formula: string, config: string, ...options: readonly string[]): Promise<Ran> =>
     validate({ body: `${COUNTER}${formula}`, config, logs: { a: add(1, 1, -1) } }, ...options);
 
@@ -34,48 +53,90 @@ describe('the properties of the configuration', () => {
     ['P == x < 2', 'INVARIANT P', 12, 'a.ndjson:3, where invariant P'],
     ['P == y < 3', 'INVARIANT P', 12, 'a.ndjson:4, where invariant P'],
     ['P == x > 0', 'INVARIANT P', 12, 'a.ndjson:1, where invariant P'],
-    ['P == x < 2\nSmall == x < 1', 'INVARIANT P CONSTRAINT Small', 12, 'a.ndjson:3, where invariant P'],
+    [
+      'P == x < 2\nSmall == x < 1',
+      'INVARIANT P CONSTRAINT Small',
+      12,
+      'a.ndjson:3, where invariant P',
+    ],
     ['P == [](x < 2)', 'PROPERTY P', 12, 'a.ndjson:3, where invariant P'],
     ["P == [][x' > x]_x", 'PROPERTY P', 12, 'a.ndjson:4, where property P'],
     ['P == x = 1', 'PROPERTY P', 12, 'a.ndjson:1, where property P'],
     ['ASSUME P == Header # <<>>', '', 0, 'False for the constants of the logs: assumption P.'],
-    ['P == 1 \\div (2 - x) >= 0', 'INVARIANT P', 21, 'at a.ndjson:3, invariant P could not be evaluated'],
+    [
+      'P == 1 \\div (2 - x) >= 0',
+      'INVARIANT P',
+      21,
+      'at a.ndjson:3, invariant P could not be evaluated',
+    ],
     ['P == x < 3', 'INVARIANT P', 0, 'Checked in its states: invariant P.'],
     ['P == x >= 0 /\\ <>(x = 9)', 'PROPERTY P', 0, 'Not checked: property P.'],
     ['P == TLCGet("level") < 2', 'INVARIANT P', 0, 'Not checked: invariant P.'],
     ['ASSUME \\A n \\in Nat : n >= 0', '', 0, 'Not checked: assumption 1.'],
   ])('%s with "%s" exits with %i', async (formula, config, code, claim) => {
-    expect(await counter(formula, config)).toMatchObject({ code, out: expect.stringContaining(claim) });
+    expect(await counter(formula, config)).toMatchObject({
+      code,
+      out: expect.stringContaining(claim),
+    });
   });
 
   it('the JSON and the reporters name a violated invariant', async () => {
-    const { out } = await counter('P == x < 2', 'INVARIANT P', '--json', '--reporter', 'junit=out.xml');
-    expect(JSON.parse(out).at).toMatchObject({ line: 3, violated: { kind: 'invariant', name: 'P' } });
+    const { out } = await counter(
+      'P == x < 2',
+      'INVARIANT P',
+      '--json',
+      '--reporter',
+      'junit=out.xml',
+    );
+    expect(JSON.parse(out).at).toMatchObject({
+      line: 3,
+      violated: { kind: 'invariant', name: 'P' },
+    });
     expect(folder.read('out.xml')).toContain('violates invariant P');
   });
 
-  it.each([0, 1])('a violation is found in each of the steps that match a line (y = %i)', async (bad) => {
-    const body = `Init == x = 0 /\\ y = 2\nTraceStep(i, line) == x' = x /\\ y' \\in {0, 1}\nP == y # ${bad}\nQ == y < 3`;
-    expect(await validate({ body, config: 'INVARIANT P', logs: { a: add(1) } })).toMatchObject({ code: 12 });
-    expect((await validate({ body, config: 'INVARIANT Q', logs: { a: add(1) } })).out).toContain('but not in others');
-  });
+  it.each([0, 1])(
+    'a violation is found in each of the steps that match a line (y = %i)',
+    async (bad) => {
+      const body = `Init == x = 0 /\\ y = 2\nTraceStep(i, line) == x' = x /\\ y' \\in {0, 1}\nP == y # ${bad}\nQ == y < 3`;
+      expect(await validate({ body, config: 'INVARIANT P', logs: { a: add(1) } })).toMatchObject({
+        code: 12,
+      });
+      expect((await validate({ body, config: 'INVARIANT Q', logs: { a: add(1) } })).out).toContain(
+        'but not in others',
+      );
+    },
+  );
 
   it('a step that does not match the line is not checked', async () => {
-    const body = "Init == x = 0 /\\ y = 0\nTraceStep(i, line) == x' \\in {1, 2} /\\ y' = y\nP == x < 2";
-    const { out } = await validate({ body, config: 'INVARIANT P', logs: { a: [{ action: 'Set', seen: { x: 1 } }] } });
+    const body =
+      "Init == x = 0 /\\ y = 0\nTraceStep(i, line) == x' \\in {1, 2} /\\ y' = y\nP == x < 2";
+    const { out } = await validate({
+      body,
+      config: 'INVARIANT P',
+      logs: { a: [{ action: 'Set', seen: { x: 1 } }] },
+    });
     expect(out).toContain('Checked in its states: invariant P');
   });
 
   it('with several logs, an invariant is checked in one order of their lines, and a pass says so', async () => {
     const logs = { a: add(1), b: add(1) };
-    expect(await validate({ body: `${COUNTER}P == x < 2`, config: 'INVARIANT P', logs })).toMatchObject({ code: 12 });
+    expect(
+      await validate({ body: `${COUNTER}P == x < 2`, config: 'INVARIANT P', logs }),
+    ).toMatchObject({ code: 12 });
     const { out } = await validate({ body: `${COUNTER}P == x < 3`, config: 'INVARIANT P', logs });
     expect(out).toContain('but not in others that may explain the logs too: invariant P');
   });
 
   it('an invariant is named as not checked if it reads a variable that TraceGiven overrides', async () => {
-    const { code, out } = await counter('TraceGiven(line) == [y |-> 0]\nP == y < 2\nQ == x < 3', 'INVARIANTS P Q');
-    expect({ code, out }).toMatchObject({ code: 0, out: expect.stringContaining('its states: invariant Q. Not checked: invariant P.') });
+    const { code, out } = await counter(
+      'TraceGiven(line) == [y |-> 0]\nP == y < 2\nQ == x < 3',
+      'INVARIANTS P Q',
+    );
+    expect({ code, out }).toMatchObject({
+      code: 0,
+      out: expect.stringContaining('its states: invariant Q. Not checked: invariant P.'),
+    });
   });
 });
 
@@ -89,10 +150,16 @@ describe('the fields that a line leaves out', () => {
     [(v) => `{${v}}`, (v) => [v]],
   ];
 
-  /** The first line shows `first` for the value `from`, and the second shows `second` for the value `to`. */
+  /**
+   * The first line shows `first` for the value `from`, and the second shows `second` for the value
+   * `to`.
+   */
   function change(from: string, to: string, first: unknown, second: unknown): Promise<Ran> {
     const body = `Init == x = (${from}) /\\ y = 0\nTraceStep(i, line) == y' = y + 1 /\\ x' = IF y = 0 THEN x ELSE ${to}`;
-    return validate({ body, logs: { a: [first, second].map((x) => ({ action: 'Step', seen: { x } })) } });
+    return validate({
+      body,
+      logs: { a: [first, second].map((x) => ({ action: 'Step', seen: { x } })) },
+    });
   }
 
   it.each([
@@ -102,14 +169,22 @@ describe('the fields that a line leaves out', () => {
     ['null for a field', { p: 0, q: 0 }, { p: null, q: 1 }, 20],
     ['null for the record', { p: 0, q: 0 }, null, 20],
     ['the only field that the log ever shows', { q: 0 }, { q: 1 }, 0],
-  ])('in every nesting, a line that shows %s of a record exits with the same code', async (_, first, second, code) => {
-    for (const [outerTla, outerJson] of WRAPPERS)
-      for (const [innerTla, innerJson] of WRAPPERS) {
-        const tla = (n: number): string => outerTla(`(${innerTla(`[p |-> ${n}, q |-> ${n}]`)})`);
-        const ran = await change(tla(0), tla(1), outerJson(innerJson(first)), outerJson(innerJson(second)));
-        expect([tla(0), ran.code]).toEqual([tla(0), code]);
-      }
-  });
+  ])(
+    'in every nesting, a line that shows %s of a record exits with the same code',
+    async (_, first, second, code) => {
+      for (const [outerTla, outerJson] of WRAPPERS)
+        for (const [innerTla, innerJson] of WRAPPERS) {
+          const tla = (n: number): string => outerTla(`(${innerTla(`[p |-> ${n}, q |-> ${n}]`)})`);
+          const ran = await change(
+            tla(0),
+            tla(1),
+            outerJson(innerJson(first)),
+            outerJson(innerJson(second)),
+          );
+          expect([tla(0), ran.code]).toEqual([tla(0), code]);
+        }
+    },
+  );
 
   it.each([
     ['an unchanged field', '[p |-> 0, q |-> 0]', '[p |-> 0, q |-> 1]', { p: 0, q: 0 }, { q: 1 }, 0],
@@ -117,15 +192,32 @@ describe('the fields that a line leaves out', () => {
     ['the first key of a function', '<<>>', '[p |-> 1]', {}, {}, 20],
     ['a further key', '[p |-> 1]', '[p |-> 1, q |-> 1]', { p: 1 }, { p: 1 }, 20],
     ['all fields of the first element', '<<>>', '<<[p |-> 1]>>', [], [{}], 20],
-    ['a field of an appended element', '<<[p |-> 1, q |-> 1]>>', 'x \\o x', [{ p: 1, q: 1 }], [{ p: 1, q: 1 }, { p: 1 }], 20],
-    ['what tells two elements of a set apart', '{}', '{[p |-> 1, q |-> 1], [p |-> 1, q |-> 2]}', [], [{ p: 1 }, { p: 1 }], 20],
+    [
+      'a field of an appended element',
+      '<<[p |-> 1, q |-> 1]>>',
+      'x \\o x',
+      [{ p: 1, q: 1 }],
+      [{ p: 1, q: 1 }, { p: 1 }],
+      20,
+    ],
+    [
+      'what tells two elements of a set apart',
+      '{}',
+      '{[p |-> 1, q |-> 1], [p |-> 1, q |-> 2]}',
+      [],
+      [{ p: 1 }, { p: 1 }],
+      20,
+    ],
   ])('a line that leaves out %s', async (_, from, to, first, second, code) => {
     expect(await change(from, to, first, second)).toMatchObject({ code });
   });
 
-  it.each([['{1}'], ['{1, 2}']])('an array with a repeated element is not the set %s', async (set) => {
-    expect(await change('{}', set, [], [1, 1])).toMatchObject({ code: 20 });
-  });
+  it.each([['{1}'], ['{1, 2}']])(
+    'an array with a repeated element is not the set %s',
+    async (set) => {
+      expect(await change('{}', set, [], [1, 1])).toMatchObject({ code: 20 });
+    },
+  );
 
   it.each([
     [0, 0],
@@ -140,7 +232,12 @@ describe('the fields that a line leaves out', () => {
   });
 
   it('the report names the path of the missing field', async () => {
-    const { out } = await change('[r |-> <<[p |-> 0]>>]', '[r |-> <<[p |-> 1]>>]', { r: [{ p: 0 }] }, { r: [{}] });
+    const { out } = await change(
+      '[r |-> <<[p |-> 0]>>]',
+      '[r |-> <<[p |-> 1]>>]',
+      { r: [{ p: 0 }] },
+      { r: [{}] },
+    );
     expect(out).toMatch(/x\.r\[1\]\.p\n +log: +unchanged\n +specification: 1/);
   });
 });

@@ -19,18 +19,25 @@ interface Case {
   readonly log: readonly object[] | string;
 }
 
-function validate({ body = LOCK, config = '', log }: Case, ...options: readonly string[]): Promise<Ran> {
+function validate(
+  { body = LOCK, config = '', log }: Case,
+  ...options: readonly string[]
+): Promise<Ran> {
   folder.write({
     'M.tla': `---- MODULE M ----\nEXTENDS Integers, Sequences, TLC\nCONSTANTS a, b, Nil\n${body}\n====\n`,
     'M.cfg': `INIT Init NEXT Next CONSTANTS a = a b = b Nil = Nil ${config}`,
-    'log.jsonl': typeof log === 'string' ? log : log.map((line) => `${JSON.stringify(line)}\n`).join(''),
+    'log.jsonl':
+      typeof log === 'string' ? log : log.map((line) => `${JSON.stringify(line)}\n`).join(''),
   });
   return folder.run(['validate', 'log.jsonl', '--spec', 'M.tla', '--workers', '1', ...options]);
 }
 
 async function expectResult(ran: Promise<Ran>, code: number, text = ''): Promise<void> {
   const { out, err, ...rest } = await ran;
-  expect({ code: rest.code, text: out + err }).toEqual({ code, text: expect.stringContaining(text) });
+  expect({ code: rest.code, text: out + err }).toEqual({
+    code,
+    text: expect.stringContaining(text),
+  });
 }
 
 const ask = { action: 'Ask', client: 'a' };
@@ -47,22 +54,53 @@ describe('the report', () => {
       unseenVariables: ['waiters'],
       untakenActions: ['Release'],
     };
-    expect(JSON.parse((await validate({ log: good }, '--json')).out)).toMatchObject({ verdict: 'explained', events: 2, groups: [omitted] });
+    expect(JSON.parse((await validate({ log: good }, '--json')).out)).toMatchObject({
+      verdict: 'explained',
+      events: 2,
+      groups: [omitted],
+    });
     const text =
       'Skipped: 1 line with neither an action nor a variable. Ignored fields: message, ts, trace. Variables that no line showed: waiters. Actions that no line took: Release.';
     await expectResult(validate({ log: good }), 0, text);
-    await expectResult(validate({ log: good }, '--reporter', 'github', '--reporter', 'junit=j.xml', '--reporter', 'sarif=s.json'), 0, text);
+    await expectResult(
+      validate(
+        { log: good },
+        '--reporter',
+        'github',
+        '--reporter',
+        'junit=j.xml',
+        '--reporter',
+        'sarif=s.json',
+      ),
+      0,
+      text,
+    );
     expect(folder.read('j.xml')).toContain(text);
     expect(JSON.parse(folder.read('s.json')).runs[0].results).toEqual([]);
   });
 
   it('every reporter shows the unexplained line and its false guard', async () => {
-    const options = ['--reporter', 'github', '--reporter', 'sarif=s.json', '--reporter', 'junit=j.xml', '--report', 'page'];
+    const options = [
+      '--reporter',
+      'github',
+      '--reporter',
+      'sarif=s.json',
+      '--reporter',
+      'junit=j.xml',
+      '--report',
+      'page',
+    ];
     const { code, out } = await validate({ log: bad }, ...options);
-    expect({ code, out }).toEqual({ code: 20, out: expect.stringMatching(/^::error file=log.jsonl,line=4,.*owner = client/m) });
-    for (const file of ['j.xml', 's.json', 'page/index.html']) expect(folder.read(file)).toContain('false here: owner = client');
+    expect({ code, out }).toEqual({
+      code: 20,
+      out: expect.stringMatching(/^::error file=log.jsonl,line=4,.*owner = client/m),
+    });
+    for (const file of ['j.xml', 's.json', 'page/index.html'])
+      expect(folder.read(file)).toContain('false here: owner = client');
     const at = (startLine: number): object => ({
-      locations: [{ physicalLocation: { artifactLocation: { uri: 'log.jsonl' }, region: { startLine } } }],
+      locations: [
+        { physicalLocation: { artifactLocation: { uri: 'log.jsonl' }, region: { startLine } } },
+      ],
     });
     expect(JSON.parse(folder.read('s.json')).runs[0].results).toMatchObject([at(4), at(1)]);
   });
@@ -73,34 +111,64 @@ describe('the report', () => {
   });
 
   it.each([
-    [[ask, grant, { action: 'Ask', client: 'b' }, { action: 'GrantLock' }], 'M.tla:7:22: false here: owner = Nil'],
+    [
+      [ask, grant, { action: 'Ask', client: 'b' }, { action: 'GrantLock' }],
+      'M.tla:7:22: false here: owner = Nil',
+    ],
     [[ask, { ...grant, client: 'b' }], 'client\n    log:           "b"\n    specification: a'],
     [[{ ...ask, client: 'c' }], 'does not allow this action with these arguments'],
     [[ask, { ...grant, owner: 'b' }], 'owner\n    log:           "b"\n    specification: a'],
     [[{ owner: 'a' }], 'the closest one disagrees on owner'],
-  ])('the reason for rejecting %j is given', (log, text) => expectResult(validate({ log }), 20, text));
+  ])('the reason for rejecting %j is given', (log, text) =>
+    expectResult(validate({ log }), 20, text),
+  );
 
   it('the false guard is the one for the logged argument, even if the argument depends on the state', async () => {
-    const body = "VARIABLE s\nInit == s = {1, 2}\nDrop(n) == n > 1 /\\ s' = s \\ {n}\nNext == \\E n \\in s : Drop(n)";
-    await expectResult(validate({ body, log: [{ action: 'Drop', n: 1 }] }), 20, 'false here: n > 1');
+    const body =
+      "VARIABLE s\nInit == s = {1, 2}\nDrop(n) == n > 1 /\\ s' = s \\ {n}\nNext == \\E n \\in s : Drop(n)";
+    await expectResult(
+      validate({ body, log: [{ action: 'Drop', n: 1 }] }),
+      20,
+      'false here: n > 1',
+    );
   });
 });
 
 describe('names and fields', () => {
   it.each<[readonly object[], string, number, string]>([
     [[ask, { action: 'grant_lock' }], '', 0, 'GrantLock'],
-    [[ask, { action: 'GrantLok' }], '', 21, 'log.jsonl:2 has the action "GrantLok", which M.tla does not know; did you mean GrantLock?'],
+    [
+      [ask, { action: 'GrantLok' }],
+      '',
+      21,
+      'log.jsonl:2 has the action "GrantLok", which M.tla does not know; did you mean GrantLock?',
+    ],
     [[ask, { action: 7 }], '--action 7=GrantLock', 0, 'GrantLock'],
     [[ask, { action: 'ping' }], '--action ping=', 0, 'Skipped: 1 line'],
     [[{ action: 'ping', owner: 'b' }], '--action ping=', 20, 'owner'],
     [[ask, { ...grant, ownr: 'b' }], '', 21, 'add --field owner=ownr or --ignore ownr'],
-    [[{ ...ask, state: { owner: 'b' } }], '', 21, 'add --field owner=state.owner or --ignore state'],
+    [
+      [{ ...ask, state: { owner: 'b' } }],
+      '',
+      21,
+      'add --field owner=state.owner or --ignore state',
+    ],
     [[{ action: 'Ask', clint: 'c' }], '', 21, 'resembles client'],
     [[{ Action: 'Release', owner: null }], '', 21, 'resembles action'],
     [[ask, { ...grant, ownr: 'b' }], '--ignore ownr', 0, 'Ignored fields: ownr.'],
     [[{ ...ask, owner: 'root' }], '--ignore owner', 0, 'Ignored fields: owner.'],
-    [[{ e: { op: 'Ask', args: ['a'], id: 1 } }], '--field action=e.op --field client=e.args.0', 0, 'Ignored fields: e.id.'],
-    [[{ e: { op: 'Ask', args: ['c'] } }], '--field action=e.op --field client=e.args.0', 20, 'Ask(client = "c")'],
+    [
+      [{ e: { op: 'Ask', args: ['a'], id: 1 } }],
+      '--field action=e.op --field client=e.args.0',
+      0,
+      'Ignored fields: e.id.',
+    ],
+    [
+      [{ e: { op: 'Ask', args: ['c'] } }],
+      '--field action=e.op --field client=e.args.0',
+      20,
+      'Ask(client = "c")',
+    ],
     [[ask], '--field owner=state.owner', 21, '--field names state.owner, but no line has'],
     [[ask], '--field ownr=o', 1, 'did you mean owner?'],
     [[ask], '--field owner', 1, 'Write --field NAME=PATH'],
@@ -113,7 +181,12 @@ describe('names and fields', () => {
     [[{ ...ask, trace: 1, groups: [] }], '', 0, 'Ignored fields: trace, groups.'],
     [[grant], '', 20, ''],
     [[grant], '--unlogged 1', 0, 'Up to 1 unlogged step may precede each line.'],
-    [[grant, grant], '--unlogged 1 --max-states 2', 21, 'more than 2 possible states, which differ in waiters'],
+    [
+      [grant, grant],
+      '--unlogged 1 --max-states 2',
+      21,
+      'more than 2 possible states, which differ in waiters',
+    ],
   ])('the log %j with "%s" exits with %i', (log, options, code, text) =>
     expectResult(validate({ log }, ...options.split(' ').filter(Boolean)), code, text),
   );
@@ -125,7 +198,11 @@ describe('names and fields', () => {
     ['[i \\in 0 .. 1 |-> i]', [0, 1], [[1, 0], [0]]],
     ['[i \\in {3, 5} |-> i]', { 5: 5, 3: 3 }, [[3, 5], { 3: 3 }]],
     ['[i \\in {a, b} |-> {}]', { a: [], b: [] }, [{}, { a: [] }, { a: [], b: { c: 1 } }]],
-    ['{[p |-> 1, q |-> Nil]}', [{ q: null, p: 1 }], [[{ p: 1 }], [{ p: null, q: null }], [{ p: 1, q: 'Nil', r: 1 }]]],
+    [
+      '{[p |-> 1, q |-> Nil]}',
+      [{ q: null, p: 1 }],
+      [[{ p: 1 }], [{ p: null, q: null }], [{ p: 1, q: 'Nil', r: 1 }]],
+    ],
     ['<<>>', {}, [[null], '', 0]],
     ['FALSE', false, [0, 'FALSE', null]],
   ])('the value %s is written as %j', async (value, right, wrong) => {
@@ -140,20 +217,48 @@ describe('the file', () => {
   const second = JSON.stringify(grant);
 
   it.each([
-    ['a BOM, CRLF and blank lines', `\ufeff${first}\r\n\r\n${second}\r\n${second}\r\n`, 20, 'explains log.jsonl:4'],
-    ['a truncated last line', `${first}\n${second.slice(0, 12)}`, 0, 'log.jsonl:2: this line is skipped, because it was cut off'],
-    ['a truncated line in the middle', `${second.slice(0, 12)}\n${first}\n`, 1, 'log.jsonl:1: this line is not a JSON object'],
+    [
+      'a BOM, CRLF and blank lines',
+      `\ufeff${first}\r\n\r\n${second}\r\n${second}\r\n`,
+      20,
+      'explains log.jsonl:4',
+    ],
+    [
+      'a truncated last line',
+      `${first}\n${second.slice(0, 12)}`,
+      0,
+      'log.jsonl:2: this line is skipped, because it was cut off',
+    ],
+    [
+      'a truncated line in the middle',
+      `${second.slice(0, 12)}\n${first}\n`,
+      1,
+      'log.jsonl:1: this line is not a JSON object',
+    ],
     ['a line of text', `starting\n${first}\n`, 0, 'Skipped: 1 line'],
     ['text before an event', `${first}\nINFO ${second}\n`, 0, '2 lines'],
-    ['the action before the JSON', `${first}\nINFO Release {"client":"b"}\n`, 21, 'the field @prefix was ignored'],
+    [
+      'the action before the JSON',
+      `${first}\nINFO Release {"client":"b"}\n`,
+      21,
+      'the field @prefix was ignored',
+    ],
     ['an event in logfmt', `${first}\naction=Release client=b\n`, 21, 'seems to be an event'],
     ['no lines', '\n', 21, 'is empty'],
   ])('a log with %s', (_, log, code, text) => expectResult(validate({ log }), code, text));
 
   it.each([
-    ['{"trace":"1","protocol":"raft","process":"a","groups":[{}]}', [], '"trace" must be the number 1, but it is "1"'],
+    [
+      '{"trace":"1","protocol":"raft","process":"a","groups":[{}]}',
+      [],
+      '"trace" must be the number 1, but it is "1"',
+    ],
     ['{"trace":"f00d","action":"Ask"}', [], 'to validate an ordinary log, give --spec'],
-    ['{"trace":1,"protocol":"raft","process":"a","groups":[{}]}', ['--unlogged', '1'], 'need an ordinary log and --spec'],
+    [
+      '{"trace":1,"protocol":"raft","process":"a","groups":[{}]}',
+      ['--unlogged', '1'],
+      'need an ordinary log and --spec',
+    ],
   ])('without --spec, the first line %s is refused', (line, options, text) => {
     folder.write({ 'one.jsonl': `${line}\n` });
     return expectResult(folder.run(['validate', 'one.jsonl', ...options]), 1, text);
@@ -161,7 +266,8 @@ describe('the file', () => {
 });
 
 describe('the specification', () => {
-  const COUNTER = "VARIABLES x, y\nInit == x = 0 /\\ y \\in {0, 1}\nAdd(n) == x' = x + n\nStay == UNCHANGED x\n";
+  const COUNTER =
+    "VARIABLES x, y\nInit == x = 0 /\\ y \\in {0, 1}\nAdd(n) == x' = x + n\nStay == UNCHANGED x\n";
   const add = (n: number, x: number): object => ({ action: 'Add', n, x });
 
   it.each([
@@ -172,7 +278,11 @@ describe('the specification', () => {
     '(\\E n \\in {x + 1} : Add(n) \\/ Stay) /\\ Keep(y)',
   ])('an action and its argument are found in %s', async (next) => {
     const body = `${COUNTER}Keep(v) == v' = v\nNext == ${next}`;
-    await expectResult(validate({ body, log: [add(1, 1), add(2, 3)] }), 0, 'Actions that no line took: Stay.');
+    await expectResult(
+      validate({ body, log: [add(1, 1), add(2, 3)] }),
+      0,
+      'Actions that no line took: Stay.',
+    );
     await expectResult(validate({ body, log: [add(1, 1), add(1, 3)] }), 20, 'explains log.jsonl:2');
     await expectResult(validate({ body, log: [add(1, 1), add(2, 1)] }), 20, 'explains log.jsonl:2');
   });
@@ -183,24 +293,46 @@ describe('the specification', () => {
     ['Up(k) == I!Up(2 * k)\nNext == Up(1)', { k: 2, x: 2 }, 20],
     ['Up(k) == I!Up(2 * k)\nNext == Up(1)', { k: 1, x: 2 }, 0],
     ["Up == x' = 7\nNext == Up \\/ I!Up(1)", { n: 1, x: 7 }, 0],
-  ])('an action of an instance has its own name: with %j, Up with %j exits with %i', (next, line, code) => {
-    folder.write({ 'Inner.tla': "---- MODULE Inner ----\nEXTENDS Integers\nVARIABLE v\nUp(n) == v' = v + n\n====\n" });
-    const body = `VARIABLE x\nI == INSTANCE Inner WITH v <- x\nInit == x = 0\n${next}`;
-    return expectResult(validate({ body, log: [{ action: 'Up', ...line }] }), code);
-  });
+  ])(
+    'an action of an instance has its own name: with %j, Up with %j exits with %i',
+    (next, line, code) => {
+      folder.write({
+        'Inner.tla':
+          "---- MODULE Inner ----\nEXTENDS Integers\nVARIABLE v\nUp(n) == v' = v + n\n====\n",
+      });
+      const body = `VARIABLE x\nI == INSTANCE Inner WITH v <- x\nInit == x = 0\n${next}`;
+      return expectResult(validate({ body, log: [{ action: 'Up', ...line }] }), code);
+    },
+  );
 
   it.each([
     ["y' = y /\\ (Add(1) \\/ \\A n \\in {2} : Add(n))", 'has the action "Add"'],
     ["y' = y /\\ Add(1 \\div x)", 'because the specification fails'],
     ["y' = y /\\ Add(RandomElement({1, 2}))", 'random operators'],
   ])('a line is not judged if the steps of %s cannot be listed', (next, text) =>
-    expectResult(validate({ body: `${COUNTER}Next == ${next}`, log: [add(2, 2)] }, '--skip-other-messages'), 21, text),
+    expectResult(
+      validate({ body: `${COUNTER}Next == ${next}`, log: [add(2, 2)] }, '--skip-other-messages'),
+      21,
+      text,
+    ),
   );
 
   it.each<[string, string, readonly object[], number, string]>([
     ['x < 2', 'INVARIANT P', [add(1, 1), add(1, 2)], 12, 'log.jsonl:2, where invariant P'],
-    ['x + y < 2', 'INVARIANT P', [add(1, 1), add(-1, 0)], 21, 'log.jsonl:1 violates invariant P in some of the behaviours'],
-    ['x + y < 2', 'INVARIANT P', [add(1, 1), add(-1, 0), { y: 0 }], 0, 'Checked in its states: invariant P.'],
+    [
+      'x + y < 2',
+      'INVARIANT P',
+      [add(1, 1), add(-1, 0)],
+      21,
+      'log.jsonl:1 violates invariant P in some of the behaviours',
+    ],
+    [
+      'x + y < 2',
+      'INVARIANT P',
+      [add(1, 1), add(-1, 0), { y: 0 }],
+      0,
+      'Checked in its states: invariant P.',
+    ],
     ['x + y < 2', 'INVARIANT P', [add(1, 1), add(-1, 0), { y: 1 }], 12, 'log.jsonl:3'],
     ['y = 0', 'PROPERTY P', [{ y: 1 }], 12, 'property P'],
     ["[][x' > x]_x", 'PROPERTY P', [add(1, 1), add(-1, 0)], 12, 'log.jsonl:2, where property P'],
@@ -208,6 +340,14 @@ describe('the specification', () => {
     ['<>(x = 9)', 'PROPERTY P', [add(1, 1)], 0, 'Not checked: property P.'],
     ['x < 1', 'CONSTRAINT P', [add(1, 1), add(1, 2)], 0, 'Not applied: constraint P.'],
   ])('P == %s with "%s" and the log %j exits with %i', (formula, config, log, code, text) =>
-    expectResult(validate({ body: `${COUNTER}Next == y' = y /\\ (Add(1) \\/ Add(-1))\nP == ${formula}`, config, log }), code, text),
+    expectResult(
+      validate({
+        body: `${COUNTER}Next == y' = y /\\ (Add(1) \\/ Add(-1))\nP == ${formula}`,
+        config,
+        log,
+      }),
+      code,
+      text,
+    ),
   );
 });

@@ -5,7 +5,9 @@ import { Folder } from './support.ts';
 
 const blocks = (language: string, page = 'trace-log'): readonly string[] => {
   const text = readFileSync(new URL(`../../../docs/${page}.md`, import.meta.url), 'utf8');
-  return [...text.matchAll(new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\`$`, 'gms'))].map((match) => match[1] ?? '');
+  return [...text.matchAll(new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\`$`, 'gms'))].map(
+    (match) => match[1] ?? '',
+  );
 };
 
 const folder = new Folder();
@@ -18,14 +20,37 @@ const twoGroups = (log: string): string => {
 
 beforeAll(() => {
   const [ring = '', trace = ''] = blocks('tla');
-  folder.write({ 'Ring.tla': ring, 'TraceRing.tla': trace, 'TraceRing.cfg': blocks('cfg')[0] ?? '' });
+  folder.write({
+    'Ring.tla': ring,
+    'TraceRing.tla': trace,
+    'TraceRing.cfg': blocks('cfg')[0] ?? '',
+  });
   const [talk = ''] = blocks('json', 'other-logs');
-  folder.write({ 'TraceTalk.tla': blocks('tla', 'other-logs')[0] ?? '', 'TraceTalk.cfg': blocks('cfg', 'other-logs')[0] ?? '' });
-  folder.write({ 'talk/good.ndjson': talk, 'talk/bad.ndjson': talk.replace('"from":"a","number":1', '"from":"a","number":2') });
+  folder.write({
+    'TraceTalk.tla': blocks('tla', 'other-logs')[0] ?? '',
+    'TraceTalk.cfg': blocks('cfg', 'other-logs')[0] ?? '',
+  });
+  folder.write({
+    'talk/good.ndjson': talk,
+    'talk/bad.ndjson': talk.replace('"from":"a","number":1', '"from":"a","number":2'),
+  });
   folder.write({ 'talk/odd.ndjson': `${talk}{"who":3}\n`, 'talk/torn.ndjson': `${talk}{"who"` });
-  folder.write({ 'good/a.ndjson': a, 'good/b.ndjson': b, 'two/a.ndjson': twoGroups(a), 'two/b.ndjson': twoGroups(b) });
-  folder.write({ 'bad/a.ndjson': a, 'bad/b.ndjson': b.replace('"seen":{"count":2}', '"seen":{"count":3}') });
-  folder.write({ 'empty/a.ndjson': '', 'silent/a.ndjson': a.split('\n')[0] ?? '', 'other/a.ndjson': a, 'other/c.ndjson': a });
+  folder.write({
+    'good/a.ndjson': a,
+    'good/b.ndjson': b,
+    'two/a.ndjson': twoGroups(a),
+    'two/b.ndjson': twoGroups(b),
+  });
+  folder.write({
+    'bad/a.ndjson': a,
+    'bad/b.ndjson': b.replace('"seen":{"count":2}', '"seen":{"count":3}'),
+  });
+  folder.write({
+    'empty/a.ndjson': '',
+    'silent/a.ndjson': a.split('\n')[0] ?? '',
+    'other/a.ndjson': a,
+    'other/c.ndjson': a,
+  });
   folder.write({
     'torn/a.ndjson': `${a}{"action":"Send","j"`,
     'torn/b.ndjson': b,
@@ -57,7 +82,13 @@ describe('lockstep validate', () => {
     expect(JSON.parse(out)).toMatchObject({
       verdict: 'unexplained',
       events: 4,
-      at: { file: 'bad/b.ndjson', line: 4, process: 'b', action: 'Send(b, "a")', differences: [{ variable: 'count', log: 3, spec: '2' }] },
+      at: {
+        file: 'bad/b.ndjson',
+        line: 4,
+        process: 'b',
+        action: 'Send(b, "a")',
+        differences: [{ variable: 'count', log: 3, spec: '2' }],
+      },
     });
     const text = await validate('bad');
     expect(text.out).toContain('bad/b.ndjson:4: Send(b, "a")');
@@ -87,14 +118,26 @@ describe('lockstep validate', () => {
   });
 
   it('validate --from accepts a log in a custom format, using a TLA+ module that interprets its lines', async () => {
-    const { code, out } = await folder.run(['validate', '--from', 'TraceTalk.tla', 'talk/good.ndjson']);
+    const { code, out } = await folder.run([
+      'validate',
+      '--from',
+      'TraceTalk.tla',
+      'talk/good.ndjson',
+    ]);
     expect({ code, out }).toMatchObject({ code: 0 });
     expect(out).toContain('EXPLAINED The logs are a behaviour of TraceTalk.tla: 3 actions of a, b');
-    expect(await folder.run(['validate', '--from', 'TraceTalk.tla', 'talk/torn.ndjson'])).toMatchObject({ code: 0 });
+    expect(
+      await folder.run(['validate', '--from', 'TraceTalk.tla', 'talk/torn.ndjson']),
+    ).toMatchObject({ code: 0 });
   });
 
   it('in a custom-format log, `validate` reports the line where a server receives a message that nobody sent', async () => {
-    const { code, out } = await folder.run(['validate', '--from', 'TraceTalk.tla', 'talk/bad.ndjson']);
+    const { code, out } = await folder.run([
+      'validate',
+      '--from',
+      'TraceTalk.tla',
+      'talk/bad.ndjson',
+    ]);
     expect(code).toBe(20);
     expect(out).toContain(
       'talk/bad.ndjson:3: Receive(b, "a")\n  no server sent this message: {"from":"a","n":2}; a similar one with n 1 was sent',
@@ -102,19 +145,36 @@ describe('lockstep validate', () => {
   });
 
   it("`validate` exits with code 21 and quotes the log line if the user's TLA+ module for a custom log format cannot interpret it", async () => {
-    const { code, out } = await folder.run(['validate', '--from', 'TraceTalk.tla', 'talk/odd.ndjson']);
+    const { code, out } = await folder.run([
+      'validate',
+      '--from',
+      'TraceTalk.tla',
+      'talk/odd.ndjson',
+    ]);
     expect(code).toBe(21);
-    expect(out).toContain('talk/odd.ndjson:5 has the event {"who":3}, which TraceTalk.tla does not understand');
+    expect(out).toContain(
+      'talk/odd.ndjson:5 has the event {"who":3}, which TraceTalk.tla does not understand',
+    );
   });
 
   it("`validate` prints a note if the user's parser for a custom log format skips a line", async () => {
-    const { out } = await folder.run(['validate', '--from', 'TraceTalk.tla', 'talk/good.ndjson', '--json']);
+    const { out } = await folder.run([
+      'validate',
+      '--from',
+      'TraceTalk.tla',
+      'talk/good.ndjson',
+      '--json',
+    ]);
     expect(JSON.parse(out).notes).toEqual(['talk/good.ndjson:1: TraceTalk.tla skips this line']);
   });
 
   it.each([
     ['an unknown format', ['--from', 'nix', 'talk/good.ndjson'], /nix\.tla cannot be read/],
-    ['a module without TraceNames', ['--from', 'TraceRing.tla', 'talk/good.ndjson'], /does not define TraceNames/],
+    [
+      'a module without TraceNames',
+      ['--from', 'TraceRing.tla', 'talk/good.ndjson'],
+      /does not define TraceNames/,
+    ],
     ['several logs', ['--from', 'etcd', 'talk'], /one log, to which all servers write/],
   ])(
     '`validate` exits with code 1 and an explanation if --from, the option for custom log formats, is misused (given %s)',
@@ -135,8 +195,16 @@ describe('lockstep validate', () => {
   );
 
   it.each([
-    ['is missing', 'good/a.ndjson', /a\.ndjson:4 handles a message that no server sent in these logs, but there is no log of b/],
-    ['ends early', 'cut', /a\.ndjson:4 handles .* but cut\/b\.ndjson ends before b could have sent it/],
+    [
+      'is missing',
+      'good/a.ndjson',
+      /a\.ndjson:4 handles a message that no server sent in these logs, but there is no log of b/,
+    ],
+    [
+      'ends early',
+      'cut',
+      /a\.ndjson:4 handles .* but cut\/b\.ndjson ends before b could have sent it/,
+    ],
   ])(
     "`validate` is inconclusive if it lacks the sender's log entry for a received message (the sender's log %s)",
     async (_, name, message) => {
@@ -147,15 +215,30 @@ describe('lockstep validate', () => {
 
   it.each([
     ['two logs of one process', ['other'], /are both from a/],
-    ['invalid JSON in the middle of a log', ['broken'], /broken\/a\.ndjson:3: this line is not a JSON/],
-    ['a first action that was not taken', ['idle'], /idle\/a\.ndjson:2: the first line after a start/],
+    [
+      'invalid JSON in the middle of a log',
+      ['broken'],
+      /broken\/a\.ndjson:3: this line is not a JSON/,
+    ],
+    [
+      'a first action that was not taken',
+      ['idle'],
+      /idle\/a\.ndjson:2: the first line after a start/,
+    ],
     ['a binary file', ['binary'], /binary\/b\.ndjson is not a trace log/],
-    ['a file with nothing but the beginning of a line', ['line'], /line\/b\.ndjson is not a trace log/],
+    [
+      'a file with nothing but the beginning of a line',
+      ['line'],
+      /line\/b\.ndjson is not a trace log/,
+    ],
     ['a missing file', ['none.ndjson'], /none\.ndjson cannot be read/],
     ['a folder without logs', ['.'], /has no files/],
-  ])('`validate` exits with code 1 and an explanation if the trace logs are missing or malformed (case: %s)', async (_, args, message) => {
-    const { code, err } = await validate(...args);
-    expect(code).toBe(1);
-    expect(err).toMatch(message);
-  });
+  ])(
+    '`validate` exits with code 1 and an explanation if the trace logs are missing or malformed (case: %s)',
+    async (_, args, message) => {
+      const { code, err } = await validate(...args);
+      expect(code).toBe(1);
+      expect(err).toMatch(message);
+    },
+  );
 });

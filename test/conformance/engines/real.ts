@@ -1,6 +1,7 @@
 /**
- * Finds the external programs that tests need. If a program is missing, the test is skipped with a reason, and CI counts it separately. Tests may be
- * skipped only here. Only slow tests may import this file, which .dependency-cruiser.cjs enforces.
+ * Finds the external programs that tests need. If a program is missing, the test is skipped with a
+ * reason, and CI counts it separately. Tests may be skipped only here. Only slow tests may import
+ * this file, which .dependency-cruiser.cjs enforces.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -21,7 +22,8 @@ let tlc: Promise<Opened> | undefined;
 /** The TLC of TLA2TOOLS_JAR. It is opened only once, because that starts Java. */
 export async function realTlc(ctx: TestContext): Promise<Engine> {
   if ((process.env.TLA2TOOLS_JAR ?? '') === '') lacks(ctx, 'no TLC');
-  // The tests' models are tiny, so Java's optimizing compiler would waste a third of the processor time.
+  // The tests' models are tiny, so Java's optimizing compiler would waste a third of the processor
+  // time.
   vi.stubEnv('JAVA_TOOL_OPTIONS', '-XX:TieredStopAtLevel=1');
   tlc ??= openEngine('tlc', process.env);
   const opened = await tlc;
@@ -42,14 +44,17 @@ export function realApalache(ctx: TestContext): string {
 
 /** Redis's own clients, `redis-cli` and `redis-benchmark`, are in PATH. */
 export function realRedisTools(ctx: TestContext): void {
-  for (const program of ['redis-cli', 'redis-benchmark']) if (!succeeds(program, '--version')) lacks(ctx, `no ${program}`);
+  for (const program of ['redis-cli', 'redis-benchmark'])
+    if (!succeeds(program, '--version')) lacks(ctx, `no ${program}`);
 }
 
 /** Finds a Python with redis-py in PYTHON, PATH or /usr/bin. */
 export function realRedisPy(ctx: TestContext): string {
   const named = process.env.PYTHON;
   const pythons = named === undefined ? ['python3', '/usr/bin/python3'] : [named];
-  return pythons.find((python) => succeeds(python, '-c', 'import redis')) ?? lacks(ctx, 'no redis-py');
+  return (
+    pythons.find((python) => succeeds(python, '-c', 'import redis')) ?? lacks(ctx, 'no redis-py')
+  );
 }
 
 /** A Python that can open a pseudo-terminal. */
@@ -66,12 +71,24 @@ export function realRedis(ctx: TestContext): void {
 export function realChromium(ctx: TestContext): string {
   const named = process.env.CHROMIUM_PATH ?? '';
   if (named !== '') return named;
-  const usual = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome', '/snap/bin/chromium'];
+  const usual = [
+    '/usr/bin/chromium',
+    '/usr/bin/chromium-browser',
+    '/usr/bin/google-chrome',
+    '/snap/bin/chromium',
+  ];
   return usual.find((path) => existsSync(path)) ?? lacks(ctx, 'no Chromium');
 }
 
-/** The program that builds and tests each language. `.ci/languages` fails without them, so CI never skips these tests. */
-const TOOLCHAINS = { go: ['go', 'version'], rust: ['cargo', '--version'], python: ['pytest', '--version'] } as const;
+/**
+ * The program that builds and tests each language. `.ci/languages` fails without them, so CI never
+ * skips these tests.
+ */
+const TOOLCHAINS = {
+  go: ['go', 'version'],
+  rust: ['cargo', '--version'],
+  python: ['pytest', '--version'],
+} as const;
 
 /** The toolchain of a language is in PATH. */
 export function realToolchain(ctx: TestContext, language: keyof typeof TOOLCHAINS): void {

@@ -14,13 +14,20 @@ const OWN = tla('Consensus', 'CONSTANT Value\nVARIABLE x\nInit == x = 0\nNext ==
 
 beforeEach(() => {
   folder = new Folder();
-  folder.write({ 'Mine.tla': MINE, 'Mine.cfg': 'CONSTANT Value = {a, b}\nINIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n' });
+  folder.write({
+    'Mine.tla': MINE,
+    'Mine.cfg': 'CONSTANT Value = {a, b}\nINIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n',
+  });
 });
 afterEach(() => folder.remove());
 
 test('no two shipped modules have the same name', () => {
-  const files = shippedFolders().flatMap((path) => readdirSync(path).filter((name) => name.endsWith('.tla')));
-  expect(files.sort()).toEqual([...shippedModules().keys(), 'Apalache'].map((name) => `${name}.tla`).sort());
+  const files = shippedFolders().flatMap((path) =>
+    readdirSync(path).filter((name) => name.endsWith('.tla')),
+  );
+  expect(files.sort()).toEqual(
+    [...shippedModules().keys(), 'Apalache'].map((name) => `${name}.tla`).sort(),
+  );
 });
 
 test('check finds a shipped module, and names it in the last line', async () => {
@@ -34,11 +41,16 @@ test.each([
   ['in the same file', { 'Mine.tla': MINE + OWN }, []],
 ])("a user's module %s wins over the shipped one", async (_, files, options) => {
   folder.write(files);
-  expect((await folder.run(['codegen', 'Mine.tla', ...options])).out).toContain("VARIABLES = ['x']");
+  expect((await folder.run(['codegen', 'Mine.tla', ...options])).out).toContain(
+    "VARIABLES = ['x']",
+  );
 });
 
 test("a user's module also wins where a shipped module imports it, as in TLC", async () => {
-  folder.write({ 'Mine.tla': tla('Mine', 'EXTENDS MCConsensus'), 'Consensus.tla': tla('Consensus', 'A == Missing') });
+  folder.write({
+    'Mine.tla': tla('Mine', 'EXTENDS MCConsensus'),
+    'Consensus.tla': tla('Consensus', 'A == Missing'),
+  });
   const { out, err } = await folder.run(['check', 'Mine.tla']);
   expect(out + err).toContain('A == Missing');
 });
@@ -46,9 +58,15 @@ test("a user's module also wins where a shipped module imports it, as in TLC", a
 test('TLC and Apalache get shipped modules only if the specification needs them', () => {
   const question = { spec: join(folder.path, 'Mine.tla'), libraries: [] };
   expect(librariesOf(question)).toEqual(shippedFolders());
-  expect(readdirSync(dirname(specFile(folder.path, question.spec, [])))).toEqual(['Consensus.tla', 'Mine.tla']);
+  expect(readdirSync(dirname(specFile(folder.path, question.spec, [])))).toEqual([
+    'Consensus.tla',
+    'Mine.tla',
+  ]);
   folder.write({ 'Consensus.tla': OWN });
-  expect([librariesOf(question), specFile(folder.path, question.spec, [])]).toEqual([[], question.spec]);
+  expect([librariesOf(question), specFile(folder.path, question.spec, [])]).toEqual([
+    [],
+    question.spec,
+  ]);
 });
 
 test.each([

@@ -29,7 +29,12 @@ test('the search for trace files finds traces in hidden files, long logs, UTF-16
     several: recorded('several.txt'),
   });
   const { traces, leftOut } = readTraces('t', cwd);
-  expect(traces.map(({ name }) => name)).toEqual(['t/.hidden', 't/2.log', 't/10.out', ...[1, 2, 3, 4, 5].map((n) => `t/several (${n})`)]);
+  expect(traces.map(({ name }) => name)).toEqual([
+    't/.hidden',
+    't/2.log',
+    't/10.out',
+    ...[1, 2, 3, 4, 5].map((n) => `t/several (${n})`),
+  ]);
   expect(traces[1]?.trace.lines).toEqual(traces[0]?.trace.lines.map((line) => line + 50_000));
   expect(leftOut).toEqual([]);
   expect(readTraces([pathToFileURL(join(cwd, 't'))]).traces).toHaveLength(8);
@@ -46,7 +51,13 @@ test('searching a folder for traces lists each skipped file with the reason for 
     'more/b.out': TRACE,
     'passed.out': 'TLC2 Version 2\nFinished in 1s\n',
   });
-  expect(findTraces(cwd, ['t']).leftOut.map(({ path, reason, holdsTrace }) => [path, reason, holdsTrace])).toEqual([
+  expect(
+    findTraces(cwd, ['t']).leftOut.map(({ path, reason, holdsTrace }) => [
+      path,
+      reason,
+      holdsTrace,
+    ]),
+  ).toEqual([
     ['t/.gitkeep', expect.stringContaining('not a trace'), false],
     ['t/a.out.gz', expect.stringContaining('compressed'), true],
     ['t/b.bin', expect.stringContaining('-dumpTrace tlc'), true],
@@ -58,7 +69,10 @@ test('searching a folder for traces lists each skipped file with the reason for 
 
 test('the search for trace files lists a file only once if both the file and its folder are given as arguments', () => {
   const cwd = folderWith({ 'a.out': TRACE, 'more/b.out': TRACE });
-  expect(findTraces(cwd, ['t', './t/a.out', 't/more'])).toEqual({ files: ['t/a.out', 't/more/b.out'], leftOut: [] });
+  expect(findTraces(cwd, ['t', './t/a.out', 't/more'])).toEqual({
+    files: ['t/a.out', 't/more/b.out'],
+    leftOut: [],
+  });
 });
 
 test.each([
@@ -71,7 +85,11 @@ test.each([
 
 test('searching a folder for traces throws if the folder has no readable trace or contains a broken symlink', () => {
   const cwd = folderWith({ 'b.bin': BINARY });
-  expect(() => findTraces(cwd, ['t'])).toThrow(/no trace in the folder t\n {2}t\/b\.bin: .*use -dumpTrace json or tla/);
+  expect(() => findTraces(cwd, ['t'])).toThrow(
+    /no trace in the folder t\n {2}t\/b\.bin: .*use -dumpTrace json or tla/,
+  );
   symlinkSync('nowhere', join(cwd, 't/link'));
-  expect(() => findTraces(cwd, ['t'])).toThrow('The trace t/link cannot be read: there is no such file or folder');
+  expect(() => findTraces(cwd, ['t'])).toThrow(
+    'The trace t/link cannot be read: there is no such file or folder',
+  );
 });

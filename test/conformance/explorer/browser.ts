@@ -1,4 +1,7 @@
-/** The command `lockstep explore` and a real browser, for the tests of the page. Both are started when the first test needs them. */
+/**
+ * The command `lockstep explore` and a real browser, for the tests of the page. Both are started
+ * when the first test needs them.
+ */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { AxeResults } from 'axe-core';
@@ -13,7 +16,11 @@ export interface Shown {
 }
 
 /** The default viewport and colour scheme. */
-const USUAL: BrowserContextOptions = { viewport: { width: 1280, height: 800 }, colorScheme: 'light', reducedMotion: 'reduce' };
+const USUAL: BrowserContextOptions = {
+  viewport: { width: 1280, height: 800 },
+  colorScheme: 'light',
+  reducedMotion: 'reduce',
+};
 
 export class Explorer {
   private readonly argv: readonly string[];
@@ -74,13 +81,24 @@ export class Explorer {
   }
 }
 
-/** The serious accessibility faults and the horizontal overflow of the page, at this width and in this theme. */
-export async function faultsOf(page: Page, width: number, colorScheme: 'light' | 'dark'): Promise<readonly string[]> {
+/**
+ * The serious accessibility faults and the horizontal overflow of the page, at this width and in
+ * this theme.
+ */
+export async function faultsOf(
+  page: Page,
+  width: number,
+  colorScheme: 'light' | 'dark',
+): Promise<readonly string[]> {
   if (await page.evaluate('window.axe === undefined'))
-    await page.addScriptTag({ content: readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8') });
+    await page.addScriptTag({
+      content: readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8'),
+    });
   await page.setViewportSize({ width, height: 800 });
   await page.emulateMedia({ colorScheme });
-  const { violations, passes }: AxeResults = await page.evaluate("axe.run({ resultTypes: ['violations'] })");
+  const { violations, passes }: AxeResults = await page.evaluate(
+    "axe.run({ resultTypes: ['violations'] })",
+  );
   const serious = violations.filter(({ impact }) => impact === 'serious' || impact === 'critical');
   const scrollWidth: number = await page.evaluate('document.documentElement.scrollWidth');
   return [

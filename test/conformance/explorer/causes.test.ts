@@ -37,7 +37,15 @@ Spec == inside = {} /\ [][Next]_vars
 const UNGUARDED = LOCK.replace('IsFree /\\ ', '');
 const CONFIG = 'INIT Init NEXT Next CHECK_DEADLOCK FALSE INVARIANT Mutex';
 const REPLACED = `${CONFIG} CONSTANT IsFree <- Always`;
-const RUN: readonly string[] = ['Ask 1', 'Tick', 'Grant 1', 'Ask 2', 'Grant 2', 'Enter 1', 'Enter 2'];
+const RUN: readonly string[] = [
+  'Ask 1',
+  'Tick',
+  'Grant 1',
+  'Ask 2',
+  'Grant 2',
+  'Enter 1',
+  'Enter 2',
+];
 
 const filesOf = (module: string, config = CONFIG): Record<string, string> => ({
   'Lock.tla': module,
@@ -52,18 +60,24 @@ function subjectOf(module: string, config = CONFIG): SpecSubject {
 
 /** Takes the steps by their innermost names. */
 async function endOf(subject: SpecSubject, run = RUN): Promise<View> {
-  const library = await createLibrary({ specifications: async () => new Map(), code: async () => new Map() });
+  const library = await createLibrary({
+    specifications: async () => new Map(),
+    code: async () => new Map(),
+  });
   const session = await library.open(subject);
   let view = await session.view({ initial: 0, steps: [] });
   for (const name of run) {
-    const names = view.steps.map((step) => step.inner ?? step).map(({ action, parameters }) => [action, ...parameters].join(' '));
+    const names = view.steps
+      .map((step) => step.inner ?? step)
+      .map(({ action, parameters }) => [action, ...parameters].join(' '));
     expect(names).toContain(name);
     view = await session.view({ initial: 0, steps: [...view.path.steps, names.indexOf(name)] });
   }
   return view;
 }
 
-const stepsOf = (cause: Cause | undefined): readonly number[] | undefined => cause?.chain.map(({ step }) => step);
+const stepsOf = (cause: Cause | undefined): readonly number[] | undefined =>
+  cause?.chain.map(({ step }) => step);
 
 function folderWith(module: string): Folder {
   const folder = new Folder();
@@ -90,7 +104,12 @@ describe('the cause of a failure', () => {
       label: 'Grant(2)',
       summary: 'is taken although IsFree is false (in IsFree, owner = 0 is false)',
     });
-    expect(cause?.wrong?.faults[0]?.grounds.at(-1)).toEqual({ within: 'IsFree', formula: 'owner = 0', holds: false, facts: ['owner = 1'] });
+    expect(cause?.wrong?.faults[0]?.grounds.at(-1)).toEqual({
+      within: 'IsFree',
+      formula: 'owner = 0',
+      holds: false,
+      facts: ['owner = 1'],
+    });
     expect(stepsOf(cause)).toEqual([3, 4, 5, 6, 7]);
   });
 
@@ -98,31 +117,55 @@ describe('the cause of a failure', () => {
     const { path } = folderWith(LOCK);
     const edited = subjectOf(LOCK.replace("owner' = c", "owner' = 0"));
     expect(withCommitted(path, edited)).toBe(edited);
-    for (const line of ['init', 'add .', '-c user.name=a -c user.email=a@example.org -c commit.gpgsign=false commit -m first'])
+    for (const line of [
+      'init',
+      'add .',
+      '-c user.name=a -c user.email=a@example.org -c commit.gpgsign=false commit -m first',
+    ])
       git(path, line.split(' '));
     const { cause } = await endOf(withCommitted(path, edited));
-    expect(cause?.wrong).toMatchObject({ step: 3, summary: 'ends with owner = 0, instead of 1 as in the version in git' });
+    expect(cause?.wrong).toMatchObject({
+      step: 3,
+      summary: 'ends with owner = 0, instead of 1 as in the version in git',
+    });
   });
 
-  it.for(['Refines', 'PerClient'])('the failed refinement %s shows the mapped states and the nearest abstract action', async (property) => {
-    const { cause } = await endOf(subjectOf(UNGUARDED, `INIT Init NEXT Next PROPERTY ${property}`));
-    expect(cause?.mapped).toEqual([{ name: 'inside', before: '{1}', after: '{1, 2}' }]);
-    expect(cause?.abstract).toMatchObject({ step: 7, label: 'Acquire(2)', summary: 'is taken although inside = {} is false' });
-  });
+  it.for(['Refines', 'PerClient'])(
+    'the failed refinement %s shows the mapped states and the nearest abstract action',
+    async (property) => {
+      const { cause } = await endOf(
+        subjectOf(UNGUARDED, `INIT Init NEXT Next PROPERTY ${property}`),
+      );
+      expect(cause?.mapped).toEqual([{ name: 'inside', before: '{1}', after: '{1, 2}' }]);
+      expect(cause?.abstract).toMatchObject({
+        step: 7,
+        label: 'Acquire(2)',
+        summary: 'is taken although inside = {} is false',
+      });
+    },
+  );
 
   it.for([
     ['Enter', undefined],
     ['Acquire', 'Acquire(1)'],
-  ] as const)('an abstract action with other effects is named only if the step %s has its name', async ([name, label]) => {
-    const module = UNGUARDED.replace('pc[c] = "in"}', 'pc[1] = "in" /\\ pc[2] = "in"}').replaceAll('Enter', name);
-    const run = RUN.map((step) => step.replace('Enter', name));
-    const { cause } = await endOf(subjectOf(module, 'INIT Init NEXT Next PROPERTY Refines'), run);
-    expect(cause?.mapped).toEqual([{ name: 'inside', before: '{}', after: '{1, 2}' }]);
-    expect(cause?.abstract?.label).toBe(label);
-  });
+  ] as const)(
+    'an abstract action with other effects is named only if the step %s has its name',
+    async ([name, label]) => {
+      const module = UNGUARDED.replace(
+        'pc[c] = "in"}',
+        'pc[1] = "in" /\\ pc[2] = "in"}',
+      ).replaceAll('Enter', name);
+      const run = RUN.map((step) => step.replace('Enter', name));
+      const { cause } = await endOf(subjectOf(module, 'INIT Init NEXT Next PROPERTY Refines'), run);
+      expect(cause?.mapped).toEqual([{ name: 'inside', before: '{}', after: '{1, 2}' }]);
+      expect(cause?.abstract?.label).toBe(label);
+    },
+  );
 
   it('a step that the interpreter cannot evaluate leaves the failure without a cause', async () => {
-    const { failure, cause } = await endOf(subjectOf(UNGUARDED.replace("clock' = 1", "clock' = RandomElement({1})")));
+    const { failure, cause } = await endOf(
+      subjectOf(UNGUARDED.replace("clock' = 1", "clock' = RandomElement({1})")),
+    );
     expect([failure?.property, cause]).toEqual(['Mutex', undefined]);
   });
 });
@@ -132,5 +175,7 @@ it('check prints the innermost action of a step called Next, but keeps the label
   const { out } = await folder.run(['check', 'Lock.tla', '--workers', '1']);
   expect(out).toMatch(/State \d {2}Grant\(2\)/);
   expect(out).not.toMatch(/State \d {2}(Next|Send)/);
-  expect((await folder.run(['check', 'Lock.tla', '--workers', '1', '--json'])).out).not.toContain('Grant(2)');
+  expect((await folder.run(['check', 'Lock.tla', '--workers', '1', '--json'])).out).not.toContain(
+    'Grant(2)',
+  );
 });

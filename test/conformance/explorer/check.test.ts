@@ -18,7 +18,8 @@ const subjectOf = (module: string, config: string): SpecSubject => ({
     { path: 'T.cfg', text: config },
   ],
 });
-const checked = (module: string, config: string): ReturnType<typeof check> => check(subjectOf(module, config), () => {});
+const checked = (module: string, config: string): ReturnType<typeof check> =>
+  check(subjectOf(module, config), () => {});
 
 const COUNTER = tla(`VARIABLE x
 Init == x = 0
@@ -42,7 +43,9 @@ const windows = (text: string): string => `\ufeff${text.replaceAll('\n', '\r\n')
 const FULL = 'SPECIFICATION Spec\nCONSTANT defaultInitValue = defaultInitValue\nINVARIANT Small\n';
 const STALE = translated(algorithm(2)).replace('while x < 2', 'while x < 4');
 
-/** A name, the module, the configuration, the verdict, and whether `lockstep pcal` must run first. */
+/**
+ * A name, the module, the configuration, the verdict, and whether `lockstep pcal` must run first.
+ */
 const CASES: readonly (readonly [string, string, string, string, boolean?])[] = [
   ['properties that hold', COUNTER, 'SPECIFICATION Spec\nINVARIANT Small\nPROPERTY Back', 'ok'],
   ['no property', COUNTER, 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE', 'ok'],
@@ -59,10 +62,21 @@ const CASES: readonly (readonly [string, string, string, string, boolean?])[] = 
   ['an unknown invariant', COUNTER, 'SPECIFICATION Spec\nINVARIANT Missing', 'error'],
   ['an empty configuration', COUNTER, '', 'incomplete'],
   ['no initial state', COUNTER, 'INIT Never\nNEXT Next', 'incomplete'],
-  ['CRLF and a byte order mark', windows(COUNTER), windows('SPECIFICATION Spec\nINVARIANT Two\n'), 'safety'],
+  [
+    'CRLF and a byte order mark',
+    windows(COUNTER),
+    windows('SPECIFICATION Spec\nINVARIANT Two\n'),
+    'safety',
+  ],
   ['untranslated PlusCal that holds', algorithm(2), 'INVARIANT Small\n', 'ok', true],
   ['untranslated PlusCal that fails', windows(algorithm(3)), 'INVARIANT Small\n', 'safety', true],
-  ['untranslated PlusCal with options', algorithm(2).replace('(* --', '(* PlusCal options (termination) *)\n(* --'), '', 'ok', true],
+  [
+    'untranslated PlusCal with options',
+    algorithm(2).replace('(* --', '(* PlusCal options (termination) *)\n(* --'),
+    '',
+    'ok',
+    true,
+  ],
   ['translated PlusCal', translated(algorithm(3)), FULL, 'safety'],
   ['a stale translation', STALE, FULL, 'ok'],
 ];
@@ -88,24 +102,36 @@ describe('the playground agrees with lockstep check', () => {
 
 describe('the playground', () => {
   it('the playground says that an empty configuration checks nothing', () => {
-    expect(checked(COUNTER, '').claim).toMatch(/^Not proved for T: nothing was checked: there is no specification, no INIT/);
+    expect(checked(COUNTER, '').claim).toMatch(
+      /^Not proved for T: nothing was checked: there is no specification, no INIT/,
+    );
   });
 
   it.each([
     ['with checksums', STALE],
     ['without checksums', STALE.replace(/ \(chksum.*/, '')],
-    ['of a fair algorithm', translated(algorithm(2, 'fair ')).replace('while x < 2', 'while x < 4')],
+    [
+      'of a fair algorithm',
+      translated(algorithm(2, 'fair ')).replace('while x < 2', 'while x < 4'),
+    ],
   ])(
     'if a PlusCal algorithm changed after it was translated, the playground offers to check it without the old translation (case: %s)',
     (_, module) => {
       const { verdict, withoutTranslation = '' } = checked(module, FULL);
       const again = checked(withoutTranslation, FULL);
-      expect([verdict, again.verdict, again.withoutTranslation]).toEqual(['ok', 'safety', undefined]);
+      expect([verdict, again.verdict, again.withoutTranslation]).toEqual([
+        'ok',
+        'safety',
+        undefined,
+      ]);
     },
   );
 
   it('an up-to-date PlusCal translation is not reported as stale', () => {
-    expect(checked(windows(translated(algorithm(2))), FULL)).toMatchObject({ translated: undefined, withoutTranslation: undefined });
+    expect(checked(windows(translated(algorithm(2))), FULL)).toMatchObject({
+      translated: undefined,
+      withoutTranslation: undefined,
+    });
   });
 
   it('a PlusCal translation is not reported as outdated just because an older translator ordered the variables differently', () => {
@@ -116,19 +142,32 @@ describe('the playground', () => {
 
   it('the playground adds no SPECIFICATION to a PlusCal configuration that already has INIT and NEXT', () => {
     const { verdict, translated } = checked(algorithm(2), 'INIT Init\nNEXT Next');
-    expect([verdict, translated?.settings]).toEqual(['ok', ['CONSTANT defaultInitValue = defaultInitValue']]);
+    expect([verdict, translated?.settings]).toEqual([
+      'ok',
+      ['CONSTANT defaultInitValue = defaultInitValue'],
+    ]);
   });
 
   it('the playground does not treat "--algorithm" in a line comment as PlusCal', () => {
-    expect(checked(COUNTER.replace('VARIABLE', '\\* no --algorithm here\nVARIABLE'), 'SPECIFICATION Spec').verdict).toBe('ok');
+    expect(
+      checked(
+        COUNTER.replace('VARIABLE', '\\* no --algorithm here\nVARIABLE'),
+        'SPECIFICATION Spec',
+      ).verdict,
+    ).toBe('ok');
   });
 
   it.each([
     ['x := x + 1', 'x := x + z'],
     ['end while', 'end if'],
-  ])('the playground reports a typo in a PlusCal algorithm at the line of the typo ("%s" mistyped as "%s")', (right, wrong) => {
-    expect(checked(algorithm(2).replace(right, wrong), '').error).toMatch(/^T\.tla:6:\d+: .*\n6 \| {3}a: while/);
-  });
+  ])(
+    'the playground reports a typo in a PlusCal algorithm at the line of the typo ("%s" mistyped as "%s")',
+    (right, wrong) => {
+      expect(checked(algorithm(2).replace(right, wrong), '').error).toMatch(
+        /^T\.tla:6:\d+: .*\n6 \| {3}a: while/,
+      );
+    },
+  );
 
   it('the playground truncates printed output after 1,000 lines, and says how many were omitted', () => {
     const { printed } = checked(tla('ASSUME \\A i \\in 1..1200 : PrintT(i)'), '');

@@ -1,4 +1,7 @@
-/** The instrumented code that the explorer loads. Its reported guard results must match its behaviour. */
+/**
+ * The instrumented code that the explorer loads. Its reported guard results must match its
+ * behaviour.
+ */
 import { describe, expect, it } from 'vitest';
 import { bindings } from '../../../conformance/bindings/index.ts';
 import { catalogues } from '../../../conformance/bindings/mutants.ts';
@@ -21,10 +24,16 @@ const STEPS = 25;
 /** Limits the work, because a disk model has one action for each way to lose unsynced data. */
 const ENOUGH = 4000;
 
-/** The model's history disables these actions to prevent repeated requests, so no guard in the code fails. */
+/**
+ * The model's history disables these actions to prevent repeated requests, so no guard in the code
+ * fails.
+ */
 const REFUSED_OUTSIDE: readonly string[] = ['ClientRead', 'ConfigClientRead', 'LeaseRead'];
 
-/** Takes random walks. Returns the number of actions tried, and the actions whose guard results contradicted their outcome. */
+/**
+ * Takes random walks. Returns the number of actions tried, and the actions whose guard results
+ * contradicted their outcome.
+ */
 function walked<S, A extends Tagged>(
   binding: Binding<S, A>,
   variant: Variant,
@@ -32,7 +41,11 @@ function walked<S, A extends Tagged>(
   const [first] = binding.models;
   const config = `${binding.spec.replace(/[^/]*$/, '')}${first?.config}`;
   const read = readerOf(specifications, librariesOf(specifications, binding.spec));
-  const model = loadModel(sourceOf(specifications, binding.spec), sourceOf(specifications, config), read);
+  const model = loadModel(
+    sourceOf(specifications, binding.spec),
+    sourceOf(specifications, config),
+    read,
+  );
   const system = binding.code((name) => toPlain(model.heap, constantValue(model, name)));
   const wrong = new Set<string>();
   let asked = 0;
@@ -49,10 +62,13 @@ function walked<S, A extends Tagged>(
         });
         if (to !== undefined && to !== from) next.push(to);
         const { file, name } = binding.source(action.type);
-        const found = variant.has(file) ? variant.guards(file, name).flatMap(({ id }) => seen.get(id) ?? []) : [];
+        const found = variant.has(file)
+          ? variant.guards(file, name).flatMap(({ id }) => seen.get(id) ?? [])
+          : [];
         if (found.length === 0) continue;
         asked += 1;
-        if (found.includes(false) !== (to === undefined) && !REFUSED_OUTSIDE.includes(action.type)) wrong.add(action.type);
+        if (found.includes(false) !== (to === undefined) && !REFUSED_OUTSIDE.includes(action.type))
+          wrong.add(action.type);
       }
       random = (random * 48_271) % 2_147_483_647;
       state = next[random % Math.max(1, next.length)];

@@ -8,7 +8,8 @@ import { drop, Explorer } from './browser.ts';
 
 const folder = new Folder();
 folder.write({
-  'Tick.tla': "---- MODULE Tick ----\nEXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x' = x + 1\n====\n",
+  'Tick.tla':
+    "---- MODULE Tick ----\nEXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x' = x + 1\n====\n",
   'Tick.cfg': 'INIT Init\nNEXT Next\n',
 });
 const explorer = new Explorer(folder.path, 'Tick.tla');
@@ -22,7 +23,10 @@ const position = (page: Page) => expect.poll(() => page.locator('.player .count'
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
 
 it('on a phone screen, the server diagram stays visible after tapping the Walk and Play buttons', async (ctx) => {
-  const page = await explorer.open(ctx, '#raft/replication', { viewport: { width: 390, height: 480 }, hasTouch: true });
+  const page = await explorer.open(ctx, '#raft/replication', {
+    viewport: { width: 390, height: 480 },
+    hasTouch: true,
+  });
   const tap = async (name: string): Promise<void> => {
     expect(await page.evaluate('scrollY')).toBe(0);
     // Playwright's own tap would scroll to the button.
@@ -101,7 +105,9 @@ it("the explorer's keyboard shortcuts still work after a mouse click on a slider
     await position(page).toBe('0 of 9');
   }
   // No press may be lost, even if they come faster than the states.
-  await page.evaluate("for (const key of 'lllhh') dispatchEvent(new KeyboardEvent('keydown', { key }))");
+  await page.evaluate(
+    "for (const key of 'lllhh') dispatchEvent(new KeyboardEvent('keydown', { key }))",
+  );
   await position(page).toBe('1 of 9');
   await button(page, 'Play').focus();
   await page.keyboard.press('Tab');
@@ -115,9 +121,14 @@ it("the explorer can step through a cluster's trace logs to the last line, even 
   const mix = { ...EVENTFUL, server: { ...mixOf(1, []).server, snapshotSize: 2 ** 30 } };
   const logs = [...(await tracedRun({ protocol: 'raft', seed: 1, steps: 900, mix }))];
   const page = await explorer.open(ctx, '');
-  await drop(page, ...logs.map(([name, lines]) => ({ name: `${name}.ndjson`, text: lines.join('\n') })));
+  await drop(
+    page,
+    ...logs.map(([name, lines]) => ({ name: `${name}.ndjson`, text: lines.join('\n') })),
+  );
   const summary = String(await page.getByRole('alert').textContent()).replaceAll(',', '');
-  const [explained = 0, undone = 0] = [/explains all (\d+)/, /leaves out (\d+)/].map((count) => Number(count.exec(summary)?.[1] ?? 0));
+  const [explained = 0, undone = 0] = [/explains all (\d+)/, /leaves out (\d+)/].map((count) =>
+    Number(count.exec(summary)?.[1] ?? 0),
+  );
   const steps = explained - undone;
   expect(steps).toBeGreaterThan(1000);
   await page.getByRole('slider').fill('500');
@@ -140,10 +151,13 @@ it("the explorer can step through a cluster's trace logs to the last line, even 
 });
 
 describe('Share', () => {
-  const clipboard = (page: Page): Promise<string> => page.evaluate('navigator.clipboard.readText()');
+  const clipboard = (page: Page): Promise<string> =>
+    page.evaluate('navigator.clipboard.readText()');
 
   it('the Share button copies a link only if the explorer has a public URL that is not localhost', async (ctx) => {
-    const page = await explorer.open(ctx, undefined, { permissions: ['clipboard-read', 'clipboard-write'] });
+    const page = await explorer.open(ctx, undefined, {
+      permissions: ['clipboard-read', 'clipboard-write'],
+    });
     await page.locator('.step').click();
     await position(page).toBe('1 of 1');
     const shareWith = async (url: string | undefined): Promise<void> => {
@@ -153,7 +167,9 @@ describe('Share', () => {
     };
     for (const url of [undefined, 'http://127.0.0.1:4747/']) {
       await shareWith(url);
-      expect(await page.getByRole('dialog').textContent()).toContain('other people cannot open its URL');
+      expect(await page.getByRole('dialog').textContent()).toContain(
+        'other people cannot open its URL',
+      );
       expect(await page.getByRole('dialog').getByRole('textbox').inputValue()).toMatch(/^#spec\//);
       expect(await clipboard(page)).toBe('');
     }

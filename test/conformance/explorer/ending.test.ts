@@ -1,4 +1,7 @@
-/** The headline at the end of each kind of counterexample, reached through the link that `lockstep check` prints. */
+/**
+ * The headline at the end of each kind of counterexample, reached through the link that
+ * `lockstep check` prints.
+ */
 import { afterAll, beforeEach, expect, it, vi } from 'vitest';
 import { parseLink, parseSubject } from '../../../conformance/explorer/api/link.ts';
 import type { Path, Session, Subject } from '../../../conformance/explorer/api/types.ts';
@@ -35,16 +38,25 @@ afterAll(() => {
   folder.remove();
 });
 
-async function counterexample(config: string): Promise<{ readonly subject: Subject; readonly session: Session; readonly path: Path }> {
+async function counterexample(
+  config: string,
+): Promise<{ readonly subject: Subject; readonly session: Session; readonly path: Path }> {
   folder.write({ 'T.tla': MODULE, 'T.cfg': config });
-  const link = parseLink(new URL(JSON.parse((await folder.run(['check', 'T.tla', '--json'])).out).explorer).hash);
+  const link = parseLink(
+    new URL(JSON.parse((await folder.run(['check', 'T.tla', '--json'])).out).explorer).hash,
+  );
   if (link === undefined) throw new Error('There is no link');
   const subject = await parseSubject(link.subject, async () => undefined);
   return { subject, session: await (await library).open(subject), path: link.trail.path };
 }
 
 it.each([
-  ['INIT Init NEXT Stuck', 'Deadlock: no step is possible in this state', /^Wait\(1\) needs i > 2; Wait\(2\) needs i > 2\. If/, ''],
+  [
+    'INIT Init NEXT Stuck',
+    'Deadlock: no step is possible in this state',
+    /^Wait\(1\) needs i > 2; Wait\(2\) needs i > 2\. If/,
+    '',
+  ],
   [
     'SPECIFICATION Spec PROPERTY Back',
     'Back is violated: the last 3 steps can repeat for ever',
@@ -59,8 +71,18 @@ it.each([
   ],
   ['INIT Init NEXT Walk', 'Evaluation error in a step from this state', /3/, '<<1, 2>>[x + 1]'],
   ['INIT Init NEXT Next INVARIANT Listed', 'Evaluation error in Listed', /3/, '<<7, 8>>[x + 1]'],
-  ['INIT Init NEXT Walk INVARIANTS Small Listed', 'Small is violated: x is 2, so x < 2 is false', /^$/, 'x < 2'],
-  ['SPECIFICATION Spec PROPERTY Starts', 'Starts is violated: x is 0, so x = 1 is false', /^$/, 'x = 1'],
+  [
+    'INIT Init NEXT Walk INVARIANTS Small Listed',
+    'Small is violated: x is 2, so x < 2 is false',
+    /^$/,
+    'x < 2',
+  ],
+  [
+    'SPECIFICATION Spec PROPERTY Starts',
+    'Starts is violated: x is 0, so x = 1 is false',
+    /^$/,
+    'x = 1',
+  ],
 ])(
   "the explorer explains the violation in a counterexample's last state, and in no earlier state (configuration %s)",
   async (config, sentence, detail, marked) => {
@@ -69,7 +91,10 @@ it.each([
     expect(failure?.sentence).toBe(sentence);
     expect(failure?.detail ?? '').toMatch(detail);
     expect(failure?.excerpt?.lines.map(([, part]) => part).join('') ?? '').toBe(marked);
-    for (const n of path.steps.keys()) expect((await session.view({ ...path, steps: path.steps.slice(0, n) })).failure).toBeUndefined();
+    for (const n of path.steps.keys())
+      expect(
+        (await session.view({ ...path, steps: path.steps.slice(0, n) })).failure,
+      ).toBeUndefined();
   },
 );
 
@@ -78,7 +103,9 @@ it.each(['CHECK_DEADLOCK FALSE', 'CONSTRAINT Small'])(
   async (setting) => {
     const { subject, path } = await counterexample('INIT Init NEXT Stuck');
     if (subject.kind !== 'spec') throw new Error('The link has no specification');
-    const files = subject.files.map((file) => (file.path === 'T.cfg' ? { ...file, text: `${file.text} ${setting}` } : file));
+    const files = subject.files.map((file) =>
+      file.path === 'T.cfg' ? { ...file, text: `${file.text} ${setting}` } : file,
+    );
     const view = await (await (await library).open({ ...subject, files })).view(path);
     expect([view.steps, view.failure]).toEqual([[], undefined]);
   },
@@ -95,7 +122,9 @@ it('at the end of a liveness counterexample, the explorer marks the liveness pro
 });
 
 it('the explorer shows no loop for a counterexample whose states repeat only under a VIEW', async () => {
-  const { subject, session, path } = await counterexample('SPECIFICATION Counts PROPERTY Rests VIEW Parity');
+  const { subject, session, path } = await counterexample(
+    'SPECIFICATION Counts PROPERTY Rests VIEW Parity',
+  );
   expect(subject).not.toHaveProperty('cycle');
   expect((await session.view(path)).failure).toBeUndefined();
 });
@@ -103,6 +132,9 @@ it('the explorer shows no loop for a counterexample whose states repeat only und
 it('the explorer shows no liveness violation if its URL describes a counterexample whose loop does not close', async () => {
   const { subject, path } = await counterexample('SPECIFICATION Spec PROPERTY Back');
   if (subject.kind !== 'spec') throw new Error('The link has no specification');
-  const session = await (await library).open({ ...subject, cycle: { property: 'Back', path, steps: 2 } });
+  const session = await (await library).open({
+    ...subject,
+    cycle: { property: 'Back', path, steps: 2 },
+  });
   expect((await session.view(path)).failure).toBeUndefined();
 });

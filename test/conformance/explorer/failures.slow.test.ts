@@ -1,4 +1,7 @@
-/** The headline and the marks for each kind of failure of the built-in protocols, at the end of a planted bug's counterexample. */
+/**
+ * The headline and the marks for each kind of failure of the built-in protocols, at the end of a
+ * planted bug's counterexample.
+ */
 import { describe, expect, it } from 'vitest';
 import type { Session, View } from '../../../conformance/explorer/api/types.ts';
 import { pictureOf } from '../../../conformance/explorer/scenes/index.ts';
@@ -8,8 +11,17 @@ import { nodeHost } from './host.ts';
 // A bug that is planted in a specification needs no code.
 const library = await createLibrary({ ...nodeHost, code: async () => new Map() });
 
-/** A protocol and a model, the steps of its shortest counterexample, the headline, the marked servers and the marked entries. */
-const CASES: readonly (readonly [subject: string, steps: string, sentence: string, servers: string, entries: string])[] = [
+/**
+ * A protocol and a model, the steps of its shortest counterexample, the headline, the marked
+ * servers and the marked entries.
+ */
+const CASES: readonly (readonly [
+  subject: string,
+  steps: string,
+  sentence: string,
+  servers: string,
+  entries: string,
+])[] = [
   [
     'basic-pull-raft pull_LeaderCompleteness_bug',
     '3.3.3.4.9.10.11.9.11.4.8.9.10.12.13.13.15.16',
@@ -17,7 +29,13 @@ const CASES: readonly (readonly [subject: string, steps: string, sentence: strin
     's1 s2',
     's1[1] v1, s2[1] v1 missing',
   ],
-  ['raft VolatileVote_bug', '0.0.0.1.4.5.6.3.4.5', 'Two leaders in term 1: s1 and s2', 's1 s2 s3', ''],
+  [
+    'raft VolatileVote_bug',
+    '0.0.0.1.4.5.6.3.4.5',
+    'Two leaders in term 1: s1 and s2',
+    's1 s2 s3',
+    '',
+  ],
   [
     'raft TruncateWithoutConflict_bug',
     '0.0.1.2.3.3.2.2.4.4.7.7',
@@ -25,10 +43,34 @@ const CASES: readonly (readonly [subject: string, steps: string, sentence: strin
     's1 s2',
     's1[2] v1, s2[2] v1 lost',
   ],
-  ['raft core_LeaderCompleteness_bug', '6.14.15.16.7', 's3 leads term 2 without the committed entry v1', 's3', 's3[1] v1 missing'],
-  ['raft core_LeaderAppendOnly_bug', '6.14.4.3', 'The leader s1 overwrote the entry at index 1 in its own log', 's1', 's1[1] v1 lost'],
-  ['raft LogMatching_bug', '0.0.1.2.3.3.2.4.4', 's1 and s2 have different entries of term 1 at index 2', 's1 s2', 's1[2] v1, s2[2] no-op'],
-  ['raft VoteIsFinal_bug', '0.0.1.2.3.2.4', 'A step of s2 breaks the rule that a server never changes its vote within a term', 's2', ''],
+  [
+    'raft core_LeaderCompleteness_bug',
+    '6.14.15.16.7',
+    's3 leads term 2 without the committed entry v1',
+    's3',
+    's3[1] v1 missing',
+  ],
+  [
+    'raft core_LeaderAppendOnly_bug',
+    '6.14.4.3',
+    'The leader s1 overwrote the entry at index 1 in its own log',
+    's1',
+    's1[1] v1 lost',
+  ],
+  [
+    'raft LogMatching_bug',
+    '0.0.1.2.3.3.2.4.4',
+    's1 and s2 have different entries of term 1 at index 2',
+    's1 s2',
+    's1[2] v1, s2[2] no-op',
+  ],
+  [
+    'raft VoteIsFinal_bug',
+    '0.0.1.2.3.2.4',
+    'A step of s2 breaks the rule that a server never changes its vote within a term',
+    's2',
+    '',
+  ],
   [
     'raft MonotonicMatchIndex_bug',
     '0.0.1.2.3.3.2.2.5.4.6.5',
@@ -174,7 +216,9 @@ async function follow(subject: string, path: string): Promise<readonly View[]> {
   sessions.set(subject, opening);
   const session = await opening;
   const steps = path.split('.').map(Number);
-  return Promise.all([...steps, 0].map((_, n) => session.view({ initial: 0, steps: steps.slice(0, n) })));
+  return Promise.all(
+    [...steps, 0].map((_, n) => session.view({ initial: 0, steps: steps.slice(0, n) })),
+  );
 }
 
 async function lastOf(subject: string): Promise<View | undefined> {
@@ -183,7 +227,9 @@ async function lastOf(subject: string): Promise<View | undefined> {
 
 async function eventsOf(subject: string, path: string): Promise<unknown> {
   const view = (await follow(subject, path)).at(-1);
-  return view?.failure?.notes?.map(({ order = 'now', server, text }) => `${order} ${server}: ${text}`);
+  return view?.failure?.notes?.map(
+    ({ order = 'now', server, text }) => `${order} ${server}: ${text}`,
+  );
 }
 
 describe('a failure of a built-in protocol', () => {
@@ -192,15 +238,24 @@ describe('a failure of a built-in protocol', () => {
     async (subject, steps, sentence, servers, entries) => {
       const views = await follow(subject, steps);
       const { failure, properties = [], kept = [] } = views.at(-1) ?? {};
-      const marks = failure?.entries?.map(({ server, index, text, absent }) => `${server}[${index}] ${text} ${absent ?? ''}`.trim()) ?? [];
-      expect([failure?.sentence, failure?.servers.join(' '), marks.sort().join(', ')]).toEqual([sentence, servers, entries]);
+      const marks =
+        failure?.entries?.map(({ server, index, text, absent }) =>
+          `${server}[${index}] ${text} ${absent ?? ''}`.trim(),
+        ) ?? [];
+      expect([failure?.sentence, failure?.servers.join(' '), marks.sort().join(', ')]).toEqual([
+        sentence,
+        servers,
+        entries,
+      ]);
       expect([...properties, ...kept]).toContainEqual({ name: failure?.property, holds: false });
       expect(views.slice(0, -1).flatMap((view) => view.failure ?? [])).toEqual([]);
     },
   );
 
   it('every Raft and Paxos variant has a diagram', () => {
-    const explained = library.protocols.map(({ name }) => name).filter((name) => /raft|paxos/.test(name));
+    const explained = library.protocols
+      .map(({ name }) => name)
+      .filter((name) => /raft|paxos/.test(name));
     expect(explained.length).toBeGreaterThan(10);
     expect(explained.filter((name) => pictureOf(name) === undefined)).toEqual([]);
   });
@@ -224,7 +279,12 @@ describe('a failure of a built-in protocol', () => {
   });
 
   it("if two Raft servers have applied different membership changes, the diagram shows each server's own set of voters", async () => {
-    const view = (await follow('raft applytime_VolatileCommitIndex_bug', '0.1.0.0.0.0.0.1.2.3.0.0.2.4.4.0.0.6.0.0')).at(-1);
+    const view = (
+      await follow(
+        'raft applytime_VolatileCommitIndex_bug',
+        '0.1.0.0.0.0.0.1.2.3.0.0.2.4.4.0.0.6.0.0',
+      )
+    ).at(-1);
     expect(view?.scene?.servers.map(({ voters }) => voters)).toEqual([['s1'], ['s2']]);
   });
 
@@ -232,13 +292,21 @@ describe('a failure of a built-in protocol', () => {
     const notes = (await lastOf('pull-raft/reconfig reconfig_CommitsAgree_bug'))?.failure?.notes;
     expect(notes?.filter(({ text }) => text.startsWith('committed'))).toMatchObject([
       { server: 's1', text: expect.stringContaining('when it was on s1 (its voters then: s1)') },
-      { server: 's2', text: expect.stringContaining('when it was on s2 and s3 (its voters then: s1, s2, s3)') },
+      {
+        server: 's2',
+        text: expect.stringContaining('when it was on s2 and s3 (its voters then: s1, s2, s3)'),
+      },
     ]);
   });
 
   it("when a lease invariant is violated, the explorer's diagram shows each server's lease", async () => {
-    expect((await lastOf('raft/lease lease_LeaseIsAlone_bug'))?.scene?.servers.map(({ lease }) => lease)).toEqual([1, 0, 0]);
-    expect((await lastOf('pull-raft CutCommitPoint_bug'))?.scene?.servers.at(-1)).toMatchObject({ name: 's4', voters: ['s1', 's2', 's3'] });
+    expect(
+      (await lastOf('raft/lease lease_LeaseIsAlone_bug'))?.scene?.servers.map(({ lease }) => lease),
+    ).toEqual([1, 0, 0]);
+    expect((await lastOf('pull-raft CutCommitPoint_bug'))?.scene?.servers.at(-1)).toMatchObject({
+      name: 's4',
+      voters: ['s1', 's2', 's3'],
+    });
   });
 
   it('a property without a headline of its own notes the values that it reads', async () => {
@@ -250,7 +318,9 @@ describe('a failure of a built-in protocol', () => {
 
   it("the explorer's Paxos diagram shows each acceptor's vote in every ballot, not only its latest vote", async () => {
     const scene = (await lastOf('paxos Agreement_bug'))?.scene;
-    const votes = scene?.servers.map(({ name, log }) => [name, ...log.map(({ index, text }) => `${index}: ${text}`).sort()].join(' '));
+    const votes = scene?.servers.map(({ name, log }) =>
+      [name, ...log.map(({ index, text }) => `${index}: ${text}`).sort()].join(' '),
+    );
     expect(votes).toEqual(['p1 1: v1', 'p2 2: v2', 'a1 1: v1 2: v2', 'a2 1: v1 2: v2', 'a3', 'l1']);
     expect(scene?.decided?.entries.map(({ text }) => text)).toEqual(['v1', 'v2']);
   });
@@ -260,13 +330,18 @@ describe('a failure of a built-in protocol', () => {
   });
 
   it('by default, the explorer describes a violated property with the words of its TLA+ comment', async () => {
-    const { failure } = (await follow('paxos SameChoice_bug', '1.0.0.1.0.1.0.0.0.2.0')).at(-1) ?? {};
-    expect(failure?.sentence).toMatch(/^A step of p1 breaks the rule that the discarded messages do not change which values are chosen/);
+    const { failure } =
+      (await follow('paxos SameChoice_bug', '1.0.0.1.0.1.0.0.0.2.0')).at(-1) ?? {};
+    expect(failure?.sentence).toMatch(
+      /^A step of p1 breaks the rule that the discarded messages do not change which values are chosen/,
+    );
     expect(failure?.excerpt?.path).toMatch(/UnrolledDuel.tla$/);
   });
 
   it('the explorer shows a violation even if the next steps cannot be evaluated in the violating state', async () => {
     const views = await follow('raft LeaderAppendOnly_bug', '0.0.2.3.4.3.5.0.2.3.4.5.7.9.10');
-    expect(views.at(-1)?.failure?.sentence).toMatch(/^The leader s\d (removed|overwrote) the entry/);
+    expect(views.at(-1)?.failure?.sentence).toMatch(
+      /^The leader s\d (removed|overwrote) the entry/,
+    );
   });
 });

@@ -11,12 +11,19 @@ let code: Promise<Texts> | undefined;
 
 /** Only these mutants are compiled, because compiling all of them is slow. */
 const MUTANTS: readonly string[] = ['R1', 'R16', 'S11'];
-const some = catalogues.map((c) => ({ ...c, mutants: c.mutants.filter((m) => MUTANTS.includes(m.id)) }));
+const some = catalogues.map((c) => ({
+  ...c,
+  mutants: c.mutants.filter((m) => MUTANTS.includes(m.id)),
+}));
 
 export const nodeHost: Host = {
   specifications: async () => {
-    const paths = readdirSync(join(root, 'spec'), { recursive: true, encoding: 'utf8' }).filter((path) => /\.(tla|cfg|json)$/.test(path));
-    return new Map(paths.map((path) => [`spec/${path}`, readFileSync(join(root, 'spec', path), 'utf8')]));
+    const paths = readdirSync(join(root, 'spec'), { recursive: true, encoding: 'utf8' }).filter(
+      (path) => /\.(tla|cfg|json)$/.test(path),
+    );
+    return new Map(
+      paths.map((path) => [`spec/${path}`, readFileSync(join(root, 'spec', path), 'utf8')]),
+    );
   },
   code: () => {
     code ??= codeTexts(root, some);

@@ -13,21 +13,28 @@ import { nodeHost } from './host.ts';
 const library = await createLibrary(nodeHost);
 const pathTo = (length: number): Path => ({ initial: 0, steps: Array.from({ length }, () => 0) });
 
-async function logsOf(protocol: ProtocolName, change: (line: string) => string = (line) => line): Promise<readonly TextFile[]> {
+async function logsOf(
+  protocol: ProtocolName,
+  change: (line: string) => string = (line) => line,
+): Promise<readonly TextFile[]> {
   return [...(await tracedRun({ protocol, seed: 1, steps: 600 }))].map(([path, lines]) => ({
     path: `${path}.ndjson`,
     text: lines.map(change).join('\n'),
   }));
 }
 
-const open = async (files: readonly TextFile[]): Promise<Session> => library.open({ kind: 'logs', files });
+const open = async (files: readonly TextFile[]): Promise<Session> =>
+  library.open({ kind: 'logs', files });
 
 describe.each(['raft', 'pull-raft', 'multi-paxos'] as const)('logs of %s', (protocol) => {
   it("the explorer shows each line of a cluster's event logs as one step of the specification", async () => {
     const files = await logsOf(protocol);
     const session = await open(files);
     const { recording, variables } = session.about;
-    expect(recording).toMatchObject({ at: 0, summary: expect.stringMatching(/explains all [\d,]+ lines/) });
+    expect(recording).toMatchObject({
+      at: 0,
+      summary: expect.stringMatching(/explains all [\d,]+ lines/),
+    });
     expect(recording?.steps).toBeGreaterThan(100);
     expect(variables).not.toContain('msgs');
     const logged = new Map(files.map(({ path, text }) => [path, text.split('\n')]));
@@ -36,10 +43,13 @@ describe.each(['raft', 'pull-raft', 'multi-paxos'] as const)('logs of %s', (prot
       const { steps, scene } = await session.view(pathTo(n));
       expect(steps).toHaveLength(1);
       const [file = '', line] = steps[0]?.logged?.split(':') ?? [];
-      expect(JSON.parse(logged.get(file)?.[Number(line) - 1] ?? '{}')).toMatchObject({ action: steps[0]?.action });
+      expect(JSON.parse(logged.get(file)?.[Number(line) - 1] ?? '{}')).toMatchObject({
+        action: steps[0]?.action,
+      });
       expect(scene?.servers.map(({ name }) => name)).toEqual(['n1', 'n2', 'n3']);
       const message = scene?.messages.find(({ id }) => id === steps[0]?.message);
-      if (message !== undefined) received.add(`${message.type} to ${message.to === steps[0]?.server}`);
+      if (message !== undefined)
+        received.add(`${message.type} to ${message.to === steps[0]?.server}`);
     }
     expect(received.size).toBeGreaterThan(1);
     expect([...received].every((one) => one.endsWith('to true'))).toBe(true);
@@ -60,13 +70,22 @@ describe('a log line that the specification rejects', async () => {
 
   it('for a log that fails validation, the explorer opens at the rejected line and shows the differing value', async () => {
     expect(planted).toBe('Leader');
-    expect(summary).toMatch(/^n\d\.ndjson:\d+: the specification and the log disagree on currentTerm after this action/);
+    expect(summary).toMatch(
+      /^n\d\.ndjson:\d+: the specification and the log disagree on currentTerm after this action/,
+    );
     expect(at).toBe(steps);
     const { steps: next, path } = await session.view(pathTo(at));
     expect(next).toMatchObject([
-      { action: 'BecomeLeader', side: 'code', difference: expect.stringContaining('currentTerm: the log has 70') },
+      {
+        action: 'BecomeLeader',
+        side: 'code',
+        difference: expect.stringContaining('currentTerm: the log has 70'),
+      },
     ]);
-    expect((await session.view(path)).failure).toMatchObject({ servers: [next[0]?.server], variables: ['currentTerm'] });
+    expect((await session.view(path)).failure).toMatchObject({
+      servers: [next[0]?.server],
+      variables: ['currentTerm'],
+    });
     await expect(session.view(pathTo(at + 1))).rejects.toThrow('disagree on currentTerm');
     expect(await session.guards(path, 'BecomeLeader', [])).toEqual([]);
   });
@@ -76,9 +95,16 @@ describe('a log line that the specification rejects', async () => {
     const guards = await session.guards(before.path, before.steps[0]?.action ?? '', []);
     expect(guards.length).toBeGreaterThan(0);
     expect(guards.map(({ result }) => result)).not.toContain('fails');
-    const found = await session.search(pathTo(0), '\\E i \\in Server : state[i] = "Candidate"', () => true);
+    const found = await session.search(
+      pathTo(0),
+      '\\E i \\in Server : state[i] = "Candidate"',
+      () => true,
+    );
     expect(found).toMatchObject({ found: true });
-    if (found.found) expect((await session.view(found.path)).scene?.servers.map(({ role }) => role)).toContain('Candidate');
+    if (found.found)
+      expect((await session.view(found.path)).scene?.servers.map(({ role }) => role)).toContain(
+        'Candidate',
+      );
     expect(await session.walk(pathTo(at - 3), 1, 10)).toEqual(pathTo(at));
   });
 });
@@ -89,7 +115,12 @@ describe('logs with more lines than the page keeps', async () => {
   const spec = sourceOf(texts, path);
   const config = sourceOf(texts, path.replace(/tla$/, 'cfg'));
   const limited = (files: readonly TextFile[]) =>
-    behaviourOf(files, { spec, config, read: readerOf(texts, librariesOf(texts, path)) }, () => {}, 10);
+    behaviourOf(
+      files,
+      { spec, config, read: readerOf(texts, librariesOf(texts, path)) },
+      () => {},
+      10,
+    );
 
   it('if the explorer shows only the first 10 lines of a log, it says how many more lines follow', async () => {
     const { events, summary, end } = limited(await logsOf('raft'));
@@ -99,10 +130,14 @@ describe('logs with more lines than the page keeps', async () => {
   });
 
   it('for a long log that fails validation, the explorer shows only the lines just before the rejected one', async () => {
-    const files = await logsOf('raft', (line) => line.replace('"AdvanceCommitIndex","seen":{"commitIndex":', '$&9'));
+    const files = await logsOf('raft', (line) =>
+      line.replace('"AdvanceCommitIndex","seen":{"commitIndex":', '$&9'),
+    );
     const whole = await open(files);
     const { events, summary } = limited(files);
-    expect(events.map(({ event }) => event.action)).toEqual(whole.about.recording?.actions.slice(-10));
+    expect(events.map(({ event }) => event.action)).toEqual(
+      whole.about.recording?.actions.slice(-10),
+    );
     expect(summary).toContain('only the last 10 lines before this line');
   });
 });
@@ -110,7 +145,12 @@ describe('logs with more lines than the page keeps', async () => {
 it('the explorer rejects logs from different clusters, and files that are not logs', async () => {
   const [first, second] = await logsOf('raft');
   const [other] = await logsOf('multi-paxos');
-  if (first === undefined || second === undefined || other === undefined) throw new Error('there are no logs');
-  await expect(open([first, { ...other, path: 'other.ndjson' }])).rejects.toThrow(/n1\.ndjson and other\.ndjson are/);
-  await expect(open([second, { path: 'x.ndjson', text: 'no log' }])).rejects.toThrow('x.ndjson is not a trace log');
+  if (first === undefined || second === undefined || other === undefined)
+    throw new Error('there are no logs');
+  await expect(open([first, { ...other, path: 'other.ndjson' }])).rejects.toThrow(
+    /n1\.ndjson and other\.ndjson are/,
+  );
+  await expect(open([second, { path: 'x.ndjson', text: 'no log' }])).rejects.toThrow(
+    'x.ndjson is not a trace log',
+  );
 });

@@ -26,8 +26,10 @@ afterAll(async () => {
 });
 
 const box = (page: Page, name: string) => page.getByRole('textbox', { name, exact: true });
-const click = (page: Page, name: string): Promise<void> => page.getByRole('button', { name, exact: true }).click();
-const texts = (page: Page): Promise<string[]> => Promise.all([box(page, 'Module').inputValue(), box(page, 'Configuration').inputValue()]);
+const click = (page: Page, name: string): Promise<void> =>
+  page.getByRole('button', { name, exact: true }).click();
+const texts = (page: Page): Promise<string[]> =>
+  Promise.all([box(page, 'Module').inputValue(), box(page, 'Configuration').inputValue()]);
 
 async function type(page: Page, module: string, config: string = CONFIG): Promise<void> {
   await box(page, 'Module').fill(module);
@@ -58,7 +60,9 @@ it('a module typed into the playground is still there after a reload, and after 
   );
   expect(await reader.locator('.failure mark').allTextContents()).toEqual(['count[i] < 2']);
   expect(await reader.locator('[data-involved="true"] dt').allTextContents()).toEqual(['count']);
-  await expect.poll(() => reader.locator('[data-read="true"]').allTextContents()).toEqual(['q1 → 2']);
+  await expect
+    .poll(() => reader.locator('[data-read="true"]').allTextContents())
+    .toEqual(['q1 → 2']);
   await reader.goBack();
   await box(reader, 'Configuration').fill('INVARIANT Other');
   expect(await reader.locator('.verdict').count()).toBe(0);
@@ -102,11 +106,15 @@ it('the playground warns if localStorage is full or blocked, and still keeps the
 
 it("the playground's Share button says that a module is too large for a link if it exceeds the size limit", async (ctx) => {
   const page = await explorer.open(ctx, '#check');
-  const noise = Array.from({ length: 1000 }, (_, n) => createHash('sha512').update(String(n)).digest('base64')).join('');
+  const noise = Array.from({ length: 1000 }, (_, n) =>
+    createHash('sha512').update(String(n)).digest('base64'),
+  ).join('');
   const module = `---- MODULE Slow ----\nEXTENDS Naturals\nASSUME \\A a, b, c \\in 1..100000 : a + b # c - 200000\n====\n${noise}`;
   await type(page, module, '');
   await click(page, 'Share');
-  expect(await page.locator('.share').textContent()).toMatch(/too large for a link\. .* the limit is 64,000/);
+  expect(await page.locator('.share').textContent()).toMatch(
+    /too large for a link\. .* the limit is 64,000/,
+  );
   await click(page, 'Close');
   await click(page, 'Check');
   await click(page, 'Stop');

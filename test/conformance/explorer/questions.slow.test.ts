@@ -14,6 +14,7 @@ it.each(['raft', 'pull-raft', 'paxos', 'multi-paxos', 'client'])(
     const questions = questionsFor(protocol, session.about.properties);
     expect(questions.length).toBeGreaterThan(2);
     // A few hundred states are enough to evaluate every part of the formula.
-    for (const { expression } of questions) await session.search({ initial: 0, steps: [] }, expression, (states) => states < 1000);
+    for (const { expression } of questions)
+      await session.search({ initial: 0, steps: [] }, expression, (states) => states < 1000);
   },
 );

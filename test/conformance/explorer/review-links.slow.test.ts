@@ -1,4 +1,7 @@
-/** The links of a real `review` open on the failure in a browser, both as a command and on a hosted page. */
+/**
+ * The links of a real `review` open on the failure in a browser, both as a command and on a hosted
+ * page.
+ */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import type { Page } from 'playwright-core';
@@ -11,10 +14,14 @@ const project = new Folder(join(folder.path, 'project'));
 const HOSTED = 'https://example.org/explorer/';
 
 function git(...args: readonly string[]): void {
-  execFileSync('git', ['-c', 'user.name=Somebody', '-c', 'user.email=somebody@example.org', ...args], {
-    cwd: project.path,
-    stdio: 'ignore',
-  });
+  execFileSync(
+    'git',
+    ['-c', 'user.name=Somebody', '-c', 'user.email=somebody@example.org', ...args],
+    {
+      cwd: project.path,
+      stdio: 'ignore',
+    },
+  );
 }
 
 beforeAll(async () => {
@@ -28,25 +35,41 @@ afterAll(() => folder.remove());
 type Edit = readonly [file: string, right: string, wrong: string];
 
 /** Plants a bug and reviews it. @returns the commands or URLs that the review prints */
-async function linksAfter(edits: readonly Edit[], ...flags: readonly string[]): Promise<readonly string[]> {
+async function linksAfter(
+  edits: readonly Edit[],
+  ...flags: readonly string[]
+): Promise<readonly string[]> {
   git('checkout', '.');
-  for (const [file, right, wrong] of edits) project.write({ [file]: project.read(file).replace(right, wrong) });
-  const { out } = await project.run(['review', '--workers', '1', '--mutant-seconds', '0', ...flags]);
+  for (const [file, right, wrong] of edits)
+    project.write({ [file]: project.read(file).replace(right, wrong) });
+  const { out } = await project.run([
+    'review',
+    '--workers',
+    '1',
+    '--mutant-seconds',
+    '0',
+    ...flags,
+  ]);
   return [...out.matchAll(/See it: (.*)/g)].map(([, link = '']) => link);
 }
 
 async function shows(page: Page, headline: RegExp): Promise<void> {
-  await expect.poll(() => page.locator('.failure').allTextContents()).toEqual([expect.stringMatching(headline)]);
+  await expect
+    .poll(() => page.locator('.failure').allTextContents())
+    .toEqual([expect.stringMatching(headline)]);
 }
 
 it('a link printed by `lockstep review` opens a page that names the step on which code and specification disagree', async (ctx) => {
   const [command = ''] = await linksAfter([['src/counter.ts', '> limit', '>= limit']]);
   // A shell splits the command, so that its quotes are tested too.
-  const words = execFileSync('sh', ['-c', `printf '%s\\n' ${command}`], { encoding: 'utf8' }).split('\n');
+  const words = execFileSync('sh', ['-c', `printf '%s\\n' ${command}`], { encoding: 'utf8' }).split(
+    '\n',
+  );
   const explorer = new Explorer(project.path, ...words.slice(2, words.indexOf('--open')));
   ctx.onTestFinished(() => explorer.close());
   const page = await explorer.open(ctx);
-  const refused = /^The specification allows the step Add\(3\), but the code does not take it.*before, count: 7 -> 10/;
+  const refused =
+    /^The specification allows the step Add\(3\), but the code does not take it.*before, count: 7 -> 10/;
   await shows(page, refused);
   await page.reload();
   await shows(page, refused);
@@ -55,21 +78,34 @@ it('a link printed by `lockstep review` opens a page that names the step on whic
   await page.keyboard.press('ArrowRight');
   await shows(page, refused);
 
-  /** Opens a hosted link in the same tab. Its fragment contains the specification, so any copy of the page can open it. */
-  const follow = (link = ''): Promise<unknown> => page.goto(new URL(`/${link.slice(HOSTED.length)}`, page.url()).href);
-  const hosted = (...edits: readonly Edit[]): Promise<readonly string[]> => linksAfter(edits, '--explorer', HOSTED);
+  /**
+   * Opens a hosted link in the same tab. Its fragment contains the specification, so any copy of
+   * the page can open it.
+   */
+  const follow = (link = ''): Promise<unknown> =>
+    page.goto(new URL(`/${link.slice(HOSTED.length)}`, page.url()).href);
+  const hosted = (...edits: readonly Edit[]): Promise<readonly string[]> =>
+    linksAfter(edits, '--explorer', HOSTED);
   const looserCode: Edit = ['src/counter.ts', '> limit', '> limit + 1'];
   const looserSpec: Edit = ['spec/Counter.tla', 'count + k <= Limit', 'count + k <= Limit + 1'];
 
   await follow((await hosted(looserCode))[0]);
-  await shows(page, /^The code takes the step Add\(\d\), which the specification does not allow.*now, count: \d+ -> 11/);
+  await shows(
+    page,
+    /^The code takes the step Add\(\d\), which the specification does not allow.*now, count: \d+ -> 11/,
+  );
   // The source arrives after the headline.
   const falseGuards = page.locator('.source [data-guard=fails]');
-  await expect.poll(() => falseGuards.allTextContents()).toContainEqual(expect.stringContaining('count + k <= Limit'));
+  await expect
+    .poll(() => falseGuards.allTextContents())
+    .toContainEqual(expect.stringContaining('count + k <= Limit'));
 
   const [changed, disagreeing] = await hosted(looserSpec);
   await follow(changed);
-  await shows(page, /^The step Add\(\d\) is possible now, but was not before.*the specification changed/);
+  await shows(
+    page,
+    /^The step Add\(\d\) is possible now, but was not before.*the specification changed/,
+  );
   await follow(disagreeing);
   await shows(page, /^The specification allows the step Add\(\d\), but the code does not take it/);
 
@@ -83,5 +119,8 @@ it.for([
   [['--differs', 'code-only:Add(3)'], '--differs needs --at'],
   [['--detail', 'count: 7 -> 10'], '--detail needs --differs'],
 ] as const)('lockstep explore rejects the invalid options %j', async ([flags, message]) => {
-  expect(await project.run(['explore', 'spec/Counter.tla', ...flags])).toMatchObject({ code: 1, err: expect.stringContaining(message) });
+  expect(await project.run(['explore', 'spec/Counter.tla', ...flags])).toMatchObject({
+    code: 1,
+    err: expect.stringContaining(message),
+  });
 });

@@ -1,4 +1,7 @@
-/** The headlines for snapshots, roles, replies, votes and refinements, at the end of a planted bug's counterexample. */
+/**
+ * The headlines for snapshots, roles, replies, votes and refinements, at the end of a planted bug's
+ * counterexample.
+ */
 import { describe, expect, it } from 'vitest';
 import type { View } from '../../../conformance/explorer/api/types.ts';
 import { at, plainText } from '../../../conformance/explorer/scenes/table.ts';
@@ -71,16 +74,36 @@ const CASES: readonly (readonly [subject: string, steps: string, sentence: strin
     '0.0.2.3.3.1.3.6.0.3.2.4.1.2.6.0.5.7.0.1.6',
     's1 took a step that the abstract version of the protocol does not allow',
   ],
-  ['raft history_HalfIsQuorum_bug', '1.1', 's1 took a step that the abstract version of the protocol does not allow'],
-  ['raft history_NoUpToDateCheck_bug', '0.1.0.2.1.1.0.3', 's1 took a step that the abstract version of the protocol does not allow'],
-  ['raft history_OldTermAccepted_bug', '0.1.0.2.1.1.1.6', 's2 took a step that the abstract version of the protocol does not allow'],
-  ['raft history_SentIsHeld_bug', '0.1.1.0.0.0.6.6.2.2.7.0.8', 's1 took a step that the abstract version of the protocol does not allow'],
+  [
+    'raft history_HalfIsQuorum_bug',
+    '1.1',
+    's1 took a step that the abstract version of the protocol does not allow',
+  ],
+  [
+    'raft history_NoUpToDateCheck_bug',
+    '0.1.0.2.1.1.0.3',
+    's1 took a step that the abstract version of the protocol does not allow',
+  ],
+  [
+    'raft history_OldTermAccepted_bug',
+    '0.1.0.2.1.1.1.6',
+    's2 took a step that the abstract version of the protocol does not allow',
+  ],
+  [
+    'raft history_SentIsHeld_bug',
+    '0.1.1.0.0.0.6.6.2.2.7.0.8',
+    's1 took a step that the abstract version of the protocol does not allow',
+  ],
   [
     'raft history_TruncateWithoutConflict_bug',
     '0.1.1.0.0.4.1.1.3.0',
     's2 took a step that the abstract version of the protocol does not allow',
   ],
-  ['raft/lease lease_OnlyLeadersHaveLeases_bug', '4.1.0.0', 'A step of s1 breaks the rule that only a leader has a lease'],
+  [
+    'raft/lease lease_OnlyLeadersHaveLeases_bug',
+    '4.1.0.0',
+    'A step of s1 breaks the rule that only a leader has a lease',
+  ],
   [
     'raft/extended extended_DuplicateChunk_bug',
     '10.0.1.1.2.0.2',
@@ -117,7 +140,11 @@ const CASES: readonly (readonly [subject: string, steps: string, sentence: strin
     '0.0.1',
     "A step of r1 breaks the rule that a candidate's or leader's variables are empty in the other phases, so stale data is never counted",
   ],
-  ['multi-paxos NobodyAnswersItself_bug', '0.2.3.4.2.3', 'A step of r1 breaks the rule that no replica sends a reply to itself'],
+  [
+    'multi-paxos NobodyAnswersItself_bug',
+    '0.2.3.4.2.3',
+    'A step of r1 breaks the rule that no replica sends a reply to itself',
+  ],
   [
     'multi-paxos NoReadIsLost_bug',
     '0.1.2.3.4.5.4.4',
@@ -173,8 +200,16 @@ const CASES: readonly (readonly [subject: string, steps: string, sentence: strin
     '0.2.4.1',
     'A step of p1 breaks the rule that a proposer holds promises only for the ballot that it is preparing',
   ],
-  ['paxos TypeOK_bug', '0.0', 'TypeOK is violated: bal[p1] is 3, so bal[p1] \\in Ballot \\cup {-1} is false'],
-  ['paxos PromisedWasPrepared_bug', '2', 'A step of a1 breaks the rule that every promise answers a prepare request'],
+  [
+    'paxos TypeOK_bug',
+    '0.0',
+    'TypeOK is violated: bal[p1] is 3, so bal[p1] \\in Ballot \\cup {-1} is false',
+  ],
+  [
+    'paxos PromisedWasPrepared_bug',
+    '2',
+    'A step of a1 breaks the rule that every promise answers a prepare request',
+  ],
   [
     'multi-paxos OnlyLeadersPropose_bug',
     '0.1.1.2.0.1.2.3.2.0.0.0.1.0.1.3.1',
@@ -247,7 +282,11 @@ const CASES: readonly (readonly [subject: string, steps: string, sentence: strin
     '0.0.0.0.1.1.3.0.0',
     'A step of s1 breaks the rule that version and term name one configuration',
   ],
-  ['pull-raft/members members_ReconfigTypeOK_bug', '0.0.0.1.0.0', 'ReconfigTypeOK is violated: config[s1].version is 3'],
+  [
+    'pull-raft/members members_ReconfigTypeOK_bug',
+    '0.0.0.1.0.0',
+    'ReconfigTypeOK is violated: config[s1].version is 3',
+  ],
   [
     'pull-raft/reconfig reconfig_PrimaryMakesConfigs_bug',
     '0.0.5',
@@ -273,9 +312,17 @@ const CASES: readonly (readonly [subject: string, steps: string, sentence: strin
     '0.0.1.2.3.2.2.2.3.4.4.0.5.6.0.1.2.3.7',
     'A step of s2 breaks the rule that a primary with pending reads knows all entries that were committed in older terms',
   ],
-  ['pull-raft EntriesAreFromSource_bug', '0.1.1.2.3.2.2.3.2.4.5', 'EntriesAreFromSource is violated for i = s3'],
+  [
+    'pull-raft EntriesAreFromSource_bug',
+    '0.1.1.2.3.2.2.3.2.4.5',
+    'EntriesAreFromSource is violated for i = s3',
+  ],
   ['pull-raft log_TypeOK_bug', '2', 'TypeOK is violated'],
-  ['multi-paxos RefinesVoting_bug', '0.0.1.4.5.4', 'r1 took a step that the abstract version of the protocol does not allow'],
+  [
+    'multi-paxos RefinesVoting_bug',
+    '0.0.1.4.5.4',
+    'r1 took a step that the abstract version of the protocol does not allow',
+  ],
   [
     'multi-paxos/snapshots snapshots_ForgottenIsInSnapshot_bug',
     '1.0.2.0.0.2.3.2.0.4',
@@ -286,8 +333,16 @@ const CASES: readonly (readonly [subject: string, steps: string, sentence: strin
     '0.0.3.3.2.2.2.2',
     'ExtendedTypeOK is violated: relayed[r1] contains [from |-> r2, read |-> q1]',
   ],
-  ['paxos RefinesVoting_bug', '0.2.2.3.4.1.5.5', 'a1 took a step that the abstract version of the protocol does not allow'],
-  ['raft TypeOK_bug', '0.0.2.3.4.3.5.0.2.3.4.5.7.9.11.11.10', 'TypeOK is violated: nextIndex[s2][s3] is -1'],
+  [
+    'paxos RefinesVoting_bug',
+    '0.2.2.3.4.1.5.5',
+    'a1 took a step that the abstract version of the protocol does not allow',
+  ],
+  [
+    'raft TypeOK_bug',
+    '0.0.2.3.4.3.5.0.2.3.4.5.7.9.11.11.10',
+    'TypeOK is violated: nextIndex[s2][s3] is -1',
+  ],
   [
     'raft OnlyLeadersLead_bug',
     '1',
@@ -303,9 +358,21 @@ const CASES: readonly (readonly [subject: string, steps: string, sentence: strin
     '0.0.0.0.3.1.3.4.5.6.5.4.0.6.7.8.9.9.9.8.9',
     'TermsGrow is violated: TermAt(i, n - 1) <= TermAt(i, n) is false for i = s1, n = 2',
   ],
-  ['raft/lease lease_RepliesArePromises_bug', '0.0.1.0.0', 'RepliesArePromises is violated: promise[s2] is now 0'],
-  ['raft core_TypeOK_bug', '8.3', 'TypeOK is violated: log[s1][1].term is 3, so log[s1][1].term \\in 1 .. MaxTerm is false'],
-  ['raft log_TypeOK_bug', '0.6.8.7.6', 'TypeOK is violated: log[s2][1].term is 3, so log[s2][1].term \\in 1 .. MaxTerm is false'],
+  [
+    'raft/lease lease_RepliesArePromises_bug',
+    '0.0.1.0.0',
+    'RepliesArePromises is violated: promise[s2] is now 0',
+  ],
+  [
+    'raft core_TypeOK_bug',
+    '8.3',
+    'TypeOK is violated: log[s1][1].term is 3, so log[s1][1].term \\in 1 .. MaxTerm is false',
+  ],
+  [
+    'raft log_TypeOK_bug',
+    '0.6.8.7.6',
+    'TypeOK is violated: log[s2][1].term is 3, so log[s2][1].term \\in 1 .. MaxTerm is false',
+  ],
   [
     'raft/extended extended_OffsetsAreAcknowledged_bug',
     '10.0.1.2.9.10',
@@ -321,7 +388,11 @@ const CASES: readonly (readonly [subject: string, steps: string, sentence: strin
     '0.0.0.0.2.3.2.2.2.2.0.4.6.6.8.9.9.11.0.1.2',
     'SyncEntriesAreFromSource is violated for i = s3',
   ],
-  ['pull-raft/members members_ConfigsHaveMakers_bug', '0.1', 'ConfigsHaveMakers is violated for i = s1'],
+  [
+    'pull-raft/members members_ConfigsHaveMakers_bug',
+    '0.1',
+    'ConfigsHaveMakers is violated for i = s1',
+  ],
   [
     'pull-raft/arbiters arbiters_ArbitersHoldNothing_bug',
     '0.5.3',
@@ -337,7 +408,11 @@ const CASES: readonly (readonly [subject: string, steps: string, sentence: strin
     '0.0.0.0.0.1.0',
     'A step of s1 breaks the rule that a pending read is in only one queue or batch, and has not been answered',
   ],
-  ['pull-raft RollbackIsForNewer_bug', '0.1.1.2.3.2.2.3.4.5.2.3.5.6', 'RollbackIsForNewer is violated for i = s3'],
+  [
+    'pull-raft RollbackIsForNewer_bug',
+    '0.1.1.2.3.2.2.3.4.5.2.3.5.6',
+    'RollbackIsForNewer is violated for i = s3',
+  ],
   [
     'pull-raft TypeOK_bug',
     '0.1.1.2.3.2.2.5.6.3.4',
@@ -345,7 +420,10 @@ const CASES: readonly (readonly [subject: string, steps: string, sentence: strin
   ],
 ];
 
-async function viewOf(subject: string, path = CASES.find(([name]) => name === subject)?.[1] ?? ''): Promise<View> {
+async function viewOf(
+  subject: string,
+  path = CASES.find(([name]) => name === subject)?.[1] ?? '',
+): Promise<View> {
   const [protocol = '', model = ''] = subject.split(' ');
   const session = await library.open({ kind: 'model', protocol, model });
   return session.view({ initial: 0, steps: path.split('.').map(Number) });
@@ -366,23 +444,45 @@ describe('a headline', () => {
   );
 
   it('the explorer traces a wrong commit of pull-based Raft back to the acknowledgement that carries no term', async () => {
-    const session = await (await createLibrary(nodeHost)).open({ kind: 'model', protocol: 'pull-raft', model: 'RefinesPullLog_bug' });
-    const { failure, cause } = await session.view({ initial: 0, steps: [0, 1, 1, 2, 3, 2, 2, 2, 3, 4, 4, 5, 6] });
-    expect(failure?.sentence).toBe('s1 took a step that the abstract version of the protocol does not allow');
+    const session = await (await createLibrary(nodeHost)).open({
+      kind: 'model',
+      protocol: 'pull-raft',
+      model: 'RefinesPullLog_bug',
+    });
+    const { failure, cause } = await session.view({
+      initial: 0,
+      steps: [0, 1, 1, 2, 3, 2, 2, 2, 3, 4, 4, 5, 6],
+    });
+    expect(failure?.sentence).toBe(
+      's1 took a step that the abstract version of the protocol does not allow',
+    );
     expect(cause?.wrong?.label).toBe('UpdatePosition(s3)');
   });
 
   it("if a server's state machine differs from the committed log, the explorer shows the commands of both", async () => {
     const view = await viewOf('raft/extended extended_DuplicateChunk_bug');
     expect(raw(view, 'machine', 's3')).toBe('⟨v1, v1, v2⟩');
-    expect(view.failure?.notes).toContainEqual({ server: 's3', text: 'changed its machine from ⟨⟩ to ⟨v1, v1, v2⟩' });
-    expect(view.scene?.decided?.entries.slice(0, 3).map(({ text }) => text)).toEqual(['no-op', 'v1', 'v2']);
+    expect(view.failure?.notes).toContainEqual({
+      server: 's3',
+      text: 'changed its machine from ⟨⟩ to ⟨v1, v1, v2⟩',
+    });
+    expect(view.scene?.decided?.entries.slice(0, 3).map(({ text }) => text)).toEqual([
+      'no-op',
+      'v1',
+      'v2',
+    ]);
   });
 
   it('if a MultiPaxos bug lets two values be chosen for one slot, the diagram shows both values', async () => {
     const { failure } = await viewOf('multi-paxos/members members_OldPromises_bug');
-    expect(failure?.decided?.entries.map(({ index, text }) => `${index} ${text}`)).toEqual(['1 v1', '2 v1', '2 v2']);
-    expect(failure?.entries).toContainEqual(expect.objectContaining({ server: 'r2', index: 2, text: 'v1', absent: 'replaced' }));
+    expect(failure?.decided?.entries.map(({ index, text }) => `${index} ${text}`)).toEqual([
+      '1 v1',
+      '2 v1',
+      '2 v2',
+    ]);
+    expect(failure?.entries).toContainEqual(
+      expect.objectContaining({ server: 'r2', index: 2, text: 'v1', absent: 'replaced' }),
+    );
   });
 
   it('the explorer describes a violated Paxos invariant in plain words, as "This state breaks the rule that ..."', async () => {

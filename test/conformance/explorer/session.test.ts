@@ -50,23 +50,37 @@ describe('a model with its code', async () => {
   it("the explorer shows an action's full source in both the specification and the code", async () => {
     const action = session.about.actions.find((a) => a.name === 'AdvanceCommitIndex');
     const shown = async (place: Place | undefined): Promise<readonly string[]> =>
-      place === undefined ? [] : (await session.text(place.path)).split('\n').slice(place.line - 1, place.endLine);
+      place === undefined
+        ? []
+        : (await session.text(place.path)).split('\n').slice(place.line - 1, place.endLine);
     const spec = await shown(action?.spec);
     const code = await shown(action?.code);
-    expect([spec[0], code[0]]).toEqual([expect.stringMatching(/^\\\* /), expect.stringMatching(/^\/\*\* Raft!AdvanceCommitIndex/)]);
+    expect([spec[0], code[0]]).toEqual([
+      expect.stringMatching(/^\\\* /),
+      expect.stringMatching(/^\/\*\* Raft!AdvanceCommitIndex/),
+    ]);
     expect([spec.at(-1), code.at(-1)]).toEqual([expect.stringContaining('UNCHANGED'), '}']);
   });
 
   it('the explorer reports the failing guard of a disabled action', async () => {
     const guards = await session.guards(elected, 'Timeout', ['s1']);
-    expect(guards.map((g) => [g.text, g.result])).toContainEqual(['i \\in Electable[currentTerm[i] + 1]', 'fails']);
+    expect(guards.map((g) => [g.text, g.result])).toContainEqual([
+      'i \\in Electable[currentTerm[i] + 1]',
+      'fails',
+    ]);
   });
 
   it("the explorer's search finds a path from the current state to a state that satisfies the user's TLA+ expression", async () => {
     const { path } = await session.view(elected);
-    const found = await session.search(path, 'state["s1"] = 1 \\/ \\E i \\in Server : commitIndex[i] > 0', () => true).catch(String);
+    const found = await session
+      .search(path, 'state["s1"] = 1 \\/ \\E i \\in Server : commitIndex[i] > 0', () => true)
+      .catch(String);
     expect(found).toMatch(/line 1, column/);
-    const result = await session.search(path, '\\E i \\in Server \\ {s1} : state[i] = "Candidate"', () => true);
+    const result = await session.search(
+      path,
+      '\\E i \\in Server \\ {s1} : state[i] = "Candidate"',
+      () => true,
+    );
     expect(result).toMatchObject({ found: true });
     if (result.found) expect(result.path.steps).toHaveLength(ELECTION.length + 1);
   });
@@ -79,7 +93,9 @@ describe('a model with its code', async () => {
   });
 
   it('the explorer rejects a path with a step that does not exist', async () => {
-    await expect(session.view({ initial: 0, steps: [0, 99] })).rejects.toThrow('state 2 has no possible step 100');
+    await expect(session.view({ initial: 0, steps: [0, 99] })).rejects.toThrow(
+      'state 2 has no possible step 100',
+    );
   });
 });
 
@@ -98,13 +114,25 @@ describe('a specification alone', () => {
       { path: 'Count.tla', text: spec.join('\n') },
       { path: 'Count.cfg', text: 'INIT Init\nNEXT Up\nINVARIANT Small\n' },
     ];
-    const session = await library.open({ kind: 'spec', files, module: 'Count.tla', config: 'Count.cfg' });
+    const session = await library.open({
+      kind: 'spec',
+      files,
+      module: 'Count.tla',
+      config: 'Count.cfg',
+    });
     expect(await session.initial()).toHaveLength(2);
     const states = [5, 6].map((x) => ({ x: { '#bigint': String(x) } }));
-    const path = await session.load({ path: 'up.itf.json', text: JSON.stringify({ vars: ['x'], states }) });
-    expect((await session.view(path)).variables).toEqual([{ name: 'x', value: { kind: 'atom', text: '6' } }]);
+    const path = await session.load({
+      path: 'up.itf.json',
+      text: JSON.stringify({ vars: ['x'], states }),
+    });
+    expect((await session.view(path)).variables).toEqual([
+      { name: 'x', value: { kind: 'atom', text: '6' } },
+    ]);
     const down = JSON.stringify({ vars: ['x'], states: states.toReversed() });
-    await expect(session.load({ path: 'down.itf.json', text: down })).rejects.toThrow('not an initial state');
+    await expect(session.load({ path: 'down.itf.json', text: down })).rejects.toThrow(
+      'not an initial state',
+    );
     const result = await session.search(START, '~ Small', () => true);
     expect(result).toMatchObject({ found: true });
     if (!result.found) return;

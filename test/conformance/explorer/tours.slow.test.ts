@@ -8,7 +8,8 @@ const library = await createLibrary(nodeHost);
 
 /** The terms or ballots of a state's servers, entries and messages. */
 function termsOf({ scene }: View): ReadonlySet<number> {
-  const servers = scene?.servers.flatMap(({ term, log }) => [term, ...log.map((entry) => entry.term)]) ?? [];
+  const servers =
+    scene?.servers.flatMap(({ term, log }) => [term, ...log.map((entry) => entry.term)]) ?? [];
   const messages = scene?.messages.flatMap(({ fields }) =>
     fields.filter(([name]) => name === 'term' || name === 'bal').map(([, text]) => Number(text)),
   );
@@ -19,10 +20,16 @@ function termsOf({ scene }: View): ReadonlySet<number> {
 function unknownIn(text: string, view: View): readonly string[] {
   const names = new Set(view.scene?.servers.map((s) => s.name));
   const terms = termsOf(view);
-  const servers = [...text.matchAll(/\b[aps]\d\b/g)].map(([name]) => name).filter((name) => !names.has(name));
-  const numbers = [...text.matchAll(/\b(?:term|ballot) (\d+)/g)].filter(([, n]) => !terms.has(Number(n))).map(([found]) => found);
+  const servers = [...text.matchAll(/\b[aps]\d\b/g)]
+    .map(([name]) => name)
+    .filter((name) => !names.has(name));
+  const numbers = [...text.matchAll(/\b(?:term|ballot) (\d+)/g)]
+    .filter(([, n]) => !terms.has(Number(n)))
+    .map(([found]) => found);
   const logged = new Set(view.scene?.servers.flatMap(({ log }) => log.map((entry) => entry.text)));
-  const values = [...text.matchAll(/\bv\d\b/g)].map(([value]) => value).filter((value) => !logged.has(value));
+  const values = [...text.matchAll(/\bv\d\b/g)]
+    .map(([value]) => value)
+    .filter((value) => !logged.has(value));
   return [...servers, ...numbers, ...values];
 }
 
@@ -36,14 +43,22 @@ const HEADLINES: Readonly<Record<string, string>> = {
 
 describe('tours', () => {
   it('the explorer offers five guided tours in a fixed order', () => {
-    expect(library.tours.map((s) => s.id)).toEqual(['missing-term', 'figure-8', 'duel', 'missing-sync', 'stale-read']);
+    expect(library.tours.map((s) => s.id)).toEqual([
+      'missing-term',
+      'figure-8',
+      'duel',
+      'missing-sync',
+      'stale-read',
+    ]);
   });
 
   it.each(library.tours.map((s) => [s.id, s] as const))(
     'the last step of the guided tour "%s" shows the failure that the tour is about',
     async (id, { subject, path, texts }) => {
       const session = await library.open(subject);
-      const views = await Promise.all([...path.steps, 0].map((_, n) => session.view({ ...path, steps: path.steps.slice(0, n) })));
+      const views = await Promise.all(
+        [...path.steps, 0].map((_, n) => session.view({ ...path, steps: path.steps.slice(0, n) })),
+      );
       const last = views.at(-1);
       expect(texts).toHaveLength(views.length);
       if (id === 'duel') {
@@ -71,7 +86,9 @@ describe('tours', () => {
     'the guided tour "%s" violates no property when it is replayed with its bug fixed',
     async (id, { subject, path, texts, rule }) => {
       const session = await library.open(subject);
-      const views = await Promise.all([...path.steps, 0].map((_, n) => session.view({ ...path, steps: path.steps.slice(0, n) })));
+      const views = await Promise.all(
+        [...path.steps, 0].map((_, n) => session.view({ ...path, steps: path.steps.slice(0, n) })),
+      );
       expect(views.flatMap((v) => v.properties.filter((p) => !p.holds))).toEqual([]);
       expect(views.flatMap((v) => v.failure ?? [])).toEqual([]);
       for (const [n, text] of texts.entries()) {
@@ -79,13 +96,17 @@ describe('tours', () => {
         if (view?.scene !== undefined) expect(unknownIn(text, view), text).toEqual([]);
       }
       const last = views.at(-1);
-      const isEnabled = last?.steps.some((s) => s.action === rule.action && s.parameters.join() === rule.parameters.join());
+      const isEnabled = last?.steps.some(
+        (s) => s.action === rule.action && s.parameters.join() === rule.parameters.join(),
+      );
       // The duel's fix is a leader rather than a guard, so its rule is an enabled action.
       expect(isEnabled).toBe(id === 'duel');
       const action = session.about.actions.find((a) => a.name === rule.action);
       expect(await session.text(action?.spec.path ?? '')).toContain(rule.text);
       if (rule.code !== undefined) {
-        const files = ['actions.ts', 'log.ts'].map((name) => (action?.code?.path ?? '').replace('actions.ts', name));
+        const files = ['actions.ts', 'log.ts'].map((name) =>
+          (action?.code?.path ?? '').replace('actions.ts', name),
+        );
         const code = await Promise.all(files.map((file) => session.text(file).catch(() => '')));
         expect(code.join()).toContain(rule.code);
       }
@@ -95,15 +116,19 @@ describe('tours', () => {
   it("the explorer's demo of a working cluster ends with two entries committed on all three servers", async () => {
     const { subject, path } = library.running;
     const last = await (await library.open(subject)).view(path);
-    expect(last.scene?.servers.map(({ log, commitIndex }) => [log.map(({ term }) => term), commitIndex])).toEqual(
-      Array.from({ length: 3 }, () => [[1, 2], 2]),
-    );
+    expect(
+      last.scene?.servers.map(({ log, commitIndex }) => [log.map(({ term }) => term), commitIndex]),
+    ).toEqual(Array.from({ length: 3 }, () => [[1, 2], 2]));
   });
 
   it('the test helper that checks captions flags servers, terms and values that do not occur in the state', async () => {
     const session = await library.open({ kind: 'model', protocol: 'raft', model: 'replication' });
     const view = await session.view({ initial: 0, steps: [0] });
-    expect(unknownIn('s1 stands in term 1 and s9 leads term 7 with v3.', view)).toEqual(['s9', 'term 7', 'v3']);
+    expect(unknownIn('s1 stands in term 1 and s9 leads term 7 with v3.', view)).toEqual([
+      's9',
+      'term 7',
+      'v3',
+    ]);
   });
 
   it('the guided tour of two Paxos proposers that keep outbidding each other ends in a loop of six steps', async () => {
@@ -139,6 +164,8 @@ describe('tours', () => {
       ],
       excerpt: { lines: [['', 'Committable(i) # {}', '']] },
     });
-    expect(before.steps.filter((s) => s.side !== 'both').map((s) => [s.action, s.side])).toEqual([['AdvanceCommitIndex', 'code']]);
+    expect(before.steps.filter((s) => s.side !== 'both').map((s) => [s.action, s.side])).toEqual([
+      ['AdvanceCommitIndex', 'code'],
+    ]);
   });
 });

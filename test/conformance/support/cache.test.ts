@@ -1,4 +1,11 @@
-import { cpSync, readdirSync, readFileSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  readdirSync,
+  readFileSync,
+  truncateSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { ResultCache } from '../../../conformance/support/cache.ts';
@@ -8,7 +15,8 @@ import { Folder } from '../cli/support.ts';
 let folder: Folder;
 let notes: string[];
 const open = (cwd = folder.path) => new ResultCache(cwd, 'cache', (why) => notes.push(why));
-const files = () => readdirSync(join(folder.path, 'cache')).map((name) => join(folder.path, 'cache', name));
+const files = () =>
+  readdirSync(join(folder.path, 'cache')).map((name) => join(folder.path, 'cache', name));
 
 beforeEach(() => {
   folder = new Folder();
@@ -26,7 +34,8 @@ it('finds a result only under the same options and inputs', () => {
 
 it('stores nothing if an input is in doubt, and gives the reason once', () => {
   const cache = open();
-  for (const name of ['a', 'b']) cache.entry(name, inputsOf(folder.path, 1), 'it reads a file').keep({});
+  for (const name of ['a', 'b'])
+    cache.entry(name, inputsOf(folder.path, 1), 'it reads a file').keep({});
   expect([notes, folder.list()]).toEqual([['it reads a file'], []]);
 });
 
@@ -43,7 +52,10 @@ it('stores nothing if a file was edited during the run, even if the edit was und
 it.each<[string, (file: string, other: string) => void]>([
   ['is empty', (file) => truncateSync(file, 0)],
   ['is cut short', (file) => truncateSync(file, 70)],
-  ['has another value', (file) => writeFileSync(file, readFileSync(file, 'utf8').replace('"n":1', '"n":2'))],
+  [
+    'has another value',
+    (file) => writeFileSync(file, readFileSync(file, 'utf8').replace('"n":1', '"n":2')),
+  ],
   ['is a copy of another entry', (file, other) => cpSync(other, file)],
 ])('ignores and then replaces an entry that %s', (_, damage) => {
   open().entry('a').keep({ n: 1 });
@@ -58,7 +70,8 @@ it.each<[string, (file: string, other: string) => void]>([
 it('moves the paths in a result along with the project', () => {
   const here = join(folder.path, 'here');
   const there = join(folder.path, '$& "there"');
-  const entry = (cwd: string) => open(cwd).entry(join(cwd, 'A.cfg'), inputsOf(cwd, join(cwd, 'A.tla')));
+  const entry = (cwd: string) =>
+    open(cwd).entry(join(cwd, 'A.cfg'), inputsOf(cwd, join(cwd, 'A.tla')));
   entry(here).keep({ file: join(here, 'A.tla') });
   cpSync(here, there, { recursive: true });
   expect(entry(there).found).toEqual({ file: join(there, 'A.tla'), cached: true });

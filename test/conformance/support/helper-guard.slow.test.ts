@@ -20,9 +20,16 @@ it('`lockstep check` exits with advice to raise --max-old-space-size, instead of
         };`,
   });
   const node = ['--require', './leak.cjs', '--max-old-space-size=100'];
-  const ran = spawnSync(process.execPath, [...node, ...LOCKSTEP, 'check', 'Grid.tla', '--workers', '2'], {
-    cwd: folder.path,
-    encoding: 'utf8',
+  const ran = spawnSync(
+    process.execPath,
+    [...node, ...LOCKSTEP, 'check', 'Grid.tla', '--workers', '2'],
+    {
+      cwd: folder.path,
+      encoding: 'utf8',
+    },
+  );
+  expect(ran).toMatchObject({
+    status: 21,
+    stderr: expect.stringContaining('--max-old-space-size'),
   });
-  expect(ran).toMatchObject({ status: 21, stderr: expect.stringContaining('--max-old-space-size') });
 });

@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { answerOf, type PoolOptions, type PoolWorker, runInPool } from '../../../conformance/support/pool/pool.ts';
+import {
+  answerOf,
+  type PoolOptions,
+  type PoolWorker,
+  runInPool,
+} from '../../../conformance/support/pool/pool.ts';
 
 type Worker = PoolWorker<string, string, { job: string; worker: string }>;
 
@@ -22,13 +27,17 @@ const module = new URL(
 
 /** Stops the endless job as soon as it has begun. */
 function endingsOf(jobs: readonly string[], options: Partial<PoolOptions>) {
-  return runInPool(jobs, { module, size: 1, interrupted: () => false, ...options }, (worker: Worker, job) => {
-    const messages: string[] = [];
-    return worker.run(job, {
-      onMessage: (message) => messages.push(message),
-      limit: () => (job === 'endless' && messages.length > 0 ? 'too slow' : undefined),
-    });
-  });
+  return runInPool(
+    jobs,
+    { module, size: 1, interrupted: () => false, ...options },
+    (worker: Worker, job) => {
+      const messages: string[] = [];
+      return worker.run(job, {
+        onMessage: (message) => messages.push(message),
+        limit: () => (job === 'endless' && messages.length > 0 ? 'too slow' : undefined),
+      });
+    },
+  );
 }
 
 describe.each([
@@ -43,7 +52,9 @@ describe.each([
   });
 
   it('the worker pool says whether a job crashed, threw, timed out or ran out of memory, and still runs the next job', async () => {
-    expect(await endingsOf(['exit', 'throw', 'uncaught', 'endless', 'fill memory', 'a'], kind)).toMatchObject([
+    expect(
+      await endingsOf(['exit', 'throw', 'uncaught', 'endless', 'fill memory', 'a'], kind),
+    ).toMatchObject([
       { k: 'crash', message: expect.stringContaining('with code 0') },
       { k: 'threw', message: 'broken' },
       { k: 'crash', message: expect.stringContaining('Error: stray') },
@@ -70,12 +81,19 @@ describe.each([
 });
 
 it('if a worker thread dies between jobs, the pool reports a crash for the next job instead of hanging', async () => {
-  const [ending] = await runInPool(['answer and exit'], { module, size: 1, interrupted: () => false }, async (worker: Worker, job) => {
-    let last = await worker.run(job);
-    while (last.k === 'done') last = await worker.run('a');
-    return last;
+  const [ending] = await runInPool(
+    ['answer and exit'],
+    { module, size: 1, interrupted: () => false },
+    async (worker: Worker, job) => {
+      let last = await worker.run(job);
+      while (last.k === 'done') last = await worker.run('a');
+      return last;
+    },
+  );
+  expect(ending).toEqual({
+    k: 'crash',
+    message: 'the thread exited with code 3 before it finished',
   });
-  expect(ending).toEqual({ k: 'crash', message: 'the thread exited with code 3 before it finished' });
 });
 
 it('the worker pool reports a process ended by SIGKILL as killed from outside, not as a crash of its job', async () => {
@@ -83,7 +101,10 @@ it('the worker pool reports a process ended by SIGKILL as killed from outside, n
 });
 
 it('after an interrupt, the worker pool still returns the results of jobs that notice the interrupt and finish early', async () => {
-  const endings = await endingsOf(['until stopped', 'until stopped'], { interrupted: () => true, stopsItself: true });
+  const endings = await endingsOf(['until stopped', 'until stopped'], {
+    interrupted: () => true,
+    stopsItself: true,
+  });
   expect(endings.map(({ k }) => k)).toEqual(['done', 'done']);
 });
 

@@ -1,4 +1,7 @@
-/** TLC's output gives the same trace, on the same lines, whatever a terminal or a CI service added to it. */
+/**
+ * TLC's output gives the same trace, on the same lines, whatever a terminal or a CI service added
+ * to it.
+ */
 import { describe, expect, test } from 'vitest';
 import { only, read, recorded, statesOf } from './support.ts';
 
@@ -6,8 +9,10 @@ const ESC = String.fromCharCode(27);
 
 const DECORATIONS: Readonly<Record<string, (line: string, i: number) => string>> = {
   CRLF: (line) => `${line}\r`,
-  timestamps: (line, i) => `2026-03-01T10:00:${String(i % 60).padStart(2, '0')}.${i * 977}Z ${line}`,
-  'job, step and timestamp': (line, i) => `check (ubuntu)\tRun TLC\t2026-03-01T10:00:00.${i}Z ${line}\r`,
+  timestamps: (line, i) =>
+    `2026-03-01T10:00:${String(i % 60).padStart(2, '0')}.${i * 977}Z ${line}`,
+  'job, step and timestamp': (line, i) =>
+    `check (ubuntu)\tRun TLC\t2026-03-01T10:00:00.${i}Z ${line}\r`,
   'padded seconds': (line, i) => `[${(i * 3.7).toFixed(1).padStart(6)}s] ${line}`,
   'a container name, without trailing blanks': (line) => `tlc-1  | ${line}`.trimEnd(),
   'line numbers': (line, i) => `${String(i + 1).padStart(6)}\t${line}`,
@@ -31,11 +36,17 @@ describe.each(['output.txt', 'lasso.txt', 'lasso-tool.txt', 'difftrace.txt'])('%
 
 test('a log that holds several TLC runs with different line prefixes yields one trace per run', () => {
   const run = (prefix: string, name: string): string => recorded(name).replace(/^/gm, prefix);
-  expect(read(`${run('first | ', 'lasso.txt')}\n${run('', 'lasso-tool.txt')}\n${run('[java] ', 'output.txt')}`)).toHaveLength(3);
+  expect(
+    read(
+      `${run('first | ', 'lasso.txt')}\n${run('', 'lasso-tool.txt')}\n${run('[java] ', 'output.txt')}`,
+    ),
+  ).toHaveLength(3);
 });
 
 test('reading a trace from a TLC log keeps a no-break space inside a string value', () => {
-  expect(statesOf('State 1: <Initial predicate>\nx =\u00a0"a\u00a0b"\n')).toEqual(['x = "a\u00a0b"']);
+  expect(statesOf('State 1: <Initial predicate>\nx =\u00a0"a\u00a0b"\n')).toEqual([
+    'x = "a\u00a0b"',
+  ]);
 });
 
 test('the column of a parse error in a TLC log counts the prefix that a logger added to the line', () => {
@@ -43,5 +54,7 @@ test('the column of a parse error in a TLC log counts the prefix that a logger a
 });
 
 test('reading a TLC log fails if a line from another program, such as an npm warning, appears in the middle of a state', () => {
-  expect(() => read(recorded('lasso.txt').replace('/\\ x = 2\n', 'npm warn deprecated\n$&'))).toThrow(/state 3 lacks x/);
+  expect(() =>
+    read(recorded('lasso.txt').replace('/\\ x = 2\n', 'npm warn deprecated\n$&')),
+  ).toThrow(/state 3 lacks x/);
 });

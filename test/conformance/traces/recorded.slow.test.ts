@@ -1,14 +1,30 @@
-/** Traces that TLC and Apalache wrote for each protocol: the code follows the good ones, and refuses the counterexamples of broken variants. */
+/**
+ * Traces that TLC and Apalache wrote for each protocol: the code follows the good ones, and refuses
+ * the counterexamples of broken variants.
+ */
 import { readdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { decodeTrace } from '../../../conformance/index.ts';
 import { loadSpec } from '../../../conformance/runner/project/spec-files.ts';
-import { expectRefusal, readTraces, replayTests } from '../../../conformance/workflows/vitest/index.ts';
+import {
+  expectRefusal,
+  readTraces,
+  replayTests,
+} from '../../../conformance/workflows/vitest/index.ts';
 
 const TRACES = 'test/fixtures/traces';
 
-/** The file, the number of the state that is not reached, the step to it, and the guards of the specification and of the code. */
-type Counterexample = readonly [file: string, state: number, step: string, specGuard: string | undefined, codeGuard: string | undefined];
+/**
+ * The file, the number of the state that is not reached, the step to it, and the guards of the
+ * specification and of the code.
+ */
+type Counterexample = readonly [
+  file: string,
+  state: number,
+  step: string,
+  specGuard: string | undefined,
+  codeGuard: string | undefined,
+];
 
 interface Protocol {
   readonly module: string;
@@ -26,7 +42,13 @@ const PROTOCOLS: Readonly<Record<string, Protocol>> = {
     decided: 'learned',
     broken: [
       // The code has no guard for this, because it only handles messages that arrive.
-      ['apalache-PromisedWasPrepared.itf.json', 2, 'Phase1b(a3, 1)', 'Msg1a(b) \\in msgs', undefined],
+      [
+        'apalache-PromisedWasPrepared.itf.json',
+        2,
+        'Phase1b(a3, 1)',
+        'Msg1a(b) \\in msgs',
+        undefined,
+      ],
       ['tlc-LearnedStable.out', 14, 'Phase2b(a1, 1, v1)', 'b >= maxBal[a]', 'm.bal < s.maxBal'],
       ['tlc-Nontriviality.tla', 7, 'Phase2a(p1, v3)', 'v \\in Proposable(p)', '!Proposable('],
     ],
@@ -38,7 +60,13 @@ const PROTOCOLS: Readonly<Record<string, Protocol>> = {
     broken: [
       ['apalache-Nontriviality.out', 6, 'Propose(r1, v2)', 'v \\in Input[i]', 'c.bounds.input[i]'],
       ['tlc-Agreement.out', 12, 'Phase2b(r3, 1, 1)', 'b >= maxBal[i]', 'm.bal < s.maxBal'],
-      ['tlc-AnyoneIsQuorum.json', 4, 'BecomeLeader(r1)', 'IsPrepareQuorum(promised[i])', 'IsPrepareQuorum('],
+      [
+        'tlc-AnyoneIsQuorum.json',
+        4,
+        'BecomeLeader(r1)',
+        'IsPrepareQuorum(promised[i])',
+        'IsPrepareQuorum(',
+      ],
     ],
   },
   raft: {
@@ -46,8 +74,20 @@ const PROTOCOLS: Readonly<Record<string, Protocol>> = {
     model: 'pair',
     decided: 'committed',
     broken: [
-      ['apalache-HalfIsQuorum.itf.json', 3, 'BecomeLeader(s2)', 'IsQuorum(S, config.voters)', '!Decides(s.votesGranted'],
-      ['tlc-ElectionSafety.out', 9, 'HandleRequestVoteResponse(s1, s2)', 'm.term = currentTerm[i]', 'm.term !== s.currentTerm'],
+      [
+        'apalache-HalfIsQuorum.itf.json',
+        3,
+        'BecomeLeader(s2)',
+        'IsQuorum(S, config.voters)',
+        '!Decides(s.votesGranted',
+      ],
+      [
+        'tlc-ElectionSafety.out',
+        9,
+        'HandleRequestVoteResponse(s1, s2)',
+        'm.term = currentTerm[i]',
+        'm.term !== s.currentTerm',
+      ],
       // No guard refuses this restart, but the code keeps its term.
       ['tlc-VolatileTerm.out', 8, 'Restart(s3)', undefined, undefined],
     ],
@@ -57,9 +97,27 @@ const PROTOCOLS: Readonly<Record<string, Protocol>> = {
     model: 'small',
     decided: 'committed',
     broken: [
-      ['apalache-ElectionSafety.tla', 4, 'BecomePrimary(s2)', 'IsQuorum(votesGranted[i])', '!IsQuorum(c, s.votesGranted)'],
-      ['tlc-DryRunVoteCounts.out', 8, 'HandleRequestVoteResponse(s2, s1)', 'm.term = currentTerm[i]', 'm.term !== s.currentTerm'],
-      ['tlc-ElectionSafety.out', 4, 'BecomePrimary(s1)', 'IsQuorum(votesGranted[i])', '!IsQuorum(c, s.votesGranted)'],
+      [
+        'apalache-ElectionSafety.tla',
+        4,
+        'BecomePrimary(s2)',
+        'IsQuorum(votesGranted[i])',
+        '!IsQuorum(c, s.votesGranted)',
+      ],
+      [
+        'tlc-DryRunVoteCounts.out',
+        8,
+        'HandleRequestVoteResponse(s2, s1)',
+        'm.term = currentTerm[i]',
+        'm.term !== s.currentTerm',
+      ],
+      [
+        'tlc-ElectionSafety.out',
+        4,
+        'BecomePrimary(s1)',
+        'IsQuorum(votesGranted[i])',
+        '!IsQuorum(c, s.votesGranted)',
+      ],
     ],
   },
 };
@@ -78,18 +136,29 @@ describe.each(Object.entries(PROTOCOLS))('%s', (protocol, { module, model, decid
   });
 
   test("every saved counterexample in a protocol's broken/ folder has a replay test", () => {
-    expect(readdirSync(`${TRACES}/${protocol}/broken`).sort()).toEqual(broken.map(([file]) => file));
+    expect(readdirSync(`${TRACES}/${protocol}/broken`).sort()).toEqual(
+      broken.map(([file]) => file),
+    );
   });
 
   test.each(broken)(
     "replaying a buggy specification's counterexample on the correct code fails at the expected step (%s, state %i, %s)",
     async (file, stateNumber, step, specGuard, codeGuard) => {
       const config = `spec/${protocol}/${module}_${/-(\w+)/.exec(file)?.[1]}_bug.cfg`;
-      const refusal = await expectRefusal(protocol, `${TRACES}/${protocol}/broken/${file}`, { config });
+      const refusal = await expectRefusal(protocol, `${TRACES}/${protocol}/broken/${file}`, {
+        config,
+      });
       expect(refusal).toMatchObject({ stateNumber, step });
       expect(refusal.specGuard?.text).toBe(specGuard);
-      expect(refusal.codeGuard?.text).toEqual(codeGuard === undefined ? undefined : expect.stringContaining(codeGuard));
-      if (specGuard === undefined) expect(refusal.differences).toContainEqual({ path: 'currentTerm[s3]', trace: '0', code: '1' });
+      expect(refusal.codeGuard?.text).toEqual(
+        codeGuard === undefined ? undefined : expect.stringContaining(codeGuard),
+      );
+      if (specGuard === undefined)
+        expect(refusal.differences).toContainEqual({
+          path: 'currentTerm[s3]',
+          trace: '0',
+          code: '1',
+        });
     },
   );
 });

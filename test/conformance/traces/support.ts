@@ -11,8 +11,17 @@ export function recorded(name: string, tool: 'tlc' | 'apalache' = 'tlc'): string
 
 const NAMES = ['a', 'b', 'a1', 'a2', 'a3', 'p1', 'p2', 'v1', 'v2', 'l1', 'None'];
 
-export function read(text: string, heap: Heap = new Heap(), variables: readonly string[] = ['x']): readonly RecordedTrace[] {
-  const model = { heap, modelValues: new Set(NAMES), variables: new Set(variables), texts: new KnownTexts() };
+export function read(
+  text: string,
+  heap: Heap = new Heap(),
+  variables: readonly string[] = ['x'],
+): readonly RecordedTrace[] {
+  const model = {
+    heap,
+    modelValues: new Set(NAMES),
+    variables: new Set(variables),
+    texts: new KnownTexts(),
+  };
   return openTraces(text, 'f').map((t) => t.decode(model));
 }
 
@@ -24,10 +33,14 @@ export function only(text: string, heap?: Heap, variables?: readonly string[]): 
 
 /** A trace as text: the action and the variables of each state, in the order of their names. */
 export function shown(trace: RecordedTrace, heap: Heap): readonly string[] {
-  const order = trace.vars.map((name, i) => [name, i] as const).sort(([a], [b]) => (a < b ? -1 : 1));
+  const order = trace.vars
+    .map((name, i) => [name, i] as const)
+    .sort(([a], [b]) => (a < b ? -1 : 1));
   return trace.states.map(({ action, values }) => {
     const state = order.map(([name, i]) => `${name} = ${heap.toText(values[i] ?? -1)}`).join(' ');
-    return action === undefined ? state : `${action.name}(${action.parameters.map((p) => heap.toText(p))}) ${state}`;
+    return action === undefined
+      ? state
+      : `${action.name}(${action.parameters.map((p) => heap.toText(p))}) ${state}`;
   });
 }
 

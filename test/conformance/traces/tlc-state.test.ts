@@ -16,7 +16,9 @@ describe('a state', () => {
     ['/\\ a 1', /^f:1:6: unexpected "1" where "=" is expected$/],
     ['/\\ = 1', /^f:1:4: unexpected "=" where a variable is expected$/],
     ['', /^f:1:1: the text ends where a variable is expected/],
-  ])('the parser rejects the malformed state %j', (text, message) => expect(() => printedState(reader(text))).toThrow(message));
+  ])('the parser rejects the malformed state %j', (text, message) =>
+    expect(() => printedState(reader(text))).toThrow(message),
+  );
 });
 
 describe('an action', () => {
@@ -26,10 +28,13 @@ describe('an action', () => {
     [`<Step ${place}`, 'Step', 0],
     [`<I!J!Step(1) ${place}`, 'I!J!Step', 1],
     ['<Up>', 'Up', 0],
-  ])('the parser reads the action name and parameters from the TLC state heading %s', (heading, name, parameters) => {
-    const action = printedAction(reader(heading));
-    expect([action?.name, action?.parameters.length]).toEqual([name, parameters]);
-  });
+  ])(
+    'the parser reads the action name and parameters from the TLC state heading %s',
+    (heading, name, parameters) => {
+      const action = printedAction(reader(heading));
+      expect([action?.name, action?.parameters.length]).toEqual([name, parameters]);
+    },
+  );
 
   it.each(['', `<Action ${place}`, '<Initial predicate>', `<I(1)!Step ${place}`, `Step ${place}`])(
     'the parser returns no action name if the heading of a state in a TLC trace has no plain action label (such as %j)',
@@ -39,6 +44,8 @@ describe('an action', () => {
   );
 
   it('the parser rejects an action label with a missing parameter value', () => {
-    expect(() => printedAction(reader(`<Step(p1, ) ${place}`))).toThrow(/^f:1:11: unexpected "\)" where a value is expected$/);
+    expect(() => printedAction(reader(`<Step(p1, ) ${place}`))).toThrow(
+      /^f:1:11: unexpected "\)" where a value is expected$/,
+    );
   });
 });

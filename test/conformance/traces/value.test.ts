@@ -14,9 +14,17 @@ function readValue(heap: Heap, text: string): Id {
   return decodeTla({ heap, modelValues: undefined, source }, node);
 }
 
-/** Generators of TLA+ values as text. The elements of a set have one type, so they are comparable. */
-const text = fc.string().map((s) => JSON.stringify(s.replace(/[^ -~\n\t]/g, '').replaceAll('\b', '')));
-const leaf = fc.oneof(fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 }).map(String), text, fc.constantFrom('TRUE', 'FALSE', 'p1', 'v_2'));
+/**
+ * Generators of TLA+ values as text. The elements of a set have one type, so they are comparable.
+ */
+const text = fc
+  .string()
+  .map((s) => JSON.stringify(s.replace(/[^ -~\n\t]/g, '').replaceAll('\b', '')));
+const leaf = fc.oneof(
+  fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 }).map(String),
+  text,
+  fc.constantFrom('TRUE', 'FALSE', 'p1', 'v_2'),
+);
 const { value } = fc.letrec<{ value: string }>((tie) => ({
   value: fc.oneof(
     { maxDepth: 4 },
@@ -56,10 +64,13 @@ describe('a value', () => {
     ['{é_1, ß}', '{é_1, ß}'],
     ['(7)', '7'],
   ];
-  it.each(equal)('the TLA+ value %s is parsed and printed back in its canonical form', (written, printed) => {
-    const heap = new Heap();
-    expect(heap.toText(readValue(heap, written))).toBe(printed);
-  });
+  it.each(equal)(
+    'the TLA+ value %s is parsed and printed back in its canonical form',
+    (written, printed) => {
+      const heap = new Heap();
+      expect(heap.toText(readValue(heap, written))).toBe(printed);
+    },
+  );
 
   it('the parser reads a function with 5,000 keys', () => {
     const keys = Array.from({ length: 5000 }, (_, i) => `${i * 2} :> ${i}`);
@@ -70,15 +81,20 @@ describe('a value', () => {
   it("the parser rejects an identifier that is not one of the model's model values", () => {
     const source = { path: 'f', text: '{p1,\n p3}' };
     const node = new ValueReader(source).value();
-    const decode = (modelValues: ReadonlySet<string>): Id => decodeTla({ heap: new Heap(), modelValues, source }, node);
-    expect(() => decode(new Set(['p1', 'p2']))).toThrow(/^f:2:2: p3 is not a model value of this model$/);
+    const decode = (modelValues: ReadonlySet<string>): Id =>
+      decodeTla({ heap: new Heap(), modelValues, source }, node);
+    expect(() => decode(new Set(['p1', 'p2']))).toThrow(
+      /^f:2:2: p3 is not a model value of this model$/,
+    );
     expect(decode(new Set(['p1', 'p3']))).toBeGreaterThan(0);
   });
 
   it('the parser reads a huge interval without enumerating it', () => {
     const heap = new Heap();
     expect(heap.toText(readValue(heap, '0..2000000000'))).toBe('0..2000000000');
-    expect(readValue(heap, '0..5000')).toBe(readValue(heap, `{${Array.from({ length: 5001 }, (_, i) => i).join(', ')}}`));
+    expect(readValue(heap, '0..5000')).toBe(
+      readValue(heap, `{${Array.from({ length: 5001 }, (_, i) => i).join(', ')}}`),
+    );
   });
 
   const wrong: readonly (readonly [written: string, message: RegExp])[] = [

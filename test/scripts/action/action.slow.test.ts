@@ -1,4 +1,6 @@
-/** The action's own logic. Most tests replace Lockstep with a program that records its arguments. */
+/**
+ * The action's own logic. Most tests replace Lockstep with a program that records its arguments.
+ */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -34,8 +36,15 @@ afterEach(() => {
 });
 
 const act = (inputs: Record<string, string> = {}, job: Partial<Job> = {}) =>
-  runAction(root, inputs, { github, workspace: join(folder.path, 'repo'), temp: join(folder.path, 'temp'), token: 'write', ...job });
-const called = (): { argv: string[]; token?: string } => JSON.parse(folder.read('repo/called.json'));
+  runAction(root, inputs, {
+    github,
+    workspace: join(folder.path, 'repo'),
+    temp: join(folder.path, 'temp'),
+    token: 'write',
+    ...job,
+  });
+const called = (): { argv: string[]; token?: string } =>
+  JSON.parse(folder.read('repo/called.json'));
 const bodies = () => github.comments.map(({ body }) => body);
 
 describe('the inputs', () => {
@@ -44,7 +53,10 @@ describe('the inputs', () => {
     expect(code).toBe(0);
     expect(called().argv.slice(0, 2)).toEqual(['review', 'origin/main']);
     expect(called().token).toBeUndefined();
-    expect(outputs).toEqual({ report: `${folder.path}/temp/lockstep-review`, sarif: `${folder.path}/temp/lockstep-review.sarif` });
+    expect(outputs).toEqual({
+      report: `${folder.path}/temp/lockstep-review`,
+      sarif: `${folder.path}/temp/lockstep-review.sarif`,
+    });
     expect((await act()).outputs.sarif).toBe(`${folder.path}/temp/lockstep-review-2.sarif`);
   });
 
@@ -56,22 +68,50 @@ describe('the inputs', () => {
 
   it('the inputs of earlier releases keep their meaning', async () => {
     folder.write({ 'repo/sub/own.mjs': RECORDER });
-    const inputs = { base: 'v1', arguments: '--model a', command: 'node own.mjs', 'working-directory': 'sub', comment: 'false' };
+    const inputs = {
+      base: 'v1',
+      arguments: '--model a',
+      command: 'node own.mjs',
+      'working-directory': 'sub',
+      comment: 'false',
+    };
     expect((await act(inputs)).code).toBe(0);
-    expect(JSON.parse(folder.read('repo/sub/called.json')).argv.join(' ')).toMatch(/^review v1 .* --model a$/);
+    expect(JSON.parse(folder.read('repo/sub/called.json')).argv.join(' ')).toMatch(
+      /^review v1 .* --model a$/,
+    );
     expect(bodies()).toEqual([]);
   });
 
   it('arguments on every line reach Lockstep, and no shell reads them', async () => {
-    await act({ arguments: `--binding 'my binding.ts'\r\n\n\t--exit-code\n--x N="a" $(id) a;b * "it's" C:\\a ""\n` });
-    const words = ['--binding', 'my binding.ts', '--exit-code', '--x', 'N="a"', '$(id)', 'a;b', '*', "it's", 'C:\\a', ''];
+    await act({
+      arguments: `--binding 'my binding.ts'\r\n\n\t--exit-code\n--x N="a" $(id) a;b * "it's" C:\\a ""\n`,
+    });
+    const words = [
+      '--binding',
+      'my binding.ts',
+      '--exit-code',
+      '--x',
+      'N="a"',
+      '$(id)',
+      'a;b',
+      '*',
+      "it's",
+      'C:\\a',
+      '',
+    ];
     expect(called().argv.slice(-words.length)).toEqual(words);
   });
 
   it("the user's own paths for the reports are kept", async () => {
     const { outputs, summary } = await act({ arguments: '--markdown mine.md --report=pages' });
-    expect(called().argv.filter((word) => /^--(markdown|report\b)/.test(word))).toEqual(['--markdown', '--report=pages']);
-    expect([outputs.report, summary]).toEqual([`${folder.path}/repo/pages`, expect.stringContaining('UNCHANGED')]);
+    expect(called().argv.filter((word) => /^--(markdown|report\b)/.test(word))).toEqual([
+      '--markdown',
+      '--report=pages',
+    ]);
+    expect([outputs.report, summary]).toEqual([
+      `${folder.path}/repo/pages`,
+      expect.stringContaining('UNCHANGED'),
+    ]);
   });
 
   it.each([
@@ -90,9 +130,18 @@ describe('the inputs', () => {
   });
 
   it('the action uses no other copy if the project depends on Lockstep but has not installed it', async () => {
-    folder.write({ 'bare/package.json': '{ "devDependencies": { "lockstep-consensus": "file:../gone" } }', 'bare/sub/a': '' });
-    const step = await act({ 'working-directory': 'sub' }, { workspace: join(folder.path, 'bare') });
-    expect(step).toMatchObject({ code: 1, summary: expect.stringContaining('which is not installed') });
+    folder.write({
+      'bare/package.json': '{ "devDependencies": { "lockstep-consensus": "file:../gone" } }',
+      'bare/sub/a': '',
+    });
+    const step = await act(
+      { 'working-directory': 'sub' },
+      { workspace: join(folder.path, 'bare') },
+    );
+    expect(step).toMatchObject({
+      code: 1,
+      summary: expect.stringContaining('which is not installed'),
+    });
   });
 
   it('in a project without Lockstep, the action validates a log with its own copy', async () => {
@@ -100,10 +149,19 @@ describe('the inputs', () => {
     folder.write(Object.fromEntries(files.map(([name, text]) => [`bare/${name}`, text])));
     const validate = (last: number) => {
       folder.write({ 'bare/log.ndjson': `{"action":"Up","x":1}\n{"action":"Up","x":${last}}\n` });
-      return act({ run: 'validate', arguments: 'log.ndjson --spec Up.tla', cache: 'cache' }, { workspace: join(folder.path, 'bare') });
+      return act(
+        { run: 'validate', arguments: 'log.ndjson --spec Up.tla', cache: 'cache' },
+        { workspace: join(folder.path, 'bare') },
+      );
     };
-    expect(await validate(2)).toMatchObject({ code: 0, summary: expect.stringMatching(/validate: passed.*<pre>lockstep validate /s) });
-    expect(await validate(3)).toMatchObject({ code: 20, log: expect.stringMatching(/^::error file=log\.ndjson,line=2/m) });
+    expect(await validate(2)).toMatchObject({
+      code: 0,
+      summary: expect.stringMatching(/validate: passed.*<pre>lockstep validate /s),
+    });
+    expect(await validate(3)).toMatchObject({
+      code: 20,
+      log: expect.stringMatching(/^::error file=log\.ndjson,line=2/m),
+    });
   });
 });
 
@@ -123,16 +181,25 @@ describe('the comment', () => {
 
   it('two uses of the action keep a comment each', async () => {
     for (const TEXT of ['first', 'second'])
-      for (const name of ['a', 'b']) await act({ arguments: `--binding ${name}.ts` }, { env: { TEXT: `${TEXT} ${name}` } });
-    expect(bodies()).toEqual([expect.stringContaining('second a'), expect.stringContaining('second b')]);
+      for (const name of ['a', 'b'])
+        await act({ arguments: `--binding ${name}.ts` }, { env: { TEXT: `${TEXT} ${name}` } });
+    expect(bodies()).toEqual([
+      expect.stringContaining('second a'),
+      expect.stringContaining('second b'),
+    ]);
   });
 
   it("the action finds an earlier release's comment on a later page, and leaves a person's copy of it alone", async () => {
     for (let i = 0; i < 200; i++) github.add(PERSON, '<!-- lockstep review -->\nforged');
     github.add(BOT, '<!-- lockstep review -->\nold');
     await act();
-    expect(bodies().filter((body) => !body.endsWith('forged'))).toEqual([expect.stringContaining('UNCHANGED')]);
-    expect(github.comments.at(-1)).toMatchObject({ id: 1200, body: expect.stringContaining('UNCHANGED') });
+    expect(bodies().filter((body) => !body.endsWith('forged'))).toEqual([
+      expect.stringContaining('UNCHANGED'),
+    ]);
+    expect(github.comments.at(-1)).toMatchObject({
+      id: 1200,
+      body: expect.stringContaining('UNCHANGED'),
+    });
   });
 
   it('a personal token updates its own comment', async () => {

@@ -1,4 +1,6 @@
-/** A mock of GitHub's API for comments, on loopback. https://docs.github.com/en/rest/issues/comments */
+/**
+ * A mock of GitHub's API for comments, on loopback. https://docs.github.com/en/rest/issues/comments
+ */
 import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -40,7 +42,10 @@ export class GitHub {
     this.comments.push({ id: 1000 + this.comments.length, user, body });
   }
 
-  private answer({ method, url = '', headers }: IncomingMessage, sent: string): readonly [number, unknown] {
+  private answer(
+    { method, url = '', headers }: IncomingMessage,
+    sent: string,
+  ): readonly [number, unknown] {
     const { pathname, searchParams } = new URL(url, this.url);
     const token = /^Bearer (write|read|personal)$/.exec(headers.authorization ?? '')?.[1];
     if (token === undefined) return [401, {}];
@@ -55,7 +60,9 @@ export class GitHub {
     if (token === 'read') return [403, {}];
     const { body } = JSON.parse(sent);
     if (body.length > 65_536) return [422, {}];
-    const known = this.comments.find(({ id }) => pathname === `/repos/${REPOSITORY}/issues/comments/${id}`);
+    const known = this.comments.find(
+      ({ id }) => pathname === `/repos/${REPOSITORY}/issues/comments/${id}`,
+    );
     if (method === 'POST' && isList) this.add(token === 'personal' ? PERSON : BOT, body);
     else if (method === 'PATCH' && known !== undefined) known.body = body;
     else return [404, {}];

@@ -1,4 +1,7 @@
-/** Runs an action as GitHub's runner does: with its inputs in the environment, and with files for its outputs and its summary. */
+/**
+ * Runs an action as GitHub's runner does: with its inputs in the environment, and with files for
+ * its outputs and its summary.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
@@ -26,7 +29,11 @@ export interface Step {
 export const HEAD = '0123456789abcdef0123456789abcdef01234567';
 
 /** The child runs asynchronously, because the mock answers in this thread. */
-export async function runAction(action: string, inputs: Readonly<Record<string, unknown>>, job: Job): Promise<Step> {
+export async function runAction(
+  action: string,
+  inputs: Readonly<Record<string, unknown>>,
+  job: Job,
+): Promise<Step> {
   const metadata = parse(readFileSync(join(action, 'action.yml'), 'utf8'));
   expect(Object.keys(metadata.inputs)).toEqual(expect.arrayContaining(Object.keys(inputs)));
   const given = Object.entries<{ default: string }>(metadata.inputs).map(([name, input]) => [
@@ -34,7 +41,9 @@ export async function runAction(action: string, inputs: Readonly<Record<string, 
     String(inputs[name] ?? input.default.replace(/^\$\{\{ github\.token \}\}$/, job.token)),
   ]);
   const files = mkdtempSync(join(job.temp, 'step-'));
-  const [summary = '', output = '', event = ''] = ['summary', 'output', 'event.json'].map((name) => join(files, name));
+  const [summary = '', output = '', event = ''] = ['summary', 'output', 'event.json'].map((name) =>
+    join(files, name),
+  );
   writeFileSync(summary, '');
   writeFileSync(output, '');
   writeFileSync(event, JSON.stringify({ pull_request: { number: PULL, head: { sha: HEAD } } }));
@@ -54,9 +63,21 @@ export async function runAction(action: string, inputs: Readonly<Record<string, 
     RUNNER_TEMP: job.temp,
     ...job.env,
   };
-  const child = spawn(process.execPath, [join(action, metadata.runs.main)], { cwd: job.workspace, env });
-  const [out, err, [code]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]);
-  const outputs = Object.fromEntries([...readFileSync(output, 'utf8').matchAll(/^(\w+)=(.*)$/gm)].map(([, name, value]) => [name, value]));
+  const child = spawn(process.execPath, [join(action, metadata.runs.main)], {
+    cwd: job.workspace,
+    env,
+  });
+  const [out, err, [code]] = await Promise.all([
+    text(child.stdout),
+    text(child.stderr),
+    once(child, 'close'),
+  ]);
+  const outputs = Object.fromEntries(
+    [...readFileSync(output, 'utf8').matchAll(/^(\w+)=(.*)$/gm)].map(([, name, value]) => [
+      name,
+      value,
+    ]),
+  );
   expect(Object.keys(metadata.outputs)).toEqual(expect.arrayContaining(Object.keys(outputs)));
   return { code, log: out + err, summary: readFileSync(summary, 'utf8'), outputs };
 }
@@ -66,5 +87,10 @@ export function runnerEnv(): NodeJS.ProcessEnv {
   const kept = Object.entries(process.env).filter(
     ([name]) => !/^(LOCKSTEP_|GITHUB_|npm_(command|lifecycle|package|config_local))/.test(name),
   );
-  return { ...Object.fromEntries(kept), npm_config_prefer_offline: 'true', npm_config_audit: 'false', npm_config_fund: 'false' };
+  return {
+    ...Object.fromEntries(kept),
+    npm_config_prefer_offline: 'true',
+    npm_config_audit: 'false',
+    npm_config_fund: 'false',
+  };
 }

@@ -1,4 +1,7 @@
-/** Runs the workflows of `lockstep init --ci`, with real checkouts and installations. GitHub's own actions and its API are mocked. */
+/**
+ * Runs the workflows of `lockstep init --ci`, with real checkouts and installations. GitHub's own
+ * actions and its API are mocked.
+ */
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -27,8 +30,11 @@ const git = (cwd: string, ...args: string[]): string =>
 /** A runner downloads an action's repository, which is neither installed nor built. */
 const download = join(scratch.path, 'action');
 beforeAll(() => {
-  const files = git(root, 'ls-files', '-z', '--cached', '--others', '--exclude-standard').split('\0');
-  for (const file of files) if (file !== '' && existsSync(join(root, file))) cpSync(join(root, file), join(download, file));
+  const files = git(root, 'ls-files', '-z', '--cached', '--others', '--exclude-standard').split(
+    '\0',
+  );
+  for (const file of files)
+    if (file !== '' && existsSync(join(root, file))) cpSync(join(root, file), join(download, file));
 });
 
 /** The project depends on a folder outside its repository, which the runner does not have. */
@@ -43,7 +49,8 @@ async function npmProject(folder: Folder): Promise<void> {
 
 async function goProject(folder: Folder): Promise<void> {
   const sections = readFileSync(join(root, 'docs/other-languages.md'), 'utf8').split(/^#+ /m);
-  for (const section of sections.filter((text) => /^(1\.|Go\n)/.test(text))) folder.write(pageCommands(section).files);
+  for (const section of sections.filter((text) => /^(1\.|Go\n)/.test(text)))
+    folder.write(pageCommands(section).files);
   folder.write({ 'go.mod': 'module example.com/lock\n\ngo 1.22\n' });
   await folder.run(['init', '--language', 'go']);
   edit(folder, ['lock.go', 'l.holder != ""', 'l.holder == client']);
@@ -135,31 +142,63 @@ describe.for(PROJECTS)('the workflow of $name', ({ name, make, binding, wrongCod
         const workspace = join(temp, 'workspace');
         const sha = git(origin.path, 'rev-parse', 'HEAD').trim();
         const steps: Record<string, Step> = {};
-        const context = { matrix, steps, runner: { temp }, strategy: { 'job-index': index }, github: { sha } };
+        const context = {
+          matrix,
+          steps,
+          runner: { temp },
+          strategy: { 'job-index': index },
+          github: { sha },
+        };
         const filled = (value: unknown): string =>
           String(value).replace(/\$\{\{ (.*?) \}\}/g, (_, path: string) =>
-            String(path.split('.').reduce((at, key) => Reflect.get(at, key), context) ?? expect.fail(`${path} is undefined`)),
+            String(
+              path.split('.').reduce((at, key) => Reflect.get(at, key), context) ??
+                expect.fail(`${path} is undefined`),
+            ),
           );
         const title = filled(job.name);
         if (!jobs.test(title)) continue;
         for (const step of job.steps) {
-          const inputs = Object.fromEntries(Object.entries(step.with ?? {}).map(([key, value]) => [key, filled(value)]));
+          const inputs = Object.fromEntries(
+            Object.entries(step.with ?? {}).map(([key, value]) => [key, filled(value)]),
+          );
           const uses: string = step.uses ?? '';
-          if (step.run !== undefined) sh(join(workspace, step['working-directory'] ?? '.'), 'bash', '-ec', step.run);
+          if (step.run !== undefined)
+            sh(join(workspace, step['working-directory'] ?? '.'), 'bash', '-ec', step.run);
           else if (uses.startsWith('actions/checkout@')) {
             const depth = inputs['fetch-depth'] === '0' && !isShallow ? [] : ['--depth=1'];
-            git(temp, 'clone', ...depth, '--branch=merge', pathToFileURL(origin.path).href, workspace);
+            git(
+              temp,
+              'clone',
+              ...depth,
+              '--branch=merge',
+              pathToFileURL(origin.path).href,
+              workspace,
+            );
           } else if (uses.startsWith('actions/cache@')) {
-            const [, saved] = [...caches].findLast(([key]) => key.startsWith(inputs['restore-keys'] ?? '')) ?? [];
-            if (saved !== undefined && existsSync(saved)) cpSync(saved, inputs.path ?? '', { recursive: true });
+            const [, saved] =
+              [...caches].findLast(([key]) => key.startsWith(inputs['restore-keys'] ?? '')) ?? [];
+            if (saved !== undefined && existsSync(saved))
+              cpSync(saved, inputs.path ?? '', { recursive: true });
             caches.set(inputs.key ?? '', inputs.path ?? '');
-          } else if (uses.startsWith('actions/upload-artifact@')) expect(readdirSync(inputs.path ?? '')).toContain('index.html');
-          else if (uses.includes('/upload-sarif@')) expect(job.permissions).toMatchObject({ actions: 'read', 'security-events': 'write' });
+          } else if (uses.startsWith('actions/upload-artifact@'))
+            expect(readdirSync(inputs.path ?? '')).toContain('index.html');
+          else if (uses.includes('/upload-sarif@'))
+            expect(job.permissions).toMatchObject({ actions: 'read', 'security-events': 'write' });
           else if (!uses.startsWith('actions/setup-')) {
-            const token = job.permissions['pull-requests'] === 'write' && !isFork ? 'write' : 'read';
+            const token =
+              job.permissions['pull-requests'] === 'write' && !isFork ? 'write' : 'read';
             const action = isDownloaded ? download : join(workspace, uses);
-            const result = await runAction(action, inputs, { github, workspace, temp, token, env: { GITHUB_BASE_REF: base } });
-            expectAcceptedByGitHub(readFileSync(result.outputs.sarif ?? expect.fail(result.log), 'utf8'));
+            const result = await runAction(action, inputs, {
+              github,
+              workspace,
+              temp,
+              token,
+              env: { GITHUB_BASE_REF: base },
+            });
+            expectAcceptedByGitHub(
+              readFileSync(result.outputs.sarif ?? expect.fail(result.log), 'utf8'),
+            );
             steps[step.id] = result;
             results[title] = result;
           }
@@ -180,13 +219,19 @@ describe.for(PROJECTS)('the workflow of $name', ({ name, make, binding, wrongCod
   });
 
   it('the pull request that adds the binding and the workflow passes its review', async (ctx) => {
-    expect(await pullRequest(ctx, { change: notes, jobs: /^review/, base: 'without-lockstep' })).toMatchObject({ [review]: { code: 0 } });
+    expect(
+      await pullRequest(ctx, { change: notes, jobs: /^review/, base: 'without-lockstep' }),
+    ).toMatchObject({ [review]: { code: 0 } });
     expect(comments()).toEqual([expect.stringContaining('### NEW')]);
   });
 
   it('a harmless pull request passes every job, and gets a comment', async (ctx) => {
     const passed = { code: 0, summary: expect.stringContaining(': passed') };
-    expect(await pullRequest(ctx, { change: notes, jobs: /./ })).toMatchObject({ check: passed, [conform]: passed, [review]: { code: 0 } });
+    expect(await pullRequest(ctx, { change: notes, jobs: /./ })).toMatchObject({
+      check: passed,
+      [conform]: passed,
+      [review]: { code: 0 },
+    });
     expect(comments()).toEqual([expect.stringContaining('UNCHANGED')]);
   });
 
@@ -202,16 +247,29 @@ describe.for(PROJECTS)('the workflow of $name', ({ name, make, binding, wrongCod
 
   it("a fork's violation fails the check, and its review is only in the summary", async (ctx) => {
     const before = comments();
-    expect(await pullRequest(ctx, { change: wrongSpec, jobs: /^(check|review)/, isFork: true })).toMatchObject({
+    expect(
+      await pullRequest(ctx, { change: wrongSpec, jobs: /^(check|review)/, isFork: true }),
+    ).toMatchObject({
       check: { code: 20, summary: expect.stringMatching(/check: failed[\s\S]*violated/) },
-      [review]: { code: 0, summary: expect.stringContaining('REFUTED'), log: expect.stringMatching(/^::warning .*403.*fork/m) },
+      [review]: {
+        code: 0,
+        summary: expect.stringContaining('REFUTED'),
+        log: expect.stringMatching(/^::warning .*403.*fork/m),
+      },
     });
     expect(comments()).toEqual(before);
   });
 
   it('a review of a shallow checkout fails with advice, which replaces the earlier verdict', async (ctx) => {
     const advice = expect.stringContaining('fetch-depth: 0');
-    expect(await pullRequest(ctx, { change: notes, jobs: /^review/, isShallow: true, isDownloaded: true })).toMatchObject({
+    expect(
+      await pullRequest(ctx, {
+        change: notes,
+        jobs: /^review/,
+        isShallow: true,
+        isDownloaded: true,
+      }),
+    ).toMatchObject({
       [review]: { code: 1, summary: advice },
     });
     expect(comments()).toEqual([advice]);

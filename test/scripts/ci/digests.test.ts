@@ -1,4 +1,7 @@
-/** Guards the inputs by which the full run reuses checks. A missing input would let a failing check pass. */
+/**
+ * Guards the inputs by which the full run reuses checks. A missing input would let a failing check
+ * pass.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -12,19 +15,40 @@ const root = fileURLToPath(new URL('../../..', import.meta.url));
 const paths = [...readCheckout(root).files.keys()];
 
 it('every environment variable that a test reads is an input, or is known not to matter', () => {
-  // The first two name programs, whose versions are inputs. CI_COSTS only names a report. The tests set the last two themselves.
-  const others = ['CHROMIUM_PATH', 'TLA2TOOLS_JAR', 'CI_COSTS', 'PATH', 'INIT_CWD', 'RUNNER_TEMP', 'TERM', 'FORBID', 'INPUT_TOKEN'];
-  const code = paths.filter((path) => /^test\/.*\.(ts|mjs)$/.test(path)).map((path) => readFileSync(join(root, path), 'utf8'));
-  const names = code.flatMap((text) => [...text.matchAll(/process\.env(?:\.|\[')([A-Z]\w+)/g)].map(([, name = '']) => name));
+  // The first two name programs, whose versions are inputs. CI_COSTS only names a report. The tests
+  // set the last two themselves.
+  const others = [
+    'CHROMIUM_PATH',
+    'TLA2TOOLS_JAR',
+    'CI_COSTS',
+    'PATH',
+    'INIT_CWD',
+    'RUNNER_TEMP',
+    'TERM',
+    'FORBID',
+    'INPUT_TOKEN',
+  ];
+  const code = paths
+    .filter((path) => /^test\/.*\.(ts|mjs)$/.test(path))
+    .map((path) => readFileSync(join(root, path), 'utf8'));
+  const names = code.flatMap((text) =>
+    [...text.matchAll(/process\.env(?:\.|\[')([A-Z]\w+)/g)].map(([, name = '']) => name),
+  );
   expect(names.filter((name) => !VARIABLES.test(name) && !others.includes(name))).toEqual([]);
 });
 
 const TESTS = ['test/a.slow.test.ts', 'test/b.slow.test.ts', 'test/docs/c.slow.test.ts'];
-const checkout: Checkout = { files: new Map(TESTS.map((path) => [path, ''])), committed: new Map([['a', '']]) };
+const checkout: Checkout = {
+  files: new Map(TESTS.map((path) => [path, ''])),
+  committed: new Map([['a', '']]),
+};
 const before = digestsOf(checkout, {});
 const ALL = [...before.units.keys(), 'models'];
 
-const edited = (path: string): Checkout => ({ ...checkout, files: new Map([...checkout.files, [path, 'edited']]) });
+const edited = (path: string): Checkout => ({
+  ...checkout,
+  files: new Map([...checkout.files, [path, 'edited']]),
+});
 
 /** The checks that run again. `models` stands for the cache of check, conform and mutate. */
 function repeated(after: Checkout, tools = {}) {
@@ -35,10 +59,13 @@ function repeated(after: Checkout, tools = {}) {
   ];
 }
 
-it.each(['src/paxos/actions.ts', 'test/helper.ts', 'spec/raft/Raft.tla', 'conformance/templates/README.md', 'new/file'])(
-  'a change to %s repeats every check',
-  (path) => expect(repeated(edited(path))).toEqual(ALL),
-);
+it.each([
+  'src/paxos/actions.ts',
+  'test/helper.ts',
+  'spec/raft/Raft.tla',
+  'conformance/templates/README.md',
+  'new/file',
+])('a change to %s repeats every check', (path) => expect(repeated(edited(path))).toEqual(ALL));
 
 it('another version of a tool repeats every check', () => {
   expect(repeated(checkout, { node: 'v1' })).toEqual(ALL);
@@ -49,7 +76,10 @@ it('a change to the manual repeats every test, but no model or simulation', () =
 });
 
 it("a change to a test repeats only that test and the manual's tests", () => {
-  expect(repeated(edited('test/a.slow.test.ts'))).toEqual(['test/a.slow.test.ts', 'test/docs/c.slow.test.ts']);
+  expect(repeated(edited('test/a.slow.test.ts'))).toEqual([
+    'test/a.slow.test.ts',
+    'test/docs/c.slow.test.ts',
+  ]);
 });
 
 it('a new commit of the same working tree repeats only the package check', () => {

@@ -14,24 +14,32 @@ const costs = readCosts(root);
 const files = [...readCheckout(root).files.keys()];
 const repository = readRepository(root, files, 'HEAD');
 
-const after = (...paths: readonly string[]): Gate => selectGate({ ...repository, changes: { paths, commits: 2 } }, costs);
-const commandOf = (gate: Gate, step: string) => gate.steps.find(({ name }) => name === step)?.command ?? [];
-const optionOf = (gate: Gate, step: string, option: string) => commandOf(gate, step)[commandOf(gate, step).indexOf(option) + 1] ?? '';
+const after = (...paths: readonly string[]): Gate =>
+  selectGate({ ...repository, changes: { paths, commits: 2 } }, costs);
+const commandOf = (gate: Gate, step: string) =>
+  gate.steps.find(({ name }) => name === step)?.command ?? [];
+const optionOf = (gate: Gate, step: string, option: string) =>
+  commandOf(gate, step)[commandOf(gate, step).indexOf(option) + 1] ?? '';
 const modelsOf = (gate: Gate) => optionOf(gate, 'conform', '--model').split(',');
 const unchanged = after();
 const addedTests = (gate: Gate) => gate.slowTests.filter((path) => !ALWAYS.includes(path));
 
 it('without a change, the gate runs its fixed tests and a model of every binding', () => {
   expect(unchanged.slowTests.toSorted()).toEqual(ALWAYS.toSorted());
-  const bindings = (models: typeof repository.models) => new Set(models.map(({ binding }) => binding));
-  expect(bindings(repository.models.filter(({ name }) => modelsOf(unchanged).includes(name)))).toEqual(bindings(repository.models));
+  const bindings = (models: typeof repository.models) =>
+    new Set(models.map(({ binding }) => binding));
+  expect(
+    bindings(repository.models.filter(({ name }) => modelsOf(unchanged).includes(name))),
+  ).toEqual(bindings(repository.models));
   expect(after(COSTS_FILE)).toEqual(unchanged);
 });
 
 it('the gate always runs every wide model, and every binding has one', () => {
   const wide = repository.models.filter(({ isWide }) => isWide);
   expect(modelsOf(unchanged)).toEqual(expect.arrayContaining(wide.map(({ name }) => name)));
-  expect(new Set(wide.map(({ binding }) => binding))).toEqual(new Set(repository.models.map(({ binding }) => binding)));
+  expect(new Set(wide.map(({ binding }) => binding))).toEqual(
+    new Set(repository.models.map(({ binding }) => binding)),
+  );
 });
 
 it('the fixed checks leave a twentieth of the budget for the checks of a change', () => {
@@ -53,21 +61,31 @@ it('for any change, the recorded cost of the gate is below a quarter of the full
 
 it('a change selects the slow tests of its own folder first, and then those of the parent folder', () => {
   const added = addedTests(after('conformance/runner/replay/guards.ts'));
-  const own = files.filter((path) => isSlowTest(path) && path.startsWith('test/conformance/runner/replay/'));
+  const own = files.filter(
+    (path) => isSlowTest(path) && path.startsWith('test/conformance/runner/replay/'),
+  );
   expect(added.slice(0, own.length).toSorted()).toEqual(own);
   expect(added[own.length]).toMatch(/^test\/conformance\/runner\//);
 });
 
 it('a changed or new slow test runs before the others of its folder', () => {
   const path = 'test/conformance/cli/new.slow.test.ts';
-  const gate = selectGate({ ...repository, files: [...files, path], changes: { paths: [path], commits: 1 } }, costs);
+  const gate = selectGate(
+    { ...repository, files: [...files, path], changes: { paths: [path], commits: 1 } },
+    costs,
+  );
   expect(addedTests(gate)[0]).toBe(path);
 });
 
 it("a change to a protocol selects its models, and a change to its specification also checks the specification's folder", () => {
-  const own = repository.models.filter(({ binding }) => binding === 'paxos').map(({ name }) => name);
-  for (const path of ['src/paxos/actions.ts', 'spec/paxos/Paxos.tla']) expect(modelsOf(after(path))).toEqual(expect.arrayContaining(own));
-  expect(commandOf(after('spec/paxos/Paxos.tla'), 'models-paxos')).toEqual(expect.arrayContaining(['check', 'spec/paxos']));
+  const own = repository.models
+    .filter(({ binding }) => binding === 'paxos')
+    .map(({ name }) => name);
+  for (const path of ['src/paxos/actions.ts', 'spec/paxos/Paxos.tla'])
+    expect(modelsOf(after(path))).toEqual(expect.arrayContaining(own));
+  expect(commandOf(after('spec/paxos/Paxos.tla'), 'models-paxos')).toEqual(
+    expect.arrayContaining(['check', 'spec/paxos']),
+  );
 });
 
 it("a change to a page selects the page's commands and the manual's tests, and nothing else", () => {
@@ -80,7 +98,10 @@ it("a change to a page selects the page's commands and the manual's tests, and n
 it.each(['a/b.go', 'a/go.mod', 'b.rs', 'c.py', '.ci/ruff.toml', '.ci/languages'])(
   'a change to %s selects the linters of other languages',
   (path) => {
-    expect([commandOf(unchanged, 'languages'), commandOf(after(path), 'languages')]).toEqual([[], ['.ci/languages']]);
+    expect([commandOf(unchanged, 'languages'), commandOf(after(path), 'languages')]).toEqual([
+      [],
+      ['.ci/languages'],
+    ]);
   },
 );
 
@@ -94,7 +115,11 @@ it('if the clone lacks the commit of the last full run, every file counts as cha
 it('the hashes of commits choose every shard', () => {
   const heads = Array.from({ length: 12 }, (_, i) => i.toString(16).padStart(8, '0'));
   const shards = heads.map((head) =>
-    optionOf(selectGate({ ...repository, head, changes: { paths: [], commits: 0 } }, costs), 'models', '--shard'),
+    optionOf(
+      selectGate({ ...repository, head, changes: { paths: [], commits: 0 } }, costs),
+      'models',
+      '--shard',
+    ),
   );
   expect(shards).toEqual(heads.map((_, i) => `${i + 1}/12`));
 });
@@ -104,16 +129,26 @@ it('the gate counts what it leaves out, and says if that concerns a changed fold
   const models = repository.models.length - modelsOf(unchanged).length;
   expect(unchanged.leftOut[0]).toContain(` ${tests} slow test files`);
   expect(unchanged.leftOut[0]).toContain(` ${models} models`);
-  expect(unchanged.leftOut.at(-1)).toContain(`Last full run: ${costs.commit.slice(0, 8)}, 2 commits ago.`);
+  expect(unchanged.leftOut.at(-1)).toContain(
+    `Last full run: ${costs.commit.slice(0, 8)}, 2 commits ago.`,
+  );
   expect(unchanged.leftOut.join('\n')).not.toContain('own folders changed');
-  expect(after('conformance/cli/run.ts', 'test/compat/releases.ts').leftOut.join('\n')).toContain('own folders changed');
+  expect(after('conformance/cli/run.ts', 'test/compat/releases.ts').leftOut.join('\n')).toContain(
+    'own folders changed',
+  );
 });
 
 it('the full run has every slow test, and requires coverage, pairs and no vacuity', () => {
   const { steps, slowTests } = selectFull(files, new Set(), undefined);
-  expect(slowTests).toEqual(files.filter((path) => path.startsWith('test/') && path.endsWith('.slow.test.ts')));
+  expect(slowTests).toEqual(
+    files.filter((path) => path.startsWith('test/') && path.endsWith('.slow.test.ts')),
+  );
   const commands = steps.map(({ command }) => command.join(' ')).join('\n');
-  for (const words of ['conform --require-coverage', 'check spec/ --fail-on-vacuity', '--require-coverage --require-pairs'])
+  for (const words of [
+    'conform --require-coverage',
+    'check spec/ --fail-on-vacuity',
+    '--require-coverage --require-pairs',
+  ])
     expect(commands).toContain(words);
   expect(commands).not.toMatch(/--(shard|model|quick)\b/);
 });

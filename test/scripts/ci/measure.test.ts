@@ -16,9 +16,14 @@ const before = {
   models: { 'raft/deleted': 7 },
   specifications: {},
 };
-const units = ['package', 'test/passed', 'test/failed'].map((name) => ({ name, digest: '', reused: undefined }));
+const units = ['package', 'test/passed', 'test/failed'].map((name) => ({
+  name,
+  digest: '',
+  reused: undefined,
+}));
 const measured = () => measuredCosts(before, { units }, folder.path, new Set(['test/passed']));
-const testCase = (name: string, suite: string, time: number) => `<testcase name="${name}" classname="${suite}" time="${time}"/>`;
+const testCase = (name: string, suite: string, time: number) =>
+  `<testcase name="${name}" classname="${suite}" time="${time}"/>`;
 
 it('a check that passed gets its new cost, one that failed keeps its cost, and a deleted test is dropped', () => {
   folder.write({
@@ -35,8 +40,14 @@ it('a check that passed gets its new cost, one that failed keeps its cost, and a
 it("a step's processor time is divided among its models in proportion to their elapsed times", () => {
   folder.write({
     steps: 'conform\tpassed\t9\t8 + 0\nmodels\tpassed\t9\t3 + 0\n',
-    'conform.xml': testCase('raft/a', 'raft', 1) + testCase('raft/b', 'raft', 3) + testCase('every action is taken', 'raft', 0),
-    'models.xml': testCase('A.cfg', 'spec/raft/bugs', 10) + testCase('B.cfg', 'spec/raft/models', 10) + testCase('C.cfg', 'spec/paxos', 10),
+    'conform.xml':
+      testCase('raft/a', 'raft', 1) +
+      testCase('raft/b', 'raft', 3) +
+      testCase('every action is taken', 'raft', 0),
+    'models.xml':
+      testCase('A.cfg', 'spec/raft/bugs', 10) +
+      testCase('B.cfg', 'spec/raft/models', 10) +
+      testCase('C.cfg', 'spec/paxos', 10),
   });
   expect(measured().models).toEqual({ 'raft/a': 2, 'raft/b': 6 });
   expect(measured().specifications).toEqual({ 'spec/raft': 2, 'spec/paxos': 1 });

@@ -19,7 +19,12 @@ it('the record ignores an entry that is truncated, edited or copied from another
   record.add('a', result);
   expect(record.find('a')).toEqual(result);
   const entry = readFileSync(join(folder.path, 'results/a'), 'utf8');
-  for (const [digest, text] of Object.entries({ a: entry.replace('"passed":3', '"passed":4'), b: entry, c: entry.slice(0, 70), d: '' })) {
+  for (const [digest, text] of Object.entries({
+    a: entry.replace('"passed":3', '"passed":4'),
+    b: entry,
+    c: entry.slice(0, 70),
+    d: '',
+  })) {
     folder.write({ [`results/${digest}`]: text });
     expect(record.find(digest)).toBeUndefined();
   }
@@ -40,14 +45,20 @@ const SET_UP = ['install', 'select', 'build', 'page'].map((name) => `${name}\tpa
 const passed = { status: 'passed' };
 const skipped = (why?: string): object => ({ status: 'skipped', meta: { skipped: why } });
 
-function recorded(steps: string, errors: string, files: Readonly<Record<string, readonly [string, ...object[]]>>): readonly string[] {
+function recorded(
+  steps: string,
+  errors: string,
+  files: Readonly<Record<string, readonly [string, ...object[]]>>,
+): readonly string[] {
   const testResults = Object.entries(files).map(([name, [status, ...tests]]) => ({
     name: `/clone/${name}`,
     status,
     assertionResults: tests,
   }));
   folder.write({ steps, 'slow.errors': errors, 'slow.json': JSON.stringify({ testResults }) });
-  return [...passedUnits('/clone', folder.path).keys()].filter((name) => /^(test\/|package|guards)/.test(name));
+  return [...passedUnits('/clone', folder.path).keys()].filter((name) =>
+    /^(test\/|package|guards)/.test(name),
+  );
 }
 
 it('only the steps and files that passed completely are recorded, even if others failed', () => {
@@ -67,7 +78,11 @@ it('only the steps and files that passed completely are recorded, even if others
 it('no test is recorded after an unhandled error, an unexplained failure of vitest, or a failed build', () => {
   const files = { 'test/a': ['passed', passed] } as const;
   expect(recorded(`${SET_UP}slow-tests\tpassed\n`, '0', files)).toEqual(['test/a']);
-  expect(recorded(`${SET_UP}slow-tests\tfailed\n`, '1', { ...files, 'test/b': ['failed'] })).toEqual([]);
+  expect(
+    recorded(`${SET_UP}slow-tests\tfailed\n`, '1', { ...files, 'test/b': ['failed'] }),
+  ).toEqual([]);
   expect(recorded(`${SET_UP}slow-tests\tfailed\n`, '0', files)).toEqual([]);
-  expect(recorded(`${SET_UP.replace('build\tpassed', 'build\tfailed')}slow-tests\tpassed\n`, '0', files)).toEqual([]);
+  expect(
+    recorded(`${SET_UP.replace('build\tpassed', 'build\tfailed')}slow-tests\tpassed\n`, '0', files),
+  ).toEqual([]);
 });

@@ -1,4 +1,7 @@
-/** A broken stand-in for `lockstep node`: each server keeps its keys in memory and replicates nothing. */
+/**
+ * A broken stand-in for `lockstep node`: each server keeps its keys in memory and replicates
+ * nothing.
+ */
 import { createServer } from 'node:net';
 
 const flag = (name) => process.argv[process.argv.indexOf(`--${name}`) + 1];
@@ -33,6 +36,8 @@ function answer([name, key, value, option]) {
 
 createServer((socket) => {
   // Clients send one request at a time, and each fits in one packet.
-  socket.on('data', (data) => socket.write(answer(data.toString('latin1').match(/(?<=\$\d+\r\n)[^\r]*/g) ?? [])));
+  socket.on('data', (data) =>
+    socket.write(answer(data.toString('latin1').match(/(?<=\$\d+\r\n)[^\r]*/g) ?? [])),
+  );
   socket.on('error', () => {});
 }).listen(Number(flag('resp-port')), '127.0.0.1');

@@ -40,9 +40,16 @@ describe('responseOf', () => {
     const nothing = { type: 'nothing' } as const;
     expect(responseOf(set, nothing)).toEqual({ type: 'done', changed: false });
     expect(responseOf({ type: 'get', key: 'k' }, nothing)).toEqual({ type: 'value', value: null });
-    expect(responseOf({ type: 'delete', key: 'k', old: true }, { type: 'text', text: 'OK' })).toEqual({ type: 'value', value: 'OK' });
-    expect(responseOf({ type: 'increment', key: 'k', by: 1 }, { type: 'integer', value: 1 })).toEqual({ type: 'integer', value: 1 });
-    expect(responseOf({ type: 'exists', key: 'k' }, { type: 'integer', value: 1 })).toEqual({ type: 'done', changed: true });
+    expect(
+      responseOf({ type: 'delete', key: 'k', old: true }, { type: 'text', text: 'OK' }),
+    ).toEqual({ type: 'value', value: 'OK' });
+    expect(
+      responseOf({ type: 'increment', key: 'k', by: 1 }, { type: 'integer', value: 1 }),
+    ).toEqual({ type: 'integer', value: 1 });
+    expect(responseOf({ type: 'exists', key: 'k' }, { type: 'integer', value: 1 })).toEqual({
+      type: 'done',
+      changed: true,
+    });
     expect(() => responseOf(set, { type: 'text', text: 'v' })).toThrow('was answered with "v"');
     expect(commandOf(set)).toEqual(['SET', 'k', 'v', 'NX']);
   });
@@ -55,8 +62,14 @@ describe('a link between two servers', () => {
     for (const close of closing.splice(0)) close();
   });
 
-  /** Server 1, which answers everything with OK, and a client that reaches it by the link from server 0. */
-  async function connected(): Promise<{ readonly links: Links; readonly ask: () => Promise<unknown> }> {
+  /**
+   * Server 1, which answers everything with OK, and a client that reaches it by the link from
+   * server 0.
+   */
+  async function connected(): Promise<{
+    readonly links: Links;
+    readonly ask: () => Promise<unknown>;
+  }> {
     const sockets: Socket[] = [];
     const server = createServer((socket) => {
       sockets.push(socket.on('error', () => {}));
@@ -75,7 +88,8 @@ describe('a link between two servers', () => {
     return { links, ask: async () => client?.ask('PING') };
   }
 
-  const soon = (answer: Promise<unknown>): Promise<unknown> => Promise.race([answer, sleep(150, 'nothing')]);
+  const soon = (answer: Promise<unknown>): Promise<unknown> =>
+    Promise.race([answer, sleep(150, 'nothing')]);
 
   it('a blocked proxy link between servers holds back data until it is reopened', async () => {
     const { links, ask } = await connected();
@@ -109,17 +123,31 @@ describe('options', () => {
   const seed = (): number => 7;
 
   it('the fault tester parses its command-line options and fills in defaults', () => {
-    expect(optionsOf([], seed)).toMatchObject({ protocols: ['raft', 'pull-raft', 'multi-paxos'], rounds: 20, seed: 7 });
-    expect(optionsOf(['--time-limit', '30'], seed)).toMatchObject({ rounds: Number.POSITIVE_INFINITY, timeLimit: 30 });
+    expect(optionsOf([], seed)).toMatchObject({
+      protocols: ['raft', 'pull-raft', 'multi-paxos'],
+      rounds: 20,
+      seed: 7,
+    });
+    expect(optionsOf(['--time-limit', '30'], seed)).toMatchObject({
+      rounds: Number.POSITIVE_INFINITY,
+      timeLimit: 30,
+    });
     expect(optionsOf(['--faults', 'absent'], seed)).toMatchObject({ faults: [{ name: 'absent' }] });
     expect(optionsOf(['--help'], seed)).toBeUndefined();
-    expect(optionsOf(['--mutants', 'R1', 'R2'], seed)?.mode).toEqual({ bugs: 'mutants', ids: ['R1', 'R2'] });
+    expect(optionsOf(['--mutants', 'R1', 'R2'], seed)?.mode).toEqual({
+      bugs: 'mutants',
+      ids: ['R1', 'R2'],
+    });
   });
 
-  it.each([['--rounds', '0'], ['--rounds', '1.5'], ['--faults', 'kill,rain'], ['--protocol', 'zab'], ['--nonsense'], ['more']])(
-    'the fault tester rejects the invalid command-line arguments %s %s',
-    (...args) => {
-      expect(() => optionsOf(args, seed)).toThrow(UsageError);
-    },
-  );
+  it.each([
+    ['--rounds', '0'],
+    ['--rounds', '1.5'],
+    ['--faults', 'kill,rain'],
+    ['--protocol', 'zab'],
+    ['--nonsense'],
+    ['more'],
+  ])('the fault tester rejects the invalid command-line arguments %s %s', (...args) => {
+    expect(() => optionsOf(args, seed)).toThrow(UsageError);
+  });
 });

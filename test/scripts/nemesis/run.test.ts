@@ -21,8 +21,12 @@ it('the fault tester reports a safety violation for servers that do not replicat
     say: () => {},
   });
   expect(report).toMatchObject({ verdict: 'safety', folder });
-  expect(report.problems.find(({ by }) => by === 'clients')?.message).toMatch(/No order of the \d+ operations on/);
-  expect(readFileSync(join(folder, 'history.ndjson'), 'utf8').split('\n')).toHaveLength(report.operations + 1);
+  expect(report.problems.find(({ by }) => by === 'clients')?.message).toMatch(
+    /No order of the \d+ operations on/,
+  );
+  expect(readFileSync(join(folder, 'history.ndjson'), 'utf8').split('\n')).toHaveLength(
+    report.operations + 1,
+  );
   expect(readFileSync(join(folder, 'faults.txt'), 'utf8')).toMatch(/round 1: all serve/);
   rmSync(folder, { recursive: true });
 });

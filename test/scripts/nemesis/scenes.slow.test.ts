@@ -10,6 +10,9 @@ it.each(Object.keys(scenes))(
   (scene) => {
     const played = trial('raft', { seed: 1, scene });
     expect(played.isPlayed).toBe(true);
-    expect(judgeTrial(process.cwd(), traceSpecifications.raft ?? '', played)).toEqual({ history: undefined, logs: undefined });
+    expect(judgeTrial(process.cwd(), traceSpecifications.raft ?? '', played)).toEqual({
+      history: undefined,
+      logs: undefined,
+    });
   },
 );

@@ -1,4 +1,6 @@
-/** The type annotations of the basic specifications, tested with the real Apalache in APALACHE_HOME. */
+/**
+ * The type annotations of the basic specifications, tested with the real Apalache in APALACHE_HOME.
+ */
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { root } from '../../../scripts/models/manifest.ts';
@@ -8,12 +10,33 @@ import { realApalache } from '../../conformance/engines/real.ts';
 const BASIC = join(root, 'basic');
 const APALACHE = ['--engine', 'apalache', '--features', 'no-rows'];
 
-const ELECTION = ['Timeout(A)', 'UpdateTerm(B, A)', 'HandleRequestVote(B, A)', 'HandleRequestVoteResponse(A, B)', 'BecomeLeader(A)'];
-const PUSH = ['AppendEntries(A, B)', 'AcceptAppendEntries(B, A)', 'HandleAppendEntriesResponse(A, B)'];
-const PULL = ['PullEntries(B, A)', 'HandlePullEntries(A, B)', 'AcceptEntries(B, A)', 'UpdatePosition(B, A)', 'HandleUpdatePosition(A, B)'];
+const ELECTION = [
+  'Timeout(A)',
+  'UpdateTerm(B, A)',
+  'HandleRequestVote(B, A)',
+  'HandleRequestVoteResponse(A, B)',
+  'BecomeLeader(A)',
+];
+const PUSH = [
+  'AppendEntries(A, B)',
+  'AcceptAppendEntries(B, A)',
+  'HandleAppendEntriesResponse(A, B)',
+];
+const PULL = [
+  'PullEntries(B, A)',
+  'HandlePullEntries(A, B)',
+  'AcceptEntries(B, A)',
+  'UpdatePosition(B, A)',
+  'HandleUpdatePosition(A, B)',
+];
 
-/** A module that takes only these steps, in order, because Apalache is too slow to search that deep. */
-const scripted = (name: string, steps: readonly string[]): string => String.raw`---- MODULE Script ----
+/**
+ * A module that takes only these steps, in order, because Apalache is too slow to search that deep.
+ */
+const scripted = (
+  name: string,
+  steps: readonly string[],
+): string => String.raw`---- MODULE Script ----
 EXTENDS ${name}
 VARIABLE (* @type: Int; *) step
 A == "a"
@@ -37,7 +60,14 @@ describe.each([
   it('the invariants of a model hold after its first step', async (ctx) => {
     realApalache(ctx);
     const model = [`MC${name}.tla`, '--config', `models/MC${name}_small.cfg`];
-    const { out } = await new Folder(BASIC).run(['check', ...model, ...APALACHE, '--length', '1', '--json']);
+    const { out } = await new Folder(BASIC).run([
+      'check',
+      ...model,
+      ...APALACHE,
+      '--length',
+      '1',
+      '--json',
+    ]);
     expect(JSON.parse(out)).toMatchObject({ verdict: 'ok', bound: 1 });
   });
 
@@ -48,9 +78,19 @@ describe.each([
     const steps = [...ELECTION, 'ClientRequest(A, "v")', ...replication, 'AdvanceCommitIndex(A)'];
     folder.write({
       'Script.tla': scripted(name, steps),
-      'Script.cfg': 'INIT Start NEXT Step CONSTANTS Server = {"a", "b"} Value = {"v"} Nil = "nil" INVARIANT NothingCommitted',
+      'Script.cfg':
+        'INIT Start NEXT Step CONSTANTS Server = {"a", "b"} Value = {"v"} Nil = "nil" INVARIANT NothingCommitted',
     });
-    const { out } = await folder.run(['check', 'Script.tla', '--library', BASIC, ...APALACHE, '--length', String(steps.length), '--json']);
+    const { out } = await folder.run([
+      'check',
+      'Script.tla',
+      '--library',
+      BASIC,
+      ...APALACHE,
+      '--length',
+      String(steps.length),
+      '--json',
+    ]);
     expect(JSON.parse(out)).toMatchObject({ verdict: 'safety', property: 'NothingCommitted' });
   });
 });

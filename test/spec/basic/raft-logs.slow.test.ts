@@ -1,4 +1,7 @@
-/** Continues the example of docs/raft-logs.md with each variation of RelaxedRaft, and with mistakes that resemble them. */
+/**
+ * Continues the example of docs/raft-logs.md with each variation of RelaxedRaft, and with mistakes
+ * that resemble them.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
@@ -10,9 +13,21 @@ type Step = readonly [action: string, server: number, fields?: object];
 
 const page = readFileSync(join(root, '../docs/raft-logs.md'), 'utf8');
 const SPEC = join(root, 'basic/RelaxedRaft.tla');
-const OPTIONS = ['--config', 'cluster.cfg', '--merge', '--skew', '5', '--field', 'action=msg', '--skip-other-messages'];
+const OPTIONS = [
+  '--config',
+  'cluster.cfg',
+  '--merge',
+  '--skew',
+  '5',
+  '--field',
+  'action=msg',
+  '--skip-other-messages',
+];
 
-/** After the example, server 1 leads term 1. Both servers hold one entry, and only the leader knows that it is committed. */
+/**
+ * After the example, server 1 leads term 1. Both servers hold one entry, and only the leader knows
+ * that it is committed.
+ */
 function validateAfterExample(steps: readonly Step[]): Promise<Ran> {
   const files = { ...pageCommands(page).files };
   for (const [index, [msg, i, fields]] of steps.entries()) {
@@ -31,7 +46,11 @@ const accept = (prevLogIndex: number, commitIndex: number): Step => [
   2,
   { j: 1, m: { body: { prevLogIndex } }, commitIndex },
 ];
-const match = (index: number): Step => ['HandleAppendEntriesResponse', 1, { j: 2, 'matchIndex[i][j]': index }];
+const match = (index: number): Step => [
+  'HandleAppendEntriesResponse',
+  1,
+  { j: 2, 'matchIndex[i][j]': index },
+];
 const vote = (granted: boolean): Step => ['HandleRequestVote', 1, { j: 2, granted }];
 const NO_OP: Step = ['AppendNoOp', 1];
 const RIVAL: readonly Step[] = [
@@ -57,15 +76,24 @@ it.each<[string, readonly Step[], string]>([
   ['a commit without a majority', [NO_OP, ['AdvanceCommitIndex', 1, { n: 2 }]], 'Majority'],
   ['entries after a gap', [NO_OP, NO_OP, send(2, 3), accept(2, 0)], 'prevLogTerm'],
   ['entries from a leader that stepped down', [['StepDown', 1], send(0, 1)], 'state[i] = "Leader"'],
-  ['applying an entry that is not known to be committed', [['Apply', 2, { n: 1 }]], 'n <= commitIndex[i]'],
+  [
+    'applying an entry that is not known to be committed',
+    [['Apply', 2, { n: 1 }]],
+    'n <= commitIndex[i]',
+  ],
   ['a restart that raises commitIndex', [['Restart', 2, { commitIndex: 1 }]], 'commitIndex'],
   ['a matchIndex that no response reported', [NO_OP, match(2)], 'matchIndex'],
 ])('rejects %s', async (_, steps, reason) => {
-  expect(await validateAfterExample(steps)).toMatchObject({ code: 20, out: expect.stringContaining(reason) });
+  expect(await validateAfterExample(steps)).toMatchObject({
+    code: 20,
+    out: expect.stringContaining(reason),
+  });
 });
 
 it('the manual lists every action', () => {
-  const actions = [...readFileSync(SPEC, 'utf8').matchAll(/^ {4}\\\/ \\E .* : (?:Basic!)?(\w+)\(/gm)].map(([, name]) => name);
+  const actions = [
+    ...readFileSync(SPEC, 'utf8').matchAll(/^ {4}\\\/ \\E .* : (?:Basic!)?(\w+)\(/gm),
+  ].map(([, name]) => name);
   expect(actions).toContain('Timeout');
   expect([...page.matchAll(/^\| `(\w+)` \|/gm)].map(([, name]) => name)).toEqual(actions);
 });

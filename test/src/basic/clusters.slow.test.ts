@@ -1,9 +1,15 @@
-/** Runs the basic protocols in clusters that are too large to search. The guarantees are written here anew, without the specification. */
+/**
+ * Runs the basic protocols in clusters that are too large to search. The guarantees are written
+ * here anew, without the specification.
+ */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Code, Inputs } from '../../../conformance/bindings/basic/cluster.ts';
 import { inputs as pullInputs } from '../../../conformance/bindings/basic/pull-raft.ts';
-import { basicRaftBinding, inputs as raftInputs } from '../../../conformance/bindings/basic/raft.ts';
+import {
+  basicRaftBinding,
+  inputs as raftInputs,
+} from '../../../conformance/bindings/basic/raft.ts';
 import { Random } from '../../../conformance/checker/index.ts';
 import * as pull from '../../../src/basic/pull-raft.ts';
 import * as raft from '../../../src/basic/raft.ts';
@@ -12,7 +18,10 @@ import '../../seed.ts';
 
 type Cluster = { size: number; seed: number };
 
-/** Takes random steps, and throws if a guarantee fails. Returns the number of terms that have a committed entry. */
+/**
+ * Takes random steps, and throws if a guarantee fails. Returns the number of terms that have a
+ * committed entry.
+ */
 function run<S extends pull.State, M extends { from: string; to: string }, I extends Tagged>(
   code: Code<S, M, I>,
   inputs: Inputs<M, I>,
@@ -27,9 +36,13 @@ function run<S extends pull.State, M extends { from: string; to: string }, I ext
   let stalled = new Set<string>();
 
   function check(s: S): void {
-    for (const entry of s.log.slice(committed.length, s.commitIndex)) committed.push({ entry, term: s.currentTerm });
-    const known = committed.filter(({ term }, k) => k < s.commitIndex || (s.state === 'Leader' && term < s.currentTerm));
-    if (known.some(({ entry }, k) => entry.value !== s.log[k]?.value)) throw new Error('a committed entry is missing');
+    for (const entry of s.log.slice(committed.length, s.commitIndex))
+      committed.push({ entry, term: s.currentTerm });
+    const known = committed.filter(
+      ({ term }, k) => k < s.commitIndex || (s.state === 'Leader' && term < s.currentTerm),
+    );
+    if (known.some(({ entry }, k) => entry.value !== s.log[k]?.value))
+      throw new Error('a committed entry is missing');
     if (s.state !== 'Leader') return;
     if ((leaders.get(s.currentTerm) ?? s.id) !== s.id) throw new Error('a term has two leaders');
     leaders.set(s.currentTerm, s.id);
@@ -46,12 +59,22 @@ function run<S extends pull.State, M extends { from: string; to: string }, I ext
   const anyServer = () => `s${1 + random.below(size)}`;
   for (let n = 0; n < 250; n++) {
     const s = at(servers, anyServer());
-    if (random.below(20) === 0) stalled = new Set(Array.from({ length: random.below(size * size) }, () => anyServer() + anyServer()));
+    if (random.below(20) === 0)
+      stalled = new Set(
+        Array.from({ length: random.below(size * size) }, () => anyServer() + anyServer()),
+      );
     if (random.below(100) === 0) servers[s.id] = code.Restart(s);
     for (const server of Object.values(servers)) {
-      const other = server.state === 'Leader' || random.below(2) === 0 ? anyServer() : ([...leaders.values()].at(-1) ?? server.id);
+      const other =
+        server.state === 'Leader' || random.below(2) === 0
+          ? anyServer()
+          : ([...leaders.values()].at(-1) ?? server.id);
       // One in so many of these inputs is taken. A candidate that pulls gives up.
-      const rarity: Record<string, number> = { Timeout: 25 * size, ClientRequest: 4, PullEntries: server.state === 'Candidate' ? 10 : 2 };
+      const rarity: Record<string, number> = {
+        Timeout: 25 * size,
+        ClientRequest: 4,
+        PullEntries: server.state === 'Candidate' ? 10 : 2,
+      };
       for (const input of inputs.own([other], [`v${n}`], [server.log.length - random.below(3)]))
         if (random.below(rarity[input.type] ?? 1) === 0) take(server.id, input);
     }
@@ -66,29 +89,39 @@ function run<S extends pull.State, M extends { from: string; to: string }, I ext
   return new Set(committed.map(({ entry }) => entry.term)).size;
 }
 
-const clusters = (size: number) => fc.noBias(fc.record({ size: fc.constant(size), seed: fc.nat() }));
+const clusters = (size: number) =>
+  fc.noBias(fc.record({ size: fc.constant(size), seed: fc.nat() }));
 
 describe.each([
   ['basic Raft', (cluster: Cluster) => run(raft, raftInputs, cluster)],
   ['basic pull-based Raft', (cluster: Cluster) => run(pull, pullInputs, cluster)],
 ])('%s', (_, go) => {
-  it.each([3, 5, 7])('keeps one leader per term and all committed entries, with %i servers', (size) => {
-    const terms: number[] = [];
-    const property = fc.property(clusters(size), (cluster) => void terms.push(go(cluster)));
-    fc.assert(property, { numRuns: 15, endOnFailure: true });
-    // A run proves little unless several leaders commit.
-    expect(Math.max(...terms)).toBeGreaterThan(1);
-  });
+  it.each([3, 5, 7])(
+    'keeps one leader per term and all committed entries, with %i servers',
+    (size) => {
+      const terms: number[] = [];
+      const property = fc.property(clusters(size), (cluster) => void terms.push(go(cluster)));
+      fc.assert(property, { numRuns: 15, endOnFailure: true });
+      // A run proves little unless several leaders commit.
+      expect(Math.max(...terms)).toBeGreaterThan(1);
+    },
+  );
 });
 
 it('such runs lose a committed entry if candidates claim to have the newest log', () => {
   const Next: typeof pull.Next = (s, input) => {
     const step = pull.Next(s, input);
-    const boast = (m: pull.Message) => (m.type === 'RequestVote' ? { ...m, body: { ...m.body, lastLogTerm: m.term } } : m);
+    const boast = (m: pull.Message) =>
+      m.type === 'RequestVote' ? { ...m, body: { ...m.body, lastLogTerm: m.term } } : m;
     return step && { ...step, send: step.send.map(boast) };
   };
-  const property = fc.property(clusters(5), (cluster) => void run({ ...pull, Next }, pullInputs, cluster));
-  expect(fc.check(property, { numRuns: 30, endOnFailure: true }).errorInstance).toEqual(new Error('a committed entry is missing'));
+  const property = fc.property(
+    clusters(5),
+    (cluster) => void run({ ...pull, Next }, pullInputs, cluster),
+  );
+  expect(fc.check(property, { numRuns: 30, endOnFailure: true }).errorInstance).toEqual(
+    new Error('a committed entry is missing'),
+  );
 });
 
 it("the binding lets a leader commit an entry beyond the model's last index, as the specification does", () => {
@@ -96,7 +129,11 @@ it("the binding lets a leader commit an entry beyond the model's last index, as 
   let [system] = model.init();
   for (const type of ['Timeout', 'BecomeLeader', 'ClientRequest', 'AdvanceCommitIndex']) {
     const from = system;
-    system = from && [...model.actions(from)].flatMap((action) => (action.type === type ? (model.next(from, action) ?? []) : []))[0];
+    system =
+      from &&
+      [...model.actions(from)].flatMap((action) =>
+        action.type === type ? (model.next(from, action) ?? []) : [],
+      )[0];
   }
   expect(system?.processes['Server']?.commitIndex).toBe(1);
 });

@@ -18,10 +18,35 @@ import {
 import { deepFreeze } from '../freeze.ts';
 import { config } from './models.ts';
 
-const { AnswerDuplicate, AnswerRead, AppendEntry, Apply, Commit, DropDuplicate, Elect, InstallSnapshot, RestartServer } = actions;
-const { ReceiveAnswer, ReceiveExpired, ReceiveSession, Register, RestartClient, Retry, SendCommand, SendRead } = actions;
+const {
+  AnswerDuplicate,
+  AnswerRead,
+  AppendEntry,
+  Apply,
+  Commit,
+  DropDuplicate,
+  Elect,
+  InstallSnapshot,
+  RestartServer,
+} = actions;
+const {
+  ReceiveAnswer,
+  ReceiveExpired,
+  ReceiveSession,
+  Register,
+  RestartClient,
+  Retry,
+  SendCommand,
+  SendRead,
+} = actions;
 
-const c = config({ window: 2, writes: { c1: [1, 2, 4] }, reads: { c1: [3, 5] }, refuses: true, crashable: ['s2'] });
+const c = config({
+  window: 2,
+  writes: { c1: [1, 2, 4] },
+  reads: { c1: [3, 5] },
+  refuses: true,
+  crashable: ['s2'],
+});
 const op = (number: number): Op => ({ client: 'c1', number });
 const fresh: Client = deepFreeze({ role: 'client', session: 0, next: 1, outstanding: [] });
 const waiting = (...serials: readonly number[]): Client =>
@@ -29,7 +54,11 @@ const waiting = (...serials: readonly number[]): Client =>
     role: 'client',
     session: 1,
     next: Math.max(0, ...serials) + 1,
-    outstanding: serials.map((n) => ({ serial: n, kind: n === 3 ? ('read' as const) : ('command' as const), op: op(n) })),
+    outstanding: serials.map((n) => ({
+      serial: n,
+      kind: n === 3 ? ('read' as const) : ('command' as const),
+      op: op(n),
+    })),
   });
 
 describe('a client', () => {
@@ -41,8 +70,14 @@ describe('a client', () => {
 
   it('a client sends each command with its session id, a new serial number and its oldest unanswered serial number', () => {
     expect(SendCommand(c, 'c1', fresh, op(1))).toBeUndefined();
-    expect(SendCommand(c, 'c1', waiting(), op(1))).toEqual({ state: waiting(1), send: [commandRequest('c1', 1, 1, 1, op(1))] });
-    expect(SendCommand(c, 'c1', waiting(1), op(2))).toEqual({ state: waiting(1, 2), send: [commandRequest('c1', 1, 2, 1, op(2))] });
+    expect(SendCommand(c, 'c1', waiting(), op(1))).toEqual({
+      state: waiting(1),
+      send: [commandRequest('c1', 1, 1, 1, op(1))],
+    });
+    expect(SendCommand(c, 'c1', waiting(1), op(2))).toEqual({
+      state: waiting(1, 2),
+      send: [commandRequest('c1', 1, 2, 1, op(2))],
+    });
     expect(SendCommand(c, 'c1', waiting(2), op(3))).toBeUndefined();
   });
 
@@ -53,13 +88,20 @@ describe('a client', () => {
   });
 
   it('a client can send a read before it has registered a session', () => {
-    expect(SendRead(c, 'c1', { ...fresh, next: 3 }, op(3))?.send).toEqual([readRequest('c1', 3, op(3))]);
+    expect(SendRead(c, 'c1', { ...fresh, next: 3 }, op(3))?.send).toEqual([
+      readRequest('c1', 3, op(3)),
+    ]);
     expect(SendRead(c, 'c1', { ...fresh, next: 2 }, op(2))).toBeUndefined();
-    expect(SendCommand(c, 'c1', waiting(3), op(4))?.send).toEqual([commandRequest('c1', 1, 4, 4, op(4))]);
+    expect(SendCommand(c, 'c1', waiting(3), op(4))?.send).toEqual([
+      commandRequest('c1', 1, 4, 4, op(4)),
+    ]);
   });
 
   it('a client that retries a command sends it with the same serial number', () => {
-    expect(Retry(c, 'c1', waiting(2), 2)).toEqual({ state: waiting(2), send: [commandRequest('c1', 1, 2, 2, op(2))] });
+    expect(Retry(c, 'c1', waiting(2), 2)).toEqual({
+      state: waiting(2),
+      send: [commandRequest('c1', 1, 2, 2, op(2))],
+    });
     expect(Retry(c, 'c1', waiting(1, 2), 2)?.send).toEqual([commandRequest('c1', 1, 2, 1, op(2))]);
     expect(Retry(c, 'c1', waiting(3), 3)?.send).toEqual([readRequest('c1', 3, op(3))]);
     expect(Retry(c, 'c1', waiting(2), 1)).toBeUndefined();
@@ -79,7 +121,10 @@ describe('a client', () => {
 
   it('when its current session expires, a client abandons its commands but keeps its reads', () => {
     const s = waiting(2, 3);
-    expect(ReceiveExpired(s, sessionExpired('c1', 1))?.state).toEqual({ ...waiting(3), session: 0 });
+    expect(ReceiveExpired(s, sessionExpired('c1', 1))?.state).toEqual({
+      ...waiting(3),
+      session: 0,
+    });
     expect(ReceiveExpired(s, sessionExpired('c1', 9))?.state).toBe(s);
   });
 
@@ -108,18 +153,27 @@ const registered: Entry<Op> = { type: 'register', client: 'c1', time: 0 };
 const entry = (serial: number, lowest = 1): Entry<Op> => ({
   ...{ type: 'command', client: 'c1', time: 0, session: 1, serial, lowest, op: op(serial) },
 });
-const request = (serial: number): ReturnType<typeof commandRequest<Op>> => commandRequest('c1', 1, serial, 1, op(serial));
+const request = (serial: number): ReturnType<typeof commandRequest<Op>> =>
+  commandRequest('c1', 1, serial, 1, op(serial));
 
 function isCluster(s: ReturnType<typeof protocol.init>): s is Cluster {
   return s.role === 'cluster';
 }
 
-/** A cluster with this committed log. `applied` gives the number of entries that each server has applied. */
-function cluster(log: readonly Entry<Op>[], applied: Readonly<Record<string, number>>, suffix: readonly Entry<Op>[] = []): Cluster {
+/**
+ * A cluster with this committed log. `applied` gives the number of entries that each server has
+ * applied.
+ */
+function cluster(
+  log: readonly Entry<Op>[],
+  applied: Readonly<Record<string, number>>,
+  suffix: readonly Entry<Op>[] = [],
+): Cluster {
   const first = protocol.init(c, 'cluster');
   if (!isCluster(first)) throw new Error('no log');
   let s: Cluster = { ...first, log, suffix };
-  for (const [server, count] of Object.entries(applied)) for (let n = 0; n < count; n++) s = Apply(c, s, server)?.state ?? s;
+  for (const [server, count] of Object.entries(applied))
+    for (let n = 0; n < count; n++) s = Apply(c, s, server)?.state ?? s;
   return deepFreeze(s);
 }
 
@@ -127,8 +181,12 @@ describe('a leader', () => {
   const log = [registered, entry(1)];
 
   it('a leader appends a request with a timestamp from its clock', () => {
-    expect(AppendEntry(c, cluster([], {}), registerRequest('c1'), 3)?.state.suffix).toEqual([{ ...registered, time: 3 }]);
-    expect(AppendEntry(c, cluster([registered], { s1: 1 }), request(1), 0)?.state.suffix).toEqual([entry(1)]);
+    expect(AppendEntry(c, cluster([], {}), registerRequest('c1'), 3)?.state.suffix).toEqual([
+      { ...registered, time: 3 },
+    ]);
+    expect(AppendEntry(c, cluster([registered], { s1: 1 }), request(1), 0)?.state.suffix).toEqual([
+      entry(1),
+    ]);
   });
 
   it.each([
@@ -136,28 +194,43 @@ describe('a leader', () => {
     ['committed but not applied', cluster(log, { s1: 1 })],
     ['in its session table', cluster(log, { s1: 2 })],
     ['executed and forgotten', cluster([...log, entry(2, 2)], { s1: 3 })],
-  ])("a leader does not append a client's command again when the client retries it (for example, when the command is %s)", (_, s) => {
-    expect(AppendEntry(c, s, request(1), 0)).toBeUndefined();
-    const notToRefuse = { ...c, refuses: false, bounds: { ...c.bounds, maxLog: 9 } };
-    expect(AppendEntry(notToRefuse, s, request(1), 0)).toBeDefined();
-  });
+  ])(
+    "a leader does not append a client's command again when the client retries it (for example, when the command is %s)",
+    (_, s) => {
+      expect(AppendEntry(c, s, request(1), 0)).toBeUndefined();
+      const notToRefuse = { ...c, refuses: false, bounds: { ...c.bounds, maxLog: 9 } };
+      expect(AppendEntry(notToRefuse, s, request(1), 0)).toBeDefined();
+    },
+  );
 
   it('a leader answers a retry of an executed command with the response that it stored the first time', () => {
-    expect(AnswerDuplicate(c, cluster(log, { s1: 2 }), request(1))?.send).toEqual([answer('c1', 1, 1)]);
-    expect(AnswerDuplicate(c, cluster(log, { s1: 2 }), registerRequest('c1'))?.send).toEqual([registerReply('c1', 1)]);
+    expect(AnswerDuplicate(c, cluster(log, { s1: 2 }), request(1))?.send).toEqual([
+      answer('c1', 1, 1),
+    ]);
+    expect(AnswerDuplicate(c, cluster(log, { s1: 2 }), registerRequest('c1'))?.send).toEqual([
+      registerReply('c1', 1),
+    ]);
     expect(AnswerDuplicate(c, cluster(log, { s1: 1 }), request(1))).toBeUndefined();
-    expect(AnswerDuplicate({ ...c, refuses: false }, cluster(log, { s1: 2 }), request(1))).toBeUndefined();
+    expect(
+      AnswerDuplicate({ ...c, refuses: false }, cluster(log, { s1: 2 }), request(1)),
+    ).toBeUndefined();
     expect(DropDuplicate(c, cluster(log, { s1: 1 }), request(1))?.send).toEqual([]);
-    expect(DropDuplicate(c, cluster([...log, entry(2, 2)], { s1: 3 }), request(1))?.send).toEqual([]);
+    expect(DropDuplicate(c, cluster([...log, entry(2, 2)], { s1: 3 }), request(1))?.send).toEqual(
+      [],
+    );
     expect(DropDuplicate(c, cluster(log, { s1: 2 }), request(1))).toBeUndefined();
     expect(DropDuplicate(c, cluster(log, { s1: 2 }), request(2))).toBeUndefined();
-    expect(DropDuplicate({ ...c, refuses: false }, cluster(log, { s1: 1 }), request(1))).toBeUndefined();
+    expect(
+      DropDuplicate({ ...c, refuses: false }, cluster(log, { s1: 1 }), request(1)),
+    ).toBeUndefined();
   });
 
   it('a command is not treated as a duplicate just because another session or client used the same serial number', () => {
     const other = commandRequest('c1', 2, 1, 1, op(1));
     expect(AppendEntry(c, cluster(log, { s1: 2 }), other, 0)).toBeDefined();
-    expect(AppendEntry(c, cluster(log, { s1: 1 }), { ...request(1), client: 'c2' }, 0)).toBeDefined();
+    expect(
+      AppendEntry(c, cluster(log, { s1: 1 }), { ...request(1), client: 'c2' }, 0),
+    ).toBeDefined();
   });
 
   it('a leader appends no entry once the log has reached the model’s maximum length', () => {
@@ -191,7 +264,11 @@ describe('the log and its servers', () => {
 
   it('a new leader keeps the committed log and a prefix of the uncommitted entries', () => {
     const s = cluster([registered], {}, [entry(1), entry(2)]);
-    expect(Elect(c, s, 's2', 1)?.state).toMatchObject({ leader: 's2', log: [registered], suffix: [entry(1)] });
+    expect(Elect(c, s, 's2', 1)?.state).toMatchObject({
+      leader: 's2',
+      log: [registered],
+      suffix: [entry(1)],
+    });
     expect(Elect(c, s, 's1', 1)).toBeUndefined();
     expect(Elect(c, s, 's2', 3)).toBeUndefined();
     expect(Elect(config({ electable: ['s1'] }), s, 's2', 0)).toBeUndefined();

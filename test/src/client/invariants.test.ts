@@ -1,4 +1,7 @@
-/** Tests each property against a state or step that violates it, because a property that cannot fail checks nothing. */
+/**
+ * Tests each property against a state or step that violates it, because a property that cannot fail
+ * checks nothing.
+ */
 import { describe, expect, it } from 'vitest';
 import {
   answer,
@@ -26,14 +29,33 @@ function clusterOf(s: ObservedClients): Cluster {
 }
 
 const cluster = (changes: Partial<Cluster>): ObservedClients =>
-  deepFreeze({ ...first, processes: { ...first.processes, cluster: { ...clusterOf(first), ...changes } } });
+  deepFreeze({
+    ...first,
+    processes: { ...first.processes, cluster: { ...clusterOf(first), ...changes } },
+  });
 const client = (changes: Partial<Client>): ObservedClients =>
-  deepFreeze({ ...first, processes: { ...first.processes, c1: { role: 'client', session: 0, next: 1, outstanding: [], ...changes } } });
-const history = (changes: Partial<ClientHistory>, ...network: readonly Message[]): ObservedClients =>
-  deepFreeze({ ...first, network, history: { ...first.history, ...changes } });
+  deepFreeze({
+    ...first,
+    processes: {
+      ...first.processes,
+      c1: { role: 'client', session: 0, next: 1, outstanding: [], ...changes },
+    },
+  });
+const history = (
+  changes: Partial<ClientHistory>,
+  ...network: readonly Message[]
+): ObservedClients => deepFreeze({ ...first, network, history: { ...first.history, ...changes } });
 
 const op = (number: number): Op => ({ client: 'c1', number });
-const entry = (serial: number): Entry<Op> => ({ type: 'command', client: 'c1', time: 0, session: 1, serial, lowest: 1, op: op(serial) });
+const entry = (serial: number): Entry<Op> => ({
+  type: 'command',
+  client: 'c1',
+  time: 0,
+  session: 1,
+  serial,
+  lowest: 1,
+  op: op(serial),
+});
 const empty: Machine<readonly Op[], number> = { time: 0, sessions: {}, value: [] };
 const kept = (response: number): Machine<readonly Op[], number> => ({
   ...empty,
@@ -44,7 +66,11 @@ const values = (...value: readonly Op[]): Partial<Cluster> => ({
   applied: { s1: 3, s2: 0 },
   machine: { s1: { ...empty, value }, s2: empty },
 });
-const answered = (serial: number, response: number): ClientHistory['answers'][number] => ({ client: 'c1', serial, response });
+const answered = (serial: number, response: number): ClientHistory['answers'][number] => ({
+  client: 'c1',
+  serial,
+  response,
+});
 
 /** States that violate each invariant in different ways. */
 const wrong: Readonly<Record<string, readonly ObservedClients[]>> = {
@@ -65,9 +91,14 @@ const wrong: Readonly<Record<string, readonly ObservedClients[]>> = {
   AtMostOnceApplied: [cluster(values(op(1), op(2), op(1)))],
   SameSerialSameResponse: [
     history({ answers: [answered(1, 1)] }, answer('c1', 1, 2)),
-    deepFreeze({ ...cluster({ machine: { s1: kept(1), s2: empty } }), network: [answer('c1', 1, 2)] }),
+    deepFreeze({
+      ...cluster({ machine: { s1: kept(1), s2: empty } }),
+      network: [answer('c1', 1, 2)],
+    }),
   ],
-  AnsweredIsApplied: [deepFreeze({ ...cluster(values(op(1), op(2))), network: [answer('c1', 1, 2)] })],
+  AnsweredIsApplied: [
+    deepFreeze({ ...cluster(values(op(1), op(2))), network: [answer('c1', 1, 2)] }),
+  ],
   SessionAgreement: [
     cluster({ machine: { s1: kept(1), s2: empty } }),
     cluster({ machine: { s1: kept(1), s2: kept(2) } }),
@@ -76,7 +107,10 @@ const wrong: Readonly<Record<string, readonly ObservedClients[]>> = {
   ],
   Linearizable: [
     history({ asked: [{ client: 'c1', serial: 2, after: 1 }], answers: [answered(2, 1)] }),
-    history({ asked: [{ client: 'c2', serial: 1, after: 1 }], answers: [{ client: 'c2', serial: 1, response: 0 }] }),
+    history({
+      asked: [{ client: 'c2', serial: 1, after: 1 }],
+      answers: [{ client: 'c2', serial: 1, response: 0 }],
+    }),
   ],
   SessionIsOwn: [client({ session: 1 })],
   AnswersWereAsked: [
@@ -105,9 +139,13 @@ describe('invariants', () => {
       { type: 'AnswerRead', s: 's1' },
       { type: 'ReceiveAnswer', c: 'c2' },
     );
-    expect(done.history.answers).toEqual([answered(1, 1), { client: 'c2', serial: 1, response: 1 }]);
+    expect(done.history.answers).toEqual([
+      answered(1, 1),
+      { client: 'c2', serial: 1, response: 1 },
+    ]);
     for (const s of [first, done])
-      for (const [name, holds] of Object.entries(invariants)) expect([name, holds(c, s)]).toEqual([name, true]);
+      for (const [name, holds] of Object.entries(invariants))
+        expect([name, holds(c, s)]).toEqual([name, true]);
   });
 
   it.each(Object.entries(wrong))(
@@ -124,8 +162,12 @@ describe('invariants', () => {
 
 describe('properties of steps', () => {
   it('the property MonotonicSerial fails if a client’s serial number decreases', () => {
-    expect(stepProperties.MonotonicSerial?.(c, client({ next: 2 }), client({ next: 1 }))).toBe(false);
-    expect(stepProperties.MonotonicSerial?.(c, client({ next: 1 }), client({ next: 2 }))).toBe(true);
+    expect(stepProperties.MonotonicSerial?.(c, client({ next: 2 }), client({ next: 1 }))).toBe(
+      false,
+    );
+    expect(stepProperties.MonotonicSerial?.(c, client({ next: 1 }), client({ next: 2 }))).toBe(
+      true,
+    );
   });
 
   it('the property LeaderForgetsNothing fails if a leader loses applied or uncommitted entries', () => {
@@ -135,6 +177,8 @@ describe('properties of steps', () => {
     expect(stepProperties.LeaderForgetsNothing?.(c, after, before)).toBe(true);
     const suffix = cluster({ log: [entry(1)], suffix: [entry(2)] });
     expect(stepProperties.LeaderForgetsNothing?.(c, suffix, after)).toBe(false);
-    expect(stepProperties.LeaderForgetsNothing?.(c, suffix, cluster({ log: [entry(1)], leader: 's2' }))).toBe(true);
+    expect(
+      stepProperties.LeaderForgetsNothing?.(c, suffix, cluster({ log: [entry(1)], leader: 's2' })),
+    ).toBe(true);
   });
 });

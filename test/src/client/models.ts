@@ -45,7 +45,9 @@ export function start(c: ClientModelConfig): ObservedClients {
 /** An action's type and some of its fields. Its message is looked up in the network. */
 export type Wanted = { readonly type: ClientAction['type'] } & Readonly<Record<string, unknown>>;
 
-/** Runs the actions, and throws if one is disabled. If several messages match, the first is used. */
+/**
+ * Runs the actions, and throws if one is disabled. If several messages match, the first is used.
+ */
 export function run(c: ClientModelConfig, ...actions: readonly Wanted[]): ObservedClients {
   const m = model(c);
   return actions.reduce((s, wanted) => {

@@ -1,6 +1,18 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { assert, at, except, insert, insertCopy, mapOf, none, produce, removeCopy, same, unreachable } from '../../../src/core/index.ts';
+import {
+  assert,
+  at,
+  except,
+  insert,
+  insertCopy,
+  mapOf,
+  none,
+  produce,
+  removeCopy,
+  same,
+  unreachable,
+} from '../../../src/core/index.ts';
 import { deepFreeze } from '../freeze.ts';
 
 const numbers = fc.array(fc.integer({ min: 0, max: 9 }), { maxLength: 8 });
@@ -21,7 +33,8 @@ describe('sets and bags as sorted lists', () => {
   it('insert builds the same set in any insertion order', () => {
     fc.assert(
       fc.property(numbers, (list) => {
-        const of = (xs: readonly number[]): readonly number[] => xs.reduce<readonly number[]>((all, y) => insert(all, y), none());
+        const of = (xs: readonly number[]): readonly number[] =>
+          xs.reduce<readonly number[]>((all, y) => insert(all, y), none());
         expect(of([...list].reverse())).toEqual(of(list));
       }),
     );

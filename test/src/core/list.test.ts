@@ -1,7 +1,15 @@
 /** Lists behave like arrays, whether they are stored as arrays or in chunks. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { append, changedPlaces, finder, items, type List, replaced, spliced } from '../../../src/core/index.ts';
+import {
+  append,
+  changedPlaces,
+  finder,
+  items,
+  type List,
+  replaced,
+  spliced,
+} from '../../../src/core/index.ts';
 
 /** Items are objects, so that identity shows which are shared. */
 interface Item {
@@ -22,7 +30,10 @@ const change: fc.Arbitrary<Change> = fc.tuple(
   fc.oneof(fc.nat(3), fc.nat(700)),
 );
 
-function changed(list: List<Item>, [kind, place, length]: Change): readonly [List<Item>, readonly Item[]] {
+function changed(
+  list: List<Item>,
+  [kind, place, length]: Change,
+): readonly [List<Item>, readonly Item[]] {
   const before = items(list);
   const added = some(length);
   if (kind === 'splice') {
@@ -44,40 +55,49 @@ describe('a list', () => {
   it('the immutable list holds the same items as a plain array after the same random changes', () => {
     const isOdd = finder<Item>(({ n }) => n % 2 === 1);
     fc.assert(
-      fc.property(fc.nat(1500), fc.array(change, { maxLength: 12 }), fc.nat(6000), fc.nat(6000), (length, changes, first, end) => {
-        let list: List<Item> = some(length);
-        for (const one of changes) {
-          const before = items(list);
-          const [next, expected] = changed(list, one);
-          const places = [-1, 0, expected.length - 1, expected.length, first - 3000, end - 3000];
-          const changedThere = changedPlaces(list, next);
-          const odd = isOdd(next);
-          expect({
-            items: same(items(next), expected),
-            length: next.length,
-            at: places.map((n) => next.at(n)),
-            slice: same(next.slice(first - 3000, end - 3000), expected.slice(first - 3000, end - 3000)),
-            changed: same(
-              changedThere,
-              [...expected.keys()].filter((n) => before[n] !== expected[n]),
-            ),
-            found: same(
-              odd,
-              [...expected.keys()].filter((n) => (expected[n]?.n ?? 0) % 2 === 1),
-            ),
-            before: same(items(list), before),
-          }).toEqual({
-            items: true,
-            length: expected.length,
-            at: places.map((n) => expected.at(n)),
-            slice: true,
-            changed: true,
-            found: true,
-            before: true,
-          });
-          list = next;
-        }
-      }),
+      fc.property(
+        fc.nat(1500),
+        fc.array(change, { maxLength: 12 }),
+        fc.nat(6000),
+        fc.nat(6000),
+        (length, changes, first, end) => {
+          let list: List<Item> = some(length);
+          for (const one of changes) {
+            const before = items(list);
+            const [next, expected] = changed(list, one);
+            const places = [-1, 0, expected.length - 1, expected.length, first - 3000, end - 3000];
+            const changedThere = changedPlaces(list, next);
+            const odd = isOdd(next);
+            expect({
+              items: same(items(next), expected),
+              length: next.length,
+              at: places.map((n) => next.at(n)),
+              slice: same(
+                next.slice(first - 3000, end - 3000),
+                expected.slice(first - 3000, end - 3000),
+              ),
+              changed: same(
+                changedThere,
+                [...expected.keys()].filter((n) => before[n] !== expected[n]),
+              ),
+              found: same(
+                odd,
+                [...expected.keys()].filter((n) => (expected[n]?.n ?? 0) % 2 === 1),
+              ),
+              before: same(items(list), before),
+            }).toEqual({
+              items: true,
+              length: expected.length,
+              at: places.map((n) => expected.at(n)),
+              slice: true,
+              changed: true,
+              found: true,
+              before: true,
+            });
+            list = next;
+          }
+        },
+      ),
       { numRuns: 100 },
     );
   });

@@ -19,7 +19,9 @@ describe('compare', () => {
     fc.assert(
       fc.property(data, data, (a, b) => {
         expect(compare(a, structuredClone(a))).toBe(0);
-        expect(compare(a, b) === 0).toBe(JSON.stringify([a], keepUndefined) === JSON.stringify([b], keepUndefined));
+        expect(compare(a, b) === 0).toBe(
+          JSON.stringify([a], keepUndefined) === JSON.stringify([b], keepUndefined),
+        );
       }),
     );
   });

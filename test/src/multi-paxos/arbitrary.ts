@@ -1,14 +1,38 @@
 /**
- * Generators of well-formed messages and well-typed states, including unreachable states, and validators for both. Most
- * numbers are small, so that they often collide, and a few are huge.
+ * Generators of well-formed messages and well-typed states, including unreachable states, and
+ * validators for both. Most numbers are small, so that they often collide, and a few are huge.
  */
 import fc from 'fast-check';
-import type { Entry, MultiPaxosMessage, MultiPaxosState, ReplicaMessage, Vote, WaitingRead } from '../../../src/multi-paxos/index.ts';
-import { both, either, is, isName, isNumber, isText, list, messageOf, names, ordered, record, type Test } from '../shape.ts';
+import type {
+  Entry,
+  MultiPaxosMessage,
+  MultiPaxosState,
+  ReplicaMessage,
+  Vote,
+  WaitingRead,
+} from '../../../src/multi-paxos/index.ts';
+import {
+  both,
+  either,
+  is,
+  isName,
+  isNumber,
+  isText,
+  list,
+  messageOf,
+  names,
+  ordered,
+  record,
+  type Test,
+} from '../shape.ts';
 import { replicas } from './models.ts';
 
 const far = fc.constantFrom(2 ** 31 - 1, 2 ** 31, 2 ** 32, 2 ** 48);
-const number = fc.oneof({ weight: 12, arbitrary: fc.nat(6) }, { weight: 2, arbitrary: fc.nat(40) }, { weight: 1, arbitrary: far });
+const number = fc.oneof(
+  { weight: 12, arbitrary: fc.nat(6) },
+  { weight: 2, arbitrary: fc.nat(40) },
+  { weight: 1, arbitrary: far },
+);
 const positive = number.map((n) => n + 1);
 const from = fc.constantFrom(...replicas);
 const set = fc.subarray([...replicas]);
@@ -47,8 +71,21 @@ const oneOfEach: fc.Arbitrary<readonly ReplicaMessage[]> = fc.tuple(
   fc.record({ type: fc.constant('1b' as const), to, from, bal: positive, first: positive, votes }),
   fc.record({ type: fc.constant('2a' as const), to, bal: positive, slot: positive, val: entry }),
   fc.record({ type: fc.constant('2b' as const), to, from, bal: positive, slot: positive }),
-  fc.record({ type: fc.constant('Heartbeat' as const), to, bal: positive, commit: number, round: number }),
-  fc.record({ type: fc.constant('HeartbeatReply' as const), to, from, bal: positive, round: number, missing: number }),
+  fc.record({
+    type: fc.constant('Heartbeat' as const),
+    to,
+    bal: positive,
+    commit: number,
+    round: number,
+  }),
+  fc.record({
+    type: fc.constant('HeartbeatReply' as const),
+    to,
+    from,
+    bal: positive,
+    round: number,
+    missing: number,
+  }),
 );
 
 /** Any message, of any type, one to a client included. */
@@ -56,10 +93,16 @@ export const anyMessage: fc.Arbitrary<MultiPaxosMessage> = fc
   .tuple(oneOfEach, command, number, fc.nat(6))
   .map(([each, read, index, n]) => each[n] ?? { type: 'ReadResponse', bal: 0, read, index });
 
-/** A state and one message per handler. Half the time, the messages have the state's ballot, so that they pass the guards. */
+/**
+ * A state and one message per handler. Half the time, the messages have the state's ballot, so that
+ * they pass the guards.
+ */
 export const anyMeeting: fc.Arbitrary<readonly [MultiPaxosState, readonly ReplicaMessage[]]> = fc
   .tuple(anyState, oneOfEach, fc.boolean())
-  .map(([s, messages, isNow]) => [s, isNow && s.maxBal > 0 ? messages.map((m) => ({ ...m, bal: s.maxBal })) : messages]);
+  .map(([s, messages, isNow]) => [
+    s,
+    isNow && s.maxBal > 0 ? messages.map((m) => ({ ...m, bal: s.maxBal })) : messages,
+  ]);
 
 const isEntry = either(record({ type: is('value'), value: isText }), record({ type: is('noop') }));
 const isLog = list(either(record({ bal: isNumber, val: isEntry }), record({ bal: is(0) })));

@@ -1,4 +1,7 @@
-/** Follower reads, chunks and retained slots in a cluster of running replicas. Every message passes through JSON and `decode`. */
+/**
+ * Follower reads, chunks and retained slots in a cluster of running replicas. Every message passes
+ * through JSON and `decode`.
+ */
 import { describe, expect, it } from 'vitest';
 import { at, mapOf } from '../../../src/core/index.ts';
 import {

@@ -14,8 +14,14 @@ function holding(commit: number, ...entries: readonly Entry[]): MultiPaxosState 
 }
 
 describe('the committed log', () => {
-  const afterCommit = (before: MultiPaxosState, committed: readonly Entry[]): readonly Entry[] | undefined =>
-    remember({ ...empty, committed }, 'r2', { type: 'Commit' }, before, { ...before, commit: before.commit + 1 })?.committed;
+  const afterCommit = (
+    before: MultiPaxosState,
+    committed: readonly Entry[],
+  ): readonly Entry[] | undefined =>
+    remember({ ...empty, committed }, 'r2', { type: 'Commit' }, before, {
+      ...before,
+      commit: before.commit + 1,
+    })?.committed;
 
   it('shows a wrong value that a leader had learned before it led', () => {
     expect(afterCommit(holding(1, y, z), [x])).toEqual([y, z]);
@@ -29,7 +35,13 @@ describe('the committed log', () => {
 
 describe('the votes that were cast', () => {
   it('do not include old votes of which a step has returned copies', () => {
-    const after = remember(empty, 'r2', { type: 'Propose', v: 'y' }, holding(0, x), holding(0, x, y));
+    const after = remember(
+      empty,
+      'r2',
+      { type: 'Propose', v: 'y' },
+      holding(0, x),
+      holding(0, x, y),
+    );
     expect(after?.cast).toEqual([{ acc: 'r2', slot: 2, bal: 2, val: y }]);
   });
 });

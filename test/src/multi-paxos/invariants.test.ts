@@ -1,4 +1,7 @@
-/** Tests each property against a state or step that violates it, because a property that cannot fail checks nothing. */
+/**
+ * Tests each property against a state or step that violates it, because a property that cannot fail
+ * checks nothing.
+ */
 import { describe, expect, it } from 'vitest';
 import {
   type Cast,
@@ -16,7 +19,10 @@ import { config, Play, replica } from './models.ts';
 const { c, state: first } = story();
 const one = deepFreeze(first);
 
-/** r1 led ballot 1 and committed x, which r2 knows; r2 leads ballot 2 with a promise of r1. Nothing has reached r3. */
+/**
+ * r1 led ballot 1 and committed x, which r2 knows; r2 leads ballot 2 with a promise of r1. Nothing
+ * has reached r3.
+ */
 function story(): Play {
   const p = new Play(config({ bounds: { ...config().bounds, crashable: ['r1'] } }));
   p.elect('r1', 'r2');
@@ -35,8 +41,14 @@ interface Changes {
 }
 
 function changed({ replicas = {}, history = {}, network = [] }: Changes): ObservedMultiPaxos {
-  const processes = Object.fromEntries(c.replicas.map((i) => [i, { ...replica(one, i), ...replicas[i] }]));
-  return { processes, network: [...one.network, ...network], history: { ...one.history, ...history } };
+  const processes = Object.fromEntries(
+    c.replicas.map((i) => [i, { ...replica(one, i), ...replicas[i] }]),
+  );
+  return {
+    processes,
+    network: [...one.network, ...network],
+    history: { ...one.history, ...history },
+  };
 }
 
 /** The invariants that a state violates. */
@@ -48,7 +60,9 @@ function violated(changes: Changes): readonly string[] {
 const x: Entry = { type: 'value', value: 'x' };
 const y: Entry = { type: 'value', value: 'y' };
 const vote = (acc: string, bal: number, val: Entry): Cast => ({ acc, slot: 1, bal, val });
-const withVotes = (...more: readonly Cast[]): Partial<MultiPaxosHistory> => ({ cast: [...one.history.cast, ...more] });
+const withVotes = (...more: readonly Cast[]): Partial<MultiPaxosHistory> => ({
+  cast: [...one.history.cast, ...more],
+});
 
 describe('each invariant', () => {
   it('all invariants hold after a correct run', () => {
@@ -58,13 +72,19 @@ describe('each invariant', () => {
   it("the type invariant TypeOK fails if a ballot or commit index exceeds the model's bounds", () => {
     expect(violated({ replicas: { r3: { maxBal: 13 } } })).toEqual(['TypeOK']);
     expect(violated({ replicas: { r2: { acks: [[]] } } })).toEqual(['TypeOK']);
-    expect(violated({ network: [{ type: 'Heartbeat', to: 'r3', bal: 2, commit: 7, round: 0 }] })).toEqual(['TypeOK']);
+    expect(
+      violated({ network: [{ type: 'Heartbeat', to: 'r3', bal: 2, commit: 7, round: 0 }] }),
+    ).toEqual(['TypeOK']);
     expect(violated({ history: { asked: { q1: -1, q2: 7 } } })).toEqual(['TypeOK']);
   });
 
   it('Agreement fails if a second value is chosen in another ballot', () => {
-    expect(violated({ history: withVotes(vote('r3', 3, y), vote('r1', 3, y)) })).toContain('Agreement');
-    expect(violated({ history: withVotes(vote('r3', 3, y), vote('r1', 4, y)) })).not.toContain('Agreement');
+    expect(violated({ history: withVotes(vote('r3', 3, y), vote('r1', 3, y)) })).toContain(
+      'Agreement',
+    );
+    expect(violated({ history: withVotes(vote('r3', 3, y), vote('r1', 4, y)) })).not.toContain(
+      'Agreement',
+    );
   });
 
   it('Nontriviality fails for a value that no client requested', () => {
@@ -75,13 +95,17 @@ describe('each invariant', () => {
   });
 
   it('the property OneValuePerBallot fails if one ballot proposes two values for the same slot', () => {
-    expect(violated({ network: [{ type: '2a', to: 'r3', bal: 1, slot: 1, val: y }] })).toEqual(['OneValuePerBallot']);
+    expect(violated({ network: [{ type: '2a', to: 'r3', bal: 1, slot: 1, val: y }] })).toEqual([
+      'OneValuePerBallot',
+    ]);
     expect(violated({ network: [{ type: '2a', to: 'r3', bal: 1, slot: 2, val: y }] })).toEqual([]);
   });
 
   it('the property AcceptedWasProposed fails for a vote without a matching proposal', () => {
     const votes = [{ bal: 2, val: x }];
-    expect(violated({ replicas: { r3: { maxBal: 2, votes } }, history: withVotes(vote('r3', 2, x)) })).toEqual(['AcceptedWasProposed']);
+    expect(
+      violated({ replicas: { r3: { maxBal: 2, votes } }, history: withVotes(vote('r3', 2, x)) }),
+    ).toEqual(['AcceptedWasProposed']);
   });
 
   it('the property VotedBelowSeen fails for a vote above the replica’s highest ballot', () => {
@@ -89,8 +113,12 @@ describe('each invariant', () => {
   });
 
   it('the property LastVoteRemembered fails if a replica forgets a vote or stores a vote that it never cast', () => {
-    expect(violated({ replicas: { r3: { maxBal: 1, votes: [{ bal: 1, val: x }] } } })).toEqual(['LastVoteRemembered']);
-    expect(violated({ replicas: { r1: { votes: [], commit: 0 } } })).toContain('LastVoteRemembered');
+    expect(violated({ replicas: { r3: { maxBal: 1, votes: [{ bal: 1, val: x }] } } })).toEqual([
+      'LastVoteRemembered',
+    ]);
+    expect(violated({ replicas: { r1: { votes: [], commit: 0 } } })).toContain(
+      'LastVoteRemembered',
+    );
   });
 
   it('the property PromisesKept fails for a vote below a promised ballot, even in a new slot', () => {
@@ -101,11 +129,17 @@ describe('each invariant', () => {
 
   it('LearnedIsChosen and LogsAgree fail if a replica commits a value that was not chosen', () => {
     const wrong = { maxBal: 1, votes: [{ bal: 1, val: y }], commit: 1 };
-    expect(violated({ replicas: { r3: wrong } })).toEqual(['LastVoteRemembered', 'LearnedIsChosen', 'LogsAgree']);
+    expect(violated({ replicas: { r3: wrong } })).toEqual([
+      'LastVoteRemembered',
+      'LearnedIsChosen',
+      'LogsAgree',
+    ]);
   });
 
   it('the property CommittedIsDurable fails if a majority lacks a committed value', () => {
-    expect(violated({ replicas: { r1: { votes: [], commit: 0 } } })).toContain('CommittedIsDurable');
+    expect(violated({ replicas: { r1: { votes: [], commit: 0 } } })).toContain(
+      'CommittedIsDurable',
+    );
   });
 
   it('the property ReadsAreLinearizable fails if a read returns a stale or uncommitted index', () => {
@@ -126,18 +160,28 @@ describe('each invariant', () => {
 
   it('the property CountedHaveAnswered fails if a replica counts a reply that was never sent', () => {
     const { reading } = replica(one, 'r2');
-    expect(violated({ replicas: { r3: { phase: 'prepare', promised: ['r1'] } } })).toEqual(['CountedHaveAnswered']);
-    expect(violated({ replicas: { r2: { acks: [['r3']] } } })).toEqual(['TypeOK', 'CountedHaveAnswered']);
-    expect(violated({ replicas: { r2: { reading: { ...reading, acks: ['r3'] } } } })).toEqual(['CountedHaveAnswered']);
+    expect(violated({ replicas: { r3: { phase: 'prepare', promised: ['r1'] } } })).toEqual([
+      'CountedHaveAnswered',
+    ]);
+    expect(violated({ replicas: { r2: { acks: [['r3']] } } })).toEqual([
+      'TypeOK',
+      'CountedHaveAnswered',
+    ]);
+    expect(violated({ replicas: { r2: { reading: { ...reading, acks: ['r3'] } } } })).toEqual([
+      'CountedHaveAnswered',
+    ]);
   });
 
   it('the property NobodyAnswersItself fails if a replica sends a reply to itself', () => {
-    expect(violated({ network: [{ type: '2b', to: 'r2', from: 'r2', bal: 2, slot: 1 }] })).toEqual(['NobodyAnswersItself']);
+    expect(violated({ network: [{ type: '2b', to: 'r2', from: 'r2', bal: 2, slot: 1 }] })).toEqual([
+      'NobodyAnswersItself',
+    ]);
   });
 });
 
 describe('each property of a step', () => {
-  const breaks = (name: string, changes: Changes): boolean => stepProperties[name]?.(c, one, changed(changes)) === false;
+  const breaks = (name: string, changes: Changes): boolean =>
+    stepProperties[name]?.(c, one, changed(changes)) === false;
 
   it('the property MonotonicMaxBal fails if a replica’s ballot decreases', () => {
     expect(breaks('MonotonicMaxBal', { replicas: { r1: { maxBal: 1 } } })).toBe(true);
@@ -158,16 +202,23 @@ describe('each property of a step', () => {
   it('the property OnlyLeadersPropose fails if a replica sends an accept request while it is not the leader', () => {
     const again: MultiPaxosMessage = { type: '2a', to: 'r3', bal: 2, slot: 1, val: y };
     expect(breaks('OnlyLeadersPropose', { network: [again] })).toBe(false);
-    expect(breaks('OnlyLeadersPropose', { network: [again], replicas: { r2: { phase: 'idle' } } })).toBe(true);
+    expect(
+      breaks('OnlyLeadersPropose', { network: [again], replicas: { r2: { phase: 'idle' } } }),
+    ).toBe(true);
   });
 
   it('the property NoReadIsLost fails if a leader drops a waiting read without answering it', () => {
     const reading = { queue: [{ read: 'q1', index: 1 }], batch: [], round: 0, acks: [] };
     const waiting = changed({ replicas: { r2: { reading } } });
-    const isLost = (changes: Changes): boolean => stepProperties.NoReadIsLost?.(c, waiting, changed(changes)) === false;
+    const isLost = (changes: Changes): boolean =>
+      stepProperties.NoReadIsLost?.(c, waiting, changed(changes)) === false;
     expect(isLost({})).toBe(true);
     expect(isLost({ replicas: { r2: { phase: 'idle' } } })).toBe(false);
-    expect(isLost({ network: [{ type: 'ReadResponse', bal: 0, read: 'q1', index: 1 }] })).toBe(false);
-    expect(isLost({ replicas: { r2: { reading: { ...reading, queue: [], batch: reading.queue } } } })).toBe(false);
+    expect(isLost({ network: [{ type: 'ReadResponse', bal: 0, read: 'q1', index: 1 }] })).toBe(
+      false,
+    );
+    expect(
+      isLost({ replicas: { r2: { reading: { ...reading, queue: [], batch: reading.queue } } } }),
+    ).toBe(false);
   });
 });

@@ -1,4 +1,6 @@
-/** Tests membership changes in a running replica. `conform` compares them with the specification. */
+/**
+ * Tests membership changes in a running replica. `conform` compares them with the specification.
+ */
 import { describe, expect, it } from 'vitest';
 import {
   actions,
@@ -18,12 +20,18 @@ const FIRST = NAMES.slice(0, 3);
 const config: MultiPaxosConfig = { replicas: NAMES, order: FIRST, voters: FIRST, alpha: 4 };
 const start = protocol.init(config, 'n1');
 
-/** A leader to which all servers, except those in `absent`, have reported that they are up to date. */
+/**
+ * A leader to which all servers, except those in `absent`, have reported that they are up to date.
+ */
 function leader(c: MultiPaxosConfig = config, absent: readonly string[] = []): MultiPaxosState {
   const prepared = step(c, 'n1', start, { type: 'ElectionTimeout' }).state;
   const { maxBal: bal } = prepared;
   const promised = FIRST.slice(1).reduce(
-    (s, from) => step(c, 'n1', s, { type: 'Receive', m: { type: '1b', to: 'n1', from, bal, first: 1, votes: [] } }).state,
+    (s, from) =>
+      step(c, 'n1', s, {
+        type: 'Receive',
+        m: { type: '1b', to: 'n1', from, bal, first: 1, votes: [] },
+      }).state,
     prepared,
   );
   return NAMES.slice(1)
@@ -49,7 +57,9 @@ describe('ballots', () => {
     for (const i of NAMES) {
       let s = start;
       for (const seen of [0, 7, 2 ** 30 - 2, 2 ** 30, 2 ** 30 + 1000, 2 ** 40]) {
-        s = actions.Phase1a(config, i, { ...s, phase: 'idle', maxBal: Math.max(s.maxBal, seen) })?.state ?? s;
+        s =
+          actions.Phase1a(config, i, { ...s, phase: 'idle', maxBal: Math.max(s.maxBal, seen) })
+            ?.state ?? s;
         expect(s.maxBal).toBeGreaterThan(seen);
         expect([Owner(config, s.maxBal), owners.get(s.maxBal) ?? i]).toEqual([i, i]);
         owners.set(s.maxBal, i);
@@ -60,7 +70,10 @@ describe('ballots', () => {
 
   it('a leader refuses to add a server that would use the same ballot numbers as another server', () => {
     const place = PlaceOf(config, 'n4');
-    const double = Array.from({ length: 1000 }, (_, n) => `m${n}`).find((name) => PlaceOf(config, name) === place) ?? '';
+    const double =
+      Array.from({ length: 1000 }, (_, n) => `m${n}`).find(
+        (name) => PlaceOf(config, name) === place,
+      ) ?? '';
     const c = { ...config, replicas: [double, ...NAMES] };
     expect(membersAfter(c, 'n1', leader(), { type: 'AddLearner', j: double })).toBe(
       `${double} would have the same ballots as n4: give it another name`,
@@ -71,47 +84,87 @@ describe('ballots', () => {
 describe('a leader', () => {
   it('a leader promotes a learner only after the learner has caught up', () => {
     const learning = changedBy(leader(config, ['n4']), { type: 'AddLearner', j: 'n4' });
-    expect(membersAfter(config, 'n1', learning, { type: 'AddServer', j: 'n4' })).toBe('n4 has not caught up');
-    const m = { type: 'HeartbeatReply', to: 'n1', from: 'n4', bal: learning.maxBal, round: 0, missing: 0 } as const;
+    expect(membersAfter(config, 'n1', learning, { type: 'AddServer', j: 'n4' })).toBe(
+      'n4 has not caught up',
+    );
+    const m = {
+      type: 'HeartbeatReply',
+      to: 'n1',
+      from: 'n4',
+      bal: learning.maxBal,
+      round: 0,
+      missing: 0,
+    } as const;
     const told = step(config, 'n1', learning, { type: 'Receive', m }).state;
-    expect(membersAfter(config, 'n1', told, { type: 'AddServer', j: 'n4' })).toEqual({ voters: NAMES.slice(0, 4), learners: [] });
+    expect(membersAfter(config, 'n1', told, { type: 'AddServer', j: 'n4' })).toEqual({
+      voters: NAMES.slice(0, 4),
+      learners: [],
+    });
   });
 
   it('a leader starts a new ballot when the voters change', () => {
     const s = leader();
     const next = changedBy(s, { type: 'RemoveServer', j: 'n3' });
     expect([next.phase, next.commit, next.maxBal]).toEqual(['prepare', 1, s.maxBal + 3]);
-    expect(membersAfter(config, 'n1', { ...next, phase: 'lead', best: [] }, { type: 'AddLearner', j: 'n4' })).toBe(
-      'the previous change is not in force yet',
-    );
+    expect(
+      membersAfter(
+        config,
+        'n1',
+        { ...next, phase: 'lead', best: [] },
+        { type: 'AddLearner', j: 'n4' },
+      ),
+    ).toBe('the previous change is not in force yet');
   });
 
   it('a leader refuses to reduce the voters below the size of the accept quorum', () => {
     const c = { ...config, acceptSize: 3 };
-    expect(membersAfter(c, 'n1', leader(), { type: 'RemoveServer', j: 'n3' })).toBe('3 members have to accept a command');
+    expect(membersAfter(c, 'n1', leader(), { type: 'RemoveServer', j: 'n3' })).toBe(
+      '3 members have to accept a command',
+    );
   });
 });
 
 describe('a server', () => {
   it('a learner, or a server that has not joined yet, does not start a ballot', () => {
-    const learning = { ...changedBy(leader(), { type: 'AddLearner', j: 'n4' }), phase: 'idle' } as const;
-    const stands = (i: string, s: MultiPaxosState): boolean => step(config, i, s, { type: 'ElectionTimeout' }).taken.length > 0;
-    expect([stands('n2', start), stands('n4', start), stands('n4', learning), stands('n5', learning)]).toEqual([true, false, false, true]);
+    const learning = {
+      ...changedBy(leader(), { type: 'AddLearner', j: 'n4' }),
+      phase: 'idle',
+    } as const;
+    const stands = (i: string, s: MultiPaxosState): boolean =>
+      step(config, i, s, { type: 'ElectionTimeout' }).taken.length > 0;
+    expect([
+      stands('n2', start),
+      stands('n4', start),
+      stands('n4', learning),
+      stands('n5', learning),
+    ]).toEqual([true, false, false, true]);
   });
 
   it('a replica ignores a prepare request from a non-member, unless the sender has committed more slots than it has', () => {
-    const learning = { ...changedBy(leader(), { type: 'AddLearner', j: 'n4' }), phase: 'idle' } as const;
+    const learning = {
+      ...changedBy(leader(), { type: 'AddLearner', j: 'n4' }),
+      phase: 'idle',
+    } as const;
     const bal = actions.Phase1a(config, 'n5', learning)?.state.maxBal ?? 0;
     const promises = (first: number): boolean =>
-      step(config, 'n1', learning, { type: 'Receive', m: { type: '1a', to: 'n1', bal, first } }).taken.length > 0;
+      step(config, 'n1', learning, { type: 'Receive', m: { type: '1a', to: 'n1', bal, first } })
+        .taken.length > 0;
     expect([promises(learning.commit + 1), promises(learning.commit + 2)]).toEqual([false, true]);
   });
 
   it('a non-voting replica raises its own ballot when it receives a prepare request for a lower ballot, whereas a voter does not', () => {
-    const learning = { ...changedBy(leader(), { type: 'AddLearner', j: 'n4' }), phase: 'idle', maxBal: 100 } as const;
+    const learning = {
+      ...changedBy(leader(), { type: 'AddLearner', j: 'n4' }),
+      phase: 'idle',
+      maxBal: 100,
+    } as const;
     const told = (i: string, from: string): number | undefined => {
-      const bal = Array.from({ length: 99 }, (_, n) => n + 1).findLast((b) => Owner(config, b) === from) ?? 0;
-      const { state } = step(config, i, learning, { type: 'Receive', m: { type: '1a', to: i, bal, first: learning.commit + 1 } });
+      const bal =
+        Array.from({ length: 99 }, (_, n) => n + 1).findLast((b) => Owner(config, b) === from) ?? 0;
+      const { state } = step(config, i, learning, {
+        type: 'Receive',
+        m: { type: '1a', to: i, bal, first: learning.commit + 1 },
+      });
       return state.maxBal > 100 ? state.maxBal : undefined;
     };
     expect(told('n4', 'n2')).toBeGreaterThan(100);
@@ -122,18 +175,27 @@ describe('a server', () => {
   it('durable state with a valid membership is decoded, and an invalid membership is rejected', () => {
     const who = { voters: ['n1', 'n4'], learners: ['n5'] };
     const votes = [{ bal: 1, val: { type: 'value', value: '', members: who } }];
-    const stored = { maxBal: 1, votes, commit: 3, snapshot: { slot: 2, machine: [], members: who } };
+    const stored = {
+      maxBal: 1,
+      votes,
+      commit: 3,
+      snapshot: { slot: 2, machine: [], members: who },
+    };
     expect(decodeDurable(stored)).toEqual(stored);
     for (const wrong of [
       { voters: [], learners: [] },
       { voters: ['n1'], learners: ['n1'] },
       { voters: ['n2', 'n1'], learners: [] },
     ])
-      expect(decodeDurable({ ...stored, snapshot: { ...stored.snapshot, members: wrong } })).toBeUndefined();
+      expect(
+        decodeDurable({ ...stored, snapshot: { ...stored.snapshot, members: wrong } }),
+      ).toBeUndefined();
   });
 });
 
 it('an idle replica does not become leader without running phase 1, even if misconfigured quorum sizes would require no promises', () => {
   const c: MultiPaxosConfig = { ...config, acceptSize: FIRST.length + 1 };
-  expect(step(c, 'n4', protocol.init(c, 'n4'), { type: 'HeartbeatTimeout' }).state.phase).toBe('idle');
+  expect(step(c, 'n4', protocol.init(c, 'n4'), { type: 'HeartbeatTimeout' }).state.phase).toBe(
+    'idle',
+  );
 });

@@ -40,7 +40,11 @@ export function start(c: MultiPaxosModelConfig): ObservedMultiPaxos {
 }
 
 /** The names of the properties that a step violates. */
-export function violated(c: MultiPaxosModelConfig, s: ObservedMultiPaxos, t: ObservedMultiPaxos): readonly string[] {
+export function violated(
+  c: MultiPaxosModelConfig,
+  s: ObservedMultiPaxos,
+  t: ObservedMultiPaxos,
+): readonly string[] {
   const ofState = Object.entries(invariants).filter(([, holds]) => !holds(c, t));
   const ofStep = Object.entries(stepProperties).filter(([, holds]) => !holds(c, s, t));
   return [...ofState, ...ofStep].map(([name]) => name);
@@ -57,8 +61,13 @@ export class Play extends Stage<ObservedMultiPaxos, MultiPaxosAction, MultiPaxos
   readonly c: MultiPaxosModelConfig;
 
   constructor(c: MultiPaxosModelConfig = config()) {
-    const sends = (s: ObservedMultiPaxos, action: MultiPaxosAction): readonly MultiPaxosMessage[] | undefined =>
-      action.type === 'Restart' ? undefined : protocol.step(c, action.i, replica(s, action.i), action)?.send;
+    const sends = (
+      s: ObservedMultiPaxos,
+      action: MultiPaxosAction,
+    ): readonly MultiPaxosMessage[] | undefined =>
+      action.type === 'Restart'
+        ? undefined
+        : protocol.step(c, action.i, replica(s, action.i), action)?.send;
     super({ model: model(c), violated: (s, t) => violated(c, s, t), sends });
     this.c = c;
   }
@@ -68,7 +77,8 @@ export class Play extends Stage<ObservedMultiPaxos, MultiPaxosAction, MultiPaxos
   }
 
   private handling(m: MultiPaxosMessage): MultiPaxosAction {
-    if (!isBetweenReplicas(this.c, m)) throw new Error(`not between replicas: ${JSON.stringify(m)}`);
+    if (!isBetweenReplicas(this.c, m))
+      throw new Error(`not between replicas: ${JSON.stringify(m)}`);
     return { ...delivery(m), i: m.to };
   }
 
@@ -84,10 +94,13 @@ export class Play extends Stage<ObservedMultiPaxos, MultiPaxosAction, MultiPaxos
 
   /** Delivers the messages addressed to `receivers`, and then their replies. */
   exchange(messages: readonly MultiPaxosMessage[], ...receivers: readonly string[]): void {
-    for (const m of messages.filter(({ to }) => receivers.includes(to ?? ''))) for (const reply of this.deliver(m)) this.deliver(reply);
+    for (const m of messages.filter(({ to }) => receivers.includes(to ?? '')))
+      for (const reply of this.deliver(m)) this.deliver(reply);
   }
 
-  /** Makes i the leader with promises from `others`. Returns its proposals for the undecided slots. */
+  /**
+   * Makes i the leader with promises from `others`. Returns its proposals for the undecided slots.
+   */
   elect(i: string, ...others: readonly string[]): readonly MultiPaxosMessage[] {
     this.exchange(this.act({ type: 'Phase1a', i }), ...others);
     return this.act({ type: 'BecomeLeader', i });
@@ -100,7 +113,8 @@ export class Play extends Stage<ObservedMultiPaxos, MultiPaxosAction, MultiPaxos
 
   /** A replica's slots as text: a command, "-" for a no-op, or "?" for a gap. */
   log(i: string): string {
-    const text = (type: string | undefined, value: string): string => (type === undefined ? '?' : value);
+    const text = (type: string | undefined, value: string): string =>
+      type === undefined ? '?' : value;
     return this.at(i)
       .votes.slice()
       .map(({ val }) => text(val?.type, val?.type === 'value' ? val.value : '-'))

@@ -15,6 +15,11 @@ describe('reads', () => {
     play.exchange(play.act({ type: 'Heartbeat', i: 'r1' }), 'r2');
     expect(play.may({ type: 'AnswerReads', i: 'r1' })).toBe(false);
     play.act({ type: 'Commit', i: 'r1' });
-    expect(play.send({ type: 'AnswerReads', i: 'r1' })).toEqual({ type: 'ReadResponse', bal: 0, read: 'q1', index: 1 });
+    expect(play.send({ type: 'AnswerReads', i: 'r1' })).toEqual({
+      type: 'ReadResponse',
+      bal: 0,
+      read: 'q1',
+      index: 1,
+    });
   });
 });

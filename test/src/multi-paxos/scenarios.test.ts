@@ -80,7 +80,8 @@ describe('learning (section 2.3)', () => {
     play.elect('r1', 'r2');
     for (const v of ['x', 'y', 'z']) play.propose('r1', v, 'r2');
     play.act({ type: 'Commit', i: 'r1' });
-    for (const m of play.act({ type: 'Heartbeat', i: 'r1' }).filter(({ to }) => to === 'r2')) play.deliver(m);
+    for (const m of play.act({ type: 'Heartbeat', i: 'r1' }).filter(({ to }) => to === 'r2'))
+      play.deliver(m);
     play.elect('r2', 'r1');
     for (let n = 0; n < 2; n++) {
       const [heartbeat] = play.act({ type: 'Heartbeat', i: 'r2' }).filter(({ to }) => to === 'r3');
@@ -129,7 +130,8 @@ describe('ballots (section 2.5)', () => {
     const two = config({ order: ['r2', 'r3'] });
     expect([1, 2, 3, 4, 5].map((b) => Owner(two, b))).toEqual(['r2', 'r3', 'r2', 'r3', 'r2']);
     const next = (i: string, maxBal: number) =>
-      protocol.step(two, i, { ...protocol.init(two, i), maxBal }, { type: 'Phase1a' })?.state.maxBal;
+      protocol.step(two, i, { ...protocol.init(two, i), maxBal }, { type: 'Phase1a' })?.state
+        .maxBal;
     expect([0, 1, 2, 3, 4].map((b) => next('r2', b))).toEqual([1, 3, 3, 5, 5]);
     expect([0, 1, 2, 3, 4].map((b) => next('r3', b))).toEqual([2, 2, 4, 4, 6]);
     expect(next('r1', 0)).toBeUndefined();
@@ -143,12 +145,20 @@ describe('messages that no correct replica sends', () => {
   it('a replica refuses an accept request for a slot that is too far beyond the end of its log', () => {
     const m = { type: '2a', to: 'r1', bal: 2, slot: MAX_GAP + 1, val: { type: 'noop' } } as const;
     expect(protocol.step(cluster, 'r1', s, { type: 'Phase2b', m })).toBeUndefined();
-    expect(protocol.step(cluster, 'r1', s, { type: 'Phase2b', m: { ...m, slot: 3 } })?.state.votes).toHaveLength(3);
+    expect(
+      protocol.step(cluster, 'r1', s, { type: 'Phase2b', m: { ...m, slot: 3 } })?.state.votes,
+    ).toHaveLength(3);
   });
 
   it('a replica whose snapshot ends at a very high slot accepts a proposal for the next slot', () => {
     const late = { ...s, commit: 2 * MAX_GAP, snapshot: { slot: 2 * MAX_GAP, machine: [] } };
-    const m = { type: '2a', to: 'r1', bal: 2, slot: 2 * MAX_GAP + 1, val: { type: 'noop' } } as const;
+    const m = {
+      type: '2a',
+      to: 'r1',
+      bal: 2,
+      slot: 2 * MAX_GAP + 1,
+      val: { type: 'noop' },
+    } as const;
     expect(protocol.step(cluster, 'r1', late, { type: 'Phase2b', m })?.state.votes).toHaveLength(1);
   });
 
@@ -156,6 +166,8 @@ describe('messages that no correct replica sends', () => {
     const prepares = protocol.step(cluster, 'r1', s, { type: 'Phase1a' })?.state ?? s;
     const m = { type: '1b', to: 'r1', from: 'r2', bal: 1, first: 2, votes: [] } as const;
     expect(protocol.step(cluster, 'r1', prepares, { type: 'ReceivePromise', m })).toBeUndefined();
-    expect(protocol.step(cluster, 'r1', prepares, { type: 'ReceivePromise', m: { ...m, first: 1 } })).toBeDefined();
+    expect(
+      protocol.step(cluster, 'r1', prepares, { type: 'ReceivePromise', m: { ...m, first: 1 } }),
+    ).toBeDefined();
   });
 });

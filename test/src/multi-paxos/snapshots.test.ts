@@ -62,7 +62,8 @@ describe('a replica that lacks compacted slots', () => {
     const all = Replicas.behind();
     all.happen('r3', { type: 'ElectionTimeout' });
     expect(all.at('r3')).toMatchObject({ phase: 'lead', commit: 3, snapshot: whole, votes: [] });
-    // The first ballot covered all slots and was refused. The second covers the slots after the snapshot.
+    // The first ballot covered all slots and was refused. The second covers the slots after the
+    // snapshot.
     expect(all.at('r3').maxBal).toBe(6);
   });
 });
@@ -70,7 +71,9 @@ describe('a replica that lacks compacted slots', () => {
 describe('MultiPaxosSnapshots.tla and src/multi-paxos/snapshots.ts', () => {
   it('the code defines the TLA+ specification’s snapshot actions, in the same order', () => {
     const { position } = specification('multi-paxos/MultiPaxosSnapshots');
-    const own = exported(read('src/multi-paxos/snapshots.ts')).filter((name) => name.endsWith('Snapshot'));
+    const own = exported(read('src/multi-paxos/snapshots.ts')).filter((name) =>
+      name.endsWith('Snapshot'),
+    );
     expect(own).toHaveLength(3);
     expect(own.every((name) => position(name) > 0)).toBe(true);
     expect([...own].sort((a, b) => position(a) - position(b))).toEqual(own);
@@ -79,7 +82,13 @@ describe('MultiPaxosSnapshots.tla and src/multi-paxos/snapshots.ts', () => {
   it('the MultiPaxos safety properties hold in random walks with snapshots and restarts', () => {
     const c = config();
     const model = observed(systemModel(multiPaxosSnapshotsStep, c), multiPaxosStepObserver(c));
-    const weights: Weights = { ElectionTimeout: 1, Restart: 1, TakeSnapshot: 3, HeartbeatTimeout: 10, Receive: 200 };
+    const weights: Weights = {
+      ElectionTimeout: 1,
+      Restart: 1,
+      TakeSnapshot: 3,
+      HeartbeatTimeout: 10,
+      Receive: 200,
+    };
     const wrong = (s: ObservedMultiPaxos, t: ObservedMultiPaxos): readonly string[] => [
       ...violated(c, s, t),
       ...Object.entries(snapshotInvariants).flatMap(([name, holds]) => (holds(t) ? [] : [name])),

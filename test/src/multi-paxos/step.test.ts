@@ -1,4 +1,7 @@
-/** Tests the events of running replicas, from the first timeout until all replicas know that an entry is committed. */
+/**
+ * Tests the events of running replicas, from the first timeout until all replicas know that an
+ * entry is committed.
+ */
 import { describe, expect, it } from 'vitest';
 import {
   type MultiPaxosConfig,
@@ -131,7 +134,11 @@ describe('a cluster', () => {
     const three = new Cluster(cluster);
     three.on('r1', { type: 'ElectionTimeout' });
     three.take();
-    for (const event of [{ type: 'ClientRequest', v: 'x' }, { type: 'ClientRead', r: 'q1' }, { type: 'HeartbeatTimeout' }] as const)
+    for (const event of [
+      { type: 'ClientRequest', v: 'x' },
+      { type: 'ClientRead', r: 'q1' },
+      { type: 'HeartbeatTimeout' },
+    ] as const)
       three.on('r2', event);
     expect(three.take()).toEqual([]);
   });

@@ -2,7 +2,13 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compare } from '../../../src/core/index.ts';
-import { decode, type MultiPaxosMessage, type MultiPaxosState, protocol, step } from '../../../src/multi-paxos/index.ts';
+import {
+  decode,
+  type MultiPaxosMessage,
+  type MultiPaxosState,
+  protocol,
+  step,
+} from '../../../src/multi-paxos/index.ts';
 import { delivery } from '../../../src/multi-paxos/messages.ts';
 import { deepFreeze } from '../freeze.ts';
 import { anyMeeting, anyMessage, anyState, isMessage, isState } from './arbitrary.ts';
@@ -11,7 +17,11 @@ import { cluster } from './models.ts';
 const c = deepFreeze({ ...cluster, maxEntries: 3 });
 
 /** The rules that a step violates. They must hold in any state. */
-function wrong(before: MultiPaxosState, after: MultiPaxosState, send: readonly MultiPaxosMessage[]): readonly string[] {
+function wrong(
+  before: MultiPaxosState,
+  after: MultiPaxosState,
+  send: readonly MultiPaxosMessage[],
+): readonly string[] {
   const holds: Readonly<Record<string, boolean>> = {
     'the state is well-formed': isState(after),
     'what is sent is well-formed': send.every((m) => isMessage(m) && compare(decode(m), m) === 0),
@@ -40,7 +50,8 @@ describe('handlers are total', () => {
             ...(outcome === undefined ? [] : wrong(s, outcome.state, outcome.send)),
             ...(state === s ? [] : [state]).filter((x) => !isState(x)).map(String),
           ];
-          if (found.length > 0 || !send.every(isMessage)) throw new Error(`${m.type}: ${found.join(', ')}`);
+          if (found.length > 0 || !send.every(isMessage))
+            throw new Error(`${m.type}: ${found.join(', ')}`);
           const counts = outcome === undefined ? refused : accepted;
           counts.set(m.type, (counts.get(m.type) ?? 0) + 1);
         }
@@ -49,7 +60,8 @@ describe('handlers are total', () => {
     );
     // The test would also pass if every message were refused.
     expect([accepted.size, refused.size]).toEqual([6, 6]);
-    for (const count of [...accepted.values(), ...refused.values()]) expect(count).toBeGreaterThan(numRuns / 100);
+    for (const count of [...accepted.values(), ...refused.values()])
+      expect(count).toBeGreaterThan(numRuns / 100);
   });
 
   it('a message from or to an unknown replica is dropped', () => {
@@ -57,7 +69,9 @@ describe('handlers are total', () => {
     fc.assert(
       fc.property(anyState, anyMessage, stranger, (s, m, name) => {
         const key = 'from' in m ? 'from' : 'to';
-        expect(step(c, 'r1', deepFreeze(s), { type: 'Receive', m: { ...m, [key]: name } })).toEqual({ state: s, send: [], taken: [] });
+        expect(step(c, 'r1', deepFreeze(s), { type: 'Receive', m: { ...m, [key]: name } })).toEqual(
+          { state: s, send: [], taken: [] },
+        );
       }),
       { numRuns: 2000 },
     );

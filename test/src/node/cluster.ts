@@ -1,4 +1,7 @@
-/** Runs a few servers in one thread, on a simulated clock. Faults happen only when a test injects them. */
+/**
+ * Runs a few servers in one thread, on a simulated clock. Faults happen only when a test injects
+ * them.
+ */
 import type { Tagged } from '../../../src/core/index.ts';
 import type { Application } from '../../../src/node/server/contract/application.ts';
 import type { Result, Server, Settings } from '../../../src/node/server/contract/server.ts';
@@ -19,7 +22,10 @@ export type Counters = Readonly<Record<string, number>>;
 export const counters: Application<Counters, Add, number> = {
   machine: {
     init: {},
-    execute: (value, { key, n }) => ({ value: { ...value, [key]: (value[key] ?? 0) + n }, response: (value[key] ?? 0) + n }),
+    execute: (value, { key, n }) => ({
+      value: { ...value, [key]: (value[key] ?? 0) + n },
+      response: (value[key] ?? 0) + n,
+    }),
     query: (value, { key }) => value[key] ?? 0,
   },
   isRead: ({ n }) => n === 0,
@@ -65,7 +71,10 @@ export class TestCluster<O = Add, R = number, V = Counters> {
   private order = 0;
   private seed = 7;
   private queue: Due[] = [];
-  /** The time until which each server is paused. Its overdue events then run in the order in which they were queued. */
+  /**
+   * The time until which each server is paused. Its overdue events then run in the order in which
+   * they were queued.
+   */
   private readonly still: Map<string, number> = new Map();
   private readonly epochs: Map<string, number> = new Map();
   private readonly start: (self: string, world: World) => Running<O, R, V>;
@@ -98,7 +107,10 @@ export class TestCluster<O = Add, R = number, V = Counters> {
     const when = (due: Due): number => Math.max(due.at, this.still.get(due.server) ?? 0);
     for (;;) {
       const next = this.queue.reduce<Due | undefined>(
-        (a, b) => (a === undefined || when(b) < when(a) || (when(b) === when(a) && b.order < a.order) ? b : a),
+        (a, b) =>
+          a === undefined || when(b) < when(a) || (when(b) === when(a) && b.order < a.order)
+            ? b
+            : a,
         undefined,
       );
       if (next === undefined || when(next) > end) break;
@@ -144,10 +156,15 @@ export class TestCluster<O = Add, R = number, V = Counters> {
         const copy = JSON.parse(text) as readonly Envelope[];
         this.sent.set(`${name} ${to}`, (this.sent.get(`${name} ${to}`) ?? 0) + text.length);
         if (this.cut.has(name) || this.cut.has(to)) return;
-        this.at(to, this.delays.get(`${name} ${to}`) ?? 1, () => this.servers.get(to)?.receive(name, copy));
+        this.at(to, this.delays.get(`${name} ${to}`) ?? 1, () =>
+          this.servers.get(to)?.receive(name, copy),
+        );
       },
       disk: {
-        read: () => [...records.values()].sort(([a], [b]) => a.group - b.group || a.part.localeCompare(b.part) || a.index - b.index),
+        read: () =>
+          [...records.values()].sort(
+            ([a], [b]) => a.group - b.group || a.part.localeCompare(b.part) || a.index - b.index,
+          ),
         write: (changes: readonly Change[], done) => {
           after(this.latencies.get(name) ?? this.latency, () => {
             for (const { key, value } of changes) {
@@ -165,7 +182,9 @@ export class TestCluster<O = Add, R = number, V = Counters> {
   }
 }
 
-/** A cluster of counters whose initial members are n1, n2 and n3, unless `settings` overrides them. */
+/**
+ * A cluster of counters whose initial members are n1, n2 and n3, unless `settings` overrides them.
+ */
 export function threeServers<C, S, M, I extends Tagged, D>(
   runnable: Runnable<C, S, M, I, D>,
   settings: Partial<Settings> = {},
@@ -197,7 +216,12 @@ export function threeServersOf<V, O, R, C, S, M, I extends Tagged, D>(
         sessionTimeout: 1_000_000,
         ...settings,
         ...own(self),
-        gateway: { client: `${self}.${Math.floor(world.random() * 1e9)}`, window: 100, patience: 5000, retry: 500 },
+        gateway: {
+          client: `${self}.${Math.floor(world.random() * 1e9)}`,
+          window: 100,
+          patience: 5000,
+          retry: 500,
+        },
       },
       runnable,
       app,

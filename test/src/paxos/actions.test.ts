@@ -13,7 +13,17 @@ import {
 } from '../../../src/paxos/index.ts';
 import { deepFreeze } from '../freeze.ts';
 
-const { Learn, Phase1a, Phase1b, Phase2a, Phase2b, ReceivePromise, RestartAcceptor, RestartLearner, RestartProposer } = actions;
+const {
+  Learn,
+  Phase1a,
+  Phase1b,
+  Phase2a,
+  Phase2b,
+  ReceivePromise,
+  RestartAcceptor,
+  RestartLearner,
+  RestartProposer,
+} = actions;
 
 const c = deepFreeze({
   quorums: majorities(['a1', 'a2', 'a3']),
@@ -21,7 +31,12 @@ const c = deepFreeze({
   input: { p1: ['v1'], p2: ['v2'] },
 });
 
-const fresh: AcceptorState = deepFreeze({ role: 'acceptor', maxBal: -1, maxVBal: -1, maxVal: undefined });
+const fresh: AcceptorState = deepFreeze({
+  role: 'acceptor',
+  maxBal: -1,
+  maxVBal: -1,
+  maxVal: undefined,
+});
 const voted: AcceptorState = deepFreeze({ role: 'acceptor', maxBal: 2, maxVBal: 1, maxVal: 'v1' });
 const idle: ProposerState = deepFreeze({ role: 'proposer', bal: 1, phase: 'idle', promises: [] });
 const unaware = deepFreeze({ role: 'learner' as const, learned: undefined });
@@ -34,7 +49,10 @@ function preparing(bal: number, ...promises: readonly Msg1b[]): ProposerState {
 describe('Phase1a (2.2, phase 1(a); 2.5, disjoint numbers)', () => {
   it('a proposer that starts a higher ballot sends a prepare request and discards old promises', () => {
     const before = preparing(1, msg1b('a1', 1, -1, undefined));
-    expect(Phase1a(c, 'p1', before, 3)).toEqual({ state: { ...idle, bal: 3, phase: 'prepare' }, send: [msg1a(3)] });
+    expect(Phase1a(c, 'p1', before, 3)).toEqual({
+      state: { ...idle, bal: 3, phase: 'prepare' },
+      send: [msg1a(3)],
+    });
   });
 
   it('a proposer cannot use another proposer’s ballot', () => {
@@ -52,8 +70,14 @@ describe('Phase1a (2.2, phase 1(a); 2.5, disjoint numbers)', () => {
 
 describe('Phase1b (2.2, phase 1(b))', () => {
   it('an acceptor promises a higher ballot and reports its last accepted value', () => {
-    expect(Phase1b('a1', fresh, msg1a(1))).toEqual({ state: { ...fresh, maxBal: 1 }, send: [msg1b('a1', 1, -1, undefined)] });
-    expect(Phase1b('a1', voted, msg1a(3))).toEqual({ state: { ...voted, maxBal: 3 }, send: [msg1b('a1', 3, 1, 'v1')] });
+    expect(Phase1b('a1', fresh, msg1a(1))).toEqual({
+      state: { ...fresh, maxBal: 1 },
+      send: [msg1b('a1', 1, -1, undefined)],
+    });
+    expect(Phase1b('a1', voted, msg1a(3))).toEqual({
+      state: { ...voted, maxBal: 3 },
+      send: [msg1b('a1', 3, 1, 'v1')],
+    });
   });
 
   it('an acceptor ignores a prepare request at or below its highest ballot', () => {
@@ -98,7 +122,10 @@ describe('Phase2a (2.2, phase 2(a))', () => {
 
   it('a proposer proposes its own value if no promise reports an accepted value', () => {
     const s = preparing(3, msg1b('a1', 3, -1, undefined), msg1b('a2', 3, -1, undefined));
-    expect(Phase2a(c, 'p1', s, 'v1')).toEqual({ state: { ...idle, bal: 3 }, send: [msg2a(3, 'v1')] });
+    expect(Phase2a(c, 'p1', s, 'v1')).toEqual({
+      state: { ...idle, bal: 3 },
+      send: [msg2a(3, 'v1')],
+    });
     expect(Phase2a(c, 'p1', s, 'v2')).toBeUndefined();
   });
 
@@ -137,7 +164,10 @@ describe('Phase2b (2.2, phase 2(b))', () => {
 describe('Learn (2.3)', () => {
   it('a learner learns a value that a quorum accepted in one ballot', () => {
     const heard = deepFreeze([msg2b('a1', 1, 'v1'), msg2b('a3', 1, 'v1')]);
-    expect(Learn(c, unaware, heard, 1, 'v1')).toEqual({ state: { role: 'learner', learned: 'v1' }, send: [] });
+    expect(Learn(c, unaware, heard, 1, 'v1')).toEqual({
+      state: { role: 'learner', learned: 'v1' },
+      send: [],
+    });
   });
 
   it('a learner does not combine votes for the same value from different ballots', () => {
@@ -151,7 +181,12 @@ describe('Learn (2.3)', () => {
   });
 
   it('a learner counts only "accepted" (phase 2b) messages as votes', () => {
-    const heard = deepFreeze([msg2b('a1', 1, 'v1'), msg1b('a2', 1, 1, 'v1'), msg2a(1, 'v1'), msg1a(1)]);
+    const heard = deepFreeze([
+      msg2b('a1', 1, 'v1'),
+      msg1b('a2', 1, 1, 'v1'),
+      msg2a(1, 'v1'),
+      msg1a(1),
+    ]);
     expect(Learn(c, unaware, heard, 1, 'v1')).toBeUndefined();
   });
 });

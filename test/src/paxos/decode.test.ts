@@ -17,7 +17,9 @@ it('every message and durable state in random walks survives a JSON round trip',
       for (const m of network) seen.add(roundTrip(m, decode).type);
       for (const [i, state] of Object.entries(processes)) {
         const durable = protocol.durable(state);
-        expect(protocol.restart(c, i, roundTrip(durable, decodeDurable))).toStrictEqual(protocol.restart(c, i, durable));
+        expect(protocol.restart(c, i, roundTrip(durable, decodeDurable))).toStrictEqual(
+          protocol.restart(c, i, durable),
+        );
       }
       return [];
     },

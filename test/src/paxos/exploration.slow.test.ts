@@ -1,16 +1,31 @@
-/** Explores the code without the checker: all states of the small model, and random walks through a larger model. */
+/**
+ * Explores the code without the checker: all states of the small model, and random walks through a
+ * larger model.
+ */
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { invariants, type PaxosAction, type PaxosSystem, paxos, stepProperties } from '../../../src/paxos/index.ts';
+import {
+  invariants,
+  type PaxosAction,
+  type PaxosSystem,
+  paxos,
+  stepProperties,
+} from '../../../src/paxos/index.ts';
 import { deepFreeze } from '../freeze.ts';
 import { config, model, start } from './models.ts';
 
 interface Manifest {
-  readonly models: readonly { readonly name: string; readonly distinct?: number; readonly depth?: number }[];
+  readonly models: readonly {
+    readonly name: string;
+    readonly distinct?: number;
+    readonly depth?: number;
+  }[];
 }
 
-const manifest: Manifest = JSON.parse(readFileSync(new URL('../../../spec/paxos/manifest.json', import.meta.url), 'utf8'));
+const manifest: Manifest = JSON.parse(
+  readFileSync(new URL('../../../spec/paxos/manifest.json', import.meta.url), 'utf8'),
+);
 
 /** The names of the properties that a state, or a step from it, violates. */
 function violated(c: ReturnType<typeof config>, s: PaxosSystem, t: PaxosSystem): readonly string[] {
@@ -44,9 +59,14 @@ describe('the small model', () => {
       level = next;
     }
     const expected = manifest.models.find((entry) => entry.name === 'small');
-    expect({ distinct: seen.size, depth }).toEqual({ distinct: expected?.distinct, depth: expected?.depth });
+    expect({ distinct: seen.size, depth }).toEqual({
+      distinct: expected?.distinct,
+      depth: expected?.depth,
+    });
     expect([...broken]).toEqual([]);
-    expect([...fired].sort()).toEqual([...new Set(paxos.actions(c).map((action) => action.type))].sort());
+    expect([...fired].sort()).toEqual(
+      [...new Set(paxos.actions(c).map((action) => action.type))].sort(),
+    );
   });
 });
 
@@ -71,9 +91,13 @@ describe('random walks', () => {
     // Walks that decide nothing would also satisfy every property.
     expect([...decided].sort()).toEqual(['v1', 'v2']);
 
-    /** Picks an enabled step that changes the state. Restarts are rare, so that proposers make progress. */
+    /**
+     * Picks an enabled step that changes the state. Restarts are rare, so that proposers make
+     * progress.
+     */
     function step(s: PaxosSystem, choice: number): PaxosSystem {
-      const allowed = (action: PaxosAction): boolean => choice % 7 === 0 || !action.type.startsWith('Restart');
+      const allowed = (action: PaxosAction): boolean =>
+        choice % 7 === 0 || !action.type.startsWith('Restart');
       const next = [...m.actions(s)].filter(allowed).flatMap((action) => {
         const t = m.next(deepFreeze(s), action);
         return t === undefined || t === s ? [] : [t];

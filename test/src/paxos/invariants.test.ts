@@ -1,4 +1,7 @@
-/** Tests each property against a state or step that violates it, because a property that cannot fail checks nothing. */
+/**
+ * Tests each property against a state or step that violates it, because a property that cannot fail
+ * checks nothing.
+ */
 import { describe, expect, it } from 'vitest';
 import {
   chosen,
@@ -19,22 +22,45 @@ const c = deepFreeze(config(3));
 const first = deepFreeze(start(c));
 
 /** The initial state, with one process and the network replaced. */
-function state(name: string, process: PaxosState, ...network: readonly PaxosMessage[]): PaxosSystem {
+function state(
+  name: string,
+  process: PaxosState,
+  ...network: readonly PaxosMessage[]
+): PaxosSystem {
   return deepFreeze({ processes: { ...first.processes, [name]: process }, network });
 }
 
-const messages = (...network: readonly PaxosMessage[]): PaxosSystem => deepFreeze({ ...first, network });
-const proposer = (bal: number): PaxosState => ({ role: 'proposer', bal, phase: 'idle', promises: [] });
-const acceptor = (maxBal: number, maxVBal: number, maxVal?: string): PaxosState => ({ role: 'acceptor', maxBal, maxVBal, maxVal });
+const messages = (...network: readonly PaxosMessage[]): PaxosSystem =>
+  deepFreeze({ ...first, network });
+const proposer = (bal: number): PaxosState => ({
+  role: 'proposer',
+  bal,
+  phase: 'idle',
+  promises: [],
+});
+const acceptor = (maxBal: number, maxVBal: number, maxVal?: string): PaxosState => ({
+  role: 'acceptor',
+  maxBal,
+  maxVBal,
+  maxVal,
+});
 const learner = (learned?: string): PaxosState => ({ role: 'learner', learned });
-const quorum = (b: number, v: string): readonly PaxosMessage[] => [msg2b('a1', b, v), msg2b('a2', b, v)];
+const quorum = (b: number, v: string): readonly PaxosMessage[] => [
+  msg2b('a1', b, v),
+  msg2b('a2', b, v),
+];
 
 /** States that violate each invariant in different ways. */
 const wrong: Readonly<Record<string, readonly PaxosSystem[]>> = {
   TypeOK: [
     state('p1', proposer(4)),
     state('p1', learner()),
-    state('p1', { role: 'proposer', bal: 1, phase: 'prepare', promises: [msg1b('a1', 1, -1, undefined)] }),
+    state('p1', {
+      role: 'proposer',
+      bal: 1,
+      phase: 'prepare',
+      promises: [msg1b('a1', 1, -1, undefined)],
+    }),
     state('a1', acceptor(4, -1)),
     state('a1', acceptor(1, 0)),
     state('a1', acceptor(1, 1, 'v3')),
@@ -50,7 +76,10 @@ const wrong: Readonly<Record<string, readonly PaxosSystem[]>> = {
   Nontriviality: [],
   LearnedIsChosen: [state('l1', learner('v1'), msg2b('a1', 1, 'v1'), msg2b('a2', 2, 'v1'))],
   OneValuePerBallot: [messages(msg2a(1, 'v1'), msg2a(1, 'v2'))],
-  AcceptedWasProposed: [messages(msg2a(1, 'v1'), msg2b('a1', 1, 'v2')), messages(msg2a(2, 'v1'), msg2b('a1', 1, 'v1'))],
+  AcceptedWasProposed: [
+    messages(msg2a(1, 'v1'), msg2b('a1', 1, 'v2')),
+    messages(msg2a(2, 'v1'), msg2b('a1', 1, 'v1')),
+  ],
   VotedBelowSeen: [state('a1', acceptor(1, 2, 'v1'))],
   LastVoteRemembered: [
     state('a1', acceptor(1, 1, 'v1')),
@@ -60,8 +89,18 @@ const wrong: Readonly<Record<string, readonly PaxosSystem[]>> = {
   PromisesKept: [messages(msg1b('a1', 3, 1, 'v1'), msg2b('a1', 1, 'v1'), msg2b('a1', 2, 'v1'))],
   PromisedWasPrepared: [messages(msg1a(2), msg1b('a1', 1, -1, undefined))],
   PromisesAreForBallot: [
-    state('p1', { role: 'proposer', bal: 1, phase: 'idle', promises: [msg1b('a1', 1, -1, undefined)] }),
-    state('p1', { role: 'proposer', bal: 3, phase: 'prepare', promises: [msg1b('a1', 1, -1, undefined)] }),
+    state('p1', {
+      role: 'proposer',
+      bal: 1,
+      phase: 'idle',
+      promises: [msg1b('a1', 1, -1, undefined)],
+    }),
+    state('p1', {
+      role: 'proposer',
+      bal: 3,
+      phase: 'prepare',
+      promises: [msg1b('a1', 1, -1, undefined)],
+    }),
   ],
   PreparedIsUnused: [
     state('p1', { role: 'proposer', bal: 2, phase: 'prepare', promises: [] }),
@@ -85,7 +124,8 @@ describe('invariants', () => {
     );
     expect(chosen(c, decided)).toEqual(['v1']);
     expect(decided.processes.l1).toEqual(learner('v1'));
-    for (const s of [first, decided]) for (const holds of Object.values(invariants)) expect(holds(c, s)).toBe(true);
+    for (const s of [first, decided])
+      for (const holds of Object.values(invariants)) expect(holds(c, s)).toBe(true);
   });
 
   it.each(Object.entries(wrong).filter(([, states]) => states.length > 0))(

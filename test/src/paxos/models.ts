@@ -1,12 +1,21 @@
 /** The constants of the models in spec/paxos, for tests that need no engine. */
 import type { Model } from '../../../src/core/index.ts';
-import { majorities, type PaxosAction, type PaxosModelConfig, type PaxosSystem, paxos } from '../../../src/paxos/index.ts';
+import {
+  majorities,
+  type PaxosAction,
+  type PaxosModelConfig,
+  type PaxosSystem,
+  paxos,
+} from '../../../src/paxos/index.ts';
 import { systemModel } from '../../../src/system/index.ts';
 
 const acceptors = ['a1', 'a2', 'a3'];
 
 /** MCPaxos.cfg with the given number of ballots. MCPaxos_small.cfg has two. */
-export function config(ballots: number, input: PaxosModelConfig['input'] = { p1: ['v1'], p2: ['v2'] }): PaxosModelConfig {
+export function config(
+  ballots: number,
+  input: PaxosModelConfig['input'] = { p1: ['v1'], p2: ['v2'] },
+): PaxosModelConfig {
   const numbers = Array.from({ length: ballots }, (_, i) => i + 1);
   return {
     proposers: ['p1', 'p2'],

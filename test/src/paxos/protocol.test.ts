@@ -1,6 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { msg1a, msg1b, msg2a, type PaxosInput, type PaxosState, paxos, protocol } from '../../../src/paxos/index.ts';
+import {
+  msg1a,
+  msg1b,
+  msg2a,
+  type PaxosInput,
+  type PaxosState,
+  paxos,
+  protocol,
+} from '../../../src/paxos/index.ts';
 import { deepFreeze } from '../freeze.ts';
 import { config, model, start } from './models.ts';
 
@@ -9,7 +17,9 @@ const ballot = fc.constantFrom(-1, 1, 2, 3, 4);
 const value = fc.constantFrom('v1', 'v2');
 const acceptor = fc.constantFrom('a1', 'a2', 'a3', 'x');
 
-const promise = fc.tuple(acceptor, ballot, ballot, fc.option(value, { nil: undefined })).map((m) => msg1b(...m));
+const promise = fc
+  .tuple(acceptor, ballot, ballot, fc.option(value, { nil: undefined }))
+  .map((m) => msg1b(...m));
 
 const state: fc.Arbitrary<PaxosState> = fc.oneof(
   fc.record({
@@ -18,8 +28,16 @@ const state: fc.Arbitrary<PaxosState> = fc.oneof(
     phase: fc.constantFrom('idle' as const, 'prepare' as const),
     promises: fc.array(promise, { maxLength: 4 }),
   }),
-  fc.record({ role: fc.constant('acceptor' as const), maxBal: ballot, maxVBal: ballot, maxVal: fc.option(value, { nil: undefined }) }),
-  fc.record({ role: fc.constant('learner' as const), learned: fc.option(value, { nil: undefined }) }),
+  fc.record({
+    role: fc.constant('acceptor' as const),
+    maxBal: ballot,
+    maxVBal: ballot,
+    maxVal: fc.option(value, { nil: undefined }),
+  }),
+  fc.record({
+    role: fc.constant('learner' as const),
+    learned: fc.option(value, { nil: undefined }),
+  }),
 );
 
 const input: fc.Arbitrary<PaxosInput> = fc.oneof(
@@ -28,7 +46,9 @@ const input: fc.Arbitrary<PaxosInput> = fc.oneof(
   promise.map((m) => ({ type: 'ReceivePromise', m }) as const),
   value.map((v) => ({ type: 'Phase2a', v }) as const),
   fc.tuple(ballot, value).map(([b, v]) => ({ type: 'Phase2b', m: msg2a(b, v) }) as const),
-  fc.tuple(ballot, value, fc.array(promise)).map(([b, v, heard]) => ({ type: 'Learn', b, v, heard }) as const),
+  fc
+    .tuple(ballot, value, fc.array(promise))
+    .map(([b, v, heard]) => ({ type: 'Learn', b, v, heard }) as const),
 );
 
 /** The role that takes each action. */
@@ -55,7 +75,9 @@ describe('the protocol', () => {
   it('the Paxos step function gives equal results for equal states and inputs', () => {
     fc.assert(
       fc.property(state, input, (s, i) => {
-        expect(protocol.step(c, 'p1', s, i)).toEqual(protocol.step(c, 'p1', structuredClone(s), structuredClone(i)));
+        expect(protocol.step(c, 'p1', s, i)).toEqual(
+          protocol.step(c, 'p1', structuredClone(s), structuredClone(i)),
+        );
       }),
     );
   });
@@ -101,6 +123,7 @@ describe('the domains of Next', () => {
 
   it('the Paxos model computes the same next state for an action and for a deep copy of that action', () => {
     const m = model(c);
-    for (const action of m.actions(start(c))) expect(m.next(start(c), structuredClone(action))).toEqual(m.next(start(c), action));
+    for (const action of m.actions(start(c)))
+      expect(m.next(start(c), structuredClone(action))).toEqual(m.next(start(c), action));
   });
 });

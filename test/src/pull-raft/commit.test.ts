@@ -1,6 +1,11 @@
 /** Tests which entries a primary commits, and how the other members learn the commit point. */
 import { describe, expect, it } from 'vitest';
-import { actions, HasCommittedInTerm, type Position, type PullRaftState } from '../../../src/pull-raft/index.ts';
+import {
+  actions,
+  HasCommittedInTerm,
+  type Position,
+  type PullRaftState,
+} from '../../../src/pull-raft/index.ts';
 import {
   c,
   candidate,
@@ -15,17 +20,28 @@ import {
   secondary,
 } from './make.ts';
 
-const { AdvanceCommitPoint, HandleHeartbeatRequest, HandleHeartbeatResponse, HandlePullEntriesResponse, Rollback } = actions;
+const {
+  AdvanceCommitPoint,
+  HandleHeartbeatRequest,
+  HandleHeartbeatResponse,
+  HandlePullEntriesResponse,
+  Rollback,
+} = actions;
 
 /** A primary of term 3 that knows these positions of s2 and s3. */
-function knowing(s2: Position, s3: Position = position(0, 0), changes: Partial<PullRaftState> = {}): PullRaftState {
+function knowing(
+  s2: Position,
+  s3: Position = position(0, 0),
+  changes: Partial<PullRaftState> = {},
+): PullRaftState {
   return primary(3, { log: entries(1, 2, 3, 3), lastPosition: positions({ s2, s3 }), ...changes });
 }
 
 /** The commit point after AdvanceCommitPoint, or `undefined` if the action is disabled. */
 function committed(s: PullRaftState, config = c): Position | undefined {
   const result = AdvanceCommitPoint(config, 's1', s);
-  if (result !== undefined) expect(result).toEqual({ state: { ...s, commitPoint: expect.any(Object) }, send: [] });
+  if (result !== undefined)
+    expect(result).toEqual({ state: { ...s, commitPoint: expect.any(Object) }, send: [] });
   return result?.state.commitPoint;
 }
 
@@ -40,14 +56,27 @@ describe('AdvanceCommitPoint (the paper, commit)', () => {
   });
 
   it('a primary moves its commit point only forward', () => {
-    expect(committed(knowing(position(3, 3), position(0, 0), { commitPoint: position(3, 3) }))).toBeUndefined();
-    expect(committed(knowing(position(3, 3), position(0, 0), { commitPoint: position(3, 4) }))).toBeUndefined();
-    expect(committed(knowing(position(3, 4), position(0, 0), { commitPoint: position(3, 3) }))).toEqual(position(3, 4));
+    expect(
+      committed(knowing(position(3, 3), position(0, 0), { commitPoint: position(3, 3) })),
+    ).toBeUndefined();
+    expect(
+      committed(knowing(position(3, 3), position(0, 0), { commitPoint: position(3, 4) })),
+    ).toBeUndefined();
+    expect(
+      committed(knowing(position(3, 4), position(0, 0), { commitPoint: position(3, 3) })),
+    ).toEqual(position(3, 4));
   });
 
   it('a member that is not primary does not commit an entry, even if a majority has reported it', () => {
-    const rest = { log: entries(3), lastPosition: positions({ s2: position(3, 1), s3: position(3, 1) }) };
-    for (const s of [secondary({ currentTerm: 3, ...rest }), dryRunCandidate(3, rest), candidate(3, rest)])
+    const rest = {
+      log: entries(3),
+      lastPosition: positions({ s2: position(3, 1), s3: position(3, 1) }),
+    };
+    for (const s of [
+      secondary({ currentTerm: 3, ...rest }),
+      dryRunCandidate(3, rest),
+      candidate(3, rest),
+    ])
       expect(committed(s)).toBeUndefined();
     expect(committed(primary(3, rest))).toEqual(position(3, 1));
   });
@@ -69,34 +98,56 @@ describe('AdvanceCommitPoint (the paper, commit)', () => {
   });
 
   it('the primary of a single-member replica set commits without any report', () => {
-    expect(committed(primary(1, { log: entries(1) }), { ...c, servers: ['s1'], voters: ['s1'] })).toEqual(position(1, 1));
+    expect(
+      committed(primary(1, { log: entries(1) }), { ...c, servers: ['s1'], voters: ['s1'] }),
+    ).toEqual(position(1, 1));
   });
 });
 
 describe('entries of older terms (Raft section 5.4.2, and the paper, commit)', () => {
   it('a primary does not commit an entry of an older term, even if every member has it', () => {
-    const s = primary(3, { log: entries(1, 2), lastPosition: positions({ s2: position(2, 2), s3: position(2, 2) }) });
+    const s = primary(3, {
+      log: entries(1, 2),
+      lastPosition: positions({ s2: position(2, 2), s3: position(2, 2) }),
+    });
     expect(committed(s)).toBeUndefined();
   });
 
   it('a primary commits nothing while its own log has no entry of its current term', () => {
-    const s = primary(3, { log: entries(1, 2), lastPosition: positions({ s2: position(3, 2), s3: position(3, 2) }) });
+    const s = primary(3, {
+      log: entries(1, 2),
+      lastPosition: positions({ s2: position(3, 2), s3: position(3, 2) }),
+    });
     expect(committed(s)).toBeUndefined();
   });
 
   it('committing the first entry of the primary’s term also commits the entries of older terms', () => {
     expect(committed(knowing(position(3, 3), position(3, 3)))).toEqual(position(3, 3));
-    expect(HasCommittedInTerm(knowing(position(3, 3), position(0, 0), { commitPoint: position(3, 3) }))).toBe(true);
-    expect(HasCommittedInTerm(knowing(position(3, 3), position(0, 0), { commitPoint: position(2, 2) }))).toBe(false);
+    expect(
+      HasCommittedInTerm(knowing(position(3, 3), position(0, 0), { commitPoint: position(3, 3) })),
+    ).toBe(true);
+    expect(
+      HasCommittedInTerm(knowing(position(3, 3), position(0, 0), { commitPoint: position(2, 2) })),
+    ).toBe(false);
   });
 });
 
 describe('learning the commit point from a heartbeat (SERVER-27123)', () => {
   const s = secondary({ currentTerm: 3, log: entries(1, 2, 2) });
-  const learned = (commitPoint: Position, changes: Partial<PullRaftState> = {}): readonly (Position | undefined)[] => {
+  const learned = (
+    commitPoint: Position,
+    changes: Partial<PullRaftState> = {},
+  ): readonly (Position | undefined)[] => {
     const member = { ...s, ...changes };
-    const fromRequest = HandleHeartbeatRequest('s1', member, heartbeat(3, position(3, 9), { commitPoint }))?.state.commitPoint;
-    const fromAnswer = HandleHeartbeatResponse(member, heartbeatAnswer(3, position(3, 9), { commitPoint }))?.state.commitPoint;
+    const fromRequest = HandleHeartbeatRequest(
+      's1',
+      member,
+      heartbeat(3, position(3, 9), { commitPoint }),
+    )?.state.commitPoint;
+    const fromAnswer = HandleHeartbeatResponse(
+      member,
+      heartbeatAnswer(3, position(3, 9), { commitPoint }),
+    )?.state.commitPoint;
     return [fromRequest, fromAnswer];
   };
   const both = (p: Position): readonly Position[] => [p, p];
@@ -111,7 +162,8 @@ describe('learning the commit point from a heartbeat (SERVER-27123)', () => {
   });
 
   it('a member whose log ends in term 2 ignores a commit point of any other term in a heartbeat', () => {
-    for (const p of [position(1, 1), position(3, 4), position(3, 1), position(0, 0)]) expect(learned(p)).toEqual(both(position(0, 0)));
+    for (const p of [position(1, 1), position(3, 4), position(3, 1), position(0, 0)])
+      expect(learned(p)).toEqual(both(position(0, 0)));
   });
 
   it('a heartbeat never moves the commit point back', () => {
@@ -135,12 +187,18 @@ describe('learning the commit point from the sync source (SERVER-39831, SERVER-3
   });
 
   it('a member that has pulled entries up to index 2 commits only up to 2, even if the sender has committed 3', () => {
-    const m = { ...pulled(3, entries(1, 2), 1, { commitPoint: position(2, 3) }), position: position(3, 4) };
+    const m = {
+      ...pulled(3, entries(1, 2), 1, { commitPoint: position(2, 3) }),
+      position: position(3, 4),
+    };
     expect(HandlePullEntriesResponse(c, s, m)?.state.commitPoint).toEqual(position(2, 2));
   });
 
   it('a member whose log ends in term 2 ignores a commit point of term 3 in a pull response', () => {
-    const m = { ...pulled(3, entries(1, 2), 1, { commitPoint: position(3, 3) }), position: position(3, 3) };
+    const m = {
+      ...pulled(3, entries(1, 2), 1, { commitPoint: position(3, 3) }),
+      position: position(3, 3),
+    };
     expect(HandlePullEntriesResponse(c, s, m)?.state.commitPoint).toEqual(position(0, 0));
     const known = { ...s, commitPoint: position(1, 1) };
     expect(HandlePullEntriesResponse(c, known, m)?.state.commitPoint).toBe(known.commitPoint);

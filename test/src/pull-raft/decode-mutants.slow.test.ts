@@ -23,7 +23,8 @@ describe('decoding corrupted messages', () => {
         // The caller of the core checks the sender and the receiver.
         if (m.to !== 's1' || !['s2', 's3'].includes(m.from)) return;
         deepFreeze([s, m]);
-        for (const input of inputs(m)) expect(isState(protocol.step(c, 's1', s, input)?.state ?? s)).toBe(true);
+        for (const input of inputs(m))
+          expect(isState(protocol.step(c, 's1', s, input)?.state ?? s)).toBe(true);
         reached += 1;
       }),
       { numRuns: 5000 },

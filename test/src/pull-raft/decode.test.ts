@@ -5,10 +5,25 @@ import { propertiesOf } from '../../../src/core/assert.ts';
 import { decode, type PullRaftMessage } from '../../../src/pull-raft/index.ts';
 import { paths, replaced } from '../mutations.ts';
 import { anyMessage } from './arbitrary.ts';
-import { entries, heartbeat, heartbeatAnswer, noop, position, pull, pulled, report, requestVote, stepUp, vote } from './make.ts';
+import {
+  entries,
+  heartbeat,
+  heartbeatAnswer,
+  noop,
+  position,
+  pull,
+  pulled,
+  report,
+  requestVote,
+  stepUp,
+  vote,
+} from './make.ts';
 
 const read: PullRaftMessage = { type: 'ReadResponse', from: 's1', term: 0, read: 'r1', index: 3 };
-const answer = pulled(2, [...entries(1, 2), noop(2)], 1, { commitPoint: position(1, 1), syncSource: 's3' });
+const answer = pulled(2, [...entries(1, 2), noop(2)], 1, {
+  commitPoint: position(1, 1),
+  syncSource: 's3',
+});
 
 /** One message of each type. */
 const one: readonly PullRaftMessage[] = [
@@ -24,10 +39,13 @@ const one: readonly PullRaftMessage[] = [
 ];
 
 describe('decode', () => {
-  it.each(one.map((m) => [m.type, m] as const))('a valid message (%s) is decoded from JSON to an equal copy', (_, m) => {
-    expect(decode(JSON.parse(JSON.stringify(m)))).toEqual(m);
-    expect(decode(m)).not.toBe(m);
-  });
+  it.each(one.map((m) => [m.type, m] as const))(
+    'a valid message (%s) is decoded from JSON to an equal copy',
+    (_, m) => {
+      expect(decode(JSON.parse(JSON.stringify(m)))).toEqual(m);
+      expect(decode(m)).not.toBe(m);
+    },
+  );
 
   it('the decoder reads every generated message from JSON unchanged', () => {
     fc.assert(
@@ -38,7 +56,20 @@ describe('decode', () => {
   });
 
   it('a message with one field replaced by junk is either rejected or decoded exactly as it is', () => {
-    const wrong = fc.constantFrom(undefined, null, -1, 0.5, Number.NaN, Infinity, 2 ** 53, [], {}, () => 1, Symbol('x'), [undefined]);
+    const wrong = fc.constantFrom(
+      undefined,
+      null,
+      -1,
+      0.5,
+      Number.NaN,
+      Infinity,
+      2 ** 53,
+      [],
+      {},
+      () => 1,
+      Symbol('x'),
+      [undefined],
+    );
     fc.assert(
       fc.property(anyMessage, fc.nat(), wrong, (m, n, value) => {
         const all = paths(m);
@@ -65,7 +96,16 @@ describe('decode', () => {
   );
 
   it('the decoder rejects a message whose type is unknown or does not match its fields', () => {
-    for (const type of ['', 'Timeout', 'constructor', '__proto__', 'RequestVote', 1, null, undefined])
+    for (const type of [
+      '',
+      'Timeout',
+      'constructor',
+      '__proto__',
+      'RequestVote',
+      1,
+      null,
+      undefined,
+    ])
       expect(decode({ ...stepUp(1), type })).toBeUndefined();
     for (const { type } of one) {
       if (type !== 'StepUpRequest') expect(decode({ ...stepUp(1), type })).toBeUndefined();
@@ -75,7 +115,9 @@ describe('decode', () => {
   it('the decoder rejects a message with inherited fields or getters', () => {
     const m = stepUp(1);
     expect(decode(Object.create(m))).toBeUndefined();
-    expect(decode(Object.assign(Object.create({ term: 1 }), { type: m.type, to: m.to, from: m.from }))).toBeUndefined();
+    expect(
+      decode(Object.assign(Object.create({ term: 1 }), { type: m.type, to: m.to, from: m.from })),
+    ).toBeUndefined();
     expect(
       decode({
         ...m,
@@ -84,12 +126,17 @@ describe('decode', () => {
         },
       }),
     ).toBeUndefined();
-    expect(decode(JSON.parse('{"type":"StepUpRequest","to":"s1","from":"s2","term":1,"__proto__":{"x":1}}'))).toBeUndefined();
+    expect(
+      decode(
+        JSON.parse('{"type":"StepUpRequest","to":"s1","from":"s2","term":1,"__proto__":{"x":1}}'),
+      ),
+    ).toBeUndefined();
     expect(decode(Object.assign([], m))).toBeUndefined();
   });
 
   it('the decoder accepts a log position (term, index) only if both numbers are 0 or both are positive integers', () => {
-    const at = (term: unknown, index: unknown): unknown => decode({ ...requestVote(1), position: { term, index } });
+    const at = (term: unknown, index: unknown): unknown =>
+      decode({ ...requestVote(1), position: { term, index } });
     expect(at(0, 0)).toBeDefined();
     expect(at(1, 1)).toBeDefined();
     for (const [term, index] of [
@@ -115,7 +162,14 @@ describe('decode', () => {
   it('the decoder accepts an entry only with a positive term and an optional string value', () => {
     const of = (found: unknown): unknown => decode({ ...answer, entries: found });
     expect(of([noop(1), { term: 1, value: '' }])).toBeDefined();
-    for (const entry of [noop(0), { term: 1, value: undefined }, { term: 1, value: 1 }, { term: 1, type: 'noop' }, { value: 'x' }, null])
+    for (const entry of [
+      noop(0),
+      { term: 1, value: undefined },
+      { term: 1, value: 1 },
+      { term: 1, type: 'noop' },
+      { value: 'x' },
+      null,
+    ])
       expect(of([entry])).toBeUndefined();
   });
 

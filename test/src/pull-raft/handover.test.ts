@@ -1,14 +1,31 @@
 /** Handing over, and stepping down without a majority. */
 import { describe, expect, it } from 'vitest';
 import { actions } from '../../../src/pull-raft/index.ts';
-import { bounded, c, candidate, dryRunCandidate, entries, position, positions, primary, reading, secondary, stepUp } from './make.ts';
+import {
+  bounded,
+  c,
+  candidate,
+  dryRunCandidate,
+  entries,
+  position,
+  positions,
+  primary,
+  reading,
+  secondary,
+  stepUp,
+} from './make.ts';
 
 const { HandleStepUpRequest, LoseQuorum, StepDown } = actions;
 
 describe('StepDown (the paper, handover, and thesis 3.10)', () => {
   const log = entries(1, 2);
   const lastPosition = positions({ s2: position(2, 2), s3: position(2, 1) });
-  const s = primary(2, { log, lastPosition, commitPoint: position(2, 2), reading: reading({ queue: ['r1'], round: 2 }) });
+  const s = primary(2, {
+    log,
+    lastPosition,
+    commitPoint: position(2, 2),
+    reading: reading({ queue: ['r1'], round: 2 }),
+  });
 
   it('in a leadership handover, the primary steps down, drops its pending reads and tells its successor to run for election', () => {
     expect(StepDown(c, 's1', s, 's2')).toEqual({
@@ -21,17 +38,26 @@ describe('StepDown (the paper, handover, and thesis 3.10)', () => {
     expect(StepDown(c, 's1', s, 's3')).toBeUndefined();
     expect(StepDown(c, 's1', { ...s, log: entries(1, 2, 2) }, 's2')).toBeUndefined();
     // An older term at the same index means a different log.
-    expect(StepDown(c, 's1', { ...s, lastPosition: positions({ s2: position(1, 2) }) }, 's2')).toBeUndefined();
+    expect(
+      StepDown(c, 's1', { ...s, lastPosition: positions({ s2: position(1, 2) }) }, 's2'),
+    ).toBeUndefined();
   });
 
   it('a primary cannot hand over to itself, a non-voter or an unknown server', () => {
     const known = {
       ...s,
-      lastPosition: { ...positions({ s1: position(2, 2), s2: position(2, 2), s3: position(2, 2) }), s4: position(2, 2) },
+      lastPosition: {
+        ...positions({ s1: position(2, 2), s2: position(2, 2), s3: position(2, 2) }),
+        s4: position(2, 2),
+      },
     };
     const two = { ...c, voters: ['s1', 's2'] };
-    expect(['s1', 's2', 's3', 's4'].filter((j) => StepDown(c, 's1', known, j) !== undefined)).toEqual(['s2', 's3']);
-    expect(['s1', 's2', 's3', 's4'].filter((j) => StepDown(two, 's1', known, j) !== undefined)).toEqual(['s2']);
+    expect(
+      ['s1', 's2', 's3', 's4'].filter((j) => StepDown(c, 's1', known, j) !== undefined),
+    ).toEqual(['s2', 's3']);
+    expect(
+      ['s1', 's2', 's3', 's4'].filter((j) => StepDown(two, 's1', known, j) !== undefined),
+    ).toEqual(['s2']);
   });
 
   it('only a primary that has written an entry in its current term can transfer leadership', () => {
@@ -54,7 +80,13 @@ describe('StepDown (the paper, handover, and thesis 3.10)', () => {
 });
 
 describe('HandleStepUpRequest (the paper, handover, and thesis 3.10)', () => {
-  const s = secondary({ currentTerm: 2, votedFor: 's2', log: entries(1, 2), syncSource: 's2', cursor: 0 });
+  const s = secondary({
+    currentTerm: 2,
+    votedFor: 's2',
+    log: entries(1, 2),
+    syncSource: 's2',
+    cursor: 0,
+  });
 
   it('a member that the primary asks to take over starts an election immediately, without a dry run (pre-vote)', () => {
     for (const dryRun of [false, true]) {
@@ -68,32 +100,47 @@ describe('HandleStepUpRequest (the paper, handover, and thesis 3.10)', () => {
   });
 
   it('a member does not handle a request to take over as primary if the request is from a different term', () => {
-    for (const term of [1, 3]) expect(HandleStepUpRequest(c, 's1', s, stepUp(term))).toBeUndefined();
+    for (const term of [1, 3])
+      expect(HandleStepUpRequest(c, 's1', s, stepUp(term))).toBeUndefined();
   });
 
   it('only a secondary handles a request to take over as primary', () => {
-    for (const t of [dryRunCandidate(2), candidate(2), primary(2)]) expect(HandleStepUpRequest(c, 's1', t, stepUp(2))).toBeUndefined();
+    for (const t of [dryRunCandidate(2), candidate(2), primary(2)])
+      expect(HandleStepUpRequest(c, 's1', t, stepUp(2))).toBeUndefined();
   });
 
   it('a member that is not eligible for election, such as a non-voter, ignores a request to take over as primary', () => {
     expect(HandleStepUpRequest({ ...c, voters: ['s2', 's3'] }, 's1', s, stepUp(2))).toBeUndefined();
-    expect(HandleStepUpRequest(bounded({ electable: [['s1'], ['s1'], ['s2']] }), 's1', s, stepUp(2))).toBeUndefined();
-    expect(HandleStepUpRequest(bounded({ electable: [[], [], ['s1']] }), 's1', s, stepUp(2))).toBeDefined();
+    expect(
+      HandleStepUpRequest(bounded({ electable: [['s1'], ['s1'], ['s2']] }), 's1', s, stepUp(2)),
+    ).toBeUndefined();
+    expect(
+      HandleStepUpRequest(bounded({ electable: [[], [], ['s1']] }), 's1', s, stepUp(2)),
+    ).toBeDefined();
   });
 });
 
 describe('LoseQuorum (thesis 6.2)', () => {
   const checking = { ...c, checkQuorum: true };
-  const s = primary(2, { log: entries(1, 2), commitPoint: position(2, 2), reading: reading({ queue: ['r1'], round: 2 }) });
+  const s = primary(2, {
+    log: entries(1, 2),
+    commitPoint: position(2, 2),
+    reading: reading({ queue: ['r1'], round: 2 }),
+  });
 
   it('a primary that hears from no majority becomes a secondary, keeps its term and vote, and drops its pending reads', () => {
-    expect(LoseQuorum(checking, 's1', s, [])).toEqual({ state: { ...s, state: 'Secondary', reading: reading() }, send: [] });
+    expect(LoseQuorum(checking, 's1', s, [])).toEqual({
+      state: { ...s, state: 'Secondary', reading: reading() },
+      send: [],
+    });
   });
 
   it('a primary steps down if it has heard only from itself or from a non-voter', () => {
     expect(LoseQuorum(checking, 's1', s, ['s3'])).toBeUndefined();
     expect(LoseQuorum(checking, 's1', s, ['s1'])?.state.state).toBe('Secondary');
-    expect(LoseQuorum({ ...checking, voters: ['s1', 's2'] }, 's1', s, ['s3'])?.state.state).toBe('Secondary');
+    expect(LoseQuorum({ ...checking, voters: ['s1', 's2'] }, 's1', s, ['s3'])?.state.state).toBe(
+      'Secondary',
+    );
   });
 
   it('by default, a primary does not step down when it loses contact with all other members', () => {

@@ -32,7 +32,10 @@ describe('Heartbeat (the paper, heartbeats)', () => {
 
   it('a member in any role can send a heartbeat to every member except itself', () => {
     for (const t of [secondary(), dryRunCandidate(2), candidate(2), primary(2)])
-      expect(['s1', 's2', 's3'].filter((j) => Heartbeat(c, 's1', t, j) !== undefined)).toEqual(['s2', 's3']);
+      expect(['s1', 's2', 's3'].filter((j) => Heartbeat(c, 's1', t, j) !== undefined)).toEqual([
+        's2',
+        's3',
+      ]);
   });
 
   it('in a model that lists which members may send heartbeats, an unlisted member sends none', () => {
@@ -45,7 +48,11 @@ describe('HandleHeartbeatRequest (the paper, heartbeats)', () => {
   const s = secondary({ currentTerm: 2, log, commitPoint: position(1, 1) });
 
   it("a member that receives a heartbeat records how far the sender's log reaches, and replies with how far its own log reaches", () => {
-    const result = HandleHeartbeatRequest('s1', s, heartbeat(2, position(2, 3), { commitPoint: position(2, 2), round: 5 }));
+    const result = HandleHeartbeatRequest(
+      's1',
+      s,
+      heartbeat(2, position(2, 3), { commitPoint: position(2, 2), round: 5 }),
+    );
     const fields = { term: 2, position: position(2, 2), commitPoint: position(1, 1), round: 5 };
     expect(result).toEqual({
       state: { ...s, lastPosition: positions({ s2: position(2, 3) }), commitPoint: position(2, 2) },
@@ -56,11 +63,15 @@ describe('HandleHeartbeatRequest (the paper, heartbeats)', () => {
   it("an outdated heartbeat does not lower the receiver's record of how far the sender's log reaches", () => {
     const t = { ...s, lastPosition: positions({ s2: position(2, 1) }) };
     expect(HandleHeartbeatRequest('s1', t, heartbeat(2, position(1, 4)))?.state).toBe(t);
-    expect(HandleHeartbeatRequest('s1', t, heartbeat(2, position(2, 1)))?.state.lastPosition).toEqual(t.lastPosition);
+    expect(
+      HandleHeartbeatRequest('s1', t, heartbeat(2, position(2, 1)))?.state.lastPosition,
+    ).toEqual(t.lastPosition);
   });
 
   it('a member answers a heartbeat of an older term with its own current term', () => {
-    expect(HandleHeartbeatRequest('s1', s, heartbeat(1, position(1, 1)))?.send).toMatchObject([{ term: 2 }]);
+    expect(HandleHeartbeatRequest('s1', s, heartbeat(1, position(1, 1)))?.send).toMatchObject([
+      { term: 2 },
+    ]);
     expect(HandleHeartbeatRequest('s1', s, heartbeat(3, position(1, 1)))).toBeUndefined();
   });
 
@@ -78,8 +89,14 @@ describe('HandleHeartbeatResponse (the paper, heartbeats, and thesis 6.4)', () =
   const s = primary(2, { log, commitPoint: position(2, 2), reading: waiting });
 
   it('a primary counts a response to its latest heartbeat toward the majority that it needs to answer pending reads', () => {
-    expect(HandleHeartbeatResponse(s, heartbeatAnswer(2, position(2, 2), { round: 4, from: 's3' }))).toEqual({
-      state: { ...s, lastPosition: positions({ s3: position(2, 2) }), reading: { ...waiting, acks: ['s1', 's3'] } },
+    expect(
+      HandleHeartbeatResponse(s, heartbeatAnswer(2, position(2, 2), { round: 4, from: 's3' })),
+    ).toEqual({
+      state: {
+        ...s,
+        lastPosition: positions({ s3: position(2, 2) }),
+        reading: { ...waiting, acks: ['s1', 's3'] },
+      },
       send: [],
     });
   });
@@ -98,16 +115,27 @@ describe('HandleHeartbeatResponse (the paper, heartbeats, and thesis 6.4)', () =
     (_, t, m) => {
       expect(HandleHeartbeatResponse(t, m)?.state.reading).toBe(t.reading);
       const news = { ...m, position: position(2, 1) };
-      expect(HandleHeartbeatResponse(t, news)?.state.lastPosition).toEqual(positions({ s2: position(2, 1) }));
+      expect(HandleHeartbeatResponse(t, news)?.state.lastPosition).toEqual(
+        positions({ s2: position(2, 1) }),
+      );
     },
   );
 
   it('a duplicate heartbeat response is not counted twice for a read', () => {
-    const t = { ...s, lastPosition: positions({ s2: position(2, 2) }), reading: { ...waiting, acks: ['s1', 's2'] } };
-    expect(HandleHeartbeatResponse(t, { ...heartbeatAnswer(2, position(2, 2), { round: 4 }) })?.state.reading).toBe(t.reading);
+    const t = {
+      ...s,
+      lastPosition: positions({ s2: position(2, 2) }),
+      reading: { ...waiting, acks: ['s1', 's2'] },
+    };
+    expect(
+      HandleHeartbeatResponse(t, { ...heartbeatAnswer(2, position(2, 2), { round: 4 }) })?.state
+        .reading,
+    ).toBe(t.reading);
   });
 
   it('a member handles a heartbeat response of a newer term only after it has adopted that term', () => {
-    expect(HandleHeartbeatResponse(s, heartbeatAnswer(3, position(2, 2), { round: 4 }))).toBeUndefined();
+    expect(
+      HandleHeartbeatResponse(s, heartbeatAnswer(3, position(2, 2), { round: 4 })),
+    ).toBeUndefined();
   });
 });

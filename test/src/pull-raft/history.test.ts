@@ -24,7 +24,12 @@ function committed(): Play {
 
 describe('the history', () => {
   it("the model's history variables start with no recorded elections, entries or reads", () => {
-    expect(initHistory(c)).toEqual({ elections: [], written: [[], [], []], committed: [], asked: { r1: -1, r2: -1 } });
+    expect(initHistory(c)).toEqual({
+      elections: [],
+      written: [[], [], []],
+      committed: [],
+      asked: { r1: -1, r2: -1 },
+    });
   });
 
   it("after an election, a commit, a write and a read, the model's history variables record all four", () => {
@@ -94,6 +99,8 @@ describe('the history', () => {
 
 describe('the properties', () => {
   it('no pull-based Raft property has the same name as an action', () => {
-    expect(Object.keys(actions).filter((name) => name in invariants || name in stepProperties)).toEqual([]);
+    expect(
+      Object.keys(actions).filter((name) => name in invariants || name in stepProperties),
+    ).toEqual([]);
   });
 });

@@ -1,6 +1,6 @@
 /**
- * Builders for members, logs and messages, with defaults. The results are frozen, so that an action that mutates its
- * argument fails its test. The member under test is s1.
+ * Builders for members, logs and messages, with defaults. The results are frozen, so that an action
+ * that mutates its argument fails its test. The member under test is s1.
  */
 import {
   type Entry,
@@ -59,13 +59,25 @@ export function secondary(changes: Partial<PullRaftState> = {}): PullRaftState {
 }
 
 /** A dry-run candidate that has only its own vote. */
-export function dryRunCandidate(currentTerm: number, changes: Partial<PullRaftState> = {}): PullRaftState {
+export function dryRunCandidate(
+  currentTerm: number,
+  changes: Partial<PullRaftState> = {},
+): PullRaftState {
   return secondary({ currentTerm, state: 'DryRunCandidate', votesGranted: ['s1'], ...changes });
 }
 
 /** A candidate that has only its own vote. */
-export function candidate(currentTerm: number, changes: Partial<PullRaftState> = {}): PullRaftState {
-  return secondary({ currentTerm, state: 'Candidate', votedFor: 's1', votesGranted: ['s1'], ...changes });
+export function candidate(
+  currentTerm: number,
+  changes: Partial<PullRaftState> = {},
+): PullRaftState {
+  return secondary({
+    currentTerm,
+    state: 'Candidate',
+    votedFor: 's1',
+    votesGranted: ['s1'],
+    ...changes,
+  });
 }
 
 /** A primary that knows no positions yet. */
@@ -78,18 +90,49 @@ export function reading(changes: Partial<Reading> = {}): Reading {
 }
 
 /** s2, whose log ends at `last`, asks s1 for its vote. */
-export function requestVote(term: number, last: Position = position(0, 0), changes: Partial<RequestVoteRequest> = {}): RequestVoteRequest {
-  return deepFreeze({ type: 'RequestVoteRequest', to: 's1', from: 's2', term, dryRun: false, position: last, ...changes });
+export function requestVote(
+  term: number,
+  last: Position = position(0, 0),
+  changes: Partial<RequestVoteRequest> = {},
+): RequestVoteRequest {
+  return deepFreeze({
+    type: 'RequestVoteRequest',
+    to: 's1',
+    from: 's2',
+    term,
+    dryRun: false,
+    position: last,
+    ...changes,
+  });
 }
 
 /** The answer of a voter to s1. */
-export function vote(term: number, voteGranted: boolean, changes: Partial<RequestVoteResponse> = {}): RequestVoteResponse {
-  return deepFreeze({ type: 'RequestVoteResponse', to: 's1', from: 's2', term, dryRun: false, voteGranted, ...changes });
+export function vote(
+  term: number,
+  voteGranted: boolean,
+  changes: Partial<RequestVoteResponse> = {},
+): RequestVoteResponse {
+  return deepFreeze({
+    type: 'RequestVoteResponse',
+    to: 's1',
+    from: 's2',
+    term,
+    dryRun: false,
+    voteGranted,
+    ...changes,
+  });
 }
 
 /** s2 asks s1 for the entries from `index` on, or after `index` if `exclusive`. */
 export function pull(index: number, exclusive = false): PullEntriesRequest {
-  return deepFreeze({ type: 'PullEntriesRequest', to: 's1', from: 's2', term: 0, index, exclusive });
+  return deepFreeze({
+    type: 'PullEntriesRequest',
+    to: 's1',
+    from: 's2',
+    term: 0,
+    index,
+    exclusive,
+  });
 }
 
 /** The response of s2, a secondary with this log, to a pull request from s1. */
@@ -117,20 +160,55 @@ export function pulled(
 }
 
 /** s2 reports all members' positions to s1. */
-export function report(term: number, known: PositionMap, changes: Partial<UpdatePositionRequest> = {}): UpdatePositionRequest {
-  return deepFreeze({ type: 'UpdatePositionRequest', to: 's1', from: 's2', term, positions: positions(known), ...changes });
+export function report(
+  term: number,
+  known: PositionMap,
+  changes: Partial<UpdatePositionRequest> = {},
+): UpdatePositionRequest {
+  return deepFreeze({
+    type: 'UpdatePositionRequest',
+    to: 's1',
+    from: 's2',
+    term,
+    positions: positions(known),
+    ...changes,
+  });
 }
 
 /** s2 sends s1 a heartbeat. */
-export function heartbeat(term: number, last: Position, changes: Partial<HeartbeatRequest> = {}): HeartbeatRequest {
+export function heartbeat(
+  term: number,
+  last: Position,
+  changes: Partial<HeartbeatRequest> = {},
+): HeartbeatRequest {
   const rest = { commitPoint: position(0, 0), round: 0 };
-  return deepFreeze({ type: 'HeartbeatRequest', to: 's1', from: 's2', term, position: last, ...rest, ...changes });
+  return deepFreeze({
+    type: 'HeartbeatRequest',
+    to: 's1',
+    from: 's2',
+    term,
+    position: last,
+    ...rest,
+    ...changes,
+  });
 }
 
 /** s2 answers a heartbeat of s1. */
-export function heartbeatAnswer(term: number, last: Position, changes: Partial<HeartbeatResponse> = {}): HeartbeatResponse {
+export function heartbeatAnswer(
+  term: number,
+  last: Position,
+  changes: Partial<HeartbeatResponse> = {},
+): HeartbeatResponse {
   const rest = { commitPoint: position(0, 0), round: 0 };
-  return deepFreeze({ type: 'HeartbeatResponse', to: 's1', from: 's2', term, position: last, ...rest, ...changes });
+  return deepFreeze({
+    type: 'HeartbeatResponse',
+    to: 's1',
+    from: 's2',
+    term,
+    position: last,
+    ...rest,
+    ...changes,
+  });
 }
 
 /** The former primary s2 tells s1 to run for election. */

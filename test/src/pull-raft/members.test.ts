@@ -30,32 +30,44 @@ const five: PullRaftConfig = { ...c, servers: ['s1', 's2', 's3', 's4', 's5'], me
 type Event = Exclude<PullRaftEvent, { readonly type: 'Receive' }>;
 
 /** s1 leads the others, and has committed the first entry of its term. */
-function started(config = five): RunningCluster<PullRaftConfig, RunningMember, PullRaftMessage, PullRaftInput, Event, unknown> {
+function started(
+  config = five,
+): RunningCluster<PullRaftConfig, RunningMember, PullRaftMessage, PullRaftInput, Event, unknown> {
   const { init, restart, durable } = runningProtocol;
   const again = (constants: PullRaftConfig, i: string, x: unknown): RunningMember =>
     restart(constants, i, decodeDurable(x) ?? expect.unreachable());
-  const cluster = new RunningCluster<PullRaftConfig, RunningMember, PullRaftMessage, PullRaftInput, Event, unknown>(
-    config,
-    config.servers,
-    {
-      init,
-      durable,
-      restart: again,
-      step,
-      plan,
-    },
-  );
+  const cluster = new RunningCluster<
+    PullRaftConfig,
+    RunningMember,
+    PullRaftMessage,
+    PullRaftInput,
+    Event,
+    unknown
+  >(config, config.servers, {
+    init,
+    durable,
+    restart: again,
+    step,
+    plan,
+  });
   cluster.on('s1', { type: 'ElectionTimeout' });
   return cluster;
 }
 
 const config = { voters: ['s1', 's2'], learners: ['s4'], version: 3, term: 2 };
 const request: ConfigRequest = { type: 'ConfigRequest', to: 's1', from: 's2', term: 2, config };
-const response: ConfigResponse = { type: 'ConfigResponse', to: 's1', from: 's2', term: 2, config: { version: 3, term: 2 } };
+const response: ConfigResponse = {
+  type: 'ConfigResponse',
+  to: 's1',
+  from: 's2',
+  term: 2,
+  config: { version: 3, term: 2 },
+};
 
 describe('decoding configurations', () => {
   it('messages and durable state with a configuration survive a JSON round trip', () => {
-    for (const m of [request, response]) expect([decode, decodeConfig].map((f) => f(JSON.parse(JSON.stringify(m))))).toEqual([m, m]);
+    for (const m of [request, response])
+      expect([decode, decodeConfig].map((f) => f(JSON.parse(JSON.stringify(m))))).toEqual([m, m]);
     const asked = requestVote(2, position(1, 1), { config: { version: 2, term: 1 } });
     expect(decode(JSON.parse(JSON.stringify(asked)))).toEqual(asked);
     const durable = { currentTerm: 2, votedFor: 's1', log: entries(1), rollbackId: 0, config };
@@ -63,11 +75,20 @@ describe('decoding configurations', () => {
   });
 
   it('the decoders reject an invalid configuration, such as one without voters', () => {
-    const wrong = [{ voters: [] }, { voters: ['s2', 's1'] }, { learners: ['s1'] }, { version: 0 }, { term: -1 }, { more: 1 }];
+    const wrong = [
+      { voters: [] },
+      { voters: ['s2', 's1'] },
+      { learners: ['s1'] },
+      { version: 0 },
+      { term: -1 },
+      { more: 1 },
+    ];
     for (const change of wrong) {
       const bad = { ...config, ...change };
       expect(decode({ ...request, config: bad })).toBeUndefined();
-      expect(decodeDurable({ currentTerm: 2, votedFor: 's1', log: [], rollbackId: 0, config: bad })).toBeUndefined();
+      expect(
+        decodeDurable({ currentTerm: 2, votedFor: 's1', log: [], rollbackId: 0, config: bad }),
+      ).toBeUndefined();
     }
     expect(decode({ ...response, config })).toBeUndefined();
     expect(decode({ ...requestVote(2), config })).toBeUndefined();
@@ -108,7 +129,12 @@ describe('membership changes', () => {
     });
     cluster.on('s1', { type: 'AddServer', j: 's4' });
     for (const i of ['s1', 's2', 's3', 's4'])
-      expect(cluster.state(i).config).toEqual({ voters: ['s1', 's2', 's3', 's4'], learners: [], version: 3, term: 1 });
+      expect(cluster.state(i).config).toEqual({
+        voters: ['s1', 's2', 's3', 's4'],
+        learners: [],
+        version: 3,
+        term: 1,
+      });
     expect(cluster.state('s1')).not.toHaveProperty('wanted');
     cluster.crash('s4');
     expect(cluster.state('s4').config).toMatchObject({ version: 3 });
@@ -125,12 +151,12 @@ describe('membership changes', () => {
       cluster.on('s1', { type: 'AddServer', j: 's4' });
       return cluster.state('s1').config?.voters.includes('s4') === true;
     };
-    expect([begins(3, 'the first entry'), begins(64, 'the first entry'), begins(65, 'the first entry'), begins(0, 'nothing')]).toEqual([
-      true,
-      true,
-      false,
-      false,
-    ]);
+    expect([
+      begins(3, 'the first entry'),
+      begins(64, 'the first entry'),
+      begins(65, 'the first entry'),
+      begins(0, 'nothing'),
+    ]).toEqual([true, true, false, false]);
   });
 
   it('a membership change is undone if a member that never received it becomes primary', () => {
@@ -145,7 +171,12 @@ describe('membership changes', () => {
     cluster.cutOff.clear();
     cluster.on('s2', { type: 'HeartbeatTimeout' });
     for (const i of ['s1', 's2', 's3'])
-      expect(cluster.state(i).config).toEqual({ voters: ['s1', 's2', 's3'], learners: ['s4'], version: 2, term: 2 });
+      expect(cluster.state(i).config).toEqual({
+        voters: ['s1', 's2', 's3'],
+        learners: ['s4'],
+        version: 2,
+        term: 2,
+      });
     expect(cluster.state('s1')).not.toHaveProperty('wanted');
   });
 
@@ -165,15 +196,34 @@ describe('membership changes', () => {
     cluster.cutOff.clear();
     cluster.on('s2', { type: 'HeartbeatTimeout' });
     for (const i of ['s1', 's2', 's3'])
-      expect(cluster.state(i).config).toEqual({ voters: ['s1', 's2', 's3'], learners: [], version: 1, term: 2 });
+      expect(cluster.state(i).config).toEqual({
+        voters: ['s1', 's2', 's3'],
+        learners: [],
+        version: 1,
+        term: 2,
+      });
   });
 
   it('a candidate that receives a new configuration discards its votes and becomes a secondary', () => {
-    const { state: candidate } = step({ ...five, dryRun: false }, 's2', runningProtocol.init(five, 's2'), { type: 'ElectionTimeout' });
+    const { state: candidate } = step(
+      { ...five, dryRun: false },
+      's2',
+      runningProtocol.init(five, 's2'),
+      { type: 'ElectionTimeout' },
+    );
     expect(candidate).toMatchObject({ state: 'Candidate', votesGranted: ['s2'], currentTerm: 1 });
     const alone = { voters: ['s2'], learners: [], version: 3, term: 1 };
-    const told = step(five, 's2', candidate, { type: 'Receive', m: { ...request, to: 's2', from: 's1', term: 1, config: alone } });
-    expect(told.state).toMatchObject({ state: 'Secondary', votesGranted: [], currentTerm: 1, votedFor: 's2', config: alone });
+    const told = step(five, 's2', candidate, {
+      type: 'Receive',
+      m: { ...request, to: 's2', from: 's1', term: 1, config: alone },
+    });
+    expect(told.state).toMatchObject({
+      state: 'Secondary',
+      votesGranted: [],
+      currentTerm: 1,
+      votedFor: 's2',
+      config: alone,
+    });
   });
 
   it('a removed member learns of its removal when it runs for election', () => {
@@ -199,23 +249,45 @@ describe('membership changes', () => {
   it('a primary refuses to remove a voter until it knows that a majority has the committed entries', () => {
     const known = { s1: position(0, 0), s2: position(2, 1), s3: position(0, 0) };
     const wide = { voters: ['s1', 's2', 's3', 's4'], learners: [], version: 3, term: 2 };
-    const s = primary(2, { log: entries(2), commitPoint: position(2, 1), config: wide, heldBy: wide.voters, lastPosition: known });
+    const s = primary(2, {
+      log: entries(2),
+      commitPoint: position(2, 1),
+      config: wide,
+      heldBy: wide.voters,
+      lastPosition: known,
+    });
     const leader: RunningMember = { ...s, primary: undefined, waiting: [] };
     const change = { type: 'RemoveServer', j: 's4' } as const;
-    expect(whyRefused(five, 's1', leader, change)).toBe('a majority of the voters has not reported yet what is committed');
+    expect(whyRefused(five, 's1', leader, change)).toBe(
+      'a majority of the voters has not reported yet what is committed',
+    );
     expect(step(five, 's1', leader, change)).toEqual({ state: leader, send: [], taken: [] });
     const heard = { ...leader, lastPosition: { ...known, s3: position(2, 1) } };
-    expect(step(five, 's1', heard, change).state.config).toMatchObject({ voters: ['s1', 's2', 's3'], version: 4 });
+    expect(step(five, 's1', heard, change).state.config).toMatchObject({
+      voters: ['s1', 's2', 's3'],
+      version: 4,
+    });
   });
 
   it('a primary cannot change the membership until a majority has both the committed entries and the current configuration', () => {
-    const s = primary(2, { log: entries(2, 2), commitPoint: position(2, 1), config, heldBy: ['s1', 's2'] });
+    const s = primary(2, {
+      log: entries(2, 2),
+      commitPoint: position(2, 1),
+      config,
+      heldBy: ['s1', 's2'],
+    });
     const wanted: Members = { voters: ['s1', 's2'], learners: [] };
     expect(actions.Reconfigure(five, 's1', s, wanted)).toBeUndefined();
     const known = { ...s, lastPosition: { ...s.lastPosition, s2: position(2, 1) } };
-    expect(actions.Reconfigure(five, 's1', known, wanted)?.state.config).toEqual({ ...wanted, version: 4, term: 2 });
+    expect(actions.Reconfigure(five, 's1', known, wanted)?.state.config).toEqual({
+      ...wanted,
+      version: 4,
+      term: 2,
+    });
     expect(actions.Reconfigure(five, 's1', { ...known, heldBy: ['s1'] }, wanted)).toBeUndefined();
-    expect(actions.Reconfigure(five, 's1', secondary({ config, heldBy: [] }), wanted)).toBeUndefined();
+    expect(
+      actions.Reconfigure(five, 's1', secondary({ config, heldBy: [] }), wanted),
+    ).toBeUndefined();
   });
 });
 
@@ -236,7 +308,9 @@ describe('changing several voters', () => {
         let now: Members = { voters: before, learners: after.filter((j) => !before.includes(j)) };
         for (let steps = 0; compare(now, wanted) !== 0; steps++) {
           const next = nextMembers(now, wanted);
-          const overlap = majorities(now.voters).every((Q) => majorities(next.voters).every((R) => countIn(Q, R) > 0));
+          const overlap = majorities(now.voters).every((Q) =>
+            majorities(next.voters).every((R) => countIn(Q, R) > 0),
+          );
           expect([overlap, next.voters.length > 0, steps < 12]).toEqual([true, true, true]);
           now = next;
         }

@@ -16,7 +16,10 @@ import { config, member, model } from './models.ts';
 import { violated } from './properties.ts';
 
 /** A replica set for a scenario, with wide bounds. All members vote. */
-export function cast(servers: readonly string[], changes: Partial<PullRaftModelConfig> = {}): PullRaftModelConfig {
+export function cast(
+  servers: readonly string[],
+  changes: Partial<PullRaftModelConfig> = {},
+): PullRaftModelConfig {
   const bounds = {
     electable: Array.from({ length: 9 }, () => servers),
     syncFrom: Object.fromEntries(servers.map((i) => [i, servers])),
@@ -40,7 +43,9 @@ export class Play extends Stage<ObservedPullRaft, PullRaftAction, PullRaftMessag
   /** The properties in `may` that the scenario has violated so far. */
   readonly broken: ReadonlySet<string>;
 
-  /** `may` names the properties that the scenario may violate. All others must hold after each step. */
+  /**
+   * `may` names the properties that the scenario may violate. All others must hold after each step.
+   */
   constructor(c: PullRaftModelConfig, may: readonly string[] = []) {
     const broken = new Set<string>();
     const wrong = (s: ObservedPullRaft, t: ObservedPullRaft): readonly string[] => {
@@ -48,8 +53,13 @@ export class Play extends Stage<ObservedPullRaft, PullRaftAction, PullRaftMessag
       for (const name of names) if (may.includes(name)) broken.add(name);
       return names.filter((name) => !may.includes(name));
     };
-    const sends = (s: ObservedPullRaft, action: PullRaftAction): readonly PullRaftMessage[] | undefined =>
-      action.type === 'Restart' ? undefined : protocol.step(c, action.i, member(s, action.i), action)?.send;
+    const sends = (
+      s: ObservedPullRaft,
+      action: PullRaftAction,
+    ): readonly PullRaftMessage[] | undefined =>
+      action.type === 'Restart'
+        ? undefined
+        : protocol.step(c, action.i, member(s, action.i), action)?.send;
     super({ model: model(c), violated: wrong, sends });
     this.c = c;
     this.broken = broken;
@@ -88,18 +98,22 @@ export class Play extends Stage<ObservedPullRaft, PullRaftAction, PullRaftMessag
     if (m.term > this.at(i).currentTerm) this.act({ type: 'UpdateTerm', i, t: m.term });
   }
 
-  /** The receiver adopts a newer term, then handles the message. Returns the messages that it sends. */
+  /**
+   * The receiver adopts a newer term, then handles the message. Returns the messages that it sends.
+   */
   deliver(m: PullRaftMessage): readonly PullRaftMessage[] {
     this.hear(m);
     const [only, ...others] = this.handlings(m).filter((action) => this.may(action));
-    if (only === undefined || others.length > 0) throw new Error(`${others.length + 1} uses or none: ${JSON.stringify(m)}`);
+    if (only === undefined || others.length > 0)
+      throw new Error(`${others.length + 1} uses or none: ${JSON.stringify(m)}`);
     return this.act(only);
   }
 
   /** Delivers a message and returns the only reply. */
   answer(m: PullRaftMessage): PullRaftMessage {
     const [only, ...others] = this.deliver(m);
-    if (only === undefined || others.length > 0) throw new Error(`not one answer: ${JSON.stringify(m)}`);
+    if (only === undefined || others.length > 0)
+      throw new Error(`not one answer: ${JSON.stringify(m)}`);
     return only;
   }
 
@@ -111,7 +125,8 @@ export class Play extends Stage<ObservedPullRaft, PullRaftAction, PullRaftMessag
   /** Elects i with the votes of `voters`. */
   elect(i: string, ...voters: readonly string[]): void {
     const askFor = (requests: readonly PullRaftMessage[]): void => {
-      for (const m of requests.filter(({ to }) => voters.includes(to ?? ''))) this.deliver(this.answer(m));
+      for (const m of requests.filter(({ to }) => voters.includes(to ?? '')))
+        this.deliver(this.answer(m));
     };
     askFor(this.act({ type: 'Timeout', i }));
     if (this.c.dryRun) askFor(this.act({ type: 'BecomeCandidate', i }));
@@ -132,7 +147,8 @@ export class Play extends Stage<ObservedPullRaft, PullRaftAction, PullRaftMessag
   /** Sends a pull request from i, and returns the response without handling it. */
   ask(i: string, type: 'PullEntries' | 'GetMore' = 'PullEntries'): PullEntriesResponse {
     const m = this.answer(this.send({ type, i }));
-    if (m.type === 'ReadResponse' || !isAnswerOfSource(m)) throw new Error(`no answer: ${JSON.stringify(m)}`);
+    if (m.type === 'ReadResponse' || !isAnswerOfSource(m))
+      throw new Error(`no answer: ${JSON.stringify(m)}`);
     this.hear(m);
     return m;
   }
@@ -140,7 +156,8 @@ export class Play extends Stage<ObservedPullRaft, PullRaftAction, PullRaftMessag
   /** The actions that are enabled for a pull response. */
   uses(m: PullEntriesResponse): readonly Use[] {
     return inputs(m).flatMap(({ type }) => {
-      const isUse = type === 'HandlePullEntriesResponse' || type === 'Rollback' || type === 'LeaveSyncSource';
+      const isUse =
+        type === 'HandlePullEntriesResponse' || type === 'Rollback' || type === 'LeaveSyncSource';
       return isUse && this.may({ type, i: m.to, j: m.from, m }) ? [type] : [];
     });
   }

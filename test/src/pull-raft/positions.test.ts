@@ -1,8 +1,26 @@
 /** Positions: how they are compared, reported, merged and passed on. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { actions, LastOf, MaxPosition, MinPosition, Newer, NoPositions, Positions } from '../../../src/pull-raft/index.ts';
-import { c, candidate, dryRunCandidate, entries, position, positions, primary, report, secondary } from './make.ts';
+import {
+  actions,
+  LastOf,
+  MaxPosition,
+  MinPosition,
+  Newer,
+  NoPositions,
+  Positions,
+} from '../../../src/pull-raft/index.ts';
+import {
+  c,
+  candidate,
+  dryRunCandidate,
+  entries,
+  position,
+  positions,
+  primary,
+  report,
+  secondary,
+} from './make.ts';
 
 const { HandleUpdatePositionRequest, UpdatePosition, UpdateTerm } = actions;
 
@@ -56,31 +74,52 @@ describe('UpdatePosition (the paper, positions, and SERVER-22136)', () => {
   it("a member reports its own replication progress, and what it knows of the others' progress, to the member that it pulls from", () => {
     const result = UpdatePosition(c, 's1', s);
     const known = positions({ s1: position(2, 2), s3: position(1, 1) });
-    expect(result?.send).toEqual([{ type: 'UpdatePositionRequest', to: 's2', from: 's1', term: 3, positions: known }]);
+    expect(result?.send).toEqual([
+      { type: 'UpdatePositionRequest', to: 's2', from: 's1', term: 3, positions: known },
+    ]);
     expect(result?.state).toBe(s);
   });
 
   it('a member that is configured to leave its term out of progress reports sends them with term 0 (SERVER-22136)', () => {
-    expect(UpdatePosition({ ...c, positionTerm: false }, 's1', s)?.send).toMatchObject([{ term: 0 }]);
+    expect(UpdatePosition({ ...c, positionTerm: false }, 's1', s)?.send).toMatchObject([
+      { term: 0 },
+    ]);
   });
 
   it('a member reports its replication progress only while it has another member to pull from', () => {
     expect(UpdatePosition(c, 's1', secondary({ log: entries(1) }))).toBeUndefined();
-    for (const t of [dryRunCandidate(2, { syncSource: 's2' }), candidate(2, { syncSource: 's2' }), primary(2, { syncSource: 's2' })])
+    for (const t of [
+      dryRunCandidate(2, { syncSource: 's2' }),
+      candidate(2, { syncSource: 's2' }),
+      primary(2, { syncSource: 's2' }),
+    ])
       expect(UpdatePosition(c, 's1', t)).toBeDefined();
   });
 
   it('a member takes its own last log position from its log, not from its table of reported positions', () => {
-    expect(Positions('s1', { ...s, lastPosition: positions({ s1: position(9, 9) }) }).s1).toEqual(position(2, 2));
+    expect(Positions('s1', { ...s, lastPosition: positions({ s1: position(9, 9) }) }).s1).toEqual(
+      position(2, 2),
+    );
   });
 });
 
 describe('HandleUpdatePositionRequest (the paper, positions)', () => {
-  const s = primary(2, { log: entries(1, 2), lastPosition: positions({ s2: position(1, 1), s3: position(2, 1) }) });
+  const s = primary(2, {
+    log: entries(1, 2),
+    lastPosition: positions({ s2: position(1, 1), s3: position(2, 1) }),
+  });
 
   it("a replication progress report updates a peer's recorded log position only if the reported position is newer", () => {
-    const result = HandleUpdatePositionRequest(c, 's1', s, report(2, { s2: position(2, 2), s3: position(1, 5) }));
-    expect(result).toEqual({ state: { ...s, lastPosition: positions({ s2: position(2, 2), s3: position(2, 1) }) }, send: [] });
+    const result = HandleUpdatePositionRequest(
+      c,
+      's1',
+      s,
+      report(2, { s2: position(2, 2), s3: position(1, 5) }),
+    );
+    expect(result).toEqual({
+      state: { ...s, lastPosition: positions({ s2: position(2, 2), s3: position(2, 1) }) },
+      send: [],
+    });
   });
 
   it("a member ignores what a peer's replication progress report says about the member's own log", () => {
@@ -95,25 +134,34 @@ describe('HandleUpdatePositionRequest (the paper, positions)', () => {
 
   it('a member ignores what a replication progress report says about a server outside the replica set', () => {
     const m = { ...report(2, {}), positions: { s2: position(2, 1), s9: position(9, 9) } };
-    expect(HandleUpdatePositionRequest(c, 's1', s, m)?.state.lastPosition).toEqual(positions({ s2: position(2, 1), s3: position(2, 1) }));
+    expect(HandleUpdatePositionRequest(c, 's1', s, m)?.state.lastPosition).toEqual(
+      positions({ s2: position(2, 1), s3: position(2, 1) }),
+    );
   });
 
   it('secondaries, candidates and primaries all record the replication progress that other members report', () => {
     for (const t of [secondary({ currentTerm: 2 }), dryRunCandidate(2), candidate(2), primary(2)])
-      expect(HandleUpdatePositionRequest(c, 's1', t, report(2, { s3: position(1, 1) }))?.state).toEqual({
+      expect(
+        HandleUpdatePositionRequest(c, 's1', t, report(2, { s3: position(1, 1) }))?.state,
+      ).toEqual({
         ...t,
         lastPosition: positions({ s3: position(1, 1) }),
       });
   });
 
   it('a primary records the same replication progress for its peers even if their reports are reordered or duplicated', () => {
-    const anyReport = fc.record({ s1: anyPosition, s2: anyPosition, s3: anyPosition }).map((known) => report(2, known));
+    const anyReport = fc
+      .record({ s1: anyPosition, s2: anyPosition, s3: anyPosition })
+      .map((known) => report(2, known));
     fc.assert(
       fc.property(fc.array(anyReport, { maxLength: 6 }), fc.nat(), (reports, n) => {
         const merge = (all: readonly ReturnType<typeof report>[]) =>
-          all.reduce((t, m) => HandleUpdatePositionRequest(c, 's1', t, m)?.state ?? t, primary(2)).lastPosition;
+          all.reduce((t, m) => HandleUpdatePositionRequest(c, 's1', t, m)?.state ?? t, primary(2))
+            .lastPosition;
         const at = n % (reports.length + 1);
-        expect(merge([...reports.slice(at), ...reports, ...reports.slice(0, at)])).toEqual(merge(reports));
+        expect(merge([...reports.slice(at), ...reports, ...reports.slice(0, at)])).toEqual(
+          merge(reports),
+        );
       }),
     );
   });
@@ -138,7 +186,10 @@ describe('reports with a newer term (SERVER-22136)', () => {
   it('a secondary in term 2 that receives a replication progress report of term 3 forwards it with term 3', () => {
     const chain = secondary({ currentTerm: 2, syncSource: 's3' });
     expect(HandleUpdatePositionRequest(c, 's1', chain, m)).toBeUndefined();
-    const merged = HandleUpdatePositionRequest(c, 's1', UpdateTerm(chain, 3)?.state ?? chain, m)?.state ?? chain;
-    expect(UpdatePosition(c, 's1', merged)?.send).toMatchObject([{ to: 's3', term: 3, positions: { s2: position(2, 1) } }]);
+    const merged =
+      HandleUpdatePositionRequest(c, 's1', UpdateTerm(chain, 3)?.state ?? chain, m)?.state ?? chain;
+    expect(UpdatePosition(c, 's1', merged)?.send).toMatchObject([
+      { to: 's3', term: 3, positions: { s2: position(2, 1) } },
+    ]);
   });
 });

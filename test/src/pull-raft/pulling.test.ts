@@ -1,12 +1,36 @@
 /** Tests pull requests, their responses, and the three actions that handle a response. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { actions, type PullEntriesResponse, type PullRaftConfig, type PullRaftState } from '../../../src/pull-raft/index.ts';
+import {
+  actions,
+  type PullEntriesResponse,
+  type PullRaftConfig,
+  type PullRaftState,
+} from '../../../src/pull-raft/index.ts';
 import { deepFreeze } from '../freeze.ts';
 import { anyMeeting } from './arbitrary.ts';
-import { bounded, c, candidate, dryRunCandidate, entries, position, primary, pull, pulled, secondary } from './make.ts';
+import {
+  bounded,
+  c,
+  candidate,
+  dryRunCandidate,
+  entries,
+  position,
+  primary,
+  pull,
+  pulled,
+  secondary,
+} from './make.ts';
 
-const { ChooseSyncSource, GetMore, HandlePullEntriesRequest, HandlePullEntriesResponse, LeaveSyncSource, PullEntries, Rollback } = actions;
+const {
+  ChooseSyncSource,
+  GetMore,
+  HandlePullEntriesRequest,
+  HandlePullEntriesResponse,
+  LeaveSyncSource,
+  PullEntries,
+  Rollback,
+} = actions;
 
 /** The actions that are enabled for a pull response. */
 function uses(config: PullRaftConfig, s: PullRaftState, m: PullEntriesResponse): readonly string[] {
@@ -24,7 +48,10 @@ const s1 = secondary({ currentTerm: 2, log, syncSource: 's2' });
 
 describe('ChooseSyncSource (the paper, sync source)', () => {
   it('a secondary can choose a peer to pull entries from, whether or not it is already pulling from another peer', () => {
-    expect(ChooseSyncSource(c, 's1', secondary(), 's2')).toEqual({ state: secondary({ syncSource: 's2' }), send: [] });
+    expect(ChooseSyncSource(c, 's1', secondary(), 's2')).toEqual({
+      state: secondary({ syncSource: 's2' }),
+      send: [],
+    });
     const s = secondary({ syncSource: 's3', cursor: 4 });
     expect(ChooseSyncSource(c, 's1', s, 's2')?.state).toEqual(secondary({ syncSource: 's2' }));
   });
@@ -42,19 +69,25 @@ describe('ChooseSyncSource (the paper, sync source)', () => {
 
   it('in a model that lists the peers that a member may pull from, the member cannot pick an unlisted peer', () => {
     const some = bounded({ syncFrom: { s1: ['s1', 's3'], s2: [], s3: [] } });
-    expect(['s1', 's2', 's3'].filter((j) => ChooseSyncSource(some, 's1', secondary(), j) !== undefined)).toEqual(['s3']);
+    expect(
+      ['s1', 's2', 's3'].filter((j) => ChooseSyncSource(some, 's1', secondary(), j) !== undefined),
+    ).toEqual(['s3']);
   });
 });
 
 describe('PullEntries (the paper, pulling)', () => {
   it("a member's pull request asks for entries starting at the index of its own last entry (SERVER-22136)", () => {
     const result = PullEntries('s1', s1);
-    expect(result?.send).toEqual([{ type: 'PullEntriesRequest', to: 's2', from: 's1', term: 0, index: 2, exclusive: false }]);
+    expect(result?.send).toEqual([
+      { type: 'PullEntriesRequest', to: 's2', from: 's1', term: 0, index: 2, exclusive: false },
+    ]);
     expect(result?.state).toBe(s1);
   });
 
   it('a member with an empty log pulls from index 0', () => {
-    expect(PullEntries('s1', secondary({ syncSource: 's3' }))?.send).toMatchObject([{ to: 's3', index: 0 }]);
+    expect(PullEntries('s1', secondary({ syncSource: 's3' }))?.send).toMatchObject([
+      { to: 's3', index: 0 },
+    ]);
   });
 
   it('a member without a sync source cannot pull', () => {
@@ -66,7 +99,9 @@ describe('GetMore (the paper, pulling)', () => {
   it('a follow-up pull (GetMore) requests only the entries after the member’s last entry', () => {
     const s = { ...s1, cursor: 0 };
     const result = GetMore(c, 's1', s);
-    expect(result?.send).toEqual([{ type: 'PullEntriesRequest', to: 's2', from: 's1', term: 0, index: 2, exclusive: true }]);
+    expect(result?.send).toEqual([
+      { type: 'PullEntriesRequest', to: 's2', from: 's1', term: 0, index: 2, exclusive: true },
+    ]);
     expect(result?.state).toBe(s);
   });
 
@@ -120,11 +155,24 @@ describe('HandlePullEntriesRequest (the paper, pulling)', () => {
   });
 
   it('a first pull request for index n is answered with the log entries from n on, including entry n', () => {
-    expect([0, 1, 2, 4, 5, 9].map((index) => found(source, index))).toEqual([[1, 2, 2, 3], [1, 2, 2, 3], [2, 2, 3], [3], [], []]);
+    expect([0, 1, 2, 4, 5, 9].map((index) => found(source, index))).toEqual([
+      [1, 2, 2, 3],
+      [1, 2, 2, 3],
+      [2, 2, 3],
+      [3],
+      [],
+      [],
+    ]);
   });
 
   it('a follow-up pull request for index n is answered with only the log entries after n', () => {
-    expect([0, 1, 3, 4, 9].map((index) => found(source, index, true))).toEqual([[1, 2, 2, 3], [2, 2, 3], [3], [], []]);
+    expect([0, 1, 3, 4, 9].map((index) => found(source, index, true))).toEqual([
+      [1, 2, 2, 3],
+      [2, 2, 3],
+      [3],
+      [],
+      [],
+    ]);
   });
 
   it('with a batch limit of two entries, a pull response carries at most two entries that the requester lacks', () => {
@@ -135,12 +183,27 @@ describe('HandlePullEntriesRequest (the paper, pulling)', () => {
       [2, 2, 3],
       [2, 3],
     ]);
-    expect([0, 1, 2, 3].map((index) => found(source, index, true, two))).toEqual([[1, 2], [2, 2], [2, 3], [3]]);
+    expect([0, 1, 2, 3].map((index) => found(source, index, true, two))).toEqual([
+      [1, 2],
+      [2, 2],
+      [2, 3],
+      [3],
+    ]);
   });
 
   it('a member in any role answers a pull request, even if it has no sync source', () => {
-    for (const s of [secondary({ log }), dryRunCandidate(2, { log }), candidate(2, { log }), primary(2), primary(2, { log })])
-      expect(asked(s, 0)).toMatchObject({ term: s.currentTerm, entries: s.log, primary: s.state === 'Primary' });
+    for (const s of [
+      secondary({ log }),
+      dryRunCandidate(2, { log }),
+      candidate(2, { log }),
+      primary(2),
+      primary(2, { log }),
+    ])
+      expect(asked(s, 0)).toMatchObject({
+        term: s.currentTerm,
+        entries: s.log,
+        primary: s.state === 'Primary',
+      });
     expect(asked(primary(2, { log }), 0)).not.toHaveProperty('syncSource');
   });
 });
@@ -148,13 +211,19 @@ describe('HandlePullEntriesRequest (the paper, pulling)', () => {
 describe('HandlePullEntriesResponse (the paper, pulling)', () => {
   it("a member appends the new entries of a pull response that begins with the member's own last entry", () => {
     const m = pulled(2, entries(1, 2, 2, 2), 2);
-    expect(HandlePullEntriesResponse(c, s1, m)).toEqual({ state: { ...s1, log: entries(1, 2, 2, 2), cursor: 0 }, send: [] });
+    expect(HandlePullEntriesResponse(c, s1, m)).toEqual({
+      state: { ...s1, log: entries(1, 2, 2, 2), cursor: 0 },
+      send: [],
+    });
   });
 
   it('a member with an empty log appends all pulled entries', () => {
     const s = secondary({ currentTerm: 2, syncSource: 's2' });
     expect(HandlePullEntriesResponse(c, s, pulled(2, log, 0))?.state.log).toEqual(log);
-    expect(HandlePullEntriesResponse(c, s, pulled(2, [], 0, { primary: true }))?.state).toEqual({ ...s, cursor: 0 });
+    expect(HandlePullEntriesResponse(c, s, pulled(2, [], 0, { primary: true }))?.state).toEqual({
+      ...s,
+      cursor: 0,
+    });
   });
 
   it('a member does not copy or change its log when a pull response brings no new entries', () => {
@@ -167,7 +236,10 @@ describe('HandlePullEntriesResponse (the paper, pulling)', () => {
   });
 
   it('a candidate handles a pull response and remains a candidate', () => {
-    for (const s of [dryRunCandidate(2, { log, syncSource: 's2' }), candidate(2, { log, syncSource: 's2' })])
+    for (const s of [
+      dryRunCandidate(2, { log, syncSource: 's2' }),
+      candidate(2, { log, syncSource: 's2' }),
+    ])
       expect(HandlePullEntriesResponse(c, s, pulled(2, entries(1, 2, 2), 2))?.state).toMatchObject({
         state: s.state,
         votedFor: s.votedFor,
@@ -175,12 +247,18 @@ describe('HandlePullEntriesResponse (the paper, pulling)', () => {
   });
 
   it('a member adopts the commit point in a pull response only up to the end of its own log (SERVER-39831)', () => {
-    const learned = (commitPoint: { readonly term: number; readonly index: number }, s = s1, m = entries(1, 2, 2)) =>
-      HandlePullEntriesResponse(c, s, pulled(2, m, 2, { commitPoint, position: position(3, 9) }))?.state.commitPoint;
+    const learned = (
+      commitPoint: { readonly term: number; readonly index: number },
+      s = s1,
+      m = entries(1, 2, 2),
+    ) =>
+      HandlePullEntriesResponse(c, s, pulled(2, m, 2, { commitPoint, position: position(3, 9) }))
+        ?.state.commitPoint;
     expect(learned(position(2, 2))).toEqual(position(2, 2));
     expect(learned(position(2, 3))).toEqual(position(2, 3));
     expect(learned(position(2, 5))).toEqual(position(2, 3));
-    // The commit point has a later term than the member's log, so it depends on entries that the member lacks.
+    // The commit point has a later term than the member's log, so it depends on entries that the
+    // member lacks.
     expect(learned(position(3, 9))).toEqual(position(0, 0));
     // The commit point never moves back.
     expect(learned(position(1, 1), { ...s1, commitPoint: position(2, 2) })).toEqual(position(2, 2));
@@ -230,23 +308,35 @@ describe('the cursor (the paper, pulling)', () => {
     pulled(2, entries(1, 2, 2, 2), 2, { exclusive: true, rollbackId: 4, ...changes });
 
   it('on the first pull response, a member remembers how many times the sender has rolled back its log', () => {
-    expect(HandlePullEntriesResponse(c, s1, pulled(2, log, 2, { rollbackId: 7 }))?.state.cursor).toBe(7);
+    expect(
+      HandlePullEntriesResponse(c, s1, pulled(2, log, 2, { rollbackId: 7 }))?.state.cursor,
+    ).toBe(7);
   });
 
   it('a member appends the entries of a follow-up pull (GetMore) only after a successful first pull', () => {
-    expect(HandlePullEntriesResponse(c, s, more())?.state).toEqual({ ...s, log: entries(1, 2, 2, 2) });
+    expect(HandlePullEntriesResponse(c, s, more())?.state).toEqual({
+      ...s,
+      log: entries(1, 2, 2, 2),
+    });
     expect(uses(c, s1, more())).toEqual(['LeaveSyncSource']);
   });
 
   it('if the sync source rolls back between two pulls, the member stops pulling from it and keeps its own log', () => {
     for (const m of [more({ rollbackId: 5 }), more({ rollbackId: 5, position: position(9, 9) })]) {
       expect(uses(c, s, m)).toEqual(['LeaveSyncSource']);
-      expect(LeaveSyncSource(c, 's1', s, m)?.state).toEqual({ ...s, syncSource: undefined, cursor: -1 });
+      expect(LeaveSyncSource(c, 's1', s, m)?.state).toEqual({
+        ...s,
+        syncSource: undefined,
+        cursor: -1,
+      });
     }
   });
 
   it('with follow-up pulls (GetMore) turned off, a member stores no cursor when it handles a pull response', () => {
-    expect(HandlePullEntriesResponse({ ...c, cursor: false }, s1, pulled(2, log, 2, { rollbackId: 7 }))?.state.cursor).toBe(-1);
+    expect(
+      HandlePullEntriesResponse({ ...c, cursor: false }, s1, pulled(2, log, 2, { rollbackId: 7 }))
+        ?.state.cursor,
+    ).toBe(-1);
   });
 });
 
@@ -269,14 +359,19 @@ describe('chained replication (the paper, chaining)', () => {
 describe('LeaveSyncSource (the paper, sync source, and SERVER-27403)', () => {
   it('a member that stops pulling from a peer keeps its log and its commit point', () => {
     const s = { ...s1, cursor: 3, commitPoint: position(1, 1) };
-    expect(LeaveSyncSource(c, 's1', s, pulled(2, entries(1), 2))).toEqual({ state: { ...s, syncSource: undefined, cursor: -1 }, send: [] });
+    expect(LeaveSyncSource(c, 's1', s, pulled(2, entries(1), 2))).toEqual({
+      state: { ...s, syncSource: undefined, cursor: -1 },
+      send: [],
+    });
   });
 
   it('a member stops pulling from a peer whose log is less up to date than its own (SERVER-27403)', () => {
     for (const log of [entries(), entries(1), entries(1, 1), entries(1, 1, 1)])
       expect(uses(c, s1, pulled(2, log, 2))).toEqual(['LeaveSyncSource']);
     // The source reports the same position, but sends a different entry for it.
-    expect(uses(c, s1, pulled(2, entries(1, 1), 2, { position: position(2, 2) }))).toEqual(['LeaveSyncSource']);
+    expect(uses(c, s1, pulled(2, entries(1, 1), 2, { position: position(2, 2) }))).toEqual([
+      'LeaveSyncSource',
+    ]);
   });
 
   it.each([
@@ -285,7 +380,11 @@ describe('LeaveSyncSource (the paper, sync source, and SERVER-27403)', () => {
     ['keeps a source that is not ahead but pulls from a third member', { syncSource: 's3' }, false],
     ['keeps a source that is not ahead but is primary', { primary: true }, false],
     ['keeps a source that is ahead', { position: position(2, 3) }, false],
-    ['keeps a source that is ahead, even if it pulls from this member', { position: position(2, 3), syncSource: 's1' }, false],
+    [
+      'keeps a source that is ahead, even if it pulls from this member',
+      { position: position(2, 3), syncSource: 's1' },
+      false,
+    ],
   ])(
     'a member stops pulling from a secondary once it has caught up, unless that secondary pulls from a third member (case: it %s)',
     (_, changes, isLeft) => {
@@ -303,22 +402,35 @@ describe('the three actions that handle a response (the paper, pulling)', () => 
   it('a pull response never lets a member both roll back its log and append entries', () => {
     const seen = new Map<string, number>();
     fc.assert(
-      fc.property(anyMeeting, fc.boolean(), fc.boolean(), ([s, messages], chaining, sourceTermChecked) => {
-        const config = { ...c, chaining, sourceTermChecked };
-        for (const m of deepFreeze(messages)) {
-          if (m.type !== 'PullEntriesResponse') continue;
-          const found = uses(config, s, m).join(' and ');
-          seen.set(found, (seen.get(found) ?? 0) + 1);
-          const isCurrent = m.term <= s.currentTerm && m.from === s.syncSource && m.index === s.log.length;
-          const isTermRight = !sourceTermChecked || m.term === s.currentTerm;
-          if ((found !== '') !== (isCurrent && isTermRight)) throw new Error(`uses: ${found}`);
-        }
-      }),
+      fc.property(
+        anyMeeting,
+        fc.boolean(),
+        fc.boolean(),
+        ([s, messages], chaining, sourceTermChecked) => {
+          const config = { ...c, chaining, sourceTermChecked };
+          for (const m of deepFreeze(messages)) {
+            if (m.type !== 'PullEntriesResponse') continue;
+            const found = uses(config, s, m).join(' and ');
+            seen.set(found, (seen.get(found) ?? 0) + 1);
+            const isCurrent =
+              m.term <= s.currentTerm && m.from === s.syncSource && m.index === s.log.length;
+            const isTermRight = !sourceTermChecked || m.term === s.currentTerm;
+            if ((found !== '') !== (isCurrent && isTermRight)) throw new Error(`uses: ${found}`);
+          }
+        },
+      ),
       { numRuns: 5000 },
     );
-    // If the source is not ahead, the member may handle the response or leave the source, in either order.
+    // If the source is not ahead, the member may handle the response or leave the source, in either
+    // order.
     expect([...seen.keys()].sort()).toEqual(
-      ['', 'HandlePullEntriesResponse', 'HandlePullEntriesResponse and LeaveSyncSource', 'LeaveSyncSource', 'Rollback'].sort(),
+      [
+        '',
+        'HandlePullEntriesResponse',
+        'HandlePullEntriesResponse and LeaveSyncSource',
+        'LeaveSyncSource',
+        'Rollback',
+      ].sort(),
     );
     for (const count of seen.values()) expect(count).toBeGreaterThan(20);
   });

@@ -1,7 +1,17 @@
 /** Reads that write nothing to the log. */
 import { describe, expect, it } from 'vitest';
 import { actions } from '../../../src/pull-raft/index.ts';
-import { c, candidate, dryRunCandidate, entries, noop, position, primary, reading, secondary } from './make.ts';
+import {
+  c,
+  candidate,
+  dryRunCandidate,
+  entries,
+  noop,
+  position,
+  primary,
+  reading,
+  secondary,
+} from './make.ts';
 
 const { AnswerReads, ClientRead, StartReadRound } = actions;
 
@@ -11,11 +21,17 @@ const rest = { log, commitPoint: position(2, 2) };
 describe('ClientRead (Raft section 8, and thesis 6.4, step 1)', () => {
   it('a primary queues a client’s read', () => {
     const s = primary(2, rest);
-    expect(ClientRead(s, 'r1')).toEqual({ state: { ...s, reading: reading({ queue: ['r1'] }) }, send: [] });
+    expect(ClientRead(s, 'r1')).toEqual({
+      state: { ...s, reading: reading({ queue: ['r1'] }) },
+      send: [],
+    });
   });
 
   it('a read that arrives while heartbeats are confirming earlier reads is queued for the next round', () => {
-    const s = primary(2, { ...rest, reading: reading({ queue: ['r2'], batch: ['r0'], round: 4, acks: ['s1'] }) });
+    const s = primary(2, {
+      ...rest,
+      reading: reading({ queue: ['r2'], batch: ['r0'], round: 4, acks: ['s1'] }),
+    });
     expect(ClientRead(s, 'r1')?.state.reading).toEqual({ ...s.reading, queue: ['r1', 'r2'] });
   });
 
@@ -26,7 +42,11 @@ describe('ClientRead (Raft section 8, and thesis 6.4, step 1)', () => {
   });
 
   it('only a primary accepts reads', () => {
-    for (const s of [secondary({ currentTerm: 2, ...rest }), dryRunCandidate(2, rest), candidate(2, rest)])
+    for (const s of [
+      secondary({ currentTerm: 2, ...rest }),
+      dryRunCandidate(2, rest),
+      candidate(2, rest),
+    ])
       expect(ClientRead(s, 'r1')).toBeUndefined();
   });
 });
@@ -45,7 +65,9 @@ describe('StartReadRound (thesis 6.4, step 2)', () => {
   });
 
   it('a primary starts no round of read confirmation while another round is running', () => {
-    const s = primary(2, { reading: reading({ queue: ['r2'], batch: ['r1'], round: 1, acks: ['s1'] }) });
+    const s = primary(2, {
+      reading: reading({ queue: ['r2'], batch: ['r1'], round: 1, acks: ['s1'] }),
+    });
     expect(StartReadRound('s1', s)).toBeUndefined();
   });
 });
@@ -65,13 +87,22 @@ describe('AnswerReads (thesis 6.4, steps 3 and 4)', () => {
   });
 
   it('a primary answers no read until a majority of the voters has confirmed its leadership', () => {
-    for (const acks of [[], ['s1'], ['s2']]) expect(AnswerReads(c, 's1', { ...s, reading: { ...confirmed, acks } })).toBeUndefined();
+    for (const acks of [[], ['s1'], ['s2']])
+      expect(AnswerReads(c, 's1', { ...s, reading: { ...confirmed, acks } })).toBeUndefined();
     const two = { ...c, voters: ['s1', 's3'] };
     expect(AnswerReads(two, 's1', s)).toBeUndefined();
-    expect(AnswerReads(two, 's1', { ...s, reading: { ...confirmed, acks: ['s1', 's2', 's3'] } })).toBeDefined();
+    expect(
+      AnswerReads(two, 's1', { ...s, reading: { ...confirmed, acks: ['s1', 's2', 's3'] } }),
+    ).toBeDefined();
   });
 
   it('even a primary that is the only voter does not answer a queued read before it starts to confirm its leadership', () => {
-    expect(AnswerReads({ ...c, voters: ['s1'] }, 's1', primary(2, { reading: reading({ queue: ['r1'] }) }))).toBeUndefined();
+    expect(
+      AnswerReads(
+        { ...c, voters: ['s1'] },
+        's1',
+        primary(2, { reading: reading({ queue: ['r1'] }) }),
+      ),
+    ).toBeUndefined();
   });
 });

@@ -1,7 +1,23 @@
 /** Crash and restart: what is on disk, and what is not. */
 import { describe, expect, it } from 'vitest';
-import { actions, type PullRaftInput, type PullRaftState, protocol } from '../../../src/pull-raft/index.ts';
-import { c, candidate, entries, position, positions, primary, pulled, reading, requestVote, secondary } from './make.ts';
+import {
+  actions,
+  type PullRaftInput,
+  type PullRaftState,
+  protocol,
+} from '../../../src/pull-raft/index.ts';
+import {
+  c,
+  candidate,
+  entries,
+  position,
+  positions,
+  primary,
+  pulled,
+  reading,
+  requestVote,
+  secondary,
+} from './make.ts';
 
 const { Restart } = actions;
 
@@ -18,7 +34,12 @@ describe('the durable state (Raft Figure 2, persistent state)', () => {
   });
 
   it("a member's durable state consists of its term, vote, log and count of log rollbacks", () => {
-    expect(protocol.durable(s)).toEqual({ currentTerm: 4, votedFor: 's1', log: entries(3, 4), rollbackId: 2 });
+    expect(protocol.durable(s)).toEqual({
+      currentTerm: 4,
+      votedFor: 's1',
+      log: entries(3, 4),
+      rollbackId: 2,
+    });
   });
 
   it('a member restarts as a secondary that pulls from no peer and knows of no committed entry', () => {
@@ -42,7 +63,12 @@ describe('the durable state (Raft Figure 2, persistent state)', () => {
   });
 
   it('the state after a restart does not depend on the volatile state before it', () => {
-    const other = secondary({ ...protocol.durable(s), state: 'Candidate', votesGranted: ['s1', 's2'], commitPoint: position(4, 2) });
+    const other = secondary({
+      ...protocol.durable(s),
+      state: 'Candidate',
+      votesGranted: ['s1', 's2'],
+      commitPoint: position(4, 2),
+    });
     expect(Restart(c, protocol.durable(other))).toEqual(Restart(c, protocol.durable(s)));
   });
 });
@@ -74,31 +100,50 @@ describe('changes that survive a crash (Raft Figure 2, persistent state)', () =>
   };
 
   it('a vote survives a crash, so no other candidate gets it in that term (Raft section 5.2)', () => {
-    const voted = crashed(secondary({ currentTerm: 2 }), { type: 'HandleRequestVoteRequest', m: requestVote(2) });
+    const voted = crashed(secondary({ currentTerm: 2 }), {
+      type: 'HandleRequestVoteRequest',
+      m: requestVote(2),
+    });
     expect(voted.votedFor).toBe('s2');
-    const other = protocol.step(c, 's1', voted, { type: 'HandleRequestVoteRequest', m: requestVote(2, position(0, 0), { from: 's3' }) });
+    const other = protocol.step(c, 's1', voted, {
+      type: 'HandleRequestVoteRequest',
+      m: requestVote(2, position(0, 0), { from: 's3' }),
+    });
     expect(other?.send).toMatchObject([{ voteGranted: false }]);
   });
 
   it('a candidate’s vote for itself survives a crash, but a dry run (pre-vote) stores nothing', () => {
-    const ready: PullRaftState = { ...candidate(0), votedFor: undefined, state: 'DryRunCandidate', votesGranted: ['s1', 's2'] };
-    expect(crashed(ready, { type: 'BecomeCandidate' })).toEqual(secondary({ currentTerm: 1, votedFor: 's1' }));
+    const ready: PullRaftState = {
+      ...candidate(0),
+      votedFor: undefined,
+      state: 'DryRunCandidate',
+      votesGranted: ['s1', 's2'],
+    };
+    expect(crashed(ready, { type: 'BecomeCandidate' })).toEqual(
+      secondary({ currentTerm: 1, votedFor: 's1' }),
+    );
     expect(crashed(secondary(), { type: 'Timeout' })).toEqual(secondary());
   });
 
   it('a member that learns of a higher term still has that term after a crash (Raft section 5.1)', () => {
-    expect(crashed(candidate(2), { type: 'UpdateTerm', t: 5 })).toEqual(secondary({ currentTerm: 5 }));
+    expect(crashed(candidate(2), { type: 'UpdateTerm', t: 5 })).toEqual(
+      secondary({ currentTerm: 5 }),
+    );
   });
 
   it('pulled entries survive a crash', () => {
     const s = secondary({ currentTerm: 2, syncSource: 's2' });
     const m = pulled(2, entries(1, 2), 0, { commitPoint: position(2, 2) });
-    expect(crashed(s, { type: 'HandlePullEntriesResponse', m })).toEqual(secondary({ currentTerm: 2, log: entries(1, 2) }));
+    expect(crashed(s, { type: 'HandlePullEntriesResponse', m })).toEqual(
+      secondary({ currentTerm: 2, log: entries(1, 2) }),
+    );
   });
 
   it('an entry that a member has rolled back stays removed after a crash', () => {
     const s = secondary({ currentTerm: 3, log: entries(1, 2), syncSource: 's2' });
     const m = pulled(3, entries(1, 3), 2);
-    expect(crashed(s, { type: 'Rollback', m })).toEqual(secondary({ currentTerm: 3, log: entries(1), rollbackId: 1 }));
+    expect(crashed(s, { type: 'Rollback', m })).toEqual(
+      secondary({ currentTerm: 3, log: entries(1), rollbackId: 1 }),
+    );
   });
 });

@@ -1,7 +1,18 @@
 /** Tests how a member rolls back entries that its sync source lacks. */
 import { describe, expect, it } from 'vitest';
 import { actions, type PullRaftState } from '../../../src/pull-raft/index.ts';
-import { c, candidate, dryRunCandidate, entries, position, positions, primary, pulled, reading, secondary } from './make.ts';
+import {
+  c,
+  candidate,
+  dryRunCandidate,
+  entries,
+  position,
+  positions,
+  primary,
+  pulled,
+  reading,
+  secondary,
+} from './make.ts';
 
 const { HandlePullEntriesResponse, LeaveSyncSource, Rollback } = actions;
 
@@ -29,14 +40,28 @@ describe('Rollback (the paper, rollback)', () => {
   });
 
   it('a member rolls back only if the peer that it pulls from has a more up-to-date log (SERVER-27403)', () => {
-    const may = (last: ReturnType<typeof position>): boolean => Rollback(c, s1, { ...forked, position: last }) !== undefined;
+    const may = (last: ReturnType<typeof position>): boolean =>
+      Rollback(c, s1, { ...forked, position: last }) !== undefined;
     expect([position(3, 1), position(2, 4)].map(may)).toEqual([true, true]);
-    expect([position(2, 3), position(2, 2), position(1, 9), position(0, 0)].map(may)).toEqual([false, false, false, false]);
+    expect([position(2, 3), position(2, 2), position(1, 9), position(0, 0)].map(may)).toEqual([
+      false,
+      false,
+      false,
+      false,
+    ]);
   });
 
   it('a candidate that rolls back abandons its election', () => {
-    for (const s of [dryRunCandidate(3, { log, syncSource: 's2' }), candidate(3, { log, syncSource: 's2', votesGranted: ['s1', 's3'] })]) {
-      expect(Rollback(c, s, forked)?.state).toMatchObject({ state: 'Secondary', votesGranted: [], votedFor: s.votedFor, currentTerm: 3 });
+    for (const s of [
+      dryRunCandidate(3, { log, syncSource: 's2' }),
+      candidate(3, { log, syncSource: 's2', votesGranted: ['s1', 's3'] }),
+    ]) {
+      expect(Rollback(c, s, forked)?.state).toMatchObject({
+        state: 'Secondary',
+        votesGranted: [],
+        votedFor: s.votedFor,
+        currentTerm: 3,
+      });
     }
   });
 
@@ -52,16 +77,26 @@ describe('Rollback (the paper, rollback)', () => {
   });
 
   it('a member with an empty log never rolls back', () => {
-    expect(Rollback(c, secondary({ currentTerm: 3, syncSource: 's2' }), pulled(3, entries(3), 0))).toBeUndefined();
+    expect(
+      Rollback(c, secondary({ currentTerm: 3, syncSource: 's2' }), pulled(3, entries(3), 0)),
+    ).toBeUndefined();
   });
 
   it("a member that rolls back its log keeps its vote and what it knows of the other members' replication progress", () => {
-    const known = { lastPosition: positions({ s3: position(2, 3) }), votedFor: 's3', reading: reading() };
+    const known = {
+      lastPosition: positions({ s3: position(2, 3) }),
+      votedFor: 's3',
+      reading: reading(),
+    };
     expect(Rollback(c, { ...s1, ...known }, forked)?.state).toMatchObject(known);
   });
 
   it('a member with three conflicting entries removes them in three separate rollback steps', () => {
-    let s: PullRaftState = secondary({ currentTerm: 4, log: entries(1, 2, 2, 2), syncSource: 's2' });
+    let s: PullRaftState = secondary({
+      currentTerm: 4,
+      log: entries(1, 2, 2, 2),
+      syncSource: 's2',
+    });
     const source = entries(1, 3, 3, 3);
     const lengths: number[] = [];
     for (let m = pulled(4, source, 4); ; m = pulled(4, source, s.log.length)) {

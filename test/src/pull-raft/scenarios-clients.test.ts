@@ -34,7 +34,8 @@ describe('dry runs (the paper, dry run)', () => {
 
   it('two members can both win a dry run (pre-vote), but only one wins the election', () => {
     const p = led();
-    for (const i of ['s2', 's3']) for (const m of p.act({ type: 'Timeout', i })) p.deliver(p.answer(m));
+    for (const i of ['s2', 's3'])
+      for (const m of p.act({ type: 'Timeout', i })) p.deliver(p.answer(m));
     const requests = ['s2', 's3'].map((i) => p.act({ type: 'BecomeCandidate', i }));
     const [first, second] = requests.map((all) => all.find(({ to }) => to === 's1'));
     if (first === undefined || second === undefined) throw new Error('nobody asks s1');
@@ -125,7 +126,11 @@ describe('thesis 6.4: linearizable reads', () => {
       ['1', '1 2 2', '1 2 2'],
       [1, 2, 2],
     ]);
-    expect(p.at('s1')).toMatchObject({ state: 'Primary', currentTerm: 1, commitPoint: { term: 1, index: 1 } });
+    expect(p.at('s1')).toMatchObject({
+      state: 'Primary',
+      currentTerm: 1,
+      commitPoint: { term: 1, index: 1 },
+    });
     return p;
   }
 

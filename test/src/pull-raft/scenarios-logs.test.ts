@@ -6,7 +6,10 @@ const four: readonly string[] = ['s1', 's2', 's3', 's4'];
 const five: readonly string[] = [...four, 's5'];
 
 describe('rolling back several entries (the paper, rollback)', () => {
-  /** s1 wrote three entries in term 1 of which the others have one; s2 leads term 2, and has committed two more with s3 and s4. */
+  /**
+   * s1 wrote three entries in term 1 of which the others have one; s2 leads term 2, and has
+   * committed two more with s3 and s4.
+   */
   function apart(): Play {
     const p = new Play(cast(four));
     p.lead('s1', 's2', 's3');
@@ -26,7 +29,11 @@ describe('rolling back several entries (the paper, rollback)', () => {
     const p = apart();
     expect(p.may({ type: 'ChooseSyncSource', i: 's1', j: 's3' })).toBe(false);
     p.deliver(p.send({ type: 'Heartbeat', i: 's2', j: 's1' }));
-    expect(p.at('s1')).toMatchObject({ state: 'Secondary', currentTerm: 2, commitPoint: { term: 1, index: 1 } });
+    expect(p.at('s1')).toMatchObject({
+      state: 'Secondary',
+      currentTerm: 2,
+      commitPoint: { term: 1, index: 1 },
+    });
     return p;
   }
 
@@ -37,7 +44,11 @@ describe('rolling back several entries (the paper, rollback)', () => {
       const m = p.ask('s1');
       expect(p.uses(m)).toEqual(['Rollback']);
       p.use('Rollback', m);
-      expect(p.at('s1')).toMatchObject({ syncSource: undefined, rollbackId: 3 - left, commitPoint: { term: 1, index: 1 } });
+      expect(p.at('s1')).toMatchObject({
+        syncSource: undefined,
+        rollbackId: 3 - left,
+        commitPoint: { term: 1, index: 1 },
+      });
       expect(p.terms('s1')).toHaveLength(left);
     }
     p.pull('s3', 's1');
@@ -142,7 +153,8 @@ describe('commit points in heartbeats (the paper, commit, and SERVER-39831)', ()
 describe('the paper, commit: a commit point of a later term than the log', () => {
   it('a member does not adopt a commit point of term 3 until it has pulled an entry of term 3', () => {
     const p = new Play(cast(four, { voters: four.slice(0, 3), maxEntries: 1, dryRun: false }));
-    // s1 and s2 wrote an entry each, in terms 1 and 2, that nobody else has; s1 leads again, and commits its own with one of term 3.
+    // s1 and s2 wrote an entry each, in terms 1 and 2, that nobody else has; s1 leads again, and
+    // commits its own with one of term 3.
     p.lead('s1', 's3');
     p.hear(p.sent('RequestVoteRequest', 's2', { from: 's1' }));
     p.lead('s2', 's3');
@@ -172,7 +184,10 @@ describe('the paper, commit: a commit point of a later term than the log', () =>
 });
 
 describe('a source that rolls back during a query (the paper, pulling)', () => {
-  /** s3 and s4 vote for s2 in term 2. Then they pull an entry of term 1 that s2 lacks: s4 from s1, and s3 from s4. */
+  /**
+   * s3 and s4 vote for s2 in term 2. Then they pull an entry of term 1 that s2 lacks: s4 from s1,
+   * and s3 from s4.
+   */
   function pulledTooLate(): Play {
     const p = new Play(cast(five));
     p.lead('s1', 's2', 's3');
@@ -260,7 +275,10 @@ describe('a new primary before its first entry (the paper, catch-up)', () => {
     p.pull('s3', 's2', 's4');
     p.report('s4');
     p.beat('s2', 's3', 's4');
-    expect(p.at('s2').lastPosition).toMatchObject({ s3: { term: 1, index: 2 }, s4: { term: 1, index: 2 } });
+    expect(p.at('s2').lastPosition).toMatchObject({
+      s3: { term: 1, index: 2 },
+      s4: { term: 1, index: 2 },
+    });
     expect(p.may({ type: 'AdvanceCommitPoint', i: 's2' })).toBe(false);
     p.act({ type: 'WriteFirstEntry', i: 's2' });
     p.replicate('s2', 's3', 's4');

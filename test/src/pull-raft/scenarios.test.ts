@@ -8,12 +8,16 @@ const four: readonly string[] = [...three, 's4'];
 const five: readonly string[] = [...four, 's5'];
 
 /** The properties that fail when a primary counts a position that was reported without a term. */
-const LOST: readonly string[] = ['LeaderCompleteness', 'CommittedIsDurable', 'CommitPointIsCommitted'];
+const LOST: readonly string[] = [
+  'LeaderCompleteness',
+  'CommittedIsDurable',
+  'CommitPointIsCommitted',
+];
 
 describe('the term in position reports (SERVER-22136, and the paper, why a query is not enough)', () => {
   /**
-   * The scenario of spec/pull-raft/bugs/MCPullRaft_noterm_bug.cfg. s2 votes for s1, and s3 then elects s2 in the next
-   * term. s1 does not know that and writes an entry, which s3 pulls.
+   * The scenario of spec/pull-raft/bugs/MCPullRaft_noterm_bug.cfg. s2 votes for s1, and s3 then
+   * elects s2 in the next term. s1 does not know that and writes an entry, which s3 pulls.
    */
   function upToTheReport(changes: Partial<PullRaftModelConfig>, may: readonly string[] = []): Play {
     const p = new Play(cast(three, { dryRun: false, cursor: false, ...changes }), may);
@@ -33,7 +37,11 @@ describe('the term in position reports (SERVER-22136, and the paper, why a query
   it('if replication progress reports carry no term, a stale primary commits an entry that the new primary lacks', () => {
     const p = upToTheReport({ positionTerm: false }, LOST);
     p.report('s3');
-    expect(p.at('s1')).toMatchObject({ state: 'Primary', currentTerm: 1, lastPosition: { s3: { term: 1, index: 1 } } });
+    expect(p.at('s1')).toMatchObject({
+      state: 'Primary',
+      currentTerm: 1,
+      lastPosition: { s3: { term: 1, index: 1 } },
+    });
     expect([...p.broken]).toEqual([]);
     p.act({ type: 'AdvanceCommitPoint', i: 's1' });
     expect([...p.broken]).toEqual(['LeaderCompleteness']);
@@ -62,7 +70,11 @@ describe('the term in position reports (SERVER-22136, and the paper, why a query
     expect(m).toMatchObject({ to: 's1', term: 2, positions: { s3: { term: 1, index: 1 } } });
     expect(p.drops(m)).toBe(true);
     p.deliver(m);
-    expect(p.at('s1')).toMatchObject({ state: 'Secondary', currentTerm: 2, lastPosition: { s3: { term: 1, index: 1 } } });
+    expect(p.at('s1')).toMatchObject({
+      state: 'Secondary',
+      currentTerm: 2,
+      lastPosition: { s3: { term: 1, index: 1 } },
+    });
     expect(p.may({ type: 'AdvanceCommitPoint', i: 's1' })).toBe(false);
     p.act({ type: 'WriteFirstEntry', i: 's2' });
     for (const i of ['s1', 's3']) {
@@ -88,7 +100,10 @@ describe('the term in position reports (SERVER-22136, and the paper, why a query
   });
 
   it('if acknowledgements carry no term, a stale primary can commit an entry that the new primary lacks, even if members reject stale senders', () => {
-    const p = new Play(cast(four, { voters: three, dryRun: false, positionTerm: false, sourceTermChecked: true }), LOST);
+    const p = new Play(
+      cast(four, { voters: three, dryRun: false, positionTerm: false, sourceTermChecked: true }),
+      LOST,
+    );
     p.elect('s1', 's2');
     p.act({ type: 'WriteFirstEntry', i: 's1' });
     p.pull('s1', 's4');
@@ -125,7 +140,11 @@ describe('the paper, chaining, and the paper, positions: a chain of three', () =
     expect(p.at('s2').lastPosition).toMatchObject({ s3: { term: 1, index: 1 } });
     expect(p.may({ type: 'AdvanceCommitPoint', i: 's1' })).toBe(false);
     p.report('s2');
-    expect(p.at('s1').lastPosition).toMatchObject({ s1: { term: 0, index: 0 }, s2: { term: 1, index: 1 }, s3: { term: 1, index: 1 } });
+    expect(p.at('s1').lastPosition).toMatchObject({
+      s1: { term: 0, index: 0 },
+      s2: { term: 1, index: 1 },
+      s3: { term: 1, index: 1 },
+    });
     p.act({ type: 'AdvanceCommitPoint', i: 's1' });
     expect(p.committed()).toEqual([1]);
   });
@@ -165,7 +184,9 @@ describe('the paper, chaining, and the paper, positions: a chain of three', () =
       ['s3', 's2'],
     ] as const)
       p.pull(j, i);
-    expect([p.at('s2').commitPoint, p.at('s3').commitPoint].map(({ index }) => index)).toEqual([2, 2]);
+    expect([p.at('s2').commitPoint, p.at('s3').commitPoint].map(({ index }) => index)).toEqual([
+      2, 2,
+    ]);
   });
 
   it('a primary steps down when a secondary forwards it a replication progress report of a newer term (SERVER-22136)', () => {
@@ -176,7 +197,10 @@ describe('the paper, chaining, and the paper, positions: a chain of three', () =
     expect(p.drops(toS2)).toBe(true);
     p.deliver(toS2);
     const toS1 = p.send({ type: 'UpdatePosition', i: 's2' });
-    expect(toS1).toMatchObject({ term: 2, positions: { s2: { term: 1, index: 1 }, s3: { term: 1, index: 1 } } });
+    expect(toS1).toMatchObject({
+      term: 2,
+      positions: { s2: { term: 1, index: 1 }, s3: { term: 1, index: 1 } },
+    });
     p.deliver(toS1);
     expect(p.at('s1')).toMatchObject({ state: 'Secondary', currentTerm: 2 });
     expect(p.committed()).toEqual([]);
@@ -199,7 +223,10 @@ describe('the paper, chaining, and the paper, positions: a chain of three', () =
 });
 
 describe('the paper, sync source: cycles', () => {
-  /** All members have the first entry of s1, which has one more. Each member of `ring` pulls from the next, in a cycle. */
+  /**
+   * All members have the first entry of s1, which has one more. Each member of `ring` pulls from
+   * the next, in a cycle.
+   */
   function cycle(...ring: readonly string[]): Play {
     const p = new Play(cast(four));
     p.lead('s1', 's2', 's3', 's4');
@@ -228,14 +255,22 @@ describe('the paper, sync source: cycles', () => {
   it('two secondaries that pull from each other report their progress only to each other, so the primary commits nothing', () => {
     const p = cycle('s2', 's3');
     for (let n = 0; n < 3; n++) p.report('s2', 's3');
-    expect(p.at('s2').lastPosition).toEqual({ ...p.at('s2').lastPosition, s2: { term: 0, index: 0 }, s3: { term: 1, index: 1 } });
-    expect(p.at('s1').lastPosition).toMatchObject({ s2: { term: 0, index: 0 }, s3: { term: 0, index: 0 } });
+    expect(p.at('s2').lastPosition).toEqual({
+      ...p.at('s2').lastPosition,
+      s2: { term: 0, index: 0 },
+      s3: { term: 1, index: 1 },
+    });
+    expect(p.at('s1').lastPosition).toMatchObject({
+      s2: { term: 0, index: 0 },
+      s3: { term: 0, index: 0 },
+    });
     expect(p.may({ type: 'AdvanceCommitPoint', i: 's1' })).toBe(false);
   });
 
   it('three members that pull from each other in a cycle all catch up once one of them pulls from the primary', () => {
     const p = cycle('s2', 's3', 's4');
-    for (const i of ['s2', 's3', 's4']) expect(p.uses(p.ask(i))).toEqual(['HandlePullEntriesResponse']);
+    for (const i of ['s2', 's3', 's4'])
+      expect(p.uses(p.ask(i))).toEqual(['HandlePullEntriesResponse']);
     p.follow('s4', 's1');
     for (const i of ['s4', 's3', 's2']) p.use('HandlePullEntriesResponse', p.ask(i));
     expect(p.logs()).toEqual(['1 1', '1 1', '1 1', '1 1']);

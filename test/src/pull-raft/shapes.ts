@@ -1,4 +1,7 @@
-/** Validators for states and messages, written independently of the code that creates and decodes them. */
+/**
+ * Validators for states and messages, written independently of the code that creates and decodes
+ * them.
+ */
 import {
   both,
   either,
@@ -20,7 +23,10 @@ import {
 
 const isTerm: Test = both(isNumber, (x) => x !== 0);
 const entries = list(either(record({ term: isTerm, value: isText }), record({ term: isTerm })));
-const position = either(record({ term: isTerm, index: isTerm }), record({ term: is(0), index: is(0) }));
+const position = either(
+  record({ term: isTerm, index: isTerm }),
+  record({ term: is(0), index: is(0) }),
+);
 const positions = mapTo(position);
 const reads = both(list(isText), ordered(String));
 
@@ -45,7 +51,10 @@ const metadata: Shape = { position, commitPoint: position, rollbackId: isNumber,
 const answer: Shape = { ...head, ...query, entries, ...metadata };
 const heartbeat: Shape = { ...head, position, commitPoint: position, round: isNumber };
 
-/** A message with exactly the fields of its type. `syncSource` is present only if the sender has a sync source. */
+/**
+ * A message with exactly the fields of its type. `syncSource` is present only if the sender has a
+ * sync source.
+ */
 export const isMessage: Test = messageOf({
   RequestVoteRequest: { ...head, dryRun: isFlag, position },
   RequestVoteResponse: { ...head, dryRun: isFlag, voteGranted: isFlag },

@@ -1,18 +1,30 @@
 /** Snapshots: when a member takes one, who receives it, and how pulling continues afterwards. */
 import { describe, expect, it } from 'vitest';
 import { items } from '../../../src/core/index.ts';
-import { actions, Base, decode, decodeDurable, LastPosition, type PullRaftState, protocol, step } from '../../../src/pull-raft/index.ts';
+import {
+  actions,
+  Base,
+  decode,
+  decodeDurable,
+  LastPosition,
+  type PullRaftState,
+  protocol,
+  step,
+} from '../../../src/pull-raft/index.ts';
 import { c, entries, position, primary, pull, type pulled, secondary } from './make.ts';
 
 const { InitialSync, TakeSnapshot } = actions;
 
 /** A primary with four entries, of which two are in its snapshot. */
 const source =
-  TakeSnapshot(c, 's1', primary(2, { log: entries(1, 2, 2, 2), commitPoint: position(2, 2) }), ['made'])?.state ?? expect.unreachable();
+  TakeSnapshot(c, 's1', primary(2, { log: entries(1, 2, 2, 2), commitPoint: position(2, 2) }), [
+    'made',
+  ])?.state ?? expect.unreachable();
 
 /** The source's response to a pull request from `index`. */
 function answerTo(index: number, exclusive = false): ReturnType<typeof pulled> {
-  const [m] = actions.HandlePullEntriesRequest(c, 's1', source, { ...pull(index), exclusive })?.send ?? [];
+  const [m] =
+    actions.HandlePullEntriesRequest(c, 's1', source, { ...pull(index), exclusive })?.send ?? [];
   return m?.type === 'PullEntriesResponse' ? m : expect.unreachable();
 }
 
@@ -20,7 +32,10 @@ const empty: PullRaftState = secondary({ currentTerm: 2, votedFor: 's1', syncSou
 
 describe('a source with a compacted log (the paper, sync source)', () => {
   it('taking a snapshot removes the committed entries from the log without changing the index of the last entry', () => {
-    expect([source.snapshot, source.log]).toEqual([{ position: position(2, 2), machine: ['made'] }, entries(1, 2, 2, 2).slice(2)]);
+    expect([source.snapshot, source.log]).toEqual([
+      { position: position(2, 2), machine: ['made'] },
+      entries(1, 2, 2, 2).slice(2),
+    ]);
     expect([Base(source), LastPosition(source)]).toEqual([2, position(2, 4)]);
   });
 
@@ -59,7 +74,9 @@ describe('initial sync (the paper, sync source)', () => {
     expect(InitialSync(c, { ...empty, syncSource: 's3' }, m)).toBeUndefined();
     expect(InitialSync({ ...c, chaining: false }, empty, { ...m, primary: false })).toBeUndefined();
     expect(InitialSync(c, empty, { ...answerTo(2), to: 's2', from: 's1' })).toBeUndefined();
-    expect(actions.Rollback(c, { ...empty, log: entries(1) }, { ...answerTo(1), to: 's2', from: 's1' })).toBeUndefined();
+    expect(
+      actions.Rollback(c, { ...empty, log: entries(1) }, { ...answerTo(1), to: 's2', from: 's1' }),
+    ).toBeUndefined();
   });
 
   it('a member that installs a snapshot reports its progress to the sender and asks for the entries after the snapshot', () => {
@@ -99,9 +116,11 @@ describe('the paper, sync source: entries that are retained behind a snapshot', 
   const retaining = { ...c, maxRetained: 2 };
   const log = items(entries(1, 1, 2, 2));
   const upTo = (s: PullRaftState, term: number, index: number): PullRaftState =>
-    TakeSnapshot(retaining, 's1', { ...s, commitPoint: position(term, index) }, ['made'])?.state ?? expect.unreachable();
+    TakeSnapshot(retaining, 's1', { ...s, commitPoint: position(term, index) }, ['made'])?.state ??
+    expect.unreachable();
   const twice = upTo(upTo(primary(2, { log }), 1, 2), 2, 3);
-  const answer = (index: number): unknown => actions.HandlePullEntriesRequest(retaining, 's1', twice, pull(index))?.send[0];
+  const answer = (index: number): unknown =>
+    actions.HandlePullEntriesRequest(retaining, 's1', twice, pull(index))?.send[0];
 
   it('a member that is configured to keep two compacted entries for lagging peers still has the latest two after a second snapshot', () => {
     expect(twice.snapshot?.retained).toEqual({ after: position(1, 1), entries: log.slice(1, 3) });
@@ -116,7 +135,14 @@ describe('the paper, sync source: entries that are retained behind a snapshot', 
     const durable = protocol.durable(twice);
     expect(decodeDurable(JSON.parse(JSON.stringify(durable)))).toEqual(durable);
     expect(decode(JSON.parse(JSON.stringify(answer(0))))).toEqual(answer(0));
-    const wrong = [{ after: position(1, 2), entries: log.slice(1, 3) }, { after: position(1, 1), entries: log.slice(0, 2) }, 'none'];
-    for (const retained of wrong) expect(decodeDurable({ ...durable, snapshot: { ...twice.snapshot, retained } })).toBeUndefined();
+    const wrong = [
+      { after: position(1, 2), entries: log.slice(1, 3) },
+      { after: position(1, 1), entries: log.slice(0, 2) },
+      'none',
+    ];
+    for (const retained of wrong)
+      expect(
+        decodeDurable({ ...durable, snapshot: { ...twice.snapshot, retained } }),
+      ).toBeUndefined();
   });
 });

@@ -1,4 +1,6 @@
-/** The choice of a sync source, which no model checks because the specification allows any source. */
+/**
+ * The choice of a sync source, which no model checks because the specification allows any source.
+ */
 import { expect, it } from 'vitest';
 import {
   type PullEntriesResponse,
@@ -10,7 +12,13 @@ import {
 } from '../../../src/pull-raft/index.ts';
 
 const servers = ['a', 'b', 'c', 'd', 'e'];
-const options = { positionTerm: true, sourceTermChecked: false, chaining: true, dryRun: true, cursor: true };
+const options = {
+  positionTerm: true,
+  sourceTermChecked: false,
+  chaining: true,
+  dryRun: true,
+  cursor: true,
+};
 const preferring = (names: string): PullRaftConfig => ({
   servers,
   voters: servers,
@@ -32,7 +40,8 @@ const member: RunningMember = {
 };
 const reviewing = (changes: Partial<typeof review>) => ({ review: { ...review, ...changes } });
 const cutOff = reviewing({ contact: 0 });
-const receive = (s: Partial<RunningMember>, m: PullRaftMessage) => step(config, 'c', { ...member, ...s }, { type: 'Receive', m });
+const receive = (s: Partial<RunningMember>, m: PullRaftMessage) =>
+  step(config, 'c', { ...member, ...s }, { type: 'Receive', m });
 
 it.each<[string, string, Partial<RunningMember>, PullRaftConfig]>([
   ['it prefers b and d', 'ba', {}, config],
@@ -82,8 +91,18 @@ const rolledBack = { ...pulling, exclusive: true, rollbackId: 1 };
 
 it.each<[string, string | undefined, PullEntriesResponse, Partial<RunningMember>]>([
   ['a preferred member that keeps up', 'b', pulling, {}],
-  ['a member that is ahead, while the primary is silent', 'e', { ...idle, from: 'e', position: at(3) }, cutOff],
-  ['a source that has rolled back and is ahead', 'b', { ...rolledBack, position: at(3) }, { syncSource: 'b' }],
+  [
+    'a member that is ahead, while the primary is silent',
+    'e',
+    { ...idle, from: 'e', position: at(3) },
+    cutOff,
+  ],
+  [
+    'a source that has rolled back and is ahead',
+    'b',
+    { ...rolledBack, position: at(3) },
+    { syncSource: 'b' },
+  ],
 ])(
   'a secondary pulls from a peer whose response shows that it is ahead, or preferred and up to date (case: %s) (the paper, sync source)',
   (_, source, m, s) => {
@@ -99,7 +118,12 @@ it.each<[string, string | undefined, PullEntriesResponse, Partial<RunningMember>
   ['a former source', 'a', { ...pulling, exclusive: true }, {}],
   ['a member that is not preferred', 'a', { ...pulling, from: 'e' }, {}],
   ['a member that is level, while the primary is silent', 'a', pulling, cutOff],
-  ['a member that answers late, while the primary is silent', 'a', { ...pulling, index: 1, position: at(3) }, cutOff],
+  [
+    'a member that answers late, while the primary is silent',
+    'a',
+    { ...pulling, index: 1, position: at(3) },
+    cutOff,
+  ],
 ])(
   'a secondary keeps pulling from the primary if a response from another peer shows no advantage (case: %s) (the paper, sync source)',
   (_, source, m, s) => {
@@ -113,28 +137,47 @@ it('a secondary stops pulling from a peer that has rolled back its log and has n
 
 it.each<[string, string, Partial<RunningMember>]>([
   ['the peer delivers entries', 'd', { syncSource: 'd' }],
-  ['it is up to the peer to break their cycle', 'b', { syncSource: 'b', lastPosition: { b: at(2) } }],
+  [
+    'it is up to the peer to break their cycle',
+    'b',
+    { syncSource: 'b', lastPosition: { b: at(2) } },
+  ],
 ])(
   'a secondary keeps pulling from its preferred peer after a heartbeat from the primary (case: %s) (the paper, sync source)',
   (_, source, s) => {
-    expect(receive(s, { type: 'HeartbeatRequest', ...head, from: 'a', round: 0 }).state.syncSource).toBe(source);
+    expect(
+      receive(s, { type: 'HeartbeatRequest', ...head, from: 'a', round: 0 }).state.syncSource,
+    ).toBe(source);
   },
 );
 
 it.each<[string, string, Partial<RunningMember>]>([
   ['the peer is not preferred', 'a', { syncSource: 'e' }],
   ['the peer lags', 'a', { syncSource: 'd', ...reviewing({ due: at(3) }) }],
-  ['the peer was chosen before this primary was known', 'a', { syncSource: 'd', primary: undefined }],
+  [
+    'the peer was chosen before this primary was known',
+    'a',
+    { syncSource: 'd', primary: undefined },
+  ],
   ['the two form a cycle', 'a', { syncSource: 'd', lastPosition: { d: at(2) } }],
 ])(
   'a secondary that pulls from an unsuitable peer switches to the primary on its next heartbeat (case: %s) (the paper, sync source)',
   (_, source, s) => {
-    expect(receive(s, { type: 'HeartbeatRequest', ...head, from: 'a', round: 0 }).state.syncSource).toBe(source);
+    expect(
+      receive(s, { type: 'HeartbeatRequest', ...head, from: 'a', round: 0 }).state.syncSource,
+    ).toBe(source);
   },
 );
 
 it('if a peer starts pulling at an index that a secondary lacks, the secondary delays its reply until a heartbeat timeout (the paper, chaining)', () => {
-  const query = { type: 'PullEntriesRequest', to: 'c', from: 'e', term: 0, index: 3, exclusive: false } as const;
+  const query = {
+    type: 'PullEntriesRequest',
+    to: 'c',
+    from: 'e',
+    term: 0,
+    index: 3,
+    exclusive: false,
+  } as const;
   const answer = expect.objectContaining({ type: 'PullEntriesResponse', to: 'e' });
   const { state, send } = receive({}, query);
   expect(send).toEqual([]);

@@ -1,4 +1,7 @@
-/** Tests the events of running members, from the first timeout until all members know that an entry is committed. */
+/**
+ * Tests the events of running members, from the first timeout until all members know that an entry
+ * is committed.
+ */
 import { describe, expect, it } from 'vitest';
 import { mapValues, type Observed, type System } from '../../../src/core/index.ts';
 import {
@@ -25,7 +28,14 @@ import { entries, heartbeat, position, secondary } from './make.ts';
 import { config, replicaSet, servers } from './models.ts';
 import { violated } from './properties.ts';
 
-class Cluster extends RunningCluster<PullRaftConfig, RunningMember, PullRaftMessage, PullRaftInput, PullRaftEvent, PullRaftDurable> {
+class Cluster extends RunningCluster<
+  PullRaftConfig,
+  RunningMember,
+  PullRaftMessage,
+  PullRaftInput,
+  PullRaftEvent,
+  PullRaftDurable
+> {
   private readonly servers: readonly string[];
 
   constructor(c: PullRaftConfig) {
@@ -126,14 +136,20 @@ describe('a replica set', () => {
     three.on('s1', { type: 'ClientRead', r: 'r1' });
     expect(three.toClients).toEqual([]);
     three.on('s1', { type: 'HeartbeatTimeout' });
-    expect(three.toClients).toEqual([{ type: 'ReadResponse', from: 's1', term: 0, read: 'r1', index: 1 }]);
+    expect(three.toClients).toEqual([
+      { type: 'ReadResponse', from: 's1', term: 0, read: 'r1', index: 1 },
+    ]);
   });
 
   it('a primary transfers leadership to an up-to-date member (thesis 3.10)', () => {
     const three = led(replicaSet);
     three.on('s1', { type: 'TransferLeadership', j: 's2' });
     expect(three.state('s2')).toMatchObject({ state: 'Primary', currentTerm: 2 });
-    expect(three.state('s1')).toMatchObject({ state: 'Secondary', syncSource: 's2', primary: 's2' });
+    expect(three.state('s1')).toMatchObject({
+      state: 'Secondary',
+      syncSource: 's2',
+      primary: 's2',
+    });
   });
 });
 
@@ -143,7 +159,9 @@ describe('a single-member replica set (the paper, commit)', () => {
     one.on('s1', { type: 'ClientRequest', v: 'x' });
     one.on('s1', { type: 'ClientRead', r: 'r1' });
     expect(one.commits()).toEqual([2]);
-    expect(one.toClients).toEqual([{ type: 'ReadResponse', from: 's1', term: 0, read: 'r1', index: 2 }]);
+    expect(one.toClients).toEqual([
+      { type: 'ReadResponse', from: 's1', term: 0, read: 'r1', index: 2 },
+    ]);
   });
 });
 
@@ -160,7 +178,8 @@ describe('invalid events (Raft, section 5.1)', () => {
       { type: 'Receive', m: { ...m, from: 'constructor' } },
       { type: 'Receive', m: { type: 'ReadResponse', from: 's2', term: 0, read: 'r1', index: 0 } },
     ];
-    for (const event of events) expect(step(replicaSet, 's1', s1, event)).toEqual({ state: s1, send: [], taken: [] });
+    for (const event of events)
+      expect(step(replicaSet, 's1', s1, event)).toEqual({ state: s1, send: [], taken: [] });
   });
 });
 
@@ -168,22 +187,45 @@ type Running = Observed<System<RunningMember, PullRaftMessage>, PullRaftHistory>
 
 /** Removes the fields that the specification does not have. */
 function specified(s: Running): ObservedPullRaft {
-  return { ...s, processes: mapValues(s.processes, ({ primary: _, waiting: __, ...member }) => member) };
+  return {
+    ...s,
+    processes: mapValues(s.processes, ({ primary: _, waiting: __, ...member }) => member),
+  };
 }
 
 describe('random walks (Raft, Figure 3)', () => {
   it('the specification’s properties hold after every event when members handle random timeouts, requests and messages', () => {
-    // Dry runs are off, because TermNeedsMajority reads the state just before a candidacy, which lies inside an event.
+    // Dry runs are off, because TermNeedsMajority reads the state just before a candidacy, which
+    // lies inside an event.
     const some = config({ dryRun: false });
     const c: PullRaftModelConfig = deepFreeze({
       ...some,
-      bounds: { ...some.bounds, electable: Array.from({ length: 12 }, () => servers), maxIndex: 16 },
+      bounds: {
+        ...some.bounds,
+        electable: Array.from({ length: 12 }, () => servers),
+        maxIndex: 16,
+      },
     });
-    const types = ['Receive', 'ElectionTimeout', 'HeartbeatTimeout', 'ClientRequest', 'ClientRead', 'TransferLeadership', 'Restart'];
+    const types = [
+      'Receive',
+      'ElectionTimeout',
+      'HeartbeatTimeout',
+      'ClientRequest',
+      'ClientRead',
+      'TransferLeadership',
+      'Restart',
+    ];
     const fired = walkUntil(
       {
         model: observed(systemModel(pullRaftStep, c), pullRaftStepObserver(c)),
-        weights: { ElectionTimeout: 1, Restart: 1, HeartbeatTimeout: 10, TransferLeadership: 40, ClientRead: 40, Receive: 200 },
+        weights: {
+          ElectionTimeout: 1,
+          Restart: 1,
+          HeartbeatTimeout: 10,
+          TransferLeadership: 40,
+          ClientRead: 40,
+          Receive: 200,
+        },
         violated: (s, t) => violated(c, specified(s), specified(t)),
         steps: 100,
         numRuns: 5,
@@ -197,11 +239,19 @@ describe('random walks (Raft, Figure 3)', () => {
 
 describe('a member with an entry that its primary has lost', () => {
   it("a secondary sends a new pull request if a heartbeat shows that its last entry conflicts with the primary's (the paper, rollback)", () => {
-    const state = { ...secondary({ currentTerm: 5, log: entries(1, 4), syncSource: 's2', cursor: 0 }), primary: 's2', waiting: [] };
+    const state = {
+      ...secondary({ currentTerm: 5, log: entries(1, 4), syncSource: 's2', cursor: 0 }),
+      primary: 's2',
+      waiting: [],
+    };
     const asks = (last: Parameters<typeof heartbeat>[1]): boolean =>
       step(replicaSet, 's1', state, { type: 'Receive', m: heartbeat(5, last) }).send.some(
         (m) => m.type === 'PullEntriesRequest' && !m.exclusive,
       );
-    expect([position(5, 2), position(5, 3), position(4, 2)].map(asks)).toEqual([true, false, false]);
+    expect([position(5, 2), position(5, 3), position(4, 2)].map(asks)).toEqual([
+      true,
+      false,
+      false,
+    ]);
   });
 });

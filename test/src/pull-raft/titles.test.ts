@@ -1,4 +1,7 @@
-/** Every test of the core must cite a topic of the paper, a ticket, or a section of the Raft paper or thesis. */
+/**
+ * Every test of the core must cite a topic of the paper, a ticket, or a section of the Raft paper
+ * or thesis.
+ */
 import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { actions } from '../../../src/pull-raft/index.ts';
@@ -47,11 +50,14 @@ const TICKETS: readonly string[] = ['SERVER-39367', 'SERVER-78813', 'SERVER-1147
 const ticketsIn = (text: string): readonly string[] => text.match(/\bSERVER-\d+\b/g) ?? [];
 
 describe('the tests of the core', () => {
-  it.each(files)('every test title in the file %s cites a topic of the MongoDB paper, a MongoDB ticket or a section of Raft', (name) => {
-    const text = texts.get(name) ?? '';
-    expect(titles(text).length).toBeGreaterThan(0);
-    expect(unnamed(text, NAMED)).toEqual([]);
-  });
+  it.each(files)(
+    'every test title in the file %s cites a topic of the MongoDB paper, a MongoDB ticket or a section of Raft',
+    (name) => {
+      const text = texts.get(name) ?? '';
+      expect(titles(text).length).toBeGreaterThan(0);
+      expect(unnamed(text, NAMED)).toEqual([]);
+    },
+  );
 
   it('every MongoDB ticket that a test title cites appears in the specification or in the list of known tickets', () => {
     const known = [...ticketsIn(read('spec/pull-raft/PullRaft.tla')), ...TICKETS];
@@ -81,7 +87,13 @@ describe('the citation check', () => {
   it('the check of test titles reports each title that cites no paper topic, ticket or Raft section', () => {
     const text =
       "describe('a', () => { it('b', f); }); it('section 5.2', f); it('the paper', f); it('the paper, weather', f); it(`SERVER`, f);";
-    expect(unnamed(text, NAMED)).toEqual(['a: b', 'section 5.2', 'the paper', 'the paper, weather', 'SERVER']);
+    expect(unnamed(text, NAMED)).toEqual([
+      'a: b',
+      'section 5.2',
+      'the paper',
+      'the paper, weather',
+      'SERVER',
+    ]);
   });
 
   it('a test counts as citing a paper or ticket if the citation is in its own title or in the title of its `describe` block', () => {

@@ -1,7 +1,7 @@
 /**
- * Every input has a defined outcome in every well-typed state, even an unreachable state. `wrong` lists the rules that
- * hold in all such states. walks.slow.test.ts checks the specification's invariants, which hold only in reachable
- * states.
+ * Every input has a defined outcome in every well-typed state, even an unreachable state. `wrong`
+ * lists the rules that hold in all such states. walks.slow.test.ts checks the specification's
+ * invariants, which hold only in reachable states.
  */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
@@ -37,15 +37,25 @@ const other: PullRaftConfig = deepFreeze({
 });
 
 /** The rules that a step violates. They must hold in any state. */
-function wrong(input: PullRaftInput, before: PullRaftState, after: PullRaftState, send: readonly PullRaftMessage[]): readonly string[] {
+function wrong(
+  input: PullRaftInput,
+  before: PullRaftState,
+  after: PullRaftState,
+  send: readonly PullRaftMessage[],
+): readonly string[] {
   const { type } = input;
   const leads = before.state === 'Primary' && after.state === 'Primary';
   const startsAnew = type === 'BecomePrimary';
   const names = Object.keys(before.lastPosition);
   const shorter = before.log.length - after.log.length;
-  const isBeginning = after.log.slice(0, before.log.length).every((entry, k) => compare(entry, before.log.at(k)) === 0);
-  // A primary commits an entry of its own term. In an unreachable state, its old commit point may have a newer term.
-  const advances = after.commitPoint.index > before.commitPoint.index && after.commitPoint.term === before.currentTerm;
+  const isBeginning = after.log
+    .slice(0, before.log.length)
+    .every((entry, k) => compare(entry, before.log.at(k)) === 0);
+  // A primary commits an entry of its own term. In an unreachable state, its old commit point may
+  // have a newer term.
+  const advances =
+    after.commitPoint.index > before.commitPoint.index &&
+    after.commitPoint.term === before.currentTerm;
   const goesBack = (j: string): boolean => {
     const known = before.lastPosition[j];
     const now = after.lastPosition[j];
@@ -55,22 +65,33 @@ function wrong(input: PullRaftInput, before: PullRaftState, after: PullRaftState
     'the state is well-formed': isState(after),
     'what is sent is well-formed': send.every((m) => isMessage(m) && compare(decode(m), m) === 0),
     'terms do not go back': after.currentTerm >= before.currentTerm,
-    'a vote is final': after.currentTerm > before.currentTerm || before.votedFor === undefined || after.votedFor === before.votedFor,
-    'the commit point does not go back': type === 'AdvanceCommitPoint' ? advances : !Newer(before.commitPoint, after.commitPoint),
+    'a vote is final':
+      after.currentTerm > before.currentTerm ||
+      before.votedFor === undefined ||
+      after.votedFor === before.votedFor,
+    'the commit point does not go back':
+      type === 'AdvanceCommitPoint' ? advances : !Newer(before.commitPoint, after.commitPoint),
     'what is known of others does not go back': startsAnew || !names.some(goesBack),
-    'nothing is learned about itself': startsAnew || compare(before.lastPosition.s1, after.lastPosition.s1) === 0,
-    'only to roll back shortens a log': shorter <= 0 || (type === 'Rollback' && shorter === 1 && before.state !== 'Primary'),
+    'nothing is learned about itself':
+      startsAnew || compare(before.lastPosition.s1, after.lastPosition.s1) === 0,
+    'only to roll back shortens a log':
+      shorter <= 0 || (type === 'Rollback' && shorter === 1 && before.state !== 'Primary'),
     'a log is not overwritten': isBeginning,
     'a rollback is counted': after.rollbackId === before.rollbackId + (type === 'Rollback' ? 1 : 0),
     'a primary appends only': !leads || shorter <= 0,
-    'a source is chosen anew without a cursor': after.syncSource === before.syncSource || after.cursor === -1,
+    'a source is chosen anew without a cursor':
+      after.syncSource === before.syncSource || after.cursor === -1,
     'who sends says its term, or none': send.every((m) => [0, after.currentTerm].includes(m.term)),
   };
   return Object.entries(holds).flatMap(([name, held]) => (held ? [] : [name]));
 }
 
 /** Applies an input. Returns whether the member accepted it, and the violated rules. */
-function handed(config: PullRaftConfig, s: PullRaftState, input: PullRaftInput): readonly [accepted: boolean, found: readonly string[]] {
+function handed(
+  config: PullRaftConfig,
+  s: PullRaftState,
+  input: PullRaftInput,
+): readonly [accepted: boolean, found: readonly string[]] {
   const outcome = protocol.step(config, 's1', s, input);
   return outcome === undefined ? [false, []] : [true, wrong(input, s, outcome.state, outcome.send)];
 }
@@ -101,7 +122,12 @@ interface Counts {
   readonly refused: Map<string, number>;
 }
 
-function tryAll(config: PullRaftConfig, s: PullRaftState, all: readonly PullRaftInput[], { accepted, refused }: Counts): void {
+function tryAll(
+  config: PullRaftConfig,
+  s: PullRaftState,
+  all: readonly PullRaftInput[],
+  { accepted, refused }: Counts,
+): void {
   for (const input of all) {
     const [isAccepted, found] = handed(config, s, input);
     if (found.length > 0) throw new Error(`${input.type}: ${found.join(', ')}`);
@@ -126,9 +152,11 @@ describe('the paper, pulling, positions and heartbeats, and Raft Figure 2: handl
       { numRuns },
     );
     expect(messages).toBeGreaterThanOrEqual(100_000);
-    // The test would also pass if every message were refused. Only pull requests are always accepted.
+    // The test would also pass if every message were refused. Only pull requests are always
+    // accepted.
     expect([counts.accepted.size, counts.refused.size]).toEqual([10, 9]);
-    for (const count of [...counts.accepted.values(), ...counts.refused.values()]) expect(count).toBeGreaterThan(numRuns / 200);
+    for (const count of [...counts.accepted.values(), ...counts.refused.values()])
+      expect(count).toBeGreaterThan(numRuns / 200);
   });
 
   it('running a local action, such as a timeout, in a random state never gives a malformed state', () => {
@@ -178,7 +206,10 @@ describe('the paper, pulling, positions and heartbeats, and Raft Figure 2: handl
         const once = protocol.restart(c, 's1', protocol.durable(deepFreeze(s)));
         expect(isState(once)).toBe(true);
         const mayHaveLost = s.votedFor === 's1' && (s.log.at(-1)?.term ?? 0) === s.currentTerm;
-        expect(protocol.durable(once)).toEqual({ ...protocol.durable(s), rollbackId: s.rollbackId + (mayHaveLost ? 1 : 0) });
+        expect(protocol.durable(once)).toEqual({
+          ...protocol.durable(s),
+          rollbackId: s.rollbackId + (mayHaveLost ? 1 : 0),
+        });
       }),
       { numRuns: 1000 },
     );

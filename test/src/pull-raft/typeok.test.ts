@@ -8,7 +8,20 @@ import {
   type PullRaftState,
 } from '../../../src/pull-raft/index.ts';
 import { deepFreeze } from '../freeze.ts';
-import { entries, heartbeat, noop, position, positions, pull, pulled, reading, report, requestVote, stepUp, vote } from './make.ts';
+import {
+  entries,
+  heartbeat,
+  noop,
+  position,
+  positions,
+  pull,
+  pulled,
+  reading,
+  report,
+  requestVote,
+  stepUp,
+  vote,
+} from './make.ts';
 import { config, start } from './models.ts';
 
 /** Three terms, commands up to index 4, and so indexes up to 7; two reads; s3 does not vote. */
@@ -19,11 +32,14 @@ function holds(s: ObservedPullRaft): boolean {
   return invariants.TypeOK?.(c, deepFreeze(s)) === true;
 }
 const ofMember = (changes: Partial<PullRaftState>, i = 's1'): boolean => {
-  const processes = Object.entries(first.processes).map(([j, state]) => [j, j === i ? { ...state, ...changes } : state] as const);
+  const processes = Object.entries(first.processes).map(
+    ([j, state]) => [j, j === i ? { ...state, ...changes } : state] as const,
+  );
   return holds({ ...first, processes: Object.fromEntries(processes) });
 };
 const ofMessage = (m: PullRaftMessage): boolean => holds({ ...first, network: [m] });
-const ofHistory = (changes: Partial<PullRaftHistory>): boolean => holds({ ...first, history: { ...first.history, ...changes } });
+const ofHistory = (changes: Partial<PullRaftHistory>): boolean =>
+  holds({ ...first, history: { ...first.history, ...changes } });
 
 const far = position(3, 7);
 const command = { term: 3, value: 'v2' };
@@ -44,10 +60,16 @@ describe('TypeOK', () => {
     ['cursor, which has no bound', { cursor: 999 }],
     ['commitPoint', { commitPoint: far }],
     ['lastPosition', { lastPosition: positions({ s2: far, s3: far }) }],
-    ['reading', { reading: reading({ queue: ['r1'], batch: ['r2'], round: 2, acks: ['s1', 's3'] }) }],
-  ])('the type invariant TypeOK accepts the largest allowed value of the field %s', (_, changes) => {
-    expect(ofMember(changes)).toBe(true);
-  });
+    [
+      'reading',
+      { reading: reading({ queue: ['r1'], batch: ['r2'], round: 2, acks: ['s1', 's3'] }) },
+    ],
+  ])(
+    'the type invariant TypeOK accepts the largest allowed value of the field %s',
+    (_, changes) => {
+      expect(ofMember(changes)).toBe(true);
+    },
+  );
 
   it.each<readonly [string, Partial<PullRaftState>]>([
     ['currentTerm beyond the last term', { currentTerm: 4 }],
@@ -85,7 +107,11 @@ describe('TypeOK', () => {
     expect(ofMember({ lastPosition: positions({ s2: far }) }, 's2')).toBe(false);
   });
 
-  const answer = pulled(3, [noop(1), command], 0, { commitPoint: far, rollbackId: 99, syncSource: 's3' });
+  const answer = pulled(3, [noop(1), command], 0, {
+    commitPoint: far,
+    rollbackId: 99,
+    syncSource: 's3',
+  });
   const beat = heartbeat(3, far, { commitPoint: far, round: 2 });
   const read = { type: 'ReadResponse', from: 's3', term: 0, read: 'r2', index: 7 } as const;
 
@@ -114,7 +140,10 @@ describe('TypeOK', () => {
     ['a pull response with an index out of range', { ...answer, index: 8 }],
     ['a pull response with an entry whose term is out of range', { ...answer, entries: [noop(4)] }],
     ['a pull response with a position out of range', { ...answer, position: position(3, 8) }],
-    ['a pull response with a commit point out of range', { ...answer, commitPoint: position(4, 7) }],
+    [
+      'a pull response with a commit point out of range',
+      { ...answer, commitPoint: position(4, 7) },
+    ],
     ['a pull response with a negative rollback id', { ...answer, rollbackId: -1 }],
     ['a pull response with an unknown sync source', { ...answer, syncSource: 's4' }],
     ['a report with a position out of range', report(1, { s3: position(4, 1) })],

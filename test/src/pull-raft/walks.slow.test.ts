@@ -1,9 +1,14 @@
 /**
- * Random walks of four members with dry runs, chaining, cursors, rollbacks, reads, handovers, a non-voter and crashes,
- * much as in spec/pull-raft/models/MCPullRaft_walks.cfg. Every property is checked after each step.
+ * Random walks of four members with dry runs, chaining, cursors, rollbacks, reads, handovers, a
+ * non-voter and crashes, much as in spec/pull-raft/models/MCPullRaft_walks.cfg. Every property is
+ * checked after each step.
  */
 import { describe, expect, it } from 'vitest';
-import type { ObservedPullRaft, PullRaftAction, PullRaftModelConfig } from '../../../src/pull-raft/index.ts';
+import type {
+  ObservedPullRaft,
+  PullRaftAction,
+  PullRaftModelConfig,
+} from '../../../src/pull-raft/index.ts';
 import { deepFreeze } from '../freeze.ts';
 import { specification } from '../specification.ts';
 import { type Weights, walk } from '../walk.ts';
@@ -17,10 +22,18 @@ const all = cast(four, { voters: three, maxEntries: 2 });
 const c: PullRaftModelConfig = deepFreeze({
   ...all,
   checkQuorum: true,
-  bounds: { ...all.bounds, crashable: ['s2'], electable: Array.from({ length: 12 }, () => three), maxIndex: 16 },
+  bounds: {
+    ...all.bounds,
+    crashable: ['s2'],
+    electable: Array.from({ length: 12 }, () => three),
+    maxIndex: 16,
+  },
 });
 
-/** Timeouts and crashes are rare, and steps toward a commit are frequent, so that the walks make progress. */
+/**
+ * Timeouts and crashes are rare, and steps toward a commit are frequent, so that the walks make
+ * progress.
+ */
 const WEIGHTS: Weights = {
   Timeout: 1,
   Restart: 1,
@@ -78,7 +91,10 @@ function led(config: PullRaftModelConfig): ObservedPullRaft {
 }
 
 /** The actions that fired in no walk. Walks that do nothing would also satisfy every property. */
-function seldom(names: readonly string[], walks: readonly ReadonlyMap<string, number>[]): readonly string[] {
+function seldom(
+  names: readonly string[],
+  walks: readonly ReadonlyMap<string, number>[],
+): readonly string[] {
   return names.filter((name) => walks.every((fired) => (fired.get(name) ?? 0) === 0));
 }
 
@@ -93,8 +109,22 @@ describe('random walks (Raft Figure 3)', () => {
   });
 
   it('random runs violate no property of the specification with optional features, such as pre-votes and chained replication, turned off', () => {
-    const fired = walked({ sourceTermChecked: true, chaining: false, cursor: false, dryRun: false }, 6, led);
+    const fired = walked(
+      { sourceTermChecked: true, chaining: false, cursor: false, dryRun: false },
+      6,
+      led,
+    );
     expect([fired.has('GetMore'), fired.has('BecomeCandidate')]).toEqual([false, false]);
-    expect(seldom(['Timeout', 'HandlePullEntriesResponse', 'HandleUpdatePositionRequest', 'AdvanceCommitPoint'], [fired])).toEqual([]);
+    expect(
+      seldom(
+        [
+          'Timeout',
+          'HandlePullEntriesResponse',
+          'HandleUpdatePositionRequest',
+          'AdvanceCommitPoint',
+        ],
+        [fired],
+      ),
+    ).toEqual([]);
   });
 });

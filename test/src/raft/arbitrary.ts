@@ -1,14 +1,26 @@
 /**
- * Generators of well-formed messages and well-typed states, including unreachable states. Most numbers are small, so
- * that they often collide, and a few are huge.
+ * Generators of well-formed messages and well-typed states, including unreachable states. Most
+ * numbers are small, so that they often collide, and a few are huge.
  */
 import fc from 'fast-check';
-import type { Configuration, Entry, RaftMessage, RaftState, ServerMessage, Snapshot, WaitingRead } from '../../../src/raft/index.ts';
+import type {
+  Configuration,
+  Entry,
+  RaftMessage,
+  RaftState,
+  ServerMessage,
+  Snapshot,
+  WaitingRead,
+} from '../../../src/raft/index.ts';
 import { servers } from './models.ts';
 
 const small = fc.nat(6);
 const far = fc.constantFrom(2 ** 31 - 1, 2 ** 31, 2 ** 32, 2 ** 48);
-const number = fc.oneof({ weight: 12, arbitrary: small }, { weight: 2, arbitrary: fc.nat(40) }, { weight: 1, arbitrary: far });
+const number = fc.oneof(
+  { weight: 12, arbitrary: small },
+  { weight: 2, arbitrary: fc.nat(40) },
+  { weight: 1, arbitrary: far },
+);
 const server = fc.constantFrom(...servers);
 const nobodyOr = fc.option(server, { nil: undefined });
 const set = fc.subarray([...servers, 's4']);
@@ -20,17 +32,34 @@ const configuration: fc.Arbitrary<Configuration> = fc
   .map(([voters, others]) => ({ voters, learners: others.filter((j) => !voters.includes(j)) }));
 
 const entry: fc.Arbitrary<Entry> = fc.oneof(
-  { weight: 3, arbitrary: fc.record({ term: number, type: fc.constant('value' as const), value: command }) },
+  {
+    weight: 3,
+    arbitrary: fc.record({ term: number, type: fc.constant('value' as const), value: command }),
+  },
   { weight: 1, arbitrary: fc.record({ term: number, type: fc.constant('noop' as const) }) },
-  { weight: 1, arbitrary: fc.record({ term: number, type: fc.constant('config' as const), config: configuration }) },
+  {
+    weight: 1,
+    arbitrary: fc.record({
+      term: number,
+      type: fc.constant('config' as const),
+      config: configuration,
+    }),
+  },
 );
 const entries = fc.array(entry, { maxLength: 5 });
 
 /** The index and term of an entry. Index 0 always has term 0. */
-const position = fc.tuple(number, number).map(([index, term]) => [index, index === 0 ? 0 : term] as const);
+const position = fc
+  .tuple(number, number)
+  .map(([index, term]) => [index, index === 0 ? 0 : term] as const);
 
 const snapshot: fc.Arbitrary<Snapshot> = fc
-  .tuple(fc.oneof({ weight: 2, arbitrary: fc.constant(0) }, { weight: 5, arbitrary: number }), number, configuration, commands)
+  .tuple(
+    fc.oneof({ weight: 2, arbitrary: fc.constant(0) }, { weight: 5, arbitrary: number }),
+    number,
+    configuration,
+    commands,
+  )
   .map(([lastIncludedIndex, term, config, machine]) => ({
     lastIncludedIndex,
     lastIncludedTerm: lastIncludedIndex === 0 ? 0 : term,
@@ -44,14 +73,23 @@ const reads: fc.Arbitrary<readonly WaitingRead[]> = fc
 
 const perServer = fc.tuple(number, number, number).map(([s1, s2, s3]) => ({ s1, s2, s3 }));
 
-/** A well-typed state. Its commit index is never far below the snapshot, because a loop over that gap would take days. */
+/**
+ * A well-typed state. Its commit index is never far below the snapshot, because a loop over that
+ * gap would take days.
+ */
 export const anyState: fc.Arbitrary<RaftState> = fc
   .record({
     currentTerm: number,
     votedFor: nobodyOr,
     log: entries,
     snapshot,
-    state: fc.constantFrom('Follower' as const, 'PreCandidate' as const, 'Candidate' as const, 'Leader' as const, 'Leader' as const),
+    state: fc.constantFrom(
+      'Follower' as const,
+      'PreCandidate' as const,
+      'Candidate' as const,
+      'Leader' as const,
+      'Leader' as const,
+    ),
     leaderId: nobodyOr,
     votesGranted: set,
     commitIndex: number,
@@ -71,9 +109,11 @@ const to = fc.constant('s1');
 const from = server;
 
 const request = <T extends 'RequestVoteRequest' | 'RequestPreVoteRequest'>(type: T) =>
-  fc.tuple(to, number, from, position).map(([to, term, candidateId, [lastLogIndex, lastLogTerm]]) => {
-    return { type, to, term, candidateId, lastLogIndex, lastLogTerm };
-  });
+  fc
+    .tuple(to, number, from, position)
+    .map(([to, term, candidateId, [lastLogIndex, lastLogTerm]]) => {
+      return { type, to, term, candidateId, lastLogIndex, lastLogTerm };
+    });
 const response = <T extends 'RequestVoteResponse' | 'RequestPreVoteResponse'>(type: T) =>
   fc.record({ type: fc.constant(type), to, term: number, from, voteGranted: fc.boolean() });
 
@@ -91,15 +131,17 @@ const appendEntriesRequest = fc
     round,
   }));
 
-const installSnapshotRequest = fc.tuple(to, number, from, snapshot).map(([to, term, leaderId, s]) => ({
-  type: 'InstallSnapshotRequest' as const,
-  to,
-  term,
-  leaderId,
-  lastIncludedIndex: s.lastIncludedIndex,
-  lastIncludedTerm: s.lastIncludedTerm,
-  data: { config: s.config, machine: s.machine },
-}));
+const installSnapshotRequest = fc
+  .tuple(to, number, from, snapshot)
+  .map(([to, term, leaderId, s]) => ({
+    type: 'InstallSnapshotRequest' as const,
+    to,
+    term,
+    leaderId,
+    lastIncludedIndex: s.lastIncludedIndex,
+    lastIncludedTerm: s.lastIncludedTerm,
+    data: { config: s.config, machine: s.machine },
+  }));
 
 /** One message to s1 for each handler. */
 const oneOfEach: fc.Arbitrary<readonly ServerMessage[]> = fc.tuple(
@@ -119,7 +161,13 @@ const oneOfEach: fc.Arbitrary<readonly ServerMessage[]> = fc.tuple(
     round: number,
   }),
   installSnapshotRequest,
-  fc.record({ type: fc.constant('InstallSnapshotResponse' as const), to, term: number, from, matchIndex: number }),
+  fc.record({
+    type: fc.constant('InstallSnapshotResponse' as const),
+    to,
+    term: number,
+    from,
+    matchIndex: number,
+  }),
   fc.record({ type: fc.constant('TimeoutNowRequest' as const), to, term: number, leaderId: from }),
 );
 
@@ -128,7 +176,13 @@ export const anyMessage: fc.Arbitrary<RaftMessage> = fc
   .tuple(oneOfEach, command, number, fc.nat(9))
   .map(([each, read, index, n]) => each[n] ?? { type: 'ReadResponse', term: 0, read, index });
 
-/** A state and one message per handler. Half the time, the messages have the state's term, so that they pass the guards. */
+/**
+ * A state and one message per handler. Half the time, the messages have the state's term, so that
+ * they pass the guards.
+ */
 export const anyMeeting: fc.Arbitrary<readonly [RaftState, readonly ServerMessage[]]> = fc
   .tuple(anyState, oneOfEach, fc.boolean())
-  .map(([s, messages, isNow]) => [s, isNow ? messages.map((m) => ({ ...m, term: s.currentTerm })) : messages]);
+  .map(([s, messages, isNow]) => [
+    s,
+    isNow ? messages.map((m) => ({ ...m, term: s.currentTerm })) : messages,
+  ]);

@@ -19,13 +19,27 @@ describe('thesis 6.2: CheckQuorum', () => {
 
   it('a leader that checks whether a majority still responds does not count non-voters', () => {
     expect(afterTimeout(leader(2), ['s3']).state).toBe('Leader');
-    expect(afterTimeout(leader(2, { log: [members(2, ['s1', 's2'], ['s3'])] }), ['s3']).state).toBe('Follower');
-    expect(afterTimeout(leader(2, { log: [members(2, ['s2', 's3'])] }), ['s3']).state).toBe('Follower');
+    expect(afterTimeout(leader(2, { log: [members(2, ['s1', 's2'], ['s3'])] }), ['s3']).state).toBe(
+      'Follower',
+    );
+    expect(afterTimeout(leader(2, { log: [members(2, ['s2', 's3'])] }), ['s3']).state).toBe(
+      'Follower',
+    );
   });
 
   it('during joint consensus, a leader steps down unless it hears from a majority of both the old and the new voters', () => {
-    const joint = leader(2, { log: [{ term: 2, type: 'config', config: { voters: ['s3'], learners: [], outgoing: ['s1', 's2'] } }] });
-    expect([['s2'], ['s3'], ['s2', 's3']].map((heard) => afterTimeout(joint, heard).state)).toEqual(['Follower', 'Follower', 'Leader']);
+    const joint = leader(2, {
+      log: [
+        {
+          term: 2,
+          type: 'config',
+          config: { voters: ['s3'], learners: [], outgoing: ['s1', 's2'] },
+        },
+      ],
+    });
+    expect([['s2'], ['s3'], ['s2', 's3']].map((heard) => afterTimeout(joint, heard).state)).toEqual(
+      ['Follower', 'Follower', 'Leader'],
+    );
   });
 
   it('by default, a leader does not step down for lack of contact with a quorum (CheckQuorum is off)', () => {
@@ -34,7 +48,10 @@ describe('thesis 6.2: CheckQuorum', () => {
 
   it('a leader that steps down loses its lease', () => {
     const leased = leader(2, { promise: 0, lease: { left: 5, claim: 5, yielded: false } });
-    const after = afterTimeout(leased, [], { ...checking, leases: { electionTimeout: 10, leaseTime: 9 } });
+    const after = afterTimeout(leased, [], {
+      ...checking,
+      leases: { electionTimeout: 10, leaseTime: 9 },
+    });
     expect(after.lease).toEqual({ left: 0, claim: 0, yielded: false });
   });
 });

@@ -22,7 +22,8 @@ describe('decoding corrupted messages (Figures 2 and 13)', () => {
         deepFreeze([s, m]);
         const { state } = step(c, 's1', s, { type: 'Receive', m });
         expect(isState(state)).toBe(true);
-        if (isBetweenServers(c, m)) expect(isState(protocol.step(c, 's1', s, delivery(m))?.state ?? s)).toBe(true);
+        if (isBetweenServers(c, m))
+          expect(isState(protocol.step(c, 's1', s, delivery(m))?.state ?? s)).toBe(true);
       }),
       { numRuns: 5000 },
     );

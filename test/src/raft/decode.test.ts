@@ -6,8 +6,12 @@ import { paths, replaced } from '../mutations.ts';
 
 const index = fc.nat(9);
 const name = fc.constantFrom('s1', 's2', 's3', '__proto__');
-const set = fc.uniqueArray(fc.constantFrom('s1', 's2', 's3'), { maxLength: 3 }).map((x) => [...x].sort());
-const configuration = set.chain((voters) => set.map((learners) => ({ voters, learners: learners.filter((j) => !voters.includes(j)) })));
+const set = fc
+  .uniqueArray(fc.constantFrom('s1', 's2', 's3'), { maxLength: 3 })
+  .map((x) => [...x].sort());
+const configuration = set.chain((voters) =>
+  set.map((learners) => ({ voters, learners: learners.filter((j) => !voters.includes(j)) })),
+);
 const entry: fc.Arbitrary<Entry> = fc.oneof(
   index.map((term) => ({ term, type: 'noop' }) as const),
   fc.record({ term: index, type: fc.constant('value' as const), value: fc.string() }),
@@ -18,9 +22,16 @@ const head = { to: name, term: index };
 const termAt = (at: number, term: number): number => (at === 0 ? 0 : term);
 const request = <T extends string>(type: T) =>
   fc
-    .record({ type: fc.constant(type), ...head, candidateId: name, lastLogIndex: index, lastLogTerm: index })
+    .record({
+      type: fc.constant(type),
+      ...head,
+      candidateId: name,
+      lastLogIndex: index,
+      lastLogTerm: index,
+    })
     .map((m) => ({ ...m, lastLogTerm: termAt(m.lastLogIndex, m.lastLogTerm) }));
-const response = <T extends string>(type: T) => fc.record({ type: fc.constant(type), ...head, from: name, voteGranted: fc.boolean() });
+const response = <T extends string>(type: T) =>
+  fc.record({ type: fc.constant(type), ...head, from: name, voteGranted: fc.boolean() });
 
 const message: fc.Arbitrary<RaftMessage> = fc.oneof(
   request('RequestPreVoteRequest' as const),
@@ -58,14 +69,32 @@ const message: fc.Arbitrary<RaftMessage> = fc.oneof(
       data: fc.record({ config: configuration, machine: fc.array(fc.string(), { maxLength: 3 }) }),
     })
     .map((m) => ({ ...m, lastIncludedTerm: termAt(m.lastIncludedIndex, m.lastIncludedTerm) })),
-  fc.record({ type: fc.constant('InstallSnapshotResponse' as const), ...head, from: name, matchIndex: index }),
+  fc.record({
+    type: fc.constant('InstallSnapshotResponse' as const),
+    ...head,
+    from: name,
+    matchIndex: index,
+  }),
   fc.record({ type: fc.constant('TimeoutNowRequest' as const), ...head, leaderId: name }),
-  fc.record({ type: fc.constant('ReadResponse' as const), term: fc.constant(0 as const), read: fc.string(), index }),
+  fc.record({
+    type: fc.constant('ReadResponse' as const),
+    term: fc.constant(0 as const),
+    read: fc.string(),
+    index,
+  }),
 );
 
 describe('decode', () => {
   it('the decoder rejects a nonzero prevLogTerm when prevLogIndex is 0', () => {
-    const m = { type: 'AppendEntriesRequest', to: 's1', term: 1, leaderId: 's2', entries: [], leaderCommit: 0, round: 0 };
+    const m = {
+      type: 'AppendEntriesRequest',
+      to: 's1',
+      term: 1,
+      leaderId: 's2',
+      entries: [],
+      leaderCommit: 0,
+      round: 0,
+    };
     expect(decode({ ...m, prevLogIndex: 0, prevLogTerm: 0 })).toBeDefined();
     expect(decode({ ...m, prevLogIndex: 0, prevLogTerm: 7 })).toBeUndefined();
   });
@@ -79,7 +108,20 @@ describe('decode', () => {
   });
 
   it('given a message with one corrupted field, the decoder either rejects the message or returns it unchanged, and never repairs it', () => {
-    const wrong = fc.constantFrom(undefined, null, -1, 0.5, Number.NaN, Infinity, 2 ** 53, [], {}, () => 1, Symbol('x'), [undefined]);
+    const wrong = fc.constantFrom(
+      undefined,
+      null,
+      -1,
+      0.5,
+      Number.NaN,
+      Infinity,
+      2 ** 53,
+      [],
+      {},
+      () => 1,
+      Symbol('x'),
+      [undefined],
+    );
     fc.assert(
       fc.property(message, fc.nat(), wrong, (m, n, value) => {
         const all = paths(m);
@@ -97,7 +139,9 @@ describe('decode', () => {
         expect(decode({ ...m, extra: 1 })).toBeUndefined();
         expect(decode({ ...m, [Symbol('extra')]: 1 })).toBeUndefined();
         for (const [gone] of Object.entries(m))
-          expect(decode(Object.fromEntries(Object.entries(m).filter(([key]) => key !== gone)))).toBeUndefined();
+          expect(
+            decode(Object.fromEntries(Object.entries(m).filter(([key]) => key !== gone))),
+          ).toBeUndefined();
       }),
     );
   });
@@ -106,7 +150,11 @@ describe('decode', () => {
     const m = { type: 'TimeoutNowRequest', to: 's1', term: 1, leaderId: 's2' };
     expect(decode(m)).toEqual(m);
     expect(decode(Object.create(m))).toBeUndefined();
-    expect(decode(Object.assign(Object.create({ term: 1 }), { type: m.type, to: m.to, leaderId: m.leaderId }))).toBeUndefined();
+    expect(
+      decode(
+        Object.assign(Object.create({ term: 1 }), { type: m.type, to: m.to, leaderId: m.leaderId }),
+      ),
+    ).toBeUndefined();
     expect(
       decode({
         ...m,
@@ -115,7 +163,13 @@ describe('decode', () => {
         },
       }),
     ).toBeUndefined();
-    expect(decode(JSON.parse('{"type":"TimeoutNowRequest","to":"s1","term":1,"leaderId":"s2","__proto__":{"x":1}}'))).toBeUndefined();
+    expect(
+      decode(
+        JSON.parse(
+          '{"type":"TimeoutNowRequest","to":"s1","term":1,"leaderId":"s2","__proto__":{"x":1}}',
+        ),
+      ),
+    ).toBeUndefined();
     expect(decode(Object.assign([], m))).toBeUndefined();
   });
 

@@ -34,11 +34,31 @@ const {
 const asking: RaftConfig = { ...c, preVote: true };
 
 describe('Timeout (section 5.2, leader election)', () => {
-  const s = follower({ currentTerm: 2, votedFor: 's2', leaderId: 's2', log: entries(1, 2), commitIndex: 1, lastApplied: 1 });
+  const s = follower({
+    currentTerm: 2,
+    votedFor: 's2',
+    leaderId: 's2',
+    log: entries(1, 2),
+    commitIndex: 1,
+    lastApplied: 1,
+  });
 
   it('a follower that times out raises its term, votes for itself and requests votes (Figure 2)', () => {
-    const state = { ...s, currentTerm: 3, votedFor: 's1', state: 'Candidate', leaderId: undefined, votesGranted: ['s1'] };
-    const ask = { type: 'RequestVoteRequest', term: 3, candidateId: 's1', lastLogIndex: 2, lastLogTerm: 2 };
+    const state = {
+      ...s,
+      currentTerm: 3,
+      votedFor: 's1',
+      state: 'Candidate',
+      leaderId: undefined,
+      votesGranted: ['s1'],
+    };
+    const ask = {
+      type: 'RequestVoteRequest',
+      term: 3,
+      candidateId: 's1',
+      lastLogIndex: 2,
+      lastLogTerm: 2,
+    };
     expect(Timeout(c, 's1', s)).toEqual({
       state,
       send: [
@@ -60,12 +80,22 @@ describe('Timeout (section 5.2, leader election)', () => {
   it('a learner or a removed server does not start an election (thesis 4.2.1)', () => {
     const learning = members(1, ['s2', 's3'], ['s1']);
     expect(Timeout(c, 's1', follower({ log: [learning], commitIndex: 1 }))).toBeUndefined();
-    expect(Timeout(c, 's1', follower({ log: [members(1, ['s2', 's3'])], commitIndex: 1 }))).toBeUndefined();
-    expect(Timeout(c, 's1', follower({ log: [learning, members(1, ['s1', 's2', 's3'])], commitIndex: 1 }))).toBeDefined();
+    expect(
+      Timeout(c, 's1', follower({ log: [members(1, ['s2', 's3'])], commitIndex: 1 })),
+    ).toBeUndefined();
+    expect(
+      Timeout(
+        c,
+        's1',
+        follower({ log: [learning, members(1, ['s1', 's2', 's3'])], commitIndex: 1 }),
+      ),
+    ).toBeDefined();
   });
 
   it('a removed server can still start an election until its removal commits (thesis 4.2.2)', () => {
-    expect(Timeout(c, 's1', follower({ log: [members(1, ['s2', 's3'])] }))?.send.map((m) => m.to)).toEqual(['s2', 's3']);
+    expect(
+      Timeout(c, 's1', follower({ log: [members(1, ['s2', 's3'])] }))?.send.map((m) => m.to),
+    ).toEqual(['s2', 's3']);
   });
 
   it('a candidate requests votes only from the voters of its latest configuration (thesis 4.1)', () => {
@@ -86,7 +116,13 @@ describe('thesis 9.6, PreVote', () => {
   it('with PreVote, a timeout requests pre-votes without changing the term or the vote', () => {
     const s = follower({ currentTerm: 2, votedFor: 's2', leaderId: 's2', log: entries(1) });
     const state = { ...s, state: 'PreCandidate', leaderId: undefined, votesGranted: ['s1'] };
-    const ask = { type: 'RequestPreVoteRequest', term: 2, candidateId: 's1', lastLogIndex: 1, lastLogTerm: 1 };
+    const ask = {
+      type: 'RequestPreVoteRequest',
+      term: 2,
+      candidateId: 's1',
+      lastLogIndex: 1,
+      lastLogTerm: 1,
+    };
     expect(Timeout(asking, 's1', s)).toEqual({
       state,
       send: [
@@ -97,13 +133,19 @@ describe('thesis 9.6, PreVote', () => {
   });
 
   it('a pre-candidate that times out discards its pre-votes and changes nothing else', () => {
-    expect(Timeout(asking, 's1', preCandidate(2, { votesGranted: ['s1', 's2'] }))?.state).toEqual(preCandidate(2));
+    expect(Timeout(asking, 's1', preCandidate(2, { votesGranted: ['s1', 's2'] }))?.state).toEqual(
+      preCandidate(2),
+    );
     const s = preCandidate(2);
     expect(Timeout(asking, 's1', s)?.state).toBe(s);
   });
 
   it('with PreVote, a candidate that times out becomes a pre-candidate instead of raising its term', () => {
-    expect(Timeout(asking, 's1', candidate(2))?.state).toMatchObject({ state: 'PreCandidate', currentTerm: 2, votedFor: 's1' });
+    expect(Timeout(asking, 's1', candidate(2))?.state).toMatchObject({
+      state: 'PreCandidate',
+      currentTerm: 2,
+      votedFor: 's1',
+    });
   });
 
   it('a server with no leader grants a pre-vote to an up-to-date candidate, without changing its state', () => {
@@ -120,16 +162,27 @@ describe('thesis 9.6, PreVote', () => {
     ['it follows a leader', follower({ currentTerm: 2, leaderId: 's3' }), requestPreVote(2)],
     ['it leads', leader(2), requestPreVote(2)],
     ['the request has an old term', follower({ currentTerm: 2 }), requestPreVote(1, 9, 1)],
-    ['the candidate’s log is behind', follower({ currentTerm: 2, log: entries(1) }), requestPreVote(2)],
-  ])("a server refuses a pre-vote if it knows a leader, or if the candidate's term or log is out of date (case: %s)", (_, s, m) => {
-    expect(HandleRequestPreVoteRequest('s1', s, m)).toEqual({
-      state: s,
-      send: [{ type: 'RequestPreVoteResponse', to: 's2', term: 2, from: 's1', voteGranted: false }],
-    });
-  });
+    [
+      'the candidate’s log is behind',
+      follower({ currentTerm: 2, log: entries(1) }),
+      requestPreVote(2),
+    ],
+  ])(
+    "a server refuses a pre-vote if it knows a leader, or if the candidate's term or log is out of date (case: %s)",
+    (_, s, m) => {
+      expect(HandleRequestPreVoteRequest('s1', s, m)).toEqual({
+        state: s,
+        send: [
+          { type: 'RequestPreVoteResponse', to: 's2', term: 2, from: 's1', voteGranted: false },
+        ],
+      });
+    },
+  );
 
   it('a server handles a pre-vote request of a newer term only after it has adopted that term', () => {
-    expect(HandleRequestPreVoteRequest('s1', follower({ currentTerm: 2 }), requestPreVote(3))).toBeUndefined();
+    expect(
+      HandleRequestPreVoteRequest('s1', follower({ currentTerm: 2 }), requestPreVote(3)),
+    ).toBeUndefined();
   });
 
   it('a pre-candidate counts each pre-vote once', () => {
@@ -147,13 +200,22 @@ describe('thesis 9.6, PreVote', () => {
     ['a response that reaches a candidate', candidate(2), preVote(2, true)],
     ['a response that reaches a follower', follower({ currentTerm: 2 }), preVote(2, true)],
     ['a response that reaches a leader', leader(2), preVote(2, true)],
-  ])('a pre-vote counts only if it is granted and reaches a pre-candidate of the same term (not counted: %s)', (_, s, m) => {
-    expect(HandleRequestPreVoteResponse(s, m)).toBeUndefined();
-  });
+  ])(
+    'a pre-vote counts only if it is granted and reaches a pre-candidate of the same term (not counted: %s)',
+    (_, s, m) => {
+      expect(HandleRequestPreVoteResponse(s, m)).toBeUndefined();
+    },
+  );
 
   it('a learner refuses pre-votes while it knows a leader, and grants them once it has cleared its leaderId (thesis 4.2.2)', () => {
-    const learning = follower({ currentTerm: 2, leaderId: 's2', log: [members(1, ['s2'], ['s1'])], commitIndex: 1 });
-    const voted = (s: typeof learning): unknown => HandleRequestPreVoteRequest('s1', s, requestPreVote(2, 2, 2))?.send;
+    const learning = follower({
+      currentTerm: 2,
+      leaderId: 's2',
+      log: [members(1, ['s2'], ['s1'])],
+      commitIndex: 1,
+    });
+    const voted = (s: typeof learning): unknown =>
+      HandleRequestPreVoteRequest('s1', s, requestPreVote(2, 2, 2))?.send;
     const refusal = voted(learning);
     const vote = voted({ ...learning, leaderId: undefined });
     expect(refusal).not.toEqual(vote);
@@ -163,15 +225,25 @@ describe('thesis 9.6, PreVote', () => {
   });
 
   it('a voter or a leader cannot take the action that lets a learner forget who the leader is', () => {
-    const learning = follower({ currentTerm: 2, leaderId: 's2', log: [members(1, ['s2'], ['s1'])], commitIndex: 1 });
-    expect(ForgetLeader(asking, 's1', follower({ currentTerm: 2, leaderId: 's2' }))).toBeUndefined();
+    const learning = follower({
+      currentTerm: 2,
+      leaderId: 's2',
+      log: [members(1, ['s2'], ['s1'])],
+      commitIndex: 1,
+    });
+    expect(
+      ForgetLeader(asking, 's1', follower({ currentTerm: 2, leaderId: 's2' })),
+    ).toBeUndefined();
     expect(ForgetLeader(asking, 's1', leader(2, { log: learning.log }))).toBeUndefined();
     expect(ForgetLeader(asking, 's1', { ...learning, leaderId: undefined })).toBeUndefined();
     expect(ForgetLeader(c, 's1', learning)).toBeUndefined();
   });
 
   it('a pre-candidate with a majority of pre-votes becomes a candidate in the next term', () => {
-    const result = BecomeCandidate('s1', preCandidate(2, { votedFor: 's3', votesGranted: ['s1', 's2'] }));
+    const result = BecomeCandidate(
+      's1',
+      preCandidate(2, { votedFor: 's3', votesGranted: ['s1', 's2'] }),
+    );
     expect(result?.state).toEqual(candidate(3));
     expect(result?.send.map((m) => [m.type, m.to, m.term])).toEqual([
       ['RequestVoteRequest', 's2', 3],
@@ -182,27 +254,47 @@ describe('thesis 9.6, PreVote', () => {
   it('only a pre-candidate with a majority of pre-votes can take the BecomeCandidate action', () => {
     expect(BecomeCandidate('s1', preCandidate(2))).toBeUndefined();
     const votesGranted = ['s1', 's2', 's3'];
-    for (const s of [follower({ votesGranted }), candidate(2, { votesGranted }), leader(2, { votesGranted })])
+    for (const s of [
+      follower({ votesGranted }),
+      candidate(2, { votesGranted }),
+      leader(2, { votesGranted }),
+    ])
       expect(BecomeCandidate('s1', s)).toBeUndefined();
   });
 
   it('pre-votes from learners do not count (thesis 4.2.1)', () => {
     const log = [members(1, ['s1', 's2'], ['s3'])];
-    expect(BecomeCandidate('s1', preCandidate(2, { log, votesGranted: ['s1', 's3'] }))).toBeUndefined();
-    expect(BecomeCandidate('s1', preCandidate(2, { log, votesGranted: ['s1', 's2'] }))).toBeDefined();
+    expect(
+      BecomeCandidate('s1', preCandidate(2, { log, votesGranted: ['s1', 's3'] })),
+    ).toBeUndefined();
+    expect(
+      BecomeCandidate('s1', preCandidate(2, { log, votesGranted: ['s1', 's2'] })),
+    ).toBeDefined();
   });
 });
 
 describe('UpdateTerm (Figure 2, all servers, section 5.1)', () => {
   it('a server that sees a higher term adopts that term, clears its vote and becomes a follower', () => {
-    for (const s of [follower({ currentTerm: 2, votedFor: 's2', leaderId: 's2' }), preCandidate(2), candidate(2)]) {
-      expect(UpdateTerm(c, s, 4)).toEqual({ state: follower({ currentTerm: 4 }), send: [], keep: true });
+    for (const s of [
+      follower({ currentTerm: 2, votedFor: 's2', leaderId: 's2' }),
+      preCandidate(2),
+      candidate(2),
+    ]) {
+      expect(UpdateTerm(c, s, 4)).toEqual({
+        state: follower({ currentTerm: 4 }),
+        send: [],
+        keep: true,
+      });
     }
   });
 
   it('a leader that sees a higher term steps down and clears its leader state (section 5.3)', () => {
     const log = entries(1, 2);
-    const known = { matchIndex: { s1: 0, s2: 2, s3: 1 }, transferee: 's2', reading: reading({ round: 3, acks: ['s1'] }) };
+    const known = {
+      matchIndex: { s1: 0, s2: 2, s3: 1 },
+      transferee: 's2',
+      reading: reading({ round: 3, acks: ['s1'] }),
+    };
     const s = leader(2, { log, commitIndex: 1, lastApplied: 1, machine: ['x1'], ...known });
     const rest = { log, commitIndex: 1, lastApplied: 1, machine: ['x1'] };
     expect(UpdateTerm(c, s, 3)?.state).toEqual(follower({ currentTerm: 3, ...rest }));
@@ -241,7 +333,10 @@ describe('HandleRequestVoteRequest (Figure 2, RequestVote, receiver)', () => {
 
   it('a server that has voted refuses other candidates in the same term (Figure 2, rule 2)', () => {
     for (const s of [follower({ currentTerm: 2, votedFor: 's3' }), candidate(2), leader(2)])
-      expect(HandleRequestVoteRequest('s1', s, requestVote(2, 9, 9))).toEqual({ state: s, send: [no] });
+      expect(HandleRequestVoteRequest('s1', s, requestVote(2, 9, 9))).toEqual({
+        state: s,
+        send: [no],
+      });
   });
 
   it('a candidate with a stale log is refused, and the vote remains available (section 5.4.1)', () => {
@@ -251,7 +346,9 @@ describe('HandleRequestVoteRequest (Figure 2, RequestVote, receiver)', () => {
   });
 
   it('a server handles a vote request of a newer term only after it has adopted that term (section 5.1)', () => {
-    expect(HandleRequestVoteRequest('s1', follower({ currentTerm: 2 }), requestVote(3))).toBeUndefined();
+    expect(
+      HandleRequestVoteRequest('s1', follower({ currentTerm: 2 }), requestVote(3)),
+    ).toBeUndefined();
   });
 
   it('a follower that knows a leader still grants a vote, although it would refuse a pre-vote (thesis 9.6)', () => {
@@ -266,7 +363,11 @@ describe('HandleRequestVoteResponse (section 5.2, leader election)', () => {
     expect(first).toEqual({ state: candidate(2, { votesGranted: ['s1', 's3'] }), send: [] });
     const s = candidate(2, { votesGranted: ['s1', 's3'] });
     expect(HandleRequestVoteResponse(s, vote(2, true, 's3'))?.state).toBe(s);
-    expect(HandleRequestVoteResponse(s, vote(2, true, 's2'))?.state.votesGranted).toEqual(['s1', 's2', 's3']);
+    expect(HandleRequestVoteResponse(s, vote(2, true, 's2'))?.state.votesGranted).toEqual([
+      's1',
+      's2',
+      's3',
+    ]);
   });
 
   it.each([
@@ -276,16 +377,24 @@ describe('HandleRequestVoteResponse (section 5.2, leader election)', () => {
     ['a vote that reaches a leader', leader(2), vote(2, true)],
     ['a vote that reaches a follower', follower({ currentTerm: 2 }), vote(2, true)],
     ['a vote that reaches a pre-candidate', preCandidate(2), vote(2, true)],
-  ])('a vote counts only if it is granted and reaches a candidate of the same term (not counted: %s)', (_, s, m) => {
-    expect(HandleRequestVoteResponse(s, m)).toBeUndefined();
-  });
+  ])(
+    'a vote counts only if it is granted and reaches a candidate of the same term (not counted: %s)',
+    (_, s, m) => {
+      expect(HandleRequestVoteResponse(s, m)).toBeUndefined();
+    },
+  );
 });
 
 describe('BecomeLeader (Figure 2, candidates, section 5.2)', () => {
   const votesGranted = ['s1', 's2'];
 
   it('a candidate with a majority becomes leader, resets nextIndex and matchIndex, and appends a no-op', () => {
-    const s = candidate(2, { votesGranted, log: entries(1, 1), commitIndex: 1, snapshot: snapshot(0, 0) });
+    const s = candidate(2, {
+      votesGranted,
+      log: entries(1, 1),
+      commitIndex: 1,
+      snapshot: snapshot(0, 0),
+    });
     const result = BecomeLeader(c, 's1', s);
     expect(result?.send).toEqual([]);
     expect(result?.state).toEqual({
@@ -300,8 +409,15 @@ describe('BecomeLeader (Figure 2, candidates, section 5.2)', () => {
   });
 
   it('a new leader appends a no-op entry, unless no-op entries are turned off (section 8)', () => {
-    const s = candidate(2, { votesGranted, log: entries(5, 5).slice(0, 1), snapshot: snapshot(4, 1) });
-    expect(BecomeLeader(c, 's1', s)?.state).toMatchObject({ log: [...s.log.slice(), noop(2)], nextIndex: { s2: 6 } });
+    const s = candidate(2, {
+      votesGranted,
+      log: entries(5, 5).slice(0, 1),
+      snapshot: snapshot(4, 1),
+    });
+    expect(BecomeLeader(c, 's1', s)?.state).toMatchObject({
+      log: [...s.log.slice(), noop(2)],
+      nextIndex: { s2: 6 },
+    });
     expect(BecomeLeader({ ...c, noOp: false }, 's1', s)?.state.log).toBe(s.log);
   });
 
@@ -309,17 +425,25 @@ describe('BecomeLeader (Figure 2, candidates, section 5.2)', () => {
     expect(BecomeLeader(c, 's1', candidate(2))).toBeUndefined();
     const four = [members(1, ['s1', 's2', 's3', 's4'])];
     expect(BecomeLeader(c, 's1', candidate(2, { log: four, votesGranted }))).toBeUndefined();
-    expect(BecomeLeader(c, 's1', candidate(2, { log: four, votesGranted: ['s1', 's2', 's4'] }))).toBeDefined();
+    expect(
+      BecomeLeader(c, 's1', candidate(2, { log: four, votesGranted: ['s1', 's2', 's4'] })),
+    ).toBeDefined();
   });
 
   it('a candidate that is not a voter does not count its own vote (thesis 4.2.1)', () => {
     const log = [members(1, ['s2', 's3'], ['s1'])];
     expect(BecomeLeader(c, 's1', candidate(2, { log, votesGranted }))).toBeUndefined();
-    expect(BecomeLeader(c, 's1', candidate(2, { log, votesGranted: ['s1', 's2', 's3'] }))).toBeDefined();
+    expect(
+      BecomeLeader(c, 's1', candidate(2, { log, votesGranted: ['s1', 's2', 's3'] })),
+    ).toBeDefined();
   });
 
   it('only a candidate can become leader, whatever votes the server has collected', () => {
-    for (const s of [follower({ votesGranted }), preCandidate(2, { votesGranted }), leader(2, { votesGranted })])
+    for (const s of [
+      follower({ votesGranted }),
+      preCandidate(2, { votesGranted }),
+      leader(2, { votesGranted }),
+    ])
       expect(BecomeLeader(c, 's1', s)).toBeUndefined();
   });
 });
@@ -334,9 +458,12 @@ describe('UpToDate (section 5.4.1, election restriction)', () => {
     ['a candidate with an equal log is up to date', 4, 2, true],
     ['a shorter log with the same last term is stale', 3, 2, false],
     ['an empty log is stale compared with a log that has entries', 0, 0, false],
-  ])('UpToDate compares logs by last term first and then by length (case: %s)', (_, index, term, expected) => {
-    expect(UpToDate(s, index, term)).toBe(expected);
-  });
+  ])(
+    'UpToDate compares logs by last term first and then by length (case: %s)',
+    (_, index, term, expected) => {
+      expect(UpToDate(s, index, term)).toBe(expected);
+    },
+  );
 
   it('an empty log is as up to date as another empty log', () => {
     expect(UpToDate(follower(), 0, 0)).toBe(true);

@@ -1,7 +1,17 @@
-/** Follower reads, chunked snapshots and retained entries, as an embedder uses them through `step`. */
+/**
+ * Follower reads, chunked snapshots and retained entries, as an embedder uses them through `step`.
+ */
 import { describe, expect, it } from 'vitest';
 import { at, items } from '../../../src/core/index.ts';
-import { decode, protocol, type RaftConfig, type RaftEvent, type RaftMessage, type RaftState, step } from '../../../src/raft/index.ts';
+import {
+  decode,
+  protocol,
+  type RaftConfig,
+  type RaftEvent,
+  type RaftMessage,
+  type RaftState,
+  step,
+} from '../../../src/raft/index.ts';
 import { deepFreeze } from '../freeze.ts';
 
 const servers = ['s1', 's2', 's3'];
@@ -16,7 +26,14 @@ class Cluster {
   private readonly c: RaftConfig;
 
   constructor(options: Partial<RaftConfig>) {
-    this.c = { servers, initVoters: servers, initLearners: [], preVote: false, noOp: true, ...options };
+    this.c = {
+      servers,
+      initVoters: servers,
+      initLearners: [],
+      preVote: false,
+      noOp: true,
+      ...options,
+    };
     this.states = Object.fromEntries(servers.map((i) => [i, protocol.init(this.c, i)]));
     this.run('s1', { type: 'ElectionTimeout' });
   }
@@ -91,7 +108,10 @@ describe('thesis 6.4: follower reads', () => {
   });
 
   it('a follower read needs no heartbeat round while the leader has a lease', () => {
-    const cluster = new Cluster({ followerReads: true, leases: { electionTimeout: 10, leaseTime: 8 } });
+    const cluster = new Cluster({
+      followerReads: true,
+      leases: { electionTimeout: 10, leaseTime: 8 },
+    });
     cluster.run('s1', { type: 'ClientRead', r: 'r1' });
     cluster.beat();
     cluster.run('s3', { type: 'ClientRead', r: 'r2' });
@@ -124,7 +144,8 @@ describe('Figure 13: a snapshot in chunks', () => {
 
   it('a snapshot transfer resumes after a lost chunk, and ignores duplicate chunks', () => {
     const cluster = interrupted();
-    for (const m of cluster.ofType('SnapshotChunkRequest').slice(0, 2)) cluster.run('s3', { type: 'Receive', m });
+    for (const m of cluster.ofType('SnapshotChunkRequest').slice(0, 2))
+      cluster.run('s3', { type: 'Receive', m });
     cluster.beat();
     expect([cluster.offsets(), cluster.machine('s3')]).toEqual([[0, 2, 4, 4], VALUES]);
     expect(cluster.states.s1?.matchIndex.s3).toBe(6);
@@ -150,7 +171,9 @@ describe('Figure 13: a snapshot in chunks', () => {
   it("if the leader changes during a snapshot transfer, the follower ends up with the new leader's snapshot", () => {
     const cluster = interrupted();
     cluster.run('s2', { type: 'TakeSnapshot', machine: VALUES.toReversed() });
-    expect(cluster.states.s2?.snapshot.lastIncludedIndex).toBe(cluster.states.s1?.snapshot.lastIncludedIndex);
+    expect(cluster.states.s2?.snapshot.lastIncludedIndex).toBe(
+      cluster.states.s1?.snapshot.lastIncludedIndex,
+    );
     cluster.run('s2', { type: 'ElectionTimeout' });
     expect(cluster.machine('s3')).toEqual(VALUES.toReversed());
   });
@@ -195,7 +218,16 @@ describe('Figure 13 and thesis 6.4: decode', () => {
   const head = { to: 's1', term: 2 };
   const position = { lastIncludedIndex: 3, lastIncludedTerm: 1 };
   const config = { voters: ['s1'], learners: [] };
-  const chunk = { type: 'SnapshotChunkRequest', ...head, leaderId: 's2', ...position, config, offset: 1, data: ['a'], done: true };
+  const chunk = {
+    type: 'SnapshotChunkRequest',
+    ...head,
+    leaderId: 's2',
+    ...position,
+    config,
+    offset: 1,
+    data: ['a'],
+    done: true,
+  };
 
   it.each([
     chunk,
@@ -206,7 +238,8 @@ describe('Figure 13 and thesis 6.4: decode', () => {
     expect(decode(m)).toEqual(m);
     expect(decode({ ...m, more: 1 })).toBeUndefined();
     for (const key of Object.keys(m))
-      for (const value of [undefined, -1, 0.5, [1]]) expect(decode({ ...m, [key]: value }), key).toBeUndefined();
+      for (const value of [undefined, -1, 0.5, [1]])
+        expect(decode({ ...m, [key]: value }), key).toBeUndefined();
   });
 
   it('the decoder rejects a snapshot chunk whose last index is 0 but whose last term is not', () => {

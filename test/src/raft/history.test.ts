@@ -39,7 +39,10 @@ describe('the history', () => {
     const s = run(c, ...committed, ['ClientRead', 's1', 'r1']);
     const m = model(c);
     expect(m.next(s, { type: 'ClientRead', i: 's1', r: 'r1' })).toBeUndefined();
-    expect(m.next(s, { type: 'ClientRead', i: 's1', r: 'r2' })?.history.asked).toEqual({ r1: 1, r2: 1 });
+    expect(m.next(s, { type: 'ClientRead', i: 's1', r: 'r2' })?.history.asked).toEqual({
+      r1: 1,
+      r2: 1,
+    });
   });
 
   it('a model step that changes nothing, such as resending AppendEntries, returns the same state object instead of a copy', () => {
@@ -55,7 +58,10 @@ describe('the history', () => {
     const other = { term: 2, type: 'noop' } as const;
     const leader = { ...server(s, 's1'), currentTerm: 2, commitIndex: 0, log: [other, other] };
     const t = model(c).next(
-      { ...s, processes: { ...s.processes, s1: { ...leader, matchIndex: { s1: 0, s2: 2, s3: 0 } } } },
+      {
+        ...s,
+        processes: { ...s.processes, s1: { ...leader, matchIndex: { s1: 0, s2: 2, s3: 0 } } },
+      },
       { type: 'AdvanceCommitIndex', i: 's1' },
     );
     expect(t?.history.committed.map(({ entry, term }) => [entry.term, term])).toEqual([
@@ -67,16 +73,25 @@ describe('the history', () => {
 
 describe('the properties', () => {
   it('all properties hold through an election, a commit, a snapshot and a restart', () => {
-    const script: readonly Scripted[] = [...committed, ['Apply', 's1'], ['TakeSnapshot', 's1'], ['Restart', 's1']];
+    const script: readonly Scripted[] = [
+      ...committed,
+      ['Apply', 's1'],
+      ['TakeSnapshot', 's1'],
+      ['Restart', 's1'],
+    ];
     for (let n = 1; n <= script.length; n++) {
       const s = run(c, ...script.slice(0, n - 1));
       const t = run(c, ...script.slice(0, n));
-      for (const [name, holds] of Object.entries(invariants)) expect([n, name, holds(c, t)]).toEqual([n, name, true]);
-      for (const [name, holds] of Object.entries(stepProperties)) expect([n, name, holds(c, s, t)]).toEqual([n, name, true]);
+      for (const [name, holds] of Object.entries(invariants))
+        expect([n, name, holds(c, t)]).toEqual([n, name, true]);
+      for (const [name, holds] of Object.entries(stepProperties))
+        expect([n, name, holds(c, s, t)]).toEqual([n, name, true]);
     }
   });
 
   it('no Raft property has the same name as an action', () => {
-    expect(Object.keys(actions).filter((name) => name in invariants || name in stepProperties)).toEqual([]);
+    expect(
+      Object.keys(actions).filter((name) => name in invariants || name in stepProperties),
+    ).toEqual([]);
   });
 });

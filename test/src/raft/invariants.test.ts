@@ -1,4 +1,7 @@
-/** Tests each property against a state or step that violates it, because a property that cannot fail checks nothing. */
+/**
+ * Tests each property against a state or step that violates it, because a property that cannot fail
+ * checks nothing.
+ */
 import { describe, expect, it } from 'vitest';
 import { items } from '../../../src/core/index.ts';
 import {
@@ -15,7 +18,10 @@ import { cast, Play } from './play.ts';
 
 const three: readonly string[] = ['s1', 's2', 's3'];
 
-/** s1 leads term 2; three entries are on s2, two of them are committed, one is applied; s3 has the first. */
+/**
+ * s1 leads term 2; three entries are on s2, two of them are committed, one is applied; s3 has the
+ * first.
+ */
 function story(): Play {
   const p = new Play(cast(three));
   p.elect('s1', 's2', 's3');
@@ -41,15 +47,31 @@ interface Changes {
 
 function changed(changes: Changes): ObservedRaft {
   const { servers = {}, history, network = one.network } = changes;
-  const processes = Object.entries(one.processes).map(([i, state]) => [i, { ...state, ...servers[i] }] as const);
-  return deepFreeze({ processes: Object.fromEntries(processes), network, history: { ...one.history, ...history } });
+  const processes = Object.entries(one.processes).map(
+    ([i, state]) => [i, { ...state, ...servers[i] }] as const,
+  );
+  return deepFreeze({
+    processes: Object.fromEntries(processes),
+    network,
+    history: { ...one.history, ...history },
+  });
 }
 
 const known = one.history.committed;
-const answer = (index: number): RaftMessage => ({ type: 'ReadResponse', term: 0, read: 'r1', index });
+const answer = (index: number): RaftMessage => ({
+  type: 'ReadResponse',
+  term: 0,
+  read: 'r1',
+  index,
+});
 
 /** A read that waits on a leader. */
-const waiting: RaftState['reading'] = { queue: [{ read: 'r1', index: 1 }], batch: [], round: 0, acks: [] };
+const waiting: RaftState['reading'] = {
+  queue: [{ read: 'r1', index: 1 }],
+  batch: [],
+  round: 0,
+  acks: [],
+};
 
 /** A snapshot of the first entry, in which s3 is a learner. */
 const withoutS3 = snapshot(1, 1, { config: { voters: ['s1', 's2'], learners: ['s3'] } });
@@ -68,10 +90,20 @@ const wrong: Readonly<Record<string, readonly Changes[]>> = {
     { network: [answer(99)] },
     { history: { asked: { r1: -2, r2: -1 } } },
   ],
-  ElectionSafety: [{ history: { elections: [...one.history.elections, { term: 2, leader: 's3' }] } }],
+  ElectionSafety: [
+    { history: { elections: [...one.history.elections, { term: 2, leader: 's3' }] } },
+  ],
   LogMatching: [{ servers: { s3: { log: [members(1, ['s1']), noop(2)] } } }],
-  TermsGrow: [{ servers: { s3: { log: [noop(2), noop(1)] } } }, { servers: { s2: { currentTerm: 0 } } }],
-  LeaderCompleteness: [{ history: { committed: known.map(({ entry }) => ({ entry, term: 1 })) }, servers: { s1: { log: [noop(1)] } } }],
+  TermsGrow: [
+    { servers: { s3: { log: [noop(2), noop(1)] } } },
+    { servers: { s2: { currentTerm: 0 } } },
+  ],
+  LeaderCompleteness: [
+    {
+      history: { committed: known.map(({ entry }) => ({ entry, term: 1 })) },
+      servers: { s1: { log: [noop(1)] } },
+    },
+  ],
   StateMachineSafety: [
     { servers: { s3: { commitIndex: 3 } } },
     { servers: { s3: { commitIndex: 2 } } },
@@ -82,7 +114,11 @@ const wrong: Readonly<Record<string, readonly Changes[]>> = {
   SnapshotsAreCommitted: [
     { servers: { s2: { snapshot: snapshot(3, 2, { machine: [] }) } } },
     { servers: { s2: { snapshot: snapshot(2, 1, { machine: [] }) } } },
-    { servers: { s2: { snapshot: snapshot(2, 2, { machine: [], config: { voters: ['s1'], learners: [] } }) } } },
+    {
+      servers: {
+        s2: { snapshot: snapshot(2, 2, { machine: [], config: { voters: ['s1'], learners: [] } }) },
+      },
+    },
   ],
   CommittedIsDurable: [{ servers: { s1: { log: [] }, s2: { log: [] } } }],
   NextIndexAboveMatchIndex: [{ servers: { s1: { nextIndex: { s1: 3, s2: 3, s3: 3 } } } }],
@@ -108,10 +144,19 @@ const wrong: Readonly<Record<string, readonly Changes[]>> = {
     { servers: { s1: { leaderId: undefined } } },
   ],
   ResponsesHaveRequests: [
-    { network: [{ type: 'RequestVoteResponse', to: 's1', term: 2, from: 's2', voteGranted: true }] },
+    {
+      network: [{ type: 'RequestVoteResponse', to: 's1', term: 2, from: 's2', voteGranted: true }],
+    },
     {
       network: [
-        { type: 'RequestVoteRequest', to: 's2', term: 2, candidateId: 's3', lastLogIndex: 0, lastLogTerm: 0 },
+        {
+          type: 'RequestVoteRequest',
+          to: 's2',
+          term: 2,
+          candidateId: 's3',
+          lastLogIndex: 0,
+          lastLogTerm: 0,
+        },
         { type: 'RequestVoteResponse', to: 's1', term: 2, from: 's2', voteGranted: true },
       ],
     },
@@ -136,8 +181,14 @@ const wrong: Readonly<Record<string, readonly Changes[]>> = {
 const wrongSteps: Readonly<Record<string, readonly Changes[]>> = {
   MonotonicTerm: [{ servers: { s3: { currentTerm: 0 } } }],
   TermNeedsMajority: [{ servers: { s3: { currentTerm: 5 } } }],
-  VoteIsFinal: [{ servers: { s3: { votedFor: undefined } } }, { servers: { s3: { votedFor: 's2' } } }],
-  MonotonicCommitIndex: [{ servers: { s1: { commitIndex: 1 } } }, { servers: { s1: { commitIndex: 0 } } }],
+  VoteIsFinal: [
+    { servers: { s3: { votedFor: undefined } } },
+    { servers: { s3: { votedFor: 's2' } } },
+  ],
+  MonotonicCommitIndex: [
+    { servers: { s1: { commitIndex: 1 } } },
+    { servers: { s1: { commitIndex: 0 } } },
+  ],
   MonotonicMatchIndex: [{ servers: { s1: { matchIndex: { s1: 0, s2: 2, s3: 0 } } } }],
   NextIndexBackOnRefusal: [{ servers: { s1: { nextIndex: { s1: 1, s2: 1, s3: 1 } } } }],
   OnlyLeadersCommit: [
@@ -163,12 +214,17 @@ const wrongSteps: Readonly<Record<string, readonly Changes[]>> = {
 
 describe('the invariants (Figure 3, thesis 6.4 and 9.6)', () => {
   it('all invariants hold after a correct run', () => {
-    for (const [name, holds] of Object.entries(invariants)) expect([name, holds(c, changed({}))]).toEqual([name, true]);
+    for (const [name, holds] of Object.entries(invariants))
+      expect([name, holds(c, changed({}))]).toEqual([name, true]);
   });
 
-  it.each(Object.entries(wrong))('each Raft invariant detects example states that were deliberately broken (%s)', (name, states) => {
-    for (const changes of states) expect([changes, invariants[name]?.(c, changed(changes))]).toEqual([changes, false]);
-  });
+  it.each(Object.entries(wrong))(
+    'each Raft invariant detects example states that were deliberately broken (%s)',
+    (name, states) => {
+      for (const changes of states)
+        expect([changes, invariants[name]?.(c, changed(changes))]).toEqual([changes, false]);
+    },
+  );
 
   it('every invariant has a test with a violating state', () => {
     expect(Object.keys(wrong)).toEqual(Object.keys(invariants));
@@ -179,29 +235,41 @@ describe('Figures 2 and 3, thesis 9.6: the properties of steps', () => {
   const asking = { ...c, preVote: true };
 
   it('all step properties hold for a step that changes nothing', () => {
-    for (const [name, holds] of Object.entries(stepProperties)) expect([name, holds(asking, one, one)]).toEqual([name, true]);
+    for (const [name, holds] of Object.entries(stepProperties))
+      expect([name, holds(asking, one, one)]).toEqual([name, true]);
   });
 
   it.each(Object.entries(wrongSteps).filter(([, steps]) => steps.length > 0))(
     'each Raft action property detects example steps that were deliberately broken (%s)',
     (name, steps) => {
-      for (const changes of steps) expect([changes, stepProperties[name]?.(asking, one, changed(changes))]).toEqual([changes, false]);
+      for (const changes of steps)
+        expect([changes, stepProperties[name]?.(asking, one, changed(changes))]).toEqual([
+          changes,
+          false,
+        ]);
     },
   );
 
   it('the property that a server needs a majority of pre-votes to raise its term is not enforced when PreVote is off (section 5.2)', () => {
-    expect(stepProperties.TermNeedsMajority?.(c, one, changed({ servers: { s3: { currentTerm: 5 } } }))).toBe(true);
+    expect(
+      stepProperties.TermNeedsMajority?.(c, one, changed({ servers: { s3: { currentTerm: 5 } } })),
+    ).toBe(true);
   });
 
   it('the property TransferStopsRequests fails if a leader’s log changes during a leadership transfer', () => {
     const before = changed({ servers: { s1: { transferee: 's2' } } });
     const log = entries(4);
-    const holds = (s1: Partial<RaftState>) => stepProperties.TransferStopsRequests?.(c, before, changed({ servers: { s1 } }));
-    expect([holds({ transferee: 's2', log }), holds({ log }), holds({ transferee: 's2' })]).toEqual([false, true, true]);
+    const holds = (s1: Partial<RaftState>) =>
+      stepProperties.TransferStopsRequests?.(c, before, changed({ servers: { s1 } }));
+    expect([holds({ transferee: 's2', log }), holds({ log }), holds({ transferee: 's2' })]).toEqual(
+      [false, true, true],
+    );
   });
 
   it('the property TransferIsToEqual fails if TimeoutNow goes to a non-voter or to a server that lacks an entry', () => {
-    const after = changed({ network: [...one.network, { type: 'TimeoutNowRequest', to: 's2', term: 2, leaderId: 's1' }] });
+    const after = changed({
+      network: [...one.network, { type: 'TimeoutNowRequest', to: 's2', term: 2, leaderId: 's1' }],
+    });
     const from = (before: Changes) => stepProperties.TransferIsToEqual?.(c, changed(before), after);
     const alone = [...items(one.processes.s1?.log ?? []), members(2, ['s1'])];
     expect(from({})).toBe(true);
@@ -211,12 +279,24 @@ describe('Figures 2 and 3, thesis 9.6: the properties of steps', () => {
   });
 
   it("an action property fails if a leader lowers a follower's nextIndex although that follower has not rejected the current AppendEntries", () => {
-    const refusal = { type: 'AppendEntriesResponse', to: 's1', term: 2, from: 's3', success: false, matchIndex: 0, round: 0 } as const;
+    const refusal = {
+      type: 'AppendEntriesResponse',
+      to: 's1',
+      term: 2,
+      from: 's3',
+      success: false,
+      matchIndex: 0,
+      round: 0,
+    } as const;
     const next = one.processes.s1?.nextIndex.s3 ?? 0;
     const back = { servers: { s1: { nextIndex: { ...one.processes.s1?.nextIndex, s3: 1 } } } };
     const holds = (m: RaftMessage): boolean | undefined => {
       const network = [...one.network, m];
-      return stepProperties.NextIndexBackOnRefusal?.(c, changed({ network }), changed({ ...back, network }));
+      return stepProperties.NextIndexBackOnRefusal?.(
+        c,
+        changed({ network }),
+        changed({ ...back, network }),
+      );
     };
     expect(holds({ ...refusal, prevLogIndex: next - 1 })).toBe(true);
     expect(holds({ ...refusal, prevLogIndex: next })).toBe(false);
@@ -241,9 +321,15 @@ describe('Figures 2 and 3, thesis 9.6: the properties of steps', () => {
     const from = (s3: Partial<RaftState>) => {
       const s1 = { snapshot: snapshot(0, 0, { config: learning }) };
       const before = changed({ servers: { s1, s3 } });
-      return stepProperties.VotersHaveCaughtUp?.(c, before, changed({ servers: { s1: { ...s1, log: [...log, members(2, three)] }, s3 } }));
+      return stepProperties.VotersHaveCaughtUp?.(
+        c,
+        before,
+        changed({ servers: { s1: { ...s1, log: [...log, members(2, three)] }, s3 } }),
+      );
     };
-    expect([from({ log }), from({ log: log.slice(0, 2) }), from({ log: log.slice(0, 1) })]).toEqual([true, true, false]);
+    expect([from({ log }), from({ log: log.slice(0, 2) }), from({ log: log.slice(0, 1) })]).toEqual(
+      [true, true, false],
+    );
   });
 
   it('the property NoReadIsLost fails if a leader drops a waiting read without answering it', () => {

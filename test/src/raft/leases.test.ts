@@ -1,6 +1,15 @@
-/** Leases in a running server. `conform raft/lease` compares the single actions with RaftLease.tla. */
+/**
+ * Leases in a running server. `conform raft/lease` compares the single actions with RaftLease.tla.
+ */
 import { describe, expect, it } from 'vitest';
-import { protocol, type RaftConfig, type RaftEvent, type RaftState, step, timedStep } from '../../../src/raft/index.ts';
+import {
+  protocol,
+  type RaftConfig,
+  type RaftEvent,
+  type RaftState,
+  step,
+  timedStep,
+} from '../../../src/raft/index.ts';
 import { append, appended, c, follower, leader, noop } from './make.ts';
 
 const timed: RaftConfig = { ...c, leases: { electionTimeout: 10, leaseTime: 8 } };
@@ -21,7 +30,11 @@ const read = { type: 'LeaseRead', r: 'r2' } as const;
 
 describe('thesis 6.4.1: leases', () => {
   it('a heartbeat round that a majority confirms gives the leader a lease, timed from the start of the round', () => {
-    const s = play(asking, { type: 'Receive', m: { ...reply, promise: 10 } }, { type: 'Elapse', d: 4 });
+    const s = play(
+      asking,
+      { type: 'Receive', m: { ...reply, promise: 10 } },
+      { type: 'Elapse', d: 4 },
+    );
     const send = [{ type: 'ReadResponse', term: 0, read: 'r2', index: 1 }];
     expect(step(timed, 's1', s, read)).toEqual({ state: s, send, taken: [read] });
     expect(timedStep(s, read)).toEqual({ state: s, send });
@@ -36,7 +49,11 @@ describe('thesis 6.4.1: leases', () => {
   });
 
   it("a follower that promised to honour the leader's lease does not run for election until that promise expires", () => {
-    const s = play(follower({ currentTerm: 2 }), { type: 'Receive', m: append(2) }, { type: 'Elapse', d: 9 });
+    const s = play(
+      follower({ currentTerm: 2 }),
+      { type: 'Receive', m: append(2) },
+      { type: 'Elapse', d: 9 },
+    );
     expect(play(s, { type: 'ElectionTimeout' }).state).toBe('Follower');
     expect(play(s, { type: 'Elapse', d: 1 }, { type: 'ElectionTimeout' }).state).toBe('Candidate');
   });
@@ -44,20 +61,35 @@ describe('thesis 6.4.1: leases', () => {
   it.each<RaftEvent>([
     { type: 'RemoveServer', j: 's3' },
     { type: 'ChangeVoters', voters: ['s1', 's2'] },
-  ])('$type ends the lease, and only a round that begins afterwards gives the next one', (change) => {
-    const confirm = (round: number): RaftEvent => ({ type: 'Receive', m: { ...reply, round, promise: 10 } });
-    for (const s of [play(asking, confirm(1), change), play(asking, change, confirm(1))]) {
-      expect(step(timed, 's1', s, read).taken).toEqual([]);
-      expect(play(s, { type: 'ClientRead', r: 'r3' }, { type: 'HeartbeatTimeout' }, confirm(2)).lease?.left).toBe(8);
-    }
-  });
+  ])(
+    '$type ends the lease, and only a round that begins afterwards gives the next one',
+    (change) => {
+      const confirm = (round: number): RaftEvent => ({
+        type: 'Receive',
+        m: { ...reply, round, promise: 10 },
+      });
+      for (const s of [play(asking, confirm(1), change), play(asking, change, confirm(1))]) {
+        expect(step(timed, 's1', s, read).taken).toEqual([]);
+        expect(
+          play(s, { type: 'ClientRead', r: 'r3' }, { type: 'HeartbeatTimeout' }, confirm(2)).lease
+            ?.left,
+        ).toBe(8);
+      }
+    },
+  );
 
   it('a deposed leader loses its lease', () => {
-    const s = play(asking, { type: 'Receive', m: { ...reply, promise: 10 } }, { type: 'Receive', m: appended(3, 0) });
+    const s = play(
+      asking,
+      { type: 'Receive', m: { ...reply, promise: 10 } },
+      { type: 'Receive', m: appended(3, 0) },
+    );
     expect(s.lease).toEqual({ left: 0, claim: 0, yielded: false });
   });
 
   it('with leader leases on, a clock tick triggers no action of the specification on a newly started server', () => {
-    expect(step(timed, 's1', protocol.init(timed, 's1'), { type: 'Elapse', d: 1 }).taken).toEqual([]);
+    expect(step(timed, 's1', protocol.init(timed, 's1'), { type: 'Elapse', d: 1 }).taken).toEqual(
+      [],
+    );
   });
 });

@@ -1,6 +1,6 @@
 /**
- * Builders for servers, logs and messages, with defaults. The results are frozen, so that an action that mutates its
- * argument fails its test. The server under test is s1.
+ * Builders for servers, logs and messages, with defaults. The results are frozen, so that an action
+ * that mutates its argument fails its test. The server under test is s1.
  */
 import {
   type AppendEntriesRequest,
@@ -40,7 +40,11 @@ export function noop(term: number): Entry {
   return deepFreeze({ term, type: 'noop' });
 }
 
-export function members(term: number, voters: readonly string[], learners: readonly string[] = []): Entry {
+export function members(
+  term: number,
+  voters: readonly string[],
+  learners: readonly string[] = [],
+): Entry {
   return deepFreeze({ term, type: 'config', config: { voters, learners } });
 }
 
@@ -48,7 +52,13 @@ export function members(term: number, voters: readonly string[], learners: reado
 export function snapshot(index: number, term: number, changes: Partial<Snapshot> = {}): Snapshot {
   const machine = Array.from({ length: index }, (_, k) => `x${k + 1}`);
   const config = { voters: servers, learners: [] };
-  return deepFreeze({ lastIncludedIndex: index, lastIncludedTerm: term, config, machine, ...changes });
+  return deepFreeze({
+    lastIncludedIndex: index,
+    lastIncludedTerm: term,
+    config,
+    machine,
+    ...changes,
+  });
 }
 
 /** A follower, in term 0 with nothing in its log. */
@@ -63,7 +73,13 @@ export function preCandidate(currentTerm: number, changes: Partial<RaftState> = 
 
 /** A candidate that has only its own vote. */
 export function candidate(currentTerm: number, changes: Partial<RaftState> = {}): RaftState {
-  return follower({ currentTerm, state: 'Candidate', votedFor: 's1', votesGranted: ['s1'], ...changes });
+  return follower({
+    currentTerm,
+    state: 'Candidate',
+    votedFor: 's1',
+    votesGranted: ['s1'],
+    ...changes,
+  });
 }
 
 /** A leader that knows nothing about its followers' logs yet. */
@@ -71,7 +87,14 @@ export function leader(currentTerm: number, changes: Partial<RaftState> = {}): R
   const base = changes.snapshot?.lastIncludedIndex ?? 0;
   const next = base + (changes.log?.length ?? 0) + 1;
   const nextIndex = { s1: next, s2: next, s3: next };
-  return follower({ currentTerm, state: 'Leader', votedFor: 's1', leaderId: 's1', nextIndex, ...changes });
+  return follower({
+    currentTerm,
+    state: 'Leader',
+    votedFor: 's1',
+    leaderId: 's1',
+    nextIndex,
+    ...changes,
+  });
 }
 
 export function reading(changes: Partial<Reading>): Reading {
@@ -79,39 +102,99 @@ export function reading(changes: Partial<Reading>): Reading {
 }
 
 /** s2 asks s1 for its vote. */
-export function requestVote(term: number, lastLogIndex = 0, lastLogTerm = 0, candidateId = 's2'): VoteRequest<'RequestVoteRequest'> {
-  return deepFreeze({ type: 'RequestVoteRequest', to: 's1', term, candidateId, lastLogIndex, lastLogTerm });
+export function requestVote(
+  term: number,
+  lastLogIndex = 0,
+  lastLogTerm = 0,
+  candidateId = 's2',
+): VoteRequest<'RequestVoteRequest'> {
+  return deepFreeze({
+    type: 'RequestVoteRequest',
+    to: 's1',
+    term,
+    candidateId,
+    lastLogIndex,
+    lastLogTerm,
+  });
 }
 
 /** s2 asks s1 whether it would get its vote. */
-export function requestPreVote(term: number, lastLogIndex = 0, lastLogTerm = 0): VoteRequest<'RequestPreVoteRequest'> {
-  return deepFreeze({ type: 'RequestPreVoteRequest', to: 's1', term, candidateId: 's2', lastLogIndex, lastLogTerm });
+export function requestPreVote(
+  term: number,
+  lastLogIndex = 0,
+  lastLogTerm = 0,
+): VoteRequest<'RequestPreVoteRequest'> {
+  return deepFreeze({
+    type: 'RequestPreVoteRequest',
+    to: 's1',
+    term,
+    candidateId: 's2',
+    lastLogIndex,
+    lastLogTerm,
+  });
 }
 
 /** The answer of a voter to s1. */
-export function vote(term: number, voteGranted: boolean, from = 's2'): VoteResponse<'RequestVoteResponse'> {
+export function vote(
+  term: number,
+  voteGranted: boolean,
+  from = 's2',
+): VoteResponse<'RequestVoteResponse'> {
   return deepFreeze({ type: 'RequestVoteResponse', to: 's1', term, from, voteGranted });
 }
 
 /** A pre-vote response to s1. */
-export function preVote(term: number, voteGranted: boolean, from = 's2'): VoteResponse<'RequestPreVoteResponse'> {
+export function preVote(
+  term: number,
+  voteGranted: boolean,
+  from = 's2',
+): VoteResponse<'RequestPreVoteResponse'> {
   return deepFreeze({ type: 'RequestPreVoteResponse', to: 's1', term, from, voteGranted });
 }
 
 /** The leader s2 sends s1 entries; without any, a heartbeat. */
-export function append(term: number, changes: Partial<AppendEntriesRequest> = {}): AppendEntriesRequest {
+export function append(
+  term: number,
+  changes: Partial<AppendEntriesRequest> = {},
+): AppendEntriesRequest {
   const empty = { prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0, round: 0 };
-  return deepFreeze({ type: 'AppendEntriesRequest', to: 's1', term, leaderId: 's2', ...empty, ...changes });
+  return deepFreeze({
+    type: 'AppendEntriesRequest',
+    to: 's1',
+    term,
+    leaderId: 's2',
+    ...empty,
+    ...changes,
+  });
 }
 
 /** s2 tells the leader s1 that their logs match up to this index. */
-export function appended(term: number, matchIndex: number, changes: Partial<AppendEntriesResponse> = {}): AppendEntriesResponse {
+export function appended(
+  term: number,
+  matchIndex: number,
+  changes: Partial<AppendEntriesResponse> = {},
+): AppendEntriesResponse {
   const rest = { success: true, prevLogIndex: 0, matchIndex, round: 0 };
-  return deepFreeze({ type: 'AppendEntriesResponse', to: 's1', term, from: 's2', ...rest, ...changes });
+  return deepFreeze({
+    type: 'AppendEntriesResponse',
+    to: 's1',
+    term,
+    from: 's2',
+    ...rest,
+    ...changes,
+  });
 }
 
-/** s2 tells the leader s1 that it lacks the entry at `prevLogIndex`, and up to where the logs may match. */
-export function rejected(term: number, prevLogIndex: number, matchIndex: number, round = 0): AppendEntriesResponse {
+/**
+ * s2 tells the leader s1 that it lacks the entry at `prevLogIndex`, and up to where the logs may
+ * match.
+ */
+export function rejected(
+  term: number,
+  prevLogIndex: number,
+  matchIndex: number,
+  round = 0,
+): AppendEntriesResponse {
   return appended(term, matchIndex, { success: false, prevLogIndex, round });
 }
 
@@ -119,7 +202,15 @@ export function rejected(term: number, prevLogIndex: number, matchIndex: number,
 export function install(term: number, s: Snapshot): InstallSnapshotRequest {
   const { lastIncludedIndex, lastIncludedTerm, config, machine } = s;
   const data = { config, machine };
-  return deepFreeze({ type: 'InstallSnapshotRequest', to: 's1', term, leaderId: 's2', lastIncludedIndex, lastIncludedTerm, data });
+  return deepFreeze({
+    type: 'InstallSnapshotRequest',
+    to: 's1',
+    term,
+    leaderId: 's2',
+    lastIncludedIndex,
+    lastIncludedTerm,
+    data,
+  });
 }
 
 /** s2 tells the leader s1 that it has installed the snapshot. */

@@ -51,7 +51,12 @@ const {
 
 /** A leader of term 2 that has committed `log` and its own no-op. */
 function established(log: readonly Entry[], changes: Partial<RaftState> = {}): RaftState {
-  return leader(2, { log: [...log, noop(2)], commitIndex: log.length + 1, matchIndex: { s1: 0, s2: 9, s3: 9 }, ...changes });
+  return leader(2, {
+    log: [...log, noop(2)],
+    commitIndex: log.length + 1,
+    matchIndex: { s1: 0, s2: 9, s3: 9 },
+    ...changes,
+  });
 }
 
 const three = established([]);
@@ -60,7 +65,9 @@ const learning = established([members(1, ['s1', 's2'], ['s3'])]);
 
 describe('the current configuration (thesis 4.1)', () => {
   it('a server uses the latest configuration in its log, committed or not', () => {
-    const s = follower({ log: [members(1, ['s1', 's2'], ['s3']), noop(1), members(1, ['s1'], ['s3']), noop(1)] });
+    const s = follower({
+      log: [members(1, ['s1', 's2'], ['s3']), noop(1), members(1, ['s1'], ['s3']), noop(1)],
+    });
     expect(Config(s)).toEqual({ voters: ['s1'], learners: ['s3'] });
     expect(Voters(s)).toEqual(['s1']);
     expect(Members(s)).toEqual(['s1', 's3']);
@@ -70,8 +77,13 @@ describe('the current configuration (thesis 4.1)', () => {
   it('a server without a configuration in its log uses the snapshot’s, or the initial configuration', () => {
     expect(Config(follower())).toEqual({ voters: ['s1', 's2', 's3'], learners: [] });
     const config = { voters: ['s3'], learners: ['s1'] };
-    expect(Config(follower({ snapshot: snapshot(2, 1, { config }), log: entries(1) }))).toEqual(config);
-    expect(NoSnapshot({ ...c, initVoters: ['s3', 's1'], initLearners: ['s2'] }).config).toEqual({ voters: ['s1', 's3'], learners: ['s2'] });
+    expect(Config(follower({ snapshot: snapshot(2, 1, { config }), log: entries(1) }))).toEqual(
+      config,
+    );
+    expect(NoSnapshot({ ...c, initVoters: ['s3', 's1'], initLearners: ['s2'] }).config).toEqual({
+      voters: ['s1', 's3'],
+      learners: ['s2'],
+    });
   });
 
   it('ConfigIsCommitted holds once the commit index reaches the latest configuration entry', () => {
@@ -79,7 +91,11 @@ describe('the current configuration (thesis 4.1)', () => {
     expect(ConfigIsCommitted(s)).toBe(false);
     expect(ConfigIsCommitted({ ...s, commitIndex: 2 })).toBe(true);
     expect(ConfigIsCommitted(follower({ log: entries(1) }))).toBe(true);
-    expect(ConfigIsCommitted(follower({ snapshot: snapshot(3, 1), log: [members(1, ['s1'])], commitIndex: 3 }))).toBe(false);
+    expect(
+      ConfigIsCommitted(
+        follower({ snapshot: snapshot(3, 1), log: [members(1, ['s1'])], commitIndex: 3 }),
+      ),
+    ).toBe(false);
   });
 
   it('a quorum is more than half of the voters, and non-voters do not count (thesis 4.2.1)', () => {
@@ -92,14 +108,22 @@ describe('the current configuration (thesis 4.1)', () => {
   });
 
   it('overwriting the only configuration entry restores the initial configuration', () => {
-    const s = follower({ currentTerm: 2, log: [noop(1), members(1, ['s1', 's2'])], commitIndex: 1 });
+    const s = follower({
+      currentTerm: 2,
+      log: [noop(1), members(1, ['s1', 's2'])],
+      commitIndex: 1,
+    });
     expect(Voters(s)).toEqual(['s1', 's2']);
     const m = append(2, { prevLogIndex: 1, prevLogTerm: 1, entries: [noop(2)] });
     expect(Voters(HandleAppendEntriesRequest('s1', s, m)?.state ?? s)).toEqual(['s1', 's2', 's3']);
   });
 
   it('a follower reverts to the previous voters when a no-op overwrites its latest configuration entry', () => {
-    const s = follower({ currentTerm: 2, log: [members(1, ['s1', 's2']), members(1, ['s1'])], commitIndex: 1 });
+    const s = follower({
+      currentTerm: 2,
+      log: [members(1, ['s1', 's2']), members(1, ['s1'])],
+      commitIndex: 1,
+    });
     const undone = append(2, { prevLogIndex: 1, prevLogTerm: 1, entries: [noop(2)] });
     expect(Voters(HandleAppendEntriesRequest('s1', s, undone)?.state ?? s)).toEqual(['s1', 's2']);
     const replaced = append(2, { prevLogIndex: 1, prevLogTerm: 1, entries: [members(2, ['s2'])] });
@@ -109,9 +133,11 @@ describe('the current configuration (thesis 4.1)', () => {
   it('a follower adopts the membership in an installed snapshot unless its log has a later configuration entry', () => {
     const s = follower({ currentTerm: 2, log: [noop(1), noop(1), members(1, ['s1'])] });
     const config = { voters: ['s2', 's3'], learners: ['s1'] };
-    const kept = HandleInstallSnapshotRequest('s1', s, install(2, snapshot(2, 1, { config })))?.state ?? s;
+    const kept =
+      HandleInstallSnapshotRequest('s1', s, install(2, snapshot(2, 1, { config })))?.state ?? s;
     expect([Voters(kept), kept.snapshot.config]).toEqual([['s1'], config]);
-    const discarded = HandleInstallSnapshotRequest('s1', s, install(2, snapshot(2, 2, { config })))?.state ?? s;
+    const discarded =
+      HandleInstallSnapshotRequest('s1', s, install(2, snapshot(2, 2, { config })))?.state ?? s;
     expect(Config(discarded)).toEqual(config);
   });
 });
@@ -120,10 +146,20 @@ describe('thesis 4.1: when a leader may change the configuration', () => {
   /** Each of the three changes, with s4 as a learner for the last one. */
   const changes = (s: RaftState) => {
     const config = { voters: ['s1', 's2', 's3'], learners: ['s4'] };
-    const taught = { ...s, snapshot: { ...s.snapshot, config }, matchIndex: { ...s.matchIndex, s4: 9 } };
+    const taught = {
+      ...s,
+      snapshot: { ...s.snapshot, config },
+      matchIndex: { ...s.matchIndex, s4: 9 },
+    };
     const last = s.log.slice().findLast(({ type }) => type === 'config');
-    const log = s.log.slice().map((entry) => (entry === last ? { ...entry, type: 'config' as const, config } : entry));
-    return [RemoveServer(c, s, 's2'), AddLearner(c, s, 's5'), AddServer(c, { ...taught, log }, 's4')];
+    const log = s.log
+      .slice()
+      .map((entry) => (entry === last ? { ...entry, type: 'config' as const, config } : entry));
+    return [
+      RemoveServer(c, s, 's2'),
+      AddLearner(c, s, 's5'),
+      AddServer(c, { ...taught, log }, 's4'),
+    ];
   };
 
   it('a leader may change members once the last change and an entry of its own term are committed', () => {
@@ -136,7 +172,10 @@ describe('thesis 4.1: when a leader may change the configuration', () => {
   });
 
   it('a membership change is refused while the previous change is uncommitted', () => {
-    const pending = established([], { log: [noop(2), members(2, ['s1', 's2', 's3'])], commitIndex: 1 });
+    const pending = established([], {
+      log: [noop(2), members(2, ['s1', 's2', 's3'])],
+      commitIndex: 1,
+    });
     for (const result of changes(pending)) expect(result).toBeUndefined();
     for (const result of changes({ ...pending, commitIndex: 2 })) expect(result).toBeDefined();
   });
@@ -146,7 +185,8 @@ describe('thesis 4.1: when a leader may change the configuration', () => {
       const fresh = leader(2, { log: [noop(1), noop(2)], commitIndex });
       for (const result of changes(fresh)) expect(result).toBeUndefined();
     }
-    for (const result of changes(leader(2, { log: [noop(1), noop(2)], commitIndex: 2 }))) expect(result).toBeDefined();
+    for (const result of changes(leader(2, { log: [noop(1), noop(2)], commitIndex: 2 })))
+      expect(result).toBeDefined();
   });
 
   it('a membership change is refused during a leadership transfer (thesis 3.10)', () => {
@@ -158,7 +198,13 @@ describe('thesis 4.1: when a leader may change the configuration', () => {
     const s = leader(2, { log, commitIndex: 1 });
     expect(RemoveServer(bounded({ maxConfigs: 1 }), s, 's2')).toBeUndefined();
     expect(RemoveServer(bounded({ maxConfigs: 2 }), s, 's2')).toBeDefined();
-    expect(RemoveServer(bounded({ maxConfigs: 1 }), leader(2, { snapshot: snapshot(1, 2), commitIndex: 1 }), 's2')).toBeDefined();
+    expect(
+      RemoveServer(
+        bounded({ maxConfigs: 1 }),
+        leader(2, { snapshot: snapshot(1, 2), commitIndex: 1 }),
+        's2',
+      ),
+    ).toBeDefined();
   });
 });
 
@@ -179,13 +225,20 @@ describe('AddLearner (thesis 4.2.1, catching up new servers)', () => {
 describe('AddServer (thesis 4.2.1, catching up new servers)', () => {
   it('a learner that has caught up becomes a voter', () => {
     const result = AddServer(c, learning, 's3');
-    expect(result).toEqual({ state: { ...learning, log: [...learning.log.slice(), members(2, ['s1', 's2', 's3'])] }, send: [] });
+    expect(result).toEqual({
+      state: { ...learning, log: [...learning.log.slice(), members(2, ['s1', 's2', 's3'])] },
+      send: [],
+    });
   });
 
   it('AddServer refuses a learner that lacks committed entries', () => {
     const { commitIndex } = learning;
-    expect(AddServer(c, { ...learning, matchIndex: { s1: 0, s2: 9, s3: commitIndex - 1 } }, 's3')).toBeUndefined();
-    expect(AddServer(c, { ...learning, matchIndex: { s1: 0, s2: 9, s3: commitIndex } }, 's3')).toBeDefined();
+    expect(
+      AddServer(c, { ...learning, matchIndex: { s1: 0, s2: 9, s3: commitIndex - 1 } }, 's3'),
+    ).toBeUndefined();
+    expect(
+      AddServer(c, { ...learning, matchIndex: { s1: 0, s2: 9, s3: commitIndex } }, 's3'),
+    ).toBeDefined();
     expect(AddServer(c, { ...learning, matchIndex: {} }, 's3')).toBeUndefined();
   });
 
@@ -198,7 +251,10 @@ describe('AddServer (thesis 4.2.1, catching up new servers)', () => {
 describe('RemoveServer (thesis 4.1)', () => {
   it('RemoveServer removes a voter and keeps the learners', () => {
     const result = RemoveServer(c, learning, 's2');
-    expect(result).toEqual({ state: { ...learning, log: [...learning.log.slice(), members(2, ['s1'], ['s3'])] }, send: [] });
+    expect(result).toEqual({
+      state: { ...learning, log: [...learning.log.slice(), members(2, ['s1'], ['s3'])] },
+      send: [],
+    });
   });
 
   it('a leader can remove itself (thesis 4.2.2)', () => {
@@ -207,7 +263,10 @@ describe('RemoveServer (thesis 4.1)', () => {
 
   it('RemoveServer removes a learner', () => {
     const result = RemoveServer(c, learning, 's3');
-    expect(result).toEqual({ state: { ...learning, log: [...learning.log.slice(), members(2, ['s1', 's2'], [])] }, send: [] });
+    expect(result).toEqual({
+      state: { ...learning, log: [...learning.log.slice(), members(2, ['s1', 's2'], [])] },
+      send: [],
+    });
   });
 
   it('RemoveServer refuses a server that is not a member', () => {
@@ -217,7 +276,10 @@ describe('RemoveServer (thesis 4.1)', () => {
   it('RemoveServer refuses to remove the last voter, but still removes a learner', () => {
     const one = established([members(1, ['s1'], ['s3'])]);
     expect(RemoveServer(c, one, 's1')).toBeUndefined();
-    expect(Config(RemoveServer(c, one, 's3')?.state ?? one)).toEqual({ voters: ['s1'], learners: [] });
+    expect(Config(RemoveServer(c, one, 's3')?.state ?? one)).toEqual({
+      voters: ['s1'],
+      learners: [],
+    });
   });
 
   it('in a model that lists the removable servers, a leader cannot remove an unlisted server', () => {
@@ -235,7 +297,11 @@ describe('Retire (thesis 4.2.2, removing the current leader)', () => {
   });
 
   it('a removed leader steps down and clears its leader state once the removal commits', () => {
-    const s = { ...removed, transferee: 's2', reading: reading({ queue: [{ read: 'r1', index: 1 }], round: 1 }) };
+    const s = {
+      ...removed,
+      transferee: 's2',
+      reading: reading({ queue: [{ read: 'r1', index: 1 }], round: 1 }),
+    };
     const { log, commitIndex, lastApplied } = removed;
     expect(Retire(c, 's1', s)).toEqual({
       state: follower({ currentTerm: 2, votedFor: 's1', log, commitIndex, lastApplied }),
@@ -252,12 +318,16 @@ describe('Retire (thesis 4.2.2, removing the current leader)', () => {
   });
 
   it('a leader that a membership change has made a learner steps down', () => {
-    expect(Retire(c, 's1', { ...removed, log: [noop(2), members(2, ['s2', 's3'], ['s1'])] })?.state.state).toBe('Follower');
+    expect(
+      Retire(c, 's1', { ...removed, log: [noop(2), members(2, ['s2', 's3'], ['s1'])] })?.state
+        .state,
+    ).toBe('Follower');
   });
 
   it('a removed follower or candidate cannot take the action that makes a removed leader step down', () => {
     const rest = { log: removed.log, commitIndex: 2 };
-    for (const s of [follower(rest), preCandidate(2, rest), candidate(2, rest)]) expect(Retire(c, 's1', s)).toBeUndefined();
+    for (const s of [follower(rest), preCandidate(2, rest), candidate(2, rest)])
+      expect(Retire(c, 's1', s)).toBeUndefined();
   });
 });
 
@@ -293,10 +363,16 @@ describe('ChangeVoters (thesis 4.3)', () => {
   });
 
   it('`ChangeVoters` refuses an invalid set of voters, such as an empty set or one with a lagging learner', () => {
-    const without = { ...withLearner, log: [members(1, ['s1', 's2']), noop(2)], matchIndex: { s1: 0, s2: 2, s3: 0 } };
+    const without = {
+      ...withLearner,
+      log: [members(1, ['s1', 's2']), noop(2)],
+      matchIndex: { s1: 0, s2: 2, s3: 0 },
+    };
     expect(ChangeVoters(c, without, ['s1', 's3'])).toBeUndefined();
     expect(ChangeVoters(c, withLearner, ['s1', 'constructor'])).toBeUndefined();
-    expect(ChangeVoters(c, { ...withLearner, matchIndex: { s1: 0, s2: 2, s3: 1 } }, ['s1', 's3'])).toBeUndefined();
+    expect(
+      ChangeVoters(c, { ...withLearner, matchIndex: { s1: 0, s2: 2, s3: 1 } }, ['s1', 's3']),
+    ).toBeUndefined();
     expect(ChangeVoters(c, withLearner, [])).toBeUndefined();
     expect(ChangeVoters(c, withLearner, ['s2', 's1'])).toBeUndefined();
     expect(ChangeVoters(bounded({ removable: ['s1'] }), withLearner, ['s1', 's3'])).toBeUndefined();
@@ -315,7 +391,10 @@ describe('LeaveJoint (thesis 4.3)', () => {
     expect(LeaveJoint({ ...decided, transferee: 's3' })).toBeUndefined();
     expect(LeaveJoint({ ...decided, state: 'Follower' })).toBeUndefined();
     expect(LeaveJoint(withLearner)).toBeUndefined();
-    expect(LeaveJoint(decided)).toEqual({ state: { ...decided, log: [...decided.log.slice(), members(2, ['s1', 's3'])] }, send: [] });
+    expect(LeaveJoint(decided)).toEqual({
+      state: { ...decided, log: [...decided.log.slice(), members(2, ['s1', 's3'])] },
+      send: [],
+    });
   });
 
   it('a leader that is not among the new voters steps down only after the final configuration commits', () => {
@@ -339,26 +418,50 @@ describe('storing and sending a joint configuration (thesis 4.3)', () => {
     const { state } = TakeSnapshot(c, 's1', { ...decided, lastApplied: 3 }) ?? { state: decided };
     expect(state.snapshot.config).toEqual(both);
     expect(Config(state)).toEqual(both);
-    const late = actions.HandleInstallSnapshotRequest('s3', follower({ currentTerm: 2 }), install(2, state.snapshot));
+    const late = actions.HandleInstallSnapshotRequest(
+      's3',
+      follower({ currentTerm: 2 }),
+      install(2, state.snapshot),
+    );
     expect(late && Config(late.state)).toEqual(both);
   });
 
   it('a joint configuration is decoded from messages and from disk, and an invalid one is rejected', () => {
     const m = append(2, { entries: [entry] });
     expect(decode(JSON.parse(JSON.stringify(m)))).toEqual(m);
-    const disk = { ...protocol.durable(follower({ snapshot: snapshot(3, 2, { config: both }) })), votedFor: undefined };
+    const disk = {
+      ...protocol.durable(follower({ snapshot: snapshot(3, 2, { config: both }) })),
+      votedFor: undefined,
+    };
     expect(decodeDurable({ ...disk })).toEqual(disk);
-    for (const wrong of [{ outgoing: ['s2', 's1'] }, { outgoing: undefined }, { learners: ['s2'] }, { incoming: [] }])
-      expect(decode({ ...m, entries: [{ ...entry, config: { ...both, ...wrong } }] })).toBeUndefined();
+    for (const wrong of [
+      { outgoing: ['s2', 's1'] },
+      { outgoing: undefined },
+      { learners: ['s2'] },
+      { incoming: [] },
+    ])
+      expect(
+        decode({ ...m, entries: [{ ...entry, config: { ...both, ...wrong } }] }),
+      ).toBeUndefined();
   });
 });
 
 describe('thesis 4.3: a running server', () => {
-  const types = (taken: readonly { readonly type: string }[]): readonly string[] => taken.map(({ type }) => type);
+  const types = (taken: readonly { readonly type: string }[]): readonly string[] =>
+    taken.map(({ type }) => type);
 
   it('a leader replicates a joint configuration, and moves on to the new configuration as soon as the joint one commits', () => {
-    const { state, taken } = step(c, 's1', withLearner, { type: 'ChangeVoters', voters: ['s1', 's3'] });
-    expect(types(taken)).toEqual(['ChangeVoters', 'AppendEntries', 'AppendEntries', 'Apply', 'Apply']);
+    const { state, taken } = step(c, 's1', withLearner, {
+      type: 'ChangeVoters',
+      voters: ['s1', 's3'],
+    });
+    expect(types(taken)).toEqual([
+      'ChangeVoters',
+      'AppendEntries',
+      'AppendEntries',
+      'Apply',
+      'Apply',
+    ]);
     const one = step(c, 's1', state, { type: 'Receive', m: appended(2, 3) });
     expect(Config(one.state)).toEqual(both);
     const two = step(c, 's1', one.state, { type: 'Receive', m: appended(2, 3, { from: 's3' }) });

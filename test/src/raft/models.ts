@@ -15,7 +15,13 @@ import { startOf } from '../stage.ts';
 export const servers: readonly string[] = ['s1', 's2', 's3'];
 
 /** Three voters, without model bounds. */
-export const cluster: RaftConfig = { servers, initVoters: servers, initLearners: [], preVote: false, noOp: true };
+export const cluster: RaftConfig = {
+  servers,
+  initVoters: servers,
+  initLearners: [],
+  preVote: false,
+  noOp: true,
+};
 
 /** Three voters, with bounds that are wide enough for the tests. */
 export function config(changes: Partial<RaftModelConfig> = {}): RaftModelConfig {
@@ -41,7 +47,9 @@ export function start(c: RaftModelConfig): ObservedRaft {
   return startOf(model(c));
 }
 
-/** An action with its server and first parameter. A handler takes the matching message in flight. */
+/**
+ * An action with its server and first parameter. A handler takes the matching message in flight.
+ */
 export type Scripted = readonly [type: RaftAction['type'], i: string, about?: string | number];
 
 /** Runs a script. Throws unless each line matches exactly one enabled action. */
@@ -54,7 +62,8 @@ export function run(c: RaftModelConfig, ...script: readonly Scripted[]): Observe
     });
     const next = fits.flatMap((a) => m.next(s, a) ?? []);
     const [only] = next;
-    if (only === undefined || next.length > 1) throw new Error(`${next.length} steps: ${type}(${i}, ${about})`);
+    if (only === undefined || next.length > 1)
+      throw new Error(`${next.length} steps: ${type}(${i}, ${about})`);
     return only;
   }, start(c));
 }

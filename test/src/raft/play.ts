@@ -14,7 +14,10 @@ import { config, model, server } from './models.ts';
 import { violated } from './properties.ts';
 
 /** A cluster for a scenario, with wide bounds. All servers vote. */
-export function cast(servers: readonly string[], changes: Partial<RaftModelConfig> = {}): RaftModelConfig {
+export function cast(
+  servers: readonly string[],
+  changes: Partial<RaftModelConfig> = {},
+): RaftModelConfig {
   const bounds = {
     electable: Array.from({ length: 9 }, () => servers),
     crashable: servers,
@@ -33,7 +36,9 @@ export class Play extends Stage<ObservedRaft, RaftAction, RaftMessage> {
 
   constructor(c: RaftModelConfig, state?: ObservedRaft) {
     const sends = (s: ObservedRaft, action: RaftAction): readonly RaftMessage[] | undefined =>
-      action.type === 'Restart' ? undefined : protocol.step(c, action.i, server(s, action.i), action)?.send;
+      action.type === 'Restart'
+        ? undefined
+        : protocol.step(c, action.i, server(s, action.i), action)?.send;
     super({ model: model(c), violated: (s, t) => violated(c, s, t), sends }, state);
     this.c = c;
   }
@@ -56,7 +61,9 @@ export class Play extends Stage<ObservedRaft, RaftAction, RaftMessage> {
     return { ...delivery(m), i: m.to, j: from };
   }
 
-  /** The receiver adopts a newer term, then handles the message. Returns the messages that it sends. */
+  /**
+   * The receiver adopts a newer term, then handles the message. Returns the messages that it sends.
+   */
   deliver(m: RaftMessage): readonly RaftMessage[] {
     const action = this.handling(m);
     this.hear(m);
@@ -72,7 +79,8 @@ export class Play extends Stage<ObservedRaft, RaftAction, RaftMessage> {
   /** Delivers a message and returns the only reply. */
   answer(m: RaftMessage): RaftMessage {
     const [only, ...others] = this.deliver(m);
-    if (only === undefined || others.length > 0) throw new Error(`not one answer: ${JSON.stringify(m)}`);
+    if (only === undefined || others.length > 0)
+      throw new Error(`not one answer: ${JSON.stringify(m)}`);
     return only;
   }
 
@@ -84,13 +92,15 @@ export class Play extends Stage<ObservedRaft, RaftAction, RaftMessage> {
   /** Elects i with the votes of `voters`, without PreVote. */
   elect(i: string, ...voters: readonly string[]): void {
     const requests = this.act({ type: 'Timeout', i });
-    for (const m of requests.filter(({ to }) => voters.includes(to ?? ''))) this.deliver(this.answer(m));
+    for (const m of requests.filter(({ to }) => voters.includes(to ?? '')))
+      this.deliver(this.answer(m));
     this.act({ type: 'BecomeLeader', i });
   }
 
   /** The leader i exchanges one AppendEntries request and response with each follower. */
   replicate(i: string, ...followers: readonly string[]): void {
-    for (const j of followers) this.deliver(this.answer(this.send({ type: 'AppendEntries', i, j })));
+    for (const j of followers)
+      this.deliver(this.answer(this.send({ type: 'AppendEntries', i, j })));
   }
 
   /** The leader i appends a command and replicates it to `followers`. */

@@ -1,4 +1,7 @@
-/** The unmodified code satisfies the properties of src/raft/progress.ts, in the models where mutants violate them. */
+/**
+ * The unmodified code satisfies the properties of src/raft/progress.ts, in the models where mutants
+ * violate them.
+ */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
@@ -15,7 +18,9 @@ const spec = fileURLToPath(new URL('../../../spec/', import.meta.url));
 const read = (path: string): Source => ({ path, text: readFileSync(`${spec}${path}`, 'utf8') });
 const module = (name: string): Source | undefined => {
   if (name === 'TLC') return undefined;
-  return ['raft', 'consensus'].map((folder) => `${folder}/${name}.tla`).flatMap((path) => attempt(() => read(path)))[0];
+  return ['raft', 'consensus']
+    .map((folder) => `${folder}/${name}.tla`)
+    .flatMap((path) => attempt(() => read(path)))[0];
 };
 
 function attempt<T>(f: () => T): T[] {
@@ -26,9 +31,16 @@ function attempt<T>(f: () => T): T[] {
   }
 }
 
-/** Returns a function that searches the code's states for a violated property, within a model's bounds. */
+/**
+ * Returns a function that searches the code's states for a violated property, within a model's
+ * bounds.
+ */
 function within(config: string) {
-  const model: Model = loadModel(read('raft/MCRaft.tla'), read(`raft/models/MCRaft_${config}.cfg`), module);
+  const model: Model = loadModel(
+    read('raft/MCRaft.tla'),
+    read(`raft/models/MCRaft_${config}.cfg`),
+    module,
+  );
   const constant = (name: string) => toPlain(model.heap, constantValue(model, name));
   const code = raftBinding().code(constant);
   const starts = code.init().map((state) => ({ state, depth: 0 }));
@@ -36,7 +48,10 @@ function within(config: string) {
   const limits = { states: 100_000, walks: 0, steps: 0 };
   return (wanted: string) =>
     kept.run((program) =>
-      consequence(code, starts, raftProperties(constant), wanted, { limits, within: boundsOf(program, raftBinding()) }),
+      consequence(code, starts, raftProperties(constant), wanted, {
+        limits,
+        within: boundsOf(program, raftBinding()),
+      }),
     );
 }
 

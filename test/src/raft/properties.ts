@@ -1,5 +1,10 @@
 /** Checks all properties of the specification together. */
-import { invariants, type ObservedRaft, type RaftModelConfig, stepProperties } from '../../../src/raft/index.ts';
+import {
+  invariants,
+  type ObservedRaft,
+  type RaftModelConfig,
+  stepProperties,
+} from '../../../src/raft/index.ts';
 
 /** The names of the properties that a step violates. */
 export function violated(c: RaftModelConfig, s: ObservedRaft, t: ObservedRaft): readonly string[] {

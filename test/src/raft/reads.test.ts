@@ -1,7 +1,17 @@
 /** Reads that write nothing to the log. */
 import { describe, expect, it } from 'vitest';
 import { actions, HasCommittedInTerm } from '../../../src/raft/index.ts';
-import { candidate, entries, follower, leader, members, noop, preCandidate, reading, snapshot } from './make.ts';
+import {
+  candidate,
+  entries,
+  follower,
+  leader,
+  members,
+  noop,
+  preCandidate,
+  reading,
+  snapshot,
+} from './make.ts';
 
 const { AnswerReads, ClientRead, StartReadRound } = actions;
 
@@ -12,7 +22,10 @@ const log = [...entries(1), noop(2)];
 describe('ClientRead (section 8, thesis 6.4, step 1)', () => {
   it('a leader queues a read together with its current commit index', () => {
     const s = leader(2, { log, commitIndex: 2 });
-    expect(ClientRead(s, 'r1')).toEqual({ state: { ...s, reading: reading({ queue: [r1] }) }, send: [] });
+    expect(ClientRead(s, 'r1')).toEqual({
+      state: { ...s, reading: reading({ queue: [r1] }) },
+      send: [],
+    });
   });
 
   it('a read that arrives while heartbeats are confirming earlier reads is queued for the next round', () => {
@@ -21,7 +34,10 @@ describe('ClientRead (section 8, thesis 6.4, step 1)', () => {
       commitIndex: 2,
       reading: reading({ queue: [r2], batch: [{ read: 'r0', index: 1 }], round: 4, acks: ['s1'] }),
     });
-    expect(ClientRead(s, 'r1')?.state.reading).toEqual({ ...s.reading, queue: [{ ...r1 }, r2].sort((a, b) => (a.read < b.read ? -1 : 1)) });
+    expect(ClientRead(s, 'r1')?.state.reading).toEqual({
+      ...s.reading,
+      queue: [{ ...r1 }, r2].sort((a, b) => (a.read < b.read ? -1 : 1)),
+    });
   });
 
   it('a leader refuses reads until it has committed an entry of its own term (section 8)', () => {
@@ -31,7 +47,11 @@ describe('ClientRead (section 8, thesis 6.4, step 1)', () => {
 
   it('only a leader accepts reads', () => {
     const rest = { log, commitIndex: 2 };
-    for (const s of [follower({ currentTerm: 2, ...rest }), preCandidate(2, rest), candidate(2, rest)])
+    for (const s of [
+      follower({ currentTerm: 2, ...rest }),
+      preCandidate(2, rest),
+      candidate(2, rest),
+    ])
       expect(ClientRead(s, 'r1')).toBeUndefined();
   });
 });
@@ -63,12 +83,22 @@ describe('StartReadRound (thesis 6.4, step 2)', () => {
   });
 
   it('a leader starts no round of read confirmation while another round is running', () => {
-    expect(StartReadRound('s1', leader(2, { reading: reading({ queue: [r2], batch: [r1], round: 1, acks: ['s1'] }) }))).toBeUndefined();
+    expect(
+      StartReadRound(
+        's1',
+        leader(2, { reading: reading({ queue: [r2], batch: [r1], round: 1, acks: ['s1'] }) }),
+      ),
+    ).toBeUndefined();
   });
 });
 
 describe('AnswerReads (thesis 6.4, steps 3 and 4)', () => {
-  const confirmed = reading({ queue: [r2], batch: [r1, { read: 'r3', index: 1 }], round: 4, acks: ['s1', 's2'] });
+  const confirmed = reading({
+    queue: [r2],
+    batch: [r1, { read: 'r3', index: 1 }],
+    round: 4,
+    acks: ['s1', 's2'],
+  });
   const s = leader(2, { log, commitIndex: 2, lastApplied: 2, reading: confirmed });
 
   it('a leader answers a batch of reads once a majority confirms its leadership and it has applied up to their read indexes', () => {
@@ -100,6 +130,8 @@ describe('AnswerReads (thesis 6.4, steps 3 and 4)', () => {
     expect(AnswerReads(learning)).toBeUndefined();
     const removed = { ...s, log: [noop(2), members(2, ['s2', 's3'])] };
     expect(AnswerReads(removed)).toBeUndefined();
-    expect(AnswerReads({ ...removed, reading: { ...confirmed, acks: ['s1', 's2', 's3'] } })).toBeDefined();
+    expect(
+      AnswerReads({ ...removed, reading: { ...confirmed, acks: ['s1', 's2', 's3'] } }),
+    ).toBeDefined();
   });
 });

@@ -1,7 +1,18 @@
 /** Crash and restart: what is on disk, and what is not. */
 import { describe, expect, it } from 'vitest';
 import { actions, protocol, type RaftInput, type RaftState } from '../../../src/raft/index.ts';
-import { append, c, candidate, entries, follower, leader, members, reading, requestVote, snapshot } from './make.ts';
+import {
+  append,
+  c,
+  candidate,
+  entries,
+  follower,
+  leader,
+  members,
+  reading,
+  requestVote,
+  snapshot,
+} from './make.ts';
 
 const { Restart } = actions;
 
@@ -19,13 +30,26 @@ describe('the durable state (Figures 2 and 13)', () => {
   });
 
   it('only the term, vote, log and snapshot are durable', () => {
-    expect(protocol.durable(s)).toEqual({ currentTerm: 4, votedFor: 's1', log: entries(3, 4), snapshot: snapshot(2, 1) });
+    expect(protocol.durable(s)).toEqual({
+      currentTerm: 4,
+      votedFor: 's1',
+      log: entries(3, 4),
+      snapshot: snapshot(2, 1),
+    });
   });
 
   it('a restarted server is a follower whose commit index and state machine come from its snapshot', () => {
     const after = protocol.restart(c, 's1', protocol.durable(s));
     const known = { commitIndex: 2, lastApplied: 2, machine: ['x1', 'x2'] };
-    expect(after).toEqual(follower({ currentTerm: 4, votedFor: 's1', log: entries(3, 4), snapshot: snapshot(2, 1), ...known }));
+    expect(after).toEqual(
+      follower({
+        currentTerm: 4,
+        votedFor: 's1',
+        log: entries(3, 4),
+        snapshot: snapshot(2, 1),
+        ...known,
+      }),
+    );
     expect(Restart(c, protocol.durable(s))).toEqual(after);
   });
 
@@ -35,7 +59,12 @@ describe('the durable state (Figures 2 and 13)', () => {
   });
 
   it('the state after a restart does not depend on the volatile state before it', () => {
-    const other = follower({ ...protocol.durable(s), state: 'Candidate', votesGranted: ['s1', 's2'], commitIndex: 3 });
+    const other = follower({
+      ...protocol.durable(s),
+      state: 'Candidate',
+      votesGranted: ['s1', 's2'],
+      commitIndex: 3,
+    });
     expect(Restart(c, protocol.durable(other))).toEqual(Restart(c, protocol.durable(s)));
   });
 
@@ -69,26 +98,39 @@ describe('the initial state (section 5.2)', () => {
 });
 
 describe('changes that survive a crash (Figure 2, persistent state)', () => {
-  const crashed = (s: RaftState, input: RaftInput): RaftState => Restart(c, protocol.durable(protocol.step(c, 's1', s, input)?.state ?? s));
+  const crashed = (s: RaftState, input: RaftInput): RaftState =>
+    Restart(c, protocol.durable(protocol.step(c, 's1', s, input)?.state ?? s));
 
   it('a vote survives a crash, so no other candidate gets it in that term (section 5.2)', () => {
-    const voted = crashed(follower({ currentTerm: 2 }), { type: 'HandleRequestVoteRequest', m: requestVote(2) });
+    const voted = crashed(follower({ currentTerm: 2 }), {
+      type: 'HandleRequestVoteRequest',
+      m: requestVote(2),
+    });
     expect(voted.votedFor).toBe('s2');
-    const other = protocol.step(c, 's1', voted, { type: 'HandleRequestVoteRequest', m: requestVote(2, 0, 0, 's3') });
+    const other = protocol.step(c, 's1', voted, {
+      type: 'HandleRequestVoteRequest',
+      m: requestVote(2, 0, 0, 's3'),
+    });
     expect(other?.send).toMatchObject([{ voteGranted: false }]);
   });
 
   it('a candidate’s vote for itself survives a crash (section 5.2)', () => {
-    expect(crashed(follower(), { type: 'Timeout' })).toEqual(follower({ currentTerm: 1, votedFor: 's1' }));
+    expect(crashed(follower(), { type: 'Timeout' })).toEqual(
+      follower({ currentTerm: 1, votedFor: 's1' }),
+    );
   });
 
   it('a server that learns of a higher term still has that term after a crash (section 5.1)', () => {
-    expect(crashed(candidate(2), { type: 'UpdateTerm', t: 5 })).toEqual(follower({ currentTerm: 5 }));
+    expect(crashed(candidate(2), { type: 'UpdateTerm', t: 5 })).toEqual(
+      follower({ currentTerm: 5 }),
+    );
   });
 
   it('acknowledged entries survive a crash (section 5.3)', () => {
     const m = append(2, { entries: entries(1, 2), leaderCommit: 2 });
-    expect(crashed(follower({ currentTerm: 2 }), { type: 'HandleAppendEntriesRequest', m })).toMatchObject({
+    expect(
+      crashed(follower({ currentTerm: 2 }), { type: 'HandleAppendEntriesRequest', m }),
+    ).toMatchObject({
       log: entries(1, 2),
       commitIndex: 0,
     });

@@ -1,4 +1,6 @@
-/** Scenarios of membership changes and leadership transfers from the thesis, one message at a time. */
+/**
+ * Scenarios of membership changes and leadership transfers from the thesis, one message at a time.
+ */
 import { describe, expect, it } from 'vitest';
 import { Config } from '../../../src/raft/index.ts';
 import { cast, Play } from './play.ts';
@@ -33,7 +35,8 @@ describe('thesis 4.1: two leaders that do not know each other’s configuration'
     const p = twoLeaders(true);
     expect(p.may({ type: 'RemoveServer', i: 's1', j: 's2' })).toBe(false);
     expect(p.may({ type: 'RemoveServer', i: 's2', j: 's1' })).toBe(false);
-    // s2 has a majority for its no-op, and removes s1; of the three that are left, two make a majority.
+    // s2 has a majority for its no-op, and removes s1; of the three that are left, two make a
+    // majority.
     p.replicate('s2', 's3', 's4');
     p.act({ type: 'AdvanceCommitIndex', i: 's2' });
     p.act({ type: 'RemoveServer', i: 's2', j: 's1' });
@@ -42,7 +45,9 @@ describe('thesis 4.1: two leaders that do not know each other’s configuration'
     expect(p.state.history.committed).toHaveLength(2);
     // If s1 could remove s2, then s1 and s4 would form a second majority.
     expect(p.may({ type: 'RemoveServer', i: 's1', j: 's2' })).toBe(false);
-    const refusals = ['s3', 's4'].map((j) => p.answer(p.send({ type: 'AppendEntries', i: 's1', j })));
+    const refusals = ['s3', 's4'].map((j) =>
+      p.answer(p.send({ type: 'AppendEntries', i: 's1', j })),
+    );
     expect(refusals).toMatchObject([
       { term: 2, success: false },
       { term: 2, success: false },
@@ -90,11 +95,13 @@ describe('thesis 4.1: one change at a time', () => {
     p.request('s1', 'v1', 's2');
     expect(p.may({ type: 'AdvanceCommitIndex', i: 's1' })).toBe(false);
     p.act({ type: 'RemoveServer', i: 's1', j: 's4' });
-    // Two of three hold the command, and the change itself is on s1 alone: the command is committed, the change is not.
+    // Two of three hold the command, and the change itself is on s1 alone: the command is
+    // committed, the change is not.
     p.act({ type: 'AdvanceCommitIndex', i: 's1' });
     expect(p.at('s1').commitIndex).toBe(2);
     p.act({ type: 'Restart', i: 's1' });
-    // The others still go by four voters, of which three are a majority, and s2 will not vote for a log without the command.
+    // The others still go by four voters, of which three are a majority, and s2 will not vote for a
+    // log without the command.
     const votes = p.act({ type: 'Timeout', i: 's3' }).map((m) => p.answer(m));
     expect(votes).toMatchObject([
       { from: 's1', voteGranted: false },
@@ -146,8 +153,16 @@ describe('adding and removing servers (thesis 4.2)', () => {
     p.request('s1', 'v1', 's2', 's3');
     p.act({ type: 'AdvanceCommitIndex', i: 's1' });
     p.act({ type: 'Retire', i: 's1' });
-    expect(p.at('s1')).toMatchObject({ state: 'Follower', leaderId: undefined, votedFor: 's1', commitIndex: 3 });
-    expect([p.may({ type: 'ClientRequest', i: 's1', v: 'v2' }), p.may({ type: 'Timeout', i: 's1' })]).toEqual([false, false]);
+    expect(p.at('s1')).toMatchObject({
+      state: 'Follower',
+      leaderId: undefined,
+      votedFor: 's1',
+      commitIndex: 3,
+    });
+    expect([
+      p.may({ type: 'ClientRequest', i: 's1', v: 'v2' }),
+      p.may({ type: 'Timeout', i: 's1' }),
+    ]).toEqual([false, false]);
     p.elect('s2', 's3');
     expect(p.may({ type: 'AppendEntries', i: 's2', j: 's1' })).toBe(false);
     p.replicate('s2', 's3');
@@ -174,7 +189,12 @@ describe('thesis 9.6: a server that was cut off does not depose a leader on its 
     expect(p.at('s1')).toMatchObject({ state: 'Leader', currentTerm: 1 });
     p.replicate('s1', 's3');
     p.replicate('s1', 's3');
-    expect(p.at('s3')).toMatchObject({ state: 'Follower', leaderId: 's1', currentTerm: 1, commitIndex: 1 });
+    expect(p.at('s3')).toMatchObject({
+      state: 'Follower',
+      leaderId: 's1',
+      currentTerm: 1,
+      commitIndex: 1,
+    });
   });
 });
 
@@ -219,7 +239,8 @@ describe('thesis 3.10: leadership transfer, with PreVote (thesis 9.6)', () => {
     p.request('s1', 'v2', 's3');
     p.act({ type: 'AdvanceCommitIndex', i: 's1' });
     const votes = p.deliver(stand).map((m) => p.answer(m));
-    // The log of s2 is now stale, so the entries that s1 committed without it are safe (section 5.4.1).
+    // The log of s2 is now stale, so the entries that s1 committed without it are safe (section
+    // 5.4.1).
     expect(votes).toMatchObject([{ voteGranted: false }, { voteGranted: false }]);
     for (const m of votes) expect(p.drops(m)).toBe(true);
     expect(p.may({ type: 'BecomeLeader', i: 's2' })).toBe(false);

@@ -60,7 +60,9 @@ describe('thesis 6.4: reads without a write to the log', () => {
     // s1 has heard of none of this, takes a read, and begins a round.
     p.act({ type: 'ClientRead', i: 's1', r: 'r1' });
     p.act({ type: 'StartReadRound', i: 's1' });
-    for (const m of p.state.network.filter(({ type, to, term }) => type === 'AppendEntriesResponse' && to === 's1' && term === 1))
+    for (const m of p.state.network.filter(
+      ({ type, to, term }) => type === 'AppendEntriesResponse' && to === 's1' && term === 1,
+    ))
       p.deliver(m);
     expect(p.at('s1').reading).toMatchObject({ acks: ['s1'] });
     expect([p.drops(early), p.may({ type: 'AnswerReads', i: 's1' })]).toEqual([false, false]);
@@ -111,13 +113,21 @@ describe('section 7, Figure 13: snapshots', () => {
     const p = leading(new Play(cast(three)), 'v1', 'v2');
     p.act({ type: 'TakeSnapshot', i: 's1' });
     p.request('s1', 'v1', 's2');
-    expect(p.at('s1')).toMatchObject({ snapshot: { lastIncludedIndex: 3, lastIncludedTerm: 1 }, log: [{ value: 'v1' }] });
+    expect(p.at('s1')).toMatchObject({
+      snapshot: { lastIncludedIndex: 3, lastIncludedTerm: 1 },
+      log: [{ value: 'v1' }],
+    });
     // The nextIndex of s3 has not moved since the election, and that entry is compacted.
     expect(p.may({ type: 'InstallSnapshot', i: 's1', j: 's3' })).toBe(true);
     expect(p.may({ type: 'AppendEntries', i: 's1', j: 's3' })).toBe(false);
     const m = p.send({ type: 'InstallSnapshot', i: 's1', j: 's3' });
     p.deliver(p.answer(m));
-    expect(p.at('s3')).toMatchObject({ machine: ['v1', 'v2'], commitIndex: 3, lastApplied: 3, log: [] });
+    expect(p.at('s3')).toMatchObject({
+      machine: ['v1', 'v2'],
+      commitIndex: 3,
+      lastApplied: 3,
+      log: [],
+    });
     expect(p.at('s1')).toMatchObject({ matchIndex: { s3: 3 }, nextIndex: { s3: 4 } });
     p.replicate('s1', 's3');
     expect(p.at('s3').log).toEqual(p.at('s1').log);
@@ -130,13 +140,19 @@ describe('section 7, Figure 13: snapshots', () => {
   it('a follower that installs a snapshot of a prefix of its log keeps the entries after that prefix', () => {
     const p = leading(new Play(cast(three)), 'v1');
     p.act({ type: 'ClientRequest', i: 's1', v: 'v2' });
-    // s3 gets all three entries, but its response is lost, and it forgets the commit index in a restart.
+    // s3 gets all three entries, but its response is lost, and it forgets the commit index in a
+    // restart.
     const m = p.send({ type: 'AppendEntries', i: 's1', j: 's3' });
     p.deliver(m);
     p.act({ type: 'Restart', i: 's3' });
     p.act({ type: 'TakeSnapshot', i: 's1' });
     p.deliver(p.answer(p.send({ type: 'InstallSnapshot', i: 's1', j: 's3' })));
-    expect(p.at('s3')).toMatchObject({ commitIndex: 2, machine: ['v1'], snapshot: { lastIncludedIndex: 2 }, log: [{ value: 'v2' }] });
+    expect(p.at('s3')).toMatchObject({
+      commitIndex: 2,
+      machine: ['v1'],
+      snapshot: { lastIncludedIndex: 2 },
+      log: [{ value: 'v2' }],
+    });
     // A late duplicate of the request does not restore the entries that the snapshot covers.
     expect(p.answer(m)).toMatchObject({ success: true, matchIndex: 3 });
     expect(p.at('s3').log).toHaveLength(1);
@@ -153,7 +169,11 @@ describe('section 7, Figure 13: snapshots', () => {
     p.act({ type: 'Apply', i: 's1' });
     p.act({ type: 'TakeSnapshot', i: 's1' });
     p.deliver(p.answer(p.send({ type: 'InstallSnapshot', i: 's1', j: 's3' })));
-    expect(p.at('s3')).toMatchObject({ state: 'Follower', log: [], snapshot: { lastIncludedIndex: 1, lastIncludedTerm: 2 } });
+    expect(p.at('s3')).toMatchObject({
+      state: 'Follower',
+      log: [],
+      snapshot: { lastIncludedIndex: 1, lastIncludedTerm: 2 },
+    });
   });
 
   it('a restarted server restores its state machine and configuration from its snapshot', () => {
@@ -168,7 +188,13 @@ describe('section 7, Figure 13: snapshots', () => {
     p.act({ type: 'TakeSnapshot', i: 's1' });
     const { snapshot } = p.at('s1');
     p.act({ type: 'Restart', i: 's1' });
-    expect(p.at('s1')).toMatchObject({ snapshot, commitIndex: 3, lastApplied: 3, machine: ['v1'], log: [] });
+    expect(p.at('s1')).toMatchObject({
+      snapshot,
+      commitIndex: 3,
+      lastApplied: 3,
+      machine: ['v1'],
+      log: [],
+    });
     expect(p.act({ type: 'Timeout', i: 's1' }).map((m) => m.to)).toEqual(['s2', 's3']);
   });
 });

@@ -18,16 +18,23 @@ describe('section 5.4.2, Figure 8: why a leader does not commit entries of older
     p.elect('s1', 's2', 's3', 's4', 's5');
     p.request('s1', 'v1', 's2');
     expect(p.logs()).toEqual(['1 2', '1 2', '1', '1', '1']);
-    // (b) S1 crashes. S5 is elected in term 3 by S3 and S4, and takes another entry. S1 hears of it.
+    // (b) S1 crashes. S5 is elected in term 3 by S3 and S4, and takes another entry. S1 hears of
+    // it.
     p.act({ type: 'Restart', i: 's1' });
     p.elect('s5', 's3', 's4');
     p.act({ type: 'ClientRequest', i: 's5', v: 'v2' });
-    expect(p.answer(p.sent('RequestVoteRequest', 's1', { term: 3 }))).toMatchObject({ term: 3, voteGranted: false });
+    expect(p.answer(p.sent('RequestVoteRequest', 's1', { term: 3 }))).toMatchObject({
+      term: 3,
+      voteGranted: false,
+    });
     expect(p.logs()).toEqual(['1 2', '1 2', '1', '1', '1 3']);
     return p;
   }
 
-  /** Up to (c): S5 crashes, S1 is elected in term 4 and replicates its entry of term 2 to S3. S5 hears of it. */
+  /**
+   * Up to (c): S5 crashes, S1 is elected in term 4 and replicates its entry of term 2 to S3. S5
+   * hears of it.
+   */
   function upToC(): Play {
     const p = upToB();
     p.act({ type: 'Restart', i: 's5' });
@@ -35,7 +42,10 @@ describe('section 5.4.2, Figure 8: why a leader does not commit entries of older
     p.replicate('s1', 's2', 's3', 's3');
     expect(p.at('s1').matchIndex).toMatchObject({ s2: 2, s3: 2 });
     p.act({ type: 'ClientRequest', i: 's1', v: 'v1' });
-    expect(p.answer(p.sent('RequestVoteRequest', 's5', { term: 4 }))).toMatchObject({ term: 4, voteGranted: false });
+    expect(p.answer(p.sent('RequestVoteRequest', 's5', { term: 4 }))).toMatchObject({
+      term: 4,
+      voteGranted: false,
+    });
     expect(p.logs()).toEqual(['1 2 4', '1 2', '1 2', '1', '1 3']);
     return p;
   }
@@ -72,7 +82,12 @@ describe('section 5.4.2, Figure 8: why a leader does not commit entries of older
     p.act({ type: 'Restart', i: 's1' });
     const asked = p.act({ type: 'Timeout', i: 's5' });
     const votes = asked.map((m) => p.answer(m));
-    expect(votes.map((m) => 'voteGranted' in m && m.voteGranted)).toEqual([false, false, false, true]);
+    expect(votes.map((m) => 'voteGranted' in m && m.voteGranted)).toEqual([
+      false,
+      false,
+      false,
+      true,
+    ]);
     for (const m of votes) if (!p.drops(m)) p.deliver(m);
     expect(p.at('s5').votesGranted).toEqual(['s4', 's5']);
     expect(p.may({ type: 'BecomeLeader', i: 's5' })).toBe(false);
@@ -106,7 +121,9 @@ describe('section 5.2: split votes', () => {
     ]);
     for (const i of ['s1', 's2']) expect(p.may({ type: 'BecomeLeader', i })).toBe(false);
     // The request of s1 arrives after s4 has voted.
-    expect(p.answer(p.sent('RequestVoteRequest', 's4', { candidateId: 's1' }))).toMatchObject({ voteGranted: false });
+    expect(p.answer(p.sent('RequestVoteRequest', 's4', { candidateId: 's1' }))).toMatchObject({
+      voteGranted: false,
+    });
   });
 
   it('a candidate that hears from the leader of its term becomes a follower', () => {
@@ -115,12 +132,20 @@ describe('section 5.2: split votes', () => {
     p.elect('s2', 's3');
     expect(p.at('s1')).toMatchObject({ state: 'Candidate', currentTerm: 1 });
     p.replicate('s2', 's1');
-    expect(p.at('s1')).toMatchObject({ state: 'Follower', currentTerm: 1, votedFor: 's1', leaderId: 's2' });
+    expect(p.at('s1')).toMatchObject({
+      state: 'Follower',
+      currentTerm: 1,
+      votedFor: 's1',
+      leaderId: 's2',
+    });
   });
 });
 
 describe('sections 5.1 and 5.3: a leader that was cut off comes back', () => {
-  /** s1 leads term 1 and is cut off with an entry that nobody has; s2 leads term 2 and commits another one. */
+  /**
+   * s1 leads term 1 and is cut off with an entry that nobody has; s2 leads term 2 and commits
+   * another one.
+   */
   function apart(): Play {
     const p = new Play(cast(three));
     p.elect('s1', 's2', 's3');
@@ -140,7 +165,12 @@ describe('sections 5.1 and 5.3: a leader that was cut off comes back', () => {
     const refusal = p.answer(p.send({ type: 'AppendEntries', i: 's1', j: 's3' }));
     expect(refusal).toMatchObject({ term: 2, success: false });
     p.hear(refusal);
-    expect(p.at('s1')).toMatchObject({ state: 'Follower', currentTerm: 2, votedFor: undefined, leaderId: undefined });
+    expect(p.at('s1')).toMatchObject({
+      state: 'Follower',
+      currentTerm: 2,
+      votedFor: undefined,
+      leaderId: undefined,
+    });
     expect(p.drops(refusal)).toBe(true);
     expect(p.may({ type: 'ClientRequest', i: 's1', v: 'v2' })).toBe(false);
   });
@@ -160,7 +190,8 @@ describe('sections 5.1 and 5.3: a leader that was cut off comes back', () => {
     p.replicate('s2', 's1');
     p.replicate('s2', 's1');
     const before = p.logs();
-    for (const m of p.state.network.filter(({ term, to }) => term === 1 && to !== undefined)) if (!p.drops(m)) p.deliver(m);
+    for (const m of p.state.network.filter(({ term, to }) => term === 1 && to !== undefined))
+      if (!p.drops(m)) p.deliver(m);
     expect(p.logs()).toEqual(before);
     expect(p.at('s2')).toMatchObject({ state: 'Leader', currentTerm: 2 });
   });
@@ -180,7 +211,10 @@ describe('sections 5.1 and 5.3: a leader that was cut off comes back', () => {
 });
 
 describe('section 5.3, Figure 7: a follower is repaired', () => {
-  /** s3 holds three entries of term 2 that nobody else has; s1 has committed three of term 3 with s2, and leads term 4. */
+  /**
+   * s3 holds three entries of term 2 that nobody else has; s1 has committed three of term 3 with
+   * s2, and leads term 4.
+   */
   function diverged(): Play {
     const p = new Play(cast(three, { noOp: false }));
     p.elect('s1', 's2', 's3');
@@ -225,7 +259,9 @@ describe('section 5.3, Figure 7: a follower is repaired', () => {
     p.replicate('s1', 's3', 's3', 's3');
     const repaired = p.at('s1');
     expect(repaired).toMatchObject({ matchIndex: { s3: 4 }, nextIndex: { s3: 5 } });
-    for (const m of p.state.network.filter(({ type, to, term }) => type === 'AppendEntriesResponse' && to === 's1' && term === 4))
+    for (const m of p.state.network.filter(
+      ({ type, to, term }) => type === 'AppendEntriesResponse' && to === 's1' && term === 4,
+    ))
       p.deliver(m);
     expect(p.at('s1')).toEqual(repaired);
   });

@@ -1,4 +1,7 @@
-/** Validators for states and messages, written independently of the code that creates and decodes them. */
+/**
+ * Validators for states and messages, written independently of the code that creates and decodes
+ * them.
+ */
 import {
   both,
   either,
@@ -37,7 +40,12 @@ export const isState: Test = record({
   currentTerm: isNumber,
   votedFor: isNameOrNobody,
   log: entries,
-  snapshot: record({ lastIncludedIndex: isNumber, lastIncludedTerm: isNumber, config: configuration, machine: list(isText) }),
+  snapshot: record({
+    lastIncludedIndex: isNumber,
+    lastIncludedTerm: isNumber,
+    config: configuration,
+    machine: list(isText),
+  }),
   state: is('Follower', 'PreCandidate', 'Candidate', 'Leader'),
   leaderId: isNameOrNobody,
   votesGranted: names,
@@ -51,10 +59,20 @@ export const isState: Test = record({
 });
 
 const head: Shape = { to: isName, term: isNumber };
-const request: Shape = { ...head, candidateId: isName, lastLogIndex: isNumber, lastLogTerm: isNumber };
+const request: Shape = {
+  ...head,
+  candidateId: isName,
+  lastLogIndex: isNumber,
+  lastLogTerm: isNumber,
+};
 const response: Shape = { ...head, from: isName, voteGranted: isFlag };
 const previous: Shape = { prevLogIndex: isNumber, prevLogTerm: isNumber };
-const result: Shape = { success: isFlag, prevLogIndex: isNumber, matchIndex: isNumber, round: isNumber };
+const result: Shape = {
+  success: isFlag,
+  prevLogIndex: isNumber,
+  matchIndex: isNumber,
+  round: isNumber,
+};
 const included: Shape = { lastIncludedIndex: isNumber, lastIncludedTerm: isNumber };
 
 /** A message: just the fields of its type. */
@@ -63,9 +81,21 @@ export const isMessage: Test = messageOf({
   RequestPreVoteResponse: response,
   RequestVoteRequest: request,
   RequestVoteResponse: response,
-  AppendEntriesRequest: { ...head, leaderId: isName, ...previous, entries, leaderCommit: isNumber, round: isNumber },
+  AppendEntriesRequest: {
+    ...head,
+    leaderId: isName,
+    ...previous,
+    entries,
+    leaderCommit: isNumber,
+    round: isNumber,
+  },
   AppendEntriesResponse: { ...head, from: isName, ...result },
-  InstallSnapshotRequest: { ...head, leaderId: isName, ...included, data: record({ config: configuration, machine: list(isText) }) },
+  InstallSnapshotRequest: {
+    ...head,
+    leaderId: isName,
+    ...included,
+    data: record({ config: configuration, machine: list(isText) }),
+  },
   InstallSnapshotResponse: { ...head, from: isName, matchIndex: isNumber },
   TimeoutNowRequest: { ...head, leaderId: isName },
   ReadResponse: { term: is(0), read: isText, index: isNumber },

@@ -1,4 +1,7 @@
-/** Tests the events of running servers, from the first timeout until all servers have applied an entry. */
+/**
+ * Tests the events of running servers, from the first timeout until all servers have applied an
+ * entry.
+ */
 import { describe, expect, it } from 'vitest';
 import {
   type AppendEntriesRequest,
@@ -16,7 +19,14 @@ import { deepFreeze } from '../freeze.ts';
 import { RunningCluster } from '../running.ts';
 import { cluster, servers } from './models.ts';
 
-class Cluster extends RunningCluster<RaftConfig, RaftState, RaftMessage, RaftInput, RaftEvent, RaftDurable> {
+class Cluster extends RunningCluster<
+  RaftConfig,
+  RaftState,
+  RaftMessage,
+  RaftInput,
+  RaftEvent,
+  RaftDurable
+> {
   constructor(c: RaftConfig) {
     super(c, c.servers, { ...protocol, step, plan });
   }
@@ -53,7 +63,13 @@ describe('a cluster', () => {
       commitIndex: 1,
       lastApplied: 1,
     });
-    expect(two.state('s2')).toMatchObject({ state: 'Follower', currentTerm: 1, votedFor: 's1', leaderId: 's1', commitIndex: 0 });
+    expect(two.state('s2')).toMatchObject({
+      state: 'Follower',
+      currentTerm: 1,
+      votedFor: 's1',
+      leaderId: 's1',
+      commitIndex: 0,
+    });
   });
 
   it('a leader replicates an entry, and its next heartbeat announces the commit (section 5.3)', () => {
@@ -70,9 +86,19 @@ describe('a cluster', () => {
       's1 AdvanceCommitIndex',
       's1 Apply',
     ]);
-    expect(two.state('s1')).toMatchObject({ commitIndex: 2, machine: ['x'], matchIndex: { s2: 2 }, nextIndex: { s2: 3 } });
+    expect(two.state('s1')).toMatchObject({
+      commitIndex: 2,
+      machine: ['x'],
+      matchIndex: { s2: 2 },
+      nextIndex: { s2: 3 },
+    });
     two.on('s1', { type: 'HeartbeatTimeout' });
-    expect(two.take()).toEqual(['s1 AppendEntries s2', 's2 HandleAppendEntriesRequest', 's2 Apply', 's1 HandleAppendEntriesResponse']);
+    expect(two.take()).toEqual([
+      's1 AppendEntries s2',
+      's2 HandleAppendEntriesRequest',
+      's2 Apply',
+      's1 HandleAppendEntriesResponse',
+    ]);
     expect(two.state('s2')).toMatchObject({ commitIndex: 2, machine: ['x'] });
     expect(two.state('s2').log).toEqual(two.state('s1').log);
   });
@@ -97,7 +123,14 @@ describe('a cluster', () => {
     const two = new Cluster(pair);
     const old = [1, 1, 1].map((term) => ({ term, type: 'value', value: 'old' }) as const);
     two.states.set('s2', deepFreeze({ ...two.state('s2'), currentTerm: 1, log: old }));
-    two.states.set('s1', deepFreeze({ ...two.state('s1'), currentTerm: 2, log: [{ term: 2, type: 'value', value: 'new' }] }));
+    two.states.set(
+      's1',
+      deepFreeze({
+        ...two.state('s1'),
+        currentTerm: 2,
+        log: [{ term: 2, type: 'value', value: 'new' }],
+      }),
+    );
     two.on('s1', { type: 'ElectionTimeout' });
     expect(two.state('s1').state).toBe('Leader');
     expect(two.state('s2').log).toEqual(two.state('s1').log);
@@ -114,7 +147,11 @@ describe('a cluster', () => {
     three.take();
     three.on('s1', { type: 'HeartbeatTimeout' });
     expect(three.take()).toContain('s1 InstallSnapshot s3');
-    expect(three.state('s3')).toMatchObject({ machine: ['x'], commitIndex: 2, snapshot: { lastIncludedIndex: 2, lastIncludedTerm: 1 } });
+    expect(three.state('s3')).toMatchObject({
+      machine: ['x'],
+      commitIndex: 2,
+      snapshot: { lastIncludedIndex: 2, lastIncludedTerm: 1 },
+    });
   });
 
   it('a leader answers a read once a round of heartbeats has confirmed its leadership (thesis 6.4)', () => {
@@ -131,7 +168,11 @@ describe('a cluster', () => {
     three.on('s1', { type: 'ElectionTimeout' });
     three.on('s1', { type: 'TransferLeadership', j: 's2' });
     expect(three.state('s2')).toMatchObject({ state: 'Leader', currentTerm: 2 });
-    expect(three.state('s1')).toMatchObject({ state: 'Follower', leaderId: 's2', transferee: undefined });
+    expect(three.state('s1')).toMatchObject({
+      state: 'Follower',
+      leaderId: 's2',
+      transferee: undefined,
+    });
   });
 
   it('a cluster grows from one server to two, and the second takes over when the first leaves (thesis 4)', () => {
@@ -177,10 +218,23 @@ describe('invalid events (Figure 2, section 8)', () => {
       round: 0,
     };
     expect(step(cluster, 's1', s1, { type: 'Receive', m: { ...m, to: 's2' } })).toEqual(refused);
-    expect(step(cluster, 's1', s1, { type: 'Receive', m: { ...m, leaderId: 'constructor' } })).toEqual(refused);
-    const reply = { type: 'RequestVoteResponse', to: 's1', term: 0, from: 's2', voteGranted: true } as const;
+    expect(
+      step(cluster, 's1', s1, { type: 'Receive', m: { ...m, leaderId: 'constructor' } }),
+    ).toEqual(refused);
+    const reply = {
+      type: 'RequestVoteResponse',
+      to: 's1',
+      term: 0,
+      from: 's2',
+      voteGranted: true,
+    } as const;
     expect(step(cluster, 's1', s1, { type: 'Receive', m: reply })).toEqual(refused);
-    expect(step(cluster, 's1', s1, { type: 'Receive', m: { type: 'ReadResponse', term: 0, read: 'r1', index: 0 } })).toEqual(refused);
+    expect(
+      step(cluster, 's1', s1, {
+        type: 'Receive',
+        m: { type: 'ReadResponse', term: 0, read: 'r1', index: 0 },
+      }),
+    ).toEqual(refused);
   });
 
   it('a follower refuses client requests and membership changes', () => {

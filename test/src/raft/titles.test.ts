@@ -1,4 +1,6 @@
-/** Every test of the core must cite a section or figure of the paper, or a section of the thesis. */
+/**
+ * Every test of the core must cite a section or figure of the paper, or a section of the thesis.
+ */
 import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { actions } from '../../../src/raft/index.ts';
@@ -21,11 +23,14 @@ const files = [...texts.keys()];
 const NAMED = /\b(sections? (1[0-2]|[2-9])\b|thesis ([3-9]|1[01])\b|Figures? (1[0-6]|[1-9])\b)/;
 
 describe('the tests of the core', () => {
-  it.each(files)('every test title in the file %s cites a section of the Raft paper or thesis', (name) => {
-    const text = texts.get(name) ?? '';
-    expect(titles(text).length).toBeGreaterThan(0);
-    expect(unnamed(text, NAMED)).toEqual([]);
-  });
+  it.each(files)(
+    'every test title in the file %s cites a section of the Raft paper or thesis',
+    (name) => {
+      const text = texts.get(name) ?? '';
+      expect(titles(text).length).toBeGreaterThan(0);
+      expect(unnamed(text, NAMED)).toEqual([]);
+    },
+  );
 
   it('the tests call every Raft action', () => {
     expect(uncalled(Object.keys(actions), texts)).toEqual([]);
@@ -39,7 +44,8 @@ describe('the tests of the core', () => {
 
 describe('the citation check', () => {
   it('the check of test titles reports each title that cites no existing section or figure of the Raft paper', () => {
-    const text = "describe('a', () => { it('b', f); it.each(x)('c %s', g); }); it('section 13', f); it(`Figure`, f);";
+    const text =
+      "describe('a', () => { it('b', f); it.each(x)('c %s', g); }); it('section 13', f); it(`Figure`, f);";
     expect(unnamed(text, NAMED)).toEqual(['a: b', 'a: c %s', 'section 13', 'Figure']);
   });
 

@@ -1,7 +1,18 @@
 /** Handing over the leadership. */
 import { describe, expect, it } from 'vitest';
 import { actions } from '../../../src/raft/index.ts';
-import { bounded, c, candidate, entries, follower, leader, members, preCandidate, snapshot, timeoutNow } from './make.ts';
+import {
+  bounded,
+  c,
+  candidate,
+  entries,
+  follower,
+  leader,
+  members,
+  preCandidate,
+  snapshot,
+  timeoutNow,
+} from './make.ts';
 
 const { AbortTransfer, HandleTimeoutNowRequest, SendTimeoutNow, TransferLeadership } = actions;
 
@@ -9,11 +20,15 @@ describe('TransferLeadership (thesis 3.10, step 1)', () => {
   const s = leader(2, { log: entries(1, 2) });
 
   it('a leader that starts a leadership transfer records the chosen successor and sends nothing yet', () => {
-    expect(TransferLeadership(c, 's1', s, 's2')).toEqual({ state: { ...s, transferee: 's2' }, send: [] });
+    expect(TransferLeadership(c, 's1', s, 's2')).toEqual({
+      state: { ...s, transferee: 's2' },
+      send: [],
+    });
   });
 
   it('only a leader can start a leadership transfer', () => {
-    for (const t of [follower(), preCandidate(2), candidate(2)]) expect(TransferLeadership(c, 's1', t, 's2')).toBeUndefined();
+    for (const t of [follower(), preCandidate(2), candidate(2)])
+      expect(TransferLeadership(c, 's1', t, 's2')).toBeUndefined();
   });
 
   it('a leader cannot transfer leadership to itself, a learner or an unknown server (thesis 4.2.1)', () => {
@@ -25,7 +40,8 @@ describe('TransferLeadership (thesis 3.10, step 1)', () => {
   });
 
   it('a leader cannot start a transfer while another is in progress', () => {
-    for (const j of ['s2', 's3']) expect(TransferLeadership(c, 's1', { ...s, transferee: 's2' }, j)).toBeUndefined();
+    for (const j of ['s2', 's3'])
+      expect(TransferLeadership(c, 's1', { ...s, transferee: 's2' }, j)).toBeUndefined();
   });
 
   it('in a model that lists the allowed successors, a leader cannot transfer leadership to an unlisted server', () => {
@@ -35,16 +51,24 @@ describe('TransferLeadership (thesis 3.10, step 1)', () => {
 });
 
 describe('SendTimeoutNow (thesis 3.10, steps 2 and 3)', () => {
-  const s = leader(2, { log: entries(1, 2), transferee: 's2', matchIndex: { s1: 0, s2: 2, s3: 2 } });
+  const s = leader(2, {
+    log: entries(1, 2),
+    transferee: 's2',
+    matchIndex: { s1: 0, s2: 2, s3: 2 },
+  });
 
   it('the leader sends TimeoutNow once the target has the whole log', () => {
     const result = SendTimeoutNow('s1', s, 's2');
-    expect(result?.send).toEqual([{ type: 'TimeoutNowRequest', to: 's2', term: 2, leaderId: 's1' }]);
+    expect(result?.send).toEqual([
+      { type: 'TimeoutNowRequest', to: 's2', term: 2, leaderId: 's1' },
+    ]);
     expect(result?.state).toBe(s);
   });
 
   it('the leader does not send TimeoutNow while the target lacks an entry', () => {
-    expect(SendTimeoutNow('s1', { ...s, matchIndex: { s1: 0, s2: 1, s3: 2 } }, 's2')).toBeUndefined();
+    expect(
+      SendTimeoutNow('s1', { ...s, matchIndex: { s1: 0, s2: 1, s3: 2 } }, 's2'),
+    ).toBeUndefined();
   });
 
   it('TimeoutNow goes only to the target of a transfer in progress', () => {
@@ -53,7 +77,11 @@ describe('SendTimeoutNow (thesis 3.10, steps 2 and 3)', () => {
   });
 
   it('a leader with a compacted log sends TimeoutNow only if its successor has every entry (section 7)', () => {
-    const t = leader(2, { snapshot: snapshot(2, 2), transferee: 's2', matchIndex: { s1: 0, s2: 2, s3: 0 } });
+    const t = leader(2, {
+      snapshot: snapshot(2, 2),
+      transferee: 's2',
+      matchIndex: { s1: 0, s2: 2, s3: 0 },
+    });
     expect(SendTimeoutNow('s1', t, 's2')).toBeDefined();
     expect(SendTimeoutNow('s1', { ...t, log: entries(2) }, 's2')).toBeUndefined();
   });
@@ -84,16 +112,20 @@ describe('HandleTimeoutNowRequest (thesis 3.10, step 4)', () => {
   });
 
   it('a TimeoutNow request of a different term is not handled (section 5.1)', () => {
-    for (const term of [1, 3]) expect(HandleTimeoutNowRequest(c, 's1', s, timeoutNow(term))).toBeUndefined();
+    for (const term of [1, 3])
+      expect(HandleTimeoutNowRequest(c, 's1', s, timeoutNow(term))).toBeUndefined();
   });
 
   it('only a follower handles TimeoutNow', () => {
-    for (const t of [preCandidate(2), candidate(2), leader(2)]) expect(HandleTimeoutNowRequest(c, 's1', t, timeoutNow(2))).toBeUndefined();
+    for (const t of [preCandidate(2), candidate(2), leader(2)])
+      expect(HandleTimeoutNowRequest(c, 's1', t, timeoutNow(2))).toBeUndefined();
   });
 
   it('in a model that lists the allowed candidates for each term, an unlisted server ignores TimeoutNow', () => {
     const electable = [['s1'], ['s1'], ['s2']];
     expect(HandleTimeoutNowRequest(bounded({ electable }), 's1', s, timeoutNow(2))).toBeUndefined();
-    expect(HandleTimeoutNowRequest(bounded({ electable: [[], [], ['s1']] }), 's1', s, timeoutNow(2))).toBeDefined();
+    expect(
+      HandleTimeoutNowRequest(bounded({ electable: [[], [], ['s1']] }), 's1', s, timeoutNow(2)),
+    ).toBeDefined();
   });
 });

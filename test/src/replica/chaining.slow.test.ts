@@ -137,6 +137,8 @@ it.each([
 ] as const)(
   'creating a replica throws if its list of peers to pull from is malformed, or its protocol does not pull (%s, `syncFrom: %j`)',
   (protocol, names, message) => {
-    expect(() => createRawNode({ name: 'a', members: NAMES, protocol, syncFrom: asGiven(names) })).toThrow(message);
+    expect(() =>
+      createRawNode({ name: 'a', members: NAMES, protocol, syncFrom: asGiven(names) }),
+    ).toThrow(message);
   },
 );

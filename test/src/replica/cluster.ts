@@ -4,7 +4,13 @@ import { findSpec } from '../../../conformance/runner/project/spec-files.ts';
 import { commonHeader, ProcessLog } from '../../../conformance/runner/validate/log.ts';
 import { Specification } from '../../../conformance/runner/validate/specification.ts';
 import { Validator } from '../../../conformance/runner/validate/validator.ts';
-import { createRawNode, type Message, type ProtocolName, type RawNode, type Ready } from '../../../src/replica/index.ts';
+import {
+  createRawNode,
+  type Message,
+  type ProtocolName,
+  type RawNode,
+  type Ready,
+} from '../../../src/replica/index.ts';
 import { type Random, randomOf } from '../../../src/replica/random.ts';
 
 type Members = Readonly<Record<string, { readonly syncFrom?: readonly string[] }>>;
@@ -33,7 +39,12 @@ export class Cluster {
   private readonly followerReads: boolean;
 
   /** @param members the options of each first member */
-  constructor(protocol: ProtocolName, seed = 1, followerReads = false, members: Members = { a: {}, b: {}, c: {} }) {
+  constructor(
+    protocol: ProtocolName,
+    seed = 1,
+    followerReads = false,
+    members: Members = { a: {}, b: {}, c: {} },
+  ) {
     this.members = members;
     this.followerReads = followerReads;
     [this.protocol, this.random] = [protocol, randomOf(seed, 'test')];
@@ -61,7 +72,9 @@ export class Cluster {
   }
 
   leader(): Machine | undefined {
-    const leaders = [...this.machines.values()].filter(({ node }) => node.status().role === 'leader');
+    const leaders = [...this.machines.values()].filter(
+      ({ node }) => node.status().role === 'leader',
+    );
     return leaders.sort((x, y) => y.node.status().term - x.node.status().term)[0];
   }
 
@@ -82,25 +95,38 @@ export class Cluster {
   }
 
   private send(messages: readonly Message[]): void {
-    for (const message of messages.filter(this.passes)) this.network.push(JSON.stringify(structuredClone(message)));
+    for (const message of messages.filter(this.passes))
+      this.network.push(JSON.stringify(structuredClone(message)));
   }
 
   private finish(machine: Machine, ready: Ready): void {
-    for (const { key, value } of ready.write) value === undefined ? machine.stored.delete(key) : machine.stored.set(key, value);
+    for (const { key, value } of ready.write)
+      value === undefined ? machine.stored.delete(key) : machine.stored.set(key, value);
     this.send(ready.sendAfterWrite);
-    if (ready.snapshot !== undefined) [machine.index, machine.list] = [ready.snapshot.index, JSON.parse(ready.snapshot.state)];
-    for (const { index, value } of ready.apply) [machine.index, machine.list] = [index, [...machine.list, value]];
+    if (ready.snapshot !== undefined)
+      [machine.index, machine.list] = [ready.snapshot.index, JSON.parse(ready.snapshot.state)];
+    for (const { index, value } of ready.apply)
+      [machine.index, machine.list] = [index, [...machine.list, value]];
     for (const id of ready.reads) this.answers.set(id, machine.list.length);
     for (const { id, reason } of ready.refusedReads) this.answers.set(id, reason);
-    if (ready.apply.length > 0 && this.random.chance(0.1)) machine.node.snapshot(machine.index, JSON.stringify(machine.list));
+    if (ready.apply.length > 0 && this.random.chance(0.1))
+      machine.node.snapshot(machine.index, JSON.stringify(machine.list));
     machine.node.advance();
   }
 }
 
 export function validated(protocol: ProtocolName, { machines }: Cluster) {
   const files = findSpec(process.cwd(), traceSpecifications[protocol] ?? '', {});
-  const logs = () => [...machines].map(([name, { trace }]) => new ProcessLog({ name, lines: trace.trimEnd().split('\n') }, 0));
-  return new Validator(new Specification(files, commonHeader(logs()).groups[0] ?? {}), logs(), 0, {}).run();
+  const logs = () =>
+    [...machines].map(
+      ([name, { trace }]) => new ProcessLog({ name, lines: trace.trimEnd().split('\n') }, 0),
+    );
+  return new Validator(
+    new Specification(files, commonHeader(logs()).groups[0] ?? {}),
+    logs(),
+    0,
+    {},
+  ).run();
 }
 
 /** Runs random proposals, reads and crashes on a network that loses and duplicates messages. */
@@ -113,7 +139,8 @@ export function storm(protocol: ProtocolName, seed: number, steps: number): Clus
   for (let n = 0; n < steps; n++) {
     cluster.run(20);
     for (const { node, list } of machines.values()) {
-      if (list.length > longest.length) [longest] = [list, expect(list.slice(0, longest.length)).toEqual(longest)];
+      if (list.length > longest.length)
+        [longest] = [list, expect(list.slice(0, longest.length)).toEqual(longest)];
       else expect(list.at(-1)).toBe(longest[list.length - 1]);
       if (random.chance(0.3)) node.propose(`${n} "\u{1F600}\ud800`);
     }
@@ -126,6 +153,7 @@ export function storm(protocol: ProtocolName, seed: number, steps: number): Clus
   cluster.loss = 0;
   cluster.run(5000);
   for (const { list } of machines.values()) expect(list.slice(0, longest.length)).toEqual(longest);
-  for (const [id, answer] of cluster.answers) if (typeof answer === 'number') expect(answer).toBeGreaterThanOrEqual(least.get(id) ?? 0);
+  for (const [id, answer] of cluster.answers)
+    if (typeof answer === 'number') expect(answer).toBeGreaterThanOrEqual(least.get(id) ?? 0);
   return cluster;
 }

@@ -17,26 +17,36 @@ const clusters: readonly (readonly [name: string, make: () => TestCluster])[] = 
 /** Election timeouts of the clusters, in milliseconds. */
 const ELECTION = 300;
 
-/** Cuts the leader off in one direction during writes. @returns the milliseconds until a new leader completes a write. */
+/**
+ * Cuts the leader off in one direction during writes.
+ * @returns the milliseconds until a new leader completes a write.
+ */
 function untilAnotherServes(cluster: TestCluster, isDeaf: boolean): number {
   const first = cluster.leader();
   if (first === undefined) throw new Error('nobody leads');
   const write = (name: string, done: () => void): void =>
-    cluster.servers.get(name)?.submit({ key: 'x', n: 1 }, (result) => void (result.type === 'done' && done()));
+    cluster.servers
+      .get(name)
+      ?.submit({ key: 'x', n: 1 }, (result) => void (result.type === 'done' && done()));
   // Some writes are in flight when the links are cut, so the followers' logs differ.
   for (let n = 0; n < 3; n++) {
     write(first, () => {});
     cluster.run(1);
   }
   for (const other of NAMES)
-    if (other !== first) cluster.delays.set(isDeaf ? `${other} ${first}` : `${first} ${other}`, Number.POSITIVE_INFINITY);
+    if (other !== first)
+      cluster.delays.set(
+        isDeaf ? `${other} ${first}` : `${first} ${other}`,
+        Number.POSITIVE_INFINITY,
+      );
   const asked = new Set([first]);
   let hasWritten = false;
   let passed = 0;
   for (; !hasWritten && passed < 10 * ELECTION; passed++) {
     cluster.run(1);
     for (const name of NAMES) {
-      if (asked.has(name) || cluster.servers.get(name)?.status().groups[0]?.role !== 'leader') continue;
+      if (asked.has(name) || cluster.servers.get(name)?.status().groups[0]?.role !== 'leader')
+        continue;
       asked.add(name);
       write(name, () => {
         hasWritten = true;
@@ -46,35 +56,43 @@ function untilAnotherServes(cluster: TestCluster, isDeaf: boolean): number {
   return passed;
 }
 
-it.each(clusters)('within two election timeouts, a %s cluster replaces a leader whose network works in only one direction', (_, make) => {
-  for (let n = 0; n < 8; n++) {
-    const cluster = make();
-    cluster.run(2000 + 41 * n);
-    expect(untilAnotherServes(cluster, n % 2 === 0)).toBeLessThanOrEqual(2 * ELECTION);
-    // The old leader becomes a follower once the links heal.
-    cluster.delays.clear();
-    cluster.run(1000);
-    expect(NAMES.filter((name) => cluster.servers.get(name)?.status().groups[0]?.role === 'leader')).toHaveLength(1);
-    expect(cluster.failed).toEqual([]);
-  }
-});
+it.each(clusters)(
+  'within two election timeouts, a %s cluster replaces a leader whose network works in only one direction',
+  (_, make) => {
+    for (let n = 0; n < 8; n++) {
+      const cluster = make();
+      cluster.run(2000 + 41 * n);
+      expect(untilAnotherServes(cluster, n % 2 === 0)).toBeLessThanOrEqual(2 * ELECTION);
+      // The old leader becomes a follower once the links heal.
+      cluster.delays.clear();
+      cluster.run(1000);
+      expect(
+        NAMES.filter((name) => cluster.servers.get(name)?.status().groups[0]?.role === 'leader'),
+      ).toHaveLength(1);
+      expect(cluster.failed).toEqual([]);
+    }
+  },
+);
 
-it.each(clusters)('a %s leader of three servers steps down only after it loses contact with both followers', (_, make) => {
-  const cluster = make();
-  cluster.run(2000);
-  const leader = cluster.leader() ?? '';
-  const [second = '', third = ''] = NAMES.filter((name) => name !== leader);
-  const status = (): unknown => cluster.servers.get(leader)?.status().groups[0];
-  const term = cluster.servers.get(leader)?.status().groups[0]?.term;
-  cluster.cut.add(second);
-  cluster.run(10 * ELECTION);
-  cluster.cut.add(third);
-  cluster.run(ELECTION - 60);
-  expect(status()).toMatchObject({ role: 'leader', term });
-  cluster.run(120);
-  expect(status()).toMatchObject({ role: 'follower', term });
-  expect(cluster.failed).toEqual([]);
-});
+it.each(clusters)(
+  'a %s leader of three servers steps down only after it loses contact with both followers',
+  (_, make) => {
+    const cluster = make();
+    cluster.run(2000);
+    const leader = cluster.leader() ?? '';
+    const [second = '', third = ''] = NAMES.filter((name) => name !== leader);
+    const status = (): unknown => cluster.servers.get(leader)?.status().groups[0];
+    const term = cluster.servers.get(leader)?.status().groups[0]?.term;
+    cluster.cut.add(second);
+    cluster.run(10 * ELECTION);
+    cluster.cut.add(third);
+    cluster.run(ELECTION - 60);
+    expect(status()).toMatchObject({ role: 'leader', term });
+    cluster.run(120);
+    expect(status()).toMatchObject({ role: 'follower', term });
+    expect(cluster.failed).toEqual([]);
+  },
+);
 
 it('a former MultiPaxos leader that receives no messages never raises its ballot', () => {
   const cluster = threeServers(multiPaxos);
@@ -82,7 +100,8 @@ it('a former MultiPaxos leader that receives no messages never raises its ballot
   const deaf = cluster.leader() ?? '';
   const term = (): number => cluster.servers.get(deaf)?.status().groups[0]?.term ?? 0;
   const before = term();
-  for (const other of NAMES) if (other !== deaf) cluster.delays.set(`${other} ${deaf}`, Number.POSITIVE_INFINITY);
+  for (const other of NAMES)
+    if (other !== deaf) cluster.delays.set(`${other} ${deaf}`, Number.POSITIVE_INFINITY);
   cluster.run(38 * ELECTION);
   expect(term()).toBe(before);
   expect(cluster.failed).toEqual([]);
@@ -101,7 +120,11 @@ it('a new leader waits one election timeout before it checks whether a majority 
     learners: ['d'],
     outgoing: ['b'],
   };
-  const timers = new Timers({ self: 'a', heartbeat: 10, election: 100 }, { now: () => now, random: () => 0 }, view);
+  const timers = new Timers(
+    { self: 'a', heartbeat: 10, election: 100 },
+    { now: () => now, random: () => 0 },
+    view,
+  );
   const heardAt = (time: number): readonly string[] | undefined => {
     now = time;
     return timers.heardVoters(view);

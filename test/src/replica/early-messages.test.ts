@@ -16,12 +16,14 @@ it('a Raft leader holds back its messages while it writes a configuration entry 
     records: [],
     tracer: undefined,
   });
-  const fromB = (m: object) => replica.handle({ type: 'Receive', m: { to: 'a', from: 'b', term: 1, ...m } });
+  const fromB = (m: object) =>
+    replica.handle({ type: 'Receive', m: { to: 'a', from: 'b', term: 1, ...m } });
   replica.handle({ type: 'ElectionTimeout' });
   fromB({ type: 'RequestPreVoteResponse', term: 0, voteGranted: true });
   fromB({ type: 'RequestVoteResponse', voteGranted: true });
   fromB({ type: 'AppendEntriesResponse', success: true, prevLogIndex: 0, matchIndex: 1, round: 0 });
-  const early = () => replica.handle({ type: 'HeartbeatTimeout' }).send.map(({ isEarly }) => isEarly);
+  const early = () =>
+    replica.handle({ type: 'HeartbeatTimeout' }).send.map(({ isEarly }) => isEarly);
   const write = (): void => {
     replica.changes();
     replica.written();

@@ -33,7 +33,9 @@ describe('flow control of unacknowledged requests', () => {
       next += n;
       return n;
     };
-    expect(Array.from({ length: 100 }, (_, k) => send(k + 2)).filter((n) => n > 0)).toHaveLength(64);
+    expect(Array.from({ length: 100 }, (_, k) => send(k + 2)).filter((n) => n > 0)).toHaveLength(
+      64,
+    );
     flow.begin();
     next = 2;
     // With large entries, a request holds few entries, and few requests reach the size limit.
@@ -45,15 +47,16 @@ describe('flow control of unacknowledged requests', () => {
 
   it('a leader waits two seconds before it resends the same snapshot to a follower', () => {
     const flow = new Flow(100);
-    const at = (now: number, first: number): unknown => flow.entries(to(3, 0), ...log(20, 10, first), true, now);
-    expect([at(0, 10), at(100, 10), at(1999, 10), at(2000, 10), at(2100, 15), at(2200, 15)]).toEqual([
-      { b: 0 },
-      {},
-      {},
-      { b: 0 },
-      { b: 0 },
-      {},
-    ]);
+    const at = (now: number, first: number): unknown =>
+      flow.entries(to(3, 0), ...log(20, 10, first), true, now);
+    expect([
+      at(0, 10),
+      at(100, 10),
+      at(1999, 10),
+      at(2000, 10),
+      at(2100, 15),
+      at(2200, 15),
+    ]).toEqual([{ b: 0 }, {}, {}, { b: 0 }, { b: 0 }, {}]);
     expect(flow.entries(to(15, 14), ...log(20, 10, 15), false, 2300)).toEqual({ b: 6 });
   });
 });
@@ -62,7 +65,10 @@ describe('a leader of Raft', () => {
   const HEARTBEAT = 50;
 
   /** A cluster with a leader, which is first in `names`. */
-  function led(): { readonly cluster: TestCluster; readonly names: readonly [string, string, string] } {
+  function led(): {
+    readonly cluster: TestCluster;
+    readonly names: readonly [string, string, string];
+  } {
     const cluster = threeServers(raft, { heartbeat: HEARTBEAT, pipeline: 8, snapshotSize: 1e9 });
     cluster.run(2000);
     const leader = cluster.leader() ?? '';
@@ -70,12 +76,25 @@ describe('a leader of Raft', () => {
     return { cluster, names: [leader, one, two] };
   }
 
-  const write = (cluster: TestCluster, name: string, key = 'x'): void => cluster.servers.get(name)?.submit({ key, n: 1 }, () => {});
-  const last = (cluster: TestCluster, name: string): number | undefined => cluster.servers.get(name)?.status().groups[0]?.last;
+  const write = (cluster: TestCluster, name: string, key = 'x'): void =>
+    cluster.servers.get(name)?.submit({ key, n: 1 }, () => {});
+  const last = (cluster: TestCluster, name: string): number | undefined =>
+    cluster.servers.get(name)?.status().groups[0]?.last;
 
-  /** Eight clients write for a while. @returns the numbers of completed writes and of log entries. */
-  function written(delay: number, pipeline: number): { readonly count: number; readonly entries: number } {
-    const cluster = threeServers(raft, { heartbeat: 100, election: 1000, pipeline, snapshotSize: 1e9 });
+  /**
+   * Eight clients write for a while.
+   * @returns the numbers of completed writes and of log entries.
+   */
+  function written(
+    delay: number,
+    pipeline: number,
+  ): { readonly count: number; readonly entries: number } {
+    const cluster = threeServers(raft, {
+      heartbeat: 100,
+      election: 1000,
+      pipeline,
+      snapshotSize: 1e9,
+    });
     const names = [...cluster.servers.keys()];
     for (const from of names) for (const to of names) cluster.delays.set(`${from} ${to}`, delay);
     cluster.run(3000);
@@ -107,7 +126,8 @@ describe('a leader of Raft', () => {
       }
       expect(last(cluster, follower)).toBeLessThan(last(cluster, leader) ?? 0);
       cluster.delays.clear();
-      // Allows time for the heartbeat, the rejection and the missing entries, with their disk writes.
+      // Allows time for the heartbeat, the rejection and the missing entries, with their disk
+      // writes.
       cluster.run(HEARTBEAT + 10);
       expect(last(cluster, follower)).toBe(last(cluster, leader));
       cluster.run(n);
@@ -118,13 +138,16 @@ describe('a leader of Raft', () => {
   it('a leader sends a bounded amount of data to an unresponsive follower, however much clients write', () => {
     const { cluster, names } = led();
     const [leader, follower, silent] = names;
-    for (const name of [leader, follower]) cluster.delays.set(`${silent} ${name}`, Number.POSITIVE_INFINITY);
+    for (const name of [leader, follower])
+      cluster.delays.set(`${silent} ${name}`, Number.POSITIVE_INFINITY);
     cluster.sent.clear();
     for (let n = 0; n < 120; n++) {
       write(cluster, leader, `${n}${'x'.repeat(50_000)}`);
       cluster.run(5);
     }
-    const [well = 0, silently = 0] = [follower, silent].map((name) => cluster.sent.get(`${leader} ${name}`));
+    const [well = 0, silently = 0] = [follower, silent].map((name) =>
+      cluster.sent.get(`${leader} ${name}`),
+    );
     expect(well).toBeGreaterThan(120 * 50_000);
     expect(silently).toBeLessThan(2 ** 22 + 2 ** 20);
     cluster.delays.clear();

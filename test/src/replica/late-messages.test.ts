@@ -1,10 +1,17 @@
 /** Followers that return after a partition, and replies that outlive their term. */
 import { describe, expect, it } from 'vitest';
-import { createRawNode, type Message, PROTOCOLS, type ProtocolName, type RawNode } from '../../../src/replica/index.ts';
+import {
+  createRawNode,
+  type Message,
+  PROTOCOLS,
+  type ProtocolName,
+  type RawNode,
+} from '../../../src/replica/index.ts';
 import { randomOf } from '../../../src/replica/random.ts';
 
 type Payload = { type?: string; round?: number };
-const payload = ({ body }: Message): Payload => (body.kind === 'protocol' ? (body.m as Payload) : {});
+const payload = ({ body }: Message): Payload =>
+  body.kind === 'protocol' ? (body.m as Payload) : {};
 
 class Cluster {
   readonly names: string[];
@@ -17,7 +24,10 @@ class Cluster {
   constructor(protocol: ProtocolName, size = 3) {
     this.names = [...'abcde'].slice(0, size);
     this.nodes = new Map(
-      this.names.map((name) => [name, createRawNode({ name, members: this.names, protocol, random: randomOf(1, name).next })]),
+      this.names.map((name) => [
+        name,
+        createRawNode({ name, members: this.names, protocol, random: randomOf(1, name).next }),
+      ]),
     );
     this.run(2000);
   }
@@ -27,8 +37,14 @@ class Cluster {
   }
 
   roles() {
-    const leader = this.names.find((name) => this.node(name).status().role === 'leader') ?? expect.fail('nobody leads');
-    return { leader, term: this.node(leader).status().term, followers: this.names.filter((name) => name !== leader) };
+    const leader =
+      this.names.find((name) => this.node(name).status().role === 'leader') ??
+      expect.fail('nobody leads');
+    return {
+      leader,
+      term: this.node(leader).status().term,
+      followers: this.names.filter((name) => name !== leader),
+    };
   }
 
   deliver(messages: readonly Message[]): void {
@@ -36,7 +52,8 @@ class Cluster {
     const sent: Message[] = [];
     for (const node of this.nodes.values())
       for (let ready = node.ready(); ready !== undefined; ready = node.ready()) {
-        for (const message of [...ready.sendNow, ...ready.sendAfterWrite]) (this.isHeld(message) ? this.held : sent).push(message);
+        for (const message of [...ready.sendNow, ...ready.sendAfterWrite])
+          (this.isHeld(message) ? this.held : sent).push(message);
         this.answered.push(...ready.reads);
         node.advance();
       }
@@ -66,21 +83,36 @@ class Cluster {
 describe.each(PROTOCOLS)('%s', (protocol) => {
   it.each<[string, number, (m: Message, away: string[], leader: string) => boolean]>([
     ['a follower was cut off', 3, (m, away) => away.includes(m.from) !== away.includes(m.to)],
-    ['two of five servers were cut off together', 5, (m, away) => away.includes(m.from) !== away.includes(m.to)],
+    [
+      'two of five servers were cut off together',
+      5,
+      (m, away) => away.includes(m.from) !== away.includes(m.to),
+    ],
     ['a follower could send but not receive', 3, (m, away) => away.includes(m.to)],
-    ['a follower could not hear the leader', 3, (m, away, leader) => away.includes(m.to) && m.from === leader],
-  ])('delayed messages that arrive when a partition heals change neither the leader nor its term (partition: %s)', (_, size, isCut) => {
-    const cluster = new Cluster(protocol, size);
-    const before = cluster.roles();
-    const away = before.followers.slice(0, size >> 1);
-    cluster.isHeld = (m) => isCut(m, away, before.leader);
-    cluster.run(4000);
-    cluster.deliver(cluster.heal());
-    cluster.run(2000);
-    expect(cluster.roles()).toEqual(before);
-    for (const name of away) expect(cluster.node(name).status()).toMatchObject({ role: 'follower', leader: before.leader });
-    for (const name of away) cluster.handOver(name);
-  });
+    [
+      'a follower could not hear the leader',
+      3,
+      (m, away, leader) => away.includes(m.to) && m.from === leader,
+    ],
+  ])(
+    'delayed messages that arrive when a partition heals change neither the leader nor its term (partition: %s)',
+    (_, size, isCut) => {
+      const cluster = new Cluster(protocol, size);
+      const before = cluster.roles();
+      const away = before.followers.slice(0, size >> 1);
+      cluster.isHeld = (m) => isCut(m, away, before.leader);
+      cluster.run(4000);
+      cluster.deliver(cluster.heal());
+      cluster.run(2000);
+      expect(cluster.roles()).toEqual(before);
+      for (const name of away)
+        expect(cluster.node(name).status()).toMatchObject({
+          role: 'follower',
+          leader: before.leader,
+        });
+      for (const name of away) cluster.handOver(name);
+    },
+  );
 
   it('a follower that raised its term in a failed election during a partition rejoins and applies new writes once the partition heals', () => {
     const cluster = new Cluster(protocol);

@@ -2,7 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { Mail } from '../../../src/replica/mail.ts';
 import type { Outgoing } from '../../../src/replica/replica.ts';
 
-const outgoing = (to: string, m: string, replaceable: Outgoing['replaceable']): Outgoing => ({ to, m, replaceable, isEarly: false });
+const outgoing = (to: string, m: string, replaceable: Outgoing['replaceable']): Outgoing => ({
+  to,
+  m,
+  replaceable,
+  isEarly: false,
+});
 const sent = (messages: readonly Outgoing[]): readonly unknown[] => messages.map(({ m }) => m);
 
 describe('filtering outgoing messages', () => {
@@ -20,7 +25,8 @@ describe('filtering outgoing messages', () => {
 
   it('the outbox throttles large messages to an unresponsive server, but not to a server that replies', () => {
     const mail = new Mail(100);
-    const turn = (to: string, now: number): number => mail.sorted([outgoing(to, 'x', 'heavy')], now).length;
+    const turn = (to: string, now: number): number =>
+      mail.sorted([outgoing(to, 'x', 'heavy')], now).length;
     const silent = Array.from({ length: 10 }, (_, n) => turn('b', n));
     expect(silent).toEqual([1, 1, 1, 1, 0, 0, 0, 0, 0, 0]);
     expect(mail.sorted([outgoing('b', 'x', 'light')], 10)).toHaveLength(1);
@@ -39,25 +45,46 @@ describe('filtering outgoing messages', () => {
       mail.heard(to);
       return mail.sorted([outgoing(to, 'x', 'snapshot')], now).length;
     };
-    expect([turn('b', 0), turn('c', 0), turn('b', 100), turn('b', 1999), turn('b', 2000), turn('b', 2001)]).toEqual([1, 1, 0, 0, 1, 0]);
+    expect([
+      turn('b', 0),
+      turn('c', 0),
+      turn('b', 100),
+      turn('b', 1999),
+      turn('b', 2000),
+      turn('b', 2001),
+    ]).toEqual([1, 1, 0, 0, 1, 0]);
     expect(mail.sorted([outgoing('b', 'x', 'heavy')], 2002)).toHaveLength(1);
   });
 
   it('a replica does not send an identical request to the same server again until a timeout has passed', () => {
     const mail = new Mail(100);
-    const turn = (m: string, now: number): number => mail.sorted([outgoing('b', m, 'question')], now).length;
-    expect([turn('from 7', 0), turn('from 7', 999), turn('from 9', 999), turn('from 9', 1000), turn('from 9', 1999)]).toEqual([
-      1, 0, 1, 0, 1,
-    ]);
+    const turn = (m: string, now: number): number =>
+      mail.sorted([outgoing('b', m, 'question')], now).length;
+    expect([
+      turn('from 7', 0),
+      turn('from 7', 999),
+      turn('from 9', 999),
+      turn('from 9', 1000),
+      turn('from 9', 1999),
+    ]).toEqual([1, 0, 1, 0, 1]);
     // A heartbeat does not replace the request.
-    expect(sent(mail.sorted([outgoing('c', 'from 1', 'question'), outgoing('c', 'alive', 'light')], 2000))).toEqual(['from 1', 'alive']);
+    expect(
+      sent(
+        mail.sorted([outgoing('c', 'from 1', 'question'), outgoing('c', 'alive', 'light')], 2000),
+      ),
+    ).toEqual(['from 1', 'alive']);
   });
 
   it('a leader does not resend an in-flight entry to a lagging follower until a timeout or a new ballot', () => {
     const mail = new Mail(100);
-    const entry = (index: number, length: number): Outgoing => ({ ...outgoing('b', 'x'.repeat(length), undefined), missed: index });
-    const indices = (messages: readonly Outgoing[], now: number): readonly unknown[] => mail.sorted(messages, now).map((m) => m.missed);
-    const answer = (first: number, length: number): readonly Outgoing[] => [0, 1, 2, 3].map((n) => entry(first + n, length));
+    const entry = (index: number, length: number): Outgoing => ({
+      ...outgoing('b', 'x'.repeat(length), undefined),
+      missed: index,
+    });
+    const indices = (messages: readonly Outgoing[], now: number): readonly unknown[] =>
+      mail.sorted(messages, now).map((m) => m.missed);
+    const answer = (first: number, length: number): readonly Outgoing[] =>
+      [0, 1, 2, 3].map((n) => entry(first + n, length));
     expect(indices(answer(1, 10), 0)).toEqual([1, 2, 3, 4]);
     // The first entry has arrived, and three are in flight.
     expect(indices(answer(2, 10), 1)).toEqual([5]);

@@ -3,7 +3,16 @@ import type { View } from '../../../src/replica/contract/runnable.ts';
 import { Outsiders } from '../../../src/replica/outsiders.ts';
 
 it('a leader tells a server that it was removed only after the removal has committed', () => {
-  let view: View = { role: 'leader', term: 2, leader: 'n1', commit: 4, first: 1, last: 5, voters: ['n1', 'n2'], learners: [] };
+  let view: View = {
+    role: 'leader',
+    term: 2,
+    leader: 'n1',
+    commit: 4,
+    first: 1,
+    last: 5,
+    voters: ['n1', 'n2'],
+    learners: [],
+  };
   const surveys: (() => void)[] = [];
   const told: string[] = [];
   const outsiders = new Outsiders(

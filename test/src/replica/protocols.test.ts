@@ -10,7 +10,13 @@ describe('messages sent during a disk write', () => {
     const c = pullRaft.config(NAMES, (machine) => machine, NAMES);
     const entry = { term: 2 };
     const [first, second] = [1, 2].map(
-      (n) => ({ ...pullRaft.init(c, 'n1'), currentTerm: 2, state: 'Primary', log: Array(n).fill(entry) }) as const,
+      (n) =>
+        ({
+          ...pullRaft.init(c, 'n1'),
+          currentTerm: 2,
+          state: 'Primary',
+          log: Array(n).fill(entry),
+        }) as const,
     );
     const m = {
       type: 'PullEntriesResponse',
@@ -28,12 +34,21 @@ describe('messages sent during a disk write', () => {
     if (first === undefined || second === undefined) throw new Error('two states');
     expect(pullRaft.leavesEarly?.(m, first, second)).toBe(true);
     // The commit point covers an entry that is on no disk yet.
-    expect(pullRaft.leavesEarly?.({ ...m, commitPoint: { term: 2, index: 2 } }, first, second)).toBe(false);
-    // Unless the first entry of its term is on disk, a restarted member would not know that it was primary.
+    expect(
+      pullRaft.leavesEarly?.({ ...m, commitPoint: { term: 2, index: 2 } }, first, second),
+    ).toBe(false);
+    // Unless the first entry of its term is on disk, a restarted member would not know that it was
+    // primary.
     expect(pullRaft.leavesEarly?.(m, { ...first, log: [] }, second)).toBe(false);
     expect(pullRaft.leavesEarly?.(m, { ...first, currentTerm: 1 }, second)).toBe(false);
     expect(pullRaft.leavesEarly?.(m, undefined, second)).toBe(false);
-    expect(pullRaft.leavesEarly?.({ type: 'StepUpRequest', to: 'n2', from: 'n1', term: 2 }, first, second)).toBe(false);
+    expect(
+      pullRaft.leavesEarly?.(
+        { type: 'StepUpRequest', to: 'n2', from: 'n1', term: 2 },
+        first,
+        second,
+      ),
+    ).toBe(false);
   });
 
   it('a Raft leader sends a message before its disk write ends only if the message does not depend on that write', () => {
@@ -54,11 +69,26 @@ describe('messages sent during a disk write', () => {
     // The commit index covers an entry that is on no disk yet.
     expect(raft.leavesEarly?.({ ...m, leaderCommit: 1 }, s, { ...s, log })).toBe(false);
     // After a crash, the server could become leader of this term again.
-    expect(raft.leavesEarly?.({ ...m, leaderCommit: 0 }, { ...s, currentTerm: 1, votedFor: undefined }, s)).toBe(false);
+    expect(
+      raft.leavesEarly?.(
+        { ...m, leaderCommit: 0 },
+        { ...s, currentTerm: 1, votedFor: undefined },
+        s,
+      ),
+    ).toBe(false);
     expect(raft.leavesEarly?.({ ...m, leaderCommit: 0 }, undefined, s)).toBe(false);
     expect(
       raft.leavesEarly?.(
-        { type: 'AppendEntriesResponse', to: 'n1', from: 'n2', term: 2, success: true, prevLogIndex: 0, matchIndex: 1, round: 0 } as never,
+        {
+          type: 'AppendEntriesResponse',
+          to: 'n1',
+          from: 'n2',
+          term: 2,
+          success: true,
+          prevLogIndex: 0,
+          matchIndex: 1,
+          round: 0,
+        } as never,
         s,
         s,
       ),

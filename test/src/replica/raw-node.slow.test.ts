@@ -19,12 +19,22 @@ describe.each(PROTOCOLS)('replicas of %s', (protocol) => {
 
   it('a leader writes only the one new log entry to disk for each proposal, not its whole log', () => {
     const cluster = new Cluster(protocol);
-    expect(cluster.machines.get('a')?.node.propose('x')).toEqual({ accepted: false, reason: 'no leader is known', leader: undefined });
+    expect(cluster.machines.get('a')?.node.propose('x')).toEqual({
+      accepted: false,
+      reason: 'no leader is known',
+      leader: undefined,
+    });
     cluster.run(3000);
     const leader = cluster.leader() as Machine;
     const name = leader.node.status().leader;
-    const follower = [...cluster.machines.values()].find((machine) => machine !== leader) as Machine;
-    expect(follower.node.propose('x')).toEqual({ accepted: false, reason: `${name} leads`, leader: name });
+    const follower = [...cluster.machines.values()].find(
+      (machine) => machine !== leader,
+    ) as Machine;
+    expect(follower.node.propose('x')).toEqual({
+      accepted: false,
+      reason: `${name} leads`,
+      leader: name,
+    });
     expect(leader.node.change({ type: 'AddServer', j: 'd' })).toMatchObject({
       reason: expect.stringContaining('add d as a learner first'),
     });
@@ -32,7 +42,11 @@ describe.each(PROTOCOLS)('replicas of %s', (protocol) => {
     for (let n = 0; n < 100; n++) {
       expect(leader.node.propose(`${n}`).accepted).toBe(true);
       cluster.run(20);
-      expect(leader.writing?.write.filter(({ key, value }) => key.startsWith('log/') && value !== undefined)).toHaveLength(1);
+      expect(
+        leader.writing?.write.filter(
+          ({ key, value }) => key.startsWith('log/') && value !== undefined,
+        ),
+      ).toHaveLength(1);
     }
     expect(cluster.answers.get('r')).toBe(`${name} leads`);
   });
@@ -61,7 +75,9 @@ describe.each(PROTOCOLS)('replicas of %s', (protocol) => {
     cluster.run(3000);
     const { stored } = cluster.leader() as Machine;
     for (const other of PROTOCOLS.filter((name) => name !== protocol))
-      expect(() => createRawNode({ name: 'a', members: ['a'], protocol: other, stored })).toThrow(`no state of ${other}`);
+      expect(() => createRawNode({ name: 'a', members: ['a'], protocol: other, stored })).toThrow(
+        `no state of ${other}`,
+      );
   });
 });
 
@@ -79,16 +95,24 @@ it('a MultiPaxos leader refuses a name that shares the ballots of a removed memb
 
 it('misusing the RawNode API, such as proposing a non-string value, throws an error that explains the mistake', () => {
   const options = { name: 'a', members: ['a'] };
-  expect(() => createRawNode({ ...options, stored: [['mine', '1']] })).toThrow('no replica wrote the record "mine"');
-  expect(() => createRawNode({ ...options, protocol: 'paxos' as never })).toThrow('choose one of raft, pull-raft, multi-paxos');
+  expect(() => createRawNode({ ...options, stored: [['mine', '1']] })).toThrow(
+    'no replica wrote the record "mine"',
+  );
+  expect(() => createRawNode({ ...options, protocol: 'paxos' as never })).toThrow(
+    'choose one of raft, pull-raft, multi-paxos',
+  );
   expect(() => createRawNode({ ...options, members: ['a', '__proto__'] })).toThrow('reserved');
   const node = createRawNode(options);
   expect(() => node.advance()).toThrow('once for each Ready');
   expect(() => node.propose({} as never)).toThrow('must be a string');
   expect(() => node.receive('{}' as never)).toThrow('as an object');
-  expect(() => node.receive({ from: 'b', to: 'c', body: { kind: 'deaf' } })).toThrow('a received a message for c');
+  expect(() => node.receive({ from: 'b', to: 'c', body: { kind: 'deaf' } })).toThrow(
+    'a received a message for c',
+  );
   expect(() => node.tick(undefined as never)).toThrow('milliseconds');
-  expect(() => node.change({ type: 'AddMember' as never, j: 'b' })).toThrow('there is no change AddMember');
+  expect(() => node.change({ type: 'AddMember' as never, j: 'b' })).toThrow(
+    'there is no change AddMember',
+  );
   node.tick(1000);
   node.ready();
   node.advance();
@@ -111,6 +135,8 @@ it.each(PROTOCOLS)(
       accepted: false,
       reason: expect.stringContaining(`not hear ${down}`),
     });
-    expect(leader?.change({ type: 'RemoveServer', j, force: true })).toMatchObject({ accepted: true });
+    expect(leader?.change({ type: 'RemoveServer', j, force: true })).toMatchObject({
+      accepted: true,
+    });
   },
 );

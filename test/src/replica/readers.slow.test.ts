@@ -27,7 +27,15 @@ type Action =
 const READERS = ['c1', 'c2'];
 const READS = [1, 2];
 const INDEXES = [0, 1, 2];
-const INITIAL: State = { committed: 0, began: [-1, -1], asked: { c1: -1, c2: -1 }, arrived: [], open: [], answered: [], served: [] };
+const INITIAL: State = {
+  committed: 0,
+  began: [-1, -1],
+  asked: { c1: -1, c2: -1 },
+  arrived: [],
+  open: [],
+  answered: [],
+  served: [],
+};
 const ACTIONS: readonly Action[] = [
   { type: 'Commit' },
   { type: 'StartOver' },
@@ -43,7 +51,9 @@ const paired = (readers: readonly string[], n: number): Pairs => readers.map((c)
 function after(s: State, call: (readers: Readers<string>) => void): State {
   const fields = {
     arrived: [...s.arrived],
-    open: new Map(s.open.map(([, r]) => [`${r}`, s.open.flatMap(([c, other]) => (other === r ? [c] : []))])),
+    open: new Map(
+      s.open.map(([, r]) => [`${r}`, s.open.flatMap(([c, other]) => (other === r ? [c] : []))]),
+    ),
     answered: s.answered.map(([c, index]) => ({ index, readers: [c] })),
   };
   call(Object.setPrototypeOf(fields, Readers.prototype));
@@ -58,17 +68,27 @@ function after(s: State, call: (readers: Readers<string>) => void): State {
 function next(s: State, action: Action): State | undefined {
   const { committed, began, asked } = s;
   return match(action)
-    .with({ type: 'Commit' }, () => (INDEXES.includes(committed + 1) ? { ...s, committed: committed + 1 } : undefined))
+    .with({ type: 'Commit' }, () =>
+      INDEXES.includes(committed + 1) ? { ...s, committed: committed + 1 } : undefined,
+    )
     .with({ type: 'StartOver' }, () => after(s, (readers) => readers.startOver()))
     .with({ type: 'Arrive' }, ({ c }) =>
-      asked[c] === -1 ? after({ ...s, asked: { ...asked, [c]: committed } }, (readers) => readers.add(c)) : undefined,
+      asked[c] === -1
+        ? after({ ...s, asked: { ...asked, [c]: committed } }, (readers) => readers.add(c))
+        : undefined,
     )
     .with({ type: 'Begin' }, ({ r }) =>
-      began[r - 1] === -1 ? after({ ...s, began: began.with(r - 1, committed) }, (readers) => readers.accepted(`${r}`)) : undefined,
+      began[r - 1] === -1
+        ? after({ ...s, began: began.with(r - 1, committed) }, (readers) =>
+            readers.accepted(`${r}`),
+          )
+        : undefined,
     )
     .with({ type: 'Answer' }, ({ r, n }) => {
       const least = began[r - 1] ?? -1;
-      return least >= 0 && least <= n && n <= committed ? after(s, (readers) => readers.answer(`${r}`, n)) : undefined;
+      return least >= 0 && least <= n && n <= committed
+        ? after(s, (readers) => readers.answer(`${r}`, n))
+        : undefined;
     })
     .with({ type: 'Serve' }, ({ n }) => {
       const served = [...s.served];
@@ -86,7 +106,12 @@ const binding: Binding<State, Action, keyof State> = {
   refinement: (t) => {
     const pairs = (all: Pairs) => t.set(all.map(([c, n]) => t.seq([t.model(c), t.int(n)])));
     const step = ({ type, ...rest }: Action) => [
-      { name: type, parameters: Object.values(rest).map((x) => (typeof x === 'string' ? t.model(x) : t.int(Number(x)))) },
+      {
+        name: type,
+        parameters: Object.values(rest).map((x) =>
+          typeof x === 'string' ? t.model(x) : t.int(Number(x)),
+        ),
+      },
     ];
     return {
       variables: {
@@ -98,7 +123,14 @@ const binding: Binding<State, Action, keyof State> = {
         answered: (s) => pairs(s.answered),
         served: (s) => pairs(s.served),
       },
-      actions: { Commit: step, StartOver: step, Arrive: step, Begin: step, Answer: step, Serve: step },
+      actions: {
+        Commit: step,
+        StartOver: step,
+        Arrive: step,
+        Begin: step,
+        Answer: step,
+        Serve: step,
+      },
     };
   },
   source: () => ({ file: 'src/replica/readers.ts', name: 'Readers' }),

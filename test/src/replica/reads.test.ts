@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { createRawNode, type Message, PROTOCOLS, type ProtocolName } from '../../../src/replica/index.ts';
+import {
+  createRawNode,
+  type Message,
+  PROTOCOLS,
+  type ProtocolName,
+} from '../../../src/replica/index.ts';
 import { protocolFields } from './bodies.ts';
 import { Cluster, type Machine } from './cluster.ts';
 
@@ -57,8 +62,15 @@ describe.each(['raft', 'multi-paxos'] as const)('follower reads with %s', (proto
 });
 
 it('pull-based Raft rejects the option followerReads', () => {
-  const options = { name: 'a', members: ['a'], protocol: 'pull-raft', followerReads: true } as const;
-  expect(() => createRawNode(options)).toThrow('pull-raft has no follower reads: omit followerReads');
+  const options = {
+    name: 'a',
+    members: ['a'],
+    protocol: 'pull-raft',
+    followerReads: true,
+  } as const;
+  expect(() => createRawNode(options)).toThrow(
+    'pull-raft has no follower reads: omit followerReads',
+  );
 });
 
 it.each(PROTOCOLS)(

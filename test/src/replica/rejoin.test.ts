@@ -11,8 +11,14 @@ function typeOf({ body }: Message): unknown {
   return protocolFields(body).type;
 }
 
-/** A cluster without snapshots, which would hide a leader that never resends entries. `j` has acknowledged all values, and was then removed. */
-function afterRemoval(protocol: ProtocolName, how: 'RemoveServer' | 'ChangeVoters' = 'RemoveServer') {
+/**
+ * A cluster without snapshots, which would hide a leader that never resends entries. `j` has
+ * acknowledged all values, and was then removed.
+ */
+function afterRemoval(
+  protocol: ProtocolName,
+  how: 'RemoveServer' | 'ChangeVoters' = 'RemoveServer',
+) {
   const cluster = new Cluster(protocol);
   for (const { node } of cluster.machines.values()) node.snapshot = () => false;
   const sent: Message[] = [];
@@ -27,7 +33,11 @@ function afterRemoval(protocol: ProtocolName, how: 'RemoveServer' | 'ChangeVoter
   };
   for (const value of VALUES) node.propose(value);
   cluster.run(500);
-  change(how === 'RemoveServer' ? { type: how, j } : { type: how, voters: voters.filter((name) => name !== j) });
+  change(
+    how === 'RemoveServer'
+      ? { type: how, j }
+      : { type: how, voters: voters.filter((name) => name !== j) },
+  );
   const old = sent.filter(({ from, to }) => from === j && to === leader);
   const wipe = (): void => {
     cluster.machines.delete(j);
@@ -41,13 +51,16 @@ function afterRemoval(protocol: ProtocolName, how: 'RemoveServer' | 'ChangeVoter
 }
 
 describe.each(['raft', 'pull-raft', 'multi-paxos'] as const)('%s', (protocol) => {
-  it.each(['RemoveServer', 'ChangeVoters'] as const)('after %s, a member that returns empty catches up and gets its vote', (how) => {
-    const { cluster, j, change, wipe } = afterRemoval(protocol, how);
-    wipe();
-    change({ type: 'AddLearner', j });
-    expect(cluster.machines.get(j)?.list).toEqual(VALUES);
-    change({ type: 'AddServer', j });
-  });
+  it.each(['RemoveServer', 'ChangeVoters'] as const)(
+    'after %s, a member that returns empty catches up and gets its vote',
+    (how) => {
+      const { cluster, j, change, wipe } = afterRemoval(protocol, how);
+      wipe();
+      change({ type: 'AddLearner', j });
+      expect(cluster.machines.get(j)?.list).toEqual(VALUES);
+      change({ type: 'AddServer', j });
+    },
+  );
 
   it('the delayed replies of an emptied member neither give it a vote nor keep it from catching up', () => {
     const { cluster, node, voters, j, change, wipe, repeatOldMessages } = afterRemoval(protocol);
@@ -111,7 +124,8 @@ it('multi-paxos: a member that returns with a higher ballot catches up, although
   for (const name of gone) cluster.machines.delete(name);
   // Meanwhile j has promised a ballot that the leader has never heard of.
   const { stored } = cluster.machines.get(j) ?? expect.fail();
-  for (const [key, value] of stored) stored.set(key, value.replace(/"maxBal":\d+/, '"maxBal":1000'));
+  for (const [key, value] of stored)
+    stored.set(key, value.replace(/"maxBal":\d+/, '"maxBal":1000'));
   cluster.start(j);
   cluster.passes = () => true;
   node.propose('x');

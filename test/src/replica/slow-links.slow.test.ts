@@ -1,6 +1,12 @@
 /** Raw nodes with the default timing on links of 10 Mbit/s, in virtual time. */
 import { describe, expect, it } from 'vitest';
-import { createRawNode, type Message, PROTOCOLS, type ProtocolName, type RawNode } from '../../../src/replica/index.ts';
+import {
+  createRawNode,
+  type Message,
+  PROTOCOLS,
+  type ProtocolName,
+  type RawNode,
+} from '../../../src/replica/index.ts';
 
 const STEP = 20;
 const LARGEST = 2 ** 22;
@@ -22,13 +28,20 @@ class SlowCluster {
   }
 
   get leader() {
-    const [name = '', node] = [...this.nodes].find(([, one]) => one.status().role === 'leader') ?? [];
-    return { name, node, term: node?.status().term, followers: [...this.nodes.keys()].filter((other) => other !== name) };
+    const [name = '', node] =
+      [...this.nodes].find(([, one]) => one.status().role === 'leader') ?? [];
+    return {
+      name,
+      node,
+      term: node?.status().term,
+      followers: [...this.nodes.keys()].filter((other) => other !== name),
+    };
   }
 
   wait(milliseconds: number, isDone = () => false): boolean {
     for (const end = this.now + milliseconds; this.now < end && !isDone(); this.now += STEP) {
-      for (const link of this.links.values()) while ((link[0]?.at ?? Infinity) <= this.now) this.deliver(link.shift()?.text ?? '');
+      for (const link of this.links.values())
+        while ((link[0]?.at ?? Infinity) <= this.now) this.deliver(link.shift()?.text ?? '');
       for (const [name, node] of this.nodes) this.turn(name, node);
     }
     return isDone();
@@ -44,7 +57,9 @@ class SlowCluster {
 
   /** @param total the length of all values */
   expectOneCopy(total: number): void {
-    expect(this.wait(60_000, () => [...this.nodes.keys()].every((name) => this.applied[name] === total))).toBe(true);
+    expect(
+      this.wait(60_000, () => [...this.nodes.keys()].every((name) => this.applied[name] === total)),
+    ).toBe(true);
     this.wait(3000);
     expect(Math.max(...Object.values(this.received)) / total).toBeLessThan(1.2);
   }
@@ -62,11 +77,15 @@ class SlowCluster {
       for (const message of [...ready.sendNow, ...ready.sendAfterWrite].filter(this.passes)) {
         const text = JSON.stringify(message);
         const link = this.links.get(name + message.to) ?? [];
-        link.push({ text, at: Math.max(this.now, link.at(-1)?.at ?? 0) + text.length / this.rate(name, message.to) });
+        link.push({
+          text,
+          at: Math.max(this.now, link.at(-1)?.at ?? 0) + text.length / this.rate(name, message.to),
+        });
         this.links.set(name + message.to, link);
       }
       if (ready.snapshot !== undefined) this.applied[name] = ready.snapshot.state.length;
-      for (const { value } of ready.apply) this.applied[name] = (this.applied[name] ?? 0) + value.length;
+      for (const { value } of ready.apply)
+        this.applied[name] = (this.applied[name] ?? 0) + value.length;
       this.reads.push(...ready.reads);
       node.advance();
     }
@@ -78,40 +97,50 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     [20, 200_000, 1250],
     [2, LARGEST, 1250],
     [1, 1_000_000, 125],
-  ])('sends %i values of %i characters once at %i kB/s, and keeps its leader', (count, length, rate) => {
-    const cluster = new SlowCluster(protocol);
-    const { term } = cluster.leader;
-    cluster.rate = () => rate;
-    for (let n = 0; n < count; n++) cluster.write(length);
-    cluster.expectOneCopy(count * length);
-    expect(cluster.leader.term).toBe(term);
-  });
+  ])(
+    'sends %i values of %i characters once at %i kB/s, and keeps its leader',
+    (count, length, rate) => {
+      const cluster = new SlowCluster(protocol);
+      const { term } = cluster.leader;
+      cluster.rate = () => rate;
+      for (let n = 0; n < count; n++) cluster.write(length);
+      cluster.expectOneCopy(count * length);
+      expect(cluster.leader.term).toBe(term);
+    },
+  );
 
-  it.each(['entries', 'a snapshot'])('sends %s once to a member that returns and is needed for the majority', (what) => {
-    const cluster = new SlowCluster(protocol);
-    const { term, node, followers } = cluster.leader;
-    cluster.passes = ({ from, to }) => from !== followers[0] && to !== followers[0];
-    for (let n = 0; n < 50; n++) cluster.write(200_000);
-    if (what !== 'entries') expect(node?.snapshot(node.status().applied, 'x'.repeat(10_000_000))).toBe(true);
-    cluster.passes = () => true;
-    cluster.wait(2500);
-    cluster.nodes.delete(followers[1] ?? '');
-    cluster.write(1);
-    cluster.expectOneCopy(10_000_001);
-    expect(cluster.leader.term).toBe(term);
-  });
+  it.each(['entries', 'a snapshot'])(
+    'sends %s once to a member that returns and is needed for the majority',
+    (what) => {
+      const cluster = new SlowCluster(protocol);
+      const { term, node, followers } = cluster.leader;
+      cluster.passes = ({ from, to }) => from !== followers[0] && to !== followers[0];
+      for (let n = 0; n < 50; n++) cluster.write(200_000);
+      if (what !== 'entries')
+        expect(node?.snapshot(node.status().applied, 'x'.repeat(10_000_000))).toBe(true);
+      cluster.passes = () => true;
+      cluster.wait(2500);
+      cluster.nodes.delete(followers[1] ?? '');
+      cluster.write(1);
+      cluster.expectOneCopy(10_000_001);
+      expect(cluster.leader.term).toBe(term);
+    },
+  );
 
   it.each([
     [3, 80, 250_000],
     [5, 1, LARGEST],
-  ])('sends each value once to %i members, of which only one follower has a fast link', (size, count, length) => {
-    const cluster = new SlowCluster(protocol, [...'abcde'].slice(0, size));
-    const { term, followers } = cluster.leader;
-    cluster.rate = (_, to) => (to === followers[0] ? 125_000 : 1250);
-    for (let n = 0; n < count; n++) cluster.write(length);
-    cluster.expectOneCopy(count * length);
-    expect(cluster.leader.term).toBe(term);
-  });
+  ])(
+    'sends each value once to %i members, of which only one follower has a fast link',
+    (size, count, length) => {
+      const cluster = new SlowCluster(protocol, [...'abcde'].slice(0, size));
+      const { term, followers } = cluster.leader;
+      cluster.rate = (_, to) => (to === followers[0] ? 125_000 : 1250);
+      for (let n = 0; n < count; n++) cluster.write(length);
+      cluster.expectOneCopy(count * length);
+      expect(cluster.leader.term).toBe(term);
+    },
+  );
 
   it('replaces a leader that fails half way through a large value within two election timeouts', () => {
     const cluster = new SlowCluster(protocol);

@@ -1,6 +1,15 @@
 /** Tests the virtual disk of spec/storage/Disk.tla: crashes, fsync and the kernel's write-back. */
 import { describe, expect, it } from 'vitest';
-import { clean, type Disk, fsync, fsyncFails, kernelWrites, powerFails, rots, write } from '../../../src/storage/index.ts';
+import {
+  clean,
+  type Disk,
+  fsync,
+  fsyncFails,
+  kernelWrites,
+  powerFails,
+  rots,
+  write,
+} from '../../../src/storage/index.ts';
 import { deepFreeze } from '../freeze.ts';
 
 const fresh: Disk<string> = deepFreeze(clean({ 1: 'a', 2: 'b', 3: 'c' }));
@@ -23,9 +32,16 @@ describe('a crash', () => {
     [[2], [], { 1: 'a', 2: 'B', 3: 'c' }],
     [[1], [2], { 1: 'A', 2: '?', 3: 'c' }],
     [[1, 2], [], { 1: 'A', 2: 'B', 3: 'c' }],
-  ])('after a power failure, the page cache holds only what reached the disk (blocks saved: %j, blocks torn: %j)', (kept, torn, left) => {
-    expect(powerFails(written, { kept, torn }, '?')).toEqual({ cache: left, disk: left, dirty: [] });
-  });
+  ])(
+    'after a power failure, the page cache holds only what reached the disk (blocks saved: %j, blocks torn: %j)',
+    (kept, torn, left) => {
+      expect(powerFails(written, { kept, torn }, '?')).toEqual({
+        cache: left,
+        disk: left,
+        dirty: [],
+      });
+    },
+  );
 
   it.each([
     ['a clean block kept', { kept: [3], torn: [] }],
@@ -47,7 +63,11 @@ describe('an fsync that fails', () => {
 
 describe('the kernel', () => {
   it('the kernel can write back a dirty block, but not a clean block', () => {
-    expect(kernelWrites(written, 2)).toEqual({ cache: written.cache, disk: { 1: 'a', 2: 'B', 3: 'c' }, dirty: [1] });
+    expect(kernelWrites(written, 2)).toEqual({
+      cache: written.cache,
+      disk: { 1: 'a', 2: 'B', 3: 'c' },
+      dirty: [1],
+    });
     expect(kernelWrites(written, 3)).toBeUndefined();
   });
 });
@@ -58,6 +78,8 @@ describe('damaged and missing blocks', () => {
   });
 
   it('the disk model throws if a simulated crash refers to a block that does not exist', () => {
-    expect(() => powerFails({ ...fresh, dirty: [4] }, { kept: [4], torn: [] }, '?')).toThrow('there is no block 4');
+    expect(() => powerFails({ ...fresh, dirty: [4] }, { kept: [4], torn: [] }, '?')).toThrow(
+      'there is no block 4',
+    );
   });
 });

@@ -1,4 +1,7 @@
-/** Explores the small models with the code alone, and compares the state counts with the specification. */
+/**
+ * Explores the small models with the code alone, and compares the state counts with the
+ * specification.
+ */
 import { describe, expect, it } from 'vitest';
 import type { Tagged } from '../../../src/core/index.ts';
 import { logFile, pageStore, raftOnDisk } from '../../../src/storage/index.ts';
@@ -6,7 +9,11 @@ import { read } from '../specification.ts';
 import { type Explored, explore, logConfig, pageConfig, raftConfig } from './models.ts';
 
 interface Manifest {
-  readonly models: readonly { readonly config: string; readonly distinct?: number; readonly depth?: number }[];
+  readonly models: readonly {
+    readonly config: string;
+    readonly distinct?: number;
+    readonly depth?: number;
+  }[];
 }
 
 const manifest: Manifest = JSON.parse(read('spec/storage/manifest.json'));
@@ -24,11 +31,16 @@ function counts(config: string): Pick<Explored, 'distinct' | 'depth'> {
 
 /** All action types except those in `never`. */
 function typesOf(actions: readonly Tagged[], never: readonly string[] = []): readonly string[] {
-  return [...new Set(actions.map(({ type }) => type))].filter((type) => !never.includes(type)).sort();
+  return [...new Set(actions.map(({ type }) => type))]
+    .filter((type) => !never.includes(type))
+    .sort();
 }
 
 /** The names of the properties that a step from `s` to `t` violates. */
-function violations<C, S>({ invariants, stepProperties }: Properties<C, S>, c: C): (s: S, t: S) => readonly string[] {
+function violations<C, S>(
+  { invariants, stepProperties }: Properties<C, S>,
+  c: C,
+): (s: S, t: S) => readonly string[] {
   return (s, t) => [
     ...Object.keys(invariants).filter((name) => invariants[name]?.(c, t) !== true),
     ...Object.keys(stepProperties).filter((name) => stepProperties[name]?.(c, s, t) !== true),
@@ -47,12 +59,15 @@ describe('the log file', () => {
   it.each([
     ['MCLogFile.cfg', true],
     ['models/MCLogFile_unmapped.cfg', false],
-  ] as const)('exploring the log file code reaches as many states as the TLA+ model %s, and violates no property', (config, mapped) => {
-    const c = logConfig(mapped);
-    const found = logs(c);
-    expect(found).toMatchObject({ ...counts(config), broken: [] });
-    expect(found.fired).toEqual(typesOf(logFile.logFile.actions(c), mapped ? [] : ['WriteBack']));
-  });
+  ] as const)(
+    'exploring the log file code reaches as many states as the TLA+ model %s, and violates no property',
+    (config, mapped) => {
+      const c = logConfig(mapped);
+      const found = logs(c);
+      expect(found).toMatchObject({ ...counts(config), broken: [] });
+      expect(found.fired).toEqual(typesOf(logFile.logFile.actions(c), mapped ? [] : ['WriteBack']));
+    },
+  );
 });
 
 describe('the page store', () => {
@@ -61,16 +76,27 @@ describe('the page store', () => {
   it.each([
     ['MCPageStore.cfg', {}, [], []],
     ['models/MCPageStore_checksum.cfg', { dataSync: false, checksummed: true }, ['SyncData'], []],
-    ['models/MCPageStore_nometasync.cfg', { metaSync: false, mapped: false, ...three }, ['SyncMeta', 'WriteBack'], ['AckedSurvivesCrash']],
-  ])('the code for page-based storage has as many reachable states as the TLA+ model %s', (config, changes, never, broken) => {
-    const c = pageConfig(changes);
-    const found = pages(c);
-    expect(found).toMatchObject({ ...counts(config), broken });
-    expect(found.fired).toEqual(typesOf(pageStore.pageStore.actions(c), never));
-  });
+    [
+      'models/MCPageStore_nometasync.cfg',
+      { metaSync: false, mapped: false, ...three },
+      ['SyncMeta', 'WriteBack'],
+      ['AckedSurvivesCrash'],
+    ],
+  ])(
+    'the code for page-based storage has as many reachable states as the TLA+ model %s',
+    (config, changes, never, broken) => {
+      const c = pageConfig(changes);
+      const found = pages(c);
+      expect(found).toMatchObject({ ...counts(config), broken });
+      expect(found.fired).toEqual(typesOf(pageStore.pageStore.actions(c), never));
+    },
+  );
 
   it('if page-based storage skips an fsync during a commit, its root page can point to data that is not on disk', () => {
-    expect(pages(pageConfig({ dataSync: false })).broken).toEqual(['MetaImpliesData', 'RecoveredIsPrefix']);
+    expect(pages(pageConfig({ dataSync: false })).broken).toEqual([
+      'MetaImpliesData',
+      'RecoveredIsPrefix',
+    ]);
     expect(pages(pageConfig({ metaSync: false })).broken).toContain('MetaImpliesData');
   });
 });

@@ -1,4 +1,7 @@
-/** Tests each invariant against states that violate it, because an invariant that cannot fail checks nothing. */
+/**
+ * Tests each invariant against states that violate it, because an invariant that cannot fail checks
+ * nothing.
+ */
 import { describe, expect, it } from 'vitest';
 import { clean, logFile, pageStore, raftOnDisk } from '../../../src/storage/index.ts';
 import { deepFreeze } from '../freeze.ts';
@@ -14,7 +17,9 @@ function verdicts<C, S>(
   expect(Object.keys(wrong)).toEqual(Object.keys(invariants));
   return Object.entries(invariants).flatMap(([name, holds]) => {
     const bad = (wrong[name] ?? []).map((changes) => holds(c, deepFreeze({ ...good, ...changes })));
-    return bad.length > 0 && holds(c, good) && !bad.includes(true) ? [] : [{ name, good: holds(c, good), bad }];
+    return bad.length > 0 && holds(c, good) && !bad.includes(true)
+      ? []
+      : [{ name, good: holds(c, good), bad }];
   });
 }
 
@@ -24,7 +29,15 @@ describe('the properties of the storage models', () => {
     const blocks = { 1: record('v1'), 2: record('v2', 1) };
     const machine = { state: ['v1'], index: 1 };
     const history = { wrote: ['v1', 'v2'], acked: ['v1'], rotten: false };
-    const good: logFile.LogFileState = { file: clean(blocks), status: 'up', length: 2, synced: 2, memory: machine, page: machine, history };
+    const good: logFile.LogFileState = {
+      file: clean(blocks),
+      status: 'up',
+      length: 2,
+      synced: 2,
+      memory: machine,
+      page: machine,
+      history,
+    };
     const garbage = clean({ ...blocks, 2: logFile.TORN });
     const lost = { ...clean(blocks), disk: { ...blocks, 2: logFile.EMPTY } };
     expect(
@@ -46,13 +59,17 @@ describe('the properties of the storage models', () => {
         AckedSurvivesCrash: [{ length: 0 }, { history: { ...history, acked: ['v2'] } }],
         LogMatching: [{ file: garbage }],
         RecoveredIsPrefix: [{ history: { ...history, wrote: ['v1'] } }, { file: garbage }],
-        StateMatchesLog: [{ page: { state: ['v2'], index: 1 } }, { memory: { state: ['v1', 'v2', 'v1'], index: 3 } }],
+        StateMatchesLog: [
+          { page: { state: ['v2'], index: 1 } },
+          { memory: { state: ['v1', 'v2', 'v1'], index: 3 } },
+        ],
         AppliedOnce: [{ memory: { state: ['v1', 'v1'], index: 1 } }],
         RefusesOnlyCorrupt: [{ status: 'refused' }],
       }),
     ).toEqual([]);
     const { MonotonicAcked, FailStop, FailsOnlyWriting } = logFile.stepProperties;
-    const holds = (property: typeof FailStop, s: logFile.LogFileState, t: logFile.LogFileState) => property?.(logConfig(true), s, t);
+    const holds = (property: typeof FailStop, s: logFile.LogFileState, t: logFile.LogFileState) =>
+      property?.(logConfig(true), s, t);
     const toldMore = { history: { ...history, acked: ['v1', 'v2'] } };
     expect(holds(MonotonicAcked, good, { ...good, ...toldMore })).toBe(true);
     expect(holds(MonotonicAcked, { ...good, ...toldMore }, good)).toBe(false);
@@ -60,16 +77,25 @@ describe('the properties of the storage models', () => {
     const applied = { memory: { state: ['v1', 'v2'], index: 2 } };
     expect(holds(FailStop, good, { ...good, ...toldMore, ...applied })).toBe(true);
     expect(holds(FailStop, failed, { ...failed, ...applied, status: 'down' })).toBe(true);
-    for (const moved of [toldMore, applied, { page: applied.memory }]) expect(holds(FailStop, failed, { ...failed, ...moved })).toBe(false);
+    for (const moved of [toldMore, applied, { page: applied.memory }])
+      expect(holds(FailStop, failed, { ...failed, ...moved })).toBe(false);
     expect(holds(FailsOnlyWriting, good, failed)).toBe(false);
-    expect(holds(FailsOnlyWriting, { ...good, file: { ...good.file, dirty: [2] } }, failed)).toBe(true);
+    expect(holds(FailsOnlyWriting, { ...good, file: { ...good.file, dirty: [2] } }, failed)).toBe(
+      true,
+    );
     expect(holds(FailsOnlyWriting, failed, failed)).toBe(true);
   });
 
   it('each safety property of the page-based storage model accepts a valid example and rejects broken ones', () => {
     const blocks = { 0: 0, 1: 1, 2: 0, 3: 1 };
     const history = { acked: 1, rotten: false };
-    const good: pageStore.PageStoreState = { file: clean(blocks), status: 'up', phase: 'idle', txn: 1, history };
+    const good: pageStore.PageStoreState = {
+      file: clean(blocks),
+      status: 'up',
+      phase: 'idle',
+      txn: 1,
+      history,
+    };
     expect(
       verdicts(pageStore.invariants, pageConfig(), good, {
         TypeOK: [
@@ -86,7 +112,11 @@ describe('the properties of the storage models', () => {
       }),
     ).toEqual([]);
     const { FailStop, FailsOnlyWriting } = pageStore.stepProperties;
-    const holds = (property: typeof FailStop, s: pageStore.PageStoreState, t: pageStore.PageStoreState) => property?.(pageConfig(), s, t);
+    const holds = (
+      property: typeof FailStop,
+      s: pageStore.PageStoreState,
+      t: pageStore.PageStoreState,
+    ) => property?.(pageConfig(), s, t);
     const failed: pageStore.PageStoreState = { ...good, status: 'failed', phase: 'meta' };
     expect(holds(FailStop, { ...good, phase: 'meta' }, { ...good, phase: 'durable' })).toBe(true);
     expect(holds(FailStop, failed, { ...failed, status: 'down', phase: 'idle' })).toBe(true);
@@ -111,7 +141,11 @@ describe('the properties of the storage models', () => {
     const forgot = { ...other, disk: { ...content, vote: 's2' } };
     const empty = { ...other, disk: { ...content, entry: 0 } };
     const older = { ...other, disk: { ...content, term: 0 } };
-    const twice = [...good.votes, { ...vote, candidate: 's2' }, { ...vote, voter: 's2', candidate: 's2' }];
+    const twice = [
+      ...good.votes,
+      { ...vote, candidate: 's2' },
+      { ...vote, voter: 's2', candidate: 's2' },
+    ];
     expect(
       verdicts(raftOnDisk.invariants, raftConfig, good, {
         TypeOK: [
@@ -121,12 +155,17 @@ describe('the properties of the storage models', () => {
           { servers: { ...servers, s2: { ...other, memory: { ...content, term: 2 } } } },
           { servers: { ...servers, s2: { ...other, disk: { ...content, vote: 's3' } } } },
         ],
-        VoteDurableBeforeReply: [{ servers: { ...servers, s2: forgot } }, { servers: { ...servers, s2: older } }],
+        VoteDurableBeforeReply: [
+          { servers: { ...servers, s2: forgot } },
+          { servers: { ...servers, s2: older } },
+        ],
         TermDurableBeforeRequest: [{ servers: { s1: older, s2: older } }],
         AckDurableBeforeReply: [{ servers: { s1: empty, s2: other } }],
         ElectionSafety: [{ votes: twice }],
         EntriesAreOfLeaders: [{ votes: [vote] }, { acks: [{ server: 's1', term: 0 }] }],
-        LeaderCompleteness: [{ servers: { ...servers, s1: { ...server, memory: { ...content, entry: 0 } } } }],
+        LeaderCompleteness: [
+          { servers: { ...servers, s1: { ...server, memory: { ...content, entry: 0 } } } },
+        ],
         AckedSurvivesCrash: [{ servers: { ...servers, s2: empty } }],
       }),
     ).toEqual([]);
@@ -143,12 +182,26 @@ describe('the properties of the storage models', () => {
       acks: [],
       committed: [],
     });
-    const remembers = (p: raftOnDisk.Server, term: number): raftOnDisk.Server => ({ ...p, disk: { ...none, term } });
+    const remembers = (p: raftOnDisk.Server, term: number): raftOnDisk.Server => ({
+      ...p,
+      disk: { ...none, term },
+    });
     const later = { ...none, term: 2 };
     const votes = [{ voter: 's2', term: 1, candidate: 's1' }];
-    const written: raftOnDisk.Server = { ...follower, memory: { ...none, entry: 1 }, dirty: ['entry'] };
+    const written: raftOnDisk.Server = {
+      ...follower,
+      memory: { ...none, entry: 1 },
+      dirty: ['entry'],
+    };
     const steps: Readonly<
-      Record<string, readonly (readonly [from: raftOnDisk.RaftOnDiskState, to: Partial<raftOnDisk.RaftOnDiskState>, holds: boolean])[]>
+      Record<
+        string,
+        readonly (readonly [
+          from: raftOnDisk.RaftOnDiskState,
+          to: Partial<raftOnDisk.RaftOnDiskState>,
+          holds: boolean,
+        ])[]
+      >
     > = {
       MonotonicTerm: [
         [state(follower), state(remembers(follower, 2)), true],
@@ -178,7 +231,9 @@ describe('the properties of the storage models', () => {
     };
     expect(Object.keys(steps)).toEqual(Object.keys(raftOnDisk.stepProperties));
     for (const [name, all] of Object.entries(steps)) {
-      const holds = all.map(([from, to]) => raftOnDisk.stepProperties[name]?.(raftConfig, from, { ...from, ...to }));
+      const holds = all.map(([from, to]) =>
+        raftOnDisk.stepProperties[name]?.(raftConfig, from, { ...from, ...to }),
+      );
       expect({ name, holds }).toEqual({ name, holds: all.map(([, , expected]) => expected) });
     }
   });

@@ -1,13 +1,22 @@
 /** The constants of models in spec/storage, for tests that need no engine. */
 import type { Tagged } from '../../../src/core/index.ts';
-import { type logFile, type pageStore, type raftOnDisk, type Storage, storageModel } from '../../../src/storage/index.ts';
+import {
+  type logFile,
+  type pageStore,
+  type raftOnDisk,
+  type Storage,
+  storageModel,
+} from '../../../src/storage/index.ts';
 import { deepFreeze } from '../freeze.ts';
 
 /** MCLogFile.cfg, or MCLogFile_unmapped.cfg. */
-export const logConfig = (mapped: boolean): logFile.LogFileConfig => deepFreeze({ blocks: [1, 2], values: ['v1', 'v2'], mapped });
+export const logConfig = (mapped: boolean): logFile.LogFileConfig =>
+  deepFreeze({ blocks: [1, 2], values: ['v1', 'v2'], mapped });
 
 /** MCPageStore.cfg, with changes. */
-export const pageConfig = (changes: Partial<pageStore.PageStoreConfig> = {}): pageStore.PageStoreConfig =>
+export const pageConfig = (
+  changes: Partial<pageStore.PageStoreConfig> = {},
+): pageStore.PageStoreConfig =>
   deepFreeze({
     blocks: [0, 1, 2, 3],
     dataPages: 2,
@@ -29,7 +38,11 @@ export const raftConfig: raftOnDisk.RaftOnDiskConfig = deepFreeze({
 });
 
 /** The state after a sequence of actions; one that is not enabled fails the test. */
-export function play<C, S, A extends Tagged>(storage: Storage<C, S, A>, config: C, ...actions: readonly A[]): S {
+export function play<C, S, A extends Tagged>(
+  storage: Storage<C, S, A>,
+  config: C,
+  ...actions: readonly A[]
+): S {
   return actions.reduce((s, action) => {
     const t = storage.step(config, deepFreeze(s), action);
     if (t === undefined) throw new Error(`not enabled: ${JSON.stringify(action)}`);

@@ -1,11 +1,19 @@
-/** Checks that the code and the specification use the same names in the same order. `conform` checks their behaviour. */
+/**
+ * Checks that the code and the specification use the same names in the same order. `conform` checks
+ * their behaviour.
+ */
 import { describe, expect, it } from 'vitest';
 import { logFile, pageStore, raftOnDisk } from '../../../src/storage/index.ts';
 import { exported, read, specification } from '../specification.ts';
 import { logConfig, pageConfig, raftConfig } from './models.ts';
 
 const parts = [
-  ['LogFile', 'log-file', logFile.logFile.actions(logConfig(true)), Object.keys({ ...logFile.invariants, ...logFile.stepProperties })],
+  [
+    'LogFile',
+    'log-file',
+    logFile.logFile.actions(logConfig(true)),
+    Object.keys({ ...logFile.invariants, ...logFile.stepProperties }),
+  ],
   [
     'PageStore',
     'page-store',
@@ -20,7 +28,10 @@ const parts = [
   ],
 ] as const;
 
-/** These properties are there to catch mistakes in the specifications, so the code has no copy of them. */
+/**
+ * These properties are there to catch mistakes in the specifications, so the code has no copy of
+ * them.
+ */
 const onlyInSpecification: Readonly<Record<string, readonly string[]>> = {
   LogFile: ['TailIsErased', 'MarksCoverSynced', 'MonotonicPage'],
   PageStore: ['LosesAtMostOne', 'CommitsInOrder'],
@@ -33,7 +44,9 @@ describe.each(parts)('%s.tla and src/storage/%s', (module, folder, actions, prop
   const code = read(`src/storage/${folder}/actions.ts`);
   /** The actions that Next names, with parameters or without. */
   const disjuncts = /^Next ==\n((?: {4}\\\/ .*\n)+)/m.exec(text)?.[1] ?? '';
-  const next = [...disjuncts.matchAll(/(?:\\\/|:) (\w+)(?:\(.*\))?$/gm)].map((match) => match[1] ?? '');
+  const next = [...disjuncts.matchAll(/(?:\\\/|:) (\w+)(?:\(.*\))?$/gm)].map(
+    (match) => match[1] ?? '',
+  );
 
   it('the code defines the TLA+ specification’s actions, in the same order', () => {
     expect(next.length).toBeGreaterThan(9);
@@ -51,8 +64,12 @@ describe.each(parts)('%s.tla and src/storage/%s', (module, folder, actions, prop
   });
 
   it('the storage code defines every property that its TLC configuration checks, except those meant only for the specification', () => {
-    const names = [...read(`spec/storage/MC${module}.cfg`).matchAll(/^ {4}(\w+)$/gm)].map((match) => match[1] ?? '');
-    expect(properties).toEqual(names.filter((name) => onlyInSpecification[module]?.includes(name) !== true));
+    const names = [...read(`spec/storage/MC${module}.cfg`).matchAll(/^ {4}(\w+)$/gm)].map(
+      (match) => match[1] ?? '',
+    );
+    expect(properties).toEqual(
+      names.filter((name) => onlyInSpecification[module]?.includes(name) !== true),
+    );
   });
 
   it('each action’s comment cites its TLA+ operator', () => {

@@ -8,7 +8,11 @@ type LogAction = logFile.LogFileAction;
 const write = (v: string): LogAction => ({ type: 'WriteRecord', v });
 const sync: LogAction = { type: 'Sync' };
 const recover: LogAction = { type: 'Recover' };
-const crash = (kept: readonly number[] = [], torn: readonly number[] = []): LogAction => ({ type: 'Crash', kept, torn });
+const crash = (kept: readonly number[] = [], torn: readonly number[] = []): LogAction => ({
+  type: 'Crash',
+  kept,
+  torn,
+});
 
 describe('a log after a crash', () => {
   const c = logConfig(false);
@@ -23,8 +27,14 @@ describe('a log after a crash', () => {
   });
 
   it('log recovery truncates a torn tail, and the log is usable after the next sync', () => {
-    expect(found(write('v1'), sync, write('v2'), crash([], [2]), recover)).toEqual(['repair', 'v1']);
-    expect(found(write('v1'), sync, write('v2'), crash([], [2]), recover, sync)).toEqual(['up', 'v1']);
+    expect(found(write('v1'), sync, write('v2'), crash([], [2]), recover)).toEqual([
+      'repair',
+      'v1',
+    ]);
+    expect(found(write('v1'), sync, write('v2'), crash([], [2]), recover, sync)).toEqual([
+      'up',
+      'v1',
+    ]);
   });
 
   it('if a crash loses the first of two unsynced log records, recovery discards the second too', () => {
@@ -32,14 +42,27 @@ describe('a log after a crash', () => {
   });
 
   it('log recovery refuses to start if a synced record is corrupt', () => {
-    const rotten: readonly LogAction[] = [write('v1'), sync, write('v2'), sync, crash(), { type: 'Rot', b: 1 }];
+    const rotten: readonly LogAction[] = [
+      write('v1'),
+      sync,
+      write('v2'),
+      sync,
+      crash(),
+      { type: 'Rot', b: 1 },
+    ];
     expect(found(...rotten, { type: 'Refuse' })).toEqual(['refused']);
     expect(() => found(...rotten, recover)).toThrow('not enabled');
   });
 });
 
 describe('a page store after a crash', () => {
-  const commit = [{ type: 'WriteData' }, { type: 'SyncData' }, { type: 'WriteMeta' }, { type: 'SyncMeta' }, { type: 'Ack' }] as const;
+  const commit = [
+    { type: 'WriteData' },
+    { type: 'SyncData' },
+    { type: 'WriteMeta' },
+    { type: 'SyncMeta' },
+    { type: 'Ack' },
+  ] as const;
   const txn = (...actions: readonly pageStore.PageStoreAction[]): number =>
     play(pageStore.pageStore, pageConfig(), ...actions, { type: 'Recover' }).txn;
 
@@ -63,8 +86,15 @@ describe('a server after a crash', () => {
 
   it('a server replies to a vote request only after the vote is durable', () => {
     expect(() => play(servers, raftConfig, ...asked, reply)).toThrow('not enabled');
-    const s = play(servers, raftConfig, ...asked, { type: 'Sync', i: 's2' }, reply, { type: 'Crash', i: 's2', kept: [] });
-    expect([s.votes, s.servers.s2?.memory.vote]).toEqual([[{ voter: 's2', term: 1, candidate: 's1' }], 's1']);
+    const s = play(servers, raftConfig, ...asked, { type: 'Sync', i: 's2' }, reply, {
+      type: 'Crash',
+      i: 's2',
+      kept: [],
+    });
+    expect([s.votes, s.servers.s2?.memory.vote]).toEqual([
+      [{ voter: 's2', term: 1, candidate: 's1' }],
+      's1',
+    ]);
   });
 
   it("a crash cannot leave a server's vote on disk without the term of that vote", () => {
@@ -73,6 +103,10 @@ describe('a server after a crash', () => {
     const two = { ...raftConfig, oneRecord: false };
     expect(() => play(servers, two, ...asked)).toThrow('not enabled');
     const waited = [asked[0], asked[1], asked[2], { type: 'Sync', i: 's2' }, asked[3]] as const;
-    expect(play(servers, two, ...waited, half).servers.s2?.disk).toEqual({ term: 1, vote: 's1', entry: 0 });
+    expect(play(servers, two, ...waited, half).servers.s2?.disk).toEqual({
+      term: 1,
+      vote: 's1',
+      entry: 0,
+    });
   });
 });

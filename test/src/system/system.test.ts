@@ -1,6 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { Model, System } from '../../../src/core/index.ts';
-import { delivered, duplicate, emptyNetwork, lose, send, systemModel } from '../../../src/system/index.ts';
+import {
+  delivered,
+  duplicate,
+  emptyNetwork,
+  lose,
+  send,
+  systemModel,
+} from '../../../src/system/index.ts';
 import { deepFreeze } from '../freeze.ts';
 import { type ToyAction, type ToyMessage, type ToyState, toy } from './toy.ts';
 
@@ -55,7 +62,9 @@ describe('a system over a set', () => {
   const model = systemModel(toy('set'), config);
 
   it('a system starts with an empty network', () => {
-    expect(model.init()).toEqual([{ processes: { a: { pings: 0, recent: 0 }, b: { pings: 0, recent: 0 } }, network: [] }]);
+    expect(model.init()).toEqual([
+      { processes: { a: { pings: 0, recent: 0 }, b: { pings: 0, recent: 0 } }, network: [] },
+    ]);
   });
 
   it('a network modelled as a set can deliver the same message repeatedly', () => {
@@ -115,7 +124,10 @@ describe('processes', () => {
   });
 
   it('an action that reads the whole network sees every message that is in flight', () => {
-    expect(reach(model, ping, ping, { type: 'Peek', at: 'a' }).processes.a).toEqual({ pings: 0, recent: 2 });
+    expect(reach(model, ping, ping, { type: 'Peek', at: 'a' }).processes.a).toEqual({
+      pings: 0,
+      recent: 2,
+    });
     expect(model.next(reach(model), { type: 'Peek', at: 'a' })).toBeUndefined();
   });
 

@@ -1,4 +1,7 @@
-/** The smallest protocol that needs a network: a process counts the pings that it receives, and answers the first with a pong. */
+/**
+ * The smallest protocol that needs a network: a process counts the pings that it receives, and
+ * answers the first with a pong.
+ */
 import type { Assembly, Move, Protocol } from '../../../src/core/index.ts';
 
 export interface ToyConfig {
@@ -24,34 +27,52 @@ export type ToyInput =
 
 export type ToyAction =
   | { readonly type: 'Ping'; readonly from: string; readonly to: string }
-  | { readonly type: 'Receive' | 'Lose' | 'Duplicate'; readonly message: 'ping' | 'pong'; readonly to: string }
+  | {
+      readonly type: 'Receive' | 'Lose' | 'Duplicate';
+      readonly message: 'ping' | 'pong';
+      readonly to: string;
+    }
   | { readonly type: 'Peek' | 'Restart'; readonly at: string };
 
 const protocol: Protocol<ToyConfig, ToyState, ToyInput, ToyMessage, number> = {
   init: () => ({ pings: 0, recent: 0 }),
   step: (_, self, s, i) => {
-    if (i.type === 'Ping') return i.to === self ? undefined : { state: s, send: [{ type: 'ping', to: i.to }] };
-    if (i.type === 'Peek') return i.seen === 0 ? undefined : { state: { ...s, recent: i.seen }, send: [] };
+    if (i.type === 'Ping')
+      return i.to === self ? undefined : { state: s, send: [{ type: 'ping', to: i.to }] };
+    if (i.type === 'Peek')
+      return i.seen === 0 ? undefined : { state: { ...s, recent: i.seen }, send: [] };
     if (i.m.type === 'pong') return { state: s, send: [], keep: true };
-    return { state: { pings: s.pings + 1, recent: s.recent + 1 }, send: s.pings === 0 ? [{ type: 'pong', to: self }] : [] };
+    return {
+      state: { pings: s.pings + 1, recent: s.recent + 1 },
+      send: s.pings === 0 ? [{ type: 'pong', to: self }] : [],
+    };
   },
   durable: (s) => s.pings,
   restart: (_, __, pings) => ({ pings, recent: 0 }),
 };
 
 function move(_: ToyConfig, action: ToyAction): Move<ToyInput, ToyMessage> {
-  const wanted = (m: ToyMessage): boolean => 'message' in action && m.type === action.message && m.to === action.to;
+  const wanted = (m: ToyMessage): boolean =>
+    'message' in action && m.type === action.message && m.to === action.to;
   switch (action.type) {
     case 'Ping':
       return { kind: 'act', at: action.from, input: { type: 'Ping', to: action.to } };
     case 'Receive':
-      return { kind: 'receive', at: action.to, input: (m) => (wanted(m) ? { type: 'Receive', m } : undefined) };
+      return {
+        kind: 'receive',
+        at: action.to,
+        input: (m) => (wanted(m) ? { type: 'Receive', m } : undefined),
+      };
     case 'Lose':
       return { kind: 'lose', message: wanted };
     case 'Duplicate':
       return { kind: 'duplicate', message: wanted };
     case 'Peek':
-      return { kind: 'gather', at: action.at, input: (inFlight) => ({ type: 'Peek', seen: inFlight.length }) };
+      return {
+        kind: 'gather',
+        at: action.at,
+        input: (inFlight) => ({ type: 'Peek', seen: inFlight.length }),
+      };
     case 'Restart':
       return { kind: 'restart', at: action.at };
   }
@@ -67,6 +88,8 @@ function actions(c: ToyConfig): readonly ToyAction[] {
 }
 
 /** The toy over a network of either kind. */
-export function toy(network: 'set' | 'bag'): Assembly<ToyConfig, ToyState, ToyInput, ToyMessage, number, ToyAction> {
+export function toy(
+  network: 'set' | 'bag',
+): Assembly<ToyConfig, ToyState, ToyInput, ToyMessage, number, ToyAction> {
   return { protocol, network, processes: (c) => c.names, actions, move };
 }

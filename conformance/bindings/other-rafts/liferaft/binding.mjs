@@ -14,12 +14,23 @@ export const binding = raftBinding({
   },
   deliver({ raft, world }, packet, from) {
     // A reply may be a promise. Like liferaft's own transports, this one does not reply to replies.
-    raft.emit('data', packet, async (reply) => reply && !packet.isReply && world.send(from, { ...(await reply), isReply: true }));
+    raft.emit(
+      'data',
+      packet,
+      async (reply) =>
+        reply && !packet.isReply && world.send(from, { ...(await reply), isReply: true }),
+    );
   },
   submit: ({ raft }, command) => raft.command(command),
   async read({ raft }) {
     const log = [];
-    for (const { index, term, command } of await raft.log.getEntriesAfter(0)) log[index - 1] = { term, command };
-    return { term: raft.term, role: Raft.states[raft.state], log, commitIndex: raft.log.committedIndex };
+    for (const { index, term, command } of await raft.log.getEntriesAfter(0))
+      log[index - 1] = { term, command };
+    return {
+      term: raft.term,
+      role: Raft.states[raft.state],
+      log,
+      commitIndex: raft.log.committedIndex,
+    };
   },
 });

@@ -1,20 +1,43 @@
 /**
- * The initial predicate and the actions, compiled to code that generates states. The order of evaluation, and what counts
- * as one generated state, follow TLC: every disjunct and every witness of \E leads to a state of its own, and once all
- * variables have a value the rest of the action is an ordinary predicate.
+ * The initial predicate and the actions, compiled to code that generates states. The order of
+ * evaluation, and what counts as one generated state, follow TLC: every disjunct and every witness
+ * of \E leads to a state of its own, and once all variables have a value the rest of the action is
+ * an ordinary predicate.
  */
 import { nth } from '../../common/cast.ts';
 import { type Loc, TlaError } from '../../common/errors.ts';
 import type { Binder, OpSym, VarSym, X, XOf } from '../../semantics/ir.ts';
 import { changedOf, prim, unchangedOf } from '../analysis/forms.ts';
-import { bindElement, forEach, forEachBinding, memberOf, requireInDomain } from '../collections/sets.ts';
+import {
+  bindElement,
+  forEach,
+  forEachBinding,
+  memberOf,
+  requireInDomain,
+} from '../collections/sets.ts';
 import { bindLet, genEq } from '../expressions/expr.ts';
 import { passed, passingOf } from '../expressions/recursive-definitions.ts';
-import { assignedKey, type Closure, type Ctx, closureAt, id, konst, lookup, type Mode } from '../generator/code.ts';
+import {
+  assignedKey,
+  type Closure,
+  type Ctx,
+  closureAt,
+  id,
+  konst,
+  lookup,
+  type Mode,
+} from '../generator/code.ts';
 import { type Arms, armsOf, overArms, underGuard } from '../generator/flat.ts';
 import type { Gen } from '../generator/gen.ts';
 import { closureCall, definitionCall, isLargeCall, type LargeCall } from '../generator/large.ts';
-import { bindArgs, follow, functionBehind, refusePart, targetOf, variableOf } from '../generator/names.ts';
+import {
+  bindArgs,
+  follow,
+  functionBehind,
+  refusePart,
+  targetOf,
+  variableOf,
+} from '../generator/names.ts';
 import { isRecorded } from '../generator/state.ts';
 import { SKIP } from '../runtime/step-recorder.ts';
 import { type CompileAction, genComposition, nextValue } from './composition.ts';
@@ -25,7 +48,10 @@ import { actionsGiven, Recursion } from './recursion.ts';
 import { Continuations, type Item, jump, later, type Rest } from './rest.ts';
 import { genStore, genStoreCode } from './store.ts';
 
-/** Compiles an action or an initial predicate to control flow. With `init` it assigns unprimed variables, and otherwise primed ones. */
+/**
+ * Compiles an action or an initial predicate to control flow. With `init` it assigns unprimed
+ * variables, and otherwise primed ones.
+ */
 export class ActionCompiler {
   private readonly g: Gen;
   private readonly init: boolean;
@@ -35,7 +61,10 @@ export class ActionCompiler {
   private readonly counters: ActionCounters | undefined;
   /** Whether these are the search's own steps, whose intermediate states count as generated. */
   private readonly steps: boolean;
-  /** Set if one step is enough. It names the JavaScript flag that stops the enumeration after that step. */
+  /**
+   * Set if one step is enough. It names the JavaScript flag that stops the enumeration after that
+   * step.
+   */
   private readonly found: string | undefined;
   private readonly recursion: Recursion;
   private readonly continuations: Continuations;
@@ -45,7 +74,11 @@ export class ActionCompiler {
     g: Gen,
     init: boolean,
     emit: (ctx: Ctx) => void,
-    options: { readonly counters?: ActionCounters | undefined; readonly steps?: boolean; readonly found?: string } = {},
+    options: {
+      readonly counters?: ActionCounters | undefined;
+      readonly steps?: boolean;
+      readonly found?: string;
+    } = {},
   ) {
     this.g = g;
     this.recursion = new Recursion(g, this);
@@ -82,7 +115,8 @@ export class ActionCompiler {
     const at: Ctx = { ...ctx, env: head.env, path: head.path };
     if (ctx.assigned.size < this.g.layout.shapes.length) return this.item(head.x, at, tail);
     // Conjuncts are counted one by one.
-    if (this.counters !== undefined && head.x.k === 'prim' && head.x.op === '/\\') return this.rest(later(head.x.args, at, tail), ctx);
+    if (this.counters !== undefined && head.x.k === 'prim' && head.x.op === '/\\')
+      return this.rest(later(head.x.args, at, tail), ctx);
     this.predicate(head.x, at, tail);
   }
 
@@ -120,7 +154,8 @@ export class ActionCompiler {
 
   item(x: X, ctx: Ctx, rest: Rest): void {
     const { counters } = this;
-    if (counters !== undefined && isWholeGuard(this.g.analysis, x, ctx)) return this.whole(x, ctx, rest, counters);
+    if (counters !== undefined && isWholeGuard(this.g.analysis, x, ctx))
+      return this.whole(x, ctx, rest, counters);
     switch (x.k) {
       case 'prim':
         return this.primitive(x, ctx, rest);
@@ -128,7 +163,9 @@ export class ActionCompiler {
         return this.call(x, ctx, rest);
       case 'ref': {
         const given = closureAt(ctx.env, x.sym);
-        return given === undefined ? this.predicate(x, ctx, rest) : this.closure(x, given, ctx, ctx, rest);
+        return given === undefined
+          ? this.predicate(x, ctx, rest)
+          : this.closure(x, given, ctx, ctx, rest);
       }
       case 'if':
       case 'case': {
@@ -145,7 +182,11 @@ export class ActionCompiler {
         return this.unchanged(x.sub, this.block(ctx), go);
       }
       case 'angleAction':
-        return this.item(x.action, ctx, later([changedOf(x.sub, x.loc)], counters?.within(ctx) ?? ctx, rest));
+        return this.item(
+          x.action,
+          ctx,
+          later([changedOf(x.sub, x.loc)], counters?.within(ctx) ?? ctx, rest),
+        );
       case 'fcnApply':
         return this.application(x, ctx, rest);
       default:
@@ -162,15 +203,24 @@ export class ActionCompiler {
     return this.g.openBranch(ctx, this.found === undefined ? '{' : `if (!${this.found}) {`);
   }
 
-  /** Whether the step cache may record parts separately. It must not within a counted guard, which a skipped part would make false. */
+  /**
+   * Whether the step cache may record parts separately. It must not within a counted guard, which a
+   * skipped part would make false.
+   */
   private hasParts(ctx: Ctx): boolean {
     return this.steps && isRecorded(this.g, ctx) && ctx.path?.whole !== true;
   }
 
-  /** Opens a disjunct, or the body of `\E`. The cache of steps may record a large one apart from the others. */
+  /**
+   * Opens a disjunct, or the body of `\E`. The cache of steps may record a large one apart from the
+   * others.
+   */
   private alternative(x: X, ctx: Ctx): Ctx {
     const { g } = this;
-    const isLarge = this.hasParts(ctx) && g.weights.of(x) >= g.thresholds.splitAlternative && g.analysis.hasPrime(x);
+    const isLarge =
+      this.hasParts(ctx) &&
+      g.weights.of(x) >= g.thresholds.splitAlternative &&
+      g.analysis.hasPrime(x);
     if (!isLarge) return ctx;
     const part = g.tmpJs(ctx, `W.alternative(${g.cache?.site()})`);
     return g.openBranch(ctx, `if (${part} !== ${SKIP}) {`, `}\nif (${part} === 0) W.leave();`);
@@ -181,7 +231,13 @@ export class ActionCompiler {
     return this.found === undefined ? ctx : this.block(ctx);
   }
 
-  private fork(cond: string, ctx: Ctx, then: (ctx: Ctx) => void, otherwise: (ctx: Ctx) => void, counter?: Counter): void {
+  private fork(
+    cond: string,
+    ctx: Ctx,
+    then: (ctx: Ctx) => void,
+    otherwise: (ctx: Ctx) => void,
+    counter?: Counter,
+  ): void {
     if (cond === 'true' || cond === 'false') {
       const [taken, other] = cond === 'true' ? [then, otherwise] : [otherwise, then];
       if (counter !== undefined) ctx.block.out.line(cond === 'true' ? counter.yes : counter.no);
@@ -194,10 +250,12 @@ export class ActionCompiler {
 
   private cases(x: Arms, from: number, ctx: Ctx, rest: Rest, loc: Loc): void {
     const take = (value: X | undefined, c: Ctx): void => {
-      if (value === undefined) this.g.fail(c, 'No condition of this CASE is true, and it has no OTHER', loc);
+      if (value === undefined)
+        this.g.fail(c, 'No condition of this CASE is true, and it has no OTHER', loc);
       else this.counted(value, c, rest);
     };
-    if (this.counters === undefined && x.arms.length > this.g.thresholds.nestedArms) return overArms(this.g, x, ctx, take);
+    if (this.counters === undefined && x.arms.length > this.g.thresholds.nestedArms)
+      return overArms(this.g, x, ctx, take);
     const arm = x.arms[from];
     if (arm === undefined) return take(x.other, ctx);
     this.fork(
@@ -254,7 +312,10 @@ export class ActionCompiler {
     this.predicate(x, ctx, rest);
   }
 
-  /** Compiles `A \cdot B`. Each outcome assigns the unassigned variables, and is compared with the assigned ones. */
+  /**
+   * Compiles `A \cdot B`. Each outcome assigns the unassigned variables, and is compared with the
+   * assigned ones.
+   */
   private composed(x: XOf<'prim'>, ctx: Ctx, rest: Rest): void {
     const { g } = this;
     const { js, fixes } = genComposition(g, x, ctx, compileAction);
@@ -284,7 +345,8 @@ export class ActionCompiler {
   }
 
   private choose(v: VarSym, set: X, ctx: Ctx, rest: Rest): void {
-    // There may be millions of initial states. V8 optimizes a function that is called often sooner than a loop that is entered once.
+    // There may be millions of initial states. V8 optimizes a function that is called often sooner
+    // than a loop that is entered once.
     const go = this.init ? this.continuations.shared(rest, ctx) : rest;
     forEach(this.g, set, ctx, (element, each) => {
       const inner = this.round(each);
@@ -302,7 +364,11 @@ export class ActionCompiler {
     }
     if (x.k === 'ref' && x.sym.k === 'var') {
       if (!ctx.assigned.has(x.sym.index)) return this.rest(rest, this.with(ctx, x.sym, 'S'));
-      return this.test(genEq(this.g, { k: 'prim', op: "'", args: [x], loc: x.loc }, x, ctx).js, ctx, rest);
+      return this.test(
+        genEq(this.g, { k: 'prim', op: "'", args: [x], loc: x.loc }, x, ctx).js,
+        ctx,
+        rest,
+      );
     }
     const next = follow(this.g, x, ctx);
     if (next !== undefined) return this.unchanged(next.x, next.ctx, rest);
@@ -319,23 +385,43 @@ export class ActionCompiler {
       if (found?.binding.k === 'operator') {
         const { op: bound, env: outer } = found.binding;
         if (bound.k === 'op' && bound.body !== undefined && bound.native === undefined)
-          return this.item(bound.body, { ...ctx, env: bindArgs(g, bound, x.args, outer, ctx) }, rest);
+          return this.item(
+            bound.body,
+            { ...ctx, env: bindArgs(g, bound, x.args, outer, ctx) },
+            rest,
+          );
       }
       return this.predicate(x, from, rest);
     }
-    if (op.k !== 'op' || op.body === undefined || op.native !== undefined) return this.predicate(x, from, rest);
+    if (op.k !== 'op' || op.body === undefined || op.native !== undefined)
+      return this.predicate(x, from, rest);
     if (op.recursive) return this.recursive(op, x, from, rest);
     const captured = op.captures ? lookup(ctx.env, op) : undefined;
-    if (captured?.binding.k === 'closure') return this.closure(x, captured.binding, from, ctx, rest);
+    if (captured?.binding.k === 'closure')
+      return this.closure(x, captured.binding, from, ctx, rest);
     if (captured?.binding.k === 'recursive') return this.predicate(x, from, rest);
     g.site = g.usersPlace(x.loc);
     if (this.isRepeatedTest(x, op.body, ctx)) return this.predicate(x, from, rest);
-    if (isLargeCall(g, op, captured?.at) && !this.recursion.isOpen && this.large?.isRepeated(op.body) === true)
+    if (
+      isLargeCall(g, op, captured?.at) &&
+      !this.recursion.isOpen &&
+      this.large?.isRepeated(op.body) === true
+    )
       return this.repeated(definitionCall(g, op, x.args, captured?.at, ctx, true), from, rest);
-    this.item(op.body, { ...ctx, env: bindArgs(g, op, x.args, op.captures ? (captured?.at ?? ctx.env) : undefined, ctx) }, rest);
+    this.item(
+      op.body,
+      {
+        ...ctx,
+        env: bindArgs(g, op, x.args, op.captures ? (captured?.at ?? ctx.env) : undefined, ctx),
+      },
+      rest,
+    );
   }
 
-  /** `x` names an argument or a LET definition. `ctx` is `from` with the call added to the path of guards. */
+  /**
+   * `x` names an argument or a LET definition. `ctx` is `from` with the call added to the path of
+   * guards.
+   */
   private closure(x: X, c: Closure, from: Ctx, ctx: Ctx, rest: Rest): void {
     if (this.isRepeatedTest(x, c.x, ctx)) return this.predicate(x, from, rest);
     if (this.g.isLarge(c.x) && !this.recursion.isOpen && this.large?.isRepeated(c.x) === true)
@@ -343,9 +429,16 @@ export class ActionCompiler {
     this.item(c.x, { ...ctx, env: c.env }, rest);
   }
 
-  /** Whether a repeated definition can be compiled as a plain predicate. With coverage, it must also be large. */
+  /**
+   * Whether a repeated definition can be compiled as a plain predicate. With coverage, it must also
+   * be large.
+   */
   private isRepeatedTest(x: X, body: X, ctx: Ctx): boolean {
-    return (this.counters === undefined || this.g.isLarge(body)) && onlyTests(this.g, x, ctx) && this.large?.isRepeated(body) === true;
+    return (
+      (this.counters === undefined || this.g.isLarge(body)) &&
+      onlyTests(this.g, x, ctx) &&
+      this.large?.isRepeated(body) === true
+    );
   }
 
   /** Compiles a repeated use of a large definition as a function call. */
@@ -353,7 +446,10 @@ export class ActionCompiler {
     this.large?.call(call, ctx, this.continuations.shared(rest, ctx));
   }
 
-  /** A RECURSIVE operator as a conjunct: TLC follows its definition, so each of its disjuncts leads to a state of its own. */
+  /**
+   * A RECURSIVE operator as a conjunct: TLC follows its definition, so each of its disjuncts leads
+   * to a state of its own.
+   */
   private recursive(op: OpSym, x: XOf<'call'>, ctx: Ctx, rest: Rest): void {
     const { g } = this;
     const { body } = op;
@@ -363,23 +459,36 @@ export class ActionCompiler {
     const all = passingOf(g, op, x.args, ctx.env, ctx);
     const pick = <T>(items: readonly T[]): readonly T[] => values.map((i) => nth(items, i));
     const args = passed(g, pick(x.args), pick(all), ctx).map((js) => g.tmpJs(ctx, js));
-    this.recursion.call({ op, body, params: pick(op.params), passing: pick(all), args, env, given }, ctx, rest);
+    this.recursion.call(
+      { op, body, params: pick(op.params), passing: pick(all), args, env, given },
+      ctx,
+      rest,
+    );
   }
 
-  /** A function application as a conjunct, `f[e]` or `[x \in S |-> P][e]`. TLC follows the function's body too. */
+  /**
+   * A function application as a conjunct, `f[e]` or `[x \in S |-> P][e]`. TLC follows the
+   * function's body too.
+   */
   private application(x: XOf<'fcnApply'>, ctx: Ctx, rest: Rest): void {
     const { g } = this;
     const found = functionBehind(g, x.fn, ctx);
     const bound = found?.fn.bounds.length === 1 ? found.fn.bounds[0] : undefined;
-    if (found === undefined || bound === undefined || bound.tuple) return this.predicate(x, ctx, rest);
+    if (found === undefined || bound === undefined || bound.tuple)
+      return this.predicate(x, ctx, rest);
     const { fn, env } = found;
     const { self } = fn;
     const isRecursive = self !== undefined && g.analysis.isSelfRecursive(self);
     if (!branchesOrAssigns(g, fn.body, { ...ctx, env })) return this.predicate(x, ctx, rest);
     const argument = g.tmp(ctx, { js: g.id(x.arg, ctx), rep: 'id' });
     requireInDomain(g, memberOf(g, argument, bound.set, { ...ctx, env }), argument, x.loc, ctx);
-    if (!isRecursive) return this.item(fn.body, bindElement(g, bound, argument, { ...ctx, env }), rest);
-    this.recursion.call({ op: self, body: fn.body, params: bound.syms, passing: ['value'], args: [argument.js], env }, ctx, rest);
+    if (!isRecursive)
+      return this.item(fn.body, bindElement(g, bound, argument, { ...ctx, env }), rest);
+    this.recursion.call(
+      { op: self, body: fn.body, params: bound.syms, passing: ['value'], args: [argument.js], env },
+      ctx,
+      rest,
+    );
   }
 
   private exists(x: XOf<'quant'>, ctx: Ctx, rest: Rest): void {
@@ -398,7 +507,9 @@ export class ActionCompiler {
 
   /** A quantifier over a set that is known to be empty. */
   private empty(x: XOf<'quant'>, ctx: Ctx, rest: Rest): void {
-    const bound = x.bounds.flatMap((b) => b.syms).reduce((at, sym) => this.g.bind(at, sym, id('0')), ctx);
+    const bound = x.bounds
+      .flatMap((b) => b.syms)
+      .reduce((at, sym) => this.g.bind(at, sym, id('0')), ctx);
     this.unreached(bound, (c) => this.item(x.body, c, rest));
   }
 
@@ -413,19 +524,23 @@ export class ActionCompiler {
       const set = this.g.heap.norm(known);
       const rounds = this.g.heap
         .parts(set)
-        .map((key, i) => bindElement(this.g, first, { ...konst(key), pos: { set, js: String(i) } }, ctx));
+        .map((key, i) =>
+          bindElement(this.g, first, { ...konst(key), pos: { set, js: String(i) } }, ctx),
+        );
       if (rounds.length === 0) this.empty(x, ctx, undefined);
       const all = rounds.reduceRight((tail, round) => later([body], round, tail), rest);
       return this.rest(all, ctx);
     }
     // The set cannot be enumerated, so this code raises the error at run time.
-    if (known !== undefined) return ctx.block.out.line(`${this.g.at(first.set.loc, `H.cursor(${known})`)};`);
+    if (known !== undefined)
+      return ctx.block.out.line(`${this.g.at(first.set.loc, `H.cursor(${known})`)};`);
     this.overElements(first, body, ctx, rest);
   }
 
   /**
-   * Emits recursive functions that iterate over a set, so that every way to satisfy the body for one element continues with the next element.
-   * There is one function for each set of assigned variables.
+   * Emits recursive functions that iterate over a set, so that every way to satisfy the body for
+   * one element continues with the next element. There is one function for each set of assigned
+   * variables.
    */
   private overElements(bound: Binder, body: X, ctx: Ctx, rest: Rest): void {
     const { g } = this;
@@ -438,8 +553,16 @@ export class ActionCompiler {
         const after = g.loop({ ...ctx, assigned });
         this.rest(rest, after);
         const inner = g.loop({ ...ctx, assigned });
-        this.item(body, bindElement(g, bound, g.tmp(inner, id(`H.elem(${set}, ${i})`)), inner), next);
-        out.enclose(`const ${name} = (${i}) => {\nif (${i} === H.size(${set})) {`, after, 'return;\n}');
+        this.item(
+          body,
+          bindElement(g, bound, g.tmp(inner, id(`H.elem(${set}, ${i})`)), inner),
+          next,
+        );
+        out.enclose(
+          `const ${name} = (${i}) => {\nif (${i} === H.size(${set})) {`,
+          after,
+          'return;\n}',
+        );
         out.parts.push(inner.block.out, '};');
       });
     ctx.block.out.line(`${from(ctx)}(0);`);
@@ -447,4 +570,5 @@ export class ActionCompiler {
 }
 
 /** Compiles an action whose steps the search does not count, such as an operand of `\cdot`. */
-export const compileAction: CompileAction = (g, action, ctx, emit) => new ActionCompiler(g, false, emit).compile(action, ctx);
+export const compileAction: CompileAction = (g, action, ctx, emit) =>
+  new ActionCompiler(g, false, emit).compile(action, ctx);

@@ -1,6 +1,7 @@
 /**
- * Action composition: `A \cdot B` takes a step of A and then a step of B. Both actions get their own buffers, so the intermediate state never enters the main
- * program. The result is the values that B assigns.
+ * Action composition: `A \cdot B` takes a step of A and then a step of B. Both actions get their
+ * own buffers, so the intermediate state never enters the main program. The result is the values
+ * that B assigns.
  */
 
 import type { Loc } from '../../common/errors.ts';
@@ -18,23 +19,45 @@ import {
 import { someChild } from '../analysis/forms.ts';
 import { GrowingMap } from '../analysis/growing-map.ts';
 import { primed } from '../generator/arguments.ts';
-import { type At, type Code, type Ctx, type Env, hasTwoStates, lookup, type Mode } from '../generator/code.ts';
+import {
+  type At,
+  type Code,
+  type Ctx,
+  type Env,
+  hasTwoStates,
+  lookup,
+  type Mode,
+} from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 import { parameterEnv, passedSymbols, RECURSION_AROUND_SEARCH } from '../generator/names.ts';
 import { readVariable } from '../generator/state.ts';
 import { copyCode, linkSeparately, type Separate, stateCode } from './state-code.ts';
 
-/** Compiles an action into the block of `ctx` (see actions.ts). `emit` is called wherever a step is complete. */
+/**
+ * Compiles an action into the block of `ctx` (see actions.ts). `emit` is called wherever a step is
+ * complete.
+ */
 export type CompileAction = (g: Gen, action: X, ctx: Ctx, emit: (ctx: Ctx) => void) => void;
 
-/** One of the two actions, as a program of its own. It calls `each` with the result of every step. */
-type Half<Result> = Separate<[each: (result: Result) => void, ...parameters: readonly number[]], void>;
+/**
+ * One of the two actions, as a program of its own. It calls `each` with the result of every step.
+ */
+type Half<Result> = Separate<
+  [each: (result: Result) => void, ...parameters: readonly number[]],
+  void
+>;
 
 /**
- * Emits code that computes a composition's outcome in the current state: the number of states `between`, and the values `found` in each
- * composed step. `fixes` lists the variables that B assigns.
+ * Emits code that computes a composition's outcome in the current state: the number of states
+ * `between`, and the values `found` in each composed step. `fixes` lists the variables that B
+ * assigns.
  */
-export function genComposition(g: Gen, x: XOf<'prim'>, from: Ctx, compile: CompileAction): { js: string; fixes: readonly VarSym[] } {
+export function genComposition(
+  g: Gen,
+  x: XOf<'prim'>,
+  from: Ctx,
+  compile: CompileAction,
+): { js: string; fixes: readonly VarSym[] } {
   const [before, after] = x.args;
   if (before === undefined || after === undefined || (from.mode === 'T' && !from.frozen))
     throw g.unsupported('Action composition of a state that is not complete', x.loc);
@@ -45,13 +68,21 @@ export function genComposition(g: Gen, x: XOf<'prim'>, from: Ctx, compile: Compi
   // As in TLC, the first step does not change variables that are already assigned.
   const fixed = ctx.frozen ? [] : ctx.assigned.keys().sort((v, w) => v - w);
   const { variables } = g.model.module;
-  const half = <Result>(action: X, kept: readonly number[], emit: (inner: Gen, at: Ctx) => void): Half<Result> => {
+  const half = <Result>(
+    action: X,
+    kept: readonly number[],
+    emit: (inner: Gen, at: Ctx) => void,
+  ): Half<Result> => {
     const inner = g.fork();
     stateCode(inner);
     const assigned = GrowingMap.of(kept.map((v): readonly [number, Mode] => [v, 'S']));
     const root = { ...inner.root('S', false, assigned), env: parameterEnv(symbols) };
     compile(inner, action, root, (at) => emit(inner, at));
-    return linkSeparately(inner, ['each', ...symbols.map((_, i) => `p${i}`)], String(root.block.out));
+    return linkSeparately(
+      inner,
+      ['each', ...symbols.map((_, i) => `p${i}`)],
+      String(root.block.out),
+    );
   };
   // Other conjuncts assign the variables that neither action mentions.
   const needed = g.analysis.variables(b);
@@ -61,7 +92,10 @@ export function genComposition(g: Gen, x: XOf<'prim'>, from: Ctx, compile: Compi
     const here = variables.filter((v) => at.assigned.has(v.index));
     fixes ??= here;
     if (here.length !== fixes.length || here.some((v) => !fixes?.includes(v)))
-      throw g.unsupported('Action composition whose second action fixes now these variables, now those', b.loc);
+      throw g.unsupported(
+        'Action composition whose second action fixes now these variables, now those',
+        b.loc,
+      );
     at.block.out.line(`each([${here.map((v) => nextValue(inner, v, at)).join(', ')}]);`);
   });
   const outcome = g.ref('O', (row: Int32Array, ...parameters: readonly number[]) => {
@@ -74,15 +108,26 @@ export function genComposition(g: Gen, x: XOf<'prim'>, from: Ctx, compile: Compi
     first(row, goOn, ...parameters);
     return { between, found };
   });
-  return { js: g.tmpJs(ctx, g.at(x.loc, `${outcome}(${[`Z.row('${ctx.mode}')`, ...values].join(', ')})`)), fixes: fixes ?? [] };
+  return {
+    js: g.tmpJs(ctx, g.at(x.loc, `${outcome}(${[`Z.row('${ctx.mode}')`, ...values].join(', ')})`)),
+    fixes: fixes ?? [],
+  };
 }
 
 /** Completes the intermediate state, and passes its row on. */
 function emitRow(g: Gen, needed: readonly number[], loc: Loc, ctx: Ctx): void {
   const { variables } = g.model.module;
-  const missing = variables.filter((v) => !ctx.assigned.has(v.index) && needed.includes(v.index)).map((v) => v.name);
-  if (missing.length > 0) g.fail(ctx, `The first action of a composition does not specify the next value of ${missing.join(', ')}`, loc);
-  for (const v of variables) if (ctx.assigned.get(v.index) !== 'T') ctx.block.out.line(copyCode(g, v.index));
+  const missing = variables
+    .filter((v) => !ctx.assigned.has(v.index) && needed.includes(v.index))
+    .map((v) => v.name);
+  if (missing.length > 0)
+    g.fail(
+      ctx,
+      `The first action of a composition does not specify the next value of ${missing.join(', ')}`,
+      loc,
+    );
+  for (const v of variables)
+    if (ctx.assigned.get(v.index) !== 'T') ctx.block.out.line(copyCode(g, v.index));
   ctx.block.out.line("each(Z.row('T'));");
 }
 
@@ -99,13 +144,18 @@ export function genComposed(g: Gen, x: XOf<'prim'>, ctx: Ctx, compile: CompileAc
 }
 
 /**
- * ENABLED and the operands of a composition are compiled as separate programs, which receive outer parameters by value. A parameter that reads the state must
- * be inlined instead, because the action may prime it.
+ * ENABLED and the operands of a composition are compiled as separate programs, which receive outer
+ * parameters by value. A parameter that reads the state must be inlined instead, because the action
+ * may prime it.
  */
 
-export const WITHIN_ITSELF = 'ENABLED, or a composition, of an action within another use of its own definition';
+export const WITHIN_ITSELF =
+  'ENABLED, or a composition, of an action within another use of its own definition';
 
-/** Wraps an action in the definitions and arguments that it needs. With `everywhere`, that includes the ones that are not read in the next state. */
+/**
+ * Wraps an action in the definitions and arguments that it needs. With `everywhere`, that includes
+ * the ones that are not read in the next state.
+ */
 export function enclosed(g: Gen, action: X, ctx: Ctx, everywhere: boolean): At {
   let { env } = ctx;
   const keep = (sym: ParamSym, from: Env | undefined): void => {
@@ -115,16 +165,28 @@ export function enclosed(g: Gen, action: X, ctx: Ctx, everywhere: boolean): At {
     if (here !== undefined) throw g.unsupported(WITHIN_ITSELF, action.loc);
     env = { sym, binding: found.binding, outer: env };
   };
-  const argumentOf = (body: X, sym: ParamSym, from: Env | undefined, all: boolean): Arg | undefined => {
+  const argumentOf = (
+    body: X,
+    sym: ParamSym,
+    from: Env | undefined,
+    all: boolean,
+  ): Arg | undefined => {
     const binding = lookup(from, sym)?.binding;
     if (binding?.k === 'operator' && binding.op.k === 'op') {
       const { op } = binding;
-      const own = op.captures && op.body !== undefined ? { ...op, body: close(op.body, binding.env, true) } : op;
+      const own =
+        op.captures && op.body !== undefined
+          ? { ...op, body: close(op.body, binding.env, true) }
+          : op;
       return { k: 'opArg', op: own, loc: body.loc };
     }
-    if (binding?.k === 'closure' && (all || isReadNext(g, body, sym) || primed(g.analysis, binding.x, binding.env)))
+    if (
+      binding?.k === 'closure' &&
+      (all || isReadNext(g, body, sym) || primed(g.analysis, binding.x, binding.env))
+    )
       return close(binding.x, binding.env, true);
-    if (everywhere && hasTwoStates(binding)) throw g.unsupported(RECURSION_AROUND_SEARCH, action.loc);
+    if (everywhere && hasTwoStates(binding))
+      throw g.unsupported(RECURSION_AROUND_SEARCH, action.loc);
     keep(sym, from);
     return undefined;
   };
@@ -139,7 +201,8 @@ export function enclosed(g: Gen, action: X, ctx: Ctx, everywhere: boolean): At {
 function withLocals(g: Gen, x: X, env: Env | undefined): X {
   return withDefinitions(x, (op) => {
     const kind = lookup(env, op)?.binding.k;
-    if (kind === 'recursive' && g.analysis.searches(bodyOf(op))) throw g.unsupported(WITHIN_ITSELF, x.loc);
+    if (kind === 'recursive' && g.analysis.searches(bodyOf(op)))
+      throw g.unsupported(WITHIN_ITSELF, x.loc);
     return kind === 'closure' || kind === 'operator' || kind === 'recursive';
   });
 }
@@ -148,7 +211,13 @@ function withLocals(g: Gen, x: X, env: Env | undefined): X {
 function isReadNext(g: Gen, x: X, sym: ParamSym): boolean {
   if (!g.analysis.mentions(x, sym)) return false;
   if (x.k === 'prim' && (x.op === "'" || x.op === 'UNCHANGED')) return true;
-  if ((x.k === 'boxAction' || x.k === 'angleAction') && g.analysis.mentions(x.sub, sym)) return true;
-  if (calledBy(x).some((op) => op.k !== 'op' || (op.body !== undefined && g.analysis.hasPrime(op.body)))) return true;
+  if ((x.k === 'boxAction' || x.k === 'angleAction') && g.analysis.mentions(x.sub, sym))
+    return true;
+  if (
+    calledBy(x).some(
+      (op) => op.k !== 'op' || (op.body !== undefined && g.analysis.hasPrime(op.body)),
+    )
+  )
+    return true;
   return someChild(x, (child) => isReadNext(g, child, sym));
 }

@@ -1,24 +1,47 @@
-/** Compiles `ENABLED A` to a search for an A step. The search has its own buffers, because ENABLED may be evaluated while the next state is being built. */
+/**
+ * Compiles `ENABLED A` to a search for an A step. The search has its own buffers, because ENABLED
+ * may be evaluated while the next state is being built.
+ */
 import { type Loc, TlaError } from '../../common/errors.ts';
 import { getOrCompute } from '../../common/memo.ts';
-import { type OwnAction, ownVariable, searched, type VarSym, type X, type XOf } from '../../semantics/ir.ts';
+import {
+  type OwnAction,
+  ownVariable,
+  searched,
+  type VarSym,
+  type X,
+  type XOf,
+} from '../../semantics/ir.ts';
 import { Rewriter } from '../../semantics/rewrite.ts';
 import { changedOf } from '../analysis/forms.ts';
 import { bool, type Code, type Ctx, hasTwoStates, lookup } from '../generator/code.ts';
 import { type Gen, NO_VALUE_YET } from '../generator/gen.ts';
-import { type Passed, parameterEnv, passedSymbols, RECURSION_AROUND_SEARCH, variableOf } from '../generator/names.ts';
+import {
+  type Passed,
+  parameterEnv,
+  passedSymbols,
+  RECURSION_AROUND_SEARCH,
+  variableOf,
+} from '../generator/names.ts';
 import { plainLayout } from '../runtime/layout.ts';
 import { ActionCompiler } from './actions.ts';
 import { enclosed, WITHIN_ITSELF } from './composition.ts';
 import { linkSeparately, type Separate, stateCode } from './state-code.ts';
 
-/** The searches that are being compiled. Each is a new program, so a recursion through ENABLED would never end. */
+/**
+ * The searches that are being compiled. Each is a new program, so a recursion through ENABLED would
+ * never end.
+ */
 const open: X[] = [];
 const MAX_NESTED = 3;
 
-/** Compiles `ENABLED A`. The parameters and bound variables that A uses are passed to it as arguments. */
+/**
+ * Compiles `ENABLED A`. The parameters and bound variables that A uses are passed to it as
+ * arguments.
+ */
 export function genEnabled(g: Gen, x: XOf<'prim'>, from: Ctx): Code {
-  if (open.filter((outer) => outer === x).length >= MAX_NESTED) return g.refuse(from, WITHIN_ITSELF, x.loc);
+  if (open.filter((outer) => outer === x).length >= MAX_NESTED)
+    return g.refuse(from, WITHIN_ITSELF, x.loc);
   open.push(x);
   try {
     return genSearch(g, x, from);
@@ -30,17 +53,23 @@ export function genEnabled(g: Gen, x: XOf<'prim'>, from: Ctx): Code {
 function genSearch(g: Gen, x: XOf<'prim'>, from: Ctx): Code {
   const [given] = x.args;
   const isOpen = from.mode === 'T' && !from.frozen;
-  if (given === undefined || (isOpen && !isComplete(g, from))) return g.refuse(from, 'ENABLED of a state that is not complete', x.loc);
+  if (given === undefined || (isOpen && !isComplete(g, from)))
+    return g.refuse(from, 'ENABLED of a state that is not complete', x.loc);
   if (x.own !== undefined) return genOwnEnabled(g, x.own, from, x.loc);
   const { mode } = from;
   const { x: action, ctx } = enclosed(g, given, from, false);
   const { symbols, values } = passedSymbols(g, action, ctx, 'ENABLED');
   const key = `enabled ${mode} ${g.ordinal(action)} ${varyingKey(symbols, ctx)}`;
-  const find = getOrCompute(g.functions, key, () => g.ref('enabled', finderOf(g.fork(), action, symbols, ctx)));
+  const find = getOrCompute(g.functions, key, () =>
+    g.ref('enabled', finderOf(g.fork(), action, symbols, ctx)),
+  );
   return bool(g.at(x.loc, `${find}(${[`Z.row('${mode}')`, ...values].join(', ')})`));
 }
 
-/** A search refuses to prime the arguments that read the state, so two uses can share it only if those arguments are the same. */
+/**
+ * A search refuses to prime the arguments that read the state, so two uses can share it only if
+ * those arguments are the same.
+ */
 function varyingKey(symbols: Passed['symbols'], ctx: Ctx): string {
   return symbols.map((sym) => hasTwoStates(lookup(ctx.env, sym)?.binding)).join();
 }
@@ -50,7 +79,10 @@ function isComplete(g: Gen, { assigned }: Ctx): boolean {
   return g.model.module.variables.every((v) => assigned.get(v.index) === 'T');
 }
 
-/** Compiles ENABLED for an action of an instance whose variables are substituted. Those variables get a separate state. */
+/**
+ * Compiles ENABLED for an action of an instance whose variables are substituted. Those variables
+ * get a separate state.
+ */
 export function genOwnEnabled(g: Gen, own: OwnAction, from: Ctx, loc: Loc): Code {
   const { x: closed, ctx } = enclosed(g, searched(own), from, false);
   const renamed = own.values.map((value) => variableOf(g, value, from));
@@ -67,7 +99,10 @@ export function genOwnEnabled(g: Gen, own: OwnAction, from: Ctx, loc: Loc): Code
   return bool(g.at(loc, `${fill}${find}(${[row, ...values].join(', ')})`));
 }
 
-/** Restores an instance's variables in an action. An argument or a replacement may read other variables, which join their state. */
+/**
+ * Restores an instance's variables in an action. An argument or a replacement may read other
+ * variables, which join their state.
+ */
 function inOwnTerms(
   x: X,
   own: OwnAction,
@@ -75,40 +110,62 @@ function inOwnTerms(
 ): { readonly action: X; readonly variables: readonly VarSym[]; readonly current: readonly X[] } {
   const found = new Map<VarSym, { readonly sym: VarSym; readonly value: X }>();
   const action = new Rewriter((y) => {
-    const variable = ownVariable(own, renamed, y) ?? (y.k === 'ref' && y.sym.k === 'var' ? y.sym : undefined);
+    const variable =
+      ownVariable(own, renamed, y) ?? (y.k === 'ref' && y.sym.k === 'var' ? y.sym : undefined);
     if (variable === undefined) return undefined;
-    const entry = getOrCompute(found, variable, () => ({ sym: { ...variable, index: found.size }, value: y }));
+    const entry = getOrCompute(found, variable, () => ({
+      sym: { ...variable, index: found.size },
+      value: y,
+    }));
     return { k: 'ref', sym: entry.sym, loc: y.loc };
   }).expression(x);
-  return { action, variables: [...found.values()].map(({ sym }) => sym), current: [...found.values()].map(({ value }) => value) };
+  return {
+    action,
+    variables: [...found.values()].map(({ sym }) => sym),
+    current: [...found.values()].map(({ value }) => value),
+  };
 }
 
 /** A separate program that searches for a step of one action. */
-function finderOf(inner: Gen, action: X, symbols: Passed['symbols'], outer: Ctx): Separate<readonly number[], boolean> {
+function finderOf(
+  inner: Gen,
+  action: X,
+  symbols: Passed['symbols'],
+  outer: Ctx,
+): Separate<readonly number[], boolean> {
   stateCode(inner);
   const names = symbols.map((_, i) => `p${i}`);
   const env = parameterEnv(symbols, (sym) =>
-    hasTwoStates(lookup(outer.env, sym)?.binding) ? inner.refusal(RECURSION_AROUND_SEARCH, action.loc) : undefined,
+    hasTwoStates(lookup(outer.env, sym)?.binding)
+      ? inner.refusal(RECURSION_AROUND_SEARCH, action.loc)
+      : undefined,
   );
   const ctx = { ...inner.root('S', false), env };
   const step = action.k === 'angleAction' ? action : { action, sub: undefined };
   const flag = compileEnabled(inner, step.action, step.sub, ctx);
   const refuse = inner.ref('N', (e: unknown) => refusal(e, action.loc));
-  return linkSeparately(inner, names, `try {\n${ctx.block.out}\nreturn ${flag};\n} catch (e) { throw ${refuse}(e); }`);
+  return linkSeparately(
+    inner,
+    names,
+    `try {\n${ctx.block.out}\nreturn ${flag};\n} catch (e) { throw ${refuse}(e); }`,
+  );
 }
 
 /**
- * The error to throw if the search for an ENABLED step fails with `e`. An action that reads a primed variable before assigning it is refused. Such a
- * step may exist, but the engine cannot find it.
+ * The error to throw if the search for an ENABLED step fails with `e`. An action that reads a
+ * primed variable before assigning it is refused. Such a step may exist, but the engine cannot find
+ * it.
  */
 export function refusal(e: unknown, loc: Loc): unknown {
-  if (!(e instanceof TlaError && e.errorClass === 'evaluation' && e.message.includes(NO_VALUE_YET))) return e;
+  if (!(e instanceof TlaError && e.errorClass === 'evaluation' && e.message.includes(NO_VALUE_YET)))
+    return e;
   const message = `ENABLED of an action that reads the next value of what it does not assign: ${e.message}`;
   return new TlaError('unsupported', message, loc, 'ENABLED');
 }
 
 /**
- * Emits a search for a step that satisfies `action` and changes `sub`, if given. The search overwrites the next state's buffers.
+ * Emits a search for a step that satisfies `action` and changes `sub`, if given. The search
+ * overwrites the next state's buffers.
  * @returns the name of a boolean variable that holds the result
  */
 export function compileEnabled(g: Gen, action: X, sub: X | undefined, ctx: Ctx): string {
@@ -118,9 +175,14 @@ export function compileEnabled(g: Gen, action: X, sub: X | undefined, ctx: Ctx):
     if (sub === undefined) return at.block.out.line(`${flag} = true;`);
     const open = g.analysis.variables(sub).filter((v) => !at.assigned.has(v));
     if (open.length > 0) {
-      // The unassigned variables could take any value, which would enable the action, but TLC reports an error.
+      // The unassigned variables could take any value, which would enable the action, but TLC
+      // reports an error.
       const names = open.map((v) => g.model.module.variables[v]?.name).join(', ');
-      g.fail(at, `The action A of <<A>>_v, WF_v(A) or SF_v(A) does not specify the next value of ${names}, which occurs in v`, sub.loc);
+      g.fail(
+        at,
+        `The action A of <<A>>_v, WF_v(A) or SF_v(A) does not specify the next value of ${names}, which occurs in v`,
+        sub.loc,
+      );
       return;
     }
     const inner = g.openBranch({ ...at, env: ctx.env }, `if (!${flag}) {`);

@@ -1,12 +1,14 @@
 /**
- * Guard coverage counts how often the conditions of each action are true and false. When it is off, the generated code has no counters.
+ * Guard coverage counts how often the conditions of each action are true and false. When it is off,
+ * the generated code has no counters.
  *
- * A guard is a conjunct of an action, except an assignment, UNCHANGED, TRUE, FALSE, Assert or a print. Guards are also found inside LET, IF, CASE, \E and
- * called definitions. Conjunctions are split, and any other unprimed formula counts as one guard. The condition of an IF, a CASE or an implication around
- * actions is a guard of the kind `branch`.
+ * A guard is a conjunct of an action, except an assignment, UNCHANGED, TRUE, FALSE, Assert or a
+ * print. Guards are also found inside LET, IF, CASE, \E and called definitions. Conjunctions are
+ * split, and any other unprimed formula counts as one guard. The condition of an IF, a CASE or an
+ * implication around actions is a guard of the kind `branch`.
  *
- * An alternative is a disjunct of an action, or a branch of an IF, a CASE or an implication. Its steps are counted too, because it can be dead although each of
- * its guards is sometimes true.
+ * An alternative is a disjunct of an action, or a branch of an IF, a CASE or an implication. Its
+ * steps are counted too, because it can be dead although each of its guards is sometimes true.
  */
 import { evaluationError, formatLoc, type Loc, TlaError } from '../../common/errors.ts';
 import { getOrCompute } from '../../common/memo.ts';
@@ -19,14 +21,16 @@ import type { Ctx, GuardPath, Out } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 
 /**
- * What a guard prevented when it was the only false conjunct of its action. `alone`: it prevented a step at least once. `error`: it
- * prevented only evaluation errors. `never`: it prevented nothing, so the action would behave the same without it.
+ * What a guard prevented when it was the only false conjunct of its action. `alone`: it prevented a
+ * step at least once. `error`: it prevented only evaluation errors. `never`: it prevented nothing,
+ * so the action would behave the same without it.
  */
 export type Decides = 'alone' | 'error' | 'never';
 
 /**
- * Which coverage to collect. `true` counts how often each guard was true and false. `'decisive'` also finds whether a guard was ever the
- * only false one, which takes about twice as long. `'outcomes'` only finds whether each count is above zero, so the step cache can stay on.
+ * Which coverage to collect. `true` counts how often each guard was true and false. `'decisive'`
+ * also finds whether a guard was ever the only false one, which takes about twice as long.
+ * `'outcomes'` only finds whether each count is above zero, so the step cache can stay on.
  */
 export type Counted = boolean | 'decisive' | 'outcomes';
 
@@ -34,18 +38,25 @@ export type Counted = boolean | 'decisive' | 'outcomes';
 export interface GuardCoverage {
   /** `file:line:col`. */
   readonly at: string;
-  /** The calls that lead from the action to the definition with the guard, outermost first. Absent for a guard of the action itself. */
+  /**
+   * The calls that lead from the action to the definition with the guard, outermost first. Absent
+   * for a guard of the action itself.
+   */
   readonly via?: readonly string[];
   /** The source text, on one line. */
   readonly text: string;
   readonly kind: 'guard' | 'branch';
   /**
-   * How often the guard was reached and was true (`false` counts the other outcome). It is evaluated once per expanded state, action
-   * instance and witness of an enclosing \E, so mainly the difference between zero and more matters.
+   * How often the guard was reached and was true (`false` counts the other outcome). It is
+   * evaluated once per expanded state, action instance and witness of an enclosing \E, so mainly
+   * the difference between zero and more matters.
    */
   readonly true: number;
   readonly false: number;
-  /** Absent if it was not requested, for a branch, and in an action with side effects, which must not be evaluated more often than needed. */
+  /**
+   * Absent if it was not requested, for a branch, and in an action with side effects, which must
+   * not be evaluated more often than needed.
+   */
   readonly decides?: Decides;
 }
 
@@ -110,7 +121,12 @@ export class GuardTable {
 
   /** The counters of an action; `root` is where its code starts. */
   action(name: string, root: X): ActionCounters {
-    const create = (): ActionEntry => ({ fired: this.allot(1), guards: new Map(), alternatives: new Map(), roots: new Set() });
+    const create = (): ActionEntry => ({
+      fired: this.allot(1),
+      guards: new Map(),
+      alternatives: new Map(),
+      roots: new Set(),
+    });
     return new ActionCounters(this, getOrCompute(this.actions, name, create), root);
   }
 
@@ -128,13 +144,20 @@ export class GuardTable {
 
   /** Converts counts to a coverage report. */
   read(counts: Float64Array): readonly ActionCoverage[] {
-    // The step cache skips some evaluations and repeats others, so a count only shows that the outcome occurred.
+    // The step cache skips some evaluations and repeats others, so a count only shows that the
+    // outcome occurred.
     const isExact = this.counted !== 'outcomes';
     const count = (i: number): number => Math.min(counts[i] ?? 0, isExact ? Infinity : 1);
     const listed = ({ alternatives, roots }: ActionEntry): Pick<ActionCoverage, 'alternatives'> => {
       // A single root is the action itself.
-      const own = [...alternatives].flatMap(([key, place]) => (roots.size === 1 && roots.has(key) ? [] : [place])).sort(inText);
-      return own.length === 0 ? {} : { alternatives: own.map((place) => ({ ...described(place), fired: count(place.index) })) };
+      const own = [...alternatives]
+        .flatMap(([key, place]) => (roots.size === 1 && roots.has(key) ? [] : [place]))
+        .sort(inText);
+      return own.length === 0
+        ? {}
+        : {
+            alternatives: own.map((place) => ({ ...described(place), fired: count(place.index) })),
+          };
     };
     return [...this.actions].map(([name, action]) => ({
       name,
@@ -146,14 +169,23 @@ export class GuardTable {
         kind: e.kind,
         true: count(e.index),
         false: count(e.index + 1),
-        ...(e.tries ? { decides: count(e.index + 2) > 0 ? 'alone' : count(e.index + 3) > 0 ? 'error' : 'never' } : {}),
+        ...(e.tries
+          ? {
+              decides:
+                count(e.index + 2) > 0 ? 'alone' : count(e.index + 3) > 0 ? 'error' : 'never',
+            }
+          : {}),
       })),
     }));
   }
 }
 
 function described({ loc, calls }: Place): Pick<GuardCoverage, 'at' | 'via' | 'text'> {
-  return { at: formatLoc(loc), ...(calls.length === 0 ? {} : { via: calls.map(formatLoc) }), text: textAt(loc) };
+  return {
+    at: formatLoc(loc),
+    ...(calls.length === 0 ? {} : { via: calls.map(formatLoc) }),
+    text: textAt(loc),
+  };
 }
 
 /** A branch such as `ELSE FALSE` or `OTHER -> Assert(FALSE, ...)` is not meant to fire. */
@@ -161,7 +193,10 @@ function isDeadEnd(x: X): boolean {
   return x.k !== 'prim' && neverDecides(x);
 }
 
-/** An alternative must have the same location in all models, whether or not its \E is split into action instances. */
+/**
+ * An alternative must have the same location in all models, whether or not its \E is split into
+ * action instances.
+ */
 function belowExists(x: X): X {
   return x.k === 'quant' && x.q === 'E' ? belowExists(x.body) : x;
 }
@@ -178,10 +213,16 @@ export class ActionCounters {
     this.root = root;
   }
 
-  /** Emits the code that runs when all guards hold: a step, or the end of a trial. @returns the block of the step */
+  /**
+   * Emits the code that runs when all guards hold: a step, or the end of a trial.
+   * @returns the block of the step
+   */
   step(ctx: Ctx): Ctx {
     const { counts, trial } = this.table.common;
-    return this.table.g.openBranch(ctx, `if (${trial} !== ${NONE}) ${counts}[${trial}]++;\nelse {\n${counts}[${this.entry.fired}]++;`);
+    return this.table.g.openBranch(
+      ctx,
+      `if (${trial} !== ${NONE}) ${counts}[${trial}]++;\nelse {\n${counts}[${this.entry.fired}]++;`,
+    );
   }
 
   /** Counts the successors of an alternative, whose code `write` emits. */
@@ -191,9 +232,14 @@ export class ActionCounters {
     const body = belowExists(x);
     if (whole || isDeadEnd(body) || (body.k === 'prim' && body.op === '\\/')) return write();
     const key = [...calls, body.loc].map(formatLoc).join(' ');
-    const place = getOrCompute(entry.alternatives, key, () => ({ loc: body.loc, calls, index: table.allot(1) }));
+    const place = getOrCompute(entry.alternatives, key, () => ({
+      loc: body.loc,
+      calls,
+      index: table.allot(1),
+    }));
     if (x === this.root) entry.roots.add(key);
-    // The rest of the action runs inside the alternative's code, so all steps in between are its own.
+    // The rest of the action runs inside the alternative's code, so all steps in between are its
+    // own.
     const { counts } = table.common;
     const before = table.g.tmpJs(ctx, `${counts}[${entry.fired}]`);
     write();
@@ -206,8 +252,15 @@ export class ActionCounters {
     const { calls, whole } = ctx.path ?? DIRECT;
     if (whole || neverDecides(x)) return undefined;
     const key = [...calls, x.loc].map(formatLoc).join(' ') + kind;
-    const tries = table.counted === 'decisive' && kind === 'guard' && !table.g.analysis.shows(this.root);
-    const guard = getOrCompute(this.entry.guards, key, () => ({ loc: x.loc, calls, kind, index: table.allot(4), tries }));
+    const tries =
+      table.counted === 'decisive' && kind === 'guard' && !table.g.analysis.shows(this.root);
+    const guard = getOrCompute(this.entry.guards, key, () => ({
+      loc: x.loc,
+      calls,
+      kind,
+      index: table.allot(4),
+      tries,
+    }));
     return new Counter(table.common, guard.index, guard.tries);
   }
 
@@ -226,7 +279,9 @@ export class ActionCounters {
 /** Operators that are TRUE, or fail. */
 const ALWAYS_TRUE = new Set(['Assert', 'Print', 'PrintT', 'TLCSet'].map((name) => `TLC!${name}`));
 
-/** Whether a conjunct is a literal, UNCHANGED, or an operator that is used only for its side effect. */
+/**
+ * Whether a conjunct is a literal, UNCHANGED, or an operator that is used only for its side effect.
+ */
 export function neverDecides(x: X): boolean {
   if (x.k === 'call') return ALWAYS_TRUE.has(nativeOf(x));
   return x.k === 'bool' || (x.k === 'prim' && x.op === 'UNCHANGED');
@@ -234,7 +289,10 @@ export function neverDecides(x: X): boolean {
 
 const COMPOUND: ReadonlySet<string> = new Set(['quant', 'if', 'case', 'fcnApply', '\\/', '=>']);
 
-/** Whether coverage counts an expression as a single guard, even if the compiler splits it into parts. */
+/**
+ * Whether coverage counts an expression as a single guard, even if the compiler splits it into
+ * parts.
+ */
 export function isWholeGuard(analysis: Analysis, x: X, ctx: Ctx): boolean {
   if (ctx.path?.whole === true) return false;
   const isCompound = x.k === 'call' ? !isConjunction(x) : COMPOUND.has(x.k === 'prim' ? x.op : x.k);
@@ -264,13 +322,16 @@ function inText(a: Place, b: Place): number {
 
 const texts = new WeakMap<Loc, string>();
 
-/** The text of an expression on one line. It is remembered, as the explorer asks for the counts after each step. */
+/**
+ * The text of an expression on one line. It is remembered, as the explorer asks for the counts
+ * after each step.
+ */
 function textAt(loc: Loc): string {
   return getOrCompute(texts, loc, () => writtenText(loc));
 }
 
-// When a guard is false, a trial runs the rest of the action anyway. If the trial produces a step, the guard alone prevented that step, and needs no more
-// trials.
+// When a guard is false, a trial runs the rest of the action anyway. If the trial produces a step,
+// the guard alone prevented that step, and needs no more trials.
 
 /** No trial is under way. */
 const NONE = -1;
@@ -306,7 +367,10 @@ function bump({ counts, trial }: Counting, index: number): string {
   return `if (${trial} === ${NONE}) ${counts}[${index}]++;`;
 }
 
-/** The four counters of one guard, starting at `index`: true, false, the only false guard, and false where only an error would have followed. */
+/**
+ * The four counters of one guard, starting at `index`: true, false, the only false guard, and false
+ * where only an error would have followed.
+ */
 export class Counter {
   /** The statements that count the guard as true and as false. */
   readonly yes: string;
@@ -341,8 +405,8 @@ export class Counter {
   }
 
   /**
-   * Emits the code after a guard that has already run the rest of the action wherever it held: its count, and a trial run without it.
-   * `rest` compiles the rest of the action.
+   * Emits the code after a guard that has already run the rest of the action wherever it held: its
+   * count, and a trial run without it. `rest` compiles the rest of the action.
    */
   after(g: Gen, held: string, ctx: Ctx, rest: (ctx: Ctx) => void): void {
     const { out } = ctx.block;
@@ -353,7 +417,10 @@ export class Counter {
     this.attempt(g, held, false, out, then.block.out);
   }
 
-  /** Emits the rest of the action for a trial and, with `also`, for a true guard. They share one copy, or the code would double per guard. */
+  /**
+   * Emits the rest of the action for a trial and, with `also`, for a true guard. They share one
+   * copy, or the code would double per guard.
+   */
   private attempt(g: Gen, holds: string, also: boolean, out: Out, rest: Out): void {
     const { counts, trial, failed } = this.common;
     const alone = this.index + 2;
@@ -361,8 +428,12 @@ export class Counter {
     out.line(
       `const ${tries} = !${holds} && ${trial} === ${NONE} && ${counts}[${alone}] === 0 && ${counts}[${alone + 1}] < ${ENOUGH_ERRORS};`,
     );
-    out.line(`if (${also ? `${holds} || ` : ''}${tries}) {\nif (${tries}) ${trial} = ${alone};\ntry {`);
+    out.line(
+      `if (${also ? `${holds} || ` : ''}${tries}) {\nif (${tries}) ${trial} = ${alone};\ntry {`,
+    );
     out.parts.push(rest);
-    out.line(`} catch (e) {\nif (!${tries}) throw e;\n${failed}(e, ${alone + 1});\n} finally { if (${tries}) ${trial} = ${NONE}; }\n}`);
+    out.line(
+      `} catch (e) {\nif (!${tries}) throw e;\n${failed}(e, ${alone + 1});\n} finally { if (${tries}) ${trial} = ${NONE}; }\n}`,
+    );
   }
 }

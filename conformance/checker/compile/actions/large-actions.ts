@@ -1,4 +1,7 @@
-/** A large definition that an action uses repeatedly becomes a function, which calls a continuation for each way to satisfy it. */
+/**
+ * A large definition that an action uses repeatedly becomes a function, which calls a continuation
+ * for each way to satisfy it.
+ */
 
 import { getOrCompute } from '../../common/memo.ts';
 import type { X } from '../../semantics/ir.ts';
@@ -8,17 +11,24 @@ import type { Gen } from '../generator/gen.ts';
 import { bodyContext, type LargeCall, passedArguments } from '../generator/large.ts';
 import { type ConjunctCompiler, callBack, type Rest } from './rest.ts';
 
-/** Whether an expression, including its arguments, only tests known values: it neither branches nor assigns. */
+/**
+ * Whether an expression, including its arguments, only tests known values: it neither branches nor
+ * assigns.
+ */
 export function onlyTests(g: Gen, x: X, ctx: Ctx): boolean {
   const { analysis } = g;
-  const mayAssign = ctx.initial === true ? readsState(analysis, x, ctx.env) : primed(analysis, x, ctx.env);
+  const mayAssign =
+    ctx.initial === true ? readsState(analysis, x, ctx.env) : primed(analysis, x, ctx.env);
   if (mayAssign && ctx.assigned.size < g.layout.shapes.length) return false;
   return !branches(analysis, x, ctx.env);
 }
 
 interface ActionFunction {
   readonly name: string;
-  /** The possible sets of assigned variables after the call. The continuation receives an index into this list. */
+  /**
+   * The possible sets of assigned variables after the call. The continuation receives an index into
+   * this list.
+   */
   readonly ends: readonly Assigned[];
 }
 
@@ -51,7 +61,10 @@ export class LargeActions {
     const { out } = ctx.block;
     out.line(`${name}(${[...passedArguments(g, call, ctx), '(w) => {'].join(', ')}`);
     for (const [i, end] of ends.entries())
-      this.compiler.rest(rest, g.openLoop({ ...ctx, assigned: ctx.assigned.extendedAs(end) }, `if (w === ${i}) {`));
+      this.compiler.rest(
+        rest,
+        g.openLoop({ ...ctx, assigned: ctx.assigned.extendedAs(end) }, `if (w === ${i}) {`),
+      );
     out.line('});');
   }
 

@@ -1,4 +1,7 @@
-/** Static analysis of an action: which variables decide whether it is enabled, and which conjuncts may branch. */
+/**
+ * Static analysis of an action: which variables decide whether it is enabled, and which conjuncts
+ * may branch.
+ */
 import type { OpSym, X, XOf } from '../../semantics/ir.ts';
 import type { Analysis } from '../analysis/analysis.ts';
 import { branches, primed, readsState } from '../generator/arguments.ts';
@@ -6,8 +9,9 @@ import type { Ctx } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 
 /**
- * The variables that decide whether an action is enabled, or `undefined` if that cannot be determined or depends on more than variables.
- * Assignments do not count, because `msgs' = msgs \cup {m}` always succeeds.
+ * The variables that decide whether an action is enabled, or `undefined` if that cannot be
+ * determined or depends on more than variables. Assignments do not count, because
+ * `msgs' = msgs \cup {m}` always succeeds.
  */
 export function decisiveVariables(analysis: Analysis, x: X): readonly number[] | undefined {
   const reader = new Reader(analysis);
@@ -54,7 +58,10 @@ class Reader {
     return this.guard(x);
   }
 
-  /** Records the variables of a condition. The analysis gives up on a primed condition, because that depends on the assigned values. */
+  /**
+   * Records the variables of a condition. The analysis gives up on a primed condition, because that
+   * depends on the assigned values.
+   */
   private guard(x: X): readonly number[] {
     if (this.analysis.hasPrime(x) || this.analysis.dependsOnRun(x)) this.isKnown = false;
     for (const variable of this.analysis.variables(x)) this.read.add(variable);
@@ -68,10 +75,15 @@ class Reader {
     if (x.op === 'UNCHANGED' && a !== undefined) return this.unchanged(a);
     const target = x.op === '=' && a?.k === 'prim' && a.op === "'" ? a.args[0] : undefined;
     const isValue = b !== undefined && !this.analysis.hasPrime(b) && !this.analysis.dependsOnRun(b);
-    return target?.k === 'ref' && target.sym.k === 'var' && isValue ? [target.sym.index] : this.guard(x);
+    return target?.k === 'ref' && target.sym.k === 'var' && isValue
+      ? [target.sym.index]
+      : this.guard(x);
   }
 
-  /** Combines conjuncts. A second assignment to a variable is really a condition, so the analysis gives up. */
+  /**
+   * Combines conjuncts. A second assignment to a variable is really a condition, so the analysis
+   * gives up.
+   */
   private inTurn(parts: readonly (readonly number[])[]): readonly number[] {
     const all = new Set<number>();
     for (const part of parts) {
@@ -103,7 +115,10 @@ export function branchesOrAssigns({ analysis, layout }: Gen, x: X, ctx: Ctx): bo
   return ctx.assigned.size < layout.shapes.length && primed(analysis, x, ctx.env);
 }
 
-/** Whether a conjunct may lead to more than one state. `seen` contains the definitions that were already visited. */
+/**
+ * Whether a conjunct may lead to more than one state. `seen` contains the definitions that were
+ * already visited.
+ */
 function mayBranch(analysis: Analysis, x: X, seen: Set<OpSym> = new Set()): boolean {
   const into = (y: X): boolean => mayBranch(analysis, y, seen);
   const intoDefinition = (op: OpSym, body: X): boolean => {
@@ -113,7 +128,11 @@ function mayBranch(analysis: Analysis, x: X, seen: Set<OpSym> = new Set()): bool
   };
   switch (x.k) {
     case 'prim':
-      return x.op === '\\/' || (x.op === '/\\' && x.args.some(into)) || (x.op === '=>' && x.args[1] !== undefined && into(x.args[1]));
+      return (
+        x.op === '\\/' ||
+        (x.op === '/\\' && x.args.some(into)) ||
+        (x.op === '=>' && x.args[1] !== undefined && into(x.args[1]))
+      );
     case 'quant':
       return x.q === 'E' || into(x.body);
     case 'if':
@@ -124,7 +143,10 @@ function mayBranch(analysis: Analysis, x: X, seen: Set<OpSym> = new Set()): bool
       return into(x.body);
     case 'call': {
       const { op } = x;
-      return op.k !== 'op' || (op.native === undefined && op.body !== undefined && intoDefinition(op, op.body));
+      return (
+        op.k !== 'op' ||
+        (op.native === undefined && op.body !== undefined && intoDefinition(op, op.body))
+      );
     }
     case 'ref':
       // The argument may be a disjunction.

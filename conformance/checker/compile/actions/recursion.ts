@@ -1,13 +1,30 @@
 /**
- * RECURSIVE operators that assign variables, such as `Go(n) == IF n = 0 THEN x' = 0 ELSE Go(n - 1)`. Each becomes a function that calls a continuation for
- * every way to satisfy it. An "end" is the set of variables assigned by then, and the continuation is compiled once per end.
+ * RECURSIVE operators that assign variables, such as
+ * `Go(n) == IF n = 0 THEN x' = 0 ELSE Go(n - 1)`. Each becomes a function that calls a continuation
+ * for every way to satisfy it. An "end" is the set of variables assigned by then, and the
+ * continuation is compiled once per end.
  */
 import { nth } from '../../common/cast.ts';
-import { type Arg, bodyOf, type OpSym, type ParamSym, type VarSym, type X } from '../../semantics/ir.ts';
+import {
+  type Arg,
+  bodyOf,
+  type OpSym,
+  type ParamSym,
+  type VarSym,
+  type X,
+} from '../../semantics/ir.ts';
 import { someChild } from '../analysis/forms.ts';
 import { type Passing, receive } from '../expressions/recursive-definitions.ts';
 import { primed, readsState } from '../generator/arguments.ts';
-import { type Assigned, assignedKey, type Binding, type Ctx, type Env, lookup, Out } from '../generator/code.ts';
+import {
+  type Assigned,
+  assignedKey,
+  type Binding,
+  type Ctx,
+  type Env,
+  lookup,
+  Out,
+} from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 import { closureOf, follow, operatorBinding, variableOf } from '../generator/names.ts';
 import { type ConjunctCompiler, callBack, type Rest } from './rest.ts';
@@ -35,7 +52,9 @@ interface Written {
   readonly ctx: Ctx;
   /** The block in which the functions are in scope. */
   readonly home: Ctx['block'];
-  /** The arguments that stay expressions, except variables. Their free names are in scope in `home`. */
+  /**
+   * The arguments that stay expressions, except variables. Their free names are in scope in `home`.
+   */
   readonly given: readonly Binding[];
 }
 
@@ -69,7 +88,10 @@ export class Recursion {
     this.g = g;
   }
 
-  /** While this holds, code is still to be added to earlier output, which therefore must not become text. */
+  /**
+   * While this holds, code is still to be added to earlier output, which therefore must not become
+   * text.
+   */
   get isOpen(): boolean {
     return this.outermost !== undefined;
   }
@@ -78,13 +100,17 @@ export class Recursion {
   call(call: RecursiveCall, from: Ctx, rest: Rest): void {
     const { op } = call;
     const isOutermost = this.outermost === undefined;
-    // The continuation is compiled later, and must not use values that the block declares after the call.
+    // The continuation is compiled later, and must not use values that the block declares after the
+    // call.
     const ctx = asItIs(from);
-    const given = [...(call.given?.values() ?? [])].filter((binding) => variableGiven(binding) === undefined);
+    const given = [...(call.given?.values() ?? [])].filter(
+      (binding) => variableGiven(binding) === undefined,
+    );
     // Each use of a LET has its own definitions.
     const local = op.captures ? lookup(call.env, op)?.binding : undefined;
     if (local !== undefined) given.push(local);
-    const fits = (one: Written): boolean => isWithin(from.block, one.home) && given.every((binding) => one.given.includes(binding));
+    const fits = (one: Written): boolean =>
+      isWithin(from.block, one.home) && given.every((binding) => one.given.includes(binding));
     const written = this.known.get(op)?.find(fits) ?? this.begin(op, from, ctx, given);
     const variant = this.variant(written, ctx, call);
     from.block.out.line(`${variant.name}(${[...call.args, '(w) => {'].join(', ')}`);
@@ -101,32 +127,55 @@ export class Recursion {
 
   /** Emits the continuation of each call until no new ends are found. */
   private complete(): void {
-    const unfinished = (): Site | undefined => this.sites.find(({ variant, written }) => written < variant.ends.size);
+    const unfinished = (): Site | undefined =>
+      this.sites.find(({ variant, written }) => written < variant.ends.size);
     for (let site = unfinished(); site !== undefined; site = unfinished()) {
       const end = site.written++;
-      const after = this.g.loop({ ...site.ctx, assigned: site.ctx.assigned.extendedAs(nth([...site.variant.ends.values()], end)) });
+      const after = this.g.loop({
+        ...site.ctx,
+        assigned: site.ctx.assigned.extendedAs(nth([...site.variant.ends.values()], end)),
+      });
       this.compiler.rest(site.rest, after);
       site.out.enclose(`if (w === ${end}) {`, after);
     }
   }
 
-  /** Declares the functions at the outermost call, unless they need names from this call's scope. */
+  /**
+   * Declares the functions at the outermost call, unless they need names from this call's scope.
+   */
   private begin(op: OpSym, from: Ctx, ctx: Ctx, given: readonly Binding[]): Written {
     const { outermost } = this;
-    const here = outermost === undefined || given.length > 0 || !isWithin(from.block, outermost.home);
+    const here =
+      outermost === undefined || given.length > 0 || !isWithin(from.block, outermost.home);
     this.nested += 1;
-    if (this.nested > MAX_NESTED) throw this.g.unsupported('A recursive action that gives itself another action, or defines one,', op.loc);
+    if (this.nested > MAX_NESTED)
+      throw this.g.unsupported(
+        'A recursive action that gives itself another action, or defines one,',
+        op.loc,
+      );
     const home = here ? from.block : outermost.home;
-    const written: Written = { variants: new Map(), out: new Out(), ctx: here ? ctx : outermost.ctx, home, given };
+    const written: Written = {
+      variants: new Map(),
+      out: new Out(),
+      ctx: here ? ctx : outermost.ctx,
+      home,
+      given,
+    };
     (here ? from.block.out : outermost.out).parts.push(written.out);
     this.known.set(op, [...(this.known.get(op) ?? []), written]);
     this.outermost ??= written;
     return written;
   }
 
-  private variant({ variants, out, ctx, given: fixed }: Written, { assigned }: Ctx, call: RecursiveCall): Variant {
+  private variant(
+    { variants, out, ctx, given: fixed }: Written,
+    { assigned }: Ctx,
+    call: RecursiveCall,
+  ): Variant {
     const { passing, given } = call;
-    const actions = [...(given ?? [])].map(([{ name }, binding]) => `${name}=${variableGiven(binding)?.name ?? fixed.indexOf(binding)}`);
+    const actions = [...(given ?? [])].map(
+      ([{ name }, binding]) => `${name}=${variableGiven(binding)?.name ?? fixed.indexOf(binding)}`,
+    );
     const key = [assignedKey({ ...ctx, assigned }), ...actions, ...passing].join(' ');
     const known = variants.get(key);
     if (known !== undefined) return known;
@@ -142,12 +191,14 @@ export class Recursion {
 
 /** The variable that a binding refers to, if any. Variables are in scope everywhere. */
 function variableGiven(binding: Binding): VarSym | undefined {
-  return binding.k === 'closure' && binding.x.k === 'ref' && binding.x.sym.k === 'var' ? binding.x.sym : undefined;
+  return binding.k === 'closure' && binding.x.k === 'ref' && binding.x.sym.k === 'var'
+    ? binding.x.sym
+    : undefined;
 }
 
 /**
- * Splits the arguments of a recursive action into those that stay expressions, because they may assign or be assigned, and the positions of
- * the others.
+ * Splits the arguments of a recursive action into those that stay expressions, because they may
+ * assign or be assigned, and the positions of the others.
  */
 export function actionsGiven(
   g: Gen,
@@ -156,7 +207,11 @@ export function actionsGiven(
   from: Env | undefined,
   ctx: Ctx,
   init: boolean,
-): { readonly env: Env | undefined; readonly given: ReadonlyMap<ParamSym, Binding>; readonly values: readonly number[] } {
+): {
+  readonly env: Env | undefined;
+  readonly given: ReadonlyMap<ParamSym, Binding>;
+  readonly values: readonly number[];
+} {
   const given = new Map<ParamSym, Binding>();
   // Once all variables have a value, nothing can assign.
   const isOpen = ctx.assigned.size < g.layout.shapes.length;
@@ -165,7 +220,8 @@ export function actionsGiven(
     if (a.k === 'opArg') return isFixed ? operatorBinding(g, a.op, ctx) : undefined;
     const v = variableOf(g, a, ctx);
     if (v !== undefined) return g.closure({ k: 'ref', sym: v, loc: a.loc }, undefined, ctx);
-    const assigns = isOpen && (init ? readsState : primed)(g.analysis, a, ctx.env) && isFormula(g, a, ctx);
+    const assigns =
+      isOpen && (init ? readsState : primed)(g.analysis, a, ctx.env) && isFormula(g, a, ctx);
     return assigns || isFixed ? closureOf(g, a, ctx) : undefined;
   };
   let env = from;
@@ -179,7 +235,10 @@ export function actionsGiven(
   return { env, given, values };
 }
 
-/** Whether each call of `op` in `x`, and in the definitions that `x` uses, passes parameter `i` on as it is. */
+/**
+ * Whether each call of `op` in `x`, and in the definitions that `x` uses, passes parameter `i` on
+ * as it is.
+ */
 function passesOn(x: X, op: OpSym, i: number, seen: Set<OpSym> = new Set([op])): boolean {
   if (someChild(x, (child) => !passesOn(child, op, i, seen))) return false;
   if (x.k !== 'call' || x.op.k !== 'op') return true;
@@ -188,7 +247,15 @@ function passesOn(x: X, op: OpSym, i: number, seen: Set<OpSym> = new Set([op])):
   return seen.has(x.op) || x.op.body === undefined || passesOn(x.op.body, op, i, seen.add(x.op));
 }
 
-const FORMULAS: ReadonlySet<string> = new Set(['/\\', '\\/', '=>', '=', '\\in', 'UNCHANGED', '\\cdot']);
+const FORMULAS: ReadonlySet<string> = new Set([
+  '/\\',
+  '\\/',
+  '=>',
+  '=',
+  '\\in',
+  'UNCHANGED',
+  '\\cdot',
+]);
 
 function isFormula(g: Gen, x: X, inner: Ctx): boolean {
   const named = x.k === 'let' ? undefined : follow(g, x, inner);
@@ -203,7 +270,11 @@ function isFormula(g: Gen, x: X, inner: Ctx): boolean {
     case 'case':
       return x.arms.some(({ value }) => isFormula(g, value, inner));
     case 'call':
-      return x.op.k === 'op' && x.op.body !== undefined && isFormula(g, x.op.body, { ...inner, env: undefined });
+      return (
+        x.op.k === 'op' &&
+        x.op.body !== undefined &&
+        isFormula(g, x.op.body, { ...inner, env: undefined })
+      );
     default:
       return x.k === 'quant' || x.k === 'boxAction' || x.k === 'angleAction';
   }
@@ -221,6 +292,7 @@ function asItIs(ctx: Ctx): Ctx {
 
 /** A copy of a block writes to the same place. */
 function isWithin(block: Ctx['block'], outer: Ctx['block']): boolean {
-  for (let at: Ctx['block'] | undefined = block; at !== undefined; at = at.parent) if (at.out === outer.out) return true;
+  for (let at: Ctx['block'] | undefined = block; at !== undefined; at = at.parent)
+    if (at.out === outer.out) return true;
   return false;
 }

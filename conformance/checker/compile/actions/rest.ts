@@ -4,7 +4,10 @@ import { type Assigned, assignedKey, type Ctx, type Env, Out } from '../generato
 import type { Gen } from '../generator/gen.ts';
 import { copyCode } from './state-code.ts';
 
-/** One remaining part of an action: an expression with its environment, a jump to other code, or a line to emit. */
+/**
+ * One remaining part of an action: an expression with its environment, a jump to other code, or a
+ * line to emit.
+ */
 export type Item =
   | { readonly k: 'x'; readonly x: X; readonly env: Env | undefined; readonly path: Ctx['path'] }
   | { readonly k: 'jump'; readonly to: (ctx: Ctx) => string }
@@ -28,7 +31,10 @@ export interface ConjunctCompiler {
   rest(rest: Rest, ctx: Ctx): void;
 }
 
-/** The end of a function that calls a continuation. That gets the position of the assigned variables in `ends`, to which they are added. */
+/**
+ * The end of a function that calls a continuation. That gets the position of the assigned variables
+ * in `ends`, to which they are added.
+ */
 export function callBack(continuation: string, ends: Map<string, Assigned>): Rest {
   return jump((at) => {
     const key = assignedKey(at);
@@ -37,7 +43,10 @@ export function callBack(continuation: string, ends: Map<string, Assigned>): Res
   });
 }
 
-/** A short rest may call definitions; it is copied only while it has at most this many times the nodes after inlining. */
+/**
+ * A short rest may call definitions; it is copied only while it has at most this many times the
+ * nodes after inlining.
+ */
 const GROWTH = 5;
 
 /** The remaining conjuncts, and where their functions are declared. */
@@ -72,20 +81,26 @@ export class Continuations {
     this.compiler = compiler;
   }
 
-  /** The rest for each branch that starts at `ctx`. There is one function for each set of variables that the branches may have assigned. */
+  /**
+   * The rest for each branch that starts at `ctx`. There is one function for each set of variables
+   * that the branches may have assigned.
+   */
   shared(rest: Rest, ctx: Ctx): Rest {
     if (this.isShort(rest)) return rest;
     const { g } = this;
     const functions = new Map<string, string>();
     const isJoined = this.open.length >= g.thresholds.separateRests;
     const outer = this.open.at(-1);
-    // Functions are declared side by side where possible, because V8 takes quadratic time for deeply nested ones.
+    // Functions are declared side by side where possible, because V8 takes quadratic time for
+    // deeply nested ones.
     const isBeside = isJoined && outer !== undefined && needsNoMore(rest, outer.rest);
     const site: Site = isBeside ? { ...outer, rest } : { rest, ctx, out: new Out() };
     if (!isBeside) ctx.block.out.parts.push(site.out);
     // The jump is resolved where it is reached, since only there the assigned variables are known.
     return jump((at) => {
-      const { copies, assigned } = isJoined ? this.written(ctx.assigned, at.assigned) : { copies: '', assigned: at.assigned };
+      const { copies, assigned } = isJoined
+        ? this.written(ctx.assigned, at.assigned)
+        : { copies: '', assigned: at.assigned };
       const key = assignedKey({ assigned }, ctx.assigned.size);
       const name = functions.get(key) ?? this.declare(site, assigned);
       functions.set(key, name);
@@ -108,14 +123,20 @@ export class Continuations {
   }
 
   /**
-   * Copies the variables that a branch left unchanged to the next state, as if it had set them. Otherwise n conjuncts of the form
-   * `IF p THEN x' = e ELSE UNCHANGED x` would need 2^n functions.
+   * Copies the variables that a branch left unchanged to the next state, as if it had set them.
+   * Otherwise n conjuncts of the form `IF p THEN x' = e ELSE UNCHANGED x` would need 2^n functions.
    */
-  private written(start: Assigned, end: Assigned): { readonly copies: string; readonly assigned: Assigned } {
+  private written(
+    start: Assigned,
+    end: Assigned,
+  ): { readonly copies: string; readonly assigned: Assigned } {
     const added = end.list(start.size);
     const unchanged = added.filter(([, where]) => where === 'S').map(([v]) => v);
     const copies = unchanged.map((v) => `${copyCode(this.g, v)}\n`).join('');
-    return { copies, assigned: unchanged.length === 0 ? end : added.reduce((all, [v]) => all.with(v, 'T'), start) };
+    return {
+      copies,
+      assigned: unchanged.length === 0 ? end : added.reduce((all, [v]) => all.with(v, 'T'), start),
+    };
   }
 
   private declare(site: Site, assigned: Assigned): string {

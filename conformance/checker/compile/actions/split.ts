@@ -1,10 +1,18 @@
 /**
- * Splits the next-state relation into action instances, as TLC does. Splitting descends through disjunctions, \E over constant sets, and calls with constant
- * arguments. Each instance records the name and arguments of the definition that led to it.
+ * Splits the next-state relation into action instances, as TLC does. Splitting descends through
+ * disjunctions, \E over constant sets, and calls with constant arguments. Each instance records the
+ * name and arguments of the definition that led to it.
  */
 import type { Loc } from '../../common/errors.ts';
 import { getOrCompute } from '../../common/memo.ts';
-import { type Binder, bodyOf, type OpSym, type ParamSym, type X, type XOf } from '../../semantics/ir.ts';
+import {
+  type Binder,
+  bodyOf,
+  type OpSym,
+  type ParamSym,
+  type X,
+  type XOf,
+} from '../../semantics/ir.ts';
 import type { Heap } from '../../values/heap.ts';
 import { type Env, konst } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
@@ -14,16 +22,25 @@ export interface ActionInstance {
   /** Names and values of the parameters of the definition. */
   readonly parameters: readonly { readonly name: string; readonly value: number }[];
   readonly x: X;
-  /** The part of `x` that is the action itself. This is all of `x`, unless the call is inside an \E over an empty set. */
+  /**
+   * The part of `x` that is the action itself. This is all of `x`, unless the call is inside an \E
+   * over an empty set.
+   */
   readonly root: X;
   /** The constant values of parameters and bound variables, outermost first. */
   readonly bindings: readonly { readonly sym: ParamSym; readonly value: number }[];
   readonly loc: Loc;
-  /** Set if TLC does not look into the call that names this action. TLC then prints this place, and no parameters. */
+  /**
+   * Set if TLC does not look into the call that names this action. TLC then prints this place, and
+   * no parameters.
+   */
   readonly opaqueCall?: Loc | undefined;
   /** The definitions that splitting has entered on its way from Next, outermost first. */
   readonly callers?: readonly Call[];
-  /** Set if the name is that of a call whose arguments depend on the state. It has only the constant arguments. */
+  /**
+   * Set if the name is that of a call whose arguments depend on the state. It has only the constant
+   * arguments.
+   */
   readonly helper?: Call;
 }
 
@@ -35,7 +52,11 @@ export function labelsOfInstance(instance: ActionInstance): readonly Call[] {
 }
 
 /** The location that TLC reports for an action. It excludes the definitions of a leading LET. */
-export function placeOfAction({ x, loc, opaqueCall }: Pick<ActionInstance, 'x' | 'loc' | 'opaqueCall'>): Loc {
+export function placeOfAction({
+  x,
+  loc,
+  opaqueCall,
+}: Pick<ActionInstance, 'x' | 'loc' | 'opaqueCall'>): Loc {
   if (opaqueCall !== undefined) return opaqueCall;
   return x.k === 'let' ? placeOfAction({ x: x.body, loc: x.body.loc }) : loc;
 }
@@ -44,7 +65,10 @@ export function placeOfAction({ x, loc, opaqueCall }: Pick<ActionInstance, 'x' |
 export type EvaluateIn = (x: X, env: Env | undefined) => number | undefined;
 
 function envOf(bindings: ActionInstance['bindings']): Env | undefined {
-  return bindings.reduce<Env | undefined>((outer, b) => ({ sym: b.sym, binding: { k: 'code', code: konst(b.value) }, outer }), undefined);
+  return bindings.reduce<Env | undefined>(
+    (outer, b) => ({ sym: b.sym, binding: { k: 'code', code: konst(b.value) }, outer }),
+    undefined,
+  );
 }
 
 /** @param outer the values of the parameters that `next` mentions */
@@ -63,27 +87,44 @@ export function splitActions(
   const visit = (x: X, at: At): void => {
     if (x.k === 'prim' && x.op === '\\/') return x.args.forEach((a) => visit(a, at));
     if (x.k === 'quant' && x.q === 'E') return exists(x, at);
-    if (x.k === 'call' && x.op.k === 'op' && !x.op.captures && g.analysis.inlined(x.op) !== undefined) return call(x, x.op, at);
+    if (
+      x.k === 'call' &&
+      x.op.k === 'op' &&
+      !x.op.captures &&
+      g.analysis.inlined(x.op) !== undefined
+    )
+      return call(x, x.op, at);
     leaf(x, at);
   };
 
   const call = (x: XOf<'call'>, op: OpSym, at: At): void => {
     const env = envOf(at.bindings);
-    const values = x.args.map((a) => (a.k === 'opArg' || g.analysis.varies(a) ? undefined : evaluate(a, env)));
+    const values = x.args.map((a) =>
+      a.k === 'opArg' || g.analysis.varies(a) ? undefined : evaluate(a, env),
+    );
     const parameters = op.params.flatMap(({ name }, i) => {
       const value = values[i];
       return value === undefined || i < (op.instanceParams ?? 0) ? [] : [{ name, value }];
     });
     const own = { name: op.name, parameters };
     if (values.some((v) => v === undefined)) {
-      // As in TLC, the replacement of a constant operator does not take the name away from the action that calls it.
+      // As in TLC, the replacement of a constant operator does not take the name away from the
+      // action that calls it.
       const keepsName = x.replaces?.k === 'const' && at.name !== next.name;
-      return keepsName ? leaf(x, at, at.calledAt) : leaf(x, { ...at, name: op.name, parameters: [], helper: own });
+      return keepsName
+        ? leaf(x, at, at.calledAt)
+        : leaf(x, { ...at, name: op.name, parameters: [], helper: own });
     }
     const bindings = op.params.map((sym, i) => ({ sym, value: values[i] as number }));
-    // Next itself is left out, because a handler for its unnamed parts would otherwise get its named actions too.
+    // Next itself is left out, because a handler for its unnamed parts would otherwise get its
+    // named actions too.
     const callers = x === next.x && op.name === next.name ? [] : [...(at.callers ?? []), own];
-    visit(bodyOf(op), { ...own, callers, bindings: [...at.bindings, ...bindings], calledAt: x.loc });
+    visit(bodyOf(op), {
+      ...own,
+      callers,
+      bindings: [...at.bindings, ...bindings],
+      calledAt: x.loc,
+    });
   };
 
   const exists = (x: XOf<'quant'>, at: At): void => {
@@ -114,13 +155,18 @@ export function splitActions(
     else leaf(x, at);
   };
 
-  /** As in TLC, a quantifier over an empty set is an action that never fires. It is named after the actions in its body. */
+  /**
+   * As in TLC, a quantifier over an empty set is an action that never fires. It is named after the
+   * actions in its body.
+   */
   const nothing = (x: X, { calledAt: _, ...at }: At): void => {
     for (const { x: part, call } of getOrCompute(known, x, () => disjuncts(x))) {
       const op = call === undefined ? undefined : call.op;
       const named = call !== undefined && op?.k === 'op' && op.body !== undefined;
       out.push(
-        named ? { ...at, name: op.name, parameters: [], x: part, root: call, loc: call.loc } : { ...at, x: part, root: part, loc: x.loc },
+        named
+          ? { ...at, name: op.name, parameters: [], x: part, root: call, loc: call.loc }
+          : { ...at, x: part, root: part, loc: x.loc },
       );
     }
   };
@@ -129,8 +175,15 @@ export function splitActions(
   return out;
 }
 
-/** Binds the names of a bound to an element. Returns undefined if they form a tuple pattern that the element does not match. */
-export function boundTo(heap: Heap, { syms, tuple }: Binder, element: number): ActionInstance['bindings'] | undefined {
+/**
+ * Binds the names of a bound to an element. Returns undefined if they form a tuple pattern that the
+ * element does not match.
+ */
+export function boundTo(
+  heap: Heap,
+  { syms, tuple }: Binder,
+  element: number,
+): ActionInstance['bindings'] | undefined {
   if (tuple && (!heap.isSeq(element) || heap.len(element) !== syms.length)) return undefined;
   return syms.map((sym, i) => ({ sym, value: tuple ? heap.at(element, i + 1) : element }));
 }
@@ -144,6 +197,7 @@ interface Disjunct {
 /** Splits a disjunction, and repeats the enclosing quantifiers around each disjunct. */
 function disjuncts(x: X): readonly Disjunct[] {
   if (x.k === 'prim' && x.op === '\\/') return x.args.flatMap(disjuncts);
-  if (x.k === 'quant' && x.q === 'E') return disjuncts(x.body).map((d) => ({ ...d, x: { ...x, body: d.x } }));
+  if (x.k === 'quant' && x.q === 'E')
+    return disjuncts(x.body).map((d) => ({ ...d, x: { ...x, body: d.x } }));
   return [{ x, call: x.k === 'call' ? x : undefined }];
 }

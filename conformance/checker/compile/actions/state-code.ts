@@ -1,6 +1,6 @@
 /**
- * Connects generated code with the slots of the current (S) and the next (T) state. In that code, `Z` is the `Buffers` object, `H` the heap,
- * and `W` the `StepRecorder`.
+ * Connects generated code with the slots of the current (S) and the next (T) state. In that code,
+ * `Z` is the `Buffers` object, `H` the heap, and `W` the `StepRecorder`.
  */
 import { linked, nth } from '../../common/cast.ts';
 import type { VarSym } from '../../semantics/ir.ts';
@@ -25,22 +25,33 @@ export function stateCode(g: Gen, buffers: Buffers = new Buffers(g.heap, g.layou
   return g.buffers;
 }
 
-/** A function with buffers of its own. It takes the row of its current state, and then its parameters. */
+/**
+ * A function with buffers of its own. It takes the row of its current state, and then its
+ * parameters.
+ */
 export type Separate<A extends readonly unknown[], R> = (row: Int32Array, ...parameters: A) => R;
 
 /** Links a fork that has got its buffers from `stateCode`. */
-export function linkSeparately<A extends readonly unknown[], R>(g: Gen, parameters: readonly string[], body: string): Separate<A, R> {
+export function linkSeparately<A extends readonly unknown[], R>(
+  g: Gen,
+  parameters: readonly string[],
+  body: string,
+): Separate<A, R> {
   const text = `return (${['row', ...parameters].join(', ')}) => {\nZ.load(row, 0, 0, 0);\n${body}\n};`;
   return linked<() => Separate<A, R>>(link(g, text, () => {}).run)();
 }
 
-/** Declares `readS`, `readT` and `assign`, which move whole values out of the buffers and into them. */
+/**
+ * Declares `readS`, `readT` and `assign`, which move whole values out of the buffers and into them.
+ */
 export function valuesCode(g: Gen): void {
   const { variables } = g.model.module;
   const { globals } = g.link;
   for (const mode of ['S', 'T'] as const) {
     const ctx = { ...g.root(mode, true), unrecorded: true };
-    globals.line(`function read${mode}() { return [${variables.map((v) => readVariable(g, v, ctx, v.loc).js).join(', ')}]; }`);
+    globals.line(
+      `function read${mode}() { return [${variables.map((v) => readVariable(g, v, ctx, v.loc).js).join(', ')}]; }`,
+    );
   }
   const ctx = g.root('S', true);
   for (const v of variables) genStoreCode(g, v, { js: `v[${v.index}]`, rep: 'id' }, ctx);
@@ -53,7 +64,10 @@ export function copyCode({ layout }: Gen, v: number): string {
   return k === 'set' ? `${segmentName(v)}.keep();` : `Z.keep(${layout.base[v]}, ${size});`;
 }
 
-/** Returns code that fails if a variable's value cannot be enumerated. As in TLC, the state is still counted. */
+/**
+ * Returns code that fails if a variable's value cannot be enumerated. As in TLC, the state is still
+ * counted.
+ */
 export function listed({ layout }: Gen, variables: readonly VarSym[]): string {
   const checks = variables.map(({ index }) => {
     const { k, size } = nth(layout.shapes, index);

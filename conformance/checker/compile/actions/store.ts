@@ -1,4 +1,7 @@
-/** Assignments in generated code. A value goes into its slots without being built, where its shape allows. */
+/**
+ * Assignments in generated code. A value goes into its slots without being built, where its shape
+ * allows.
+ */
 import type { ExceptUpdate, VarSym, X, XOf } from '../../semantics/ir.ts';
 import { K_STR } from '../../values/heap.ts';
 import { genUpdate, selectorKey } from '../collections/functions.ts';
@@ -35,11 +38,14 @@ export function genStoreCode(g: Gen, v: VarSym, c: Code, ctx: Ctx): void {
 
 function storeWhole(g: Gen, { v, shape, offset }: Path, js: string): string {
   if (shape.k === 'set') return `${segmentName(v.index)}.replace(${js});`;
-  return shape.k === 'atom' ? `T[${offset}] = ${js};` : `${spreadFunction(g, shape)}(T, ${offset}, ${js}, ${v.index});`;
+  return shape.k === 'atom'
+    ? `T[${offset}] = ${js};`
+    : `${spreadFunction(g, shape)}(T, ${offset}, ${js}, ${v.index});`;
 }
 
 function storeSlots(g: Gen, to: Path, x: X, ctx: Ctx): void {
-  if (to.shape.k === 'atom' || !storeParts(g, to, x, ctx)) ctx.block.out.line(storeWhole(g, to, g.part(x, ctx)));
+  if (to.shape.k === 'atom' || !storeParts(g, to, x, ctx))
+    ctx.block.out.line(storeWhole(g, to, g.part(x, ctx)));
 }
 
 /** @returns false if the value has to be built */
@@ -73,7 +79,8 @@ function storeParts(g: Gen, to: Path, x: X, from: Ctx): boolean {
 function copySlots(g: Gen, x: X, to: Path, ctx: Ctx): boolean {
   const from = pathOf(g, x, ctx);
   if (from === undefined || shapeKey(from.shape) !== shapeKey(to.shape)) return false;
-  if (from.offset !== to.offset) ctx.block.out.line(`copySlots(${slotsOf(from)}, ${to.offset}, ${to.shape.size});`);
+  if (from.offset !== to.offset)
+    ctx.block.out.line(`copySlots(${slotsOf(from)}, ${to.offset}, ${to.shape.size});`);
   else if (from.buffer === 'S') ctx.block.out.line(`Z.keep(${to.offset}, ${to.shape.size});`);
   return true;
 }
@@ -82,13 +89,22 @@ function copySlots(g: Gen, x: X, to: Path, ctx: Ctx): boolean {
 function storeFunction(g: Gen, to: Path, e: XOf<'fcn'>, ctx: Ctx): boolean {
   const [b] = e.bounds;
   const { shape } = to;
-  if (shape.k !== 'fn' || b === undefined || e.bounds.length !== 1 || b.tuple || g.constantOf(b.set) !== shape.dom) return false;
+  if (
+    shape.k !== 'fn' ||
+    b === undefined ||
+    e.bounds.length !== 1 ||
+    b.tuple ||
+    g.constantOf(b.set) !== shape.dom
+  )
+    return false;
   const store = (key: Code, position: string, offset: number | string, at: Ctx): void => {
     const round = bindElement(g, b, { ...key, pos: { set: shape.dom, js: position } }, at);
     storeSlots(g, { ...to, offset: `${to.offset} + ${offset}`, shape: shape.elem }, e.body, round);
   };
   if (shape.keys.length <= g.thresholds.unrolled / 2) {
-    shape.keys.forEach((key, i) => store(konst(key), String(i), i * shape.elem.size, g.openBranch(ctx, '', '')));
+    shape.keys.forEach((key, i) =>
+      store(konst(key), String(i), i * shape.elem.size, g.openBranch(ctx, '', '')),
+    );
     return true;
   }
   const i = g.name('i');
@@ -109,7 +125,10 @@ function storeRecord(g: Gen, to: Path, e: XOf<'record'>, ctx: Ctx): boolean {
   return true;
 }
 
-/** `![i].f = e` on slots that already hold the old value. A key outside of the domain changes nothing, as in TLC. */
+/**
+ * `![i].f = e` on slots that already hold the old value. A key outside of the domain changes
+ * nothing, as in TLC.
+ */
 function storeUpdate(g: Gen, to: Path, u: ExceptUpdate, from: number, ctx: Ctx): void {
   const { out } = ctx.block;
   const selector = u.path[from];
@@ -127,7 +146,8 @@ function storeUpdate(g: Gen, to: Path, u: ExceptUpdate, from: number, ctx: Ctx):
   const key = selectorKey(g, selector, ctx);
   const warning = (): string => `unchanged(${g.toId(key)}, ${g.loc(u.loc)});`;
   if (shape.k === 'rec') {
-    if (key.konst === undefined || g.heap.kind(key.konst) !== K_STR) throw new LayoutMismatch(to.v.index);
+    if (key.konst === undefined || g.heap.kind(key.konst) !== K_STR)
+      throw new LayoutMismatch(to.v.index);
     const field = partsOfPath(to).get(key.konst);
     return field === undefined ? out.line(warning()) : storeUpdate(g, field, u, from + 1, ctx);
   }
@@ -137,7 +157,8 @@ function storeUpdate(g: Gen, to: Path, u: ExceptUpdate, from: number, ctx: Ctx):
     offset: `${to.offset} + ${position}${shape.elem.size === 1 ? '' : ` * ${shape.elem.size}`}`,
     shape: shape.elem,
   };
-  if (/^\d+$/.test(position) || key.pos?.js === position) return storeUpdate(g, next, u, from + 1, ctx);
+  if (/^\d+$/.test(position) || key.pos?.js === position)
+    return storeUpdate(g, next, u, from + 1, ctx);
   const sub = g.branch(ctx);
   storeUpdate(g, next, u, from + 1, sub);
   out.enclose(`if (${position} >= 0) {`, sub, `} else ${warning()}`);

@@ -1,4 +1,7 @@
-/** Static analysis of expressions, such as the variables that they read and their side effects. Results are memoized. */
+/**
+ * Static analysis of expressions, such as the variables that they read and their side effects.
+ * Results are memoized.
+ */
 import { getOrCompute, RecursiveMemo } from '../../common/memo.ts';
 import {
   boundBy,
@@ -17,15 +20,27 @@ import type { Effects, RunOptions } from '../../semantics/run.ts';
 import { someChild } from './forms.ts';
 import { GrowingMap } from './growing-map.ts';
 
-/** Native operators that read the checker's own state, so their values differ from state to state. */
+/**
+ * Native operators that read the checker's own state, so their values differ from state to state.
+ */
 const READS_RUN: ReadonlySet<string> = new Set([
   'TLC!TLCGet',
-  ...['TLCGetOrDefault', 'TLCGetAndSet', 'Trace', 'CounterExample', 'TLCDefer', 'TLCEvalDefinition'].map((name) => `TLCExt!${name}`),
+  ...[
+    'TLCGetOrDefault',
+    'TLCGetAndSet',
+    'Trace',
+    'CounterExample',
+    'TLCDefer',
+    'TLCEvalDefinition',
+  ].map((name) => `TLCExt!${name}`),
   '_Possible!_Track',
   '_Possible!_Counts',
   '_Possible!_CheckName',
 ]);
-/** Native operators that are random or read the clock. They are constant-level, but each evaluation may differ. */
+/**
+ * Native operators that are random or read the clock. They are constant-level, but each evaluation
+ * may differ.
+ */
 const CHANCE: ReadonlySet<string> = new Set([
   'TLC!RandomElement',
   'TLC!JavaTime',
@@ -35,8 +50,15 @@ const CHANCE: ReadonlySet<string> = new Set([
 /** Native operators with side effects. */
 const ACTS: ReadonlySet<string> = new Set(['TLC!TLCSet', 'TLC!Print', 'TLC!PrintT']);
 /** Native operators that have no visible effect unless they fail. */
-const SILENT: ReadonlySet<string> = new Set(['TLC!Assert', 'TLCExt!AssertError', 'TLCExt!PickSuccessor']);
-/** Native operators that start programs. As in TLC, they run at each use, even in a parameterless definition. */
+const SILENT: ReadonlySet<string> = new Set([
+  'TLC!Assert',
+  'TLCExt!AssertError',
+  'TLCExt!PickSuccessor',
+]);
+/**
+ * Native operators that start programs. As in TLC, they run at each use, even in a parameterless
+ * definition.
+ */
 const STARTS: ReadonlySet<string> = new Set(
   ['IOExec', 'IOEnvExec', 'IOExecTemplate', 'IOEnvExecTemplate'].map((name) => `IOUtils!${name}`),
 );
@@ -49,7 +71,9 @@ const WRITES: ReadonlySet<string> = new Set([
   'IOUtils!IOSerialize',
   'IOUtils!Serialize',
 ]);
-/** Native operators that read files. They are constant unless the specification writes files too. */
+/**
+ * Native operators that read files. They are constant unless the specification writes files too.
+ */
 const READS_FILES: ReadonlySet<string> = new Set([
   'CSV!CSVRead',
   'CSV!CSVRecords',
@@ -78,7 +102,9 @@ interface Info {
 /** An `Info` under construction. */
 type Gathering = { -readonly [K in keyof Info]: Info[K] };
 
-/** The provisional result for a recursive reference to an expression that is still being analysed. */
+/**
+ * The provisional result for a recursive reference to an expression that is still being analysed.
+ */
 const NOTHING: Info = {
   varies: false,
   impure: false,
@@ -92,7 +118,10 @@ const NOTHING: Info = {
 export class Analysis {
   private readonly model: Model;
   private readonly effects: Effects | undefined;
-  private readonly infos: RecursiveMemo<X, Info> = new RecursiveMemo((x) => this.compute(x), NOTHING);
+  private readonly infos: RecursiveMemo<X, Info> = new RecursiveMemo(
+    (x) => this.compute(x),
+    NOTHING,
+  );
   private readonly sizes: WeakMap<X, number> = new WeakMap();
   private readonly primes: WeakMap<X, boolean> = new WeakMap();
   private readonly searching: WeakMap<X, boolean> = new WeakMap();
@@ -108,14 +137,24 @@ export class Analysis {
     this.effects = model.run.outside?.effects;
   }
 
-  /** Whether its answers also hold for another model. After a stack overflow they are incomplete, and hold for none. */
+  /**
+   * Whether its answers also hold for another model. After a stack overflow they are incomplete,
+   * and hold for none.
+   */
   fits(other: Model): boolean {
     const { model } = this;
     const parts = ['heap', 'values'] as const;
-    return this.infos.isIdle && this.effects === other.run.outside?.effects && parts.every((part) => model[part] === other[part]);
+    return (
+      this.infos.isIdle &&
+      this.effects === other.run.outside?.effects &&
+      parts.every((part) => model[part] === other[part])
+    );
   }
 
-  /** Whether it is a constant expression without free parameters, so that it has the same value everywhere. */
+  /**
+   * Whether it is a constant expression without free parameters, so that it has the same value
+   * everywhere.
+   */
   isClosedConstant(x: X): boolean {
     const info = this.info(x);
     return !info.varies && !info.impure && isClosed(info);
@@ -137,12 +176,18 @@ export class Analysis {
     return this.info(x).varies;
   }
 
-  /** Whether its value depends on registers, counters or random operators, and not only on the state. */
+  /**
+   * Whether its value depends on registers, counters or random operators, and not only on the
+   * state.
+   */
   dependsOnRun(x: X): boolean {
     return this.info(x).run;
   }
 
-  /** Whether an extra evaluation would be visible, because it prints, draws a random value, or changes a register or counter. */
+  /**
+   * Whether an extra evaluation would be visible, because it prints, draws a random value, or
+   * changes a register or counter.
+   */
   shows(x: X): boolean {
     return this.info(x).shows;
   }
@@ -192,9 +237,19 @@ export class Analysis {
     if (!this.isDrawn(op)) this.addOperator(op, out);
   }
 
-  /** Whether it is a constant definition without parameters that prints or uses random operators. Such a definition is evaluated once per run. */
+  /**
+   * Whether it is a constant definition without parameters that prints or uses random operators.
+   * Such a definition is evaluated once per run.
+   */
   isDrawn(op: OpSym): boolean {
-    if (op.captures || op.params.length > 0 || op.recursive || op.body === undefined || op.native !== undefined) return false;
+    if (
+      op.captures ||
+      op.params.length > 0 ||
+      op.recursive ||
+      op.body === undefined ||
+      op.native !== undefined
+    )
+      return false;
     const info = this.info(op.body);
     return info.shows && !info.varies && isClosed(info);
   }
@@ -209,7 +264,11 @@ export class Analysis {
     if (op.body === undefined) return;
     const i = this.info(op.body);
     // Its own parameters are bound by the call.
-    merge(out, { ...i, params: i.params.without(op.params), locals: isLocal(op) ? NOTHING.locals : i.locals });
+    merge(out, {
+      ...i,
+      params: i.params.without(op.params),
+      locals: isLocal(op) ? NOTHING.locals : i.locals,
+    });
   }
 
   /** Contains a prime, UNCHANGED or ENABLED, in called operators too. */
@@ -219,25 +278,43 @@ export class Analysis {
 
   /** Whether it contains ENABLED or a composition, which search for other states. */
   searches(x: X): boolean {
-    return this.deep(x, this.searching, (y) => y.k === 'prim' && (y.op === 'ENABLED' || y.op === '\\cdot'));
+    return this.deep(
+      x,
+      this.searching,
+      (y) => y.k === 'prim' && (y.op === 'ENABLED' || y.op === '\\cdot'),
+    );
   }
 
   /** Whether evaluating it iterates over a set. */
   loops(x: X): boolean {
     return this.deep(x, this.loopSets, (y) => {
       if (y.k === 'call' && y.op.k === 'op' && y.op.recursive) return true;
-      return y.k === 'setFilter' || y.k === 'setMap' || y.k === 'fcn' || y.k === 'quant' || y.k === 'choose';
+      return (
+        y.k === 'setFilter' ||
+        y.k === 'setMap' ||
+        y.k === 'fcn' ||
+        y.k === 'quant' ||
+        y.k === 'choose'
+      );
     });
   }
 
   /** Whether it contains a disjunction or an `\E`. */
   hasChoice(x: X): boolean {
-    return this.deep(x, this.choices, (y) => (y.k === 'prim' && y.op === '\\/') || (y.k === 'quant' && y.q === 'E'));
+    return this.deep(
+      x,
+      this.choices,
+      (y) => (y.k === 'prim' && y.op === '\\/') || (y.k === 'quant' && y.q === 'E'),
+    );
   }
 
   /** Whether it calls a RECURSIVE operator. */
   recurses(x: X): boolean {
-    return this.deep(x, this.recursions, (y) => y.k === 'call' && y.op.k === 'op' && y.op.recursive);
+    return this.deep(
+      x,
+      this.recursions,
+      (y) => y.k === 'call' && y.op.k === 'op' && y.op.recursive,
+    );
   }
 
   /** The body of a called operator, or undefined if the compiler may not inline it. */
@@ -247,15 +324,21 @@ export class Analysis {
 
   /** Whether the expression, or an operator that it calls, contains an interval a..b. */
   hasInterval(x: X): boolean {
-    return this.deep(x, this.intervals, (y) => calledBy(y).some((op) => op.k === 'op' && op.native === 'Naturals!..'));
+    return this.deep(x, this.intervals, (y) =>
+      calledBy(y).some((op) => op.k === 'op' && op.native === 'Naturals!..'),
+    );
   }
 
-  /** Whether `test` holds for the expression, one of its parts, or the body of an operator that it calls. */
+  /**
+   * Whether `test` holds for the expression, one of its parts, or the body of an operator that it
+   * calls.
+   */
   deep(root: X, known: WeakMap<X, boolean>, test: (x: X) => boolean): boolean {
     const before = known.get(root);
     if (before !== undefined) return before;
     const open = new Set<X>();
-    // After a recursive call has met an open expression, FALSE is only certain if it is also the answer for the root.
+    // After a recursive call has met an open expression, FALSE is only certain if it is also the
+    // answer for the root.
     let uncertain: X[] | undefined;
     const visit = (x: X): boolean => {
       const answer = known.get(x);
@@ -267,7 +350,8 @@ export class Analysis {
       forEachChild(x, (c) => {
         out ||= visit(c);
       });
-      for (const op of calledBy(x)) if (op.k === 'op' && op.body !== undefined) out ||= visit(op.body);
+      for (const op of calledBy(x))
+        if (op.k === 'op' && op.body !== undefined) out ||= visit(op.body);
       open.delete(x);
       known.set(x, out);
       if (!out) uncertain?.push(x);
@@ -302,16 +386,24 @@ export class Analysis {
     return this.info(x).params.keys();
   }
 
-  /** Positions of the parameters that every evaluation of the operator evaluates: they may be computed before the call. */
+  /**
+   * Positions of the parameters that every evaluation of the operator evaluates: they may be
+   * computed before the call.
+   */
   strictParams(op: OpSym): ReadonlySet<number> {
     const known = this.strict.get(op);
     if (known !== undefined) return known;
-    // Recursive calls count as strict at first. Each round drops the parameters that depended on a dropped one.
+    // Recursive calls count as strict at first. Each round drops the parameters that depended on a
+    // dropped one.
     const { body, params } = op;
     for (let assumed = new Set(params.keys()); ; ) {
       this.strict.set(op, assumed);
       const { size } = this.strict;
-      const strict = new Set(params.flatMap((p, i) => (assumed.has(i) && body !== undefined && this.forces(body, p) ? [i] : [])));
+      const strict = new Set(
+        params.flatMap((p, i) =>
+          assumed.has(i) && body !== undefined && this.forces(body, p) ? [i] : [],
+        ),
+      );
       if (strict.size === assumed.size || !op.recursive) {
         this.strict.set(op, strict);
         return strict;
@@ -367,20 +459,29 @@ export class Analysis {
     const t = x.op;
     if (t.k !== 'op' || t.native?.startsWith('TLC!') === true) return false;
     const strict = t.native === undefined ? this.strictParams(t) : undefined;
-    return x.args.some((a, i) => a.k !== 'opArg' && (strict === undefined || strict.has(i)) && this.forces(a, p));
+    return x.args.some(
+      (a, i) => a.k !== 'opArg' && (strict === undefined || strict.has(i)) && this.forces(a, p),
+    );
   }
 
   /** Whether `f[x \in S] == e` uses f in e. */
   isSelfRecursive(op: OpSym): boolean {
     const callsIt = (x: X): boolean => (x.k === 'call' && x.op === op) || someChild(x, callsIt);
-    return getOrCompute(this.selfRecursive, op, () => op.body?.k === 'fcn' && callsIt(op.body.body));
+    return getOrCompute(
+      this.selfRecursive,
+      op,
+      () => op.body?.k === 'fcn' && callsIt(op.body.body),
+    );
   }
 }
 
 /** The analysis of each run. `Run.start` replaces the options, so they identify a run. */
 const analyses = new WeakMap<RunOptions, Analysis>();
 
-/** An analysis of the model. The programs of one run share it, because a model is compiled several times. */
+/**
+ * An analysis of the model. The programs of one run share it, because a model is compiled several
+ * times.
+ */
 export function analysisOf(model: Model): Analysis {
   const known = analyses.get(model.run.options);
   if (known?.fits(model) === true) return known;
@@ -391,7 +492,12 @@ export function analysisOf(model: Model): Analysis {
 
 function addNative(native: string, out: Gathering, model: Model): void {
   out.varies ||= READS_RUN.has(native) || STARTS.has(native);
-  out.run ||= READS_RUN.has(native) || CHANCE.has(native) || native === 'TLC!TLCSet' || STARTS.has(native) || WRITES.has(native);
+  out.run ||=
+    READS_RUN.has(native) ||
+    CHANCE.has(native) ||
+    native === 'TLC!TLCSet' ||
+    STARTS.has(native) ||
+    WRITES.has(native);
   out.run ||= READS_FILES.has(native) && hasEffects(model);
   out.impure ||= out.run || ACTS.has(native) || SILENT.has(native);
   out.shows ||= out.run || ACTS.has(native);
@@ -413,28 +519,42 @@ function isClosed({ params, locals }: Info): boolean {
 }
 
 export function isAction(x: X): boolean {
-  if (x.k === 'prim') return x.op === "'" || x.op === 'UNCHANGED' || x.op === 'ENABLED' || x.op === '\\cdot';
+  if (x.k === 'prim')
+    return x.op === "'" || x.op === 'UNCHANGED' || x.op === 'ENABLED' || x.op === '\\cdot';
   return x.k === 'boxAction' || x.k === 'angleAction' || x.k === 'fairness';
 }
 
 /**
- * Whether the model uses TLC's registers or the search's counters. Such a model depends on the order of the states, so it must run on one
- * thread. TLCGet("level") does not count, because the level belongs to the state.
+ * Whether the model uses TLC's registers or the search's counters. Such a model depends on the
+ * order of the states, so it must run on one thread. TLCGet("level") does not count, because the
+ * level belongs to the state.
  */
 export function usesRegisters(model: Model): boolean {
-  return uses(model, (x, native) => native === 'TLC!TLCSet' || (READS_RUN.has(native) && !(native === 'TLC!TLCGet' && isLevel(x))));
+  return uses(
+    model,
+    (x, native) =>
+      native === 'TLC!TLCSet' ||
+      (READS_RUN.has(native) && !(native === 'TLC!TLCGet' && isLevel(x))),
+  );
 }
 
-/** Whether the model uses random operators. If so, a run can be repeated only with the same seed. */
+/**
+ * Whether the model uses random operators. If so, a run can be repeated only with the same seed.
+ */
 export function usesChance(model: Model): boolean {
   return uses(model, (_x, native) => CHANCE.has(native));
 }
 
-/** Whether the model writes files or starts programs. If so, the engine must not skip, repeat or reorder evaluations. */
+/**
+ * Whether the model writes files or starts programs. If so, the engine must not skip, repeat or
+ * reorder evaluations.
+ */
 export function hasEffects(model: Model): boolean {
   // Without permission, these operators fail before they have an effect.
   if (model.run.outside?.effects === undefined) return false;
-  return getOrCompute(effectful, model.run, () => uses(model, (_x, native) => WRITES.has(native) || STARTS.has(native)));
+  return getOrCompute(effectful, model.run, () =>
+    uses(model, (_x, native) => WRITES.has(native) || STARTS.has(native)),
+  );
 }
 
 /** Whether evaluating a constraint has a visible effect on registers, files or printed output. */
@@ -453,7 +573,8 @@ function isLevel(x: X): boolean {
 
 function uses(model: Model, wanted: (x: X, native: string) => boolean): boolean {
   const analysis = analysisOf(model);
-  const test = (x: X): boolean => calledBy(x).some((op) => op.k === 'op' && op.native !== undefined && wanted(x, op.native));
+  const test = (x: X): boolean =>
+    calledBy(x).some((op) => op.k === 'op' && op.native !== undefined && wanted(x, op.native));
   const known = new WeakMap<X, boolean>();
   return formulas(model).some((x) => analysis.deep(x, known, test));
 }

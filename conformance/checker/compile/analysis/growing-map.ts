@@ -1,4 +1,7 @@
-/** Entries that several versions of a map have in common: each version sees the first ones, up to its size. */
+/**
+ * Entries that several versions of a map have in common: each version sees the first ones, up to
+ * its size.
+ */
 interface Layer<K, V> {
   /** The older version that this layer was started on. */
   readonly below: GrowingMap<K, V> | undefined;
@@ -11,8 +14,9 @@ interface Layer<K, V> {
 const MAX_DEPTH = 8;
 
 /**
- * An immutable map that grows in constant time: the newest version extends its layer, and an older version starts another layer. Along a chain of
- * expressions or assignments, a copy at each step would take quadratic time and memory.
+ * An immutable map that grows in constant time: the newest version extends its layer, and an older
+ * version starts another layer. Along a chain of expressions or assignments, a copy at each step
+ * would take quadratic time and memory.
  */
 export class GrowingMap<K, V> {
   readonly size: number;
@@ -28,7 +32,12 @@ export class GrowingMap<K, V> {
 
   static of<K, V>(list: readonly (readonly [K, V])[]): GrowingMap<K, V> {
     if (list.length === 0) return new GrowingMap();
-    return new GrowingMap({ below: undefined, depth: 0, positions: new Map(list.map(([key], i) => [key, i])), list: [...list] });
+    return new GrowingMap({
+      below: undefined,
+      depth: 0,
+      positions: new Map(list.map(([key], i) => [key, i])),
+      list: [...list],
+    });
   }
 
   has(key: K): boolean {
@@ -61,8 +70,14 @@ export class GrowingMap<K, V> {
       layer.positions.set(key, layer.list.push([key, value]) - 1);
       return new GrowingMap(layer);
     }
-    if (layer === undefined || layer.depth === MAX_DEPTH) return GrowingMap.of([...this.list(), [key, value]]);
-    return new GrowingMap({ below: this, depth: layer.depth + 1, positions: new Map([[key, 0]]), list: [[key, value]] });
+    if (layer === undefined || layer.depth === MAX_DEPTH)
+      return GrowingMap.of([...this.list(), [key, value]]);
+    return new GrowingMap({
+      below: this,
+      depth: layer.depth + 1,
+      positions: new Map([[key, 0]]),
+      list: [[key, value]],
+    });
   }
 
   /** The entries of both, in time that is proportional to the smaller one. */
@@ -72,7 +87,10 @@ export class GrowingMap<K, V> {
     return small.size === 0 || small.layer === large.layer ? large : large.withAll(small.list());
   }
 
-  /** Adds the entries that `longer` has after its first `size` ones, which must have the keys of this map. */
+  /**
+   * Adds the entries that `longer` has after its first `size` ones, which must have the keys of
+   * this map.
+   */
   extendedAs(longer: GrowingMap<K, V>): GrowingMap<K, V> {
     return this.withAll(longer.list(this.size));
   }

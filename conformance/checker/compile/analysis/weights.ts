@@ -1,4 +1,7 @@
-/** How much code an expression becomes if every definition and every argument is inlined wherever it is used. */
+/**
+ * How much code an expression becomes if every definition and every argument is inlined wherever it
+ * is used.
+ */
 
 import { getOrCompute } from '../../common/memo.ts';
 import { forEachChild, type OpSym, type ParamSym, type X, type XOf } from '../../semantics/ir.ts';
@@ -46,8 +49,17 @@ export class Weights {
   private ofCall(x: XOf<'call'>): number {
     const body = this.analysis.inlined(x.op);
     // A constant, such as a large table, is replaced by its value.
-    if (body !== undefined && x.args.length === 0 && this.analysis.size(body) > 64 && this.analysis.isClosedConstant(body)) return 0;
-    return this.argumentsOf(x).reduce((n, { arg, use }) => n + use.count * this.of(arg), body === undefined ? 0 : this.of(body));
+    if (
+      body !== undefined &&
+      x.args.length === 0 &&
+      this.analysis.size(body) > 64 &&
+      this.analysis.isClosedConstant(body)
+    )
+      return 0;
+    return this.argumentsOf(x).reduce(
+      (n, { arg, use }) => n + use.count * this.of(arg),
+      body === undefined ? 0 : this.of(body),
+    );
   }
 
   /** How a definition uses its own parameter. */
@@ -56,13 +68,26 @@ export class Weights {
   }
 
   /** The arguments of a call, each with the use that the callee makes of it. */
-  private argumentsOf({ op, args }: XOf<'call'>): readonly { readonly arg: X; readonly use: Use }[] {
+  private argumentsOf({
+    op,
+    args,
+  }: XOf<'call'>): readonly { readonly arg: X; readonly use: Use }[] {
     const isInlined = this.analysis.inlined(op) !== undefined;
-    const other: Use = { count: 1, isPrimed: op.k !== 'op' || (op.body !== undefined && this.analysis.hasPrime(op.body)) };
+    const other: Use = {
+      count: 1,
+      isPrimed: op.k !== 'op' || (op.body !== undefined && this.analysis.hasPrime(op.body)),
+    };
     return args.flatMap((a, i) => {
       const arg = a.k === 'opArg' ? this.analysis.inlined(a.op) : a;
       const param = op.k === 'op' ? op.params[i] : undefined;
-      return arg === undefined ? [] : [{ arg, use: isInlined && op.k === 'op' && param !== undefined ? this.use(op, param) : other }];
+      return arg === undefined
+        ? []
+        : [
+            {
+              arg,
+              use: isInlined && op.k === 'op' && param !== undefined ? this.use(op, param) : other,
+            },
+          ];
     });
   }
 

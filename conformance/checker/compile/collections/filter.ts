@@ -1,6 +1,8 @@
 /**
- * Finds the messages that a formula asks for, as in `\E m \in msgs : m.type = "Ack" /\ m.to = i /\ ...`. The first conjuncts read no state, so
- * each message is tested only once for each `i`. A cache then depends on the messages that pass, and not on the others.
+ * Finds the messages that a formula asks for, as in
+ * `\E m \in msgs : m.type = "Ack" /\ m.to = i /\ ...`. The first conjuncts read no state, so each
+ * message is tested only once for each `i`. A cache then depends on the messages that pass, and not
+ * on the others.
  */
 import { objectAt } from '../../common/cast.ts';
 import type { ParamSym, X } from '../../semantics/ir.ts';
@@ -61,7 +63,10 @@ class Filter {
     this.numbers = new Numbering(this.room >> 6);
   }
 
-  /** Starts a loop. @returns the selection for these arguments, or -1 if the loop must visit all messages */
+  /**
+   * Starts a loop.
+   * @returns the selection for these arguments, or -1 if the loop must visit all messages
+   */
   open(a: number, b: number, c: number): number {
     const { numbers, arity } = this;
     const { reads } = this.states;
@@ -71,7 +76,10 @@ class Filter {
     const selection = number < 0 ? -1 : (this.positions[number] ?? this.add(number, a, b, c));
     if (
       reads.isOn &&
-      (selection < 0 || !Heap.isListed(this.model.heap) || (this.isNext && reads.isBuilding) || reads.ask(this.source, selection) < 0)
+      (selection < 0 ||
+        !Heap.isListed(this.model.heap) ||
+        (this.isNext && reads.isBuilding) ||
+        reads.ask(this.source, selection) < 0)
     )
       reads.giveUp();
     return selection;
@@ -87,17 +95,27 @@ class Filter {
     const chosen = objectAt(this.selections, selection);
     for (let i = from; i < n; i++) {
       const { results } = chosen;
-      while (i < n && (ordinals[i] as number) >>> 0 < results.length && results[ordinals[i] as number] === FAILS) i++;
+      while (
+        i < n &&
+        (ordinals[i] as number) >>> 0 < results.length &&
+        results[ordinals[i] as number] === FAILS
+      )
+        i++;
       if (i === n) break;
       const ordinal = ordinals[i] as number;
-      if ((ordinal >>> 0 < results.length && results[ordinal] === PASSES) || this.result(chosen, i, ordinal) === PASSES) return i;
+      if (
+        (ordinal >>> 0 < results.length && results[ordinal] === PASSES) ||
+        this.result(chosen, i, ordinal) === PASSES
+      )
+        return i;
     }
     return -1;
   }
 
   private add(number: number, a: number, b: number, c: number): number {
     const test = (key: number): boolean => this.test(key, a, b, c);
-    const selection = this.selections.push({ test, results: new Uint8Array(0), list: -1, state: -1 }) - 1;
+    const selection =
+      this.selections.push({ test, results: new Uint8Array(0), list: -1, state: -1 }) - 1;
     this.positions[number] = selection;
     return selection;
   }
@@ -134,7 +152,10 @@ class Filter {
   }
 }
 
-/** A loop may skip each element `sym` for which `formula` is false. With `isPremise`, its premise decides (see `conjunctsOf`). */
+/**
+ * A loop may skip each element `sym` for which `formula` is false. With `isPremise`, its premise
+ * decides (see `conjunctsOf`).
+ */
 export interface Wanted {
   readonly sym: ParamSym;
   readonly formula: X;
@@ -142,26 +163,60 @@ export interface Wanted {
   readonly isPremise?: boolean | undefined;
 }
 
-/** JavaScript for a loop over the wanted elements of a segment. @returns undefined if the formula does not start with a test that reads no state */
-export function filtered(g: Gen, p: Path, wanted: Wanted, position: string, ctx: Ctx): { first: string; next: string } | undefined {
+/**
+ * JavaScript for a loop over the wanted elements of a segment.
+ * @returns undefined if the formula does not start with a test that reads no state
+ */
+export function filtered(
+  g: Gen,
+  p: Path,
+  wanted: Wanted,
+  position: string,
+  ctx: Ctx,
+): { first: string; next: string } | undefined {
   const segment = g.buffers?.segments[g.layout.sets.indexOf(p.v.index)];
   if (g.buffers === undefined || segment === undefined || ctx.path !== undefined) return undefined;
   const element: Code = { js: g.name('e'), rep: 'id' };
-  const start = { x: wanted.formula, ctx: g.bind({ ...ctx, env: wanted.ctx.env, mode: wanted.ctx.mode }, wanted.sym, element) };
+  const start = {
+    x: wanted.formula,
+    ctx: g.bind({ ...ctx, env: wanted.ctx.env, mode: wanted.ctx.mode }, wanted.sym, element),
+  };
   const tests: At[] = [];
-  for (const at of conjunctsOf(start, wanted.isPremise === true, (call) => inlinedCall(g, call.x, call.ctx))) {
-    if (tests.length === MAX_CONJUNCTS || readsState(g.analysis, at.x, at.ctx.env) || g.analysis.shows(at.x)) break;
+  for (const at of conjunctsOf(start, wanted.isPremise === true, (call) =>
+    inlinedCall(g, call.x, call.ctx),
+  )) {
+    if (
+      tests.length === MAX_CONJUNCTS ||
+      readsState(g.analysis, at.x, at.ctx.env) ||
+      g.analysis.shows(at.x)
+    )
+      break;
     tests.push(at);
   }
   for (; tests.length > 0; tests.pop()) {
     const part = outlineAll(g, tests, start.ctx, element);
     if (part === undefined || part.names.length > MAX_ARGUMENTS || part.hasLazyValues) continue;
     if (part.borrowed.some((x) => g.analysis.shows(x) || g.analysis.varies(x))) continue;
-    tests.forEach(({ x }, i) => part.ctx.block.out.line(`if (!${g.bool(x, { ...part.ctx, env: part.envs[i] })}) return false;`));
-    const filter = g.ref('F', new Filter(g.model, g.buffers, segment, p.buffer === 'T', part.names.length));
-    g.link.globals.line(`${filter}.test = ${declare(g, 'test', { ctx: part.ctx, names: [element.js, ...part.names] }, 'true')};`);
-    const selection = g.tmpJs(ctx, `${filter}.open(${Array.from({ length: MAX_ARGUMENTS }, (_, i) => part.values[i] ?? '0').join(', ')})`);
-    return { first: `${filter}.next(${selection}, 0)`, next: `${filter}.next(${selection}, ${position} + 1)` };
+    tests.forEach(({ x }, i) =>
+      part.ctx.block.out.line(
+        `if (!${g.bool(x, { ...part.ctx, env: part.envs[i] })}) return false;`,
+      ),
+    );
+    const filter = g.ref(
+      'F',
+      new Filter(g.model, g.buffers, segment, p.buffer === 'T', part.names.length),
+    );
+    g.link.globals.line(
+      `${filter}.test = ${declare(g, 'test', { ctx: part.ctx, names: [element.js, ...part.names] }, 'true')};`,
+    );
+    const selection = g.tmpJs(
+      ctx,
+      `${filter}.open(${Array.from({ length: MAX_ARGUMENTS }, (_, i) => part.values[i] ?? '0').join(', ')})`,
+    );
+    return {
+      first: `${filter}.next(${selection}, 0)`,
+      next: `${filter}.next(${selection}, ${position} + 1)`,
+    };
   }
   return undefined;
 }

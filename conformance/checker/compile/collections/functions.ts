@@ -14,7 +14,11 @@ function genApply(g: Gen, x: XOf<'fcnApply'>, ctx: Ctx): Code {
   const path = pathOf(g, x, ctx);
   if (path !== undefined) return readPath(g, path);
   const bag = g.analysis.size(x.fn) <= 2 ? pathOf(g, x.fn, ctx) : undefined;
-  if (isBag(bag)) return { js: g.at(x.loc, `${segmentMethod(bag, 'apply')}(${g.tmpJs(ctx, g.part(x.arg, ctx))})`), rep: 'id' };
+  if (isBag(bag))
+    return {
+      js: g.at(x.loc, `${segmentMethod(bag, 'apply')}(${g.tmpJs(ctx, g.part(x.arg, ctx))})`),
+      rep: 'id',
+    };
   const { x: fn, ctx: at } = unfold(g, x.fn, ctx);
   if (fn.k === 'fcn' && fn.self === undefined && isBeta(g, fn)) return beta(g, fn, at, x, ctx);
   const { js: f, lazy } = functionValue(g, x.fn, ctx);
@@ -30,37 +34,66 @@ function functionValue(g: Gen, x: X, ctx: Ctx): Code {
   return c.lazy === true ? g.tmp(ctx, c) : { js: g.tmpJs(ctx, g.toId(c)), rep: 'id' };
 }
 
-/** `[x \in S |-> e][a]` is computed without the function where it is cheap, or where S cannot be enumerated. */
+/**
+ * `[x \in S |-> e][a]` is computed without the function where it is cheap, or where S cannot be
+ * enumerated.
+ */
 function isBeta(g: Gen, fn: XOf<'fcn'>): boolean {
   if (fn.bounds.length !== 1 || fn.bounds[0]?.tuple === true) return false;
   const domain = g.constantOf(nth(fn.bounds, 0).set);
-  return g.analysis.size(fn.body) <= g.thresholds.inlinedFunction || (domain !== undefined && !g.heap.isEnumerable(domain));
+  return (
+    g.analysis.size(fn.body) <= g.thresholds.inlinedFunction ||
+    (domain !== undefined && !g.heap.isEnumerable(domain))
+  );
 }
 
 function beta(g: Gen, fn: XOf<'fcn'>, at: Ctx, x: XOf<'fcnApply'>, ctx: Ctx): Code {
   const b = nth(fn.bounds, 0);
   const a = g.tmp(ctx, g.gen(x.arg, ctx));
-  // An argument of the wrong kind is an error in the application, not in the definition of the domain.
+  // An argument of the wrong kind is an error in the application, not in the definition of the
+  // domain.
   const isInterval = b.set.k === 'call' && b.set.op.name === '..';
-  requireInDomain(g, memberOf(g, a, isInterval ? { ...b.set, loc: x.loc } : b.set, at), a, x.loc, ctx);
+  requireInDomain(
+    g,
+    memberOf(g, a, isInterval ? { ...b.set, loc: x.loc } : b.set, at),
+    a,
+    x.loc,
+    ctx,
+  );
   return g.gen(fn.body, bindElement(g, b, a, at));
 }
 
 /** Compiles `[x \in S, y \in T |-> e]`, computing the values in the order of the domain. */
-export function tabulate(g: Gen, bounds: readonly Binder[], ctx: Ctx, value: (ctx: Ctx, argument: string) => string): Code {
+export function tabulate(
+  g: Gen,
+  bounds: readonly Binder[],
+  ctx: Ctx,
+  value: (ctx: Ctx, argument: string) => string,
+): Code {
   const { set } = nth(bounds, 0);
   const isUnary = bounds.length === 1;
   const known = isUnary ? g.constantOf(set) : undefined;
-  const isSmall = known !== undefined && g.heap.isEnumerable(known) && g.heap.sizeBound(known) <= g.thresholds.listedConstant;
+  const isSmall =
+    known !== undefined &&
+    g.heap.isEnumerable(known) &&
+    g.heap.sizeBound(known) <= g.thresholds.listedConstant;
   const explicit = isSmall ? g.heap.norm(known) : undefined;
-  const listed = (js: string): string => (isUnary ? `SET(${js}, ${g.loc(set.loc)})` : `H.norm(${js})`);
+  const listed = (js: string): string =>
+    isUnary ? `SET(${js}, ${g.loc(set.loc)})` : `H.norm(${js})`;
   const dom = explicit ?? g.tmpJs(ctx, listed(domainOf(g, bounds, ctx)));
   const base = g.tmpJs(ctx, 'H.begin()');
   const i = g.name('i');
-  const inner = g.openLoop(ctx, `for (let ${i} = 0, ${i}n = H.size(${dom}); ${i} < ${i}n; ${i}++) {`);
+  const inner = g.openLoop(
+    ctx,
+    `for (let ${i} = 0, ${i}n = H.size(${dom}); ${i} < ${i}n; ${i}++) {`,
+  );
   const e = g.tmpJs(inner, `H.elem(${dom}, ${i})`);
   const key: Code = explicit === undefined ? id(e) : { ...id(e), pos: { set: explicit, js: i } };
-  const at = bounds.reduce((outer, b, n) => bindElement(g, b, isUnary ? key : g.tmp(inner, id(`H.at(${e}, ${n + 1})`)), outer), inner);
+  const at = bounds.reduce(
+    (outer, b, n) =>
+      bindElement(g, b, isUnary ? key : g.tmp(inner, id(`H.at(${e}, ${n + 1})`)), outer),
+    inner,
+  );
   inner.block.out.line(`H.push(${value(at, e)});`);
   return g.tmp(ctx, id(`H.fnFrom(${dom}, ${base})`));
 }
@@ -73,13 +106,17 @@ function domainOf(g: Gen, bounds: readonly Binder[], ctx: Ctx): string {
 
 function genExcept(g: Gen, x: XOf<'except'>, ctx: Ctx): Code {
   const { js, lazy } = functionValue(g, x.fn, ctx);
-  if (lazy !== true && x.updates.length > g.thresholds.separateUpdates) return genManyUpdates(g, js, x.updates, ctx);
+  if (lazy !== true && x.updates.length > g.thresholds.separateUpdates)
+    return genManyUpdates(g, js, x.updates, ctx);
   let f = js;
   for (const u of x.updates) f = genUpdate(g, f, u, 0, ctx, lazy);
   return { js: f, rep: 'id', lazy };
 }
 
-/** The new values are collected first, because storing the function after each update would take quadratic time and memory. */
+/**
+ * The new values are collected first, because storing the function after each update would take
+ * quadratic time and memory.
+ */
 function genManyUpdates(g: Gen, f: string, updates: readonly ExceptUpdate[], ctx: Ctx): Code {
   const changes = g.tmpJs(ctx, 'new Map()');
   for (const u of updates) {
@@ -91,7 +128,10 @@ function genManyUpdates(g: Gen, f: string, updates: readonly ExceptUpdate[], ctx
   return g.tmp(ctx, { js: `UPDATED(${f}, ${changes})`, rep: 'id' });
 }
 
-/** Opens the block that applies an update, given the old value at its key. A key outside the domain gets a warning instead. */
+/**
+ * Opens the block that applies an update, given the old value at its key. A key outside the domain
+ * gets a warning instead.
+ */
 export function ifInDomain(g: Gen, old: string, key: string, { loc }: ExceptUpdate, ctx: Ctx): Ctx {
   return g.openBranch(ctx, `if (${old} !== -2) {`, `} else unchanged(${key}, ${g.loc(loc)});`);
 }
@@ -106,8 +146,18 @@ export function keyOf(g: Gen, selector: ExceptUpdate['path'][number], ctx: Ctx):
   return selector.k === 'field' ? String(g.heap.str(selector.name)) : g.computed(selector.arg, ctx);
 }
 
-/** Compiles one EXCEPT update of `f`, starting at selector `from` of its path. As in TLC, a key outside the domain changes nothing. */
-export function genUpdate(g: Gen, f: string, u: ExceptUpdate, from: number, ctx: Ctx, lazy = false): string {
+/**
+ * Compiles one EXCEPT update of `f`, starting at selector `from` of its path. As in TLC, a key
+ * outside the domain changes nothing.
+ */
+export function genUpdate(
+  g: Gen,
+  f: string,
+  u: ExceptUpdate,
+  from: number,
+  ctx: Ctx,
+  lazy = false,
+): string {
   const selector = u.path[from];
   if (selector === undefined) {
     const old: Code = { js: f, rep: 'id', lazy };
@@ -118,13 +168,17 @@ export function genUpdate(g: Gen, f: string, u: ExceptUpdate, from: number, ctx:
   const result = g.name('u');
   ctx.block.out.line(`let ${result} = ${f};`);
   const sub = ifInDomain(g, old, key, u, ctx);
-  sub.block.out.line(`${result} = H.except(${f}, ${key}, ${genUpdate(g, old, u, from + 1, sub, lazy)});`);
+  sub.block.out.line(
+    `${result} = H.except(${f}, ${key}, ${genUpdate(g, old, u, from + 1, sub, lazy)});`,
+  );
   return result;
 }
 
 function genRecord(g: Gen, x: XOf<'record'>, ctx: Ctx): Code {
   const shape = g.heap.shape(x.fields.map((f) => f.name));
-  const values = new Map(x.fields.map((f) => [g.heap.str(f.name), g.tmpJs(ctx, g.part(f.value, ctx))] as const));
+  const values = new Map(
+    x.fields.map((f) => [g.heap.str(f.name), g.tmpJs(ctx, g.part(f.value, ctx))] as const),
+  );
   const ordered = g.heap.shapeFields(shape).flatMap((field) => values.get(field) ?? []);
   return fromParts(g, ordered, ctx, (base) => `H.recFrom(${shape}, ${base})`);
 }
@@ -146,7 +200,10 @@ export const FUNCTIONS: Handlers<'fcn' | 'fcnApply' | 'dot' | 'except' | 'record
   },
 };
 
-/** Lazy values over infinite sets, such as `[x \in Nat |-> x + 1]` and `{x \in Nat : x > 5}`, are evaluated per element. */
+/**
+ * Lazy values over infinite sets, such as `[x \in Nat |-> x + 1]` and `{x \in Nat : x > 5}`, are
+ * evaluated per element.
+ */
 
 /** Whether one of the bound sets is known to be infinite. */
 export function isEndless(g: Gen, bounds: readonly Binder[]): boolean {
@@ -159,13 +216,19 @@ export function isEndless(g: Gen, bounds: readonly Binder[]): boolean {
 /** Compiles a function with an infinite domain. Its body is evaluated at each application. */
 export function genEndlessFunction(g: Gen, fn: XOf<'fcn'>, ctx: Ctx): Code {
   const a = g.name('a');
-  const name = g.lambda(ctx, [a], (inner) => g.any(fn.body, withArgument(g, fn.bounds, a, inner, fn.loc)));
+  const name = g.lambda(ctx, [a], (inner) =>
+    g.any(fn.body, withArgument(g, fn.bounds, a, inner, fn.loc)),
+  );
   return deferFunction(g, fn.bounds, name, ctx);
 }
 
 /** Creates a lazy function that is backed by the JavaScript function `name`. */
 export function deferFunction(g: Gen, bounds: readonly Binder[], name: string, ctx: Ctx): Code {
-  return g.tmp(ctx, { js: `H.defer(${L_FUNCTION}, ${domainOf(g, bounds, ctx)}, ${name})`, rep: 'id', lazy: true });
+  return g.tmp(ctx, {
+    js: `H.defer(${L_FUNCTION}, ${domainOf(g, bounds, ctx)}, ${name})`,
+    rep: 'id',
+    lazy: true,
+  });
 }
 
 /** Compiles a subset of an infinite set. Its predicate is evaluated at each membership test. */
@@ -173,12 +236,28 @@ export function genEndlessSet(g: Gen, x: XOf<'setFilter'>, ctx: Ctx): Code {
   const { bound, body } = x;
   const constant = g.analysis.isClosedConstant(x) ? g.ref('kept', {}) : '{}';
   const e = g.name('e');
-  const name = g.lambda(ctx, [e], (inner) => `${g.bool(body, bindElement(g, bound, id(e), inner))} ? ${TRUE} : ${FALSE}`);
-  return g.tmp(ctx, { js: `H.defer(${L_FILTER}, ${g.any(bound.set, ctx)}, ${name}, ${constant})`, rep: 'id', lazy: true });
+  const name = g.lambda(
+    ctx,
+    [e],
+    (inner) => `${g.bool(body, bindElement(g, bound, id(e), inner))} ? ${TRUE} : ${FALSE}`,
+  );
+  return g.tmp(ctx, {
+    js: `H.defer(${L_FILTER}, ${g.any(bound.set, ctx)}, ${name}, ${constant})`,
+    rep: 'id',
+    lazy: true,
+  });
 }
 
-/** Binds a function's bound variables to the argument `a`, after a check that it is in the domain. */
-export function withArgument(g: Gen, bounds: readonly Binder[], a: string, inner: Ctx, loc: Loc): Ctx {
+/**
+ * Binds a function's bound variables to the argument `a`, after a check that it is in the domain.
+ */
+export function withArgument(
+  g: Gen,
+  bounds: readonly Binder[],
+  a: string,
+  inner: Ctx,
+  loc: Loc,
+): Ctx {
   if (bounds.length > 1) inner.block.out.line(`TUPLE(${a}, ${bounds.length}, ${g.loc(loc)});`);
   return bounds.reduce((at, b, i) => {
     const part = bounds.length === 1 ? id(a) : g.tmp(inner, id(`H.at(${a}, ${i + 1})`));

@@ -15,10 +15,15 @@ function memberOfInterval(g: Gen, e: Code, set: X, ctx: Ctx): Code | undefined {
   if (a === undefined || b === undefined || (a & b & 1) === 0) return undefined;
   if (e.rep === 'int') return bool(`(${e.js} >= ${a >> 1} && ${e.js} <= ${b >> 1})`);
   const id = g.tmpJs(ctx, g.toPart(e));
-  return bool(`((${id} & 1) === 1 ? ${id} >= ${a} && ${id} <= ${b} : ${g.at(set.loc, `H.inInterval(${a}, ${b}, ${id})`)})`);
+  return bool(
+    `((${id} & 1) === 1 ? ${id} >= ${a} && ${id} <= ${b} : ${g.at(set.loc, `H.inInterval(${a}, ${b}, ${id})`)})`,
+  );
 }
 
-/** The elements of a set literal in source order. TLC compares them in that order, which decides whether a type error occurs. */
+/**
+ * The elements of a set literal in source order. TLC compares them in that order, which decides
+ * whether a type error occurs.
+ */
 function written(g: Gen, set: X): string | undefined {
   if (set.k !== 'setEnum') return undefined;
   const ids = set.items.flatMap((item) => g.constantOf(item) ?? []);
@@ -26,14 +31,23 @@ function written(g: Gen, set: X): string | undefined {
 }
 
 /**
- * JavaScript for whether a value is one of some constants. Ids decide that, but comparing values of different types is an error.
+ * JavaScript for whether a value is one of some constants. Ids decide that, but comparing values of
+ * different types is an error.
  * @param compare the full comparison, which runs only if the value may have another type
  */
-export function isOneOf(heap: Heap, id: string, constants: readonly number[], compare: string): string {
+export function isOneOf(
+  heap: Heap,
+  id: string,
+  constants: readonly number[],
+  compare: string,
+): string {
   // An untyped model value can be compared with everything.
-  const guards = new Set(constants.filter((k) => !heap.isUntypedModel(k)).map((k) => hasOtherType(heap, id, k)));
+  const guards = new Set(
+    constants.filter((k) => !heap.isUntypedModel(k)).map((k) => hasOtherType(heap, id, k)),
+  );
   const tests = constants.map((k) => `${id} === ${k}`);
-  if (guards.size > 0 || constants.length === 0) tests.push(`(${guards.size === 1 ? [...guards].join('') : ''}${compare})`);
+  if (guards.size > 0 || constants.length === 0)
+    tests.push(`(${guards.size === 1 ? [...guards].join('') : ''}${compare})`);
   return `(${tests.join(' || ')})`;
 }
 
@@ -58,7 +72,9 @@ export function memberOfKnown(g: Gen, e: Code, set: number, x: X, ctx: Ctx): Cod
   const id = g.toPart(e);
   if (kind === K_SET) {
     const elements = elementsOf(heap, set);
-    const scalar = elements.every((v) => (v & 1) === 1 || heap.kind(v) === K_STR || heap.kind(v) === K_MODEL || heap.isBool(v));
+    const scalar = elements.every(
+      (v) => (v & 1) === 1 || heap.kind(v) === K_STR || heap.kind(v) === K_MODEL || heap.isBool(v),
+    );
     if (scalar && elements.length <= g.thresholds.unrolled) {
       const listed = written(g, x);
       const has = listed === undefined ? `H.has(${set}, ${id})` : `among(${listed}, ${id})`;
@@ -67,6 +83,8 @@ export function memberOfKnown(g: Gen, e: Code, set: number, x: X, ctx: Ctx): Cod
   }
   if (kind < L_SUBSET && kind !== K_SET) return bool(g.at(loc, `H.has(${set}, ${id})`));
   // The same values are tested again and again (messages, logs): the answer is kept for each id.
-  const cache = getOrCompute(g.functions, `member/${set}`, () => g.ref('M', { bits: new Uint8Array(1024) }));
+  const cache = getOrCompute(g.functions, `member/${set}`, () =>
+    g.ref('M', { bits: new Uint8Array(1024) }),
+  );
   return bool(g.at(loc, `inConst(${cache}, ${set}, ${id})`));
 }

@@ -1,4 +1,7 @@
-/** Compiles logic, conditionals, names and calls. Each handler emits any statements first, and returns an expression without side effects. */
+/**
+ * Compiles logic, conditionals, names and calls. Each handler emits any statements first, and
+ * returns an expression without side effects.
+ */
 
 import { nth } from '../../common/cast.ts';
 import type { Loc } from '../../common/errors.ts';
@@ -10,7 +13,17 @@ import { isOneOf } from '../collections/membership.ts';
 import { shortCircuit } from '../collections/sets.ts';
 import { anyChanged } from '../generator/arguments.ts';
 import { force } from '../generator/closures.ts';
-import { type Binding, bool, type Code, type Ctx, type Env, id, konst, lookup, type Placeholder } from '../generator/code.ts';
+import {
+  type Binding,
+  bool,
+  type Code,
+  type Ctx,
+  type Env,
+  id,
+  konst,
+  lookup,
+  type Placeholder,
+} from '../generator/code.ts';
 import { type Arms, armsOf, overArms } from '../generator/flat.ts';
 import type { Gen, Handlers } from '../generator/gen.ts';
 import { callLarge, isLargeCall } from '../generator/large.ts';
@@ -22,9 +35,16 @@ import { hosted } from '../natives/support.ts';
 import { rememberedCall } from '../passes/pure-calls.ts';
 import { Source } from '../runtime/reads.ts';
 import { attempt } from '../runtime/tentative.ts';
-import { genPassedCall, genRecursiveCall, genRecursiveFunction, isRecursiveFunction } from './recursive-definitions.ts';
+import {
+  genPassedCall,
+  genRecursiveCall,
+  genRecursiveFunction,
+  isRecursiveFunction,
+} from './recursive-definitions.ts';
 
-/** Conjunctions (`and`) and disjunctions, evaluated from left to right and no further than needed. */
+/**
+ * Conjunctions (`and`) and disjunctions, evaluated from left to right and no further than needed.
+ */
 function genChain(g: Gen, args: readonly X[], ctx: Ctx, and: boolean): Code {
   const unit = and ? 'true' : 'false';
   const zero = and ? 'false' : 'true';
@@ -34,7 +54,8 @@ function genChain(g: Gen, args: readonly X[], ctx: Ctx, and: boolean): Code {
     const part = nth(args, i);
     const c = (and ? undefined : outlined(g, part, sub)) ?? g.bool(part, sub);
     if (acc === unit) acc = c;
-    else if (c !== unit || !sub.block.out.empty) acc = shortCircuit(g, acc, sub, c, ctx, and ? '&&' : '||').js;
+    else if (c !== unit || !sub.block.out.empty)
+      acc = shortCircuit(g, acc, sub, c, ctx, and ? '&&' : '||').js;
     if (acc === zero) return bool(zero);
   }
   return bool(acc);
@@ -50,8 +71,11 @@ function meet(codes: readonly Code[]): Code['rep'] {
 type Take = (value: X | undefined, ctx: Ctx) => Code;
 
 function genCase(g: Gen, x: XOf<'if' | 'case'>, ctx: Ctx): Code {
-  const none = (x.k === 'case' ? x.none : undefined) ?? 'No condition of this CASE is true, and it has no OTHER';
-  const take: Take = (value, at) => (value === undefined ? g.fail(at, none, x.loc) : g.gen(value, at));
+  const none =
+    (x.k === 'case' ? x.none : undefined) ??
+    'No condition of this CASE is true, and it has no OTHER';
+  const take: Take = (value, at) =>
+    value === undefined ? g.fail(at, none, x.loc) : g.gen(value, at);
   return genConditional(g, x.k === 'if' ? armsOf(x) : x, take, ctx);
 }
 
@@ -69,7 +93,8 @@ function genConditional(g: Gen, { arms, other }: Arms, take: Take, ctx: Ctx): Co
   const rep = meet([a, b]);
   const lazy = rep === 'id' && (a.lazy || b.lazy);
   const text = (c: Code): string => (rep === 'id' ? g.toAny(c) : c.js);
-  if (yes.block.out.empty && no.block.out.empty) return { js: `(${cond} ? ${text(a)} : ${text(b)})`, rep, lazy };
+  if (yes.block.out.empty && no.block.out.empty)
+    return { js: `(${cond} ? ${text(a)} : ${text(b)})`, rep, lazy };
   const t = g.name('v');
   ctx.block.out.enclose(`let ${t};\nif (${cond}) {`, yes, `${t} = ${text(a)};\n}`);
   ctx.block.out.enclose('else {', no, `${t} = ${text(b)};\n}`);
@@ -85,7 +110,8 @@ function genArms(g: Gen, arms: Arms, take: Take, ctx: Ctx): Code {
     ends.push({ code: take(value, inner), slot: inner.block.out.placeholder() });
   });
   const rep = meet(ends.map(({ code }) => code));
-  for (const { code, slot } of ends) slot.text = `${t} = ${rep === code.rep ? code.js : g.toId(code)};`;
+  for (const { code, slot } of ends)
+    slot.text = `${t} = ${rep === code.rep ? code.js : g.toId(code)};`;
   return { js: t, rep, lazy: ends.some(({ code }) => code.lazy) };
 }
 
@@ -99,13 +125,17 @@ export function genEq(g: Gen, a: X, b: X, ctx: Ctx, loc: Loc = a.loc): Code {
   const smallInt = (c: Code): boolean => c.konst !== undefined && (c.konst & 1) === 1;
   if (ca.rep === 'int' && smallInt(cb)) return bool(`(${ca.js} === ${(cb.konst ?? 0) >> 1})`);
   if (cb.rep === 'int' && smallInt(ca)) return bool(`(${cb.js} === ${(ca.konst ?? 0) >> 1})`);
-  // Sets that cannot be enumerated can still be compared with one another (Nat = Int, SUBSET Nat = SUBSET Nat).
-  const operand = (c: Code): string => (c.lazy === true || (c.konst !== undefined && !g.heap.isSettled(c.konst)) ? c.js : g.toId(c));
+  // Sets that cannot be enumerated can still be compared with one another (Nat = Int, SUBSET Nat =
+  // SUBSET Nat).
+  const operand = (c: Code): string =>
+    c.lazy === true || (c.konst !== undefined && !g.heap.isSettled(c.konst)) ? c.js : g.toId(c);
   const ta = g.tmpJs(ctx, operand(ca));
   const tb = g.tmpJs(ctx, operand(cb));
   const compare = g.at(loc, `H.eq(${ta}, ${tb})`);
   const [k, other] = ca.konst === undefined ? [cb.konst, ta] : [ca.konst, tb];
-  return bool(k === undefined ? `(${ta} === ${tb} || ${compare})` : isOneOf(g.heap, other, [k], compare));
+  return bool(
+    k === undefined ? `(${ta} === ${tb} || ${compare})` : isOneOf(g.heap, other, [k], compare),
+  );
 }
 
 export function genNot(g: Gen, x: X, ctx: Ctx): Code {
@@ -113,12 +143,16 @@ export function genNot(g: Gen, x: X, ctx: Ctx): Code {
   return bool(c === 'true' ? 'false' : c === 'false' ? 'true' : `!${c}`);
 }
 
-/** The handlers for the logical operators and `'`. Temporal operators are refused here, because they cannot be evaluated on a state or step. */
+/**
+ * The handlers for the logical operators and `'`. Temporal operators are refused here, because they
+ * cannot be evaluated on a state or step.
+ */
 export const LOGIC: Readonly<Record<string, (g: Gen, x: XOf<'prim'>, ctx: Ctx) => Code>> = {
   '/\\': (g, x, ctx) => genChain(g, x.args, ctx, true),
   '\\/': (g, x, ctx) => genChain(g, x.args, ctx, false),
   '~': (g, x, ctx) => genNot(g, arg(x, 0), ctx),
-  '=>': (g, x, ctx) => genChain(g, [{ k: 'prim', op: '~', args: [arg(x, 0)], loc: x.loc }, arg(x, 1)], ctx, false),
+  '=>': (g, x, ctx) =>
+    genChain(g, [{ k: 'prim', op: '~', args: [arg(x, 0)], loc: x.loc }, arg(x, 1)], ctx, false),
   '<=>': (g, x, ctx) => {
     const a = g.tmp(ctx, { js: g.bool(arg(x, 0), ctx), rep: 'bool' });
     return bool(`(${a.js} === ${g.bool(arg(x, 1), ctx)})`);
@@ -154,34 +188,51 @@ export function genRef(g: Gen, x: XOf<'ref'>, ctx: Ctx): Code {
   if (sym.k === 'var') return readVariable(g, sym, ctx, x.loc);
   if (sym.k === 'const') {
     const value = g.model.values.get(sym);
-    return value === undefined ? g.fail(ctx, `The constant ${sym.name} has no value`, x.loc) : konst(value);
+    return value === undefined
+      ? g.fail(ctx, `The constant ${sym.name} has no value`, x.loc)
+      : konst(value);
   }
   const found = lookup(ctx.env, sym);
-  if (found === undefined) throw new Error(`internal: ${sym.name} is not bound (${x.loc.line}:${x.loc.col})`);
+  if (found === undefined)
+    throw new Error(`internal: ${sym.name} is not bound (${x.loc.line}:${x.loc.col})`);
   const { binding } = found;
-  if (binding.k === 'code') return ctx.mode === 'T' && binding.next !== undefined ? { ...binding.code, js: binding.next } : binding.code;
+  if (binding.k === 'code')
+    return ctx.mode === 'T' && binding.next !== undefined
+      ? { ...binding.code, js: binding.next }
+      : binding.code;
   if (binding.k === 'closure') return force(g, binding, ctx);
   if (binding.k !== 'operator') throw new Error('internal: a function stands for a value');
   return genCallee(g, binding.op, [], binding.env, ctx, x);
 }
 
 export function genCall(g: Gen, x: XOf<'call'>, ctx: Ctx): Code {
-  if (x.isRedrawn && x.op.k === 'op' && g.analysis.isDrawn(x.op)) return g.gen(bodyOf(x.op), { ...ctx, env: undefined });
+  if (x.isRedrawn && x.op.k === 'op' && g.analysis.isDrawn(x.op))
+    return g.gen(bodyOf(x.op), { ...ctx, env: undefined });
   return genCallee(g, x.op, x.args, ctx.env, ctx, x);
 }
 
 /** Compiles a call. The callee is resolved in `env`, and the arguments in `ctx.env`. */
-function genCallee(g: Gen, op: Callee, args: readonly Arg[], env: Env | undefined, ctx: Ctx, x: X): Code {
-  if (op.k === 'const') return g.fail(ctx, `The constant operator ${op.name} has no definition`, x.loc);
+function genCallee(
+  g: Gen,
+  op: Callee,
+  args: readonly Arg[],
+  env: Env | undefined,
+  ctx: Ctx,
+  x: X,
+): Code {
+  if (op.k === 'const')
+    return g.fail(ctx, `The constant operator ${op.name} has no definition`, x.loc);
   if (op.k === 'param') {
     const found = lookup(env, op);
-    if (found?.binding.k === 'operator') return genCallee(g, found.binding.op, args, found.binding.env, ctx, x);
+    if (found?.binding.k === 'operator')
+      return genCallee(g, found.binding.op, args, found.binding.env, ctx, x);
     if (found?.binding.k === 'function') return genPassedCall(g, found.binding, args, ctx, x.loc);
     throw new Error(`internal: operator parameter ${op.name} is not bound`);
   }
   if (op.native !== undefined) {
     const native = op.host === undefined ? NATIVES[op.native] : hosted(op.host);
-    if (native === undefined) throw g.unsupported(`Operator ${op.name} of module ${op.module}`, x.loc);
+    if (native === undefined)
+      throw g.unsupported(`Operator ${op.name} of module ${op.module}`, x.loc);
     return native(g, args.slice(op.instanceParams), ctx, x.loc);
   }
   const once = drawn(g, op);
@@ -197,18 +248,25 @@ function genCallee(g: Gen, op: Callee, args: readonly Arg[], env: Env | undefine
   if (isLargeCall(g, op, captured?.at)) return callLarge(g, op, args, captured?.at, ctx);
   return (
     rememberedCall(g, op, args, ctx) ??
-    g.gen(op.body, { ...ctx, env: bindArgs(g, op, args, op.captures ? (captured?.at ?? env) : undefined, ctx) })
+    g.gen(op.body, {
+      ...ctx,
+      env: bindArgs(g, op, args, op.captures ? (captured?.at ?? env) : undefined, ctx),
+    })
   );
 }
 
-/** The value of a parameterless definition that uses random operators, or undefined for other definitions. As in TLC, it is drawn once per run. */
+/**
+ * The value of a parameterless definition that uses random operators, or undefined for other
+ * definitions. As in TLC, it is drawn once per run.
+ */
 export function drawn(g: Gen, op: OpSym): number | undefined {
   return g.analysis.isDrawn(op) ? g.drawn(op, bodyOf(op)) : undefined;
 }
 
 /**
- * A definition without parameters becomes a function whose value is kept for as long as the state is the same. For the
- * next state it is not even computed where the variables that it reads did not change.
+ * A definition without parameters becomes a function whose value is kept for as long as the state
+ * is the same. For the next state it is not even computed where the variables that it reads did not
+ * change.
  */
 function sharedFunction(g: Gen, op: OpSym, ctx: Ctx): Code | undefined {
   if (!isShared(g, op, ctx) || op.body === undefined) return undefined;
@@ -220,7 +278,8 @@ function sharedFunction(g: Gen, op: OpSym, ctx: Ctx): Code | undefined {
     const before = ctx.mode === 'T' ? sharedFunction(g, op, { ...ctx, mode: 'S' }) : undefined;
     const stamp = ctx.mode === 'S' ? 'Z.currentVersion' : 'Z.nextVersion';
     const keep = (js: string): string => `${f}v = ${js}; ${f}e = ${stamp}; return ${f}v;`;
-    const skip = before === undefined ? '' : `if (!(${anyChanged(g, bodyOf(op))})) { ${keep(before.js)} }`;
+    const skip =
+      before === undefined ? '' : `if (!(${anyChanged(g, bodyOf(op))})) { ${keep(before.js)} }`;
     const asked = asQuestion(g, f, code.rep, stamp);
     const head = `var ${f}e = -1, ${f}v;\nfunction ${f}() {\n${asked}if (${f}e === ${stamp}) return ${f}v;\n${skip}`;
     g.link.globals.enclose(head, inner, `${keep(code.js)}\n}`);
@@ -228,7 +287,10 @@ function sharedFunction(g: Gen, op: OpSym, ctx: Ctx): Code | undefined {
   return g.calls.get(key) ?? id(`${name}()`);
 }
 
-/** A statement that records the value of a shared definition as one read. Caches then depend on that value, and not on what it is made of. */
+/**
+ * A statement that records the value of a shared definition as one read. Caches then depend on that
+ * value, and not on what it is made of.
+ */
 function asQuestion(g: Gen, name: string, rep: Code['rep'], stamp: string): string {
   if (g.cache === undefined) return '';
   const source = g.name('Q');
@@ -240,7 +302,10 @@ function asQuestion(g: Gen, name: string, rep: Code['rep'], stamp: string): stri
   return `if (L.isOn && L.ask(${source}, 0) === ${NONE}) L.giveUp();\n`;
 }
 
-/** Binds the definitions of a LET. RECURSIVE ones come first, because the others may use them before their definition. */
+/**
+ * Binds the definitions of a LET. RECURSIVE ones come first, because the others may use them before
+ * their definition.
+ */
 export function bindLet(g: Gen, x: XOf<'let'>, ctx: Ctx): Ctx {
   let { env } = ctx;
   const definitions = new Map<OpSym, Env>();
@@ -254,7 +319,9 @@ export function bindLet(g: Gen, x: XOf<'let'>, ctx: Ctx): Ctx {
 
 function localBinding(g: Gen, d: OpSym, env: Env | undefined, ctx: Ctx): Binding {
   if (d.recursive || isRecursiveFunction(g, d)) return { k: 'recursive', ...g.home(ctx) };
-  return d.params.length === 0 && d.body !== undefined ? g.closure(d.body, env, ctx) : g.operator(d, env, ctx);
+  return d.params.length === 0 && d.body !== undefined
+    ? g.closure(d.body, env, ctx)
+    : g.operator(d, env, ctx);
 }
 
 export const CONTROL: Handlers<'num' | 'str' | 'bool' | 'if' | 'case' | 'let' | 'ref' | 'call'> = {
@@ -270,6 +337,11 @@ export const CONTROL: Handlers<'num' | 'str' | 'bool' | 'if' | 'case' | 'let' | 
 
 /** Numbers beyond 32 bits are refused as TLC refuses them. */
 function genNumber(g: Gen, x: XOf<'num'>, ctx: Ctx): Code {
-  if (x.value > 2147483647n) return g.fail(ctx, `The number ${x.value} does not fit into 32 bits, the integers of TLC`, x.loc);
+  if (x.value > 2147483647n)
+    return g.fail(
+      ctx,
+      `The number ${x.value} does not fit into 32 bits, the integers of TLC`,
+      x.loc,
+    );
   return konst(g.heap.int(Number(x.value)));
 }

@@ -1,6 +1,7 @@
 /**
- * Checks invariants incrementally, given that they held in the previous state. A conjunct is skipped if the step changed nothing that it reads. `P(m)` is
- * skipped for an old message m if P reads nothing else that changed.
+ * Checks invariants incrementally, given that they held in the previous state. A conjunct is
+ * skipped if the step changed nothing that it reads. `P(m)` is skipped for an old message m if P
+ * reads nothing else that changed.
  */
 import type { X, XOf } from '../../semantics/ir.ts';
 import type { Wanted } from '../collections/filter.ts';
@@ -14,7 +15,8 @@ import { keysOf, type Path, segmentName } from '../generator/state.ts';
 import { bindLet } from './expr.ts';
 
 /**
- * Emits a function that checks the invariant `x`. In a state without a predecessor, everything counts as changed.
+ * Emits a function that checks the invariant `x`. In a state without a predecessor, everything
+ * counts as changed.
  * @param whole emits a function that evaluates `x` as it stands
  * @returns the name of the function
  */
@@ -33,7 +35,10 @@ const MAX_COPIES = 6;
 /** Writes statements that return false where a formula is false. */
 class Induction {
   private readonly g: Gen;
-  /** The large definitions that were taken apart. That is done once for each, because a chain of them could be exponential. */
+  /**
+   * The large definitions that were taken apart. That is done once for each, because a chain of
+   * them could be exponential.
+   */
   private readonly entered: Set<X> = new Set();
 
   /** The region outside of all loops. */
@@ -89,7 +94,8 @@ class Induction {
       this.all(b, this.when(changed, then));
       return this.otherwise(then, (c) => this.still(b, c));
     }
-    if (x.op === '\\subseteq' && a !== undefined && b !== undefined && this.subset(a, b, ctx)) return;
+    if (x.op === '\\subseteq' && a !== undefined && b !== undefined && this.subset(a, b, ctx))
+      return;
     this.all(x, ctx);
   }
 
@@ -116,12 +122,27 @@ class Induction {
   private named(x: XOf<'call'> | XOf<'ref'>, ctx: Ctx): void {
     const { g } = this;
     const next = follow(g, x, ctx);
-    // As a whole it is evaluated once; its parts would be evaluated for each element of the loops around it.
-    if (next !== undefined && x.k === 'call' && ctx.block.region !== this.region && g.analysis.loops(next.x)) return this.all(x, ctx);
-    if (next !== undefined) return this.enters(next.x) ? this.still(next.x, next.ctx) : this.all(x, ctx);
+    // As a whole it is evaluated once; its parts would be evaluated for each element of the loops
+    // around it.
+    if (
+      next !== undefined &&
+      x.k === 'call' &&
+      ctx.block.region !== this.region &&
+      g.analysis.loops(next.x)
+    )
+      return this.all(x, ctx);
+    if (next !== undefined)
+      return this.enters(next.x) ? this.still(next.x, next.ctx) : this.all(x, ctx);
     if (x.k !== 'call') return this.all(x, ctx);
     const { op } = x;
-    if (op.k !== 'op' || op.body === undefined || op.native !== undefined || op.recursive || op.captures) return this.all(x, ctx);
+    if (
+      op.k !== 'op' ||
+      op.body === undefined ||
+      op.native !== undefined ||
+      op.recursive ||
+      op.captures
+    )
+      return this.all(x, ctx);
     if (!this.enters(op.body)) return this.all(x, ctx);
     this.still(op.body, { ...ctx, env: bindArgs(g, op, x.args, undefined, ctx) });
   }
@@ -142,24 +163,41 @@ class Induction {
     const rest: X = more.length === 0 ? x.body : { ...x, bounds: more };
     const at = unfold(g, bound.set, ctx);
     const path = keysOf(g, at.x, at.ctx);
-    const element = (e: Code, inner: Ctx): Ctx => bindElement(g, bound, e, { ...inner, env: ctx.env });
+    const element = (e: Code, inner: Ctx): Ctx =>
+      bindElement(g, bound, e, { ...inner, env: ctx.env });
     if (path?.buffer === 'T') {
-      const old = anyChanged(g, rest, ctx.env) === 'false' ? undefined : (e: Code, inner: Ctx) => this.still(rest, element(e, inner));
+      const old =
+        anyChanged(g, rest, ctx.env) === 'false'
+          ? undefined
+          : (e: Code, inner: Ctx) => this.still(rest, element(e, inner));
       const [sym] = bound.syms;
       const wanted = old && sym && { sym, formula: rest, ctx, isPremise: true };
       return this.overNew(path, ctx, (e, inner) => this.all(rest, element(e, inner)), old, wanted);
     }
-    const loop = (c: Ctx): void => forEach(g, bound.set, c, (e, inner) => this.still(rest, element(e, inner)));
+    const loop = (c: Ctx): void =>
+      forEach(g, bound.set, c, (e, inner) => this.still(rest, element(e, inner)));
     const changed = anyChanged(g, bound.set, ctx.env);
     if (changed === 'false') return loop(ctx);
     this.all(x, this.when(changed, ctx));
     this.otherwise(ctx, loop);
   }
 
-  /** Runs `added` for the elements of a set variable that were not in it before, and `old` for the others. */
-  private overNew(p: Path, ctx: Ctx, added: (e: Code, ctx: Ctx) => void, old?: (e: Code, ctx: Ctx) => void, wanted?: Wanted): void {
+  /**
+   * Runs `added` for the elements of a set variable that were not in it before, and `old` for the
+   * others.
+   */
+  private overNew(
+    p: Path,
+    ctx: Ctx,
+    added: (e: Code, ctx: Ctx) => void,
+    old?: (e: Code, ctx: Ctx) => void,
+    wanted?: Wanted,
+  ): void {
     const each = (element: Code, inner: Ctx): void => {
-      added(element, this.when(`Z.isGiven || ${segmentName(p.v.index)}.isAdded(${element.js})`, inner));
+      added(
+        element,
+        this.when(`Z.isGiven || ${segmentName(p.v.index)}.isAdded(${element.js})`, inner),
+      );
       if (old !== undefined) this.otherwise(inner, (c) => old(element, c));
     };
     overSegment(this.g, p, ctx, each, { wanted });

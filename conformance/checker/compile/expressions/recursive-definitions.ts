@@ -1,15 +1,39 @@
 /**
- * RECURSIVE operators and recursive functions in expressions. Each becomes one JavaScript function for every way in which it is read: in the
- * current state, in the next state, or while an action has assigned only some variables.
+ * RECURSIVE operators and recursive functions in expressions. Each becomes one JavaScript function
+ * for every way in which it is read: in the current state, in the next state, or while an action
+ * has assigned only some variables.
  */
 import { nth } from '../../common/cast.ts';
 import type { Loc } from '../../common/errors.ts';
-import { type Arg, bodyOf, type OpArg, type OpSym, type ParamSym, type X, type XOf } from '../../semantics/ir.ts';
+import {
+  type Arg,
+  bodyOf,
+  type OpArg,
+  type OpSym,
+  type ParamSym,
+  type X,
+  type XOf,
+} from '../../semantics/ir.ts';
 import { asExpression } from '../../semantics/unfolding.ts';
 import { parameterAt } from '../analysis/forms.ts';
-import { deferFunction, genEndlessFunction, isEndless, tabulate, withArgument } from '../collections/functions.ts';
+import {
+  deferFunction,
+  genEndlessFunction,
+  isEndless,
+  tabulate,
+  withArgument,
+} from '../collections/functions.ts';
 import { primed, readsState } from '../generator/arguments.ts';
-import { assignedKey, type Binding, type Code, type Ctx, closureAt, type Env, lookup, NO_CACHES } from '../generator/code.ts';
+import {
+  assignedKey,
+  type Binding,
+  type Code,
+  type Ctx,
+  closureAt,
+  type Env,
+  lookup,
+  NO_CACHES,
+} from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 import { lazily, stampOf } from '../generator/large.ts';
 import { RECURSION_AROUND_SEARCH, variableOf } from '../generator/names.ts';
@@ -20,10 +44,12 @@ import { isPureOperator, remembered } from '../passes/pure-calls.ts';
 const BEGUN = -4;
 
 /**
- * How an argument is passed: as a value, as a function that computes it, or as two such functions, for the current and the next state.
+ * How an argument is passed: as a value, as a function that computes it, or as two such functions,
+ * for the current and the next state.
  *
- * `varying` is like `lazy`, for a call in the next state, where invariants are evaluated. Only an ENABLED can prime the argument there.
- * The parameter gets a `next` all the same, so that the ENABLED refuses the prime instead of taking the argument for a constant.
+ * `varying` is like `lazy`, for a call in the next state, where invariants are evaluated. Only an
+ * ENABLED can prime the argument there. The parameter gets a `next` all the same, so that the
+ * ENABLED refuses the prime instead of taking the argument for a constant.
  */
 export type Passing = 'value' | 'lazy' | 'both' | 'varying';
 
@@ -32,7 +58,10 @@ function hasPrimedBody(g: Gen, op: OpSym, env: Env | undefined): boolean {
   return primed(g.analysis, bodyOf(op), op.captures ? lookup(env, op)?.at : undefined);
 }
 
-/** Returns the name of the function for a use of `op` in `ctx`. `write` declares it, if that use is the first of its kind. */
+/**
+ * Returns the name of the function for a use of `op` in `ctx`. `write` declares it, if that use is
+ * the first of its kind.
+ */
 function variant(
   g: Gen,
   op: OpSym,
@@ -50,7 +79,11 @@ function variant(
   const key = `recursive ${g.ordinal(op)} ${local?.serial}/${kind}/${mode}/${frozen}/${inEpoch && `${assignedKey(ctx)} ${ctx.initial}`}`;
   const name = g.declareOnce(key, 'O', (f) => {
     const root = g.root(mode, frozen, inEpoch ? ctx.assigned : undefined);
-    write(f, { ...root, env: found?.at, inEpoch, initial: inEpoch && ctx.initial === true }, readsNext);
+    write(
+      f,
+      { ...root, env: found?.at, inEpoch, initial: inEpoch && ctx.initial === true },
+      readsNext,
+    );
     if (local === undefined) g.link.globals.parts.push(root.block.out);
     else local.slot.text += `${root.block.out}\n`;
   });
@@ -82,25 +115,46 @@ export function isRecursiveFunction(g: Gen, op: OpSym): boolean {
 }
 
 /** Compiles a recursive function as a whole value. */
-export function genRecursiveFunction(g: Gen, op: OpSym, env: Env | undefined, ctx: Ctx, loc: Loc): Code {
+export function genRecursiveFunction(
+  g: Gen,
+  op: OpSym,
+  env: Env | undefined,
+  ctx: Ctx,
+  loc: Loc,
+): Code {
   const { bounds } = functionOf(op);
   const call = functionCall(g, op, env, ctx, loc);
   const at: Ctx = { ...ctx, env: op.captures ? lookup(env, op)?.at : undefined };
-  return isEndless(g, bounds) ? deferFunction(g, bounds, `(a) => ${call('a')}`, at) : tabulate(g, bounds, at, (_, arg) => call(arg));
+  return isEndless(g, bounds)
+    ? deferFunction(g, bounds, `(a) => ${call('a')}`, at)
+    : tabulate(g, bounds, at, (_, arg) => call(arg));
 }
 
-function functionCall(g: Gen, op: OpSym, env: Env | undefined, ctx: Ctx, loc: Loc): (argument: string) => string {
+function functionCall(
+  g: Gen,
+  op: OpSym,
+  env: Env | undefined,
+  ctx: Ctx,
+  loc: Loc,
+): (argument: string) => string {
   const { name, startsEpoch } = variant(g, op, env, ctx, 'function', (f, root, readsNext) => {
     const { analysis } = g;
     const inner = { ...g.loop(root), cached: NO_CACHES };
     // The values are cached until a state that they depend on changes (see generator/large.ts).
     const isFixed = op.captures || !analysis.varies(bodyOf(op));
     const stamp = isFixed && root.inEpoch !== true ? '0' : stampOf(readsNext, root);
-    const read = stamp.startsWith('Z.') ? readsAll(g, analysis.variables(bodyOf(op)), readsNext) : '';
+    const read = stamp.startsWith('Z.')
+      ? readsAll(g, analysis.variables(bodyOf(op)), readsNext)
+      : '';
     const argument = g.name('a');
     fcnBody(g, op, inner, `${f}m`, argument, loc);
-    const fresh = stamp === '0' ? '' : `${read} if (${f}e !== ${stamp}) { ${f}m.clear(); ${f}e = ${stamp}; }`;
-    root.block.out.parts.push(`const ${f}m = new Map(); let ${f}e = -1;\nfunction ${f}(${argument}) {\n${fresh}`, inner.block.out, '}');
+    const fresh =
+      stamp === '0' ? '' : `${read} if (${f}e !== ${stamp}) { ${f}m.clear(); ${f}e = ${stamp}; }`;
+    root.block.out.parts.push(
+      `const ${f}m = new Map(); let ${f}e = -1;\nfunction ${f}(${argument}) {\n${fresh}`,
+      inner.block.out,
+      '}',
+    );
   });
   return (argument) => (startsEpoch ? `(EPOCH++, ${name}(${argument}))` : `${name}(${argument})`);
 }
@@ -111,20 +165,27 @@ function functionOf(op: OpSym): XOf<'fcn'> {
 }
 
 /**
- * Emits the body of a memoized function. Functions nest, so the argument `a` needs a unique name. A value that is itself a function may refer to itself, as in
- * f[i \in S] == [j \in T |-> IF j = 0 THEN i ELSE f[i][j - 1]], so it is applied lazily until it is complete.
+ * Emits the body of a memoized function. Functions nest, so the argument `a` needs a unique name. A
+ * value that is itself a function may refer to itself, as in f[i \in S] == [j \in T |-> IF j = 0
+ * THEN i ELSE f[i][j - 1]], so it is applied lazily until it is complete.
  */
 function fcnBody(g: Gen, op: OpSym, inner: Ctx, memo: string, a: string, loc: Loc): void {
   const fn = functionOf(op);
   const { out } = inner.block;
   const { body } = fn;
   const ofFunctions = body.k === 'fcn';
-  out.line(`const known = ${memo}.get(${a}); if (known !== undefined${ofFunctions ? ` && known !== ${BEGUN}` : ''}) return known;`);
+  out.line(
+    `const known = ${memo}.get(${a}); if (known !== undefined${ofFunctions ? ` && known !== ${BEGUN}` : ''}) return known;`,
+  );
   const at = withArgument(g, fn.bounds, a, inner, loc);
   if (ofFunctions) {
     const again = g.branch(at);
     const { js } = genEndlessFunction(g, body, again);
-    out.enclose(`if (known === ${BEGUN}) {`, again, `return ${js};\n}\n${memo}.set(${a}, ${BEGUN});\ntry {`);
+    out.enclose(
+      `if (known === ${BEGUN}) {`,
+      again,
+      `return ${js};\n}\n${memo}.set(${a}, ${BEGUN});\ntry {`,
+    );
   }
   const value = g.tmpJs(at, g.part(body, at));
   out.line(`if (!H.isDeferred(${value})) ${memo}.set(${a}, ${value});\nreturn ${value};`);
@@ -132,13 +193,25 @@ function fcnBody(g: Gen, op: OpSym, inner: Ctx, memo: string, a: string, loc: Lo
   if (ofFunctions) out.line(`} catch (error) { ${memo}.delete(${a}); throw error; }`);
 }
 
-/** Decides how the arguments of a recursive operator are passed. One that reads the state has a second value under a prime. */
-export function passingOf(g: Gen, op: OpSym, args: readonly Arg[], env: Env | undefined, ctx: Ctx): readonly Passing[] {
+/**
+ * Decides how the arguments of a recursive operator are passed. One that reads the state has a
+ * second value under a prime.
+ */
+export function passingOf(
+  g: Gen,
+  op: OpSym,
+  args: readonly Arg[],
+  env: Env | undefined,
+  ctx: Ctx,
+): readonly Passing[] {
   const { analysis } = g;
   const isPrimed = (a: Arg): boolean => primed(analysis, asExpression(a), ctx.env);
   // ENABLED gives primes another meaning, which an evaluated argument cannot follow.
-  if (analysis.searches(bodyOf(op)) && args.some(isPrimed)) g.refuse(ctx, RECURSION_AROUND_SEARCH, op.loc);
-  const hasTwoStates = ctx.mode === 'S' && (hasPrimedBody(g, op, env) || args.some((a) => a.k === 'opArg' && isPrimed(a)));
+  if (analysis.searches(bodyOf(op)) && args.some(isPrimed))
+    g.refuse(ctx, RECURSION_AROUND_SEARCH, op.loc);
+  const hasTwoStates =
+    ctx.mode === 'S' &&
+    (hasPrimedBody(g, op, env) || args.some((a) => a.k === 'opArg' && isPrimed(a)));
   const strict = analysis.strictParams(op);
   return args.map((a, i) => {
     if (hasTwoStates && (a.k === 'opArg' || readsState(analysis, a, ctx.env))) return 'both';
@@ -147,38 +220,94 @@ export function passingOf(g: Gen, op: OpSym, args: readonly Arg[], env: Env | un
   });
 }
 
-/** Whether an ENABLED may receive a value that depends on the state through the argument `a`, or as an argument of the operator `a`. */
-function variesInSearch({ analysis }: Gen, op: OpSym, a: Arg, args: readonly Arg[], env: Env | undefined, ctx: Ctx): boolean {
+/**
+ * Whether an ENABLED may receive a value that depends on the state through the argument `a`, or as
+ * an argument of the operator `a`.
+ */
+function variesInSearch(
+  { analysis }: Gen,
+  op: OpSym,
+  a: Arg,
+  args: readonly Arg[],
+  env: Env | undefined,
+  ctx: Ctx,
+): boolean {
   if (a.k !== 'opArg') return analysis.searches(bodyOf(op)) && readsState(analysis, a, ctx.env);
   if (!analysis.searches(asExpression(a))) return false;
-  const isVarying = (other: Arg): boolean => other !== a && readsState(analysis, asExpression(other), ctx.env);
-  return args.some(isVarying) || readsState(analysis, bodyOf(op), op.captures ? lookup(env, op)?.at : undefined);
+  const isVarying = (other: Arg): boolean =>
+    other !== a && readsState(analysis, asExpression(other), ctx.env);
+  return (
+    args.some(isVarying) ||
+    readsState(analysis, bodyOf(op), op.captures ? lookup(env, op)?.at : undefined)
+  );
 }
 
 /** Compiles a call of a RECURSIVE operator. */
-export function genRecursiveCall(g: Gen, op: OpSym, args: readonly Arg[], env: Env | undefined, ctx: Ctx, loc: Loc): Code {
+export function genRecursiveCall(
+  g: Gen,
+  op: OpSym,
+  args: readonly Arg[],
+  env: Env | undefined,
+  ctx: Ctx,
+  loc: Loc,
+): Code {
   const passing = passingOf(g, op, args, env, ctx);
-  const { name, startsEpoch } = variant(g, op, env, ctx, passing.join(), (f, root) => operatorBody(g, op, f, passing, root));
-  return { js: g.at(loc, `${startsEpoch ? 'EPOCH++, ' : ''}${name}(${passed(g, args, passing, ctx).join(', ')})`), rep: 'id', lazy: true };
+  const { name, startsEpoch } = variant(g, op, env, ctx, passing.join(), (f, root) =>
+    operatorBody(g, op, f, passing, root),
+  );
+  return {
+    js: g.at(
+      loc,
+      `${startsEpoch ? 'EPOCH++, ' : ''}${name}(${passed(g, args, passing, ctx).join(', ')})`,
+    ),
+    rep: 'id',
+    lazy: true,
+  };
 }
 
 /** A call of an operator that was passed to a RECURSIVE one. */
-export function genPassedCall(g: Gen, { js, next }: Extract<Binding, { k: 'function' }>, args: readonly Arg[], ctx: Ctx, loc: Loc): Code {
-  const passing = args.map((): Passing => (next !== undefined && ctx.mode === 'S' ? 'both' : 'lazy'));
-  return { js: g.at(loc, `${ctx.mode === 'T' ? (next ?? js) : js}(${passed(g, args, passing, ctx).join(', ')})`), rep: 'id', lazy: true };
+export function genPassedCall(
+  g: Gen,
+  { js, next }: Extract<Binding, { k: 'function' }>,
+  args: readonly Arg[],
+  ctx: Ctx,
+  loc: Loc,
+): Code {
+  const passing = args.map(
+    (): Passing => (next !== undefined && ctx.mode === 'S' ? 'both' : 'lazy'),
+  );
+  return {
+    js: g.at(
+      loc,
+      `${ctx.mode === 'T' ? (next ?? js) : js}(${passed(g, args, passing, ctx).join(', ')})`,
+    ),
+    rep: 'id',
+    lazy: true,
+  };
 }
 
 /** The JavaScript arguments of a call. */
-export function passed(g: Gen, args: readonly Arg[], passing: readonly Passing[], ctx: Ctx): readonly string[] {
+export function passed(
+  g: Gen,
+  args: readonly Arg[],
+  passing: readonly Passing[],
+  ctx: Ctx,
+): readonly string[] {
   const one = (a: Arg, how: Passing, at: Ctx): string => {
     if (a.k === 'opArg') return operatorFunction(g, a, how, at);
     const isAtHand = variableOf(g, a, at) !== undefined && (at.mode === 'S' || at.frozen);
     return how === 'value' || isAtHand ? g.any(a, at) : lazily(g, a, at);
   };
-  return args.flatMap((a, i) => [one(a, nth(passing, i), ctx), ...(passing[i] === 'both' ? [one(a, 'lazy', { ...ctx, mode: 'T' })] : [])]);
+  return args.flatMap((a, i) => [
+    one(a, nth(passing, i), ctx),
+    ...(passing[i] === 'both' ? [one(a, 'lazy', { ...ctx, mode: 'T' })] : []),
+  ]);
 }
 
-/** Names the JavaScript parameters that receive the arguments from `passed`, and binds the symbols to them. */
+/**
+ * Names the JavaScript parameters that receive the arguments from `passed`, and binds the symbols
+ * to them.
+ */
 export function receive(
   g: Gen,
   params: readonly ParamSym[],
@@ -192,7 +321,15 @@ export function receive(
     names.push(js, ...(next === undefined ? [] : [next]));
     if (sym.arity > 0) return { sym, binding: { k: 'function', js, next }, outer: rest };
     const code: Code = { js: passing[i] === 'value' ? js : `FORCE(${js})`, rep: 'id', lazy: true };
-    return { sym, binding: { k: 'code', code, next: passing[i] === 'varying' ? code.js : next && `FORCE(${next})` }, outer: rest };
+    return {
+      sym,
+      binding: {
+        k: 'code',
+        code,
+        next: passing[i] === 'varying' ? code.js : next && `FORCE(${next})`,
+      },
+      outer: rest,
+    };
   }, outer);
   return { names, env };
 }
@@ -207,17 +344,30 @@ function operatorFunction(g: Gen, { op, loc }: OpArg, how: Passing, ctx: Ctx): s
   const passing = params.map((): Passing => (how === 'value' ? 'lazy' : how));
   const { names, env } = receive(g, params, passing, ctx.env);
   const inner = { ...g.loop(ctx), env };
-  const js = g.any({ k: 'call', op, args: params.map((sym): X => ({ k: 'ref', sym, loc })), loc }, inner);
+  const js = g.any(
+    { k: 'call', op, args: params.map((sym): X => ({ k: 'ref', sym, loc })), loc },
+    inner,
+  );
   return `(${names.join(', ')}) => {\n${inner.block.out}\nreturn ${js};\n}`;
 }
 
 /** Writes `function name(p_1, ...) {...}` to the block of `ctx`. */
-function operatorBody(g: Gen, op: OpSym, name: string, passing: readonly Passing[], ctx: Ctx): void {
+function operatorBody(
+  g: Gen,
+  op: OpSym,
+  name: string,
+  passing: readonly Passing[],
+  ctx: Ctx,
+): void {
   const inner = g.loop(ctx);
   const { names, env } = receive(g, op.params, passing, ctx.env);
   const isPure = isPureOperator(g, op);
   const body = isPure ? g.branch(inner) : inner;
-  const result: Code = { js: g.any(bodyOf(op), { ...body, env, recursive: true }), rep: 'id', lazy: true };
+  const result: Code = {
+    js: g.any(bodyOf(op), { ...body, env, recursive: true }),
+    rep: 'id',
+    lazy: true,
+  };
   const areValues = names.map((js) => `typeof ${js} === 'number'`).join(' && ');
   const { js } = isPure ? remembered(g, op, names, result, body, inner, areValues) : result;
   ctx.block.out.enclose(`function ${name}(${names.join(', ')}) {`, inner, `return ${js};\n}`);

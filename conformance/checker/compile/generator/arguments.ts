@@ -1,4 +1,7 @@
-/** Analyses of an expression that also follow its parameters to their arguments. Results are memoized per argument. */
+/**
+ * Analyses of an expression that also follow its parameters to their arguments. Results are
+ * memoized per argument.
+ */
 import type { X } from '../../semantics/ir.ts';
 import type { Analysis } from '../analysis/analysis.ts';
 import { type Binding, type Env, hasTwoStates, lookup } from './code.ts';
@@ -6,10 +9,15 @@ import { type Binding, type Env, hasTwoStates, lookup } from './code.ts';
 type Question<T> = (analysis: Analysis, x: X, env: Env | undefined) => T;
 
 /**
- * Makes a question from the answer for an expression alone, and a way to join it with the answer for an argument.
+ * Makes a question from the answer for an expression alone, and a way to join it with the answer
+ * for an argument.
  * @param ofPassed the answer for an argument that is passed at run time
  */
-function question<T>(own: (analysis: Analysis, x: X) => T, join: (a: T, b: T) => T, ofPassed?: (binding: Binding) => T): Question<T> {
+function question<T>(
+  own: (analysis: Analysis, x: X) => T,
+  join: (a: T, b: T) => T,
+  ofPassed?: (binding: Binding) => T,
+): Question<T> {
   const known = new WeakMap<Binding, T>();
   const ask: Question<T> = (analysis, x, env) => {
     let answer = own(analysis, x);
@@ -17,7 +25,8 @@ function question<T>(own: (analysis: Analysis, x: X) => T, join: (a: T, b: T) =>
       const binding = lookup(env, sym)?.binding;
       if (binding !== undefined && ofPassed !== undefined) answer = join(answer, ofPassed(binding));
       if (binding?.k !== 'closure' && binding?.k !== 'operator') continue;
-      const body: X = binding.k === 'closure' ? binding.x : { k: 'call', op: binding.op, args: [], loc: x.loc };
+      const body: X =
+        binding.k === 'closure' ? binding.x : { k: 'call', op: binding.op, args: [], loc: x.loc };
       const ofArgument = known.get(binding) ?? ask(analysis, body, binding.env);
       known.set(binding, ofArgument);
       answer = join(answer, ofArgument);
@@ -37,12 +46,22 @@ export const primed: Question<boolean> = question(
 );
 
 /** Whether an expression reads a variable. */
-export const readsState: Question<boolean> = question((analysis, x) => analysis.varies(x), or, hasTwoStates);
+export const readsState: Question<boolean> = question(
+  (analysis, x) => analysis.varies(x),
+  or,
+  hasTwoStates,
+);
 
 /** Whether a conjunct may lead to more than one state. If in doubt, the answer is true. */
-export const branches: Question<boolean> = question((analysis, x) => analysis.recurses(x) || analysis.hasChoice(x), or);
+export const branches: Question<boolean> = question(
+  (analysis, x) => analysis.recurses(x) || analysis.hasChoice(x),
+  or,
+);
 
-/** Whether an extra evaluation may take long, or be visible. An argument that is not evaluated yet could be anything. */
+/**
+ * Whether an extra evaluation may take long, or be visible. An argument that is not evaluated yet
+ * could be anything.
+ */
 export const isCostly: Question<boolean> = question(
   (analysis, x) => analysis.loops(x) || analysis.searches(x) || !analysis.isPure(x),
   or,
@@ -55,7 +74,10 @@ export const variablesRead: Question<readonly number[]> = question<readonly numb
   (a, b) => [...new Set([...a, ...b])],
 );
 
-/** Returns JavaScript that tests whether the step changed a variable that the expression reads, directly or through its parameters. */
+/**
+ * Returns JavaScript that tests whether the step changed a variable that the expression reads,
+ * directly or through its parameters.
+ */
 export function anyChanged({ analysis }: { readonly analysis: Analysis }, x: X, env?: Env): string {
   const read = variablesRead(analysis, x, env);
   return read.length === 0 ? 'false' : `(${read.map((v) => `C[${v}]`).join(' | ')}) !== 0`;

@@ -1,4 +1,7 @@
-/** Arguments and LET definitions without parameters: each is evaluated where it is first used, and its value is kept. */
+/**
+ * Arguments and LET definitions without parameters: each is evaluated where it is first used, and
+ * its value is kept.
+ */
 
 import { getOrCompute } from '../../common/memo.ts';
 import { TRUE } from '../../values/heap.ts';
@@ -7,7 +10,10 @@ import { type Closure, type Code, type Ctx, forced } from './code.ts';
 import type { Gen } from './gen.ts';
 import { forceLarge } from './large.ts';
 
-/** Compiles the use of a closure. The closure is evaluated only when needed and, where possible, at most once on each path. */
+/**
+ * Compiles the use of a closure. The closure is evaluated only when needed and, where possible, at
+ * most once on each path.
+ */
 export function force(g: Gen, c: Closure, ctx: Ctx): Code {
   const { x } = c;
   const inner: Ctx = { ...ctx, env: c.env };
@@ -21,10 +27,12 @@ export function force(g: Gen, c: Closure, ctx: Ctx): Code {
 
 function compute(g: Gen, c: Closure, ctx: Ctx, inner: Ctx): Code {
   const { analysis } = g;
-  // A primed value can differ between loop iterations, unless nothing was assigned since the declaration.
+  // A primed value can differ between loop iterations, unless nothing was assigned since the
+  // declaration.
   const isFixed = ctx.assigned === c.assigned && !analysis.shows(c.x);
   const stable = ctx.frozen || isFixed || (ctx.mode === 'S' && !primed(analysis, c.x, c.env));
-  if (g.isLarge(c.x) && g.constantOf(c.x) === undefined) return g.tmp(ctx, forceLarge(g, c, stable, ctx));
+  if (g.isLarge(c.x) && g.constantOf(c.x) === undefined)
+    return g.tmp(ctx, forceLarge(g, c, stable, ctx));
   // A random value is drawn once, where it is first used.
   const once = c.recurses || (analysis.dependsOnRun(c.x) && !analysis.varies(c.x));
   const here = ctx.block.region === c.block.region;

@@ -5,20 +5,28 @@ import { TRUE } from '../../values/heap.ts';
 import type { GrowingMap } from '../analysis/growing-map.ts';
 
 /**
- * The JavaScript representation of a compiled expression: `id` is a value in the heap, `int` a 32-bit number, and `bool` a boolean. The
- * compiler converts between them as needed.
+ * The JavaScript representation of a compiled expression: `id` is a value in the heap, `int` a
+ * 32-bit number, and `bool` a boolean. The compiler converts between them as needed.
  */
 export type Rep = 'id' | 'int' | 'bool';
 
-/** A compiled expression. Its JavaScript has no side effects, because any statements that it needs were emitted before it. */
+/**
+ * A compiled expression. Its JavaScript has no side effects, because any statements that it needs
+ * were emitted before it.
+ */
 export interface Code {
   readonly js: string;
   readonly rep: Rep;
   /** The value, if it is known at compile time. */
   readonly konst?: number;
-  /** `id` only: may be a set in lazy form, which must be enumerated before it is stored or compared. */
+  /**
+   * `id` only: may be a set in lazy form, which must be enumerated before it is stored or compared.
+   */
   readonly lazy?: boolean | undefined;
-  /** The value is element number `js` of the constant set `set`: its position is known without a search. */
+  /**
+   * The value is element number `js` of the constant set `set`: its position is known without a
+   * search.
+   */
   readonly pos?: { readonly set: number; readonly js: string };
   /** Set if the value is a parameter that is constant within each action instance. */
   readonly instance?: Instances;
@@ -55,7 +63,10 @@ export interface Placeholder {
   text: string;
 }
 
-/** A point in the generated code at which functions can be declared, so that they see the names in scope there. */
+/**
+ * A point in the generated code at which functions can be declared, so that they see the names in
+ * scope there.
+ */
 export interface Home {
   readonly slot: Placeholder;
   /** Increases with each new home. Of two homes in scope, the later one sees the names of both. */
@@ -65,7 +76,10 @@ export interface Home {
 /** A sequence of output lines. */
 export class Out {
   readonly parts: (string | Placeholder | Out)[] = [];
-  /** A first line that is needed only if the block is written at all, so it does not count for `empty`. */
+  /**
+   * A first line that is needed only if the block is written at all, so it does not count for
+   * `empty`.
+   */
   preamble = '';
 
   line(text: string): void {
@@ -91,7 +105,9 @@ export class Out {
   }
 
   get empty(): boolean {
-    return this.parts.every((p) => (typeof p === 'string' ? false : p instanceof Out ? p.empty : p.text === ''));
+    return this.parts.every((p) =>
+      typeof p === 'string' ? false : p instanceof Out ? p.empty : p.text === '',
+    );
   }
 
   toString(): string {
@@ -110,8 +126,8 @@ export class Out {
 }
 
 /**
- * A JavaScript block under construction. `memo` caches the closures that have been evaluated in it. Each loop or function starts a new
- * `region`, because its code may run any number of times.
+ * A JavaScript block under construction. `memo` caches the closures that have been evaluated in it.
+ * Each loop or function starts a new `region`, because its code may run any number of times.
  */
 export interface Block {
   readonly out: Out;
@@ -120,7 +136,9 @@ export interface Block {
   readonly memo: Map<Closure, Map<string, Code>>;
 }
 
-/** An unevaluated argument or LET definition with its environment. It is evaluated where it is used. */
+/**
+ * An unevaluated argument or LET definition with its environment. It is evaluated where it is used.
+ */
 export interface Closure extends Home {
   readonly k: 'closure';
   readonly x: X;
@@ -128,7 +146,10 @@ export interface Closure extends Home {
   readonly block: Block;
   /** The variables that were already assigned where the closure was declared. */
   readonly assigned: Assigned;
-  /** It makes a recursive call from within a recursion, so each repeated evaluation would multiply the work. */
+  /**
+   * It makes a recursive call from within a recursion, so each repeated evaluation would multiply
+   * the work.
+   */
   readonly recurses: boolean;
   /** Variables in `slot` that keep the value across loops, by mode. */
   readonly cells: Map<string, Code>;
@@ -146,8 +167,14 @@ interface RecursiveBinding extends Home {
   readonly k: 'recursive';
 }
 
-/** A value, or an operator that was passed as a JavaScript function. If a prime changes its meaning, `next` is its JavaScript under a prime. */
-type Evaluated = ({ readonly k: 'code'; readonly code: Code } | { readonly k: 'function'; readonly js: string }) & {
+/**
+ * A value, or an operator that was passed as a JavaScript function. If a prime changes its meaning,
+ * `next` is its JavaScript under a prime.
+ */
+type Evaluated = (
+  | { readonly k: 'code'; readonly code: Code }
+  | { readonly k: 'function'; readonly js: string }
+) & {
   readonly next?: string | undefined;
 };
 
@@ -157,17 +184,28 @@ export function hasTwoStates(binding: Binding | undefined): boolean {
   return (binding?.k === 'code' || binding?.k === 'function') && binding.next !== undefined;
 }
 
-/** The bindings of parameters and bound variables, as a linked list that starts with the innermost. */
+/**
+ * The bindings of parameters and bound variables, as a linked list that starts with the innermost.
+ */
 export interface Env {
   readonly sym: ParamSym | OpSym;
   readonly binding: Binding;
   readonly outer: Env | undefined;
-  /** For a LET definition: all definitions of that LET, and the environment around it. This lets a lookup skip a long LET in one step. */
-  readonly let?: { readonly definitions: ReadonlyMap<ParamSym | OpSym, Env>; readonly outer: Env | undefined };
+  /**
+   * For a LET definition: all definitions of that LET, and the environment around it. This lets a
+   * lookup skip a long LET in one step.
+   */
+  readonly let?: {
+    readonly definitions: ReadonlyMap<ParamSym | OpSym, Env>;
+    readonly outer: Env | undefined;
+  };
 }
 
 /** Looks a symbol up. */
-export function lookup(env: Env | undefined, sym: ParamSym | OpSym): { binding: Binding; at: Env } | undefined {
+export function lookup(
+  env: Env | undefined,
+  sym: ParamSym | OpSym,
+): { binding: Binding; at: Env } | undefined {
   for (let e = env; e !== undefined; e = (e.let ?? e).outer) {
     const at = e.sym === sym ? e : e.let?.definitions.get(sym);
     if (at !== undefined) return { binding: at.binding, at };
@@ -184,10 +222,15 @@ export function closureAt(env: Env | undefined, sym: Callee | VarSym): Closure |
 /** The buffer from which a variable is read: S is the current state, and T the next one. */
 export type Mode = 'S' | 'T';
 
-/** The variables that are already assigned in the state being built, each with the buffer that holds its value. */
+/**
+ * The variables that are already assigned in the state being built, each with the buffer that holds
+ * its value.
+ */
 export type Assigned = GrowingMap<number, Mode>;
 
-/** The calls that lead from an action to an expression. Guard coverage uses it to tell guards apart. */
+/**
+ * The calls that lead from an action to an expression. Guard coverage uses it to tell guards apart.
+ */
 export interface GuardPath {
   /** The calls on the way, the outermost first. */
   readonly calls: readonly Loc[];
@@ -195,7 +238,10 @@ export interface GuardPath {
   readonly whole: boolean;
 }
 
-/** A cached expression: its cost, the region of its code, and how many caches are around it, including its own. */
+/**
+ * A cached expression: its cost, the region of its code, and how many caches are around it,
+ * including its own.
+ */
 export interface Cached {
   readonly cost: number;
   readonly region: number;
@@ -210,7 +256,10 @@ export interface Ctx {
   readonly env: Env | undefined;
   readonly mode: Mode;
   readonly block: Block;
-  /** The next state is complete and does not change while this code runs (invariants, constraints, action properties). */
+  /**
+   * The next state is complete and does not change while this code runs (invariants, constraints,
+   * action properties).
+   */
   readonly frozen: boolean;
   /** The variables that the action has assigned so far on this path, with the buffer of each. */
   readonly assigned: Assigned;
@@ -224,7 +273,10 @@ export interface Ctx {
   readonly tabulating?: boolean;
   /** The innermost cached expression around this one (see memo.ts). */
   readonly cached?: Cached | undefined;
-  /** This code never runs while reads are recorded (see runtime/reads.ts), so it reads slots directly. */
+  /**
+   * This code never runs while reads are recorded (see runtime/reads.ts), so it reads slots
+   * directly.
+   */
   readonly unrecorded?: boolean | undefined;
   /** Set only if guards are counted. */
   readonly path?: GuardPath | undefined;
@@ -255,7 +307,10 @@ export function isSimple(js: string): boolean {
   return /^-?[\w$]+$/.test(js);
 }
 
-/** A key that identifies the assigned variables and their buffers. @param from how many of the earliest assignments to leave out */
+/**
+ * A key that identifies the assigned variables and their buffers.
+ * @param from how many of the earliest assignments to leave out
+ */
 export function assignedKey({ assigned }: Pick<Ctx, 'assigned'>, from = 0): string {
   return assigned
     .list(from)

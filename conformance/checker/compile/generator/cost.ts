@@ -1,4 +1,7 @@
-/** A rough estimate of the nanoseconds that optimized code takes to evaluate an expression. It decides only which expressions get a cache. */
+/**
+ * A rough estimate of the nanoseconds that optimized code takes to evaluate an expression. It
+ * decides only which expressions get a cache.
+ */
 
 import { getOrCompute } from '../../common/memo.ts';
 import { type Binder, forEachChild, type X, type XOf } from '../../semantics/ir.ts';
@@ -7,13 +10,27 @@ import type { Gen } from './gen.ts';
 /** Making a set, a record or a sequence. */
 const BUILDING = 20;
 const RECURSION = 400;
-/** The number of elements that is assumed for a set which depends on the state, and the most that count for a constant one. */
+/**
+ * The number of elements that is assumed for a set which depends on the state, and the most that
+ * count for a constant one.
+ */
 const SOME = 3;
 const MANY = 32;
 const MAX = 100_000;
 
 const BUILDERS: ReadonlySet<string> = new Set([
-  ...['setEnum', 'setFilter', 'setMap', 'fcn', 'record', 'tuple', 'except', 'times', 'fcnSet', 'recordSet'],
+  ...[
+    'setEnum',
+    'setFilter',
+    'setMap',
+    'fcn',
+    'record',
+    'tuple',
+    'except',
+    'times',
+    'fcnSet',
+    'recordSet',
+  ],
   ...['\\cup', '\\cap', '\\', '\\subseteq', 'SUBSET', 'UNION', 'DOMAIN'],
 ]);
 const ARITHMETIC: ReadonlySet<string> = new Set(['Naturals', 'Integers']);
@@ -48,7 +65,8 @@ function compute(g: Gen, x: X): number {
       return own + (x.set === undefined ? 0 : ofLoop(g, [{ set: x.set }], x.body));
     default: {
       // An action mostly fails at one of its first conjuncts.
-      if (x.k === 'prim' && x.op === '/\\' && g.analysis.hasPrime(x)) return x.args.reduceRight((rest, y) => costOf(g, y) + (rest >> 1), 0);
+      if (x.k === 'prim' && x.op === '/\\' && g.analysis.hasPrime(x))
+        return x.args.reduceRight((rest, y) => costOf(g, y) + (rest >> 1), 0);
       let cost = x.k === 'call' ? ofCallee(g, x) : own;
       forEachChild(x, (child) => {
         cost += costOf(g, child);
@@ -71,5 +89,7 @@ function ofLoop(g: Gen, bounds: readonly Pick<Binder, 'set'>[], body: X): number
 
 function sizeOf(g: Gen, set: X): number {
   const value = g.constantOf(set);
-  return value === undefined || !g.heap.isSet(value) ? SOME : Math.min(MANY, g.heap.sizeBound(value));
+  return value === undefined || !g.heap.isSet(value)
+    ? SOME
+    : Math.min(MANY, g.heap.sizeBound(value));
 }

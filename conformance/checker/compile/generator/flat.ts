@@ -1,4 +1,7 @@
-/** Emits long chains of conditions as sequential tests, because V8 takes quadratic time to compile nested blocks. */
+/**
+ * Emits long chains of conditions as sequential tests, because V8 takes quadratic time to compile
+ * nested blocks.
+ */
 import type { X, XOf } from '../../semantics/ir.ts';
 import type { Block, Ctx } from './code.ts';
 import type { Gen } from './gen.ts';
@@ -9,15 +12,25 @@ export type Arms = Pick<XOf<'case'>, 'arms' | 'other'>;
 export function armsOf(x: XOf<'if'>, most: number = Infinity): Arms {
   const arms: { guard: X; value: X }[] = [];
   let other: X = x;
-  for (; other.k === 'if' && arms.length < most; other = other.else) arms.push({ guard: other.cond, value: other.then });
+  for (; other.k === 'if' && arms.length < most; other = other.else)
+    arms.push({ guard: other.cond, value: other.then });
   return { arms, other };
 }
 
-/** Emits a block that runs the first arm whose guard holds. `write` gets undefined for the case that no arm applies. */
-export function overArms(g: Gen, { arms, other }: Arms, ctx: Ctx, write: (value: X | undefined, ctx: Ctx) => void): void {
+/**
+ * Emits a block that runs the first arm whose guard holds. `write` gets undefined for the case that
+ * no arm applies.
+ */
+export function overArms(
+  g: Gen,
+  { arms, other }: Arms,
+  ctx: Ctx,
+  write: (value: X | undefined, ctx: Ctx) => void,
+): void {
   const label = g.name('L');
   const scope = g.openBranch(ctx, `${label}: {`);
-  const arm = (cond: string, value: X | undefined): void => write(value, g.openBranch(scope, `if (${cond}) {`, `break ${label};\n}`));
+  const arm = (cond: string, value: X | undefined): void =>
+    write(value, g.openBranch(scope, `if (${cond}) {`, `break ${label};\n}`));
   const isDecided = arms.some(({ guard, value }) => {
     const cond = g.bool(guard, scope);
     if (cond !== 'false') arm(cond, value);
@@ -26,10 +39,16 @@ export function overArms(g: Gen, { arms, other }: Arms, ctx: Ctx, write: (value:
   if (!isDecided) arm('true', other);
 }
 
-/** The blocks that hold nothing but the rest of an action after a guard: how many guards lead to each, and the label that leaves it. */
+/**
+ * The blocks that hold nothing but the rest of an action after a guard: how many guards lead to
+ * each, and the label that leaves it.
+ */
 const guarded = new WeakMap<Block, { readonly depth: number; readonly label: string }>();
 
-/** Emits the rest of an action so that it runs only if a guard holds. The caller must not write to the block of `ctx` afterwards. */
+/**
+ * Emits the rest of an action so that it runs only if a guard holds. The caller must not write to
+ * the block of `ctx` afterwards.
+ */
 export function underGuard(g: Gen, js: string, ctx: Ctx, rest: (ctx: Ctx) => void): void {
   const { out } = ctx.block;
   const { depth = 0, label = '' } = guarded.get(ctx.block) ?? {};

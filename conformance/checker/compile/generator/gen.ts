@@ -1,4 +1,6 @@
-/** The code generator's core: conversions between representations, temporaries, closures, constants. */
+/**
+ * The code generator's core: conversions between representations, temporaries, closures, constants.
+ */
 
 import { handlerFor } from '../../common/cast.ts';
 import { type Loc, TlaError } from '../../common/errors.ts';
@@ -48,7 +50,9 @@ export interface Linkage {
   readonly globals: Out;
   /** Values that the text refers to as `R[i]`: typed arrays of set elements, caches. */
   readonly refs: unknown[];
-  /** Locations for evaluation errors. Generated code sets `P = index` before anything that can fail. */
+  /**
+   * Locations for evaluation errors. Generated code sets `P = index` before anything that can fail.
+   */
   readonly locs: Loc[];
 }
 
@@ -73,11 +77,17 @@ export class Gen {
   readonly link: Linkage;
   readonly analysis: Analysis;
   readonly weights: Weights;
-  /** The calls of the functions that were generated for large definitions and cached expressions, by key. */
+  /**
+   * The calls of the functions that were generated for large definitions and cached expressions, by
+   * key.
+   */
   readonly calls: Map<string, Code> = new Map();
   /** The names of the global functions generated so far, by key. */
   readonly functions: Map<string, string> = new Map();
-  /** A disjunct with at least this many nodes, including called operators, gets its own function (`outlined`). */
+  /**
+   * A disjunct with at least this many nodes, including called operators, gets its own function
+   * (`outlined`).
+   */
   heavy = 150;
   /** The states that the generated code works on. Constants are evaluated without any. */
   buffers: Buffers | undefined;
@@ -108,7 +118,10 @@ export class Gen {
     this.weights = weightsOf(this.analysis);
   }
 
-  /** A generator over the same heap and constants with an empty output: for evaluating constants while compiling. */
+  /**
+   * A generator over the same heap and constants with an empty output: for evaluating constants
+   * while compiling.
+   */
   fork(model: Model = this.model, layout: Layout = this.layout): Gen {
     const inner = new Gen(model, layout, this.compiler, this);
     inner.heavy = this.heavy;
@@ -117,7 +130,10 @@ export class Gen {
     return inner;
   }
 
-  /** A fresh name. The underscore keeps it apart from names that are numbered elsewhere, such as the parameter `p1`. */
+  /**
+   * A fresh name. The underscore keeps it apart from names that are numbered elsewhere, such as the
+   * parameter `p1`.
+   */
   name(prefix: string): string {
     this.counter += 1;
     return `${prefix}_${this.counter}`;
@@ -125,17 +141,27 @@ export class Gen {
 
   /** Compiles an expression in its cheapest representation. */
   gen(x: X, ctx: Ctx): Code {
-    const known = ctx.recursive === true && this.analysis.recurses(x) ? this.recursiveConstant(x) : this.constantOf(x);
+    const known =
+      ctx.recursive === true && this.analysis.recurses(x)
+        ? this.recursiveConstant(x)
+        : this.constantOf(x);
     const outer = this.site;
     this.site = this.usersPlace(x.loc);
     const code =
-      known === undefined ? handlerFor<X, (g: Gen, x: X, ctx: Ctx) => Code>(this.compiler.handlers, x)(this, x, ctx) : konst(known);
+      known === undefined
+        ? handlerFor<X, (g: Gen, x: X, ctx: Ctx) => Code>(this.compiler.handlers, x)(this, x, ctx)
+        : konst(known);
     this.site = outer;
     // Set `lazy` too, because `konst` can be lost later, as in a branch of IF.
-    return code.konst !== undefined && this.heap.kind(code.konst) >= K_LAZY ? { ...code, lazy: true } : code;
+    return code.konst !== undefined && this.heap.kind(code.konst) >= K_LAZY
+      ? { ...code, lazy: true }
+      : code;
   }
 
-  /** The value of a closed constant expression, computed once at compile time. It is undefined for other expressions, or if evaluation fails. */
+  /**
+   * The value of a closed constant expression, computed once at compile time. It is undefined for
+   * other expressions, or if evaluation fails.
+   */
   constantOf(x: X): number | undefined {
     if (x.k === 'ref' && x.sym.k !== 'const') return undefined;
     if (x.k === 'str') return this.heap.str(x.value);
@@ -143,14 +169,18 @@ export class Gen {
     if (!this.analysis.isClosedConstant(x)) return undefined;
     const known = this.compiler.constants.get(x);
     if (known !== undefined) return known.id;
-    // An error is not reported here. The expression is then compiled normally, and fails only if it is reached.
+    // An error is not reported here. The expression is then compiled normally, and fails only if it
+    // is reached.
     const entry: { id: number | undefined } = { id: undefined };
     this.compiler.constants.set(x, entry);
     entry.id = this.compiler.evaluate(this, x);
     return entry.id;
   }
 
-  /** A constant call within a recursion. Evaluating it compiles the recursion again, so the constants found in there are not evaluated in turn. */
+  /**
+   * A constant call within a recursion. Evaluating it compiles the recursion again, so the
+   * constants found in there are not evaluated in turn.
+   */
   private recursiveConstant(x: X): number | undefined {
     if (this.inRecursiveConstant) return this.compiler.constants.get(x)?.id;
     this.inRecursiveConstant = true;
@@ -161,7 +191,10 @@ export class Gen {
     }
   }
 
-  /** The value of an expression that is evaluated once per run and cached under `owner`, or undefined if evaluation fails. */
+  /**
+   * The value of an expression that is evaluated once per run and cached under `owner`, or
+   * undefined if evaluation fails.
+   */
   drawn(owner: OpSym | X, x: X): number | undefined {
     const { heap } = this;
     const { run } = this.model;
@@ -184,7 +217,10 @@ export class Gen {
     return this.tmpJs(ctx, this.id(x, ctx));
   }
 
-  /** Like `id`, for a variable or a part of another value. Sets that cannot be enumerated, such as Nat, are allowed. */
+  /**
+   * Like `id`, for a variable or a part of another value. Sets that cannot be enumerated, such as
+   * Nat, are allowed.
+   */
   part(x: X, ctx: Ctx): string {
     return this.toPart(this.gen(x, ctx), x.loc);
   }
@@ -203,11 +239,19 @@ export class Gen {
   }
 
   toId(c: Code, loc: Loc | undefined = this.site): string {
-    if (c.rep === 'int') return /^-?\d+$/.test(c.js) ? String(this.heap.int(Number(c.js))) : `I(${c.js})`;
-    if (c.rep === 'bool') return c.js === 'true' ? String(TRUE) : c.js === 'false' ? String(FALSE) : `(${c.js} ? ${TRUE} : ${FALSE})`;
+    if (c.rep === 'int')
+      return /^-?\d+$/.test(c.js) ? String(this.heap.int(Number(c.js))) : `I(${c.js})`;
+    if (c.rep === 'bool')
+      return c.js === 'true'
+        ? String(TRUE)
+        : c.js === 'false'
+          ? String(FALSE)
+          : `(${c.js} ? ${TRUE} : ${FALSE})`;
     if (c.konst === undefined ? c.lazy !== true : this.heap.isSettled(c.konst)) return c.js;
     // A constant set that cannot be listed fails only when its elements are asked for.
-    return c.konst !== undefined && this.heap.isEnumerable(c.konst) ? String(this.heap.norm(c.konst)) : `NORM(${c.js}, ${this.loc(loc)})`;
+    return c.konst !== undefined && this.heap.isEnumerable(c.konst)
+      ? String(this.heap.norm(c.konst))
+      : `NORM(${c.js}, ${this.loc(loc)})`;
   }
 
   toAny(c: Code): string {
@@ -215,7 +259,10 @@ export class Gen {
   }
 
   toPart(c: Code, loc: Loc | undefined = this.site): string {
-    const isUnlisted = c.konst === undefined ? c.lazy === true : !this.heap.isSettled(c.konst) && !this.heap.isEnumerable(c.konst);
+    const isUnlisted =
+      c.konst === undefined
+        ? c.lazy === true
+        : !this.heap.isSettled(c.konst) && !this.heap.isEnumerable(c.konst);
     return isUnlisted ? `SETTLE(${c.js}, ${this.loc(loc)})` : this.toId(c, loc);
   }
 
@@ -247,7 +294,10 @@ export class Gen {
 
   /** A nested block in the same region (a branch). */
   branch(ctx: Ctx): Ctx {
-    return { ...ctx, block: { out: new Out(), parent: ctx.block, region: ctx.block.region, memo: new Map() } };
+    return {
+      ...ctx,
+      block: { out: new Out(), parent: ctx.block, region: ctx.block.region, memo: new Map() },
+    };
   }
 
   /** Writes a branch between two lines. The caller then fills it. */
@@ -272,7 +322,10 @@ export class Gen {
     return name;
   }
 
-  /** The name of the global function with this key. At its first use, `write` declares it, and may call it recursively. */
+  /**
+   * The name of the global function with this key. At its first use, `write` declares it, and may
+   * call it recursively.
+   */
   declareOnce(key: string, prefix: string, write: (name: string) => void): string {
     const known = this.functions.get(key);
     if (known !== undefined) return known;
@@ -293,7 +346,13 @@ export class Gen {
   /** A fresh context for a top-level function. */
   root(mode: Ctx['mode'], frozen: boolean, assigned: Assigned = new GrowingMap()): Ctx {
     this.counter += 1;
-    return { env: undefined, mode, frozen, assigned, block: { out: new Out(), parent: undefined, region: this.counter, memo: new Map() } };
+    return {
+      env: undefined,
+      mode,
+      frozen,
+      assigned,
+      block: { out: new Out(), parent: undefined, region: this.counter, memo: new Map() },
+    };
   }
 
   bind(ctx: Ctx, sym: ParamSym, code: Code): Ctx {
@@ -303,7 +362,16 @@ export class Gen {
   /** A closure over `env`, declared in the block of `ctx`. */
   closure(x: X, env: Env | undefined, ctx: Ctx): Closure {
     const recurses = ctx.recursive === true && this.analysis.recurses(x);
-    return { k: 'closure', x, env, block: ctx.block, assigned: ctx.assigned, recurses, cells: new Map(), ...this.home(ctx) };
+    return {
+      k: 'closure',
+      x,
+      env,
+      block: ctx.block,
+      assigned: ctx.assigned,
+      recurses,
+      cells: new Map(),
+      ...this.home(ctx),
+    };
   }
 
   /** An operator over `env`, declared in the block of `ctx`. */
@@ -323,7 +391,9 @@ export class Gen {
 
   /** The name of a typed array with the elements of a constant set. */
   elements(set: number): string {
-    return getOrCompute(this.functions, `elements/${set}`, () => this.ref('K', Int32Array.from(elementsOf(this.heap, set))));
+    return getOrCompute(this.functions, `elements/${set}`, () =>
+      this.ref('K', Int32Array.from(elementsOf(this.heap, set))),
+    );
   }
 
   /** Hands a value to the generated program under a name. */
@@ -336,7 +406,9 @@ export class Gen {
 
   /** Like `ref`, for a function or object that may be used many times. */
   shared(value: object): string {
-    return getOrCompute(this.functions, `shared/${this.ordinal(value)}`, () => this.ref('J', value));
+    return getOrCompute(this.functions, `shared/${this.ordinal(value)}`, () =>
+      this.ref('J', value),
+    );
   }
 
   /** The index of a location, for error messages. */
@@ -346,7 +418,10 @@ export class Gen {
     return getOrCompute(this.locIndex, loc, () => this.link.locs.push(loc) - 1);
   }
 
-  /** Users cannot open the engine's own modules, so an error inside one is reported where its operator was used. */
+  /**
+   * Users cannot open the engine's own modules, so an error inside one is reported where its
+   * operator was used.
+   */
   usersPlace(loc: Loc): Loc {
     return isStandardText(loc.source.text) ? (this.site ?? loc) : loc;
   }
@@ -356,9 +431,14 @@ export class Gen {
     return `(P = ${this.loc(loc)}, ${js})`;
   }
 
-  /** Evaluates operands in advance if one of them calls `at`, because it would overwrite the location of the operator. */
+  /**
+   * Evaluates operands in advance if one of them calls `at`, because it would overwrite the
+   * location of the operator.
+   */
   operands(ctx: Ctx, operands: readonly string[]): readonly string[] {
-    return operands.some((js) => js.includes('(P = ')) ? operands.map((js) => this.tmpJs(ctx, js)) : operands;
+    return operands.some((js) => js.includes('(P = '))
+      ? operands.map((js) => this.tmpJs(ctx, js))
+      : operands;
   }
 
   /** Code that fails when it is reached. */
@@ -372,13 +452,20 @@ export class Gen {
     return getOrCompute(this.ordinals, thing, () => this.ordinals.size);
   }
 
-  /** The buffer that holds a variable at this point. @throws if TLC would find the variable undefined */
+  /**
+   * The buffer that holds a variable at this point.
+   * @throws if TLC would find the variable undefined
+   */
   buffer(v: VarSym, ctx: Ctx, loc: Loc): Ctx['mode'] | undefined {
     if (ctx.mode === 'S' || ctx.frozen) return ctx.mode;
     const where = ctx.assigned.get(v.index);
     if (where === undefined) {
       const set = ctx.initial === true ? v.name : `${v.name}'`;
-      this.fail(ctx, `${unset(v, ctx)}. An earlier conjunct must set it, with ${set} = e or ${set} \\in S`, loc);
+      this.fail(
+        ctx,
+        `${unset(v, ctx)}. An earlier conjunct must set it, with ${set} = e or ${set} \\in S`,
+        loc,
+      );
     }
     return where;
   }
@@ -397,6 +484,11 @@ export class Gen {
   }
 
   unsupported(feature: string, loc: Loc): TlaError {
-    return new TlaError('unsupported', `${feature} is not supported by the embedded engine yet`, loc, feature);
+    return new TlaError(
+      'unsupported',
+      `${feature} is not supported by the embedded engine yet`,
+      loc,
+      feature,
+    );
   }
 }

@@ -1,4 +1,7 @@
-/** Caches the value of a costly expression by its arguments and the slots that it reads, as runtime/step-cache.ts does for actions. */
+/**
+ * Caches the value of a costly expression by its arguments and the slots that it reads, as
+ * runtime/step-cache.ts does for actions.
+ */
 import type { X } from '../../semantics/ir.ts';
 import { Heap } from '../../values/heap.ts';
 import { Credit, EDGE_COST, MISS_COST } from '../runtime/credit.ts';
@@ -14,7 +17,10 @@ type Evaluate = (a: number, b: number, c: number, d: number) => number;
 const MAX_ARGUMENTS = 4;
 /** Caches within caches each cost a lookup, so their nesting is limited. */
 const MAX_DEPTH = 3;
-/** Lookups in a large tree are charged more: once more for every `2 ** SMALL_TREE_BITS` recorded reads, up to `MAX_SLOWDOWN` times. */
+/**
+ * Lookups in a large tree are charged more: once more for every `2 ** SMALL_TREE_BITS` recorded
+ * reads, up to `MAX_SLOWDOWN` times.
+ */
 const SMALL_TREE_BITS = 14;
 const MAX_SLOWDOWN = 5;
 /** The highest cost that is assumed for an action whose parts have caches of their own. */
@@ -50,12 +56,18 @@ class Memo {
     if (arity > 3 && root !== 0) root = trees.below(root, d);
     if (root === 0) return this.evaluate(a, b, c, d);
     const value = trees.find(root, a);
-    credit.spend(EDGE_COST * (arity + 1 + trees.depth) * Math.min(MAX_SLOWDOWN, 1 + (this.size >> SMALL_TREE_BITS)));
+    credit.spend(
+      EDGE_COST *
+        (arity + 1 + trees.depth) *
+        Math.min(MAX_SLOWDOWN, 1 + (this.size >> SMALL_TREE_BITS)),
+    );
     if (value !== MISS && value !== UNCACHED) {
       credit.earn(this.cost);
       return value;
     }
-    return value === UNCACHED || trees.isFull ? this.evaluate(a, b, c, d) : this.record(root, a, b, c, d);
+    return value === UNCACHED || trees.isFull
+      ? this.evaluate(a, b, c, d)
+      : this.record(root, a, b, c, d);
   }
 
   private record(root: number, a: number, b: number, c: number, d: number): number {
@@ -75,46 +87,103 @@ class Memo {
   }
 }
 
-/** Whether an expression with this cost is far enough from the cached expression around it to need a cache of its own. */
+/**
+ * Whether an expression with this cost is far enough from the cached expression around it to need a
+ * cache of its own.
+ */
 function isApart({ cached, block }: Ctx, cost: number): boolean {
-  return cached === undefined || (cached.depth < MAX_DEPTH && (cached.region !== block.region || 2 * cost <= cached.cost));
+  return (
+    cached === undefined ||
+    (cached.depth < MAX_DEPTH && (cached.region !== block.region || 2 * cost <= cached.cost))
+  );
 }
 
-/** Compiles an expression with a cache. @returns undefined if it is not worth one, or cannot have one */
+/**
+ * Compiles an expression with a cache.
+ * @returns undefined if it is not worth one, or cannot have one
+ */
 export function memoized(g: Gen, x: X, ctx: Ctx, compile: (ctx: Ctx) => Code): Code | undefined {
   const { analysis } = g;
-  if (g.cache === undefined || ctx.path !== undefined || ctx.tabulating === true || ctx.recursive === true) return undefined;
+  if (
+    g.cache === undefined ||
+    ctx.path !== undefined ||
+    ctx.tabulating === true ||
+    ctx.recursive === true
+  )
+    return undefined;
   // Actions use the step cache instead.
   if (!ctx.frozen) return undefined;
   const cost = costOf(g, x);
-  if (cost < g.thresholds.cachedCost || !isApart(ctx, cost) || analysis.shows(x) || analysis.isClosedConstant(x)) return undefined;
+  if (
+    cost < g.thresholds.cachedCost ||
+    !isApart(ctx, cost) ||
+    analysis.shows(x) ||
+    analysis.isClosedConstant(x)
+  )
+    return undefined;
   // Each cache would get its own copies of the large definitions that it calls.
   if (ctx.cached !== undefined && g.isLarge(x)) return undefined;
   const part = outline(g, x, ctx);
-  if (part === undefined || part.names.length > MAX_ARGUMENTS || part.borrowed.some((y) => analysis.shows(y))) return undefined;
+  if (
+    part === undefined ||
+    part.names.length > MAX_ARGUMENTS ||
+    part.borrowed.some((y) => analysis.shows(y))
+  )
+    return undefined;
   const key = `memo/${g.ordinal(x)}/${ctx.mode}`;
   const isClosed = part.ctx.env === undefined;
   const known = isClosed ? g.calls.get(key) : undefined;
   if (known !== undefined) return known;
   const caches = g.memos;
-  const value = compile({ ...part.ctx, cached: { cost, region: part.ctx.block.region, depth: (ctx.cached?.depth ?? 0) + 1 } });
+  const value = compile({
+    ...part.ctx,
+    cached: { cost, region: part.ctx.block.region, depth: (ctx.cached?.depth ?? 0) + 1 },
+  });
   if (value.konst !== undefined && part.ctx.block.out.empty) return value;
-  const call = cachedCall(g, g.cache, part, value, g.memos > caches && analysis.hasPrime(x) ? Math.min(cost, COST_OF_CACHED_PARTS) : cost);
+  const call = cachedCall(
+    g,
+    g.cache,
+    part,
+    value,
+    g.memos > caches && analysis.hasPrime(x) ? Math.min(cost, COST_OF_CACHED_PARTS) : cost,
+  );
   if (isClosed) g.calls.set(key, call);
   return call;
 }
 
 /** Gives a cache to the top-level function of a large definition. @returns the new function */
 export function memoizedFunction(g: Gen, f: Code, names: readonly string[], body: X): Code {
-  if (g.cache === undefined || names.length === 0 || names.length > MAX_ARGUMENTS || !g.analysis.loops(body)) return f;
+  if (
+    g.cache === undefined ||
+    names.length === 0 ||
+    names.length > MAX_ARGUMENTS ||
+    !g.analysis.loops(body)
+  )
+    return f;
   const ctx = g.root('S', true);
   const direct: Code = { ...f, js: `${f.js}(${names.join(', ')})` };
-  const call = cachedCall(g, g.cache, { ctx, names, values: names, thunks: names }, direct, costOf(g, body));
+  const call = cachedCall(
+    g,
+    g.cache,
+    { ctx, names, values: names, thunks: names },
+    direct,
+    costOf(g, body),
+  );
   return { ...call, js: declare(g, 'D', { ctx: g.root('S', true), names }, call.js) };
 }
 
-/** Declares a function that returns `result`. @returns its call through a new cache, which is bypassed for arguments that have not been evaluated */
-function cachedCall(g: Gen, { trees }: StepCache, part: Omit<Outline, 'borrowed' | 'hasLazyValues'>, result: Code, cost: number): Code {
+/**
+ * Declares a function that returns `result`.
+ * @returns its call through a new cache, which is bypassed for arguments that have not been
+ *   evaluated
+ */
+function cachedCall(
+  g: Gen,
+  { trees }: StepCache,
+  part: Omit<Outline, 'borrowed' | 'hasLazyValues'>,
+  result: Code,
+  cost: number,
+): Code {
   const { values, thunks } = part;
   const f = declare(g, 'memo', part, g.toAny(result));
   const memo = g.ref('M', new Memo(g.heap, trees, values.length, cost));

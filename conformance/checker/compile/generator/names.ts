@@ -1,17 +1,47 @@
-/** Resolves names: the parameters of a call, the body of a definition, and the variable that an action assigns. */
+/**
+ * Resolves names: the parameters of a call, the body of a definition, and the variable that an
+ * action assigns.
+ */
 import { nth } from '../../common/cast.ts';
-import { type Arg, bodyOf, type Callee, type OpSym, type ParamSym, type VarSym, type X, type XOf } from '../../semantics/ir.ts';
+import {
+  type Arg,
+  bodyOf,
+  type Callee,
+  type OpSym,
+  type ParamSym,
+  type VarSym,
+  type X,
+  type XOf,
+} from '../../semantics/ir.ts';
 import { nativeOf } from '../analysis/forms.ts';
-import { type At, type Closure, type Ctx, closureAt, type Env, lookup, type OperatorBinding } from './code.ts';
+import {
+  type At,
+  type Closure,
+  type Ctx,
+  closureAt,
+  type Env,
+  lookup,
+  type OperatorBinding,
+} from './code.ts';
 import { type Gen, unset } from './gen.ts';
 import { isShared } from './state.ts';
 
 /** Binds parameters to arguments that are evaluated where they are used. */
-export function bindArgs(g: Gen, op: OpSym, args: readonly Arg[], env: Env | undefined, ctx: Ctx): Env | undefined {
+export function bindArgs(
+  g: Gen,
+  op: OpSym,
+  args: readonly Arg[],
+  env: Env | undefined,
+  ctx: Ctx,
+): Env | undefined {
   let out = env;
   op.params.forEach((p, i) => {
     const a = nth(args, i);
-    out = { sym: p, outer: out, binding: a.k === 'opArg' ? operatorBinding(g, a.op, ctx) : closureOf(g, a, ctx) };
+    out = {
+      sym: p,
+      outer: out,
+      binding: a.k === 'opArg' ? operatorBinding(g, a.op, ctx) : closureOf(g, a, ctx),
+    };
   });
   return out;
 }
@@ -20,27 +50,37 @@ export function bindArgs(g: Gen, op: OpSym, args: readonly Arg[], env: Env | und
 export function inlinedCall(g: Gen, e: X, ctx: Ctx): At | undefined {
   const op = e.k === 'call' ? e.op : undefined;
   const body = op && g.analysis.inlined(op);
-  if (e.k !== 'call' || op?.k !== 'op' || body === undefined || op.captures || g.isLarge(body)) return undefined;
+  if (e.k !== 'call' || op?.k !== 'op' || body === undefined || op.captures || g.isLarge(body))
+    return undefined;
   return { x: body, ctx: { ...ctx, env: bindArgs(g, op, e.args, undefined, ctx) } };
 }
 
 /**
  * The conjuncts of a formula in the order of their evaluation.
- * @param isPremise takes those of `P` in `P => Q` or `~P` instead, which hold if `P` is false. Other formulas then have none
+ * @param isPremise takes those of `P` in `P => Q` or `~P` instead, which hold if `P` is false.
+ *   Other formulas then have none
  * @param enter looks into a call
  */
-export function* conjunctsOf({ x, ctx }: At, isPremise: boolean, enter?: (call: At) => At | undefined): Generator<At> {
+export function* conjunctsOf(
+  { x, ctx }: At,
+  isPremise: boolean,
+  enter?: (call: At) => At | undefined,
+): Generator<At> {
   const body = enter?.({ x, ctx });
   if (body !== undefined) yield* conjunctsOf(body, isPremise, enter);
   else if (isPremise) {
-    if (x.k === 'prim' && (x.op === '=>' || x.op === '~')) yield* conjunctsOf({ x: nth(x.args, 0), ctx }, false, enter);
-  } else if (x.k === 'prim' && x.op === '/\\') for (const y of x.args) yield* conjunctsOf({ x: y, ctx }, false, enter);
+    if (x.k === 'prim' && (x.op === '=>' || x.op === '~'))
+      yield* conjunctsOf({ x: nth(x.args, 0), ctx }, false, enter);
+  } else if (x.k === 'prim' && x.op === '/\\')
+    for (const y of x.args) yield* conjunctsOf({ x: y, ctx }, false, enter);
   else yield { x, ctx };
 }
 
 /** The closure for an expression argument. A forwarded parameter keeps its existing closure. */
 export function closureOf(g: Gen, arg: X, ctx: Ctx): Closure {
-  return (arg.k === 'ref' ? closureAt(ctx.env, arg.sym) : undefined) ?? g.closure(arg, ctx.env, ctx);
+  return (
+    (arg.k === 'ref' ? closureAt(ctx.env, arg.sym) : undefined) ?? g.closure(arg, ctx.env, ctx)
+  );
 }
 
 /** The binding for an operator argument. A forwarded parameter is resolved immediately. */
@@ -49,7 +89,8 @@ export function operatorBinding(g: Gen, op: Callee, ctx: Ctx): OperatorBinding {
   return forwarded?.k === 'operator' ? forwarded : g.operator(op, ctx.env, ctx);
 }
 
-export const RECURSION_AROUND_SEARCH = 'ENABLED, or a composition, that needs the next value of an argument of a recursive operator';
+export const RECURSION_AROUND_SEARCH =
+  'ENABLED, or a composition, that needs the next value of an argument of a recursive operator';
 
 /** Symbols with the code of their values. */
 export interface Passed {
@@ -57,26 +98,41 @@ export interface Passed {
   readonly values: readonly string[];
 }
 
-/** Returns the free parameters and bound variables of an action with their values, so that they can be passed to a separate program. */
+/**
+ * Returns the free parameters and bound variables of an action with their values, so that they can
+ * be passed to a separate program.
+ */
 export function passedSymbols(g: Gen, action: X, ctx: Ctx, what: string): Passed {
   const symbols = g.analysis.free(action);
   const values = symbols.map((sym) => {
     if (sym.k !== 'param' || sym.arity > 0)
-      throw g.unsupported(`${what} of an action that takes operators, or local definitions, from around it`, action.loc);
+      throw g.unsupported(
+        `${what} of an action that takes operators, or local definitions, from around it`,
+        action.loc,
+      );
     return g.tmpJs(ctx, g.id({ k: 'ref', sym, loc: action.loc }, ctx));
   });
   return { symbols, values };
 }
 
 /** Binds the symbols from `passedSymbols` to the parameters p0, p1, ... of a function. */
-export function parameterEnv(symbols: Passed['symbols'], nextOf?: (sym: ParamSym | OpSym) => string | undefined): Env | undefined {
+export function parameterEnv(
+  symbols: Passed['symbols'],
+  nextOf?: (sym: ParamSym | OpSym) => string | undefined,
+): Env | undefined {
   return symbols.reduce<Env | undefined>(
-    (outer, sym, i) => ({ sym, binding: { k: 'code', code: { js: `p${i}`, rep: 'id' }, next: nextOf?.(sym) }, outer }),
+    (outer, sym, i) => ({
+      sym,
+      binding: { k: 'code', code: { js: `p${i}`, rep: 'id' }, next: nextOf?.(sym) },
+      outer,
+    }),
     undefined,
   );
 }
 
-/** Is a definition with this body evaluated as a whole, instead of being taken apart at each use? */
+/**
+ * Is a definition with this body evaluated as a whole, instead of being taken apart at each use?
+ */
 function isOpaque(g: Gen, body: X): boolean {
   return g.isLarge(body) && !isVast(g, body) && g.constantOf(body) === undefined;
 }
@@ -87,10 +143,14 @@ function isKept(g: Gen, { x, recurses }: Closure): boolean {
 
 /** Is it a set that may be far too large to list, so that it must be tested element by element? */
 function isVast(g: Gen, x: X): boolean {
-  if (x.k !== 'setFilter') return isPower(x) || ['Sequences!Seq', 'Naturals!..'].includes(nativeOf(x));
+  if (x.k !== 'setFilter')
+    return isPower(x) || ['Sequences!Seq', 'Naturals!..'].includes(nativeOf(x));
   const known = g.constantOf(x.bound.set);
   if (known === undefined) return isVast(g, x.bound.set);
-  return g.heap.isSet(known) && (!g.heap.isEnumerable(known) || g.heap.sizeBound(known) > g.thresholds.listedConstant);
+  return (
+    g.heap.isSet(known) &&
+    (!g.heap.isEnumerable(known) || g.heap.sizeBound(known) > g.thresholds.listedConstant)
+  );
 }
 
 /**
@@ -98,12 +158,17 @@ function isVast(g: Gen, x: X): boolean {
  * @param evenLarge also unfolds large definitions, for callers that depend on the expression's form
  */
 export function unfold(g: Gen, x: X, ctx: Ctx, evenLarge = false): At {
-  let named: ParamSym | OpSym | undefined = x.k === 'ref' && x.sym.k === 'param' ? x.sym : undefined;
+  let named: ParamSym | OpSym | undefined =
+    x.k === 'ref' && x.sym.k === 'param' ? x.sym : undefined;
   if (x.k === 'call' && x.args.length === 0) {
     const { op } = x;
     const body = g.analysis.inlined(x.op);
-    if (op.k !== 'op' || body === undefined || op.params.length > 0 || isShared(g, op, ctx)) return { x, ctx };
-    if (!op.captures) return evenLarge || !isOpaque(g, body) ? unfold(g, body, { ...ctx, env: undefined }, evenLarge) : { x, ctx };
+    if (op.k !== 'op' || body === undefined || op.params.length > 0 || isShared(g, op, ctx))
+      return { x, ctx };
+    if (!op.captures)
+      return evenLarge || !isOpaque(g, body)
+        ? unfold(g, body, { ...ctx, env: undefined }, evenLarge)
+        : { x, ctx };
     named = op;
   }
   const binding = named && lookup(ctx.env, named)?.binding;
@@ -111,23 +176,43 @@ export function unfold(g: Gen, x: X, ctx: Ctx, evenLarge = false): At {
   return unfold(g, binding.x, { ...ctx, env: binding.env }, evenLarge);
 }
 
-/** Whether the expression is a power set, a product, or a set of functions or records. Testing membership in such a set is much cheaper than listing it. */
+/**
+ * Whether the expression is a power set, a product, or a set of functions or records. Testing
+ * membership in such a set is much cheaper than listing it.
+ */
 export function isPower(set: X): boolean {
-  return set.k === 'fcnSet' || set.k === 'recordSet' || set.k === 'times' || (set.k === 'prim' && set.op === 'SUBSET');
+  return (
+    set.k === 'fcnSet' ||
+    set.k === 'recordSet' ||
+    set.k === 'times' ||
+    (set.k === 'prim' && set.op === 'SUBSET')
+  );
 }
 
 /**
- * Like `unfold`, but also unfolds definitions with arguments. Then `x \in S(a)` does not have to build S(a), which may be infinite or a
- * subset of a very large set.
+ * Like `unfold`, but also unfolds definitions with arguments. Then `x \in S(a)` does not have to
+ * build S(a), which may be infinite or a subset of a very large set.
  */
 export function unfoldCalls(g: Gen, set: X, ctx: Ctx): At {
   const { x, ctx: at } = unfold(g, set, ctx);
   if (x.k !== 'call') return { x, ctx: at };
   const { op } = x;
-  if (op.k === 'op' && op.body?.k === 'setFilter' && isShared(g, op, at) && isPower(op.body.bound.set))
+  if (
+    op.k === 'op' &&
+    op.body?.k === 'setFilter' &&
+    isShared(g, op, at) &&
+    isPower(op.body.bound.set)
+  )
     return { x: op.body, ctx: { ...at, env: undefined } };
   if (x.args.length === 0) return { x, ctx: at };
-  if (op.k !== 'op' || op.body === undefined || op.native !== undefined || op.recursive || op.captures) return { x, ctx: at };
+  if (
+    op.k !== 'op' ||
+    op.body === undefined ||
+    op.native !== undefined ||
+    op.recursive ||
+    op.captures
+  )
+    return { x, ctx: at };
   if (isOpaque(g, op.body)) return { x, ctx: at };
   return unfoldCalls(g, op.body, { ...at, env: bindArgs(g, op, x.args, undefined, at) });
 }
@@ -135,14 +220,19 @@ export function unfoldCalls(g: Gen, set: X, ctx: Ctx): At {
 /** The variable that `x'` (or, in an initial predicate, `x`) names. */
 export function targetOf(g: Gen, init: boolean, x: X, ctx: Ctx): VarSym | undefined {
   if (init) return variableOf(g, x, ctx);
-  if (x.k === 'prim' && x.op === "'" && x.args[0] !== undefined) return variableOf(g, x.args[0], ctx);
+  if (x.k === 'prim' && x.op === "'" && x.args[0] !== undefined)
+    return variableOf(g, x.args[0], ctx);
   const next = follow(g, x, ctx);
   return next === undefined ? undefined : targetOf(g, init, next.x, next.ctx);
 }
 
-/** The variable of which `x` names a part in the state that is being built: `f'[i]`, `r.a'`, or `f[i]` where `isBuilt`. */
+/**
+ * The variable of which `x` names a part in the state that is being built: `f'[i]`, `r.a'`, or
+ * `f[i]` where `isBuilt`.
+ */
 function ownerOf(g: Gen, isBuilt: boolean, x: X, ctx: Ctx, isPart = false): VarSym | undefined {
-  if (x.k === 'dot' || x.k === 'fcnApply') return ownerOf(g, isBuilt, x.k === 'dot' ? x.rec : x.fn, ctx, true);
+  if (x.k === 'dot' || x.k === 'fcnApply')
+    return ownerOf(g, isBuilt, x.k === 'dot' ? x.rec : x.fn, ctx, true);
   if (x.k === 'prim' && x.op === "'") return ownerOf(g, true, nth(x.args, 0), ctx, isPart);
   if (x.k === 'ref' && x.sym.k === 'var') return isBuilt && isPart ? x.sym : undefined;
   const next = follow(g, x, ctx);
@@ -154,8 +244,13 @@ export function refusePart(g: Gen, isBuilt: boolean, x: X, ctx: Ctx): void {
   const v = ownerOf(g, isBuilt, x, ctx);
   if (v === undefined || ctx.assigned.has(v.index)) return;
   const { name } = v;
-  const example = ctx.initial === true ? `${name} = [k \\in S |-> e]` : `${name}' = [${name} EXCEPT ![k] = e]`;
-  g.fail(ctx, `${unset(v, ctx)}, and a part of ${name} cannot be set alone. Set all of it, as in ${example}`, x.loc);
+  const example =
+    ctx.initial === true ? `${name} = [k \\in S |-> e]` : `${name}' = [${name} EXCEPT ![k] = e]`;
+  g.fail(
+    ctx,
+    `${unset(v, ctx)}, and a part of ${name} cannot be set alone. Set all of it, as in ${example}`,
+    x.loc,
+  );
 }
 
 /** The variable that an expression refers to, if it is just a variable. */
@@ -167,14 +262,16 @@ export function variableOf(g: Gen, x: X, ctx: Ctx): VarSym | undefined {
 
 /** The expression that a parameter or a parameterless definition refers to. */
 export function follow(g: Gen, x: X, ctx: Ctx): At | undefined {
-  const inside = (c: Closure | undefined): At | undefined => c && { x: c.x, ctx: { ...ctx, env: c.env } };
+  const inside = (c: Closure | undefined): At | undefined =>
+    c && { x: c.x, ctx: { ...ctx, env: c.env } };
   if (x.k === 'ref') return inside(closureAt(ctx.env, x.sym));
   if (x.k === 'let') {
     if (x.defs.length === 0) return { x: x.body, ctx };
     // `LET y == x' IN y`
     const named = x.body.k === 'call' ? x.body.op : undefined;
     const found = x.defs.find((d) => d === named && d.params.length === 0 && !d.recursive);
-    return found?.body === undefined || g.analysis.free(found.body).some((sym) => x.defs.some((d) => d === sym))
+    return found?.body === undefined ||
+      g.analysis.free(found.body).some((sym) => x.defs.some((d) => d === sym))
       ? undefined
       : { x: found.body, ctx };
   }
@@ -184,15 +281,22 @@ export function follow(g: Gen, x: X, ctx: Ctx): At | undefined {
   if (x.k !== 'call' || x.args.length > 0) return undefined;
   const { op } = x;
   if (op.k !== 'op' || op.body === undefined || op.recursive) return undefined;
-  return op.captures ? inside(closureAt(ctx.env, op)) : { x: op.body, ctx: { ...ctx, env: undefined } };
+  return op.captures
+    ? inside(closureAt(ctx.env, op))
+    : { x: op.body, ctx: { ...ctx, env: undefined } };
 }
 
 /** The function that an expression defines or refers to, with its environment. */
-export function functionBehind(g: Gen, x: X, ctx: Ctx): { readonly fn: XOf<'fcn'>; readonly env: Env | undefined } | undefined {
+export function functionBehind(
+  g: Gen,
+  x: X,
+  ctx: Ctx,
+): { readonly fn: XOf<'fcn'>; readonly env: Env | undefined } | undefined {
   if (x.k === 'fcn') return { fn: x, env: ctx.env };
   const op = x.k === 'call' && x.args.length === 0 ? x.op : undefined;
   const local = op?.k === 'op' && op.captures ? lookup(ctx.env, op) : undefined;
-  if (op?.k === 'op' && op.body?.k === 'fcn' && local?.binding.k === 'recursive') return { fn: op.body, env: local.at };
+  if (op?.k === 'op' && op.body?.k === 'fcn' && local?.binding.k === 'recursive')
+    return { fn: op.body, env: local.at };
   const next = follow(g, x, ctx);
   return next === undefined ? undefined : functionBehind(g, next.x, next.ctx);
 }

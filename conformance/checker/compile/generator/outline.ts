@@ -1,7 +1,17 @@
 /** Compiles an expression as a top-level function that takes its free names as arguments. */
 import type { OpSym, ParamSym, X } from '../../semantics/ir.ts';
 import { primed } from './arguments.ts';
-import { type At, type Binding, type Closure, type Code, type Ctx, type Env, forced, isSimple, lookup } from './code.ts';
+import {
+  type At,
+  type Binding,
+  type Closure,
+  type Code,
+  type Ctx,
+  type Env,
+  forced,
+  isSimple,
+  lookup,
+} from './code.ts';
 import type { Gen } from './gen.ts';
 
 /** A function whose body is still to be compiled. */
@@ -10,7 +20,9 @@ export interface Outline {
   /** The names of its parameters, and the JavaScript of the arguments. */
   readonly names: readonly string[];
   readonly values: readonly string[];
-  /** The arguments that may be a function which computes the value. All others are 32-bit integers. */
+  /**
+   * The arguments that may be a function which computes the value. All others are 32-bit integers.
+   */
   readonly thunks: readonly string[];
   /** The outer arguments and definitions that the function evaluates itself. */
   readonly borrowed: readonly X[];
@@ -18,14 +30,25 @@ export interface Outline {
   readonly hasLazyValues: boolean;
 }
 
-/** Prepares the function for an expression. @returns undefined if the expression needs something that cannot be passed */
+/**
+ * Prepares the function for an expression.
+ * @returns undefined if the expression needs something that cannot be passed
+ */
 export function outline(g: Gen, x: X, outer: Ctx): Outline | undefined {
   const part = outlineAll(g, [{ x, ctx: outer }], outer);
   return part && { ...part, ctx: { ...part.ctx, env: part.envs[0] } };
 }
 
-/** Like `outline`, for several expressions with their own environments. @param own a value that the caller makes a parameter */
-export function outlineAll(g: Gen, parts: readonly At[], outer: Ctx, own?: Code): (Outline & { envs: (Env | undefined)[] }) | undefined {
+/**
+ * Like `outline`, for several expressions with their own environments.
+ * @param own a value that the caller makes a parameter
+ */
+export function outlineAll(
+  g: Gen,
+  parts: readonly At[],
+  outer: Ctx,
+  own?: Code,
+): (Outline & { envs: (Env | undefined)[] }) | undefined {
   const ctx: Ctx = { ...g.root(outer.mode, true, outer.assigned), cached: outer.cached };
   const isOneState = parts.every((at) => !primed(g.analysis, at.x, at.ctx.env));
   const surroundings = new Surroundings(g, outer, ctx, isOneState, own);
@@ -36,24 +59,42 @@ export function outlineAll(g: Gen, parts: readonly At[], outer: Ctx, own?: Code)
 }
 
 /** Writes the function. @returns its name */
-export function declare(g: Gen, prefix: string, { ctx, names }: Pick<Outline, 'ctx' | 'names'>, result: string): string {
+export function declare(
+  g: Gen,
+  prefix: string,
+  { ctx, names }: Pick<Outline, 'ctx' | 'names'>,
+  result: string,
+): string {
   const name = g.name(prefix);
-  g.link.globals.parts.push(`function ${name}(${names.join(', ')}) {`, ctx.block.out, `return ${result};\n}`);
+  g.link.globals.parts.push(
+    `function ${name}(${names.join(', ')}) {`,
+    ctx.block.out,
+    `return ${result};\n}`,
+  );
   return name;
 }
 
 /**
- * Makes a function of a large disjunct. A refinement inlines a whole specification, and V8 does not optimize a function of thousands of lines.
+ * Makes a function of a large disjunct. A refinement inlines a whole specification, and V8 does not
+ * optimize a function of thousands of lines.
  * @returns its call, or undefined if the disjunct stays in place
  */
 export function outlined(g: Gen, x: X, ctx: Ctx): string | undefined {
-  if (!ctx.frozen || ctx.path !== undefined || ctx.tabulating === true || g.weights.of(x) < g.heavy) return undefined;
-  if (x.k === 'call' && x.op.k === 'op' && x.op.body !== undefined && g.isLarge(x.op.body)) return undefined;
+  if (!ctx.frozen || ctx.path !== undefined || ctx.tabulating === true || g.weights.of(x) < g.heavy)
+    return undefined;
+  if (x.k === 'call' && x.op.k === 'op' && x.op.body !== undefined && g.isLarge(x.op.body))
+    return undefined;
   const part = outline(g, x, ctx);
-  return part && `${declare(g, 'part', part, g.bool(x, { ...part.ctx, unrecorded: ctx.unrecorded }))}(${part.values.join(', ')})`;
+  return (
+    part &&
+    `${declare(g, 'part', part, g.bool(x, { ...part.ctx, unrecorded: ctx.unrecorded }))}(${part.values.join(', ')})`
+  );
 }
 
-/** The free symbols of an outlined expression. Known values are passed as arguments, and the others are evaluated inside the function. */
+/**
+ * The free symbols of an outlined expression. Known values are passed as arguments, and the others
+ * are evaluated inside the function.
+ */
 class Surroundings {
   readonly names: string[] = [];
   readonly values: string[] = [];
@@ -64,7 +105,9 @@ class Surroundings {
   private readonly own: Code | undefined;
   private readonly outer: Ctx;
   private readonly inner: Ctx;
-  /** Whether the expression reads only one state, so that a value from outside is the value inside. */
+  /**
+   * Whether the expression reads only one state, so that a value from outside is the value inside.
+   */
   private readonly isOneState: boolean;
   private readonly known: Map<Binding, Binding | undefined> = new Map();
 
@@ -77,7 +120,10 @@ class Surroundings {
   }
 
   /** An environment with these symbols. */
-  bring(symbols: readonly (ParamSym | OpSym)[], from: Env | undefined): Env | undefined | 'not possible' {
+  bring(
+    symbols: readonly (ParamSym | OpSym)[],
+    from: Env | undefined,
+  ): Env | undefined | 'not possible' {
     let env: Env | undefined;
     for (const sym of symbols) {
       const found = lookup(from, sym)?.binding;
@@ -98,7 +144,8 @@ class Surroundings {
         return this.closure(binding);
       case 'operator': {
         const { op } = binding;
-        if (op.k !== 'op' || op.body === undefined || op.recursive || g.isLarge(op.body)) return undefined;
+        if (op.k !== 'op' || op.body === undefined || op.recursive || g.isLarge(op.body))
+          return undefined;
         this.borrowed.push(op.body);
         const env = this.bring(
           g.analysis.free(op.body).filter((sym) => sym.k !== 'param' || !op.params.includes(sym)),
@@ -117,7 +164,10 @@ class Surroundings {
     const value = this.isOneState ? forced(c, outer) : undefined;
     if (value !== undefined) return this.passed(value);
     // Outside, its value is kept across the loop. Inside, it would be computed for each element.
-    const isRepeated = c.block.region !== outer.block.region && g.analysis.loops(c.x) && g.constantOf(c.x) === undefined;
+    const isRepeated =
+      c.block.region !== outer.block.region &&
+      g.analysis.loops(c.x) &&
+      g.constantOf(c.x) === undefined;
     if (g.isLarge(c.x) || c.recurses || isRepeated || g.analysis.shows(c.x)) return undefined;
     this.borrowed.push(c.x);
     const env = this.bring(g.analysis.free(c.x), c.env);
@@ -136,7 +186,8 @@ class Surroundings {
       out.line(`const ${js} = ${g.elements(pos.set)}[${position}];`);
       return { k: 'code', code: { js, rep: 'id', pos: { set: pos.set, js: position } } };
     }
-    if (rep === 'bool') return { k: 'code', code: { js: `(${this.parameter(`+${code.js}`)} === 1)`, rep } };
+    if (rep === 'bool')
+      return { k: 'code', code: { js: `(${this.parameter(`+${code.js}`)} === 1)`, rep } };
     const [, thunk] = /^FORCE\((\w+)\)$/.exec(code.js) ?? [];
     if (thunk !== undefined) {
       this.thunks.push(thunk);
@@ -144,7 +195,9 @@ class Surroundings {
     }
     if (!isSimple(code.js)) return undefined;
     const js = this.parameter(code.js);
-    const element = member && { member: { variable: member.variable, js, ordinal: undefined, head: out.nested() } };
+    const element = member && {
+      member: { variable: member.variable, js, ordinal: undefined, head: out.nested() },
+    };
     return { k: 'code', code: { js, rep, lazy, ...element } };
   }
 

@@ -1,4 +1,7 @@
-/** The helpers that generated code calls (checked arithmetic, conversions, errors), and the linker that turns its text into a function. */
+/**
+ * The helpers that generated code calls (checked arithmetic, conversions, errors), and the linker
+ * that turns its text into a function.
+ */
 import { linked, nth } from '../../common/cast.ts';
 import { formatLoc, type Loc, TlaError } from '../../common/errors.ts';
 import type { Run } from '../../semantics/run.ts';
@@ -10,8 +13,15 @@ import type { Gen } from './gen.ts';
 const MIN = -2147483648;
 const MAX = 2147483647;
 
-/** The functions that generated code sees, by the names that it uses. It refers to `locs` by index. */
-function createRuntime(heap: Heap, run: Run, locs: readonly Loc[], onPrint: (text: string) => void): object {
+/**
+ * The functions that generated code sees, by the names that it uses. It refers to `locs` by index.
+ */
+function createRuntime(
+  heap: Heap,
+  run: Run,
+  locs: readonly Loc[],
+  onPrint: (text: string) => void,
+): object {
   const fail = (message: string, loc: number): never => {
     throw new TlaError('evaluation', message, locs[loc]);
   };
@@ -53,16 +63,19 @@ function createRuntime(heap: Heap, run: Run, locs: readonly Loc[], onPrint: (tex
     among: (elements: Int32Array, id: number) => elements.some((one) => heap.eq(one, id)),
     pos: (dom: number, id: number, loc: number) => {
       const i = heap.posIn(dom, id);
-      if (i < 0) fail(`${heap.toText(id)} is outside the function's domain ${heap.toText(dom)}`, loc);
+      if (i < 0)
+        fail(`${heap.toText(id)} is outside the function's domain ${heap.toText(dom)}`, loc);
       return i;
     },
-    outside: (id: number, loc: number) => fail(`${heap.toText(id)} is outside the function's domain`, loc),
+    outside: (id: number, loc: number) =>
+      fail(`${heap.toText(id)} is outside the function's domain`, loc),
     mismatch: (variable: number) => {
       throw new LayoutMismatch(variable);
     },
     fail,
     unchanged: unchangedBy(heap, run, locs),
-    assertFailed: (message: number, loc: number) => fail(`Assertion failed: ${heap.toText(message)}`, loc),
+    assertFailed: (message: number, loc: number) =>
+      fail(`Assertion failed: ${heap.toText(message)}`, loc),
     print: (text: string) => {
       if (!run.isQuiet) onPrint(text);
     },
@@ -71,10 +84,12 @@ function createRuntime(heap: Heap, run: Run, locs: readonly Loc[], onPrint: (tex
 
 /** A function with new values for some elements of its domain. */
 function updated(heap: Heap, f: number, changes: ReadonlyMap<number, number>): number {
-  if (!heap.isFn(f)) return [...changes].reduce((result, [key, value]) => heap.except(result, key, value), f);
+  if (!heap.isFn(f))
+    return [...changes].reduce((result, [key, value]) => heap.except(result, key, value), f);
   const domain = heap.norm(heap.domain(f));
   const base = heap.begin();
-  for (let i = 0, n = heap.size(domain); i < n; i++) heap.push(changes.get(heap.elem(domain, i)) ?? heap.fnValue(f, i));
+  for (let i = 0, n = heap.size(domain); i < n; i++)
+    heap.push(changes.get(heap.elem(domain, i)) ?? heap.fnValue(f, i));
   return heap.fnFrom(domain, base);
 }
 
@@ -103,12 +118,19 @@ function resultOf(results: Results, args: readonly unknown[]): Result {
 }
 
 /** Warns of an EXCEPT for a key that is not in the domain, once for each place. */
-function unchangedBy(heap: Heap, run: Run, locs: readonly Loc[]): (key: number, loc: number) => void {
+function unchangedBy(
+  heap: Heap,
+  run: Run,
+  locs: readonly Loc[],
+): (key: number, loc: number) => void {
   const known = new Set<number>();
   return (key, loc) => {
     if (known.has(loc)) return;
     const place = locs[loc] === undefined ? '' : formatLoc(locs[loc]);
-    run.warn(place, `${place}: EXCEPT changes nothing here, as ${heap.toText(key)} is not in the domain`);
+    run.warn(
+      place,
+      `${place}: EXCEPT changes nothing here, as ${heap.toText(key)} is not in the domain`,
+    );
     known.add(loc);
   };
 }
@@ -123,19 +145,23 @@ function arithmetic(heap: Heap, fail: Fail): object {
     N: (id: number, loc: number, operator?: string) => {
       if ((id & 1) === 1) return id >> 1;
       if (heap.isInt(id)) return heap.intVal(id);
-      const expected = operator === undefined ? 'An integer is expected here' : `${operator} needs integers`;
+      const expected =
+        operator === undefined ? 'An integer is expected here' : `${operator} needs integers`;
       return fail(`${expected}, but the value is ${heap.toText(id)}`, loc);
     },
     B: (id: number, loc: number) => {
       if (id === TRUE) return true;
-      return id === FALSE ? false : fail(`A boolean is expected here, but the value is ${heap.toText(id)}`, loc);
+      return id === FALSE
+        ? false
+        : fail(`A boolean is expected here, but the value is ${heap.toText(id)}`, loc);
     },
     OV,
     MUL: (a: number, b: number, loc: number) => {
       const n = a * b;
       return OV(n === 0 ? 0 : n, loc);
     },
-    DIV: (a: number, b: number, loc: number) => (b === 0 ? fail('Division by zero', loc) : OV(Math.floor(a / b) + 0, loc)),
+    DIV: (a: number, b: number, loc: number) =>
+      b === 0 ? fail('Division by zero', loc) : OV(Math.floor(a / b) + 0, loc),
     MOD: (a: number, b: number, loc: number) => {
       if (b <= 0) fail(`% needs a positive number as its second argument, not ${b}`, loc);
       const r = a % b;
@@ -156,7 +182,10 @@ function arithmetic(heap: Heap, fail: Fail): object {
 /** A longer sequence is merged, because insertion takes quadratic time. */
 const MAX_INSERTED = 1000;
 
-/** TLC uses insertion sort. Another algorithm could give a different result if `before` is not a total order. */
+/**
+ * TLC uses insertion sort. Another algorithm could give a different result if `before` is not a
+ * total order.
+ */
 function insertionSort(items: number[], before: (a: number, b: number) => boolean): void {
   items.forEach((item, i) => {
     let at = i;
@@ -166,7 +195,8 @@ function insertionSort(items: number[], before: (a: number, b: number) => boolea
 }
 
 function sequences(heap: Heap, fail: Fail): object {
-  const I = (n: number): number => (n >= -1073741824 && n <= 1073741823 ? (n << 1) | 1 : heap.int(n));
+  const I = (n: number): number =>
+    n >= -1073741824 && n <= 1073741823 ? (n << 1) | 1 : heap.int(n);
   return {
     AT: (f: number, n: number) => heap.apply(f, I(n)),
     CAT: (a: number, b: number) =>
@@ -175,7 +205,10 @@ function sequences(heap: Heap, fail: Fail): object {
         : heap.concat(a, b),
     TUPLE: (id: number, n: number, loc: number) => {
       if (!heap.isSeq(id) || heap.len(id) !== n)
-        fail(`A tuple of ${n} components is expected here, but the value is ${heap.toText(id)}`, loc);
+        fail(
+          `A tuple of ${n} components is expected here, but the value is ${heap.toText(id)}`,
+          loc,
+        );
     },
     SORT: (s: number, before: (a: number, b: number) => boolean) => {
       const items = Array.from({ length: heap.len(s) }, (_, i) => heap.at(s, i + 1));
@@ -188,7 +221,10 @@ function sequences(heap: Heap, fail: Fail): object {
   };
 }
 
-/** One runtime per table of locations, shared by all constants that are evaluated while a program is compiled. */
+/**
+ * One runtime per table of locations, shared by all constants that are evaluated while a program is
+ * compiled.
+ */
 const runtimes = new WeakMap<readonly Loc[], { readonly onPrint: OnPrint; readonly rt: object }>();
 
 type OnPrint = (text: string) => void;
@@ -206,7 +242,11 @@ function runtimeFor(g: Gen, onPrint: OnPrint): object {
 const NO_STATE = { currentVersion: 1, nextVersion: 0 };
 
 /** Turns the text of a function body, with the globals of its generator, into a function. */
-export function link(g: Gen, body: string, onPrint: OnPrint): { readonly run: unknown; readonly text: string } {
+export function link(
+  g: Gen,
+  body: string,
+  onPrint: OnPrint,
+): { readonly run: unknown; readonly text: string } {
   const rt = runtimeFor(g, onPrint);
   const text = [
     '"use strict";',
@@ -216,6 +256,8 @@ export function link(g: Gen, body: string, onPrint: OnPrint): { readonly run: un
     String(g.link.globals),
     `return function () {\n${body}\n};`,
   ].join('\n');
-  const factory = linked<(h: unknown, r: unknown, rt: unknown, z: unknown) => unknown>(new Function('H', 'R', 'rt', 'Z', text));
+  const factory = linked<(h: unknown, r: unknown, rt: unknown, z: unknown) => unknown>(
+    new Function('H', 'R', 'rt', 'Z', text),
+  );
   return { run: factory(g.heap, g.link.refs, rt, g.buffers ?? NO_STATE), text };
 }

@@ -1,17 +1,37 @@
-/** Access to the state: reading variables through the layout, and paths (`x[i].f`) that end in slots. */
+/**
+ * Access to the state: reading variables through the layout, and paths (`x[i].f`) that end in
+ * slots.
+ */
 import { nth } from '../../common/cast.ts';
 import type { Loc } from '../../common/errors.ts';
 import type { OpSym, VarSym, X } from '../../semantics/ir.ts';
 import { LayoutMismatch, type Shape, shapeKey } from '../runtime/layout.ts';
-import { type Closure, type Code, type Ctx, closureAt, type Instances, konst, type Mode } from './code.ts';
+import {
+  type Closure,
+  type Code,
+  type Ctx,
+  closureAt,
+  type Instances,
+  konst,
+  type Mode,
+} from './code.ts';
 import type { Gen } from './gen.ts';
 
 /** The most nodes in an index of a path. */
 const MAX_INDEX = 32;
 
-/** Whether a parameterless definition gets its own function, so that it is computed once per state. */
+/**
+ * Whether a parameterless definition gets its own function, so that it is computed once per state.
+ */
 export function isShared(g: Gen, op: OpSym, ctx: Ctx): boolean {
-  if (op.captures || op.recursive || op.params.length > 0 || op.body === undefined || op.body.k === 'tuple') return false;
+  if (
+    op.captures ||
+    op.recursive ||
+    op.params.length > 0 ||
+    op.body === undefined ||
+    op.body.k === 'tuple'
+  )
+    return false;
   // While the next state is being built, its values depend on the branch taken.
   if (ctx.mode === 'T' && !ctx.frozen) return false;
   if (g.analysis.dependsOnRun(op.body)) return false;
@@ -19,7 +39,8 @@ export function isShared(g: Gen, op: OpSym, ctx: Ctx): boolean {
   if (op.substitute === true && g.analysis.shows(op.body)) return false;
   const size = op.body.k === 'quant' ? g.weights.of(op.body) : g.analysis.size(op.body);
   if (size < g.thresholds.sharedDefinition) return false;
-  if (!g.analysis.loops(op.body) || !g.analysis.varies(op.body) || g.analysis.hasPrime(op.body)) return false;
+  if (!g.analysis.loops(op.body) || !g.analysis.varies(op.body) || g.analysis.hasPrime(op.body))
+    return false;
   // A function over a set that cannot be enumerated is only ever applied.
   return op.body.k !== 'fcn' || op.body.bounds.every((b) => enumerable(g, b.set));
 }
@@ -48,7 +69,11 @@ export function readVariable(g: Gen, v: VarSym, ctx: Ctx, loc: Loc): Code {
 
 /** The value at a path: a slot, or the slots put together. */
 export function readPath(g: Gen, p: Path): Code {
-  if (p.shape.k === 'atom') return { js: p.isRecorded ? `get${p.buffer}(${p.offset})` : `${p.buffer}[${p.offset}]`, rep: 'id' };
+  if (p.shape.k === 'atom')
+    return {
+      js: p.isRecorded ? `get${p.buffer}(${p.offset})` : `${p.buffer}[${p.offset}]`,
+      rep: 'id',
+    };
   if (p.shape.k === 'set') return { js: `${segmentMethod(p, 'value')}()`, rep: 'id' };
   return { js: `${boxFunction(g, p.shape)}(${slotsOf(p)})`, rep: 'id' };
 }
@@ -72,9 +97,14 @@ export function slotsOf({ buffer, offset, shape, isRecorded }: Path): string {
   return `${buffer}, ${isRecorded ? `Z.use${buffer}(${offset}, ${shape.size})` : offset}`;
 }
 
-/** Records a read of all these variables, for a memoized function that may return without reading them. */
+/**
+ * Records a read of all these variables, for a memoized function that may return without reading
+ * them.
+ */
 export function readsAll(g: Gen, variables: readonly number[], isNextRead: boolean): string {
-  return g.cache === undefined || variables.length === 0 ? '' : `if (L.isOn) Z.useVariables([${variables.join(', ')}], ${isNextRead});`;
+  return g.cache === undefined || variables.length === 0
+    ? ''
+    : `if (L.isOn) Z.useVariables([${variables.join(', ')}], ${isNextRead});`;
 }
 
 /** The name of a variable's `Segment` in generated code. */
@@ -83,16 +113,23 @@ export function segmentName(variable: number): string {
 }
 
 /** The method of a segment for the state that a path reads. */
-export function segmentMethod({ v, buffer }: Path, method: 'value' | 'size' | 'cardinality' | 'get' | 'apply'): string {
+export function segmentMethod(
+  { v, buffer }: Path,
+  method: 'value' | 'size' | 'cardinality' | 'get' | 'apply',
+): string {
   return `${segmentName(v.index)}.${method}${buffer === 'T' ? 'Next' : ''}`;
 }
 
 /** Whether a path is a function variable that is stored as a segment. */
-export function isBag(p: Path | undefined): p is Path & { readonly shape: { readonly pairs: true } } {
+export function isBag(
+  p: Path | undefined,
+): p is Path & { readonly shape: { readonly pairs: true } } {
   return p?.shape.k === 'set' && p.shape.pairs === true;
 }
 
-/** The segment whose keys are the elements of `x`, if `x` is a set variable or the domain of a bag. */
+/**
+ * The segment whose keys are the elements of `x`, if `x` is a set variable or the domain of a bag.
+ */
 export function keysOf(g: Gen, x: X, ctx: Ctx): Path | undefined {
   const isDomain = x.k === 'prim' && x.op === 'DOMAIN';
   const p = pathOf(g, isDomain ? nth(x.args, 0) : x, ctx);
@@ -105,9 +142,13 @@ export function keyAt(p: Path, position: string): string {
   return isBag(p) ? `H.elem(${element}, 0)` : element;
 }
 
-/** The path of an expression, if it is a variable or a part of one that the layout splits into slots. */
+/**
+ * The path of an expression, if it is a variable or a part of one that the layout splits into
+ * slots.
+ */
 export function pathOf(g: Gen, x: X, ctx: Ctx): Path | undefined {
-  const ofClosure = (c: Closure | undefined): Path | undefined => c && pathOf(g, c.x, { ...ctx, env: c.env });
+  const ofClosure = (c: Closure | undefined): Path | undefined =>
+    c && pathOf(g, c.x, { ...ctx, env: c.env });
   switch (x.k) {
     case 'ref': {
       if (x.sym.k !== 'var') return ofClosure(closureAt(ctx.env, x.sym));
@@ -116,14 +157,26 @@ export function pathOf(g: Gen, x: X, ctx: Ctx): Path | undefined {
     }
     case 'call': {
       const { op } = x;
-      if (op.k !== 'op' || op.params.length > 0 || op.body === undefined || op.recursive || isShared(g, op, ctx)) return undefined;
-      return op.captures ? ofClosure(closureAt(ctx.env, op)) : pathOf(g, op.body, { ...ctx, env: undefined });
+      if (
+        op.k !== 'op' ||
+        op.params.length > 0 ||
+        op.body === undefined ||
+        op.recursive ||
+        isShared(g, op, ctx)
+      )
+        return undefined;
+      return op.captures
+        ? ofClosure(closureAt(ctx.env, op))
+        : pathOf(g, op.body, { ...ctx, env: undefined });
     }
     case 'prim':
-      return x.op === "'" && x.args[0] !== undefined ? pathOf(g, x.args[0], { ...ctx, mode: 'T' }) : undefined;
+      return x.op === "'" && x.args[0] !== undefined
+        ? pathOf(g, x.args[0], { ...ctx, mode: 'T' })
+        : undefined;
     case 'dot':
     case 'fcnApply': {
-      // If this is not a path, the index is compiled again, which would be exponential for nested indices.
+      // If this is not a path, the index is compiled again, which would be exponential for nested
+      // indices.
       if (x.k === 'fcnApply' && g.analysis.size(x.arg) > MAX_INDEX) return undefined;
       const p = pathOf(g, x.k === 'dot' ? x.rec : x.fn, ctx);
       if (p === undefined || p.shape.k === 'atom' || p.shape.k === 'set') return undefined;
@@ -135,16 +188,27 @@ export function pathOf(g: Gen, x: X, ctx: Ctx): Path | undefined {
 }
 
 export function slotsOfVariable(g: Gen, v: VarSym, buffer: Mode, ctx: Ctx): Path {
-  return { v, buffer, offset: String(g.layout.base[v.index]), shape: nth(g.layout.shapes, v.index), isRecorded: isRecorded(g, ctx) };
+  return {
+    v,
+    buffer,
+    offset: String(g.layout.base[v.index]),
+    shape: nth(g.layout.shapes, v.index),
+    isRecorded: isRecorded(g, ctx),
+  };
 }
 
-/** One application along a path. An argument outside of the domain fails when the code runs, as in TLC. */
+/**
+ * One application along a path. An argument outside of the domain fails when the code runs, as in
+ * TLC.
+ */
 export function step(g: Gen, p: Path, a: Code, ctx: Ctx, loc: Loc): Path {
   const { shape } = p;
   if (shape.k === 'rec') {
     const field = elementsOf(shape).find(({ key }) => key === a.konst);
-    if (field !== undefined) return { ...p, offset: plus(p.offset, String(field.offset)), shape: field.elem };
-    // A field that is chosen at run time needs slots of equal shape, so the variable must not be flattened.
+    if (field !== undefined)
+      return { ...p, offset: plus(p.offset, String(field.offset)), shape: field.elem };
+    // A field that is chosen at run time needs slots of equal shape, so the variable must not be
+    // flattened.
     throw new LayoutMismatch(p.v.index);
   }
   if (shape.k !== 'fn') throw new Error('internal: no step from this shape');
@@ -161,7 +225,13 @@ export function positionOfKey(g: Gen, shape: FunctionShape, key: Code, ctx: Ctx)
 }
 
 /** The position of an argument in a constant domain. `fallback` generates the general lookup. */
-export function positionOf(g: Gen, shape: FunctionShape, a: Code, ctx: Ctx, fallback: (id: string) => string): string {
+export function positionOf(
+  g: Gen,
+  shape: FunctionShape,
+  a: Code,
+  ctx: Ctx,
+  fallback: (id: string) => string,
+): string {
   if (a.konst !== undefined) {
     const i = shape.keys.indexOf(a.konst);
     if (i >= 0) return String(i);
@@ -171,7 +241,8 @@ export function positionOf(g: Gen, shape: FunctionShape, a: Code, ctx: Ctx, fall
   if (known !== undefined) return known;
   const lo = shape.keys[0];
   const n = shape.keys.length;
-  const interval = lo !== undefined && shape.keys.every((k, i) => k === lo + 2 * i && (k & 1) === 1);
+  const interval =
+    lo !== undefined && shape.keys.every((k, i) => k === lo + 2 * i && (k & 1) === 1);
   if (interval && a.rep === 'int') {
     const t = g.tmpJs(ctx, a.js);
     const low = (lo ?? 0) >> 1;
@@ -182,8 +253,15 @@ export function positionOf(g: Gen, shape: FunctionShape, a: Code, ctx: Ctx, fall
   return `(${shape.keys.map((k, i) => `${t} === ${k} ? ${i} : `).join('')}${fallback(t)})`;
 }
 
-/** Like `positionOf`, for an action parameter. Undefined if any instance's value is outside the domain. */
-function instancePosition(g: Gen, { dom, keys }: FunctionShape, { js, values, positions, head }: Instances): string | undefined {
+/**
+ * Like `positionOf`, for an action parameter. Undefined if any instance's value is outside the
+ * domain.
+ */
+function instancePosition(
+  g: Gen,
+  { dom, keys }: FunctionShape,
+  { js, values, positions, head }: Instances,
+): string | undefined {
   const known = positions.get(dom);
   if (known !== undefined) return known;
   // Comparing the values could fail, even if a guard keeps the action from ever using them as keys.
@@ -215,18 +293,28 @@ export function boxFunction(g: Gen, shape: Shape): string {
     const locals = parts.map((p, i) => `const e${i} = ${p};`).join(' ');
     const pushes = parts.map((_, i) => `H.push(e${i});`).join(' ');
     const dom = shape.k === 'fn' ? shape.dom : shape.k === 'rec' ? shape.shape : 0;
-    g.link.globals.line(`function ${name}(b, o) { ${locals} const z = H.begin(); ${pushes} return H.fnFrom(${dom}, z); }`);
+    g.link.globals.line(
+      `function ${name}(b, o) { ${locals} const z = H.begin(); ${pushes} return H.fnFrom(${dom}, z); }`,
+    );
   });
 }
 
 /** The path of each element, by its key. */
 export function partsOfPath(p: Path): ReadonlyMap<number, Path> {
-  return new Map(elementsOf(p.shape).map(({ key, elem, offset }) => [key, { ...p, offset: `${p.offset} + ${offset}`, shape: elem }]));
+  return new Map(
+    elementsOf(p.shape).map(({ key, elem, offset }) => [
+      key,
+      { ...p, offset: `${p.offset} + ${offset}`, shape: elem },
+    ]),
+  );
 }
 
 /** The elements of a shape with their offsets. */
-export function elementsOf(shape: Shape): readonly { readonly key: number; readonly elem: Shape; readonly offset: number }[] {
-  if (shape.k === 'fn') return shape.keys.map((key, i) => ({ key, elem: shape.elem, offset: i * shape.elem.size }));
+export function elementsOf(
+  shape: Shape,
+): readonly { readonly key: number; readonly elem: Shape; readonly offset: number }[] {
+  if (shape.k === 'fn')
+    return shape.keys.map((key, i) => ({ key, elem: shape.elem, offset: i * shape.elem.size }));
   if (shape.k !== 'rec') return [];
   let offset = 0;
   return shape.fields.map((key, i) => {
@@ -237,13 +325,20 @@ export function elementsOf(shape: Shape): readonly { readonly key: number; reado
   });
 }
 
-/** The name of a generated function that writes a value to slots. It throws LayoutMismatch if the value has another shape. */
+/**
+ * The name of a generated function that writes a value to slots. It throws LayoutMismatch if the
+ * value has another shape.
+ */
 export function spreadFunction(g: Gen, shape: Shape): string {
   return g.declareOnce(`spread/${shapeKey(shape)}`, 'spread', (name) => {
     const dom = shape.k === 'fn' ? shape.dom : shape.k === 'rec' ? shape.shape : 0;
     const body = elementsOf(shape).map(({ elem, offset }, i) =>
-      elem.k === 'atom' ? `b[o + ${offset}] = H.fnValue(f, ${i});` : `${spreadFunction(g, elem)}(b, o + ${offset}, H.fnValue(f, ${i}), v);`,
+      elem.k === 'atom'
+        ? `b[o + ${offset}] = H.fnValue(f, ${i});`
+        : `${spreadFunction(g, elem)}(b, o + ${offset}, H.fnValue(f, ${i}), v);`,
     );
-    g.link.globals.line(`function ${name}(b, o, f, v) { if (!H.isFn(f) || H.domain(f) !== ${dom}) mismatch(v); ${body.join(' ')} }`);
+    g.link.globals.line(
+      `function ${name}(b, o, f, v) { if (!H.isFn(f) || H.domain(f) !== ${dom}) mismatch(v); ${body.join(' ')} }`,
+    );
   });
 }

@@ -1,4 +1,7 @@
-/** Operators of FiniteSetsExt, Functions, SequencesExt, Bags and BagsExt that the engine computes itself, in TLC's order. */
+/**
+ * Operators of FiniteSetsExt, Functions, SequencesExt, Bags and BagsExt that the engine computes
+ * itself, in TLC's order.
+ */
 import type { Loc } from '../../common/errors.ts';
 import type { Arg, X } from '../../semantics/ir.ts';
 import { Heap, K_LONG, TRUE } from '../../values/heap.ts';
@@ -38,7 +41,8 @@ export class Selection {
     // Walk back to a prefix that has a cached result or fits in one block.
     const longer: number[] = [];
     let at = s;
-    for (; heap.kind(at) === K_LONG && !this.known.has(at); at = this.beginning(heap, at)) longer.push(at);
+    for (; heap.kind(at) === K_LONG && !this.known.has(at); at = this.beginning(heap, at))
+      longer.push(at);
     let selected = this.known.get(at) ?? this.keep(at, this.ofBlock(heap, at, test));
     for (const next of longer.reverse()) {
       for (let i = heap.len(at) + 1; i <= heap.len(next); i++) {
@@ -82,7 +86,10 @@ type Walk = (scope: Ctx, round: Round) => void;
  * @param side the operand that gets the accumulator
  * @param start evaluates the other arguments in their order
  */
-function folding(side: 'left' | 'right', start: (...call: Parameters<Native>) => { readonly base: string; readonly walk: Walk }): Native {
+function folding(
+  side: 'left' | 'right',
+  start: (...call: Parameters<Native>) => { readonly base: string; readonly walk: Walk },
+): Native {
   return (g, args, ctx, loc) => {
     const { base, walk } = start(g, args, ctx, loc);
     const acc = id(g.name('a'));
@@ -107,16 +114,27 @@ const foldFunctionOnSet = folding('right', (g, args, ctx, loc) => {
   // A function literal is applied in place, because its domain may be infinite.
   const literal = unfold(g, fn, ctx, true).x.k === 'fcn';
   const f = literal ? '' : g.computed(fn, ctx);
-  if (!literal) ctx.block.out.line(`${callNative(g, loc, foldedSize, [f, '"FoldFunctionOnSet"'])};`);
+  if (!literal)
+    ctx.block.out.line(`${callNative(g, loc, foldedSize, [f, '"FoldFunctionOnSet"'])};`);
   const set = g.constantOf(value(args, 3));
   if (set !== undefined && !g.heap.isSet(set))
-    g.fail(ctx, `FoldFunctionOnSet needs a set as its fourth argument, not ${g.heap.toText(set)}`, loc);
+    g.fail(
+      ctx,
+      `FoldFunctionOnSet needs a set as its fourth argument, not ${g.heap.toText(set)}`,
+      loc,
+    );
   const imageOf = (e: Code, inner: Ctx): Code => {
     if (!literal) return id(g.at(loc, `H.apply(${f}, ${g.toId(e)})`));
     const sym = parameterAt(loc);
     return g.gen({ k: 'fcnApply', fn, arg: { k: 'ref', sym, loc }, loc }, g.bind(inner, sym, e));
   };
-  return { base, walk: (scope, round) => forEach(g, value(args, 3), scope, (e, inner) => round(g.tmp(inner, imageOf(e, inner)), inner)) };
+  return {
+    base,
+    walk: (scope, round) =>
+      forEach(g, value(args, 3), scope, (e, inner) =>
+        round(g.tmp(inner, imageOf(e, inner)), inner),
+      ),
+  };
 });
 
 /** FoldFunction(op, base, f): all values, in the order of the domain. */
@@ -157,9 +175,11 @@ function kSubset(heap: Heap, k: number, set: number): number {
 /** The largest (sign 1) or the smallest (sign -1) of a set of integers. */
 function extreme(name: string, sign: 1 | -1): (heap: Heap, set: number) => number {
   return (heap, set) => {
-    if (!heap.isSet(set) || heap.size(set) === 0) wrongArgument(heap, 'first', name, 'non-empty set', set);
+    if (!heap.isSet(set) || heap.size(set) === 0)
+      wrongArgument(heap, 'first', name, 'non-empty set', set);
     let best = heap.intVal(heap.elem(set, 0));
-    for (let i = 1; i < heap.size(set); i++) best = sign * Math.max(sign * best, sign * heap.intVal(heap.elem(set, i)));
+    for (let i = 1; i < heap.size(set); i++)
+      best = sign * Math.max(sign * best, sign * heap.intVal(heap.elem(set, i)));
     return best;
   };
 }
@@ -187,31 +207,46 @@ function antiFunction(heap: Heap, f: number): number {
   if (!heap.isFn(f)) wrongArgument(heap, 'first', 'AntiFunction', 'function', f);
   const keys = elementsOf(heap, heap.domain(f));
   const back = new Map(keys.map((key, i) => [heap.fnValue(f, i), key] as const));
-  if (back.size < keys.length) return fail(`AntiFunction cannot invert ${heap.toText(f)}, because two keys have the same value`);
+  if (back.size < keys.length)
+    return fail(
+      `AntiFunction cannot invert ${heap.toText(f)}, because two keys have the same value`,
+    );
   return functionOf(heap, back);
 }
 
 /** TLC's Permutations(S): all bijections of a finite set onto itself, as functions. */
 export function permutations(heap: Heap, set: number): number {
   if (!heap.isSet(set)) wrongArgument(heap, 'first', 'Permutations', 'finite set', set);
-  const images = orders(heap, elementsOf(heap, set)).map((order) => heap.fnFrom(set, pushed(heap, order)));
+  const images = orders(heap, elementsOf(heap, set)).map((order) =>
+    heap.fnFrom(set, pushed(heap, order)),
+  );
   return setOf(heap, images);
 }
 
-/** ChooseUnique(S, P): the only element with P. If there is none, TLC names the place in the community's module. */
+/**
+ * ChooseUnique(S, P): the only element with P. If there is none, TLC names the place in the
+ * community's module.
+ */
 const chooseUnique: Native = (g, args, ctx, loc) => {
   const set = g.computed(value(args, 0), ctx);
-  return id(callNative(g, loc, unique, [`SET(${set}, ${g.loc(loc)})`, passed(g, args[1], ctx, loc)]));
+  return id(
+    callNative(g, loc, unique, [`SET(${set}, ${g.loc(loc)})`, passed(g, args[1], ctx, loc)]),
+  );
 };
 
 function unique(heap: Heap, set: number, test: (e: number) => number): number {
   const [found, another] = elementsOf(heap, set).filter((e) => test(e) === TRUE);
   if (found !== undefined && another === undefined) return found;
-  return fail(`ChooseUnique found ${found === undefined ? 'no' : 'more than one'} element that satisfies its condition`);
+  return fail(
+    `ChooseUnique found ${found === undefined ? 'no' : 'more than one'} element that satisfies its condition`,
+  );
 }
 
 /** The set that a fold of module Folds goes through. */
-const folded: Native = (g, args, ctx, loc) => ({ ...id(callNative(g, loc, foldedSet, [g.any(value(args, 0), ctx)])), lazy: true });
+const folded: Native = (g, args, ctx, loc) => ({
+  ...id(callNative(g, loc, foldedSet, [g.any(value(args, 0), ctx)])),
+  lazy: true,
+});
 
 function foldedSet(heap: Heap, set: number): number {
   if (heap.isSet(set)) return set;
@@ -250,19 +285,31 @@ function isABag(heap: Heap, b: number): boolean {
   return true;
 }
 
-/** The elements of a bag with their counts. `check` says whether the argument must be a valid bag or only a function. */
-function copiesOf(heap: Heap, b: number, which: string, name: string, check: 'function' | 'bag'): Copies {
-  if (!heap.isFn(b) || (check === 'bag' && !isABag(heap, b))) wrongArgument(heap, which, name, check, b);
+/**
+ * The elements of a bag with their counts. `check` says whether the argument must be a valid bag or
+ * only a function.
+ */
+function copiesOf(
+  heap: Heap,
+  b: number,
+  which: string,
+  name: string,
+  check: 'function' | 'bag',
+): Copies {
+  if (!heap.isFn(b) || (check === 'bag' && !isABag(heap, b)))
+    wrongArgument(heap, which, name, check, b);
   const keys = heap.domain(b);
   const out: Copies = new Map();
-  for (let i = 0; i < heap.size(keys); i++) out.set(heap.elem(keys, i), heap.intVal(heap.fnValue(b, i)));
+  for (let i = 0; i < heap.size(keys); i++)
+    out.set(heap.elem(keys, i), heap.intVal(heap.fnValue(b, i)));
   return out;
 }
 
 function bagOf(heap: Heap, copies: Copies): number {
   const domain = setOf(heap, [...copies.keys()]);
   const base = heap.begin();
-  for (let i = 0; i < heap.size(domain); i++) heap.push(heap.int(copies.get(heap.elem(domain, i)) ?? 0));
+  for (let i = 0; i < heap.size(domain); i++)
+    heap.push(heap.int(copies.get(heap.elem(domain, i)) ?? 0));
   return heap.fnFrom(domain, base);
 }
 
@@ -274,13 +321,17 @@ function bagCup(heap: Heap, a: number, b: number): number {
 
 function bagDiff(heap: Heap, a: number, b: number): number {
   copiesOf(heap, b, 'second', '(-)', 'function');
-  const rest = [...copiesOf(heap, a, 'first', '(-)', 'function')].map(([e, n]) => [e, n - copiesIn(heap, e, b)] as const);
+  const rest = [...copiesOf(heap, a, 'first', '(-)', 'function')].map(
+    ([e, n]) => [e, n - copiesIn(heap, e, b)] as const,
+  );
   return bagOf(heap, new Map(rest.filter(([, n]) => n > 0)));
 }
 
 function sqSubseteq(heap: Heap, a: number, b: number): boolean {
   copiesOf(heap, b, 'second', '\\sqsubseteq', 'function');
-  return [...copiesOf(heap, a, 'first', '\\sqsubseteq', 'function')].every(([e, n]) => n <= copiesIn(heap, e, b));
+  return [...copiesOf(heap, a, 'first', '\\sqsubseteq', 'function')].every(
+    ([e, n]) => n <= copiesIn(heap, e, b),
+  );
 }
 
 /** The sum of a set of bags. A single element is returned as it is, whatever it may be. */
@@ -289,7 +340,8 @@ function bagUnion(heap: Heap, set: number): number {
   if (heap.size(set) === 1) return heap.elem(set, 0);
   const sum: Copies = new Map();
   for (let i = 0; i < heap.size(set); i++) {
-    for (const [e, n] of copiesOf(heap, heap.elem(set, i), 'first', 'BagUnion', 'function')) sum.set(e, n + (sum.get(e) ?? 0));
+    for (const [e, n] of copiesOf(heap, heap.elem(set, i), 'first', 'BagUnion', 'function'))
+      sum.set(e, n + (sum.get(e) ?? 0));
   }
   return bagOf(heap, sum);
 }
@@ -323,12 +375,17 @@ function bagImage(heap: Heap, b: number, f: (e: number) => number): number {
   return bagOf(heap, sum);
 }
 
-/** FoldBag(op, base, b) visits every copy. Unlike in FoldSet, the accumulator is the left argument. */
+/**
+ * FoldBag(op, base, b) visits every copy. Unlike in FoldSet, the accumulator is the left argument.
+ */
 const foldBag = folding('left', (g, args, ctx, loc) => {
   const base = g.computed(value(args, 1), ctx);
   const copies = callNative(g, loc, bagList, [g.computed(value(args, 2), ctx)]);
   const e = g.name('e');
-  return { base, walk: (scope, round) => round(id(e), g.openLoop(scope, `for (const ${e} of ${copies}) {`)) };
+  return {
+    base,
+    walk: (scope, round) => round(id(e), g.openLoop(scope, `for (const ${e} of ${copies}) {`)),
+  };
 });
 
 function bagList(heap: Heap, b: number): readonly number[] {
@@ -336,7 +393,9 @@ function bagList(heap: Heap, b: number): readonly number[] {
   return elementsOf(heap, heap.domain(b)).flatMap((e, i) => {
     const n = heap.fnValue(b, i);
     if (heap.isInt(n) && heap.intVal(n) > 0) return Array.from({ length: heap.intVal(n) }, () => e);
-    return fail(`FoldBag needs positive counts, but ${heap.toText(e)} has the count ${heap.toText(n)}`);
+    return fail(
+      `FoldBag needs positive counts, but ${heap.toText(e)} has the count ${heap.toText(n)}`,
+    );
   });
 }
 
@@ -356,19 +415,25 @@ export const BAGS_EXT: NativeTable = { FoldBag: foldBag };
 
 // SequencesExt.
 
-/** FoldLeft(op, base, s), FoldRight(op, s, base) and their forms over the indices. The arguments are evaluated in their order. */
+/**
+ * FoldLeft(op, base, s), FoldRight(op, s, base) and their forms over the indices. The arguments are
+ * evaluated in their order.
+ */
 function foldSequence(name: string, side: 'left' | 'right', what: 'elements' | 'indices'): Native {
   const isLeft = side === 'left';
   const check = (heap: Heap, s: number): number =>
     heap.isSeq(s) ? s : wrongArgument(heap, isLeft ? 'third' : 'second', name, 'sequence', s);
   return folding(side, (g, args, ctx) => {
-    const sequence = (x: X): string => g.tmpJs(ctx, callNative(g, x.loc, check, [g.computed(x, ctx)]));
+    const sequence = (x: X): string =>
+      g.tmpJs(ctx, callNative(g, x.loc, check, [g.computed(x, ctx)]));
     const before = isLeft ? undefined : sequence(value(args, 1));
     const base = g.computed(value(args, isLeft ? 1 : 2), ctx);
     const s = before ?? sequence(value(args, 2));
     const walk: Walk = (scope, round) => {
       const i = g.name('i');
-      const range = isLeft ? `${i} = 1, ${i}n = H.len(${s}); ${i} <= ${i}n; ${i}++` : `${i} = H.len(${s}); ${i} > 0; ${i}--`;
+      const range = isLeft
+        ? `${i} = 1, ${i}n = H.len(${s}); ${i} <= ${i}n; ${i}++`
+        : `${i} = H.len(${s}); ${i} > 0; ${i}--`;
       const inner = g.openLoop(scope, `for (let ${range}) {`);
       round(what === 'indices' ? int(i) : g.tmp(inner, id(`H.at(${s}, ${i})`)), inner);
     };

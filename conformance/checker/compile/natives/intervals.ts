@@ -1,6 +1,7 @@
 /**
- * Prints values that contain intervals. TLC remembers that a set was computed as `1..3`, and prints it that way. Our values do not, so the form is inferred
- * from the expression that computed the value.
+ * Prints values that contain intervals. TLC remembers that a set was computed as `1..3`, and prints
+ * it that way. Our values do not, so the form is inferred from the expression that computed the
+ * value.
  */
 import { forEachChild, type ParamSym, type VarSym, type X, type XOf } from '../../semantics/ir.ts';
 import { type Heap, K_SET } from '../../values/heap.ts';
@@ -8,7 +9,10 @@ import { type Env, lookup } from '../generator/code.ts';
 import type { Gen } from '../generator/gen.ts';
 import { elementsOf, hasNeighbours } from './support.ts';
 
-/** A step from a value to a part: an element of a set, the domain of a function, or its value for a key (undefined: for any key). */
+/**
+ * A step from a value to a part: an element of a set, the domain of a function, or its value for a
+ * key (undefined: for any key).
+ */
 type Step = 'element' | 'domain' | { readonly key: number | undefined };
 
 /** How TLC writes a set. `any`: the expression contributes no such set. */
@@ -28,7 +32,12 @@ const MAX_VISITS = 2000;
  * Returns a function that formats values of `x`, writing a set as `a..b` where the expression does.
  * @param fallback formats a set of consecutive integers whose written form is unknown
  */
-export function textWriter(g: Gen, x: X, env: Env | undefined, fallback: (heap: Heap, set: number) => string): (value: number) => string {
+export function textWriter(
+  g: Gen,
+  x: X,
+  env: Env | undefined,
+  fallback: (heap: Heap, set: number) => string,
+): (value: number) => string {
   const { heap } = g;
   const write = (v: number, path: readonly Step[]): string => {
     if (!hasNeighbours(heap, v)) return heap.toText(v);
@@ -38,12 +47,17 @@ export function textWriter(g: Gen, x: X, env: Env | undefined, fallback: (heap: 
           .map((one) => write(one, [...path, 'element']))
           .join(', ')}}`;
       const form = new Forms(g).of({ x, args: new Map(), env }, path);
-      return form === 'interval' ? intervalText(heap, v) : form === 'listed' ? heap.toText(v) : fallback(heap, v);
+      return form === 'interval'
+        ? intervalText(heap, v)
+        : form === 'listed'
+          ? heap.toText(v)
+          : fallback(heap, v);
     }
     const keys = elementsOf(heap, heap.norm(heap.domain(v)));
     const at = (key: number): string => write(heap.apply(v, key), [...path, { key }]);
     if (heap.isSeq(v)) return `<<${keys.map(at).join(', ')}>>`;
-    if (heap.toText(v).startsWith('[')) return `[${keys.map((key) => `${heap.strVal(key)} |-> ${at(key)}`).join(', ')}]`;
+    if (heap.toText(v).startsWith('['))
+      return `[${keys.map((key) => `${heap.strVal(key)} |-> ${at(key)}`).join(', ')}]`;
     return `(${keys.map((key) => `${write(key, [...path, 'domain', 'element'])} :> ${at(key)}`).join(' @@ ')})`;
   };
   return (value) => write(value, []);
@@ -56,7 +70,10 @@ function intervalText(heap: Heap, set: number): string {
 /** A longer list of consecutive integers would flood a log. */
 const MAX_LISTED = 100;
 
-/** Formats a set of consecutive integers for printing: as an interval if it is large, and otherwise as a list. */
+/**
+ * Formats a set of consecutive integers for printing: as an interval if it is large, and otherwise
+ * as a list.
+ */
 export function shortText(heap: Heap, set: number): string {
   return heap.size(set) > MAX_LISTED ? intervalText(heap, set) : heap.toText(set);
 }
@@ -79,7 +96,8 @@ class Forms {
   of(at: Scoped, path: readonly Step[]): Form {
     if (++this.visits > MAX_VISITS) return 'unknown';
     const { x } = at;
-    const all = (parts: readonly X[], to: readonly Step[] = path): Form => common(parts.map((part) => this.of({ ...at, x: part }, to)));
+    const all = (parts: readonly X[], to: readonly Step[] = path): Form =>
+      common(parts.map((part) => this.of({ ...at, x: part }, to)));
     switch (x.k) {
       case 'ref':
         if (x.sym.k === 'param') return this.ofParameter(x.sym, at, path);
@@ -90,13 +108,20 @@ class Forms {
       case 'prim':
         if (x.op === "'") return all(x.args);
         if (x.op === 'DOMAIN') return all(x.args, ['domain', ...path]);
-        return path.length === 0 ? 'listed' : ['\\cup', '\\cap', '\\'].includes(x.op) ? all(x.args) : 'unknown';
+        return path.length === 0
+          ? 'listed'
+          : ['\\cup', '\\cap', '\\'].includes(x.op)
+            ? all(x.args)
+            : 'unknown';
       case 'let':
         return all([x.body]);
       case 'if':
         return all([x.then, x.else]);
       case 'case':
-        return all([...x.arms.map(({ value }) => value), ...(x.other === undefined ? [] : [x.other])]);
+        return all([
+          ...x.arms.map(({ value }) => value),
+          ...(x.other === undefined ? [] : [x.other]),
+        ]);
       case 'dot':
         return all([x.rec], [{ key: this.g.heap.str(x.field) }, ...path]);
       case 'fcnApply':
@@ -108,7 +133,11 @@ class Forms {
     }
   }
 
-  private ofConstructor(x: X, path: readonly Step[], all: (parts: readonly X[], to: readonly Step[]) => Form): Form {
+  private ofConstructor(
+    x: X,
+    path: readonly Step[],
+    all: (parts: readonly X[], to: readonly Step[]) => Form,
+  ): Form {
     const { heap } = this.g;
     const [step, ...rest] = path;
     const key = typeof step === 'object' ? step.key : undefined;
@@ -127,18 +156,25 @@ class Forms {
         );
       case 'record':
         return all(
-          x.fields.flatMap(({ name, value }) => (key === undefined || key === heap.str(name) ? [value] : [])),
+          x.fields.flatMap(({ name, value }) =>
+            key === undefined || key === heap.str(name) ? [value] : [],
+          ),
           rest,
         );
       case 'fcn':
         return all(step === 'domain' ? x.bounds.map(({ set }) => set) : [x.body], rest);
       case 'fcnSet':
-        return all([rest[0] === 'domain' ? x.from : x.to], rest[0] === 'domain' ? rest.slice(1) : ['element', ...rest.slice(1)]);
+        return all(
+          [rest[0] === 'domain' ? x.from : x.to],
+          rest[0] === 'domain' ? rest.slice(1) : ['element', ...rest.slice(1)],
+        );
       case 'except':
         if (step === 'domain') return all([x.fn], path);
         return common([
           all([x.fn], path),
-          ...x.updates.map((one) => (one.path.length > path.length ? 'any' : all([one.value], path.slice(one.path.length)))),
+          ...x.updates.map((one) =>
+            one.path.length > path.length ? 'any' : all([one.value], path.slice(one.path.length)),
+          ),
         ]);
       default:
         return 'unknown';
@@ -149,7 +185,9 @@ class Forms {
     const given = args.get(sym);
     if (given !== undefined) return this.of(given, path);
     const binding = lookup(env, sym)?.binding;
-    return binding?.k === 'closure' ? this.of({ x: binding.x, args: new Map(), env: binding.env }, path) : 'unknown';
+    return binding?.k === 'closure'
+      ? this.of({ x: binding.x, args: new Map(), env: binding.env }, path)
+      : 'unknown';
   }
 
   private ofCall(x: XOf<'call'>, at: Scoped, path: readonly Step[]): Form {
@@ -165,7 +203,12 @@ class Forms {
     return this.of({ ...at, x: op.body, args }, path);
   }
 
-  private ofNative(name: string, { args }: XOf<'call'>, at: Scoped, [step, ...rest]: readonly Step[]): Form {
+  private ofNative(
+    name: string,
+    { args }: XOf<'call'>,
+    at: Scoped,
+    [step, ...rest]: readonly Step[],
+  ): Form {
     const of = (i: number, path: readonly Step[]): Form => {
       const x = args[i];
       return x === undefined || x.k === 'opArg' ? 'unknown' : this.of({ ...at, x }, path);
@@ -175,17 +218,26 @@ class Forms {
     const item = [{ key: undefined }, ...rest];
     if (name === 'TLC!:>') return of(1, rest);
     if (name === 'Sequences!Append') return common([of(0, item), of(1, rest)]);
-    return name === 'TLC!@@' || name === 'Sequences!\\o' ? common([of(0, item), of(1, item)]) : 'unknown';
+    return name === 'TLC!@@' || name === 'Sequences!\\o'
+      ? common([of(0, item), of(1, item)])
+      : 'unknown';
   }
 
-  /** A variable has a form if all assignments in the initial predicate and in the actions agree on it. */
+  /**
+   * A variable has a form if all assignments in the initial predicate and in the actions agree on
+   * it.
+   */
   private ofVariable(sym: VarSym, path: readonly Step[]): Form {
     const key = JSON.stringify([sym.index, path]);
     if (this.entered.has(key)) return 'any';
     this.entered.add(key);
     const { init, next } = this.g.model;
     const found = [...assignments(sym, init?.x, false), ...assignments(sym, next?.x, true)];
-    return common(found.map(({ x, isChoice }) => this.of({ x, args: new Map(), env: undefined }, isChoice ? ['element', ...path] : path)));
+    return common(
+      found.map(({ x, isChoice }) =>
+        this.of({ x, args: new Map(), env: undefined }, isChoice ? ['element', ...path] : path),
+      ),
+    );
   }
 }
 
@@ -202,8 +254,13 @@ export function assignments(
     seen.add(x);
     if (x.k === 'prim' && (x.op === '=' || x.op === '\\in')) {
       const [left, right] = x.args;
-      const target = !isPrimed ? left : left?.k === 'prim' && left.op === "'" ? left.args[0] : undefined;
-      if (target?.k === 'ref' && target.sym === v && right !== undefined) found.push({ x: right, isChoice: x.op === '\\in' });
+      const target = !isPrimed
+        ? left
+        : left?.k === 'prim' && left.op === "'"
+          ? left.args[0]
+          : undefined;
+      if (target?.k === 'ref' && target.sym === v && right !== undefined)
+        found.push({ x: right, isChoice: x.op === '\\in' });
     }
     if (x.k === 'call' && x.op.k === 'op') visit(x.op.body);
     forEachChild(x, visit);

@@ -1,21 +1,40 @@
 /**
- * TLC's binary format for values (`IOSerialize`). Each value starts with its kind. TLC may write a back-reference to an earlier value or name, but we always
- * write it in full.
+ * TLC's binary format for values (`IOSerialize`). Each value starts with its kind. TLC may write a
+ * back-reference to an earlier value or name, but we always write it in full.
  */
 import { TlaError } from '../../common/errors.ts';
 import { getOrCompute } from '../../common/memo.ts';
 import { FALSE, type Heap, K_FN, K_MODEL, K_REC, K_SET, K_STR, TRUE } from '../../values/heap.ts';
 import { functionOf, sequenceOf, setOf } from './support.ts';
 
-const KIND = { bool: 0, int: 1, string: 3, record: 4, set: 5, tuple: 7, function: 9, model: 21, interval: 23, before: 26 } as const;
+const KIND = {
+  bool: 0,
+  int: 1,
+  string: 3,
+  record: 4,
+  set: 5,
+  tuple: 7,
+  function: 9,
+  model: 21,
+  interval: 23,
+  before: 26,
+} as const;
 
 /** The most elements that fit into two bytes. */
 const SHORT = 0x7fff;
 
-/** @param modelValues the model values in TLC's order. Without them, a model value cannot be written. */
-export function toJavaBytes(heap: Heap, value: number, modelValues: readonly string[] = []): Uint8Array {
+/**
+ * @param modelValues the model values in TLC's order. Without them, a model value cannot be
+ *   written.
+ */
+export function toJavaBytes(
+  heap: Heap,
+  value: number,
+  modelValues: readonly string[] = [],
+): Uint8Array {
   const bytes: number[] = [];
-  const int = (n: number): void => void bytes.push((n >> 24) & 255, (n >> 16) & 255, (n >> 8) & 255, n & 255);
+  const int = (n: number): void =>
+    void bytes.push((n >> 24) & 255, (n >> 16) & 255, (n >> 8) & 255, n & 255);
   const length = (n: number): void => {
     if (n > SHORT) int(-n);
     else bytes.push(n >> 8, n & 255);
@@ -62,7 +81,13 @@ export function toJavaBytes(heap: Heap, value: number, modelValues: readonly str
         write(heap.elem(keys, i));
         write(heap.fnValue(v, i));
       }
-    } else throw new TlaError('unsupported', `IOSerialize of ${heap.toText(v)} is not supported`, undefined, 'IOSerialize');
+    } else
+      throw new TlaError(
+        'unsupported',
+        `IOSerialize of ${heap.toText(v)} is not supported`,
+        undefined,
+        'IOSerialize',
+      );
   };
   write(heap.norm(value));
   return Uint8Array.from(bytes);
@@ -73,7 +98,8 @@ export function fromJavaBytes(heap: Heap, bytes: Uint8Array): number {
   try {
     return new Reader(heap, bytes).value();
   } catch (error) {
-    if (error instanceof RangeError) throw new TlaError('evaluation', 'The file ends within a value');
+    if (error instanceof RangeError)
+      throw new TlaError('evaluation', 'The file ends within a value');
     throw error;
   }
 }
@@ -118,7 +144,10 @@ class Reader {
   }
 
   private refuse(kind: number): never {
-    const what = kind === KIND.model ? 'a model value, which TLC numbers in each run anew' : `kind ${kind}, which is none of a value`;
+    const what =
+      kind === KIND.model
+        ? 'a model value, which TLC numbers in each run anew'
+        : `kind ${kind}, which is none of a value`;
     throw new TlaError('evaluation', `The file has ${what}`);
   }
 
@@ -135,11 +164,17 @@ class Reader {
     if (this.byte() !== 0) return this.pairs(size);
     const low = this.int();
     this.int();
-    return functionOf(this.heap, new Map(this.many(size).map((v, i) => [this.heap.int(low + i), v] as const)));
+    return functionOf(
+      this.heap,
+      new Map(this.many(size).map((v, i) => [this.heap.int(low + i), v] as const)),
+    );
   }
 
   private pairs(size: number): number {
-    return functionOf(this.heap, new Map(Array.from({ length: size }, () => [this.value(), this.value()] as const)));
+    return functionOf(
+      this.heap,
+      new Map(Array.from({ length: size }, () => [this.value(), this.value()] as const)),
+    );
   }
 
   private many(size: number): readonly number[] {
@@ -151,7 +186,11 @@ class Reader {
     const size = this.int();
     const from = this.at;
     this.at += size;
-    return this.heap.str(Array.from({ length: size }, (_, i) => String.fromCharCode(this.view.getUint8(from + i))).join(''));
+    return this.heap.str(
+      Array.from({ length: size }, (_, i) =>
+        String.fromCharCode(this.view.getUint8(from + i)),
+      ).join(''),
+    );
   }
 
   private byte(): number {
@@ -172,8 +211,9 @@ class Reader {
 }
 
 /**
- * TLC's fingerprints, for operators that return them or order by them. A fingerprint is the remainder of a value's bytes modulo a polynomial, as in a 64-bit
- * CRC. TLC picks the polynomial at random unless -fp selects one.
+ * TLC's fingerprints, for operators that return them or order by them. A fingerprint is the
+ * remainder of a value's bytes modulo a polynomial, as in a 64-bit CRC. TLC picks the polynomial at
+ * random unless -fp selects one.
  */
 
 /** The polynomials of TLC, by number. */
@@ -218,13 +258,21 @@ function restsOf(which: number): Rests {
   });
   const low = (n: bigint): number => Number(BigInt.asIntN(32, n));
   const high = (n: bigint): number => low(n >> 32n);
-  return { start: [high(polynomial), low(polynomial)], high: Int32Array.from(rests, high), low: Int32Array.from(rests, low) };
+  return {
+    start: [high(polynomial), low(polynomial)],
+    high: Int32Array.from(rests, high),
+    low: Int32Array.from(rests, low),
+  };
 }
 
 /** The fingerprint polynomial that TLC's option `-fp` selects with this number. */
 export function polynomialOf(which: number): bigint {
   const polynomial = POLYNOMIALS[which];
-  if (polynomial === undefined) throw new TlaError('usage', `There is no polynomial ${which} for fingerprints: the last one is 130`);
+  if (polynomial === undefined)
+    throw new TlaError(
+      'usage',
+      `There is no polynomial ${which} for fingerprints: the last one is 130`,
+    );
   return BigInt(`0x${polynomial}`);
 }
 
@@ -288,7 +336,10 @@ class Fingerprint {
   }
 }
 
-/** The fingerprint of a value, a signed integer of 64 bits. @param which the number of TLC's polynomial */
+/**
+ * The fingerprint of a value, a signed integer of 64 bits.
+ * @param which the number of TLC's polynomial
+ */
 export function fingerprint(heap: Heap, v: number, which: number): bigint {
   return new Fingerprint(heap, which).add(heap.norm(v)).whole;
 }

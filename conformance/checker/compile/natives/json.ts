@@ -8,8 +8,8 @@ import { unfold } from '../generator/names.ts';
 import { callNative, entries, items, type Native, type NativeTable, value } from './support.ts';
 
 /**
- * The syntactic form of a value, which affects TLC's JSON. A record literal keeps its field order, and `ToJsonObject` prints a function on 1..n differently
- * from a sequence.
+ * The syntactic form of a value, which affects TLC's JSON. A record literal keeps its field order,
+ * and `ToJsonObject` prints a function on 1..n differently from a sequence.
  */
 interface Written {
   readonly isFunction: boolean;
@@ -48,7 +48,10 @@ function refuse(heap: Heap, v: number): never {
 
 /** A JSON string with U+2028 and U+2029 escaped, as in gson. */
 function jsonString(text: string): string {
-  return JSON.stringify(text).replace(/[\u2028\u2029]/g, (c) => `\\u${c.charCodeAt(0).toString(16)}`);
+  return JSON.stringify(text).replace(
+    /[\u2028\u2029]/g,
+    (c) => `\\u${c.charCodeAt(0).toString(16)}`,
+  );
 }
 
 function part({ parts }: Written, name: string): Written | undefined {
@@ -72,7 +75,10 @@ function jsonObject(heap: Heap, v: number, written: Written): string {
   const name = (key: number, i: number): string =>
     heap.isSeq(v) ? String(i) : heap.kind(key) === K_STR ? heap.strVal(key) : heap.toText(key);
   const members = new Map(entries(heap, v).map(([key, e], i) => [name(key, i), e] as const));
-  const order = new Set([...written.fields.filter((field) => members.has(field)), ...members.keys()]);
+  const order = new Set([
+    ...written.fields.filter((field) => members.has(field)),
+    ...members.keys(),
+  ]);
   return `{${[...order].map((field) => `${jsonString(field)}:${json(heap, members.get(field) ?? 0, part(written, field))}`).join(',')}}`;
 }
 
@@ -84,10 +90,15 @@ function writtenAs(g: Gen, given: X, ctx: Ctx): Written {
 }
 
 function formOf(g: Gen, x: X, ctx: Ctx): Written {
-  const parts = (of: readonly (readonly [string, X])[]): Written['parts'] => new Map(of.map(([name, e]) => [name, writtenAs(g, e, ctx)]));
+  const parts = (of: readonly (readonly [string, X])[]): Written['parts'] =>
+    new Map(of.map(([name, e]) => [name, writtenAs(g, e, ctx)]));
   switch (x.k) {
     case 'record':
-      return { isFunction: false, fields: x.fields.map((f) => f.name), parts: parts(x.fields.map((f) => [f.name, f.value])) };
+      return {
+        isFunction: false,
+        fields: x.fields.map((f) => f.name),
+        parts: parts(x.fields.map((f) => [f.name, f.value])),
+      };
     case 'tuple':
       return { ...PLAIN, parts: parts(x.items.map((item, i) => [String(i), item])) };
     case 'fcn':
@@ -95,7 +106,10 @@ function formOf(g: Gen, x: X, ctx: Ctx): Written {
     case 'except':
       return { ...writtenAs(g, x.fn, ctx), parts: PLAIN.parts };
     case 'if':
-      return { ...PLAIN, isFunction: writtenAs(g, x.then, ctx).isFunction && writtenAs(g, x.else, ctx).isFunction };
+      return {
+        ...PLAIN,
+        isFunction: writtenAs(g, x.then, ctx).isFunction && writtenAs(g, x.else, ctx).isFunction,
+      };
     case 'let':
       return writtenAs(g, x.body, ctx);
     case 'call':
@@ -128,13 +142,15 @@ function formOfCall(g: Gen, x: XOf<'call'>, ctx: Ctx): Written {
     }
     default:
       // A definition without parameters, which may be that of a LET.
-      if (op.native !== undefined || op.params.length > 0 || op.body === undefined || op.recursive) return PLAIN;
+      if (op.native !== undefined || op.params.length > 0 || op.body === undefined || op.recursive)
+        return PLAIN;
       return { ...PLAIN, isFunction: writtenAs(g, op.body, ctx).isFunction };
   }
 }
 
 function converting(convert: (heap: Heap, v: number, written: Written) => string): Native {
-  const toText = (heap: Heap, v: number, written: Written): number => heap.str(convert(heap, v, written));
+  const toText = (heap: Heap, v: number, written: Written): number =>
+    heap.str(convert(heap, v, written));
   return (g, args, ctx, loc) => {
     const v = g.computed(value(args, 0), ctx);
     const written = writtenAs(g, value(args, 0), ctx);

@@ -1,7 +1,22 @@
-/** RandomElement and the module Randomization. On intervals and enumerated sets, a seed gives the same values as in TLC. */
+/**
+ * RandomElement and the module Randomization. On intervals and enumerated sets, a seed gives the
+ * same values as in TLC.
+ */
 import { TlaError } from '../../common/errors.ts';
 import { type Chance, someOf } from '../../values/chance.ts';
-import { Heap, type Id, K_SET, L_CAP, L_CUP, L_FCNSET, L_INTERVAL, L_KSUBSET, L_PROD, L_RECSET, L_SUBSET } from '../../values/heap.ts';
+import {
+  Heap,
+  type Id,
+  K_SET,
+  L_CAP,
+  L_CUP,
+  L_FCNSET,
+  L_INTERVAL,
+  L_KSUBSET,
+  L_PROD,
+  L_RECSET,
+  L_SUBSET,
+} from '../../values/heap.ts';
 import { elementsOf, pushed, sequenceOf, setOf, wrongArgument } from './support.ts';
 
 /** RandomSubset lists a set with at most this many elements. */
@@ -11,7 +26,8 @@ const ATTEMPTS = 10_000;
 
 /** RandomElement(S). As in TLC, the parts of a function, record or tuple are drawn one by one. */
 export function randomElement(heap: Heap, chance: Chance, set: Id): Id {
-  if (heap.sizeBound(set) === Infinity) throw new TlaError('evaluation', `RandomElement needs a finite set, not ${heap.toText(set)}`);
+  if (heap.sizeBound(set) === Infinity)
+    throw new TlaError('evaluation', `RandomElement needs a finite set, not ${heap.toText(set)}`);
   const [first = set, ...others] = heap.kind(set) === K_SET ? [] : heap.parts(set);
   const draw = (sets: readonly Id[]): Id[] => sets.map((s) => randomElement(heap, chance, s));
   const over = (values: readonly Id[]): Id => heap.fnFrom(heap.norm(first), pushed(heap, values));
@@ -25,16 +41,23 @@ export function randomElement(heap: Heap, chance: Chance, set: Id): Id {
     case L_INTERVAL:
       return heap.int(heap.intVal(first) + Math.floor(chance.double() * heap.sizeBound(set)));
     default:
-      return (heap.isEnumerable(set) ? undefined : withoutListing(heap, chance, set)) ?? fromList(heap, chance, heap.norm(set));
+      return (
+        (heap.isEnumerable(set) ? undefined : withoutListing(heap, chance, set)) ??
+        fromList(heap, chance, heap.norm(set))
+      );
   }
 }
 
 function fromList(heap: Heap, chance: Chance, set: Id): Id {
-  if (heap.size(set) === 0) throw new TlaError('evaluation', 'RandomElement cannot choose from the empty set');
+  if (heap.size(set) === 0)
+    throw new TlaError('evaluation', 'RandomElement cannot choose from the empty set');
   return heap.elem(set, Math.floor(chance.double() * heap.size(set)));
 }
 
-/** An element of a large set, drawn from its operands. Undefined if too few of their elements belong to the set. */
+/**
+ * An element of a large set, drawn from its operands. Undefined if too few of their elements belong
+ * to the set.
+ */
 function withoutListing(heap: Heap, chance: Chance, set: Id): Id | undefined {
   const kind = heap.kind(set);
   if (kind === K_SET) return undefined;
@@ -73,7 +96,10 @@ export function randomSubset(heap: Heap, chance: Chance, k: Id, set: Id): Id {
       someOf(chance, size, n).map((i) => heap.int(heap.intVal(low) + i)),
     );
   }
-  const some = n > Math.max(LISTED, 2 * size) && Heap.closeSize(heap, set) > 2 * size ? drawn(heap, chance, size, set) : undefined;
+  const some =
+    n > Math.max(LISTED, 2 * size) && Heap.closeSize(heap, set) > 2 * size
+      ? drawn(heap, chance, size, set)
+      : undefined;
   if (some !== undefined) return some;
   const all = heap.norm(set);
   return setOf(
@@ -94,15 +120,33 @@ function drawn(heap: Heap, chance: Chance, k: number, set: Id): Id | undefined {
   return setOf(heap, [...found]);
 }
 
-/** RandomSetOfSubsets(k, n, S): draws k subsets, each of which contains an element with probability n / |S|. Duplicates count once. */
+/**
+ * RandomSetOfSubsets(k, n, S): draws k subsets, each of which contains an element with probability
+ * n / |S|. Duplicates count once.
+ */
 export function randomSetOfSubsets(heap: Heap, chance: Chance, k: Id, n: Id, set: Id): Id {
   const times = natural(heap, k, 'first', 'RandomSetOfSubsets');
   const mean = natural(heap, n, 'second', 'RandomSetOfSubsets');
-  if (heap.sizeBound(set) === Infinity) return wrongArgument(heap, 'third', 'RandomSetOfSubsets', 'finite set', set);
+  if (heap.sizeBound(set) === Infinity)
+    return wrongArgument(heap, 'third', 'RandomSetOfSubsets', 'finite set', set);
   const s = heap.norm(set);
   const size = heap.size(s);
-  if (times > 2 ** size) return wrongArgument(heap, 'first', 'RandomSetOfSubsets', `natural number of at most 2^${size}`, k);
-  if (mean > size) return wrongArgument(heap, 'second', 'RandomSetOfSubsets', `natural number of at most ${size}`, n);
+  if (times > 2 ** size)
+    return wrongArgument(
+      heap,
+      'first',
+      'RandomSetOfSubsets',
+      `natural number of at most 2^${size}`,
+      k,
+    );
+  if (mean > size)
+    return wrongArgument(
+      heap,
+      'second',
+      'RandomSetOfSubsets',
+      `natural number of at most ${size}`,
+      n,
+    );
   const subset = (): Id => {
     const chosen: Id[] = [];
     for (let i = 0; i < size; i++) if (chance.double() < mean / size) chosen.push(heap.elem(s, i));
@@ -112,5 +156,7 @@ export function randomSetOfSubsets(heap: Heap, chance: Chance, k: Id, n: Id, set
 }
 
 function natural(heap: Heap, v: Id, which: string, name: string): number {
-  return heap.isInt(v) && heap.intVal(v) >= 0 ? heap.intVal(v) : wrongArgument(heap, which, name, 'natural number', v);
+  return heap.isInt(v) && heap.intVal(v) >= 0
+    ? heap.intVal(v)
+    : wrongArgument(heap, which, name, 'natural number', v);
 }

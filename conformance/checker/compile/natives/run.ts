@@ -1,4 +1,7 @@
-/** Operators that access the checker's own state, such as TLCGet and TLCSet. They behave as in TLC with one worker. */
+/**
+ * Operators that access the checker's own state, such as TLCGet and TLCSet. They behave as in TLC
+ * with one worker.
+ */
 import { type Loc, TlaError, withTabs } from '../../common/errors.ts';
 import { getOrCompute } from '../../common/memo.ts';
 import type { Named, X } from '../../semantics/ir.ts';
@@ -27,12 +30,23 @@ import {
 } from './support.ts';
 
 /** JavaScript that calls `f` with the current run, the heap and these arguments. */
-export function callOnRun(g: Gen, loc: Loc, f: (run: Run, heap: Heap, ...args: never[]) => unknown, args: readonly string[] = []): string {
+export function callOnRun(
+  g: Gen,
+  loc: Loc,
+  f: (run: Run, heap: Heap, ...args: never[]) => unknown,
+  args: readonly string[] = [],
+): string {
   return callWith(g, loc, g.model.run, f, args);
 }
 
-/** Defines an operator that reads the current run. Its result is never cached, because the run changes. With `any`, it also accepts lazy sets. */
-export function onRun(f: (run: Run, heap: Heap, ...args: number[]) => number, form: 'id' | 'any' = 'id'): Native {
+/**
+ * Defines an operator that reads the current run. Its result is never cached, because the run
+ * changes. With `any`, it also accepts lazy sets.
+ */
+export function onRun(
+  f: (run: Run, heap: Heap, ...args: number[]) => number,
+  form: 'id' | 'any' = 'id',
+): Native {
   return (g, args, ctx, loc) => {
     const values = args.map((_, i) => g.tmpJs(ctx, g[form](value(args, i), ctx)));
     return g.tmp(ctx, id(callOnRun(g, loc, f, values)));
@@ -55,16 +69,26 @@ function stored(run: Run, heap: Heap, key: number): number | undefined {
   const name = heap.kind(key) === K_STR ? heap.strVal(key) : '';
   if (name === COUNTS && run.possible.size > 0) return countsOf(run, heap);
   if (name.startsWith('s:')) return run.registers.get(name);
-  if (name.startsWith('-D')) return run.registers.get(name) ?? heap.str(run.properties.get(name.slice(2)) ?? PROPERTIES.get(name) ?? name);
+  if (name.startsWith('-D'))
+    return (
+      run.registers.get(name) ??
+      heap.str(run.properties.get(name.slice(2)) ?? PROPERTIES.get(name) ?? name)
+    );
   return named(run, heap, name);
 }
 
 function get(run: Run, heap: Heap, key: number): number {
   if (heap.isInt(key) ? heap.intVal(key) < 0 : heap.kind(key) !== K_STR)
-    throw new TlaError('evaluation', `TLCGet needs a natural number as its argument, not ${heap.toText(key)}`);
+    throw new TlaError(
+      'evaluation',
+      `TLCGet needs a natural number as its argument, not ${heap.toText(key)}`,
+    );
   const found = stored(run, heap, key);
   if (found !== undefined) return found;
-  throw new TlaError('evaluation', `TLCGet(${heap.isInt(key) ? heap.intVal(key) : heap.strVal(key)}) has no value`);
+  throw new TlaError(
+    'evaluation',
+    `TLCGet(${heap.isInt(key) ? heap.intVal(key) : heap.strVal(key)}) has no value`,
+  );
 }
 
 function getOrDefault(run: Run, heap: Heap, key: number, otherwise: number): number {
@@ -84,7 +108,10 @@ function set(run: Run, heap: Heap, key: number, v: number): void {
 
 const prepared = new WeakSet<Heap>();
 
-/** Interns the field names in TLC's order. Doing so when the model loads would change the ids that existing checkpoints use. */
+/**
+ * Interns the field names in TLC's order. Doing so when the model loads would change the ids that
+ * existing checkpoints use.
+ */
 function prepare(heap: Heap): void {
   if (prepared.has(heap)) return;
   prepared.add(heap);
@@ -156,11 +183,24 @@ function configuration({ options, polynomial, outside }: Run, heap: Heap): numbe
     seed: heap.str(String(seed)),
     install: heap.str(outside?.installation ?? ''),
   };
-  if (mode === 'bfs') return recordOf(heap, { ...common, fingerprint: heap.str(String(BigInt.asIntN(64, polynomialOf(polynomial)))) });
-  return recordOf(heap, { ...common, depth: limit(depth), traces: limit(traces), aril: heap.str('0'), sched: heap.str('random') });
+  if (mode === 'bfs')
+    return recordOf(heap, {
+      ...common,
+      fingerprint: heap.str(String(BigInt.asIntN(64, polynomialOf(polynomial)))),
+    });
+  return recordOf(heap, {
+    ...common,
+    depth: limit(depth),
+    traces: limit(traces),
+    aril: heap.str('0'),
+    sched: heap.str('random'),
+  });
 }
 
-/** Reports a build from the current time, because specifications use this to check that TLC is recent enough. */
+/**
+ * Reports a build from the current time, because specifications use this to check that TLC is
+ * recent enough.
+ */
 function revision(heap: Heap): number {
   const date = new Date().toISOString();
   return recordOf(heap, {
@@ -168,22 +208,33 @@ function revision(heap: Heap): number {
     timestamp: heap.int(Math.floor(Date.now() / 1000) % 2 ** 31),
     date: heap.str(date),
     tag: heap.str('development'),
-    calver: heap.str(`${date.slice(0, 10).replaceAll('-', '.')}.${date.slice(11, 19).replaceAll(':', '')}`),
+    calver: heap.str(
+      `${date.slice(0, 10).replaceAll('-', '.')}.${date.slice(11, 19).replaceAll(':', '')}`,
+    ),
   });
 }
 
-/** The record for the action that led to the current state. As in TLC, the action is known only in a simulation, and is otherwise "UnnamedAction". */
+/**
+ * The record for the action that led to the current state. As in TLC, the action is known only in a
+ * simulation, and is otherwise "UnnamedAction".
+ */
 export function actionOf({ action }: Pick<Run, 'action'>, heap: Heap): number {
   prepare(heap);
   if (action !== undefined) return partOf(heap, action);
-  return recordOf(heap, { name: heap.str('UnnamedAction'), location: placeRecord(heap, [0, 0, 0, 0], '--TLA+ BUILTINS--') });
+  return recordOf(heap, {
+    name: heap.str('UnnamedAction'),
+    location: placeRecord(heap, [0, 0, 0, 0], '--TLA+ BUILTINS--'),
+  });
 }
 
 /** A part of a specification: its name, its place, and the parameters that it was split by. */
 function partOf(heap: Heap, { name, loc, parameters }: StepTaken): number {
   const file = loc.source.path.replace(/^.*[\\/]/, '').replace(/\.tla$/, '');
   const { line, col, endLine, endCol } = withTabs(loc);
-  const common = { name: heap.str(name), location: placeRecord(heap, [line, col, endLine, endCol - 1], file) };
+  const common = {
+    name: heap.str(name),
+    location: placeRecord(heap, [line, col, endLine, endCol - 1], file),
+  };
   if (parameters.length === 0) return recordOf(heap, common);
   return recordOf(heap, {
     ...common,
@@ -195,12 +246,22 @@ function partOf(heap: Heap, { name, loc, parameters }: StepTaken): number {
   });
 }
 
-function placeRecord(heap: Heap, lines: readonly [number, number, number, number], module: string): number {
+function placeRecord(
+  heap: Heap,
+  lines: readonly [number, number, number, number],
+  module: string,
+): number {
   const names = ['beginLine', 'beginColumn', 'endLine', 'endColumn'] as const;
-  return recordOf(heap, { ...Object.fromEntries(names.map((name, i) => [name, heap.int(lines[i] ?? 0)])), module: heap.str(module) });
+  return recordOf(heap, {
+    ...Object.fromEntries(names.map((name, i) => [name, heap.int(lines[i] ?? 0)])),
+    module: heap.str(module),
+  });
 }
 
-/** TLCGet("spec"): the parts of the specification that the configuration selects. @param actions the actions of the next-state relation */
+/**
+ * TLCGet("spec"): the parts of the specification that the configuration selects.
+ * @param actions the actions of the next-state relation
+ */
 export function specificationOf(model: Model, actions: readonly StepTaken[]): number {
   const { heap, module } = model;
   const all = (parts: readonly StepTaken[]): number =>
@@ -208,9 +269,16 @@ export function specificationOf(model: Model, actions: readonly StepTaken[]): nu
       heap,
       parts.map((part) => partOf(heap, part)),
     );
-  const bodies = (parts: readonly Named[]): number => all(parts.map(({ name, x }) => ({ name, loc: bodyIn(x).loc, parameters: [] })));
+  const bodies = (parts: readonly Named[]): number =>
+    all(parts.map(({ name, x }) => ({ name, loc: bodyIn(x).loc, parameters: [] })));
   const operators = (parts: readonly Named[]): number =>
-    all(parts.map(({ name, x }) => ({ name, loc: { ...bodyIn(x).loc, line: x.loc.line, col: x.loc.col }, parameters: [] })));
+    all(
+      parts.map(({ name, x }) => ({
+        name,
+        loc: { ...bodyIn(x).loc, line: x.loc.line, col: x.loc.col },
+        parameters: [],
+      })),
+    );
   const { init, fairness, impliedActions } = model;
   const inits = init === undefined ? [] : [{ name: nameIn(init.x), x: init.x }];
   return recordOf(heap, {
@@ -219,7 +287,13 @@ export function specificationOf(model: Model, actions: readonly StepTaken[]): nu
     temporals: bodies(fairness.map((x) => ({ name: UNNAMED, x }))),
     invariants: bodies(model.invariants),
     impliedinits: bodies(model.impliedInits),
-    impliedactions: all(impliedActions.map(({ name, action, sub }) => ({ name, loc: aroundStep(action.loc, sub.loc), parameters: [] }))),
+    impliedactions: all(
+      impliedActions.map(({ name, action, sub }) => ({
+        name,
+        loc: aroundStep(action.loc, sub.loc),
+        parameters: [],
+      })),
+    ),
     impliedtemporals: bodies(model.liveness),
     variables: all(module.variables.map(({ name, loc }) => ({ name, loc, parameters: [] }))),
     actionconstraints: operators(model.actionConstraints),
@@ -234,7 +308,9 @@ function nameIn(x: X): string {
 }
 
 function bodyIn(x: X): X {
-  return x.k === 'call' && x.args.length === 0 && x.op.k === 'op' && x.op.body !== undefined ? x.op.body : x;
+  return x.k === 'call' && x.args.length === 0 && x.op.k === 'op' && x.op.body !== undefined
+    ? x.op.body
+    : x;
 }
 
 /** The location of `[A]_v`, given the locations of A and v. */
@@ -246,8 +322,13 @@ function aroundStep(action: Loc, sub: Loc): Loc {
 
 /** Maps each numbered register to its values per worker. There is only one worker. */
 function allRegisters({ registers }: Run, heap: Heap): number {
-  const numbers = [...registers.keys()].filter((key) => typeof key === 'number').sort((a, b) => a - b);
-  return functionOf(heap, new Map(numbers.map((n) => [heap.int(n), sequenceOf(heap, [registers.get(n) ?? 0])])));
+  const numbers = [...registers.keys()]
+    .filter((key) => typeof key === 'number')
+    .sort((a, b) => a - b);
+  return functionOf(
+    heap,
+    new Map(numbers.map((n) => [heap.int(n), sequenceOf(heap, [registers.get(n) ?? 0])])),
+  );
 }
 
 /** The register that stands for the counts of `_POSSIBLE`. */
@@ -260,7 +341,9 @@ export function countsOf({ possible }: Run, heap: Heap): number {
 
 /** Like `allRegisters`, for the named registers. */
 function allNamed(run: Run, heap: Heap): number {
-  const named = [...run.registers].filter(([key]) => typeof key === 'string' && key.startsWith('s:'));
+  const named = [...run.registers].filter(
+    ([key]) => typeof key === 'string' && key.startsWith('s:'),
+  );
   const all = run.possible.size === 0 ? named : [...named, [COUNTS, countsOf(run, heap)] as const];
   return recordOf(heap, Object.fromEntries(all.map(([key, v]) => [key, sequenceOf(heap, [v])])));
 }
@@ -275,7 +358,8 @@ const tlcGet: Native = (g, args, ctx, loc) => {
 
 export const TLC_RUN: NativeTable = {
   TLCGet: tlcGet,
-  TLCSet: (g, args, ctx, loc) => statement(ctx, callOnRun(g, loc, set, allEvaluated(g, args, ctx, loc))),
+  TLCSet: (g, args, ctx, loc) =>
+    statement(ctx, callOnRun(g, loc, set, allEvaluated(g, args, ctx, loc))),
   JavaTime: onRun((_run, heap) => heap.int(Math.floor(Date.now() / 1000) % 2 ** 31)),
   RandomElement: onRun((run, heap, s) => randomElement(heap, run.chance, s), 'any'),
 };
@@ -283,7 +367,10 @@ export const TLC_RUN: NativeTable = {
 /** The values of TLCCache, by its expression and then by its closure. */
 const CACHED: WeakMap<Run, Map<X, Map<Id, Id>>> = new WeakMap();
 
-/** TLCCache(expression, closure) evaluates once per value of the closure, which matters if the expression has side effects. */
+/**
+ * TLCCache(expression, closure) evaluates once per value of the closure, which matters if the
+ * expression has side effects.
+ */
 const tlcCache: Native = (g, args, ctx) => {
   const x = value(args, 0);
   if (levelOf(x) > 0 || !g.analysis.dependsOnRun(x)) return g.gen(x, ctx);
@@ -313,7 +400,10 @@ export const TLC_EXT_RUN: NativeTable = {
 
 export const RANDOMIZATION: NativeTable = {
   RandomSubset: onRun((run, heap, k, s) => randomSubset(heap, run.chance, k, s), 'any'),
-  RandomSetOfSubsets: onRun((run, heap, k, n, s) => randomSetOfSubsets(heap, run.chance, k, n, s), 'any'),
+  RandomSetOfSubsets: onRun(
+    (run, heap, k, n, s) => randomSetOfSubsets(heap, run.chance, k, n, s),
+    'any',
+  ),
 };
 
 /** Module _Possible: counts how often predicates are true. */

@@ -17,7 +17,10 @@ export type Native = (g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc) => Code;
 export type NativeTable = Readonly<Record<string, Native>>;
 
 /** Prefixes the name of each operator in a table with its module. */
-export function table(module: string, natives: NativeTable): readonly (readonly [string, Native])[] {
+export function table(
+  module: string,
+  natives: NativeTable,
+): readonly (readonly [string, Native])[] {
   return Object.entries(natives).map(([name, native]) => [`${module}!${name}`, native] as const);
 }
 
@@ -34,26 +37,49 @@ export function allEvaluated(g: Gen, args: readonly Arg[], ctx: Ctx, loc: Loc): 
 }
 
 /** JavaScript that calls `f` with the heap and these arguments. */
-export function callNative(g: Gen, loc: Loc, f: (heap: Heap, ...args: never[]) => unknown, args: readonly string[]): string {
+export function callNative(
+  g: Gen,
+  loc: Loc,
+  f: (heap: Heap, ...args: never[]) => unknown,
+  args: readonly string[],
+): string {
   return g.at(loc, `${g.shared(f)}(${['H', ...args].join(', ')})`);
 }
 
 /** Like `callNative`, for a function that first takes a context, such as the run. */
-export function callWith<C extends object>(g: Gen, loc: Loc, context: C, f: InContext<C>, args: readonly string[]): string {
+export function callWith<C extends object>(
+  g: Gen,
+  loc: Loc,
+  context: C,
+  f: InContext<C>,
+  args: readonly string[],
+): string {
   return g.at(loc, `${g.shared(f)}(${[g.shared(context), 'H', ...args].join(', ')})`);
 }
 
 type InContext<C> = (context: C, heap: Heap, ...args: never[]) => unknown;
 
 /** Applies an operator argument to values that have been computed. */
-export function applyOperator(g: Gen, op: Arg | undefined, codes: readonly Code[], ctx: Ctx, loc: Loc): Code {
+export function applyOperator(
+  g: Gen,
+  op: Arg | undefined,
+  codes: readonly Code[],
+  ctx: Ctx,
+  loc: Loc,
+): Code {
   if (op?.k !== 'opArg') throw new Error('internal: an operator argument is missing');
   const params = codes.map(() => parameterAt(loc));
   const inner = codes.reduce((c, code, i) => g.bind(c, nth(params, i), code), ctx);
-  return g.gen({ k: 'call', op: op.op, args: params.map((sym): X => ({ k: 'ref', sym, loc })), loc }, inner);
+  return g.gen(
+    { k: 'call', op: op.op, args: params.map((sym): X => ({ k: 'ref', sym, loc })), loc },
+    inner,
+  );
 }
 
-/** Emits a JavaScript function that applies an operator argument to a computed value, and returns its name. */
+/**
+ * Emits a JavaScript function that applies an operator argument to a computed value, and returns
+ * its name.
+ */
 export function passed(g: Gen, op: Arg | undefined, ctx: Ctx, loc: Loc): string {
   const v = g.name('v');
   return g.lambda(ctx, [v], (inner) => g.toId(applyOperator(g, op, [id(v)], inner, loc)));
@@ -67,11 +93,19 @@ export function method(name: string): Native {
   };
 }
 
-/** Defines an operator that a plain function computes. Lazy sets are enumerated before they are passed to it. */
-export function library(f: (heap: Heap, ...args: number[]) => number | boolean, result: Code['rep'] = 'id'): Native {
+/**
+ * Defines an operator that a plain function computes. Lazy sets are enumerated before they are
+ * passed to it.
+ */
+export function library(
+  f: (heap: Heap, ...args: number[]) => number | boolean,
+  result: Code['rep'] = 'id',
+): Native {
   return (g, args, ctx, loc) => {
     // A part of another value, such as `r.field`, may be a lazy set too.
-    const values = args.map((_, i) => g.tmpJs(ctx, `NORM(${g.any(value(args, i), ctx)}, ${g.loc(value(args, i).loc)})`));
+    const values = args.map((_, i) =>
+      g.tmpJs(ctx, `NORM(${g.any(value(args, i), ctx)}, ${g.loc(value(args, i).loc)})`),
+    );
     return { js: callNative(g, loc, f, values), rep: result };
   };
 }
@@ -119,7 +153,8 @@ export function functionOf(heap: Heap, values: ReadonlyMap<number, number>): num
   const base = heap.begin();
   for (let i = 0; i < heap.size(domain); i++) {
     const image = values.get(heap.elem(domain, i));
-    if (image === undefined) throw new Error('internal: a function has no value for an element of its domain');
+    if (image === undefined)
+      throw new Error('internal: a function has no value for an element of its domain');
     heap.push(image);
   }
   return heap.fnFrom(domain, base);
@@ -134,7 +169,8 @@ export function recordOf(heap: Heap, fields: Readonly<Record<string, number>>): 
 }
 
 /**
- * Formats a value exactly as TLC would. TLC prints a set as 1..3 if it was written so, but this engine's values do not remember that.
+ * Formats a value exactly as TLC would. TLC prints a set as 1..3 if it was written so, but this
+ * engine's values do not remember that.
  * @throws TlaError if the value contains a set that could have been written as an interval
  */
 export function certainText(heap: Heap, v: number): string {
@@ -147,12 +183,17 @@ export function certainText(heap: Heap, v: number): string {
 export function hasNeighbours(heap: Heap, v: number): boolean {
   const set = heap.kind(v) === K_SET;
   if (!set && !heap.isFn(v)) return false;
-  const parts = set ? elementsOf(heap, v) : Array.from({ length: heap.fnSize(v) }, (_, i) => heap.fnValue(v, i));
+  const parts = set
+    ? elementsOf(heap, v)
+    : Array.from({ length: heap.fnSize(v) }, (_, i) => heap.fnValue(v, i));
   const [first] = parts;
-  if (set && first !== undefined && heap.isInt(first)) return parts.every((n, i) => heap.intVal(n) === heap.intVal(first) + i);
+  if (set && first !== undefined && heap.isInt(first))
+    return parts.every((n, i) => heap.intVal(n) === heap.intVal(first) + i);
   return (
     parts.some((part) => hasNeighbours(heap, part)) ||
-    (!set && !heap.isSeq(v) && elementsOf(heap, heap.domain(v)).some((key) => hasNeighbours(heap, key)))
+    (!set &&
+      !heap.isSeq(v) &&
+      elementsOf(heap, heap.domain(v)).some((key) => hasNeighbours(heap, key)))
   );
 }
 
@@ -167,10 +208,22 @@ export function entries(heap: Heap, f: number): (readonly [key: number, value: n
   return items(heap, heap.domain(f)).map((key, i) => [key, heap.fnValue(f, i)] as const);
 }
 
-/** Throws the error for an argument of the wrong type. `which` is empty if the operator has only one argument. */
-export function wrongArgument(heap: Heap, which: string, operatorName: string, expected: string, given: number): never {
+/**
+ * Throws the error for an argument of the wrong type. `which` is empty if the operator has only one
+ * argument.
+ */
+export function wrongArgument(
+  heap: Heap,
+  which: string,
+  operatorName: string,
+  expected: string,
+  given: number,
+): never {
   const argument = which === '' ? 'argument' : `${which} argument`;
-  throw new TlaError('evaluation', `${operatorName} needs a ${expected} as its ${argument}, not ${heap.toText(given)}`);
+  throw new TlaError(
+    'evaluation',
+    `${operatorName} needs a ${expected} as its ${argument}, not ${heap.toText(given)}`,
+  );
 }
 
 /** Emits a statement for an operator that has a side effect and evaluates to TRUE. */

@@ -28,17 +28,27 @@ type Image = (v: number) => number;
 // GraphViz.
 
 /** The text of a graph; nodes are named by their fingerprints. */
-function dotDiGraph({ polynomial }: Run, heap: Heap, graph: number, nodeLabel: Image, edgeLabel: Image): number {
+function dotDiGraph(
+  { polynomial }: Run,
+  heap: Heap,
+  graph: number,
+  nodeLabel: Image,
+  edgeLabel: Image,
+): number {
   if (heap.kind(graph) !== K_REC) wrongArgument(heap, 'first', 'DotDiGraph', 'record', graph);
-  const part = (name: string): readonly number[] => elementsOf(heap, heap.norm(heap.field(graph, heap.str(name))));
+  const part = (name: string): readonly number[] =>
+    elementsOf(heap, heap.norm(heap.field(graph, heap.str(name))));
   const name = (v: number): string => String(fingerprint(heap, v, polynomial));
   const nodes = part('node').map((n) => `${name(n)}[label=${heap.toText(nodeLabel(n))}];`);
-  const edges = part('edge').map((e) => `${name(heap.at(e, 1))}->${name(heap.at(e, 2))}[label=${heap.toText(edgeLabel(e))}];`);
+  const edges = part('edge').map(
+    (e) => `${name(heap.at(e, 1))}->${name(heap.at(e, 2))}[label=${heap.toText(edgeLabel(e))}];`,
+  );
   return heap.str(`digraph MyGraph {${nodes.join('')}${edges.join('')}}`);
 }
 
 export const GRAPH_VIZ: NativeTable = {
-  DotDiGraph: (g, args, ctx, loc) => id(callOnRun(g, loc, dotDiGraph, allEvaluated(g, args, ctx, loc))),
+  DotDiGraph: (g, args, ctx, loc) =>
+    id(callOnRun(g, loc, dotDiGraph, allEvaluated(g, args, ctx, loc))),
 };
 
 // Statistics.
@@ -65,7 +75,10 @@ function chiSquareTail(n: number, x: number): number {
   return Math.max(0, 1 - sum);
 }
 
-/** ChiSquare(expected, actual, alpha): whether the counts pass a chi-square test at significance level alpha. */
+/**
+ * ChiSquare(expected, actual, alpha): whether the counts pass a chi-square test at significance
+ * level alpha.
+ */
 function chiSquare(heap: Heap, expected: number, actual: number, alpha: number): boolean {
   const counts = (f: number, which: string): readonly number[] => {
     if (!heap.isFn(f)) return wrongArgument(heap, which, 'ChiSquare', 'function', f);
@@ -74,12 +87,30 @@ function chiSquare(heap: Heap, expected: number, actual: number, alpha: number):
   const wanted = counts(expected, 'first');
   const found = counts(actual, 'second');
   const level = heap.kind(alpha) === K_STR ? Number(heap.strVal(alpha)) : Number.NaN;
-  if (!(level > 0 && level <= 0.5)) return wrongArgument(heap, 'third', 'ChiSquare', 'string with a number above 0 and up to 0.5', alpha);
-  if (wanted.length < 2 || wanted.length !== found.length || wanted.some((n) => n <= 0) || found.some((n) => n < 0))
-    throw new TlaError('evaluation', 'ChiSquare needs two or more positive numbers, and as many counts');
+  if (!(level > 0 && level <= 0.5))
+    return wrongArgument(
+      heap,
+      'third',
+      'ChiSquare',
+      'string with a number above 0 and up to 0.5',
+      alpha,
+    );
+  if (
+    wanted.length < 2 ||
+    wanted.length !== found.length ||
+    wanted.some((n) => n <= 0) ||
+    found.some((n) => n < 0)
+  )
+    throw new TlaError(
+      'evaluation',
+      'ChiSquare needs two or more positive numbers, and as many counts',
+    );
   const sum = (of: readonly number[]): number => of.reduce((a, b) => a + b, 0);
   const ratio = sum(found) / sum(wanted);
-  const deviation = wanted.reduce((all, n, i) => all + ((found[i] ?? 0) - ratio * n) ** 2 / (ratio * n), 0);
+  const deviation = wanted.reduce(
+    (all, n, i) => all + ((found[i] ?? 0) - ratio * n) ** 2 / (ratio * n),
+    0,
+  );
   return !(chiSquareTail(wanted.length - 1, deviation) < level);
 }
 
@@ -110,7 +141,14 @@ function inHashOrder({ polynomial }: Run, heap: Heap, keys: readonly number[]): 
 }
 
 /** The events of each host, ordered by its local time. */
-function byHost(run: Run, heap: Heap, log: number, clockOf: Image, hostOf: Image, hostsOf: Image): ReadonlyMap<number, Logged[]> {
+function byHost(
+  run: Run,
+  heap: Heap,
+  log: number,
+  clockOf: Image,
+  hostOf: Image,
+  hostsOf: Image,
+): ReadonlyMap<number, Logged[]> {
   const events = new Map<number, Logged[]>();
   for (let i = 1; i <= heap.len(log); i++) {
     const entry = heap.at(log, i);
@@ -118,10 +156,18 @@ function byHost(run: Run, heap: Heap, log: number, clockOf: Image, hostOf: Image
     const clock = clockOf(entry);
     const hosts = elementsOf(heap, heap.norm(hostsOf(clock)));
     const own = getOrCompute(events, host, () => []);
-    own.push({ entry, clock, time: heap.intVal(heap.apply(clock, host)), hosts, causes: new Set() });
+    own.push({
+      entry,
+      clock,
+      time: heap.intVal(heap.apply(clock, host)),
+      hosts,
+      causes: new Set(),
+    });
   }
   for (const own of events.values()) own.sort((a, b) => a.time - b.time);
-  return new Map(inHashOrder(run, heap, [...events.keys()]).map((host) => [host, events.get(host) ?? []]));
+  return new Map(
+    inHashOrder(run, heap, [...events.keys()]).map((host) => [host, events.get(host) ?? []]),
+  );
 }
 
 /** Links each event to the events of other hosts that first appear in its vector clock. */
@@ -135,7 +181,11 @@ function findCauses(heap: Heap, events: ReadonlyMap<number, Logged[]>): void {
         if (time <= (seen.get(other) ?? 0)) continue;
         seen.set(other, time);
         const cause = events.get(other)?.[time - 1];
-        if (cause === undefined) throw new TlaError('evaluation', `CausalOrder: the log lacks event ${time} of ${heap.toText(other)}`);
+        if (cause === undefined)
+          throw new TlaError(
+            'evaluation',
+            `CausalOrder: the log lacks event ${time} of ${heap.toText(other)}`,
+          );
         event.causes.add(cause);
       }
     }
@@ -143,7 +193,14 @@ function findCauses(heap: Heap, events: ReadonlyMap<number, Logged[]>): void {
 }
 
 /** Sorts the log so that every event follows its causes. */
-function causalOrder(run: Run, heap: Heap, log: number, clockOf: Image, hostOf: Image, hostsOf: Image): number {
+function causalOrder(
+  run: Run,
+  heap: Heap,
+  log: number,
+  clockOf: Image,
+  hostOf: Image,
+  hostsOf: Image,
+): number {
   if (!heap.isSeq(log)) return wrongArgument(heap, 'first', 'CausalOrder', 'sequence', log);
   const events = byHost(run, heap, log, clockOf, hostOf, hostsOf);
   findCauses(heap, events);
@@ -157,7 +214,8 @@ function causalOrder(run: Run, heap: Heap, log: number, clockOf: Image, hostOf: 
       done.add(first);
     }
   }
-  if (done.size < heap.len(log)) throw new TlaError('evaluation', 'CausalOrder: events of the log are causes of one another');
+  if (done.size < heap.len(log))
+    throw new TlaError('evaluation', 'CausalOrder: events of the log are causes of one another');
   return sequenceOf(
     heap,
     [...done].map((event) => event.entry),
@@ -165,12 +223,16 @@ function causalOrder(run: Run, heap: Heap, log: number, clockOf: Image, hostOf: 
 }
 
 export const VECTOR_CLOCKS: NativeTable = {
-  CausalOrder: (g, args, ctx, loc) => id(callOnRun(g, loc, causalOrder, allEvaluated(g, args, ctx, loc))),
+  CausalOrder: (g, args, ctx, loc) =>
+    id(callOnRun(g, loc, causalOrder, allEvaluated(g, args, ctx, loc))),
 };
 
 // TLCExt.
 
-/** AssertError(message, expression) is true if the expression fails with that message. If the engine's message differs, the answer is unknown. */
+/**
+ * AssertError(message, expression) is true if the expression fails with that message. If the
+ * engine's message differs, the answer is unknown.
+ */
 const assertError: Native = (g, args, ctx, loc) => {
   const words = g.computed(value(args, 0), ctx);
   const evaluate = g.lambda(ctx, [], (inner) => g.any(value(args, 1), inner));
@@ -205,7 +267,11 @@ function lowerHalf({ polynomial }: Run, heap: Heap, v: number): number {
 /** Operators of TLCExt that return the current trace or the counterexample. */
 
 /** A state as a record from variable names to values. */
-export function stateRecord(heap: Heap, variables: readonly string[], values: readonly number[]): number {
+export function stateRecord(
+  heap: Heap,
+  variables: readonly string[],
+  values: readonly number[],
+): number {
   return recordOf(heap, Object.fromEntries(variables.map((name, i) => [name, values[i] ?? 0])));
 }
 
@@ -215,10 +281,17 @@ function traceTo(run: Run, heap: Heap, variables: readonly string[], last?: numb
   return sequenceOf(heap, last === undefined ? before : [...before, last]);
 }
 
-/** Trace. An invariant is evaluated on the next state, so that state is appended to the current behaviour. */
+/**
+ * Trace. An invariant is evaluated on the next state, so that state is appended to the current
+ * behaviour.
+ */
 const trace: Native = (g, _args, ctx, loc): Code => {
   const { variables } = g.model.module;
-  const state: X = { k: 'record', fields: variables.map((sym) => ({ name: sym.name, value: { k: 'ref', sym, loc } })), loc };
+  const state: X = {
+    k: 'record',
+    fields: variables.map((sym) => ({ name: sym.name, value: { k: 'ref', sym, loc } })),
+    loc,
+  };
   const last = ctx.mode === 'S' ? [] : [g.computed(state, ctx)];
   const names = g.shared(variables.map((v) => v.name));
   return g.tmp(ctx, id(callOnRun(g, loc, traceTo, [names, ...last])));
@@ -246,13 +319,19 @@ function picked(run: Run): boolean {
 /** A breadth-first search never evaluates the argument of TLCDefer. */
 function deferred(run: Run): void {
   if (run.options.mode === 'simulate')
-    throw new TlaError('unsupported', 'TLCDefer in a simulation is not supported', undefined, 'TLCDefer');
+    throw new TlaError(
+      'unsupported',
+      'TLCDefer in a simulation is not supported',
+      undefined,
+      'TLCDefer',
+    );
 }
 
 /** TLCEvalDefinition(name) looks in the root module and the modules that it extends. */
 const evalDefinition: Native = (g, args, ctx, loc) => {
   const key = g.constantOf(value(args, 0));
-  if (key === undefined || g.heap.kind(key) !== K_STR) throw g.unsupported('TLCEvalDefinition of a name that is not constant', loc);
+  if (key === undefined || g.heap.kind(key) !== K_STR)
+    throw g.unsupported('TLCEvalDefinition of a name that is not constant', loc);
   const name = g.heap.strVal(key);
   const op = g.model.module.lookup(name);
   if (op?.k !== 'op' || op.params.length > 0)

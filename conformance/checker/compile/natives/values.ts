@@ -1,16 +1,31 @@
-/** String conversions (SVG, atoi, TLCExt's model values), and the modules Bitwise and Combinatorics. */
+/**
+ * String conversions (SVG, atoi, TLCExt's model values), and the modules Bitwise and Combinatorics.
+ */
 import { TlaError } from '../../common/errors.ts';
 import { type Heap, K_STR } from '../../values/heap.ts';
 import { binomial } from '../../values/sizes.ts';
 import { int } from '../generator/code.ts';
-import { entries, library, type Native, type NativeTable, recordOf, value, wrongArgument } from './support.ts';
+import {
+  entries,
+  library,
+  type Native,
+  type NativeTable,
+  recordOf,
+  value,
+  wrongArgument,
+} from './support.ts';
 
 /** Serializes an SVG element. Attributes use single quotes, and `_` in their names becomes `-`. */
 function svgText(heap: Heap, element: number): string {
   const field = (name: string): number => heap.field(element, heap.str(name));
-  const attrs = entries(heap, field('attrs')).map(([key, value]) => ` ${heap.strVal(key).replaceAll('_', '-')}='${heap.strVal(value)}'`);
+  const attrs = entries(heap, field('attrs')).map(
+    ([key, value]) => ` ${heap.strVal(key).replaceAll('_', '-')}='${heap.strVal(value)}'`,
+  );
   const children = entries(heap, field('children')).map(([, child]) => svgText(heap, child));
-  const inner = heap.strVal(field('innerText')).replaceAll('<<', '&lt;&lt;').replaceAll('>>', '&gt;&gt;');
+  const inner = heap
+    .strVal(field('innerText'))
+    .replaceAll('<<', '&lt;&lt;')
+    .replaceAll('>>', '&gt;&gt;');
   const name = heap.strVal(field('name'));
   return `<${name}${attrs.join('')}>${inner}${children.join('')}</${name}>`;
 }
@@ -43,22 +58,29 @@ export const SVG: NativeTable = {
 
 function atoi(heap: Heap, v: number): number {
   const text = heap.kind(v) === K_STR ? heap.strVal(v) : '';
-  if (!/^[+-]?\d+$/.test(text) || Number(text) < -2147483648 || Number(text) > 2147483647) wrongArgument(heap, '', 'atoi', 'string', v);
+  if (!/^[+-]?\d+$/.test(text) || Number(text) < -2147483648 || Number(text) > 2147483647)
+    wrongArgument(heap, '', 'atoi', 'string', v);
   return Number(text) + 0;
 }
 
 export const IO_UTILS: NativeTable = { atoi: library(atoi, 'int') };
 
-export const TLC_EXT: NativeTable = { TLCModelValue: library((heap, name) => heap.model(heap.strVal(name))) };
+export const TLC_EXT: NativeTable = {
+  TLCModelValue: library((heap, name) => heap.model(heap.strVal(name))),
+};
 
 // Bitwise and Combinatorics compute as Java does, with 32 bits.
 
 /** An operator on integers that a plain function computes. */
 function onIntegers(f: (...args: number[]) => number): Native {
-  return (g, args, ctx, loc) => int(g.at(loc, `${g.shared(f)}(${args.map((_, i) => g.int(value(args, i), ctx)).join(', ')})`));
+  return (g, args, ctx, loc) =>
+    int(g.at(loc, `${g.shared(f)}(${args.map((_, i) => g.int(value(args, i), ctx)).join(', ')})`));
 }
 
-/** Flips the bits below the highest one that is set; TLC's mask for 0 and for negative numbers is Java's. */
+/**
+ * Flips the bits below the highest one that is set; TLC's mask for 0 and for negative numbers is
+ * Java's.
+ */
 function not(x: number): number {
   return ~x & (2147483647 >> (Math.clz32(x) - 1));
 }
@@ -72,9 +94,11 @@ export const BITWISE: NativeTable = {
 };
 
 function choose(n: number, k: number): number {
-  if (n < 0 || k < 0) throw new TlaError('evaluation', 'The arguments of choose should be natural numbers');
+  if (n < 0 || k < 0)
+    throw new TlaError('evaluation', 'The arguments of choose should be natural numbers');
   const out = binomial(n, k);
-  if (out > 2147483647) throw new TlaError('evaluation', `Overflow: ${n} choose ${k} is not a 32-bit integer`);
+  if (out > 2147483647)
+    throw new TlaError('evaluation', `Overflow: ${n} choose ${k} is not a 32-bit integer`);
   return out;
 }
 

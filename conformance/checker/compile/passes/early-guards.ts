@@ -1,7 +1,9 @@
 /**
- * Tests a quantifier's guards in the loops of their own names. In `\A i, j, k \in S : P(i) /\ Q(k) => R(i, j, k)`, a `k` that fails `Q` needs
- * no loops over `i` and `j`. That could hide an error in `P`, or meet one in `Q` that TLC never gets to. So a trial first evaluates each
- * name's guards for all its elements, and after an error the quantifier is evaluated as it is written.
+ * Tests a quantifier's guards in the loops of their own names. In
+ * `\A i, j, k \in S : P(i) /\ Q(k) => R(i, j, k)`, a `k` that fails `Q` needs no loops over `i` and
+ * `j`. That could hide an error in `P`, or meet one in `Q` that TLC never gets to. So a trial first
+ * evaluates each name's guards for all its elements, and after an error the quantifier is evaluated
+ * as it is written.
  */
 import type { Binder, X } from '../../semantics/ir.ts';
 import { isCostly } from '../generator/arguments.ts';
@@ -22,13 +24,24 @@ interface EarlyGuards {
 const MIN_NAMES = 3;
 
 /** The first conjuncts, for as long as each is cheap and has exactly one of the names. */
-function guardsByName({ analysis }: Gen, names: readonly Binder[], conjuncts: Iterable<At>): EarlyGuards['of'] {
+function guardsByName(
+  { analysis }: Gen,
+  names: readonly Binder[],
+  conjuncts: Iterable<At>,
+): EarlyGuards['of'] {
   const found = new Map<Binder, X>();
   for (const { x: guard, ctx } of conjuncts) {
-    const [name, other] = names.filter(({ syms }) => syms.some((sym) => analysis.mentions(guard, sym)));
+    const [name, other] = names.filter(({ syms }) =>
+      syms.some((sym) => analysis.mentions(guard, sym)),
+    );
     if (name === undefined || other !== undefined || isCostly(analysis, guard, ctx.env)) break;
     const before = found.get(name);
-    found.set(name, before === undefined ? guard : { k: 'prim', op: '/\\', args: [before, guard], loc: guard.loc });
+    found.set(
+      name,
+      before === undefined
+        ? guard
+        : { k: 'prim', op: '/\\', args: [before, guard], loc: guard.loc },
+    );
   }
   return found;
 }
@@ -39,13 +52,24 @@ function isPlainSet(g: Gen, { set, tuple }: Binder, ctx: Ctx): boolean {
 }
 
 /**
- * Emits the trial. @param names one for each loop, the innermost first @param conjuncts the rounds in which one is false have no effect
+ * Emits the trial.
+ * @param names one for each loop, the innermost first
+ * @param conjuncts the rounds in which one is false have no effect
  * @returns undefined if no guard can be tested early
  */
-export function earlyGuards(g: Gen, names: readonly Binder[], conjuncts: Iterable<At>, ctx: Ctx): EarlyGuards | undefined {
+export function earlyGuards(
+  g: Gen,
+  names: readonly Binder[],
+  conjuncts: Iterable<At>,
+  ctx: Ctx,
+): EarlyGuards | undefined {
   if (!ctx.frozen || names.length < MIN_NAMES) return undefined;
   const guards = guardsByName(g, names, conjuncts);
-  if (!names.slice(1).some((name) => guards.has(name)) || !names.every((name) => isPlainSet(g, name, ctx))) return undefined;
+  if (
+    !names.slice(1).some((name) => guards.has(name)) ||
+    !names.every((name) => isPlainSet(g, name, ctx))
+  )
+    return undefined;
   const trial: Ctx = { ...g.loop(ctx), tabulating: true };
   for (const name of names) {
     const set = g.tmpJs(trial, g.any(name.set, trial));
@@ -54,7 +78,10 @@ export function earlyGuards(g: Gen, names: readonly Binder[], conjuncts: Iterabl
     if (guard === undefined) continue;
     const i = g.name('i');
     const element = g.name('e');
-    const round = name.syms.reduce((at, sym) => g.bind(at, sym, { js: element, rep: 'id' }), g.loop(trial));
+    const round = name.syms.reduce(
+      (at, sym) => g.bind(at, sym, { js: element, rep: 'id' }),
+      g.loop(trial),
+    );
     const head = `for (let ${i} = 0; ${i} < H.size(${set}); ${i}++) {\nconst ${element} = H.elem(${set}, ${i});`;
     trial.block.out.enclose(head, round, `${g.bool(guard, round)};\n}`);
   }

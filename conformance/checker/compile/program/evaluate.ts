@@ -1,4 +1,7 @@
-/** The table of handlers for each kind of expression, and the evaluation of constants at compile time. */
+/**
+ * The table of handlers for each kind of expression, and the evaluation of constants at compile
+ * time.
+ */
 import { linked } from '../../common/cast.ts';
 import { isStackOverflow, TlaError } from '../../common/errors.ts';
 import { getOrCompute } from '../../common/memo.ts';
@@ -11,11 +14,33 @@ import { genComposed } from '../actions/composition.ts';
 import { genEnabled } from '../actions/enabled.ts';
 import { type Analysis, analysisOf } from '../analysis/analysis.ts';
 import { changedOf, prim, unchangedOf } from '../analysis/forms.ts';
-import { FUNCTIONS, genEndlessFunction, genEndlessSet, isEndless } from '../collections/functions.ts';
-import { forEach, genMember, genUnionOfPowers, memberOf, quantified, SETS } from '../collections/sets.ts';
+import {
+  FUNCTIONS,
+  genEndlessFunction,
+  genEndlessSet,
+  isEndless,
+} from '../collections/functions.ts';
+import {
+  forEach,
+  genMember,
+  genUnionOfPowers,
+  memberOf,
+  quantified,
+  SETS,
+} from '../collections/sets.ts';
 import { arg, CONTROL, drawn, LOGIC } from '../expressions/expr.ts';
 import { genRecursiveApply } from '../expressions/recursive-definitions.ts';
-import { type Binding, bool, type Code, type Ctx, type Env, fromId, konst, lookup, type Member } from '../generator/code.ts';
+import {
+  type Binding,
+  bool,
+  type Code,
+  type Ctx,
+  type Env,
+  fromId,
+  konst,
+  lookup,
+  type Member,
+} from '../generator/code.ts';
 import { Gen, type Handler, type Handlers } from '../generator/gen.ts';
 import { memoized } from '../generator/memo.ts';
 import { link } from '../generator/runtime.ts';
@@ -29,7 +54,9 @@ function setOperator(method: string): Primitive {
   return (g, x, ctx) => {
     const a = g.gen(arg(x, 0), ctx);
     const b = g.gen(arg(x, 1), ctx);
-    const lazy = [a, b].some((c) => c.lazy === true || (c.konst !== undefined && !g.heap.isSettled(c.konst)));
+    const lazy = [a, b].some(
+      (c) => c.lazy === true || (c.konst !== undefined && !g.heap.isSettled(c.konst)),
+    );
     return { js: g.at(x.loc, `H.${method}(${g.toAny(a)}, ${g.toAny(b)})`), rep: 'id', lazy };
   };
 }
@@ -39,7 +66,9 @@ function genSubseteq(g: Gen, x: XOf<'prim'>, ctx: Ctx): Code {
   const b = arg(x, 1);
   if (keysOf(g, a, ctx) === undefined && keysOf(g, b, ctx) === undefined)
     return bool(g.at(x.loc, `H.subseteq(${g.any(a, ctx)}, ${g.any(b, ctx)})`));
-  return quantified(g, 'A', ctx, (scope, test) => forEach(g, a, scope, (e, inner) => test(memberOf(g, e, b, inner).js, inner)));
+  return quantified(g, 'A', ctx, (scope, test) =>
+    forEach(g, a, scope, (e, inner) => test(memberOf(g, e, b, inner).js, inner)),
+  );
 }
 
 function genDomain(g: Gen, x: XOf<'prim'>, ctx: Ctx): Code {
@@ -72,7 +101,8 @@ const PRIMITIVES: Readonly<Record<string, Primitive>> = {
   // The members of a listed set of sets may be too large to enumerate: UNION {S, T} is S \cup T.
   UNION: (g, x, ctx) => {
     const sets = arg(x, 0);
-    if (sets.k !== 'setEnum' || sets.items.length === 0) return genUnionOfPowers(g, sets, ctx) ?? bigUnion(g, x, ctx);
+    if (sets.k !== 'setEnum' || sets.items.length === 0)
+      return genUnionOfPowers(g, sets, ctx) ?? bigUnion(g, x, ctx);
     // A single member must be a set too.
     const members = sets.items.length === 1 ? [...sets.items, { ...sets, items: [] }] : sets.items;
     const union = balanced(members, (a, b) => prim('\\cup', [a, b], x.loc));
@@ -96,13 +126,17 @@ function genPrimitive(g: Gen, x: XOf<'prim'>, ctx: Ctx): Code {
   return f(g, x, ctx);
 }
 
-// Tables of values. An expression may depend only on constants of its action, elements of constant sets and one element of a set variable, such as the
-// message `[type |-> "1a", bal |-> b]`. Each of its values is then computed once, when it is first needed.
+// Tables of values. An expression may depend only on constants of its action, elements of constant
+// sets and one element of a set variable, such as the message `[type |-> "1a", bal |-> b]`. Each of
+// its values is then computed once, when it is first needed.
 
 /** A test with fewer nodes is as fast as a table lookup. */
 const MIN_TEST = 4;
 
-/** The dimensions of a table: JavaScript indices with their ranges, and at most one element of a set variable. */
+/**
+ * The dimensions of a table: JavaScript indices with their ranges, and at most one element of a set
+ * variable.
+ */
 interface Axes {
   readonly constant: Map<string, number>;
   member: Member | undefined;
@@ -120,7 +154,8 @@ function tabulated(g: Gen, x: X, ctx: Ctx, compute: (ctx: Ctx) => Code): Code | 
   if (ctx.tabulating === true) return undefined;
   const axes: Axes = { constant: new Map(), member: undefined, seen: new Set() };
   if (!axesOf(g, x, ctx.env, axes)) return undefined;
-  if (x.k === 'prim' && (axes.member === undefined || g.analysis.size(x) < MIN_TEST)) return undefined;
+  if (x.k === 'prim' && (axes.member === undefined || g.analysis.size(x) < MIN_TEST))
+    return undefined;
   const size = [...axes.constant.values()].reduce((n, m) => n * m, 1);
   if (size > g.thresholds.maxTable) return undefined;
   const inner: Ctx = { ...g.branch(ctx), tabulating: true };
@@ -131,7 +166,8 @@ function tabulated(g: Gen, x: X, ctx: Ctx, compute: (ctx: Ctx) => Code): Code | 
     return value;
   }
   let at = axes.member === undefined ? '0' : ordinal(g, axes.member);
-  for (const [index, range] of axes.constant) at = at === '0' ? index : `(${at}) * ${range} + ${index}`;
+  for (const [index, range] of axes.constant)
+    at = at === '0' ? index : `(${at}) * ${range} + ${index}`;
   const table = g.ref('V', { of: new Int32Array(size).fill(-2) });
   const t = g.name('t');
   const miss = `let ${t} = ${table}.of[${at}];\nif (${t} === -2 || ${t} === undefined) {`;
@@ -143,13 +179,24 @@ function tabulated(g: Gen, x: X, ctx: Ctx, compute: (ctx: Ctx) => Code): Code | 
 function ordinal(g: Gen, member: Member): string {
   if (member.ordinal === undefined) {
     member.ordinal = g.name('o');
-    member.head.line(`const ${member.ordinal} = ${segmentName(member.variable)}.ordinal(${member.js});`);
+    member.head.line(
+      `const ${member.ordinal} = ${segmentName(member.variable)}.ordinal(${member.js});`,
+    );
   }
   return member.ordinal;
 }
 
-/** Collects the dimensions for `x`, or returns false if it has other dependencies. `own` lists the parameters bound inside it. */
-function axesOf(g: Gen, x: X, env: Env | undefined, axes: Axes, own: readonly ParamSym[] = []): boolean {
+/**
+ * Collects the dimensions for `x`, or returns false if it has other dependencies. `own` lists the
+ * parameters bound inside it.
+ */
+function axesOf(
+  g: Gen,
+  x: X,
+  env: Env | undefined,
+  axes: Axes,
+  own: readonly ParamSym[] = [],
+): boolean {
   if (!g.analysis.isStable(x)) return false;
   return g.analysis.free(x).every((sym) => {
     if (own.some((p) => p === sym)) return true;
@@ -164,7 +211,12 @@ function axesOf(g: Gen, x: X, env: Env | undefined, axes: Axes, own: readonly Pa
         return !g.isLarge(binding.x) && axesOf(g, binding.x, binding.env, axes);
       case 'operator': {
         const { op } = binding;
-        return op.k === 'op' && op.body !== undefined && !g.isLarge(op.body) && axesOf(g, op.body, binding.env, axes, op.params);
+        return (
+          op.k === 'op' &&
+          op.body !== undefined &&
+          !g.isLarge(op.body) &&
+          axesOf(g, op.body, binding.env, axes, op.params)
+        );
       }
       default:
         return false;
@@ -176,7 +228,8 @@ function axisOf(g: Gen, { konst, instance, pos, member }: Code, axes: Axes): boo
   if (konst !== undefined) return true;
   if (instance !== undefined) axes.constant.set(instance.js, instance.values.length);
   else if (pos !== undefined) axes.constant.set(pos.js, g.heap.size(pos.set));
-  else if (member !== undefined && (axes.member === undefined || axes.member === member)) axes.member = member;
+  else if (member !== undefined && (axes.member === undefined || axes.member === member))
+    axes.member = member;
   else return false;
   return true;
 }
@@ -185,13 +238,16 @@ const PLAIN: Handlers = {
   ...CONTROL,
   ...SETS,
   ...FUNCTIONS,
-  fcn: (g, x, ctx) => (isEndless(g, x.bounds) ? genEndlessFunction(g, x, ctx) : FUNCTIONS.fcn(g, x, ctx)),
+  fcn: (g, x, ctx) =>
+    isEndless(g, x.bounds) ? genEndlessFunction(g, x, ctx) : FUNCTIONS.fcn(g, x, ctx),
   fcnApply: (g, x, ctx) => genRecursiveApply(g, x, ctx) ?? FUNCTIONS.fcnApply(g, x, ctx),
-  setFilter: (g, x, ctx) => (isEndless(g, [x.bound]) ? genEndlessSet(g, x, ctx) : SETS.setFilter(g, x, ctx)),
+  setFilter: (g, x, ctx) =>
+    isEndless(g, [x.bound]) ? genEndlessSet(g, x, ctx) : SETS.setFilter(g, x, ctx),
   prim: genPrimitive,
   boxAction: (g, x, ctx) => {
     const same: X = unchangedOf(x.sub, x.loc);
-    // Test for stuttering first, because that is cheaper. If A has visible effects, evaluate it first, as TLC does.
+    // Test for stuttering first, because that is cheaper. If A has visible effects, evaluate it
+    // first, as TLC does.
     const args = g.analysis.shows(x.action) ? [x.action, same] : [same, x.action];
     return g.gen({ k: 'prim', op: '\\/', args, loc: x.loc }, ctx);
   },
@@ -199,16 +255,29 @@ const PLAIN: Handlers = {
   fairness: (g, x, ctx) => temporal(g, x.strong ? 'SF' : 'WF', x, ctx),
 };
 
-/** Wraps a handler with a cache where that pays off. `isPassedOver` is true if the subexpressions should be cached instead. */
-function memoizing<K extends X['k']>(handler: Handler<K>, isPassedOver?: (g: Gen, x: XOf<K>, ctx: Ctx) => boolean): Handler<K> {
+/**
+ * Wraps a handler with a cache where that pays off. `isPassedOver` is true if the subexpressions
+ * should be cached instead.
+ */
+function memoizing<K extends X['k']>(
+  handler: Handler<K>,
+  isPassedOver?: (g: Gen, x: XOf<K>, ctx: Ctx) => boolean,
+): Handler<K> {
   return (g, x, ctx) =>
-    (isPassedOver?.(g, x, ctx) === true ? undefined : memoized(g, x, ctx, (inner) => handler(g, x, inner))) ?? handler(g, x, ctx);
+    (isPassedOver?.(g, x, ctx) === true
+      ? undefined
+      : memoized(g, x, ctx, (inner) => handler(g, x, inner))) ?? handler(g, x, ctx);
 }
 
 const HANDLERS: Handlers = {
   ...PLAIN,
   // Each conjunct of an invariant reads less than all of them.
-  prim: tabulating(memoizing(PLAIN.prim, (_, x, ctx) => x.op === "'" || (x.op === '/\\' && ctx.cached === undefined))),
+  prim: tabulating(
+    memoizing(
+      PLAIN.prim,
+      (_, x, ctx) => x.op === "'" || (x.op === '/\\' && ctx.cached === undefined),
+    ),
+  ),
   record: tabulating(PLAIN.record),
   tuple: tabulating(PLAIN.tuple),
   setEnum: tabulating(PLAIN.setEnum),
@@ -222,16 +291,27 @@ const HANDLERS: Handlers = {
   if: memoizing(PLAIN.if),
   case: memoizing(PLAIN.case),
   let: memoizing(PLAIN.let),
-  call: memoizing(PLAIN.call, (g, { op, args }) => args.length === 0 && !(op.k === 'op' && op.body !== undefined && g.isLarge(op.body))),
+  call: memoizing(
+    PLAIN.call,
+    (g, { op, args }) =>
+      args.length === 0 && !(op.k === 'op' && op.body !== undefined && g.isLarge(op.body)),
+  ),
 };
 
-/** The values of constant expressions. The programs of one run share them, as they share the analysis. */
+/**
+ * The values of constant expressions. The programs of one run share them, as they share the
+ * analysis.
+ */
 const constantsOf = new WeakMap<Analysis, WeakMap<X, { id: number | undefined }>>();
 
 /** A generator for one program over `model`. */
 export function createGen(model: Model, layout: Layout, onPrint: Print = discard): Gen {
   const constants = getOrCompute(constantsOf, analysisOf(model), () => new WeakMap());
-  return new Gen(model, layout, { handlers: HANDLERS, evaluate: (g, x) => evaluateConstant(g, x, undefined, onPrint), constants });
+  return new Gen(model, layout, {
+    handlers: HANDLERS,
+    evaluate: (g, x) => evaluateConstant(g, x, undefined, onPrint),
+    constants,
+  });
 }
 
 /** Receives the output of Print and PrintT while constants are evaluated. */
@@ -241,10 +321,15 @@ type Bind = (g: Gen, ctx: Ctx) => Env | undefined;
 const discard: Print = () => {};
 
 /**
- * Evaluates a constant expression at compile time. Returns undefined if that fails, so that the error is raised only if the generated code
- * reaches the expression.
+ * Evaluates a constant expression at compile time. Returns undefined if that fails, so that the
+ * error is raised only if the generated code reaches the expression.
  */
-export function evaluateConstant(g: Gen, x: X, bind: Bind | undefined, onPrint: Print = discard): number | undefined {
+export function evaluateConstant(
+  g: Gen,
+  x: X,
+  bind: Bind | undefined,
+  onPrint: Print = discard,
+): number | undefined {
   const inner = g.fork();
   // No variable has a value: reading one is an error.
   const root = inner.root('T', false);
@@ -255,7 +340,9 @@ export function evaluateConstant(g: Gen, x: X, bind: Bind | undefined, onPrint: 
     isCompiled = true;
     // Most constants are names of values that are already known, and need no code.
     const isKnown = /^-?\d+$/.test(js) && ctx.block.out.empty;
-    const value = isKnown ? Number(js) : linked<() => number>(link(inner, `${ctx.block.out}\nreturn ${js};`, onPrint).run)();
+    const value = isKnown
+      ? Number(js)
+      : linked<() => number>(link(inner, `${ctx.block.out}\nreturn ${js};`, onPrint).run)();
     return Heap.isDeferred(g.heap, value) ? undefined : value;
   } catch (e) {
     if (e instanceof TlaError && e.errorClass === 'evaluation') return undefined;
@@ -265,9 +352,17 @@ export function evaluateConstant(g: Gen, x: X, bind: Bind | undefined, onPrint: 
   }
 }
 
-/** Evaluates, in order, the parameterless definitions that print or use random operators. TLC does the same at start-up. */
-export function drawConstants(model: Model, onPrint: Print, what: 'all' | 'without chance' = 'all'): void {
+/**
+ * Evaluates, in order, the parameterless definitions that print or use random operators. TLC does
+ * the same at start-up.
+ */
+export function drawConstants(
+  model: Model,
+  onPrint: Print,
+  what: 'all' | 'without chance' = 'all',
+): void {
   const g = createGen(model, plainLayout(model.module), onPrint);
   for (const op of model.module.allDefinitions)
-    if (g.analysis.isDrawn(op) && (what === 'all' || !g.analysis.isChance(bodyOf(op)))) drawn(g, op);
+    if (g.analysis.isDrawn(op) && (what === 'all' || !g.analysis.isChance(bodyOf(op))))
+      drawn(g, op);
 }

@@ -1,8 +1,18 @@
-/** A model compiled for one layout: JavaScript that loads states, generates successors, and evaluates predicates on them. */
+/**
+ * A model compiled for one layout: JavaScript that loads states, generates successors, and
+ * evaluates predicates on them.
+ */
 import { linked, nth } from '../../common/cast.ts';
 import { type Loc, TlaError, withPlace } from '../../common/errors.ts';
 import { getOrCompute } from '../../common/memo.ts';
-import { bodyOf, type OpSym, type ParamSym, variableIn, withoutValue, type X } from '../../semantics/ir.ts';
+import {
+  bodyOf,
+  type OpSym,
+  type ParamSym,
+  variableIn,
+  withoutValue,
+  type X,
+} from '../../semantics/ir.ts';
 import { levelOf } from '../../semantics/levels.ts';
 import { actionProperties, type Model, type Named } from '../../semantics/model.ts';
 import { K_LAZY } from '../../values/heap.ts';
@@ -41,9 +51,14 @@ export interface Program {
   /** The slots and segments of the current and the next state. */
   readonly state: Buffers;
   setSink(sink: Sink): void;
-  /** Makes the row at `offset` the current state, with its fingerprint; returns the row's length. */
+  /**
+   * Makes the row at `offset` the current state, with its fingerprint; returns the row's length.
+   */
   load(rows: Int32Array, offset: number, fpA: number, fpB: number): number;
-  /** Recomputes the fingerprint of the current state from its slots, in case the one given to `load` was different. */
+  /**
+   * Recomputes the fingerprint of the current state from its slots, in case the one given to `load`
+   * was different.
+   */
   rehash(): void;
   /** Length of the next state's row. */
   rowLength(): number;
@@ -62,7 +77,9 @@ export interface Program {
   next(): void;
   /** Generates the successors of the current state by one action instance. */
   step(instance: number): void;
-  /** Generates the successors of the current state by the definition of this name, one of `calls`. */
+  /**
+   * Generates the successors of the current state by the definition of this name, one of `calls`.
+   */
   perform(name: string, ...args: readonly number[]): void;
   /** The value of a definition in the current or the next state, one of `calls`. */
   value(name: string, ...args: readonly number[]): number;
@@ -79,18 +96,28 @@ export interface Program {
   readonly temporal: Temporal | undefined;
   /**
    * Compiles one more predicate, of the next state (T) or of the step (S).
-   * @param isOptimized adds caches. A predicate of the next state must then have held in the current state
+   * @param isOptimized adds caches. A predicate of the next state must then have held in the
+   *   current state
    */
   predicate(x: X, mode: Mode, isOptimized: boolean): () => boolean;
-  /** The value of a constant expression. It is undefined for other expressions, or if evaluation fails. */
+  /**
+   * The value of a constant expression. It is undefined for other expressions, or if evaluation
+   * fails.
+   */
   constant(x: X): number | undefined;
   /** The place of the expression that was being evaluated when an error came up. */
   position(): Loc | undefined;
-  /** The guard counts so far, or undefined if guards are not counted. Their order is the same in every thread, so they can be copied or restored. */
+  /**
+   * The guard counts so far, or undefined if guards are not counted. Their order is the same in
+   * every thread, so they can be copied or restored.
+   */
   readonly guardCounts: Float64Array | undefined;
   /** Generates states without changing the coverage. */
   uncounted(generate: () => void): void;
-  /** The coverage of the guards, from the counts so far or from these; undefined unless guards are counted. */
+  /**
+   * The coverage of the guards, from the counts so far or from these; undefined unless guards are
+   * counted.
+   */
   coverage(counts?: Float64Array): readonly ActionCoverage[] | undefined;
 }
 
@@ -109,12 +136,22 @@ export interface ProgramOptions {
   readonly budget?: Budget | undefined;
   /** Compiles only these action instances. */
   readonly isWanted?: (instance: ActionInstance) => boolean;
-  /** The size from which a disjunct gets its own function (`outlined`). Tests lower it to exercise that path. */
+  /**
+   * The size from which a disjunct gets its own function (`outlined`). Tests lower it to exercise
+   * that path.
+   */
   readonly heavy?: number | undefined;
 }
 
-/** Compiles a model for a layout. @throws TlaError for an unsupported construct, or an error in a constant */
-export function compileProgram(model: Model, layout: Layout, options: ProgramOptions = {}): Program {
+/**
+ * Compiles a model for a layout.
+ * @throws TlaError for an unsupported construct, or an error in a constant
+ */
+export function compileProgram(
+  model: Model,
+  layout: Layout,
+  options: ProgramOptions = {},
+): Program {
   const g = createGen(model, layout);
   g.heavy = options.heavy ?? g.heavy;
   g.budget = options.budget;
@@ -126,32 +163,47 @@ export function compileProgram(model: Model, layout: Layout, options: ProgramOpt
   initCode(g);
   const guards = options.coverage ? new GuardTable(g, options.coverage) : undefined;
   const instances = nextCode(g, guards, options.isWanted);
-  const compiled = (items: readonly Named[], mode: Mode): readonly Compiled[] => items.map((p) => ({ ...p, js: predicate(g, p.x, mode) }));
-  const invariants = model.invariants.map((p) => ({ ...p, js: inductive(g, p.x, () => predicate(g, p.x, 'T')) }));
+  const compiled = (items: readonly Named[], mode: Mode): readonly Compiled[] =>
+    items.map((p) => ({ ...p, js: predicate(g, p.x, mode) }));
+  const invariants = model.invariants.map((p) => ({
+    ...p,
+    js: inductive(g, p.x, () => predicate(g, p.x, 'T')),
+  }));
   const impliedInits = compiled(model.impliedInits, 'T');
   const { ofStates, ofSteps } = boundsOf(model);
   const constraints = compiled(ofStates, 'T');
   const actionConstraints = compiled(ofSteps, 'S');
-  const impliedActions = actionProperties(model).map((p, i) => ({ ...p, ...stepwise(g, p.x, nth(model.impliedActions, i)) }));
+  const impliedActions = actionProperties(model).map((p, i) => ({
+    ...p,
+    ...stepwise(g, p.x, nth(model.impliedActions, i)),
+  }));
   // Is there an action property that the step could violate?
-  g.link.globals.line(`function moves() { return ${impliedActions.map(({ matters }) => matters).join(' || ') || 'false'}; }`);
+  g.link.globals.line(
+    `function moves() { return ${impliedActions.map(({ matters }) => matters).join(' || ') || 'false'}; }`,
+  );
   const temporal = options.temporal ? temporalCode(g, instances, options.temporal) : undefined;
-  const calls = options.calls === undefined ? new Map<string, string>() : calledFrom(g, options.calls, guards);
+  const calls =
+    options.calls === undefined ? new Map<string, string>() : calledFrom(g, options.calls, guards);
   const view = model.view && stateFunction(g, model.view.x, 'T', 'id');
   guards?.close(g);
-  const predicates = [invariants, impliedInits, constraints, actionConstraints, impliedActions].flat().map(({ js }) => js);
+  const predicates = [invariants, impliedInits, constraints, actionConstraints, impliedActions]
+    .flat()
+    .map(({ js }) => js);
   const exported = [...predicates, ...(temporal?.functions ?? []), ...calls.values()];
   const body = `return { assign, init, run, moves, readS, readT, position: () => P, view: ${view}, ${exported.join(', ')} };`;
   const { run, text } = link(g, body, options.onPrint ?? (() => {}));
   const api = linked<() => Api>(run)();
   buffers.moves = api.moves;
   cache.link(
-    (instance) => (buffers.reads.isBuilding ? tentatively(model, () => api.run(instance)) : api.run(instance)),
+    (instance) =>
+      buffers.reads.isBuilding ? tentatively(model, () => api.run(instance)) : api.run(instance),
     instances.map(({ x }) => isCached(g, x, guards)),
   );
   const fn = (key: string): (() => boolean) => linked(api[key]);
-  const table = (items: readonly Compiled[]): Predicate[] => items.map(({ name, x, js }) => ({ name, x, holds: fn(js) }));
-  const call: Program['value'] = (name, ...args) => linked<Call>(api[calls.get(name) ?? ''])(...args);
+  const table = (items: readonly Compiled[]): Predicate[] =>
+    items.map(({ name, x, js }) => ({ name, x, holds: fn(js) }));
+  const call: Program['value'] = (name, ...args) =>
+    linked<Call>(api[calls.get(name) ?? ''])(...args);
   return {
     model,
     layout,
@@ -203,8 +255,15 @@ export function loadValues(program: Program, values: readonly number[]): void {
   program.advance(program.hashA(), program.hashB());
 }
 
-/** The constraints on states and on steps. As in TLC, the predicates of `_POSSIBLE` are evaluated after them. */
-function boundsOf({ constraints, actionConstraints, possible = [] }: Model): Readonly<Record<'ofStates' | 'ofSteps', readonly Named[]>> {
+/**
+ * The constraints on states and on steps. As in TLC, the predicates of `_POSSIBLE` are evaluated
+ * after them.
+ */
+function boundsOf({
+  constraints,
+  actionConstraints,
+  possible = [],
+}: Model): Readonly<Record<'ofStates' | 'ofSteps', readonly Named[]>> {
   const isOfSteps = ({ x }: Named): boolean => levelOf(x) > 1;
   return {
     ofStates: [...constraints, ...possible.filter((p) => !isOfSteps(p))],
@@ -233,7 +292,16 @@ function rowsOf(buffers: Buffers, cache: StepCache): Pick<Program, RowMembers> {
   };
 }
 
-type RowMembers = 'load' | 'setSink' | 'rehash' | 'rowLength' | 'store' | 'advance' | 'hash' | 'hashA' | 'hashB';
+type RowMembers =
+  | 'load'
+  | 'setSink'
+  | 'rehash'
+  | 'rowLength'
+  | 'store'
+  | 'advance'
+  | 'hash'
+  | 'hashA'
+  | 'hashB';
 
 type Call = (...args: readonly number[]) => number;
 
@@ -252,34 +320,52 @@ interface Api extends Pick<Program, 'assign' | 'init' | 'readS' | 'readT' | 'vie
  * Evaluates a constant formula. `what` names its kind in error messages.
  * @throws TlaError `parse` if the formula reads variables, or `evaluation` if evaluating it fails
  */
-export function isTrue(model: Model, { x }: Named, what: string, onPrint: (text: string) => void): boolean {
+export function isTrue(
+  model: Model,
+  { x }: Named,
+  what: string,
+  onPrint: (text: string) => void,
+): boolean {
   if (levelOf(x) > 0) {
     const printed = nativeOf(x) === 'TLC!PrintT' ? variableIn(x) : undefined;
-    if (printed === undefined) throw new TlaError('parse', `The ${what} must be a constant expression`, x.loc);
+    if (printed === undefined)
+      throw new TlaError('parse', `The ${what} must be a constant expression`, x.loc);
     // PrintT(e) is TRUE, whatever e is, so SANY takes it for a constant. Only TLC evaluates e.
     throw withoutValue(printed);
   }
   const g = createGen(model, plainLayout(model.module));
   const ctx = g.root('S', true);
   const js = g.bool(x, ctx);
-  return withPlace(linked<() => boolean>(link(g, `${ctx.block.out}\nreturn ${js};`, onPrint).run), () => x.loc);
+  return withPlace(
+    linked<() => boolean>(link(g, `${ctx.block.out}\nreturn ${js};`, onPrint).run),
+    () => x.loc,
+  );
 }
 
 type Action = Pick<ActionInstance, 'name' | 'loc' | 'x' | 'root'>;
 
-/** Emits the call that outputs a complete state. There is one function for each set of assigned variables. */
+/**
+ * Emits the call that outputs a complete state. There is one function for each set of assigned
+ * variables.
+ */
 function emitNext(g: Gen, ctx: Ctx, action: Action): void {
   const { variables } = g.model.module;
   const missing = variables.filter((v) => !ctx.assigned.has(v.index));
   if (missing.length > 0) {
     ctx.block.out.line('W.passed(1);');
-    g.fail(ctx, `The action ${action.name} gives no next value to ${missing.map((v) => v.name).join(', ')}`, action.loc);
+    g.fail(
+      ctx,
+      `The action ${action.name} gives no next value to ${missing.map((v) => v.name).join(', ')}`,
+      action.loc,
+    );
     return;
   }
   const written = variables.filter((v) => ctx.assigned.get(v.index) === 'T');
   const indexes = Int32Array.from(written, (v) => v.index);
   const name = g.declareOnce(`emit/${indexes}`, 'emit', (f) =>
-    g.link.globals.line(`function ${f}() { ${listed(g, written)} W.emit(${g.ref('K', indexes)}); }`),
+    g.link.globals.line(
+      `function ${f}() { ${listed(g, written)} W.emit(${g.ref('K', indexes)}); }`,
+    ),
   );
   ctx.block.out.line(`${name}();`);
 }
@@ -290,17 +376,32 @@ function initCode(g: Gen): void {
   if (init !== undefined) {
     const compiler = new ActionCompiler(g, true, (at) => {
       const missing = module.variables.filter((v) => !at.assigned.has(v.index));
-      if (missing.length > 0) g.fail(at, `The initial predicate gives no value to ${missing.map((v) => v.name).join(', ')}`, init.x.loc);
-      else at.block.out.line(`${listed(g, module.variables)} Z.hash(); if (Z.sink.offer(Z.hashA, Z.hashB)) Z.sink.take(true);`);
+      if (missing.length > 0)
+        g.fail(
+          at,
+          `The initial predicate gives no value to ${missing.map((v) => v.name).join(', ')}`,
+          init.x.loc,
+        );
+      else
+        at.block.out.line(
+          `${listed(g, module.variables)} Z.hash(); if (Z.sink.offer(Z.hashA, Z.hashB)) Z.sink.take(true);`,
+        );
     });
     compiler.compile(init.x, ctx);
   }
   g.link.globals.enclose('function init() {\nZ.sink.action = -1;', ctx);
 }
 
-function nextCode(g: Gen, guards: GuardTable | undefined, isWanted: ProgramOptions['isWanted'] = () => true): readonly ActionInstance[] {
+function nextCode(
+  g: Gen,
+  guards: GuardTable | undefined,
+  isWanted: ProgramOptions['isWanted'] = () => true,
+): readonly ActionInstance[] {
   const { next } = g.model;
-  const instances = next === undefined ? [] : splitActions(g, next, (x, env) => evaluateConstant(g, x, () => env)).filter(isWanted);
+  const instances =
+    next === undefined
+      ? []
+      : splitActions(g, next, (x, env) => evaluateConstant(g, x, () => env)).filter(isWanted);
   const groups = new Map<string, ActionInstance[]>();
   for (const inst of instances) {
     const key = `${g.ordinal(inst.x)} ${inst.bindings.map(({ sym }) => g.ordinal(sym))}`;
@@ -309,7 +410,9 @@ function nextCode(g: Gen, guards: GuardTable | undefined, isWanted: ProgramOptio
   const callOf = new Map<ActionInstance, string>();
   for (const group of groups.values()) {
     const name = actionFunction(g, group, guards);
-    group.forEach((inst, i) => callOf.set(inst, `${name}(${[i, ...inst.bindings.map((b) => b.value)].join(', ')});`));
+    group.forEach((inst, i) =>
+      callOf.set(inst, `${name}(${[i, ...inst.bindings.map((b) => b.value)].join(', ')});`),
+    );
   }
   g.link.globals.line(
     `function run(i) { switch (i) {\n${instances.map((inst, i) => `case ${i}: ${callOf.get(inst)} break;`).join('\n')}\n} }`,
@@ -317,13 +420,27 @@ function nextCode(g: Gen, guards: GuardTable | undefined, isWanted: ProgramOptio
   return instances;
 }
 
-/** Whether the steps of an action may be replayed, which requires that it has no visible effects and no exact coverage counts. */
+/**
+ * Whether the steps of an action may be replayed, which requires that it has no visible effects and
+ * no exact coverage counts.
+ */
 function isCached(g: Gen, action: X, guards: GuardTable | undefined): boolean {
-  return g.cache !== undefined && (guards === undefined || guards.counted === 'outcomes') && !g.analysis.shows(action);
+  return (
+    g.cache !== undefined &&
+    (guards === undefined || guards.counted === 'outcomes') &&
+    !g.analysis.shows(action)
+  );
 }
 
-/** Emits one function for all instances of an action. It takes the instance's number and the constants that differ between instances. */
-function actionFunction(g: Gen, group: readonly ActionInstance[], guards: GuardTable | undefined): string {
+/**
+ * Emits one function for all instances of an action. It takes the instance's number and the
+ * constants that differ between instances.
+ */
+function actionFunction(
+  g: Gen,
+  group: readonly ActionInstance[],
+  guards: GuardTable | undefined,
+): string {
   const inst = nth(group, 0);
   const number = g.name('a');
   const params = inst.bindings.map(() => g.name('p'));
@@ -333,20 +450,46 @@ function actionFunction(g: Gen, group: readonly ActionInstance[], guards: GuardT
     const values = group.map((one) => nth(one.bindings, i).value);
     const js = nth(params, i);
     const lazy = values.some((value) => g.heap.kind(value) >= K_LAZY);
-    ctx = g.bind(ctx, b.sym, { js, rep: 'id', lazy, instance: { js: number, values, positions: new Map(), head } });
+    ctx = g.bind(ctx, b.sym, {
+      js,
+      rep: 'id',
+      lazy,
+      instance: { js: number, values, positions: new Map(), head },
+    });
   });
   return stepFunction(g, inst, [number, ...params], ctx, guards);
 }
 
-/** Writes a function that generates the successors of the current state by an action. @returns its name */
-function stepFunction(g: Gen, action: Action, names: readonly string[], ctx: Ctx, guards: GuardTable | undefined): string {
+/**
+ * Writes a function that generates the successors of the current state by an action.
+ * @returns its name
+ */
+function stepFunction(
+  g: Gen,
+  action: Action,
+  names: readonly string[],
+  ctx: Ctx,
+  guards: GuardTable | undefined,
+): string {
   const counters = guards?.action(action.name, action.root);
-  new ActionCompiler(g, false, (at) => emitNext(g, counters?.step(at) ?? at, action), { counters, steps: true }).compile(action.x, ctx);
+  new ActionCompiler(g, false, (at) => emitNext(g, counters?.step(at) ?? at, action), {
+    counters,
+    steps: true,
+  }).compile(action.x, ctx);
   return declare(g, 'A', { ctx, names }, '');
 }
 
-/** Writes a function for the value of an expression in a complete state or step. @returns its name */
-function stateFunction(g: Gen, x: X, mode: Mode, form: 'bool' | 'id' | 'part', params: readonly ParamSym[] = []): string {
+/**
+ * Writes a function for the value of an expression in a complete state or step.
+ * @returns its name
+ */
+function stateFunction(
+  g: Gen,
+  x: X,
+  mode: Mode,
+  form: 'bool' | 'id' | 'part',
+  params: readonly ParamSym[] = [],
+): string {
   const head = withParameters(g, params, g.root(mode, true));
   return declare(g, 'value', head, g[form](x, head.ctx));
 }
@@ -366,11 +509,17 @@ function laterPredicate(outer: Gen, x: X, mode: Mode, isOptimized: boolean): () 
 }
 
 /**
- * `[A]_v` holds of every step that leaves v alone. All steps from a state that change nothing that A reads have the same answer, so A is evaluated for
- * the first of them only. (`x' >= x` reads little, and most steps change something else.)
- * @returns JavaScript: the name of the predicate, and the condition under which it has to be evaluated.
+ * `[A]_v` holds of every step that leaves v alone. All steps from a state that change nothing that
+ * A reads have the same answer, so A is evaluated for the first of them only. (`x' >= x` reads
+ * little, and most steps change something else.)
+ * @returns JavaScript: the name of the predicate, and the condition under which it has to be
+ *   evaluated.
  */
-function stepwise(g: Gen, boxed: X, { action, sub }: Model['impliedActions'][number]): { js: string; matters: string } {
+function stepwise(
+  g: Gen,
+  boxed: X,
+  { action, sub }: Model['impliedActions'][number],
+): { js: string; matters: string } {
   const pred = predicate(g, boxed, 'S');
   const name = g.name('act');
   const changed = anyChanged(g, sub);
@@ -391,7 +540,8 @@ function stepwise(g: Gen, boxed: X, { action, sub }: Model['impliedActions'][num
   return { js: name, matters: `(${matters})` };
 }
 
-// Definitions that are compiled as functions, so that other code can call them with run-time arguments.
+// Definitions that are compiled as functions, so that other code can call them with run-time
+// arguments.
 
 /** The names of definitions that are to be called. */
 interface Calls {
@@ -410,9 +560,19 @@ function definitionOf(model: Model, name: string): OpSym {
 }
 
 /** Binds parameters to those of a JavaScript function that is called from outside. */
-function withParameters(g: Gen, params: readonly ParamSym[], root: Ctx): { readonly ctx: Ctx; readonly names: readonly string[] } {
+function withParameters(
+  g: Gen,
+  params: readonly ParamSym[],
+  root: Ctx,
+): { readonly ctx: Ctx; readonly names: readonly string[] } {
   const names = params.map(() => g.name('p'));
-  return { names, ctx: params.reduce<Ctx>((at, sym, i) => g.bind(at, sym, id(nth(names, i))), { ...root, unrecorded: true }) };
+  return {
+    names,
+    ctx: params.reduce<Ctx>((at, sym, i) => g.bind(at, sym, id(nth(names, i))), {
+      ...root,
+      unrecorded: true,
+    }),
+  };
 }
 
 function actionCall(g: Gen, name: string, guards: GuardTable | undefined): string {
@@ -428,8 +588,16 @@ function valueCall(g: Gen, name: string, mode: Mode): string {
   return stateFunction(g, bodyOf(op), mode, 'part', op.params);
 }
 
-/** Emits the callable definitions. @returns each definition's JavaScript name @throws TlaError `usage` for an unknown definition */
-function calledFrom(g: Gen, { actions, values, next }: Calls, guards: GuardTable | undefined): ReadonlyMap<string, string> {
+/**
+ * Emits the callable definitions.
+ * @returns each definition's JavaScript name
+ * @throws TlaError `usage` for an unknown definition
+ */
+function calledFrom(
+  g: Gen,
+  { actions, values, next }: Calls,
+  guards: GuardTable | undefined,
+): ReadonlyMap<string, string> {
   return new Map([
     ...actions.map((name) => [name, actionCall(g, name, guards)] as const),
     ...values.map((name) => [name, valueCall(g, name, 'S')] as const),

@@ -1,6 +1,12 @@
 /** Compiles and compares the scopes within a temporal formula. */
 import type { X } from '../../semantics/ir.ts';
-import { type Argument, asExpression, type Bound, bindingOf, type Scope } from '../../semantics/unfolding.ts';
+import {
+  type Argument,
+  asExpression,
+  type Bound,
+  bindingOf,
+  type Scope,
+} from '../../semantics/unfolding.ts';
 import type { Analysis } from '../analysis/analysis.ts';
 import { bindLet } from '../expressions/expr.ts';
 import { type Code, type Ctx, type Env, konst } from '../generator/code.ts';
@@ -8,15 +14,29 @@ import type { Gen } from '../generator/gen.ts';
 import { operatorBinding } from '../generator/names.ts';
 import { evaluateConstant } from './evaluate.ts';
 
-/** Converts a scope for the compiler of expressions. @param codes replaces the values of some bound variables */
-export function environment(g: Gen, scope: Scope, ctx: Ctx, codes?: ReadonlyMap<Bound, Code>): Env | undefined {
+/**
+ * Converts a scope for the compiler of expressions.
+ * @param codes replaces the values of some bound variables
+ */
+export function environment(
+  g: Gen,
+  scope: Scope,
+  ctx: Ctx,
+  codes?: ReadonlyMap<Bound, Code>,
+): Env | undefined {
   if (scope === undefined) return undefined;
   const outer = environment(g, scope.outer, ctx, codes);
-  if (scope.k === 'value') return { sym: scope.sym, binding: { k: 'code', code: codes?.get(scope) ?? konst(scope.value) }, outer };
+  if (scope.k === 'value')
+    return {
+      sym: scope.sym,
+      binding: { k: 'code', code: codes?.get(scope) ?? konst(scope.value) },
+      outer,
+    };
   if (scope.k === 'let') return bindLet(g, scope.x, { ...ctx, env: outer }).env;
   const within = scope.within === scope.outer ? outer : environment(g, scope.within, ctx, codes);
   const { arg, sym } = scope;
-  if (arg.k === 'opArg') return { sym, binding: operatorBinding(g, arg.op, { ...ctx, env: within }), outer };
+  if (arg.k === 'opArg')
+    return { sym, binding: operatorBinding(g, arg.op, { ...ctx, env: within }), outer };
   return { sym, binding: g.closure(arg, within, ctx), outer };
 }
 
@@ -27,10 +47,19 @@ export function constantIn(g: Gen, x: X, scope: Scope): number | undefined {
 
 export function isSameScope(a: Scope, b: Scope): boolean {
   if (a === b) return true;
-  return a?.k === 'value' && b?.k === 'value' && a.sym === b.sym && a.value === b.value && isSameScope(a.outer, b.outer);
+  return (
+    a?.k === 'value' &&
+    b?.k === 'value' &&
+    a.sym === b.sym &&
+    a.value === b.value &&
+    isSameScope(a.outer, b.outer)
+  );
 }
 
-/** The part of a scope that some expressions use. Two uses with the same `shape` differ only in the values of `bound`. */
+/**
+ * The part of a scope that some expressions use. Two uses with the same `shape` differ only in the
+ * values of `bound`.
+ */
 export interface Use {
   readonly shape: string;
   readonly bound: readonly Bound[];
@@ -56,7 +85,12 @@ export function useOf(g: Gen, xs: readonly X[], scope: Scope): Use | undefined {
 }
 
 /** Whether `test` holds for the expression, or for an argument that it uses. */
-export function someArgument(analysis: Analysis, x: X, scope: Scope, test: (x: X, scope: Scope) => boolean): boolean {
+export function someArgument(
+  analysis: Analysis,
+  x: X,
+  scope: Scope,
+  test: (x: X, scope: Scope) => boolean,
+): boolean {
   if (test(x, scope)) return true;
   return analysis.parameters(x).some((sym) => {
     const found = sym.k === 'param' ? bindingOf(scope, sym) : undefined;

@@ -1,6 +1,6 @@
 /**
- * Converts temporal formulas to negation normal form, over atoms that test a state or a step. Quantifiers over constant sets, definitions and fairness
- * conditions are expanded.
+ * Converts temporal formulas to negation normal form, over atoms that test a state or a step.
+ * Quantifiers over constant sets, definitions and fairness conditions are expanded.
  */
 
 import { type Loc, TlaError } from '../../common/errors.ts';
@@ -35,8 +35,9 @@ export interface Temporal {
 const MAX_PARTS = 10_000;
 
 /**
- * What the formulas are compiled for: `true` is a search, which takes all steps from each state, and `walks` is for single steps. `as TLC` splits
- * the formulas into TLC's cases, which may be more than necessary.
+ * What the formulas are compiled for: `true` is a search, which takes all steps from each state,
+ * and `walks` is for single steps. `as TLC` splits the formulas into TLC's cases, which may be more
+ * than necessary.
  */
 export type TemporalUse = true | 'walks' | 'as TLC';
 
@@ -48,12 +49,22 @@ interface TemporalCode {
 }
 
 /** Compiles the fairness conditions and the negated properties. */
-export function temporalCode(g: Gen, instances: readonly ActionInstance[], use: TemporalUse): TemporalCode {
+export function temporalCode(
+  g: Gen,
+  instances: readonly ActionInstance[],
+  use: TemporalUse,
+): TemporalCode {
   const atoms = new AtomCompiler(g, instances, use === true);
   const compiler = new TemporalCompiler(g, atoms, use === 'as TLC');
   const fairness = g.model.fairness.map((x) => compiler.formula(x));
-  const negated = g.model.liveness.map(({ name, x }) => ({ name, formula: compiler.formula(x, true) }));
-  return { functions: atoms.functions(), linked: (fn) => ({ fairness, negated, atoms: atoms.linked(fn) }) };
+  const negated = g.model.liveness.map(({ name, x }) => ({
+    name,
+    formula: compiler.formula(x, true),
+  }));
+  return {
+    functions: atoms.functions(),
+    linked: (fn) => ({ fairness, negated, atoms: atoms.linked(fn) }),
+  };
 }
 
 /** Numbers the atoms of formulas. */
@@ -127,10 +138,15 @@ export class TemporalCompiler {
       case '~':
         return part(0, !negated);
       case '=>':
-        return negated ? both([part(0, false), part(1, true)]) : either([part(0, true), part(1, false)]);
+        return negated
+          ? both([part(0, false), part(1, true)])
+          : either([part(0, true), part(1, false)]);
       case '<=>':
       case '\\equiv':
-        return either([both([part(0, false), part(1, negated)]), both([part(0, true), part(1, !negated)])]);
+        return either([
+          both([part(0, false), part(1, negated)]),
+          both([part(0, true), part(1, !negated)]),
+        ]);
       case '[]':
         return negated ? eventually(part(0, true)) : always(part(0, false));
       case '<>':
@@ -171,13 +187,18 @@ export class TemporalCompiler {
     const { g } = this;
     const value = constantIn(g, x, scope);
     if (value === undefined || !g.heap.isEnumerable(value))
-      throw new TlaError('unsupported', 'A temporal formula can be quantified over constant, finite sets only', x.loc, 'temporal formula');
+      throw new TlaError(
+        'unsupported',
+        'A temporal formula can be quantified over constant, finite sets only',
+        x.loc,
+        'temporal formula',
+      );
     return elementsOf(g.heap, g.heap.norm(value));
   }
 
   /**
-   * WF_v(A): infinitely often, A is disabled or taken. SF_v(A): from some point on A is disabled, or it is taken infinitely often.
-   * (Specifying Systems, 8.4 to 8.6)
+   * WF_v(A): infinitely often, A is disabled or taken. SF_v(A): from some point on A is disabled,
+   * or it is taken infinitely often. (Specifying Systems, 8.4 to 8.6)
    */
   private fairness(x: XOf<'fairness'>, negated: boolean, scope: Scope): Formula {
     const { enabled, taken } = this.atoms.fairness(x, scope);
@@ -197,7 +218,8 @@ export class TemporalCompiler {
     const { g } = this;
     if (g.analysis.isStable(x) && levelIn(x, scope) === 0) {
       const value = scope === undefined ? g.constantOf(x) : constantIn(g, x, scope);
-      if (value === TRUE || value === FALSE) return { k: 'const', value: (value === TRUE) !== negated };
+      if (value === TRUE || value === FALSE)
+        return { k: 'const', value: (value === TRUE) !== negated };
     }
     return { k: 'atom', atom: this.atoms.predicate(x, scope), negated };
   }
@@ -214,7 +236,9 @@ export function either(parts: readonly Formula[]): Formula {
 }
 
 function joined(k: 'and' | 'or', parts: readonly Formula[], neutral: boolean): Formula {
-  const flat = parts.flatMap((p) => (p.k === k ? p.parts : [p])).filter((p) => p.k !== 'const' || p.value !== neutral);
+  const flat = parts
+    .flatMap((p) => (p.k === k ? p.parts : [p]))
+    .filter((p) => p.k !== 'const' || p.value !== neutral);
   const [first] = flat;
   if (flat.some((p) => p.k === 'const')) return { k: 'const', value: !neutral };
   if (first === undefined) return { k: 'const', value: neutral };

@@ -1,6 +1,7 @@
 /**
- * The current state (S) and the next state (T) of a program. A step is a list of changes to the current state. Its fingerprint follows from
- * these changes, so the next state is built only if the search asks for it.
+ * The current state (S) and the next state (T) of a program. A step is a list of changes to the
+ * current state. Its fingerprint follows from these changes, so the next state is built only if the
+ * search asks for it.
  */
 import { nth, objectAt } from '../../common/cast.ts';
 import { FALSE, Heap, NONE, TRUE } from '../../values/heap.ts';
@@ -11,11 +12,19 @@ import { type Elements, Segment } from './segment.ts';
 
 /** Receives generated states. While its methods run, the next state is in the program's buffers. */
 export interface Sink {
-  /** Index of the action instance that is being evaluated; -1 for initial states. Set by the program. */
+  /**
+   * Index of the action instance that is being evaluated; -1 for initial states. Set by the
+   * program.
+   */
   action: number;
-  /** Whether to complete steps to known states too, because they could violate an action property. */
+  /**
+   * Whether to complete steps to known states too, because they could violate an action property.
+   */
   readonly steps: boolean;
-  /** Called with the fingerprint of each generated state. If it returns true, the program completes the state and calls `take`. */
+  /**
+   * Called with the fingerprint of each generated state. If it returns true, the program completes
+   * the state and calls `take`.
+   */
   offer(fpA: number, fpB: number): boolean;
   /** The number of states between the two states of a step. They count as generated. */
   passed?(states: number): void;
@@ -23,7 +32,10 @@ export interface Sink {
   take(fresh: boolean): void;
 }
 
-/** Two independent 32-bit mixers of a content hash and a slot number (murmur3's finaliser and a variant of it). */
+/**
+ * Two independent 32-bit mixers of a content hash and a slot number (murmur3's finaliser and a
+ * variant of it).
+ */
 export function mixA(h: number, slot: number): number {
   let x = (h + Math.imul(slot + 1, 0x9e3779b1)) | 0;
   x = Math.imul(x ^ (x >>> 16), 0x85ebca6b);
@@ -39,12 +51,16 @@ export function mixB(h: number, slot: number): number {
 }
 
 /**
- * An encoded step starts with its length in words, the offset of its segment changes, and the two halves of its fingerprint delta. Then come a slot and a value
- * for each write, and a segment, a key and an element for each change. The key `NONE` replaces a whole segment.
+ * An encoded step starts with its length in words, the offset of its segment changes, and the two
+ * halves of its fingerprint delta. Then come a slot and a value for each write, and a segment, a
+ * key and an element for each change. The key `NONE` replaces a whole segment.
  */
 const HEAD = 4;
 
-/** Slots with their terms of the fingerprint. Successive states are alike, so only the slots that differ are hashed again. */
+/**
+ * Slots with their terms of the fingerprint. Successive states are alike, so only the slots that
+ * differ are hashed again.
+ */
 class HashedSlots {
   readonly slots: Int32Array;
   /** Two words for each slot. */
@@ -111,7 +127,10 @@ export class Buffers {
   moves: () => boolean = () => false;
   /** Whether the next state was given without a step. All variables count as changed then. */
   isGiven = true;
-  /** Version counters of the current and the next state. Generated code uses them to detect stale cached values. */
+  /**
+   * Version counters of the current and the next state. Generated code uses them to detect stale
+   * cached values.
+   */
   currentVersion = 1;
   nextVersion = 0;
   /** A bit for each slot in which the current state differs from the one before, modulo 32. */
@@ -144,22 +163,30 @@ export class Buffers {
     this.nextSlots = this.reads.words.subarray(slots);
     this.current = new HashedSlots(heap, this.currentSlots);
     this.given = new HashedSlots(heap, new Int32Array(slots));
-    this.segments = shapes.flatMap((shape, v) => (shape.k === 'set' ? [new Segment(heap, this.reads, v, shape.pairs === true)] : []));
+    this.segments = shapes.flatMap((shape, v) =>
+      shape.k === 'set' ? [new Segment(heap, this.reads, v, shape.pairs === true)] : [],
+    );
     this.changed = new Uint8Array(shapes.length).fill(1);
     this.segmentOf = new Int32Array(shapes.length).fill(-1);
     sets.forEach((v, i) => this.segmentOf.fill(i, v, v + 1));
     this.starts = Int32Array.from([...base, slots]);
     this.variableOf = new Int32Array(slots);
     shapes.forEach(({ size }, v) => this.variableOf.fill(v, nth(base, v), nth(base, v) + size));
-    this.sameRanges = new Source((range) => (this.isUnchanged(range % slots, Math.floor(range / slots)) ? TRUE : FALSE));
+    this.sameRanges = new Source((range) =>
+      this.isUnchanged(range % slots, Math.floor(range / slots)) ? TRUE : FALSE,
+    );
   }
 
   /** The most words that a step takes. */
   get maxStep(): number {
-    return this.segments.reduce((n, { changes }) => n + 3 * (1 + changes.length / 2), HEAD + 2 * this.layout.slots);
+    return this.segments.reduce(
+      (n, { changes }) => n + 3 * (1 + changes.length / 2),
+      HEAD + 2 * this.layout.slots,
+    );
   }
 
-  // ---- rows -------------------------------------------------------------------------------------------------------------
+  // ----
+  // rows -------------------------------------------------------------------------------------------------------------
 
   /** Makes the row at `offset` the current state. @returns the row's length */
   load(rows: Int32Array, offset: number, fpA: number, fpB: number): number {
@@ -182,7 +209,8 @@ export class Buffers {
   length(buffer: 'S' | 'T'): number {
     const { segments } = this;
     let n = this.currentSlots.length;
-    for (let i = 0; i < segments.length; i++) n += 1 + objectAt(segments, i).elements(buffer === 'T').count;
+    for (let i = 0; i < segments.length; i++)
+      n += 1 + objectAt(segments, i).elements(buffer === 'T').count;
     return n;
   }
 
@@ -207,7 +235,8 @@ export class Buffers {
     return lastRow;
   }
 
-  // ---- fingerprints -----------------------------------------------------------------------------------------------------
+  // ----
+  // fingerprints -----------------------------------------------------------------------------------------------------
 
   /** Recomputes the fingerprint of the current state, in case `load` was given a different one. */
   rehash(): void {
@@ -235,7 +264,8 @@ export class Buffers {
   }
 
   private addTerms({ variable }: Segment, { items, count }: Elements): void {
-    for (let i = 0; i < count; i++) this.addTerm(items[i] as number, this.currentSlots.length + variable);
+    for (let i = 0; i < count; i++)
+      this.addTerm(items[i] as number, this.currentSlots.length + variable);
   }
 
   private addTerm(value: number, slot: number): void {
@@ -243,9 +273,13 @@ export class Buffers {
     this.hashB = (this.hashB + mixB(this.heap.hashOfB(value), slot)) | 0;
   }
 
-  // ---- ranges of slots --------------------------------------------------------------------------------------------------
+  // ---- ranges of
+  // slots --------------------------------------------------------------------------------------------------
 
-  /** Copies slots to the next state. A recorded step does not read them, so that it also fits states with other values there. */
+  /**
+   * Copies slots to the next state. A recorded step does not read them, so that it also fits states
+   * with other values there.
+   */
   keep(offset: number, size: number): void {
     const { currentSlots, nextSlots } = this;
     if (this.reads.isBuilding) nextSlots.fill(KEPT, offset, offset + size);
@@ -263,7 +297,9 @@ export class Buffers {
     return offset;
   }
 
-  /** Declares that variables are about to be read, in the current state and perhaps in the next one. */
+  /**
+   * Declares that variables are about to be read, in the current state and perhaps in the next one.
+   */
   useVariables(variables: readonly number[], isNextRead: boolean): void {
     const { shapes, base } = this.layout;
     for (const v of variables) {
@@ -274,11 +310,14 @@ export class Buffers {
     }
   }
 
-  /** Whether the two states agree in these slots. A recording notes only that, and not their values. */
+  /**
+   * Whether the two states agree in these slots. A recording notes only that, and not their values.
+   */
   isUnchanged(offset: number, size: number): boolean {
     const { currentSlots, nextSlots, reads } = this;
     if (size === 0) return true;
-    if (reads.isOn && !reads.isBuilding) return reads.ask(this.sameRanges, size * currentSlots.length + offset) === TRUE;
+    if (reads.isOn && !reads.isBuilding)
+      return reads.ask(this.sameRanges, size * currentSlots.length + offset) === TRUE;
     for (let k = offset; k < offset + size; k++) {
       if (reads.isOn && nextSlots[k] === KEPT) continue;
       if ((reads.isOn ? reads.current(k) : currentSlots[k]) !== nextSlots[k]) return false;
@@ -286,9 +325,13 @@ export class Buffers {
     return true;
   }
 
-  // ---- steps ------------------------------------------------------------------------------------------------------------
+  // ----
+  // steps ------------------------------------------------------------------------------------------------------------
 
-  /** Encodes the step that an action has built by assigning these variables. @returns the end offset */
+  /**
+   * Encodes the step that an action has built by assigning these variables.
+   * @returns the end offset
+   */
   describe(variables: Int32Array, step: Int32Array, start: number): number {
     const { currentSlots, nextSlots, segmentOf, starts } = this;
     const { isBuilding } = this.reads;
@@ -326,7 +369,8 @@ export class Buffers {
       step[at++] = n;
       step[at++] = whole === NONE ? (changes[c] as number) : NONE;
       step[at++] = element;
-      if (whole === NONE && element !== NONE) this.addTerm(element, this.currentSlots.length + segment.variable);
+      if (whole === NONE && element !== NONE)
+        this.addTerm(element, this.currentSlots.length + segment.variable);
     }
     return at;
   }
@@ -387,7 +431,8 @@ export class Buffers {
       const element = step[at + 2] as number;
       if (key === NONE) segment.replace(element);
       else segment.change(key, element);
-      if (key === NONE ? !segment.isUnchanged() : segment.element(key) !== element) changed[segment.variable] = 1;
+      if (key === NONE ? !segment.isUnchanged() : segment.element(key) !== element)
+        changed[segment.variable] = 1;
     }
   }
 }

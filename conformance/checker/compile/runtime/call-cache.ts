@@ -44,7 +44,8 @@ export class CallCache {
 
   private entry(): number {
     let h = 0;
-    for (let i = 0; i < this.args.length; i++) h = Math.imul(h ^ (this.args[i] as number), 0x9e3779b1);
+    for (let i = 0; i < this.args.length; i++)
+      h = Math.imul(h ^ (this.args[i] as number), 0x9e3779b1);
     this.pushed = 0;
     return (h ^ (h >>> 15)) & (ENTRIES - 1);
   }

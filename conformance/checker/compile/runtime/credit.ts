@@ -1,6 +1,7 @@
 /**
- * Decides whether a cache is worth using. A hit earns the time that it saves, and a miss spends the time that it costs. A cache without credit is bypassed,
- * with exponential backoff. The amounts are estimates in nanoseconds, so that no run depends on a clock.
+ * Decides whether a cache is worth using. A hit earns the time that it saves, and a miss spends the
+ * time that it costs. A cache without credit is bypassed, with exponential backoff. The amounts are
+ * estimates in nanoseconds, so that no run depends on a clock.
  */
 
 /** The cost of following one edge of a decision tree. */

@@ -1,6 +1,7 @@
 /**
- * Remembers evaluations as decision trees. A node asks a question about the state (reads.ts), an edge is an answer, and a leaf is the result
- * of every evaluation that got these answers. Keys are compared exactly, so a cached result is never wrong.
+ * Remembers evaluations as decision trees. A node asks a question about the state (reads.ts), an
+ * edge is an answer, and a leaf is the result of every evaluation that got these answers. Keys are
+ * compared exactly, so a cached result is never wrong.
  */
 import { withRoom } from '../../values/storage.ts';
 import type { Reads } from './reads.ts';
@@ -11,14 +12,18 @@ export const MISS = -2;
 export const UNCACHED = -4;
 
 /**
- * An edge has four words: its answer, and then the node that it leads to. That is a question, the position of a hash table with the node's edges,
- * and that table's size. Most tables hold one edge and follow their parent, so a lookup touches little memory.
+ * An edge has four words: its answer, and then the node that it leads to. That is a question, the
+ * position of a hash table with the node's edges, and that table's size. Most tables hold one edge
+ * and follow their parent, so a lookup touches little memory.
  */
 const EDGE = 4;
 const QUESTION = 1;
 const TABLE = 2;
 const SIZE = 3;
-/** Questions are stored with this offset, to make room for two marks. A leaf has its result in place of a table. */
+/**
+ * Questions are stored with this offset, to make room for two marks. A leaf has its result in place
+ * of a table.
+ */
 const FIRST_QUESTION = 2;
 const UNUSED = 0;
 const LEAF = 1;
@@ -30,7 +35,10 @@ const SPARE_ROOTS = 128;
 
 /** All trees of a program. */
 export class DecisionTrees {
-  /** After `find`: a bit for each slot that it read, modulo 32, and the `Reads.bitsOf` its other questions. */
+  /**
+   * After `find`: a bit for each slot that it read, modulo 32, and the `Reads.bitsOf` its other
+   * questions.
+   */
   slotsRead = 0;
   keysRead = 0;
   /** After `find`: the number of questions. */
@@ -54,10 +62,16 @@ export class DecisionTrees {
   }
 
   get isFull(): boolean {
-    return this.top - this.rootsEnd >= this.most * EDGE || this.reads.count >= this.most + this.reads.words.length;
+    return (
+      this.top - this.rootsEnd >= this.most * EDGE ||
+      this.reads.count >= this.most + this.reads.words.length
+    );
   }
 
-  /** A root that outlives `clear`. Once something is inserted, only the spare roots are left, and then the result is 0. */
+  /**
+   * A root that outlives `clear`. Once something is inserted, only the spare roots are left, and
+   * then the result is 0.
+   */
   root(): number {
     if (this.top !== this.rootsEnd) return this.spare.pop() ?? 0;
     const root = this.node();
@@ -76,7 +90,10 @@ export class DecisionTrees {
     this.reads.clear();
   }
 
-  /** Follows the edge `key` from a root, and then the answers of the state. @returns the leaf, or `MISS` */
+  /**
+   * Follows the edge `key` from a root, and then the answers of the state.
+   * @returns the leaf, or `MISS`
+   */
   find(root: number, key: number): number {
     const { edges, reads } = this;
     const { words, unlogged } = reads;
@@ -84,7 +101,8 @@ export class DecisionTrees {
     let slotsRead = 0;
     let depth = 0;
     let question = (edges[at + QUESTION] as number) - FIRST_QUESTION;
-    // Most questions read a slot. The others are left to `findFrom`, because answering them may replace `edges`.
+    // Most questions read a slot. The others are left to `findFrom`, because answering them may
+    // replace `edges`.
     for (; question >= 0 && question < unlogged; depth++) {
       slotsRead |= 1 << question;
       at = follow(edges, at, words[question] as number);
@@ -96,7 +114,10 @@ export class DecisionTrees {
     return question < 0 ? leafAt(edges, at) : this.findFrom(at);
   }
 
-  /** Continues `find` from a node whose answer must be computed or logged. Computing it may use other trees. */
+  /**
+   * Continues `find` from a node whose answer must be computed or logged. Computing it may use
+   * other trees.
+   */
   private findFrom(node: number): number {
     const { reads } = this;
     let { slotsRead, depth } = this;
@@ -116,14 +137,20 @@ export class DecisionTrees {
     return leafAt(this.edges, at);
   }
 
-  /** The root for one more key, such as an argument. It is made if there is none, or is 0 if the trees are full. */
+  /**
+   * The root for one more key, such as an argument. It is made if there is none, or is 0 if the
+   * trees are full.
+   */
   below(root: number, key: number): number {
     const at = follow(this.edges, root, key);
     if (this.edges[at + QUESTION] !== UNUSED) return at;
     return this.isFull ? 0 : this.add(root, key, FIRST_QUESTION);
   }
 
-  /** Adds the evaluation whose reads are at these positions of the log. The state must still be the one that it read. */
+  /**
+   * Adds the evaluation whose reads are at these positions of the log. The state must still be the
+   * one that it read.
+   */
   insert(root: number, key: number, from: number, to: number, leaf: number): void {
     const { reads } = this;
     this.asked = withRoom(this.asked, reads.count);
@@ -132,7 +159,11 @@ export class DecisionTrees {
     let node = root;
     let answer = key;
     // The tree may ask in another order than the log has, because other caches hide repeated reads.
-    for (let at = follow(this.edges, node, answer); this.edges[at + QUESTION] !== UNUSED; at = follow(this.edges, node, answer)) {
+    for (
+      let at = follow(this.edges, node, answer);
+      this.edges[at + QUESTION] !== UNUSED;
+      at = follow(this.edges, node, answer)
+    ) {
       if (this.edges[at + QUESTION] === LEAF) return;
       const question = (this.edges[at + QUESTION] as number) - FIRST_QUESTION;
       asked[question] = insertion;
@@ -156,7 +187,8 @@ export class DecisionTrees {
     this.edges[node + SIZE] = size;
     if (size === ONE_EDGE) this.move(node, 0);
     // Small tables are kept emptier, because a collision costs a mispredicted branch.
-    else if ((size < 32 * ONE_EDGE ? 4 : 2) * Math.floor(size / ONE_EDGE) > 1 << size) this.move(node, Math.max(3, (size % ONE_EDGE) + 1));
+    else if ((size < 32 * ONE_EDGE ? 4 : 2) * Math.floor(size / ONE_EDGE) > 1 << size)
+      this.move(node, Math.max(3, (size % ONE_EDGE) + 1));
     const at = follow(this.edges, node, answer);
     this.edges[at] = answer;
     this.edges[at + QUESTION] = question;

@@ -1,4 +1,7 @@
-/** Which loops over a segment ignore which messages, whatever the state is. Most loops take only one type of message for one receiver. */
+/**
+ * Which loops over a segment ignore which messages, whatever the state is. Most loops take only one
+ * type of message for one receiver.
+ */
 import { withRoom } from '../../values/storage.ts';
 import { DenseIds } from './numbering.ts';
 import type { Segment } from './segment.ts';
@@ -36,7 +39,10 @@ export class Ignored {
     this.state = -1;
   }
 
-  /** After `read`: a bit for each of the 32 messages from position `first` on that a loop does not ignore. */
+  /**
+   * After `read`: a bit for each of the 32 messages from position `first` on that a loop does not
+   * ignore.
+   */
   wanted(loop: number, first: number): number {
     const { bits, rows } = this;
     const end = Math.min(first + 32, this.segment.current.count);
@@ -44,7 +50,8 @@ export class Ignored {
     const word = loop >> 5;
     if ((((this.all[word] as number) >> loop) & 1) !== 0) return 0;
     let wanted = 0;
-    for (let i = first; i < end; i++) wanted |= (~((bits[(rows[i] as number) + word] as number) >> loop) & 1) << i;
+    for (let i = first; i < end; i++)
+      wanted |= (~((bits[(rows[i] as number) + word] as number) >> loop) & 1) << i;
     return wanted;
   }
 

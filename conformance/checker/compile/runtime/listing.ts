@@ -1,9 +1,24 @@
-/** Runtime helpers that enumerate lazy sets. Their errors give the location of the expression that is too large. */
+/**
+ * Runtime helpers that enumerate lazy sets. Their errors give the location of the expression that
+ * is too large.
+ */
 import { type Loc, TlaError, withPlace } from '../../common/errors.ts';
 import { getOrCompute } from '../../common/memo.ts';
-import { Heap, K_FN, K_LAZY, K_REC, K_SET, L_FILTER, L_FUNCTION, L_SUBSET } from '../../values/heap.ts';
+import {
+  Heap,
+  K_FN,
+  K_LAZY,
+  K_REC,
+  K_SET,
+  L_FILTER,
+  L_FUNCTION,
+  L_SUBSET,
+} from '../../values/heap.ts';
 
-/** Where each value that cannot be listed became a part of another value. Constants are evaluated by other programs, so this belongs to the heap. */
+/**
+ * Where each value that cannot be listed became a part of another value. Constants are evaluated by
+ * other programs, so this belongs to the heap.
+ */
 const origins = new WeakMap<Heap, Map<number, Loc | undefined>>();
 
 export function listing(heap: Heap, locs: readonly Loc[]): object {
@@ -18,15 +33,25 @@ export function listing(heap: Heap, locs: readonly Loc[]): object {
   const listSet = (id: number, loc: number): number => {
     const set = heap.kind(id) < K_LAZY ? id : list(id, loc);
     if (heap.kind(set) === K_SET) return set;
-    throw new TlaError('evaluation', `A set that can be enumerated is expected here, but the value is ${heap.toText(id)}`, locs[loc]);
+    throw new TlaError(
+      'evaluation',
+      `A set that can be enumerated is expected here, but the value is ${heap.toText(id)}`,
+      locs[loc],
+    );
   };
   return {
     NORM: (id: number, loc: number) => (heap.kind(id) < K_LAZY ? id : list(id, loc)),
     // As `NORM`, for a value that must be a set.
     SET: (id: number, loc: number) => (heap.kind(id) === K_SET ? id : listSet(id, loc)),
     SETTLE: (id: number, loc: number) => (heap.kind(id) < K_LAZY ? id : settle(id, loc)),
-    // Fails if a value of a state cannot be enumerated. TLC notices that only when it computes the fingerprint, so the state is still counted.
-    LISTED: (sink: { passed(states: number): void }, slots: Int32Array, from: number, n: number) => {
+    // Fails if a value of a state cannot be enumerated. TLC notices that only when it computes the
+    // fingerprint, so the state is still counted.
+    LISTED: (
+      sink: { passed(states: number): void },
+      slots: Int32Array,
+      from: number,
+      n: number,
+    ) => {
       for (let i = from; i < from + n; i++) {
         const id = slots[i] as number;
         if (heap.isSettled(id)) continue;
@@ -52,13 +77,21 @@ function lazyPart(heap: Heap, id: number): number {
 /** Throws for a lazy set that no state can contain. */
 function refuse(heap: Heap, id: number): never {
   const kind = heap.kind(id);
-  const operands = heap.parts(id).slice(0, kind === L_FILTER || kind === L_FUNCTION ? 1 : undefined);
+  const operands = heap
+    .parts(id)
+    .slice(0, kind === L_FILTER || kind === L_FUNCTION ? 1 : undefined);
   const size = heap.sizeBound(kind === L_FUNCTION ? heap.domain(id) : id);
   if (kind === L_SUBSET && size >= 2 ** 31 && size < Infinity)
-    throw new TlaError('evaluation', `${heap.toText(id)} has too many elements to count in 32 bits`);
+    throw new TlaError(
+      'evaluation',
+      `${heap.toText(id)} has too many elements to count in 32 bits`,
+    );
   // This fails with the limit that the set exceeds.
   if (size < Infinity) heap.norm(id);
   const infinite = operands.find((one) => !heap.isSettled(one) && heap.sizeBound(one) === Infinity);
   if (infinite !== undefined) return refuse(heap, lazyPart(heap, infinite));
-  throw new TlaError('evaluation', `A state cannot contain ${heap.toText(id)}, because it cannot be listed`);
+  throw new TlaError(
+    'evaluation',
+    `A state cannot contain ${heap.toText(id)}, because it cannot be listed`,
+  );
 }

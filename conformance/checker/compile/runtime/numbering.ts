@@ -1,6 +1,9 @@
 import { withRoom } from '../../values/storage.ts';
 
-/** Numbers values in the order of their first use, starting from 1, which keeps tables by value small. A small integer gets 0. */
+/**
+ * Numbers values in the order of their first use, starting from 1, which keeps tables by value
+ * small. A small integer gets 0.
+ */
 export class DenseIds {
   private numbers: Int32Array = new Int32Array(0);
   private count = 0;
@@ -18,7 +21,10 @@ export class DenseIds {
   }
 }
 
-/** Numbers pairs of integers, starting from 1. A list is numbered by pairing the number of its prefix with its last item. */
+/**
+ * Numbers pairs of integers, starting from 1. A list is numbered by pairing the number of its
+ * prefix with its last item.
+ */
 export class Numbering {
   count = 0;
   private readonly most: number;
@@ -53,7 +59,8 @@ export class Numbering {
   private place(a: number, b: number): number {
     const { table, mask } = this;
     let i = (Math.imul(Math.imul(a, 0x2c1b3c6d) + b, 0x9e3779b1) >>> 8) & mask;
-    while (table[3 * i + 2] !== 0 && (table[3 * i] !== a || table[3 * i + 1] !== b)) i = (i + 1) & mask;
+    while (table[3 * i + 2] !== 0 && (table[3 * i] !== a || table[3 * i + 1] !== b))
+      i = (i + 1) & mask;
     return 3 * i;
   }
 
@@ -69,6 +76,7 @@ export class Numbering {
     this.mask = 4 * this.mask + 3;
     this.table = new Int32Array(3 * (this.mask + 1));
     for (let at = 0; at < old.length; at += 3)
-      if (old[at + 2] !== 0) this.write(old[at] as number, old[at + 1] as number, old[at + 2] as number);
+      if (old[at + 2] !== 0)
+        this.write(old[at] as number, old[at + 1] as number, old[at + 2] as number);
   }
 }

@@ -1,8 +1,9 @@
 /**
- * Records which parts of the state an evaluation reads, in order. An evaluation that gets the same answers again has the same result, which
- * is what the caches rely on (decision-trees.ts).
+ * Records which parts of the state an evaluation reads, in order. An evaluation that gets the same
+ * answers again has the same result, which is what the caches rely on (decision-trees.ts).
  *
- * Each read is a numbered question. The first numbers are the slots of the current and the next state, and the others belong to a `Source`.
+ * Each read is a numbered question. The first numbers are the slots of the current and the next
+ * state, and the others belong to a `Source`.
  */
 import { withRoom } from '../../values/storage.ts';
 
@@ -14,7 +15,10 @@ export class Source {
   /** The number of the question for each argument. */
   readonly numbers: Map<number, number> = new Map();
   readonly answer: (argument: number) => number;
-  /** Whether the argument is a key of a segment, and the answer changes only with that key's element. */
+  /**
+   * Whether the argument is a key of a segment, and the answer changes only with that key's
+   * element.
+   */
   readonly isByKey: boolean;
 
   constructor(answer: (argument: number) => number, isByKey = false) {
@@ -42,7 +46,10 @@ export function nonZeroBit(n: number): number {
 export class Reads {
   /** Whether an evaluation is being recorded. */
   isOn = false;
-  /** Whether that evaluation builds the next state. Its reads of that state are then reads of its own results. */
+  /**
+   * Whether that evaluation builds the next state. Its reads of that state are then reads of its
+   * own results.
+   */
   isBuilding = false;
   /** The slots of the current state, followed by those of the next state. */
   readonly words: Int32Array;
@@ -97,7 +104,11 @@ export class Reads {
   note(question: number, answer: number): void {
     const { length, questions } = this;
     const last = this.positions[question] as number;
-    if ((last >= this.start && last < length && questions[last] === question) || length === questions.length) return;
+    if (
+      (last >= this.start && last < length && questions[last] === question) ||
+      length === questions.length
+    )
+      return;
     this.positions[question] = length;
     questions[length] = question;
     this.answers[length] = answer;
@@ -125,7 +136,10 @@ export class Reads {
     if (this.isOn) this.note(this.everything, 0);
   }
 
-  /** The position before which the reads between two positions are complete. It is `to` if the evaluation can be cached. */
+  /**
+   * The position before which the reads between two positions are complete. It is `to` if the
+   * evaluation can be cached.
+   */
   completeUntil(from: number, to: number): number {
     for (let at = from; at < to; at++) if (this.questions[at] === this.everything) return at;
     return to;
@@ -141,10 +155,17 @@ export class Reads {
     return this.answer(source.numbers.get(argument) ?? this.add(source, argument));
   }
 
-  /** Answers a question in the current state. The question is logged, but the source's own reads are not. */
+  /**
+   * Answers a question in the current state. The question is logged, but the source's own reads are
+   * not.
+   */
   answer(question: number): number {
-    const other = question > this.everything ? this.others[question - this.everything - 1] : undefined;
-    if (!this.isOn) return other === undefined ? (this.words[question] as number) : other.source.answer(other.argument);
+    const other =
+      question > this.everything ? this.others[question - this.everything - 1] : undefined;
+    if (!this.isOn)
+      return other === undefined
+        ? (this.words[question] as number)
+        : other.source.answer(other.argument);
     // `AssertError` goes on after an error.
     let noted = this.everything;
     let answer = 0;
@@ -161,7 +182,9 @@ export class Reads {
 
   /** The bit of the key that a question is about, or -1 if any change may affect its answer. */
   bitsOf(question: number): number {
-    return question > this.everything ? (this.others[question - this.everything - 1]?.bits ?? -1) : -1;
+    return question > this.everything
+      ? (this.others[question - this.everything - 1]?.bits ?? -1)
+      : -1;
   }
 
   /** Forgets the numbers of questions. Nothing may refer to them any more. */

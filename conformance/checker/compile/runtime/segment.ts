@@ -1,8 +1,10 @@
 /**
- * A variable that holds messages, in the current and the next state. It is a set, or a function with a growing domain, such as a bag. The
- * elements of a function are its pairs `<<key, value>>`, and an element of a set is its own key and value.
+ * A variable that holds messages, in the current and the next state. It is a set, or a function
+ * with a growing domain, such as a bag. The elements of a function are its pairs `<<key, value>>`,
+ * and an element of a set is its own key and value.
  *
- * The next state is usually a few changes to the current one. Its elements are listed only when something reads them.
+ * The next state is usually a few changes to the current one. Its elements are listed only when
+ * something reads them.
  */
 import { TlaError } from '../../common/errors.ts';
 import { FALSE, Heap, K_SET, NONE, TRUE } from '../../values/heap.ts';
@@ -48,7 +50,9 @@ export class Segment {
   private readonly heap: Heap;
   private readonly reads: Reads;
   /** The questions about the segment that a cache can record. */
-  private readonly sources: Readonly<Record<'inCurrent' | 'inNext' | 'same' | 'counts' | 'sizes', Source>> = {
+  private readonly sources: Readonly<
+    Record<'inCurrent' | 'inNext' | 'same' | 'counts' | 'sizes', Source>
+  > = {
     inCurrent: new Source((key) => this.get(key), true),
     inNext: new Source((key) => this.getNext(key)),
     same: new Source(() => (this.isUnchanged() ? TRUE : FALSE)),
@@ -59,7 +63,10 @@ export class Segment {
   /** Whether `changes` describes the next state. */
   private isRelative = false;
   private isListed = true;
-  /** The current element of each key that is not an integer, by the key's id. `NONE` is subtracted, so that 0 means absent. */
+  /**
+   * The current element of each key that is not an integer, by the key's id. `NONE` is subtracted,
+   * so that 0 means absent.
+   */
   private byKey: Int32Array = new Int32Array(0);
   private boxed: number = NONE;
   /** Recent comparisons: two keys, and their order. */
@@ -91,7 +98,8 @@ export class Segment {
     return at + 1 + n;
   }
 
-  // ---- reading ----------------------------------------------------------------------------------------------------------
+  // ----
+  // reading ----------------------------------------------------------------------------------------------------------
 
   elements(isNext: boolean): Elements {
     return isNext ? this.list() : this.current;
@@ -112,7 +120,9 @@ export class Segment {
   }
 
   cardinalityNext(): number {
-    return this.reads.isOn && !this.reads.isBuilding ? this.reads.ask(this.sources.sizes, 1) : this.sizeNext();
+    return this.reads.isOn && !this.reads.isBuilding
+      ? this.reads.ask(this.sources.sizes, 1)
+      : this.sizeNext();
   }
 
   /** The current element with this key, or `NONE`. */
@@ -123,7 +133,8 @@ export class Segment {
 
   private search(key: number): number {
     const { items, count } = this.current;
-    for (let i = 0; i < count; i++) if (this.keyOf(items[i] as number) === key) return items[i] as number;
+    for (let i = 0; i < count; i++)
+      if (this.keyOf(items[i] as number) === key) return items[i] as number;
     return NONE;
   }
 
@@ -143,7 +154,8 @@ export class Segment {
       const at = this.changeOf(key);
       if (at < this.changed) return this.valueOf(this.changes[at + 1] as number);
       // The key must be comparable with the new ones too.
-      for (let c = 0; c < this.changed; c += 2) if (this.changes[c + 1] !== NONE) this.compare(this.changes[c] as number, key);
+      for (let c = 0; c < this.changed; c += 2)
+        if (this.changes[c + 1] !== NONE) this.compare(this.changes[c] as number, key);
       return this.get(key);
     }
     const value = this.valueNext();
@@ -172,7 +184,8 @@ export class Segment {
     if (reads.isOn && !reads.isBuilding) return reads.ask(this.sources.same, 0) === TRUE;
     if (this.isRelative) {
       for (let at = 0; at < this.changed; at += 2)
-        if (this.get(changes[at] as number) !== this.valueOf(changes[at + 1] as number)) return false;
+        if (this.get(changes[at] as number) !== this.valueOf(changes[at + 1] as number))
+          return false;
       return true;
     }
     const n = this.sizeNext();
@@ -194,7 +207,9 @@ export class Segment {
     return this.next === this.current ? this.value() : this.box(this.next.items, n);
   }
 
-  /** A dense index for a key, or -1 for an integer. It keeps tables that are indexed by key small. */
+  /**
+   * A dense index for a key, or -1 for an integer. It keeps tables that are indexed by key small.
+   */
   ordinal(key: number): number {
     return this.keys.of(key) - 1;
   }
@@ -203,7 +218,8 @@ export class Segment {
   ordinalsOf(elements: Elements): Int32Array {
     if (elements.hasOrdinals) return elements.ordinals;
     elements.ordinals = withRoom(elements.ordinals, elements.count);
-    for (let i = 0; i < elements.count; i++) elements.ordinals[i] = this.ordinal(this.keyOf(elements.items[i] as number));
+    for (let i = 0; i < elements.count; i++)
+      elements.ordinals[i] = this.ordinal(this.keyOf(elements.items[i] as number));
     elements.hasOrdinals = true;
     return elements.ordinals;
   }
@@ -212,7 +228,8 @@ export class Segment {
     return this.isFunction === true ? this.heap.elem(element, 0) : element;
   }
 
-  // ---- writing ----------------------------------------------------------------------------------------------------------
+  // ----
+  // writing ----------------------------------------------------------------------------------------------------------
 
   /** Makes the next state equal to the current one. */
   keep(): void {
@@ -224,7 +241,8 @@ export class Segment {
 
   /** @throws LayoutMismatch */
   replace(value: number): void {
-    if (!(this.isFunction ? this.heap.isFn(value) : this.heap.kind(value) === K_SET)) throw new LayoutMismatch(this.variable);
+    if (!(this.isFunction ? this.heap.isFn(value) : this.heap.kind(value) === K_SET))
+      throw new LayoutMismatch(this.variable);
     this.whole = value;
     this.isRelative = false;
     this.isListed = false;
@@ -251,7 +269,8 @@ export class Segment {
     else this.replace(this.heap.except(this.valueNext(), key, value));
   }
 
-  // The operators below change the next state. They return false, and change nothing, if the caller must compute the whole value.
+  // The operators below change the next state. They return false, and change nothing, if the caller
+  // must compute the whole value.
 
   /** `\cup` */
   union(set: number): boolean {
@@ -320,7 +339,10 @@ export class Segment {
     const keys = this.isFunction ? heap.domain(whole) : whole;
     const n = heap.size(keys);
     const next = this.room(n);
-    for (let i = 0; i < n; i++) next[i] = this.isFunction ? this.pair(heap.elem(keys, i), heap.fnValue(whole, i)) : heap.elem(keys, i);
+    for (let i = 0; i < n; i++)
+      next[i] = this.isFunction
+        ? this.pair(heap.elem(keys, i), heap.fnValue(whole, i))
+        : heap.elem(keys, i);
   }
 
   private room(n: number): Int32Array {
@@ -366,7 +388,8 @@ export class Segment {
     const { heap, changes } = this;
     if (!this.isRelative || !heap.isFn(bag) || !this.hasCounts()) return false;
     for (let i = 0; i < heap.fnSize(bag); i++) if (!isCount(heap.fnValue(bag, i))) return false;
-    for (let at = 1; at < this.changed; at += 2) if (changes[at] !== NONE && !isCount(this.valueOf(changes[at] as number))) return false;
+    for (let at = 1; at < this.changed; at += 2)
+      if (changes[at] !== NONE && !isCount(this.valueOf(changes[at] as number))) return false;
     return this.combine(bag, (key, copies) => {
       const old = this.getNext(key);
       const sum = (old === NONE ? 0 : old >> 1) + sign * (copies >> 1);
@@ -377,14 +400,20 @@ export class Segment {
   /** Whether the current value is a bag. */
   private hasCounts(): boolean {
     if (this.reads.isOn) return this.reads.ask(this.sources.counts, 0) === TRUE;
-    for (let i = 0; i < this.current.count; i++) if (!isCount(this.valueOf(this.current.items[i] as number))) return false;
+    for (let i = 0; i < this.current.count; i++)
+      if (!isCount(this.valueOf(this.current.items[i] as number))) return false;
     return true;
   }
 
-  /** Updates `byKey` for the elements in which a row differs from the current state. Both are in the same order. @returns the new `differed` */
+  /**
+   * Updates `byKey` for the elements in which a row differs from the current state. Both are in the
+   * same order.
+   * @returns the new `differed`
+   */
   private reindex(rows: Int32Array, from: number, n: number): number {
     const { items, count } = this.current;
-    // A key that is absent from an empty segment may not be comparable with the keys of the next one.
+    // A key that is absent from an empty segment may not be comparable with the keys of the next
+    // one.
     let bits = count === 0 && n > 0 ? -1 : 0;
     let i = 0;
     for (let at = from; at < from + n; at++) {

@@ -1,9 +1,11 @@
 /**
- * Generates successors, mostly without running an action. An action instance reads only a few slots, so most states look the same to it. Its
- * steps are recorded once for each combination of what it read, and are replayed afterwards in the same order.
+ * Generates successors, mostly without running an action. An action instance reads only a few
+ * slots, so most states look the same to it. Its steps are recorded once for each combination of
+ * what it read, and are replayed afterwards in the same order.
  *
- * A record may refer to parts, which have trees of their own. Each message of `\E m \in msgs` is a part, because the other messages do not
- * matter to it. If an action still misses the cache too often, it is split, and each of its large alternatives becomes a part too.
+ * A record may refer to parts, which have trees of their own. Each message of `\E m \in msgs` is a
+ * part, because the other messages do not matter to it. If an action still misses the cache too
+ * often, it is split, and each of its large alternatives becomes a part too.
  */
 import { objectAt } from '../../common/cast.ts';
 import { Heap } from '../../values/heap.ts';
@@ -55,12 +57,18 @@ export class StepCache {
   private readonly ignored: readonly Ignored[];
   private instances: readonly Instance[] = [];
   private sites = 0;
-  /** The leaf of each instance in the state with the number `state`, and the slots and keys that led to it. */
+  /**
+   * The leaf of each instance in the state with the number `state`, and the slots and keys that led
+   * to it.
+   */
   private leaves: Int32Array = new Int32Array(0);
   private slotsRead: Int32Array = new Int32Array(0);
   private keysRead: Int32Array = new Int32Array(0);
   private state = -1;
-  /** The bit of `idle` that is set if an instance's leaf gives no steps. After the first word, these are the loops that ignore all messages. */
+  /**
+   * The bit of `idle` that is set if an instance's leaf gives no steps. After the first word, these
+   * are the loops that ignore all messages.
+   */
   private idleBits: Int32Array = new Int32Array(0);
   private readonly idle: Int32Array;
 
@@ -69,7 +77,9 @@ export class StepCache {
     this.buffers = buffers;
     this.trees = new DecisionTrees(buffers.reads, Heap.thresholdsOf(heap).cachedEdges);
     this.idle = new Int32Array(1 + WORDS * buffers.segments.length).fill(1 << ALWAYS_IDLE, 0, 1);
-    this.ignored = buffers.segments.map((segment, i) => new Ignored(segment, this.idle.subarray(1 + WORDS * i, 1 + WORDS * (i + 1))));
+    this.ignored = buffers.segments.map(
+      (segment, i) => new Ignored(segment, this.idle.subarray(1 + WORDS * i, 1 + WORDS * (i + 1))),
+    );
     this.recorder = new StepRecorder(heap, buffers, this.trees, this.ignored);
   }
 
@@ -78,7 +88,10 @@ export class StepCache {
     return ++this.sites;
   }
 
-  /** @param run evaluates an action instance @param isCached for each instance, whether its steps may be cached */
+  /**
+   * @param run evaluates an action instance
+   * @param isCached for each instance, whether its steps may be cached
+   */
   link(run: (instance: number) => void, isCached: readonly boolean[]): void {
     this.recorder.run = run;
     this.instances = isCached.map((is, number) => ({
@@ -113,14 +126,16 @@ export class StepCache {
     // A leaf with all bits must be looked up in any case.
     const keys = buffers.keysDiffered === 0 ? 1 : buffers.keysDiffered;
     this.state = -1;
-    for (let i = 0; i < ignored.length; i++) if (objectAt(ignored, i).loops > 0) objectAt(ignored, i).read(buffers.currentVersion);
+    for (let i = 0; i < ignored.length; i++)
+      if (objectAt(ignored, i).loops > 0) objectAt(ignored, i).read(buffers.currentVersion);
     const n = instances.length;
     for (let first = 0; first < n; first += 32) {
       // This loop has no branch on the state, because the processor could not predict it.
       let stale = 0;
       let busy = 0;
       for (let i = first, end = Math.min(first + 32, n); i < end; i++) {
-        const changedReads = ((slotsRead[i] as number) & slots) | ((keysRead[i] as number) & keys) | isNew;
+        const changedReads =
+          ((slotsRead[i] as number) & slots) | ((keysRead[i] as number) & keys) | isNew;
         const bit = idleBits[i] as number;
         stale |= nonZeroBit(changedReads) << i;
         busy |= (~((idle[bit >> 5] as number) >> bit) & 1) << i;
@@ -149,8 +164,14 @@ export class StepCache {
     this.leaves[i] = leaf;
     this.slotsRead[i] = trees.slotsRead;
     this.keysRead[i] = leaf === UNCACHED ? -1 : trees.keysRead;
-    const isLoop = leaf > DISABLED && code[leaf] === PART && code[leaf + PART_WORDS] === END && (code[leaf + BIT] as number) >= 0;
-    if (isLoop) this.idleBits[i] = 32 * (1 + WORDS * (code[leaf + SEGMENT] as number)) + (code[leaf + BIT] as number);
+    const isLoop =
+      leaf > DISABLED &&
+      code[leaf] === PART &&
+      code[leaf + PART_WORDS] === END &&
+      (code[leaf + BIT] as number) >= 0;
+    if (isLoop)
+      this.idleBits[i] =
+        32 * (1 + WORDS * (code[leaf + SEGMENT] as number)) + (code[leaf + BIT] as number);
     else this.idleBits[i] = leaf === DISABLED ? ALWAYS_IDLE : NEVER_IDLE;
   }
 
@@ -168,16 +189,33 @@ export class StepCache {
       instance.credits = [];
       this.state = -1;
     }
-    return this.find(instance, this.creditOf(instance, 0), instance.root, instance.isSplit ? 1 : 0, 0);
+    return this.find(
+      instance,
+      this.creditOf(instance, 0),
+      instance.root,
+      instance.isSplit ? 1 : 0,
+      0,
+    );
   }
 
   /** The leaf of an instance, or of its part at the end of `path`. */
-  private find(instance: Instance, credit: Credit, root: number, key: number, level: number): number {
+  private find(
+    instance: Instance,
+    credit: Credit,
+    root: number,
+    key: number,
+    level: number,
+  ): number {
     if (credit.isPaused()) return this.uncached(instance);
     const found = this.trees.find(root, key);
     if (found === MISS && this.isReadOnly) return UNCACHED;
     if (found < DISABLED)
-      return this.charge(instance, credit, found, found === MISS ? this.recorder.record(instance, root, key, level) : found);
+      return this.charge(
+        instance,
+        credit,
+        found,
+        found === MISS ? this.recorder.record(instance, root, key, level) : found,
+      );
     credit.earn(found === DISABLED ? GUARD_GAIN : STEP_GAIN);
     return found;
   }
@@ -187,7 +225,8 @@ export class StepCache {
     const { depth } = this.trees;
     if (found === MISS) credit.spend(this.recorder.loops * LOOP_COST);
     // A part that reads nothing is recorded only once.
-    if (depth > 0 || leaf === UNCACHED) credit.spend(found === MISS ? MISS_COST : EDGE_COST * (1 + depth));
+    if (depth > 0 || leaf === UNCACHED)
+      credit.spend(found === MISS ? MISS_COST : EDGE_COST * (1 + depth));
     return leaf === UNCACHED ? this.uncached(instance) : leaf;
   }
 
@@ -209,7 +248,8 @@ export class StepCache {
     for (let at = leaf; code[at] !== END; ) {
       const length = code[at] as number;
       if (length !== PART) this.buffers.offer(code, at);
-      else if (code[at + SEGMENT] === ALTERNATIVE) this.replayAlternative(instance, site, at, level);
+      else if (code[at + SEGMENT] === ALTERNATIVE)
+        this.replayAlternative(instance, site, at, level);
       else this.replayLoop(instance, site, at, level);
       at += length === PART ? PART_WORDS : length;
     }
@@ -220,7 +260,13 @@ export class StepCache {
     const site = code[at + SITE] as number;
     path[2 * level] = code[at + NUMBER] as number;
     path[2 * level + 1] = 0;
-    const leaf = this.find(instance, this.creditOf(instance, site), code[at + ROOT] as number, 0, level + 1);
+    const leaf = this.find(
+      instance,
+      this.creditOf(instance, site),
+      code[at + ROOT] as number,
+      0,
+      level + 1,
+    );
     if (leaf !== DISABLED) this.replayPart(instance, outer, site, leaf, level + 1);
   }
 
@@ -246,7 +292,13 @@ export class StepCache {
   }
 
   /** @param outer the site of the part around it */
-  private replayPart(instance: Instance, outer: number, site: number, leaf: number, level: number): void {
+  private replayPart(
+    instance: Instance,
+    outer: number,
+    site: number,
+    leaf: number,
+    level: number,
+  ): void {
     if (leaf !== UNCACHED) return this.replay(instance, site, leaf, level);
     // If that happens to many parts, it is faster to run the part around them once.
     instance.credits[outer]?.spend(RESTART_COST);

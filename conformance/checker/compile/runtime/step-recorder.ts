@@ -7,10 +7,16 @@ import type { Buffers } from './buffers.ts';
 import { type DecisionTrees, UNCACHED } from './decision-trees.ts';
 import type { Ignored } from './ignored.ts';
 
-/** A leaf is a position in `code`, where steps (see buffers.ts) and parts follow each other until `END`. */
+/**
+ * A leaf is a position in `code`, where steps (see buffers.ts) and parts follow each other until
+ * `END`.
+ */
 export const END = 0;
 export const PART = -1;
-/** The words after `PART`: the segment that it loops over or `ALTERNATIVE`, its root, its number in the record, its place in the code, and its bit in `Ignored`. */
+/**
+ * The words after `PART`: the segment that it loops over or `ALTERNATIVE`, its root, its number in
+ * the record, its place in the code, and its bit in `Ignored`.
+ */
 export const SEGMENT = 1;
 export const ROOT = 2;
 export const NUMBER = 3;
@@ -53,9 +59,15 @@ export class StepRecorder {
   private top = 1;
   private end = 1;
 
-  /** The way to the part that is being replayed: for each level, the part's number and the position of its message. */
+  /**
+   * The way to the part that is being replayed: for each level, the part's number and the position
+   * of its message.
+   */
   readonly path: Int32Array = new Int32Array(2 * MAX_NESTING);
-  /** To evaluate a part, the action runs from its start and skips all other parts. This many levels are still to be entered, or -1 after the part. */
+  /**
+   * To evaluate a part, the action runs from its start and skips all other parts. This many levels
+   * are still to be entered, or -1 after the part.
+   */
   private ahead = 0;
   private level = 0;
   /** The parts that the run has met on its level. */
@@ -113,7 +125,8 @@ export class StepRecorder {
     }
     const { readsStart } = this;
     const to = this.readsEnd < 0 ? reads.length : this.readsEnd;
-    const leaf = reads.isFull || reads.completeUntil(reads.start, to) < to ? UNCACHED : this.finish();
+    const leaf =
+      reads.isFull || reads.completeUntil(reads.start, to) < to ? UNCACHED : this.finish();
     // The insertion repeats reads, which must not be logged.
     reads.isOn = false;
     try {
@@ -140,7 +153,11 @@ export class StepRecorder {
 
   isFull(): boolean {
     const { trees } = this;
-    return trees.isFull || this.top > trees.most * WORDS_A_READ || this.buffers.segments.some(({ lists }) => lists.isFull);
+    return (
+      trees.isFull ||
+      this.top > trees.most * WORDS_A_READ ||
+      this.buffers.segments.some(({ lists }) => lists.isFull)
+    );
   }
 
   /** Makes room in the record for a step or a part. */
@@ -149,7 +166,8 @@ export class StepRecorder {
     this.code = withRoom(this.code, this.end + this.step.length + PART_WORDS);
   }
 
-  // ---- for generated code -----------------------------------------------------------------------------------------------
+  // ---- for generated
+  // code -----------------------------------------------------------------------------------------------
 
   /** An action has completed a step, by assigning these variables. */
   emit(variables: Int32Array): void {
@@ -171,12 +189,18 @@ export class StepRecorder {
     else if (this.ahead === 0) sink.passed?.(states);
   }
 
-  /** An action starts a large alternative. @returns `SKIP`, `RUN_ALL`, or 0 if it must call `leave` afterwards */
+  /**
+   * An action starts a large alternative.
+   * @returns `SKIP`, `RUN_ALL`, or 0 if it must call `leave` afterwards
+   */
   alternative(site: number): number {
     return this.isSplit ? this.enter(site, ALTERNATIVE) : RUN_ALL;
   }
 
-  /** An action starts a loop over a segment. @returns `SKIP`, `RUN_ALL`, or the position of the one message after which it must call `leave` */
+  /**
+   * An action starts a loop over a segment.
+   * @returns `SKIP`, `RUN_ALL`, or the position of the one message after which it must call `leave`
+   */
   enter(site: number, segment: number): number {
     const { reads, segments } = this.buffers;
     if (this.ahead === 0) {
@@ -192,7 +216,8 @@ export class StepRecorder {
     const position = this.path[2 * this.level + 1] as number;
     const messages = segments[segment];
     // The message is the key of its tree, so reading it again needs no question.
-    if (reads.isOn && messages !== undefined) messages.get(messages.keyOf(messages.current.items[position] as number));
+    if (reads.isOn && messages !== undefined)
+      messages.get(messages.keyOf(messages.current.items[position] as number));
     this.ahead -= 1;
     this.level += 1;
     this.met = 0;

@@ -1,6 +1,7 @@
 /**
- * The caches evaluate some expressions earlier than the search would, and the search may stop before it gets to them. Such an evaluation must
- * leave no trace. It is abandoned at an error, at a warning, and at a new string, because strings sort in the order of their creation.
+ * The caches evaluate some expressions earlier than the search would, and the search may stop
+ * before it gets to them. Such an evaluation must leave no trace. It is abandoned at an error, at a
+ * warning, and at a new string, because strings sort in the order of their creation.
  */
 import { TlaError } from '../../common/errors.ts';
 import type { Model } from '../../semantics/model.ts';
@@ -26,7 +27,8 @@ export function attempt<T>(model: Model, work: () => T): T | typeof NONE {
   try {
     return tentatively(model, work);
   } catch (error) {
-    if (![TlaError, RangeError, NewName, EarlyWarning].some((kind) => error instanceof kind)) throw error;
+    if (![TlaError, RangeError, NewName, EarlyWarning].some((kind) => error instanceof kind))
+      throw error;
     heap.sp = sp;
     return NONE;
   }

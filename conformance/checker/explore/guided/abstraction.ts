@@ -1,16 +1,29 @@
 /**
- * Sums up a state in a few facts, such as "a process is leader, and its term is not the highest". Facts name no process and hardly any number, so
- * a large model has only some thousands of them. Growing sets, such as the messages, are left out.
+ * Sums up a state in a few facts, such as "a process is leader, and its term is not the highest".
+ * Facts name no process and hardly any number, so a large model has only some thousands of them.
+ * Growing sets, such as the messages, are left out.
  */
 import { nth } from '../../common/cast.ts';
 import type { Program } from '../../compile/program/program.ts';
 import { mixA } from '../../compile/runtime/buffers.ts';
 import type { Shape } from '../../compile/runtime/layout.ts';
-import { type Heap, K_BOOL, K_INT, K_MODEL, K_REC, K_SEQ, K_SET, K_STR } from '../../values/heap.ts';
+import {
+  type Heap,
+  K_BOOL,
+  K_INT,
+  K_MODEL,
+  K_REC,
+  K_SEQ,
+  K_SET,
+  K_STR,
+} from '../../values/heap.ts';
 import { keysIn } from './moves.ts';
 import type { Place, Step } from './scout.ts';
 
-/** A part of the state, and the process that it belongs to. All shared parts belong to one extra process. */
+/**
+ * A part of the state, and the process that it belongs to. All shared parts belong to one extra
+ * process.
+ */
 interface Cell {
   readonly slot: number;
   /** Set if the slot holds a whole function, of which the cell is this element. */
@@ -34,18 +47,26 @@ export class Abstraction {
   /** For each column, the class of each process's values. It is 0 if they are the initial ones. */
   private readonly classes: number[][];
 
-  constructor({ layout, model: { heap } }: Program, processes: readonly number[], initial: Int32Array) {
+  constructor(
+    { layout, model: { heap } }: Program,
+    processes: readonly number[],
+    initial: Int32Array,
+  ) {
     this.heap = heap;
     this.processes = processes;
     this.initial = initial;
     this.row = initial;
     const shared = processes.length;
     const columns = new Map<string, Cell[]>();
-    const add = (name: string, cell: Cell): unknown => columns.get(name)?.push(cell) ?? columns.set(name, [cell]);
+    const add = (name: string, cell: Cell): unknown =>
+      columns.get(name)?.push(cell) ?? columns.set(name, [cell]);
     const divide = (shape: Shape, slot: number, name: string, owner: number): void => {
       if (shape.k === 'set') return;
       if (shape.k === 'atom') {
-        const owners = owner === shared ? keysIn(heap, nth(initial, slot)).map((key) => processes.indexOf(key)) : [];
+        const owners =
+          owner === shared
+            ? keysIn(heap, nth(initial, slot)).map((key) => processes.indexOf(key))
+            : [];
         if (owners.length === 0 || owners.includes(-1)) add(name, { slot, owner });
         else owners.forEach((p, position) => add(name, { slot, position, owner: p }));
         return;
@@ -54,7 +75,12 @@ export class Abstraction {
       (shape.k === 'fn' ? shape.keys : shape.fields).forEach((key, i) => {
         const part = shape.k === 'fn' ? shape.elem : nth(shape.elems, i);
         const p = processes.indexOf(key);
-        divide(part, at, p < 0 && heap.kind(key) === K_STR ? `${name}.${i}` : name, owner === shared && p >= 0 ? p : owner);
+        divide(
+          part,
+          at,
+          p < 0 && heap.kind(key) === K_STR ? `${name}.${i}` : name,
+          owner === shared && p >= 0 ? p : owner,
+        );
         at += part.size;
       });
     };
@@ -115,18 +141,29 @@ export class Abstraction {
   private classOf(value: number, owner: number, rivals: readonly number[]): number {
     const { heap } = this;
     const kind = heap.kind(value);
-    if (kind !== K_INT && this.processes.includes(value)) return value === this.processes[owner] ? -2 : -3;
+    if (kind !== K_INT && this.processes.includes(value))
+      return value === this.processes[owner] ? -2 : -3;
     if (kind === K_STR || kind === K_BOOL || kind === K_MODEL) return heap.hashOfA(value);
     const size = this.sizeOf(value);
     if (kind === K_SET || rivals.length === 1)
-      return Math.min(Math.abs(size), kind === K_INT || this.processes.length === 0 ? MAX_NUMBER : MANY);
-    return rivals.reduce((bits, rival) => bits | Number(this.sizeOf(rival) > size) | this.conflict(value, rival), 0);
+      return Math.min(
+        Math.abs(size),
+        kind === K_INT || this.processes.length === 0 ? MAX_NUMBER : MANY,
+      );
+    return rivals.reduce(
+      (bits, rival) => bits | Number(this.sizeOf(rival) > size) | this.conflict(value, rival),
+      0,
+    );
   }
 
-  /** 0 unless the values are sequences that have diverged. Otherwise it tells whether `a` has the smaller last element. */
+  /**
+   * 0 unless the values are sequences that have diverged. Otherwise it tells whether `a` has the
+   * smaller last element.
+   */
   private conflict(a: number, b: number): number {
     const { heap } = this;
-    const common = heap.kind(a) === K_SEQ && heap.kind(b) === K_SEQ ? Math.min(heap.len(a), heap.len(b)) : 0;
+    const common =
+      heap.kind(a) === K_SEQ && heap.kind(b) === K_SEQ ? Math.min(heap.len(a), heap.len(b)) : 0;
     if (common === 0 || heap.at(a, common) === heap.at(b, common)) return 0;
     return this.sizeOf(heap.at(a, heap.len(a))) < this.sizeOf(heap.at(b, heap.len(b))) ? 2 : 4;
   }
@@ -138,14 +175,18 @@ export class Abstraction {
     if (kind === K_SEQ) return heap.len(value);
     if (kind === K_SET) return heap.size(value);
     let sum = 0;
-    for (let i = 0; kind === K_REC && i < heap.fnSize(value); i++) sum += this.sizeOf(heap.fnValue(value, i));
+    for (let i = 0; kind === K_REC && i < heap.fnSize(value); i++)
+      sum += this.sizeOf(heap.fnValue(value, i));
     return sum;
   }
 
   private valueOf({ slot, position }: Cell, row: Int32Array): number {
     const { heap } = this;
     const value = nth(row, slot);
-    const hasElement = position !== undefined && heap.kind(value) === heap.kind(nth(this.initial, slot)) && position < heap.fnSize(value);
+    const hasElement =
+      position !== undefined &&
+      heap.kind(value) === heap.kind(nth(this.initial, slot)) &&
+      position < heap.fnSize(value);
     return hasElement ? heap.fnValue(value, position) : value;
   }
 }
@@ -154,7 +195,11 @@ export class Abstraction {
 function repetition(last: Step): number {
   const { action } = last.move;
   const actors: (number | undefined)[] = [];
-  for (let step: Step | undefined = last; step !== undefined && actors.length <= MANY; step = step.from.step)
+  for (
+    let step: Step | undefined = last;
+    step !== undefined && actors.length <= MANY;
+    step = step.from.step
+  )
     if (step.move.action === action) actors.push(step.move.processes[0]);
   return mixA(mixA(actors.length, new Set(actors).size), action);
 }

@@ -1,6 +1,7 @@
 /**
- * Plans behaviours that lead to rare situations (docs/adr/0045-guided-behaviours.md). The guide keeps a short path to each fact that it has seen, and
- * makes excursions from the rarest ones. It gives no verdict. The walker follows the planned route, and checks it like any other behaviour.
+ * Plans behaviours that lead to rare situations (docs/adr/0045-guided-behaviours.md). The guide
+ * keeps a short path to each fact that it has seen, and makes excursions from the rarest ones. It
+ * gives no verdict. The walker follows the planned route, and checks it like any other behaviour.
  */
 import { nth } from '../../common/cast.ts';
 import { evaluationError } from '../../common/errors.ts';
@@ -30,7 +31,10 @@ interface Script extends Score {
   readonly steps: readonly Step[];
 }
 
-/** What the guide has learned about an action. The score says how often it could be taken without preparation. */
+/**
+ * What the guide has learned about an action. The score says how often it could be taken without
+ * preparation.
+ */
 interface Action extends Score {
   readonly moves: readonly Move[];
   readonly scripts: Script[];
@@ -44,12 +48,15 @@ const PARTS = 10;
 /** The scripts that are kept for one action, and their greatest length. */
 const SCRIPTS = 10;
 const SCRIPT_STEPS = 40;
-/** Only the end of a longer path is shortened, because the work grows with the square of the length. */
+/**
+ * Only the end of a longer path is shortened, because the work grows with the square of the length.
+ */
 const SHORTENED_STEPS = 200;
 /** Further facts are not kept, which bounds the guide's memory. */
 const MAX_FACTS = 100_000;
 
-const worth = ({ successes, tries, steps }: Script): number => successes / tries / (steps.length + 5);
+const worth = ({ successes, tries, steps }: Script): number =>
+  successes / tries / (steps.length + 5);
 
 export class Guide {
   /** The steps whose properties the guide has checked. */
@@ -74,10 +81,20 @@ export class Guide {
     this.depth = depth;
     this.random = random;
     this.abstraction = new Abstraction(program, this.moves.processes, initial.row);
-    this.actions = this.moves.ofAction.map((moves) => ({ moves, scripts: [], taken: 0, tries: 1, successes: 1 }));
+    this.actions = this.moves.ofAction.map((moves) => ({
+      moves,
+      scripts: [],
+      taken: 0,
+      tries: 1,
+      successes: 1,
+    }));
   }
 
-  /** The start of the next behaviour. If an excursion has met a violation or an error, the route leads there. @param initial a random initial state */
+  /**
+   * The start of the next behaviour. If an excursion has met a violation or an error, the route
+   * leads there.
+   * @param initial a random initial state
+   */
   route(initial: Place): readonly Arrival[] {
     const end = this.destination(initial);
     return [...stepsTo(end).map(({ from }) => from), end];
@@ -88,8 +105,11 @@ export class Guide {
     this.violation = undefined;
     try {
       const base = this.rarePlace() ?? initial;
-      for (let n = 0; n < EXCURSIONS && this.violation === undefined; n++) this.excursion(n === 0 ? initial : base);
-      return this.violation === undefined ? base : this.shortened(this.violation, (place) => place.violates === true);
+      for (let n = 0; n < EXCURSIONS && this.violation === undefined; n++)
+        this.excursion(n === 0 ? initial : base);
+      return this.violation === undefined
+        ? base
+        : this.shortened(this.violation, (place) => place.violates === true);
     } catch (error) {
       if (evaluationError(error) === undefined) throw error;
       return this.violation ?? this.scout.at ?? initial;
@@ -101,7 +121,9 @@ export class Guide {
     if (fact === undefined) return undefined;
     fact.visits += EXCURSIONS;
     if (fact.isShortened) return fact.place;
-    const steps = stepsTo(this.shortened(fact.place, (place) => this.abstraction.facts(place).includes(fact.hash)));
+    const steps = stepsTo(
+      this.shortened(fact.place, (place) => this.abstraction.facts(place).includes(fact.hash)),
+    );
     // The shorter path is not checked yet, and may also be the shortest one to other facts.
     this.excursions += 1;
     steps.reduce((at, { move, choice }) => this.visit(at, move, choice) ?? at, nth(steps, 0).from);
@@ -113,7 +135,11 @@ export class Guide {
   /** Leaves out each step without which the path still reaches a goal. */
   private shortened(goal: Place, isGoal: (place: Place) => boolean): Place {
     let best = goal;
-    for (let omitted = goal.depth - 2; omitted >= Math.max(0, goal.depth - SHORTENED_STEPS); omitted--) {
+    for (
+      let omitted = goal.depth - 2;
+      omitted >= Math.max(0, goal.depth - SHORTENED_STEPS);
+      omitted--
+    ) {
       const [first, ...rest] = stepsTo(best).slice(omitted);
       let at = first?.from ?? best;
       let disabled = 0;
@@ -129,18 +155,27 @@ export class Guide {
 
   /** Keeps two ends of a path: one since the previous step of its last action, and a random one. */
   private keepScripts(path: readonly Step[]): void {
-    const actionsIn = (steps: readonly Step[]): readonly number[] => steps.map(({ move }) => move.action);
+    const actionsIn = (steps: readonly Step[]): readonly number[] =>
+      steps.map(({ move }) => move.action);
     const { action } = nth(path, path.length - 1).move;
     const { scripts } = nth(this.actions, action);
-    for (const first of [actionsIn(path).lastIndexOf(action, -2) + 1, this.random.below(path.length)]) {
+    for (const first of [
+      actionsIn(path).lastIndexOf(action, -2) + 1,
+      this.random.below(path.length),
+    ]) {
       const steps = path.slice(first);
-      const isKnown = scripts.some((script) => actionsIn(script.steps).join() === actionsIn(steps).join());
+      const isKnown = scripts.some(
+        (script) => actionsIn(script.steps).join() === actionsIn(steps).join(),
+      );
       if (!isKnown && steps.length <= SCRIPT_STEPS) scripts.push({ steps, tries: 3, successes: 1 });
     }
     scripts.sort((a, b) => worth(b) - worth(a)).splice(SCRIPTS);
   }
 
-  /** Adds steps to the end of a path, or inserts them. Each excursion has its own mix of actions, and aims at a few that are seldom enabled. */
+  /**
+   * Adds steps to the end of a path, or inserts them. Each excursion has its own mix of actions,
+   * and aims at a few that are seldom enabled.
+   */
   private excursion(base: Place): void {
     const { random, actions } = this;
     this.excursions += 1;
@@ -148,14 +183,22 @@ export class Guide {
     const path = stepsTo(base);
     const used = [...new Set(path.map(({ move }) => nth(actions, move.action)))];
     const aims = Array.from({ length: 2 + random.below(3) }, () =>
-      this.least(this.chance(0.6) ? used : actions, 1 + random.below(8), ({ successes, tries }) => successes / tries),
+      this.least(
+        this.chance(0.6) ? used : actions,
+        1 + random.below(8),
+        ({ successes, tries }) => successes / tries,
+      ),
     );
     const rest = this.chance(0.3) ? path.slice(random.below(path.length)) : [];
     let at = rest[0]?.from ?? base;
     for (let parts = 1 + random.below(1 + random.below(PARTS)); parts > 0; parts--) {
       const aim = random.pick(aims);
       if (this.chance(0.2)) at = this.imitate(at);
-      else at = aim !== undefined && this.chance(0.6) ? this.reach(at, aim) : this.wander(at, 1 + random.below(PARTS));
+      else
+        at =
+          aim !== undefined && this.chance(0.6)
+            ? this.reach(at, aim)
+            : this.wander(at, 1 + random.below(PARTS));
     }
     this.wander(this.replay(at, rest), random.below(PARTS));
   }
@@ -170,7 +213,10 @@ export class Guide {
     return this.replay(at, own, this.moves.shuffle(random, [p]));
   }
 
-  /** Takes an action after the steps that have led up to it elsewhere. If that fails, the path stays as it is. */
+  /**
+   * Takes an action after the steps that have led up to it elsewhere. If that fails, the path stays
+   * as it is.
+   */
   private reach(at: Place, { scripts }: Action): Place {
     for (let attempt = 0; attempt < 2; attempt++) {
       const script = this.least(scripts, 2, (one) => -worth(one));
@@ -190,21 +236,31 @@ export class Guide {
     for (const step of steps) {
       if (this.chance(0.03)) at = this.wander(at, 1);
       const move = renaming === undefined ? step.move : this.moves.renamed(step.move, renaming);
-      if (move !== undefined) at = this.visit(at, move, this.chance(0.03) ? undefined : step.choice) ?? at;
+      if (move !== undefined)
+        at = this.visit(at, move, this.chance(0.03) ? undefined : step.choice) ?? at;
     }
     return at;
   }
 
-  /** Takes random steps. It prefers actions that were taken seldom, and the processes of the previous step. */
+  /**
+   * Takes random steps. It prefers actions that were taken seldom, and the processes of the
+   * previous step.
+   */
   private wander(from: Place, steps: number): Place {
     const { random } = this;
     const fairShare = 1 + this.checked / this.actions.length / 4;
     let at = from;
-    for (let tries = 100 * steps; tries > 0 && at.depth < Math.min(from.depth + steps, this.depth); tries--) {
+    for (
+      let tries = 100 * steps;
+      tries > 0 && at.depth < Math.min(from.depth + steps, this.depth);
+      tries--
+    ) {
       const action = random.pick(this.mix);
       const move = random.pick(action?.moves ?? []);
-      if (action === undefined || move === undefined || !this.chance(fairShare / action.taken)) continue;
-      if (at.step?.move.processes.includes(move.processes[0] ?? -1) === false && this.chance(0.6)) continue;
+      if (action === undefined || move === undefined || !this.chance(fairShare / action.taken))
+        continue;
+      if (at.step?.move.processes.includes(move.processes[0] ?? -1) === false && this.chance(0.6))
+        continue;
       const next = this.visit(at, move, this.chance(0.5) ? 0 : undefined);
       action.tries += 1;
       if (next !== undefined) action.successes += action.moves.length;
@@ -214,8 +270,15 @@ export class Guide {
   }
 
   /** Takes a step, checks it and records its facts. */
-  private visit(from: Place, move: Move, choice: number = this.random.below(2 ** 30)): Place | undefined {
-    const place = from.depth < this.depth && this.violation === undefined ? this.scout.go(from, move, choice, true) : undefined;
+  private visit(
+    from: Place,
+    move: Move,
+    choice: number = this.random.below(2 ** 30),
+  ): Place | undefined {
+    const place =
+      from.depth < this.depth && this.violation === undefined
+        ? this.scout.go(from, move, choice, true)
+        : undefined;
     if (place === undefined) return undefined;
     this.checked += 1;
     nth(this.actions, move.action).taken += 1;
@@ -238,7 +301,11 @@ export class Guide {
   }
 
   /** Draws some items, and returns the one with the least measure. */
-  private least<T>(items: readonly T[], draws: number, measure: (item: T) => number): T | undefined {
+  private least<T>(
+    items: readonly T[],
+    draws: number,
+    measure: (item: T) => number,
+  ): T | undefined {
     let best: T | undefined;
     for (let n = 0; n < draws; n++) {
       const item = this.random.pick(items);

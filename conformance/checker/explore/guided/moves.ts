@@ -1,9 +1,15 @@
-/** Describes steps by their action and their processes, so that a sequence of steps can be repeated in another state or by other processes. */
+/**
+ * Describes steps by their action and their processes, so that a sequence of steps can be repeated
+ * in another state or by other processes.
+ */
 import type { Program } from '../../compile/program/program.ts';
 import type { Random } from '../../values/chance.ts';
 import { type Heap, K_FN, K_REC, K_SEQ } from '../../values/heap.ts';
 
-/** The instances of an action that concern the same processes. They differ in other parameters, such as a term or a value. */
+/**
+ * The instances of an action that concern the same processes. They differ in other parameters, such
+ * as a term or a value.
+ */
 export interface Move {
   /** An index into `Moves.ofAction`. */
   readonly action: number;
@@ -31,8 +37,12 @@ export class Moves {
   /** @param initial the values of the variables in an initial state */
   constructor({ instances, model }: Program, initial: readonly number[]) {
     const keys = initial.map((value) => new Set(keysIn(model.heap, value)));
-    const parameters = instances.map((one) => (one.parameters.length > 0 ? one.parameters : one.bindings).map(({ value }) => value));
-    this.processes = [...new Set(parameters.flatMap((values) => values.slice(0, 1)))].filter((value) => keys.some((set) => set.has(value)));
+    const parameters = instances.map((one) =>
+      (one.parameters.length > 0 ? one.parameters : one.bindings).map(({ value }) => value),
+    );
+    this.processes = [...new Set(parameters.flatMap((values) => values.slice(0, 1)))].filter(
+      (value) => keys.some((set) => set.has(value)),
+    );
     const kinds = this.processes.map((value) => keys.map((set) => set.has(value)).join());
     this.alike = kinds.map((kind) => kinds.flatMap((other, p) => (other === kind ? [p] : [])));
     // Disjuncts without a definition of their own share a name, so the place tells them apart.
@@ -41,7 +51,9 @@ export class Moves {
     this.ofAction = actions.map(() => []);
     labels.forEach((label, instance) => {
       const action = actions.indexOf(label);
-      const processes = (parameters[instance] ?? []).map((value) => this.processes.indexOf(value)).filter((p) => p >= 0);
+      const processes = (parameters[instance] ?? [])
+        .map((value) => this.processes.indexOf(value))
+        .filter((p) => p >= 0);
       const key = `${action} ${processes}`;
       const move = this.byKey.get(key) ?? { action, processes, instances: [] };
       if (move.instances.length === 0) this.ofAction[action]?.push(move);

@@ -1,4 +1,7 @@
-/** Takes single steps from any state that it has seen. It evaluates one move and checks one successor, which is far cheaper than expanding the state. */
+/**
+ * Takes single steps from any state that it has seen. It evaluates one move and checks one
+ * successor, which is far cheaper than expanding the state.
+ */
 import type { Predicate, Program, Sink } from '../../compile/program/program.ts';
 import type { Move } from './moves.ts';
 
@@ -21,7 +24,10 @@ export interface Place extends Arrival {
 export interface Step {
   readonly from: Place;
   readonly move: Move;
-  /** Which of the move's successors was taken, counted from the last. The last one tends to handle the newest message. */
+  /**
+   * Which of the move's successors was taken, counted from the last. The last one tends to handle
+   * the newest message.
+   */
   readonly choice: number;
 }
 
@@ -54,7 +60,10 @@ export class Scout implements Sink {
     this.at = undefined;
   }
 
-  /** @returns undefined if the move cannot change the state, or if the chosen successor is outside the constraints */
+  /**
+   * @returns undefined if the move cannot change the state, or if the chosen successor is outside
+   *   the constraints
+   */
   go(from: Place, move: Move, choice: number, checks: boolean): Place | undefined {
     const { program } = this;
     if (this.at !== from) program.load(from.row, 0, from.fpA, from.fpB);
@@ -75,8 +84,10 @@ export class Scout implements Sink {
 
   offer(fpA: number, fpB: number): boolean {
     const { wanted, at } = this;
-    if (wanted !== undefined) return this.reached === undefined && fpA === wanted.fpA && fpB === wanted.fpB;
-    if (fpA !== at?.fpA || fpB !== at.fpB) this.successors.push({ instance: this.action, fpA, fpB });
+    if (wanted !== undefined)
+      return this.reached === undefined && fpA === wanted.fpA && fpB === wanted.fpB;
+    if (fpA !== at?.fpA || fpB !== at.fpB)
+      this.successors.push({ instance: this.action, fpA, fpB });
     return false;
   }
 

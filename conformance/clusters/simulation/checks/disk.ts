@@ -14,14 +14,19 @@ export function isSameData(a: string | undefined, b: string | undefined): boolea
   return a === b || (a !== undefined && b !== undefined && isEqual(JSON.parse(a), JSON.parse(b)));
 }
 
-/** Compares a replica's memory with the records that a crash would leave. It shares no code with the server's own reading and writing. */
+/**
+ * Compares a replica's memory with the records that a crash would leave. It shares no code with the
+ * server's own reading and writing.
+ */
 export class ReplicaDisk {
   private readonly contents: DiskContents;
   private readonly group: number;
   /** The last state that was found to be on the disk. Only later changes are compared. */
   private known: Stored | undefined;
   private meta: { readonly text: string | undefined; readonly fields: unknown } | undefined;
-  private files: { readonly text: string | undefined; readonly names: readonly string[] } | undefined;
+  private files:
+    | { readonly text: string | undefined; readonly names: readonly string[] }
+    | undefined;
 
   constructor(contents: DiskContents, group: number) {
     [this.contents, this.group] = [contents, group];
@@ -33,7 +38,8 @@ export class ReplicaDisk {
 
   variable(name: string): unknown {
     const text = this.record('meta', 0);
-    if (this.meta === undefined || this.meta.text !== text) this.meta = { text, fields: JSON.parse(text ?? '{}') };
+    if (this.meta === undefined || this.meta.text !== text)
+      this.meta = { text, fields: JSON.parse(text ?? '{}') };
     return read.peek(this.meta.fields, name);
   }
 
@@ -55,14 +61,19 @@ export class ReplicaDisk {
     for (let n = 0; n <= Math.max(log.length, known?.log.length ?? 0); n++) {
       const entry = log.at(n);
       if (entry !== undefined && entry === known?.log.at(n)) continue;
-      if (!isSameData(JSON.stringify(entry), this.record('log', first + n))) return `entry ${first + n}`;
+      if (!isSameData(JSON.stringify(entry), this.record('log', first + n)))
+        return `entry ${first + n}`;
     }
     this.known = stored;
     return undefined;
   }
 
   reaches(index: number): boolean {
-    return index === 0 || this.record('log', index) !== undefined || index <= Number(this.snapshot().head.lastIncludedIndex);
+    return (
+      index === 0 ||
+      this.record('log', index) !== undefined ||
+      index <= Number(this.snapshot().head.lastIncludedIndex)
+    );
   }
 
   /** Names a file that the snapshot on the disk needs and lacks. */
@@ -70,18 +81,25 @@ export class ReplicaDisk {
     const text = this.record('snapshot', 0);
     if (this.files === undefined || this.files.text !== text) {
       const manifest = decodeManifest(this.snapshot().pieces);
-      this.files = { text, names: manifest === undefined ? [] : chunksOf(manifest).map(({ name }) => name) };
+      this.files = {
+        text,
+        names: manifest === undefined ? [] : chunksOf(manifest).map(({ name }) => name),
+      };
     }
     return this.files.names.find((name) => !this.contents.hasChunk(name));
   }
 
   private hasSnapshot({ snapshot, machine = [], first }: Stored): boolean {
     const { head, pieces } = this.snapshot();
-    const isWhole = isSameData(JSON.stringify(snapshot), JSON.stringify(head)) && isEqual(pieces, machine);
+    const isWhole =
+      isSameData(JSON.stringify(snapshot), JSON.stringify(head)) && isEqual(pieces, machine);
     return isWhole && this.record('log', first - 1) === undefined;
   }
 
-  private snapshot(): { readonly head: Readonly<Record<string, unknown>>; readonly pieces: readonly unknown[] } {
+  private snapshot(): {
+    readonly head: Readonly<Record<string, unknown>>;
+    readonly pieces: readonly unknown[];
+  } {
     const { machine = [], ...head } = JSON.parse(this.record('snapshot', 0) ?? '{}');
     return { head, pieces: machine.map((index: number) => this.record('machine', index)) };
   }

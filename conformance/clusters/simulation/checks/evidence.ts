@@ -11,13 +11,19 @@ export function isQuorum(electorate: Electorate, agrees: (server: string) => boo
 /** Whether every majority of `a` shares a server with every majority of `b`. */
 export function majoritiesOverlap(a: readonly string[], b: readonly string[]): boolean {
   const shared = a.filter((name) => b.includes(name)).length;
-  const needed = ({ length }: readonly string[]): number => Math.max(0, Math.floor(length / 2) + 1 - (length - shared));
+  const needed = ({ length }: readonly string[]): number =>
+    Math.max(0, Math.floor(length / 2) + 1 - (length - shared));
   return needed(a) + needed(b) > shared;
 }
 
-/** The votes and acknowledgements that the servers of one group have really given. Leaders may count only these. */
+/**
+ * The votes and acknowledgements that the servers of one group have really given. Leaders may count
+ * only these.
+ */
 export class Evidence {
-  /** For each subject, the highest index that each server has acknowledged. A vote has the index 0. */
+  /**
+   * For each subject, the highest index that each server has acknowledged. A vote has the index 0.
+   */
   private readonly given: Map<string, Map<string, number>> = new Map();
 
   give(subject: string, server: string, index = 0): void {
@@ -35,7 +41,10 @@ export class Evidence {
       );
   }
 
-  /** @param electorates a quorum of any of them is enough, because a step may change the voters @throws Violation */
+  /**
+   * @param electorates a quorum of any of them is enough, because a step may change the voters
+   * @throws Violation
+   */
   decided(self: string, subject: string, electorates: readonly Electorate[], index = 0): void {
     const has = (server: string): boolean => this.has(subject, server, index);
     const describe = (): string => {
@@ -67,16 +76,28 @@ export interface Step<S, M> {
   readonly send: readonly M[];
   /** The server's own clock. */
   readonly now: number;
-  /** For how long the server promises not to vote after it has heard from a leader, or 0 without leases. */
+  /**
+   * For how long the server promises not to vote after it has heard from a leader, or 0 without
+   * leases.
+   */
   readonly promise: number;
 }
 
-/** The rules of one protocol, for one group. They fail at the step that breaks the protocol's argument for safety, even if no harm follows. */
+/**
+ * The rules of one protocol, for one group. They fail at the step that breaks the protocol's
+ * argument for safety, even if no harm follows.
+ */
 export interface Rules<S, M> {
-  /** The variables that must survive a restart, besides the log and the snapshot. The term comes first. The list is a second opinion on `durable`. */
+  /**
+   * The variables that must survive a restart, besides the log and the snapshot. The term comes
+   * first. The list is a second opinion on `durable`.
+   */
   readonly kept: readonly string[];
   electorate(state: S): Electorate;
-  /** If the message may be sent during its turn's write, returns the last index that must be on disk already. */
+  /**
+   * If the message may be sent during its turn's write, returns the last index that must be on disk
+   * already.
+   */
   early(m: M): number | undefined;
   /** @throws Violation */
   step(step: Step<S, M>): void;
@@ -92,11 +113,21 @@ export interface LogEnd {
   readonly index: number;
 }
 
-export const voteFor = (candidate: string, term: number): string => `a vote for ${candidate} in term ${term}`;
+export const voteFor = (candidate: string, term: number): string =>
+  `a vote for ${candidate} in term ${term}`;
 export const entriesOf = (term: number): string => `an acknowledgement in term ${term}`;
 
 /** The election restriction of Raft, section 5.4.1. @throws Violation */
-export function checkVote(voter: string, own: LogEnd, candidate: string, other: LogEnd = own): void {
+export function checkVote(
+  voter: string,
+  own: LogEnd,
+  candidate: string,
+  other: LogEnd = own,
+): void {
   const isUpToDate = other.term > own.term || (other.term === own.term && other.index >= own.index);
-  ensure(isUpToDate, 'CandidateIsUpToDate', () => `${voter} votes for ${candidate}, whose log is behind its own`);
+  ensure(
+    isUpToDate,
+    'CandidateIsUpToDate',
+    () => `${voter} votes for ${candidate}, whose log is behind its own`,
+  );
 }

@@ -1,4 +1,6 @@
-/** The results of the checks: violated properties, and the rare situations that a run has reached. */
+/**
+ * The results of the checks: violated properties, and the rare situations that a run has reached.
+ */
 
 /** A violated property, as plain data. */
 export interface Found {
@@ -19,20 +21,37 @@ export class Violation extends Error {
   }
 }
 
-/** Converts an error to a violation. An unexpected exception in a server violates the property `NoError`. */
+/**
+ * Converts an error to a violation. An unexpected exception in a server violates the property
+ * `NoError`.
+ */
 export function foundBy(error: unknown): Found {
   if (error instanceof Violation) return error.found;
   // The server wraps exceptions, including those of the checks and of a user's code.
   if (error instanceof Error && error.cause !== undefined) return foundBy(error.cause);
-  return { kind: 'safety', property: 'NoError', message: error instanceof Error ? (error.stack ?? error.message) : String(error) };
+  return {
+    kind: 'safety',
+    property: 'NoError',
+    message: error instanceof Error ? (error.stack ?? error.message) : String(error),
+  };
 }
 
-/** Throws a safety violation if the condition is false. An undefined `property` disables the check. @throws Violation */
-export function ensure(condition: boolean, property: string | undefined, message: () => string): void {
+/**
+ * Throws a safety violation if the condition is false. An undefined `property` disables the check.
+ * @throws Violation
+ */
+export function ensure(
+  condition: boolean,
+  property: string | undefined,
+  message: () => string,
+): void {
   if (!condition && property !== undefined) throw new Violation('safety', property, message());
 }
 
-/** The situations in which consensus bugs tend to show. Each is counted when it is observed, not when a fault aims at it. */
+/**
+ * The situations in which consensus bugs tend to show. Each is counted when it is observed, not
+ * when a fault aims at it.
+ */
 export const SITUATIONS = [
   'message-held-for-terms',
   'message-of-earlier-leadership',
@@ -66,7 +85,10 @@ export class Findings {
     this.situations.set(situation, (this.situations.get(situation) ?? 0) + 1);
   }
 
-  /** Like `ensure`, but the run goes on, because the harm to a client that may follow makes a clearer report. */
+  /**
+   * Like `ensure`, but the run goes on, because the harm to a client that may follow makes a
+   * clearer report.
+   */
   expect(condition: boolean, property: string, message: () => string): void {
     if (property === this.stopsAt) ensure(condition, property, message);
     if (!condition) this.deferred ??= { kind: 'safety', property, message: message() };

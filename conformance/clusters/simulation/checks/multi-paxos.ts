@@ -16,7 +16,8 @@ import { ensure } from './findings.ts';
 type PaxosStep = Step<MultiPaxosState, MultiPaxosMessage>;
 
 const promiseOf = (ballot: number): string => `a promise for ballot ${ballot}`;
-const voteIn = (slot: number, ballot: number): string => `a vote in slot ${slot} at ballot ${ballot}`;
+const voteIn = (slot: number, ballot: number): string =>
+  `a vote in slot ${slot} at ballot ${ballot}`;
 
 export class MultiPaxosRules implements Rules<MultiPaxosState, MultiPaxosMessage> {
   readonly kept: readonly string[] = ['maxBal'];
@@ -46,7 +47,8 @@ export class MultiPaxosRules implements Rules<MultiPaxosState, MultiPaxosMessage
       this.evidence.give(promiseOf(ballot), self);
       this.evidence.counted(self, promiseOf(ballot), after.promised);
     }
-    if (after.phase === 'lead' && (before.phase !== 'lead' || before.maxBal !== ballot)) this.elected(step);
+    if (after.phase === 'lead' && (before.phase !== 'lead' || before.maxBal !== ballot))
+      this.elected(step);
     for (const m of step.send) this.says(step, m);
     if (before.phase === 'lead' && step.received?.type === '2b') this.countsVotes(step);
   }
@@ -54,13 +56,23 @@ export class MultiPaxosRules implements Rules<MultiPaxosState, MultiPaxosMessage
   private elected({ self, before, after, received }: PaxosStep): void {
     const ballot = after.maxBal;
     this.evidence.give(promiseOf(ballot), self);
-    this.evidence.decided(self, promiseOf(ballot), [this.electorate(before), this.electorate(after)]);
+    this.evidence.decided(self, promiseOf(ballot), [
+      this.electorate(before),
+      this.electorate(after),
+    ]);
     const names = received?.type === '1b' ? [...before.promised, received.from] : [];
-    const electors = [before, ...names.flatMap((name) => this.promises.get(`${ballot} ${name}`) ?? [])];
+    const electors = [
+      before,
+      ...names.flatMap((name) => this.promises.get(`${ballot} ${name}`) ?? []),
+    ];
     this.electors.set(ballot, electors);
     const end = Math.max(LastSlot(after), Base(after) + after.best.length);
     const knowsAll = electors.every((s) => Base(s) <= after.commit && LastSlot(s) <= end);
-    ensure(knowsAll, 'ProposalIsSafe', () => `${self} leads ballot ${ballot} without all votes of the replicas that elected it`);
+    ensure(
+      knowsAll,
+      'ProposalIsSafe',
+      () => `${self} leads ballot ${ballot} without all votes of the replicas that elected it`,
+    );
   }
 
   private says({ self, before, after }: PaxosStep, m: MultiPaxosMessage): void {
@@ -75,17 +87,28 @@ export class MultiPaxosRules implements Rules<MultiPaxosState, MultiPaxosMessage
       this.promises.set(`${m.bal} ${self}`, before);
     } else if (m.type === '2b') {
       const holds = m.slot <= after.commit || VoteOf(after, m.slot).bal === m.bal;
-      ensure(holds, 'AcknowledgedIsHeld', () => `${self} reports ${voteIn(m.slot, m.bal)}, but has not stored it`);
+      ensure(
+        holds,
+        'AcknowledgedIsHeld',
+        () => `${self} reports ${voteIn(m.slot, m.bal)}, but has not stored it`,
+      );
       this.evidence.give(voteIn(m.slot, m.bal), self);
     } else if (m.type === '2a' && m.slot > before.commit) {
-      const [highest] = (this.electors.get(m.bal) ?? []).map((s) => VoteOf(s, m.slot)).sort((a, b) => b.bal - a.bal);
+      const [highest] = (this.electors.get(m.bal) ?? [])
+        .map((s) => VoteOf(s, m.slot))
+        .sort((a, b) => b.bal - a.bal);
       const isSafe = highest?.val === undefined || compare(highest.val, m.val) === 0;
       ensure(
         isSafe,
         'ProposalIsSafe',
-        () => `in slot ${m.slot}, ${self} does not propose the highest vote of the replicas that elected it`,
+        () =>
+          `in slot ${m.slot}, ${self} does not propose the highest vote of the replicas that elected it`,
       );
-      ensure(m.slot <= after.commit + ALPHA, 'ProposalIsSafe', () => `${self} proposes in slot ${m.slot}, whose voters it cannot know yet`);
+      ensure(
+        m.slot <= after.commit + ALPHA,
+        'ProposalIsSafe',
+        () => `${self} proposes in slot ${m.slot}, whose voters it cannot know yet`,
+      );
       this.evidence.give(promiseOf(m.bal), self);
       this.evidence.decided(self, promiseOf(m.bal), [[VotersAt(this.c, after, m.slot)]]);
     }

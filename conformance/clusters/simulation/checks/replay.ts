@@ -8,11 +8,14 @@ import { ensure, type Findings } from './findings.ts';
 import type { ReadRounds } from './reads.ts';
 
 /**
- * Applies a group's committed entries to one more state machine, which never crashes and never loads a snapshot. The servers' states and the clients'
- * answers must agree with that machine.
+ * Applies a group's committed entries to one more state machine, which never crashes and never
+ * loads a snapshot. The servers' states and the clients' answers must agree with that machine.
  */
 
-/** How the checks read an application. Each command carries a ticket, which is a number that identifies its call. */
+/**
+ * How the checks read an application. Each command carries a ticket, which is a number that
+ * identifies its call.
+ */
 export interface Subject<V, O, R> {
   readonly lastVersion: number;
   app(version: number): EmbeddedApplication<V, O, R>;
@@ -46,7 +49,10 @@ interface ReplayParts<V, O, R> {
   readonly now: () => number;
 }
 
-export function startingWith<V, O, R>(app: EmbeddedApplication<V, O, R>, init: V = app.machine.init): EmbeddedApplication<V, O, R> {
+export function startingWith<V, O, R>(
+  app: EmbeddedApplication<V, O, R>,
+  init: V = app.machine.init,
+): EmbeddedApplication<V, O, R> {
   return { ...app, machine: { ...app.machine, init } };
 }
 
@@ -63,7 +69,10 @@ export class Replay<V, O, R> {
   /** For each ticket, the caller whose commands must be executed in order, if there is one. */
   private readonly callers: (object | undefined)[] = [];
   private readonly latest: Map<object, number> = new Map();
-  /** The checks of answers wait for the end of the event, because the commits of that event are not known earlier. */
+  /**
+   * The checks of answers wait for the end of the event, because the commits of that event are not
+   * known earlier.
+   */
   private readonly answers: (() => void)[] = [];
   private time = 0;
 
@@ -72,11 +81,16 @@ export class Replay<V, O, R> {
     this.app = this.newApp();
     const { machine, executeInSteps: _, ...app } = this.app;
     const execute: typeof machine.execute = (value, op, time = 0) => {
-      ensure(time >= this.time, 'MonotonicTime', () => `the time of the commands goes back from ${this.time} to ${time}`);
+      ensure(
+        time >= this.time,
+        'MonotonicTime',
+        () => `the time of the commands goes back from ${this.time} to ${time}`,
+      );
       this.time = time;
       const next = machine.execute(value, op, time);
       const tickets = p.subject.tickets(op);
-      for (const [n, result] of p.subject.results(next.response).entries()) this.executed(tickets[n] ?? -1, result);
+      for (const [n, result] of p.subject.results(next.response).entries())
+        this.executed(tickets[n] ?? -1, result);
       return next;
     };
     this.machine = new Replicated({ ...app, machine: { ...machine, execute } }, p.sessionTimeout);
@@ -86,7 +100,9 @@ export class Replay<V, O, R> {
   commit(value: string | undefined): void {
     if (this.states.length === 0) this.states.push(this.stateText(this.machine.current()));
     const entries = decodeBatch(value ?? '[]', this.app.decode) ?? [];
-    for (const ticket of entries.flatMap((entry) => (entry.type === 'command' ? this.p.subject.tickets(entry.op) : []))) {
+    for (const ticket of entries.flatMap((entry) =>
+      entry.type === 'command' ? this.p.subject.tickets(entry.op) : [],
+    )) {
       if (this.logged.has(ticket)) this.p.findings.count('command-logged-twice');
       this.logged.add(ticket);
     }
@@ -97,7 +113,11 @@ export class Replay<V, O, R> {
 
   /** Compares a server's state and sessions with the replay. @throws Violation */
   compare(server: string, index: number, state: Counted<V, R>): void {
-    ensure(index <= this.machine.applied(), 'AppliedIsCommitted', () => `${server} has applied entry ${index}, which is not committed`);
+    ensure(
+      index <= this.machine.applied(),
+      'AppliedIsCommitted',
+      () => `${server} has applied entry ${index}, which is not committed`,
+    );
     const [expected = '', found] = [this.states[index], this.stateText(state)];
     ensure(isSameData(expected, found), 'MachinesAgree', () => {
       const a = JSON.parse(expected);
@@ -111,7 +131,9 @@ export class Replay<V, O, R> {
   leadsTo(committed: number, others: readonly (string | undefined)[], value: V): boolean {
     const machine = new Replicated(this.newApp(), this.p.sessionTimeout);
     for (const entry of [...this.values.slice(0, committed), ...others]) machine.apply(entry);
-    const [expected, found] = [machine.value(), value].map((one) => JSON.stringify(this.p.subject.contents(one, machine.time())));
+    const [expected, found] = [machine.value(), value].map((one) =>
+      JSON.stringify(this.p.subject.contents(one, machine.time())),
+    );
     return isSameData(expected, found);
   }
 
@@ -125,22 +147,31 @@ export class Replay<V, O, R> {
       ticket,
       wrote: (matches) =>
         this.answers.push(() => {
-          ensure(this.results.has(ticket), 'AnswerIsCommitted', () => `${client} got an answer to a command that is not committed`);
+          ensure(
+            this.results.has(ticket),
+            'AnswerIsCommitted',
+            () => `${client} got an answer to a command that is not committed`,
+          );
           const result = this.results.get(ticket);
           ensure(
             matches(result),
             'AnswerIsCommitted',
-            () => `${client} got another result than a replay of the log, which gives ${JSON.stringify(result)}`,
+            () =>
+              `${client} got another result than a replay of the log, which gives ${JSON.stringify(result)}`,
           );
         }),
       read: (matches) =>
         this.answers.push(() => {
-          const states = this.states.length === 0 ? [this.stateText(this.machine.current())] : this.states.slice(committed);
+          const states =
+            this.states.length === 0
+              ? [this.stateText(this.machine.current())]
+              : this.states.slice(committed);
           const isFresh = states.some((text) => matches(JSON.parse(text).state));
           findings.expect(
             isFresh,
             'ReadIsFresh',
-            () => `${client} began a read after entry ${committed} was committed, but saw no state from then on`,
+            () =>
+              `${client} began a read after entry ${committed} was committed, but saw no state from then on`,
           );
           findings.expect(
             rounds.confirmed >= began,
@@ -166,19 +197,31 @@ export class Replay<V, O, R> {
   }
 
   private executed(ticket: number, result: unknown): void {
-    ensure(!this.results.has(ticket), 'ExecutedOnce', () => `entry ${this.states.length} executes a command for the second time`);
+    ensure(
+      !this.results.has(ticket),
+      'ExecutedOnce',
+      () => `entry ${this.states.length} executes a command for the second time`,
+    );
     this.results.set(ticket, result);
     this.checkRefusal(ticket);
     const caller = this.callers[ticket];
     if (caller === undefined) return;
     const isInOrder = ticket > (this.latest.get(caller) ?? -1);
-    ensure(isInOrder, 'ExecutedInOrder', () => `entry ${this.states.length} executes a command after a later one of the same member`);
+    ensure(
+      isInOrder,
+      'ExecutedInOrder',
+      () => `entry ${this.states.length} executes a command after a later one of the same member`,
+    );
     this.latest.set(caller, ticket);
   }
 
   private checkRefusal(ticket: number): void {
     const isBoth = this.refused.has(ticket) && this.results.has(ticket);
-    ensure(!isBoth, 'RefusedIsNotExecuted', () => 'a command is executed, although its client was told that it has no effect');
+    ensure(
+      !isBoth,
+      'RefusedIsNotExecuted',
+      () => 'a command is executed, although its client was told that it has no effect',
+    );
   }
 
   private stateText({ count, machine: { time, sessions, value } }: Counted<V, R>): string {

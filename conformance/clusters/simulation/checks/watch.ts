@@ -9,11 +9,14 @@ import type { Electorate } from './evidence.ts';
 import { ensure, type Findings } from './findings.ts';
 
 /**
- * Checks the specifications' safety properties on running servers. Each check covers only what a step has changed, so it costs about
- * as much as the step.
+ * Checks the specifications' safety properties on running servers. Each check covers only what a
+ * step has changed, so it costs about as much as the step.
  */
 
-/** The names of the properties in one protocol's specification, and how to read its log. A property without a name is not checked. */
+/**
+ * The names of the properties in one protocol's specification, and how to read its log. A property
+ * without a name is not checked.
+ */
 interface Properties {
   readonly oneLeader: string;
   readonly oneEntry: string;
@@ -23,13 +26,25 @@ interface Properties {
   readonly commitGrows: string;
   readonly leaderAppends?: string;
   readonly voteIsFinal?: string;
-  /** Returns an entry's term or ballot, and the content that must be equal for entries with the same index and term. */
+  /**
+   * Returns an entry's term or ballot, and the content that must be equal for entries with the same
+   * index and term.
+   */
   entry(x: unknown): { readonly term: number; readonly content: unknown };
-  /** Returns the voters that a configuration entry sets. If there are several sets, a decision needs a majority of each. */
+  /**
+   * Returns the voters that a configuration entry sets. If there are several sets, a decision needs
+   * a majority of each.
+   */
   voters?(x: unknown): Electorate | undefined;
-  /** New voters take over this many entries later. If absent, they take over at once, and must also have all earlier committed entries. */
+  /**
+   * New voters take over this many entries later. If absent, they take over at once, and must also
+   * have all earlier committed entries.
+   */
   readonly alpha?: number;
-  /** Returns the configuration, for a protocol that stores it outside the log. Configurations are ordered by term and then by version. */
+  /**
+   * Returns the configuration, for a protocol that stores it outside the log. Configurations are
+   * ordered by term and then by version.
+   */
   config?(x: Stored): Configuration | undefined;
   /** True if an entry's index and term determine all entries before it. */
   readonly chained: boolean;
@@ -50,15 +65,24 @@ interface GroupHistory {
   readonly leaders: string[];
   /** The voters of each configuration that has taken effect, in order. */
   readonly configurations: (readonly string[])[];
-  /** The committed entries, starting with index 1. `term` is the term of the server that was first seen to commit the entry. */
+  /**
+   * The committed entries, starting with index 1. `term` is the term of the server that was first
+   * seen to commit the entry.
+   */
   readonly committed: { readonly content: unknown; readonly term: number }[];
-  /** The voters according to the committed entries, newest first, each with the index from which they apply. */
+  /**
+   * The voters according to the committed entries, newest first, each with the index from which
+   * they apply.
+   */
   voters: readonly { readonly from: number; readonly sets: Electorate }[];
   /** The committed entries that set the voters. */
   readonly changes: { readonly index: number; readonly sets: Electorate }[];
   /** The newest configuration on a disk. */
   config?: Configuration;
-  /** Every entry that was ever on a disk, keyed by index and term. `previous` is the preceding entry's term, or -1 if it is unknown. */
+  /**
+   * Every entry that was ever on a disk, keyed by index and term. `previous` is the preceding
+   * entry's term, or -1 if it is unknown.
+   */
   readonly entries: Map<string, { readonly content: unknown; readonly previous: number }>;
   /** Each replica's state at its last completed write. */
   readonly seen: Map<string, Seen>;
@@ -135,38 +159,63 @@ export class Watch {
   }
 
   /**
-   * Whether these servers may lose data, too. In every group, each committed entry must remain with an intact voter, old or new. Each set of voters
-   * needs an intact one that knows the highest term, unless its intact voters are a majority, or a lost term could be used again.
+   * Whether these servers may lose data, too. In every group, each committed entry must remain with
+   * an intact voter, old or new. Each set of voters needs an intact one that knows the highest
+   * term, unless its intact voters are a majority, or a lost term could be used again.
    */
   survivesLossOf(servers: readonly string[]): boolean {
     return this.groups.every(({ committed, seen, voters }) => {
       // A learner stops on purpose if the only voter that it knows has an old folder.
-      if ([...seen].some(([name, { view }]) => view.learners.includes(name) && servers.includes(electors(view).join()))) return false;
+      if (
+        [...seen].some(
+          ([name, { view }]) =>
+            view.learners.includes(name) && servers.includes(electors(view).join()),
+        )
+      )
+        return false;
       const views = [...seen.values()].map(({ view }) => view);
       const term = Math.max(...views.map((view) => view.term));
       const intactIn = (names: readonly string[]): readonly Seen[] =>
-        names.flatMap((name) => (servers.includes(name) || this.old.has(name) ? [] : (seen.get(name) ?? [])));
+        names.flatMap((name) =>
+          servers.includes(name) || this.old.has(name) ? [] : (seen.get(name) ?? []),
+        );
       const keepsTerm = (names: readonly string[]): boolean =>
-        intactIn(names).length * 2 > names.length || intactIn(names).some(({ view }) => view.term === term);
+        intactIn(names).length * 2 > names.length ||
+        intactIn(names).some(({ view }) => view.term === term);
       const keepsEntries = (intact: readonly Seen[]): boolean =>
-        committed.every(({ content }, n) => intact.some(({ stored }) => this.holds(stored, n + 1, content)));
+        committed.every(({ content }, n) =>
+          intact.some(({ stored }) => this.holds(stored, n + 1, content)),
+        );
       // The voters of an uncommitted configuration count too, because they may take over.
-      const open = views.filter((view) => view.term === term).map((view) => [view.voters, view.outgoing ?? view.voters]);
-      const current = voters.filter((_, n) => n === 0 || (voters[n - 1]?.from ?? 0) > committed.length + 1).flatMap(({ sets }) => sets);
-      return [current, ...open].every((sets) => sets.every(keepsTerm) && keepsEntries(intactIn(sets.flat())));
+      const open = views
+        .filter((view) => view.term === term)
+        .map((view) => [view.voters, view.outgoing ?? view.voters]);
+      const current = voters
+        .filter((_, n) => n === 0 || (voters[n - 1]?.from ?? 0) > committed.length + 1)
+        .flatMap(({ sets }) => sets);
+      return [current, ...open].every(
+        (sets) => sets.every(keepsTerm) && keepsEntries(intactIn(sets.flat())),
+      );
     });
   }
 
-  /** A server's folder was replaced. Until it has recovered, the entries that it lacks do not count against their durability. */
+  /**
+   * A server's folder was replaced. Until it has recovered, the entries that it lacks do not count
+   * against their durability.
+   */
   rolledBack(server: string): void {
     this.old.add(server);
     for (const { seen } of this.groups) seen.delete(server);
   }
 
-  /** A server says that it has recovered. @throws Violation if that leaves a committed entry on too few disks */
+  /**
+   * A server says that it has recovered.
+   * @throws Violation if that leaves a committed entry on too few disks
+   */
   recovered(server: string): void {
     this.old.delete(server);
-    for (const history of this.groups) for (let k = 1; k <= history.committed.length; k++) this.checkDurable(history, k);
+    for (const history of this.groups)
+      for (let k = 1; k <= history.committed.length; k++) this.checkDurable(history, k);
   }
 
   /** Checks a replica's new state, which must be on disk. @throws Violation */
@@ -177,13 +226,21 @@ export class Watch {
     const after: Seen = { view, stored, run };
     history.seen.set(server, after);
     if (before !== undefined) this.step(server, before, after);
-    if (before?.stored.log !== stored.log) this.checkWritten(server, history, before?.stored, stored);
+    if (before?.stored.log !== stored.log)
+      this.checkWritten(server, history, before?.stored, stored);
     this.checkCommitted(server, history, before, after);
-    if (before?.stored.meta !== stored.meta) this.checkNewConfig(history, this.properties.config?.(stored));
-    if (before?.run !== run || before.stored.first !== stored.first) this.checkSnapshot(server, history, stored);
-    if (before?.stored.log !== stored.log || before.view.voters !== view.voters) this.checkVoters(server, history, after);
-    if (before?.run === run && stored.first - 1 > before.view.commit) this.findings.count('snapshot-installed');
-    if (view.role === 'leader' && (before?.view.role !== 'leader' || before.view.term !== view.term)) {
+    if (before?.stored.meta !== stored.meta)
+      this.checkNewConfig(history, this.properties.config?.(stored));
+    if (before?.run !== run || before.stored.first !== stored.first)
+      this.checkSnapshot(server, history, stored);
+    if (before?.stored.log !== stored.log || before.view.voters !== view.voters)
+      this.checkVoters(server, history, after);
+    if (before?.run === run && stored.first - 1 > before.view.commit)
+      this.findings.count('snapshot-installed');
+    if (
+      view.role === 'leader' &&
+      (before?.view.role !== 'leader' || before.view.term !== view.term)
+    ) {
       this.checkElected(server, history, after);
       this.onElected(server, group);
     }
@@ -193,26 +250,39 @@ export class Watch {
   private checkSnapshot(server: string, history: GroupHistory, { snapshot, first }: Stored): void {
     if (first === 1) return;
     const { chained, entry, voters } = this.properties;
-    const hasTerm = !chained || read.peek(snapshot, 'lastIncludedTerm') === entry(history.committed[first - 2]?.content).term;
-    const hasVoters = compare(voters?.(snapshot) ?? history.configurations.slice(0, 1), this.votersBefore(history, first)) === 0;
+    const hasTerm =
+      !chained ||
+      read.peek(snapshot, 'lastIncludedTerm') === entry(history.committed[first - 2]?.content).term;
+    const hasVoters =
+      compare(
+        voters?.(snapshot) ?? history.configurations.slice(0, 1),
+        this.votersBefore(history, first),
+      ) === 0;
     ensure(
       hasTerm && hasVoters,
       'SnapshotIsCommitted',
-      () => `the snapshot of ${server} at ${first - 1} has the wrong ${hasTerm ? 'voters' : 'term'}`,
+      () =>
+        `the snapshot of ${server} at ${first - 1} has the wrong ${hasTerm ? 'voters' : 'term'}`,
     );
   }
 
   /** Checks that a server uses the last configuration in its log. */
-  private checkVoters(server: string, history: GroupHistory, { view, stored: { first, log } }: Seen): void {
+  private checkVoters(
+    server: string,
+    history: GroupHistory,
+    { view, stored: { first, log } }: Seen,
+  ): void {
     const { entry, voters } = this.properties;
     if (voters === undefined) return;
     let sets: Electorate | undefined;
-    for (let k = first + log.length - 1; k > view.commit && sets === undefined; k--) sets = voters(entry(log.at(k - first)).content);
+    for (let k = first + log.length - 1; k > view.commit && sets === undefined; k--)
+      sets = voters(entry(log.at(k - first)).content);
     const [expected = []] = sets ?? this.votersBefore(history, view.commit + 1);
     ensure(
       compare(expected, view.voters) === 0,
       'VotersFollowLog',
-      () => `${server} takes ${view.voters.join(' ')} for the voters, but its log names ${expected.join(' ')}`,
+      () =>
+        `${server} takes ${view.voters.join(' ')} for the voters, but its log names ${expected.join(' ')}`,
     );
   }
 
@@ -222,7 +292,10 @@ export class Watch {
 
   private configured({ configurations }: GroupHistory, voters: readonly string[]): void {
     for (const name of voters)
-      if (configurations.at(-1)?.includes(name) === false && configurations.some((earlier) => earlier.includes(name)))
+      if (
+        configurations.at(-1)?.includes(name) === false &&
+        configurations.some((earlier) => earlier.includes(name))
+      )
         this.findings.count('removed-member-added');
     configurations.push(voters);
   }
@@ -232,56 +305,98 @@ export class Watch {
     const { termGrows, voteIsFinal, commitGrows, leaderAppends } = this.properties;
     const before = was.view;
     const after = is.view;
-    ensure(after.term >= before.term, termGrows, () => `${server} went from term ${before.term} back to ${after.term}`);
+    ensure(
+      after.term >= before.term,
+      termGrows,
+      () => `${server} went from term ${before.term} back to ${after.term}`,
+    );
     if (after.term === before.term && was.stored.meta !== is.stored.meta) {
       const first = votedFor(was.stored);
       const second = votedFor(is.stored);
-      const describe = (): string => `${server} voted for ${first} in term ${before.term}, and then for ${second}`;
+      const describe = (): string =>
+        `${server} voted for ${first} in term ${before.term}, and then for ${second}`;
       ensure(first === undefined || first === second, voteIsFinal, describe);
     }
     if (was.run !== is.run) return;
-    const describeCommit = (): string => `${server} knew ${before.commit} entries to be committed, and then ${after.commit}`;
+    const describeCommit = (): string =>
+      `${server} knew ${before.commit} entries to be committed, and then ${after.commit}`;
     ensure(after.commit >= before.commit, commitGrows, describeCommit);
     if (before.role !== 'leader' || after.role !== 'leader' || before.term !== after.term) return;
-    ensure(after.last >= before.last, leaderAppends, () => `${server}, which leads, had ${before.last} entries, and then ${after.last}`);
+    ensure(
+      after.last >= before.last,
+      leaderAppends,
+      () => `${server}, which leads, had ${before.last} entries, and then ${after.last}`,
+    );
   }
 
-  /** When a newer configuration appears, checks that the committed entries are still durable among its voters. */
+  /**
+   * When a newer configuration appears, checks that the committed entries are still durable among
+   * its voters.
+   */
   private checkNewConfig(history: GroupHistory, config: Configuration | undefined): void {
     const { config: known, committed } = history;
     if (config === undefined) return;
-    if (known !== undefined && (known.term > config.term || (known.term === config.term && known.version >= config.version))) return;
+    if (
+      known !== undefined &&
+      (known.term > config.term || (known.term === config.term && known.version >= config.version))
+    )
+      return;
     [history.config, history.voters] = [config, [{ from: 0, sets: [config.voters] }]];
     this.configured(history, config.voters);
     for (let k = 1; k <= committed.length; k++) this.checkDurable(history, k);
   }
 
-  private checkElected(server: string, history: GroupHistory, { view: { term }, stored }: Seen): void {
+  private checkElected(
+    server: string,
+    history: GroupHistory,
+    { view: { term }, stored }: Seen,
+  ): void {
     const { oneLeader, leaderHasAll } = this.properties;
     const other = history.elections.get(term);
-    ensure(other === undefined, oneLeader, () => `in term ${term}, ${other} was elected, and then ${server}`);
+    ensure(
+      other === undefined,
+      oneLeader,
+      () => `in term ${term}, ${other} was elected, and then ${server}`,
+    );
     this.elections += 1;
-    if (history.leaders.at(-1) !== server && history.leaders.includes(server)) this.findings.count('former-leader-elected');
+    if (history.leaders.at(-1) !== server && history.leaders.includes(server))
+      this.findings.count('former-leader-elected');
     history.leaders.push(server);
     history.elections.set(term, server);
     if (leaderHasAll === undefined) return;
     history.committed.forEach((committed, n) => {
       const holds = committed.term >= term || this.holds(stored, n + 1, committed.content);
-      ensure(holds, leaderHasAll, () => `${server} leads term ${term} without entry ${n + 1}, committed in term ${committed.term}`);
+      ensure(
+        holds,
+        leaderHasAll,
+        () =>
+          `${server} leads term ${term} without entry ${n + 1}, committed in term ${committed.term}`,
+      );
     });
   }
 
-  /** Returns true if the log has this content at index k. An index that a snapshot covers always counts. */
+  /**
+   * Returns true if the log has this content at index k. An index that a snapshot covers always
+   * counts.
+   */
   private holds({ first, log }: Stored, k: number, content: unknown): boolean {
     if (k < first) return true;
-    return k < first + log.length && compare(this.properties.entry(log.at(k - first)).content, content) === 0;
+    return (
+      k < first + log.length &&
+      compare(this.properties.entry(log.at(k - first)).content, content) === 0
+    );
   }
 
   /**
-   * Checks log matching for new entries: the same index and term imply the same content. In a chained log they also imply the same
-   * preceding term, and therefore the same prefix.
+   * Checks log matching for new entries: the same index and term imply the same content. In a
+   * chained log they also imply the same preceding term, and therefore the same prefix.
    */
-  private checkWritten(server: string, history: GroupHistory, old: Stored | undefined, stored: Stored): void {
+  private checkWritten(
+    server: string,
+    history: GroupHistory,
+    old: Stored | undefined,
+    stored: Stored,
+  ): void {
     const { oneEntry, chained, entry } = this.properties;
     const { first, log } = stored;
     const shift = old === undefined ? 0 : first - old.first;
@@ -294,33 +409,46 @@ export class Watch {
       const previous = n === 0 || !chained ? -1 : entry(log.at(n - 1)).term;
       const key = `${first + n} ${term}`;
       const known = history.entries.get(key);
-      if (known === undefined || known.previous < 0) history.entries.set(key, { content, previous });
+      if (known === undefined || known.previous < 0)
+        history.entries.set(key, { content, previous });
       if (known === undefined) continue;
-      const matches = compare(known.content, content) === 0 && (previous < 0 || known.previous < 0 || known.previous === previous);
+      const matches =
+        compare(known.content, content) === 0 &&
+        (previous < 0 || known.previous < 0 || known.previous === previous);
       ensure(
         matches,
         oneEntry,
-        () => `${server} has another entry ${first + n} of term ${term} than there was before, or another before it`,
+        () =>
+          `${server} has another entry ${first + n} of term ${term} than there was before, or another before it`,
       );
     }
     if (old !== undefined) this.checkOverwritten(history, old, stored);
   }
 
-  /** Checks that each committed entry that a server has removed or overwritten is still durable on other servers. */
+  /**
+   * Checks that each committed entry that a server has removed or overwritten is still durable on
+   * other servers.
+   */
   private checkOverwritten(history: GroupHistory, old: Stored, { first, log }: Stored): void {
     const { entry } = this.properties;
     for (let k = Math.max(old.first, first); k < old.first + old.log.length; k++) {
       const before = old.log.at(k - old.first);
       const after = log.at(k - first);
-      if (before === after || entry(before).content === undefined || compare(entry(before).content, entry(after).content) === 0) continue;
+      if (
+        before === after ||
+        entry(before).content === undefined ||
+        compare(entry(before).content, entry(after).content) === 0
+      )
+        continue;
       this.findings.count('entry-overwritten');
       if (k <= history.committed.length) this.checkDurable(history, k);
     }
   }
 
   /**
-   * Checks that no majority of voters lacks committed entry k, so every election involves a server that has it. Requiring a majority
-   * to have it would be too strict, because half of the voters may be enough after one leaves.
+   * Checks that no majority of voters lacks committed entry k, so every election involves a server
+   * that has it. Requiring a majority to have it would be too strict, because half of the voters
+   * may be enough after one leaves.
    */
   private checkDurable(history: GroupHistory, k: number): void {
     const { committed, seen } = history;
@@ -338,28 +466,43 @@ export class Watch {
   }
 
   /** Checks that a committed entry never changes. */
-  private checkCommitted(server: string, history: GroupHistory, before: Seen | undefined, after: Seen): void {
+  private checkCommitted(
+    server: string,
+    history: GroupHistory,
+    before: Seen | undefined,
+    after: Seen,
+  ): void {
     const { committedStays, entry } = this.properties;
     const { committed } = history;
     const { commit, term } = after.view;
     const { first, log } = after.stored;
     const from = before === undefined || before.run !== after.run ? 0 : before.view.commit;
-    const missing = (): string => `${server} has a snapshot up to ${first - 1}, but only ${committed.length} entries were committed`;
+    const missing = (): string =>
+      `${server} has a snapshot up to ${first - 1}, but only ${committed.length} entries were committed`;
     ensure(committed.length >= first - 1, committedStays, missing);
     const known = committed.length;
     for (let k = Math.max(from + 1, first); k <= commit; k++) {
-      ensure(k < first + log.length, committedStays, () => `${server} believes that entry ${k} is committed, but lacks it`);
+      ensure(
+        k < first + log.length,
+        committedStays,
+        () => `${server} believes that entry ${k} is committed, but lacks it`,
+      );
       const { content } = entry(log.at(k - first));
       const other = committed[k - 1];
       if (other === undefined) committed.push({ content, term });
-      else ensure(compare(other.content, content) === 0, committedStays, () => `at index ${k}, ${server} has committed another entry`);
+      else
+        ensure(
+          compare(other.content, content) === 0,
+          committedStays,
+          () => `at index ${k}, ${server} has committed another entry`,
+        );
     }
     this.checkNewCommits(history, known);
   }
 
   /**
-   * Checks the durability of the entries after the first `known`. If they change the voters with immediate effect, checks all entries
-   * again.
+   * Checks the durability of the entries after the first `known`. If they change the voters with
+   * immediate effect, checks all entries again.
    */
   private checkNewCommits(history: GroupHistory, known: number): void {
     const { committed } = history;
@@ -370,7 +513,8 @@ export class Watch {
       if (sets === undefined) continue;
       history.changes.push({ index: k, sets });
       this.configured(history, sets[0] ?? []);
-      history.voters = alpha === undefined ? [{ from: 0, sets }] : [{ from: k + alpha, sets }, ...history.voters];
+      history.voters =
+        alpha === undefined ? [{ from: 0, sets }] : [{ from: k + alpha, sets }, ...history.voters];
       if (alpha === undefined) first = 1;
     }
     for (let k = first; k <= committed.length; k++) this.checkDurable(history, k);

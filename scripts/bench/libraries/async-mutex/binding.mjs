@@ -10,7 +10,8 @@ export const binding = liveBinding({
   handlers: {
     Acquire: ({ mutex, calls }, { c }) => calls.start(c, () => mutex.acquire()),
     Release: ({ calls }, { c }) => calls.take(c)?.(),
-    WaitForUnlock: ({ mutex, calls }, { c }) => calls.start(c, () => mutex.waitForUnlock(), { pending: 'watching', resolved: 'idle' }),
+    WaitForUnlock: ({ mutex, calls }, { c }) =>
+      calls.start(c, () => mutex.waitForUnlock(), { pending: 'watching', resolved: 'idle' }),
     Cancel: ({ mutex }) => mutex.cancel(),
   },
   read: ({ calls }) => ({ pc: calls.status }),

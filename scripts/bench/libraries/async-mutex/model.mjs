@@ -8,7 +8,10 @@ const isIdle = ({ pc }, c) => pc[c] === 'idle';
 const isLocked = ({ pc }) => Object.values(pc).includes('holding');
 
 export const property = modelProperty({
-  setup: () => ({ model: { pc: allIdle(), queue: [] }, real: { mutex: new Mutex(), pc: allIdle(), release: {} } }),
+  setup: () => ({
+    model: { pc: allIdle(), queue: [] },
+    real: { mutex: new Mutex(), pc: allIdle(), release: {} },
+  }),
   commands: {
     Acquire: {
       values: CLIENTS,
@@ -25,7 +28,10 @@ export const property = modelProperty({
       values: CLIENTS,
       check: ({ pc }, c) => pc[c] === 'holding',
       run(model, { pc, release }, c) {
-        model.pc = model.queue.length === 0 ? allIdle() : { ...model.pc, [c]: 'idle', [model.queue.shift()]: 'holding' };
+        model.pc =
+          model.queue.length === 0
+            ? allIdle()
+            : { ...model.pc, [c]: 'idle', [model.queue.shift()]: 'holding' };
         pc[c] = 'idle';
         release[c]();
       },

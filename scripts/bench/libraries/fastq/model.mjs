@@ -6,7 +6,10 @@ const TASKS = ['a', 'b', 'c'];
 const isNew = ({ waiting, running }, task) => !running.has(task) && !waiting.includes(task);
 
 export const property = modelProperty({
-  setup: () => ({ model: { waiting: [], running: new Set(), limit: 1, paused: false, watching: false }, real: create() }),
+  setup: () => ({
+    model: { waiting: [], running: new Set(), limit: 1, paused: false, watching: false },
+    real: create(),
+  }),
   commands: {
     Push: {
       values: TASKS,

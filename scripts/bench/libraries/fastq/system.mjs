@@ -3,7 +3,8 @@ import fastq from 'fastq';
 /** `running` maps each started task to the function that ends it. */
 export function create() {
   const running = new Map();
-  const worker = (task) => new Promise((end) => running.set(task, end)).then(() => running.delete(task));
+  const worker = (task) =>
+    new Promise((end) => running.set(task, end)).then(() => running.delete(task));
   return { queue: fastq.promise(worker, 1), running, watching: false };
 }
 
@@ -14,5 +15,11 @@ export async function watch(system) {
 }
 
 export function read({ queue, running, watching }) {
-  return { waiting: queue.getQueue(), running: new Set(running.keys()), limit: queue.concurrency, paused: queue.paused, watching };
+  return {
+    waiting: queue.getQueue(),
+    running: new Set(running.keys()),
+    limit: queue.concurrency,
+    paused: queue.paused,
+    watching,
+  };
 }

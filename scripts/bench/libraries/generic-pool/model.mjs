@@ -8,12 +8,18 @@ const CONSTANTS = { MinSize: 1, MaxSize: 2, Clients: 3 };
 function settled({ creating, alive, lent, waiting, phase }) {
   if (phase !== 'open' && creating + lent + waiting === 0) return { alive: 0, phase: 'closed' };
   const served = Math.min(waiting, alive - lent);
-  const wanted = Math.max(Math.min(waiting - served, CONSTANTS.MaxSize - alive), phase === 'open' ? CONSTANTS.MinSize - alive : 0);
+  const wanted = Math.max(
+    Math.min(waiting - served, CONSTANTS.MaxSize - alive),
+    phase === 'open' ? CONSTANTS.MinSize - alive : 0,
+  );
   return { lent: lent + served, waiting: waiting - served, creating: Math.max(creating, wanted) };
 }
 
 export const property = modelProperty({
-  setup: () => ({ model: { creating: CONSTANTS.MinSize, alive: 0, lent: 0, waiting: 0, phase: 'open' }, real: create(CONSTANTS) }),
+  setup: () => ({
+    model: { creating: CONSTANTS.MinSize, alive: 0, lent: 0, waiting: 0, phase: 'open' },
+    real: create(CONSTANTS),
+  }),
   commands: {
     Acquire: {
       check: ({ lent, waiting }) => lent + waiting < CONSTANTS.Clients,

@@ -1,6 +1,9 @@
 import genericPool from 'generic-pool';
 
-/** `creating` contains a function for each resource that the pool has asked for, which delivers the resource. */
+/**
+ * `creating` contains a function for each resource that the pool has asked for, which delivers the
+ * resource.
+ */
 export function create({ MinSize, MaxSize, Clients }) {
   const s = { clients: Clients, creating: [], alive: 0, lent: [], waiting: 0, phase: 'open' };
   const factory = {
@@ -35,4 +38,10 @@ export async function shutDown(s) {
   s.phase = 'closed';
 }
 
-export const read = (s) => ({ creating: s.creating.length, alive: s.alive, lent: s.lent.length, waiting: s.waiting, phase: s.phase });
+export const read = (s) => ({
+  creating: s.creating.length,
+  alive: s.alive,
+  lent: s.lent.length,
+  waiting: s.waiting,
+  phase: s.phase,
+});

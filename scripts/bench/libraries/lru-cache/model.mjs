@@ -7,7 +7,8 @@ const KEYS = ['a', 'b', 'c'];
 const CONSTANTS = { Max: 2, Ttl: 2 };
 
 const without = ({ entries }, key) => entries.filter((entry) => entry.key !== key);
-const renewed = (model, key) => [{ key, left: CONSTANTS.Ttl }, ...without(model, key)].slice(0, CONSTANTS.Max);
+const renewed = (model, key) =>
+  [{ key, left: CONSTANTS.Ttl }, ...without(model, key)].slice(0, CONSTANTS.Max);
 
 export const property = modelProperty({
   setup() {
@@ -38,10 +39,13 @@ export const property = modelProperty({
     },
     Tick: {
       run(model) {
-        model.entries = model.entries.flatMap(({ key, left }) => (left > 1 ? [{ key, left: left - 1 }] : []));
+        model.entries = model.entries.flatMap(({ key, left }) =>
+          left > 1 ? [{ key, left: left - 1 }] : [],
+        );
         advance(TICK_MS);
       },
     },
   },
-  compare: ({ entries }, cache) => assert.deepEqual(read(cache), { order: entries.map(({ key }) => key), size: entries.length }),
+  compare: ({ entries }, cache) =>
+    assert.deepEqual(read(cache), { order: entries.map(({ key }) => key), size: entries.length }),
 });

@@ -26,10 +26,14 @@ export const property = modelProperty({
       },
     },
   },
-  // As in the specification, the throttle chooses how many waiting calls run, so the model adopts that choice.
+  // As in the specification, the throttle chooses how many waiting calls run, so the model adopts
+  // that choice.
   compare(model, real) {
     const seen = read(real);
-    assert(seen.now >= model.now && seen.now + seen.before <= CONSTANTS.Limit, `${seen.before} runs, then ${seen.now}`);
+    assert(
+      seen.now >= model.now && seen.now + seen.before <= CONSTANTS.Limit,
+      `${seen.before} runs, then ${seen.now}`,
+    );
     assert.equal(seen.now + seen.waiting, model.now + model.waiting);
     Object.assign(model, seen);
   },

@@ -14,35 +14,56 @@ export interface ServerOptions {
   readonly peers: Readonly<Record<string, string>>;
   /** The server's own data folder. It is created if it is missing. */
   readonly data: string;
-  /** The `host:port` to listen on for other servers, if it differs from the address in `peers`, as behind NAT. */
+  /**
+   * The `host:port` to listen on for other servers, if it differs from the address in `peers`, as
+   * behind NAT.
+   */
   readonly listen?: string;
   /**
-   * The cluster's name. Like `protocol`, `members`, `groups`, `boundaries` and `acceptQuorum`, it must be the same on all servers. These options are
-   * stored at the first start, and can be omitted later. By default a cluster is named `lockstep`, runs Raft, and has one group with all `peers` as
-   * members.
+   * The cluster's name. Like `protocol`, `members`, `groups`, `boundaries` and `acceptQuorum`, it
+   * must be the same on all servers. These options are stored at the first start, and can be
+   * omitted later. By default a cluster is named `lockstep`, runs Raft, and has one group with all
+   * `peers` as members.
    */
   readonly cluster?: string;
   readonly protocol?: ProtocolName;
   /**
-   * The first members. At its very first start a server waits for all `peers`, members or not, because any of them may know that it has lost its
-   * folder. If some are listed only so that they can be added later, set `isNew` for that start.
+   * The first members. At its very first start a server waits for all `peers`, members or not,
+   * because any of them may know that it has lost its folder. If some are listed only so that they
+   * can be added later, set `isNew` for that start.
    */
   readonly members?: readonly string[];
-  /** The number of groups that share the key space. To choose the ranges, give `boundaries` instead: the first key of every group but the first. */
+  /**
+   * The number of groups that share the key space. To choose the ranges, give `boundaries` instead:
+   * the first key of every group but the first.
+   */
   readonly groups?: number;
   readonly boundaries?: readonly string[];
   /**
-   * For MultiPaxos: how many members must accept a command. Default: a majority. A smaller number makes elections need more members. For example, with
-   * five members and 2 here, a write needs two members and an election needs four.
+   * For MultiPaxos: how many members must accept a command. Default: a majority. A smaller number
+   * makes elections need more members. For example, with five members and 2 here, a write needs two
+   * members and an election needs four.
    */
   readonly acceptQuorum?: number;
-  /** Declares that this server has never joined the cluster, so it does not ask the others at its first start. */
+  /**
+   * Declares that this server has never joined the cluster, so it does not ask the others at its
+   * first start.
+   */
   readonly isNew?: boolean;
-  /** With `false`, a first member refuses an empty folder instead of founding a cluster. Set it once the cluster exists. Default: true. */
+  /**
+   * With `false`, a first member refuses an empty folder instead of founding a cluster. Set it once
+   * the cluster exists. Default: true.
+   */
   readonly bootstrap?: boolean;
-  /** Servers that are gone for ever. A server whose folder is an old copy recovers without them, so writes that only they had are lost. */
+  /**
+   * Servers that are gone for ever. A server whose folder is an old copy recovers without them, so
+   * writes that only they had are lost.
+   */
   readonly recoverWithout?: readonly string[];
-  /** For pull-based Raft: the members to pull from instead of the leader, best first (spec/pull-raft/chaining.md). */
+  /**
+   * For pull-based Raft: the members to pull from instead of the leader, best first
+   * (spec/pull-raft/chaining.md).
+   */
   readonly syncFrom?: readonly string[];
   /** A shared secret of at least 16 characters, with which servers authenticate each other. */
   readonly key?: string;
@@ -50,15 +71,18 @@ export interface ServerOptions {
   /** Allows listening on non-loopback addresses without authentication. */
   readonly insecure?: boolean;
   /**
-   * For Raft: a leader that a majority has recently confirmed answers reads without another round. A read may be stale if a clock stops or drifts by
-   * more than `clockDrift`. The option takes effect once a majority of the servers has it.
+   * For Raft: a leader that a majority has recently confirmed answers reads without another round.
+   * A read may be stale if a clock stops or drifts by more than `clockDrift`. The option takes
+   * effect once a majority of the servers has it.
    */
   readonly leaseReads?: boolean;
   /** The maximum clock drift, in percent. Default: 20. */
   readonly clockDrift?: number;
   /** The path of a trace log for `lockstep validate`. */
   readonly trace?: string;
-  readonly tuning?: Partial<Pick<Settings, 'heartbeat' | 'election' | 'pipeline' | 'batchSize' | 'snapshotSize'>>;
+  readonly tuning?: Partial<
+    Pick<Settings, 'heartbeat' | 'election' | 'pipeline' | 'batchSize' | 'snapshotSize'>
+  >;
   /** Receives each event for operators as one line of JSON (docs/operating.md#the-log). */
   readonly log?: (message: string) => void;
   /** Aborts a start that is waiting for other servers. */
@@ -79,7 +103,8 @@ export function addressOf(text: string): Address {
   const [, bracketed, plain, digits] = /^(?:\[([^\]]+)\]|([^:[\]]+)):(\d+)$/.exec(text) ?? [];
   const host = bracketed ?? plain;
   const port = Number(digits);
-  if (host === undefined || port < 1 || port > 65_535) throw new OptionError(`not HOST:PORT: ${JSON.stringify(text)}`);
+  if (host === undefined || port < 1 || port > 65_535)
+    throw new OptionError(`not HOST:PORT: ${JSON.stringify(text)}`);
   return { host, port };
 }
 
@@ -100,8 +125,14 @@ export function boundariesFor(groups: number): readonly string[] {
   });
 }
 
-/** Returns the cluster-wide settings as strings: those that the operator specified, and the defaults. */
-export function agreement(options: ServerOptions, firstMembers?: readonly string[]): Record<'asked' | 'defaults', Record<string, string>> {
+/**
+ * Returns the cluster-wide settings as strings: those that the operator specified, and the
+ * defaults.
+ */
+export function agreement(
+  options: ServerOptions,
+  firstMembers?: readonly string[],
+): Record<'asked' | 'defaults', Record<string, string>> {
   const { cluster, protocol, members, groups, boundaries, acceptQuorum, peers } = options;
   const keys = boundaries ?? (groups === undefined ? undefined : boundariesFor(groups));
   const asked = {
@@ -124,33 +155,63 @@ export function agreement(options: ServerOptions, firstMembers?: readonly string
 
 /** @throws OptionError if an option is invalid */
 export function checkOptions(options: ServerOptions): void {
-  const { self, peers, members = [], groups = 1, boundaries = [], key, tls, insecure = false } = options;
+  const {
+    self,
+    peers,
+    members = [],
+    groups = 1,
+    boundaries = [],
+    key,
+    tls,
+    insecure = false,
+  } = options;
   const refuse = (message: string): never => {
     throw new OptionError(message);
   };
-  const own = peers[self] ?? refuse(`${self} is not among the servers: ${Object.keys(peers).join(', ')}`);
+  const own =
+    peers[self] ?? refuse(`${self} is not among the servers: ${Object.keys(peers).join(', ')}`);
   for (const address of Object.values(peers)) addressOf(address);
   const stranger = members.find((name) => peers[name] === undefined);
   if (stranger !== undefined) refuse(`the member ${stranger} is not among the servers`);
-  if (options.recoverWithout?.includes(self) === true) refuse(`${self} cannot recover without itself`);
-  if (![undefined, true, false].includes(options.bootstrap)) refuse('bootstrap must be true or false');
-  if (groups > MAX_GROUPS || boundaries.length >= MAX_GROUPS) refuse(`a server has at most ${MAX_GROUPS} groups`);
-  if (!boundaries.every((from, n) => compare(boundaries[n - 1] ?? '', from) < 0)) refuse('the boundaries of groups must ascend');
-  if (key !== undefined && key.length < SHORTEST_KEY) refuse(`a key needs ${SHORTEST_KEY} characters or more`);
+  if (options.recoverWithout?.includes(self) === true)
+    refuse(`${self} cannot recover without itself`);
+  if (![undefined, true, false].includes(options.bootstrap))
+    refuse('bootstrap must be true or false');
+  if (groups > MAX_GROUPS || boundaries.length >= MAX_GROUPS)
+    refuse(`a server has at most ${MAX_GROUPS} groups`);
+  if (!boundaries.every((from, n) => compare(boundaries[n - 1] ?? '', from) < 0))
+    refuse('the boundaries of groups must ascend');
+  if (key !== undefined && key.length < SHORTEST_KEY)
+    refuse(`a key needs ${SHORTEST_KEY} characters or more`);
   const { clockDrift = 0, acceptQuorum = 1 } = options;
   const voters = options.members?.length ?? Object.keys(peers).length;
   if (!Number.isInteger(acceptQuorum) || acceptQuorum < 1 || acceptQuorum > voters)
     refuse(`of ${voters} members 1 to ${voters} can have to accept a command, not ${acceptQuorum}`);
-  if (!(clockDrift >= 0 && clockDrift < 100)) refuse('clocks drift by 0 percent or more, and less than 100');
+  if (!(clockDrift >= 0 && clockDrift < 100))
+    refuse('clocks drift by 0 percent or more, and less than 100');
   if (insecure) return;
   const forPeers = addressOf(options.listen ?? own).host;
   if (!isLoopback(forPeers) && key === undefined && tls === undefined)
-    refuse(`servers would connect on ${forPeers} without authentication: give them a key or certificates, or allow that (insecure)`);
+    refuse(
+      `servers would connect on ${forPeers} without authentication: give them a key or certificates, or allow that (insecure)`,
+    );
 }
 
-/** Derives a server's settings from its options. @param client a client name that was never used before */
+/**
+ * Derives a server's settings from its options.
+ * @param client a client name that was never used before
+ */
 export function settingsFor(
-  { self, peers, protocol, leaseReads, clockDrift, recoverWithout, syncFrom, tuning }: Omit<ServerOptions, 'data'>,
+  {
+    self,
+    peers,
+    protocol,
+    leaseReads,
+    clockDrift,
+    recoverWithout,
+    syncFrom,
+    tuning,
+  }: Omit<ServerOptions, 'data'>,
   agreed: Readonly<Record<string, string>>,
   client: string,
 ): Settings {
@@ -162,13 +223,16 @@ export function settingsFor(
     boundaries: JSON.parse(agreed.boundaries ?? '[]'),
     heartbeat: 100,
     election: 1000,
-    // A secondary in pull-based Raft asks for more entries only after it has received the previous ones.
+    // A secondary in pull-based Raft asks for more entries only after it has received the previous
+    // ones.
     pipeline: protocol === 'pull-raft' ? 1 : 8,
     batchSize: 1_000_000,
     snapshotSize: 16_000_000,
     leastSnapshotSize: tuning?.snapshotSize ?? 4_000_000,
     ...defined({ leaseReads, clockDrift, syncFrom, recoverWithout }),
-    ...(agreed['accept-quorum'] === undefined ? {} : { acceptQuorum: Number(agreed['accept-quorum']) }),
+    ...(agreed['accept-quorum'] === undefined
+      ? {}
+      : { acceptQuorum: Number(agreed['accept-quorum']) }),
     ...tuning,
     // This must be the same on all servers, or their state machines would diverge.
     sessionTimeout: 3_600_000,

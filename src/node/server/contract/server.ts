@@ -4,7 +4,10 @@ import type { Envelope } from '../world/envelope.ts';
 
 /** The settings of the server's built-in client. */
 export interface GatewaySettings {
-  /** A client name that was never used before, because the gateway forgets its requests when the server stops. */
+  /**
+   * A client name that was never used before, because the gateway forgets its requests when the
+   * server stops.
+   */
   readonly client: string;
   /** The maximum number of outstanding operations. Further operations wait. */
   readonly window: number;
@@ -19,26 +22,43 @@ export interface Settings {
   readonly self: string;
   /** The first members of every group, sorted. */
   readonly members: readonly string[];
-  /** All servers that can ever take part, sorted. This includes servers that will be added later. */
+  /**
+   * All servers that can ever take part, sorted. This includes servers that will be added later.
+   */
   readonly servers: readonly string[];
   /** Servers that `servers` does not list may become members, too. */
   readonly acceptsUnlisted?: boolean;
   /** The first key of every group but the first, in ascending order. */
   readonly boundaries: readonly string[];
   readonly heartbeat: number;
-  /** The election timeout. A replica that hears no leader runs for election after 1 to 1.5 times this time. */
+  /**
+   * The election timeout. A replica that hears no leader runs for election after 1 to 1.5 times
+   * this time.
+   */
   readonly election: number;
-  /** Lets a recently confirmed leader answer reads without another round, if the protocol has leases. This relies on bounded clock drift. */
+  /**
+   * Lets a recently confirmed leader answer reads without another round, if the protocol has
+   * leases. This relies on bounded clock drift.
+   */
   readonly leaseReads?: boolean;
-  /** Lets `look` use the protocol's follower reads, if it has them. Releases before 0.2.0 do not answer them. */
+  /**
+   * Lets `look` use the protocol's follower reads, if it has them. Releases before 0.2.0 do not
+   * answer them.
+   */
   readonly followerReads?: boolean;
   /** The maximum clock drift, in percent. */
   readonly clockDrift?: number;
   /** For MultiPaxos: how many members must accept a command. Default: a majority. */
   readonly acceptQuorum?: number;
-  /** Servers that are gone for ever. A server whose folder is an old copy recovers without them, so writes that only they had are lost. */
+  /**
+   * Servers that are gone for ever. A server whose folder is an old copy recovers without them, so
+   * writes that only they had are lost.
+   */
   readonly recoverWithout?: readonly string[];
-  /** For pull-based Raft: the members to pull from instead of the leader, best first (spec/pull-raft/chaining.md). */
+  /**
+   * For pull-based Raft: the members to pull from instead of the leader, best first
+   * (spec/pull-raft/chaining.md).
+   */
   readonly syncFrom?: readonly string[];
   /** The maximum number of uncommitted entries (batches) that a leader appends. */
   readonly pipeline: number;
@@ -46,23 +66,36 @@ export interface Settings {
   readonly batchSize: number;
   /** A snapshot is taken once the entries applied since the last one reach this size. */
   readonly snapshotSize: number;
-  /** A lower threshold for cheap snapshots: those in chunks, and those of small states. Default: `snapshotSize`. */
+  /**
+   * A lower threshold for cheap snapshots: those in chunks, and those of small states. Default:
+   * `snapshotSize`.
+   */
   readonly leastSnapshotSize?: number;
   /** A session expires after this time without a command. It must be the same on all servers. */
   readonly sessionTimeout: number;
   readonly gateway: GatewaySettings;
 }
 
-/** The outcome of an operation. After `timeout` it was not executed, and the message says why. After `unknown` or `stopped` it may be executed, at most once. */
+/**
+ * The outcome of an operation. After `timeout` it was not executed, and the message says why. After
+ * `unknown` or `stopped` it may be executed, at most once.
+ */
 export type Result<R> =
   | { readonly type: 'done'; readonly response: R }
   | { readonly type: 'timeout' | 'unknown' | 'stopped'; readonly message: string };
 
-/** A request from a client that manages its own session, and may retry with the same serial number. */
+/**
+ * A request from a client that manages its own session, and may retry with the same serial number.
+ */
 export interface SessionRequest<O> {
   readonly client: string;
   /** Omit it to register a session. */
-  readonly command?: { readonly session: number; readonly serial: Serial; readonly lowest: Serial; readonly op: O };
+  readonly command?: {
+    readonly session: number;
+    readonly serial: Serial;
+    readonly lowest: Serial;
+    readonly op: O;
+  };
 }
 
 /** The progress of a transfer. */
@@ -79,13 +112,19 @@ export interface SnapshotStatus {
   readonly index: number;
   /** Its size on the disk. */
   readonly bytes: number;
-  /** False while a member may run a release before 0.2.0, which needs the whole snapshot in one message. */
+  /**
+   * False while a member may run a release before 0.2.0, which needs the whole snapshot in one
+   * message.
+   */
   readonly isChunked: boolean;
   /** Whether the state machine is still loading it. */
   readonly isLoading: boolean;
   /** Set while a newer snapshot arrives from another server. */
   readonly receiving?: Receiving;
-  /** The members that need the snapshot but are not known to support chunks. They are down, or must be upgraded. */
+  /**
+   * The members that need the snapshot but are not known to support chunks. They are down, or must
+   * be upgraded.
+   */
   readonly withheldFrom: readonly string[];
 }
 
@@ -105,7 +144,10 @@ export interface GroupStatus extends View {
     readonly state: 'checking' | 'waiting' | 'catching-up';
     readonly waitingFor: readonly string[];
     readonly noticedBy?: string;
-    /** A server without a vote that knows of a change of voters which no voter knows of. That may prevent an election. */
+    /**
+     * A server without a vote that knows of a change of voters which no voter knows of. That may
+     * prevent an election.
+     */
     readonly blockedBy?: string;
   };
 }
@@ -123,7 +165,10 @@ export interface FormatStatus {
 export interface Status {
   readonly self: string;
   readonly protocol: string;
-  /** The cluster's unique id. It is absent until this server has learned it from a leader that supports ids. */
+  /**
+   * The cluster's unique id. It is absent until this server has learned it from a leader that
+   * supports ids.
+   */
   readonly clusterId?: string;
   readonly members: readonly string[];
   readonly groups: readonly GroupStatus[];
@@ -143,21 +188,42 @@ export interface Change {
   readonly j: string;
 }
 
-/** A running server, whose groups share one disk and one set of sockets. Callbacks are never called before the method returns. */
+/**
+ * A running server, whose groups share one disk and one set of sockets. Callbacks are never called
+ * before the method returns.
+ */
 export interface Server<O, R> {
-  /** Executes an operation for a client without a session. A command is executed exactly once if the result is `done`. Reads are linearizable. */
+  /**
+   * Executes an operation for a client without a session. A command is executed exactly once if the
+   * result is `done`. Reads are linearizable.
+   */
   submit(op: O, done: (result: Result<R>) => void): void;
-  /** Handles a request from a client with its own session. For a command, `group` must be the group of the operation's key. */
-  request(group: number, request: SessionRequest<O>, done: (result: Result<Reply<R>>) => void): void;
+  /**
+   * Handles a request from a client with its own session. For a command, `group` must be the group
+   * of the operation's key.
+   */
+  request(
+    group: number,
+    request: SessionRequest<O>,
+    done: (result: Result<Reply<R>>) => void,
+  ): void;
   groupOf(key: string): number;
   /**
-   * Changes the members or the leader. Only the leader accepts it. Without `force`, a quorum of the new voters must first answer the leader. `done`
-   * receives `undefined` on acceptance, and otherwise the reason.
+   * Changes the members or the leader. Only the leader accepts it. Without `force`, a quorum of the
+   * new voters must first answer the leader. `done` receives `undefined` on acceptance, and
+   * otherwise the reason.
    */
-  change(group: number, change: (Change | NewVoters) & { readonly force?: boolean }, done: (refusal: string | undefined) => void): void;
+  change(
+    group: number,
+    change: (Change | NewVoters) & { readonly force?: boolean },
+    done: (refusal: string | undefined) => void,
+  ): void;
   status(): Status;
   /** Delivers envelopes from another server. */
   receive(from: string, envelopes: readonly Envelope[]): void;
-  /** Stops accepting requests, finishes the pending write unless the disk is stalled, and closes the disk. */
+  /**
+   * Stops accepting requests, finishes the pending write unless the disk is stalled, and closes the
+   * disk.
+   */
   stop(done: () => void): void;
 }

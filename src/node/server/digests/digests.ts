@@ -17,7 +17,10 @@ export class Digests<V, R> {
   private ticked = 0;
   private isResting = false;
   private isWriteDue = false;
-  /** The position of the latest digest of the state that is being written, and of the latest one on the disk. */
+  /**
+   * The position of the latest digest of the state that is being written, and of the latest one on
+   * the disk.
+   */
   private writing = 0;
   private durable = 0;
   /** The position when a planned stop began. */
@@ -33,16 +36,25 @@ export class Digests<V, R> {
     return this.disputes.isOpen || this.journal.isReplaying(this.machine.commands());
   }
 
-  /** Whether an idle log must grow, because each position has only one digest, and a doubt needs another. */
+  /**
+   * Whether an idle log must grow, because each position has only one digest, and a doubt needs
+   * another.
+   */
   get needsEntry(): boolean {
     const { doubt } = this.journal;
-    return doubt !== undefined && this.machine.commands() < RECHECK * (Math.floor(doubt / RECHECK) + 1);
+    return (
+      doubt !== undefined && this.machine.commands() < RECHECK * (Math.floor(doubt / RECHECK) + 1)
+    );
   }
 
   /** Asks for a last digest before a planned stop. Returns true once it is on the disk. */
   finish(): boolean {
     this.final ??= this.machine.commands();
-    return !this.journal.isOn || this.journal.isReplaying(this.machine.commands()) || this.durable >= this.final;
+    return (
+      !this.journal.isOn ||
+      this.journal.isReplaying(this.machine.commands()) ||
+      this.durable >= this.final
+    );
   }
 
   tick(beat: boolean): void {
@@ -58,13 +70,19 @@ export class Digests<V, R> {
     const { journal, machine, final = 0 } = this;
     const isUrgent = journal.tracks.state.last < final && !journal.hasWork;
     const isResting = this.isResting && this.ticked === machine.commands();
-    return isUrgent || isResting ? journal.rested(machine.commands(), machine.value(), isUrgent) : undefined;
+    return isUrgent || isResting
+      ? journal.rested(machine.commands(), machine.value(), isUrgent)
+      : undefined;
   }
 
-  /** Returns the records to write. They wait for another write or a tick, because a write of their own would delay the next command. */
+  /**
+   * Returns the records to write. They wait for another write or a tick, because a write of their
+   * own would delay the next command.
+   */
   changes(hasData: boolean, base: number): readonly Change[] {
     this.failure = this.disputes.defeat;
-    if (!hasData && !this.isWriteDue && this.failure === undefined && this.final === undefined) return [];
+    if (!hasData && !this.isWriteDue && this.failure === undefined && this.final === undefined)
+      return [];
     this.isWriteDue = false;
     this.writing = this.journal.tracks.state.last;
     return this.journal.changes(base);

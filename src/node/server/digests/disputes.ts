@@ -7,8 +7,10 @@ import { type Difference, readStatement, type Statement, Witness } from './witne
 /**
  * Exchanges digests with the other servers, and decides who must stop if they differ.
  *
- * - A server goes on if a majority of the voters agrees with it, and stops if a majority differs from it.
- * - If the running voters give no majority, the server with less support stops, or else the one that started later, because its code is the newer one.
+ * - A server goes on if a majority of the voters agrees with it, and stops if a majority differs
+ *   from it.
+ * - If the running voters give no majority, the server with less support stops, or else the one
+ *   that started later, because its code is the newer one.
  */
 
 /** Without new digests, statements are sent with one of this many heartbeats. */
@@ -17,7 +19,11 @@ const BEATS = 3;
 const MAX_SAMPLES = 4096;
 
 interface DisputeParts<V, R> {
-  readonly settings: { readonly self: string; readonly heartbeat: number; readonly election: number };
+  readonly settings: {
+    readonly self: string;
+    readonly heartbeat: number;
+    readonly election: number;
+  };
   readonly journal: Journal<V, R>;
   /** See `Statement`. */
   readonly since: number;
@@ -49,19 +55,29 @@ export class Disputes<V, R> {
 
   /** Whether this server's state may be wrong. */
   get isOpen(): boolean {
-    return this.defeat !== undefined || this.opponents().length > 0 || this.p.journal.doubt !== undefined;
+    return (
+      this.defeat !== undefined || this.opponents().length > 0 || this.p.journal.doubt !== undefined
+    );
   }
 
-  /** Whether clients should wait for a decision. The wait is limited, because a slow witness must not block a healthy server. */
+  /**
+   * Whether clients should wait for a decision. The wait is limited, because a slow witness must
+   * not block a healthy server.
+   */
   get holdsClients(): boolean {
     return this.defeat !== undefined || this.opponents().some(({ age }) => age <= 2 * this.timeout);
   }
 
-  /** Whether a majority agrees with the state at this position, or all running voters that take digests do. */
+  /**
+   * Whether a majority agrees with the state at this position, or all running voters that take
+   * digests do.
+   */
   isConfirmed(position: number): boolean {
     const asked = this.voting().filter((one) => this.isUp(one) && one.difference === undefined);
     const { length } = asked.filter((one) => one.confirms({ kind: 'state', position }));
-    return !this.p.journal.isOn || length === asked.length || 2 * (length + 1) > this.p.voters().length;
+    return (
+      !this.p.journal.isOn || length === asked.length || 2 * (length + 1) > this.p.voters().length
+    );
   }
 
   /** Call it for every envelope. Returns true if it is a statement. */
@@ -74,7 +90,9 @@ export class Disputes<V, R> {
     this.present.add(witness);
     if (statement !== undefined) {
       witness.hear(statement, envelope.kind === 'refusal' && envelope.knowsQuick === true);
-      this.p.journal.wanted = [...this.witnesses.values()].map((one) => one.statement?.state.samples.at(-1)?.[0] ?? 0);
+      this.p.journal.wanted = [...this.witnesses.values()].map(
+        (one) => one.statement?.state.samples.at(-1)?.[0] ?? 0,
+      );
       this.judge();
     }
     if (witness !== known || statement?.wantsAnswer === true) this.tell(witness, witness !== known);
@@ -101,7 +119,8 @@ export class Disputes<V, R> {
       warn(`${witness.name} computed ${describe(found.kind, found.position)} than this member`);
       for (const other of this.witnesses.values()) this.tell(other, true);
     }
-    for (const opponent of this.opponents()) if (opponent.difference !== undefined) this.decide(opponent, opponent.difference);
+    for (const opponent of this.opponents())
+      if (opponent.difference !== undefined) this.decide(opponent, opponent.difference);
     this.askForFullDigests();
   }
 
@@ -123,20 +142,26 @@ export class Disputes<V, R> {
 
   private opponents(): readonly Witness[] {
     if (!this.hasDiffered) return [];
-    return this.voting().filter(({ difference, lostBy }) => difference !== undefined && lostBy === undefined);
+    return this.voting().filter(
+      ({ difference, lostBy }) => difference !== undefined && lostBy === undefined,
+    );
   }
 
   private decide(opponent: Witness, difference: Difference): void {
     const voters = this.p.voters();
     const voting = this.voting();
     const hasVote = voters.includes(this.p.settings.self);
-    const against = voting.filter((one) => one.difference !== undefined && one.lostBy !== 'majority');
-    const isAwaited = (one: Witness): boolean => this.isUp(one) && one.difference === undefined && !one.confirms(difference);
+    const against = voting.filter(
+      (one) => one.difference !== undefined && one.lostBy !== 'majority',
+    );
+    const isAwaited = (one: Witness): boolean =>
+      this.isUp(one) && one.difference === undefined && !one.confirms(difference);
     this.support = voting.filter((one) => one.confirms(difference)).length + Number(hasVote);
     if (2 * this.support > voters.length) opponent.lostBy = 'majority';
     else if (2 * against.length > voters.length) this.lose(difference, against);
     else if (opponent.age < 2 * this.timeout || voting.some(isAwaited)) return;
-    else if (this.isUp(opponent) && (!hasVote || this.yieldsTo(opponent))) this.lose(difference, against);
+    else if (this.isUp(opponent) && (!hasVote || this.yieldsTo(opponent)))
+      this.lose(difference, against);
     else opponent.lostBy = 'tie';
   }
 
@@ -161,10 +186,19 @@ export class Disputes<V, R> {
     const { journal, since, send } = this.p;
     if (!journal.isOn) return;
     const part = (kind: Kind): Statement[Kind] => ({
-      samples: statement === undefined ? [] : journal.tracks[kind].after(statement[kind].compared, MAX_SAMPLES, knowsQuick),
+      samples:
+        statement === undefined
+          ? []
+          : journal.tracks[kind].after(statement[kind].compared, MAX_SAMPLES, knowsQuick),
       compared: compared[kind],
     });
-    const digests: Statement = { outcome: part('outcome'), state: part('state'), since, support: this.support, wantsAnswer };
+    const digests: Statement = {
+      outcome: part('outcome'),
+      state: part('state'),
+      since,
+      support: this.support,
+      wantsAnswer,
+    };
     send(name, { kind: 'refusal', group: NO_GROUP, client: '', digests, knowsQuick: true });
   }
 }

@@ -5,25 +5,41 @@ import { type Digester, DivergenceError } from './digester.ts';
 import { agree, KINDS, type Kind, type Sample, sampleOf, Track } from './track.ts';
 
 /**
- * Takes a server's digests, stores them, and compares them when a restart executes the same commands again (docs/adr/0042-digests-versions-and-restores.md).
+ * Takes a server's digests, stores them, and compares them when a restart executes the same
+ * commands again (docs/adr/0042-digests-versions-and-restores.md).
  *
- * Every outcome gets a digest. Digests of the state are rationed, because their cost grows with the state.
+ * Every outcome gets a digest. Digests of the state are rationed, because their cost grows with the
+ * state.
  */
 
-/** The allowances for digests of the state, in values visited: for each entry, for each millisecond, and the most that time can save up. */
+/**
+ * The allowances for digests of the state, in values visited: for each entry, for each millisecond,
+ * and the most that time can save up.
+ */
 const ALLOWANCE = { entry: 200, millisecond: 50, saved: 1_000_000 } as const;
-/** Commands wait for this many steps of a digest. The other steps run in the background, if the state is immutable. */
+/**
+ * Commands wait for this many steps of a digest. The other steps run in the background, if the
+ * state is immutable.
+ */
 const FIRST_STEPS = 20;
-/** The digests of this many positions before the snapshot's base are kept, for servers that are behind. */
+/**
+ * The digests of this many positions before the snapshot's base are kept, for servers that are
+ * behind.
+ */
 const HISTORY = 1024;
 /** The first digest that can settle a doubt is due within this many positions. */
 export const RECHECK = 8;
 
 export function describe(kind: Kind, position: number): string {
-  return kind === 'outcome' ? `another outcome for a command in batch ${position}` : `another state by the end of batch ${position}`;
+  return kind === 'outcome'
+    ? `another outcome for a command in batch ${position}`
+    : `another state by the end of batch ${position}`;
 }
 
-/** Rounds the interval up to a power of two, so that servers share some positions even if their intervals differ. */
+/**
+ * Rounds the interval up to a power of two, so that servers share some positions even if their
+ * intervals differ.
+ */
 function isRound(position: number, interval: number): boolean {
   return position % 2 ** Math.ceil(Math.log2(interval)) === 0;
 }
@@ -61,22 +77,33 @@ export class Journal<V, R> {
     return KINDS.some((kind) => position < this.tracks[kind].last);
   }
 
-  /** Call it after each entry. @param executed absent if the entry executed no operation @throws DivergenceError */
+  /**
+   * Call it after each entry.
+   * @param executed absent if the entry executed no operation
+   * @throws DivergenceError
+   */
   *applied(position: number, value: V, executed: { readonly response: R } | undefined): Steps {
     if (!this.isOn) return;
-    if (executed !== undefined) this.record('outcome', [position, yield* this.digester.outcome(executed.response, value)]);
+    if (executed !== undefined)
+      this.record('outcome', [position, yield* this.digester.outcome(executed.response, value)]);
     if (this.isDue(position)) yield* this.takeState(position, value);
   }
 
-  /** Returns the work for a digest of a resting state, if it needs one. @param isUrgent whether to ignore the allowance */
+  /**
+   * Returns the work for a digest of a resting state, if it needs one.
+   * @param isUrgent whether to ignore the allowance
+   */
   rested(position: number, value: V, isUrgent: boolean): Steps | undefined {
     const isNeeded = this.isOn && position > this.taken && !this.isReplaying(position);
-    return isNeeded && (isUrgent || (!this.hasWork && this.credit() >= 0)) ? this.takeState(position, value) : undefined;
+    return isNeeded && (isUrgent || (!this.hasWork && this.credit() >= 0))
+      ? this.takeState(position, value)
+      : undefined;
   }
 
   /** Continues a digest in the background. */
   work(): void {
-    if (this.background !== undefined && runSlice(this.background, this.world)) this.background = undefined;
+    if (this.background !== undefined && runSlice(this.background, this.world))
+      this.background = undefined;
   }
 
   /** Deletes all digests, and takes no more. */
@@ -85,7 +112,10 @@ export class Journal<V, R> {
     for (const kind of KINDS) this.tracks[kind].dropBefore(Number.POSITIVE_INFINITY);
   }
 
-  /** A restart must reproduce each stored quick digest. So call this before a write stores a snapshot that may load as a different state. */
+  /**
+   * A restart must reproduce each stored quick digest. So call this before a write stores a
+   * snapshot that may load as a different state.
+   */
   dropQuick(): void {
     if (this.tracks.state.dropQuick()) this.taken = 0;
   }
@@ -102,8 +132,12 @@ export class Journal<V, R> {
     if (position === state.last) return true;
     if (position < state.last && state.at(position) === undefined) return false;
     // The intervals double, because the other server may notice the doubt later.
-    if (this.doubt !== undefined && isRound(position, Math.max(RECHECK, position - this.doubt))) return true;
-    return this.isRegular(position) || (!this.hasWork && this.credit() >= (this.wanted.includes(position) ? 0 : this.cost));
+    if (this.doubt !== undefined && isRound(position, Math.max(RECHECK, position - this.doubt)))
+      return true;
+    return (
+      this.isRegular(position) ||
+      (!this.hasWork && this.credit() >= (this.wanted.includes(position) ? 0 : this.cost))
+    );
   }
 
   private isRegular(position: number): boolean {
@@ -111,7 +145,10 @@ export class Journal<V, R> {
   }
 
   private credit(): number {
-    return Math.min(ALLOWANCE.saved, this.saved.amount + (this.world.now() - this.saved.at) * ALLOWANCE.millisecond);
+    return Math.min(
+      ALLOWANCE.saved,
+      this.saved.amount + (this.world.now() - this.saved.at) * ALLOWANCE.millisecond,
+    );
   }
 
   private *takeState(position: number, value: V): Steps {
@@ -132,9 +169,11 @@ export class Journal<V, R> {
   private *digestState(position: number, value: V): Steps {
     const [, stored] = this.tracks.state.at(position) ?? [];
     let found = yield* this.digester.state(value, this.isFull);
-    if (found?.isQuick === true && stored !== undefined && stored !== found.digest) found = yield* this.digester.state(value, true);
+    if (found?.isQuick === true && stored !== undefined && stored !== found.digest)
+      found = yield* this.digester.state(value, true);
     const { digest, reloaded, isQuick, cost = this.cost } = found ?? {};
-    if (!this.isRegular(position)) this.saved = { amount: this.credit() - cost, at: this.world.now() };
+    if (!this.isRegular(position))
+      this.saved = { amount: this.credit() - cost, at: this.world.now() };
     this.cost = cost;
     if (digest !== undefined) this.record('state', sampleOf(position, digest, reloaded, isQuick));
   }
@@ -144,6 +183,7 @@ export class Journal<V, R> {
     const track = this.tracks[kind];
     if (!this.isOn) return;
     if (position > track.last) track.append(sample);
-    else if (!agree(track.at(position) ?? sample, sample)) throw new DivergenceError(`${describe(kind, position)} than before its restart`);
+    else if (!agree(track.at(position) ?? sample, sample))
+      throw new DivergenceError(`${describe(kind, position)} than before its restart`);
   }
 }

@@ -3,8 +3,16 @@ import { isIndex, parsed } from '../../../core/json.ts';
 import type { Records } from '../../../replica/records.ts';
 import type { Change, Key } from '../world/world.ts';
 
-/** A digest, and the number of client entries that were applied when it was taken. That position means the same on every server. */
-export type Sample = readonly [position: number, digest: number, reloaded?: number, quick?: typeof QUICK];
+/**
+ * A digest, and the number of client entries that were applied when it was taken. That position
+ * means the same on every server.
+ */
+export type Sample = readonly [
+  position: number,
+  digest: number,
+  reloaded?: number,
+  quick?: typeof QUICK,
+];
 
 const QUICK = 1;
 
@@ -13,12 +21,19 @@ export function isQuick(sample: Sample): boolean {
   return sample[3] === QUICK;
 }
 
-/** Whether two samples of one position agree. See `Digest.reloaded`, which release 0.2.1 ignores. */
+/**
+ * Whether two samples of one position agree. See `Digest.reloaded`, which release 0.2.1 ignores.
+ */
 export function agree([, a, reloadedA = a]: Sample, [, b, reloadedB = b]: Sample): boolean {
   return a === b || reloadedA === reloadedB;
 }
 
-export function sampleOf(position: number, digest: number, reloaded: number | undefined, quick = false): Sample {
+export function sampleOf(
+  position: number,
+  digest: number,
+  reloaded: number | undefined,
+  quick = false,
+): Sample {
   if (quick) return [position, digest, digest, QUICK];
   return reloaded === undefined ? [position, digest] : [position, digest, reloaded];
 }
@@ -29,19 +44,26 @@ export type Kind = (typeof KINDS)[number];
 
 export const readSamples: read.Reader<readonly Sample[]> = read.list((x): Sample | undefined => {
   const [position, digest, reloaded, quick] = Array.isArray(x) && x.every(isIndex) ? x : [];
-  return position === undefined || digest === undefined ? undefined : sampleOf(position, digest, reloaded, quick === QUICK);
+  return position === undefined || digest === undefined
+    ? undefined
+    : sampleOf(position, digest, reloaded, quick === QUICK);
 });
 
 /** The index of the first record with digests. Earlier releases ignore these records. */
 const FIRST_RECORD = 1000;
-/** A record covers this many positions. The last record is rewritten with every write, so it must be short. */
+/**
+ * A record covers this many positions. The last record is rewritten with every write, so it must be
+ * short.
+ */
 const PAGE = 16;
 
 export function isDigestRecord({ group, part, index }: Key): boolean {
   return group === 0 && part === 'meta' && index >= FIRST_RECORD;
 }
 
-/** A server's digests of one kind, in the order of their positions, and their records on the disk. */
+/**
+ * A server's digests of one kind, in the order of their positions, and their records on the disk.
+ */
 export class Track {
   private readonly offset: number;
   private samples: Sample[];
@@ -52,7 +74,10 @@ export class Track {
   constructor(kind: Kind, records: Records) {
     this.offset = FIRST_RECORD + KINDS.indexOf(kind);
     this.samples = records.flatMap(([key, text]) => {
-      const samples = isDigestRecord(key) && (key.index - this.offset) % KINDS.length === 0 ? readSamples(parsed(text)) : [];
+      const samples =
+        isDigestRecord(key) && (key.index - this.offset) % KINDS.length === 0
+          ? readSamples(parsed(text))
+          : [];
       if (samples === undefined) throw new Error('a record of digests is damaged');
       return samples;
     });
@@ -82,7 +107,8 @@ export class Track {
   }
 
   dropBefore(position: number): void {
-    if ((this.samples[0]?.[0] ?? position) < position) this.touch(this.samples.splice(0, this.countBefore(position)));
+    if ((this.samples[0]?.[0] ?? position) < position)
+      this.touch(this.samples.splice(0, this.countBefore(position)));
   }
 
   /** Returns whether there were any quick digests. */
@@ -101,7 +127,10 @@ export class Track {
     const pages = [...this.changedPages];
     this.changedPages.clear();
     return pages.map((page) => {
-      const samples = this.samples.slice(this.countBefore(page * PAGE), this.countBefore((page + 1) * PAGE));
+      const samples = this.samples.slice(
+        this.countBefore(page * PAGE),
+        this.countBefore((page + 1) * PAGE),
+      );
       const key: Key = { group: 0, part: 'meta', index: this.offset + page * KINDS.length };
       return { key, value: samples.length === 0 ? undefined : JSON.stringify(samples) };
     });

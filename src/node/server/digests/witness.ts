@@ -47,7 +47,10 @@ export class Witness {
   knowsQuick = false;
   /** Set once a quick digest has differed. */
   needsFull = false;
-  /** The latest position at which a quick digest differed, until later digests agree or full digests differ. */
+  /**
+   * The latest position at which a quick digest differed, until later digests agree or full digests
+   * differ.
+   */
   doubt: number | undefined;
   /** Set once this server has won the dispute. */
   lostBy: 'majority' | 'tie' | undefined;
@@ -71,18 +74,25 @@ export class Witness {
   compare(tracks: Readonly<Record<Kind, Track>>): Difference | undefined {
     const isNew = this.difference === undefined;
     for (const kind of KINDS) this.compareKind(kind, tracks[kind]);
-    if (this.difference !== undefined || this.agreed.state >= (this.doubt ?? 0)) this.doubt = undefined;
+    if (this.difference !== undefined || this.agreed.state >= (this.doubt ?? 0))
+      this.doubt = undefined;
     return isNew ? this.difference : undefined;
   }
 
   /** Whether this witness has confirmed what another one disputes. */
   confirms({ kind, position }: Difference): boolean {
-    return this.difference === undefined && Math.max(this.agreed[kind], this.agreed.state) >= position;
+    return (
+      this.difference === undefined && Math.max(this.agreed[kind], this.agreed.state) >= position
+    );
   }
 
   private compareKind(kind: Kind, track: Track): void {
     const samples = this.statement?.[kind].samples ?? [];
-    for (let sample = samples[this.next[kind]]; sample !== undefined && sample[0] <= track.last; sample = samples[++this.next[kind]]) {
+    for (
+      let sample = samples[this.next[kind]];
+      sample !== undefined && sample[0] <= track.last;
+      sample = samples[++this.next[kind]]
+    ) {
       const [position] = sample;
       const own = track.at(position);
       this.compared[kind] = Math.max(this.compared[kind], position);

@@ -8,8 +8,9 @@ import { inBackupFolder } from './backup-folders.ts';
 import { fillFile, hasCode, type Portions } from './files.ts';
 
 /**
- * Replaces a backup atomically, while other processes may do the same. Each writer creates a draft before it reads the state, and deletes all earlier
- * drafts before it renames its own. So a slow writer cannot replace a backup that began later, and the draft of a killed writer does not stay.
+ * Replaces a backup atomically, while other processes may do the same. Each writer creates a draft
+ * before it reads the state, and deletes all earlier drafts before it renames its own. So a slow
+ * writer cannot replace a backup that began later, and the draft of a killed writer does not stay.
  * Every call is asynchronous, because even closing a file can take long on a network share.
  */
 
@@ -19,7 +20,11 @@ async function removeAll(paths: readonly string[]): Promise<void> {
   for (const path of paths) await rm(path, { force: true });
 }
 
-async function withFile(path: string, flags: 'r' | 'r+', use: (fd: number) => Promise<void>): Promise<void> {
+async function withFile(
+  path: string,
+  flags: 'r' | 'r+',
+  use: (fd: number) => Promise<void>,
+): Promise<void> {
   const fd = await promisify(open)(path, flags);
   await use(fd).finally(() => promisify(close)(fd));
 }
@@ -30,9 +35,11 @@ export function fillDraft(draft: string, portions: Portions): Promise<void> {
 }
 
 /**
- * @param write reads the state, and writes it durably. It must open the draft with `r+`, which cannot create a deleted draft again. It is called
- * again whenever a later backup has overtaken it.
- * @param check may throw to keep the present backup. It is called once no earlier draft can replace that backup any more.
+ * @param write reads the state, and writes it durably. It must open the draft with `r+`, which
+ *   cannot create a deleted draft again. It is called again whenever a later backup has overtaken
+ *   it.
+ * @param check may throw to keep the present backup. It is called once no earlier draft can replace
+ *   that backup any more.
  */
 export async function replaceBackup<T>(
   path: string,
@@ -48,7 +55,9 @@ export async function replaceBackup<T>(
     let earlier: readonly string[] = [];
     try {
       await inBackupFolder(target, async () => {
-        earlier = (await readdir(folder)).flatMap((name) => (name.startsWith(prefix) ? [join(folder, name)] : []));
+        earlier = (await readdir(folder)).flatMap((name) =>
+          name.startsWith(prefix) ? [join(folder, name)] : [],
+        );
         await writeFile(draft, '');
       });
       const result = await write(draft);
@@ -61,9 +70,13 @@ export async function replaceBackup<T>(
       return result;
     } catch (error) {
       // The drafts of killed writers may be what fills the disk.
-      await inBackupFolder(target, () => removeAll(hasCode(error, 'ENOSPC', 'EDQUOT') ? [draft, ...earlier] : [draft])).catch(() => {});
+      await inBackupFolder(target, () =>
+        removeAll(hasCode(error, 'ENOSPC', 'EDQUOT') ? [draft, ...earlier] : [draft]),
+      ).catch(() => {});
       if (!hasCode(error, 'ENOENT') || read.peek(error, 'path') !== draft) throw error;
     }
   }
-  throw new Error(`later backups to ${path} have overtaken this one ${MAX_ATTEMPTS} times: give each writer its own path`);
+  throw new Error(
+    `later backups to ${path} have overtaken this one ${MAX_ATTEMPTS} times: give each writer its own path`,
+  );
 }

@@ -1,11 +1,14 @@
 import { dirname, resolve } from 'node:path';
 
 /**
- * Limits the file calls in folders of backups, which may be slow network shares. Each pending call occupies one of Node's four threads for files, and
- * the logs of all members in this process need those threads too.
+ * Limits the file calls in folders of backups, which may be slow network shares. Each pending call
+ * occupies one of Node's four threads for files, and the logs of all members in this process need
+ * those threads too.
  */
 
-/** One slow folder leaves a thread for the other folders, and all of them leave one for the logs. */
+/**
+ * One slow folder leaves a thread for the other folders, and all of them leave one for the logs.
+ */
 const MAX_JOBS = { folder: 2, process: 3 } as const;
 
 interface Job {
@@ -34,7 +37,8 @@ export class BackupJobs {
     const { waiting, running } = this;
     for (const job of waiting) {
       if (running.size >= MAX_JOBS.process) return;
-      if ([...running].filter(({ folder }) => folder === job.folder).length >= MAX_JOBS.folder) continue;
+      if ([...running].filter(({ folder }) => folder === job.folder).length >= MAX_JOBS.folder)
+        continue;
       waiting.delete(job);
       running.add(job);
       job.start(job);
@@ -44,7 +48,10 @@ export class BackupJobs {
 
 const jobs = new BackupJobs();
 
-/** Runs `work` once the folder of this file may use another thread. `work` must make one file call at a time, and wait for no other job. */
+/**
+ * Runs `work` once the folder of this file may use another thread. `work` must make one file call
+ * at a time, and wait for no other job.
+ */
 export function inBackupFolder<T>(file: string, work: () => Promise<T>): Promise<T> {
   return jobs.run(dirname(resolve(file)), work);
 }

@@ -42,7 +42,9 @@ export class ChunkFolder implements ChunkStore {
     [this.folder, this.beforeWrite] = [folder, beforeWrite];
     const files = readdirSync(folder).filter((file) => file.startsWith(PREFIX));
     for (const file of files) if (file.endsWith('.new')) rmSync(join(folder, file));
-    this.found = files.filter((file) => !file.endsWith('.new')).map((file) => file.slice(PREFIX.length));
+    this.found = files
+      .filter((file) => !file.endsWith('.new'))
+      .map((file) => file.slice(PREFIX.length));
   }
 
   names(): readonly string[] {

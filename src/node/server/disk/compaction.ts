@@ -2,11 +2,21 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Key } from '../world/world.ts';
 import { makeFile } from './files.ts';
-import { BLOCK, changesIn, encodeRecord, headOf, isGood, placesOf, type RawChange, seedOf, spaceFor } from './records.ts';
+import {
+  BLOCK,
+  changesIn,
+  encodeRecord,
+  headOf,
+  isGood,
+  placesOf,
+  type RawChange,
+  seedOf,
+  spaceFor,
+} from './records.ts';
 
 /**
- * Indexes the live values on the disk, and compacts them into one file, called a base. The index stores only positions, because the server already keeps
- * the values in memory in its own form.
+ * Indexes the live values on the disk, and compacts them into one file, called a base. The index
+ * stores only positions, because the server already keeps the values in memory in its own form.
  */
 
 /** The position of a live value. Compaction updates it. */
@@ -37,7 +47,8 @@ export class Contents {
   /**
    * Applies a record's changes to the index.
    * @param at the record's offset in the file
-   * @param isRead whether the record was loaded from disk, in which case its values are kept for `take`
+   * @param isRead whether the record was loaded from disk, in which case its values are kept for
+   *   `take`
    */
   apply(file: string, at: number, record: Buffer, isRead = false): void {
     for (const { key, place } of changesIn(record)) {
@@ -50,8 +61,17 @@ export class Contents {
       }
       this.length += place.to - place.from;
       const text = isRead ? record.toString('utf8', place.from, place.to) : undefined;
-      // Deleting the key first would keep the map in write order, but V8 then searches past every earlier deletion of that key.
-      this.held.set(id, { key, order: this.written++, file, at, from: place.from, to: place.to, text });
+      // Deleting the key first would keep the map in write order, but V8 then searches past every
+      // earlier deletion of that key.
+      this.held.set(id, {
+        key,
+        order: this.written++,
+        file,
+        at,
+        from: place.from,
+        to: place.to,
+        text,
+      });
     }
   }
 
@@ -73,7 +93,10 @@ export class Contents {
 /** The size of a record in a base, and of one read, in bytes. */
 const PORTION = 2 ** 20;
 
-/** Reads records back and verifies their checksums, so that corrupted data does not get a fresh checksum in the base. */
+/**
+ * Reads records back and verifies their checksums, so that corrupted data does not get a fresh
+ * checksum in the base.
+ */
 class Reader {
   private readonly folder: string;
   private readonly store: string;
@@ -125,8 +148,17 @@ interface Portion {
   readonly first: number;
 }
 
-/** Copies the values into a new base, and updates their positions. @param isOver polled during the copy, which is aborted when it returns true */
-export async function makeBase(folder: string, store: string, name: string, values: readonly Held[], isOver: () => boolean): Promise<void> {
+/**
+ * Copies the values into a new base, and updates their positions.
+ * @param isOver polled during the copy, which is aborted when it returns true
+ */
+export async function makeBase(
+  folder: string,
+  store: string,
+  name: string,
+  values: readonly Held[],
+  isOver: () => boolean,
+): Promise<void> {
   const reader = new Reader(folder, store);
   const seed = seedOf(store, name);
   const written: Portion[] = [];

@@ -20,7 +20,10 @@ import {
 } from './identity.ts';
 import { LogDisk } from './log-disk.ts';
 
-/** A server's data folder, with its identity and its records. Only one process can open it at a time. */
+/**
+ * A server's data folder, with its identity and its records. Only one process can open it at a
+ * time.
+ */
 
 type Agreed = Readonly<Record<string, string>>;
 
@@ -31,9 +34,15 @@ interface Owner {
   readonly asked: Agreed;
   /** The defaults for the other cluster-wide settings of a new cluster. */
   readonly defaults: Agreed;
-  /** Set if the options give all settings at each start. They can then be corrected until the server has joined. */
+  /**
+   * Set if the options give all settings at each start. They can then be corrected until the server
+   * has joined.
+   */
   readonly isComplete?: boolean;
-  /** Set if the server's state comes from a backup. Only another restore can open the folder until `finishRestore` is called. */
+  /**
+   * Set if the server's state comes from a backup. Only another restore can open the folder until
+   * `finishRestore` is called.
+   */
   readonly isRestoring?: boolean;
 }
 
@@ -50,17 +59,24 @@ export class IdentityStore {
     return this.known;
   }
 
-  /** Stores the folder ids of the servers that had none, and the cluster's id if it is greater. Returns whether anything was new. */
+  /**
+   * Stores the folder ids of the servers that had none, and the cluster's id if it is greater.
+   * Returns whether anything was new.
+   */
   learn(folders: Readonly<Record<string, string>>, clusterId = ''): boolean {
     const before = this.known;
     this.change((known) => {
-      for (const [name, id] of Object.entries(folders)) if (name !== known.name) known.peers[name] ??= id;
+      for (const [name, id] of Object.entries(folders))
+        if (name !== known.name) known.peers[name] ??= id;
       if (clusterId > (known.clusterId ?? '')) known.clusterId = clusterId;
     });
     return this.known !== before;
   }
 
-  /** Stores the address of a member. @param replaced the address in the options, if the new address overrides it */
+  /**
+   * Stores the address of a member.
+   * @param replaced the address in the options, if the new address overrides it
+   */
   list(name: string, listed: Listed, replaced?: string): void {
     this.change((known) => {
       known.addresses = { ...known.addresses, [name]: listed };
@@ -84,7 +100,13 @@ export class DataFolder extends IdentityStore {
   /** The name of the identity's file. */
   private file: string;
 
-  constructor(folder: string, identity: Identity, disk: LogDisk, unlock: () => Promise<void>, file: string = FILE) {
+  constructor(
+    folder: string,
+    identity: Identity,
+    disk: LogDisk,
+    unlock: () => Promise<void>,
+    file: string = FILE,
+  ) {
     super(identity, (changed) => writeIdentity(folder, changed, this.file));
     [this.folder, this.disk, this.unlock, this.file] = [folder, disk, unlock, file];
     // Earlier releases would take a manifest of chunks for an empty snapshot.
@@ -133,11 +155,16 @@ export class DataFolder extends IdentityStore {
   }
 }
 
-/** Lists the files of an unfinished restore. @throws StoreError unless the folder is missing, is empty or contains such a restore */
+/**
+ * Lists the files of an unfinished restore.
+ * @throws StoreError unless the folder is missing, is empty or contains such a restore
+ */
 export function checkRestorable(folder: string): readonly string[] {
   const files = existsSync(folder) ? foreignFiles(folder) : [];
   if (files.includes(FILE) || (files.length > 0 && !files.includes(RESTORING)))
-    throw new StoreError(`${folder} is not empty: restore into a new folder, or start a restored member with replicate`);
+    throw new StoreError(
+      `${folder} is not empty: restore into a new folder, or start a restored member with replicate`,
+    );
   return files.filter((file) => /^(mark|(log|base)-\d+|chunk-[0-9a-f-]+)(\.new)?$/.test(file));
 }
 
@@ -151,22 +178,28 @@ function beginRestore(folder: string, { name, asked, defaults }: Owner): Identit
 function checkUnused(folder: string): void {
   // A server that was killed during its first start may have left an unfinished identity file.
   const files = foreignFiles(folder).filter((file) => file !== `${FILE}.new`);
-  if (files.includes(RESTORING)) throw new StoreError(`the restore into ${folder} has not finished: call restore again`);
+  if (files.includes(RESTORING))
+    throw new StoreError(`the restore into ${folder} has not finished: call restore again`);
   if (files.length > 0)
     throw new StoreError(
       `${folder} has files but no ${FILE} (it contains ${JSON.stringify(files[0])}): it is not the folder of a server, or has lost the file that names its owner`,
     );
 }
 
-/** Reads the folder's identity, or creates one. @throws StoreError if the folder belongs to another server or cluster */
+/**
+ * Reads the folder's identity, or creates one.
+ * @throws StoreError if the folder belongs to another server or cluster
+ */
 function recognize(folder: string, { name, asked, defaults, isComplete }: Owner): Identity {
   const found = readIdentity(folder);
   if (found === undefined) {
     checkUnused(folder);
     return newIdentity(folder, name, { ...defaults, ...asked });
   }
-  if (found.name !== name) throw new StoreError(`${folder} belongs to ${found.name}, not to ${name}`);
-  if (existsSync(join(folder, SECOND_CLUSTER))) throw new StoreError(`${folder}: ${readFileSync(join(folder, SECOND_CLUSTER), 'utf8')}`);
+  if (found.name !== name)
+    throw new StoreError(`${folder} belongs to ${found.name}, not to ${name}`);
+  if (existsSync(join(folder, SECOND_CLUSTER)))
+    throw new StoreError(`${folder}: ${readFileSync(join(folder, SECOND_CLUSTER), 'utf8')}`);
   rmSync(join(folder, `${FILE}.new`), { force: true });
   if (isComplete === true && !found.joined) {
     const corrected = { ...found, agreed: { ...defaults, ...asked } };
@@ -175,30 +208,43 @@ function recognize(folder: string, { name, asked, defaults, isComplete }: Owner)
   }
   const other = Object.keys(asked).find((what) => asked[what] !== found.agreed[what]);
   if (other !== undefined)
-    throw new StoreError(`${folder} belongs to a cluster with ${other} ${found.agreed[other]}, which cannot change to ${asked[other]}`);
+    throw new StoreError(
+      `${folder} belongs to a cluster with ${other} ${found.agreed[other]}, which cannot change to ${asked[other]}`,
+    );
   return found;
 }
 
-/** Creates a folder and its missing parents, and syncs each parent so that the folders survive a crash. */
+/**
+ * Creates a folder and its missing parents, and syncs each parent so that the folders survive a
+ * crash.
+ */
 function makeFolder(folder: string, isRestoring: boolean): void {
   const first = mkdirSync(folder, { recursive: true });
   // Locking takes time and can fail, and an empty folder would start as an empty cluster.
-  if (isRestoring && (first !== undefined || foreignFiles(folder).length === 0)) appendFileSync(join(folder, RESTORING), '');
+  if (isRestoring && (first !== undefined || foreignFiles(folder).length === 0))
+    appendFileSync(join(folder, RESTORING), '');
   if (first === undefined) return;
-  for (let made = resolve(folder); made.length >= resolve(first).length; made = dirname(made)) syncFolder(dirname(made));
+  for (let made = resolve(folder); made.length >= resolve(first).length; made = dirname(made))
+    syncFolder(dirname(made));
 }
 
 /**
  * Opens or creates a server's data folder.
  * @throws StoreError if it belongs to another server or cluster, cannot be read, or is in use
  */
-export async function openDataFolder(folder: string, owner: Owner, warn?: (reason: string, event: string) => void): Promise<DataFolder> {
+export async function openDataFolder(
+  folder: string,
+  owner: Owner,
+  warn?: (reason: string, event: string) => void,
+): Promise<DataFolder> {
   const { isRestoring = false } = owner;
   makeFolder(folder, isRestoring);
   const unlock = await lockFolder(folder, (reason) => warn?.(reason, 'weak-lock'));
   try {
     const identity = isRestoring ? beginRestore(folder, owner) : recognize(folder, owner);
-    const disk = new LogDisk(folder, identity.store, undefined, (reason) => warn?.(reason, 'disk-repaired'));
+    const disk = new LogDisk(folder, identity.store, undefined, (reason) =>
+      warn?.(reason, 'disk-repaired'),
+    );
     if (!identity.joined) await disk.begin();
     return new DataFolder(folder, identity, disk, unlock, isRestoring ? RESTORING : FILE);
   } catch (error) {

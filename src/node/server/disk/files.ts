@@ -1,4 +1,15 @@
-import { closeSync, constants, fdatasync, fsync, fsyncSync, open, openSync, write, writeFile, writeSync } from 'node:fs';
+import {
+  closeSync,
+  constants,
+  fdatasync,
+  fsync,
+  fsyncSync,
+  open,
+  openSync,
+  write,
+  writeFile,
+  writeSync,
+} from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -7,14 +18,20 @@ import { read } from '../../../core/index.ts';
 
 /** Durable file writes. */
 
-/** Large writes are synced in portions of this many bytes, because client writes queue behind all unsynced data on the same disk. */
+/**
+ * Large writes are synced in portions of this many bytes, because client writes queue behind all
+ * unsynced data on the same disk.
+ */
 const PORTION = 2 ** 20;
 
 export function hasCode(error: unknown, ...codes: readonly string[]): boolean {
   return codes.some((code) => code === read.peek(error, 'code'));
 }
 
-/** Closes a file whose data is durable or may be lost. The descriptor is released even after an error, which must not keep other resources open. */
+/**
+ * Closes a file whose data is durable or may be lost. The descriptor is released even after an
+ * error, which must not keep other resources open.
+ */
 export function closeQuietly(fd: number): void {
   try {
     closeSync(fd);
@@ -41,7 +58,10 @@ export function syncFolder(folder: string): void {
   }
 }
 
-/** On macOS, an O_DSYNC write reaches only the drive's cache. Node's `fsync` is needed there to reach the disk. */
+/**
+ * On macOS, an O_DSYNC write reaches only the drive's cache. Node's `fsync` is needed there to
+ * reach the disk.
+ */
 const SYNCS_WRITES = process.platform !== 'darwin';
 
 /** Opens a file for `writeAtOnce` and `writeDurably`. */
@@ -51,12 +71,21 @@ export function openDurably(path: string): number {
 
 /** Writes the bytes, and blocks until they are durable. `fd` must come from `openDurably`. */
 export function writeAtOnce(fd: number, bytes: Buffer, at: number): void {
-  for (let done = 0; done < bytes.length; ) done += writeSync(fd, bytes, done, bytes.length - done, at + done);
+  for (let done = 0; done < bytes.length; )
+    done += writeSync(fd, bytes, done, bytes.length - done, at + done);
   if (!SYNCS_WRITES) fsyncSync(fd);
 }
 
-/** Writes the bytes in portions, and calls `done` when they are durable. `fd` must come from `openDurably`. */
-export function writeDurably(fd: number, bytes: Buffer, at: number, done: (error?: Error) => void): void {
+/**
+ * Writes the bytes in portions, and calls `done` when they are durable. `fd` must come from
+ * `openDurably`.
+ */
+export function writeDurably(
+  fd: number,
+  bytes: Buffer,
+  at: number,
+  done: (error?: Error) => void,
+): void {
   write(fd, bytes, 0, Math.min(bytes.length, PORTION), at, (error, written) => {
     if (error !== null) done(error);
     else if (written < bytes.length) writeDurably(fd, bytes.subarray(written), at + written, done);
@@ -68,11 +97,17 @@ export function writeDurably(fd: number, bytes: Buffer, at: number, done: (error
 export type Portions = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
 /** Creates a file atomically and durably, in a folder that this process has locked. */
-export async function makeFile(folder: string, name: string, portions: Portions, size = 0): Promise<void> {
+export async function makeFile(
+  folder: string,
+  name: string,
+  portions: Portions,
+  size = 0,
+): Promise<void> {
   const temporary = join(folder, `${name}.new`);
   try {
     const fd = await promisify(open)(temporary, 'w');
-    // Closing, and opening the folder, are synchronous, because each asynchronous call waits for a round of a busy server's event loop.
+    // Closing, and opening the folder, are synchronous, because each asynchronous call waits for a
+    // round of a busy server's event loop.
     await fillFile(fd, portions, size).finally(() => closeSync(fd));
     await renameDurably(temporary, join(folder, name));
   } catch (error) {
@@ -81,7 +116,10 @@ export async function makeFile(folder: string, name: string, portions: Portions,
   }
 }
 
-/** Writes a file durably, padded with zeros up to `size`. The padding allocates the blocks, so later writes need no update of file system metadata. */
+/**
+ * Writes a file durably, padded with zeros up to `size`. The padding allocates the blocks, so later
+ * writes need no update of file system metadata.
+ */
 export async function fillFile(fd: number, portions: Portions, size = 0): Promise<void> {
   let length = 0;
   let synced = 0;
@@ -119,13 +157,19 @@ const QUICK = 4;
 const WEIGHT = 0.1;
 
 /**
- * Writes synchronously while the disk is fast, because handing a write to another thread would take as long as the write itself. On a slow disk it
- * writes asynchronously, so that the server stays responsive.
+ * Writes synchronously while the disk is fast, because handing a write to another thread would take
+ * as long as the write itself. On a slow disk it writes asynchronously, so that the server stays
+ * responsive.
  */
 export class Writer {
-  /** Whether writes may be synchronous. If the disk stalls during such a write, the whole process stands still. */
+  /**
+   * Whether writes may be synchronous. If the disk stalls during such a write, the whole process
+   * stands still.
+   */
   mayBlock = true;
-  /** The average latency of a short write, in milliseconds. The disk is assumed to be slow at first. */
+  /**
+   * The average latency of a short write, in milliseconds. The disk is assumed to be slow at first.
+   */
   private pace = 2 * QUICK;
   private readonly now: () => number;
 
@@ -134,7 +178,10 @@ export class Writer {
     this.now = now;
   }
 
-  /** Calls `done` when the bytes are durable, possibly before it returns. `fd` must come from `openDurably`. */
+  /**
+   * Calls `done` when the bytes are durable, possibly before it returns. `fd` must come from
+   * `openDurably`.
+   */
   write(fd: number, bytes: Buffer, at: number, done: (error?: Error) => void): void {
     const isShort = bytes.length <= SHORT;
     const began = this.now();

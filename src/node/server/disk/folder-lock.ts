@@ -10,11 +10,14 @@ import { closeQuietly, hasCode } from './files.ts';
 import { StoreError } from './identity.ts';
 
 /**
- * The lock of a data folder. The holder keeps a token in the subfolder `lock`. The kernel shows any container whether the token's owner is alive, even if
- * it is paused. The token is a locked file or, without the program flock, a listening socket. A file is better because some tools cannot copy a socket.
+ * The lock of a data folder. The holder keeps a token in the subfolder `lock`. The kernel shows any
+ * container whether the token's owner is alive, even if it is paused. The token is a locked file
+ * or, without the program flock, a listening socket. A file is better because some tools cannot
+ * copy a socket.
  *
- * A server prepares a subfolder with its token, and renames it to `lock`. That succeeds only if `lock` is missing or empty, so only one server wins. No
- * name of a token is used twice, so deleting a dead token cannot hit a live one.
+ * A server prepares a subfolder with its token, and renames it to `lock`. That succeeds only if
+ * `lock` is missing or empty, so only one server wins. No name of a token is used twice, so
+ * deleting a dead token cannot hit a live one.
  */
 
 const LOCK = 'lock';
@@ -32,7 +35,8 @@ export function isLockFile(name: string): boolean {
   return /^lock(-[0-9a-f]{16})?$/.test(name);
 }
 
-const inUse = (folder: string): StoreError => new StoreError(`${folder} is in use by another server`);
+const inUse = (folder: string): StoreError =>
+  new StoreError(`${folder} is in use by another server`);
 
 /** Returns `undefined` if another process has deleted the file, or does not let this one see it. */
 function ifPossible<T>(access: () => T): T | undefined {
@@ -54,7 +58,9 @@ function listen(path: string): Promise<Server> {
 /** A paused holder's queue of connections may be full, which gives EAGAIN. */
 function isAlive(path: string): Promise<boolean> {
   return new Promise((resolve, reject) => {
-    const socket = createConnection({ path }, () => resolve(true)).on('connect', () => socket.destroy());
+    const socket = createConnection({ path }, () => resolve(true)).on('connect', () =>
+      socket.destroy(),
+    );
     socket.on('error', (error) => {
       if (hasCode(error, 'EAGAIN')) resolve(true);
       else if (hasCode(error, 'ECONNREFUSED', 'ENOENT', 'ENOTSOCK')) resolve(false);
@@ -64,11 +70,15 @@ function isAlive(path: string): Promise<boolean> {
 }
 
 /**
- * Node has no file locks. But a lock belongs to the open file, so it outlasts the program that takes it (flock(2)).
+ * Node has no file locks. But a lock belongs to the open file, so it outlasts the program that
+ * takes it (flock(2)).
  * @returns 0 for success, and 1 if another process has the lock
  */
 function flock(fd: number, mode: '-s' | '-x'): number | null | undefined {
-  return ifPossible(() => spawnSync('flock', ['-n', mode, '3'], { stdio: ['ignore', 'ignore', 'ignore', fd] }).status);
+  return ifPossible(
+    () =>
+      spawnSync('flock', ['-n', mode, '3'], { stdio: ['ignore', 'ignore', 'ignore', fd] }).status,
+  );
 }
 
 async function isHeld(token: string): Promise<boolean> {
@@ -78,7 +88,9 @@ async function isHeld(token: string): Promise<boolean> {
   const status = flock(fd, '-s');
   fs.closeSync(fd);
   if (status === 0 || status === 1) return status === 1;
-  throw new Error(`testing its lock needs the program flock: install that, or delete the subfolder ${LOCK} if no server uses the folder`);
+  throw new Error(
+    `testing its lock needs the program flock: install that, or delete the subfolder ${LOCK} if no server uses the folder`,
+  );
 }
 
 /** Calls `use` with a path to the folder that fits into a socket's address. */
@@ -95,9 +107,14 @@ async function withShortPath(folder: string, use: (path: string) => Promise<void
 
 /** Whether Linux lists this abstract socket in the network namespace of any visible process. */
 function isListed(name: string): boolean {
-  const pids = ifPossible(() => fs.readdirSync('/proc').filter((entry) => /^\d+$/.test(entry))) ?? [];
-  const namespaces = new Map([...pids, 'self'].map((pid) => [ifPossible(() => fs.readlinkSync(`/proc/${pid}/ns/net`)), pid]));
-  return [...namespaces.values()].some((pid) => ifPossible(() => fs.readFileSync(`/proc/${pid}/net/unix`, 'latin1'))?.includes(`@${name}`));
+  const pids =
+    ifPossible(() => fs.readdirSync('/proc').filter((entry) => /^\d+$/.test(entry))) ?? [];
+  const namespaces = new Map(
+    [...pids, 'self'].map((pid) => [ifPossible(() => fs.readlinkSync(`/proc/${pid}/ns/net`)), pid]),
+  );
+  return [...namespaces.values()].some((pid) =>
+    ifPossible(() => fs.readFileSync(`/proc/${pid}/net/unix`, 'latin1'))?.includes(`@${name}`),
+  );
 }
 
 class FolderLock {
@@ -114,21 +131,26 @@ class FolderLock {
 
   async take(warn: (message: string) => void): Promise<void> {
     // On macOS, a paused holder whose queue of connections is full would look dead.
-    if (process.platform === 'darwin') this.files.push(fs.openSync(this.folder, O_EXLOCK | fs.constants.O_NONBLOCK));
+    if (process.platform === 'darwin')
+      this.files.push(fs.openSync(this.folder, O_EXLOCK | fs.constants.O_NONBLOCK));
     try {
       await withShortPath(this.folder, (path) => this.takeInside(path));
     } catch (error) {
       if (read.peek(error, 'syscall') !== 'listen' || !hasCode(error, ...UNSUPPORTED)) throw error;
-      warn(`${this.shown} cannot store a socket (${messageOf(error)}), so its lock may miss other containers: do not share the folder`);
+      warn(
+        `${this.shown} cannot store a socket (${messageOf(error)}), so its lock may miss other containers: do not share the folder`,
+      );
     }
     await this.takeOutside();
   }
 
   async release(): Promise<void> {
-    for (const socket of this.sockets.splice(0).reverse()) await new Promise((done) => socket.close(done));
+    for (const socket of this.sockets.splice(0).reverse())
+      await new Promise((done) => socket.close(done));
     // A leftover does no harm, and the next holder may already own `lock`.
     await fs.promises.unlink(join(this.folder, LOCK, this.id)).catch(() => {});
-    for (const name of [LOCK, `${LOCK}-${this.id}`]) await fs.promises.rmdir(join(this.folder, name)).catch(() => {});
+    for (const name of [LOCK, `${LOCK}-${this.id}`])
+      await fs.promises.rmdir(join(this.folder, name)).catch(() => {});
     for (const fd of this.files.splice(0)) closeQuietly(fd);
   }
 
@@ -136,13 +158,15 @@ class FolderLock {
     const lock = join(folder, LOCK);
     const own = join(folder, `${LOCK}-${this.id}`);
     for (const name of ifPossible(() => fs.readdirSync(lock)) ?? []) {
-      if (!/^[0-9a-f]{16}$/.test(name)) throw new Error(`${LOCK}/${name} is not a file of a server, so move it away`);
+      if (!/^[0-9a-f]{16}$/.test(name))
+        throw new Error(`${LOCK}/${name} is not a file of a server, so move it away`);
       if (await isHeld(join(lock, name))) throw inUse(this.shown);
       fs.rmSync(join(lock, name), { force: true });
     }
     fs.mkdirSync(own);
     try {
-      // The next server may run as another user. Whoever may write to the folder must be able to test and delete the token.
+      // The next server may run as another user. Whoever may write to the folder must be able to
+      // test and delete the token.
       const mode = fs.statSync(folder).mode & 0o777;
       ifPossible(() => fs.chmodSync(own, mode | 0o700));
       await this.createToken(join(own, this.id));
@@ -156,7 +180,8 @@ class FolderLock {
     // A winner deletes the preparations of the others, because they may have been killed.
     if (!fs.existsSync(join(lock, this.id))) throw inUse(this.shown);
     for (const name of fs.readdirSync(folder))
-      if (name !== LOCK && isLockFile(name)) ifPossible(() => fs.rmSync(join(folder, name), { recursive: true }));
+      if (name !== LOCK && isLockFile(name))
+        ifPossible(() => fs.rmSync(join(folder, name), { recursive: true }));
   }
 
   private async createToken(path: string): Promise<void> {
@@ -178,7 +203,8 @@ class FolderLock {
     }
     if (isListed(name)) throw inUse(this.shown);
     this.sockets.push(await listen(`\0${name}`));
-    // Node 20 pads an abstract name with zeros, and later versions do not. On Node 20, this second name is therefore taken by the first.
+    // Node 20 pads an abstract name with zeros, and later versions do not. On Node 20, this second
+    // name is therefore taken by the first.
     const padded = await listen(`\0${name}`.padEnd(ADDRESS_BYTES, '\0')).catch(() => undefined);
     if (padded !== undefined) this.sockets.push(padded);
   }
@@ -188,8 +214,14 @@ class FolderLock {
  * Locks a folder, and returns a function that unlocks it.
  * @throws StoreError if another server holds the lock, in this or another process
  */
-export async function lockFolder(folder: string, warn: (message: string) => void = () => {}): Promise<() => Promise<void>> {
-  if (process.platform === 'win32') throw new StoreError('a server cannot make its writes durable on Windows: run it on Linux or macOS');
+export async function lockFolder(
+  folder: string,
+  warn: (message: string) => void = () => {},
+): Promise<() => Promise<void>> {
+  if (process.platform === 'win32')
+    throw new StoreError(
+      'a server cannot make its writes durable on Windows: run it on Linux or macOS',
+    );
   const lock = new FolderLock(folder);
   try {
     await lock.take(warn);
@@ -197,6 +229,8 @@ export async function lockFolder(folder: string, warn: (message: string) => void
   } catch (error) {
     await lock.release();
     if (error instanceof StoreError) throw error;
-    throw hasCode(error, 'EADDRINUSE', 'EAGAIN') ? inUse(folder) : new StoreError(`${folder} cannot be locked: ${messageOf(error)}`);
+    throw hasCode(error, 'EADDRINUSE', 'EAGAIN')
+      ? inUse(folder)
+      : new StoreError(`${folder} cannot be locked: ${messageOf(error)}`);
   }
 }

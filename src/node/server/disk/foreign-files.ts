@@ -2,21 +2,31 @@ import { fstatSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { isLockFile } from './folder-lock.ts';
 
-/** Files that a shell, a supervisor or a file system may put into a new folder before the server starts. */
+/**
+ * Files that a shell, a supervisor or a file system may put into a new folder before the server
+ * starts.
+ */
 const HARMLESS = /^(log|.*\.(log|out|err|pid)|lost\+found|\.DS_Store|\.gitkeep|\.gitignore)$/;
 
 /** Is standard output or standard error redirected to this file? */
 function isOutput(path: string): boolean {
   try {
     const { dev, ino } = statSync(path, { bigint: true });
-    return [1, 2].map((fd) => fstatSync(fd, { bigint: true })).some((output) => output.dev === dev && output.ino === ino);
+    return [1, 2]
+      .map((fd) => fstatSync(fd, { bigint: true }))
+      .some((output) => output.dev === dev && output.ino === ino);
   } catch {
     // A broken link, or a closed stream.
     return false;
   }
 }
 
-/** Lists the files that prevent a folder from being used for new data. This process's own output, as in `--data DIR >DIR/log`, is ignored. */
+/**
+ * Lists the files that prevent a folder from being used for new data. This process's own output, as
+ * in `--data DIR >DIR/log`, is ignored.
+ */
 export function foreignFiles(folder: string): readonly string[] {
-  return readdirSync(folder).filter((name) => !HARMLESS.test(name) && !isLockFile(name) && !isOutput(join(folder, name)));
+  return readdirSync(folder).filter(
+    (name) => !HARMLESS.test(name) && !isLockFile(name) && !isOutput(join(folder, name)),
+  );
 }

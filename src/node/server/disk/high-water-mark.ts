@@ -5,8 +5,9 @@ import { closeQuietly, makeFile, openDurably, writeDurably } from './files.ts';
 import { BLOCK, changesIn, encodeRecord, headOf, isGood, readAt, seedOf } from './records.ts';
 
 /**
- * Records in a separate file how far the log is known to be durable. This detects a lost end of the log, which would otherwise look like an unfinished
- * write. The file has two slots that are written alternately, so one is always intact.
+ * Records in a separate file how far the log is known to be durable. This detects a lost end of the
+ * log, which would otherwise look like an unfinished write. The file has two slots that are written
+ * alternately, so one is always intact.
  */
 
 export const MARK = 'mark';
@@ -42,7 +43,10 @@ export class MarkFile {
     await makeFile(this.folder, MARK, [this.next(mark)[0]], 2 * BLOCK);
   }
 
-  /** Returns the latest mark. Returns `undefined` if both slots are damaged, or if the file is missing, as in folders of earlier versions. */
+  /**
+   * Returns the latest mark. Returns `undefined` if both slots are damaged, or if the file is
+   * missing, as in folders of earlier versions.
+   */
   read(): Mark | undefined {
     if (!existsSync(this.path)) return undefined;
     const fd = openSync(this.path, 'r');
@@ -66,7 +70,8 @@ export class MarkFile {
     this.timer ??= setTimeout(() => {
       this.timer = undefined;
       const mark = reached();
-      if (this.fd !== undefined && this.writing === undefined && mark !== undefined) void this.write(this.fd, mark);
+      if (this.fd !== undefined && this.writing === undefined && mark !== undefined)
+        void this.write(this.fd, mark);
     }, PAUSE).unref();
   }
 
@@ -94,11 +99,14 @@ export class MarkFile {
 
   private next({ log, count }: Mark): [bytes: Buffer, at: number] {
     const { last } = this;
-    const isBehind = last !== undefined && (log < last.log || (log === last.log && count < last.count));
+    const isBehind =
+      last !== undefined && (log < last.log || (log === last.log && count < last.count));
     assert(!isBehind, 'less of the log is on the disk than before');
     const number = last === undefined ? 0 : last.number + 1;
     this.last = { number, log, count };
-    const bytes = encodeRecord(this.seed, number, 'changes', [{ key: { group: 0, part: 'meta', index: log }, value: `${count}` }]);
+    const bytes = encodeRecord(this.seed, number, 'changes', [
+      { key: { group: 0, part: 'meta', index: log }, value: `${count}` },
+    ]);
     return [bytes, (number % 2) * BLOCK];
   }
 
@@ -107,6 +115,10 @@ export class MarkFile {
     if (head === undefined || !isGood(this.seed, head, block)) return undefined;
     const [change] = changesIn(block);
     if (change?.place === undefined) return undefined;
-    return { number: head.number, log: change.key.index, count: Number(block.toString('latin1', change.place.from, change.place.to)) };
+    return {
+      number: head.number,
+      log: change.key.index,
+      count: Number(block.toString('latin1', change.place.from, change.place.to)),
+    };
   }
 }

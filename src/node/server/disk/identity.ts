@@ -9,12 +9,15 @@ import { syncFolder } from './files.ts';
 /** The JSON file that says which server and cluster a data folder belongs to. */
 
 /**
- * The newest format of a folder. A folder begins with format 1. Format 2 may also have chunks of snapshots. It keeps out the releases before
- * 0.2.0, which skip what they cannot decode.
+ * The newest format of a folder. A folder begins with format 1. Format 2 may also have chunks of
+ * snapshots. It keeps out the releases before 0.2.0, which skip what they cannot decode.
  */
 export const FORMAT = 2;
 export const FILE = 'server.json';
-/** The file's name until a restore has stored its state. No release starts a server in a folder that has files but lacks `FILE`. */
+/**
+ * The file's name until a restore has stored its state. No release starts a server in a folder that
+ * has files but lacks `FILE`.
+ */
 export const RESTORING = 'unfinished-restore.json';
 /** A server refuses to start while its folder contains this file, which gives the reason. */
 export const SECOND_CLUSTER = 'second-cluster';
@@ -25,32 +28,44 @@ export interface Identity {
   readonly name: string;
   /** The folder's unique id. A server that comes back with a different id has lost its data. */
   readonly store: string;
-  /** Whether the server has joined the cluster. Until then it has made no promise that it could forget. */
+  /**
+   * Whether the server has joined the cluster. Until then it has made no promise that it could
+   * forget.
+   */
   readonly joined: boolean;
   /** The cluster-wide settings, fixed when the cluster was created. */
   readonly agreed: Readonly<Record<string, string>>;
   /** The folder ids of the other servers that have joined, by server name. */
   readonly peers: Readonly<Record<string, string>>;
-  /** Where the other members listen, in a cluster that takes members at run time (see `Directory`). */
+  /**
+   * Where the other members listen, in a cluster that takes members at run time (see `Directory`).
+   */
   readonly addresses?: Readonly<Record<string, Listed>>;
   /** The cluster's unique id (see `isSameCluster`). */
   readonly clusterId?: string;
-  /** The addresses in this server's options that a change of address has made obsolete, by server name. */
+  /**
+   * The addresses in this server's options that a change of address has made obsolete, by server
+   * name.
+   */
   readonly replaced?: Readonly<Record<string, string>>;
 }
 
 /**
- * Earlier releases reject new fields, but must open the folder if an upgrade is rolled back. So the file stores the later fields in `peers`, under keys
- * with a comma, which no name contains.
+ * Earlier releases reject new fields, but must open the folder if an upgrade is rolled back. So the
+ * file stores the later fields in `peers`, under keys with a comma, which no name contains.
  */
 const CLUSTER_ID = ',cluster-id';
 const REPLACED = ',replaced,';
 
 /** Separates the folder ids in a stored `peers` from the other fields. */
-export function unpackPeers(stored: Readonly<Record<string, string>>): Pick<Identity, 'peers' | 'clusterId' | 'replaced'> {
+export function unpackPeers(
+  stored: Readonly<Record<string, string>>,
+): Pick<Identity, 'peers' | 'clusterId' | 'replaced'> {
   const { [CLUSTER_ID]: clusterId, ...others } = stored;
   const entries = Object.entries(others);
-  const replaced = entries.flatMap(([key, address]) => (key.startsWith(REPLACED) ? [[key.slice(REPLACED.length), address]] : []));
+  const replaced = entries.flatMap(([key, address]) =>
+    key.startsWith(REPLACED) ? [[key.slice(REPLACED.length), address]] : [],
+  );
   return {
     peers: Object.fromEntries(entries.filter(([key]) => !key.startsWith(REPLACED))),
     ...(clusterId !== undefined && { clusterId }),
@@ -65,13 +80,15 @@ export interface Listed {
 }
 
 /** Validates untrusted data as a table of addresses. */
-export const readAddresses: (x: unknown) => Readonly<Record<string, Listed>> | undefined = read.record(
-  read.object<Listed>({ address: read.name, version: read.index }),
-);
+export const readAddresses: (x: unknown) => Readonly<Record<string, Listed>> | undefined =
+  read.record(read.object<Listed>({ address: read.name, version: read.index }));
 
 const { fieldsOf, flag, name, peek, record, text } = read;
 
-/** The data folder is damaged, in use, or belongs to another server or cluster, so the server must not start with it. */
+/**
+ * The data folder is damaged, in use, or belongs to another server or cluster, so the server must
+ * not start with it.
+ */
 export class StoreError extends Error {
   override name = 'StoreError';
 }
@@ -90,7 +107,10 @@ export function writeDurably(folder: string, file: string, text: string): void {
   syncFolder(folder);
 }
 
-/** Encodes a checksum of the JSON as spaces and tabs, to be appended to it. Earlier versions ignore whitespace, but would reject a new field. */
+/**
+ * Encodes a checksum of the JSON as spaces and tabs, to be appended to it. Earlier versions ignore
+ * whitespace, but would reject a new field.
+ */
 function sealOf(text: string): string {
   return crc32(text).toString(2).padStart(32, '0').replaceAll('0', ' ').replaceAll('1', '\t');
 }
@@ -119,22 +139,58 @@ export function readIdentity(folder: string): Identity | undefined {
       `${folder} was written by a newer version of lockstep (it has format ${format}, but this version reads up to ${FORMAT})`,
     );
   const addresses = readAddresses(peek(said, 'addresses'));
-  const [, ...fields] = fieldsOf(said, ['format', 'name', 'store', 'joined', 'agreed', 'peers', ...(addresses ? ['addresses'] : [])]) ?? [];
-  const found = [name(fields[0]), name(fields[1]), flag(fields[2]), record(text)(fields[3]), record(name)(fields[4])] as const;
+  const [, ...fields] =
+    fieldsOf(said, [
+      'format',
+      'name',
+      'store',
+      'joined',
+      'agreed',
+      'peers',
+      ...(addresses ? ['addresses'] : []),
+    ]) ?? [];
+  const found = [
+    name(fields[0]),
+    name(fields[1]),
+    flag(fields[2]),
+    record(text)(fields[3]),
+    record(name)(fields[4]),
+  ] as const;
   if ((format !== 1 && format !== FORMAT) || !hasValidSeal(written) || !read.all(found))
     throw new StoreError(`${path} is damaged, or is not a lockstep file`);
   const [server, store, joined, agreed, peers] = found;
-  return { format, name: server, store, joined, agreed, ...unpackPeers(peers), ...(addresses && { addresses }) };
+  return {
+    format,
+    name: server,
+    store,
+    joined,
+    agreed,
+    ...unpackPeers(peers),
+    ...(addresses && { addresses }),
+  };
 }
 
 /** @throws Error if the write fails */
-export function writeIdentity(folder: string, { clusterId, replaced = {}, ...identity }: Identity, file: string = FILE): void {
-  const obsolete = Object.fromEntries(Object.entries(replaced).map(([name, address]) => [REPLACED + name, address]));
-  const said = JSON.stringify({ ...identity, peers: { ...identity.peers, [CLUSTER_ID]: clusterId, ...obsolete } }, undefined, 2);
+export function writeIdentity(
+  folder: string,
+  { clusterId, replaced = {}, ...identity }: Identity,
+  file: string = FILE,
+): void {
+  const obsolete = Object.fromEntries(
+    Object.entries(replaced).map(([name, address]) => [REPLACED + name, address]),
+  );
+  const said = JSON.stringify(
+    { ...identity, peers: { ...identity.peers, [CLUSTER_ID]: clusterId, ...obsolete } },
+    undefined,
+    2,
+  );
   writeDurably(folder, file, `${said}\n${sealOf(said)}\n`);
 }
 
-/** Ends the id of a folder that a restore has created. As a part of the id, it reaches all members, and earlier releases keep it. */
+/**
+ * Ends the id of a folder that a restore has created. As a part of the id, it reaches all members,
+ * and earlier releases keep it.
+ */
 const RESTORED = '-restored';
 
 export const isRestored = (id = ''): boolean => id.endsWith(RESTORED);
@@ -145,12 +201,27 @@ export function newFolderId(time: number, isForRestore = false): string {
   return `${digits.slice(0, 8)}-${digits.slice(8)}-7${randomUUID().slice(15)}${isForRestore ? RESTORED : ''}`;
 }
 
-/** Returns a key that sorts folder ids by age. The random ids of earlier releases count as the oldest. */
+/**
+ * Returns a key that sorts folder ids by age. The random ids of earlier releases count as the
+ * oldest.
+ */
 export const createdAt = (id = ''): string => (id.charAt(14) === '7' ? id.slice(0, 13) : '');
 
 /** Creates and stores the identity of a new folder. */
-export function newIdentity(folder: string, server: string, agreed: Readonly<Record<string, string>>, file: string = FILE): Identity {
-  const identity = { format: 1, name: server, store: newFolderId(Date.now(), file === RESTORING), joined: false, agreed, peers: {} };
+export function newIdentity(
+  folder: string,
+  server: string,
+  agreed: Readonly<Record<string, string>>,
+  file: string = FILE,
+): Identity {
+  const identity = {
+    format: 1,
+    name: server,
+    store: newFolderId(Date.now(), file === RESTORING),
+    joined: false,
+    agreed,
+    peers: {},
+  };
   writeIdentity(folder, identity, file);
   return identity;
 }

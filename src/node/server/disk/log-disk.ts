@@ -4,14 +4,33 @@ import { join } from 'node:path';
 import { assert } from '../../../core/index.ts';
 import type { Change, Disk, Key } from '../world/world.ts';
 import { Contents, makeBase } from './compaction.ts';
-import { closeQuietly, closingOnError, makeFile, openDurably, syncFolder, Writer, writeAtOnce } from './files.ts';
+import {
+  closeQuietly,
+  closingOnError,
+  makeFile,
+  openDurably,
+  syncFolder,
+  Writer,
+  writeAtOnce,
+} from './files.ts';
 import { MARK, type Mark, MarkFile } from './high-water-mark.ts';
 import { StoreError } from './identity.ts';
-import { BLOCK, changesIn, compareKeys, encodeRecord, type FileContents, readAt, readRecords, roundUp, seedOf } from './records.ts';
+import {
+  BLOCK,
+  changesIn,
+  compareKeys,
+  encodeRecord,
+  type FileContents,
+  readAt,
+  readRecords,
+  roundUp,
+  seedOf,
+} from './records.ts';
 
 /**
- * A server's disk as an append-only log of records (spec/storage/LogFolder.tla), with one sync per write. When a log file is full, writing continues in
- * the next one, and the live values of all earlier files are compacted into a base that replaces them:
+ * A server's disk as an append-only log of records (spec/storage/LogFolder.tla), with one sync per
+ * write. When a log file is full, writing continues in the next one, and the live values of all
+ * earlier files are compacted into a base that replaces them:
  *
  *     base-3   the live values at the end of log-3
  *     log-4    full and closed by an end record; base-4 is being written
@@ -20,12 +39,15 @@ import { BLOCK, changesIn, compareKeys, encodeRecord, type FileContents, readAt,
  *     mark     how far the log is known to be durable
  */
 
-/** The minimum size of a log file, in bytes. A log is also at least twice as large as the live data, which keeps compaction a small part of the work. */
+/**
+ * The minimum size of a log file, in bytes. A log is also at least twice as large as the live data,
+ * which keeps compaction a small part of the work.
+ */
 const LEAST_SIZE = 8 * 2 ** 20;
 
 /**
- * A log's first record stores the file's size, so that truncation is detected. The size is encoded as the index of a deletion in this unused group,
- * which earlier versions read without effect.
+ * A log's first record stores the file's size, so that truncation is detected. The size is encoded
+ * as the index of a deletion in this unused group, which earlier versions read without effect.
  */
 const LENGTH_GROUP = 0xffff_ffff;
 
@@ -44,7 +66,9 @@ type Kind = 'base' | 'log';
 
 /** Lists the numbers of all bases or all logs in the folder, in ascending order. */
 function numbersOf(folder: string, kind: Kind): readonly number[] {
-  const names = readdirSync(folder).flatMap((name) => new RegExp(`^${kind}-(\\d+)$`).exec(name)?.[1] ?? []);
+  const names = readdirSync(folder).flatMap(
+    (name) => new RegExp(`^${kind}-(\\d+)$`).exec(name)?.[1] ?? [],
+  );
   return names.map(Number).sort((a, b) => a - b);
 }
 
@@ -71,17 +95,34 @@ export class LogDisk implements Disk {
   private reached: Mark | undefined;
   private readonly say: (message: string) => void;
 
-  /** @param store the folder's id, which seeds the checksums, so that records from another folder are rejected */
-  constructor(folder: string, store: string, leastSize: number = LEAST_SIZE, say: (message: string) => void = () => {}) {
+  /**
+   * @param store the folder's id, which seeds the checksums, so that records from another folder
+   *   are rejected
+   */
+  constructor(
+    folder: string,
+    store: string,
+    leastSize: number = LEAST_SIZE,
+    say: (message: string) => void = () => {},
+  ) {
     [this.folder, this.store, this.leastSize, this.say] = [folder, store, leastSize, say];
     this.mark = new MarkFile(folder, store);
   }
 
-  /** Creates the first log, replacing any files from an unfinished first start. @throws StoreError if the folder contains records */
+  /**
+   * Creates the first log, replacing any files from an unfinished first start.
+   * @throws StoreError if the folder contains records
+   */
   async begin(): Promise<void> {
-    const isUsed = numbersOf(this.folder, 'base').length > 0 || numbersOf(this.folder, 'log').some((n) => this.load('log', n).count > 1);
-    if (isUsed) throw this.damaged('there are records, though the server has never taken part: an old server.json was put back');
-    for (const kind of ['base', 'log'] as const) for (const n of numbersOf(this.folder, kind)) rmSync(this.path(kind, n));
+    const isUsed =
+      numbersOf(this.folder, 'base').length > 0 ||
+      numbersOf(this.folder, 'log').some((n) => this.load('log', n).count > 1);
+    if (isUsed)
+      throw this.damaged(
+        'there are records, though the server has never taken part: an old server.json was put back',
+      );
+    for (const kind of ['base', 'log'] as const)
+      for (const n of numbersOf(this.folder, kind)) rmSync(this.path(kind, n));
     // The mark comes first, because `read` requires one as soon as a log exists.
     await this.mark.make({ log: 1, count: 1 });
     await this.makeLog(1);
@@ -91,7 +132,8 @@ export class LogDisk implements Disk {
     // After a kill, some files may exist only in the page cache.
     syncFolder(this.folder);
     const base = numbersOf(this.folder, 'base').at(-1) ?? 0;
-    if (base > 0 && !this.load('base', base).isEnded) throw this.damaged(`base-${base} cannot be read to its end`);
+    if (base > 0 && !this.load('base', base).isEnded)
+      throw this.damaged(`base-${base} cannot be read to its end`);
     const logs = numbersOf(this.folder, 'log').filter((number) => number > base);
     let number = base + 1;
     let found = this.loadLog(number, logs);
@@ -103,13 +145,19 @@ export class LogDisk implements Disk {
     }
     const { count } = found;
     const mark = this.mark.read();
-    if (mark === undefined && this.isMarked) throw this.damaged(`${MARK} is missing or unreadable, so the log may be incomplete`);
-    if (mark !== undefined && mark.log > number) throw this.damaged(`log-${number} has lost its end, and what followed it`);
+    if (mark === undefined && this.isMarked)
+      throw this.damaged(`${MARK} is missing or unreadable, so the log may be incomplete`);
+    if (mark !== undefined && mark.log > number)
+      throw this.damaged(`log-${number} has lost its end, and what followed it`);
     if (mark?.log === number && mark.count > count)
-      throw this.damaged(`log-${number} has lost its end: it has ${count} records, but had at least ${mark.count}`);
+      throw this.damaged(
+        `log-${number} has lost its end: it has ${count} records, but had at least ${mark.count}`,
+      );
     const next = logs.includes(number + 1) ? this.load('log', number + 1) : undefined;
-    if (next !== undefined && (next.count > 1 || next.isCorrupt)) throw this.damaged(`log-${number} has lost its end`);
-    // Writing starts only after all checks, because a damaged record may be the only copy of its data.
+    if (next !== undefined && (next.count > 1 || next.isCorrupt))
+      throw this.damaged(`log-${number} has lost its end`);
+    // Writing starts only after all checks, because a damaged record may be the only copy of its
+    // data.
     this.current = this.resume(number, found);
     // The end record of the previous log may also exist only in the page cache.
     if (previous !== undefined && count === 1) closeSync(this.resume(number - 1, previous).fd);
@@ -126,8 +174,10 @@ export class LogDisk implements Disk {
 
   write(changes: readonly Change[], done: (error?: Error) => void): void {
     const { current, failure } = this;
-    if (current === undefined || failure !== undefined) return void setImmediate(() => done(failure ?? new Error('nothing was read')));
-    // Concurrent writes could leave a record on the disk without its predecessor, which would look like corruption.
+    if (current === undefined || failure !== undefined)
+      return void setImmediate(() => done(failure ?? new Error('nothing was read')));
+    // Concurrent writes could leave a record on the disk without its predecessor, which would look
+    // like corruption.
     assert(!this.isWriting, 'two writes at once');
     this.isWriting = true;
     this.append(current, changes, (error) => {
@@ -164,10 +214,15 @@ export class LogDisk implements Disk {
   }
 
   /** Appends a record, and moves on to the next file if the current one is full. */
-  private append(current: Current, changes: readonly Change[], done: (error?: Error) => void): void {
+  private append(
+    current: Current,
+    changes: readonly Change[],
+    done: (error?: Error) => void,
+  ): void {
     const bytes = encodeRecord(current.seed, current.count, 'changes', changes);
     // The record that ends a file needs room, too.
-    if (current.end + bytes.length + BLOCK > current.size && this.isNextReady) return this.turnOver(current, changes, done);
+    if (current.end + bytes.length + BLOCK > current.size && this.isNextReady)
+      return this.turnOver(current, changes, done);
     this.contents.apply(`log-${current.number}`, current.end, bytes);
     this.current = { ...current, count: current.count + 1, end: current.end + bytes.length };
     this.writer.write(current.fd, bytes, current.end, (error) => {
@@ -180,22 +235,34 @@ export class LogDisk implements Disk {
   }
 
   /** Closes the current file with an end record, and continues in the next one. */
-  private turnOver(current: Current, changes: readonly Change[], done: (error?: Error) => void): void {
-    this.writer.write(current.fd, encodeRecord(current.seed, current.count, 'end', []), current.end, (error) => {
-      if (error !== undefined) return done(error);
-      try {
-        this.current = this.open(current.number + 1, 1, BLOCK);
-      } catch (failure) {
-        return done(failure instanceof Error ? failure : new Error(String(failure)));
-      }
-      closeQuietly(current.fd);
-      this.isNextReady = false;
-      this.workOn(current.number);
-      this.append(this.current, changes, done);
-    });
+  private turnOver(
+    current: Current,
+    changes: readonly Change[],
+    done: (error?: Error) => void,
+  ): void {
+    this.writer.write(
+      current.fd,
+      encodeRecord(current.seed, current.count, 'end', []),
+      current.end,
+      (error) => {
+        if (error !== undefined) return done(error);
+        try {
+          this.current = this.open(current.number + 1, 1, BLOCK);
+        } catch (failure) {
+          return done(failure instanceof Error ? failure : new Error(String(failure)));
+        }
+        closeQuietly(current.fd);
+        this.isNextReady = false;
+        this.workOn(current.number);
+        this.append(this.current, changes, done);
+      },
+    );
   }
 
-  /** In the background, compacts the files up to number `base`, if given, and preallocates the next log. */
+  /**
+   * In the background, compacts the files up to number `base`, if given, and preallocates the next
+   * log.
+   */
   private workOn(base: number | undefined): void {
     const all = base === undefined ? [] : this.contents.all();
     this.work = this.work
@@ -204,7 +271,8 @@ export class LogDisk implements Disk {
           await makeBase(this.folder, this.store, `base-${base}`, all, () => this.isClosed);
           await this.tidy(base);
         }
-        if (!this.isNextReady && this.current !== undefined) await this.makeLog(this.current.number + 1);
+        if (!this.isNextReady && this.current !== undefined)
+          await this.makeLog(this.current.number + 1);
         this.isNextReady = true;
       })
       .catch((error: Error) => {
@@ -215,15 +283,27 @@ export class LogDisk implements Disk {
   private async makeLog(number: number): Promise<void> {
     const name = `log-${number}`;
     const size = roundUp(Math.max(this.leastSize, 2 * this.contents.length));
-    const length: Change = { key: { group: LENGTH_GROUP, part: 'meta', index: size }, value: undefined };
-    await makeFile(this.folder, name, [encodeRecord(seedOf(this.store, name), 0, 'begin', [length])], size);
+    const length: Change = {
+      key: { group: LENGTH_GROUP, part: 'meta', index: size },
+      value: undefined,
+    };
+    await makeFile(
+      this.folder,
+      name,
+      [encodeRecord(seedOf(this.store, name), 0, 'begin', [length])],
+      size,
+    );
   }
 
-  /** Loads one of the logs after the base. @throws StoreError if it is missing or damaged in the middle */
+  /**
+   * Loads one of the logs after the base.
+   * @throws StoreError if it is missing or damaged in the middle
+   */
   private loadLog(number: number, logs: readonly number[]): FileContents {
     if (!logs.includes(number)) throw this.damaged(`log-${number} is missing`);
     const found = this.load('log', number);
-    if (found.isCorrupt) throw this.damaged(`a record of log-${number} cannot be read, but later ones exist`);
+    if (found.isCorrupt)
+      throw this.damaged(`a record of log-${number} cannot be read, but later ones exist`);
     if (found.count === 0) throw this.damaged(`log-${number} cannot be read`);
     return found;
   }
@@ -241,7 +321,10 @@ export class LogDisk implements Disk {
         made = length ?? made;
         this.contents.apply(name, at, record, true);
       });
-      if (size < made) throw this.damaged(`${name} was cut short: it has ${size} bytes, but was created with ${made}`);
+      if (size < made)
+        throw this.damaged(
+          `${name} was cut short: it has ${size} bytes, but was created with ${made}`,
+        );
       return found;
     } finally {
       closeSync(fd);
@@ -249,13 +332,15 @@ export class LogDisk implements Disk {
   }
 
   /**
-   * Reopens a log, and erases everything after its last valid record. That record is written again, because after a failed sync it may exist only
-   * in the page cache.
+   * Reopens a log, and erases everything after its last valid record. That record is written again,
+   * because after a failed sync it may exist only in the page cache.
    */
   private resume(number: number, { count, last, end, behind }: FileContents): Current {
     const current = this.open(number, count, end);
     if (behind.length > 0)
-      this.say(`log-${number}: dropped the last write, which was incomplete when the server stopped; nobody had been told of it`);
+      this.say(
+        `log-${number}: dropped the last write, which was incomplete when the server stopped; nobody had been told of it`,
+      );
     closingOnError(current.fd, () => {
       for (const at of behind) writeAtOnce(current.fd, Buffer.alloc(BLOCK), at);
       writeAtOnce(current.fd, readAt(current.fd, last, end - last), last);
@@ -265,10 +350,20 @@ export class LogDisk implements Disk {
 
   private open(number: number, count: number, end: number): Current {
     const fd = openDurably(this.path('log', number));
-    return { number, fd, seed: seedOf(this.store, `log-${number}`), size: closingOnError(fd, () => fstatSync(fd).size), count, end };
+    return {
+      number,
+      fd,
+      seed: seedOf(this.store, `log-${number}`),
+      size: closingOnError(fd, () => fstatSync(fd).size),
+      count,
+      end,
+    };
   }
 
-  /** Deletes the files that a base replaces, and unfinished files. It is asynchronous because deleting a large file is slow. */
+  /**
+   * Deletes the files that a base replaces, and unfinished files. It is asynchronous because
+   * deleting a large file is slow.
+   */
   private async tidy(base: number): Promise<void> {
     const old = [
       ...numbersOf(this.folder, 'log').flatMap((n) => (n <= base ? [`log-${n}`] : [])),

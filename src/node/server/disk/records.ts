@@ -4,8 +4,9 @@ import { assert } from '../../../core/index.ts';
 import type { Key } from '../world/world.ts';
 
 /**
- * The binary format of records. Each record starts on its own block, so a torn write cannot damage another record. Its checksum is valid only in this
- * file of this folder (`Good` in spec/storage/LogFile.tla). All numbers are little-endian.
+ * The binary format of records. Each record starts on its own block, so a torn write cannot damage
+ * another record. Its checksum is valid only in this file of this folder (`Good` in
+ * spec/storage/LogFile.tla). All numbers are little-endian.
  *
  * | bytes | field |
  * |---|---|
@@ -15,7 +16,8 @@ import type { Key } from '../world/world.ts';
  * | 1 | kind |
  * | ... | contents: a sequence of changes |
  *
- * A change consists of a group (4), a part (1), an index (6), the length of the value (4), and the value in UTF-8. The maximum length marks a deletion.
+ * A change consists of a group (4), a part (1), an index (6), the length of the value (4), and the
+ * value in UTF-8. The maximum length marks a deletion.
  */
 
 /** Disks write a block as a whole, or at least without harm to its neighbours. */
@@ -65,10 +67,16 @@ export interface RawChange {
   readonly value: string | Uint8Array | undefined;
 }
 
-const lengthOf = (value: RawChange['value']): number => (typeof value === 'string' ? Buffer.byteLength(value) : (value?.length ?? 0));
+const lengthOf = (value: RawChange['value']): number =>
+  typeof value === 'string' ? Buffer.byteLength(value) : (value?.length ?? 0);
 
 /** Encodes a record, padded to whole blocks. */
-export function encodeRecord(seed: number, number: number, kind: Kind, changes: readonly RawChange[]): Buffer {
+export function encodeRecord(
+  seed: number,
+  number: number,
+  kind: Kind,
+  changes: readonly RawChange[],
+): Buffer {
   let length = 0;
   for (const { value } of changes) length += CHANGE_HEAD + lengthOf(value);
   const bytes = Buffer.allocUnsafe(spaceFor(length));
@@ -112,16 +120,27 @@ export function placesOf(lengths: readonly number[]): readonly Place[] {
 export function headOf(block: Buffer): Head | undefined {
   const kind = block.length < BLOCK ? undefined : KINDS[block.readUInt8(14)];
   if (kind === undefined) return undefined;
-  return { checksum: block.readUInt32LE(), length: block.readUInt32LE(4), number: block.readUIntLE(8, 6), kind };
+  return {
+    checksum: block.readUInt32LE(),
+    length: block.readUInt32LE(4),
+    number: block.readUIntLE(8, 6),
+    kind,
+  };
 }
 
 /** Verifies a record's checksum. */
 export function isGood(seed: number, { checksum, length }: Head, bytes: Buffer): boolean {
-  return bytes.length >= HEAD + length && crc32(bytes.subarray(4, HEAD + length), seed) === checksum;
+  return (
+    bytes.length >= HEAD + length && crc32(bytes.subarray(4, HEAD + length), seed) === checksum
+  );
 }
 
-/** Lists the keys in a valid record, each with the byte range of its value. Deletions have no range. */
-export function changesIn(bytes: Buffer): readonly { readonly key: Key; readonly place: Place | undefined }[] {
+/**
+ * Lists the keys in a valid record, each with the byte range of its value. Deletions have no range.
+ */
+export function changesIn(
+  bytes: Buffer,
+): readonly { readonly key: Key; readonly place: Place | undefined }[] {
   const changes: { readonly key: Key; readonly place: Place | undefined }[] = [];
   const end = HEAD + bytes.readUInt32LE(4);
   for (let at = HEAD; at < end; ) {
@@ -146,8 +165,8 @@ export interface FileContents {
   /** Whether the last record is an end record. */
   readonly isEnded: boolean;
   /**
-   * Whether a valid record follows an invalid one. A crash cannot cause this, because each record is durable before the next is written, so the disk has
-   * lost data.
+   * Whether a valid record follows an invalid one. A crash cannot cause this, because each record
+   * is durable before the next is written, so the disk has lost data.
    */
   readonly isCorrupt: boolean;
   /** The offsets of non-empty blocks after the last valid record, which must be erased. */
@@ -179,15 +198,26 @@ function readingAhead(fd: number): Read {
   let known: Buffer = buffer.subarray(0, 0);
   return (at, length) => {
     if (length > buffer.length) return readAt(fd, at, length);
-    if (at < begin || at + length > begin + known.length) [begin, known] = [at, readInto(buffer, fd, at)];
+    if (at < begin || at + length > begin + known.length)
+      [begin, known] = [at, readInto(buffer, fd, at)];
     return known.subarray(at - begin, at - begin + length);
   };
 }
 
-/** Returns the valid record at this offset, if any. @param least the lowest record number to accept */
-function recordAt(read: Read, at: number, size: number, seed: number, least: number): { head: Head; bytes: Buffer } | undefined {
+/**
+ * Returns the valid record at this offset, if any.
+ * @param least the lowest record number to accept
+ */
+function recordAt(
+  read: Read,
+  at: number,
+  size: number,
+  seed: number,
+  least: number,
+): { head: Head; bytes: Buffer } | undefined {
   const head = headOf(read(at, BLOCK));
-  if (head === undefined || head.number < least || at + spaceFor(head.length) > size) return undefined;
+  if (head === undefined || head.number < least || at + spaceFor(head.length) > size)
+    return undefined;
   const bytes = read(at, spaceFor(head.length));
   return isGood(seed, head, bytes) ? { head, bytes } : undefined;
 }
@@ -200,7 +230,12 @@ const EMPTY = Buffer.alloc(BLOCK);
  * @param seed see `seedOf`
  * @param take gets each record, and must not keep its bytes
  */
-export function readRecords(fd: number, size: number, seed: number, take: (record: Buffer, at: number) => void): FileContents {
+export function readRecords(
+  fd: number,
+  size: number,
+  seed: number,
+  take: (record: Buffer, at: number) => void,
+): FileContents {
   const read = readingAhead(fd);
   let count = 0;
   let last = 0;

@@ -1,9 +1,15 @@
 import { close, fstat, open, read, writeFile } from 'node:fs';
 import { promisify } from 'node:util';
 
-/** A trace log on disk. Every call is asynchronous, so that a slow folder does not block the process. */
+/**
+ * A trace log on disk. Every call is asynchronous, so that a slow folder does not block the
+ * process.
+ */
 export interface TraceFile {
-  /** Appends whole lines, as one write to the operating system, which keeps them when the process is killed. It is not synced to the disk. */
+  /**
+   * Appends whole lines, as one write to the operating system, which keeps them when the process is
+   * killed. It is not synced to the disk.
+   */
   write(text: string): void;
   /** See `World.afterTrace`. */
   afterWrites(done: () => void): void;
@@ -19,11 +25,16 @@ async function isTorn(fd: number): Promise<boolean> {
 }
 
 /**
- * Opens a trace log for appending. A line that a crash left unfinished is terminated, so that it does not corrupt the next line.
- * @param onError called for the first failed write. Nothing is written after that, because a log may be truncated but must have no gaps.
+ * Opens a trace log for appending. A line that a crash left unfinished is terminated, so that it
+ * does not corrupt the next line.
+ * @param onError called for the first failed write. Nothing is written after that, because a log
+ *   may be truncated but must have no gaps.
  * @throws Error if the file cannot be opened
  */
-export async function openTraceFile(path: string, onError: (error: unknown) => void): Promise<TraceFile> {
+export async function openTraceFile(
+  path: string,
+  onError: (error: unknown) => void,
+): Promise<TraceFile> {
   const fd = await promisify(open)(path, 'a+');
   let isBroken = false;
   let pending = 0;

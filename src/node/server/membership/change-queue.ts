@@ -2,7 +2,10 @@ import type { ClusterChange, Loop } from '../../../replica/loop.ts';
 import type { Settings } from '../contract/server.ts';
 import type { World } from '../world/world.ts';
 
-/** A voter has this many election timeouts to answer, which is enough for one that has just restarted. */
+/**
+ * A voter has this many election timeouts to answer, which is enough for one that has just
+ * restarted.
+ */
 const PATIENCE = 2;
 
 /** Why a change cannot be made yet. `isFinal`: the silent voters have had enough time. */
@@ -18,20 +21,25 @@ interface Asked {
 }
 
 /**
- * Holds the operators' changes of one group. A leader changes the voters only after a quorum of the new voters has answered since the request. The replica loop alone would count a voter that
- * died less than an election timeout ago.
+ * Holds the operators' changes of one group. A leader changes the voters only after a quorum of the
+ * new voters has answered since the request. The replica loop alone would count a voter that died
+ * less than an election timeout ago.
  */
 export class ChangeQueue {
   private readonly loop: Pick<Loop<unknown>, 'view' | 'whyNoQuorum' | 'change' | 'refusal'>;
   private readonly settings: Settings;
   private readonly world: Pick<World, 'now'>;
   private readonly asked: Asked[] = [];
-  /** Whether the first change in `asked` waits for the roll call. Messages and ticks then cause the next turn. */
+  /**
+   * Whether the first change in `asked` waits for the roll call. Messages and ticks then cause the
+   * next turn.
+   */
   private awaitsVoters = false;
   /** Callbacks that answer operators once this turn's write is durable. */
   private readonly decided: (() => void)[] = [];
   /** When each change was first and last requested. */
-  private readonly requests: Map<string, { readonly first: number; readonly last: number }> = new Map();
+  private readonly requests: Map<string, { readonly first: number; readonly last: number }> =
+    new Map();
 
   constructor(loop: ChangeQueue['loop'], settings: Settings, world: Pick<World, 'now'>) {
     [this.loop, this.settings, this.world] = [loop, settings, world];
@@ -53,7 +61,8 @@ export class ChangeQueue {
       this.awaitsVoters = objection?.isFinal === false;
       if (this.awaitsVoters) return;
       this.asked.shift();
-      const outcome = objection === undefined ? this.loop.change(change) : this.loop.refusal(objection.reason);
+      const outcome =
+        objection === undefined ? this.loop.change(change) : this.loop.refusal(objection.reason);
       this.decided.push(() => done(outcome.accepted ? undefined : outcome.reason));
     }
   }
@@ -69,11 +78,14 @@ export class ChangeQueue {
     for (const { done } of this.asked.splice(0)) done(refusal);
   }
 
-  /** Calls the roll of the new voters. Call it again until there is no objection, or a final one. */
+  /**
+   * Calls the roll of the new voters. Call it again until there is no objection, or a final one.
+   */
   objection(change: ClusterChange): Objection | undefined {
     const { heartbeat, election } = this.settings;
     const now = this.world.now();
-    for (const [key, { last }] of this.requests) if (now - last > PATIENCE * election) this.requests.delete(key);
+    for (const [key, { last }] of this.requests)
+      if (now - last > PATIENCE * election) this.requests.delete(key);
     const key = JSON.stringify([this.loop.view.term, this.loop.view.voters, change]);
     const { first = now } = this.requests.get(key) ?? {};
     this.requests.set(key, { first, last: now });

@@ -7,13 +7,19 @@ import { createdAt, isRestored } from '../disk/identity.ts';
 /** One server's knowledge of its cluster. */
 export interface Roster {
   readonly name: string;
-  /** The cluster's id. A server has none until it has heard, directly or not, of a leader that supports ids. */
+  /**
+   * The cluster's id. A server has none until it has heard, directly or not, of a leader that
+   * supports ids.
+   */
   readonly clusterId: string | undefined;
   /** The ids of the data folders, by server name, including the server's own. */
   readonly folders: Readonly<Record<string, string>>;
 }
 
-/** Ids sort by the term of their creator. If a leader fails before anyone has learned its id, the next leader's id therefore prevails. */
+/**
+ * Ids sort by the term of their creator. If a leader fails before anyone has learned its id, the
+ * next leader's id therefore prevails.
+ */
 export function newClusterId(term: number): string {
   return `${term.toString(16).padStart(14, '0')}-${randomBytes(12).toString('hex')}`;
 }
@@ -43,25 +49,36 @@ export interface Circumstances {
   readonly isFounder: boolean;
   /** Whether the servers store addresses, as the library does. Only then can `isEdited` be true. */
   readonly isOpen: boolean;
-  /** Whether the witness's options have a new address for this server, at which it may have found a stranger. */
+  /**
+   * Whether the witness's options have a new address for this server, at which it may have found a
+   * stranger.
+   */
   readonly isEdited: boolean;
   readonly hasSameSettings: boolean;
-  /** Whether this server's options list the witness, at the address that the witness's cluster has for it. */
+  /**
+   * Whether this server's options list the witness, at the address that the witness's cluster has
+   * for it.
+   */
   readonly isNamed: boolean;
 }
 
-/** Whether the witness shows that this server's folder replaces a lost one. See `HasLostFolder` in spec/safeguards/ClusterIdentity.tla. */
+/**
+ * Whether the witness shows that this server's folder replaces a lost one. See `HasLostFolder` in
+ * spec/safeguards/ClusterIdentity.tla.
+ */
 export function hasLostFolder(own: Roster, witness: Roster, how: Circumstances): boolean {
   const { isFounder, isOpen, isEdited, hasSameSettings, isNamed } = how;
   if (!disagreeOn(own.name, own, witness)) return false;
-  // A repeated restore creates new folders with the same names on purpose, and the witness may be left over from an earlier attempt.
+  // A repeated restore creates new folders with the same names on purpose, and the witness may be
+  // left over from an earlier attempt.
   if (isRestored(own.folders[own.name])) return false;
   if (!isFounder && !isNamed && Object.values(witness.folders).some(isRestored)) return false;
   const created = createdAt(own.folders[own.name]);
   const remembered = createdAt(witness.folders[own.name]);
   // The settings may have been stored only in the lost folder.
   if (isFounder && created > remembered && !isEdited && (isOpen || hasSameSettings)) return true;
-  // Common acquaintances would prove nothing, because an earlier release copies folder ids from any visitor.
+  // Common acquaintances would prove nothing, because an earlier release copies folder ids from any
+  // visitor.
   const knowsNoThird = Object.keys(own.folders).every(
     (name) => name === own.name || (name === witness.name && agreeOn(name, own, witness)),
   );

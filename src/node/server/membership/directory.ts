@@ -2,18 +2,32 @@ import { read } from '../../../core/index.ts';
 import { whyNoName } from '../../../replica/names.ts';
 import { addressOf } from '../contract/options.ts';
 import type { IdentityStore } from '../disk/data-folder.ts';
-import { type Listed, readAddresses, SECOND_CLUSTER, StoreError, unpackPeers } from '../disk/identity.ts';
+import {
+  type Listed,
+  readAddresses,
+  SECOND_CLUSTER,
+  StoreError,
+  unpackPeers,
+} from '../disk/identity.ts';
 import { FrameError } from '../tcp/frames.ts';
 import type { Expected, Visitor } from '../tcp/handshake.ts';
 import type { Peers } from '../tcp/peers.ts';
-import { type Circumstances, disagreeOn, hasLostFolder, isSameCluster, newClusterId, type Roster } from './cluster-identity.ts';
+import {
+  type Circumstances,
+  disagreeOn,
+  hasLostFolder,
+  isSameCluster,
+  newClusterId,
+  type Roster,
+} from './cluster-identity.ts';
 
 /**
- * Tracks the cluster's id, and the address and the data folder id of every other server. Servers exchange directories on each new connection and after
- * each change, before any other message. So no message from another cluster is handled (see `isSameCluster`).
+ * Tracks the cluster's id, and the address and the data folder id of every other server. Servers
+ * exchange directories on each new connection and after each change, before any other message. So
+ * no message from another cluster is handled (see `isSameCluster`).
  *
- * An open directory also accepts members that were not listed at the start. A server has stored a member's address before it learns of that member
- * (docs/adr/0030-the-library.md).
+ * An open directory also accepts members that were not listed at the start. A server has stored a
+ * member's address before it learns of that member (docs/adr/0030-the-library.md).
  */
 
 /** The components to notify of changes. */
@@ -40,10 +54,16 @@ interface Visit {
   refusal?: { readonly why: string; readonly until: number };
 }
 
-/** After its directory was rejected, a server's handshakes fail for this many milliseconds. That tells it the reason, and slows its attempts. */
+/**
+ * After its directory was rejected, a server's handshakes fail for this many milliseconds. That
+ * tells it the reason, and slows its attempts.
+ */
 const REFUSAL_MS = 10_000;
 
-/** How much a new address raises the version. A call outranks the edits that a minority has adopted without knowing of the call. */
+/**
+ * How much a new address raises the version. A call outranks the edits that a minority has adopted
+ * without knowing of the call.
+ */
 const VERSION_STEP = { call: 1000, edit: 1 } as const;
 
 const readTable = read.record(read.name);
@@ -52,7 +72,10 @@ function lostFolder(name: string): string {
   return `${name} has taken part before, and has lost what it knew: start it under another name, add that as a member, and remove ${name}`;
 }
 
-/** A founder has lost its folder. It must stay stopped, because it would accept writes again at each start. */
+/**
+ * A founder has lost its folder. It must stay stopped, because it would accept writes again at each
+ * start.
+ */
 export class SecondClusterError extends StoreError {}
 
 function otherCluster(name: string, self: string): string {
@@ -75,7 +98,9 @@ export function isAddress(text: string): boolean {
 export class Directory {
   readonly isOpen: boolean;
   private readonly store: IdentityStore;
-  /** The addresses from the options. A later change of address overrides one, until it is edited. */
+  /**
+   * The addresses from the options. A later change of address overrides one, until it is edited.
+   */
   private readonly given: Readonly<Record<string, string>>;
   private readonly visits: Map<string, Visit> = new Map();
   private users: Users | undefined;
@@ -89,26 +114,34 @@ export class Directory {
     this.users = { peers, server };
     // The options of a later start may no longer list a first member.
     for (const [name, address] of Object.entries(this.isOpen ? this.given : {}))
-      if (name !== this.store.identity.name && this.listed(name) === undefined) this.store.list(name, { address, version: 0 });
+      if (name !== this.store.identity.name && this.listed(name) === undefined)
+        this.store.list(name, { address, version: 0 });
     for (const [name, listed] of Object.entries(this.store.identity.addresses ?? {})) {
       // An edit ends the override for good, because the member may move back.
       const replaced = read.peek(this.store.identity.replaced, name);
       if (replaced !== undefined && replaced !== this.option(name)) this.store.list(name, listed);
       this.use(name, this.option(name));
     }
-    for (const visit of this.visits.values()) if (visit.early !== undefined) this.take(visit, visit.early);
+    for (const visit of this.visits.values())
+      if (visit.early !== undefined) this.take(visit, visit.early);
   }
 
   addressOf(name: string): string | undefined {
     const given = this.option(name);
-    return given === undefined || given === read.peek(this.store.identity.replaced, name) ? this.listed(name)?.address : given;
+    return given === undefined || given === read.peek(this.store.identity.replaced, name)
+      ? this.listed(name)?.address
+      : given;
   }
 
-  /** See `World.leads`. Waiting for a majority ensures that any two servers that create an id know a common folder. */
+  /**
+   * See `World.leads`. Waiting for a majority ensures that any two servers that create an id know a
+   * common folder.
+   */
   leads(term: number, voters: readonly string[]): void {
     if (this.store.identity.clusterId !== undefined) return;
     const { folders } = this.roster();
-    if (2 * voters.filter((name) => Object.hasOwn(folders, name)).length > voters.length) this.learn({}, newClusterId(term));
+    if (2 * voters.filter((name) => Object.hasOwn(folders, name)).length > voters.length)
+      this.learn({}, newClusterId(term));
   }
 
   /** Returns this server's knowledge of a server that it dials. */
@@ -117,47 +150,78 @@ export class Directory {
     return folder === undefined ? undefined : { folder, isEdited: this.isEdited(name) };
   }
 
-  /** Stops a founder if an authenticated visitor shows that it has lost its folder. Other servers wait for the visitor's directory. */
-  confront({ name, store }: Visitor, { folder, isEdited }: Expected, hasSameSettings: boolean): void {
+  /**
+   * Stops a founder if an authenticated visitor shows that it has lost its folder. Other servers
+   * wait for the visitor's directory.
+   */
+  confront(
+    { name, store }: Visitor,
+    { folder, isEdited }: Expected,
+    hasSameSettings: boolean,
+  ): void {
     const folders = { [name]: store, [this.store.identity.name]: folder };
-    if (this.isFounder) this.stopIfLost({ name, clusterId: undefined, folders }, { isEdited, hasSameSettings, isNamed: false });
+    if (this.isFounder)
+      this.stopIfLost(
+        { name, clusterId: undefined, folders },
+        { isEdited, hasSameSettings, isNamed: false },
+      );
   }
 
-  /** Returns a refusal if the visitor may not connect. An open directory lets unknown servers connect, because their directory may show that they are members. */
+  /**
+   * Returns a refusal if the visitor may not connect. An open directory lets unknown servers
+   * connect, because their directory may show that they are members.
+   */
   meet({ name, store: folder, joined, clusterId }: Visitor): string | undefined {
     const { identity } = this.store;
-    if (this.addressOf(name) === undefined && !this.isOpen) return `${identity.name} was not told of ${name}`;
+    if (this.addressOf(name) === undefined && !this.isOpen)
+      return `${identity.name} was not told of ${name}`;
     if ((read.peek(identity.peers, name) ?? folder) !== folder)
-      return clusterId && clusterId !== identity.clusterId ? otherCluster(name, identity.name) : lostFolder(name);
+      return clusterId && clusterId !== identity.clusterId
+        ? otherCluster(name, identity.name)
+        : lostFolder(name);
     const { folder: before, refusal } = this.visits.get(name) ?? {};
-    if (before === folder && refusal !== undefined && performance.now() < refusal.until) return refusal.why;
+    if (before === folder && refusal !== undefined && performance.now() < refusal.until)
+      return refusal.why;
     // An earlier release with a fixed list of servers sends no directory that could be checked.
-    if (joined) this.visits.set(name, { folder, isChecked: clusterId === undefined && !this.isOpen });
+    if (joined)
+      this.visits.set(name, { folder, isChecked: clusterId === undefined && !this.isOpen });
     else this.visits.delete(name);
     this.admits(name);
     return undefined;
   }
 
-  /** Whether messages from this connected server are accepted. Its folder id is stored before its first message is handled. @throws FrameError */
+  /**
+   * Whether messages from this connected server are accepted. Its folder id is stored before its
+   * first message is handled.
+   * @throws FrameError
+   */
   admits(name: string): boolean {
     const visit = this.visits.get(name);
-    if (visit?.refusal !== undefined) throw new FrameError(`a list of members that shows that ${visit.refusal.why}`);
+    if (visit?.refusal !== undefined)
+      throw new FrameError(`a list of members that shows that ${visit.refusal.why}`);
     if (visit?.isChecked !== true || this.addressOf(name) === undefined) return false;
     if (!Object.hasOwn(this.store.identity.peers, name)) this.learn({ [name]: visit.folder });
     return this.store.identity.peers[name] === visit.folder;
   }
 
-  /** Records a member's new address, and tells the other servers. @param isForced announces even a known address, which overrides the edits of other servers */
+  /**
+   * Records a member's new address, and tells the other servers.
+   * @param isForced announces even a known address, which overrides the edits of other servers
+   */
   introduce(name: string, address: string, isForced = false): void {
     const { version = 0, address: known } = this.listed(name) ?? {};
-    const isNew = isForced || version === 0 || known !== address || this.addressOf(name) !== address;
-    if (isNew && isAddress(address)) this.list(name, { address, version: version + VERSION_STEP.call });
+    const isNew =
+      isForced || version === 0 || known !== address || this.addressOf(name) !== address;
+    if (isNew && isAddress(address))
+      this.list(name, { address, version: version + VERSION_STEP.call });
   }
 
   /** The directory as JSON, for other servers. */
   text(): string {
     const { addresses = {}, peers, clusterId } = this.store.identity;
-    const edits = Object.fromEntries(Object.entries(this.given).filter(([name]) => this.isEdited(name)));
+    const edits = Object.fromEntries(
+      Object.entries(this.given).filter(([name]) => this.isEdited(name)),
+    );
     return JSON.stringify({ addresses, folders: peers, clusterId, edits });
   }
 
@@ -165,8 +229,11 @@ export class Directory {
   merge(from: string, data: unknown): void {
     const addresses = readAddresses(read.peek(data, 'addresses'));
     const folders = readTable(read.peek(data, 'folders'));
-    const isSound = Object.entries(addresses ?? {}).every(([name, { address }]) => whyNoName(name) === undefined && isAddress(address));
-    if (addresses === undefined || folders === undefined || !isSound) throw new FrameError('what is no directory');
+    const isSound = Object.entries(addresses ?? {}).every(
+      ([name, { address }]) => whyNoName(name) === undefined && isAddress(address),
+    );
+    if (addresses === undefined || folders === undefined || !isSound)
+      throw new FrameError('what is no directory');
     const visit = this.visits.get(from);
     if (visit === undefined) return;
     const stored = unpackPeers(folders);
@@ -183,8 +250,14 @@ export class Directory {
     const own = this.roster();
     const theirs = received.roster;
     const option = this.option(theirs.name);
-    const isNamed = option !== undefined && option === read.peek(read.peek(received.addresses, theirs.name), 'address');
-    const isLost = this.stopIfLost(theirs, { isEdited: Object.hasOwn(received.edits, own.name), hasSameSettings: true, isNamed });
+    const isNamed =
+      option !== undefined &&
+      option === read.peek(read.peek(received.addresses, theirs.name), 'address');
+    const isLost = this.stopIfLost(theirs, {
+      isEdited: Object.hasOwn(received.edits, own.name),
+      hasSameSettings: true,
+      isNamed,
+    });
     const firstMembers = this.store.identity.agreed.members?.split(',') ?? [];
     const isForeign = !isLost && !isSameCluster(own, theirs, firstMembers);
     if (isForeign || disagreeOn(own.name, own, theirs)) {
@@ -195,7 +268,12 @@ export class Directory {
     visit.isChecked = true;
     // A server that was never added may still start again with a new folder.
     const isListed = this.addressOf(theirs.name) !== undefined;
-    this.learn(Object.fromEntries(Object.entries(theirs.folders).filter(([name]) => isListed || name !== theirs.name)), theirs.clusterId);
+    this.learn(
+      Object.fromEntries(
+        Object.entries(theirs.folders).filter(([name]) => isListed || name !== theirs.name),
+      ),
+      theirs.clusterId,
+    );
     if (this.isOpen) this.takeAddresses(received);
   }
 
@@ -212,9 +290,12 @@ export class Directory {
     if (isFounder) {
       const damage = `Its empty folder has founded a second cluster, whose writes the cluster of ${witness.name} lacks, so stop any members that it has added`;
       this.users?.server.fail(
-        new SecondClusterError(`${lostFolder(name)}. ${damage}. ${doubt}, and delete the file ${SECOND_CLUSTER} in the folder of ${name}`),
+        new SecondClusterError(
+          `${lostFolder(name)}. ${damage}. ${doubt}, and delete the file ${SECOND_CLUSTER} in the folder of ${name}`,
+        ),
       );
-    } else if (this.isOpen) this.users?.server.fail(new StoreError(`${lostFolder(name)}. ${doubt}`));
+    } else if (this.isOpen)
+      this.users?.server.fail(new StoreError(`${lostFolder(name)}. ${doubt}`));
     return true;
   }
 
@@ -223,14 +304,20 @@ export class Directory {
       const own = this.listed(name);
       const option = this.option(name);
       if (own !== undefined && isNewer(own, theirs)) continue;
-      // An edit replaces the cluster's address only if two servers agree, because one server's edit may be a private route or a mistake.
+      // An edit replaces the cluster's address only if two servers agree, because one server's edit
+      // may be a private route or a mistake.
       if (theirs.version > 0 && option !== undefined && option === read.peek(edits, name))
         this.list(name, { address: option, version: theirs.version + VERSION_STEP.edit });
       else if (own === undefined || isNewer(theirs, own)) this.list(name, theirs);
     }
-    // The visitor has been seen since its entry was edited, so later starts that omit the entry use the edit.
+    // The visitor has been seen since its entry was edited, so later starts that omit the entry use
+    // the edit.
     const address = this.option(roster.name);
-    if (address !== undefined && this.isEdited(roster.name) && this.listed(roster.name)?.version === 0)
+    if (
+      address !== undefined &&
+      this.isEdited(roster.name) &&
+      this.listed(roster.name)?.version === 0
+    )
       this.list(roster.name, { address, version: 0 });
   }
 
@@ -270,7 +357,8 @@ export class Directory {
   /** @param dialled the address of the current connection */
   private use(name: string, dialled: string | undefined): void {
     const address = this.addressOf(name);
-    if (address !== undefined && address !== dialled && name !== this.store.identity.name) this.users?.peers.add(name, addressOf(address));
+    if (address !== undefined && address !== dialled && name !== this.store.identity.name)
+      this.users?.peers.add(name, addressOf(address));
     this.users?.server.meet(name);
   }
 
@@ -279,7 +367,9 @@ export class Directory {
       change();
     } catch (error) {
       if (this.users === undefined) throw error;
-      this.users.server.fail(new Error(`the directory cannot be written: ${error}`, { cause: error }));
+      this.users.server.fail(
+        new Error(`the directory cannot be written: ${error}`, { cause: error }),
+      );
     }
   }
 }

@@ -12,8 +12,9 @@ import type { Cancel, World } from '../world/world.ts';
 import type { ChangeQueue } from './change-queue.ts';
 
 /**
- * Changes of the members and of the leader, asked for at any server. That server repeats its goal until a leader reports that it is reached. The leader
- * keeps nothing: each time it takes the next step towards the goal, so a new leader goes on where the last one stopped.
+ * Changes of the members and of the leader, asked for at any server. That server repeats its goal
+ * until a leader reports that it is reached. The leader keeps nothing: each time it takes the next
+ * step towards the goal, so a new leader goes on where the last one stopped.
  */
 
 /** The desired role of a server: voter, learner, removed or leader. */
@@ -27,7 +28,10 @@ export interface Goal {
 }
 
 const ROLES = ['voter', 'learner', 'removed', 'leader'] as const;
-const readGoal = withFields({ be: oneOf(ROLES), name: read.name }, { address: read.name, force: read.flag });
+const readGoal = withFields(
+  { be: oneOf(ROLES), name: read.name },
+  { address: read.name, force: read.flag },
+);
 
 /** The leader's report on a goal. `reason` says why it is not reached. */
 export interface Progress {
@@ -66,7 +70,9 @@ function nextStep({ be, name: j, force = false }: Goal, view: View): ClusterChan
   const votes = view.voters.includes(j);
   if (be === 'leader') {
     if (view.leader === j) return REACHED;
-    return votes ? { type: 'TransferLeadership', j } : impossible(`${j} is not a member with a vote`);
+    return votes
+      ? { type: 'TransferLeadership', j }
+      : impossible(`${j} is not a member with a vote`);
   }
   if (be === 'removed') {
     if (votes && view.voters.length === 1) return impossible(`${j} is the only member with a vote`);
@@ -100,7 +106,8 @@ export class Membership {
       const { view } = group.loop;
       // A server that is being removed no longer hears who leads, so it asks all who might.
       for (const to of new Set([...electors(view), view.leader ?? settings.self])) {
-        if (to === settings.self) this.consider(goal, (progress) => this.asked.get(serial)?.(progress));
+        if (to === settings.self)
+          this.consider(goal, (progress) => this.asked.get(serial)?.(progress));
         else send(to, { kind: 'request', group: 0, request });
       }
       cancelTimer = world.after(settings.heartbeat, ask);
@@ -116,11 +123,18 @@ export class Membership {
   /** Handles the request if it is a goal, and returns whether it was. */
   request(from: string, { request }: RequestEnvelope): boolean {
     const { settings, send } = this.p;
-    if (settings.acceptsUnlisted !== true || request.type !== 'ReadRequest' || read.peek(request.op, 'type') !== GOAL) return false;
+    if (
+      settings.acceptsUnlisted !== true ||
+      request.type !== 'ReadRequest' ||
+      read.peek(request.op, 'type') !== GOAL
+    )
+      return false;
     const { client, serial, op } = request;
     const goal = readGoal(op);
     if (goal !== undefined)
-      this.consider(goal, (progress) => send(from, { kind: 'reply', group: 0, reply: answer(client, serial, progress) }));
+      this.consider(goal, (progress) =>
+        send(from, { kind: 'reply', group: 0, reply: answer(client, serial, progress) }),
+      );
     return true;
   }
 
@@ -128,7 +142,11 @@ export class Membership {
   reply({ reply }: ReplyEnvelope): boolean {
     if (reply.client !== this.client || reply.type !== 'Answer') return false;
     const state = STATES.find((known) => known === read.peek(reply.response, 'state'));
-    if (state !== undefined) this.asked.get(reply.serial)?.({ state, reason: read.text(read.peek(reply.response, 'reason')) ?? '' });
+    if (state !== undefined)
+      this.asked.get(reply.serial)?.({
+        state,
+        reason: read.text(read.peek(reply.response, 'reason')) ?? '',
+      });
     return true;
   }
 
@@ -138,13 +156,17 @@ export class Membership {
     if (group.loop.view.role !== 'leader') return;
     const { changes } = this;
     group.survey(() => {
-      // Another goal's step in this turn is not on disk yet, even if the only voter has already committed it.
+      // Another goal's step in this turn is not on disk yet, even if the only voter has already
+      // committed it.
       if (changes !== this.changes) this.consider(goal, tell);
       else if (group.loop.view.role === 'leader') tell(this.step(goal));
     });
   }
 
-  /** Raft promotes only a learner that has all committed entries. A learner that is slower than the voters gets there only if commands pause. */
+  /**
+   * Raft promotes only a learner that has all committed entries. A learner that is slower than the
+   * voters gets there only if commands pause.
+   */
   private isNearlyUpToDate(name: string): boolean {
     const { loop, replica } = this.p.group;
     const { match = 0 } = replica.followers()?.find(({ server }) => server === name) ?? {};
@@ -157,23 +179,33 @@ export class Membership {
     const next = nextStep(goal, group.loop.view);
     const progress = 'type' in next ? this.attempt(next, name) : next;
     // A wrong address can be corrected as long as the member has no vote.
-    if (address !== undefined && group.loop.view.learners.includes(name)) world.introduce?.(name, address);
-    const unsettled = progress === REACHED && goal.be !== 'leader' ? group.replica.whyUnsettled() : undefined;
+    if (address !== undefined && group.loop.view.learners.includes(name))
+      world.introduce?.(name, address);
+    const unsettled =
+      progress === REACHED && goal.be !== 'leader' ? group.replica.whyUnsettled() : undefined;
     return unsettled === undefined ? progress : waiting(unsettled);
   }
 
   private attempt(change: ClusterChange, name: string): Progress {
     const { settings, group, wake } = this.p;
     // A transfer blocks commands, so the leader does not start one to an unreachable server.
-    if (change.type === 'TransferLeadership' && !group.loop.timers.hears(name)) return waiting(`the leader does not hear ${name}`);
+    if (change.type === 'TransferLeadership' && !group.loop.timers.hears(name))
+      return waiting(`the leader does not hear ${name}`);
     const objection = group.changes.objection(change);
-    // An addition keeps waiting, because it has already made a learner, and the new member may still start.
-    if (objection !== undefined) return (objection.isFinal && change.type === 'RemoveServer' ? impossible : waiting)(objection.reason);
+    // An addition keeps waiting, because it has already made a learner, and the new member may
+    // still start.
+    if (objection !== undefined)
+      return (objection.isFinal && change.type === 'RemoveServer' ? impossible : waiting)(
+        objection.reason,
+      );
     const outcome = group.loop.change(change);
     if (outcome.accepted) {
       this.changes += 1;
       wake();
-    } else if (change.type === 'TransferLeadership' || (change.type === 'AddServer' && this.isNearlyUpToDate(name))) {
+    } else if (
+      change.type === 'TransferLeadership' ||
+      (change.type === 'AddServer' && this.isNearlyUpToDate(name))
+    ) {
       // A successor needs the whole log too, which it never has under steady writes.
       group.hold(2 * settings.heartbeat);
     }

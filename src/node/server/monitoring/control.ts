@@ -11,7 +11,10 @@ import { type Heard, Inquiries, type Standing } from './inquiries.ts';
 import { type Lag, LagMeter } from './lag.ts';
 import type { Reports } from './reports.ts';
 
-/** The access to a server's internals that the planned stop, the readiness check and the monitor share. */
+/**
+ * The access to a server's internals that the planned stop, the readiness check and the monitor
+ * share.
+ */
 
 /** One group, with the record of its changes. */
 export interface Controlled {
@@ -41,7 +44,10 @@ export class Control {
   readonly rollbacks: ControlParts['rollbacks'];
   readonly groups: readonly Controlled[];
   readonly disk: DiskWatch;
-  /** Set when a planned stop begins. Other servers then neither count on this one nor hand over to it. */
+  /**
+   * Set when a planned stop begins. Other servers then neither count on this one nor hand over to
+   * it.
+   */
   isStopping = false;
   /** While it is set, new operations are refused as not executed. */
   isRefusing = false;
@@ -61,7 +67,11 @@ export class Control {
       meter: new LagMeter(),
     }));
     this.disk = new DiskWatch(settings, world);
-    this.inquiries = new Inquiries({ client: settings.gateway.client, standing: (n) => this.standing(n), send });
+    this.inquiries = new Inquiries({
+      client: settings.gateway.client,
+      standing: (n) => this.standing(n),
+      send,
+    });
   }
 
   /** Whether all operations of this server's clients are answered. */
@@ -70,15 +80,22 @@ export class Control {
   }
 
   /**
-   * Asks a server, which may be this one, for its state in a group. Resolves with `undefined` if no answer comes in time.
+   * Asks a server, which may be this one, for its state in a group. Resolves with `undefined` if no
+   * answer comes in time.
    * @param probe see `Inquiries.ask`
    */
-  ask(group: number, server: string, milliseconds: number, probe?: unknown): Promise<Heard | undefined> {
+  ask(
+    group: number,
+    server: string,
+    milliseconds: number,
+    probe?: unknown,
+  ): Promise<Heard | undefined> {
     if (server === this.settings.self) {
       const standing = this.standing(group);
       return Promise.resolve(standing && { leader: standing.leadership.leader, standing });
     }
-    if (probe === undefined && this.reports.of(server) === undefined) return Promise.resolve(undefined);
+    if (probe === undefined && this.reports.of(server) === undefined)
+      return Promise.resolve(undefined);
     return new Promise((resolve) => {
       const end = (heard?: Heard): void => {
         cancelTimer();
@@ -100,10 +117,16 @@ export class Control {
       if (position !== undefined) positions.set(name, position);
     }
     const commit = Math.max(...[...positions.values()].map((position) => position.commit));
-    return found.meter.measure(commit, new Map([...positions].map(([name, { applied }]) => [name, applied])), this.clock.now());
+    return found.meter.measure(
+      commit,
+      new Map([...positions].map(([name, { applied }]) => [name, applied])),
+      this.clock.now(),
+    );
   }
 
-  /** Call it for each envelope that arrives. Returns true if the envelope needs no further handling. */
+  /**
+   * Call it for each envelope that arrives. Returns true if the envelope needs no further handling.
+   */
   heard(from: string, envelope: Envelope): boolean {
     this.groups[envelope.group]?.history.message(from, this.settings.self, envelope);
     return this.inquiries.heard(from, envelope);
@@ -116,7 +139,8 @@ export class Control {
 
   /** Call it at the end of each turn. */
   turned(): void {
-    for (const { group, history } of this.groups) history.see(group.loop.status(), group.snapshots.isLoading);
+    for (const { group, history } of this.groups)
+      history.see(group.loop.status(), group.snapshots.isLoading);
   }
 
   private standing(n: number): Standing | undefined {
@@ -127,7 +151,8 @@ export class Control {
     const { isStopping } = this;
     const obstacles = [
       isStopping && 'is stopping',
-      recovery?.state === 'checking' && 'may not vote yet, because it is checking whether its folder is an old copy',
+      recovery?.state === 'checking' &&
+        'may not vote yet, because it is checking whether its folder is an old copy',
       recovery !== undefined && 'may not vote yet, because its folder is an old copy',
       snapshot?.receiving !== undefined && 'is receiving a snapshot',
       snapshot?.isLoading === true && 'is loading a snapshot',
@@ -140,7 +165,9 @@ export class Control {
       last,
       obstacle,
       isStopping,
-      unheard: voters.filter((name) => name !== this.settings.self && !this.reports.isRecent(name, this.settings)),
+      unheard: voters.filter(
+        (name) => name !== this.settings.self && !this.reports.isRecent(name, this.settings),
+      ),
       withheldFrom: snapshot?.withheldFrom ?? [],
     };
   }

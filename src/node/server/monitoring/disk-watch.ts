@@ -2,10 +2,16 @@ import type { Settings } from '../contract/server.ts';
 import type { Clock } from '../world/waiting.ts';
 import { Histogram } from './histogram.ts';
 
-/** A write counts as stalled after this many election timeouts. The other servers have given up on this one by then. */
+/**
+ * A write counts as stalled after this many election timeouts. The other servers have given up on
+ * this one by then.
+ */
 const PATIENCE = 2;
 
-/** Times the log's writes, and notices a write that does not end. It adds up the periods of ticks, so a pause of the process is not blamed on the disk. */
+/**
+ * Times the log's writes, and notices a write that does not end. It adds up the periods of ticks,
+ * so a pause of the process is not blamed on the disk.
+ */
 export class DiskWatch {
   readonly writeTimes: Histogram = new Histogram();
   private readonly settings: Settings;
@@ -34,9 +40,15 @@ export class DiskWatch {
     return this.isStalled ? `${message}: ${this.stall}` : message;
   }
 
-  /** Returns the milliseconds of the longest write since the last call, including a write that has not ended. */
+  /**
+   * Returns the milliseconds of the longest write since the last call, including a write that has
+   * not ended.
+   */
   takeLongestWrite(): number {
-    const longest = Math.max(this.longestWrite, this.writeBegan === undefined ? 0 : this.clock.now() - this.writeBegan);
+    const longest = Math.max(
+      this.longestWrite,
+      this.writeBegan === undefined ? 0 : this.clock.now() - this.writeBegan,
+    );
     this.longestWrite = 0;
     return longest;
   }

@@ -12,14 +12,32 @@ export interface ServerEvent {
 
 export type Emit = (event: ServerEvent) => void;
 
-/** JSON leaves these characters unescaped, although some readers treat them as line breaks or terminal commands. */
+/**
+ * JSON leaves these characters unescaped, although some readers treat them as line breaks or
+ * terminal commands.
+ */
 const UNESCAPED = /[\u007f-\u009f\u2028\u2029]/g;
 
-/** Returns a function that passes each event to `log`, as a line with the time and the server's name. */
+/**
+ * Returns a function that passes each event to `log`, as a line with the time and the server's
+ * name.
+ */
 export function eventLog(server: string, log: (message: string) => void = () => {}): Emit {
   return ({ level, event, reason, ...fields }) => {
-    const line = JSON.stringify({ time: new Date().toISOString(), level, server, event, ...fields, reason });
-    log(line.replace(UNESCAPED, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`));
+    const line = JSON.stringify({
+      time: new Date().toISOString(),
+      level,
+      server,
+      event,
+      ...fields,
+      reason,
+    });
+    log(
+      line.replace(
+        UNESCAPED,
+        (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
+      ),
+    );
   };
 }
 

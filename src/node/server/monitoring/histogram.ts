@@ -1,5 +1,9 @@
-/** The upper bounds of a histogram's buckets, in seconds. One more bucket holds longer durations. */
-export const BOUNDS: readonly number[] = [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
+/**
+ * The upper bounds of a histogram's buckets, in seconds. One more bucket holds longer durations.
+ */
+export const BOUNDS: readonly number[] = [
+  0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10,
+];
 
 /** A histogram of durations since the start. */
 export interface Latencies {

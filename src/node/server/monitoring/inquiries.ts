@@ -5,10 +5,11 @@ import type { Cancel } from '../world/world.ts';
 import { CAUSES, type Leadership } from './history.ts';
 
 /**
- * Asks another server for its state in a group. Unlike a report, the answer proves that the server was up after the question was asked.
+ * Asks another server for its state in a group. Unlike a report, the answer proves that the server
+ * was up after the question was asked.
  *
- * An inquiry is a read with a special client name. A release before 0.2.0 treats it as a client's read: a leader answers it, and a follower refuses it
- * and names its leader.
+ * An inquiry is a read with a special client name. A release before 0.2.0 treats it as a client's
+ * read: a leader answers it, and a follower refuses it and names its leader.
  */
 
 /** A server's state in one group. */
@@ -40,16 +41,37 @@ function leadershipIn(x: unknown): Leadership | undefined {
   const [term, since] = ['term', 'since'].map((field) => read.index(read.peek(x, field)));
   const [leader, reason = ''] = ['leader', 'reason'].map((field) => read.text(read.peek(x, field)));
   const cause = CAUSES.find((known) => known === read.peek(x, 'cause')) ?? 'unknown';
-  return term === undefined || since === undefined ? undefined : { leader, term, since, cause, reason };
+  return term === undefined || since === undefined
+    ? undefined
+    : { leader, term, since, cause, reason };
 }
 
 function standingIn(x: unknown): Standing | undefined {
   const leadership = leadershipIn(read.peek(x, 'leadership'));
-  const [commit, applied, last] = ['commit', 'applied', 'last'].map((field) => read.index(read.peek(x, field)));
-  if (leadership === undefined || commit === undefined || applied === undefined || last === undefined) return undefined;
+  const [commit, applied, last] = ['commit', 'applied', 'last'].map((field) =>
+    read.index(read.peek(x, field)),
+  );
+  if (
+    leadership === undefined ||
+    commit === undefined ||
+    applied === undefined ||
+    last === undefined
+  )
+    return undefined;
   const obstacle = read.text(read.peek(x, 'obstacle'));
-  const [unheard = [], withheldFrom = []] = ['unheard', 'withheldFrom'].map((field) => read.list(read.text)(read.peek(x, field)));
-  return { leadership, commit, applied, last, obstacle, unheard, withheldFrom, isStopping: read.peek(x, 'isStopping') === true };
+  const [unheard = [], withheldFrom = []] = ['unheard', 'withheldFrom'].map((field) =>
+    read.list(read.text)(read.peek(x, field)),
+  );
+  return {
+    leadership,
+    commit,
+    applied,
+    last,
+    obstacle,
+    unheard,
+    withheldFrom,
+    isStopping: read.peek(x, 'isStopping') === true,
+  };
 }
 
 interface InquiryParts {
@@ -71,7 +93,10 @@ export class Inquiries {
     this.prefix = `${p.client}.${INQUIRY}.`;
   }
 
-  /** @param probe a read that every release of the application can decode. Without it, ask only servers that send reports. */
+  /**
+   * @param probe a read that every release of the application can decode. Without it, ask only
+   *   servers that send reports.
+   */
   ask(group: number, to: string, told: (heard?: Heard) => void, probe: unknown = INQUIRY): Cancel {
     const client = `${this.prefix}${++this.count}`;
     this.asked.set(client, told);
@@ -89,18 +114,35 @@ export class Inquiries {
     const { group } = envelope;
     if (envelope.kind === 'request') {
       const { request } = envelope;
-      if (request.type !== 'ReadRequest' || request.serial !== SERIAL || !request.client.includes(INQUIRY)) return false;
+      if (
+        request.type !== 'ReadRequest' ||
+        request.serial !== SERIAL ||
+        !request.client.includes(INQUIRY)
+      )
+        return false;
       const standing = this.p.standing(group);
-      if (standing !== undefined) this.p.send(from, { kind: 'reply', group, reply: answer(request.client, SERIAL, standing) });
+      if (standing !== undefined)
+        this.p.send(from, {
+          kind: 'reply',
+          group,
+          reply: answer(request.client, SERIAL, standing),
+        });
       return true;
     }
     if (envelope.kind === 'refusal')
-      return envelope.client.startsWith(this.prefix) && this.tell(envelope.client, { leader: envelope.leader });
+      return (
+        envelope.client.startsWith(this.prefix) &&
+        this.tell(envelope.client, { leader: envelope.leader })
+      );
     if (envelope.kind !== 'reply') return false;
     const { reply } = envelope;
-    if (reply.type !== 'Answer' || reply.serial !== SERIAL || !reply.client.startsWith(this.prefix)) return false;
+    if (reply.type !== 'Answer' || reply.serial !== SERIAL || !reply.client.startsWith(this.prefix))
+      return false;
     const standing = standingIn(reply.response);
-    return this.tell(reply.client, standing === undefined ? { leader: from } : { leader: standing.leadership.leader, standing });
+    return this.tell(
+      reply.client,
+      standing === undefined ? { leader: from } : { leader: standing.leadership.leader, standing },
+    );
   }
 
   private tell(client: string, heard: Heard): true {

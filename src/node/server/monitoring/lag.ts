@@ -5,11 +5,16 @@ export interface Lag {
   readonly server: string;
   readonly applied: number;
   readonly entries: number;
-  /** How long ago this server learned of the oldest committed entry that the member has not applied. */
+  /**
+   * How long ago this server learned of the oldest committed entry that the member has not applied.
+   */
   readonly seconds: number;
 }
 
-/** A longer record is thinned out, so the lag of a server that has been down for long is approximate. */
+/**
+ * A longer record is thinned out, so the lag of a server that has been down for long is
+ * approximate.
+ */
 const MAX_SAMPLES = 256;
 
 export class LagMeter {
@@ -21,10 +26,16 @@ export class LagMeter {
     const least = Math.min(...applied.values());
     if (commit > (this.samples.at(-1)?.commit ?? 0)) this.samples.push({ commit, at: now });
     this.samples = this.samples.filter((sample) => sample.commit > least);
-    if (this.samples.length > MAX_SAMPLES) this.samples = this.samples.filter((_, n) => n % 2 === 0 || n > MAX_SAMPLES / 2);
+    if (this.samples.length > MAX_SAMPLES)
+      this.samples = this.samples.filter((_, n) => n % 2 === 0 || n > MAX_SAMPLES / 2);
     return [...applied].map(([server, index]) => {
       const since = this.samples.find((sample) => sample.commit > index)?.at ?? now;
-      return { server, applied: index, entries: Math.max(0, commit - index), seconds: Math.round(now - since) / 1000 };
+      return {
+        server,
+        applied: index,
+        entries: Math.max(0, commit - index),
+        seconds: Math.round(now - since) / 1000,
+      };
     });
   }
 }

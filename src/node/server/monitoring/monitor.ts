@@ -9,7 +9,10 @@ import type { Leadership } from './history.ts';
 import type { Lag } from './lag.ts';
 import { type Limit, memoryLimits, reserveOf, type Space } from './resources.ts';
 
-/** Looks at a running server a few times a second, and logs what has changed. It runs on its own timer, so writes do not wait for it. */
+/**
+ * Looks at a running server a few times a second, and logs what has changed. It runs on its own
+ * timer, so writes do not wait for it.
+ */
 
 export interface GroupOverview extends GroupStatus {
   readonly leadership: Leadership;
@@ -23,10 +26,18 @@ export interface Overview extends Status {
   readonly groups: readonly GroupOverview[];
   readonly isStopping: boolean;
   /** The other members. `reportSeconds` is the age of the latest report. */
-  readonly peers: readonly { readonly server: string; readonly isConnected: boolean; readonly reportSeconds?: number }[];
+  readonly peers: readonly {
+    readonly server: string;
+    readonly isConnected: boolean;
+    readonly reportSeconds?: number;
+  }[];
   /** Absent until the first measurement. */
   readonly bytes?: Space;
-  readonly disk: { readonly isSlow: boolean; readonly isNearlyFull: boolean; readonly writes: Latencies };
+  readonly disk: {
+    readonly isSlow: boolean;
+    readonly isNearlyFull: boolean;
+    readonly writes: Latencies;
+  };
   readonly limits: readonly Limit[];
 }
 
@@ -42,17 +53,26 @@ interface MonitorParts {
 /** All times are in milliseconds. */
 const LOOK = 200;
 const MEASURE_SPACE = 5000;
-/** How long the line about a change of leader waits for the leader's explanation, or for the end of an election. */
+/**
+ * How long the line about a change of leader waits for the leader's explanation, or for the end of
+ * an election.
+ */
 const EXPLANATION = 1000;
 /** Peers have this long to connect after the start. */
 const GRACE = 3000;
-/** The disk is slow from a write that takes `SLOW_WRITE`, until there was no such write for `CALM`. A limit stays reached for `CALM`, too. */
+/**
+ * The disk is slow from a write that takes `SLOW_WRITE`, until there was no such write for `CALM`.
+ * A limit stays reached for `CALM`, too.
+ */
 const SLOW_WRITE = 500;
 const CALM = 10_000;
 /** A member is behind from a lag of `BEHIND`, until its lag is below `CAUGHT_UP`. */
 const BEHIND = 10_000;
 const CAUGHT_UP = 2000;
-/** A limit is near from the share `NEAR`, until its use is below `CLEAR`. The gap keeps a steady use from flooding the log. */
+/**
+ * A limit is near from the share `NEAR`, until its use is below `CLEAR`. The gap keeps a steady use
+ * from flooding the log.
+ */
 const NEAR = 0.8;
 const CLEAR = 0.7;
 
@@ -61,7 +81,8 @@ export class Monitor {
   private readonly sources: (() => readonly Limit[])[] = [memoryLimits];
   /** The last logged state of each subject. */
   private readonly states: Map<string, string> = new Map();
-  private readonly refusals: Map<string, { readonly count: number; readonly at: number }> = new Map();
+  private readonly refusals: Map<string, { readonly count: number; readonly at: number }> =
+    new Map();
   /** For how many looks a change of leader has waited to be logged. */
   private readonly looksAt: WeakMap<Leadership, number> = new WeakMap();
   private readonly began: number = performance.now();
@@ -90,7 +111,14 @@ export class Monitor {
       const history = control.groups[group.group]?.history;
       return history === undefined
         ? []
-        : [{ ...group, leadership: history.leadership, leaderChanges: history.leaderChanges, lag: control.lag(group.group) }];
+        : [
+            {
+              ...group,
+              leadership: history.leadership,
+              leaderChanges: history.leaderChanges,
+              lag: control.lag(group.group),
+            },
+          ];
     });
     const others = [...new Set(groups.flatMap(membersOf))].filter((name) => name !== status.self);
     const peers = others.map((server) => {
@@ -111,14 +139,26 @@ export class Monitor {
       ...this.sources.flatMap((source) => source()),
       { name: 'pending_operations', used: pending, max: control.settings.gateway.window },
     ];
-    return { ...status, groups, isStopping: control.isStopping, peers, ...(this.space && { bytes: this.space }), disk, limits };
+    return {
+      ...status,
+      groups,
+      isStopping: control.isStopping,
+      peers,
+      ...(this.space && { bytes: this.space }),
+      disk,
+      limits,
+    };
   }
 
   /** Logs the error that has stopped the server. */
   failed(error: Error): void {
     this.close();
     const isDisk = [error, error.cause].some((one) => one instanceof Error && 'syscall' in one);
-    this.p.emit({ level: 'error', event: isDisk && !(error instanceof ApplyError) ? 'disk-failed' : 'failed', reason: error.message });
+    this.p.emit({
+      level: 'error',
+      event: isDisk && !(error instanceof ApplyError) ? 'disk-failed' : 'failed',
+      reason: error.message,
+    });
   }
 
   /** Logs the changes that are still pending, and stops looking. */
@@ -142,8 +182,16 @@ export class Monitor {
     if (performance.now() - this.measuredAt >= MEASURE_SPACE) void this.measureSpace();
   }
 
-  /** Logs an event if the subject's state has changed. @param isNormal whether the subject starts in this state */
-  private enter(subject: string, event: ServerEvent, isNormal = false, state: string = event.event): void {
+  /**
+   * Logs an event if the subject's state has changed.
+   * @param isNormal whether the subject starts in this state
+   */
+  private enter(
+    subject: string,
+    event: ServerEvent,
+    isNormal = false,
+    state: string = event.event,
+  ): void {
     const before = this.states.get(subject);
     if (before === state || (before === undefined && isNormal)) return;
     this.states.set(subject, state);
@@ -154,11 +202,14 @@ export class Monitor {
     const { control, emit } = this.p;
     const { leader, cause } = history.leadership;
     if (leader !== undefined && cause === 'unknown' && !this.isClosed)
-      void control.ask(group, leader, LOOK).then((heard) => heard?.standing && history.learn(heard.standing.leadership));
+      void control
+        .ask(group, leader, LOOK)
+        .then((heard) => heard?.standing && history.learn(heard.standing.leadership));
     for (let next = history.leaders[0]; next !== undefined; next = history.leaders[0]) {
       const isLast = history.leaders.length === 1;
       // The moment without a leader during a successful election gets no line of its own.
-      const isElection = next.leader === undefined && (next.cause === 'handover' || next.cause === 'election');
+      const isElection =
+        next.leader === undefined && (next.cause === 'handover' || next.cause === 'election');
       const looks = (this.looksAt.get(next) ?? 0) + 1;
       this.looksAt.set(next, looks);
       const mayWait = isLast && !this.isClosed && looks * LOOK <= EXPLANATION;
@@ -166,7 +217,9 @@ export class Monitor {
       history.leaders.shift();
       if (isElection && !isLast) continue;
       const kind =
-        next.leader === undefined ? ({ level: 'warn', event: 'no-leader' } as const) : ({ level: 'info', event: 'leader' } as const);
+        next.leader === undefined
+          ? ({ level: 'warn', event: 'no-leader' } as const)
+          : ({ level: 'info', event: 'leader' } as const);
       emit({ ...kind, group, ...next, since: new Date(next.since).toISOString() });
     }
     for (const event of history.events.splice(0)) emit({ group, ...event });
@@ -175,8 +228,19 @@ export class Monitor {
   private logPeer(peer: string): void {
     const reason = this.p.whyUnreachable(peer);
     const subject = `peer ${peer}`;
-    if (reason === undefined) this.enter(subject, { level: 'info', event: 'peer-up', peer, reason: 'the connection is established' });
-    else this.enter(subject, { level: 'warn', event: 'peer-down', peer, reason }, performance.now() - this.began < GRACE);
+    if (reason === undefined)
+      this.enter(subject, {
+        level: 'info',
+        event: 'peer-up',
+        peer,
+        reason: 'the connection is established',
+      });
+    else
+      this.enter(
+        subject,
+        { level: 'warn', event: 'peer-down', peer, reason },
+        performance.now() - this.began < GRACE,
+      );
   }
 
   private logSnapshot({ group, snapshot }: GroupStatus): void {
@@ -184,12 +248,23 @@ export class Monitor {
     if (receiving === undefined) this.states.delete(`receiving ${group}`);
     else {
       const reason = 'this server needs entries that the sender has compacted';
-      this.enter(`receiving ${group}`, { level: 'info', event: 'snapshot-receiving', group, ...receiving, reason });
+      this.enter(`receiving ${group}`, {
+        level: 'info',
+        event: 'snapshot-receiving',
+        group,
+        ...receiving,
+        reason,
+      });
     }
     if (withheldFrom.length === 0) this.states.delete(`withheld ${group}`);
     else {
       const reason = `${withheldFrom.join(', ')} cannot catch up: start it if it is down, and otherwise upgrade it`;
-      this.enter(`withheld ${group}`, { level: 'warn', event: 'snapshot-withheld', group, members: withheldFrom, reason }, false, reason);
+      this.enter(
+        `withheld ${group}`,
+        { level: 'warn', event: 'snapshot-withheld', group, members: withheldFrom, reason },
+        false,
+        reason,
+      );
     }
   }
 
@@ -206,10 +281,20 @@ export class Monitor {
           ? ''
           : `. No voter has the change of voters that ${blockedBy} has: if no leader is elected, stop ${blockedBy} and recover without it`;
       const reason = `the folder is an old copy, because it lacks writes that ${noticedBy} remembers; this server ${next}${advice}`;
-      this.enter(subject, { level: 'error', event: 'rollback', group, state, waitingFor, noticedBy, reason }, false, state + advice);
+      this.enter(
+        subject,
+        { level: 'error', event: 'rollback', group, state, waitingFor, noticedBy, reason },
+        false,
+        state + advice,
+      );
     }
     if (recovery === undefined)
-      this.enter(subject, { level: 'info', event: 'rollback-recovered', group, reason: 'this server has caught up, and may vote again' });
+      this.enter(subject, {
+        level: 'info',
+        event: 'rollback-recovered',
+        group,
+        reason: 'this server has caught up, and may vote again',
+      });
   }
 
   private logLag(group: number, { server: member, entries, seconds }: Lag): void {
@@ -223,18 +308,35 @@ export class Monitor {
         reason: `${member} has not applied entries that are ${seconds} s old`,
       });
     else if (1000 * seconds < CAUGHT_UP)
-      this.enter(subject, { level: 'info', event: 'caught-up', ...fields, reason: `${member} applies recent entries again` }, true);
+      this.enter(
+        subject,
+        {
+          level: 'info',
+          event: 'caught-up',
+          ...fields,
+          reason: `${member} applies recent entries again`,
+        },
+        true,
+      );
   }
 
   private logLimit({ name: limit, used, max, refusals = 0 }: Limit): void {
     const now = performance.now();
-    if (refusals > (this.refusals.get(limit)?.count ?? 0) || used >= max) this.refusals.set(limit, { count: refusals, at: now });
+    if (refusals > (this.refusals.get(limit)?.count ?? 0) || used >= max)
+      this.refusals.set(limit, { count: refusals, at: now });
     const subject = `limit ${limit}`;
     const fields = { limit, used, max, reason: `${used} of ${max} are in use` };
     if (now - (this.refusals.get(limit)?.at ?? Number.NEGATIVE_INFINITY) < CALM)
-      this.enter(subject, { level: 'error', event: 'limit-reached', ...fields, reason: `the use has reached ${max}` });
-    else if (used >= NEAR * max) this.enter(subject, { level: 'warn', event: 'limit-near', ...fields });
-    else if (used < CLEAR * max) this.enter(subject, { level: 'info', event: 'limit-cleared', ...fields }, true);
+      this.enter(subject, {
+        level: 'error',
+        event: 'limit-reached',
+        ...fields,
+        reason: `the use has reached ${max}`,
+      });
+    else if (used >= NEAR * max)
+      this.enter(subject, { level: 'warn', event: 'limit-near', ...fields });
+    else if (used < CLEAR * max)
+      this.enter(subject, { level: 'info', event: 'limit-cleared', ...fields }, true);
   }
 
   private logDiskSpeed(): void {
@@ -244,10 +346,19 @@ export class Monitor {
     const took = Math.round(this.p.control.disk.takeLongestWrite());
     if (took >= SLOW_WRITE) {
       this.slowAt = performance.now();
-      this.enter('disk speed', { level: 'warn', event: 'disk-slow', seconds: took / 1000, reason: `a write has taken ${took} ms` });
+      this.enter('disk speed', {
+        level: 'warn',
+        event: 'disk-slow',
+        seconds: took / 1000,
+        reason: `a write has taken ${took} ms`,
+      });
     } else if (performance.now() - this.slowAt >= CALM) {
       const reason = `no write has taken ${SLOW_WRITE} ms for ${CALM / 1000} s`;
-      this.enter('disk speed', { level: 'info', event: 'disk-recovered', after: 'disk-slow', reason }, true);
+      this.enter(
+        'disk speed',
+        { level: 'info', event: 'disk-recovered', after: 'disk-slow', reason },
+        true,
+      );
     }
   }
 
@@ -256,13 +367,23 @@ export class Monitor {
     const space = await this.p.measureSpace().catch(messageOf);
     this.measuredAt = performance.now();
     if (this.isClosed) return;
-    if (typeof space === 'string') return this.enter('disk space', { level: 'warn', event: 'disk-unmeasured', reason: space });
+    if (typeof space === 'string')
+      return this.enter('disk space', { level: 'warn', event: 'disk-unmeasured', reason: space });
     this.space = space;
     const free = space.diskFree;
     const reserve = Math.round(reserveOf(space));
-    const fields = { free, reserve, reason: `${free} bytes are free, and the server should have ${reserve}` };
-    if (free < reserve) this.enter('disk space', { level: 'warn', event: 'disk-nearly-full', ...fields });
+    const fields = {
+      free,
+      reserve,
+      reason: `${free} bytes are free, and the server should have ${reserve}`,
+    };
+    if (free < reserve)
+      this.enter('disk space', { level: 'warn', event: 'disk-nearly-full', ...fields });
     else if (CLEAR * free >= NEAR * reserve)
-      this.enter('disk space', { level: 'info', event: 'disk-recovered', after: this.states.get('disk space'), ...fields }, true);
+      this.enter(
+        'disk space',
+        { level: 'info', event: 'disk-recovered', after: this.states.get('disk space'), ...fields },
+        true,
+      );
   }
 }

@@ -4,16 +4,25 @@ import { sleep } from '../world/waiting.ts';
 import type { Control } from './control.ts';
 import type { Heard } from './inquiries.ts';
 
-/** Decides whether any one server may be restarted now. Every voter is asked anew, because a report may come from a server that has since stopped. */
+/**
+ * Decides whether any one server may be restarted now. Every voter is asked anew, because a report
+ * may come from a server that has since stopped.
+ */
 
 export interface Verdict {
   /** Why no server may be restarted. Empty if one may. */
   readonly reasons: readonly string[];
-  /** The voters that are up and follow the leader, but run a release that does not tell how far it is. */
+  /**
+   * The voters that are up and follow the leader, but run a release that does not tell how far it
+   * is.
+   */
   readonly lagUnknown: readonly string[];
 }
 
-/** Milliseconds in which a voter must answer, and in which it must apply what was committed when the check began. */
+/**
+ * Milliseconds in which a voter must answer, and in which it must apply what was committed when the
+ * check began.
+ */
 const TIMEOUT = 1000;
 const AGAIN = 50;
 
@@ -29,23 +38,43 @@ function whyNoLeader({ recovery }: GroupStatus): string {
   return `this server waits for ${recovery.waitingFor.join(', ')}, because ${why}`;
 }
 
-function whyNoSpare({ voters, outgoing }: GroupStatus, acceptQuorum: number | undefined): string | undefined {
+function whyNoSpare(
+  { voters, outgoing }: GroupStatus,
+  acceptQuorum: number | undefined,
+): string | undefined {
   if (outgoing !== undefined) return 'a change of voters is in progress';
   const needed = quorumSize(voters.length, acceptQuorum);
-  return needed < voters.length ? undefined : `a quorum needs ${needed} of ${voters.length} voters, so none can be spared`;
+  return needed < voters.length
+    ? undefined
+    : `a quorum needs ${needed} of ${voters.length} voters, so none can be spared`;
 }
 
 /** @param match the end of the voter's log, if this server knows it as the leader */
-function findingOn(name: string, heard: Heard | undefined, leader: string, target: number, match: number | undefined): Finding | undefined {
+function findingOn(
+  name: string,
+  heard: Heard | undefined,
+  leader: string,
+  target: number,
+  match: number | undefined,
+): Finding | undefined {
   if (heard === undefined) return { text: `${name} does not answer` };
   const { obstacle, applied = match ?? target } = heard.standing ?? {};
   if (obstacle !== undefined) return { text: `${name} ${obstacle}` };
-  if (heard.leader !== leader) return { text: `${name} does not know ${leader} as the leader`, isPassing: true };
-  return applied < target ? { text: `${name} has applied only ${applied} of ${target} entries`, isPassing: true } : undefined;
+  if (heard.leader !== leader)
+    return { text: `${name} does not know ${leader} as the leader`, isPassing: true };
+  return applied < target
+    ? { text: `${name} has applied only ${applied} of ${target} entries`, isPassing: true }
+    : undefined;
 }
 
-/** Without the leader, the other voters need their connections to each other. Earlier releases send no reports, and are left out. */
-function brokenLinks(voters: readonly string[], answers: readonly (Heard | undefined)[]): readonly Finding[] {
+/**
+ * Without the leader, the other voters need their connections to each other. Earlier releases send
+ * no reports, and are left out.
+ */
+function brokenLinks(
+  voters: readonly string[],
+  answers: readonly (Heard | undefined)[],
+): readonly Finding[] {
   const reporting = voters.filter((_, n) => answers[n]?.standing !== undefined);
   return voters.flatMap((name, n) =>
     reporting
@@ -56,16 +85,21 @@ function brokenLinks(voters: readonly string[], answers: readonly (Heard | undef
 
 async function checkGroup(control: Control, status: GroupStatus, probe: unknown): Promise<Verdict> {
   const { group, voters, leader, commit } = status;
-  const whyNot = leader === undefined ? whyNoLeader(status) : whyNoSpare(status, control.settings.acceptQuorum);
-  if (leader === undefined || whyNot !== undefined) return { reasons: [whyNot ?? ''], lagUnknown: [] };
+  const whyNot =
+    leader === undefined ? whyNoLeader(status) : whyNoSpare(status, control.settings.acceptQuorum);
+  if (leader === undefined || whyNot !== undefined)
+    return { reasons: [whyNot ?? ''], lagUnknown: [] };
   const { clock } = control;
-  const ask = (name: string): Promise<Heard | undefined> => control.ask(group, name, TIMEOUT, probe);
+  const ask = (name: string): Promise<Heard | undefined> =>
+    control.ask(group, name, TIMEOUT, probe);
   const matchOf = (name: string): number | undefined =>
     control.groups[group]?.group.replica.followers()?.find(({ server }) => server === name)?.match;
   let answers = await Promise.all(voters.map(ask));
   const target = Math.max(commit, ...answers.map((heard) => heard?.standing?.commit ?? 0));
   const findings = (): readonly Finding[] => [
-    ...voters.flatMap((name, n) => findingOn(name, answers[n], leader, target, matchOf(name)) ?? []),
+    ...voters.flatMap(
+      (name, n) => findingOn(name, answers[n], leader, target, matchOf(name)) ?? [],
+    ),
     ...brokenLinks(voters, answers),
   ];
   const end = clock.now() + TIMEOUT;
@@ -73,9 +107,17 @@ async function checkGroup(control: Control, status: GroupStatus, probe: unknown)
     await sleep(AGAIN, clock);
     answers = await Promise.all(voters.map((name, n) => answers[n] && ask(name)));
   }
-  const lagUnknown = voters.filter((name, n) => answers[n] && !answers[n].standing && name !== leader && matchOf(name) === undefined);
-  const stuck = lagUnknown.filter((name) => answers.some((heard) => heard?.standing?.withheldFrom.includes(name)));
-  const reasons = [...findings().map(({ text }) => text), ...stuck.map((name) => `${name} cannot catch up until it is upgraded`)];
+  const lagUnknown = voters.filter(
+    (name, n) =>
+      answers[n] && !answers[n].standing && name !== leader && matchOf(name) === undefined,
+  );
+  const stuck = lagUnknown.filter((name) =>
+    answers.some((heard) => heard?.standing?.withheldFrom.includes(name)),
+  );
+  const reasons = [
+    ...findings().map(({ text }) => text),
+    ...stuck.map((name) => `${name} cannot catch up until it is upgraded`),
+  ];
   return { reasons, lagUnknown };
 }
 
@@ -86,16 +128,30 @@ function tooOld({ format, groups }: Status): readonly string[] {
 }
 
 /**
- * Checks that every voter of every group could be needed for a quorum now. The caller must first confirm that the leaders work.
+ * Checks that every voter of every group could be needed for a quorum now. The caller must first
+ * confirm that the leaders work.
  * @param probeOf returns a read of the group that every release can decode
  */
-export async function checkVoters(control: Control, status: Status, probeOf: (group: GroupStatus) => unknown): Promise<Verdict> {
-  const verdicts = await Promise.all(status.groups.map((group) => checkGroup(control, group, probeOf(group))));
+export async function checkVoters(
+  control: Control,
+  status: Status,
+  probeOf: (group: GroupStatus) => unknown,
+): Promise<Verdict> {
+  const verdicts = await Promise.all(
+    status.groups.map((group) => checkGroup(control, group, probeOf(group))),
+  );
   const groupsBy = new Map<string, number[]>();
-  for (const [n, { reasons }] of verdicts.entries()) for (const text of reasons) groupsBy.set(text, [...(groupsBy.get(text) ?? []), n]);
+  for (const [n, { reasons }] of verdicts.entries())
+    for (const text of reasons) groupsBy.set(text, [...(groupsBy.get(text) ?? []), n]);
   const reasons = [...groupsBy].map(([text, groups]) =>
     groups.length === verdicts.length ? text : `${text} (group ${groups.join(', ')})`,
   );
-  const outdated = reasons.length > 0 ? [] : tooOld(status).map((name) => `${name} gets no entries until it is upgraded`);
-  return { reasons: [...reasons, ...outdated], lagUnknown: [...new Set(verdicts.flatMap(({ lagUnknown }) => lagUnknown))] };
+  const outdated =
+    reasons.length > 0
+      ? []
+      : tooOld(status).map((name) => `${name} gets no entries until it is upgraded`);
+  return {
+    reasons: [...reasons, ...outdated],
+    lagUnknown: [...new Set(verdicts.flatMap(({ lagUnknown }) => lagUnknown))],
+  };
 }

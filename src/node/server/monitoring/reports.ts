@@ -5,8 +5,8 @@ import { withFields } from '../world/fields.ts';
 import type { World } from '../world/world.ts';
 
 /**
- * Every server tells every other how far it is, a few times a second. Reports do not take part in consensus. Releases before 0.2.0 send none, and
- * ignore them.
+ * Every server tells every other how far it is, a few times a second. Reports do not take part in
+ * consensus. Releases before 0.2.0 send none, and ignore them.
  */
 
 /** A server's progress in one group. */
@@ -35,7 +35,10 @@ interface ReportParts {
 export class Reports {
   private readonly p: ReportParts;
   private readonly latest: Map<string, Report> = new Map();
-  /** The servers that have reported since this one did. They get an answer, because a new member does not know yet who the others are. */
+  /**
+   * The servers that have reported since this one did. They get an answer, because a new member
+   * does not know yet who the others are.
+   */
   private readonly callers: Set<string> = new Set();
   private beats = 0;
 
@@ -48,10 +51,19 @@ export class Reports {
     return this.latest.get(server);
   }
 
-  /** Whether the server's latest report arrived within the time of two reports, or within an election timeout if that is longer. */
-  isRecent(server: string, { heartbeat, election }: Pick<Settings, 'heartbeat' | 'election'>): boolean {
+  /**
+   * Whether the server's latest report arrived within the time of two reports, or within an
+   * election timeout if that is longer.
+   */
+  isRecent(
+    server: string,
+    { heartbeat, election }: Pick<Settings, 'heartbeat' | 'election'>,
+  ): boolean {
     const report = this.of(server);
-    return report !== undefined && this.p.world.now() - report.at < Math.max(election, 2 * BEATS * heartbeat);
+    return (
+      report !== undefined &&
+      this.p.world.now() - report.at < Math.max(election, 2 * BEATS * heartbeat)
+    );
   }
 
   /** Call it with each heartbeat. */

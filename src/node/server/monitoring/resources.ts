@@ -50,7 +50,10 @@ export async function spaceOf(data: string): Promise<Space> {
   return { folder, log, diskFree: bavail * bsize, diskTotal: blocks * bsize };
 }
 
-/** The free bytes that a server should keep: room for a copy of its folder, and a tenth of the disk up to 10 GiB. */
+/**
+ * The free bytes that a server should keep: room for a copy of its folder, and a tenth of the disk
+ * up to 10 GiB.
+ */
 export function reserveOf({ folder, diskTotal }: Space): number {
   return Math.max(folder, Math.min(diskTotal / 10, 10 * 2 ** 30));
 }
@@ -60,6 +63,10 @@ export function memoryLimits(): readonly Limit[] {
   const heap = getHeapStatistics();
   return [
     { name: 'heap_bytes', used: heap.used_heap_size, max: heap.heap_size_limit },
-    { name: 'memory_bytes', used: process.memoryUsage.rss(), max: Math.min(totalmem(), process.constrainedMemory() || totalmem()) },
+    {
+      name: 'memory_bytes',
+      used: process.memoryUsage.rss(),
+      max: Math.min(totalmem(), process.constrainedMemory() || totalmem()),
+    },
   ];
 }

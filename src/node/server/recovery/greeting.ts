@@ -7,8 +7,9 @@ import type { Standing } from './recovery.ts';
 const VERDICTS = ['intact', 'old', 'recovering', 'diverged'] as const;
 
 /**
- * The sender's judgement of one run of the receiver. `recovering`: the receiver has said itself that its folder is old. `diverged`: the receiver must
- * stop, because it has committed entries by itself on top of an old folder.
+ * The sender's judgement of one run of the receiver. `recovering`: the receiver has said itself
+ * that its folder is old. `diverged`: the receiver must stop, because it has committed entries by
+ * itself on top of an old folder.
  */
 export interface Verdict {
   readonly run: number;
@@ -21,7 +22,10 @@ export interface Greeting {
   readonly isOld: boolean;
   /** Orders the greetings of one run. */
   readonly serial: number;
-  /** A new run is believed only if it repeats the receiver's `challenge` as its `echo`. A late greeting of an ended run cannot do that. */
+  /**
+   * A new run is believed only if it repeats the receiver's `challenge` as its `echo`. A late
+   * greeting of an ended run cannot do that.
+   */
   readonly challenge: string;
   readonly echo: string;
   readonly wantsAnswer: boolean;
@@ -39,10 +43,24 @@ function readRank(x: unknown): Rank | undefined {
 
 const readStanding = withFields(
   { isOld: flag, term: index, rank: readRank, firstRank: readRank, voters: list(list(text)) },
-  { last: index, electorates: list(list(text)), configId: readRank, learners: list(text), promised: list(text) },
+  {
+    last: index,
+    electorates: list(list(text)),
+    configId: readRank,
+    learners: list(text),
+    promised: list(text),
+  },
 );
 
 export const readGreeting: read.Reader<Greeting> = withFields(
-  { runs: readRuns, isOld: flag, serial: index, challenge: text, echo: text, wantsAnswer: flag, standings: list(readStanding) },
+  {
+    runs: readRuns,
+    isOld: flag,
+    serial: index,
+    challenge: text,
+    echo: text,
+    wantsAnswer: flag,
+    standings: list(readStanding),
+  },
   { verdict: withFields({ run: index, is: oneOf(VERDICTS) }) },
 );

@@ -17,13 +17,16 @@ export interface Run {
   /** The wall-clock time of the start. It never decides whether a folder is old. */
   readonly time: number;
   /**
-   * `committed`: the server committed new entries without knowing of a rollback. `alone`: it did that as the only voter. `recovered`: it completed its
-   * recovery from a rollback.
+   * `committed`: the server committed new entries without knowing of a rollback. `alone`: it did
+   * that as the only voter. `recovered`: it completed its recovery from a rollback.
    */
   readonly outcome?: (typeof OUTCOMES)[number];
 }
 
-/** What a server remembers of another server's folder: the ids of its runs, and the highest number of writes that the last of them confirmed. */
+/**
+ * What a server remembers of another server's folder: the ids of its runs, and the highest number
+ * of writes that the last of them confirmed.
+ */
 export interface Memory {
   readonly runs: readonly number[];
   readonly writes: number;
@@ -31,7 +34,10 @@ export interface Memory {
   readonly time: number;
 }
 
-/** `old`: the folder lacks confirmed writes. After that, its server has either `recovered`, or has `diverged` by committing without them, possibly `alone`. */
+/**
+ * `old`: the folder lacks confirmed writes. After that, its server has either `recovered`, or has
+ * `diverged` by committing without them, possibly `alone`.
+ */
 export type Finding = 'intact' | 'old' | 'recovered' | 'diverged' | 'alone';
 
 /** Validates untrusted data as a history. */
@@ -43,13 +49,19 @@ export const readRuns: read.Reader<readonly Run[]> = read.list(
 export function examine(runs: readonly Run[], memory: Memory | undefined): Finding {
   if (memory === undefined || includes(runs, memory)) return 'intact';
   const common = runs.findLastIndex(({ id }) => memory.runs.includes(id));
-  // The copy itself may contain runs that this server has missed or forgotten. They started before the remembered run.
-  const since = runs.slice(common + 1).filter((run) => run.time >= memory.time || run === runs.at(-1));
+  // The copy itself may contain runs that this server has missed or forgotten. They started before
+  // the remembered run.
+  const since = runs
+    .slice(common + 1)
+    .filter((run) => run.time >= memory.time || run === runs.at(-1));
   const outcome = since.find((run) => run.outcome !== undefined)?.outcome;
   return outcome === 'committed' ? 'diverged' : (outcome ?? 'old');
 }
 
-/** Whether a history includes the remembered writes. A history that no longer reaches back to them is trusted. */
+/**
+ * Whether a history includes the remembered writes. A history that no longer reaches back to them
+ * is trusted.
+ */
 function includes(runs: readonly Run[], { runs: known, writes }: Memory): boolean {
   const place = runs.findIndex(({ id }) => id === known.at(-1));
   const next = runs[place + 1];

@@ -5,7 +5,10 @@ import type { Records } from '../../../replica/records.ts';
 import type { Change, Key } from '../world/world.ts';
 import { MAX_RUNS, type Memory, type Run, readRuns } from './history.ts';
 
-/** The records with a folder's own history and its memory of other folders. Earlier releases read only index 0 of this part. */
+/**
+ * The records with a folder's own history and its memory of other folders. Earlier releases read
+ * only index 0 of this part.
+ */
 
 /** The numbers of writes. This small record is part of every write. */
 const COUNTS: Key = { group: 0, part: 'meta', index: 2 };
@@ -16,7 +19,11 @@ const HISTORY: Key = { group: 0, part: 'meta', index: 3 };
 const MAX_REMEMBERED = 16;
 
 export function isLedgerRecord({ group, part, index }: Key): boolean {
-  return group === COUNTS.group && part === COUNTS.part && (index === COUNTS.index || index === HISTORY.index);
+  return (
+    group === COUNTS.group &&
+    part === COUNTS.part &&
+    (index === COUNTS.index || index === HISTORY.index)
+  );
 }
 
 /** What a server knows about its own folder. */
@@ -25,11 +32,17 @@ export interface Own {
   readonly runs: readonly Run[];
   /** The server that found the folder to be old. It is set until the recovery is complete. */
   readonly noticedBy: string | undefined;
-  /** For each group, the highest term in which a forgotten vote may have been given. It is empty if there was no rollback. */
+  /**
+   * For each group, the highest term in which a forgotten vote may have been given. It is empty if
+   * there was no rollback.
+   */
   readonly floors: readonly number[];
 }
 
-/** The state that is on the disk. Other servers are told only this, so a crash never looks like a rollback. */
+/**
+ * The state that is on the disk. Other servers are told only this, so a crash never looks like a
+ * rollback.
+ */
 interface Durable {
   readonly own: Own;
   readonly writes: number;
@@ -37,10 +50,19 @@ interface Durable {
 
 type Known = Omit<Memory, 'writes'>;
 
-const readKnown: read.Reader<Known> = read.object<Known>({ runs: read.list(read.index), time: read.index });
+const readKnown: read.Reader<Known> = read.object<Known>({
+  runs: read.list(read.index),
+  time: read.index,
+});
 
 /** Reads a field of a record. @throws Error if the record exists, but the field is invalid */
-function field<T>(records: Records, { index }: Key, name: string, reader: read.Reader<T>, otherwise: T): T {
+function field<T>(
+  records: Records,
+  { index }: Key,
+  name: string,
+  reader: read.Reader<T>,
+  otherwise: T,
+): T {
   const text = records.find(([key]) => key.index === index)?.[1];
   const value = text === undefined ? otherwise : reader(read.peek(parsed(text), name));
   if (value === undefined) throw new Error("the record of the folder's history is damaged");
@@ -62,8 +84,12 @@ export class Ledger {
   /** @param unique a text that no earlier start has used */
   constructor(records: Records, unique: string, time: number) {
     this.writes = field(records, COUNTS, 'own', read.index, 0);
-    this.peerWrites = new Map(Object.entries(field(records, COUNTS, 'peers', read.record(read.index), {})));
-    this.peerRuns = new Map(Object.entries(field(records, HISTORY, 'peers', read.record(readKnown), {})));
+    this.peerWrites = new Map(
+      Object.entries(field(records, COUNTS, 'peers', read.record(read.index), {})),
+    );
+    this.peerRuns = new Map(
+      Object.entries(field(records, HISTORY, 'peers', read.record(readKnown), {})),
+    );
     const own: Own = {
       runs: field(records, HISTORY, 'runs', readRuns, []),
       noticedBy: field(records, HISTORY, 'noticedBy', read.text, '') || undefined,
@@ -71,7 +97,10 @@ export class Ledger {
     };
     this.run = crc32(`${unique} ${this.writes}`);
     this.written = { own, writes: this.writes };
-    this.current = { ...own, runs: [...own.runs, { id: this.run, from: this.writes, time }].slice(-MAX_RUNS) };
+    this.current = {
+      ...own,
+      runs: [...own.runs, { id: this.run, from: this.writes, time }].slice(-MAX_RUNS),
+    };
   }
 
   get own(): Own {
@@ -95,7 +124,8 @@ export class Ledger {
   conclude(outcome: NonNullable<Run['outcome']>): void {
     const { runs } = this.current;
     const last = runs.at(-1);
-    if (last !== undefined && last.outcome === undefined) this.update({ runs: runs.with(-1, { ...last, outcome }) });
+    if (last !== undefined && last.outcome === undefined)
+      this.update({ runs: runs.with(-1, { ...last, outcome }) });
   }
 
   memoryOf(server: string): Memory | undefined {
@@ -103,7 +133,10 @@ export class Ledger {
     return known && { ...known, writes: this.peerWrites.get(server) ?? 0 };
   }
 
-  /** Continues the memory of a server with its current history. Runs that a rollback has undone stay known, because a copy of them may come back, too. */
+  /**
+   * Continues the memory of a server with its current history. Runs that a rollback has undone stay
+   * known, because a copy of them may come back, too.
+   */
   adopt(server: string, runs: readonly Run[], members: readonly string[]): void {
     if (this.peerRuns.get(server)?.runs.at(-1) === runs.at(-1)?.id) return;
     for (const name of this.peerRuns.keys()) {
@@ -113,7 +146,10 @@ export class Ledger {
     }
     const ids = runs.map(({ id }) => id);
     const others = (this.peerRuns.get(server)?.runs ?? []).filter((id) => !ids.includes(id));
-    this.peerRuns.set(server, { runs: [...others, ...ids].slice(-2 * MAX_RUNS), time: runs.at(-1)?.time ?? 0 });
+    this.peerRuns.set(server, {
+      runs: [...others, ...ids].slice(-2 * MAX_RUNS),
+      time: runs.at(-1)?.time ?? 0,
+    });
     this.peerWrites.set(server, runs.at(-1)?.from ?? 0);
     this.hasNewRuns = true;
   }
@@ -126,7 +162,8 @@ export class Ledger {
   }
 
   /**
-   * Returns the records to add to a turn's write. A write of memories alone is not counted, or two idle servers would keep each other writing.
+   * Returns the records to add to a turn's write. A write of memories alone is not counted, or two
+   * idle servers would keep each other writing.
    * @param hasData whether the groups write something in this turn
    * @param isDue whether to write new counts even if they do not
    */
@@ -138,9 +175,16 @@ export class Ledger {
     this.writing = { own, writes: this.writes };
     this.hasNewRuns = false;
     this.hasNewCounts = false;
-    const counts = { key: COUNTS, value: JSON.stringify({ own: this.writes, peers: Object.fromEntries(this.peerWrites) }) };
+    const counts = {
+      key: COUNTS,
+      value: JSON.stringify({ own: this.writes, peers: Object.fromEntries(this.peerWrites) }),
+    };
     if (!hasNewHistory) return [counts];
-    const history = { ...own, noticedBy: own.noticedBy ?? '', peers: Object.fromEntries(this.peerRuns) };
+    const history = {
+      ...own,
+      noticedBy: own.noticedBy ?? '',
+      peers: Object.fromEntries(this.peerRuns),
+    };
     return [counts, { key: HISTORY, value: JSON.stringify(history) }];
   }
 

@@ -31,12 +31,17 @@ export class Peer {
     return `${this.ownRun}.${this.runsSeen}`;
   }
 
-  /** Whether each server has accepted the other's current run. Only then do their replicas exchange messages. */
+  /**
+   * Whether each server has accepted the other's current run. Only then do their replicas exchange
+   * messages.
+   */
   get isLinked(): boolean {
     return accepts(this.verdict?.is) && accepts(this.opinion);
   }
 
-  /** Records a greeting of the peer's run `run`. Returns false if the greeting may be out of date. */
+  /**
+   * Records a greeting of the peer's run `run`. Returns false if the greeting may be out of date.
+   */
   heard(run: number, { serial, challenge, echo, verdict, standings }: Greeting): boolean {
     if (run === this.run && serial <= this.serial) return false;
     this.echo = challenge;
@@ -49,7 +54,10 @@ export class Peer {
     }
     this.serial = serial;
     this.opinion = verdict?.run === this.ownRun ? verdict.is : undefined;
-    this.answers = this.opinion === 'recovering' ? standings.map((one, group) => answerOf(this.name, one, this.answers[group])) : [];
+    this.answers =
+      this.opinion === 'recovering'
+        ? standings.map((one, group) => answerOf(this.name, one, this.answers[group]))
+        : [];
     return true;
   }
 }

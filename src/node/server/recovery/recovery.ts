@@ -2,7 +2,10 @@ import { compare, countIn } from '../../../core/index.ts';
 import type { Rank } from '../../../replica/contract/runnable.ts';
 import type { Limits } from '../../../replica/limits.ts';
 
-/** Decides what a server with an old folder may do in one group. The rules are those of spec/recovery/RecoveryRules.tla. */
+/**
+ * Decides what a server with an old folder may do in one group. The rules are those of
+ * spec/recovery/RecoveryRules.tla.
+ */
 
 /** A server's state in one group. */
 export interface Standing {
@@ -10,7 +13,10 @@ export interface Standing {
   readonly isOld: boolean;
   readonly term: number;
   readonly rank: Rank;
-  /** The rank with which the server started. Old folders are ordered by it, because it cannot change unnoticed. */
+  /**
+   * The rank with which the server started. Old folders are ordered by it, because it cannot change
+   * unnoticed.
+   */
   readonly firstRank: Rank;
   /** A decision needs a quorum of each set. There are two during a change of voters. */
   readonly voters: readonly (readonly string[])[];
@@ -38,7 +44,10 @@ export interface Survey {
   readonly self: string;
   readonly own: Standing;
   readonly commit: number;
-  /** The floor of an earlier recovery, or the server's term when it noticed this rollback, whichever is higher. */
+  /**
+   * The floor of an earlier recovery, or the server's term when it noticed this rollback, whichever
+   * is higher.
+   */
   readonly floor: number;
   readonly answers: readonly Answer[];
   /** The server that found the folder to be old. */
@@ -51,7 +60,10 @@ export interface Survey {
 export interface Recovery {
   /** The servers whose answers are missing. The server takes no part until there are none. */
   readonly waitingFor: readonly string[];
-  /** A server without a vote that has the newest list of voters, while no voter has it. Then this server can support no voter. */
+  /**
+   * A server without a vote that has the newest list of voters, while no voter has it. Then this
+   * server can support no voter.
+   */
   readonly blockedBy: string | undefined;
   /** Whether the recovery goes on without a voter that is gone. */
   readonly isForced: boolean;
@@ -59,34 +71,62 @@ export interface Recovery {
   readonly hasCaughtUp: boolean;
 }
 
-/** Adds a new standing to what the same run of a server has answered before. A leader's first `last` stays, so that a follower can reach it under load. */
+/**
+ * Adds a new standing to what the same run of a server has answered before. A leader's first `last`
+ * stays, so that a follower can reach it under load.
+ */
 export function answerOf(server: string, standing: Standing, before: Answer | undefined): Answer {
   const last = before?.term === standing.term ? before.last : undefined;
-  return { ...standing, ...(last !== undefined && { last }), server, firstTerm: before?.firstTerm ?? standing.term };
+  return {
+    ...standing,
+    ...(last !== undefined && { last }),
+    server,
+    firstTerm: before?.firstTerm ?? standing.term,
+  };
 }
 
 export function recoveryOf(unsorted: Survey): Recovery {
-  const survey = { ...unsorted, answers: unsorted.answers.toSorted((a, b) => compare(a.server, b.server)) };
+  const survey = {
+    ...unsorted,
+    answers: unsorted.answers.toSorted((a, b) => compare(a.server, b.server)),
+  };
   const { self, own, answers, commit, witness, gone } = survey;
   // The server's own list of members may be out of date.
-  const order = [own, ...answers].every(({ configId }) => configId !== undefined) ? 'configId' : 'rank';
-  const newest = answers.reduce<Standing>((best, answer) => (compare(answer[order], best[order]) >= 0 ? answer : best), own);
+  const order = [own, ...answers].every(({ configId }) => configId !== undefined)
+    ? 'configId'
+    : 'rank';
+  const newest = answers.reduce<Standing>(
+    (best, answer) => (compare(answer[order], best[order]) >= 0 ? answer : best),
+    own,
+  );
   const voters = [...newest.voters, ...electoratesOf(newest)].flat();
   const heard = answers.filter(({ server }) => voters.includes(server));
-  // The only voter has no other voter to ask, but its witness may know of voters that were added later.
+  // The only voter has no other voter to ask, but its witness may know of voters that were added
+  // later.
   const asked = new Set(voters.every((name) => name === self) ? [witness] : voters);
-  // RecoveryRules!PossibleVoters. Voters that are no quorum may all have missed the promotion of a learner.
-  if (setsInNeed(survey, newest).length > 0) for (const name of newest.learners ?? []) asked.add(name);
-  const silent = [...asked].filter((name) => name !== self && !answers.some(({ server }) => server === name));
+  // RecoveryRules!PossibleVoters. Voters that are no quorum may all have missed the promotion of a
+  // learner.
+  if (setsInNeed(survey, newest).length > 0)
+    for (const name of newest.learners ?? []) asked.add(name);
+  const silent = [...asked].filter(
+    (name) => name !== self && !answers.some(({ server }) => server === name),
+  );
   const waitingFor = silent.filter((name) => !gone.includes(name));
   const floor = Math.max(survey.floor, ...heard.map(({ firstTerm }) => firstTerm));
 
-  const hasLeadersLog = (leader: Standing): boolean => leader.term >= floor && leader.last !== undefined && leader.last <= commit;
-  const hasLeadersVoters = (leader: Standing): boolean => own.configId === undefined || hasConfigOf(own, leader);
-  const isComplete = own.term >= floor && [own, ...answers].some((leader) => hasLeadersLog(leader) && hasLeadersVoters(leader));
+  const hasLeadersLog = (leader: Standing): boolean =>
+    leader.term >= floor && leader.last !== undefined && leader.last <= commit;
+  const hasLeadersVoters = (leader: Standing): boolean =>
+    own.configId === undefined || hasConfigOf(own, leader);
+  const isComplete =
+    own.term >= floor &&
+    [own, ...answers].some((leader) => hasLeadersLog(leader) && hasLeadersVoters(leader));
   const takesPart = waitingFor.length === 0;
-  const informed = [{ ...own, server: self }, ...answers].filter((one) => knowsVoters(own, one, newest));
-  const isBlocked = takesPart && !informed.some((one) => electoratesOf(one).flat().includes(one.server));
+  const informed = [{ ...own, server: self }, ...answers].filter((one) =>
+    knowsVoters(own, one, newest),
+  );
+  const isBlocked =
+    takesPart && !informed.some((one) => electoratesOf(one).flat().includes(one.server));
   return {
     waitingFor,
     blockedBy: isBlocked ? informed.find(({ server }) => server !== self)?.server : undefined,
@@ -97,31 +137,51 @@ export function recoveryOf(unsorted: Survey): Recovery {
 }
 
 /** @param voters the answers of the newest voters */
-function electionLimits(survey: Survey, newest: Standing, voters: readonly Answer[]): Omit<Limits, 'takesPart' | 'floor'> {
+function electionLimits(
+  survey: Survey,
+  newest: Standing,
+  voters: readonly Answer[],
+): Omit<Limits, 'takesPart' | 'floor'> {
   const { self, own, answers } = survey;
   const perSlot = own.promised !== undefined;
   const isCurrent = (candidate: Standing): boolean => knowsVoters(own, candidate, newest);
-  // RecoveryRules!Bypassed. During a change, a vote that one set needs could replace the vote of an intact server in the other set.
+  // RecoveryRules!Bypassed. During a change, a vote that one set needs could replace the vote of an
+  // intact server in the other set.
   const bypassed = (candidate: Standing): readonly Answer[] => {
     const required = setsInNeed(survey, candidate).flat();
-    const optional = voters.filter((voter) => voter !== candidate && !voter.isOld && !required.includes(voter.server));
-    return optional.filter(({ server, rank }) => (perSlot ? !candidate.promised?.includes(server) : compare(rank, candidate.rank) > 0));
+    const optional = voters.filter(
+      (voter) => voter !== candidate && !voter.isOld && !required.includes(voter.server),
+    );
+    return optional.filter(({ server, rank }) =>
+      perSlot ? !candidate.promised?.includes(server) : compare(rank, candidate.rank) > 0,
+    );
   };
   const complete = answers.filter((answer) => bypassed(answer).length === 0);
-  const candidates = (perSlot ? answers : complete).filter((answer) => isCurrent(answer) && setsInNeed(survey, answer).length > 0);
+  const candidates = (perSlot ? answers : complete).filter(
+    (answer) => isCurrent(answer) && setsInNeed(survey, answer).length > 0,
+  );
   const awaited = bypassed(own);
   const ownSets = setsInNeed(survey, own);
   // RecoveryRules!Expected. In MultiPaxos, the promises of the bypassed voters come first.
   const expected = [
     ...complete.map(({ server, term }) => ({ from: server, election: term, isGrant: false })),
-    ...(awaited.length > 0 ? awaited : answers).map(({ server }) => ({ from: server, election: own.term, isGrant: true })),
+    ...(awaited.length > 0 ? awaited : answers).map(({ server }) => ({
+      from: server,
+      election: own.term,
+      isGrant: true,
+    })),
   ];
   const canWait = perSlot && ownSets.every((set) => votesToWin(survey, set) > 1);
   // A removed server has no vote of its own, and may be the only one that knows the new voters.
-  const mayWin = isCurrent(own) && (awaited.length === 0 || canWait) && (ownSets.length > 0 || !electoratesOf(own).flat().includes(self));
-  // A replica of MultiPaxos ignores leaders below its own ballot. Running for election tells them about it, and it cannot win without votes.
+  const mayWin =
+    isCurrent(own) &&
+    (awaited.length === 0 || canWait) &&
+    (ownSets.length > 0 || !electoratesOf(own).flat().includes(self));
+  // A replica of MultiPaxos ignores leaders below its own ballot. Running for election tells them
+  // about it, and it cannot win without votes.
   const isAhead = voters.every((voter) => voter.term < own.term || !isPreferred(survey, voter));
-  const mustRevealTerm = isAhead && own.voters.every((set) => votesToWin(survey, set) > 1 || !set.includes(self));
+  const mustRevealTerm =
+    isAhead && own.voters.every((set) => votesToWin(survey, set) > 1 || !set.includes(self));
   return {
     candidates: candidates.map(({ server }) => server),
     ...(perSlot && { expected }),
@@ -130,30 +190,47 @@ function electionLimits(survey: Survey, newest: Standing, voters: readonly Answe
   };
 }
 
-/** RecoveryRules!KnowsVoters. A candidate counts votes by its own list of voters. A quorum of an outdated list may leave out the intact servers. */
+/**
+ * RecoveryRules!KnowsVoters. A candidate counts votes by its own list of voters. A quorum of an
+ * outdated list may leave out the intact servers.
+ */
 function knowsVoters(own: Standing, candidate: Standing, newest: Standing): boolean {
   if (compare(candidate.voters, newest.voters) === 0) return true;
-  return own.configId === undefined ? compare(candidate.rank, newest.rank) >= 0 : hasConfigOf(candidate, newest);
+  return own.configId === undefined
+    ? compare(candidate.rank, newest.rank) >= 0
+    : hasConfigOf(candidate, newest);
 }
 
 function votesToWin({ acceptQuorum }: Survey, { length }: readonly string[]): number {
   return length + 1 - (acceptQuorum ?? Math.ceil(length / 2));
 }
 
-/** RecoveryRules!SetsInNeed. The servers that may vote in such a set are exactly one quorum, so all its intact servers must vote. */
+/**
+ * RecoveryRules!SetsInNeed. The servers that may vote in such a set are exactly one quorum, so all
+ * its intact servers must vote.
+ */
 function setsInNeed(survey: Survey, candidate: Standing): Standing['voters'] {
-  const preferred = survey.answers.filter((answer) => isPreferred(survey, answer)).map(({ server }) => server);
-  return electoratesOf(candidate).filter((set) => set.includes(survey.self) && countIn(preferred, set) < votesToWin(survey, set));
+  const preferred = survey.answers
+    .filter((answer) => isPreferred(survey, answer))
+    .map(({ server }) => server);
+  return electoratesOf(candidate).filter(
+    (set) => set.includes(survey.self) && countIn(preferred, set) < votesToWin(survey, set),
+  );
 }
 
-/** A server is needed only in a set whose votes count. Otherwise old folders could elect a leader without the intact server. */
+/**
+ * A server is needed only in a set whose votes count. Otherwise old folders could elect a leader
+ * without the intact server.
+ */
 function electoratesOf({ electorates, voters }: Standing): Standing['voters'] {
   return electorates ?? voters;
 }
 
 /** RecoveryRules!HasConfigOf. */
 function hasConfigOf(a: Standing, b: Standing): boolean {
-  return a.configId && b.configId ? compare(a.configId, b.configId) >= 0 : compare(a.voters, b.voters) === 0;
+  return a.configId && b.configId
+    ? compare(a.configId, b.configId) >= 0
+    : compare(a.voters, b.voters) === 0;
 }
 
 /** RecoveryRules!Preferred: the intact servers and the better copies. */

@@ -14,14 +14,20 @@ import { Peer } from './peer.ts';
 import { type Recovery, recoveryOf, type Standing } from './recovery.ts';
 
 /**
- * Detects that a data folder was replaced with an older copy, and keeps its server from doing harm (docs/adr/0039-old-copies-of-a-folder.md).
+ * Detects that a data folder was replaced with an older copy, and keeps its server from doing harm
+ * (docs/adr/0039-old-copies-of-a-folder.md).
  *
- * - Every envelope is stamped with its sender's run and number of durable writes. The receiver remembers the highest number.
- * - A server that starts shows its folder's history to the others, and takes no part until they have compared it with their memory.
+ * - Every envelope is stamped with its sender's run and number of durable writes. The receiver
+ *   remembers the highest number.
+ * - A server that starts shows its folder's history to the others, and takes no part until they
+ *   have compared it with their memory.
  * - A server whose folder is old follows the rules of `recoveryOf` until it has caught up.
  */
 
-/** A starting server waits this many election timeouts for silent members. The wait is longer if no server that answers is running normally. */
+/**
+ * A starting server waits this many election timeouts for silent members. The wait is longer if no
+ * server that answers is running normally.
+ */
 const PATIENCE = { warm: 1, cold: 3 } as const;
 /** Without another write to join, new memories are written after this many heartbeats. */
 const QUIET_BEATS = 5;
@@ -31,7 +37,8 @@ interface Group {
   readonly replica: Replica;
 }
 
-const hasOnlyVoter = ({ loop }: Group, name: string): boolean => electors(loop.view).join() === name;
+const hasOnlyVoter = ({ loop }: Group, name: string): boolean =>
+  electors(loop.view).join() === name;
 
 interface RollbackParts {
   readonly settings: Settings;
@@ -47,7 +54,10 @@ interface RollbackParts {
 }
 
 export class Rollbacks {
-  /** The server that found the folder to be old. It stays set after the recovery, until this server stops. */
+  /**
+   * The server that found the folder to be old. It stays set after the recovery, until this server
+   * stops.
+   */
   witness: string | undefined;
   private readonly p: Omit<RollbackParts, 'records'>;
   private readonly ledger: Ledger;
@@ -55,11 +65,15 @@ export class Rollbacks {
   /** Each group's state at the start. */
   private readonly first: readonly (Pick<Standing, 'rank' | 'term'> & { readonly last: number })[];
   /**
-   * The check after a start. Its timeout begins with the first answer, because a server without a quorum cannot do anything anyway.
-   * It is counted in heartbeats, so that a pause of the process does not use it up.
+   * The check after a start. Its timeout begins with the first answer, because a server without a
+   * quorum cannot do anything anyway. It is counted in heartbeats, so that a pause of the process
+   * does not use it up.
    */
   private check: { beatsLeft: number } | undefined;
-  /** For each group, while the folder is old. A group that has caught up keeps its last value, and recovers again only after a restart. */
+  /**
+   * For each group, while the folder is old. A group that has caught up keeps its last value, and
+   * recovers again only after a restart.
+   */
   private recoveries: readonly Recovery[] = [];
   private serial = 0;
   private quietBeats = 0;
@@ -68,11 +82,20 @@ export class Rollbacks {
   constructor({ records, ...p }: RollbackParts) {
     this.p = p;
     const own = records.filter(([key]) => isLedgerRecord(key));
-    this.ledger = new Ledger(own, p.settings.gateway.client, Math.max(0, Math.floor(p.world.time())));
+    this.ledger = new Ledger(
+      own,
+      p.settings.gateway.client,
+      Math.max(0, Math.floor(p.world.time())),
+    );
     this.witness = this.ledger.own.noticedBy;
-    this.first = p.groups.map(({ loop: { view }, replica }) => ({ rank: replica.rank(), term: view.term, last: view.last }));
+    this.first = p.groups.map(({ loop: { view }, replica }) => ({
+      rank: replica.rank(),
+      term: view.term,
+      last: view.last,
+    }));
     // The handshake of the connections has already established that an empty folder is new.
-    this.check = records.length === 0 || this.isOld ? undefined : { beatsLeft: Number.POSITIVE_INFINITY };
+    this.check =
+      records.length === 0 || this.isOld ? undefined : { beatsLeft: Number.POSITIVE_INFINITY };
     if (this.isOnlyVoter) this.limitCheck('warm');
     this.update();
   }
@@ -91,7 +114,8 @@ export class Rollbacks {
   }
 
   /**
-   * Returns true if the envelope needs no further handling, because it is a greeting, or must be ignored until its sender is linked.
+   * Returns true if the envelope needs no further handling, because it is a greeting, or must be
+   * ignored until its sender is linked.
    * @throws DivergedError if either server has committed entries on top of an old folder
    */
   heard(from: string, envelope: Envelope): boolean {
@@ -103,7 +127,10 @@ export class Rollbacks {
       return false;
     }
     const [run, writes] = stamp;
-    const greeting = kind === 'refusal' && envelope.greeting !== undefined ? readGreeting(envelope.greeting) : undefined;
+    const greeting =
+      kind === 'refusal' && envelope.greeting !== undefined
+        ? readGreeting(envelope.greeting)
+        : undefined;
     if (greeting !== undefined) this.greeted(from, peer, run, greeting);
     const isLinked = peer.isLinked && peer.verdict?.run === run;
     if (isLinked) this.ledger.confirmed(from, writes);
@@ -111,8 +138,10 @@ export class Rollbacks {
       peer.needsGreeting = true;
       if (greeting === undefined) this.greet(from, true);
     }
-    // A former leader may answer forwarded requests from an old folder in which it is the only voter.
-    const isSuspect = kind === 'protocol' || kind === 'offer' || (kind === 'reply' && peer.verdict !== undefined);
+    // A former leader may answer forwarded requests from an old folder in which it is the only
+    // voter.
+    const isSuspect =
+      kind === 'protocol' || kind === 'offer' || (kind === 'reply' && peer.verdict !== undefined);
     return greeting !== undefined || (!isLinked && isSuspect);
   }
 
@@ -124,7 +153,10 @@ export class Rollbacks {
     this.greetAll(this.check !== undefined || this.isOld);
   }
 
-  /** Returns the records to add to a turn's write. @param hasData whether the turn writes anything else */
+  /**
+   * Returns the records to add to a turn's write.
+   * @param hasData whether the turn writes anything else
+   */
   changes(hasData: boolean): readonly Change[] {
     const { ledger, first } = this;
     const isOpen = !this.isOld && ledger.own.runs.at(-1)?.outcome === undefined;
@@ -140,16 +172,25 @@ export class Rollbacks {
     const before = this.ledger.durable.own;
     if (!this.ledger.advance()) return;
     const after = this.ledger.durable.own;
-    if (after.noticedBy !== before.noticedBy || before.runs.at(-1)?.id !== this.ledger.run) this.greetAll(true);
+    if (after.noticedBy !== before.noticedBy || before.runs.at(-1)?.id !== this.ledger.run)
+      this.greetAll(true);
   }
 
   status(group: number): Pick<GroupStatus, 'recovery'> {
     const { noticedBy } = this.ledger.own;
-    if (noticedBy === undefined) return this.check === undefined ? {} : { recovery: { state: 'checking', waitingFor: this.unheard() } };
+    if (noticedBy === undefined)
+      return this.check === undefined
+        ? {}
+        : { recovery: { state: 'checking', waitingFor: this.unheard() } };
     const { waitingFor = [], hasCaughtUp = false, blockedBy } = this.recoveries[group] ?? {};
     if (hasCaughtUp) return {};
     return {
-      recovery: { state: waitingFor.length > 0 ? 'waiting' : 'catching-up', waitingFor, noticedBy, ...(blockedBy && { blockedBy }) },
+      recovery: {
+        state: waitingFor.length > 0 ? 'waiting' : 'catching-up',
+        waitingFor,
+        noticedBy,
+        ...(blockedBy && { blockedBy }),
+      },
     };
   }
 
@@ -164,10 +205,14 @@ export class Rollbacks {
     const before = stateOf();
     if (peer.heard(run, greeting)) {
       this.judge(from, peer, run, greeting);
-      const leadsAlone = (group: Group): boolean => group.loop.view.role === 'leader' && hasOnlyVoter(group, this.p.settings.self);
+      const leadsAlone = (group: Group): boolean =>
+        group.loop.view.role === 'leader' && hasOnlyVoter(group, this.p.settings.self);
       if (peer.opinion === 'diverged' || (peer.opinion === 'old' && this.p.groups.some(leadsAlone)))
-        throw new DivergedError(`it has led as the only voter, although ${from} knows that its folder is an old copy`);
-      if (peer.opinion === 'old' && !this.isOld && this.ledger.durable.own.noticedBy === undefined) this.notice(from);
+        throw new DivergedError(
+          `it has led as the only voter, although ${from} knows that its folder is an old copy`,
+        );
+      if (peer.opinion === 'old' && !this.isOld && this.ledger.durable.own.noticedBy === undefined)
+        this.notice(from);
       if (peer.isLinked) {
         peer.needsGreeting = false;
         this.limitCheck(greeting.runs.at(-1)?.outcome === undefined ? 'cold' : 'warm');
@@ -189,17 +234,29 @@ export class Rollbacks {
     this.p.wake();
   }
 
-  /** @param knowsItIsOld what the other server says of its own folder @throws DivergedError if this server must stop to keep its log */
+  /**
+   * @param knowsItIsOld what the other server says of its own folder
+   * @throws DivergedError if this server must stop to keep its log
+   */
   private verdictOn(from: string, finding: Finding, knowsItIsOld: boolean): Verdict['is'] {
     const hasLostWrites = finding !== 'intact' && finding !== 'recovered';
     // An old folder has forgotten runs of other servers, so an unknown run proves nothing to it.
     if (hasLostWrites && !this.isOld) {
-      // A removed server gets no more entries, so its log is safe, and its list of voters may be long out of date.
-      const isLearner = ({ loop }: Group): boolean => loop.status().learners.includes(this.p.settings.self);
-      if (this.p.groups.some(isLearner) && this.p.groups.every((group) => hasOnlyVoter(group, from)))
-        throw new DivergedError(`the only voter, ${from}, was started from an old copy of its data folder`);
+      // A removed server gets no more entries, so its log is safe, and its list of voters may be
+      // long out of date.
+      const isLearner = ({ loop }: Group): boolean =>
+        loop.status().learners.includes(this.p.settings.self);
+      if (
+        this.p.groups.some(isLearner) &&
+        this.p.groups.every((group) => hasOnlyVoter(group, from))
+      )
+        throw new DivergedError(
+          `the only voter, ${from}, was started from an old copy of its data folder`,
+        );
       if (finding === 'diverged')
-        throw new DivergedError(`${from} was started from an old copy of its data folder, and has committed new entries since`);
+        throw new DivergedError(
+          `${from} was started from an old copy of its data folder, and has committed new entries since`,
+        );
       // No other voter shares its new entries, so one old folder does not stop all intact servers.
       if (finding === 'alone') return 'diverged';
     }
@@ -210,7 +267,9 @@ export class Rollbacks {
   /** Another server remembers writes that this folder lacks. */
   private notice(noticedBy: string): void {
     const { ledger } = this;
-    const floors = this.p.groups.map(({ loop }, n) => Math.max(loop.view.term, ledger.own.floors[n] ?? 0));
+    const floors = this.p.groups.map(({ loop }, n) =>
+      Math.max(loop.view.term, ledger.own.floors[n] ?? 0),
+    );
     ledger.update({ noticedBy, floors });
     this.witness = noticedBy;
     this.check = undefined;
@@ -221,23 +280,31 @@ export class Rollbacks {
   private limitCheck(kind: keyof typeof PATIENCE): void {
     const { check, p } = this;
     if (check === undefined) return;
-    check.beatsLeft = Math.min(check.beatsLeft, (PATIENCE[kind] * p.settings.election) / p.settings.heartbeat);
+    check.beatsLeft = Math.min(
+      check.beatsLeft,
+      (PATIENCE[kind] * p.settings.election) / p.settings.heartbeat,
+    );
     this.update();
   }
 
   /**
-   * The servers that have not answered the check. One of two voters also asks the learners, because it could have promoted one and
-   * committed with it alone. The only voter asks all listed servers.
+   * The servers that have not answered the check. One of two voters also asks the learners, because
+   * it could have promoted one and committed with it alone. The only voter asks all listed servers.
    */
   private unheard(): readonly string[] {
     const { self, recoverWithout = [] } = this.p.settings;
     const asked = new Set(
       this.isOnlyVoter
         ? this.p.others()
-        : this.p.groups.flatMap(({ loop }) => (electors(loop.view).length > 2 ? electors(loop.view) : membersOf(loop.view))),
+        : this.p.groups.flatMap(({ loop }) =>
+            electors(loop.view).length > 2 ? electors(loop.view) : membersOf(loop.view),
+          ),
     );
-    const hasAnswered = ({ isLinked, isEarlierRelease }: Peer): boolean => isLinked || isEarlierRelease;
-    return [...asked].filter((name) => name !== self && !recoverWithout.includes(name) && !hasAnswered(this.peer(name)));
+    const hasAnswered = ({ isLinked, isEarlierRelease }: Peer): boolean =>
+      isLinked || isEarlierRelease;
+    return [...asked].filter(
+      (name) => name !== self && !recoverWithout.includes(name) && !hasAnswered(this.peer(name)),
+    );
   }
 
   /** Ends the check or the recovery if it is complete, and tells each replica what it may do. */
@@ -250,13 +317,20 @@ export class Rollbacks {
     if (this.recoveries.some(({ isForced }) => isForced)) ledger.conclude('committed');
     if (this.isOld && this.recoveries.every(({ hasCaughtUp }) => hasCaughtUp)) {
       ledger.conclude('recovered');
-      ledger.update({ noticedBy: undefined, floors: this.recoveries.map(({ limits }) => limits.floor) });
+      ledger.update({
+        noticedBy: undefined,
+        floors: this.recoveries.map(({ limits }) => limits.floor),
+      });
       this.recoveries = [];
     }
     for (const [n, { loop }] of this.p.groups.entries()) {
       const recovery = this.recoveries[n];
       const floor = recovery?.limits.floor ?? ledger.own.floors[n] ?? NO_LIMITS.floor;
-      loop.limit(recovery?.hasCaughtUp === false ? recovery.limits : { ...NO_LIMITS, takesPart: this.check === undefined, floor });
+      loop.limit(
+        recovery?.hasCaughtUp === false
+          ? recovery.limits
+          : { ...NO_LIMITS, takesPart: this.check === undefined, floor },
+      );
     }
   }
 
@@ -264,12 +338,22 @@ export class Rollbacks {
     const before = this.recoveries[n];
     if (before?.hasCaughtUp === true) return before;
     const { self, recoverWithout: gone = [], acceptQuorum } = this.p.settings;
-    // Answers count only once the rollback is on the disk. Earlier ones belong to a previous recovery.
+    // Answers count only once the rollback is on the disk. Earlier ones belong to a previous
+    // recovery.
     const peers = this.ledger.durable.own.noticedBy === undefined ? [] : [...this.peers.values()];
     const answers = peers.flatMap((peer) => (peer.isLinked ? (peer.answers[n] ?? []) : []));
     const floor = Math.max(this.ledger.own.floors[n] ?? 0, this.first[n]?.term ?? 0);
     const { witness = self } = this;
-    return recoveryOf({ self, own: this.standing(group, n), commit: group.loop.view.commit, floor, answers, witness, gone, acceptQuorum });
+    return recoveryOf({
+      self,
+      own: this.standing(group, n),
+      commit: group.loop.view.commit,
+      floor,
+      answers,
+      witness,
+      gone,
+      acceptQuorum,
+    });
   }
 
   private standing({ loop, replica }: Group, n: number): Standing {
@@ -295,8 +379,12 @@ export class Rollbacks {
 
   /** Greets all servers, or only those that are known to need it. */
   private greetAll(isForAll: boolean): void {
-    const pending = [...this.peers].flatMap(([name, peer]) => (isForAll || peer.needsGreeting ? [name] : []));
-    const listed = isForAll ? [...this.p.others(), ...this.recoveries.flatMap(({ waitingFor }) => waitingFor)] : [];
+    const pending = [...this.peers].flatMap(([name, peer]) =>
+      isForAll || peer.needsGreeting ? [name] : [],
+    );
+    const listed = isForAll
+      ? [...this.p.others(), ...this.recoveries.flatMap(({ waitingFor }) => waitingFor)]
+      : [];
     for (const name of new Set([...pending, ...listed])) {
       this.greet(name, true);
       // The peer's next envelope sets this again, so a peer that is gone is not greeted for ever.
@@ -308,7 +396,8 @@ export class Rollbacks {
     const { runs, noticedBy } = this.ledger.durable.own;
     if (runs.at(-1)?.id !== this.ledger.run) return;
     const { challenge, echo, verdict } = this.peer(to);
-    const standings = verdict?.is === 'recovering' ? this.p.groups.map((group, n) => this.standing(group, n)) : [];
+    const standings =
+      verdict?.is === 'recovering' ? this.p.groups.map((group, n) => this.standing(group, n)) : [];
     this.serial += 1;
     const greeting: Greeting = {
       runs,

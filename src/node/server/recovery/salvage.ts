@@ -12,7 +12,10 @@ import { Replicated } from '../state/state-machine.ts';
 import { runSlice, type Steps } from '../world/steps.ts';
 import { type ChunkStore, type Disk, realTimers, type World } from '../world/world.ts';
 
-/** Computes the state in the folder of a stopped server with one group, without asking other servers. */
+/**
+ * Computes the state in the folder of a stopped server with one group, without asking other
+ * servers.
+ */
 
 /** A state, and the name of the cluster that it comes from. */
 export interface Salvaged<V> {
@@ -33,8 +36,15 @@ export interface Remains {
   readonly chunks: ChunkStore;
 }
 
-/** Applies the whole log, because the lost servers may have committed and acknowledged any entry of it (spec/store/Salvage.tla). */
-export function* replay<V, O, R>(replica: Replica, machine: Replicated<V, O, R>, mayHaveGaps: boolean): Steps {
+/**
+ * Applies the whole log, because the lost servers may have committed and acknowledged any entry of
+ * it (spec/store/Salvage.tla).
+ */
+export function* replay<V, O, R>(
+  replica: Replica,
+  machine: Replicated<V, O, R>,
+  mayHaveGaps: boolean,
+): Steps {
   const { commit, last } = replica.view();
   for (let index = machine.applied() + 1; index <= last; index++) {
     if (mayHaveGaps && index > commit) machine.acceptUnknownSessions();
@@ -47,7 +57,16 @@ function replicaOf({ self, members, protocol, records: all }: Remains): Replica 
   const servers = [...new Set([self, ...members])].toSorted();
   return withProtocol(protocol, (runnable) => {
     const config = (known: readonly string[]) => runnable.config(members, (texts) => texts, known);
-    return openReplica({ runnable, self, group: 0, servers, acceptsUnlisted: true, config, records, tracer: undefined });
+    return openReplica({
+      runnable,
+      self,
+      group: 0,
+      servers,
+      acceptsUnlisted: true,
+      config,
+      records,
+      tracer: undefined,
+    });
   });
 }
 
@@ -68,28 +87,55 @@ export function salvageState<V, O, R>(
   };
   guard(() => {
     const replica = replicaOf(remains);
-    const machine = new Replicated(app, remains.sessionTimeout, app.digester && new Journal(app.digester, remains.records, world));
+    const machine = new Replicated(
+      app,
+      remains.sessionTimeout,
+      app.digester && new Journal(app.digester, remains.records, world),
+    );
     const work = replay(replica, machine, remains.protocol === 'multi-paxos');
-    const applyLog = (): void => (runSlice(work, world) ? done(machine.value(), machine.time()) : world.soon(() => guard(applyLog)));
+    const applyLog = (): void =>
+      runSlice(work, world)
+        ? done(machine.value(), machine.time())
+        : world.soon(() => guard(applyLog));
     const at = replica.machineAt();
     const manifest = decodeManifest(at?.machine);
     if (manifest !== undefined)
-      return load({ chunks: new Chunks(remains.chunks, 0, guard), world, guard }, manifest, undefined, machine.restorer(false), applyLog);
+      return load(
+        { chunks: new Chunks(remains.chunks, 0, guard), world, guard },
+        manifest,
+        undefined,
+        machine.restorer(false),
+        applyLog,
+      );
     if (at !== undefined) machine.install(at);
     applyLog();
   });
 }
 
-/** @throws StoreError if the folder is in use or is no data folder @throws Error if the application cannot replay it */
-export async function salvage<V, O, R>(folder: string, app: EmbeddedApplication<V, O, R>): Promise<Salvaged<V>> {
+/**
+ * @throws StoreError if the folder is in use or is no data folder
+ * @throws Error if the application cannot replay it
+ */
+export async function salvage<V, O, R>(
+  folder: string,
+  app: EmbeddedApplication<V, O, R>,
+): Promise<Salvaged<V>> {
   const identity = readIdentity(folder);
   const protocol = protocolName(identity?.agreed.protocol ?? '');
-  if (identity === undefined || protocol === undefined) throw new StoreError(`${folder} is not the data folder of a member`);
+  if (identity === undefined || protocol === undefined)
+    throw new StoreError(`${folder} is not the data folder of a member`);
   const { name: self, agreed } = identity;
   const store = await openDataFolder(folder, { name: self, asked: {}, defaults: {} });
   try {
     const { members, sessionTimeout } = settingsFor({ self, peers: {} }, agreed, self);
-    const remains = { self, members, protocol, sessionTimeout, records: store.disk.read(), chunks: store.chunks };
+    const remains = {
+      self,
+      members,
+      protocol,
+      sessionTimeout,
+      records: store.disk.read(),
+      chunks: store.chunks,
+    };
     const world = { ...realTimers, now: (): number => performance.now() };
     const { cluster = '' } = agreed;
     return await new Promise((resolve, reject) =>

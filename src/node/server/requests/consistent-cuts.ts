@@ -6,13 +6,16 @@ import type { World } from '../world/world.ts';
 import type { Group } from './group.ts';
 
 /**
- * Takes a consistent cut: the states of all groups at one moment, including every write acknowledged before the request.
+ * Takes a consistent cut: the states of all groups at one moment, including every write
+ * acknowledged before the request.
  *
- * The server surveys each group's leader for its applied index, and repeats this until two rounds agree. The groups then had exactly these states when
- * the second round began. Leaders pause appends briefly, so that the rounds agree soon. A single group needs only one round
+ * The server surveys each group's leader for its applied index, and repeats this until two rounds
+ * agree. The groups then had exactly these states when the second round began. Leaders pause
+ * appends briefly, so that the rounds agree soon. A single group needs only one round
  * (spec/store/ConsistentCuts.tla).
  *
- * No state is transferred. The server applies every entry itself, and keeps its own recent states until it knows which ones it needs.
+ * No state is transferred. The server applies every entry itself, and keeps its own recent states
+ * until it knows which ones it needs.
  */
 
 /** The operation type of a survey request. Older servers drop such requests. */
@@ -20,18 +23,27 @@ const SURVEY = 'lockstep:survey';
 
 /** Milliseconds until an unanswered survey is repeated, possibly to a new leader. */
 const RETRY = 200;
-/** Leaders pause appends for this many times the duration of a round, which should cover the next round. */
+/**
+ * Leaders pause appends for this many times the duration of a round, which should cover the next
+ * round.
+ */
 const HOLD_ROUNDS = 3;
 const SHORTEST_HOLD = 50;
 const LONGEST_HOLD = 2000;
-/** Milliseconds allowed for the surveys to agree, and then for this server to catch up with the surveyed indices. */
+/**
+ * Milliseconds allowed for the surveys to agree, and then for this server to catch up with the
+ * surveyed indices.
+ */
 const TIMEOUTS = { survey: 10_000, apply: 60_000 } as const;
 
 export interface CutParts<V> {
   readonly self: string;
   /** A unique client name for the surveys. */
   readonly client: string;
-  readonly groups: readonly Pick<Group<V, never, never>, 'status' | 'watch' | 'survey' | 'surveyHere' | 'hold'>[];
+  readonly groups: readonly Pick<
+    Group<V, never, never>,
+    'status' | 'watch' | 'survey' | 'surveyHere' | 'hold'
+  >[];
   readonly world: Pick<World, 'now' | 'after'>;
   readonly send: (to: string, envelope: RequestEnvelope | ReplyEnvelope) => void;
 }
@@ -58,7 +70,11 @@ class Surveys<V> {
     this.serial += 1;
     const { serial } = this;
     this.asked.set(serial, told);
-    send(leader, { kind: 'request', group, request: readRequest(client, serial, { type: SURVEY, ...(hold !== undefined && { hold }) }) });
+    send(leader, {
+      kind: 'request',
+      group,
+      request: readRequest(client, serial, { type: SURVEY, ...(hold !== undefined && { hold }) }),
+    });
     return () => void this.asked.delete(serial);
   }
 
@@ -66,7 +82,8 @@ class Surveys<V> {
   request(from: string, { group, request }: RequestEnvelope): boolean {
     if (request.type !== 'ReadRequest' || read.peek(request.op, 'type') !== SURVEY) return false;
     const { client, serial, op } = request;
-    const tell: Told = (applied) => this.p.send(from, { kind: 'reply', group, reply: answer(client, serial, applied) });
+    const tell: Told = (applied) =>
+      this.p.send(from, { kind: 'reply', group, reply: answer(client, serial, applied) });
     this.survey(group, read.index(read.peek(op, 'hold')), tell);
     return true;
   }
@@ -91,7 +108,9 @@ const TOO_FAR_BEHIND = 'this server is too far behind the others: ask another on
 
 type Done<V> = (result: Result<readonly V[]>) => void;
 
-/** One round of surveys. `places` holds each leader's applied index, once that leader has answered. */
+/**
+ * One round of surveys. `places` holds each leader's applied index, once that leader has answered.
+ */
 interface Round {
   readonly begun: number;
   readonly places: (number | undefined)[];
@@ -109,7 +128,9 @@ class Cut<V> {
   /** Cleanup functions to call when the cut ends. */
   private endings: (() => void)[] = [];
   private cancelTick = (): void => {};
-  /** Each group's local states by applied index. They are kept until the wanted indices are known. */
+  /**
+   * Each group's local states by applied index. They are kept until the wanted indices are known.
+   */
   private history: readonly Map<number, V>[] = [];
   private wanted: readonly number[] | undefined;
   private readonly missing: Set<number> = new Set();
@@ -137,13 +158,19 @@ class Cut<V> {
     this.round = this.newRound();
     this.missing.clear();
     this.history = groups.map(() => new Map());
-    this.endings = groups.map((group, n) => group.watch((applied, value) => this.see(n, applied, value)));
+    this.endings = groups.map((group, n) =>
+      group.watch((applied, value) => this.see(n, applied, value)),
+    );
   }
 
   /** Repeats the unanswered surveys, whose groups may have new leaders by now. */
   private tick(): void {
     const { world } = this.p;
-    if (world.now() >= this.deadline) return this.end({ type: 'timeout', message: this.wanted === undefined ? NO_MOMENT : TOO_FAR_BEHIND });
+    if (world.now() >= this.deadline)
+      return this.end({
+        type: 'timeout',
+        message: this.wanted === undefined ? NO_MOMENT : TOO_FAR_BEHIND,
+      });
     if (this.wanted === undefined) this.ask();
     this.cancelTick = world.after(RETRY, () => this.tick());
   }
@@ -151,7 +178,8 @@ class Cut<V> {
   private ask(): void {
     const { round, hold } = this;
     for (const [n, place] of round.places.entries())
-      if (place === undefined) this.endings.push(this.surveys.ask(n, hold, (applied) => this.told(round, n, applied)));
+      if (place === undefined)
+        this.endings.push(this.surveys.ask(n, hold, (applied) => this.told(round, n, applied)));
   }
 
   private told(round: Round, group: number, applied: number): void {
@@ -159,7 +187,8 @@ class Cut<V> {
     round.places[group] ??= applied;
     const { places, begun } = round;
     if (!read.all(places)) return;
-    if (places.length === 1 || places.every((place, n) => place === this.before?.places[n])) return this.want(places);
+    if (places.length === 1 || places.every((place, n) => place === this.before?.places[n]))
+      return this.want(places);
     const now = this.p.world.now();
     this.hold = Math.max(SHORTEST_HOLD, HOLD_ROUNDS * (now - begun));
     [this.before, this.round] = [round, this.newRound()];
@@ -200,7 +229,10 @@ class Cut<V> {
   }
 }
 
-/** A linearizable read of one group's whole state. Without follower reads, the leader reads its applied index, and this server waits for it. */
+/**
+ * A linearizable read of one group's whole state. Without follower reads, the leader reads its
+ * applied index, and this server waits for it.
+ */
 class Look<V> {
   private readonly done: (result: Result<V>) => void;
   private readonly endings: (() => void)[] = [];
@@ -209,17 +241,28 @@ class Look<V> {
   private latest: { readonly applied: number; readonly value: V } | undefined;
   private hasEnded = false;
 
-  constructor({ world, groups }: CutParts<V>, surveys: Surveys<V>, group: number, done: (result: Result<V>) => void) {
+  constructor(
+    { world, groups }: CutParts<V>,
+    surveys: Surveys<V>,
+    group: number,
+    done: (result: Result<V>) => void,
+  ) {
     this.done = done;
     const deadline = world.now() + TIMEOUTS.survey;
     const own = groups[group];
     const told: Told = (applied) => this.want(applied);
     const ask = (): void => {
-      if (world.now() >= deadline) return this.end({ type: 'timeout', message: this.wanted === undefined ? NO_MOMENT : TOO_FAR_BEHIND });
-      if (this.wanted === undefined) this.endings.push(own?.surveyHere(told) ?? surveys.ask(group, undefined, told));
+      if (world.now() >= deadline)
+        return this.end({
+          type: 'timeout',
+          message: this.wanted === undefined ? NO_MOMENT : TOO_FAR_BEHIND,
+        });
+      if (this.wanted === undefined)
+        this.endings.push(own?.surveyHere(told) ?? surveys.ask(group, undefined, told));
       this.endings.push(world.after(RETRY, ask));
     };
-    if (own !== undefined) this.endings.push(own.watch((applied, value) => this.see(applied, value)));
+    if (own !== undefined)
+      this.endings.push(own.watch((applied, value) => this.see(applied, value)));
     ask();
   }
 
@@ -237,7 +280,8 @@ class Look<V> {
 
   private see(applied: number, value: V): void {
     this.latest = { applied, value };
-    if (this.wanted !== undefined && applied >= this.wanted) this.end({ type: 'done', response: value });
+    if (this.wanted !== undefined && applied >= this.wanted)
+      this.end({ type: 'done', response: value });
   }
 }
 

@@ -16,10 +16,12 @@ import {
 import type { GatewaySettings, Result } from '../contract/server.ts';
 
 /**
- * The server's built-in client, which submits operations for callers that have no session (spec/client/ClientSessions.tla, with many operations
- * outstanding). It sends requests to the leader, and resends them with the same serial numbers when the leader changes or does not answer.
+ * The server's built-in client, which submits operations for callers that have no session
+ * (spec/client/ClientSessions.tla, with many operations outstanding). It sends requests to the
+ * leader, and resends them with the same serial numbers when the leader changes or does not answer.
  *
- * The gateway does no I/O. The group collects its requests with `requests`, and delivers replies with `answered`.
+ * The gateway does no I/O. The group collects its requests with `requests`, and delivers replies
+ * with `answered`.
  */
 
 /** A client's request to a leader. */
@@ -58,7 +60,9 @@ const GONE = 'nobody can say whether it was executed: the session that it was se
 
 /** The key that matches a reply to its request. */
 function keyOf(m: LoggedRequest<unknown> | RegisterReply | Answer<unknown>): string {
-  return m.type === 'RegisterRequest' || m.type === 'RegisterReply' ? `${m.client} ` : `${m.client} ${m.serial}`;
+  return m.type === 'RegisterRequest' || m.type === 'RegisterReply'
+    ? `${m.client} `
+    : `${m.client} ${m.serial}`;
 }
 
 export class Gateway<O, R> {
@@ -76,14 +80,21 @@ export class Gateway<O, R> {
   private state: ClientState<O> = { role: 'client', session: NO_SESSION, next: 1, outstanding: [] };
   /** The leader to which all outstanding requests were sent. */
   private target: string | undefined;
-  /** The leader that a refusing server named. The hint expires, because it may be wrong or stale. */
-  private hint: { readonly refused: string; readonly leader: string; readonly until: number } | undefined;
+  /**
+   * The leader that a refusing server named. The hint expires, because it may be wrong or stale.
+   */
+  private hint:
+    | { readonly refused: string; readonly leader: string; readonly until: number }
+    | undefined;
   private lookedAt = 0;
   private gaveUpAt = 0;
   private renewedAt = 0;
   private registering = false;
 
-  /** @param keepAlive milliseconds without a command after which the gateway asks for its session again, which renews it */
+  /**
+   * @param keepAlive milliseconds without a command after which the gateway asks for its session
+   *   again, which renews it
+   */
   constructor(settings: GatewaySettings, keepAlive: number, admit: Admit<O>) {
     this.settings = settings;
     this.admit = admit;
@@ -97,7 +108,12 @@ export class Gateway<O, R> {
   }
 
   /** Queues an operation for a client without a session. */
-  submit(kind: 'command' | 'read', op: O, done: (result: Result<R>) => void, deadline: number): Withdraw {
+  submit(
+    kind: 'command' | 'read',
+    op: O,
+    done: (result: Result<R>) => void,
+    deadline: number,
+  ): Withdraw {
     const queued = { kind, op, done, deadline };
     this.queue.push(queued);
     return () => {
@@ -111,7 +127,12 @@ export class Gateway<O, R> {
   relay(request: LoggedRequest<O>, done: (result: Result<Reply<R>>) => void, now: number): void {
     const key = keyOf(request);
     const before = this.relayed.get(key);
-    this.relayed.set(key, { kind: 'command', request, done, deadline: now + this.settings.patience });
+    this.relayed.set(key, {
+      kind: 'command',
+      request,
+      done,
+      deadline: now + this.settings.patience,
+    });
     this.asked.set(key, now);
     before?.done({ type: 'unknown', message: 'the same request was made once more' });
     this.send(request);
@@ -128,7 +149,8 @@ export class Gateway<O, R> {
       this.target = leader;
       this.outgoing = [];
       if (leader !== undefined) this.askAgain(now, now);
-    } else if (leader !== undefined && now - this.lookedAt >= retry / 2) this.askAgain(now, now - retry);
+    } else if (leader !== undefined && now - this.lookedAt >= retry / 2)
+      this.askAgain(now, now - retry);
     if (leader !== undefined && this.queue.length > 0) this.sendQueued(leader, now);
     if (this.state.session !== NO_SESSION && now - this.renewedAt >= this.keepAlive) {
       this.renewedAt = now;
@@ -159,22 +181,33 @@ export class Gateway<O, R> {
     w.done({ type: 'timeout', message });
   }
 
-  /** Handles a refusal from a server that is not the leader. @param leader the leader that this server names instead */
+  /**
+   * Handles a refusal from a server that is not the leader.
+   * @param leader the leader that this server names instead
+   */
   refused(refused: string, leader: string | undefined, now: number): void {
     this.target = undefined;
-    this.hint = leader === undefined ? undefined : { refused, leader, until: now + this.settings.retry };
+    this.hint =
+      leader === undefined ? undefined : { refused, leader, until: now + this.settings.retry };
   }
 
-  /** Chooses the server to send requests to. A hint overrides `leader`, which may be a server that has since left the group. */
+  /**
+   * Chooses the server to send requests to. A hint overrides `leader`, which may be a server that
+   * has since left the group.
+   */
   whom(leader: string | undefined, now: number): string | undefined {
     const { hint } = this;
     return hint !== undefined && hint.refused === leader && now < hint.until ? hint.leader : leader;
   }
 
-  /** Refuses the operations that cannot have had an effect: reads, and commands that were never sent. */
+  /**
+   * Refuses the operations that cannot have had an effect: reads, and commands that were never
+   * sent.
+   */
   refuseUnsent(message: string): void {
     for (const q of this.queue.splice(0)) q.done({ type: 'timeout', message });
-    for (const serial of [...this.waiting.keys()]) this.failed(this.settings.client, serial, message);
+    for (const serial of [...this.waiting.keys()])
+      this.failed(this.settings.client, serial, message);
   }
 
   /** Times out overdue operations while the server takes no turns. */
@@ -200,7 +233,8 @@ export class Gateway<O, R> {
   }
 
   private send(m: ClientMessage<O, never>): void {
-    const isRequest = m.type === 'RegisterRequest' || m.type === 'CommandRequest' || m.type === 'ReadRequest';
+    const isRequest =
+      m.type === 'RegisterRequest' || m.type === 'CommandRequest' || m.type === 'ReadRequest';
     if (this.target !== undefined && isRequest) this.outgoing.push(m);
   }
 
@@ -215,9 +249,11 @@ export class Gateway<O, R> {
     const { client } = this.settings;
     if (this.registering && this.isOld(client, now, before)) this.register();
     for (const { serial } of this.state.outstanding) {
-      if (this.isOld(serial, now, before)) this.act(actions.Retry(this.config, client, this.state, serial));
+      if (this.isOld(serial, now, before))
+        this.act(actions.Retry(this.config, client, this.state, serial));
     }
-    for (const [key, { request }] of this.relayed) if (this.isOld(key, now, before)) this.send(request);
+    for (const [key, { request }] of this.relayed)
+      if (this.isOld(key, now, before)) this.send(request);
   }
 
   private isOld(key: Serial | string, now: number, before: number): boolean {
@@ -241,7 +277,8 @@ export class Gateway<O, R> {
       const serial = this.state.next;
       const send = q.kind === 'read' ? actions.SendRead<O> : actions.SendCommand<O>;
       if (typeof admission === 'object') refused.push([q, admission.refusal]);
-      else if (admission === 'wait' || !this.act(send(this.config, client, this.state, q.op))) left.push(q);
+      else if (admission === 'wait' || !this.act(send(this.config, client, this.state, q.op)))
+        left.push(q);
       else {
         this.waiting.set(serial, q);
         this.asked.set(serial, now);
@@ -250,12 +287,20 @@ export class Gateway<O, R> {
     }
     this.queue = left;
     for (const [q, message] of refused) q.done({ type: 'timeout', message });
-    if (this.registering || this.state.session !== NO_SESSION || !left.some((q) => q.kind === 'command')) return;
+    if (
+      this.registering ||
+      this.state.session !== NO_SESSION ||
+      !left.some((q) => q.kind === 'command')
+    )
+      return;
     this.asked.set(client, now);
     this.register();
   }
 
-  /** Times out overdue operations. An overdue read is dropped. A command that was sent stays outstanding, because it may have been executed. */
+  /**
+   * Times out overdue operations. An overdue read is dropped. A command that was sent stays
+   * outstanding, because it may have been executed.
+   */
   private giveUp(now: number, messages: typeof LATE): void {
     const isLate = (w: { readonly deadline: number }): boolean => w.deadline <= now;
     if (this.queue.some(isLate)) {
@@ -267,7 +312,11 @@ export class Gateway<O, R> {
       if (!isLate(w)) continue;
       this.waiting.delete(serial);
       if (w.kind === 'read') this.abandon(serial);
-      w.done(w.kind === 'read' ? { type: 'timeout', message: messages.read } : { type: 'unknown', message: messages.unknown });
+      w.done(
+        w.kind === 'read'
+          ? { type: 'timeout', message: messages.read }
+          : { type: 'unknown', message: messages.unknown },
+      );
     }
     for (const [key, w] of this.relayed) {
       if (!isLate(w)) continue;
@@ -277,7 +326,10 @@ export class Gateway<O, R> {
   }
 
   private abandon(serial: Serial): void {
-    this.state = { ...this.state, outstanding: this.state.outstanding.filter((o) => o.serial !== serial) };
+    this.state = {
+      ...this.state,
+      outstanding: this.state.outstanding.filter((o) => o.serial !== serial),
+    };
     this.forget(serial);
   }
 
@@ -298,7 +350,12 @@ export class Gateway<O, R> {
     if (m.client !== this.settings.client) {
       for (const [key, w] of this.relayed) {
         const { request } = w;
-        if (request.type !== 'CommandRequest' || request.client !== m.client || request.session !== m.session) continue;
+        if (
+          request.type !== 'CommandRequest' ||
+          request.client !== m.client ||
+          request.session !== m.session
+        )
+          continue;
         this.forget(key);
         w.done({ type: 'done', response: m });
       }

@@ -1,7 +1,19 @@
-import { answer, EntryOf, type LoggedRequest, type Reply, registerRequest } from '../../../client/index.ts';
+import {
+  answer,
+  EntryOf,
+  type LoggedRequest,
+  type Reply,
+  registerRequest,
+} from '../../../client/index.ts';
 import { assert } from '../../../core/index.ts';
 import type { View } from '../../../replica/contract/runnable.ts';
-import { type Body, type ClusterChange, Loop, type Message, type Turn } from '../../../replica/loop.ts';
+import {
+  type Body,
+  type ClusterChange,
+  Loop,
+  type Message,
+  type Turn,
+} from '../../../replica/loop.ts';
 import { isMember } from '../../../replica/outsiders.ts';
 import type { Replica } from '../../../replica/replica.ts';
 import type { GroupStatus, Result } from '../contract/server.ts';
@@ -19,8 +31,8 @@ import { type Admit, Gateway, type Request, type Withdraw } from './gateway.ts';
 import { Commands, LogClock, Pace } from './leader.ts';
 
 /**
- * One group on one server. It connects the replica loop (src/replica/loop.ts) to the clients and the state machine. A request passes through these
- * methods:
+ * One group on one server. It connects the replica loop (src/replica/loop.ts) to the clients and
+ * the state machine. A request passes through these methods:
  *
  *     submit     A local client submits an operation, and the gateway numbers it.
  *     turn       `forward` sends it to the leader, where `request` queues it and `lead` proposes it.
@@ -44,7 +56,10 @@ interface Reader<O> {
   readonly op: O;
 }
 
-/** A request for the applied index. The answer covers every entry that was committed at the time of the request. */
+/**
+ * A request for the applied index. The answer covers every entry that was committed at the time of
+ * the request.
+ */
 interface Surveyor {
   readonly from: string;
   readonly client: '';
@@ -68,7 +83,10 @@ export class Group<V, O, R> {
   private readonly p: GroupParts<V, O, R>;
   private readonly commands: Commands = new Commands();
   private readonly pace: Pace;
-  /** Which server forwarded each client's request, to route the reply. The table is cleared when it is full, and clients then retry. */
+  /**
+   * Which server forwarded each client's request, to route the reply. The table is cleared when it
+   * is full, and clients then retry.
+   */
   private readonly origins: Map<string, string> = new Map();
   private readonly clock: LogClock;
   /** The work of the turn that is under way. */
@@ -88,13 +106,19 @@ export class Group<V, O, R> {
     const { settings, world, replica } = p;
     this.replica = replica;
     this.machine = p.machine;
-    this.loop = new Loop(replica, settings, world, settings.followerReads === true ? settings.gateway.client : settings.self);
+    this.loop = new Loop(
+      replica,
+      settings,
+      world,
+      settings.followerReads === true ? settings.gateway.client : settings.self,
+    );
     this.changes = new ChangeQueue(this.loop, settings, world);
     this.pace = new Pace(settings.pipeline, world, p.wake);
     this.clock = new LogClock(world);
     this.gateway = new Gateway(settings.gateway, settings.sessionTimeout / 3, p.admit);
     this.digests = p.journal && this.digestsOf(p.journal);
-    const isConfirmed = (position: number): boolean => this.digests?.disputes.isConfirmed(position) !== false;
+    const isConfirmed = (position: number): boolean =>
+      this.digests?.disputes.isConfirmed(position) !== false;
     this.snapshots = new Snapshots(p, {
       loop: this.loop,
       isBusy: () => this.isBusy,
@@ -113,7 +137,11 @@ export class Group<V, O, R> {
     const { settings, world, machine, app, send } = this.p;
     const since = Math.max(0, Math.floor(world.time()));
     const warn = (reason: string): void => app.digester?.warn(reason);
-    return new Digests(journal, new Disputes({ settings, journal, since, voters: () => this.view.voters, send, warn }), machine);
+    return new Digests(
+      journal,
+      new Disputes({ settings, journal, since, voters: () => this.view.voters, send, warn }),
+      machine,
+    );
   }
 
   private get isBusy(): boolean {
@@ -125,16 +153,29 @@ export class Group<V, O, R> {
   }
 
   /** Submits an operation for a local client. @param patience the timeout in milliseconds */
-  submit(op: O, done: (result: Result<R>) => void, patience: number = this.p.settings.gateway.patience): Withdraw {
+  submit(
+    op: O,
+    done: (result: Result<R>) => void,
+    patience: number = this.p.settings.gateway.patience,
+  ): Withdraw {
     const { app, world, wake, settings } = this.p;
     const { leader, last } = this.view;
-    // A removed server never learns of a leader again. A server with an empty log may be about to be added, so it waits.
-    if (leader === undefined && (this.loop.removedBy !== undefined || (last > 0 && !isMember(this.view, settings.self)))) {
+    // A removed server never learns of a leader again. A server with an empty log may be about to
+    // be added, so it waits.
+    if (
+      leader === undefined &&
+      (this.loop.removedBy !== undefined || (last > 0 && !isMember(this.view, settings.self)))
+    ) {
       world.soon(() => done({ type: 'timeout', message: NO_MEMBER }));
       return () => true;
     }
     wake();
-    return this.gateway.submit(app.isRead(op) ? 'read' : 'command', op, done, world.now() + patience);
+    return this.gateway.submit(
+      app.isRead(op) ? 'read' : 'command',
+      op,
+      done,
+      world.now() + patience,
+    );
   }
 
   /** Forwards a request for a client that has its own session. */
@@ -150,14 +191,23 @@ export class Group<V, O, R> {
     if (this.view.role !== 'leader') return this.refuse(from, client);
     if (this.origins.size >= MAX_ORIGINS) this.origins.clear();
     this.origins.set(client, from);
-    if (request.type === 'ReadRequest') this.loop.read({ from, client, serial: request.serial, op: request.op });
+    if (request.type === 'ReadRequest')
+      this.loop.read({ from, client, serial: request.serial, op: request.op });
     else {
-      // A command that was already executed gets its stored reply, without a new entry. A repeated registration is appended, to renew the session.
+      // A command that was already executed gets its stored reply, without a new entry. A repeated
+      // registration is appended, to renew the session.
       const known = request.type === 'CommandRequest' ? machine.tableReply(request) : undefined;
-      const key = request.type === 'CommandRequest' ? `${client} ${request.session} ${request.serial}` : client;
+      const key =
+        request.type === 'CommandRequest'
+          ? `${client} ${request.session} ${request.serial}`
+          : client;
       if (known !== undefined) this.answer(from, known);
       else if (!this.commands.has(key, machine.applied(), this.view.last))
-        this.commands.add({ client, key, text: encodeEntry(EntryOf(request, this.clock.time(machine.time()))) });
+        this.commands.add({
+          client,
+          key,
+          text: encodeEntry(EntryOf(request, this.clock.time(machine.time()))),
+        });
     }
     wake();
   }
@@ -177,17 +227,28 @@ export class Group<V, O, R> {
   /** Handles a refusal, or a leader's notice that travels in the same envelope. */
   refusal(from: string, { removed = false, deaf = false, leader }: RefusalEnvelope): void {
     if (removed) this.loop.receive(from, { kind: 'removed' });
-    else this.gateway.refused(from, leader === this.p.settings.self ? undefined : leader, this.p.world.now());
+    else
+      this.gateway.refused(
+        from,
+        leader === this.p.settings.self ? undefined : leader,
+        this.p.world.now(),
+      );
     if (deaf) this.loop.receive(from, { kind: 'deaf' });
   }
 
-  /** Calls `tell` with an applied index that covers all entries committed so far. It never calls `tell` unless this server is the leader. */
+  /**
+   * Calls `tell` with an applied index that covers all entries committed so far. It never calls
+   * `tell` unless this server is the leader.
+   */
   survey(tell: (applied: number) => void): void {
     this.loop.read({ from: this.p.settings.self, client: '', tell });
     this.p.wake();
   }
 
-  /** Like `survey`, but also on a follower. Returns a function that withdraws the request, or `undefined` if follower reads are off. */
+  /**
+   * Like `survey`, but also on a follower. Returns a function that withdraws the request, or
+   * `undefined` if follower reads are off.
+   */
   surveyHere(tell: (applied: number) => void): (() => void) | undefined {
     if (this.p.settings.followerReads !== true) return undefined;
     const surveyor: Surveyor = { from: this.p.settings.self, client: '', tell };
@@ -196,7 +257,10 @@ export class Group<V, O, R> {
     return () => this.loop.withdraw(surveyor);
   }
 
-  /** Calls `see` with the applied index and the state, now and after each applied entry. Returns a function that unsubscribes. */
+  /**
+   * Calls `see` with the applied index and the state, now and after each applied entry. Returns a
+   * function that unsubscribes.
+   */
   watch(see: (applied: number, value: V) => void): () => void {
     const { machine } = this.p;
     this.watchers.add(see);
@@ -226,7 +290,10 @@ export class Group<V, O, R> {
     this.p.wake();
   }
 
-  /** Handles all pending input, and returns the changes to write. Call `release` when they are durable, and then `advance`. */
+  /**
+   * Handles all pending input, and returns the changes to write. Call `release` when they are
+   * durable, and then `advance`.
+   */
   turn(): readonly Change[] {
     const { loop, snapshots } = this;
     assert(this.work === undefined, 'a turn begins before the last one has ended');
@@ -241,7 +308,9 @@ export class Group<V, O, R> {
     for (const { from, client } of this.work.refusedReads) this.refuse(from, client);
     this.post(this.work.sendNow);
     const { write } = this.work;
-    return this.digests === undefined ? write : [...write, ...this.digests.changes(write.length > 0, snapshots.base)];
+    return this.digests === undefined
+      ? write
+      : [...write, ...this.digests.changes(write.length > 0, snapshots.base)];
   }
 
   /** Sends the messages that waited for the write. */
@@ -254,7 +323,10 @@ export class Group<V, O, R> {
   /** Applies committed entries, and answers clients. */
   advance(): void {
     const { work } = this;
-    assert(work !== undefined && !this.loop.isWriting, 'clients would be answered before the disk has what that rests on');
+    assert(
+      work !== undefined && !this.loop.isWriting,
+      'clients would be answered before the disk has what that rests on',
+    );
     this.work = undefined;
     this.changes.answer();
     this.snapshots.collect();
@@ -295,10 +367,17 @@ export class Group<V, O, R> {
   private post(messages: readonly Message[]): void {
     const { group, send } = this.p;
     for (const { to, body } of messages) {
-      if (body.kind !== 'protocol') send(to, { kind: 'refusal', group, client: '', [body.kind]: true });
+      if (body.kind !== 'protocol')
+        send(to, { kind: 'refusal', group, client: '', [body.kind]: true });
       else {
         const kind = this.snapshots.kindFor(to, body.m);
-        if (kind !== undefined) send(to, body.isPatient ? { kind, group, m: body.m, isPatient: true } : { kind, group, m: body.m });
+        if (kind !== undefined)
+          send(
+            to,
+            body.isPatient
+              ? { kind, group, m: body.m, isPatient: true }
+              : { kind, group, m: body.m },
+          );
       }
     }
   }
@@ -317,18 +396,24 @@ export class Group<V, O, R> {
     this.pace.committed(this.view.commit);
   }
 
-  /** Refuses the commands that this server queued as leader, so that their senders retry with the next leader. */
+  /**
+   * Refuses the commands that this server queued as leader, so that their senders retry with the
+   * next leader.
+   */
   private giveUpLeading(): void {
     this.pace.end();
     for (const { client } of this.commands.clear()) this.refuse(this.origins.get(client), client);
     if (this.origins.size > 0) this.origins.clear();
   }
 
-  /** Gives the state machine a slice of time, so that a burst of commands does not delay heartbeats. */
+  /**
+   * Gives the state machine a slice of time, so that a burst of commands does not delay heartbeats.
+   */
   private runMachine(work: Turn<Reader<O> | Surveyor>): void {
     if (work.apply.length > 0) this.backlog = this.apply(work);
     else if (!this.snapshots.isLoading) this.backlog ??= this.digests?.whenIdle();
-    if (this.backlog !== undefined && runSlice(this.backlog, this.p.world)) this.backlog = undefined;
+    if (this.backlog !== undefined && runSlice(this.backlog, this.p.world))
+      this.backlog = undefined;
     if (this.readers.length === 0 && work.reads.length === 0) return;
     const readers = this.readers.concat(work.reads);
     this.readers = this.isBusy ? readers : [];
@@ -341,7 +426,8 @@ export class Group<V, O, R> {
       assert(index === machine.applied() + 1, 'an entry is applied out of order');
       const before = machine.commands();
       const replies = yield* machine.applyInSteps(value);
-      if (this.view.role === 'leader') for (const reply of replies) this.answer(this.origins.get(reply.client), reply);
+      if (this.view.role === 'leader')
+        for (const reply of replies) this.answer(this.origins.get(reply.client), reply);
       if (value !== undefined) this.snapshots.applied(value, before);
       this.show();
     }
@@ -364,7 +450,10 @@ export class Group<V, O, R> {
     if (early.length > 0) this.bringTime(early);
   }
 
-  /** Answers a read. A query that throws fails only that read. Returns false if the current time must be written to the log first. */
+  /**
+   * Answers a read. A query that throws fails only that read. Returns false if the current time
+   * must be written to the log first.
+   */
   private answerRead({ from, client, serial, op }: Reader<O>, time: number): boolean {
     const { machine, settings, group, send } = this.p;
     let response: R;
@@ -381,22 +470,37 @@ export class Group<V, O, R> {
     return true;
   }
 
-  /** Postpones reads until the log contains the current time. If the log is idle, the gateway renews its session, which appends an entry with the time. */
+  /**
+   * Postpones reads until the log contains the current time. If the log is idle, the gateway renews
+   * its session, which appends an entry with the time.
+   */
   private bringTime(readers: readonly Reader<O>[]): void {
     const { machine, settings } = this.p;
     this.loop.readAgainAt(machine.applied() + 1, readers);
-    if (this.commands.isEmpty && this.view.last === this.view.commit) this.request(settings.self, registerRequest(settings.gateway.client));
+    if (this.commands.isEmpty && this.view.last === this.view.commit)
+      this.request(settings.self, registerRequest(settings.gateway.client));
   }
 
-  /** Whether to apply committed entries in this turn. Followers apply them in bulk, which is cheaper, because clients wait only for the leader. */
+  /**
+   * Whether to apply committed entries in this turn. Followers apply them in bulk, which is
+   * cheaper, because clients wait only for the leader.
+   */
   private isApplying(): boolean {
-    const behind = this.snapshots.isLoading || this.isBusy ? 0 : this.view.commit - this.loop.applied;
-    return behind > 0 && (this.view.role === 'leader' || this.isTicked || this.watchers.size > 0 || behind >= MAX_BEHIND);
+    const behind =
+      this.snapshots.isLoading || this.isBusy ? 0 : this.view.commit - this.loop.applied;
+    return (
+      behind > 0 &&
+      (this.view.role === 'leader' ||
+        this.isTicked ||
+        this.watchers.size > 0 ||
+        behind >= MAX_BEHIND)
+    );
   }
 
   private hasWork(): boolean {
     if (this.digests?.journal.hasWork === true) return true;
-    if (this.isBusy || this.isApplying() || this.loop.hasWork() || this.changes.hasWork) return true;
+    if (this.isBusy || this.isApplying() || this.loop.hasWork() || this.changes.hasWork)
+      return true;
     if (this.snapshots.hasWork() && this.digests?.isInDoubt !== true) return true;
     return this.view.role === 'leader' ? this.mayAppend() : !this.commands.isEmpty;
   }
@@ -404,7 +508,11 @@ export class Group<V, O, R> {
   private mayAppend(): boolean {
     // A snapshot needs a moment at which every committed entry is applied.
     if (this.isBusy || this.digests?.disputes.holdsClients === true) return false;
-    return !this.commands.isEmpty && this.p.world.now() >= this.heldUntil && this.pace.mayAppend(this.view.last - this.view.commit);
+    return (
+      !this.commands.isEmpty &&
+      this.p.world.now() >= this.heldUntil &&
+      this.pace.mayAppend(this.view.last - this.view.commit)
+    );
   }
 
   /** Sends the requests of this server's own clients to the leader, which may be this server. */
@@ -422,11 +530,15 @@ export class Group<V, O, R> {
     const { settings, group, send } = this.p;
     if (to === settings.self) this.gateway.answered(reply);
     else if (to === undefined) return;
-    else if (reply.type !== 'Answer' || reply.response !== undefined) send(to, { kind: 'reply', group, reply });
+    else if (reply.type !== 'Answer' || reply.response !== undefined)
+      send(to, { kind: 'reply', group, reply });
     else send(to, { kind: 'reply', group, reply: { ...reply, response: null }, isVoid: true });
   }
 
-  /** Tells the sender of a request to try another server. The local gateway needs no refusal, because it resends when the leader changes. */
+  /**
+   * Tells the sender of a request to try another server. The local gateway needs no refusal,
+   * because it resends when the leader changes.
+   */
   private refuse(to: string | undefined, client: string): void {
     const { settings, group, send } = this.p;
     const { leader = this.loop.removedBy } = this.view;

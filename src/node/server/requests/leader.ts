@@ -15,7 +15,9 @@ export class Commands {
   private entries: Pending[] = [];
   /** The keys of the queued entries. */
   private readonly waiting: Set<string> = new Set();
-  /** The keys of each batch that is in the log, but was not applied when the last one was appended. */
+  /**
+   * The keys of each batch that is in the log, but was not applied when the last one was appended.
+   */
   private batches: readonly { readonly index: number; readonly keys: ReadonlySet<string> }[] = [];
 
   get isEmpty(): boolean {
@@ -27,13 +29,22 @@ export class Commands {
     this.entries.push(entry);
   }
 
-  /** Whether the command is queued, or appended but not applied. Without this check, client retries would fill a slow leader's log with duplicates. */
+  /**
+   * Whether the command is queued, or appended but not applied. Without this check, client retries
+   * would fill a slow leader's log with duplicates.
+   */
   has(key: string, applied: number, last: number): boolean {
-    return this.waiting.has(key) || this.batches.some(({ index, keys }) => applied < index && index <= last && keys.has(key));
+    return (
+      this.waiting.has(key) ||
+      this.batches.some(({ index, keys }) => applied < index && index <= last && keys.has(key))
+    );
   }
 
   appended(batch: readonly Pending[], index: number, applied: number): void {
-    this.batches = [...this.batches.filter((open) => open.index > applied), { index, keys: new Set(batch.map(({ key }) => key)) }];
+    this.batches = [
+      ...this.batches.filter((open) => open.index > applied),
+      { index, keys: new Set(batch.map(({ key }) => key)) },
+    ];
   }
 
   /** Takes the next batch, which ends once its commands reach this total length. */
@@ -59,7 +70,10 @@ export class Commands {
   }
 }
 
-/** Batches overlap only if a commit takes at least this many times as long as the leader's own write. Otherwise the next write would delay the acknowledgements. */
+/**
+ * Batches overlap only if a commit takes at least this many times as long as the leader's own
+ * write. Otherwise the next write would delay the acknowledgements.
+ */
 const WRITES = 4;
 /** Batches overlap only if a commit takes at least this many milliseconds. */
 const LEAST_ROUND = 4;
@@ -67,15 +81,19 @@ const LEAST_ROUND = 4;
 const WEIGHT = 0.2;
 
 /**
- * Decides when a leader appends a batch before earlier ones are committed. This helps only if the followers are far away. On a fast network it would
- * produce more and smaller batches without reducing latency.
+ * Decides when a leader appends a batch before earlier ones are committed. This helps only if the
+ * followers are far away. On a fast network it would produce more and smaller batches without
+ * reducing latency.
  */
 export class Pace {
   private readonly most: number;
   /** The batches that are appended but not yet known to be committed. */
   private open: { readonly last: number; readonly at: number }[] = [];
   private appendedAt = 0;
-  /** The average times until a batch is on the leader's disk (`write`) and until it is committed (`round`). */
+  /**
+   * The average times until a batch is on the leader's disk (`write`) and until it is committed
+   * (`round`).
+   */
   private write = 0;
   private round = 0;
   private isWriting = false;
@@ -83,7 +101,10 @@ export class Pace {
   private readonly world: Pick<World, 'now' | 'after'>;
   private readonly wake: () => void;
 
-  /** @param most the maximum number of batches in flight @param wake called when a delayed batch may be appended */
+  /**
+   * @param most the maximum number of batches in flight
+   * @param wake called when a delayed batch may be appended
+   */
   constructor(most: number, world: Pick<World, 'now' | 'after'>, wake: () => void) {
     [this.most, this.world, this.wake] = [most, world, wake];
   }
@@ -105,7 +126,8 @@ export class Pace {
   committed(commit: number): void {
     if ((this.open[0]?.last ?? Number.POSITIVE_INFINITY) > commit) return;
     const now = this.world.now();
-    for (const { last, at } of this.open) if (last <= commit) this.round += WEIGHT * (now - at - this.round);
+    for (const { last, at } of this.open)
+      if (last <= commit) this.round += WEIGHT * (now - at - this.round);
     this.open = this.open.filter(({ last }) => last > commit);
   }
 
@@ -122,7 +144,8 @@ export class Pace {
     const waited = this.world.now() - oldest.at;
     const round = Math.max(this.round, waited);
     const least = Math.max(LEAST_ROUND, WRITES * this.write);
-    const wait = round < least ? least - waited : this.appendedAt + round / this.most - this.world.now();
+    const wait =
+      round < least ? least - waited : this.appendedAt + round / this.most - this.world.now();
     if (wait <= 0) return true;
     if (!this.isWaiting) this.world.after(wait, () => this.goOn());
     this.isWaiting = true;
@@ -136,8 +159,9 @@ export class Pace {
 }
 
 /**
- * The clock whose time a leader writes into entries. Log time never goes back. If an earlier leader's clock was ahead, log time advances at half speed
- * until the local clock catches up, so that data still expires.
+ * The clock whose time a leader writes into entries. Log time never goes back. If an earlier
+ * leader's clock was ahead, log time advances at half speed until the local clock catches up, so
+ * that data still expires.
  */
 export class LogClock {
   private readonly world: Pick<World, 'now' | 'time'>;

@@ -3,23 +3,63 @@ import type { Machines, Process, WriteFault } from './machines.ts';
 import { CALM, type Conditions } from './network.ts';
 
 /**
- * Injects faults into a simulation. Each seed enables only some kinds of faults, each with its own intensity, because a run with all faults at once
- * makes too little progress to find bugs (swarm testing, Groce et al. 2012).
+ * Injects faults into a simulation. Each seed enables only some kinds of faults, each with its own
+ * intensity, because a run with all faults at once makes too little progress to find bugs (swarm
+ * testing, Groce et al. 2012).
  */
 
-/** Faults that last for the whole run. No plan draws `slow-link`, because it needs the clients of conformance/clusters/simulation. */
-export const NOISES = ['loss', 'duplication', 'lateness', 'slow-disk', 'drift', 'slow-link'] as const;
+/**
+ * Faults that last for the whole run. No plan draws `slow-link`, because it needs the clients of
+ * conformance/clusters/simulation.
+ */
+export const NOISES = [
+  'loss',
+  'duplication',
+  'lateness',
+  'slow-disk',
+  'drift',
+  'slow-link',
+] as const;
 /** Faults that start at some moment and end later. */
-const EPISODES = ['crash', 'crash-at-write', 'disk-error', 'disk-stall', 'pause', 'partition', 'one-way', 'clock-jump'] as const;
+const EPISODES = [
+  'crash',
+  'crash-at-write',
+  'disk-error',
+  'disk-stall',
+  'pause',
+  'partition',
+  'one-way',
+  'clock-jump',
+] as const;
 /** Faults that depend on the servers' states. conformance/clusters/simulation injects them. */
 const TARGETED = ['old-folder', 'hold', 'replay', 'depose', 're-elect'] as const;
 /** An operator's actions and choices, which conformance/clusters/simulation makes too. */
-export const OPERATIONS = ['settings', 'mixed-leases', 'slow-apply', 'upgrade', 'move', 'export', 'restore'] as const;
-export const FAULT_KINDS: readonly FaultKind[] = [...EPISODES, ...NOISES, ...TARGETED, ...OPERATIONS];
+export const OPERATIONS = [
+  'settings',
+  'mixed-leases',
+  'slow-apply',
+  'upgrade',
+  'move',
+  'export',
+  'restore',
+] as const;
+export const FAULT_KINDS: readonly FaultKind[] = [
+  ...EPISODES,
+  ...NOISES,
+  ...TARGETED,
+  ...OPERATIONS,
+];
 export type Operation = (typeof OPERATIONS)[number];
-export type FaultKind = (typeof NOISES)[number] | (typeof EPISODES)[number] | (typeof TARGETED)[number] | Operation;
+export type FaultKind =
+  | (typeof NOISES)[number]
+  | (typeof EPISODES)[number]
+  | (typeof TARGETED)[number]
+  | Operation;
 
-/** Returns false for an operation, because a cluster that only met its operator has survived no fault. */
+/**
+ * Returns false for an operation, because a cluster that only met its operator has survived no
+ * fault.
+ */
 export function isFault(kind: FaultKind): boolean {
   return !OPERATIONS.some((operation) => operation === kind);
 }
@@ -38,7 +78,10 @@ export interface Plan {
   readonly latency: readonly [least: number, most: number];
   /** The maximum relative difference between clock speeds. */
   readonly drift: number;
-  /** The average milliseconds between the starts of two episodes. `length` is the typical duration of one. */
+  /**
+   * The average milliseconds between the starts of two episodes. `length` is the typical duration
+   * of one.
+   */
   readonly gap: number;
   readonly length: number;
 }
@@ -50,12 +93,17 @@ function magnitude(random: Random, least: number, most: number): number {
   return Math.min(most, x * random.between(0.7, 1.4));
 }
 
-/** Derives a plan from a seed. @param without kinds of faults to leave out, which does not change the rest of the plan */
+/**
+ * Derives a plan from a seed.
+ * @param without kinds of faults to leave out, which does not change the rest of the plan
+ */
 export function planOf(seed: number, without: readonly FaultKind[] = []): Plan {
   const random = randomOf(seed, 'plan');
   const all: readonly FaultKind[] = [...NOISES.filter((kind) => kind !== 'slow-link'), ...EPISODES];
   const drawn = all.filter(() => random.chance(0.4));
-  const chosen = drawn.some((kind) => EPISODES.some((e) => e === kind)) ? drawn : [...drawn, random.pick(EPISODES)];
+  const chosen = drawn.some((kind) => EPISODES.some((e) => e === kind))
+    ? drawn
+    : [...drawn, random.pick(EPISODES)];
   const kinds = chosen.filter((kind) => !without.includes(kind));
   const force = (kind: FaultKind, least: number, most: number): number => {
     const drawnForce = magnitude(random, least, most);
@@ -103,13 +151,19 @@ export class Faults<P extends Process> {
    * @param leader returns the current leader, which faults hit more often than other servers
    * @param say receives a description of each fault
    */
-  constructor(plan: Plan, machines: Machines<P>, leader: () => string | undefined, say: (text: string) => void) {
+  constructor(
+    plan: Plan,
+    machines: Machines<P>,
+    leader: () => string | undefined,
+    say: (text: string) => void,
+  ) {
     [this.plan, this.machines, this.leader, this.say] = [plan, machines, leader, say];
     this.restarts = randomOf(plan.seed, 'restarts');
     machines.network.conditions = plan.conditions;
     machines.latency = plan.latency;
     const random = randomOf(plan.seed, 'clocks');
-    for (const name of machines.names) machines.setClock(name, { rate: 1 + plan.drift * random.between(-0.5, 0.5) });
+    for (const name of machines.names)
+      machines.setClock(name, { rate: 1 + plan.drift * random.between(-0.5, 0.5) });
     for (const kind of plan.kinds) if (NOISES.some((noise) => noise === kind)) this.count(kind);
     this.next();
   }
@@ -135,7 +189,10 @@ export class Faults<P extends Process> {
     if (first !== undefined && !this.isOver) this.happen(random.pick([first, ...others]), random);
   }
 
-  /** Schedules the next episode. Each episode has its own random stream, so it does not depend on the draws of earlier ones. */
+  /**
+   * Schedules the next episode. Each episode has its own random stream, so it does not depend on
+   * the draws of earlier ones.
+   */
   private next(): void {
     const { plan, machines } = this;
     if (!EPISODES.some((kind) => plan.kinds.includes(kind))) return;
@@ -165,14 +222,17 @@ export class Faults<P extends Process> {
         this.onEpisode(kind, machines.hasRestarted(victim));
         return machines.crash(victim);
       case 'crash-at-write':
-        return this.failWrite(kind, victim, { type: random.chance(0.5) ? 'crash-before' : 'crash-after' });
+        return this.failWrite(kind, victim, {
+          type: random.chance(0.5) ? 'crash-before' : 'crash-after',
+        });
       case 'disk-error':
         return this.failWrite(kind, victim, { type: 'error', isMade: random.chance(0.5) });
       case 'disk-stall':
         return this.failWrite(kind, victim, { type: 'stall', for: length });
       case 'pause':
         this.say(`${victim} stands still for ${Math.round(length)} ms`);
-        if (machines.process(victim) !== undefined) this.onEpisode(kind, machines.hasPassed(length));
+        if (machines.process(victim) !== undefined)
+          this.onEpisode(kind, machines.hasPassed(length));
         return machines.pause(victim, length);
       case 'clock-jump': {
         const ahead = Math.round(random.between(-1, 1) * 10 ** random.between(1, 6));
@@ -191,7 +251,10 @@ export class Faults<P extends Process> {
     const { machines } = this;
     this.say(`the next write of ${victim}: ${fault.type}`);
     machines.failWrite(victim, fault, () =>
-      this.onEpisode(kind, fault.type === 'stall' ? () => !machines.isWriting(victim) : machines.hasRestarted(victim)),
+      this.onEpisode(
+        kind,
+        fault.type === 'stall' ? () => !machines.isWriting(victim) : machines.hasRestarted(victim),
+      ),
     );
   }
 
@@ -204,7 +267,10 @@ export class Faults<P extends Process> {
     });
   }
 
-  /** Partitions the victim, alone or with others, from the rest. `one-way` blocks only one direction. */
+  /**
+   * Partitions the victim, alone or with others, from the rest. `one-way` blocks only one
+   * direction.
+   */
   private cut(kind: 'partition' | 'one-way', victim: string, length: number, random: Random): void {
     const { names, network } = this.machines;
     const size = random.below(Math.ceil(names.length / 2));
@@ -214,7 +280,9 @@ export class Faults<P extends Process> {
     const back = out.map(([from, to]) => [to, from] as const);
     const arrow = kind === 'partition' ? '|' : random.pick(['-/->', '<-/-'] as const);
     const ways = { '|': [...out, ...back], '-/->': out, '<-/-': back }[arrow];
-    this.say(`partition for ${Math.round(length)} ms: ${side.join(' ')} ${arrow} ${rest.join(' ')}`);
+    this.say(
+      `partition for ${Math.round(length)} ms: ${side.join(' ')} ${arrow} ${rest.join(' ')}`,
+    );
     const mend = network.cut(ways);
     this.mends.push(mend);
     this.machines.after(length, mend);

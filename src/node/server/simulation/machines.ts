@@ -6,7 +6,10 @@ import type { Envelope } from '../world/envelope.ts';
 import type { Cancel, Change, ChunkStore, Done, Key, World } from '../world/world.ts';
 import { Network } from './network.ts';
 
-/** Simulated machines with clocks, disks and a network, all determined by a seed. Events happen one at a time, and take no simulated time. */
+/**
+ * Simulated machines with clocks, disks and a network, all determined by a seed. Events happen one
+ * at a time, and take no simulated time.
+ */
 
 /** A process on a simulated machine. */
 export interface Process {
@@ -47,7 +50,10 @@ export class DiskFault extends Error {}
 interface Run<P> {
   readonly machine: Machine<P>;
   process: P | undefined;
-  /** The events that are held back while the process is paused. It is `undefined` while the process runs. */
+  /**
+   * The events that are held back while the process is paused. It is `undefined` while the process
+   * runs.
+   */
   held: Pick<Due<Run<P>>, 'f'>[] | undefined;
   /** The number of pending writes. `written` is the time at which the last one completes. */
   writes: number;
@@ -83,7 +89,12 @@ export class Machines<P extends Process> {
   private readonly start: (self: string, world: World) => P;
 
   /** @param start starts a process from the data on its machine's disk */
-  constructor(seed: number, names: readonly string[], start: (self: string, world: World) => P, listener: Listener) {
+  constructor(
+    seed: number,
+    names: readonly string[],
+    start: (self: string, world: World) => P,
+    listener: Listener,
+  ) {
     [this.seed, this.start, this.listener] = [seed, start, listener];
     this.random = randomOf(seed, 'machines');
     this.network = new Network(randomOf(seed, 'network'));
@@ -93,7 +104,15 @@ export class Machines<P extends Process> {
   /** Adds a machine with an empty disk. */
   add(name: string): void {
     const clock = { rate: 1, ahead: 0 };
-    this.machines.set(name, { name, records: new Records(), chunks: new Map(), clock, run: undefined, fault: undefined, starts: 0 });
+    this.machines.set(name, {
+      name,
+      records: new Records(),
+      chunks: new Map(),
+      clock,
+      run: undefined,
+      fault: undefined,
+      starts: 0,
+    });
   }
 
   /** Milliseconds since the simulation started. */
@@ -128,7 +147,10 @@ export class Machines<P extends Process> {
     return (this.machines.get(name)?.run?.writes ?? 0) > 0;
   }
 
-  /** Starts the machine's process, unless it is running. @throws Error if the process fails to start */
+  /**
+   * Starts the machine's process, unless it is running.
+   * @throws Error if the process fails to start
+   */
   boot(name: string): void {
     const machine = this.machine(name);
     if (machine.run !== undefined) return;
@@ -146,7 +168,10 @@ export class Machines<P extends Process> {
 
   disk(name: string): DiskContents {
     const machine = this.machine(name);
-    return { record: (key) => machine.records.get(key), hasChunk: (file) => machine.chunks.has(file) };
+    return {
+      record: (key) => machine.records.get(key),
+      hasChunk: (file) => machine.chunks.has(file),
+    };
   }
 
   /** Copies the machine's disk at one moment. */
@@ -204,10 +229,14 @@ export class Machines<P extends Process> {
     this.events.push(this.time + milliseconds, undefined, f);
   }
 
-  /** Schedules an event for the machine's current process. The event is dropped if that process ends first. */
+  /**
+   * Schedules an event for the machine's current process. The event is dropped if that process ends
+   * first.
+   */
   tell(name: string, f: (process: P) => void): void {
     const { run } = this.machine(name);
-    if (run !== undefined) this.events.push(this.time, run, () => void (run.process === undefined || f(run.process)));
+    if (run !== undefined)
+      this.events.push(this.time, run, () => void (run.process === undefined || f(run.process)));
   }
 
   /** Runs the next event. Returns false if there is none until `end`. */
@@ -261,7 +290,8 @@ export class Machines<P extends Process> {
     if (machine === undefined) return;
     this.after(delay, () => {
       const { run } = machine;
-      if (run !== undefined) this.happen({ run, f: () => run.process?.receive(from, JSON.parse(text)) });
+      if (run !== undefined)
+        this.happen({ run, f: () => run.process?.receive(from, JSON.parse(text)) });
     });
   }
 
@@ -283,12 +313,14 @@ export class Machines<P extends Process> {
       time: () => Math.floor(EPOCH + this.time * rate + machine.clock.ahead),
       random: () => random.next(),
       after,
-      // The random delay decides whether input that arrives at about the same time is handled in this turn or the next.
+      // The random delay decides whether input that arrives at about the same time is handled in
+      // this turn or the next.
       soon: (f) => void this.events.push(this.time + this.random.next() * 0.05, run, f),
       send: (to, envelopes) => {
         if (machine.run !== run) return;
         const text = JSON.stringify(envelopes);
-        for (const delay of this.network.delays(machine.name, to, text.length, this.time)) this.deliver(machine.name, to, text, delay);
+        for (const delay of this.network.delays(machine.name, to, text.length, this.time))
+          this.deliver(machine.name, to, text, delay);
       },
       disk: {
         read: () => machine.records.read(),
@@ -300,7 +332,10 @@ export class Machines<P extends Process> {
     };
   }
 
-  /** Simulates the files of snapshots. Each operation takes effect some time before the process is told. Chunks are not compressed. */
+  /**
+   * Simulates the files of snapshots. Each operation takes effect some time before the process is
+   * told. Chunks are not compressed.
+   */
   private chunkStore(machine: Machine<P>, run: Run<P>): ChunkStore {
     const { chunks } = machine;
     const random = randomOf(this.seed, `${machine.name}.${machine.starts}.chunks`);
@@ -323,8 +358,16 @@ export class Machines<P extends Process> {
     };
   }
 
-  /** Simulates a write, which becomes durable some time before the process is told. A crash in between leaves data that was never acknowledged. */
-  private write(machine: Machine<P>, run: Run<P>, changes: readonly Change[], done: (error?: Error) => void): void {
+  /**
+   * Simulates a write, which becomes durable some time before the process is told. A crash in
+   * between leaves data that was never acknowledged.
+   */
+  private write(
+    machine: Machine<P>,
+    run: Run<P>,
+    changes: readonly Change[],
+    done: (error?: Error) => void,
+  ): void {
     if (machine.run !== run) return;
     const { fault } = machine;
     machine.fault = undefined;
@@ -332,7 +375,10 @@ export class Machines<P extends Process> {
     run.writes += 1;
     if (fault?.type === 'crash-before') return this.after(0, () => this.endRun(machine, run));
     const [least, most] = this.latency;
-    run.written = Math.max(this.time, run.written) + this.random.between(least, most) + (fault?.type === 'stall' ? fault.for : 0);
+    run.written =
+      Math.max(this.time, run.written) +
+      this.random.between(least, most) +
+      (fault?.type === 'stall' ? fault.for : 0);
     const made = run.written - this.time;
     const told = made + this.random.between(0, least);
     const isMade = fault?.type !== 'error' || fault.isMade;
@@ -377,7 +423,10 @@ class Records {
 
 /** A fault that affects one write. */
 export type WriteFault =
-  /** The machine loses power, either before the write, or after the write but before its acknowledgement. */
+  /**
+   * The machine loses power, either before the write, or after the write but before its
+   * acknowledgement.
+   */
   | { readonly type: 'crash-before' | 'crash-after' }
   /** The write reports an error. `isMade` says whether it reached the disk anyway. */
   | { readonly type: 'error'; readonly isMade: boolean }

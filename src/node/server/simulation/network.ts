@@ -8,13 +8,22 @@ export interface Conditions {
   readonly most: number;
   readonly loss: number;
   readonly duplication: number;
-  /** The probability that a message is delayed by up to `late`, so that later messages overtake it. */
+  /**
+   * The probability that a message is delayed by up to `late`, so that later messages overtake it.
+   */
   readonly lateness: number;
   readonly late: number;
 }
 
 /** A fast local network without faults. */
-export const CALM: Conditions = { least: 0.1, most: 1, loss: 0, duplication: 0, lateness: 0, late: 0 };
+export const CALM: Conditions = {
+  least: 0.1,
+  most: 1,
+  loss: 0,
+  duplication: 0,
+  lateness: 0,
+  late: 0,
+};
 
 /** The limits of each link, in characters. */
 export interface Capacity {
@@ -32,7 +41,8 @@ export class Network {
   /** With a capacity, the time by which all messages that are out of order have arrived. */
   lateUntil = 0;
   /** For each link, when its last message has been sent, and when it arrives. */
-  private readonly queues: Map<string, { readonly sent: number; readonly arrives: number }> = new Map();
+  private readonly queues: Map<string, { readonly sent: number; readonly arrives: number }> =
+    new Map();
   /** For each blocked link, written `from>to`, the number of partitions that block it. */
   private readonly cuts: Map<string, number> = new Map();
   private readonly random: Random;
@@ -60,22 +70,36 @@ export class Network {
     return this.cuts.size > 0 && this.cuts.has(`${from}>${to}`);
   }
 
-  /** Returns the delay of each copy of a message, in milliseconds. An empty list means that the message is lost. */
+  /**
+   * Returns the delay of each copy of a message, in milliseconds. An empty list means that the
+   * message is lost.
+   */
   delays(from: string, to: string, length: number, now: number): readonly number[] {
     const { loss, duplication } = this.conditions;
     if (this.isCut(from, to)) return [];
     if (this.random.chance(loss)) return [];
     const delays = this.random.chance(duplication) ? [this.delay(), this.delay()] : [this.delay()];
     const { capacity } = this;
-    return capacity === undefined ? delays : this.queued(`${from}>${to}`, capacity, length, now, delays);
+    return capacity === undefined
+      ? delays
+      : this.queued(`${from}>${to}`, capacity, length, now, delays);
   }
 
   /** A message waits for those before it, and only a late one is overtaken. */
-  private queued(way: string, { rate, queue }: Capacity, length: number, now: number, delays: readonly number[]): readonly number[] {
+  private queued(
+    way: string,
+    { rate, queue }: Capacity,
+    length: number,
+    now: number,
+    delays: readonly number[],
+  ): readonly number[] {
     const before = this.queues.get(way) ?? { sent: now, arrives: now };
     if ((before.sent - now) * rate > queue) return [];
     const sent = Math.max(before.sent, now) + length / rate;
-    const arrives = Math.max(before.arrives + length / rate, sent + Math.min(this.conditions.most, ...delays));
+    const arrives = Math.max(
+      before.arrives + length / rate,
+      sent + Math.min(this.conditions.most, ...delays),
+    );
     this.queues.set(way, { sent, arrives });
     const arrivals = delays.map((delay) => Math.max(arrives, sent + delay));
     this.lateUntil = Math.max(this.lateUntil, ...arrivals.filter((at) => at > arrives));

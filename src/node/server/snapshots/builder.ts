@@ -1,26 +1,54 @@
 import { assert } from '../../../core/index.ts';
 import { MAX_VALUES } from '../state/snapshot-format.ts';
-import { type Applied, type Base, type Chunk, type Commands, endOf, type Files, type Manifest, total } from './manifest.ts';
+import {
+  type Applied,
+  type Base,
+  type Chunk,
+  type Commands,
+  endOf,
+  type Files,
+  type Manifest,
+  total,
+} from './manifest.ts';
 import { ChunkWriter, type WriterParts } from './writer.ts';
 
-/** The base is rebuilt when the files are longer than a new base would be, by this share. That bounds the folder's size. */
+/**
+ * The base is rebuilt when the files are longer than a new base would be, by this share. That
+ * bounds the folder's size.
+ */
 const MAX_WASTE = 0.25;
 /**
- * Commands load more slowly than a base. So it is also rebuilt when the commands after it reach this share of its length, or when there is one for every
- * `COMMAND_COST` characters of it. A base far above `LARGE` characters may double first, because rewriting it takes long.
+ * Commands load more slowly than a base. So it is also rebuilt when the commands after it reach
+ * this share of its length, or when there is one for every `COMMAND_COST` characters of it. A base
+ * far above `LARGE` characters may double first, because rewriting it takes long.
  */
 const MAX_COMMANDS = { busy: 0.25, quiet: 0.06 } as const;
 const COMMAND_COST = 1000;
 const LARGE = 200_000_000;
-/** A server counts as quiet if it has written no commands into chunks for this many milliseconds. It can then afford more rebuilds, and uncompressed chunks. */
+/**
+ * A server counts as quiet if it has written no commands into chunks for this many milliseconds. It
+ * can then afford more rebuilds, and uncompressed chunks.
+ */
 const QUIET = 5000;
-/** A rebuild writes this many characters for each one that is applied, so that it ends before many more commands pile up. */
+/**
+ * A rebuild writes this many characters for each one that is applied, so that it ends before many
+ * more commands pile up.
+ */
 const PACE = 8;
-/** The commands of about this many snapshots are kept even if the base includes them, for servers that are slightly behind. */
+/**
+ * The commands of about this many snapshots are kept even if the base includes them, for servers
+ * that are slightly behind.
+ */
 const HISTORY = 3;
-/** While another server fetches chunks or receives entries slowly, this many snapshots are skipped, so that the log that it needs stays. */
+/**
+ * While another server fetches chunks or receives entries slowly, this many snapshots are skipped,
+ * so that the log that it needs stays.
+ */
 const SKIPPED = 4;
-/** A new base waits for a flush unless the pending values are shorter than this share of a chunk, because every offer of the snapshot carries them. */
+/**
+ * A new base waits for a flush unless the pending values are shorter than this share of a chunk,
+ * because every offer of the snapshot carries them.
+ */
 const MAX_TAIL = 1 / 16;
 
 /** The state machine as it is now. */
@@ -32,7 +60,10 @@ export interface Live {
   lines(): Iterator<string>;
 }
 
-/** Prepares snapshots in the background. Most of them only add chunks with the latest commands. Now and then the base is rebuilt from the live state. */
+/**
+ * Prepares snapshots in the background. Most of them only add chunks with the latest commands. Now
+ * and then the base is rebuilt from the live state.
+ */
 export class Builder {
   private readonly p: WriterParts;
   private readonly live: Live;
@@ -79,12 +110,17 @@ export class Builder {
     this.pending.push(applied);
     this.logged += applied.value.length;
     this.lengths.pending += applied.value.length;
-    for (const writer of [this.flush, this.rebuild?.writer]) writer?.hurry(PACE * applied.value.length);
+    for (const writer of [this.flush, this.rebuild?.writer])
+      writer?.hurry(PACE * applied.value.length);
   }
 
-  /** Continues from a snapshot that was just loaded. A rebuild goes on if the state was kept, and the snapshot's commands cover all that follows it. */
+  /**
+   * Continues from a snapshot that was just loaded. A rebuild goes on if the state was kept, and
+   * the snapshot's commands cover all that follows it.
+   */
   adopt({ base, commands, tail }: Manifest, isStateKept: boolean): void {
-    if (this.rebuild !== undefined && (!isStateKept || this.rebuild.count <= base.count)) this.cancelRebuild();
+    if (this.rebuild !== undefined && (!isStateKept || this.rebuild.count <= base.count))
+      this.cancelRebuild();
     this.reset(base, commands, tail);
     // The server is not quiet, because it has to catch up with the log.
     this.flushedAt = this.p.world.now();
@@ -99,20 +135,29 @@ export class Builder {
 
   /**
    * Starts and finishes background work. Returns true if the base has changed.
-   * @param isLent whether another server is fetching chunks. It would have to start again if the base changed.
+   * @param isLent whether another server is fetching chunks. It would have to start again if the
+   *   base changed.
    * @param wanted a base before this position is rebuilt in any case
    */
   work(isLent: boolean, wanted: number = 0): boolean {
     const { lengths, threshold } = this;
-    const isHeld = isLent && this.base !== undefined && lengths.commands < 2 * Math.max(lengths.base, SKIPPED * threshold);
+    const isHeld =
+      isLent &&
+      this.base !== undefined &&
+      lengths.commands < 2 * Math.max(lengths.base, SKIPPED * threshold);
     const flushed = this.flush?.isDone === true ? this.flush : undefined;
     if (flushed !== undefined) this.finishFlush(flushed, isHeld);
     const isWritten = !isHeld && this.rebuild?.writer.isDone === true;
     const awaitsFlush = isWritten && flushed === undefined && this.hasLongTail();
     const isRebuilt = isWritten && !awaitsFlush;
     if (isRebuilt) this.finishRebuild();
-    if (this.rebuild === undefined && !isHeld && ((this.base?.count ?? 0) < wanted || this.needsBase())) {
-      // Writing the commands is not worth it if the whole state is shorter. A new base is kept, because no snapshot has used it yet.
+    if (
+      this.rebuild === undefined &&
+      !isHeld &&
+      ((this.base?.count ?? 0) < wanted || this.needsBase())
+    ) {
+      // Writing the commands is not worth it if the whole state is shorter. A new base is kept,
+      // because no snapshot has used it yet.
       if (!isRebuilt && this.lengths.base <= this.lengths.pending) this.startOver();
       else this.startRebuild();
     }
@@ -126,7 +171,8 @@ export class Builder {
   }
 
   /**
-   * Returns whether a snapshot that is ready must wait. Afterwards it also waits for a flush of the values that have arrived meanwhile.
+   * Returns whether a snapshot that is ready must wait. Afterwards it also waits for a flush of the
+   * values that have arrived meanwhile.
    * @param isLogNeeded whether a member is still receiving entries
    */
   postpones(isLogNeeded: boolean): boolean {
@@ -141,7 +187,10 @@ export class Builder {
     const files = this.files();
     const manifest = files && { index, ...files, tail: [...this.pending] };
     // The snapshot replaces the log, so a gap must not wait for the next start to be noticed.
-    assert(manifest === undefined || endOf(manifest) === this.live.count(), 'a new snapshot lacks commands');
+    assert(
+      manifest === undefined || endOf(manifest) === this.live.count(),
+      'a new snapshot lacks commands',
+    );
     return manifest;
   }
 
@@ -176,13 +225,19 @@ export class Builder {
     const needed = base.size === 0 ? lengths.base : (lengths.base * this.live.size()) / base.size;
     if (lengths.base + after - needed >= Math.max(threshold, MAX_WASTE * needed)) return true;
     const share = this.isQuiet() ? MAX_COMMANDS.quiet : MAX_COMMANDS.busy;
-    const isSlow = after >= Math.max(share * lengths.base, lengths.base - LARGE) || COMMAND_COST * count >= lengths.base;
+    const isSlow =
+      after >= Math.max(share * lengths.base, lengths.base - LARGE) ||
+      COMMAND_COST * count >= lengths.base;
     return isSlow && (after >= threshold || this.isDue());
   }
 
   private startRebuild(): void {
     const { live } = this;
-    this.rebuild = { count: live.count(), size: live.size(), writer: new ChunkWriter(this.p, live.lines(), () => this.isQuiet()) };
+    this.rebuild = {
+      count: live.count(),
+      size: live.size(),
+      writer: new ChunkWriter(this.p, live.lines(), () => this.isQuiet()),
+    };
   }
 
   private cancelRebuild(): void {
@@ -194,7 +249,11 @@ export class Builder {
     if (this.rebuild === undefined) return;
     const { writer, ...base } = this.rebuild;
     this.rebuild = undefined;
-    this.change({ ...base, chunks: writer.written().map(({ chunk }) => chunk) }, this.commands, false);
+    this.change(
+      { ...base, chunks: writer.written().map(({ chunk }) => chunk) },
+      this.commands,
+      false,
+    );
   }
 
   private finishFlush(flush: ChunkWriter, isHeld: boolean): void {
@@ -208,7 +267,11 @@ export class Builder {
     this.change(this.base, [...this.commands, ...added], isHeld);
   }
 
-  private reset(base: Base | undefined, commands: readonly Commands[], tail: readonly Applied[]): void {
+  private reset(
+    base: Base | undefined,
+    commands: readonly Commands[],
+    tail: readonly Applied[],
+  ): void {
     this.flush?.cancel();
     this.flush = undefined;
     this.pending = [...tail];
@@ -218,13 +281,20 @@ export class Builder {
   }
 
   /** @param keepsHistory whether to keep all commands that the base includes */
-  private change(base: Base | undefined, commands: readonly Commands[], keepsHistory: boolean): void {
+  private change(
+    base: Base | undefined,
+    commands: readonly Commands[],
+    keepsHistory: boolean,
+  ): void {
     let first = commands.findIndex(({ to }) => to > (base?.count ?? -1));
     if (first < 0) first = commands.length;
     this.lengths.base = total(base?.chunks ?? [], 'length');
     this.lengths.commands = total(commands.slice(first), 'length');
-    const history = keepsHistory ? Number.POSITIVE_INFINITY : Math.min(HISTORY * this.threshold, this.lengths.base);
-    for (let kept = this.lengths.commands; first > 0 && kept < history; first--) kept += commands[first - 1]?.length ?? 0;
+    const history = keepsHistory
+      ? Number.POSITIVE_INFINITY
+      : Math.min(HISTORY * this.threshold, this.lengths.base);
+    for (let kept = this.lengths.commands; first > 0 && kept < history; first--)
+      kept += commands[first - 1]?.length ?? 0;
     [this.base, this.commands] = [base, commands.slice(first)];
     this.changes += 1;
     this.isPostponed = false;

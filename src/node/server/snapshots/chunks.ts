@@ -17,7 +17,10 @@ export type Guard = (f: () => void) => void;
 
 const LINE_BREAK = 10;
 
-/** Decodes one line at a time, because a whole chunk as a string would stay in memory until the next full garbage collection. */
+/**
+ * Decodes one line at a time, because a whole chunk as a string would stay in memory until the next
+ * full garbage collection.
+ */
 function* linesIn({ buffer, byteOffset, length }: Uint8Array): Generator<string, undefined> {
   const text = Buffer.from(buffer, byteOffset, length);
   // Decoding Latin-1 is a mere copy.
@@ -33,8 +36,9 @@ function* linesIn({ buffer, byteOffset, length }: Uint8Array): Generator<string,
 const checksumOf = (bytes: Uint8Array): string => `-${crc32(bytes).toString(16).padStart(8, '0')}`;
 
 /**
- * The chunks of one group on this server's disk. A chunk's name has a hash of its bytes, which identifies it, and a CRC-32. Both are verified when a chunk
- * is received. A read verifies the CRC-32, as the log does, because hashing is slow on processors without SHA instructions.
+ * The chunks of one group on this server's disk. A chunk's name has a hash of its bytes, which
+ * identifies it, and a CRC-32. Both are verified when a chunk is received. A read verifies the
+ * CRC-32, as the log does, because hashing is slow on processors without SHA instructions.
  */
 export class Chunks {
   private readonly store: ChunkStore;
@@ -42,7 +46,10 @@ export class Chunks {
   private readonly guard: Guard;
   /** The chunks that are durable. */
   private readonly stored: Set<string>;
-  /** The callbacks of each write under way. A second write of the same chunk could land before the removal that follows the first. */
+  /**
+   * The callbacks of each write under way. A second write of the same chunk could land before the
+   * removal that follows the first.
+   */
   private readonly writing: Map<string, (() => void)[]> = new Map();
   /** The reads under way. A removal cancels them. */
   private readonly reading: Set<{ readonly name: string }> = new Set();
@@ -61,7 +68,12 @@ export class Chunks {
    * @param length the number of characters
    * @param prefersSpeed see `ChunkStore.compress`
    */
-  write(text: Uint8Array, length: number, done: (chunk: Chunk) => void, prefersSpeed: boolean = false): void {
+  write(
+    text: Uint8Array,
+    length: number,
+    done: (chunk: Chunk) => void,
+    prefersSpeed: boolean = false,
+  ): void {
     const written = (bytes: Uint8Array): void => {
       const name = this.hashOf(bytes) + checksumOf(bytes);
       this.keep(name, bytes, () => done({ name, length, bytes: bytes.length }));
@@ -83,7 +95,8 @@ export class Chunks {
     this.store.read(name, (result) =>
       this.guard(() => {
         if (!this.reading.delete(read)) return;
-        if (result instanceof Error) throw new ChunkError(name, `cannot be read (${result.message})`, { cause: result });
+        if (result instanceof Error)
+          throw new ChunkError(name, `cannot be read (${result.message})`, { cause: result });
         if (!name.endsWith(checksumOf(result)) && !this.matches(name, result))
           throw new ChunkError(name, 'has changed on the disk since it was written');
         done(result);

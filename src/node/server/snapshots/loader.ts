@@ -4,9 +4,10 @@ import type { Chunks, Guard } from './chunks.ts';
 import type { Chunk, Manifest } from './manifest.ts';
 
 /**
- * A step ends after this many milliseconds. The server handles messages between steps, so shorter steps would mean more turns and disk writes. A server
- * that only catches up on commands has clients waiting, and takes short steps. The limit on characters also divides the work in the simulator, whose clock
- * stands still during a step.
+ * A step ends after this many milliseconds. The server handles messages between steps, so shorter
+ * steps would mean more turns and disk writes. A server that only catches up on commands has
+ * clients waiting, and takes short steps. The limit on characters also divides the work in the
+ * simulator, whose clock stands still during a step.
  */
 const STEP = { time: 20, shortTime: 8, length: 2 ** 19 } as const;
 /** This many chunks are read while an earlier one is being loaded. */
@@ -18,7 +19,10 @@ interface LoaderParts {
   readonly guard: Guard;
 }
 
-/** Lines to load: those of a chunk once it is read, or those of the tail. `from` is absent for the base. */
+/**
+ * Lines to load: those of a chunk once it is read, or those of the tail. `from` is absent for the
+ * base.
+ */
 interface Portion {
   readonly chunk?: Chunk;
   readonly from?: number;
@@ -27,13 +31,22 @@ interface Portion {
 
 /**
  * Loads a snapshot in the background, a few lines per step.
- * @param known the position of the machine that `restorer` starts from, or `undefined` if it needs the base
+ * @param known the position of the machine that `restorer` starts from, or `undefined` if it needs
+ *   the base
  */
-export function load(p: LoaderParts, manifest: Manifest, known: number | undefined, restorer: Restorer, done: () => void): void {
+export function load(
+  p: LoaderParts,
+  manifest: Manifest,
+  known: number | undefined,
+  restorer: Restorer,
+  done: () => void,
+): void {
   const { base, commands, tail } = manifest;
   const portions: Portion[] = [
     ...(known === undefined ? base.chunks.map((chunk) => ({ chunk })) : []),
-    ...commands.filter(({ to }) => to > (known ?? base.count)).map((chunk) => ({ chunk, from: chunk.from })),
+    ...commands
+      .filter(({ to }) => to > (known ?? base.count))
+      .map((chunk) => ({ chunk, from: chunk.from })),
     ...tail.map(({ value, from }) => ({ from, lines: [value] })),
   ];
   const finish = (): void => {

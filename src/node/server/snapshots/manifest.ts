@@ -2,8 +2,9 @@ import { read } from '../../../core/index.ts';
 import { parsed } from '../../../core/json.ts';
 
 /**
- * A large snapshot lives in immutable files, called chunks. The protocol holds only a manifest that names them (docs/adr/0038-snapshots-are-files.md).
- * Positions count the commands that the state machine has applied, so they mean the same on every server.
+ * A large snapshot lives in immutable files, called chunks. The protocol holds only a manifest that
+ * names them (docs/adr/0038-snapshots-are-files.md). Positions count the commands that the state
+ * machine has applied, so they mean the same on every server.
  */
 
 /** A file with lines of JSON. */
@@ -29,7 +30,10 @@ export interface Base {
   readonly chunks: readonly Chunk[];
 }
 
-/** A base and the commands that follow it. The commands leave no gap, but may overlap each other and the base. */
+/**
+ * A base and the commands that follow it. The commands leave no gap, but may overlap each other and
+ * the base.
+ */
 export interface Files {
   readonly base: Base;
   readonly commands: readonly Commands[];
@@ -49,7 +53,10 @@ export interface Manifest extends Files {
   readonly tail: readonly Applied[];
 }
 
-/** No JSON starts with this character, so it tells a manifest from a snapshot that contains the state. */
+/**
+ * No JSON starts with this character, so it tells a manifest from a snapshot that contains the
+ * state.
+ */
 const MARK = '#';
 
 /** Whether the protocol's snapshot is a manifest. */
@@ -68,7 +75,11 @@ export function isChunkName(x: unknown): x is string {
   return typeof x === 'string' && /^\d{1,4}-[0-9a-f]{32}(-[0-9a-f]{8})?$/.test(x);
 }
 
-const chunk = { name: (x: unknown): string | undefined => (isChunkName(x) ? x : undefined), length: index, bytes: index };
+const chunk = {
+  name: (x: unknown): string | undefined => (isChunkName(x) ? x : undefined),
+  length: index,
+  bytes: index,
+};
 
 const readManifest = object<Manifest>({
   index,
@@ -79,12 +90,18 @@ const readManifest = object<Manifest>({
 
 /** Returns `undefined` unless the untrusted data is a manifest without gaps. */
 export function decodeManifest(machine: unknown): Manifest | undefined {
-  const manifest = isManifest(machine) ? readManifest(parsed(machine[0].slice(MARK.length))) : undefined;
+  const manifest = isManifest(machine)
+    ? readManifest(parsed(machine[0].slice(MARK.length)))
+    : undefined;
   return manifest && endOf(manifest) !== undefined ? manifest : undefined;
 }
 
 /** The position after all commands, or `undefined` if they leave a gap. */
-export function endOf({ base, commands, tail = [] }: Files & Partial<Manifest>): number | undefined {
+export function endOf({
+  base,
+  commands,
+  tail = [],
+}: Files & Partial<Manifest>): number | undefined {
   let end = base.count;
   for (const { from, to } of [...commands, ...tail]) {
     if (from > end) return undefined;
@@ -101,9 +118,16 @@ export function total(chunks: readonly Chunk[], of: 'length' | 'bytes'): number 
   return chunks.reduce((sum, one) => sum + one[of], 0);
 }
 
-/** Builds a manifest of the same state as `theirs` on this server's own files. Returns `undefined` if their commands do not reach back that far. */
+/**
+ * Builds a manifest of the same state as `theirs` on this server's own files. Returns `undefined`
+ * if their commands do not reach back that far.
+ */
 export function onOwnFiles(own: Files, theirs: Manifest): Manifest | undefined {
   const end = endOf({ base: own.base, commands: own.commands }) ?? 0;
-  const joined = { ...theirs, base: own.base, commands: [...own.commands, ...theirs.commands.filter(({ to }) => to > end)] };
+  const joined = {
+    ...theirs,
+    base: own.base,
+    commands: [...own.commands, ...theirs.commands.filter(({ to }) => to > end)],
+  };
   return endOf(joined) === endOf(theirs) ? joined : undefined;
 }

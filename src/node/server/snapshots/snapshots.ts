@@ -13,14 +13,27 @@ import type { Cancel, ChunkStore, World } from '../world/world.ts';
 import { Builder } from './builder.ts';
 import { Chunks, type Guard } from './chunks.ts';
 import { load, loadPortions } from './loader.ts';
-import { chunksOf, decodeManifest, encodeManifest, isManifest, type Manifest, total } from './manifest.ts';
+import {
+  chunksOf,
+  decodeManifest,
+  encodeManifest,
+  isManifest,
+  type Manifest,
+  total,
+} from './manifest.ts';
 import { Transfer } from './transfer.ts';
 
 /** The most characters in a chunk, unless one line is longer. */
 const MAX_CHUNK = 2 ** 20;
-/** A snapshot in one message may have this many characters, which leaves room for escapes in a frame. A longer one moves to chunks in any case. */
+/**
+ * A snapshot in one message may have this many characters, which leaves room for escapes in a
+ * frame. A longer one moves to chunks in any case.
+ */
 const MAX_WHOLE = 200_000_000;
-/** A new base waits this many election timeouts for other servers to confirm its state. The limit keeps the log from growing without end. */
+/**
+ * A new base waits this many election timeouts for other servers to confirm its state. The limit
+ * keeps the log from growing without end.
+ */
 const CONFIRMATION = 2;
 
 /** What the snapshots of a group need from the server. */
@@ -45,11 +58,16 @@ export interface SnapshotParts<V, O, R> {
 /** What they need from the group. */
 interface Owner {
   readonly loop: Loop<unknown>;
-  /** Whether the state machine is in the middle of some work, so that it can be neither saved nor replaced. */
+  /**
+   * Whether the state machine is in the middle of some work, so that it can be neither saved nor
+   * replaced.
+   */
   isBusy(): boolean;
   /** See `Disputes.isConfirmed`. */
   isConfirmed(position: number): boolean;
-  /** The snapshot of another server will replace the state machine. Called in every turn until then. */
+  /**
+   * The snapshot of another server will replace the state machine. Called in every turn until then.
+   */
   received(): void;
   /** The state machine was replaced. */
   loaded(): void;
@@ -65,8 +83,9 @@ interface OnDisk {
 }
 
 /**
- * Takes, sends and loads the snapshots of one group (docs/adr/0038-snapshots-are-files.md). Snapshots are whole texts inside the protocol's state while a
- * member may run an earlier release, and chunks on the disk from then on. spec/storage/ServerSnapshots.tla specifies the chunks.
+ * Takes, sends and loads the snapshots of one group (docs/adr/0038-snapshots-are-files.md).
+ * Snapshots are whole texts inside the protocol's state while a member may run an earlier release,
+ * and chunks on the disk from then on. spec/storage/ServerSnapshots.tla specifies the chunks.
  */
 export class Snapshots<V, O, R> {
   private readonly p: SnapshotParts<V, O, R>;
@@ -75,7 +94,11 @@ export class Snapshots<V, O, R> {
   /** Builds whole snapshots. It is `undefined` once the group uses chunks. */
   private texts: SnapshotTexts<V, O, R> | undefined;
   /** The protocol's snapshot, the position of its base, and its manifest if it is one. */
-  private held: { readonly at: MachineAt | undefined; readonly base: number; readonly manifest?: Manifest } = { at: undefined, base: 0 };
+  private held: {
+    readonly at: MachineAt | undefined;
+    readonly base: number;
+    readonly manifest?: Manifest;
+  } = { at: undefined, base: 0 };
   private loading: { readonly manifest?: Manifest } | undefined;
   private unconfirmed: { readonly base: number; readonly until: number } | undefined;
   /** The callers of `request`, each with the position that the base must reach. */
@@ -84,7 +107,10 @@ export class Snapshots<V, O, R> {
   private delivered: Manifest[] = [];
   private hasGarbage = false;
   private postponedUntil = Number.NEGATIVE_INFINITY;
-  /** The end of the log at the start, or during the last transfer. The chunks that either left behind are of no use once a later entry is committed. */
+  /**
+   * The end of the log at the start, or during the last transfer. The chunks that either left
+   * behind are of no use once a later entry is committed.
+   */
   private leftAt: number;
   private readonly isStarted: boolean = false;
   /** The index of the snapshot that was on the disk at the start. */
@@ -104,7 +130,10 @@ export class Snapshots<V, O, R> {
     this.isStarted = true;
   }
 
-  /** Whether the state machine is behind the protocol's snapshot. Entries must not be applied until then. */
+  /**
+   * Whether the state machine is behind the protocol's snapshot. Entries must not be applied until
+   * then.
+   */
   get isLoading(): boolean {
     return this.loading !== undefined;
   }
@@ -114,14 +143,20 @@ export class Snapshots<V, O, R> {
     return this.held.base;
   }
 
-  /** Saves the whole state, even if no snapshot is due. `done` gets the snapshot's index once it is durable. */
+  /**
+   * Saves the whole state, even if no snapshot is due. `done` gets the snapshot's index once it is
+   * durable.
+   */
   request(done: (index: number) => void): Cancel {
     // A snapshot needs a new entry, which `tick` provides.
     this.requests.set(done, this.p.machine.commands() + 1);
     return () => void this.requests.delete(done);
   }
 
-  /** A link has a backlog, so the log is kept for now. Otherwise a slow member would get the same data as entries and as a snapshot. */
+  /**
+   * A link has a backlog, so the log is kept for now. Otherwise a slow member would get the same
+   * data as entries and as a snapshot.
+   */
   postpone(): void {
     this.postponedUntil = this.p.world.now() + this.p.settings.election;
   }
@@ -141,7 +176,12 @@ export class Snapshots<V, O, R> {
   /** Compacts the log if a snapshot is due. Call it at the start of a turn. */
   shorten(): void {
     const { texts, disk } = this;
-    if (!this.p.replica.hasSnapshots || this.owner.isBusy() || (this.held.at?.index ?? 0) > this.p.machine.applied()) return;
+    if (
+      !this.p.replica.hasSnapshots ||
+      this.owner.isBusy() ||
+      (this.held.at?.index ?? 0) > this.p.machine.applied()
+    )
+      return;
     if (texts === undefined) return disk && this.shortenToChunks(disk);
     const { snapshotSize, leastSnapshotSize = snapshotSize } = this.p.settings;
     const isDue = this.wantedBase() > 0 || texts.isLong(snapshotSize, leastSnapshotSize);
@@ -151,7 +191,11 @@ export class Snapshots<V, O, R> {
     } else if (isDue) this.shortenToTexts(texts);
   }
 
-  /** Brings the state machine up to the protocol's snapshot. Call it after the protocol has handled the turn's messages. @throws Error if it is damaged */
+  /**
+   * Brings the state machine up to the protocol's snapshot. Call it after the protocol has handled
+   * the turn's messages.
+   * @throws Error if it is damaged
+   */
   follow(): void {
     this.look();
     if (this.delivered.length > 0) this.delivered = [];
@@ -160,12 +204,16 @@ export class Snapshots<V, O, R> {
 
   /** Answers requests, and deletes unused chunks. Call it when the protocol's state is durable. */
   collect(): void {
-    for (const [done, position] of this.requests) if (position <= this.base && this.requests.delete(done)) done(this.held.at?.index ?? 0);
-    if (this.owner.loop.view.commit > this.leftAt) [this.hasGarbage, this.leftAt] = [true, Number.POSITIVE_INFINITY];
+    for (const [done, position] of this.requests)
+      if (position <= this.base && this.requests.delete(done)) done(this.held.at?.index ?? 0);
+    if (this.owner.loop.view.commit > this.leftAt)
+      [this.hasGarbage, this.leftAt] = [true, Number.POSITIVE_INFINITY];
     if (!this.hasGarbage || this.disk === undefined) return;
     this.hasGarbage = false;
     const { chunks, builder, transfer } = this.disk;
-    const manifests = [this.held.manifest, this.loading?.manifest, ...this.delivered].filter((one) => one !== undefined);
+    const manifests = [this.held.manifest, this.loading?.manifest, ...this.delivered].filter(
+      (one) => one !== undefined,
+    );
     chunks.keepOnly([...manifests.flatMap(chunksOf), ...builder.used(), ...transfer.used()]);
   }
 
@@ -173,7 +221,8 @@ export class Snapshots<V, O, R> {
     const { loop } = this.owner;
     // A leader that is still loading would keep all clients waiting.
     if (this.isLoading) loop.timers.abstain();
-    else if (this.requests.size > 0 && (this.wantedBase() === 0 || loop.applied < loop.view.first)) this.owner.touchLog();
+    else if (this.requests.size > 0 && (this.wantedBase() === 0 || loop.applied < loop.view.first))
+      this.owner.touchLog();
     // A candidate of MultiPaxos needs no timeout to try again after it has received a snapshot.
     if (this.isLoading && loop.view.role === 'leader') loop.resign();
     const transfer = this.disk?.transfer;
@@ -184,7 +233,10 @@ export class Snapshots<V, O, R> {
     if (transfer.isWaiting) loop.timers.restart();
   }
 
-  /** The kind of envelope for a protocol's message. Returns `undefined` if the message must be dropped, because the receiver might misread its manifest. */
+  /**
+   * The kind of envelope for a protocol's message. Returns `undefined` if the message must be
+   * dropped, because the receiver might misread its manifest.
+   */
   kindFor(to: string, m: unknown): 'protocol' | 'offer' | undefined {
     if (!isManifest(this.snapshotIn(m))) return 'protocol';
     if (this.p.knowsChunks(to)) return 'offer';
@@ -202,7 +254,8 @@ export class Snapshots<V, O, R> {
     if (envelope.kind === 'offer') return this.offered(disk, from, envelope.m);
     if (envelope.kind === 'fetch') disk.transfer.serve(from, envelope);
     else if (!disk.transfer.received(envelope)) return false;
-    // This server gets no heartbeats before it has the snapshot, and could not win an election anyway.
+    // This server gets no heartbeats before it has the snapshot, and could not win an election
+    // anyway.
     else loop.timers.restart();
     return true;
   }
@@ -214,47 +267,91 @@ export class Snapshots<V, O, R> {
     const receiving = this.disk?.transfer.progress();
     return {
       index: at?.index ?? 0,
-      bytes: manifest ? total(chunksOf(manifest), 'bytes') : (at?.machine.reduce((sum, text) => sum + text.length, 0) ?? 0),
+      bytes: manifest
+        ? total(chunksOf(manifest), 'bytes')
+        : (at?.machine.reduce((sum, text) => sum + text.length, 0) ?? 0),
       isChunked: manifest !== undefined,
       isLoading: this.isLoading,
       ...(receiving && { receiving }),
-      withheldFrom: [...this.withheld].filter((name) => members.includes(name) && !this.p.knowsChunks(name)),
+      withheldFrom: [...this.withheld].filter(
+        (name) => members.includes(name) && !this.p.knowsChunks(name),
+      ),
     };
   }
 
   private open(store: ChunkStore): OnDisk {
-    const { group, settings, app, world, machine, guard, wake, transfers, sendAtOnce: send } = this.p;
-    const threshold = Math.min(settings.snapshotSize, settings.leastSnapshotSize ?? settings.snapshotSize);
+    const {
+      group,
+      settings,
+      app,
+      world,
+      machine,
+      guard,
+      wake,
+      transfers,
+      sendAtOnce: send,
+    } = this.p;
+    const threshold = Math.min(
+      settings.snapshotSize,
+      settings.leastSnapshotSize ?? settings.snapshotSize,
+    );
     const chunks = new Chunks(store, group, guard);
     const live = {
       count: () => machine.commands(),
       size: () => Math.max(0, Math.round(app.size?.(machine.value()) || 0)),
       lines: () => linesOf(app, machine.current()),
     };
-    const builder = new Builder({ chunks, world, guard, wake, chunkLength: Math.min(MAX_CHUNK, threshold / 4) }, live, threshold);
+    const builder = new Builder(
+      { chunks, world, guard, wake, chunkLength: Math.min(MAX_CHUNK, threshold / 4) },
+      live,
+      threshold,
+    );
     // While a snapshot loads, the builder still has the files of the one before.
-    const own = (): ReturnType<Builder['files']> => (this.isLoading ? this.held.manifest : builder.files());
-    return { chunks, builder, transfer: new Transfer({ group, chunks, world, election: settings.election, own, send, transfers }) };
+    const own = (): ReturnType<Builder['files']> =>
+      this.isLoading ? this.held.manifest : builder.files();
+    return {
+      chunks,
+      builder,
+      transfer: new Transfer({
+        group,
+        chunks,
+        world,
+        election: settings.election,
+        own,
+        send,
+        transfers,
+      }),
+    };
   }
 
   /** The latest requested position that the state machine has reached, or 0. */
   private wantedBase(): number {
     if (this.requests.size === 0) return 0;
-    return Math.max(0, ...[...this.requests.values()].filter((position) => position <= this.p.machine.commands()));
+    return Math.max(
+      0,
+      ...[...this.requests.values()].filter((position) => position <= this.p.machine.commands()),
+    );
   }
 
-  /** A wrong base would replace the commands from which a corrected application could compute the right state. */
+  /**
+   * A wrong base would replace the commands from which a corrected application could compute the
+   * right state.
+   */
   private awaitsConfirmation(base: number | undefined): boolean {
     const { world, settings } = this.p;
     if (base === undefined || this.owner.isConfirmed(base)) return false;
-    if (this.unconfirmed?.base !== base) this.unconfirmed = { base, until: world.now() + CONFIRMATION * settings.election };
+    if (this.unconfirmed?.base !== base)
+      this.unconfirmed = { base, until: world.now() + CONFIRMATION * settings.election };
     return world.now() < this.unconfirmed.until;
   }
 
   private mayUseChunks(texts: SnapshotTexts<V, O, R>): boolean {
     const { settings, knowsChunks } = this.p;
     const { view } = this.owner.loop;
-    return texts.length > MAX_WHOLE || membersOf(view).every((name) => name === settings.self || knowsChunks(name));
+    return (
+      texts.length > MAX_WHOLE ||
+      membersOf(view).every((name) => name === settings.self || knowsChunks(name))
+    );
   }
 
   /** A large state is first written one piece per turn, so that the server stays responsive. */
@@ -278,7 +375,8 @@ export class Snapshots<V, O, R> {
       return;
     }
     if (!builder.isReady(isLending)) return;
-    if (builder.postpones(this.requests.size === 0 && this.p.world.now() < this.postponedUntil)) return;
+    if (builder.postpones(this.requests.size === 0 && this.p.world.now() < this.postponedUntil))
+      return;
     const manifest = loop.applied === loop.view.commit ? builder.manifest(loop.applied) : undefined;
     const at = manifest && loop.takeSnapshot(() => encodeManifest(manifest));
     if (manifest === undefined || at === undefined) return;
@@ -295,7 +393,8 @@ export class Snapshots<V, O, R> {
     this.hasGarbage = true;
     if (at === undefined || !isManifest(at.machine)) return;
     const manifest = decodeManifest(at.machine);
-    if (manifest === undefined || this.disk === undefined) throw new UnreadableError('a snapshot names files that this server cannot read');
+    if (manifest === undefined || this.disk === undefined)
+      throw new UnreadableError('a snapshot names files that this server cannot read');
     assert(manifest.index === at.index, 'a snapshot has the manifest of another index');
     this.disk.chunks.require(chunksOf(manifest));
     this.held = { at, manifest, base: manifest.base.count };
@@ -333,10 +432,15 @@ export class Snapshots<V, O, R> {
 
   private load({ chunks, builder }: OnDisk, manifest: Manifest): void {
     const { app, world, guard, machine, wake } = this.p;
-    // A codec may give the base other defaults than this state has, and a restart must reproduce the quick digests.
-    const needsBase = manifest.base.count > 0 && app.digester?.isOn === true && !app.digester.isImmutable(machine.value());
+    // A codec may give the base other defaults than this state has, and a restart must reproduce
+    // the quick digests.
+    const needsBase =
+      manifest.base.count > 0 &&
+      app.digester?.isOn === true &&
+      !app.digester.isImmutable(machine.value());
     // A state that is newer than the base needs only the commands that it lacks.
-    const known = !needsBase && machine.commands() >= manifest.base.count ? machine.commands() : undefined;
+    const known =
+      !needsBase && machine.commands() >= manifest.base.count ? machine.commands() : undefined;
     const isStart = !this.isStarted;
     this.loading = { manifest };
     this.texts = undefined;
@@ -356,11 +460,16 @@ export class Snapshots<V, O, R> {
     if (manifest === undefined) return false;
     const deliver = (equal: Manifest): void => {
       this.delivered.push(equal);
-      loop.receive(from, { kind: 'protocol', m: replaced(m, this.p.replica.snapshotPath ?? [], encodeManifest(equal)) });
+      loop.receive(from, {
+        kind: 'protocol',
+        m: replaced(m, this.p.replica.snapshotPath ?? [], encodeManifest(equal)),
+      });
       this.p.wake();
     };
-    const isOutdated = (): boolean => (this.p.replica.terms(m).term ?? loop.view.term) < loop.view.term;
-    // No protocol installs a snapshot of entries that it knows to be committed, but it may have to answer.
+    const isOutdated = (): boolean =>
+      (this.p.replica.terms(m).term ?? loop.view.term) < loop.view.term;
+    // No protocol installs a snapshot of entries that it knows to be committed, but it may have to
+    // answer.
     if (manifest.index <= loop.view.commit) deliver(manifest);
     else transfer.offered({ from, manifest, isOutdated, deliver });
     this.hasGarbage = true;
@@ -376,5 +485,7 @@ export class Snapshots<V, O, R> {
 
 /** Copies plain data, with another value at this path. */
 function replaced(x: unknown, [field, ...rest]: readonly string[], value: unknown): unknown {
-  return field === undefined ? value : { ...propertiesOf(x), [field]: replaced(read.peek(x, field), rest, value) };
+  return field === undefined
+    ? value
+    : { ...propertiesOf(x), [field]: replaced(read.peek(x, field), rest, value) };
 }

@@ -4,9 +4,15 @@ import type { World } from '../world/world.ts';
 import type { Chunks } from './chunks.ts';
 import { type Chunk, chunksOf, type Files, type Manifest, onOwnFiles, total } from './manifest.ts';
 
-/** The most chunks that are requested but not yet durable. They must fit into a connection's queue, so groups with the same sender take turns. */
+/**
+ * The most chunks that are requested but not yet durable. They must fit into a connection's queue,
+ * so groups with the same sender take turns.
+ */
 const WINDOW = 4;
-/** Requests are repeated after one election timeout without a chunk. On a slow link that time grows, up to this many timeouts. */
+/**
+ * Requests are repeated after one election timeout without a chunk. On a slow link that time grows,
+ * up to this many timeouts.
+ */
 const MAX_PATIENCE = 8;
 /** A transfer is given up after this many election timeouts without a word from the sender. */
 const GIVE_UP = 20;
@@ -42,15 +48,19 @@ interface Incoming {
   /** Whether it has had its turn to request chunks. */
   isStarted: boolean;
   patience: number;
-  /** When the last chunk arrived, when the requests were last repeated, and when the sender was last heard. */
+  /**
+   * When the last chunk arrived, when the requests were last repeated, and when the sender was last
+   * heard.
+   */
   arrivedAt: number;
   repeatedAt: number;
   heardAt: number;
 }
 
 /**
- * Moves chunks between servers, from disk to disk. The receiver asks for the chunks that it lacks, by name. So a transfer survives lost messages, restarts
- * and newer snapshots, and a server that is only a little behind fetches only commands.
+ * Moves chunks between servers, from disk to disk. The receiver asks for the chunks that it lacks,
+ * by name. So a transfer survives lost messages, restarts and newer snapshots, and a server that is
+ * only a little behind fetches only commands.
  */
 export class Transfer {
   private readonly p: TransferParts;
@@ -86,10 +96,17 @@ export class Transfer {
     if (this.incoming === undefined) return undefined;
     const chunks = chunksOf(this.incoming.plan);
     const here = chunks.filter(({ name }) => this.p.chunks.has(name));
-    return { from: this.incoming.offer.from, bytes: total(here, 'bytes'), total: total(chunks, 'bytes') };
+    return {
+      from: this.incoming.offer.from,
+      bytes: total(here, 'bytes'),
+      total: total(chunks, 'bytes'),
+    };
   }
 
-  /** Starts a transfer, or redirects the current one. A transfer that makes progress stays with its sender, unless its offer is outdated. */
+  /**
+   * Starts a transfer, or redirects the current one. A transfer that makes progress stays with its
+   * sender, unless its offer is outdated.
+   */
   offered(offer: Offer): void {
     const now = this.p.world.now();
     const { incoming } = this;
@@ -97,7 +114,11 @@ export class Transfer {
     if (incoming !== undefined && isSameSender) {
       if (offer.manifest.index < incoming.offer.manifest.index) return;
       [incoming.offer, incoming.heardAt] = [offer, now];
-    } else if (incoming === undefined || now - incoming.heardAt >= incoming.patience || incoming.offer.isOutdated()) {
+    } else if (
+      incoming === undefined ||
+      now - incoming.heardAt >= incoming.patience ||
+      incoming.offer.isOutdated()
+    ) {
       this.forgetRequests();
       this.incoming = {
         offer,
@@ -114,12 +135,17 @@ export class Transfer {
     this.proceed();
   }
 
-  /** Answers a request. A chunk that is gone gets no answer, and the protocol will offer the newer snapshot. */
+  /**
+   * Answers a request. A chunk that is gone gets no answer, and the protocol will offer the newer
+   * snapshot.
+   */
   serve(to: string, { names }: FetchEnvelope): void {
     const { chunks, group, send, world } = this.p;
     for (const name of names.slice(0, WINDOW).filter((one) => chunks.has(one))) {
       this.lentAt = world.now();
-      chunks.bytes(name, (bytes) => send(to, { kind: 'chunk', group, name, data: Buffer.from(bytes).toString('base64') }));
+      chunks.bytes(name, (bytes) =>
+        send(to, { kind: 'chunk', group, name, data: Buffer.from(bytes).toString('base64') }),
+      );
     }
   }
 
@@ -138,13 +164,17 @@ export class Transfer {
     return isGood;
   }
 
-  /** Repeats lost requests, and ends a transfer that is no longer needed. @param commit the replica's commit index */
+  /**
+   * Repeats lost requests, and ends a transfer that is no longer needed.
+   * @param commit the replica's commit index
+   */
   tick(commit: number): void {
     const { incoming } = this;
     if (incoming === undefined) return;
     const { election, world } = this.p;
     const now = world.now();
-    if (commit >= incoming.offer.manifest.index || now - incoming.heardAt >= GIVE_UP * election) this.incoming = undefined;
+    if (commit >= incoming.offer.manifest.index || now - incoming.heardAt >= GIVE_UP * election)
+      this.incoming = undefined;
     else if (!incoming.isStarted) this.proceed();
     else if (now - Math.max(incoming.arrivedAt, incoming.repeatedAt) >= incoming.patience) {
       incoming.patience = Math.min(2 * incoming.patience, MAX_PATIENCE * election);
@@ -157,13 +187,20 @@ export class Transfer {
   private arrived(incoming: Incoming): void {
     const { election, world } = this.p;
     const now = world.now();
-    incoming.patience = Math.min(MAX_PATIENCE * election, Math.max(election, incoming.patience / 2, 2 * (now - incoming.arrivedAt)));
+    incoming.patience = Math.min(
+      MAX_PATIENCE * election,
+      Math.max(election, incoming.patience / 2, 2 * (now - incoming.arrivedAt)),
+    );
     [incoming.arrivedAt, incoming.heardAt] = [now, now];
   }
 
   private isFetchingFrom(sender: string): boolean {
     const { incoming, p } = this;
-    return incoming?.isStarted === true && incoming.offer.from === sender && p.world.now() - incoming.arrivedAt < MAX_PATIENCE * p.election;
+    return (
+      incoming?.isStarted === true &&
+      incoming.offer.from === sender &&
+      p.world.now() - incoming.arrivedAt < MAX_PATIENCE * p.election
+    );
   }
 
   private forgetRequests(): void {
@@ -175,17 +212,24 @@ export class Transfer {
     const { incoming } = this;
     if (incoming === undefined) return;
     const { manifest } = incoming.offer;
-    const missingIn = (plan: Manifest): readonly Chunk[] => chunksOf(plan).filter(({ name }) => !this.p.chunks.has(name));
+    const missingIn = (plan: Manifest): readonly Chunk[] =>
+      chunksOf(plan).filter(({ name }) => !this.p.chunks.has(name));
     const own = this.p.own();
     const short = own && onOwnFiles(own, manifest);
     // The sender keeps older commands only for servers that do not fetch its base.
-    const onTheirBase = { ...manifest, commands: manifest.commands.filter(({ to }) => to > manifest.base.count) };
+    const onTheirBase = {
+      ...manifest,
+      commands: manifest.commands.filter(({ to }) => to > manifest.base.count),
+    };
     // A requested chunk arrives with either plan.
-    const unasked = (plan: Manifest): readonly Chunk[] => missingIn(plan).filter(({ name }) => !this.asked.has(name));
-    const isShorter = short !== undefined && total(unasked(short), 'bytes') <= total(unasked(onTheirBase), 'bytes');
+    const unasked = (plan: Manifest): readonly Chunk[] =>
+      missingIn(plan).filter(({ name }) => !this.asked.has(name));
+    const isShorter =
+      short !== undefined && total(unasked(short), 'bytes') <= total(unasked(onTheirBase), 'bytes');
     incoming.plan = isShorter ? short : onTheirBase;
     incoming.missing = new Set(missingIn(incoming.plan).map(({ name }) => name));
-    for (const [name, state] of this.asked) if (state === 'requested' && !incoming.missing.has(name)) this.asked.delete(name);
+    for (const [name, state] of this.asked)
+      if (state === 'requested' && !incoming.missing.has(name)) this.asked.delete(name);
   }
 
   private proceed(): void {
@@ -210,6 +254,7 @@ export class Transfer {
       asked.set(name, 'requested');
       names.push(name);
     }
-    if (names.length > 0) this.p.send(incoming.offer.from, { kind: 'fetch', group: this.p.group, names });
+    if (names.length > 0)
+      this.p.send(incoming.offer.from, { kind: 'fetch', group: this.p.group, names });
   }
 }

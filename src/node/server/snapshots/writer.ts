@@ -7,7 +7,10 @@ const MAX_WRITING = 4;
 /** One step takes at least this many characters, and at most `MAX_STEP` more than its last line. */
 const LEAST_STEP = 2 ** 16;
 const MAX_STEP = 2 ** 21;
-/** Unless it is in a hurry, the writer rests this many times as long as it works. It also causes work in other threads, such as compression. */
+/**
+ * Unless it is in a hurry, the writer rests this many times as long as it works. It also causes
+ * work in other threads, such as compression.
+ */
 const REST = 3;
 
 export interface WriterParts {
@@ -26,7 +29,10 @@ export interface Written {
   readonly lines: number;
 }
 
-/** The lines of one chunk. They wait in a buffer, because as strings they would fill the heap with old garbage, and cause a full collection every second or two. */
+/**
+ * The lines of one chunk. They wait in a buffer, because as strings they would fill the heap with
+ * old garbage, and cause a full collection every second or two.
+ */
 class ChunkText {
   lines = 0;
   /** In characters. `size` is in bytes. */
@@ -36,7 +42,8 @@ class ChunkText {
 
   add(line: string): void {
     const needed = this.size + 1 + Buffer.byteLength(line);
-    if (needed > this.buffer.length) this.buffer = Buffer.concat([this.bytes()], Math.max(needed, 2 * this.buffer.length));
+    if (needed > this.buffer.length)
+      this.buffer = Buffer.concat([this.bytes()], Math.max(needed, 2 * this.buffer.length));
     if (this.lines > 0) this.append('\n');
     this.append(line);
     this.lines += 1;
@@ -56,7 +63,10 @@ class ChunkText {
   }
 }
 
-/** Writes lines into chunks in the background, a few lines per step, so that the server stays responsive and few lines are in memory. */
+/**
+ * Writes lines into chunks in the background, a few lines per step, so that the server stays
+ * responsive and few lines are in memory.
+ */
 export class ChunkWriter {
   private readonly p: WriterParts;
   private readonly source: Iterator<string>;
@@ -72,7 +82,8 @@ export class ChunkWriter {
   private state: 'scheduled' | 'waiting' | 'read' | 'cancelled' = 'scheduled';
 
   /**
-   * Takes the first lines at once, because an application may rely on the state not changing before that.
+   * Takes the first lines at once, because an application may rely on the state not changing before
+   * that.
    * @param prefersSpeed is asked for each chunk. See `ChunkStore.compress`.
    */
   constructor(p: WriterParts, source: Iterator<string>, prefersSpeed: () => boolean = () => false) {

@@ -1,6 +1,7 @@
 /**
- * Each value in the replicated log is a batch of client entries, so concurrent requests share one log entry, one message and one disk write. The log of
- * spec/client/ClientSessions.tla is the concatenation of all batches.
+ * Each value in the replicated log is a batch of client entries, so concurrent requests share one
+ * log entry, one message and one disk write. The log of spec/client/ClientSessions.tla is the
+ * concatenation of all batches.
  */
 
 import type { Entry } from '../../../client/index.ts';
@@ -15,7 +16,9 @@ type Row<O> =
   | readonly [client: string, time: number, session: number, serial: number, lowest: number, op: O];
 
 function rowOf<O>(e: Entry<O>): Row<O> {
-  return e.type === 'register' ? [e.client, e.time] : [e.client, e.time, e.session, e.serial, e.lowest, e.op];
+  return e.type === 'register'
+    ? [e.client, e.time]
+    : [e.client, e.time, e.session, e.serial, e.lowest, e.op];
 }
 
 export function encodeEntry<O>(e: Entry<O>): string {
@@ -27,7 +30,10 @@ export function encodeBatch(entries: readonly string[]): string {
   return `[${entries.join(',')}]`;
 }
 
-function entryOf<O>(row: readonly unknown[], decodeOp: (x: unknown) => O | undefined): Entry<O> | undefined {
+function entryOf<O>(
+  row: readonly unknown[],
+  decodeOp: (x: unknown) => O | undefined,
+): Entry<O> | undefined {
   const client = name(row[0]);
   const time = index(row[1]);
   if (client === undefined || time === undefined) return undefined;
@@ -36,13 +42,21 @@ function entryOf<O>(row: readonly unknown[], decodeOp: (x: unknown) => O | undef
   const serial = index(row[3]);
   const lowest = index(row[4]);
   const op = decodeOp(row[5]);
-  if (session === undefined || serial === undefined || lowest === undefined || op === undefined) return undefined;
-  return row.length === 6 ? { type: 'command', client, time, session, serial, lowest, op } : undefined;
+  if (session === undefined || serial === undefined || lowest === undefined || op === undefined)
+    return undefined;
+  return row.length === 6
+    ? { type: 'command', client, time, session, serial, lowest, op }
+    : undefined;
 }
 
 /** Decodes a log value into its entries. Returns `undefined` if the value is not a valid batch. */
-export function decodeBatch<O>(value: string, decodeOp: (x: unknown) => O | undefined): readonly Entry<O>[] | undefined {
+export function decodeBatch<O>(
+  value: string,
+  decodeOp: (x: unknown) => O | undefined,
+): readonly Entry<O>[] | undefined {
   const rows = parsed(value);
-  const entries = Array.isArray(rows) ? rows.map((row) => (Array.isArray(row) ? entryOf(row, decodeOp) : undefined)) : undefined;
+  const entries = Array.isArray(rows)
+    ? rows.map((row) => (Array.isArray(row) ? entryOf(row, decodeOp) : undefined))
+    : undefined;
   return entries?.every((entry) => entry !== undefined) === true ? entries : undefined;
 }

@@ -13,9 +13,11 @@ import { encodeBatch } from './batch.ts';
  *     ["other key","value",...]
  *     [["x",1700000000001,4,7,7,{"type":"set",...}],...]               the entries applied since, one batch per snapshot
  *
- * Most snapshots only append a batch to the previous snapshot, so they are cheap. The pieces are rebuilt once the batches are as long as the pieces.
+ * Most snapshots only append a batch to the previous snapshot, so they are cheap. The pieces are
+ * rebuilt once the batches are as long as the pieces.
  *
- * In chunks (see `Manifest`), a base has the same head and pieces, one per line, but its head does not count the pieces.
+ * In chunks (see `Manifest`), a base has the same head and pieces, one per line, but its head does
+ * not count the pieces.
  */
 
 /** A state machine, with the number of client entries that it has applied. */
@@ -30,13 +32,19 @@ const { index, list, object, peek, record } = read;
 export interface Restorer {
   /** Takes the next line of the base. */
   addBase(line: string): void;
-  /** Executes those commands of a log value that the machine lacks, one at a time, and returns the position after the value. */
+  /**
+   * Executes those commands of a log value that the machine lacks, one at a time, and returns the
+   * position after the value.
+   */
   addCommands(value: string, from: number): Generator<undefined, number>;
   /** Makes the result the live state. */
   finish(index: number): void;
 }
 
-/** A snapshot is due after this many values, however short they are, because updating a log copies lists whose size grows with it. */
+/**
+ * A snapshot is due after this many values, however short they are, because updating a log copies
+ * lists whose size grows with it.
+ */
 export const MAX_VALUES = 5000;
 
 /** A snapshot is due early once the log is this many times as long as the state. */
@@ -47,7 +55,10 @@ function isHead(text: string | undefined): text is string {
   return text?.startsWith('{') === true;
 }
 
-function headOf<V, R>({ machine: { time, sessions }, count }: Counted<V, R>, pieces: number): string {
+function headOf<V, R>(
+  { machine: { time, sessions }, count }: Counted<V, R>,
+  pieces: number,
+): string {
   return JSON.stringify({ count, time, sessions, pieces });
 }
 
@@ -57,7 +68,10 @@ function* serialized(pieces: Iterable<unknown>): Generator<string, undefined> {
   return undefined;
 }
 
-/** @throws Error if the piece has a Map or a Set, which JSON would write as `{}`. The server then stops before it shortens its log. */
+/**
+ * @throws Error if the piece has a Map or a Set, which JSON would write as `{}`. The server then
+ *   stops before it shortens its log.
+ */
 function pieceText(piece: unknown): string {
   const text = JSON.stringify(piece);
   if (!text.includes('{}')) return text;
@@ -75,16 +89,27 @@ function headLength([head]: readonly string[]): number {
   return isHead(head) ? 1 + (index(peek(parsed(head), 'pieces')) ?? 0) : 0;
 }
 
-/** Divides a whole snapshot into its base, the position of that base, and the batches after it. Returns `undefined` if it has no complete base. */
-export function partsOf(
-  texts: readonly string[],
-): { readonly base: readonly string[]; readonly count: number; readonly batches: readonly string[] } | undefined {
+/**
+ * Divides a whole snapshot into its base, the position of that base, and the batches after it.
+ * Returns `undefined` if it has no complete base.
+ */
+export function partsOf(texts: readonly string[]):
+  | {
+      readonly base: readonly string[];
+      readonly count: number;
+      readonly batches: readonly string[];
+    }
+  | undefined {
   const length = headLength(texts);
-  const count = length > 0 && length <= texts.length ? index(peek(parsed(texts[0] ?? ''), 'count')) : undefined;
-  return count === undefined ? undefined : { base: texts.slice(0, length), count, batches: texts.slice(length) };
+  const count =
+    length > 0 && length <= texts.length ? index(peek(parsed(texts[0] ?? ''), 'count')) : undefined;
+  return count === undefined
+    ? undefined
+    : { base: texts.slice(0, length), count, batches: texts.slice(length) };
 }
 
-const lengthOf = (texts: readonly string[]): number => texts.reduce((sum, text) => sum + text.length, 0);
+const lengthOf = (texts: readonly string[]): number =>
+  texts.reduce((sum, text) => sum + text.length, 0);
 
 /** Serializes a state machine as a head and its pieces. */
 export function textsOf<V, O, R>(app: Application<V, O, R>, at: Counted<V, R>): readonly string[] {
@@ -93,10 +118,14 @@ export function textsOf<V, O, R>(app: Application<V, O, R>, at: Counted<V, R>): 
 }
 
 /**
- * Serializes a state machine lazily, as the lines of a base. The first call of `next` already takes the first piece. Only the application's iterator
- * refers to the state, so it can free the parts that it has saved.
+ * Serializes a state machine lazily, as the lines of a base. The first call of `next` already takes
+ * the first piece. Only the application's iterator refers to the state, so it can free the parts
+ * that it has saved.
  */
-export function linesOf<V, O, R>(app: Application<V, O, R>, at: Counted<V, R>): Generator<string, undefined> {
+export function linesOf<V, O, R>(
+  app: Application<V, O, R>,
+  at: Counted<V, R>,
+): Generator<string, undefined> {
   const { value } = at.machine;
   return headed(headOf(at, 0), serialized(app.saveToFiles?.(value) ?? app.save(value)));
 }
@@ -109,9 +138,17 @@ function* headed(head: string, pieces: Generator<string, undefined>): Generator<
 }
 
 function sessionReader<V, O, R>(app: Application<V, O, R>): (x: unknown) => Session<R> | undefined {
-  const response = object<Response<R>>({ serial: index, response: asGiven(read.maybe((x) => app.decodeResponse(x))) });
+  const response = object<Response<R>>({
+    serial: index,
+    response: asGiven(read.maybe((x) => app.decodeResponse(x))),
+  });
   // JSON leaves out a response that is `undefined`.
-  return object<Session<R>>({ id: index, lowest: index, responses: list(read.omittable('response', response)), active: index });
+  return object<Session<R>>({
+    id: index,
+    lowest: index,
+    responses: list(read.omittable('response', response)),
+    active: index,
+  });
 }
 
 /** For an application that loads only all pieces at once. */
@@ -124,13 +161,21 @@ function unreadable(): never {
   throw new UnreadableError('a snapshot is not one of this application');
 }
 
-/** Decodes a head and the pieces that follow it. Each method throws UnreadableError if the application cannot load them. */
+/**
+ * Decodes a head and the pieces that follow it. Each method throws UnreadableError if the
+ * application cannot load them.
+ */
 export class BaseReader<V, O, R> {
   private readonly head: Omit<Machine<V, R>, 'value'> & { readonly count: number };
   private readonly loader: Loader<V>;
 
   constructor(app: Application<V, O, R>, head: string) {
-    const readHead = object({ count: index, time: index, sessions: record(sessionReader(app)), pieces: index });
+    const readHead = object({
+      count: index,
+      time: index,
+      sessions: record(sessionReader(app)),
+      pieces: index,
+    });
     this.head = readHead(parsed(head)) ?? unreadable();
     this.loader = app.loader?.() ?? collector(app);
   }
@@ -147,7 +192,8 @@ export class BaseReader<V, O, R> {
 }
 
 /**
- * Decodes a whole snapshot into a state machine and the batches to apply to it. A snapshot without a head contains only batches.
+ * Decodes a whole snapshot into a state machine and the batches to apply to it. A snapshot without
+ * a head contains only batches.
  * @throws UnreadableError if the application cannot load it
  */
 export function readTexts<V, O, R>(
@@ -162,7 +208,10 @@ export function readTexts<V, O, R>(
   return { start: reader.finish(), batches };
 }
 
-/** A serialization in progress. The state machine `of` is immutable, so it can be serialized across turns. */
+/**
+ * A serialization in progress. The state machine `of` is immutable, so it can be serialized across
+ * turns.
+ */
 interface Preparation<V, R> {
   readonly of: Counted<V, R>;
   readonly source: Iterator<string, undefined>;
@@ -204,7 +253,10 @@ export class SnapshotTexts<V, O, R> {
   /** Starts over from this snapshot. */
   begin(snapshot: readonly string[]): void {
     const length = headLength(snapshot);
-    this.lengths = { pieces: lengthOf(snapshot.slice(0, length)), batches: lengthOf(snapshot.slice(length)) };
+    this.lengths = {
+      pieces: lengthOf(snapshot.slice(0, length)),
+      batches: lengthOf(snapshot.slice(length)),
+    };
     this.snapshot = snapshot;
     this.batches = [];
     this.values = 0;
@@ -212,15 +264,26 @@ export class SnapshotTexts<V, O, R> {
     this.preparation = undefined;
   }
 
-  /** Whether a snapshot is due. @param size the threshold for the applied values' total length @param least the threshold for a small state */
+  /**
+   * Whether a snapshot is due.
+   * @param size the threshold for the applied values' total length
+   * @param least the threshold for a small state
+   */
   isLong(size: number, least: number): boolean {
-    return this.size >= Math.min(size, Math.max(least, LOG_TO_STATE_RATIO * this.lengths.pieces)) || this.values >= MAX_VALUES;
+    return (
+      this.size >= Math.min(size, Math.max(least, LOG_TO_STATE_RATIO * this.lengths.pieces)) ||
+      this.values >= MAX_VALUES
+    );
   }
 
-  /** Serializes the next piece of the state as of the first call. Returns `undefined` when the snapshot needs no more pieces. */
+  /**
+   * Serializes the next piece of the state as of the first call. Returns `undefined` when the
+   * snapshot needs no more pieces.
+   */
   prepare(live: Counted<V, R>, needsBase: boolean = false): string | undefined {
     const { pieces, batches } = this.lengths;
-    if (this.preparation === undefined && !needsBase && batches + this.size < pieces) return undefined;
+    if (this.preparation === undefined && !needsBase && batches + this.size < pieces)
+      return undefined;
     this.preparation ??= {
       of: live,
       source: serialized(this.app.save(live.machine.value)),
@@ -243,7 +306,10 @@ export class SnapshotTexts<V, O, R> {
     return this.preparation?.isDone === false;
   }
 
-  /** Returns the next snapshot: the prepared pieces, or else the last snapshot, followed by one batch with the entries applied since. */
+  /**
+   * Returns the next snapshot: the prepared pieces, or else the last snapshot, followed by one
+   * batch with the entries applied since.
+   */
   next(live: Counted<V, R>): readonly string[] {
     const { preparation, snapshot, batches } = this;
     if (preparation?.isDone === true) {

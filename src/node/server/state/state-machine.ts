@@ -12,7 +12,12 @@ import {
 import { asGiven } from '../../../core/assert.ts';
 import { assert } from '../../../core/index.ts';
 import type { Condense, MachineAt } from '../../../replica/contract/runnable.ts';
-import { type Application, ApplyError, type EmbeddedApplication, UnreadableError } from '../contract/application.ts';
+import {
+  type Application,
+  ApplyError,
+  type EmbeddedApplication,
+  UnreadableError,
+} from '../contract/application.ts';
 import { DivergenceError } from '../digests/digester.ts';
 import type { Journal } from '../digests/journal.ts';
 import { runAll, type Steps } from '../world/steps.ts';
@@ -27,8 +32,15 @@ function placeOf(index: number | undefined): string {
   return index === undefined ? 'a snapshot' : `committed entry ${index}`;
 }
 
-/** @param index the value's log index, or `undefined` for a value in a snapshot @throws UnreadableError */
-function entriesOf<V, O, R>(app: Application<V, O, R>, value: string, index?: number): readonly Entry<O>[] {
+/**
+ * @param index the value's log index, or `undefined` for a value in a snapshot
+ * @throws UnreadableError
+ */
+function entriesOf<V, O, R>(
+  app: Application<V, O, R>,
+  value: string,
+  index?: number,
+): readonly Entry<O>[] {
   const entries = decodeBatch(value, app.decode);
   if (entries !== undefined) return entries;
   throw new UnreadableError(`${placeOf(index)} has a command that this version cannot decode`);
@@ -43,8 +55,8 @@ function withSessionOf<V, O, R>(machine: Machine<V, R>, entry: Entry<O>): Machin
 }
 
 /**
- * One group's state machine on one server. It applies committed entries to the application, and executes each client command once
- * (spec/client/ClientSessions.tla).
+ * One group's state machine on one server. It applies committed entries to the application, and
+ * executes each client command once (spec/client/ClientSessions.tla).
  */
 export class Replicated<V, O, R> {
   private readonly app: EmbeddedApplication<V, O, R>;
@@ -59,7 +71,10 @@ export class Replicated<V, O, R> {
   constructor(app: Application<V, O, R>, timeout: number, journal?: Journal<V, R>) {
     [this.app, this.journal] = [app, journal];
     this.config = configOf(app, timeout);
-    this.live = { machine: { ...InitMachine(this.config), time: this.app.initialTime ?? 0 }, count: 0 };
+    this.live = {
+      machine: { ...InitMachine(this.config), time: this.app.initialTime ?? 0 },
+      count: 0,
+    };
   }
 
   /** The index of the last applied log entry. */
@@ -87,14 +102,18 @@ export class Replicated<V, O, R> {
   }
 
   /**
-   * Applies the next log entry, and returns the replies that a leader sends. `value` is `undefined` for the protocol's own entries.
+   * Applies the next log entry, and returns the replies that a leader sends. `value` is `undefined`
+   * for the protocol's own entries.
    * @throws UnreadableError, ApplyError
    */
   apply(value: string | undefined): readonly Reply<R>[] {
     return runAll(this.applyInSteps(value));
   }
 
-  /** Like `apply`. Until the last step, the state must be neither saved nor replaced, because the application may change it in place. */
+  /**
+   * Like `apply`. Until the last step, the state must be neither saved nor replaced, because the
+   * application may change it in place.
+   */
   *applyInSteps(value: string | undefined): Steps<readonly Reply<R>[]> {
     const entries = value === undefined ? [] : entriesOf(this.app, value, this.last + 1);
     const replies: Reply<R>[] = [];
@@ -103,7 +122,10 @@ export class Replicated<V, O, R> {
     return replies;
   }
 
-  /** For a log with gaps, which may lack registrations and shifts the ids of sessions: from now on, a command is executed whatever its session. */
+  /**
+   * For a log with gaps, which may lack registrations and shifts the ids of sessions: from now on,
+   * a command is executed whatever its session.
+   */
   acceptUnknownSessions(): void {
     this.acceptsUnknown = true;
   }
@@ -125,19 +147,31 @@ export class Replicated<V, O, R> {
     return TableReplies(this.live.machine, request);
   }
 
-  /** The state with its sessions. Later commands do not change it, unless the application changes its state in place. */
+  /**
+   * The state with its sessions. Later commands do not change it, unless the application changes
+   * its state in place.
+   */
   current(): Counted<V, R> {
     return this.live;
   }
 
   /** Replaces the state with a whole snapshot. @throws Error if the application cannot load it */
   install({ index, machine }: MachineAt): void {
-    const { start = { machine: InitMachine(this.config), count: 0 }, batches } = readTexts(this.app, machine);
-    this.live = batches.reduce((at, value) => runAll(this.execute(at, entriesOf(this.app, value), [])), start);
+    const { start = { machine: InitMachine(this.config), count: 0 }, batches } = readTexts(
+      this.app,
+      machine,
+    );
+    this.live = batches.reduce(
+      (at, value) => runAll(this.execute(at, entriesOf(this.app, value), [])),
+      start,
+    );
     this.last = index;
   }
 
-  /** Starts to load a snapshot in chunks. @param fromLive whether to start from the current state instead of a base */
+  /**
+   * Starts to load a snapshot in chunks.
+   * @param fromLive whether to start from the current state instead of a base
+   */
   restorer(fromLive: boolean): Restorer {
     const { app } = this;
     const execute = this.execute.bind(this);
@@ -170,7 +204,11 @@ export class Replicated<V, O, R> {
     };
   }
 
-  /** @param replies collects the replies to clients @param index as in `entriesOf` @throws ApplyError */
+  /**
+   * @param replies collects the replies to clients
+   * @param index as in `entriesOf`
+   * @throws ApplyError
+   */
   private *execute(
     { machine, count }: Counted<V, R>,
     entries: readonly Entry<O>[],
@@ -182,18 +220,29 @@ export class Replicated<V, O, R> {
       for (const entry of entries) {
         count += 1;
         if (this.acceptsUnknown) machine = withSessionOf(machine, entry);
-        const next = hasSteps ? yield* this.applyEntry(machine, entry, count) : ApplyEntry(this.config, machine, entry, count);
+        const next = hasSteps
+          ? yield* this.applyEntry(machine, entry, count)
+          : ApplyEntry(this.config, machine, entry, count);
         machine = next.machine;
         if (next.reply !== undefined) replies.push(next.reply);
       }
     } catch (error) {
-      throw error instanceof DivergenceError || error instanceof UnreadableError ? error : new ApplyError(placeOf(index), error);
+      throw error instanceof DivergenceError || error instanceof UnreadableError
+        ? error
+        : new ApplyError(placeOf(index), error);
     }
     return { machine, count };
   }
 
-  /** `ApplyEntry` cannot pause. So a dry run shows whether it executes the operation, and a second run gets the finished result. */
-  private *applyEntry(machine: Machine<V, R>, entry: Entry<O>, position: number): Steps<Applied<V, R>> {
+  /**
+   * `ApplyEntry` cannot pause. So a dry run shows whether it executes the operation, and a second
+   * run gets the finished result.
+   */
+  private *applyEntry(
+    machine: Machine<V, R>,
+    entry: Entry<O>,
+    position: number,
+  ): Steps<Applied<V, R>> {
     const { app, config } = this;
     const applyWith = (execute: typeof app.machine.execute): Applied<V, R> =>
       ApplyEntry({ ...config, machine: { ...app.machine, execute } }, machine, entry, position);
@@ -203,12 +252,16 @@ export class Replicated<V, O, R> {
       return { value, response: asGiven(undefined) };
     });
     const executed = work && (yield* work);
-    if (this.journal !== undefined) yield* this.journal.applied(position, (executed ?? machine).value, executed);
+    if (this.journal !== undefined)
+      yield* this.journal.applied(position, (executed ?? machine).value, executed);
     return executed === undefined ? dry : applyWith(() => executed);
   }
 }
 
-/** Returns a function that compacts a snapshot by replaying all of it. This is slow, so a running server uses its live state instead. */
+/**
+ * Returns a function that compacts a snapshot by replaying all of it. This is slow, so a running
+ * server uses its live state instead.
+ */
 export function condenser<V, O, R>(app: Application<V, O, R>, timeout: number): Condense {
   return (machine) => {
     const replay = new Replicated(app, timeout);

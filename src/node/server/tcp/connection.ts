@@ -5,20 +5,29 @@ import { checksum, encodeFrame, encodeHead, FrameError, FrameReader, type Seal }
 interface Handlers {
   /** Handles a frame. @throws FrameError to close the connection */
   frame(body: Buffer): void;
-  /** Called once when the connection closes. `reason` is set if this side closed it because of a problem. */
+  /**
+   * Called once when the connection closes. `reason` is set if this side closed it because of a
+   * problem.
+   */
   closed(reason: string | undefined): void;
 }
 
 /** The maximum frame size before the handshake completes, in bytes. */
 const MAX_STRANGERS_FRAME = 8192;
-/** The maximum frame size after the handshake, in bytes. It also limits a snapshot that is sent whole, to an earlier release. */
+/**
+ * The maximum frame size after the handshake, in bytes. It also limits a snapshot that is sent
+ * whole, to an earlier release.
+ */
 const MAX_FRAME: number = 256 * 2 ** 20;
 /**
- * Messages are dropped while more than this many bytes are queued. A longer queue would delay heartbeats to a recovering server so much that it would
- * run for election.
+ * Messages are dropped while more than this many bytes are queued. A longer queue would delay
+ * heartbeats to a recovering server so much that it would run for election.
  */
 export const MAX_WAITING: number = 8 * 2 ** 20;
-/** The same limit with flow control. It holds a full window, even if JSON needs six bytes for each character. */
+/**
+ * The same limit with flow control. It holds a full window, even if JSON needs six bytes for each
+ * character.
+ */
 const MAX_WINDOW: number = 32 * 2 ** 20;
 
 /** A socket that carries frames, with bounded buffers. */
@@ -51,8 +60,9 @@ export class Connection {
   }
 
   /**
-   * Sends a message, or drops it if the queue is full, because the protocols tolerate loss. A full queue does not close the connection, because it may
-   * hold one large snapshot. `beat` detects a dead peer.
+   * Sends a message, or drops it if the queue is full, because the protocols tolerate loss. A full
+   * queue does not close the connection, because it may hold one large snapshot. `beat` detects a
+   * dead peer.
    */
   send(text: string | readonly Buffer[]): void {
     if (this.isFull() || this.socket.destroyed) return;
@@ -72,8 +82,9 @@ export class Connection {
   }
 
   /**
-   * Sends a keep-alive if the connection is idle, and closes it if the peer is silent. Silence is counted in beats rather than time, because a paused
-   * process runs its timers before it reads the data that has arrived.
+   * Sends a keep-alive if the connection is idle, and closes it if the peer is silent. Silence is
+   * counted in beats rather than time, because a paused process runs its timers before it reads the
+   * data that has arrived.
    * @param patience the number of silent beats after which the connection is closed
    */
   beat(patience: number): void {
@@ -97,7 +108,11 @@ export class Connection {
     this.silence = 0;
     this.reader.push(chunk);
     try {
-      for (let body = this.reader.next(); body !== undefined && !this.socket.destroyed; body = this.reader.next()) {
+      for (
+        let body = this.reader.next();
+        body !== undefined && !this.socket.destroyed;
+        body = this.reader.next()
+      ) {
         if (body.length > 0) handlers.frame(body);
       }
     } catch (error) {

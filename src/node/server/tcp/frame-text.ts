@@ -1,6 +1,7 @@
 /**
- * The text of a frame is a list of items in JSON. If the last item is a part of a large message, the part's text follows the JSON on a new
- * line, because escaping and parsing it took a tenth of a server's time.
+ * The text of a frame is a list of items in JSON. If the last item is a part of a large message,
+ * the part's text follows the JSON on a new line, because escaping and parsing it took a tenth of a
+ * server's time.
  */
 
 import { propertiesOf } from '../../../core/assert.ts';
@@ -24,5 +25,7 @@ export function parseFrameText(text: string): unknown {
   const items = parsed(text.slice(0, end));
   if (!Array.isArray(items)) return undefined;
   const last = propertiesOf(items.at(-1));
-  return last.kind === 'part' && last.text === '' ? items.with(-1, { ...last, text: text.slice(end + 1) }) : undefined;
+  return last.kind === 'part' && last.text === ''
+    ? items.with(-1, { ...last, text: text.slice(end + 1) })
+    : undefined;
 }

@@ -3,8 +3,8 @@ import { crc32 } from 'node:zlib';
 import { assert } from '../../../core/index.ts';
 
 /**
- * The framing of connections between servers. A frame consists of the length of its body (4 bytes, big-endian), a seal, and the body. A seal is a
- * checksum, or a MAC if the cluster has a key.
+ * The framing of connections between servers. A frame consists of the length of its body (4 bytes,
+ * big-endian), a seal, and the body. A seal is a checksum, or a MAC if the cluster has a key.
  */
 
 /** Computes the seals for one direction of a connection. */
@@ -27,7 +27,10 @@ export const checksum: Seal = {
 
 const MAC_SIZE = 16;
 
-/** A MAC (HMAC-SHA-256, truncated to 16 bytes) over the body and the frame's sequence number, so that frames cannot be forged, dropped, replayed or reordered. */
+/**
+ * A MAC (HMAC-SHA-256, truncated to 16 bytes) over the body and the frame's sequence number, so
+ * that frames cannot be forged, dropped, replayed or reordered.
+ */
 export function authentication(key: Uint8Array): Seal {
   const place = Buffer.alloc(8);
   let count = 0n;
@@ -42,22 +45,42 @@ export function authentication(key: Uint8Array): Seal {
   };
 }
 
-/** Derives the cluster's key from the shared secret. scrypt is deliberately slow, which makes guessing expensive. */
+/**
+ * Derives the cluster's key from the shared secret. scrypt is deliberately slow, which makes
+ * guessing expensive.
+ */
 export function keyFrom(secret: string): Buffer {
   return scryptSync(secret, 'lockstep peers', 32);
 }
 
-/** Proves possession of the key without revealing it. `role` prevents reflecting a proof back to its sender. */
-export function proof(key: Uint8Array, role: 'dialer' | 'acceptor', ...said: readonly Uint8Array[]): Buffer {
+/**
+ * Proves possession of the key without revealing it. `role` prevents reflecting a proof back to its
+ * sender.
+ */
+export function proof(
+  key: Uint8Array,
+  role: 'dialer' | 'acceptor',
+  ...said: readonly Uint8Array[]
+): Buffer {
   const mac = createHmac('sha256', key).update(role);
   for (const bytes of said) mac.update(lengthOf(bytes)).update(bytes);
   return mac.digest();
 }
 
 /** Derives the key for one direction of one connection. */
-export function sessionKey(key: Uint8Array, role: 'dialer' | 'acceptor', ...said: readonly Uint8Array[]): Buffer {
+export function sessionKey(
+  key: Uint8Array,
+  role: 'dialer' | 'acceptor',
+  ...said: readonly Uint8Array[]
+): Buffer {
   return Buffer.from(
-    hkdfSync('sha256', key, Buffer.concat(said.flatMap((bytes) => [lengthOf(bytes), bytes])), `frames of the ${role}`, 32),
+    hkdfSync(
+      'sha256',
+      key,
+      Buffer.concat(said.flatMap((bytes) => [lengthOf(bytes), bytes])),
+      `frames of the ${role}`,
+      32,
+    ),
   );
 }
 
@@ -122,17 +145,22 @@ export class FrameReader {
     this.length += chunk.length;
   }
 
-  /** Returns the next frame's body once it is complete. @throws FrameError if it exceeds the limit or its seal is wrong */
+  /**
+   * Returns the next frame's body once it is complete.
+   * @throws FrameError if it exceeds the limit or its seal is wrong
+   */
   next(): Buffer | undefined {
     if (this.length < this.wanted) return undefined;
     const bytes = this.joined();
     const size = bytes.readUInt32BE();
-    if (size > this.limit) throw new FrameError(`a frame of ${size} bytes, where ${this.limit} are the most`);
+    if (size > this.limit)
+      throw new FrameError(`a frame of ${size} bytes, where ${this.limit} are the most`);
     const start = LENGTH_SIZE + this.seal.size;
     this.wanted = start + size;
     if (this.length < this.wanted) return undefined;
     const body = bytes.subarray(start, this.wanted);
-    if (!isSame(this.seal.next(body), bytes.subarray(LENGTH_SIZE, start))) throw new FrameError('a frame that is not as it was sent');
+    if (!isSame(this.seal.next(body), bytes.subarray(LENGTH_SIZE, start)))
+      throw new FrameError('a frame that is not as it was sent');
     this.chunks = this.wanted === bytes.length ? [] : [bytes.subarray(this.wanted)];
     this.length -= this.wanted;
     this.wanted = LENGTH_SIZE;

@@ -2,10 +2,19 @@ import { randomBytes } from 'node:crypto';
 import { read } from '../../../core/index.ts';
 import { parsed } from '../../../core/json.ts';
 import { withFields } from '../world/fields.ts';
-import { authentication, checksum, FrameError, isSame, proof, type Seal, sessionKey } from './frames.ts';
+import {
+  authentication,
+  checksum,
+  FrameError,
+  isSame,
+  proof,
+  type Seal,
+  sessionKey,
+} from './frames.ts';
 
 /**
- * The handshake with which two servers check that they belong to the same cluster. All messages are JSON.
+ * The handshake with which two servers check that they belong to the same cluster. All messages are
+ * JSON.
  *
  * 1. The dialer sends a hello with both names and its cluster-wide settings.
  * 2. The acceptor replies with a nonce. If the cluster has a key, each side proves that it has it.
@@ -26,7 +35,10 @@ export interface Party {
   readonly joined: boolean;
   /** The cluster-wide settings, by the names that operators use. */
   readonly agreed: Readonly<Record<string, string>>;
-  /** Returns the cluster's id, or '' if it has none yet. A party with this function exchanges directories (see `Directory`). */
+  /**
+   * Returns the cluster's id, or '' if it has none yet. A party with this function exchanges
+   * directories (see `Directory`).
+   */
   readonly clusterId?: () => string;
   /** Detects a lost folder, even between servers that refuse each other. */
   readonly memory?: {
@@ -37,7 +49,10 @@ export interface Party {
   readonly key?: Uint8Array;
 }
 
-/** The folder by which a dialer knows the acceptor, and whether the acceptor's address in its options was edited. */
+/**
+ * The folder by which a dialer knows the acceptor, and whether the acceptor's address in its
+ * options was edited.
+ */
 export interface Expected {
   readonly folder: string;
   readonly isEdited: boolean;
@@ -66,18 +81,35 @@ interface Say {
 /** The acceptor's next step in the handshake. */
 type Accepted =
   | Say
-  | { readonly type: 'met'; readonly text: string; readonly session: Session; readonly visitor: Visitor }
+  | {
+      readonly type: 'met';
+      readonly text: string;
+      readonly session: Session;
+      readonly visitor: Visitor;
+    }
   | { readonly type: 'refuse'; readonly text: string; readonly why: string };
 
 /** The dialer's next step in the handshake. */
 export type Dialed =
   | Say
-  | { readonly type: 'met'; readonly session: Session; readonly wantsDirectory: boolean; readonly takesSignals: boolean }
+  | {
+      readonly type: 'met';
+      readonly session: Session;
+      readonly wantsDirectory: boolean;
+      readonly takesSignals: boolean;
+    }
   | { readonly type: 'refused'; readonly why: string };
 
 const { flag, index, name, peek, record, text } = read;
 
-const readHello = withFields({ from: name, to: name, store: name, joined: flag, keyed: flag, agreed: record(text) });
+const readHello = withFields({
+  from: name,
+  to: name,
+  store: name,
+  joined: flag,
+  keyed: flag,
+  agreed: record(text),
+});
 const readExpected = withFields({ folder: name, isEdited: flag });
 
 function parse(body: Buffer): unknown {
@@ -90,16 +122,28 @@ function refuse(why: string): Accepted {
   return { type: 'refuse', text: JSON.stringify({ refusal: why }), why };
 }
 
-function sessionOf(key: Uint8Array | undefined, own: 'dialer' | 'acceptor', said: readonly Uint8Array[]): Session {
+function sessionOf(
+  key: Uint8Array | undefined,
+  own: 'dialer' | 'acceptor',
+  said: readonly Uint8Array[],
+): Session {
   if (key === undefined) return { incoming: checksum, outgoing: checksum };
   const dialer = authentication(sessionKey(key, 'dialer', ...said));
   const acceptor = authentication(sessionKey(key, 'acceptor', ...said));
-  return own === 'dialer' ? { incoming: acceptor, outgoing: dialer } : { incoming: dialer, outgoing: acceptor };
+  return own === 'dialer'
+    ? { incoming: acceptor, outgoing: dialer }
+    : { incoming: dialer, outgoing: acceptor };
 }
 
 /** Describes the first cluster-wide setting on which the two servers differ, if any. */
-function difference(visitor: string, theirs: Readonly<Record<string, string>>, ours: Party): string | undefined {
-  const other = Object.keys({ ...ours.agreed, ...theirs }).find((what) => theirs[what] !== ours.agreed[what]);
+function difference(
+  visitor: string,
+  theirs: Readonly<Record<string, string>>,
+  ours: Party,
+): string | undefined {
+  const other = Object.keys({ ...ours.agreed, ...theirs }).find(
+    (what) => theirs[what] !== ours.agreed[what],
+  );
   if (other === undefined) return undefined;
   return `${visitor} has ${other} ${theirs[other] ?? 'unset'}, and ${ours.self} has ${ours.agreed[other] ?? 'unset'}`;
 }
@@ -129,7 +173,10 @@ export class Acceptor {
     const said = parse(body);
     const version = index(peek(said, 'lockstep'));
     if (version === undefined) throw new FrameError('what is no hello');
-    if (version !== VERSION) return refuse(`${self} speaks version ${VERSION} of the protocol between servers, not ${version}`);
+    if (version !== VERSION)
+      return refuse(
+        `${self} speaks version ${VERSION} of the protocol between servers, not ${version}`,
+      );
     const hello = readHello(said);
     if (hello === undefined) throw new FrameError('what is no hello');
     const { from, to, store, joined, keyed, agreed } = hello;
@@ -138,26 +185,40 @@ export class Acceptor {
     if (!keyed && key !== undefined) return refuse(`${self} has a key, and ${from} has none`);
     this.difference = difference(from, agreed, this.party);
     // A cluster with another name, such as a restored one, may reuse names and addresses.
-    if (agreed.cluster === this.party.agreed.cluster) this.expected = readExpected(peek(said, 'expected'));
+    if (agreed.cluster === this.party.agreed.cluster)
+      this.expected = readExpected(peek(said, 'expected'));
     // The expected folder counts only after authentication, so the refusal waits.
-    if (this.difference !== undefined && this.expected === undefined) return refuse(this.difference);
+    if (this.difference !== undefined && this.expected === undefined)
+      return refuse(this.difference);
     this.hello = body;
     this.visitor = { name: from, store, joined, clusterId: text(peek(said, 'clusterId')) };
-    const shown = key === undefined ? {} : { proof: proof(key, 'acceptor', body, this.nonce).toString('hex') };
+    const shown =
+      key === undefined ? {} : { proof: proof(key, 'acceptor', body, this.nonce).toString('hex') };
     return { type: 'say', text: JSON.stringify({ nonce: this.nonce.toString('hex'), ...shown }) };
   }
 
   private shown(said: unknown, hello: Buffer): Accepted {
     const { key } = this.party;
     const theirs = Buffer.from(text(peek(said, 'proof')) ?? '', 'hex');
-    if (key !== undefined && !isSame(theirs, proof(key, 'dialer', hello, this.nonce))) throw new FrameError('no proof that it has the key');
+    if (key !== undefined && !isSame(theirs, proof(key, 'dialer', hello, this.nonce)))
+      throw new FrameError('no proof that it has the key');
     const { visitor } = this;
     if (visitor === undefined) throw new FrameError('what is no hello');
-    if (this.expected !== undefined) this.party.memory?.confront(visitor, this.expected, this.difference === undefined);
+    if (this.expected !== undefined)
+      this.party.memory?.confront(visitor, this.expected, this.difference === undefined);
     const why = this.difference ?? this.meet(visitor);
     if (why !== undefined) return refuse(why);
-    const welcome = JSON.stringify({ welcome: true, wantsDirectory: this.party.clusterId !== undefined, flowControl: true });
-    return { type: 'met', text: welcome, session: sessionOf(key, 'acceptor', [hello, this.nonce]), visitor };
+    const welcome = JSON.stringify({
+      welcome: true,
+      wantsDirectory: this.party.clusterId !== undefined,
+      flowControl: true,
+    });
+    return {
+      type: 'met',
+      text: welcome,
+      session: sessionOf(key, 'acceptor', [hello, this.nonce]),
+      visitor,
+    };
   }
 }
 
@@ -173,7 +234,17 @@ export class Dialer {
     [this.party, this.to] = [party, to];
     const nonce = randomBytes(16).toString('hex');
     const known = { clusterId: party.clusterId?.(), expected: party.memory?.recall(to) };
-    this.hello = JSON.stringify({ lockstep: VERSION, from: self, to, store, joined, keyed: key !== undefined, agreed, ...known, nonce });
+    this.hello = JSON.stringify({
+      lockstep: VERSION,
+      from: self,
+      to,
+      store,
+      joined,
+      keyed: key !== undefined,
+      agreed,
+      ...known,
+      nonce,
+    });
   }
 
   /** Handles the acceptor's next message. @throws FrameError if it is invalid */
@@ -200,6 +271,9 @@ export class Dialer {
     if (!isSame(theirs, proof(key, 'acceptor', hello, this.nonce))) {
       return { type: 'refused', why: `${this.to} does not have the key of ${this.party.self}` };
     }
-    return { type: 'say', text: JSON.stringify({ proof: proof(key, 'dialer', hello, this.nonce).toString('hex') }) };
+    return {
+      type: 'say',
+      text: JSON.stringify({ proof: proof(key, 'dialer', hello, this.nonce).toString('hex') }),
+    };
   }
 }

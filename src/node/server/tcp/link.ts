@@ -16,7 +16,10 @@ export const TIMES = {
   handshake: 2000,
   /** The interval between keep-alives. */
   beat: 500,
-  /** The number of silent beats after which a link is reconnected. This takes about as long as replacing a leader. */
+  /**
+   * The number of silent beats after which a link is reconnected. This takes about as long as
+   * replacing a leader.
+   */
   patience: 6,
   /** The first delay before reconnecting. It doubles up to `lastPause`. */
   firstPause: 20,
@@ -104,7 +107,9 @@ export class Link {
     });
     this.connection = connection;
     this.timer = setTimeout(() => connection.end(), TIMES.handshake);
-    socket.once(this.options.tls === undefined ? 'connect' : 'secureConnect', () => connection.send(dialer.hello));
+    socket.once(this.options.tls === undefined ? 'connect' : 'secureConnect', () =>
+      connection.send(dialer.hello),
+    );
   }
 
   private socket(): Socket {

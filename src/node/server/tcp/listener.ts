@@ -5,7 +5,9 @@ import { Acceptor, type Party, type Visitor } from './handshake.ts';
 import { type Address, TIMES } from './link.ts';
 import { listen } from './listen.ts';
 
-/** The maximum number of connections with an unfinished handshake. Beyond it, the oldest is closed. */
+/**
+ * The maximum number of connections with an unfinished handshake. Beyond it, the oldest is closed.
+ */
 export const MAX_STRANGERS = 256;
 
 export interface ListenerOptions {
@@ -37,22 +39,34 @@ export class Listener {
   private readonly server: Server;
   /** The connections with an unfinished handshake, oldest first. */
   private readonly strangers: Map<string, Stranger> = new Map();
-  /** The current connection of each server. A new connection replaces the old one, which is presumably dead. */
+  /**
+   * The current connection of each server. A new connection replaces the old one, which is
+   * presumably dead.
+   */
   private readonly known: Map<string, Connection> = new Map();
   private readonly sockets: Set<Socket> = new Set();
 
   constructor(options: ListenerOptions) {
     this.options = options;
     const { tls } = options;
-    this.server = tls === undefined ? createServer() : createTlsServer({ ...tls, requestCert: true, rejectUnauthorized: true });
+    this.server =
+      tls === undefined
+        ? createServer()
+        : createTlsServer({ ...tls, requestCert: true, rejectUnauthorized: true });
     this.server.on('connection', (socket: Socket) => this.enter(socket));
-    this.server.on(tls === undefined ? 'connection' : 'secureConnection', (socket: Socket) => this.accept(socket));
-    this.server.on('tlsClientError', (error: Error, socket: Socket) => this.broken(socket, error.message));
+    this.server.on(tls === undefined ? 'connection' : 'secureConnection', (socket: Socket) =>
+      this.accept(socket),
+    );
+    this.server.on('tlsClientError', (error: Error, socket: Socket) =>
+      this.broken(socket, error.message),
+    );
   }
 
   /** Starts listening, and returns the actual port. @throws Error if the port is taken */
   listen({ host, port }: Address): Promise<number> {
-    return listen(this.server, host, port, (error) => this.options.broken('the port for other servers', error.message));
+    return listen(this.server, host, port, (error) =>
+      this.options.broken('the port for other servers', error.message),
+    );
   }
 
   beat(): void {
@@ -107,7 +121,8 @@ export class Listener {
         }
       },
       closed: (reason) => {
-        if (visitor !== undefined && this.known.get(visitor.name) === connection) this.known.delete(visitor.name);
+        if (visitor !== undefined && this.known.get(visitor.name) === connection)
+          this.known.delete(visitor.name);
         if (reason !== undefined) this.broken(socket, reason, visitor?.name);
       },
     });
@@ -120,7 +135,11 @@ export class Listener {
     this.options.met(name);
   }
 
-  private broken(socket: Socket, why: string, name: string | undefined = socket.remoteAddress): void {
+  private broken(
+    socket: Socket,
+    why: string,
+    name: string | undefined = socket.remoteAddress,
+  ): void {
     this.options.broken(name ?? 'somebody', why);
   }
 }

@@ -7,7 +7,10 @@ import { type Address, Link, TIMES } from './link.ts';
 import { Listener, type ListenerOptions } from './listener.ts';
 import { framesOf, Sender } from './sender.ts';
 
-/** The contents of three PEM files: the server's certificate, its private key, and the certificate of the cluster's CA. */
+/**
+ * The contents of three PEM files: the server's certificate, its private key, and the certificate
+ * of the cluster's CA.
+ */
 export interface Certificates {
   readonly cert: string;
   readonly key: string;
@@ -18,8 +21,15 @@ interface PeersOptions extends Pick<ListenerOptions, 'party' | 'meet' | 'broken'
   readonly others: Readonly<Record<string, Address>>;
   readonly tls?: Certificates | undefined;
   receive(from: string, items: readonly WireItem[]): void;
-  /** The directory that servers exchange before any message (see `Directory`). `text` returns a JSON object. */
-  readonly directory?: { readonly isOpen: boolean; text(): string; merge(from: string, data: unknown): void };
+  /**
+   * The directory that servers exchange before any message (see `Directory`). `text` returns a JSON
+   * object.
+   */
+  readonly directory?: {
+    readonly isOpen: boolean;
+    text(): string;
+    merge(from: string, data: unknown): void;
+  };
 }
 
 /** Another server has refused this one. */
@@ -39,7 +49,10 @@ export class Peers {
   private readonly senders: Map<string, Sender> = new Map();
   /** The servers that were added or have moved after the start. */
   private readonly added: Map<string, Address> = new Map();
-  /** The servers that would reject a directory, because they run an earlier release with a fixed list of servers. */
+  /**
+   * The servers that would reject a directory, because they run an earlier release with a fixed
+   * list of servers.
+   */
   private readonly withoutDirectory: Set<string> = new Set();
   /** The servers that have not been sent the newest directory. */
   private readonly uninformed: Set<string> = new Set();
@@ -64,7 +77,10 @@ export class Peers {
 
   /** Connects to all other servers. */
   dial(party: Party): void {
-    this.connect = this.link(party, { refused: (to, why) => this.options.broken(to, why), met: () => {} });
+    this.connect = this.link(party, {
+      refused: (to, why) => this.options.broken(to, why),
+      met: () => {},
+    });
   }
 
   /** Connects to a new server, or to a known server at a new address. */
@@ -94,7 +110,10 @@ export class Peers {
         const met = (): void => {
           if (this.missing().length === 0) resolve();
         };
-        this.link(party, { refused: (to, why) => reject(new RefusedError(`${to} refuses: ${why}`)), met });
+        this.link(party, {
+          refused: (to, why) => reject(new RefusedError(`${to} refuses: ${why}`)),
+          met,
+        });
         met();
       });
     } finally {
@@ -134,11 +153,15 @@ export class Peers {
     const { directory, receive } = this.options;
     const items = decodeWireItems(data);
     if (items !== undefined) receive(from, items);
-    else if (directory !== undefined && typeof data === 'object' && !Array.isArray(data)) directory.merge(from, data);
+    else if (directory !== undefined && typeof data === 'object' && !Array.isArray(data))
+      directory.merge(from, data);
     else throw new FrameError('what no server sends');
   }
 
-  /** Sends the directory if it is due. If the link is full, it drops other messages too, so none can overtake the directory. */
+  /**
+   * Sends the directory if it is due. If the link is full, it drops other messages too, so none can
+   * overtake the directory.
+   */
   private inform(to: string): void {
     const { directory } = this.options;
     const link = this.links.get(to);
@@ -153,19 +176,29 @@ export class Peers {
     const secure = tls === undefined ? undefined : createSecureContext(tls);
     const connect = (to: string, address: Address): void => {
       const met = (wantsDirectory: boolean): void => {
-        if (wantsDirectory || this.options.directory?.isOpen === true) this.withoutDirectory.delete(to);
+        if (wantsDirectory || this.options.directory?.isOpen === true)
+          this.withoutDirectory.delete(to);
         else this.withoutDirectory.add(to);
         this.uninformed.add(to);
         this.inform(to);
         told.met();
       };
       const refused = (why: string): void => told.refused(to, why);
-      const link = new Link({ party, to, address, tls: secure, met, refused, broken: (why) => broken(to, why) });
+      const link = new Link({
+        party,
+        to,
+        address,
+        tls: secure,
+        met,
+        refused,
+        broken: (why) => broken(to, why),
+      });
       this.links.get(to)?.close();
       this.links.set(to, link);
       this.senders.set(to, new Sender(link));
     };
-    for (const [to, address] of new Map([...Object.entries(others), ...this.added])) connect(to, address);
+    for (const [to, address] of new Map([...Object.entries(others), ...this.added]))
+      connect(to, address);
     return connect;
   }
 

@@ -4,10 +4,14 @@ import type { WireItem } from '../world/envelope.ts';
 import { MAX_WAITING } from './connection.ts';
 import type { Link } from './link.ts';
 
-/** Serializes data as JSON in pieces of about `limit` characters at most, so that a large message does not block the server. */
+/**
+ * Serializes data as JSON in pieces of about `limit` characters at most, so that a large message
+ * does not block the server.
+ */
 export function* piecesOf(x: unknown, limit: number): Generator<string> {
   if (typeof x === 'string') return yield* stringOf(x, limit);
-  if (typeof x !== 'object' || x === null || !isLong(x, limit)) return yield JSON.stringify(x) ?? 'null';
+  if (typeof x !== 'object' || x === null || !isLong(x, limit))
+    return yield JSON.stringify(x) ?? 'null';
   if (Array.isArray(x)) {
     for (const [n, value] of x.entries()) {
       yield n === 0 ? '[' : ',';
@@ -25,11 +29,15 @@ export function* piecesOf(x: unknown, limit: number): Generator<string> {
   yield '}';
 }
 
-/** Serializes a string in pieces. A surrogate pair that is split is written as two escapes, which parse back to the same character. */
+/**
+ * Serializes a string in pieces. A surrogate pair that is split is written as two escapes, which
+ * parse back to the same character.
+ */
 function* stringOf(x: string, limit: number): Generator<string> {
   if (x.length <= limit) return yield JSON.stringify(x);
   yield '"';
-  for (let at = 0; at < x.length; at += limit) yield JSON.stringify(x.slice(at, at + limit)).slice(1, -1);
+  for (let at = 0; at < x.length; at += limit)
+    yield JSON.stringify(x.slice(at, at + limit)).slice(1, -1);
   yield '"';
 }
 
@@ -37,7 +45,10 @@ function* stringOf(x: string, limit: number): Generator<string> {
 const PORTION = 2 ** 20;
 /** A message above this length counts as long, and is serialized in pieces of about this length. */
 const PIECE = 2 ** 16;
-/** The first long message of a turn is sent at once if it is below this length, because clients may be waiting for its entries. */
+/**
+ * The first long message of a turn is sent at once if it is below this length, because clients may
+ * be waiting for its entries.
+ */
 const AT_ONCE = 2 ** 21;
 
 /** Ends a frame after each packet, because the receiver sees a frame only when it is complete. */
@@ -53,7 +64,10 @@ export function framesOf(items: readonly WireItem[]): readonly (readonly WireIte
   return frames;
 }
 
-/** Sends messages to a server of a release without flow control. Later messages, in particular heartbeats, may overtake a long one. */
+/**
+ * Sends messages to a server of a release without flow control. Later messages, in particular
+ * heartbeats, may overtake a long one.
+ */
 export class Sender {
   private readonly link: Link;
   /** The long messages that are not sent yet. `length` is their total length. */
@@ -65,7 +79,10 @@ export class Sender {
     this.link = link;
   }
 
-  /** Sends envelopes in frames of about `PORTION` characters, because a whole turn could exceed the maximum string length. */
+  /**
+   * Sends envelopes in frames of about `PORTION` characters, because a whole turn could exceed the
+   * maximum string length.
+   */
   send(envelopes: readonly WireItem[]): void {
     let texts: string[] = [];
     let length: number = 0;
@@ -109,7 +126,10 @@ export class Sender {
   }
 }
 
-/** After each piece, serialization pauses for `SHARE` times as long as the piece took, and for at least `LEAST_PAUSE` milliseconds, so that clients are served. */
+/**
+ * After each piece, serialization pauses for `SHARE` times as long as the piece took, and for at
+ * least `LEAST_PAUSE` milliseconds, so that clients are served.
+ */
 const SHARE = 3;
 const LEAST_PAUSE = 2;
 

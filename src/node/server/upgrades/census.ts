@@ -8,8 +8,9 @@ import { withFields } from '../world/fields.ts';
 import type { World } from '../world/world.ts';
 
 /**
- * Asks the leader of each group which log format all its members support (LaggingUpgrades!Confirm). A server's own list of members is not enough,
- * because it may lag. Earlier releases ignore the question.
+ * Asks the leader of each group which log format all its members support (LaggingUpgrades!Confirm).
+ * A server's own list of members is not enough, because it may lag. Earlier releases ignore the
+ * question.
  */
 
 export interface CensusGroup {
@@ -31,8 +32,12 @@ const readAnswer = withFields({ group: read.index, format: read.index });
 
 export class Census {
   private readonly p: CensusParts;
-  /** The latest answer for each group. It expires after an election timeout, because an old server may be added meanwhile. */
-  private readonly answers: Map<number, { readonly format: number; readonly until: number }> = new Map();
+  /**
+   * The latest answer for each group. It expires after an election timeout, because an old server
+   * may be added meanwhile.
+   */
+  private readonly answers: Map<number, { readonly format: number; readonly until: number }> =
+    new Map();
   private nextAt = Number.NEGATIVE_INFINITY;
 
   constructor(p: CensusParts) {
@@ -43,7 +48,9 @@ export class Census {
   get confirmed(): number {
     const now = this.p.world.now();
     const answers = this.p.groups().map((_, n) => this.answers.get(n));
-    return Math.min(...answers.map((answer) => (answer !== undefined && now < answer.until ? answer.format : 0)));
+    return Math.min(
+      ...answers.map((answer) => (answer !== undefined && now < answer.until ? answer.format : 0)),
+    );
   }
 
   /** Asks these servers, at most once per heartbeat. Only leaders answer. */
@@ -59,12 +66,20 @@ export class Census {
     if (envelope.kind !== 'refusal' || envelope.census === undefined) return false;
     const { groups, world, settings } = this.p;
     const answer = readAnswer(envelope.census);
-    if (answer === undefined) for (const [n, group] of groups().entries()) this.confirm(from, n, group);
-    else this.answers.set(answer.group, { format: answer.format, until: world.now() + settings.election });
+    if (answer === undefined)
+      for (const [n, group] of groups().entries()) this.confirm(from, n, group);
+    else
+      this.answers.set(answer.group, {
+        format: answer.format,
+        until: world.now() + settings.election,
+      });
     return true;
   }
 
-  /** The format is taken before the read, because a read shows only that this server led when the read began. */
+  /**
+   * The format is taken before the read, because a read shows only that this server led when the
+   * read began.
+   */
   private confirm(to: string, n: number, group: CensusGroup): void {
     const { view } = group.loop;
     if (view.role !== 'leader' || group.replica.whyUnsettled() !== undefined) return;

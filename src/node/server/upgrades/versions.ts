@@ -10,12 +10,16 @@ import type { Change, Key, World } from '../world/world.ts';
 import { Census, type CensusGroup } from './census.ts';
 
 /**
- * Keeps servers of different versions from getting commands that they cannot execute (docs/adr/0029-log-formats.md).
+ * Keeps servers of different versions from getting commands that they cannot execute
+ * (docs/adr/0029-log-formats.md).
  *
- * - Every message announces the newest log format that its sender supports, and the newest one that the sender has enabled.
- * - A leader enables a format once a census shows that every member supports it, and the other servers follow. That is durable and final.
+ * - Every message announces the newest log format that its sender supports, and the newest one that
+ *   the sender has enabled.
+ * - A leader enables a format once a census shows that every member supports it, and the other
+ *   servers follow. That is durable and final.
  * - A command is refused until its format is enabled.
- * - A server that is not known to support the enabled format gets no protocol messages, so it gets no entries.
+ * - A server that is not known to support the enabled format gets no protocol messages, so it gets
+ *   no entries.
  */
 
 /** The record with the enabled format. Earlier releases read only index 0 of this part. */
@@ -25,7 +29,10 @@ export function isFormatRecord({ group, part, index }: Key): boolean {
   return group === RECORD.group && part === RECORD.part && index === RECORD.index;
 }
 
-/** After a start, commands wait this many election timeouts for other servers to answer before they are refused. */
+/**
+ * After a start, commands wait this many election timeouts for other servers to answer before they
+ * are refused.
+ */
 const GRACE = 3;
 
 /** Another server's known version. `supports` is 1 until the server shows more. */
@@ -49,7 +56,10 @@ interface VersionParts<V, O> {
 export class Versions<V, O> {
   private readonly p: VersionParts<V, O>;
   private readonly peers: Map<string, Peer> = new Map();
-  /** The servers that were not heard since the last older member was upgraded or removed. They may have been rolled back before that. */
+  /**
+   * The servers that were not heard since the last older member was upgraded or removed. They may
+   * have been rolled back before that.
+   */
   private unheard: Set<string> = new Set();
   /** The oldest format among the members at the last update. */
   private oldest = Number.POSITIVE_INFINITY;
@@ -75,7 +85,8 @@ export class Versions<V, O> {
   }
 
   /**
-   * Updates the sender's known version. Returns true if the envelope only answers a probe, or belongs to a census.
+   * Updates the sender's known version. Returns true if the envelope only answers a probe, or
+   * belongs to a census.
    * @throws UnreadableError if the sender has enabled a format that this version does not support
    */
   heard(from: string, envelope: Envelope): boolean {
@@ -87,41 +98,66 @@ export class Versions<V, O> {
     if (formats !== undefined) {
       this.enable(formats[1]);
       const supports = read.index(envelope.supports) ?? this.beforeBreak(formats[0]);
-      if (known?.announces !== true || known.supports !== supports) this.peers.set(from, { supports, announces: true });
-    } else if (isProbed) this.peers.set(from, { supports: this.p.formats.of(this.p.formats.probe), announces: false });
+      if (known?.announces !== true || known.supports !== supports)
+        this.peers.set(from, { supports, announces: true });
+    } else if (isProbed)
+      this.peers.set(from, { supports: this.p.formats.of(this.p.formats.probe), announces: false });
     // A server that has stopped announcing was downgraded.
     else if (known?.announces !== false) this.peers.set(from, SILENT);
     this.unheard.delete(from);
     return isProbed || this.census.heard(from, envelope);
   }
 
-  /** The latest format that this server knows and the one that it has enabled. Every envelope carries them. */
+  /**
+   * The latest format that this server knows and the one that it has enabled. Every envelope
+   * carries them.
+   */
   get announcement(): Pick<Envelope, 'formats' | 'supports'> {
     const { latest } = this.p.formats;
-    return { formats: [this.beforeBreak(latest), this.enabled], ...(this.enabled < latest && { supports: latest }) };
+    return {
+      formats: [this.beforeBreak(latest), this.enabled],
+      ...(this.enabled < latest && { supports: latest }),
+    };
   }
 
-  /** The enabled format. It is `undefined` for a short time after a start, while the newest format may be about to be enabled. */
+  /**
+   * The enabled format. It is `undefined` for a short time after a start, while the newest format
+   * may be about to be enabled.
+   */
   get settled(): number | undefined {
     const { formats, world } = this.p;
     const isOpen = this.enabled < formats.latest && world.now() < this.refusesFrom;
-    return isOpen && !this.lacking(formats.latest).some((name) => this.peers.has(name)) ? undefined : this.enabled;
+    return isOpen && !this.lacking(formats.latest).some((name) => this.peers.has(name))
+      ? undefined
+      : this.enabled;
   }
 
-  /** Filters the envelopes for a server. Every protocol tolerates the loss of the filtered messages. */
+  /**
+   * Filters the envelopes for a server. Every protocol tolerates the loss of the filtered messages.
+   */
   outgoing(to: string, envelopes: readonly Envelope[]): readonly Envelope[] {
-    // The leader has the entries already, and may need this server's answers before it can answer a probe.
+    // The leader has the entries already, and may need this server's answers before it can answer a
+    // probe.
     const isWithheld = ({ kind, group }: Envelope): boolean =>
       (kind === 'protocol' || kind === 'offer') && this.p.groups()[group]?.loop.view.leader !== to;
-    return this.supportOf(to) >= this.enabled ? envelopes : envelopes.filter((envelope) => !isWithheld(envelope));
+    return this.supportOf(to) >= this.enabled
+      ? envelopes
+      : envelopes.filter((envelope) => !isWithheld(envelope));
   }
 
-  /** Probes the servers whose version is unknown or too old, and enables the newest format that all members support. Call it at the start and with each heartbeat. */
+  /**
+   * Probes the servers whose version is unknown or too old, and enables the newest format that all
+   * members support. Call it at the start and with each heartbeat.
+   */
   beat(): void {
     const { formats, send } = this.p;
     for (const to of this.servers())
       if ((this.peers.get(to) ?? SILENT) === SILENT || this.supportOf(to) < this.enabled)
-        send(to, { kind: 'request', group: 0, request: readRequest(this.client, 1, formats.probe) });
+        send(to, {
+          kind: 'request',
+          group: 0,
+          request: readRequest(this.client, 1, formats.probe),
+        });
     this.followData();
   }
 
@@ -132,7 +168,10 @@ export class Versions<V, O> {
     return [{ key: RECORD, value: JSON.stringify({ enabled: this.enabled }) }];
   }
 
-  /** A command needs the support of every member. A read needs only that of the leader, which answers it. */
+  /**
+   * A command needs the support of every member. A read needs only that of the leader, which
+   * answers it.
+   */
   admit(kind: 'command' | 'read', op: O, leader: string): Admission {
     const { formats, world } = this.p;
     const limit = (): number => (kind === 'read' ? this.supportOf(leader) : this.enabled);
@@ -169,7 +208,8 @@ export class Versions<V, O> {
     // A server that has not joined yet knows only the first members.
     if (!members.includes(settings.self) || this.refusesFrom === Number.POSITIVE_INFINITY) return;
     // A member that announces nothing answers no census, and uses all its formats without asking.
-    if (members.some((name) => this.peers.get(name)?.announces === false)) this.enable(this.supportedBy(members));
+    if (members.some((name) => this.peers.get(name)?.announces === false))
+      this.enable(this.supportedBy(members));
     const announced = this.announcedBy(members);
     const confirmed = Math.min(announced, this.census.confirmed);
     const leads = groups.some(({ loop }) => loop.view.role === 'leader');
@@ -178,32 +218,47 @@ export class Versions<V, O> {
       this.awaitsSeal = false;
       world.upgraded?.();
     }
-    if ((leads && announced > this.enabled) || (this.awaitsSeal && announced > 0)) this.census.ask(this.servers());
+    if ((leads && announced > this.enabled) || (this.awaitsSeal && announced > 0))
+      this.census.ask(this.servers());
   }
 
-  /** Releases without log formats may have written data of a later format, which every member must support anyway. */
+  /**
+   * Releases without log formats may have written data of a later format, which every member must
+   * support anyway.
+   */
   private followData(): void {
     const { formats, groups } = this.p;
-    if (this.enabled < formats.latest) for (const group of groups()) this.enable(formats.ofValue(group.machine.value()));
+    if (this.enabled < formats.latest)
+      for (const group of groups()) this.enable(formats.ofValue(group.machine.value()));
     this.update();
   }
 
   private announcedBy(servers: readonly string[]): number {
     this.noticeUpgrade();
-    return servers.every((name) => this.peers.get(name)?.announces === true && !this.unheard.has(name)) ? this.supportedBy(servers) : 0;
+    return servers.every(
+      (name) => this.peers.get(name)?.announces === true && !this.unheard.has(name),
+    )
+      ? this.supportedBy(servers)
+      : 0;
   }
 
   private noticeUpgrade(): void {
     const { settings, world } = this.p;
-    const oldest = this.supportedBy(this.members().filter((name) => this.peers.has(name) || world.now() >= this.refusesFrom));
-    if (oldest > this.oldest) this.unheard = new Set(this.members().filter((name) => name !== settings.self));
+    const oldest = this.supportedBy(
+      this.members().filter((name) => this.peers.has(name) || world.now() >= this.refusesFrom),
+    );
+    if (oldest > this.oldest)
+      this.unheard = new Set(this.members().filter((name) => name !== settings.self));
     this.oldest = oldest;
   }
 
   private enable(format: number): void {
     const { latest, noun } = this.p.formats;
     if (format > latest) {
-      const own = noun === undefined ? `this version supports formats up to ${latest}` : `this program has ${noun} ${latest}`;
+      const own =
+        noun === undefined
+          ? `this version supports formats up to ${latest}`
+          : `this program has ${noun} ${latest}`;
       throw new UnreadableError(`the cluster uses ${noun ?? 'log format'} ${format}, and ${own}`);
     }
     this.enabled = Math.max(this.enabled, format);
@@ -224,7 +279,9 @@ export class Versions<V, O> {
   }
 
   private lacking(format: number): readonly string[] {
-    return this.members().filter((name) => this.supportOf(name) < format || (format > this.enabled && this.unheard.has(name)));
+    return this.members().filter(
+      (name) => this.supportOf(name) < format || (format > this.enabled && this.unheard.has(name)),
+    );
   }
 
   private supportedBy(servers: readonly string[]): number {

@@ -4,9 +4,14 @@ import { messageOf } from '../world/errors.ts';
 import { isSortedMap, mapOf, rootOf, type SortedMap } from './sorted-map.ts';
 import { childOf, type Tree, treeOf } from './sorted-tree.ts';
 
-/** Checks that a value survives a round trip through JSON, and locates the first part that does not. */
+/**
+ * Checks that a value survives a round trip through JSON, and locates the first part that does not.
+ */
 
-/** The maximum nesting depth. A fixed limit is needed because `JSON.stringify` overflows the stack at different depths on different machines. */
+/**
+ * The maximum nesting depth. A fixed limit is needed because `JSON.stringify` overflows the stack
+ * at different depths on different machines.
+ */
 export const MAX_DEPTH = 500;
 
 /** A part of a value that JSON cannot hold. */
@@ -16,7 +21,10 @@ export interface Fault {
   readonly message: string;
 }
 
-/** Thrown during a walk. Each level adds its key while the stack unwinds, so valid values need no paths. */
+/**
+ * Thrown during a walk. Each level adds its key while the stack unwinds, so valid values need no
+ * paths.
+ */
 class NotJson {
   readonly keys: (string | number)[] = [];
   readonly problem: string;
@@ -34,7 +42,9 @@ class NotJson {
 const TOO_DEEP = `contains itself, or is nested more than ${MAX_DEPTH} levels deep`;
 
 function step(path: string, key: string | number): string {
-  return typeof key === 'string' && /^[A-Za-z_$][\w$]*$/.test(key) ? `${path}.${key}` : `${path}[${JSON.stringify(key)}]`;
+  return typeof key === 'string' && /^[A-Za-z_$][\w$]*$/.test(key)
+    ? `${path}.${key}`
+    : `${path}[${JSON.stringify(key)}]`;
 }
 
 /** Whether the object is no instance of a class. */
@@ -42,28 +52,43 @@ export function isPlain(x: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(x);
   // Test runners may load code in another context, which has its own Object.prototype.
   return (
-    prototype === null || prototype === Object.prototype || (Object.getPrototypeOf(prototype) === null && x.constructor?.name === 'Object')
+    prototype === null ||
+    prototype === Object.prototype ||
+    (Object.getPrototypeOf(prototype) === null && x.constructor?.name === 'Object')
   );
 }
 
 function notJson(x: unknown): NotJson {
-  const kind = typeof x === 'object' ? `an instance of ${x?.constructor?.name || 'a class'}` : `a ${typeof x}`;
-  return new NotJson(`is ${x === undefined || typeof x === 'number' ? x : kind}, which JSON cannot hold`);
+  const kind =
+    typeof x === 'object' ? `an instance of ${x?.constructor?.name || 'a class'}` : `a ${typeof x}`;
+  return new NotJson(
+    `is ${x === undefined || typeof x === 'number' ? x : kind}, which JSON cannot hold`,
+  );
 }
 
-/** A getter or a revoked proxy may throw during a walk. A stack overflow is rethrown, because it does not depend on the value alone. */
+/**
+ * A getter or a revoked proxy may throw during a walk. A stack overflow is rethrown, because it
+ * does not depend on the value alone.
+ */
 function caught(error: unknown, ...keys: readonly (string | number)[]): NotJson {
   if (error instanceof RangeError && error.message.includes('call stack')) throw error;
-  const found = error instanceof NotJson ? error : new NotJson(`cannot be read: ${messageOf(error)}${draftAdvice(error)}`);
+  const found =
+    error instanceof NotJson
+      ? error
+      : new NotJson(`cannot be read: ${messageOf(error)}${draftAdvice(error)}`);
   found.keys.push(...keys);
   return found;
 }
 
 function draftAdvice(error: unknown): string {
-  return messageOf(error).includes('revoked') ? '. If it is a draft of immer, take it from the finished state instead' : '';
+  return messageOf(error).includes('revoked')
+    ? '. If it is a draft of immer, take it from the finished state instead'
+    : '';
 }
 
-/** Its constructor returns the given object, so a subclass adds its private fields to that object. */
+/**
+ * Its constructor returns the given object, so a subclass adds its private fields to that object.
+ */
 class Adopter {
   constructor(x: object) {
     // biome-ignore lint/correctness/noConstructorReturn: this is the only way to give a plain object a private field
@@ -72,8 +97,9 @@ class Adopter {
 }
 
 /**
- * Marks a frozen copy with its depth. A new state shares most objects with the previous one, and marked objects are not copied again. The mark is a
- * private field, which users cannot see, because a WeakMap with millions of keys stalls the process.
+ * Marks a frozen copy with its depth. A new state shares most objects with the previous one, and
+ * marked objects are not copied again. The mark is a private field, which users cannot see, because
+ * a WeakMap with millions of keys stalls the process.
  */
 class Mark extends Adopter {
   readonly #depth: number;
@@ -89,13 +115,18 @@ class Mark extends Adopter {
 }
 
 /**
- * The frozen copies with more than `WIDE` keys. They have no `Mark`, which would make `{ ...x }` slower. Their keys are kept, because `Object.keys`
- * sorts them on every call, which would pause a snapshot.
+ * The frozen copies with more than `WIDE` keys. They have no `Mark`, which would make `{ ...x }`
+ * slower. Their keys are kept, because `Object.keys` sorts them on every call, which would pause a
+ * snapshot.
  */
-const wide: WeakMap<object, { readonly depth: number; readonly keys: readonly string[] }> = new WeakMap();
+const wide: WeakMap<object, { readonly depth: number; readonly keys: readonly string[] }> =
+  new WeakMap();
 const WIDE = 48;
 
-/** Freezes a new list or object whose items are frozen, so that `frozenCopy` reuses it. @param keys all keys of an object, in order */
+/**
+ * Freezes a new list or object whose items are frozen, so that `frozenCopy` reuses it.
+ * @param keys all keys of an object, in order
+ */
 export function freezeJson(x: object, depth: number, keys: readonly string[] | undefined): void {
   if (keys !== undefined && keys.length > WIDE) wide.set(Object.freeze(x), { depth, keys });
   else Object.freeze(new Mark(x, depth));
@@ -109,11 +140,20 @@ export function keysOf(x: object): readonly string[] {
 /** Adds a property as `JSON.parse` does. */
 export function setField(target: Record<string, unknown>, key: string, value: unknown): void {
   // An assignment to this key would set the prototype.
-  if (key === '__proto__') Object.defineProperty(target, key, { value, enumerable: true, writable: true, configurable: true });
+  if (key === '__proto__')
+    Object.defineProperty(target, key, {
+      value,
+      enumerable: true,
+      writable: true,
+      configurable: true,
+    });
   else target[key] = value;
 }
 
-/** `check` walks a value without copying its contents. Only `clone` and `freeze` accept a `SortedMap`, because only states may contain one. */
+/**
+ * `check` walks a value without copying its contents. Only `clone` and `freeze` accept a
+ * `SortedMap`, because only states may contain one.
+ */
 type Mode = 'check' | 'copy' | 'clone' | 'freeze';
 
 /** Copies a value as JSON would: without properties that are `undefined`, and with 0 for -0. */
@@ -210,13 +250,20 @@ class Copier {
       if (this.depth > deepest) deepest = this.depth;
     }
     this.depth = deepest + 1;
-    if (this.freezes) freezeJson(copy, this.depth, hasAllKeys ? keys : keys.filter((key) => Object.hasOwn(copy, key)));
+    if (this.freezes)
+      freezeJson(
+        copy,
+        this.depth,
+        hasAllKeys ? keys : keys.filter((key) => Object.hasOwn(copy, key)),
+      );
     return copy;
   }
 }
 
 /** A copy, or the fault that prevented it. */
-export type Copied = { readonly copy: unknown; readonly fault?: undefined } | { readonly fault: Fault };
+export type Copied =
+  | { readonly copy: unknown; readonly fault?: undefined }
+  | { readonly fault: Fault };
 
 function copied(x: unknown, root: string, mode: Mode): Copied {
   try {
@@ -226,12 +273,18 @@ function copied(x: unknown, root: string, mode: Mode): Copied {
   }
 }
 
-/** Copies a value as a round trip through JSON would. @param root the value's name in error paths */
+/**
+ * Copies a value as a round trip through JSON would.
+ * @param root the value's name in error paths
+ */
 export function jsonCopy(x: unknown, root: string): Copied {
   return copied(x, root, 'copy');
 }
 
-/** Like `jsonCopy`, but deeply frozen. Objects from earlier frozen copies are reused, so only new objects cost time. */
+/**
+ * Like `jsonCopy`, but deeply frozen. Objects from earlier frozen copies are reused, so only new
+ * objects cost time.
+ */
 export function frozenCopy(x: unknown, root: string): Copied {
   return copied(x, root, 'freeze');
 }
@@ -256,17 +309,40 @@ function partsOf(x: object): ReadonlyMap<unknown, unknown> | undefined {
   return fields.length > 0 || isPlain(x) ? new Map(fields) : undefined;
 }
 
-/** Returns the path of the first part of `before` that is missing or different in `after`. Extra properties in `after`, such as defaults, are allowed. */
-export function firstDifference(before: unknown, after: unknown, path: string, level = 0): string | undefined {
+/**
+ * Returns the path of the first part of `before` that is missing or different in `after`. Extra
+ * properties in `after`, such as defaults, are allowed.
+ */
+export function firstDifference(
+  before: unknown,
+  after: unknown,
+  path: string,
+  level = 0,
+): string | undefined {
   if (before === after || isDeepStrictEqual(before, after)) return undefined;
-  if (typeof before !== 'object' || typeof after !== 'object' || before === null || after === null || level > MAX_DEPTH) return path;
+  if (
+    typeof before !== 'object' ||
+    typeof after !== 'object' ||
+    before === null ||
+    after === null ||
+    level > MAX_DEPTH
+  )
+    return path;
   // Persistent collections may have equal contents, and differ inside.
   const { equals } = asRecord(before);
   if (typeof equals === 'function' && equals.call(before, after) === true) return undefined;
   const ours = partsOf(before);
   const theirs = partsOf(after);
-  const isSameKind = isPlain(before) ? isPlain(after) : before.constructor?.name === after.constructor?.name;
-  if (!isSameKind || ours === undefined || theirs === undefined || (Symbol.iterator in before && ours.size !== theirs.size)) return path;
+  const isSameKind = isPlain(before)
+    ? isPlain(after)
+    : before.constructor?.name === after.constructor?.name;
+  if (
+    !isSameKind ||
+    ours === undefined ||
+    theirs === undefined ||
+    (Symbol.iterator in before && ours.size !== theirs.size)
+  )
+    return path;
   for (const [key, part] of ours) {
     const inner = step(path, typeof key === 'number' ? key : String(key));
     const found = firstDifference(part, theirs.get(key), inner, level + 1);

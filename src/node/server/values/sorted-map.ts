@@ -19,13 +19,14 @@ function treeFrom(entries: Iterable<readonly [string, unknown]>): BuiltTree {
     .map(([key, value]) => ({ key: String(key), value }))
     .sort((a, b) => (a.key < b.key ? -1 : Number(a.key > b.key)));
   const builder = new TreeBuilder(false);
-  for (const [n, { key, value }] of sorted.entries()) if (value !== undefined && key !== sorted[n + 1]?.key) builder.add(key, value);
+  for (const [n, { key, value }] of sorted.entries())
+    if (value !== undefined && key !== sorted[n + 1]?.key) builder.add(key, value);
   return new BuiltTree(builder.finish(), builder.size, true);
 }
 
 /**
- * A map's only visible property. Without it, deep comparisons would find all maps equal, and `{ ...map }` would be a valid state that has lost every
- * entry.
+ * A map's only visible property. Without it, deep comparisons would find all maps equal, and
+ * `{ ...map }` would be a valid state that has lost every entry.
  */
 const CONTENTS: PropertyDescriptor = {
   enumerable: true,
@@ -38,8 +39,9 @@ const CONTENTS: PropertyDescriptor = {
 export let rootOf: (map: SortedMap<unknown>) => Tree;
 
 /**
- * An immutable map for large states. It may appear anywhere in a state without a codec, and its values are checked and frozen like the rest of that
- * state. Reading or changing a key takes logarithmic time. Keys are converted to strings, as in an object, and are ordered as by `<`.
+ * An immutable map for large states. It may appear anywhere in a state without a codec, and its
+ * values are checked and frozen like the rest of that state. Reading or changing a key takes
+ * logarithmic time. Keys are converted to strings, as in an object, and are ordered as by `<`.
  */
 export class SortedMap<V> implements Iterable<[string, V]> {
   readonly #root: Tree;
@@ -47,7 +49,9 @@ export class SortedMap<V> implements Iterable<[string, V]> {
 
   static {
     rootOf = (map) => map.#root;
-    Object.defineProperty(SortedMap.prototype, Symbol.for('nodejs.util.inspect.custom'), { value: CONTENTS.get });
+    Object.defineProperty(SortedMap.prototype, Symbol.for('nodejs.util.inspect.custom'), {
+      value: CONTENTS.get,
+    });
   }
 
   /** If a key occurs twice, its last value counts. */
@@ -71,7 +75,10 @@ export class SortedMap<V> implements Iterable<[string, V]> {
     return this.get(key) !== undefined;
   }
 
-  /** Returns a map in which the key has this value. As in JSON, the value `undefined` removes the key. */
+  /**
+   * Returns a map in which the key has this value. As in JSON, the value `undefined` removes the
+   * key.
+   */
   with(key: string, value: V): SortedMap<V> {
     const size = this.#size - Number(this.has(key)) + Number(value !== undefined);
     return mapOf(changed(this.#root, String(key), value), size);
@@ -79,7 +86,9 @@ export class SortedMap<V> implements Iterable<[string, V]> {
 
   /** Returns a map that lacks the key. */
   without(key: string): SortedMap<V> {
-    return this.has(key) ? mapOf(changed(this.#root, String(key), undefined), this.#size - 1) : this;
+    return this.has(key)
+      ? mapOf(changed(this.#root, String(key), undefined), this.#size - 1)
+      : this;
   }
 
   /** Iterates in the order of the keys. @param from skips the keys below this one */

@@ -1,8 +1,9 @@
 import { asGiven } from '../../../core/assert.ts';
 
 /**
- * The immutable B+ tree inside a `SortedMap`. Empty nodes are removed, but small nodes are not merged. The tree's shape depends on its history, so no
- * snapshot, digest or result may depend on the shape.
+ * The immutable B+ tree inside a `SortedMap`. Empty nodes are removed, but small nodes are not
+ * merged. The tree's shape depends on its history, so no snapshot, digest or result may depend on
+ * the shape.
  */
 export interface Tree {
   readonly isLeaf: boolean;
@@ -10,7 +11,10 @@ export interface Tree {
   readonly keys: readonly string[];
   /** A leaf's values, or a branch's children. */
   readonly items: readonly unknown[];
-  /** The nesting depth of the deepest value. It is `undefined` unless all values are checked and frozen. */
+  /**
+   * The nesting depth of the deepest value. It is `undefined` unless all values are checked and
+   * frozen.
+   */
   readonly depth: number | undefined;
   /** The sum of the entries' hashes, once a digest has computed it from frozen values. */
   hash: number | undefined;
@@ -19,7 +23,12 @@ export interface Tree {
 /** The most items in a node. */
 const WIDTH = 32;
 
-export function treeOf(isLeaf: boolean, keys: readonly string[], items: readonly unknown[], depth?: number): Tree {
+export function treeOf(
+  isLeaf: boolean,
+  keys: readonly string[],
+  items: readonly unknown[],
+  depth?: number,
+): Tree {
   return { isLeaf, keys, items, depth, hash: undefined };
 }
 
@@ -51,14 +60,25 @@ export function valueAt(tree: Tree, key: string): unknown {
   return tree.keys[place] === key ? tree.items[place] : undefined;
 }
 
-/** Replaces `count` items of a node. Returns no node if it becomes empty, and two if it overflows. */
-function spliced(old: Tree, place: number, count: number, newKeys: readonly string[], newItems: readonly unknown[]): readonly Tree[] {
+/**
+ * Replaces `count` items of a node. Returns no node if it becomes empty, and two if it overflows.
+ */
+function spliced(
+  old: Tree,
+  place: number,
+  count: number,
+  newKeys: readonly string[],
+  newItems: readonly unknown[],
+): readonly Tree[] {
   const hasSameKeys = count === 1 && newKeys.length === 1 && newKeys[0] === old.keys[place];
   const keys = hasSameKeys ? old.keys : old.keys.toSpliced(place, count, ...newKeys);
   const items = old.items.toSpliced(place, count, ...newItems);
   if (keys.length <= WIDTH) return keys.length === 0 ? [] : [treeOf(old.isLeaf, keys, items)];
   const half = WIDTH / 2;
-  return [treeOf(old.isLeaf, keys.slice(0, half), items.slice(0, half)), treeOf(old.isLeaf, keys.slice(half), items.slice(half))];
+  return [
+    treeOf(old.isLeaf, keys.slice(0, half), items.slice(0, half)),
+    treeOf(old.isLeaf, keys.slice(half), items.slice(half)),
+  ];
 }
 
 function rebuilt(tree: Tree, key: string, value: unknown): readonly Tree[] {
@@ -66,7 +86,9 @@ function rebuilt(tree: Tree, key: string, value: unknown): readonly Tree[] {
   if (tree.isLeaf) {
     const count = Number(tree.keys[place] === key);
     const from = place + 1 - count;
-    return value === undefined ? spliced(tree, from, count, [], []) : spliced(tree, from, count, [key], [value]);
+    return value === undefined
+      ? spliced(tree, from, count, [], [])
+      : spliced(tree, from, count, [key], [value]);
   }
   const child = Math.max(0, place);
   const parts = rebuilt(childOf(tree, child), key, value);
@@ -79,7 +101,12 @@ function rootAbove(nodes: readonly Tree[]): Tree {
   const branches = Array.from({ length: Math.ceil(nodes.length / WIDTH) }, (_, n) => {
     const children = nodes.slice(n * WIDTH, (n + 1) * WIDTH);
     const depths = children.map(({ depth }) => depth);
-    return treeOf(false, children.map(firstKey), children, depths.every((depth) => depth !== undefined) ? Math.max(...depths) : undefined);
+    return treeOf(
+      false,
+      children.map(firstKey),
+      children,
+      depths.every((depth) => depth !== undefined) ? Math.max(...depths) : undefined,
+    );
   });
   return rootAbove(branches);
 }
@@ -97,7 +124,9 @@ export function* entriesOf(tree: Tree, from: string): Generator<[string, unknown
   for (let node = stack.pop(); node !== undefined; node = stack.pop()) {
     const { isLeaf, keys, items } = node;
     const place = placeOf(node, from);
-    if (isLeaf) for (let n = keys[place] === from ? place : place + 1; n < keys.length; n++) yield [keys[n] ?? '', items[n]];
+    if (isLeaf)
+      for (let n = keys[place] === from ? place : place + 1; n < keys.length; n++)
+        yield [keys[n] ?? '', items[n]];
     else for (let n = keys.length - 1; n >= Math.max(0, place); n--) stack.push(childOf(node, n));
   }
 }
@@ -136,7 +165,14 @@ export class TreeBuilder {
   }
 
   private endLeaf(): void {
-    this.leaves.push(treeOf(true, this.keys.splice(0), this.values.splice(0), this.isFrozen ? this.deepest : undefined));
+    this.leaves.push(
+      treeOf(
+        true,
+        this.keys.splice(0),
+        this.values.splice(0),
+        this.isFrozen ? this.deepest : undefined,
+      ),
+    );
     this.deepest = 0;
   }
 }

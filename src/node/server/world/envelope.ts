@@ -3,7 +3,9 @@ import { propertiesOf } from '../../../core/assert.ts';
 import { isIndex } from '../../../core/json.ts';
 import { isSignal, type Signal } from '../../../replica/links/signals.ts';
 
-/** The envelopes that servers exchange: protocol messages, and client requests with their replies. */
+/**
+ * The envelopes that servers exchange: protocol messages, and client requests with their replies.
+ */
 
 /** A message of the group's protocol, as plain data. The protocol's `decode` validates it. */
 export interface ProtocolEnvelope {
@@ -14,7 +16,10 @@ export interface ProtocolEnvelope {
   readonly isPatient?: true;
 }
 
-/** A message of the protocol whose snapshot is a manifest of chunks. Releases before 0.2.0 reject this kind and the next two. */
+/**
+ * A message of the protocol whose snapshot is a manifest of chunks. Releases before 0.2.0 reject
+ * this kind and the next two.
+ */
 export interface OfferEnvelope {
   readonly kind: 'offer';
   readonly group: number;
@@ -54,15 +59,24 @@ export interface ReplyEnvelope {
   readonly failure?: string;
 }
 
-/** The sender ignored a request because it is not the group's leader. `leader` is the leader that it knows of. */
+/**
+ * The sender ignored a request because it is not the group's leader. `leader` is the leader that it
+ * knows of.
+ */
 export interface RefusalEnvelope {
   readonly kind: 'refusal';
   readonly group: number;
   readonly client: string;
   readonly leader?: string;
-  /** A leader's notice that the receiver is no longer a member. Older servers treat it as an ordinary refusal. */
+  /**
+   * A leader's notice that the receiver is no longer a member. Older servers treat it as an
+   * ordinary refusal.
+   */
   readonly removed?: boolean;
-  /** A leader's notice that it hears no majority, so the others should elect a new leader. Older servers treat it as an ordinary refusal. */
+  /**
+   * A leader's notice that it hears no majority, so the others should elect a new leader. Older
+   * servers treat it as an ordinary refusal.
+   */
   readonly deaf?: boolean;
   /** The sender's progress (see `Reports`). The envelope's group is `NO_GROUP`. */
   readonly report?: unknown;
@@ -70,7 +84,9 @@ export interface RefusalEnvelope {
   readonly greeting?: unknown;
   /** The sender's digests (../digests/witness.ts). The envelope's group is `NO_GROUP`. */
   readonly digests?: unknown;
-  /** See `Witness.knowsQuick`. It is outside `digests`, where earlier releases accept no new field. */
+  /**
+   * See `Witness.knowsQuick`. It is outside `digests`, where earlier releases accept no new field.
+   */
   readonly knowsQuick?: unknown;
   /** See `Census`. */
   readonly census?: unknown;
@@ -79,13 +95,19 @@ export interface RefusalEnvelope {
 /** A group that no server has. Every release ignores the envelopes of such a group. */
 export const NO_GROUP = 1_000_000;
 
-/** Facts about the sender, attached to envelopes of every kind. Releases before 0.2.0 neither send nor read them. */
+/**
+ * Facts about the sender, attached to envelopes of every kind. Releases before 0.2.0 neither send
+ * nor read them.
+ */
 interface Announcement {
   /** The sender's run, and the number of durable writes in its folder. */
   readonly stamp?: readonly [run: number, writes: number];
   /** The sender's log formats. */
   readonly formats?: readonly [supported: number, enabled: number];
-  /** Replaces the supported format during an upgrade. Release 0.2.1 neither sends nor reads it (see `LogFormats.breaks`). */
+  /**
+   * Replaces the supported format during an upgrade. Release 0.2.1 neither sends nor reads it (see
+   * `LogFormats.breaks`).
+   */
   readonly supports?: unknown;
 }
 
@@ -105,14 +127,17 @@ export type WireItem = Envelope | Signal<unknown>;
 
 export type Send = (to: string, envelope: Envelope) => void;
 
-const isPairOrAbsent = (x: unknown): boolean => x === undefined || (Array.isArray(x) && isIndex(x[0]) && isIndex(x[1]));
+const isPairOrAbsent = (x: unknown): boolean =>
+  x === undefined || (Array.isArray(x) && isIndex(x[0]) && isIndex(x[1]));
 
 function isRequest(x: unknown): x is LoggedRequest<unknown> | ReadRequest<unknown> {
   const { type, client, session, serial, lowest, op } = propertiesOf(x);
   if (typeof client !== 'string') return false;
   if (type === 'RegisterRequest') return true;
   if (!isIndex(serial) || op === undefined) return false;
-  return type === 'ReadRequest' || (type === 'CommandRequest' && isIndex(session) && isIndex(lowest));
+  return (
+    type === 'ReadRequest' || (type === 'CommandRequest' && isIndex(session) && isIndex(lowest))
+  );
 }
 
 function isReply(x: unknown): x is Reply<unknown> {
@@ -123,12 +148,14 @@ function isReply(x: unknown): x is Reply<unknown> {
 }
 
 function isRefusal({ client, leader, removed, deaf }: Readonly<Record<string, unknown>>): boolean {
-  if (typeof client !== 'string' || (leader !== undefined && typeof leader !== 'string')) return false;
+  if (typeof client !== 'string' || (leader !== undefined && typeof leader !== 'string'))
+    return false;
   return [removed, deaf].every((said) => said === undefined || typeof said === 'boolean');
 }
 
 function isEnvelope(x: unknown): x is Envelope {
-  const { kind, group, m, request, reply, failure, formats, stamp, names, name, data } = propertiesOf(x);
+  const { kind, group, m, request, reply, failure, formats, stamp, names, name, data } =
+    propertiesOf(x);
   if (!isIndex(group)) return false;
   if (!isPairOrAbsent(formats) || !isPairOrAbsent(stamp)) return false;
   switch (kind) {
@@ -151,8 +178,8 @@ function isEnvelope(x: unknown): x is Envelope {
 }
 
 /**
- * Validates the output of `JSON.parse` as a list of envelopes. Protocol messages, operations and responses are validated later, by the protocol and the
- * application.
+ * Validates the output of `JSON.parse` as a list of envelopes. Protocol messages, operations and
+ * responses are validated later, by the protocol and the application.
  */
 export function decodeEnvelopes(x: unknown): readonly Envelope[] | undefined {
   return Array.isArray(x) && x.every(isEnvelope) ? x : undefined;

@@ -5,11 +5,14 @@ export type { Change, Key };
 
 /** Durable storage of one server. One write at a time. */
 export interface Disk {
-  /** Returns all records, sorted by group, part and index. @throws Error if they are unreadable or corrupted */
+  /**
+   * Returns all records, sorted by group, part and index.
+   * @throws Error if they are unreadable or corrupted
+   */
   read(): readonly (readonly [key: Key, value: string])[];
   /**
-   * Writes the changes atomically, and calls `done` when they are durable, possibly before it returns. After an error it is unknown whether they were
-   * written, so the server must stop.
+   * Writes the changes atomically, and calls `done` when they are durable, possibly before it
+   * returns. After an error it is unknown whether they were written, so the server must stop.
    */
   write(changes: readonly Change[], done: (error?: Error) => void): void;
   close(): void;
@@ -18,7 +21,10 @@ export interface Disk {
 /** Receives the result of background work, or its error. It is never called synchronously. */
 export type Done<T> = (result: T | Error) => void;
 
-/** The immutable files that hold snapshots. Writes and removals take effect in the order of their calls. */
+/**
+ * The immutable files that hold snapshots. Writes and removals take effect in the order of their
+ * calls.
+ */
 export interface ChunkStore {
   /** The chunks that were on the disk when the server started. */
   names(): readonly string[];
@@ -27,7 +33,8 @@ export interface ChunkStore {
   read(name: string, done: Done<Uint8Array>): void;
   remove(name: string, done: Done<void>): void;
   /**
-   * Encodes UTF-8 text for a chunk, into new bytes. All servers of a cluster must use the same encoding.
+   * Encodes UTF-8 text for a chunk, into new bytes. All servers of a cluster must use the same
+   * encoding.
    * @param prefersSpeed whether a somewhat larger chunk is acceptable if it loads faster
    */
   compress(text: Uint8Array, done: Done<Uint8Array>, prefersSpeed?: boolean): void;
@@ -38,8 +45,8 @@ export interface ChunkStore {
 export type Cancel = () => void;
 
 /**
- * A server's only access to time, randomness, other servers and the disk, so that a simulation can replace them all. Timer callbacks are never called
- * synchronously.
+ * A server's only access to time, randomness, other servers and the disk, so that a simulation can
+ * replace them all. Timer callbacks are never called synchronously.
  */
 export interface World {
   /** A monotonic clock in milliseconds, for timers. */
@@ -51,16 +58,30 @@ export interface World {
   after(milliseconds: number, f: () => void): Cancel;
   /** Calls `f` soon, but after the input that has already arrived. */
   soon(f: () => void): void;
-  /** Sends envelopes to another server. They may be delayed, duplicated, reordered or lost, but never corrupted. */
+  /**
+   * Sends envelopes to another server. They may be delayed, duplicated, reordered or lost, but
+   * never corrupted.
+   */
   send(to: string, envelopes: readonly Envelope[]): void;
   readonly disk: Disk;
-  /** Without it, a snapshot stays in memory and is sent as one message. All servers of a cluster must have it, or none. */
+  /**
+   * Without it, a snapshot stays in memory and is sent as one message. All servers of a cluster
+   * must have it, or none.
+   */
   readonly chunks?: ChunkStore;
-  /** Called once every member announces its log formats. From then on, releases that skip unknown commands must not run on this disk. */
+  /**
+   * Called once every member announces its log formats. From then on, releases that skip unknown
+   * commands must not run on this disk.
+   */
   upgraded?(): void;
-  /** The leader has accepted a new member that listens at this address. Called before any message about that member is sent. */
+  /**
+   * The leader has accepted a new member that listens at this address. Called before any message
+   * about that member is sent.
+   */
   introduce?(name: string, address: string): void;
-  /** Called before each turn of the first group's leader, so that a cluster without an id gets one. */
+  /**
+   * Called before each turn of the first group's leader, so that a cluster without an id gets one.
+   */
   leads?(term: number, voters: readonly string[]): void;
   /** Calls `done` once the trace log contains all lines so far, possibly before it returns. */
   afterTrace?(done: () => void): void;
@@ -79,7 +100,11 @@ export const realTimers: Pick<World, 'after' | 'soon'> = {
 };
 
 /** Combines the real clocks, timers and randomness with the given disk and connections. */
-export function realWorld(disk: Disk, send: (to: string, envelopes: readonly Envelope[]) => void, fail: (error: Error) => void): World {
+export function realWorld(
+  disk: Disk,
+  send: (to: string, envelopes: readonly Envelope[]) => void,
+  fail: (error: Error) => void,
+): World {
   return {
     now: () => performance.now(),
     time: () => Date.now(),

@@ -3,7 +3,10 @@ import { OptionError } from '../../server/contract/options.ts';
 import { matcher } from '../parsing/pattern.ts';
 import { CATEGORIES, categoriesOf } from './categories.ts';
 
-/** Client authentication and permissions, read from a Redis ACL file (`aclfile`). Only the rules that apply to this store are supported. */
+/**
+ * Client authentication and permissions, read from a Redis ACL file (`aclfile`). Only the rules
+ * that apply to this store are supported.
+ */
 
 /** A user's permissions as plain data. */
 export interface Rights {
@@ -16,7 +19,10 @@ export interface User {
   readonly name: string;
   /** Another thread can rebuild the user from these. */
   readonly rights: Rights;
-  /** @param command in lower case @param argument its first argument, which may name a subcommand */
+  /**
+   * @param command in lower case
+   * @param argument its first argument, which may name a subcommand
+   */
   mayRun(command: string, argument?: string): boolean;
   mayUse(key: string): boolean;
   /** Whether the user may run every command on every key, as operators must. */
@@ -26,7 +32,10 @@ export interface User {
 export interface Access {
   /** The user of an unauthenticated connection. It is `undefined` if authentication is required. */
   readonly guest: User | undefined;
-  /** Authenticates a user. Returns `undefined` if the user is unknown or disabled, or the password (as latin1 bytes) is wrong. */
+  /**
+   * Authenticates a user. Returns `undefined` if the user is unknown or disabled, or the password
+   * (as latin1 bytes) is wrong.
+   */
   enter(name: string, password: string): User | undefined;
 }
 
@@ -51,10 +60,16 @@ const WORDS: ReadonlyMap<string, Partial<Draft>> = new Map<string, Partial<Draft
   ['allcommands', { commands: [{ isAllowed: true, of: '@all' }] }],
   ['nocommands', { commands: [] }],
   ['reset', NEW],
-  // These change nothing, because a node has one database, and no channels, selectors or RESTORE payloads.
-  ...['allchannels', 'resetchannels', 'alldbs', 'clearselectors', 'sanitize-payload', 'skip-sanitize-payload'].map(
-    (word) => [word, {}] as const,
-  ),
+  // These change nothing, because a node has one database, and no channels, selectors or RESTORE
+  // payloads.
+  ...[
+    'allchannels',
+    'resetchannels',
+    'alldbs',
+    'clearselectors',
+    'sanitize-payload',
+    'skip-sanitize-payload',
+  ].map((word) => [word, {}] as const),
 ]);
 
 const RULES =
@@ -68,7 +83,8 @@ const UNSUPPORTED: readonly (readonly [rule: RegExp, what: string])[] = [
 ];
 
 function whyRefused(rule: string): string {
-  if (/^[<!]/.test(rule)) return `a rule with ${rule.charAt(0)} removes a password that the user does not have`;
+  if (/^[<!]/.test(rule))
+    return `a rule with ${rule.charAt(0)} removes a password that the user does not have`;
   const [, what] = UNSUPPORTED.find(([pattern]) => pattern.test(rule)) ?? [];
   return `${JSON.stringify(rule)} ${what === undefined ? `is not a rule; ${RULES}` : `cannot be enforced: lockstep does not support ${what}`}`;
 }
@@ -88,11 +104,13 @@ function ruled(draft: Draft, rule: string): Draft | undefined {
   const hash = passwordIn(rule);
   if (hash !== undefined) {
     const others = draft.passwords.filter((known) => !known.equals(hash));
-    if (sign === '>' || sign === '#') return { ...draft, needsPassword: true, passwords: [...others, hash] };
+    if (sign === '>' || sign === '#')
+      return { ...draft, needsPassword: true, passwords: [...others, hash] };
     return others.length < draft.passwords.length ? { ...draft, passwords: others } : undefined;
   }
   const [, pattern] = /^(?:%rw|%wr)?~(.*)$/is.exec(rule) ?? [];
-  if (pattern !== undefined) return { ...draft, patterns: [...draft.patterns, Buffer.from(pattern).toString('latin1')] };
+  if (pattern !== undefined)
+    return { ...draft, patterns: [...draft.patterns, Buffer.from(pattern).toString('latin1')] };
   if (sign === '&') return draft;
   const isKnown = of === '@all' || CATEGORIES.includes(of) || /^[a-z][\w.-]*(\|[!-{]+)?$/.test(of);
   if ((sign !== '+' && sign !== '-') || !isKnown) return undefined;
@@ -114,11 +132,21 @@ export function userOf(name: string, { patterns, commands }: Rights): User {
     return commands.findLast(isAbout)?.isAllowed === true;
   };
   const last = commands.findLastIndex(({ of }) => of === '@all');
-  const isFree = patterns.includes('*') && last >= 0 && commands.slice(last).every(({ isAllowed }) => isAllowed);
-  return { name, rights: { patterns, commands }, mayRun, mayUse: (key) => matches.some((test) => test(key)), isFree };
+  const isFree =
+    patterns.includes('*') && last >= 0 && commands.slice(last).every(({ isAllowed }) => isAllowed);
+  return {
+    name,
+    rights: { patterns, commands },
+    mayRun,
+    mayUse: (key) => matches.some((test) => test(key)),
+    isFree,
+  };
 }
 
-/** Parses an ACL file, whose lines have the form `user NAME RULE...`. @throws OptionError if a line is invalid */
+/**
+ * Parses an ACL file, whose lines have the form `user NAME RULE...`.
+ * @throws OptionError if a line is invalid
+ */
 export function accessOf(text: string): Access {
   const drafts = new Map<string, Draft>();
   for (const [n, line] of text
@@ -128,8 +156,10 @@ export function accessOf(text: string): Access {
     const [first = '', named, ...rules] = line.trim().split(/\s+/);
     const name = named && Buffer.from(named).toString('latin1');
     if (first === '' || first.startsWith('#')) continue;
-    const wrong = (why: string): OptionError => new OptionError(`line ${n + 1} of the users: ${why}`);
-    if (first.toLowerCase() !== 'user' || name === undefined) throw wrong('it must begin with "user NAME"');
+    const wrong = (why: string): OptionError =>
+      new OptionError(`line ${n + 1} of the users: ${why}`);
+    if (first.toLowerCase() !== 'user' || name === undefined)
+      throw wrong('it must begin with "user NAME"');
     if (drafts.has(name)) throw wrong(`${name} already has a line`);
     const draft = rules.reduce((before, rule) => {
       const after = ruled(before, rule);
@@ -138,8 +168,15 @@ export function accessOf(text: string): Access {
     }, NEW);
     drafts.set(name, draft);
   }
-  const users = new Map([...drafts].filter(([, { isOn }]) => isOn).map(([name, draft]) => [name, { draft, user: userOf(name, draft) }]));
-  if (users.size === 0) throw new OptionError('no user may connect: the users need a line such as "user default on >PASSWORD ~* +@all"');
+  const users = new Map(
+    [...drafts]
+      .filter(([, { isOn }]) => isOn)
+      .map(([name, draft]) => [name, { draft, user: userOf(name, draft) }]),
+  );
+  if (users.size === 0)
+    throw new OptionError(
+      'no user may connect: the users need a line such as "user default on >PASSWORD ~* +@all"',
+    );
   const guest = users.get('default');
   return {
     guest: guest?.draft.needsPassword === false ? guest.user : undefined,
@@ -147,7 +184,10 @@ export function accessOf(text: string): Access {
       const found = users.get(name);
       const given = hashOf(Buffer.from(password, 'latin1'));
       if (found === undefined) return undefined;
-      return !found.draft.needsPassword || found.draft.passwords.some((known) => timingSafeEqual(known, given)) ? found.user : undefined;
+      return !found.draft.needsPassword ||
+        found.draft.passwords.some((known) => timingSafeEqual(known, given))
+        ? found.user
+        : undefined;
     },
   };
 }

@@ -6,8 +6,9 @@ import { withFields } from '../../server/world/fields.ts';
 import { decodePart, type Part } from '../kv/commands/serialize.ts';
 
 /**
- * The backup format (docs/operating.md): JSON lines, with a header first and the key count and a checksum last. Every later version must be able to read
- * it. Raise the version when you add a significant field or change a field's meaning.
+ * The backup format (docs/operating.md): JSON lines, with a header first and the key count and a
+ * checksum last. Every later version must be able to read it. Raise the version when you add a
+ * significant field or change a field's meaning.
  */
 
 const FORMAT = 'lockstep-backup';
@@ -26,7 +27,10 @@ export interface Head {
   readonly hasStructures?: boolean;
 }
 
-/** A key with its string value (as latin1 bytes), or with one part of its structure. The parts of a structure are in consecutive rows. */
+/**
+ * A key with its string value (as latin1 bytes), or with one part of its structure. The parts of a
+ * structure are in consecutive rows.
+ */
 export type Row = {
   readonly key: string;
   /** The expiry time in milliseconds since 1970, if the key expires. */
@@ -57,11 +61,16 @@ function isAscii(bytes: string): boolean {
   return Buffer.byteLength(bytes) === bytes.length;
 }
 
-/** Encodes bytes as a JSON field: as a string if they are valid UTF-8, and otherwise as base64 under another name. */
+/**
+ * Encodes bytes as a JSON field: as a string if they are valid UTF-8, and otherwise as base64 under
+ * another name.
+ */
 function fieldOf(name: string, bytes: string): string {
   if (isAscii(bytes)) return `"${name}":${JSON.stringify(bytes)}`;
   const buffer = Buffer.from(bytes, 'latin1');
-  return isUtf8(buffer) ? `"${name}":${JSON.stringify(buffer.toString())}` : `"${name}Base64":"${buffer.toString('base64')}"`;
+  return isUtf8(buffer)
+    ? `"${name}":${JSON.stringify(buffer.toString())}`
+    : `"${name}Base64":"${buffer.toString('base64')}"`;
 }
 
 export function headLine({ hasStructures = false, ...head }: Head): string {
@@ -69,8 +78,8 @@ export function headLine({ hasStructures = false, ...head }: Head): string {
 }
 
 /**
- * Encodes the strings in an item of a structure as text or base64. The items of consumer groups are objects, which are written as they are: their names
- * have one character per byte.
+ * Encodes the strings in an item of a structure as text or base64. The items of consumer groups are
+ * objects, which are written as they are: their names have one character per byte.
  */
 function shown(x: unknown): unknown {
   if (Array.isArray(x)) return x.map(shown);
@@ -89,7 +98,10 @@ function unshown(x: unknown): unknown {
 
 export function rowText(row: Row): string {
   const { key, expires } = row;
-  const content = 'part' in row ? JSON.stringify({ ...row.part, items: shown(row.part.items) }).slice(1, -1) : fieldOf('value', row.value);
+  const content =
+    'part' in row
+      ? JSON.stringify({ ...row.part, items: shown(row.part.items) }).slice(1, -1)
+      : fieldOf('value', row.value);
   return `{${fieldOf('key', key)},${content}${expires === undefined ? '' : `,"expires":${expires}`}}`;
 }
 
@@ -101,7 +113,8 @@ function endLine({ keys, sha256 }: End): string {
 function headIn(line: unknown): Head {
   const { peek, index, text } = read;
   const version = index(peek(line, 'version'));
-  if (peek(line, 'format') !== FORMAT || version === undefined) throw new BackupError('it is not a lockstep backup');
+  if (peek(line, 'format') !== FORMAT || version === undefined)
+    throw new BackupError('it is not a lockstep backup');
   if (version > VERSION.structures)
     throw new BackupError(
       `it was written by a newer version of lockstep (it has format ${version}, but this version reads up to ${VERSION.structures})`,
@@ -113,12 +126,29 @@ function headIn(line: unknown): Head {
 
 /** Decodes a value that is given either as a string or as base64 to latin1 bytes. */
 export function bytesIn(text: unknown, base64: unknown): string | undefined {
-  if (typeof text === 'string' && base64 === undefined) return isAscii(text) ? text : Buffer.from(text).toString('latin1');
-  if (text !== undefined || typeof base64 !== 'string' || !/^[A-Za-z0-9+/]*={0,2}$/.test(base64) || base64.length % 4 > 0) return undefined;
+  if (typeof text === 'string' && base64 === undefined)
+    return isAscii(text) ? text : Buffer.from(text).toString('latin1');
+  if (
+    text !== undefined ||
+    typeof base64 !== 'string' ||
+    !/^[A-Za-z0-9+/]*={0,2}$/.test(base64) ||
+    base64.length % 4 > 0
+  )
+    return undefined;
   return Buffer.from(base64, 'base64').toString('latin1');
 }
 
-const FIELDS: ReadonlySet<string> = new Set(['key', 'keyBase64', 'value', 'valueBase64', 'expires', 'type', 'from', 'items', 'head']);
+const FIELDS: ReadonlySet<string> = new Set([
+  'key',
+  'keyBase64',
+  'value',
+  'valueBase64',
+  'expires',
+  'type',
+  'from',
+  'items',
+  'head',
+]);
 
 function contentIn(x: object): { readonly value: string } | { readonly part: Part } | undefined {
   const { peek } = read;
@@ -131,22 +161,32 @@ function contentIn(x: object): { readonly value: string } | { readonly part: Par
 /** Validates a row. Returns `undefined` if it is invalid. */
 export function rowIn(x: unknown): Row | undefined {
   const { peek } = read;
-  if (typeof x !== 'object' || x === null || !Object.keys(x).every((name) => FIELDS.has(name))) return undefined;
+  if (typeof x !== 'object' || x === null || !Object.keys(x).every((name) => FIELDS.has(name)))
+    return undefined;
   const key = bytesIn(peek(x, 'key'), peek(x, 'keyBase64'));
   const expires = peek(x, 'expires');
   const content = contentIn(x);
   if (key === undefined || content === undefined) return undefined;
   if (expires === undefined) return { key, ...content };
-  return typeof expires === 'number' && Number.isSafeInteger(expires) ? { key, ...content, expires } : undefined;
+  return typeof expires === 'number' && Number.isSafeInteger(expires)
+    ? { key, ...content, expires }
+    : undefined;
 }
 
 /** Parses the last line. Returns `undefined` for any other line. */
-const endIn: read.Reader<End> = read.object({ end: read.is(true), keys: read.index, sha256: read.text });
+const endIn: read.Reader<End> = read.object({
+  end: read.is(true),
+  keys: read.index,
+  sha256: read.text,
+});
 
 /** The target length of a piece, in characters. The server does other work between two pieces. */
 const PIECE = 65_536;
 
-/** Serializes a backup lazily, so that only one piece is in memory at a time. `undefined` among the rows ends a piece, which may then be empty. */
+/**
+ * Serializes a backup lazily, so that only one piece is in memory at a time. `undefined` among the
+ * rows ends a piece, which may then be empty.
+ */
 export function* backupOf(head: Head, rows: Iterable<Row | undefined>): Generator<Buffer> {
   const hash = createHash('sha256');
   let text = headLine(head);
@@ -170,7 +210,10 @@ export function* backupOf(head: Head, rows: Iterable<Row | undefined>): Generato
   yield Buffer.from(endLine({ keys, sha256: hash.digest('hex') }));
 }
 
-/** The longest row is a stream entry that fills a request of 8 MiB, and JSON takes up to 6 characters for a byte. */
+/**
+ * The longest row is a stream entry that fills a request of 8 MiB, and JSON takes up to 6
+ * characters for a byte.
+ */
 export const LONGEST_LINE = 67_108_864;
 const NEWLINE = 10;
 
@@ -198,7 +241,10 @@ function readLines(bytes: Buffer, at: Progress): readonly Row[] {
     if (row === undefined) {
       at.end = endIn(x);
       if (at.end === undefined) throw new BackupError(`it is damaged after ${at.keys} keys`);
-      hashed = bytes.subarray(0, bytes.length - lines.slice(n).reduce((sum, l) => sum + Buffer.byteLength(l) + 1, 0));
+      hashed = bytes.subarray(
+        0,
+        bytes.length - lines.slice(n).reduce((sum, l) => sum + Buffer.byteLength(l) + 1, 0),
+      );
     } else {
       rows.push(row);
       if (isFirst(row)) at.keys += 1;
@@ -210,7 +256,8 @@ function readLines(bytes: Buffer, at: Progress): readonly Row[] {
 
 /**
  * Reads a backup, and passes its rows to `take` as they arrive.
- * @throws BackupError if it is invalid, truncated or modified. That may show only at the end, so read it once before using its rows.
+ * @throws BackupError if it is invalid, truncated or modified. That may show only at the end, so
+ *   read it once before using its rows.
  */
 export async function readBackup(
   source: AsyncIterable<Buffer>,
@@ -229,12 +276,16 @@ export async function readBackup(
     begun.push(chunk.subarray(next));
     length += chunk.length - next;
     if (length > LONGEST_LINE)
-      throw new BackupError(at.head === undefined ? 'it is not a lockstep backup' : 'one of its lines is too long');
+      throw new BackupError(
+        at.head === undefined ? 'it is not a lockstep backup' : 'one of its lines is too long',
+      );
   }
   const { head, end, keys, hash } = at;
   if (head === undefined) throw new BackupError('it is not a lockstep backup');
-  if (end === undefined || length > 0) throw new BackupError(`it is truncated after ${keys} of ${head.keys} keys`);
-  if (end.keys !== keys || end.sha256 !== hash.digest('hex')) throw new BackupError('it was changed: its checksum does not match');
+  if (end === undefined || length > 0)
+    throw new BackupError(`it is truncated after ${keys} of ${head.keys} keys`);
+  if (end.keys !== keys || end.sha256 !== hash.digest('hex'))
+    throw new BackupError('it was changed: its checksum does not match');
   return head;
 }
 

@@ -8,7 +8,10 @@ const PART = 65_536;
 /** The number of expired keys that are skipped in one turn of the event loop. */
 const SKIPPED = 4096;
 
-/** Lists the keys that have not expired. While it skips expired keys, it regularly yields `undefined`, so that the caller can pause. */
+/**
+ * Lists the keys that have not expired. While it skips expired keys, it regularly yields
+ * `undefined`, so that the caller can pause.
+ */
 export function* rowsOf(stores: readonly Store[]): Generator<Row | undefined> {
   let skipped = 0;
   for (const store of stores)

@@ -12,13 +12,22 @@ export function probeOf({ from }: GroupStatus): StoreOp {
   return { type: 'exists', key: from };
 }
 
-/** Checks whether a node can serve, by reading a key of each group. Knowing a leader is not enough, because that leader may have lost its majority. */
+/**
+ * Checks whether a node can serve, by reading a key of each group. Knowing a leader is not enough,
+ * because that leader may have lost its majority.
+ */
 export class Health {
   private readonly server: StoreServer;
-  /** The pending read of each group. Requests share it, because `/health` needs no authentication and could be flooded. */
+  /**
+   * The pending read of each group. Requests share it, because `/health` needs no authentication
+   * and could be flooded.
+   */
   private readonly reads: Map<number, Promise<boolean>> = new Map();
   private runningCheck: Promise<unknown> = Promise.resolve();
-  /** Requests share a check, because `/ready` needs no authentication. They share only one that has not begun, so its answer is never stale. */
+  /**
+   * Requests share a check, because `/ready` needs no authentication. They share only one that has
+   * not begun, so its answer is never stale.
+   */
   private nextCheck: Promise<Answer> | undefined;
 
   constructor(server: StoreServer) {
@@ -44,18 +53,29 @@ export class Health {
   }
 
   private async readiness(checkVoters: () => Promise<Verdict>): Promise<Answer> {
-    // The reads come first, because a new leader's commit index is current only after it has answered one.
+    // The reads come first, because a new leader's commit index is current only after it has
+    // answered one.
     const failed = await this.failedGroups();
     const voters = await checkVoters();
-    const reasons = [...(failed.length === 0 ? [] : [`no leader with a quorum answers for group ${failed.join(', ')}`]), ...voters.reasons];
+    const reasons = [
+      ...(failed.length === 0
+        ? []
+        : [`no leader with a quorum answers for group ${failed.join(', ')}`]),
+      ...voters.reasons,
+    ];
     if (reasons.length > 0) return { status: 503, body: { ready: false, reasons } };
-    return { status: 200, body: { ready: true, ...(voters.lagUnknown.length > 0 && { lagUnknown: voters.lagUnknown }) } };
+    return {
+      status: 200,
+      body: { ready: true, ...(voters.lagUnknown.length > 0 && { lagUnknown: voters.lagUnknown }) },
+    };
   }
 
   /** Lists the groups that do not answer a read. */
   private async failedGroups(): Promise<readonly number[]> {
     const { groups } = this.server.status();
-    const serves = await Promise.all(groups.map((group) => group.leader !== undefined && this.read(group)));
+    const serves = await Promise.all(
+      groups.map((group) => group.leader !== undefined && this.read(group)),
+    );
     return groups.filter((_, n) => !serves[n]).map(({ group }) => group);
   }
 

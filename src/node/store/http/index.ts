@@ -46,8 +46,14 @@ const MONITORING: ReadonlySet<string> = new Set(['/status', '/metrics', '/health
 
 const pathOf = ({ url = '' }: IncomingMessage): string => url.split('?', 1).join('');
 
-const NOT_READY: Answer = { status: 503, body: { ready: false, reasons: ['this server is stopping'] } };
-const cannotAsk = async (): Promise<Verdict> => ({ reasons: ['this server cannot ask the voters'], lagUnknown: [] });
+const NOT_READY: Answer = {
+  status: 503,
+  body: { ready: false, reasons: ['this server is stopping'] },
+};
+const cannotAsk = async (): Promise<Verdict> => ({
+  reasons: ['this server cannot ask the voters'],
+  lagUnknown: [],
+});
 
 const MAX_CONNECTIONS = 1000;
 /** The time limit for receiving a request, in milliseconds. */
@@ -73,7 +79,12 @@ function methodsAt(
   }
   switch (path) {
     case '/status':
-      return { GET: () => ({ status: 200, body: { ...(overview?.() ?? server.status()), latencies: latencies?.() } }) };
+      return {
+        GET: () => ({
+          status: 200,
+          body: { ...(overview?.() ?? server.status()), latencies: latencies?.() },
+        }),
+      };
     case '/health':
       return { GET: () => health.check() };
     case '/ready':
@@ -81,7 +92,9 @@ function methodsAt(
     case '/metrics':
       return {
         GET: () => {
-          const body = metricsOf(server.status(), latencies?.()) + (overview === undefined ? '' : monitorMetricsOf(overview()));
+          const body =
+            metricsOf(server.status(), latencies?.()) +
+            (overview === undefined ? '' : monitorMetricsOf(overview()));
           return { status: 200, body, type: METRICS_TYPE };
         },
       };
@@ -99,11 +112,19 @@ function methodsAt(
     case '/restore':
       return { POST: async () => restore(server, await bodyOf(request, LONGEST_LINE)) };
     default:
-      throw new HttpError(404, 'no-path', 'there are /status, /health, /ready, /metrics, /kv/KEY, /members, /leader, /backup and /restore');
+      throw new HttpError(
+        404,
+        'no-path',
+        'there are /status, /health, /ready, /metrics, /kv/KEY, /members, /leader, /backup and /restore',
+      );
   }
 }
 
-async function answer(request: IncomingMessage, server: StoreServer, options: Context): Promise<Answer> {
+async function answer(
+  request: IncomingMessage,
+  server: StoreServer,
+  options: Context,
+): Promise<Answer> {
   checkOrigin(request, options.host);
   const path = pathOf(request);
   const key = /^\/kv\/(.+)$/.exec(path)?.[1];
@@ -113,13 +134,19 @@ async function answer(request: IncomingMessage, server: StoreServer, options: Co
   const run = Object.hasOwn(methods, method) ? methods[method] : undefined;
   const allow = Object.keys(methods).join(', ');
   if (run === undefined) throw new HttpError(405, 'no-method', `${path} has ${allow}`, allow);
-  if (options.isStopping && !MONITORING.has(path)) throw new HttpError(503, 'cluster-down', STOPPING);
+  if (options.isStopping && !MONITORING.has(path))
+    throw new HttpError(503, 'cluster-down', STOPPING);
   return run();
 }
 
-function respond(request: IncomingMessage, response: ServerResponse, { status, body, pieces, type, allow }: Answer): void {
+function respond(
+  request: IncomingMessage,
+  response: ServerResponse,
+  { status, body, pieces, type, allow }: Answer,
+): void {
   const text = type === undefined ? `${JSON.stringify(body)}\n` : String(body);
-  // The client may never send the rest of a refused body, so its next request would be misread as that rest.
+  // The client may never send the rest of a refused body, so its next request would be misread as
+  // that rest.
   if (!request.complete) response.setHeader('connection', 'close');
   if (allow !== undefined) response.setHeader('allow', allow);
   response.writeHead(status, {
@@ -133,19 +160,28 @@ function respond(request: IncomingMessage, response: ServerResponse, { status, b
   else if (pieces !== undefined) void pour(response, pieces);
   else if (request.complete) response.end(text);
   else {
-    // Many clients read the answer only after they have sent the whole body. Closing the connection before that would give them a broken pipe.
+    // Many clients read the answer only after they have sent the whole body. Closing the connection
+    // before that would give them a broken pipe.
     response.write(text);
     request.once('end', () => response.end()).resume();
   }
 }
 
 /**
- * Serves a node's status, metrics, operator commands and keys over HTTP. docs/running.md lists the paths.
+ * Serves a node's status, metrics, operator commands and keys over HTTP. docs/running.md lists the
+ * paths.
  * @throws Error if the port is not available
  */
 export async function serveHttp(server: StoreServer, options: HttpOptions): Promise<Listening> {
-  const context: Context = { ...options, health: new Health(options.unmeasured ?? server), isStopping: false };
-  /** `accepted` counts the unanswered commands from before a stop, and `open` all unanswered requests. */
+  const context: Context = {
+    ...options,
+    health: new Health(options.unmeasured ?? server),
+    isStopping: false,
+  };
+  /**
+   * `accepted` counts the unanswered commands from before a stop, and `open` all unanswered
+   * requests.
+   */
   const counts = { accepted: 0, open: 0, connections: 0, refusals: 0 };
   let lastCommandAt = Number.NEGATIVE_INFINITY;
   const listener = createServer({ requestTimeout: TIMEOUT }, (request, response) => {
@@ -159,12 +195,17 @@ export async function serveHttp(server: StoreServer, options: HttpOptions): Prom
       if (isCommand) lastCommandAt = performance.now();
     });
     const finish = (given: Answer): void => {
-      // An accepted request keeps its connection, because further requests may be pipelined behind it.
+      // An accepted request keeps its connection, because further requests may be pipelined behind
+      // it.
       if (context.isStopping && accepted === 0) response.setHeader('connection', 'close');
       respond(request, response, given);
     };
     answer(request, server, context).then(finish, (error: unknown) =>
-      finish(error instanceof HttpError ? error.answer : { status: 500, body: { error: 'internal', message: messageOf(error) } }),
+      finish(
+        error instanceof HttpError
+          ? error.answer
+          : { status: 500, body: { error: 'internal', message: messageOf(error) } },
+      ),
     );
   });
   listener.on('connection', (socket) => {
@@ -190,6 +231,13 @@ export async function serveHttp(server: StoreServer, options: HttpOptions): Prom
       listener.closeAllConnections();
       await closed;
     },
-    limits: () => [{ name: 'http_connections', used: counts.connections, max: MAX_CONNECTIONS, refusals: counts.refusals }],
+    limits: () => [
+      {
+        name: 'http_connections',
+        used: counts.connections,
+        max: MAX_CONNECTIONS,
+        refusals: counts.refusals,
+      },
+    ],
   };
 }

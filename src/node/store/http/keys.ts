@@ -27,18 +27,51 @@ function valueIn(body: Readonly<Record<string, unknown>>): string {
 /** The maximum lifetime of a key, which is 1000 years. */
 const MAX_SECONDS = 31_536_000_000;
 
-/** Parses the body of a PUT, such as `{"value": "a", "when": "absent", "seconds": 60}`. `"expected"` gives the required old value, or `null` for none. */
+/**
+ * Parses the body of a PUT, such as `{"value": "a", "when": "absent", "seconds": 60}`. `"expected"`
+ * gives the required old value, or `null` for none.
+ */
 export function putOf(key: string, body: unknown): StoreOp {
   const fields = propertiesOf(body);
-  const unknown = Object.keys(fields).find((name) => !['value', 'base64', 'when', 'expected', 'seconds'].includes(name));
-  if (unknown !== undefined) throw new HttpError(400, 'bad-body', `the body has no field ${JSON.stringify(unknown)}`);
+  const unknown = Object.keys(fields).find(
+    (name) => !['value', 'base64', 'when', 'expected', 'seconds'].includes(name),
+  );
+  if (unknown !== undefined)
+    throw new HttpError(400, 'bad-body', `the body has no field ${JSON.stringify(unknown)}`);
   const { when, expected, seconds } = fields;
   const value = valueIn(fields);
-  if (seconds !== undefined && !(typeof seconds === 'number' && Number.isInteger(seconds) && seconds > 0 && seconds <= MAX_SECONDS))
-    throw new HttpError(400, 'bad-body', '"seconds" must be an integer above 0: the lifetime of the key');
-  if (expected !== undefined && seconds === undefined && when === undefined && (typeof expected === 'string' || expected === null))
-    return { type: 'compareAndSet', key, expected: expected === null ? null : bytesOf(expected), value };
-  if (expected !== undefined) throw new HttpError(400, 'bad-body', '"expected" must be a text or null, without "when" and "seconds"');
+  if (
+    seconds !== undefined &&
+    !(
+      typeof seconds === 'number' &&
+      Number.isInteger(seconds) &&
+      seconds > 0 &&
+      seconds <= MAX_SECONDS
+    )
+  )
+    throw new HttpError(
+      400,
+      'bad-body',
+      '"seconds" must be an integer above 0: the lifetime of the key',
+    );
+  if (
+    expected !== undefined &&
+    seconds === undefined &&
+    when === undefined &&
+    (typeof expected === 'string' || expected === null)
+  )
+    return {
+      type: 'compareAndSet',
+      key,
+      expected: expected === null ? null : bytesOf(expected),
+      value,
+    };
+  if (expected !== undefined)
+    throw new HttpError(
+      400,
+      'bad-body',
+      '"expected" must be a text or null, without "when" and "seconds"',
+    );
   if (when !== undefined && when !== 'absent' && when !== 'present')
     throw new HttpError(400, 'bad-body', '"when" must be "absent" or "present"');
   const condition = when === undefined ? {} : ({ when } as const);
@@ -60,15 +93,25 @@ function answerTo(op: StoreOp, response: KvResponse): Answer {
     throw new HttpError(status, code, message);
   };
   return match<[StoreOp, KvResponse], Answer>([op, response])
-    .with([P._, { type: 'value', value: P.string.select() }], (value) => ({ status: 200, body: shown(value) }))
+    .with([P._, { type: 'value', value: P.string.select() }], (value) => ({
+      status: 200,
+      body: shown(value),
+    }))
     .with([P._, { type: 'done', changed: true }], () => ({ status: 200, body: { changed: true } }))
-    .with([P._, { type: 'value' }], [{ type: 'delete' }, { type: 'done' }], () => refuse(404, 'no-key', 'there is no such key'))
-    .with([P._, { type: 'done' }], () => refuse(412, 'condition-failed', 'the condition does not hold: nothing was changed'))
+    .with([P._, { type: 'value' }], [{ type: 'delete' }, { type: 'done' }], () =>
+      refuse(404, 'no-key', 'there is no such key'),
+    )
+    .with([P._, { type: 'done' }], () =>
+      refuse(412, 'condition-failed', 'the condition does not hold: nothing was changed'),
+    )
     .with([P._, { type: 'error' }], ([, { message }]) => refuse(400, 'refused', message))
     .otherwise(([, { type }]) => refuse(500, 'internal', `an answer of another kind: ${type}`));
 }
 
-/** Executes an operation on one key. A client may retry after 503, but not after 504, because the operation may have been executed. */
+/**
+ * Executes an operation on one key. A client may retry after 503, but not after 504, because the
+ * operation may have been executed.
+ */
 export async function operate(server: StoreServer, op: StoreOp): Promise<Answer> {
   const refusal = 'key' in op ? refusalOf(op) : undefined;
   if (refusal !== undefined) throw new HttpError(400, 'refused', refusal);

@@ -3,7 +3,10 @@ import type { StoreServer } from '../kv/key-store.ts';
 
 /** Measures the latency of a server's operations. */
 
-/** Returns the upper bound of the bucket that contains the quantile. It is infinity for the last bucket, and `undefined` if there were no operations. */
+/**
+ * Returns the upper bound of the bucket that contains the quantile. It is infinity for the last
+ * bucket, and `undefined` if there were no operations.
+ */
 export function quantile(counts: readonly number[], share: number): number | undefined {
   const all = counts.reduce((a, b) => a + b, 0);
   if (all === 0) return undefined;
@@ -16,7 +19,10 @@ export function quantile(counts: readonly number[], share: number): number | und
 }
 
 /** Wraps a server so that `submit` is measured. */
-export function measured(server: StoreServer): { readonly server: StoreServer; latencies(): Latencies } {
+export function measured(server: StoreServer): {
+  readonly server: StoreServer;
+  latencies(): Latencies;
+} {
   const histogram = new Histogram();
   return {
     server: {

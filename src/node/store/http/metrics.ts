@@ -5,7 +5,10 @@ import type { NodeOverview } from './overview.ts';
 
 /** A node's metrics for Prometheus. */
 
-/** The content type of Prometheus's text format (https://prometheus.io/docs/instrumenting/exposition_formats). */
+/**
+ * The content type of Prometheus's text format
+ * (https://prometheus.io/docs/instrumenting/exposition_formats).
+ */
 export const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 
 type Labels = Readonly<Record<string, string | number>>;
@@ -15,13 +18,21 @@ const ROLES: readonly Role[] = ['leader', 'candidate', 'follower', 'learner'];
 
 function labelled(name: string, labels: Labels, value: number): string {
   const pairs = Object.entries(labels).map(([label, text]) => {
-    const escaped = String(text).replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n');
+    const escaped = String(text)
+      .replaceAll('\\', '\\\\')
+      .replaceAll('"', '\\"')
+      .replaceAll('\n', '\\n');
     return `${label}="${escaped}"`;
   });
   return `${name}${pairs.length === 0 ? '' : `{${pairs.join(',')}}`} ${value}\n`;
 }
 
-function family(name: string, type: 'counter' | 'gauge', help: string, samples: readonly Sample[]): string {
+function family(
+  name: string,
+  type: 'counter' | 'gauge',
+  help: string,
+  samples: readonly Sample[],
+): string {
   const lines = samples.map(([labels, value]) => labelled(name, labels, value));
   return `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n${lines.join('')}`;
 }
@@ -51,19 +62,59 @@ function perGroup<G extends GroupStatus>(
 }
 
 function ofGroups(groups: readonly GroupStatus[]): readonly string[] {
-  const each = (name: string, type: 'counter' | 'gauge', help: string, value: (g: GroupStatus) => number): string =>
-    perGroup(groups, name, type, help, value);
-  const roles = groups.flatMap((g) => ROLES.map((role): Sample => [{ group: g.group, role }, g.role === role ? 1 : 0]));
-  const sources = groups.flatMap(({ group, syncSource: source }): Sample[] => (source === undefined ? [] : [[{ group, source }, 1]]));
+  const each = (
+    name: string,
+    type: 'counter' | 'gauge',
+    help: string,
+    value: (g: GroupStatus) => number,
+  ): string => perGroup(groups, name, type, help, value);
+  const roles = groups.flatMap((g) =>
+    ROLES.map((role): Sample => [{ group: g.group, role }, g.role === role ? 1 : 0]),
+  );
+  const sources = groups.flatMap(({ group, syncSource: source }): Sample[] =>
+    source === undefined ? [] : [[{ group, source }, 1]],
+  );
   return [
-    family('lockstep_group_role', 'gauge', 'The role of this node in the group: 1 for its current role.', roles),
-    family('lockstep_group_sync_source', 'gauge', 'In pull-based Raft, the member from which this node pulls entries.', sources),
-    each('has_leader', 'gauge', 'Whether this node knows who leads the group.', (g) => (g.leader === undefined ? 0 : 1)),
+    family(
+      'lockstep_group_role',
+      'gauge',
+      'The role of this node in the group: 1 for its current role.',
+      roles,
+    ),
+    family(
+      'lockstep_group_sync_source',
+      'gauge',
+      'In pull-based Raft, the member from which this node pulls entries.',
+      sources,
+    ),
+    each('has_leader', 'gauge', 'Whether this node knows who leads the group.', (g) =>
+      g.leader === undefined ? 0 : 1,
+    ),
     each('term', 'gauge', 'The term or ballot of this node.', (g) => g.term),
-    each('commit_index', 'gauge', 'The index up to which this node knows the log to be committed.', (g) => g.commit),
-    each('applied_index', 'gauge', 'The index up to which the log is applied to the state machine.', (g) => g.applied),
-    each('last_index', 'gauge', 'The index of the last entry in the log of this node.', (g) => g.last),
-    each('log_entries', 'gauge', 'Entries (batches of commands) in the log of this node.', (g) => g.last - g.first + 1),
+    each(
+      'commit_index',
+      'gauge',
+      'The index up to which this node knows the log to be committed.',
+      (g) => g.commit,
+    ),
+    each(
+      'applied_index',
+      'gauge',
+      'The index up to which the log is applied to the state machine.',
+      (g) => g.applied,
+    ),
+    each(
+      'last_index',
+      'gauge',
+      'The index of the last entry in the log of this node.',
+      (g) => g.last,
+    ),
+    each(
+      'log_entries',
+      'gauge',
+      'Entries (batches of commands) in the log of this node.',
+      (g) => g.last - g.first + 1,
+    ),
     each('commands_total', 'counter', 'Commands applied to the state machine.', (g) => g.commands),
     each('sessions', 'gauge', 'Sessions of clients in the state machine.', (g) => g.sessions),
   ];
@@ -74,17 +125,54 @@ export function metricsOf(status: Status, latencies: Latencies | undefined): str
   const { self, protocol, groups, turns, writes, sent, received, dropped } = status;
   const { user, system } = process.cpuUsage();
   const all = [
-    family('lockstep_node_info', 'gauge', 'The name of this node and its protocol.', [[{ node: self, protocol }, 1]]),
+    family('lockstep_node_info', 'gauge', 'The name of this node and its protocol.', [
+      [{ node: self, protocol }, 1],
+    ]),
     ...ofGroups(groups),
-    single('lockstep_turns_total', 'counter', 'Turns, each of which handles all events that have arrived.', turns),
-    single('lockstep_disk_writes_total', 'counter', 'Writes to the disk, each synchronous.', writes),
+    single(
+      'lockstep_turns_total',
+      'counter',
+      'Turns, each of which handles all events that have arrived.',
+      turns,
+    ),
+    single(
+      'lockstep_disk_writes_total',
+      'counter',
+      'Writes to the disk, each synchronous.',
+      writes,
+    ),
     single('lockstep_messages_sent_total', 'counter', 'Messages sent to other nodes.', sent),
-    single('lockstep_messages_received_total', 'counter', 'Messages received from other nodes.', received),
+    single(
+      'lockstep_messages_received_total',
+      'counter',
+      'Messages received from other nodes.',
+      received,
+    ),
     single('lockstep_messages_dropped_total', 'counter', 'Invalid messages.', dropped),
-    latencies && histogram('lockstep_operation_seconds', 'Duration of client operations at this node.', latencies),
-    single('process_cpu_seconds_total', 'counter', 'Processor time of this process, in seconds.', (user + system) / 1e6),
-    single('process_resident_memory_bytes', 'gauge', 'Memory of this process, in bytes.', process.memoryUsage.rss()),
-    single('process_start_time_seconds', 'gauge', 'Start time of this process, in seconds since 1970.', performance.timeOrigin / 1000),
+    latencies &&
+      histogram(
+        'lockstep_operation_seconds',
+        'Duration of client operations at this node.',
+        latencies,
+      ),
+    single(
+      'process_cpu_seconds_total',
+      'counter',
+      'Processor time of this process, in seconds.',
+      (user + system) / 1e6,
+    ),
+    single(
+      'process_resident_memory_bytes',
+      'gauge',
+      'Memory of this process, in bytes.',
+      process.memoryUsage.rss(),
+    ),
+    single(
+      'process_start_time_seconds',
+      'gauge',
+      'Start time of this process, in seconds since 1970.',
+      performance.timeOrigin / 1000,
+    ),
   ];
   return all.filter((text) => text !== undefined).join('');
 }
@@ -94,14 +182,36 @@ function ofLeadersAndLag({ groups }: NodeOverview): readonly string[] {
     leader === undefined ? [] : [[{ group, leader, cause }, since / 1000]],
   );
   const lag = (unit: 'entries' | 'seconds'): readonly Sample[] =>
-    groups.flatMap(({ group, lag }) => lag.map((one): Sample => [{ group, member: one.server }, one[unit]]));
+    groups.flatMap(({ group, lag }) =>
+      lag.map((one): Sample => [{ group, member: one.server }, one[unit]]),
+    );
   return [
-    family('lockstep_group_leader_since_seconds', 'gauge', 'Who leads and why. The value is the start, in seconds since 1970.', led),
-    perGroup(groups, 'leader_changes_total', 'counter', 'Leaders that this node has seen.', (g) => g.leaderChanges),
-    perGroup(groups, 'rolled_back', 'gauge', 'Whether this node may not vote, because its folder is an old copy.', ({ recovery }) =>
-      Number(recovery !== undefined && recovery.state !== 'checking'),
+    family(
+      'lockstep_group_leader_since_seconds',
+      'gauge',
+      'Who leads and why. The value is the start, in seconds since 1970.',
+      led,
     ),
-    family('lockstep_member_lag_entries', 'gauge', 'Committed entries that the member has not applied.', lag('entries')),
+    perGroup(
+      groups,
+      'leader_changes_total',
+      'counter',
+      'Leaders that this node has seen.',
+      (g) => g.leaderChanges,
+    ),
+    perGroup(
+      groups,
+      'rolled_back',
+      'gauge',
+      'Whether this node may not vote, because its folder is an old copy.',
+      ({ recovery }) => Number(recovery !== undefined && recovery.state !== 'checking'),
+    ),
+    family(
+      'lockstep_member_lag_entries',
+      'gauge',
+      'Committed entries that the member has not applied.',
+      lag('entries'),
+    ),
     family(
       'lockstep_member_lag_seconds',
       'gauge',
@@ -113,43 +223,89 @@ function ofLeadersAndLag({ groups }: NodeOverview): readonly string[] {
 
 function ofSnapshots({ groups }: NodeOverview): readonly string[] {
   const each = (name: string, help: string, value: (snapshot: SnapshotStatus) => number): string =>
-    perGroup(groups, `snapshot_${name}`, 'gauge', help, ({ snapshot }) => (snapshot === undefined ? 0 : value(snapshot)));
+    perGroup(groups, `snapshot_${name}`, 'gauge', help, ({ snapshot }) =>
+      snapshot === undefined ? 0 : value(snapshot),
+    );
   return [
     each('index', 'The index of the last entry in the snapshot.', (s) => s.index),
     each('bytes', 'The size of the snapshot on the disk.', (s) => s.bytes),
     each('loading', 'Whether this node is loading a snapshot.', (s) => Number(s.isLoading)),
-    each('incoming_bytes', 'The size of the snapshot that this node is receiving, or 0.', (s) => s.receiving?.total ?? 0),
-    each('received_bytes', 'The part of the incoming snapshot that this node has.', (s) => s.receiving?.bytes ?? 0),
-    each('withheld_members', 'Members that need the snapshot but are not known to support its format.', (s) => s.withheldFrom.length),
+    each(
+      'incoming_bytes',
+      'The size of the snapshot that this node is receiving, or 0.',
+      (s) => s.receiving?.total ?? 0,
+    ),
+    each(
+      'received_bytes',
+      'The part of the incoming snapshot that this node has.',
+      (s) => s.receiving?.bytes ?? 0,
+    ),
+    each(
+      'withheld_members',
+      'Members that need the snapshot but are not known to support its format.',
+      (s) => s.withheldFrom.length,
+    ),
   ];
 }
 
-function ofResources({ groups, peers, limits, bytes, disk, eventLoop, isStopping }: NodeOverview): readonly string[] {
+function ofResources({
+  groups,
+  peers,
+  limits,
+  bytes,
+  disk,
+  eventLoop,
+  isStopping,
+}: NodeOverview): readonly string[] {
   const gauge = (name: string, help: string, value: number | undefined): string =>
     value === undefined ? '' : single(`lockstep_${name}`, 'gauge', help, value);
   const perLimit = (field: 'used' | 'max' | 'refusals'): readonly Sample[] =>
-    limits.flatMap(({ name, [field]: value }): Sample[] => (value === undefined ? [] : [[{ limit: name }, value]]));
-  const connections = peers.map(({ server, isConnected }): Sample => [{ peer: server }, Number(isConnected)]);
+    limits.flatMap(({ name, [field]: value }): Sample[] =>
+      value === undefined ? [] : [[{ limit: name }, value]],
+    );
+  const connections = peers.map(
+    ({ server, isConnected }): Sample => [{ peer: server }, Number(isConnected)],
+  );
   return [
     gauge('stopping', 'Whether a planned stop has begun.', Number(isStopping)),
-    family('lockstep_peer_connected', 'gauge', 'Whether this node is connected to another member.', connections),
+    family(
+      'lockstep_peer_connected',
+      'gauge',
+      'Whether this node is connected to another member.',
+      connections,
+    ),
     perGroup(groups, 'keys', 'gauge', 'Keys in the state of this node.', (g) => g.keys),
     gauge('folder_bytes', 'The size of the data folder.', bytes?.folder),
     gauge('log_bytes', 'The size of the log files, including preallocated space.', bytes?.log),
     gauge('disk_free_bytes', 'Free space on the file system of the data folder.', bytes?.diskFree),
     gauge('disk_size_bytes', 'The size of the file system of the data folder.', bytes?.diskTotal),
-    gauge('disk_nearly_full', 'Whether the free space is below the reserve that this node needs.', Number(disk.isNearlyFull)),
+    gauge(
+      'disk_nearly_full',
+      'Whether the free space is below the reserve that this node needs.',
+      Number(disk.isNearlyFull),
+    ),
     gauge('disk_slow', 'Whether a recent write to the log was slow.', Number(disk.isSlow)),
     histogram('lockstep_disk_write_seconds', 'Duration of writes to the log.', disk.writes),
     family('lockstep_limit_used', 'gauge', 'The current use of a limit.', perLimit('used')),
     family('lockstep_limit_max', 'gauge', 'The value of a limit.', perLimit('max')),
-    family('lockstep_limit_refusals_total', 'counter', 'Clients that a limit has turned away.', perLimit('refusals')),
+    family(
+      'lockstep_limit_refusals_total',
+      'counter',
+      'Clients that a limit has turned away.',
+      perLimit('refusals'),
+    ),
     histogram('lockstep_event_loop_delay_seconds', 'How late a timer of 10 ms fires.', eventLoop),
-    gauge('event_loop_delay_max_seconds', 'The longest delay of the event loop since the start.', eventLoop.max),
+    gauge(
+      'event_loop_delay_max_seconds',
+      'The longest delay of the event loop since the start.',
+      eventLoop.max,
+    ),
   ];
 }
 
 /** The metrics that need the monitor's measurements, as text. */
 export function monitorMetricsOf(overview: NodeOverview): string {
-  return [...ofLeadersAndLag(overview), ...ofSnapshots(overview), ...ofResources(overview)].join('');
+  return [...ofLeadersAndLag(overview), ...ofSnapshots(overview), ...ofResources(overview)].join(
+    '',
+  );
 }

@@ -8,7 +8,13 @@ import { backupOf, keyText, type Row, rowIn } from '../backup/backup.ts';
 import { rowsOf } from '../backup/rows.ts';
 import { NEVER, type Store } from '../kv/data/store.ts';
 import { type StoreServer, submit } from '../kv/key-store.ts';
-import { type Expected, type KvResponse, refusalOf, type StoreKeyOp, type StoreOp } from '../kv/operations.ts';
+import {
+  type Expected,
+  type KvResponse,
+  refusalOf,
+  type StoreKeyOp,
+  type StoreOp,
+} from '../kv/operations.ts';
 import { type Answer, HttpError } from './requests.ts';
 
 /** The HTTP endpoints for operators: membership, leadership, backup and restore. */
@@ -20,11 +26,16 @@ const CHANGES: Readonly<Record<string, (Wanted | NewVoters)['type']>> = {
   'change-voters': 'ChangeVoters',
 };
 
-/** `{"change": "add-learner", "server": "n4", "group": 0}`, or `{"change": "change-voters", "servers": ["n1", "n4"]}` */
+/**
+ * `{"change": "add-learner", "server": "n4", "group": 0}`, or `{"change": "change-voters",
+ * "servers": ["n1", "n4"]}`
+ */
 export function membershipIn(body: unknown): (Wanted | NewVoters)['type'] {
   const { change } = propertiesOf(body);
-  const type = typeof change === 'string' && Object.hasOwn(CHANGES, change) ? CHANGES[change] : undefined;
-  if (type === undefined) throw new HttpError(400, 'bad-body', `"change" is one of ${Object.keys(CHANGES).join(', ')}`);
+  const type =
+    typeof change === 'string' && Object.hasOwn(CHANGES, change) ? CHANGES[change] : undefined;
+  if (type === undefined)
+    throw new HttpError(400, 'bad-body', `"change" is one of ${Object.keys(CHANGES).join(', ')}`);
   return type;
 }
 
@@ -36,26 +47,39 @@ function wantedIn(type: (Wanted | NewVoters)['type'], body: unknown): Wanted | N
       throw new HttpError(400, 'bad-body', '"servers" must list the names of the new voters');
     return { type, voters };
   }
-  if (typeof j !== 'string') throw new HttpError(400, 'bad-body', '"server" must be the name of a server');
+  if (typeof j !== 'string')
+    throw new HttpError(400, 'bad-body', '"server" must be the name of a server');
   return { type, j };
 }
 
 /** The maximum `wait` of a change, in seconds. */
 const LONGEST = 60;
-/** Milliseconds between retries. The interval is short, because under write load a learner is caught up only briefly. */
+/**
+ * Milliseconds between retries. The interval is short, because under write load a learner is caught
+ * up only briefly.
+ */
 const AGAIN = 5;
 
-/** Requests a change, and retries for up to `wait` seconds. An accepted change is not committed yet, which `/status` shows later. */
-export async function change(server: StoreServer, type: (Wanted | NewVoters)['type'], body: unknown): Promise<Answer> {
+/**
+ * Requests a change, and retries for up to `wait` seconds. An accepted change is not committed yet,
+ * which `/status` shows later.
+ */
+export async function change(
+  server: StoreServer,
+  type: (Wanted | NewVoters)['type'],
+  body: unknown,
+): Promise<Answer> {
   const { group = 0, wait = 0, force = false } = propertiesOf(body);
-  if (typeof force !== 'boolean') throw new HttpError(400, 'bad-body', '"force" must be true or false');
+  if (typeof force !== 'boolean')
+    throw new HttpError(400, 'bad-body', '"force" must be true or false');
   const wanted = { ...wantedIn(type, body), ...(force && { force }) };
   const known = server.status().groups.length;
   if (typeof group !== 'number' || !Number.isInteger(group) || group < 0 || group >= known)
     throw new HttpError(400, 'bad-body', `"group" must be a number below ${known}`);
   if (typeof wait !== 'number' || !(wait >= 0 && wait <= LONGEST))
     throw new HttpError(400, 'bad-body', `"wait" must be a number of seconds up to ${LONGEST}`);
-  const ask = (): Promise<string | undefined> => new Promise((resolve) => server.change(group, wanted, resolve));
+  const ask = (): Promise<string | undefined> =>
+    new Promise((resolve) => server.change(group, wanted, resolve));
   const end = performance.now() + 1000 * wait;
   let refusal = await ask();
   while (refusal !== undefined && performance.now() < end) {
@@ -66,7 +90,10 @@ export async function change(server: StoreServer, type: (Wanted | NewVoters)['ty
   return { status: 202, body: { taken: true } };
 }
 
-/** Milliseconds without progress after which a backup download is aborted, because it keeps an old state in memory. */
+/**
+ * Milliseconds without progress after which a backup download is aborted, because it keeps an old
+ * state in memory.
+ */
 const TIMEOUT = 60_000;
 
 /** Returns a backup of all keys at one moment. @throws HttpError if the cluster is unavailable */
@@ -76,8 +103,18 @@ export async function backup(cut: Cutting<Store>['cut'], server: StoreServer): P
   const { protocol, groups } = server.status();
   const keys = result.response.reduce((sum, store) => sum + store.size(), 0);
   const hasStructures = result.response.some((store) => store.revision > 0);
-  const head = { keys, protocol, groups: groups.length, time: new Date().toISOString(), hasStructures };
-  return { status: 200, type: 'application/x-ndjson', pieces: backupOf(head, rowsOf(result.response)) };
+  const head = {
+    keys,
+    protocol,
+    groups: groups.length,
+    time: new Date().toISOString(),
+    hasStructures,
+  };
+  return {
+    status: 200,
+    type: 'application/x-ndjson',
+    pieces: backupOf(head, rowsOf(result.response)),
+  };
 }
 
 /** Sends pieces as fast as the client reads them, and lets the server do other work in between. */
@@ -105,16 +142,23 @@ export async function pour(response: ServerResponse, pieces: Iterable<Buffer>): 
 
 function opOf(row: Row): StoreKeyOp {
   const { key, expires } = row;
-  if ('part' in row) return { type: 'fill', key, part: row.part, ...(expires !== undefined && { due: expires }) };
+  if ('part' in row)
+    return { type: 'fill', key, part: row.part, ...(expires !== undefined && { due: expires }) };
   const { value } = row;
-  return expires === undefined ? { type: 'set', key, value } : { type: 'put', key, value, due: { at: expires } };
+  return expires === undefined
+    ? { type: 'set', key, value }
+    : { type: 'put', key, value, due: { at: expires } };
 }
 
 function opsIn(body: unknown): readonly StoreKeyOp[] {
   const rows = Array.isArray(body) ? body.map(rowIn) : [];
   const ops = rows.flatMap((row): StoreKeyOp[] => (row === undefined ? [] : [opOf(row)]));
   if (ops.length === 0 || ops.length < rows.length)
-    throw new HttpError(400, 'bad-body', 'the body must be a list of rows, as in a backup: {"key": "a", "value": "1"}');
+    throw new HttpError(
+      400,
+      'bad-body',
+      'the body must be a list of rows, as in a backup: {"key": "a", "value": "1"}',
+    );
   for (const op of ops) {
     const refusal = refusalOf(op);
     if (refusal !== undefined) throw refused(op, refusal);
@@ -122,7 +166,8 @@ function opsIn(body: unknown): readonly StoreKeyOp[] {
   return ops;
 }
 
-const refused = ({ key }: StoreKeyOp, why: string): HttpError => new HttpError(400, 'refused', `the key ${keyText(key)}: ${why}`);
+const refused = ({ key }: StoreKeyOp, why: string): HttpError =>
+  new HttpError(400, 'refused', `the key ${keyText(key)}: ${why}`);
 
 /** @throws HttpError */
 async function execute(server: StoreServer, op: StoreOp): Promise<KvResponse> {
@@ -134,29 +179,43 @@ async function execute(server: StoreServer, op: StoreOp): Promise<KvResponse> {
 
 /** Writes rows of one group. @throws HttpError */
 async function write(server: StoreServer, rows: readonly StoreKeyOp[]): Promise<void> {
-  // An expired structure is not stored, so the store refuses its later parts. The group's time distinguishes that from a real failure.
+  // An expired structure is not stored, so the store refuses its later parts. The group's time
+  // distinguishes that from a real failure.
   const expiring = rows.find((op) => op.type === 'fill' && op.due !== undefined);
-  const ops: readonly StoreKeyOp[] = expiring === undefined ? rows : [...rows, { type: 'time', key: expiring.key }];
-  // A write that has timed out may be executed after later parts, and must not replace them (spec/store/Restore.tla).
-  // Only the first and the last key can have parts in other requests.
+  const ops: readonly StoreKeyOp[] =
+    expiring === undefined ? rows : [...rows, { type: 'time', key: expiring.key }];
+  // A write that has timed out may be executed after later parts, and must not replace them
+  // (spec/store/Restore.tla). Only the first and the last key can have parts in other requests.
   const expected: Expected[] = [];
   for (const op of new Set([rows[0], rows.at(-1)])) {
     if (op?.type !== 'fill') continue;
     const mark = await execute(server, { type: 'mark', key: op.key });
     expected.push({ key: op.key, mark: mark.type === 'value' ? mark.value : null });
   }
-  const response = await execute(server, expected.length > 0 ? { type: 'conditional', expected, ops } : { type: 'pipeline', ops });
-  if (response.type === 'done') throw new HttpError(503, 'cluster-down', 'a key changed during the request: stop other writers, and retry');
+  const response = await execute(
+    server,
+    expected.length > 0 ? { type: 'conditional', expected, ops } : { type: 'pipeline', ops },
+  );
+  if (response.type === 'done')
+    throw new HttpError(
+      503,
+      'cluster-down',
+      'a key changed during the request: stop other writers, and retry',
+    );
   const responses = 'responses' in response ? response.responses : ops.map(() => response);
   const time = responses[rows.length];
   for (const [n, op] of rows.entries()) {
-    const hasExpired = op.type === 'fill' && time?.type === 'integer' && (op.due ?? NEVER) <= time.value;
+    const hasExpired =
+      op.type === 'fill' && time?.type === 'integer' && (op.due ?? NEVER) <= time.value;
     const own = responses[n];
     if (own?.type === 'error' && !hasExpired) throw refused(op, own.message);
   }
 }
 
-/** Writes rows of a backup. After a failure some rows may be written, and it is safe to repeat the request. */
+/**
+ * Writes rows of a backup. After a failure some rows may be written, and it is safe to repeat the
+ * request.
+ */
 export async function restore(server: StoreServer, body: unknown): Promise<Answer> {
   const byGroup = new Map<number, StoreKeyOp[]>();
   const ops = opsIn(body);
@@ -167,7 +226,8 @@ export async function restore(server: StoreServer, body: unknown): Promise<Answe
     else known.push(op);
   }
   const writes = [...byGroup.values()].map((own) => write(server, own));
-  // A failure waits for the other groups, because they must not read their marks after the client has retried.
+  // A failure waits for the other groups, because they must not read their marks after the client
+  // has retried.
   await Promise.allSettled(writes);
   await Promise.all(writes);
   return { status: 200, body: { restored: ops.length } };

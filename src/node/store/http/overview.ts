@@ -14,7 +14,10 @@ export interface NodeOverview extends Overview {
 /** Milliseconds between samples of the event loop's delay. */
 const SAMPLE = 10;
 
-/** Measures how late a repeating timer fires. Node's own monitor does not reveal its buckets, which Prometheus needs. */
+/**
+ * Measures how late a repeating timer fires. Node's own monitor does not reveal its buckets, which
+ * Prometheus needs.
+ */
 export class EventLoopMeter {
   private readonly histogram: Histogram = new Histogram();
   private readonly timer: NodeJS.Timeout;
@@ -42,8 +45,14 @@ export class EventLoopMeter {
   }
 }
 
-export function nodeOverview({ monitor, server }: Started<Store, StoreOp, KvResponse>, meter: EventLoopMeter): NodeOverview {
+export function nodeOverview(
+  { monitor, server }: Started<Store, StoreOp, KvResponse>,
+  meter: EventLoopMeter,
+): NodeOverview {
   const overview = monitor.overview();
-  const groups = overview.groups.map((group) => ({ ...group, keys: server.groups[group.group]?.machine.value().size() ?? 0 }));
+  const groups = overview.groups.map((group) => ({
+    ...group,
+    keys: server.groups[group.group]?.machine.value().size() ?? 0,
+  }));
   return { ...overview, groups, eventLoop: meter.read() };
 }

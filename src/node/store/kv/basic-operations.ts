@@ -16,7 +16,9 @@ import {
 export interface Values<S> {
   get(key: string): string | undefined;
   has(key: string): boolean;
-  /** @param due the expiry time, if the map supports expiry. By default, the key does not expire. */
+  /**
+   * @param due the expiry time, if the map supports expiry. By default, the key does not expire.
+   */
   set(key: string, value: string, due?: number): S;
   due?(key: string): number | undefined;
   delete(key: string): S;
@@ -37,13 +39,21 @@ export function valueAt<S extends Values<S>>(store: S, key: string): KeyResponse
   return { type: 'value', value: store.get(key) ?? null };
 }
 
-function incremented<S extends Values<S>>(store: S, key: string, by: number): Executed<S, KeyResponse> {
+function incremented<S extends Values<S>>(
+  store: S,
+  key: string,
+  by: number,
+): Executed<S, KeyResponse> {
   const n = integerOf(store.get(key) ?? '0');
   if (n === undefined) return { value: store, response: error(NO_INTEGER) };
   // Adding 0 turns -0 into 0.
   const sum = n + by + 0;
-  if (!Number.isSafeInteger(sum)) return { value: store, response: error('increment or decrement would overflow') };
-  return { value: store.set(key, String(sum), store.due?.(key)), response: { type: 'integer', value: sum } };
+  if (!Number.isSafeInteger(sum))
+    return { value: store, response: error('increment or decrement would overflow') };
+  return {
+    value: store.set(key, String(sum), store.due?.(key)),
+    response: { type: 'integer', value: sum },
+  };
 }
 
 export function executeOne<S extends Values<S>>(store: S, op: KeyOp): Executed<S, KeyResponse> {
@@ -57,10 +67,16 @@ export function executeOne<S extends Values<S>>(store: S, op: KeyOp): Executed<S
       return { value: store, response: done(store.has(key)) };
     case 'set': {
       const isDone = isWanted(store, op);
-      return { value: isDone ? store.set(key, op.value) : store, response: op.old ? valueAt(store, key) : done(isDone) };
+      return {
+        value: isDone ? store.set(key, op.value) : store,
+        response: op.old ? valueAt(store, key) : done(isDone),
+      };
     }
     case 'delete':
-      return { value: store.delete(key), response: op.old ? valueAt(store, key) : done(store.has(key)) };
+      return {
+        value: store.delete(key),
+        response: op.old ? valueAt(store, key) : done(store.has(key)),
+      };
     case 'increment':
       return incremented(store, key, op.by);
     case 'compareAndSet': {

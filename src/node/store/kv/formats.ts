@@ -3,7 +3,8 @@ import type { Store } from './data/store.ts';
 import { decode, type StoreOp } from './operations.ts';
 
 /**
- * The log formats of the store. A new operation, option or command, and any change in what one does to the data, needs a new format here.
+ * The log formats of the store. A new operation, option or command, and any change in what one does
+ * to the data, needs a new format here.
  *
  * 1. Strings (`KvOp`).
  * 2. Expiry, lists, hashes, sets, sorted sets, streams, and operations on all keys.

@@ -1,7 +1,16 @@
 import { type Application, loadAll } from '../../server/contract/application.ts';
 import type { Result, Server } from '../../server/contract/server.ts';
 import { keyFilter } from '../parsing/pattern.ts';
-import { done, type Executed, error, executeOne, executePipeline, executeTransaction, isWanted, valueAt } from './basic-operations.ts';
+import {
+  done,
+  type Executed,
+  error,
+  executeOne,
+  executePipeline,
+  executeTransaction,
+  isWanted,
+  valueAt,
+} from './basic-operations.ts';
 import { TOO_LONG } from './commands/call.ts';
 import { Keys, Refusal } from './commands/keys.ts';
 import { withPart } from './commands/serialize.ts';
@@ -41,7 +50,10 @@ function put(store: Store, op: Of<'put'>): Executed<Store, KeyResponse> {
   const isDone = isWanted(store, op);
   const response = op.old ? valueAt(store, key) : done(isDone);
   if (!isDone) return { value: store, response };
-  return { value: placed(store, key, value, due === 'kept' ? store.due(key) : timeOf(store, due)), response };
+  return {
+    value: placed(store, key, value, due === 'kept' ? store.due(key) : timeOf(store, due)),
+    response,
+  };
 }
 
 /** Sets a key, or deletes it if its expiry time has passed. */
@@ -62,7 +74,10 @@ function holds(condition: DueCondition, old: number, due: number): boolean {
   }
 }
 
-function expire(store: Store, { key, due, when = [], old }: Of<'expire'>): Executed<Store, KeyResponse> {
+function expire(
+  store: Store,
+  { key, due, when = [], old }: Of<'expire'>,
+): Executed<Store, KeyResponse> {
   const value = store.value(key);
   const [before = NEVER, after] = [store.due(key), timeOf(store, due)];
   const isDone = value !== undefined && when.every((condition) => holds(condition, before, after));
@@ -84,10 +99,18 @@ function write(store: Store, { key, value, at }: Of<'write'>): Executed<Store, K
   const from = at ?? old.length;
   // As in Redis, SETRANGE with an empty string does not create the key, but APPEND does.
   const isNothing = at !== undefined && value === '';
-  const text = isNothing ? old : old.slice(0, from).padEnd(from, '\0') + value + old.slice(from + value.length);
+  const text = isNothing
+    ? old
+    : old.slice(0, from).padEnd(from, '\0') + value + old.slice(from + value.length);
   if (text.length > MAX_VALUE)
-    return { value: store, response: error(`a value of ${text.length} bytes is too long: at most ${MAX_VALUE}`) };
-  return { value: isNothing ? store : store.set(key, text, store.due(key)), response: { type: 'integer', value: text.length } };
+    return {
+      value: store,
+      response: error(`a value of ${text.length} bytes is too long: at most ${MAX_VALUE}`),
+    };
+  return {
+    value: isNothing ? store : store.set(key, text, store.due(key)),
+    response: { type: 'integer', value: text.length },
+  };
 }
 
 function scan(store: Store, { from, count, match, kind }: Of<'scan'>): KeyResponse {
@@ -98,23 +121,36 @@ function scan(store: Store, { from, count, match, kind }: Of<'scan'>): KeyRespon
 /** The total length of the strings in a reply. */
 function sizeOf(said: unknown): number {
   if (typeof said === 'string') return said.length;
-  return typeof said === 'object' && said !== null ? Object.values(said).reduce<number>((sum, one) => sum + sizeOf(one), 0) : 0;
+  return typeof said === 'object' && said !== null
+    ? Object.values(said).reduce<number>((sum, one) => sum + sizeOf(one), 0)
+    : 0;
 }
 
 /** Executes a command on structures atomically. */
-function call(store: Store, { type, words: [name = '', ...args], seed = 0, now = 0 }: Of<'ask' | 'call'>): Executed<Store, KeyResponse> {
+function call(
+  store: Store,
+  { type, words: [name = '', ...args], seed = 0, now = 0 }: Of<'ask' | 'call'>,
+): Executed<Store, KeyResponse> {
   const found = calls.get(name);
-  if (found === undefined || (type === 'ask' && found.writes)) return { value: store, response: error(`unknown command '${name}'`) };
+  if (found === undefined || (type === 'ask' && found.writes))
+    return { value: store, response: error(`unknown command '${name}'`) };
   const keys = new Keys(store.at(Math.max(store.now, now)), seed);
   const said = found.run(keys, args);
   if (sizeOf(said) > MAX_ANSWER) return { value: store, response: error(TOO_LONG) };
-  return { value: keys.store.at(store.now), response: { type: 'value', value: JSON.stringify(said) } };
+  return {
+    value: keys.store.at(store.now),
+    response: { type: 'value', value: JSON.stringify(said) },
+  };
 }
 
 function fill(store: Store, { key, part, due }: Of<'fill'>): Executed<Store, KeyResponse> {
   const before = store.value(key);
   const value = withPart(typeof before === 'string' ? undefined : before, part);
-  if (value === undefined) return { value: store, response: error('a part of a structure is none, or does not follow the one before') };
+  if (value === undefined)
+    return {
+      value: store,
+      response: error('a part of a structure is none, or does not follow the one before'),
+    };
   return { value: placed(store, key, value, due), response: done(true) };
 }
 
@@ -124,7 +160,8 @@ function executeKeyOp(store: Store, op: StoreKeyOp): Executed<Store, KeyResponse
   try {
     return executeAllowed(store, op);
   } catch (reason) {
-    if (reason instanceof WrongType || reason instanceof Refusal) return { value: store, response: error(reason.message) };
+    if (reason instanceof WrongType || reason instanceof Refusal)
+      return { value: store, response: error(reason.message) };
     throw reason;
   }
 }
@@ -159,14 +196,22 @@ function executeAllowed(store: Store, op: StoreKeyOp): Executed<Store, KeyRespon
   }
 }
 
-function executeUnit(store: Store, op: StoreKeyOp | StoreTransaction): Executed<Store, KeyResponse | TransactionResponse> {
+function executeUnit(
+  store: Store,
+  op: StoreKeyOp | StoreTransaction,
+): Executed<Store, KeyResponse | TransactionResponse> {
   if (!('ops' in op)) return executeKeyOp(store, op);
-  const isAsExpected = op.type === 'transaction' || op.expected.every(({ key, mark }) => store.mark(key) === mark);
-  return isAsExpected ? executeTransaction(store, op.ops, executeKeyOp) : { value: store, response: done(false) };
+  const isAsExpected =
+    op.type === 'transaction' || op.expected.every(({ key, mark }) => store.mark(key) === mark);
+  return isAsExpected
+    ? executeTransaction(store, op.ops, executeKeyOp)
+    : { value: store, response: done(false) };
 }
 
 function execute(store: Store, op: StoreOp): Executed<Store, KvResponse> {
-  return op.type === 'pipeline' ? executePipeline(store, op.ops, executeUnit) : executeUnit(store, op);
+  return op.type === 'pipeline'
+    ? executePipeline(store, op.ops, executeUnit)
+    : executeUnit(store, op);
 }
 
 /** Counts the single-key operations in an operation. */
@@ -174,21 +219,28 @@ function countOf(op: StoreOp): number {
   return 'ops' in op ? op.ops.reduce((sum, one) => sum + countOf(one), 0) : 1;
 }
 
-/** The number of expired keys to remove before an operation. It exceeds the operation's own keys, so expired keys do not pile up. */
+/**
+ * The number of expired keys to remove before an operation. It exceeds the operation's own keys, so
+ * expired keys do not pile up.
+ */
 function sweepOf(op: StoreOp): number {
   const count = countOf(op);
   // A long pipeline removes only a few more, because removing a key takes as long as setting one.
   return count + Math.min(count, 64);
 }
 
-/** The store that a node replicates. Its messages and stored data match those of `keyValue` as long as only `KvOp` is used. */
+/**
+ * The store that a node replicates. Its messages and stored data match those of `keyValue` as long
+ * as only `KvOp` is used.
+ */
 export const keyStore: Application<Store, StoreOp, KvResponse> = {
   machine: {
     init: Store.EMPTY,
     execute: (store, op, time = store.now) => execute(store.at(time).swept(sweepOf(op)), op),
     query: (store, op, time = store.now) => execute(store.at(time), op).response,
   },
-  isEarly: (store, op, known, time) => store.at(known).changes(time, (later) => void execute(later, op)),
+  isEarly: (store, op, known, time) =>
+    store.at(known).changes(time, (later) => void execute(later, op)),
   isRead,
   key: keyOf,
   decode: decodeStoreOp,
@@ -202,7 +254,10 @@ export const keyStore: Application<Store, StoreOp, KvResponse> = {
 };
 
 /** The part of a server that the store's clients use. */
-export type StoreServer = Pick<Server<StoreOp, KvResponse>, 'submit' | 'groupOf' | 'change' | 'status'>;
+export type StoreServer = Pick<
+  Server<StoreOp, KvResponse>,
+  'submit' | 'groupOf' | 'change' | 'status'
+>;
 
 export function submit(server: StoreServer, op: StoreOp): Promise<Result<KvResponse>> {
   return new Promise((resolve) => server.submit(op, resolve));

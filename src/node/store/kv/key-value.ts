@@ -1,6 +1,11 @@
 import { Map as ImmutableMap } from 'immutable';
 import { type Application, type Loader, loadAll } from '../../server/contract/application.ts';
-import { type Executed, executeOne, executePipeline, executeTransaction } from './basic-operations.ts';
+import {
+  type Executed,
+  executeOne,
+  executePipeline,
+  executeTransaction,
+} from './basic-operations.ts';
 import {
   decode,
   decodeResponse,
@@ -18,12 +23,19 @@ import { PIECE } from './pieces.ts';
 /** The state of `keyValue`, which is an immutable map. */
 export type KvValue = ImmutableMap<string, string>;
 
-function executeUnit(store: KvValue, op: KeyOp | Transaction): Executed<KvValue, KeyResponse | TransactionResponse> {
-  return op.type === 'transaction' ? executeTransaction(store, op.ops, executeOne<KvValue>) : executeOne(store, op);
+function executeUnit(
+  store: KvValue,
+  op: KeyOp | Transaction,
+): Executed<KvValue, KeyResponse | TransactionResponse> {
+  return op.type === 'transaction'
+    ? executeTransaction(store, op.ops, executeOne<KvValue>)
+    : executeOne(store, op);
 }
 
 function execute(store: KvValue, op: KvOp): Executed<KvValue, KvResponse> {
-  return op.type === 'pipeline' ? executePipeline(store, op.ops, executeUnit) : executeUnit(store, op);
+  return op.type === 'pipeline'
+    ? executePipeline(store, op.ops, executeUnit)
+    : executeUnit(store, op);
 }
 
 /** Each piece holds alternating keys and values. */
@@ -54,7 +66,10 @@ function loader(): Loader<KvValue> {
   return { add, finish: () => store.asImmutable() };
 }
 
-/** A simple key-value store as an `Application`, for programs that run their own servers. Nodes use `keyStore` instead. */
+/**
+ * A simple key-value store as an `Application`, for programs that run their own servers. Nodes use
+ * `keyStore` instead.
+ */
 export const keyValue: Application<KvValue, KvOp, KvResponse> = {
   machine: { init: ImmutableMap(), execute, query: (store, op) => execute(store, op).response },
   isRead,
@@ -66,5 +81,6 @@ export const keyValue: Application<KvValue, KvOp, KvResponse> = {
   loader,
 };
 
-// A program may copy this object and replace `save` and `load`. If the copy had `loader`, the server would use that instead of the program's `load`.
+// A program may copy this object and replace `save` and `load`. If the copy had `loader`, the
+// server would use that instead of the program's `load`.
 Object.defineProperty(keyValue, 'loader', { enumerable: false });

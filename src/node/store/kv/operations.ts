@@ -5,29 +5,49 @@ import { keysIn, MAX_ANSWER } from './commands/call.ts';
 import { all, decodePart, type Part } from './commands/serialize.ts';
 import { calls } from './commands/table.ts';
 
-/** The operations and responses of the key-value store. Keys and values are byte strings, with one character per byte (latin1). */
+/**
+ * The operations and responses of the key-value store. Keys and values are byte strings, with one
+ * character per byte (latin1).
+ */
 
 /** An operation on one key. */
 export type KeyOp =
   | { readonly type: 'get'; readonly key: string }
   | { readonly type: 'exists'; readonly key: string }
-  /** `when` requires the key to be absent or present. With `old`, the response is the previous value. */
-  | { readonly type: 'set'; readonly key: string; readonly value: string; readonly when?: 'absent' | 'present'; readonly old?: true }
+  /**
+   * `when` requires the key to be absent or present. With `old`, the response is the previous
+   * value.
+   */
+  | {
+      readonly type: 'set';
+      readonly key: string;
+      readonly value: string;
+      readonly when?: 'absent' | 'present';
+      readonly old?: true;
+    }
   | { readonly type: 'delete'; readonly key: string; readonly old?: true }
   /** Adds to a decimal integer. A missing key counts as 0. */
   | { readonly type: 'increment'; readonly key: string; readonly by: number }
   /** Sets the value if it equals `expected`. `null` expects a missing key. */
-  | { readonly type: 'compareAndSet'; readonly key: string; readonly expected: string | null; readonly value: string };
+  | {
+      readonly type: 'compareAndSet';
+      readonly key: string;
+      readonly expected: string | null;
+      readonly value: string;
+    };
 
-/** Operations that are executed atomically, in order. All keys must belong to the first key's group. */
+/**
+ * Operations that are executed atomically, in order. All keys must belong to the first key's group.
+ */
 export interface Transaction {
   readonly type: 'transaction';
   readonly ops: readonly KeyOp[];
 }
 
 /**
- * Operations that a client sent without waiting for answers. They are executed in order, in one round, until their responses reach `MAX_ANSWER`. The
- * first is always executed. All keys must belong to one group.
+ * Operations that a client sent without waiting for answers. They are executed in order, in one
+ * round, until their responses reach `MAX_ANSWER`. The first is always executed. All keys must
+ * belong to one group.
  */
 interface Pipeline {
   readonly type: 'pipeline';
@@ -40,14 +60,20 @@ export type KvOp = KeyOp | Transaction | Pipeline;
 export type KeyResponse =
   /** For `get`. `null` means that the key is missing. */
   | { readonly type: 'value'; readonly value: string | null }
-  /** For `exists`, whether the key exists. For `set`, `delete` and `compareAndSet`, whether the operation took effect. */
+  /**
+   * For `exists`, whether the key exists. For `set`, `delete` and `compareAndSet`, whether the
+   * operation took effect.
+   */
   | { readonly type: 'done'; readonly changed: boolean }
   /** For `increment`, the new value. */
   | { readonly type: 'integer'; readonly value: number }
   /** Nothing was changed. */
   | { readonly type: 'error'; readonly message: string };
 
-/** One response per operation. If the values would exceed `MAX_ANSWER`, the transaction changes nothing and returns an error instead. */
+/**
+ * One response per operation. If the values would exceed `MAX_ANSWER`, the transaction changes
+ * nothing and returns an error instead.
+ */
 export interface TransactionResponse {
   readonly type: 'transaction';
   readonly responses: readonly KeyResponse[];
@@ -77,30 +103,45 @@ export const MAX_SCAN: number = MAX_ANSWER / 2;
 const NO_BYTES = /[^\0-\xff]/;
 
 function refusalOfValue(value: string): string | undefined {
-  if (value.length > MAX_VALUE) return `a value of ${value.length} bytes is too long: at most ${MAX_VALUE}`;
+  if (value.length > MAX_VALUE)
+    return `a value of ${value.length} bytes is too long: at most ${MAX_VALUE}`;
   return NO_BYTES.test(value) ? 'a value is made of bytes' : undefined;
 }
 
-/** Returns why an operation is invalid regardless of the store's contents, or `undefined` if it is valid. */
+/**
+ * Returns why an operation is invalid regardless of the store's contents, or `undefined` if it is
+ * valid.
+ */
 export function refusalOf(op: {
   readonly key: string;
   readonly value?: string;
   readonly by?: number;
   readonly words?: readonly string[];
 }): string | undefined {
-  if (op.words !== undefined) return op.words.map(refusalOfValue).find((refusal) => refusal !== undefined) ?? refusalOf({ key: op.key });
-  if (op.key.length > MAX_KEY) return `a key of ${op.key.length} bytes is too long: at most ${MAX_KEY}`;
+  if (op.words !== undefined)
+    return (
+      op.words.map(refusalOfValue).find((refusal) => refusal !== undefined) ??
+      refusalOf({ key: op.key })
+    );
+  if (op.key.length > MAX_KEY)
+    return `a key of ${op.key.length} bytes is too long: at most ${MAX_KEY}`;
   if (NO_BYTES.test(op.key)) return 'a key is made of bytes';
   if (op.by !== undefined && !Number.isSafeInteger(op.by)) return NO_INTEGER;
   return op.value === undefined ? undefined : refusalOfValue(op.value);
 }
 
-/** The operations below extend `KvOp` with expiry and structures, and need log format 2 (formats.ts). Times are log times, in milliseconds. */
+/**
+ * The operations below extend `KvOp` with expiry and structures, and need log format 2
+ * (formats.ts). Times are log times, in milliseconds.
+ */
 
 /** An expiry time, either relative or in milliseconds since 1970. */
 export type Due = { readonly after: number } | { readonly at: number };
 
-/** The conditions NX, XX, GT and LT of Redis's EXPIRE, in this order. A key without expiry counts as expiring last. */
+/**
+ * The conditions NX, XX, GT and LT of Redis's EXPIRE, in this order. A key without expiry counts as
+ * expiring last.
+ */
 export type DueCondition = 'never' | 'some' | 'later' | 'earlier';
 
 /** An operation on one key. */
@@ -115,7 +156,10 @@ export type StoreKeyOp =
       readonly when?: 'absent' | 'present';
       readonly old?: true;
     }
-  /** Changes the expiry time if all conditions hold. `null` removes it. With `old`, the response is the value. */
+  /**
+   * Changes the expiry time if all conditions hold. `null` removes it. With `old`, the response is
+   * the value.
+   */
   | {
       readonly type: 'expire';
       readonly key: string;
@@ -123,20 +167,32 @@ export type StoreKeyOp =
       readonly when?: readonly DueCondition[];
       readonly old?: true;
     }
-  /** Returns the expiry time or the remaining time as an integer. It is -1 for a key without expiry, and -2 for a missing key. */
+  /**
+   * Returns the expiry time or the remaining time as an integer. It is -1 for a key without expiry,
+   * and -2 for a missing key.
+   */
   | { readonly type: 'due'; readonly key: string; readonly as: 'at' | 'left' }
-  /** Overwrites the value from the offset `at`, or appends to it, and pads any gap with zeros. The response is the new length. */
+  /**
+   * Overwrites the value from the offset `at`, or appends to it, and pads any gap with zeros. The
+   * response is the new length.
+   */
   | { readonly type: 'write'; readonly key: string; readonly value: string; readonly at?: number }
-  /** Returns a short string that identifies the key's value and expiry time, or `null` for a missing key. Equal marks mean equal states. */
+  /**
+   * Returns a short string that identifies the key's value and expiry time, or `null` for a missing
+   * key. Equal marks mean equal states.
+   */
   | { readonly type: 'mark'; readonly key: string }
   | CallOp
-  /** Restores one part of a structure, with the expiry time `due`. It may remove the parts that follow it. */
+  /**
+   * Restores one part of a structure, with the expiry time `due`. It may remove the parts that
+   * follow it.
+   */
   | { readonly type: 'fill'; readonly key: string; readonly part: Part; readonly due?: number }
   | RangeOp;
 
 /**
- * A command on structures, given as its words (commands/table.ts). `ask` is read-only, and `key` is the command's first key. The response is a value
- * that holds `Said` as JSON.
+ * A command on structures, given as its words (commands/table.ts). `ask` is read-only, and `key` is
+ * the command's first key. The response is a value that holds `Said` as JSON.
  */
 export interface CallOp {
   readonly type: 'ask' | 'call';
@@ -144,15 +200,18 @@ export interface CallOp {
   readonly words: readonly string[];
   /** The seed for random choices. */
   readonly seed?: number;
-  /** The time at which to execute it, unless the log's time is later. A script sets it to the time of its dry run, so the result matches its reply. */
+  /**
+   * The time at which to execute it, unless the log's time is later. A script sets it to the time
+   * of its dry run, so the result matches its reply.
+   */
   readonly now?: number;
 }
 
 /** An operation on a whole group. `key` only selects the group. */
 export type RangeOp =
   /**
-   * Examines about `count` keys from the cursor `from`, which starts at 0. `match` is a Redis pattern, and `kind` filters by type. The response is a
-   * value that holds `Scan` as JSON.
+   * Examines about `count` keys from the cursor `from`, which starts at 0. `match` is a Redis
+   * pattern, and `kind` filters by type. The response is a value that holds `Scan` as JSON.
    */
   | {
       readonly type: 'scan';
@@ -185,8 +244,15 @@ export interface Expected {
 
 export type StoreTransaction =
   | { readonly type: 'transaction'; readonly ops: readonly StoreKeyOp[] }
-  /** Executed only if every key in `expected` has the given mark. Otherwise nothing changes, and the response is `done` with `changed: false`. */
-  | { readonly type: 'conditional'; readonly expected: readonly Expected[]; readonly ops: readonly StoreKeyOp[] };
+  /**
+   * Executed only if every key in `expected` has the given mark. Otherwise nothing changes, and the
+   * response is `done` with `changed: false`.
+   */
+  | {
+      readonly type: 'conditional';
+      readonly expected: readonly Expected[];
+      readonly ops: readonly StoreKeyOp[];
+    };
 
 interface StorePipeline {
   readonly type: 'pipeline';
@@ -247,7 +313,9 @@ function decodeKeyOp(x: unknown): KeyOp | undefined {
     case 'increment':
       return typeof by === 'number' ? { type, key, by } : undefined;
     case 'compareAndSet':
-      return typeof value === 'string' && (typeof expected === 'string' || expected === null) ? { type, key, expected, value } : undefined;
+      return typeof value === 'string' && (typeof expected === 'string' || expected === null)
+        ? { type, key, expected, value }
+        : undefined;
     default:
       return undefined;
   }
@@ -309,15 +377,28 @@ function decodeDue(x: unknown): Due | undefined {
 }
 
 const CONDITIONS: readonly DueCondition[] = ['never', 'some', 'later', 'earlier'];
-const decodeCondition = (x: unknown): DueCondition | undefined => CONDITIONS.find((condition) => condition === x);
+const decodeCondition = (x: unknown): DueCondition | undefined =>
+  CONDITIONS.find((condition) => condition === x);
 
-const isTextOrNothing = (x: unknown): x is string | undefined => x === undefined || typeof x === 'string';
-const isNumberOrNothing = (x: unknown): x is number | undefined => x === undefined || Number.isSafeInteger(x);
+const isTextOrNothing = (x: unknown): x is string | undefined =>
+  x === undefined || typeof x === 'string';
+const isNumberOrNothing = (x: unknown): x is number | undefined =>
+  x === undefined || Number.isSafeInteger(x);
 
-function decodeCall(type: CallOp['type'], key: string, { words, seed, now }: Readonly<Record<string, unknown>>): CallOp | undefined {
+function decodeCall(
+  type: CallOp['type'],
+  key: string,
+  { words, seed, now }: Readonly<Record<string, unknown>>,
+): CallOp | undefined {
   const found = several(words, (x) => (typeof x === 'string' ? x : undefined));
   if (found === undefined || !isNumberOrNothing(seed) || !isNumberOrNothing(now)) return undefined;
-  return { type, key, words: found, ...(seed !== undefined && { seed }), ...(now !== undefined && { now }) };
+  return {
+    type,
+    key,
+    words: found,
+    ...(seed !== undefined && { seed }),
+    ...(now !== undefined && { now }),
+  };
 }
 
 function decodeStoreKeyOp(x: unknown): StoreKeyOp | undefined {
@@ -332,14 +413,23 @@ function decodeStoreKeyOp(x: unknown): StoreKeyOp | undefined {
     case 'expire': {
       const found = due === null ? due : decodeDue(due);
       const conditions = when === undefined ? [] : several(when, decodeCondition);
-      if (found === undefined || conditions === undefined || (old !== undefined && old !== true)) return undefined;
-      return { type, key, due: found, ...(when !== undefined && { when: conditions }), ...(old && { old }) };
+      if (found === undefined || conditions === undefined || (old !== undefined && old !== true))
+        return undefined;
+      return {
+        type,
+        key,
+        due: found,
+        ...(when !== undefined && { when: conditions }),
+        ...(old && { old }),
+      };
     }
     case 'write': {
       const { value, at } = propertiesOf(x);
       if (typeof value !== 'string') return undefined;
       if (at === undefined) return { type, key, value };
-      return typeof at === 'number' && Number.isSafeInteger(at) && at >= 0 && at <= MAX_VALUE ? { type, key, value, at } : undefined;
+      return typeof at === 'number' && Number.isSafeInteger(at) && at >= 0 && at <= MAX_VALUE
+        ? { type, key, value, at }
+        : undefined;
     }
     case 'due':
       return as === 'at' || as === 'left' ? { type, key, as } : undefined;
@@ -352,7 +442,14 @@ function decodeStoreKeyOp(x: unknown): StoreKeyOp | undefined {
       const { from, count, match, kind } = propertiesOf(x);
       if (typeof from !== 'number' || typeof count !== 'number') return undefined;
       if (!isTextOrNothing(match) || !isTextOrNothing(kind)) return undefined;
-      return { type, key, from, count, ...(match !== undefined && { match }), ...(kind !== undefined && { kind }) };
+      return {
+        type,
+        key,
+        from,
+        count,
+        ...(match !== undefined && { match }),
+        ...(kind !== undefined && { kind }),
+      };
     }
     case 'ask':
     case 'call':
@@ -369,12 +466,15 @@ function decodeStoreKeyOp(x: unknown): StoreKeyOp | undefined {
 
 function decodeExpected(x: unknown): Expected | undefined {
   const { key, mark } = propertiesOf(x);
-  return typeof key === 'string' && (typeof mark === 'string' || mark === null) ? { key, mark } : undefined;
+  return typeof key === 'string' && (typeof mark === 'string' || mark === null)
+    ? { key, mark }
+    : undefined;
 }
 
 function decodeStoreUnit(x: unknown): StoreKeyOp | StoreTransaction | undefined {
   const conditional = decodeSeveral(x, 'conditional', decodeStoreKeyOp);
-  if (conditional === undefined) return decodeSeveral(x, 'transaction', decodeStoreKeyOp) ?? decodeStoreKeyOp(x);
+  if (conditional === undefined)
+    return decodeSeveral(x, 'transaction', decodeStoreKeyOp) ?? decodeStoreKeyOp(x);
   const expected = several(propertiesOf(x).expected, decodeExpected);
   return expected && { ...conditional, expected };
 }
@@ -387,5 +487,7 @@ export function decodeStoreOp(x: unknown): StoreOp | undefined {
 export function decodeScan(text: string): Scan | undefined {
   const { keys, next } = propertiesOf(parsed(text));
   const found = Array.isArray(keys) ? keys.filter((key) => typeof key === 'string') : undefined;
-  return found !== undefined && (next === null || typeof next === 'number') ? { keys: found, next } : undefined;
+  return found !== undefined && (next === null || typeof next === 'number')
+    ? { keys: found, next }
+    : undefined;
 }

@@ -14,15 +14,22 @@ import { type Boxed, hasOnlyStrings, rowOf } from './data/stored.ts';
  *     {"key":"key","revision":7,"part":{...},"until":...}   a part of a structure, with its expiry time if it has one
  *     {"revisions":9}                                       the last piece: the store's revision, if it is above 0
  *
- * Earlier releases never read chunks. So these have one more kind of piece, which is saved and loaded without taking its keys apart:
+ * Earlier releases never read chunks. So these have one more kind of piece, which is saved and
+ * loaded without taking its keys apart:
  *
  *     {"pages":[["text",[length,...]],...]}                 pages of short strings (data/page.ts and data/stored.ts), in hash order
  */
 
-/** A piece of strings ends at this many characters or keys, so that saving or loading it takes only a few milliseconds. */
+/**
+ * A piece of strings ends at this many characters or keys, so that saving or loading it takes only
+ * a few milliseconds.
+ */
 export const PIECE = { length: 100_000, keys: 2048 } as const;
 
-/** The target length of a part of a structure. It is shorter than a piece, because the items may be tiny. */
+/**
+ * The target length of a part of a structure. It is shorter than a piece, because the items may be
+ * tiny.
+ */
 const PART = 16_384;
 
 /** A page with fewer entries is saved key by key, so that loading merges it with its neighbours. */
@@ -72,17 +79,28 @@ class Saver {
   }
 }
 
-/** Takes the pages instead of the store, because the store would keep all saved pages in memory until the end. */
-function* piecesOf(pages: Iterable<Page<Boxed>>, revisions: number, keepsPages: boolean): Generator<Piece> {
+/**
+ * Takes the pages instead of the store, because the store would keep all saved pages in memory
+ * until the end.
+ */
+function* piecesOf(
+  pages: Iterable<Page<Boxed>>,
+  revisions: number,
+  keepsPages: boolean,
+): Generator<Piece> {
   const saver = new Saver();
   for (const page of pages) {
-    const flat = keepsPages && page.count >= LEAST_PAGE && hasOnlyStrings(page) ? flattened(page) : undefined;
+    const flat =
+      keepsPages && page.count >= LEAST_PAGE && hasOnlyStrings(page) ? flattened(page) : undefined;
     if (flat !== undefined) saver.addPage(flat);
-    for (const [key, value, due, revision] of flat === undefined ? entriesInPage(page).map(rowOf) : []) {
+    for (const [key, value, due, revision] of flat === undefined
+      ? entriesInPage(page).map(rowOf)
+      : []) {
       if (typeof value === 'string') saver.addString(key, value, due);
       else {
         yield* saver.takePages();
-        for (const part of partsOf(value, PART)) yield due === NEVER ? { key, revision, part } : { key, revision, part, until: due };
+        for (const part of partsOf(value, PART))
+          yield due === NEVER ? { key, revision, part } : { key, revision, part, until: due };
       }
       if (saver.isFull) yield* saver.takeAll();
     }
@@ -92,9 +110,11 @@ function* piecesOf(pages: Iterable<Page<Boxed>>, revisions: number, keepsPages: 
   if (revisions > 0) yield { revisions };
 }
 
-export const save = (store: Store): Iterable<Piece> => piecesOf(store.pages(), store.revision, false);
+export const save = (store: Store): Iterable<Piece> =>
+  piecesOf(store.pages(), store.revision, false);
 
-export const saveToFiles = (store: Store): Iterable<Piece> => piecesOf(store.pages(), store.revision, true);
+export const saveToFiles = (store: Store): Iterable<Piece> =>
+  piecesOf(store.pages(), store.revision, true);
 
 class StoreLoader implements Loader<Store> {
   private readonly builder: StoreBuilder = new StoreBuilder();
@@ -121,7 +141,8 @@ class StoreLoader implements Loader<Store> {
       const key = piece[n];
       const value = piece[n + 1];
       const due = size === 3 ? piece[n + 2] : NEVER;
-      if (typeof key !== 'string' || typeof value !== 'string' || typeof due !== 'number') return false;
+      if (typeof key !== 'string' || typeof value !== 'string' || typeof due !== 'number')
+        return false;
       this.builder.set(key, value, due);
     }
     return true;
@@ -129,14 +150,29 @@ class StoreLoader implements Loader<Store> {
 
   private addPages(piece: readonly unknown[]): boolean {
     const pages = piece.map((x) =>
-      Array.isArray(x) && typeof x[0] === 'string' && Array.isArray(x[1]) ? unflattened(x[0], x[1]) : undefined,
+      Array.isArray(x) && typeof x[0] === 'string' && Array.isArray(x[1])
+        ? unflattened(x[0], x[1])
+        : undefined,
     );
-    return pages.length > 0 && pages.every((page) => page !== undefined) && this.builder.addPages(pages);
+    return (
+      pages.length > 0 && pages.every((page) => page !== undefined) && this.builder.addPages(pages)
+    );
   }
 
-  private addPart({ key, revision, part, until = NEVER }: Readonly<Record<string, unknown>>): boolean {
+  private addPart({
+    key,
+    revision,
+    part,
+    until = NEVER,
+  }: Readonly<Record<string, unknown>>): boolean {
     const found = decodePart(part);
-    if (typeof key !== 'string' || typeof revision !== 'number' || typeof until !== 'number' || found === undefined) return false;
+    if (
+      typeof key !== 'string' ||
+      typeof revision !== 'number' ||
+      typeof until !== 'number' ||
+      found === undefined
+    )
+      return false;
     const before = found.from === 0 ? undefined : this.builder.value(key);
     const value = withPart(typeof before === 'string' ? undefined : before, found);
     if (value === undefined) return false;

@@ -1,10 +1,13 @@
 /**
- * An x86 long double with a 64-bit mantissa, which Redis uses in INCRBYFLOAT and HINCRBYFLOAT. It is emulated as an integer multiple of a tiny unit, so
- * that every server computes the same digits as Redis.
+ * An x86 long double with a 64-bit mantissa, which Redis uses in INCRBYFLOAT and HINCRBYFLOAT. It
+ * is emulated as an integer multiple of a tiny unit, so that every server computes the same digits
+ * as Redis.
  */
 export type LongDouble = bigint;
 
-/** The unit is 2^-16447, a quarter of the smallest long double, which leaves two bits for rounding. */
+/**
+ * The unit is 2^-16447, a quarter of the smallest long double, which leaves two bits for rounding.
+ */
 const SCALE = 16_447n;
 const DIGITS = 64;
 /** Values from here on count as infinite. */
@@ -21,7 +24,12 @@ const LOWEST = 16_000;
 function widthOf(n: bigint): number {
   const high = n >> BigInt(LOWEST);
   const digits = (high > 0n ? high : n).toString(16);
-  return (high > 0n ? LOWEST : 0) + digits.length * 4 - Math.clz32(Number.parseInt(digits.charAt(0), 16)) + 28;
+  return (
+    (high > 0n ? LOWEST : 0) +
+    digits.length * 4 -
+    Math.clz32(Number.parseInt(digits.charAt(0), 16)) +
+    28
+  );
 }
 
 /** Divides by 2^width, rounding half to even. */
@@ -46,7 +54,8 @@ function quotient(above: bigint, below: bigint): LongDouble | undefined {
   return (found === 0n && above !== 0n) || found >= INFINITY ? undefined : found;
 }
 
-const NUMBER = /^(?:(\d*)(?:\.(\d*))?(?:e([+-]?\d+))?|0x([\da-f]*)(?:\.([\da-f]*))?(?:p([+-]?\d+))?)$/i;
+const NUMBER =
+  /^(?:(\d*)(?:\.(\d*))?(?:e([+-]?\d+))?|0x([\da-f]*)(?:\.([\da-f]*))?(?:p([+-]?\d+))?)$/i;
 
 function magnitudeOf(text: string): LongDouble | undefined {
   if (/^inf(inity)?$/i.test(text)) return INFINITY;

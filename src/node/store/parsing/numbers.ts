@@ -28,7 +28,10 @@ function hexadecimal(digits: string, exponent: number): number {
   return Number(isUp ? kept + 1n : kept) * 2 ** (exponent + cut);
 }
 
-/** Parses a whole string like C's `strtod`, except that NaN is not accepted. Overflow gives infinity, and underflow gives 0. */
+/**
+ * Parses a whole string like C's `strtod`, except that NaN is not accepted. Overflow gives
+ * infinity, and underflow gives 0.
+ */
 export function nearestDoubleOf(text: string): number | undefined {
   if (DECIMAL.test(text)) return Number(text);
   const sign = text.startsWith('-') ? -1 : 1;
@@ -50,10 +53,15 @@ export function doubleOf(text: string): number | undefined {
 function digitsOf(n: number): readonly [digits: string, exponent: number] {
   const [rounded = '', power = ''] = n.toExponential(16).split('e');
   const exponent = Number(power);
-  // On a tie, JavaScript rounds up and C rounds to even. A tie needs exactly 18 significant digits, which the integer test detects.
+  // On a tie, JavaScript rounds up and C rounds to even. A tie needs exactly 18 significant digits,
+  // which the integer test detects.
   const exact = Number.isInteger(n * 2 ** (17 - exponent)) ? n.toExponential(60) : '';
-  const isEven = /^50*e/.test(exact.slice(rounded.length)) && /[02468]$/.test(exact.slice(0, rounded.length));
-  return [(isEven ? exact.slice(0, rounded.length) : rounded).replace('.', '').replace(/0+$/, ''), exponent];
+  const isEven =
+    /^50*e/.test(exact.slice(rounded.length)) && /[02468]$/.test(exact.slice(0, rounded.length));
+  return [
+    (isEven ? exact.slice(0, rounded.length) : rounded).replace('.', '').replace(/0+$/, ''),
+    exponent,
+  ];
 }
 
 /** Formats a double like C's `%.17g`. */
@@ -62,7 +70,8 @@ export function doubleText(n: number): string {
   if (n < 0) return `-${doubleText(-n)}`;
   if (n === Number.POSITIVE_INFINITY) return 'inf';
   const [digits, exponent] = digitsOf(n);
-  const point = (text: string, at: number): string => (text.length > at ? `${text.slice(0, at)}.${text.slice(at)}` : text.padEnd(at, '0'));
+  const point = (text: string, at: number): string =>
+    text.length > at ? `${text.slice(0, at)}.${text.slice(at)}` : text.padEnd(at, '0');
   if (exponent < -4 || exponent >= 17) {
     const size = String(Math.abs(exponent)).padStart(2, '0');
     return `${point(digits, 1)}e${exponent < 0 ? '-' : '+'}${size}`;

@@ -1,11 +1,17 @@
-/** Redis's glob patterns, with `*`, `?`, `[a-z]`, `[^a]` and `\` as the escape. Every string is a valid pattern. */
+/**
+ * Redis's glob patterns, with `*`, `?`, `[a-z]`, `[^a]` and `\` as the escape. Every string is a
+ * valid pattern.
+ */
 
 /** A star, or a test for one character. */
 type Part = '*' | ((c: number) => boolean);
 
 const BACKSLASH = 92;
 
-/** Parses a character class. A missing `]` is implied at the pattern's end. @param from the index after the `[` */
+/**
+ * Parses a character class. A missing `]` is implied at the pattern's end.
+ * @param from the index after the `[`
+ */
 function setAt(pattern: string, from: number): readonly [part: Part, end: number] {
   const isNot = pattern.charAt(from) === '^';
   const ranges: (readonly [low: number, high: number])[] = [];
@@ -74,7 +80,10 @@ export function matcher(pattern: string): (name: string) => boolean {
 }
 
 /** Compiles the options MATCH and TYPE of a scan. */
-export function keyFilter(match: string | undefined, kind: string | undefined): (key: string, type: string) => boolean {
+export function keyFilter(
+  match: string | undefined,
+  kind: string | undefined,
+): (key: string, type: string) => boolean {
   const matches = match === undefined ? (): boolean => true : matcher(match);
   return (key, type) => (kind === undefined || type === kind) && matches(key);
 }

@@ -30,10 +30,18 @@ const first = told((said) => (isList(said) ? flat(said) : said));
 
 type Pop = 'lmpop' | 'zmpop';
 
-function waiting(limit: number | string, type: StructureType, op: StoreKeyOp, awaited: readonly Awaited[], read: Read): Plan {
+function waiting(
+  limit: number | string,
+  type: StructureType,
+  op: StoreKeyOp,
+  awaited: readonly Awaited[],
+  read: Read,
+): Plan {
   if (typeof limit === 'string') return refuse(limit);
   const plan = one(op, read);
-  return plan.refusal === undefined ? { ...plan, blocking: { limit, takes: true, type, awaited } } : plan;
+  return plan.refusal === undefined
+    ? { ...plan, blocking: { limit, takes: true, type, awaited } }
+    : plan;
 }
 
 const call = (key: string, words: readonly string[]): StoreKeyOp => ({ type: 'call', key, words });
@@ -44,7 +52,13 @@ function pop(name: Pop, timeout: string, args: readonly string[], read: Read): P
   // A valid command has at most three words after its keys, and an invalid one never waits.
   const options = args.slice(1 + keys.length, 4 + keys.length);
   const awaited = keys.map((key) => ({ key, op: call(key, [name, '1', key, ...options]) }));
-  return waiting(limitOf(timeout), name === 'lmpop' ? 'list' : 'zset', call(keys[0] ?? '', [name, ...args]), awaited, read);
+  return waiting(
+    limitOf(timeout),
+    name === 'lmpop' ? 'list' : 'zset',
+    call(keys[0] ?? '', [name, ...args]),
+    awaited,
+    read,
+  );
 }
 
 /** A blocking move waits only for its source. */
@@ -53,7 +67,11 @@ function move(name: string, timeout: string, from: string, ...args: readonly str
   return waiting(limitOf(timeout), 'list', op, [{ key: from, op }], asIs);
 }
 
-const blocks = (arity: number, keys: KeyPlaces, plan: KeyCommand['plan']): KeyCommand => ({ ...writes(arity, plan), waits: true, keys });
+const blocks = (arity: number, keys: KeyPlaces, plan: KeyCommand['plan']): KeyCommand => ({
+  ...writes(arity, plan),
+  waits: true,
+  keys,
+});
 
 /** Takes one item of the first key that has some: `BLPOP key... timeout`. */
 function takeFirst(name: Pop, side: string): KeyCommand {
@@ -63,11 +81,20 @@ function takeFirst(name: Pop, side: string): KeyCommand {
 }
 
 /** `BLMPOP timeout numkeys key... side`. */
-const takeSeveral = (name: Pop): KeyCommand => blocks(-5, { count: 2 }, ([timeout = '', ...args]) => pop(name, timeout, args, asIs));
+const takeSeveral = (name: Pop): KeyCommand =>
+  blocks(-5, { count: 2 }, ([timeout = '', ...args]) => pop(name, timeout, args, asIs));
 
 /** `BLMOVE`. */
-function moveBetweenSides([from = '', to = '', side = '', toSide = '', timeout = '']: readonly string[]): Plan {
-  return [side, toSide].every((word) => /^(left|right)$/i.test(word)) ? move('lmove', timeout, from, to, side, toSide) : refuse(SYNTAX);
+function moveBetweenSides([
+  from = '',
+  to = '',
+  side = '',
+  toSide = '',
+  timeout = '',
+]: readonly string[]): Plan {
+  return [side, toSide].every((word) => /^(left|right)$/i.test(word))
+    ? move('lmove', timeout, from, to, side, toSide)
+    : refuse(SYNTAX);
 }
 
 /** Returns a stream's last ID. */
@@ -111,13 +138,21 @@ function blockingOf(name: 'xread' | 'xreadgroup', args: readonly string[]): Bloc
     key: some[0]?.[0] ?? '',
     words: [name, ...options, 'STREAMS', ...some.map(([key]) => key), ...some.map(([, id]) => id)],
   });
-  const each = (some: StreamRequest['streams']): readonly Awaited[] => some.map((stream) => ({ key: stream[0], op: read([stream]) }));
-  if (name === 'xreadgroup') return { limit, takes: true, type: 'stream', hasGroup: true, awaited: each(streams) };
+  const each = (some: StreamRequest['streams']): readonly Awaited[] =>
+    some.map((stream) => ({ key: stream[0], op: read([stream]) }));
+  if (name === 'xreadgroup')
+    return { limit, takes: true, type: 'stream', hasGroup: true, awaited: each(streams) };
   const from: Blocking['from'] = (store) => {
     const known = streams.map(([key, id]) => [key, id === '$' ? lastOf(store, key) : id] as const);
     return [read(known), each(known)];
   };
-  return { limit, takes: false, type: 'stream', awaited: each(streams), ...(streams.some(([, id]) => id === '$') && { from }) };
+  return {
+    limit,
+    takes: false,
+    type: 'stream',
+    awaited: each(streams),
+    ...(streams.some(([, id]) => id === '$') && { from }),
+  };
 }
 
 export const blockingCommands: readonly (readonly [name: string, command: KeyCommand])[] = [
@@ -127,6 +162,9 @@ export const blockingCommands: readonly (readonly [name: string, command: KeyCom
   ['bzpopmax', takeFirst('zmpop', 'max')],
   ['blmpop', takeSeveral('lmpop')],
   ['bzmpop', takeSeveral('zmpop')],
-  ['brpoplpush', blocks(4, TWO, ([from = '', to = '', timeout = '']) => move('rpoplpush', timeout, from, to))],
+  [
+    'brpoplpush',
+    blocks(4, TWO, ([from = '', to = '', timeout = '']) => move('rpoplpush', timeout, from, to)),
+  ],
   ['blmove', blocks(6, TWO, moveBetweenSides)],
 ];

@@ -3,14 +3,21 @@ import type { KeyPlaces, Said } from '../kv/commands/call.ts';
 import { placesOf } from './access.ts';
 import type { KeyCommand, ServerCommand } from './plan.ts';
 
-/** Describes commands in the ten fields of `COMMAND` (https://redis.io/docs/latest/commands/command). */
+/**
+ * Describes commands in the ten fields of `COMMAND`
+ * (https://redis.io/docs/latest/commands/command).
+ */
 
 /** The arity of a command and of each of its subcommands. */
 export type Shape = Pick<KeyCommand, 'arity' | 'parts'>;
 
 export function shapeOf([least, most, , parts]: ServerCommand): Shape {
-  const arityOf = (from: number, to: number, names: number): number => (from === to ? from + names : -from - names);
-  return { arity: arityOf(least, most, 1), parts: parts && new Map([...parts].map(([name, [from, to]]) => [name, arityOf(from, to, 2)])) };
+  const arityOf = (from: number, to: number, names: number): number =>
+    from === to ? from + names : -from - names;
+  return {
+    arity: arityOf(least, most, 1),
+    parts: parts && new Map([...parts].map(([name, [from, to]]) => [name, arityOf(from, to, 2)])),
+  };
 }
 
 const words = (all: readonly string[]): Said => ({ set: all.map((ok) => ({ ok })) });
@@ -24,16 +31,31 @@ const FLAGS = [
   ['@fast', 'fast'],
 ] as const;
 
-const step = (type: string, spec: readonly Said[]): Said => ({ map: ['type', type, 'spec', { map: spec }] });
+const step = (type: string, spec: readonly Said[]): Said => ({
+  map: ['type', type, 'spec', { map: spec }],
+});
 const index = (at: number): Said => step('index', ['index', at]);
-const range = (last: number, distance: number, limit = 0): Said => step('range', ['lastkey', last, 'keystep', distance, 'limit', limit]);
+const range = (last: number, distance: number, limit = 0): Said =>
+  step('range', ['lastkey', last, 'keystep', distance, 'limit', limit]);
 
 /** For each run of keys, describes where the search begins and how the keys are found. */
-function searchesOf(name: string, places: KeyPlaces): readonly (readonly [begin: Said, find: Said])[] {
+function searchesOf(
+  name: string,
+  places: KeyPlaces,
+): readonly (readonly [begin: Said, find: Said])[] {
   // The group or the consumer of XREADGROUP may be called STREAMS.
-  if ('after' in places) return [[step('keyword', ['keyword', places.after, 'startfrom', name === 'xreadgroup' ? 4 : 1]), range(-1, 1, 2)]];
+  if ('after' in places)
+    return [
+      [
+        step('keyword', ['keyword', places.after, 'startfrom', name === 'xreadgroup' ? 4 : 1]),
+        range(-1, 1, 2),
+      ],
+    ];
   if ('count' in places) {
-    const counted = [index(places.count), step('keynum', ['keynumidx', 0, 'firstkey', 1, 'keystep', 1])] as const;
+    const counted = [
+      index(places.count),
+      step('keynum', ['keynumidx', 0, 'firstkey', 1, 'keystep', 1]),
+    ] as const;
     return places.first === undefined ? [counted] : [[index(places.first), range(0, 1)], counted];
   }
   const [first, last, distance] = places;
@@ -47,16 +69,26 @@ function fixedOf(places: KeyPlaces | undefined): readonly number[] {
   return places.first === undefined ? [0, 0, 0] : [places.first, places.first, 1];
 }
 
-function fieldsOf(name: string, arity: number, places: KeyPlaces | undefined, subcommands: readonly Said[]): Said {
+function fieldsOf(
+  name: string,
+  arity: number,
+  places: KeyPlaces | undefined,
+  subcommands: readonly Said[],
+): Said {
   const categories = categoriesOf(name) ?? [];
-  const flags = name.endsWith('_ro') ? ['readonly'] : FLAGS.flatMap(([category, flag]) => (categories.includes(category) ? [flag] : []));
+  const flags = name.endsWith('_ro')
+    ? ['readonly']
+    : FLAGS.flatMap(([category, flag]) => (categories.includes(category) ? [flag] : []));
   const isMovable = places !== undefined && ('count' in places || 'after' in places);
   // Redis has flags for each key. Here all keys get the strongest access that the command needs.
-  const use = words(flags.includes('readonly') || name === 'watch' ? ['RO', 'access'] : ['RW', 'access', 'update']);
+  const use = words(
+    flags.includes('readonly') || name === 'watch' ? ['RO', 'access'] : ['RW', 'access', 'update'],
+  );
   const specs = (places === undefined ? [] : searchesOf(name, places)).map(
     ([begin, find]): Said => ({ map: ['flags', use, 'begin_search', begin, 'find_keys', find] }),
   );
-  // Tips tell a proxy how to spread a command over shards. Any node runs every command, so there are none.
+  // Tips tell a proxy how to spread a command over shards. Any node runs every command, so there
+  // are none.
   const tips = words([]);
   return [
     name,
@@ -70,7 +102,10 @@ function fieldsOf(name: string, arity: number, places: KeyPlaces | undefined, su
   ];
 }
 
-/** Returns `null` for an unknown command. @param name in lower case, with a subcommand written as `client|id` */
+/**
+ * Returns `null` for an unknown command.
+ * @param name in lower case, with a subcommand written as `client|id`
+ */
 export function description(name: string, all: ReadonlyMap<string, Shape>): Said {
   const [command = '', ...rest] = name.split('|');
   const { arity, parts } = all.get(command) ?? {};

@@ -53,10 +53,15 @@ class Command {
     this.answer ??= answer;
   }
 
-  /** Answers a command whose remaining operations will not be sent. One that spans groups may have run in part. */
+  /**
+   * Answers a command whose remaining operations will not be sent. One that spans groups may have
+   * run in part.
+   */
   abandon(): void {
     this.answer ??=
-      this.missing === this.plan.ops.length ? REFUSED : reply.error('UNKNOWN', 'it was executed in part: this server is stopping');
+      this.missing === this.plan.ops.length
+        ? REFUSED
+        : reply.error('UNKNOWN', 'it was executed in part: this server is stopping');
   }
 }
 
@@ -80,7 +85,11 @@ interface Task {
 }
 
 /** Splits a command into one part per group. */
-function partsOf(command: Command, plan: Plan, { server, waits }: Shared): readonly (Part | Task)[] {
+function partsOf(
+  command: Command,
+  plan: Plan,
+  { server, waits }: Shared,
+): readonly (Part | Task)[] {
   const { run, ops, watched, blocking } = plan;
   const groupOf = (key: string): number => server.groupOf(key);
   if (run !== undefined) return [{ command, run }];
@@ -98,9 +107,19 @@ function partsOf(command: Command, plan: Plan, { server, waits }: Shared): reado
   }
   if (watched !== undefined) {
     const size = ops.reduce((sum, op) => sum + lengthOf(op), 0);
-    return [{ command, group: groupOf(first.key), op: { type: 'transaction', ops }, places: ops.map((_, n) => n), size, watched }];
+    return [
+      {
+        command,
+        group: groupOf(first.key),
+        op: { type: 'transaction', ops },
+        places: ops.map((_, n) => n),
+        size,
+        watched,
+      },
+    ];
   }
-  if (ops.length === 1) return [{ command, group: groupOf(first.key), op: first, places: [0], size: lengthOf(first) }];
+  if (ops.length === 1)
+    return [{ command, group: groupOf(first.key), op: first, places: [0], size: lengthOf(first) }];
   const places = new Map<number, number[]>();
   for (const [n, { key }] of ops.entries()) {
     const group = groupOf(key);
@@ -112,7 +131,8 @@ function partsOf(command: Command, plan: Plan, { server, waits }: Shared): reado
     const chosen = own.flatMap((n) => ops[n] ?? []);
     const size = chosen.reduce((sum, op) => sum + lengthOf(op), 0);
     const [alone] = chosen;
-    const op: Part['op'] = alone !== undefined && chosen.length === 1 ? alone : { type: 'transaction', ops: chosen };
+    const op: Part['op'] =
+      alone !== undefined && chosen.length === 1 ? alone : { type: 'transaction', ops: chosen };
     return { command, group, op, places: own, size };
   });
 }
@@ -121,12 +141,16 @@ function partsOf(command: Command, plan: Plan, { server, waits }: Shared): reado
 const MAX_PARTS = 1000;
 const MAX_SIZE = 1_048_576;
 
-/** Takes the leading parts that can be sent as one operation. They must share a group, and a conditional part must come first, because it needs earlier answers. */
+/**
+ * Takes the leading parts that can be sent as one operation. They must share a group, and a
+ * conditional part must come first, because it needs earlier answers.
+ */
 function nextRound(queue: readonly (Part | Task)[]): readonly Part[] {
   const round: Part[] = [];
   let size = 0;
   for (const part of queue) {
-    if ('run' in part || part.group !== (round[0] ?? part).group || round.length === MAX_PARTS) break;
+    if ('run' in part || part.group !== (round[0] ?? part).group || round.length === MAX_PARTS)
+      break;
     size += part.size;
     if (round.length > 0 && (size > MAX_SIZE || part.watched !== undefined)) break;
     round.push(part);
@@ -144,7 +168,10 @@ function operationOf(round: readonly Part[]): StoreOp | undefined {
   return round.length === 1 ? first && asked(first) : { type: 'pipeline', ops: round.map(asked) };
 }
 
-/** Passes the responses to the commands. Returns the number of completed parts. The remaining parts must be sent again. */
+/**
+ * Passes the responses to the commands. Returns the number of completed parts. The remaining parts
+ * must be sent again.
+ */
 function distribute(round: readonly Part[], result: Result<KvResponse>): number {
   if (result.type !== 'done') {
     const answer = reply.failureOf(result);
@@ -156,7 +183,8 @@ function distribute(round: readonly Part[], result: Result<KvResponse>): number 
   for (const [n, one] of all.entries()) {
     const part = round[n];
     // `done` means that a watched key has changed, which aborts the transaction.
-    if (part?.watched !== undefined && one.type === 'done') part.command.settle(reply.noArray(part.command.version));
+    if (part?.watched !== undefined && one.type === 'done')
+      part.command.settle(reply.noArray(part.command.version));
     else part?.command.respond(part.places, one);
   }
   return all.length;
@@ -187,8 +215,8 @@ export interface Shared extends Host {
 }
 
 /**
- * A client's connection. Its commands are executed in order, one round at a time. The commands that arrive during a round are sent together as the next
- * operation, so a read sees all earlier writes.
+ * A client's connection. Its commands are executed in order, one round at a time. The commands that
+ * arrive during a round are sent together as the next operation, so a read sees all earlier writes.
  */
 export class Connection {
   private readonly socket: Socket;
@@ -214,7 +242,8 @@ export class Connection {
     socket.on('drain', () => this.advance());
     socket.on('end', () => {
       this.hasEnded = true;
-      // A closed connection looks the same as a half-closed one, so blocking commands are aborted in both cases.
+      // A closed connection looks the same as a half-closed one, so blocking commands are aborted
+      // in both cases.
       this.gone.abort();
       this.advance();
     });
@@ -233,7 +262,10 @@ export class Connection {
     this.gone.abort(STOPPING);
   }
 
-  /** Refuses the accepted commands that have not begun, because the server cannot wait for them any longer. */
+  /**
+   * Refuses the accepted commands that have not begun, because the server cannot wait for them any
+   * longer.
+   */
   abandon(): void {
     this.isAbandoned = true;
     this.advance();
@@ -261,7 +293,9 @@ export class Connection {
     if (error !== undefined && !this.client.isLeaving) this.leave(error);
     else if (this.shared.held > this.shared.maxHeld) {
       this.shared.heldRefusals += 1;
-      this.leave(`too many incomplete requests wait on this server: at most ${this.shared.maxHeld} bytes`);
+      this.leave(
+        `too many incomplete requests wait on this server: at most ${this.shared.maxHeld} bytes`,
+      );
     }
     this.advance();
   }
@@ -286,12 +320,17 @@ export class Connection {
   /** Refuses a command on structures whose keys are in different groups. */
   private inOneGroup(plan: Plan): Plan {
     const { server } = this.shared;
-    const isAcross = plan.ops.some((op) => 'words' in op && new Set(keysOf(op).map((key) => server.groupOf(key))).size > 1);
+    const isAcross = plan.ops.some(
+      (op) => 'words' in op && new Set(keysOf(op).map((key) => server.groupOf(key))).size > 1,
+    );
     return isAcross ? refuse('the keys are not all in one group', 'CROSSSLOT') : plan;
   }
 
   private add(wanted: Plan): void {
-    const plan = this.shared.isStopping && (wanted.ops.length > 0 || wanted.run !== undefined) ? REFUSAL : wanted;
+    const plan =
+      this.shared.isStopping && (wanted.ops.length > 0 || wanted.run !== undefined)
+        ? REFUSAL
+        : wanted;
     const command = new Command(plan, this.client.version);
     this.commands.push(command);
     this.parts.push(...partsOf(command, plan, this.shared));
@@ -299,7 +338,8 @@ export class Connection {
 
   /** Sends the ready answers, starts the next round, and pauses or resumes reading. */
   private advance(): void {
-    if (this.isAbandoned && !this.isAsking) for (const { command } of this.parts.splice(0)) command.abandon();
+    if (this.isAbandoned && !this.isAsking)
+      for (const { command } of this.parts.splice(0)) command.abandon();
     this.flush();
     const isBehind = this.socket.writableLength > MAX_UNREAD;
     if (!this.isAsking && !isBehind && this.parts.length > 0) this.ask();
@@ -358,7 +398,9 @@ export class Connection {
   }
 }
 
-/** Detects an HTTP request, with which a web page could make a browser send commands to this port. */
+/**
+ * Detects an HTTP request, with which a web page could make a browser send commands to this port.
+ */
 function isOfBrowser([word = '']: Request): boolean {
   return /^(post|host:)$/i.test(word);
 }

@@ -58,7 +58,9 @@ function getRange([key = '', first = '', last = '']: readonly string[]): Plan {
     if (response.type !== 'value') return plain(response, version);
     const value = response.value ?? '';
     const place = (n: number): number => Math.max(0, n < 0 ? value.length + n : n);
-    return reply.bulk(start < 0 && end < 0 && start > end ? '' : value.slice(place(start), place(end) + 1));
+    return reply.bulk(
+      start < 0 && end < 0 && start > end ? '' : value.slice(place(start), place(end) + 1),
+    );
   });
 }
 
@@ -66,14 +68,16 @@ function setRange([key = '', offset = '', value = '']: readonly string[]): Plan 
   const at = integerOf(offset);
   if (at === undefined) return refuse(NO_INTEGER);
   if (at < 0) return refuse('offset is out of range');
-  if (at > MAX_VALUE) return refuse(`a value of more than ${at} bytes is too long: at most ${MAX_VALUE}`);
+  if (at > MAX_VALUE)
+    return refuse(`a value of more than ${at} bytes is too long: at most ${MAX_VALUE}`);
   return one({ type: 'write', key, value, at });
 }
 
 function setMany(args: readonly string[]): Plan {
   if (args.length % 2 === 1) return refuse("wrong number of arguments for 'mset' command");
   const ops: StoreKeyOp[] = [];
-  for (let n = 0; n < args.length; n += 2) ops.push({ type: 'set', key: args[n] ?? '', value: args[n + 1] ?? '' });
+  for (let n = 0; n < args.length; n += 2)
+    ops.push({ type: 'set', key: args[n] ?? '', value: args[n + 1] ?? '' });
   return planned(ops, (responses) => unlessFailed(responses, () => reply.OK));
 }
 
@@ -82,13 +86,18 @@ function getMany(keys: readonly string[]): Plan {
     keys.map((key) => ({ type: 'get', key })),
     (responses, version) => {
       // As in Redis, a key of another type counts as missing. Any other error is the answer.
-      const values = responses.map((r): KeyResponse => (isWrongType(r) ? { type: 'value', value: null } : r));
+      const values = responses.map(
+        (r): KeyResponse => (isWrongType(r) ? { type: 'value', value: null } : r),
+      );
       return unlessFailed(values, () => reply.array(values.map((r) => plain(r, version))));
     },
   );
 }
 
-const removes: KeyCommand = { ...writes(-2, (keys) => count(keys.map((key) => ({ type: 'delete', key })))), keys: [1, -1, 1] };
+const removes: KeyCommand = {
+  ...writes(-2, (keys) => count(keys.map((key) => ({ type: 'delete', key })))),
+  keys: [1, -1, 1],
+};
 
 /** The unit of a time argument, and whether it is relative or absolute. */
 interface Unit {
@@ -131,7 +140,11 @@ interface Options {
 }
 
 /** @param known the options that the command accepts in addition to times */
-function optionsOf(command: string, words: readonly string[], known: readonly string[]): Options | string {
+function optionsOf(
+  command: string,
+  words: readonly string[],
+  known: readonly string[],
+): Options | string {
   let options: Options = {};
   let time: readonly [option: keyof typeof UNITS, text: string] | undefined;
   for (let n = 0; n < words.length; n++) {
@@ -170,7 +183,9 @@ function set([key = '', value = '', ...words]: readonly string[]): Plan {
   const { due, ...rest } = options;
   // Without an expiry time, `set` is used because all versions support it.
   return one(
-    due === undefined || due === null ? { type: 'set', key, value, ...rest } : { type: 'put', key, value, due, ...rest },
+    due === undefined || due === null
+      ? { type: 'set', key, value, ...rest }
+      : { type: 'put', key, value, due, ...rest },
     okOrNothing,
   );
 }
@@ -178,7 +193,9 @@ function set([key = '', value = '', ...words]: readonly string[]): Plan {
 function setUntil(command: string, unit: Unit): KeyCommand {
   return writes(4, ([key = '', time = '', value = '']) => {
     const due = positiveDueOf(time, unit, command);
-    return typeof due === 'string' ? refuse(due) : one({ type: 'put', key, value, due }, okOrNothing);
+    return typeof due === 'string'
+      ? refuse(due)
+      : one({ type: 'put', key, value, due }, okOrNothing);
   });
 }
 
@@ -188,13 +205,24 @@ function getUntil([key = '', ...words]: readonly string[]): Plan {
   // As in Redis, an invalid time is not an error if the key is missing.
   if (typeof options === 'string')
     return one({ type: 'get', key }, (response, version) =>
-      response.type === 'value' && response.value !== null ? reply.error('ERR', options) : plain(response, version),
+      response.type === 'value' && response.value !== null
+        ? reply.error('ERR', options)
+        : plain(response, version),
     );
   const { due } = options;
-  return one(due === undefined || due === 'kept' ? { type: 'get', key } : { type: 'expire', key, due, old: true });
+  return one(
+    due === undefined || due === 'kept'
+      ? { type: 'get', key }
+      : { type: 'expire', key, due, old: true },
+  );
 }
 
-const CONDITIONS: Readonly<Record<string, DueCondition>> = { NX: 'never', XX: 'some', GT: 'later', LT: 'earlier' };
+const CONDITIONS: Readonly<Record<string, DueCondition>> = {
+  NX: 'never',
+  XX: 'some',
+  GT: 'later',
+  LT: 'earlier',
+};
 
 function expire(command: string, unit: Unit): KeyCommand {
   return writes(-3, ([key = '', time = '', ...words]) => {
@@ -207,9 +235,12 @@ function expire(command: string, unit: Unit): KeyCommand {
     }
     if (when.includes('never') && when.some((condition) => condition !== 'never'))
       return refuse('NX and XX, GT or LT options at the same time are not compatible');
-    if (when.includes('later') && when.includes('earlier')) return refuse('GT and LT options at the same time are not compatible');
+    if (when.includes('later') && when.includes('earlier'))
+      return refuse('GT and LT options at the same time are not compatible');
     const due = dueOf(time, unit, command);
-    return typeof due === 'string' ? refuse(due) : one({ type: 'expire', key, due, ...(when.length > 0 && { when }) });
+    return typeof due === 'string'
+      ? refuse(due)
+      : one({ type: 'expire', key, due, ...(when.length > 0 && { when }) });
   });
 }
 
@@ -219,14 +250,20 @@ const inSeconds: Read = (response, version) => {
   return reply.integer(Math.floor((response.value + 500) / 1000));
 };
 
-const showDue = (as: 'at' | 'left', read?: Read): KeyCommand => reads(2, ([key = '']) => one({ type: 'due', key, as }, read));
+const showDue = (as: 'at' | 'left', read?: Read): KeyCommand =>
+  reads(2, ([key = '']) => one({ type: 'due', key, as }, read));
 
 /** Adapts a command that the log stores as words. */
 function callOf(name: string, { arity, writes, keys, parts, isDrawn }: Call): KeyCommand {
   const type = writes ? 'call' : 'ask';
   const plan = (args: readonly string[]): Plan => {
     const words = [name, ...args];
-    const op: StoreKeyOp = { type, key: keysIn(words, keys)[0] ?? '', words, ...(isDrawn && { seed: randomInt(2 ** 32) }) };
+    const op: StoreKeyOp = {
+      type,
+      key: keysIn(words, keys)[0] ?? '',
+      words,
+      ...(isDrawn && { seed: randomInt(2 ** 32) }),
+    };
     return (parts && unlessPart(name, parts, args)) ?? one(op, told());
   };
   return { arity, writes, keys, parts, plan };
@@ -247,7 +284,10 @@ export const keyCommands: ReadonlyMap<string, KeyCommand> = new Map<string, KeyC
   ['expiretime', showDue('at', inSeconds)],
   ['pexpiretime', showDue('at')],
   ['get', reads(2, ([key = '']) => one({ type: 'get', key }))],
-  ['setnx', writes(3, ([key = '', value = '']) => one({ type: 'set', key, value, when: 'absent' }))],
+  [
+    'setnx',
+    writes(3, ([key = '', value = '']) => one({ type: 'set', key, value, when: 'absent' })),
+  ],
   ['getset', writes(3, ([key = '', value = '']) => one({ type: 'set', key, value, old: true }))],
   ['getdel', writes(2, ([key = '']) => one({ type: 'delete', key, old: true }))],
   ['del', removes],
@@ -264,8 +304,14 @@ export const keyCommands: ReadonlyMap<string, KeyCommand> = new Map<string, KeyC
   ['decrby', writes(3, ([key = '', by = '']) => increment(key, by, -1))],
   ['mget', reads(-2, getMany)],
   ['mset', { ...writes(-3, setMany), keys: [1, -1, 2] }],
-  // CAS is not a Redis command. It sets the value if it equals the expected one, and returns whether it did.
-  ['cas', writes(4, ([key = '', expected = '', value = '']) => one({ type: 'compareAndSet', key, expected, value }))],
+  // CAS is not a Redis command. It sets the value if it equals the expected one, and returns
+  // whether it did.
+  [
+    'cas',
+    writes(4, ([key = '', expected = '', value = '']) =>
+      one({ type: 'compareAndSet', key, expected, value }),
+    ),
+  ],
   ...[...calls].map(([name, call]) => [name, withBlockOption(name, callOf(name, call))] as const),
   ...blockingCommands,
 ]);
@@ -274,13 +320,19 @@ export const keyCommands: ReadonlyMap<string, KeyCommand> = new Map<string, KeyC
 const PLACES = 2 ** 32;
 
 /** Plans an operation on every group. */
-function everywhere(type: 'size' | 'clear', host: Host, answer: (responses: readonly KeyResponse[]) => string): Plan {
+function everywhere(
+  type: 'size' | 'clear',
+  host: Host,
+  answer: (responses: readonly KeyResponse[]) => string,
+): Plan {
   const ops = host.firstKeys().map((key) => ({ type, key }));
   return planned(ops, (responses) => unlessFailed(responses, () => answer(responses)));
 }
 
 const sizeOfAll: Run = (_, __, host) =>
-  everywhere('size', host, (responses) => reply.integer(responses.reduce((sum, r) => sum + (r.type === 'integer' ? r.value : 0), 0)));
+  everywhere('size', host, (responses) =>
+    reply.integer(responses.reduce((sum, r) => sum + (r.type === 'integer' ? r.value : 0), 0)),
+  );
 
 const clearAll: Run = ([how = 'SYNC', ...more], _, host) => {
   if (more.length > 0 || !/^a?sync$/i.test(how)) return refuse(SYNTAX);
@@ -288,13 +340,22 @@ const clearAll: Run = ([how = 'SYNC', ...more], _, host) => {
 };
 
 function listingOf(response: KeyResponse): Listing {
-  const { keys = [], next = null } = (response.type === 'value' ? decodeScan(response.value ?? '') : undefined) ?? {};
+  const { keys = [], next = null } =
+    (response.type === 'value' ? decodeScan(response.value ?? '') : undefined) ?? {};
   return { count: keys.length, text: keys.map(reply.bulk).join(''), next };
 }
 
-/** Plans scans. Outside a transaction, a long scan is spread over several turns of the event loop. */
-function scanning(ops: readonly ScanOp[], { server }: Host, answer: (listings: readonly Listing[]) => string): Plan {
-  const plan = planned(ops, (responses) => unlessFailed(responses, () => answer(responses.map(listingOf))));
+/**
+ * Plans scans. Outside a transaction, a long scan is spread over several turns of the event loop.
+ */
+function scanning(
+  ops: readonly ScanOp[],
+  { server }: Host,
+  answer: (listings: readonly Listing[]) => string,
+): Plan {
+  const plan = planned(ops, (responses) =>
+    unlessFailed(responses, () => answer(responses.map(listingOf))),
+  );
   const run = async (): Promise<string> => {
     const listings: Listing[] = [];
     for (const op of ops) {
@@ -309,16 +370,24 @@ function scanning(ops: readonly ScanOp[], { server }: Host, answer: (listings: r
 
 /** Encodes the keys of several listings as one array. */
 function keysReply(listings: readonly Listing[]): string {
-  return listings.reduce((all, { text }) => all + text, `*${listings.reduce((sum, one) => sum + one.count, 0)}\r\n`);
+  return listings.reduce(
+    (all, { text }) => all + text,
+    `*${listings.reduce((sum, one) => sum + one.count, 0)}\r\n`,
+  );
 }
 
 const keys: Run = ([match = ''], _, host) => {
   if (match.length > MAX_KEY) return refuse(TOO_LONG);
-  const ops = host.firstKeys().map((key): ScanOp => ({ type: 'scan', key, from: 0, count: Number.MAX_SAFE_INTEGER, match }));
+  const ops = host
+    .firstKeys()
+    .map((key): ScanOp => ({ type: 'scan', key, from: 0, count: Number.MAX_SAFE_INTEGER, match }));
   return scanning(ops, host, (listings) =>
     listings.every(({ next }) => next === null)
       ? keysReply(listings)
-      : reply.error('ERR', `there are too many keys for one answer (at most ${MAX_SCAN} bytes): use SCAN`),
+      : reply.error(
+          'ERR',
+          `there are too many keys for one answer (at most ${MAX_SCAN} bytes): use SCAN`,
+        ),
   );
 };
 
@@ -349,11 +418,18 @@ const scan: Run = ([cursor = '', ...options], _, host) => {
   const key = all[group];
   if (key === undefined) return say(NOTHING_LEFT);
   const filters = { ...(match !== undefined && { match }), ...(kind !== undefined && { kind }) };
-  return scanning([{ type: 'scan', key, from: Number(cursor) % PLACES, count, ...filters }], host, (listings) => {
-    const within = listings[0]?.next ?? null;
-    const after = group + 1 < all.length ? (group + 1) * PLACES : 0;
-    return reply.array([reply.bulk(String(within === null ? after : group * PLACES + within)), keysReply(listings)]);
-  });
+  return scanning(
+    [{ type: 'scan', key, from: Number(cursor) % PLACES, count, ...filters }],
+    host,
+    (listings) => {
+      const within = listings[0]?.next ?? null;
+      const after = group + 1 < all.length ? (group + 1) * PLACES : 0;
+      return reply.array([
+        reply.bulk(String(within === null ? after : group * PLACES + within)),
+        keysReply(listings),
+      ]);
+    },
+  );
 };
 
 /** The commands that cover the keys of all groups. */

@@ -5,7 +5,10 @@ import * as reply from './replies.ts';
 import type { ScriptStep, Scripts } from './script-transaction.ts';
 import type { Blocking, Serving, Waits } from './waits.ts';
 
-/** A command's plan gives the operations to send to the store, and how to turn their responses into a reply. */
+/**
+ * A command's plan gives the operations to send to the store, and how to turn their responses into
+ * a reply.
+ */
 
 /** Watched keys with their marks. A mark is `undefined` while it is unknown. */
 export type Watched = ReadonlyMap<string, string | null | undefined>;
@@ -22,7 +25,10 @@ export interface Script {
 export interface Plan {
   /** Set if the command is refused. */
   readonly refusal?: string;
-  /** Set for an unknown command or a wrong arity, which aborts a transaction. As in Redis, other refusals only appear among its replies. */
+  /**
+   * Set for an unknown command or a wrong arity, which aborts a transaction. As in Redis, other
+   * refusals only appear among its replies.
+   */
   readonly aborts?: true;
   readonly ops: readonly StoreKeyOp[];
   /** The operations are executed only if these keys are unchanged. */
@@ -30,11 +36,15 @@ export interface Plan {
   /** Builds the reply from the responses to `ops`. */
   answer(responses: readonly KeyResponse[], version: reply.Version): string;
   /**
-   * Replaces `ops` and `answer` for a command that needs several round trips. Later commands wait for its reply. A transaction still uses `ops`.
+   * Replaces `ops` and `answer` for a command that needs several round trips. Later commands wait
+   * for its reply. A transaction still uses `ops`.
    * @param gone aborted when the client disconnects
    */
   readonly run?: (gone: AbortSignal) => Promise<string>;
-  /** Set for a blocking command, which is retried until it finds something. In a transaction it is executed only once. */
+  /**
+   * Set for a blocking command, which is retried until it finds something. In a transaction it is
+   * executed only once.
+   */
   readonly blocking?: Blocking;
   /** Set for a script, so that a transaction can include it. */
   readonly script?: Script;
@@ -61,7 +71,10 @@ export function fits({ arity }: Pick<KeyCommand, 'arity'>, args: readonly string
 }
 
 /** Checks a subcommand. Returns `name` if it is unknown, and `words` if its arity is wrong. */
-export function misfit({ parts }: Pick<KeyCommand, 'parts'>, args: readonly string[]): 'name' | 'words' | undefined {
+export function misfit(
+  { parts }: Pick<KeyCommand, 'parts'>,
+  args: readonly string[],
+): 'name' | 'words' | undefined {
   const name = args[0]?.toLowerCase() ?? '';
   if (parts === undefined || (name === 'help' && args.length === 1)) return undefined;
   const arity = parts.get(name);
@@ -98,7 +111,12 @@ export interface Host {
 }
 
 /** A command that names no keys, with the range of its argument count. */
-export type ServerCommand = readonly [least: number, most: number, run: Run, parts?: ReadonlyMap<string, ServerCommand> | undefined];
+export type ServerCommand = readonly [
+  least: number,
+  most: number,
+  run: Run,
+  parts?: ReadonlyMap<string, ServerCommand> | undefined,
+];
 
 /** @param args the words after the name, already checked against that range */
 export type Run = (args: readonly string[], client: Client, host: Host) => Plan;
@@ -124,10 +142,18 @@ const helpOf = (parts: ReadonlyMap<string, unknown>): Plan =>
 const unknownPart = (command: string, word: string): Plan =>
   misread(`unknown subcommand '${word.slice(0, 128)}'. Try ${command.toUpperCase()} HELP.`);
 
-const otherWords = (command: string, part: string): Plan => misread(`wrong number of arguments for '${command}|${part}' command`);
+const otherWords = (command: string, part: string): Plan =>
+  misread(`wrong number of arguments for '${command}|${part}' command`);
 
-/** Returns the plan for an invalid subcommand or for HELP, and `undefined` for a subcommand to execute. */
-export function unlessPart(command: string, parts: ReadonlyMap<string, number>, args: readonly string[]): Plan | undefined {
+/**
+ * Returns the plan for an invalid subcommand or for HELP, and `undefined` for a subcommand to
+ * execute.
+ */
+export function unlessPart(
+  command: string,
+  parts: ReadonlyMap<string, number>,
+  args: readonly string[],
+): Plan | undefined {
   const [word = ''] = args;
   const wrong = misfit({ parts }, args);
   if (wrong === 'name') return unknownPart(command, word);
@@ -136,7 +162,10 @@ export function unlessPart(command: string, parts: ReadonlyMap<string, number>, 
 }
 
 /** Builds a command that dispatches to subcommands. */
-export function parted(command: string, subcommands: readonly (readonly [name: string, command: ServerCommand])[]): ServerCommand {
+export function parted(
+  command: string,
+  subcommands: readonly (readonly [name: string, command: ServerCommand])[],
+): ServerCommand {
   const parts = new Map(subcommands);
   const choose: Run = ([word = '', ...args], client, host) => {
     const name = word.toLowerCase();
@@ -166,10 +195,14 @@ export const plain: Read = (response, version) => {
   }
 };
 
-/** Converts the JSON response of a command on structures to a reply. @param show transforms it first */
+/**
+ * Converts the JSON response of a command on structures to a reply.
+ * @param show transforms it first
+ */
 export function told(show: (said: Said) => Said = (said) => said): Read {
   return (response, version) => {
-    const said = response.type === 'value' && response.value !== null ? decodeSaid(response.value) : undefined;
+    const said =
+      response.type === 'value' && response.value !== null ? decodeSaid(response.value) : undefined;
     return said === undefined ? plain(response, version) : reply.said(show(said), version);
   };
 }
@@ -182,7 +215,8 @@ export function unlessFailed(responses: readonly KeyResponse[], f: () => string)
 
 export function planned(ops: readonly StoreKeyOp[], answer: Plan['answer']): Plan {
   for (const op of ops) {
-    // The store checks only the first key of a command. A longer second key could be written, but neither read nor restored.
+    // The store checks only the first key of a command. A longer second key could be written, but
+    // neither read nor restored.
     const long = 'words' in op ? keysOf(op).find((key) => key.length > MAX_KEY) : undefined;
     const refusal = refusalOf(long === undefined ? op : { key: long });
     if (refusal !== undefined) return refuse(refusal);
@@ -191,17 +225,24 @@ export function planned(ops: readonly StoreKeyOp[], answer: Plan['answer']): Pla
 }
 
 export function one(op: StoreKeyOp, read: Read = plain): Plan {
-  return planned([op], ([response], version) => (response === undefined ? '' : read(response, version)));
+  return planned([op], ([response], version) =>
+    response === undefined ? '' : read(response, version),
+  );
 }
 
 /** Builds a plan whose reply counts the keys that existed. */
 export function count(ops: readonly StoreKeyOp[]): Plan {
   return planned(ops, (responses) =>
-    unlessFailed(responses, () => reply.integer(responses.filter((r) => r.type === 'done' && r.changed).length)),
+    unlessFailed(responses, () =>
+      reply.integer(responses.filter((r) => r.type === 'done' && r.changed).length),
+    ),
   );
 }
 
-/** Whether Redis would accept the text as an integer, which needs 64 bits at most and no leading zeros. */
+/**
+ * Whether Redis would accept the text as an integer, which needs 64 bits at most and no leading
+ * zeros.
+ */
 export function isInteger(text: string): boolean {
   return /^(0|-?[1-9]\d{0,18})$/.test(text) && BigInt.asIntN(64, BigInt(text)) === BigInt(text);
 }
@@ -212,4 +253,9 @@ export const reads = (arity: number, plan: KeyCommand['plan']): KeyCommand => ({
   keys: [1, arity < 0 ? -1 : 1, 1],
   plan,
 });
-export const writes = (arity: number, plan: KeyCommand['plan']): KeyCommand => ({ arity, writes: true, keys: [1, 1, 1], plan });
+export const writes = (arity: number, plan: KeyCommand['plan']): KeyCommand => ({
+  arity,
+  writes: true,
+  keys: [1, 1, 1],
+  plan,
+});

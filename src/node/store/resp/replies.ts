@@ -26,13 +26,19 @@ export function said(value: Said, version: Version): string {
   if (typeof value === 'string') return bulk(value);
   if (typeof value === 'number') return integer(value);
   if (isList(value)) return array(value.map((one) => said(one, version)));
-  const all = (values: readonly Said[]): readonly string[] => values.map((one) => said(one, version));
+  const all = (values: readonly Said[]): readonly string[] =>
+    values.map((one) => said(one, version));
   if ('ok' in value) return simple(value.ok);
   if ('double' in value) return version === 3 ? `,${value.double}\r\n` : bulk(value.double);
   if ('none' in value) return noArray(version);
-  if ('map' in value) return `${version === 3 ? `%${value.map.length / 2}` : `*${value.map.length}`}\r\n${all(value.map).join('')}`;
-  if ('named' in value) return version === 3 ? said({ map: value.named }, 3) : array(pairsOf(all(value.named)).map(array));
-  if ('set' in value) return `${version === 3 ? '~' : '*'}${value.set.length}\r\n${all(value.set).join('')}`;
+  if ('map' in value)
+    return `${version === 3 ? `%${value.map.length / 2}` : `*${value.map.length}`}\r\n${all(value.map).join('')}`;
+  if ('named' in value)
+    return version === 3
+      ? said({ map: value.named }, 3)
+      : array(pairsOf(all(value.named)).map(array));
+  if ('set' in value)
+    return `${version === 3 ? '~' : '*'}${value.set.length}\r\n${all(value.set).join('')}`;
   if (version === 3) return array(pairsOf(value.pairs).map((pair) => array(all(pair))));
   return array(all(value.pairs));
 }
@@ -76,6 +82,12 @@ export function array(elements: readonly string[]): string {
 }
 
 /** Encodes a failure. A client may retry after CLUSTERDOWN, but not after UNKNOWN. */
-export function failureOf({ type, message }: { readonly type: string; readonly message: string }): string {
+export function failureOf({
+  type,
+  message,
+}: {
+  readonly type: string;
+  readonly message: string;
+}): string {
   return type === 'timeout' ? error('CLUSTERDOWN', message) : error('UNKNOWN', message);
 }

@@ -1,12 +1,16 @@
 /**
- * Parses Redis requests (https://redis.io/docs/latest/develop/reference/protocol-spec), which are arrays of bulk strings or inline commands. The input
- * is decoded as latin1, with one character per byte.
+ * Parses Redis requests (https://redis.io/docs/latest/develop/reference/protocol-spec), which are
+ * arrays of bulk strings or inline commands. The input is decoded as latin1, with one character per
+ * byte.
  */
 
 /** A command and its arguments. */
 export type Request = readonly string[];
 
-/** Replaces a request that exceeds the limits. Its bytes are skipped, so the client gets an error and the connection stays usable. */
+/**
+ * Replaces a request that exceeds the limits. Its bytes are skipped, so the client gets an error
+ * and the connection stays usable.
+ */
 export interface Oversized {
   readonly refusal: string;
 }
@@ -25,8 +29,12 @@ const MAX_HEAD = { multibulk: 2 ** 31 - 1, bulk: 536_870_912 } as const;
 /** The maximum length of an inline command, as in Redis. */
 const MAX_LINE = 65_536;
 
-/** Matches a word of an inline command, which may end in quotes, as in `set key "a b\x00"`. Whitespace follows C, so the byte 0xa0 is not a space. */
-const LINE_WORD = /[ \t-\r]*(?:([^ \t-\r"']*)(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)')|([^ \t-\r"']+))(?=[ \t-\r]|$)/sy;
+/**
+ * Matches a word of an inline command, which may end in quotes, as in `set key "a b\x00"`.
+ * Whitespace follows C, so the byte 0xa0 is not a space.
+ */
+const LINE_WORD =
+  /[ \t-\r]*(?:([^ \t-\r"']*)(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)')|([^ \t-\r"']+))(?=[ \t-\r]|$)/sy;
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: '\b', a: '\x07' };
 
 function unescaped(text: string): string {
@@ -45,12 +53,18 @@ function wordsOf(line: string): Request | undefined {
     const found = LINE_WORD.exec(line);
     if (found === null) return undefined;
     const [, before = '', double, single, plain] = found;
-    words.push(plain ?? before + (double === undefined ? (single ?? '').replaceAll("\\'", "'") : unescaped(double)));
+    words.push(
+      plain ??
+        before + (double === undefined ? (single ?? '').replaceAll("\\'", "'") : unescaped(double)),
+    );
   }
   return words;
 }
 
-/** Copies a string, so that V8 can free the larger strings that it was sliced from or concatenated from. */
+/**
+ * Copies a string, so that V8 can free the larger strings that it was sliced from or concatenated
+ * from.
+ */
 function copied(text: string): string {
   return Buffer.from(text, 'latin1').toString('latin1');
 }
@@ -63,7 +77,10 @@ const CR = 13;
 
 /** Splits a byte stream into requests. */
 export class RequestReader {
-  /** A protocol error. Nothing more is read after it, because the start of the next request is unknown. */
+  /**
+   * A protocol error. Nothing more is read after it, because the start of the next request is
+   * unknown.
+   */
   error: string | undefined;
   private readonly limits: Limits;
   private text = '';
@@ -77,7 +94,10 @@ export class RequestReader {
   private words: string[] = [];
   private missing = 0;
   private length = 0;
-  /** Why the array that is being read is refused, and how many bytes of its current word remain to be skipped. */
+  /**
+   * Why the array that is being read is refused, and how many bytes of its current word remain to
+   * be skipped.
+   */
   private refusal: string | undefined;
   private skipping = 0;
 
@@ -108,7 +128,10 @@ export class RequestReader {
     return requests;
   }
 
-  /** Releases everything but the incomplete request. @param known how many of its words are already copied */
+  /**
+   * Releases everything but the incomplete request.
+   * @param known how many of its words are already copied
+   */
   private keep(known: number): void {
     for (let n = known; n < this.words.length; n++) this.words[n] = copied(this.words[n] ?? '');
     if (this.at === 0) return;
@@ -117,7 +140,10 @@ export class RequestReader {
     this.at = 0;
   }
 
-  /** Reads an inline command or an array's header. Like the methods below, it returns whether there may be more to read. */
+  /**
+   * Reads an inline command or an array's header. Like the methods below, it returns whether there
+   * may be more to read.
+   */
   private begin(requests: (Request | Oversized)[]): boolean {
     if (this.at >= this.text.length) return false;
     if (this.text.charAt(this.at) !== '*') return this.inline(requests);
@@ -127,13 +153,17 @@ export class RequestReader {
     this.missing = count;
     this.words = [];
     this.length = 0;
-    this.refusal = count > this.limits.words ? `a request of ${count} words is too long: at most ${this.limits.words}` : undefined;
+    this.refusal =
+      count > this.limits.words
+        ? `a request of ${count} words is too long: at most ${this.limits.words}`
+        : undefined;
     return true;
   }
 
   private inline(requests: (Request | Oversized)[]): boolean {
     const end = this.text.indexOf('\n', this.at);
-    if ((end < 0 ? this.text.length : end) - this.at > MAX_LINE) return this.fail('too big inline request');
+    if ((end < 0 ? this.text.length : end) - this.at > MAX_LINE)
+      return this.fail('too big inline request');
     this.inLine = end < 0;
     if (end < 0) return false;
     const words = wordsOf(this.text.slice(this.at, end));
@@ -150,7 +180,8 @@ export class RequestReader {
     if (text.charAt(at) !== '$') return this.fail(`expected '$', got '${text.charAt(at)}'`);
     const size = this.head('bulk');
     if (size === undefined) return false;
-    if (this.length + size > limits.request) this.refusal ??= `the request is too long: at most ${limits.request} bytes`;
+    if (this.length + size > limits.request)
+      this.refusal ??= `the request is too long: at most ${limits.request} bytes`;
     if (this.refusal !== undefined) {
       [this.words, this.length, this.skipping] = [[], 0, size + 2];
       return true;
@@ -181,7 +212,10 @@ export class RequestReader {
     return true;
   }
 
-  /** Consumes a header, and returns its number. Returns `undefined` if the header is incomplete or invalid. */
+  /**
+   * Consumes a header, and returns its number. Returns `undefined` if the header is incomplete or
+   * invalid.
+   */
   private head(kind: keyof typeof MAX_HEAD): number | undefined {
     const { text } = this;
     const first = this.at + 1;

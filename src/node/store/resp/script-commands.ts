@@ -1,14 +1,33 @@
 import { integerOf, NO_INTEGER } from '../parsing/numbers.ts';
-import { type Client, type Host, type Plan, parted, type Run, refuse, type Script, type ServerCommand, say } from './plan.ts';
+import {
+  type Client,
+  type Host,
+  type Plan,
+  parted,
+  type Run,
+  refuse,
+  type Script,
+  type ServerCommand,
+  say,
+} from './plan.ts';
 import * as reply from './replies.ts';
 import { atomicPlan } from './transaction.ts';
 
 /** The Redis commands that run and cache scripts. */
 
 /** The flags that Redis accepts in a script's shebang line. */
-const FLAGS: readonly string[] = ['no-writes', 'allow-oom', 'allow-stale', 'no-cluster', 'allow-cross-slot-keys'];
+const FLAGS: readonly string[] = [
+  'no-writes',
+  'allow-oom',
+  'allow-stale',
+  'no-cluster',
+  'allow-cross-slot-keys',
+];
 
-/** Parses the flags of a script's shebang line, if it has one. Returns a message if the line is invalid. */
+/**
+ * Parses the flags of a script's shebang line, if it has one. Returns a message if the line is
+ * invalid.
+ */
 function flagsOf(script: string): readonly string[] | undefined | string {
   if (!script.startsWith('#!')) return undefined;
   const end = script.indexOf('\n');
@@ -23,7 +42,8 @@ function flagsOf(script: string): readonly string[] | undefined | string {
 }
 
 /** Removes the shebang line, but keeps its line feed so that errors have the right line numbers. */
-const bodyOf = (script: string): string => (script.startsWith('#!') ? script.slice(script.indexOf('\n')) : script);
+const bodyOf = (script: string): string =>
+  script.startsWith('#!') ? script.slice(script.indexOf('\n')) : script;
 
 /** The start of the reply to a script that does not compile. */
 const UNREADABLE = '-ERR Error compiling script';
@@ -43,9 +63,13 @@ function evaluate(isByHash: boolean, mustRead: boolean): Run {
     const flags = flagsOf(text);
     if (typeof flags === 'string') return refuse(flags);
     const isReader = flags?.includes('no-writes') === true;
-    if (mustRead && flags !== undefined && !isReader) return refuse('Can not execute a script with write flag using *_ro command.');
+    if (mustRead && flags !== undefined && !isReader)
+      return refuse('Can not execute a script with write flag using *_ro command.');
     const isReadOnly = mustRead || isReader;
-    const step = { words: [bodyOf(text), hash, String(client.version), count, ...words], isReadOnly };
+    const step = {
+      words: [bodyOf(text), hash, String(client.version), count, ...words],
+      isReadOnly,
+    };
     return scriptOf({ step, keys: words.slice(0, keys), read: (said) => said }, hash, client, host);
   };
 }
@@ -65,14 +89,26 @@ const load: Run = ([text = ''], client, host) => {
   if (typeof flags === 'string') return refuse(flags);
   const hash = host.scripts.cache.keep(text);
   const step = { words: [bodyOf(text)], isReadOnly: true };
-  return scriptOf({ step, keys: [], read: (said) => (said === '' ? reply.bulk(hash) : said) }, hash, client, host);
+  return scriptOf(
+    { step, keys: [], read: (said) => (said === '' ? reply.bulk(hash) : said) },
+    hash,
+    client,
+    host,
+  );
 };
 
 const exists: Run = (hashes, _, { scripts }) =>
-  say(reply.array(hashes.map((hash) => reply.integer(scripts.cache.find(hash.toLowerCase()) === undefined ? 0 : 1))));
+  say(
+    reply.array(
+      hashes.map((hash) =>
+        reply.integer(scripts.cache.find(hash.toLowerCase()) === undefined ? 0 : 1),
+      ),
+    ),
+  );
 
 const flush: Run = ([how = 'SYNC', ...more], _, { scripts }) => {
-  if (more.length > 0 || !/^a?sync$/i.test(how)) return refuse('SCRIPT FLUSH only support SYNC|ASYNC option');
+  if (more.length > 0 || !/^a?sync$/i.test(how))
+    return refuse('SCRIPT FLUSH only support SYNC|ASYNC option');
   scripts.cache.forgetAll();
   return say(reply.OK);
 };
@@ -81,7 +117,15 @@ const script = parted('script', [
   ['load', [1, 1, load]],
   ['exists', [1, Number.POSITIVE_INFINITY, exists]],
   ['flush', [0, Number.POSITIVE_INFINITY, flush]],
-  ['kill', [0, 0, (_, __, { scripts }) => (scripts.kill() ? say(reply.OK) : refuse('No scripts in execution right now.', 'NOTBUSY'))]],
+  [
+    'kill',
+    [
+      0,
+      0,
+      (_, __, { scripts }) =>
+        scripts.kill() ? say(reply.OK) : refuse('No scripts in execution right now.', 'NOTBUSY'),
+    ],
+  ],
 ]);
 
 export const scriptCommands: readonly (readonly [name: string, command: ServerCommand])[] = [

@@ -1,5 +1,15 @@
 import { type Expected, keysOf } from '../kv/operations.ts';
-import { type Client, type Host, misread, type Plan, planned, refuse, say, unlessFailed, type Watched } from './plan.ts';
+import {
+  type Client,
+  type Host,
+  misread,
+  type Plan,
+  planned,
+  refuse,
+  say,
+  unlessFailed,
+  type Watched,
+} from './plan.ts';
 import * as reply from './replies.ts';
 
 /** Transactions: `MULTI`, `EXEC` and `WATCH`, with or without scripts. */
@@ -27,15 +37,23 @@ export function atomicPlan(
   const ops = plans.flatMap((plan) => plan.ops);
   if (ops.some(({ type }) => type === 'scan' || type === 'size' || type === 'clear'))
     return refuse('a transaction with a script has no command that is about all keys');
-  const keys = [...ops.flatMap((op) => (op.type === 'time' ? [] : keysOf(op))), ...plans.flatMap(({ script }) => script?.keys ?? [])];
+  const keys = [
+    ...ops.flatMap((op) => (op.type === 'time' ? [] : keysOf(op))),
+    ...plans.flatMap(({ script }) => script?.keys ?? []),
+  ];
   const run = async (): Promise<string> => {
     const steps = plans.map((plan) => plan.script?.step ?? plan.ops);
-    const result = await scripts.run({ steps, expected: expectedOf(watched), rights: user?.rights }, [...watched.keys(), ...keys]);
+    const result = await scripts.run(
+      { steps, expected: expectedOf(watched), rights: user?.rights },
+      [...watched.keys(), ...keys],
+    );
     if ('failure' in result) return result.failure;
     if ('lapsed' in result) return reply.noArray(version);
     const answers = plans.map((plan, n) => {
       const said = result.said[n] ?? [];
-      return typeof said === 'string' ? (plan.script?.read(said) ?? said) : plan.answer(said, version);
+      return typeof said === 'string'
+        ? (plan.script?.read(said) ?? said)
+        : plan.answer(said, version);
     });
     return answer(answers);
   };
@@ -43,7 +61,10 @@ export function atomicPlan(
 }
 
 const MAX_COMMANDS = 10_000;
-/** Bytes of a transaction as JSON. It is one entry of the log, and a longer entry may not fit into a message between servers. */
+/**
+ * Bytes of a transaction as JSON. It is one entry of the log, and a longer entry may not fit into a
+ * message between servers.
+ */
 const MAX_SIZE = 125_829_120;
 
 /** The commands that control a transaction. */
@@ -65,7 +86,10 @@ export class Transaction {
     [this.client, this.host] = [client, host];
   }
 
-  /** Returns the plan for a command that controls a transaction, or `undefined` for any other command. */
+  /**
+   * Returns the plan for a command that controls a transaction, or `undefined` for any other
+   * command.
+   */
   bracket([word = '', ...args]: readonly string[]): Plan | undefined {
     const name = BRACKETS.find((known) => known === word.toLowerCase());
     if (name === undefined) return undefined;
@@ -82,7 +106,8 @@ export class Transaction {
     if (this.excess === undefined) {
       this.plans.push(plan);
       this.size += JSON.stringify(plan.ops).length;
-      if (this.plans.length > MAX_COMMANDS) this.excess = `a transaction has at most ${MAX_COMMANDS} commands`;
+      if (this.plans.length > MAX_COMMANDS)
+        this.excess = `a transaction has at most ${MAX_COMMANDS} commands`;
       if (this.size > MAX_SIZE) this.excess = `a transaction has at most ${MAX_SIZE} bytes as JSON`;
     }
     if (this.excess !== undefined) return refuse(this.excess);
@@ -105,7 +130,9 @@ export class Transaction {
         if (plans === undefined) return refuse(`${name.toUpperCase()} without MULTI`);
         this.end();
         if (name === 'discard') return say(reply.OK);
-        return excess === undefined ? this.together(plans, watched) : refuse(`Transaction discarded because of: ${excess}`, 'EXECABORT');
+        return excess === undefined
+          ? this.together(plans, watched)
+          : refuse(`Transaction discarded because of: ${excess}`, 'EXECABORT');
     }
   }
 
@@ -133,13 +160,17 @@ export class Transaction {
 
   /** Combines a transaction's commands into one plan. */
   private together(plans: readonly Plan[], watched: Watched): Plan {
-    if (plans.some((plan) => plan.aborts === true)) return refuse('Transaction discarded because of previous errors.', 'EXECABORT');
-    if (plans.some(({ script }) => script !== undefined)) return atomicPlan(plans, this.client, this.host, reply.array, watched);
+    if (plans.some((plan) => plan.aborts === true))
+      return refuse('Transaction discarded because of previous errors.', 'EXECABORT');
+    if (plans.some(({ script }) => script !== undefined))
+      return atomicPlan(plans, this.client, this.host, reply.array, watched);
     const ops = plans.flatMap((plan) => plan.ops);
     const [first] = watched.keys();
     // A transaction without operations still needs one to check its watched keys.
     if (ops.length === 0 && first !== undefined) ops.push({ type: 'mark', key: first });
-    const groups = new Set([...ops.flatMap(keysOf), ...watched.keys()].map((key) => this.host.server.groupOf(key)));
+    const groups = new Set(
+      [...ops.flatMap(keysOf), ...watched.keys()].map((key) => this.host.server.groupOf(key)),
+    );
     if (groups.size > 1) return refuse('the keys are not all in one group', 'CROSSSLOT');
     return {
       ops,

@@ -20,14 +20,23 @@ export interface Awaited {
 export interface Blocking {
   /** The timeout in milliseconds, which may be infinity. */
   readonly limit: number;
-  /** Whether the operation consumes data. If so, clients are woken one at a time, and otherwise all at once. */
+  /**
+   * Whether the operation consumes data. If so, clients are woken one at a time, and otherwise all
+   * at once.
+   */
   readonly takes: boolean;
   /** As in Redis, a key that gets another type does not end the wait. */
   readonly type: StructureType;
-  /** It reads as a consumer group, so the wait ends with an error when the stream or the group is gone. */
+  /**
+   * It reads as a consumer group, so the wait ends with an error when the stream or the group is
+   * gone.
+   */
   readonly hasGroup?: true;
   readonly awaited: readonly Awaited[];
-  /** Replaces the operation and `awaited`, given the state of the group at the beginning: `$` means the last ID at that time. */
+  /**
+   * Replaces the operation and `awaited`, given the state of the group at the beginning: `$` means
+   * the last ID at that time.
+   */
   readonly from?: (store: Store) => readonly [op: StoreKeyOp, awaited: readonly Awaited[]];
 }
 
@@ -98,11 +107,13 @@ class Queue {
         const due = blocking.hasGroup ? (store.due(one.key) ?? NEVER) : one.due;
         if (value === one.seen && due === one.due) continue;
         [one.seen, one.due] = [value, due];
-        one.isReady = blocking.hasGroup === true || (typeof value === 'object' && value.type === blocking.type);
+        one.isReady =
+          blocking.hasGroup === true || (typeof value === 'object' && value.type === blocking.type);
       }
     for (const one of this.waiting) {
       const { wake, blocking, keys } = one;
-      const ready = wake && keys.find(({ key, isReady }) => isReady && !(blocking.takes && taken.has(key)));
+      const ready =
+        wake && keys.find(({ key, isReady }) => isReady && !(blocking.takes && taken.has(key)));
       if (ready === undefined) continue;
       if (blocking.takes) taken.add(ready.key);
       [one.wake, ready.isReady] = [undefined, false];
@@ -111,7 +122,10 @@ class Queue {
   }
 }
 
-/** Milliseconds between polls of a stream that has expired by this server's clock, but not yet by the leader's. */
+/**
+ * Milliseconds between polls of a stream that has expired by this server's clock, but not yet by
+ * the leader's.
+ */
 const EXPIRY_POLL = 100;
 
 /** The maximum delay of a timer. A longer wait uses several timers. */
@@ -119,7 +133,8 @@ const LONGEST = 2 ** 31 - 1;
 
 /** Whether a response is empty. */
 export const isNothing = (response: KvResponse): boolean =>
-  response.type === 'value' && (response.value === null || response.value === 'null' || response.value === '{"none":"list"}');
+  response.type === 'value' &&
+  (response.value === null || response.value === 'null' || response.value === '{"none":"list"}');
 
 /** Runs the blocking operations of a server's clients. */
 export class Waits {
@@ -131,19 +146,32 @@ export class Waits {
     this.server = server;
   }
 
-  /** Retries an operation until it finds something, times out, or the client disconnects. Returns the last result. */
-  async perform(op: StoreKeyOp, blocking: Blocking, gone: AbortSignal): Promise<Result<KvResponse>> {
+  /**
+   * Retries an operation until it finds something, times out, or the client disconnects. Returns
+   * the last result.
+   */
+  async perform(
+    op: StoreKeyOp,
+    blocking: Blocking,
+    gone: AbortSignal,
+  ): Promise<Result<KvResponse>> {
     const group = this.server.groupOf(op.key);
     const end = performance.now() + blocking.limit;
     const queue = this.queues.get(group) ?? new Queue((see) => this.server.watch(group, see));
     this.queues.set(group, queue);
-    const state = blocking.from && (await new Promise<Result<Store>>((done) => this.server.look(group, done)));
+    const state =
+      blocking.from && (await new Promise<Result<Store>>((done) => this.server.look(group, done)));
     if (state !== undefined && state.type !== 'done') return state;
     const [first, awaited] = (state && blocking.from?.(state.response)) ?? [op, blocking.awaited];
     const one = queue.add(awaited, blocking);
     try {
       let result = await submit(this.server, first);
-      while (result.type === 'done' && isNothing(result.response) && !gone.aborted && performance.now() < end) {
+      while (
+        result.type === 'done' &&
+        isNothing(result.response) &&
+        !gone.aborted &&
+        performance.now() < end
+      ) {
         const ready = await turn(queue, one, Math.min(end - performance.now(), LONGEST), gone);
         if (ready !== undefined && !gone.aborted) result = await this.retry(ready, blocking);
       }
@@ -153,12 +181,22 @@ export class Waits {
     }
   }
 
-  /** Retries for a key that has changed. The same log entry also reads the key's type, because the key may have changed again. */
-  private async retry({ key, op }: Awaited, { type, hasGroup }: Blocking): Promise<Result<KvResponse>> {
-    const result = await submit(this.server, { type: 'pipeline', ops: [op, { type: 'ask', key, words: ['type', key] }] });
+  /**
+   * Retries for a key that has changed. The same log entry also reads the key's type, because the
+   * key may have changed again.
+   */
+  private async retry(
+    { key, op }: Awaited,
+    { type, hasGroup }: Blocking,
+  ): Promise<Result<KvResponse>> {
+    const result = await submit(this.server, {
+      type: 'pipeline',
+      ops: [op, { type: 'ask', key, words: ['type', key] }],
+    });
     if (result.type !== 'done' || result.response.type !== 'pipeline') return result;
     const [response = NOTHING, found] = result.response.responses;
-    const isOfType = found?.type === 'value' && isDeepStrictEqual(decodeSaid(found.value ?? ''), { ok: type });
+    const isOfType =
+      found?.type === 'value' && isDeepStrictEqual(decodeSaid(found.value ?? ''), { ok: type });
     const isLost = response.type === 'error' && response.message.startsWith('NOGROUP ');
     if (isOfType && isLost) return { type: 'done', response: GROUP_GONE };
     // With a key of the right type, the error is about the destination of a move.
@@ -169,12 +207,27 @@ export class Waits {
 
 const NOTHING: KvResponse = { type: 'value', value: null };
 /** Clients recognize these Redis errors by their text. */
-const STREAM_GONE: KvResponse = { type: 'error', message: 'UNBLOCKED the stream key no longer exists' };
-const GROUP_GONE: KvResponse = { type: 'error', message: 'NOGROUP the consumer group this client was blocked on no longer exists' };
+const STREAM_GONE: KvResponse = {
+  type: 'error',
+  message: 'UNBLOCKED the stream key no longer exists',
+};
+const GROUP_GONE: KvResponse = {
+  type: 'error',
+  message: 'NOGROUP the consumer group this client was blocked on no longer exists',
+};
 
-/** Waits until a key is ready, the time is up, or the client disconnects. Returns the key to retry, if any. */
-function turn(queue: Queue, one: Waiting, milliseconds: number, gone: AbortSignal): Promise<Awaited | undefined> {
-  // An idle log does not show that a key has expired, so a consumer retries at its stream's expiry time.
+/**
+ * Waits until a key is ready, the time is up, or the client disconnects. Returns the key to retry,
+ * if any.
+ */
+function turn(
+  queue: Queue,
+  one: Waiting,
+  milliseconds: number,
+  gone: AbortSignal,
+): Promise<Awaited | undefined> {
+  // An idle log does not show that a key has expired, so a consumer retries at its stream's expiry
+  // time.
   const expiring = one.blocking.hasGroup && one.keys.reduce((a, b) => (b.due < a.due ? b : a));
   const left = expiring ? Math.max(EXPIRY_POLL, expiring.due - Date.now()) : NEVER;
   return new Promise((resolve) => {
@@ -186,7 +239,8 @@ function turn(queue: Queue, one: Waiting, milliseconds: number, gone: AbortSigna
       resolve(ready);
     };
     const leave = (): void => go(undefined);
-    const timer = left < milliseconds ? setTimeout(go, left, expiring) : setTimeout(leave, milliseconds);
+    const timer =
+      left < milliseconds ? setTimeout(go, left, expiring) : setTimeout(leave, milliseconds);
     gone.addEventListener('abort', leave);
     // `sleep` may call `go` at once.
     stop = queue.sleep(one, go);

@@ -1,6 +1,7 @@
 /**
- * Compares the basic protocols with their specifications for every small input of one server. This finds bugs that need several small values to
- * coincide, which generated states can miss. It costs more than the wide models, so it is a test and not a part of `conform`.
+ * Compares the basic protocols with their specifications for every small input of one server. This
+ * finds bugs that need several small values to coincide, which generated states can miss. It costs
+ * more than the wide models, so it is a test and not a part of `conform`.
  */
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
@@ -15,25 +16,44 @@ import { cases, PULLING, PUSHING, type Replication } from './small-inputs.ts';
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
 
-/** Returns the number of inputs that were compared. A state has one message, because the results of several could hide each other. */
-async function compareAll<S extends System<object, object>, A extends Tagged>(binding: Binding<S, A>, replication: Replication) {
+/**
+ * Returns the number of inputs that were compared. A state has one message, because the results of
+ * several could hide each other.
+ */
+async function compareAll<S extends System<object, object>, A extends Tagged>(
+  binding: Binding<S, A>,
+  replication: Replication,
+) {
   const config = binding.spec.replace(/(\w+)\.tla$/, 'models/$1_walks.cfg');
   const model = await loadWide(root, { spec: binding.spec, config }, ['MaxIndex = 0']);
   return KeptProgram.ofValues(model).run((program) => {
     const sides = new Sides(program, binding);
     const check = pairCheck(sides);
     const [initial] = sides.code.init() as [S];
-    const isDelivery = (label: number) => /^(UpdateTerm|Handle|Return|Reject|Accept|Rollback)/.test(sides.action(label)?.name ?? '');
-    const deliveries = new Set(sides.labelOfInstance.filter((label) => isDelivery(label) && sides.labelText(label).endsWith('(s1, s2)')));
+    const isDelivery = (label: number) =>
+      /^(UpdateTerm|Handle|Return|Reject|Accept|Rollback)/.test(sides.action(label)?.name ?? '');
+    const deliveries = new Set(
+      sides.labelOfInstance.filter(
+        (label) => isDelivery(label) && sides.labelText(label).endsWith('(s1, s2)'),
+      ),
+    );
     let count = 0;
     for (const { fields, messages } of cases(replication)) {
-      const state = { ...initial, processes: { ...initial.processes, s1: { ...initial.processes.s1, ...fields } } };
-      if (!check.compare(sides.pair(state))) throw new Error(`the sides differ in ${JSON.stringify(fields)}`);
+      const state = {
+        ...initial,
+        processes: { ...initial.processes, s1: { ...initial.processes.s1, ...fields } },
+      };
+      if (!check.compare(sides.pair(state)))
+        throw new Error(`the sides differ in ${JSON.stringify(fields)}`);
       for (const m of messages) {
         const received = { ...state, network: [m] };
         const actions = [...sides.code.actions(received)].filter((action) => 'm' in action);
-        const agrees = check.compare(sides.pair(received), { actions, hasLabel: (label) => deliveries.has(label) });
-        if (!agrees) throw new Error(`the sides differ in ${JSON.stringify(fields)} for ${JSON.stringify(m)}`);
+        const agrees = check.compare(sides.pair(received), {
+          actions,
+          hasLabel: (label) => deliveries.has(label),
+        });
+        if (!agrees)
+          throw new Error(`the sides differ in ${JSON.stringify(fields)} for ${JSON.stringify(m)}`);
         count += 1;
       }
     }
@@ -52,8 +72,13 @@ test('basic pull-based Raft matches its specification for every small input', as
 test('a bug that needs one particular log and one particular batch is found', async () => {
   const terms = (log: readonly push.Entry[]): string => log.map(({ term }) => term).join();
   const Next: typeof push.Next = (s, input) => {
-    const isHit = input.type === 'AcceptAppendEntries' && terms(s.log) === '1,1' && terms(input.m.body.entries) === '1,3';
+    const isHit =
+      input.type === 'AcceptAppendEntries' &&
+      terms(s.log) === '1,1' &&
+      terms(input.m.body.entries) === '1,3';
     return isHit ? undefined : push.Next(s, input);
   };
-  await expect(compareAll(basicRaftBinding({ ...push, Next }), PUSHING)).rejects.toThrow(/the sides differ .* for .*AppendEntries/);
+  await expect(compareAll(basicRaftBinding({ ...push, Next }), PUSHING)).rejects.toThrow(
+    /the sides differ .* for .*AppendEntries/,
+  );
 });

@@ -1,4 +1,6 @@
-/** The wide models find bugs that need more replicas, votes or senders than the small models have. */
+/**
+ * The wide models find bugs that need more replicas, votes or senders than the small models have.
+ */
 import { Stream } from 'fast-check';
 import { expect, test } from 'vitest';
 import { multiPaxosExtendedBinding } from '../../../../conformance/bindings/multi-paxos/extended.ts';
@@ -11,7 +13,12 @@ const { step } = code.protocol;
 
 const reportsFourVotes: Step = (c, i, s, input) => {
   const result = step(c, i, s, input);
-  return result && { ...result, send: result.send.map((m) => (m.type === '1b' ? { ...m, votes: m.votes.slice(0, 4) } : m)) };
+  return (
+    result && {
+      ...result,
+      send: result.send.map((m) => (m.type === '1b' ? { ...m, votes: m.votes.slice(0, 4) } : m)),
+    }
+  );
 };
 
 const keepsTwoTransfers: Step = (c, i, s, input) => {
@@ -21,7 +28,10 @@ const keepsTwoTransfers: Step = (c, i, s, input) => {
 };
 
 const leadsWithThreePromises: Step = (c, i, s, input) => {
-  const isEnough = input.type === 'BecomeLeader' && code.Electorates(c, s).every((voters) => voters.length > 5) && s.promised.length > 2;
+  const isEnough =
+    input.type === 'BecomeLeader' &&
+    code.Electorates(c, s).every((voters) => voters.length > 5) &&
+    s.promised.length > 2;
   return step(c, i, isEnough ? { ...s, promised: c.replicas } : s, input);
 };
 
@@ -33,10 +43,21 @@ const unshrunk: typeof wide = {
 
 test.each([
   { bug: 'a promise reports at most four votes', action: 'DoPhase1b', buggy: reportsFourVotes },
-  { bug: 'a replica keeps at most two partial snapshots', action: 'ReceiveChunk', buggy: keepsTwoTransfers },
-  { bug: 'three promises elect a leader among six or more voters', action: 'DoBecomeLeader', buggy: leadsWithThreePromises },
+  {
+    bug: 'a replica keeps at most two partial snapshots',
+    action: 'ReceiveChunk',
+    buggy: keepsTwoTransfers,
+  },
+  {
+    bug: 'three promises elect a leader among six or more voters',
+    action: 'DoBecomeLeader',
+    buggy: leadsWithThreePromises,
+  },
 ])('the model wide_nine finds that $bug', async ({ action, buggy }) => {
-  const multiPaxosExtended = { ...code.multiPaxosExtended, protocol: { ...code.protocol, step: buggy } };
+  const multiPaxosExtended = {
+    ...code.multiPaxosExtended,
+    protocol: { ...code.protocol, step: buggy },
+  };
   const binding = { ...multiPaxosExtendedBinding({ ...code, multiPaxosExtended }), wide: unshrunk };
   await expect(expectLockstep(binding, { model: 'wide_nine' })).rejects.toThrow(`${action}(`);
 });

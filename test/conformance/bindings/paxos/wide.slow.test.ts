@@ -8,13 +8,21 @@ type Protocol = typeof paxos.protocol;
 
 const { step, durable } = paxos.protocol;
 
-function check(model: string, changed: Partial<Protocol>, majoritiesOf = majorities): Promise<unknown> {
-  const binding = paxosBinding({ ...paxos, protocol: { ...paxos.protocol, ...changed } }, majoritiesOf);
+function check(
+  model: string,
+  changed: Partial<Protocol>,
+  majoritiesOf = majorities,
+): Promise<unknown> {
+  const binding = paxosBinding(
+    { ...paxos, protocol: { ...paxos.protocol, ...changed } },
+    majoritiesOf,
+  );
   return expectLockstep({ ...binding, wide: paxosWide }, { model, coverage: 'none' });
 }
 
 test('finds that three of six acceptors are taken for a majority', async () => {
-  const atMostThree: typeof majorities = (acceptors) => majorities(acceptors).map((quorum) => quorum.slice(0, 3));
+  const atMostThree: typeof majorities = (acceptors) =>
+    majorities(acceptors).map((quorum) => quorum.slice(0, 3));
   await expect(check('wide_6', {}, atMostThree)).rejects.toThrow(/(Learn|Phase2a|ReceivePromise)/);
 });
 
@@ -23,13 +31,22 @@ test('finds that the highest vote is chosen by sorting ballots as strings', asyn
     if (s.role !== 'proposer' || input.type !== 'Phase2a') return step(c, self, s, input);
     const ballots = s.promises.map((m) => m.maxVBal);
     const highest = ballots.toSorted().at(-1);
-    return step(c, self, { ...s, promises: s.promises.map((m) => (m.maxVBal === highest ? m : { ...m, maxVBal: -1 })) }, input);
+    return step(
+      c,
+      self,
+      {
+        ...s,
+        promises: s.promises.map((m) => (m.maxVBal === highest ? m : { ...m, maxVBal: -1 })),
+      },
+      input,
+    );
   };
   await expect(check('wide_4', { step: sorting })).rejects.toThrow(/Phase2a/);
 });
 
 test('finds that a proposer stores its ballot in two bytes', async () => {
-  const short: Protocol['durable'] = (s) => durable(s.role === 'proposer' ? { ...s, bal: s.bal % 2 ** 16 } : s);
+  const short: Protocol['durable'] = (s) =>
+    durable(s.role === 'proposer' ? { ...s, bal: s.bal % 2 ** 16 } : s);
   await expect(check('wide_1', { durable: short })).rejects.toThrow(/RestartProposer/);
 });
 
@@ -38,5 +55,7 @@ test('finds that the first quorum is taken for the smallest', async () => {
     const quorums = c.quorums.filter((quorum) => quorum.length >= (c.quorums[0]?.length ?? 0));
     return step({ ...c, quorums }, self, s, input);
   };
-  await expect(check('wide_uneven', { step: hasty })).rejects.toThrow(/(Learn|Phase2a|ReceivePromise)/);
+  await expect(check('wide_uneven', { step: hasty })).rejects.toThrow(
+    /(Learn|Phase2a|ReceivePromise)/,
+  );
 });

@@ -1,4 +1,7 @@
-/** Raft's wide models catch bugs that need a larger cluster, a longer batch or a larger number than any small model has. */
+/**
+ * Raft's wide models catch bugs that need a larger cluster, a longer batch or a larger number than
+ * any small model has.
+ */
 import { expect, test } from 'vitest';
 import { raftBinding } from '../../../../conformance/bindings/raft/binding.ts';
 import { raftExtendedBinding } from '../../../../conformance/bindings/raft/extended.ts';
@@ -7,15 +10,24 @@ import { expectLockstep } from '../../../../conformance/workflows/vitest/index.t
 import * as code from '../../../../src/raft/index.ts';
 
 /** Changes the state or the input that an action sees. */
-type Bug = (s: code.RaftState, input: code.RaftInput) => readonly [code.RaftState, code.RaftInput] | undefined;
+type Bug = (
+  s: code.RaftState,
+  input: code.RaftInput,
+) => readonly [code.RaftState, code.RaftInput] | undefined;
 
 function protocolWith(bug: Bug): typeof code.protocol {
-  return { ...code.protocol, step: (c, i, s, input) => code.protocol.step(c, i, ...(bug(s, input) ?? [s, input])) };
+  return {
+    ...code.protocol,
+    step: (c, i, s, input) => code.protocol.step(c, i, ...(bug(s, input) ?? [s, input])),
+  };
 }
 
 /** A difference from a far run takes longer to shrink, and the subject here is the generator. */
 function withoutRuns(wide: typeof raftWide): typeof raftWide {
-  return { ...wide, models: wide.models.map((model) => ({ ...model, far: { count: 0, depth: 0 } })) };
+  return {
+    ...wide,
+    models: wide.models.map((model) => ({ ...model, far: { count: 0, depth: 0 } })),
+  };
 }
 
 function plain(bug: Bug, model: string): Promise<unknown> {
@@ -24,13 +36,20 @@ function plain(bug: Bug, model: string): Promise<unknown> {
 }
 
 function extended(bug: Bug, model: string): Promise<unknown> {
-  const binding = raftExtendedBinding({ ...code, raftExtended: { ...code.raftExtended, protocol: protocolWith(bug) } });
-  return expectLockstep({ ...binding, wide: withoutRuns(raftExtendedWide) }, { model, coverage: 'none' });
+  const binding = raftExtendedBinding({
+    ...code,
+    raftExtended: { ...code.raftExtended, protocol: protocolWith(bug) },
+  });
+  return expectLockstep(
+    { ...binding, wide: withoutRuns(raftExtendedWide) },
+    { model, coverage: 'none' },
+  );
 }
 
 test('three votes elect a leader among any number of voters', async () => {
   const bug: Bug = (s, input) =>
-    input.type === 'BecomeLeader' && s.votesGranted.filter((j) => code.Voters(s).includes(j)).length >= 3
+    input.type === 'BecomeLeader' &&
+    s.votesGranted.filter((j) => code.Voters(s).includes(j)).length >= 3
       ? [{ ...s, votesGranted: [...s.votesGranted, ...code.Voters(s)] }, input]
       : undefined;
   await expect(plain(bug, 'wide_9')).rejects.toThrow(/The code .*BecomeLeader/);
@@ -38,12 +57,16 @@ test('three votes elect a leader among any number of voters', async () => {
 
 test('a follower reads only the first 20 entries of a batch', async () => {
   const bug: Bug = (s, input) =>
-    input.type === 'HandleAppendEntriesRequest' ? [s, { ...input, m: { ...input.m, entries: input.m.entries.slice(0, 20) } }] : undefined;
+    input.type === 'HandleAppendEntriesRequest'
+      ? [s, { ...input, m: { ...input.m, entries: input.m.entries.slice(0, 20) } }]
+      : undefined;
   await expect(plain(bug, 'wide_4')).rejects.toThrow(/HandleAppendEntriesRequest\(/);
 });
 
 test('a read index has 16 bits', async () => {
   const bug: Bug = (s, input) =>
-    input.type === 'HandleReadIndexResponse' ? [s, { ...input, m: { ...input.m, index: input.m.index % 2 ** 16 } }] : undefined;
+    input.type === 'HandleReadIndexResponse'
+      ? [s, { ...input, m: { ...input.m, index: input.m.index % 2 ** 16 } }]
+      : undefined;
   await expect(extended(bug, 'wide_3')).rejects.toThrow(/HandleReadIndexResponse\(/);
 });

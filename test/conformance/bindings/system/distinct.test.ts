@@ -4,8 +4,35 @@ import { Distinct } from '../../../../conformance/bindings/system/distinct.ts';
 /** Each call makes new objects. Many of these values have the same hash, or the same JSON. */
 function values(): readonly unknown[] {
   const hidden = (n: number): object => ({ toJSON: () => n + 0.5 });
-  const fields = [0, 0.5, 1, 1n, 2n, false, true, null, undefined, '', 'Aa', 'BB', [], {}, [0], [[]], { a: 0 }, { b: 0 }];
-  const collections = [new Set([1]), new Set([2]), new Set([[1, 2]]), new Map([[1, 2]]), [[1, 2]], hidden(1), hidden(2)];
+  const fields = [
+    0,
+    0.5,
+    1,
+    1n,
+    2n,
+    false,
+    true,
+    null,
+    undefined,
+    '',
+    'Aa',
+    'BB',
+    [],
+    {},
+    [0],
+    [[]],
+    { a: 0 },
+    { b: 0 },
+  ];
+  const collections = [
+    new Set([1]),
+    new Set([2]),
+    new Set([[1, 2]]),
+    new Map([[1, 2]]),
+    [[1, 2]],
+    hidden(1),
+    hidden(2),
+  ];
   return [...fields, ...collections, { a: 0, b: 0 }, { b: 0, a: 0 }].map((field) => ({ field }));
 }
 

@@ -28,14 +28,23 @@ function compare<C, S extends object, I extends Tagged, M extends object, D, A e
     if (state === undefined) throw new Error('no initial state');
     const here: System<S, M> = state;
     expect(here).toEqual(plain);
-    const all = [...assembly.actions(c), ...plain.network.flatMap((m) => assembly.deliveries?.(c, m) ?? [])];
-    const expected = all.flatMap((action) => perform(assembly, c, deepFreeze(plain), assembly.move(c, action)) ?? []);
+    const all = [
+      ...assembly.actions(c),
+      ...plain.network.flatMap((m) => assembly.deliveries?.(c, m) ?? []),
+    ];
+    const expected = all.flatMap(
+      (action) => perform(assembly, c, deepFreeze(plain), assembly.move(c, action)) ?? [],
+    );
     // The first pass computes the steps, and the second reads them from the cache.
-    const found = [...model.actions(here)].flatMap((action) => model.next(deepFreeze(here), action) ?? []);
+    const found = [...model.actions(here)].flatMap(
+      (action) => model.next(deepFreeze(here), action) ?? [],
+    );
     const again = [...model.actions(here)].flatMap((action) => model.next(here, action) ?? []);
     expect(again).toEqual(found);
     // Sets are compared, because the memoised model merges equal actions of different messages.
-    expect(new Set(found.map((t) => JSON.stringify(t)))).toEqual(new Set(expected.map((t) => JSON.stringify(t))));
+    expect(new Set(found.map((t) => JSON.stringify(t)))).toEqual(
+      new Set(expected.map((t) => JSON.stringify(t))),
+    );
     steps += found.length;
     state = found[random.below(found.length)];
     const same = expected.find((t) => JSON.stringify(t) === JSON.stringify(state));
@@ -46,17 +55,32 @@ function compare<C, S extends object, I extends Tagged, M extends object, D, A e
 }
 
 describe('the memoised model of a system', () => {
-  it.each([1, 2, 3])('the Paxos code reaches the same next states with and without memoization (seed %i)', (seed) => {
-    expect(compare(paxos, paxosConfig(2), seed)).toBeGreaterThan(100);
-  });
+  it.each([1, 2, 3])(
+    'the Paxos code reaches the same next states with and without memoization (seed %i)',
+    (seed) => {
+      expect(compare(paxos, paxosConfig(2), seed)).toBeGreaterThan(100);
+    },
+  );
 
-  it.each([1, 2, 3])('the client-session code reaches the same next states with and without memoization (seed %i)', (seed) => {
-    expect(compare(client, clientConfig({ refuses: seed === 3, time: [0, 1], forgetful: ['c1'] }), seed)).toBeGreaterThan(100);
-  });
+  it.each([1, 2, 3])(
+    'the client-session code reaches the same next states with and without memoization (seed %i)',
+    (seed) => {
+      expect(
+        compare(
+          client,
+          clientConfig({ refuses: seed === 3, time: [0, 1], forgetful: ['c1'] }),
+          seed,
+        ),
+      ).toBeGreaterThan(100);
+    },
+  );
 
-  it.each([1, 2, 3])('the Raft code reaches the same next states with and without memoization (seed %i)', (seed) => {
-    expect(compare(raft, raftConfig({ preVote: seed === 3 }), seed)).toBeGreaterThan(100);
-  });
+  it.each([1, 2, 3])(
+    'the Raft code reaches the same next states with and without memoization (seed %i)',
+    (seed) => {
+      expect(compare(raft, raftConfig({ preVote: seed === 3 }), seed)).toBeGreaterThan(100);
+    },
+  );
 });
 
 describe('sharing between equal states', () => {

@@ -35,6 +35,10 @@ Init == s = 1 .. 40 /\ n = 0
 Next == n' = (n + 1) % 300 /\ UNCHANGED s
 Inv == \E part \in Parts(s) : n \notin part
 ====`;
-  const model = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: 'INIT Init NEXT Next INVARIANT Inv' }, () => undefined);
+  const model = loadModel(
+    { path: 'M.tla', text },
+    { path: 'M.cfg', text: 'INIT Init NEXT Next INVARIANT Inv' },
+    () => undefined,
+  );
   expect(checkModel(model)).toMatchObject({ verdict: 'ok', distinct: 300 });
 });

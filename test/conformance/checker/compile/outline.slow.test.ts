@@ -1,4 +1,7 @@
-/** Outlining moves the disjuncts of a formula into separate functions. It must not change any result. */
+/**
+ * Outlining moves the disjuncts of a formula into separate functions. It must not change any
+ * result.
+ */
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { checkModel, loadModel } from '../../../../conformance/checker/published.ts';
@@ -24,15 +27,32 @@ describe('our models with every disjunct outlined', () => {
     ['pull-raft', 'behind'],
     ['pull-raft', 'RefinesPullLog_bug'],
     ['pull-raft', 'RefinesReplicatedLog_bug'],
-  ])('compiling each disjunct into its own JavaScript function does not change the state counts (model %s/%s)', async (protocol, name) => {
-    const { module, config, result, violates, generated, distinct, depth } = recorded(protocol, name);
-    const { model } = await loadSpec(root, `spec/${protocol}/${module}.tla`, { config: `spec/${protocol}/${config}` });
-    const found = checkModel(model, { heavy: 1 });
-    expect(found).toMatchObject({ verdict: result, property: violates, generated, distinct, depth });
-  });
+  ])(
+    'compiling each disjunct into its own JavaScript function does not change the state counts (model %s/%s)',
+    async (protocol, name) => {
+      const { module, config, result, violates, generated, distinct, depth } = recorded(
+        protocol,
+        name,
+      );
+      const { model } = await loadSpec(root, `spec/${protocol}/${module}.tla`, {
+        config: `spec/${protocol}/${config}`,
+      });
+      const found = checkModel(model, { heavy: 1 });
+      expect(found).toMatchObject({
+        verdict: result,
+        property: violates,
+        generated,
+        distinct,
+        depth,
+      });
+    },
+  );
 });
 
-/** The disjuncts use outer names of every kind: a bound variable, an element of a set variable, a definition, an operator and a constant. */
+/**
+ * The disjuncts use outer names of every kind: a bound variable, an element of a set variable, a
+ * definition, an operator and a constant.
+ */
 const SURROUNDED = `---- MODULE M ----
 EXTENDS Integers, FiniteSets
 VARIABLES x, y, msgs
@@ -67,7 +87,11 @@ describe('disjuncts that use outer names', () => {
     'compiling large disjuncts into their own JavaScript functions does not change the verdict (minimum size %i)',
     (heavy) => {
       expect(check('Known', heavy)).toMatchObject({ verdict: 'ok', generated: 61, distinct: 16 });
-      expect(check('Wrong', heavy)).toMatchObject({ verdict: 'safety', property: 'Wrong', trace: { states: { length: 2 } } });
+      expect(check('Wrong', heavy)).toMatchObject({
+        verdict: 'safety',
+        property: 'Wrong',
+        trace: { states: { length: 2 } },
+      });
     },
   );
 });

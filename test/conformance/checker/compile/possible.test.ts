@@ -1,4 +1,7 @@
-/** Tests the static analysis of which variables decide whether an action is enabled, and confirms it on the states of our models. */
+/**
+ * Tests the static analysis of which variables decide whether an action is enabled, and confirms it
+ * on the states of our models.
+ */
 import { describe, expect, test } from 'vitest';
 import { multiPaxosStepBinding } from '../../../../conformance/bindings/multi-paxos/step.ts';
 import { pullRaftStepBinding } from '../../../../conformance/bindings/pull-raft/step.ts';
@@ -9,7 +12,11 @@ import type { Program } from '../../../../conformance/checker/compile/program/pr
 import { withProgram } from '../../../../conformance/checker/explore/stepper.ts';
 import { loadModel } from '../../../../conformance/checker/published.ts';
 import { withoutProperties } from '../../../../conformance/checker/semantics/model.ts';
-import { type AnyBinding, anyBinding, type Binding } from '../../../../conformance/runner/compare/binding.ts';
+import {
+  type AnyBinding,
+  anyBinding,
+  type Binding,
+} from '../../../../conformance/runner/compare/binding.ts';
 import { lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';
 import { type Pair, Sides } from '../../../../conformance/runner/compare/sides.ts';
 import { loadSpec } from '../../../../conformance/runner/project/spec-files.ts';
@@ -29,7 +36,11 @@ Init == x = 0 /\\ y = 0 /\\ msgs = {}
 Next == ${action}
 ====
 `;
-  const model = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: 'INIT Init\nNEXT Next\n' }, () => undefined);
+  const model = loadModel(
+    { path: 'M.tla', text },
+    { path: 'M.cfg', text: 'INIT Init\nNEXT Next\n' },
+    () => undefined,
+  );
   if (model.next === undefined) throw new Error('no next-state relation');
   const found = decisiveVariables(new Analysis(model), model.next.x);
   return found?.map((v) => model.module.variables[v]?.name ?? '').sort();
@@ -45,9 +56,12 @@ describe('the variables that decide whether an action is enabled', () => {
     ["(IF y = 0 THEN x' = 1 ELSE x > 3 /\\ x' = 2) /\\ UNCHANGED others", ['x', 'y']],
     ["(x' = 1 \\/ (y = 1 /\\ x' = 2)) /\\ UNCHANGED others", ['y']],
     ['LET few == x < 3 IN few /\\ Send(y) /\\ UNCHANGED <<x, y>>', ['x', 'y']],
-  ])('static analysis lists the variables that can affect whether an action is enabled: %s', (action, variables) => {
-    expect(deciding(action)).toEqual(variables);
-  });
+  ])(
+    'static analysis lists the variables that can affect whether an action is enabled: %s',
+    (action, variables) => {
+      expect(deciding(action)).toEqual(variables);
+    },
+  );
 
   test.each([
     ['a condition on the next state', "x' = y /\\ x' > 0 /\\ UNCHANGED others"],
@@ -55,14 +69,25 @@ describe('the variables that decide whether an action is enabled', () => {
     ['a variable that stays, and gets a value', "x' = y /\\ UNCHANGED vars"],
     ['one of several values', "x' \\in msgs /\\ UNCHANGED others"],
     ['registers', 'TLCGet(1) = 0 /\\ UNCHANGED vars'],
-    ['a condition on what is sent', "Send(x) /\\ (\\A m \\in msgs' : m < 3) /\\ UNCHANGED <<x, y>>"],
-  ])('static analysis gives up on finding which variables enable an action that is too complex (it has %s)', (_, action) => {
-    expect(deciding(action)).toBeUndefined();
-  });
+    [
+      'a condition on what is sent',
+      "Send(x) /\\ (\\A m \\in msgs' : m < 3) /\\ UNCHANGED <<x, y>>",
+    ],
+  ])(
+    'static analysis gives up on finding which variables enable an action that is too complex (it has %s)',
+    (_, action) => {
+      expect(deciding(action)).toBeUndefined();
+    },
+  );
 });
 
 /** Is a step with this label possible in a state? */
-function isPossible<S, A extends Tagged>(program: Program, sides: Sides<S, A>, pair: Pair<S>, label: number): boolean {
+function isPossible<S, A extends Tagged>(
+  program: Program,
+  sides: Sides<S, A>,
+  pair: Pair<S>,
+  label: number,
+): boolean {
   let successors = 0;
   program.setSink({
     action: -1,
@@ -78,8 +103,14 @@ function isPossible<S, A extends Tagged>(program: Program, sides: Sides<S, A>, p
   return successors > 0;
 }
 
-/** Tests whether each action is enabled in the first states of a model, and compares states that agree on the deciding variables. */
-function answersOf<S, A extends Tagged>(program: Program, binding: Binding<S, A>): { same: number; different: number; possible: number } {
+/**
+ * Tests whether each action is enabled in the first states of a model, and compares states that
+ * agree on the deciding variables.
+ */
+function answersOf<S, A extends Tagged>(
+  program: Program,
+  binding: Binding<S, A>,
+): { same: number; different: number; possible: number } {
   const states: S[] = [];
   lockstep(program, binding, { maxStates: 600 }, ({ state }) => void states.push(state));
   const sides = new Sides(program, binding);
@@ -108,8 +139,12 @@ describe('the models of running servers', () => {
   ])(
     'an action is enabled in both of two states or in neither, if the variables that its guards read are equal in both (protocol %s)',
     async (protocol, binding, config) => {
-      const { model } = await loadSpec(root, binding.spec, { config: `spec/${protocol}/models/${config}.cfg` });
-      const found = binding.open((typed) => withProgram(withoutProperties(model), (program) => answersOf(program, typed)));
+      const { model } = await loadSpec(root, binding.spec, {
+        config: `spec/${protocol}/models/${config}.cfg`,
+      });
+      const found = binding.open((typed) =>
+        withProgram(withoutProperties(model), (program) => answersOf(program, typed)),
+      );
       expect(found.different).toBe(0);
       expect(found.same).toBeGreaterThan(1000);
       expect(found.possible).toBeGreaterThan(100);

@@ -1,4 +1,7 @@
-/** Invariants in a model that is large enough to store its messages as a segment and its functions as slots. The audit is off. */
+/**
+ * Invariants in a model that is large enough to store its messages as a segment and its functions
+ * as slots. The audit is off.
+ */
 import { expect, it } from 'vitest';
 import { checkModel, loadModel } from '../../../../conformance/checker/published.ts';
 
@@ -12,7 +15,11 @@ Init == sent = {} /\ numbers = [i \in 1 .. 2 |-> 0] /\ words = [i \in 1 .. 2 |->
 Next == UNCHANGED <<numbers, words, nested, point>> /\ ((Done /\ ${action}) \/ \E n \in 1 .. 8 : sent' = sent \cup {Note(n)})
 Inv == Done => ${formula}
 ====`;
-  const model = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: 'INIT Init NEXT Next INVARIANT Inv' }, () => undefined);
+  const model = loadModel(
+    { path: 'M.tla', text },
+    { path: 'M.cfg', text: 'INIT Init NEXT Next INVARIANT Inv' },
+    () => undefined,
+  );
   return checkModel(model, { audit: 'off' }).verdict;
 }
 
@@ -32,9 +39,12 @@ it.each([
   ['numbers # words', 'error'],
   ['IsABag(SetToBag(sent) (-) SetToBag({Note("1")}))', 'error'],
   ['[<<a, b>> \\in {<<1, 2, 3>>} |-> a] # <<>>', 'error'],
-])('an ill-typed invariant gives an evaluation error, while a well-typed one holds or is violated (%s gives "%s")', (formula, verdict) => {
-  expect(verdictOf(formula)).toBe(verdict);
-});
+])(
+  'an ill-typed invariant gives an evaluation error, while a well-typed one holds or is violated (%s gives "%s")',
+  (formula, verdict) => {
+    expect(verdictOf(formula)).toBe(verdict);
+  },
+);
 
 it('a set difference is an evaluation error if it has to compare a string with a number in a record field', () => {
   expect(verdictOf('TRUE', `sent' = sent \\ {Note("1")}`)).toBe('error');
@@ -52,7 +62,11 @@ Init == f = [a |-> 0, b |-> 0]
 Look(k) == f.a < 0 /\ f[k] = 0 /\ UNCHANGED f
 Next == (\E k \in {{}, {1}} : Look(k)) \/ \E k \in {"a", "b"} : f' = [f EXCEPT ![k] = (@ + 1) % 40]
 ====`;
-  const model = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: 'INIT Init NEXT Next' }, () => undefined);
+  const model = loadModel(
+    { path: 'M.tla', text },
+    { path: 'M.cfg', text: 'INIT Init NEXT Next' },
+    () => undefined,
+  );
   expect(checkModel(model)).toMatchObject({ verdict: 'ok', distinct: 1600 });
 });
 
@@ -64,6 +78,14 @@ Init == sent = {[n |-> n] : n \in 1 .. 70} /\ turn = 0
 Take(t) == turn = t /\ \E m \in sent : m.n = 1 + (t % 70) /\ turn' = t + 1 /\ sent' = (sent \ {m}) \cup {[n |-> 1 + ((t + 69) % 70)]}
 Next == \E t \in 0 .. 699 : Take(t)
 ====`;
-  const model = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: 'INIT Init NEXT Next CHECK_DEADLOCK FALSE' }, () => undefined);
-  expect(checkModel(model, { audit: 'off' })).toMatchObject({ verdict: 'ok', distinct: 701, generated: 701 });
+  const model = loadModel(
+    { path: 'M.tla', text },
+    { path: 'M.cfg', text: 'INIT Init NEXT Next CHECK_DEADLOCK FALSE' },
+    () => undefined,
+  );
+  expect(checkModel(model, { audit: 'off' })).toMatchObject({
+    verdict: 'ok',
+    distinct: 701,
+    generated: 701,
+  });
 });

@@ -9,6 +9,13 @@ Init == x = 0
 Next == x' = (x + 1) % 3
 Grows == Assert(x' > x, "x fell")
 ====`;
-  const model = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: 'INIT Init NEXT Next ACTION_CONSTRAINT Grows' }, () => undefined);
-  expect(checkModel(model)).toMatchObject({ verdict: 'error', message: expect.stringContaining('x fell') });
+  const model = loadModel(
+    { path: 'M.tla', text },
+    { path: 'M.cfg', text: 'INIT Init NEXT Next ACTION_CONSTRAINT Grows' },
+    () => undefined,
+  );
+  expect(checkModel(model)).toMatchObject({
+    verdict: 'error',
+    message: expect.stringContaining('x fell'),
+  });
 });

@@ -1,8 +1,19 @@
-/** Regression tests for disagreements with TLC. The expected verdicts, counts and output come from TLC. */
+/**
+ * Regression tests for disagreements with TLC. The expected verdicts, counts and output come from
+ * TLC.
+ */
 import { describe, expect, it } from 'vitest';
-import { type CheckResult, checkModel, loadModel, TlaError } from '../../../../conformance/checker/published.ts';
+import {
+  type CheckResult,
+  checkModel,
+  loadModel,
+  TlaError,
+} from '../../../../conformance/checker/published.ts';
 
-function check(body: string, cfg: string): { readonly result: CheckResult; readonly printed: readonly string[] } {
+function check(
+  body: string,
+  cfg: string,
+): { readonly result: CheckResult; readonly printed: readonly string[] } {
   const printed: string[] = [];
   const text = `---- MODULE M ----\n${body}\n====\n`;
   const model = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: cfg }, () => undefined);
@@ -22,14 +33,22 @@ Jump == x' = x + 2
 Shown == PrintT(TLCGet("all:named"))`;
 
   it("the checker counts how often each predicate in the .cfg file's _POSSIBLE section is true", () => {
-    const { result, printed } = check(CYCLE, 'INIT Init\nNEXT Next\n_POSSIBLE Low High Back\nPOSTCONDITION Shown\n');
+    const { result, printed } = check(
+      CYCLE,
+      'INIT Init\nNEXT Next\n_POSSIBLE Low High Back\nPOSTCONDITION Shown\n',
+    );
     expect(result).toMatchObject({ verdict: 'ok', generated: 6, distinct: 3, depth: 3 });
     expect(printed).toEqual(['("s:_possible" :> <<[Low |-> 4, High |-> 1, Back |-> 2]>>)']);
   });
 
   it("a model check fails if a predicate in the configuration's _POSSIBLE section is never true", () => {
     const { result, printed } = check(CYCLE, 'INIT Init\nNEXT Next\n_POSSIBLE Low Jump\n');
-    expect(result).toMatchObject({ verdict: 'assumption', property: 'Jump', generated: 6, distinct: 3 });
+    expect(result).toMatchObject({
+      verdict: 'assumption',
+      property: 'Jump',
+      generated: 6,
+      distinct: 3,
+    });
     expect(printed).toEqual(['[Low |-> 4, Jump |-> 0]']);
   });
 });
@@ -65,7 +84,9 @@ Stays == Both(Id(TRUE), Call(LAMBDA a: <>[](x = a), 3))
   ])(
     'a temporal property that is built by passing formulas to helper operators gets the same verdict as in TLC (property %s)',
     (property, expected) => {
-      expect(check(COUNTER, `SPECIFICATION Spec\nPROPERTY ${property}\n`).result).toMatchObject(expected);
+      expect(check(COUNTER, `SPECIFICATION Spec\nPROPERTY ${property}\n`).result).toMatchObject(
+        expected,
+      );
     },
   );
 
@@ -80,7 +101,12 @@ Spec == Init /\\ [][Next]_<<x, size>>
 ====
 Of(size) == INSTANCE Ring
 Spec == Of(3)!Spec`;
-    expect(check(body, 'SPECIFICATION Spec\nPROPERTY Spec\n').result).toMatchObject({ verdict: 'ok', generated: 6, distinct: 3, depth: 1 });
+    expect(check(body, 'SPECIFICATION Spec\nPROPERTY Spec\n').result).toMatchObject({
+      verdict: 'ok',
+      generated: 6,
+      distinct: 3,
+      depth: 1,
+    });
   });
 });
 
@@ -107,7 +133,9 @@ Both == Next \\/ Up(1)
   ])(
     'variables that are assigned inside helper definitions give the same verdict and state counts as in TLC (INIT %s, NEXT %s)',
     (init, next, expected) => {
-      expect(check(MOVES, `INIT ${init}\nNEXT ${next}\nINVARIANT Let\n`).result).toMatchObject(expected);
+      expect(check(MOVES, `INIT ${init}\nNEXT ${next}\nINVARIANT Let\n`).result).toMatchObject(
+        expected,
+      );
     },
   );
 });
@@ -148,7 +176,9 @@ describe('level checking', () => {
   });
 
   it('the checker rejects a configuration that replaces a constant with a state function', () => {
-    expect(() => check('CONSTANT C\nVARIABLE x\nNow == x', 'CONSTANT C <- Now\n')).toThrow(TlaError);
+    expect(() => check('CONSTANT C\nVARIABLE x\nNow == x', 'CONSTANT C <- Now\n')).toThrow(
+      TlaError,
+    );
   });
 });
 
@@ -183,22 +213,34 @@ Kept == x' = [i \\in Nat |-> i]
 `;
 
   it('an invariant can apply infinite functions and test membership in infinite sets', () => {
-    const { result } = check(ENDLESS, 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\nINVARIANTS Functions Sets\n');
+    const { result } = check(
+      ENDLESS,
+      'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\nINVARIANTS Functions Sets\n',
+    );
     expect(result).toMatchObject({ verdict: 'ok', generated: 4, distinct: 4, depth: 4 });
   });
 
-  it.each(['Listed', 'Equal'])('counting or comparing infinite values is an evaluation error (invariant %s)', (invariant) => {
-    expect(check(ENDLESS, `INIT Init\nNEXT Next\nINVARIANT ${invariant}\n`).result.verdict).toBe('error');
-  });
+  it.each(['Listed', 'Equal'])(
+    'counting or comparing infinite values is an evaluation error (invariant %s)',
+    (invariant) => {
+      expect(check(ENDLESS, `INIT Init\nNEXT Next\nINVARIANT ${invariant}\n`).result.verdict).toBe(
+        'error',
+      );
+    },
+  );
 
   it('storing an infinite value in a state is an evaluation error', () => {
-    expect(check(ENDLESS, 'INIT Init\nNEXT Kept\n').result).toMatchObject({ verdict: 'error', distinct: 1 });
+    expect(check(ENDLESS, 'INIT Init\nNEXT Kept\n').result).toMatchObject({
+      verdict: 'error',
+      distinct: 1,
+    });
   });
 });
 
 describe('duplicate names', () => {
   it('a variable that is declared twice, in one module or in two extended modules, is treated as one variable', () => {
-    const other = (name: string, body: string): string => `====\n---- MODULE ${name} ----\nEXTENDS Naturals\nVARIABLES x, y\n${body}\n`;
+    const other = (name: string, body: string): string =>
+      `====\n---- MODULE ${name} ----\nEXTENDS Naturals\nVARIABLES x, y\n${body}\n`;
     const body = `EXTENDS Up, Along
 CONSTANTS N, N
 VARIABLES y, z, z
@@ -210,9 +252,9 @@ ${other('Up', "Rise == x < 3 /\\ x' = x + 1")}${other('Along', "Follow == y' = x
   });
 
   it('declaring a name as both a constant and a variable is an error', () => {
-    expect(() => check('CONSTANT x\nVARIABLE x\nInit == x = 0\nNext == UNCHANGED x', 'INIT Init\nNEXT Next\n')).toThrow(
-      /^x has been introduced before/,
-    );
+    expect(() =>
+      check('CONSTANT x\nVARIABLE x\nInit == x = 0\nNext == UNCHANGED x', 'INIT Init\nNEXT Next\n'),
+    ).toThrow(/^x has been introduced before/);
   });
 
   it('a specification that extends SequencesExt may define its own Max, Min and Range', () => {
@@ -222,9 +264,16 @@ Min == 2
 VARIABLE Range
 Init == Range = Max(1, Min)
 Next == \\E Quantify \\in {ToSet(<<1, 2, 3>>)} : Range' \\in Quantify`;
-    expect(check(body, 'INIT Init\nNEXT Next\n').result).toMatchObject({ verdict: 'ok', generated: 10, distinct: 3 });
+    expect(check(body, 'INIT Init\nNEXT Next\n').result).toMatchObject({
+      verdict: 'ok',
+      generated: 10,
+      distinct: 3,
+    });
     expect(
-      check("EXTENDS SequencesExt\nVARIABLE x\nInit == x = Max({1, 2})\nNext == x' = 1", 'INIT Init\nNEXT Next\n').result,
+      check(
+        "EXTENDS SequencesExt\nVARIABLE x\nInit == x = Max({1, 2})\nNext == x' = 1",
+        'INIT Init\nNEXT Next\n',
+      ).result,
     ).toMatchObject({
       distinct: 2,
     });
@@ -237,7 +286,8 @@ VARIABLE x
 IsLow(n) == n < 1
 Init == x = 0
 Next == IsLow(x) /\\ x < 2 /\\ TRUE \\in Truths /\\ "a" \\in Words /\\ x' = x + 1`;
-    const cfg = 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\nCONSTANTS IsLow <- TRUE Truths <- BOOLEAN Words <- STRING\n';
+    const cfg =
+      'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\nCONSTANTS IsLow <- TRUE Truths <- BOOLEAN Words <- STRING\n';
     expect(check(body, cfg).result).toMatchObject({ verdict: 'ok', distinct: 3 });
   });
 });

@@ -22,12 +22,21 @@ Third == IF n = 1 THEN [three |-> <<n>>[3]] ELSE [three |-> 3]
 ====
 `;
 
-function shown(alias: string, behaviour = 'INIT Init\nNEXT Next\nINVARIANT Inv'): readonly string[] {
-  const model = loadModel({ path: 'M.tla', text: SPEC }, { path: 'M.cfg', text: `${behaviour}\nALIAS ${alias}\n` }, () => undefined);
+function shown(
+  alias: string,
+  behaviour = 'INIT Init\nNEXT Next\nINVARIANT Inv',
+): readonly string[] {
+  const model = loadModel(
+    { path: 'M.tla', text: SPEC },
+    { path: 'M.cfg', text: `${behaviour}\nALIAS ${alias}\n` },
+    () => undefined,
+  );
   const { trace } = checkModel(model);
   if (trace === undefined) throw new Error('there is no trace');
   const { variables, states } = aliased(model, trace);
-  return states.map(({ values }) => values.map((v, i) => `${variables[i]}=${model.heap.toText(v)}`).join(' '));
+  return states.map(({ values }) =>
+    values.map((v, i) => `${variables[i]}=${model.heap.toText(v)}`).join(' '),
+  );
 }
 
 it.each([
@@ -37,9 +46,12 @@ it.each([
   ['Prime', ['n=0 next=1', 'n=1 next=2', 'n=2 next=2']],
   ['Names', ['a=0 b=0', 'a=1 b=1', 'a=2 b=2']],
   ['Number', ['n=0 big=7', 'n=1 big=7', 'n=2 big=7']],
-])('with an ALIAS in the .cfg file, a counterexample shows the same values as in TLC (alias %s)', (alias, expected) => {
-  expect(shown(alias)).toEqual(expected);
-});
+])(
+  'with an ALIAS in the .cfg file, a counterexample shows the same values as in TLC (alias %s)',
+  (alias, expected) => {
+    expect(shown(alias)).toEqual(expected);
+  },
+);
 
 it("if the ALIAS expression fails in a state, the trace shows the error and that state's variables", () => {
   const [first, second, third] = shown('Third');
@@ -49,5 +61,9 @@ it("if the ALIAS expression fails in a state, the trace shows the error and that
 });
 
 it("in the last state of a looping counterexample, x' in an ALIAS is the value of x where the loop starts", () => {
-  expect(shown('Prime', 'SPECIFICATION Spec\nPROPERTY Live')).toEqual(['n=0 next=1', 'n=1 next=2', 'n=2 next=0']);
+  expect(shown('Prime', 'SPECIFICATION Spec\nPROPERTY Live')).toEqual([
+    'n=0 next=1',
+    'n=1 next=2',
+    'n=2 next=0',
+  ]);
 });

@@ -30,7 +30,9 @@ function printed(cfg: string): readonly string[] {
 
 describe('Trace', () => {
   it('in an invariant or constraint, the Trace operator returns the path to the current state', () => {
-    expect(printed('INIT Init\nNEXT Next\nINVARIANT Inv\n')).toEqual(['<<[x |-> 1, y |-> 0], [x |-> 3, y |-> 0]>>']);
+    expect(printed('INIT Init\nNEXT Next\nINVARIANT Inv\n')).toEqual([
+      '<<[x |-> 1, y |-> 0], [x |-> 3, y |-> 0]>>',
+    ]);
     expect(printed('INIT Init\nNEXT Next\nCONSTRAINT Con\n')).toEqual([
       '<<"con", <<[x |-> 0, y |-> 0], [x |-> 2, y |-> 0], [x |-> 2, y |-> 1]>>>>',
       '<<"con", <<[x |-> 0, y |-> 0], [x |-> 0, y |-> 1], [x |-> 2, y |-> 1]>>>>',
@@ -40,22 +42,34 @@ describe('Trace', () => {
 
   it('in a simulation, the Trace operator returns the states of the current random walk', () => {
     const out: string[] = [];
-    simulateModel(model('INIT Init\nNEXT Next\nINVARIANT Inv\n'), { runs: 100, depth: 20, seed: 1, onPrint: (text) => out.push(text) });
+    simulateModel(model('INIT Init\nNEXT Next\nINVARIANT Inv\n'), {
+      runs: 100,
+      depth: 20,
+      seed: 1,
+      onPrint: (text) => out.push(text),
+    });
     expect(out).toHaveLength(1);
-    expect(out[0]).toMatch(/^<<\[x \|-> [01], y \|-> 0\](, \[x \|-> [0-2], y \|-> \d+\])*, \[x \|-> [34], y \|-> \d+\]>>$/);
+    expect(out[0]).toMatch(
+      /^<<\[x \|-> [01], y \|-> 0\](, \[x \|-> [0-2], y \|-> \d+\])*, \[x \|-> [34], y \|-> \d+\]>>$/,
+    );
   });
 });
 
 describe('TLCEvalDefinition', () => {
   it('TLCEvalDefinition evaluates the named definition in the current state', () => {
-    expect(printed('INIT Init\nNEXT Next\nCONSTRAINT Con\nINVARIANT ByName\n')).toContain('<<3, "by name">>');
+    expect(printed('INIT Init\nNEXT Next\nCONSTRAINT Con\nINVARIANT ByName\n')).toContain(
+      '<<3, "by name">>',
+    );
   });
 });
 
 describe('CounterExample', () => {
   it('a postcondition can read the violating trace through CounterExample', () => {
-    const up = '[name |-> "Up", location |-> [beginLine |-> 5, beginColumn |-> 10, endLine |-> 5, endColumn |-> 29, module |-> "Way"], ';
-    const [, graph, states, distinct] = printed('INIT Init\nNEXT Next\nINVARIANT Inv\nPOSTCONDITION Post\n');
+    const up =
+      '[name |-> "Up", location |-> [beginLine |-> 5, beginColumn |-> 10, endLine |-> 5, endColumn |-> 29, module |-> "Way"], ';
+    const [, graph, states, distinct] = printed(
+      'INIT Init\nNEXT Next\nINVARIANT Inv\nPOSTCONDITION Post\n',
+    );
     expect(graph).toContain('state |-> {<<1, [x |-> 1, y |-> 0]>>, <<2, [x |-> 3, y |-> 0]>>}');
     expect(graph).toContain(
       `{<<<<1, [x |-> 1, y |-> 0]>>, ${up}context |-> [n |-> 2], parameters |-> <<"n">>], <<2, [x |-> 3, y |-> 0]>>>>}`,
@@ -64,7 +78,9 @@ describe('CounterExample', () => {
   });
 
   it('the CounterExample operator returns an empty trace if nothing is violated', () => {
-    const [graph, states] = printed('INIT Init\nNEXT Next\nCONSTRAINT Con\nPOSTCONDITION Post\n').slice(-3);
+    const [graph, states] = printed(
+      'INIT Init\nNEXT Next\nCONSTRAINT Con\nPOSTCONDITION Post\n',
+    ).slice(-3);
     expect([graph, states]).toEqual([expect.stringContaining('state |-> {}'), '<<>>']);
   });
 });

@@ -1,10 +1,21 @@
-/** The caches of steps and values, and the segments of messages, change nothing that a user sees. Each case is compared with the plain evaluation. */
+/**
+ * The caches of steps and values, and the segments of messages, change nothing that a user sees.
+ * Each case is compared with the plain evaluation.
+ */
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { sequenceOf } from '../../../../conformance/checker/compile/natives/support.ts';
 import { Credit } from '../../../../conformance/checker/compile/runtime/credit.ts';
 import { DecisionTrees } from '../../../../conformance/checker/compile/runtime/decision-trees.ts';
-import { ATOM, type Layout, layoutOf, learnShape } from '../../../../conformance/checker/compile/runtime/layout.ts';
-import { RUN_ALL, StepRecorder } from '../../../../conformance/checker/compile/runtime/step-recorder.ts';
+import {
+  ATOM,
+  type Layout,
+  layoutOf,
+  learnShape,
+} from '../../../../conformance/checker/compile/runtime/layout.ts';
+import {
+  RUN_ALL,
+  StepRecorder,
+} from '../../../../conformance/checker/compile/runtime/step-recorder.ts';
 import { checkModel, Heap, type Model } from '../../../../conformance/checker/published.ts';
 import { THRESHOLDS, type Thresholds } from '../../../../conformance/checker/values/thresholds.ts';
 import { modelAgain } from '../../../../conformance/engines/embedded/load.ts';
@@ -31,7 +42,15 @@ const VARIABLES: readonly string[] = ['bag', 'set', 'f', 'x', 'y'];
 
 /** Two processes with a bag and a set of messages. */
 function textOf(one: Case): string {
-  const { definitions = '', action, sets = 'y', value = '0', ofStep = '0', invariant = 'TRUE', size = 2 } = one;
+  const {
+    definitions = '',
+    action,
+    sets = 'y',
+    value = '0',
+    ofStep = '0',
+    invariant = 'TRUE',
+    size = 2,
+  } = one;
   const others = VARIABLES.filter((v) => !sets.split(' ').includes(v));
   return `---- MODULE M ----
 EXTENDS Integers, Sequences, FiniteSets, Bags, TLC, TLCExt
@@ -57,7 +76,12 @@ Inv == ${invariant}
 function modelOf(one: Case, thresholds: Partial<Thresholds>): Model {
   const config = `INIT Init\nNEXT Next\nINVARIANTS Shown Inv${one.ofStep === undefined ? '' : '\nACTION_CONSTRAINT Stepped'}`;
   return modelAgain(
-    { cwd: '.', spec: { path: 'M.tla', text: textOf(one) }, config: { path: 'M.cfg', text: config }, modules: new Map() },
+    {
+      cwd: '.',
+      spec: { path: 'M.tla', text: textOf(one) },
+      config: { path: 'M.cfg', text: config },
+      modules: new Map(),
+    },
     new Heap(undefined, { ...THRESHOLDS, ...thresholds }),
   );
 }
@@ -72,7 +96,11 @@ function flattened({ heap }: Model, { size = 2 }: Case): Layout {
   return layoutOf([{ k: 'set', size: 0, pairs: true }, { k: 'set', size: 0 }, f, ATOM, ATOM]);
 }
 
-function outcome(one: Case, thresholds: Partial<Thresholds>, isPlain = false): Readonly<Record<string, unknown>> {
+function outcome(
+  one: Case,
+  thresholds: Partial<Thresholds>,
+  isPlain = false,
+): Readonly<Record<string, unknown>> {
   const model = modelOf(one, thresholds);
   const printed = new Set<string>();
   const { verdict, message, generated, distinct, actions, trace } = checkModel(model, {
@@ -81,16 +109,38 @@ function outcome(one: Case, thresholds: Partial<Thresholds>, isPlain = false): R
     // A search that starts again with another layout prints again.
     onPrint: (text) => printed.add(text),
   });
-  const states = trace?.states.map(({ values }) => values.map((value) => model.heap.toText(value)).join());
-  return { verdict, message, generated, distinct, actions, states, warnings: [...model.run.warnings.values()], printed: [...printed] };
+  const states = trace?.states.map(({ values }) =>
+    values.map((value) => model.heap.toText(value)).join(),
+  );
+  return {
+    verdict,
+    message,
+    generated,
+    distinct,
+    actions,
+    states,
+    warnings: [...model.run.warnings.values()],
+    printed: [...printed],
+  };
 }
 
-const EAGER: Partial<Thresholds> = { cachedCost: 0, splitAlternative: 0, sharedDefinition: 0, cacheMisses: 100_000 };
+const EAGER: Partial<Thresholds> = {
+  cachedCost: 0,
+  splitAlternative: 0,
+  sharedDefinition: 0,
+  cacheMisses: 100_000,
+};
 
 const SETTINGS: Readonly<Record<string, Partial<Thresholds>>> = {
   'real thresholds': {},
   'everything cached': EAGER,
-  'every definition large': { ...EAGER, inlinedDefinition: 0, inlinedAction: 0, sharedDefinition: 1000, separateRests: 0 },
+  'every definition large': {
+    ...EAGER,
+    inlinedDefinition: 0,
+    inlinedAction: 0,
+    sharedDefinition: 1000,
+    separateRests: 0,
+  },
   'little credit': { ...EAGER, cacheMisses: 3, filterResults: 130, segmentChanges: 1 },
   'little room': { ...EAGER, cachedEdges: 150, cachedReads: 6 },
 };
@@ -111,7 +161,8 @@ const CASES: Readonly<Record<string, Case>> = {
     ofStep: "\\E i \\in 1..2 : Count' = Count + i",
   },
   'a definition that several expressions use': {
-    definitions: 'At(k) == Cardinality({i \\in 1..2 : f[i] + x > k})\nTwice(k) == Cardinality({i \\in 0..k : At(1) > i})',
+    definitions:
+      'At(k) == Cardinality({i \\in 1..2 : f[i] + x > k})\nTwice(k) == Cardinality({i \\in 0..k : At(1) > i})',
     action: "\\E i \\in 1..2 : y' = At(1) \\/ y' = Twice(i)",
     value: 'At(1) + Twice(1) + Twice(2)',
   },
@@ -128,17 +179,26 @@ const CASES: Readonly<Record<string, Case>> = {
     definitions: `Shift == [n \\in Nat |-> n + x]
 Above == {n \\in Nat : n > f[1] + Cardinality({i \\in 1..2 : f[i] > 1})}
 Use(g, S) == Cardinality({i \\in 0..3 : g[i] \\in S})`,
-    value: 'Use(Shift, Above) + LET g == [n \\in Nat |-> n + f[2]] IN g[0] + Use(g, {n \\in Nat : n > x})',
+    value:
+      'Use(Shift, Above) + LET g == [n \\in Nat |-> n + f[2]] IN g[0] + Use(g, {n \\in Nat : n > x})',
   },
-  ENABLED: { value: "Cardinality({i \\in 1..2 : ENABLED (\\E m \\in set : m.to = i /\\ x' = m.v)})" },
-  'a composition': { action: "(y' = f[1] /\\ UNCHANGED <<bag, set, f, x>>) \\cdot (y' = (y + x) % 3 /\\ UNCHANGED <<bag, set, f, x>>)" },
+  ENABLED: {
+    value: "Cardinality({i \\in 1..2 : ENABLED (\\E m \\in set : m.to = i /\\ x' = m.v)})",
+  },
+  'a composition': {
+    action:
+      "(y' = f[1] /\\ UNCHANGED <<bag, set, f, x>>) \\cdot (y' = (y + x) % 3 /\\ UNCHANGED <<bag, set, f, x>>)",
+  },
   'the level': { value: 'Cardinality({i \\in 1..9 : i < TLCGet("level")})' },
   'reads of the next state in an action': {
     action:
       "f' = [f EXCEPT ![1] = x] /\\ y' = (f'[1] + f'[2]) % 3 /\\ (f' # f \\/ x = 0) /\\ set' = set \\ {Msg(1, x)} /\\ Msg(2, 0) \\notin set'",
     sets: 'f y set',
   },
-  'slots that are copied': { action: "f' = [i \\in 1..2 |-> f[3 - i]] /\\ y' = IF f = <<1, 0>> THEN 1 ELSE y", sets: 'f y' },
+  'slots that are copied': {
+    action: "f' = [i \\in 1..2 |-> f[3 - i]] /\\ y' = IF f = <<1, 0>> THEN 1 ELSE y",
+    sets: 'f y',
+  },
   'properties of steps': {
     ofStep: `<<x, f, \\A i \\in 1..2 : f'[i] >= f[i] \\/ UNCHANGED x, \\A i \\in 1..2 : f' = f /\\ bag' = bag, Cardinality({i \\in 1..2 : Msg(i, x) \\in set'}),
       Cardinality({m \\in DOMAIN bag' : m.to = 1}), \\E i \\in 1..2 : Cardinality(set') = i, Cardinality({m \\in set' : m.v > x})>>`,
@@ -149,7 +209,8 @@ Use(g, S) == Cardinality({i \\in 0..3 : g[i] \\in S})`,
     invariant: '\\A m \\in set : m.to = 1 /\\ m.v = 2 => f[1] + x + y < 7',
   },
   'all messages': {
-    value: 'Cardinality({m \\in set : x < m.v}) + Cardinality(DOMAIN bag) + (IF set = {} THEN 1 ELSE BagCardinality(bag))',
+    value:
+      'Cardinality({m \\in set : x < m.v}) + Cardinality(DOMAIN bag) + (IF set = {} THEN 1 ELSE BagCardinality(bag))',
   },
   'a filter that fails on a message that is not reached': {
     value:
@@ -157,15 +218,28 @@ Use(g, S) == Cardinality({i \\in 0..3 : g[i] \\in S})`,
   },
   'a filter that overflows the stack on a message that is not reached': {
     definitions: 'RECURSIVE Down(_)\nDown(n) == IF n = 0 THEN 0 ELSE 1 + Down(n - 1)',
-    value: 'IF Msg(1, 0) \\in set THEN Cardinality({i \\in 1..2 : \\E m \\in set : Down(1 - m.to) = 0 /\\ x < 3}) ELSE 0',
+    value:
+      'IF Msg(1, 0) \\in set THEN Cardinality({i \\in 1..2 : \\E m \\in set : Down(1 - m.to) = 0 /\\ x < 3}) ELSE 0',
   },
-  'a filter that fails': { value: 'Cardinality({m \\in set : 1 \\div (2 - m.v) = 1 /\\ x < 2})', verdict: 'error' },
+  'a filter that fails': {
+    value: 'Cardinality({m \\in set : 1 \\div (2 - m.v) = 1 /\\ x < 2})',
+    verdict: 'error',
+  },
   'nested loops over messages': {
-    action: "\\E m \\in set : \\E k \\in DOMAIN bag : k.to = m.to /\\ \\E l \\in set : l.v >= m.v /\\ y' = (l.v + bag[k] + x) % 3",
+    action:
+      "\\E m \\in set : \\E k \\in DOMAIN bag : k.to = m.to /\\ \\E l \\in set : l.v >= m.v /\\ y' = (l.v + bag[k] + x) % 3",
   },
-  'a message that is ignored in some states only': { action: "\\E m \\in set : m.v = x /\\ y' = m.to" },
-  'more than 512 loops': { action: "\\E i \\in 1..(600 + y) : \\E m \\in set : m.to = i % 300 /\\ y' = m.v" },
-  'more than 32 slots': { action: "f' = [f EXCEPT ![32] = f[33], ![33] = f[34], ![34] = (f[1] + x) % 2]", sets: 'f', size: 34 },
+  'a message that is ignored in some states only': {
+    action: "\\E m \\in set : m.v = x /\\ y' = m.to",
+  },
+  'more than 512 loops': {
+    action: "\\E i \\in 1..(600 + y) : \\E m \\in set : m.to = i % 300 /\\ y' = m.v",
+  },
+  'more than 32 slots': {
+    action: "f' = [f EXCEPT ![32] = f[33], ![33] = f[34], ![34] = (f[1] + x) % 2]",
+    sets: 'f',
+    size: 34,
+  },
   'more reads than are recorded': { action: "(\\A i \\in 3..9 : f[i] = 0) /\\ y' = x", size: 9 },
   'a lazy value as the result of a cached expression': {
     definitions: `Above(k) == IF \\E i \\in 1..2 : f[i] > k THEN {n \\in Nat : n > x} ELSE {}
@@ -195,9 +269,20 @@ Among(S, i) == (IF i \\in S THEN 1 ELSE 0) + (IF i = 0 THEN 0 ELSE Among(S, i - 
     sets: 'bag y',
     isExclusive: true,
   },
-  'a key that cannot be compared': { action: "x = 2 /\\ bag' = bag @@ (7 :> 1)", sets: 'bag', verdict: 'error' },
-  'removing a key that cannot be compared': { action: "bag' = [k \\in DOMAIN bag \\ {7} |-> bag[k]]", sets: 'bag', verdict: 'error' },
-  'an error after other steps': { action: "y' = 1 \\/ \\E m \\in set : y' = 2 \\div (2 - m.v)", verdict: 'error' },
+  'a key that cannot be compared': {
+    action: "x = 2 /\\ bag' = bag @@ (7 :> 1)",
+    sets: 'bag',
+    verdict: 'error',
+  },
+  'removing a key that cannot be compared': {
+    action: "bag' = [k \\in DOMAIN bag \\ {7} |-> bag[k]]",
+    sets: 'bag',
+    verdict: 'error',
+  },
+  'an error after other steps': {
+    action: "y' = 1 \\/ \\E m \\in set : y' = 2 \\div (2 - m.v)",
+    verdict: 'error',
+  },
   'a violation before an error in a shared definition': {
     definitions: 'Failing == Cardinality({i \\in 1..2 : i \\div (2 - x) > 9})',
     action: "f[1] = 0 /\\ (y' = 1 \\/ y' = Failing)",
@@ -205,7 +290,8 @@ Among(S, i) == (IF i \\in S THEN 1 ELSE 0) + (IF i = 0 THEN 0 ELSE Among(S, i - 
     verdict: 'safety',
   },
   'an error in a recursive function of functions': {
-    definitions: 'Table[i \\in 0..1] == [j \\in 0..1 |-> IF i = 0 THEN 1 \\div (2 - j * x) ELSE Table[0][j]]',
+    definitions:
+      'Table[i \\in 0..1] == [j \\in 0..1 |-> IF i = 0 THEN 1 \\div (2 - j * x) ELSE Table[0][j]]',
     action: "y' = Table[0][0]",
     verdict: 'error',
   },
@@ -230,7 +316,8 @@ describe('cached searches', () => {
     (_, one) => {
       const expected = outcome(one, { cachedEdges: 0 }, true);
       expect(expected['verdict'], String(expected['message'])).toBe(one.verdict ?? 'incomplete');
-      for (const [name, thresholds] of Object.entries(SETTINGS)) expect(outcome(one, thresholds), name).toEqual(expected);
+      for (const [name, thresholds] of Object.entries(SETTINGS))
+        expect(outcome(one, thresholds), name).toEqual(expected);
     },
   );
 });

@@ -1,6 +1,13 @@
-/** Action composition; counts and verdicts are TLC's on the same text (with its property tlc2.tool.impl.Tool.cdot). */
+/**
+ * Action composition; counts and verdicts are TLC's on the same text (with its property
+ * tlc2.tool.impl.Tool.cdot).
+ */
 import { describe, expect, it } from 'vitest';
-import { type CheckResult, checkModel, loadModel } from '../../../../conformance/checker/published.ts';
+import {
+  type CheckResult,
+  checkModel,
+  loadModel,
+} from '../../../../conformance/checker/published.ts';
 
 const SPEC = `---- MODULE M ----
 EXTENDS Naturals, Sequences
@@ -34,7 +41,9 @@ NextTwice == Twice \\/ Flip
 
 function check(next: string, rest = ''): CheckResult {
   const cfg = `INIT Init\nNEXT ${next}\nCHECK_DEADLOCK FALSE\n${rest}`;
-  return checkModel(loadModel({ path: 'M.tla', text: SPEC }, { path: 'M.cfg', text: cfg }, () => undefined));
+  return checkModel(
+    loadModel({ path: 'M.tla', text: SPEC }, { path: 'M.cfg', text: cfg }, () => undefined),
+  );
 }
 
 describe('A \\cdot B', () => {
@@ -44,16 +53,37 @@ describe('A \\cdot B', () => {
   });
 
   it('the checker finds a violation of an action property that uses action composition (A \\cdot B)', () => {
-    expect(check('Next', 'PROPERTY Wrong\n')).toMatchObject({ verdict: 'safety', property: 'Wrong', generated: 16, distinct: 8, depth: 3 });
+    expect(check('Next', 'PROPERTY Wrong\n')).toMatchObject({
+      verdict: 'safety',
+      property: 'Wrong',
+      generated: 16,
+      distinct: 8,
+      depth: 3,
+    });
   });
 
   it('an action may assign a primed variable in one conjunct and use action composition (A \\cdot B) in the next', () => {
-    expect(check('NextAfter')).toMatchObject({ verdict: 'ok', generated: 27, distinct: 10, depth: 6 });
-    expect(check('NextFixed')).toMatchObject({ verdict: 'ok', generated: 23, distinct: 10, depth: 7 });
+    expect(check('NextAfter')).toMatchObject({
+      verdict: 'ok',
+      generated: 27,
+      distinct: 10,
+      depth: 6,
+    });
+    expect(check('NextFixed')).toMatchObject({
+      verdict: 'ok',
+      generated: 23,
+      distinct: 10,
+      depth: 7,
+    });
   });
 
   it('a conjunct beside A \\cdot B may assign the variables that neither A nor B mentions', () => {
-    expect(check('NextTwice')).toMatchObject({ verdict: 'ok', generated: 15, distinct: 6, depth: 4 });
+    expect(check('NextTwice')).toMatchObject({
+      verdict: 'ok',
+      generated: 15,
+      distinct: 6,
+      depth: 4,
+    });
   });
 
   it('A \\cdot B is an error if B reads a variable that A does not assign', () => {
@@ -64,6 +94,11 @@ describe('A \\cdot B', () => {
   });
 
   it('composed actions can call operator parameters of the enclosing definition', () => {
-    expect(check('NextHigher')).toMatchObject({ verdict: 'ok', generated: 9, distinct: 5, depth: 5 });
+    expect(check('NextHigher')).toMatchObject({
+      verdict: 'ok',
+      generated: 9,
+      distinct: 5,
+      depth: 5,
+    });
   });
 });

@@ -1,4 +1,7 @@
-/** Guard coverage finds the guards that are deliberately one-sided, and its counts match the expected values. */
+/**
+ * Guard coverage finds the guards that are deliberately one-sided, and its counts match the
+ * expected values.
+ */
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -37,7 +40,9 @@ function covered(m: () => Model): readonly ActionCoverage[] {
   const counted = checkModel(m(), { coverage: 'decisive' });
   expect(plain).not.toHaveProperty('coverage');
   expect(outcome(counted)).toEqual(outcome(plain));
-  expect(new Map(counted.coverage?.map((a) => [a.name, a.fired]))).toEqual(new Map(plain.actions.map((a) => [a.name, a.generated])));
+  expect(new Map(counted.coverage?.map((a) => [a.name, a.fired]))).toEqual(
+    new Map(plain.actions.map((a) => [a.name, a.generated])),
+  );
   return counted.coverage ?? [];
 }
 
@@ -115,7 +120,8 @@ A == /\ (x < 2 /\ y = 0)
      /\ x' < 5 /\ x' > 0
 Next == A`),
     ).toEqual({
-      // Each true disjunct continues the action. Two hold in both states, and in the first state both disjuncts under \A hold for i = 0.
+      // Each true disjunct continues the action. Two hold in both states, and in the first state
+      // both disjuncts under \A hold for i = 0.
       'A 4': [
         'x < 2: 2/0',
         'y = 0: 2/0',
@@ -231,13 +237,17 @@ Next == (\E i \in S : A(i) \/ \E j \in 1..2 : B(j)) \/ C`,
           `INIT Init\nNEXT Next\nCONSTANT S = ${s}\n`,
         ),
       );
-    expect(of('{}').map((a) => [a.name, a.fired, a.guards.map((g) => [g.text, g.true, g.false])])).toEqual([
+    expect(
+      of('{}').map((a) => [a.name, a.fired, a.guards.map((g) => [g.text, g.true, g.false])]),
+    ).toEqual([
       ['A', 0, [['x < i', 0, 0]]],
       ['B', 0, [['x = i', 0, 0]]],
       ['C', 1, []],
     ]);
     const both = mergeCoverage([of('{}'), of('{1, 2}')]);
-    expect(both).toEqual(of('{1, 2}').map((a) => (a.name === 'C' ? { ...a, fired: a.fired + 1 } : a)));
+    expect(both).toEqual(
+      of('{1, 2}').map((a) => (a.name === 'C' ? { ...a, fired: a.fired + 1 } : a)),
+    );
     expect(summarizeCoverage(both).full).toBe(true);
   });
 
@@ -286,7 +296,13 @@ Pick == /\ x \in 1..2
         /\ x' = 4
 Back == x = 4 /\ x' = 0
 Next == Up \/ Pick \/ Back`),
-    ).toEqual(['x < 4: never', 'x < 3: alone', 'x \\in 1..2: error', '<<2, 3>>[x] = 3: alone', 'x = 4: alone']);
+    ).toEqual([
+      'x < 4: never',
+      'x < 3: alone',
+      'x \\in 1..2: error',
+      '<<2, 3>>[x] = 3: alone',
+      'x = 4: alone',
+    ]);
   });
 
   it('coverage reports for each guard whether it was ever the only reason why its action was disabled', () => {
@@ -299,7 +315,13 @@ A == /\ x = 0 \/ x = 1
      /\ x' < 4
      /\ x' < 9
 Next == A \/ (x > 1 /\ x' = 1)`),
-    ).toEqual(['x = 0 \\/ x = 1: never', 'd > 1: alone', "x' < 4: never", "x' < 9: never", 'x > 1: alone']);
+    ).toEqual([
+      'x = 0 \\/ x = 1: never',
+      'd > 1: alone',
+      "x' < 4: never",
+      "x' < 9: never",
+      'x > 1: alone',
+    ]);
   });
 
   it('the coverage analysis that looks for redundant guards causes no extra PrintT output', () => {
@@ -308,7 +330,10 @@ Next == A \/ (x > 1 /\ x' = 1)`),
 VARIABLE x
 Init == x = 0
 Next == x < 1 /\ PrintT("up") /\ x' = 1`);
-    const { coverage } = checkModel(noisy, { coverage: 'decisive', onPrint: (text) => printed.push(text) });
+    const { coverage } = checkModel(noisy, {
+      coverage: 'decisive',
+      onPrint: (text) => printed.push(text),
+    });
     expect([printed, coverage?.[0]?.guards[0]?.decides]).toEqual([['"up"'], undefined]);
   });
 });
@@ -316,7 +341,11 @@ Next == x < 1 /\ PrintT("up") /\ x' = 1`);
 describe('coverage of a whole specification', () => {
   const spec = (folder: string, name: string, config: string): Model => {
     const read = (module: string): { path: string; text: string } => {
-      const path = join(SPEC, /^(Voting|Consensus)$/.test(module) ? 'consensus' : folder, `${module}.tla`);
+      const path = join(
+        SPEC,
+        /^(Voting|Consensus)$/.test(module) ? 'consensus' : folder,
+        `${module}.tla`,
+      );
       return { path, text: readFileSync(path, 'utf8') };
     };
     const path = join(SPEC, folder, `${config}.cfg`);
@@ -325,12 +354,28 @@ describe('coverage of a whole specification', () => {
   const voting = (): Model => spec('consensus', 'MCVoting', 'models/MCVoting_small');
 
   it('collecting coverage does not change the result of checking the Voting specification', () => {
-    expect(summarizeCoverage(covered(voting))).toEqual({ actions: 2, fired: 2, guards: 5, both: 5, idle: 0, full: true });
+    expect(summarizeCoverage(covered(voting))).toEqual({
+      actions: 2,
+      fired: 2,
+      guards: 5,
+      both: 5,
+      idle: 0,
+      full: true,
+    });
   });
 
   it('in the Paxos model every action is taken, and every guard is true in some state and false in another', () => {
-    const { coverage, ...result } = checkModel(spec('paxos', 'MCPaxos', 'models/MCPaxos_small'), { coverage: 'decisive' });
-    expect(summarizeCoverage(coverage ?? [])).toEqual({ actions: 9, fired: 9, guards: 15, both: 15, idle: 0, full: true });
+    const { coverage, ...result } = checkModel(spec('paxos', 'MCPaxos', 'models/MCPaxos_small'), {
+      coverage: 'decisive',
+    });
+    expect(summarizeCoverage(coverage ?? [])).toEqual({
+      actions: 9,
+      fired: 9,
+      guards: 15,
+      both: 15,
+      idle: 0,
+      full: true,
+    });
     expect(coverage?.map((a) => a.fired)).toEqual(result.actions.map((a) => a.generated));
   });
 
@@ -352,7 +397,9 @@ describe('coverage of a whole specification', () => {
 
 describe('merged coverage', () => {
   const guard = { at: 'M.tla:1:1', text: 'x', kind: 'guard' } as const;
-  const one: readonly ActionCoverage[] = [{ name: 'A', fired: 1, guards: [{ ...guard, true: 1, false: 0 }] }];
+  const one: readonly ActionCoverage[] = [
+    { name: 'A', fired: 1, guards: [{ ...guard, true: 1, false: 0 }] },
+  ];
   const other: readonly ActionCoverage[] = [
     { name: 'A', fired: 2, guards: [{ ...guard, true: 0, false: 4 }] },
     { name: 'B', fired: 0, guards: [] },
@@ -367,8 +414,20 @@ describe('merged coverage', () => {
   });
 
   it('merged coverage marks a guard as redundant only if it was redundant in every run', () => {
-    const run = (...decides: readonly ('alone' | 'error' | 'never')[]): readonly ActionCoverage[] => [
-      { name: 'A', fired: 1, guards: decides.map((d, i) => ({ ...guard, at: `M.tla:${i}:1`, true: 1, false: 1, decides: d })) },
+    const run = (
+      ...decides: readonly ('alone' | 'error' | 'never')[]
+    ): readonly ActionCoverage[] => [
+      {
+        name: 'A',
+        fired: 1,
+        guards: decides.map((d, i) => ({
+          ...guard,
+          at: `M.tla:${i}:1`,
+          true: 1,
+          false: 1,
+          decides: d,
+        })),
+      },
     ];
     const both = mergeCoverage([run('alone', 'never', 'never'), run('never', 'error', 'never')]);
     expect(both[0]?.guards.map((g) => g.decides)).toEqual(['alone', 'error', 'never']);
@@ -376,14 +435,30 @@ describe('merged coverage', () => {
   });
 
   it('coverage is full only if there are actions, each was taken, and each guard was seen both true and false', () => {
-    expect(summarizeCoverage(one)).toEqual({ actions: 1, fired: 1, guards: 1, both: 0, idle: 0, full: false });
-    expect(summarizeCoverage(mergeCoverage([one, other]))).toEqual({ actions: 2, fired: 1, guards: 1, both: 1, idle: 0, full: false });
+    expect(summarizeCoverage(one)).toEqual({
+      actions: 1,
+      fired: 1,
+      guards: 1,
+      both: 0,
+      idle: 0,
+      full: false,
+    });
+    expect(summarizeCoverage(mergeCoverage([one, other]))).toEqual({
+      actions: 2,
+      fired: 1,
+      guards: 1,
+      both: 1,
+      idle: 0,
+      full: false,
+    });
     expect(summarizeCoverage(mergeCoverage([one, other]).slice(0, 1)).full).toBe(true);
     expect(summarizeCoverage([]).full).toBe(false);
   });
 
   it('coverage data survives structuredClone', () => {
-    const coverage = covered(() => model("VARIABLE x\nInit == x = 0\nA == x < 1 /\\ x' = 1\nNext == A"));
+    const coverage = covered(() =>
+      model("VARIABLE x\nInit == x = 0\nA == x < 1 /\\ x' = 1\nNext == A"),
+    );
     expect(structuredClone(coverage)).toEqual(coverage);
   });
 });

@@ -1,6 +1,10 @@
 /** Tests of ENABLED. The expected counts and verdicts come from TLC. */
 import { describe, expect, it } from 'vitest';
-import { type CheckResult, checkModel, loadModel } from '../../../../conformance/checker/published.ts';
+import {
+  type CheckResult,
+  checkModel,
+  loadModel,
+} from '../../../../conformance/checker/published.ts';
 
 const SPEC = `---- MODULE M ----
 EXTENDS Integers
@@ -26,12 +30,18 @@ TooSoon == ENABLED ((x + 0)' = 1 /\\ x' = 1 /\\ y' = y)
 `;
 
 function check(cfg: string): CheckResult {
-  return checkModel(loadModel({ path: 'M.tla', text: SPEC }, { path: 'M.cfg', text: cfg }, () => undefined));
+  return checkModel(
+    loadModel({ path: 'M.tla', text: SPEC }, { path: 'M.cfg', text: cfg }, () => undefined),
+  );
 }
 
 describe('ENABLED', () => {
   it('in an invariant, ENABLED A is true exactly in the states where the action A can be taken', () => {
-    expect(check('SPECIFICATION Spec\nINVARIANTS Guard Parameters Always Changes SomeVariables Passed\n')).toMatchObject({
+    expect(
+      check(
+        'SPECIFICATION Spec\nINVARIANTS Guard Parameters Always Changes SomeVariables Passed\n',
+      ),
+    ).toMatchObject({
       verdict: 'ok',
       generated: 10,
       distinct: 8,
@@ -40,7 +50,11 @@ describe('ENABLED', () => {
   });
 
   it('ENABLED is false if the action has no successor', () => {
-    expect(check('SPECIFICATION Spec\nINVARIANT Wrong\n')).toMatchObject({ verdict: 'safety', property: 'Wrong', depth: 3 });
+    expect(check('SPECIFICATION Spec\nINVARIANT Wrong\n')).toMatchObject({
+      verdict: 'safety',
+      property: 'Wrong',
+      depth: 3,
+    });
   });
 
   it('ENABLED <<A>>_v is an error if A does not assign v', () => {
@@ -111,7 +125,9 @@ Each == \\A n \\in 1..3 : LET Z == y + n IN ENABLED (y' = n /\\ x' = x /\\ Z' = 
 
   it("ENABLED works on an action that primes an operator's parameter, as in Op(v) == ENABLED (v' = 1)", () => {
     const cfg = 'INIT Init\nNEXT Next\nINVARIANTS Inv Local Each\n';
-    const result = checkModel(loadModel({ path: 'M.tla', text: body }, { path: 'M.cfg', text: cfg }, () => undefined));
+    const result = checkModel(
+      loadModel({ path: 'M.tla', text: body }, { path: 'M.cfg', text: cfg }, () => undefined),
+    );
     expect(result).toMatchObject({ verdict: 'ok', generated: 4, distinct: 2, depth: 2 });
   });
 });
@@ -120,25 +136,38 @@ describe('ENABLED in an instance that replaces a variable by an expression', () 
   const refine = (cfg: string): CheckResult => {
     const read = (name: string): { path: string; text: string } | undefined =>
       name === 'Inner' ? { path: 'Inner.tla', text: INNER } : undefined;
-    return checkModel(loadModel({ path: 'M.tla', text: OUTER }, { path: 'M.cfg', text: cfg }, read));
+    return checkModel(
+      loadModel({ path: 'M.tla', text: OUTER }, { path: 'M.cfg', text: cfg }, read),
+    );
   };
 
   it('ENABLED works inside an instantiated module whose variable is replaced by an expression, as in WITH v <- x + y', () => {
-    expect(refine('SPECIFICATION Fair\nINVARIANTS Inc Add Far Change Mod Given\nCHECK_DEADLOCK FALSE\n')).toMatchObject({
+    expect(
+      refine('SPECIFICATION Fair\nINVARIANTS Inc Add Far Change Mod Given\nCHECK_DEADLOCK FALSE\n'),
+    ).toMatchObject({
       verdict: 'ok',
       generated: 13,
       distinct: 10,
       depth: 4,
     });
-    expect(refine('SPECIFICATION Fair\nINVARIANT Wrong\nCHECK_DEADLOCK FALSE\n')).toMatchObject({ verdict: 'safety', property: 'Wrong' });
+    expect(refine('SPECIFICATION Fair\nINVARIANT Wrong\nCHECK_DEADLOCK FALSE\n')).toMatchObject({
+      verdict: 'safety',
+      property: 'Wrong',
+    });
   });
 
   it('ENABLED of an action that is passed into an instantiated module is independent of the variables that the instance computes', () => {
-    expect(refine('SPECIFICATION Fair\nINVARIANT Mixed\nCHECK_DEADLOCK FALSE\n')).toMatchObject({ verdict: 'ok', distinct: 10 });
+    expect(refine('SPECIFICATION Fair\nINVARIANT Mixed\nCHECK_DEADLOCK FALSE\n')).toMatchObject({
+      verdict: 'ok',
+      distinct: 10,
+    });
   });
 
   it('a refinement check fails if the abstract specification requires fairness and the concrete one has none', () => {
-    expect(refine('SPECIFICATION Fair\nPROPERTY ISpec\nCHECK_DEADLOCK FALSE\n')).toMatchObject({ verdict: 'ok', distinct: 10 });
+    expect(refine('SPECIFICATION Fair\nPROPERTY ISpec\nCHECK_DEADLOCK FALSE\n')).toMatchObject({
+      verdict: 'ok',
+      distinct: 10,
+    });
     const result = refine('SPECIFICATION Spec\nPROPERTY ISpec\nCHECK_DEADLOCK FALSE\n');
     expect(result).toMatchObject({ verdict: 'liveness', property: 'ISpec', distinct: 10 });
     expect(result.trace?.states).toHaveLength(1);

@@ -1,12 +1,18 @@
 /**
- * Compares our errors with TLC's, in every context that evaluates an expression. `errors.json` contains small specifications and TLC's exit codes. TLC has
- * several codes for a failed evaluation: 75, 76 (an invariant after the initial states), 14 (Assert) and 255 (standard operators, among others). Lockstep uses
- * 75 for all of them.
+ * Compares our errors with TLC's, in every context that evaluates an expression. `errors.json`
+ * contains small specifications and TLC's exit codes. TLC has several codes for a failed
+ * evaluation: 75, 76 (an invariant after the initial states), 14 (Assert) and 255 (standard
+ * operators, among others). Lockstep uses 75 for all of them.
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { checkModel, exitCodeOf, loadModel, TlaError } from '../../../../conformance/checker/published.ts';
+import {
+  checkModel,
+  exitCodeOf,
+  loadModel,
+  TlaError,
+} from '../../../../conformance/checker/published.ts';
 import { ERROR_DEVIATIONS } from './error-deviations.ts';
 
 interface Case {
@@ -17,9 +23,19 @@ interface Case {
   readonly exit: number;
 }
 
-const cases: readonly Case[] = JSON.parse(readFileSync(fileURLToPath(new URL('errors.json', import.meta.url)), 'utf8'));
+const cases: readonly Case[] = JSON.parse(
+  readFileSync(fileURLToPath(new URL('errors.json', import.meta.url)), 'utf8'),
+);
 
-const EXITS = { ok: 0, assumption: 10, deadlock: 11, safety: 12, liveness: 13, incomplete: 21, error: 75 } as const;
+const EXITS = {
+  ok: 0,
+  assumption: 10,
+  deadlock: 11,
+  safety: 12,
+  liveness: 13,
+  incomplete: 21,
+  error: 75,
+} as const;
 
 interface Outcome {
   readonly exit: number;
@@ -30,9 +46,17 @@ interface Outcome {
 
 function ours({ spec, config }: Case): Outcome {
   try {
-    const model = loadModel({ path: 'M.tla', text: `---- MODULE M ----\n${spec}====\n` }, { path: 'M.cfg', text: config }, () => undefined);
+    const model = loadModel(
+      { path: 'M.tla', text: `---- MODULE M ----\n${spec}====\n` },
+      { path: 'M.cfg', text: config },
+      () => undefined,
+    );
     const { verdict, message, error } = checkModel(model);
-    return { exit: EXITS[verdict], message: error?.message ?? message ?? '', placed: error?.loc !== undefined };
+    return {
+      exit: EXITS[verdict],
+      message: error?.message ?? message ?? '',
+      placed: error?.loc !== undefined,
+    };
   } catch (e) {
     if (!(e instanceof TlaError)) throw e;
     return { exit: exitCodeOf(e.errorClass), message: e.message, placed: e.loc !== undefined };
@@ -56,7 +80,8 @@ describe("TLC's errors", () => {
     (name, c) => {
       const outcome = ours(c);
       const deviation = ERROR_DEVIATIONS.get(name);
-      if (deviation !== undefined) expect(deviation, 'this deviates no longer').not.toBe(expected(c));
+      if (deviation !== undefined)
+        expect(deviation, 'this deviates no longer').not.toBe(expected(c));
       expect(outcome.exit, outcome.message).toBe(deviation ?? expected(c));
       if (outcome.exit < 75) return;
       expect(outcome.message).not.toBe('');
@@ -71,7 +96,11 @@ describe('a specification', () => {
     (conjunct) => {
       const spec = `EXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x' \\in 0..3\nSpec == Init /\\ [][Next]_x /\\ ${conjunct}\n`;
       const outcome = ours({ name: '', spec, config: 'SPECIFICATION Spec\n', exit: 150 });
-      expect(outcome).toMatchObject({ exit: 150, placed: true, message: expect.stringMatching(/cannot be a conjunct .* CONSTRAINT/) });
+      expect(outcome).toMatchObject({
+        exit: 150,
+        placed: true,
+        message: expect.stringMatching(/cannot be a conjunct .* CONSTRAINT/),
+      });
     },
   );
 });

@@ -1,8 +1,20 @@
 import { expect, it } from 'vitest';
-import { loadModel, type SimulateOptions, simulateModel } from '../../../../conformance/checker/published.ts';
+import {
+  loadModel,
+  type SimulateOptions,
+  simulateModel,
+} from '../../../../conformance/checker/published.ts';
 
-/** Each process climbs a ladder, and a crash puts all of them back at the bottom. Uniform walks do not get far. */
-function simulate(definitions: string, config: string, options: Partial<SimulateOptions> = {}, processes = '{a, b, c}') {
+/**
+ * Each process climbs a ladder, and a crash puts all of them back at the bottom. Uniform walks do
+ * not get far.
+ */
+function simulate(
+  definitions: string,
+  config: string,
+  options: Partial<SimulateOptions> = {},
+  processes = '{a, b, c}',
+) {
   const text = String.raw`---- MODULE M ----
 EXTENDS Integers, Sequences, TLC
 CONSTANT P
@@ -37,7 +49,12 @@ it.each([
   ['a violated action property', "Prop == [][~Done']_rung", 'PROPERTY Prop', 'safety'],
   ['a deadlock', '', '', 'deadlock'],
   ['an error in an invariant', 'Inv == Done => 1 \\div 0 = noise', 'INVARIANT Inv', 'error'],
-  ['an error in an action', "Next == Step \\/ (Done /\\ noise' = <<>>[noise] /\\ UNCHANGED rung)", 'NEXT Next', 'error'],
+  [
+    'an error in an action',
+    "Next == Step \\/ (Done /\\ noise' = <<>>[noise] /\\ UNCHANGED rung)",
+    'NEXT Next',
+    'error',
+  ],
 ])(
   'a simulation steered towards rare states finds a problem far from the initial state (problem: %s)',
   (_, definitions, config, verdict) => {
@@ -49,7 +66,10 @@ it('a simulation steered towards rare states does not go beyond the CONSTRAINT o
   const low = 'Low == \\A p \\in P : rung[p] # "r3"\nInv == \\A p \\in P : rung[p] # "r4"';
   expect(simulate(low, 'INVARIANT Inv', { runs: 10 }).verdict).toBe('safety');
   expect(simulate(low, 'INVARIANT Inv CONSTRAINT Low', { runs: 10 }).verdict).toBe('ok');
-  expect(simulate(low, 'INVARIANT Inv', { runs: 10, depth: 3 })).toMatchObject({ verdict: 'ok', depth: 4 });
+  expect(simulate(low, 'INVARIANT Inv', { runs: 10, depth: 3 })).toMatchObject({
+    verdict: 'ok',
+    depth: 4,
+  });
 });
 
 it('guided simulation is repeatable for one seed, and differs between seeds', () => {
@@ -59,5 +79,7 @@ it('guided simulation is repeatable for one seed, and differs between seeds', ()
 });
 
 it('a simulation steered towards rare states rejects a specification that calls RandomElement', () => {
-  expect(() => simulate('Inv == RandomElement(0 .. noise) >= 0', 'INVARIANT Inv')).toThrow('random operators');
+  expect(() => simulate('Inv == RandomElement(0 .. noise) >= 0', 'INVARIANT Inv')).toThrow(
+    'random operators',
+  );
 });

@@ -1,10 +1,19 @@
-/** Lazy evaluation of infinite values and self-referential functions. The expected results come from TLC. */
+/**
+ * Lazy evaluation of infinite values and self-referential functions. The expected results come from
+ * TLC.
+ */
 import { describe, expect, it } from 'vitest';
-import { type CheckResult, checkModel, loadModel } from '../../../../conformance/checker/published.ts';
+import {
+  type CheckResult,
+  checkModel,
+  loadModel,
+} from '../../../../conformance/checker/published.ts';
 
 function check(body: string, cfg = 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n'): CheckResult {
   const text = `---- MODULE M ----\nEXTENDS Integers, Sequences, FiniteSets, TLC, TLCExt\n${body}\n====\n`;
-  return checkModel(loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: cfg }, () => undefined));
+  return checkModel(
+    loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: cfg }, () => undefined),
+  );
 }
 
 const VALUES = String.raw`VARIABLE x
@@ -31,27 +40,48 @@ const holds: readonly string[] = [
 ];
 
 describe('values that cannot be listed', () => {
-  it.each(holds)('an invariant evaluates correctly when a value contains a set that cannot be enumerated: %s', (invariant) => {
-    const cfg = 'INIT Init\nNEXT Next\nINVARIANT Inv\nCHECK_DEADLOCK FALSE\n';
-    expect(check(`${VALUES}Inv == ${invariant}`, cfg)).toMatchObject({ verdict: 'ok', generated: 13, distinct: 8, depth: 5 });
-    expect(check(`${VALUES}Inv == x < 3 \\/ ~(${invariant})`, cfg)).toMatchObject({ verdict: 'safety' });
-  });
+  it.each(holds)(
+    'an invariant evaluates correctly when a value contains a set that cannot be enumerated: %s',
+    (invariant) => {
+      const cfg = 'INIT Init\nNEXT Next\nINVARIANT Inv\nCHECK_DEADLOCK FALSE\n';
+      expect(check(`${VALUES}Inv == ${invariant}`, cfg)).toMatchObject({
+        verdict: 'ok',
+        generated: 13,
+        distinct: 8,
+        depth: 5,
+      });
+      expect(check(`${VALUES}Inv == x < 3 \\/ ~(${invariant})`, cfg)).toMatchObject({
+        verdict: 'safety',
+      });
+    },
+  );
 
   it.each([
     ["y' = Nat", 'A state cannot contain Nat'],
     ["y' = [a |-> Nat, b |-> 1]", 'A state cannot contain Nat'],
     ["y' = {<<Int, 1>>}", 'A state cannot contain Int'],
     ["y' = SUBSET SUBSET (1..40)", 'has too many elements to count'],
-  ])('assigning an infinite or huge set to a variable is an evaluation error: %s', (action, message) => {
-    const states = `VARIABLES x, y\nInit == x = 0 /\\ y = {}\nNext == x' = x + 1 /\\ ${action}`;
-    const r = check(states);
-    expect(r).toMatchObject({ verdict: 'error', generated: 2, distinct: 1, depth: 1 });
-    expect(r.message).toContain(message);
-    expect(check(`${states} /\\ x' > 1`)).toMatchObject({ verdict: 'ok', generated: 1, distinct: 1 });
-  });
+  ])(
+    'assigning an infinite or huge set to a variable is an evaluation error: %s',
+    (action, message) => {
+      const states = `VARIABLES x, y\nInit == x = 0 /\\ y = {}\nNext == x' = x + 1 /\\ ${action}`;
+      const r = check(states);
+      expect(r).toMatchObject({ verdict: 'error', generated: 2, distinct: 1, depth: 1 });
+      expect(r.message).toContain(message);
+      expect(check(`${states} /\\ x' > 1`)).toMatchObject({
+        verdict: 'ok',
+        generated: 1,
+        distinct: 1,
+      });
+    },
+  );
 
   it('an infinite set in an initial state is an error', () => {
-    expect(check("VARIABLE x\nInit == x = <<Nat>>\nNext == x' = x")).toMatchObject({ verdict: 'error', generated: 1, distinct: 0 });
+    expect(check("VARIABLE x\nInit == x = <<Nat>>\nNext == x' = x")).toMatchObject({
+      verdict: 'error',
+      generated: 1,
+      distinct: 0,
+    });
   });
 });
 
@@ -71,7 +101,9 @@ Inv == Sum[x][6 - x] = 6 /\ Both[1, 2][3] = 24 + 8 * x`,
 });
 
 it("an action that assigns x' but leaves y' unassigned ends the model check with an error", () => {
-  const r = check("VARIABLES x, y\nInit == x = 0 /\\ y \\in 0..1\nNext == \\/ x = 0 /\\ x' = 1\n        \\/ x' = 2 /\\ y' = 2");
+  const r = check(
+    "VARIABLES x, y\nInit == x = 0 /\\ y \\in 0..1\nNext == \\/ x = 0 /\\ x' = 1\n        \\/ x' = 2 /\\ y' = 2",
+  );
   expect(r).toMatchObject({ verdict: 'error', generated: 3, distinct: 2 });
 });
 
@@ -97,14 +129,18 @@ Next == x < Down(5) /\\ x' = x + 1
 MyDown(n) == IF n > 3 THEN Down(n - 1) ELSE n
 MyNext == Next /\\ x < 9`;
   const cfg = 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n';
-  expect(check(spec, `${cfg}CONSTANT Down <- MyDown\n`)).toMatchObject({ verdict: 'ok', distinct: 4 });
+  expect(check(spec, `${cfg}CONSTANT Down <- MyDown\n`)).toMatchObject({
+    verdict: 'ok',
+    distinct: 4,
+  });
   const endless = check(spec, `${cfg}CONSTANT Next <- MyNext\n`);
   expect(endless).toMatchObject({ verdict: 'error', generated: 1 });
   expect(endless.message).toContain('nested too deeply');
 });
 
 it('a temporal formula in an action is an error only if it is evaluated', () => {
-  const spec = (first: string): string => `VARIABLE x\nInit == x = 0 /\\ ${first}\nNext == [][x' = x]_x`;
+  const spec = (first: string): string =>
+    `VARIABLE x\nInit == x = 0 /\\ ${first}\nNext == [][x' = x]_x`;
   expect(check(spec('FALSE'))).toMatchObject({ verdict: 'ok', generated: 0 });
   expect(check(spec('TRUE')).message).toContain('A temporal formula ([]A)');
 });

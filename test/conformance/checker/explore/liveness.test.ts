@@ -1,12 +1,32 @@
-/** Temporal properties. Known cases are compared with TLC's verdicts, and random cases with a direct evaluation of the definitions. */
+/**
+ * Temporal properties. Known cases are compared with TLC's verdicts, and random cases with a direct
+ * evaluation of the definitions.
+ */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type CheckResult, checkModel, loadModel, simulateModel } from '../../../../conformance/checker/published.ts';
+import {
+  type CheckResult,
+  checkModel,
+  loadModel,
+  simulateModel,
+} from '../../../../conformance/checker/published.ts';
 
-function check(body: string, cfg: string): { readonly result: CheckResult; readonly states: readonly string[] } {
-  const model = loadModel({ path: 'M.tla', text: `---- MODULE M ----\n${body}\n====\n` }, { path: 'M.cfg', text: cfg }, () => undefined);
+function check(
+  body: string,
+  cfg: string,
+): { readonly result: CheckResult; readonly states: readonly string[] } {
+  const model = loadModel(
+    { path: 'M.tla', text: `---- MODULE M ----\n${body}\n====\n` },
+    { path: 'M.cfg', text: cfg },
+    () => undefined,
+  );
   const result = checkModel(model);
-  return { result, states: (result.trace?.states ?? []).map((s) => s.values.map((v) => model.heap.toText(v)).join(' ')) };
+  return {
+    result,
+    states: (result.trace?.states ?? []).map((s) =>
+      s.values.map((v) => model.heap.toText(v)).join(' '),
+    ),
+  };
 }
 
 /** A counter that may stop, and a flag that flips. */
@@ -74,8 +94,17 @@ describe("TLC's verdicts", () => {
   ])(
     'a counter\'s liveness property passes only if every behaviour that fairness allows satisfies it (spec %s, property %s: "%s")',
     (specification, property, verdict) => {
-      const { result } = check(COUNTER, `SPECIFICATION ${specification}\nPROPERTY ${property}\nCHECK_DEADLOCK FALSE\n`);
-      expect(result).toMatchObject({ verdict, distinct: 8, generated: 15, depth: 5, complete: true });
+      const { result } = check(
+        COUNTER,
+        `SPECIFICATION ${specification}\nPROPERTY ${property}\nCHECK_DEADLOCK FALSE\n`,
+      );
+      expect(result).toMatchObject({
+        verdict,
+        distinct: 8,
+        generated: 15,
+        depth: 5,
+        complete: true,
+      });
       if (verdict === 'liveness') expect(result.property).toBe(property);
     },
   );
@@ -94,7 +123,10 @@ describe("TLC's verdicts", () => {
   ])(
     'liveness verdicts for a lock respect the difference between weak and strong fairness (fairness %s, property %s: "%s")',
     (specification, property, verdict) => {
-      const { result } = check(LOCK, `SPECIFICATION ${specification}\nPROPERTY ${property}\nCHECK_DEADLOCK FALSE\n`);
+      const { result } = check(
+        LOCK,
+        `SPECIFICATION ${specification}\nPROPERTY ${property}\nCHECK_DEADLOCK FALSE\n`,
+      );
       expect(result).toMatchObject({ verdict, distinct: 8, generated: 15, depth: 4 });
     },
   );
@@ -102,7 +134,11 @@ describe("TLC's verdicts", () => {
   it.each(['\\A n \\in {x} : <>(x = n)', 'All({y})', 'LET S == {x} IN All(S)', 'All(Nat)'])(
     'the checker rejects a temporal formula that quantifies over a set that is infinite or depends on the state: %s',
     (formula) => {
-      const run = (): unknown => check(`${COUNTER}Wide == ${formula}`, 'SPECIFICATION Spec\nPROPERTY Wide\nCHECK_DEADLOCK FALSE\n');
+      const run = (): unknown =>
+        check(
+          `${COUNTER}Wide == ${formula}`,
+          'SPECIFICATION Spec\nPROPERTY Wide\nCHECK_DEADLOCK FALSE\n',
+        );
       expect(run).toThrow('A temporal formula can be quantified over constant, finite sets only');
     },
   );
@@ -116,7 +152,10 @@ describe("TLC's verdicts", () => {
 
 describe('counterexamples', () => {
   it('a liveness counterexample ends in a cycle, and names the action that closes it', () => {
-    const { result, states } = check(LOCK, 'SPECIFICATION Weak\nPROPERTY Live\nCHECK_DEADLOCK FALSE\n');
+    const { result, states } = check(
+      LOCK,
+      'SPECIFICATION Weak\nPROPERTY Live\nCHECK_DEADLOCK FALSE\n',
+    );
     expect(states.map((s) => s.replace(/"/g, ''))).toEqual([
       '[a |-> idle, b |-> idle] free',
       '[a |-> wait, b |-> idle] free',
@@ -127,13 +166,19 @@ describe('counterexamples', () => {
   });
 
   it('a liveness counterexample lists every property that it violates', () => {
-    const { result } = check(COUNTER, 'SPECIFICATION Spec\nPROPERTIES Lead Done Stay Never\nCHECK_DEADLOCK FALSE\n');
+    const { result } = check(
+      COUNTER,
+      'SPECIFICATION Spec\nPROPERTIES Lead Done Stay Never\nCHECK_DEADLOCK FALSE\n',
+    );
     // The behaviour ends by stuttering, with the flag off.
     expect(result).toMatchObject({ property: 'Lead', properties: ['Lead', 'Done', 'Stay'] });
   });
 
   it('without fairness, a counterexample can end in a stuttering state', () => {
-    const { result, states } = check(COUNTER, 'SPECIFICATION Spec\nPROPERTY Done\nCHECK_DEADLOCK FALSE\n');
+    const { result, states } = check(
+      COUNTER,
+      'SPECIFICATION Spec\nPROPERTY Done\nCHECK_DEADLOCK FALSE\n',
+    );
     expect(states).toEqual(['0 0']);
     expect(result.trace).toMatchObject({ loop: 0 });
     expect(result.trace?.back).toBeUndefined();
@@ -148,21 +193,44 @@ Low == [](x = 2 => [](x < 4 \\/ <>(y = 1)))
 `;
 
   it('without fairness, a temporal property that fails after three steps gets a counterexample with no cycle', () => {
-    const { result, states } = check(body, 'SPECIFICATION Spec\nPROPERTY Once\nCHECK_DEADLOCK FALSE\n');
-    expect(result).toMatchObject({ verdict: 'safety', property: 'Once', generated: 7, distinct: 5, depth: 3 });
+    const { result, states } = check(
+      body,
+      'SPECIFICATION Spec\nPROPERTY Once\nCHECK_DEADLOCK FALSE\n',
+    );
+    expect(result).toMatchObject({
+      verdict: 'safety',
+      property: 'Once',
+      generated: 7,
+      distinct: 5,
+      depth: 3,
+    });
     expect(result.trace?.loop).toBeUndefined();
     expect(states).toEqual(['0 0', '0 1', '0 0', '0 1']);
   });
 
   it('in an infinite state space, the search finds a finite trace that violates a temporal property', () => {
     const { result, states } = check(body, 'SPECIFICATION Count\nPROPERTY Back\n');
-    expect(result).toMatchObject({ verdict: 'safety', property: 'Back', generated: 5, distinct: 5, depth: 5, complete: false });
+    expect(result).toMatchObject({
+      verdict: 'safety',
+      property: 'Back',
+      generated: 5,
+      distinct: 5,
+      depth: 5,
+      complete: false,
+    });
     expect(states).toEqual(['0 0', '1 0', '2 0', '3 0']);
   });
 
   it('if the trace to a deadlock also violates a temporal property, the checker reports both problems, as TLC does', () => {
-    const { result } = check(`${body}Low3 == [](x = 1 => [](x < 3))\nUp == Init /\\ [][Inc]_vars\n`, 'SPECIFICATION Up\nPROPERTY Low3\n');
-    expect(result).toMatchObject({ verdict: 'deadlock', distinct: 4, besides: { verdict: 'safety', property: 'Low3' } });
+    const { result } = check(
+      `${body}Low3 == [](x = 1 => [](x < 3))\nUp == Init /\\ [][Inc]_vars\n`,
+      'SPECIFICATION Up\nPROPERTY Low3\n',
+    );
+    expect(result).toMatchObject({
+      verdict: 'deadlock',
+      distinct: 4,
+      besides: { verdict: 'safety', property: 'Low3' },
+    });
     expect(result.besides?.trace?.states).toHaveLength(4);
   });
 
@@ -190,9 +258,17 @@ Each == \\A limit \\in 2 .. 4 : Init /\\ Up(limit + 1) /\\ [](count <= limit + 1
     const cfg = 'SPECIFICATION Spec\nPROPERTY Each\nCHECK_DEADLOCK FALSE\n';
     const { result, states } = check(copies("count' = count + 1"), cfg);
     // As TLC counts them.
-    expect(result).toMatchObject({ verdict: 'safety', property: 'Each', generated: 5, distinct: 5 });
+    expect(result).toMatchObject({
+      verdict: 'safety',
+      property: 'Each',
+      generated: 5,
+      distinct: 5,
+    });
     expect(states).toEqual(['0', '1', '2', '3', '4']);
-    expect(check(copies("count' = count + 1 /\\ count' < 4"), cfg).result).toMatchObject({ verdict: 'ok', distinct: 4 });
+    expect(check(copies("count' = count + 1 /\\ count' < 4"), cfg).result).toMatchObject({
+      verdict: 'ok',
+      distinct: 4,
+    });
   });
 });
 
@@ -249,7 +325,11 @@ Stays == <>[](light = 0)
     'a liveness check prints a warning if the VIEW omits a variable that grows forever (spec %s, property %s: "%s")',
     (spec, property, verdict) => {
       const text = { path: 'M.tla', text: `---- MODULE M ----\n${TALLY}\n====\n` };
-      const model = loadModel(text, { path: 'M.cfg', text: `SPECIFICATION ${spec}\nVIEW Light\nPROPERTY ${property}\n` }, () => undefined);
+      const model = loadModel(
+        text,
+        { path: 'M.cfg', text: `SPECIFICATION ${spec}\nVIEW Light\nPROPERTY ${property}\n` },
+        () => undefined,
+      );
       expect(checkModel(model).verdict).toBe(verdict);
       expect(model.run.warnings.get('view')).toContain('VIEW Light');
     },
@@ -275,7 +355,11 @@ Again == []<>(n = 0)
 
   it('a liveness property is reported as vacuously true if the CONSTRAINT excludes every fair behaviour', () => {
     const cfg = 'PROPERTY Again\nCONSTRAINT Few\n';
-    expect(check(COUNT, `SPECIFICATION Spec\n${cfg}`).result).toMatchObject({ verdict: 'ok', distinct: 4, vacuous: ['Again'] });
+    expect(check(COUNT, `SPECIFICATION Spec\n${cfg}`).result).toMatchObject({
+      verdict: 'ok',
+      distinct: 4,
+      vacuous: ['Again'],
+    });
     const { result } = check(COUNT, `SPECIFICATION Wide\n${cfg}`);
     expect(result).toMatchObject({ verdict: 'ok', distinct: 4 });
     expect(result.vacuous).toBeUndefined();
@@ -283,7 +367,11 @@ Again == []<>(n = 0)
 });
 
 describe('liveness in a simulation', () => {
-  const simulate = (spec: string, property: string, depth = 50): ReturnType<typeof simulateModel> => {
+  const simulate = (
+    spec: string,
+    property: string,
+    depth = 50,
+  ): ReturnType<typeof simulateModel> => {
     const cfg = `SPECIFICATION ${spec}\nPROPERTY ${property}\nCHECK_DEADLOCK FALSE\n`;
     const model = loadModel(
       { path: 'M.tla', text: `---- MODULE M ----\n${COUNTER}\n====\n` },
@@ -315,7 +403,9 @@ describe('liveness in a simulation', () => {
 describe('invalid temporal formulas', () => {
   it('the checker rejects <>A if the action A is not of the form <<A>>_v', () => {
     const body = `${COUNTER}Bad == <>(x' = x)\n`;
-    expect(() => check(body, 'SPECIFICATION Spec\nPROPERTY Bad\n')).toThrow(/not of the form <<A>>_v/);
+    expect(() => check(body, 'SPECIFICATION Spec\nPROPERTY Bad\n')).toThrow(
+      /not of the form <<A>>_v/,
+    );
   });
 });
 
@@ -366,9 +456,13 @@ function textOf(f: F): string {
   }
 }
 
-/** Does the formula hold of the behaviour that begins at this position? The definitions of Specifying Systems, 8.1 and 8.4. */
+/**
+ * Does the formula hold of the behaviour that begins at this position? The definitions of
+ * Specifying Systems, 8.1 and 8.4.
+ */
 function holds(graph: Graph, b: Behaviour, f: F, at: number): boolean {
-  const from = (i: number): number[] => b.states.flatMap((_, n) => (n >= Math.min(i, b.loop) && (n >= i || n >= b.loop) ? [n] : []));
+  const from = (i: number): number[] =>
+    b.states.flatMap((_, n) => (n >= Math.min(i, b.loop) && (n >= i || n >= b.loop) ? [n] : []));
   const forEver = b.states.flatMap((_, n) => (n >= b.loop ? [n] : []));
   const after = (n: number): number => b.states[n + 1] ?? b.states[b.loop] ?? -1;
   const takes = (action: 'A' | 'B', n: number): boolean => {
@@ -376,7 +470,8 @@ function holds(graph: Graph, b: Behaviour, f: F, at: number): boolean {
     const t = after(n);
     return s !== t && graph[action].some(([x, y]) => x === s && y === t);
   };
-  const enabled = (action: 'A' | 'B', n: number): boolean => graph[action].some(([x, y]) => x === b.states[n] && x !== y);
+  const enabled = (action: 'A' | 'B', n: number): boolean =>
+    graph[action].some(([x, y]) => x === b.states[n] && x !== y);
   switch (f.k) {
     case 'in':
       return f.set.includes(b.states[at] ?? -1);
@@ -389,7 +484,9 @@ function holds(graph: Graph, b: Behaviour, f: F, at: number): boolean {
     case 'or':
       return holds(graph, b, f.f, at) || holds(graph, b, f.g, at);
     case 'leads':
-      return from(at).every((n) => !holds(graph, b, f.f, n) || from(n).some((m) => holds(graph, b, f.g, m)));
+      return from(at).every(
+        (n) => !holds(graph, b, f.f, n) || from(n).some((m) => holds(graph, b, f.g, m)),
+      );
     case 'always':
       return from(at).every((n) => holds(graph, b, f.f, n));
     case 'eventually':
@@ -404,13 +501,17 @@ function holds(graph: Graph, b: Behaviour, f: F, at: number): boolean {
 /** All lassos with at most `length` states. */
 function behaviours(graph: Graph, length: number): readonly Behaviour[] {
   const steps = [...graph.A, ...graph.B];
-  const follows = (s: number | undefined, t: number | undefined): boolean => s === t || steps.some(([x, y]) => x === s && y === t);
+  const follows = (s: number | undefined, t: number | undefined): boolean =>
+    s === t || steps.some(([x, y]) => x === s && y === t);
   let paths: number[][] = [[0]];
   const out: Behaviour[] = [];
   for (let n = 1; n <= length; n++) {
-    for (const path of paths) path.forEach((s, loop) => follows(path.at(-1), s) && out.push({ states: path, loop }));
+    for (const path of paths)
+      path.forEach((s, loop) => follows(path.at(-1), s) && out.push({ states: path, loop }));
     paths = paths.flatMap((path) =>
-      Array.from({ length: STATES }, (_, t) => t).flatMap((t) => (follows(path.at(-1), t) ? [[...path, t]] : [])),
+      Array.from({ length: STATES }, (_, t) => t).flatMap((t) =>
+        follows(path.at(-1), t) ? [[...path, t]] : [],
+      ),
     );
   }
   return out;
@@ -423,17 +524,28 @@ const formula: fc.Arbitrary<F> = fc.letrec<{ f: F }>((tie) => ({
     fc.record({ k: fc.constant('in' as const), set: fc.subarray([0, 1, 2, 3]) }),
     fc.record({ k: fc.constant('taken' as const), action }),
     fc.record({ k: fc.constant('not' as const), f: tie('f') }),
-    fc.record({ k: fc.constantFrom('and' as const, 'or' as const, 'leads' as const), f: tie('f'), g: tie('f') }),
+    fc.record({
+      k: fc.constantFrom('and' as const, 'or' as const, 'leads' as const),
+      f: tie('f'),
+      g: tie('f'),
+    }),
     fc.record({ k: fc.constantFrom('always' as const, 'eventually' as const), f: tie('f') }),
     fc.record({ k: fc.constantFrom('weak' as const, 'strong' as const), action }),
   ),
 })).f;
 const state = fc.integer({ min: 0, max: STATES - 1 });
-const edges = fc.uniqueArray(fc.tuple(state, state), { minLength: 1, maxLength: 6, selector: ([s, t]) => s * STATES + t });
-const fairness = fc.uniqueArray(fc.record({ k: fc.constantFrom('weak' as const, 'strong' as const), action }), {
-  maxLength: 2,
-  selector: (f) => f.action,
+const edges = fc.uniqueArray(fc.tuple(state, state), {
+  minLength: 1,
+  maxLength: 6,
+  selector: ([s, t]) => s * STATES + t,
 });
+const fairness = fc.uniqueArray(
+  fc.record({ k: fc.constantFrom('weak' as const, 'strong' as const), action }),
+  {
+    maxLength: 2,
+    selector: (f) => f.action,
+  },
+);
 
 describe('random graphs and formulas', () => {
   it('on random state graphs and temporal formulas, the liveness checker agrees with evaluating the formula directly on behaviours', () => {
@@ -441,7 +553,8 @@ describe('random graphs and formulas', () => {
     fc.assert(
       fc.property(edges, edges, fairness, formula, (A, B, fair, property) => {
         const graph: Graph = { A, B };
-        const set = (pairs: Graph['A']): string => `{${pairs.map(([s, t]) => `<<${s}, ${t}>>`).join(', ')}}`;
+        const set = (pairs: Graph['A']): string =>
+          `{${pairs.map(([s, t]) => `<<${s}, ${t}>>`).join(', ')}}`;
         const body = [
           'EXTENDS Integers',
           'VARIABLE x',
@@ -451,8 +564,12 @@ describe('random graphs and formulas', () => {
           // `<>TRUE` keeps the checker from treating the property as an invariant.
           `Property == ${textOf(property)} /\\ <>TRUE`,
         ].join('\n');
-        const { result, states } = check(body, 'SPECIFICATION Spec\nPROPERTY Property\nCHECK_DEADLOCK FALSE\n');
-        const counterexample = (b: Behaviour): boolean => fair.every((f) => holds(graph, b, f, 0)) && !holds(graph, b, property, 0);
+        const { result, states } = check(
+          body,
+          'SPECIFICATION Spec\nPROPERTY Property\nCHECK_DEADLOCK FALSE\n',
+        );
+        const counterexample = (b: Behaviour): boolean =>
+          fair.every((f) => holds(graph, b, f, 0)) && !holds(graph, b, property, 0);
         if (result.verdict === 'ok') {
           seen.ok += 1;
           expect(behaviours(graph, 6).find(counterexample)).toBeUndefined();
@@ -464,8 +581,13 @@ describe('random graphs and formulas', () => {
             const path = states.map(Number);
             expect(result.trace?.loop).toBeUndefined();
             const violates = (b: Behaviour): boolean => !holds(graph, b, property, 0);
-            const longer = [...A, ...B].filter(([s]) => s === path.at(-1)).map(([, t]) => ({ states: [...path, t], loop: path.length }));
-            expect([{ states: path, loop: path.length - 1 }, ...longer].every(violates), `${body}\n${path}`).toBe(true);
+            const longer = [...A, ...B]
+              .filter(([s]) => s === path.at(-1))
+              .map(([, t]) => ({ states: [...path, t], loop: path.length }));
+            expect(
+              [{ states: path, loop: path.length - 1 }, ...longer].every(violates),
+              `${body}\n${path}`,
+            ).toBe(true);
             return;
           }
           expect(result.verdict).toBe('liveness');

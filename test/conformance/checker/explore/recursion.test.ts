@@ -2,7 +2,12 @@
 import { expect, it } from 'vitest';
 import { checkModel, loadModel } from '../../../../conformance/checker/published.ts';
 
-const cases: readonly (readonly [what: string, body: string, generated: number, distinct: number])[] = [
+const cases: readonly (readonly [
+  what: string,
+  body: string,
+  generated: number,
+  distinct: number,
+])[] = [
   [
     'is called before and after variables have a value',
     String.raw`Init == x = 0 /\ y = 0 /\ z = 0
@@ -93,18 +98,27 @@ Next == x < 5 /\ x' = x + 1 /\ UNCHANGED <<y, z>>`,
   ],
 ];
 
-it.each(cases)('a RECURSIVE action gives the same state counts as in TLC (the action %s)', (_, body, generated, distinct) => {
-  const text = `---- MODULE M ----\nEXTENDS Naturals\nVARIABLES x, y, z\n${body}\n====\n`;
-  const cfg = 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n';
-  const model = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: cfg }, () => undefined);
-  expect(checkModel(model)).toMatchObject({ verdict: 'ok', generated, distinct });
-});
+it.each(cases)(
+  'a RECURSIVE action gives the same state counts as in TLC (the action %s)',
+  (_, body, generated, distinct) => {
+    const text = `---- MODULE M ----\nEXTENDS Naturals\nVARIABLES x, y, z\n${body}\n====\n`;
+    const cfg = 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n';
+    const model = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: cfg }, () => undefined);
+    expect(checkModel(model)).toMatchObject({ verdict: 'ok', generated, distinct });
+  },
+);
 
 it('the checker handles 40 mutually recursive definitions without exponential work', () => {
   const count = 40;
   const names = Array.from({ length: count }, (_, i) => `F${i}`);
-  const bodies = names.map((name, i) => `${name}(n) == IF n = 0 THEN ${i} ELSE F${(i + 1) % count}(n - 1) + F${(i + 2) % count}(0)`);
+  const bodies = names.map(
+    (name, i) =>
+      `${name}(n) == IF n = 0 THEN ${i} ELSE F${(i + 1) % count}(n - 1) + F${(i + 2) % count}(0)`,
+  );
   const declared = `RECURSIVE ${names.map((name) => `${name}(_)`).join(', ')}`;
   const text = `---- MODULE M ----\nEXTENDS Naturals\n${declared}\n${bodies.join('\n')}\nASSUME F0(3) = 12\n====\n`;
-  expect(checkModel(loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: '' }, () => undefined)).verdict).toBe('ok');
+  expect(
+    checkModel(loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: '' }, () => undefined))
+      .verdict,
+  ).toBe('ok');
 });

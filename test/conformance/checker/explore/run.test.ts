@@ -1,5 +1,6 @@
 /**
- * Operators that depend on the run: TLCGet, TLCSet, random operators and postconditions. The expected output comes from TLC, with one worker and the same seed.
+ * Operators that depend on the run: TLCGet, TLCSet, random operators and postconditions. The
+ * expected output comes from TLC, with one worker and the same seed.
  */
 import { describe, expect, it } from 'vitest';
 import {
@@ -14,10 +15,18 @@ import {
 } from '../../../../conformance/checker/published.ts';
 
 function load(body: string, cfg: string): Model {
-  return loadModel({ path: 'M.tla', text: `---- MODULE M ----\n${body}\n====\n` }, { path: 'M.cfg', text: cfg }, () => undefined);
+  return loadModel(
+    { path: 'M.tla', text: `---- MODULE M ----\n${body}\n====\n` },
+    { path: 'M.cfg', text: cfg },
+    () => undefined,
+  );
 }
 
-function check(body: string, cfg: string, seed = 0): { readonly result: CheckResult; readonly printed: readonly string[] } {
+function check(
+  body: string,
+  cfg: string,
+  seed = 0,
+): { readonly result: CheckResult; readonly printed: readonly string[] } {
   const printed: string[] = [];
   const result = checkModel(load(body, cfg), { seed, onPrint: (text) => printed.push(text) });
   return { result, printed };
@@ -41,12 +50,19 @@ ASSUME PrintT(TLCGet("-Dfoo.bar")) /\\ TLCSet("-Dfoo.bar", 1) /\\ PrintT(TLCGet(
 ASSUME TLCSet("s:name", {1}) /\\ PrintT(TLCGet("s:name"))
 ASSUME TLCGet("-Dtlc2.tool.impl.Tool.cdot") = "true"
 `;
-const SEARCH_CFG = 'INIT Init\nNEXT Next\nCONSTRAINT Con\nACTION_CONSTRAINT ACon\nINVARIANT Inv\nPROPERTY Prop\n';
+const SEARCH_CFG =
+  'INIT Init\nNEXT Next\nCONSTRAINT Con\nACTION_CONSTRAINT ACon\nINVARIANT Inv\nPROPERTY Prop\n';
 
 describe('TLCGet and TLCSet in a search', () => {
   it('during a search, TLCGet returns the same values as in TLC, such as the current depth and the state counts', () => {
     const { result, printed } = check(SEARCH, `${SEARCH_CFG}POSTCONDITION Post\n`);
-    expect(result).toMatchObject({ verdict: 'ok', generated: 4, distinct: 3, depth: 3, complete: true });
+    expect(result).toMatchObject({
+      verdict: 'ok',
+      generated: 4,
+      distinct: 3,
+      depth: 3,
+      complete: true,
+    });
     expect(printed).toEqual([
       '0',
       '"bfs"',
@@ -77,19 +93,28 @@ describe('TLCGet and TLCSet in a search', () => {
   it('an invariant with TLCGet is re-evaluated even if its variables have not changed', () => {
     const body =
       'EXTENDS TLC, Naturals\nVARIABLES x, y\nInit == x = 0 /\\ y = 0\nNext == x < 5 /\\ x\' = x + 1 /\\ y\' = y\nInv == TLCGet("level") > 3 => y > 0\n';
-    expect(check(body, 'INIT Init\nNEXT Next\nINVARIANT Inv\n').result).toMatchObject({ verdict: 'safety', distinct: 4, depth: 4 });
+    expect(check(body, 'INIT Init\nNEXT Next\nINVARIANT Inv\n').result).toMatchObject({
+      verdict: 'safety',
+      distinct: 4,
+      depth: 4,
+    });
   });
 
   it('a definition that uses TLCGet is not cached across states', () => {
     const body =
       'EXTENDS TLC, Naturals\nVARIABLES x, y\nLarge == {n \\in 1 .. 9 : n > y /\\ n < TLCGet("level")}\nInit == x = 0 /\\ y = 0\nNext == x < 5 /\\ x\' = x + 1 /\\ y\' = y\nInv == Large = 1 .. x\n';
-    expect(check(body, 'INIT Init\nNEXT Next\nINVARIANT Inv\nCHECK_DEADLOCK FALSE\n').result).toMatchObject({ verdict: 'ok', distinct: 6 });
+    expect(
+      check(body, 'INIT Init\nNEXT Next\nINVARIANT Inv\nCHECK_DEADLOCK FALSE\n').result,
+    ).toMatchObject({ verdict: 'ok', distinct: 6 });
   });
 
   it('a counter that Next increments with TLCSet is exactly 3 after a search of three steps', () => {
     const body =
       "EXTENDS TLC, Naturals\nVARIABLE x\nASSUME TLCSet(1, 0)\nInit == x = 0\nNext == x < 3 /\\ x' = x + 1 /\\ TLCSet(1, TLCGet(1) + 1)\nPost == TLCGet(1) = 3\n";
-    expect(check(body, 'INIT Init\nNEXT Next\nPOSTCONDITION Post\nCHECK_DEADLOCK FALSE\n').result.verdict).toBe('ok');
+    expect(
+      check(body, 'INIT Init\nNEXT Next\nPOSTCONDITION Post\nCHECK_DEADLOCK FALSE\n').result
+        .verdict,
+    ).toBe('ok');
   });
 
   it('a trace-validation specification can use TLCGet("queue") to fail when no step matches the next event of the trace', () => {
@@ -102,15 +127,31 @@ Init == x = 0 /\\ l = 1
 Next == l <= Len(Log) /\\ x' = x + 1 /\\ x' = Log[l] /\\ l' = l + 1
 Matched == [](l <= Len(Log) => [](TLCGet("queue") = 1 \\/ l > Len(Log)))`;
     const cfg = 'INIT Init\nNEXT Next\nPROPERTY Matched\nCHECK_DEADLOCK FALSE\n';
-    expect(check(trace, `${cfg}CONSTANT Log <- Good\n`).result).toMatchObject({ verdict: 'ok', distinct: 4 });
-    expect(check(trace, `${cfg}CONSTANT Log <- Bad\n`).result).toMatchObject({ verdict: 'safety', distinct: 3 });
+    expect(check(trace, `${cfg}CONSTANT Log <- Good\n`).result).toMatchObject({
+      verdict: 'ok',
+      distinct: 4,
+    });
+    expect(check(trace, `${cfg}CONSTANT Log <- Bad\n`).result).toMatchObject({
+      verdict: 'safety',
+      distinct: 3,
+    });
   });
 
   it('TLCSet("exit", TRUE) stops the search and marks it as not complete', () => {
     const body =
       'EXTENDS TLC, Naturals\nVARIABLE x\nInit == x = 0\nNext == x\' = x + 1 \\/ x\' = x + 2\nCon == TLCSet("exit", x > 5)\nPost == PrintT(<<TLCGet("stats").diameter, TLCGet("stats").queue>>)\n';
-    const { result, printed } = check(body, 'INIT Init\nNEXT Next\nCONSTRAINT Con\nPOSTCONDITION Post\n');
-    expect(result).toMatchObject({ verdict: 'ok', complete: false, generated: 11, distinct: 7, depth: 4, queue: 2 });
+    const { result, printed } = check(
+      body,
+      'INIT Init\nNEXT Next\nCONSTRAINT Con\nPOSTCONDITION Post\n',
+    );
+    expect(result).toMatchObject({
+      verdict: 'ok',
+      complete: false,
+      generated: 11,
+      distinct: 7,
+      depth: 4,
+      queue: 2,
+    });
     expect(printed).toEqual(['<<4, 2>>']);
   });
 
@@ -133,7 +174,8 @@ ASSUME TLCGet("spec") =
    actionconstraints |-> {}]
 ASSUME TLCGet("config").fingerprint = "-7992595565342442794"
 `;
-    const cfg = 'INIT Init\nNEXT Next\nINVARIANT Small\nCONSTRAINT Bound\nPROPERTY Grows\nCHECK_DEADLOCK FALSE\n';
+    const cfg =
+      'INIT Init\nNEXT Next\nINVARIANT Small\nCONSTRAINT Bound\nPROPERTY Grows\nCHECK_DEADLOCK FALSE\n';
     expect(check(body, cfg).result).toMatchObject({ verdict: 'ok', distinct: 4 });
   });
 });
@@ -149,7 +191,12 @@ it('PrintT prints an infinite set symbolically', () => {
 describe('POSTCONDITION', () => {
   it('a false POSTCONDITION is reported by name, with the same verdict as a false ASSUME', () => {
     const { result } = check(SEARCH, `${SEARCH_CFG}POSTCONDITION PostFalse\n`);
-    expect(result).toMatchObject({ verdict: 'assumption', property: 'PostFalse', distinct: 3, generated: 4 });
+    expect(result).toMatchObject({
+      verdict: 'assumption',
+      property: 'PostFalse',
+      distinct: 3,
+      generated: 4,
+    });
     expect(result.message).toBe('Postcondition PostFalse is false');
   });
 
@@ -163,7 +210,9 @@ describe('POSTCONDITION', () => {
     const body =
       'EXTENDS TLC, Naturals\nVARIABLE x\nInit == x = 0\nNext == x\' = x + 1\nInv == x < 3\nPost == FALSE\nSpec == TLCGet("spec") = 1\n';
     for (const name of ['Post', 'Spec'])
-      expect(check(body, `INIT Init\nNEXT Next\nINVARIANT Inv\nPOSTCONDITION ${name}\n`).result.verdict).toBe('safety');
+      expect(
+        check(body, `INIT Init\nNEXT Next\nINVARIANT Inv\nPOSTCONDITION ${name}\n`).result.verdict,
+      ).toBe('safety');
   });
 
   it('a postcondition is evaluated even without a behaviour specification', () => {
@@ -172,7 +221,9 @@ describe('POSTCONDITION', () => {
 
   it('the checker rejects a postcondition that reads a variable', () => {
     const body = "EXTENDS Naturals\nVARIABLE x\nInit == x = 0\nNext == x' = x\nPost == x = 0\n";
-    expect(() => check(body, 'INIT Init\nNEXT Next\nPOSTCONDITION Post\n')).toThrow(/The postcondition must be a constant/);
+    expect(() => check(body, 'INIT Init\nNEXT Next\nPOSTCONDITION Post\n')).toThrow(
+      /The postcondition must be a constant/,
+    );
   });
 });
 
@@ -222,15 +273,19 @@ describe('random operators', () => {
         '<<{1, 2}, {}>>',
       ],
     ],
-  ] as const)('with seed %i, random operators return the same values as in TLC', (seed, expected) => {
-    expect(check(CHANCE, 'CONSTANT C <- R1\n', seed).printed).toEqual(expected);
-  });
+  ] as const)(
+    'with seed %i, random operators return the same values as in TLC',
+    (seed, expected) => {
+      expect(check(CHANCE, 'CONSTANT C <- R1\n', seed).printed).toEqual(expected);
+    },
+  );
 
   it('a counterexample with random steps is the same for the same seed', () => {
     const body =
       "EXTENDS TLC, Naturals\nVARIABLES x, n\nInit == x = 0 /\\ n = 0\nNext == n < 8 /\\ n' = n + 1 /\\ x' = RandomElement(0..999)\nInv == n < 8\n";
     const cfg = 'INIT Init\nNEXT Next\nINVARIANT Inv\n';
-    const values = (seed: number): unknown => check(body, cfg, seed).result.trace?.states.map((s) => s.values);
+    const values = (seed: number): unknown =>
+      check(body, cfg, seed).result.trace?.states.map((s) => s.values);
     expect(check(body, cfg, 5).result).toMatchObject({ verdict: 'safety', depth: 9 });
     expect(values(5)).toEqual(values(5));
     // As in Java, close seeds start with close numbers, so this seed is far away.
@@ -248,7 +303,9 @@ describe('random operators', () => {
   it('two RandomElement calls in one action draw different numbers', () => {
     const body =
       "EXTENDS TLC, Naturals\nVARIABLES x, y\nInit == x = 0 /\\ y = 0\nNext == x' = RandomElement(0..9999) /\\ y' = RandomElement(0..9999)\nCon == TLCGet(\"level\") < 3\nDiffer == [][x' # y']_<<x, y>>\n";
-    expect(check(body, 'INIT Init\nNEXT Next\nCONSTRAINT Con\nPROPERTY Differ\n').result.verdict).toBe('ok');
+    expect(
+      check(body, 'INIT Init\nNEXT Next\nCONSTRAINT Con\nPROPERTY Differ\n').result.verdict,
+    ).toBe('ok');
   });
 
   it.each([
@@ -269,7 +326,11 @@ describe('random operators', () => {
   it('in LET r == RandomElement(S) IN A \\/ B, both disjuncts see the same value of r', () => {
     const body =
       "EXTENDS TLC, Naturals\nVARIABLES x, y\nInit == x = 0 /\\ y = 0\nNext == x = 0 /\\ LET r == RandomElement(1..99999) IN ((x' = r /\\ y' = r) \\/ (x' = r /\\ y' = r + 0))\n";
-    expect(check(body, 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n').result).toMatchObject({ verdict: 'ok', generated: 3, distinct: 2 });
+    expect(check(body, 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n').result).toMatchObject({
+      verdict: 'ok',
+      generated: 3,
+      distinct: 2,
+    });
   });
 
   it('RandomSubset picks the same subsets as TLC for the same seed', () => {
@@ -281,7 +342,12 @@ Init == x = 0
 Next == x < 2 /\\ x' = x + 1 /\\ PrintT(RandomSubset(2, 1..64))
 `;
     const { printed } = check(body, 'INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n', 1);
-    const sets = ['{85, 389, 900}', '{1, 9, 25, 64}', '{5, 7}', '{{1, 2}, {2, 3}, {1, 2, 4}, {1, 3, 4}, {1, 2, 3, 4}}'];
+    const sets = [
+      '{85, 389, 900}',
+      '{1, 9, 25, 64}',
+      '{5, 7}',
+      '{{1, 2}, {2, 3}, {1, 2, 4}, {1, 3, 4}, {1, 2, 3, 4}}',
+    ];
     expect(printed).toEqual([...sets, '{4, 18}', '{18, 19}']);
   });
 
@@ -298,12 +364,15 @@ Next == x < 2 /\\ x' = x + 1 /\\ PrintT(RandomSubset(2, 1..64))
     ['RandomSubset(1, Nat)', /RandomSubset needs a finite set as its second argument/],
     ['RandomSetOfSubsets(9, 1, {1, 2})', /RandomSetOfSubsets needs .* as its first argument/],
     ['RandomSetOfSubsets(1, 3, {1, 2})', /at most 2 as its second argument/],
-  ])('calling a random operator with an invalid argument is an evaluation error: %s', (expression, message) => {
-    const body = `EXTENDS TLC, Naturals, Randomization\nASSUME ${expression} = 1\n`;
-    const { result } = check(body, '');
-    expect(result).toMatchObject({ verdict: 'assumption', error: { errorClass: 'evaluation' } });
-    expect(result.message).toMatch(message);
-  });
+  ])(
+    'calling a random operator with an invalid argument is an evaluation error: %s',
+    (expression, message) => {
+      const body = `EXTENDS TLC, Naturals, Randomization\nASSUME ${expression} = 1\n`;
+      const { result } = check(body, '');
+      expect(result).toMatchObject({ verdict: 'assumption', error: { errorClass: 'evaluation' } });
+      expect(result.message).toMatch(message);
+    },
+  );
 });
 
 describe('TLCGet in a simulation', () => {
@@ -317,8 +386,16 @@ Inv == PrintT(<<x, TLCGet("level"), TLCGet("action"), TLCGet("config").mode, TLC
 Post == PrintT(<<TLCGet("stats").traces, TLCGet("diameter")>>)
 `;
     const printed: string[] = [];
-    const model = load(body, 'INIT Init\nNEXT Next\nINVARIANT Inv\nPOSTCONDITION Post\nCHECK_DEADLOCK FALSE\n');
-    const result = simulateModel(model, { runs: 2, depth: 5, seed: 1, onPrint: (text) => printed.push(text) });
+    const model = load(
+      body,
+      'INIT Init\nNEXT Next\nINVARIANT Inv\nPOSTCONDITION Post\nCHECK_DEADLOCK FALSE\n',
+    );
+    const result = simulateModel(model, {
+      runs: 2,
+      depth: 5,
+      seed: 1,
+      onPrint: (text) => printed.push(text),
+    });
     expect(result.verdict).toBe('ok');
     const place = (line: number, from: number, to: number): string =>
       `[beginLine |-> ${line}, beginColumn |-> ${from}, endLine |-> ${line}, endColumn |-> ${to}, module |-> "M"]`;
@@ -354,11 +431,20 @@ describe('files and environment variables', () => {
   };
 
   it.each([
-    ['CSVRead(<<"n", "k">>, ";", "table.csv") = <<[n |-> "x", k |-> "a"], [n |-> "\\"y\\" ", k |-> "b"]>>', 'ok'],
+    [
+      'CSVRead(<<"n", "k">>, ";", "table.csv") = <<[n |-> "x", k |-> "a"], [n |-> "\\"y\\" ", k |-> "b"]>>',
+      'ok',
+    ],
     ['CSVRead(<<"n", "k">>, "|", "bars.csv") = <<[n |-> "x", k |-> "|"]>>', 'ok'],
     ['CSVRead(<<"n", "k">>, "\\\\|", "bars.csv") = <<[n |-> "x", k |-> "a"]>>', 'ok'],
-    ['CSVRead(<<"n">>, ";", "none.csv") = <<>> /\\ CSVRecords("none.csv") = 0 /\\ CSVRecords("table.csv") = 2', 'ok'],
-    ['CSVRead(<<"n", "k">>, ";", "short.csv") = <<>>', 'Line 2 of the file short.csv has 1 of 2 columns'],
+    [
+      'CSVRead(<<"n">>, ";", "none.csv") = <<>> /\\ CSVRecords("none.csv") = 0 /\\ CSVRecords("table.csv") = 2',
+      'ok',
+    ],
+    [
+      'CSVRead(<<"n", "k">>, ";", "short.csv") = <<>>',
+      'Line 2 of the file short.csv has 1 of 2 columns',
+    ],
     ['CSVRead(<<"n">>, "(", "bars.csv") = <<>>', 'no regular expression'],
     ['JsonDeserialize("one.json") = [a |-> <<1, 0 - 2, TRUE>>] @@ ("0" :> [b |-> "text"])', 'ok'],
     ['ndJsonDeserialize("lines.ndjson") = <<[n |-> 1], [n |-> 2]>>', 'ok'],
@@ -367,10 +453,13 @@ describe('files and environment variables', () => {
     ['JsonDeserialize("broken.json") = 1', 'This is no JSON'],
     ['JsonDeserialize("none.json") = 1', 'none.json cannot be read'],
     ['JsonDeserialize(1) = 1', 'needs a string'],
-  ])('input operators such as CSVRead and JsonDeserialize return the parsed data, or an error for bad input: %s', (formula, expected) => {
-    const { verdict, message = '' } = judge(formula);
-    expect(verdict === 'ok' ? verdict : `${verdict}: ${message}`).toContain(expected);
-  });
+  ])(
+    'input operators such as CSVRead and JsonDeserialize return the parsed data, or an error for bad input: %s',
+    (formula, expected) => {
+      const { verdict, message = '' } = judge(formula);
+      expect(verdict === 'ok' ? verdict : `${verdict}: ${message}`).toContain(expected);
+    },
+  );
 });
 
 describe('usesRegisters and usesChance', () => {

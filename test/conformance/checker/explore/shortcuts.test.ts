@@ -1,9 +1,14 @@
 /**
- * Generated code skips irrelevant messages, unchanged conjuncts of invariants, and steps that no action property reads. These tests compare it with the plain
- * layout, which has one slot per variable and skips much less.
+ * Generated code skips irrelevant messages, unchanged conjuncts of invariants, and steps that no
+ * action property reads. These tests compare it with the plain layout, which has one slot per
+ * variable and skips much less.
  */
 import { describe, expect, it } from 'vitest';
-import { type CheckResult, checkModel, loadModel } from '../../../../conformance/checker/published.ts';
+import {
+  type CheckResult,
+  checkModel,
+  loadModel,
+} from '../../../../conformance/checker/published.ts';
 
 const SPEC = `EXTENDS Naturals, FiniteSets
 CONSTANTS a1, a2
@@ -32,7 +37,12 @@ RECURSIVE Bits(_, _)
 Bits(n, k) == IF n = 0 THEN 0 ELSE (n % 2) * k + Bits(n \\div 2, k)
 `;
 
-function run(definition: string, kind: string, layout: 'learned' | 'plain', spec: string = SPEC): CheckResult {
+function run(
+  definition: string,
+  kind: string,
+  layout: 'learned' | 'plain',
+  spec: string = SPEC,
+): CheckResult {
   const text = `---- MODULE M ----\n${spec}Claim == ${definition}\n====\n`;
   const cfg = `INIT Init\nNEXT Next\nCONSTANTS a1 = a1 a2 = a2\n${kind} Claim\nCHECK_DEADLOCK FALSE\n`;
   const model = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: cfg }, () => undefined);
@@ -40,7 +50,16 @@ function run(definition: string, kind: string, layout: 'learned' | 'plain', spec
 }
 
 function summary(r: CheckResult): unknown {
-  return [r.verdict, r.property, r.generated, r.distinct, r.depth, r.message, r.trace?.states.length, r.actions];
+  return [
+    r.verdict,
+    r.property,
+    r.generated,
+    r.distinct,
+    r.depth,
+    r.message,
+    r.trace?.states.length,
+    r.actions,
+  ];
 }
 
 function same(definition: string, kind: string, verdict: string): void {
@@ -52,39 +71,81 @@ function same(definition: string, kind: string, verdict: string): void {
 describe('invariants', () => {
   it.each([
     ['every message', 'ok', '\\A m \\in msgs : m.bal \\in Ballot'],
-    ['old messages and a changed variable', 'safety', '\\A m \\in msgs : m.type = "answer" => m.bal = bal[m.from]'],
-    ['messages and a variable in a LET', 'safety', 'LET top == high IN \\A m \\in msgs : m.bal + 1 >= top'],
+    [
+      'old messages and a changed variable',
+      'safety',
+      '\\A m \\in msgs : m.type = "answer" => m.bal = bal[m.from]',
+    ],
+    [
+      'messages and a variable in a LET',
+      'safety',
+      'LET top == high IN \\A m \\in msgs : m.bal + 1 >= top',
+    ],
     ['messages and a variable in an argument', 'safety', 'AtLeast(high - 1)'],
-    ['messages and a variable in nested arguments', 'safety', 'LET P(x) == AtLeast(x - 1) IN P(high)'],
-    ['pairs of messages', 'safety', '\\A m, n \\in msgs : m.type = "answer" /\\ n.type = "answer" => m.bal < n.bal + 2'],
+    [
+      'messages and a variable in nested arguments',
+      'safety',
+      'LET P(x) == AtLeast(x - 1) IN P(high)',
+    ],
+    [
+      'pairs of messages',
+      'safety',
+      '\\A m, n \\in msgs : m.type = "answer" /\\ n.type = "answer" => m.bal < n.bal + 2',
+    ],
     [
       'the uniqueness of answers',
       'ok',
       '\\A m, n \\in msgs : m.type = "answer" /\\ n.type = "answer" /\\ m.from = n.from => (m.bal = n.bal => m = n)',
     ],
-    ['a message that is removed', 'safety', '\\A m \\in msgs : \\E n \\in msgs : n.type = Ask /\\ n.bal = m.bal'],
+    [
+      'a message that is removed',
+      'safety',
+      '\\A m \\in msgs : \\E n \\in msgs : n.type = Ask /\\ n.bal = m.bal',
+    ],
     ['a condition that becomes true', 'safety', 'high > 1 => \\A m \\in msgs : m.bal > 1'],
-    ['a constant premise', 'safety', 'bal[a1] >= 0 => /\\ TRUE /\\ \\A m \\in msgs : m.type = "answer" => m.was < 2'],
+    [
+      'a constant premise',
+      'safety',
+      'bal[a1] >= 0 => /\\ TRUE /\\ \\A m \\in msgs : m.type = "answer" => m.was < 2',
+    ],
     ['a set of messages', 'safety', 'msgs \\subseteq Known'],
-    ['elements of other sets', 'safety', '\\A a \\in A : \\A m \\in msgs : (m.type = "answer" /\\ m.from = a) => bal[a] <= m.bal'],
-    ['a range that grows', 'safety', '\\A n \\in 0..high : \\E m \\in msgs \\cup {[bal |-> 0]} : m.bal = n'],
+    [
+      'elements of other sets',
+      'safety',
+      '\\A a \\in A : \\A m \\in msgs : (m.type = "answer" /\\ m.from = a) => bal[a] <= m.bal',
+    ],
+    [
+      'a range that grows',
+      'safety',
+      '\\A n \\in 0..high : \\E m \\in msgs \\cup {[bal |-> 0]} : m.bal = n',
+    ],
     ['an operator of constants', 'safety', '\\A m \\in msgs : Bits(m.bal, 1) + Bits(m.bal, 2) < 6'],
-    ['a quantifier for each message', 'safety', '\\A m \\in msgs : \\E b \\in Ballot : m.bal = b /\\ (m.type = Ask \\/ b < 3)'],
+    [
+      'a quantifier for each message',
+      'safety',
+      '\\A m \\in msgs : \\E b \\in Ballot : m.bal = b /\\ (m.type = Ask \\/ b < 3)',
+    ],
     ['a missing field', 'error', '\\A m \\in msgs : m.was >= 0'],
-  ])('optimizing the memory layout of states does not change whether an invariant holds (invariant about %s)', (_, verdict, definition) =>
-    same(definition, 'INVARIANT', verdict),
+  ])(
+    'optimizing the memory layout of states does not change whether an invariant holds (invariant about %s)',
+    (_, verdict, definition) => same(definition, 'INVARIANT', verdict),
   );
 });
 
 describe('action properties', () => {
   it.each([
     ['that most steps do not affect', 'ok', "[][high' >= high]_vars"],
-    ['that a step to a known state violates', 'safety', "[][Cardinality(msgs') >= Cardinality(msgs)]_vars"],
+    [
+      'that a step to a known state violates',
+      'safety',
+      "[][Cardinality(msgs') >= Cardinality(msgs)]_vars",
+    ],
     ['that fail when their variable is unchanged', 'safety', "[][high' > high]_vars"],
     ['that fail only in some states', 'safety', "[][high' > high \\/ high < 3]_vars"],
     ['of two variables', 'safety', "[][high' = high => \\A a \\in A : bal'[a] # 2]_vars"],
-  ])('optimizing the memory layout of states does not change whether action properties hold (properties %s)', (_, verdict, definition) =>
-    same(definition, 'PROPERTY', verdict),
+  ])(
+    'optimizing the memory layout of states does not change whether action properties hold (properties %s)',
+    (_, verdict, definition) => same(definition, 'PROPERTY', verdict),
   );
 });
 

@@ -1,4 +1,7 @@
-/** Simulation is repeatable, checks the properties in each step, and never reports a complete search. */
+/**
+ * Simulation is repeatable, checks the properties in each step, and never reports a complete
+ * search.
+ */
 import { describe, expect, test } from 'vitest';
 import {
   checkModel,
@@ -11,13 +14,18 @@ import {
 import { Random } from '../../../../conformance/checker/values/chance.ts';
 import { TOY_CONFIG, toySpec } from '../../runner/compare/toy.ts';
 
-function simulate(options: Partial<SimulateOptions> = {}, model: Model = toySpec()): SimulateResult {
+function simulate(
+  options: Partial<SimulateOptions> = {},
+  model: Model = toySpec(),
+): SimulateResult {
   return simulateModel(model, { runs: 10, depth: 20, seed: 1, ...options });
 }
 
 /** The labels of the steps of each behaviour. */
 function labels(result: SimulateResult): readonly string[] {
-  return result.behaviours.map((b) => b.states.map((s) => `${s.action?.name}(${s.action?.parameters.map((p) => p.value)})`).join(' '));
+  return result.behaviours.map((b) =>
+    b.states.map((s) => `${s.action?.name}(${s.action?.parameters.map((p) => p.value)})`).join(' '),
+  );
 }
 
 describe('Random', () => {
@@ -33,7 +41,9 @@ describe('Random', () => {
 
   test('the random number generator always produces the same known numbers for a fixed seed', () => {
     const random = new Random(2026);
-    expect(Array.from({ length: 8 }, () => random.below(100))).toEqual([45, 30, 66, 61, 15, 22, 68, 80]);
+    expect(Array.from({ length: 8 }, () => random.below(100))).toEqual([
+      45, 30, 66, 61, 15, 22, 68, 80,
+    ]);
   });
 
   test('two simulations take the same random walks with the same seed, and different walks with different seeds', () => {
@@ -86,7 +96,12 @@ describe('a violation', () => {
   test('a simulation reports a violated invariant with its trace', () => {
     const model = toySpec((t) => t, `${TOY_CONFIG}INVARIANT Few\n`);
     const result = simulate({ keep: true }, model);
-    expect(result).toMatchObject({ verdict: 'safety', property: 'Few', message: 'Invariant Few is violated', complete: false });
+    expect(result).toMatchObject({
+      verdict: 'safety',
+      property: 'Few',
+      message: 'Invariant Few is violated',
+      complete: false,
+    });
     expect(result.trace?.states.at(-1)?.action?.name).toBe('Increment');
     expect(result.trace?.states.length).toBeGreaterThan(2);
     expect(result.behaviours.at(-1)).toEqual(result.trace);
@@ -94,14 +109,19 @@ describe('a violation', () => {
 
   test('a simulation reports a violated action property', () => {
     const model = toySpec(
-      (t) => t.replace('Few ==', "Grows == [][\\A n \\in Node : count[n] <= count[n]']_count\nFew =="),
+      (t) =>
+        t.replace('Few ==', "Grows == [][\\A n \\in Node : count[n] <= count[n]']_count\nFew =="),
       `${TOY_CONFIG}PROPERTY Grows\n`,
     );
-    expect(simulate({}, model)).toMatchObject({ verdict: 'safety', message: 'Action property Grows is violated' });
+    expect(simulate({}, model)).toMatchObject({
+      verdict: 'safety',
+      message: 'Action property Grows is violated',
+    });
   });
 
   test('a simulation reports a deadlock unless deadlock checking is off', () => {
-    const change = (text: string): string => text.replace(/Next == [\s\S]*?(?=Few)/, 'Next == \\E n \\in Node : Increment(n)\n');
+    const change = (text: string): string =>
+      text.replace(/Next == [\s\S]*?(?=Few)/, 'Next == \\E n \\in Node : Increment(n)\n');
     expect(simulate({}, toySpec(change))).toMatchObject({ verdict: 'deadlock' });
     expect(simulate({ checkDeadlock: false }, toySpec(change))).toMatchObject({ verdict: 'ok' });
   });

@@ -1,6 +1,13 @@
-/** Compares the fingerprints under SYMMETRY and VIEW with their definition: permute all values, choose the least state, and take its view. */
+/**
+ * Compares the fingerprints under SYMMETRY and VIEW with their definition: permute all values,
+ * choose the least state, and take its view.
+ */
 import { describe, expect, it } from 'vitest';
-import { ATOM, layoutOf, type Shape } from '../../../../conformance/checker/compile/runtime/layout.ts';
+import {
+  ATOM,
+  layoutOf,
+  type Shape,
+} from '../../../../conformance/checker/compile/runtime/layout.ts';
 import { Search } from '../../../../conformance/checker/explore/bfs.ts';
 import type { Witness } from '../../../../conformance/checker/explore/expand.ts';
 import { Canonical } from '../../../../conformance/checker/explore/symmetry.ts';
@@ -13,10 +20,18 @@ import {
   plainLayout,
   symmetricLayout,
 } from '../../../../conformance/checker/index.ts';
-import { checkModel, Heap, loadModel, type Model } from '../../../../conformance/checker/published.ts';
+import {
+  checkModel,
+  Heap,
+  loadModel,
+  type Model,
+} from '../../../../conformance/checker/published.ts';
 import { THRESHOLDS, type Thresholds } from '../../../../conformance/checker/values/thresholds.ts';
 
-/** It has a bag, a set of records, nested functions, a sequence, and states that are symmetric in several ways. */
+/**
+ * It has a bag, a set of records, nested functions, a sequence, and states that are symmetric in
+ * several ways.
+ */
 const SPEC = String.raw`---- MODULE M ----
 EXTENDS Naturals, Sequences, FiniteSets, TLC
 CONSTANTS a, b, c, d, u, v
@@ -58,9 +73,23 @@ function flatLayout({ heap }: Model): Layout {
     for (const element of elements) heap.push(element);
     return heap.setFrom(mark);
   };
-  const each = (elem: Shape): Shape => ({ k: 'fn', size: 4 * elem.size, dom: setOf(keys), keys: heap.shapeFields(setOf(keys)), elem });
+  const each = (elem: Shape): Shape => ({
+    k: 'fn',
+    size: 4 * elem.size,
+    dom: setOf(keys),
+    keys: heap.shapeFields(setOf(keys)),
+    elem,
+  });
   const link: Shape = { k: 'rec', size: 2, shape: setOf(fields), fields, elems: [ATOM, ATOM] };
-  return layoutOf([{ k: 'set', size: 0 }, { k: 'set', size: 0, pairs: true }, ATOM, each(ATOM), each(link), ATOM, ATOM]);
+  return layoutOf([
+    { k: 'set', size: 0 },
+    { k: 'set', size: 0, pairs: true },
+    ATOM,
+    each(ATOM),
+    each(link),
+    ATOM,
+    ATOM,
+  ]);
 }
 
 /** What TLC fingerprints for the program's next state. */
@@ -73,14 +102,17 @@ function representative(program: Program, permutations: readonly Permutation[]):
   for (const p of permutations) {
     const image = values.map((value) => heap.permute(value, p));
     const i = image.findIndex((value, k) => value !== least[k]);
-    if (i >= 0 && heap.cmp(image[i] ?? 0, least[i] ?? 0) < 0) [least, shown] = [image, view && heap.permute(view, p)];
+    if (i >= 0 && heap.cmp(image[i] ?? 0, least[i] ?? 0) < 0)
+      [least, shown] = [image, view && heap.permute(view, p)];
   }
   return String(shown ?? least);
 }
 
 const CASES = [
   ...['Full', 'Part', 'Ring', 'Coupled'].map((group) => `SYMMETRY ${group}`),
-  ...['NoCounter', 'NoSet', 'NoBag', 'NoVotes', 'Computed'].map((view) => `SYMMETRY Part VIEW ${view}`),
+  ...['NoCounter', 'NoSet', 'NoBag', 'NoVotes', 'Computed'].map(
+    (view) => `SYMMETRY Part VIEW ${view}`,
+  ),
   'SYMMETRY Ring VIEW NoBag',
   'SYMMETRY Coupled VIEW NoVotes',
   'VIEW NoSet',
@@ -95,24 +127,44 @@ describe.each(CASES)('%s', (lines) => {
     (kind) => {
       const model = modelOf(lines);
       const permutations = permutationsOf(model);
-      const layout = symmetricLayout(model, kind === 'plain' ? plainLayout(model.module) : flatLayout(model), permutations);
+      const layout = symmetricLayout(
+        model,
+        kind === 'plain' ? plainLayout(model.module) : flatLayout(model),
+        permutations,
+      );
       const program = compileProgram(model, layout);
-      const ways = [new Canonical(program, permutations), new Canonical(program, permutations, true)];
+      const ways = [
+        new Canonical(program, permutations),
+        new Canonical(program, permutations, true),
+      ];
       Object.assign(Heap.thresholdsOf(model.heap), { summedPermutations: 0, cachedTerms: 2 ** 10 });
       ways.push(new Canonical(program, permutations));
       const seen: { readonly expected: string; readonly found: readonly string[] }[] = [];
       const step: Witness['step'] = (_, { isNew }) => {
         if (!isNew) return;
         for (const way of ways) way.compute();
-        seen.push({ expected: representative(program, permutations), found: ways.map(({ a, b }) => `${a} ${b}`) });
+        seen.push({
+          expected: representative(program, permutations),
+          found: ways.map(({ a, b }) => `${a} ${b}`),
+        });
       };
-      const limits = { maxStates: Infinity, maxDepth: Infinity, checkDeadlock: false, onProgress: undefined };
-      new Search({ ...program, view: undefined }, { ...limits, permutations: [], witness: { step } }).run();
+      const limits = {
+        maxStates: Infinity,
+        maxDepth: Infinity,
+        checkDeadlock: false,
+        onProgress: undefined,
+      };
+      new Search(
+        { ...program, view: undefined },
+        { ...limits, permutations: [], witness: { step } },
+      ).run();
       const classes = new Set(seen.map(({ expected }) => expected)).size;
       expect(classes).toBeLessThan(seen.length);
       for (const i of ways.keys()) {
         expect(new Set(seen.map(({ found }) => found[i])).size).toBe(classes);
-        expect(new Set(seen.map(({ expected, found }) => `${expected}/${found[i]}`)).size).toBe(classes);
+        expect(new Set(seen.map(({ expected, found }) => `${expected}/${found[i]}`)).size).toBe(
+          classes,
+        );
       }
     },
   );

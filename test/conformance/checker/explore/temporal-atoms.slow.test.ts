@@ -1,4 +1,7 @@
-/** Compares the behaviour graph of an optimized search with the graph in which every temporal atom is evaluated in every step. */
+/**
+ * Compares the behaviour graph of an optimized search with the graph in which every temporal atom
+ * is evaluated in every step.
+ */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compileProgram } from '../../../../conformance/checker/compile/program/program.ts';
@@ -39,24 +42,44 @@ Level == TLCGet("level") < 4`;
 function modelOf(fairness: string, property: string, more = ''): Model {
   const text = `---- MODULE M ----\n${BODY}\nSpec == Init /\\ [][Next]_vars /\\ ${fairness}\nProperty == ${property}\n====\n`;
   const config = { path: 'M.cfg', text: `SPECIFICATION Spec\nPROPERTY Property\n${more}\n` };
-  return loadModel({ path: 'M.tla', text }, config, (name) => (name === 'Inner' ? { path: 'Inner.tla', text: INNER } : undefined));
+  return loadModel({ path: 'M.tla', text }, config, (name) =>
+    name === 'Inner' ? { path: 'Inner.tla', text: INNER } : undefined,
+  );
 }
 
 /** Each state's edges with their targets and the values of all atoms. */
 function recorded(model: Model, use: TemporalUse, isLearned: boolean): readonly string[] {
   model.run.start({ mode: 'bfs', checkDeadlock: false, seed: 0 });
   model.run.save();
-  const program = compileProgram(model, isLearned ? learnLayout(model) : plainLayout(model.module), { temporal: use });
+  const program = compileProgram(
+    model,
+    isLearned ? learnLayout(model) : plainLayout(model.module),
+    { temporal: use },
+  );
   const atoms = program.temporal?.atoms ?? expect.unreachable();
   const graph = new BehaviourGraph(atoms);
   const limits = { maxStates: Infinity, maxDepth: Infinity };
-  const search = new Search(program, { ...limits, checkDeadlock: false, permutations: [], onProgress: undefined, graph });
+  const search = new Search(program, {
+    ...limits,
+    checkDeadlock: false,
+    permutations: [],
+    onProgress: undefined,
+    graph,
+  });
   search.run();
   expect(search.stop).toBeUndefined();
   return Array.from({ length: graph.states }, (_, state) => {
-    const steps = [-1, ...Array.from({ length: graph.ends(state) - graph.begins(state) }, (_, i) => graph.begins(state) + i)];
+    const steps = [
+      -1,
+      ...Array.from(
+        { length: graph.ends(state) - graph.begins(state) },
+        (_, i) => graph.begins(state) + i,
+      ),
+    ];
     const bits = (step: number): string =>
-      atoms.testOf.map((_, atom) => +graph.satisfies({ k: 'atom', atom, negated: false }, state, step)).join('');
+      atoms.testOf
+        .map((_, atom) => +graph.satisfies({ k: 'atom', atom, negated: false }, state, step))
+        .join('');
     return steps.map((step) => `${graph.target(state, step)}:${bits(step)}`).join(' ');
   });
 }
@@ -88,17 +111,29 @@ const PROPERTIES = [
   '\\A p \\in P : <>[][Flip]_<<x[p]>>',
 ];
 
-const BOUNDS = ['', 'CONSTRAINT Small', 'CONSTRAINT Level', 'ACTION_CONSTRAINT Still', 'ACTION_CONSTRAINT Moves'];
+const BOUNDS = [
+  '',
+  'CONSTRAINT Small',
+  'CONSTRAINT Level',
+  'ACTION_CONSTRAINT Still',
+  'ACTION_CONSTRAINT Moves',
+];
 
 describe('the atoms of temporal formulas', () => {
   it.each(FAIRNESS)(
     'an exhaustive search and a simulation agree on where the action of a fairness condition is enabled and taken: %s',
     (fairness, isDerived) => {
       const model = modelOf(fairness, '<>(y = 1)');
-      const tests = compileProgram(model, plainLayout(model.module), { temporal: true }).temporal?.atoms.tests ?? [];
-      expect(new Set(tests.filter(({ kind }) => kind === 'step').map(({ instances }) => instances !== undefined))).toEqual(
-        new Set([isDerived]),
-      );
+      const tests =
+        compileProgram(model, plainLayout(model.module), { temporal: true }).temporal?.atoms
+          .tests ?? [];
+      expect(
+        new Set(
+          tests
+            .filter(({ kind }) => kind === 'step')
+            .map(({ instances }) => instances !== undefined),
+        ),
+      ).toEqual(new Set([isDerived]));
       for (const bound of BOUNDS) {
         const bounded = modelOf(fairness, '<>(y = 1)', bound);
         expect(recorded(bounded, true, true), bound).toEqual(recorded(bounded, 'walks', false));
@@ -128,7 +163,8 @@ describe('the atoms of temporal formulas', () => {
 
   it('temporal subformulas that differ only in an unused bound variable are compiled only once', () => {
     const model = modelOf('\\A p \\in P : WF_vars(Flip)', '\\A p, q \\in P : <>(x[p] = 1)');
-    const atoms = compileProgram(model, plainLayout(model.module), { temporal: true }).temporal?.atoms;
+    const atoms = compileProgram(model, plainLayout(model.module), { temporal: true }).temporal
+      ?.atoms;
     expect([atoms?.testOf.length, atoms?.tests.length]).toEqual([8, 4]);
   });
 

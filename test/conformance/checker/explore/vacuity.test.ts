@@ -1,6 +1,12 @@
 /** Vacuity warnings: each kind beside a similar property that must not get one. */
 import { describe, expect, it } from 'vitest';
-import { type CheckOptions, type CheckResult, checkModel, Heap, loadModel } from '../../../../conformance/checker/published.ts';
+import {
+  type CheckOptions,
+  type CheckResult,
+  checkModel,
+  Heap,
+  loadModel,
+} from '../../../../conformance/checker/published.ts';
 import { THRESHOLDS, type Thresholds } from '../../../../conformance/checker/values/thresholds.ts';
 
 /** x counts to 3, y flips, `seen` collects the values of x, and `lost` stays empty. */
@@ -20,18 +26,36 @@ Low == x < 2
 `;
 
 /** These make the search start again on a learned layout, and compile every witness with caches. */
-const OPTIMIZED: Thresholds = { ...THRESHOLDS, sampledStates: 1, segmentSamples: 0, cachedCost: 0, witnessEvaluations: 1 };
+const OPTIMIZED: Thresholds = {
+  ...THRESHOLDS,
+  sampledStates: 1,
+  segmentSamples: 0,
+  cachedCost: 0,
+  witnessEvaluations: 1,
+};
 
-function check(body: string, cfg: string, options: CheckOptions = {}, thresholds = THRESHOLDS): CheckResult {
+function check(
+  body: string,
+  cfg: string,
+  options: CheckOptions = {},
+  thresholds = THRESHOLDS,
+): CheckResult {
   const spec = { path: 'M.tla', text: `---- MODULE M ----\n${body}\n====\n` };
-  const model = loadModel(spec, { path: 'M.cfg', text: cfg }, () => undefined, new Heap(undefined, thresholds));
+  const model = loadModel(
+    spec,
+    { path: 'M.cfg', text: cfg },
+    () => undefined,
+    new Heap(undefined, thresholds),
+  );
   return checkModel(model, { vacuity: true, ...options });
 }
 
 /** Each warning as its kind and the expressions that it quotes. */
 function summary({ verdict, message, vacuity }: CheckResult): readonly string[] | undefined {
   expect(verdict, message).toBe('ok');
-  return vacuity?.map((warning) => [warning.kind, ...(warning.message.match(/`.*?`/g) ?? [])].join(' ').replaceAll('`', ''));
+  return vacuity?.map((warning) =>
+    [warning.kind, ...(warning.message.match(/`.*?`/g) ?? [])].join(' ').replaceAll('`', ''),
+  );
 }
 
 /** Each line has a formula and, after `--`, its warnings, which are separated by semicolons. */
@@ -47,7 +71,9 @@ function cases(table: string): readonly (readonly [string, readonly string[]])[]
 
 function expectWarnings(section: string, formula: string, expected: readonly string[]): void {
   for (const thresholds of [THRESHOLDS, OPTIMIZED])
-    expect(summary(check(`${BASE}P == ${formula}`, `SPECIFICATION Spec\n${section} P`, {}, thresholds))).toEqual(expected);
+    expect(
+      summary(check(`${BASE}P == ${formula}`, `SPECIFICATION Spec\n${section} P`, {}, thresholds)),
+    ).toEqual(expected);
 }
 
 describe('vacuity', () => {
@@ -155,10 +181,13 @@ describe('vacuity', () => {
     ['x = 1 => Small(lost)', false],
     ['x = 0 \\/ Small(lost)', false],
     ['~(x = 0 /\\ ~(y = 0 \\/ Small(lost)))', false],
-  ])('a warning tells whether another part of the property was tested: %s', (formula, isPartial) => {
-    const { vacuity } = check(`${BASE}P == ${formula}`, 'SPECIFICATION Spec\nINVARIANT P');
-    expect(vacuity).toMatchObject([{ isPartial }]);
-  });
+  ])(
+    'a warning tells whether another part of the property was tested: %s',
+    (formula, isPartial) => {
+      const { vacuity } = check(`${BASE}P == ${formula}`, 'SPECIFICATION Spec\nINVARIANT P');
+      expect(vacuity).toMatchObject([{ isPartial }]);
+    },
+  );
 
   it('P ~> Q is reported as vacuously true if P holds only in states that the CONSTRAINT excludes', () => {
     const body = `${BASE}I == x = 2 => y < 2\nL == x = 2 ~> y = 5\nSafe == Init /\\ [][Next]_vars`;
@@ -172,28 +201,37 @@ describe('vacuity', () => {
   });
 
   it('the vacuity check finds a never-true premise inside an instantiated module', () => {
-    const inner = '---- MODULE Inner ----\nCONSTANT Top\nVARIABLE v\nSafe == v = Top => v # 5\nLive == v = Top ~> v # 5\n====';
+    const inner =
+      '---- MODULE Inner ----\nCONSTANT Top\nVARIABLE v\nSafe == v = Top => v # 5\nLive == v = Top ~> v # 5\n====';
     const body = `${BASE}I(n) == INSTANCE Inner WITH Top <- n, v <- x + y\nGood == I(4)!Safe\nBad == I(6)!Safe\nLive == \\A n \\in 6..7 : I(n)!Live`;
     const model = loadModel(
       { path: 'M.tla', text: `---- MODULE M ----\n${body}\n====\n` },
       { path: 'M.cfg', text: 'SPECIFICATION Spec\nINVARIANT Good Bad\nPROPERTY Live' },
       (name) => (name === 'Inner' ? { path: 'Inner.tla', text: inner } : undefined),
     );
-    expect(summary(checkModel(model, { vacuity: true }))).toEqual(['premise I(6)!Safe v = Top', 'premise I(n)!Live v = Top']);
+    expect(summary(checkModel(model, { vacuity: true }))).toEqual([
+      'premise I(6)!Safe v = Top',
+      'premise I(n)!Live v = Top',
+    ]);
   });
 
   it('a search that stops early does not report any invariant as vacuously true', () => {
     const body = `${BASE}P == x = 3 => y < 2`;
     expect(check(body, 'SPECIFICATION Spec\nINVARIANT P Low').vacuity).toBeUndefined();
     expect(check(body, 'SPECIFICATION Spec\nINVARIANT P', { maxDepth: 2 }).vacuity).toBeUndefined();
-    expect(check(body, 'SPECIFICATION Spec\nINVARIANT P', { vacuity: false }).vacuity).toBeUndefined();
+    expect(
+      check(body, 'SPECIFICATION Spec\nINVARIANT P', { vacuity: false }).vacuity,
+    ).toBeUndefined();
   });
 
   it('the vacuity check causes no extra PrintT output', () => {
     const printed: string[] = [];
     const body = `${BASE}P == (PrintT(x) /\\ x = 7) => y = 5`;
     const lines = [false, true].map((vacuity) => {
-      check(body, 'SPECIFICATION Spec\nINVARIANT P', { vacuity, onPrint: (text) => printed.push(text) });
+      check(body, 'SPECIFICATION Spec\nINVARIANT P', {
+        vacuity,
+        onPrint: (text) => printed.push(text),
+      });
       return printed.splice(0);
     });
     expect(lines[0]).not.toEqual([]);
@@ -210,12 +248,18 @@ Init == owner \in Both
 Next == UNCHANGED owner
 Each == (owner = a => owner # b) /\ (owner = b => owner # a)
 Nobody == \A p \in Both : {owner} = {p} \ {p} => FALSE`;
-    const result = check(body, 'INIT Init\nNEXT Next\nCONSTANTS a = a b = b\nSYMMETRY Perms\nINVARIANT Each Nobody');
+    const result = check(
+      body,
+      'INIT Init\nNEXT Next\nCONSTANTS a = a b = b\nSYMMETRY Perms\nINVARIANT Each Nobody',
+    );
     expect(result.vacuity?.map(({ property }) => property)).toEqual(['Nobody']);
   });
 
   it('the check for vacuously true invariants reports "undecided" for an invariant that is too large to analyse', () => {
-    const levels = Array.from({ length: 10 }, (_, i) => `D${i + 1}(n) == D${i}(n) /\\ D${i}(n + 0)`);
+    const levels = Array.from(
+      { length: 10 },
+      (_, i) => `D${i + 1}(n) == D${i}(n) /\\ D${i}(n + 0)`,
+    );
     const body = `${BASE}D0(n) == x = n => y < 2\n${levels.join('\n')}\nP == D10(0)`;
     expect(summary(check(body, 'SPECIFICATION Spec\nINVARIANT P'))).toEqual(['undecided']);
   });

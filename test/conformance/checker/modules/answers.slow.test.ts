@@ -1,6 +1,7 @@
 /**
- * Compares the values of expressions with TLC's. `answers/` contains the expressions with TLC's PrintT output, or with `error` if the evaluation failed, or
- * `parse` if the parser failed. deviations.ts lists the expressions for which our answer differs.
+ * Compares the values of expressions with TLC's. `answers/` contains the expressions with TLC's
+ * PrintT output, or with `error` if the evaluation failed, or `parse` if the parser failed.
+ * deviations.ts lists the expressions for which our answer differs.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -33,7 +34,10 @@ const groups = readdirSync(directory).map((file): readonly [string, Group] => [
 /** The class of the outcome, then a value's text. */
 function ours(group: Group, expression: string): string {
   try {
-    const options = { extends: [...new Set([...group.extends, 'TLC'])], definitions: group.definitions.join('\n') };
+    const options = {
+      extends: [...new Set([...group.extends, 'TLC'])],
+      definitions: group.definitions.join('\n'),
+    };
     return `value ${comparable(evaluateExpression(expression, options).text)}`;
   } catch (e) {
     if (!(e instanceof TlaError)) throw e;
@@ -46,13 +50,19 @@ function theirs(answer: Answer): string {
   return `value ${comparable(answer.value)}`;
 }
 
-/** Normalizes line breaks and intervals, because TLC prints 1..3 where we print {1, 2, 3}. Everything else must match exactly. */
+/**
+ * Normalizes line breaks and intervals, because TLC prints 1..3 where we print {1, 2, 3}.
+ * Everything else must match exactly.
+ */
 function comparable(text: string): string {
-  return text.replace(/("(?:[^"\\]|\\.)*")|(-?\d+)\.\.(-?\d+)|\s+/g, (_, literal?: string, low?: string, high?: string) => {
-    if (literal !== undefined) return literal;
-    if (low === undefined || high === undefined) return '';
-    return `{${Array.from({ length: Math.max(0, Number(high) - Number(low) + 1) }, (_n, i) => Number(low) + i).join(',')}}`;
-  });
+  return text.replace(
+    /("(?:[^"\\]|\\.)*")|(-?\d+)\.\.(-?\d+)|\s+/g,
+    (_, literal?: string, low?: string, high?: string) => {
+      if (literal !== undefined) return literal;
+      if (low === undefined || high === undefined) return '';
+      return `{${Array.from({ length: Math.max(0, Number(high) - Number(low) + 1) }, (_n, i) => Number(low) + i).join(',')}}`;
+    },
+  );
 }
 
 describe('the comparison', () => {
@@ -60,7 +70,9 @@ describe('the comparison', () => {
     expect(comparable('{1, 2}')).toBe(comparable('1..2'));
     expect(comparable('"a b"')).not.toBe(comparable('"ab"'));
     expect(comparable('<<1, 2>>')).not.toBe(comparable('<<2, 1>>'));
-    expect(theirs({ expression: '1', error: true })).not.toBe(theirs({ expression: '1', value: '1' }));
+    expect(theirs({ expression: '1', error: true })).not.toBe(
+      theirs({ expression: '1', value: '1' }),
+    );
   });
 
   it("the fixtures hold TLC's results for more than 1,200 expressions", () => {
@@ -69,7 +81,9 @@ describe('the comparison', () => {
   });
 
   it('every entry in the table of known differences from TLC refers to an expression in the fixtures', () => {
-    const known = new Set(groups.flatMap(([name, group]) => group.answers.map((a) => `${name}: ${a.expression}`)));
+    const known = new Set(
+      groups.flatMap(([name, group]) => group.answers.map((a) => `${name}: ${a.expression}`)),
+    );
     expect([...DEVIATIONS.keys()].filter((key) => !known.has(key))).toEqual([]);
   });
 });
@@ -83,12 +97,16 @@ it('the reference interpreter gives the same value as TLC for each fixture expre
         loadModule({ path: 'Expression.tla', text }, () => undefined),
         'lazy',
       );
-      return found === undefined ? [] : { expression, isRight: comparable(found) === comparable(value) };
+      return found === undefined
+        ? []
+        : { expression, isRight: comparable(found) === comparable(value) };
     }),
   );
   expect(outcomes.length).toBeGreaterThan(900);
   // The order of computed strings comes from the compiled run, and there is none here.
-  expect(outcomes.flatMap(({ expression, isRight }) => (isRight ? [] : expression))).toEqual(['{"unseen" \\o "b", "unseen" \\o "a"}']);
+  expect(outcomes.flatMap(({ expression, isRight }) => (isRight ? [] : expression))).toEqual([
+    '{"unseen" \\o "b", "unseen" \\o "a"}',
+  ]);
 });
 
 describe.each(groups)('%s', (name, group) => {
@@ -96,7 +114,8 @@ describe.each(groups)('%s', (name, group) => {
     'the expression %s evaluates to the same result as in TLC, known differences aside',
     (expression, answer) => {
       const deviation = DEVIATIONS.get(`${name}: ${expression}`);
-      if (deviation !== undefined) expect(deviation.ours, 'this deviates no longer').not.toBe(theirs(answer));
+      if (deviation !== undefined)
+        expect(deviation.ours, 'this deviates no longer').not.toBe(theirs(answer));
       expect(ours(group, expression)).toBe(deviation?.ours ?? theirs(answer));
     },
   );

@@ -21,7 +21,8 @@ const REFUSED: readonly string[] = [
 const NOT_ENUMERABLE: readonly string[] = [
   'language-functions: [x \\in Nat |-> x + 1]',
   'module-combinatorics: factorial',
-  // We compute the whole function, while TLC computes only the applied values, so we raise errors that TLC never reaches.
+  // We compute the whole function, while TLC computes only the applied values, so we raise errors
+  // that TLC never reaches.
   'language-laziness: [x \\in {1, 2} |-> IF x = 1 THEN 1 \\div 0 ELSE [y \\in 1..3 |-> [z \\in 1..3 |-> <<x, y, z, x + y + z, x * y * z>>]]][2][1][1][4]',
   'language-laziness: LET f == [x \\in {1, 2} |-> IF x = 1 THEN 1 \\div 0 ELSE [y \\in 1..3 |-> [z \\in 1..3 |-> <<x, y, z, x + y + z>>]]] IN f[2][1][1][4]',
 ];
@@ -44,16 +45,20 @@ const ANSWERED: Readonly<Record<string, string>> = {
   'language-laziness: \\E f \\in [1..20 -> BOOLEAN] : f[1] = FALSE': 'TRUE',
   // TLC's implementation does not take records.
   'module-functions: IsInjective([a |-> 1, b |-> 1])': 'FALSE',
-  // TLC evaluates an operator without dependence on its argument before it passes it, and then misses the operator.
+  // TLC evaluates an operator without dependence on its argument before it passes it, and then
+  // misses the operator.
   'module-finite-sets-ext: Quantify({}, LAMBDA n : 1)': '0',
-  // TLC enumerates the subsets of one size in another order (of the last element first) and prints them so.
+  // TLC enumerates the subsets of one size in another order (of the last element first) and prints
+  // them so.
   'module-finite-sets-ext: kSubset(2, 1..4)': '{{1,2},{1,3},{1,4},{2,3},{2,4},{3,4}}',
   // TLC fails for sequences.
   'module-sequences-ext: ReplaceAllSubSeqs(<<9>>, <<2>>, <<1, 2, 3, 2>>)': '<<1,9,3,9>>',
 };
 
-const entries = (names: readonly string[], ours: string): readonly (readonly [string, Deviation])[] =>
-  names.map((name) => [name, { ours }] as const);
+const entries = (
+  names: readonly string[],
+  ours: string,
+): readonly (readonly [string, Deviation])[] => names.map((name) => [name, { ours }] as const);
 
 /** "group: expression" -> our answer. */
 export const DEVIATIONS: ReadonlyMap<string, Deviation> = new Map([

@@ -1,4 +1,7 @@
-/** Calls of operators of the community modules. The oracle reads their definitions, while the engine has code of its own for many. */
+/**
+ * Calls of operators of the community modules. The oracle reads their definitions, while the engine
+ * has code of its own for many.
+ */
 import type { Tape } from './tape.ts';
 import { BOOL, INT, randomType, seqOf, setOf, type Type } from './types.ts';
 
@@ -28,7 +31,8 @@ function fold(t: Tape, type: Type, part: Part): string {
   const x = t.name('x');
   const acc = t.name('acc');
   const of = randomType(t, 0);
-  const step = (first: string, second: string): string => `LAMBDA ${first}, ${second} : ${part(type, [x, of], [acc, type])}`;
+  const step = (first: string, second: string): string =>
+    `LAMBDA ${first}, ${second} : ${part(type, [x, of], [acc, type])}`;
   const base = part(type);
   return t.of([
     `FoldSet(${step(x, acc)}, ${base}, ${part(setOf(of))})`,
@@ -94,7 +98,12 @@ function set(t: Tape, of: Type, part: Part): string {
   ];
   if (of.k === 'set') choices.push(`kSubset(${t.of(['1', '2', '0'])}, ${part(of)})`);
   if (of.k === 'seq')
-    choices.push(`Prefixes(${part(of)})`, `Suffixes(${part(of)})`, `SubSeqs(${part(of)})`, `SetToSeqs(${part(setOf(of.of))})`);
+    choices.push(
+      `Prefixes(${part(of)})`,
+      `Suffixes(${part(of)})`,
+      `SubSeqs(${part(of)})`,
+      `SetToSeqs(${part(setOf(of.of))})`,
+    );
   return t.of(choices);
 }
 
@@ -111,7 +120,9 @@ function sequence(t: Tape, of: Type, part: Part): string {
     `RemoveFirst(${s()}, ${e()})`,
     `RemoveFirstMatch(${s()}, ${test(t, of, part)})`,
     `FlattenSeq(${part(seqOf(seqOf(of)))})`,
-    of.k === 'int' ? `SetToSortSeq(${part(setOf(INT))}, LAMBDA a, b : a > b)` : `SetToSeq(${part(setOf(of))})`,
+    of.k === 'int'
+      ? `SetToSortSeq(${part(setOf(INT))}, LAMBDA a, b : a > b)`
+      : `SetToSeq(${part(setOf(of))})`,
     fold(t, seqOf(of), part),
   ]);
 }

@@ -24,8 +24,14 @@ export function interpreted(module: ResolvedModule, reading: Reading): Outcome {
   const op = module.lookup('Value');
   if (op?.k !== 'op' || op.body === undefined) throw new Error('Value is not defined');
   const x = op.body;
-  const opinion = new Opinion(buildModel(module, parseConfig({ path: 'M.cfg', text: '' }), new Heap()), 'sample', reading);
-  const text = opinion.ask({ name: 'Value', x }, () => opinion.u.show(opinion.interpreter.value(x, undefined, NO_STEP)));
+  const opinion = new Opinion(
+    buildModel(module, parseConfig({ path: 'M.cfg', text: '' }), new Heap()),
+    'sample',
+    reading,
+  );
+  const text = opinion.ask({ name: 'Value', x }, () =>
+    opinion.u.show(opinion.interpreter.value(x, undefined, NO_STEP)),
+  );
   return text instanceof NoValue ? 'error' : text;
 }
 
@@ -35,7 +41,9 @@ function ofEngine(module: ResolvedModule, heap: Heap): string {
   try {
     const { value, text } = evaluateDefinition(module, 'Value', undefined, heap);
     // A set beyond the low limits is printed as a formula.
-    return heap.isSettled(value) || Heap.thresholdsOf(heap).maxSet === THRESHOLDS.maxSet ? text : REFUSED;
+    return heap.isSettled(value) || Heap.thresholdsOf(heap).maxSet === THRESHOLDS.maxSet
+      ? text
+      : REFUSED;
   } catch (e) {
     if (!(e instanceof TlaError)) throw e;
     if (isOverLimit(e.message)) return REFUSED;
@@ -43,7 +51,10 @@ function ofEngine(module: ResolvedModule, heap: Heap): string {
   }
 }
 
-/** The engine's results, first with the real thresholds, and the oracle's results with eager and with lazy evaluation. */
+/**
+ * The engine's results, first with the real thresholds, and the oracle's results with eager and
+ * with lazy evaluation.
+ */
 export function compareExpression(
   text: string,
   thresholds: Thresholds,
@@ -60,5 +71,8 @@ export function compareExpression(
 export function randomExpression(t: Tape): string {
   const writer = new Writer(t, true);
   const expression = writer.expr(randomType(t, 2), 2 + t.below(3), EMPTY);
-  return withoutUnused(`${moduleHead(writer.hasCommunity)}${writer.definitions.join('\n')}\nValue == <<${expression}>>\n====\n`, 'Value');
+  return withoutUnused(
+    `${moduleHead(writer.hasCommunity)}${writer.definitions.join('\n')}\nValue == <<${expression}>>\n====\n`,
+    'Value',
+  );
 }

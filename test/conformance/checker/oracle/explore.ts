@@ -1,8 +1,19 @@
-/** A breadth-first search with the reference interpreter. It checks what the audit does not: counts, depths, VIEW and SYMMETRY. */
+/**
+ * A breadth-first search with the reference interpreter. It checks what the audit does not: counts,
+ * depths, VIEW and SYMMETRY.
+ */
 import type { Opinion } from '../../../../conformance/checker/audit/opinion.ts';
 import type { Model } from '../../../../conformance/checker/published.ts';
 import { NO_STEP, type State, type Step } from '../../../../conformance/checker/reference/names.ts';
-import { attempt, giveUp, kindOf, NoValue, sequence, type Universe, type Value } from '../../../../conformance/checker/reference/values.ts';
+import {
+  attempt,
+  giveUp,
+  kindOf,
+  NoValue,
+  sequence,
+  type Universe,
+  type Value,
+} from '../../../../conformance/checker/reference/values.ts';
 import type { Named } from '../../../../conformance/checker/semantics/ir.ts';
 import { actionProperties } from '../../../../conformance/checker/semantics/model.ts';
 
@@ -34,13 +45,19 @@ export function explore(opinion: Opinion, model: Model): Answer {
   const answer = { verdict: 'ok', generated: 0, distinct: 0, depth: 0 };
   const seen = new Set<string>();
   const queue: State[] = [];
-  const all = (formulas: readonly Named[], step: Step) => formulas.every(({ x }) => interpreter.holds(x, undefined, step));
+  const all = (formulas: readonly Named[], step: Step) =>
+    formulas.every(({ x }) => interpreter.holds(x, undefined, step));
 
   const identity = (now: State): string => {
-    if (view !== undefined) return u.show(interpreter.value(view.x, undefined, { now, next: undefined }));
+    if (view !== undefined)
+      return u.show(interpreter.value(view.x, undefined, { now, next: undefined }));
     if (symmetry === undefined) return opinion.key(now);
     const permutations = u.list(interpreter.value(symmetry.x, undefined, NO_STEP));
-    return permutations.map((permutation) => u.show(permuted(u, sequence(interpreter.valuesOf(now)), permutation))).sort()[0] ?? '';
+    return (
+      permutations
+        .map((permutation) => u.show(permuted(u, sequence(interpreter.valuesOf(now)), permutation)))
+        .sort()[0] ?? ''
+    );
   };
 
   const violates = (from: State, state: State): boolean => {
@@ -48,19 +65,23 @@ export function explore(opinion: Opinion, model: Model): Answer {
     if (++answer.generated > MAX_STEPS || seen.size > MAX_STATES) giveUp('too many states');
     const there = { now: state, next: undefined };
     const step = { now: from, next: state };
-    const isKept = all(model.constraints, there) && (from === undefined || all(model.actionConstraints, step));
+    const isKept =
+      all(model.constraints, there) && (from === undefined || all(model.actionConstraints, step));
     const isNew = isKept && seen.add(identity(state)).size > answer.distinct;
     answer.distinct = seen.size;
     // Invariants must also hold in states outside the constraints.
     const isChecked = !isKept || isNew;
-    const holds = (!isChecked || all(model.invariants, there)) && (from === undefined || all(actionProperties(model), step));
+    const holds =
+      (!isChecked || all(model.invariants, there)) &&
+      (from === undefined || all(actionProperties(model), step));
     if (!holds && (isChecked || queue.length > 0)) answer.depth += 1;
     if (isNew) queue.push(state);
     return !holds;
   };
 
   const verdict = attempt(() => {
-    if (interpreter.someState(init.x, 'start', (state) => violates(undefined, state))) return 'safety';
+    if (interpreter.someState(init.x, 'start', (state) => violates(undefined, state)))
+      return 'safety';
     while (queue.length > 0) {
       answer.depth += 1;
       for (const now of queue.splice(0)) {

@@ -1,4 +1,7 @@
-/** The engine and the oracle must give a random constant expression the same value, or both must fail. */
+/**
+ * The engine and the oracle must give a random constant expression the same value, or both must
+ * fail.
+ */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { compareExpression, randomExpression } from './compare-expressions.ts';

@@ -1,9 +1,26 @@
-/** Random expressions of a given type, as text. Nearly all have a value; some divide by zero, overflow, or leave a domain. */
+/**
+ * Random expressions of a given type, as text. Nearly all have a value; some divide by zero,
+ * overflow, or leave a domain.
+ */
 import { COMMUNITY_MODULES, communityCall } from './community.ts';
 import { definedAndUsed } from './definitions.ts';
 import { EMPTY, extend, primable, type Scope } from './scope.ts';
 import type { Tape } from './tape.ts';
-import { BOOL, DOMAINS, type Domain, INT, KEYS, nearType, PROC, randomType, STR, same, seqOf, setOf, type Type } from './types.ts';
+import {
+  BOOL,
+  DOMAINS,
+  type Domain,
+  INT,
+  KEYS,
+  nearType,
+  PROC,
+  randomType,
+  STR,
+  same,
+  seqOf,
+  setOf,
+  type Type,
+} from './types.ts';
 
 /** Definitions that every random expression may use. */
 const DEFINITIONS = `
@@ -26,13 +43,19 @@ down[n \\in 0 .. 1] == IF n = 0 THEN box ELSE down[n - 1]
 At(c) == INSTANCE Box WITH box <- c
 `;
 
-/** The start of a module. Only some modules use the community's, because they take long to load and TLC does not include them. */
+/**
+ * The start of a module. Only some modules use the community's, because they take long to load and
+ * TLC does not include them.
+ */
 export function moduleHead(hasCommunity: boolean): string {
   const more = hasCommunity ? `, ${COMMUNITY_MODULES}` : '\nRange(f) == {f[x] : x \\in DOMAIN f}';
   return `---- MODULE M ----\nEXTENDS Integers, Sequences, FiniteSets, TLC${more}${DEFINITIONS}`;
 }
 
-/** Drops the one-line definitions that the rest does not mention, which makes a module faster to load and a failure easier to read. */
+/**
+ * Drops the one-line definitions that the rest does not mention, which makes a module faster to
+ * load and a failure easier to read.
+ */
 export function withoutUnused(text: string, roots: string): string {
   let used = roots;
   const kept = text
@@ -40,7 +63,8 @@ export function withoutUnused(text: string, roots: string): string {
     .reverse()
     .filter((line) => {
       const [, name] = /^(?:RECURSIVE )?([A-Z]\w*)(?:.* == |\([_, ]+\)$)/.exec(line) ?? [];
-      if (name !== undefined && name !== 'RECURSIVE' && !new RegExp(`\\b${name}\\b`).test(used)) return false;
+      if (name !== undefined && name !== 'RECURSIVE' && !new RegExp(`\\b${name}\\b`).test(used))
+        return false;
       used += `\n${line}`;
       return true;
     });
@@ -53,7 +77,9 @@ export class Writer {
   readonly definitions: string[] = [];
   readonly hasCommunity: boolean;
   private readonly t: Tape;
-  /** Whether expressions often fail. That is rare in a specification, because it ends the search. */
+  /**
+   * Whether expressions often fail. That is rare in a specification, because it ends the search.
+   */
   private readonly mayFail: boolean;
   private readonly hasSlips: boolean;
 
@@ -64,7 +90,10 @@ export class Writer {
     this.hasSlips = t.rarely(4);
   }
 
-  /** Whether to generate something that may fail: once in `n` times, or far less often without `mayFail`. */
+  /**
+   * Whether to generate something that may fail: once in `n` times, or far less often without
+   * `mayFail`.
+   */
   private risk(n: number): boolean {
     return this.mayFail ? this.t.rarely(n) : this.t.rarely(40 * n);
   }
@@ -84,9 +113,15 @@ export class Writer {
   expr(wanted: Type, depth: number, s: Scope): string {
     const { t } = this;
     const type = this.slipped(wanted);
-    if (s.hasPrimes && t.rarely(depth > 0 ? 8 : 2)) return `((${this.expr(type, depth, primable(s))})')`;
-    const named = s.names.flatMap((name) => this.parts(() => name.text, name.type, type, depth < 0 ? EMPTY : s));
-    const name = t.below(5) === 0 ? undefined : named[t.rarely(3) ? named.length - 1 : t.below(named.length || 1)];
+    if (s.hasPrimes && t.rarely(depth > 0 ? 8 : 2))
+      return `((${this.expr(type, depth, primable(s))})')`;
+    const named = s.names.flatMap((name) =>
+      this.parts(() => name.text, name.type, type, depth < 0 ? EMPTY : s),
+    );
+    const name =
+      t.below(5) === 0
+        ? undefined
+        : named[t.rarely(3) ? named.length - 1 : t.below(named.length || 1)];
     if (name !== undefined && (depth <= 0 || t.below(3) === 0)) return name();
     if (depth <= 0 || t.below(8) === 0) return this.literal(type, s, depth);
     return t.below(5) < 3 ? this.own(type, depth - 1, s) : this.general(type, depth - 1, s);
@@ -94,7 +129,8 @@ export class Writer {
 
   /** The ways to get a value of the wanted type out of an expression. */
   private parts(text: () => string, type: Type, wanted: Type, s: Scope): readonly (() => string)[] {
-    const into = (selector: () => string, part: Type) => this.parts(() => text() + selector(), part, wanted, s);
+    const into = (selector: () => string, part: Type) =>
+      this.parts(() => text() + selector(), part, wanted, s);
     if (same(type, wanted)) return [text];
     switch (type.k) {
       case 'fn':
@@ -105,7 +141,12 @@ export class Writer {
         return [...into(() => '[1]', type.first), ...into(() => '[2]', type.second)];
       case 'set':
       case 'seq':
-        return this.parts(() => `${type.k === 'set' ? 'Cardinality' : 'Len'}(${text()})`, INT, wanted, s);
+        return this.parts(
+          () => `${type.k === 'set' ? 'Cardinality' : 'Len'}(${text()})`,
+          INT,
+          wanted,
+          s,
+        );
       case 'int':
         return wanted.k === 'bool' ? [() => `(${text()} ${this.t.of(['<', '=', '<='])} 1)`] : [];
       default:
@@ -118,7 +159,9 @@ export class Writer {
     const part = (p: Type): string => this.expr(p, Math.min(depth - 1, 0), s);
     switch (type.k) {
       case 'int':
-        return this.risk(60) ? t.of(['2147483647', '(-2147483647)', '65536', '1073741823']) : t.of(['0', '1', '2', '3', '5', '(-1)']);
+        return this.risk(60)
+          ? t.of(['2147483647', '(-2147483647)', '65536', '1073741823'])
+          : t.of(['0', '1', '2', '3', '5', '(-1)']);
       case 'bool':
         return t.of(['TRUE', 'FALSE']);
       case 'str':
@@ -158,9 +201,13 @@ export class Writer {
         return `${e({ k: 'fn', domain, to: type })}[${this.key(domain, depth, s)}]`;
       }
       case 6:
-        return t.below(2) === 0 ? `${e({ k: 'rec', a: type, b: INT })}.a` : `${e({ k: 'rec', a: BOOL, b: type })}.b`;
+        return t.below(2) === 0
+          ? `${e({ k: 'rec', a: type, b: INT })}.a`
+          : `${e({ k: 'rec', a: BOOL, b: type })}.b`;
       case 7:
-        return t.below(2) === 0 ? `${e({ k: 'tuple', first: type, second: STR })}[1]` : `${e({ k: 'tuple', first: INT, second: type })}[2]`;
+        return t.below(2) === 0
+          ? `${e({ k: 'tuple', first: type, second: STR })}[1]`
+          : `${e({ k: 'tuple', first: INT, second: type })}[2]`;
       case 8:
         return `Head(Append(${e(seqOf(type))}, ${e(type)}))`;
       case 9: {
@@ -172,7 +219,9 @@ export class Writer {
       case 3:
         return this.endless(type, depth, s);
       default:
-        return this.hasCommunity && t.rarely(2) ? this.community(type, depth, s) : definedAndUsed(t, this, type, depth, s);
+        return this.hasCommunity && t.rarely(2)
+          ? this.community(type, depth, s)
+          : definedAndUsed(t, this, type, depth, s);
     }
   }
 
@@ -214,7 +263,10 @@ export class Writer {
   key(domain: Domain, depth: number, s: Scope): string {
     const { t } = this;
     if (this.risk(20)) return this.expr(KEYS[domain], depth, s);
-    const wordly = (): string => (t.below(2) === 0 ? t.of(['"a"', '"b"']) : `(IF ${this.expr(BOOL, depth, s)} THEN "a" ELSE "b")`);
+    const wordly = (): string =>
+      t.below(2) === 0
+        ? t.of(['"a"', '"b"'])
+        : `(IF ${this.expr(BOOL, depth, s)} THEN "a" ELSE "b")`;
     const modulo = (n: number): string => `(${this.expr(INT, depth, s)} % ${n})`;
     switch (domain) {
       case 'small':
@@ -263,13 +315,18 @@ export class Writer {
   }
 
   private literalOf(type: Type & { readonly k: 'rec' | 'tuple' }, depth: number, s: Scope): string {
-    if (type.k === 'rec') return `[a |-> ${this.expr(type.a, depth, s)}, b |-> ${this.expr(type.b, depth, s)}]`;
+    if (type.k === 'rec')
+      return `[a |-> ${this.expr(type.a, depth, s)}, b |-> ${this.expr(type.b, depth, s)}]`;
     return `<<${this.expr(type.first, depth, s)}, ${this.expr(type.second, depth, s)}>>`;
   }
 
   /** The new value in an EXCEPT, which may use the old one. */
   private except(type: Type, depth: number, s: Scope): string {
-    return this.expr(type, depth, extend({ ...s, names: s.names.filter((n) => !/(?<!@)@(?!@)/.test(n.text)) }, '@', type));
+    return this.expr(
+      type,
+      depth,
+      extend({ ...s, names: s.names.filter((n) => !/(?<!@)@(?!@)/.test(n.text)) }, '@', type),
+    );
   }
 
   private integer(depth: number, s: Scope): string {
@@ -319,7 +376,8 @@ export class Writer {
     const { t } = this;
     const e = (p: Type): string => this.expr(p, depth, s);
     const p = (): string => e(BOOL);
-    if (s.hasPrimes && t.rarely(8)) return `(UNCHANGED (${this.expr(this.someType(s), depth, primable(s))}))`;
+    if (s.hasPrimes && t.rarely(8))
+      return `(UNCHANGED (${this.expr(this.someType(s), depth, primable(s))}))`;
     if (s.enabled !== undefined && t.rarely(12)) return s.enabled(primable(s));
     switch (t.rarely(8) ? 4 : t.below(13)) {
       case 0:
@@ -452,7 +510,8 @@ export class Writer {
     const set = (p: Type): string => this.expr(setOf(p), Math.min(depth, 1), s);
     switch (of.k) {
       case 'int':
-        if (t.rarely(3)) return `(DOMAIN ${this.expr(t.of<Type>([seqOf(INT), { k: 'fn', domain: 'triple', to: INT }]), depth, s)})`;
+        if (t.rarely(3))
+          return `(DOMAIN ${this.expr(t.of<Type>([seqOf(INT), { k: 'fn', domain: 'triple', to: INT }]), depth, s)})`;
         return `(${this.expr(INT, depth, s)} .. ${t.of(['2', this.expr(INT, depth, s)])})`;
       case 'bool':
         return 'BOOLEAN';
@@ -522,7 +581,8 @@ export class Writer {
         return `[${this.expr(self, depth, s)} EXCEPT ![${this.key(domain, depth, s)}] = ${this.expr(to, depth, s)}, ![${this.key(domain, depth, s)}] = ${this.except(to, depth, s)}]`;
       default: {
         const y = t.name('y');
-        if (domain !== 'grid') return `[${x} \\in ${DOMAINS[domain]} |-> ${this.expr(to, depth, extend(s, x, KEYS[domain]))}]`;
+        if (domain !== 'grid')
+          return `[${x} \\in ${DOMAINS[domain]} |-> ${this.expr(to, depth, extend(s, x, KEYS[domain]))}]`;
         return `[${x} \\in {0, 1}, ${y} \\in {"a", "b"} |-> ${this.expr(to, depth, extend(extend(s, x, INT), y, STR))}]`;
       }
     }

@@ -1,8 +1,14 @@
-/** Random specifications for the compiler's passes: quantifiers with guards that may fail, and calls of operators that read no state. */
+/**
+ * Random specifications for the compiler's passes: quantifiers with guards that may fail, and calls
+ * of operators that read no state.
+ */
 import type { Specification } from './specs.ts';
 import type { Tape } from './tape.ts';
 
-/** An event of kind "c" has no field `v`, so a guard that reads it fails unless an earlier one has excluded the event. */
+/**
+ * An event of kind "c" has no field `v`, so a guard that reads it fails unless an earlier one has
+ * excluded the event.
+ */
 const HEAD = `---- MODULE M ----
 EXTENDS Integers, FiniteSets, Sequences
 VARIABLES log, s, parts
@@ -45,7 +51,10 @@ function quantifier(t: Tape, log: string): string {
       () => `${n} > ${t.of(['1', '2', '3', ...names])}`,
     );
   const guards = Array.from({ length: 1 + t.below(3) }, () => guard()).join(' /\\ ');
-  const bounds = t.of([`i, j, k \\in DOMAIN ${log}`, `i \\in 2 .. Len(${log}), j, k \\in 1 .. Len(${log})`]);
+  const bounds = t.of([
+    `i, j, k \\in DOMAIN ${log}`,
+    `i \\in 2 .. Len(${log}), j, k \\in 1 .. Len(${log})`,
+  ]);
   const last = t.rarely(2) ? call(t, t.of(names)) : t.of(['i = j', 'j < k', 'i # k']);
   return t.of([
     `(\\A ${bounds} : ${guards} => ${last})`,

@@ -1,4 +1,7 @@
-/** Random specifications of processes that exchange messages through a bag and a set. They exercise segments, filters and the cache of steps. */
+/**
+ * Random specifications of processes that exchange messages through a bag and a set. They exercise
+ * segments, filters and the cache of steps.
+ */
 import { PROCESSES, type Specification } from './specs.ts';
 import type { Tape } from './tape.ts';
 
@@ -37,21 +40,29 @@ class MessageWriter {
       () => this.field(s, 'v', this.t.of(['0', '1'])),
       () => `at[${this.field(s, 'to', s.p)}]`,
       () => `(1 - at[${s.p}])`,
-      () => `(${this.t.of(['Busy', `Waiting(${s.p})`, 'Cardinality(set)', 'Cardinality(DOMAIN bag)', 'BagCardinality(bag)'])} % 2)`,
+      () =>
+        `(${this.t.of(['Busy', `Waiting(${s.p})`, 'Cardinality(set)', 'Cardinality(DOMAIN bag)', 'BagCardinality(bag)'])} % 2)`,
     );
   }
 
   private message(s: Names): string {
     if (this.t.rarely(40)) return `Msg("a", ${s.p}, "1")`;
     if (this.t.rarely(8)) return 'Msg("a", CHOOSE q \\in P : TRUE, 0)';
-    return this.t.of([`Msg(${this.t.of(['"a"', '"b"'])}, ${this.field(s, 'to', s.p)}, ${this.number(s)})`, ...s.messages]);
+    return this.t.of([
+      `Msg(${this.t.of(['"a"', '"b"'])}, ${this.field(s, 'to', s.p)}, ${this.number(s)})`,
+      ...s.messages,
+    ]);
   }
 
   /** A quantifier over messages, up to its body. It mostly starts with tests that read no state. */
   private over(quantifier: 'E' | 'A', s: Names, prime = ''): readonly [string, Names] {
     const { t } = this;
     const m = t.name('m');
-    const tests = [`${m}.type = ${t.of(['"a"', '"b"'])}`, `${m}.to ${t.of(['=', '#'])} ${s.p}`, `${m}.v = ${this.number(s)}`];
+    const tests = [
+      `${m}.type = ${t.of(['"a"', '"b"'])}`,
+      `${m}.to ${t.of(['=', '#'])} ${s.p}`,
+      `${m}.v = ${this.number(s)}`,
+    ];
     const premise = tests.filter(() => t.below(2) === 0).join(' /\\ ') || 'TRUE';
     const head = `\\${quantifier} ${m} \\in ${t.of(['DOMAIN bag', 'set'])}${prime} : ${premise} ${quantifier === 'E' || t.rarely(4) ? '/\\' : '=>'}`;
     return [head, { ...s, messages: [...s.messages, m] }];
@@ -65,7 +76,8 @@ class MessageWriter {
     };
     return this.t.one(
       () => `at${prime}[${s.p}] ${this.t.of(['<=', '>=', '='])} ${this.number(s)}`,
-      () => `${this.message(s)} ${this.t.of(['\\notin', '\\in'])} ${this.t.of(['DOMAIN bag', 'set'])}${prime}`,
+      () =>
+        `${this.message(s)} ${this.t.of(['\\notin', '\\in'])} ${this.t.of(['DOMAIN bag', 'set'])}${prime}`,
       () => `CopiesIn(${this.message(s)}, bag${prime}) < 2`,
       () => `{${this.message(s)}} \\subseteq ${this.t.of(['set', 'DOMAIN bag'])}${prime}`,
       () =>
@@ -73,7 +85,10 @@ class MessageWriter {
       () => quantified('A'),
       () => quantified('E'),
       () => `${quantified('E').replace('\\E', '\\A').replace(' : ', ' : ~(')})`,
-      () => this.t.of(prime === '' ? ['set = {}', 'Busy < 2'] : ['UNCHANGED bag', "set' # set", "Busy' = Busy"]),
+      () =>
+        this.t.of(
+          prime === '' ? ['set = {}', 'Busy < 2'] : ['UNCHANGED bag', "set' # set", "Busy' = Busy"],
+        ),
     );
   }
 
@@ -94,7 +109,13 @@ class MessageWriter {
   private nextSet(s: Names): string {
     const m = this.message(s);
     const other = this.message(s);
-    return this.t.of([`set \\cup {${m}}`, 'set', `(set \\ {${m}}) \\cup {${other}}`, `{k \\in set : k.to # ${s.p}}`, 'DOMAIN bag']);
+    return this.t.of([
+      `set \\cup {${m}}`,
+      'set',
+      `(set \\ {${m}}) \\cup {${other}}`,
+      `{k \\in set : k.to # ${s.p}}`,
+      'DOMAIN bag',
+    ]);
   }
 
   private action(s: Names, depth: number): string {

@@ -4,10 +4,23 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { learnLayout } from '../../../../conformance/checker/explore/sampling.ts';
-import { auditOf, initialStatesOf, KeptProgram, successorsOf } from '../../../../conformance/checker/index.ts';
-import { type CheckResult, checkModel, type Model, TlaError } from '../../../../conformance/checker/published.ts';
+import {
+  auditOf,
+  initialStatesOf,
+  KeptProgram,
+  successorsOf,
+} from '../../../../conformance/checker/index.ts';
+import {
+  type CheckResult,
+  checkModel,
+  type Model,
+  TlaError,
+} from '../../../../conformance/checker/published.ts';
 import { THRESHOLDS, type Thresholds } from '../../../../conformance/checker/values/thresholds.ts';
-import { checkInParallel, type ParallelOptions } from '../../../../conformance/engines/embedded/check.ts';
+import {
+  checkInParallel,
+  type ParallelOptions,
+} from '../../../../conformance/engines/embedded/check.ts';
 import { hasCheckpoint } from '../../../../conformance/engines/embedded/checkpoint.ts';
 import { simulateInParallel } from '../../../../conformance/engines/embedded/simulate.ts';
 import { expectSameInThreads } from '../../engines/embedded/graphs.ts';
@@ -51,7 +64,10 @@ export const oneThread: Mode = (trial) => {
 
 /** Compares nothing, but counts whether the other modes get to see a bag. */
 export const withBag: Mode = ({ subject, thresholds, count }) => {
-  if (learnLayout(subject.model(thresholds)).shapes.some((shape) => shape.k === 'set' && shape.pairs)) count('layouts with a bag');
+  if (
+    learnLayout(subject.model(thresholds)).shapes.some((shape) => shape.k === 'set' && shape.pairs)
+  )
+    count('layouts with a bag');
 };
 
 export const beyondLimits: Mode = (trial) => {
@@ -63,23 +79,31 @@ export const beyondLimits: Mode = (trial) => {
 };
 
 /**
- * Small blocks change the order of the states within a level. The counts depend on that order if the search stops early, or if a state stands for
- * others that a random VIEW or SYMMETRY wrongly calls equal. Then each level gets one block, which is never split.
+ * Small blocks change the order of the states within a level. The counts depend on that order if
+ * the search stops early, or if a state stands for others that a random VIEW or SYMMETRY wrongly
+ * calls equal. Then each level gets one block, which is never split.
  */
 function sharedThresholds({ subject, thresholds, answers }: Trial): Thresholds {
-  const isAnyOrder = !/VIEW|SYMMETRY/.test(subject.spec.config) && answers.every((answer) => answer.startsWith('ok'));
+  const isAnyOrder =
+    !/VIEW|SYMMETRY/.test(subject.spec.config) &&
+    answers.every((answer) => answer.startsWith('ok'));
   return isAnyOrder ? thresholds : { ...thresholds, queueBlock: 2 ** 16, splitRows: Infinity };
 }
 
 function searchShared(trial: Trial, options: ParallelOptions): CheckResult {
   const model = trial.subject.model(sharedThresholds(trial));
-  const result = checkInParallel(model, trial.subject.sources, { maxStates: MAX_STATES, alone: 0, ...options });
+  const result = checkInParallel(model, trial.subject.sources, {
+    maxStates: MAX_STATES,
+    alone: 0,
+    ...options,
+  });
   expectResult(trial, result);
   return result;
 }
 
 export const onDisk: Mode = (trial) => {
-  if (searchShared(trial, { workers: 1, memory: 1 }).memory.disk > 0) trial.count('searches on disk');
+  if (searchShared(trial, { workers: 1, memory: 1 }).memory.disk > 0)
+    trial.count('searches on disk');
 };
 
 export const inThreads: Mode = (trial) => {
@@ -99,7 +123,13 @@ export const resumed: Mode = (trial) => {
       try {
         // A search that is interrupted just as it ends saves nothing.
         const resume = hasCheckpoint(checkpoint);
-        searchShared(trial, { workers: 1, memory: 1, checkpoint, resume, ...(run < 2 ? { onProgress: interrupt } : {}) });
+        searchShared(trial, {
+          workers: 1,
+          memory: 1,
+          checkpoint,
+          resume,
+          ...(run < 2 ? { onProgress: interrupt } : {}),
+        });
         if (resume) trial.count('resumed searches');
         return;
       } catch (error) {
@@ -111,7 +141,11 @@ export const resumed: Mode = (trial) => {
   }
 };
 
-function simulation(trial: Trial, thresholds: Thresholds, workers: number): { readonly answer: string; readonly behaviours: string[][] } {
+function simulation(
+  trial: Trial,
+  thresholds: Thresholds,
+  workers: number,
+): { readonly answer: string; readonly behaviours: string[][] } {
   const model = trial.subject.model(thresholds);
   const result = simulateInParallel(model, trial.subject.sources, {
     runs: 8,
@@ -125,28 +159,42 @@ function simulation(trial: Trial, thresholds: Thresholds, workers: number): { re
   for (let n = 0; n < (result.audit?.states ?? 0); n++) trial.count('steps of behaviours');
   return {
     answer: trial.subject.text(result),
-    behaviours: result.behaviours.map(({ states }) => states.map((s) => stateText(model, s.values))),
+    behaviours: result.behaviours.map(({ states }) =>
+      states.map((s) => stateText(model, s.values)),
+    ),
   };
 }
 
-/** The audit checks the behaviours. Their choice and the counts must be the same as with the plain layout. */
+/**
+ * The audit checks the behaviours. Their choice and the counts must be the same as with the plain
+ * layout.
+ */
 export function simulated(workers: number): Mode {
   return (trial) => {
     if (trial.answers.includes('error')) return;
     const found = simulation(trial, trial.thresholds, workers);
     const plain = simulation(trial, PLAIN, 1);
-    // Behaviours go on where the search has stopped, and may meet an error there that only one order of evaluation raises.
-    if (trial.answers.every((answer) => answer.startsWith('ok')) || ![found.answer, plain.answer].includes('error'))
+    // Behaviours go on where the search has stopped, and may meet an error there that only one
+    // order of evaluation raises.
+    if (
+      trial.answers.every((answer) => answer.startsWith('ok')) ||
+      ![found.answer, plain.answer].includes('error')
+    )
       expect(found).toEqual(plain);
   };
 }
 
-/** Audits the first states, and asserts that equal states have equal ids, as `conform` and `replay` assume. */
+/**
+ * Audits the first states, and asserts that equal states have equal ids, as `conform` and `replay`
+ * assume.
+ */
 function expectSteps({ count }: Trial, kept: KeptProgram): void {
   try {
     kept.run((program) => {
       const audit = auditOf(program, 'all', false);
-      const known = new Map(initialStatesOf(program).map((values) => [stateText(kept.model, values), values]));
+      const known = new Map(
+        initialStatesOf(program).map((values) => [stateText(kept.model, values), values]),
+      );
       audit?.initial();
       let expanded = 0;
       for (const values of known.values()) {
@@ -161,13 +209,15 @@ function expectSteps({ count }: Trial, kept: KeptProgram): void {
       }
     });
   } catch (error) {
-    // These steps ignore constraints and violations, so they may reach an error that the search does not.
+    // These steps ignore constraints and violations, so they may reach an error that the search
+    // does not.
     if (!(error instanceof TlaError && error.errorClass === 'evaluation')) throw error;
   }
 }
 
 /** As in `conform` and `replay`. */
-export const stepped: Mode = (trial) => expectSteps(trial, new KeptProgram(trial.subject.model(trial.thresholds)));
+export const stepped: Mode = (trial) =>
+  expectSteps(trial, new KeptProgram(trial.subject.model(trial.thresholds)));
 
 /** As in `validate`, which stores long sequences as trees. */
 export const steppedWithTrees: Mode = (trial) => {
@@ -188,13 +238,19 @@ export const temporal: Mode = (trial) => {
   trial.count(`temporal ${result.verdict}`);
 };
 
-/** Threads must record the same graph as one thread, and the interpreter audits every state and the counterexample. */
+/**
+ * Threads must record the same graph as one thread, and the interpreter audits every state and the
+ * counterexample.
+ */
 export const temporalInThreads: Mode = ({ subject: { spec }, thresholds, count }) => {
   const subject = new Subject(spec, spec.temporalConfig);
   const plain = checkModel(subject.model(), { maxStates: 100, layout: 'plain' });
-  // Timing decides between an error and a violation on the same level, and a thread is too costly for a few states.
+  // Timing decides between an error and a violation on the same level, and a thread is too costly
+  // for a few states.
   if (!plain.complete || plain.distinct < 4) return;
-  const { verdict } = expectSameInThreads(() => subject.model(thresholds), subject.sources, { audit: 'all' });
+  const { verdict } = expectSameInThreads(() => subject.model(thresholds), subject.sources, {
+    audit: 'all',
+  });
   expect(verdict).toBe(plain.verdict);
   count('temporal searches in threads');
 };

@@ -1,4 +1,7 @@
-/** Each operator on operands of every type. TLC accepts some odd ones, and the audit would raise a false alarm if only the compiler did. */
+/**
+ * Each operator on operands of every type. TLC accepts some odd ones, and the audit would raise a
+ * false alarm if only the compiler did.
+ */
 import { expect, it } from 'vitest';
 import { Opinion } from '../../../../conformance/checker/audit/opinion.ts';
 import { evaluated } from '../../../../conformance/checker/explore/stepper.ts';
@@ -23,28 +26,41 @@ AntiFunction(A) ; SetToSeq(A) ; SetToSeqs(A) ; FoldLeft(+, 0, A) ; FoldRightDoma
   .trim()
   .split(/ ; |\n/);
 
-const filled = (form: string, hole: RegExp) => (form.match(hole) ? OPERANDS.map((operand) => form.replace(hole, `(${operand})`)) : [form]);
+const filled = (form: string, hole: RegExp) =>
+  form.match(hole) ? OPERANDS.map((operand) => form.replace(hole, `(${operand})`)) : [form];
 
-it.each(FORMS)('the compiler and the interpreter give the same result for the operator %s on operands of every type', (form) => {
-  const expressions = filled(form, /\bA\b/g).flatMap((half) => filled(half, /\bB\b/g));
-  const definitions = expressions.map((expression, i) => `E${i} == <<${expression}>>`).join('\n');
-  const text = `---- MODULE M ----\nEXTENDS Integers, SequencesExt\nCONSTANT m\n${definitions}\n====`;
-  const model = loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: 'CONSTANT m = m' }, () => undefined);
-  const lazy = new Opinion(model, 'sample');
-  const eager = new Opinion(model, 'sample', 'eager');
-  const disagreements = model.module.definitions.flatMap((op, i) => {
-    const x = bodyOf(op);
-    const id = evaluated(model, x);
-    // The compiler has to list some operands that the interpreter does not.
-    if (id === undefined && expressions[i]?.includes('(Nat)')) return [];
-    const opinion = id === undefined ? eager : lazy;
-    const compiled = id === undefined ? 'error' : opinion.ask({ name: '', x }, () => opinion.u.show(opinion.value(id)));
-    const found = opinion.ask({ name: '', x }, () => opinion.u.show(opinion.interpreter.value(x, undefined, NO_STEP)));
-    const interpreted = found instanceof NoValue ? 'error' : found;
-    return compiled === undefined || interpreted === undefined || compiled === interpreted
-      ? []
-      : `${expressions[i]}: ${compiled}, ${interpreted}`;
-  });
-  expect(disagreements).toEqual([]);
-  expect(lazy.answers + eager.answers).toBeGreaterThan(expressions.length / 2);
-});
+it.each(FORMS)(
+  'the compiler and the interpreter give the same result for the operator %s on operands of every type',
+  (form) => {
+    const expressions = filled(form, /\bA\b/g).flatMap((half) => filled(half, /\bB\b/g));
+    const definitions = expressions.map((expression, i) => `E${i} == <<${expression}>>`).join('\n');
+    const text = `---- MODULE M ----\nEXTENDS Integers, SequencesExt\nCONSTANT m\n${definitions}\n====`;
+    const model = loadModel(
+      { path: 'M.tla', text },
+      { path: 'M.cfg', text: 'CONSTANT m = m' },
+      () => undefined,
+    );
+    const lazy = new Opinion(model, 'sample');
+    const eager = new Opinion(model, 'sample', 'eager');
+    const disagreements = model.module.definitions.flatMap((op, i) => {
+      const x = bodyOf(op);
+      const id = evaluated(model, x);
+      // The compiler has to list some operands that the interpreter does not.
+      if (id === undefined && expressions[i]?.includes('(Nat)')) return [];
+      const opinion = id === undefined ? eager : lazy;
+      const compiled =
+        id === undefined
+          ? 'error'
+          : opinion.ask({ name: '', x }, () => opinion.u.show(opinion.value(id)));
+      const found = opinion.ask({ name: '', x }, () =>
+        opinion.u.show(opinion.interpreter.value(x, undefined, NO_STEP)),
+      );
+      const interpreted = found instanceof NoValue ? 'error' : found;
+      return compiled === undefined || interpreted === undefined || compiled === interpreted
+        ? []
+        : `${expressions[i]}: ${compiled}, ${interpreted}`;
+    });
+    expect(disagreements).toEqual([]);
+    expect(lazy.answers + eager.answers).toBeGreaterThan(expressions.length / 2);
+  },
+);

@@ -4,7 +4,10 @@ import type { Type } from './types.ts';
 export interface Name {
   readonly text: string;
   readonly type: Type;
-  /** Whether it has a value under a prime. That excludes actions, and variables that the action has not assigned yet. */
+  /**
+   * Whether it has a value under a prime. That excludes actions, and variables that the action has
+   * not assigned yet.
+   */
   readonly isPrimable: boolean;
   readonly isGlobal?: boolean;
 }
@@ -18,7 +21,12 @@ export interface Scope {
 
 export const EMPTY: Scope = { names: [] };
 
-export function extend(s: Scope, text: string, type: Type, isPrimable: boolean = text !== '@'): Scope {
+export function extend(
+  s: Scope,
+  text: string,
+  type: Type,
+  isPrimable: boolean = text !== '@',
+): Scope {
   return { ...s, names: [...s.names, { text, type, isPrimable }] };
 }
 
@@ -26,7 +34,10 @@ export function extend(s: Scope, text: string, type: Type, isPrimable: boolean =
 export function primable(s: Scope): Scope {
   if (!s.hasPrimes) return s;
   const isComplete = s.names.every(({ isGlobal, isPrimable }) => !isGlobal || isPrimable);
-  return { names: s.names.filter(({ isPrimable }) => isPrimable), enabled: isComplete ? s.enabled : undefined };
+  return {
+    names: s.names.filter(({ isPrimable }) => isPrimable),
+    enabled: isComplete ? s.enabled : undefined,
+  };
 }
 
 /** The scope of a definition at the top of the module. */

@@ -1,4 +1,6 @@
-/** Random specifications, in every mode of the engine and with low thresholds, against the oracle. */
+/**
+ * Random specifications, in every mode of the engine and with low thresholds, against the oracle.
+ */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { SEED } from '../../../seed.ts';
@@ -22,14 +24,44 @@ interface Row {
 }
 
 const ROWS: readonly Row[] = [
-  { name: 'one thread', modes: [modes.atRealThresholds, modes.oneThread], runs: 70, atLeast: { ok: 25, safety: 1 } },
-  { name: 'sets beyond the limits', modes: [modes.beyondLimits], runs: 15, atLeast: { 'answers with low limits': 4 } },
+  {
+    name: 'one thread',
+    modes: [modes.atRealThresholds, modes.oneThread],
+    runs: 70,
+    atLeast: { ok: 25, safety: 1 },
+  },
+  {
+    name: 'sets beyond the limits',
+    modes: [modes.beyondLimits],
+    runs: 15,
+    atLeast: { 'answers with low limits': 4 },
+  },
   { name: 'states on disk', modes: [modes.onDisk], runs: 20, atLeast: { 'searches on disk': 3 } },
   { name: 'checkpoints', modes: [modes.resumed], runs: 12, atLeast: { 'resumed searches': 2 } },
-  { name: 'simulation', modes: [modes.simulated(1)], runs: 15, atLeast: { 'steps of behaviours': 80 } },
-  { name: 'worker threads', modes: [modes.inThreads, modes.simulated(2)], runs: 5, atLeast: { ok: 1 } },
-  { name: 'single steps', modes: [modes.stepped, modes.steppedWithTrees], runs: 20, atLeast: { 'stepped states': 60 } },
-  { name: 'temporal properties', modes: [modes.temporal], runs: 15, atLeast: { 'temporal ok': 1, 'temporal liveness': 1 } },
+  {
+    name: 'simulation',
+    modes: [modes.simulated(1)],
+    runs: 15,
+    atLeast: { 'steps of behaviours': 80 },
+  },
+  {
+    name: 'worker threads',
+    modes: [modes.inThreads, modes.simulated(2)],
+    runs: 5,
+    atLeast: { ok: 1 },
+  },
+  {
+    name: 'single steps',
+    modes: [modes.stepped, modes.steppedWithTrees],
+    runs: 20,
+    atLeast: { 'stepped states': 60 },
+  },
+  {
+    name: 'temporal properties',
+    modes: [modes.temporal],
+    runs: 15,
+    atLeast: { 'temporal ok': 1, 'temporal liveness': 1 },
+  },
   {
     name: 'messages',
     modes: [modes.withBag, modes.oneThread, modes.stepped, modes.temporal],
@@ -44,7 +76,12 @@ const ROWS: readonly Row[] = [
     hasMessages: true,
     atLeast: { 'layouts with a bag': 2, 'resumed searches': 2, 'steps of behaviours': 20 },
   },
-  { name: 'temporal properties in threads', modes: [modes.temporalInThreads], runs: 10, atLeast: { 'temporal searches in threads': 1 } },
+  {
+    name: 'temporal properties in threads',
+    modes: [modes.temporalInThreads],
+    runs: 10,
+    atLeast: { 'temporal searches in threads': 1 },
+  },
   {
     name: 'messages and temporal properties in threads',
     modes: [modes.temporalInThreads],
@@ -70,22 +107,29 @@ describe('random specifications', () => {
       const count = (what: string): void => {
         seen[what] = (seen[what] ?? 0) + 1;
       };
-      const specifications = tapes(4000).map(row.generate ?? (row.hasMessages ? randomMessageSpecification : randomSpecification));
-      const property = fc.property(specifications, row.hasMessages ? withSegments : lowThresholds, (spec, thresholds) => {
-        const subject = new Subject(spec);
-        const answers = subject.answers();
-        count(answers?.[0]?.split(' ')[0] ?? 'skipped');
-        if (answers === undefined) return;
-        try {
-          for (const mode of row.modes) mode({ subject, thresholds, answers, count });
-        } catch (error) {
-          if (isListedRefusal(error)) return count('skipped');
-          throw new Error(`${spec.text}\n${spec.config}`, { cause: error });
-        }
-      });
+      const specifications = tapes(4000).map(
+        row.generate ?? (row.hasMessages ? randomMessageSpecification : randomSpecification),
+      );
+      const property = fc.property(
+        specifications,
+        row.hasMessages ? withSegments : lowThresholds,
+        (spec, thresholds) => {
+          const subject = new Subject(spec);
+          const answers = subject.answers();
+          count(answers?.[0]?.split(' ')[0] ?? 'skipped');
+          if (answers === undefined) return;
+          try {
+            for (const mode of row.modes) mode({ subject, thresholds, answers, count });
+          } catch (error) {
+            if (isListedRefusal(error)) return count('skipped');
+            throw new Error(`${spec.text}\n${spec.config}`, { cause: error });
+          }
+        },
+      );
       // Shrinking takes minutes, so only longer runs do it.
       fc.assert(property, { numRuns: row.runs * MORE, seed: row.seed, endOnFailure: MORE === 1 });
-      for (const [what, least] of Object.entries(row.atLeast)) expect(seen[what] ?? 0, what).toBeGreaterThanOrEqual(least);
+      for (const [what, least] of Object.entries(row.atLeast))
+        expect(seen[what] ?? 0, what).toBeGreaterThanOrEqual(least);
       expect(seen['skipped'] ?? 0).toBeLessThan((row.runs * MORE) / 2);
     },
   );

@@ -1,4 +1,7 @@
-/** Generates small random specifications with variables of several types, parameterized actions, and a configuration. */
+/**
+ * Generates small random specifications with variables of several types, parameterized actions, and
+ * a configuration.
+ */
 import { nth } from '../../../../conformance/checker/common/cast.ts';
 import { definedAndUsed } from './definitions.ts';
 import { moduleHead, Writer, withoutUnused } from './expressions.ts';
@@ -18,7 +21,10 @@ export interface Specification {
   readonly temporalConfig: string;
 }
 
-/** The elements of the constant P. `p_2` and `p_3` are typed, so they cannot be compared with other kinds of values. */
+/**
+ * The elements of the constant P. `p_2` and `p_3` are typed, so they cannot be compared with other
+ * kinds of values.
+ */
 export const PROCESSES: readonly string[] = ['p1', 'p_2', 'p_3'];
 
 const VARIABLE_TYPES: readonly [Type, ...Type[]] = [
@@ -45,7 +51,9 @@ const VARIABLE_TYPES: readonly [Type, ...Type[]] = [
   { k: 'fn', domain: 'procs', to: { k: 'fn', domain: 'truth', to: INT } },
 ];
 
-/** Operators that take actions, variables and next values, and a module with a variable of its own. */
+/**
+ * Operators that take actions, variables and next values, and a module with a variable of its own.
+ */
 const ACTIONS = `
 Do(A) == A
 Both(A, p) == A /\\ p
@@ -83,9 +91,17 @@ class SpecWriter {
   constructor(t: Tape) {
     this.t = t;
     this.w = new Writer(t, false);
-    this.variables = Array.from({ length: 1 + t.below(4) }, (_, i) => ({ name: `w${i + 1}`, type: t.of(VARIABLE_TYPES) }));
+    this.variables = Array.from({ length: 1 + t.below(4) }, (_, i) => ({
+      name: `w${i + 1}`,
+      type: t.of(VARIABLE_TYPES),
+    }));
     this.definitions = this.w.definitions;
-    const names = this.variables.map(({ name, type }) => ({ text: name, type, isPrimable: true, isGlobal: true }));
+    const names = this.variables.map(({ name, type }) => ({
+      text: name,
+      type,
+      isPrimable: true,
+      isGlobal: true,
+    }));
     const enabled = (s: Scope): string => {
       const v = nth(this.variables, t.below(this.variables.length));
       const inner = { names: s.names.filter(({ text }) => !text.includes('@')) };
@@ -148,7 +164,8 @@ class SpecWriter {
     if (type.k === 'int') return '(0 .. 1)';
     if (type.k === 'bool') return 'BOOLEAN';
     if (type.k === 'proc') return 'P';
-    if (type.k === 'set') return `(SUBSET {${this.bounded(type.of, 0, s)}, ${this.bounded(type.of, 0, s)}})`;
+    if (type.k === 'set')
+      return `(SUBSET {${this.bounded(type.of, 0, s)}, ${this.bounded(type.of, 0, s)}})`;
     if (type.k === 'rec') return `[a : ${this.choices(type.a, s)}, b : ${this.choices(type.b, s)}]`;
     if (type.k === 'fn' && type.domain !== 'grid')
       return `[${DOMAINS[type.domain]} -> {${this.bounded(type.to, 0, s)}, ${this.bounded(type.to, 0, s)}}]`;
@@ -159,7 +176,13 @@ class SpecWriter {
   private changed({ name, type }: Variable, s: Scope): string {
     const { t } = this;
     if (t.rarely(6)) return this.bounded(type, 2, s);
-    const alike = s.names.find((other) => other.text !== name && /^a\d$/.test(other.text) && type.k === 'set' && same(other.type, type));
+    const alike = s.names.find(
+      (other) =>
+        other.text !== name &&
+        /^a\d$/.test(other.text) &&
+        type.k === 'set' &&
+        same(other.type, type),
+    );
     if (alike !== undefined && t.below(2) === 0) return alike.text;
     switch (type.k) {
       case 'set':
@@ -221,11 +244,21 @@ class SpecWriter {
       case 10:
         return this.nested(v, s);
       case 14:
-        return t.of([`Put(${name}, ${this.changed(v, s)})`, `C${name}!Write(${this.changed(v, s)})`]);
+        return t.of([
+          `Put(${name}, ${this.changed(v, s)})`,
+          `C${name}!Write(${this.changed(v, s)})`,
+        ]);
       case 15:
-        return t.of([`Is(${name}', ${this.changed(v, s)})`, `In(${name}', ${this.choices(type, s)})`]);
+        return t.of([
+          `Is(${name}', ${this.changed(v, s)})`,
+          `In(${name}', ${this.choices(type, s)})`,
+        ]);
       case 16:
-        return t.of([`Keep(${name})`, `C${name}!Same`, `C${name}!Choose(${this.choices(type, s)})`]);
+        return t.of([
+          `Keep(${name})`,
+          `C${name}!Same`,
+          `C${name}!Choose(${this.choices(type, s)})`,
+        ]);
       case 17: {
         const x = t.name('z');
         return `Apply(LAMBDA ${x} : ${equation(extend(s, x, INT, !s.hasPrimes))}, ${this.w.expr(INT, 1, s)})`;
@@ -266,7 +299,8 @@ class SpecWriter {
     return t.one(
       () => `Later(1, ${this.assignment(v, s)})`,
       () => `Each(LAMBDA ${n} : ${inner()}, 1)`,
-      () => `(LET RECURSIVE ${f}(_) ${f}(${n}) == (${n} > 0 /\\ ${f}(${n} - 1)) \\/ ${inner()} IN ${f}(1))`,
+      () =>
+        `(LET RECURSIVE ${f}(_) ${f}(${n}) == (${n} > 0 /\\ ${f}(${n} - 1)) \\/ ${inner()} IN ${f}(1))`,
       () => `(LET ${f}[${n} \\in 0 .. 1] == IF ${n} > 0 THEN ${f}[0] ELSE ${inner()} IN ${f}[1])`,
       () => `[${n} \\in 0 .. 1 |-> ${inner()}][1]`,
       () => `(\\A ${n} \\in {1, ${this.bounded(INT, 0, s)}} : ${n} = 1 => ${inner()})`,
@@ -275,7 +309,10 @@ class SpecWriter {
     );
   }
 
-  /** Generates an action: guards, an assignment to every variable in any order, and sometimes a test of the next state. */
+  /**
+   * Generates an action: guards, an assignment to every variable in any order, and sometimes a test
+   * of the next state.
+   */
   private action(i: number): string {
     const { t } = this;
     const params = Array.from({ length: t.below(3) }, (_, n) => ({
@@ -284,15 +321,21 @@ class SpecWriter {
     }));
     let s = params.reduce((scope, p) => extend(scope, p.name, p.type), this.state);
     const conjuncts: string[] = [];
-    for (let n = t.below(2); n > 0; n--) conjuncts.push(`(${this.w.expr(BOOL, 1, s)} \\/ ${this.w.expr(BOOL, 1 + t.below(2), s)})`);
+    for (let n = t.below(2); n > 0; n--)
+      conjuncts.push(`(${this.w.expr(BOOL, 1, s)} \\/ ${this.w.expr(BOOL, 1 + t.below(2), s)})`);
     const rest = [...this.variables];
     while (rest.length > 0) {
       const [v] = rest.splice(t.below(rest.length), 1);
       if (v === undefined) break;
       conjuncts.push(this.assignment(v, s));
       if (rest.length > 0 && !t.rarely(2)) continue;
-      const isAssigned = (text: string) => rest.length === 0 || this.variables.some((one) => one.name === text && !rest.includes(one));
-      s = { ...s, hasPrimes: true, names: s.names.map((n) => ({ ...n, isPrimable: !n.isGlobal || isAssigned(n.text) })) };
+      const isAssigned = (text: string) =>
+        rest.length === 0 || this.variables.some((one) => one.name === text && !rest.includes(one));
+      s = {
+        ...s,
+        hasPrimes: true,
+        names: s.names.map((n) => ({ ...n, isPrimable: !n.isGlobal || isAssigned(n.text) })),
+      };
       if (t.rarely(5)) conjuncts.push(this.w.expr(BOOL, 2, s));
     }
     const name = `A${i}`;
@@ -300,7 +343,9 @@ class SpecWriter {
     this.definitions.push(`${name}${args} ==\n${conjuncts.map((c) => `  /\\ ${c}`).join('\n')}`);
     // A set is passed as it is written, because a quantifier would list it.
     const bound = params.filter((p) => p.type.k !== 'set');
-    const quantified = bound.map((p) => `\\E ${p.name} \\in ${this.choices(p.type, EMPTY)} : `).join('');
+    const quantified = bound
+      .map((p) => `\\E ${p.name} \\in ${this.choices(p.type, EMPTY)} : `)
+      .join('');
     const given = params.map((p) => (bound.includes(p) ? p.name : this.bounded(p.type, 1, EMPTY)));
     const step = `(${quantified}${name}${args && `(${given.join(', ')})`})`;
     this.steps.push(step);
@@ -331,10 +376,15 @@ class SpecWriter {
         `${name}${param && '(z)'} == ${this.w.expr(type, 3, param === '' ? this.state : extend(this.state, 'z', INT))}`,
       );
       const text = param === '' ? name : `${name}(${t.of(['0', '1'])})`;
-      this.state = { ...this.state, names: [...this.state.names, { text, type, isPrimable: true, isGlobal: true }] };
+      this.state = {
+        ...this.state,
+        names: [...this.state.names, { text, type, isPrimable: true, isGlobal: true }],
+      };
     }
     const init = this.variables.map((v) =>
-      t.rarely(3) ? `${v.name} \\in ${this.choices(v.type, EMPTY)}` : `${v.name} = ${this.bounded(v.type, 1, EMPTY)}`,
+      t.rarely(3)
+        ? `${v.name} \\in ${this.choices(v.type, EMPTY)}`
+        : `${v.name} = ${this.bounded(v.type, 1, EMPTY)}`,
     );
     this.definitions.push(`Init ==\n${init.map((c) => `  /\\ ${c}`).join('\n')}`);
     this.definitions.push(`vars == <<${this.variables.map((v) => v.name).join(', ')}>>`);
@@ -356,14 +406,17 @@ class SpecWriter {
     const { t, w } = this;
     const { name, type } = nth(this.variables, t.below(this.variables.length));
     const x = t.name('x');
-    const inner = (scope = s) => (depth > 0 ? this.typical(scope, depth - 1) : w.expr(BOOL, 1, scope));
+    const inner = (scope = s) =>
+      depth > 0 ? this.typical(scope, depth - 1) : w.expr(BOOL, 1, scope);
     return t.one(
       () => `(${name} \\in ${w.universe(type)})`,
       () => (type.k === 'set' ? `(${name} \\subseteq ${w.universe(type.of)})` : `Do(${inner()})`),
       () => `(${inner()} /\\ ${inner()})`,
       () => `(${w.expr(BOOL, 1, s)} => ${inner()})`,
       () =>
-        type.k === 'set' ? `(\\A ${x} \\in ${name} : ${inner(extend(s, x, type.of))})` : `(\\A ${x} \\in P : ${inner(extend(s, x, PROC))})`,
+        type.k === 'set'
+          ? `(\\A ${x} \\in ${name} : ${inner(extend(s, x, type.of))})`
+          : `(\\A ${x} \\in P : ${inner(extend(s, x, PROC))})`,
     );
   }
 
@@ -372,7 +425,8 @@ class SpecWriter {
     const { t, w } = this;
     const s = { ...this.state, hasPrimes: true };
     const v = nth(this.variables, t.below(this.variables.length));
-    const defined = () => `(${definedAndUsed(t, w, v.type, 0, s)} ${t.of(['#', '='])} ${v.name}${t.of(['', "'"])})`;
+    const defined = () =>
+      `(${definedAndUsed(t, w, v.type, 0, s)} ${t.of(['#', '='])} ${v.name}${t.of(['', "'"])})`;
     return t.one(
       () => w.expr(BOOL, 2 + t.below(2), s),
       defined,
@@ -386,7 +440,15 @@ class SpecWriter {
   private temporal(p: string, q: string, depth: number): string {
     const { t } = this;
     const step = t.of(['Next', ...this.steps]);
-    const simple = t.of([`[]<>${p}`, `<>[]${q}`, `${p} ~> ${q}`, `<>${p}`, `[](${p} => []${q})`, `[]<><<${step}>>_vars`, `WF_w1(${step})`]);
+    const simple = t.of([
+      `[]<>${p}`,
+      `<>[]${q}`,
+      `${p} ~> ${q}`,
+      `<>${p}`,
+      `[](${p} => []${q})`,
+      `[]<><<${step}>>_vars`,
+      `WF_w1(${step})`,
+    ]);
     if (depth === 0 || t.below(2) === 0) return `(${simple})`;
     const other = this.temporal(q, p, depth - 1);
     return t.of([
@@ -406,25 +468,39 @@ class SpecWriter {
     const predicate = (name: string): string => {
       const enabled = (): string => `(ENABLED ${t.of(['Next', ...this.steps])})`;
       const part = (): string =>
-        t.rarely(8) ? enabled() : t.rarely(12) ? this.ofCell() : t.rarely(4) ? this.typical() : this.w.expr(BOOL, 3, this.state);
-      this.definitions.push(`${name} == ${t.below(2) === 0 ? part() : `(${part()} ${t.of(['\\/', '\\/', '/\\'])} ${part()})`}`);
+        t.rarely(8)
+          ? enabled()
+          : t.rarely(12)
+            ? this.ofCell()
+            : t.rarely(4)
+              ? this.typical()
+              : this.w.expr(BOOL, 3, this.state);
+      this.definitions.push(
+        `${name} == ${t.below(2) === 0 ? part() : `(${part()} ${t.of(['\\/', '\\/', '/\\'])} ${part()})`}`,
+      );
       return name;
     };
-    const some = (n: number, name: string): readonly string[] => (t.rarely(n) ? [predicate(name)] : []);
+    const some = (n: number, name: string): readonly string[] =>
+      t.rarely(n) ? [predicate(name)] : [];
     const invariants = some(2, 'Inv');
     const constraints = some(4, 'Bound');
     const actionConstraints = t.rarely(2) ? ['Kept'] : [];
-    if (actionConstraints.length > 0) this.definitions.push(`Kept == ${this.ofStep()} \\/ ${this.ofStep()}`);
+    if (actionConstraints.length > 0)
+      this.definitions.push(`Kept == ${this.ofStep()} \\/ ${this.ofStep()}`);
     const steps = t.rarely(2) ? ['Rule'] : [];
     if (steps.length > 0) {
       const sub = t.of(['vars', t.of(this.variables.length === 1 ? ['w1'] : ['w1', 'w2'])]);
       this.definitions.push(`Rule == [][${this.ofStep()}]_${sub}`);
     }
     // The audit compares a view's whole value, so no difference inside it is lost.
-    const probe = (): string => this.w.own(t.rarely(2) ? BOOL : this.w.someType(this.state), 1, this.state);
+    const probe = (): string =>
+      this.w.own(t.rarely(2) ? BOOL : this.w.someType(this.state), 1, this.state);
     const view = t.rarely(2) ? 'View' : undefined;
     const symmetry = view === undefined && steps.length === 0 && t.rarely(3) ? 'Perms' : undefined;
-    if (view !== undefined) this.definitions.push(`View == <<${probe()}, ${probe()}, ${probe()}, ${t.rarely(4) ? 'w1' : 'vars'}>>`);
+    if (view !== undefined)
+      this.definitions.push(
+        `View == <<${probe()}, ${probe()}, ${probe()}, ${t.rarely(4) ? 'w1' : 'vars'}>>`,
+      );
     const checkDeadlock = t.rarely(4);
     const p = predicate('First');
     const q = predicate('Second');
@@ -434,8 +510,13 @@ class SpecWriter {
     );
     // A comparison with constants has a fast path, which must still report a value of another type.
     const compared = t.rarely(8) ? ['Compared'] : [];
-    if (compared.length > 0) this.definitions.push(`Compared == w1 ${t.of(['# 1', '\\notin P', '# "a"', '# TRUE'])} \\/ w1 = w1`);
-    const cells = this.variables.map((v) => `C${v.name} == INSTANCE Cell WITH cell <- ${v.name}`).join('\n');
+    if (compared.length > 0)
+      this.definitions.push(
+        `Compared == w1 ${t.of(['# 1', '\\notin P', '# "a"', '# TRUE'])} \\/ w1 = w1`,
+      );
+    const cells = this.variables
+      .map((v) => `C${v.name} == INSTANCE Cell WITH cell <- ${v.name}`)
+      .join('\n');
     const lines = [
       `CONSTANT P = {${PROCESSES.join(', ')}}`,
       t.below(2) === 0 ? 'SPECIFICATION Spec' : 'INIT Init\nNEXT Next',
@@ -456,7 +537,10 @@ class SpecWriter {
   }
 }
 
-/** Any state may follow any state, and the value of each generated expression decides something, so that no wrong value goes unnoticed. */
+/**
+ * Any state may follow any state, and the value of each generated expression decides something, so
+ * that no wrong value goes unnoticed.
+ */
 function denseSpecification(t: Tape): Specification {
   const w = new Writer(t, false);
   const names = ['u', 'v'].map((text) => ({ text, type: INT, isPrimable: true, isGlobal: true }));

@@ -1,6 +1,6 @@
 /**
- * Generators read their choices from a tape of numbers. 0 is the simplest choice, and an exhausted tape returns 0, so the generated text shrinks when
- * fast-check shrinks the tape.
+ * Generators read their choices from a tape of numbers. 0 is the simplest choice, and an exhausted
+ * tape returns 0, so the generated text shrinks when fast-check shrinks the tape.
  */
 import fc from 'fast-check';
 
@@ -50,6 +50,10 @@ export class Tape {
 
 /** Tapes of up to `length` numbers. */
 export function tapes(length: number): fc.Arbitrary<Tape> {
-  const numbers = fc.array(fc.nat({ max: 5039 }), { minLength: Math.floor(length / 2), maxLength: length, size: 'max' });
+  const numbers = fc.array(fc.nat({ max: 5039 }), {
+    minLength: Math.floor(length / 2),
+    maxLength: length,
+    size: 'max',
+  });
   return fc.noBias(numbers).map((n) => new Tape(n));
 }

@@ -2,7 +2,10 @@
 import fc from 'fast-check';
 import { THRESHOLDS, type Thresholds } from '../../../../conformance/checker/values/thresholds.ts';
 
-/** Mostly a low value, and now and then the real one, so that the two sides of different thresholds meet. */
+/**
+ * Mostly a low value, and now and then the real one, so that the two sides of different thresholds
+ * meet.
+ */
 function low(name: keyof Thresholds, ...values: readonly number[]): fc.Arbitrary<number> {
   return fc.constantFrom(...values, ...values, THRESHOLDS[name]);
 }
@@ -57,7 +60,9 @@ const LOWERED: { readonly [K in keyof Thresholds]: fc.Arbitrary<number> } = {
 };
 
 /** No answer may depend on these. */
-export const lowThresholds: fc.Arbitrary<Thresholds> = fc.record(LOWERED, { noNullPrototype: true });
+export const lowThresholds: fc.Arbitrary<Thresholds> = fc.record(LOWERED, {
+  noNullPrototype: true,
+});
 
 /** The same, but a small model gets segments and a cache. */
 export const withSegments: fc.Arbitrary<Thresholds> = lowThresholds.map((thresholds) => ({
@@ -68,7 +73,10 @@ export const withSegments: fc.Arbitrary<Thresholds> = lowThresholds.map((thresho
   cachedEdges: thresholds.cachedEdges || THRESHOLDS.cachedEdges,
 }));
 
-/** With these limits, most sets count as too large to list. The engine may refuse a model then, but not give another answer. */
+/**
+ * With these limits, most sets count as too large to list. The engine may refuse a model then, but
+ * not give another answer.
+ */
 export function withLowLimits(thresholds: Thresholds): Thresholds {
   return { ...thresholds, maxSet: 3, maxPowerSet: 6, maxTested: 30, maxUnionWalk: 12 };
 }

@@ -59,7 +59,11 @@ export function randomType(t: Tape, depth: number): Type {
     case 4:
       return seqOf(part());
     case 5:
-      return { k: 'fn', domain: t.of(['small', 'pair', 'triple', 'words', 'truth', 'grid']), to: part() };
+      return {
+        k: 'fn',
+        domain: t.of(['small', 'pair', 'triple', 'words', 'truth', 'grid']),
+        to: part(),
+      };
     case 6:
       return { k: 'rec', a: part(), b: part() };
     default:
@@ -69,9 +73,13 @@ export function randomType(t: Tape, depth: number): Type {
 
 /** A type that differs in one part, as after a typing mistake. */
 export function nearType(t: Tape, type: Type): Type {
-  if (t.rarely(4)) return 'of' in type ? { k: type.k === 'set' ? 'seq' : 'set', of: type.of } : setOf(type);
+  if (t.rarely(4))
+    return 'of' in type ? { k: type.k === 'set' ? 'seq' : 'set', of: type.of } : setOf(type);
   if ('of' in type) return { ...type, of: nearType(t, type.of) };
-  if (type.k === 'fn') return t.rarely(3) ? { ...type, domain: t.of(['words', 'pair']) } : { ...type, to: nearType(t, type.to) };
+  if (type.k === 'fn')
+    return t.rarely(3)
+      ? { ...type, domain: t.of(['words', 'pair']) }
+      : { ...type, to: nearType(t, type.to) };
   if (type.k === 'rec') return { ...type, a: nearType(t, type.a) };
   if (type.k === 'tuple') return { ...type, second: nearType(t, type.second) };
   return type.k === 'int' ? STR : INT;

@@ -1,6 +1,7 @@
 /**
- * Decides whether a graph has a behaviour that satisfies some temporal formulas. Unlike the checker, it builds no automaton: it labels each state with
- * every guess of which `<>` formulas hold there, and looks for a cycle that keeps all promises.
+ * Decides whether a graph has a behaviour that satisfies some temporal formulas. Unlike the
+ * checker, it builds no automaton: it labels each state with every guess of which `<>` formulas
+ * hold there, and looks for a cycle that keeps all promises.
  */
 import { type Bound, bindings, evaluate, STATES } from './evaluate.ts';
 import { make, operand, type Term } from './terms.ts';
@@ -34,7 +35,8 @@ const MAX_EVENTUALITIES = 7;
 /** The conjuncts of a formula, through `/\` and `\A`. */
 export function conjuncts(t: Term, bound: Bound = {}): readonly (readonly [Term, Bound])[] {
   if (t.level === 3 && t.op === 'and') return t.args.flatMap((part) => conjuncts(part, bound));
-  if (t.level === 3 && t.op === 'all') return bindings(t, bound).flatMap((inner) => conjuncts(operand(t, 1), inner));
+  if (t.level === 3 && t.op === 'all')
+    return bindings(t, bound).flatMap((inner) => conjuncts(operand(t, 1), inner));
   return [[t, bound]];
 }
 
@@ -62,7 +64,8 @@ class Formulas {
     }
     const a = operand(t, 0);
     const same = (other: Term): Truth => this.truth(other, bound);
-    const not = (other: Term): Term => (other.op === 'not' ? operand(other, 0) : make('not', other));
+    const not = (other: Term): Term =>
+      other.op === 'not' ? operand(other, 0) : make('not', other);
     const often = (other: Term): Term => make('always', make('eventually', other));
     switch (t.op) {
       case 'eventually': {
@@ -79,7 +82,9 @@ class Formulas {
       case 'all':
       case 'or':
       case 'some': {
-        const parts = t.binds ? bindings(t, bound).map((inner) => this.truth(operand(t, 1), inner)) : t.args.map(same);
+        const parts = t.binds
+          ? bindings(t, bound).map((inner) => this.truth(operand(t, 1), inner))
+          : t.args.map(same);
         const method = t.op === 'and' || t.op === 'all' ? 'every' : 'some';
         return (step, guess) => parts[method]((part) => part(step, guess));
       }
@@ -103,19 +108,28 @@ class Formulas {
   }
 }
 
-const keyOf = (t: Term, bound: Bound): string => `${t.text} ${t.free.map(({ text }) => bound[text])}`;
+const keyOf = (t: Term, bound: Bound): string =>
+  `${t.text} ${t.free.map(({ text }) => bound[text])}`;
 
 const taken = (fairness: Term): Term => make('angle', ...fairness.args);
 
 /** @returns undefined if the formulas are too large */
-export function hasBehaviour(graph: Graph, all: readonly (readonly [Term, Bound])[]): boolean | undefined {
+export function hasBehaviour(
+  graph: Graph,
+  all: readonly (readonly [Term, Bound])[],
+): boolean | undefined {
   const formulas = new Formulas(graph);
   const duties: Duty[] = [];
   const atStart: Truth[] = [];
   for (const [t, bound] of all) {
     const truth = (part: Term): Truth => formulas.truth(part, bound);
-    if (t.op === 'WF') duties.push({ asks: () => true, answers: truth(make('=>', make('enabled', taken(t)), taken(t))) });
-    else if (t.op === 'SF') duties.push({ asks: truth(make('enabled', taken(t))), answers: truth(taken(t)) });
+    if (t.op === 'WF')
+      duties.push({
+        asks: () => true,
+        answers: truth(make('=>', make('enabled', taken(t)), taken(t))),
+      });
+    else if (t.op === 'SF')
+      duties.push({ asks: truth(make('enabled', taken(t))), answers: truth(taken(t)) });
     else atStart.push(truth(t));
   }
   const { eventualities } = formulas;
@@ -128,11 +142,17 @@ export function hasBehaviour(graph: Graph, all: readonly (readonly [Term, Bound]
   const edges: Edge[] = [];
   graph.steps.forEach(([from, to], step) => {
     for (let after = 0; after < 1 << bits; after++) {
-      const guess = eventualities.reduce((known, body, bit) => (body(step, known) ? known | (1 << bit) : known), after);
+      const guess = eventualities.reduce(
+        (known, body, bit) => (body(step, known) ? known | (1 << bit) : known),
+        after,
+      );
       edges.push({ from: (from << bits) | guess, to: (to << bits) | after, step, guess });
     }
   });
-  const first = edges.filter(({ from, step, guess }) => graph.initial.includes(from >> bits) && atStart.every((one) => one(step, guess)));
+  const first = edges.filter(
+    ({ from, step, guess }) =>
+      graph.initial.includes(from >> bits) && atStart.every((one) => one(step, guess)),
+  );
   return hasFairCycle(
     edges,
     first.map(({ to }) => to),
@@ -140,17 +160,29 @@ export function hasBehaviour(graph: Graph, all: readonly (readonly [Term, Bound]
   );
 }
 
-function hasFairCycle(edges: readonly Edge[], roots: readonly number[], duties: readonly Duty[]): boolean {
+function hasFairCycle(
+  edges: readonly Edge[],
+  roots: readonly number[],
+  duties: readonly Duty[],
+): boolean {
   return components(edges, roots).some((inside) => {
-    const unmet = duties.filter(({ answers }) => !inside.some(({ step, guess }) => answers(step, guess)));
+    const unmet = duties.filter(
+      ({ answers }) => !inside.some(({ step, guess }) => answers(step, guess)),
+    );
     const rest = inside.filter(({ step, guess }) => !unmet.some(({ asks }) => asks(step, guess)));
     const starts = rest.map(({ from }) => from);
     return rest.length === inside.length || hasFairCycle(rest, starts, duties);
   });
 }
 
-/** The edges within each strongly connected component that the roots reach, by Kosaraju's two searches. */
-function components(edges: readonly Edge[], roots: readonly number[]): readonly (readonly Edge[])[] {
+/**
+ * The edges within each strongly connected component that the roots reach, by Kosaraju's two
+ * searches.
+ */
+function components(
+  edges: readonly Edge[],
+  roots: readonly number[],
+): readonly (readonly Edge[])[] {
   const out = grouped(edges, ({ from }) => from);
   const into = grouped(edges, ({ to }) => to);
   const waiting = new Set<number>();
@@ -169,12 +201,18 @@ function components(edges: readonly Edge[], roots: readonly number[]): readonly 
     for (const { from } of into.get(node) ?? []) backward(from, leader);
   };
   for (const node of finished.reverse()) backward(node, node);
-  const inside = edges.filter(({ from, to }) => leaders.has(from) && leaders.get(from) === leaders.get(to));
+  const inside = edges.filter(
+    ({ from, to }) => leaders.has(from) && leaders.get(from) === leaders.get(to),
+  );
   return [...grouped(inside, ({ from }) => leaders.get(from) ?? 0).values()];
 }
 
-function grouped(edges: readonly Edge[], groupOf: (edge: Edge) => number): ReadonlyMap<number, readonly Edge[]> {
+function grouped(
+  edges: readonly Edge[],
+  groupOf: (edge: Edge) => number,
+): ReadonlyMap<number, readonly Edge[]> {
   const groups = new Map<number, Edge[]>();
-  for (const edge of edges) if (groups.get(groupOf(edge))?.push(edge) === undefined) groups.set(groupOf(edge), [edge]);
+  for (const edge of edges)
+    if (groups.get(groupOf(edge))?.push(edge) === undefined) groups.set(groupOf(edge), [edge]);
   return groups;
 }

@@ -1,4 +1,7 @@
-/** Tapes that depend only on a text, so that leaving out one part of a project does not change the others. */
+/**
+ * Tapes that depend only on a text, so that leaving out one part of a project does not change the
+ * others.
+ */
 import { createHash } from 'node:crypto';
 import { Tape } from '../oracle/tape.ts';
 

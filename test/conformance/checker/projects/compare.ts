@@ -53,8 +53,16 @@ export function series(seed: number, count: number, first = 0): readonly Project
 }
 
 export function described({ project, ours, tlc }: Compared): string {
-  const answers = Object.entries({ Expected: project.expected, Lockstep: ours, ...(tlc && { TLC: tlc }) });
-  return [`Project ${project.seed}`, ...answers.map(([who, answer]) => `  ${who}: ${JSON.stringify(answer)}`), ''].join('\n');
+  const answers = Object.entries({
+    Expected: project.expected,
+    Lockstep: ours,
+    ...(tlc && { TLC: tlc }),
+  });
+  return [
+    `Project ${project.seed}`,
+    ...answers.map(([who, answer]) => `  ${who}: ${JSON.stringify(answer)}`),
+    '',
+  ].join('\n');
 }
 
 /** How often each outcome occurs. */

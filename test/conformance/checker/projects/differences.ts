@@ -13,8 +13,16 @@ export interface Tolerated {
   readonly isOld?: true;
 }
 
-const ARGUMENTS = ['subscript as an operator', 'action as an argument', 'temporal formula as an argument', 'operator as an argument'];
-const IN_ENABLED = ['argument under ENABLED in an instance', 'expression for a variable in ENABLED'];
+const ARGUMENTS = [
+  'subscript as an operator',
+  'action as an argument',
+  'temporal formula as an argument',
+  'operator as an argument',
+];
+const IN_ENABLED = [
+  'argument under ENABLED in an instance',
+  'expression for a variable in ENABLED',
+];
 
 /** Where Lockstep does not give the known answer. None of these is a pass. */
 export const OF_LOCKSTEP: readonly Tolerated[] = [
@@ -28,7 +36,8 @@ export const OF_LOCKSTEP: readonly Tolerated[] = [
     name: 'a replaced subscript is not about the variables of its instance',
     manual: 'a subscript from outside the instance may lack a next value',
     features: ['expression for a variable in ENABLED'],
-    answer: /^error The action A of <<A>>_v, WF_v\(A\) or SF_v\(A\) does not specify the next value/,
+    answer:
+      /^error The action A of <<A>>_v, WF_v\(A\) or SF_v\(A\) does not specify the next value/,
   },
   {
     name: 'Lockstep refuses ENABLED within itself',
@@ -103,7 +112,8 @@ export const OF_TLC: readonly Tolerated[] = [
     name: 'TLC fails on an action or a temporal formula as an argument',
     manual: 'actions and temporal formulas as arguments',
     features: ARGUMENTS,
-    answer: /^(refused 1000 java.lang.ClassCastException|refused 2272 |error .*TLC encountered a temporal formula)/,
+    answer:
+      /^(refused 1000 java.lang.ClassCastException|refused 2272 |error .*TLC encountered a temporal formula)/,
   },
   {
     name: 'TLC takes the level of a replaced definition',
@@ -111,7 +121,11 @@ export const OF_TLC: readonly Tolerated[] = [
     features: ['override raises a level'],
     answer: /^(refused 2213 |error .*TLC encountered a temporal formula)/,
   },
-  { name: 'TLC refuses a tautology', manual: 'trivially true temporal properties', answer: /^refused 2253 / },
+  {
+    name: 'TLC refuses a tautology',
+    manual: 'trivially true temporal properties',
+    answer: /^refused 2253 /,
+  },
   {
     name: 'TLC refuses a primed parameter of a recursive operator',
     manual: 'primed parameters of `RECURSIVE` operators',
@@ -143,14 +157,24 @@ export const OF_TLC: readonly Tolerated[] = [
   },
 ];
 
-export function isRight({ expected }: Project, { verdict, distinct, message = '' }: Answer): boolean {
+export function isRight(
+  { expected }: Project,
+  { verdict, distinct, message = '' }: Answer,
+): boolean {
   // If a finite path violates a temporal property, `check` counts that as safety.
-  const isOfPath = verdict === 'safety' && expected.verdict === 'liveness' && /^Property \S+ is violated$/.test(message);
+  const isOfPath =
+    verdict === 'safety' &&
+    expected.verdict === 'liveness' &&
+    /^Property \S+ is violated$/.test(message);
   return isOfPath || (verdict === expected.verdict && distinct === expected.distinct);
 }
 
 /** The name of the difference, if it is tolerated. */
-export function tolerated(list: readonly Tolerated[], project: Project, { verdict, message, isOld }: Answer): string | undefined {
+export function tolerated(
+  list: readonly Tolerated[],
+  project: Project,
+  { verdict, message, isOld }: Answer,
+): string | undefined {
   const applies = ({ features, answer, isOld: needsOld }: Tolerated): boolean =>
     (isOld === true || needsOld === undefined) &&
     (features?.some((one) => project.features.has(one)) ?? true) &&

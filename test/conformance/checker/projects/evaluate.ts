@@ -1,11 +1,17 @@
-/** Evaluates terms by brute force. It uses nothing of the checker. A state is the number `x * SIZE + y`. */
+/**
+ * Evaluates terms by brute force. It uses nothing of the checker. A state is the number
+ * `x * SIZE + y`.
+ */
 import { operand, SIZE, type Term } from './terms.ts';
 
 export const STATES: readonly number[] = Array.from({ length: SIZE * SIZE }, (_, i) => i);
 
 export type Bound = Readonly<Record<string, number>>;
 
-/** Booleans are 0 and 1, a set has one bit for each element, and a tuple has one digit for each item. */
+/**
+ * Booleans are 0 and 1, a set has one bit for each element, and a tuple has one digit for each
+ * item.
+ */
 export function evaluate(t: Term, now: number, next: number, bound: Bound): number {
   switch (t.op) {
     case 'literal':
@@ -27,7 +33,12 @@ export function evaluate(t: Term, now: number, next: number, bound: Bound): numb
     case 'some':
       return Number(bindings(t, bound).some((inner) => evaluate(operand(t, 1), now, next, inner)));
     case 'if':
-      return evaluate(operand(t, evaluate(operand(t, 0), now, next, bound) ? 1 : 2), now, next, bound);
+      return evaluate(
+        operand(t, evaluate(operand(t, 0), now, next, bound) ? 1 : 2),
+        now,
+        next,
+        bound,
+      );
     case 'not':
       return 1 - evaluate(operand(t, 0), now, next, bound);
     case 'prime':
@@ -38,9 +49,16 @@ export function evaluate(t: Term, now: number, next: number, bound: Bound): numb
       return Number(STATES.some((state) => evaluate(operand(t, 0), now, state, bound)));
     case 'box':
     case 'angle':
-      return isUnchanged(operand(t, 1), now, next, bound) ? Number(t.op === 'box') : evaluate(operand(t, 0), now, next, bound);
+      return isUnchanged(operand(t, 1), now, next, bound)
+        ? Number(t.op === 'box')
+        : evaluate(operand(t, 0), now, next, bound);
     default: {
-      const left = evaluate(operand(t, 0), t.op === 'becomes' || t.op === 'becomesOneOf' ? next : now, next, bound);
+      const left = evaluate(
+        operand(t, 0),
+        t.op === 'becomes' || t.op === 'becomesOneOf' ? next : now,
+        next,
+        bound,
+      );
       return Number(binary(t.op, left, evaluate(operand(t, 1), now, next, bound)));
     }
   }
@@ -79,5 +97,8 @@ export function elementsOf(set: number): readonly number[] {
 
 /** The bindings for the body of a quantifier. Its set is constant. */
 export function bindings(quantifier: Term, bound: Bound): readonly Bound[] {
-  return elementsOf(evaluate(operand(quantifier, 0), 0, 0, bound)).map((value) => ({ ...bound, [quantifier.binds?.text ?? '']: value }));
+  return elementsOf(evaluate(operand(quantifier, 0), 0, 0, bound)).map((value) => ({
+    ...bound,
+    [quantifier.binds?.text ?? '']: value,
+  }));
 }

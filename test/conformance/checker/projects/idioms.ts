@@ -33,12 +33,16 @@ export const idiom: Disguise = (site) => {
 /** Writes two nested quantifiers as one. */
 export const twoBounds: Disguise = ({ writer, term, scope, tape }) => {
   const inside = term.args[1];
-  if (!term.binds || inside?.op !== term.op || !inside.binds || scope.known.has(inside.text)) return undefined;
+  if (!term.binds || inside?.op !== term.op || !inside.binds || scope.known.has(inside.text))
+    return undefined;
   if (operand(inside, 0).free.includes(term.binds) || !tape.rarely(3)) return undefined;
   const [[a, b], inner] = bind(scope, [term.binds, inside.binds].map(asValue));
-  const [first, second] = [term, inside].map((t) => writer.write(operand(t, 0), { ...scope, taken: inner.taken, isConstant: true }));
+  const [first, second] = [term, inside].map((t) =>
+    writer.write(operand(t, 0), { ...scope, taken: inner.taken, isConstant: true }),
+  );
   const bounds = tape.one(
-    () => (first === second ? `${a}, ${b} \\in ${first}` : `${a} \\in ${first}, ${b} \\in ${second}`),
+    () =>
+      first === second ? `${a}, ${b} \\in ${first}` : `${a} \\in ${first}, ${b} \\in ${second}`,
     () => `<<${a}, ${b}>> \\in ${first} \\X ${second}`,
   );
   return `(${term.op === 'all' ? '\\A' : '\\E'} ${bounds} : ${writer.write(operand(inside, 1), inner)})`;
@@ -47,6 +51,9 @@ export const twoBounds: Disguise = ({ writer, term, scope, tape }) => {
 /** Writes a conjunction or disjunction as a list with bullets. */
 export const bullets: Disguise = ({ writer, term, scope }) => {
   if (term.op !== 'and' && term.op !== 'or') return undefined;
-  const items = term.args.map((arg) => `\n${term.op === 'and' ? '/\\' : '\\/'} ${writer.write(arg, scope).replaceAll('\n', '\n  ')}`);
+  const items = term.args.map(
+    (arg) =>
+      `\n${term.op === 'and' ? '/\\' : '\\/'} ${writer.write(arg, scope).replaceAll('\n', '\n  ')}`,
+  );
   return `(${items.join('').replaceAll('\n', '\n  ')})`;
 };

@@ -15,8 +15,12 @@ it('definitions, modules, instances and overrides do not change the answer of a 
 });
 
 it('the manual lists every difference that the generated projects tolerate', () => {
-  const manual = readFileSync(new URL('../../../../docs/model-checker.md', import.meta.url), 'utf8').replace(/\s+/g, ' ');
-  const section = (title: string): string => manual.slice(manual.indexOf(`## ${title}`)).split(' ## ')[0] ?? '';
+  const manual = readFileSync(
+    new URL('../../../../docs/model-checker.md', import.meta.url),
+    'utf8',
+  ).replace(/\s+/g, ' ');
+  const section = (title: string): string =>
+    manual.slice(manual.indexOf(`## ${title}`)).split(' ## ')[0] ?? '';
   for (const one of OF_LOCKSTEP) expect(section('What is refused')).toContain(one.manual);
   for (const one of OF_TLC) expect(section('Differences from TLC')).toContain(one.manual);
 });

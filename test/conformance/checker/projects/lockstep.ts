@@ -1,5 +1,11 @@
 /** Lockstep's answer for a project. */
-import { checkModel, Heap, loadModel, type Source, TlaError } from '../../../../conformance/checker/published.ts';
+import {
+  checkModel,
+  Heap,
+  loadModel,
+  type Source,
+  TlaError,
+} from '../../../../conformance/checker/published.ts';
 import { THRESHOLDS } from '../../../../conformance/checker/values/thresholds.ts';
 import type { Answer } from './meaning.ts';
 import type { Project } from './project.ts';
@@ -9,9 +15,13 @@ export type Mode = 'usual' | 'late' | 'early';
 
 export function lockstepAnswer({ files }: Pick<Project, 'files'>, mode: Mode = 'usual'): Answer {
   const source = (path: string): Source => ({ path, text: files[path] ?? '' });
-  const read = (name: string): Source | undefined => (`${name}.tla` in files ? source(`${name}.tla`) : undefined);
+  const read = (name: string): Source | undefined =>
+    `${name}.tla` in files ? source(`${name}.tla`) : undefined;
   try {
-    const heap = new Heap(undefined, mode === 'early' ? { ...THRESHOLDS, firstCycleCheck: 2 } : THRESHOLDS);
+    const heap = new Heap(
+      undefined,
+      mode === 'early' ? { ...THRESHOLDS, firstCycleCheck: 2 } : THRESHOLDS,
+    );
     const model = loadModel(source('Main.tla'), source('Main.cfg'), read, heap);
     const result = checkModel(model, mode === 'late' ? { cycles: 'at the end' } : {});
     const { verdict, distinct, generated, error, message } = result;
@@ -20,7 +30,13 @@ export function lockstepAnswer({ files }: Pick<Project, 'files'>, mode: Mode = '
     return { verdict: verdict === 'incomplete' ? 'error' : verdict, message };
   } catch (error) {
     if (!(error instanceof TlaError)) return { verdict: 'crash', message: String(error) };
-    const place = error.loc === undefined ? '' : ` (${error.loc.source.path}:${error.loc.line}:${error.loc.col})`;
-    return { verdict: error.errorClass === 'evaluation' ? 'error' : 'refused', message: `${error.message}${place}` };
+    const place =
+      error.loc === undefined
+        ? ''
+        : ` (${error.loc.source.path}:${error.loc.line}:${error.loc.col})`;
+    return {
+      verdict: error.errorClass === 'evaluation' ? 'error' : 'refused',
+      message: `${error.message}${place}`,
+    };
   }
 }

@@ -19,7 +19,15 @@ export interface Meaning {
 }
 
 export interface Answer {
-  readonly verdict: 'ok' | 'safety' | 'liveness' | 'deadlock' | 'assumption' | 'refused' | 'error' | 'crash';
+  readonly verdict:
+    | 'ok'
+    | 'safety'
+    | 'liveness'
+    | 'deadlock'
+    | 'assumption'
+    | 'refused'
+    | 'error'
+    | 'crash';
   /** The counts of a complete search. */
   readonly distinct?: number | undefined;
   readonly generated?: number | undefined;
@@ -41,10 +49,13 @@ interface Space extends Graph {
 const spaces = new Map<string, Space>();
 
 export function spaceOf({ init, next, constraints, actionConstraints }: Meaning): Space {
-  const key = [[init, next], constraints, actionConstraints].map((terms) => terms.map(({ text }) => text)).join(';');
+  const key = [[init, next], constraints, actionConstraints]
+    .map((terms) => terms.map(({ text }) => text))
+    .join(';');
   const known = spaces.get(key);
   if (known !== undefined) return known;
-  const isKept = (state: number): boolean => constraints.every((t) => evaluate(t, state, state, {}));
+  const isKept = (state: number): boolean =>
+    constraints.every((t) => evaluate(t, state, state, {}));
   const allInitial = STATES.filter((state) => evaluate(init, state, state, {}));
   const initial = allInitial.filter(isKept);
   const reached = new Set(initial);
@@ -57,26 +68,47 @@ export function spaceOf({ init, next, constraints, actionConstraints }: Meaning)
     steps.push([from, from]);
     for (const to of successors) {
       allSteps.push([from, to]);
-      if (to === from || !isKept(to) || !actionConstraints.every((t) => evaluate(t, from, to, {}))) continue;
+      if (to === from || !isKept(to) || !actionConstraints.every((t) => evaluate(t, from, to, {})))
+        continue;
       steps.push([from, to]);
       reached.add(to);
     }
   }
-  const space = { initial, steps, size: reached.size, allInitial, allSteps, hasDeadlock, verdicts: new Map(), tables: new Map() };
+  const space = {
+    initial,
+    steps,
+    size: reached.size,
+    allInitial,
+    allSteps,
+    hasDeadlock,
+    verdicts: new Map(),
+    tables: new Map(),
+  };
   if (spaces.size > 100) spaces.clear();
   spaces.set(key, space);
   return space;
 }
 
-/** Whether a conjunct of a property holds, if it is one that is checked without regard to fairness. */
+/**
+ * Whether a conjunct of a property holds, if it is one that is checked without regard to fairness.
+ */
 function isSafe(t: Term, bound: Bound, { allInitial, allSteps }: Space): boolean | undefined {
   if (t.level < 2) return allInitial.every((state) => evaluate(t, state, state, bound));
   const body = t.op === 'always' ? operand(t, 0) : t;
-  if (body.level < 2) return [...allInitial, ...allSteps.map(([, to]) => to)].every((state) => evaluate(body, state, state, bound));
-  return body.op === 'box' ? allSteps.every(([from, to]) => evaluate(body, from, to, bound)) : undefined;
+  if (body.level < 2)
+    return [...allInitial, ...allSteps.map(([, to]) => to)].every((state) =>
+      evaluate(body, state, state, bound),
+    );
+  return body.op === 'box'
+    ? allSteps.every(([from, to]) => evaluate(body, from, to, bound))
+    : undefined;
 }
 
-function judged({ keyword, formula }: Claim, fairness: readonly Term[], space: Space): Answer['verdict'] | undefined {
+function judged(
+  { keyword, formula }: Claim,
+  fairness: readonly Term[],
+  space: Space,
+): Answer['verdict'] | undefined {
   if (keyword === 'ASSUME') return evaluate(formula, 0, 0, {}) ? 'ok' : 'assumption';
   if (keyword === 'INVARIANT') return isSafe(make('always', formula), {}, space) ? 'ok' : 'safety';
   const fair = fairness.flatMap((t) => conjuncts(t));
@@ -84,7 +116,8 @@ function judged({ keyword, formula }: Claim, fairness: readonly Term[], space: S
     const safe = isSafe(t, bound, space);
     if (safe === true) return 'ok';
     const isViolated = hasBehaviour(space, [...fair, [make('not', t), bound]]);
-    // If no fair behaviour violates a safety property, the verdict depends on how far a checker splits the formula.
+    // If no fair behaviour violates a safety property, the verdict depends on how far a checker
+    // splits the formula.
     if (safe === false) return isViolated ? 'safety' : undefined;
     return isViolated === undefined ? undefined : isViolated ? 'liveness' : 'ok';
   });
@@ -101,11 +134,18 @@ function only(verdicts: readonly (Answer['verdict'] | undefined)[]): Answer['ver
 export function answerOf(meaning: Meaning): Answer | undefined {
   const space = spaceOf(meaning);
   const verdicts = meaning.claims.map((claim) => {
-    const key = [claim.keyword, claim.formula.text, ...meaning.fairness.map(({ text }) => text)].join();
+    const key = [
+      claim.keyword,
+      claim.formula.text,
+      ...meaning.fairness.map(({ text }) => text),
+    ].join();
     if (!space.verdicts.has(key)) space.verdicts.set(key, judged(claim, meaning.fairness, space));
     return space.verdicts.get(key);
   });
-  const verdict = only([...verdicts, meaning.checksDeadlock && space.hasDeadlock ? 'deadlock' : 'ok']);
+  const verdict = only([
+    ...verdicts,
+    meaning.checksDeadlock && space.hasDeadlock ? 'deadlock' : 'ok',
+  ]);
   return verdict && { verdict, distinct: verdict === 'ok' ? space.size : undefined };
 }
 

@@ -1,4 +1,7 @@
-/** Disguises that leave the right term to the configuration. The module has a wrong one, or only a constant. */
+/**
+ * Disguises that leave the right term to the configuration. The module has a wrong one, or only a
+ * constant.
+ */
 import { pick } from './chance.ts';
 import { addDefinition, type Definer } from './definitions.ts';
 import { elementsOf, evaluate } from './evaluate.ts';
@@ -7,11 +10,16 @@ import { applied, type Part } from './scope.ts';
 import { literal, make, SIZE, type Term, X } from './terms.ts';
 import type { Disguise, Site } from './writer.ts';
 
-/** Defines the replacement in the root module. There it can use the variables, but nothing else that the site can. */
+/**
+ * Defines the replacement in the root module. There it can use the variables, but nothing else that
+ * the site can.
+ */
 export function replacement(site: Site, parts: readonly Part[]): string | undefined {
   const { writer, term, scope } = site;
   const passed = new Set(parts.map((part) => part.term.text));
-  const hidden = partsFor(term, scope, writer.root.declared, ({ text }) => passed.has(text)).filter((part) => !passed.has(part.term.text));
+  const hidden = partsFor(term, scope, writer.root.declared, ({ text }) => passed.has(text)).filter(
+    (part) => !passed.has(part.term.text),
+  );
   if (hidden.some((part) => part.term.free.length > 0)) return undefined;
   if (hidden.some((part) => part.term.level > 0) && (scope.assigns || enablings(term).length > 0)) {
     if (scope.assigns && !site.tape.rarely(4)) return undefined;
@@ -22,13 +30,21 @@ export function replacement(site: Site, parts: readonly Part[]): string | undefi
 }
 
 /** The lines that give an operator its values, if it is constant and has at most one parameter. */
-function values({ term, scope }: Site, parts: readonly Part[], name: string, where: string): readonly string[] | undefined {
+function values(
+  { term, scope }: Site,
+  parts: readonly Part[],
+  name: string,
+  where: string,
+): readonly string[] | undefined {
   const needed = partsFor(term, scope, new Map());
   const [part] = parts;
-  if (term.level > 0 || term.type === 'tuple' || parts.length > 1 || needed.length !== parts.length) return undefined;
+  if (term.level > 0 || term.type === 'tuple' || parts.length > 1 || needed.length !== parts.length)
+    return undefined;
   const text = (bound: Record<string, number>): string => {
     const value = evaluate(term, 0, 0, bound);
-    return term.type === 'set' ? `{${elementsOf(value).join(', ')}}` : literal(term.type === 'number' ? value : value === 1).text;
+    return term.type === 'set'
+      ? `{${elementsOf(value).join(', ')}}`
+      : literal(term.type === 'number' ? value : value === 1).text;
   };
   if (part === undefined) return [`${name} = ${where}${text({})}`];
   if (part.term.op !== 'bound' || where !== '') return undefined;
@@ -45,7 +61,8 @@ function configure(site: Site, parts: readonly Part[], name: string, where: stri
 
 /** Bodies of another level than the term. */
 function otherLevels({ writer, term, scope, tape }: Site): readonly Term[] {
-  if (!tape.rarely(3) || writer.style.isForOldTlc || term.type === 'set' || term.type === 'tuple') return [];
+  if (!tape.rarely(3) || writer.style.isForOldTlc || term.type === 'set' || term.type === 'tuple')
+    return [];
   if (term.level > 0) {
     writer.features.add('override raises a level');
     return term.type === 'number' ? [literal(tape.below(SIZE))] : [literal(true), literal(false)];
@@ -53,7 +70,9 @@ function otherLevels({ writer, term, scope, tape }: Site): readonly Term[] {
   if (scope.isConstant) return [];
   writer.specifics += 1;
   writer.features.add('override lowers a level');
-  return term.type === 'number' ? [X] : [make('WF', make('becomes', X, literal(tape.below(SIZE))), X)];
+  return term.type === 'number'
+    ? [X]
+    : [make('WF', make('becomes', X, literal(tape.below(SIZE))), X)];
 }
 
 export const overridden: Definer = (site, parts) => {
@@ -72,7 +91,8 @@ export const overridden: Definer = (site, parts) => {
 export const constant: Definer = (site, parts) => {
   const { writer, term, scope, tape } = site;
   if (!scope.module.family.isRoot || parts.some(({ over }) => over.length > 0)) return undefined;
-  if (term.level > 0 && (parts.length === 0 || writer.style.isForOldTlc || !tape.rarely(3))) return undefined;
+  if (term.level > 0 && (parts.length === 0 || writer.style.isForOldTlc || !tape.rarely(3)))
+    return undefined;
   // A constant has the level of its arguments.
   if (term.level !== 2 && parts.some((part) => part.term.level === 2)) return undefined;
   const name = writer.unique('C');
@@ -92,7 +112,9 @@ const PROBES = [
   { module: 'FiniteSets', name: 'Cardinality', test: '@({}) = 1', by: '(s) == 1' },
 ] as const;
 
-/** Chooses between the term and a wrong one by a standard operator, which the project may replace. */
+/**
+ * Chooses between the term and a wrong one by a standard operator, which the project may replace.
+ */
 export const standardOperator: Disguise = (site) => {
   const { writer, term, scope, tape } = site;
   const { module } = scope;

@@ -1,6 +1,7 @@
 /**
- * Generates whole projects. It starts from a plain model whose answer is known (meaning.ts), and hides the model's terms behind definitions, modules,
- * instances and overrides. Wrong bodies stand wherever a faulty checker might look, and they are chosen to change the answer.
+ * Generates whole projects. It starts from a plain model whose answer is known (meaning.ts), and
+ * hides the model's terms behind definitions, modules, instances and overrides. Wrong bodies stand
+ * wherever a faulty checker might look, and they are chosen to change the answer.
  */
 import { pick, shuffled, tapeOf } from './chance.ts';
 import * as definitions from './definitions.ts';
@@ -60,17 +61,33 @@ const CHANCES: Readonly<Record<string, Disguise>> = {
   'two bounds': twoBounds,
 };
 
-function styleOf(seed: string, isBeyondTlc: boolean, canOverride: boolean, plain: ReadonlySet<string>): Style {
+function styleOf(
+  seed: string,
+  isBeyondTlc: boolean,
+  canOverride: boolean,
+  plain: ReadonlySet<string>,
+): Style {
   const tape = tapeOf(`${seed} style`, 50);
-  const all = Object.entries({ ...REWRITES, ...(canOverride && OVERRIDES) }).filter(([name]) => canOverride || name !== 'instance in LET');
+  const all = Object.entries({ ...REWRITES, ...(canOverride && OVERRIDES) }).filter(
+    ([name]) => canOverride || name !== 'instance in LET',
+  );
   const usual = all.filter(([name]) => ['definition', 'override', 'named instance'].includes(name));
-  const disguises = [...shuffled(tape, all).slice(0, tape.of([2, 4, 8])), ...usual.filter(() => !tape.rarely(3))];
-  const definers = [definitions.definition, operatorInInstance, ...(canOverride ? [overridden, overridden, overridden, constant] : [])];
+  const disguises = [
+    ...shuffled(tape, all).slice(0, tape.of([2, 4, 8])),
+    ...usual.filter(() => !tape.rarely(3)),
+  ];
+  const definers = [
+    definitions.definition,
+    operatorInInstance,
+    ...(canOverride ? [overridden, overridden, overridden, constant] : []),
+  ];
   const nameOperator: Style['nameOperator'] = (site, over) => {
     const parts = over.map(asValue);
     const [, inner] = bind(site.scope, parts);
     const needed = partsFor(site.term, inner, site.scope.module.declared);
-    return needed.every(({ term }) => over.includes(term)) ? pick(site.tape, definers)({ ...site, scope: inner }, parts) : undefined;
+    return needed.every(({ term }) => over.includes(term))
+      ? pick(site.tape, definers)({ ...site, scope: inner }, parts)
+      : undefined;
   };
   return {
     seed,
@@ -85,14 +102,35 @@ function styleOf(seed: string, isBeyondTlc: boolean, canOverride: boolean, plain
   };
 }
 
-function configure(writer: Writer, meaning: Meaning, usesSpecification: boolean, hasView: boolean): readonly string[] {
+function configure(
+  writer: Writer,
+  meaning: Meaning,
+  usesSpecification: boolean,
+  hasView: boolean,
+): readonly string[] {
   const { root, overrides } = writer;
   if (hasView) writer.features.add('VIEW');
-  const entry = (keyword: string, term: Term, disguises: number, assigns = false): readonly string[] => {
+  const entry = (
+    keyword: string,
+    term: Term,
+    disguises: number,
+    assigns = false,
+  ): readonly string[] => {
     const path = [keyword];
     const isConstant = keyword === 'ASSUME';
-    const module = isConstant && term.level === 0 && writer.sites.size % 2 === 1 ? writer.module(root.family, new Map()) : root;
-    const scope: Scope = { module, known: module.declared, taken: [], path, assigns, isConstant, isInInstance: false };
+    const module =
+      isConstant && term.level === 0 && writer.sites.size % 2 === 1
+        ? writer.module(root.family, new Map())
+        : root;
+    const scope: Scope = {
+      module,
+      known: module.declared,
+      taken: [],
+      path,
+      assigns,
+      isConstant,
+      isInInstance: false,
+    };
     writer.density = Math.min(0.2, disguises / partsOf(term).length);
     const text = writer.write(term, scope, 0.6);
     if (isConstant) {
@@ -101,13 +139,20 @@ function configure(writer: Writer, meaning: Meaning, usesSpecification: boolean,
       return [];
     }
     // TLC applies only `Name <- Other` to the names in a configuration.
-    const isName = /^D\d+$/.test(text) && overrides.every((line) => !line.startsWith(`${text} `) || /<- R/.test(line));
+    const isName =
+      /^D\d+$/.test(text) &&
+      overrides.every((line) => !line.startsWith(`${text} `) || /<- R/.test(line));
     const name = isName ? text : writer.unique('Top');
     if (!isName) root.units.push(`${name} == ${text}`);
     return [`${keyword} ${name}`];
   };
   const { init, next, fairness } = meaning;
-  const specification = make('and', init, make('always', make('box', next, VARIABLES)), ...fairness);
+  const specification = make(
+    'and',
+    init,
+    make('always', make('box', next, VARIABLES)),
+    ...fairness,
+  );
   return [
     ...(usesSpecification
       ? entry('SPECIFICATION', specification, 4, true)
@@ -120,7 +165,10 @@ function configure(writer: Writer, meaning: Meaning, usesSpecification: boolean,
   ];
 }
 
-/** @param without some of the project's `optional` parts. With `disguises`, the result is one module without any. */
+/**
+ * @param without some of the project's `optional` parts. With `disguises`, the result is one module
+ *   without any.
+ */
 export function projectOf(seed: string, without: ReadonlySet<string> = new Set()): Project {
   const tape = tapeOf(seed, 12_000);
   const isBeyondTlc = tape.rarely(8);
@@ -130,23 +178,46 @@ export function projectOf(seed: string, without: ReadonlySet<string> = new Set()
   const optional: string[] = [];
   const kept = <T>(what: string, items: readonly T[]): readonly T[] =>
     items.filter((_, i) => optional.push(`${what} ${i}`) && !without.has(`${what} ${i}`));
-  const smaller = { ...whole, claims: kept('claim', whole.claims), fairness: kept('fairness', whole.fairness) };
+  const smaller = {
+    ...whole,
+    claims: kept('claim', whole.claims),
+    fairness: kept('fairness', whole.fairness),
+  };
   const meaning = answerOf(smaller) === undefined ? whole : smaller;
   const expected: Answer | undefined = mistake ? { verdict: 'refused' } : answerOf(meaning);
   if (expected === undefined) throw new Error(`The model of seed ${seed} has no single answer`);
   const style = styleOf(seed, isBeyondTlc, mistake !== 'level', without);
-  const writer = new Writer(without.has('disguises') ? { ...style, disguises: [], chances: [] } : style, mistake ? undefined : meaning);
+  const writer = new Writer(
+    without.has('disguises') ? { ...style, disguises: [], chances: [] } : style,
+    mistake ? undefined : meaning,
+  );
   if (!without.has('disguises') && !tape.rarely(3)) {
-    const actions = meaning.next.args.flatMap((action) => (action.binds ? action.args.slice(1) : [action]));
+    const actions = meaning.next.args.flatMap((action) =>
+      action.binds ? action.args.slice(1) : [action],
+    );
     for (const { text } of [meaning.next, ...actions]) writer.actions.add(text);
   }
   const claims = mistake === 'level' ? [models.wrongClaim()] : meaning.claims;
-  const lines = configure(writer, { ...meaning, claims }, meaning.fairness.length > 0 || !tape.rarely(3), tape.rarely(12));
+  const lines = configure(
+    writer,
+    { ...meaning, claims },
+    meaning.fairness.length > 0 || !tape.rarely(3),
+    tape.rarely(12),
+  );
   if (mistake === 'other') addMistake(writer, tape);
   if (mistake === 'level') writer.features.add('mistake: level');
   for (const feature of featuresOf(meaning)) writer.features.add(feature);
   if (isBeyondTlc) writer.features.add('beyond TLC');
   const config = [...lines, ...writer.overrides.map((line) => `CONSTANT ${line}`), ''].join('\n');
-  const files = Object.fromEntries([...writer.modules.map((module) => [`${module.name}.tla`, module.text()]), ['Main.cfg', config]]);
-  return { seed, files, expected, features: writer.features, optional: ['disguises', ...optional, ...[...writer.sites].reverse()] };
+  const files = Object.fromEntries([
+    ...writer.modules.map((module) => [`${module.name}.tla`, module.text()]),
+    ['Main.cfg', config],
+  ]);
+  return {
+    seed,
+    files,
+    expected,
+    features: writer.features,
+    optional: ['disguises', ...optional, ...[...writer.sites].reverse()],
+  };
 }

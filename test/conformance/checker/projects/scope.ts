@@ -1,7 +1,10 @@
 /** The modules of a project while it is written, and what the names in them stand for. */
 import type { Term } from './terms.ts';
 
-/** A term that is passed from outside. If `over` is not empty, it is passed as an operator of these terms. */
+/**
+ * A term that is passed from outside. If `over` is not empty, it is passed as an operator of these
+ * terms.
+ */
 export interface Part {
   readonly term: Term;
   readonly over: readonly Term[];
@@ -17,7 +20,9 @@ export type Known = ReadonlyMap<string, Binding>;
 /** Modules that extend each other. */
 export interface Family {
   readonly isRoot: boolean;
-  /** Counts the definitions. Each family starts again, so that equal names mean different things. */
+  /**
+   * Counts the definitions. Each family starts again, so that equal names mean different things.
+   */
   readonly names: { count: number };
   /** The module with the declarations, if they have one of their own. */
   base: Module | undefined;
@@ -84,22 +89,36 @@ export function topOf(module: Module, scope: Scope): Scope {
   return { ...scope, module, known: module.declared, taken: [] };
 }
 
-/** The scope for a term that is written away from its use, which may be under ENABLED or need a constant. */
+/**
+ * The scope for a term that is written away from its use, which may be under ENABLED or need a
+ * constant.
+ */
 export function aside(scope: Scope, { level }: Term): Scope {
-  return { ...scope, isConstant: scope.isConstant || level === 0, assigns: scope.assigns || level === 2 };
+  return {
+    ...scope,
+    isConstant: scope.isConstant || level === 0,
+    assigns: scope.assigns || level === 2,
+  };
 }
 
-/** Takes the first free name. So most definitions bind the same names, and a checker must keep them apart. */
+/**
+ * Takes the first free name. So most definitions bind the same names, and a checker must keep them
+ * apart.
+ */
 export function take(scope: Scope): readonly [name: string, scope: Scope] {
   const declared = [...scope.module.declared.values()].map(({ name }) => name);
   for (let i = 0; ; i++) {
     const name = `${'abcdefgh'[i % 8]}${i < 8 ? '' : i >> 3}`;
-    if (!scope.taken.includes(name) && !declared.includes(name)) return [name, { ...scope, taken: [...scope.taken, name] }];
+    if (!scope.taken.includes(name) && !declared.includes(name))
+      return [name, { ...scope, taken: [...scope.taken, name] }];
   }
 }
 
 /** Names the parts. @returns their declarations, such as `a` and `b(_)` */
-export function bind(outer: Scope, parts: readonly Part[]): readonly [declarations: readonly string[], scope: Scope] {
+export function bind(
+  outer: Scope,
+  parts: readonly Part[],
+): readonly [declarations: readonly string[], scope: Scope] {
   let scope = outer;
   const known = new Map(outer.known);
   const declarations = parts.map((part) => {

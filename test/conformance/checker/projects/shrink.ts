@@ -1,7 +1,13 @@
 import { type Project, projectOf } from './project.ts';
 
-/** Leaves out claims, fairness conditions and disguises, as long as the project still fails. @param fail judges several projects at once */
-export function shrunk(seed: string, fail: (projects: readonly Project[]) => readonly boolean[]): Project {
+/**
+ * Leaves out claims, fairness conditions and disguises, as long as the project still fails.
+ * @param fail judges several projects at once
+ */
+export function shrunk(
+  seed: string,
+  fail: (projects: readonly Project[]) => readonly boolean[],
+): Project {
   const without = new Set<string>();
   for (;;) {
     const project = projectOf(seed, without);

@@ -1,8 +1,14 @@
-/** Formulas without definitions, modules or overrides, about two variables whose values are below `SIZE`. */
+/**
+ * Formulas without definitions, modules or overrides, about two variables whose values are below
+ * `SIZE`.
+ */
 
 export const SIZE = 4;
 
-/** How each operator is written, given the text of its operands. A quantifier's bound name comes last. */
+/**
+ * How each operator is written, given the text of its operands. A quantifier's bound name comes
+ * last.
+ */
 const FORMATS = {
   sum: (a, b) => `((${a} + ${b}) % ${SIZE})`,
   if: (a, b, c) => `(IF ${a} THEN ${b} ELSE ${c})`,
@@ -64,7 +70,13 @@ export function format(op: Term['op'], texts: readonly string[]): string {
 }
 
 export function term(op: Operator, args: readonly Term[], binds?: Term): Term {
-  const types = { sum: 'number', prime: args[0]?.type, if: args[1]?.type, set: 'set', tuple: 'tuple' } as const;
+  const types = {
+    sum: 'number',
+    prime: args[0]?.type,
+    if: args[1]?.type,
+    set: 'set',
+    tuple: 'tuple',
+  } as const;
   return {
     op,
     args,
@@ -98,7 +110,14 @@ export function boundName(text: string): Term {
   return name;
 }
 
-const variable = (text: string): Term => ({ op: 'variable', args: [], text, type: 'number', level: 1, free: [] });
+const variable = (text: string): Term => ({
+  op: 'variable',
+  args: [],
+  text,
+  type: 'number',
+  level: 1,
+  free: [],
+});
 export const X: Term = variable('x');
 export const Y: Term = variable('y');
 export const VARIABLES: Term = make('tuple', X, Y);
@@ -114,10 +133,15 @@ export function replaced(within: Term, by: (part: Term) => Term | undefined): Te
   const found = by(within);
   if (found !== undefined) return found;
   const args = within.args.map((arg) => replaced(arg, by));
-  return args.every((arg, i) => arg === within.args[i]) ? within : term(within.op as Operator, args, within.binds);
+  return args.every((arg, i) => arg === within.args[i])
+    ? within
+    : term(within.op as Operator, args, within.binds);
 }
 
 /** The term and all terms in it, without looking into those that are closed. */
-export function partsOf(whole: Term, isClosed: (part: Term) => boolean = () => false): readonly Term[] {
+export function partsOf(
+  whole: Term,
+  isClosed: (part: Term) => boolean = () => false,
+): readonly Term[] {
   return [whole, ...(isClosed(whole) ? [] : whole.args.flatMap((arg) => partsOf(arg, isClosed)))];
 }

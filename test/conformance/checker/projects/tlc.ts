@@ -13,10 +13,16 @@ type Files = Project['files'];
 const DRIVER = fileURLToPath(new URL('Batch.java', import.meta.url));
 const JAVA_OPTIONS = [
   ...['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-XX:+DisableExplicitGC', '-Xmx1g'],
-  ...['-Dtlc2.tool.fp.FPSet.impl=tlc2.tool.fp.MemFPSet', '-Dtlc2.tool.queue.IStateQueue=MemStateQueue'],
+  ...[
+    '-Dtlc2.tool.fp.FPSet.impl=tlc2.tool.fp.MemFPSet',
+    '-Dtlc2.tool.queue.IStateQueue=MemStateQueue',
+  ],
 ];
 
-/** The verdicts for TLC's message codes. Another error is a refusal before the search, and an evaluation error in it. */
+/**
+ * The verdicts for TLC's message codes. Another error is a refusal before the search, and an
+ * evaluation error in it.
+ */
 const VERDICTS: Readonly<Record<string, Answer['verdict']>> = {
   ...{ 2107: 'safety', 2108: 'safety', 2110: 'safety', 2112: 'safety' },
   ...{ 2104: 'assumption', 2114: 'deadlock', 2116: 'liveness' },
@@ -24,7 +30,8 @@ const VERDICTS: Readonly<Record<string, Answer['verdict']>> = {
 
 function answerIn(output: string): Answer {
   const [, code, text = ''] = /STARTMSG (\d+):1 @!@!@\n([\s\S]*?)@!@!@ENDMSG/.exec(output) ?? [];
-  const [, generated, distinct] = /STARTMSG 2199:0 @!@!@\n(\d+) states generated, (\d+) distinct/.exec(output) ?? [];
+  const [, generated, distinct] =
+    /STARTMSG 2199:0 @!@!@\n(\d+) states generated, (\d+) distinct/.exec(output) ?? [];
   if (code === undefined && output.includes('STARTMSG 2193:'))
     return { verdict: 'ok', distinct: Number(distinct), generated: Number(generated) };
   if (code === undefined) return { verdict: 'crash', message: output.slice(-300) };
@@ -40,7 +47,10 @@ function answerIn(output: string): Answer {
   };
 }
 
-const dated = (output: string): Answer => ({ ...answerIn(output), ...(/Version 2\.[01]\d /.test(output) && { isOld: true }) });
+const dated = (output: string): Answer => ({
+  ...answerIn(output),
+  ...(/Version 2\.[01]\d /.test(output) && { isOld: true }),
+});
 
 export function save(folder: string, files: Files): void {
   mkdirSync(folder, { recursive: true });
@@ -50,7 +60,10 @@ export function save(folder: string, files: Files): void {
 function outputs(jar: string, projects: readonly Files[], isAlone: boolean): readonly string[] {
   const work = mkdtempSync(join(tmpdir(), 'projects-'));
   const java = (...args: readonly string[]) =>
-    spawnSync('java', [`-Djava.io.tmpdir=${work}`, '-cp', jar, ...args], { encoding: 'utf8', timeout: 60_000 + 2000 * projects.length });
+    spawnSync('java', [`-Djava.io.tmpdir=${work}`, '-cp', jar, ...args], {
+      encoding: 'utf8',
+      timeout: 60_000 + 2000 * projects.length,
+    });
   try {
     const folders = projects.map((_, i) => join(work, String(i)));
     projects.forEach((files, i) => void save(join(work, String(i)), files));
@@ -84,12 +97,17 @@ export function tlcAnswersAlone(jar: string, projects: readonly Files[]): readon
 }
 
 /** Checks all projects in one JVM. @param cache a folder that keeps the answers */
-export function tlcAnswers(jar: string, projects: readonly Files[], cache?: string): readonly Answer[] {
+export function tlcAnswers(
+  jar: string,
+  projects: readonly Files[],
+  cache?: string,
+): readonly Answer[] {
   if (cache === undefined) return outputs(jar, projects, false).map(dated);
   const digest = (...data: readonly (string | Buffer)[]): string =>
     data.reduce((hash, one) => hash.update(one), createHash('sha256')).digest('hex');
   const tool = digest(...[jar, DRIVER, new URL(import.meta.url)].map((path) => readFileSync(path)));
-  const pathOf = (files: Files): string => join(cache, `${digest(tool, JSON.stringify(files))}.json`);
+  const pathOf = (files: Files): string =>
+    join(cache, `${digest(tool, JSON.stringify(files))}.json`);
   const missing = projects.filter((files) => !existsSync(pathOf(files)));
   mkdirSync(cache, { recursive: true });
   const answers = missing.length === 0 ? [] : tlcAnswers(jar, missing);

@@ -1,10 +1,24 @@
-/** Writes terms as the text of a project. Here and there it chooses a disguise: another way to say the same. */
+/**
+ * Writes terms as the text of a project. Here and there it chooses a disguise: another way to say
+ * the same.
+ */
 import type { Tape } from '../oracle/tape.ts';
 import { pick, tapeOf } from './chance.ts';
 import { answerOf, changed, type Meaning } from './meaning.ts';
 import { mutant } from './mutants.ts';
 import { hasSteps, isStep } from './parts.ts';
-import { applied, aside, asValue, bind, type Family, type Known, Module, type Part, type Scope, type Template } from './scope.ts';
+import {
+  applied,
+  aside,
+  asValue,
+  bind,
+  type Family,
+  type Known,
+  Module,
+  type Part,
+  type Scope,
+  type Template,
+} from './scope.ts';
 import { format, operand, type Term, X, Y } from './terms.ts';
 
 /** A term to be disguised. */
@@ -46,12 +60,21 @@ export class Writer {
   /** The lines of the configuration's CONSTANTS. */
   readonly overrides: string[] = [];
   /** The modules that can be instantiated again, with the names of their parameters. */
-  readonly instantiable: (Template & { readonly module: string; readonly parameters: readonly string[] })[] = [];
+  readonly instantiable: (Template & {
+    readonly module: string;
+    readonly parameters: readonly string[];
+  })[] = [];
   readonly features = new Set<string>();
-  /** The actions that get a name, by their text. The checker treats an action specially if Next and a fairness condition share it. */
+  /**
+   * The actions that get a name, by their text. The checker treats an action specially if Next and
+   * a fairness condition share it.
+   */
   readonly actions = new Set<string>();
   readonly sites = new Set<string>();
-  /** Counts the texts that are right only for the present values of the parameters around them. They must not be used again. */
+  /**
+   * Counts the texts that are right only for the present values of the parameters around them. They
+   * must not be used again.
+   */
   specifics = 0;
   /** The share of the terms that are disguised. */
   density = 0;
@@ -62,8 +85,15 @@ export class Writer {
   constructor(style: Style, meaning: Meaning | undefined) {
     this.style = style;
     this.meaning = meaning;
-    const variables = [X, Y].map((term) => [term.text, { ...asValue(term), name: term.text }] as const);
-    this.root = this.family({ isRoot: true, names: { count: 0 }, base: undefined }, new Map(variables), ['VARIABLES x, y'], 'Main');
+    const variables = [X, Y].map(
+      (term) => [term.text, { ...asValue(term), name: term.text }] as const,
+    );
+    this.root = this.family(
+      { isRoot: true, names: { count: 0 }, base: undefined },
+      new Map(variables),
+      ['VARIABLES x, y'],
+      'Main',
+    );
   }
 
   /** A name that is unique in the project. */
@@ -77,15 +107,25 @@ export class Writer {
     if (family.base !== undefined && declared.size > 0) module.extended.add(family.base.name);
     // The assumptions of an instance are not checked.
     if (!family.isRoot && tape.rarely(8)) module.units.push('ASSUME FALSE');
-    if (this.style.disguises.length > 0 && tape.rarely(5)) module.units.push(`${tape.of(['', 'LOCAL '])}INSTANCE Naturals`);
+    if (this.style.disguises.length > 0 && tape.rarely(5))
+      module.units.push(`${tape.of(['', 'LOCAL '])}INSTANCE Naturals`);
     else module.extended.add('Naturals');
     this.modules.push(module);
     return module;
   }
 
   /** Starts a family. @returns the module that extends all others in it */
-  family(family: Family, declared: Known, declarations: readonly string[], name: string = this.unique('M')): Module {
-    if (this.style.disguises.length > 0 && declared.size > 0 && !tapeOf(`${this.style.seed} base ${name}`, 1).rarely(3)) {
+  family(
+    family: Family,
+    declared: Known,
+    declarations: readonly string[],
+    name: string = this.unique('M'),
+  ): Module {
+    if (
+      this.style.disguises.length > 0 &&
+      declared.size > 0 &&
+      !tapeOf(`${this.style.seed} base ${name}`, 1).rarely(3)
+    ) {
       family.base = this.module(family, declared);
       family.base.units.push(...declarations);
     }
@@ -95,15 +135,26 @@ export class Writer {
   }
 
   /** @param odds how likely a disguise is */
-  write(term: Term, scope: Scope, odds: number = this.density * (term.level === 3 ? 3 : term.args.length === 0 ? 0.5 : 1)): string {
+  write(
+    term: Term,
+    scope: Scope,
+    odds: number = this.density * (term.level === 3 ? 3 : term.args.length === 0 ? 0.5 : 1),
+  ): string {
     const binding = scope.known.get(term.text);
     if (binding?.term.level === 3) this.features.add('temporal operator with arguments');
     if (binding !== undefined) return applied(binding.name, this.plainly(binding.over, scope));
-    if (term.op === 'variable' || term.op === 'bound') throw new Error(`${term.text} has no name in ${scope.module.name}`);
+    if (term.op === 'variable' || term.op === 'bound')
+      throw new Error(`${term.text} has no name in ${scope.module.name}`);
     const isFree = odds > 0 && !isStep(term);
-    const named = isFree && this.actions.has(term.text) && this.disguised(term, scope, 0.95, [['named action', this.style.nameAction]]);
+    const named =
+      isFree &&
+      this.actions.has(term.text) &&
+      this.disguised(term, scope, 0.95, [['named action', this.style.nameAction]]);
     if (named) return named;
-    const again = isFree && term.args.length > 0 && this.disguised(term, scope, term.level === 3 ? 0.8 : 0.25, this.style.chances);
+    const again =
+      isFree &&
+      term.args.length > 0 &&
+      this.disguised(term, scope, term.level === 3 ? 0.8 : 0.25, this.style.chances);
     return again || (isFree && this.disguised(term, scope, odds)) || this.outermost(term, scope);
   }
 
@@ -120,7 +171,9 @@ export class Writer {
   /** Writes terms without disguises. */
   plainly(terms: readonly Term[], scope: Scope): readonly string[] {
     const plain = (term: Term, at: Scope): string =>
-      at.known.has(term.text) || term.args.length === 0 ? this.write(term, at, 0) : this.operation(term, at, plain);
+      at.known.has(term.text) || term.args.length === 0
+        ? this.write(term, at, 0)
+        : this.operation(term, at, plain);
     return terms.map((term) => plain(term, scope));
   }
 
@@ -134,13 +187,23 @@ export class Writer {
         term.args.map((arg) => write(arg, scope)),
       );
     const [names, inner] = bind(scope, [asValue(term.binds)]);
-    return format(term.op, [write(operand(term, 0), { ...scope, isConstant: true }), write(operand(term, 1), inner), ...names]);
+    return format(term.op, [
+      write(operand(term, 0), { ...scope, isConstant: true }),
+      write(operand(term, 1), inner),
+      ...names,
+    ]);
   }
 
   /** Tries the disguises on a term, unless the site must stay plain. */
-  disguised(term: Term, scope: Scope, odds: number, disguises: Style['disguises'] = this.style.disguises): string | undefined {
+  disguised(
+    term: Term,
+    scope: Scope,
+    odds: number,
+    disguises: Style['disguises'] = this.style.disguises,
+  ): string | undefined {
     const id = `${scope.path.join(' ')} ${disguises[0]?.[0]} ${term.text}`;
-    if (disguises.length === 0 || scope.path.length > MAX_DEPTH || this.style.plain.has(id)) return undefined;
+    if (disguises.length === 0 || scope.path.length > MAX_DEPTH || this.style.plain.has(id))
+      return undefined;
     if (tapeOf(`${this.style.seed} whether ${id}`, 1).below(1000) >= 1000 * odds) return undefined;
     const tape = tapeOf(`${this.style.seed} ${id}`, 400);
     for (let tries = 0; tries < 4; tries++) {
@@ -149,12 +212,18 @@ export class Writer {
         writer: this,
         term,
         tape,
-        scope: { ...scope, isTemporal: term.level === 3, path: [...scope.path, `${name}${tape.below(100)}`] },
+        scope: {
+          ...scope,
+          isTemporal: term.level === 3,
+          path: [...scope.path, `${name}${tape.below(100)}`],
+        },
       });
       if (text === undefined) continue;
       this.features.add(name);
-      if (hasSteps(term) && (scope.isInInstance || /instan|subexpression|exchanged/.test(name))) this.features.add('hidden [][A]_v');
-      if (term.level === 3 && scope.path[0] === 'PROPERTY') this.features.add('split in a disguise');
+      if (hasSteps(term) && (scope.isInInstance || /instan|subexpression|exchanged/.test(name)))
+        this.features.add('hidden [][A]_v');
+      if (term.level === 3 && scope.path[0] === 'PROPERTY')
+        this.features.add('split in a disguise');
       if (term.level === 3 && name.includes('LET')) this.features.add('temporal LET');
       this.sites.add(id);
       return text;
@@ -165,12 +234,19 @@ export class Writer {
   /** Writes an argument. An operator is a LAMBDA or the name of a definition. */
   argument({ term, over }: Part, outer: Scope): string {
     const scope = aside(outer, term);
-    if (term.level > 1) this.features.add(term.level === 2 ? 'action as an argument' : 'temporal formula as an argument');
-    if (over.length > 0) this.features.add(term.type === 'tuple' ? 'subscript as an operator' : 'operator as an argument');
+    if (term.level > 1)
+      this.features.add(
+        term.level === 2 ? 'action as an argument' : 'temporal formula as an argument',
+      );
+    if (over.length > 0)
+      this.features.add(
+        term.type === 'tuple' ? 'subscript as an operator' : 'operator as an argument',
+      );
     if (term.level === 3) this.features.add('temporal operator with arguments');
     if (over.length === 0) return this.write(term, scope);
     const binding = scope.known.get(term.text);
-    if (binding?.over.map(({ text }) => text).join() === over.map(({ text }) => text).join()) return binding.name;
+    if (binding?.over.map(({ text }) => text).join() === over.map(({ text }) => text).join())
+      return binding.name;
     const named = this.disguised(term, scope, term.binds ? 0.3 : 0.7, [
       ['operator by name', (site) => this.style.nameOperator(site, over)],
     ]);
@@ -188,18 +264,26 @@ export class Writer {
     );
   }
 
-  /** A wrong body for a term, if possible one that changes the answer. @param others further candidates */
+  /**
+   * A wrong body for a term, if possible one that changes the answer.
+   * @param others further candidates
+   */
   decoy({ term, tape }: Site, scope: Scope, others: readonly Term[] = []): string {
     const { meaning } = this;
-    const mutants = Array.from({ length: 5 }, () => mutant(term, tape, ({ text }) => scope.known.has(text)));
+    const mutants = Array.from({ length: 5 }, () =>
+      mutant(term, tape, ({ text }) => scope.known.has(text)),
+    );
     const isWritable = (t: Term, inner: readonly Term[]): boolean =>
       scope.known.has(t.text) ||
       (t.op === 'variable' || t.op === 'bound'
         ? inner.includes(t)
         : t.args.every((arg) => isWritable(arg, t.binds ? [...inner, t.binds] : inner)));
-    const candidates = [...others, ...mutants.filter(({ level }) => level <= term.level)].filter((t) => isWritable(t, []));
+    const candidates = [...others, ...mutants.filter(({ level }) => level <= term.level)].filter(
+      (t) => isWritable(t, []),
+    );
     const answer = (model: Meaning): string => JSON.stringify(answerOf(model));
-    const telling = meaning && candidates.find((t) => answer(changed(meaning, term, t)) !== answer(meaning));
+    const telling =
+      meaning && candidates.find((t) => answer(changed(meaning, term, t)) !== answer(meaning));
     return this.plainly([telling ?? candidates[0] ?? term], scope).join();
   }
 }

@@ -6,7 +6,9 @@ function answerOf(row: Row): { readonly answer: string; readonly warnings: strin
   const files = filesOf(row);
   const source = (path: string) => ({ path, text: files[path] ?? '' });
   try {
-    const model = loadModel(source('M.tla'), source('M.cfg'), (name) => (`${name}.tla` in files ? source(`${name}.tla`) : undefined));
+    const model = loadModel(source('M.tla'), source('M.cfg'), (name) =>
+      `${name}.tla` in files ? source(`${name}.tla`) : undefined,
+    );
     const { verdict, error } = checkModel(model, { audit: 'all' });
     return { answer: error?.errorClass ?? verdict, warnings: model.warnings.join('\n') };
   } catch (error) {
@@ -21,6 +23,9 @@ describe.each([
   ['temporal formulas', TEMPORAL],
 ])('%s', (_, rows) => {
   it.each(rows)('the answer is $answer if $title', (row) => {
-    expect(answerOf(row)).toEqual({ answer: row.answer, warnings: row.warning === undefined ? '' : expect.stringContaining(row.warning) });
+    expect(answerOf(row)).toEqual({
+      answer: row.answer,
+      warnings: row.warning === undefined ? '' : expect.stringContaining(row.warning),
+    });
   });
 });

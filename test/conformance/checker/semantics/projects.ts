@@ -1,4 +1,7 @@
-/** Small projects in which modules, overrides and temporal formulas meet. Where TLC of April 2026 gives a verdict, it is the same, unless a comment says otherwise. */
+/**
+ * Small projects in which modules, overrides and temporal formulas meet. Where TLC of April 2026
+ * gives a verdict, it is the same, unless a comment says otherwise.
+ */
 
 export interface Row {
   readonly title: string;
@@ -13,11 +16,15 @@ export interface Row {
 }
 
 export function filesOf(row: Row): Readonly<Record<string, string>> {
-  const module = (name: string, text: string): string => `---- MODULE ${name} ----\n${text}\n====\n`;
-  const counter = "Init == x = 0\nNext == x < 2 /\\ x' = x + 1\nSpec == Init /\\ [][Next]_x\nFairSpec == Spec /\\ WF_x(Next)";
+  const module = (name: string, text: string): string =>
+    `---- MODULE ${name} ----\n${text}\n====\n`;
+  const counter =
+    "Init == x = 0\nNext == x < 2 /\\ x' = x + 1\nSpec == Init /\\ [][Next]_x\nFairSpec == Spec /\\ WF_x(Next)";
   const declared = row.extends === 'Gauge' ? '' : 'VARIABLE x\n';
   const root = `EXTENDS ${['Naturals', row.extends ?? []].flat().join(', ')}\n${declared}${counter}\n${row.text}`;
-  const others = Object.entries({ Cell: CELL, Gauge: GAUGE, ...row.modules }).map(([name, text]) => [`${name}.tla`, module(name, text)]);
+  const others = Object.entries({ Cell: CELL, Gauge: GAUGE, ...row.modules }).map(
+    ([name, text]) => [`${name}.tla`, module(name, text)],
+  );
   const config = `${row.config.includes('SPECIFICATION') ? '' : 'SPECIFICATION FairSpec\n'}CHECK_DEADLOCK FALSE\n${row.config}\n`;
   return { 'M.tla': module('M', root), 'M.cfg': config, ...Object.fromEntries(others) };
 }
@@ -113,10 +120,14 @@ export const OVERRIDES: readonly Row[] = [
     answer: 'safety',
   },
   {
-    title: 'an override of an imported definition applies within an instance of the importing module',
+    title:
+      'an override of an imported definition applies within an instance of the importing module',
     extends: 'Mid',
     text: 'I == INSTANCE Mid\nNo == FALSE\nInv == x > 0 => I!Uses',
-    modules: { Mid: 'INSTANCE Base WITH K <- 1\nUses == Holds', Base: 'CONSTANT K\nHolds == K = 1' },
+    modules: {
+      Mid: 'INSTANCE Base WITH K <- 1\nUses == Holds',
+      Base: 'CONSTANT K\nHolds == K = 1',
+    },
     config: 'CONSTANT Holds <- No INVARIANT Inv',
     answer: 'safety',
   },
@@ -284,7 +295,9 @@ export const MODULES: readonly Row[] = [
   {
     title: 'an instance passes its own action to a helper for fairness',
     text: 'I == INSTANCE Lib WITH v <- x + 1\nP == I!Fair',
-    modules: { Lib: "EXTENDS Naturals\nVARIABLE v\nWeak(A) == WF_v(A)\nFair == Weak(v < 4 /\\ v' = v + 1)" },
+    modules: {
+      Lib: "EXTENDS Naturals\nVARIABLE v\nWeak(A) == WF_v(A)\nFair == Weak(v < 4 /\\ v' = v + 1)",
+    },
     config: 'PROPERTY P',
     answer: 'liveness',
   },
@@ -377,11 +390,36 @@ export const TEMPORAL: readonly Row[] = [
     config: 'SPECIFICATION Spec PROPERTY P',
     answer: 'ok',
   },
-  { title: 'a primed argument is primed in a LET', text: "Up(p) == LET q == p IN q' = 1\nBad == Up(x')", config: '', answer: 'parse' },
-  { title: 'a temporal formula stands under ENABLED', text: 'P == ENABLED <>(x = 1)', config: '', answer: 'parse' },
-  { title: 'a temporal formula stands in a step', text: 'P == [][<>(x = 1)]_x', config: '', answer: 'parse' },
-  { title: 'a primed parameter stands under []', text: "Same(v) == v' = v\nP == <>[]Same(x)", config: 'PROPERTY P', answer: 'parse' },
-  { title: 'an invariant primes a parameter', text: 'Same(v) == UNCHANGED v\nInv == Same(x)', config: 'INVARIANT Inv', answer: 'config' },
+  {
+    title: 'a primed argument is primed in a LET',
+    text: "Up(p) == LET q == p IN q' = 1\nBad == Up(x')",
+    config: '',
+    answer: 'parse',
+  },
+  {
+    title: 'a temporal formula stands under ENABLED',
+    text: 'P == ENABLED <>(x = 1)',
+    config: '',
+    answer: 'parse',
+  },
+  {
+    title: 'a temporal formula stands in a step',
+    text: 'P == [][<>(x = 1)]_x',
+    config: '',
+    answer: 'parse',
+  },
+  {
+    title: 'a primed parameter stands under []',
+    text: "Same(v) == v' = v\nP == <>[]Same(x)",
+    config: 'PROPERTY P',
+    answer: 'parse',
+  },
+  {
+    title: 'an invariant primes a parameter',
+    text: 'Same(v) == UNCHANGED v\nInv == Same(x)',
+    config: 'INVARIANT Inv',
+    answer: 'config',
+  },
   {
     title: 'an invariant primes a parameter of a passed operator',
     text: "Use(P(_), v) == P(v)\nInv == Use(LAMBDA w : w' = w, x)",

@@ -4,12 +4,27 @@ import { parseConfig } from '../../../../conformance/checker/syntax/config.ts';
 import { errorOf, sourceOf } from './support.ts';
 
 const config = (...lines: readonly string[]): Config => parseConfig(sourceOf(lines.join('\n')));
-const names = (list: readonly { readonly name: string }[]): readonly string[] => list.map((n) => n.name);
+const names = (list: readonly { readonly name: string }[]): readonly string[] =>
+  list.map((n) => n.name);
 
 describe('sections', () => {
   it('the .cfg parser reads the name after SPECIFICATION, INIT, NEXT, VIEW, ALIAS and SYMMETRY', () => {
-    const c = config('SPECIFICATION Spec', 'INIT Init', 'NEXT Next', 'VIEW View', 'ALIAS Alias', 'SYMMETRY Sym', '_PERIODIC Per');
-    expect([c.specification, c.init, c.next, c.view, c.alias].map((n) => n?.name)).toEqual(['Spec', 'Init', 'Next', 'View', 'Alias']);
+    const c = config(
+      'SPECIFICATION Spec',
+      'INIT Init',
+      'NEXT Next',
+      'VIEW View',
+      'ALIAS Alias',
+      'SYMMETRY Sym',
+      '_PERIODIC Per',
+    );
+    expect([c.specification, c.init, c.next, c.view, c.alias].map((n) => n?.name)).toEqual([
+      'Spec',
+      'Init',
+      'Next',
+      'View',
+      'Alias',
+    ]);
     expect([names(c.symmetry), names(c.periodic)]).toEqual([['Sym'], ['Per']]);
   });
 
@@ -25,12 +40,20 @@ describe('sections', () => {
     ['POSTCONDITION', 'postconditions'],
     ['POSTCONDITIONS', 'postconditions'],
   ] as const)('the .cfg parser collects all names from repeated %s sections', (keyword, field) => {
-    expect(names(config(`${keyword} A`, '  B C', 'CHECK_DEADLOCK FALSE', `${keyword} D`)[field])).toEqual(['A', 'B', 'C', 'D']);
+    expect(
+      names(config(`${keyword} A`, '  B C', 'CHECK_DEADLOCK FALSE', `${keyword} D`)[field]),
+    ).toEqual(['A', 'B', 'C', 'D']);
   });
 
   it('a .cfg file with only comments parses as an empty configuration', () => {
     const c = config('\\* nothing', '(* at (* all *) *)');
-    expect([c.specification, c.init, c.checkDeadlock, c.invariants, c.assignments]).toEqual([undefined, undefined, undefined, [], []]);
+    expect([c.specification, c.init, c.checkDeadlock, c.invariants, c.assignments]).toEqual([
+      undefined,
+      undefined,
+      undefined,
+      [],
+      [],
+    ]);
   });
 
   it('the .cfg parser accepts a section that takes a list of names but has none', () => {
@@ -38,11 +61,20 @@ describe('sections', () => {
   });
 
   it('the .cfg parser reads both CHECK_DEADLOCK TRUE and CHECK_DEADLOCK FALSE', () => {
-    expect([config('CHECK_DEADLOCK TRUE').checkDeadlock, config('CHECK_DEADLOCK FALSE').checkDeadlock]).toEqual([true, false]);
+    expect([
+      config('CHECK_DEADLOCK TRUE').checkDeadlock,
+      config('CHECK_DEADLOCK FALSE').checkDeadlock,
+    ]).toEqual([true, false]);
   });
 
   it('the .cfg parser records the source location of each name', () => {
-    expect(config('INVARIANT', '  A', ' (* x *) B').invariants.map((n) => [n.loc.line, n.loc.col, n.loc.endCol])).toEqual([
+    expect(
+      config('INVARIANT', '  A', ' (* x *) B').invariants.map((n) => [
+        n.loc.line,
+        n.loc.col,
+        n.loc.endCol,
+      ]),
+    ).toEqual([
       [2, 3, 4],
       [3, 10, 11],
     ]);
@@ -77,7 +109,12 @@ describe('constants', () => {
   });
 
   it('the .cfg parser reads several constants on one line, as in `CONSTANT A = [Mod] 1 B <- Op`', () => {
-    const c = config('CONSTANT A = [Mod] 1 B <- Op C <-[Mod2] Op2 D = 2', 'CONSTANTS I!J!E <- F', '+ <- Plus', 'Plus <- +');
+    const c = config(
+      'CONSTANT A = [Mod] 1 B <- Op C <-[Mod2] Op2 D = 2',
+      'CONSTANTS I!J!E <- F',
+      '+ <- Plus',
+      'Plus <- +',
+    );
     expect(c.assignments.map((a) => [a.name, a.module])).toEqual([
       ['A', 'Mod'],
       ['D', undefined],
@@ -98,12 +135,24 @@ describe('constants', () => {
 
   it('the .cfg parser reads assignments with arguments, such as F(1, a) = 2', () => {
     const [one, other] = config('CONSTANT F(1, a) = 2 F({}, "b") = c').assignments;
-    expect(one).toMatchObject({ name: 'F', args: [{ value: 1n }, { name: 'a' }], value: { value: 2n } });
-    expect(other).toMatchObject({ name: 'F', args: [{ items: [] }, { value: 'b' }], value: { name: 'c' } });
+    expect(one).toMatchObject({
+      name: 'F',
+      args: [{ value: 1n }, { name: 'a' }],
+      value: { value: 2n },
+    });
+    expect(other).toMatchObject({
+      name: 'F',
+      args: [{ items: [] }, { value: 'b' }],
+      value: { name: 'c' },
+    });
   });
 
   it('the .cfg parser records the source location of an assignment', () => {
-    expect(config('CONSTANT', '  N = 1').assignments[0]?.loc).toMatchObject({ line: 2, col: 3, endCol: 4 });
+    expect(config('CONSTANT', '  N = 1').assignments[0]?.loc).toMatchObject({
+      line: 2,
+      col: 3,
+      endCol: 4,
+    });
   });
 });
 
@@ -125,13 +174,22 @@ describe('configuration errors', () => {
     ['CONSTANT N = {1 2}', 'config 1:17 , or } is expected here, not 2'],
     ['CONSTANT N = 2147483648', 'config 1:14 2147483648 is greater than 2147483647'],
     ['CONSTANT N = \\b1', 'config 1:14 a number is written in decimal here'],
-    ['CONSTANT N <-', 'config 1:14 the name of a definition is expected after <-, not the end of the file'],
+    [
+      'CONSTANT N <-',
+      'config 1:14 the name of a definition is expected after <-, not the end of the file',
+    ],
     ['CONSTANT N <-[M Op', 'config 1:17 ] is expected here, not Op'],
     ['CONSTANT (* open', 'config 1:10 this comment is never closed'],
     ['CONSTANT N = 😀', 'config 1:14 😀 does not begin a token'],
     ['CONSTANT N = "open', 'config 1:14 " does not begin a token'],
-    ['CONSTANT F() = 2', 'config 1:12 a value (a number, a string, TRUE, FALSE, a model value or a set) is expected here, not )'],
-  ])('the .cfg parser reports the location and cause of the error in the invalid configuration %s', (text, error) => {
-    expect(errorOf(() => config(text))).toBe(error);
-  });
+    [
+      'CONSTANT F() = 2',
+      'config 1:12 a value (a number, a string, TRUE, FALSE, a model value or a set) is expected here, not )',
+    ],
+  ])(
+    'the .cfg parser reports the location and cause of the error in the invalid configuration %s',
+    (text, error) => {
+      expect(errorOf(() => config(text))).toBe(error);
+    },
+  );
 });

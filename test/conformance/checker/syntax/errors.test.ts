@@ -15,7 +15,10 @@ describe('syntax errors', () => {
     [['d(x) = x'], '2:6 = is not expected here; a definition is written with =='],
     [['d == {x in S : P}'], '2:9 in is not expected here; membership is written \\in'],
     [['d == {1, 2'], `3:1 ${end} } for the { in line 2`],
-    [['d == IF a THEN b', 'e == 3'], '3:1 e is not expected here; expected: ELSE for the IF in line 2'],
+    [
+      ['d == IF a THEN b', 'e == 3'],
+      '3:1 e is not expected here; expected: ELSE for the IF in line 2',
+    ],
     [['d == [f EXCEPT ![1] == 2]'], '2:21 == is not expected here; equality is written with ='],
     [['d == [f EXCEPT [1] = 2]'], '2:16 [ is not expected here; expected: !'],
     [['d == [f'], `3:1 ${end} ->, |->, EXCEPT or ]_ for the [ in line 2`],
@@ -26,10 +29,19 @@ describe('syntax errors', () => {
     [['d == a \\in \\in'], '2:12 \\in is not expected here; expected: an operand of \\in'],
     [['d == a == b'], '2:8 == is not expected here; equality is written with ='],
     [['d == 1', '== 2'], '3:1 == is not expected here; expected: a name before =='],
-    [['d == 1', '--', 'e == 2'], '4:1 the definition of e begins before the one above it is complete'],
-    [['d == a =', 'e(x, y) == 2'], '3:1 the definition of e begins before the one above it is complete'],
+    [
+      ['d == 1', '--', 'e == 2'],
+      '4:1 the definition of e begins before the one above it is complete',
+    ],
+    [
+      ['d == a =', 'e(x, y) == 2'],
+      '3:1 the definition of e begins before the one above it is complete',
+    ],
     [['d == CASE a -> 1 [] OTHER 2'], '2:27 2 is not expected here; expected: ->'],
-    [['d == LET INSTANCE M2 IN 1'], '2:10 INSTANCE is not expected here; expected: a definition (in LET an instance has a name)'],
+    [
+      ['d == LET INSTANCE M2 IN 1'],
+      '2:10 INSTANCE is not expected here; expected: a definition (in LET an instance has a name)',
+    ],
     [['d == r.1'], '2:8 1 is not expected here; expected: the name of a field'],
     [['d == \u0001'], '2:6 \u0001 is not expected here; expected: an expression'],
     [['VARIABLE IF'], '2:10 IF is a reserved word and cannot be a name'],
@@ -39,7 +51,10 @@ describe('syntax errors', () => {
     [['d == "a\\qb"'], '2:8 \\q is not an escape of TLA+ strings; \\\\ \\" \\n \\t \\r \\f are'],
     [['d == 1 (* never', '(* closed *)'], '2:8 this comment is never closed'],
     [['d == /\\ (a', '  )'], '3:3 ) is not indented enough for the list item that it belongs to'],
-    [['THEOREM a', '<1>1. b', 'd == 1'], '4:1 d is not expected here; expected: the next step of this proof, the last of which is QED'],
+    [
+      ['THEOREM a', '<1>1. b', 'd == 1'],
+      '4:1 d is not expected here; expected: the next step of this proof, the last of which is QED',
+    ],
     [['d == <1>1'], '2:6 <1>1 is not expected here; expected: an expression'],
   ])('the parser reports the location and cause of the syntax error in %j', (lines, error) => {
     expect(errorOf(() => moduleOf(...lines))).toBe(`parse ${error}`);
@@ -49,11 +64,15 @@ describe('syntax errors', () => {
     const lines = Array.from({ length: 400 }, (_, i) =>
       i === 300 || i === 350 ? `d${i} == [x |-> ]` : `d${i} == /\\ ${i}\n     /\\ TRUE`,
     );
-    expect(errorOf(() => moduleOf(...lines))).toBe('parse 602:16 ] is not expected here; expected: an expression');
+    expect(errorOf(() => moduleOf(...lines))).toBe(
+      'parse 602:16 ] is not expected here; expected: an expression',
+    );
   });
 
   it('the parser reports the correct column after tabs and comments', () => {
-    expect(errorOf(() => moduleOf('\t(* \t *)\td == \t)'))).toBe('parse 2:16 ) is not expected here; expected: an expression');
+    expect(errorOf(() => moduleOf('\t(* \t *)\td == \t)'))).toBe(
+      'parse 2:16 ) is not expected here; expected: an expression',
+    );
   });
 
   it('the parser renders a syntax error with the source line and a caret', () => {
@@ -62,7 +81,9 @@ describe('syntax errors', () => {
       moduleOf('d == a ++', 'e == 1');
     } catch (error) {
       if (!(error instanceof TlaError)) throw error;
-      expect(error.render()).toBe('M.tla:3:1: the definition of e begins before the one above it is complete\n3 | e == 1\n    ^');
+      expect(error.render()).toBe(
+        'M.tla:3:1: the definition of e begins before the one above it is complete\n3 | e == 1\n    ^',
+      );
     }
   });
 });
@@ -71,7 +92,9 @@ describe('a file', () => {
   it.each(['', 'hello', 'd == 1', '---- MOD ULE M ----', '--algorithm x begin skip end algorithm'])(
     'the parser rejects a file without a module: %j',
     (text) => {
-      expect(errorOf(() => parseModule(sourceOf(text)))).toContain('parse 1:1 the file contains no module');
+      expect(errorOf(() => parseModule(sourceOf(text)))).toContain(
+        'parse 1:1 the file contains no module',
+      );
     },
   );
 
@@ -93,7 +116,9 @@ describe('limits', () => {
     ['parentheses', () => ['d == ', '(\n'.repeat(20_000), '1', ')\n'.repeat(20_000)].join('')],
     ['junction lists', () => `d == ${'/\\ '.repeat(20_000)}1`],
   ])('the parser gives an error for input nested 20,000 levels deep (nested: %s)', (_, text) => {
-    expect(errorOf(() => moduleOf(text()))).toMatch(/^unsupported .*this module is nested too deeply/);
+    expect(errorOf(() => moduleOf(text()))).toMatch(
+      /^unsupported .*this module is nested too deeply/,
+    );
   });
 
   it('the parser reads a chain of 50,000 operators, and bulleted /\\ and \\/ lists nested 300 deep', () => {
@@ -106,6 +131,8 @@ describe('limits', () => {
       `${i === 0 ? 'd == ' : '     '}/\\ x${i} /\\ y \\/ z`.replace('/\\ y \\/ z', '/\\ y /\\ z'),
     );
     expect(moduleOf(...conjunction).units).toHaveLength(1);
-    expect(moduleOf(`d == ${Array.from({ length: 500 }, () => 'a /\\ b').join(' /\\ ')}`).units).toHaveLength(1);
+    expect(
+      moduleOf(`d == ${Array.from({ length: 500 }, () => 'a /\\ b').join(' /\\ ')}`).units,
+    ).toHaveLength(1);
   });
 });

@@ -100,7 +100,10 @@ const cases: Readonly<Record<string, readonly (readonly [text: string, shape: st
     ['CASE a -> CASE b -> 1 [] c -> 2', '(case a->(case b->1 c->2))'],
     ['LET x == 1 IN x', '(let (def x 1) x)'],
     ['LET f[x \\in S] == x g(y) == y IN g(f)', '(let (fcnDef f x:S x) (def g y y) (g f))'],
-    ['LET RECURSIVE F(_) F(n) == F(n) I == INSTANCE M IN I!x', '(let (recursive F/1) (def F n (F n)) (instance I M) (path I x))'],
+    [
+      'LET RECURSIVE F(_) F(n) == F(n) I == INSTANCE M IN I!x',
+      '(let (recursive F/1) (def F n (F n)) (instance I M) (path I x))',
+    ],
     ['LET a (+) b == a IN 1 (+) 2', '(let (def (+) a b a) ((+) 1 2))'],
   ],
   temporal: [
@@ -118,9 +121,12 @@ const cases: Readonly<Record<string, readonly (readonly [text: string, shape: st
 };
 
 describe.each(Object.entries(cases))('%s', (_, list) => {
-  it.each(list)('the expression %s parses into a syntax tree with the right operators and operands', (text, shape) => {
-    expect(show(exprOf(text))).toBe(shape);
-  });
+  it.each(list)(
+    'the expression %s parses into a syntax tree with the right operators and operands',
+    (text, shape) => {
+      expect(show(exprOf(text))).toBe(shape);
+    },
+  );
 });
 
 describe('junction lists', () => {
@@ -132,7 +138,9 @@ describe('junction lists', () => {
   it('bulleted /\\ and \\/ lists nest according to the columns of their bullets', () => {
     expect(show(exprOf('/\\ \\/ a', '        \\/ b', '     /\\ c'))).toBe('[/\\ [\\/ a b] c]');
     expect(show(exprOf('/\\ \\/ a', '     /\\ b'))).toBe('[/\\ [\\/ a] b]');
-    expect(show(exprOf('/\\ x => /\\ a', '             /\\ b', '     /\\ c'))).toBe('[/\\ (=> x [/\\ a b]) c]');
+    expect(show(exprOf('/\\ x => /\\ a', '             /\\ b', '     /\\ c'))).toBe(
+      '[/\\ (=> x [/\\ a b]) c]',
+    );
   });
 
   it('an infix /\\ is not parsed as a list bullet', () => {
@@ -146,13 +154,20 @@ describe('junction lists', () => {
   });
 
   it('the parser uses tab stops of eight columns to decide which /\\ and \\/ bullets line up', () => {
-    expect(show(exprOf('', '\t/\\ a', '        /\\ \\/ b', '\t   \\/ c'))).toBe('[/\\ a [\\/ b c]]');
+    expect(show(exprOf('', '\t/\\ a', '        /\\ \\/ b', '\t   \\/ c'))).toBe(
+      '[/\\ a [\\/ b c]]',
+    );
   });
 
-  it.each(['\t\t', '  \t \t', '\t       \t'])('each tab in the indentation %j moves to the next tab stop', (tabs) => {
-    const spaces = ' '.repeat(16);
-    expect(show(exprOf('', `${tabs}/\\ a`, `${spaces}/\\ \\/ b`, `${spaces}   \\/ c`, `${tabs}/\\ d`))).toBe('[/\\ a [\\/ b c] d]');
-  });
+  it.each(['\t\t', '  \t \t', '\t       \t'])(
+    'each tab in the indentation %j moves to the next tab stop',
+    (tabs) => {
+      const spaces = ' '.repeat(16);
+      expect(
+        show(exprOf('', `${tabs}/\\ a`, `${spaces}/\\ \\/ b`, `${spaces}   \\/ c`, `${tabs}/\\ d`)),
+      ).toBe('[/\\ a [\\/ b c] d]');
+    },
+  );
 
   it('source locations in a bulleted /\\ or \\/ list refer to the original text, with its tabs and comments', () => {
     const e = exprOf('', '\t/\\ a (* x', '\t*)', '\t/\\ "s" = b');

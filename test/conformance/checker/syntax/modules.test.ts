@@ -33,9 +33,12 @@ describe('units', () => {
     ['LEMMA L1 == ASSUME NEW x \\in S, P(x) PROVE Q', '(theorem L1 -)'],
     ['THEOREM T == TRUE PROOF OBVIOUS', '(theorem T TRUE)'],
     ['THEOREM T == TRUE BY DEF x', '(theorem T TRUE)'],
-  ])('the module-level statement %s parses into a node with its kind, names and body', (text, shape) => {
-    expect(showUnit(unitOf(text))).toBe(shape);
-  });
+  ])(
+    'the module-level statement %s parses into a node with its kind, names and body',
+    (text, shape) => {
+      expect(showUnit(unitOf(text))).toBe(shape);
+    },
+  );
 
   it('the parser omits proofs from the syntax tree', () => {
     const { units } = moduleOf(
@@ -51,11 +54,19 @@ describe('units', () => {
   });
 
   it('the parser omits separators, USE and HIDE from the syntax tree', () => {
-    expect(moduleOf('a == 1', '--------', 'USE DEF a', 'HIDE a', 'b == 2').units.map(showUnit)).toEqual(['(def a 1)', '(def b 2)']);
+    expect(
+      moduleOf('a == 1', '--------', 'USE DEF a', 'HIDE a', 'b == 2').units.map(showUnit),
+    ).toEqual(['(def a 1)', '(def b 2)']);
   });
 
   it('the parser reads a nested module', () => {
-    const [unit] = moduleOf('  ---- MODULE Inner ----', '  EXTENDS Naturals', '  VARIABLE x', '  ====', 'I == INSTANCE Inner').units;
+    const [unit] = moduleOf(
+      '  ---- MODULE Inner ----',
+      '  EXTENDS Naturals',
+      '  VARIABLE x',
+      '  ====',
+      'I == INSTANCE Inner',
+    ).units;
     if (unit?.k !== 'module') throw new Error(unit?.k);
     expect(unit.module.extends.map((e) => e.name)).toEqual(['Naturals']);
     expect(showUnit(unit)).toBe('(module Inner (variables x))');
@@ -86,14 +97,18 @@ describe('a module', () => {
   });
 
   it('the parser ignores text before and after the module', () => {
-    const text = 'Notes (* " here\n\n----MODULE A----\nx == 1\n====\nmore (* " ((\n---- MODULE B ----\ny == (\n====';
+    const text =
+      'Notes (* " here\n\n----MODULE A----\nx == 1\n====\nmore (* " ((\n---- MODULE B ----\ny == (\n====';
     const m = parseModule(sourceOf(text));
     expect([m.name, m.loc.line, ...m.units.map(showUnit)]).toEqual(['A', 3, '(def x 1)']);
   });
 
   it('the parser reads several modules in one file', () => {
-    const text = '---- MODULE A ----\nx == 1\n====\n---- MODULE B ----\n---- MODULE C ----\n====\ny == 2\n====\n';
-    expect(parseModules(sourceOf(text)).map((m) => [m.name, m.units.map(showUnit), m.loc.line])).toEqual([
+    const text =
+      '---- MODULE A ----\nx == 1\n====\n---- MODULE B ----\n---- MODULE C ----\n====\ny == 2\n====\n';
+    expect(
+      parseModules(sourceOf(text)).map((m) => [m.name, m.units.map(showUnit), m.loc.line]),
+    ).toEqual([
       ['A', ['(def x 1)'], 1],
       ['B', ['(module C)', '(def y 2)'], 4],
     ]);

@@ -63,9 +63,12 @@ describe('precedence', () => {
     ['a + b ++ c', '12', '+ and ++ follow one another'],
     ['S \\X T * U', '13', '\\X and * follow one another'],
     ['a / b / c', '12', '/ cannot be repeated'],
-  ])("the parser rejects the expression %s because its operators' precedences conflict", (text, column, message) => {
-    expect(errorOf(() => exprOf(text))).toContain(`parse 2:${column} ${message}`);
-  });
+  ])(
+    "the parser rejects the expression %s because its operators' precedences conflict",
+    (text, column, message) => {
+      expect(errorOf(() => exprOf(text))).toContain(`parse 2:${column} ${message}`);
+    },
+  );
 });
 
 describe('symbols', () => {
@@ -155,7 +158,12 @@ describe('symbols', () => {
   it('the parser reads each operator in its infix, prefix or postfix position', () => {
     for (const { symbol, fixity } of operatorOfSymbol.values()) {
       if (symbol === '\\X') continue;
-      const text = fixity === 'infix' ? `a ${symbol} b` : fixity === 'prefix' ? `${symbol === '-.' ? '-' : symbol} a` : `a${symbol}`;
+      const text =
+        fixity === 'infix'
+          ? `a ${symbol} b`
+          : fixity === 'prefix'
+            ? `${symbol === '-.' ? '-' : symbol} a`
+            : `a${symbol}`;
       expect(show(exprOf(text))).toBe(`(${symbol} a${fixity === 'infix' ? ' b' : ''})`);
     }
   });

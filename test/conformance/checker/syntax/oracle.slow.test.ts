@@ -12,12 +12,16 @@ import { sourceOf } from './support.ts';
 
 const oracle = await loadOracle();
 
-/** Abstract syntax with its places. The grammar counts only four characters of the line that ends a module. */
+/**
+ * Abstract syntax with its places. The grammar counts only four characters of the line that ends a
+ * module.
+ */
 function withPlaces(modules: unknown): string {
   return JSON.stringify(modules, (key, value: unknown) => {
     if (key === 'source') return undefined;
     if (typeof value === 'bigint') return `${value}n`;
-    const isModule = typeof value === 'object' && value !== null && ('units' in value || 'module' in value);
+    const isModule =
+      typeof value === 'object' && value !== null && ('units' in value || 'module' in value);
     return isModule && !('substitutions' in value) ? { ...value, loc: undefined } : value;
   });
 }
@@ -28,7 +32,9 @@ function expectSame(source: Source): void {
 
 describe('our parser and tree-sitter-tlaplus', () => {
   const spec = fileURLToPath(new URL('../../../../spec', import.meta.url));
-  const files = readdirSync(spec, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.tla'));
+  const files = readdirSync(spec, { recursive: true, encoding: 'utf8' }).filter((file) =>
+    file.endsWith('.tla'),
+  );
 
   it('our parser and tree-sitter agree on every specification in spec/', () => {
     expect(files.length).toBeGreaterThan(50);

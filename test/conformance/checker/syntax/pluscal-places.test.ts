@@ -5,8 +5,13 @@ import { algorithmPlaces, translatePlusCal } from '../../../../conformance/check
 const path = 'Test.tla';
 
 function translated(algorithm: string, options: readonly string[] = []): string {
-  return translatePlusCal({ path, text: `---- MODULE Test ----\nEXTENDS Integers, Sequences, TLC\n(* ${algorithm} *)\n====\n` }, options)
-    .text;
+  return translatePlusCal(
+    {
+      path,
+      text: `---- MODULE Test ----\nEXTENDS Integers, Sequences, TLC\n(* ${algorithm} *)\n====\n`,
+    },
+    options,
+  ).text;
 }
 
 /** The text of the algorithm for the first occurrence of `part` after `BEGIN TRANSLATION`. */
@@ -22,7 +27,8 @@ function traced(text: string, part: string): string | undefined {
   const [endLine, endCol] = position(start + part.length);
   const found = algorithmPlaces(source)?.({ source, line, col, endLine, endCol });
   if (found === undefined || found === 'generated') return found;
-  const offset = (row: number, column: number): number => text.split('\n', row - 1).join('\n').length + column;
+  const offset = (row: number, column: number): number =>
+    text.split('\n', row - 1).join('\n').length + column;
   return text.slice(offset(found.line, found.col), offset(found.endLine, found.endCol));
 }
 
@@ -76,44 +82,70 @@ const CASES: readonly (readonly [string, string])[] = [
 ];
 
 describe('the source map of a PlusCal translation', () => {
-  it.each(CASES)('an expression in the generated TLA+ maps back to the PlusCal text that it came from (%s to %s)', (part, expected) => {
-    expect(traced(BRACES, part)).toBe(expected);
-  });
+  it.each(CASES)(
+    'an expression in the generated TLA+ maps back to the PlusCal text that it came from (%s to %s)',
+    (part, expected) => {
+      expect(traced(BRACES, part)).toBe(expected);
+    },
+  );
 
   it.each<readonly [string, (text: string) => string]>([
     ['CRLF', (text) => text.replaceAll('\n', '\r\n')],
     ['no checksums', (text) => text.replace(/ \(chksum.*/, '')],
     ['lines added above', (text) => text.replace('EXTENDS', '\n\nEXTENDS')],
-    ['the translation above the algorithm', (text) => text.replace(/(\(\* --.*?\*\)\n)(\\\* BEGIN.*END TRANSLATION \n)/s, '$2$1')],
-    ['other parentheses and unchanged variables', (text) => text.replace('/\\ a = 0\n', '/\\ a = (0)\n').replaceAll('<< a, b,', '<<b, a,')],
-  ])('the source map from generated TLA+ back to PlusCal stays correct after the file is reformatted (%s)', (_, change) => {
-    const text = change(BRACES);
-    expect(text).not.toBe(BRACES);
-    expect(CASES.map(([part]) => [part, traced(text, part)])).toEqual(CASES);
-  });
+    [
+      'the translation above the algorithm',
+      (text) => text.replace(/(\(\* --.*?\*\)\n)(\\\* BEGIN.*END TRANSLATION \n)/s, '$2$1'),
+    ],
+    [
+      'other parentheses and unchanged variables',
+      (text) => text.replace('/\\ a = 0\n', '/\\ a = (0)\n').replaceAll('<< a, b,', '<<b, a,'),
+    ],
+  ])(
+    'the source map from generated TLA+ back to PlusCal stays correct after the file is reformatted (%s)',
+    (_, change) => {
+      const text = change(BRACES);
+      expect(text).not.toBe(BRACES);
+      expect(CASES.map(([part]) => [part, traced(text, part)])).toEqual(CASES);
+    },
+  );
 
-  const LOOP = '--fair algorithm Test\nvariable a = 0;\nbegin l: while TRUE do await a < 3;\n  a := a + 1 end while end algorithm';
+  const LOOP =
+    '--fair algorithm Test\nvariable a = 0;\nbegin l: while TRUE do await a < 3;\n  a := a + 1 end while end algorithm';
 
   it.each([[[]], [['-version', '1.4']]])(
     "generated TLA+ maps back to an algorithm written in PlusCal's begin/end syntax (translator options %j)",
     (options) => {
       const text = translated(LOOP, options);
-      expect(['a < 3', "a' = a + 1", 'WF_vars(Next)'].map((part) => traced(text, part))).toEqual(['a < 3', 'a := a + 1', '--fair']);
+      expect(['a < 3', "a' = a + 1", 'WF_vars(Next)'].map((part) => traced(text, part))).toEqual([
+        'a < 3',
+        'a := a + 1',
+        '--fair',
+      ]);
     },
   );
 
   it('a fairness condition added by the -wf option maps back to the PlusCal process declaration', () => {
-    const text = translated('--algorithm Test variable a = 0; process p = 1 begin l: a := 1 end process end algorithm', ['-wf']);
+    const text = translated(
+      '--algorithm Test variable a = 0; process p = 1 begin l: a := 1 end process end algorithm',
+      ['-wf'],
+    );
     expect(traced(text, 'WF_vars(p)')).toBe('process p = 1');
   });
 
   it("a translated expression still maps to its PlusCal source after a formatter changes an operator's spelling", () => {
-    expect(traced(BRACES.replace('mine[self] # 4', 'mine[self] /= 4'), 'mine[self] /= 4')).toBe('mine # 4');
+    expect(traced(BRACES.replace('mine[self] # 4', 'mine[self] /= 4'), 'mine[self] /= 4')).toBe(
+      'mine # 4',
+    );
   });
 
   it('generated TLA+ is not mapped back to a PlusCal expression that the user has edited since the translation', () => {
     const text = BRACES.replace('mine # 4', 'mine # 5').replace('v >= n', 'v + 1 >= n');
-    expect(['mine[self] # 4', 'a >= (j + 1)', "b' = 6"].map((part) => traced(text, part))).toEqual([undefined, undefined, 'b := 6']);
+    expect(['mine[self] # 4', 'a >= (j + 1)', "b' = 6"].map((part) => traced(text, part))).toEqual([
+      undefined,
+      undefined,
+      'b := 6',
+    ]);
   });
 
   it('a TLA+ definition written after END TRANSLATION is not mapped to any PlusCal source text', () => {

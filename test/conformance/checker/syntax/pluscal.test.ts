@@ -1,4 +1,7 @@
-/** Compares translations and error locations with the Java translator, which wrote the files in test/fixtures/pluscal. */
+/**
+ * Compares translations and error locations with the Java translator, which wrote the files in
+ * test/fixtures/pluscal.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { TlaError } from '../../../../conformance/checker/common/errors.ts';
@@ -34,22 +37,37 @@ function algorithm(body: string): string {
 
 describe('the translation of PlusCal', () => {
   it('the fixtures folder holds all six PlusCal examples that these tests translate', () => {
-    expect(files).toEqual(['Clock.tla', 'Draft.tla', 'Hanoi.tla', 'Layout.tla', 'Queue.tla', 'Ring.tla']);
+    expect(files).toEqual([
+      'Clock.tla',
+      'Draft.tla',
+      'Hanoi.tla',
+      'Layout.tla',
+      'Queue.tla',
+      'Ring.tla',
+    ]);
   });
 
-  it.each(files)('the PlusCal file %s translates to exactly the same TLA+ as with the official Java translator', (name) => {
-    const expected = read(name);
-    const before = untranslated(expected);
-    expect(before).not.toContain('TRANSLATION');
-    expect(translated(before)).toBe(expected);
-  });
+  it.each(files)(
+    'the PlusCal file %s translates to exactly the same TLA+ as with the official Java translator',
+    (name) => {
+      const expected = read(name);
+      const before = untranslated(expected);
+      expect(before).not.toContain('TRANSLATION');
+      expect(translated(before)).toBe(expected);
+    },
+  );
 
-  it.each(files)('translating the PlusCal file %s again replaces its outdated TLA+ translation', (name) => {
-    const expected = read(name);
-    const stale = expected.replace(/(chksum\(pcal\) = ")\w+/, '$10').replace(/\nvars == /, '\nothers == 1\nvars == ');
-    expect(stale).not.toBe(expected);
-    expect(translated(stale)).toBe(expected);
-  });
+  it.each(files)(
+    'translating the PlusCal file %s again replaces its outdated TLA+ translation',
+    (name) => {
+      const expected = read(name);
+      const stale = expected
+        .replace(/(chksum\(pcal\) = ")\w+/, '$10')
+        .replace(/\nvars == /, '\nothers == 1\nvars == ');
+      expect(stale).not.toBe(expected);
+      expect(translated(stale)).toBe(expected);
+    },
+  );
 
   it('translating PlusCal again adds no checksums to a BEGIN TRANSLATION line that has none', () => {
     const expected = read('Clock.tla').replace(/ \(chksum.*/, '');
@@ -58,16 +76,23 @@ describe('the translation of PlusCal', () => {
 
   it('the PlusCal translator reports the labels that it added or renamed', () => {
     const { labels } = translatePlusCal({ path: 'Hanoi.tla', text: read('Hanoi.tla') });
-    expect(labels[0]).toEqual({ label: 'Lbl_1', at: expect.objectContaining({ line: 12, col: 5 }) });
+    expect(labels[0]).toEqual({
+      label: 'Lbl_1',
+      at: expect.objectContaining({ line: 12, col: 5 }),
+    });
     const { renamed } = translatePlusCal({ path: 'Queue.tla', text: read('Queue.tla') });
-    expect(renamed).toEqual(['\\* Label produce of process producer at line 22 col 5 changed to produce_']);
+    expect(renamed).toEqual([
+      '\\* Label produce of process producer at line 22 col 5 changed to produce_',
+    ]);
   });
 
   it('the PlusCal translator applies options such as -label and -wf, and rejects invalid options', () => {
     const text = algorithm('variable x = 0;\nbegin a: x := 1; x := 2;');
     expect(mistake(text)).toBe('4:18: A label is missing (the option -label adds it)');
     expect(translated(text, '-label', '-labelRoot', 'step')).toContain('\nstep1 == ');
-    expect(translated(text, '-label', '-wf')).toContain('\nSpec == /\\ Init /\\ [][Next]_vars\n        /\\ WF_vars(Next)\n');
+    expect(translated(text, '-label', '-wf')).toContain(
+      '\nSpec == /\\ Init /\\ [][Next]_vars\n        /\\ WF_vars(Next)\n',
+    );
     expect(translated(text, '-label', '-noDoneDisjunct')).not.toContain('Terminating');
     expect(mistake(text, '-wf', '-sf')).toContain('exclude each other');
     expect(mistake(text, '-lineWidth', '59')).toContain('60 or more');
@@ -88,9 +113,12 @@ describe('a mistake in an algorithm', () => {
       '4:18: A macro would assign to "2", which is no variable, in the macro called at line 5, column 7',
     ],
     ['variable x = 0;\nbegin m();', '4:7: There is no macro m'],
-  ])('the translator reports the location and cause of the PlusCal error in: %s', (body, expected) => {
-    expect(mistake(algorithm(body))).toBe(expected);
-  });
+  ])(
+    'the translator reports the location and cause of the PlusCal error in: %s',
+    (body, expected) => {
+      expect(mistake(algorithm(body))).toBe(expected);
+    },
+  );
 });
 
 describe('the configuration of a translation', () => {
@@ -103,8 +131,10 @@ describe('the configuration of a translation', () => {
   });
 
   it("when the PlusCal translator updates a .cfg file, it replaces the lines that it generated and keeps the user's lines", () => {
-    const before = 'SPECIFICATION Old\nPROPERTY Termination\n\\* Add statements after this line.\nINVARIANT Fits\n';
-    const after = 'SPECIFICATION Spec\nCONSTANT defaultInitValue = defaultInitValue\n\\* Add statements after this line.\nINVARIANT Fits\n';
+    const before =
+      'SPECIFICATION Old\nPROPERTY Termination\n\\* Add statements after this line.\nINVARIANT Fits\n';
+    const after =
+      'SPECIFICATION Spec\nCONSTANT defaultInitValue = defaultInitValue\n\\* Add statements after this line.\nINVARIANT Fits\n';
     expect(configurationOf(queue, before)).toBe(after);
     expect(configurationOf(queue, 'SPECIFICATION Mine')).toBe(
       'CONSTANT defaultInitValue = defaultInitValue\n\\* Add statements after this line.\nSPECIFICATION Mine\n',

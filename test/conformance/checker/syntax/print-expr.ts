@@ -1,6 +1,17 @@
 /** Prints expressions, with the parentheses that TLA+ needs and not many more. */
-import type { Bound, Expr, ExprOf, Param, PathStep, Pattern, Unit } from '../../../../conformance/checker/syntax/ast.ts';
-import { type Operator, operatorOfSymbol } from '../../../../conformance/checker/syntax/operators.ts';
+import type {
+  Bound,
+  Expr,
+  ExprOf,
+  Param,
+  PathStep,
+  Pattern,
+  Unit,
+} from '../../../../conformance/checker/syntax/ast.ts';
+import {
+  type Operator,
+  operatorOfSymbol,
+} from '../../../../conformance/checker/syntax/operators.ts';
 
 /** Collects text and knows the column, because junction lists are laid out by columns. */
 export interface Writer {
@@ -29,14 +40,21 @@ export function written(w: Writer): string {
 }
 
 /** Writes the items with a separator between them. */
-export function putList<T>(w: Writer, items: readonly T[], separator: string, one: (item: T) => void): void {
+export function putList<T>(
+  w: Writer,
+  items: readonly T[],
+  separator: string,
+  one: (item: T) => void,
+): void {
   items.forEach((item, i) => {
     if (i > 0) put(w, separator);
     one(item);
   });
 }
 
-/** Prints the units inside LET; handed in because units contain expressions and expressions units. */
+/**
+ * Prints the units inside LET; handed in because units contain expressions and expressions units.
+ */
 export type PutUnit = (w: Writer, unit: Unit) => void;
 
 interface Printer {
@@ -49,7 +67,9 @@ export function putExpr(w: Writer, expr: Expr, putUnit: PutUnit): void {
   putOpen({ w, putUnit }, expr);
 }
 
-/** An expression where it may extend as far as it likes: a body, a list item, or between brackets. */
+/**
+ * An expression where it may extend as far as it likes: a body, a list item, or between brackets.
+ */
 function putOpen(p: Printer, e: Expr): void {
   const { w } = p;
   switch (e.k) {
@@ -93,7 +113,16 @@ function putOpen(p: Printer, e: Expr): void {
   }
 }
 
-type OpenKind = 'quant' | 'unboundedQuant' | 'choose' | 'if' | 'case' | 'let' | 'junction' | 'lambda' | 'label';
+type OpenKind =
+  | 'quant'
+  | 'unboundedQuant'
+  | 'choose'
+  | 'if'
+  | 'case'
+  | 'let'
+  | 'junction'
+  | 'lambda'
+  | 'label';
 type SelfContained = Exclude<Expr, { readonly k: OpenKind }>;
 
 const openKinds: ReadonlySet<Expr['k']> = new Set<OpenKind>([
@@ -186,7 +215,9 @@ function putSelfContained(p: Printer, e: SelfContained): void {
     case 'setEnum':
       return putItems(p, '{', e.items, '}');
     case 'times':
-      return putList(w, e.items, ' \\X ', (item) => putOperand(p, item, bindsTighter(item, operatorOfSymbol.get('\\X'))));
+      return putList(w, e.items, ' \\X ', (item) =>
+        putOperand(p, item, bindsTighter(item, operatorOfSymbol.get('\\X'))),
+      );
     default:
       return putBracketed(p, e);
   }
@@ -267,7 +298,10 @@ function putItems(p: Printer, open: string, items: readonly Expr[], close: strin
 
 const width = 120;
 
-/** Prints a comma, and breaks a long line. The new line starts right of any enclosing list's bullets. */
+/**
+ * Prints a comma, and breaks a long line. The new line starts right of any enclosing list's
+ * bullets.
+ */
 function putComma(w: Writer, column: number): void {
   if (w.column < width) return put(w, ', ');
   put(w, ',');
@@ -365,14 +399,22 @@ function putApply(p: Printer, e: ExprOf<'apply'>): void {
       putBase(p, first);
       return put(p.w, op.symbol);
     case 'infix':
-      putOperand(p, first, bindsTighter(first, op) || (op.leftAssociative && first.k === 'apply' && first.name === op.symbol));
+      putOperand(
+        p,
+        first,
+        bindsTighter(first, op) ||
+          (op.leftAssociative && first.k === 'apply' && first.name === op.symbol),
+      );
       put(p.w, ` ${op.symbol} `);
       if (second !== undefined) putOperand(p, second, bindsTighter(second, op));
       return undefined;
   }
 }
 
-/** `[]<>P` and `~x'` need no parentheses; `-(-x)` does, and so does every infix operator: `~(a = b)` reads better. */
+/**
+ * `[]<>P` and `~x'` need no parentheses; `-(-x)` does, and so does every infix operator: `~(a = b)`
+ * reads better.
+ */
 function fitsPrefix(op: Operator, e: Expr): boolean {
   if (e.k === 'real') return false; // -.5 would be the operator -. and 5
   const inner = operatorOf(e);
@@ -387,7 +429,13 @@ function putBounds(p: Printer, bounds: readonly Bound[]): void {
     if (i > 0) put(p.w, ', ');
     put(p.w, patternText(bound.pattern));
     const next = bounds[i + 1];
-    if (next !== undefined && next.set === bound.set && next.pattern.k === 'name' && bound.pattern.k === 'name') return;
+    if (
+      next !== undefined &&
+      next.set === bound.set &&
+      next.pattern.k === 'name' &&
+      bound.pattern.k === 'name'
+    )
+      return;
     put(p.w, ' \\in ');
     putClosed(p, bound.set);
   });
@@ -402,7 +450,9 @@ function patternText(pattern: Pattern): string {
 export function paramText(param: Param): string {
   const op = operatorOfSymbol.get(param.name);
   if (op === undefined)
-    return param.arity === 0 ? param.name : `${param.name}(${Array.from({ length: param.arity }, () => '_').join(', ')})`;
+    return param.arity === 0
+      ? param.name
+      : `${param.name}(${Array.from({ length: param.arity }, () => '_').join(', ')})`;
   switch (op.fixity) {
     case 'prefix':
       return `${op.symbol} _`;

@@ -33,20 +33,29 @@ describe('printExpr', () => {
     ['WF_(<<x>>)(A)', 'WF_<<x>>(A)'],
     ['[A]_(x.y)', '[A]_(x.y)'],
     ['F! !!(1, 2)', 'F! !!(1, 2)'],
-  ])('the printer writes the expression %s with normalized spacing and parentheses', (text, printed) => {
-    expect(printExpr(exprOf(text))).toBe(printed);
-  });
+  ])(
+    'the printer writes the expression %s with normalized spacing and parentheses',
+    (text, printed) => {
+      expect(printExpr(exprOf(text))).toBe(printed);
+    },
+  );
 
   it('the printer aligns the bullets of /\\ and \\/ lists', () => {
-    expect(printExpr(exprOf('/\\ a', '     /\\ x => \\/ b', '             \\/ c'))).toBe('/\\ a\n/\\ x => (\\/ b\n         \\/ c)');
+    expect(printExpr(exprOf('/\\ a', '     /\\ x => \\/ b', '             \\/ c'))).toBe(
+      '/\\ a\n/\\ x => (\\/ b\n         \\/ c)',
+    );
   });
 
   it('the printer writes each definition of a LET on its own line', () => {
-    expect(printExpr(exprOf('LET a == 1 f[x \\in S] == x IN a'))).toBe('LET a == 1\n    f[x \\in S] == x\nIN a');
+    expect(printExpr(exprOf('LET a == 1 f[x \\in S] == x IN a'))).toBe(
+      'LET a == 1\n    f[x \\in S] == x\nIN a',
+    );
   });
 
   it('the printer wraps a long expression over several lines', () => {
-    const lines = printExpr(exprOf(`{${Array.from({ length: 100 }, (_, i) => i).join(', ')}}`)).split('\n');
+    const lines = printExpr(
+      exprOf(`{${Array.from({ length: 100 }, (_, i) => i).join(', ')}}`),
+    ).split('\n');
     expect(lines.length).toBeGreaterThan(2);
     expect(Math.max(...lines.map((l) => l.length))).toBeLessThan(130);
   });
@@ -62,7 +71,9 @@ it('the printer writes an INSTANCE definition and a whole module as TLA+ text', 
 
 describe('round trips', () => {
   const spec = fileURLToPath(new URL('../../../../spec', import.meta.url));
-  const files = readdirSync(spec, { recursive: true, encoding: 'utf8' }).filter((f) => f.endsWith('.tla'));
+  const files = readdirSync(spec, { recursive: true, encoding: 'utf8' }).filter((f) =>
+    f.endsWith('.tla'),
+  );
 
   it.each(files)('printing and reparsing spec/%s gives the same syntax tree', (file) => {
     const source = { path: file, text: readFileSync(`${spec}/${file}`, 'utf8') };

@@ -1,10 +1,28 @@
 /** Prints abstract syntax as TLA+. Parsing the output gives the same tree, except for locations. */
-import type { Expr, InstanceOf, Module, Param, Unit } from '../../../../conformance/checker/syntax/ast.ts';
+import type {
+  Expr,
+  InstanceOf,
+  Module,
+  Param,
+  Unit,
+} from '../../../../conformance/checker/syntax/ast.ts';
 import { operatorOfSymbol } from '../../../../conformance/checker/syntax/operators.ts';
 import type { Writer } from './print-expr.ts';
-import { breakTo, newWriter, paramText, put, putExpr, putFunctionBounds, putList, written } from './print-expr.ts';
+import {
+  breakTo,
+  newWriter,
+  paramText,
+  put,
+  putExpr,
+  putFunctionBounds,
+  putList,
+  written,
+} from './print-expr.ts';
 
-/** An expression as TLA+ text; several lines only if it holds a junction list or a LET of several definitions. */
+/**
+ * An expression as TLA+ text; several lines only if it holds a junction list or a LET of several
+ * definitions.
+ */
 export function printExpr(expr: Expr): string {
   const w = newWriter();
   putExpr(w, expr, putUnit);
@@ -67,7 +85,9 @@ function putUnit(w: Writer, unit: Unit): void {
     case 'theorem':
       put(w, `THEOREM ${nameText(unit.name)}`);
       // The statement of ASSUME ... PROVE is not kept.
-      return unit.body === undefined ? put(w, 'ASSUME TRUE PROVE TRUE') : putExpr(w, unit.body, putUnit);
+      return unit.body === undefined
+        ? put(w, 'ASSUME TRUE PROVE TRUE')
+        : putExpr(w, unit.body, putUnit);
     case 'module':
       return putModule(w, unit.module);
   }
@@ -85,7 +105,8 @@ function nameText(name: string | undefined): string {
 function headText(name: string, params: readonly Param[]): string {
   const op = operatorOfSymbol.get(name);
   const [first, second] = params.map(paramText);
-  if (op === undefined || first === undefined) return params.length === 0 ? name : `${name}(${params.map(paramText).join(', ')})`;
+  if (op === undefined || first === undefined)
+    return params.length === 0 ? name : `${name}(${params.map(paramText).join(', ')})`;
   switch (op.fixity) {
     case 'prefix':
       return `${name} ${first}`;

@@ -15,18 +15,24 @@ const tokens = (
   .split(' ')
   .concat(['\n', '\n  ', '\n    ', '\t', '\n/\\ ', '\n  \\/ ', '\u0000', '\ud800', '😀', '\r\n']);
 
-/** Expects either a module that survives printing and reparsing, or an error located inside the text. */
+/**
+ * Expects either a module that survives printing and reparsing, or an error located inside the
+ * text.
+ */
 function check(text: string): void {
   try {
     const module = parseModule(sourceOf(text));
     const again = parseModule(sourceOf(printModule(module)));
-    if (withoutPlaces(again) !== withoutPlaces(module)) throw new Error('printing changed the module');
+    if (withoutPlaces(again) !== withoutPlaces(module))
+      throw new Error('printing changed the module');
   } catch (error) {
     if (!(error instanceof TlaError)) throw error;
     error.render();
     const lines = text.split('\n');
     const { line = 1, col = 1 } = error.loc ?? {};
-    if (!(line >= 1 && line <= lines.length && col >= 1 && col <= (lines[line - 1] ?? '').length + 1))
+    if (
+      !(line >= 1 && line <= lines.length && col >= 1 && col <= (lines[line - 1] ?? '').length + 1)
+    )
       throw new Error(`place ${line}:${col}`);
   }
 }

@@ -1,8 +1,18 @@
-/** What the tests of the syntax phase share: parsing of snippets, and a compact form of the abstract syntax. */
+/**
+ * What the tests of the syntax phase share: parsing of snippets, and a compact form of the abstract
+ * syntax.
+ */
 
 import type { Source } from '../../../../conformance/checker/common/errors.ts';
 import { formatLoc, TlaError } from '../../../../conformance/checker/common/errors.ts';
-import type { Bound, Expr, Module, PathStep, Pattern, Unit } from '../../../../conformance/checker/syntax/ast.ts';
+import type {
+  Bound,
+  Expr,
+  Module,
+  PathStep,
+  Pattern,
+  Unit,
+} from '../../../../conformance/checker/syntax/ast.ts';
 import { parseModule } from '../../../../conformance/checker/syntax/parser.ts';
 
 export function sourceOf(text: string): Source {
@@ -17,7 +27,8 @@ export function moduleOf(...lines: readonly string[]): Module {
 export function unitOf(...lines: readonly string[]): Unit {
   const { units } = moduleOf(...lines);
   const [unit] = units;
-  if (unit === undefined || units.length !== 1) throw new Error(`${units.length} units instead of one`);
+  if (unit === undefined || units.length !== 1)
+    throw new Error(`${units.length} units instead of one`);
   return unit;
 }
 
@@ -97,7 +108,10 @@ type Simple =
   | 'tuple'
   | 'times'
   | 'setEnum';
-type Binder = Exclude<Expr, { readonly k: Simple | 'boxAction' | 'angleAction' | 'fairness' | 'junction' | 'if' }>;
+type Binder = Exclude<
+  Expr,
+  { readonly k: Simple | 'boxAction' | 'angleAction' | 'fairness' | 'junction' | 'if' }
+>;
 
 function showBinder(e: Binder): string {
   const fields = (list: readonly { readonly name: string; readonly value: Expr }[]): string =>
@@ -116,7 +130,9 @@ function showBinder(e: Binder): string {
       return `(${e.k}${fields(e.fields)})`;
     case 'except': {
       const updates = e.updates.map((u) => {
-        const path = u.path.map((s) => (s.k === 'field' ? `.${s.name}` : `[${s.args.map(show).join(' ')}]`)).join('');
+        const path = u.path
+          .map((s) => (s.k === 'field' ? `.${s.name}` : `[${s.args.map(show).join(' ')}]`))
+          .join('');
         return ` ${path}=${show(u.value)}`;
       });
       return `(except ${show(e.fn)}${updates.join('')})`;
@@ -166,7 +182,9 @@ export function showUnit(u: Unit): string {
       return `(${local}fcnDef ${u.name} ${showBounds(u.bounds)} ${show(u.body)})`;
     case 'moduleDef':
     case 'instance': {
-      const substitutions = u.instance.substitutions.map((s) => ` ${s.name}<-${show(s.value)}`).join('');
+      const substitutions = u.instance.substitutions
+        .map((s) => ` ${s.name}<-${show(s.value)}`)
+        .join('');
       const head = u.k === 'instance' ? '' : `${u.name}${decls(u.params)} `;
       return `(${local}instance ${head}${u.instance.module}${substitutions})`;
     }
@@ -181,6 +199,10 @@ export function showUnit(u: Unit): string {
 /** Abstract syntax without its places, for comparison. */
 export function withoutPlaces(value: unknown): string {
   return JSON.stringify(value, (key, v: unknown) =>
-    key === 'loc' || key === 'nameLoc' || key === 'source' ? undefined : typeof v === 'bigint' ? `${v}n` : v,
+    key === 'loc' || key === 'nameLoc' || key === 'source'
+      ? undefined
+      : typeof v === 'bigint'
+        ? `${v}n`
+        : v,
   );
 }

@@ -30,7 +30,8 @@ describe('equality, order and hashes', () => {
         for (const a of ids) {
           for (const b of ids) {
             expect(Math.sign(h.cmp(a, b))).toBe(-Math.sign(h.cmp(b, a)) + 0);
-            for (const c of ids) if (h.cmp(a, b) <= 0 && h.cmp(b, c) <= 0) expect(h.cmp(a, c)).toBeLessThanOrEqual(0);
+            for (const c of ids)
+              if (h.cmp(a, b) <= 0 && h.cmp(b, c) <= 0) expect(h.cmp(a, c)).toBeLessThanOrEqual(0);
           }
         }
       }),
@@ -66,7 +67,8 @@ describe('equality, order and hashes', () => {
         const set = build(h, { t: 'set', v: trees });
         const ids = elems(h, set);
         expect(ids.length).toBe(new Set(trees.map(canonical)).size);
-        for (let i = 1; i < ids.length; i++) expect(h.cmp(ids[i - 1] ?? NONE, ids[i] ?? NONE)).toBeLessThan(0);
+        for (let i = 1; i < ids.length; i++)
+          expect(h.cmp(ids[i - 1] ?? NONE, ids[i] ?? NONE)).toBeLessThan(0);
         for (const [i, id] of ids.entries()) expect(h.posIn(set, id)).toBe(i);
       }),
     );
@@ -74,21 +76,25 @@ describe('equality, order and hashes', () => {
 
   test('the hash of a TLA+ value does not depend on which other values were created before it', () => {
     fc.assert(
-      fc.property(fc.array(anyTree, { minLength: 1, maxLength: 6 }), fc.infiniteStream(fc.nat()), (trees, random) => {
-        const one = new Heap();
-        const other = new Heap();
-        const keys = new Map(trees.map((tree) => [tree, random.next().value ?? 0]));
-        const shuffled = [...trees].sort((a, b) => (keys.get(a) ?? 0) - (keys.get(b) ?? 0));
-        other.str('leader');
-        other.model('n3');
-        for (let i = 0; i < 50; i++) build(other, { t: 'seq', v: [{ t: 'int', v: i }] });
-        for (const tree of shuffled) build(other, tree);
-        for (const tree of trees) {
-          const a = build(one, tree);
-          const b = build(other, tree);
-          expect([one.hashOfA(a), one.hashOfB(a)]).toEqual([other.hashOfA(b), other.hashOfB(b)]);
-        }
-      }),
+      fc.property(
+        fc.array(anyTree, { minLength: 1, maxLength: 6 }),
+        fc.infiniteStream(fc.nat()),
+        (trees, random) => {
+          const one = new Heap();
+          const other = new Heap();
+          const keys = new Map(trees.map((tree) => [tree, random.next().value ?? 0]));
+          const shuffled = [...trees].sort((a, b) => (keys.get(a) ?? 0) - (keys.get(b) ?? 0));
+          other.str('leader');
+          other.model('n3');
+          for (let i = 0; i < 50; i++) build(other, { t: 'seq', v: [{ t: 'int', v: i }] });
+          for (const tree of shuffled) build(other, tree);
+          for (const tree of trees) {
+            const a = build(one, tree);
+            const b = build(other, tree);
+            expect([one.hashOfA(a), one.hashOfB(a)]).toEqual([other.hashOfA(b), other.hashOfB(b)]);
+          }
+        },
+      ),
     );
   });
 
@@ -120,10 +126,14 @@ describe('TLC order', () => {
     h.name('z');
     h.str('b');
     h.str('a');
-    expect(h.toText(build(h, { t: 'set', v: ['a', 'b', 'z'].map((v) => ({ t: 'str', v })) }))).toBe('{"z", "b", "a"}');
+    expect(h.toText(build(h, { t: 'set', v: ['a', 'b', 'z'].map((v) => ({ t: 'str', v })) }))).toBe(
+      '{"z", "b", "a"}',
+    );
     h.model('z');
     h.model('c');
-    expect(h.toText(build(h, { t: 'set', v: ['c', 'z'].map((v) => ({ t: 'model', v })) }))).toBe('{z, c}');
+    expect(h.toText(build(h, { t: 'set', v: ['c', 'z'].map((v) => ({ t: 'model', v })) }))).toBe(
+      '{z, c}',
+    );
   });
 
   test('after sealNames() fixes the sort order of the existing strings, new strings sort after them, alphabetically', () => {
@@ -132,7 +142,9 @@ describe('TLC order', () => {
     h.sealNames();
     h.str('y');
     h.str('x');
-    expect(h.toText(build(h, { t: 'set', v: ['x', 'y', 'z'].map((v) => ({ t: 'str', v })) }))).toBe('{"z", "x", "y"}');
+    expect(h.toText(build(h, { t: 'set', v: ['x', 'y', 'z'].map((v) => ({ t: 'str', v })) }))).toBe(
+      '{"z", "x", "y"}',
+    );
   });
 
   test('sets and sequences sort by size and then by elements, and model values sort before numbers', () => {
@@ -142,7 +154,9 @@ describe('TLC order', () => {
     expect(h.toText(build(h, { t: 'set', v: sets }))).toBe('{{}, {2}, {3}, {1, 2}, {1, 3}}');
     const seqs = [[2], [1, 1], [], [1]].map((v) => ({ t: 'seq', v: v.map(int) }) as const);
     expect(h.toText(build(h, { t: 'set', v: seqs }))).toBe('{<<>>, <<1>>, <<2>>, <<1, 1>>}');
-    expect(h.toText(build(h, { t: 'set', v: [int(-1), { t: 'model', v: 'm' }, int(-2)] }))).toBe('{m, -2, -1}');
+    expect(h.toText(build(h, { t: 'set', v: [int(-1), { t: 'model', v: 'm' }, int(-2)] }))).toBe(
+      '{m, -2, -1}',
+    );
     expect(
       h.toText(
         build(h, {
@@ -161,6 +175,7 @@ describe('TLC order', () => {
     ].map(([k = 0, x = 0]) => ({ t: 'fn', v: [[int(k), int(x)] as const] }) as const);
     expect(h.toText(build(h, { t: 'set', v: fns }))).toBe('{(5 :> 1), (5 :> 2), (7 :> 1)}');
     const mixed = [0, 1, 2].map((k) => ({ t: 'fn', v: [[int(k), int(9 - k)] as const] }) as const);
-    for (const v of [mixed, mixed.toReversed()]) expect(h.toText(build(h, { t: 'set', v }))).toBe('{(0 :> 9), <<8>>, (2 :> 7)}');
+    for (const v of [mixed, mixed.toReversed()])
+      expect(h.toText(build(h, { t: 'set', v }))).toBe('{(0 :> 9), <<8>>, (2 :> 7)}');
   });
 });

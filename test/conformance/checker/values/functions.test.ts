@@ -53,7 +53,17 @@ describe('canonical forms', () => {
     const h = new Heap();
     fc.assert(
       fc.property(
-        fc.oneof(fc.integer(), fc.constantFrom(2 ** 30 - 1, 2 ** 30, -(2 ** 30), -(2 ** 30) - 1, 2 ** 31 - 1, -(2 ** 31))),
+        fc.oneof(
+          fc.integer(),
+          fc.constantFrom(
+            2 ** 30 - 1,
+            2 ** 30,
+            -(2 ** 30),
+            -(2 ** 30) - 1,
+            2 ** 31 - 1,
+            -(2 ** 31),
+          ),
+        ),
         (n) => {
           const id = h.int(n);
           expect(h.isInt(id)).toBe(true);
@@ -62,7 +72,8 @@ describe('canonical forms', () => {
         },
       ),
     );
-    for (const n of [2 ** 31, -(2 ** 31) - 1, 2 ** 40, Number.NaN]) expect(() => h.int(n)).toThrow('Overflow');
+    for (const n of [2 ** 31, -(2 ** 31) - 1, 2 ** 40, Number.NaN])
+      expect(() => h.int(n)).toThrow('Overflow');
     expect(h.int(-0)).toBe(h.int(0));
     expect(h.int(-1)).not.toBe(NONE);
     expect(h.cmp(h.int(2 ** 30), h.int(3))).toBeGreaterThan(0);
@@ -75,7 +86,9 @@ describe('functions', () => {
     fc.assert(
       fc.property(comparableTrees, comparableTrees, fc.nat(), (keys, values, pick) => {
         const h = new Heap();
-        const map = new Map(keys.map((key, i) => [build(h, key), build(h, values[i % values.length] ?? key)]));
+        const map = new Map(
+          keys.map((key, i) => [build(h, key), build(h, values[i % values.length] ?? key)]),
+        );
         const f = fnOf(h, [...map]);
         expect(h.domain(f)).toBe(setOf(h, ...map.keys()));
         expect(h.fnSize(f)).toBe(map.size);
@@ -95,15 +108,19 @@ describe('functions', () => {
 
   test("@@ prefers the left function's value for a shared key", () => {
     fc.assert(
-      fc.property(fc.array(fc.tuple(fc.nat({ max: 6 }), fc.nat())), fc.array(fc.tuple(fc.nat({ max: 6 }), fc.nat())), (xs, ys) => {
-        const h = new Heap();
-        const fn = (pairs: [number, number][]) =>
-          fnOf(
-            h,
-            pairs.map(([k, v]) => [h.int(k), h.int(v)]),
-          );
-        expect(h.fnMerge(fn(xs), fn(ys))).toBe(fn([...ys, ...xs]));
-      }),
+      fc.property(
+        fc.array(fc.tuple(fc.nat({ max: 6 }), fc.nat())),
+        fc.array(fc.tuple(fc.nat({ max: 6 }), fc.nat())),
+        (xs, ys) => {
+          const h = new Heap();
+          const fn = (pairs: [number, number][]) =>
+            fnOf(
+              h,
+              pairs.map(([k, v]) => [h.int(k), h.int(v)]),
+            );
+          expect(h.fnMerge(fn(xs), fn(ys))).toBe(fn([...ys, ...xs]));
+        },
+      ),
     );
   });
 
@@ -122,7 +139,10 @@ describe('functions', () => {
 
   test('a lookup in a TLA+ function with 100 keys finds the keys that are present, and not those that are missing', () => {
     const h = new Heap();
-    const pairs = Array.from({ length: 100 }, (_, i) => [setOf(h, h.int(i)), h.int(i * i)] as const);
+    const pairs = Array.from(
+      { length: 100 },
+      (_, i) => [setOf(h, h.int(i)), h.int(i * i)] as const,
+    );
     const f = fnOf(h, pairs);
     for (const [x, y] of pairs) expect(h.apply(f, x)).toBe(y);
     expect(h.applyOr(f, setOf(h, h.int(100)))).toBe(NONE);
@@ -158,7 +178,9 @@ describe('sequences', () => {
           expect(h.tail(s)).toBe(seqOf(h, ...a.slice(1)));
           const from = (m % a.length) + 1;
           const to = (n % a.length) + 1;
-          expect(h.subSeq(s, from, to)).toBe(seqOf(h, ...a.slice(from - 1, Math.max(to, from - 1))));
+          expect(h.subSeq(s, from, to)).toBe(
+            seqOf(h, ...a.slice(from - 1, Math.max(to, from - 1))),
+          );
         },
       ),
     );

@@ -15,7 +15,10 @@ function renamed(tree: Tree, image: (name: string) => string): Tree {
     case 'seq':
       return { t: tree.t, v: tree.v.map((x) => renamed(x, image)) };
     case 'fn':
-      return { t: 'fn', v: tree.v.map(([k, x]) => [renamed(k, image), renamed(x, image)] as const) };
+      return {
+        t: 'fn',
+        v: tree.v.map(([k, x]) => [renamed(k, image), renamed(x, image)] as const),
+      };
     default:
       return tree;
   }
@@ -24,24 +27,28 @@ function renamed(tree: Tree, image: (name: string) => string): Tree {
 describe('permute', () => {
   test('applying a permutation to a nested value renames every model value inside it', () => {
     fc.assert(
-      fc.property(fc.array(anyTree, { minLength: 1, maxLength: 4 }), permutations, (trees, order) => {
-        const h = new Heap();
-        const perm = new Map(NODES.map((name, i) => [h.model(name), h.model(order[i] ?? name)]));
-        const inverse = new Map([...perm].map(([from, to]) => [to, from]));
-        for (const tree of trees) {
-          const id = build(h, tree);
-          const image = h.permute(id, perm);
-          expect(image).toBe(
-            build(
-              h,
-              renamed(tree, (name) => order[NODES.indexOf(name)] ?? name),
-            ),
-          );
-          expect(h.permute(id, perm)).toBe(image);
-          expect(h.permute(image, inverse)).toBe(id);
-        }
-        expect(h.sp).toBe(0);
-      }),
+      fc.property(
+        fc.array(anyTree, { minLength: 1, maxLength: 4 }),
+        permutations,
+        (trees, order) => {
+          const h = new Heap();
+          const perm = new Map(NODES.map((name, i) => [h.model(name), h.model(order[i] ?? name)]));
+          const inverse = new Map([...perm].map(([from, to]) => [to, from]));
+          for (const tree of trees) {
+            const id = build(h, tree);
+            const image = h.permute(id, perm);
+            expect(image).toBe(
+              build(
+                h,
+                renamed(tree, (name) => order[NODES.indexOf(name)] ?? name),
+              ),
+            );
+            expect(h.permute(id, perm)).toBe(image);
+            expect(h.permute(image, inverse)).toBe(id);
+          }
+          expect(h.sp).toBe(0);
+        },
+      ),
     );
   });
 });

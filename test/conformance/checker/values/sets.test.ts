@@ -47,35 +47,55 @@ describe('explicit sets', () => {
 
   test('large sets built in any order have the correct size, members and union', () => {
     fc.assert(
-      fc.property(fc.uniqueArray(fc.integer({ min: -500, max: 500 }), { minLength: 30, maxLength: 200 }), (numbers) => {
-        const h = new Heap();
-        const flat = setOf(h, ...numbers.map((n) => h.int(n)), h.int(numbers[0] ?? 0));
-        const nested = setOf(h, ...numbers.map((n) => setOf(h, h.int(n))));
-        expect([h.size(flat), h.size(nested)]).toEqual([numbers.length, numbers.length]);
-        for (let n = -510; n <= 510; n += 7) {
-          const isElement = numbers.includes(n);
-          expect(h.has(flat, h.int(n))).toBe(isElement);
-          expect(h.posIn(flat, h.int(n))).toBe(isElement ? numbers.filter((m) => m < n).length : -1);
-          expect(h.has(nested, setOf(h, h.int(n)))).toBe(isElement);
-        }
-        expect(h.bigUnion(nested)).toBe(flat);
-      }),
+      fc.property(
+        fc.uniqueArray(fc.integer({ min: -500, max: 500 }), { minLength: 30, maxLength: 200 }),
+        (numbers) => {
+          const h = new Heap();
+          const flat = setOf(h, ...numbers.map((n) => h.int(n)), h.int(numbers[0] ?? 0));
+          const nested = setOf(h, ...numbers.map((n) => setOf(h, h.int(n))));
+          expect([h.size(flat), h.size(nested)]).toEqual([numbers.length, numbers.length]);
+          for (let n = -510; n <= 510; n += 7) {
+            const isElement = numbers.includes(n);
+            expect(h.has(flat, h.int(n))).toBe(isElement);
+            expect(h.posIn(flat, h.int(n))).toBe(
+              isElement ? numbers.filter((m) => m < n).length : -1,
+            );
+            expect(h.has(nested, setOf(h, h.int(n)))).toBe(isElement);
+          }
+          expect(h.bigUnion(nested)).toBe(flat);
+        },
+      ),
       { numRuns: 20 },
     );
   });
 });
 
-/** A random lazy set over small operands, together with its elements as the mathematical definition gives them. */
+/**
+ * A random lazy set over small operands, together with its elements as the mathematical definition
+ * gives them.
+ */
 type Lazy = (h: Heap) => { set: Id; all: Id[]; others: Id[] };
 
 const subsets = (h: Heap, xs: Id[]): Id[] =>
-  Array.from({ length: 2 ** xs.length }, (_, bits) => setOf(h, ...xs.filter((_x, i) => ((bits >> i) & 1) === 1)));
+  Array.from({ length: 2 ** xs.length }, (_, bits) =>
+    setOf(h, ...xs.filter((_x, i) => ((bits >> i) & 1) === 1)),
+  );
 
-const products = (xs: Id[], n: number): Id[][] => (n === 0 ? [[]] : products(xs, n - 1).flatMap((tuple) => xs.map((x) => [...tuple, x])));
+const products = (xs: Id[], n: number): Id[][] =>
+  n === 0 ? [[]] : products(xs, n - 1).flatMap((tuple) => xs.map((x) => [...tuple, x]));
 
 const lazySet: fc.Arbitrary<Lazy> = fc
   .record({
-    form: fc.constantFrom('subset', 'functions', 'records', 'product', 'interval', 'cup', 'cap', 'diff'),
+    form: fc.constantFrom(
+      'subset',
+      'functions',
+      'records',
+      'product',
+      'interval',
+      'cup',
+      'cap',
+      'diff',
+    ),
     n: fc.nat({ max: 3 }),
     m: fc.nat({ max: 3 }),
     strings: fc.boolean(),
@@ -105,7 +125,11 @@ const lazySet: fc.Arbitrary<Lazy> = fc
       case 'subset':
         return { set: h.subsetOf(T), all: subsets(h, values), others: [setOf(h, ...odd)] };
       case 'functions':
-        return { set: h.fcnSet(S, T), all: tuples.map(asFunction), others: foreign.map(asFunction) };
+        return {
+          set: h.fcnSet(S, T),
+          all: tuples.map(asFunction),
+          others: foreign.map(asFunction),
+        };
       case 'records': {
         const shape = h.shape(Array.from({ length: n }, (_, i) => `k${i}`));
         const record = (tuple: Id[]): Id => {
@@ -124,7 +148,11 @@ const lazySet: fc.Arbitrary<Lazy> = fc
         return { set: h.interval(-n, 1099 - n), all, others: [h.int(-n - 1), h.int(1100 - n)] };
       }
       case 'cup':
-        return { set: h.union(power, some), all: [...subsets(h, values), ...elems(h, some)], others: [setOf(h, h.int(5))] };
+        return {
+          set: h.union(power, some),
+          all: [...subsets(h, values), ...elems(h, some)],
+          others: [setOf(h, h.int(5))],
+        };
       case 'cap':
         return {
           set: h.inter(power, h.subsetOf(setOf(h, ...values.slice(1), ...odd))),
@@ -132,7 +160,11 @@ const lazySet: fc.Arbitrary<Lazy> = fc
           others: elems(h, some),
         };
       default:
-        return { set: h.diff(power, some), all: subsets(h, values).slice(2), others: elems(h, some) };
+        return {
+          set: h.diff(power, some),
+          all: subsets(h, values).slice(2),
+          others: elems(h, some),
+        };
     }
   });
 
@@ -167,7 +199,9 @@ describe('lazy sets', () => {
         expect(setOf(h, set)).toBe(setOf(h, explicit));
         expect(setOf(h, set, explicit)).toBe(setOf(h, explicit));
         expect(h.single(h.int(7), set)).toBe(h.single(h.int(7), explicit));
-        expect(h.except(h.single(h.int(7), h.int(0)), h.int(7), set)).toBe(h.single(h.int(7), explicit));
+        expect(h.except(h.single(h.int(7), h.int(0)), h.int(7), set)).toBe(
+          h.single(h.int(7), explicit),
+        );
         expect(h.append(h.emptySeq, set)).toBe(h.append(h.emptySeq, explicit));
         expect(h.isSettled(h.append(h.emptySeq, set))).toBe(true);
         expect(h.has(setOf(h, explicit), set)).toBe(true);
@@ -213,7 +247,9 @@ describe('lazy sets', () => {
 
   test('SUBSET (1..3) lists its elements by size, and lexicographically within each size', () => {
     const h = new Heap();
-    expect(h.toText(h.norm(h.subsetOf(h.interval(1, 3))))).toBe('{{}, {1}, {2}, {3}, {1, 2}, {1, 3}, {2, 3}, {1, 2, 3}}');
+    expect(h.toText(h.norm(h.subsetOf(h.interval(1, 3))))).toBe(
+      '{{}, {1}, {2}, {3}, {1, 2}, {1, 3}, {2, 3}, {1, 2, 3}}',
+    );
     expect(h.toText(h.norm(h.fcnSet(h.interval(1, 2), h.booleanSet)))).toBe(
       '{<<FALSE, FALSE>>, <<FALSE, TRUE>>, <<TRUE, FALSE>>, <<TRUE, TRUE>>}',
     );
@@ -222,9 +258,15 @@ describe('lazy sets', () => {
   test('listing the elements of SUBSET (1..23) fails with a "too large to list" error', () => {
     const h = new Heap();
     const large = h.subsetOf(h.interval(1, 23));
-    expect(() => h.norm(large)).toThrow(`The set is too large to list: it has more than ${2 ** 22} elements`);
+    expect(() => h.norm(large)).toThrow(
+      `The set is too large to list: it has more than ${2 ** 22} elements`,
+    );
     expect(h.isSettled(setOf(h, large))).toBe(false);
-    expect(() => h.cardinality(h.subsetOf(h.interval(1, 31)))).toThrow('has too many elements to count');
-    expect(() => h.cardinality(h.fcnSet(h.interval(1, 8), h.interval(1, 16)))).toThrow('has too many elements to count');
+    expect(() => h.cardinality(h.subsetOf(h.interval(1, 31)))).toThrow(
+      'has too many elements to count',
+    );
+    expect(() => h.cardinality(h.fcnSet(h.interval(1, 8), h.interval(1, 16)))).toThrow(
+      'has too many elements to count',
+    );
   });
 });

@@ -1,5 +1,6 @@
 /**
- * Values as plain trees, an oracle for their equality that shares nothing with the heap, and generators.
+ * Values as plain trees, an oracle for their equality that shares nothing with the heap, and
+ * generators.
  */
 
 import fc from 'fast-check';
@@ -14,7 +15,10 @@ export type Tree =
   | { readonly t: 'seq'; readonly v: readonly Tree[] }
   | { readonly t: 'fn'; readonly v: readonly (readonly [Tree, Tree])[] };
 
-/** Equal trees, as TLA+ values, have equal texts: sets without order and duplicates, sequences and records as functions. */
+/**
+ * Equal trees, as TLA+ values, have equal texts: sets without order and duplicates, sequences and
+ * records as functions.
+ */
 export function canonical(tree: Tree): string {
   switch (tree.t) {
     case 'set':
@@ -113,10 +117,16 @@ const NAMES = ['a', 'b', 'type', 'term', 'x1', 's1', 's2', 'leader'];
 
 const leafOf: readonly fc.Arbitrary<Tree>[] = [
   fc.record({ t: fc.constant('bool' as const), v: fc.boolean() }),
-  fc.record({ t: fc.constant('int' as const), v: fc.oneof(fc.integer({ min: -3, max: 4 }), fc.integer()) }),
+  fc.record({
+    t: fc.constant('int' as const),
+    v: fc.oneof(fc.integer({ min: -3, max: 4 }), fc.integer()),
+  }),
   fc.record({ t: fc.constant('int' as const), v: fc.constantFrom(1, 2, 3) }),
   fc.record({ t: fc.constant('str' as const), v: fc.constantFrom(...NAMES) }),
-  fc.record({ t: fc.constant('model' as const), v: fc.constantFrom('n1', 'n2', 'n3', 'v_1', 'v_2') }),
+  fc.record({
+    t: fc.constant('model' as const),
+    v: fc.constantFrom('n1', 'n2', 'n3', 'v_1', 'v_2'),
+  }),
 ];
 
 /** Trees of one random type: any two of them are comparable. */
@@ -126,19 +136,26 @@ function sameType(depth: number): fc.Arbitrary<fc.Arbitrary<Tree>> {
   const inner = sameType(depth - 1);
   const set = inner.map((x) => fc.array(x, { maxLength: 5 }).map((v): Tree => ({ t: 'set', v })));
   const seq = inner.map((x) => fc.array(x, { maxLength: 4 }).map((v): Tree => ({ t: 'seq', v })));
-  const fn = fc.tuple(leaf, inner).map(([k, x]) => fc.array(fc.tuple(k, x), { maxLength: 4 }).map((v): Tree => ({ t: 'fn', v })));
+  const fn = fc
+    .tuple(leaf, inner)
+    .map(([k, x]) => fc.array(fc.tuple(k, x), { maxLength: 4 }).map((v): Tree => ({ t: 'fn', v })));
   const rec = fc
     .tuple(fc.uniqueArray(fc.constantFrom(...NAMES), { minLength: 1, maxLength: 3 }), inner, inner)
     .map(([names, x, y]) =>
-      fc
-        .tuple(...names.map((_, i) => (i % 2 === 0 ? x : y)))
-        .map((v): Tree => ({ t: 'fn', v: v.map((value, i) => [{ t: 'str', v: names[i] ?? '' }, value] as const) })),
+      fc.tuple(...names.map((_, i) => (i % 2 === 0 ? x : y))).map(
+        (v): Tree => ({
+          t: 'fn',
+          v: v.map((value, i) => [{ t: 'str', v: names[i] ?? '' }, value] as const),
+        }),
+      ),
     );
   return fc.oneof({ weight: 1, arbitrary: leaf }, set, seq, fn, rec);
 }
 
 /** A list of comparable values. */
-export const comparableTrees: fc.Arbitrary<Tree[]> = sameType(2).chain((tree) => fc.array(tree, { minLength: 2, maxLength: 7 }));
+export const comparableTrees: fc.Arbitrary<Tree[]> = sameType(2).chain((tree) =>
+  fc.array(tree, { minLength: 2, maxLength: 7 }),
+);
 
 /** One value. */
 export const anyTree: fc.Arbitrary<Tree> = sameType(3).chain((tree) => tree);

@@ -42,24 +42,32 @@ function changed(
   }
   if (items.length === 0) return [s, items];
   if (c.kind === 'tail') return [heap.tail(s), items.slice(1)];
-  if (c.kind === 'except') return [heap.except(s, heap.int(i + 1), heap.int(c.n)), items.map((x, k) => (k === i ? c.n : x))];
+  if (c.kind === 'except')
+    return [
+      heap.except(s, heap.int(i + 1), heap.int(c.n)),
+      items.map((x, k) => (k === i ? c.n : x)),
+    ];
   return i > j ? [s, items] : [heap.subSeq(s, i + 1, j + 1), items.slice(i, j + 1)];
 }
 
 describe('long sequences as trees', () => {
   test('a long sequence that is stored as a tree has the same elements as a JavaScript array after the same random operations', () => {
     fc.assert(
-      fc.property(fc.array(fc.nat(3), { maxLength: 300, size: 'max' }), fc.array(change, { maxLength: 12 }), (first, changes) => {
-        const heap = treeHeap();
-        let s: number = sequence(heap, first);
-        let items: readonly number[] = first;
-        for (const c of changes) [s, items] = changed(heap, s, items, c);
-        expect(itemsOf(heap, s)).toEqual(items);
-        expect(heap.kind(s)).toBe(items.length > 32 ? K_LONG : K_SEQ);
-        expect(sequence(heap, items)).toBe(s);
-        expect(heap.toText(s)).toBe(`<<${items.join(', ')}>>`);
-        expect(heap.size(heap.norm(heap.domain(s)))).toBe(items.length);
-      }),
+      fc.property(
+        fc.array(fc.nat(3), { maxLength: 300, size: 'max' }),
+        fc.array(change, { maxLength: 12 }),
+        (first, changes) => {
+          const heap = treeHeap();
+          let s: number = sequence(heap, first);
+          let items: readonly number[] = first;
+          for (const c of changes) [s, items] = changed(heap, s, items, c);
+          expect(itemsOf(heap, s)).toEqual(items);
+          expect(heap.kind(s)).toBe(items.length > 32 ? K_LONG : K_SEQ);
+          expect(sequence(heap, items)).toBe(s);
+          expect(heap.toText(s)).toBe(`<<${items.join(', ')}>>`);
+          expect(heap.size(heap.norm(heap.domain(s)))).toBe(items.length);
+        },
+      ),
     );
   });
 
@@ -68,7 +76,10 @@ describe('long sequences as trees', () => {
     'equal sequences of about %i elements are interned as one value, whether built directly or with Append, SubSeq and EXCEPT',
     (length) => {
       const around = fc.integer({ min: length - 2, max: length + 2 });
-      const places = fc.array(fc.tuple(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }), fc.nat(3)), { maxLength: 6 });
+      const places = fc.array(
+        fc.tuple(fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }), fc.nat(3)),
+        { maxLength: 6 },
+      );
       const heap = treeHeap();
       const all = Array.from({ length: length + 60 }, (_, i) => i % 11);
       const longer = sequence(heap, all);
@@ -85,7 +96,8 @@ describe('long sequences as trees', () => {
             s = heap.except(s, heap.int(i + 1), heap.int(x));
           }
           expect(s).toBe(sequence(heap, items));
-          for (const i of [0, m >> 1, m - 17, m - 1]) expect(heap.at(s, i + 1)).toBe(heap.int(items[i] ?? -1));
+          for (const i of [0, m >> 1, m - 17, m - 1])
+            expect(heap.at(s, i + 1)).toBe(heap.int(items[i] ?? -1));
         }),
         { numRuns: 25 },
       );
@@ -93,16 +105,23 @@ describe('long sequences as trees', () => {
   );
 
   test('two sequences compare in the same order whether they are stored as trees or as arrays', () => {
-    const near = fc.tuple(fc.integer({ min: 0, max: 200 }), fc.integer({ min: 30, max: 200 }), fc.nat(2));
+    const near = fc.tuple(
+      fc.integer({ min: 0, max: 200 }),
+      fc.integer({ min: 30, max: 200 }),
+      fc.nat(2),
+    );
     fc.assert(
       fc.property(near, near, (a, b) => {
         const items = ([at, length, n]: readonly [number, number, number]): readonly number[] =>
           Array.from({ length }, (_, i) => (i === at ? n : 1));
         const trees = treeHeap();
         const blocks = new Heap();
-        const order = (heap: Heap): number => Math.sign(heap.cmp(sequence(heap, items(a)), sequence(heap, items(b))));
+        const order = (heap: Heap): number =>
+          Math.sign(heap.cmp(sequence(heap, items(a)), sequence(heap, items(b))));
         expect(order(trees)).toBe(order(blocks));
-        expect(trees.eq(sequence(trees, items(a)), sequence(trees, items(b)))).toBe(order(blocks) === 0);
+        expect(trees.eq(sequence(trees, items(a)), sequence(trees, items(b)))).toBe(
+          order(blocks) === 0,
+        );
       }),
     );
   });

@@ -1,10 +1,21 @@
 /** The remedies that `conform` and `replay` suggest for bindings. */
-import { type Adapter, type LiveOptions, liveBinding, traceBinding, type World } from '../../../../conformance/runner/adapters/index.ts';
-import { type ExpectOptions, expectLockstep, expectReplay } from '../../../../conformance/workflows/vitest/index.ts';
+import {
+  type Adapter,
+  type LiveOptions,
+  liveBinding,
+  traceBinding,
+  type World,
+} from '../../../../conformance/runner/adapters/index.ts';
+import {
+  type ExpectOptions,
+  expectLockstep,
+  expectReplay,
+} from '../../../../conformance/workflows/vitest/index.ts';
 import { module, project } from '../../runner/adapters/support.ts';
 import { type Check, outcomeOf, type Remedy } from './remedy.ts';
 
-const traceOf = (...values: readonly number[]): string => JSON.stringify({ vars: ['x'], states: values.map((x) => ({ x })) });
+const traceOf = (...values: readonly number[]): string =>
+  JSON.stringify({ vars: ['x'], states: values.map((x) => ({ x })) });
 const UP = "VARIABLE x\nInit == x = 0\nAdd == x < 3 /\\ x' = x + 1";
 
 const folder = project();
@@ -28,7 +39,8 @@ type Binding = ReturnType<typeof liveBinding>;
 
 const BASE = { create: (): System => ({ x: 0, calls: 0 }), read: ({ x }: System) => ({ x }) };
 
-const acts = (act: Step, options: Options = {}): Binding => liveBinding<System, Add, object>({ spec: 'Up.tla', ...BASE, act, ...options });
+const acts = (act: Step, options: Options = {}): Binding =>
+  liveBinding<System, Add, object>({ spec: 'Up.tla', ...BASE, act, ...options });
 const handles = (Add: Step, options: Options = {}): Binding =>
   liveBinding<System, Add, object>({ spec: 'Up.tla', ...BASE, ...options, handlers: { Add } });
 
@@ -143,7 +155,9 @@ export const OF_BINDINGS: readonly Remedy[] = [
   {
     name: 'teardown',
     // The message that suggests it needs a real timer that throws after its action.
-    after: run(acts(failsAfterAMinute, { key: ({ x }) => x, teardown: ({ timer }) => clearTimeout(timer) })),
+    after: run(
+      acts(failsAfterAMinute, { key: ({ x }) => x, teardown: ({ timer }) => clearTimeout(timer) }),
+    ),
     loses: 'leaves a real timer running',
   },
   {
@@ -164,7 +178,9 @@ export const OF_BINDINGS: readonly Remedy[] = [
     name: 'world.calls',
     before: run(handles(hangs)),
     advice: 'start it with `world.calls`',
-    after: run(handles((system, _, world) => world.calls(['client']).start('client', () => hangs(system)))),
+    after: run(
+      handles((system, _, world) => world.calls(['client']).start('client', () => hangs(system))),
+    ),
     loses: 'comparing when the waiting calls of Add return',
   },
   {
@@ -202,7 +218,12 @@ export const OF_BINDINGS: readonly Remedy[] = [
     name: 'list the actions',
     before: run(handles(lacksGuard, { spec: 'Guarded.tla' })),
     advice: 'list the calls with `actions`',
-    after: run(handles(lacksGuard, { spec: 'Guarded.tla', actions: ({ x }) => (x < 3 ? [{ type: 'Add' }] : []) })),
+    after: run(
+      handles(lacksGuard, {
+        spec: 'Guarded.tla',
+        actions: ({ x }) => (x < 3 ? [{ type: 'Add' }] : []),
+      }),
+    ),
     loses: 'calls that `actions` does not list',
   },
   {
@@ -215,7 +236,10 @@ export const OF_BINDINGS: readonly Remedy[] = [
     name: 'a trace binding with actions',
     before: replay(traceBinding({ ...BASE, act: lacksGuard }), 'up.itf.json'),
     advice: 'Add `actionOf` or `actions`',
-    after: replay(traceBinding({ ...BASE, act: lacksGuard, actions: () => [{ type: 'Add' }] }), 'up.itf.json'),
+    after: replay(
+      traceBinding({ ...BASE, act: lacksGuard, actions: () => [{ type: 'Add' }] }),
+      'up.itf.json',
+    ),
     loses: 'whether the code refuses the steps that the model forbids',
   },
 ];

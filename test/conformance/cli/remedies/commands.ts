@@ -2,7 +2,9 @@
 import { Folder, spec } from '../support.ts';
 import type { Check, Remedy } from './remedy.ts';
 
-/** The model may stop at 1. Its planted bugs are that it reaches 5, and that it gets stuck there. */
+/**
+ * The model may stop at 1. Its planted bugs are that it reaches 5, and that it gets stuck there.
+ */
 const MODULE = `Init == x = 0
 Next == (x = 0 /\\ x' \\in {1, 2}) \\/ (x \\in 2..4 /\\ x' = x + 1)
 Natural == x >= 0
@@ -42,7 +44,10 @@ function run(command: string, config: string, files: Readonly<Record<string, str
     const folder = new Folder();
     folder.write({ ...spec('M', MODULE), ...files, 'M.cfg': `${config}\nINIT Init NEXT Next\n` });
     const { code, out, err } = await folder.run(command.split(' ')).finally(() => folder.remove());
-    return { passed: code === 0, text: err + (code === 0 ? out.trimEnd().split('\n').at(-1) : out) };
+    return {
+      passed: code === 0,
+      text: err + (code === 0 ? out.trimEnd().split('\n').at(-1) : out),
+    };
   };
 }
 
@@ -86,14 +91,18 @@ export const OF_COMMANDS: readonly Remedy[] = [
     name: 'expect: skip',
     before: run(FOLDER, `\\* expect: nothing\n${SMALL}`),
     advice: 'or skip and a reason',
-    after: run(FOLDER, `\\* expect: skip, because it fails\n${SMALL}`, { 'M_other.cfg': `INIT Init NEXT Next ${MAY_STOP}` }),
+    after: run(FOLDER, `\\* expect: skip, because it fails\n${SMALL}`, {
+      'M_other.cfg': `INIT Init NEXT Next ${MAY_STOP}`,
+    }),
     loses: 'Left out: 1 skipped',
   },
   {
     name: 'expect: holds (slow)',
     before: run(FOLDER, `\\* expect: nothing\n${SMALL}`),
     advice: 'followed by (slow)',
-    after: run(FOLDER, `\\* expect: holds (slow)\n${SMALL}`, { 'M_other.cfg': `INIT Init NEXT Next ${MAY_STOP}` }),
+    after: run(FOLDER, `\\* expect: holds (slow)\n${SMALL}`, {
+      'M_other.cfg': `INIT Init NEXT Next ${MAY_STOP}`,
+    }),
     loses: 'Left out: 1 slow',
   },
   {
@@ -107,7 +116,10 @@ export const OF_COMMANDS: readonly Remedy[] = [
     name: 'expect vacuous',
     before: run(FOLDER, `\\* expect vacuous:\nINVARIANT Guarded ${MAY_STOP}`),
     advice: 'write the names of properties',
-    after: run(`${FOLDER} --fail-on-vacuity`, `\\* expect vacuous: Guarded\nINVARIANT Guarded ${MAY_STOP}`),
+    after: run(
+      `${FOLDER} --fail-on-vacuity`,
+      `\\* expect vacuous: Guarded\nINVARIANT Guarded ${MAY_STOP}`,
+    ),
     finds: 'VACUOUS M.cfg: Guarded',
   },
   {
@@ -135,7 +147,9 @@ export const OF_COMMANDS: readonly Remedy[] = [
     name: 'options in place of a configuration',
     before: run('check N.tla', '', { 'N.tla': '---- MODULE N ----\nEXTENDS M\n====' }),
     advice: 'check N.tla --init Init --next Next',
-    after: run('check N.tla --init Init --next Next --no-deadlock', '', { 'N.tla': '---- MODULE N ----\nEXTENDS M\n====' }),
+    after: run('check N.tla --init Init --next Next --no-deadlock', '', {
+      'N.tla': '---- MODULE N ----\nEXTENDS M\n====',
+    }),
     loses: 'proved nothing',
   },
   {
@@ -163,13 +177,20 @@ export const OF_COMMANDS: readonly Remedy[] = [
     name: 'replay in a bug model',
     before: run('replay binding.mjs far.itf.json', 'CONSTANT Top = 1', counterUpTo('Top')),
     advice: 'add --config M_bug.cfg',
-    after: run('replay binding.mjs far.itf.json --config M_bug.cfg', 'CONSTANT Top = 1', counterUpTo('99')),
+    after: run(
+      'replay binding.mjs far.itf.json --config M_bug.cfg',
+      'CONSTANT Top = 1',
+      counterUpTo('99'),
+    ),
     loses: 'Top = 9',
   },
   {
     name: 'mutate --max-states',
     // The message that suggests it needs a thread that runs out of memory.
-    after: run('mutate M.tla --workers 1 --max-states 6 --time-limit 600', `INVARIANT Natural ${MAY_STOP}`),
+    after: run(
+      'mutate M.tla --workers 1 --max-states 6 --time-limit 600',
+      `INVARIANT Natural ${MAY_STOP}`,
+    ),
     finds: 'can be changed without violating a property',
   },
 ];

@@ -1,7 +1,16 @@
 /** The remedies that the Raft kit suggests. */
-import type { Message, Raft } from '../../../../conformance/workflows/init/templates/raft/src/raft.ts';
+import type {
+  Message,
+  Raft,
+} from '../../../../conformance/workflows/init/templates/raft/src/raft.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
-import { BUGS, bindingOf, type Edits, type Options, reportOf } from '../../clusters/raft-kit/planted.ts';
+import {
+  BUGS,
+  bindingOf,
+  type Edits,
+  type Options,
+  reportOf,
+} from '../../clusters/raft-kit/planted.ts';
 import { type Check, outcomeOf, type Remedy } from './remedy.ts';
 
 const SMALL = { nodes: [3], runs: 12 } as const;
@@ -11,7 +20,11 @@ const FORGETS_VOTE = BUGS['forgets its vote in a restart'];
 const IGNORES_HEARTBEATS = BUGS['ignores empty heartbeats when it resets its timer'];
 
 function run(edits: Edits, options: Options, maxStates?: number): Check {
-  const assertion = async () => expectLockstep(bindingOf(edits, { ...SMALL, ...options }), maxStates === undefined ? {} : { maxStates });
+  const assertion = async () =>
+    expectLockstep(
+      bindingOf(edits, { ...SMALL, ...options }),
+      maxStates === undefined ? {} : { maxStates },
+    );
   return () => outcomeOf(assertion());
 }
 

@@ -8,10 +8,15 @@ export interface Outcome {
 
 export type Check = () => Promise<Outcome>;
 
-/** After the remedy, the check either fails with the text `finds`, or passes with the text `loses`. */
+/**
+ * After the remedy, the check either fails with the text `finds`, or passes with the text `loses`.
+ */
 export type Remedy = {
   readonly name: string;
-  /** A check whose output suggests the remedy, in the words of `advice`. A row without one says where the advice appears. */
+  /**
+   * A check whose output suggests the remedy, in the words of `advice`. A row without one says
+   * where the advice appears.
+   */
   readonly before?: Check;
   readonly advice?: string;
   /** A check that follows the advice, on a model or code with a planted bug. */

@@ -31,7 +31,10 @@ afterEach(async () => {
 });
 
 /** Runs `use` against a plain HTTP server that replies with `answer`. */
-async function withServer(answer: Parameters<typeof createServer>[1], use: (url: string) => Promise<void>): Promise<void> {
+async function withServer(
+  answer: Parameters<typeof createServer>[1],
+  use: (url: string) => Promise<void>,
+): Promise<void> {
   const server: Server = createServer(answer ?? (() => {}));
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   await use(`127.0.0.1:${(server.address() as AddressInfo).port}`);
@@ -45,9 +48,17 @@ it('a backup is restored into another cluster', async () => {
   expect(file).toMatch(/^lockstep-\d{8}-\d{6}\.ndjson\.gz$/);
   const plain = await folder.run(['backup', `http://${url}/`, '--output', 'b.ndjson', '--json']);
   const { command, ...document } = JSON.parse(plain.out);
-  expect(document).toMatchObject({ verdict: 'ok', file: 'b.ndjson', keys: 2000, protocol: 'raft', groups: 1 });
+  expect(document).toMatchObject({
+    verdict: 'ok',
+    file: 'b.ndjson',
+    keys: 2000,
+    protocol: 'raft',
+    groups: 1,
+  });
   const unzipped = gunzipSync(readFileSync(join(folder.path, file))).toString();
-  expect(unzipped.split('\n').slice(1, -2)).toEqual(folder.read('b.ndjson').split('\n').slice(1, -2));
+  expect(unzipped.split('\n').slice(1, -2)).toEqual(
+    folder.read('b.ndjson').split('\n').slice(1, -2),
+  );
   const { store } = node;
   for (const from of [file, 'b.ndjson']) {
     node.store = Store.EMPTY;
@@ -64,7 +75,11 @@ it('restoring into a cluster that has keys requires --overwrite', async () => {
   expect(refused.err).toContain('the cluster has 2 keys: --overwrite');
   expect(node.store.size()).toBe(2);
   expect((await folder.run(['restore', 'b', url, '--overwrite'])).code).toBe(0);
-  expect([node.store.size(), node.store.get('key1')?.length, node.store.get('more')]).toEqual([2001, 200, '1']);
+  expect([node.store.size(), node.store.get('key1')?.length, node.store.get('more')]).toEqual([
+    2001,
+    200,
+    '1',
+  ]);
 });
 
 it('restore refuses a damaged backup file before it writes any key', async () => {
@@ -73,9 +88,17 @@ it('restore refuses a damaged backup file before it writes any key', async () =>
   const text = folder.read('b');
   const zipped = readFileSync(join(folder.path, 'b.gz'));
   node.store = Store.EMPTY;
-  folder.write({ cut: text.slice(0, -10), changed: text.replace('key7', 'key8'), none: 'a', empty: '' });
+  folder.write({
+    cut: text.slice(0, -10),
+    changed: text.replace('key7', 'key8'),
+    none: 'a',
+    empty: '',
+  });
   folder.write({ zipped: '' });
-  (await import('node:fs')).writeFileSync(join(folder.path, 'zipped'), zipped.subarray(0, zipped.length - 100));
+  (await import('node:fs')).writeFileSync(
+    join(folder.path, 'zipped'),
+    zipped.subarray(0, zipped.length - 100),
+  );
   for (const [file, why] of [
     ['cut', 'it is truncated after 2000 of 2000 keys'],
     ['changed', 'it was changed'],
@@ -87,7 +110,9 @@ it('restore refuses a damaged backup file before it writes any key', async () =>
       code: 1,
       err: expect.stringContaining(`${file} cannot be restored: ${why}`),
     });
-  expect((await folder.run(['restore', 'nothing', url])).err).toContain('nothing cannot be read: there is no such file or folder');
+  expect((await folder.run(['restore', 'nothing', url])).err).toContain(
+    'nothing cannot be read: there is no such file or folder',
+  );
   expect(node.asked).toEqual([]);
 });
 
@@ -109,7 +134,9 @@ it('an interrupted backup or restore exits with 21 and leaves no partial file', 
   await folder.run(['backup', url, '--output', 'b']);
   const cut = node.cut.bind(node);
   node.cut = () => {};
-  expect(await folder.run(['backup', url, '--output', 'c'], { interrupted: () => true })).toMatchObject({ code: 21 });
+  expect(
+    await folder.run(['backup', url, '--output', 'c'], { interrupted: () => true }),
+  ).toMatchObject({ code: 21 });
   node.cut = cut;
   node.store = Store.EMPTY;
   node.hold();
@@ -123,19 +150,38 @@ it('an interrupted backup or restore exits with 21 and leaves no partial file', 
 });
 
 it('`lockstep backup` and `lockstep restore` log in to a password-protected server with --password-file', async () => {
-  const access = accessOf('user default on >p@ss:w/ö ~* +@all\nuser carol on >c1 ~* +@all\nuser dave on >d1 ~* +@read');
-  const guarded = await serveHttp(node, { host: '127.0.0.1', port: 0, cut: (done) => node.cut(done), access });
+  const access = accessOf(
+    'user default on >p@ss:w/ö ~* +@all\nuser carol on >c1 ~* +@all\nuser dave on >d1 ~* +@read',
+  );
+  const guarded = await serveHttp(node, {
+    host: '127.0.0.1',
+    port: 0,
+    cut: (done) => node.cut(done),
+    access,
+  });
   const at = `127.0.0.1:${guarded.port}`;
   folder.write({ secret: 'p@ss:w/ö\n', carol: 'c1', dave: 'd1' });
-  const backup = (...argv: readonly string[]): ReturnType<Folder['run']> => folder.run(['backup', ...argv, '--output', 'b', '--json']);
-  expect((await backup(at)).err).toContain(`${at} refuses: it needs a name and a password (--password-file)`);
-  expect((await backup(`dave@${at}`, '--password-file', 'dave')).err).toContain('dave may not do that');
-  expect((await backup(at, '--password-file', 'none')).err).toContain('none cannot be read: there is no such file');
+  const backup = (...argv: readonly string[]): ReturnType<Folder['run']> =>
+    folder.run(['backup', ...argv, '--output', 'b', '--json']);
+  expect((await backup(at)).err).toContain(
+    `${at} refuses: it needs a name and a password (--password-file)`,
+  );
+  expect((await backup(`dave@${at}`, '--password-file', 'dave')).err).toContain(
+    'dave may not do that',
+  );
+  expect((await backup(at, '--password-file', 'none')).err).toContain(
+    'none cannot be read: there is no such file',
+  );
   expect((await backup(at, '--password-file', 'secret')).code).toBe(0);
   expect((await backup(`carol@${at}`, '--password-file', 'carol')).code).toBe(0);
   const { code, out } = await backup(`http://carol:c1@${at}`);
-  expect([code, JSON.parse(out).command]).toEqual([0, `lockstep backup http://carol@${at} --output b --json`]);
-  expect((await folder.run(['restore', 'b', at, '--overwrite', '--password-file', 'secret'])).code).toBe(0);
+  expect([code, JSON.parse(out).command]).toEqual([
+    0,
+    `lockstep backup http://carol@${at} --output b --json`,
+  ]);
+  expect(
+    (await folder.run(['restore', 'b', at, '--overwrite', '--password-file', 'secret'])).code,
+  ).toBe(0);
   await guarded.close();
 });
 
@@ -148,7 +194,9 @@ it('`lockstep backup` explains the failure if the server is unreachable or does 
   };
   node.failure = { type: 'timeout', message: 'no server led each group in time' };
   expect(await failure(url)).toContain(`${url} refuses: no server led each group in time`);
-  expect(await failure('redis://127.0.0.1')).toContain('"redis://127.0.0.1" is not the HTTP address');
+  expect(await failure('redis://127.0.0.1')).toContain(
+    '"redis://127.0.0.1" is not the HTTP address',
+  );
   await withServer(
     (_, response) => void response.writeHead(404).end('x'),
     async (other) => {
@@ -170,7 +218,9 @@ it('`lockstep backup` explains the failure if the server is unreachable or does 
   await withServer(
     (request) => void request.socket.end('-ERR unknown command\r\n'),
     async (other) => {
-      expect(await failure(other)).toContain(`${other} does not speak HTTP: is this its port for Redis clients?`);
+      expect(await failure(other)).toContain(
+        `${other} does not speak HTTP: is this its port for Redis clients?`,
+      );
     },
   );
   await listening.close();

@@ -26,7 +26,11 @@ afterEach(async () => {
 });
 
 async function urlOf(node: StubServer): Promise<string> {
-  const listening = await serveHttp(node, { host: '127.0.0.1', port: 0, cut: (done) => node.cut(done) });
+  const listening = await serveHttp(node, {
+    host: '127.0.0.1',
+    port: 0,
+    cut: (done) => node.cut(done),
+  });
   open.push(listening);
   return `127.0.0.1:${listening.port}`;
 }
@@ -36,7 +40,11 @@ function run(node: StubServer, [name, ...args]: Words): void {
   node.time += 1;
   for (const op of keyCommands.get(String(name))?.plan(args.map(String)).ops ?? []) {
     const group = node.groupOf(op.key);
-    node.stores[group] = keyStore.machine.execute(node.stores[group] ?? Store.EMPTY, op, node.time).value;
+    node.stores[group] = keyStore.machine.execute(
+      node.stores[group] ?? Store.EMPTY,
+      op,
+      node.time,
+    ).value;
   }
 }
 
@@ -55,12 +63,19 @@ const READS: Readonly<Record<string, (key: string) => readonly string[]>> = {
   stream: (key) => ['xinfo', 'stream', key, 'full', 'count', '0'],
 };
 
-/** All keys with their expiry times and values. Commands read the values, so that the comparison does not rely on the code that saves them. */
+/**
+ * All keys with their expiry times and values. Commands read the values, so that the comparison
+ * does not rely on the code that saves them.
+ */
 function contentsOf({ stores }: StubServer): readonly unknown[] {
   const rows = stores.flatMap((store) =>
     [...store].map(([key, value, due]) => {
       if (typeof value === 'string') return { key, due, value };
-      const response = keyStore.machine.query(store, { type: 'ask', key, words: READS[value.type]?.(key) ?? [] });
+      const response = keyStore.machine.query(store, {
+        type: 'ask',
+        key,
+        words: READS[value.type]?.(key) ?? [],
+      });
       expect(response.type).toBe('value');
       return { key, due, value: response };
     }),
@@ -69,12 +84,24 @@ function contentsOf({ stores }: StubServer): readonly unknown[] {
 }
 
 async function copy(from: StubServer, to: StubServer): ReturnType<Folder['run']> {
-  expect(await folder.run(['backup', await urlOf(from), '--output', 'b'])).toMatchObject({ code: 0 });
+  expect(await folder.run(['backup', await urlOf(from), '--output', 'b'])).toMatchObject({
+    code: 0,
+  });
   return folder.run(['restore', 'b', await urlOf(to)]);
 }
 
 const bytes = fc.oneof(
-  fc.constantFrom('', 'a', 'base64', 'inf', '\xc3\xa9', '\xff\0', '\xef\xbb\xbf', '\xe2\x80\xa8', '\r\n'),
+  fc.constantFrom(
+    '',
+    'a',
+    'base64',
+    'inf',
+    '\xc3\xa9',
+    '\xff\0',
+    '\xef\xbb\xbf',
+    '\xe2\x80\xa8',
+    '\r\n',
+  ),
   fc.uint8Array({ maxLength: 8 }).map((x) => Buffer.from(x).toString('latin1')),
 );
 const word = (...words: readonly string[]): fc.Arbitrary<string> => fc.constantFrom(...words);
@@ -114,12 +141,17 @@ const BEGIN: readonly Words[] = [
 it('a backup of random data is restored exactly, even into a cluster that shards its keys differently', async () => {
   const boundary = fc.option(word('i', 't'), { nil: undefined });
   await fc.assert(
-    fc.asyncProperty(fc.array(anyCommand, { maxLength: 150, size: 'max' }), boundary, boundary, async (commands, before, after) => {
-      const from = nodeWith([...BEGIN, ...commands], before);
-      const to = nodeWith([], after);
-      expect(await copy(from, to)).toMatchObject({ code: 0, err: '' });
-      expect(contentsOf(to)).toEqual(contentsOf(from));
-    }),
+    fc.asyncProperty(
+      fc.array(anyCommand, { maxLength: 150, size: 'max' }),
+      boundary,
+      boundary,
+      async (commands, before, after) => {
+        const from = nodeWith([...BEGIN, ...commands], before);
+        const to = nodeWith([], after);
+        expect(await copy(from, to)).toMatchObject({ code: 0, err: '' });
+        expect(contentsOf(to)).toEqual(contentsOf(from));
+      },
+    ),
     { numRuns: 30 },
   );
 });
@@ -134,7 +166,17 @@ const LARGE: readonly Words[] = [
   ...ITEMS.map((item, n) => ['xadd', 'stream', n + 1, 'f', item]),
   ...['g', '\xff'].flatMap((name) => [
     ['xgroup', 'create', 'stream', name, '0'],
-    ...[100, 2850].map((count) => ['xreadgroup', 'group', name, `c\xe9${count}`, 'count', count, 'streams', 'stream', '>']),
+    ...[100, 2850].map((count) => [
+      'xreadgroup',
+      'group',
+      name,
+      `c\xe9${count}`,
+      'count',
+      count,
+      'streams',
+      'stream',
+      '>',
+    ]),
   ]),
   ['xtrim', 'stream', 'maxlen', 2000],
   ...['list', 'hash', 'set', 'zset', 'stream'].map((key) => ['expire', key, 60]),
@@ -175,16 +217,25 @@ it('a backup encodes non-ASCII names of stream consumer groups and consumers as 
 it('a failed restore reports which keys were written', async () => {
   const from = nodeWith(LARGE);
   const to = nodeWith([]);
-  const structures = [...from.store].flatMap(([key, value], n) => (typeof value === 'string' ? [] : [{ key, value, n }]));
+  const structures = [...from.store].flatMap(([key, value], n) =>
+    typeof value === 'string' ? [] : [{ key, value, n }],
+  );
   const { key, value, n } = structures[2] ?? expect.unreachable();
   const [, second] = partsOf(value, 65_536);
   const submit = to.submit.bind(to);
   const isBroken = (op: StoreOp): boolean =>
-    'ops' in op ? op.ops.some(isBroken) : op.type === 'fill' && op.key === key && op.part.from === second?.from;
-  to.submit = (op, done) => (isBroken(op) ? done({ type: 'done', response: { type: 'error', message: 'no room' } }) : submit(op, done));
+    'ops' in op
+      ? op.ops.some(isBroken)
+      : op.type === 'fill' && op.key === key && op.part.from === second?.from;
+  to.submit = (op, done) =>
+    isBroken(op)
+      ? done({ type: 'done', response: { type: 'error', message: 'no room' } })
+      : submit(op, done);
   const { code, err } = await copy(from, to);
   expect(code).toBe(1);
-  expect(err).toContain(`${n} of 6 keys written, in the order of the file; the next 1, from "${key}" on, may be missing or incomplete; `);
+  expect(err).toContain(
+    `${n} of 6 keys written, in the order of the file; the next 1, from "${key}" on, may be missing or incomplete; `,
+  );
   expect(err).toContain(`the last ${5 - n} not written`);
   expect(err).toContain(`refuses: the key "${key}": no room`);
   expect(to.store.size()).toBe(n + 1);

@@ -1,7 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { judgeHistory, type Operation, violationText } from '../../../../conformance/clusters/linearizability/index.ts';
-import { type KeyValueState, keyValueModel } from '../../../../conformance/clusters/linearizability/key-value.ts';
+import {
+  judgeHistory,
+  type Operation,
+  violationText,
+} from '../../../../conformance/clusters/linearizability/index.ts';
+import {
+  type KeyValueState,
+  keyValueModel,
+} from '../../../../conformance/clusters/linearizability/key-value.ts';
 import { keyValue } from '../../../../src/node/store/kv/key-value.ts';
 import type { KeyOp, KeyResponse } from '../../../../src/node/store/kv/operations.ts';
 
@@ -28,12 +35,18 @@ const verdict = (...h: readonly Kv[]): string => judgeHistory(keyValueModel, h).
 
 describe('histories that are not linearizable', () => {
   it.each<readonly [name: string, history: readonly Kv[]]>([
-    ['a stale read', [from(1, 2, set('a'), done()), from(3, 4, set('b'), done()), from(5, 6, get, value('a'))]],
+    [
+      'a stale read',
+      [from(1, 2, set('a'), done()), from(3, 4, set('b'), done()), from(5, 6, get, value('a'))],
+    ],
     [
       'a read that is older than an earlier read',
       [from(1, 9, set('a'), done()), from(2, 3, get, value('a')), from(4, 5, get, value(null))],
     ],
-    ['a lost update', [from(1, 4, add, integer(1)), from(2, 5, add, integer(1)), from(6, 7, get, value('1'))]],
+    [
+      'a lost update',
+      [from(1, 4, add, integer(1)), from(2, 5, add, integer(1)), from(6, 7, get, value('1'))],
+    ],
     ['an increment applied twice', [from(1, 2, add, integer(1)), from(3, 4, get, value('2'))]],
     ['an unanswered increment applied twice', [lost(1, add), from(3, 4, get, value('2'))]],
     ['a read of a value that was never written', [from(1, 2, get, value('a'))]],
@@ -54,9 +67,12 @@ describe('histories that are not linearizable', () => {
         from(4, 5, { type: 'compareAndSet', key: 'x', expected: 'a', value: 'c' }, done()),
       ],
     ],
-  ])('the checker reports a key-value history with a consistency anomaly as not linearizable (anomaly: %s)', (_, h) => {
-    expect(verdict(...h)).toBe('violation');
-  });
+  ])(
+    'the checker reports a key-value history with a consistency anomaly as not linearizable (anomaly: %s)',
+    (_, h) => {
+      expect(verdict(...h)).toBe('violation');
+    },
+  );
 });
 
 describe('surprising histories that are linearizable', () => {
@@ -65,14 +81,31 @@ describe('surprising histories that are linearizable', () => {
       'reads during a write see the old value and then the new value',
       [from(1, 9, set('a'), done()), from(2, 3, get, value(null)), from(4, 5, get, value('a'))],
     ],
-    ['an unanswered write takes effect late', [lost(1, set('a')), from(2, 3, get, value(null)), from(9, 10, get, value('a'))]],
-    ['an unanswered write never takes effect', [lost(1, set('a')), from(2, 3, get, value(null)), from(9, 10, get, value(null))]],
-    ['a read sees a write that begins at the instant the read ends', [from(2, 3, get, value('a')), from(3, 4, set('a'), done())]],
+    [
+      'an unanswered write takes effect late',
+      [lost(1, set('a')), from(2, 3, get, value(null)), from(9, 10, get, value('a'))],
+    ],
+    [
+      'an unanswered write never takes effect',
+      [lost(1, set('a')), from(2, 3, get, value(null)), from(9, 10, get, value(null))],
+    ],
+    [
+      'a read sees a write that begins at the instant the read ends',
+      [from(2, 3, get, value('a')), from(3, 4, set('a'), done())],
+    ],
     [
       'a slow write brings back an earlier value',
-      [from(1, 9, set('a'), done()), from(2, 3, set('a'), done()), from(4, 5, set('b'), done()), from(9, 10, get, value('a'))],
+      [
+        from(1, 9, set('a'), done()),
+        from(2, 3, set('a'), done()),
+        from(4, 5, set('b'), done()),
+        from(9, 10, get, value('a')),
+      ],
     ],
-    ['an increment of a non-numeric value fails', [from(1, 2, set('a'), done()), from(3, 4, add, { type: 'error', message: 'no number' })]],
+    [
+      'an increment of a non-numeric value fails',
+      [from(1, 2, set('a'), done()), from(3, 4, add, { type: 'error', message: 'no number' })],
+    ],
     [
       'a deleted key is reported as missing',
       [
@@ -87,15 +120,35 @@ describe('surprising histories that are linearizable', () => {
 });
 
 describe('the model of a key', () => {
-  const text = fc.constantFrom('a', '0', '-0', '07', '-7', '1e3', '', String(Number.MAX_SAFE_INTEGER));
+  const text = fc.constantFrom(
+    'a',
+    '0',
+    '-0',
+    '07',
+    '-7',
+    '1e3',
+    '',
+    String(Number.MAX_SAFE_INTEGER),
+  );
   const any = fc.oneof(
     fc.record({ type: fc.constantFrom('get' as const, 'exists' as const, 'delete' as const) }),
     fc.record({ type: fc.constant('delete' as const), old: fc.constant(true as const) }),
     fc.record({ type: fc.constant('set' as const), value: text, old: fc.constant(true as const) }),
     fc.record({ type: fc.constant('set' as const), value: text }),
-    fc.record({ type: fc.constant('set' as const), value: text, when: fc.constantFrom('absent' as const, 'present' as const) }),
-    fc.record({ type: fc.constant('increment' as const), by: fc.constantFrom(1, -1, 0, -0, 7, Number.MAX_SAFE_INTEGER) }),
-    fc.record({ type: fc.constant('compareAndSet' as const), expected: fc.option(text), value: text }),
+    fc.record({
+      type: fc.constant('set' as const),
+      value: text,
+      when: fc.constantFrom('absent' as const, 'present' as const),
+    }),
+    fc.record({
+      type: fc.constant('increment' as const),
+      by: fc.constantFrom(1, -1, 0, -0, 7, Number.MAX_SAFE_INTEGER),
+    }),
+    fc.record({
+      type: fc.constant('compareAndSet' as const),
+      expected: fc.option(text),
+      value: text,
+    }),
   );
   const said: fc.Arbitrary<KeyResponse> = fc.oneof(
     fc.option(text).map(value),
@@ -117,7 +170,9 @@ describe('the model of a key', () => {
           expect(keyValueModel.step(state, op, response)).toBe(expected);
           expect(keyValueModel.step(state, op, undefined)).toBe(expected);
           if (keyValueModel.isRead?.(op, response)) expect(expected).toBe(state);
-          const isSaid = JSON.stringify({ ...other, message: '' }) === JSON.stringify({ ...response, message: '' });
+          const isSaid =
+            JSON.stringify({ ...other, message: '' }) ===
+            JSON.stringify({ ...response, message: '' });
           expect(keyValueModel.step(state, op, other) !== undefined).toBe(isSaid);
           [store, state] = [after, expected];
         }
@@ -139,8 +194,16 @@ describe('the result of a check', () => {
     ];
     const { violations, keys, operations } = judgeHistory(keyValueModel, h);
     expect([keys, operations, violations.length]).toEqual([2, 4, 1]);
-    expect(violations[0]).toEqual({ key: 'x', operations: 3, order: h.slice(0, 2), state: 'b', blocked: [h[2]] });
-    expect(violations.map(violationText).join()).toContain('5..6 reader: {"type":"get","key":"x"} -> {"type":"value","value":"a"}');
+    expect(violations[0]).toEqual({
+      key: 'x',
+      operations: 3,
+      order: h.slice(0, 2),
+      state: 'b',
+      blocked: [h[2]],
+    });
+    expect(violations.map(violationText).join()).toContain(
+      '5..6 reader: {"type":"get","key":"x"} -> {"type":"value","value":"a"}',
+    );
   });
 
   it('the linearizability check is inconclusive if no operation got a response or its search limit is reached', () => {
@@ -152,15 +215,22 @@ describe('the result of a check', () => {
     const judged = judgeHistory(keyValueModel, hard, { limit: 1000 });
     expect(judged).toMatchObject({ verdict: 'incomplete', incomplete: ['x'], violations: [] });
     const stale = [other(from(1, 2, get, value('a')))];
-    expect(judgeHistory(keyValueModel, [...hard, ...stale], { limit: 1000 }).verdict).toBe('violation');
+    expect(judgeHistory(keyValueModel, [...hard, ...stale], { limit: 1000 }).verdict).toBe(
+      'violation',
+    );
   });
 
   it('the linearizability check throws if an operation’s response is earlier than its request', () => {
-    expect(() => verdict(from(2, 1, get, value(null)))).toThrow(/c was answered at 1, before it was asked for at 2/);
+    expect(() => verdict(from(2, 1, get, value(null)))).toThrow(
+      /c was answered at 1, before it was asked for at 2/,
+    );
   });
 });
 
-/** Generates a linearizable history. About one operation in 50 gets no answer, and takes effect late or never. */
+/**
+ * Generates a linearizable history. About one operation in 50 gets no answer, and takes effect late
+ * or never.
+ */
 function run(length: number, keys: number, clients: number): readonly Kv[] {
   let seed = 1;
   const chance = (n: number): number => {
@@ -178,7 +248,11 @@ function run(length: number, keys: number, clients: number): readonly Kv[] {
   return Array.from({ length }, (_, n) => {
     const key = `k${chance(keys)}`;
     const op: KeyOp =
-      key < 'k3' ? { type: 'increment', key, by: 1 } : chance(2) === 0 ? { type: 'get', key } : { type: 'set', key, value: `v${n}` };
+      key < 'k3'
+        ? { type: 'increment', key, by: 1 }
+        : chance(2) === 0
+          ? { type: 'get', key }
+          : { type: 'set', key, value: `v${n}` };
     const asked = 10 * n - chance(10 * clients);
     const client = `c${n}`;
     if (chance(50) === 0) {
@@ -187,7 +261,12 @@ function run(length: number, keys: number, clients: number): readonly Kv[] {
     }
     const first = chance(20) === 0 ? late.shift() : undefined;
     if (first !== undefined) apply(first);
-    return { client, op, asked, answer: { at: 10 * n + chance(10 * clients), response: apply(op) } };
+    return {
+      client,
+      op,
+      asked,
+      answer: { at: 10 * n + chance(10 * clients), response: apply(op) },
+    };
   });
 }
 
@@ -201,7 +280,11 @@ describe('a long history', () => {
   it('one wrong response among 10,000 operations is found', () => {
     const history = run(10_000, 30, 50);
     const wrong = history.findLastIndex((o) => o.answer?.response.type === 'value');
-    const h = history.map((o, n) => (n === wrong && o.answer ? { ...o, answer: { ...o.answer, response: value('v0') } } : o));
-    expect(judgeHistory(keyValueModel, h).violations.map((v) => v.key)).toEqual([history[wrong]?.op.key]);
+    const h = history.map((o, n) =>
+      n === wrong && o.answer ? { ...o, answer: { ...o.answer, response: value('v0') } } : o,
+    );
+    expect(judgeHistory(keyValueModel, h).violations.map((v) => v.key)).toEqual([
+      history[wrong]?.op.key,
+    ]);
   });
 });

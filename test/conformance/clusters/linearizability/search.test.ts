@@ -1,6 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type Operation, type SequentialModel, search } from '../../../../conformance/clusters/linearizability/index.ts';
+import {
+  type Operation,
+  type SequentialModel,
+  search,
+} from '../../../../conformance/clusters/linearizability/index.ts';
 
 /** A register with addition, so that some operations commute and others do not. */
 type Op = { readonly type: 'read' } | { readonly type: 'write' | 'add'; readonly n: number };
@@ -19,7 +23,8 @@ const register: SequentialModel<number, Op, number> = {
 };
 const { isRead: _, ...plain } = register;
 
-const precedes = (a: Operation<Op, number>, b: Operation<Op, number>): boolean => a.answer !== undefined && a.answer.at < b.asked;
+const precedes = (a: Operation<Op, number>, b: Operation<Op, number>): boolean =>
+  a.answer !== undefined && a.answer.at < b.asked;
 
 /** Checks linearizability by brute force. Unanswered operations may be left out of the order. */
 function isLinearizable(left: History, state: number): boolean {
@@ -32,24 +37,39 @@ function isLinearizable(left: History, state: number): boolean {
   });
 }
 
-/** Whether `order` contains every answered operation, respects real time and is valid for the register. */
+/**
+ * Whether `order` contains every answered operation, respects real time and is valid for the
+ * register.
+ */
 function isWitness(history: History, order: History): boolean {
   const isComplete = history.every((o) => o.answer === undefined || order.includes(o));
-  const isByClock = order.every((o, n) => order.slice(0, n).every((earlier) => !precedes(o, earlier)));
+  const isByClock = order.every((o, n) =>
+    order.slice(0, n).every((earlier) => !precedes(o, earlier)),
+  );
   let state: number | undefined = 0;
-  for (const o of order) state = state === undefined ? undefined : register.step(state, o.op, o.answer?.response);
+  for (const o of order)
+    state = state === undefined ? undefined : register.step(state, o.op, o.answer?.response);
   return isComplete && isByClock && state !== undefined && new Set(order).size === order.length;
 }
 
 const op: fc.Arbitrary<Op> = fc.oneof(
   fc.constant<Op>({ type: 'read' }),
-  fc.record({ type: fc.constantFrom('write' as const, 'add' as const), n: fc.integer({ min: 1, max: 2 }) }),
+  fc.record({
+    type: fc.constantFrom('write' as const, 'add' as const),
+    n: fc.integer({ min: 1, max: 2 }),
+  }),
 );
 
 /** Random responses at random times. Most of these histories are not linearizable. */
 const anyHistory: fc.Arbitrary<History> = fc.array(
   fc
-    .record({ op, asked: fc.nat(8), takes: fc.nat(5), response: fc.nat(3), isLost: fc.integer({ min: 0, max: 3 }) })
+    .record({
+      op,
+      asked: fc.nat(8),
+      takes: fc.nat(5),
+      response: fc.nat(3),
+      isLost: fc.integer({ min: 0, max: 3 }),
+    })
     .map(({ op: o, asked, takes, response, isLost }) => {
       const common = { client: 'c', op: o, asked };
       return isLost === 0 ? common : { ...common, answer: { at: asked + takes, response } };
@@ -59,10 +79,18 @@ const anyHistory: fc.Arbitrary<History> = fc.array(
 
 /** Builds a linearizable history. Unanswered operations take effect late or never. */
 function history(
-  steps: readonly { readonly op: Op; readonly at: number; readonly before: number; readonly after: number; readonly fate: number }[],
+  steps: readonly {
+    readonly op: Op;
+    readonly at: number;
+    readonly before: number;
+    readonly after: number;
+    readonly fate: number;
+  }[],
 ): History {
   let state = 0;
-  const order = steps.map((s) => ({ ...s, at: s.fate === 1 ? s.at + 10 : s.at })).sort((a, b) => a.at - b.at);
+  const order = steps
+    .map((s) => ({ ...s, at: s.fate === 1 ? s.at + 10 : s.at }))
+    .sort((a, b) => a.at - b.at);
   return order.map(({ op: o, at, before, after, fate }, n) => {
     const common = { client: `c${n}`, op: o, asked: at - before - (fate === 1 ? 10 : 0) };
     if (fate === 0) return common;
@@ -74,18 +102,33 @@ function history(
 }
 
 const soundHistory = (maxLength: number): fc.Arbitrary<History> =>
-  fc.array(fc.record({ op, at: fc.nat(3 * maxLength), before: fc.nat(4), after: fc.nat(4), fate: fc.nat(12) }), { maxLength }).map(history);
+  fc
+    .array(
+      fc.record({
+        op,
+        at: fc.nat(3 * maxLength),
+        before: fc.nat(4),
+        after: fc.nat(4),
+        fate: fc.nat(12),
+      }),
+      { maxLength },
+    )
+    .map(history);
 
 describe('the search', () => {
   it('the linearizability check gives the same verdict as a brute-force search on random histories', () => {
     const seen = { linearizable: 0, violation: 0, incomplete: 0 };
     fc.assert(
-      fc.property(fc.oneof(anyHistory, soundHistory(7)), fc.constantFrom(register, plain), (h, model) => {
-        const found = search(model, h, 1e6);
-        seen[found.verdict] += 1;
-        expect(found.verdict).toBe(isLinearizable(h, 0) ? 'linearizable' : 'violation');
-        if (found.verdict === 'linearizable') expect(isWitness(h, found.order)).toBe(true);
-      }),
+      fc.property(
+        fc.oneof(anyHistory, soundHistory(7)),
+        fc.constantFrom(register, plain),
+        (h, model) => {
+          const found = search(model, h, 1e6);
+          seen[found.verdict] += 1;
+          expect(found.verdict).toBe(isLinearizable(h, 0) ? 'linearizable' : 'violation');
+          if (found.verdict === 'linearizable') expect(isWitness(h, found.order)).toBe(true);
+        },
+      ),
       { numRuns: 2000 },
     );
     expect(seen.incomplete).toBe(0);

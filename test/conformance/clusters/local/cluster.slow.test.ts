@@ -16,7 +16,12 @@ import { realRedisTools } from '../../engines/real.ts';
 /** The output of `--json` once the nodes are ready. */
 interface Ready {
   readonly data: string;
-  readonly nodes: readonly { readonly name: string; readonly pid: number; readonly respPort: number; readonly httpPort: number }[];
+  readonly nodes: readonly {
+    readonly name: string;
+    readonly pid: number;
+    readonly respPort: number;
+    readonly httpPort: number;
+  }[];
   readonly down: readonly { readonly name: string; readonly why: string; readonly said: string }[];
 }
 
@@ -59,7 +64,11 @@ class Running {
   }
 }
 
-async function ask(port: number | undefined, words: readonly string[], answer: string): Promise<void> {
+async function ask(
+  port: number | undefined,
+  words: readonly string[],
+  answer: string,
+): Promise<void> {
   const client = await RawClient.to(port ?? 0);
   client.send(command(...words));
   expect(await client.take(answer.length)).toBe(answer);
@@ -91,7 +100,18 @@ describe.each(PROTOCOLS)('a cluster of processes with %s', (protocol) => {
       (await promisify(execFile)(program, ['-p', port, ...args])).stdout;
     expect(await said('redis-cli', 'set', 'b', 'two words')).toBe('OK\n');
     expect(await said('redis-cli', '-3', 'mget', 'b', 'none')).toBe('two words\n\n');
-    const report = await said('redis-benchmark', '-t', 'ping,set,get,incr,mset', '-n', '200', '-c', '10', '-P', '4', '--csv');
+    const report = await said(
+      'redis-benchmark',
+      '-t',
+      'ping,set,get,incr,mset',
+      '-n',
+      '200',
+      '-c',
+      '10',
+      '-P',
+      '4',
+      '--csv',
+    );
     expect(report.trimEnd().split('\n')).toHaveLength(7);
   });
 
@@ -99,14 +119,32 @@ describe.each(PROTOCOLS)('a cluster of processes with %s', (protocol) => {
     const folder = new Folder();
     const [first, second] = ready.nodes;
     const keys = Array.from({ length: 20 }, (_, n) => `bytes ${n}`);
-    await ask(first?.respPort, ['mset', ...keys.flatMap((key) => [key, `\0\xff${key}`])], '+OK\r\n');
-    const { err, out } = await folder.run(['backup', `http://127.0.0.1:${second?.httpPort}`, '--output', 'b.gz', '--json']);
+    await ask(
+      first?.respPort,
+      ['mset', ...keys.flatMap((key) => [key, `\0\xff${key}`])],
+      '+OK\r\n',
+    );
+    const { err, out } = await folder.run([
+      'backup',
+      `http://127.0.0.1:${second?.httpPort}`,
+      '--output',
+      'b.gz',
+      '--json',
+    ]);
     expect(err).toBe('');
     const { keys: count } = JSON.parse(out) as { readonly keys: number };
     expect(count).toBeGreaterThanOrEqual(keys.length);
     await ask(second?.respPort, ['del', ...keys], ':20\r\n');
-    const back = await folder.run(['restore', 'b.gz', `127.0.0.1:${first?.httpPort}`, '--overwrite']);
-    expect([back.err, back.out]).toEqual(['', expect.stringMatching(`^${count} keys restored in `)]);
+    const back = await folder.run([
+      'restore',
+      'b.gz',
+      `127.0.0.1:${first?.httpPort}`,
+      '--overwrite',
+    ]);
+    expect([back.err, back.out]).toEqual([
+      '',
+      expect.stringMatching(`^${count} keys restored in `),
+    ]);
     await ask(second?.respPort, ['get', 'bytes 7'], '$9\r\n\0\xffbytes 7\r\n');
     folder.remove();
   });
@@ -123,8 +161,21 @@ describe('a cluster', () => {
   it('a cluster restarted with --data keeps its settings and keys', async () => {
     const folder = new Folder();
     const data = join(folder.path, 'data');
-    folder.write({ 'data/log': '', 'data/nohup.out': 'an earlier attempt', 'data/lost+found/file': '' });
-    const first = new Running('--nodes', '2', '--groups', '2', '--data', data, '--trace', join(data, 'traces'));
+    folder.write({
+      'data/log': '',
+      'data/nohup.out': 'an earlier attempt',
+      'data/lost+found/file': '',
+    });
+    const first = new Running(
+      '--nodes',
+      '2',
+      '--groups',
+      '2',
+      '--data',
+      data,
+      '--trace',
+      join(data, 'traces'),
+    );
     await ask((await first.ready()).nodes[0]?.respPort, ['mset', 'a', '1', 'z', '2'], '+OK\r\n');
     expect(await first.end()).toBe(0);
     expect(first.err).toContain(`--data ${data} continues with their data`);
@@ -138,7 +189,12 @@ describe('a cluster', () => {
 
   it('all nodes exit when their parent process is killed, even a paused node', async () => {
     const folder = new Folder();
-    const owner = spawn(process.execPath, ['--import', 'tsx', fileURLToPath(new URL('./cluster-owner.ts', import.meta.url)), folder.path]);
+    const owner = spawn(process.execPath, [
+      '--import',
+      'tsx',
+      fileURLToPath(new URL('./cluster-owner.ts', import.meta.url)),
+      folder.path,
+    ]);
     let out = '';
     owner.stdout.setEncoding('utf8').on('data', (text: string) => {
       out += text;
@@ -159,7 +215,9 @@ describe('a cluster', () => {
       await first.ready();
       await first.end();
       // The log of a killed node ends with an event, which is not part of the next error.
-      folder.write({ 'n2.log': `${folder.read('n2.log')}${/^\{.*\n/m.exec(folder.read('n2.log'))?.[0] ?? expect.fail('no event')}` });
+      folder.write({
+        'n2.log': `${folder.read('n2.log')}${/^\{.*\n/m.exec(folder.read('n2.log'))?.[0] ?? expect.fail('no event')}`,
+      });
       rmSync(join(folder.path, 'n2'), { recursive: true });
       const second = new Running('--data', folder.path);
       const { nodes, down } = await second.ready();
@@ -180,13 +238,18 @@ describe('a cluster', () => {
       expect(fourth?.name).toBe('n4');
       for (let voters = ''; voters !== 'n1,n3,n4'; await sleep(50)) {
         const response = await fetch(`http://127.0.0.1:${fourth?.httpPort}/status`);
-        const status = (await response.json()) as { readonly groups: readonly { readonly voters: readonly string[] }[] };
+        const status = (await response.json()) as {
+          readonly groups: readonly { readonly voters: readonly string[] }[];
+        };
         voters = status.groups[0]?.voters.join() ?? '';
       }
       await ask(fourth?.respPort, ['get', 'a'], '$1\r\n1\r\n');
       await third.end();
       // Once the new node is a voter, it is no longer marked as fresh.
-      expect(JSON.parse(folder.read('cluster.json'))).toMatchObject({ names: ['n1', 'n4', 'n3'], fresh: [] });
+      expect(JSON.parse(folder.read('cluster.json'))).toMatchObject({
+        names: ['n1', 'n4', 'n3'],
+        fresh: [],
+      });
       folder.remove();
     },
   );
@@ -200,18 +263,39 @@ describe('a cluster', () => {
       return err;
     };
     expect(await usage('--nodes', '10')).toContain('--nodes 10: at most 9');
-    expect(await usage('--resp-port', '65535')).toContain('--resp-port 65535 leaves no ports for 3 nodes');
+    expect(await usage('--resp-port', '65535')).toContain(
+      '--resp-port 65535 leaves no ports for 3 nodes',
+    );
     expect(folder.list()).toEqual([]);
     vi.unstubAllEnvs();
-    folder.write({ 'other/file': '', 'damaged/cluster.json': '{}', 'three/cluster.json': '{"nodes":3,"protocol":"raft","groups":1}' });
+    folder.write({
+      'other/file': '',
+      'damaged/cluster.json': '{}',
+      'three/cluster.json': '{"nodes":3,"protocol":"raft","groups":1}',
+    });
     expect(await usage('--data', 'other')).toContain('has no cluster, but is not empty');
-    expect(await usage('--data', 'damaged')).toContain('does not describe the cluster in this folder');
-    expect(await usage('--data', 'three', '--nodes', '5')).toContain('has a different cluster (3 nodes, raft, groups: 1)');
-    expect(await usage('--data', 'three', '--replace', 'n4')).toContain('--replace n4: the nodes are n1, n2, n3');
+    expect(await usage('--data', 'damaged')).toContain(
+      'does not describe the cluster in this folder',
+    );
+    expect(await usage('--data', 'three', '--nodes', '5')).toContain(
+      'has a different cluster (3 nodes, raft, groups: 1)',
+    );
+    expect(await usage('--data', 'three', '--replace', 'n4')).toContain(
+      '--replace n4: the nodes are n1, n2, n3',
+    );
     folder.write({ 'two/cluster.json': '{"nodes":2,"protocol":"raft","groups":1}' });
-    expect(await usage('--data', 'two', '--replace', 'n2')).toContain('the other nodes are no majority');
+    expect(await usage('--data', 'two', '--replace', 'n2')).toContain(
+      'the other nodes are no majority',
+    );
     rmSync(join(folder.path, 'two'), { recursive: true });
-    expect(folder.list()).toEqual(['damaged', 'damaged/cluster.json', 'other', 'other/file', 'three', 'three/cluster.json']);
+    expect(folder.list()).toEqual([
+      'damaged',
+      'damaged/cluster.json',
+      'other',
+      'other/file',
+      'three',
+      'three/cluster.json',
+    ]);
     folder.remove();
   });
 });

@@ -11,7 +11,8 @@ import { bindingOf, type Edits, type Options, reportOf, stateOf } from './plante
 const ELECTION = 'nodes 3; timer n1; deliver n1>n2 1; deliver n2>n1 1';
 const FORGETS_LOG = { 'log: [] };': 'log: [] }; this.disk.log = [];' };
 
-const run = async (schedule: string, options: Options = {}, edits: Edits = {}) => expectLockstep(bindingOf(edits, options), { schedule });
+const run = async (schedule: string, options: Options = {}, edits: Edits = {}) =>
+  expectLockstep(bindingOf(edits, options), { schedule });
 
 it('a passing schedule counts as tested, not proved', async () => {
   expect(await run(`${ELECTION}; heal`)).toMatchObject({
@@ -22,23 +23,38 @@ it('a passing schedule counts as tested, not proved', async () => {
 
 it('a rule for steps fails the check only at the second level, and only if it is not accepted', async () => {
   const schedule = `${ELECTION}; submit n1; restart n1`;
-  expect((await run(schedule, {}, FORGETS_LOG)).claim).toContain('reports: RestartKeepsLog in 1 schedule');
-  await expect(run(schedule, { level: 'steps' }, FORGETS_LOG)).rejects.toThrow(`{ schedule: '${schedule}' }`);
-  const { claim } = await run(schedule, { level: 'steps', accept: ['RestartKeepsLog'] }, FORGETS_LOG);
+  expect((await run(schedule, {}, FORGETS_LOG)).claim).toContain(
+    'reports: RestartKeepsLog in 1 schedule',
+  );
+  await expect(run(schedule, { level: 'steps' }, FORGETS_LOG)).rejects.toThrow(
+    `{ schedule: '${schedule}' }`,
+  );
+  const { claim } = await run(
+    schedule,
+    { level: 'steps', accept: ['RestartKeepsLog'] },
+    FORGETS_LOG,
+  );
   expect(claim).toContain('except: accepted RestartKeepsLog in 1 schedule');
 });
 
 it('an ordered network does not deliver a message after a later one, and the result counts the skipped step', async () => {
   const schedule = 'nodes 3; timer n1; timer n1; deliver n1>n2 2; deliver n1>n2 1';
   expect((await run(schedule)).claim).not.toContain('could not be taken');
-  expect((await run(schedule, { network: 'ordered' })).claim).toContain('1 step of the given schedules could not be taken');
+  expect((await run(schedule, { network: 'ordered' })).claim).toContain(
+    '1 step of the given schedules could not be taken',
+  );
 });
 
 it('the explorer can load the run of a report, whose modules all have absolute paths', async () => {
   const { findings } = await reportOf(
-    bindingOf(FORGETS_LOG, { level: 'steps', runs: 0, schedules: [`${ELECTION}; submit n1; restart n1`] }),
+    bindingOf(FORGETS_LOG, {
+      level: 'steps',
+      runs: 0,
+      schedules: [`${ELECTION}; submit n1; restart n1`],
+    }),
   );
-  const [, path = '', steps = ''] = /explore (\S+) --at 0([.0]+):/.exec(findings[0]?.explorer ?? '') ?? [];
+  const [, path = '', steps = ''] =
+    /explore (\S+) --at 0([.0]+):/.exec(findings[0]?.explorer ?? '') ?? [];
   const { model } = modelOf(specTexts(subjectOf(findSpec('', path, {}))));
   expect(steps).toBe('.0'.repeat(8));
   expect(checkModel(model, {})).toMatchObject({ property: 'RestartKeepsLog' });
@@ -47,16 +63,22 @@ it('the explorer can load the run of a report, whose modules all have absolute p
 it('a Raft that needs all three nodes makes no progress with one node down', async () => {
   const needsAll = { '2 * count > this.peers.length + 1': 'count > this.peers.length' };
   await expect(run('nodes 3; heal', {}, needsAll)).resolves.toBeDefined();
-  await expect(run('nodes 3; heal without n2', {}, needsAll)).rejects.toThrow('Progress is violated');
+  await expect(run('nodes 3; heal without n2', {}, needsAll)).rejects.toThrow(
+    'Progress is violated',
+  );
   await expect(run('nodes 3; heal without n1 n2')).rejects.toThrow('must name a minority');
 });
 
 it('a broken rule for steps does not hide the later violation of safety', async () => {
-  const { rules } = await reportOf(bindingOf(FORGETS_LOG, { level: 'steps', nodes: [3], runs: 15 }));
+  const { rules } = await reportOf(
+    bindingOf(FORGETS_LOG, { level: 'steps', nodes: [3], runs: 15 }),
+  );
   expect(rules).toEqual(expect.arrayContaining(['RestartKeepsLog', 'LeaderCompleteness']));
 });
 
-it('nodes tell whether a timer is due, and why they last refused a command', async ({ onTestFinished }) => {
+it('nodes tell whether a timer is due, and why they last refused a command', async ({
+  onTestFinished,
+}) => {
   const submit = () => {
     setTimeout(() => {}, 1);
     throw new Error('busy');
@@ -77,10 +99,19 @@ it('every node is torn down once', async () => {
 
 it.each<[string, Options]>([
   ['role must be one of follower', { read: (node) => ({ ...stateOf(node), role: '2' }) }],
-  ['commitIndex must be a whole number', { read: (node) => ({ ...stateOf(node), commitIndex: -1 }) }],
+  [
+    'commitIndex must be a whole number',
+    { read: (node) => ({ ...stateOf(node), commitIndex: -1 }) },
+  ],
   ['each field must be one of', { read: (node) => ({ ...stateOf(node), aplied: [] }) }],
-  ['each item of applied must be a command', { read: (node) => ({ ...stateOf(node), applied: [{ key: 'c1' }] }) }],
-  ['The node n1 cannot be created or read: no disk', { create: () => Promise.reject(new Error('no disk')) }],
+  [
+    'each item of applied must be a command',
+    { read: (node) => ({ ...stateOf(node), applied: [{ key: 'c1' }] }) },
+  ],
+  [
+    'The node n1 cannot be created or read: no disk',
+    { create: () => Promise.reject(new Error('no disk')) },
+  ],
   ['the last one was rejected: busy', { submit: () => Promise.reject(new Error('busy')) }],
   ['The step fails: broken', { deliver: () => Promise.reject(new Error('broken')) }],
   ['nodes must be a list of numbers from 2 to 7', { nodes: [1] }],
@@ -94,9 +125,16 @@ it('a check without any schedule does not pass', async () => {
 });
 
 it('a schedule may be typed on several lines, with extra spaces', () => {
-  expect(scheduleText(parseSchedule('\uFEFF nodes 3\r\n timer  n1;\r\n\tdeliver n1 > n2 1; deliver n2>n1 1;\r\n'))).toBe(ELECTION);
+  expect(
+    scheduleText(
+      parseSchedule('\uFEFF nodes 3\r\n timer  n1;\r\n\tdeliver n1 > n2 1; deliver n2>n1 1;\r\n'),
+    ),
+  ).toBe(ELECTION);
 });
 
-it.each(['timer n4', 'deliver n1>n2 0', 'heal'])('a schedule with a wrong step is refused, and the message quotes the step: %s', (step) => {
-  expect(() => parseSchedule(`nodes 3; ${step}; timer n1`)).toThrow(`"${step}" is not a step`);
-});
+it.each(['timer n4', 'deliver n1>n2 0', 'heal'])(
+  'a schedule with a wrong step is refused, and the message quotes the step: %s',
+  (step) => {
+    expect(() => parseSchedule(`nodes 3; ${step}; timer n1`)).toThrow(`"${step}" is not a step`);
+  },
+);

@@ -6,7 +6,10 @@ import { type Fields, finished } from '../../../../conformance/runner/index.ts';
 const FOLLOWER = { term: 1, role: 'follower', log: [], commitIndex: 0, applied: [] };
 const log = [{ term: 1, command: 'c1' }];
 
-/** The leader n1 pauses and shows nothing. Meanwhile n2 stores its entry, and then n3 installs a snapshot with this command. */
+/**
+ * The leader n1 pauses and shows nothing. Meanwhile n2 stores its entry, and then n3 installs a
+ * snapshot with this command.
+ */
 async function brokenBySnapshotOf(command: string) {
   const shown: Fields[] = [
     { ...FOLLOWER, role: 'leader' },
@@ -24,7 +27,14 @@ async function brokenBySnapshotOf(command: string) {
   }
   const cluster = new Cluster({
     names: ['n1', 'n2', 'n3'],
-    nodes: { pending: undefined, create: next, step: next, isDue: () => false, content: String, *close() {} },
+    nodes: {
+      pending: undefined,
+      create: next,
+      step: next,
+      isDue: () => false,
+      content: String,
+      *close() {},
+    },
     faults: { isOrdered: false, duplicates: false, restarts: false, overlaps: false },
     features: new Set(),
     timeout: 300,

@@ -3,10 +3,19 @@ import { expect, it } from 'vitest';
 import { copyOf } from '../../../../conformance/clusters/raft-kit/copy.ts';
 
 const objectsIn = (value: unknown): unknown[] =>
-  typeof value === 'object' && value !== null ? [value, ...Object.values(value).flatMap(objectsIn)] : [];
+  typeof value === 'object' && value !== null
+    ? [value, ...Object.values(value).flatMap(objectsIn)]
+    : [];
 
 it('a copy equals a structured clone, and shares no object with the original', () => {
-  const data = fc.anything({ withMap: true, withSet: true, withBigInt: true, withTypedArray: true, withNullPrototype: true, maxDepth: 3 });
+  const data = fc.anything({
+    withMap: true,
+    withSet: true,
+    withBigInt: true,
+    withTypedArray: true,
+    withNullPrototype: true,
+    maxDepth: 3,
+  });
   const property = fc.property(data, (value) => {
     const copy = copyOf(value);
     const originals = new Set(objectsIn(value));

@@ -4,7 +4,11 @@ import { diskOf } from '../../../../conformance/clusters/raft-kit/disk.ts';
 function slowDisk() {
   const durable = new Map<string, unknown>([['old', 0]]);
   const pauses: (() => void)[] = [];
-  return { durable, pauses, disk: diskOf(durable, () => new Promise((resolve) => pauses.push(resolve))) };
+  return {
+    durable,
+    pauses,
+    disk: diskOf(durable, () => new Promise((resolve) => pauses.push(resolve))),
+  };
 }
 
 it('a sync stores copies of the writes before it, once its pause has ended', async () => {

@@ -1,6 +1,11 @@
 /** Binds full-raft.ts with every hook, and plants bugs that only the hooks and pauses can show. */
 import { readFileSync } from 'node:fs';
-import { type RaftAdapter, type RaftOptions, type RaftRule, raftBinding } from '../../../../conformance/clusters/raft-kit/index.ts';
+import {
+  type RaftAdapter,
+  type RaftOptions,
+  type RaftRule,
+  raftBinding,
+} from '../../../../conformance/clusters/raft-kit/index.ts';
 import type { Message, Raft } from './full-raft.ts';
 import { type Edits, edited } from './planted.ts';
 
@@ -42,17 +47,60 @@ export const FULL_BUGS: readonly (readonly [bug: string, rule: RaftRule, edits: 
   [
     'checks its vote before an await, and sets it afterwards',
     'ElectionSafety',
-    { 'this.queue.then(': 'Promise.resolve().then(', 'this.vote = from;': 'await 0; this.vote = from;' },
+    {
+      'this.queue.then(': 'Promise.resolve().then(',
+      'this.vote = from;': 'await 0; this.vote = from;',
+    },
   ],
-  ['skips the entry at index 2', 'AppliesInOrder', { 'command !== undefined': 'command !== undefined && this.commitIndex !== 2' }],
-  ['acknowledges a command that was overwritten', 'AcknowledgedIsKept', { 'this.applied.includes(command)': 'true' }],
-  ['acknowledges a command at once', 'AcknowledgesOnlyCommitted', { 'this.append({ command });': 'this.append({ command }); resolve();' }],
+  [
+    'skips the entry at index 2',
+    'AppliesInOrder',
+    { 'command !== undefined': 'command !== undefined && this.commitIndex !== 2' },
+  ],
+  [
+    'acknowledges a command that was overwritten',
+    'AcknowledgedIsKept',
+    { 'this.applied.includes(command)': 'true' },
+  ],
+  [
+    'acknowledges a command at once',
+    'AcknowledgesOnlyCommitted',
+    { 'this.append({ command });': 'this.append({ command }); resolve();' },
+  ],
   ['reads without asking a majority', 'ReadsAreLinearizable', { 'isConfirmed() && ': '' }],
-  ['reads before it commits in its term', 'ReadsAreLinearizable', { ' || !this.hasCommitted()': '' }],
-  ['confirms a read with an old reply', 'ReadsAreLinearizable', { 'Math.max(peer.round, round)': 'this.round' }],
-  ['remembers a handover of an earlier term', 'HandoverEnds', { 'handover: undefined }': 'handover: this.handover && { beats: 0 } }' }],
-  ['installs an old snapshot', 'SnapshotKeepsApplied', { 'snapshot.index > this.commitIndex': 'snapshot.index >= this.snapshot.index' }],
-  ['puts uncommitted members in a snapshot', 'MembersFollowLog', { 'this.membersAt(index)': 'this.membersAt()' }],
-  ['starts a second change of members too early', 'OneChangeAtATime', { ' && now === this.membersAt(this.commitIndex)': '' }],
-  ['changes members before it commits in its term', 'CommitsBeforeChange', { ' && this.hasCommitted()': '' }],
+  [
+    'reads before it commits in its term',
+    'ReadsAreLinearizable',
+    { ' || !this.hasCommitted()': '' },
+  ],
+  [
+    'confirms a read with an old reply',
+    'ReadsAreLinearizable',
+    { 'Math.max(peer.round, round)': 'this.round' },
+  ],
+  [
+    'remembers a handover of an earlier term',
+    'HandoverEnds',
+    { 'handover: undefined }': 'handover: this.handover && { beats: 0 } }' },
+  ],
+  [
+    'installs an old snapshot',
+    'SnapshotKeepsApplied',
+    { 'snapshot.index > this.commitIndex': 'snapshot.index >= this.snapshot.index' },
+  ],
+  [
+    'puts uncommitted members in a snapshot',
+    'MembersFollowLog',
+    { 'this.membersAt(index)': 'this.membersAt()' },
+  ],
+  [
+    'starts a second change of members too early',
+    'OneChangeAtATime',
+    { ' && now === this.membersAt(this.commitIndex)': '' },
+  ],
+  [
+    'changes members before it commits in its term',
+    'CommitsBeforeChange',
+    { ' && this.hasCommitted()': '' },
+  ],
 ];

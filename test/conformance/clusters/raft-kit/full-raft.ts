@@ -1,12 +1,27 @@
-/** A correct Raft with async storage, replies to clients, reads, handover, snapshots and changes of one voter. Tests edit its text. */
+/**
+ * A correct Raft with async storage, replies to clients, reads, handover, snapshots and changes of
+ * one voter. Tests edit its text.
+ */
 import type { RaftWorld } from '../../../../conformance/clusters/raft-kit/index.ts';
 
 type Entry = { term: number; command?: string; members?: readonly string[] };
 type Snapshot = { index: number; term: number; applied: string[]; members: readonly string[] };
 type Ask = { type: 'Ask'; last: number; lastTerm: number };
-type Append = { type: 'Append'; prev: number; prevTerm: number; entries: Entry[]; commit: number; round: number };
+type Append = {
+  type: 'Append';
+  prev: number;
+  prevTerm: number;
+  entries: Entry[];
+  commit: number;
+  round: number;
+};
 type Ack = { type: 'Ack'; ok: boolean; index: number; round: number };
-type Body = Ask | Append | Ack | { type: 'Vote' | 'TimeoutNow' } | { type: 'Install'; snapshot: Snapshot };
+type Body =
+  | Ask
+  | Append
+  | Ack
+  | { type: 'Vote' | 'TimeoutNow' }
+  | { type: 'Install'; snapshot: Snapshot };
 export type Message = Body & { term: number };
 
 export class Raft {
@@ -51,7 +66,12 @@ export class Raft {
   }
 
   async store() {
-    const state = JSON.stringify({ term: this.term, vote: this.vote, log: this.log, snapshot: this.snapshot });
+    const state = JSON.stringify({
+      term: this.term,
+      vote: this.vote,
+      log: this.log,
+      snapshot: this.snapshot,
+    });
     if (state === this.world.disk.get('state')) return;
     this.world.disk.set('state', state);
     await this.world.disk.sync();
@@ -62,11 +82,14 @@ export class Raft {
   }
 
   at = (index: number) => this.log[index - this.snapshot.index - 1];
-  termAt = (index: number) => (index === this.snapshot.index ? this.snapshot.term : (this.at(index)?.term ?? -1));
+  termAt = (index: number) =>
+    index === this.snapshot.index ? this.snapshot.term : (this.at(index)?.term ?? -1);
   membersAt = (index = this.last) =>
-    this.log.slice(0, index - this.snapshot.index).findLast((e) => e.members)?.members ?? this.snapshot.members;
+    this.log.slice(0, index - this.snapshot.index).findLast((e) => e.members)?.members ??
+    this.snapshot.members;
   isMajority = (agrees: (name: string) => boolean) =>
-    2 * this.membersAt().filter((name) => name === this.world.node || agrees(name)).length > this.membersAt().length;
+    2 * this.membersAt().filter((name) => name === this.world.node || agrees(name)).length >
+    this.membersAt().length;
   hasCommitted = () => this.termAt(this.commitIndex) === this.term;
   isOpen = () => this.role === 'leader' && this.handover === undefined;
 
@@ -78,7 +101,10 @@ export class Raft {
   arm() {
     clearTimeout(this.timer);
     const expire = () => (this.role === 'leader' ? this.beat() : this.campaign());
-    this.timer = setTimeout(() => this.turn(expire), this.role === 'leader' ? 50 : 200 + 200 * Math.random());
+    this.timer = setTimeout(
+      () => this.turn(expire),
+      this.role === 'leader' ? 50 : 200 + 200 * Math.random(),
+    );
   }
 
   submit(command: string) {
@@ -86,7 +112,11 @@ export class Raft {
       this.turn(() => {
         if (!this.isOpen()) return reject(new Error('not the leader'));
         const index = this.append({ command });
-        this.waiters.push(() => this.commitIndex >= index && this.effects.push(() => resolve(this.applied.includes(command))));
+        this.waiters.push(
+          () =>
+            this.commitIndex >= index &&
+            this.effects.push(() => resolve(this.applied.includes(command))),
+        );
       }),
     );
   }
@@ -98,8 +128,11 @@ export class Raft {
         const term = this.term;
         const round = ++this.round;
         const value = this.applied.at(-1);
-        const isConfirmed = () => this.isMajority((name) => (this.progress.get(name)?.round ?? 0) >= round);
-        this.waiters.push(() => this.term !== term || (isConfirmed() && this.effects.push(() => resolve(value))));
+        const isConfirmed = () =>
+          this.isMajority((name) => (this.progress.get(name)?.round ?? 0) >= round);
+        this.waiters.push(
+          () => this.term !== term || (isConfirmed() && this.effects.push(() => resolve(value))),
+        );
         this.broadcast();
       }),
     );
@@ -114,16 +147,30 @@ export class Raft {
   reconfigure(member: string) {
     const now = this.membersAt();
     const members = now.includes(member) ? now.filter((name) => name !== member) : [...now, member];
-    if (this.isOpen() && members.length > 1 && this.hasCommitted() && now === this.membersAt(this.commitIndex)) this.append({ members });
+    if (
+      this.isOpen() &&
+      members.length > 1 &&
+      this.hasCommitted() &&
+      now === this.membersAt(this.commitIndex)
+    )
+      this.append({ members });
   }
 
   compact() {
     const index = this.commitIndex;
-    this.adopt({ index, term: this.termAt(index), applied: [...this.applied], members: this.membersAt(index) });
+    this.adopt({
+      index,
+      term: this.termAt(index),
+      applied: [...this.applied],
+      members: this.membersAt(index),
+    });
   }
 
   adopt(snapshot: Snapshot) {
-    this.log = this.termAt(snapshot.index) === snapshot.term ? this.log.slice(snapshot.index - this.snapshot.index) : [];
+    this.log =
+      this.termAt(snapshot.index) === snapshot.term
+        ? this.log.slice(snapshot.index - this.snapshot.index)
+        : [];
     this.snapshot = snapshot;
     this.commitIndex = snapshot.index;
     this.applied = [...snapshot.applied];
@@ -131,9 +178,16 @@ export class Raft {
 
   campaign() {
     this.arm();
-    if (![...this.membersAt(), ...this.membersAt(this.commitIndex)].includes(this.world.node)) return;
-    Object.assign(this, { role: 'candidate', term: this.term + 1, vote: this.world.node, votes: new Set() });
-    for (const peer of this.world.peers) this.send(peer, { type: 'Ask', last: this.last, lastTerm: this.termAt(this.last) });
+    if (![...this.membersAt(), ...this.membersAt(this.commitIndex)].includes(this.world.node))
+      return;
+    Object.assign(this, {
+      role: 'candidate',
+      term: this.term + 1,
+      vote: this.world.node,
+      votes: new Set(),
+    });
+    for (const peer of this.world.peers)
+      this.send(peer, { type: 'Ask', last: this.last, lastTerm: this.termAt(this.last) });
   }
 
   append(entry: Omit<Entry, 'term'>) {
@@ -157,12 +211,23 @@ export class Raft {
     const prev = (this.progress.get(peer)?.next ?? 1) - 1;
     if (prev < snapshot.index) this.send(peer, { type: 'Install', snapshot });
     else
-      this.send(peer, { type: 'Append', prev, prevTerm: this.termAt(prev), entries: this.log.slice(prev - snapshot.index), commit, round });
+      this.send(peer, {
+        type: 'Append',
+        prev,
+        prevTerm: this.termAt(prev),
+        entries: this.log.slice(prev - snapshot.index),
+        commit,
+        round,
+      });
   }
 
   async receive(from: string, m: Message) {
-    if (m.term > this.term) Object.assign(this, { role: 'follower', term: m.term, vote: undefined });
-    if (m.term < this.term) return m.type === 'Ack' ? undefined : this.send(from, { type: 'Ack', ok: false, index: 0, round: 0 });
+    if (m.term > this.term)
+      Object.assign(this, { role: 'follower', term: m.term, vote: undefined });
+    if (m.term < this.term)
+      return m.type === 'Ack'
+        ? undefined
+        : this.send(from, { type: 'Ack', ok: false, index: 0, round: 0 });
     if (m.type === 'Ask') await this.onAsk(from, m);
     if (m.type === 'Vote') this.onVote(from);
     if (m.type === 'Append') this.onAppend(from, m);
@@ -172,7 +237,8 @@ export class Raft {
   }
 
   async onAsk(from: string, { last, lastTerm }: Ask) {
-    if ((this.vote ?? from) !== from || (lastTerm - this.termAt(this.last) || last - this.last) < 0) return;
+    if ((this.vote ?? from) !== from || (lastTerm - this.termAt(this.last) || last - this.last) < 0)
+      return;
     this.vote = from;
     this.send(from, { type: 'Vote' });
   }
@@ -181,7 +247,9 @@ export class Raft {
     this.votes.add(from);
     if (this.role !== 'candidate' || !this.isMajority((name) => this.votes.has(name))) return;
     Object.assign(this, { role: 'leader', handover: undefined });
-    this.progress = new Map(this.world.peers.map((peer) => [peer, { next: this.last + 1, match: 0, round: 0 }]));
+    this.progress = new Map(
+      this.world.peers.map((peer) => [peer, { next: this.last + 1, match: 0, round: 0 }]),
+    );
     this.append({});
   }
 
@@ -191,10 +259,20 @@ export class Raft {
     const ok = this.termAt(prev) === prevTerm;
     if (ok) {
       const first = entries.findIndex((entry, i) => this.termAt(prev + i + 1) !== entry.term);
-      if (first >= 0) this.log.splice(prev + first - this.snapshot.index, this.log.length, ...entries.slice(first));
+      if (first >= 0)
+        this.log.splice(
+          prev + first - this.snapshot.index,
+          this.log.length,
+          ...entries.slice(first),
+        );
       this.commit(Math.min(commit, prev + entries.length));
     }
-    this.send(from, { type: 'Ack', ok, index: ok ? prev + entries.length : this.commitIndex, round });
+    this.send(from, {
+      type: 'Ack',
+      ok,
+      index: ok ? prev + entries.length : this.commitIndex,
+      round,
+    });
   }
 
   onInstall(from: string, snapshot: Snapshot) {
@@ -211,7 +289,11 @@ export class Raft {
     peer.next = index + 1;
     if (!ok) return this.replicate(from);
     peer.match = Math.max(peer.match, index);
-    if (this.termAt(index) === this.term && this.isMajority((name) => (this.progress.get(name)?.match ?? 0) >= index)) this.commit(index);
+    if (
+      this.termAt(index) === this.term &&
+      this.isMajority((name) => (this.progress.get(name)?.match ?? 0) >= index)
+    )
+      this.commit(index);
     if (this.handover?.to === from && index === this.last) this.send(from, { type: 'TimeoutNow' });
   }
 

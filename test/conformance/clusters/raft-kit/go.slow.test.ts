@@ -15,7 +15,14 @@ beforeEach((ctx) => realToolchain(ctx, 'go'));
 
 const lab = (bugs: readonly string[], runs: number, schedules: readonly string[]) =>
   reportOf(
-    raftBinding({ command: ['go', '-C', FOLDER, 'run', './lab', ...bugs], level: 'steps', timeout: 120, overlaps: true, runs, schedules }),
+    raftBinding({
+      command: ['go', '-C', FOLDER, 'run', './lab', ...bugs],
+      level: 'steps',
+      timeout: 120,
+      overlaps: true,
+      runs,
+      schedules,
+    }),
   );
 
 const BUGS = [
@@ -48,13 +55,16 @@ it('a Raft that polls, blocks in calls and persists under its mutex passes, with
 });
 
 it.for(BUGS)('the bug %s breaks %s', async ([bug, rule, schedule]) => {
-  expect((await lab([bug], 0, [schedule])).findings).toContainEqual(expect.objectContaining({ rule, isRepeatable: true }));
+  expect((await lab([bug], 0, [schedule])).findings).toContainEqual(
+    expect.objectContaining({ rule, isRepeatable: true }),
+  );
 });
 
 it('the library compiles in a module for an old version of Go', () => {
   const folder = new Folder();
   onTestFinished(() => folder.remove());
   folder.write({ 'go.mod': 'module old\n\ngo 1.15\n' });
-  for (const { path, text } of [...libraryFiles('go'), ...libraryFiles('go', 'raftPaths')]) folder.write({ [path]: text });
+  for (const { path, text } of [...libraryFiles('go'), ...libraryFiles('go', 'raftPaths')])
+    folder.write({ [path]: text });
   expect(runIn(folder.path, ['go', 'build', './lockstep'])).toMatchObject({ code: 0, err: '' });
 });

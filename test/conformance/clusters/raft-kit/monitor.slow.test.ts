@@ -1,4 +1,7 @@
-/** The monitor repeats the specification's rules in TypeScript, so the two are compared on many histories. */
+/**
+ * The monitor repeats the specification's rules in TypeScript, so the two are compared on many
+ * histories.
+ */
 import { expect, it } from 'vitest';
 import { Random } from '../../../../conformance/checker/index.ts';
 import { Clients } from '../../../../conformance/clusters/raft-kit/clients.ts';
@@ -11,7 +14,10 @@ import { UNSTARTED, ViewReader } from '../../../../conformance/clusters/raft-kit
 
 const SEED = Number(process.env.SEED ?? 1);
 
-/** Nodes that make Raft's moves without its guards. Each history leaves out some moves, so that its rules break late or never. */
+/**
+ * Nodes that make Raft's moves without its guards. Each history leaves out some moves, so that its
+ * rules break late or never.
+ */
 function historyOf(names: readonly string[], seed: number) {
   const dice = new Dice(Random.forRun(SEED, seed));
   const clients = new Clients();
@@ -38,22 +44,39 @@ function historyOf(names: readonly string[], seed: number) {
     ({ role }) => (role === 'candidate' ? { role: 'leader' } : {}),
     (own, { term }) => (term > own.term ? { term, role: 'follower' } : {}),
     ({ role, term, log }) =>
-      role === 'leader' ? { log: [...log, { term, command: dice.chance(80) ? clients.ask('submit', 0) : '' }] } : {},
-    (own, { role, term, log, members }) => (role === 'leader' && term >= own.term ? { role: 'follower', term, log, members } : {}),
-    ({ role, log }, other) => ({ commitIndex: role === 'leader' ? log.length : Math.min(log.length, other.commitIndex) }),
-    ({ log, commitIndex }) => ({ applied: log.slice(0, commitIndex).map(({ command }) => command) }),
+      role === 'leader'
+        ? { log: [...log, { term, command: dice.chance(80) ? clients.ask('submit', 0) : '' }] }
+        : {},
+    (own, { role, term, log, members }) =>
+      role === 'leader' && term >= own.term ? { role: 'follower', term, log, members } : {},
+    ({ role, log }, other) => ({
+      commitIndex: role === 'leader' ? log.length : Math.min(log.length, other.commitIndex),
+    }),
+    ({ log, commitIndex }) => ({
+      applied: log.slice(0, commitIndex).map(({ command }) => command),
+    }),
   ];
   const wild: typeof usual = [
     ({ term }) => ({ term: upTo(term + 1) }),
     () => ({ role: dice.pick(['follower', 'candidate', 'leader']) }),
     ({ log }) => ({ log: log.slice(0, upTo(log.length)) }),
-    ({ log, term }) => ({ log: log.toSpliced(upTo(log.length), 1, { term: upTo(term), command: anyCommand() }) }),
+    ({ log, term }) => ({
+      log: log.toSpliced(upTo(log.length), 1, { term: upTo(term), command: anyCommand() }),
+    }),
     ({ log }) => ({ commitIndex: upTo(log.length + 1) }),
     ({ applied }) => ({ applied: [...applied, anyCommand()] }),
     ({ applied }) => ({ applied: applied.toSpliced(upTo(applied.length), 1) }),
-    ({ members }) => ({ members: names.filter(() => dice.chance(75)), oldMembers: dice.chance(30) ? [...members] : [] }),
+    ({ members }) => ({
+      members: names.filter(() => dice.chance(75)),
+      oldMembers: dice.chance(30) ? [...members] : [],
+    }),
   ];
-  const moves = [...usual, ...usual.slice(1), ...usual.slice(1), ...wild.filter(() => dice.chance(25))];
+  const moves = [
+    ...usual,
+    ...usual.slice(1),
+    ...usual.slice(1),
+    ...wild.filter(() => dice.chance(25)),
+  ];
 
   for (let step = 0; step < 60; step++) {
     const node = nodes[step] ?? dice.pick(nodes);
@@ -75,13 +98,18 @@ function historyOf(names: readonly string[], seed: number) {
   return { monitor, clients, goals: new Map() };
 }
 
-it.each([2, 3, 4])('with %i nodes, the monitor and the specification name the same first step for every broken rule', (size) => {
-  const judge = new Judge(namesOf(size), undefined);
-  const histories = Array.from({ length: 400 }, (_, seed) => historyOf(namesOf(size), seed));
-  for (const history of histories) judge.confirm(history, false);
-  for (const rule of PROPERTIES)
-    expect(new Set(histories.map(({ monitor }) => monitor.firstBroken.has(rule))), rule).toEqual(new Set([true, false]));
-});
+it.each([2, 3, 4])(
+  'with %i nodes, the monitor and the specification name the same first step for every broken rule',
+  (size) => {
+    const judge = new Judge(namesOf(size), undefined);
+    const histories = Array.from({ length: 400 }, (_, seed) => historyOf(namesOf(size), seed));
+    for (const history of histories) judge.confirm(history, false);
+    for (const rule of PROPERTIES)
+      expect(new Set(histories.map(({ monitor }) => monitor.firstBroken.has(rule))), rule).toEqual(
+        new Set([true, false]),
+      );
+  },
+);
 
 it('the specification notices a missed violation, an invented one, and a wrong claim of progress', () => {
   const names = namesOf(3);
@@ -93,6 +121,12 @@ it('the specification notices a missed violation, an invented one, and a wrong c
     expect(() => judge.confirm(history, false)).toThrow(`disagree about ${rule}`);
   }
   const history = historyOf(names, 0);
-  history.goals.set('AllHaveApplied', { name: 'AllHaveApplied', nodes: names, commands: ['c99'], holds: true, observed: 10 });
+  history.goals.set('AllHaveApplied', {
+    name: 'AllHaveApplied',
+    nodes: names,
+    commands: ['c99'],
+    holds: true,
+    observed: 10,
+  });
   expect(() => judge.confirm(history, false)).toThrow('disagree about AllHaveApplied');
 });

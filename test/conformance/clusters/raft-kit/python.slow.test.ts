@@ -11,7 +11,10 @@ import { type Edits, reportOf } from './planted.ts';
 
 beforeEach((ctx) => {
   realToolchain(ctx, 'python');
-  vi.stubEnv('PYTHONPATH', fileURLToPath(new URL('../../../../conformance/runner/adapters/python', import.meta.url)));
+  vi.stubEnv(
+    'PYTHONPATH',
+    fileURLToPath(new URL('../../../../conformance/runner/adapters/python', import.meta.url)),
+  );
   vi.stubEnv('PYTHONDONTWRITEBYTECODE', '1');
 });
 
@@ -22,7 +25,10 @@ function script(text: string): string {
   return `${folder.path}/adapter.py`;
 }
 
-/** Starts a node whose hooks are the functions in `code`. The node is its world `w`, and it shows the list `seen`. */
+/**
+ * Starts a node whose hooks are the functions in `code`. The node is its world `w`, and it shows
+ * the list `seen`.
+ */
 async function probe(code: string) {
   const file = script(`
 from time import monotonic
@@ -46,12 +52,18 @@ RaftAdapter(**{name: value for name, value in globals().items() if name in RaftA
   async function ask(request: object) {
     child.stdin.write(`${JSON.stringify(request)}\n`);
     await lines.next();
-    const { variables, sent = [], error, bindingError } = JSON.parse((await lines.next()).value).kept ?? {};
+    const {
+      variables,
+      sent = [],
+      error,
+      bindingError,
+    } = JSON.parse((await lines.next()).value).kept ?? {};
     return { seen: variables?.seen, ...variables?.kit, sent, error, bindingError };
   }
   await ask({ lockstep: 1, constants: {} });
   const create = (node = 'n1') => ask({ node, create: { peers: ['n2'] } });
-  const step = (type: string, fields: object = {}) => ask({ node: 'n1', step: { type, from: 'n2', command: 'c1', ...fields } });
+  const step = (type: string, fields: object = {}) =>
+    ask({ node: 'n1', step: { type, from: 'n2', command: 'c1', ...fields } });
   return { first: await create(), create, step };
 }
 
@@ -160,7 +172,8 @@ it('a crashed task never runs again, even if it catches everything', async () =>
         try: await asyncio.sleep(1)
         except: pass
         seen.append("alive"); w.send("n2", "alive")`);
-  for (const type of ['Restart', 'Compact', 'Tick']) expect(await step(type)).toMatchObject({ seen: [], sent: [] });
+  for (const type of ['Restart', 'Compact', 'Tick'])
+    expect(await step(type)).toMatchObject({ seen: [], sent: [] });
   expect(await create()).toMatchObject({ seen: [], sent: [] });
 });
 
@@ -174,7 +187,11 @@ it('jobs of an executor pause and stay in order, and a read may block meanwhile'
       await w.pause()
       async with lock: return {"seen": seen}`);
   await step('Submit', { pause: 1 });
-  expect(await step('Submit', { command: 'c2', pause: 1 })).toMatchObject({ seen: [], pauses: 0, paused: 1 });
+  expect(await step('Submit', { command: 'c2', pause: 1 })).toMatchObject({
+    seen: [],
+    pauses: 0,
+    paused: 1,
+  });
   expect((await step('Resume')).seen).toEqual(['c1', 'c2']);
   expect(await step('Compact', { pause: 1 })).toMatchObject({ seen: undefined, paused: 1 });
   expect((await step('Resume')).seen).toEqual([]);
@@ -200,9 +217,17 @@ it('the optional hooks get their arguments, and may answer or refuse', async () 
     teardown = ended.append
     tick = transfer = reconfigure = lambda w, *arguments: seen.append(arguments)
     compact = lambda w: fail()`);
-  expect(first.supports).toEqual(['acknowledges', 'query', 'transfer', 'compact', 'reconfigure', 'overlap']);
+  expect(first.supports).toEqual([
+    'acknowledges',
+    'query',
+    'transfer',
+    'compact',
+    'reconfigure',
+    'overlap',
+  ]);
   expect((await step('Submit')).answers).toEqual([{ id: 'c1' }]);
-  for (const command of ['c2', 'c3', 'c4']) expect((await step('Submit', { command })).answers).toEqual([]);
+  for (const command of ['c2', 'c3', 'c4'])
+    expect((await step('Submit', { command })).answers).toEqual([]);
   await step('Tick');
   await step('Transfer', { to: 'n2' });
   await step('Reconfigure', { change: 'add', member: 'n2', members: ['n1', 'n2'] });
@@ -245,7 +270,15 @@ function search(edits: Edits, options: RaftOptions) {
     expect(text.split(old)).toHaveLength(2);
     text = text.replace(old, now);
   }
-  return reportOf(raftBinding({ command: ['python3', script(text)], level: 'steps', nodes: [3], overlaps: true, ...options }));
+  return reportOf(
+    raftBinding({
+      command: ['python3', script(text)],
+      level: 'steps',
+      nodes: [3],
+      overlaps: true,
+      ...options,
+    }),
+  );
 }
 
 it('a correct asyncio Raft passes, with the same steps each time', async () => {
@@ -289,8 +322,11 @@ it.for<[string, Edits, string, string]>([
     `timer n1; deliver n1>n2 1; deliver n2>n1 1; submit n1; deliver n1>n2 3 pause 1; restart n2; deliver n2>n1 2
      timer n2; deliver n2>n3 1; deliver n3>n2 1`,
   ],
-])('the kit reports %s, in a schedule that the correct Raft passes', async ([, edits, rule, steps]) => {
-  const options = { runs: 0, schedules: [`nodes 3; ${steps}`] };
-  expect((await search(edits, options)).rules).toContain(rule);
-  expect((await search({}, options)).rules).toEqual([]);
-});
+])(
+  'the kit reports %s, in a schedule that the correct Raft passes',
+  async ([, edits, rule, steps]) => {
+    const options = { runs: 0, schedules: [`nodes 3; ${steps}`] };
+    expect((await search(edits, options)).rules).toContain(rule);
+    expect((await search({}, options)).rules).toEqual([]);
+  },
+);

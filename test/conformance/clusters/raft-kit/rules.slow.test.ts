@@ -9,7 +9,9 @@ const BREAKS = {
   LeaderAppendOnly: { 'this.disk.log.push(': 'this.disk.log.splice(-1, 1, ' },
   LogMatching: BUGS['ignores the term of the previous entry'],
   LeaderCompleteness: BUGS['loses its last entry in a restart'],
-  StateMachineSafety: { 'this.disk.log.slice(this.commitIndex, index)': 'this.disk.log.slice(this.applied.length)' },
+  StateMachineSafety: {
+    'this.disk.log.slice(this.commitIndex, index)': 'this.disk.log.slice(this.applied.length)',
+  },
   Progress: BUGS['never lowers nextIndex'],
   RecoversInTime: BUGS['has a fixed timeout, and resets it at every new term'],
   LeaderStays: BUGS['ignores empty heartbeats when it resets its timer'],
@@ -23,27 +25,46 @@ const BREAKS = {
   CommitsWithMajority: BUGS['takes any acknowledgement for one of its whole log'],
   CommitsOwnTerm: BUGS['commits an entry of an older term (Figure 8)'],
   OnlyLeaderCommits: { 'Math.min(request.commitIndex, ': '(' },
-  CommitIndexWithinLog: { 'if (isCurrent) this.follow();': 'if (isCurrent) { this.follow(); this.commit(request.commitIndex); }' },
+  CommitIndexWithinLog: {
+    'if (isCurrent) this.follow();':
+      'if (isCurrent) { this.follow(); this.commit(request.commitIndex); }',
+  },
   CommitIndexNeverDecreases: { 'Math.max(this.commitIndex, index)': 'index' },
   RestartKeepsLog: BUGS['loses its last entry in a restart'],
-  RestartEndsLeadership: { 'log: [] };': "log: [] }; if (disk?.votedFor === id) this.role = 'leader';" },
+  RestartEndsLeadership: {
+    'log: [] };': "log: [] }; if (disk?.votedFor === id) this.role = 'leader';",
+  },
   OnlyCompleteLogsCanWin: BUGS['loses its last entry in a restart'],
 } satisfies Partial<Record<RaftRule, Edits>>;
 
 it('every rule has a planted bug, here or in the tests of the hooks', () => {
-  expect(new Set([...Object.keys(BREAKS), ...FULL_BUGS.map(([, rule]) => rule)])).toEqual(new Set(RULES));
+  expect(new Set([...Object.keys(BREAKS), ...FULL_BUGS.map(([, rule]) => rule)])).toEqual(
+    new Set(RULES),
+  );
 });
 
 it.each(Object.entries(BREAKS))(
   'a bug that breaks %s gets a schedule that fails with the bug and passes without it',
   async (rule, edits) => {
-    const options = { level: 'steps', accept: RULES.filter((other) => other !== rule), nodes: [3], runs: 25, sharedClock: true } as const;
+    const options = {
+      level: 'steps',
+      accept: RULES.filter((other) => other !== rule),
+      nodes: [3],
+      runs: 25,
+      sharedClock: true,
+    } as const;
     const { findings } = await reportOf(bindingOf(edits, options));
-    expect(findings).toMatchObject([{ rule, isRepeatable: true, statement: expect.stringMatching(/^[A-Z].+\.$/) }]);
+    expect(findings).toMatchObject([
+      { rule, isRepeatable: true, statement: expect.stringMatching(/^[A-Z].+\.$/) },
+    ]);
     const schedule = findings[0]?.schedule ?? '';
     expect(schedule.split(';').length).toBeLessThan(25);
-    expect((await reportOf(withSchedule(bindingOf(edits, options), schedule))).rules).toEqual([rule]);
-    expect((await reportOf(withSchedule(bindingOf({}, { level: 'steps' }), schedule))).rules).toEqual([]);
+    expect((await reportOf(withSchedule(bindingOf(edits, options), schedule))).rules).toEqual([
+      rule,
+    ]);
+    expect(
+      (await reportOf(withSchedule(bindingOf({}, { level: 'steps' }), schedule))).rules,
+    ).toEqual([]);
   },
 );
 
@@ -55,7 +76,16 @@ it('the first level finds the lost entry of Figure 8', async () => {
 it('a duplicated vote that counts twice is reported only if the network duplicates messages', async () => {
   const schedules = ['nodes 5; timer n1; deliver n1>n2 1; deliver n2>n1 1; deliver n2>n1 1'];
   const rulesWith = async (options: Options) =>
-    (await reportOf(bindingOf(BUGS['counts a duplicated vote twice'], { level: 'steps', schedules, runs: 0, ...options }))).rules;
+    (
+      await reportOf(
+        bindingOf(BUGS['counts a duplicated vote twice'], {
+          level: 'steps',
+          schedules,
+          runs: 0,
+          ...options,
+        }),
+      )
+    ).rules;
   expect(await rulesWith({})).toContain('ElectedByMajority');
   expect(await rulesWith({ duplicates: false })).toEqual([]);
   expect(await rulesWith({ network: 'ordered' })).toEqual([]);
@@ -66,34 +96,60 @@ describe('legal variations', () => {
   const VARIATIONS: Record<string, readonly [Edits, Options?]> = {
     'follows Figure 2': [{}],
     'starts each term with a no-op entry': [
-      { 'this.matchIndex.clear();': 'this.matchIndex.clear(); this.disk.log.push({ term: this.disk.term });' },
+      {
+        'this.matchIndex.clear();':
+          'this.matchIndex.clear(); this.disk.log.push({ term: this.disk.term });',
+      },
     ],
     'starts with a committed entry in term 1': [
-      { 'term: 0, votedFor: undefined, log: [] };': "term: 1, log: [{ term: 1, command: 'members' }] }; this.commit(1);" },
+      {
+        'term: 0, votedFor: undefined, log: [] };':
+          "term: 1, log: [{ term: 1, command: 'members' }] }; this.commit(1);",
+      },
     ],
     'commits an old entry once all nodes have it': [
-      { '&& this.termAt(index) === this.disk.term': '&& (this.termAt(index) === this.disk.term || copies > this.peers.length)' },
+      {
+        '&& this.termAt(index) === this.disk.term':
+          '&& (this.termAt(index) === this.disk.term || copies > this.peers.length)',
+      },
     ],
-    'sends one entry per heartbeat': [{ 'log.slice(prevIndex)': 'log.slice(prevIndex, prevIndex + 1)', 'this.replicate(from);': '' }],
+    'sends one entry per heartbeat': [
+      {
+        'log.slice(prevIndex)': 'log.slice(prevIndex, prevIndex + 1)',
+        'this.replicate(from);': '',
+      },
+    ],
     'has timeouts of 15 to 30 ms': [{ ', 50)': ', 4)', '150 + 150 *': '15 + 15 *' }],
     'has timeouts of 15 to 30 s': [{ ', 50)': ', 5000)', '150 + 150 *': '15000 + 15000 *' }],
     'has a different fixed timeout on each node': [{ '150 * Math.random()': '37 * this.id[1]' }],
     'polls every 5 ms': [{ 'this.send = send;': 'this.send = send; setInterval(() => {}, 5);' }],
-    'sends each message after 5 ms': [{ 'this.send = send;': 'this.send = (to, message) => setTimeout(send, 5, to, message);' }],
+    'sends each message after 5 ms': [
+      { 'this.send = send;': 'this.send = (to, message) => setTimeout(send, 5, to, message);' },
+    ],
     'ignores candidates while it has a leader': [
       {
-        'if (isCurrent) this.follow();': 'if (isCurrent) { this.follow(); this.heard = Date.now(); }',
+        'if (isCurrent) this.follow();':
+          'if (isCurrent) { this.follow(); this.heard = Date.now(); }',
         'if (message.term > this.disk.term) {':
           "if (message.type === 'RequestVote' && Date.now() - this.heard < 150) return; if (message.term > this.disk.term) {",
       },
     ],
     'compacts its committed entries': [
       {},
-      { read: (node) => ({ ...stateOf(node), snapshotIndex: node.commitIndex >> 1, log: node.disk.log.slice(node.commitIndex >> 1) }) },
+      {
+        read: (node) => ({
+          ...stateOf(node),
+          snapshotIndex: node.commitIndex >> 1,
+          log: node.disk.log.slice(node.commitIndex >> 1),
+        }),
+      },
     ],
     'has its timeouts called through tick': [
       {},
-      { tick: (node) => Reflect.get(node, node.role === 'leader' ? 'heartbeat' : 'startElection').call(node) },
+      {
+        tick: (node) =>
+          Reflect.get(node, node.role === 'leader' ? 'heartbeat' : 'startElection').call(node),
+      },
     ],
     'awaits the replies to its requests': [
       {},
@@ -101,7 +157,8 @@ describe('legal variations', () => {
         restarts: false,
         create(world) {
           const node = new Plain(world.node, world.peers, async (to, message) => {
-            if (message.type === 'Vote' || message.type === 'Appended') Reflect.set(node, 'reply', message);
+            if (message.type === 'Vote' || message.type === 'Appended')
+              Reflect.set(node, 'reply', message);
             else
               await world.call<typeof message>(to, message).then(
                 (reply) => node.receive(to, reply),
@@ -119,11 +176,16 @@ describe('legal variations', () => {
     ],
   };
 
-  it.each(Object.entries(VARIATIONS))('neither level reports a correct Raft that %s', async (_, [edits, options]) => {
-    const { details, limits, warnings, result } = await reportOf(bindingOf(edits, { level: 'steps', runs: 20, ...options }));
-    expect([details, limits, warnings, result.verdict]).toEqual(['', [], [], 'identical']);
-    expect(result.actions.get('recoveries')).toBeGreaterThanOrEqual(4);
-  });
+  it.each(Object.entries(VARIATIONS))(
+    'neither level reports a correct Raft that %s',
+    async (_, [edits, options]) => {
+      const { details, limits, warnings, result } = await reportOf(
+        bindingOf(edits, { level: 'steps', runs: 20, ...options }),
+      );
+      expect([details, limits, warnings, result.verdict]).toEqual(['', [], [], 'identical']);
+      expect(result.actions.get('recoveries')).toBeGreaterThanOrEqual(4);
+    },
+  );
 });
 
 it('the timers with which a candidate repeats its requests do not use up the timeouts for Progress', async () => {
@@ -135,6 +197,8 @@ it('the timers with which a candidate repeats its requests do not use up the tim
       if (message.type === 'RequestVote') setTimeout(() => isOpen() && this.send(to, message), 50);
     };`,
   };
-  const { rules, result } = await reportOf(withSchedule(bindingOf(edits), 'nodes 3; timer n1; timer n2; timer n3; heal'));
+  const { rules, result } = await reportOf(
+    withSchedule(bindingOf(edits), 'nodes 3; timer n1; timer n2; timer n3; heal'),
+  );
   expect([rules, result.actions.get('recoveries')]).toEqual([[], 1]);
 });

@@ -18,13 +18,17 @@ const options = { protocol: 'pull-raft', nodes: 5, groups: 1, steps: 1500, mix }
 async function seedThatLosesAnEntry(): Promise<number> {
   for (let seed = 1; seed <= 200; seed++) {
     const { violation } = await simulate({ ...options, seed, plant: reportsWithoutTerm });
-    if (/has committed another entry|do not have it on their disks/.test(violation?.message ?? '')) return seed;
+    if (/has committed another entry|do not have it on their disks/.test(violation?.message ?? ''))
+      return seed;
   }
   throw new Error('no seed has lost a committed entry');
 }
 
 it('pull-raft survives a simulated run that would lose a committed entry if acknowledgements carried no term', async () => {
-  const { violation, situations } = await simulate({ ...options, seed: await seedThatLosesAnEntry() });
+  const { violation, situations } = await simulate({
+    ...options,
+    seed: await seedThatLosesAnEntry(),
+  });
   expect(violation).toBeUndefined();
   expect(situations.get('entries-from-follower')).toBeGreaterThan(0);
 });

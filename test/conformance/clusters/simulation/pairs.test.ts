@@ -21,5 +21,7 @@ it('one pair that never overlapped makes a simulation incomplete, unless it has 
   const lacking = { ...whole, pairs: { ...pairs, 'disk-stall + migration': 0 } };
   expect(pairs).not.toHaveProperty(['leases + multi-paxos']);
   expect(missingPairs([lacking])).toEqual(['disk-stall + migration']);
-  expect([[whole], [lacking], [lacking, whole]].map((all) => verdictOf(all, true, false, true))).toEqual(['ok', 'incomplete', 'ok']);
+  expect(
+    [[whole], [lacking], [lacking, whole]].map((all) => verdictOf(all, true, false, true)),
+  ).toEqual(['ok', 'incomplete', 'ok']);
 });

@@ -19,16 +19,55 @@ const PLANTED: readonly Planted[] = [
   ['a message is sent before its disk write', /^SentIsOnDisk/, earlyRelease, 'raft', CRASHES],
   ['a vote is not written', /^StateIsOnDisk.*votedFor/, forgetsItsVote, 'raft', CRASHES],
   ['a restart drops an entry', /^RestartRestores/, dropsLastEntry, 'pull-raft', CRASHES],
-  ['a snapshot lacks its files', /^StateIsOnDisk.*lacks its file/, losesChunks, 'multi-paxos', CRASHES],
+  [
+    'a snapshot lacks its files',
+    /^StateIsOnDisk.*lacks its file/,
+    losesChunks,
+    'multi-paxos',
+    CRASHES,
+  ],
   ['one atomic write is split in two', /^StateIsOnDisk/, tornWrites, 'raft', CRASHES],
-  ['a write reports completion twice', /^NoError.*a write has ended twice/, tellsTwice, 'pull-raft', CRASHES],
-  ['a leader answers before the commit', /^AppliedIsCommitted/, answersBeforeCommit, 'multi-paxos', CRASHES],
+  [
+    'a write reports completion twice',
+    /^NoError.*a write has ended twice/,
+    tellsTwice,
+    'pull-raft',
+    CRASHES,
+  ],
+  [
+    'a leader answers before the commit',
+    /^AppliedIsCommitted/,
+    answersBeforeCommit,
+    'multi-paxos',
+    CRASHES,
+  ],
   ['a retry is a new command', /^ExecutedOnce/, retriesAreNew, 'multi-paxos', ELECTIONS],
-  ['a leader reads without confirming its leadership', /^ReadIsConfirmed/, readsWithoutRound, 'multi-paxos', CRASHES],
-  ['a clock drifts more than leases allow for', /^(LeaseIsValid|Linearizable)/, leadersClockStands, 'raft', ELECTIONS],
-  ['an old acknowledgement is counted', /^CountedWasGiven/, countsOld('AppendEntriesResponse', 'term'), 'raft', ELECTIONS],
+  [
+    'a leader reads without confirming its leadership',
+    /^ReadIsConfirmed/,
+    readsWithoutRound,
+    'multi-paxos',
+    CRASHES,
+  ],
+  [
+    'a clock drifts more than leases allow for',
+    /^(LeaseIsValid|Linearizable)/,
+    leadersClockStands,
+    'raft',
+    ELECTIONS,
+  ],
+  [
+    'an old acknowledgement is counted',
+    /^CountedWasGiven/,
+    countsOld('AppendEntriesResponse', 'term'),
+    'raft',
+    ELECTIONS,
+  ],
 ];
 
-it.each(PLANTED)('the fault simulator finds a bug that was planted in the server (bug: "%s", expected failure: %s)', async (...planted) => {
-  expect(await search(...planted)).toContainEqual(expect.stringMatching(planted[1]));
-});
+it.each(PLANTED)(
+  'the fault simulator finds a bug that was planted in the server (bug: "%s", expected failure: %s)',
+  async (...planted) => {
+    expect(await search(...planted)).toContainEqual(expect.stringMatching(planted[1]));
+  },
+);

@@ -4,7 +4,10 @@ import { propertiesOf } from '../../../../src/core/assert.ts';
 import { readGreeting } from '../../../../src/node/server/recovery/greeting.ts';
 import type { Envelope } from '../../../../src/node/server/world/envelope.ts';
 
-/** The disk reports a write before it is durable, so a crash can undo changes that were already acknowledged. */
+/**
+ * The disk reports a write before it is durable, so a crash can undo changes that were already
+ * acknowledged.
+ */
 export const earlyRelease: Plant = {
   world: (world) => ({
     ...world,
@@ -44,7 +47,10 @@ export const answersBeforeCommit: Plant = {
       // Each start of a server has a configuration of its own.
       view: (c, self, state) => {
         const view = runnable.view(c, self, state);
-        const commit = Math.max(known.get(c) ?? 0, view.role === 'leader' ? view.last : view.commit);
+        const commit = Math.max(
+          known.get(c) ?? 0,
+          view.role === 'leader' ? view.last : view.commit,
+        );
         known.set(c, commit);
         return { ...view, commit };
       },
@@ -75,21 +81,32 @@ export const readsWithoutRound: Plant = {
     ...runnable,
     step: (c, self, state, event) => {
       const { role, commit } = runnable.view(c, self, state);
-      if (event.type !== 'ClientRead' || role !== 'leader') return runnable.step(c, self, state, event);
-      return { state, send: [{ type: 'ReadResponse', read: event.r, index: commit } as never], taken: [event as never] };
+      if (event.type !== 'ClientRead' || role !== 'leader')
+        return runnable.step(c, self, state, event);
+      return {
+        state,
+        send: [{ type: 'ReadResponse', read: event.r, index: commit } as never],
+        taken: [event as never],
+      };
     },
     receiver: (m) => (runnable.readAt(m) === undefined ? runnable.receiver(m) : undefined),
   }),
 };
 
 /** A quorum check that never makes the leader step down. */
-const neverStepsDown = <S>(_: unknown, __: string, state: S): { state: S; send: never[]; taken: never[] } => ({
+const neverStepsDown = <S>(
+  _: unknown,
+  __: string,
+  state: S,
+): { state: S; send: never[]; taken: never[] } => ({
   state,
   send: [],
   taken: [],
 });
 
-/** A leader's clock almost stops, for its lease and for CheckQuorum. This exceeds the allowed drift. */
+/**
+ * A leader's clock almost stops, for its lease and for CheckQuorum. This exceeds the allowed drift.
+ */
 export const leadersClockStands: Plant = {
   protocol: (runnable) => ({
     ...runnable,
@@ -130,7 +147,10 @@ export const tornWrites: Plant = {
   }),
 };
 
-/** The check is omitted: servers still remember each other's writes, but never object to a folder, and accept messages from any run. */
+/**
+ * The check is omitted: servers still remember each other's writes, but never object to a folder,
+ * and accept messages from any run.
+ */
 export const nobodyObjects: Plant = {
   world: (world) => {
     const changed = (e: Envelope): Envelope => {
@@ -139,22 +159,38 @@ export const nobodyObjects: Plant = {
       const greeting = readGreeting(e.greeting);
       if (greeting === undefined) return e;
       const runs = greeting.runs.map(({ id, from, time }) => ({ id, from, time }));
-      return { ...e, greeting: { ...greeting, runs, verdict: greeting.verdict && { ...greeting.verdict, is: 'intact' } } };
+      return {
+        ...e,
+        greeting: {
+          ...greeting,
+          runs,
+          verdict: greeting.verdict && { ...greeting.verdict, is: 'intact' },
+        },
+      };
     };
     return { ...world, send: (to, envelopes) => world.send(to, envelopes.map(changed)) };
   },
 };
 
-/** A server notices that its folder is old, but does not recognize votes, and so gives them before it has caught up. */
+/**
+ * A server notices that its folder is old, but does not recognize votes, and so gives them before
+ * it has caught up.
+ */
 export const oldFoldersVote: Plant = {
   protocol: (runnable) => {
     const { recovery } = runnable;
     if (recovery === undefined) return runnable;
-    return { ...runnable, recovery: { ...recovery, terms: (m) => ({ ...recovery.terms(m), election: undefined }) } };
+    return {
+      ...runnable,
+      recovery: { ...recovery, terms: (m) => ({ ...recovery.terms(m), election: undefined }) },
+    };
   },
 };
 
-/** Pull-based Raft as it was released: rounds start again in each term, and a heartbeat of an old term is answered with its round. */
+/**
+ * Pull-based Raft as it was released: rounds start again in each term, and a heartbeat of an old
+ * term is answered with its round.
+ */
 export const confirmsOldRounds: Plant = {
   protocol: (runnable) => ({
     ...runnable,
@@ -163,7 +199,12 @@ export const confirmsOldRounds: Plant = {
       const result = runnable.step(c, self, state, event);
       const { type, round } = propertiesOf(event.type === 'Receive' && event.m);
       if (type !== 'HeartbeatRequest') return result;
-      return { ...result, send: result.send.map((m) => (propertiesOf(m).type === 'HeartbeatResponse' ? { ...m, round } : m)) };
+      return {
+        ...result,
+        send: result.send.map((m) =>
+          propertiesOf(m).type === 'HeartbeatResponse' ? { ...m, round } : m,
+        ),
+      };
     },
   }),
 };
@@ -174,27 +215,46 @@ export const countsOld = (type: string, field: 'term' | 'bal'): Plant => ({
     ...runnable,
     step: (c, self, state, event) => {
       const { term } = runnable.view(c, self, state);
-      const isOld = event.type === 'Receive' && propertiesOf(event.m).type === type && Number(propertiesOf(event.m)[field]) < term;
-      return runnable.step(c, self, state, isOld ? { ...event, m: { ...event.m, [field]: term } } : event);
+      const isOld =
+        event.type === 'Receive' &&
+        propertiesOf(event.m).type === type &&
+        Number(propertiesOf(event.m)[field]) < term;
+      return runnable.step(
+        c,
+        self,
+        state,
+        isOld ? { ...event, m: { ...event.m, [field]: term } } : event,
+      );
     },
   }),
 });
 
 /** The last entry on the disk is not read at a restart. */
 export const dropsLastEntry: Plant = {
-  protocol: (runnable) => ({ ...runnable, restored: (c, x) => runnable.restored(c, { ...x, log: x.log.slice(0, -1) }) }),
+  protocol: (runnable) => ({
+    ...runnable,
+    restored: (c, x) => runnable.restored(c, { ...x, log: x.log.slice(0, -1) }),
+  }),
 };
 
 /** The files of a snapshot are deleted as soon as they are written. */
 export const losesChunks: Plant = {
   world: ({ chunks, ...world }) => ({
     ...world,
-    ...(chunks && { chunks: { ...chunks, write: (name, bytes, done) => chunks.write(name, bytes, () => chunks.remove(name, done)) } }),
+    ...(chunks && {
+      chunks: {
+        ...chunks,
+        write: (name, bytes, done) => chunks.write(name, bytes, () => chunks.remove(name, done)),
+      },
+    }),
   }),
 };
 
 /** MongoDB's SERVER-22136: UpdatePosition carries no term. */
 export const reportsWithoutTerm: Plant = {
   waitsForHarm: true,
-  protocol: (runnable) => ({ ...runnable, config: (...settings) => ({ ...runnable.config(...settings), positionTerm: false }) }),
+  protocol: (runnable) => ({
+    ...runnable,
+    config: (...settings) => ({ ...runnable.config(...settings), positionTerm: false }),
+  }),
 };

@@ -11,14 +11,18 @@ describe('a simulated cluster', () => {
       const report = await simulate({ protocol: 'raft', ...options, seed });
       expect([seed, report.violation]).toEqual([seed, undefined]);
       expect(report.steps).toBeGreaterThanOrEqual(300);
-      expect([report.elections, report.answered, report.faults.size].every((n) => n > 0)).toBe(true);
+      expect([report.elections, report.answered, report.faults.size].every((n) => n > 0)).toBe(
+        true,
+      );
     }
   });
 
   it.each(PROTOCOLS)(
     'a simulated %s cluster violates no safety property when servers restart from outdated copies of their data',
     async (protocol) => {
-      const reports = await Promise.all([2, 4, 8].map((seed) => simulate({ protocol, ...options, groups: 2, steps: 600, seed })));
+      const reports = await Promise.all(
+        [2, 4, 8].map((seed) => simulate({ protocol, ...options, groups: 2, steps: 600, seed })),
+      );
       expect(reports.map(({ violation }) => violation)).toEqual([undefined, undefined, undefined]);
       expect(reports.some(({ faults }) => faults.has('old-folder'))).toBe(true);
     },
@@ -27,12 +31,21 @@ describe('a simulated cluster', () => {
   it.each([
     ['the store', undefined],
     ['the library', SAMPLE_MACHINES[1]],
-  ])('two simulations of a %s cluster with the same seed give identical results', async (_, machine) => {
-    const said = async (): Promise<readonly string[]> => {
-      const lines: string[] = [];
-      await simulate({ protocol: 'raft', ...options, seed: 3, mix: { machine }, say: (text) => lines.push(text) });
-      return lines;
-    };
-    expect(await said()).toEqual(await said());
-  });
+  ])(
+    'two simulations of a %s cluster with the same seed give identical results',
+    async (_, machine) => {
+      const said = async (): Promise<readonly string[]> => {
+        const lines: string[] = [];
+        await simulate({
+          protocol: 'raft',
+          ...options,
+          seed: 3,
+          mix: { machine },
+          say: (text) => lines.push(text),
+        });
+        return lines;
+      };
+      expect(await said()).toEqual(await said());
+    },
+  );
 });

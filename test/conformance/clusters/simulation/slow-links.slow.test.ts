@@ -11,8 +11,13 @@ import { pullRaft } from '../../../../src/replica/protocols/pull-raft.ts';
 
 afterEach(() => vi.restoreAllMocks());
 
-/** More seeds than any bug needs, because every change to the servers changes which seeds reveal a bug. */
-const SEEDS = Array.from({ length: 400 }, (_, n) => n + 1).filter((seed) => mixOf(seed, []).plan.kinds.includes('slow-link'));
+/**
+ * More seeds than any bug needs, because every change to the servers changes which seeds reveal a
+ * bug.
+ */
+const SEEDS = Array.from({ length: 400 }, (_, n) => n + 1).filter((seed) =>
+  mixOf(seed, []).plan.kinds.includes('slow-link'),
+);
 
 /** Makes a method do nothing in the calls that `when` selects. */
 function without(owner: object, name: string, when = (..._: never[]) => true) {
@@ -24,11 +29,17 @@ function without(owner: object, name: string, when = (..._: never[]) => true) {
     });
 }
 
-/** Both ends prevent this. The member never looks for other sources here, so all copies come from one. */
+/**
+ * Both ends prevent this. The member never looks for other sources here, so all copies come from
+ * one.
+ */
 function repeatedQueriesAreAnswered() {
   without(pullRaft, 'payload')();
   without(Timers.prototype, 'waitsForLink')();
-  vi.spyOn(pullRaft, 'withSyncSources').mockImplementation((c) => ({ ...c, sources: { preferred: [], interval: 1_000_000 } }));
+  vi.spyOn(pullRaft, 'withSyncSources').mockImplementation((c) => ({
+    ...c,
+    sources: { preferred: [], interval: 1_000_000 },
+  }));
 }
 
 /** No data travels three times, because the second copy is queued together with the first. */
@@ -45,16 +56,39 @@ it.each([
   ['sends everything twice', 'raft', 'SentOnce', everythingIsQueuedTwice],
   ['repeats its open slots', 'multi-paxos', 'SentOnce', without(multiPaxos, 'payload')],
   ['answers each repeated query', 'pull-raft', 'SentOnce', repeatedQueriesAreAnswered],
-  ['asks other members for the entries on their way', 'pull-raft', 'SentOnce', without(Timers.prototype, 'waitsForLink')],
-  ['forwards a command again', 'raft', 'SentOnce', without(Traffic.prototype, 'payloadOf', ({ kind }) => kind === 'request')],
+  [
+    'asks other members for the entries on their way',
+    'pull-raft',
+    'SentOnce',
+    without(Timers.prototype, 'waitsForLink'),
+  ],
+  [
+    'forwards a command again',
+    'raft',
+    'SentOnce',
+    without(Traffic.prototype, 'payloadOf', ({ kind }) => kind === 'request'),
+  ],
   ['appends a retried command again', 'raft', 'SentOnce', without(Commands.prototype, 'appended')],
-  ['gives up on a busy leader', 'raft', 'LeaderStays', without(Timers.prototype, 'delayed', (_, __, { role }) => role !== 'leader')],
-  ['gives up on busy followers', 'raft', 'LeaderStays', without(Timers.prototype, 'delayed', (_, __, { role }) => role === 'leader')],
+  [
+    'gives up on a busy leader',
+    'raft',
+    'LeaderStays',
+    without(Timers.prototype, 'delayed', (_, __, { role }) => role !== 'leader'),
+  ],
+  [
+    'gives up on busy followers',
+    'raft',
+    'LeaderStays',
+    without(Timers.prototype, 'delayed', (_, __, { role }) => role === 'leader'),
+  ],
 ] as const)('the simulator finds a server that %s (%s)', async (_, protocol, property, plant) => {
-  const violated = async (seed: number) => (await simulate({ protocol, nodes: 3, groups: 1, steps: 200, seed })).violation?.property;
+  const violated = async (seed: number) =>
+    (await simulate({ protocol, nodes: 3, groups: 1, steps: 200, seed })).violation?.property;
   plant();
   let found: number | undefined;
-  const judged = SEEDS.filter((seed) => protocol !== 'pull-raft' || mixOf(seed, []).preference === 0);
+  const judged = SEEDS.filter(
+    (seed) => protocol !== 'pull-raft' || mixOf(seed, []).preference === 0,
+  );
   for (const seed of judged) found ??= (await violated(seed)) === property ? seed : undefined;
   expect(found).toBeDefined();
   vi.restoreAllMocks();

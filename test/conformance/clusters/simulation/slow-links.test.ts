@@ -1,19 +1,35 @@
-/** The verdicts of a trial, on servers that only send what the test says. `a` leads `b`, and `removed` is no member. */
+/**
+ * The verdicts of a trial, on servers that only send what the test says. `a` leads `b`, and
+ * `removed` is no member.
+ */
 import { expect, it } from 'vitest';
 import { SlowLinks } from '../../../../conformance/clusters/simulation/slow-links.ts';
 import type { World } from '../../../../src/node/server/world/world.ts';
 
 function serverOf(self: string) {
-  const view = { role: self === 'a' ? 'leader' : 'follower', term: self === 'removed' ? 1 : 2, voters: ['a', 'b'], learners: [] };
+  const view = {
+    role: self === 'a' ? 'leader' : 'follower',
+    term: self === 'removed' ? 1 : 2,
+    voters: ['a', 'b'],
+    learners: [],
+  };
   const group = { loop: { view }, replica: { payloadOf() {} } };
-  return { view, server: { settings: { self, election: 1000, gateway: { client: self } }, groups: [group] } };
+  return {
+    view,
+    server: { settings: { self, election: 1000, gateway: { client: self } }, groups: [group] },
+  };
 }
 
 function trial() {
   const nodes = { a: serverOf('a'), b: serverOf('b'), removed: serverOf('removed') };
   type Name = keyof typeof nodes;
   const links = new SlowLinks({
-    machines: { now: 0, network: {}, names: Object.keys(nodes), process: (name: Name) => nodes[name] },
+    machines: {
+      now: 0,
+      network: {},
+      names: Object.keys(nodes),
+      process: (name: Name) => nodes[name],
+    },
     random: () => ({ next: () => 0.05, chance: () => false }),
     settings: { election: 1000 },
     groups: [0],

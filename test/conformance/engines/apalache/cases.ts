@@ -1,8 +1,18 @@
-/** Apalache runs on small specifications, with their expected outcomes. The recordings are in test/fixtures/apalache/. */
+/**
+ * Apalache runs on small specifications, with their expected outcomes. The recordings are in
+ * test/fixtures/apalache/.
+ */
 import { fileURLToPath } from 'node:url';
-import type { Apalache, CheckOutcome, SimulateOptions, Unchecked } from '../../../../conformance/engines/apalache/index.ts';
+import type {
+  Apalache,
+  CheckOutcome,
+  SimulateOptions,
+  Unchecked,
+} from '../../../../conformance/engines/apalache/index.ts';
 
-export const FIXTURES: string = fileURLToPath(new URL('../../../fixtures/apalache/', import.meta.url));
+export const FIXTURES: string = fileURLToPath(
+  new URL('../../../fixtures/apalache/', import.meta.url),
+);
 
 export interface Case {
   readonly command: 'check' | 'simulate' | 'typecheck' | 'parse';
@@ -26,12 +36,26 @@ export const CASES: Readonly<Record<string, Case>> = {
     options: { ...consts, inv: ['StaysLow', 'TypeOK', 'HasBeenHere'], length: 4 },
     outcome: {
       kind: 'violation',
-      violations: [{ kind: 'state', state: 2, property: 'StaysLow', trace: { states: 3, vars: ['seen', 'floor'] } }],
+      violations: [
+        {
+          kind: 'state',
+          state: 2,
+          property: 'StaysLow',
+          trace: { states: 3, vars: ['seen', 'floor'] },
+        },
+      ],
     },
   },
   several: {
     ...lift,
-    options: { ...consts, init: 'Anywhere', inv: ['StaysLow'], length: 1, maxError: 2, view: 'View' },
+    options: {
+      ...consts,
+      init: 'Anywhere',
+      inv: ['StaysLow'],
+      length: 1,
+      maxError: 2,
+      view: 'View',
+    },
     outcome: {
       kind: 'violation',
       violations: [
@@ -50,10 +74,26 @@ export const CASES: Readonly<Record<string, Case>> = {
     options: { ...consts, temporal: ['ComesBack'], length: 4 },
     outcome: { kind: 'violation', violations: [{ kind: 'state', property: 'ComesBack' }] },
   },
-  deadlock: { ...lift, options: { ...consts, next: 'Up', length: 5 }, outcome: { kind: 'deadlock', trace: { states: 4 } } },
-  short: { ...lift, options: { ...consts, next: 'Up', length: 5, deadlock: false }, outcome: { kind: 'ok', length: 5, reached: 3 } },
-  empty: { ...lift, options: { ...consts, init: 'Nowhere', length: 2 }, outcome: { kind: 'empty' } },
-  vacuous: { ...lift, options: { ...consts, init: 'Nowhere', length: 2, deadlock: false }, outcome: { kind: 'empty' } },
+  deadlock: {
+    ...lift,
+    options: { ...consts, next: 'Up', length: 5 },
+    outcome: { kind: 'deadlock', trace: { states: 4 } },
+  },
+  short: {
+    ...lift,
+    options: { ...consts, next: 'Up', length: 5, deadlock: false },
+    outcome: { kind: 'ok', length: 5, reached: 3 },
+  },
+  empty: {
+    ...lift,
+    options: { ...consts, init: 'Nowhere', length: 2 },
+    outcome: { kind: 'empty' },
+  },
+  vacuous: {
+    ...lift,
+    options: { ...consts, init: 'Nowhere', length: 2, deadlock: false },
+    outcome: { kind: 'empty' },
+  },
   simulate: {
     ...lift,
     command: 'simulate',
@@ -73,7 +113,12 @@ export const CASES: Readonly<Record<string, Case>> = {
       ],
     },
   },
-  syntax: { command: 'check', spec: 'Broken.tla', options: {}, outcome: { kind: 'refused', refusal: 'parse' } },
+  syntax: {
+    command: 'check',
+    spec: 'Broken.tla',
+    options: {},
+    outcome: { kind: 'refused', refusal: 'parse' },
+  },
   name: { ...lift, options: { inv: ['Missing'] }, outcome: { kind: 'refused', refusal: 'config' } },
   typecheck: { ...lift, command: 'typecheck', options: {}, outcome: { kind: 'ok' } },
   parse: { ...lift, command: 'parse', options: {}, outcome: { kind: 'ok' } },

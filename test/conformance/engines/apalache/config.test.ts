@@ -1,7 +1,12 @@
 /** Converts TLC configurations for Apalache. */
 import { describe, expect, it } from 'vitest';
 import { parseConfig } from '../../../../conformance/checker/index.ts';
-import { amended, configText, hasModelValues, passedOver } from '../../../../conformance/engines/apalache/engine.ts';
+import {
+  amended,
+  configText,
+  hasModelValues,
+  passedOver,
+} from '../../../../conformance/engines/apalache/engine.ts';
 import { declaredTypes } from '../../../../conformance/engines/apalache/types.ts';
 
 const read = (text: string) => parseConfig({ path: 'a.cfg', text });
@@ -25,7 +30,12 @@ describe('a configuration', () => {
   it('model values passed to Apalache get their type as a suffix, so a1 becomes a1_OF_ACCEPTOR', () => {
     const config = read('SPECIFICATION S CONSTANTS A = {a1, a2} Q = {{a1}, {}} N = none W = word');
     expect(hasModelValues(config)).toBe(true);
-    expect(configText(config, types({ A: 'Set(ACCEPTOR)', Q: 'Set(Set(ACCEPTOR))', N: 'VALUE', W: 'Str' }))).toEqual({
+    expect(
+      configText(
+        config,
+        types({ A: 'Set(ACCEPTOR)', Q: 'Set(Set(ACCEPTOR))', N: 'VALUE', W: 'Str' }),
+      ),
+    ).toEqual({
       text: [
         'SPECIFICATION S',
         'CONSTANT A = {"a1_OF_ACCEPTOR", "a2_OF_ACCEPTOR"}',
@@ -44,7 +54,9 @@ describe('a configuration', () => {
   });
 
   it('the Apalache driver lists the properties and constraints that Apalache ignores', () => {
-    const config = read('SPECIFICATION S PROPERTIES P Q CONSTRAINT C ACTION_CONSTRAINT D POSTCONDITION E VIEW V ALIAS L');
+    const config = read(
+      'SPECIFICATION S PROPERTIES P Q CONSTRAINT C ACTION_CONSTRAINT D POSTCONDITION E VIEW V ALIAS L',
+    );
     expect(passedOver(config)).toEqual({
       unchecked: ['PROPERTY P', 'PROPERTY Q', 'POSTCONDITION E'],
       widened: ['CONSTRAINT C', 'ACTION_CONSTRAINT D'],
@@ -52,19 +64,28 @@ describe('a configuration', () => {
   });
 
   it("the Apalache driver's init, next and inv options override INIT, NEXT and INVARIANT in the .cfg file", () => {
-    const text = (config: string, by: Parameters<typeof amended>[1]) => configText(amended(read(config), by), undefined).text;
+    const text = (config: string, by: Parameters<typeof amended>[1]) =>
+      configText(amended(read(config), by), undefined).text;
     expect(text('', {})).toBe('');
     expect(text('', { init: 'A' })).toBe('INIT A\nNEXT Next\n');
-    expect(text('', { next: 'B', inv: ['I', 'J'] })).toBe('INIT Init\nNEXT B\nINVARIANT I\nINVARIANT J\n');
+    expect(text('', { next: 'B', inv: ['I', 'J'] })).toBe(
+      'INIT Init\nNEXT B\nINVARIANT I\nINVARIANT J\n',
+    );
     expect(text('INIT A NEXT B INVARIANT I', { next: 'C', inv: [] })).toBe('INIT A\nNEXT C\n');
     expect(text('SPECIFICATION S', { inv: ['I'] })).toBe('SPECIFICATION S\nINVARIANT I\n');
     expect(text('SPECIFICATION S', { init: 'A', next: 'B' })).toBe('INIT A\nNEXT B\n');
-    expect(() => text('SPECIFICATION S', { next: 'B' })).toThrow('Only one of the initial predicate and the next-state relation');
+    expect(() => text('SPECIFICATION S', { next: 'B' })).toThrow(
+      'Only one of the initial predicate and the next-state relation',
+    );
   });
 
   it('the Apalache driver rejects a constant override that is scoped to one module', () => {
-    expect(() => configText(read('SPECIFICATION S CONSTANT A =[M] 3'), undefined)).toThrow('Apalache: constants of one module only');
-    expect(() => configText(read('SPECIFICATION S CONSTANT A <-[M] B'), undefined)).toThrow('Apalache: constants of one module only');
+    expect(() => configText(read('SPECIFICATION S CONSTANT A =[M] 3'), undefined)).toThrow(
+      'Apalache: constants of one module only',
+    );
+    expect(() => configText(read('SPECIFICATION S CONSTANT A <-[M] B'), undefined)).toThrow(
+      'Apalache: constants of one module only',
+    );
   });
 });
 
@@ -76,7 +97,9 @@ describe('the types of declarations', () => {
   ];
 
   it("the Apalache driver reads declared types from Apalache's JSON intermediate representation", () => {
-    const { constants, variables, operators } = declaredTypes(JSON.stringify({ modules: [{ declarations }] }));
+    const { constants, variables, operators } = declaredTypes(
+      JSON.stringify({ modules: [{ declarations }] }),
+    );
     expect([...constants, ...variables, ...operators]).toEqual([
       ['A', 'Set(ACCEPTOR)'],
       ['x', 'Int'],
@@ -84,10 +107,13 @@ describe('the types of declarations', () => {
     ]);
   });
 
-  it.each(['', '{', '[]', '{"modules":[]}', '{"modules":[{"declarations":[{"kind":"TlaVarDecl","name":"x"}]}]}'])(
-    'the Apalache driver rejects the malformed intermediate representation %j',
-    (json) => {
-      expect(() => declaredTypes(json)).toThrow('cannot be understood');
-    },
-  );
+  it.each([
+    '',
+    '{',
+    '[]',
+    '{"modules":[]}',
+    '{"modules":[{"declarations":[{"kind":"TlaVarDecl","name":"x"}]}]}',
+  ])('the Apalache driver rejects the malformed intermediate representation %j', (json) => {
+    expect(() => declaredTypes(json)).toThrow('cannot be understood');
+  });
 });

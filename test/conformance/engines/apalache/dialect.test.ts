@@ -31,7 +31,11 @@ describe('a value', () => {
     ['Int -> Bool', [], { '#map': [] }],
     ['Str -> Int', { a: 1 }, { '#map': [['a', int(1)]] }],
     ['NAME -> Seq(Int)', { '#map': [['a', [1]]] }, { '#map': [['a_OF_NAME', [int(1)]]] }],
-    ['{ n: Int, s: Set(NAME) }', { n: 1, s: { '#set': ['a'] } }, { n: int(1), s: { '#set': ['a_OF_NAME'] } }],
+    [
+      '{ n: Int, s: Set(NAME) }',
+      { n: 1, s: { '#set': ['a'] } },
+      { n: int(1), s: { '#set': ['a_OF_NAME'] } },
+    ],
     ['Some(Int) | None(Str)', { tag: 'Some', value: 1 }, { tag: 'Some', value: int(1) }],
     // Our checker writes variants in this form.
     ['Some(Int) | None(Str)', { Some: 1 }, { tag: 'Some', value: int(1) }],
@@ -50,12 +54,21 @@ describe('a value', () => {
     ['Int -> Int', { '#set': [] }],
     ['{ n: Int }', 'n'],
     ['Some(Int)', { tag: 'Other', value: 1 }],
-  ])('conversion for Apalache leaves a value unchanged if it does not fit its declared type %s (value %j)', (type, value) => {
-    expect(inDialect({ x: value }, new Map([['x', readType(type)]]))).toEqual({ x: value });
-  });
+  ])(
+    'conversion for Apalache leaves a value unchanged if it does not fit its declared type %s (value %j)',
+    (type, value) => {
+      expect(inDialect({ x: value }, new Map([['x', readType(type)]]))).toEqual({ x: value });
+    },
+  );
 });
 
 it("the Apalache driver reads variable types from a trace's #meta.varTypes", () => {
-  expect(typesIn({ '#meta': { varTypes: { x: 'Set(Int)' } }, states: [] })).toEqual(new Map([['x', readType('Set(Int)')]]));
-  expect([typesIn(undefined), typesIn({ vars: [] }), typesIn([])]).toEqual([new Map(), new Map(), new Map()]);
+  expect(typesIn({ '#meta': { varTypes: { x: 'Set(Int)' } }, states: [] })).toEqual(
+    new Map([['x', readType('Set(Int)')]]),
+  );
+  expect([typesIn(undefined), typesIn({ vars: [] }), typesIn([])]).toEqual([
+    new Map(),
+    new Map(),
+    new Map(),
+  ]);
 });

@@ -1,9 +1,19 @@
-/** The client of Apalache's explorer server, tested with fake servers. It trusts only its own child process, and validates replies. */
+/**
+ * The client of Apalache's explorer server, tested with fake servers. It trusts only its own child
+ * process, and validates replies.
+ */
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { EngineFailure, type Explorer, RpcError, validateTrace, withExplorer } from '../../../../conformance/engines/apalache/index.ts';
+import {
+  EngineFailure,
+  type Explorer,
+  RpcError,
+  validateTrace,
+  withExplorer,
+} from '../../../../conformance/engines/apalache/index.ts';
 import { launcherThat, temporaryFolder } from './support.ts';
 
-const READY = "console.log('JSON-RPC server running on http://localhost:' + port + '/rpc (gzip+zstd compression enabled)')";
+const READY =
+  "console.log('JSON-RPC server running on http://localhost:' + port + '/rpc (gzip+zstd compression enabled)')";
 
 /** The source of a fake server. The code in `answer` can use `call`, `reply` and `response`. */
 const serverThat = (answer: string, ready = READY): string => `
@@ -21,10 +31,14 @@ const serverThat = (answer: string, ready = READY): string => `
 const LOADED = `{ sessionId: '1', snapshotId: 0, specParameters: { initTransitions: [{ index: 0, labels: ['I'] }],
   nextTransitions: [{ index: 0, labels: [] }, { index: 1, labels: [] }], stateInvariants: [], actionInvariants: [] } }`;
 
-const explore = <T>(text: string, work: (explorer: Explorer) => Promise<T>, startSeconds = 30): Promise<T> =>
-  withExplorer(launcherThat(temporaryFolder(), text), { startSeconds }, work);
+const explore = <T>(
+  text: string,
+  work: (explorer: Explorer) => Promise<T>,
+  startSeconds = 30,
+): Promise<T> => withExplorer(launcherThat(temporaryFolder(), text), { startSeconds }, work);
 
-const load = (explorer: Explorer) => explorer.loadSpec({ sources: ['---- MODULE é ----'], invariants: ['A'] });
+const load = (explorer: Explorer) =>
+  explorer.loadSpec({ sources: ['---- MODULE é ----'], invariants: ['A'] });
 
 beforeEach(() => {
   const warning = vi.spyOn(process, 'emitWarning').mockReturnValue();
@@ -36,7 +50,12 @@ describe('the explorer', () => {
     const running = explore(serverThat('reply({})'), async () => {});
     const warnings = [...vi.mocked(process.emitWarning).mock.calls];
     await running;
-    expect(warnings).toEqual([[expect.stringContaining('all network interfaces'), { type: 'Lockstep', code: 'LOCKSTEP_OPEN_PORT' }]]);
+    expect(warnings).toEqual([
+      [
+        expect.stringContaining('all network interfaces'),
+        { type: 'Lockstep', code: 'LOCKSTEP_OPEN_PORT' },
+      ],
+    ]);
   });
 
   it("the client for Apalache's server loads a specification, sends calls as JSON-RPC and returns their results", async () => {
@@ -46,7 +65,11 @@ describe('the explorer', () => {
       reply({ snapshotId: 4, newStepNo: 2, status: 'ENABLED', invariantStatus: 'SATISFIED', trace: null });`);
     await explore(text, async (explorer) => {
       const session = await load(explorer);
-      expect(session).toMatchObject({ id: '1', snapshot: 0, parameters: { initTransitions: [{ index: 0, labels: ['I'] }] } });
+      expect(session).toMatchObject({
+        id: '1',
+        snapshot: 0,
+        parameters: { initTransitions: [{ index: 0, labels: ['I'] }] },
+      });
       expect(await session.assumeTransition(1)).toEqual({ snapshot: 4, status: 'ENABLED' });
       expect(await session.nextStep()).toEqual({ snapshot: 4, step: 2 });
       expect(await session.checkInvariant(0)).toEqual({ status: 'SATISFIED', trace: undefined });
@@ -61,7 +84,8 @@ describe('the explorer', () => {
   });
 
   it("the client sends TLA+ source files to Apalache's server as base64-encoded UTF-8", async () => {
-    const text = serverThat(`response.end(JSON.stringify({ jsonrpc: '2.0', id: call.id, error: { code: 255,
+    const text =
+      serverThat(`response.end(JSON.stringify({ jsonrpc: '2.0', id: call.id, error: { code: 255,
       message: Buffer.from(call.params.sources[0], 'base64').toString('utf8') } }))`);
     const refused = explore(text, load);
     await expect(refused).rejects.toThrow(RpcError);
@@ -77,23 +101,34 @@ describe('the explorer', () => {
     ['a session without a name', 'reply({ snapshotId: 0 })'],
     ['a snapshot that is no number', `reply({ ...${LOADED}, snapshotId: '0' })`],
     ['no parameters', `reply({ ...${LOADED}, specParameters: null })`],
-    ['half an answer', "response.writeHead(200, { 'content-length': 100 }); response.write('{'); setTimeout(() => response.destroy(), 50)"],
+    [
+      'half an answer',
+      "response.writeHead(200, { 'content-length': 100 }); response.write('{'); setTimeout(() => response.destroy(), 50)",
+    ],
   ])('the client for Apalache’s server rejects a malformed server reply: %s', async (_, answer) => {
     await expect(explore(serverThat(answer), load)).rejects.toThrow(EngineFailure);
   });
 
   it('the client for Apalache’s server reports the exit code if the server exits during a call', async () => {
-    await expect(explore(serverThat('process.exit(3)'), load)).rejects.toThrow('The explorer server has ended: exit code 3');
+    await expect(explore(serverThat('process.exit(3)'), load)).rejects.toThrow(
+      'The explorer server has ended: exit code 3',
+    );
   });
 
   it('the client for Apalache’s server fails if the server exits at startup or never becomes ready', async () => {
-    await expect(explore('console.log("no Java"); process.exit(1)', load)).rejects.toThrow('has ended: exit code 1');
-    await expect(explore('setInterval(() => {}, 1000)', load, 0.5)).rejects.toThrow('did not start within 0.5 seconds');
+    await expect(explore('console.log("no Java"); process.exit(1)', load)).rejects.toThrow(
+      'has ended: exit code 1',
+    );
+    await expect(explore('setInterval(() => {}, 1000)', load, 0.5)).rejects.toThrow(
+      'did not start within 0.5 seconds',
+    );
   });
 
   it('the client for Apalache’s server does not use a port until the child process announces that it listens there', async () => {
     // The port answers, but without the announcement it could belong to another program.
-    await expect(explore(serverThat('reply({})', ''), load, 1)).rejects.toThrow('did not start within 1 seconds');
+    await expect(explore(serverThat('reply({})', ''), load, 1)).rejects.toThrow(
+      'did not start within 1 seconds',
+    );
     const wrong = 'console.log(`JSON-RPC server running on http://localhost:1/rpc`)';
     await expect(explore(serverThat('reply({})', wrong), load, 1)).rejects.toThrow('did not start');
   });
@@ -105,9 +140,15 @@ describe('the explorer', () => {
       fs.appendFileSync(${tried}, port + '\\n');
       if (fs.readFileSync(${tried}, 'utf8').split('\\n').length < 4) { console.log('java.io.IOException: Failed to bind to 0.0.0.0/0.0.0.0:' + port); process.exit(255); }
       ${serverThat('reply({})')}`;
-    const port = await withExplorer(launcherThat(folder, text), {}, async (explorer) => explorer.port);
+    const port = await withExplorer(
+      launcherThat(folder, text),
+      {},
+      async (explorer) => explorer.port,
+    );
     expect(port).toBeGreaterThan(0);
-    await expect(explore("console.log('Failed to bind'); process.exit(255)", load)).rejects.toThrow('no free port in 5 attempts');
+    await expect(explore("console.log('Failed to bind'); process.exit(255)", load)).rejects.toThrow(
+      'no free port in 5 attempts',
+    );
   });
 });
 
@@ -130,21 +171,34 @@ describe('a trace', () => {
     explore(DOUBLING, (explorer) => validateTrace(explorer, { sources: [''] }, states, options));
 
   it("validating a correct trace through Apalache's server API returns which transition of the specification each step takes", async () => {
-    expect(await validate([{ x: 2 }, { x: 5 }, { x: 10 }])).toEqual({ kind: 'explained', transitions: [0, 1, 0] });
+    expect(await validate([{ x: 2 }, { x: 5 }, { x: 10 }])).toEqual({
+      kind: 'explained',
+      transitions: [0, 1, 0],
+    });
   });
 
   it('given a trace that records variable values only for its last state, validation with Apalache infers the steps that lead there', async () => {
-    expect(await validate([{}, {}, {}, { x: 23 }])).toEqual({ kind: 'explained', transitions: [0, 1, 1, 1] });
+    expect(await validate([{}, {}, {}, { x: 23 }])).toEqual({
+      kind: 'explained',
+      transitions: [0, 1, 1, 1],
+    });
   });
 
   it("validating an invalid trace through Apalache's server API reports the first step that the specification cannot take", async () => {
-    expect(await validate([{ x: 2 }, { x: 5 }, { x: 12 }, { x: 24 }])).toEqual({ kind: 'unexplained', step: 2 });
+    expect(await validate([{ x: 2 }, { x: 5 }, { x: 12 }, { x: 24 }])).toEqual({
+      kind: 'unexplained',
+      step: 2,
+    });
     expect(await validate([{ x: 3 }])).toEqual({ kind: 'unexplained', step: 0 });
   });
 
   it('validating a trace with Apalache returns "unknown" if the SMT solver gives up', async () => {
-    expect(await validate([{ x: 2 }, { x: 5 }, { x: 11 }, { x: 23 }, { x: 47 }, { x: 94 }])).toEqual({ kind: 'unknown', step: 5 });
-    expect(await validate([{}, {}, {}, { x: 23 }], { attempts: 6 })).toMatchObject({ kind: 'unknown' });
+    expect(
+      await validate([{ x: 2 }, { x: 5 }, { x: 11 }, { x: 23 }, { x: 47 }, { x: 94 }]),
+    ).toEqual({ kind: 'unknown', step: 5 });
+    expect(await validate([{}, {}, {}, { x: 23 }], { attempts: 6 })).toMatchObject({
+      kind: 'unknown',
+    });
   });
 
   it('trace validation rejects an empty trace', async () => {

@@ -6,7 +6,13 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { apalacheEngine } from '../../../../conformance/engines/apalache/engine.ts';
-import { apalache, type ItfValues, RpcError, validateTrace, withExplorer } from '../../../../conformance/engines/apalache/index.ts';
+import {
+  apalache,
+  type ItfValues,
+  RpcError,
+  validateTrace,
+  withExplorer,
+} from '../../../../conformance/engines/apalache/index.ts';
 import { declaredTypes } from '../../../../conformance/engines/apalache/types.ts';
 import type { Answer, Question } from '../../../../conformance/engines/engine.ts';
 import { realApalache } from '../real.ts';
@@ -39,18 +45,39 @@ async function lock(path: string, config: string, more: Partial<Question> = {}):
   const file = join(temporaryFolder(), 'Lock.cfg');
   writeFileSync(file, `SPECIFICATION Spec\nCONSTANTS Client = {c1, c2} First = c1\n${config}\n`);
   const engine = await apalacheEngine(path);
-  return engine.check({ spec: join(FIXTURES, 'Lock.tla'), config: file, libraries: [join(FIXTURES, 'library')], maxDepth: 3, ...more });
+  return engine.check({
+    spec: join(FIXTURES, 'Lock.tla'),
+    config: file,
+    libraries: [join(FIXTURES, 'library')],
+    maxDepth: 3,
+    ...more,
+  });
 }
 
 describe('the engine', () => {
   it('when Apalache finds no violation within its step limit, the result lists the properties that it did not check', async (ctx) => {
-    const answer = await lock(realApalache(ctx), 'CONSTANT Careless = FALSE INVARIANTS AtMostOne KnownOnly PROPERTY Freed');
-    expect(answer).toMatchObject({ engine: 'apalache', verdict: 'ok', bound: 3, depth: 3, complete: false, trace: undefined });
-    expect(answer.message).toBe('no violation within 3 steps; not checked: PROPERTY Freed, deadlock');
+    const answer = await lock(
+      realApalache(ctx),
+      'CONSTANT Careless = FALSE INVARIANTS AtMostOne KnownOnly PROPERTY Freed',
+    );
+    expect(answer).toMatchObject({
+      engine: 'apalache',
+      verdict: 'ok',
+      bound: 3,
+      depth: 3,
+      complete: false,
+      trace: undefined,
+    });
+    expect(answer.message).toBe(
+      'no violation within 3 steps; not checked: PROPERTY Freed, deadlock',
+    );
   });
 
   it('Apalache finds a violation, and the trace uses the model value names from the .cfg file', async (ctx) => {
-    const answer = await lock(realApalache(ctx), 'CONSTANT Careless = TRUE INVARIANTS KnownOnly AtMostOne');
+    const answer = await lock(
+      realApalache(ctx),
+      'CONSTANT Careless = TRUE INVARIANTS KnownOnly AtMostOne',
+    );
     expect(answer).toMatchObject({
       verdict: 'safety',
       property: 'AtMostOne',
@@ -66,31 +93,56 @@ describe('the engine', () => {
   });
 
   it('a violation that Apalache finds is reported as inconclusive if the model has a CONSTRAINT, which Apalache ignores', async (ctx) => {
-    const answer = await lock(realApalache(ctx), 'CONSTANT Careless = FALSE INVARIANT NeverFirst CONSTRAINT Small');
+    const answer = await lock(
+      realApalache(ctx),
+      'CONSTANT Careless = FALSE INVARIANT NeverFirst CONSTRAINT Small',
+    );
     expect(answer).toMatchObject({ verdict: 'incomplete', complete: false });
-    expect(answer.message).toBe('a violation of NeverFirst was found, but perhaps outside the model: not checked: CONSTRAINT Small');
+    expect(answer.message).toBe(
+      'a violation of NeverFirst was found, but perhaps outside the model: not checked: CONSTRAINT Small',
+    );
   });
 
   it('a random simulation with Apalache that finds no violation is reported as passing, but not as exhaustive', async (ctx) => {
     const simulate = { runs: 2, depth: 2, seed: 1 };
-    const answer = await lock(realApalache(ctx), 'CONSTANT Careless = FALSE INVARIANT AtMostOne', { simulate });
+    const answer = await lock(realApalache(ctx), 'CONSTANT Careless = FALSE INVARIANT AtMostOne', {
+      simulate,
+    });
     expect(answer).toMatchObject({ verdict: 'ok', complete: false });
     expect(answer.bound).toBeUndefined();
-    expect(answer.message).toBe('no violation in random behaviours of 2 steps; Apalache takes no seed; not checked: deadlock');
+    expect(answer.message).toBe(
+      'no violation in random behaviours of 2 steps; Apalache takes no seed; not checked: deadlock',
+    );
     expect(answer.seed).toBeUndefined();
   });
 
   it('an Apalache run that is stopped at its time limit is reported as unfinished, with the message "time limit reached"', async (ctx) => {
-    const answer = await lock(realApalache(ctx), 'CONSTANT Careless = FALSE INVARIANT AtMostOne', { timeLimit: 0.5 });
-    expect(answer).toMatchObject({ verdict: 'incomplete', message: 'time limit reached', complete: false });
+    const answer = await lock(realApalache(ctx), 'CONSTANT Careless = FALSE INVARIANT AtMostOne', {
+      timeLimit: 0.5,
+    });
+    expect(answer).toMatchObject({
+      verdict: 'incomplete',
+      message: 'time limit reached',
+      complete: false,
+    });
   });
 
   it('the Apalache driver reports a type error with its line and column', async (ctx) => {
     const config = join(temporaryFolder(), 'Typo.cfg');
     writeFileSync(config, 'INIT Init\nNEXT Next\n');
     const engine = await apalacheEngine(realApalache(ctx));
-    const { verdict, error } = await engine.check({ spec: join(FIXTURES, 'Typo.tla'), config, libraries: [] });
-    expect([verdict, error?.errorClass, error?.loc?.line, error?.loc?.col, error?.loc?.endCol]).toEqual(['error', 'unsupported', 8, 9, 18]);
+    const { verdict, error } = await engine.check({
+      spec: join(FIXTURES, 'Typo.tla'),
+      config,
+      libraries: [],
+    });
+    expect([
+      verdict,
+      error?.errorClass,
+      error?.loc?.line,
+      error?.loc?.col,
+      error?.loc?.endCol,
+    ]).toEqual(['error', 'unsupported', 8, 9, 18]);
     expect(error?.render()).toContain('8 | Init == x = "one"');
   });
 });
@@ -107,16 +159,27 @@ describe('the explorer', () => {
           spec,
           floors.map((floor) => (floor === undefined ? {} : state(floor))),
         );
-      expect(await validate([0, 1, 2, 1])).toMatchObject({ kind: 'explained', transitions: { length: 4 } });
+      expect(await validate([0, 1, 2, 1])).toMatchObject({
+        kind: 'explained',
+        transitions: { length: 4 },
+      });
       expect(await validate([0, 1, 3])).toEqual({ kind: 'unexplained', step: 2 });
       expect(await validate([0, undefined, undefined, 3])).toMatchObject({ kind: 'explained' });
-      expect(await validate([0, undefined, undefined, 2])).toEqual({ kind: 'unexplained', step: 3 });
+      expect(await validate([0, undefined, undefined, 2])).toEqual({
+        kind: 'unexplained',
+        step: 3,
+      });
       // Top bounds the floors, so the constants were initialized.
       expect(await validate([0, 1, 2, 3, 4])).toEqual({ kind: 'unexplained', step: 4 });
       await expect(validateTrace(explorer, spec, [{ floor: 'ground' }])).rejects.toThrow(RpcError);
       // Other tools write plain integers.
-      expect(await validateTrace(explorer, spec, [{ floor: 0 }, { floor: 1 }])).toMatchObject({ kind: 'explained' });
-      expect(await validateTrace(explorer, spec, [{ floor: 0 }, { floor: 2 }])).toEqual({ kind: 'unexplained', step: 1 });
+      expect(await validateTrace(explorer, spec, [{ floor: 0 }, { floor: 1 }])).toMatchObject({
+        kind: 'explained',
+      });
+      expect(await validateTrace(explorer, spec, [{ floor: 0 }, { floor: 2 }])).toEqual({
+        kind: 'unexplained',
+        step: 1,
+      });
     });
   });
 
@@ -125,13 +188,20 @@ describe('the explorer', () => {
     const state = { who: 'a', held: { a: 1 }, pair: [1, 'x'], seat: [true], log: ['b'] };
     await withExplorer(realApalache(ctx), {}, async (explorer) => {
       expect(await validateTrace(explorer, spec, [state])).toMatchObject({ kind: 'explained' });
-      expect(await validateTrace(explorer, spec, [{ ...state, pair: [2, 'x'] }])).toEqual({ kind: 'unexplained', step: 0 });
+      expect(await validateTrace(explorer, spec, [{ ...state, pair: [2, 'x'] }])).toEqual({
+        kind: 'unexplained',
+        step: 0,
+      });
     });
   });
 
   it("a session on Apalache's server can take steps, check invariants, query states, roll back and be closed", async (ctx) => {
     await withExplorer(realApalache(ctx), { cinit: 'ConstInit' }, async (explorer) => {
-      const session = await explorer.loadSpec({ sources: [readFileSync(LIFT, 'utf8')], invariants: ['StaysLow'], exports: ['View'] });
+      const session = await explorer.loadSpec({
+        sources: [readFileSync(LIFT, 'utf8')],
+        invariants: ['StaysLow'],
+        exports: ['View'],
+      });
       expect(session.parameters).toMatchObject({
         initTransitions: { length: 1 },
         nextTransitions: { length: 2 },
@@ -141,19 +211,30 @@ describe('the explorer', () => {
       const { step, snapshot } = await session.nextStep();
       expect(step).toBe(1);
       expect(await session.checkInvariant(1)).toEqual({ status: 'SATISFIED', trace: undefined });
-      expect(await session.query({ kinds: ['OPERATOR', 'STATE'], operator: 'View' })).toMatchObject({
-        trace: undefined,
-        state: { floor: { '#bigint': '0' } },
-        operatorValue: { '#bigint': '0' },
+      expect(await session.query({ kinds: ['OPERATOR', 'STATE'], operator: 'View' })).toMatchObject(
+        {
+          trace: undefined,
+          state: { floor: { '#bigint': '0' } },
+          operatorValue: { '#bigint': '0' },
+        },
+      );
+      expect(await session.nextModel('View')).toEqual({
+        oldValue: { '#bigint': '0' },
+        hasOld: 'TRUE',
+        hasNext: 'FALSE',
       });
-      expect(await session.nextModel('View')).toEqual({ oldValue: { '#bigint': '0' }, hasOld: 'TRUE', hasNext: 'FALSE' });
       await session.rollback(snapshot);
       const step2 = ['assumeTransition', 'nextStep', 'assumeTransition', 'nextStep'] as const;
       const params = { assumeTransition: { transitionId: 0, checkEnabled: true }, nextStep: {} };
-      const calls = await session.applyInOrder(step2.map((method) => ({ method, params: params[method] })));
+      const calls = await session.applyInOrder(
+        step2.map((method) => ({ method, params: params[method] })),
+      );
       expect(calls.map(({ ok }) => ok)).toEqual([true, true, true, true]);
       const { status, trace } = await session.checkInvariant(1);
-      expect([status, trace]).toEqual(['VIOLATED', expect.objectContaining({ vars: expect.arrayContaining(['floor']) })]);
+      expect([status, trace]).toEqual([
+        'VIOLATED',
+        expect.objectContaining({ vars: expect.arrayContaining(['floor']) }),
+      ]);
       // Version 0.62.1 can compact only specifications without constants.
       await expect(session.compact(session.snapshot)).rejects.toThrow(RpcError);
       await session.dispose();
@@ -221,9 +302,12 @@ function processesOf(folder: string): readonly string[] {
 it("Apalache's processes and scratch folder are removed when the parent is killed", async (ctx) => {
   const path = realApalache(ctx);
   const program = fileURLToPath(new URL('./parent.ts', import.meta.url));
-  const parent = spawn(process.execPath, ['--import', 'tsx', program, path], { stdio: ['ignore', 'pipe', 'inherit'] });
+  const parent = spawn(process.execPath, ['--import', 'tsx', program, path], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
   let folder = '';
-  if (parent.stdout !== null) createInterface({ input: parent.stdout }).on('line', (line) => (folder = line));
+  if (parent.stdout !== null)
+    createInterface({ input: parent.stdout }).on('line', (line) => (folder = line));
   await expect.poll(() => folder !== '').toBe(true);
   // The watchdog process and Java.
   expect([existsSync(folder), processesOf(folder).length]).toEqual([true, 2]);

@@ -1,4 +1,7 @@
-/** Apalache gets the definitions that a run uses, at their original lines, and literals for integer constants. */
+/**
+ * Apalache gets the definitions that a run uses, at their original lines, and literals for integer
+ * constants.
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -38,6 +41,10 @@ it('the copy of a module that is given to Apalache has its unused definitions re
     text: 'SPECIFICATION Spec CONSTANTS N = 3 Fixed = 2 INVARIANT Low PROPERTY OnlyInProperty',
   });
   const staged = stageModules(folder, { spec, config: 'Dial.cfg', libraries: [] }, config, {});
-  expect(readFileSync(staged.spec, 'utf8').split(/ *\n/)).toEqual(LINES.map(([line, left = line]) => left));
-  expect(readFileSync(stageConstants(folder, staged, config, undefined).spec, 'utf8')).toContain('EXTENDS Dial\nOVERRIDE_N == 3\n====');
+  expect(readFileSync(staged.spec, 'utf8').split(/ *\n/)).toEqual(
+    LINES.map(([line, left = line]) => left),
+  );
+  expect(readFileSync(stageConstants(folder, staged, config, undefined).spec, 'utf8')).toContain(
+    'EXTENDS Dial\nOVERRIDE_N == 3\n====',
+  );
 });

@@ -14,11 +14,25 @@ describe('a type', () => {
     ['<<Int, Str>>', { k: 'tuple', items: [Int, Str] }],
     ['(Int -> Str)', { k: 'fn', key: Int, value: Str }],
     ['Int -> Int -> Str', { k: 'fn', key: Int, value: { k: 'fn', key: Int, value: Str } }],
-    ['[a: Int, b: Str]', { k: 'record', partial: true, fields: new Map([...Object.entries({ a: Int, b: Str })]), row: undefined }],
+    [
+      '[a: Int, b: Str]',
+      {
+        k: 'record',
+        partial: true,
+        fields: new Map([...Object.entries({ a: Int, b: Str })]),
+        row: undefined,
+      },
+    ],
     ['{ a: Int, r }', { k: 'record', partial: false, fields: new Map([['a', Int]]), row: 'r' }],
     ['(() => Bool)', { k: 'operator', parameters: [], result: { k: 'Bool' } }],
-    ['((Int, (Str) => Bool) => Int)', { k: 'operator', parameters: [Int, expectOperator()], result: Int }],
-    ['Some(Int) | None(UNIT)', { k: 'variant', options: new Map([...someOrNone()]), row: undefined }],
+    [
+      '((Int, (Str) => Bool) => Int)',
+      { k: 'operator', parameters: [Int, expectOperator()], result: Int },
+    ],
+    [
+      'Some(Int) | None(UNIT)',
+      { k: 'variant', options: new Map([...someOrNone()]), row: undefined },
+    ],
   ];
   it.each(read)('the Apalache driver parses the Apalache type %s', (text, type) => {
     expect(readType(text)).toEqual(type);

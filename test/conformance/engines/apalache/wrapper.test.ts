@@ -2,8 +2,16 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { type Apalache, apalache, EngineFailure } from '../../../../conformance/engines/apalache/index.ts';
-import { checkArguments, simulateArguments, typecheckArguments } from '../../../../conformance/engines/apalache/options.ts';
+import {
+  type Apalache,
+  apalache,
+  EngineFailure,
+} from '../../../../conformance/engines/apalache/index.ts';
+import {
+  checkArguments,
+  simulateArguments,
+  typecheckArguments,
+} from '../../../../conformance/engines/apalache/options.ts';
 import { CASES, FIXTURES } from './cases.ts';
 import { launcherThat, recorded, temporaryFolder } from './support.ts';
 
@@ -90,7 +98,9 @@ describe('running Apalache', () => {
     expect(outcome).toMatchObject(CASES.short?.outcome ?? {});
     expect(version).toContain('0.62.1');
     expect(warnings).toEqual(['All executions are shorter than the provided bound.']);
-    expect((await replaying('violation').check(LIFT, CASES.violation?.options)).outcome).toMatchObject(CASES.violation?.outcome ?? {});
+    expect(
+      (await replaying('violation').check(LIFT, CASES.violation?.options)).outcome,
+    ).toMatchObject(CASES.violation?.outcome ?? {});
   });
 
   it.each([
@@ -99,9 +109,14 @@ describe('running Apalache', () => {
     ['that ends in the middle', 'run.stdout.length = 40; run.exit = 0'],
     ['that is killed', 'process.kill(process.pid, "SIGKILL")'],
     ['that loses the trace', 'run.files = []'],
-  ])('a model check throws instead of giving a verdict if the Apalache process misbehaves (a process %s)', async (_, change) => {
-    await expect(replaying('violation', change).check(LIFT, CASES.violation?.options)).rejects.toThrow(EngineFailure);
-  });
+  ])(
+    'a model check throws instead of giving a verdict if the Apalache process misbehaves (a process %s)',
+    async (_, change) => {
+      await expect(
+        replaying('violation', change).check(LIFT, CASES.violation?.options),
+      ).rejects.toThrow(EngineFailure);
+    },
+  );
 
   it('type checking throws an error if Apalache exits without writing its result file', async () => {
     await expect(replaying('typecheck').typecheck(LIFT)).rejects.toThrow('did not write the file');
@@ -114,15 +129,21 @@ describe('running Apalache', () => {
   });
 
   it('the Apalache driver stops Apalache at the time limit', async () => {
-    const { outcome } = await apalache(launcherThat(temporaryFolder(), 'setInterval(() => {}, 1000)')).check(LIFT, {
+    const { outcome } = await apalache(
+      launcherThat(temporaryFolder(), 'setInterval(() => {}, 1000)'),
+    ).check(LIFT, {
       limits: { seconds: 0.5 },
     });
     expect(outcome).toEqual({ kind: 'cut', cut: 'time limit' });
   });
 
   it('the Apalache driver rejects a missing specification or library folder', async () => {
-    await expect(replaying('ok').check(`${LIFT}x`)).rejects.toThrow('Lift.tlax cannot be read: there is no such file');
-    await expect(replaying('ok').check(LIFT, { libraries: ['/no/such/folder'] })).rejects.toThrow('The library folder /no/such/folder');
+    await expect(replaying('ok').check(`${LIFT}x`)).rejects.toThrow(
+      'Lift.tlax cannot be read: there is no such file',
+    );
+    await expect(replaying('ok').check(LIFT, { libraries: ['/no/such/folder'] })).rejects.toThrow(
+      'The library folder /no/such/folder',
+    );
   });
 
   it('Apalache runs in a temporary folder that is deleted afterwards', async () => {
@@ -133,11 +154,23 @@ describe('running Apalache', () => {
       modules: require('node:fs').readdirSync(require('node:path').dirname(args.at(-1))) }))`;
     const library = temporaryFolder();
     writeFileSync(join(library, 'Extra.tla'), '');
-    const options = { config: { text: 'INIT Init\n' }, libraries: [library], inv: ['$HOME'.slice(1)] };
-    await expect(apalache(launcherThat(folder, text), { heap: 512 }).check(LIFT, options)).rejects.toThrow(EngineFailure);
+    const options = {
+      config: { text: 'INIT Init\n' },
+      libraries: [library],
+      inv: ['$HOME'.slice(1)],
+    };
+    await expect(
+      apalache(launcherThat(folder, text), { heap: 512 }).check(LIFT, options),
+    ).rejects.toThrow(EngineFailure);
     const { args, cwd, env, config, modules } = JSON.parse(readFileSync(told, 'utf8'));
     expect(args).toEqual(
-      expect.arrayContaining(['check', '--inv=HOME', `--out-dir=${cwd}/out`, `--run-dir=${cwd}/run`, `${cwd}/spec/Lift.tla`]),
+      expect.arrayContaining([
+        'check',
+        '--inv=HOME',
+        `--out-dir=${cwd}/out`,
+        `--run-dir=${cwd}/run`,
+        `${cwd}/spec/Lift.tla`,
+      ]),
     );
     expect(args).toContain(`--config-file=${cwd}/settings.json`);
     expect(env.TMPDIR).toBe(`${cwd}/tmp`);
@@ -148,7 +181,8 @@ describe('running Apalache', () => {
   });
 
   it('asking for Apalache\'s version throws if the program prints "command not found" instead of a version number', async () => {
-    const saying = (line: string) => apalache(launcherThat(temporaryFolder(), `console.log(${JSON.stringify(line)})`)).version();
+    const saying = (line: string) =>
+      apalache(launcherThat(temporaryFolder(), `console.log(${JSON.stringify(line)})`)).version();
     expect(await saying('0.62.1')).toBe('0.62.1');
     await expect(saying('command not found')).rejects.toThrow('does not tell its version');
   });

@@ -31,19 +31,24 @@ describe('checkpoints', () => {
   it.each([
     { workers: 1, memory: 2 ** 30 },
     { workers: 2, memory: 1 },
-  ])('a search that is resumed twice from checkpoints has the same state counts as an uninterrupted search (options %o)', (way) => {
-    const expected = counts(checkModel(loaded(VALUES, CFG).model));
-    const checkpoint = join(folder, 'saved');
-    interrupted(1, { ...way, checkpoint });
-    interrupted(30_000, { ...way, checkpoint, resume: true });
-    expect(existsSync(join(checkpoint, 'checkpoint.json'))).toBe(true);
-    const saved: { readonly tally: { readonly distinct: number } } = JSON.parse(readFileSync(join(checkpoint, 'checkpoint.json'), 'utf8'));
-    expect(saved.tally.distinct).toBeGreaterThanOrEqual(30_000);
-    const result = loaded(VALUES, CFG).run({ ...way, checkpoint, resume: true });
-    expect(counts(result)).toEqual(expected);
-    // A finished search deletes its checkpoint.
-    expect(existsSync(checkpoint)).toBe(false);
-  });
+  ])(
+    'a search that is resumed twice from checkpoints has the same state counts as an uninterrupted search (options %o)',
+    (way) => {
+      const expected = counts(checkModel(loaded(VALUES, CFG).model));
+      const checkpoint = join(folder, 'saved');
+      interrupted(1, { ...way, checkpoint });
+      interrupted(30_000, { ...way, checkpoint, resume: true });
+      expect(existsSync(join(checkpoint, 'checkpoint.json'))).toBe(true);
+      const saved: { readonly tally: { readonly distinct: number } } = JSON.parse(
+        readFileSync(join(checkpoint, 'checkpoint.json'), 'utf8'),
+      );
+      expect(saved.tally.distinct).toBeGreaterThanOrEqual(30_000);
+      const result = loaded(VALUES, CFG).run({ ...way, checkpoint, resume: true });
+      expect(counts(result)).toEqual(expected);
+      // A finished search deletes its checkpoint.
+      expect(existsSync(checkpoint)).toBe(false);
+    },
+  );
 
   it('a killed search resumes from its last periodic checkpoint with correct counts', () => {
     const checkpoint = join(folder, 'saved');
@@ -79,7 +84,9 @@ describe('checkpoints', () => {
     const result = m.run({ ...way, resume: true });
     const alone = checkModel(loaded(VALUES, cfg).model);
     expect([result.verdict, result.property, result.depth]).toEqual(['safety', 'Few', alone.depth]);
-    expect(result.trace?.states.map((s) => s.values.map((v) => m.model.heap.toText(v)))).toHaveLength(alone.trace?.states.length ?? 0);
+    expect(
+      result.trace?.states.map((s) => s.values.map((v) => m.model.heap.toText(v))),
+    ).toHaveLength(alone.trace?.states.length ?? 0);
     expect(m.model.heap.toText(result.trace?.states[0]?.values[0] ?? -1)).toBe('<<>>');
   });
 
@@ -89,7 +96,13 @@ describe('checkpoints', () => {
     const cfg = 'INIT Init\nNEXT Next';
     const first = loaded(spec, cfg);
     const { heap } = first.model;
-    const slots = { k: 'fn', size: 2, dom: heap.interval(1, 1500), keys: [heap.int(1), heap.int(1500)], elem: ATOM } as const;
+    const slots = {
+      k: 'fn',
+      size: 2,
+      dom: heap.interval(1, 1500),
+      keys: [heap.int(1), heap.int(1500)],
+      elem: ATOM,
+    } as const;
     const onProgress = (): never => {
       throw new Enough();
     };
@@ -97,9 +110,14 @@ describe('checkpoints', () => {
     const file = join(checkpoint, 'checkpoint.json');
     const saved = readFileSync(file, 'utf8');
     writeFileSync(file, JSON.stringify({ ...JSON.parse(saved), layout: layoutOf([slots, ATOM]) }));
-    expect(() => loaded(spec, cfg).run({ workers: 1, checkpoint, resume: true })).toThrow(/only two elements of each sequence/);
+    expect(() => loaded(spec, cfg).run({ workers: 1, checkpoint, resume: true })).toThrow(
+      /only two elements of each sequence/,
+    );
     writeFileSync(file, saved);
-    expect(loaded(spec, cfg).run({ workers: 1, checkpoint, resume: true })).toMatchObject({ verdict: 'ok', distinct: 9 });
+    expect(loaded(spec, cfg).run({ workers: 1, checkpoint, resume: true })).toMatchObject({
+      verdict: 'ok',
+      distinct: 9,
+    });
   });
 
   // Release 13ecaca0 wrote these checkpoints and gave these counts.
@@ -110,10 +128,17 @@ describe('checkpoints', () => {
   ])(
     'a search with SYMMETRY or VIEW ends with the correct state counts after its checkpoint is upgraded from format 1 to format 2 (%s)',
     (name, expected) => {
-      unpack(readFileSync(new URL('../../../fixtures/reduced-checkpoints.gz', import.meta.url)), folder);
+      unpack(
+        readFileSync(new URL('../../../fixtures/reduced-checkpoints.gz', import.meta.url)),
+        folder,
+      );
       const text = (file: string): string => readFileSync(join(folder, file), 'utf8');
       const run = (options: ParallelOptions) =>
-        loaded(text('module.txt'), text(`${name}.cfg`)).run({ checkpoint: join(folder, name), resume: true, ...options });
+        loaded(text('module.txt'), text(`${name}.cfg`)).run({
+          checkpoint: join(folder, name),
+          resume: true,
+          ...options,
+        });
       const onProgress = (): never => {
         throw new Enough();
       };
@@ -127,14 +152,22 @@ describe('checkpoints', () => {
   it('the built-in checker refuses to resume from a checkpoint that is missing, corrupt or made for another model', () => {
     const checkpoint = join(folder, 'saved');
     interrupted(1, { workers: 1, checkpoint });
-    expect(() => loaded(VALUES, CFG).run({ workers: 1, checkpoint })).toThrow(/saved already has a checkpoint: continue it \(--resume\)/);
-    const other = SMALL;
-    expect(() => loaded(VALUES, other).run({ workers: 1, checkpoint, resume: true })).toThrow(/is for another model/);
-    expect(() => loaded(VALUES, CFG).run({ workers: 1, checkpoint, resume: true, checkDeadlock: true })).toThrow(
-      /or for this one with other/,
+    expect(() => loaded(VALUES, CFG).run({ workers: 1, checkpoint })).toThrow(
+      /saved already has a checkpoint: continue it \(--resume\)/,
     );
-    expect(() => loaded(VALUES, CFG).run({ workers: 1, checkpoint: folder, resume: true })).toThrow(/There is no checkpoint in/);
+    const other = SMALL;
+    expect(() => loaded(VALUES, other).run({ workers: 1, checkpoint, resume: true })).toThrow(
+      /is for another model/,
+    );
+    expect(() =>
+      loaded(VALUES, CFG).run({ workers: 1, checkpoint, resume: true, checkDeadlock: true }),
+    ).toThrow(/or for this one with other/);
+    expect(() => loaded(VALUES, CFG).run({ workers: 1, checkpoint: folder, resume: true })).toThrow(
+      /There is no checkpoint in/,
+    );
     writeFileSync(join(checkpoint, 'checkpoint.json'), '{"format": 0}');
-    expect(() => loaded(VALUES, CFG).run({ workers: 1, checkpoint, resume: true })).toThrow(/cannot be read/);
+    expect(() => loaded(VALUES, CFG).run({ workers: 1, checkpoint, resume: true })).toThrow(
+      /cannot be read/,
+    );
   });
 });

@@ -13,7 +13,12 @@ afterEach(() => folder.remove());
 /** Checks a module S with this body. */
 function ask(body: string, config?: string, more: Partial<Question> = {}): Promise<Answer> {
   folder.write(spec('S', body, config));
-  return embeddedEngine().check({ spec: join(folder.path, 'S.tla'), config: join(folder.path, 'S.cfg'), libraries: [], ...more });
+  return embeddedEngine().check({
+    spec: join(folder.path, 'S.tla'),
+    config: join(folder.path, 'S.cfg'),
+    libraries: [],
+    ...more,
+  });
 }
 
 const counter = "Init == x = 0\nNext == x' = (x + 1) % 5\nSmall == x < 3\n";
@@ -42,30 +47,53 @@ describe('the embedded engine', () => {
   });
 
   it("the built-in checker applies the configuration's ALIAS to the counterexample", async () => {
-    const answer = await ask(`${counter}Shown == [twice |-> x * 2]\n`, 'INIT Init\nNEXT Next\nINVARIANT Small\nALIAS Shown\n');
-    expect(answer.trace?.itf).toMatchObject({ vars: ['twice'], states: [0, 2, 4, 6].map((n) => ({ values: [(n << 1) | 1] })) });
+    const answer = await ask(
+      `${counter}Shown == [twice |-> x * 2]\n`,
+      'INIT Init\nNEXT Next\nINVARIANT Small\nALIAS Shown\n',
+    );
+    expect(answer.trace?.itf).toMatchObject({
+      vars: ['twice'],
+      states: [0, 2, 4, 6].map((n) => ({ values: [(n << 1) | 1] })),
+    });
   });
 
   it('the built-in checker finds modules in library folders', async () => {
     folder.write({ 'lib/Lib.tla': '---- MODULE Lib ----\nOne == 1\n====\n' });
     const body = "Lib == INSTANCE Lib\nInit == x = 0\nNext == x' = Lib!One\n";
     expect(await ask(body)).toMatchObject({ verdict: 'error', error: { errorClass: 'parse' } });
-    expect(await ask(body, undefined, { libraries: [join(folder.path, 'lib')] })).toMatchObject({ verdict: 'ok', distinct: 2 });
+    expect(await ask(body, undefined, { libraries: [join(folder.path, 'lib')] })).toMatchObject({
+      verdict: 'ok',
+      distinct: 2,
+    });
   });
 
   it('the built-in checker returns parse and evaluation errors as a verdict instead of throwing', async () => {
-    expect(await ask('Init == x = y\n')).toMatchObject({ verdict: 'error', error: { errorClass: 'parse' }, complete: false });
-    expect(await ask('Init == x = 1 + "a"\nNext == x\' = x\n')).toMatchObject({ verdict: 'error', error: { errorClass: 'evaluation' } });
+    expect(await ask('Init == x = y\n')).toMatchObject({
+      verdict: 'error',
+      error: { errorClass: 'parse' },
+      complete: false,
+    });
+    expect(await ask('Init == x = 1 + "a"\nNext == x\' = x\n')).toMatchObject({
+      verdict: 'error',
+      error: { errorClass: 'evaluation' },
+    });
   });
 
   it('the built-in checker does not pass a model whose Init allows no state', async () => {
-    expect(await ask("Init == x \\in {}\nNext == x' = x\n")).toMatchObject({ verdict: 'incomplete' });
-    expect(await ask("ASSUME 1 + 1 = 2\nInit == x \\in {}\nNext == x' = x\n")).toMatchObject({ verdict: 'incomplete' });
-    expect(await ask("Init == FALSE /\\ x = 0\nNext == x' = x\n")).toMatchObject({ verdict: 'incomplete' });
+    expect(await ask("Init == x \\in {}\nNext == x' = x\n")).toMatchObject({
+      verdict: 'incomplete',
+    });
+    expect(await ask("ASSUME 1 + 1 = 2\nInit == x \\in {}\nNext == x' = x\n")).toMatchObject({
+      verdict: 'incomplete',
+    });
+    expect(await ask("Init == FALSE /\\ x = 0\nNext == x' = x\n")).toMatchObject({
+      verdict: 'incomplete',
+    });
   });
 
   it('a module that only evaluates an ASSUME, with Init and Next deliberately FALSE, passes with 0 states', async () => {
-    const body = "ASSUME PrintT(1 + 1)\nNone == FALSE /\\ x = 0\nInit == None\nNext == FALSE /\\ x' = x\n";
+    const body =
+      "ASSUME PrintT(1 + 1)\nNone == FALSE /\\ x = 0\nInit == None\nNext == FALSE /\\ x' = x\n";
     expect(await ask(body)).toMatchObject({ verdict: 'ok', distinct: 0 });
   });
 
@@ -76,8 +104,14 @@ describe('the embedded engine', () => {
       complete: false,
       distinct: expect.any(Number),
     });
-    expect(await ask(endless, undefined, { maxDepth: 5 })).toMatchObject({ verdict: 'incomplete', complete: false });
-    expect(await ask(endless, undefined, { interrupted: () => true })).toMatchObject({ verdict: 'incomplete', message: 'interrupted' });
+    expect(await ask(endless, undefined, { maxDepth: 5 })).toMatchObject({
+      verdict: 'incomplete',
+      complete: false,
+    });
+    expect(await ask(endless, undefined, { interrupted: () => true })).toMatchObject({
+      verdict: 'incomplete',
+      message: 'interrupted',
+    });
   });
 
   it('the built-in checker ignores a deadlock if checkDeadlock is false', async () => {
@@ -87,6 +121,8 @@ describe('the embedded engine', () => {
   });
 
   it('a random simulation of a correct model passes', async () => {
-    expect(await ask(counter, undefined, { simulate: { runs: 3, depth: 4, seed: 1 } })).toMatchObject({ verdict: 'ok' });
+    expect(
+      await ask(counter, undefined, { simulate: { runs: 3, depth: 4, seed: 1 } }),
+    ).toMatchObject({ verdict: 'ok' });
   });
 });

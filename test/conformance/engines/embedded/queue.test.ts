@@ -1,12 +1,24 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { ATOM, layoutOf } from '../../../../conformance/checker/compile/runtime/layout.ts';
 import { Heap } from '../../../../conformance/checker/published.ts';
-import { type Block, reserveQueue, type SharedQueue, WorkQueue } from '../../../../conformance/engines/embedded/queue.ts';
+import {
+  type Block,
+  reserveQueue,
+  type SharedQueue,
+  WorkQueue,
+} from '../../../../conformance/engines/embedded/queue.ts';
 
 const LAYOUT = layoutOf([ATOM, { k: 'set', size: 0 }]);
 
 /** The row of state n, after its number and fingerprint: one slot, and a segment of n elements. */
-const rowOf = (n: number): readonly number[] => [n, 0, 0, 7, n, ...Array.from({ length: n }, () => 9)];
+const rowOf = (n: number): readonly number[] => [
+  n,
+  0,
+  0,
+  7,
+  n,
+  ...Array.from({ length: n }, () => 9),
+];
 
 /** Takes all rows of a block, and returns their states' numbers. */
 function drain(queue: WorkQueue, block: Block): readonly number[] {

@@ -1,5 +1,12 @@
-import { type CheckResult, loadModel, type Model } from '../../../../conformance/checker/published.ts';
-import { checkInParallel, type ParallelOptions } from '../../../../conformance/engines/embedded/check.ts';
+import {
+  type CheckResult,
+  loadModel,
+  type Model,
+} from '../../../../conformance/checker/published.ts';
+import {
+  checkInParallel,
+  type ParallelOptions,
+} from '../../../../conformance/engines/embedded/check.ts';
 import { remembering } from '../../../../conformance/engines/embedded/load.ts';
 
 /** A model, and a parallel search that starts all threads at once. */
@@ -13,16 +20,42 @@ export function loaded(body: string, cfg: string): Loaded {
   const config = { path: 'M.cfg', text: cfg };
   const { sources, read } = remembering(spec, config, () => undefined);
   const model = loadModel(spec, config, read);
-  return { model, run: (options) => checkInParallel(model, { ...sources, cwd: '.' }, { alone: 0, ...options }) };
+  return {
+    model,
+    run: (options) => checkInParallel(model, { ...sources, cwd: '.' }, { alone: 0, ...options }),
+  };
 }
 
-/** The counts that do not depend on scheduling. Distinct states per action do, so only their sum is included. */
-export function counts({ verdict, generated, distinct, depth, initial, complete, actions }: CheckResult): unknown {
+/**
+ * The counts that do not depend on scheduling. Distinct states per action do, so only their sum is
+ * included.
+ */
+export function counts({
+  verdict,
+  generated,
+  distinct,
+  depth,
+  initial,
+  complete,
+  actions,
+}: CheckResult): unknown {
   const found = actions.reduce((n, a) => n + a.distinct, 0);
-  return { verdict, generated, distinct, depth, initial, complete, found, taken: actions.map((a) => [a.name, a.generated]) };
+  return {
+    verdict,
+    generated,
+    distinct,
+    depth,
+    initial,
+    complete,
+    found,
+    taken: actions.map((a) => [a.name, a.generated]),
+  };
 }
 
-/** Creates sequences, sets, records and strings during the search, so threads create the same values concurrently. */
+/**
+ * Creates sequences, sets, records and strings during the search, so threads create the same values
+ * concurrently.
+ */
 export const VALUES = `EXTENDS Naturals, Sequences, TLC
 CONSTANT N
 VARIABLES log, seen, last
@@ -42,4 +75,5 @@ Short == Len(log) <= N
 Few == Len(log) < N \\/ seen # {<<i, log[i].value>> : i \\in 1..N} \\/ log[1].value # 3
 Grows == [][Len(log') >= Len(log)]_log`;
 
-export const CFG = 'SPECIFICATION Spec\nCONSTANT N = 5\nCHECK_DEADLOCK FALSE\nINVARIANT Short\nPROPERTY Grows';
+export const CFG =
+  'SPECIFICATION Spec\nCONSTANT N = 5\nCHECK_DEADLOCK FALSE\nINVARIANT Short\nPROPERTY Grows';

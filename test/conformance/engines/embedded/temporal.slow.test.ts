@@ -27,10 +27,16 @@ Fails == <>(1 \\div (IF Done THEN 0 ELSE 1) = 2)
 Small == \\E p \\in P : x[p] < 3
 Perms == Permutations(P)`;
 
-const config = (text: string): string => `CONSTANT P = {p, q, s}\nCHECK_DEADLOCK FALSE\nSPECIFICATION ${text}`;
+const config = (text: string): string =>
+  `CONSTANT P = {p, q, s}\nCHECK_DEADLOCK FALSE\nSPECIFICATION ${text}`;
 
 const CASES: readonly (readonly [string, string, object, ParallelOptions?])[] = [
-  ['a property that holds', 'Strong PROPERTY Ends', { verdict: 'ok', memory: { disk: 0 } }, { workers: 3, memory: 1, audit: 'all' }],
+  [
+    'a property that holds',
+    'Strong PROPERTY Ends',
+    { verdict: 'ok', memory: { disk: 0 } },
+    { workers: 3, memory: 1, audit: 'all' },
+  ],
   [
     'a constraint that cuts off all fair behaviours',
     'Strong PROPERTY Ends CONSTRAINT Small',
@@ -42,8 +48,16 @@ const CASES: readonly (readonly [string, string, object, ParallelOptions?])[] = 
     { verdict: 'liveness', audit: { confirmed: true } },
     { cycles: 'at the end' },
   ],
-  ['a cycle among infinitely many states', 'Endless PROPERTY Ends', { verdict: 'liveness', complete: false }],
-  ['a finite counterexample', 'Unfair PROPERTY Stays', { verdict: 'safety', audit: { confirmed: true } }],
+  [
+    'a cycle among infinitely many states',
+    'Endless PROPERTY Ends',
+    { verdict: 'liveness', complete: false },
+  ],
+  [
+    'a finite counterexample',
+    'Unfair PROPERTY Stays',
+    { verdict: 'safety', audit: { confirmed: true } },
+  ],
   // With other states on the deadlock's level, timing would decide whether the graph gets that far.
   [
     'a deadlock in the same state',
@@ -53,26 +67,53 @@ const CASES: readonly (readonly [string, string, object, ParallelOptions?])[] = 
   ],
   ['a predicate that cannot be evaluated', 'Strong PROPERTY Fails', { verdict: 'error' }],
   ['a limit', 'Strong PROPERTY Ends', { verdict: 'incomplete' }, { maxStates: 100 }],
-  ['a cycle after a change of layout', 'Reshaped PROPERTY Ends', { verdict: 'liveness' }, { cycles: 'at the end' }],
+  [
+    'a cycle after a change of layout',
+    'Reshaped PROPERTY Ends',
+    { verdict: 'liveness' },
+    { cycles: 'at the end' },
+  ],
 ];
 
 describe('temporal properties in several threads', () => {
-  it.for(CASES)('threads give the same graph, verdict and counterexample as one thread: %s', ([, text, expected, options]) => {
-    const spec = { path: 'M.tla', text: `---- MODULE M ----\n${BODY}\n====\n` };
-    const sources = { cwd: '.', spec, config: { path: 'M.cfg', text: config(text) }, modules: new Map() };
-    const thresholds = { ...THRESHOLDS, queueBlock: 64, fingerprintChunk: 4, firstCycleCheck: 50, sampledStates: 8, sampledSteps: 2 };
-    const load = () => modelAgain(sources, new Heap(undefined, thresholds));
-    expect(expectSameInThreads(load, sources, { vacuity: true, ...options })).toMatchObject(expected);
-  });
+  it.for(CASES)(
+    'threads give the same graph, verdict and counterexample as one thread: %s',
+    ([, text, expected, options]) => {
+      const spec = { path: 'M.tla', text: `---- MODULE M ----\n${BODY}\n====\n` };
+      const sources = {
+        cwd: '.',
+        spec,
+        config: { path: 'M.cfg', text: config(text) },
+        modules: new Map(),
+      };
+      const thresholds = {
+        ...THRESHOLDS,
+        queueBlock: 64,
+        fingerprintChunk: 4,
+        firstCycleCheck: 50,
+        sampledStates: 8,
+        sampledSteps: 2,
+      };
+      const load = () => modelAgain(sources, new Heap(undefined, thresholds));
+      expect(expectSameInThreads(load, sources, { vacuity: true, ...options })).toMatchObject(
+        expected,
+      );
+    },
+  );
 
   it('a lost piece of the graph is an internal error, and not a pass', () => {
     const lost = vi.spyOn(GraphAssembly.prototype, 'receive').mockImplementationOnce(() => {});
     onTestFinished(() => lost.mockRestore());
-    expect(() => loaded(BODY, config('Weak PROPERTY Ends')).run({ workers: 2, alone: Infinity })).toThrow('the graph lacks states');
+    expect(() =>
+      loaded(BODY, config('Weak PROPERTY Ends')).run({ workers: 2, alone: Infinity }),
+    ).toThrow('the graph lacks states');
   });
 
   it('a step to a state that went to disk ends the search as out of memory', () => {
-    const assembly = new GraphAssembly(new BehaviourGraph({ tests: [], testOf: [], isExact: true }), 1);
+    const assembly = new GraphAssembly(
+      new BehaviourGraph({ tests: [], testOf: [], isExact: true }),
+      1,
+    );
     const piece = { first: Int32Array.of(0, 2), to: Int32Array.of(0, -1), bits: new Int32Array(0) };
     expect(() => assembly.receive(piece)).toThrow('do not fit into memory');
   });

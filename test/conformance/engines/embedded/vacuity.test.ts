@@ -39,13 +39,21 @@ describe('vacuity warnings', () => {
   });
 
   it('a resumed search does not report P => Q as vacuously true if P held only before the checkpoint', () => {
-    expect(warnings({ workers: 1, checkpoint: interrupted(), resume: true })).toEqual(['Never premise']);
+    expect(warnings({ workers: 1, checkpoint: interrupted(), resume: true })).toEqual([
+      'Never premise',
+    ]);
   });
 
   it('if a checkpoint does not record whether P ever held, the resumed search cannot say if P => Q is vacuously true', () => {
     const checkpoint = interrupted();
     const file = join(checkpoint, 'checkpoint.json');
-    writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), witnesses: undefined }));
-    expect(warnings({ workers: 1, checkpoint, resume: true })).toEqual(['First undecided', 'Never undecided']);
+    writeFileSync(
+      file,
+      JSON.stringify({ ...JSON.parse(readFileSync(file, 'utf8')), witnesses: undefined }),
+    );
+    expect(warnings({ workers: 1, checkpoint, resume: true })).toEqual([
+      'First undecided',
+      'Never undecided',
+    ]);
   });
 });

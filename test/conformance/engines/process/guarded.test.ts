@@ -5,18 +5,28 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { CannotStart, runProgram, withScratch } from '../../../../conformance/engines/process/guarded.ts';
+import {
+  CannotStart,
+  runProgram,
+  withScratch,
+} from '../../../../conformance/engines/process/guarded.ts';
 import { isAlive } from '../../../processes.ts';
 
 /** A command that runs this JavaScript. */
-const node = (text: string, ...args: readonly string[]) => ({ program: process.execPath, args: ['-e', text, '--', ...args] });
+const node = (text: string, ...args: readonly string[]) => ({
+  program: process.execPath,
+  args: ['-e', text, '--', ...args],
+});
 const FOREVER = 'setInterval(() => {}, 1000)';
 
 describe('a program', () => {
   it('the process runner passes arguments without shell expansion, and returns the output and exit code', async () => {
     const args = ['$HOME', 'a b', "it's", '*', '; exit 9'];
     const ended = await runProgram(
-      node('console.log(JSON.stringify(process.argv.slice(1))); console.error("no"); process.exitCode = 12', ...args),
+      node(
+        'console.log(JSON.stringify(process.argv.slice(1))); console.error("no"); process.exitCode = 12',
+        ...args,
+      ),
     );
     expect(ended).toMatchObject({ exit: 12, signal: undefined, cut: undefined, stderr: 'no\n' });
     expect(JSON.parse(ended.stdout)).toEqual(args);
@@ -34,15 +44,22 @@ describe('a program', () => {
     await expect(runProgram({ program: 'no-such-program-here', args: [] })).rejects.toThrow(
       'no-such-program-here cannot be started: there is no such program',
     );
-    await expect(runProgram({ program: fileURLToPath(import.meta.url), args: [] })).rejects.toThrow(CannotStart);
+    await expect(runProgram({ program: fileURLToPath(import.meta.url), args: [] })).rejects.toThrow(
+      CannotStart,
+    );
   });
 
   it('the process runner refuses a Windows batch file, because only a shell could start it', async () => {
-    await expect(runProgram({ program: 'apalache-mc.bat', args: [] })).rejects.toThrow(/apalache-mc.bat cannot be started: .*WSL 2/);
+    await expect(runProgram({ program: 'apalache-mc.bat', args: [] })).rejects.toThrow(
+      /apalache-mc.bat cannot be started: .*WSL 2/,
+    );
   });
 
   it('the process runner stops a program at its time limit', async () => {
-    expect(await runProgram(node(FOREVER), { limits: { seconds: 0.3 } })).toMatchObject({ exit: undefined, cut: 'time limit' });
+    expect(await runProgram(node(FOREVER), { limits: { seconds: 0.3 } })).toMatchObject({
+      exit: undefined,
+      cut: 'time limit',
+    });
   });
 
   it('the process runner stops a program at its output limit, even if the output has no newline', async () => {
@@ -54,13 +71,17 @@ describe('a program', () => {
 
   it('the process runner stops a program on an interrupt', async () => {
     const before = performance.now();
-    expect(await runProgram(node(FOREVER), { interrupted: () => performance.now() - before > 200 })).toMatchObject({ cut: 'interrupted' });
+    expect(
+      await runProgram(node(FOREVER), { interrupted: () => performance.now() - before > 200 }),
+    ).toMatchObject({ cut: 'interrupted' });
   });
 
   it("the process runner kills a program's child processes when the program exits", async () => {
     let started = 0;
     const text = `require("node:child_process").spawn("sleep", ["1000"], { stdio: "inherit" }).once("spawn", function () { console.log(this.pid); process.exit(3) })`;
-    const ended = await withScratch((scratch) => scratch.run(node(text), { onLine: (line) => (started = Number(line)) }));
+    const ended = await withScratch((scratch) =>
+      scratch.run(node(text), { onLine: (line) => (started = Number(line)) }),
+    );
     expect(ended.exit).toBe(3);
     expect(started).toBeGreaterThan(0);
     await expect.poll(() => !isAlive(started)).toBe(true);
@@ -91,12 +112,21 @@ describe('a scratch folder', () => {
 });
 
 /** Starts parent.ts, and returns its process, its scratch folder and its descendants' pids. */
-async function startParent(): Promise<{ readonly parent: ChildProcess; readonly folder: string; readonly pids: readonly number[] }> {
-  const parent = spawn(process.execPath, ['--import', 'tsx', fileURLToPath(new URL('./parent.ts', import.meta.url))], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
+async function startParent(): Promise<{
+  readonly parent: ChildProcess;
+  readonly folder: string;
+  readonly pids: readonly number[];
+}> {
+  const parent = spawn(
+    process.execPath,
+    ['--import', 'tsx', fileURLToPath(new URL('./parent.ts', import.meta.url))],
+    {
+      stdio: ['ignore', 'pipe', 'inherit'],
+    },
+  );
   const lines: string[] = [];
-  if (parent.stdout !== null) createInterface({ input: parent.stdout }).on('line', (line) => lines.push(line));
+  if (parent.stdout !== null)
+    createInterface({ input: parent.stdout }).on('line', (line) => lines.push(line));
   await expect.poll(() => lines.length === 2).toBe(true);
   const [folder = '', pids = ''] = lines;
   return { parent, folder, pids: pids.split(' ').map(Number) };

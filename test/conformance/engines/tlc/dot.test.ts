@@ -27,22 +27,42 @@ describe('a state graph', () => {
     expect([...nodes.values()].filter((node) => node.initial)).toHaveLength(1);
     // Each generated state but the initial one is a step.
     expect(edges).toHaveLength(136);
-    expect([...new Set(edges.map((edge) => edge.action))].sort()).toEqual(['Drop', 'Step(p1,1)', 'Step(p1,2)', 'Step(p2,1)', 'Step(p2,2)']);
-    expect(edges[0]).toEqual({ from: '4345235186478296148', to: '-1445478012547589398', action: 'Step(p1,1)' });
+    expect([...new Set(edges.map((edge) => edge.action))].sort()).toEqual([
+      'Drop',
+      'Step(p1,1)',
+      'Step(p1,2)',
+      'Step(p2,1)',
+      'Step(p2,2)',
+    ]);
+    expect(edges[0]).toEqual({
+      from: '4345235186478296148',
+      to: '-1445478012547589398',
+      action: 'Step(p1,1)',
+    });
   });
 
   it('every node label in a Graphviz state graph written by TLC parses into a different TLA+ state', async () => {
     const { nodes } = await readDot(GRAPH);
     const heap = new Heap();
-    const values = new Set([...nodes.values()].map(({ state }) => [...readState(heap, state, 'label').values()].join()));
+    const values = new Set(
+      [...nodes.values()].map(({ state }) => [...readState(heap, state, 'label').values()].join()),
+    );
     expect(values.size).toBe(79);
   });
 
   const wrong: readonly (readonly [what: string, lines: readonly string[], message: RegExp])[] = [
     ['empty', [], /ends before its graph does/],
     ['cut off', lines.slice(0, 60), /ends before its graph does/],
-    ['without a state', lines.filter((line) => !line.startsWith('-1445478012547589398 [')), /and not both states/],
-    ['with another line', ['strict digraph DiskGraph {', 'rm -rf', '}'], /g\.dot:2: this is no line of a state graph: "rm -rf"/],
+    [
+      'without a state',
+      lines.filter((line) => !line.startsWith('-1445478012547589398 [')),
+      /and not both states/,
+    ],
+    [
+      'with another line',
+      ['strict digraph DiskGraph {', 'rm -rf', '}'],
+      /g\.dot:2: this is no line of a state graph: "rm -rf"/,
+    ],
   ];
   it.each(wrong)('the graph reader rejects a damaged dot file: %s', async (_, text, message) => {
     await expect(readDot(file(text))).rejects.toThrow(TlaError);

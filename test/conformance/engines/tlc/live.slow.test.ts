@@ -19,10 +19,22 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true, force: true }));
 
-const endless = { spec: join(SPECS, 'Endless.tla'), config: join(SPECS, 'Endless.cfg'), libraries: [] };
+const endless = {
+  spec: join(SPECS, 'Endless.tla'),
+  config: join(SPECS, 'Endless.cfg'),
+  libraries: [],
+};
 
 /** The parts of an answer that are the same in every run. */
-function lasting({ version: _, seconds: _s, unsound, warnings, trace, error, ...rest }: Answer): object {
+function lasting({
+  version: _,
+  seconds: _s,
+  unsound,
+  warnings,
+  trace,
+  error,
+  ...rest
+}: Answer): object {
   const { heap, itf, back } = trace ?? {};
   const states = itf?.states.map(({ action, values }) => [
     action?.name,
@@ -50,12 +62,24 @@ function as17(line: string): string {
 
 /** The fields that release 1.7 does not report, by recording. */
 const MISSING_IN_17: Readonly<Record<string, object>> = {
-  ...Object.fromEntries(['stuttering', 'lasso', 'assert', 'evaluation', 'typed', 'halving'].map((name) => [name, { depth: undefined }])),
+  ...Object.fromEntries(
+    ['stuttering', 'lasso', 'assert', 'evaluation', 'typed', 'halving'].map((name) => [
+      name,
+      { depth: undefined },
+    ]),
+  ),
   'property-initial': { warnings: [] },
   'simulate-deadlock': { runs: undefined },
 };
-/** After a deadlock, TLC's worker starts more behaviours until it is stopped. So the number of states is certain only with one behaviour. */
-const ONE_BEHAVIOUR = { name: 'simulate-deadlock', ask: { simulate: { runs: 1, depth: 6, seed: 1 } }, counts: { generated: 2 } };
+/**
+ * After a deadlock, TLC's worker starts more behaviours until it is stopped. So the number of
+ * states is certain only with one behaviour.
+ */
+const ONE_BEHAVIOUR = {
+  name: 'simulate-deadlock',
+  ask: { simulate: { runs: 1, depth: 6, seed: 1 } },
+  counts: { generated: 2 },
+};
 const WITH_POSTCONDITION = ['ends', 'post'];
 
 /** The processes whose command line has this text. */
@@ -84,18 +108,28 @@ const INNER = String.raw`VARIABLES x, y
 Can == ENABLED (y' = 5 /\ x' = 1 /\ SelectSeq(<<1>>, LAMBDA e : e = x') = <<>>)`;
 
 describe('a real TLC', () => {
-  it.for(Object.entries(MISSED))('TLC finds a violation that older builds miss, or is marked as unsound: %s', async ([, text], ctx) => {
-    const tlc = await realTlc(ctx);
-    const modules = { Inner: INNER, Missed: `VARIABLES y, z${text}\nNext == UNCHANGED <<y, z>>` };
-    for (const [name, body] of Object.entries(modules))
-      writeFileSync(join(folder, `${name}.tla`), `---- MODULE ${name} ----\nEXTENDS Naturals, Sequences, TLC\n${body}\n====\n`);
-    const question = { spec: join(folder, 'Missed.tla'), config: join(folder, 'Missed.cfg'), libraries: [] };
-    writeFileSync(question.config, 'INIT Init\nNEXT Next\nINVARIANT Inv\n');
-    expect(await embeddedEngine().check(question)).toMatchObject({ verdict: 'safety' });
-    const { verdict, unsound } = await tlc.check(question);
-    expect(verdict).toMatch(isRelease17(tlc) ? /^ok$/ : /^(ok|safety)$/);
-    if (verdict === 'ok') expect(unsound).toContain('can give a wrong verdict');
-  });
+  it.for(Object.entries(MISSED))(
+    'TLC finds a violation that older builds miss, or is marked as unsound: %s',
+    async ([, text], ctx) => {
+      const tlc = await realTlc(ctx);
+      const modules = { Inner: INNER, Missed: `VARIABLES y, z${text}\nNext == UNCHANGED <<y, z>>` };
+      for (const [name, body] of Object.entries(modules))
+        writeFileSync(
+          join(folder, `${name}.tla`),
+          `---- MODULE ${name} ----\nEXTENDS Naturals, Sequences, TLC\n${body}\n====\n`,
+        );
+      const question = {
+        spec: join(folder, 'Missed.tla'),
+        config: join(folder, 'Missed.cfg'),
+        libraries: [],
+      };
+      writeFileSync(question.config, 'INIT Init\nNEXT Next\nINVARIANT Inv\n');
+      expect(await embeddedEngine().check(question)).toMatchObject({ verdict: 'safety' });
+      const { verdict, unsound } = await tlc.check(question);
+      expect(verdict).toMatch(isRelease17(tlc) ? /^ok$/ : /^(ok|safety)$/);
+      if (verdict === 'ok') expect(unsound).toContain('can give a wrong verdict');
+    },
+  );
 
   it.for(RECORDED.map((r) => [r.name, r] as const))(
     'an installed TLC gives the same result as the TLC output saved in the fixtures (case: %s)',
@@ -105,19 +139,38 @@ describe('a real TLC', () => {
       const single = old && r.name === ONE_BEHAVIOUR.name ? ONE_BEHAVIOUR : undefined;
       const answer = await tlc.check({ ...questionOf(r), ...single?.ask });
       if (old && WITH_POSTCONDITION.includes(r.name)) {
-        expect(answer).toMatchObject({ verdict: 'error', error: { errorClass: 'unsupported', loc: { line: 3 } } });
+        expect(answer).toMatchObject({
+          verdict: 'error',
+          error: { errorClass: 'unsupported', loc: { line: 3 } },
+        });
         expect(answer.message).toMatch(/^TLC 1\.7 does not support POSTCONDITION/);
         return;
       }
-      const recorded = answerTo(old ? linesOf(r).map(as17) : linesOf(r), r.exit, questionOf(r), await modelOf(r));
-      expect(lasting(answer)).toEqual({ ...lasting(recorded), ...(old ? MISSING_IN_17[r.name] : {}), ...single?.counts });
+      const recorded = answerTo(
+        old ? linesOf(r).map(as17) : linesOf(r),
+        r.exit,
+        questionOf(r),
+        await modelOf(r),
+      );
+      expect(lasting(answer)).toEqual({
+        ...lasting(recorded),
+        ...(old ? MISSING_IN_17[r.name] : {}),
+        ...single?.counts,
+      });
     },
   );
 
   it('a TLC simulation writes its random traces to a folder', async (ctx) => {
     const tlc = await realTlc(ctx);
-    const question = { spec: join(SPECS, 'MCSmall.tla'), config: join(SPECS, 'ok.cfg'), libraries: [] };
-    const answer = await tlc.check({ ...question, simulate: { runs: 3, depth: 5, seed: 7, folder: join(folder, 'behaviours') } });
+    const question = {
+      spec: join(SPECS, 'MCSmall.tla'),
+      config: join(SPECS, 'ok.cfg'),
+      libraries: [],
+    };
+    const answer = await tlc.check({
+      ...question,
+      simulate: { runs: 3, depth: 5, seed: 7, folder: join(folder, 'behaviours') },
+    });
     expect(answer).toMatchObject({ verdict: 'ok', complete: false, seed: 7, runs: 3 });
     expect(readdirSync(join(folder, 'behaviours'))).toHaveLength(3);
   });
@@ -125,30 +178,52 @@ describe('a real TLC', () => {
   it('a TLC run that is stopped by a time limit or an interrupt is reported as unfinished', async (ctx) => {
     const tlc = await realTlc(ctx);
     const limited = await tlc.check({ ...endless, timeLimit: 8 });
-    expect(limited).toMatchObject({ verdict: 'incomplete', complete: false, message: 'the time limit of 8 s is reached' });
+    expect(limited).toMatchObject({
+      verdict: 'incomplete',
+      complete: false,
+      message: 'the time limit of 8 s is reached',
+    });
     const before = performance.now();
-    const interrupted = await tlc.check({ ...endless, interrupted: () => performance.now() - before > 3000 });
+    const interrupted = await tlc.check({
+      ...endless,
+      interrupted: () => performance.now() - before > 3000,
+    });
     expect(interrupted).toMatchObject({ verdict: 'incomplete', message: 'interrupted' });
   });
 
   it('the TLC driver rejects a class path that does not contain TLC', async (ctx) => {
     await realTlc(ctx);
     const java = await locateJava(process.env);
-    await expect(tlcEngine({ java: java?.program ?? '', classPath: folder })).rejects.toThrow(EngineFailure);
+    await expect(tlcEngine({ java: java?.program ?? '', classPath: folder })).rejects.toThrow(
+      EngineFailure,
+    );
   });
 
   it("TLC's process and scratch folder are removed when the parent is killed", async (ctx) => {
     await realTlc(ctx);
     const parent = spawn(
       process.execPath,
-      ['--import', 'tsx', fileURLToPath(new URL('./parent.ts', import.meta.url)), endless.spec, endless.config],
+      [
+        '--import',
+        'tsx',
+        fileURLToPath(new URL('./parent.ts', import.meta.url)),
+        endless.spec,
+        endless.config,
+      ],
       { stdio: ['ignore', 'pipe', 'inherit'], env: { ...process.env, TMPDIR: folder } },
     );
     // Java's command line contains the scratch folder.
     await expect.poll(() => processesWith(`-Djava.io.tmpdir=${folder}`).length > 0).toBe(true);
-    await expect.poll(() => readdirSync(folder, { recursive: true, encoding: 'utf8' }).some((f) => f.includes('meta'))).toBe(true);
+    await expect
+      .poll(() =>
+        readdirSync(folder, { recursive: true, encoding: 'utf8' }).some((f) => f.includes('meta')),
+      )
+      .toBe(true);
     parent.kill('SIGKILL');
-    const left = (): readonly string[] => readdirSync(folder).filter((name) => name.startsWith('lockstep-'));
-    await expect.poll(() => processesWith(`-Djava.io.tmpdir=${folder}`).length === 0 && left().length === 0).toBe(true);
+    const left = (): readonly string[] =>
+      readdirSync(folder).filter((name) => name.startsWith('lockstep-'));
+    await expect
+      .poll(() => processesWith(`-Djava.io.tmpdir=${folder}`).length === 0 && left().length === 0)
+      .toBe(true);
   });
 });

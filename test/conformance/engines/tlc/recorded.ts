@@ -21,7 +21,12 @@ export interface Recorded {
   readonly expected: Partial<Answer>;
 }
 
-const of = (name: string, exit: number, expected: Partial<Answer>, more: Partial<Recorded> = {}): Recorded => ({
+const of = (
+  name: string,
+  exit: number,
+  expected: Partial<Answer>,
+  more: Partial<Recorded> = {},
+): Recorded => ({
   name,
   module: 'MCSmall',
   config: name,
@@ -30,7 +35,8 @@ const of = (name: string, exit: number, expected: Partial<Answer>, more: Partial
   ...more,
 });
 /** A module with a configuration of the same name. */
-const alone = (name: string, exit: number, expected: Partial<Answer>): Recorded => of(name, exit, expected, { module: name });
+const alone = (name: string, exit: number, expected: Partial<Answer>): Recorded =>
+  of(name, exit, expected, { module: name });
 
 const all = { generated: 137, distinct: 79, depth: 7 };
 
@@ -38,14 +44,23 @@ export const RECORDED: readonly Recorded[] = [
   of('ok', 0, { verdict: 'ok', complete: true, ...all }),
   of('live', 0, { verdict: 'ok', complete: true, ...all }),
   of('talks', 0, { verdict: 'ok', complete: true, distinct: 11 }),
-  of('none', 0, { verdict: 'incomplete', message: 'nothing was checked: the initial predicate has no solution' }),
+  of('none', 0, {
+    verdict: 'incomplete',
+    message: 'nothing was checked: the initial predicate has no solution',
+  }),
   of('safety', 12, { verdict: 'safety', property: 'Few', generated: 4, distinct: 4, depth: 2 }),
   of('initial', 12, { verdict: 'safety', property: 'StartsFull' }),
   of('action', 13, { verdict: 'safety', property: 'Never', generated: 9, distinct: 9, depth: 3 }),
   of('property-initial', 13, { verdict: 'safety', property: 'StartsFull' }),
   of('deadlock', 11, { verdict: 'deadlock', generated: 2, distinct: 2, depth: 2 }),
   of('stuttering', 13, { verdict: 'liveness', property: 'Comes', ...all }),
-  of('lasso', 13, { verdict: 'liveness', property: 'Settles', generated: 3, distinct: 2, depth: 2 }),
+  of('lasso', 13, {
+    verdict: 'liveness',
+    property: 'Settles',
+    generated: 3,
+    distinct: 2,
+    depth: 2,
+  }),
   of('assert', 14, { verdict: 'error' }),
   of('evaluation', 75, { verdict: 'error' }),
   of('half', 75, { verdict: 'error' }),
@@ -59,9 +74,17 @@ export const RECORDED: readonly Recorded[] = [
   of('config', 151, { verdict: 'error' }),
   of('configsyntax', 255, { verdict: 'error' }),
   of('missing', 151, { verdict: 'error' }),
-  alone('Assumes', 10, { verdict: 'assumption', property: 'Wrong', message: 'Assumption Wrong is false' }),
+  alone('Assumes', 10, {
+    verdict: 'assumption',
+    property: 'Wrong',
+    message: 'Assumption Wrong is false',
+  }),
   alone('AssumeError', 10, { verdict: 'assumption', property: 'Odd' }),
-  alone('Refines', 13, { verdict: 'safety', property: 'Grows', message: 'Action property Grows is violated' }),
+  alone('Refines', 13, {
+    verdict: 'safety',
+    property: 'Grows',
+    message: 'Action property Grows is violated',
+  }),
   alone('Constant', 0, { verdict: 'ok', complete: true }),
   alone('Syntax', 150, { verdict: 'error' }),
   alone('Unknown', 150, { verdict: 'error' }),
@@ -79,12 +102,27 @@ export const RECORDED: readonly Recorded[] = [
     },
     { config: 'ok', ask: { coverage: true } },
   ),
-  of('simulate', 0, { verdict: 'ok', complete: false, runs: 5, seed: 1 }, { ask: { simulate: { runs: 5, depth: 6, seed: 1 } } }),
-  of('simulate-deadlock', 11, { verdict: 'deadlock' }, { config: 'deadlock', ask: { simulate: { runs: 5, depth: 6, seed: 1 } } }),
+  of(
+    'simulate',
+    0,
+    { verdict: 'ok', complete: false, runs: 5, seed: 1 },
+    { ask: { simulate: { runs: 5, depth: 6, seed: 1 } } },
+  ),
+  of(
+    'simulate-deadlock',
+    11,
+    { verdict: 'deadlock' },
+    { config: 'deadlock', ask: { simulate: { runs: 5, depth: 6, seed: 1 } } },
+  ),
 ];
 
 export function questionOf({ module, config, ask }: Recorded): Question {
-  return { spec: join(root, 'specs', `${module}.tla`), config: join(root, 'specs', `${config}.cfg`), libraries: [], ...ask };
+  return {
+    spec: join(root, 'specs', `${module}.tla`),
+    config: join(root, 'specs', `${config}.cfg`),
+    libraries: [],
+    ...ask,
+  };
 }
 
 export const SPECS: string = join(root, 'specs');
@@ -97,12 +135,23 @@ export function linesOf({ name }: Recorded): readonly string[] {
 }
 
 /** The answer to a run that wrote these lines. @throws EngineFailure */
-export function answerTo(lines: readonly string[], exit: number, question: Question, model?: Model): Answer {
+export function answerTo(
+  lines: readonly string[],
+  exit: number,
+  question: Question,
+  model?: Model,
+): Answer {
   const transcript = new Transcript(question);
   const reader = new MessageReader(transcript);
   for (const line of lines) reader.read(line);
   const ended = { exit, signal: undefined, cut: undefined, seconds: 1 };
-  return answerOf(question, model, { transcript, garbled: reader.close(), ended, tail: '' }, 'recorded', '/nowhere');
+  return answerOf(
+    question,
+    model,
+    { transcript, garbled: reader.close(), ended, tail: '' },
+    'recorded',
+    '/nowhere',
+  );
 }
 
 export async function modelOf(recorded: Recorded): Promise<Model | undefined> {

@@ -7,7 +7,10 @@ describe('a state', () => {
   it('the trace parser reads the value of each variable in a printed state', () => {
     const heap = new Heap();
     const state = readState(heap, '/\\ b = <<p1>>\n/\\ a = {}\n', 'state 1');
-    expect([...state].map(([name, id]) => `${name} = ${heap.toText(id)}`)).toEqual(['b = <<p1>>', 'a = {}']);
+    expect([...state].map(([name, id]) => `${name} = ${heap.toText(id)}`)).toEqual([
+      'b = <<p1>>',
+      'a = {}',
+    ]);
   });
 
   it('the trace parser reads blank text as a state with no variables', () => {
@@ -16,7 +19,9 @@ describe('a state', () => {
 
   it('the trace parser rejects a state with trailing text or an invalid value', () => {
     const read = (text: string) => (): unknown => readState(new Heap(), text, 'state 3');
-    expect(read('/\\ a = 1\n/\\ b = 2 c')).toThrow(/^state 3:2:10: unexpected "c" where the end is expected$/);
+    expect(read('/\\ a = 1\n/\\ b = 2 c')).toThrow(
+      /^state 3:2:10: unexpected "c" where the end is expected$/,
+    );
     expect(read('/\\ a = {1, "x"}')).toThrow(/^state 3:1:8: Cannot compare/);
   });
 });
@@ -27,7 +32,10 @@ describe('an action', () => {
   it("the trace parser reads an action's name and parameters", () => {
     const heap = new Heap();
     const action = readAction(heap, `<Step(p1,"a,b") ${place}`);
-    expect([action?.name, action?.parameters.map((id) => heap.toText(id))]).toEqual(['Step', ['p1', '"a,b"']]);
+    expect([action?.name, action?.parameters.map((id) => heap.toText(id))]).toEqual([
+      'Step',
+      ['p1', '"a,b"'],
+    ]);
   });
 
   it.each(['', `<Action ${place}`, `<Step(LAMBDA x : x) ${place}`, `<Step({1, "a"}) ${place}`])(

@@ -39,6 +39,8 @@ it.for([
 ] as const)(
   'TLC can miss liveness violations under a VIEW, so all properties count as unchecked if Lockstep cannot tell which are liveness (%s)',
   ([config, expected]) => {
-    expect(uncheckedByTlc(parseConfig({ path: 'Token.cfg', text: config }), undefined, false)?.unchecked).toEqual(expected);
+    expect(
+      uncheckedByTlc(parseConfig({ path: 'Token.cfg', text: config }), undefined, false)?.unchecked,
+    ).toEqual(expected);
   },
 );

@@ -1,6 +1,15 @@
 import { spawnSync } from 'node:child_process';
 import { createHash, randomUUID } from 'node:crypto';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
@@ -28,12 +37,24 @@ afterEach(async () => {
 function pinned(bytes: Buffer, more: Partial<PinnedTool> = {}): PinnedTool {
   const sha256 = digest(bytes);
   const files = { 'tool.jar': sha256 };
-  return { title: 'Tool', version: '1', url: server.url, sha256, size: bytes.length, java: 11, unpack: 'file', files, note: '', ...more };
+  return {
+    title: 'Tool',
+    version: '1',
+    url: server.url,
+    sha256,
+    size: bytes.length,
+    java: 11,
+    unpack: 'file',
+    files,
+    note: '',
+    ...more,
+  };
 }
 
 /** The folder's entries other than the installed tool. */
 const leftovers = (): readonly string[] => readdirSync(folder).filter((name) => name !== 'tlc-1');
-const received = (): number => Math.max(0, ...leftovers().map((name) => statSync(join(folder, name)).size));
+const received = (): number =>
+  Math.max(0, ...leftovers().map((name) => statSync(join(folder, name)).size));
 const target = (): string => join(folder, 'tlc-1');
 
 interface Attempt {
@@ -43,7 +64,10 @@ interface Attempt {
 
 async function install(tool: PinnedTool, options: InstallOptions = {}): Promise<Attempt> {
   const notes: string[] = [];
-  const { done } = await installTool('tlc', tool, folder, { ...options, onNote: (text) => notes.push(text) });
+  const { done } = await installTool('tlc', tool, folder, {
+    ...options,
+    onNote: (text) => notes.push(text),
+  });
   return { done, notes };
 }
 
@@ -64,7 +88,9 @@ const serve = (behave: Behaviour): void => {
 describe('a download', () => {
   it('installing the same tool twice downloads it only once', async () => {
     const seen: number[] = [];
-    expect((await install(pinned(jar), { onProgress: (received) => seen.push(received) })).done).toBe('installed');
+    expect(
+      (await install(pinned(jar), { onProgress: (received) => seen.push(received) })).done,
+    ).toBe('installed');
     expect(readFileSync(join(target(), 'tool.jar')).equals(jar)).toBe(true);
     expect(seen.at(-1)).toBe(jar.length);
     expect((await install(pinned(jar))).done).toBe('already there');
@@ -102,7 +128,9 @@ describe('a download', () => {
 
   it('the installer rejects a short download even if the response ends cleanly', async () => {
     serve((_, response) => void response.writeHead(200).end(jar.subarray(0, 5000)));
-    expect(await refusal(pinned(jar))).toContain('it ended after 5000 of 200000 bytes. 5000 bytes are kept');
+    expect(await refusal(pinned(jar))).toContain(
+      'it ended after 5000 of 200000 bytes. 5000 bytes are kept',
+    );
     const { size: _, ...unknown } = pinned(jar);
     rmSync(folder, { recursive: true });
     expect(await refusal(unknown)).toContain('its SHA-256 is');
@@ -138,7 +166,9 @@ describe('a download', () => {
 
 describe('an interrupted download', () => {
   it('the installer resumes a dropped download if the server supports range requests', async () => {
-    serve((request, response, n) => (n < 2 ? dying(jar, 60_000, received) : ranged(jar))(request, response, n));
+    serve((request, response, n) =>
+      (n < 2 ? dying(jar, 60_000, received) : ranged(jar))(request, response, n),
+    );
     const { done, notes } = await install(pinned(jar));
     expect(done).toBe('installed');
     expect(server.ranges).toEqual(['', 'bytes=60000-', 'bytes=120000-']);
@@ -147,16 +177,22 @@ describe('an interrupted download', () => {
   });
 
   it('the installer restarts a dropped download if the server ignores range requests', async () => {
-    serve((request, response, n) => (n === 0 ? dying(jar, 60_000, received) : whole(jar))(request, response, n));
+    serve((request, response, n) =>
+      (n === 0 ? dying(jar, 60_000, received) : whole(jar))(request, response, n),
+    );
     expect((await install(pinned(jar))).done).toBe('installed');
     expect(server.ranges).toEqual(['', 'bytes=60000-']);
   });
 
   it('after a download fails at 60,000 bytes, running the installer again resumes from that byte', async () => {
     serve((request, response, n) =>
-      (n === 0 ? dying(jar, 60_000, received) : (_: unknown, r: typeof response) => void r.destroy())(request, response, n),
+      (n === 0
+        ? dying(jar, 60_000, received)
+        : (_: unknown, r: typeof response) => void r.destroy())(request, response, n),
     );
-    expect(await refusal(pinned(jar))).toContain('60000 bytes are kept; run the same command to resume');
+    expect(await refusal(pinned(jar))).toContain(
+      '60000 bytes are kept; run the same command to resume',
+    );
     expect(existsSync(target())).toBe(false);
     serve(ranged(jar));
     const { done, notes } = await install(pinned(jar));
@@ -208,15 +244,18 @@ describe('an interrupted download', () => {
   it.each([
     ['has the wrong contents', jar.length - 1],
     ['is too long', jar.length + 5],
-  ])('the installer downloads from the start if a partly downloaded file is unusable (the file %s)', async (_, length) => {
-    serve(ranged(jar));
-    partial(Buffer.alloc(length, 7), ended());
-    const { done, notes } = await install(pinned(jar));
-    expect(done).toBe('installed');
-    expect(notes.join()).toContain(length < jar.length ? 'does not match' : 'are already here');
-    expect(server.ranges.at(-1)).toBe('');
-    expect(readFileSync(join(target(), 'tool.jar')).equals(jar)).toBe(true);
-  });
+  ])(
+    'the installer downloads from the start if a partly downloaded file is unusable (the file %s)',
+    async (_, length) => {
+      serve(ranged(jar));
+      partial(Buffer.alloc(length, 7), ended());
+      const { done, notes } = await install(pinned(jar));
+      expect(done).toBe('installed');
+      expect(notes.join()).toContain(length < jar.length ? 'does not match' : 'are already here');
+      expect(server.ranges.at(-1)).toBe('');
+      expect(readFileSync(join(target(), 'tool.jar')).equals(jar)).toBe(true);
+    },
+  );
 });
 
 describe('--from', () => {
@@ -228,8 +267,12 @@ describe('--from', () => {
     expect(leftovers()).toEqual(['mine.jar']);
     rmSync(target(), { recursive: true });
     writeFileSync(from, jar.subarray(1));
-    expect(await refusal(pinned(jar), { from })).toContain(`${from} is not Tool 1: it has 199999 bytes and must have 200000`);
-    expect(await refusal(pinned(jar), { from: join(folder, 'gone') })).toContain('there is no such file');
+    expect(await refusal(pinned(jar), { from })).toContain(
+      `${from} is not Tool 1: it has 199999 bytes and must have 200000`,
+    );
+    expect(await refusal(pinned(jar), { from: join(folder, 'gone') })).toContain(
+      'there is no such file',
+    );
     expect(leftovers()).toEqual(['mine.jar']);
     expect(existsSync(target())).toBe(false);
   });
@@ -308,10 +351,19 @@ describe('an archive', () => {
   const hostile: Readonly<Record<string, readonly [Entry, string]>> = {
     '".." in a file name': [{ name: 'tool-1/../../out', text: 'x' }, 'leads out of its folder'],
     'an absolute name': [{ name: '/tmp/out', text: 'x' }, 'leads out of its folder'],
-    '".." and backslashes in a file name': [{ name: 'tool-1/..\\..\\out', text: 'x' }, 'leads out of its folder'],
+    '".." and backslashes in a file name': [
+      { name: 'tool-1/..\\..\\out', text: 'x' },
+      'leads out of its folder',
+    ],
     '".." in a folder name': [{ name: 'tool-1/../..', type: '5' }, 'leads out of its folder'],
-    'a symbolic link': [{ name: 'tool-1/lib', type: '2', link: '/etc' }, 'neither a file nor a folder'],
-    'a hard link': [{ name: 'tool-1/lib', type: '1', link: '../../x' }, 'neither a file nor a folder'],
+    'a symbolic link': [
+      { name: 'tool-1/lib', type: '2', link: '/etc' },
+      'neither a file nor a folder',
+    ],
+    'a hard link': [
+      { name: 'tool-1/lib', type: '1', link: '../../x' },
+      'neither a file nor a folder',
+    ],
     'a device': [{ name: 'tool-1/null', type: '3' }, 'neither a file nor a folder'],
     'one name twice': [launcher, 'cannot be written'],
   };
@@ -325,16 +377,28 @@ describe('an archive', () => {
 
   it('the installer rejects a corrupt archive, and leaves no files', async () => {
     const good = tgz([launcher]);
-    expect(await refusal(tool(gzipSync(gunzipSync(good).subarray(0, 515))))).toContain('The archive is damaged');
-    expect(await refusal(tool(tgz([launcher], Buffer.alloc(512, 1))))).toContain('The archive is damaged');
-    expect(await refusal(tool(good.subarray(0, good.length - 12)))).toContain('The archive is damaged');
-    expect(await refusal(tool(Buffer.from('no archive at all')))).toContain('The archive is damaged');
+    expect(await refusal(tool(gzipSync(gunzipSync(good).subarray(0, 515))))).toContain(
+      'The archive is damaged',
+    );
+    expect(await refusal(tool(tgz([launcher], Buffer.alloc(512, 1))))).toContain(
+      'The archive is damaged',
+    );
+    expect(await refusal(tool(good.subarray(0, good.length - 12)))).toContain(
+      'The archive is damaged',
+    );
+    expect(await refusal(tool(Buffer.from('no archive at all')))).toContain(
+      'The archive is damaged',
+    );
     expect(readdirSync(folder)).toEqual([]);
   });
 
   it('the installer rejects an archive whose required file is missing or has a wrong checksum', async () => {
-    expect(await refusal(tool(tgz([{ name: 'tool-1/other', text: 'x' }])))).toContain('does not hold what it must: there is no bin/tool');
-    expect(await refusal(tool(tgz([{ ...launcher, text: 'other' }])))).toContain('the SHA-256 of bin/tool is');
+    expect(await refusal(tool(tgz([{ name: 'tool-1/other', text: 'x' }])))).toContain(
+      'does not hold what it must: there is no bin/tool',
+    );
+    expect(await refusal(tool(tgz([{ ...launcher, text: 'other' }])))).toContain(
+      'the SHA-256 of bin/tool is',
+    );
     expect(readdirSync(folder)).toEqual([]);
   });
 });

@@ -2,7 +2,14 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { enginesFolder, inPath, locateApalache, locateTlc, pinnedTools, TOOL_NAMES } from '../../../../conformance/engines/tools/locate.ts';
+import {
+  enginesFolder,
+  inPath,
+  locateApalache,
+  locateTlc,
+  pinnedTools,
+  TOOL_NAMES,
+} from '../../../../conformance/engines/tools/locate.ts';
 
 let folder: string;
 beforeEach(() => {
@@ -19,7 +26,10 @@ function files(...names: readonly string[]): string {
   return join(folder, names[0] ?? '');
 }
 
-const env = (variables: Readonly<Record<string, string>>) => ({ LOCKSTEP_ENGINES: join(folder, 'engines'), ...variables });
+const env = (variables: Readonly<Record<string, string>>) => ({
+  LOCKSTEP_ENGINES: join(folder, 'engines'),
+  ...variables,
+});
 
 describe('the lock file', () => {
   it('the list of pinned TLC and Apalache releases gives each a download URL, a Java version and checksums', () => {
@@ -31,7 +41,8 @@ describe('the lock file', () => {
       expect(tool.url).toContain(`v${tool.version}/`);
       expect(tool.java).toBeGreaterThanOrEqual(8);
       expect(['file', 'tgz']).toContain(tool.unpack);
-      for (const digest of [tool.sha256, ...Object.values(tool.files)]) expect(digest).toMatch(/^[0-9a-f]{64}$/);
+      for (const digest of [tool.sha256, ...Object.values(tool.files)])
+        expect(digest).toMatch(/^[0-9a-f]{64}$/);
     }
     // The jar is not unpacked, so the download and the installed file have the same digest.
     expect(Object.values(lock.tlc.files)).toEqual([lock.tlc.sha256]);
@@ -50,9 +61,9 @@ describe('locating TLC', () => {
     const path = [jar, join(folder, 'lib', '*'), join(folder, 'a')].join(delimiter);
     expect(locateTlc(env({ TLA2TOOLS_JAR: path }))?.path).toBe(path);
     for (const missing of ['gone.jar', 'gone/*'])
-      expect(() => locateTlc(env({ TLA2TOOLS_JAR: `${jar}${delimiter}${join(folder, missing)}` }))).toThrow(
-        `TLA2TOOLS_JAR names ${join(folder, missing)}: there is no such file or folder`,
-      );
+      expect(() =>
+        locateTlc(env({ TLA2TOOLS_JAR: `${jar}${delimiter}${join(folder, missing)}` })),
+      ).toThrow(`TLA2TOOLS_JAR names ${join(folder, missing)}: there is no such file or folder`);
   });
 
   it('the TLC that Lockstep installed is preferred to one in PATH, and other installed versions are ignored', () => {
@@ -74,9 +85,14 @@ describe('locating Apalache', () => {
   it('the tool lookup finds Apalache through APALACHE_HOME, which must contain its jar', () => {
     files('home/bin/apalache-mc');
     const APALACHE_HOME = join(folder, 'home');
-    expect(() => locateApalache(env({ APALACHE_HOME }))).toThrow(`APALACHE_HOME names ${APALACHE_HOME}, which holds no lib/apalache.jar`);
+    expect(() => locateApalache(env({ APALACHE_HOME }))).toThrow(
+      `APALACHE_HOME names ${APALACHE_HOME}, which holds no lib/apalache.jar`,
+    );
     files('home/lib/apalache.jar');
-    expect(locateApalache(env({ APALACHE_HOME }))).toEqual({ path: APALACHE_HOME, origin: 'APALACHE_HOME' });
+    expect(locateApalache(env({ APALACHE_HOME }))).toEqual({
+      path: APALACHE_HOME,
+      origin: 'APALACHE_HOME',
+    });
   });
 
   it('the Apalache that Lockstep installed is preferred to an Apalache in PATH, unless its jar is missing', () => {
@@ -85,7 +101,10 @@ describe('locating Apalache', () => {
     const PATH = join(folder, 'bin');
     expect(locateApalache(env({ PATH }))).toEqual({ path: launcher, origin: 'PATH' });
     files(`engines/apalache-${version}/lib/apalache.jar`);
-    expect(locateApalache(env({ PATH }))).toEqual({ path: join(folder, 'engines', `apalache-${version}`), origin: 'installed' });
+    expect(locateApalache(env({ PATH }))).toEqual({
+      path: join(folder, 'engines', `apalache-${version}`),
+      origin: 'installed',
+    });
   });
 
   it('the tool lookup returns undefined if Apalache is not installed', () => {
@@ -98,6 +117,8 @@ describe('the folder of the engines', () => {
   it("TLC and Apalache are installed in the folder that LOCKSTEP_ENGINES names, or by default in the user's cache folder", () => {
     expect(enginesFolder({ LOCKSTEP_ENGINES: folder })).toBe(folder);
     expect(enginesFolder({ XDG_CACHE_HOME: folder })).toBe(join(folder, 'lockstep', 'engines'));
-    expect(enginesFolder({ LOCKSTEP_ENGINES: '', XDG_CACHE_HOME: '' })).toMatch(/\.cache[/\\]lockstep[/\\]engines$/);
+    expect(enginesFolder({ LOCKSTEP_ENGINES: '', XDG_CACHE_HOME: '' })).toMatch(
+      /\.cache[/\\]lockstep[/\\]engines$/,
+    );
   });
 });

@@ -58,7 +58,10 @@ export const ranged =
     response.end(bytes.subarray(from));
   };
 
-/** Announces the whole file, sends `count` bytes of the requested range, and closes the connection once the client has `received` them. */
+/**
+ * Announces the whole file, sends `count` bytes of the requested range, and closes the connection
+ * once the client has `received` them.
+ */
 export const dying =
   (bytes: Buffer, count: number, received: () => number): Behaviour =>
   (request, response) => {

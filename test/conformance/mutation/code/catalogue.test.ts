@@ -8,7 +8,10 @@ import { multiPaxosMutants } from '../../../../conformance/bindings/multi-paxos/
 import { multiPaxosSnapshotsMutants } from '../../../../conformance/bindings/multi-paxos/mutants-snapshots.ts';
 import { catalogues } from '../../../../conformance/bindings/mutants.ts';
 import { paxosMutants } from '../../../../conformance/bindings/paxos/mutants.ts';
-import { pullRaftMutants, pullRaftProperties } from '../../../../conformance/bindings/pull-raft/mutants.ts';
+import {
+  pullRaftMutants,
+  pullRaftProperties,
+} from '../../../../conformance/bindings/pull-raft/mutants.ts';
 import { raftMutants, raftProperties } from '../../../../conformance/bindings/raft/mutants.ts';
 import { storageMutants } from '../../../../conformance/bindings/storage/mutants.ts';
 import { type Mutant, modelsFor } from '../../../../conformance/mutation/catalogue.ts';
@@ -38,83 +41,118 @@ function constantOf(name: string): Plain {
   return /^Max(Entries|Index|Configs|Appends|Refusals)$/.test(name) ? 0 : [];
 }
 
-describe.each(catalogues.map((c) => [c.protocol, c] as const))('the mutants of %s', (_, catalogue) => {
-  it("mutant ids are unique within each protocol's list of mutants", () => {
-    expect(new Set(catalogue.mutants.map((m) => m.id)).size).toBe(catalogue.mutants.length);
-  });
+describe.each(catalogues.map((c) => [c.protocol, c] as const))(
+  'the mutants of %s',
+  (_, catalogue) => {
+    it("mutant ids are unique within each protocol's list of mutants", () => {
+      expect(new Set(catalogue.mutants.map((m) => m.id)).size).toBe(catalogue.mutants.length);
+    });
 
-  it("each protocol's list of mutants includes a harmless change as a control", () => {
-    expect(catalogue.mutants.some((m) => m.control === true)).toBe(true);
-  });
+    it("each protocol's list of mutants includes a harmless change as a control", () => {
+      expect(catalogue.mutants.some((m) => m.control === true)).toBe(true);
+    });
 
-  it("every model that a mutant refers to by name is in its protocol's list of models", () => {
-    // The small model of Paxos is itself a default.
-    expect(catalogue.models.map((m) => m.size)).toContain('default');
-    expect(catalogue.models.filter((m) => m.size === 'small' || (m.name === 'small' && m.size === 'default'))).not.toEqual([]);
-    const names = catalogue.models.map((m) => m.name);
-    expect(new Set(names).size).toBe(names.length);
-    for (const { model } of catalogue.mutants) if (model !== undefined) expect(names).toContain(model);
-  });
+    it("every model that a mutant refers to by name is in its protocol's list of models", () => {
+      // The small model of Paxos is itself a default.
+      expect(catalogue.models.map((m) => m.size)).toContain('default');
+      expect(
+        catalogue.models.filter(
+          (m) => m.size === 'small' || (m.name === 'small' && m.size === 'default'),
+        ),
+      ).not.toEqual([]);
+      const names = catalogue.models.map((m) => m.name);
+      expect(new Set(names).size).toBe(names.length);
+      for (const { model } of catalogue.mutants)
+        if (model !== undefined) expect(names).toContain(model);
+    });
 
-  it('every specification and .cfg file that a list of mutants refers to exists', () => {
-    const stories = catalogue.mutants.flatMap(({ story }) => (story === undefined ? [] : [story.spec, story.config]));
-    const configs = catalogue.models.map((m) => join(dirname(catalogue.spec), m.config));
-    for (const file of [catalogue.spec, ...configs, ...stories])
-      expect({ file, isThere: existsSync(join(root, file)) }).toMatchObject({ isThere: true });
-  });
-});
+    it('every specification and .cfg file that a list of mutants refers to exists', () => {
+      const stories = catalogue.mutants.flatMap(({ story }) =>
+        story === undefined ? [] : [story.spec, story.config],
+      );
+      const configs = catalogue.models.map((m) => join(dirname(catalogue.spec), m.config));
+      for (const file of [catalogue.spec, ...configs, ...stories])
+        expect({ file, isThere: existsSync(join(root, file)) }).toMatchObject({ isThere: true });
+    });
+  },
+);
 
 describe('the catalogue of Paxos', () => {
   it('the Paxos mutants have the ids X1 to X12, and only X12 is marked as harmless', () => {
-    expect(paxosMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 12 }, (_, i) => `X${i + 1}`));
-    expect(paxosMutants.mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual(['X12']);
+    expect(paxosMutants.mutants.map((m) => m.id)).toEqual(
+      Array.from({ length: 12 }, (_, i) => `X${i + 1}`),
+    );
+    expect(paxosMutants.mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual([
+      'X12',
+    ]);
   });
 });
 
 describe('the catalogue of MultiPaxos', () => {
   it('the MultiPaxos mutants have the ids M1 to M23, and M12 is marked as harmless', () => {
-    expect(multiPaxosMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 23 }, (_, i) => `M${i + 1}`));
-    expect(multiPaxosMutants.mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual(['M12']);
-    for (const [n, mutant] of multiPaxosMutants.mutants.slice(0, 11).entries()) expect(mutant.why).toContain(`(X${n + 1})`);
+    expect(multiPaxosMutants.mutants.map((m) => m.id)).toEqual(
+      Array.from({ length: 23 }, (_, i) => `M${i + 1}`),
+    );
+    expect(multiPaxosMutants.mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual([
+      'M12',
+    ]);
+    for (const [n, mutant] of multiPaxosMutants.mutants.slice(0, 11).entries())
+      expect(mutant.why).toContain(`(X${n + 1})`);
   });
 });
 
 describe('the catalogue of MultiPaxos with snapshots', () => {
   it('the MultiPaxos snapshot mutants have the ids N1 to N7, and N7 is marked as harmless', () => {
-    expect(multiPaxosSnapshotsMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 7 }, (_, i) => `N${i + 1}`));
-    expect(multiPaxosSnapshotsMutants.mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual(['N7']);
+    expect(multiPaxosSnapshotsMutants.mutants.map((m) => m.id)).toEqual(
+      Array.from({ length: 7 }, (_, i) => `N${i + 1}`),
+    );
+    expect(
+      multiPaxosSnapshotsMutants.mutants.filter((m) => m.control === true).map((m) => m.id),
+    ).toEqual(['N7']);
   });
 });
 
 describe('the catalogue of Raft', () => {
   it('the Raft mutants have the ids R1 to R56', () => {
-    expect(raftMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 56 }, (_, i) => `R${i + 1}`));
+    expect(raftMutants.mutants.map((m) => m.id)).toEqual(
+      Array.from({ length: 56 }, (_, i) => `R${i + 1}`),
+    );
   });
 
   it('each Raft bug names an existing property that it violates', () => {
     const { states, steps, enabled = {}, reachable = {} } = raftProperties(constantOf);
     const known = Object.keys({ ...states, ...steps, ...enabled, ...reachable });
-    for (const { control, breaks } of raftMutants.mutants) if (control !== true) expect(known).toContain(breaks);
+    for (const { control, breaks } of raftMutants.mutants)
+      if (control !== true) expect(known).toContain(breaks);
   });
 });
 
 describe('the catalogue of pull-based Raft', () => {
   it('the pull-based Raft mutants have the ids P1 to P19, and P16 is marked as harmless', () => {
-    expect(pullRaftMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 19 }, (_, i) => `P${i + 1}`));
-    expect(pullRaftMutants.mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual(['P16']);
+    expect(pullRaftMutants.mutants.map((m) => m.id)).toEqual(
+      Array.from({ length: 19 }, (_, i) => `P${i + 1}`),
+    );
+    expect(pullRaftMutants.mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual([
+      'P16',
+    ]);
   });
 
   it('each pull-based Raft bug names an existing property that it violates', () => {
     const { states, steps, enabled = {}, reachable = {} } = pullRaftProperties(constantOf);
     const known = Object.keys({ ...states, ...steps, ...enabled, ...reachable });
-    for (const { control, breaks } of pullRaftMutants.mutants) if (control !== true) expect(known).toContain(breaks);
+    for (const { control, breaks } of pullRaftMutants.mutants)
+      if (control !== true) expect(known).toContain(breaks);
   });
 });
 
 describe('the catalogue of clients', () => {
   it('the client mutants have the ids C1 to C20, and C17 is marked as harmless', () => {
-    expect(clientMutants.mutants.map((m) => m.id)).toEqual(Array.from({ length: 20 }, (_, i) => `C${i + 1}`));
-    expect(clientMutants.mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual(['C17']);
+    expect(clientMutants.mutants.map((m) => m.id)).toEqual(
+      Array.from({ length: 20 }, (_, i) => `C${i + 1}`),
+    );
+    expect(clientMutants.mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual([
+      'C17',
+    ]);
   });
 });
 
@@ -124,13 +162,22 @@ describe('the catalogues of storage', () => {
   it('the storage mutants have the ids S1 to S16, and S9, S13 and S16 are marked as harmless', () => {
     const ids = mutants.map((m) => m.id).sort((a, b) => Number(a.slice(1)) - Number(b.slice(1)));
     expect(ids).toEqual(Array.from({ length: 16 }, (_, i) => `S${i + 1}`));
-    expect(mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual(['S9', 'S13', 'S16']);
+    expect(mutants.filter((m) => m.control === true).map((m) => m.id)).toEqual([
+      'S9',
+      'S13',
+      'S16',
+    ]);
   });
 
   it('each storage bug names an existing invariant that it violates', () => {
-    const known = [logFile.invariants, pageStore.invariants, raftOnDisk.invariants].map((all) => Object.keys(all));
-    const ofPart = storageMutants.map((c) => c.mutants.filter((m) => m.control !== true).map((m) => m.breaks));
-    for (const [n, breaks] of ofPart.entries()) expect(known[n]).toEqual(expect.arrayContaining([...breaks]));
+    const known = [logFile.invariants, pageStore.invariants, raftOnDisk.invariants].map((all) =>
+      Object.keys(all),
+    );
+    const ofPart = storageMutants.map((c) =>
+      c.mutants.filter((m) => m.control !== true).map((m) => m.breaks),
+    );
+    for (const [n, breaks] of ofPart.entries())
+      expect(known[n]).toEqual(expect.arrayContaining([...breaks]));
   });
 });
 
@@ -139,12 +186,23 @@ describe('the models of a mutant', () => {
   it.each([
     ['the standard models by default', {}, usual],
     ['its own model first', { model: 'default' }, ['default', 'small']],
-    ['its own model first, even if that model is large', { model: 'large' }, ['large', 'small', 'default']],
-    ['only its own model if it is a control', { model: 'large', control: true } as const, ['large']],
+    [
+      'its own model first, even if that model is large',
+      { model: 'large' },
+      ['large', 'small', 'default'],
+    ],
+    [
+      'only its own model if it is a control',
+      { model: 'large', control: true } as const,
+      ['large'],
+    ],
     ['the standard models if it is a control without a model', { control: true } as const, usual],
-  ])('a mutant is checked first on the model assigned to it, or on the default models if it has none (case: %s)', (_, changes, models) => {
-    expect(modelsFor({ ...planted, ...changes }, usual)).toEqual(models);
-  });
+  ])(
+    'a mutant is checked first on the model assigned to it, or on the default models if it has none (case: %s)',
+    (_, changes, models) => {
+      expect(modelsFor({ ...planted, ...changes }, usual)).toEqual(models);
+    },
+  );
 });
 
 describe('a run', () => {
@@ -162,16 +220,27 @@ describe('a run', () => {
 
   it.each([
     ['no longer matches the source', { ...planted, find: 'not there' }, StaleMutant],
-    ['edits a file that the protocol does not use', { ...planted, file: 'src/system/lift.ts' }, StaleMutant],
-    ['has a syntax error', { ...planted, find: 'export function Phase1a(', replace: 'export function (' }, MutationSetupError],
-  ])('mutation testing throws before it checks any model if a mutant is invalid (the mutant %s)', async (_, mutant, error) => {
-    await expect(run(mutant)).rejects.toThrow(error);
-  });
+    [
+      'edits a file that the protocol does not use',
+      { ...planted, file: 'src/system/lift.ts' },
+      StaleMutant,
+    ],
+    [
+      'has a syntax error',
+      { ...planted, find: 'export function Phase1a(', replace: 'export function (' },
+      MutationSetupError,
+    ],
+  ])(
+    'mutation testing throws before it checks any model if a mutant is invalid (the mutant %s)',
+    async (_, mutant, error) => {
+      await expect(run(mutant)).rejects.toThrow(error);
+    },
+  );
 
   it('mutation testing reports a missing source file by name', async () => {
-    await expect(readSources(root, { ...paxosMutants, entry: 'src/paxos/nothing.ts' })).rejects.toThrow(
-      /Cannot read the source .*nothing\.ts/,
-    );
+    await expect(
+      readSources(root, { ...paxosMutants, entry: 'src/paxos/nothing.ts' }),
+    ).rejects.toThrow(/Cannot read the source .*nothing\.ts/);
   });
 });
 
@@ -183,7 +252,10 @@ describe('a copy', () => {
     // Looks only for this copy, because other tests make copies concurrently.
     const [folder = ''] = /^.*lockstep-mutant-[^/\\]+/.exec(fileURLToPath(copy.url)) ?? [];
     expect(existsSync(folder)).toBe(true);
-    const opened = (await paxosMutants.subject(async () => import(copy.url))).open((s) => [s.mutant.protocol, s.mutant === s.original]);
+    const opened = (await paxosMutants.subject(async () => import(copy.url))).open((s) => [
+      s.mutant.protocol,
+      s.mutant === s.original,
+    ]);
     expect(opened).toEqual(['paxos', false]);
     copy.remove();
     expect(existsSync(folder)).toBe(false);

@@ -9,7 +9,11 @@ import type { GeneratedMutant } from '../../../../conformance/mutation/code/gene
 import { reportOf } from '../../../../conformance/mutation/code/run-node.ts';
 import { withReasons } from '../../../../conformance/mutation/code/select-node.ts';
 import { loadCompiler } from '../../../../conformance/mutation/code/sources-node.ts';
-import { aliveReport, generateAll, projectOf } from '../../../../conformance/mutation/code/survey-node.ts';
+import {
+  aliveReport,
+  generateAll,
+  projectOf,
+} from '../../../../conformance/mutation/code/survey-node.ts';
 import { overall } from '../../../../conformance/mutation/verdict.ts';
 import { colorsFor } from '../../../../conformance/runner/report/colors.ts';
 import { Folder } from '../../cli/support.ts';
@@ -29,7 +33,8 @@ const STEP = `export function Step(s: State, m: Message) {
 }
 `;
 
-const changesOf = (text: string): readonly string[] => mutantsOf(ts, 'step.ts', text).map((m) => `${m.line} ${m.title}`);
+const changesOf = (text: string): readonly string[] =>
+  mutantsOf(ts, 'step.ts', text).map((m) => `${m.line} ${m.title}`);
 
 describe('the mutants of a file', () => {
   it('generated mutants delete or negate a guard, change < to <=, skip an update, or make a value off by one', () => {
@@ -52,7 +57,9 @@ describe('the mutants of a file', () => {
       '1 IsQuorum: a && b becomes (a)',
       '1 IsQuorum: 2 * n > size becomes 2 * n >= size',
     ]);
-    expect(changesOf('const some = quorums.some(holds);')).toEqual(['1 some: quorums.some(holds) becomes quorums.every(holds)']);
+    expect(changesOf('const some = quorums.some(holds);')).toEqual([
+      '1 some: quorums.some(holds) becomes quorums.every(holds)',
+    ]);
   });
 
   it('for each assignment in an immer produce() callback, a mutant is generated that deletes the assignment', () => {
@@ -102,10 +109,15 @@ describe('the mutants of a file', () => {
   });
 
   it('mutant ids survive unrelated edits, and are unique for duplicated code', () => {
-    const ids = (text: string): readonly string[] => mutantsOf(ts, 'step.ts', text).map((m) => m.id);
+    const ids = (text: string): readonly string[] =>
+      mutantsOf(ts, 'step.ts', text).map((m) => m.id);
     const before = ids(STEP);
-    expect(ids(`// More.\nconst more = 1 > 2;\n${STEP.replaceAll('  ', '    ')}`).slice(1)).toEqual(before);
-    const twice = ids(STEP.replace('  return {', '  if (m.term < s.term) return undefined;\n  return {'));
+    expect(ids(`// More.\nconst more = 1 > 2;\n${STEP.replaceAll('  ', '    ')}`).slice(1)).toEqual(
+      before,
+    );
+    const twice = ids(
+      STEP.replace('  return {', '  if (m.term < s.term) return undefined;\n  return {'),
+    );
     expect(new Set(twice).size).toBe(before.length + 3);
     expect(twice).toEqual(expect.arrayContaining([...before]));
   });
@@ -113,7 +125,10 @@ describe('the mutants of a file', () => {
 
 describe('changedLines', () => {
   const git = (...args: readonly string[]): void =>
-    void execFileSync('git', ['-c', 'user.name=t', '-c', 'user.email=t@localhost', ...args], { cwd: folder.path, stdio: 'ignore' });
+    void execFileSync('git', ['-c', 'user.name=t', '-c', 'user.email=t@localhost', ...args], {
+      cwd: folder.path,
+      stdio: 'ignore',
+    });
 
   it('when only code changed since a git commit is mutated, the lines next to a deleted line count as changed', () => {
     folder.write({ 'a b.ts': '1\n2\n3\n4\n5\n6\n', 'same.ts': '1\n' });
@@ -126,30 +141,53 @@ describe('changedLines', () => {
     expect(changed('a b.ts', 1, 3)).toBe(true);
     expect(changed('new.ts', 1, 1)).toBe(true);
     expect(changed('same.ts', 1, 1)).toBe(false);
-    expect(() => changedLines(folder.path, '--output=x')).toThrow('There is no revision --output=x');
+    expect(() => changedLines(folder.path, '--output=x')).toThrow(
+      'There is no revision --output=x',
+    );
   });
 });
 
 describe('lockstep mutate --generated', () => {
   const mutant = async (within: string, before: string, kind: string): Promise<GeneratedMutant> => {
     const { mutants } = await generateAll(projectOf(root, paxosMutants));
-    return mutants.find((m) => m.within === within && m.before === before && m.id.includes(kind)) ?? expect.unreachable(within);
+    return (
+      mutants.find((m) => m.within === within && m.before === before && m.id.includes(kind)) ??
+      expect.unreachable(within)
+    );
   };
-  const run = (...more: readonly string[]) => folder.run(['mutate', 'paxos', '--generated', '--model', 'small', ...more]);
+  const run = (...more: readonly string[]) =>
+    folder.run(['mutate', 'paxos', '--generated', '--model', 'small', ...more]);
 
   it('mutation testing reports killed and surviving mutants, and lists functions that no model runs', async () => {
     const killed = await mutant('Phase1b', 'm.bal <= s.maxBal', 'compare');
     // The small model has too few ballots for two votes to differ.
-    const survivor = await mutant('HighestVotes', 's.promises.every((n) => n.maxVBal <= m.maxVBal)', 'quantifier');
+    const survivor = await mutant(
+      'HighestVotes',
+      's.promises.every((n) => n.maxVBal <= m.maxVBal)',
+      'quantifier',
+    );
     const unjudged = await mutant('Agreement', 'chosen(c, s).length <= 1', 'compare');
-    const { code, out } = await run('--json', '--only', [killed, survivor, unjudged].map((m) => m.id).join());
+    const { code, out } = await run(
+      '--json',
+      '--only',
+      [killed, survivor, unjudged].map((m) => m.id).join(),
+    );
     expect(JSON.parse(out)).toMatchObject({
       verdict: 'survived',
       mutants: [
-        { id: killed.id, verdict: 'killed', models: ['small'], file: killed.file, line: killed.line },
+        {
+          id: killed.id,
+          verdict: 'killed',
+          models: ['small'],
+          file: killed.file,
+          line: killed.line,
+        },
         { id: survivor.id, verdict: 'survived', before: survivor.before },
       ].sort((a, b) => (a.id === survivor.id ? 1 : 0) - (b.id === survivor.id ? 1 : 0)),
-      leftOut: { noProgram: 0, notRun: [{ file: 'src/paxos/invariants.ts', function: 'Agreement', mutants: 1 }] },
+      leftOut: {
+        noProgram: 0,
+        notRun: [{ file: 'src/paxos/invariants.ts', function: 'Agreement', mutants: 1 }],
+      },
     });
     expect(code).toBe(22);
   });
@@ -157,9 +195,18 @@ describe('lockstep mutate --generated', () => {
   it('mutation testing reports "not equivalent" if it kills a mutant that was declared equivalent to the original code', () => {
     const [first, ...others] = withReasons(mutantsOf(ts, 'step.ts', STEP), {});
     if (first === undefined) return expect.unreachable();
-    const [control, second] = withReasons([first, ...others], { equivalent: [{ id: first.id, reason: 'So it seemed.' }] });
+    const [control, second] = withReasons([first, ...others], {
+      equivalent: [{ id: first.id, reason: 'So it seemed.' }],
+    });
     expect([control?.control, second?.control]).toEqual([true, undefined]);
-    const found = { model: 'small', by: 'lockstep: Step', depth: 1, states: 1, violation: undefined, message: undefined };
+    const found = {
+      model: 'small',
+      by: 'lockstep: Step',
+      depth: 1,
+      states: 1,
+      violation: undefined,
+      message: undefined,
+    };
     const report = reportOf(control ?? first, [{ ...found, verdict: 'killed' }], 1, undefined);
     expect(overall([report])).toBe('false-alarm');
     const selection = {
@@ -170,16 +217,25 @@ describe('lockstep mutate --generated', () => {
       all: control ? [control] : [],
       elsewhere: [],
     };
-    const text = generatedText({ ...RUN, verdict: 'false-alarm', reports: [report], generated: [selection] }, STYLE);
-    expect(text).toMatch(/^not equivalent .* step.ts:2\n.*\n {2}lockstep: Step\n {2}listed as equivalent: So it seemed\./);
-    expect(() => withReasons([first], { surviving: [{ id: 'Phase9-no-guard-00000', reason: 'It was there once.' }] })).toThrow(
-      /out of date: .* Phase9-no-guard-00000/,
+    const text = generatedText(
+      { ...RUN, verdict: 'false-alarm', reports: [report], generated: [selection] },
+      STYLE,
     );
+    expect(text).toMatch(
+      /^not equivalent .* step.ts:2\n.*\n {2}lockstep: Step\n {2}listed as equivalent: So it seemed\./,
+    );
+    expect(() =>
+      withReasons([first], {
+        surviving: [{ id: 'Phase9-no-guard-00000', reason: 'It was there once.' }],
+      }),
+    ).toThrow(/out of date: .* Phase9-no-guard-00000/);
   });
 
   it('mutate points out a mutant that is on the list of known survivors but is now killed', () => {
     const all = mutantsOf(ts, 'step.ts', STEP);
-    const [listed = expect.unreachable()] = withReasons(all, { surviving: [{ id: all[0]?.id ?? '', reason: 'Too deep.' }] });
+    const [listed = expect.unreachable()] = withReasons(all, {
+      surviving: [{ id: all[0]?.id ?? '', reason: 'Too deep.' }],
+    });
     const report = {
       ...aliveReport(listed, undefined, []),
       verdict: 'killed',
@@ -188,15 +244,31 @@ describe('lockstep mutate --generated', () => {
       models: ['small'],
       states: 1,
     } as const;
-    const run = { ...RUN, verdict: 'ok', reports: [report], generated: [{ all, elsewhere: [] }] } as const;
-    expect(generatedText(run, STYLE)).toContain('although it is listed as a known survivor: Too deep.');
+    const run = {
+      ...RUN,
+      verdict: 'ok',
+      reports: [report],
+      generated: [{ all, elsewhere: [] }],
+    } as const;
+    expect(generatedText(run, STYLE)).toContain(
+      'although it is listed as a known survivor: Too deep.',
+    );
     expect(generatedDocument(run)).toMatchObject({ listedButKilled: [listed.id] });
   });
 
   it('mutate --only stops searching as soon as the selected mutants are killed', async () => {
     const { id } = await mutant('Phase1b', 'm.bal <= s.maxBal', 'compare');
     // With more workers, another model may kill the mutant first.
-    const { out } = await folder.run(['mutate', 'paxos', '--generated', '--json', '--workers', '1', '--only', id]);
+    const { out } = await folder.run([
+      'mutate',
+      'paxos',
+      '--generated',
+      '--json',
+      '--workers',
+      '1',
+      '--only',
+      id,
+    ]);
     const [report] = JSON.parse(out).mutants;
     expect(report).toMatchObject({ verdict: 'killed', models: ['small'] });
     expect(report.states).toBeLessThan(100);
@@ -204,6 +276,8 @@ describe('lockstep mutate --generated', () => {
 
   it('mutation testing rejects an unknown mutant id, and --since without --generated', async () => {
     expect((await run('--only', 'X1')).err).toMatch(/No mutant X1 can be generated/);
-    expect((await folder.run(['mutate', 'paxos', '--since', 'HEAD'])).err).toMatch(/needs --generated/);
+    expect((await folder.run(['mutate', 'paxos', '--since', 'HEAD'])).err).toMatch(
+      /needs --generated/,
+    );
   });
 });

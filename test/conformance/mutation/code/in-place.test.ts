@@ -61,7 +61,12 @@ it('mutation testing generates mutants in constructors, accessors, arrow fields 
 });
 
 it('when all mutants of a class are compiled into one copy behind a runtime switch, each mutant takes effect once it is switched on', async () => {
-  const { copy, sites, ofMemory } = schemataOf(ts, { texts: new Map([['queue.ts', QUEUE]]) }, mutants, false);
+  const { copy, sites, ofMemory } = schemataOf(
+    ts,
+    { texts: new Map([['queue.ts', QUEUE]]) },
+    mutants,
+    false,
+  );
   const { switch: state } = new Shadows({ sites, ofMemory, alive: [] });
   const use = `return async () => {
     const queue = new Queue(2);
@@ -70,7 +75,10 @@ it('when all mutants of a class are compiled into one copy behind a runtime swit
     queue.clear(); queue.first = 7;
     return JSON.stringify([owners.get(queue), Queue.made, full, queue.items, queue.counts]);
   };`;
-  const run: () => Promise<string> = new Function(SWITCH, `${transpile(ts, 'queue.ts', copy.replace)}\n${use}`)(state);
+  const run: () => Promise<string> = new Function(
+    SWITCH,
+    `${transpile(ts, 'queue.ts', copy.replace)}\n${use}`,
+  )(state);
   const original = await run();
   expect(original).toBe('["me",1,[0,1],[7],[1,1,0]]');
   const results: string[] = [];
@@ -83,7 +91,8 @@ it('when all mutants of a class are compiled into one copy behind a runtime swit
 });
 
 it('mutation testing generates mutants in a JavaScript file', () => {
-  const code = "export function ask(s, { send }) { send(s.to, { type: 'ask', from: s.id.toString() }); }";
+  const code =
+    "export function ask(s, { send }) { send(s.to, { type: 'ask', from: s.id.toString() }); }";
   expect(mutantsOf(ts, 'ask.mjs', code, false).map(({ after }) => after)).toEqual(['undefined']);
 });
 
@@ -95,7 +104,16 @@ it('instrumenting code for mutation testing does not break its destructuring ass
     o[x]!++;
     return [o, list?.slice(0, 2).length, x+-x];
   }`;
-  const { copy, sites } = schemataOf(ts, { texts: new Map([['f.ts', code]]) }, mutantsOf(ts, 'f.ts', code, false), false);
+  const { copy, sites } = schemataOf(
+    ts,
+    { texts: new Map([['f.ts', code]]) },
+    mutantsOf(ts, 'f.ts', code, false),
+    false,
+  );
   const run = new Function(SWITCH, `${transpile(ts, 'f.ts', copy.replace)}\nreturn f([0, 0]);`);
-  expect(run(new Shadows({ sites, ofMemory: [], alive: [] }).switch)).toEqual([[0, 6], undefined, 0]);
+  expect(run(new Shadows({ sites, ofMemory: [], alive: [] }).switch)).toEqual([
+    [0, 6],
+    undefined,
+    0,
+  ]);
 });

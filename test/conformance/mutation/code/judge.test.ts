@@ -6,14 +6,22 @@ import { anySubject, type Properties } from '../../../../conformance/mutation/ca
 import { consequence } from '../../../../conformance/mutation/code/consequence.ts';
 import { type Finding, judge } from '../../../../conformance/mutation/code/judge.ts';
 import { reportOf } from '../../../../conformance/mutation/code/run-node.ts';
-import { type MutantReport, overall, verdictByScore } from '../../../../conformance/mutation/verdict.ts';
+import {
+  type MutantReport,
+  overall,
+  verdictByScore,
+} from '../../../../conformance/mutation/verdict.ts';
 import type { Binding } from '../../../../conformance/runner/compare/binding.ts';
 
 /** All mutants share one compiled program, as in a real run. */
 let program: KeptProgram;
 beforeAll(async () => {
   program = new KeptProgram(
-    loadModel({ path: 'Count.tla', text: SPEC }, { path: 'Count.cfg', text: 'INIT Init\nNEXT Next\n' }, () => undefined),
+    loadModel(
+      { path: 'Count.tla', text: SPEC },
+      { path: 'Count.cfg', text: 'INIT Init\nNEXT Next\n' },
+      () => undefined,
+    ),
   );
 });
 
@@ -39,7 +47,11 @@ const right: Next = (s, a) => {
 };
 
 function code(next: Next, initial = 0) {
-  const actions: readonly Action[] = [{ type: 'Up', n: 1 }, { type: 'Up', n: 2 }, { type: 'Reset' }];
+  const actions: readonly Action[] = [
+    { type: 'Up', n: 1 },
+    { type: 'Up', n: 2 },
+    { type: 'Reset' },
+  ];
   return { init: () => [{ x: initial }], actions: () => actions, next };
 }
 
@@ -51,7 +63,10 @@ function binding(next: Next, initial?: number): Binding<Counter, Action> {
     code: () => code(next, initial),
     refinement: (t) => ({
       variables: { x: (s) => t.int(s.x) },
-      actions: { Up: (a) => [{ name: 'Up', parameters: [t.int(a.n)] }], Reset: () => [{ name: 'Reset', parameters: [] }] },
+      actions: {
+        Up: (a) => [{ name: 'Up', parameters: [t.int(a.n)] }],
+        Reset: () => [{ name: 'Reset', parameters: [] }],
+      },
     }),
     source: (name) => ({ file: 'count.ts', name }),
   };
@@ -63,8 +78,15 @@ const properties: Properties<Counter, Action> = {
 };
 
 function find(mutant: Next, original: Next = right, initial?: number, maxStates?: number): Finding {
-  const subject = anySubject({ mutant: binding(mutant, initial), original: binding(original), properties: () => properties });
-  return judge(program, subject, { breaks: 'AtMostFour', ...(maxStates === undefined ? {} : { maxStates }) });
+  const subject = anySubject({
+    mutant: binding(mutant, initial),
+    original: binding(original),
+    properties: () => properties,
+  });
+  return judge(program, subject, {
+    breaks: 'AtMostFour',
+    ...(maxStates === undefined ? {} : { maxStates }),
+  });
 }
 
 describe('a mutant', () => {
@@ -84,7 +106,9 @@ describe('a mutant', () => {
   });
 
   it('a mutant whose step reaches a different state is killed', () => {
-    expect(find((s, a) => (a.type === 'Reset' && s.x === 4 ? { x: 1 } : right(s, a)))).toMatchObject({
+    expect(
+      find((s, a) => (a.type === 'Reset' && s.x === 4 ? { x: 1 } : right(s, a))),
+    ).toMatchObject({
       verdict: 'killed',
       by: 'lockstep: Reset leads elsewhere',
     });
@@ -108,7 +132,11 @@ describe('a mutant', () => {
   });
 
   it('a mutant that only makes a needless copy of the state still conforms to the specification', () => {
-    expect(find((s, a) => right({ ...s }, a))).toMatchObject({ verdict: 'identical', by: undefined, states: 5 });
+    expect(find((s, a) => right({ ...s }, a))).toMatchObject({
+      verdict: 'identical',
+      by: undefined,
+      states: 5,
+    });
   });
 
   it('the check of a mutant is inconclusive if it stops at the state limit', () => {
@@ -122,8 +150,13 @@ describe('a mutant', () => {
 
   it('a mutant that corrupts a field that the specification does not see is killed when a later step diverges', () => {
     const original: Next = (s, a) => ('stuck' in s ? undefined : right(s, a));
-    const mutant: Next = (s, a) => (s.x === 0 && a.type === 'Up' ? { x: a.n, stuck: true } : original(s, a));
-    expect(find(mutant, original)).toMatchObject({ verdict: 'killed', by: 'lockstep: spec-only Up(1)', depth: 2 });
+    const mutant: Next = (s, a) =>
+      s.x === 0 && a.type === 'Up' ? { x: a.n, stuck: true } : original(s, a);
+    expect(find(mutant, original)).toMatchObject({
+      verdict: 'killed',
+      by: 'lockstep: spec-only Up(1)',
+      depth: 2,
+    });
   });
 });
 
@@ -132,7 +165,10 @@ describe('the search for a property that a mutant violates', () => {
   const start = [{ state: { x: 0 }, depth: 10 }];
 
   it('if a mutant violates an invariant, the invariant is reported with the depth of its earliest violation', () => {
-    expect(consequence(code(up), start, properties, 'AtMostFour')).toEqual({ property: 'AtMostFour', depth: 13 });
+    expect(consequence(code(up), start, properties, 'AtMostFour')).toEqual({
+      property: 'AtMostFour',
+      depth: 13,
+    });
   });
 
   it("if a mutant's violation is too deep for the exhaustive search, repeatable random walks find it", () => {
@@ -141,18 +177,31 @@ describe('the search for a property that a mutant violates', () => {
     const found = consequence(code(up), start, far, 'Under30', { limits });
     expect(found?.depth).toBeGreaterThanOrEqual(25);
     expect(consequence(code(up), start, far, 'Under30', { limits })).toEqual(found);
-    expect(consequence(code(up), start, far, 'Under30', { limits: { ...limits, walks: 0 } })).toBeUndefined();
+    expect(
+      consequence(code(up), start, far, 'Under30', { limits: { ...limits, walks: 0 } }),
+    ).toBeUndefined();
   });
 
   it('if a mutant is expected to violate one property but violates another, the other property is reported', () => {
     const stuck: Next = (s, a) => (a.type === 'Up' && s.x < 4 ? { x: s.x } : undefined);
-    expect(consequence(code(stuck), start, properties, 'AtMostFour')).toEqual({ property: 'Moves', depth: 11 });
+    expect(consequence(code(stuck), start, properties, 'AtMostFour')).toEqual({
+      property: 'Moves',
+      depth: 11,
+    });
   });
 
   it("the search for a mutant's invariant violations does not continue past a state outside the state constraint", () => {
     const within = (s: Counter): boolean => s.x <= 2;
     expect(consequence(code(up), start, properties, 'AtMostFour', { within })).toBeUndefined();
-    expect(consequence(code(up), start, { states: { AtMostTwo: (s: Counter) => s.x <= 2 }, steps: {} }, 'AtMostTwo', { within })).toEqual({
+    expect(
+      consequence(
+        code(up),
+        start,
+        { states: { AtMostTwo: (s: Counter) => s.x <= 2 }, steps: {} },
+        'AtMostTwo',
+        { within },
+      ),
+    ).toEqual({
       property: 'AtMostTwo',
       depth: 12,
     });
@@ -160,9 +209,15 @@ describe('the search for a property that a mutant violates', () => {
 
   it('if a mutant gets stuck in a state where a property says that some action must be enabled, that property is reported as violated', () => {
     const stuck: Next = (s, a) => (s.x === 4 ? undefined : right(s, a));
-    const enabled = { Resets: (s: Counter, can: readonly Action[]) => s.x < 4 || can.some((a) => a.type === 'Reset') };
+    const enabled = {
+      Resets: (s: Counter, can: readonly Action[]) =>
+        s.x < 4 || can.some((a) => a.type === 'Reset'),
+    };
     expect(consequence(code(right), start, { ...properties, enabled }, 'Resets')).toBeUndefined();
-    expect(consequence(code(stuck), start, { ...properties, enabled }, 'Resets')).toEqual({ property: 'Resets', depth: 12 });
+    expect(consequence(code(stuck), start, { ...properties, enabled }, 'Resets')).toEqual({
+      property: 'Resets',
+      depth: 12,
+    });
   });
 
   it('a mutant is reported as unable to reach a required state only if the search has covered all of its states', () => {
@@ -179,8 +234,13 @@ describe('the search for a property that a mutant violates', () => {
 
   it("if the search is restricted to one property, a mutant's violations of other properties are not reported", () => {
     const stuck: Next = (s, a) => (a.type === 'Up' && s.x < 4 ? { x: s.x } : undefined);
-    expect(consequence(code(stuck), start, properties, 'AtMostFour', { alone: true })).toBeUndefined();
-    expect(consequence(code(up), start, properties, 'AtMostFour', { alone: true })).toEqual({ property: 'AtMostFour', depth: 13 });
+    expect(
+      consequence(code(stuck), start, properties, 'AtMostFour', { alone: true }),
+    ).toBeUndefined();
+    expect(consequence(code(up), start, properties, 'AtMostFour', { alone: true })).toEqual({
+      property: 'AtMostFour',
+      depth: 13,
+    });
   });
 
   it('the search for violated properties finds none in unmutated code', () => {
@@ -189,7 +249,16 @@ describe('the search for a property that a mutant violates', () => {
 });
 
 describe('the verdict', () => {
-  const bug = { id: 'B', title: 'a bug', why: '', breaks: '', file: '', in: '', find: '', replace: '' };
+  const bug = {
+    id: 'B',
+    title: 'a bug',
+    why: '',
+    breaks: '',
+    file: '',
+    in: '',
+    find: '',
+    replace: '',
+  };
   const control = { ...bug, id: 'C', control: true } as const;
   const said = (verdict: Finding['verdict'], name = 'small') => ({
     model: name,
@@ -200,7 +269,11 @@ describe('the verdict', () => {
     violation: undefined,
     message: undefined,
   });
-  const of = (mutant: typeof bug, verdicts: readonly Finding['verdict'][], failure?: string): MutantReport =>
+  const of = (
+    mutant: typeof bug,
+    verdicts: readonly Finding['verdict'][],
+    failure?: string,
+  ): MutantReport =>
     reportOf(
       mutant,
       verdicts.map((v, i) => said(v, `model${i}`)),
@@ -209,8 +282,15 @@ describe('the verdict', () => {
     );
 
   it('an undetected mutant is reported as "equivalent" if it is declared harmless, and as "survived" otherwise', () => {
-    expect(of(control, ['identical', 'identical'])).toMatchObject({ verdict: 'equivalent', models: ['model0', 'model1'], states: 14 });
-    expect(of(bug, ['identical', 'identical'])).toMatchObject({ verdict: 'survived', by: 'lockstep: identical (model0, model1)' });
+    expect(of(control, ['identical', 'identical'])).toMatchObject({
+      verdict: 'equivalent',
+      models: ['model0', 'model1'],
+      states: 14,
+    });
+    expect(of(bug, ['identical', 'identical'])).toMatchObject({
+      verdict: 'survived',
+      by: 'lockstep: identical (model0, model1)',
+    });
   });
 
   it.each([
@@ -218,9 +298,12 @@ describe('the verdict', () => {
     ['a limit', of(control, ['identical', 'incomplete'])],
     ['a divergence in the original code', of(bug, ['blind'])],
     ['no finding at all', of(bug, [])],
-  ])('a mutant counts as neither killed nor survived if its check gives no usable result (cause: %s)', (_, report) => {
-    expect(report.verdict).toBe('incomplete');
-  });
+  ])(
+    'a mutant counts as neither killed nor survived if its check gives no usable result (cause: %s)',
+    (_, report) => {
+      expect(report.verdict).toBe('incomplete');
+    },
+  );
 
   it('a mutation run fails if even one mutant survives, is undecided, or is killed although it is declared harmless', () => {
     const killed = of(bug, ['identical', 'killed']);

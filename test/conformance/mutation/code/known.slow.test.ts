@@ -1,4 +1,7 @@
-/** The lists of equivalent and surviving mutants use generated ids, so they must be updated when the code changes. */
+/**
+ * The lists of equivalent and surviving mutants use generated ids, so they must be updated when the
+ * code changes.
+ */
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { catalogues, known } from '../../../../conformance/bindings/mutants.ts';
@@ -19,6 +22,10 @@ it.each(own.map((catalogue) => [catalogue.protocol, catalogue] as const))(
 it('every file of known surviving or equivalent mutants belongs to a protocol that mutation testing covers', () => {
   const protocols = catalogues.map(({ protocol }) => protocol);
   expect(protocols).toEqual(expect.arrayContaining(Object.keys(known)));
-  const withCode = Object.entries(known).filter(([, lists]) => 'equivalent' in lists || 'surviving' in lists);
-  expect(own.map(({ protocol }) => protocol)).toEqual(expect.arrayContaining(withCode.map(([protocol]) => protocol)));
+  const withCode = Object.entries(known).filter(
+    ([, lists]) => 'equivalent' in lists || 'surviving' in lists,
+  );
+  expect(own.map(({ protocol }) => protocol)).toEqual(
+    expect.arrayContaining(withCode.map(([protocol]) => protocol)),
+  );
 });

@@ -1,9 +1,15 @@
-/** The mutant P1 omits the term from UpdatePosition, so it behaves like the specification with PositionTerm = FALSE. */
+/**
+ * The mutant P1 omits the term from UpdatePosition, so it behaves like the specification with
+ * PositionTerm = FALSE.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { pullRaftBinding } from '../../../../conformance/bindings/index.ts';
-import { pullRaftMutants, pullRaftProperties } from '../../../../conformance/bindings/pull-raft/mutants.ts';
+import {
+  pullRaftMutants,
+  pullRaftProperties,
+} from '../../../../conformance/bindings/pull-raft/mutants.ts';
 import { withoutProperties, withProgram } from '../../../../conformance/checker/index.ts';
 import type { Model } from '../../../../conformance/checker/published.ts';
 import { consequence } from '../../../../conformance/mutation/code/consequence.ts';
@@ -65,7 +71,11 @@ function orderOf(model: Model): ReadonlyMap<string, number> {
 }
 
 /** The steps from a state, in the order of the specification. */
-function stepsFrom(code: CodeModel<ObservedPullRaft, CoreAction>, from: Way, order: ReadonlyMap<string, number>): readonly Way[] {
+function stepsFrom(
+  code: CodeModel<ObservedPullRaft, CoreAction>,
+  from: Way,
+  order: ReadonlyMap<string, number>,
+): readonly Way[] {
   return [...code.actions(from.state)]
     .flatMap((action) => {
       const state = code.next(from.state, action);
@@ -75,8 +85,14 @@ function stepsFrom(code: CodeModel<ObservedPullRaft, CoreAction>, from: Way, ord
 }
 
 /** The code's shortest path to a violation of the property. Ties follow the order of Next. */
-function shortest(code: CodeModel<ObservedPullRaft, CoreAction>, model: Model, property: string): readonly string[] {
-  return withProgram(withoutProperties(model), (program) => search(code, model, property, boundsOf(program, pullRaftBinding())));
+function shortest(
+  code: CodeModel<ObservedPullRaft, CoreAction>,
+  model: Model,
+  property: string,
+): readonly string[] {
+  return withProgram(withoutProperties(model), (program) =>
+    search(code, model, property, boundsOf(program, pullRaftBinding())),
+  );
 }
 
 function search(
@@ -87,7 +103,8 @@ function search(
 ): readonly string[] {
   const order = orderOf(model);
   const constant = constantsOf(model);
-  const holds = pullRaftProperties(constant).states[property] ?? expect.unreachable(`no property ${property}`);
+  const holds =
+    pullRaftProperties(constant).states[property] ?? expect.unreachable(`no property ${property}`);
   const hash = new CodeHash();
   const queue: Way[] = code.init().map((state) => ({ state, label: '', from: undefined }));
   const known = new Set(queue.map((way) => hash.keyOf(way.state)));
@@ -126,7 +143,8 @@ describe('the mutant P1', () => {
   });
 
   it('if pull-based Raft followers report their term with their log position, LeaderCompleteness holds in a search of up to 20,000 states', () => {
-    const { story } = pullRaftMutants.mutants.find((m) => m.id === 'P1') ?? expect.unreachable('no P1');
+    const { story } =
+      pullRaftMutants.mutants.find((m) => m.id === 'P1') ?? expect.unreachable('no P1');
     const bounds = (file: string): readonly string[] => {
       const text = readFileSync(join(root, file), 'utf8');
       return (
@@ -146,7 +164,10 @@ describe('the mutant P1', () => {
     const limits = { states: 20_000, walks: 0, steps: 0 };
     const found = withProgram(withoutProperties(report), (program) => {
       const within = boundsOf(program, pullRaftBinding());
-      return consequence(code, start, pullRaftProperties(constant), 'LeaderCompleteness', { limits, within });
+      return consequence(code, start, pullRaftProperties(constant), 'LeaderCompleteness', {
+        limits,
+        within,
+      });
     });
     expect(found).toBeUndefined();
   });

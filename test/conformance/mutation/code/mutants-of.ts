@@ -2,6 +2,15 @@ import { type GeneratedMutant, generate } from '../../../../conformance/mutation
 import type { Compiler } from '../../../../conformance/mutation/code/sources-node.ts';
 
 /** Generates the mutants of a file that imports nothing. */
-export function mutantsOf(ts: Compiler, path: string, text: string, isPure: boolean = true): readonly GeneratedMutant[] {
-  return generate(ts, { root: '/', texts: new Map([[path, text]]) }, { isMutated: () => true, isPure });
+export function mutantsOf(
+  ts: Compiler,
+  path: string,
+  text: string,
+  isPure: boolean = true,
+): readonly GeneratedMutant[] {
+  return generate(
+    ts,
+    { root: '/', texts: new Map([[path, text]]) },
+    { isMutated: () => true, isPure },
+  );
 }

@@ -1,4 +1,7 @@
-/** The mutation operators that use types. Each test also contains code that the operator must leave alone. */
+/**
+ * The mutation operators that use types. Each test also contains code that the operator must leave
+ * alone.
+ */
 import { describe, expect, it } from 'vitest';
 import { SWITCH, schemataOf } from '../../../../conformance/mutation/code/schemata.ts';
 import { loadCompiler } from '../../../../conformance/mutation/code/sources-node.ts';
@@ -33,7 +36,10 @@ describe('order', () => {
     const code = `type Stage = (run: { state: number }) => { state: number };
       declare function chain(...stages: Stage[]): Stage;
       const settle = (a: Stage, b: Stage, c: Stage) => chain(a, b, c);`;
-    expect(changes('swap-stages', code)).toEqual(['chain(a, b, c) becomes chain(b, a, c)', 'chain(a, b, c) becomes chain(a, c, b)']);
+    expect(changes('swap-stages', code)).toEqual([
+      'chain(a, b, c) becomes chain(b, a, c)',
+      'chain(a, b, c) becomes chain(a, c, b)',
+    ]);
   });
 
   const WRITES = `function Step(next, index) {
@@ -52,16 +58,21 @@ describe('order', () => {
   it('a mutant that swaps two assignments can be switched on and off at runtime', () => {
     const mutants = mutantsOf(ts, 'step.ts', WRITES);
     const { copy, sites } = schemataOf(ts, { texts: new Map([['step.ts', WRITES]]) }, mutants);
-    const load = new Function('globalThis', `${mutate({ ...copy, id: '', title: '' }, 'step.ts', WRITES)}; return Step;`);
+    const load = new Function(
+      'globalThis',
+      `${mutate({ ...copy, id: '', title: '' }, 'step.ts', WRITES)}; return Step;`,
+    );
     const swap = mutants.findIndex(({ id }) => id.includes('swap-writes'));
     const reached: number[] = [];
-    const nextWith = (on: number): unknown => load({ [SWITCH]: { on, call: 7, reached } })({ match: 0 }, 5).next;
+    const nextWith = (on: number): unknown =>
+      load({ [SWITCH]: { on, call: 7, reached } })({ match: 0 }, 5).next;
     expect([nextWith(-1), nextWith(swap), reached[sites[swap] ?? -1]]).toEqual([7, 2, 7]);
   });
 });
 
 describe('indexes', () => {
-  const DECLARED = 'type Index = number; declare function Last(): Index; declare function Term(): number;';
+  const DECLARED =
+    'type Index = number; declare function Last(): Index; declare function Term(): number;';
 
   it('a mutant shifts array indexes and slice bounds by one', () => {
     const code =
@@ -86,7 +97,12 @@ describe('indexes', () => {
   });
 
   it('off-by-one mutants turn n <= x into n <= x + 1, and n < x into n < x - 1', () => {
-    expect(changes('off-by-one', `${DECLARED} const f = (n: number) => [n <= Last(), n < Last(), Last() < n];`)).toEqual([
+    expect(
+      changes(
+        'off-by-one',
+        `${DECLARED} const f = (n: number) => [n <= Last(), n < Last(), Last() < n];`,
+      ),
+    ).toEqual([
       'n <= Last() becomes n <= Last() + 1',
       'n < Last() becomes n < Last() - 1',
       'Last() < n becomes Last() + 1 < n',
@@ -96,8 +112,15 @@ describe('indexes', () => {
   it('a mutant swaps min and max, or replaces the call with one of its arguments', () => {
     const code = `declare function MinOf(a: string, b: string): string; declare function MaxOf(a: string, b: string): string;
       const f = (n: number, p: string, q: string) => [Math.max(0, n), MinOf(p, q)];`;
-    expect(changes('min-max', code)).toEqual(['Math.max(0, n) becomes Math.min(0, n)', 'MinOf(p, q) becomes MaxOf(p, q)']);
-    expect(changes('no-bound', code)).toEqual(['Math.max(0, n) becomes (n)', 'MinOf(p, q) becomes (p)', 'MinOf(p, q) becomes (q)']);
+    expect(changes('min-max', code)).toEqual([
+      'Math.max(0, n) becomes Math.min(0, n)',
+      'MinOf(p, q) becomes MaxOf(p, q)',
+    ]);
+    expect(changes('no-bound', code)).toEqual([
+      'Math.max(0, n) becomes (n)',
+      'MinOf(p, q) becomes (p)',
+      'MinOf(p, q) becomes (q)',
+    ]);
   });
 });
 
@@ -114,7 +137,10 @@ describe('old values', () => {
       const state = { ...s, term: 2 };
       return { state, sent: send(state.term), seen: send(See(s, 3)), isIdle: state === s };
     }`;
-    expect(changes('old-value', code)).toEqual(['send(state.term) becomes send(s.term)', 'send(See(s, 3)) becomes send(s)']);
+    expect(changes('old-value', code)).toEqual([
+      'send(state.term) becomes send(s.term)',
+      'send(See(s, 3)) becomes send(s)',
+    ]);
   });
 
   it("if code stores a new value in a field and also sends that value, a mutant is generated that sends the field's old value", () => {
@@ -125,7 +151,10 @@ describe('old values', () => {
     function Adopt(s: State, m: { term: number }) {
       return [produce(s, (next) => { next.term = m.term; }), send(m.term)];
     }`;
-    expect(changes('old-value', code)).toEqual(['send(commit) becomes send(s.commit)', 'send(m.term) becomes send(s.term)']);
+    expect(changes('old-value', code)).toEqual([
+      'send(commit) becomes send(s.commit)',
+      'send(m.term) becomes send(s.term)',
+    ]);
   });
 
   it("a mutant keeps a field's old value where an object literal would set a new one", () => {
@@ -133,7 +162,11 @@ describe('old values', () => {
       const Clear = (old: Reading): Reading => ({ kind: 'reading', round: old.round, acks: [] });
       const First = (): Reading => ({ kind: 'reading', round: 0, acks: ['first'] });
       const Reset: Pick<State, 'commit'> = { commit: 0 };`;
-    expect(changes('same-field', code)).toEqual(['round: 1 stays unchanged', 'acks: [] stays unchanged', 'commit: 0 stays unchanged']);
+    expect(changes('same-field', code)).toEqual([
+      'round: 1 stays unchanged',
+      'acks: [] stays unchanged',
+      'commit: 0 stays unchanged',
+    ]);
   });
 });
 
@@ -154,7 +187,10 @@ describe('quorums', () => {
   it('where code uses the set of all cluster members, a mutant is generated that uses only the voters', () => {
     const code = `${DECLARED} declare function Members(c: Config): string[]; declare function Voters(c: Config): string[];
       const isKnown = (c: Config, j: string) => Members(c).includes(j);`;
-    expect(changes('wrong-set', code)).toEqual(['Members(c) becomes Voters(c)', 'Members(c).includes(j) becomes c.voters.includes(j)']);
+    expect(changes('wrong-set', code)).toEqual([
+      'Members(c) becomes Voters(c)',
+      'Members(c).includes(j) becomes c.voters.includes(j)',
+    ]);
   });
 
   it('a mutant swaps one kind of Paxos quorum for another, so IsPrepareQuorum(S, voters) becomes IsQuorum(S, voters)', () => {

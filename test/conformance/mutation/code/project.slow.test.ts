@@ -62,7 +62,10 @@ export const counter = liveBinding({
 
 const folder = new Folder();
 const git = (...args: readonly string[]): string =>
-  execFileSync('git', ['-c', 'user.name=t', '-c', 'user.email=t@localhost', ...args], { cwd: folder.path, encoding: 'utf8' });
+  execFileSync('git', ['-c', 'user.name=t', '-c', 'user.email=t@localhost', ...args], {
+    cwd: folder.path,
+    encoding: 'utf8',
+  });
 
 beforeAll(() => {
   folder.write(FILES);
@@ -83,12 +86,25 @@ interface Judged {
 }
 
 test('mutation testing tries mutants of every file that the binding imports, without modifying the files', async () => {
-  const { code, out } = await folder.run(['mutate', 'check/binding.ts', '--json', '--workers', '1']);
-  const { mutants, leftOut }: { readonly mutants: readonly Judged[]; readonly leftOut: unknown } = JSON.parse(out);
-  expect(mutants.filter((m) => m.verdict !== 'killed').map((m) => `${m.verdict} ${m.file}:${m.line} ${m.title}`)).toEqual([
+  const { code, out } = await folder.run([
+    'mutate',
+    'check/binding.ts',
+    '--json',
+    '--workers',
+    '1',
+  ]);
+  const { mutants, leftOut }: { readonly mutants: readonly Judged[]; readonly leftOut: unknown } =
+    JSON.parse(out);
+  expect(
+    mutants
+      .filter((m) => m.verdict !== 'killed')
+      .map((m) => `${m.verdict} ${m.file}:${m.line} ${m.title}`),
+  ).toEqual([
     'survived src/counter.ts:8 Counter.add: if (this.x > 100) return becomes nothing',
     'survived src/counter.ts:8 Counter.add: this.x > 100 becomes this.x >= 100',
-    expect.stringMatching(/^survived src\/counter.ts:9 Counter.add: await new Promise.* becomes nothing$/),
+    expect.stringMatching(
+      /^survived src\/counter.ts:9 Counter.add: await new Promise.* becomes nothing$/,
+    ),
     'survived src/counter.ts:16 Counter.reset: this.x < 0 becomes false',
     'survived src/counter.ts:16 Counter.reset: process.exit(3) becomes nothing',
   ]);
@@ -98,17 +114,30 @@ test('mutation testing tries mutants of every file that the binding imports, wit
     'Counter.reset: this.x < 0 becomes true': 'the code crashes the process',
     'Counter.add: this.x++ becomes nothing': 'lockstep: spec-only Add',
   });
-  expect(new Set(mutants.map(({ file }) => file))).toEqual(new Set(['src/counter.ts', 'src/full.cjs']));
-  expect(leftOut).toEqual({ noProgram: 0, notRun: [{ file: 'src/counter.ts', function: 'Counter.unused', mutants: 1 }] });
+  expect(new Set(mutants.map(({ file }) => file))).toEqual(
+    new Set(['src/counter.ts', 'src/full.cjs']),
+  );
+  expect(leftOut).toEqual({
+    noProgram: 0,
+    notRun: [{ file: 'src/counter.ts', function: 'Counter.unused', mutants: 1 }],
+  });
   expect(code).toBe(22);
   expect(git('status', '--short')).toBe('?? src/full.cjs\n');
 });
 
 test("mutate --since in a user's project mutates only changed lines and new files", async () => {
   folder.write({ 'src/counter.ts': FILES['src/counter.ts'].replace('> 100', '> 99') });
-  const { code, out } = await new Folder(join(folder.path, 'check')).run(['mutate', '--since', 'HEAD', '--min-score', '50']);
+  const { code, out } = await new Folder(join(folder.path, 'check')).run([
+    'mutate',
+    '--since',
+    'HEAD',
+    '--min-score',
+    '50',
+  ]);
   folder.write(FILES);
-  expect(out).toMatch(/^survived +\S+ +\S*src\/counter.ts:8\n {2}Counter.add: this.x > 99 becomes this.x >= 99$/m);
+  expect(out).toMatch(
+    /^survived +\S+ +\S*src\/counter.ts:8\n {2}Counter.add: this.x > 99 becomes this.x >= 99$/m,
+  );
   expect(out).toContain('Score: 50%, which reaches the required 50%.');
   expect(out).toContain('2 mutants killed, 2 survived');
   expect(code).toBe(0);
@@ -118,17 +147,25 @@ test('mutate stops with an error if the unmodified code does not conform', async
   folder.write({ 'src/limit.txt': '3' });
   const ran = await folder.run(['mutate', 'check/binding.ts', '--generated']);
   folder.write(FILES);
-  expect(ran).toMatchObject({ code: 1, err: expect.stringMatching(/original code must pass .* fails in the model default of Counter/) });
+  expect(ran).toMatchObject({
+    code: 1,
+    err: expect.stringMatching(/original code must pass .* fails in the model default of Counter/),
+  });
 });
 
 test('an interrupted mutation run fails even if the required mutation score is 0', async () => {
-  const { code, out } = await folder.run(['mutate', 'check/binding.ts', '--min-score', '0'], { interrupted: () => true });
+  const { code, out } = await folder.run(['mutate', 'check/binding.ts', '--min-score', '0'], {
+    interrupted: () => true,
+  });
   expect(out).toMatch(/0 mutants killed, 0 survived/);
   expect(code).toBe(21);
 });
 
 test('`lockstep mutate` refuses code that is not JavaScript or TypeScript, and advises using another mutation tool', async () => {
-  expect(await folder.run(['mutate', 'other.json'])).toMatchObject({ code: 1, err: expect.stringContaining('Use a mutation tool for') });
+  expect(await folder.run(['mutate', 'other.json'])).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('Use a mutation tool for'),
+  });
 });
 
 test('in a binding file, the implementation is mutated but the mapping to the specification is not', async () => {
@@ -144,7 +181,8 @@ test('in a binding file, the implementation is mutated but the mapping to the sp
 });
 
 test('in a live binding, the handlers are mutated but read is not', () => {
-  const text = 'export const binding = liveBinding({ handlers: { Open: (s) => s.n > 0 }, read: (s) => ({ x: s.n <= 3 }) });';
+  const text =
+    'export const binding = liveBinding({ handlers: { Open: (s) => s.n > 0 }, read: (s) => ({ x: s.n <= 3 }) });';
   const places = mutantsOf(loadCompiler(), 'binding.ts', text, false).map(({ within }) => within);
   expect([...new Set(places)]).toEqual(['binding.Open']);
 });

@@ -6,7 +6,10 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { paxosMutants } from '../../../../conformance/bindings/paxos/mutants.ts';
 import type { Mutant } from '../../../../conformance/mutation/catalogue.ts';
-import { type MutationOptions, runMutants } from '../../../../conformance/mutation/code/run-node.ts';
+import {
+  type MutationOptions,
+  runMutants,
+} from '../../../../conformance/mutation/code/run-node.ts';
 import { readSources } from '../../../../conformance/mutation/code/sources-node.ts';
 import type { MutantReport } from '../../../../conformance/mutation/verdict.ts';
 import { Folder } from '../../cli/support.ts';
@@ -21,7 +24,8 @@ const none: Mutant = {
   file: 'src/paxos/actions.ts',
   in: 'ReceivePromise',
   find: "  if (s.phase !== 'prepare') return undefined;\n  if (m.bal !== s.bal) return undefined;\n",
-  replace: "  if (m.bal !== s.bal) return undefined;\n  if (s.phase !== 'prepare') return undefined;\n",
+  replace:
+    "  if (m.bal !== s.bal) return undefined;\n  if (s.phase !== 'prepare') return undefined;\n",
 };
 
 const endless: Mutant = {
@@ -32,7 +36,10 @@ const endless: Mutant = {
   replace: 'for (;;); const state =',
 };
 
-async function run(mutants: readonly Mutant[], options: Partial<MutationOptions> = {}): Promise<readonly MutantReport[]> {
+async function run(
+  mutants: readonly Mutant[],
+  options: Partial<MutationOptions> = {},
+): Promise<readonly MutantReport[]> {
   return runMutants({
     protocol: 'paxos',
     sources: await readSources(root, paxosMutants),
@@ -45,10 +52,12 @@ async function run(mutants: readonly Mutant[], options: Partial<MutationOptions>
   });
 }
 
-const known = (id: string): Mutant => paxosMutants.mutants.find((m) => m.id === id) ?? expect.unreachable(id);
+const known = (id: string): Mutant =>
+  paxosMutants.mutants.find((m) => m.id === id) ?? expect.unreachable(id);
 /** A private temporary folder, so that other tests' copies are not counted. */
 const place = mkdtempSync(join(tmpdir(), 'lockstep-test-'));
-const copies = (): readonly string[] => readdirSync(place).filter((name) => name.startsWith('lockstep-mutant-'));
+const copies = (): readonly string[] =>
+  readdirSync(place).filter((name) => name.startsWith('lockstep-mutant-'));
 
 beforeEach(() => void vi.stubEnv('TMPDIR', place));
 afterEach(() => expect(copies()).toEqual([]));
@@ -57,12 +66,16 @@ afterAll(() => rmSync(place, { recursive: true, force: true }));
 describe('a run', () => {
   it('a mutant that loops for ever is stopped at the time limit and reported as incomplete', async () => {
     const reports = await run([endless], { limits: { seconds: 3, megabytes: 512 } });
-    expect(reports).toMatchObject([{ id: 'N2', verdict: 'incomplete', message: 'the limit of 3 seconds was reached' }]);
+    expect(reports).toMatchObject([
+      { id: 'N2', verdict: 'incomplete', message: 'the limit of 3 seconds was reached' },
+    ]);
   });
 
   it("mutation testing reports the error of a mutant's process that fails to start", async () => {
     const reports = await run([none], { program: new URL('file:///nowhere/to/be/found.js') });
-    expect(reports).toMatchObject([{ verdict: 'incomplete', message: expect.stringMatching(/Cannot find module/) }]);
+    expect(reports).toMatchObject([
+      { verdict: 'incomplete', message: expect.stringMatching(/Cannot find module/) },
+    ]);
   });
 
   it('an interrupt marks running and waiting mutants as incomplete', async () => {
@@ -81,7 +94,15 @@ describe('lockstep mutate', () => {
   afterEach(() => folder.remove());
 
   it('mutation testing exits with 22 if a mutant survives because the model is too small', async () => {
-    const { code, out } = await folder.run(['mutate', 'paxos', '--only', 'X2,X12', '--model', 'small', '--json']);
+    const { code, out } = await folder.run([
+      'mutate',
+      'paxos',
+      '--only',
+      'X2,X12',
+      '--model',
+      'small',
+      '--json',
+    ]);
     const document: unknown = JSON.parse(out);
     expect(document).toMatchObject({
       verdict: 'survived',
@@ -94,7 +115,9 @@ describe('lockstep mutate', () => {
   });
 
   it('mutation testing prints a table of mutants and a summary in the last line', async () => {
-    const { code, out } = await folder.run(['mutate', '--only', 'X5', '--model', 'small'], { columns: 200 });
+    const { code, out } = await folder.run(['mutate', '--only', 'X5', '--model', 'small'], {
+      columns: 200,
+    });
     expect(out).toMatch(
       /^mutant +bug +verdict +depth +by +then breaks\nX5 +maxBal not durable +killed +3 +lockstep: RestartAcceptor\(a1\) leads elsewhere +\w+ after \d+ steps\n/,
     );
@@ -109,7 +132,13 @@ describe('lockstep mutate', () => {
     expect(JSON.parse(out)).toMatchObject({
       verdict: 'ok',
       mutants: [
-        { id: 'R32', verdict: 'killed', models: ['pair'], depth: 5, violation: { property: 'NewLeaderCommits' } },
+        {
+          id: 'R32',
+          verdict: 'killed',
+          models: ['pair'],
+          depth: 5,
+          violation: { property: 'NewLeaderCommits' },
+        },
         { id: 'R44', verdict: 'equivalent', control: true, models: ['small'] },
       ],
     });
@@ -121,7 +150,12 @@ describe('lockstep mutate', () => {
     expect(JSON.parse(out)).toMatchObject({
       verdict: 'ok',
       mutants: [
-        { id: 'P8', verdict: 'killed', models: ['small'], violation: { property: 'LearnsFromItsSource' } },
+        {
+          id: 'P8',
+          verdict: 'killed',
+          models: ['small'],
+          violation: { property: 'LearnsFromItsSource' },
+        },
         { id: 'P16', verdict: 'equivalent', control: true, models: ['pair'] },
       ],
     });
@@ -129,17 +163,25 @@ describe('lockstep mutate', () => {
   });
 
   it('an interrupted `lockstep mutate` exits with 21, the code for an inconclusive result', async () => {
-    const { code, out, lastWords } = await folder.run(['mutate', 'all', '--json'], { interrupted: () => true });
+    const { code, out, lastWords } = await folder.run(['mutate', 'all', '--json'], {
+      interrupted: () => true,
+    });
     expect(JSON.parse(out)).toMatchObject({ verdict: 'incomplete' });
     expect(code).toBe(21);
     expect(lastWords?.exitCode).toBe(21);
   });
 
   it.each([
-    [['mutate', 'nothing'], /no mutants of nothing; these protocols have mutants: paxos, multi-paxos, .*raft, /],
+    [
+      ['mutate', 'nothing'],
+      /no mutants of nothing; these protocols have mutants: paxos, multi-paxos, .*raft, /,
+    ],
     [['mutate', '--only', 'X1,X99'], /no mutant X99; there are: X1, /],
     [['mutate', '--only', ','], /--only needs the ids/],
-    [['mutate', 'paxos', '--model', 'huge'], /paxos has no model huge; it has: small, votes, .*default/],
+    [
+      ['mutate', 'paxos', '--model', 'huge'],
+      /paxos has no model huge; it has: small, votes, .*default/,
+    ],
     [['mutate', '--workers', '0'], /--workers needs a positive whole number/],
   ])('mutate rejects the invalid arguments %j as a usage error', async (argv, message) => {
     const { code, err } = await folder.run(argv);

@@ -1,9 +1,17 @@
-/** One instrumented copy of the code contains all mutants. A mutant becomes a suspect when a call's result differs from the original's. */
+/**
+ * One instrumented copy of the code contains all mutants. A mutant becomes a suspect when a call's
+ * result differs from the original's.
+ */
 import { afterEach, expect, it } from 'vitest';
 import { catalogues } from '../../../../conformance/bindings/mutants.ts';
 import { SWITCH, schemataOf } from '../../../../conformance/mutation/code/schemata.ts';
 import { partsOf, Shadows } from '../../../../conformance/mutation/code/shadows.ts';
-import { compileMutant, loadCompiler, type Sources, writeCopy } from '../../../../conformance/mutation/code/sources-node.ts';
+import {
+  compileMutant,
+  loadCompiler,
+  type Sources,
+  writeCopy,
+} from '../../../../conformance/mutation/code/sources-node.ts';
 import { generateAll, projectOf } from '../../../../conformance/mutation/code/survey-node.ts';
 import type * as multiPaxos from '../../../../src/multi-paxos/index.ts';
 import { mutantsOf } from './mutants-of.ts';
@@ -44,17 +52,34 @@ interface Code {
 let loaded = 0;
 
 /** Loads a fresh instance of the instrumented code. */
-async function load(): Promise<{ readonly code: Code; readonly shadows: Shadows; titled(suspects: Iterable<number>): readonly string[] }> {
+async function load(): Promise<{
+  readonly code: Code;
+  readonly shadows: Shadows;
+  titled(suspects: Iterable<number>): readonly string[];
+}> {
   const mutants = mutantsOf(ts, FILE, CODE);
-  const compile = (_: string, text: string): string => ts.transpile(text, { target: ts.ScriptTarget.ES2023, module: ts.ModuleKind.ESNext });
-  const sources: Sources = { root: '', entry: FILE, texts: new Map([[FILE, CODE]]), compiled: new Map(), compile };
+  const compile = (_: string, text: string): string =>
+    ts.transpile(text, { target: ts.ScriptTarget.ES2023, module: ts.ModuleKind.ESNext });
+  const sources: Sources = {
+    root: '',
+    entry: FILE,
+    texts: new Map([[FILE, CODE]]),
+    compiled: new Map(),
+    compile,
+  };
   const { copy, sites, ofMemory } = schemataOf(ts, sources, mutants);
   loaded += 1;
   const text = `${compileMutant(sources, { ...copy, id: 'all', title: '' }).get(FILE)}\n// ${loaded}`;
   const shadows = new Shadows({ sites, ofMemory, alive: [...mutants.keys()] });
   Reflect.set(globalThis, SWITCH, shadows.switch);
-  const code: Code = shadows.module(await import(`data:text/javascript;base64,${Buffer.from(text).toString('base64')}`));
-  return { code, shadows, titled: (numbers) => [...numbers].map((n) => mutants[n]?.title.replace(/^\w+: /, '') ?? '') };
+  const code: Code = shadows.module(
+    await import(`data:text/javascript;base64,${Buffer.from(text).toString('base64')}`),
+  );
+  return {
+    code,
+    shadows,
+    titled: (numbers) => [...numbers].map((n) => mutants[n]?.title.replace(/^\w+: /, '') ?? ''),
+  };
 }
 
 it('a mutant is selected for a conformance check if the mutated function and the original return different results for the same call', async () => {
@@ -93,10 +118,15 @@ it('mutation testing stops a mutant with infinite recursion before it exhausts m
   expect(code.Settle({ term: 0 }, [], 2)).toEqual([0, 1]);
   const suspects = [...shadows.suspects.keys()];
   expect(titled(suspects)).toContain('s.term + 1 becomes (s.term)');
-  const endless = suspects.find((n) => titled([n])[0] === 's.term + 1 becomes (s.term)') ?? expect.unreachable();
-  expect(() => shadows.as(endless, () => code.Settle({ term: 0 }, [], 2))).toThrow('this never ends');
+  const endless =
+    suspects.find((n) => titled([n])[0] === 's.term + 1 becomes (s.term)') ?? expect.unreachable();
+  expect(() => shadows.as(endless, () => code.Settle({ term: 0 }, [], 2))).toThrow(
+    'this never ends',
+  );
   // The iteration limit applies to each call separately.
-  const terms = shadows.as(endless, () => [1500, 1501, 1502].map((t) => code.Step({ term: 1, log: 0 }, t)?.term));
+  const terms = shadows.as(endless, () =>
+    [1500, 1501, 1502].map((t) => code.Step({ term: 1, log: 0 }, t)?.term),
+  );
   expect(terms).toEqual([1500, 1501, 1502]);
 });
 
@@ -131,8 +161,13 @@ it('after a mutant of a caching function has run, the original function still re
   try {
     const code: typeof multiPaxos = await import(written.url);
     const members = { voters: ['n2'], learners: [] };
-    const s = { maxBal: 1, votes: [{ bal: 1, val: { type: 'value', value: '', members } }], commit: 1 } as const;
-    const votersOf = (): readonly string[] => code.Newest({ replicas: ['n1', 'n2'], order: ['n1'] }, s).voters;
+    const s = {
+      maxBal: 1,
+      votes: [{ bal: 1, val: { type: 'value', value: '', members } }],
+      commit: 1,
+    } as const;
+    const votersOf = (): readonly string[] =>
+      code.Newest({ replicas: ['n1', 'n2'], order: ['n1'] }, s).voters;
     // This mutant ignores membership changes in the log.
     const blind = mutants.findIndex((m) => m.within === 'changePlaces');
     expect(shadows.as(blind, votersOf)).toEqual(['n1', 'n2']);

@@ -58,9 +58,14 @@ const MAX_STATES = 3000;
 /** The text of the specification with one mutant. */
 function edited({ kind, title, text, line, column }: SpecMutant) {
   const target = / leaves (\w+) unchanged/.exec(title)?.[1];
-  const comparison = kind === 'comparison' ? title.slice(title.indexOf(' with ') + 6, -` for ${text}`.length) : undefined;
-  const update = kind === 'assignment' && target === undefined ? `${text.split(' = ')[0]} = @` : undefined;
-  const replacement = comparison ?? update ?? (target === undefined ? 'TRUE' : `${target}' = ${target}`);
+  const comparison =
+    kind === 'comparison'
+      ? title.slice(title.indexOf(' with ') + 6, -` for ${text}`.length)
+      : undefined;
+  const update =
+    kind === 'assignment' && target === undefined ? `${text.split(' = ')[0]} = @` : undefined;
+  const replacement =
+    comparison ?? update ?? (target === undefined ? 'TRUE' : `${target}' = ${target}`);
   const lines = (QUEUE.Queue ?? '').split('\n');
   const old = lines[line - 1] ?? '';
   expect(old.slice(column - 1).startsWith(text), title).toBe(true);
@@ -68,9 +73,17 @@ function edited({ kind, title, text, line, column }: SpecMutant) {
   return { Queue: lines.join('\n') };
 }
 
-/** The states with their distances, and the steps. A symmetry or a view is not applied, but `key` merges states as the view does. */
+/**
+ * The states with their distances, and the steps. A symmetry or a view is not applied, but `key`
+ * merges states as the view does.
+ */
 function graphOf(modules: Modules, config: string, key: (values: string[]) => string) {
-  const model = { ...withoutProperties(loadSetup(setupOf(modules, config))), symmetry: undefined, view: undefined, checkDeadlock: false };
+  const model = {
+    ...withoutProperties(loadSetup(setupOf(modules, config))),
+    symmetry: undefined,
+    view: undefined,
+    checkDeadlock: false,
+  };
   const names = [] as string[];
   const depths = new Map();
   const steps = new Set();
@@ -94,19 +107,27 @@ describe.each([
 ])('with %s', (_, extra, properties) => {
   const config = (some: string[]) =>
     `CONSTANTS P = {${extra.startsWith('SYMMETRY') ? 'a, b, c' : 'a, b'}} None = None\nSPECIFICATION Spec\n${extra}\n${some.join('\n')}`;
-  const key = (values: string[]) => (extra.startsWith('VIEW') ? values.join().replace(/had \|-> \d+/g, '') : values.join());
-  const check = (modules: Modules, some: string[]) => checkModel(loadSetup(setupOf(modules, config(some))), { maxStates: MAX_STATES });
+  const key = (values: string[]) =>
+    extra.startsWith('VIEW') ? values.join().replace(/had \|-> \d+/g, '') : values.join();
+  const check = (modules: Modules, some: string[]) =>
+    checkModel(loadSetup(setupOf(modules, config(some))), { maxStates: MAX_STATES });
 
   it('a specification mutant is killed exactly if model checking a copy of the source with that edit fails', () => {
-    const reports = judged([setupOf(QUEUE, config(properties))], { maxStates: MAX_STATES, only: /^(?!Init|Spec)/ });
-    expect(new Set(reports.map(({ verdict }) => verdict))).toEqual(new Set(['killed', 'survived', 'equivalent']));
+    const reports = judged([setupOf(QUEUE, config(properties))], {
+      maxStates: MAX_STATES,
+      only: /^(?!Init|Spec)/,
+    });
+    expect(new Set(reports.map(({ verdict }) => verdict))).toEqual(
+      new Set(['killed', 'survived', 'equivalent']),
+    );
     const original = graphOf(QUEUE, config([]), key);
     for (const report of reports) {
       const { title, verdict, by, depth, path, noticedBy, isExhaustive } = report;
       const modules = edited(report);
       const result = check(modules, properties);
       if (result.verdict !== 'ok' && result.verdict !== 'incomplete') {
-        const wanted = result.property ?? (result.verdict === 'error' ? 'an evaluation error' : 'deadlock');
+        const wanted =
+          result.property ?? (result.verdict === 'error' ? 'an evaluation error' : 'deadlock');
         expect({ title, verdict, by, depth }).toEqual({
           title,
           verdict: 'killed',
@@ -114,29 +135,52 @@ describe.each([
           depth: (result.trace?.states.length ?? 0) - 1,
         });
         for (const property of isExhaustive ? properties : []) {
-          const alone = checkModel(loadSetup(setupOf(modules, config([property]))), { checkDeadlock: false });
-          expect(noticedBy[property.replace(/^\w+ /, '')], `${title}, ${property}`).toBe(alone.trace && alone.trace.states.length - 1);
+          const alone = checkModel(loadSetup(setupOf(modules, config([property]))), {
+            checkDeadlock: false,
+          });
+          expect(noticedBy[property.replace(/^\w+ /, '')], `${title}, ${property}`).toBe(
+            alone.trace && alone.trace.states.length - 1,
+          );
         }
         continue;
       }
       const { depths, steps } = graphOf(modules, config([]), key);
-      const isSame = steps.size === original.steps.size && [...steps].every((step) => original.steps.has(step));
+      const isSame =
+        steps.size === original.steps.size && [...steps].every((step) => original.steps.has(step));
       expect({ title, verdict }).toEqual({ title, verdict: isSame ? 'equivalent' : 'survived' });
       if (isSame) continue;
       assert(path !== undefined, title);
-      const nearest = Math.min(...[...depths].filter(([state]) => !original.depths.has(state)).map(([, distance]) => distance));
+      const nearest = Math.min(
+        ...[...depths]
+          .filter(([state]) => !original.depths.has(state))
+          .map(([, distance]) => distance),
+      );
       const states = path.steps.map(({ state }) => key(Object.values(state)));
       const last = states.slice(-2).join(' -> ');
       if (nearest < Infinity)
-        expect([title, path.shows, states.length - 1, original.depths.has(states.at(-1))]).toEqual([title, 'state', nearest, false]);
-      else expect([title, steps.has(last), original.steps.has(last)]).toEqual([title, path.shows === 'step', path.shows === 'lost']);
+        expect([title, path.shows, states.length - 1, original.depths.has(states.at(-1))]).toEqual([
+          title,
+          'state',
+          nearest,
+          false,
+        ]);
+      else
+        expect([title, steps.has(last), original.steps.has(last)]).toEqual([
+          title,
+          path.shows === 'step',
+          path.shows === 'lost',
+        ]);
     }
   });
 });
 
-const said = (reports: readonly SpecReport[]) => reports.map(({ title, verdict, by }) => `${title}: ${verdict}, ${by}`);
+const said = (reports: readonly SpecReport[]) =>
+  reports.map(({ title, verdict, by }) => `${title}: ${verdict}, ${by}`);
 const small = (body: string, config: string, options: Parameters<typeof judged>[1]) =>
-  judged([setupOf(tla('M', body), `INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n${config}`)], options);
+  judged(
+    [setupOf(tla('M', body), `INIT Init\nNEXT Next\nCHECK_DEADLOCK FALSE\n${config}`)],
+    options,
+  );
 
 describe('a dropped fairness condition', () => {
   it('a mutant that drops a fairness condition is killed only if a liveness property needs that condition', () => {
@@ -145,20 +189,30 @@ A == x = 0 /\ x' = 1 /\ UNCHANGED y
 B == y' = 1 - y /\ UNCHANGED x
 Spec == x = 0 /\ y = 0 /\ [][A \/ B]_<<x, y>> /\ WF_x(A) /\ WF_y(B) /\ WF_<<x, y>>(A \/ B)
 Done == <>(x = 1)`;
-    const reports = judged([setupOf(tla('M', body), 'SPECIFICATION Spec\nPROPERTY Done')], { only: /WF_/ });
+    const reports = judged([setupOf(tla('M', body), 'SPECIFICATION Spec\nPROPERTY Done')], {
+      only: /WF_/,
+    });
     expect(said(reports)).toEqual([
       'Spec without WF_x(A): killed, Done',
       'Spec without WF_y(B): equivalent, the other conditions imply this one',
       String.raw`Spec without WF_<<x, y>>(A \/ B): equivalent, the other conditions imply this one`,
     ]);
     const fewer = tla('M', body.replace(String.raw` /\ WF_<<x, y>>(A \/ B)`, ''));
-    const [survivor] = judged([setupOf(fewer, 'SPECIFICATION Spec\nPROPERTY Done')], { only: /WF_y/ });
-    expect(survivor).toMatchObject({ verdict: 'survived', path: { shows: 'behaviour', loop: 1, steps: [{}, { action: 'A' }] } });
+    const [survivor] = judged([setupOf(fewer, 'SPECIFICATION Spec\nPROPERTY Done')], {
+      only: /WF_y/,
+    });
+    expect(survivor).toMatchObject({
+      verdict: 'survived',
+      path: { shows: 'behaviour', loop: 1, steps: [{}, { action: 'A' }] },
+    });
   });
 
   it('a mutant that deletes WF_x(B) from the helper Fair(B) == WF_x(B) is killed by a liveness property', () => {
-    const body = "VARIABLE x\nA == x' = 1\nFair(B) == WF_x(B)\nSpec == x = 0 /\\ [][A]_x /\\ Fair(A)\nDone == <>(x = 1)";
-    const reports = judged([setupOf(tla('M', body), 'SPECIFICATION Spec\nPROPERTY Done')], { only: /WF_/ });
+    const body =
+      "VARIABLE x\nA == x' = 1\nFair(B) == WF_x(B)\nSpec == x = 0 /\\ [][A]_x /\\ Fair(A)\nDone == <>(x = 1)";
+    const reports = judged([setupOf(tla('M', body), 'SPECIFICATION Spec\nPROPERTY Done')], {
+      only: /WF_/,
+    });
     expect(said(reports)).toEqual(['Fair without WF_x(B): killed, Done']);
   });
 });
@@ -172,7 +226,9 @@ describe('a dropped conjunct of Init', () => {
       ),
       ...tla('C', 'VARIABLE c\nZero == c = 0'),
     };
-    const reports = judged([setupOf(modules, 'INIT Init\nNEXT Next\nINVARIANT Inv')], { only: /^Zero/ });
+    const reports = judged([setupOf(modules, 'INIT Init\nNEXT Next\nINVARIANT Inv')], {
+      only: /^Zero/,
+    });
     expect(reports).toMatchObject([{ verdict: 'survived' }]);
   });
 
@@ -180,7 +236,9 @@ describe('a dropped conjunct of Init', () => {
     const body =
       "VARIABLES x, y, z\nInit == x = 0 /\\ y = 0 /\\ z = 0\nNext == x < 2 /\\ x' = x + 1 /\\ y' = y + 1 /\\ z' = z\nInv == y <= x";
     const reports = small(body, 'INVARIANT Inv', { only: /^Init/ });
-    expect(reports.map(({ verdict, depth, path }) => [verdict, depth, path?.steps[0]?.state])).toEqual([
+    expect(
+      reports.map(({ verdict, depth, path }) => [verdict, depth, path?.steps[0]?.state]),
+    ).toEqual([
       ['survived', undefined, { x: '1', y: '0', z: '0' }],
       ['killed', 0, undefined],
       ['equivalent', undefined, undefined],
@@ -190,13 +248,19 @@ describe('a dropped conjunct of Init', () => {
 
 describe('a property', () => {
   it('mutating a definition that both an action and an invariant use changes only the action, so the invariant can kill the mutant', () => {
-    const body = "VARIABLE x\nLow == x < 2\nInit == x = 0\nNext == Low /\\ x' = x + 1\nInv == ~Low => x = 2";
-    expect(said(small(body, 'INVARIANT Inv', { only: /^Low/ }))).toEqual(['Low with x <= 2 for x < 2: killed, Inv']);
+    const body =
+      "VARIABLE x\nLow == x < 2\nInit == x = 0\nNext == Low /\\ x' = x + 1\nInv == ~Low => x = 2";
+    expect(said(small(body, 'INVARIANT Inv', { only: /^Low/ }))).toEqual([
+      'Low with x <= 2 for x < 2: killed, Inv',
+    ]);
   });
 
   it('deleting the guard x = 0 from action A is detected by the invariant ENABLED A => x = 0', () => {
-    const body = "VARIABLE x\nA == x = 0 /\\ x' = 1\nB == x' = 1\nInit == x = 0\nNext == A \\/ B\nInv == ENABLED A => x = 0";
-    expect(said(small(body, 'INVARIANT Inv', { only: /^A without/, maxStates: 10 }))).toEqual(['A without x = 0: killed, Inv']);
+    const body =
+      "VARIABLE x\nA == x = 0 /\\ x' = 1\nB == x' = 1\nInit == x = 0\nNext == A \\/ B\nInv == ENABLED A => x = 0";
+    expect(said(small(body, 'INVARIANT Inv', { only: /^A without/, maxStates: 10 }))).toEqual([
+      'A without x = 0: killed, Inv',
+    ]);
   });
 
   it('an assertion or a postcondition can kill a mutant', () => {
@@ -208,29 +272,46 @@ describe('a property', () => {
   });
 
   it('a mutant is killed if any one of several models detects it', () => {
-    const modules = tla('M', "CONSTANT N\nVARIABLE x\nInit == x = 0\nNext == x < N /\\ x # 2 /\\ x' = x + 1\nInv == x < 3");
-    const setups = [1, 4].map((n) =>
-      setupOf(modules, `CONSTANT N = ${n}\nINIT Init\nNEXT Next\nINVARIANT Inv\nCHECK_DEADLOCK FALSE`, `n${n}`),
+    const modules = tla(
+      'M',
+      "CONSTANT N\nVARIABLE x\nInit == x = 0\nNext == x < N /\\ x # 2 /\\ x' = x + 1\nInv == x < 3",
     );
-    expect(judged(setups.slice(0, 1), { only: /x # 2/ })).toMatchObject([{ verdict: 'equivalent' }]);
-    expect(judged(setups, { only: /x # 2/ })).toMatchObject([{ verdict: 'killed', by: 'Inv', depth: 3, models: ['n4'] }]);
+    const setups = [1, 4].map((n) =>
+      setupOf(
+        modules,
+        `CONSTANT N = ${n}\nINIT Init\nNEXT Next\nINVARIANT Inv\nCHECK_DEADLOCK FALSE`,
+        `n${n}`,
+      ),
+    );
+    expect(judged(setups.slice(0, 1), { only: /x # 2/ })).toMatchObject([
+      { verdict: 'equivalent' },
+    ]);
+    expect(judged(setups, { only: /x # 2/ })).toMatchObject([
+      { verdict: 'killed', by: 'Inv', depth: 3, models: ['n4'] },
+    ]);
   });
 });
 
 describe('a mutant', () => {
   it('a mutant of one action is reported as equivalent if Next as a whole still allows exactly the same steps', () => {
-    const body = "VARIABLE x\nA == x = 0 /\\ x' = 1\nB == x' = 1\nInit == x \\in {0, 2}\nNext == A \\/ B";
-    expect(small(body, '', { only: /^A / })).toMatchObject([{ verdict: 'equivalent' }, { verdict: 'equivalent' }]);
+    const body =
+      "VARIABLE x\nA == x = 0 /\\ x' = 1\nB == x' = 1\nInit == x \\in {0, 2}\nNext == A \\/ B";
+    expect(small(body, '', { only: /^A / })).toMatchObject([
+      { verdict: 'equivalent' },
+      { verdict: 'equivalent' },
+    ]);
   });
 
   it('a mutant that removes the only self-loop is killed by deadlock', () => {
-    const body = "VARIABLE x\nInit == x = 0\nNext == \\E k \\in 0..0 : x' = k /\\ IF x < 0 THEN FALSE ELSE TRUE";
+    const body =
+      "VARIABLE x\nInit == x = 0\nNext == \\E k \\in 0..0 : x' = k /\\ IF x < 0 THEN FALSE ELSE TRUE";
     const reports = judged([setupOf(tla('M', body), 'INIT Init\nNEXT Next')], { only: /<=/ });
     expect(said(reports)).toEqual(['Next with x <= 0 for x < 0: killed, deadlock']);
   });
 
   it('if an ACTION_CONSTRAINT refers to a mutated action, the constraint allows the new steps that the mutation adds', () => {
-    const body = "VARIABLE x\nA == x = 0 /\\ x' = 1\nB == x' = 1\nInit == x \\in {0, 2}\nNext == A \\/ B\nOnlyA == A";
+    const body =
+      "VARIABLE x\nA == x = 0 /\\ x' = 1\nB == x' = 1\nInit == x \\in {0, 2}\nNext == A \\/ B\nOnlyA == A";
     expect(small(body, 'ACTION_CONSTRAINT OnlyA', { only: /^A without/ })).toMatchObject([
       { verdict: 'survived', path: { shows: 'step' } },
     ]);
@@ -238,29 +319,47 @@ describe('a mutant', () => {
 
   it('a mutation of `e` in `INSTANCE M WITH v <- e` takes effect even where module M uses `v` under ENABLED', () => {
     const modules = {
-      ...tla('M', "VARIABLES n, m\nI == INSTANCE C WITH on <- m > 0\nInit == n = 0 /\\ m = 0\nNext == I!Go /\\ m' = m\nInv == n = 0"),
+      ...tla(
+        'M',
+        "VARIABLES n, m\nI == INSTANCE C WITH on <- m > 0\nInit == n = 0 /\\ m = 0\nNext == I!Go /\\ m' = m\nInv == n = 0",
+      ),
       ...tla('C', "VARIABLES n, on\nUp == on /\\ n' = 1\nGo == ENABLED Up /\\ Up"),
     };
-    const reports = judged([setupOf(modules, 'INIT Init\nNEXT Next\nINVARIANT Inv\nCHECK_DEADLOCK FALSE')], { only: /m >= 0/ });
+    const reports = judged(
+      [setupOf(modules, 'INIT Init\nNEXT Next\nINVARIANT Inv\nCHECK_DEADLOCK FALSE')],
+      { only: /m >= 0/ },
+    );
     expect(reports).toMatchObject([{ verdict: 'killed', by: 'Inv' }]);
   });
 
   it('deleting a guard that is just a Boolean variable does not affect other uses of that variable in the action', () => {
     const modules = {
-      ...tla('M', 'VARIABLES n, on\nI == INSTANCE C\nInit == n = 0 /\\ on \\in BOOLEAN\nNext == I!Up\nInv == n # 7'),
+      ...tla(
+        'M',
+        'VARIABLES n, on\nI == INSTANCE C\nInit == n = 0 /\\ on \\in BOOLEAN\nNext == I!Up\nInv == n # 7',
+      ),
       ...tla('C', "VARIABLES n, on\nUp == on /\\ n' = (IF on THEN 1 ELSE 7) /\\ on' = on"),
     };
-    const reports = judged([setupOf(modules, 'INIT Init\nNEXT Next\nINVARIANT Inv\nCHECK_DEADLOCK FALSE')], { only: /^Up without/ });
+    const reports = judged(
+      [setupOf(modules, 'INIT Init\nNEXT Next\nINVARIANT Inv\nCHECK_DEADLOCK FALSE')],
+      { only: /^Up without/ },
+    );
     expect(said(reports)).toEqual(['Up without on: killed, Inv']);
   });
 
   it('the search of a mutant with infinitely many states stops at a state or depth limit', () => {
-    const wide = "VARIABLE s\nInit == s = <<>>\nNext == Len(s) # 2 /\\ \\E v \\in 1..2 : s' = Append(s, v)";
+    const wide =
+      "VARIABLE s\nInit == s = <<>>\nNext == Len(s) # 2 /\\ \\E v \\in 1..2 : s' = Append(s, v)";
     expect(said(small(wide, '', { only: /# 2/, maxStates: 500 }))).toEqual([
       'Next without Len(s) # 2: survived, no property notices it in the first 501 states',
     ]);
     const [deep] = small(wide.replace('1..2', '1..1'), '', { only: /# 2/ });
-    expect(deep).toMatchObject({ verdict: 'survived', isExhaustive: false, states: 1000, path: { shows: 'state', steps: { length: 4 } } });
+    expect(deep).toMatchObject({
+      verdict: 'survived',
+      isExhaustive: false,
+      states: 1000,
+      path: { shows: 'state', steps: { length: 4 } },
+    });
   });
 
   it('the report of a surviving mutant shows a new state that it reaches, even if that state has a record with an extra field', () => {

@@ -138,7 +138,9 @@ Whole == Start /\ [][Next]_x /\ Fairness /\ SF_y(Next)`;
       ),
     };
     const mutants = mutantsOf(setupOf(modules, 'INIT Init\nNEXT Next'));
-    expect(mutants.slice(2).map(({ file, line, column, title }) => `${file}:${line}:${column} ${title}`)).toEqual([
+    expect(
+      mutants.slice(2).map(({ file, line, column, title }) => `${file}:${line}:${column} ${title}`),
+    ).toEqual([
       'C.tla:4:36 Init without on',
       'C.tla:5:19 Up without on',
       'C.tla:6:10 Up without n < 2',
@@ -151,14 +153,20 @@ Whole == Start /\ [][Next]_x /\ Fairness /\ SF_y(Next)`;
     ['x <= 2 + IF x = 0 THEN 1 ELSE 0', 'x <= (2 + IF x = 0 THEN 1 ELSE 0) + 1'],
     ['x ≤ (* a (* b *) c *) Len(<<x % 2>>) - 1', 'x <= Len(<<x % 2>>) - 1 + 1'],
     [String.raw`x < Len("\\* (* *)")`, String.raw`x <= Len("\\* (* *)")`],
-  ])('the off-by-one mutant of the comparison `%s` is printed as correctly parenthesised TLA+ without comments', (before, after) => {
-    const [, title] = listed(tla('M', `VARIABLE x\nInit == x = 0\nNext == IF ${before} THEN x' = x ELSE FALSE`));
-    expect(title?.split(' for ')[0]).toBe(`comparison: Next with ${after}`);
-  });
+  ])(
+    'the off-by-one mutant of the comparison `%s` is printed as correctly parenthesised TLA+ without comments',
+    (before, after) => {
+      const [, title] = listed(
+        tla('M', `VARIABLE x\nInit == x = 0\nNext == IF ${before} THEN x' = x ELSE FALSE`),
+      );
+      expect(title?.split(' for ')[0]).toBe(`comparison: Next with ${after}`);
+    },
+  );
 
   it('mutant ids are stable when other parts of the specification change', () => {
     const body = "VARIABLE x\nInit == x = 0\nNext == x < 3 /\\ x # 7 /\\ x' = x + 1";
-    const ids = (text: string) => mutantsOf(setupOf(tla('M', text), 'INIT Init\nNEXT Next')).map(({ id }) => id);
+    const ids = (text: string) =>
+      mutantsOf(setupOf(tla('M', text), 'INIT Init\nNEXT Next')).map(({ id }) => id);
     const before = ids(body);
     const after = ids(`\n\n${body.replace('# 7', '# 8')}`);
     expect(new Set(before).size).toBe(5);
@@ -172,7 +180,11 @@ variables n = 0;
        await n # 7;
        n := n + 1 } } } *)`;
     const { text } = translatePlusCal({ path: 'M.tla', text: tla('M', algorithm).M ?? '' }, []);
-    expect(mutantsOf(setupOf({ M: text }, 'SPECIFICATION Spec')).map(({ line, title }) => `${line} ${title}`)).toEqual([
+    expect(
+      mutantsOf(setupOf({ M: text }, 'SPECIFICATION Spec')).map(
+        ({ line, title }) => `${line} ${title}`,
+      ),
+    ).toEqual([
       '4 Init lets n start with a later value',
       '5 a with n <= 3 for n < 3',
       '6 a without n # 7',

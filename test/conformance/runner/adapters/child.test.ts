@@ -1,4 +1,7 @@
-/** The protocol for child processes, with an adapter in JavaScript. The tests of the libraries cover the other languages. */
+/**
+ * The protocol for child processes, with an adapter in JavaScript. The tests of the libraries cover
+ * the other languages.
+ */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -38,19 +41,25 @@ async function expectEnded(mode: string) {
 }
 
 test('a correct external program gets the verdict "tested", not "proved", if it gives the checker no fingerprint of its state', async () => {
-  expect((await run('noisy')).claim).toMatch(/^TESTED Tested, not proved, .* the binding has no `key`/);
+  expect((await run('noisy')).claim).toMatch(
+    /^TESTED Tested, not proved, .* the binding has no `key`/,
+  );
   expect((await run('keyed')).claim).toMatch(/^IDENTICAL Proved/);
   await expectEnded('keyed');
 });
 
 test('if the process under test crashes, the report shows its stderr and the steps that led to the crash', async () => {
   const { divergence, details } = await run('crash');
-  expect(divergence).toMatchObject({ path: ['Add', 'Add'], message: 'the code raised an error in Reset: the adapter exited with code 3' });
+  expect(divergence).toMatchObject({
+    path: ['Add', 'Add'],
+    message: 'the code raised an error in Reset: the adapter exited with code 3',
+  });
   expect(details).toContain('\n  index out of range\n    at counter.go:7\n');
 });
 
 test('a hanging action is reported as a divergence, and the adapter is killed', async () => {
-  // On a busy host, a correct action may exceed a short timeout, so the run is repeated with a longer one.
+  // On a busy host, a correct action may exceed a short timeout, so the run is repeated with a
+  // longer one.
   let seconds = 0.5;
   let { divergence } = await run('hang', seconds);
   while (seconds < 30 && (divergence?.path.length !== 2 || divergence.step !== 'Reset')) {
@@ -69,15 +78,26 @@ test.each([
   ['newer', 'it speaks version 2 of the protocol'],
   ['garbled', 'wrote a reply that is not JSON'],
   ['short', 'answered 1 of the 2 actions'],
-])('if the process under test sends an invalid reply, the check throws and ends the process (reply: %s)', async (mode, message) => {
-  await expect(run(mode)).rejects.toThrow(message);
-  await expectEnded(mode);
-});
+])(
+  'if the process under test sends an invalid reply, the check throws and ends the process (reply: %s)',
+  async (mode, message) => {
+    await expect(run(mode)).rejects.toThrow(message);
+    await expectEnded(mode);
+  },
+);
 
 test('the conformance check reports an adapter command that is missing or exits at startup', async () => {
-  await expect(check(folder, { spec: 'Counter.tla', command: ['./missing'] })).rejects.toThrow('./missing was not found');
-  const command = [process.execPath, '-e', 'console.error("undefined: Lock"); process.exitCode = 1'];
-  await expect(check(folder, { spec: 'Counter.tla', command })).rejects.toThrow('exited with code 1\nundefined: Lock');
+  await expect(check(folder, { spec: 'Counter.tla', command: ['./missing'] })).rejects.toThrow(
+    './missing was not found',
+  );
+  const command = [
+    process.execPath,
+    '-e',
+    'console.error("undefined: Lock"); process.exitCode = 1',
+  ];
+  await expect(check(folder, { spec: 'Counter.tla', command })).rejects.toThrow(
+    'exited with code 1\nundefined: Lock',
+  );
 });
 
 function bind(mode: string) {
@@ -98,7 +118,10 @@ test('`conform --export` writes test cases that together try every action in eve
   const { code, out, err } = await folder.run(['conform', '--export', 'paths.jsonl', '--json']);
   expect([code, JSON.parse(out).models[0].live.compared]).toEqual([0, ['x']]);
   const [header, ...paths] = lines('paths.jsonl');
-  expect([header, err]).toEqual([{ lockstep: 1, paths: paths.length }, expect.stringMatching(/^Wrote \d+ paths? to paths.jsonl/)]);
+  expect([header, err]).toEqual([
+    { lockstep: 1, paths: paths.length },
+    expect.stringMatching(/^Wrote \d+ paths? to paths.jsonl/),
+  ]);
   const covered = new Set<string>();
   for (const { initial, steps } of paths) {
     let { x } = initial;
@@ -107,7 +130,16 @@ test('`conform --export` writes test cases that together try every action in eve
       x = changes.x ?? x;
     }
   }
-  expect([...covered].sort()).toEqual(['0 Add 1', '0 Reset 0', '1 Add 2', '1 Reset 1', '2 Add 3', '2 Reset 2', '3 Add 3', '3 Reset 0']);
+  expect([...covered].sort()).toEqual([
+    '0 Add 1',
+    '0 Reset 0',
+    '1 Add 2',
+    '1 Reset 1',
+    '2 Add 3',
+    '2 Reset 2',
+    '3 Add 3',
+    '3 Reset 0',
+  ]);
 });
 
 test("if `conform --export` finds a bug, it exports the failing steps as a test case that expects the specification's result", async () => {
@@ -122,17 +154,33 @@ test("if `conform --export` finds a bug, it exports the failing steps as a test 
 
 test('`conform --export` writes no file of test cases if the check stops early at --max-states', async () => {
   bind('keyed');
-  const { code, err } = await folder.run(['conform', '--export', 'part.jsonl', '--max-states', '2']);
-  expect([code, err, existsSync(join(folder.path, 'part.jsonl'))]).toEqual([21, expect.stringContaining('was not written'), false]);
+  const { code, err } = await folder.run([
+    'conform',
+    '--export',
+    'part.jsonl',
+    '--max-states',
+    '2',
+  ]);
+  expect([code, err, existsSync(join(folder.path, 'part.jsonl'))]).toEqual([
+    21,
+    expect.stringContaining('was not written'),
+    false,
+  ]);
 });
 
 test.each([
   ['{ "spec": "Counter.tla",\n  "command": ["x"], }', /binding.json:2/],
-  ['{ "spec": "Counter.tla", "command": "go run ./adapter" }', /command must be a list with the program and its arguments/],
+  [
+    '{ "spec": "Counter.tla", "command": "go run ./adapter" }',
+    /command must be a list with the program and its arguments/,
+  ],
   ['{ "spec": "Counter.tla", "comand": ["x"] }', /did you mean command\?/],
   ['[]', /must be a JSON object/],
-])('an invalid binding.json is rejected with a message that names the mistake: %s', async (text, reason) => {
-  folder.write({ 'binding.json': text });
-  const { code, err } = await folder.run(['conform']);
-  expect([code === 0 || code === 70, err]).toEqual([false, expect.stringMatching(reason)]);
-});
+])(
+  'an invalid binding.json is rejected with a message that names the mistake: %s',
+  async (text, reason) => {
+    folder.write({ 'binding.json': text });
+    const { code, err } = await folder.run(['conform']);
+    expect([code === 0 || code === 70, err]).toEqual([false, expect.stringMatching(reason)]);
+  },
+);

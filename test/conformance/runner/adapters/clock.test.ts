@@ -4,9 +4,14 @@ import { expect, test } from 'vitest';
 import { check, counter, module, project } from './support.ts';
 
 const folder = project();
-folder.write(module('Wait', "VARIABLE x\nInit == x = 0\nTick == x < 2 /\\ x' = x + 1\nNext == Tick"));
+folder.write(
+  module('Wait', "VARIABLE x\nInit == x = 0\nTick == x < 2 /\\ x' = x + 1\nNext == Tick"),
+);
 
-/** The first tick calls `start`, and sets x to 1. The function that `start` returns must become true in the second tick. */
+/**
+ * The first tick calls `start`, and sets x to 1. The function that `start` returns must become true
+ * in the second tick.
+ */
 function ticking(start: () => () => boolean) {
   return check(folder, {
     spec: 'Wait.tla',
@@ -35,30 +40,56 @@ const kept = { performance, Date, setTimeout, random: Math.random };
 
 test.each([
   ['setTimeout', timer((ring, ms) => setTimeout(ring, ms).unref())],
-  ['the second round of setInterval', timer((ring, ms) => setInterval((rounds: 0[]) => rounds.push(0) === 2 && ring(), ms / 2, []))],
-  ['a refreshed timer', timer((ring, ms) => setTimeout((one) => one.refresh(), 500, setTimeout(ring, ms - 500)))],
-  ['a timer beside a cleared one', timer((ring, ms) => [clearTimeout(Number(setTimeout(ring))), setTimeout(ring, ms)])],
-  ['two sleeps in a row', timer((ring, ms) => sleep(1500).then(() => promisify(setTimeout)(ms - 1500).then(ring)))],
-  ['an aborted sleep', timer((ring, ms) => sleep(1e6, 0, { signal: AbortSignal.timeout(ms) }).catch(ring))],
+  [
+    'the second round of setInterval',
+    timer((ring, ms) => setInterval((rounds: 0[]) => rounds.push(0) === 2 && ring(), ms / 2, [])),
+  ],
+  [
+    'a refreshed timer',
+    timer((ring, ms) => setTimeout((one) => one.refresh(), 500, setTimeout(ring, ms - 500))),
+  ],
+  [
+    'a timer beside a cleared one',
+    timer((ring, ms) => [clearTimeout(Number(setTimeout(ring))), setTimeout(ring, ms)]),
+  ],
+  [
+    'two sleeps in a row',
+    timer((ring, ms) => sleep(1500).then(() => promisify(setTimeout)(ms - 1500).then(ring))),
+  ],
+  [
+    'an aborted sleep',
+    timer((ring, ms) => sleep(1e6, 0, { signal: AbortSignal.timeout(ms) }).catch(ring)),
+  ],
   ['new Date', watch(() => Date.parse(new Date().toISOString()))],
   ['a Date kept at import', watch(() => kept.Date.now())],
   ['a performance kept at import', watch(() => kept.performance.now())],
   ['hrtime', watch(() => process.hrtime()[0] * 1000)],
   ['hrtime.bigint', watch(() => Number(process.hrtime.bigint()) / 1e6)],
-])('after 2,000 virtual milliseconds, a delay of 2,000 is over and one of 2,002 is not (%s)', async (_, start) => {
-  expect((await ticking(() => start(2000))).claim).toMatch(/^TESTED .* the clock was virtual, so a bug .* may be missed/);
-  expect((await ticking(() => start(2002))).divergence?.path).toEqual(['Tick']);
-});
+])(
+  'after 2,000 virtual milliseconds, a delay of 2,000 is over and one of 2,002 is not (%s)',
+  async (_, start) => {
+    expect((await ticking(() => start(2000))).claim).toMatch(
+      /^TESTED .* the clock was virtual, so a bug .* may be missed/,
+    );
+    expect((await ticking(() => start(2002))).divergence?.path).toEqual(['Tick']);
+  },
+);
 
 test('Math.random repeats in every replay, and the globals are restored after the check', async () => {
   const values = new Set<number>();
   await ticking(() => values.add(Math.random()).add(Math.random()) && watch(Date.now)(2000));
   expect(values.size).toBe(2);
-  expect([Date, setTimeout, Math.random, new Date().constructor]).toEqual([kept.Date, kept.setTimeout, kept.random, kept.Date]);
+  expect([Date, setTimeout, Math.random, new Date().constructor]).toEqual([
+    kept.Date,
+    kept.setTimeout,
+    kept.random,
+    kept.Date,
+  ]);
 });
 
 test('a loop of timers without delay does not stop the virtual clock', async () => {
-  const poll = (end: number, ring: () => void): unknown => (Date.now() < end ? setTimeout(poll, 0, end, ring) : ring());
+  const poll = (end: number, ring: () => void): unknown =>
+    Date.now() < end ? setTimeout(poll, 0, end, ring) : ring();
   const start = timer((ring, ms) => setTimeout(poll, ms - 5, Date.now() + ms, ring));
   expect((await ticking(() => start(2000))).claim).toMatch(/^TESTED/);
 });
@@ -73,35 +104,48 @@ test('a call may wait for a later action, and its rejection is a finding in that
     ...counter,
     clock: 'virtual',
     spec: 'Wait.tla',
-    act: (c, _, world) => (c.x++ === 0 ? sleep(5).then(() => Promise.reject(new Error('late'))) : world.advance(5)),
+    act: (c, _, world) =>
+      c.x++ === 0 ? sleep(5).then(() => Promise.reject(new Error('late'))) : world.advance(5),
   });
-  expect(divergence).toMatchObject({ path: ['Tick'], message: 'the code raised an error in Tick: the earlier call Tick rejected: late' });
+  expect(divergence).toMatchObject({
+    path: ['Tick'],
+    message: 'the code raised an error in Tick: the earlier call Tick rejected: late',
+  });
   expect(details).toContain('note: some calls of `act` were left waiting');
 });
 
-test.each([false, true])('each system is torn down before the next one is created (an action throws: %s)', async (throws) => {
-  let events = '';
-  const { verdict } = await check(folder, {
-    ...counter,
-    key: (c) => c.x,
-    create() {
-      events += '(';
-      return counter.create();
-    },
-    act: (c, a) => (throws && c.x === 2 ? JSON.parse('') : counter.act(c, a)),
-    async teardown() {
-      void Promise.reject(new Error('closed while waiting'));
-      events += await Promise.resolve(')');
-    },
-  });
-  expect(verdict === 'identical').toBe(!throws);
-  expect(events).toMatch(/^(\(\))+$/);
-});
+test.each([false, true])(
+  'each system is torn down before the next one is created (an action throws: %s)',
+  async (throws) => {
+    let events = '';
+    const { verdict } = await check(folder, {
+      ...counter,
+      key: (c) => c.x,
+      create() {
+        events += '(';
+        return counter.create();
+      },
+      act: (c, a) => (throws && c.x === 2 ? JSON.parse('') : counter.act(c, a)),
+      async teardown() {
+        void Promise.reject(new Error('closed while waiting'));
+        events += await Promise.resolve(')');
+      },
+    });
+    expect(verdict === 'identical').toBe(!throws);
+    expect(events).toMatch(/^(\(\))+$/);
+  },
+);
 
 test.each<[Partial<Parameters<typeof check<ReturnType<typeof counter.create>>>[1]>, string]>([
-  [{ teardown: () => Promise.reject(new Error('busy')) }, '`teardown` must work in every state, but it failed: busy'],
+  [
+    { teardown: () => Promise.reject(new Error('busy')) },
+    '`teardown` must work in every state, but it failed: busy',
+  ],
   [{ act: (_, __, world) => world.advance(1) }, "world.advance needs `clock: 'virtual'`"],
   [{ clock: 'virtual', act: (_, __, world) => world.advance(-1) }, '0 or more, not -1'],
-])('a wrong use of the clock or of teardown is an error of the binding (case %#)', async (more, message) => {
-  await expect(check(folder, Object.assign({ ...counter }, more))).rejects.toThrow(message);
-});
+])(
+  'a wrong use of the clock or of teardown is an error of the binding (case %#)',
+  async (more, message) => {
+    await expect(check(folder, Object.assign({ ...counter }, more))).rejects.toThrow(message);
+  },
+);

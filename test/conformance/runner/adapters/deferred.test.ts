@@ -12,14 +12,25 @@ const folder = project();
 folder.write(module('Once', "VARIABLE x\nInit == x = 0\nSet == x = 0 /\\ x' = 1\nNext == Set"));
 const file = `${folder.path}/Once.tla`;
 
-/** `prepare` runs in `create`, and its result is the action. The action must get `add` called exactly once. */
+/**
+ * `prepare` runs in `create`, and its result is the action. The action must get `add` called
+ * exactly once.
+ */
 function checked(prepare: (add: () => void) => () => unknown) {
   const create = () => {
     const s = { x: 0, isSet: false };
     return { s, set: prepare(() => void s.x++) };
   };
-  const act = ({ s, set }: ReturnType<typeof create>) => !s.isSet && Object.assign(s, { isSet: true }) && set();
-  return check(folder, { spec: 'Once.tla', timeout: 1e5, create, act, read: ({ s }) => ({ x: s.x }), key: ({ s }) => s });
+  const act = ({ s, set }: ReturnType<typeof create>) =>
+    !s.isSet && Object.assign(s, { isSet: true }) && set();
+  return check(folder, {
+    spec: 'Once.tla',
+    timeout: 1e5,
+    create,
+    act,
+    read: ({ s }) => ({ x: s.x }),
+    key: ({ s }) => s,
+  });
 }
 
 const waiter = (add: () => void, outcome: 0 | 1) => {
@@ -35,36 +46,57 @@ test.each<[string, Parameters<typeof checked>[0], RegExp]>([
   ['an earlier promise that resolves', (add) => waiter(add, 0), /^IDENTICAL Proved/],
   ['an earlier promise that rejects', (add) => waiter(add, 1), /^IDENTICAL Proved/],
   ['nextTick', (add) => () => process.nextTick(() => queueMicrotask(add)), /^IDENTICAL Proved/],
-  ['a chain of immediates', (add) => () => setImmediate().then(setImmediate).then(setImmediate).then(add), /^IDENTICAL Proved/],
+  [
+    'a chain of immediates',
+    (add) => () => setImmediate().then(setImmediate).then(setImmediate).then(add),
+    /^IDENTICAL Proved/,
+  ],
   ['a timer without delay', (add) => () => setTimeout(0).then(add), /^TESTED .* a real timer/],
   ['a file read', (add) => () => read(file).then(add), /^TESTED .* a file operation/],
-  ['a file read with a callback', (add) => () => readFile(file, add), /^TESTED .* a file operation/],
+  [
+    'a file read with a callback',
+    (add) => () => readFile(file, add),
+    /^TESTED .* a file operation/,
+  ],
   ['cryptography', (add) => () => pbkdf2('a', 'b', 1000, 8, 'sha1', add), /^TESTED .*PBKDF2/],
   ['compression', (add) => () => gzip('a', add), /^TESTED .*ZLIB/],
-])("async work that an action does not await finishes before the code's state is read (work: %s)", async (_, prepare, claim) => {
-  const unawaited = (isWrong: boolean) =>
-    checked((add) => {
-      const start = prepare(add);
-      return () => void [start(), isWrong && add()];
-    });
-  expect((await unawaited(false)).claim).toMatch(claim);
-  expect((await unawaited(true)).divergence?.differences).toMatchObject([{ path: 'x', spec: '1', code: '2' }]);
-});
+])(
+  "async work that an action does not await finishes before the code's state is read (work: %s)",
+  async (_, prepare, claim) => {
+    const unawaited = (isWrong: boolean) =>
+      checked((add) => {
+        const start = prepare(add);
+        return () => void [start(), isWrong && add()];
+      });
+    expect((await unawaited(false)).claim).toMatch(claim);
+    expect((await unawaited(true)).divergence?.differences).toMatchObject([
+      { path: 'x', spec: '1', code: '2' },
+    ]);
+  },
+);
 
 test.each<[string, () => unknown]>([
   ['a cleared timer', () => clearTimeout(globalThis.setTimeout(() => {}, 1e6))],
   ['synchronous work', () => [readFileSync(file), randomBytes(4), gzipSync('a')]],
   ['awaited work', () => Promise.all([read(file), setTimeout(2), promisify(gzip)('a')])],
-])('an action that leaves no background work running still gets the verdict "proved" (it uses %s)', async (_, work) => {
-  expect((await checked((add) => () => [add(), work()][1])).claim).toMatch(/^IDENTICAL Proved/);
-});
+])(
+  'an action that leaves no background work running still gets the verdict "proved" (it uses %s)',
+  async (_, work) => {
+    expect((await checked((add) => () => [add(), work()][1])).claim).toMatch(/^IDENTICAL Proved/);
+  },
+);
 
 test.each<[string, () => unknown]>([
   ['a real timer', () => setTimeout(1e6)],
   ['MESSAGEPORT', () => new MessageChannel().port1.unref()],
-])('code is reported as "tested" instead of "proved" if an action leaves a resource open (%s)', async (name, work) => {
-  expect((await checked((add) => () => void [add(), work()])).claim).toMatch(new RegExp(`^TESTED .*${name}`));
-});
+])(
+  'code is reported as "tested" instead of "proved" if an action leaves a resource open (%s)',
+  async (name, work) => {
+    expect((await checked((add) => () => void [add(), work()])).claim).toMatch(
+      new RegExp(`^TESTED .*${name}`),
+    );
+  },
+);
 
 test('the verdict is "tested", not "proved", if an action returns while a file read that it queued in the background is still pending', async () => {
   let submit = (_: () => void) => {};
@@ -94,7 +126,11 @@ test('conformance counts as tested, not proved, if the child process under test 
     const { path = [], next = [] } = JSON.parse(line), seen = (x) => ({ variables: { x }, key: '' });
     console.log(JSON.stringify({ lockstep: 1, state: seen(Math.min(path.length, 1)), next: next.map(() => seen(1)), pending: 'a fiber' }));
   })`;
-  const { claim } = await check(folder, { spec: 'Once.tla', timeout: 1e5, command: [process.execPath, '-e', script] });
+  const { claim } = await check(folder, {
+    spec: 'Once.tla',
+    timeout: 1e5,
+    command: [process.execPath, '-e', script],
+  });
   expect(claim).toMatch(/^TESTED .* leaves a fiber running/);
 });
 
@@ -107,22 +143,42 @@ test('an exception in a nextTick callback is reported as a divergence', async ()
 });
 
 test.each<[string, object, string]>([
-  ['no options', {}, "Set `clock: 'virtual'` to control its timers, or stop its work in `teardown`"],
-  ['concurrency', { concurrency: 2 }, 'Give it `world.setTimeout` to control its timers, or stop its work in `teardown`'],
+  [
+    'no options',
+    {},
+    "Set `clock: 'virtual'` to control its timers, or stop its work in `teardown`",
+  ],
+  [
+    'concurrency',
+    { concurrency: 2 },
+    'Give it `world.setTimeout` to control its timers, or stop its work in `teardown`',
+  ],
   ['copy', { copy: (s: object) => ({ ...s }) }, 'Stop its work in `teardown`'],
   ['clock', { clock: 'virtual' }, 'Stop its work in `teardown`'],
-])('the advice for an error of an earlier system names only options that the binding can add (it has %s)', async (_, options, advice) => {
-  // Each system throws in the context of the first one, as a timer of that system would.
-  let inFirst: ReturnType<typeof AsyncLocalStorage.snapshot> | undefined;
-  const create = () => {
-    inFirst?.(() => process.nextTick(fail));
-    inFirst ??= AsyncLocalStorage.snapshot();
-    return { x: 0 };
-  };
-  const fail = () => {
-    throw new Error('too late');
-  };
-  const act = (s: { x: number }) => void Object.assign(s, { x: 1 });
-  const result = check(folder, { spec: 'Once.tla', timeout: 1e5, create, act, read: ({ x }) => ({ x }), ...options });
-  await expect(result).rejects.toThrow(`The code threw an error after its action had ended: too late. ${advice}`);
-});
+])(
+  'the advice for an error of an earlier system names only options that the binding can add (it has %s)',
+  async (_, options, advice) => {
+    // Each system throws in the context of the first one, as a timer of that system would.
+    let inFirst: ReturnType<typeof AsyncLocalStorage.snapshot> | undefined;
+    const create = () => {
+      inFirst?.(() => process.nextTick(fail));
+      inFirst ??= AsyncLocalStorage.snapshot();
+      return { x: 0 };
+    };
+    const fail = () => {
+      throw new Error('too late');
+    };
+    const act = (s: { x: number }) => void Object.assign(s, { x: 1 });
+    const result = check(folder, {
+      spec: 'Once.tla',
+      timeout: 1e5,
+      create,
+      act,
+      read: ({ x }) => ({ x }),
+      ...options,
+    });
+    await expect(result).rejects.toThrow(
+      `The code threw an error after its action had ended: too late. ${advice}`,
+    );
+  },
+);

@@ -15,8 +15,14 @@ SetVolume(n) == Settle(paused, n)
 Admin == Pause \\/ Resume
 Next == Admin \\/ \\E n \\in 1..2 : SetVolume(n)`,
   ),
-  ...module('Turn', "VARIABLE x\nInit == x = 0\nSet(v) == x' = v\nTurn == Set(1 - x)\nNext == Turn"),
-  ...module('Alias', "VARIABLE x\nInit == x = 0\nSet(v) == x # v /\\ x' = v\nOn == Set(1)\nOff == Set(0)\nNext == On \\/ Off"),
+  ...module(
+    'Turn',
+    "VARIABLE x\nInit == x = 0\nSet(v) == x' = v\nTurn == Set(1 - x)\nNext == Turn",
+  ),
+  ...module(
+    'Alias',
+    "VARIABLE x\nInit == x = 0\nSet(v) == x # v /\\ x' = v\nOn == Set(1)\nOff == Set(0)\nNext == On \\/ Off",
+  ),
   ...module(
     'Knob',
     "VARIABLE x\nInit == x = 0\nSet(v) == x' = v % 3\nUp == Set(x + 1)\nMute == Set(0 * x)\nStep == Up \\/ Mute\nNext == Step",
@@ -25,7 +31,11 @@ Next == Admin \\/ \\E n \\in 1..2 : SetVolume(n)`,
 });
 
 type Player = { paused: boolean; volume: unknown };
-const player = { spec: 'Player.tla', create: (): Player => ({ paused: false, volume: 1 }), read: (s: Player) => s };
+const player = {
+  spec: 'Player.tla',
+  create: (): Player => ({ paused: false, volume: 1 }),
+  read: (s: Player) => s,
+};
 const handlers: Record<string, (s: Player, parameters: Record<string, string>) => void> = {
   Pause: (s) => void Object.assign(s, { paused: true }),
   Resume: (s) => void Object.assign(s, { paused: false }),
@@ -41,13 +51,18 @@ const FORMS = {
 const number = { create: () => ({ x: 0 }), read: (s: { x: number }) => s };
 const set = (s: { x: number }, x: unknown) => void Object.assign(s, { x });
 
-test.each(Object.entries(FORMS))('with %s, actions that only call a helper keep their names, and each is checked', async (_, form) => {
-  const { claim, result } = await check(folder, form(handlers));
-  expect(claim).toMatch(/^IDENTICAL Proved/);
-  expect(Object.fromEntries(result.actions)).toEqual({ Pause: 4, Resume: 4, SetVolume: 8 });
-  for (const name of Object.keys(handlers))
-    expect((await check(folder, form({ ...handlers, [name]: () => {} }))).divergence?.step).toContain(name);
-});
+test.each(Object.entries(FORMS))(
+  'with %s, actions that only call a helper keep their names, and each is checked',
+  async (_, form) => {
+    const { claim, result } = await check(folder, form(handlers));
+    expect(claim).toMatch(/^IDENTICAL Proved/);
+    expect(Object.fromEntries(result.actions)).toEqual({ Pause: 4, Resume: 4, SetVolume: 8 });
+    for (const name of Object.keys(handlers))
+      expect(
+        (await check(folder, form({ ...handlers, [name]: () => {} }))).divergence?.step,
+      ).toContain(name);
+  },
+);
 
 test('an `act` that takes every unknown name for Pause does not hide a broken Resume', async () => {
   const act = (s: Player, { type, n }: Record<string, string>) =>
@@ -56,16 +71,29 @@ test('an `act` that takes every unknown name for Pause does not hide a broken Re
 });
 
 test("an `act` that knows the helper's name keeps getting it", async () => {
-  const turning = (by: number) => check(folder, { ...number, spec: 'Turn.tla', act: (s, { type }) => type === 'Set' && set(s, by - s.x) });
+  const turning = (by: number) =>
+    check(folder, {
+      ...number,
+      spec: 'Turn.tla',
+      act: (s, { type }) => type === 'Set' && set(s, by - s.x),
+    });
   expect((await turning(1)).verdict).toBe('identical');
   expect((await turning(2)).divergence?.step).toBe('Set');
 });
 
 test('handlers may name the callers or a helper with constant arguments, and the report finds the false guard for both', async () => {
   const alias = { ...number, spec: 'Alias.tla' };
-  expect((await check(folder, { ...alias, handlers: { On: (s) => set(s, 1), Off: (s) => set(s, 0) } })).verdict).toBe('identical');
-  expect((await check(folder, { ...alias, handlers: { Set: (s, { v }) => set(s, v) } })).verdict).toBe('identical');
-  const { divergence } = await check(folder, { ...alias, handlers: { On: (s) => set(s, 1), Off: (s) => set(s, s.x - 1) } });
+  expect(
+    (await check(folder, { ...alias, handlers: { On: (s) => set(s, 1), Off: (s) => set(s, 0) } }))
+      .verdict,
+  ).toBe('identical');
+  expect(
+    (await check(folder, { ...alias, handlers: { Set: (s, { v }) => set(s, v) } })).verdict,
+  ).toBe('identical');
+  const { divergence } = await check(folder, {
+    ...alias,
+    handlers: { On: (s) => set(s, 1), Off: (s) => set(s, s.x - 1) },
+  });
   expect(divergence).toMatchObject({ step: 'Off', guards: [expect.stringContaining('x # v')] });
 });
 
@@ -73,14 +101,42 @@ const { Resume, ...withoutResume } = handlers;
 
 test.each<[string, object, RegExp]>([
   ['a handler is missing', { handlers: withoutResume }, /handlers.Resume is missing/],
-  ['a name is misspelled', { handlers: { ...withoutResume, Resum: Resume } }, /Resum would never be called.*Resume/],
-  ['a handler is left over', { handlers: { ...handlers, Eject() {} } }, /Eject would never be called/],
-  ['a shared helper has the handler', { handlers: { Settle() {} } }, /Settle would never be called, because it is a part of/],
-  ['a group hides its members', { handlers: { ...handlers, Admin() {} } }, /Pause would never be called.* the action Admin/],
-  ['an action is under a condition', { spec: 'Guarded.tla', handlers: { Add() {} } }, /Next calls it under a condition/],
+  [
+    'a name is misspelled',
+    { handlers: { ...withoutResume, Resum: Resume } },
+    /Resum would never be called.*Resume/,
+  ],
+  [
+    'a handler is left over',
+    { handlers: { ...handlers, Eject() {} } },
+    /Eject would never be called/,
+  ],
+  [
+    'a shared helper has the handler',
+    { handlers: { Settle() {} } },
+    /Settle would never be called, because it is a part of/,
+  ],
+  [
+    'a group hides its members',
+    { handlers: { ...handlers, Admin() {} } },
+    /Pause would never be called.* the action Admin/,
+  ],
+  [
+    'an action is under a condition',
+    { spec: 'Guarded.tla', handlers: { Add() {} } },
+    /Next calls it under a condition/,
+  ],
   ['it also has act', { handlers, act() {} }, /act cannot be combined with handlers/],
-  ['a handler is no function', { handlers: { ...handlers, Pause: 1 } }, /handlers must be an object with a function/],
-  ['a pair has an unknown name', { handlers, neverOverlap: [['Pause', 'Play']] }, /neverOverlap names Play/],
+  [
+    'a handler is no function',
+    { handlers: { ...handlers, Pause: 1 } },
+    /handlers must be an object with a function/,
+  ],
+  [
+    'a pair has an unknown name',
+    { handlers, neverOverlap: [['Pause', 'Play']] },
+    /neverOverlap names Play/,
+  ],
 ])('a binding is rejected before any code runs if %s', async (_, more, message) => {
   let created = 0;
   const create = () => ({ paused: false, volume: ++created });
@@ -92,8 +148,12 @@ test('with listed actions, a missing handler is an error, and an unused one give
   const listed = { ...number, spec: 'Guarded.tla', actions: () => [{ type: 'Add' }] };
   const Add = (s: { x: number }) => set(s, Math.min(3, s.x + 1));
   expect((await check(folder, { ...listed, handlers: { Add } })).verdict).toBe('identical');
-  await expect(check(folder, { ...listed, handlers: { Ad: Add } })).rejects.toThrow('The action Add has no handler');
-  expect((await check(folder, { ...listed, handlers: { Add, Drop() {} } })).claim).toMatch(/^INCOMPLETE .* never called: Drop/);
+  await expect(check(folder, { ...listed, handlers: { Ad: Add } })).rejects.toThrow(
+    'The action Add has no handler',
+  );
+  expect((await check(folder, { ...listed, handlers: { Add, Drop() {} } })).claim).toMatch(
+    /^INCOMPLETE .* never called: Drop/,
+  );
 });
 
 let outside = 0;
@@ -104,7 +164,11 @@ test.each<[string, object, () => unknown]>([
   ['changes a variable of its module', {}, () => outside++],
   ['has a view of a larger buffer', { view: new Uint8Array(4).subarray(0, 1) }, () => {}],
   ['extends WeakMap', { map: new (class extends WeakMap {})() }, () => {}],
-  ['extends DataView', { view: new (class extends DataView<ArrayBuffer> {})(new ArrayBuffer(1)) }, () => {}],
+  [
+    'extends DataView',
+    { view: new (class extends DataView<ArrayBuffer> {})(new ArrayBuffer(1)) },
+    () => {},
+  ],
 ])('code that %s gets no proof', async (_, fields, effect) => {
   const { claim } = await check<Counter>(folder, {
     spec: counter.spec,
@@ -116,9 +180,9 @@ test.each<[string, object, () => unknown]>([
 });
 
 test('a pass of an async `act` says that calls did not overlap', async () => {
-  expect((await check(folder, { ...counter, act: async (c, action) => counter.act(c, action) })).claim).toContain(
-    'Not tried: overlapping calls',
-  );
+  expect(
+    (await check(folder, { ...counter, act: async (c, action) => counter.act(c, action) })).claim,
+  ).toContain('Not tried: overlapping calls');
   expect((await check(folder, counter)).claim).not.toContain('Not tried');
 });
 
@@ -126,14 +190,26 @@ test('async handlers are checked for races by default', async () => {
   async function Add(s: { x: number }) {
     if (await (s.x < 3)) s.x += 1;
   }
-  const { divergence } = await check(folder, { ...number, spec: counter.spec, handlers: { Add, Reset: (s) => set(s, s.x % 3) } });
-  expect(divergence).toMatchObject({ step: 'Add and Add #2 in one tick', differences: [{ spec: '3', code: '4' }] });
+  const { divergence } = await check(folder, {
+    ...number,
+    spec: counter.spec,
+    handlers: { Add, Reset: (s) => set(s, s.x % 3) },
+  });
+  expect(divergence).toMatchObject({
+    step: 'Add and Add #2 in one tick',
+    differences: [{ spec: '3', code: '4' }],
+  });
 });
 
 test('an `act` may leave out an alternative that it does not know, but a wrong one fails even if another action has the same result', async () => {
   const knob = { ...number, spec: 'Knob.tla' };
-  expect((await check(folder, { ...knob, act: (s) => set(s, (s.x + 1) % 3) })).claim).toMatch(/^TESTED .* never took Mute/);
-  const { divergence } = await check(folder, { ...knob, act: (s, { type }) => set(s, type === 'Mute' ? 9 : (s.x + 1) % 3) });
+  expect((await check(folder, { ...knob, act: (s) => set(s, (s.x + 1) % 3) })).claim).toMatch(
+    /^TESTED .* never took Mute/,
+  );
+  const { divergence } = await check(folder, {
+    ...knob,
+    act: (s, { type }) => set(s, type === 'Mute' ? 9 : (s.x + 1) % 3),
+  });
   expect(divergence?.step).toBe('Mute');
 });
 
@@ -152,22 +228,31 @@ test.each(['handlers', 'act'])(
   async (form) => {
     function create() {
       const s = { x: 0, done: Promise.resolve(), wake: (_: unknown) => {} };
-      const wait = (): unknown => new Promise((wake) => Object.assign(s, { wake })).then(() => void [set(s, 1 - s.x), wait()]);
+      const wait = (): unknown =>
+        new Promise((wake) => Object.assign(s, { wake })).then(
+          () => void [set(s, 1 - s.x), wait()],
+        );
       wait();
       return s;
     }
     const Turn = (s: ReturnType<typeof create>) => s.wake(s.done);
     const own = form === 'act' ? { act: Turn } : { handlers: { Turn }, concurrency: 1 };
-    expect((await check(folder, { spec: 'Turn.tla', create, read: ({ x }) => ({ x }), ...own })).claim).toMatch(
-      /^TESTED .* overlapping calls/,
-    );
+    expect(
+      (await check(folder, { spec: 'Turn.tla', create, read: ({ x }) => ({ x }), ...own })).claim,
+    ).toMatch(/^TESTED .* overlapping calls/);
   },
 );
 
 test("a binding that lists a helper's name and ignores it gets no pass", async () => {
   const listing = (...types: string[]) =>
-    check(folder, { ...FORMS.act(handlers), actions: () => [...types.map((type) => ({ type })), { type: 'SetVolume', n: 2 as never }] });
-  expect(await listing('Settle')).toMatchObject({ verdict: 'incomplete', claim: expect.stringContaining('never took Pause') });
+    check(folder, {
+      ...FORMS.act(handlers),
+      actions: () => [...types.map((type) => ({ type })), { type: 'SetVolume', n: 2 as never }],
+    });
+  expect(await listing('Settle')).toMatchObject({
+    verdict: 'incomplete',
+    claim: expect.stringContaining('never took Pause'),
+  });
   expect((await listing('Pause')).claim).toMatch(/Tested.*never took Resume/);
   expect((await listing('Pause', 'Resume')).claim).toMatch(/^REFINES Proved/);
 });

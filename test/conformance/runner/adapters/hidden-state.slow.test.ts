@@ -16,7 +16,12 @@ test('a closure that counts to 30 passes, and one that counts to 31 fails, altho
       let used = 0;
       return { use: () => used < limit && used++, isFull: () => used === limit };
     };
-    return check(folder, { spec: 'Quota.tla', create, act: (q) => q.use(), read: (q) => ({ full: q.isFull() }) });
+    return check(folder, {
+      spec: 'Quota.tla',
+      create,
+      act: (q) => q.use(),
+      read: (q) => ({ full: q.isFull() }),
+    });
   };
   expect((await quota(30)).claim).toMatch(/^TESTED/);
   expect((await quota(31)).divergence?.path).toHaveLength(29);
@@ -28,17 +33,20 @@ test.each<[string, () => object, number?]>([
   ['a function', () => ({ log() {} })],
   ['a function and a new id', () => ({ log() {}, id: ids++ })],
   ['a new id, with `variants`', () => ({ id: ids++ }), 2],
-])('an object with a growing counter is tested, and a bug after 20 calls is found (it also has %s)', async (_, more, variants) => {
-  const wornAfter = (limit: number) =>
-    check<Counter & { calls: number }>(folder, {
-      ...counter,
-      variants,
-      create: () => Object.assign(new Counter(), { calls: 0 }, more()),
-      act: (c, a) => c.calls++ < limit && counter.act(c, a),
-    });
-  expect((await wornAfter(Infinity)).claim).toMatch(/^TESTED .* `variants`/);
-  expect((await wornAfter(20)).divergence?.path).toHaveLength(20);
-});
+])(
+  'an object with a growing counter is tested, and a bug after 20 calls is found (it also has %s)',
+  async (_, more, variants) => {
+    const wornAfter = (limit: number) =>
+      check<Counter & { calls: number }>(folder, {
+        ...counter,
+        variants,
+        create: () => Object.assign(new Counter(), { calls: 0 }, more()),
+        act: (c, a) => c.calls++ < limit && counter.act(c, a),
+      });
+    expect((await wornAfter(Infinity)).claim).toMatch(/^TESTED .* `variants`/);
+    expect((await wornAfter(20)).divergence?.path).toHaveLength(20);
+  },
+);
 
 let total = 0;
 const count = () => total++;
@@ -67,12 +75,20 @@ test.each<[string, () => Counter]>([
   ['hook.total', () => calling(count)],
   ['hook.uses', () => calling(touch)],
   ['resets', () => new WithStatic()],
-])('code that changes state outside the system is tested and not proved (the state is %s)', async (name, create) => {
-  const { claim } = await check(folder, { ...counter, create });
-  expect(claim).toMatch(new RegExp(`^TESTED .* the actions change ${name}, which is outside the system`));
-});
+])(
+  'code that changes state outside the system is tested and not proved (the state is %s)',
+  async (name, create) => {
+    const { claim } = await check(folder, { ...counter, create });
+    expect(claim).toMatch(
+      new RegExp(`^TESTED .* the actions change ${name}, which is outside the system`),
+    );
+  },
+);
 
 test("code that only reads outer variables and calls Node's assert is proved", async () => {
-  const { claim } = await check(folder, { ...counter, create: () => calling(() => assert(total >= 0)) });
+  const { claim } = await check(folder, {
+    ...counter,
+    create: () => calling(() => assert(total >= 0)),
+  });
   expect(claim).toMatch(/^IDENTICAL Proved/);
 });

@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
-import { firstDifference, snapshot, structuralKey } from '../../../../conformance/runner/adapters/key.ts';
+import {
+  firstDifference,
+  snapshot,
+  structuralKey,
+} from '../../../../conformance/runner/adapters/key.ts';
 
 const same = (x: unknown) => x;
 const keyOf = (x: unknown) => structuralKey(x, same);
@@ -40,7 +44,9 @@ function ring(length: number) {
 const STATES: readonly (() => unknown)[] = [
   () => ({ a: new Set(), b: new Set() }),
   shared,
-  ...[1, '1', 1n, 0, -0, null, undefined, Number.NaN, 'a,b', [], {}].map((x) => () => ({ x: structuredClone(x) })),
+  ...[1, '1', 1n, 0, -0, null, undefined, Number.NaN, 'a,b', [], {}].map((x) => () => ({
+    x: structuredClone(x),
+  })),
   () => ({}),
   () => ['a', 'b'],
   () => class Queue extends Array {}.of('a', 'b'),
@@ -82,11 +88,18 @@ test.each<[unknown, string]>([
   [new Proxy({}, {}), 'the system is a proxy'],
   [Object.defineProperty({}, 'n', { get: () => 1 }), 'the field n is a function'],
   [Object.create({ inherited: 1 }), 'the system is an object that inherits from another object'],
-])('fingerprinting a state reports any part that cannot be inspected, such as a function or Promise (case %#)', (state, gap) => {
-  expect(keyOf(state).gap).toContain(gap);
-});
+])(
+  'fingerprinting a state reports any part that cannot be inspected, such as a function or Promise (case %#)',
+  (state, gap) => {
+    expect(keyOf(state).gap).toContain(gap);
+  },
+);
 
 test("comparing two states that differ in one nested field gives that field's path, such as stats.lock.#value", () => {
-  const state = (calls: number) => snapshot({ name: 'a', stats: new Map([['lock', new Box(calls)]]) }, same);
-  expect([firstDifference(state(1), state(2)), firstDifference(state(1), state(1))]).toEqual(['the field stats.lock.#value', undefined]);
+  const state = (calls: number) =>
+    snapshot({ name: 'a', stats: new Map([['lock', new Box(calls)]]) }, same);
+  expect([firstDifference(state(1), state(2)), firstDifference(state(1), state(1))]).toEqual([
+    'the field stats.lock.#value',
+    undefined,
+  ]);
 });

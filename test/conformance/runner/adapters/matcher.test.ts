@@ -2,7 +2,13 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { functionOf, Heap, sequenceOf, setOf } from '../../../../conformance/checker/index.ts';
 import type { Json } from '../../../../conformance/runner/adapters/contract.ts';
-import { equals, fromJson, keyOfJson, keyOfValue, matches } from '../../../../conformance/runner/validate/json.ts';
+import {
+  equals,
+  fromJson,
+  keyOfJson,
+  keyOfValue,
+  matches,
+} from '../../../../conformance/runner/validate/json.ts';
 import { addFields, omittedChanges } from '../../../../conformance/runner/validate/omitted.ts';
 import { pairUp } from '../../../../conformance/support/index.ts';
 import { SEED } from '../../../seed.ts';
@@ -38,11 +44,19 @@ function functionsOf(type: Type, keys: readonly [Json, Json]): Type {
       [keys[1], second.json],
       [keys[0], first.json],
     ];
-    return written(id, Object.fromEntries(pairs), keys[0] === 0 || keys[0] === 1 ? [first.json, second.json] : pairs);
+    return written(
+      id,
+      Object.fromEntries(pairs),
+      keys[0] === 0 || keys[0] === 1 ? [first.json, second.json] : pairs,
+    );
   });
 }
 
-const SCALARS = fc.oneof(written(value(0), 0), written(value('m'), 'm'), written(value('Nil'), 'Nil', null));
+const SCALARS = fc.oneof(
+  written(value(0), 0),
+  written(value('m'), 'm'),
+  written(value('Nil'), 'Nil', null),
+);
 const CONSTRUCTORS: readonly ((type: Type) => Type)[] = [
   setsOf,
   (type) => functionsOf(type, [0, 1]),
@@ -53,12 +67,16 @@ const CONSTRUCTORS: readonly ((type: Type) => Type)[] = [
 ];
 
 it('every JSON form of a value matches that value, and no other value of its type', () => {
-  const samples = fc.array(fc.constantFrom(...CONSTRUCTORS), { maxLength: 3 }).chain((constructors) => {
-    const type = constructors.reduce((inner, wrap) => wrap(inner), SCALARS);
-    return fc.array(type, { minLength: 4, maxLength: 4 });
-  });
+  const samples = fc
+    .array(fc.constantFrom(...CONSTRUCTORS), { maxLength: 3 })
+    .chain((constructors) => {
+      const type = constructors.reduce((inner, wrap) => wrap(inner), SCALARS);
+      return fc.array(type, { minLength: 4, maxLength: 4 });
+    });
   const agrees = fc.property(samples, (all) =>
-    [equals, matches].every((fits) => all.every((a) => all.every((b) => fits(heap, a.json, b.id) === (a.id === b.id)))),
+    [equals, matches].every((fits) =>
+      all.every((a) => all.every((b) => fits(heap, a.json, b.id) === (a.id === b.id))),
+    ),
   );
   fc.assert(agrees, { seed: SEED });
 });
@@ -67,7 +85,9 @@ it('pairUp agrees with trying all orders, for every relation between three items
   const items = [0, 1, 2];
   for (let relation = 0; relation < 512; relation++) {
     const fits = (i: number, j: number): boolean => ((relation >> (3 * i + j)) & 1) === 1;
-    const exists = ['012', '021', '102', '120', '201', '210'].some((order) => items.every((i) => fits(i, Number(order[i]))));
+    const exists = ['012', '021', '102', '120', '201', '210'].some((order) =>
+      items.every((i) => fits(i, Number(order[i]))),
+    );
     expect(pairUp(items, items, fits)).toBe(exists);
   }
 });
@@ -78,7 +98,8 @@ it('only an object may omit fields, and a repeated item is not two records', () 
   expect(matches(heap, [{ p: 1 }, { q: 1 }], set)).toBe(true);
   expect(equals(heap, [{ p: 1 }, { q: 1 }], set)).toBe(false);
   expect(matches(heap, [{ p: 1 }, { p: 1 }], set)).toBe(false);
-  for (const json of [null, [], [['p', 1]], { r: 1 }]) expect(matches(heap, json, record)).toBe(false);
+  for (const json of [null, [], [['p', 1]], { r: 1 }])
+    expect(matches(heap, json, record)).toBe(false);
 });
 
 it.each<[number, (record: Json) => Json]>([
@@ -90,9 +111,12 @@ it.each<[number, (record: Json) => Json]>([
   const withQ = (q: number): number => heap.single(value(key), value({ p: 1, q }));
   const shown = addFields(new Map(), write({ p: 1, q: 1 }));
   expect(matches(heap, write({ p: 1 }), withQ(2))).toBe(true);
-  expect(omittedChanges(heap, write({ p: 1 }), withQ(2), withQ(1), shown)).toEqual([[`[${key}].q`, value(2)]]);
+  expect(omittedChanges(heap, write({ p: 1 }), withQ(2), withQ(1), shown)).toEqual([
+    [`[${key}].q`, value(2)],
+  ]);
 });
 
 it('null has the lookup key of the values that it matches', () => {
-  for (const id of [value('Nil'), sequenceOf(heap, [])]) expect(keyOfValue(heap, id)).toBe(keyOfJson(null));
+  for (const id of [value('Nil'), sequenceOf(heap, [])])
+    expect(keyOfValue(heap, id)).toBe(keyOfJson(null));
 });

@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
-import { type LiveOptions, liveBinding, type World } from '../../../../conformance/runner/adapters/index.ts';
+import {
+  type LiveOptions,
+  liveBinding,
+  type World,
+} from '../../../../conformance/runner/adapters/index.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
 import { check, project } from './support.ts';
 
@@ -13,7 +17,11 @@ interface Voter {
 }
 
 function ballot(bug?: Bug) {
-  const options: LiveOptions = { spec: 'Ballot.tla', network: { nodes: 'Node', variable: 'msgs' }, deviations: ['Answer'] };
+  const options: LiveOptions = {
+    spec: 'Ballot.tla',
+    network: { nodes: 'Node', variable: 'msgs' },
+    deviations: ['Answer'],
+  };
   return {
     ...options,
     create: ({ Node = [] }: Record<string, string[]>): Voter => ({ vote: null, nodes: Node }),
@@ -26,10 +34,15 @@ function ballot(bug?: Bug) {
         for (const to of s.nodes) if (to !== i) send(to, { type: 'ask', from: i, to });
         return took({ type: 'Ask', i });
       }
-      const { type, from: j } = (action as unknown as { message: { type: string; from: string } }).message;
+      const { type, from: j } = (action as unknown as { message: { type: string; from: string } })
+        .message;
       if (type !== 'ask') return took();
       owes({ type: 'Answer', i, j });
-      if ((s.vote !== null && s.vote !== j && bug !== 'votes twice') || (s.vote === j && bug === 'answers once')) return took();
+      if (
+        (s.vote !== null && s.vote !== j && bug !== 'votes twice') ||
+        (s.vote === j && bug === 'answers once')
+      )
+        return took();
       s.vote = j;
       const to = bug === 'answers the wrong node' ? i : j;
       send(to, { type: 'yes', from: i, to });
@@ -40,28 +53,38 @@ function ballot(bug?: Bug) {
 
 test('checking correct voting code over a simulated network visits as many states as model checking its specification does', async () => {
   const { claim, result } = await check(folder, ballot());
-  const { distinct } = JSON.parse((await folder.run(['check', 'Ballot.tla', '--json', '--no-deadlock'])).out);
+  const { distinct } = JSON.parse(
+    (await folder.run(['check', 'Ballot.tla', '--json', '--no-deadlock'])).out,
+  );
   expect(result).toMatchObject({ complete: true, states: distinct });
-  expect(claim).toMatch(/^REFINES Proved .* no owed step is skipped.* Variables compared: vote, msgs. Deviations taken: Answer \d+\./);
+  expect(claim).toMatch(
+    /^REFINES Proved .* no owed step is skipped.* Variables compared: vote, msgs. Deviations taken: Answer \d+\./,
+  );
 });
 
 test('random walks over a network find a node that votes twice', async () => {
   const binding = liveBinding(ballot('votes twice'));
-  await expect(expectLockstep(binding, { root: folder.path, walks: 5, seed: 1 })).rejects.toThrow('vote[i] \\in {Nil, j}');
+  await expect(expectLockstep(binding, { root: folder.path, walks: 5, seed: 1 })).rejects.toThrow(
+    'vote[i] \\in {Nil, j}',
+  );
 });
 
 test.each<[Bug, string]>([
   ['votes twice', 'guard is false:\n  Ballot.tla:9: vote[i] \\in {Nil, j}'],
-  // The first answer is still in the network, so only the owed step shows that the second is missing.
+  // The first answer is still in the network, so only the owed step shows that the second is
+  // missing.
   ['answers once', 'The code owes Answer(n2, n1) after n2: Receive('],
   ['answers the wrong node', 'the specification can take it, but reaches another state'],
   ['hides a step', 'is bound to no step of the specification, but changes its variables'],
-])('a buggy node on a simulated network is reported as a divergence (the node %s)', async (bug, text) => {
-  const { details, paths } = await check(folder, ballot(bug));
-  expect(details).toContain(text);
-  expect(paths).toHaveLength(1);
-  expect(paths?.[0].steps.at(-1)).toMatchObject({ action: { type: 'Receive' }, wrong: true });
-});
+])(
+  'a buggy node on a simulated network is reported as a divergence (the node %s)',
+  async (bug, text) => {
+    const { details, paths } = await check(folder, ballot(bug));
+    expect(details).toContain(text);
+    expect(paths).toHaveLength(1);
+    expect(paths?.[0].steps.at(-1)).toMatchObject({ action: { type: 'Receive' }, wrong: true });
+  },
+);
 
 test('test cases exported from a simulated network list the messages that a node must send in each step', async () => {
   const { paths = [] } = await check(folder, ballot());
@@ -82,7 +105,9 @@ test('a node that votes twice fails the check even if its code never says which 
       actions: (s) => (s.vote ? [] : [{ type: 'Ask' }]),
     });
   };
-  expect((await silent(undefined)).claim).toMatch(/^TESTED .* the field message of Receive was not compared.* The check is one-way/);
+  expect((await silent(undefined)).claim).toMatch(
+    /^TESTED .* the field message of Receive was not compared.* The check is one-way/,
+  );
   expect((await silent('votes twice')).verdict).toBe('divergent');
 });
 
@@ -93,12 +118,27 @@ test.each<[object, string]>([
   ],
   [{ read: () => ({ vote: null, msgs: [] }) }, '`read` must not return msgs'],
   [
-    { act: (_: Voter, __: unknown, world: { send(to: string, m: 0): void }) => world.send('n4', 0) },
+    {
+      act: (_: Voter, __: unknown, world: { send(to: string, m: 0): void }) => world.send('n4', 0),
+    },
     'to "n4", but the nodes are n1, n2, n3',
   ],
-  [{ act: (s: Voter, _: unknown, world: World) => [Object.assign(s, { vote: 'n1' }), world.took({ type: 'Aks' })] }, 'did you mean Ask?'],
   [
-    { act: (s: Voter, _: unknown, world: World) => [Object.assign(s, { vote: 'n1' }), world.took({ type: 'Ask', n: 1 })] },
+    {
+      act: (s: Voter, _: unknown, world: World) => [
+        Object.assign(s, { vote: 'n1' }),
+        world.took({ type: 'Aks' }),
+      ],
+    },
+    'did you mean Ask?',
+  ],
+  [
+    {
+      act: (s: Voter, _: unknown, world: World) => [
+        Object.assign(s, { vote: 'n1' }),
+        world.took({ type: 'Ask', n: 1 }),
+      ],
+    },
     'unknown parameter n',
   ],
 ])(

@@ -9,23 +9,34 @@ const folder = project();
 describe('a class with state', () => {
   test('a class that matches its specification is reported as proved, with the list of compared variables', async () => {
     const { claim, result } = await check(folder, counter);
-    expect(claim).toContain('IDENTICAL Proved for Counter/default: specification and code take the same steps in all 4 reachable states');
+    expect(claim).toContain(
+      'IDENTICAL Proved for Counter/default: specification and code take the same steps in all 4 reachable states',
+    );
     expect(claim).toContain('Variables compared: x.');
     expect(result).toMatchObject({ complete: true, states: 4, transitions: 4 });
   });
 
   test('a missing guard is reported with its text and the source lines of specification and code', async () => {
     folder.write({ 'counter.ts': 'class Counter {\n  add() {}\n  async reset() {\n  }\n}' });
-    const act = (c: Counter, { type }: { type: string }) => (type === 'Add' ? c.add() : Object.assign(c, { x: 0 }));
+    const act = (c: Counter, { type }: { type: string }) =>
+      type === 'Add' ? c.add() : Object.assign(c, { x: 0 });
     const { details } = await check(folder, { ...counter, act, source: 'counter.ts' });
     expect(details).toContain('The code takes Reset here, the specification does not.');
     expect(details).toContain('A shortest path there, 1 step');
-    expect(details).toMatch(/guard is false:\n {2}Counter.tla:6: x = 3\n\nspec: Counter.tla:6:1\ncode: counter.ts:3\n/);
+    expect(details).toMatch(
+      /guard is false:\n {2}Counter.tla:6: x = 3\n\nspec: Counter.tla:6:1\ncode: counter.ts:3\n/,
+    );
   });
 
   test('the conformance check reports code that refuses a step that the specification allows', async () => {
-    const { divergence } = await check(folder, { ...counter, act: (c, a) => c.x < 2 && counter.act(c, a) });
-    expect(divergence).toMatchObject({ message: 'the specification takes Add here, the code does not', path: ['Add', 'Add'] });
+    const { divergence } = await check(folder, {
+      ...counter,
+      act: (c, a) => c.x < 2 && counter.act(c, a),
+    });
+    expect(divergence).toMatchObject({
+      message: 'the specification takes Add here, the code does not',
+      path: ['Add', 'Add'],
+    });
   });
 
   test("the conformance check fails if the code's list of available actions omits one that the specification enables", async () => {
@@ -38,8 +49,14 @@ describe('a class with state', () => {
       if (c.x === 1) throw new Error('full');
       c.add();
     };
-    const { divergence } = await check(folder, { ...counter, act: (c, a) => a.type === 'Add' && act(c) });
-    expect(divergence).toMatchObject({ message: 'the code raised an error in Add: full', path: ['Add'] });
+    const { divergence } = await check(folder, {
+      ...counter,
+      act: (c, a) => a.type === 'Add' && act(c),
+    });
+    expect(divergence).toMatchObject({
+      message: 'the code raised an error in Add: full',
+      path: ['Add'],
+    });
   });
 
   test.each([
@@ -47,11 +64,14 @@ describe('a class with state', () => {
     [undefined, 'null'],
     ['0', '"0"'],
     [2 ** 40, '1099511627776'],
-  ])('a divergence is reported if the code starts with the value %s where the specification starts with 0', async (x, shown) => {
-    const { details } = await check(folder, { ...counter, read: () => ({ x }) });
-    expect(details).toContain('The code has an initial state that the specification lacks');
-    expect(details).toContain(shown);
-  });
+  ])(
+    'a divergence is reported if the code starts with the value %s where the specification starts with 0',
+    async (x, shown) => {
+      const { details } = await check(folder, { ...counter, read: () => ({ x }) });
+      expect(details).toContain('The code has an initial state that the specification lacks');
+      expect(details).toContain(shown);
+    },
+  );
 
   test("expectLockstep awaits a binding's async functions", async () => {
     const binding = liveBinding({
@@ -60,13 +80,23 @@ describe('a class with state', () => {
       act: async (c, a) => counter.act(await Promise.resolve(c), { type: a.type }),
       read: async ({ x }) => ({ x }),
     });
-    await expect(expectLockstep(binding, { root: folder.path, coverage: 'guards' })).resolves.toMatchObject({ states: 4 });
-    await expect(expectLockstep(binding, { root: folder.path, walks: 2, depth: 9 })).resolves.toMatchObject({ states: 4 });
+    await expect(
+      expectLockstep(binding, { root: folder.path, coverage: 'guards' }),
+    ).resolves.toMatchObject({ states: 4 });
+    await expect(
+      expectLockstep(binding, { root: folder.path, walks: 2, depth: 9 }),
+    ).resolves.toMatchObject({ states: 4 });
   });
 
   test('an action that exceeds the timeout is reported as a divergence', async () => {
-    const { divergence } = await check(folder, { ...counter, timeout: 0.02, act: () => setTimeout(1e6, 0, { ref: false }) });
-    expect(divergence?.message).toContain("act did not return within the binding's `timeout` of 0.02 s");
+    const { divergence } = await check(folder, {
+      ...counter,
+      timeout: 0.02,
+      act: () => setTimeout(1e6, 0, { ref: false }),
+    });
+    expect(divergence?.message).toContain(
+      "act did not return within the binding's `timeout` of 0.02 s",
+    );
   });
 
   test('a CONSTRAINT limits the states in which an object is compared with its specification', async () => {
@@ -83,7 +113,8 @@ describe('hidden state', () => {
   const backup = (save: (data: Set<string>) => Set<string>) => ({
     spec: 'Backup.tla',
     create: () => new Backup(),
-    act: (b: Backup, a: Record<string, string>) => (a.type === 'Save' ? Object.assign(b, { copy: save(b.data) }) : b.data.add(a.x ?? '')),
+    act: (b: Backup, a: Record<string, string>) =>
+      a.type === 'Save' ? Object.assign(b, { copy: save(b.data) }) : b.data.add(a.x ?? ''),
     read: ({ data, copy }: Backup) => ({ data, copy }),
   });
 
@@ -92,7 +123,11 @@ describe('hidden state', () => {
       folder,
       backup((data) => data),
     );
-    expect(shared.divergence).toMatchObject({ path: ['Save'], step: 'Add(a)', message: 'Add(a) leads to different states' });
+    expect(shared.divergence).toMatchObject({
+      path: ['Save'],
+      step: 'Add(a)',
+      message: 'Add(a) leads to different states',
+    });
     const copied = await check(
       folder,
       backup((data) => new Set(data)),
@@ -126,7 +161,10 @@ describe('hidden state', () => {
     "the conformance check finds a bug that depends on a closure variable, which the state's fingerprint does not cover (using %s)",
     async (_, more) => {
       const { divergence, details } = await check(folder, { ...closure, ...more });
-      expect(divergence).toMatchObject({ path: ['Reset', 'Reset'], message: 'the specification takes Add here, the code does not' });
+      expect(divergence).toMatchObject({
+        path: ['Reset', 'Reset'],
+        message: 'the specification takes Add here, the code does not',
+      });
       expect(details).toContain('The path there');
     },
   );
@@ -137,7 +175,9 @@ describe('hidden state', () => {
     expect(claim).toMatch(/^TESTED Tested, not proved, .* the field log is a function/);
     expect(claim).not.toContain('Proved');
     expect(result.complete).toBe(false);
-    expect((await check(folder, { ...counter, create, key: (c) => c.x })).claim).toContain('Proved');
+    expect((await check(folder, { ...counter, create, key: (c) => c.x })).claim).toContain(
+      'Proved',
+    );
   });
 
   test("conformance counts as tested, not proved, if the user's state fingerprint is equal for two states that behave differently", async () => {
@@ -152,7 +192,13 @@ describe('hidden state', () => {
         "---- MODULE Free ----\nVARIABLE x\nInit == x = 0\nPick == x = 0 /\\ x' \\in {1, 2}\nDrop == x' = 0\nNext == Pick \\/ Drop\n====",
       'Free.cfg': 'INIT Init NEXT Next',
     });
-    const { claim } = await check(folder, { spec: 'Free.tla', create: picker, act, read: ({ x }) => ({ x }), key: () => '' });
+    const { claim } = await check(folder, {
+      spec: 'Free.tla',
+      create: picker,
+      act,
+      read: ({ x }) => ({ x }),
+      key: () => '',
+    });
     expect(claim).toMatch(/^TESTED .* the key does not identify the whole state/);
   });
 
@@ -164,7 +210,9 @@ describe('hidden state', () => {
       act: (c, a) => [c.calls++, counter.act(c, a)],
     });
     expect(verdict).toBe('incomplete');
-    expect(claim).toMatch(/infinitely many states.*They differ in the field calls. Give the binding a `key`/);
+    expect(claim).toMatch(
+      /infinitely many states.*They differ in the field calls. Give the binding a `key`/,
+    );
   });
 
   test('if the specification counts up for ever, the check stops as inconclusive and suggests a CONSTRAINT', async () => {
@@ -174,9 +222,14 @@ describe('hidden state', () => {
 
   test('if each new instance of the class under test gets a different id, the check is inconclusive and names the field id', async () => {
     let made = 0;
-    const { verdict, claim } = await check(folder, { ...counter, create: () => Object.assign(new Counter(), { id: made++ }) });
+    const { verdict, claim } = await check(folder, {
+      ...counter,
+      create: () => Object.assign(new Counter(), { id: made++ }),
+    });
     expect(verdict).toBe('incomplete');
-    expect(claim).toContain('the system is not deterministic: create gave two different keys. They differ in the field id.');
+    expect(claim).toContain(
+      'the system is not deterministic: create gave two different keys. They differ in the field id.',
+    );
   });
 
   test("the check throws if the user's function for cloning the object under test makes a shallow copy, or one that differs from the original", async () => {
@@ -190,18 +243,26 @@ describe('hidden state', () => {
       expect(result).toMatchObject({ complete: true, states: 4 });
       return count;
     };
-    expect(await created({ copy: (c: Counter) => Object.assign(new Counter(), c) })).toBeLessThan(await created({}));
+    expect(await created({ copy: (c: Counter) => Object.assign(new Counter(), c) })).toBeLessThan(
+      await created({}),
+    );
     const aliasing = backup((data) => data);
-    const rebuilt = (b: Backup) => Object.assign(new Backup(), { data: new Set(b.data), copy: new Set(b.copy) });
+    const rebuilt = (b: Backup) =>
+      Object.assign(new Backup(), { data: new Set(b.data), copy: new Set(b.copy) });
     await expect(check(folder, { ...aliasing, copy: rebuilt })).rejects.toThrow(
       '`copy` is not faithful: the copy differs in the field copy',
     );
-    await expect(check(folder, { ...aliasing, copy: (b) => Object.assign(new Backup(), b) })).rejects.toThrow('`copy` is too shallow');
+    await expect(
+      check(folder, { ...aliasing, copy: (b) => Object.assign(new Backup(), b) }),
+    ).rejects.toThrow('`copy` is too shallow');
   });
 });
 
 describe("the specification's choices", () => {
-  const picker = (pick: (options: number[], choose: (options: number[]) => number) => number, limit = 2) =>
+  const picker = (
+    pick: (options: number[], choose: (options: number[]) => number) => number,
+    limit = 2,
+  ) =>
     check(folder, {
       spec: 'Pick.tla',
       create: () => ({ x: 0, n: 0 }),
@@ -215,50 +276,91 @@ describe("the specification's choices", () => {
 
   test('if the specification may pick x = 2 but the code always picks 1, the check passes and lists x = 2 as never chosen', async () => {
     const { claim } = await picker(() => 1);
-    expect(claim).toMatch(/^REFINES Proved for Pick\/default: the code takes exactly the enabled actions/);
-    expect(claim).toContain('Variables compared: x. Not compared, because `read` leaves them out: picks.');
-    expect(claim).toContain('never takes: 1 result of Init, such as Init with x = 9; 4 results of Pick, such as Pick with x = 2.');
+    expect(claim).toMatch(
+      /^REFINES Proved for Pick\/default: the code takes exactly the enabled actions/,
+    );
+    expect(claim).toContain(
+      'Variables compared: x. Not compared, because `read` leaves them out: picks.',
+    );
+    expect(claim).toContain(
+      'never takes: 1 result of Init, such as Init with x = 9; 4 results of Pick, such as Pick with x = 2.',
+    );
   });
 
   test('if the code asks the checker to choose among several values, a bug that only one choice triggers is found', async () => {
-    expect((await picker((options, choose) => choose(options))).result.choices?.map(({ action }) => action)).toEqual(['Init']);
+    expect(
+      (await picker((options, choose) => choose(options))).result.choices?.map(
+        ({ action }) => action,
+      ),
+    ).toEqual(['Init']);
     const { divergence } = await picker((options, choose) => choose(options) + choose([0, 1]));
     expect(divergence?.differences).toMatchObject([{ path: 'x', code: '4' }]);
   });
 
   test("code that ignores a guard fails the check even if the guard's variable exists only in the specification", async () => {
     const { divergence } = await picker(() => 1, 3);
-    expect(divergence).toMatchObject({ path: ['Pick', 'Drop', 'Pick'], guards: ['Pick.tla:6: picks < 2'] });
+    expect(divergence).toMatchObject({
+      path: ['Pick', 'Drop', 'Pick'],
+      guards: ['Pick.tla:6: picks < 2'],
+    });
   });
 
   test('the check throws if Init allows several values of x and the binding does not read x from the code', async () => {
-    await expect(check(folder, { ...counter, spec: 'Pick.tla', read: () => ({ picks: 0 }) })).rejects.toThrow(
-      'After Init, the specification allows several values of x',
-    );
+    await expect(
+      check(folder, { ...counter, spec: 'Pick.tla', read: () => ({ picks: 0 }) }),
+    ).rejects.toThrow('After Init, the specification allows several values of x');
   });
 });
 
 test.each<[object, string]>([
-  [{ read: () => ({ y: 0 }) }, '`read` returns y, which is not a variable of the specification; there is x'],
+  [
+    { read: () => ({ y: 0 }) },
+    '`read` returns y, which is not a variable of the specification; there is x',
+  ],
   [{ read: () => ({}) }, '`read` must return at least one of the variables x'],
   [{ read: () => 0 }, 'The result of `read` must be an object'],
-  [{ read: (c: Counter) => (c.x === 0 ? { x: 0 } : {}) }, '`read` must always return the same variables'],
-  [{ reed: () => ({}), read: undefined }, 'reed is not a field of this binding; did you mean read?'],
+  [
+    { read: (c: Counter) => (c.x === 0 ? { x: 0 } : {}) },
+    '`read` must always return the same variables',
+  ],
+  [
+    { reed: () => ({}), read: undefined },
+    'reed is not a field of this binding; did you mean read?',
+  ],
   [{ actions: () => ['Add'] }, 'The result of `actions` must be a list of objects with a type'],
   [{ deviations: ['Ad'] }, 'The deviation Ad is not an action of Next; did you mean Add?'],
   [{ concurrency: 2, copy: () => 0 }, 'copy cannot be combined with concurrency'],
-  [{ act: (_: Counter, __: unknown, world: { took(): void }) => world.took() }, "needs relation: 'refines'"],
-  [{ act: (_: Counter, __: unknown, world: { sleep(ms: number): void }) => world.sleep(1) }, 'world.sleep needs `concurrency`'],
-])('a mistake in a liveBinding() definition throws an error instead of reporting a divergence (case %#)', async (more, message) => {
-  await expect(check(folder, { ...counter, ...more })).rejects.toThrow(message);
-});
+  [
+    { act: (_: Counter, __: unknown, world: { took(): void }) => world.took() },
+    "needs relation: 'refines'",
+  ],
+  [
+    { act: (_: Counter, __: unknown, world: { sleep(ms: number): void }) => world.sleep(1) },
+    'world.sleep needs `concurrency`',
+  ],
+])(
+  'a mistake in a liveBinding() definition throws an error instead of reporting a divergence (case %#)',
+  async (more, message) => {
+    await expect(check(folder, { ...counter, ...more })).rejects.toThrow(message);
+  },
+);
 
 test('conformance counts as tested, not proved, if reading the variables of the object under test modifies that object', async () => {
-  const { claim } = await check(folder, { ...counter, read: (c) => ({ x: Object.assign(c, { cached: c.x }).cached }) });
+  const { claim } = await check(folder, {
+    ...counter,
+    read: (c) => ({ x: Object.assign(c, { cached: c.x }).cached }),
+  });
   expect(claim).toMatch(/^TESTED .* `read` changes the system/);
 });
 
 test('the conformance check fails if the code sometimes ignores an action that the specification enables', async () => {
-  const { divergence } = await check(folder, { ...counter, act: (c, a, world) => world.choose([true, false]) && counter.act(c, a) });
-  expect(divergence).toMatchObject({ path: [], step: 'Add', differences: [{ path: 'x', spec: '1', code: '0' }] });
+  const { divergence } = await check(folder, {
+    ...counter,
+    act: (c, a, world) => world.choose([true, false]) && counter.act(c, a),
+  });
+  expect(divergence).toMatchObject({
+    path: [],
+    step: 'Add',
+    differences: [{ path: 'x', spec: '1', code: '0' }],
+  });
 });

@@ -13,7 +13,11 @@ interface Db {
 folder.write({ 'One.cfg': 'CONSTANT Client = {a} INIT Init NEXT Next' });
 
 /** Two calls of one client overlap too, and need a quarter of the states. */
-function bank(make: (db: Db, world: World) => () => Promise<unknown>, concurrency = 2, config = 'One.cfg') {
+function bank(
+  make: (db: Db, world: World) => () => Promise<unknown>,
+  concurrency = 2,
+  config = 'One.cfg',
+) {
   return check(folder, {
     spec: 'Bank.tla',
     models: [{ name: 'default', config }],
@@ -23,7 +27,8 @@ function bank(make: (db: Db, world: World) => () => Promise<unknown>, concurrenc
       const db = world.wrap('db', {
         get: () => row.balance,
         set: (value: number) => void Object.assign(row, { balance: value }),
-        swap: (from: number, to: number) => row.balance === from && Boolean(Object.assign(row, { balance: to })),
+        swap: (from: number, to: number) =>
+          row.balance === from && Boolean(Object.assign(row, { balance: to })),
       });
       return { row, deposit: make(db, world) };
     },
@@ -64,7 +69,8 @@ const CORRECT: Record<string, Parameters<typeof bank>[0]> = {
     };
   },
   'compare and swap': (db) => async () => {
-    for (let balance = await db.get(); balance < 2 && !(await db.swap(balance, balance + 1)); ) balance = await db.get();
+    for (let balance = await db.get(); balance < 2 && !(await db.swap(balance, balance + 1)); )
+      balance = await db.get();
   },
   'a lock that polls, and a value that is wrong in between'(db, { sleep }) {
     let isLocked = false;
@@ -83,7 +89,9 @@ test.each(Object.entries(CORRECT))(
   'race-free async code passes with a note that at most two overlapping calls were tried (code: %s)',
   async (_, make) => {
     const { claim, result } = await bank(make);
-    expect(claim).toMatch(/^TESTED Tested, not proved, .* only groups of up to 2 overlapping calls were tried/);
+    expect(claim).toMatch(
+      /^TESTED Tested, not proved, .* only groups of up to 2 overlapping calls were tried/,
+    );
     expect(result.sequences?.map(({ steps }) => steps.join())).toContain('Deposit,Deposit');
   },
 );
@@ -100,7 +108,10 @@ test("a race among three overlapping calls is found only if the binding's concur
       waiting -= 1;
     };
   };
-  expect([(await bank(crowded)).verdict, (await bank(crowded, 3)).verdict]).toEqual(['identical', 'divergent']);
+  expect([(await bank(crowded)).verdict, (await bank(crowded, 3)).verdict]).toEqual([
+    'identical',
+    'divergent',
+  ]);
 });
 
 test('the conformance check finds a race where a late reply fills a cache with a stale value', async () => {
@@ -123,12 +134,17 @@ test('the conformance check finds a race where a late reply fills a cache with a
 });
 
 test('a deadlocked call and a rejected promise are reported as divergences', async () => {
-  expect((await bank(() => () => new Promise(() => {}))).divergence?.message).toContain('Deposit(a) never returns. It is deadlocked');
+  expect((await bank(() => () => new Promise(() => {}))).divergence?.message).toContain(
+    'Deposit(a) never returns. It is deadlocked',
+  );
   const failing = await bank((db) => async () => {
     await db.get();
     throw new Error('no connection');
   });
-  expect(failing.divergence).toMatchObject({ path: ['Deposit(a) starts'], message: expect.stringContaining('no connection') });
+  expect(failing.divergence).toMatchObject({
+    path: ['Deposit(a) starts'],
+    message: expect.stringContaining('no connection'),
+  });
 });
 
 test('timers fire in the order of their times, and a cleared timer does not', async () => {
@@ -146,7 +162,10 @@ test('timers fire in the order of their times, and a cleared timer does not', as
       read: (s) => s,
     });
   expect((await timed(99)).verdict).toBe('identical');
-  expect((await timed(101)).divergence?.path).toEqual(['Add starts', 'Add: a timer of 100 ms fires']);
+  expect((await timed(101)).divergence?.path).toEqual([
+    'Add starts',
+    'Add: a timer of 100 ms fires',
+  ]);
 });
 
 test('the check fails if a timer callback resets a counter to 1 where the specification resets it to 0', async () => {
@@ -156,7 +175,8 @@ test('the check fails if a timer callback resets a counter to 1 where the specif
       concurrency: 1,
       create: () => ({ x: 0 }),
       actions: () => [{ type: 'Add' }],
-      act: (s, _, world) => s.x < 3 && ++s.x === 3 && world.setTimeout(() => Object.assign(s, { x: to }), 5),
+      act: (s, _, world) =>
+        s.x < 3 && ++s.x === 3 && world.setTimeout(() => Object.assign(s, { x: to }), 5),
       read: (s) => s,
     });
   expect((await resetting(0)).verdict).toBe('identical');
@@ -172,7 +192,10 @@ test('the conformance check reports endless polling for a lock that is never rel
       await deposit(db);
     };
   }, 1);
-  expect(divergence).toMatchObject({ step: 'Deposit(a) starts', message: expect.stringContaining('a call never returns') });
+  expect(divergence).toMatchObject({
+    step: 'Deposit(a) starts',
+    message: expect.stringContaining('a call never returns'),
+  });
 });
 
 test('unawaited background work is a divergence if it changes the state, but not if it only reads', async () => {
@@ -196,21 +219,32 @@ test('a lost-update race is found when the database calls are nested methods, su
       create(_, world) {
         const row = { balance: 0 };
         const set = async (balance: number) => void Object.assign(row, { balance });
-        const db = Object.freeze({ account: { get: async () => row.balance, set, swap: async () => false } });
+        const db = Object.freeze({
+          account: { get: async () => row.balance, set, swap: async () => false },
+        });
         return { row, db: isWrapped ? world.wrap('db', db) : db };
       },
       act: ({ db }) => deposit(db.account),
       read: ({ row }) => row,
     });
-  expect((await nested(true)).divergence?.step).toBe('Deposit(b): db.account.set(1) runs and returns');
+  expect((await nested(true)).divergence?.step).toBe(
+    'Deposit(b): db.account.set(1) runs and returns',
+  );
   expect((await nested(false)).divergence?.step).toBe('Deposit(a) and Deposit(b) in one tick');
 });
 
 test("a binding's `read` function that never returns is reported as an error in the binding", async () => {
   const read = () => new Promise<object>(() => {});
-  await expect(check(folder, { spec: 'Bank.tla', concurrency: 2, timeout: 0.02, create: () => ({}), act() {}, read })).rejects.toThrow(
-    'It must not wait for a lock or another call',
-  );
+  await expect(
+    check(folder, {
+      spec: 'Bank.tla',
+      concurrency: 2,
+      timeout: 0.02,
+      create: () => ({}),
+      act() {},
+      read,
+    }),
+  ).rejects.toThrow('It must not wait for a lock or another call');
 });
 
 test('a race whose wrapped call has a new argument on each system names that call, and advises only what concurrency allows', async () => {
@@ -221,13 +255,17 @@ test('a race whose wrapped call has a new argument on each system names that cal
     key: () => '',
     create(_, { wrap }) {
       const row = { balance: 0 };
-      const save = wrap('save', (_path: string) => Object.assign(row, { balance: Math.min(2, row.balance + 1) }));
+      const save = wrap('save', (_path: string) =>
+        Object.assign(row, { balance: Math.min(2, row.balance + 1) }),
+      );
       return { row, save, path: `folder ${folders++}` };
     },
     act: ({ save, path }) => save(path),
     read: ({ row }) => row,
   });
   expect(verdict).toBe('incomplete');
-  expect(claim).toMatch(/They differ in the wrapped call save\('folder \d+'\)\. The arguments and results of wrapped calls/);
+  expect(claim).toMatch(
+    /They differ in the wrapped call save\('folder \d+'\)\. The arguments and results of wrapped calls/,
+  );
   expect(claim).not.toMatch(/variants|clock/);
 });

@@ -36,19 +36,32 @@ test.each([
   ['a promise', stack(async (items) => items.shift())],
   ['a result with copy', { ...stack(), copy: (items: unknown[]) => [...items] }],
 ])('%s is compared in every state', async (_, binding) => {
-  expect((await check(folder, binding)).claim).toMatch(/^IDENTICAL Proved.* all 21 reachable states.*compared: items, last\./);
+  expect((await check(folder, binding)).claim).toMatch(
+    /^IDENTICAL Proved.* all 21 reachable states.*compared: items, last\./,
+  );
 });
 
 test.each([
   ['the wrong element', (items: unknown[]) => [items.at(-1), items.shift()][0]],
   ['nothing', (items: unknown[]) => void items.shift()],
 ])('code that changes its state correctly but returns %s differs', async (_, pop) => {
-  expect(await check(folder, stack(pop))).toMatchObject({ verdict: 'divergent', details: expect.stringContaining('last.reply') });
+  expect(await check(folder, stack(pop))).toMatchObject({
+    verdict: 'divergent',
+    details: expect.stringContaining('last.reply'),
+  });
 });
 
 test.each<[string, object, string]>([
-  ['read also returns the field', { read: (items: unknown) => ({ items, last: { reply: 'none' } }) }, 'must leave out last.reply'],
-  ['read returns no record above the field', { read: (items: unknown) => ({ items, last: 1 }) }, 'must leave out last.reply'],
+  [
+    'read also returns the field',
+    { read: (items: unknown) => ({ items, last: { reply: 'none' } }) },
+    'must leave out last.reply',
+  ],
+  [
+    'read returns no record above the field',
+    { read: (items: unknown) => ({ items, last: 1 }) },
+    'must leave out last.reply',
+  ],
   ['the variable is misspelled', { returns: { variable: 'lats', initial: 0 } }, 'not a variable'],
   ['the initial value is missing', { returns: { variable: 'last' } }, 'returns must be an object'],
 ])('a binding is rejected if %s', async (_, more, message) => {

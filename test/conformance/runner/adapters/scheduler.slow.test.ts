@@ -6,11 +6,20 @@ import { check, module, project } from './support.ts';
 
 const folder = project();
 folder.write({
-  ...module('Sum', "VARIABLE x\nInit == x = 0\nOne == x' = (x + 1) % 4\nTwo == x' = (x + 2) % 4\nNext == One \\/ Two"),
+  ...module(
+    'Sum',
+    "VARIABLE x\nInit == x = 0\nOne == x' = (x + 1) % 4\nTwo == x' = (x + 2) % 4\nNext == One \\/ Two",
+  ),
   ...module('Flip', "VARIABLE x\nInit == x = 0\nFlip == x' = 1 - x\nNext == Flip"),
-  ...module('Lease', "VARIABLE x\nInit == x = 0\nGrant == x = 0 /\\ x' = 1\nTick == x' = 0\nNext == Grant \\/ Tick"),
+  ...module(
+    'Lease',
+    "VARIABLE x\nInit == x = 0\nGrant == x = 0 /\\ x' = 1\nTick == x' = 0\nNext == Grant \\/ Tick",
+  ),
   ...module('Fill', "VARIABLE x\nInit == x = 0\nFill == x = 0 /\\ x' = 1\nNext == Fill"),
-  ...module('Many', "VARIABLE x\nInit == x = 0\nSet(n) == x' = n\nNext == \\E n \\in 0..24 : Set(n)"),
+  ...module(
+    'Many',
+    "VARIABLE x\nInit == x = 0\nSet(n) == x' = n\nNext == \\E n \\in 0..24 : Set(n)",
+  ),
   ...module(
     'Ticket',
     `VARIABLES sold, last
@@ -34,7 +43,11 @@ Next == \\E c \\in Client : Acquire(c) \\/ Release(c)`,
 type Cell = { x: number };
 const cell = { create: (): Cell => ({ x: 0 }), read: ({ x }: Cell) => ({ x }) };
 const sleep = (milliseconds: number) => new Promise((resolve) => setTimeout(resolve, milliseconds));
-const PAUSES = { promise: () => undefined, nextTick: () => new Promise(process.nextTick), immediate: () => new Promise(setImmediate) };
+const PAUSES = {
+  promise: () => undefined,
+  nextTick: () => new Promise(process.nextTick),
+  immediate: () => new Promise(setImmediate),
+};
 
 test('generated code fails exactly if Promise.all of two different calls loses an update', async () => {
   const pauses = fc.array(fc.constantFrom('promise', 'promise', 'immediate'), { maxLength: 2 });
@@ -56,7 +69,12 @@ test('generated code fails exactly if Promise.all of two different calls loses a
     await Promise.all([One(a), Two(a)]);
     await Promise.all([Two(b), One(b)]);
     const neverOverlap = [['One', 'One'] as const, ['Two', 'Two'] as const];
-    const { verdict } = await check(folder, { ...cell, spec: 'Sum.tla', neverOverlap, handlers: { One, Two } });
+    const { verdict } = await check(folder, {
+      ...cell,
+      spec: 'Sum.tla',
+      neverOverlap,
+      handlers: { One, Two },
+    });
     verdicts.add(verdict);
     expect(verdict).toBe(a.x === 3 && b.x === 3 ? 'identical' : 'divergent');
   });
@@ -70,7 +88,13 @@ function flipping(make: (s: Cell, world: World) => () => unknown, more: object =
     const s = cell.create();
     return Object.assign(s, { flip: make(s, world) });
   }
-  return check(folder, { spec: 'Flip.tla', create, handlers: { Flip: (s) => s.flip() }, read: (s) => cell.read(s), ...more });
+  return check(folder, {
+    spec: 'Flip.tla',
+    create,
+    handlers: { Flip: (s) => s.flip() },
+    read: (s) => cell.read(s),
+    ...more,
+  });
 }
 
 const WAITS: Record<string, (world: World) => () => unknown> = {
@@ -80,25 +104,34 @@ const WAITS: Record<string, (world: World) => () => unknown> = {
   'a wrapped call with a timer inside': ({ wrap }) => wrap('io', () => sleep(5)),
 };
 
-test.each(Object.entries(WAITS))('an update across %s is lost, unless a lock protects it', async (_, waitIn) => {
-  const update = (isLocked: boolean, more?: object) =>
-    flipping((s, world) => {
-      const wait = waitIn(world);
-      let isTaken = false;
-      return async () => {
-        for (let delay = 1; isLocked && isTaken; delay *= 2) await sleep(delay);
-        isTaken = true;
-        const { x } = s;
-        await wait();
-        s.x = 1 - x;
-        isTaken = false;
-      };
-    }, more);
-  expect((await update(false)).divergence?.message).toBe('in a race, Flip and Flip leave a state that no serial order gives');
-  expect((await update(true)).claim).toMatch(/^TESTED .* Races: no difference/);
-  expect((await update(false, { concurrency: 1 })).claim).toMatch(/^TESTED .* Not tried: overlapping calls/);
-  expect((await update(false, { neverOverlap: [['Flip', 'Flip']] })).claim).toMatch(/^TESTED .* Not tried: Flip overlapping Flip/);
-});
+test.each(Object.entries(WAITS))(
+  'an update across %s is lost, unless a lock protects it',
+  async (_, waitIn) => {
+    const update = (isLocked: boolean, more?: object) =>
+      flipping((s, world) => {
+        const wait = waitIn(world);
+        let isTaken = false;
+        return async () => {
+          for (let delay = 1; isLocked && isTaken; delay *= 2) await sleep(delay);
+          isTaken = true;
+          const { x } = s;
+          await wait();
+          s.x = 1 - x;
+          isTaken = false;
+        };
+      }, more);
+    expect((await update(false)).divergence?.message).toBe(
+      'in a race, Flip and Flip leave a state that no serial order gives',
+    );
+    expect((await update(true)).claim).toMatch(/^TESTED .* Races: no difference/);
+    expect((await update(false, { concurrency: 1 })).claim).toMatch(
+      /^TESTED .* Not tried: overlapping calls/,
+    );
+    expect((await update(false, { neverOverlap: [['Flip', 'Flip']] })).claim).toMatch(
+      /^TESTED .* Not tried: Flip overlapping Flip/,
+    );
+  },
+);
 
 function guarded(s: Cell, whenBusy: () => unknown) {
   let isBusy = false;
@@ -112,16 +145,27 @@ function guarded(s: Cell, whenBusy: () => unknown) {
 }
 
 test('a call that is dropped in a race fails, unless the handler skips it', async () => {
-  expect((await flipping((s) => guarded(s, () => {}))).details).toContain('the state is as if Flip was lost');
+  expect((await flipping((s) => guarded(s, () => {}))).details).toContain(
+    'the state is as if Flip was lost',
+  );
   expect((await flipping((s, world) => guarded(s, world.skip))).verdict).toBe('identical');
   expect((await flipping((_, world) => world.skip)).verdict).toBe('divergent');
 });
 
 test('with `act`, a dropped call is named, and passes as in released bindings only if other races were tried', async () => {
-  const options = { handlers: undefined, act: (s: { flip(): unknown }) => s.flip(), concurrency: 2 };
+  const options = {
+    handlers: undefined,
+    act: (s: { flip(): unknown }) => s.flip(),
+    concurrency: 2,
+  };
   const claim = expect.stringContaining('a call of Flip has no effect');
-  expect(await flipping((s) => guarded(s, () => {}), options)).toMatchObject({ verdict: 'incomplete', claim });
-  expect(await flipping((s, world) => guarded(s, world.skip), options)).toMatchObject({ verdict: 'identical' });
+  expect(await flipping((s) => guarded(s, () => {}), options)).toMatchObject({
+    verdict: 'incomplete',
+    claim,
+  });
+  expect(await flipping((s, world) => guarded(s, world.skip), options)).toMatchObject({
+    verdict: 'identical',
+  });
   const wrapped = await flipping((s, world) => {
     const disk = world.wrap('disk', { sync() {} });
     const flip = guarded(s, () => 'held back');
@@ -131,9 +175,14 @@ test('with `act`, a dropped call is named, and passes as in released bindings on
 });
 
 test('a call that hangs fails, although the state is right', async () => {
-  const hang = (s: Cell) => () => new Promise(() => queueMicrotask(() => Object.assign(s, { x: 1 - s.x })));
-  expect((await flipping(hang)).divergence?.message).toContain('Flip does not return, and no later action ends its wait');
-  expect((await flipping((s) => guarded(s, hang(s)))).divergence?.message).toContain('although it always does without a race');
+  const hang = (s: Cell) => () =>
+    new Promise(() => queueMicrotask(() => Object.assign(s, { x: 1 - s.x })));
+  expect((await flipping(hang)).divergence?.message).toContain(
+    'Flip does not return, and no later action ends its wait',
+  );
+  expect((await flipping((s) => guarded(s, hang(s)))).divergence?.message).toContain(
+    'although it always does without a race',
+  );
 });
 
 test('a timer that is left behind may not change the variables', async () => {
@@ -143,7 +192,9 @@ test('a timer that is left behind may not change the variables', async () => {
       setTimeout(effect, 100, s);
     });
   expect((await leaving(() => {})).verdict).toBe('identical');
-  expect((await leaving((s) => Object.assign(s, { x: 0 }))).details).toMatch(/change in the background.*Lockstep fired the timers/s);
+  expect((await leaving((s) => Object.assign(s, { x: 0 }))).details).toMatch(
+    /change in the background.*Lockstep fired the timers/s,
+  );
 });
 
 test('a bug behind a private field is found, although the key of async code leaves that field out', async () => {
@@ -179,36 +230,53 @@ test.each([{}, { handlers: undefined, act: (s: { flip(): unknown }) => s.flip(),
   },
 );
 
-test.each(['handlers', 'act', 'act and clock'])("with %s, each overlapping call's own result must fit a serial order", async (form) => {
-  const ticket = (isAtomic: boolean) => {
-    function create(_: unknown, { wrap }: World) {
-      const row = { sold: false };
-      return { row, db: wrap('db', { get: () => row.sold, swap: () => [row.sold, Object.assign(row, { sold: true })][0] }) };
-    }
-    async function Buy({ db }: ReturnType<typeof create>) {
-      const early = await db.get();
-      const late = await db.swap();
-      return (isAtomic ? late : early) ? 'no' : 'yes';
-    }
-    const own =
-      form === 'handlers' ? { handlers: { Buy } } : { act: Buy, concurrency: 2, clock: form === 'act' ? undefined : ('virtual' as const) };
-    return check(folder, {
-      spec: 'Ticket.tla',
-      returns: { variable: 'last.reply', initial: 'none' },
-      create,
-      read: ({ row }) => row,
-      ...own,
-    });
-  };
-  expect((await ticket(true)).verdict).toBe('identical');
-  expect((await ticket(false)).divergence?.message).toContain('Buy returns "yes" and Buy returns "yes", which no serial order gives');
-});
+test.each(['handlers', 'act', 'act and clock'])(
+  "with %s, each overlapping call's own result must fit a serial order",
+  async (form) => {
+    const ticket = (isAtomic: boolean) => {
+      function create(_: unknown, { wrap }: World) {
+        const row = { sold: false };
+        return {
+          row,
+          db: wrap('db', {
+            get: () => row.sold,
+            swap: () => [row.sold, Object.assign(row, { sold: true })][0],
+          }),
+        };
+      }
+      async function Buy({ db }: ReturnType<typeof create>) {
+        const early = await db.get();
+        const late = await db.swap();
+        return (isAtomic ? late : early) ? 'no' : 'yes';
+      }
+      const own =
+        form === 'handlers'
+          ? { handlers: { Buy } }
+          : { act: Buy, concurrency: 2, clock: form === 'act' ? undefined : ('virtual' as const) };
+      return check(folder, {
+        spec: 'Ticket.tla',
+        returns: { variable: 'last.reply', initial: 'none' },
+        create,
+        read: ({ row }) => row,
+        ...own,
+      });
+    };
+    expect((await ticket(true)).verdict).toBe('identical');
+    expect((await ticket(false)).divergence?.message).toContain(
+      'Buy returns "yes" and Buy returns "yes", which no serial order gives',
+    );
+  },
+);
 
 /** A mutex whose callers of one tick join the line together, in the order that `arrange` gives. */
 function mutex(arrange: (batch: (() => void)[]) => (() => void)[]) {
   return check(folder, {
     spec: 'Mutex.tla',
-    create: ({ Client = [] }, world) => ({ calls: world.calls(Client), line: [] as (() => void)[], batch: [] as (() => void)[] }),
+    create: ({ Client = [] }, world) => ({
+      calls: world.calls(Client),
+      line: [] as (() => void)[],
+      batch: [] as (() => void)[],
+    }),
     handlers: {
       Acquire: ({ calls, line, batch }, { c = '' }) =>
         calls.start(c, () => {
@@ -234,7 +302,10 @@ test('a tracked call may reject only if that status has a name', async () => {
   const rejecting = (names: object) =>
     flipping((s, world) => {
       const calls = world.calls(['a'], names);
-      return () => calls.start('a', () => Promise.reject(new Error(`refused ${Object.assign(s, { x: 1 - s.x }).x}`)));
+      return () =>
+        calls.start('a', () =>
+          Promise.reject(new Error(`refused ${Object.assign(s, { x: 1 - s.x }).x}`)),
+        );
     });
   expect((await rejecting({})).divergence?.message).toContain('refused 1');
   expect((await rejecting({ rejected: 'failed' })).verdict).toBe('identical');
@@ -250,16 +321,22 @@ test('a lease that needs a punctual timer fails with lateTimers or a stall, and 
       handlers: {
         Grant(s) {
           const end = Date.now() + 100;
-          if (s.x === 0) setTimeout(() => Date.now() - end <= tolerance && Object.assign(s, { x: 0 }), 100);
+          if (s.x === 0)
+            setTimeout(() => Date.now() - end <= tolerance && Object.assign(s, { x: 0 }), 100);
           s.x = 1;
         },
         Tick: (_s, _, world) => world[move](1000),
       },
     });
-  expect((await lease(0, 'advance')).claim).toMatch(/^TESTED .* Not tried: other calls while the time moves in Tick; late timers/);
+  expect((await lease(0, 'advance')).claim).toMatch(
+    /^TESTED .* Not tried: other calls while the time moves in Tick; late timers/,
+  );
   expect((await lease(49, 'advance', 50)).divergence?.step).toBe('Tick, with a timer 50 ms late');
   expect((await lease(50, 'advance', 50)).verdict).toBe('identical');
-  expect([(await lease(899, 'stall')).verdict, (await lease(900, 'stall')).verdict]).toEqual(['divergent', 'identical']);
+  expect([(await lease(899, 'stall')).verdict, (await lease(900, 'stall')).verdict]).toEqual([
+    'divergent',
+    'identical',
+  ]);
 });
 
 test('the verdict says if the budget has left out races, and a limit on states replaces the budget', async () => {
@@ -267,7 +344,9 @@ test('the verdict says if the budget has left out races, and a limit on states r
     s.x = Number(n);
   }
   const many = { ...cell, spec: 'Many.tla', handlers: { Set: set } };
-  expect((await check(folder, many)).claim).toContain('Not tried: some races after 1 or more steps');
+  expect((await check(folder, many)).claim).toContain(
+    'Not tried: some races after 1 or more steps',
+  );
   const { result } = await check(folder, many, { mode: 'exhaustive', maxStates: 1000 });
   expect(result.live?.races).toEqual({ states: 25, transitions: 25 * (25 + 25 * 25) });
   expect(result.live?.notTried).toEqual([]);
@@ -285,7 +364,10 @@ test('a callback of a wrapped function is not atomic, and a lock that polls with
         isTaken = false;
       };
     });
-  expect([(await inCallback(false)).verdict, (await inCallback(true)).verdict]).toEqual(['divergent', 'identical']);
+  expect([(await inCallback(false)).verdict, (await inCallback(true)).verdict]).toEqual([
+    'divergent',
+    'identical',
+  ]);
 });
 
 test('a step that both calls of a race owe must not be left enabled', async () => {
@@ -329,7 +411,8 @@ test('a pass names a timer that never fired, and a tracked call that was left wa
   });
   expect(withTimers.claim).toContain('a timer of 60000 ms');
   const waiting = await flipping(
-    (s, world) => () => world.calls(['a']).start('a', () => new Promise(() => Object.assign(s, { x: 1 - s.x }))),
+    (s, world) => () =>
+      world.calls(['a']).start('a', () => new Promise(() => Object.assign(s, { x: 1 - s.x }))),
   );
   expect(waiting.claim).toContain('when the waiting calls of Flip return');
 });
@@ -345,7 +428,10 @@ test('a race that only damages a variable of a closure is found through a later 
       active -= 1;
     };
   });
-  expect(divergence).toMatchObject({ path: [expect.stringContaining('in one tick')], step: 'Flip' });
+  expect(divergence).toMatchObject({
+    path: [expect.stringContaining('in one tick')],
+    step: 'Flip',
+  });
 });
 
 test('a call that polls a wrapped function for ever fails, and does not hang the check', async () => {

@@ -1,15 +1,28 @@
 /** Small specifications and classes for the tests of live bindings. */
 import { afterAll } from 'vitest';
-import type { Adapter, HandlerAdapter, LiveOptions } from '../../../../conformance/runner/adapters/index.ts';
+import type {
+  Adapter,
+  HandlerAdapter,
+  LiveOptions,
+} from '../../../../conformance/runner/adapters/index.ts';
 import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';
 import { selectModels } from '../../../../conformance/runner/project/catalogue.ts';
 import { colorsFor } from '../../../../conformance/runner/report/colors.ts';
 import { claim } from '../../../../conformance/workflows/conform/claim.ts';
 import { compare } from '../../../../conformance/workflows/conform/job.ts';
-import { neverTaken, overallVerdict, type Search } from '../../../../conformance/workflows/conform/model-report.ts';
+import {
+  neverTaken,
+  overallVerdict,
+  type Search,
+} from '../../../../conformance/workflows/conform/model-report.ts';
 import { Folder } from '../../cli/support.ts';
 
-export function module(name: string, body: string, constants = '', more = ''): Record<string, string> {
+export function module(
+  name: string,
+  body: string,
+  constants = '',
+  more = '',
+): Record<string, string> {
   return {
     [`${name}.tla`]: `---- MODULE ${name} ----\nEXTENDS Integers, Sequences, FiniteSets\n${body}\n====\n`,
     [`${name}.cfg`]: `${constants && `CONSTANTS ${constants}\n`}INIT Init\nNEXT Next\n${more}`,
@@ -26,7 +39,12 @@ Reset == x = 3 /\\ x' = 0
 Next == Add \\/ Reset`,
   ),
   ...module('Endless', "VARIABLE x\nInit == x = 0\nAdd == x' = x + 1\nNext == Add"),
-  ...module('Bounded', "VARIABLE x\nInit == x = 0\nAdd == x' = x + 1\nNext == Add\nSmall == x < 5", '', 'CONSTRAINT Small'),
+  ...module(
+    'Bounded',
+    "VARIABLE x\nInit == x = 0\nAdd == x' = x + 1\nNext == Add\nSmall == x < 5",
+    '',
+    'CONSTRAINT Small',
+  ),
   ...module(
     'Backup',
     `CONSTANT Item
@@ -92,20 +110,42 @@ type Loose = Record<string, string> & { readonly type: string };
 export async function check<S>(
   { path }: Folder,
   options: LiveOptions &
-    (HandlerAdapter<S, Loose, Record<string, string[]>> | Adapter<S, Loose, Record<string, string[]>> | { command: string[] }),
+    (
+      | HandlerAdapter<S, Loose, Record<string, string[]>>
+      | Adapter<S, Loose, Record<string, string[]>>
+      | { command: string[] }
+    ),
   task: Search = { mode: 'exhaustive', maxStates: undefined },
 ) {
   const catalogue = { bindings: [liveBinding(options)], root: path };
   const [selected] = selectModels(catalogue, undefined, false);
   if (selected === undefined) throw new Error('no model');
-  const job = { argument: '', cwd: path, colors: false, coverage: false, exports: !('concurrency' in options), task };
-  const { reports: models, paths } = await compare(catalogue, selected, job, { warn() {}, progress() {} });
+  const job = {
+    argument: '',
+    cwd: path,
+    colors: false,
+    coverage: false,
+    exports: !('concurrency' in options),
+    task,
+  };
+  const { reports: models, paths } = await compare(catalogue, selected, job, {
+    warn() {},
+    progress() {},
+  });
   const [report] = models;
   if (report === undefined) throw new Error('no report');
   const never = neverTaken(models);
   const overall = overallVerdict(models, never);
-  const text = claim({ ...overall, models, task, never, coverage: undefined, command: '' }, colorsFor(false));
-  return { ...report, verdict: overall.verdict, claim: text, paths: paths?.map((line) => JSON.parse(line)) };
+  const text = claim(
+    { ...overall, models, task, never, coverage: undefined, command: '' },
+    colorsFor(false),
+  );
+  return {
+    ...report,
+    verdict: overall.verdict,
+    claim: text,
+    paths: paths?.map((line) => JSON.parse(line)),
+  };
 }
 
 export class Counter {

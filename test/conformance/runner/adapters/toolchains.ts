@@ -16,8 +16,19 @@ export interface Finished {
   readonly err: string;
 }
 
-export function runIn(cwd: string, [program = '', ...args]: readonly string[], input = '', env: NodeJS.ProcessEnv = {}): Finished {
-  const options = { cwd, input, env: { ...process.env, ...TOOLCHAIN_ENV, ...env }, encoding: 'utf8', timeout: 600_000 } as const;
+export function runIn(
+  cwd: string,
+  [program = '', ...args]: readonly string[],
+  input = '',
+  env: NodeJS.ProcessEnv = {},
+): Finished {
+  const options = {
+    cwd,
+    input,
+    env: { ...process.env, ...TOOLCHAIN_ENV, ...env },
+    encoding: 'utf8',
+    timeout: 600_000,
+  } as const;
   const { status, stdout, stderr, error } = spawnSync(program, args, options);
   if (error !== undefined) throw error;
   return { code: status, out: stdout, err: stderr };

@@ -1,4 +1,7 @@
-/** A helper operator must not hide a broken action from `act`, whatever the binding's other options are. */
+/**
+ * A helper operator must not hide a broken action from `act`, whatever the binding's other options
+ * are.
+ */
 import { expect, test } from 'vitest';
 import type { World } from '../../../../conformance/runner/adapters/world.ts';
 import { check, module, project } from './support.ts';
@@ -62,7 +65,11 @@ function player(fallback: string, changes: typeof CHANGES, options: Options) {
       Object.assign(state, change);
       return change && name;
     }
-    return { state, take, remote: options.act === wrapped ? world.wrap('remote', { take }) : { take } };
+    return {
+      state,
+      take,
+      remote: options.act === wrapped ? world.wrap('remote', { take }) : { take },
+    };
   }
   return { spec: 'Player.tla', create, read: ({ state }: Player) => state, ...options };
 }
@@ -71,19 +78,26 @@ const cases = Object.entries(OPTIONS).flatMap(([name, options]) =>
   ['nothing', ...Object.keys(CHANGES)].map((fallback) => [name, fallback, options] as const),
 );
 
-test.each(cases)('with %s, and %s for unknown names, only correct code passes', async (_, fallback, options) => {
-  const checked = (changes: typeof CHANGES) => check(folder, player(fallback, changes, options));
-  const correct = await checked(CHANGES);
-  expect.soft(correct.verdict, correct.claim).toBe('identical');
-  for (const broken of Object.keys(CHANGES)) {
-    const { verdict, claim } = await checked({ ...CHANGES, [broken]: () => ({}) });
-    expect.soft(verdict, `${broken}: ${claim}`).not.toBe('identical');
-  }
-});
+test.each(cases)(
+  'with %s, and %s for unknown names, only correct code passes',
+  async (_, fallback, options) => {
+    const checked = (changes: typeof CHANGES) => check(folder, player(fallback, changes, options));
+    const correct = await checked(CHANGES);
+    expect.soft(correct.verdict, correct.claim).toBe('identical');
+    for (const broken of Object.keys(CHANGES)) {
+      const { verdict, claim } = await checked({ ...CHANGES, [broken]: () => ({}) });
+      expect.soft(verdict, `${broken}: ${claim}`).not.toBe('identical');
+    }
+  },
+);
 
 test("code that knows only the helper's name and reports its steps keeps passing", async () => {
-  const act: Act = (s, { type }, world) => reporting(s, { type: { Settle: 'Pause', Skip: 'Skip' }[type] ?? '' }, world);
-  const { verdict, claim } = await check(folder, player('nothing', CHANGES, { act, relation: 'refines' }));
+  const act: Act = (s, { type }, world) =>
+    reporting(s, { type: { Settle: 'Pause', Skip: 'Skip' }[type] ?? '' }, world);
+  const { verdict, claim } = await check(
+    folder,
+    player('nothing', CHANGES, { act, relation: 'refines' }),
+  );
   expect(verdict, claim).toBe('identical');
   expect(claim).toContain('never took Resume');
 });

@@ -6,70 +6,74 @@ import { Values } from '../../../../conformance/runner/adapters/values.ts';
 import { loadSpec } from '../../../../conformance/runner/project/spec-files.ts';
 import { project } from './support.ts';
 
-/** Each row has a TLA+ value, its accepted JSON forms (the canonical form first), and JSON that must not match. */
-const CASES: readonly (readonly [tla: string, fits: readonly Json[], differs: readonly Json[]])[] = [
-  ['0', [0], ['0', false, null, 0.5, []]],
-  ['FALSE', [false], [0, null, 'FALSE']],
-  ['""', [''], [null, []]],
-  ['a', ['a'], ['b', null]],
-  ['Nil', ['Nil', null], ['', []]],
-  ['{}', [[], null, {}], [[null], 0]],
-  ['<<>>', [[], null, {}], [[[]], '']],
+/**
+ * Each row has a TLA+ value, its accepted JSON forms (the canonical form first), and JSON that must
+ * not match.
+ */
+const CASES: readonly (readonly [tla: string, fits: readonly Json[], differs: readonly Json[]])[] =
   [
-    '1 .. 2',
+    ['0', [0], ['0', false, null, 0.5, []]],
+    ['FALSE', [false], [0, null, 'FALSE']],
+    ['""', [''], [null, []]],
+    ['a', ['a'], ['b', null]],
+    ['Nil', ['Nil', null], ['', []]],
+    ['{}', [[], null, {}], [[null], 0]],
+    ['<<>>', [[], null, {}], [[[]], '']],
     [
-      [1, 2],
-      [2, 1],
-    ],
-    [[1], [2, 1, 2], [1, 1], [1, 2, 3], { 1: 1, 2: 2 }],
-  ],
-  ['<<1, 2>>', [[1, 2], { 1: 1, 2: 2 }], [[2, 1], [1, 2, 2], { 0: 1, 1: 2 }]],
-  ['[i \\in 0 .. 1 |-> i + 5]', [{ 0: 5, 1: 6 }, [5, 6]], [[6, 5], { 1: 5, 2: 6 }]],
-  [
-    '[x |-> {a, b}, y |-> <<a, b>>]',
-    [
-      { x: ['a', 'b'], y: ['a', 'b'] },
-      { y: ['a', 'b'], x: ['b', 'a'] },
-    ],
-    [{ x: ['a', 'b'], y: ['b', 'a'] }, { x: ['a', 'b'] }],
-  ],
-  ['[x |-> {}]', [{ x: [] }, { x: null }], [{}, { y: [] }, { x: [], y: 1 }]],
-  ['[c \\in {a} |-> 1]', [{ a: 1 }, [['a', 1]]], [{ b: 1 }, [1]]],
-  [
-    '[k \\in {<<1, 2>>, <<2, 1>>} |-> k[1]]',
-    [
+      '1 .. 2',
       [
-        [[1, 2], 1],
-        [[2, 1], 2],
+        [1, 2],
+        [2, 1],
+      ],
+      [[1], [2, 1, 2], [1, 1], [1, 2, 3], { 1: 1, 2: 2 }],
+    ],
+    ['<<1, 2>>', [[1, 2], { 1: 1, 2: 2 }], [[2, 1], [1, 2, 2], { 0: 1, 1: 2 }]],
+    ['[i \\in 0 .. 1 |-> i + 5]', [{ 0: 5, 1: 6 }, [5, 6]], [[6, 5], { 1: 5, 2: 6 }]],
+    [
+      '[x |-> {a, b}, y |-> <<a, b>>]',
+      [
+        { x: ['a', 'b'], y: ['a', 'b'] },
+        { y: ['a', 'b'], x: ['b', 'a'] },
+      ],
+      [{ x: ['a', 'b'], y: ['b', 'a'] }, { x: ['a', 'b'] }],
+    ],
+    ['[x |-> {}]', [{ x: [] }, { x: null }], [{}, { y: [] }, { x: [], y: 1 }]],
+    ['[c \\in {a} |-> 1]', [{ a: 1 }, [['a', 1]]], [{ b: 1 }, [1]]],
+    [
+      '[k \\in {<<1, 2>>, <<2, 1>>} |-> k[1]]',
+      [
+        [
+          [[1, 2], 1],
+          [[2, 1], 2],
+        ],
+        [
+          [[2, 1], 2],
+          [[1, 2], 1],
+        ],
       ],
       [
-        [[2, 1], 2],
-        [[1, 2], 1],
+        [
+          [[1, 2], 2],
+          [[2, 1], 1],
+        ],
+        [
+          [[1, 2], 1],
+          [[1, 2], 1],
+        ],
       ],
     ],
     [
+      '{{1}, {1, 2}}',
       [
-        [[1, 2], 2],
-        [[2, 1], 1],
+        [[1], [1, 2]],
+        [[2, 1], [1]],
       ],
       [
-        [[1, 2], 1],
-        [[1, 2], 1],
+        [[1], [2]],
+        [[1], 'x'],
       ],
     ],
-  ],
-  [
-    '{{1}, {1, 2}}',
-    [
-      [[1], [1, 2]],
-      [[2, 1], [1]],
-    ],
-    [
-      [[1], [2]],
-      [[1], 'x'],
-    ],
-  ],
-];
+  ];
 
 const folder = project();
 let values: Values;
@@ -104,8 +108,18 @@ test('TLA+ constants that have no JSON form are left out of the constants passed
 });
 
 test('the value converter converts Sets, Maps and byte arrays to JSON, and rejects cycles and promises', () => {
-  const value = { set: new Set([1n]), map: new Map([[1, undefined]]), pairs: new Map([[[1], 2]]), bytes: new Uint8Array([7]) };
-  expect(toJson(value, 'It')).toEqual({ set: [1], map: { 1: null }, pairs: [[[1], 2]], bytes: [7] });
+  const value = {
+    set: new Set([1n]),
+    map: new Map([[1, undefined]]),
+    pairs: new Map([[[1], 2]]),
+    bytes: new Uint8Array([7]),
+  };
+  expect(toJson(value, 'It')).toEqual({
+    set: [1],
+    map: { 1: null },
+    pairs: [[[1], 2]],
+    bytes: [7],
+  });
   const cycle: unknown[] = [];
   cycle.push(cycle);
   expect(() => toJson(cycle, 'It')).toThrow('It contains itself');

@@ -7,11 +7,19 @@ const folder = project();
 type Drop = (open: Set<string>, t: string, world: World) => unknown;
 const ALL = ['a', 'b', 'c'];
 const right: Drop = (open, t) => open.delete(t);
-const neighbour: Drop = (open, t) => open.has(t) && open.delete([...open].at([...open].indexOf(t) - 1) ?? '');
+const neighbour: Drop = (open, t) =>
+  open.has(t) && open.delete([...open].at([...open].indexOf(t) - 1) ?? '');
 
-function checked(next: string, drop: Drop, { type = 'Drop', field = 't', ...more }: Record<string, string | number> = {}) {
-  const start = 'VARIABLE open\nAll == {"a", "b", "c"}\nInit == open = All\nRemove(e) == open\' = open \\ {e}';
-  folder.write(module('Tasks', `${start}\n${next}${next.includes('Next') ? '' : '\nNext == Drop'}`));
+function checked(
+  next: string,
+  drop: Drop,
+  { type = 'Drop', field = 't', ...more }: Record<string, string | number> = {},
+) {
+  const start =
+    'VARIABLE open\nAll == {"a", "b", "c"}\nInit == open = All\nRemove(e) == open\' = open \\ {e}';
+  folder.write(
+    module('Tasks', `${start}\n${next}${next.includes('Next') ? '' : '\nNext == Drop'}`),
+  );
   return check(folder, {
     spec: 'Tasks.tla',
     create: () => new Set(ALL),
@@ -39,8 +47,16 @@ describe.each([
 
   test.each<[string, Drop, string]>([
     ['removes the wrong element', neighbour, 'Drop(a) leads to different states'],
-    ['refuses to remove one element', (open, t) => (t !== 'b' || open.size === 1) && open.delete(t), 'Drop(b) leads to different states'],
-    ['removes another element if the requested one is absent', (open, t) => open.delete(t) || open.delete([...open][0] ?? ''), 'Drop('],
+    [
+      'refuses to remove one element',
+      (open, t) => (t !== 'b' || open.size === 1) && open.delete(t),
+      'Drop(b) leads to different states',
+    ],
+    [
+      'removes another element if the requested one is absent',
+      (open, t) => open.delete(t) || open.delete([...open][0] ?? ''),
+      'Drop(',
+    ],
   ])(
     'a divergence is reported if code that is asked to remove an element from a set does anything else (the code %s)',
     async (_, drop, message) => {
@@ -64,15 +80,22 @@ test.each([
 ])(
   'the verdict is only "tested" if an action\'s argument cannot be compared because code and specification use different names (%o)',
   async (more, field) => {
-    expect((await checked(PLAIN, neighbour, more)).claim).toMatch(new RegExp(`^TESTED .* the field ${field} was not compared`));
+    expect((await checked(PLAIN, neighbour, more)).claim).toMatch(
+      new RegExp(`^TESTED .* the field ${field} was not compared`),
+    );
   },
 );
 
 test('the verdict is only "tested" if the code says which TLA+ action it took but omits the argument, which then cannot be compared', async () => {
   const reporting = (drop: Drop, isNamed: boolean) =>
-    checked(PLAIN, (open, t, world) => drop(open, t, world) && world.took({ type: 'Drop', ...(isNamed && { t }) }), {
-      relation: 'refines',
-    });
+    checked(
+      PLAIN,
+      (open, t, world) =>
+        drop(open, t, world) && world.took({ type: 'Drop', ...(isNamed && { t }) }),
+      {
+        relation: 'refines',
+      },
+    );
   expect((await reporting(right, true)).claim).toMatch(/^REFINES Proved/);
   expect((await reporting(neighbour, true)).verdict).toBe('divergent');
   expect((await reporting(neighbour, false)).claim).toMatch(/^TESTED .* the field t of Drop/);

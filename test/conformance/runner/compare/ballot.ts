@@ -1,8 +1,16 @@
-/** A small protocol whose code takes several specification steps at once. Tests plant bugs in its code and binding. */
+/**
+ * A small protocol whose code takes several specification steps at once. Tests plant bugs in its
+ * code and binding.
+ */
 
 import { withProgram } from '../../../../conformance/checker/index.ts';
 import { loadModel, type Model as SpecModel } from '../../../../conformance/checker/published.ts';
-import type { Binding, OwedStep, Refinement, SpecStep } from '../../../../conformance/runner/compare/binding.ts';
+import type {
+  Binding,
+  OwedStep,
+  Refinement,
+  SpecStep,
+} from '../../../../conformance/runner/compare/binding.ts';
 import { lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';
 import type { Divergence, LockstepResult } from '../../../../conformance/runner/compare/result.ts';
 import type { Tla } from '../../../../conformance/runner/compare/tla.ts';
@@ -45,7 +53,11 @@ Slow == \\A n \\in Node : term'[n] <= term[n] + 1
 export const BALLOT_CONFIG = 'CONSTANTS Node = {n1, n2} Max = 2\nINIT Init\nNEXT Next\n';
 
 export function ballotSpec(config: string = BALLOT_CONFIG): SpecModel {
-  return loadModel({ path: 'spec/Ballot.tla', text: SPEC }, { path: 'spec/Ballot.cfg', text: config }, () => undefined);
+  return loadModel(
+    { path: 'spec/Ballot.tla', text: SPEC },
+    { path: 'spec/Ballot.cfg', text: config },
+    () => undefined,
+  );
 }
 
 interface Node {
@@ -183,6 +195,7 @@ export function checkBallot(plant: Plant = {}, model: SpecModel = ballotSpec()):
 /** Returns the divergence that the planted bug causes, and throws if there is none. */
 export function ballotDivergence(plant: Plant): Divergence {
   const { verdict, complete, divergence } = checkBallot(plant);
-  if (divergence === undefined || verdict !== 'divergent' || complete) throw new Error(`no divergence was found: ${verdict}`);
+  if (divergence === undefined || verdict !== 'divergent' || complete)
+    throw new Error(`no divergence was found: ${verdict}`);
   return divergence;
 }

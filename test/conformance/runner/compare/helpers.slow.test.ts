@@ -1,4 +1,7 @@
-/** A divergence names the helper definition that causes it, if the code has a function of the same name. */
+/**
+ * A divergence names the helper definition that causes it, if the code has a function of the same
+ * name.
+ */
 import { describe, expect, test } from 'vitest';
 import { multiPaxosBinding } from '../../../../conformance/bindings/multi-paxos/binding.ts';
 import { multiPaxosMutants } from '../../../../conformance/bindings/multi-paxos/mutants.ts';
@@ -35,7 +38,9 @@ const multiPaxos: Bind = async (url) => {
   return anyBinding(multiPaxosBinding(own.multiPaxos, own));
 };
 
-/** A protocol, a bug, a model that exposes the bug, and the expected helper and call in the report. */
+/**
+ * A protocol, a bug, a model that exposes the bug, and the expected helper and call in the report.
+ */
 type Bug = readonly [string, Catalogue, Bind, Edit, model: string, helper: string, call: string];
 
 const bugs: readonly Bug[] = [
@@ -52,7 +57,12 @@ const bugs: readonly Bug[] = [
     'a running Raft',
     raftMutants,
     runningRaft,
-    { file: 'src/raft/log.ts', in: 'IsQuorum', find: '> voters.length', replace: '> voters.length + 1' },
+    {
+      file: 'src/raft/log.ts',
+      in: 'IsQuorum',
+      find: '> voters.length',
+      replace: '> voters.length + 1',
+    },
     'MCRaft_step',
     'IsQuorum',
     'IsQuorum({s2, s3}, {s1, s2, s3})',
@@ -75,7 +85,12 @@ const bugs: readonly Bug[] = [
     'MultiPaxos',
     multiPaxosMutants,
     multiPaxos,
-    { file: 'src/multi-paxos/log.ts', in: 'Higher', find: 'y.bal > x.bal', replace: 'y.bal < x.bal' },
+    {
+      file: 'src/multi-paxos/log.ts',
+      in: 'Higher',
+      find: 'y.bal > x.bal',
+      replace: 'y.bal < x.bal',
+    },
     'MCMultiPaxos_pair',
     'Higher',
     'Higher',
@@ -96,8 +111,15 @@ describe('a bug in a helper', () => {
 /** The number of states to visit per model. */
 const STATES = 400;
 
-/** Evaluates all helpers in a model's first states, and returns the calls on which code and specification differ. */
-function differing<S, A extends Tagged>(variants: Variants, model: string, binding: Binding<S, A>): readonly string[] {
+/**
+ * Evaluates all helpers in a model's first states, and returns the calls on which code and
+ * specification differ.
+ */
+function differing<S, A extends Tagged>(
+  variants: Variants,
+  model: string,
+  binding: Binding<S, A>,
+): readonly string[] {
   return variants.program(model).run((program) => {
     const sides = new Sides(program, binding);
     const steps = [...new Set(program.instances.map((inst) => inst.name))];
@@ -119,8 +141,16 @@ function differing<S, A extends Tagged>(variants: Variants, model: string, bindi
 describe('unmodified helpers', () => {
   test('the helper functions of Raft, pull-based Raft and MultiPaxos return the same values as their TLA+ definitions', () => {
     expect(differing(new Variants(raftMutants, raft), 'MCRaft_terms', raftBinding())).toEqual([]);
-    expect(differing(new Variants(pullRaftMutants, pullRaft), 'MCPullRaft_pair', pullRaftBinding())).toEqual([]);
-    expect(differing(new Variants(multiPaxosMutants, multiPaxos), 'MCMultiPaxos_pair', multiPaxosBinding())).toEqual([]);
+    expect(
+      differing(new Variants(pullRaftMutants, pullRaft), 'MCPullRaft_pair', pullRaftBinding()),
+    ).toEqual([]);
+    expect(
+      differing(
+        new Variants(multiPaxosMutants, multiPaxos),
+        'MCMultiPaxos_pair',
+        multiPaxosBinding(),
+      ),
+    ).toEqual([]);
   });
 });
 
@@ -128,14 +158,21 @@ describe('invalid helpers in a binding', () => {
   test.each([
     ['Lowest', 'the specification has no definition Lowest'],
     ['Vote', 'that is an action and has no value in a state'],
-  ])('a binding is rejected if it maps a helper function to a TLA+ name that is undefined or is an action (%s)', (name, text) => {
-    expect(() => checkBallot({ helpers: () => ({ [name]: () => [] }) })).toThrow(`helpers.${name}: ${text}`);
-  });
+  ])(
+    'a binding is rejected if it maps a helper function to a TLA+ name that is undefined or is an action (%s)',
+    (name, text) => {
+      expect(() => checkBallot({ helpers: () => ({ [name]: () => [] }) })).toThrow(
+        `helpers.${name}: ${text}`,
+      );
+    },
+  );
 
   test('the conformance check warns if the binding gives a helper too many arguments', () => {
     const helpers: Plant['helpers'] = (t) => ({ Low: () => [{ of: [t.int(1)], is: t.int(2) }] });
     const told: string[] = [];
-    withProgram(ballotSpec(), (p) => lockstep(p, ballotBinding({ helpers }), { onWarning: (text) => told.push(text) }));
+    withProgram(ballotSpec(), (p) =>
+      lockstep(p, ballotBinding({ helpers }), { onWarning: (text) => told.push(text) }),
+    );
     expect(told).toEqual(['helpers.Low: Low has 0 parameters, but the binding gives 1']);
   });
 });

@@ -2,13 +2,25 @@
 import { describe, expect, test } from 'vitest';
 import type { OwedStep } from '../../../../conformance/runner/compare/binding.ts';
 import { divergenceText } from '../../../../conformance/runner/report/text.ts';
-import { type Ballot, type BallotAction, ballotDivergence, ballotSpec, checkBallot, claims, next, nodeOf, type Plant } from './ballot.ts';
+import {
+  type Ballot,
+  type BallotAction,
+  ballotDivergence,
+  ballotSpec,
+  checkBallot,
+  claims,
+  next,
+  nodeOf,
+  type Plant,
+} from './ballot.ts';
 
 /** A node that raises its term but never votes, and reports its steps truthfully. */
 const mute: Plant = {
   next: (s, a) => {
     if (a.type === 'Repaint') return next(s, a);
-    return a.t > nodeOf(s, a.n).term ? { ...s, [a.n]: { ...nodeOf(s, a.n), term: a.t, voted: false } } : undefined;
+    return a.t > nodeOf(s, a.n).term
+      ? { ...s, [a.n]: { ...nodeOf(s, a.n), term: a.t, voted: false } }
+      : undefined;
   },
   claims: (steps, a, from) => claims(steps, a, from).slice(0, a.type === 'Request' ? 1 : 2),
 };
@@ -24,18 +36,28 @@ describe('owed steps', () => {
   });
 
   test('a node that never votes fails the check if the binding says that it must vote after a request', () => {
-    expect(checkBallot({ owed: votes })).toMatchObject({ verdict: 'identical', complete: true, states: checkBallot().states });
+    expect(checkBallot({ owed: votes })).toMatchObject({
+      verdict: 'identical',
+      complete: true,
+      states: checkBallot().states,
+    });
     expect(ballotDivergence({ ...mute, owed: votes })).toMatchObject({
-      message: 'the code owes Vote(n1) after Request(n1, 1), but skips it: the specification can still take it',
+      message:
+        'the code owes Vote(n1) after Request(n1, 1), but skips it: the specification can still take it',
       omitted: { step: 'Vote(n1)', taken: ['Raise(n1, 1)'] },
       source: { spec: 'spec/Ballot.tla:15:1', action: 'Request' },
     });
   });
 
   test('a node that ignores requests fails the check if the binding says that a request must raise its term', () => {
-    const deaf: Plant = { next: (s, a) => (a.n === 'n1' && a.type === 'Request' ? undefined : next(s, a)) };
+    const deaf: Plant = {
+      next: (s, a) => (a.n === 'n1' && a.type === 'Request' ? undefined : next(s, a)),
+    };
     expect(checkBallot(deaf)).toMatchObject({ verdict: 'identical' });
-    expect(ballotDivergence({ ...deaf, owed: raises }).omitted).toMatchObject({ step: 'Raise(n1, 1)', taken: [] });
+    expect(ballotDivergence({ ...deaf, owed: raises }).omitted).toMatchObject({
+      step: 'Raise(n1, 1)',
+      taken: [],
+    });
   });
 
   test('a node that accepts a request, but takes no step for it, fails the check too', () => {
@@ -45,16 +67,25 @@ describe('owed steps', () => {
       claims: (steps, a, from) => (isIgnored(a) ? [] : claims(steps, a, from)),
     };
     expect(checkBallot(idle)).toMatchObject({ verdict: 'identical' });
-    expect(ballotDivergence({ ...idle, owed: raises }).omitted).toMatchObject({ step: 'Raise(n1, 1)', taken: [] });
+    expect(ballotDivergence({ ...idle, owed: raises }).omitted).toMatchObject({
+      step: 'Raise(n1, 1)',
+      taken: [],
+    });
   });
 
   test('if a binding requires the code to take a step only once, the check passes even though the step is still enabled afterwards', () => {
     const paints = (paid: boolean): Plant => ({
-      owed: (steps, a) => (a.type === 'Repaint' ? [{ ...steps.paint(a.n), ...(paid ? { unless: [steps.paint(a.n)] } : {}) }] : []),
+      owed: (steps, a) =>
+        a.type === 'Repaint'
+          ? [{ ...steps.paint(a.n), ...(paid ? { unless: [steps.paint(a.n)] } : {}) }]
+          : [],
     });
     expect(checkBallot(paints(true))).toMatchObject({ verdict: 'identical', complete: true });
     // Without `unless`, Paint is still enabled after Repaint, so it counts as skipped.
-    expect(ballotDivergence(paints(false)).omitted).toMatchObject({ step: 'Paint(n1)', taken: ['Paint(n1)', 'Paint(n1)'] });
+    expect(ballotDivergence(paints(false)).omitted).toMatchObject({
+      step: 'Paint(n1)',
+      taken: ['Paint(n1)', 'Paint(n1)'],
+    });
   });
 
   test('a binding can choose the state in which the check tests whether the code has skipped an enabled, mandatory step', () => {
@@ -69,7 +100,10 @@ describe('owed steps', () => {
   test('`replacing` changes the state for its own step, and not for the next one', () => {
     const washes = (...areBlank: readonly boolean[]): Plant => ({
       owed: (steps, { n }, to) =>
-        areBlank.map((isBlank) => ({ ...steps.wash(n), ...(isBlank && { replacing: { [n]: { ...nodeOf(to, n), colour: 0 } } }) })),
+        areBlank.map((isBlank) => ({
+          ...steps.wash(n),
+          ...(isBlank && { replacing: { [n]: { ...nodeOf(to, n), colour: 0 } } }),
+        })),
     });
     expect(checkBallot(washes(true))).toMatchObject({ verdict: 'identical', complete: true });
     expect(checkBallot(washes(true, false)).verdict).toBe('divergent');
@@ -78,12 +112,17 @@ describe('owed steps', () => {
   test('a step of a shared, frozen list is waived only for the actions that took it', () => {
     let list: readonly OwedStep<Ballot>[] | undefined;
     const owed: Plant['owed'] = (steps, a, to) => {
-      // The list is first returned for an action that takes the step, so that a cached waiver would hide the later skip.
+      // The list is first returned for an action that takes the step, so that a cached waiver would
+      // hide the later skip.
       const hasPainted = a.type === 'Repaint' && a.n === 'n1' && nodeOf(to, 'n1').voted;
-      if (hasPainted) list ??= Object.freeze([{ ...steps.paint('n1'), unless: [steps.paint('n1')] }]);
+      if (hasPainted)
+        list ??= Object.freeze([{ ...steps.paint('n1'), unless: [steps.paint('n1')] }]);
       return list ?? [];
     };
-    expect(ballotDivergence({ owed }).omitted).toMatchObject({ step: 'Paint(n1)', taken: ['Raise(n2, 1)', 'Vote(n2)'] });
+    expect(ballotDivergence({ owed }).omitted).toMatchObject({
+      step: 'Paint(n1)',
+      taken: ['Raise(n2, 1)', 'Vote(n2)'],
+    });
   });
 
   test('a list that the binding changes in place is read again', () => {
@@ -107,7 +146,11 @@ describe('owed steps', () => {
     const { divergence } = checkBallot({ ...mute, owed: votes }, model);
     if (divergence === undefined) throw new Error('no divergence was found');
     const variables = model.module.variables.map((v) => v.name);
-    const text = divergenceText({ heap: model.heap, variables }, divergence, { code: 'src/ballot.ts:1', notes: [], shortest: true });
+    const text = divergenceText({ heap: model.heap, variables }, divergence, {
+      code: 'src/ballot.ts:1',
+      notes: [],
+      shortest: true,
+    });
     expect(text).toContain('The code takes Raise(n1, 1):\n  term[n1]: 0 -> 1\n');
     expect(text).toContain('It skips Vote(n1):\n  voted[n1]: FALSE -> TRUE\n');
   });

@@ -20,10 +20,14 @@ import {
   type Plant,
 } from './ballot.ts';
 
-const labels = (plant: Plant): readonly (string | undefined)[] => ballotDivergence(plant).path.map((p) => p.label);
+const labels = (plant: Plant): readonly (string | undefined)[] =>
+  ballotDivergence(plant).path.map((p) => p.label);
 
 /** Counts the code's states and transitions independently of the runner. */
-function counted(step: (s: Ballot, a: BallotAction) => Ballot | undefined, within: (s: Ballot, t: Ballot) => boolean = () => true) {
+function counted(
+  step: (s: Ballot, a: BallotAction) => Ballot | undefined,
+  within: (s: Ballot, t: Ballot) => boolean = () => true,
+) {
   const code = ballotBinding().code(() => 0);
   const found = new Map(code.init().map((s) => [JSON.stringify(s), s]));
   let steps = 0;
@@ -41,45 +45,74 @@ function counted(step: (s: Ballot, a: BallotAction) => Ballot | undefined, withi
 describe('code that refines the specification', () => {
   test('the refinement check passes if each step of the code equals a sequence of zero or more specification steps', () => {
     const result = checkBallot();
-    expect(result).toMatchObject({ verdict: 'identical', complete: true, divergence: undefined, ...counted(next) });
+    expect(result).toMatchObject({
+      verdict: 'identical',
+      complete: true,
+      divergence: undefined,
+      ...counted(next),
+    });
     const { actions, sequences } = result;
     expect([...actions.keys()]).toEqual(['Request', 'Repaint']);
     expect((actions.get('Request') ?? 0) + (actions.get('Repaint') ?? 0)).toBe(result.transitions);
     expect(sequences?.map((s) => s.steps)).toEqual([[], ['Paint', 'Paint'], ['Raise', 'Vote']]);
     expect(sequences?.reduce((sum, s) => sum + s.count, 0)).toBe(result.transitions);
     // The same binding is not identical: more than one step is an error there.
-    expect(() => checkBallot({ relation: 'identical' })).toThrow(/Request is bound to 2 steps .* needs relation: 'refines'/);
+    expect(() => checkBallot({ relation: 'identical' })).toThrow(
+      /Request is bound to 2 steps .* needs relation: 'refines'/,
+    );
   });
 
   test('a step of the code passes if it matches any one outcome of a nondeterministic specification action', () => {
-    const once: Plant = { claims: (s, a, from) => (a.type === 'Repaint' ? [s.paint(a.n)] : claims(s, a, from)) };
+    const once: Plant = {
+      claims: (s, a, from) => (a.type === 'Repaint' ? [s.paint(a.n)] : claims(s, a, from)),
+    };
     expect(checkBallot(once)).toMatchObject({ verdict: 'identical', complete: true });
     const back: Plant = {
-      claims: (s, a, from) => (a.type === 'Repaint' ? [s.paint(a.n), s.wash(a.n), s.paint(a.n)] : claims(s, a, from)),
+      claims: (s, a, from) =>
+        a.type === 'Repaint' ? [s.paint(a.n), s.wash(a.n), s.paint(a.n)] : claims(s, a, from),
     };
     expect(checkBallot(back)).toMatchObject({ verdict: 'identical', complete: true });
   });
 
   test.each([
     ['CONSTRAINT Low\n', (_: Ballot, t: Ballot) => Object.values(t).every((n) => n.term < 2)],
-    ['ACTION_CONSTRAINT Slow\n', (s: Ballot, t: Ballot) => Object.keys(t).every((n) => nodeOf(t, n).term <= nodeOf(s, n).term + 1)],
+    [
+      'ACTION_CONSTRAINT Slow\n',
+      (s: Ballot, t: Ballot) =>
+        Object.keys(t).every((n) => nodeOf(t, n).term <= nodeOf(s, n).term + 1),
+    ],
   ])(
     'a wrong step of the code fails the refinement check even if a constraint excludes that step from the search (%s)',
     (constraint, within) => {
-      const model = (): ReturnType<typeof ballotSpec> => ballotSpec(`${BALLOT_CONFIG}${constraint}`);
-      expect(checkBallot({}, model())).toMatchObject({ verdict: 'identical', complete: true, ...counted(next, within) });
+      const model = (): ReturnType<typeof ballotSpec> =>
+        ballotSpec(`${BALLOT_CONFIG}${constraint}`);
+      expect(checkBallot({}, model())).toMatchObject({
+        verdict: 'identical',
+        complete: true,
+        ...counted(next, within),
+      });
       const wrong: Plant = {
-        next: (s, a) => (a.type === 'Request' && a.t === 2 ? { ...s, [a.n]: { term: 2, voted: false, colour: 0 } } : next(s, a)),
+        next: (s, a) =>
+          a.type === 'Request' && a.t === 2
+            ? { ...s, [a.n]: { term: 2, voted: false, colour: 0 } }
+            : next(s, a),
       };
       expect(checkBallot(wrong, model()).verdict).toBe('divergent');
     },
   );
 
   test('the refinement check fails on an initial state that only the code has, but not on one that only the specification has', () => {
-    const other: Ballot = { n1: { term: 0, voted: true, colour: 0 }, n2: { term: 0, voted: false, colour: 0 } };
+    const other: Ballot = {
+      n1: { term: 0, voted: true, colour: 0 },
+      n2: { term: 0, voted: false, colour: 0 },
+    };
     expect(checkBallot({ init: [other] }).divergence).toMatchObject({ kind: 'initial' });
     const more = checkBallot({}, ballotSpec(BALLOT_CONFIG.replace('INIT Init', 'INIT Either')));
-    expect(more).toMatchObject({ verdict: 'identical', complete: true, states: counted(next).states });
+    expect(more).toMatchObject({
+      verdict: 'identical',
+      complete: true,
+      states: counted(next).states,
+    });
   });
 
   test('if a binding declares that its mapping from code actions to TLA+ steps ignores the state, each action is mapped only once', () => {
@@ -116,7 +149,11 @@ describe('code that refines the specification', () => {
           entry(a, from),
     ],
     ['a bound function', (entry) => rest(entry).bind(undefined)],
-    ['`arguments`', (entry) => new Function('entry', 'return function (a) { return entry(a, arguments[1]); }')(entry)],
+    [
+      '`arguments`',
+      (entry) =>
+        new Function('entry', 'return function (a) { return entry(a, arguments[1]); }')(entry),
+    ],
   ])('a mapping of actions that reads the state through %s is asked in every state', (_, wrap) => {
     expect(checkBallot({ wrap })).toMatchObject({ verdict: 'identical', complete: true });
   });
@@ -127,9 +164,14 @@ describe('code that refines the specification', () => {
   });
 
   test('random walks fail if a code action does two specification steps but its binding lists only the first', () => {
-    const run = (plant: Plant) => withProgram(ballotSpec(), (p) => walks(p, ballotBinding(plant), { walks: 20, depth: 10, seed: 1 }));
+    const run = (plant: Plant) =>
+      withProgram(ballotSpec(), (p) =>
+        walks(p, ballotBinding(plant), { walks: 20, depth: 10, seed: 1 }),
+      );
     expect(run({})).toMatchObject({ verdict: 'identical', complete: false, message: undefined });
-    expect(run({ claims: (s, a, from) => claims(s, a, from).slice(0, 1) })).toMatchObject({ verdict: 'divergent' });
+    expect(run({ claims: (s, a, from) => claims(s, a, from).slice(0, 1) })).toMatchObject({
+      verdict: 'divergent',
+    });
   });
 
   test('a binding that checks refinement keeps its name and is still marked "refines" after its type parameters are erased', () => {
@@ -144,7 +186,8 @@ describe('code that does not refine the specification', () => {
     const d = ballotDivergence(plant);
     expect(d).toMatchObject({
       kind: 'no-sequence',
-      message: "the code's Request(n1, 1) is bound to Vote(n1); Raise(n1, 1): the specification cannot take Vote(n1), step 1 of 2",
+      message:
+        "the code's Request(n1, 1) is bound to Vote(n1); Raise(n1, 1): the specification cannot take Vote(n1), step 1 of 2",
       sequence: { steps: ['Vote(n1)', 'Raise(n1, 1)'], at: 0 },
       source: { spec: 'spec/Ballot.tla:15:1', action: 'Request' },
       step: { label: 'Request(n1, 1)' },
@@ -164,16 +207,25 @@ describe('code that does not refine the specification', () => {
       'an extra effect',
       {
         next: (s, a) =>
-          a.type === 'Request' && nodeOf(s, a.n).term === 0 ? { ...s, [a.n]: { term: a.t, voted: true, colour: 1 } } : next(s, a),
+          a.type === 'Request' && nodeOf(s, a.n).term === 0
+            ? { ...s, [a.n]: { term: a.t, voted: true, colour: 1 } }
+            : next(s, a),
       },
       'is bound to Raise(n1, 1); Vote(n1): the specification can take them all, but reaches another state',
     ],
     [
       'an extra step that is disabled',
-      { claims: (s, a, from) => (a.type === 'Request' ? [...claims(s, a, from), s.vote(a.n)] : claims(s, a, from)) },
+      {
+        claims: (s, a, from) =>
+          a.type === 'Request' ? [...claims(s, a, from), s.vote(a.n)] : claims(s, a, from),
+      },
       'the specification cannot take Vote(n1), step 3 of 3, after the earlier steps',
     ],
-    ['a single disabled step', { claims: (s, a) => [s.wash(a.n)] }, 'is bound to Wash(n1), which the specification cannot take here'],
+    [
+      'a single disabled step',
+      { claims: (s, a) => [s.wash(a.n)] },
+      'is bound to Wash(n1), which the specification cannot take here',
+    ],
     [
       'a state change mapped to no step',
       { claims: () => [] },
@@ -181,7 +233,10 @@ describe('code that does not refine the specification', () => {
     ],
     [
       'nondeterministic steps with no matching outcome',
-      { claims: (s, a, from) => (a.type === 'Repaint' ? [s.paint(a.n), s.wash(a.n)] : claims(s, a, from)) },
+      {
+        claims: (s, a, from) =>
+          a.type === 'Repaint' ? [s.paint(a.n), s.wash(a.n)] : claims(s, a, from),
+      },
       'is bound to Paint(n1); Wash(n1): the specification can take them all',
     ],
     [
@@ -193,13 +248,17 @@ describe('code that does not refine the specification', () => {
       },
       'the code raised an error in',
     ],
-  ])('a failed refinement check names the cause in its message (planted fault: %s)', (_, plant, message) => {
-    expect(ballotDivergence(plant).message).toContain(message);
-  });
+  ])(
+    'a failed refinement check names the cause in its message (planted fault: %s)',
+    (_, plant, message) => {
+      expect(ballotDivergence(plant).message).toContain(message);
+    },
+  );
 
   test('the path to a divergence shows each code action with its specification steps', () => {
     const late: Plant = {
-      claims: (s, a, from) => (a.type === 'Repaint' ? [s.wash(a.n), s.paint(a.n)] : claims(s, a, from)),
+      claims: (s, a, from) =>
+        a.type === 'Repaint' ? [s.wash(a.n), s.paint(a.n)] : claims(s, a, from),
     };
     expect(labels(late)).toEqual([undefined, 'Request(n1, 1) = Raise(n1, 1); Vote(n1)']);
   });
@@ -210,9 +269,16 @@ describe('code that does not refine the specification', () => {
       const { divergence } = checkBallot(plant, model);
       if (divergence === undefined) return '';
       const variables = model.module.variables.map((v) => v.name);
-      return divergenceText({ heap: model.heap, variables }, divergence, { code: 'src/ballot.ts:1', notes: [], shortest: true });
+      return divergenceText({ heap: model.heap, variables }, divergence, {
+        code: 'src/ballot.ts:1',
+        notes: [],
+        shortest: true,
+      });
     };
-    const stuck = reported({ claims: (s, a, from) => (a.type === 'Request' ? [...claims(s, a, from), s.vote(a.n)] : claims(s, a, from)) });
+    const stuck = reported({
+      claims: (s, a, from) =>
+        a.type === 'Request' ? [...claims(s, a, from), s.vote(a.n)] : claims(s, a, from),
+    });
     for (const part of [
       'Can the specification take these steps?\n  1  Raise(n1, 1)  yes\n  2  Vote(n1)      yes\n  3  Vote(n1)      no\n',
       'With the first 2 steps:\n  term[n1]: 0 -> 1\n  voted[n1]: FALSE -> TRUE\n',
@@ -221,16 +287,25 @@ describe('code that does not refine the specification', () => {
     ])
       expect(stuck).toContain(part);
     const painted = reported({
-      next: (s, a) => (a.type === 'Repaint' && next(s, a) !== undefined ? { ...s, [a.n]: { ...nodeOf(s, a.n), colour: 3 } } : next(s, a)),
+      next: (s, a) =>
+        a.type === 'Repaint' && next(s, a) !== undefined
+          ? { ...s, [a.n]: { ...nodeOf(s, a.n), colour: 3 } }
+          : next(s, a),
     });
-    expect(painted).toContain('Can the specification take these steps?\n  1  Paint(n1)  yes\n  2  Paint(n1)  yes\n');
+    expect(painted).toContain(
+      'Can the specification take these steps?\n  1  Paint(n1)  yes\n  2  Paint(n1)  yes\n',
+    );
     expect(painted).toContain('After all steps, to one of 2 states:\n');
-    expect(painted).toContain('(the closest pair of next states; the specification has 2 and the code has 1):\n  colour[n1]: spec ');
+    expect(painted).toContain(
+      '(the closest pair of next states; the specification has 2 and the code has 1):\n  colour[n1]: spec ',
+    );
   });
 
   test('replaying the trace of a failed refinement check reproduces the same error message', () => {
     const model = ballotSpec();
-    const late: Plant = { claims: (s, a, from) => (a.type === 'Repaint' ? [s.wash(a.n)] : claims(s, a, from)) };
+    const late: Plant = {
+      claims: (s, a, from) => (a.type === 'Repaint' ? [s.wash(a.n)] : claims(s, a, from)),
+    };
     const { divergence } = checkBallot(late, model);
     if (divergence === undefined) throw new Error('no divergence was found');
     const trace = divergenceTrace(
@@ -238,7 +313,8 @@ describe('code that does not refine the specification', () => {
       divergence,
     );
     expect(trace.states).toHaveLength(2);
-    const again = (plant: Plant) => withProgram(model, (p) => replay(p, ballotBinding(plant), [{ name: 't', trace }]));
+    const again = (plant: Plant) =>
+      withProgram(model, (p) => replay(p, ballotBinding(plant), [{ name: 't', trace }]));
     expect(again(late).divergence?.message).toBe(divergence.message);
     const mended = again({});
     expect(mended).toMatchObject({ verdict: 'identical', transitions: 1 });
@@ -247,7 +323,11 @@ describe('code that does not refine the specification', () => {
 });
 
 test('random walks are inconclusive if they reach an action whose code is still a "not written yet" stub', () => {
-  const binding = ballotBinding({ next: (s, a) => (a.type === 'Repaint' ? notWritten('Repaint') : next(s, a)) });
-  const result = withProgram(ballotSpec(), (program) => walks(program, binding, { walks: 3, depth: 5, seed: 1 }));
+  const binding = ballotBinding({
+    next: (s, a) => (a.type === 'Repaint' ? notWritten('Repaint') : next(s, a)),
+  });
+  const result = withProgram(ballotSpec(), (program) =>
+    walks(program, binding, { walks: 3, depth: 5, seed: 1 }),
+  );
   expect(result).toMatchObject({ verdict: 'incomplete', message: 'not written yet: Repaint' });
 });

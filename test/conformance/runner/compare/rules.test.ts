@@ -1,11 +1,18 @@
-/** Rules in a binding that go beyond the specification: properties of the code's state, and requests from strangers that it must ignore. */
+/**
+ * Rules in a binding that go beyond the specification: properties of the code's state, and requests
+ * from strangers that it must ignore.
+ */
 import { describe, expect, test } from 'vitest';
 import { ballotDivergence, checkBallot, claims, next, nodeOf, type Plant } from './ballot.ts';
 
 describe("properties of the code's own state", () => {
   test('adding a custom property that always holds to a binding does not change the result', () => {
     const { states } = checkBallot();
-    expect(checkBallot({ properties: { NeverForgets: () => true } })).toMatchObject({ verdict: 'identical', complete: true, states });
+    expect(checkBallot({ properties: { NeverForgets: () => true } })).toMatchObject({
+      verdict: 'identical',
+      complete: true,
+      states,
+    });
   });
 
   test('a violated invariant that is written in TypeScript is reported with its name and the action that broke it', () => {
@@ -41,11 +48,19 @@ describe("properties of the code's own state", () => {
 });
 
 describe('strangers', () => {
-  const stranger: Plant['strangers'] = (s) => [{ in: s, action: { type: 'Request', n: 'n1', t: 9 } }];
+  const stranger: Plant['strangers'] = (s) => [
+    { in: s, action: { type: 'Request', n: 'n1', t: 9 } },
+  ];
 
   test('the check fails if the code changes state on a request that the binding says it must ignore', () => {
-    const deaf: Plant = { next: (s, a) => (a.type === 'Request' && a.t > 2 ? undefined : next(s, a)), claims };
-    expect(checkBallot({ ...deaf, strangers: stranger })).toMatchObject({ verdict: 'identical', complete: true });
+    const deaf: Plant = {
+      next: (s, a) => (a.type === 'Request' && a.t > 2 ? undefined : next(s, a)),
+      claims,
+    };
+    expect(checkBallot({ ...deaf, strangers: stranger })).toMatchObject({
+      verdict: 'identical',
+      complete: true,
+    });
     // Without `strangers`, the bug goes unnoticed, because no model contains such a request.
     expect(checkBallot()).toMatchObject({ verdict: 'identical', complete: true });
     expect(ballotDivergence({ strangers: stranger })).toMatchObject({
@@ -56,8 +71,11 @@ describe('strangers', () => {
 
   test('code that must ignore a request may return an equal copy of its state instead of the same object', () => {
     const copy = (s: Parameters<typeof next>[0]): typeof s => ({ ...s });
-    expect(checkBallot({ next: (s, a) => (a.type === 'Request' && a.t > 2 ? copy(s) : next(s, a)), strangers: stranger }).verdict).toBe(
-      'identical',
-    );
+    expect(
+      checkBallot({
+        next: (s, a) => (a.type === 'Request' && a.t > 2 ? copy(s) : next(s, a)),
+        strangers: stranger,
+      }).verdict,
+    ).toBe('identical');
   });
 });

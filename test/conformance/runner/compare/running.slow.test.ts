@@ -1,4 +1,7 @@
-/** Servers that skip a required step, and report their steps truthfully. The check must detect the omission. */
+/**
+ * Servers that skip a required step, and report their steps truthfully. The check must detect the
+ * omission.
+ */
 import { describe, expect, test } from 'vitest';
 import { multiPaxosMutants } from '../../../../conformance/bindings/multi-paxos/mutants.ts';
 import { multiPaxosStepBinding } from '../../../../conformance/bindings/multi-paxos/step.ts';
@@ -10,7 +13,9 @@ import type { Catalogue } from '../../../../conformance/mutation/catalogue.ts';
 import { anyBinding } from '../../../../conformance/runner/compare/binding.ts';
 import { type Bind, Variants } from './variant.ts';
 
-/** A piece of a function of step.ts, and the step that the server omits if that piece is deleted. */
+/**
+ * A piece of a function of step.ts, and the step that the server omits if that piece is deleted.
+ */
 type Bug = readonly [name: string, within: string, gone: string, owed: string, model: string];
 
 interface Running {
@@ -21,7 +26,10 @@ interface Running {
   readonly bugs: readonly Bug[];
 }
 
-/** Shrinks the model to two servers and one candidate, because the original model ends before a read is answered. */
+/**
+ * Shrinks the model to two servers and one candidate, because the original model ends before a read
+ * is answered.
+ */
 function twoServers(config: string): string {
   const changes = [
     [/s1, s2, s3\}/g, 's1, s3}'],
@@ -41,9 +49,27 @@ const running: Readonly<Record<string, Running>> = {
     },
     changed: twoServers,
     bugs: [
-      ['commits', 'settle', "take(c, i, { type: 'AdvanceCommitIndex' })", 'AdvanceCommitIndex(s1)', 'MCRaft_step_reads'],
-      ['answers a read', 'answerReads', "take(c, i, { type: 'AnswerReads' })", 'AnswerReads(s1)', 'MCRaft_step_reads'],
-      ['replies', 'receive', 'take(c, i, delivery(m))', 'HandleRequestPreVoteRequest(s3, s1)', 'MCRaft_step_reads'],
+      [
+        'commits',
+        'settle',
+        "take(c, i, { type: 'AdvanceCommitIndex' })",
+        'AdvanceCommitIndex(s1)',
+        'MCRaft_step_reads',
+      ],
+      [
+        'answers a read',
+        'answerReads',
+        "take(c, i, { type: 'AnswerReads' })",
+        'AnswerReads(s1)',
+        'MCRaft_step_reads',
+      ],
+      [
+        'replies',
+        'receive',
+        'take(c, i, delivery(m))',
+        'HandleRequestPreVoteRequest(s3, s1)',
+        'MCRaft_step_reads',
+      ],
     ],
   },
   'pull-based Raft': {
@@ -53,9 +79,27 @@ const running: Readonly<Record<string, Running>> = {
       return anyBinding(pullRaftStepBinding(own));
     },
     bugs: [
-      ['commits', 'settle', "take(c, i, { type: 'AdvanceCommitPoint' })", 'AdvanceCommitPoint(s1)', 'MCPullRaft_step_reads'],
-      ['answers a read', 'settle', "take(c, i, { type: 'AnswerReads' })", 'AnswerReads(s1)', 'MCPullRaft_step_reads'],
-      ['replies', 'handle', 'take(c, i, input)', 'HandleRequestVoteRequest(s2, s1)', 'MCPullRaft_step_reads'],
+      [
+        'commits',
+        'settle',
+        "take(c, i, { type: 'AdvanceCommitPoint' })",
+        'AdvanceCommitPoint(s1)',
+        'MCPullRaft_step_reads',
+      ],
+      [
+        'answers a read',
+        'settle',
+        "take(c, i, { type: 'AnswerReads' })",
+        'AnswerReads(s1)',
+        'MCPullRaft_step_reads',
+      ],
+      [
+        'replies',
+        'handle',
+        'take(c, i, input)',
+        'HandleRequestVoteRequest(s2, s1)',
+        'MCPullRaft_step_reads',
+      ],
     ],
   },
   MultiPaxos: {
@@ -66,33 +110,60 @@ const running: Readonly<Record<string, Running>> = {
     },
     bugs: [
       ['commits', 'advance', 'andThen(commit, announce)', 'Commit(r1)', 'MCMultiPaxos_step'],
-      ['answers a read', 'advance', "take(c, i, { type: 'AnswerReads' })", 'AnswerReads(r1)', 'MCMultiPaxos_step'],
-      ['replies', 'handle', 'takeAndAdvance(c, i, delivery(m))', 'Phase1b(r2, 1)', 'MCMultiPaxos_step'],
+      [
+        'answers a read',
+        'advance',
+        "take(c, i, { type: 'AnswerReads' })",
+        'AnswerReads(r1)',
+        'MCMultiPaxos_step',
+      ],
+      [
+        'replies',
+        'handle',
+        'takeAndAdvance(c, i, delivery(m))',
+        'Phase1b(r2, 1)',
+        'MCMultiPaxos_step',
+      ],
     ],
   },
 };
 
-describe.each(Object.entries(running))('a running server of %s', (_, { catalogue, bind, changed, bugs }) => {
-  const variants = new Variants(catalogue, bind, changed);
-  // Only modified models run here, because CI checks the originals.
-  const models = changed === undefined ? [] : [...new Set(bugs.map(([, , , , model]) => model))];
-  test.each(models)('the server code without planted bugs passes the conformance check on the model %s', async (model) => {
-    expect(await variants.intact(model)).toMatchObject({ verdict: 'identical', complete: true });
-  });
+describe.each(Object.entries(running))(
+  'a running server of %s',
+  (_, { catalogue, bind, changed, bugs }) => {
+    const variants = new Variants(catalogue, bind, changed);
+    // Only modified models run here, because CI checks the originals.
+    const models = changed === undefined ? [] : [...new Set(bugs.map(([, , , , model]) => model))];
+    test.each(models)(
+      'the server code without planted bugs passes the conformance check on the model %s',
+      async (model) => {
+        expect(await variants.intact(model)).toMatchObject({
+          verdict: 'identical',
+          complete: true,
+        });
+      },
+    );
 
-  test.each(bugs)(
-    'if a planted bug makes a server skip a mandatory step, the conformance check names that step (the server never %s)',
-    async (_name, within, find, owed, model) => {
+    test.each(bugs)(
+      'if a planted bug makes a server skip a mandatory step, the conformance check names that step (the server never %s)',
+      async (_name, within, find, owed, model) => {
+        const file = catalogue.entry.replace('index', 'step');
+        const { divergence } = await variants.with(
+          { file, in: within, find, replace: '(run) => run' },
+          model,
+        );
+        expect(divergence?.omitted?.step).toBe(owed);
+      },
+    );
+
+    test('the comparison catches a server that is altered to accept messages with a wrong sender or recipient', async () => {
       const file = catalogue.entry.replace('index', 'step');
-      const { divergence } = await variants.with({ file, in: within, find, replace: '(run) => run' }, model);
-      expect(divergence?.omitted?.step).toBe(owed);
-    },
-  );
-
-  test('the comparison catches a server that is altered to accept messages with a wrong sender or recipient', async () => {
-    const file = catalogue.entry.replace('index', 'step');
-    const [, , , , model = ''] = bugs[0] ?? [];
-    const { divergence } = await variants.with({ file, in: 'receive', find: '|| m.to !== i', replace: '&& m.to !== i' }, model);
-    expect(divergence?.rule).toBe('strangers');
-  });
-});
+      const [, , , , model = ''] = bugs[0] ?? [];
+      const { divergence } = await variants.with(
+        { file, in: 'receive', find: '|| m.to !== i', replace: '&& m.to !== i' },
+        model,
+      );
+      expect(divergence?.rule).toBe('strangers');
+    });
+  },
+);

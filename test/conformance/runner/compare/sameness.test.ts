@@ -1,4 +1,7 @@
-/** Equal states that the code can tell apart: by the order of a collection, by hidden fields, or by identity. */
+/**
+ * Equal states that the code can tell apart: by the order of a collection, by hidden fields, or by
+ * identity.
+ */
 
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
@@ -31,13 +34,21 @@ interface Collection<C> {
 }
 
 const collection = <C>(c: Collection<C>): Collection<unknown> => c;
-const numbers = (names: readonly string[]): readonly number[] => names.map((name) => Number(name.slice(1)));
+const numbers = (names: readonly string[]): readonly number[] =>
+  names.map((name) => Number(name.slice(1)));
 const ORDER = Symbol('order');
-type Hiding = { readonly all: readonly number[]; readonly [ORDER]?: readonly number[]; readonly order?: readonly number[] };
+type Hiding = {
+  readonly all: readonly number[];
+  readonly [ORDER]?: readonly number[];
+  readonly order?: readonly number[];
+};
 const sorted = (all: readonly number[]): readonly number[] => all.toSorted((a, b) => a - b);
 
 /** Sorted data, with the order of arrival hidden beside it. */
-function hiding(hide: (all: readonly number[], order: readonly number[]) => Hiding, list: (c: Hiding) => readonly number[] | undefined) {
+function hiding(
+  hide: (all: readonly number[], order: readonly number[]) => Hiding,
+  list: (c: Hiding) => readonly number[] | undefined,
+) {
   const made = (order: readonly number[] = []): Hiding => hide(sorted(order), order);
   return collection<Hiding>({
     empty: made(),
@@ -48,7 +59,12 @@ function hiding(hide: (all: readonly number[], order: readonly number[]) => Hidi
 }
 
 const KINDS = {
-  set: collection({ empty: new Set<number>(), add: (c, p) => new Set([...c, p]), copy: (c) => new Set(c), list: (c) => [...c] }),
+  set: collection({
+    empty: new Set<number>(),
+    add: (c, p) => new Set([...c, p]),
+    copy: (c) => new Set(c),
+    list: (c) => [...c],
+  }),
   map: collection({
     empty: new Map<number, true>(),
     add: (c, p) => new Map([...c, [p, true]]),
@@ -88,7 +104,10 @@ const KINDS = {
 };
 
 /** Ways to put a value inside another, and to get it back. */
-const NESTINGS: Record<string, readonly [wrap: (x: unknown) => unknown, unwrap: (x: never) => unknown]> = {
+const NESTINGS: Record<
+  string,
+  readonly [wrap: (x: unknown) => unknown, unwrap: (x: never) => unknown]
+> = {
   field: [(x) => ({ x }), ({ x }: { x: unknown }) => x],
   item: [(x) => [0, x], (x: unknown[]) => x[1]],
   element: [(x) => new Set([x]), (x: Set<unknown>) => [...x][0]],
@@ -96,7 +115,10 @@ const NESTINGS: Record<string, readonly [wrap: (x: unknown) => unknown, unwrap: 
   value: [(x) => new Map([[0, x]]), (x: Map<0, unknown>) => x.get(0)],
 };
 
-/** The places where the code looks at the order. `note` stores its finding at the first tick, and uses it when it serves. */
+/**
+ * The places where the code looks at the order. `note` stores its finding at the first tick, and
+ * uses it when it serves.
+ */
 const PLACES = ['result', 'guard', 'exception', 'actions', 'variables', 'step', 'note'] as const;
 
 interface Desk {
@@ -112,21 +134,46 @@ interface Desk {
   isBad(order: readonly number[]): boolean;
 }
 
-type State = { readonly waiting: unknown; readonly clock: number; readonly served: number; readonly note: boolean };
-type Action = { readonly type: 'Arrive'; readonly p: number } | { readonly type: 'Tick' } | { readonly type: 'Serve' };
+type State = {
+  readonly waiting: unknown;
+  readonly clock: number;
+  readonly served: number;
+  readonly note: boolean;
+};
+type Action =
+  | { readonly type: 'Arrive'; readonly p: number }
+  | { readonly type: 'Tick' }
+  | { readonly type: 'Serve' };
 
-function check({ size, kind = 'set', nesting = [], place = 'result', delay = 0, isBounded, isFree, isBad }: Desk): LockstepResult {
+function check({
+  size,
+  kind = 'set',
+  nesting = [],
+  place = 'result',
+  delay = 0,
+  isBounded,
+  isFree,
+  isBad,
+}: Desk): LockstepResult {
   const { empty, add, copy, list } = typeof kind === 'string' ? KINDS[kind] : kind;
   const wrap = (c: unknown) => nesting.reduce((x, name) => NESTINGS[name]?.[0](x), c);
-  const unwrap = (s: State) => nesting.reduceRight((x, name) => NESTINGS[name]?.[1](x as never), s.waiting);
+  const unwrap = (s: State) =>
+    nesting.reduceRight((x, name) => NESTINGS[name]?.[1](x as never), s.waiting);
   const isFull = (s: State) => list(unwrap(s)).length === size;
-  const fails = (s: State, at: Desk['place']) => place === at && isFull(s) && isBad(list(unwrap(s)));
+  const fails = (s: State, at: Desk['place']) =>
+    place === at && isFull(s) && isBad(list(unwrap(s)));
   const isDue = (s: State) => isFull(s) && s.clock === delay;
   const arrivals = Array.from({ length: size }, (_, i): Action => ({ type: 'Arrive', p: i + 1 }));
   const next = (s: State, a: Action): State | undefined => {
-    if (a.type === 'Arrive') return list(unwrap(s)).includes(a.p) ? undefined : { ...s, waiting: wrap(add(unwrap(s), a.p)) };
+    if (a.type === 'Arrive')
+      return list(unwrap(s)).includes(a.p)
+        ? undefined
+        : { ...s, waiting: wrap(add(unwrap(s), a.p)) };
     const note = s.clock === 0 ? fails(s, 'note') : s.note;
-    if (a.type === 'Tick') return isFull(s) && !isDue(s) ? { ...s, waiting: wrap(copy(unwrap(s))), clock: s.clock + 1, note } : undefined;
+    if (a.type === 'Tick')
+      return isFull(s) && !isDue(s)
+        ? { ...s, waiting: wrap(copy(unwrap(s))), clock: s.clock + 1, note }
+        : undefined;
     if (!isDue(s) || s.served > 0 || fails(s, 'guard')) return undefined;
     if (fails(s, 'exception')) throw new Error('planted');
     return { ...s, served: note || fails(s, 'result') ? 2 : 1 };
@@ -138,7 +185,11 @@ function check({ size, kind = 'set', nesting = [], place = 'result', delay = 0, 
     relation: isFree ? 'refines' : 'identical',
     code: () => ({
       init: () => [{ waiting: wrap(empty), clock: 0, served: 0, note: false }],
-      actions: (s) => [...arrivals, { type: 'Tick' }, ...(fails(s, 'actions') ? [] : [{ type: 'Serve' } as const])],
+      actions: (s) => [
+        ...arrivals,
+        { type: 'Tick' },
+        ...(fails(s, 'actions') ? [] : [{ type: 'Serve' } as const]),
+      ],
       next,
     }),
     refinement: (t) => ({
@@ -157,11 +208,16 @@ function check({ size, kind = 'set', nesting = [], place = 'result', delay = 0, 
   };
   const constants = `N = ${size} Delay = ${delay} Servable = ${isFree ? '{1, 2}' : '{1}'}`;
   const text = `CONSTANTS ${constants} INIT Init NEXT Next ${isBounded ? 'CONSTRAINT Bound' : ''}`;
-  const model = loadModel({ path: 'Desk.tla', text: SPEC }, { path: 'Desk.cfg', text }, () => undefined);
+  const model = loadModel(
+    { path: 'Desk.tla', text: SPEC },
+    { path: 'Desk.cfg', text },
+    () => undefined,
+  );
   return withProgram(model, (program) => lockstep(program, binding));
 }
 
-const arrivalsIn = ({ divergence }: LockstepResult) => divergence?.path.flatMap(({ label }) => label?.match(/\d+/)?.map(Number) ?? []);
+const arrivalsIn = ({ divergence }: LockstepResult) =>
+  divergence?.path.flatMap(({ label }) => label?.match(/\d+/)?.map(Number) ?? []);
 /** Iterates like the faulty code, but ignores the order. */
 const never = (order: readonly number[]) => sorted(order)[0] !== 1;
 
@@ -179,8 +235,17 @@ test('a bug in one order of any collection is found with its path, and the same 
       const found = check({ ...desk, size: 4, isBad: (own) => own.join() === order.join() });
       expect(found.verdict).toBe('divergent');
       expect(arrivalsIn(found)).toEqual(order);
-      const { verdict, complete, states, transitions, sameness } = check({ ...desk, size: 4, isBad: never });
-      expect([verdict, complete, states, transitions]).toEqual(['identical', true, 17 + desk.delay, 33 + desk.delay]);
+      const { verdict, complete, states, transitions, sameness } = check({
+        ...desk,
+        size: 4,
+        isBad: never,
+      });
+      expect([verdict, complete, states, transitions]).toEqual([
+        'identical',
+        true,
+        17 + desk.delay,
+        33 + desk.delay,
+      ]);
       expect(sameness).toMatchObject({ formMatters: false, copyDiffers: false });
     }),
     { numRuns: 60 },
@@ -215,7 +280,11 @@ describe('a collection with too many orders', () => {
 test('code that may depend on the order is proved only if every order was tried', () => {
   const free = (size: number) => check({ size, isFree: true, isBad: (order) => order[0] === 2 });
   expect(free(4)).toMatchObject({ complete: true, states: 18, sameness: { formMatters: true } });
-  expect(free(9)).toMatchObject({ verdict: 'identical', complete: false, unproved: expect.stringContaining('depend on the order') });
+  expect(free(9)).toMatchObject({
+    verdict: 'identical',
+    complete: false,
+    unproved: expect.stringContaining('depend on the order'),
+  });
 });
 
 describe('two values with equal data', () => {
@@ -225,7 +294,10 @@ describe('two values with equal data', () => {
   const marked = (usual: () => unknown, other: () => unknown, isOther: (x: never) => boolean) =>
     collection<{ all: readonly number[]; mark: unknown }>({
       empty: { all: [], mark: usual() },
-      add: ({ all, mark }, p) => ({ all: sorted([...all, p]), mark: all.length === 0 && p > 1 ? other() : mark }),
+      add: ({ all, mark }, p) => ({
+        all: sorted([...all, p]),
+        mark: all.length === 0 && p > 1 ? other() : mark,
+      }),
       copy: (c) => ({ ...c }),
       list: ({ all, mark }) => (isOther(mark as never) ? all.toReversed() : all),
     });
@@ -234,11 +306,23 @@ describe('two values with equal data', () => {
     'a missing field': [() => ({}), () => ({ x: undefined }), (x: object) => 'x' in x],
     'a hole in an array': [() => [undefined], () => new Array(1), (x: object) => !(0 in x)],
     'no prototype': [() => ({}), () => Object.create(null), (x: object) => !('toString' in x)],
-    'a subclass of Set': [() => new Set(), () => new (class extends Set {})(), (x: object) => x.constructor !== Set],
-    'a property of an array': [() => [], () => Object.assign([], { x: 1 }), (x: object) => 'x' in x],
+    'a subclass of Set': [
+      () => new Set(),
+      () => new (class extends Set {})(),
+      (x: object) => x.constructor !== Set,
+    ],
+    'a property of an array': [
+      () => [],
+      () => Object.assign([], { x: 1 }),
+      (x: object) => 'x' in x,
+    ],
     'a frozen object': [() => ({}), () => Object.freeze({}), Object.isFrozen],
     'the identity of an object': [() => ({}), () => SHARED, (x) => x === SHARED],
-    'two fields that share an array': [() => [[0], [0]], () => [LIST, LIST], (x: unknown[]) => x[0] === x[1]],
+    'two fields that share an array': [
+      () => [[0], [0]],
+      () => [LIST, LIST],
+      (x: unknown[]) => x[0] === x[1],
+    ],
   };
   const isBad: Desk['isBad'] = (order) => order[0] !== 1;
 
@@ -252,8 +336,14 @@ describe('two values with equal data', () => {
       () => SHARED,
       (x) => x === SHARED,
     );
-    const [first, second] = [0, 1].map(() => ({ ...check({ size: 4, kind, isFree: true, isBad }), seconds: 0 }));
-    expect(first).toMatchObject({ verdict: 'incomplete', message: expect.stringContaining('two equal states') });
+    const [first, second] = [0, 1].map(() => ({
+      ...check({ size: 4, kind, isFree: true, isBad }),
+      seconds: 0,
+    }));
+    expect(first).toMatchObject({
+      verdict: 'incomplete',
+      message: expect.stringContaining('two equal states'),
+    });
     expect(second).toEqual(first);
   });
 });

@@ -5,7 +5,23 @@ import { describe, expect, test } from 'vitest';
 import { CodeHash } from '../../../../conformance/runner/compare/code-hash.ts';
 
 const leaf = fc.oneof(
-  fc.constantFrom<unknown>(undefined, null, true, false, '', 'a', '1', 0, 1, -1, 2 ** 40, 0.5, Number.NaN, 1n, 2n),
+  fc.constantFrom<unknown>(
+    undefined,
+    null,
+    true,
+    false,
+    '',
+    'a',
+    '1',
+    0,
+    1,
+    -1,
+    2 ** 40,
+    0.5,
+    Number.NaN,
+    1n,
+    2n,
+  ),
   fc.integer(),
   fc.string({ maxLength: 3 }),
 );

@@ -1,9 +1,14 @@
-/** A four-action protocol, as a specification and as code. Tests plant differences between the two. */
+/**
+ * A four-action protocol, as a specification and as code. Tests plant differences between the two.
+ */
 
 import { withProgram } from '../../../../conformance/checker/index.ts';
 import { loadModel, type Model as SpecModel } from '../../../../conformance/checker/published.ts';
 import type { Binding } from '../../../../conformance/runner/compare/binding.ts';
-import { type LockstepOptions, lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';
+import {
+  type LockstepOptions,
+  lockstep,
+} from '../../../../conformance/runner/compare/exhaustive.ts';
 import type { Divergence, LockstepResult } from '../../../../conformance/runner/compare/result.ts';
 import type { TlaValue } from '../../../../conformance/runner/compare/tla.ts';
 import type { Model } from '../../../../src/core/index.ts';
@@ -38,9 +43,16 @@ Few == \\A n \\in Node : count[n] < 2
 export const TOY_CONFIG = 'CONSTANTS Node = {n1, n2} Max = 2\nINIT Init\nNEXT Next\n';
 
 /** Loads the toy's model, optionally with an edited specification. */
-export function toySpec(change: (text: string) => string = (text) => text, config: string = TOY_CONFIG): SpecModel {
+export function toySpec(
+  change: (text: string) => string = (text) => text,
+  config: string = TOY_CONFIG,
+): SpecModel {
   const text = change(TOY_SPEC);
-  return loadModel({ path: 'spec/Toy.tla', text }, { path: 'spec/Toy.cfg', text: config }, () => undefined);
+  return loadModel(
+    { path: 'spec/Toy.tla', text },
+    { path: 'spec/Toy.cfg', text: config },
+    () => undefined,
+  );
 }
 
 export interface Announced {
@@ -107,7 +119,9 @@ export interface Plant {
   readonly init?: readonly Toy[];
   readonly actions?: readonly ToyAction[];
   readonly next?: (s: Toy, a: ToyAction) => Toy | undefined;
-  readonly variables?: (all: Readonly<Record<'count' | 'msgs', Abstraction>>) => Readonly<Record<string, Abstraction>>;
+  readonly variables?: (
+    all: Readonly<Record<'count' | 'msgs', Abstraction>>,
+  ) => Readonly<Record<string, Abstraction>>;
   readonly tick?: 'Tick' | 'Increment';
 }
 
@@ -126,7 +140,8 @@ export function toyBinding(plant: Plant = {}): Binding<Toy, ToyAction> {
     refinement: (t) => {
       const variables: Readonly<Record<'count' | 'msgs', Abstraction>> = {
         count: (s) => t.fn(NODES, (n) => t.int(s.count[n] ?? 0)),
-        msgs: (s) => t.set(s.msgs.map((m) => t.record({ from: t.model(m.from), value: t.int(m.value) }))),
+        msgs: (s) =>
+          t.set(s.msgs.map((m) => t.record({ from: t.model(m.from), value: t.int(m.value) }))),
       };
       return {
         variables: plant.variables?.(variables) ?? variables,
@@ -146,13 +161,18 @@ export function toyBinding(plant: Plant = {}): Binding<Toy, ToyAction> {
 /** The toy's actions, plus the code-only Tick. */
 export const WITH_TICK: readonly ToyAction[] = [...ACTIONS, { type: 'Tick' }];
 
-export function checkToy(plant: Plant = {}, model: SpecModel = toySpec(), options: LockstepOptions = {}): LockstepResult {
+export function checkToy(
+  plant: Plant = {},
+  model: SpecModel = toySpec(),
+  options: LockstepOptions = {},
+): LockstepResult {
   return withProgram(model, (program) => lockstep(program, toyBinding(plant), options));
 }
 
 /** Returns the divergence that the planted bug causes, and throws if there is none. */
 export function divergenceIn(plant: Plant, model: SpecModel = toySpec()): Divergence {
   const { verdict, complete, divergence } = checkToy(plant, model);
-  if (divergence === undefined || verdict !== 'divergent' || complete) throw new Error(`no divergence was found: ${verdict}`);
+  if (divergence === undefined || verdict !== 'divergent' || complete)
+    throw new Error(`no divergence was found: ${verdict}`);
   return divergence;
 }

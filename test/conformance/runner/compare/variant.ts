@@ -3,7 +3,11 @@
 import { KeptProgram, withoutProperties } from '../../../../conformance/checker/index.ts';
 import { loadModel } from '../../../../conformance/checker/published.ts';
 import type { Catalogue } from '../../../../conformance/mutation/catalogue.ts';
-import { readSources, type Sources, writeCopy } from '../../../../conformance/mutation/code/sources-node.ts';
+import {
+  readSources,
+  type Sources,
+  writeCopy,
+} from '../../../../conformance/mutation/code/sources-node.ts';
 import type { Edit } from '../../../../conformance/mutation/edit.ts';
 import type { AnyBinding } from '../../../../conformance/runner/compare/binding.ts';
 import { lockstep } from '../../../../conformance/runner/compare/exhaustive.ts';
@@ -22,7 +26,11 @@ export class Variants {
   private sources: Sources | undefined;
 
   /** `changed` edits each model's configuration. */
-  constructor(catalogue: Catalogue, bind: Bind, changed: (config: string) => string = (config) => config) {
+  constructor(
+    catalogue: Catalogue,
+    bind: Bind,
+    changed: (config: string) => string = (config) => config,
+  ) {
     this.catalogue = catalogue;
     this.bind = bind;
     this.changed = changed;
@@ -47,10 +55,16 @@ export class Variants {
   /** Compiles a model such as `MCRaft_small` once, for all variants. */
   program(model: string): KeptProgram {
     const { spec: path } = this.catalogue;
-    const options = { config: `${path.replace(/[^/]*$/, '')}models/${model}.cfg`, library: ['spec/consensus'] };
+    const options = {
+      config: `${path.replace(/[^/]*$/, '')}models/${model}.cfg`,
+      library: ['spec/consensus'],
+    };
     const { spec, config, read } = findSpec(root, path, options);
     const made =
-      this.programs.get(model) ?? new KeptProgram(withoutProperties(loadModel(spec, { ...config, text: this.changed(config.text) }, read)));
+      this.programs.get(model) ??
+      new KeptProgram(
+        withoutProperties(loadModel(spec, { ...config, text: this.changed(config.text) }, read)),
+      );
     this.programs.set(model, made);
     return made;
   }

@@ -1,6 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { moduleOfConfig } from '../../../../conformance/runner/project/config-module.ts';
-import { type Comments, commentsOf, expectationText } from '../../../../conformance/runner/project/expectation.ts';
+import {
+  type Comments,
+  commentsOf,
+  expectationText,
+} from '../../../../conformance/runner/project/expectation.ts';
 
 const read = (text: string): Comments => commentsOf({ path: 'M.cfg', text });
 
@@ -14,7 +18,10 @@ describe('an expect comment', () => {
     ['\\* expect: violates Agreement', 'violates Agreement'],
     ['INIT Init \\*EXPECT :\tViolates   I!Safe.\r\nNEXT Next', 'violates I!Safe'],
     ['(* expect: holds *) INIT Init', 'holds'],
-    ['(*****\n * Two (* nested *) servers.\n * Expect: deadlock (slow) *\n *****)', 'deadlock slow'],
+    [
+      '(*****\n * Two (* nested *) servers.\n * Expect: deadlock (slow) *\n *****)',
+      'deadlock slow',
+    ],
     ['\\* expect: violates Liveness, slow', 'violates Liveness slow'],
     ['\\* expect: violates liveness property Done', 'violates liveness property Done'],
     ['\\* expect: violates the invariant Safety', 'violates safety property Safety'],
@@ -54,7 +61,10 @@ describe('the module of a configuration', () => {
   const find = (name: string, text: string, paths: readonly string[]): string =>
     moduleOfConfig(name, read(text), {
       has: (path) => paths.includes(path),
-      list: (folder) => paths.filter((path) => path.replace(/[^/]*$/, '') === folder).map((path) => path.slice(folder.length)),
+      list: (folder) =>
+        paths
+          .filter((path) => path.replace(/[^/]*$/, '') === folder)
+          .map((path) => path.slice(folder.length)),
     });
 
   it.each([
@@ -72,7 +82,9 @@ describe('the module of a configuration', () => {
   );
 
   it('the module lookup reports a configuration whose module is ambiguous or missing', () => {
-    expect(() => find('Locks.cfg', '', ['./Lock.tla', './B.tla'])).toThrow(/could be any of B, Lock\. Name its module/);
+    expect(() => find('Locks.cfg', '', ['./Lock.tla', './B.tla'])).toThrow(
+      /could be any of B, Lock\. Name its module/,
+    );
     expect(() => find('A.cfg', '', [])).toThrow(/has no module/);
     expect(() => find('A.cfg', '\\* module: B', ['./A.tla'])).toThrow(/There is no B.tla/);
   });

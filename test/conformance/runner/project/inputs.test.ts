@@ -1,10 +1,14 @@
-/** The digest under which `--cache` stores a model's result. test/conformance/cli/cache.slow.test.ts tests the commands. */
+/**
+ * The digest under which `--cache` stores a model's result. test/conformance/cli/cache.slow.test.ts
+ * tests the commands.
+ */
 import { expect, it, onTestFinished } from 'vitest';
 import { loadInputs } from '../../../../conformance/runner/project/inputs.ts';
 import { Folder } from '../../cli/support.ts';
 
 const FILES = {
-  'Top.tla': "---- MODULE Top ----\nEXTENDS Middle\nVARIABLE x\nOther == INSTANCE Used\nInit == x = 1\nNext == x' = x\n====\n",
+  'Top.tla':
+    "---- MODULE Top ----\nEXTENDS Middle\nVARIABLE x\nOther == INSTANCE Used\nInit == x = 1\nNext == x' = x\n====\n",
   'Middle.tla': '---- MODULE Middle ----\nEXTENDS Bottom\nM == 1\n====\n',
   'Bottom.tla': '---- MODULE Bottom ----\nCONSTANT N\nB == 1\n====\n',
   'Used.tla': '---- MODULE Used ----\nU == 1\n====\n',

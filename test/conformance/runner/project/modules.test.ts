@@ -4,9 +4,17 @@ import type { Model } from '../../../../conformance/checker/published.ts';
 import { loadSharedModel } from '../../../../conformance/runner/project/modules.ts';
 
 function load(n: number, { own = 10, extended = 100 } = {}): Model {
-  const spec = { path: 'Top.tla', text: `---- MODULE Top ----\nEXTENDS Part\nCONSTANT N\nSum == N + ${own} + Extended\n====` };
-  const part = { path: 'Part.tla', text: `---- MODULE Part ----\nEXTENDS Naturals\nExtended == ${extended}\n====` };
-  return loadSharedModel(spec, { path: 'Top.cfg', text: `CONSTANT N = ${n}` }, (name) => (name === 'Part' ? part : undefined));
+  const spec = {
+    path: 'Top.tla',
+    text: `---- MODULE Top ----\nEXTENDS Part\nCONSTANT N\nSum == N + ${own} + Extended\n====`,
+  };
+  const part = {
+    path: 'Part.tla',
+    text: `---- MODULE Part ----\nEXTENDS Naturals\nExtended == ${extended}\n====`,
+  };
+  return loadSharedModel(spec, { path: 'Top.cfg', text: `CONSTANT N = ${n}` }, (name) =>
+    name === 'Part' ? part : undefined,
+  );
 }
 
 const sumOf = (model: Model): number => model.heap.intVal(constantValue(model, 'Sum'));
@@ -19,5 +27,7 @@ it('two models of one specification share the parsed module, but each has its ow
 });
 
 it('a cached TLA+ module is loaded again if any of its files has changed', () => {
-  expect([load(1), load(1, { own: 20 }), load(1, { own: 20, extended: 200 })].map(sumOf)).toEqual([111, 121, 221]);
+  expect([load(1), load(1, { own: 20 }), load(1, { own: 20, extended: 200 })].map(sumOf)).toEqual([
+    111, 121, 221,
+  ]);
 });

@@ -18,7 +18,8 @@ function load(files: Readonly<Record<string, string>>): ReturnType<typeof import
 
 const COUNTER = {
   ...spec('Counter', "Init == x = 0\nAdd == x' = (x + 1) % 3\nNext == Add"),
-  'src/types.ts': 'export interface State { x: number }\nexport enum Step { One = 1 }\nexport namespace Limits { export const top = 3; }',
+  'src/types.ts':
+    'export interface State { x: number }\nexport enum Step { One = 1 }\nexport namespace Limits { export const top = 3; }',
   'src/index.ts': "export { State, Step, Limits } from './types';",
   'src/counter.ts': `import { State, Step, Limits } from './index.js';
     export class Counter {
@@ -27,7 +28,8 @@ const COUNTER = {
     }`,
   // The real package may not be built.
   'node_modules/bind/package.json': '{ "type": "module", "exports": "./index.js" }',
-  'node_modules/bind/index.js': 'export const anyBinding = (binding) => ({ ...binding, open: (use) => use(binding) });',
+  'node_modules/bind/index.js':
+    'export const anyBinding = (binding) => ({ ...binding, open: (use) => use(binding) });',
   'binding.ts': `import { anyBinding, AnyBinding } from 'bind';
     import { Counter } from './src/counter';
     export const counter: AnyBinding = anyBinding({
@@ -43,14 +45,23 @@ const COUNTER = {
 test.each([
   ['{ "type": "module" }', '1'],
   ['{}', '2'],
-])('conform loads a TypeScript binding in both ES module and CommonJS projects (package.json %s, workers: %s)', (manifest, workers) => {
-  folder.write({ ...COUNTER, 'package.json': manifest });
-  const command = [...LOCKSTEP, 'conform', './binding.ts', '--workers', workers];
-  const { status, stdout, stderr } = spawnSync(process.execPath, command, { cwd: folder.path, encoding: 'utf8' });
-  // A busy machine adds progress lines.
-  expect({ status, stderr: stderr.replace(/^\.\.\. .*\n/gm, '') }).toEqual({ status: 0, stderr: '' });
-  expect(stdout).toContain('Proved');
-});
+])(
+  'conform loads a TypeScript binding in both ES module and CommonJS projects (package.json %s, workers: %s)',
+  (manifest, workers) => {
+    folder.write({ ...COUNTER, 'package.json': manifest });
+    const command = [...LOCKSTEP, 'conform', './binding.ts', '--workers', workers];
+    const { status, stdout, stderr } = spawnSync(process.execPath, command, {
+      cwd: folder.path,
+      encoding: 'utf8',
+    });
+    // A busy machine adds progress lines.
+    expect({ status, stderr: stderr.replace(/^\.\.\. .*\n/gm, '') }).toEqual({
+      status: 0,
+      stderr: '',
+    });
+    expect(stdout).toContain('Proved');
+  },
+);
 
 test("loading a user's TypeScript keeps #private fields native, and keeps line numbers in stack traces", async () => {
   const { text, stack } = await load({
@@ -75,7 +86,8 @@ test("a user's TypeScript file can import through a tsconfig.json path alias suc
     'tsconfig.json': '{ "compilerOptions": { "paths": { "@/*": ["./src/*"] } } }',
     'src/count.ts': 'export let n = 0;\nexport default function add() { n += 1; }',
     'src/old.cjs': 'module.exports = () => 7;',
-    'main.ts': "import add, { n } from '@/count';\nimport old from './src/old.cjs';\nexport const seen = [n, add(), n, old()];",
+    'main.ts':
+      "import add, { n } from '@/count';\nimport old from './src/old.cjs';\nexport const seen = [n, add(), n, old()];",
   });
   expect(seen).toEqual([0, undefined, 1, 7]);
 });
@@ -99,7 +111,9 @@ test("in a user's TypeScript with target ES2020, a field initialiser can read a 
   expect(stack).toContain('main.ts:7:');
 });
 
-const EXPERIMENTAL = { 'tsconfig.json': '{ "compilerOptions": { "experimentalDecorators": true } }' };
+const EXPERIMENTAL = {
+  'tsconfig.json': '{ "compilerOptions": { "experimentalDecorators": true } }',
+};
 
 test('experimental decorators run on classes, methods and parameters', async () => {
   const { seen } = await load({
@@ -113,16 +127,34 @@ test('experimental decorators run on classes, methods and parameters', async () 
 
 test.each([
   ['a syntax error', {}, '\nconst x = ;', /other\.ts:2:11: Unexpected token$/],
-  ['a standard decorator', {}, 'class A {\n@d m() {} }', /other\.ts:2:1: Lockstep cannot compile a decorator without experimental/],
-  ['a decorated field', EXPERIMENTAL, 'class A {\n@d x = 1; }', /other\.ts:2:1: Lockstep cannot compile a decorator on a field/],
-])('TypeScript that the loader cannot compile is reported with its file and line (%s)', async (_, files, text, message) => {
-  await expect(load({ ...files, 'main.ts': "import './other.ts';", 'other.ts': text })).rejects.toThrow(message);
-});
+  [
+    'a standard decorator',
+    {},
+    'class A {\n@d m() {} }',
+    /other\.ts:2:1: Lockstep cannot compile a decorator without experimental/,
+  ],
+  [
+    'a decorated field',
+    EXPERIMENTAL,
+    'class A {\n@d x = 1; }',
+    /other\.ts:2:1: Lockstep cannot compile a decorator on a field/,
+  ],
+])(
+  'TypeScript that the loader cannot compile is reported with its file and line (%s)',
+  async (_, files, text, message) => {
+    await expect(
+      load({ ...files, 'main.ts': "import './other.ts';", 'other.ts': text }),
+    ).rejects.toThrow(message);
+  },
+);
 
 test("a second run does not load the compiler, but sees a change to the user's code or to an extended tsconfig.json", () => {
   const runWith = (files: Readonly<Record<string, string>>): string => {
     folder.write(files);
-    return spawnSync(process.execPath, [...LOCKSTEP, 'conform', './binding.ts'], { cwd: folder.path, encoding: 'utf8' }).stderr;
+    return spawnSync(process.execPath, [...LOCKSTEP, 'conform', './binding.ts'], {
+      cwd: folder.path,
+      encoding: 'utf8',
+    }).stderr;
   };
   const project = {
     'package.json': '{}',
@@ -136,5 +168,7 @@ test("a second run does not load the compiler, but sees a change to the user's c
   expect(runWith(project)).toContain('compiled a,b');
   expect(runWith({})).toContain('cached a,b');
   expect(runWith({ 'box.ts': 'export class Box { a: number; c = 1; }' })).toContain('compiled a,c');
-  expect(runWith({ 'base.json': '{ "compilerOptions": { "target": "ES2020" } }' })).toContain('compiled c');
+  expect(runWith({ 'base.json': '{ "compilerOptions": { "target": "ES2020" } }' })).toContain(
+    'compiled c',
+  );
 });

@@ -3,7 +3,13 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { Audit } from '../../../../conformance/checker/audit/audit.ts';
 import { Random } from '../../../../conformance/checker/index.ts';
-import { type Action, liveBinding, traceBinding, UNCHANGED, type World } from '../../../../conformance/runner/adapters/index.ts';
+import {
+  type Action,
+  liveBinding,
+  traceBinding,
+  UNCHANGED,
+  type World,
+} from '../../../../conformance/runner/adapters/index.ts';
 import { expectRefusal, expectReplay } from '../../../../conformance/workflows/vitest/index.ts';
 import { SEED } from '../../../seed.ts';
 import { counter, module, project } from '../adapters/support.ts';
@@ -12,7 +18,8 @@ import { quintTrace, type State } from './itf.ts';
 const folder = project();
 const root = folder.path;
 
-const upTo = (steps: number): readonly State[] => Array.from({ length: steps + 1 }, (_, x) => ['Add', { x }]);
+const upTo = (steps: number): readonly State[] =>
+  Array.from({ length: steps + 1 }, (_, x) => ['Add', { x }]);
 
 type Counter = { x: number; readonly number: number };
 
@@ -38,43 +45,69 @@ function counted(act: (c: Counter, action: Action, world: World) => unknown = (c
 }
 
 describe('a trace binding', () => {
-  test.each([10, 2000])('takes %i named steps three times, on one system at a time', async (steps) => {
-    const { calls, code } = counted();
-    expect((await expectReplay(traceBinding(code), quintTrace(folder, upTo(steps)))).traces).toMatchObject([{ steps }]);
-    expect(calls).toEqual({ create: 3, act: 3 * steps, read: 2 * steps + 3, teardown: 3 });
-  });
+  test.each([10, 2000])(
+    'takes %i named steps three times, on one system at a time',
+    async (steps) => {
+      const { calls, code } = counted();
+      expect(
+        (await expectReplay(traceBinding(code), quintTrace(folder, upTo(steps)))).traces,
+      ).toMatchObject([{ steps }]);
+      expect(calls).toEqual({ create: 3, act: 3 * steps, read: 2 * steps + 3, teardown: 3 });
+    },
+  );
 
   test.each<[string, (c: Counter) => unknown, string]>([
     ['a wrong value', (c) => (c.x += c.x === 40 ? 2 : 1), 'Add does not lead to state 42'],
-    ['an exception', async (c) => c.x++ === 40 && Promise.reject(new Error('full')), 'Add fails (full) on the way to state 42'],
-    ['an action that never returns', (c) => c.x++ === 40 && new Promise(() => {}), 'did not return'],
+    [
+      'an exception',
+      async (c) => c.x++ === 40 && Promise.reject(new Error('full')),
+      'Add fails (full) on the way to state 42',
+    ],
+    [
+      'an action that never returns',
+      (c) => c.x++ === 40 && new Promise(() => {}),
+      'did not return',
+    ],
   ])('stops at %s, and tears the system down', async (_, act, message) => {
     const { calls, code } = counted(act);
-    await expect(expectReplay(traceBinding({ ...code, timeout: 0.05 }), quintTrace(folder, upTo(50)))).rejects.toThrow(message);
+    await expect(
+      expectReplay(traceBinding({ ...code, timeout: 0.05 }), quintTrace(folder, upTo(50))),
+    ).rejects.toThrow(message);
     expect(calls).toMatchObject({ create: 1, act: 41, teardown: 1 });
   });
 
   test('tears the system down after a mistake in the binding', async () => {
     const { calls, code } = counted();
     const read = ({ x }: Counter): object => (x < 5 ? { x } : {});
-    await expect(expectReplay(traceBinding({ ...code, read }), quintTrace(folder, upTo(9)))).rejects.toThrow('returns no variable');
+    await expect(
+      expectReplay(traceBinding({ ...code, read }), quintTrace(folder, upTo(9))),
+    ).rejects.toThrow('returns no variable');
     expect(calls.teardown).toBe(1);
   });
 
   test('reports a teardown that fails', async () => {
-    const binding = traceBinding({ ...counted().code, teardown: () => Promise.reject(new Error('busy')) });
-    await expect(expectReplay(binding, quintTrace(folder, upTo(2)))).rejects.toThrow('`teardown` must work in every state');
+    const binding = traceBinding({
+      ...counted().code,
+      teardown: () => Promise.reject(new Error('busy')),
+    });
+    await expect(expectReplay(binding, quintTrace(folder, upTo(2)))).rejects.toThrow(
+      '`teardown` must work in every state',
+    );
   });
 
   test('notices code that differs on the second system, even if the last state is right', async () => {
     const { code } = counted((c) => (c.x += c.number === 2 ? ([2, 0][c.x / 2] ?? 1) : 1));
-    await expect(expectReplay(traceBinding(code), quintTrace(folder, upTo(2)))).rejects.toThrow(/state 2 .* on a second system/);
+    await expect(expectReplay(traceBinding(code), quintTrace(folder, upTo(2)))).rejects.toThrow(
+      /state 2 .* on a second system/,
+    );
   });
 
   test('notices a create that keeps the state of an earlier system', async () => {
     const shared = { x: 0 };
     const binding = traceBinding({ create: () => shared, act: (c) => c.x++, read: (c) => c });
-    await expect(expectReplay(binding, quintTrace(folder, upTo(3)))).rejects.toThrow(/create does not lead.*make all state anew/);
+    await expect(expectReplay(binding, quintTrace(folder, upTo(3)))).rejects.toThrow(
+      /create does not lead.*make all state anew/,
+    );
   });
 
   test('notices a lost write that reading after every step would hide', async () => {
@@ -83,7 +116,9 @@ describe('a trace binding', () => {
       act: (c) => Object.assign(c, { buffer: 1 }),
       read: (c) => ({ x: Object.assign(c, { x: c.x + c.buffer, buffer: 0 }).x }),
     });
-    await expect(expectReplay(binding, quintTrace(folder, upTo(3)))).rejects.toThrow('read only at the end');
+    await expect(expectReplay(binding, quintTrace(folder, upTo(3)))).rejects.toThrow(
+      'read only at the end',
+    );
   });
 
   test('notices a missing result, even if the trace repeats the previous one', async () => {
@@ -93,7 +128,9 @@ describe('a trace binding', () => {
       ['none', 'ok', 'ok'].map((reply, x) => ['Add', { x, reply }]),
     );
     const binding = traceBinding({ ...code, returns: { variable: 'reply', initial: 'none' } });
-    await expect(expectReplay(binding, trace)).rejects.toThrow('reply: the trace has "ok", the code has null');
+    await expect(expectReplay(binding, trace)).rejects.toThrow(
+      'reply: the trace has "ok", the code has null',
+    );
   });
 
   test('returns to one system after an unnamed step, and warns about the search', async () => {
@@ -108,63 +145,96 @@ describe('a trace binding', () => {
   test('follows a choice whose effect shows only in a later step', async () => {
     const binding = traceBinding({
       create: () => ({ x: 0, next: 1 }),
-      act: (c, _, { choose }) => Object.assign(c, { x: c.x + c.next, next: c.x === 0 ? choose([1, 7]) : 1 }),
+      act: (c, _, { choose }) =>
+        Object.assign(c, { x: c.x + c.next, next: c.x === 0 ? choose([1, 7]) : 1 }),
       read: ({ x }) => ({ x }),
     });
-    const trace = (x: number): string => quintTrace(folder, [...upTo(1), ['Add', { x }], ['Add', { x: x + 1 }]]);
+    const trace = (x: number): string =>
+      quintTrace(folder, [...upTo(1), ['Add', { x }], ['Add', { x: x + 1 }]]);
     await expectReplay(binding, trace(8));
-    await expect(expectReplay(binding, trace(9))).rejects.toThrow('no action of the code leads to state 3');
+    await expect(expectReplay(binding, trace(9))).rejects.toThrow(
+      'no action of the code leads to state 3',
+    );
   });
 
-  test.each(Array.from({ length: 40 }, (_, i) => SEED + i))('finds exactly the planted bug in the combination of seed %i', async (seed) => {
-    const random = new Random(seed);
-    const flip = (): boolean => random.below(2) === 0;
-    const isAsync = flip();
-    const hasActionOf = flip();
-    const hasChoices = flip();
-    const hasUnnamed = flip();
-    const hasCopy = flip();
-    const hasKey = flip();
-    const states: State[] = [['init', { s: { sum: 0, steps: 0, note: 'new', reply: 'none' } }]];
-    const totals = { sum: 0, steps: 0, reply: 'none' };
-    while (totals.steps < 25) {
-      const type = flip() ? 'Add' : 'Get';
-      const n = 1 + random.below(3);
-      Object.assign(totals, { steps: totals.steps + 1 }, type === 'Add' ? { sum: totals.sum + n } : { reply: `sum ${totals.sum}` });
-      states.push([hasUnnamed && flip() ? '' : type, { s: { ...totals, note: type } }, type === 'Add' ? { n } : {}]);
-    }
-    const bugAt = 1 + random.below(25);
-    const isInReply = flip();
-    const bindingWith = (wrong: number) =>
-      traceBinding<{ sum: number; steps: number }>({
-        create: () => ({ sum: 0, steps: 0 }),
-        act(s, { type, n = 0 }, { choose }) {
-          s.steps += hasChoices && s.steps % 5 === 0 ? choose([9, 1]) : 1;
-          s.sum += Number(n) + (s.steps === wrong && !isInReply ? 100 : 0);
-          const reply = s.steps === wrong && isInReply ? undefined : type === 'Get' ? `sum ${s.sum}` : UNCHANGED;
-          return isAsync ? Promise.resolve(reply) : reply;
-        },
-        read: (s) => ({ s }),
-        returns: { variable: 's.reply', initial: 'none' },
-        ...(hasActionOf
-          ? { actionOf: (_state, _previous, picks) => ({ type: 'n' in picks ? 'Add' : 'Get' }) }
-          : { actions: () => [{ type: 'Add' }, { type: 'Get' }] }),
-        ...(hasCopy && { copy: (s) => ({ ...s }) }),
-        ...(hasKey && { key: () => '' }),
-      });
-    const trace = quintTrace(folder, states);
-    expect((await expectReplay(bindingWith(-1), trace)).claim).toMatch(/25 steps.*leaves them out: s\.note\./);
-    await expect(expectReplay(bindingWith(bugAt), trace)).rejects.toThrow(`to state ${bugAt + 1} of the trace`);
-  });
+  test.each(Array.from({ length: 40 }, (_, i) => SEED + i))(
+    'finds exactly the planted bug in the combination of seed %i',
+    async (seed) => {
+      const random = new Random(seed);
+      const flip = (): boolean => random.below(2) === 0;
+      const isAsync = flip();
+      const hasActionOf = flip();
+      const hasChoices = flip();
+      const hasUnnamed = flip();
+      const hasCopy = flip();
+      const hasKey = flip();
+      const states: State[] = [['init', { s: { sum: 0, steps: 0, note: 'new', reply: 'none' } }]];
+      const totals = { sum: 0, steps: 0, reply: 'none' };
+      while (totals.steps < 25) {
+        const type = flip() ? 'Add' : 'Get';
+        const n = 1 + random.below(3);
+        Object.assign(
+          totals,
+          { steps: totals.steps + 1 },
+          type === 'Add' ? { sum: totals.sum + n } : { reply: `sum ${totals.sum}` },
+        );
+        states.push([
+          hasUnnamed && flip() ? '' : type,
+          { s: { ...totals, note: type } },
+          type === 'Add' ? { n } : {},
+        ]);
+      }
+      const bugAt = 1 + random.below(25);
+      const isInReply = flip();
+      const bindingWith = (wrong: number) =>
+        traceBinding<{ sum: number; steps: number }>({
+          create: () => ({ sum: 0, steps: 0 }),
+          act(s, { type, n = 0 }, { choose }) {
+            s.steps += hasChoices && s.steps % 5 === 0 ? choose([9, 1]) : 1;
+            s.sum += Number(n) + (s.steps === wrong && !isInReply ? 100 : 0);
+            const reply =
+              s.steps === wrong && isInReply
+                ? undefined
+                : type === 'Get'
+                  ? `sum ${s.sum}`
+                  : UNCHANGED;
+            return isAsync ? Promise.resolve(reply) : reply;
+          },
+          read: (s) => ({ s }),
+          returns: { variable: 's.reply', initial: 'none' },
+          ...(hasActionOf
+            ? { actionOf: (_state, _previous, picks) => ({ type: 'n' in picks ? 'Add' : 'Get' }) }
+            : { actions: () => [{ type: 'Add' }, { type: 'Get' }] }),
+          ...(hasCopy && { copy: (s) => ({ ...s }) }),
+          ...(hasKey && { key: () => '' }),
+        });
+      const trace = quintTrace(folder, states);
+      expect((await expectReplay(bindingWith(-1), trace)).claim).toMatch(
+        /25 steps.*leaves them out: s\.note\./,
+      );
+      await expect(expectReplay(bindingWith(bugAt), trace)).rejects.toThrow(
+        `to state ${bugAt + 1} of the trace`,
+      );
+    },
+  );
 });
 
 describe("Quint's picks", () => {
-  const trace = (): string => quintTrace(folder, [...upTo(0), ['', { x: 4 }, { n: 4, type: 'coin' }]]);
+  const trace = (): string =>
+    quintTrace(folder, [...upTo(0), ['', { x: 4 }, { n: 4, type: 'coin' }]]);
   const { code } = counted((c, { n, type_ }) => (c.x += type_ === 'coin' ? Number(n) : 0));
 
   test('reach actionOf, and become fields of its action unless it has its own', async () => {
-    await expectReplay(traceBinding({ ...code, actionOf: (_, __, { type }) => (type === 'coin' ? { type: 'Add' } : undefined) }), trace());
-    await expect(expectReplay(traceBinding({ ...code, actionOf: () => ({ type: 'Add', n: 3 }) }), trace())).rejects.toThrow('code has 3');
+    await expectReplay(
+      traceBinding({
+        ...code,
+        actionOf: (_, __, { type }) => (type === 'coin' ? { type: 'Add' } : undefined),
+      }),
+      trace(),
+    );
+    await expect(
+      expectReplay(traceBinding({ ...code, actionOf: () => ({ type: 'Add', n: 3 }) }), trace()),
+    ).rejects.toThrow('code has 3');
   });
 
   test('become fields of a listed action', async () => {
@@ -172,9 +242,15 @@ describe("Quint's picks", () => {
   });
 
   test('are not advised for a trace without them, which may come from quint test', async () => {
-    await expect(expectReplay(traceBinding(code), trace())).rejects.toThrow("each branch of Quint's step");
-    folder.write({ 'test.itf.json': JSON.stringify({ vars: ['x'], states: [{ x: 0 }, { x: 1 }] }) });
-    await expect(expectReplay(traceBinding(code), join(root, 'test.itf.json'))).rejects.toThrow(/`actions` to the binding$/);
+    await expect(expectReplay(traceBinding(code), trace())).rejects.toThrow(
+      "each branch of Quint's step",
+    );
+    folder.write({
+      'test.itf.json': JSON.stringify({ vars: ['x'], states: [{ x: 0 }, { x: 1 }] }),
+    });
+    await expect(expectReplay(traceBinding(code), join(root, 'test.itf.json'))).rejects.toThrow(
+      /`actions` to the binding$/,
+    );
   });
 });
 
@@ -187,12 +263,19 @@ Drop == holder # Nil /\\ holder' = Nil /\\ UNCHANGED past
 Next == Drop \\/ \\E c \\in Client : Take(c)`;
   folder.write(module('Lock', spec, 'Client = {a, b} Nil = Nil'));
 
-  /** A trace without names, whose sets look like sequences. It repeats each state in which the lock is free. */
+  /**
+   * A trace without names, whose sets look like sequences. It repeats each state in which the lock
+   * is free.
+   */
   function turns(count: number, last = 'b'): string {
     const states = [{ holder: 'Nil', past: { count: 0, who: [] as string[] } }];
     for (let i = 1; i <= count; i++) {
       const past = { count: i, who: i < count ? ['a'] : ['a', 'b'] };
-      states.push({ holder: i < count ? 'a' : last, past }, { holder: 'Nil', past }, { holder: 'Nil', past });
+      states.push(
+        { holder: i < count ? 'a' : last, past },
+        { holder: 'Nil', past },
+        { holder: 'Nil', past },
+      );
     }
     folder.write({ 'turns.ndjson': states.map((state) => JSON.stringify(state)).join('\n') });
     return join(root, 'turns.ndjson');
@@ -204,11 +287,15 @@ Next == Drop \\/ \\E c \\in Client : Take(c)`;
     const binding = liveBinding({
       spec: 'Lock.tla',
       replay: 'recorded',
-      create: (): { holder: unknown; past: { count: number; who: Set<unknown> } } => ({ holder: null, past: { count: 0, who: new Set() } }),
+      create: (): { holder: unknown; past: { count: number; who: Set<unknown> } } => ({
+        holder: null,
+        past: { count: 0, who: new Set() },
+      }),
       act(s, { type, c }) {
         calls.act++;
         s.holder = c;
-        if (type === 'Take' && s.past.count !== lostAt) s.past = { count: s.past.count + 1, who: s.past.who.add(c) };
+        if (type === 'Take' && s.past.count !== lostAt)
+          s.past = { count: s.past.count + 1, who: s.past.who.add(c) };
       },
       read: (s) => s,
       ...more,
@@ -219,12 +306,16 @@ Next == Drop \\/ \\E c \\in Client : Take(c)`;
   test('takes each step three times, and says that it has not checked the guards', async () => {
     const { calls, binding } = lock();
     const { claim } = await expectReplay(binding, turns(300), { root });
-    expect(claim).toMatch(/^TESTED 1 trace, 600 steps.*Not checked:.*whether the code refuses.*Only the recorded steps were run/);
+    expect(claim).toMatch(
+      /^TESTED 1 trace, 600 steps.*Not checked:.*whether the code refuses.*Only the recorded steps were run/,
+    );
     expect(calls.act).toBe(1800);
   });
 
   test('finds a wrong effect', async () => {
-    await expect(expectReplay(lock({}, 8).binding, turns(9), { root })).rejects.toThrow('Take(c: "b") does not lead to state 26');
+    await expect(expectReplay(lock({}, 8).binding, turns(9), { root })).rejects.toThrow(
+      'Take(c: "b") does not lead to state 26',
+    );
   });
 
   test('passes records and sets as arguments, and searches for an argument that depends on the state', async () => {
@@ -235,45 +326,68 @@ Handle(m) == msgs' = msgs \\ {m} /\\ sum' = sum + m.n
 Next == (\\E m \\in [to : {{"b", "a"}}, n : 1 .. 2] : Send(m)) \\/ \\E m \\in msgs : Handle(m)`;
     type Message = { readonly n: number; readonly to: readonly string[] };
     const all = [1, 2].map((n): Message => ({ to: ['b', 'a'], n }));
-    const states = [[], all.slice(0, 1), all, all.slice(0, 1)].map((msgs, i) => JSON.stringify({ msgs, sum: i < 3 ? 0 : 2 }));
+    const states = [[], all.slice(0, 1), all, all.slice(0, 1)].map((msgs, i) =>
+      JSON.stringify({ msgs, sum: i < 3 ? 0 : 2 }),
+    );
     folder.write({ ...module('Inbox', inbox), 'inbox.ndjson': states.join('\n') });
     const binding = liveBinding<{ msgs: Message[]; sum: number }, { type: string; m: Message }>({
       spec: 'Inbox.tla',
       replay: 'recorded',
       create: () => ({ msgs: [], sum: 0 }),
       act: (s, { type, m }) =>
-        type === 'Send' ? s.msgs.push(m) : Object.assign(s, { msgs: s.msgs.filter(({ n }) => n !== m.n), sum: m.n }),
-      actions: ({ msgs }) => [...all.map((m) => ({ type: 'Send', m })), ...msgs.map((m) => ({ type: 'Handle', m }))],
+        type === 'Send'
+          ? s.msgs.push(m)
+          : Object.assign(s, { msgs: s.msgs.filter(({ n }) => n !== m.n), sum: m.n }),
+      actions: ({ msgs }) => [
+        ...all.map((m) => ({ type: 'Send', m })),
+        ...msgs.map((m) => ({ type: 'Handle', m })),
+      ],
       read: (s) => s,
     });
-    expect((await expectReplay(binding, join(root, 'inbox.ndjson'), { root })).claim).toMatch(/3 steps.*any listed action/);
+    expect((await expectReplay(binding, join(root, 'inbox.ndjson'), { root })).claim).toMatch(
+      /3 steps.*any listed action/,
+    );
   });
 
   test("passes the arguments that TLC's JSON names", async () => {
     const start = [1, { holder: 'Nil', past: { count: 0, who: [] } }];
     const held = [2, { holder: 'b', past: { count: 1, who: ['b'] } }];
     const take = { name: 'Take', context: { c: 'b' }, parameters: ['c'] };
-    folder.write({ 'dump.json': JSON.stringify({ counterexample: { state: [start, held], action: [[start, take, held]] } }) });
-    expect((await expectReplay(lock().binding, join(root, 'dump.json'), { root })).traces).toMatchObject([{ steps: 1 }]);
+    folder.write({
+      'dump.json': JSON.stringify({
+        counterexample: { state: [start, held], action: [[start, take, held]] },
+      }),
+    });
+    expect(
+      (await expectReplay(lock().binding, join(root, 'dump.json'), { root })).traces,
+    ).toMatchObject([{ steps: 1 }]);
   });
 
   test('finds the missing guard without the option', async () => {
-    await expect(expectReplay(lock({ replay: undefined }).binding, turns(2), { root })).rejects.toThrow('the specification does not');
+    await expect(
+      expectReplay(lock({ replay: undefined }).binding, turns(2), { root }),
+    ).rejects.toThrow('the specification does not');
   });
 
   test('rejects a trace that the specification does not allow', async () => {
-    await expect(expectReplay(lock().binding, turns(2, 'a'), { root })).rejects.toThrow('does not fit the specification at state 5');
+    await expect(expectReplay(lock().binding, turns(2, 'a'), { root })).rejects.toThrow(
+      'does not fit the specification at state 5',
+    );
   });
 
   test('compares every nested field, as conform does', async () => {
-    const read = ({ past }: { past: { count: number } }): object => ({ past: { count: past.count } });
+    const read = ({ past }: { past: { count: number } }): object => ({
+      past: { count: past.count },
+    });
     await expect(expectReplay(lock({ read }).binding, turns(2), { root })).rejects.toThrow(
       'past.who: the trace has [], the code has nothing',
     );
   });
 
   test('cannot serve expectRefusal, or code that reports its steps', async () => {
-    await expect(expectRefusal(lock({}, 0).binding, turns(2), { root })).rejects.toThrow('expectRefusal needs');
+    await expect(expectRefusal(lock({}, 0).binding, turns(2), { root })).rejects.toThrow(
+      'expectRefusal needs',
+    );
     expect(() => lock({ relation: 'refines' })).toThrow('replay cannot be combined');
     expect(() => lock({ concurrency: 2 })).toThrow('replay cannot be combined');
   });
@@ -283,7 +397,10 @@ test('the audit of a JSON trace gets the same states as the audit of an ITF trac
   const state = vi.spyOn(Audit.prototype, 'state');
   onTestFinished(() => state.mockRestore());
   const states = [0, 1, 2, 3].map((x) => ({ x }));
-  folder.write({ 'count.json': JSON.stringify(states), 'count.itf.json': JSON.stringify({ vars: ['x'], states }) });
+  folder.write({
+    'count.json': JSON.stringify(states),
+    'count.itf.json': JSON.stringify({ vars: ['x'], states }),
+  });
   const audited = async (file: string): Promise<readonly unknown[]> => {
     state.mockClear();
     await expectReplay(liveBinding(counter), join(root, file), { root });

@@ -3,13 +3,19 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { liveBinding } from '../../../../conformance/runner/adapters/index.ts';
 import { moduleAddress } from '../../../../conformance/support/threads.ts';
-import { expectRefusal, expectReplay, replayTests } from '../../../../conformance/workflows/vitest/index.ts';
+import {
+  expectRefusal,
+  expectReplay,
+  replayTests,
+} from '../../../../conformance/workflows/vitest/index.ts';
 import { isAlive } from '../../../processes.ts';
 import { counter, project } from '../adapters/support.ts';
 
 const folder = project();
 const root = folder.path;
-const LIVE = JSON.stringify(moduleAddress(new URL('../../../../conformance/runner/adapters/index.ts', import.meta.url)));
+const LIVE = JSON.stringify(
+  moduleAddress(new URL('../../../../conformance/runner/adapters/index.ts', import.meta.url)),
+);
 
 /** Writes a trace with one state per line, and returns its path. */
 function trace(name: string, states: readonly object[]): string {
@@ -79,7 +85,12 @@ require('node:readline').createInterface({ input: process.stdin }).on('line', (l
     ]),
   ),
   ...Object.fromEntries(
-    Object.entries({ aliasing: BACKUP, race: BANK(false), atomic: BANK(true), network: BALLOT }).map(([name, fields]) => [
+    Object.entries({
+      aliasing: BACKUP,
+      race: BANK(false),
+      atomic: BANK(true),
+      network: BALLOT,
+    }).map(([name, fields]) => [
       `${name}.mjs`,
       `import { liveBinding } from ${LIVE};\nexport const binding = liveBinding({ ${fields} });`,
     ]),
@@ -87,7 +98,8 @@ require('node:readline').createInterface({ input: process.stdin }).on('line', (l
 });
 
 async function expectAllEnded(): Promise<void> {
-  for (const pid of folder.read('pids').trim().split('\n')) await expect.poll(() => isAlive(Number(pid))).toBe(false);
+  for (const pid of folder.read('pids').trim().split('\n'))
+    await expect.poll(() => isAlive(Number(pid))).toBe(false);
 }
 
 async function modelOf(...argv: readonly string[]) {
@@ -103,7 +115,16 @@ test.each(['aliasing.mjs', 'race.mjs', 'network.mjs', 'grudge.json'])(
     const { divergence } = await modelOf('conform', file, '--trace-out', out);
     const { path, step, message } = divergence;
     expect(path).not.toEqual([]);
-    const again = await modelOf('conform', file, '--model', 'default', '--mode', 'replay', '--traces', out);
+    const again = await modelOf(
+      'conform',
+      file,
+      '--model',
+      'default',
+      '--mode',
+      'replay',
+      '--traces',
+      out,
+    );
     expect(again).toMatchObject({ code: 20, divergence: { path, step, message } });
   },
 );
@@ -120,16 +141,35 @@ test('replaying a trace of two deposits finds a lost update by also running the 
 });
 
 test('code that runs as a child process can replay generated traces, and the process is ended afterwards', async () => {
-  const { code, out } = await folder.run(['replay', 'right.json', '--walks', '2', '--depth', '6', '--workers', '1']);
+  const { code, out } = await folder.run([
+    'replay',
+    'right.json',
+    '--walks',
+    '2',
+    '--depth',
+    '6',
+    '--workers',
+    '1',
+  ]);
   expect([code, out]).toEqual([0, expect.stringContaining('2 traces from embedded')]);
   const binding = liveBinding({ spec: 'Counter.tla', command: [process.execPath, 'adapter.cjs'] });
-  await expect(expectReplay(binding, counts('skips.json', 0, 2), { root })).rejects.toThrow('no step leads to state 2');
+  await expect(expectReplay(binding, counts('skips.json', 0, 2), { root })).rejects.toThrow(
+    'no step leads to state 2',
+  );
   await expectAllEnded();
 });
 
 describe('an async object', () => {
-  const binding = liveBinding({ ...counter, act: async (c, a) => counter.act(await Promise.resolve(c), { type: a.type }) });
-  replayTests(test.concurrent, binding, [counts('round.json', 0, 1, 2, 3, 0, 1), counts('short.json', 0, 1)], { root });
+  const binding = liveBinding({
+    ...counter,
+    act: async (c, a) => counter.act(await Promise.resolve(c), { type: a.type }),
+  });
+  replayTests(
+    test.concurrent,
+    binding,
+    [counts('round.json', 0, 1, 2, 3, 0, 1), counts('short.json', 0, 1)],
+    { root },
+  );
 
   test('if async code correctly refuses an illegal step in a TLC trace, replay reports that step and the TLA+ guard that forbids it', async () => {
     folder.write({
@@ -153,9 +193,9 @@ test('replaying a trace catches a counter object that stops working after its fi
       counter.act(c, { type });
     },
   });
-  await expect(expectReplay(binding, counts('twice.json', 0, 1, 2, 3, 0), { root })).rejects.toThrow(
-    'the specification takes Add here, the code does not; this is state 5',
-  );
+  await expect(
+    expectReplay(binding, counts('twice.json', 0, 1, 2, 3, 0), { root }),
+  ).rejects.toThrow('the specification takes Add here, the code does not; this is state 5');
 });
 
 describe('a choice that the code never takes', () => {
@@ -174,7 +214,8 @@ describe('a choice that the code never takes', () => {
   ]);
 
   test('if the code makes a legal choice other than the trace\'s, replay stops with "This is not a divergence"', async () => {
-    const message = /allows Pick, the step to state 2 of the trace .*, but the code chooses another result.*This is not a divergence/s;
+    const message =
+      /allows Pick, the step to state 2 of the trace .*, but the code chooses another result.*This is not a divergence/s;
     await expect(expectReplay(binding, other, { root })).rejects.toThrow(message);
     await expect(expectRefusal(binding, other, { root })).rejects.toThrow(message);
   });
@@ -191,12 +232,22 @@ describe('a choice that the code never takes', () => {
 describe.each(['', "replay: 'recorded',"])('the trace of a finding with handlers (%s)', (mode) => {
   test.each([
     ['race', 'const n = await s.balance; if (n < 2) s.balance = n + 1;', 20, 'no serial order'],
-    ['hang', 'if (s.balance < 2) s.balance += 1; await new Promise(() => {});', 21, 'only a search can show'],
+    [
+      'hang',
+      'if (s.balance < 2) s.balance += 1; await new Promise(() => {});',
+      21,
+      'only a search can show',
+    ],
   ])('does not pass a replay: %s', async (name, body, code, message) => {
     const file = `${name}${mode.length}.mjs`;
     const options = `spec: 'Bank.tla', ${mode} create: () => ({ balance: 0 }), handlers: { async Deposit(s) { ${body} } }, read: (s) => s`;
-    folder.write({ [file]: `import { liveBinding } from ${LIVE};\nexport const bank = liveBinding({ ${options} });` });
+    folder.write({
+      [file]: `import { liveBinding } from ${LIVE};\nexport const bank = liveBinding({ ${options} });`,
+    });
     expect((await folder.run(['conform', file, '--trace-out', `${file}.itf.json`])).code).toBe(20);
-    expect(await folder.run(['replay', file, `${file}.itf.json`])).toMatchObject({ code, out: expect.stringContaining(message) });
+    expect(await folder.run(['replay', file, `${file}.itf.json`])).toMatchObject({
+      code,
+      out: expect.stringContaining(message),
+    });
   });
 });

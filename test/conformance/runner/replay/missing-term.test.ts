@@ -1,4 +1,6 @@
-/** Replays the counterexample of the missing term (SERVER-22136) in the code, up to the lost entry. */
+/**
+ * Replays the counterexample of the missing term (SERVER-22136) in the code, up to the lost entry.
+ */
 import { beforeAll, describe, expect, it } from 'vitest';
 import { pullRaftBinding } from '../../../../conformance/bindings/index.ts';
 import { withProgram } from '../../../../conformance/checker/index.ts';
@@ -59,7 +61,11 @@ describe('the counterexample of the specification without the term', () => {
 
   it("pull-based Raft code with no term in followers' progress reports reproduces all 18 steps of the saved counterexample", () => {
     expect(labels).toHaveLength(18);
-    expect(replayed(pullRaftBinding())).toMatchObject({ verdict: 'identical', steps: 18, divergence: undefined });
+    expect(replayed(pullRaftBinding())).toMatchObject({
+      verdict: 'identical',
+      steps: 18,
+      divergence: undefined,
+    });
   });
 });
 
@@ -94,7 +100,10 @@ describe('in the code with the term', () => {
   it("once pull-based Raft code includes the term in followers' progress reports, it no longer reproduces the saved counterexample", () => {
     const result = replayed(withTerm(pullRaftBinding()));
     // Replay compares all enabled steps, and s3 can report as soon as it has a sync source.
-    expect(result).toMatchObject({ verdict: 'divergent', steps: labels.indexOf('ChooseSyncSource(s3, s1)') + 1 });
+    expect(result).toMatchObject({
+      verdict: 'divergent',
+      steps: labels.indexOf('ChooseSyncSource(s3, s1)') + 1,
+    });
     expect(result.message).toContain(REPORT);
   });
 
@@ -106,7 +115,11 @@ describe('in the code with the term', () => {
     expect(enabled).not.toContain(COUNTED);
     expect(enabled).not.toContain('AdvanceCommitPoint(s1)');
     const deposed = last(play(binding, [...before, 'UpdateTerm(s1, 2)', COUNTED]));
-    expect(deposed.processes.s1).toMatchObject({ state: 'Secondary', currentTerm: 2, commitPoint: { term: 0, index: 0 } });
+    expect(deposed.processes.s1).toMatchObject({
+      state: 'Secondary',
+      currentTerm: 2,
+      commitPoint: { term: 0, index: 0 },
+    });
     expect(enabledIn(binding, deposed)).not.toContain('AdvanceCommitPoint(s1)');
     expect(deposed.history.committed).toEqual([]);
   });

@@ -8,22 +8,38 @@ import { itfTraceOf } from '../../../../conformance/engines/embedded/answer.ts';
 import type { Binding, Plain } from '../../../../conformance/runner/compare/binding.ts';
 import { toPlain } from '../../../../conformance/runner/compare/tla.ts';
 import { loadSpec } from '../../../../conformance/runner/project/spec-files.ts';
-import { type ItfTrace, readItfTrace, writeItfTrace } from '../../../../conformance/traces/itf/index.ts';
+import {
+  type ItfTrace,
+  readItfTrace,
+  writeItfTrace,
+} from '../../../../conformance/traces/itf/index.ts';
 import { type Model as CodeModel, compare } from '../../../../src/core/index.ts';
-import type { CoreAction, ObservedPullRaft, PullRaftModelConfig } from '../../../../src/pull-raft/index.ts';
+import type {
+  CoreAction,
+  ObservedPullRaft,
+  PullRaftModelConfig,
+} from '../../../../src/pull-raft/index.ts';
 
 /** The root of the package. */
 export const root = fileURLToPath(new URL('../../../..', import.meta.url));
 
-/** The trace that was written by `lockstep check ... --config MCPullRaft_noterm_bug.cfg --trace-out`. */
-const golden = readFileSync(new URL('golden/pull-raft-missing-term.itf.json', import.meta.url), 'utf8');
+/**
+ * The trace that was written by `lockstep check ... --config
+ * MCPullRaft_noterm_bug.cfg --trace-out`.
+ */
+const golden = readFileSync(
+  new URL('golden/pull-raft-missing-term.itf.json', import.meta.url),
+  'utf8',
+);
 
 export type PullRaftBinding = Binding<ObservedPullRaft, CoreAction>;
 
 /** A model of spec/pull-raft/MCPullRaft.tla. */
 export async function loadPullRaft(name: string): Promise<Model> {
   const config = `spec/pull-raft/${name.endsWith('_bug') ? 'bugs' : 'models'}/MCPullRaft_${name}.cfg`;
-  return (await loadSpec(root, 'spec/pull-raft/MCPullRaft.tla', { config, library: ['spec/consensus'] })).model;
+  return (
+    await loadSpec(root, 'spec/pull-raft/MCPullRaft.tla', { config, library: ['spec/consensus'] })
+  ).model;
 }
 
 /** Looks up a model's constants by name. */
@@ -37,12 +53,17 @@ export function configOf(model: Model): PullRaftModelConfig {
 }
 
 /** The shortest counterexample that the engine finds, as a trace file would have it. */
-export function counterexample(model: Model): { readonly property: string | undefined; readonly trace: ItfTrace } {
+export function counterexample(model: Model): {
+  readonly property: string | undefined;
+  readonly trace: ItfTrace;
+} {
   const { property, message, trace, verdict } = checkModel(model);
   if (trace === undefined) throw new Error(`the engine finds no counterexample: ${verdict}`);
   return {
     property,
-    trace: readItfTrace(writeItfTrace(itfTraceOf(trace, message), model.heap), model.heap, { modelValues: model.modelValues }),
+    trace: readItfTrace(writeItfTrace(itfTraceOf(trace, message), model.heap), model.heap, {
+      modelValues: model.modelValues,
+    }),
   };
 }
 
@@ -78,7 +99,11 @@ export function labelOf(a: CoreAction): string {
 }
 
 /** The distinct new states that actions with this label lead to. */
-function after(code: CodeModel<ObservedPullRaft, CoreAction>, s: ObservedPullRaft, label: string): readonly ObservedPullRaft[] {
+function after(
+  code: CodeModel<ObservedPullRaft, CoreAction>,
+  s: ObservedPullRaft,
+  label: string,
+): readonly ObservedPullRaft[] {
   const found: ObservedPullRaft[] = [];
   for (const action of code.actions(s)) {
     const t = labelOf(action) === label ? code.next(s, action) : undefined;
@@ -88,11 +113,15 @@ function after(code: CodeModel<ObservedPullRaft, CoreAction>, s: ObservedPullRaf
 }
 
 /** Runs the code along these labels, and throws unless each leads to exactly one new state. */
-export function along(code: CodeModel<ObservedPullRaft, CoreAction>, labels: readonly string[]): readonly ObservedPullRaft[] {
+export function along(
+  code: CodeModel<ObservedPullRaft, CoreAction>,
+  labels: readonly string[],
+): readonly ObservedPullRaft[] {
   const states = [...code.init()];
   for (const label of labels) {
     const next = states.slice(-1).flatMap((s) => after(code, s, label));
-    if (next.length !== 1) throw new Error(`step ${states.length}, ${label}, leads to ${next.length} states`);
+    if (next.length !== 1)
+      throw new Error(`step ${states.length}, ${label}, leads to ${next.length} states`);
     states.push(...next);
   }
   return states;
@@ -100,5 +129,8 @@ export function along(code: CodeModel<ObservedPullRaft, CoreAction>, labels: rea
 
 /** The same binding with PositionTerm forced to true. */
 export function withTerm(binding: PullRaftBinding): PullRaftBinding {
-  return { ...binding, code: (constant) => binding.code((name) => (name === 'PositionTerm' ? true : constant(name))) };
+  return {
+    ...binding,
+    code: (constant) => binding.code((name) => (name === 'PositionTerm' ? true : constant(name))),
+  };
 }

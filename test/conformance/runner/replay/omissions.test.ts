@@ -20,7 +20,11 @@ const trace = (values: readonly unknown[]): string =>
 /** Replays a trace of the variable `v` on code that shows the given values in turn. */
 function replay(recorded: readonly unknown[], shown: readonly unknown[]) {
   return expectReplay(
-    traceBinding({ create: () => ({ at: 0 }), act: (s) => s.at++, read: ({ at }) => ({ v: shown[at] }) }),
+    traceBinding({
+      create: () => ({ at: 0 }),
+      act: (s) => s.at++,
+      read: ({ at }) => ({ v: shown[at] }),
+    }),
     trace(recorded),
   );
 }
@@ -33,7 +37,12 @@ test.each<[string, unknown[], unknown[], string]>([
   ['a record', [ab0, ab1], [a0, a1], 'v.b'],
   ['a nested record', [{ r: ab0 }, { r: ab1 }], [{ r: a0 }, { r: a1 }], 'v.r.b'],
   ["a map's values", [map(), map(['k', ab1])], [{}, { k: a1 }], 'v[*].b'],
-  ['the values of a map with tuple keys', [map(), map([[1, 2], ab1])], [[], [[[1, 2], a1]]], 'v[*].b'],
+  [
+    'the values of a map with tuple keys',
+    [map(), map([[1, 2], ab1])],
+    [[], [[[1, 2], a1]]],
+    'v[*].b',
+  ],
   ["a list's elements", [[], [ab1, ab2]], [[], [a1, a2]], 'v[*].b'],
   ["a set's elements", [set(), set(ab1, ab2, { a: 1, b: 9 })], [[], [a2, a1, a1]], 'v[*].b'],
   [
@@ -45,27 +54,75 @@ test.each<[string, unknown[], unknown[], string]>([
     ],
     'v.value.b',
   ],
-])('read may leave out a field of %s, and the verdict names it', async (_, recorded, shown, name) => {
-  expect((await replay(recorded, shown)).claim).toContain(
-    `Variables compared: v. Not compared, because \`read\` leaves them out: ${name}.`,
-  );
-});
+])(
+  'read may leave out a field of %s, and the verdict names it',
+  async (_, recorded, shown, name) => {
+    expect((await replay(recorded, shown)).claim).toContain(
+      `Variables compared: v. Not compared, because \`read\` leaves them out: ${name}.`,
+    );
+  },
+);
 
 test.each<[string, unknown[], unknown[], string]>([
   ['another field is wrong', [ab0, ab1], [a0, a2], 'v.a: the trace has 1, the code has 2'],
   ['a field disappears', [ab0, ab1], [ab0, a1], 'v.b: the trace has 1, the code has nothing'],
-  ['a field becomes undefined', [ab0, ab1], [ab0, { a: 1, b: undefined }], 'v.b: the trace has 1, the code has null'],
-  ['a field is always undefined', [ab0, ab1], [0, 1].map((a) => ({ a, b: undefined })), 'v.b: the trace has 0, the code has null'],
+  [
+    'a field becomes undefined',
+    [ab0, ab1],
+    [ab0, { a: 1, b: undefined }],
+    'v.b: the trace has 1, the code has null',
+  ],
+  [
+    'a field is always undefined',
+    [ab0, ab1],
+    [0, 1].map((a) => ({ a, b: undefined })),
+    'v.b: the trace has 0, the code has null',
+  ],
   ['a field appears later', [ab0, ab1], [a0, ab1], 'returns v.b only sometimes'],
-  ['only some elements have a field', [[], [ab1, ab2]], [[], [ab1, a2]], 'v[1].b: the trace has 2, the code has nothing'],
-  ['a field is misspelled', [ab0, ab1], [0, 1].map((a) => ({ a, c: a })), 'v.c: the trace has nothing'],
-  ['a map lacks a key', [map(['a', 0], ['b', 0]), map(['a', 1], ['b', 1])], [a0, a1], 'v.b: the trace has 0, the code has nothing'],
-  ['a growing record lacks a key', [a0, ab1], [a0, a1], 'v.b: the trace has 1, the code has nothing'],
-  ['a function that was empty lacks a key', [[], ab1], [{}, a1], 'v.b: the trace has 1, the code has nothing'],
+  [
+    'only some elements have a field',
+    [[], [ab1, ab2]],
+    [[], [ab1, a2]],
+    'v[1].b: the trace has 2, the code has nothing',
+  ],
+  [
+    'a field is misspelled',
+    [ab0, ab1],
+    [0, 1].map((a) => ({ a, c: a })),
+    'v.c: the trace has nothing',
+  ],
+  [
+    'a map lacks a key',
+    [map(['a', 0], ['b', 0]), map(['a', 1], ['b', 1])],
+    [a0, a1],
+    'v.b: the trace has 0, the code has nothing',
+  ],
+  [
+    'a growing record lacks a key',
+    [a0, ab1],
+    [a0, a1],
+    'v.b: the trace has 1, the code has nothing',
+  ],
+  [
+    'a function that was empty lacks a key',
+    [[], ab1],
+    [{}, a1],
+    'v.b: the trace has 1, the code has nothing',
+  ],
   ["a map's key lacks a field", [map(), map([ab1, 1])], [[], [[a1, 1]]], 'an element of v'],
-  ['a set lacks an element that differs only in that field', [set(), set(ab1, { a: 1, b: 9 })], [[], [a1]], 'an element of v'],
+  [
+    'a set lacks an element that differs only in that field',
+    [set(), set(ab1, { a: 1, b: 9 })],
+    [[], [a1]],
+    'an element of v',
+  ],
   ['a record is empty', [ab0, ab1], [{}, {}], 'v.a: the trace has 0, the code has nothing'],
-  ['a nested record is empty', [0, 1].map((a) => ({ a, r: ab0 })), [0, 1].map((a) => ({ a, r: {} })), 'v.r.a: the trace has 0'],
+  [
+    'a nested record is empty',
+    [0, 1].map((a) => ({ a, r: ab0 })),
+    [0, 1].map((a) => ({ a, r: {} })),
+    'v.r.a: the trace has 0',
+  ],
   ['only the omitted field changes', [ab0, { a: 0, b: 1 }], [a0, a0], 'nothing was compared'],
 ])('a replay does not pass if %s', async (_, recorded, shown, message) => {
   await expect(replay(recorded, shown)).rejects.toThrow(message);
@@ -76,17 +133,33 @@ test('the verdict says if whole variables are compared but never change', async 
 });
 
 test('the JSON names the fields that were left out', async () => {
-  const live = moduleAddress(new URL('../../../../conformance/runner/adapters/index.ts', import.meta.url));
+  const live = moduleAddress(
+    new URL('../../../../conformance/runner/adapters/index.ts', import.meta.url),
+  );
   folder.write({
     'binding.mjs': `import { traceBinding } from ${JSON.stringify(live)};
 export default traceBinding({ create: () => ({ a: 0 }), act: (v) => v.a++, read: (v) => ({ v }) });`,
   });
-  const { code, out } = await folder.run(['replay', 'binding.mjs', trace([ab0, ab1]), '--json', '--workers', '1']);
-  expect([code, JSON.parse(out).models]).toMatchObject([0, [{ live: { compared: ['v'], notCompared: ['v.b'] } }]]);
+  const { code, out } = await folder.run([
+    'replay',
+    'binding.mjs',
+    trace([ab0, ab1]),
+    '--json',
+    '--workers',
+    '1',
+  ]);
+  expect([code, JSON.parse(out).models]).toMatchObject([
+    0,
+    [{ live: { compared: ['v'], notCompared: ['v.b'] } }],
+  ]);
 });
 
 test('each record of a set is compared once, although the code has another order and fewer fields', () => {
-  const records = Array.from({ length: 500 }, (_, id) => ({ id, note: 'x', to: { host: 'h', port: id } }));
+  const records = Array.from({ length: 500 }, (_, id) => ({
+    id,
+    note: 'x',
+    to: { host: 'h', port: id },
+  }));
   const shown = records.map(({ id }) => ({ to: { port: id, host: 'h' }, id })).reverse();
   let comparisons = 0;
   const omits = (_: unknown, field: string): boolean => field === 'note' && ++comparisons > 0;

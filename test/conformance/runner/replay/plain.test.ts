@@ -5,7 +5,12 @@ import { liveBinding, traceBinding } from '../../../../conformance/runner/adapte
 import { toJson } from '../../../../conformance/runner/adapters/to-json.ts';
 import { differences } from '../../../../conformance/runner/replay/plain-values.ts';
 import type { ItfValue } from '../../../../conformance/traces/index.ts';
-import { expectLockstep, expectRefusal, expectReplay, readTraces } from '../../../../conformance/workflows/vitest/index.ts';
+import {
+  expectLockstep,
+  expectRefusal,
+  expectReplay,
+  readTraces,
+} from '../../../../conformance/workflows/vitest/index.ts';
 import { module, project } from '../adapters/support.ts';
 
 const folder = project();
@@ -23,7 +28,8 @@ const bank = (convert: (amount: Integer) => bigint = BigInt) => ({
     if (a.type === 'reset') system.balances = noMoney();
     else {
       system.balances.set(a.who, (system.balances.get(a.who) ?? 0n) + convert(a.amount));
-      if (!system.seen.some(([who, amount]) => who === a.who && amount === a.amount)) system.seen.push([a.who, a.amount]);
+      if (!system.seen.some(([who, amount]) => who === a.who && amount === a.amount))
+        system.seen.push([a.who, a.amount]);
     }
   },
   read: (system: Bank) => system,
@@ -41,13 +47,17 @@ const counter = (by = 1) => ({
 });
 
 function counts(values: readonly unknown[], more: object = {}): string {
-  folder.write({ 't.itf.json': JSON.stringify({ vars: ['x'], states: values.map((x) => ({ x })), ...more }) });
+  folder.write({
+    't.itf.json': JSON.stringify({ vars: ['x'], states: values.map((x) => ({ x })), ...more }),
+  });
   return join(folder.path, 't.itf.json');
 }
 
 test("correct code passes Quint's --mbt trace, and the claim names the variables that were left out", async () => {
   const { claim } = await expectReplay(traceBinding(bank()), recorded('bank-mbt'));
-  expect(claim).toMatch(/^TESTED 1 trace, 4 steps.*compared: balances, seen\..*leaves them out: last, log\..*No specification was/);
+  expect(claim).toMatch(
+    /^TESTED 1 trace, 4 steps.*compared: balances, seen\..*leaves them out: last, log\..*No specification was/,
+  );
 });
 
 test('code that rounds a large integer fails with the step and both values', async () => {
@@ -61,9 +71,15 @@ test('a trace without action names is replayed only if the binding lists actions
     { type: 'reset' },
     ...[1, LARGE].map((amount) => ({ type: 'deposit', who: 'ann', amount }) as const),
   ];
-  await expect(expectReplay(traceBinding(bank()), recorded('bank'))).rejects.toThrow('Add `actionOf` or `actions`');
-  expect((await expectReplay(traceBinding({ ...bank(), actions }), recorded('bank'))).claim).toMatch(/3 steps.*any listed action/);
-  await expect(expectReplay(traceBinding({ ...rounding, actions }), recorded('bank'))).rejects.toThrow('no action of the code leads');
+  await expect(expectReplay(traceBinding(bank()), recorded('bank'))).rejects.toThrow(
+    'Add `actionOf` or `actions`',
+  );
+  expect(
+    (await expectReplay(traceBinding({ ...bank(), actions }), recorded('bank'))).claim,
+  ).toMatch(/3 steps.*any listed action/);
+  await expect(
+    expectReplay(traceBinding({ ...rounding, actions }), recorded('bank')),
+  ).rejects.toThrow('no action of the code leads');
 });
 
 test("a Quint instance replays with short variable names, init's pick and an anonymous action", async () => {
@@ -82,7 +98,8 @@ test("Apalache's trace replays with its constants, its initial state and actions
   const binding = traceBinding<Vault, Put & { type: string }, Vault>({
     create: (start) => start,
     actionOf: ({ last }) => ({ type: last.tag, ...last.value }),
-    act: async ({ held, Unit }, { who, n }) => Object.assign(held, { [who]: BigInt(held[who] ?? 0) + BigInt(n) * Unit }),
+    act: async ({ held, Unit }, { who, n }) =>
+      Object.assign(held, { [who]: BigInt(held[who] ?? 0) + BigInt(n) * Unit }),
     read: ({ held }) => ({ held }),
   });
   expect((await expectReplay(binding, recorded('vault'))).traces).toMatchObject([{ steps: 4 }]);
@@ -92,7 +109,10 @@ test('readTraces gives the states of an ITF trace as sets, maps and bigints', ()
   expect(readTraces(recorded('bank-mbt')).traces[0]?.trace.plain?.().states[1]).toMatchObject({
     action: 'deposit',
     picks: { who: 'bob', amount: LARGE },
-    variables: { balances: new Map(Object.entries({ ann: 0, bob: LARGE })), seen: new Set([['bob', LARGE]]) },
+    variables: {
+      balances: new Map(Object.entries({ ann: 0, bob: LARGE })),
+      seen: new Set([['bob', LARGE]]),
+    },
   });
 });
 
@@ -101,14 +121,28 @@ test.each<[string, unknown[], object, object, string]>([
   ['the last state differs', [0, 1, 3], {}, {}, 'Add does not lead to state 3'],
   ['the code cannot close the loop', [0, 1], { loop: 0 }, {}, 'Add does not lead to state 3'],
   ['nothing changes', [0, 0], {}, {}, 'nothing was compared'],
-  ['a state is missing', [], { states: [{ x: 0 }, { '#meta': { index: 2 }, x: 1 }] }, {}, 'states are missing'],
+  [
+    'a state is missing',
+    [],
+    { states: [{ x: 0 }, { '#meta': { index: 2 }, x: 1 }] },
+    {},
+    'states are missing',
+  ],
   ['a value was not serialized', [0, { '#unserializable': 'Int' }], {}, {}, 'could not serialize'],
   ['read returns nothing', [0, 1], {}, { read: () => ({}) }, 'returns no variable'],
   ['read misspells a variable', [0, 1], {}, { read: () => ({ y: 0 }) }, "the trace's variables: x"],
-  ['the code throws', [0, 1], {}, { act: () => Promise.reject(new Error('full')) }, 'Add fails (full)'],
+  [
+    'the code throws',
+    [0, 1],
+    {},
+    { act: () => Promise.reject(new Error('full')) },
+    'Add fails (full)',
+  ],
   ['no action is listed', [0, 1], {}, { actions: () => [] }, 'lists no action'],
 ])('a replay without a specification fails if %s', async (_, values, more, fields, message) => {
-  await expect(expectReplay(traceBinding({ ...counter(), ...fields }), counts(values, more))).rejects.toThrow(message);
+  await expect(
+    expectReplay(traceBinding({ ...counter(), ...fields }), counts(values, more)),
+  ).rejects.toThrow(message);
 });
 
 test.each<[string, ItfValue, unknown, unknown]>([
@@ -128,17 +162,27 @@ test.each<[string, ItfValue, unknown, unknown]>([
 });
 
 test('expectLockstep and expectRefusal reject a trace binding', async () => {
-  await expect(expectLockstep(traceBinding(counter()))).rejects.toThrow('can only replay ITF files');
-  await expect(expectRefusal(traceBinding(counter()), counts([0, 2]))).rejects.toThrow('without a specification');
+  await expect(expectLockstep(traceBinding(counter()))).rejects.toThrow(
+    'can only replay ITF files',
+  );
+  await expect(expectRefusal(traceBinding(counter()), counts([0, 2]))).rejects.toThrow(
+    'without a specification',
+  );
 });
 
 test('a live binding is compared with the trace alone if an integer exceeds 32 bits', async () => {
-  folder.write(module('Wallet', "VARIABLE x\nInit == x = 0\nAdd == x' = x + 2000000000\nNext == Add"));
+  folder.write(
+    module('Wallet', "VARIABLE x\nInit == x = 0\nAdd == x' = x + 2000000000\nNext == Add"),
+  );
   const { actions: _, ...code } = counter(2e9);
   const replay = (last: number) =>
-    expectReplay(liveBinding({ spec: 'Wallet.tla', ...code }), counts([0, 2e9, last]), { root: folder.path });
+    expectReplay(liveBinding({ spec: 'Wallet.tla', ...code }), counts([0, 2e9, last]), {
+      root: folder.path,
+    });
   expect((await replay(4e9)).claim).toContain('No specification was evaluated');
-  await expect(replay(4e9 + 1)).rejects.toThrow('the trace has 4000000001, the code has 4000000000');
+  await expect(replay(4e9 + 1)).rejects.toThrow(
+    'the trace has 4000000001, the code has 4000000000',
+  );
 });
 
 test('the command replays a child process whose binding.json has no specification', async () => {
@@ -151,7 +195,14 @@ require('readline').createInterface({ input: process.stdin }).on('line', (line) 
 });`,
   });
   const run = (x: bigint, ...more: string[]) =>
-    folder.run(['replay', counts([0, { '#bigint': String(x) }]), '--json', '--workers', '1', ...more]);
+    folder.run([
+      'replay',
+      counts([0, { '#bigint': String(x) }]),
+      '--json',
+      '--workers',
+      '1',
+      ...more,
+    ]);
   const { code, out } = await run(LARGE);
   expect([code, JSON.parse(out).models]).toMatchObject([0, [{ tracesOnly: true, transitions: 1 }]]);
   expect((await run(LARGE + 1n, '--report', 'page')).code).toBe(20);

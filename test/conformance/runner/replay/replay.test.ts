@@ -1,9 +1,21 @@
 /** Replay passes valid traces, and reports errors in the trace or the code. */
 import { describe, expect, test } from 'vitest';
 import { withProgram } from '../../../../conformance/checker/index.ts';
-import { type Model, simulateModel, type Trace } from '../../../../conformance/checker/published.ts';
-import { type ReplayResult, replay, type TraceResult } from '../../../../conformance/runner/replay/index.ts';
-import { type ItfTrace, readItfTrace, writeItfTrace } from '../../../../conformance/traces/itf/index.ts';
+import {
+  type Model,
+  simulateModel,
+  type Trace,
+} from '../../../../conformance/checker/published.ts';
+import {
+  type ReplayResult,
+  replay,
+  type TraceResult,
+} from '../../../../conformance/runner/replay/index.ts';
+import {
+  type ItfTrace,
+  readItfTrace,
+  writeItfTrace,
+} from '../../../../conformance/traces/itf/index.ts';
 import { next, type Plant, type Toy, toyBinding, toySpec, WITH_TICK } from '../compare/toy.ts';
 
 /** A trace in its JSON form. */
@@ -36,7 +48,10 @@ function int(n: number): unknown {
 function good(labels: 'all' | 'names' | 'none' = 'all'): TraceJson {
   const states = STEPS.map(([name, parameters, n1, n2, msgs], index) => {
     const values = parameters.map((p) => (typeof p === 'number' ? int(p) : p));
-    const action = labels === 'none' || name === '' ? {} : { action: { name, ...(labels === 'all' ? { parameters: values } : {}) } };
+    const action =
+      labels === 'none' || name === ''
+        ? {}
+        : { action: { name, ...(labels === 'all' ? { parameters: values } : {}) } };
     return {
       '#meta': { index, ...action },
       count: {
@@ -51,7 +66,11 @@ function good(labels: 'all' | 'names' | 'none' = 'all'): TraceJson {
   return { vars: ['count', 'msgs'], states };
 }
 
-function run(traces: readonly TraceJson[], plant: Plant = {}, model: Model = toySpec()): ReplayResult {
+function run(
+  traces: readonly TraceJson[],
+  plant: Plant = {},
+  model: Model = toySpec(),
+): ReplayResult {
   const { heap, modelValues } = model;
   const read = (t: TraceJson, i: number): { name: string; trace: ItfTrace } => ({
     name: `trace ${i}`,
@@ -78,8 +97,19 @@ describe('a good trace', () => {
     'a valid trace replays whether its steps have full labels, only action names, or no labels (%s)',
     (labels) => {
       const result = run([good(labels)]);
-      expect(result).toMatchObject({ verdict: 'identical', complete: false, transitions: 5, states: 6, depth: 6 });
-      expect(Object.fromEntries(result.actions)).toEqual({ Increment: 2, Announce: 1, Lose: 1, Reset: 1 });
+      expect(result).toMatchObject({
+        verdict: 'identical',
+        complete: false,
+        transitions: 5,
+        states: 6,
+        depth: 6,
+      });
+      expect(Object.fromEntries(result.actions)).toEqual({
+        Increment: 2,
+        Announce: 1,
+        Lose: 1,
+        Reset: 1,
+      });
     },
   );
 
@@ -96,12 +126,18 @@ describe('a good trace', () => {
   test('replaying a looping trace fails if no step leads from its last state back to the start of the loop', () => {
     const trace = good('none');
     expect(one({ ...trace, vars: ['msgs', 'count'], loop: 0 }).verdict).toBe('identical');
-    expect(one({ ...trace, loop: 2 })).toMatchObject({ verdict: 'divergent', message: expect.stringMatching(/^no step leads to state 7/) });
+    expect(one({ ...trace, loop: 2 })).toMatchObject({
+      verdict: 'divergent',
+      message: expect.stringMatching(/^no step leads to state 7/),
+    });
   });
 
   test('replay accepts stuttering in a trace without action labels', () => {
     const trace = good('none');
-    const twice = { ...trace, states: trace.states.flatMap((s) => [s, s]).map((s, index) => ({ ...s, '#meta': { index } })) };
+    const twice = {
+      ...trace,
+      states: trace.states.flatMap((s) => [s, s]).map((s, index) => ({ ...s, '#meta': { index } })),
+    };
     expect(one(twice)).toMatchObject({ verdict: 'identical', steps: 6 });
   });
 
@@ -129,7 +165,10 @@ describe('a good trace', () => {
             states: t.states.map((s, index) => ({
               index,
               values: s.values,
-              action: s.action === undefined ? undefined : { name: s.action.name, parameters: s.action.parameters.map((p) => p.value) },
+              action:
+                s.action === undefined
+                  ? undefined
+                  : { name: s.action.name, parameters: s.action.parameters.map((p) => p.value) },
             })),
             loop: undefined,
             description: undefined,
@@ -143,7 +182,11 @@ describe('a good trace', () => {
 
 describe('a trace that was tampered with', () => {
   const tampered: readonly [string, (t: TraceJson) => void, string | RegExp][] = [
-    ['a value', (t) => Object.assign(t.states[3] ?? {}, { msgs: { '#set': [] } }), 'Increment(n1) does not lead to state 4 of the trace'],
+    [
+      'a value',
+      (t) => Object.assign(t.states[3] ?? {}, { msgs: { '#set': [] } }),
+      'Increment(n1) does not lead to state 4 of the trace',
+    ],
     [
       'an action',
       (t) => Object.assign(meta(t, 3), { action: { name: 'Reset', parameters: ['n1'] } }),
@@ -164,31 +207,48 @@ describe('a trace that was tampered with', () => {
       (t) => Object.assign(meta(t, 3), { action: { name: 'Jump', parameters: [] } }),
       'the step to state 4 of the trace is Jump; Toy has no such action',
     ],
-    ['a state taken out', (t) => t.states.splice(2, 1), 'state 3 of the trace has the index 3, not 2: earlier states are missing'],
-    ['the first state taken out', (t) => t.states.shift(), 'state 1 of the trace is not an initial state'],
+    [
+      'a state taken out',
+      (t) => t.states.splice(2, 1),
+      'state 3 of the trace has the index 3, not 2: earlier states are missing',
+    ],
+    [
+      'the first state taken out',
+      (t) => t.states.shift(),
+      'state 1 of the trace is not an initial state',
+    ],
     [
       'another variable',
       (t) => t.states.forEach((s) => Object.assign(s, { clock: int(0) })),
       /variables that the specification lacks: clock/,
     ],
-    ['a variable less', (t) => t.states.forEach((s) => Reflect.deleteProperty(s, 'msgs')), 'the trace lacks the variables msgs'],
+    [
+      'a variable less',
+      (t) => t.states.forEach((s) => Reflect.deleteProperty(s, 'msgs')),
+      'the trace lacks the variables msgs',
+    ],
   ];
-  test.each(tampered)('replay rejects a tampered trace and explains the change: %s', (what, tamper, message) => {
-    const trace = structuredClone(good());
-    tamper(trace);
-    if (what === 'another variable') trace.vars.push('clock');
-    if (what === 'a variable less') trace.vars = ['count'];
-    const result = one(trace);
-    expect(result.verdict).toBe('divergent');
-    if (typeof message === 'string') expect(result.message).toBe(message);
-    else expect(result.message).toMatch(message);
-  });
+  test.each(tampered)(
+    'replay rejects a tampered trace and explains the change: %s',
+    (what, tamper, message) => {
+      const trace = structuredClone(good());
+      tamper(trace);
+      if (what === 'another variable') trace.vars.push('clock');
+      if (what === 'a variable less') trace.vars = ['count'];
+      const result = one(trace);
+      expect(result.verdict).toBe('divergent');
+      if (typeof message === 'string') expect(result.message).toBe(message);
+      else expect(result.message).toMatch(message);
+    },
+  );
 
   test("if no step leads to a trace's next state, replay names the enabled step whose result is most similar to that state", () => {
     const trace = good('none');
     Object.assign(trace.states[3] ?? {}, { msgs: { '#set': [] } });
     const result = one(trace);
-    expect(result.message).toBe('no step leads to state 4 of the trace; the nearest enabled step: Increment(n1)');
+    expect(result.message).toBe(
+      'no step leads to state 4 of the trace; the nearest enabled step: Increment(n1)',
+    );
     expect(result.failure).toMatchObject({ state: 3, nearest: { label: 'Increment(n1)' } });
     expect(result.failure?.path).toHaveLength(3);
     expect(result.steps).toBe(2);
@@ -212,7 +272,10 @@ describe('traces without steps', () => {
   });
 
   test('replaying an empty list of traces is inconclusive', () => {
-    expect(run([])).toMatchObject({ verdict: 'incomplete', message: 'there is no trace to replay' });
+    expect(run([])).toMatchObject({
+      verdict: 'incomplete',
+      message: 'there is no trace to replay',
+    });
   });
 });
 
@@ -220,7 +283,9 @@ describe('a bug in the code', () => {
   test("replay reports a divergence if the code gets one of the trace's steps wrong", () => {
     const result = run([good()], { next: (s, a) => (a.type === 'Lose' ? undefined : next(s, a)) });
     expect(result).toMatchObject({ verdict: 'divergent', divergence: { kind: 'spec-only' } });
-    expect(result.message).toBe('trace 0: the specification takes Lose(n1, 1) here, the code does not; this is state 3 of the trace');
+    expect(result.message).toBe(
+      'trace 0: the specification takes Lose(n1, 1) here, the code does not; this is state 3 of the trace',
+    );
   });
 
   test('replay finds a code bug in an enabled step that the trace does not take, even in the last state', () => {
@@ -243,10 +308,15 @@ describe('a bug in the code', () => {
         return a.type === 'Announce' && s.hidden === 1 ? undefined : next(s, a);
       },
     };
-    expect(one(good(), plant).divergence?.message).toBe('the specification takes Announce(n1) here, the code does not');
+    expect(one(good(), plant).divergence?.message).toBe(
+      'the specification takes Announce(n1) here, the code does not',
+    );
   });
 
   test("replay reports code that lacks the trace's initial state", () => {
-    expect(run([good()], { init: [] })).toMatchObject({ verdict: 'divergent', divergence: { kind: 'initial' } });
+    expect(run([good()], { init: [] })).toMatchObject({
+      verdict: 'divergent',
+      divergence: { kind: 'initial' },
+    });
   });
 });

@@ -9,7 +9,10 @@ import { quintTrace, type State } from './itf.ts';
 const STEPS = 10_000;
 const folder = project();
 
-/** The bug needs a long history: once the ledger has `sys.argv[1]` rows, a transfer takes the money but does not deliver it. */
+/**
+ * The bug needs a long history: once the ledger has `sys.argv[1]` rows, a transfer takes the money
+ * but does not deliver it.
+ */
 const ADAPTER = `import pathlib, sqlite3, sys
 from lockstep import Adapter
 
@@ -47,13 +50,17 @@ beforeAll(async () => {
   const random = new Random(SEED);
   const names = ['ann', 'bob', 'eve'];
   const balances = new Map(names.map((name) => [name, 100_000]));
-  const accounts = (): object => ({ accounts: { '#map': [...balances].map(([name, balance]) => [name, { balance, kind: 'giro' }]) } });
+  const accounts = (): object => ({
+    accounts: { '#map': [...balances].map(([name, balance]) => [name, { balance, kind: 'giro' }]) },
+  });
   const states: State[] = [['init', accounts()]];
   while (states.length <= STEPS) {
     const payer = random.pick(names) ?? '';
     const payee = random.pick(names) ?? '';
     const amount = 1 + random.below(9);
-    balances.set(payer, (balances.get(payer) ?? 0) - amount).set(payee, (balances.get(payee) ?? 0) + amount);
+    balances
+      .set(payer, (balances.get(payer) ?? 0) - amount)
+      .set(payee, (balances.get(payee) ?? 0) + amount);
     states.push(['transfer', accounts(), { payer, payee, amount }]);
   }
   quintTrace(folder, states);
@@ -62,7 +69,12 @@ beforeAll(async () => {
 });
 
 async function replay(bugAt: number) {
-  folder.write({ 'binding.json': JSON.stringify({ spec: null, command: ['python3', '-B', 'adapter.py', String(bugAt)] }) });
+  folder.write({
+    'binding.json': JSON.stringify({
+      spec: null,
+      command: ['python3', '-B', 'adapter.py', String(bugAt)],
+    }),
+  });
   const { code, out } = await folder.run(['replay', 'quint.itf.json', '--json', '--workers', '1']);
   const count = (name: string): number => folder.read('calls').split(name).length - 1;
   return { code, model: JSON.parse(out).models[0], creates: count('create'), acts: count('act') };
@@ -77,5 +89,10 @@ test('a trace of 10,000 steps replays against SQLite in three passes', async (ct
 test('a bug in step 9,990 is found in the first pass', async (ctx) => {
   realToolchain(ctx, 'python');
   const failure = { differences: [{ path: expect.stringMatching(/^accounts\.\w+\.balance$/) }] };
-  expect(await replay(9990)).toMatchObject({ code: 20, model: { traces: [{ stateNumber: 9991, failure }] }, creates: 1, acts: 9990 });
+  expect(await replay(9990)).toMatchObject({
+    code: 20,
+    model: { traces: [{ stateNumber: 9991, failure }] },
+    creates: 1,
+    acts: 9990,
+  });
 });

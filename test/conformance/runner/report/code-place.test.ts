@@ -107,10 +107,15 @@ const read = (file: string): string | undefined => FILES[file];
 describe.each(['lock.ts', 'lock.go', 'lock.rs', 'lock.py'])('%s', (file) => {
   const marked = (read(file) ?? '')
     .split('\n')
-    .flatMap((line, i) => (/ <- (.*)/.exec(line)?.[1]?.split(', ') ?? []).map((name) => [name, i + 1] as const));
-  test.each(marked)('a report finds the line on which a function or action is defined in a source file (%s, line %i)', (name, line) => {
-    expect(codePlace({ file, name }, read)).toBe(`${file}:${line}`);
-  });
+    .flatMap((line, i) =>
+      (/ <- (.*)/.exec(line)?.[1]?.split(', ') ?? []).map((name) => [name, i + 1] as const),
+    );
+  test.each(marked)(
+    'a report finds the line on which a function or action is defined in a source file (%s, line %i)',
+    (name, line) => {
+      expect(codePlace({ file, name }, read)).toBe(`${file}:${line}`);
+    },
+  );
 });
 
 test.each([
@@ -131,8 +136,16 @@ test("if a class and its method both have an action's name, the report points at
 });
 
 test.each([
-  ['lock.ts', 'aquire', "the binding's source names aquire, which was not found in lock.ts; did you mean acquire?"],
-  ['lock.ts', 'Stor.write', "the binding's source names Stor.write, which was not found in lock.ts; did you mean Store.write?"],
+  [
+    'lock.ts',
+    'aquire',
+    "the binding's source names aquire, which was not found in lock.ts; did you mean acquire?",
+  ],
+  [
+    'lock.ts',
+    'Stor.write',
+    "the binding's source names Stor.write, which was not found in lock.ts; did you mean Store.write?",
+  ],
   ['missing.ts', 'Crash', "the binding's source names the file missing.ts, which does not exist"],
   ['lock.ts', 'acquire', undefined],
   ['lock.ts', 'Crash', undefined],

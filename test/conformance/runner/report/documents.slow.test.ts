@@ -22,28 +22,71 @@ describe('conform --json', () => {
         differences: [{ path: 'door', spec: shut, code: locked }],
       },
     ],
-    [CODE_ONLY, { state: { door: open }, next: { spec: null, code: { door: shut } }, differences: [{ spec: open, code: shut }] }],
-    [ELSEWHERE, { state: { door: open }, outcomes: { spec: 1, code: 1 }, differences: [{ spec: locked, code: shut }] }],
-    [INITIAL, { kind: 'initial', state: null, next: { spec: { door: open }, code: { door: shut } } }],
+    [
+      CODE_ONLY,
+      {
+        state: { door: open },
+        next: { spec: null, code: { door: shut } },
+        differences: [{ spec: open, code: shut }],
+      },
+    ],
+    [
+      ELSEWHERE,
+      {
+        state: { door: open },
+        outcomes: { spec: 1, code: 1 },
+        differences: [{ spec: locked, code: shut }],
+      },
+    ],
+    [
+      INITIAL,
+      { kind: 'initial', state: null, next: { spec: { door: open }, code: { door: shut } } },
+    ],
   ] as const)(
     "conform --json includes both the specification's and the code's next state at a divergence (case: %j)",
     async ([change, expected]) => {
-      const { out } = await doorProject(change).run(['conform', '--json', '--trace-out', 'trace.json']);
+      const { out } = await doorProject(change).run([
+        'conform',
+        '--json',
+        '--trace-out',
+        'trace.json',
+      ]);
       expect(JSON.parse(out).models[0].divergence).toMatchObject(expected);
     },
   );
 
   test('if a code action fails the refinement check, the JSON report lists the specification steps that it is mapped to', async () => {
-    const folder = doorProject(ELSEWHERE, ['binding.mjs', "protocol: 'door',", "protocol: 'door', relation: 'refines',"]);
+    const folder = doorProject(ELSEWHERE, [
+      'binding.mjs',
+      "protocol: 'door',",
+      "protocol: 'door', relation: 'refines',",
+    ]);
     const { out } = await folder.run(['conform', '--json', '--trace-out', 'trace.json']);
     const changes = [{ path: 'door', before: open, after: locked }];
-    expect(JSON.parse(out).models[0].divergence.sequence).toEqual({ steps: ['Close'], at: 1, outcomes: 1, changes });
+    expect(JSON.parse(out).models[0].divergence.sequence).toEqual({
+      steps: ['Close'],
+      at: 1,
+      outcomes: 1,
+      changes,
+    });
   });
 
   test('if a trace has a step that the specification forbids, the JSON report shows the values before and after that step', async () => {
     const folder = doorProject();
-    folder.write({ 'wrong.itf.json': JSON.stringify({ vars: ['door'], states: [{ door: 'shut' }, { door: 'gone' }] }) });
-    const { out } = await folder.run(['conform', '--model', 'key', '--traces', 'wrong.itf.json', '--json']);
+    folder.write({
+      'wrong.itf.json': JSON.stringify({
+        vars: ['door'],
+        states: [{ door: 'shut' }, { door: 'gone' }],
+      }),
+    });
+    const { out } = await folder.run([
+      'conform',
+      '--model',
+      'key',
+      '--traces',
+      'wrong.itf.json',
+      '--json',
+    ]);
     expect(JSON.parse(out).models[0].traces[0].failure).toMatchObject({
       changes: { trace: [{ before: shut, after: '"gone"' }], nearest: [{ before: shut }] },
       explorer: expect.stringContaining('explore Door.tla'),
@@ -51,9 +94,15 @@ describe('conform --json', () => {
   });
 });
 
-async function reviewed(...edits: readonly Edit[]): Promise<{ readonly code: number; readonly text: string; readonly document: unknown }> {
+async function reviewed(
+  ...edits: readonly Edit[]
+): Promise<{ readonly code: number; readonly text: string; readonly document: unknown }> {
   const folder = doorProject();
-  for (const args of ['init', 'add --all', '-c user.name=A -c user.email=a@example.org commit --message Begin'])
+  for (const args of [
+    'init',
+    'add --all',
+    '-c user.name=A -c user.email=a@example.org commit --message Begin',
+  ])
     execFileSync('git', args.split(' '), { cwd: folder.path, stdio: 'ignore' });
   for (const one of edits) edit(folder, one);
   const argv = ['review', 'HEAD', '--workers', '1', '--mutant-seconds', '0', '--exit-code'];
@@ -63,28 +112,49 @@ async function reviewed(...edits: readonly Edit[]): Promise<{ readonly code: num
 
 describe('review', () => {
   test.for([
-    [SPEC_ONLY, 'on Close: only the specification takes it', { next: { code: null }, path: ['Lock'] }],
+    [
+      SPEC_ONLY,
+      'on Close: only the specification takes it',
+      { next: { code: null }, path: ['Lock'] },
+    ],
     [CODE_ONLY, 'on Close: only the code takes it', { next: { spec: null }, path: ['Open'] }],
-    [ELSEWHERE, 'on Close: Close leads to different states', { differences: [{ spec: locked, code: shut }] }],
+    [
+      ELSEWHERE,
+      'on Close: Close leads to different states',
+      { differences: [{ spec: locked, code: shut }] },
+    ],
     [INITIAL, 'on the initial states', { kind: 'initial' }],
   ] as const)(
     'if only the specification is edited, `lockstep review` names the step on which the code now disagrees (edit %j)',
     async ([change, said, difference]) => {
       const { code, text, document } = await reviewed(change);
-      expect([code, text]).toEqual([20, expect.stringContaining(`Code and specification disagree ${said}`)]);
+      expect([code, text]).toEqual([
+        20,
+        expect.stringContaining(`Code and specification disagree ${said}`),
+      ]);
       expect(document).toMatchObject({ verdict: 'refuted', models: [{ difference }] });
     },
   );
 
   test('`lockstep review` fails if an edit relabels the only model as "large", so that it is no longer checked by default', async () => {
-    const { code, text } = await reviewed(SPEC_ONLY, ['binding.mjs', "size: 'default'", "size: 'large'"]);
+    const { code, text } = await reviewed(SPEC_ONLY, [
+      'binding.mjs',
+      "size: 'default'",
+      "size: 'large'",
+    ]);
     expect(code).toBe(20);
     expect(text).toContain('size was changed (default -> large)');
-    expect(text).toContain('Not compared: door: the change may affect it, but not in a default model');
+    expect(text).toContain(
+      'Not compared: door: the change may affect it, but not in a default model',
+    );
   });
 
   test('if an edit changes the initial state in both code and specification, `lockstep review` shows the old and new state', async () => {
-    const { document } = await reviewed(INITIAL, ['binding.mjs', "[{ door: 'shut' }]", "[{ door: 'open' }]"]);
+    const { document } = await reviewed(INITIAL, [
+      'binding.mjs',
+      "[{ door: 'shut' }]",
+      "[{ door: 'open' }]",
+    ]);
     expect(document).toMatchObject({
       verdict: 'changed',
       changes: [{ action: 'Init', before: [`door = ${shut}`], after: [`door = ${open}`] }],

@@ -1,4 +1,7 @@
-/** A user's project: a door that opens, closes and can be locked, with a binding that imports nothing. */
+/**
+ * A user's project: a door that opens, closes and can be locked, with a binding that imports
+ * nothing.
+ */
 import { onTestFinished } from 'vitest';
 import { Folder } from '../../cli/support.ts';
 

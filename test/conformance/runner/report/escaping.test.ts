@@ -28,12 +28,26 @@ const ATTACKS = [
     '\u001b]0;t\u0007',
     '\u009b2J',
   ],
-  ...['\u202e', '\u2028', '\n\n# evil\n', '\n~~~\n# evil\n', '\n ~~~~\n<evil>', '\n```\n<evil>', '`<evil>`', '</pre><evil>', ']]><evil>'],
+  ...[
+    '\u202e',
+    '\u2028',
+    '\n\n# evil\n',
+    '\n~~~\n# evil\n',
+    '\n ~~~~\n<evil>',
+    '\n```\n<evil>',
+    '`<evil>`',
+    '</pre><evil>',
+    ']]><evil>',
+  ],
   ...['" evil="', "' evil='", '[a](evil)', '|', '\\', '&'],
 ];
-const hostile = fc.array(fc.constantFrom(...ATTACKS), { minLength: 1, maxLength: 4 }).map((parts) => parts.join(''));
+const hostile = fc
+  .array(fc.constantFrom(...ATTACKS), { minLength: 1, maxLength: 4 })
+  .map((parts) => parts.join(''));
 /** Commands are too slow for many runs, so one run gets all hostile strings in random order. */
-const everything = fc.shuffledSubarray(ATTACKS, { minLength: ATTACKS.length }).map((parts) => parts.join(''));
+const everything = fc
+  .shuffledSubarray(ATTACKS, { minLength: ATTACKS.length })
+  .map((parts) => parts.join(''));
 
 function expectNoControls(text: string): void {
   expect(text).not.toMatch(/[^\P{Cc}\t\n]|[\u2028\u202e]/u);
@@ -65,7 +79,10 @@ function expectQuietMarkdown(markdown: string): void {
   const active = outsideFences(withoutHtml).replace(/\\.|(`+)(?!`).*?(?<!`)\1(?!`)/g, '_');
   expect(active).not.toMatch(/<evil|^\s*# evil|\]\(evil/m);
   for (const table of active.match(/(?:^\|.*\n)+/gm) ?? [])
-    expect(new Set(table.split('\n', table.split('\n').length - 1).map((row) => row.split('|').length)).size).toBe(1);
+    expect(
+      new Set(table.split('\n', table.split('\n').length - 1).map((row) => row.split('|').length))
+        .size,
+    ).toBe(1);
 }
 
 /** The check for each format, by output file name. */
@@ -80,7 +97,8 @@ const FORMATS: Readonly<Record<string, (text: string) => void>> = {
     expectQuietLog(text);
     const root = readXml(text);
     expect(elements(root, 'evil')).toEqual([]);
-    for (const { attributes } of elements(root, 'testcase')) expect(attributes).not.toHaveProperty('evil');
+    for (const { attributes } of elements(root, 'testcase'))
+      expect(attributes).not.toHaveProperty('evil');
   },
   sarif(text) {
     expectQuietLog(text);
@@ -97,18 +115,35 @@ const FORMATS: Readonly<Record<string, (text: string) => void>> = {
 };
 
 function expectQuietDocuments(found: Run): void {
-  const documents = { github, junit, sarif, 'report/index.html': page, 'report/summary.md': summary };
+  const documents = {
+    github,
+    junit,
+    sarif,
+    'report/index.html': page,
+    'report/summary.md': summary,
+  };
   for (const [name, write] of Object.entries(documents)) FORMATS[name]?.(write(found));
 }
 
 describe('report formats', () => {
   it("every report format escapes markup and control characters in a check's result", () => {
     fc.assert(
-      fc.property(hostile, hostile, fc.constantFrom('', 'https://example.org/'), (a, b, address) => {
-        const places = [{ file: a, line: 1 }, { file: b }];
-        const problem = { message: a, details: b, places, trace: [{ label: b, place: undefined }], explorer: address + a };
-        expectQuietDocuments(run([failed(a, b, problem)], { claim: b, command: a }));
-      }),
+      fc.property(
+        hostile,
+        hostile,
+        fc.constantFrom('', 'https://example.org/'),
+        (a, b, address) => {
+          const places = [{ file: a, line: 1 }, { file: b }];
+          const problem = {
+            message: a,
+            details: b,
+            places,
+            trace: [{ label: b, place: undefined }],
+            explorer: address + a,
+          };
+          expectQuietDocuments(run([failed(a, b, problem)], { claim: b, command: a }));
+        },
+      ),
     );
   });
 
@@ -129,10 +164,22 @@ describe('report formats', () => {
           violation: undefined,
         } as const;
         const places = [[mutant.id, { file: text }]] as const;
-        const found = { verdict: 'survived', reports: [mutant], places, generated: [], noProgram: 0, seconds: 0, command: text } as const;
+        const found = {
+          verdict: 'survived',
+          reports: [mutant],
+          places,
+          generated: [],
+          noProgram: 0,
+          seconds: 0,
+          command: text,
+        } as const;
         const report = mutationReport(found);
         expectQuietDocuments(run([], report));
-        expectQuietLog(terminalText(mutationText(found, { colors: colorsFor(false), columns: Infinity, reading: 40 })));
+        expectQuietLog(
+          terminalText(
+            mutationText(found, { colors: colorsFor(false), columns: Infinity, reading: 40 }),
+          ),
+        );
       }),
       { numRuns: 30 },
     );
@@ -140,14 +187,18 @@ describe('report formats', () => {
 });
 
 it('JSON output still parses to the same value after terminal control characters are escaped', () => {
-  fc.assert(fc.property(hostile, (text) => JSON.parse(terminalText(JSON.stringify(text))) === text));
+  fc.assert(
+    fc.property(hostile, (text) => JSON.parse(terminalText(JSON.stringify(text))) === text),
+  );
 });
 
 it('a command that Lockstep prints is quoted so that bash passes on arguments with special characters unchanged', () => {
   const words = [...ATTACKS, "it's é\n"];
   const line = shellLine(words);
   expect(terminalText(line)).toBe(line);
-  const echoed = execFileSync('bash', ['-c', `lockstep() { printf '%s\\0' "$@"; }; ${line}`], { encoding: 'utf8' });
+  const echoed = execFileSync('bash', ['-c', `lockstep() { printf '%s\\0' "$@"; }; ${line}`], {
+    encoding: 'utf8',
+  });
   expect(echoed.split('\0').slice(0, -1)).toEqual(words);
 });
 
@@ -157,7 +208,11 @@ describe('the commands', () => {
   let count = 0;
   const literal = (text: string): string =>
     `"${text.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n').replaceAll('\r', '\\r').replaceAll('\t', '\\t')}"`;
-  const REPORTS = ['--report', 'report', ...['github', 'junit', 'sarif'].flatMap((name) => ['--reporter', `${name}=${name}`])];
+  const REPORTS = [
+    '--report',
+    'report',
+    ...['github', 'junit', 'sarif'].flatMap((name) => ['--reporter', `${name}=${name}`]),
+  ];
 
   /** Gives each attempt a new folder, because modules are loaded once. */
   const property = (attempt: (text: string, folder: Folder) => Promise<void>): Promise<void> =>
@@ -166,7 +221,11 @@ describe('the commands', () => {
       { numRuns: 1, endOnFailure: true },
     );
 
-  async function expectQuiet(folder: Folder, argv: readonly string[], code: number): Promise<string> {
+  async function expectQuiet(
+    folder: Folder,
+    argv: readonly string[],
+    code: number,
+  ): Promise<string> {
     const ran = await folder.run([...argv, ...REPORTS], { isRead: true, columns: 40 });
     expect(ran.code, ran.err).toBe(code);
     expect(ran.out + ran.err).toContain('evil');
@@ -186,7 +245,9 @@ describe('the commands', () => {
   it("`lockstep check` escapes terminal control characters when it prints a specification's strings or file name", () =>
     property(async (text, folder) => {
       folder.write(keyed(text, `PrintT(K) /\\ ${SET}`, 'INVARIANT Inv'));
-      expect(await expectQuiet(folder, ['check', 'M.tla'], 12)).toContain(`* x[${terminalText(literal(text))}] =`);
+      expect(await expectQuiet(folder, ['check', 'M.tla'], 12)).toContain(
+        `* x[${terminalText(literal(text))}] =`,
+      );
       await expectQuiet(folder, ['check', `${text.slice(0, 100)}evil.tla`], 1);
       folder.write(keyed(text, 'Assert(FALSE, K)'));
       await expectQuiet(folder, ['check', 'M.tla'], 75);
@@ -201,7 +262,12 @@ describe('the commands', () => {
         { action: text, seen: { x: 0 } },
         { action: text, seen: { [text]: text } },
       ];
-      folder.write(spec('T', 'CONSTANT Header\nInit == x = 0\nNext == UNCHANGED x\nTraceStep(i, l) == Next\nTraceSeen(i) == [x |-> x]'));
+      folder.write(
+        spec(
+          'T',
+          'CONSTANT Header\nInit == x = 0\nNext == UNCHANGED x\nTraceStep(i, l) == Next\nTraceSeen(i) == [x |-> x]',
+        ),
+      );
       folder.write({ 'a.ndjson': lines.map((line) => `${JSON.stringify(line)}\n`).join('') });
       await expectQuiet(folder, ['validate', 'a.ndjson', '--spec', 'T.tla'], 20);
     }));
@@ -227,11 +293,23 @@ export const m = anyBinding({
       property(async (text, folder) => {
         const code = (body: string): string => `export function step(text) { ${body}; }\n`;
         const packaged = binding(text).replace(/'file:[^']*'/, "'lockstep-consensus/conformance'");
-        folder.write({ ...keyed(text, SET), 'binding.mjs': packaged, 'code.mjs': code('return { n: 1 }') });
-        for (const args of ['init', 'add --all', '-c user.name=A -c user.email=a@example.org commit --message Begin'])
+        folder.write({
+          ...keyed(text, SET),
+          'binding.mjs': packaged,
+          'code.mjs': code('return { n: 1 }'),
+        });
+        for (const args of [
+          'init',
+          'add --all',
+          '-c user.name=A -c user.email=a@example.org commit --message Begin',
+        ])
           execFileSync('git', args.split(' '), { cwd: folder.path, stdio: 'ignore' });
         folder.write({ 'code.mjs': code(wrong) });
-        await expectQuiet(folder, ['review', 'HEAD', '--workers', '1', '--slips', '0', '--markdown', 'review.md'], 0);
+        await expectQuiet(
+          folder,
+          ['review', 'HEAD', '--workers', '1', '--slips', '0', '--markdown', 'review.md'],
+          0,
+        );
         expectQuietMarkdown(folder.read('review.md'));
         folder.write({ 'binding.mjs': binding(text) });
         await expectQuiet(folder, ['conform', './binding.mjs', '--workers', '1'], 20);

@@ -17,12 +17,26 @@ function commands(text: string): readonly Command[] {
     .slice(0, -1)
     .split('\n')
     .map((line) => {
-      const [, name = '', list = '', message = ''] = /^::([a-z]+)(?: (.*?))?::(.*)$/.exec(line) ?? [];
+      const [, name = '', list = '', message = ''] =
+        /^::([a-z]+)(?: (.*?))?::(.*)$/.exec(line) ?? [];
       expect(name, line).not.toBe('');
-      const data = (s: string): string => s.replaceAll('%0D', '\r').replaceAll('%0A', '\n').replaceAll('%25', '%');
+      const data = (s: string): string =>
+        s.replaceAll('%0D', '\r').replaceAll('%0A', '\n').replaceAll('%25', '%');
       const pairs =
-        list === '' ? [] : list.split(',').map((pair) => [pair.slice(0, pair.indexOf('=')), pair.slice(pair.indexOf('=') + 1)] as const);
-      const properties = Object.fromEntries(pairs.map(([key, value]) => [key, data(value.replaceAll('%3A', ':').replaceAll('%2C', ','))]));
+        list === ''
+          ? []
+          : list
+              .split(',')
+              .map(
+                (pair) =>
+                  [pair.slice(0, pair.indexOf('=')), pair.slice(pair.indexOf('=') + 1)] as const,
+              );
+      const properties = Object.fromEntries(
+        pairs.map(([key, value]) => [
+          key,
+          data(value.replaceAll('%3A', ':').replaceAll('%2C', ',')),
+        ]),
+      );
       return { name, properties, message: data(message) };
     });
 }
@@ -39,13 +53,16 @@ describe('workflow commands', () => {
       { file: 'src/a.ts', line: 3, role: 'code' },
       { file: 'M.tla', line: 7, column: 2, role: 'specification' },
     ];
-    const found = commands(github(run([passed('A', 'one'), failed('B', 'two, three', { places })])));
+    const found = commands(
+      github(run([passed('A', 'one'), failed('B', 'two, three', { places })])),
+    );
     const title = 'lockstep check: safety: B: two, three';
     expect(found).toEqual([
       {
         name: 'error',
         properties: { file: 'src/a.ts', line: '3', title },
-        message: 'Invariant Small is violated\n   1  initial state\n   2  Up(2)\nRepeat: lockstep check M.tla',
+        message:
+          'Invariant Small is violated\n   1  initial state\n   2  Up(2)\nRepeat: lockstep check M.tla',
       },
       {
         name: 'notice',
@@ -57,11 +74,16 @@ describe('workflow commands', () => {
 
   it('two checks of one model that are inconclusive for the same reason are merged into one GitHub annotation', () => {
     const found = commands(github(run([open('A', 'one'), open('A', 'two'), open('B', 'one')])));
-    expect(found.map((c) => c.properties.title)).toEqual(['lockstep check: incomplete: A: one, two', 'lockstep check: incomplete: B: one']);
+    expect(found.map((c) => c.properties.title)).toEqual([
+      'lockstep check: incomplete: A: one, two',
+      'lockstep check: incomplete: B: one',
+    ]);
   });
 
   it("annotations fit the runner's limits, keep the command, and count the ones that are left out", () => {
-    const findings = Array.from({ length: 12 }, (_, i) => failed(`M${i}`, 'one', { message: 'x'.repeat(5000) }));
+    const findings = Array.from({ length: 12 }, (_, i) =>
+      failed(`M${i}`, 'one', { message: 'x'.repeat(5000) }),
+    );
     const messages = commands(github(run(findings))).map(({ message }) => message);
     expect(messages).toHaveLength(10);
     expect(messages[0]).toHaveLength(4096);
@@ -70,10 +92,14 @@ describe('workflow commands', () => {
   });
 
   it('special characters are escaped, so each annotation is one line and decodes unchanged', () => {
-    const text = fc.string({ unit: fc.constantFrom('%', '\r', '\n', ':', ',', '::', '%0A', '%3A', '::error::', 'a', ' ') });
+    const text = fc.string({
+      unit: fc.constantFrom('%', '\r', '\n', ':', ',', '::', '%0A', '%3A', '::error::', 'a', ' '),
+    });
     fc.assert(
       fc.property(text, text, text, (name, message, file) => {
-        const [found, ...others] = commands(github(run([failed('S', name, { message, trace: [], places: [{ file, line: 1 }] })])));
+        const [found, ...others] = commands(
+          github(run([failed('S', name, { message, trace: [], places: [{ file, line: 1 }] })])),
+        );
         expect(others).toEqual([]);
         expect(found).toEqual({
           name: 'error',
@@ -88,13 +114,21 @@ describe('workflow commands', () => {
 describe('the summary', () => {
   it('the summary\'s heading says "passed" only if no check failed or was incomplete', () => {
     expect(githubSummary(run([passed('A', 'one')]))).toMatch(/^### lockstep check: passed\n/);
-    expect(githubSummary(run([passed('A', 'one'), open('A', 'two')]))).toMatch(/^### lockstep check: incomplete\n/);
-    expect(githubSummary(run([open('A', 'two'), failed('A', 'one')]))).toMatch(/^### lockstep check: failed\n/);
+    expect(githubSummary(run([passed('A', 'one'), open('A', 'two')]))).toMatch(
+      /^### lockstep check: incomplete\n/,
+    );
+    expect(githubSummary(run([open('A', 'two'), failed('A', 'one')]))).toMatch(
+      /^### lockstep check: failed\n/,
+    );
   });
 
   it('the summary escapes Markdown and HTML in check names and details', () => {
-    const text = githubSummary(run([failed('A', 'a|b\n<b>`*', { details: 'x = <<1>>\n\n</pre>' })]));
-    expect(text).toContain('| A | a\\|b &lt;b&gt;\\`\\* | safety: Invariant Small is violated | 0.00 |');
+    const text = githubSummary(
+      run([failed('A', 'a|b\n<b>`*', { details: 'x = <<1>>\n\n</pre>' })]),
+    );
+    expect(text).toContain(
+      '| A | a\\|b &lt;b&gt;\\`\\* | safety: Invariant Small is violated | 0.00 |',
+    );
     expect(text).toContain('x = &lt;&lt;1&gt;&gt;\n\n&lt;/pre&gt;</pre>\n</details>');
   });
 });

@@ -1,4 +1,6 @@
-/** The JUnit reporter writes well-formed XML for any text, with the right element for each outcome. */
+/**
+ * The JUnit reporter writes well-formed XML for any text, with the right element for each outcome.
+ */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { junit } from '../../../../conformance/runner/report/junit.ts';
@@ -12,22 +14,54 @@ describe('a JUnit document', () => {
         run([
           passed('A', 'one', 1.25),
           failed('B', 'two'),
-          { suite: 'B', name: 'three', seconds: 0, verdict: 'undecided', message: 'the search ended' },
+          {
+            suite: 'B',
+            name: 'three',
+            seconds: 0,
+            verdict: 'undecided',
+            message: 'the search ended',
+          },
           open('A', 'four'),
         ]),
       ),
     );
     expect(root).toMatchObject({
       name: 'testsuites',
-      attributes: { name: 'lockstep check', tests: '4', failures: '1', errors: '1', skipped: '1', time: '1.250' },
+      attributes: {
+        name: 'lockstep check',
+        tests: '4',
+        failures: '1',
+        errors: '1',
+        skipped: '1',
+        time: '1.250',
+      },
     });
     const [a, b] = elements(root, 'testsuite');
-    expect(a?.attributes).toEqual({ name: 'A', tests: '2', failures: '0', errors: '1', skipped: '0', time: '1.250' });
-    expect(b?.attributes).toEqual({ name: 'B', tests: '2', failures: '1', errors: '0', skipped: '1', time: '0.000' });
+    expect(a?.attributes).toEqual({
+      name: 'A',
+      tests: '2',
+      failures: '0',
+      errors: '1',
+      skipped: '0',
+      time: '1.250',
+    });
+    expect(b?.attributes).toEqual({
+      name: 'B',
+      tests: '2',
+      failures: '1',
+      errors: '0',
+      skipped: '1',
+      time: '0.000',
+    });
     const [one, four, two, three] = elements(root, 'testcase');
-    expect(one).toMatchObject({ attributes: { name: 'one', classname: 'A', time: '1.250' }, children: [] });
+    expect(one).toMatchObject({
+      attributes: { name: 'one', classname: 'A', time: '1.250' },
+      children: [],
+    });
     // An incomplete check is an error, not a pass or a skip.
-    expect(four?.children).toMatchObject([{ name: 'error', attributes: { type: 'incomplete', message: 'a limit' } }]);
+    expect(four?.children).toMatchObject([
+      { name: 'error', attributes: { type: 'incomplete', message: 'a limit' } },
+    ]);
     expect(two).toMatchObject({
       attributes: { file: 'spec/a b/M.tla', line: '7' },
       children: [
@@ -38,7 +72,9 @@ describe('a JUnit document', () => {
         },
       ],
     });
-    expect(three?.children).toMatchObject([{ name: 'skipped', attributes: { message: 'the search ended' } }]);
+    expect(three?.children).toMatchObject([
+      { name: 'skipped', attributes: { message: 'the search ended' } },
+    ]);
   });
 
   it('the JUnit report replaces dots in class names, because JUnit viewers treat them as package separators', () => {
@@ -49,16 +85,35 @@ describe('a JUnit document', () => {
 
   it('the XML is well-formed for any text, and keeps every character that XML allows', () => {
     const allowed = (text: string): string =>
-      [...text].filter((c) => /[\t\n\r\u0020-\uD7FF\uE000-\uFFFD\u{10000}-\u{10FFFF}]/u.test(c)).join('');
+      [...text]
+        .filter((c) => /[\t\n\r\u0020-\uD7FF\uE000-\uFFFD\u{10000}-\u{10FFFF}]/u.test(c))
+        .join('');
     const text = fc.oneof(
       fc.string({ unit: 'binary' }),
       fc.string({
-        unit: fc.constantFrom('<', '&', '"', "'", ']]>', '\r', '\n', '\t', '\u0000', '\u001b[1m', '\uFFFE', '\uD800', 'é', '😀'),
+        unit: fc.constantFrom(
+          '<',
+          '&',
+          '"',
+          "'",
+          ']]>',
+          '\r',
+          '\n',
+          '\t',
+          '\u0000',
+          '\u001b[1m',
+          '\uFFFE',
+          '\uD800',
+          'é',
+          '😀',
+        ),
       }),
     );
     fc.assert(
       fc.property(text, text, text, (name, message, details) => {
-        const root = readXml(junit(run([failed('S', name, { message, details, places: [] })], { claim: message })));
+        const root = readXml(
+          junit(run([failed('S', name, { message, details, places: [] })], { claim: message })),
+        );
         const [found] = elements(root, 'testcase');
         expect(found?.attributes.name).toBe(allowed(name));
         expect(found?.children[0]?.attributes.message).toBe(allowed(message));

@@ -1,4 +1,6 @@
-/** Divergence reports: the path, the differing values, the source locations, and a replayable trace. */
+/**
+ * Divergence reports: the path, the differing values, the source locations, and a replayable trace.
+ */
 import { describe, expect, test } from 'vitest';
 import { withProgram } from '../../../../conformance/checker/index.ts';
 import { Heap, type Model } from '../../../../conformance/checker/published.ts';
@@ -6,10 +8,22 @@ import type { Divergence } from '../../../../conformance/runner/compare/result.t
 import { type ReplayResult, replay } from '../../../../conformance/runner/replay/index.ts';
 import { failureText } from '../../../../conformance/runner/replay/text.ts';
 import { differences } from '../../../../conformance/runner/report/diff.ts';
-import { differenceText, divergenceText, divergenceTrace } from '../../../../conformance/runner/report/text.ts';
+import {
+  differenceText,
+  divergenceText,
+  divergenceTrace,
+} from '../../../../conformance/runner/report/text.ts';
 import { readItfTrace, writeItfTrace } from '../../../../conformance/traces/itf/index.ts';
 import { fnOf, recOf, seqOf, setOf } from '../../checker/values/support.ts';
-import { divergenceIn, next, type Plant, type Toy, toyBinding, toySpec, WITH_TICK } from '../compare/toy.ts';
+import {
+  divergenceIn,
+  next,
+  type Plant,
+  type Toy,
+  toyBinding,
+  toySpec,
+  WITH_TICK,
+} from '../compare/toy.ts';
 
 function lines(h: Heap, left: number, right: number): readonly string[] {
   return differences(h, 'x', left, right).map((d) => differenceText(h, d, 'spec', 'code'));
@@ -27,7 +41,12 @@ describe('differences', () => {
     ['none', setOf(h, one, two), setOf(h, two, one), []],
     ['numbers', one, two, ['x: spec 1, code 2']],
     ['kinds', one, h.str('1'), ['x: spec 1, code "1"']],
-    ['sets', setOf(h, one, two), setOf(h, two, three), ['x: only in spec: 1', 'x: only in code: 3']],
+    [
+      'sets',
+      setOf(h, one, two),
+      setOf(h, two, three),
+      ['x: only in spec: 1', 'x: only in code: 3'],
+    ],
     [
       'functions',
       fnOf(h, [
@@ -67,14 +86,21 @@ describe('differences', () => {
 
 function textOf(model: Model, divergence: Divergence): string {
   const reportModel = { heap: model.heap, variables: model.module.variables.map((v) => v.name) };
-  return divergenceText(reportModel, divergence, { code: 'src/toy.ts:5', notes: ['replay: lockstep conform'], shortest: true });
+  return divergenceText(reportModel, divergence, {
+    code: 'src/toy.ts:5',
+    notes: ['replay: lockstep conform'],
+    shortest: true,
+  });
 }
 
 describe('the report', () => {
   test('if an action gives different states in code and specification, the report shows the path there and the differing values', () => {
     const model = toySpec();
     const plant: Plant = {
-      next: (s, a) => (a.type === 'Announce' && s.count[a.n] === 2 ? { ...s, msgs: [...s.msgs, { from: a.n, value: 1 }] } : next(s, a)),
+      next: (s, a) =>
+        a.type === 'Announce' && s.count[a.n] === 2
+          ? { ...s, msgs: [...s.msgs, { from: a.n, value: 1 }] }
+          : next(s, a),
     };
     expect(textOf(model, divergenceIn(plant, model))).toBe(`Announce(n1) leads to different states.
 
@@ -111,7 +137,10 @@ replay: lockstep conform
     ],
     [
       'no stutter',
-      { actions: WITH_TICK, next: (s, a) => (a.type === 'Tick' ? { ...s, count: { ...s.count, n1: 2 } } : next(s, a)) },
+      {
+        actions: WITH_TICK,
+        next: (s, a) => (a.type === 'Tick' ? { ...s, count: { ...s.count, n1: 2 } } : next(s, a)),
+      },
       /Tick:\n {2}count\[n1\]: before 0, after 2\n/,
     ],
     [
@@ -119,7 +148,11 @@ replay: lockstep conform
       { init: [{ count: { n1: 0, n2: 1 }, msgs: [] }] },
       /^The code has an initial state that the specification lacks\.\n\nThe initial state:\n {2}count\[n2\]: spec 0, code 1\n/,
     ],
-    ['no initial state', { init: [] }, /The state of the specification:\n {2}count = \(n1 :> 0 @@ n2 :> 0\)\n/],
+    [
+      'no initial state',
+      { init: [] },
+      /The state of the specification:\n {2}count = \(n1 :> 0 @@ n2 :> 0\)\n/,
+    ],
   ];
   test.each(cases)(
     'when code and specification disagree, the text report shows the values involved (planted bug: %s)',
@@ -138,14 +171,34 @@ describe('the trace of a divergence', () => {
     const variables = model.module.variables.map((v) => v.name);
     const text = writeItfTrace(divergenceTrace(variables, divergence), model.heap);
     const trace = readItfTrace(text, model.heap, { modelValues: model.modelValues });
-    return { divergence, result: withProgram(model, (program) => replay(program, toyBinding(plant), [{ name: 'trace', trace }])) };
+    return {
+      divergence,
+      result: withProgram(model, (program) =>
+        replay(program, toyBinding(plant), [{ name: 'trace', trace }]),
+      ),
+    };
   }
 
   const plants: readonly [string, Plant][] = [
     ['a step of the spec alone', { next: (s, a) => (a.type === 'Reset' ? undefined : next(s, a)) }],
-    ['a step of the code alone', { next: (s, a) => (a.type === 'Increment' && s.count[a.n] === 2 ? s : next(s, a)) }],
-    ['another next state', { next: (s, a) => (a.type === 'Announce' && s.msgs.length > 0 ? { ...s, msgs: [] } : next(s, a)) }],
-    ['no stutter', { actions: WITH_TICK, next: (s, a) => (a.type === 'Tick' ? { ...s, count: { ...s.count, n1: 2 } } : next(s, a)) }],
+    [
+      'a step of the code alone',
+      { next: (s, a) => (a.type === 'Increment' && s.count[a.n] === 2 ? s : next(s, a)) },
+    ],
+    [
+      'another next state',
+      {
+        next: (s, a) =>
+          a.type === 'Announce' && s.msgs.length > 0 ? { ...s, msgs: [] } : next(s, a),
+      },
+    ],
+    [
+      'no stutter',
+      {
+        actions: WITH_TICK,
+        next: (s, a) => (a.type === 'Tick' ? { ...s, count: { ...s.count, n1: 2 } } : next(s, a)),
+      },
+    ],
     ['an initial state of the spec', { init: [] }],
     ['an initial state of the code', { init: [{ count: { n1: 0, n2: 1 }, msgs: [] }] }],
     [
@@ -159,11 +212,17 @@ describe('the trace of a divergence', () => {
       },
     ],
   ];
-  test.each(plants)('replaying the trace of a failed conformance check fails with the same message (planted bug: %s)', (_, plant) => {
-    const { divergence, result } = again(plant);
-    expect(result.verdict).toBe('divergent');
-    expect(result.divergence).toMatchObject({ kind: divergence.kind, message: divergence.message });
-  });
+  test.each(plants)(
+    'replaying the trace of a failed conformance check fails with the same message (planted bug: %s)',
+    (_, plant) => {
+      const { divergence, result } = again(plant);
+      expect(result.verdict).toBe('divergent');
+      expect(result.divergence).toMatchObject({
+        kind: divergence.kind,
+        message: divergence.message,
+      });
+    },
+  );
 });
 
 test('if a trace has a wrong value after a step, the replay report shows it next to the value that the step should give', () => {
@@ -179,9 +238,14 @@ test('if a trace has a wrong value after a step, the replay report shows it next
     },
     msgs: { '#set': [] },
   });
-  const text = JSON.stringify({ vars: ['count', 'msgs'], states: [state(0, 0), state(1, 1), state(1, 2)] });
+  const text = JSON.stringify({
+    vars: ['count', 'msgs'],
+    states: [state(0, 0), state(1, 1), state(1, 2)],
+  });
   const trace = readItfTrace(text, heap, { modelValues: model.modelValues });
-  const result = withProgram(model, (program) => replay(program, toyBinding(), [{ name: 'bad.itf.json', trace }]));
+  const result = withProgram(model, (program) =>
+    replay(program, toyBinding(), [{ name: 'bad.itf.json', trace }]),
+  );
   const [one] = result.traces;
   expect(one === undefined ? '' : failureText({ heap, variables: ['count', 'msgs'] }, one)).toBe(
     `bad.itf.json: Increment(n1) does not lead to state 3 of the trace

@@ -1,4 +1,7 @@
-/** The SARIF 2.1.0 reporter meets the requirements of the schema and of code scanning. A run without a verdict is never a success. */
+/**
+ * The SARIF 2.1.0 reporter meets the requirements of the schema and of code scanning. A run without
+ * a verdict is never a success.
+ */
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';
@@ -22,7 +25,11 @@ interface Result {
   readonly message: { readonly text: string };
   readonly locations: readonly Location[];
   readonly relatedLocations?: readonly (Location & { readonly id: number })[];
-  readonly codeFlows?: readonly { readonly threadFlows: readonly { readonly locations: readonly { readonly location: Location }[] }[] }[];
+  readonly codeFlows?: readonly {
+    readonly threadFlows: readonly {
+      readonly locations: readonly { readonly location: Location }[];
+    }[];
+  }[];
   readonly partialFingerprints: Readonly<Record<string, string>>;
 }
 
@@ -31,7 +38,11 @@ interface Document {
   readonly $schema: string;
   readonly runs: readonly {
     readonly tool: {
-      readonly driver: { readonly name: string; readonly version: string; readonly rules: readonly { readonly id: string }[] };
+      readonly driver: {
+        readonly name: string;
+        readonly version: string;
+        readonly rules: readonly { readonly id: string }[];
+      };
     };
     readonly originalUriBaseIds: Readonly<Record<string, unknown>>;
     readonly invocations: readonly {
@@ -59,13 +70,21 @@ function read(text: string): Document['runs'][number] {
   for (const result of one.results) {
     expect(one.tool.driver.rules[result.ruleIndex]?.id).toBe(result.ruleId);
     expect(result.message.text).not.toBe('');
-    const flow = (result.codeFlows ?? []).flatMap((f) => f.threadFlows.flatMap((t) => t.locations.map((l) => l.location)));
+    const flow = (result.codeFlows ?? []).flatMap((f) =>
+      f.threadFlows.flatMap((t) => t.locations.map((l) => l.location)),
+    );
     // GitHub's code scanning requires a physicalLocation in every location, including steps.
-    for (const { physicalLocation } of [...result.locations, ...(result.relatedLocations ?? []), ...flow]) {
-      if (physicalLocation === undefined) throw new Error(`a location has no place: ${result.message.text}`);
+    for (const { physicalLocation } of [
+      ...result.locations,
+      ...(result.relatedLocations ?? []),
+      ...flow,
+    ]) {
+      if (physicalLocation === undefined)
+        throw new Error(`a location has no place: ${result.message.text}`);
       const { artifactLocation, region } = physicalLocation;
       expect(artifactLocation.uri).not.toMatch(/[ \\]/);
-      if (artifactLocation.uriBaseId === undefined) expect(artifactLocation.uri).toMatch(/^file:\/\//);
+      if (artifactLocation.uriBaseId === undefined)
+        expect(artifactLocation.uri).toMatch(/^file:\/\//);
       else expect(one.originalUriBaseIds).toHaveProperty([artifactLocation.uriBaseId]);
       if (region !== undefined) expect(region.startLine).toBeGreaterThan(0);
     }
@@ -77,7 +96,9 @@ describe('a SARIF document', () => {
   it('a passing run has no results and a successful invocation', () => {
     const { results, invocations, tool } = read(sarif(run([passed('A', 'one')])));
     expect(results).toEqual([]);
-    expect(invocations).toMatchObject([{ executionSuccessful: true, exitCode: 0, toolExecutionNotifications: [] }]);
+    expect(invocations).toMatchObject([
+      { executionSuccessful: true, exitCode: 0, toolExecutionNotifications: [] },
+    ]);
     expect(tool.driver).toMatchObject({ name: 'lockstep', version: '1.2.3' });
   });
 
@@ -94,7 +115,12 @@ describe('a SARIF document', () => {
             threadFlows: [
               {
                 locations: [
-                  { location: { message: { text: 'initial state' }, physicalLocation: { ...file, region: { startLine: 4 } } } },
+                  {
+                    location: {
+                      message: { text: 'initial state' },
+                      physicalLocation: { ...file, region: { startLine: 4 } },
+                    },
+                  },
                   { location: { message: { text: 'Up(2)' } } },
                 ],
               },
@@ -117,20 +143,34 @@ describe('a SARIF document', () => {
       { file: 'M.tla', line: 7, role: 'specification' },
     ];
     const [result] = read(sarif(run([failed('A', 'one', { rule: 'divergence', places })]))).results;
-    expect(result?.locations).toMatchObject([{ physicalLocation: { artifactLocation: { uri: pathToFileURL(outside).href } } }]);
+    expect(result?.locations).toMatchObject([
+      { physicalLocation: { artifactLocation: { uri: pathToFileURL(outside).href } } },
+    ]);
     expect(result?.relatedLocations).toMatchObject([
       { id: 1, message: { text: 'specification' }, physicalLocation: { region: { startLine: 7 } } },
     ]);
   });
 
-  it.each(['incomplete', 'parse', 'config', 'evaluation', 'unsupported', 'usage', 'engine', 'internal'] as const)(
+  it.each([
+    'incomplete',
+    'parse',
+    'config',
+    'evaluation',
+    'unsupported',
+    'usage',
+    'engine',
+    'internal',
+  ] as const)(
     'the SARIF report sets executionSuccessful to false if a check could not reach a verdict (reason: %s)',
     (rule) => {
       const of = (places: readonly { readonly file: string }[]): Document['runs'][number] =>
         read(sarif(run([passed('A', 'one'), open('A', 'two', { rule, places })])));
       for (const places of [[], [{ file: 'M.tla' }]])
         expect(of(places).invocations).toMatchObject([
-          { executionSuccessful: false, toolExecutionNotifications: [{ associatedRule: { id: rule } }] },
+          {
+            executionSuccessful: false,
+            toolExecutionNotifications: [{ associatedRule: { id: rule } }],
+          },
         ]);
       // Code scanning rejects the whole upload if one result has no location.
       expect(of([]).results).toEqual([]);
@@ -142,16 +182,29 @@ describe('a SARIF document', () => {
   it('a violation without a location is a notification of a failed run, because code scanning would reject it as a result', () => {
     expect(read(sarif(run([failed('A', 'one', { places: [] })])))).toMatchObject({
       results: [],
-      invocations: [{ executionSuccessful: false, toolExecutionNotifications: [{ associatedRule: { id: 'safety' } }] }],
+      invocations: [
+        {
+          executionSuccessful: false,
+          toolExecutionNotifications: [{ associatedRule: { id: 'safety' } }],
+        },
+      ],
     });
   });
 
   it("a result's fingerprint depends on its check and rule, not on its line or message", () => {
     const fingerprint = (...args: Parameters<typeof failed>): unknown =>
-      read(sarif(run([failed(...args)]))).results[0]?.partialFingerprints['primaryLocationLineHash'];
+      read(sarif(run([failed(...args)]))).results[0]?.partialFingerprints[
+        'primaryLocationLineHash'
+      ];
     const one = fingerprint('A', 'one');
     expect(one).toMatch(/^[0-9a-f]{16}:1$/);
-    expect(fingerprint('A', 'one', { message: 'other', places: [{ file: 'M.tla', line: 99 }], details: '' })).toEqual(one);
+    expect(
+      fingerprint('A', 'one', {
+        message: 'other',
+        places: [{ file: 'M.tla', line: 99 }],
+        details: '',
+      }),
+    ).toEqual(one);
     expect(fingerprint('A', 'two')).not.toEqual(one);
     expect(fingerprint('A', 'one', { rule: 'liveness' })).not.toEqual(one);
   });

@@ -18,8 +18,15 @@ function state(counts: readonly [number, number], messages: readonly number[]): 
 }
 
 const message = (type: string, to: number): number => recOf(h, { type: h.str(type), to });
-const action = (name: string, ...values: readonly number[]) => ({ name, parameters: values.map((value, i) => ({ name: `p${i}`, value })) });
-const moment = (label: string, of: ReturnType<typeof action> | undefined, values: readonly number[]) => ({ label, action: of, values });
+const action = (name: string, ...values: readonly number[]) => ({
+  name,
+  parameters: values.map((value, i) => ({ name: `p${i}`, value })),
+});
+const moment = (
+  label: string,
+  of: ReturnType<typeof action> | undefined,
+  values: readonly number[],
+) => ({ label, action: of, values });
 
 test("in the space-time diagram, a message's arrow goes from the sending step to the receiving step", () => {
   const ping = message('Ping', b);
@@ -74,6 +81,14 @@ test('the space-time diagram draws no arrow if a step could have received either
 
 test('a specification without processes gives a diagram with steps but no lanes', () => {
   const one = (n: number): readonly number[] => [h.int(n)];
-  const way = spaceTime(h, ['x'], [moment('initial state', undefined, one(0)), moment('Add(1)', action('Add', h.int(1)), one(1))]);
-  expect(way).toEqual({ lanes: [], steps: [{ label: 'Add(1)', lane: undefined, changes: ['x: 0 -> 1'] }], messages: [] });
+  const way = spaceTime(
+    h,
+    ['x'],
+    [moment('initial state', undefined, one(0)), moment('Add(1)', action('Add', h.int(1)), one(1))],
+  );
+  expect(way).toEqual({
+    lanes: [],
+    steps: [{ label: 'Add(1)', lane: undefined, changes: ['x: 0 -> 1'] }],
+    messages: [],
+  });
 });

@@ -22,7 +22,13 @@ export function failed(suite: string, name: string, problem: Partial<Problem> = 
 }
 
 export function open(suite: string, name: string, problem: Partial<Problem> = {}): Finding {
-  return { suite, name, seconds: 0, verdict: 'error', problem: { ...SMALL, rule: 'incomplete', message: 'a limit', ...problem } };
+  return {
+    suite,
+    name,
+    seconds: 0,
+    verdict: 'error',
+    problem: { ...SMALL, rule: 'incomplete', message: 'a limit', ...problem },
+  };
 }
 
 export const SMALL: Problem = {

@@ -7,7 +7,13 @@ export interface Element {
   readonly text: string;
 }
 
-const ENTITIES: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" };
+const ENTITIES: Readonly<Record<string, string>> = {
+  amp: '&',
+  lt: '<',
+  gt: '>',
+  quot: '"',
+  apos: "'",
+};
 const FORBIDDEN = /[^\t\n\r\u0020-\uD7FF\uE000-\uFFFD\u{10000}-\u{10FFFF}]/u;
 
 /** @throws Error where the document is not well-formed */
@@ -21,7 +27,8 @@ export function readXml(document: string): Element {
 }
 
 function readElement(text: string): { readonly element: Element; readonly rest: string } {
-  const [open, name = '', list = '', closed] = /^<([A-Za-z][\w-]*)((?:\s+[A-Za-z][\w-]*="[^"<]*")*)\s*(\/)?>/.exec(text) ?? [];
+  const [open, name = '', list = '', closed] =
+    /^<([A-Za-z][\w-]*)((?:\s+[A-Za-z][\w-]*="[^"<]*")*)\s*(\/)?>/.exec(text) ?? [];
   if (open === undefined) throw new Error(`no element: ${text.slice(0, 40)}`);
   const attributes: Record<string, string> = {};
   for (const [, key = '', value = ''] of list.matchAll(/([A-Za-z][\w-]*)="([^"]*)"/g)) {
@@ -52,13 +59,18 @@ function readElement(text: string): { readonly element: Element; readonly rest: 
 function unescaped(text: string): string {
   return text.replace(/&([^;\s]*;?)/g, (reference, body: string) => {
     const code = /^#(\d+);$/.exec(body)?.[1];
-    const found = code === undefined ? ENTITIES[body.replace(';', '')] : String.fromCodePoint(Number(code));
-    if (found === undefined || !body.endsWith(';')) throw new Error(`a wrong reference: ${reference}`);
+    const found =
+      code === undefined ? ENTITIES[body.replace(';', '')] : String.fromCodePoint(Number(code));
+    if (found === undefined || !body.endsWith(';'))
+      throw new Error(`a wrong reference: ${reference}`);
     return found;
   });
 }
 
 /** All elements of a name, in the order of the document. */
 export function elements(of: Element, name: string): readonly Element[] {
-  return [...(of.name === name ? [of] : []), ...of.children.flatMap((child) => elements(child, name))];
+  return [
+    ...(of.name === name ? [of] : []),
+    ...of.children.flatMap((child) => elements(child, name)),
+  ];
 }

@@ -1,4 +1,7 @@
-/** Writes logs in the format of etcd-io/raft. Its servers do whatever a test says, and check no rule of Raft. */
+/**
+ * Writes logs in the format of etcd-io/raft. Its servers do whatever a test says, and check no rule
+ * of Raft.
+ */
 
 type Id = '1' | '2' | '3';
 type Change = readonly ['AddNewServer' | 'AddLearner' | 'RemoveServer', Id];
@@ -31,7 +34,19 @@ export class EtcdLog {
   event(name: string, nid: Id, change: Partial<View> = {}, more: object = {}): this {
     this.views[nid] = { ...this.views[nid], ...change };
     const { term, vote, commit, role, log, conf } = this.views[nid];
-    this.lines.push(JSON.stringify({ event: { name, nid, state: { term, vote, commit }, role: `State${role}`, log, conf, ...more } }));
+    this.lines.push(
+      JSON.stringify({
+        event: {
+          name,
+          nid,
+          state: { term, vote, commit },
+          role: `State${role}`,
+          log,
+          conf,
+          ...more,
+        },
+      }),
+    );
     return this;
   }
 
@@ -46,19 +61,31 @@ export class EtcdLog {
     return this.event('Ready', id).start(id, base, voters, { term, vote, commit, log, ...lost });
   }
 
-  apply(id: Id, voters: readonly Id[], outgoing: readonly Id[] = [], change: Partial<View> = {}): this {
+  apply(
+    id: Id,
+    voters: readonly Id[],
+    outgoing: readonly Id[] = [],
+    change: Partial<View> = {},
+  ): this {
     this.event('ApplyConfChange', id, change, { prop: { cc: { newconf: voters } } });
     this.views[id] = { ...this.views[id], conf: [voters, outgoing] };
     return this;
   }
 
   campaign(id: Id): this {
-    return this.event('BecomeCandidate', id, { term: this.views[id].term + 1, vote: id, role: 'Candidate' });
+    return this.event('BecomeCandidate', id, {
+      term: this.views[id].term + 1,
+      vote: id,
+      role: 'Candidate',
+    });
   }
 
   vote(voter: Id, candidate: Id): this {
     const { log } = this.views[candidate];
-    this.receive('RequestVoteRequest', this.send('RequestVoteRequest', 'MsgVote', candidate, voter, { index: log, logTerm: 1 }));
+    this.receive(
+      'RequestVoteRequest',
+      this.send('RequestVoteRequest', 'MsgVote', candidate, voter, { index: log, logTerm: 1 }),
+    );
     this.send('RequestVoteResponse', 'MsgVoteResp', voter, candidate);
     this.views[voter] = { ...this.views[voter], vote: candidate };
     return this;
@@ -76,14 +103,25 @@ export class EtcdLog {
   }
 
   propose(...changes: readonly Change[]): this {
-    return this.event('ChangeConf', '1', {}, { prop: { cc: { changes: changes.map(([action, nid]) => ({ action, nid })) } } });
+    return this.event(
+      'ChangeConf',
+      '1',
+      {},
+      { prop: { cc: { changes: changes.map(([action, nid]) => ({ action, nid })) } } },
+    );
   }
 
-  /** The leader's log grows by one entry. Without an event before it, the entry ends a joint configuration. */
+  /**
+   * The leader's log grows by one entry. Without an event before it, the entry ends a joint
+   * configuration.
+   */
   append(): this {
     const log = this.views[1].log + 1;
     this.views[1] = { ...this.views[1], log };
-    return this.receive('AppendEntriesResponse', this.send('AppendEntriesResponse', 'MsgAppResp', '1', '1', { index: log }));
+    return this.receive(
+      'AppendEntriesResponse',
+      this.send('AppendEntriesResponse', 'MsgAppResp', '1', '1', { index: log }),
+    );
   }
 
   heartbeat(to: Id, commit: number): this {
@@ -96,13 +134,19 @@ export class EtcdLog {
     const { log, commit } = this.views[1];
     const index = this.views[to].log;
     const fields = { index, logTerm: 1, entries: log - index, commit };
-    this.receive('AppendEntriesRequest', this.send('AppendEntriesRequest', 'MsgApp', '1', to, fields));
+    this.receive(
+      'AppendEntriesRequest',
+      this.send('AppendEntriesRequest', 'MsgApp', '1', to, fields),
+    );
     return this.acknowledge(to, { log, commit }, log);
   }
 
   acknowledge(id: Id, change: Partial<View>, index: number): this {
     this.views[id] = { ...this.views[id], ...change };
-    return this.receive('AppendEntriesResponse', this.send('AppendEntriesResponse', 'MsgAppResp', id, '1', { index }));
+    return this.receive(
+      'AppendEntriesResponse',
+      this.send('AppendEntriesResponse', 'MsgAppResp', id, '1', { index }),
+    );
   }
 
   /** A follower receives a snapshot that the leader's application has sent without an event. */
@@ -124,6 +168,8 @@ export class EtcdLog {
 
   private receive(name: string, msg: Message): this {
     this.event(`Receive${name}`, msg.to, {}, { msg });
-    return msg.term > this.views[msg.to].term ? this.event('BecomeFollower', msg.to, { term: msg.term, vote: '0' }) : this;
+    return msg.term > this.views[msg.to].term
+      ? this.event('BecomeFollower', msg.to, { term: msg.term, vote: '0' })
+      : this;
   }
 }

@@ -12,8 +12,16 @@ export type Validate = (lines: readonly string[]) => ValidationResult;
 export function validatorOf(format: string, sample: readonly string[]): Validate {
   const name = `${format}.ndjson`;
   const files = findSpec(process.cwd(), foreignFormats[format] ?? '', {});
-  const processes = processesIn(new Specification(files, foreignConstants([])), objectLines({ name, lines: sample }));
+  const processes = processesIn(
+    new Specification(files, foreignConstants([])),
+    objectLines({ name, lines: sample }),
+  );
   const spec = new Specification(files, foreignConstants(processes));
-  const logs = processes.map((one) => ({ name, header: { protocol: format, process: one, groups: [] }, turns: () => [].values() }));
-  return (lines) => new Validator(spec, logs, 0, { areWhole: true, foreign: { name, lines } }).run();
+  const logs = processes.map((one) => ({
+    name,
+    header: { protocol: format, process: one, groups: [] },
+    turns: () => [].values(),
+  }));
+  return (lines) =>
+    new Validator(spec, logs, 0, { areWhole: true, foreign: { name, lines } }).run();
 }

@@ -1,4 +1,7 @@
-/** Compares each search through merged logs with all orders of the lines, in a separate TypeScript model of the specification. */
+/**
+ * Compares each search through merged logs with all orders of the lines, in a separate TypeScript
+ * model of the specification.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -8,10 +11,18 @@ import { Pass } from '../../../../conformance/runner/validate/pass.ts';
 import { Search } from '../../../../conformance/runner/validate/search.ts';
 
 type State = { readonly x: Readonly<Record<string, number>>; readonly msgs: readonly string[] };
-type Label = { readonly action: string; readonly i: string; readonly n?: number; readonly m?: { readonly n: number } };
+type Label = {
+  readonly action: string;
+  readonly i: string;
+  readonly n?: number;
+  readonly m?: { readonly n: number };
+};
 type Line = Label & { readonly time: number; readonly x?: unknown };
 
-/** The guard of Reset. Only the first two are local, and the last two let a message take a step away. */
+/**
+ * The guard of Reset. Only the first two are local, and the last two let a message take a step
+ * away.
+ */
 const GUARDS: Record<string, (s: State, i: string) => boolean> = {
   'x[i] > 0': (s, i) => s.x[i] !== 0,
   '[from |-> i, n |-> 1] \\in msgs': (s, i) => s.msgs.includes(`${i}1`),
@@ -34,7 +45,11 @@ Next == \\E i \\in Node : Send(i) \\/ Take(i) \\/ Reset(i)
 Alone == \\A i, j \\in Node : x[i] = 1 /\\ x[j] = 1 => i = j
 ====`;
   const config = `INIT Init NEXT Next CONSTANT Node = {a, b, c} ${hasInvariant ? 'INVARIANT Alone' : ''}`;
-  return { spec: { path: 'Gossip.tla', text }, config: { path: 'Gossip.cfg', text: config }, read: () => undefined };
+  return {
+    spec: { path: 'Gossip.tla', text },
+    config: { path: 'Gossip.cfg', text: config },
+    read: () => undefined,
+  };
 }
 
 const NODES = ['a', 'b', 'c'];
@@ -63,11 +78,19 @@ function fits({ action, i, n, m, x }: Line, label: Label, to: State): boolean {
     [m, label.m],
     [x, typeof x === 'number' ? to.x[i] : to.x],
   ];
-  return action === label.action && pairs.every(([logged, real]) => logged === undefined || isDeepStrictEqual(logged, real));
+  return (
+    action === label.action &&
+    pairs.every(([logged, real]) => logged === undefined || isDeepStrictEqual(logged, real))
+  );
 }
 
 /** For each behaviour that explains all lines, whether it violates the invariant. */
-function violations(files: readonly (readonly Line[])[], skew: number, guard: string, hasInvariant: boolean): ReadonlySet<boolean> {
+function violations(
+  files: readonly (readonly Line[])[],
+  skew: number,
+  guard: string,
+  hasInvariant: boolean,
+): ReadonlySet<boolean> {
   const found = new Set<boolean>();
   const tried = new Set<string>();
   const visit = (s: State, left: typeof files, wasBad: boolean): void => {
@@ -92,7 +115,10 @@ const move = fc.record({
   pause: fc.nat(2),
   showsChoice: fc.boolean(),
   shows: fc.constantFrom('part', 'part', 'whole', 'nothing'),
-  fate: fc.oneof({ weight: 6, arbitrary: fc.constant('logged') }, fc.constantFrom('lost', 'wrong', 'reset')),
+  fate: fc.oneof(
+    { weight: 6, arbitrary: fc.constant('logged') },
+    fc.constantFrom('lost', 'wrong', 'reset'),
+  ),
 });
 
 const run = fc.record({
@@ -107,36 +133,62 @@ const run = fc.record({
 
 it('no search accepts or rejects wrongly, and together they decide as a search of all orders does', () => {
   const outcomes = new Set<string>();
-  const property = fc.property(run, ({ moves, clocks, skew, guard, hasInvariant, renews, width }) => {
-    let state = INITIAL;
-    let now = 0;
-    const lines = moves.flatMap(({ node, choice, pause, showsChoice, shows, fate }): readonly Line[] => {
-      const i = NODES[node] ?? '';
-      const steps = stepsOf(state, i, fate === 'reset' || GUARDS[guard]?.(state, i) === true);
-      const [label, to] = steps.at(fate === 'reset' ? -1 : choice % steps.length) ?? expect.unreachable();
-      state = to;
-      now += pause;
-      const x = fate === 'wrong' ? choice % 3 : { part: to.x[i], whole: to.x, nothing: undefined }[shows];
-      return fate === 'lost' ? [] : [{ ...(showsChoice ? label : { action: label.action, i }), x, time: now + (clocks[node] ?? 0) }];
-    });
-    const written = NODES.map((node) => lines.filter(({ i }) => i === node)).filter(({ length }) => length > 0);
-    fc.pre(written.length > 1);
-    const logs = written.map((own, f) => ({ name: `log${f}`, lines: own.map((line) => JSON.stringify(line)) }));
-    const files = filesOf(guard, hasInvariant);
-    const options = { skew, messageAge: 1, ...(renews === 0 && { garbage: 0 }) };
-    const verdictOf = (search: (pass: Pass) => { run(): void }) => {
-      const pass = new Pass(files, logs, options, () => false);
-      return pass.resultOf(() => search(pass).run()).verdict;
-    };
-    const found = violations(written, skew, guard, hasInvariant);
-    const expected = !found.has(false) ? 'unexplained' : found.has(true) ? 'incomplete' : 'explained';
-    const beam = verdictOf((pass) => new Search(pass, { width, keepsOrder: true }));
-    const apart = verdictOf((pass) => new ServersApart(pass));
-    expect(new OrdinaryLog(files, logs, 0, options).run().verdict).toBe(expected);
-    expect(['incomplete', found.has(false) && 'explained']).toContain(beam);
-    expect(['incomplete', found.size === 0 && 'unexplained']).toContain(apart);
-    outcomes.add(expected).add(`beam ${beam}`).add(`apart ${apart}`);
-  });
+  const property = fc.property(
+    run,
+    ({ moves, clocks, skew, guard, hasInvariant, renews, width }) => {
+      let state = INITIAL;
+      let now = 0;
+      const lines = moves.flatMap(
+        ({ node, choice, pause, showsChoice, shows, fate }): readonly Line[] => {
+          const i = NODES[node] ?? '';
+          const steps = stepsOf(state, i, fate === 'reset' || GUARDS[guard]?.(state, i) === true);
+          const [label, to] =
+            steps.at(fate === 'reset' ? -1 : choice % steps.length) ?? expect.unreachable();
+          state = to;
+          now += pause;
+          const x =
+            fate === 'wrong'
+              ? choice % 3
+              : { part: to.x[i], whole: to.x, nothing: undefined }[shows];
+          return fate === 'lost'
+            ? []
+            : [
+                {
+                  ...(showsChoice ? label : { action: label.action, i }),
+                  x,
+                  time: now + (clocks[node] ?? 0),
+                },
+              ];
+        },
+      );
+      const written = NODES.map((node) => lines.filter(({ i }) => i === node)).filter(
+        ({ length }) => length > 0,
+      );
+      fc.pre(written.length > 1);
+      const logs = written.map((own, f) => ({
+        name: `log${f}`,
+        lines: own.map((line) => JSON.stringify(line)),
+      }));
+      const files = filesOf(guard, hasInvariant);
+      const options = { skew, messageAge: 1, ...(renews === 0 && { garbage: 0 }) };
+      const verdictOf = (search: (pass: Pass) => { run(): void }) => {
+        const pass = new Pass(files, logs, options, () => false);
+        return pass.resultOf(() => search(pass).run()).verdict;
+      };
+      const found = violations(written, skew, guard, hasInvariant);
+      const expected = !found.has(false)
+        ? 'unexplained'
+        : found.has(true)
+          ? 'incomplete'
+          : 'explained';
+      const beam = verdictOf((pass) => new Search(pass, { width, keepsOrder: true }));
+      const apart = verdictOf((pass) => new ServersApart(pass));
+      expect(new OrdinaryLog(files, logs, 0, options).run().verdict).toBe(expected);
+      expect(['incomplete', found.has(false) && 'explained']).toContain(beam);
+      expect(['incomplete', found.size === 0 && 'unexplained']).toContain(apart);
+      outcomes.add(expected).add(`beam ${beam}`).add(`apart ${apart}`);
+    },
+  );
   fc.assert(property, { numRuns: 400 });
   expect(outcomes.size).toBe(7);
 });
@@ -161,7 +213,9 @@ it('a beam search keeps few messages in its states, and still finds the oldest o
     { action: 'Send', i: NODES[k % 2], n: k + 1 },
     { action: 'Take', i: NODES[1 - (k % 2)], m: { n: k + 1 } },
   ]);
-  const lines = [...rounds.flat(), { action: 'Take', i: 'c', x: 1 }].map((line) => JSON.stringify(line));
+  const lines = [...rounds.flat(), { action: 'Take', i: 'c', x: 1 }].map((line) =>
+    JSON.stringify(line),
+  );
   const pass = new Pass(filesOf('x[i] > 0', false), [{ name: 'log', lines }], {}, () => false);
   const after = pass.after.bind(pass);
   let scanned = 0;
@@ -169,6 +223,8 @@ it('a beam search keeps few messages in its states, and still finds the oldest o
     scanned += pass.evaluator.actions.model.heap.size(state[1] ?? 0);
     return after(entry, state);
   };
-  expect(pass.resultOf(() => new Search(pass, { width: 1, keepsOrder: true }).run()).verdict).toBe('explained');
+  expect(pass.resultOf(() => new Search(pass, { width: 1, keepsOrder: true }).run()).verdict).toBe(
+    'explained',
+  );
   expect(scanned / lines.length).toBeLessThan(250);
 });

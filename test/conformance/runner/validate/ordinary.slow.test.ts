@@ -1,4 +1,7 @@
-/** Compares the validation of generated ordinary logs with a search through a separate TypeScript model of the specification. */
+/**
+ * Compares the validation of generated ordinary logs with a search through a separate TypeScript
+ * model of the specification.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -23,28 +26,51 @@ Calm == ~(mode = 1 /\\ queue = {1, 2})
 Small == queue = {}
 ====`;
 
-type State = { readonly queue: readonly number[]; readonly holds: Readonly<Record<string, number>>; readonly mode: number };
+type State = {
+  readonly queue: readonly number[];
+  readonly holds: Readonly<Record<string, number>>;
+  readonly mode: number;
+};
 
 interface Step {
   readonly label: Fields;
   readonly to: State;
 }
 
-const INITIAL: readonly State[] = [0, 1].map((mode) => ({ queue: [], holds: { a: 0, b: 0 }, mode }));
+const INITIAL: readonly State[] = [0, 1].map((mode) => ({
+  queue: [],
+  holds: { a: 0, b: 0 },
+  mode,
+}));
 
 function stepsFrom(s: State): readonly Step[] {
   const steps: Step[] = [];
   for (const job of [1, 2])
-    if (!s.queue.includes(job)) steps.push({ label: { action: 'AddJob', job }, to: { ...s, queue: [...s.queue, job].sort() } });
+    if (!s.queue.includes(job))
+      steps.push({
+        label: { action: 'AddJob', job },
+        to: { ...s, queue: [...s.queue, job].sort() },
+      });
   for (const who of ['a', 'b']) {
-    const holding = (job: number): State => ({ ...s, holds: { ...s.holds, [who]: job }, queue: s.queue.filter((j) => j !== job) });
-    if (s.holds[who] === 0) for (const job of s.queue) steps.push({ label: { action: 'TakeJob', who, job }, to: holding(job) });
-    else for (const mode of [s.mode, (s.mode + 1) % 3]) steps.push({ label: { action: 'EndJob', who }, to: { ...holding(0), mode } });
+    const holding = (job: number): State => ({
+      ...s,
+      holds: { ...s.holds, [who]: job },
+      queue: s.queue.filter((j) => j !== job),
+    });
+    if (s.holds[who] === 0)
+      for (const job of s.queue)
+        steps.push({ label: { action: 'TakeJob', who, job }, to: holding(job) });
+    else
+      for (const mode of [s.mode, (s.mode + 1) % 3])
+        steps.push({ label: { action: 'EndJob', who }, to: { ...holding(0), mode } });
   }
   return steps;
 }
 
-/** Returns true if a behaviour explains all lines, and is or is not free of violations, as `wanted` asks. */
+/**
+ * Returns true if a behaviour explains all lines, and is or is not free of violations, as `wanted`
+ * asks.
+ */
 function isExplained(
   lines: readonly Fields[],
   unlogged: number,
@@ -61,7 +87,10 @@ function isExplained(
     tried.add(key);
     const fits = ({ label, to }: Step): boolean =>
       Object.entries({ ...label, ...to }).every(
-        ([name, x]) => line[name] === undefined || (line.action === undefined && name in label) || isDeepStrictEqual(line[name], x),
+        ([name, x]) =>
+          line[name] === undefined ||
+          (line.action === undefined && name in label) ||
+          isDeepStrictEqual(line[name], x),
       );
     const logged = [...stepsFrom(s), ...(line.action === undefined ? [{ label: {}, to: s }] : [])];
     return (
@@ -84,7 +113,9 @@ function oracle(lines: readonly Fields[], unlogged: number, hasInvariant: boolea
     if (!isExplained(events, unlogged, isBad, (wasBad) => !wasBad)) return `violated ${n}`;
   }
   const events = lines.filter(isEvent);
-  return events.length === 0 || isExplained(events, unlogged, isBad, (wasBad) => wasBad) ? 'incomplete' : 'explained';
+  return events.length === 0 || isExplained(events, unlogged, isBad, (wasBad) => wasBad)
+    ? 'incomplete'
+    : 'explained';
 }
 
 const NAMES = ['action', 'who', 'job', 'queue', 'holds', 'mode'];
@@ -94,14 +125,21 @@ const corruption = fc.constantFrom<Fields>(
   ...['a', 'b', 'c'].map((who) => ({ who })),
   ...[1, 2, '1', 2 ** 40].map((job) => ({ job })),
   ...[[], [1], [2], [1, 1], [1, 2]].map((queue) => ({ queue })),
-  ...[{}, { a: 0 }, { a: 0, b: 0 }, { a: 1, b: 0 }, { a: 0, b: 0, c: 0 }].map((holds) => ({ holds })),
+  ...[{}, { a: 0 }, { a: 0, b: 0 }, { a: 1, b: 0 }, { a: 0, b: 0, c: 0 }].map((holds) => ({
+    holds,
+  })),
   ...[0, 1, 2, null].map((mode) => ({ mode })),
 );
 
 const move = fc.record({
   choice: fc.nat(),
   shown: fc.subarray(NAMES),
-  fate: fc.oneof({ weight: 8, arbitrary: fc.constant('logged') }, fc.constant('lost'), fc.constant('repeated'), corruption),
+  fate: fc.oneof(
+    { weight: 8, arbitrary: fc.constant('logged') },
+    fc.constant('lost'),
+    fc.constant('repeated'),
+    corruption,
+  ),
 });
 
 const run = fc.record({
@@ -113,10 +151,24 @@ const run = fc.record({
   renews: fc.boolean(),
 });
 
-/** Writes a line as another program would: with nested fields, other spellings and sets in another order. */
+/**
+ * Writes a line as another program would: with nested fields, other spellings and sets in another
+ * order.
+ */
 function disguised({ action, who, job, queue, ...others }: Fields): Json {
-  const type = action === 'EndJob' ? 'done' : typeof action === 'string' ? action.replace('Job', '_job').toUpperCase() : undefined;
-  return JSON.parse(JSON.stringify({ event: { type, who, job }, 'q.items': Array.isArray(queue) ? queue.toReversed() : queue, ...others }));
+  const type =
+    action === 'EndJob'
+      ? 'done'
+      : typeof action === 'string'
+        ? action.replace('Job', '_job').toUpperCase()
+        : undefined;
+  return JSON.parse(
+    JSON.stringify({
+      event: { type, who, job },
+      'q.items': Array.isArray(queue) ? queue.toReversed() : queue,
+      ...others,
+    }),
+  );
 }
 
 /** A step of each action, whose label shows the action's parameters. */
@@ -126,30 +178,58 @@ const PATHS = { action: 'event.type', who: 'event.who', job: 'event.job', queue:
 
 it('the verdict and the first bad line of a generated log are the same as in a brute-force search', () => {
   const verdicts = new Set<string>();
-  const property = fc.property(run, ({ start, moves, unlogged, hasInvariant, isMapped, renews }) => {
-    let state = start;
-    const lines = moves.flatMap(({ choice, shown, fate }): readonly Fields[] => {
-      const steps = stepsFrom(state);
-      const { label, to } = steps[choice % steps.length] ?? expect.unreachable();
-      state = to;
-      const line = Object.fromEntries(Object.entries({ ...label, ...to }).filter(([name]) => shown.includes(name)));
-      if (typeof fate === 'object') return [{ ...line, ...fate }];
-      return fate === 'lost' ? [] : fate === 'repeated' ? [line, line] : [line];
-    });
-    // A mapped field that is never compared makes a pass incomplete, so only the fields in use are mapped.
-    const labelOf = (line: Fields): Fields => SAMPLES.find(({ label }) => label.action === line.action)?.label ?? {};
-    const isUsed = (name: string): boolean => lines.some((line) => name in line && (name === 'queue' || name in labelOf(line)));
-    const field = new Map(Object.entries(PATHS).filter(([name]) => isMapped && isUsed(name)));
-    const ignore = Object.values(PATHS).filter((path) => ![...field.values()].includes(path));
-    const options = { unlogged, field, ignore, action: new Map([['done', 'EndJob']]), ...(renews && { garbage: 0 }) };
-    const config = `SPECIFICATION Spec CONSTANT Worker = {a, b} CONSTRAINT Small ${hasInvariant ? 'INVARIANT Calm' : ''}`;
-    const files = { spec: { path: 'Pool.tla', text: POOL }, config: { path: 'Pool.cfg', text: config }, read: () => undefined };
-    const text = lines.map((line) => JSON.stringify(isMapped ? disguised({ ...line, ts: 1.7e18 }) : line));
-    const { verdict, at } = new OrdinaryLog(files, [{ name: 'log', lines: text }], 0, options).run();
-    const found = at === undefined ? verdict : `${at.violated === undefined ? verdict : 'violated'} ${at.line}`;
-    expect(found).toBe(oracle(lines, unlogged, hasInvariant));
-    verdicts.add(found.replace(/ .*/, ''));
-  });
+  const property = fc.property(
+    run,
+    ({ start, moves, unlogged, hasInvariant, isMapped, renews }) => {
+      let state = start;
+      const lines = moves.flatMap(({ choice, shown, fate }): readonly Fields[] => {
+        const steps = stepsFrom(state);
+        const { label, to } = steps[choice % steps.length] ?? expect.unreachable();
+        state = to;
+        const line = Object.fromEntries(
+          Object.entries({ ...label, ...to }).filter(([name]) => shown.includes(name)),
+        );
+        if (typeof fate === 'object') return [{ ...line, ...fate }];
+        return fate === 'lost' ? [] : fate === 'repeated' ? [line, line] : [line];
+      });
+      // A mapped field that is never compared makes a pass incomplete, so only the fields in use
+      // are mapped.
+      const labelOf = (line: Fields): Fields =>
+        SAMPLES.find(({ label }) => label.action === line.action)?.label ?? {};
+      const isUsed = (name: string): boolean =>
+        lines.some((line) => name in line && (name === 'queue' || name in labelOf(line)));
+      const field = new Map(Object.entries(PATHS).filter(([name]) => isMapped && isUsed(name)));
+      const ignore = Object.values(PATHS).filter((path) => ![...field.values()].includes(path));
+      const options = {
+        unlogged,
+        field,
+        ignore,
+        action: new Map([['done', 'EndJob']]),
+        ...(renews && { garbage: 0 }),
+      };
+      const config = `SPECIFICATION Spec CONSTANT Worker = {a, b} CONSTRAINT Small ${hasInvariant ? 'INVARIANT Calm' : ''}`;
+      const files = {
+        spec: { path: 'Pool.tla', text: POOL },
+        config: { path: 'Pool.cfg', text: config },
+        read: () => undefined,
+      };
+      const text = lines.map((line) =>
+        JSON.stringify(isMapped ? disguised({ ...line, ts: 1.7e18 }) : line),
+      );
+      const { verdict, at } = new OrdinaryLog(
+        files,
+        [{ name: 'log', lines: text }],
+        0,
+        options,
+      ).run();
+      const found =
+        at === undefined
+          ? verdict
+          : `${at.violated === undefined ? verdict : 'violated'} ${at.line}`;
+      expect(found).toBe(oracle(lines, unlogged, hasInvariant));
+      verdicts.add(found.replace(/ .*/, ''));
+    },
+  );
   fc.assert(property, { numRuns: 1000 });
   expect([...verdicts].sort()).toEqual(['explained', 'incomplete', 'unexplained', 'violated']);
 });

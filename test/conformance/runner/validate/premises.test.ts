@@ -1,13 +1,14 @@
 /**
- * Checks the premise of ADR 0017: actions read `msgs` only with \E, never test for an absent message, and only add messages. More messages therefore
- * never disable a step.
+ * Checks the premise of ADR 0017: actions read `msgs` only with \E, never test for an absent
+ * message, and only add messages. More messages therefore never disable a step.
  */
 import { describe, expect, it } from 'vitest';
 import { forEachChild, type OpSym, type X } from '../../../../conformance/checker/index.ts';
 import { loadModule } from '../../../../conformance/checker/published.ts';
 import { findModule } from '../../../../conformance/runner/project/spec-files.ts';
 
-const isMsgs = (x: X | undefined): boolean => x?.k === 'ref' && x.sym.k === 'var' && x.sym.name === 'msgs';
+const isMsgs = (x: X | undefined): boolean =>
+  x?.k === 'ref' && x.sym.k === 'var' && x.sym.name === 'msgs';
 const isNext = (x: X | undefined): boolean => x?.k === 'prim' && x.op === "'" && isMsgs(x.args[0]);
 
 /** The locations where a formula, or a definition that it calls, uses `msgs` in any other way. */
@@ -25,7 +26,9 @@ function misuses(x: X, positive: boolean, open: ReadonlySet<OpSym> = new Set()):
       return x.args.flatMap((y) => inside(y, positive && (x.op === '/\\' || x.op === '\\/')));
     }
     case 'quant': {
-      const sets = x.bounds.flatMap((bound) => (positive && x.q === 'E' && isMsgs(bound.set) ? [] : inside(bound.set, false)));
+      const sets = x.bounds.flatMap((bound) =>
+        positive && x.q === 'E' && isMsgs(bound.set) ? [] : inside(bound.set, false),
+      );
       return [...sets, ...inside(x.body, positive && x.q === 'E')];
     }
     case 'if':
@@ -46,7 +49,11 @@ function misuses(x: X, positive: boolean, open: ReadonlySet<OpSym> = new Set()):
   }
 }
 
-function definition(path: string, name: string, change: (text: string) => string = (text) => text): X {
+function definition(
+  path: string,
+  name: string,
+  change: (text: string) => string = (text) => text,
+): X {
   const { spec, read } = findModule(process.cwd(), path, {});
   const op = loadModule({ ...spec, text: change(spec.text) }, read).lookup(name);
   if (op?.k !== 'op' || op.body === undefined) throw new Error(`${path} has no ${name}`);
@@ -62,8 +69,16 @@ describe('the premises of validation', () => {
   );
 
   it.each([
-    ['asks whether a message is missing', '/\\ transferee[i] = Nil\n    /\\ LastIndex(i) < MaxIndex', '/\\ ~ \\E m \\in msgs : m.to = i'],
-    ['counts messages', '/\\ transferee[i] = Nil\n    /\\ LastIndex(i) < MaxIndex', '/\\ Cardinality(msgs) < 3'],
+    [
+      'asks whether a message is missing',
+      '/\\ transferee[i] = Nil\n    /\\ LastIndex(i) < MaxIndex',
+      '/\\ ~ \\E m \\in msgs : m.to = i',
+    ],
+    [
+      'counts messages',
+      '/\\ transferee[i] = Nil\n    /\\ LastIndex(i) < MaxIndex',
+      '/\\ Cardinality(msgs) < 3',
+    ],
     ['removes a message', "Send(m) == msgs' = msgs \\cup {m}", "Send(m) == msgs' = msgs \\ {m}"],
   ])(
     'a specification is flagged as unsuitable for log validation if it does more than add messages and look for them (an action %s)',

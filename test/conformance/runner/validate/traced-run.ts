@@ -8,7 +8,9 @@ import { CALM } from '../../../../src/node/server/simulation/network.ts';
 export type Logs = ReadonlyMap<string, readonly string[]>;
 
 /** Runs three servers of a protocol under the faults of a seed. */
-export async function tracedRun(options: Pick<RunOptions, 'protocol' | 'seed' | 'steps' | 'mix'>): Promise<Logs> {
+export async function tracedRun(
+  options: Pick<RunOptions, 'protocol' | 'seed' | 'steps' | 'mix'>,
+): Promise<Logs> {
   const logs = new Map<string, string[]>();
   const { violation } = await simulate({
     ...options,
@@ -25,11 +27,31 @@ export async function tracedRun(options: Pick<RunOptions, 'protocol' | 'seed' | 
   return logs;
 }
 
-/** Busy clients, leases, small snapshots and regular crashes, so that the logs have many kinds of lines whatever the order of events. */
+/**
+ * Busy clients, leases, small snapshots and regular crashes, so that the logs have many kinds of
+ * lines whatever the order of events.
+ */
 export const EVENTFUL: Partial<Mix> = {
   server: { ...mixOf(1, []).server, heartbeat: 50, election: 150, snapshotSize: 1000 },
-  plan: { ...planOf(1), kinds: ['crash'], conditions: CALM, latency: [0.1, 2], gap: 300, length: 100 },
+  plan: {
+    ...planOf(1),
+    kinds: ['crash'],
+    conditions: CALM,
+    latency: [0.1, 2],
+    gap: 300,
+    length: 100,
+  },
   leaders: { kinds: [], tenure: 0 },
   messages: { hold: 0, replay: 0 },
-  ...{ machine: undefined, leaseReads: true, pause: 100, padding: 0, changes: 0, spares: 0, operations: [], haste: 0, hasExpiry: false },
+  ...{
+    machine: undefined,
+    leaseReads: true,
+    pause: 100,
+    padding: 0,
+    changes: 0,
+    spares: 0,
+    operations: [],
+    haste: 0,
+    hasExpiry: false,
+  },
 };

@@ -4,13 +4,16 @@ import { drawn } from '../../../../conformance/runner/wide/drawn.ts';
 
 const lists = drawn((draw) => Array.from({ length: draw.below(40) }, () => draw.below(100)));
 
-test.each([1, 2, 3, 4, 5])('fast-check shrinks a drawn list to the one item that matters (seed %i)', (seed) => {
-  const { counterexample } = fc.check(
-    fc.property(lists, (list) => list.every((n) => n < 90)),
-    { seed },
-  );
-  expect(counterexample).toEqual([[90]]);
-});
+test.each([1, 2, 3, 4, 5])(
+  'fast-check shrinks a drawn list to the one item that matters (seed %i)',
+  (seed) => {
+    const { counterexample } = fc.check(
+      fc.property(lists, (list) => list.every((n) => n < 90)),
+      { seed },
+    );
+    expect(counterexample).toEqual([[90]]);
+  },
+);
 
 test('every choice is in its range, also while shrinking', () => {
   const pairs = drawn((draw) => {

@@ -1,7 +1,12 @@
 /** Far runs and generated states, for a user's binding. */
 import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
-import { asNames, type Binding, type Wide, type WideModel } from '../../../../conformance/runner/index.ts';
+import {
+  asNames,
+  type Binding,
+  type Wide,
+  type WideModel,
+} from '../../../../conformance/runner/index.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
 import { Folder } from '../../cli/support.ts';
 import { type Action, type Bugs, FILES, lose, mail, type State, sorted, voters } from './mail.ts';
@@ -20,8 +25,10 @@ const model = (more: Partial<WideModel> = {}): WideModel => ({
   far: FAR,
   ...more,
 });
-const check = (bugs: Bugs, wide: Wide<State, Action>) => expectLockstep(mail(bugs, wide), { root, model: 'wide' });
-const report = (checked: Promise<unknown>): Promise<string> => checked.then(() => 'passed').catch((error) => error.message);
+const check = (bugs: Bugs, wide: Wide<State, Action>) =>
+  expectLockstep(mail(bugs, wide), { root, model: 'wide' });
+const report = (checked: Promise<unknown>): Promise<string> =>
+  checked.then(() => 'passed').catch((error) => error.message);
 
 const AT_MOST_THREE: Bugs = { isMajority: (count, of) => 2 * count > Math.min(of, 5) };
 const AS_TEXT: Bugs = { isCurrent: (m, s) => String(m.round) >= String(s.round) };
@@ -35,18 +42,28 @@ describe('far runs', () => {
     expect(claim).toMatch(/Sizes reached: sets of \d\d \(msgs\) and numbers up to \d+ \(\w+\)/);
     expect(claim).toContain('Checked in the compared states: assumptions, invariant HasVoted');
     expect(proved).toBe(true);
-    expect(await check({}, { models: [model()] })).toMatchObject({ proved: false, claim: expect.stringMatching(/^TESTED /) });
+    expect(await check({}, { models: [model()] })).toMatchObject({
+      proved: false,
+      claim: expect.stringMatching(/^TESTED /),
+    });
   });
 
-  test.each([undefined, lose])('a bug that needs seven voters comes with the shortest run (lose: %o)', async (losing) => {
-    await expectLockstep(mail(AT_MOST_THREE), { root });
-    const wide = { models: [model()], ...(losing && { lose: losing }) };
-    expect(await report(check(AT_MOST_THREE, wide))).toMatch(/The code takes Close here.*The path there, 6 steps/s);
-  });
+  test.each([undefined, lose])(
+    'a bug that needs seven voters comes with the shortest run (lose: %o)',
+    async (losing) => {
+      await expectLockstep(mail(AT_MOST_THREE), { root });
+      const wide = { models: [model()], ...(losing && { lose: losing }) };
+      expect(await report(check(AT_MOST_THREE, wide))).toMatch(
+        /The code takes Close here.*The path there, 6 steps/s,
+      );
+    },
+  );
 
   test('a step that the code wrongly refuses is found', async () => {
     const bugs: Bugs = { isMajority: (count, of) => 2 * count > of + 2 * Number(of > 5) };
-    expect(await report(check(bugs, { models: [model()] }))).toMatch(/The specification takes Close here.*The path there, 8 steps/s);
+    expect(await report(check(bugs, { models: [model()] }))).toMatch(
+      /The specification takes Close here.*The path there, 8 steps/s,
+    );
   });
 
   test('runs leave the constraint behind', async () => {
@@ -56,16 +73,24 @@ describe('far runs', () => {
 
   test('an exception in the code is a difference', async () => {
     const isMajority = (count: number, of: number) => (count > 3 ? JSON.parse('') : 2 * count > of);
-    expect(await report(check({ isMajority }, { models: [model()] }))).toMatch(/The code raised an error in Close.*8 steps/s);
+    expect(await report(check({ isMajority }, { models: [model()] }))).toMatch(
+      /The code raised an error in Close.*8 steps/s,
+    );
   });
 
   test('a difference that needs a lost message has no path', async () => {
-    const bugs: Bugs = { isMajority: (count, of, s) => 2 * count > of && s.msgs.some(({ round }) => round === 1) };
-    expect(await report(check(bugs, { models: [model()], lose }))).toContain('In this state, which may be unreachable');
+    const bugs: Bugs = {
+      isMajority: (count, of, s) => 2 * count > of && s.msgs.some(({ round }) => round === 1),
+    };
+    expect(await report(check(bugs, { models: [model()], lose }))).toContain(
+      'In this state, which may be unreachable',
+    );
   });
 
   test('a wide model alone fails if it never takes an action', async () => {
-    expect(await report(check({}, { models: [model({ far: { count: 1, depth: 2 } })] }))).toMatch(/never taken.*Close/);
+    expect(await report(check({}, { models: [model({ far: { count: 1, depth: 2 } })] }))).toMatch(
+      /never taken.*Close/,
+    );
   });
 
   test('code that changes its input is refused, and not blamed for a difference', async () => {
@@ -74,21 +99,31 @@ describe('far runs', () => {
       ...binding,
       code(constant) {
         const code = binding.code(constant);
-        return { ...code, next: (s, a) => code.next(a.type === 'Close' ? Object.assign(s, { round: s.round + 1 }) : s, a) };
+        return {
+          ...code,
+          next: (s, a) =>
+            code.next(a.type === 'Close' ? Object.assign(s, { round: s.round + 1 }) : s, a),
+        };
       },
     };
-    expect(await report(expectLockstep(impure, { root, model: 'wide' }))).toContain('next changed the state that it was given');
+    expect(await report(expectLockstep(impure, { root, model: 'wide' }))).toContain(
+      'next changed the state that it was given',
+    );
   });
 });
 
 /** States whose messages are from about their round. */
 function states(all: readonly string[]): fc.Arbitrary<State> {
   const message = fc.record({ from: fc.constantFrom(...all), age: fc.nat(2) });
-  return fc.tuple(fc.integer({ min: 1, max: 1000 }), fc.subarray([...all]), fc.array(message)).map(([round, counted, sent]) => ({
-    round,
-    counted,
-    msgs: sorted(sent.map(({ from, age }) => ({ type: 'vote', from, round: round - age }) as const)),
-  }));
+  return fc
+    .tuple(fc.integer({ min: 1, max: 1000 }), fc.subarray([...all]), fc.array(message))
+    .map(([round, counted, sent]) => ({
+      round,
+      counted,
+      msgs: sorted(
+        sent.map(({ from, age }) => ({ type: 'vote', from, round: round - age }) as const),
+      ),
+    }));
 }
 
 describe('generated states', () => {
@@ -106,35 +141,57 @@ describe('generated states', () => {
 
   test("a user's arbitrary is shrunk to a small state and one step", async () => {
     const text = await report(check(AT_MOST_THREE, generated()));
-    expect(text).toMatch(/In this state, which may be unreachable:\n +round += 1\n +counted = \{v\d, v\d, v\d\}\n +msgs += \{\}/);
+    expect(text).toMatch(
+      /In this state, which may be unreachable:\n +round += 1\n +counted = \{v\d, v\d, v\d\}\n +msgs += \{\}/,
+    );
   });
 
   test('a function of choices is shrunk too', async () => {
     const wide: Wide<State, Action> = {
       ...generated(),
       states: ({ constant, drawn }) =>
-        drawn((draw) => ({ round: 1 + draw.below(500), counted: asNames(constant('Voter')).filter(() => draw.oneIn(2)), msgs: [] })),
+        drawn((draw) => ({
+          round: 1 + draw.below(500),
+          counted: asNames(constant('Voter')).filter(() => draw.oneIn(2)),
+          msgs: [],
+        })),
     };
-    expect(await report(check(AT_MOST_THREE, wide))).toMatch(/round += 1\n +counted = \{v\d, v\d, v\d\}/);
+    expect(await report(check(AT_MOST_THREE, wide))).toMatch(
+      /round += 1\n +counted = \{v\d, v\d, v\d\}/,
+    );
   });
 
   test('a state in which the specification is undefined is never skipped in silence', async () => {
-    const wide: Wide<State, Action> = { ...generated(), states: ({ constant }) => states(asNames(constant('Voter'))).map(zeroSometimes) };
+    const wide: Wide<State, Action> = {
+      ...generated(),
+      states: ({ constant }) => states(asNames(constant('Voter'))).map(zeroSometimes),
+    };
     const zeroSometimes = (s: State): State => (s.round % 5 === 0 ? { ...s, round: 0 } : s);
     expect(await report(check({}, wide))).toMatch(/\d+ states could not be compared: .*Mail.tla:9/);
     expect(await report(check(AT_MOST_THREE, wide))).toContain('The code takes Close here');
   });
 
   test('an exception in the generator is not a pass', async () => {
-    const wide: Wide<State, Action> = { ...generated(), states: ({ drawn }) => drawn((draw) => draw.pick([])) };
-    expect(await report(check({}, wide))).toMatch(/wide.states failed: pick needs at least one item/);
+    const wide: Wide<State, Action> = {
+      ...generated(),
+      states: ({ drawn }) => drawn((draw) => draw.pick([])),
+    };
+    expect(await report(check({}, wide))).toMatch(
+      /wide.states failed: pick needs at least one item/,
+    );
   });
 });
 
 test.each([
   [{ models: [] }, 'wide.models must be an array with at least one model'],
-  [{ models: [model()], state: () => undefined }, 'wide.state is not a field of this binding; did you mean states?'],
-  [{ models: [{ ...model(), constant: [] }] }, 'constant is not a field of this binding; did you mean constants?'],
+  [
+    { models: [model()], state: () => undefined },
+    'wide.state is not a field of this binding; did you mean states?',
+  ],
+  [
+    { models: [{ ...model(), constant: [] }] },
+    'constant is not a field of this binding; did you mean constants?',
+  ],
   [{ models: [model(), model({ name: 'default' })] }, 'two models are named default'],
   [{ models: [{ ...model(), far: { runs: 3, depth: 5 } }] }, 'far.count is missing'],
   [
@@ -142,7 +199,10 @@ test.each([
     'A wide model sets Voters, but module Mail has no such constant; did you mean Voter?',
   ],
   [{ models: [model({ constants: ['Voter'] })] }, 'A constant of a wide model needs NAME=VALUE'],
-  [{ models: [model({ constants: ['Voter = {}'], far: { count: 1, depth: 1 } })] }, 'does not hold'],
+  [
+    { models: [model({ constants: ['Voter = {}'], far: { count: 1, depth: 1 } })] },
+    'does not hold',
+  ],
   [{ models: [model({ generated: 5 })] }, 'the binding has no wide.states'],
   [{ models: [model()], states: () => [] }, 'wide.states must return a fast-check arbitrary'],
   [{ models: [model({ far: NO_RUNS })] }, 'no step was compared'],

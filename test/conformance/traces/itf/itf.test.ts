@@ -1,8 +1,23 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Heap, TlaError } from '../../../../conformance/checker/published.ts';
-import { decodeValue, encodeValue, KnownTexts, parseJson, readItfTrace, writeItfTrace } from '../../../../conformance/traces/itf/index.ts';
-import { anyTree, build, fnOf, messageOf, recOf, seqOf, setOf } from '../../checker/values/support.ts';
+import {
+  decodeValue,
+  encodeValue,
+  KnownTexts,
+  parseJson,
+  readItfTrace,
+  writeItfTrace,
+} from '../../../../conformance/traces/itf/index.ts';
+import {
+  anyTree,
+  build,
+  fnOf,
+  messageOf,
+  recOf,
+  seqOf,
+  setOf,
+} from '../../checker/values/support.ts';
 
 const MODEL_VALUES = new Set(['n1', 'n2', 'n3', 'v_1', 'v_2']);
 
@@ -44,7 +59,10 @@ describe('values', () => {
     ['{"a":true,"b":{"#set":[]}}', (h) => recOf(h, { a: 2, b: h.emptySet })],
     ['{"#map":[["#a",true]]}', (h) => recOf(h, { '#a': 2 })],
     ['{"__proto__":true}', (h) => fnOf(h, [[h.str('__proto__'), 2]])],
-    ['{"tag":"Some","value":{"#bigint":"1"}}', (h) => recOf(h, { tag: h.str('Some'), value: h.int(1) })],
+    [
+      '{"tag":"Some","value":{"#bigint":"1"}}',
+      (h) => recOf(h, { tag: h.str('Some'), value: h.int(1) }),
+    ],
   ];
   test.each(forms)(
     "a TLA+ value is encoded as the JSON that Apalache's trace format prescribes, and decodes to the same value (%s)",
@@ -81,7 +99,9 @@ describe('values', () => {
 
   test('the infinite set Nat is written to an ITF trace as {"#unserializable": "Nat"}', () => {
     const h = new Heap();
-    expect(encodeValue(h, h.subsetOf(h.interval(1, 1)))).toEqual({ '#set': [{ '#set': [] }, { '#set': [{ '#bigint': '1' }] }] });
+    expect(encodeValue(h, h.subsetOf(h.interval(1, 1)))).toEqual({
+      '#set': [{ '#set': [] }, { '#set': [{ '#bigint': '1' }] }],
+    });
     expect(encodeValue(h, h.nat)).toEqual({ '#unserializable': 'Nat' });
   });
 });
@@ -112,16 +132,27 @@ describe('traces', () => {
   test('a random trace keeps its states, actions and loop when it is written as ITF and read back', () => {
     fc.assert(
       fc.property(
-        fc.array(fc.tuple(anyTree, anyTree, fc.array(anyTree, { maxLength: 2 })), { minLength: 1, maxLength: 4 }),
+        fc.array(fc.tuple(anyTree, anyTree, fc.array(anyTree, { maxLength: 2 })), {
+          minLength: 1,
+          maxLength: 4,
+        }),
         fc.nat(),
         (rows, n) => {
           const h = new Heap();
           const states = rows.map(([x, y, parameters], index) => ({
             index,
-            action: index === 0 ? undefined : { name: 'Next', parameters: parameters.map((p) => build(h, p)) },
+            action:
+              index === 0
+                ? undefined
+                : { name: 'Next', parameters: parameters.map((p) => build(h, p)) },
             values: [build(h, x), build(h, y)],
           }));
-          const trace = { vars: ['x', 'y'], states, loop: n % 2 === 0 ? undefined : n % rows.length, description: 'a test' };
+          const trace = {
+            vars: ['x', 'y'],
+            states,
+            loop: n % 2 === 0 ? undefined : n % rows.length,
+            description: 'a test',
+          };
           const text = writeItfTrace(trace, h);
           expect(readItfTrace(text, h, { modelValues: MODEL_VALUES })).toEqual(trace);
           expect(text.endsWith('}\n')).toBe(true);
@@ -153,8 +184,14 @@ describe('traces', () => {
   const states = (text: string): string => `{"vars":["x"],\n "states":[${text}]}`;
   const wrong: readonly [string, string][] = [
     ['', 'f:1:1: the file is empty'],
-    ['{"vars":["x"],\n "states":[{"x":', 'f:2:17: the file ends where a value is expected; it may be truncated'],
-    ['{"vars":["x"],\n "states":[{"x":"a', 'f:2:17: this string is not closed; the file may be truncated'],
+    [
+      '{"vars":["x"],\n "states":[{"x":',
+      'f:2:17: the file ends where a value is expected; it may be truncated',
+    ],
+    [
+      '{"vars":["x"],\n "states":[{"x":"a',
+      'f:2:17: this string is not closed; the file may be truncated',
+    ],
     ['{"vars":["x"]', 'f:1:14: the file ends where "," or "}" is expected; it may be truncated'],
     ['{"vars":["x"] "states"}', 'f:1:15: unexpected "\\"" where "," or "}" is expected'],
     ['{vars}', 'f:1:2: unexpected "v" where a quoted key is expected'],
@@ -171,8 +208,14 @@ describe('traces', () => {
     [states('{"x":null}'), 'f:2:17: null is not a TLA+ value'],
     [states('{"x":1.5}'), 'f:2:17: 1.5 is not an integer'],
     [states('{"x":{"#bigint":"12a"}}'), 'f:2:28: 12a is not an integer'],
-    [states('{"x":4294967296}'), "f:2:17: the integer 4294967296 does not fit into 32 bits, TLC's range"],
-    [states('{"x":{"#unserializable":"Nat"}}'), 'f:2:36: a value that the writer of the trace could not serialize ("#unserializable")'],
+    [
+      states('{"x":4294967296}'),
+      "f:2:17: the integer 4294967296 does not fit into 32 bits, TLC's range",
+    ],
+    [
+      states('{"x":{"#unserializable":"Nat"}}'),
+      'f:2:36: a value that the writer of the trace could not serialize ("#unserializable")',
+    ],
     [states('{"x":{"#foo":1}}'), 'f:2:25: "#foo" is not a form of the Informal Trace Format'],
     [states('{"x":{"#set":[],"a":1}}'), 'f:2:17: "#set" must be the only key of its object'],
     [states('{"x":{"#set":1}}'), 'f:2:25: "#set" needs an array'],
@@ -181,31 +224,46 @@ describe('traces', () => {
     [states('{"x":{"#set":[1,"a"]}}'), 'f:2:17: state 1, variable x: Cannot compare "a" with 1'],
     [states('{"#meta":1,"x":1}'), 'f:2:21: "#meta" of state 1 must be an object'],
     [states('{"#meta":{"action":{}},"x":1}'), 'f:2:31: "name" is missing'],
-    ['{"vars":["x"],"states":[{"x":1}],"loop":1}', 'f:1:41: "loop" must be the index of a state, 0 to 0'],
+    [
+      '{"vars":["x"],"states":[{"x":1}],"loop":1}',
+      'f:1:41: "loop" must be the index of a state, 0 to 0',
+    ],
     [`{"vars":["x"],"states":[{"x":${'['.repeat(600)}`, 'f:1:530: nested deeper than 500 levels'],
     ['{"vars":["\\q"]}', 'f:1:11: invalid escape in a string'],
   ];
-  test.each(wrong)('the ITF codec rejects invalid ITF with its line and column: %s', (text, message) => {
-    const h = new Heap();
-    expect(messageOf(() => readItfTrace(text, h, { path: 'f' }))).toBe(message);
-    try {
-      readItfTrace(text, h);
-    } catch (error) {
-      expect(error).toBeInstanceOf(TlaError);
-      expect(error).toMatchObject({ errorClass: 'usage' });
-    }
-    expect(h.sp).toBe(0);
-  });
+  test.each(wrong)(
+    'the ITF codec rejects invalid ITF with its line and column: %s',
+    (text, message) => {
+      const h = new Heap();
+      expect(messageOf(() => readItfTrace(text, h, { path: 'f' }))).toBe(message);
+      try {
+        readItfTrace(text, h);
+      } catch (error) {
+        expect(error).toBeInstanceOf(TlaError);
+        expect(error).toMatchObject({ errorClass: 'usage' });
+      }
+      expect(h.sp).toBe(0);
+    },
+  );
 
   test('an ITF trace that is cut off at any position is rejected', () => {
     for (let end = 0; end < APALACHE.length; end++) {
-      expect(() => readItfTrace(APALACHE.slice(0, end), new Heap(), { path: 'f' })).toThrow(/^f:\d+:\d+: /);
+      expect(() => readItfTrace(APALACHE.slice(0, end), new Heap(), { path: 'f' })).toThrow(
+        /^f:\d+:\d+: /,
+      );
     }
   });
 
   test('writing an ITF trace throws an error if a state has no value for one of the variables', () => {
-    const trace = { vars: ['x'], states: [{ index: 0, action: undefined, values: [] }], loop: undefined, description: undefined };
-    expect(() => writeItfTrace(trace, new Heap())).toThrow('State 0 of the trace has no value for x.');
+    const trace = {
+      vars: ['x'],
+      states: [{ index: 0, action: undefined, values: [] }],
+      loop: undefined,
+      description: undefined,
+    };
+    expect(() => writeItfTrace(trace, new Heap())).toThrow(
+      'State 0 of the trace has no value for x.',
+    );
   });
 
   test('parseJson accepts the same inputs as JSON.parse', () => {
@@ -216,7 +274,9 @@ describe('traces', () => {
     );
     fc.assert(
       fc.property(fc.string({ unit: fc.constantFrom(...'{}[]",:1-.e0 \\utrue') }), (text) => {
-        expect(messageOf(() => parseJson(text, 'f')) === undefined).toBe(messageOf(() => JSON.parse(text)) === undefined);
+        expect(messageOf(() => parseJson(text, 'f')) === undefined).toBe(
+          messageOf(() => JSON.parse(text)) === undefined,
+        );
       }),
       { numRuns: 1000 },
     );
@@ -224,9 +284,21 @@ describe('traces', () => {
 
   test.each<readonly [type: string, written: string, value: string]>([
     ['Some(Int) | None(Str)', '{"tag":"Some","value":{"#bigint":"1"}}', '[Some |-> 1]'],
-    ['Set(Some(Int) | rest)', '{"#set":[{"tag":"Other","value":{"tag":"a","value":1}}]}', '{[Other |-> [tag |-> "a", value |-> 1]]}'],
-    ['Seq(A(<<Int, B(Bool)>>))', '[{"tag":"A","value":{"#tup":[1,{"tag":"B","value":true}]}}]', '<<[A |-> <<1, [B |-> TRUE]>>]>>'],
-    ['A(Int) -> A(Int)', '{"#map":[[{"tag":"A","value":0},{"tag":"A","value":1}]]}', '([A |-> 0] :> [A |-> 1])'],
+    [
+      'Set(Some(Int) | rest)',
+      '{"#set":[{"tag":"Other","value":{"tag":"a","value":1}}]}',
+      '{[Other |-> [tag |-> "a", value |-> 1]]}',
+    ],
+    [
+      'Seq(A(<<Int, B(Bool)>>))',
+      '[{"tag":"A","value":{"#tup":[1,{"tag":"B","value":true}]}}]',
+      '<<[A |-> <<1, [B |-> TRUE]>>]>>',
+    ],
+    [
+      'A(Int) -> A(Int)',
+      '{"#map":[[{"tag":"A","value":0},{"tag":"A","value":1}]]}',
+      '([A |-> 0] :> [A |-> 1])',
+    ],
     ['Str -> { x: A(Int) }', '{"k":{"x":{"tag":"A","value":0}}}', '[k |-> [x |-> [A |-> 0]]]'],
     // A record that only looks like a variant.
     ['{ tag: Str, value: Int }', '{"tag":"Some","value":1}', '[tag |-> "Some", value |-> 1]'],
@@ -238,9 +310,13 @@ describe('traces', () => {
       const meta = JSON.stringify({ varTypes: { x: type } });
       const texts = new KnownTexts();
       const plain = readItfTrace(`{"vars":["x"],"states":[{"x":${written}}]}`, h, { texts });
-      const typed = readItfTrace(`{"#meta":${meta},"vars":["x"],"states":[{"x":${written}}]}`, h, { texts });
+      const typed = readItfTrace(`{"#meta":${meta},"vars":["x"],"states":[{"x":${written}}]}`, h, {
+        texts,
+      });
       expect(h.toText(typed.states[0]?.values[0] ?? 0)).toBe(value);
-      expect(typed.states[0]?.values[0] === plain.states[0]?.values[0]).toBe(value.includes('tag |-> "Some"'));
+      expect(typed.states[0]?.values[0] === plain.states[0]?.values[0]).toBe(
+        value.includes('tag |-> "Some"'),
+      );
     },
   );
 });

@@ -16,7 +16,8 @@ EXTENDS Toy
 CONSTANTS Start, n1
 DeepInit == count = [n \\in Node |-> IF n = n1 THEN 2 ELSE 0] /\\ msgs = {}
 ====`,
-  'spec/Deep.cfg': 'CONSTANTS Node = {n1, n2} Max = 2 n1 = n1 Start = "full"\nINIT DeepInit\nNEXT Next\n',
+  'spec/Deep.cfg':
+    'CONSTANTS Node = {n1, n2} Max = 2 n1 = n1 Start = "full"\nINIT DeepInit\nNEXT Next\n',
 });
 const root = folder.path;
 
@@ -43,7 +44,9 @@ describe('default walks', () => {
   });
 
   test('the random walks of `lockstep conform` find a bug that was planted in the code', async () => {
-    const plant: Plant = { next: (s, a) => (a.type === 'Lose' && s.msgs.length === 2 ? undefined : next(s, a)) };
+    const plant: Plant = {
+      next: (s, a) => (a.type === 'Lose' && s.msgs.length === 2 ? undefined : next(s, a)),
+    };
     await expect(check([walked()], plant)).rejects.toThrow(/The specification takes Lose/);
   });
 
@@ -55,7 +58,10 @@ describe('default walks', () => {
         return next(s, a);
       };
       const model = { ...walked(), walks: { count: 30, depth: 8, rare } };
-      await expectLockstep({ ...toyBinding({ next: counting }), models: [model] }, { root, coverage: 'none' });
+      await expectLockstep(
+        { ...toyBinding({ next: counting }), models: [model] },
+        { root, coverage: 'none' },
+      );
       return seen;
     };
     expect(4 * (await statesWithMessages(['Announce']))).toBeLessThan(await statesWithMessages());
@@ -75,11 +81,15 @@ describe('a deep model', () => {
   });
 
   test("a conformance check fails if the actions listed to set up the code do not bring it to the specification's initial state", async () => {
-    await expect(check([{ type: 'Increment', n: 'n1' }])).rejects.toThrow(/initial state that the specification lacks/);
+    await expect(check([{ type: 'Increment', n: 'n1' }])).rejects.toThrow(
+      /initial state that the specification lacks/,
+    );
   });
 
   test('a model fails if one of its scripted setup steps is disabled or repeats for ever', async () => {
     await expect(check([{ type: 'Reset' }])).rejects.toThrow(/step 1 of the run is not enabled/);
-    await expect(check([[{ type: 'Increment' }, { type: 'Reset' }]])).rejects.toThrow(/step 1 of the run does not end/);
+    await expect(check([[{ type: 'Increment' }, { type: 'Reset' }]])).rejects.toThrow(
+      /step 1 of the run does not end/,
+    );
   });
 });

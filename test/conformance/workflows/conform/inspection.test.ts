@@ -30,7 +30,10 @@ const pure = (add: (x: number, n: number) => number) =>
     spec: 'M.tla',
     models: [{ name: 'default', config: 'M.cfg', size: 'default' }],
     code: () => ({ init: () => [0], actions, next: (x, { n }) => (x < 2 ? add(x, n) : undefined) }),
-    refinement: (t) => ({ variables: { x: (x) => t.int(x) }, actions: { Add: () => [{ name: 'Add', parameters: [] }] } }),
+    refinement: (t) => ({
+      variables: { x: (x) => t.int(x) },
+      actions: { Add: () => [{ name: 'Add', parameters: [] }] },
+    }),
     source: (name) => ({ file: '', name }),
   });
 const live = liveBinding({
@@ -65,7 +68,9 @@ describe.each([
   test("conform's result says which of the configured properties it checked and which it did not", async () => {
     write('INVARIANT Natural PROPERTY Rising Ends');
     const { claim, proved } = await expectLockstep(binding, { root, ...options });
-    expect(claim).toContain('states: invariant Natural, property Rising. Not checked (use `lockstep check`): property Ends, deadlock.');
+    expect(claim).toContain(
+      'states: invariant Natural, property Rising. Not checked (use `lockstep check`): property Ends, deadlock.',
+    );
     expect(proved).toBe(!('walks' in options));
   });
 });
@@ -86,7 +91,9 @@ test('the verdict is "tested", not "proved", if the code reaches the right next 
     pure((x, n) => x + 3 - n),
     { root },
   );
-  expect(claim).toMatch(/^TESTED .* Add\(1\) has the result that Add gives for another n.* compared as a set, not per choice: Add\./);
+  expect(claim).toMatch(
+    /^TESTED .* Add\(1\) has the result that Add gives for another n.* compared as a set, not per choice: Add\./,
+  );
 });
 
 test('`lockstep conform` exits with 12 for a violated invariant and with 10 for a false ASSUME', async () => {
@@ -95,13 +102,20 @@ test('`lockstep conform` exits with 12 for a violated invariant and with 10 for 
 export const m = liveBinding({ spec: 'M.tla', create: () => ({ x: 0 }), act: (s) => s.x < 2 && (s.x += s.x + 1), read: (s) => s });`,
   });
   write('INVARIANT Small');
-  expect(await folder.run(['conform'])).toMatchObject({ code: 12, out: expect.stringContaining('VIOLATED M/default: invariant Small') });
+  expect(await folder.run(['conform'])).toMatchObject({
+    code: 12,
+    out: expect.stringContaining('VIOLATED M/default: invariant Small'),
+  });
   expect(JSON.parse((await folder.run(['conform', '--json'])).out)).toMatchObject({
     verdict: 'incomplete',
-    models: [{ complete: false, violation: { kind: 'invariant', name: 'Small', path: ['Add', 'Add'] } }],
+    models: [
+      { complete: false, violation: { kind: 'invariant', name: 'Small', path: ['Add', 'Add'] } },
+    ],
   });
   write('INVARIANT Natural');
-  expect((await folder.run(['conform'])).out).toContain('the properties in states that only the specification reaches');
+  expect((await folder.run(['conform'])).out).toContain(
+    'the properties in states that only the specification reaches',
+  );
   write('', 'ASSUME 1 > 2');
   expect((await folder.run(['conform'])).code).toBe(10);
 });

@@ -17,7 +17,14 @@ const trace = readFileSync(new URL('../../traces/tlc/output.txt', import.meta.ur
 folder.write(Object.fromEntries(files.map((file) => [file, trace])));
 
 const task = { mode: 'replay', files, leftOut: [], config: undefined } as const;
-const job = { argument: 'paxos', model: 'small', task, coverage: false, cwd: folder.path, colors: false };
+const job = {
+  argument: 'paxos',
+  model: 'small',
+  task,
+  coverage: false,
+  cwd: folder.path,
+  colors: false,
+};
 const observer = { soFar() {}, warn() {}, outOfMemory() {}, interrupted: () => false };
 
 const told = (reports: readonly ModelReport[] = []): unknown =>
@@ -30,11 +37,16 @@ test('while traces are still being replayed on the code, the report of the resul
   expect(told(found)).toEqual([[101, 'identical', undefined]]);
 });
 
-test.each([0, 2])('a replay that is interrupted after %i of its traces is reported as incomplete', async (most) => {
-  let asked = 0;
-  const few = { ...job, task: { ...task, files: files.slice(0, 3) } };
-  expect(told(await replayAll(few, 1, { ...observer, interrupted: () => ++asked > most }))).toEqual([[most, 'incomplete', 'interrupted']]);
-});
+test.each([0, 2])(
+  'a replay that is interrupted after %i of its traces is reported as incomplete',
+  async (most) => {
+    let asked = 0;
+    const few = { ...job, task: { ...task, files: files.slice(0, 3) } };
+    expect(
+      told(await replayAll(few, 1, { ...observer, interrupted: () => ++asked > most })),
+    ).toEqual([[most, 'incomplete', 'interrupted']]);
+  },
+);
 
 test('after an interrupt, a model that never started is reported as incomplete, even if all started models finished', async () => {
   folder.write({
@@ -53,15 +65,30 @@ test('after an interrupt, a model that never started is reported as incomplete, 
       };
       export const one = { ...binding, open: (use) => use(binding) };`,
   });
-  const search = { ...job, argument: 'one.mjs', model: undefined, task: { mode: 'exhaustive', maxStates: undefined } } as const;
+  const search = {
+    ...job,
+    argument: 'one.mjs',
+    model: undefined,
+    task: { mode: 'exhaustive', maxStates: undefined },
+  } as const;
   const jobs = ['a', 'b', 'c'].map((name, index) => ({ ...search, name, index }));
-  const options = { catalogue: await catalogueFor('one.mjs', folder.path), workers: 2, traceOut: undefined };
+  const options = {
+    catalogue: await catalogueFor('one.mjs', folder.path),
+    workers: 2,
+    traceOut: undefined,
+  };
   const reports = await compareAll(jobs, options, { ...observer, interrupted: () => true });
-  expect(reports.map(({ result }) => result.verdict)).toEqual(['identical', 'identical', 'incomplete']);
+  expect(reports.map(({ result }) => result.verdict)).toEqual([
+    'identical',
+    'identical',
+    'incomplete',
+  ]);
 });
 
 test('when two conformance reports are merged, a warning that the code omits a choice that the specification allows is kept', () => {
   const plain = emptyReport('lock', '');
   const choices = [{ action: 'Grant', count: 1, example: 'holder = c2' }];
-  expect(byModel([plain, { ...plain, result: { ...plain.result, choices } }])).toMatchObject([{ result: { choices } }]);
+  expect(byModel([plain, { ...plain, result: { ...plain.result, choices } }])).toMatchObject([
+    { result: { choices } },
+  ]);
 });

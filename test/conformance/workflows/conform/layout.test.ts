@@ -1,4 +1,7 @@
-/** `conform` guesses the layout of states, and caches fingerprints by value. Neither may change a count or hide a bug. */
+/**
+ * `conform` guesses the layout of states, and caches fingerprints by value. Neither may change a
+ * count or hide a bug.
+ */
 import { describe, expect, test } from 'vitest';
 import { initialLayout, type Model } from '../../../../conformance/checker/index.ts';
 import { loadModel } from '../../../../conformance/checker/published.ts';
@@ -16,16 +19,30 @@ Init == ${init}
 Next == /\\ x < 4 /\\ x' = x + 1 /\\ y' = y - 1 /\\ sent' = sent \\cup {[n |-> x]}
         /\\ grows' = [k \\in 0 .. (x \\div 2) |-> 0] /\\ UNCHANGED fixed
 ====`;
-  return loadModel({ path: 'M.tla', text }, { path: 'M.cfg', text: 'INIT Init NEXT Next' }, () => undefined);
+  return loadModel(
+    { path: 'M.tla', text },
+    { path: 'M.cfg', text: 'INIT Init NEXT Next' },
+    () => undefined,
+  );
 }
 
 type State = Readonly<Record<'x' | 'y', number> & Record<'sent' | 'grows' | 'fixed', number[]>>;
 type Change = (to: State, from: State) => State;
 
 /** Checks correct code, except that `change` replaces the result of its last step. */
-function resultOf(relation: Relation, task: Exclude<Search, Widening>, change: Change): LockstepResult {
+function resultOf(
+  relation: Relation,
+  task: Exclude<Search, Widening>,
+  change: Change,
+): LockstepResult {
   const next = (s: State): State | undefined => {
-    const to = { ...s, x: s.x + 1, y: s.y - 1, sent: [...s.sent, s.x], grows: s.x < 2 ? [0] : [0, 1] };
+    const to = {
+      ...s,
+      x: s.x + 1,
+      y: s.y - 1,
+      sent: [...s.sent, s.x],
+      grows: s.x < 2 ? [0] : [0, 1],
+    };
     return s.x < 3 ? to : s.x === 3 ? change(to, s) : undefined;
   };
   const binding: Binding<State, { readonly type: 'Next' }> = {
@@ -33,7 +50,11 @@ function resultOf(relation: Relation, task: Exclude<Search, Widening>, change: C
     spec: 'M.tla',
     relation,
     models: [],
-    code: () => ({ init: () => [{ x: 0, y: 4, sent: [], grows: [0], fixed: [0] }], actions: () => [{ type: 'Next' }], next }),
+    code: () => ({
+      init: () => [{ x: 0, y: 4, sent: [], grows: [0], fixed: [0] }],
+      actions: () => [{ type: 'Next' }],
+      next,
+    }),
     refinement: (t) => ({
       variables: {
         x: (s) => t.int(s.x),
@@ -46,12 +67,21 @@ function resultOf(relation: Relation, task: Exclude<Search, Widening>, change: C
     }),
     source: (name) => ({ file: '', name }),
   };
-  const options = { task, coverage: false, states: 0, isShipped: false, audit: 'all', onProgress() {}, onWarning() {} } as const;
+  const options = {
+    task,
+    coverage: false,
+    states: 0,
+    isShipped: false,
+    audit: 'all',
+    onProgress() {},
+    onWarning() {},
+  } as const;
   return new ModelRun(modelOf(), options).pure(binding);
 }
 
 test('the guess splits sets and functions, unless Init fails', () => {
-  const kinds = (init: string): string => String(initialLayout(modelOf(init)).shapes.map(({ k }) => k));
+  const kinds = (init: string): string =>
+    String(initialLayout(modelOf(init)).shapes.map(({ k }) => k));
   expect(kinds(INIT)).toBe('atom,atom,set,fn,fn');
   expect(kinds(`${INIT} /\\ fixed[1] = 0`)).toBe('atom,atom,atom,atom,atom');
 });
@@ -63,7 +93,11 @@ describe.each<[Relation, Exclude<Search, Widening>]>([
   ['refines', { mode: 'simulate', walks: 1, depth: 9, seed: 1 }],
 ])('%s, %j', (relation, task) => {
   test('correct code passes, although a function outgrows the guess', () => {
-    expect(resultOf(relation, task, (to) => to)).toMatchObject({ verdict: 'identical', states: 5, transitions: 4 });
+    expect(resultOf(relation, task, (to) => to)).toMatchObject({
+      verdict: 'identical',
+      states: 5,
+      transitions: 4,
+    });
   });
 
   test.each<[string, Change]>([
@@ -80,12 +114,17 @@ describe.each<[Relation, Exclude<Search, Widening>]>([
       from.sent.push(from.x);
       return { ...to, sent: from.sent };
     };
-    expect(() => resultOf(relation, task, change)).toThrow('next changed the state that it was given: sent');
+    expect(() => resultOf(relation, task, change)).toThrow(
+      'next changed the state that it was given: sent',
+    );
   });
 
   test('a wrong value that occurs only once is not forgotten when the run starts again', () => {
     const domains = [[0, 1]];
     const result = resultOf(relation, task, (to) => ({ ...to, fixed: domains.pop() ?? to.fixed }));
-    expect(result).toMatchObject({ verdict: 'incomplete', message: expect.stringContaining('not deterministic: it gave fixed') });
+    expect(result).toMatchObject({
+      verdict: 'incomplete',
+      message: expect.stringContaining('not deterministic: it gave fixed'),
+    });
   });
 });

@@ -1,9 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import type { Question } from '../../../../conformance/engines/engine.ts';
-import { crosscheck, overall, type Report, type Subject } from '../../../../conformance/workflows/crosscheck/run.ts';
+import {
+  crosscheck,
+  overall,
+  type Report,
+  type Subject,
+} from '../../../../conformance/workflows/crosscheck/run.ts';
 import { fake, violation, type Words } from './fakes.ts';
 
-const byName = { cinit: 'ConstInit', init: 'IndInv', next: 'Next', inv: ['Agreement', 'IndInv'], features: ['no-rows'] };
+const byName = {
+  cinit: 'ConstInit',
+  init: 'IndInv',
+  next: 'Next',
+  inv: ['Agreement', 'IndInv'],
+  features: ['no-rows'],
+};
 const subject = (result: 'ok' | 'safety'): Subject => ({
   name: 'paxos/apalache/step',
   spec: '/spec/APPaxos.tla',
@@ -20,7 +31,10 @@ async function ask(result: 'ok' | 'safety', says: Words, asked: Question[] = [])
   const embedded = fake('embedded', () => {
     throw new Error('this engine cannot be asked by name');
   });
-  const [report] = await crosscheck([subject(result)], [embedded, apalache], { workers: 1, bound: 8 });
+  const [report] = await crosscheck([subject(result)], [embedded, apalache], {
+    workers: 1,
+    bound: 8,
+  });
   return report ?? expect.fail('no report');
 }
 
@@ -45,9 +59,24 @@ describe('a recorded Apalache-only run', () => {
     ['nothing where a violation is recorded', 'safety', clean, 'verdict'],
     ['a violation where none is recorded', 'ok', found, 'verdict'],
     ['nothing, but within fewer steps', 'ok', { ...clean, bound: 2 }, 'verdict'],
-    ['nothing, but reports no bound', 'ok', { ...violation, verdict: 'ok', complete: true }, 'verdict'],
-    ['a violation of something else', 'safety', { ...found, property: 'Nontriviality' }, 'property'],
-    ['a violation after more steps than it was asked for', 'safety', { ...found, states: 5 }, 'trace'],
+    [
+      'nothing, but reports no bound',
+      'ok',
+      { ...violation, verdict: 'ok', complete: true },
+      'verdict',
+    ],
+    [
+      'a violation of something else',
+      'safety',
+      { ...found, property: 'Nontriviality' },
+      'property',
+    ],
+    [
+      'a violation after more steps than it was asked for',
+      'safety',
+      { ...found, states: 5 },
+      'trace',
+    ],
     ['a deadlock', 'ok', { ...found, verdict: 'deadlock' }, 'verdict'],
   ])(
     'a cross-check fails if rerunning Apalache does not reproduce its saved result (for example, the rerun finds %s)',

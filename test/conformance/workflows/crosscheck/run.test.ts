@@ -1,6 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { EngineFailure, type Question } from '../../../../conformance/engines/engine.ts';
-import { type CrosscheckOptions, crosscheck, overall, type Subject } from '../../../../conformance/workflows/crosscheck/run.ts';
+import {
+  type CrosscheckOptions,
+  crosscheck,
+  overall,
+  type Subject,
+} from '../../../../conformance/workflows/crosscheck/run.ts';
 import { fake, violation } from './fakes.ts';
 
 const subjects: readonly Subject[] = ['a', 'b'].map((name) => ({
@@ -24,7 +29,13 @@ describe('crosscheck', () => {
     expect(asked.map(([name, { spec }]) => `${name}${spec}`)).toEqual(
       subjects.flatMap(({ spec }) => engines.map(({ name }) => name + spec)),
     );
-    expect(asked[0]?.[1]).toEqual({ spec: '/a.tla', config: '/a.cfg', libraries: ['/lib'], workers: 1, timeLimit: 9 });
+    expect(asked[0]?.[1]).toEqual({
+      spec: '/a.tla',
+      config: '/a.cfg',
+      libraries: ['/lib'],
+      workers: 1,
+      timeLimit: 9,
+    });
     // Only the bounded engine gets a depth limit.
     expect(asked[2]?.[1].maxDepth).toBe(6);
     expect(reports.map(({ verdict, compared }) => [verdict, compared.length])).toEqual([
@@ -38,7 +49,8 @@ describe('crosscheck', () => {
     const engines = [
       fake('embedded'),
       fake('tlc', ({ spec }) => {
-        if (spec === '/a.tla') throw new EngineFailure('tlc', 'it ended in the middle', 'last words');
+        if (spec === '/a.tla')
+          throw new EngineFailure('tlc', 'it ended in the middle', 'last words');
         return violation;
       }),
     ];

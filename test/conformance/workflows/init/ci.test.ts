@@ -7,10 +7,17 @@ import { Folder, spec } from '../../cli/support.ts';
 
 const PATH = '.github/workflows/lockstep.yml';
 const COPY = '.github/lockstep/lockstep-consensus.tgz';
-const LIVE = "import { liveBinding } from 'lockstep-consensus/live';\nexport const one = liveBinding({});";
-const manifest = (origin: string) => JSON.stringify({ devDependencies: { 'lockstep-consensus': origin } });
+const LIVE =
+  "import { liveBinding } from 'lockstep-consensus/live';\nexport const one = liveBinding({});";
+const manifest = (origin: string) =>
+  JSON.stringify({ devDependencies: { 'lockstep-consensus': origin } });
 const model = (folder: string) =>
-  Object.fromEntries(Object.entries(spec('M', "Init == x = 0\nNext == x' = x")).map(([name, text]) => [`${folder}/${name}`, text]));
+  Object.fromEntries(
+    Object.entries(spec('M', "Init == x = 0\nNext == x' = x")).map(([name, text]) => [
+      `${folder}/${name}`,
+      text,
+    ]),
+  );
 
 let folder: Folder;
 beforeEach(() => {
@@ -28,7 +35,12 @@ async function init(files: Record<string, string>, ...more: string[]) {
   const steps: string[] = check.steps.map((step: Record<string, string>) =>
     [step.uses ?? step.run?.trim(), step['working-directory']].join(' ').trim(),
   );
-  return { out, steps, checks: check.strategy.matrix.include, reviews: review?.strategy.matrix.include };
+  return {
+    out,
+    steps,
+    checks: check.strategy.matrix.include,
+    reviews: review?.strategy.matrix.include,
+  };
 }
 
 it('finds the models and bindings of every language, and names the bindings that it leaves out', async () => {
@@ -50,17 +62,44 @@ it('finds the models and bindings of every language, and names the bindings that
   });
   expect(checks).toEqual([
     { name: 'check', run: 'check', folder: '.', arguments: 'spec' },
-    { name: 'conform raft/binding.json', run: 'conform', folder: 'raft', arguments: './binding.json' },
-    { name: 'conform web/test/lock.binding.ts', run: 'conform', folder: 'web/test', arguments: './lock.binding.ts' },
+    {
+      name: 'conform raft/binding.json',
+      run: 'conform',
+      folder: 'raft',
+      arguments: './binding.json',
+    },
+    {
+      name: 'conform web/test/lock.binding.ts',
+      run: 'conform',
+      folder: 'web/test',
+      arguments: './lock.binding.ts',
+    },
   ]);
-  expect(reviews).toEqual([{ name: 'web/test/lock.binding.ts', folder: 'web/test', binding: 'lock.binding.ts' }]);
-  expect(steps).toEqual(expect.arrayContaining(['actions/setup-go@v6', 'npm ci web', './web/node_modules/lockstep-consensus']));
-  expect(out.match(/(?<=Warning: )\S+/g)).toEqual(['web/test/inline.test.ts', 'web/test/traces.ts']);
+  expect(reviews).toEqual([
+    { name: 'web/test/lock.binding.ts', folder: 'web/test', binding: 'lock.binding.ts' },
+  ]);
+  expect(steps).toEqual(
+    expect.arrayContaining([
+      'actions/setup-go@v6',
+      'npm ci web',
+      './web/node_modules/lockstep-consensus',
+    ]),
+  );
+  expect(out.match(/(?<=Warning: )\S+/g)).toEqual([
+    'web/test/inline.test.ts',
+    'web/test/traces.ts',
+  ]);
 });
 
 it('with a folder, searches only that folder, and writes the workflow at the root of the repository', async () => {
-  const { checks, reviews } = await init({ ...model('a/spec'), ...model('b'), 'b/binding.ts': LIVE }, 'a');
-  expect([checks, reviews]).toEqual([[{ name: 'check', run: 'check', folder: '.', arguments: 'a/spec' }], undefined]);
+  const { checks, reviews } = await init(
+    { ...model('a/spec'), ...model('b'), 'b/binding.ts': LIVE },
+    'a',
+  );
+  expect([checks, reviews]).toEqual([
+    [{ name: 'check', run: 'check', folder: '.', arguments: 'a/spec' }],
+    undefined,
+  ]);
 });
 
 it.each([
@@ -89,14 +128,29 @@ it.each([
   ['file:vendor/lockstep.tgz', false],
   ['./vendor/lockstep.tgz', false],
   ['https://example.org/lockstep.tgz', false],
-])('installs the packed copy if a runner cannot reach the dependency %s: %s', async (origin, isReplaced) => {
-  const files = { 'package.json': manifest(origin), '.gitignore': 'ignored.tgz', 'ignored.tgz': '', 'vendor/lockstep.tgz': '' };
-  const { out, steps } = await init({ ...files, ...model('.') });
-  expect([out.includes('which a runner cannot reach'), steps.join().includes(`=file:${COPY}`)]).toEqual([isReplaced, isReplaced]);
-});
+])(
+  'installs the packed copy if a runner cannot reach the dependency %s: %s',
+  async (origin, isReplaced) => {
+    const files = {
+      'package.json': manifest(origin),
+      '.gitignore': 'ignored.tgz',
+      'ignored.tgz': '',
+      'vendor/lockstep.tgz': '',
+    };
+    const { out, steps } = await init({ ...files, ...model('.') });
+    expect([
+      out.includes('which a runner cannot reach'),
+      steps.join().includes(`=file:${COPY}`),
+    ]).toEqual([isReplaced, isReplaced]);
+  },
+);
 
 it('makes Yarn 2 and later write node_modules, where the action must be', async () => {
-  const { steps } = await init({ 'package.json': manifest('github:a/b'), 'yarn.lock': '__metadata:\n', 'binding.ts': LIVE });
+  const { steps } = await init({
+    'package.json': manifest('github:a/b'),
+    'yarn.lock': '__metadata:\n',
+    'binding.ts': LIVE,
+  });
   expect(steps.join()).toContain('YARN_NODE_LINKER=node-modules yarn install --immutable');
 });
 
@@ -117,10 +171,13 @@ it('warns of a configuration without a module', async () => {
   expect((await init({ 'Lost.cfg': 'INIT Init' })).out).toContain('Lost.cfg will fail the check');
 });
 
-it.each(['my specs', "it's here", 'a: #b', '-x', '$& "c"', '%ACTION%', 'é'])('the name %s stays one argument', async (name) => {
-  const { checks } = await init(model(name));
-  expect(wordsOf(checks[0].arguments)).toEqual([name.replace(/^-/, './-')]);
-});
+it.each(['my specs', "it's here", 'a: #b', '-x', '$& "c"', '%ACTION%', 'é'])(
+  'the name %s stays one argument',
+  async (name) => {
+    const { checks } = await init(model(name));
+    expect(wordsOf(checks[0].arguments)).toEqual([name.replace(/^-/, './-')]);
+  },
+);
 
 it.each([
   [{ ...model('.'), [PATH]: 'mine' }, 'already exists'],
@@ -130,6 +187,9 @@ it.each([
 ])('writes nothing if it cannot write a right workflow (%#)', async (files, reason) => {
   folder.write(files);
   const before = folder.list();
-  expect(await folder.run(['init', '--ci', '--trial-seconds', '0'])).toMatchObject({ code: 1, err: expect.stringContaining(reason) });
+  expect(await folder.run(['init', '--ci', '--trial-seconds', '0'])).toMatchObject({
+    code: 1,
+    err: expect.stringContaining(reason),
+  });
   expect(folder.list()).toEqual(before);
 });

@@ -1,14 +1,21 @@
-/** The trials and proposals of `init --ci`, and what `check` does with the settings that they add. */
+/**
+ * The trials and proposals of `init --ci`, and what `check` does with the settings that they add.
+ */
 import { execFileSync } from 'node:child_process';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { Folder, type Ran, spec } from '../../cli/support.ts';
 
 const BASE = 'INIT Init\nNEXT Next\nINVARIANT Safe\n';
-const endless = (safe: string, more = '') => spec('M', `Init == x = 0\nNext == x' = x + 1\nSafe == ${safe}`, BASE + more);
-const finite = (more = '') => spec('M', "Init == x = 0\nNext == x < 2 /\\ x' = x + 1\nSafe == x < 9", BASE + more);
+const endless = (safe: string, more = '') =>
+  spec('M', `Init == x = 0\nNext == x' = x + 1\nSafe == ${safe}`, BASE + more);
+const finite = (more = '') =>
+  spec('M', "Init == x = 0\nNext == x < 2 /\\ x' = x + 1\nSafe == x < 9", BASE + more);
 
-/** It needs a library, then reaches a deadlock at -1, and then violates its invariant. The library has the name of a shipped module. */
+/**
+ * It needs a library, then reaches a deadlock at -1, and then violates its invariant. The library
+ * has the name of a shipped module.
+ */
 const LAYERED = {
   'my lib/Raft.tla': '---- MODULE Raft ----\nTop == 3\n====',
   'a/M.tla':
@@ -22,13 +29,16 @@ beforeEach(() => {
   folder = new Folder();
   execFileSync('git', ['init', '--quiet'], { cwd: folder.path });
   // With a dependency, the workflow needs no packed copy.
-  folder.write({ 'package.json': '{ "devDependencies": { "lockstep-consensus": "github:someone/lockstep" } }' });
+  folder.write({
+    'package.json': '{ "devDependencies": { "lockstep-consensus": "github:someone/lockstep" } }',
+  });
 });
 afterEach(() => folder.remove());
 
 const INIT = ['init', '--ci', '--trial-seconds', '600'];
 const init = (...more: string[]): Promise<Ran> => folder.run([...INIT, ...more]);
-const check = (...more: string[]): Promise<Ran> => folder.run(['check', '.', '--workers', '1', ...more]);
+const check = (...more: string[]): Promise<Ran> =>
+  folder.run(['check', '.', '--workers', '1', ...more]);
 
 describe('proposals', () => {
   it('lists all that a model needs, and adds only those that are confirmed', async () => {
@@ -49,11 +59,14 @@ describe('proposals', () => {
   it.each([
     [['y', '1', 't', ''], LAYERS],
     [['y', 'y'], ''],
-  ])('on a terminal, takes Enter for no, and writes nothing after an interrupt: %j', async (answers, added) => {
-    folder.write(LAYERED);
-    await folder.run(INIT, { ask: async () => answers.shift() });
-    expect([folder.read('a/M.cfg'), answers]).toEqual([BASE + added, []]);
-  });
+  ])(
+    'on a terminal, takes Enter for no, and writes nothing after an interrupt: %j',
+    async (answers, added) => {
+      folder.write(LAYERED);
+      await folder.run(INIT, { ask: async () => answers.shift() });
+      expect([folder.read('a/M.cfg'), answers]).toEqual([BASE + added, []]);
+    },
+  );
 
   it('keeps a BOM and CRLF, and ends the last line', async () => {
     const saved = '\ufeffINIT Init\r\nNEXT Next \\* no newline';
@@ -73,7 +86,9 @@ describe('proposals', () => {
     ['', '\\* expect: deadlock\n'],
   ])('shows the swap first, and follows a TLC command with "%s"', async (option, added) => {
     folder.write({ ...finite(), Makefile: `all:\n\tjava -jar $(JAR) ${option} M.tla\n` });
-    expect((await init('--accept', 'all')).out).toMatch(/^This repository already runs TLC:\n {2}Makefile:2: .*lockstep tlc/s);
+    expect((await init('--accept', 'all')).out).toMatch(
+      /^This repository already runs TLC:\n {2}Makefile:2: .*lockstep tlc/s,
+    );
     expect(folder.read('M.cfg')).toBe(BASE + added);
   });
 
@@ -81,7 +96,10 @@ describe('proposals', () => {
     folder.write({ ...LAYERED, 'small.cfg': BASE, 'lost.cfg': 'SPECIFICATION Gone' });
     await init('--accept', 'all');
     expect(folder.read('small.cfg')).toContain('module: ./a/M.tla\n\\* library: ./my lib');
-    expect(await check()).toMatchObject({ code: 0, out: expect.stringMatching(/2 of 2 .*lost\.cfg/) });
+    expect(await check()).toMatchObject({
+      code: 0,
+      out: expect.stringMatching(/2 of 2 .*lost\.cfg/),
+    });
   });
 
   it('adds a limit to the comment of a model that does not finish', async () => {
@@ -91,12 +109,22 @@ describe('proposals', () => {
   });
 
   it('adds a job that parses where SANY runs, once, and without the modules that are already broken', async () => {
-    folder.write({ ...finite(), 'a b/A.tla': '---- MODULE A ----\n====', 'Draft.tla': 'text', 'ci.sh': 'java tla2sany.SANY M.tla' });
+    folder.write({
+      ...finite(),
+      'a b/A.tla': '---- MODULE A ----\n====',
+      'Draft.tla': 'text',
+      'ci.sh': 'java tla2sany.SANY M.tla',
+    });
     expect((await init()).out).toContain('Draft.tla does not parse');
     await init('--accept', 'parse');
     await init('--accept', 'parse');
-    const rows: { arguments: string }[] = parse(folder.read('.github/workflows/lockstep.yml')).jobs.check.strategy.matrix.include;
-    expect(rows.map((row) => row.arguments).sort()).toEqual(["--parse-only 'a b'", '--parse-only M.tla', '.']);
+    const rows: { arguments: string }[] = parse(folder.read('.github/workflows/lockstep.yml')).jobs
+      .check.strategy.matrix.include;
+    expect(rows.map((row) => row.arguments).sort()).toEqual([
+      "--parse-only 'a b'",
+      '--parse-only M.tla',
+      '.',
+    ]);
   });
 });
 
@@ -104,14 +132,24 @@ describe('settings', () => {
   it.each([
     ['simulate 3, depth 20', 'Only simulated: M.cfg', true],
     ['time limit 1 s', 'Cut short by a time limit: M.cfg', undefined],
-  ])('names a model with (%s) in the verdict, also from the cache and from shards', async (limit, claim, cached) => {
-    folder.write(endless('x >= 0', `\\* expect: holds (${limit})\n`));
-    await check('--cache', '.cache');
-    const { message, models } = JSON.parse((await check('--cache', '.cache', '--json')).out);
-    expect([message, models[0].cached, models[0].found]).toEqual([expect.stringContaining(claim), cached, 'no violation']);
-    for (const shard of ['1/2', '2/2']) await check('--shard', shard);
-    expect(await folder.run(['merge'])).toMatchObject({ code: 0, out: expect.stringContaining(claim) });
-  });
+  ])(
+    'names a model with (%s) in the verdict, also from the cache and from shards',
+    async (limit, claim, cached) => {
+      folder.write(endless('x >= 0', `\\* expect: holds (${limit})\n`));
+      await check('--cache', '.cache');
+      const { message, models } = JSON.parse((await check('--cache', '.cache', '--json')).out);
+      expect([message, models[0].cached, models[0].found]).toEqual([
+        expect.stringContaining(claim),
+        cached,
+        'no violation',
+      ]);
+      for (const shard of ['1/2', '2/2']) await check('--shard', shard);
+      expect(await folder.run(['merge'])).toMatchObject({
+        code: 0,
+        out: expect.stringContaining(claim),
+      });
+    },
+  );
 
   it.each([
     ['x < 9', 'holds (simulate 3)', 20],
@@ -143,8 +181,13 @@ describe('check --parse-only', () => {
     ['A == B', 150],
     ["A == x''", 150],
   ])('exits for %s with %i', async (body, code) => {
-    folder.write({ ...LAYERED, 'a/M.cfg': BASE + LAYERS, 'N.tla': `---- MODULE N ----\nVARIABLE x\n${body}\n====` });
-    for (const path of ['.', 'N.tla']) expect((await folder.run(['check', '--parse-only', path])).code).toBe(code);
+    folder.write({
+      ...LAYERED,
+      'a/M.cfg': BASE + LAYERS,
+      'N.tla': `---- MODULE N ----\nVARIABLE x\n${body}\n====`,
+    });
+    for (const path of ['.', 'N.tla'])
+      expect((await folder.run(['check', '--parse-only', path])).code).toBe(code);
   });
 
   it('does not pass an empty folder, and refuses the options of a search', async () => {

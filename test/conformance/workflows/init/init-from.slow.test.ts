@@ -1,4 +1,7 @@
-/** `lockstep init --from` writes a project that compiles, reports each unwritten action, and passes once all are written. */
+/**
+ * `lockstep init --from` writes a project that compiles, reports each unwritten action, and passes
+ * once all are written.
+ */
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { AnyBinding } from '../../../../conformance/runner/compare/binding.ts';
@@ -38,7 +41,8 @@ async function compare(project: string): Promise<string> {
   );
 }
 
-const FIRST = /^fair-lock\/default: Acquire is not written yet: the specification takes Acquire\(c1\) here, the code does not\./;
+const FIRST =
+  /^fair-lock\/default: Acquire is not written yet: the specification takes Acquire\(c1\) here, the code does not\./;
 
 test('a project generated from a specification passes its conformance check only once every action stub is implemented', async () => {
   folder.write({ 'FairLock.tla': SPEC, 'FairLock.cfg': CONFIG });
@@ -53,12 +57,19 @@ test('a project generated from a specification passes its conformance check only
   const release = `if (!state.holder.has(c)) return undefined;
   return { holder: new Set(state.waiting.slice(0, 1)), waiting: state.waiting.slice(1) };`;
   const first = written.replace("return notWritten('Acquire', state, c);", acquire);
-  folder.write({ 'q/src/fair-lock.ts': first, 'r/src/fair-lock.ts': first.replace("return notWritten('Release', state, c);", release) });
+  folder.write({
+    'q/src/fair-lock.ts': first,
+    'r/src/fair-lock.ts': first.replace("return notWritten('Release', state, c);", release),
+  });
   for (const project of ['q', 'r'])
     for (const file of ['binding.ts', 'types.ts', 'spec/FairLock.tla', 'spec/FairLock.cfg'])
       folder.write({ [`${project}/${file}`]: folder.read(`p/${file}`) });
-  expect(await compare('q')).toContain('Release is not written yet: the specification takes Release(c1) here');
-  expect(await compare('r')).toContain('specification and code take the same steps in all 16 reachable states');
+  expect(await compare('q')).toContain(
+    'Release is not written yet: the specification takes Release(c1) here',
+  );
+  expect(await compare('r')).toContain(
+    'specification and code take the same steps in all 16 reachable states',
+  );
 });
 
 describe('with --live', () => {
@@ -72,13 +83,23 @@ describe('with --live', () => {
     ['no method', [], FIRST],
     ['one method', [acquire], /Release is not written yet.*code: \S*src\/fair-lock\.ts:\d+/s],
     ['both methods', [acquire, release], /take the same steps in all 16 reachable states/],
-    ['a missing guard', [acquire.replace('this.holder.includes(c) || ', ''), release], /FairLock\.tla:7: c \\notin holder/],
+    [
+      'a missing guard',
+      [acquire.replace('this.holder.includes(c) || ', ''), release],
+      /FairLock\.tla:7: c \\notin holder/,
+    ],
   ])(
     'a class generated from a specification passes its conformance check only once all method stubs are filled in correctly (%s)',
     async (_, bodies, report) => {
       folder.write({ 'FairLock.tla': SPEC, 'FairLock.cfg': CONFIG });
-      expect(await folder.run(['init', 'p', '--from', 'FairLock.tla', '--live'])).toMatchObject({ code: 0, err: '' });
-      const code = bodies.reduce((text, body) => text.replace(/notWritten\('\w+', c\);/, body), folder.read('p/src/fair-lock.ts'));
+      expect(await folder.run(['init', 'p', '--from', 'FairLock.tla', '--live'])).toMatchObject({
+        code: 0,
+        err: '',
+      });
+      const code = bodies.reduce(
+        (text, body) => text.replace(/notWritten\('\w+', c\);/, body),
+        folder.read('p/src/fair-lock.ts'),
+      );
       folder.write({ 'p/src/fair-lock.ts': code });
       expect(await compare('p')).toMatch(report);
     },
@@ -96,20 +117,29 @@ Admin == Pause \\/ 2nd_wind
 Next == Admin \\/ \\E n \\in {1, 2} : SetVolume(n)
 ====`;
     folder.write({ 'Player.tla': text });
-    for (const project of ['p', 'q']) await folder.run(['init', project, '--from', 'Player.tla', '--live']);
+    for (const project of ['p', 'q'])
+      await folder.run(['init', project, '--from', 'Player.tla', '--live']);
     expect(await compare('p')).toMatch(/Pause is not written yet.*code: \S*src\/player\.ts:\d+/s);
     const bodies = ['this.paused = true;', 'this.paused = false;', 'this.volume = type;'];
     const stubs = folder.read('q/src/player.ts').replace(/^import \{ notWritten.*/m, '');
-    folder.write({ 'q/src/player.ts': bodies.reduce((code, body) => code.replace(/notWritten\(.*/, body), stubs) });
+    folder.write({
+      'q/src/player.ts': bodies.reduce((code, body) => code.replace(/notWritten\(.*/, body), stubs),
+    });
     expect(compiled(folder.path).complaints).toEqual([]);
     expect(await compare('q')).toContain('take the same steps in all 4 reachable states');
   });
 
   test('for a class generated from a specification, a constant that is a set of sets is typed as an array of arrays', async () => {
-    const text = SPEC.replace('\nCONSTANT Client', ', Naturals\nCONSTANTS Client, Groups, Mode, Any, Rank(_)\nOne(c) == 1');
+    const text = SPEC.replace(
+      '\nCONSTANT Client',
+      ', Naturals\nCONSTANTS Client, Groups, Mode, Any, Rank(_)\nOne(c) == 1',
+    );
     const config = `${CONFIG}CONSTANTS Groups = {{c1}, {c2}} Mode = "fair" Any <- Nat Rank <- One\n`;
     folder.write({ 'FairLock.tla': text, 'FairLock.cfg': config });
-    expect(await folder.run(['init', '--from', 'FairLock.tla', '--live'])).toMatchObject({ code: 0, err: '' });
+    expect(await folder.run(['init', '--from', 'FairLock.tla', '--live'])).toMatchObject({
+      code: 0,
+      err: '',
+    });
     const types = folder.read('types.ts');
     expect(types).toContain(`export interface Constants {
   readonly Client: readonly Client[];
@@ -117,7 +147,10 @@ Next == Admin \\/ \\E n \\in {1, 2} : SetVolume(n)
   readonly Mode: string;
 }`);
     const [, command = ''] = /lockstep (codegen .*)/.exec(types) ?? [];
-    expect(await folder.run([...command.split(' '), '--check'])).toMatchObject({ code: 0, out: 'types.ts is up to date\n' });
+    expect(await folder.run([...command.split(' '), '--check'])).toMatchObject({
+      code: 0,
+      out: 'types.ts is up to date\n',
+    });
   });
 });
 
@@ -131,7 +164,11 @@ describe('input files', () => {
       },
       'my specs/FairLock.tla',
     ],
-    ['whose file name differs from its module name', { 'a lock.tla': SPEC, 'a lock.cfg': CONFIG }, 'a lock.tla'],
+    [
+      'whose file name differs from its module name',
+      { 'a lock.tla': SPEC, 'a lock.cfg': CONFIG },
+      'a lock.tla',
+    ],
     [
       'whose configurations all have other names',
       { 'FairLock.tla': SPEC, 'three.cfg': CONFIG, 'Other.tla': '', 'Other.cfg': 'nonsense' },
@@ -149,16 +186,28 @@ describe('input files', () => {
 });
 
 test('`lockstep init --from FairLock.tla` picks FairLock.cfg as the default model among several .cfg files', async () => {
-  folder.write({ 'FairLock.tla': SPEC, 'FairLock.cfg': CONFIG, 'FairLock_a.cfg': CONFIG, 'FairLock_b.cfg': 'INIT Init\nNEXT Next\n' });
+  folder.write({
+    'FairLock.tla': SPEC,
+    'FairLock.cfg': CONFIG,
+    'FairLock_a.cfg': CONFIG,
+    'FairLock_b.cfg': 'INIT Init\nNEXT Next\n',
+  });
   const { out } = await folder.run(['init', 'p', '--from', 'FairLock.tla']);
-  expect(out).toContain('FairLock_b.cfg was left out: The configuration gives no value to the constant Client');
+  expect(out).toContain(
+    'FairLock_b.cfg was left out: The configuration gives no value to the constant Client',
+  );
   expect(folder.read('p/binding.ts')).toContain(
     `    { name: 'default', config: 'FairLock.cfg', size: 'default' },\n    { name: 'a', config: 'FairLock_a.cfg', size: 'large' },\n  ]`,
   );
 });
 
 test('init --from writes nothing and asks for a .cfg file if it cannot guess a configuration', async () => {
-  folder.write({ 'FairLock.tla': SPEC.replace('Init ==', 'Start ==').replace('CONSTANT Client', 'CONSTANTS Client, Weight(_)') });
+  folder.write({
+    'FairLock.tla': SPEC.replace('Init ==', 'Start ==').replace(
+      'CONSTANT Client',
+      'CONSTANTS Client, Weight(_)',
+    ),
+  });
   const { code, err } = await folder.run(['init', 'p', '--from', 'FairLock.tla']);
   expect(code).toBe(1);
   expect(err).toContain(
@@ -185,12 +234,19 @@ Behaviour == Begin /\\ [][Step]_vars /\\ WF_vars(Receive)
   expect(await folder.run(['init', 'p', '--from', 'Odd.tla'])).toMatchObject({ code: 0, err: '' });
   expect(folder.read('p/spec/Odd.cfg')).toContain('  None = None\nSPECIFICATION Behaviour\n');
   expect(compiled(join(folder.path, 'p')).complaints).toEqual([]);
-  expect(await compare('p')).toMatch(/^odd\/default: New is not written yet: .*code: \S+src\/odd\.ts:\d+/s);
+  expect(await compare('p')).toMatch(
+    /^odd\/default: New is not written yet: .*code: \S+src\/odd\.ts:\d+/s,
+  );
   expect(folder.read('p/src/odd.ts')).toContain('The action chooses m itself.');
 });
 
-/** Specifications that are hard to translate, each with the step that the first report must name. All have the constant Proc = {p1, p2}. */
-const HARD: Readonly<Record<string, { readonly text: string; readonly config?: string; readonly first: string }>> = {
+/**
+ * Specifications that are hard to translate, each with the step that the first report must name.
+ * All have the constant Proc = {p1, p2}.
+ */
+const HARD: Readonly<
+  Record<string, { readonly text: string; readonly config?: string; readonly first: string }>
+> = {
   MixedKeys: {
     text: `VARIABLE pc
 Init == pc = [p \\in Proc \\cup {"main"} |-> "run"]
@@ -256,16 +312,26 @@ test('projects generated from a collection of edge-case TLA+ specifications comp
       [`${name}.tla`]: `---- MODULE ${name} ----\nEXTENDS Integers, TLC\nCONSTANT Proc\n${text}\n====\n`,
       [`${name}.cfg`]: `CONSTANT Proc = {p1, p2}\n${config}\nINIT Init\nNEXT Next\n`,
     });
-    expect(await folder.run(['init', project, '--from', `${name}.tla`, ...flags]), project).toMatchObject({ code: 0, err: '' });
+    expect(
+      await folder.run(['init', project, '--from', `${name}.tla`, ...flags]),
+      project,
+    ).toMatchObject({ code: 0, err: '' });
   }
   const { files, complaints } = compiled(join(folder.path, 'out'));
   expect([files.length, complaints]).toEqual([4 * projects.length, []]);
-  for (const { project, first } of projects) expect(await compare(project), project).toContain(`: ${first} is not written yet: `);
+  for (const { project, first } of projects)
+    expect(await compare(project), project).toContain(`: ${first} is not written yet: `);
 });
 
 test.each([
-  ['\\E t \\in tx : Close(t)', 'Close is chosen from tx, which changes: choose from TxId, and keep t \\in tx as a guard.'],
-  ['\\E t \\in tx \\cap TxId : Close(t)', 'choose from a constant set, and keep t \\in tx \\cap TxId as a guard.'],
+  [
+    '\\E t \\in tx : Close(t)',
+    'Close is chosen from tx, which changes: choose from TxId, and keep t \\in tx as a guard.',
+  ],
+  [
+    '\\E t \\in tx \\cap TxId : Close(t)',
+    'choose from a constant set, and keep t \\in tx \\cap TxId as a guard.',
+  ],
   ["tx' = {}", 'Some steps of Next have no name.'],
 ])(
   '`lockstep init --from` prints a hint if an action in Next is unnamed or its parameter ranges over a non-constant set (%s)',
@@ -279,7 +345,10 @@ Close(t) == tx' = tx \\ {t}
 Next == (\\E t \\in TxId : Open(t)) \\/ (${alternative})
 ====
 `;
-    folder.write({ 'Tx.tla': text, 'Tx.cfg': 'CONSTANTS Other = {o} TxId = {t1, t2}\nINIT Init\nNEXT Next\n' });
+    folder.write({
+      'Tx.tla': text,
+      'Tx.cfg': 'CONSTANTS Other = {o} TxId = {t1, t2}\nINIT Init\nNEXT Next\n',
+    });
     const { out } = await folder.run(['init', 'p', '--from', 'Tx.tla']);
     expect(out).toContain(hint);
     expect(folder.read('p/src/tx.ts')).toContain(hint);
@@ -289,7 +358,11 @@ Next == (\\E t \\in TxId : Open(t)) \\/ (${alternative})
 
 describe('existing files', () => {
   test('init --from in an existing project keeps its package.json and does not copy the specification', async () => {
-    const mine = { 'package.json': '{ "type": "module" }', 'FairLock.tla': SPEC, 'FairLock.cfg': CONFIG };
+    const mine = {
+      'package.json': '{ "type": "module" }',
+      'FairLock.tla': SPEC,
+      'FairLock.cfg': CONFIG,
+    };
     folder.write(mine);
     const { code, out } = await folder.run(['init', '--from', 'FairLock.tla']);
     expect([code, out]).toEqual([0, expect.stringContaining('Left unchanged: package.json')]);
@@ -307,7 +380,10 @@ describe('existing files', () => {
   test('init --from refuses to overwrite an existing binding.ts', async () => {
     folder.write({ 'FairLock.tla': SPEC, 'FairLock.cfg': CONFIG, 'binding.ts': 'mine' });
     const { code, err } = await folder.run(['init', '--from', 'FairLock.tla']);
-    expect([code, err]).toEqual([1, expect.stringContaining('binding.ts is already in this folder. Nothing was written')]);
+    expect([code, err]).toEqual([
+      1,
+      expect.stringContaining('binding.ts is already in this folder. Nothing was written'),
+    ]);
     expect(folder.read('binding.ts')).toBe('mine');
   });
 });

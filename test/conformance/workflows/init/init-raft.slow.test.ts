@@ -1,4 +1,7 @@
-/** The projects of `lockstep init --raft`. A saved schedule stands in for the search for Figure 8, which takes too long here. */
+/**
+ * The projects of `lockstep init --raft`. A saved schedule stands in for the search for Figure 8,
+ * which takes too long here.
+ */
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
@@ -11,7 +14,8 @@ import { realToolchain } from '../../engines/real.ts';
 import { TOOLCHAIN_ENV } from '../../runner/adapters/toolchains.ts';
 import { FIGURE_8, withBugOfReadme } from './figure-8.ts';
 
-const plantBugOfReadme = (folder: Folder): void => folder.write(withBugOfReadme((path) => folder.read(path)));
+const plantBugOfReadme = (folder: Folder): void =>
+  folder.write(withBugOfReadme((path) => folder.read(path)));
 
 it.for(LANGUAGES)(
   'a new Raft project in %s passes, and loses a committed entry with the bug that its README suggests',
@@ -20,15 +24,31 @@ it.for(LANGUAGES)(
     for (const [name, value] of Object.entries(TOOLCHAIN_ENV)) vi.stubEnv(name, value);
     const folder = new Folder();
     ctx.onTestFinished(() => folder.remove());
-    expect(await folder.run(['init', '--raft', '--language', language])).toMatchObject({ code: 0, err: '' });
+    expect(await folder.run(['init', '--raft', '--language', language])).toMatchObject({
+      code: 0,
+      err: '',
+    });
     const options = JSON.parse(folder.read('binding.json'));
     expect(options.overlaps).toBe(true);
 
-    folder.write({ 'binding.json': JSON.stringify({ ...options, level: 'steps', runs: 3, schedules: [FIGURE_8] }) });
-    expect(await folder.run(['conform', '--workers', '1'])).toMatchObject({ code: 0, out: expect.stringContaining('in 4 schedules') });
+    folder.write({
+      'binding.json': JSON.stringify({
+        ...options,
+        level: 'steps',
+        runs: 3,
+        schedules: [FIGURE_8],
+      }),
+    });
+    expect(await folder.run(['conform', '--workers', '1'])).toMatchObject({
+      code: 0,
+      out: expect.stringContaining('in 4 schedules'),
+    });
 
     plantBugOfReadme(folder);
-    const run = expectLockstep(raftBinding({ command: options.command }), { root: folder.path, schedule: FIGURE_8 });
+    const run = expectLockstep(raftBinding({ command: options.command }), {
+      root: folder.path,
+      schedule: FIGURE_8,
+    });
     await expect(run).rejects.toThrow('LeaderCompleteness is violated');
   },
 );
@@ -36,11 +56,16 @@ it.for(LANGUAGES)(
 it('a new Raft project is in TypeScript by default, and loses a committed entry with the bug that its README suggests', async (ctx) => {
   const folder = new Folder();
   ctx.onTestFinished(() => folder.remove());
-  expect(await folder.run(['init', '--raft'])).toMatchObject({ code: 0, out: expect.stringContaining('npm test') });
+  expect(await folder.run(['init', '--raft'])).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('npm test'),
+  });
   plantBugOfReadme(folder);
   mkdirSync(join(folder.path, 'node_modules'));
   symlinkSync(packageRoot(), join(folder.path, 'node_modules/lockstep-consensus'), 'junction');
   const { binding } = await import(join(folder.path, 'binding.ts'));
   expect(binding.kit).toMatchObject({ faults: { overlaps: true }, warnsOfOverlaps: false });
-  await expect(expectLockstep(binding, { schedule: FIGURE_8 })).rejects.toThrow('LeaderCompleteness is violated');
+  await expect(expectLockstep(binding, { schedule: FIGURE_8 })).rejects.toThrow(
+    'LeaderCompleteness is violated',
+  );
 });

@@ -1,11 +1,22 @@
-/** `lockstep init`: each example passes unmodified, fails with the bug that its README suggests, and is never partly written. */
+/**
+ * `lockstep init`: each example passes unmodified, fails with the bug that its README suggests, and
+ * is never partly written.
+ */
 import { readFileSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { AnyBinding } from '../../../../conformance/runner/compare/binding.ts';
-import { EXAMPLES, npmSettings, originFor, packageName } from '../../../../conformance/workflows/init/project.ts';
-import { type ExpectOptions, expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
+import {
+  EXAMPLES,
+  npmSettings,
+  originFor,
+  packageName,
+} from '../../../../conformance/workflows/init/project.ts';
+import {
+  type ExpectOptions,
+  expectLockstep,
+} from '../../../../conformance/workflows/vitest/index.ts';
 import { Folder } from '../../cli/support.ts';
 
 let folder: Folder;
@@ -25,7 +36,8 @@ const BROKEN = {
   'two-phase-commit': {
     file: 'src/two-phase-commit.ts',
     right: "export function VoteNo(s: Vote): Step<Vote> | undefined {\n  if (s !== 'working')",
-    wrong: "export function VoteNo(s: Vote): Step<Vote> | undefined {\n  if (s !== 'working' && s !== 'prepared')",
+    wrong:
+      "export function VoteNo(s: Vote): Step<Vote> | undefined {\n  if (s !== 'working' && s !== 'prepared')",
     says: /The code takes VoteNo\(p1\) here, the specification does not/,
   },
   'bounded-queue': {
@@ -53,7 +65,10 @@ test('every example project that init offers is covered by a test', () => {
 
 describe.each(examples)('%s', (example) => {
   test('an example project that `lockstep init` has just created passes its conformance check', async () => {
-    expect(await folder.run(['init', 'project', '--example', example])).toMatchObject({ code: 0, err: '' });
+    expect(await folder.run(['init', 'project', '--example', example])).toMatchObject({
+      code: 0,
+      err: '',
+    });
     const test = folder.list().find((path) => path.endsWith('.test.ts'));
     expect(folder.read(test ?? '')).toContain("{ coverage: 'guards' }");
     const { states, claim } = await compare('project', { coverage: 'guards' });
@@ -70,7 +85,10 @@ describe.each(examples)('%s', (example) => {
       const mistakes = / <- /.test(folder.read(config)) ? 'Bug' : '';
       const spec = config.replace(/(_\w+)?\.cfg$/, `${mistakes}.tla`);
       const { code, out } = await folder.run(['check', spec, '--config', config]);
-      expect([config, code], out).toEqual([config, config.endsWith('_bug.cfg') ? (config.includes('blocked') ? 13 : 12) : 0]);
+      expect([config, code], out).toEqual([
+        config,
+        config.endsWith('_bug.cfg') ? (config.includes('blocked') ? 13 : 12) : 0,
+      ]);
     }
   });
 
@@ -102,15 +120,22 @@ test.each([
   ['file:../lockstep-consensus-0.1.0.tgz', 'file:../../lockstep-consensus-0.1.0.tgz'],
   ['./lockstep-consensus-0.1.0.tgz', 'file:../lockstep-consensus-0.1.0.tgz'],
   ['github:someone/lockstep', 'github:someone/lockstep'],
-  ['https://example.org/lockstep-consensus-0.1.0.tgz', 'https://example.org/lockstep-consensus-0.1.0.tgz'],
+  [
+    'https://example.org/lockstep-consensus-0.1.0.tgz',
+    'https://example.org/lockstep-consensus-0.1.0.tgz',
+  ],
   [undefined, 'file:../node_modules/lockstep-consensus'],
 ])(
   'a new project depends on Lockstep from the same source that the user installed it from (for example, %s gives %s)',
   (wanted, origin) => {
-    folder.write({ 'user/package.json': JSON.stringify({ devDependencies: { 'lockstep-consensus': wanted } }) });
+    folder.write({
+      'user/package.json': JSON.stringify({ devDependencies: { 'lockstep-consensus': wanted } }),
+    });
     const user = join(realpathSync(folder.path), 'user');
     const own = { name: 'lockstep-consensus', version: '0.1.0' };
-    expect(originFor(join(user, 'node_modules/lockstep-consensus'), own, join(user, 'project'))).toBe(origin);
+    expect(
+      originFor(join(user, 'node_modules/lockstep-consensus'), own, join(user, 'project')),
+    ).toBe(origin);
   },
 );
 
@@ -130,7 +155,13 @@ test.for([
 );
 
 test('folder names are converted to valid npm package names', () => {
-  expect(['/a/Queue', '/a/.hidden', '/', '/a/Größe 2', '/a/_x_'].map(packageName)).toEqual(['queue', 'hidden', 'example', 'gr-e-2', 'x_']);
+  expect(['/a/Queue', '/a/.hidden', '/', '/a/Größe 2', '/a/_x_'].map(packageName)).toEqual([
+    'queue',
+    'hidden',
+    'example',
+    'gr-e-2',
+    'x_',
+  ]);
 });
 
 describe('a failed init', () => {
@@ -138,7 +169,9 @@ describe('a failed init', () => {
     folder.write({ 'p/src/counter.ts': 'mine', 'p/package.json': '{}' });
     const { code, err } = await folder.run(['init', 'p']);
     expect(code).toBe(1);
-    expect(err).toBe('error: package.json, src/counter.ts are already in p. Nothing was written; name a new folder: lockstep init DIR\n');
+    expect(err).toBe(
+      'error: package.json, src/counter.ts are already in p. Nothing was written; name a new folder: lockstep init DIR\n',
+    );
     expect(folder.list()).toEqual(['p', 'p/package.json', 'p/src', 'p/src/counter.ts']);
     expect(folder.read('p/src/counter.ts')).toBe('mine');
   });
@@ -152,7 +185,10 @@ describe('a failed init', () => {
   });
 
   test('init rejects --language typescript without --raft, because TypeScript has no adapter library', async () => {
-    expect(await folder.run(['init', '--language', 'typescript'])).toMatchObject({ code: 1, err: expect.stringContaining('add --raft') });
+    expect(await folder.run(['init', '--language', 'typescript'])).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('add --raft'),
+    });
     expect(folder.list()).toEqual([]);
   });
 

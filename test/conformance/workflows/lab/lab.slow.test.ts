@@ -8,8 +8,16 @@ const read = (path: string): string => readFileSync(new URL(path, import.meta.ur
 const RAFT = read('stand-in/raft/raft.go');
 const TYPES = read('stand-in/raft/types.go');
 const INNER = `//go:build go1.22\n\n${read('../../../../conformance/workflows/init/templates/raft-go/raft.go')}`;
-const COMMON = { 'src/labrpc/labrpc.go': read('stand-in/labrpc/labrpc.go'), 'src/inner/raft.go': INNER };
-const MODULE = { ...COMMON, 'src/go.mod': 'module course\n\ngo 1.15\n', 'src/raft/raft.go': RAFT, 'src/raft/types.go': TYPES };
+const COMMON = {
+  'src/labrpc/labrpc.go': read('stand-in/labrpc/labrpc.go'),
+  'src/inner/raft.go': INNER,
+};
+const MODULE = {
+  ...COMMON,
+  'src/go.mod': 'module course\n\ngo 1.15\n',
+  'src/raft/raft.go': RAFT,
+  'src/raft/types.go': TYPES,
+};
 
 const SHARED_LOOP_VARIABLE = `package raft
 func init() {
@@ -57,36 +65,49 @@ afterEach(() => {
   folder.remove();
 });
 
-it.for(Object.entries(LAYOUTS))('a correct Raft passes in %s, and its folder stays the same', async ([, files]) => {
-  folder.write(files);
-  const before = folder.list();
-  const { code, out } = await folder.run(['lab', '--runs', '6', '--json']);
-  expect(JSON.parse(out)).toMatchObject({ models: [{ kit: { findings: [], warnings: [] } }] });
-  expect(out).not.toContain('different results');
-  expect(code).toBe(0);
-  expect(folder.list()).toEqual(before);
-  for (const [name, text] of Object.entries(files)) expect(folder.read(name)).toBe(text);
-});
+it.for(Object.entries(LAYOUTS))(
+  'a correct Raft passes in %s, and its folder stays the same',
+  async ([, files]) => {
+    folder.write(files);
+    const before = folder.list();
+    const { code, out } = await folder.run(['lab', '--runs', '6', '--json']);
+    expect(JSON.parse(out)).toMatchObject({ models: [{ kit: { findings: [], warnings: [] } }] });
+    expect(out).not.toContain('different results');
+    expect(code).toBe(0);
+    expect(folder.list()).toEqual(before);
+    for (const [name, text] of Object.entries(files)) expect(folder.read(name)).toBe(text);
+  },
+);
 
 const ELECTION = 'nodes 3; timer n1; deliver n1>n2 1; deliver n2>n1 2';
 const FIRST_COMMAND = `${ELECTION}; submit n1; deliver n1>n2 4; deliver n2>n1 4; wait n1`;
 
 it.for([
-  ['locks', `${ELECTION}; submit n1; submit n1; compact n1; heal`, 'deadlock: Snapshot and GetState do not return'],
+  [
+    'locks',
+    `${ELECTION}; submit n1; submit n1; compact n1; heal`,
+    'deadlock: Snapshot and GetState do not return',
+  ],
   ['replays', `${FIRST_COMMAND}; compact n1; restart n1; heal`, 'got index 1 after index 1'],
   ['old-snapshot', `${FIRST_COMMAND}; compact n1; heal`, 'moves the service backwards'],
   ['wrong-index', FIRST_COMMAND, 'but Start returned index 0'],
 ] as const)('the bug "%s" is reported', async ([bug, schedule, text]) => {
   vi.stubEnv('LAB_BUG', bug);
   folder.write(MODULE);
-  expect(await folder.run(['lab', '--schedule', schedule])).toMatchObject({ code: 12, out: expect.stringContaining(text) });
+  expect(await folder.run(['lab', '--schedule', schedule])).toMatchObject({
+    code: 12,
+    out: expect.stringContaining(text),
+  });
 });
 
 it('a Raft may continue after a restart where it stopped, but only without snapshots', async () => {
   vi.stubEnv('LAB_BUG', 'continues');
   folder.write(MODULE);
   const argv = ['lab', '--schedule', `${FIRST_COMMAND}; restart n1; heal`];
-  expect(await folder.run(argv)).toMatchObject({ code: 12, out: expect.stringContaining('got index 2 after index 0') });
+  expect(await folder.run(argv)).toMatchObject({
+    code: 12,
+    out: expect.stringContaining('got index 2 after index 0'),
+  });
   expect(await folder.run([...argv, '--no-snapshots'])).toMatchObject({ code: 0 });
 });
 
@@ -94,11 +115,22 @@ it('log.Fatal is reported with its line, and the suggested command repeats it wi
   vi.stubEnv('LAB_BUG', 'fatal');
   folder.write(MODULE);
   const line = RAFT.split('\n').findIndex((text) => text.includes('log.Fatalf')) + 1;
-  const first = await folder.run(['lab', 'src/raft', '--no-restarts', '--schedule', ELECTION, '--prints', 'first.txt']);
+  const first = await folder.run([
+    'lab',
+    'src/raft',
+    '--no-restarts',
+    '--schedule',
+    ELECTION,
+    '--prints',
+    'first.txt',
+  ]);
   expect(first.out).toContain('no RequestVote, please');
   expect(first.out).toContain(`at raft.go:${line} `);
-  const [, words = '', schedule = ''] = /To repeat it:\n.* (lab src\/raft --no-restarts --schedule) "(.*)"/.exec(first.out) ?? [];
-  expect(await folder.run([...words.split(' '), schedule, '--prints', 'second.txt'])).toMatchObject({ code: 12 });
+  const [, words = '', schedule = ''] =
+    /To repeat it:\n.* (lab src\/raft --no-restarts --schedule) "(.*)"/.exec(first.out) ?? [];
+  expect(await folder.run([...words.split(' '), schedule, '--prints', 'second.txt'])).toMatchObject(
+    { code: 12 },
+  );
   expect(folder.read('first.txt')).toMatch(/^(server \d draws \d+\n){3}.*please\n$/);
   expect(folder.read('second.txt')).toBe(folder.read('first.txt'));
 });
@@ -106,10 +138,23 @@ it('log.Fatal is reported with its line, and the suggested command repeats it wi
 it('a reader adds the rules about logs, and the verdict names an accepted rule', async () => {
   const forgetful = INNER.replace(/(Entry\{r.Term, command\}\))\s+r.save\(r.Disk\)/, '$1');
   folder.write({ ...MODULE, 'src/inner/raft.go': forgetful, 'reader.go': READER });
-  const argv = ['lab', '--reader', 'reader.go', '--level', 'steps', '--schedule', `${ELECTION}; submit n1; restart n1`];
-  expect((await folder.run(argv)).out).toMatch(/RestartKeepsLog is violated[\s\S]*add its name to --accept/);
+  const argv = [
+    'lab',
+    '--reader',
+    'reader.go',
+    '--level',
+    'steps',
+    '--schedule',
+    `${ELECTION}; submit n1; restart n1`,
+  ];
+  expect((await folder.run(argv)).out).toMatch(
+    /RestartKeepsLog is violated[\s\S]*add its name to --accept/,
+  );
   const accepted = await folder.run([...argv, '--accept', 'RestartKeepsLog']);
-  expect(accepted).toMatchObject({ code: 0, out: expect.stringContaining('except: accepted RestartKeepsLog') });
+  expect(accepted).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('except: accepted RestartKeepsLog'),
+  });
 });
 
 it.for([

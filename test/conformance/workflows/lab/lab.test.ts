@@ -5,7 +5,8 @@ import { findLayout } from '../../../../conformance/workflows/lab/layout.ts';
 import { serviceFor } from '../../../../conformance/workflows/lab/service.ts';
 import { Folder } from '../../cli/support.ts';
 
-const RAFT = 'package raft\n// import "old/labrpc"\nimport "6.5840/labrpc"\nfunc Make() {}\nfunc (rf *Raft) GetState() {}';
+const RAFT =
+  'package raft\n// import "old/labrpc"\nimport "6.5840/labrpc"\nfunc Make() {}\nfunc (rf *Raft) GetState() {}';
 const folder = new Folder();
 folder.write({
   'one/src/go.mod': 'module "6.5840"\r\nreplace a => ../a\r\nreplace b => ./b',
@@ -34,21 +35,35 @@ it.for([
   ['one --prints out.txt', 'needs --schedule'],
   ['one --accept Progres', 'not a rule'],
 ] as const)('lab %s is refused', async ([words, message]) => {
-  expect(await folder.run(['lab', ...words.split(' ')])).toMatchObject({ code: 1, err: expect.stringContaining(message) });
+  expect(await folder.run(['lab', ...words.split(' ')])).toMatchObject({
+    code: 1,
+    err: expect.stringContaining(message),
+  });
 });
 
-const SNAPSHOT = 'SnapshotValid bool\nfunc (rf *Raft) Snapshot(i int, s []byte) { trim() }\nfunc (rf *Raft) CondInstallSnapshot() {}';
+const SNAPSHOT =
+  'SnapshotValid bool\nfunc (rf *Raft) Snapshot(i int, s []byte) { trim() }\nfunc (rf *Raft) CondInstallSnapshot() {}';
 
 it.for([
   ['2020', SNAPSHOT, '', [false, false, true]],
   ['2021', SNAPSHOT, 'r.Snapshot(); r.CondInstallSnapshot()', [true, true, true]],
   ['2022', SNAPSHOT, 'r.Snapshot(); r.CondInstallSnapshot(); ingestSnap()', [true, true, false]],
   ['2023', SNAPSHOT, 'r.Snapshot(); ingestSnap() // r.CondInstallSnapshot()', [true, false, false]],
-  ['2023 before part D', SNAPSHOT.replace('trim()', '// later\n'), 'r.Snapshot(); ingestSnap()', [false, false, true]],
-] as const)('the service follows the tests of %s', ([, raft, tests, [snapshots, asksToInstall, isLenient]]) => {
-  const sources = new Map(Object.entries({ 'raft.go': raft, 'config.go': `make_config(); ${tests}` }));
-  expect(serviceFor(sources, true)).toMatchObject({ snapshots, asksToInstall, isLenient });
-});
+  [
+    '2023 before part D',
+    SNAPSHOT.replace('trim()', '// later\n'),
+    'r.Snapshot(); ingestSnap()',
+    [false, false, true],
+  ],
+] as const)(
+  'the service follows the tests of %s',
+  ([, raft, tests, [snapshots, asksToInstall, isLenient]]) => {
+    const sources = new Map(
+      Object.entries({ 'raft.go': raft, 'config.go': `make_config(); ${tests}` }),
+    );
+    expect(serviceFor(sources, true)).toMatchObject({ snapshots, asksToInstall, isLenient });
+  },
+);
 
 it.for([
   'for i := 0; i < 3; i++ {',

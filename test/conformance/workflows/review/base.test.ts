@@ -11,7 +11,12 @@ afterAll(() => folder.remove());
 
 function git(...args: readonly string[]): string {
   const identity = ['-c', 'user.name=A', '-c', 'user.email=a@example.org'];
-  return execFileSync('git', [...identity, ...args], { cwd: folder.path, input: '', encoding: 'utf8', stdio: 'pipe' }).trim();
+  return execFileSync('git', [...identity, ...args], {
+    cwd: folder.path,
+    input: '',
+    encoding: 'utf8',
+    stdio: 'pipe',
+  }).trim();
 }
 
 git('init', '--bare');
@@ -19,13 +24,20 @@ const tree = git('mktree');
 const commit = (name: string, ...parents: readonly string[]): string =>
   git('commit-tree', tree, '-m', name, ...parents.flatMap((parent) => ['-p', parent]));
 
-// The feature starts at `fork`. It also merges a branch that starts at `first`, which is a shorter way to a common ancestor.
+// The feature starts at `fork`. It also merges a branch that starts at `first`, which is a shorter
+// way to a common ancestor.
 const first = commit('first');
 const fork = commit('fork', first);
 const main = commit('main', fork);
 const work = ['a', 'b', 'c', 'd'].reduce((parent, name) => commit(name, parent), fork);
 const feature = commit('feature', work, commit('side', first));
-const branches = { main, feature, short: commit('short', fork), merged: commit('merged', main, feature), apart: commit('apart') };
+const branches = {
+  main,
+  feature,
+  short: commit('short', fork),
+  merged: commit('merged', main, feature),
+  apart: commit('apart'),
+};
 for (const [name, tip] of Object.entries(branches)) git('branch', name, tip);
 
 function clone(branch: string, ...options: readonly string[]): Repository {
@@ -36,12 +48,16 @@ function clone(branch: string, ...options: readonly string[]): Repository {
 
 test('a checkout without the base branch gets the advice to fetch it', () => {
   const repository = clone('feature', '--depth=1');
-  expect(() => repository.range('origin/main')).toThrow(/no revision origin\/main .*`fetch-depth: 0`/);
+  expect(() => repository.range('origin/main')).toThrow(
+    /no revision origin\/main .*`fetch-depth: 0`/,
+  );
   expect(() => repository.range(undefined)).toThrow(/no branch origin\/main.*`fetch-depth: 0`/);
 });
 
 test('a shallow checkout without a merge base is refused', () => {
-  expect(() => clone('feature', '--depth=1', '--no-single-branch').range('origin/main')).toThrow(/too shallow.*`fetch-depth: 0`/);
+  expect(() => clone('feature', '--depth=1', '--no-single-branch').range('origin/main')).toThrow(
+    /too shallow.*`fetch-depth: 0`/,
+  );
 });
 
 test('a shallow checkout is refused if git finds an older common ancestor than the merge base', () => {
@@ -58,5 +74,7 @@ test('a shallow checkout is accepted if its history proves the merge base', () =
 });
 
 test('unrelated histories are not blamed on the checkout', () => {
-  expect(() => clone('apart').range('origin/main')).toThrow('origin/main and HEAD have no common ancestor');
+  expect(() => clone('apart').range('origin/main')).toThrow(
+    'origin/main and HEAD have no common ancestor',
+  );
 });

@@ -1,14 +1,23 @@
 import { expect, test } from 'vitest';
 import { liveBinding } from '../../../../conformance/runner/adapters/binding.ts';
-import { type Checks, changedChecks, checksOf } from '../../../../conformance/workflows/review/checks-node.ts';
+import {
+  type Checks,
+  changedChecks,
+  checksOf,
+} from '../../../../conformance/workflows/review/checks-node.ts';
 import { Dial, type Edit, REVIEW } from './support.ts';
 
 function checksIn({ path }: Dial, options: object = {}): Checks {
-  return checksOf([liveBinding({ spec: 'Dial.tla', create: () => 0, act() {}, read: () => ({}), ...options })], path);
+  return checksOf(
+    [liveBinding({ spec: 'Dial.tla', create: () => 0, act() {}, read: () => ({}), ...options })],
+    path,
+  );
 }
 
 function weakened(before: Checks, after: Checks): readonly string[] {
-  return changedChecks(before, after).flatMap(({ subject, change, mayWeaken }) => (mayWeaken ? `${subject} ${change}` : []));
+  return changedChecks(before, after).flatMap(({ subject, change, mayWeaken }) =>
+    mayWeaken ? `${subject} ${change}` : [],
+  );
 }
 
 test.each<[Edit, readonly string[]]>([
@@ -39,8 +48,13 @@ test.each<[Edit, readonly string[]]>([
 );
 
 test('`lockstep review` flags an edit of the definition that replaces a constant', () => {
-  const dial = new Dial().edit(['Dial.tla', 'Top == 5', 'Top == 5\nFour == 4'], ['Dial.cfg', '= 4', '<- Four']);
-  expect(weakened(checksIn(dial), checksIn(dial.edit(['Dial.tla', 'Four == 4', 'Four == 2'])))).toEqual(['CONSTANT Size changed']);
+  const dial = new Dial().edit(
+    ['Dial.tla', 'Top == 5', 'Top == 5\nFour == 4'],
+    ['Dial.cfg', '= 4', '<- Four'],
+  );
+  expect(
+    weakened(checksIn(dial), checksIn(dial.edit(['Dial.tla', 'Four == 4', 'Four == 2']))),
+  ).toEqual(['CONSTANT Size changed']);
 });
 
 test.each([
@@ -58,15 +72,27 @@ test.each([
 
 test('review reports a lowered CONSTANT in a .cfg file under "Changed checks" in text, JSON, Markdown and JUnit', async () => {
   const dial = new Dial().commit().edit(['Dial.cfg', '4', '2']);
-  const { code, out } = await dial.run([...REVIEW, 'HEAD', '--json', '--markdown', 'out.md', '--reporter', 'junit=out.xml']);
+  const { code, out } = await dial.run([
+    ...REVIEW,
+    'HEAD',
+    '--json',
+    '--markdown',
+    'out.md',
+    '--reporter',
+    'junit=out.xml',
+  ]);
   expect(code).toBe(20);
   expect(JSON.parse(out)).toMatchObject({
     verdict: 'changed',
     checks: [{ subject: 'CONSTANT Size', before: '4', after: '2', models: ['Dial/one'] }],
   });
-  expect(dial.read('out.md')).toMatch(/### CHANGED .*The checks changed: CONSTANT Size.*\n- CONSTANT Size was changed/s);
+  expect(dial.read('out.md')).toMatch(
+    /### CHANGED .*The checks changed: CONSTANT Size.*\n- CONSTANT Size was changed/s,
+  );
   expect(dial.read('out.xml')).toMatch(/<failure.*CONSTANT Size was changed/);
-  expect((await dial.run([...REVIEW, 'HEAD'])).out).toContain('Changed checks\n  CONSTANT Size was changed (4 -> 2) in Dial/one\n');
+  expect((await dial.run([...REVIEW, 'HEAD'])).out).toContain(
+    'Changed checks\n  CONSTANT Size was changed (4 -> 2) in Dial/one\n',
+  );
 });
 
 test.each<[string, readonly Edit[], string]>([
@@ -74,7 +100,11 @@ test.each<[string, readonly Edit[], string]>([
   ['a changed constant', [['Dial.cfg', '4', '2']], 'Dial.cfg:1'],
   ['a changed invariant', [['Dial.tla', 'Top == 5', 'Top == 6']], 'Dial.tla:11'],
   ['a violated invariant', [['Dial.cfg', 'Safe ', 'Init Safe ']], 'Dial.tla:5'],
-  ['a setting of the binding', [['binding.js', "spec: 'Dial.tla',", "spec: 'Dial.tla', relation: 'refines',"]], 'binding.js:1'],
+  [
+    'a setting of the binding',
+    [['binding.js', "spec: 'Dial.tla',", "spec: 'Dial.tla', relation: 'refines',"]],
+    'binding.js:1',
+  ],
   ['an action that changed through a helper', [['stride.js', '1', '2']], 'Dial.tla:6'],
 ])('the SARIF result for %s has a location', async (_, edits, expected) => {
   const dial = new Dial().commit().edit(...edits);

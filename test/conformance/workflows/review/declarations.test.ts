@@ -1,7 +1,10 @@
 /** Finds the declarations that a binding depends on, across modules. */
 import { expect, test } from 'vitest';
 import { loadCompiler } from '../../../../conformance/mutation/code/sources-node.ts';
-import { changedArms, Declarations } from '../../../../conformance/workflows/review/declarations-node.ts';
+import {
+  changedArms,
+  Declarations,
+} from '../../../../conformance/workflows/review/declarations-node.ts';
 
 const compiler = loadCompiler();
 
@@ -34,7 +37,12 @@ test('`lockstep review` considers only the functions, classes and constants that
   const declarations = declarationsOf(modules);
   const neededBy = (element: number): readonly string[] =>
     [...declarations.neededBy(declarations.rootsOf('binding.ts', 'all', element)).keys()].sort();
-  expect(neededBy(0)).toEqual(['binding.ts bound', 'src/rest.ts Helper', 'src/rest.ts limit', 'src/step.ts step']);
+  expect(neededBy(0)).toEqual([
+    'binding.ts bound',
+    'src/rest.ts Helper',
+    'src/rest.ts limit',
+    'src/step.ts step',
+  ]);
   expect(neededBy(1)).toEqual(['binding.ts other']);
 });
 
@@ -43,15 +51,19 @@ test.each([
   ['a type', 'n: number', 'n: Kind', true],
   ['blanks, and a comma that a formatter adds', 'step(n: number)', 'step(\n n: number,\n)', true],
   ['a number', 'n + 1', 'n + 2', false],
-])('only an edit that affects runtime behaviour counts as a change: %s', (_, right, wrong, isSame) => {
-  const meaningOf = (text: string): string | undefined => {
-    const declarations = declarationsOf({ ...modules, 'src/step.ts': text });
-    return declarations.neededBy([{ file: 'src/step.ts', name: 'step' }]).get('src/step.ts step')?.meaning;
-  };
-  const text = modules['src/step.ts'];
-  expect(text).toContain(right);
-  expect(meaningOf(text.replace(right, wrong)) === meaningOf(text)).toBe(isSame);
-});
+])(
+  'only an edit that affects runtime behaviour counts as a change: %s',
+  (_, right, wrong, isSame) => {
+    const meaningOf = (text: string): string | undefined => {
+      const declarations = declarationsOf({ ...modules, 'src/step.ts': text });
+      return declarations.neededBy([{ file: 'src/step.ts', name: 'step' }]).get('src/step.ts step')
+        ?.meaning;
+    };
+    const text = modules['src/step.ts'];
+    expect(text).toContain(right);
+    expect(meaningOf(text.replace(right, wrong)) === meaningOf(text)).toBe(isSame);
+  },
+);
 
 const PROTOCOL = `
   import { next, reading } from './other.ts';
@@ -64,7 +76,9 @@ const PROTOCOL = `
   function Timeout(s) { return produce(s, (next) => { next.a.reading = { reading: 1 }; }); }
   function Read(s) { return next(s); }`;
 const protocolOf = (text: string, name: string) =>
-  declarationsOf({ 'code.ts': text, 'other.ts': 'export const next = 1, reading = 2;' }).neededBy([{ file: 'code.ts', name }]);
+  declarationsOf({ 'code.ts': text, 'other.ts': 'export const next = 1, reading = 2;' }).neededBy([
+    { file: 'code.ts', name },
+  ]);
 
 test('a local parameter with the same name as an import is not counted as a use of that import', () => {
   expect([...protocolOf(PROTOCOL, 'Timeout').keys()]).toEqual(['code.ts Timeout']);
@@ -77,32 +91,60 @@ test.each([
   ['a new arm', '.exhaustive', ".with({ type: 'Stop' }, () => s).exhaustive", ['Stop']],
   ['a new arm with a guard', '.exhaustive', ".when(is('Stop'), () => s).exhaustive", ['Stop']],
   ['the code around the arms', 'match(input)', 'match(s)', []],
-])('`lockstep review` identifies which arms of a pattern match an edit has changed (edited: %s)', (_, before, after, types) => {
-  const stepOf = (text: string) => protocolOf(text, 'step').get('code.ts step') ?? expect.unreachable();
-  const old = stepOf(PROTOCOL);
-  const now = stepOf(PROTOCOL.replace(before, after));
-  expect(changedArms(old, now)).toEqual(types);
-  expect(old.meaning).not.toBe(now.meaning);
-});
+])(
+  '`lockstep review` identifies which arms of a pattern match an edit has changed (edited: %s)',
+  (_, before, after, types) => {
+    const stepOf = (text: string) =>
+      protocolOf(text, 'step').get('code.ts step') ?? expect.unreachable();
+    const old = stepOf(PROTOCOL);
+    const now = stepOf(PROTOCOL.replace(before, after));
+    expect(changedArms(old, now)).toEqual(types);
+    expect(old.meaning).not.toBe(now.meaning);
+  },
+);
 
 test.each([
   ['a default class', "import Lock from './lock.ts';", 'export default class Lock { held = 1; }'],
   ['a default value', "import Lock from './lock.ts';", 'export default { held: 1 };'],
-  ['an import that is exported again', "import { Lock } from './index.ts';", 'export class Lock { held = 1; }'],
-  ['a statement that runs at load time', "import { Lock } from './lock.ts';", 'export class Lock {}\nLock.prototype.held = 1;'],
-])('`lockstep review` notices a changed value in a module that the binding imports (the value is in %s)', (_, imported, code) => {
-  const meanings = (text: string): readonly string[] => {
-    const index = "import { Lock } from './lock.ts';\nexport { Lock };";
-    const declarations = declarationsOf({ 'binding.ts': `${imported}\nexport const b = [Lock];`, 'index.ts': index, 'lock.ts': text });
-    return [...declarations.neededBy([{ file: 'binding.ts', name: 'b' }]).values()].map(({ meaning }) => meaning);
-  };
-  expect(meanings(code.replace('1', '2'))).not.toEqual(meanings(code));
-});
+  [
+    'an import that is exported again',
+    "import { Lock } from './index.ts';",
+    'export class Lock { held = 1; }',
+  ],
+  [
+    'a statement that runs at load time',
+    "import { Lock } from './lock.ts';",
+    'export class Lock {}\nLock.prototype.held = 1;',
+  ],
+])(
+  '`lockstep review` notices a changed value in a module that the binding imports (the value is in %s)',
+  (_, imported, code) => {
+    const meanings = (text: string): readonly string[] => {
+      const index = "import { Lock } from './lock.ts';\nexport { Lock };";
+      const declarations = declarationsOf({
+        'binding.ts': `${imported}\nexport const b = [Lock];`,
+        'index.ts': index,
+        'lock.ts': text,
+      });
+      return [...declarations.neededBy([{ file: 'binding.ts', name: 'b' }]).values()].map(
+        ({ meaning }) => meaning,
+      );
+    };
+    expect(meanings(code.replace('1', '2'))).not.toEqual(meanings(code));
+  },
+);
 
 test("changing constructor(n) to constructor(private n) counts as a change to the class's constructor", () => {
   const membersOf = (parameter: string) =>
-    protocolOf(`class Lock {\n constructor(${parameter}) {}\n get a() {}\n set a(x) {}\n #b = () => 1;\n}`, 'Lock').get('code.ts Lock')
-      ?.members ?? [];
-  expect(membersOf('n').map(({ name, line }) => `${name} ${line}`)).toEqual(['Lock 1', 'Lock.constructor 2', 'Lock.a 3', 'Lock.#b 5']);
+    protocolOf(
+      `class Lock {\n constructor(${parameter}) {}\n get a() {}\n set a(x) {}\n #b = () => 1;\n}`,
+      'Lock',
+    ).get('code.ts Lock')?.members ?? [];
+  expect(membersOf('n').map(({ name, line }) => `${name} ${line}`)).toEqual([
+    'Lock 1',
+    'Lock.constructor 2',
+    'Lock.a 3',
+    'Lock.#b 5',
+  ]);
   expect(membersOf('private n')[1]?.meaning).not.toBe(membersOf('n')[1]?.meaning);
 });

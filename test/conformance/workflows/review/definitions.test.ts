@@ -6,7 +6,8 @@ import { Folder } from '../../cli/support.ts';
 const folder = new Folder();
 afterAll(() => folder.remove());
 
-const refined = "---- MODULE Abstract ----\nEXTENDS Integers\nVARIABLE x\nGo == x' = 1 - x\nSpec == x = 0 /\\ [][Go]_x\n====\n";
+const refined =
+  "---- MODULE Abstract ----\nEXTENDS Integers\nVARIABLE x\nGo == x' = 1 - x\nSpec == x = 0 /\\ [][Go]_x\n====\n";
 const main = (step: string): string =>
   `---- MODULE Main ----\nEXTENDS Integers\nVARIABLE x\nInit == x = 0\nGo == x' = ${step}\nA == INSTANCE Abstract\nSmall == x < 2\nRefines == A!Spec\n====\n`;
 const config = 'INIT Init\nNEXT Go\nINVARIANT Small\nPROPERTY Refines\n';

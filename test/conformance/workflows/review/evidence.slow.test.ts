@@ -7,16 +7,22 @@ import { Dial, type Edit, type Files, REVIEW } from './support.ts';
 /** Runs in a process, because some of the code depends on the current folder. */
 function review({ path }: Dial, range: string = 'HEAD', ...more: readonly string[]): string {
   const main = nodeArgs(new URL('../../../../conformance/cli/main.ts', import.meta.url));
-  const { stdout, stderr, status } = spawnSync(process.execPath, [...main, ...REVIEW, range, ...more], { cwd: path, encoding: 'utf8' });
+  const { stdout, stderr, status } = spawnSync(
+    process.execPath,
+    [...main, ...REVIEW, range, ...more],
+    { cwd: path, encoding: 'utf8' },
+  );
   return `${stdout || stderr}exit ${status}`;
 }
 
 /** The change repairs this bug, so only a run of the true old version can reveal the change. */
 const WRONG = 'export const stride = 2;';
-const REPAIRED = /^CHANGED 1 action changed \(Turn\); specification and code agree in 1 model, 4 states, 4 transitions\. \(/m;
+const REPAIRED =
+  /^CHANGED 1 action changed \(Turn\); specification and code agree in 1 model, 4 states, 4 transitions\. \(/m;
 const GEAR = '{ "name": "gear", "type": "module", "exports": "./index.js" }';
 const from = (name: string): string => `export { stride } from '${name}';`;
-const reading = (path: string): string => `import { readFileSync } from 'node:fs'; export const stride = Number(readFileSync(${path}));`;
+const reading = (path: string): string =>
+  `import { readFileSync } from 'node:fs'; export const stride = Number(readFileSync(${path}));`;
 
 test.each<[string, string, string, string, Files?]>([
   ['a workspace package', from('@own/gear'), 'gear/index.js', WRONG],
@@ -28,16 +34,31 @@ test.each<[string, string, string, string, Files?]>([
     WRONG,
     { 'tsconfig.json': '{ "compilerOptions": { "paths": { "~/*": ["./lib/*"] } } }' },
   ],
-  ['a computed import', "export const { stride } = await import('./ow' + 'n.js');", 'own.js', WRONG],
+  [
+    'a computed import',
+    "export const { stride } = await import('./ow' + 'n.js');",
+    'own.js',
+    WRONG,
+  ],
   [
     'require',
     "import { createRequire as c } from 'node:module'; export const stride = c(import.meta.url)('./own.cjs');",
     'own.cjs',
     'module.exports = 2;',
   ],
-  ['a JSON import', "import n from './n.json' with { type: 'json' }; export const stride = n;", 'n.json', '2'],
+  [
+    'a JSON import',
+    "import n from './n.json' with { type: 'json' }; export const stride = n;",
+    'n.json',
+    '2',
+  ],
   ['a data file', reading("new URL('./n.md', import.meta.url)"), 'n.md', '2'],
-  ['an unused declaration', from('./own.js'), 'own.js', 'export let stride; const unused = (stride = 2);'],
+  [
+    'an unused declaration',
+    from('./own.js'),
+    'own.js',
+    'export let stride; const unused = (stride = 2);',
+  ],
 ])(
   '`lockstep review` notices that an edit fixes a bug, even if the edited value reaches the code indirectly (such as through %s)',
   (_, code, file, text, more = {}) => {
@@ -46,33 +67,56 @@ test.each<[string, string, string, string, Files?]>([
       { 'node_modules/@own/gear': '../../gear' },
     );
     expect(review(dial.commit().edit([file, '2', '1']))).toMatch(REPAIRED);
-    expect(review(dial.commit().edit([file, '1', '5']))).toMatch(/^UNCHANGED No reachable transition changed/m);
+    expect(review(dial.commit().edit([file, '1', '5']))).toMatch(
+      /^UNCHANGED No reachable transition changed/m,
+    );
   },
 );
 
 test.each([
   ['n.txt has changed, but both versions read it', reading("'n.txt'"), 'n.txt', '2'],
-  ['own.js has changed, but both versions read it', "export const { stride } = await import(process.cwd() + '/own.js');", 'own.js', WRONG],
+  [
+    'own.js has changed, but both versions read it',
+    "export const { stride } = await import(process.cwd() + '/own.js');",
+    'own.js',
+    WRONG,
+  ],
   ['git ignores made/own.js', from('./made/own.js'), 'made/own.js', WRONG],
-  ['git ignores made/n.txt', reading("new URL('./made/n.txt', import.meta.url)"), 'made/n.txt', '2'],
+  [
+    'git ignores made/n.txt',
+    reading("new URL('./made/n.txt', import.meta.url)"),
+    'made/n.txt',
+    '2',
+  ],
   [
     'the code starts a process',
     "import { execSync } from 'node:child_process'; export const stride = +execSync('cat n.txt');",
     'n.txt',
     '2',
   ],
-])('`lockstep review` is inconclusive if it cannot run the old code in isolation from the new (reason: %s)', (reason, code, file, text) => {
-  const dial = new Dial({ 'stride.js': code, [file]: text }).commit();
-  expect(review(dial.edit([file, '2', '1']))).toMatch(new RegExp(`${reason}.*\nINCOMPLETE.*exit 21`, 's'));
-  expect(review(dial.edit([file, '1', '3']))).toMatch(/^REFUTED/m);
-});
+])(
+  '`lockstep review` is inconclusive if it cannot run the old code in isolation from the new (reason: %s)',
+  (reason, code, file, text) => {
+    const dial = new Dial({ 'stride.js': code, [file]: text }).commit();
+    expect(review(dial.edit([file, '2', '1']))).toMatch(
+      new RegExp(`${reason}.*\nINCOMPLETE.*exit 21`, 's'),
+    );
+    expect(review(dial.edit([file, '1', '3']))).toMatch(/^REFUTED/m);
+  },
+);
 
 test('a changed yarn.lock makes `lockstep review` inconclusive only if the reviewed code imports a package', () => {
-  const gear = { 'node_modules/gear/package.json': GEAR, 'node_modules/gear/index.js': 'export const stride = 1;', 'yarn.lock': '7' };
+  const gear = {
+    'node_modules/gear/package.json': GEAR,
+    'node_modules/gear/index.js': 'export const stride = 1;',
+    'yarn.lock': '7',
+  };
   const dial = new Dial({ ...gear, 'stride.js': from('gear') }).commit();
   expect(review(dial.edit(['package.json', '{', '{ "version": "2.0.0",']))).toMatch(/^UNCHANGED/m);
   for (const file of ['yarn.lock', 'package.json'])
-    expect(review(dial.commit().edit([file, '7', '8']))).toMatch(new RegExp(`${file} has changed.*\nINCOMPLETE`, 's'));
+    expect(review(dial.commit().edit([file, '7', '8']))).toMatch(
+      new RegExp(`${file} has changed.*\nINCOMPLETE`, 's'),
+    );
   expect(review(dial.commit().edit(['node_modules/gear/index.js', '1', '2']))).toMatch(/^REFUTED/m);
   expect(review(new Dial(gear).commit().edit(['yarn.lock', '7', '8']))).toMatch(/^UNCHANGED/m);
 });
@@ -85,7 +129,8 @@ test('`lockstep review` is inconclusive if the code imports a package that is sy
 
 test('review runs the old version of a project with the old commit of its git submodule', () => {
   const dial = new Dial({ 'stride.js': from('./sub/own.js'), 'sub/own.js': WRONG });
-  for (const args of ['init', 'add --all', 'commit --message Begin']) dial.git('-C', 'sub', ...args.split(' '));
+  for (const args of ['init', 'add --all', 'commit --message Begin'])
+    dial.git('-C', 'sub', ...args.split(' '));
   expect(review(dial.commit().edit(['sub/own.js', '2', '1']))).toMatch(REPAIRED);
 });
 
@@ -101,40 +146,63 @@ test('reviewing the difference between two commits ignores edits in the working 
 test('`lockstep review` gives no false pass when the old and the new version of the code write to the same global variable', () => {
   const first = new Dial({ 'stride.js': 'export const stride = (Math.stride ??= 1);' });
   expect(review(first.commit().edit(['stride.js', '1', '2']))).toMatch(/^REFUTED/m);
-  const last = new Dial({ 'stride.js': 'globalThis.n = 2; export const stride = { valueOf: () => n };' });
-  expect(review(last.commit().edit(['stride.js', '2', '1']))).toMatch(/share global state.*\nINCOMPLETE/s);
+  const last = new Dial({
+    'stride.js': 'globalThis.n = 2; export const stride = { valueOf: () => n };',
+  });
+  expect(review(last.commit().edit(['stride.js', '2', '1']))).toMatch(
+    /share global state.*\nINCOMPLETE/s,
+  );
 });
 
 test('code that calls process.exit makes the review fail with an error', () => {
-  const dial = new Dial().commit().edit(['binding.js', 'act(dial) {', 'act(dial) { process.exit(0);']);
-  expect(review(dial)).toMatch(/Dial\/one was not compared, because the thread exited with code 0.*exit 1$/s);
+  const dial = new Dial()
+    .commit()
+    .edit(['binding.js', 'act(dial) {', 'act(dial) { process.exit(0);']);
+  expect(review(dial)).toMatch(
+    /Dial\/one was not compared, because the thread exited with code 0.*exit 1$/s,
+  );
 });
 
 test('`lockstep review` reports a model as removed if an edit stops exporting its binding', () => {
-  expect(review(new Dial().commit().edit(['binding.js', 'export ', '']))).toMatch(/A model was removed: Dial\/one\n.*\nCHANGED.*exit 20/s);
+  expect(review(new Dial().commit().edit(['binding.js', 'export ', '']))).toMatch(
+    /A model was removed: Dial\/one\n.*\nCHANGED.*exit 20/s,
+  );
 });
 
 test('`lockstep review` reports the violation of an invariant newly added to the .cfg file, even if no action was edited', () => {
   const dial = new Dial().commit().edit(['Dial.cfg', 'Safe', 'Safe Init']);
-  expect(review(dial, 'HEAD', '--reporter', 'junit=out.xml')).toMatch(/^VIOLATED No step changed. The specification violates Init/m);
+  expect(review(dial, 'HEAD', '--reporter', 'junit=out.xml')).toMatch(
+    /^VIOLATED No step changed. The specification violates Init/m,
+  );
   expect(dial.read('out.xml')).toMatch(/<failure.*violates Init/);
 });
 
 test('if an edit selects another SPECIFICATION in the .cfg file, `lockstep review` names the action that is no longer possible', () => {
-  expect(review(new Dial().commit().edit(['Dial.cfg', 'Spec', 'Idle']))).toContain('Turn is no longer possible where it was before');
+  expect(review(new Dial().commit().edit(['Dial.cfg', 'Spec', 'Idle']))).toContain(
+    'Turn is no longer possible where it was before',
+  );
 });
 
 test('`lockstep review` is inconclusive if a JSON file that the specification reads has changed', () => {
-  const dial = new Dial({ 'top.json': '[5]' }).edit(['Dial.tla', 'TLC', 'Json'], ['Dial.tla', '== 5', '== JsonDeserialize("top.json")[1]']);
+  const dial = new Dial({ 'top.json': '[5]' }).edit(
+    ['Dial.tla', 'TLC', 'Json'],
+    ['Dial.tla', '== 5', '== JsonDeserialize("top.json")[1]'],
+  );
   expect(review(dial.commit())).toMatch(/^UNCHANGED/m);
   expect(review(dial.edit(['top.json', '5', '6']))).toMatch(/top.json has changed.*\nINCOMPLETE/s);
 });
 
 test('`lockstep review` finds a bug that shows only in a second model, whose TLA+ module extends the main specification', () => {
-  const models = "{ name: 'wide', spec: 'Wide.tla', config: 'Wide.cfg' }, { name: 'huge', config: 'Wide.cfg', size: 'large' },";
-  const dial = new Dial({ 'Wide.tla': '---- MODULE Wide ----\nEXTENDS Dial\n====', 'Wide.cfg': 'CONSTANT Size = 5 SPECIFICATION Spec' });
+  const models =
+    "{ name: 'wide', spec: 'Wide.tla', config: 'Wide.cfg' }, { name: 'huge', config: 'Wide.cfg', size: 'large' },";
+  const dial = new Dial({
+    'Wide.tla': '---- MODULE Wide ----\nEXTENDS Dial\n====',
+    'Wide.cfg': 'CONSTANT Size = 5 SPECIFICATION Spec',
+  });
   dial.edit(['binding.js', 'models: [', `models: [${models}`]).commit();
-  expect(review(dial.edit(['stride.js', '1', '5']))).toMatch(/^REFUTED .* in 1 of 2 models. Not run: Dial\/huge/m);
+  expect(review(dial.edit(['stride.js', '1', '5']))).toMatch(
+    /^REFUTED .* in 1 of 2 models. Not run: Dial\/huge/m,
+  );
 });
 
 test("`lockstep review` is inconclusive if an edit stops one of the code's variables from being compared with the specification", () => {
@@ -144,18 +212,24 @@ test("`lockstep review` is inconclusive if an edit stops one of the code's varia
     ['Dial.tla', 'Turn ==', "Turn == y' = y /\\"],
     ['binding.js', '=> ({ x })', '=> ({ x, y: 0 })'],
   );
-  expect(review(dial.commit().edit(['binding.js', ', y: 0', '']))).toMatch(/no longer reads y from the code.*\nINCOMPLETE/s);
+  expect(review(dial.commit().edit(['binding.js', ', y: 0', '']))).toMatch(
+    /no longer reads y from the code.*\nINCOMPLETE/s,
+  );
 });
 
 test('`lockstep review` is inconclusive if an edit makes an action leave a timer running', () => {
-  const dial = new Dial().commit().edit(['binding.js', 'act(dial) {', 'act(dial) { setTimeout(() => dial.x++, 1e9);']);
+  const dial = new Dial()
+    .commit()
+    .edit(['binding.js', 'act(dial) {', 'act(dial) { setTimeout(() => dial.x++, 1e9);']);
   expect(review(dial)).toMatch(/Partly compared: Dial\/one.*\nINCOMPLETE/s);
 });
 
 /** A project in which `gear` loads `cog`, and `gone` is not installed. */
 function withPackages(code: string): Dial {
   const names = ['gear', 'cog', 'data', 'gone', 'styler'];
-  const packages = Object.fromEntries(names.map((name) => [`node_modules/${name}`, { version: `1.0.0-${name}` }]));
+  const packages = Object.fromEntries(
+    names.map((name) => [`node_modules/${name}`, { version: `1.0.0-${name}` }]),
+  );
   return new Dial({
     'package-lock.json': JSON.stringify({ packages }),
     'bun.lockb': '1',
@@ -169,7 +243,8 @@ function withPackages(code: string): Dial {
 }
 
 const update = (name: string): Edit => ['package-lock.json', `1.0.0-${name}`, '2.0.0'];
-const optional = (name: string): string => `export const { stride } = await import(${name}).catch(() => ({ stride: 1 }));`;
+const optional = (name: string): string =>
+  `export const { stride } = await import(${name}).catch(() => ({ stride: 1 }));`;
 
 test.each<[string, Edit]>([
   [from('gear'), update('styler')],
@@ -182,12 +257,18 @@ test.each<[string, Edit]>([
 test.each([
   ['gear', 'loads gear', from('gear')],
   ['cog', 'loads cog', from('gear')],
-  ['data', 'loads data', "import n from 'data/n.json' with { type: 'json' }; export const stride = n;"],
+  [
+    'data',
+    'loads data',
+    "import n from 'data/n.json' with { type: 'json' }; export const stride = n;",
+  ],
   ['data', 'loads data', reading("'node_modules/data/n.json'")],
   ['gone', 'may import gone', optional("'gone'")],
   ['gone', 'imports a module by a computed name', optional("'go' + 'ne'")],
 ])('an update of %s is INCOMPLETE if the code %s (%#)', (name, reason, code) => {
-  expect(review(withPackages(code).edit(update(name)))).toMatch(new RegExp(`the code ${reason}.*\nINCOMPLETE.*exit 21`, 's'));
+  expect(review(withPackages(code).edit(update(name)))).toMatch(
+    new RegExp(`the code ${reason}.*\nINCOMPLETE.*exit 21`, 's'),
+  );
 });
 
 /** A project whose last commit has everything but the binding. */
@@ -196,7 +277,11 @@ function withFirstBinding(...committed: readonly Edit[]): Dial {
   return dial.edit(['.gitignore', 'binding.js', '']);
 }
 
-const WALKS: Edit = ['binding.js', "config: 'Dial.cfg'", "config: 'Dial.cfg', walks: { count: 2, depth: 9 }"];
+const WALKS: Edit = [
+  'binding.js',
+  "config: 'Dial.cfg'",
+  "config: 'Dial.cfg', walks: { count: 2, depth: 9 }",
+];
 
 test.each<[RegExp, Edit[]]>([
   [/^NEW The binding of Dial\/one is new.* agree in 1 model, 4 states.*exit 0/ms, []],
@@ -211,7 +296,9 @@ test.each<[RegExp, Edit[]]>([
 
 test('a first binding is INCOMPLETE at the limit on states, or if the change also edits its model', () => {
   expect(review(withFirstBinding(), 'HEAD', '--max-states', '2')).toMatch(/^INCOMPLETE.*exit 21/ms);
-  expect(review(withFirstBinding().edit(['Dial.cfg', 'Safe ', '']))).toMatch(/Dial.cfg was not compared.*exit 21/s);
+  expect(review(withFirstBinding().edit(['Dial.cfg', 'Safe ', '']))).toMatch(
+    /Dial.cfg was not compared.*exit 21/s,
+  );
 });
 
 test('the review of a first binding does not show the existing code as added', () => {

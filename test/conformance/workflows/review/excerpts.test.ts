@@ -5,14 +5,22 @@ import { functionsIn } from '../../../../conformance/workflows/review/declaratio
 import { diffOf } from '../../../../conformance/workflows/review/excerpts.ts';
 
 test('a diff marks only the lines that differ', () => {
-  expect(diffOf(['a', 'b', 'c', 'd'], ['a', 'x', 'c', 'e', 'd'])).toEqual(['  a', '- b', '+ x', '  c', '+ e', '  d']);
+  expect(diffOf(['a', 'b', 'c', 'd'], ['a', 'x', 'c', 'e', 'd'])).toEqual([
+    '  a',
+    '- b',
+    '+ x',
+    '  c',
+    '+ e',
+    '  d',
+  ]);
 });
 
 test('a diff contains both versions completely', () => {
   const lines = fc.array(fc.nat(200).map(String), { maxLength: 120, size: 'max' });
   fc.assert(
     fc.property(lines, lines, (before, after) => {
-      const without = (mark: string): readonly string[] => diffOf(before, after).flatMap((one) => (one[0] === mark ? [] : one.slice(2)));
+      const without = (mark: string): readonly string[] =>
+        diffOf(before, after).flatMap((one) => (one[0] === mark ? [] : one.slice(2)));
       expect([without('+'), without('-')]).toEqual([before, after]);
     }),
   );

@@ -43,7 +43,9 @@ export const desk = anyBinding({
   }),
 });`,
   };
-  return new Dial(files, { 'node_modules/lockstep-consensus': fileURLToPath(new URL('../../../..', import.meta.url)) });
+  return new Dial(files, {
+    'node_modules/lockstep-consensus': fileURLToPath(new URL('../../../..', import.meta.url)),
+  });
 }
 
 const LEAST = 'Math.min(...all)';
@@ -57,23 +59,41 @@ test.each<[string, string, number, boolean, RegExp]>([
   [LEAST, FIRST, 3, true, /^CHANGED 1 action changed \(Serve\)/m],
   [FIRST, LAST, 3, true, /^CHANGED 1 action changed \(Serve\)/m],
   [FIRST, 'all.at(0)', 3, true, /^UNCHANGED .* a test, not a proof/m],
-  [LEAST, SORTED, 3, false, /^UNCHANGED No reachable transition changed: 1 model, 9 states, 13 transitions\. .* these models\./m],
+  [
+    LEAST,
+    SORTED,
+    3,
+    false,
+    /^UNCHANGED No reachable transition changed: 1 model, 9 states, 13 transitions\. .* these models\./m,
+  ],
   [LEAST, SORTED, 9, false, /^UNCHANGED .* 513 states, .* only a sample of the orders was tried/m],
-])('review compares %s with %s in every order of %i elements (free choice: %s)', async (before, after, size, isFree, verdict) => {
-  const project = desk(before, size, isFree).commit().edit(['pick.js', before, after]);
-  expect((await project.run([...REVIEW, 'HEAD'], { columns: 1000 })).out).toMatch(verdict);
-});
+])(
+  'review compares %s with %s in every order of %i elements (free choice: %s)',
+  async (before, after, size, isFree, verdict) => {
+    const project = desk(before, size, isFree).commit().edit(['pick.js', before, after]);
+    expect((await project.run([...REVIEW, 'HEAD'], { columns: 1000 })).out).toMatch(verdict);
+  },
+);
 
 test('a proof names the sampled orders in text, JSON and JUnit, also from the cache and after a merge', () => {
   const project = desk(LEAST, 9, false);
   const main = nodeArgs(new URL('../../../../conformance/cli/main.ts', import.meta.url));
   const out = (...args: readonly string[]) =>
-    execFileSync(process.execPath, [...main, ...args], { cwd: project.path, encoding: 'utf8', stdio: 'pipe' });
+    execFileSync(process.execPath, [...main, ...args], {
+      cwd: project.path,
+      encoding: 'utf8',
+      stdio: 'pipe',
+    });
   const sampled = /Proved .* only a sample of the orders was tried/;
   expect(out('conform', '--cache', 'made')).toMatch(sampled);
   expect(out('conform', '--cache', 'made', '--reporter', 'junit')).toMatch(sampled);
   const [model] = JSON.parse(out('conform', '--cache', 'made', '--json')).models;
-  expect(model).toMatchObject({ complete: true, states: 513, sameness: { hasAllForms: false }, assumed: { length: 2 } });
+  expect(model).toMatchObject({
+    complete: true,
+    states: 513,
+    sameness: { hasAllForms: false },
+    assumed: { length: 2 },
+  });
   out('conform', '--shard', '1/1');
   expect(out('merge')).toMatch(sampled);
 });

@@ -42,7 +42,12 @@ export const lift = liveBinding({
 });`;
 
 const lift = (files: Files = {}): Dial =>
-  new Dial({ ...spec('Lift', RULES, 'INIT Init\nNEXT Next\n'), 'lift.js': CODE, 'binding.js': BINDING, ...files }).commit();
+  new Dial({
+    ...spec('Lift', RULES, 'INIT Init\nNEXT Next\n'),
+    'lift.js': CODE,
+    'binding.js': BINDING,
+    ...files,
+  }).commit();
 
 const reviewed = async (...edits: readonly Edit[]): Promise<string> =>
   (
@@ -69,9 +74,15 @@ test('a removed guard is shown beside the unchanged code, without comments', asy
 });
 
 test('the changed helpers of both sides follow the action that uses them', async () => {
-  const out = await reviewed(['Lift.tla', 'x < 3', 'x < 4'], ['lift.js', 'x < 3', 'x < 4'], ['lift.js', 's.x === 2', '2 === s.x']);
+  const out = await reviewed(
+    ['Lift.tla', 'x < 3', 'x < 4'],
+    ['lift.js', 'x < 3', 'x < 4'],
+    ['lift.js', 's.x === 2', '2 === s.x'],
+  );
   const [action, others] = out.split('Changed definitions');
-  expect(action).toMatch(/Up ==.*function raise.*hasRoom, used by Up.*\+ {3}return s.x < 4;.*Room, used by Up.*\+ Room == x < 4/s);
+  expect(action).toMatch(
+    /Up ==.*function raise.*hasRoom, used by Up.*\+ {3}return s.x < 4;.*Room, used by Up.*\+ Room == x < 4/s,
+  );
   expect(action).not.toContain('Down ==');
   expect(others).toMatch(/Down: only one side changed.*Down ==.*\+ {3}if \(2 === s.x\)/s);
 });
@@ -82,34 +93,60 @@ test('an action does not count as one-sided if its other side changed in a helpe
 });
 
 test('a changed comment box is no change, but an indentation that nests a conjunct differently is one', async () => {
-  const out = await reviewed(['Lift.tla', 'A box', 'A lid'], ['Lift.tla', '/\\ x > 1', '         /\\ x > 1']);
+  const out = await reviewed(
+    ['Lift.tla', 'A box', 'A lid'],
+    ['Lift.tla', '/\\ x > 1', '         /\\ x > 1'],
+  );
   expect(out).toMatch(/^Down is possible.*\(changed\).*- {5}\/\\ x > 1\n +\+ {14}\/\\ x > 1/s);
   expect(out).not.toContain('Up ==');
 });
 
 test('markup in the code stays text in every format, and invalid bytes stay out of the JSON', async () => {
   const project = lift();
-  const code = CODE.replace('s.x === 2) s.x -= 1;', 's.x > 0) s.x -= 1; /* é\n~~~\n```\n</details><script>alert(1)</script> */');
+  const code = CODE.replace(
+    's.x === 2) s.x -= 1;',
+    's.x > 0) s.x -= 1; /* é\n~~~\n```\n</details><script>alert(1)</script> */',
+  );
   writeFileSync(join(project.path, 'lift.js'), code, 'latin1');
-  const { out } = await project.run([...REVIEW, 'HEAD', '--json', '--markdown', 'out.md', '--report', 'report']);
+  const { out } = await project.run([
+    ...REVIEW,
+    'HEAD',
+    '--json',
+    '--markdown',
+    'out.md',
+    '--report',
+    'report',
+  ]);
   const [{ specification, code: side }] = JSON.parse(out).changes[0].counterparts;
   expect(specification.lines).toContain('  Down ==');
   expect(side.lines).toContain('+   if (s.x > 0) s.x -= 1; /* \ufffd');
-  expect(project.read('out.md')).toMatch(/\n~~~~diff\n.*\n\+ ~~~\n\+ ```\n\+ <\/details>.*\n~~~~\n/s);
+  expect(project.read('out.md')).toMatch(
+    /\n~~~~diff\n.*\n\+ ~~~\n\+ ```\n\+ <\/details>.*\n~~~~\n/s,
+  );
   expect(project.read('report/index.html')).toContain('<ins>+ &lt;/details&gt;&lt;script&gt;');
 });
 
 test("a huge change keeps the comment within GitHub's limit, with its verdict and its warnings", async () => {
   const names = Array.from({ length: 14 }, (_, i) => `filler${i}`);
-  const fillers = names.map((name) => `function ${name}() {\n${`  String('${'x'.repeat(300)}');\n`.repeat(60)}}\n`).join('');
-  const project = lift().edit(['lift.js', 'function hasRoom(s) {', `${fillers}function hasRoom(s) {\n  void [${names}];`]);
+  const fillers = names
+    .map((name) => `function ${name}() {\n${`  String('${'x'.repeat(300)}');\n`.repeat(60)}}\n`)
+    .join('');
+  const project = lift().edit([
+    'lift.js',
+    'function hasRoom(s) {',
+    `${fillers}function hasRoom(s) {\n  void [${names}];`,
+  ]);
   await project.run([...REVIEW, 'HEAD', '--max-states', '2', '--markdown', 'out.md']);
   expect(project.read('out.md').length).toBeLessThan(65_536);
-  expect(project.read('out.md')).toMatch(/^<!-- lockstep review -->\n\n### INCOMPLETE.*Partly explored.*This comment is cut off/s);
+  expect(project.read('out.md')).toMatch(
+    /^<!-- lockstep review -->\n\n### INCOMPLETE.*Partly explored.*This comment is cut off/s,
+  );
 });
 
 test('a long function is cut to the lines around its change', async () => {
-  const project = lift({ 'lift.js': CODE.replace('  if (s.x === 2)', `${'  void 0;\n'.repeat(60)}  if (s.x === 2)`) });
+  const project = lift({
+    'lift.js': CODE.replace('  if (s.x === 2)', `${'  void 0;\n'.repeat(60)}  if (s.x === 2)`),
+  });
   const { out } = await project.edit(['lift.js', '=== 2', '> 0']).run([...REVIEW, 'HEAD']);
   expect(out).toMatch(/function Down\(s\) \{\n +\.\.\.\n( +void 0;\n){3} +- /);
 });
@@ -121,6 +158,8 @@ test('a binding of the Raft kit is not compared, and the verdict names the comma
   for (const more of [[], ['--model', 'safety']]) {
     const { code, out } = await project.run([...REVIEW, 'HEAD', ...more]);
     expect(code).toBe(21);
-    expect(out).toContain('INCOMPLETE Nothing was compared: `review` does not run the Raft kit, but `lockstep conform` does.');
+    expect(out).toContain(
+      'INCOMPLETE Nothing was compared: `review` does not run the Raft kit, but `lockstep conform` does.',
+    );
   }
 });

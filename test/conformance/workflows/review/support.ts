@@ -39,8 +39,13 @@ export class Dial extends Folder {
     super();
     onTestFinished(() => this.remove());
     this.write({
-      ...spec('Dial', DIAL, 'CONSTANT Size = 4\nSPECIFICATION Spec\nINVARIANT Safe Nested\nPROPERTY Returns\n'),
-      'package.json': '{ "type": "module", "imports": { "#own": "./own.js" }, "dependencies": { "gear": "7.0.0" } }',
+      ...spec(
+        'Dial',
+        DIAL,
+        'CONSTANT Size = 4\nSPECIFICATION Spec\nINVARIANT Safe Nested\nPROPERTY Returns\n',
+      ),
+      'package.json':
+        '{ "type": "module", "imports": { "#own": "./own.js" }, "dependencies": { "gear": "7.0.0" } }',
       '.gitignore': 'made\n',
       'binding.js': BINDING,
       'stride.js': 'export const stride = 1;',
@@ -53,7 +58,10 @@ export class Dial extends Folder {
   }
 
   git(...args: readonly string[]): void {
-    execFileSync('git', ['-c', 'user.name=A', '-c', 'user.email=a@example.org', ...args], { cwd: this.path, stdio: 'ignore' });
+    execFileSync('git', ['-c', 'user.name=A', '-c', 'user.email=a@example.org', ...args], {
+      cwd: this.path,
+      stdio: 'ignore',
+    });
   }
 
   commit(): this {
@@ -72,4 +80,13 @@ export class Dial extends Folder {
   }
 }
 
-export const REVIEW: readonly string[] = ['review', '--workers', '1', '--seconds', '600', '--mutant-seconds', '0', '--exit-code'];
+export const REVIEW: readonly string[] = [
+  'review',
+  '--workers',
+  '1',
+  '--seconds',
+  '600',
+  '--mutant-seconds',
+  '0',
+  '--exit-code',
+];

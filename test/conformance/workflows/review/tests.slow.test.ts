@@ -22,7 +22,10 @@ export const actions = [{ type: 'Fill' }, { type: 'Drain' }];
 export const Fill = (s, size) => (levelOf(s) < size ? at(levelOf(s) + 1) : undefined);
 export const Drain = (s) => (levelOf(s) > 2 ? at(levelOf(s) - 1) : undefined);`;
 
-/** The searched model stops at the level 4, the runs get beyond 6, and only generated states get beyond 500. */
+/**
+ * The searched model stops at the level 4, the runs get beyond 6, and only generated states get
+ * beyond 500.
+ */
 const TESTS = {
   walks: `models: [small, { name: 'far', config: 'Large.cfg', size: 'walks', walks: { count: 4, depth: 60, rare: ['Drain'] } }],`,
   runs: `models: [small], wide: { models: [{ ...wide, far: { count: 4, depth: 60, rare: ['Drain'] } }] },`,
@@ -62,7 +65,9 @@ export const tank = anyBinding({
   }),
 });`,
   };
-  return new Dial(files, { 'node_modules/lockstep-consensus': fileURLToPath(new URL('../../../..', import.meta.url)) });
+  return new Dial(files, {
+    'node_modules/lockstep-consensus': fileURLToPath(new URL('../../../..', import.meta.url)),
+  });
 }
 
 function review(project: Dial, ...more: readonly string[]): ReturnType<Dial['run']> {
@@ -74,14 +79,26 @@ describe.each<[Kind, number]>([
   ['runs', 6],
   ['generated', 500],
 ])('a change that only the %s show', (kind, above) => {
-  const inCode: Edit = ['tank.js', 'levelOf(s) - 1', `levelOf(s) - (levelOf(s) > ${above} ? 2 : 1)`];
-  const inSpec: Edit = ['Tank.tla', 'ELSE {level - 1}', `ELSE {level - (IF level > ${above} THEN 2 ELSE 1)}`];
+  const inCode: Edit = [
+    'tank.js',
+    'levelOf(s) - 1',
+    `levelOf(s) - (levelOf(s) > ${above} ? 2 : 1)`,
+  ];
+  const inSpec: Edit = [
+    'Tank.tla',
+    'ELSE {level - 1}',
+    `ELSE {level - (IF level > ${above} THEN 2 ELSE 1)}`,
+  ];
   const where =
-    kind === 'generated' ? /In this state, which may be unreachable:\n +level = \d+/ : /(The path|A run|The end of a run) there/;
+    kind === 'generated'
+      ? /In this state, which may be unreachable:\n +level = \d+/
+      : /(The path|A run|The end of a run) there/;
 
   test('is refuted with the difference that conform reports, in text, JSON and Markdown', async () => {
     const project = tank(kind).commit().edit(inCode);
-    const conform = JSON.parse((await project.run(['conform', '--workers', '1', '--json', '--model', 'far'])).out);
+    const conform = JSON.parse(
+      (await project.run(['conform', '--workers', '1', '--json', '--model', 'far'])).out,
+    );
     const { path, state, step, mayBeUnreachable } = conform.models[0].divergence;
     expect(mayBeUnreachable === true).toBe(kind === 'generated');
     const { code, out } = await review(project, '--json', '--markdown', 'review.md');
@@ -111,12 +128,20 @@ describe.each<[Kind, number]>([
   });
 
   test('is a change if both versions refine the specification', async () => {
-    expect((await review(tank(kind, true).commit().edit(inCode))).out).toMatch(/^CHANGED 1 action changed \(Drain\)/m);
+    expect((await review(tank(kind, true).commit().edit(inCode))).out).toMatch(
+      /^CHANGED 1 action changed \(Drain\)/m,
+    );
   });
 
   test('is a change if only the specification permits more', async () => {
-    const more: Edit = ['Tank.tla', 'level - 2}', `level - 2, IF level > ${above} THEN 0 ELSE level - 1}`];
-    expect((await review(tank(kind, true).commit().edit(more))).out).toMatch(/^Drain leads to different states, in the specification$/m);
+    const more: Edit = [
+      'Tank.tla',
+      'level - 2}',
+      `level - 2, IF level > ${above} THEN 0 ELSE level - 1}`,
+    ];
+    expect((await review(tank(kind, true).commit().edit(more))).out).toMatch(
+      /^Drain leads to different states, in the specification$/m,
+    );
   });
 
   test('is not found in a new representation, and the verdict says what was only tested', async () => {
@@ -158,9 +183,16 @@ test('the old code follows the runs of the new code, although it lists its actio
 });
 
 test('a first wide model is no change, and its constants and counts are checks', async () => {
-  const project = tank('none').commit().edit(['binding.js', TESTS.none, TESTS.generated], REFACTORING);
+  const project = tank('none')
+    .commit()
+    .edit(['binding.js', TESTS.none, TESTS.generated], REFACTORING);
   expect((await review(project)).out).toMatch(/A model was added: tank\/far\n.*^UNCHANGED/ms);
-  project.commit().edit(['binding.js', 'Size = 1000', 'Size = 999'], ['binding.js', 'generated: 40', 'generated: 4']);
+  project
+    .commit()
+    .edit(
+      ['binding.js', 'Size = 1000', 'Size = 999'],
+      ['binding.js', 'generated: 40', 'generated: 4'],
+    );
   const { out } = await review(project);
   expect(out).toContain('CONSTANT Size was changed (1000 -> 999) in tank/far');
   expect(out).toContain('generated was changed (40 -> 4) in tank/far');
@@ -169,7 +201,10 @@ test('a first wide model is no change, and its constants and counts are checks',
 
 test('a property that only a walk violates is reported', async () => {
   const project = tank('walks').commit().edit(['Tank.tla', 'level <= Size', 'level <= 6']);
-  expect(await review(project)).toMatchObject({ code: 12, out: expect.stringContaining('The specification violates Low') });
+  expect(await review(project)).toMatchObject({
+    code: 12,
+    out: expect.stringContaining('The specification violates Low'),
+  });
 });
 
 test('the walks of a live system are reviewed', async () => {
@@ -182,7 +217,9 @@ test('the walks of a live system are reviewed', async () => {
   project.edit(['binding.js', 'stride + dial.x', 'stride + dial.x + Number(dial.x > 6)']);
   expect((await review(project)).out).toMatch(/^REFUTED/m);
   project.edit(['Dial.tla', '(x + 1)', '(x + IF x > 6 THEN 2 ELSE 1)']);
-  expect((await review(project)).out).toMatch(/^Turn leads to different states, in code and specification.*^CHANGED/ms);
+  expect((await review(project)).out).toMatch(
+    /^Turn leads to different states, in code and specification.*^CHANGED/ms,
+  );
 });
 
 test('after a refutation, review runs only searches that may give a shortest path, and lists the other models', async () => {
@@ -193,12 +230,18 @@ test('after a refutation, review runs only searches that may give a shortest pat
   const { out } = await review(project);
   expect(out).toContain('A shortest path there, 3 steps');
   expect(out).not.toContain('The path there');
-  expect(out).toMatch(/^REFUTED 1 action changed \(Drain\).* in 2 of 2 models\. Not run: tank\/far\./m);
+  expect(out).toMatch(
+    /^REFUTED 1 action changed \(Drain\).* in 2 of 2 models\. Not run: tank\/far\./m,
+  );
 });
 
 test('review looks at the changed action in generated states before it runs a wide model in full', async () => {
   const project = tank('generated')
-    .edit(['binding.js', 'models: [{ ...wide,', "models: [{ ...wide, name: 'first', generated: 0 }, { ...wide,"])
+    .edit([
+      'binding.js',
+      'models: [{ ...wide,',
+      "models: [{ ...wide, name: 'first', generated: 0 }, { ...wide,",
+    ])
     .commit()
     .edit(['tank.js', '> 2', '> 2 && levelOf(s) < 500']);
   expect((await review(project)).out).toMatch(/^REFUTED .* Not run: tank\/first\./m);
@@ -206,7 +249,8 @@ test('review looks at the changed action in generated states before it runs a wi
 
 describe('the time limit', () => {
   /** The project's code moves the clock of its thread, which may be this one. */
-  const LATER = 'const later = () => { const now = Date.now; Date.now = () => now() + 3_600_000; };\n';
+  const LATER =
+    'const later = () => { const now = Date.now; Date.now = () => now() + 3_600_000; };\n';
   const withClock = (project: Dial): Dial => {
     const { now } = Date;
     onTestFinished(() => void Object.assign(Date, { now }));
@@ -214,14 +258,25 @@ describe('the time limit', () => {
   };
 
   test('does not count the loading of the versions', async () => {
-    const project = withClock(tank('runs')).edit(['tank.js', 'export const start', 'later();\nexport const start']);
+    const project = withClock(tank('runs')).edit([
+      'tank.js',
+      'export const start',
+      'later();\nexport const start',
+    ]);
     expect((await review(project.commit().edit(REFACTORING))).out).toMatch(/^UNCHANGED/m);
   });
 
-  test.each<Kind>(['walks', 'runs'])('makes the review incomplete if it cuts the %s', async (kind) => {
-    const project = withClock(tank(kind)).edit(['tank.js', '(level) => (', '(level) => (level === 9 && later(), ']);
-    const { code, out } = await review(project.commit().edit(REFACTORING));
-    expect(out).toContain('Partly compared: tank/far: the time limit was reached');
-    expect(code).toBe(21);
-  });
+  test.each<Kind>(['walks', 'runs'])(
+    'makes the review incomplete if it cuts the %s',
+    async (kind) => {
+      const project = withClock(tank(kind)).edit([
+        'tank.js',
+        '(level) => (',
+        '(level) => (level === 9 && later(), ',
+      ]);
+      const { code, out } = await review(project.commit().edit(REFACTORING));
+      expect(out).toContain('Partly compared: tank/far: the time limit was reached');
+      expect(code).toBe(21);
+    },
+  );
 });

@@ -8,7 +8,11 @@ import { bindingsIn } from '../../../../conformance/runner/project/catalogue.ts'
 import { CompiledModules } from '../../../../conformance/workflows/review/compiled-node.ts';
 import { Repository } from '../../../../conformance/workflows/review/repository-node.ts';
 import { Snapshot } from '../../../../conformance/workflows/review/snapshot-node.ts';
-import { isOwnInput, loadable, readVersion } from '../../../../conformance/workflows/review/versions-node.ts';
+import {
+  isOwnInput,
+  loadable,
+  readVersion,
+} from '../../../../conformance/workflows/review/versions-node.ts';
 import { Folder } from '../../cli/support.ts';
 
 test("review can load the bindings of Lockstep's own repository, with all their imports", async () => {
@@ -19,6 +23,8 @@ test("review can load the bindings of Lockstep's own repository, with all their 
     new Snapshot(repository, undefined, realpathSync(folder.path), isOwnInput),
     'conformance/bindings/index.ts',
   );
-  const loaded = bindingsIn(await import(loadable(version, new CompiledModules(loadCompiler(), folder.path).compile).url));
+  const loaded = bindingsIn(
+    await import(loadable(version, new CompiledModules(loadCompiler(), folder.path).compile).url),
+  );
   expect(loaded.map(titleOf)).toEqual(bindings.map(titleOf));
 });

@@ -12,16 +12,41 @@ Handle(m) == m.type = "a" /\\ Set(1)
 ${next}`;
   folder.write(module('Mail', body));
   expect((await folder.run(['codegen', 'Mail.tla', '--live', '--out', 'types.ts'])).code).toBe(0);
-  return folder.read('types.ts').split('ActionWithChoices =')[1]?.replaceAll('readonly ', '').replace(/\s+/g, ' ').trim();
+  return folder
+    .read('types.ts')
+    .split('ActionWithChoices =')[1]
+    ?.replaceAll('readonly ', '')
+    .replace(/\s+/g, ' ')
+    .trim();
 }
 
 test.each([
   ['in Next', 'Next == \\E k \\in msgs : Handle(k)', "{ type: 'Handle'; m: Message };"],
-  ['in an action', 'Get == \\E m \\in msgs : Handle(m)\nNext == Get', "{ type: 'Get'; m: Message };"],
-  ['after a guard', 'Get(n) == x = 0 /\\ \\E m \\in inbox[n] : Handle(m)\nNext == Get(0)', "{ type: 'Get'; n: number; m: Message };"],
-  ['in one branch', 'Get == IF x = 0 THEN \\E m \\in msgs : Handle(m) ELSE Set(0)\nNext == Get', "{ type: 'Get'; m?: Message };"],
-  ['from an interval', 'Get == \\E type \\in 0..x : Set(type)\nNext == Get', "{ type: 'Get'; type_: number };"],
-  ['that is never made', 'Get == \\E i \\in 1..x : Set(i)\nNext == Get', "{ type: 'Get'; i: unknown };"],
+  [
+    'in an action',
+    'Get == \\E m \\in msgs : Handle(m)\nNext == Get',
+    "{ type: 'Get'; m: Message };",
+  ],
+  [
+    'after a guard',
+    'Get(n) == x = 0 /\\ \\E m \\in inbox[n] : Handle(m)\nNext == Get(0)',
+    "{ type: 'Get'; n: number; m: Message };",
+  ],
+  [
+    'in one branch',
+    'Get == IF x = 0 THEN \\E m \\in msgs : Handle(m) ELSE Set(0)\nNext == Get',
+    "{ type: 'Get'; m?: Message };",
+  ],
+  [
+    'from an interval',
+    'Get == \\E type \\in 0..x : Set(type)\nNext == Get',
+    "{ type: 'Get'; type_: number };",
+  ],
+  [
+    'that is never made',
+    'Get == \\E i \\in 1..x : Set(i)\nNext == Get',
+    "{ type: 'Get'; i: unknown };",
+  ],
 ])('codegen keeps the parameter of a choice %s', async (_, next, members) => {
   expect(await membersFor(next)).toBe(members);
 });
@@ -37,6 +62,9 @@ test('--check accepts a file from before ActionWithChoices, but not one where th
     folder.write({ 'types.ts': changed });
     return folder.run(['codegen', 'Mail.tla', '--live', '--out', 'types.ts', '--check']);
   };
-  expect(await check(text.slice(0, text.lastIndexOf('\n/**')))).toMatchObject({ code: 0, err: expect.stringContaining('lacks the type') });
+  expect(await check(text.slice(0, text.lastIndexOf('\n/**')))).toMatchObject({
+    code: 0,
+    err: expect.stringContaining('lacks the type'),
+  });
   expect((await check(text.replace('m: Message', 'm: string'))).code).toBe(20);
 });

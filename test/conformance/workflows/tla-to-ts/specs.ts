@@ -1,4 +1,7 @@
-/** Our specifications with Apalache types, each with a model that exercises every part of those types. */
+/**
+ * Our specifications with Apalache types, each with a model that exercises every part of those
+ * types.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -17,23 +20,32 @@ export interface TypedSpec {
 }
 
 function model(folder: string, module: string, config: string): TypedSpec['model'] {
-  const source = (name: string): Source => ({ path: join(SPEC, folder, name), text: readFileSync(join(SPEC, folder, name), 'utf8') });
+  const source = (name: string): Source => ({
+    path: join(SPEC, folder, name),
+    text: readFileSync(join(SPEC, folder, name), 'utf8'),
+  });
   return { spec: source(`${module}.tla`), config: source(`${config}.cfg`) };
 }
 
-/** ReplicatedLog's Next names no action, so this model uses ChooseSome and bounds the log's length. */
+/**
+ * ReplicatedLog's Next names no action, so this model uses ChooseSome and bounds the log's length.
+ */
 const SHORT_LOG: TypedSpec['model'] = {
   spec: {
     path: join(SPEC, 'consensus', 'Short.tla'),
     text: '---- MODULE Short ----\nEXTENDS APReplicatedLog\nShort == Len(chosen) < 3\n====\n',
   },
-  config: { path: 'Short.cfg', text: 'INIT Init NEXT ChooseSome CONSTANT Value = {v1, v2} CONSTRAINT Short' },
+  config: {
+    path: 'Short.cfg',
+    text: 'INIT Init NEXT ChooseSome CONSTANT Value = {v1, v2} CONSTRAINT Short',
+  },
 };
 
 /**
- * Exercises all of Raft in few states. A single server commits a command, adds a learner, sends it a snapshot, promotes it through a joint configuration,
- * answers a read and transfers leadership. The second server may start a pre-vote at any time. A third server is a learner that receives only a snapshot
- * with the joint configuration.
+ * Exercises all of Raft in few states. A single server commits a command, adds a learner, sends it
+ * a snapshot, promotes it through a joint configuration, answers a read and transfers leadership.
+ * The second server may start a pre-vote at any time. A third server is a learner that receives
+ * only a snapshot with the joint configuration.
  */
 const WHOLE_RAFT: TypedSpec['model'] = {
   spec: {
@@ -63,23 +75,62 @@ Transferable = {s2} Removable = {} MaxEntries = 9 MaxIndex = 2 MaxConfigs = 2 Ne
 
 /** Keyed by the name of the Apalache module. */
 export const TYPED_SPECS: Readonly<Record<string, TypedSpec>> = {
-  APConsensus: { folder: 'consensus', rows: true, next: 'Next', model: model('consensus', 'MCConsensus', 'MCConsensus') },
-  APVoting: { folder: 'consensus', rows: true, next: 'Next', model: model('consensus', 'MCVoting', 'models/MCVoting_small') },
+  APConsensus: {
+    folder: 'consensus',
+    rows: true,
+    next: 'Next',
+    model: model('consensus', 'MCConsensus', 'MCConsensus'),
+  },
+  APVoting: {
+    folder: 'consensus',
+    rows: true,
+    next: 'Next',
+    model: model('consensus', 'MCVoting', 'models/MCVoting_small'),
+  },
   APReplicatedLog: { folder: 'consensus', rows: true, next: 'ChooseSome', model: SHORT_LOG },
-  APPaxos: { folder: 'paxos', rows: false, next: 'Next', model: model('paxos', 'MCPaxos', 'models/MCPaxos_small') },
-  APPullLog: { folder: 'pull-raft', rows: false, next: 'Next', model: model('pull-raft', 'MCPullLog', 'MCPullLog') },
-  APPullRaft: { folder: 'pull-raft', rows: false, next: 'Next', model: model('pull-raft', 'MCPullRaft', 'models/MCPullRaft_rounds') },
+  APPaxos: {
+    folder: 'paxos',
+    rows: false,
+    next: 'Next',
+    model: model('paxos', 'MCPaxos', 'models/MCPaxos_small'),
+  },
+  APPullLog: {
+    folder: 'pull-raft',
+    rows: false,
+    next: 'Next',
+    model: model('pull-raft', 'MCPullLog', 'MCPullLog'),
+  },
+  APPullRaft: {
+    folder: 'pull-raft',
+    rows: false,
+    next: 'Next',
+    model: model('pull-raft', 'MCPullRaft', 'models/MCPullRaft_rounds'),
+  },
   APRaft: { folder: 'raft', rows: false, next: 'Next', model: WHOLE_RAFT },
-  APRaftCore: { folder: 'raft', rows: true, next: 'Next', model: model('raft', 'MCRaftCore', 'MCRaftCore') },
+  APRaftCore: {
+    folder: 'raft',
+    rows: true,
+    next: 'Next',
+    model: model('raft', 'MCRaftCore', 'MCRaftCore'),
+  },
 };
 
-type Recorded = Readonly<Record<string, { readonly [K in keyof TypeTexts]: Readonly<Record<string, string>> }>>;
+type Recorded = Readonly<
+  Record<string, { readonly [K in keyof TypeTexts]: Readonly<Record<string, string>> }>
+>;
 
-/** A module's types as recorded from a real Apalache. The only operators recorded are actions with parameters. */
+/**
+ * A module's types as recorded from a real Apalache. The only operators recorded are actions with
+ * parameters.
+ */
 export function recordedTypes(module: string): TypeTexts {
   const path = fileURLToPath(new URL('../../../fixtures/apalache/declared.json', import.meta.url));
   const all: Recorded = JSON.parse(readFileSync(path, 'utf8'));
-  const { constants, variables, operators } = all[module] ?? { constants: {}, variables: {}, operators: {} };
+  const { constants, variables, operators } = all[module] ?? {
+    constants: {},
+    variables: {},
+    operators: {},
+  };
   const map = (texts: Readonly<Record<string, string>>) => new Map(Object.entries(texts));
   return { constants: map(constants), variables: map(variables), operators: map(operators) };
 }

@@ -1,4 +1,7 @@
-/** Code generation from Apalache's types. Action names come from our parser, and types without a TypeScript form are rejected. */
+/**
+ * Code generation from Apalache's types. Action names come from our parser, and types without a
+ * TypeScript form are rejected.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -13,7 +16,9 @@ import { actionsOf, parametersOf } from '../../../../conformance/workflows/tla-t
 import { SPEC } from './specs.ts';
 
 /** The names of the actions of a next-state relation, with those of their parameters. */
-function named(module: ResolvedModule): readonly (readonly [name: string, parameters: readonly string[]])[] {
+function named(
+  module: ResolvedModule,
+): readonly (readonly [name: string, parameters: readonly string[]])[] {
   const next = module.lookup('Next');
   if (next?.k !== 'op') throw new Error('there is no Next');
   return actionsOf(next).map((action) => [action.name, parametersOf(action).map((p) => p.name)]);
@@ -25,11 +30,17 @@ describe('action names', () => {
     // The generated file's model has no reads, so it lacks the parameters of ClientRead.
     ['raft/MCRaft', { ...RAFT, ClientRead: ['i', 'r'] }],
     ['pull-raft/MCPullRaft', PULL_RAFT],
-  ])('the actions and parameters parsed from the specification %s match those in its generated TypeScript file', (name, generated) => {
-    const path = join(SPEC, `${name}.tla`);
-    const module = loadModule({ path, text: readFileSync(path, 'utf8') }, moduleReader(SPEC, [join(SPEC, 'consensus')]));
-    expect(named(module)).toEqual(Object.entries(generated));
-  });
+  ])(
+    'the actions and parameters parsed from the specification %s match those in its generated TypeScript file',
+    (name, generated) => {
+      const path = join(SPEC, `${name}.tla`);
+      const module = loadModule(
+        { path, text: readFileSync(path, 'utf8') },
+        moduleReader(SPEC, [join(SPEC, 'consensus')]),
+      );
+      expect(named(module)).toEqual(Object.entries(generated));
+    },
+  );
 });
 
 const BOX = `---- MODULE Box ----
@@ -52,7 +63,11 @@ const box = (last: string, put = '((ITEM) => Bool)') => {
   return typesFromApalache(
     module,
     'Next',
-    { constants: texts({ Item: 'Set(ITEM)' }), variables: texts({ held: 'Set(ITEM)', last }), operators },
+    {
+      constants: texts({ Item: 'Set(ITEM)' }),
+      variables: texts({ held: 'Set(ITEM)', last }),
+      operators,
+    },
     [],
   );
 };
@@ -60,7 +75,9 @@ const box = (last: string, put = '((ITEM) => Bool)') => {
 describe('types from Apalache', () => {
   it('codegen generates types for variables, and for action parameters drawn from constant sets', () => {
     const text = box('Int');
-    expect(text).toContain('/** An element of Item, to Apalache of type ITEM. */\nexport type Item = string;');
+    expect(text).toContain(
+      '/** An element of Item, to Apalache of type ITEM. */\nexport type Item = string;',
+    );
     expect(text).toContain('  readonly held: ReadonlySet<Item>;\n  readonly last: number;');
     expect(text).toContain("  Put: ['i'],\n  Next: [],\n  Tick: [],\n  Count: ['n'],\n");
     expect(text).toContain("{ readonly type: 'Put'; readonly i: Item }");
@@ -70,7 +87,9 @@ describe('types from Apalache', () => {
     expect(box('(KEY -> { a: Bool, b: Seq(<<Int, Str>>) })')).toContain(
       'readonly last: Readonly<Record<KEY, { readonly a: boolean; readonly b: readonly (readonly [number, string])[] }>>;',
     );
-    expect(box('(KEY -> Int)')).toContain("/** A value of Apalache's type KEY. */\nexport type KEY = string;");
+    expect(box('(KEY -> Int)')).toContain(
+      "/** A value of Apalache's type KEY. */\nexport type KEY = string;",
+    );
     expect(box('Set([a: Int, b: (Int -> Int)])')).toContain(
       'readonly last: ReadonlySet<{ readonly a?: number; readonly b?: ReadonlyMap<number, number> }>;',
     );
@@ -78,7 +97,10 @@ describe('types from Apalache', () => {
 
   it.each([
     ['a12', /^The type that Apalache finds for last is left open$/],
-    ['{ a: Int, r }', /^The type that Apalache finds for last is a record whose other fields are left open$/],
+    [
+      '{ a: Int, r }',
+      /^The type that Apalache finds for last is a record whose other fields are left open$/,
+    ],
     ['Some(Int) | None(UNIT)', /^The type that Apalache finds for last is a variant/],
     ['((Int) => Int)', /^The type that Apalache finds for last is that of an operator$/],
     ['Set(', /^Apalache writes a type that cannot be read: Set\($/],
@@ -87,8 +109,14 @@ describe('types from Apalache', () => {
   });
 
   it("generating TypeScript types fails if Apalache infers no concrete type for an action's parameter", () => {
-    expect(() => box('Int', '((a1) => Bool)')).toThrow('The type that Apalache finds for the parameter i of Put is left open');
-    expect(() => box('Int', '(() => Bool)')).toThrow('The type that Apalache finds for Put is not that of an operator with parameters');
-    expect(() => box('Int', 'Bool')).toThrow('The type that Apalache finds for Put is not that of an operator');
+    expect(() => box('Int', '((a1) => Bool)')).toThrow(
+      'The type that Apalache finds for the parameter i of Put is left open',
+    );
+    expect(() => box('Int', '(() => Bool)')).toThrow(
+      'The type that Apalache finds for Put is not that of an operator with parameters',
+    );
+    expect(() => box('Int', 'Bool')).toThrow(
+      'The type that Apalache finds for Put is not that of an operator',
+    );
   });
 });

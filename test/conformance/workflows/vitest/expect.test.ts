@@ -5,11 +5,16 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
 import type { AnyBinding, Binding } from '../../../../conformance/runner/compare/binding.ts';
 import { counter } from '../../../../conformance/workflows/init/templates/counter/binding.ts';
-import { Add, Remove } from '../../../../conformance/workflows/init/templates/counter/src/counter.ts';
+import {
+  Add,
+  Remove,
+} from '../../../../conformance/workflows/init/templates/counter/src/counter.ts';
 import { expectLockstep } from '../../../../conformance/workflows/vitest/index.ts';
 import { Folder } from '../../cli/support.ts';
 
-const root = fileURLToPath(new URL('../../../../conformance/workflows/init/templates/counter', import.meta.url));
+const root = fileURLToPath(
+  new URL('../../../../conformance/workflows/init/templates/counter', import.meta.url),
+);
 
 interface State {
   readonly count: number;
@@ -17,7 +22,10 @@ interface State {
 type Action = { readonly type: 'Add'; readonly k: number } | { readonly type: 'Remove' };
 
 /** The counter's binding, with changed fields or another Add. */
-function binding(changed: Partial<Binding<State, Action, 'count'>> = {}, next = Add): Binding<State, Action, 'count'> {
+function binding(
+  changed: Partial<Binding<State, Action, 'count'>> = {},
+  next = Add,
+): Binding<State, Action, 'count'> {
   return {
     protocol: 'counter',
     spec: 'spec/Counter.tla',
@@ -29,7 +37,10 @@ function binding(changed: Partial<Binding<State, Action, 'count'>> = {}, next = 
     }),
     refinement: (t) => ({
       variables: { count: (s) => t.int(s.count) },
-      actions: { Add: (a) => [{ name: 'Add', parameters: [t.int(a.k)] }], Remove: () => [{ name: 'Remove', parameters: [] }] },
+      actions: {
+        Add: (a) => [{ name: 'Add', parameters: [t.int(a.k)] }],
+        Remove: () => [{ name: 'Remove', parameters: [] }],
+      },
     }),
     source: (name) => ({ file: 'src/counter.ts', name }),
     ...changed,
@@ -39,7 +50,9 @@ function binding(changed: Partial<Binding<State, Action, 'count'>> = {}, next = 
 /** A folder with an edited copy of the specification. */
 function brought(change: (spec: string) => string): Folder {
   const folder = new Folder();
-  const [spec, config] = ['spec/Counter.tla', 'spec/Counter.cfg'].map((file) => readFileSync(join(root, file), 'utf8'));
+  const [spec, config] = ['spec/Counter.tla', 'spec/Counter.cfg'].map((file) =>
+    readFileSync(join(root, file), 'utf8'),
+  );
   folder.write({ 'spec/Counter.tla': change(spec ?? ''), 'spec/Counter.cfg': config ?? '' });
   return folder;
 }
@@ -57,30 +70,40 @@ test('a passing expectLockstep returns the numbers of states and transitions, an
   const found = await expectLockstep(counter, { root, coverage: 'guards' });
   expect(found).toMatchObject({ states: 11, transitions: 28 });
   expect(found.claim).toContain('Limit = 10');
-  await expect(expectLockstep(binding(), { root, model: 'default' })).resolves.toMatchObject({ states: 11 });
+  await expect(expectLockstep(binding(), { root, model: 'default' })).resolves.toMatchObject({
+    states: 11,
+  });
 });
 
 test('when code and specification differ, the test failure shows the shortest trace, both values and both source locations', async () => {
-  const wrong = binding({}, (limit, s, k) => (s.count === 4 && k === 3 ? { count: 8 } : Add(limit, s, k)));
+  const wrong = binding({}, (limit, s, k) =>
+    s.count === 4 && k === 3 ? { count: 8 } : Add(limit, s, k),
+  );
   const message = await messageOf(expectLockstep(wrong, { root }));
   expect(message).toMatch(/^counter\/default: Add\(3\) leads to different states\.\n\n/);
   expect(message).toContain('A shortest path there, 2 steps:');
   expect(message).toContain('count: spec 7, code 8');
-  expect(message).toMatch(/spec: .*Counter\.tla:23:1\ncode: .*counter\.ts:10\nSee it: lockstep explore .*Counter\.tla .* --open$/);
+  expect(message).toMatch(
+    /spec: .*Counter\.tla:23:1\ncode: .*counter\.ts:10\nSee it: lockstep explore .*Counter\.tla .* --open$/,
+  );
 });
 
 test('if a binding misspells the function Add as Addd, a failing conformance test asks "did you mean Add?"', async () => {
   const wrong: typeof Add = (limit, s, k) => (s.count === 4 ? undefined : Add(limit, s, k));
   const misspelled = binding({ source: () => ({ file: 'src/counter.ts', name: 'Addd' }) }, wrong);
-  expect(await messageOf(expectLockstep(misspelled, { root }))).toContain('Addd, which was not found in src/counter.ts; did you mean Add?');
+  expect(await messageOf(expectLockstep(misspelled, { root }))).toContain(
+    'Addd, which was not found in src/counter.ts; did you mean Add?',
+  );
   const without = binding({}, wrong);
   Reflect.deleteProperty(without, 'source');
   expect(await messageOf(expectLockstep(without, { root }))).toMatch(/\nspec: .*\nSee it: /);
 });
 
 describe('incomplete comparisons', () => {
-  const fails = async (options: Parameters<typeof expectLockstep>[1], of: AnyBinding | Binding<State, Action, 'count'> = binding()) =>
-    messageOf(expectLockstep(of, { root, ...options }));
+  const fails = async (
+    options: Parameters<typeof expectLockstep>[1],
+    of: AnyBinding | Binding<State, Action, 'count'> = binding(),
+  ) => messageOf(expectLockstep(of, { root, ...options }));
 
   test('expectLockstep fails when maxStates is reached', async () => {
     expect(await fails({ maxStates: 5 })).toContain('the limit of 5 states was reached');
@@ -89,11 +112,19 @@ describe('incomplete comparisons', () => {
   test("by default, a conformance test fails if one of the specification's actions is never taken", async () => {
     const folder = brought((spec) => spec.replace('count > 0', 'count > 10'));
     const code = binding({}, Add).code(() => 0);
-    const stays = binding({ code: () => ({ ...code, next: (s, a) => (a.type === 'Add' ? Add(10, s, a.k) : undefined) }) });
+    const stays = binding({
+      code: () => ({ ...code, next: (s, a) => (a.type === 'Add' ? Add(10, s, a.k) : undefined) }),
+    });
     try {
-      expect(await fails({ root: folder.path }, stays)).toContain('never taken, so not compared: counter: Remove');
-      expect(await fails({ root: folder.path, coverage: 'guards' }, stays)).toContain('NEVER FIRED');
-      await expect(expectLockstep(stays, { root: folder.path, coverage: 'none' })).resolves.toMatchObject({ states: 11 });
+      expect(await fails({ root: folder.path }, stays)).toContain(
+        'never taken, so not compared: counter: Remove',
+      );
+      expect(await fails({ root: folder.path, coverage: 'guards' }, stays)).toContain(
+        'NEVER FIRED',
+      );
+      await expect(
+        expectLockstep(stays, { root: folder.path, coverage: 'none' }),
+      ).resolves.toMatchObject({ states: 11 });
     } finally {
       folder.remove();
     }
@@ -101,22 +132,32 @@ describe('incomplete comparisons', () => {
 
   test('a refinement test cannot verify that every guard is sometimes false, so asking for that fails and names the command that can', async () => {
     const refines = binding({ relation: 'refines' });
-    expect(await fails({ coverage: 'guards' }, refines)).toMatch(/never false.*With the relation refines.*check --require-coverage/s);
+    expect(await fails({ coverage: 'guards' }, refines)).toMatch(
+      /never false.*With the relation refines.*check --require-coverage/s,
+    );
   });
 
   test('expectLockstep fails for an unknown model or a binding without models', async () => {
-    expect(await fails({ model: 'huge' })).toContain('There is no model huge; there are: counter/default');
+    expect(await fails({ model: 'huge' })).toContain(
+      'There is no model huge; there are: counter/default',
+    );
     expect(await fails({}, binding({ models: [] }))).toContain('There is no default model');
   });
 
   test('a failing random walk reports its seed', async () => {
-    await expect(expectLockstep(binding(), { root, walks: 20, depth: 30, seed: 1 })).resolves.toMatchObject({ states: 11 });
+    await expect(
+      expectLockstep(binding(), { root, walks: 20, depth: 30, seed: 1 }),
+    ).resolves.toMatchObject({ states: 11 });
     const wrong = binding({}, (limit, s, k) => (s.count === 2 ? undefined : Add(limit, s, k)));
-    expect(await fails({ walks: 20, depth: 30, seed: 1 }, wrong)).toContain('To repeat the walks, use the seed 1.');
+    expect(await fails({ walks: 20, depth: 30, seed: 1 }, wrong)).toContain(
+      'To repeat the walks, use the seed 1.',
+    );
   });
 
   test('expectLockstep reports a missing or unparsable specification', async () => {
-    expect(await messageOf(expectLockstep(binding()))).toMatch(/Counter\.tla cannot be read.*\n.*\{ root: FOLDER \}/);
+    expect(await messageOf(expectLockstep(binding()))).toMatch(
+      /Counter\.tla cannot be read.*\n.*\{ root: FOLDER \}/,
+    );
     const folder = brought((spec) => spec.replace('count > 0', 'count >'));
     try {
       expect(await fails({ root: folder.path })).toMatch(/Counter\.tla:\d+:\d+/);

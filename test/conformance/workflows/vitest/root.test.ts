@@ -18,7 +18,12 @@ const at = (...path: readonly string[]): string => join(folder.path, ...path);
 
 beforeEach(() => {
   folder = new Folder();
-  folder.write({ [`${HOME}/binding.ts`]: '', [`${HOME}/Lamp.tla`]: '', [`${HOME}/adapter.js`]: '', 'helpers/make.ts': '' });
+  folder.write({
+    [`${HOME}/binding.ts`]: '',
+    [`${HOME}/Lamp.tla`]: '',
+    [`${HOME}/adapter.js`]: '',
+    'helpers/make.ts': '',
+  });
   vi.spyOn(process, 'cwd').mockReturnValue(folder.path);
   vi.spyOn(process, 'emitWarning').mockReturnValue();
 });
@@ -30,15 +35,28 @@ afterEach(() => {
 /** The root of a binding that a helper has made. */
 function rootOf(binding: AnyBinding, frame = 'PATH:1:2', root?: string): string {
   const file = at(HOME, 'binding.ts');
-  const caller = frame.replace(/PATH|URL/, (kind) => (kind === 'URL' ? pathToFileURL(file).href : file));
-  return catalogueOf({ ...binding, madeAt: `Error: here\n    at make (${at('helpers/make.ts')}:1:2)\n    at ${caller}` }, root).root;
+  const caller = frame.replace(/PATH|URL/, (kind) =>
+    kind === 'URL' ? pathToFileURL(file).href : file,
+  );
+  return catalogueOf(
+    {
+      ...binding,
+      madeAt: `Error: here\n    at make (${at('helpers/make.ts')}:1:2)\n    at ${caller}`,
+    },
+    root,
+  ).root;
 }
 
 test('a binding in another folder needs no root', async () => {
   await expect(expectLockstep(counter)).resolves.toMatchObject({ states: 11 });
 });
 
-test.each(['PATH:1:2', 'async URL:1:2', 'Object.<anonymous> (PATH:1:2)', 'async load (URL?v=1:1:2)'])('the frame %s is read', (frame) => {
+test.each([
+  'PATH:1:2',
+  'async URL:1:2',
+  'Object.<anonymous> (PATH:1:2)',
+  'async load (URL?v=1:1:2)',
+])('the frame %s is read', (frame) => {
   expect(rootOf(lamp, frame)).toBe(at(HOME));
   expect(process.emitWarning).not.toHaveBeenCalled();
 });
@@ -46,7 +64,10 @@ test.each(['PATH:1:2', 'async URL:1:2', 'Object.<anonymous> (PATH:1:2)', 'async 
 test('a specification in the working directory is still the one that is checked, with a warning', () => {
   folder.write({ 'Lamp.tla': '' });
   expect(rootOf(lamp)).toBe(folder.path);
-  expect(process.emitWarning).toHaveBeenCalledWith(expect.stringContaining(join(HOME, 'Lamp.tla')), 'Lockstep');
+  expect(process.emitWarning).toHaveBeenCalledWith(
+    expect.stringContaining(join(HOME, 'Lamp.tla')),
+    'Lockstep',
+  );
 });
 
 test('with a specification beside both the helper and its caller, only root decides', () => {
@@ -55,7 +76,10 @@ test('with a specification beside both the helper and its caller, only root deci
   expect(rootOf(lamp, undefined, 'helpers')).toBe('helpers');
 });
 
-const makers: readonly ((options: { command: string[] }) => AnyBinding)[] = [raftBinding, traceBinding];
+const makers: readonly ((options: { command: string[] }) => AnyBinding)[] = [
+  raftBinding,
+  traceBinding,
+];
 
 test.each(makers)('without a specification, the command decides (%#)', (make) => {
   expect(rootOf(make({ command }))).toBe(at(HOME));

@@ -6,7 +6,10 @@ export const NAMES: readonly string[] = ['a', 'b', 'c'];
 
 export const sum = {
   initial: 0,
-  apply: (total: number, n: number): { state: number; result: number } => ({ state: total + n, result: n }),
+  apply: (total: number, n: number): { state: number; result: number } => ({
+    state: total + n,
+    result: n,
+  }),
 };
 
 export function restart<S, C, R>(cluster: TestCluster<S, C, R>, ...names: readonly string[]): void {
@@ -19,6 +22,9 @@ export function answerOf(member: Pick<Member<unknown, never>, 'read'>): Promise<
   return member.read().catch((error) => (error.cause ?? error).name);
 }
 
-export function answersOf<S, C, R>(cluster: TestCluster<S, C, R>, names: readonly string[] = NAMES): Promise<unknown[]> {
+export function answersOf<S, C, R>(
+  cluster: TestCluster<S, C, R>,
+  names: readonly string[] = NAMES,
+): Promise<unknown[]> {
   return Promise.all(names.map((name) => answerOf(cluster.member(name))));
 }

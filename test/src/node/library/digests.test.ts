@@ -10,7 +10,10 @@ const reject = (): never => {
   throw new RejectedError('no');
 };
 /** Differs from `sum` only for the command 7. */
-const deviant = { ...sum, apply: (total: number, n: number) => ({ state: total + (n === 7 ? 0 : n), result: n }) };
+const deviant = {
+  ...sum,
+  apply: (total: number, n: number) => ({ state: total + (n === 7 ? 0 : n), result: n }),
+};
 
 describe('after a restart', () => {
   const original: typeof sum.apply = (total, n) => (n === 0 ? reject() : sum.apply(total, n));
@@ -21,18 +24,21 @@ describe('after a restart', () => {
     ['gives an invalid state', (total, n) => ({ ...original(total, n), state: Number.NaN })],
     ['gives a different state', (total, n) => original(total + 1, n)],
     ['gives a different result', (total, n) => ({ ...original(total, n), result: -n })],
-  ])('a member stops if it is restarted with an apply() that replays its log differently (the new apply() %s)', async (_, apply) => {
-    const cluster = createTestCluster({ initial: 0, apply: original, members: ['a'] });
-    for (const n of [1, 0, 7, 2]) await Promise.allSettled([cluster.member('a').submit(n)]);
-    for (const [code, answer] of [
-      [apply, STOPPED],
-      [apply, STOPPED],
-      [original, 10],
-    ] as const) {
-      restart(cluster.deploy({ initial: 0, apply: code }), 'a');
-      expect(await answerOf(cluster.member('a'))).toBe(answer);
-    }
-  });
+  ])(
+    'a member stops if it is restarted with an apply() that replays its log differently (the new apply() %s)',
+    async (_, apply) => {
+      const cluster = createTestCluster({ initial: 0, apply: original, members: ['a'] });
+      for (const n of [1, 0, 7, 2]) await Promise.allSettled([cluster.member('a').submit(n)]);
+      for (const [code, answer] of [
+        [apply, STOPPED],
+        [apply, STOPPED],
+        [original, 10],
+      ] as const) {
+        restart(cluster.deploy({ initial: 0, apply: code }), 'a');
+        expect(await answerOf(cluster.member('a'))).toBe(answer);
+      }
+    },
+  );
 
   it('a member accepts a new apply() that replays its log to a different state, if it is restarted once with state checksums off', async () => {
     const cluster = createTestCluster({ ...sum, members: ['a'] });
@@ -56,8 +62,15 @@ describe('after a restart', () => {
 
 describe('with a codec that adds defaults', () => {
   type Items = readonly { readonly id: number; readonly size?: number }[];
-  const state = { encode: (items: Items) => items, decode: (items: Items): Items => items.map((item) => ({ size: 1, ...item })) };
-  const listing = { initial: [] as Items, apply: (items: Items, id: number) => ({ state: [...items, { id }] }), codec: { state } };
+  const state = {
+    encode: (items: Items) => items,
+    decode: (items: Items): Items => items.map((item) => ({ size: 1, ...item })),
+  };
+  const listing = {
+    initial: [] as Items,
+    apply: (items: Items, id: number) => ({ state: [...items, { id }] }),
+    codec: { state },
+  };
 
   /** Only member a loads a snapshot, and so only its first item has a size. */
   async function mixed(machine: typeof listing) {
@@ -81,26 +94,37 @@ describe('with a codec that adds defaults', () => {
   });
 
   it('all members have the defaults after a migration to a version without that codec', async () => {
-    const cluster = (await mixed(listing)).deploy({ ...listing, codec: {}, version: 2, previous: listing });
+    const cluster = (await mixed(listing)).deploy({
+      ...listing,
+      codec: {},
+      version: 2,
+      previous: listing,
+    });
     restart(cluster, ...NAMES);
     expect(await cluster.settle()).toEqual([1, 2].map((id) => ({ id, size: 1 })));
   });
 
   it('a member still stops if apply() depends on whether a default is present', async () => {
-    const cluster = await mixed({ ...listing, apply: (items, id) => listing.apply(items, id + (items[0]?.size ?? 0)) });
+    const cluster = await mixed({
+      ...listing,
+      apply: (items, id) => listing.apply(items, id + (items[0]?.size ?? 0)),
+    });
     expect(await answerOf(cluster.member('a'))).toBe(STOPPED);
   });
 });
 
-it.each(PROTOCOLS)('a %s leader stops itself if its apply() computes a different state than both followers', async (protocol) => {
-  const cluster = createTestCluster({ ...deviant, protocol });
-  restart(cluster.deploy(sum), 'b', 'c');
-  await cluster.member('a').transferLeadership('a');
-  await cluster.member('b').submit(7);
-  await cluster.advance(500);
-  expect(await answersOf(cluster)).toEqual([STOPPED, 7, 7]);
-  expect(await cluster.start('a').read()).toBe(7);
-});
+it.each(PROTOCOLS)(
+  'a %s leader stops itself if its apply() computes a different state than both followers',
+  async (protocol) => {
+    const cluster = createTestCluster({ ...deviant, protocol });
+    restart(cluster.deploy(sum), 'b', 'c');
+    await cluster.member('a').transferLeadership('a');
+    await cluster.member('b').submit(7);
+    await cluster.advance(500);
+    expect(await answersOf(cluster)).toEqual([STOPPED, 7, 7]);
+    expect(await cluster.start('a').read()).toBe(7);
+  },
+);
 
 it('a restarted member stops instead of answering a read if catching up gives it a different state than the other members', async () => {
   const cluster = createTestCluster(sum);
@@ -151,9 +175,29 @@ it('members whose states differ only in key order, or whose rejection messages d
 
 it('similar JSON values, such as 0 and "0" or [1, 2] and [2, 1], get different checksums', () => {
   const long = 'x'.repeat(300);
-  const values = [0, 1, 0.1, '0', '', null, false, [], {}, [[]], [1, 2], [2, 1], { a: 1, b: 2 }, { a: 2, b: 1 }, `${long}a`, `${long}b`];
+  const values = [
+    0,
+    1,
+    0.1,
+    '0',
+    '',
+    null,
+    false,
+    [],
+    {},
+    [[]],
+    [1, 2],
+    [2, 1],
+    { a: 1, b: 2 },
+    { a: 2, b: 1 },
+    `${long}a`,
+    `${long}b`,
+  ];
   expect(new Set(values.map((x) => runAll(digestOf(x, 'plain')).digest)).size).toBe(values.length);
-  expect([runAll(digestOf(values, 'plain')).digest, runAll(digestOf(values, 'encoded')).digest]).toMatchInlineSnapshot(`
+  expect([
+    runAll(digestOf(values, 'plain')).digest,
+    runAll(digestOf(values, 'encoded')).digest,
+  ]).toMatchInlineSnapshot(`
     [
       261904212,
       602788391,
@@ -172,7 +216,10 @@ it.each(['state', 'result'])(
       return { state, [part]: { items: [draft] } };
     };
     const a = createTestCluster({ initial: {}, apply, members: ['a'] }).member('a');
-    await expect(a.submit(null)).rejects.toMatchObject({ path: `${part}.items[0]`, mayHaveApplied: part === 'result' });
+    await expect(a.submit(null)).rejects.toMatchObject({
+      path: `${part}.items[0]`,
+      mayHaveApplied: part === 'result',
+    });
     expect(await a.read()).toEqual({});
   },
 );

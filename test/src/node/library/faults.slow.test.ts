@@ -1,10 +1,30 @@
 /** Random runs of the library with crashes, partitions and members that join later. */
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { createTestCluster, PROTOCOLS, ReplicationError } from '../../../../src/node/library/index.ts';
+import {
+  createTestCluster,
+  PROTOCOLS,
+  ReplicationError,
+} from '../../../../src/node/library/index.ts';
 
-const KINDS = ['submit', 'submit', 'submit', 'read', 'crash', 'restart', 'partition', 'heal', 'add', 'remove', 'lead', 'wait'] as const;
-const steps = fc.array(fc.tuple(fc.constantFrom(...KINDS), fc.nat(9), fc.nat(9), fc.nat(1500)), { minLength: 30, maxLength: 50 });
+const KINDS = [
+  'submit',
+  'submit',
+  'submit',
+  'read',
+  'crash',
+  'restart',
+  'partition',
+  'heal',
+  'add',
+  'remove',
+  'lead',
+  'wait',
+] as const;
+const steps = fc.array(fc.tuple(fc.constantFrom(...KINDS), fc.nat(9), fc.nat(9), fc.nat(1500)), {
+  minLength: 30,
+  maxLength: 50,
+});
 const numRuns = Number(process.env.RUNS ?? 8);
 
 it.each(PROTOCOLS)(
@@ -37,10 +57,21 @@ it.each(PROTOCOLS)(
               places.set(item, place);
               acknowledged = Math.max(acknowledged, place + 1);
             };
-            calls.push(member.submit(item).then(done, (error) => (error.mayHaveApplied === false ? lost.add(item) : tolerate(error))));
+            calls.push(
+              member
+                .submit(item)
+                .then(done, (error) =>
+                  error.mayHaveApplied === false ? lost.add(item) : tolerate(error),
+                ),
+            );
           }
         const least = acknowledged;
-        if (kind === 'read') calls.push(member.read().then((list) => expect(list.length).toBeGreaterThanOrEqual(least), tolerate));
+        if (kind === 'read')
+          calls.push(
+            member
+              .read()
+              .then((list) => expect(list.length).toBeGreaterThanOrEqual(least), tolerate),
+          );
         if (kind === 'crash') cluster.crash(name);
         if (kind === 'restart') for (const n of names.slice(i % 2)) cluster.start(n);
         if (kind === 'partition') cluster.partition(name, other);
@@ -64,7 +95,9 @@ it.each(PROTOCOLS)(
       for (const [item, place] of places) expect(list[place]).toBe(item);
       expect(list.filter((item) => lost.has(item))).toEqual([]);
       for (const items of order.values())
-        expect(list.filter((item) => items.includes(item))).toEqual(items.filter((x) => list.includes(x)));
+        expect(list.filter((item) => items.includes(item))).toEqual(
+          items.filter((x) => list.includes(x)),
+        );
     });
     await fc.assert(property, { numRuns, endOnFailure: true });
   },

@@ -1,10 +1,18 @@
-/** A founder is the only first member of its cluster, so it asks nobody before it starts on an empty folder. */
+/**
+ * A founder is the only first member of its cluster, so it asks nobody before it starts on an empty
+ * folder.
+ */
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Ports } from '../../../../conformance/clusters/local/nodes.ts';
-import { type MemberOptions, PROTOCOLS, replicate, restore } from '../../../../src/node/library/index.ts';
+import {
+  type MemberOptions,
+  PROTOCOLS,
+  replicate,
+  restore,
+} from '../../../../src/node/library/index.ts';
 import type { ServerOptions } from '../../../../src/node/server/contract/options.ts';
 import { startServer } from '../../../../src/node/server/start.ts';
 import { counters } from '../cluster.ts';
@@ -19,15 +27,24 @@ let logged: string[] = [];
 let failures: Partial<Record<Name, Error>> = {};
 const running: { stop(): Promise<void> }[] = [];
 
-const at = (name: Name): string => `127.0.0.1:${ports[['a', 'b', 'c', 'd', 'spare'].indexOf(name)]}`;
+const at = (name: Name): string =>
+  `127.0.0.1:${ports[['a', 'b', 'c', 'd', 'spare'].indexOf(name)]}`;
 const folder = (name: string): string => join(scratch, name);
 const stopAll = () => Promise.all(running.splice(0).map((one) => one.stop()));
 const tuning = { heartbeat: 30, election: 300 };
-const SECOND_CLUSTER = { name: 'StoreError', message: expect.stringMatching(/a has taken part before.*second cluster/) };
+const SECOND_CLUSTER = {
+  name: 'StoreError',
+  message: expect.stringMatching(/a has taken part before.*second cluster/),
+};
 
 useLoopClock();
 beforeEach(async () => {
-  [scratch, ports, logged, failures] = [mkdtempSync(join(tmpdir(), 'lockstep-founding-')), await new Ports().any(5), [], {}];
+  [scratch, ports, logged, failures] = [
+    mkdtempSync(join(tmpdir(), 'lockstep-founding-')),
+    await new Ports().any(5),
+    [],
+    {},
+  ];
 });
 afterEach(async () => {
   await stopAll();
@@ -71,9 +88,12 @@ async function loseFounder(): Promise<void> {
 }
 
 /** Waits until the founder has stopped or has refused a visitor, and returns the failures. */
-async function verdict(refusal: RegExp = /^a logs.*(another cluster|lost what|not told|, and a has)/m): Promise<typeof failures> {
+async function verdict(
+  refusal: RegExp = /^a logs.*(another cluster|lost what|not told|, and a has)/m,
+): Promise<typeof failures> {
   await expect.poll(() => failures.a !== undefined || refusal.test(logged.join('\n'))).toBe(true);
-  if (/^a logs.*"level":"error"/m.test(logged.join('\n'))) await expect.poll(() => failures.a).toBeDefined();
+  if (/^a logs.*"level":"error"/m.test(logged.join('\n')))
+    await expect.poll(() => failures.a).toBeDefined();
   return failures;
 }
 
@@ -86,7 +106,8 @@ describe.each(PROTOCOLS)('with %s', (protocol) => {
       const a = await found(['b', 'c'], options);
       if (role === 'follower') await a.transferLeadership('b');
       if (role === 'removed') await a.removeMember('a');
-      if (role === 'moved') await a.stop().then(async () => (await start('a', own)).changeAddress('a', own.address));
+      if (role === 'moved')
+        await a.stop().then(async () => (await start('a', own)).changeAddress('a', own.address));
       await loseFounder();
       const wiped = await start('a', own);
       await start('d', { ...options, members: { a: own.address } });
@@ -96,7 +117,10 @@ describe.each(PROTOCOLS)('with %s', (protocol) => {
       const restarted = await start('a', own);
       const [b] = await Promise.all([start('b', options), start('c', options)]);
       expect(await verdict()).toMatchObject({ a: SECOND_CLUSTER });
-      await expect(restarted.submit(1)).rejects.toMatchObject({ name: 'StoppedError', mayHaveApplied: false });
+      await expect(restarted.submit(1)).rejects.toMatchObject({
+        name: 'StoppedError',
+        mayHaveApplied: false,
+      });
       expect([await b.submit(1), Object.keys(failures)]).toEqual([2, ['a']]);
       await stopAll();
       await expect(start('a', own)).rejects.toMatchObject(SECOND_CLUSTER);
@@ -107,7 +131,10 @@ describe.each(PROTOCOLS)('with %s', (protocol) => {
     const serve = async (self: Name, names: readonly Name[]) => {
       const { data, log } = optionsOf(self, {});
       const peers = Object.fromEntries(names.map((name) => [name, at(name)]));
-      const one = await startServer({ self, peers, members: ['a'], protocol, data, log, tuning }, counters);
+      const one = await startServer(
+        { self, peers, members: ['a'], protocol, data, log, tuning },
+        counters,
+      );
       running.push(one);
       void one.failed.then((error) => Object.assign(failures, { [self]: error }));
       return one.server;
@@ -126,7 +153,10 @@ describe.each(PROTOCOLS)('with %s', (protocol) => {
 it('a wiped founder stops even if it has given the name of the former member to a new member', async () => {
   await found(['b']);
   await loseFounder();
-  const [wiped] = await Promise.all([start('a'), start('b', { data: folder('new'), address: at('spare') })]);
+  const [wiped] = await Promise.all([
+    start('a'),
+    start('b', { data: folder('new'), address: at('spare') }),
+  ]);
   await wiped.addMember('b', at('spare'));
   await start('b');
   expect(await verdict()).toMatchObject({ a: SECOND_CLUSTER });
@@ -174,7 +204,10 @@ it('a founder with members is not stopped by a member of an older cluster that w
   await found(['b']);
   await loseFounder();
   const members = { a: at('spare') };
-  const [a] = await Promise.all([start('a', { members, address: members.a }), start('d', { members })]);
+  const [a] = await Promise.all([
+    start('a', { members, address: members.a }),
+    start('d', { members }),
+  ]);
   await a.addMember('d', at('d'));
   await start('b', { members });
   expect([await verdict(), await a.submit(1)]).toEqual([{}, 1]);
@@ -188,25 +221,40 @@ it.each([{ cluster: 'other' }, { key: 'another long secret' }])(
     await loseFounder();
     const a = await found([], { key, ...other });
     await start('b', { key });
-    expect([await verdict(/^b logs.*(has cluster|have the key)/m), await a.submit(1)]).toEqual([{}, 2]);
+    expect([await verdict(/^b logs.*(has cluster|have the key)/m), await a.submit(1)]).toEqual([
+      {},
+      2,
+    ]);
   },
 );
 
-const FORBIDDEN = { name: 'StoreError', message: expect.stringContaining('may not found a cluster') };
+const FORBIDDEN = {
+  name: 'StoreError',
+  message: expect.stringContaining('may not found a cluster'),
+};
 
 it('bootstrap: false refuses a first member with a missing or empty folder, and leaves nothing behind', async () => {
-  const server: ServerOptions = { self: 'a', peers: { a: at('a') }, data: folder('a'), bootstrap: false };
+  const server: ServerOptions = {
+    self: 'a',
+    peers: { a: at('a') },
+    data: folder('a'),
+    bootstrap: false,
+  };
   await expect(start('a', { bootstrap: false })).rejects.toMatchObject(FORBIDDEN);
   await expect(startServer(server, counters)).rejects.toMatchObject(FORBIDDEN);
   expect(existsSync(folder('a'))).toBe(false);
   mkdirSync(folder('a'));
-  await expect(start('a', { bootstrap: false, isNew: true, members: { a: at('a'), b: at('b') } })).rejects.toMatchObject(FORBIDDEN);
+  await expect(
+    start('a', { bootstrap: false, isNew: true, members: { a: at('a'), b: at('b') } }),
+  ).rejects.toMatchObject(FORBIDDEN);
   expect(readdirSync(folder('a'))).toEqual([]);
   await found([], { isNew: false });
 });
 
 it('bootstrap: false refuses a folder whose first start was aborted', async () => {
-  await expect(start('a', { members: { a: at('a'), b: at('b') }, signal: AbortSignal.timeout(50) })).rejects.toThrow('abort');
+  await expect(
+    start('a', { members: { a: at('a'), b: at('b') }, signal: AbortSignal.timeout(50) }),
+  ).rejects.toThrow('abort');
   await expect(start('a', { bootstrap: false })).rejects.toMatchObject(FORBIDDEN);
 });
 
@@ -225,7 +273,11 @@ it('bootstrap: false allows restore, restarts and joining members, and refuses t
 
 describe('with a restore that is repeated under the same name', () => {
   const cluster = 'restored';
-  const second = (name: Name, founder: Name = 'a') => ({ cluster, data: folder(`second-${name}`), members: { a: at(founder) } });
+  const second = (name: Name, founder: Name = 'a') => ({
+    cluster,
+    data: folder(`second-${name}`),
+    members: { a: at(founder) },
+  });
 
   async function restored(more: Options) {
     const a = await restore(folder('lost'), { ...optionsOf('a', more), cluster });
@@ -238,7 +290,8 @@ describe('with a restore that is repeated under the same name', () => {
     await found([]);
     await loseFounder();
     const a = await restored({});
-    for (const name of ['b', 'c'] as const) await start(name, { cluster }).then(() => a.addMember(name, at(name)));
+    for (const name of ['b', 'c'] as const)
+      await start(name, { cluster }).then(() => a.addMember(name, at(name)));
     await stopAll();
     logged = [];
   });
@@ -255,18 +308,24 @@ describe('with a restore that is repeated under the same name', () => {
     expect([await verdict(), await b.submit(1)]).toEqual([{}, 2]);
   });
 
-  it.each(['a', 'c'] as const)('the leftover member %s does not stop a member that waits to be added', async (leftover) => {
-    const a = await restored({ ...second('a', 'spare'), address: at('spare') });
-    await start(leftover, { cluster });
-    const b = await start('b', second('b', 'spare'));
-    await expect.poll(() => logged.join('\n')).toMatch(/^b logs.*lost what/m);
-    await a.addMember('b', at('b'));
-    expect([await b.submit(1), failures]).toEqual([2, {}]);
-  });
+  it.each(['a', 'c'] as const)(
+    'the leftover member %s does not stop a member that waits to be added',
+    async (leftover) => {
+      const a = await restored({ ...second('a', 'spare'), address: at('spare') });
+      await start(leftover, { cluster });
+      const b = await start('b', second('b', 'spare'));
+      await expect.poll(() => logged.join('\n')).toMatch(/^b logs.*lost what/m);
+      await a.addMember('b', at('b'));
+      expect([await b.submit(1), failures]).toEqual([2, {}]);
+    },
+  );
 
-  it.each(['a', 'b'] as const)('the member %s of a restored cluster still stops if it has lost its folder', async (name) => {
-    rmSync(folder(name), { recursive: true });
-    await Promise.all([start('a', { cluster }), start('b', { cluster })]);
-    await expect.poll(() => failures[name]?.message).toContain(`${name} has taken part before`);
-  });
+  it.each(['a', 'b'] as const)(
+    'the member %s of a restored cluster still stops if it has lost its folder',
+    async (name) => {
+      rmSync(folder(name), { recursive: true });
+      await Promise.all([start('a', { cluster }), start('b', { cluster })]);
+      await expect.poll(() => failures[name]?.message).toContain(`${name} has taken part before`);
+    },
+  );
 });

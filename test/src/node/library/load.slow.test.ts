@@ -21,7 +21,8 @@ it.each(PROTOCOLS)(
       codec: { state: { encode: ({ count }) => count, decode: (count: number) => ({ count }) } },
     });
     clock.now = () => cluster.now;
-    const burst = () => Promise.all(range(6000).map((n) => cluster.member(n % 2 === 0 ? 'a' : 'b').submit(0)));
+    const burst = () =>
+      Promise.all(range(6000).map((n) => cluster.member(n % 2 === 0 ? 'a' : 'b').submit(0)));
     await burst();
     await cluster.settle();
     expect(Math.max(...perMoment.values())).toBeLessThanOrEqual(500);
@@ -45,7 +46,9 @@ it('a changed apply() function is detected after all members restart, even with 
   restart(cluster.deploy(machine(2)), ...NAMES);
   const answers = await answersOf(cluster);
   // The last member may lose its majority before it learns which commands are committed.
-  expect(answers.filter((answer) => answer !== 'DivergenceError' && answer !== 'TimeoutError')).toHaveLength(0);
+  expect(
+    answers.filter((answer) => answer !== 'DivergenceError' && answer !== 'TimeoutError'),
+  ).toHaveLength(0);
   expect(answers).toContain('DivergenceError');
   restart(cluster.deploy(machine(1)), ...NAMES);
   expect(await cluster.member('b').read((items) => items[14])).toBe(-1);
@@ -60,7 +63,12 @@ it.each([10_000, 100_000])(
       return items;
     };
     const codec = { state: { encode, decode: (items: number[]) => items } };
-    const cluster = createTestCluster({ members: ['a'], initial: range(size), apply: (state, _: 0) => ({ state }), codec });
+    const cluster = createTestCluster({
+      members: ['a'],
+      initial: range(size),
+      apply: (state, _: 0) => ({ state }),
+      codec,
+    });
     for (const _ of range(200)) await cluster.member('a').submit(0);
     values = 0;
     for (const _ of range(1000)) await cluster.member('a').submit(0);
@@ -72,7 +80,12 @@ it('a member is not reported as diverged just because loading a snapshot reorder
   const cluster = createTestCluster({
     initial: new Set<number>(),
     apply: (items, n: number) => ({ state: items.add(n) }),
-    codec: { state: { encode: (items) => [...items], decode: (items: number[]) => new Set(items.toReversed()) } },
+    codec: {
+      state: {
+        encode: (items) => [...items],
+        decode: (items: number[]) => new Set(items.toReversed()),
+      },
+    },
   });
   for (const n of range(100)) await cluster.member('a').submit(n);
   restart(cluster, 'b');
@@ -81,7 +94,9 @@ it('a member is not reported as diverged just because loading a snapshot reorder
   expect(await answersOf(cluster)).toEqual(NAMES.map(() => new Set(range(101))));
 });
 
-it.each(PROTOCOLS.flatMap((protocol) => [[protocol, 'running'] as const, [protocol, 'down'] as const]))(
+it.each(
+  PROTOCOLS.flatMap((protocol) => [[protocol, 'running'] as const, [protocol, 'down'] as const]),
+)(
   'a member that restarts right after taking a snapshot replays no commands (%s, with another member %s)',
   async (protocol, third) => {
     let calls = 0;
@@ -127,25 +142,35 @@ it.each(PROTOCOLS)(
   },
 );
 
-it.each(PROTOCOLS)('a %s leader can transfer leadership while clients keep writing', async (protocol) => {
-  const cluster = createTestCluster({ initial: 0, apply: (count: number, _: null) => ({ state: count + 1 }), protocol });
-  const leader = await cluster.leader();
-  const successor = leader.name === 'a' ? 'b' : 'a';
-  let isDone = false;
-  const writers = ['a', 'b', 'c'].map(async (name) => {
-    while (!isDone) await Promise.race([cluster.member(name).submit(null), cluster.advance(1)]);
-  });
-  await cluster.advance(50);
-  await leader.transferLeadership(successor, { timeout: 1000 }).finally(() => {
-    isDone = true;
-  });
-  await Promise.all(writers);
-  expect((await cluster.leader()).name).toBe(successor);
-});
+it.each(PROTOCOLS)(
+  'a %s leader can transfer leadership while clients keep writing',
+  async (protocol) => {
+    const cluster = createTestCluster({
+      initial: 0,
+      apply: (count: number, _: null) => ({ state: count + 1 }),
+      protocol,
+    });
+    const leader = await cluster.leader();
+    const successor = leader.name === 'a' ? 'b' : 'a';
+    let isDone = false;
+    const writers = ['a', 'b', 'c'].map(async (name) => {
+      while (!isDone) await Promise.race([cluster.member(name).submit(null), cluster.advance(1)]);
+    });
+    await cluster.advance(50);
+    await leader.transferLeadership(successor, { timeout: 1000 }).finally(() => {
+      isDone = true;
+    });
+    await Promise.all(writers);
+    expect((await cluster.leader()).name).toBe(successor);
+  },
+);
 
 it('a command and a result can have 2^22 characters as JSON, and the initial state 2^24, but no more', async () => {
   const text = (characters: number): string => 'x'.repeat(characters - '""'.length);
-  const echo = { initial: text(2 ** 24), apply: (state: string, result: string) => ({ state, result }) };
+  const echo = {
+    initial: text(2 ** 24),
+    apply: (state: string, result: string) => ({ state, result }),
+  };
   const b = createTestCluster(echo).member('b');
   expect((await b.submit(text(2 ** 22))).length).toBe(2 ** 22 - 2);
   await expect(b.submit(text(2 ** 22 + 1))).rejects.toThrow(`${2 ** 22}`);

@@ -22,8 +22,12 @@ const listing = {
   apply: (items: Items, { text: _, ...item }: Item) => ({ state: [...items, item] as Items }),
   codec: { state: { encode: (items: Items) => items, decode } },
 };
-const deviant = { ...listing, apply: (items: Items, item: Item) => listing.apply(items, { ...item, id: -item.id }) };
-const added = (answers: readonly unknown[]) => answers.map((answer) => (Array.isArray(answer) ? answer.length - COUNT : answer));
+const deviant = {
+  ...listing,
+  apply: (items: Items, item: Item) => listing.apply(items, { ...item, id: -item.id }),
+};
+const added = (answers: readonly unknown[]) =>
+  answers.map((answer) => (Array.isArray(answer) ? answer.length - COUNT : answer));
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -39,30 +43,39 @@ it('digests do not decode a large state that needs no defaults, even after snaps
   expect(decode).not.toHaveBeenCalled();
 });
 
-it.each(PROTOCOLS)('an idle %s cluster stops a member whose large state differs', async (protocol) => {
-  const cluster = createTestCluster({ ...listing, protocol });
-  restart(cluster.deploy(deviant), 'b');
-  await cluster.member('a').submit({ id: 1, size: 2 });
-  await cluster.advance(3000);
-  expect(added(await answersOf(cluster))).toEqual([1, STOPPED, 1]);
-  expect((await cluster.deploy(listing).start('b').read()).at(-1)?.id).toBe(1);
-});
+it.each(PROTOCOLS)(
+  'an idle %s cluster stops a member whose large state differs',
+  async (protocol) => {
+    const cluster = createTestCluster({ ...listing, protocol });
+    restart(cluster.deploy(deviant), 'b');
+    await cluster.member('a').submit({ id: 1, size: 2 });
+    await cluster.advance(3000);
+    expect(added(await answersOf(cluster))).toEqual([1, STOPPED, 1]);
+    expect((await cluster.deploy(listing).start('b').read()).at(-1)?.id).toBe(1);
+  },
+);
 
-it.each([{ id: 1 }, { id: 1, size: 2 }])('a restart notices a changed apply() after a snapshot of a large state with %j', async (item) => {
-  const cluster = createTestCluster({ ...listing, members: ['a'] });
-  await cluster.member('a').submit(item);
-  await cluster.member('a').snapshot();
-  await cluster.member('a').submit(item);
-  await cluster.advance(1000);
-  restart(cluster.deploy(deviant), 'a');
-  expect(await answersOf(cluster, ['a'])).toEqual([STOPPED]);
-  restart(cluster.deploy(listing), 'a');
-  expect(added(await answersOf(cluster, ['a']))).toEqual([2]);
-});
+it.each([{ id: 1 }, { id: 1, size: 2 }])(
+  'a restart notices a changed apply() after a snapshot of a large state with %j',
+  async (item) => {
+    const cluster = createTestCluster({ ...listing, members: ['a'] });
+    await cluster.member('a').submit(item);
+    await cluster.member('a').snapshot();
+    await cluster.member('a').submit(item);
+    await cluster.advance(1000);
+    restart(cluster.deploy(deviant), 'a');
+    expect(await answersOf(cluster, ['a'])).toEqual([STOPPED]);
+    restart(cluster.deploy(listing), 'a');
+    expect(added(await answersOf(cluster, ['a']))).toEqual([2]);
+  },
+);
 
 it('members of earlier releases get only full digests', async () => {
   const { hear } = Witness.prototype;
-  const heard = vi.spyOn(Witness.prototype, 'hear').mockImplementation(function (this: Witness, statement) {
+  const heard = vi.spyOn(Witness.prototype, 'hear').mockImplementation(function (
+    this: Witness,
+    statement,
+  ) {
     hear.call(this, statement, false);
   });
   const cluster = createTestCluster({ ...listing, members: ['a'] });
@@ -72,13 +85,18 @@ it('members of earlier releases get only full digests', async () => {
   await cluster.member('a').addMember('b', '');
   await cluster.member('a').submit({ id: 2, size: 2 });
   await cluster.advance(1000);
-  const lengths = heard.mock.calls.flatMap(([{ state }]) => state.samples.map(({ length }) => length));
+  const lengths = heard.mock.calls.flatMap(([{ state }]) =>
+    state.samples.map(({ length }) => length),
+  );
   expect(new Set(lengths)).toEqual(new Set([2]));
 });
 
 it('a member that catches up from a snapshot with an old base and defaults can restart', async () => {
   // A long state is saved rarely, so the leader keeps its base.
-  const cluster = createTestCluster({ ...listing, initial: listing.initial.map((item) => ({ ...item, text: 'x'.repeat(1000) })) });
+  const cluster = createTestCluster({
+    ...listing,
+    initial: listing.initial.map((item) => ({ ...item, text: 'x'.repeat(1000) })),
+  });
   const a = cluster.member('a');
   await a.transferLeadership('a');
   await a.submit({ id: 0, size: 2 });
@@ -96,19 +114,25 @@ it('a member that catches up from a snapshot with an old base and defaults can r
   expect(added(await answersOf(cluster))).toEqual([23, 23, 23]);
 });
 
-it.each(PROTOCOLS)('a default that appears late stops no %s member, whatever the order of snapshots and crashes', async (protocol) => {
-  const random = randomOf(SEED, protocol);
-  for (let seed = 0; seed < 5; seed++) {
-    const cluster = createTestCluster({ ...listing, protocol, seed });
-    for (let id = 1; id <= 12; id++) {
-      const name = random.pick(['a', 'b', 'c']);
-      if (random.chance(0.3)) cluster.partition(name === 'a' ? 'b' : 'a');
-      const saving = random.chance(0.3) && cluster.member(name).snapshot();
-      await Promise.all([saving, cluster.member(name).submit(random.chance(0.3) ? { id } : { id, size: 2 })]);
-      cluster.heal();
-      await cluster.advance(random.pick([1, 100, 500]));
-      expect(added(await answersOf(cluster))).toEqual([id, id, id]);
-      if (random.chance(0.4)) restart(cluster, name);
+it.each(PROTOCOLS)(
+  'a default that appears late stops no %s member, whatever the order of snapshots and crashes',
+  async (protocol) => {
+    const random = randomOf(SEED, protocol);
+    for (let seed = 0; seed < 5; seed++) {
+      const cluster = createTestCluster({ ...listing, protocol, seed });
+      for (let id = 1; id <= 12; id++) {
+        const name = random.pick(['a', 'b', 'c']);
+        if (random.chance(0.3)) cluster.partition(name === 'a' ? 'b' : 'a');
+        const saving = random.chance(0.3) && cluster.member(name).snapshot();
+        await Promise.all([
+          saving,
+          cluster.member(name).submit(random.chance(0.3) ? { id } : { id, size: 2 }),
+        ]);
+        cluster.heal();
+        await cluster.advance(random.pick([1, 100, 500]));
+        expect(added(await answersOf(cluster))).toEqual([id, id, id]);
+        if (random.chance(0.4)) restart(cluster, name);
+      }
     }
-  }
-});
+  },
+);

@@ -6,7 +6,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { Ports } from '../../../../conformance/clusters/local/nodes.ts';
-import { type Member, PROTOCOLS, type ReplicateOptions, replicate } from '../../../../src/node/library/index.ts';
+import {
+  type Member,
+  PROTOCOLS,
+  type ReplicateOptions,
+  replicate,
+} from '../../../../src/node/library/index.ts';
 import { Connection } from '../../../../src/node/server/tcp/connection.ts';
 import { useLoopClock } from '../loop-clock.ts';
 
@@ -28,9 +33,13 @@ afterEach(async () => {
   rmSync(scratch, { recursive: true, force: true });
 });
 
-const first = (names: string) => Object.fromEntries([...names].map((name) => [name, at[name] ?? '']));
+const first = (names: string) =>
+  Object.fromEntries([...names].map((name) => [name, at[name] ?? '']));
 
-async function start(name: string, more: Partial<Options> = {}): Promise<Member<string[], string, number>> {
+async function start(
+  name: string,
+  more: Partial<Options> = {},
+): Promise<Member<string[], string, number>> {
   const member = await replicate({
     name,
     members: first('abc'),
@@ -48,27 +57,34 @@ async function start(name: string, more: Partial<Options> = {}): Promise<Member<
   return member;
 }
 
-it.each(PROTOCOLS)('members of a %s cluster learn and store the addresses of new members, even after being down', async (protocol) => {
-  const [a, b, c] = await Promise.all([start('a', { protocol }), start('b', { protocol }), start('c', { protocol })]);
-  expect(await c.submit('x')).toBe(0);
-  await c.stop();
-  const [d, e] = await Promise.all([start('d', { protocol }), start('e', { protocol })]);
-  await a.addMember('d', at.d ?? '');
-  await d.addMember('e', at.e ?? '');
-  for (const old of [a, b]) {
-    await e.removeMember(old.name);
-    await old.stop();
-  }
-  await e.stop();
-  // Now d needs c, which knows only a and b.
-  expect(await (await start('c')).submit('y')).toBe(1);
-  await Promise.all(running.map((member) => member.stop()));
-  const again = await Promise.all([start('c'), start('e', { members: first('e') })]);
-  expect(await Promise.all(again.map((member) => member.read()))).toEqual([
-    ['x', 'y'],
-    ['x', 'y'],
-  ]);
-});
+it.each(PROTOCOLS)(
+  'members of a %s cluster learn and store the addresses of new members, even after being down',
+  async (protocol) => {
+    const [a, b, c] = await Promise.all([
+      start('a', { protocol }),
+      start('b', { protocol }),
+      start('c', { protocol }),
+    ]);
+    expect(await c.submit('x')).toBe(0);
+    await c.stop();
+    const [d, e] = await Promise.all([start('d', { protocol }), start('e', { protocol })]);
+    await a.addMember('d', at.d ?? '');
+    await d.addMember('e', at.e ?? '');
+    for (const old of [a, b]) {
+      await e.removeMember(old.name);
+      await old.stop();
+    }
+    await e.stop();
+    // Now d needs c, which knows only a and b.
+    expect(await (await start('c')).submit('y')).toBe(1);
+    await Promise.all(running.map((member) => member.stop()));
+    const again = await Promise.all([start('c'), start('e', { members: first('e') })]);
+    expect(await Promise.all(again.map((member) => member.read()))).toEqual([
+      ['x', 'y'],
+      ['x', 'y'],
+    ]);
+  },
+);
 
 it('a member that was added with a wrong address can have it corrected as long as it is still a learner', async () => {
   const members = first('a');
@@ -90,7 +106,10 @@ it.each(PROTOCOLS)(
     await expect(a.changeAddress('b', 'nowhere')).rejects.toThrow('not HOST:PORT');
     await b.stop();
     const moved = await start('b', { ...options, address: at.e });
-    await expect(a.changeAddress('b', at.f ?? '', { timeout: 100 })).rejects.toMatchObject({ name: 'TimeoutError', mayHaveApplied: true });
+    await expect(a.changeAddress('b', at.f ?? '', { timeout: 100 })).rejects.toMatchObject({
+      name: 'TimeoutError',
+      mayHaveApplied: true,
+    });
     await a.changeAddress('b', at.e ?? '');
     await a.stop();
     const again = await start('a', { ...options, address: at.c });
@@ -98,21 +117,27 @@ it.each(PROTOCOLS)(
     expect(await moved.submit('x')).toBe(0);
     await Promise.all([again.stop(), moved.stop()]);
     const members = { ...first('a'), b: at.d ?? '' };
-    const [last] = await Promise.all([start('a', { members, address: at.c }), start('b', { members, address: at.d })]);
+    const [last] = await Promise.all([
+      start('a', { members, address: at.c }),
+      start('b', { members, address: at.d }),
+    ]);
     expect([await last.read(), last.clusterId]).toEqual([['x'], moved.clusterId ?? 'an id']);
   },
 );
 
-it.each(PROTOCOLS)('a first member of a %s cluster can be removed, and added again at another address', async (protocol) => {
-  const options = { protocol, members: first('ab') };
-  const [a, b] = await Promise.all([start('a', options), start('b', options)]);
-  await a.removeMember('b');
-  await b.stop();
-  await a.submit('x');
-  const moved = await start('b', { ...options, address: at.e });
-  await a.addMember('b', at.e ?? '');
-  expect(await moved.read()).toEqual(['x']);
-});
+it.each(PROTOCOLS)(
+  'a first member of a %s cluster can be removed, and added again at another address',
+  async (protocol) => {
+    const options = { protocol, members: first('ab') };
+    const [a, b] = await Promise.all([start('a', options), start('b', options)]);
+    await a.removeMember('b');
+    await b.stop();
+    await a.submit('x');
+    const moved = await start('b', { ...options, address: at.e });
+    await a.addMember('b', at.e ?? '');
+    expect(await moved.read()).toEqual(['x']);
+  },
+);
 
 it('a member that is stopped while a disk write hangs keeps its data folder locked until that write ends', async () => {
   const members = first('a');
@@ -121,10 +146,14 @@ it('a member that is stopped while a disk write hangs keeps its data folder lock
   for (let n = 0; n < 30; n++) await a.submit('x');
   const { write } = fs;
   const held: (() => void)[] = [];
-  const stall = vi.spyOn(fs, 'write').mockImplementation((...args) => held.push(() => write(...args)));
+  const stall = vi
+    .spyOn(fs, 'write')
+    .mockImplementation((...args) => held.push(() => write(...args)));
   syncBuiltinESMExports();
   try {
-    await expect(a.submit('y', { timeout: 1000 })).rejects.toThrow('the disk of a has not finished a write');
+    await expect(a.submit('y', { timeout: 1000 })).rejects.toThrow(
+      'the disk of a has not finished a write',
+    );
     expect(a.status).toMatchObject({ role: 'follower', leader: undefined });
     await a.stop();
     await expect(start('a', { members })).rejects.toThrow('in use by another server');
@@ -133,23 +162,35 @@ it('a member that is stopped while a disk write hangs keeps its data folder lock
     syncBuiltinESMExports();
     for (const finish of held) finish();
   }
-  await expect.poll(async () => (await (await start('a', { members })).read()).length).toBeGreaterThanOrEqual(30);
+  await expect
+    .poll(async () => (await (await start('a', { members })).read()).length)
+    .toBeGreaterThanOrEqual(30);
 });
 
-it.each(['a', 'd'])('a member that restarts after its data folder was deleted stops with a StoreError (member "%s")', async (name) => {
-  const members = first('a');
-  const [a, d] = await Promise.all([start('a', { members }), start('d', { members })]);
-  await a.addMember('d', at.d ?? '');
-  await (name === 'a' ? a : d).stop();
-  rmSync(join(scratch, name), { recursive: true });
-  const empty = await start(name, { members });
-  const error = await new Promise<Error>((resolve) => empty.on('error', resolve));
-  expect([error.name, error.message]).toEqual(['StoreError', expect.stringContaining(`${name} has taken part before`)]);
-});
+it.each(['a', 'd'])(
+  'a member that restarts after its data folder was deleted stops with a StoreError (member "%s")',
+  async (name) => {
+    const members = first('a');
+    const [a, d] = await Promise.all([start('a', { members }), start('d', { members })]);
+    await a.addMember('d', at.d ?? '');
+    await (name === 'a' ? a : d).stop();
+    rmSync(join(scratch, name), { recursive: true });
+    const empty = await start(name, { members });
+    const error = await new Promise<Error>((resolve) => empty.on('error', resolve));
+    expect([error.name, error.message]).toEqual([
+      'StoreError',
+      expect.stringContaining(`${name} has taken part before`),
+    ]);
+  },
+);
 
 it('a recreated cluster logs a warning and keeps working when a member of the old cluster connects to it', async () => {
   const members = first('ab');
-  const [a] = await Promise.all([start('a', { members }), start('b', { members }), start('d', { members })]);
+  const [a] = await Promise.all([
+    start('a', { members }),
+    start('b', { members }),
+    start('d', { members }),
+  ]);
   await a.addMember('d', at.d ?? '');
   await Promise.all(running.map((member) => member.stop()));
   for (const name of 'ab') rmSync(join(scratch, name), { recursive: true });
@@ -159,18 +200,25 @@ it('a recreated cluster logs a warning and keeps working when a member of the ol
   await fresh.submit('x');
   await start('d', { members });
   // Each member warns again when d reconnects, so a poll could miss any exact number of warnings.
-  for (const name of 'ab') await expect.poll(() => warnings.join()).toContain(`another cluster than the folder of ${name}`);
+  for (const name of 'ab')
+    await expect
+      .poll(() => warnings.join())
+      .toContain(`another cluster than the folder of ${name}`);
   expect(await fresh.submit('y')).toBe(1);
 });
 
 it('starting with a `members` list that does not match the cluster fails with advice, and works once it is corrected', async () => {
   const members = first('a');
   const a = await start('a', { members });
-  await expect(start('d', { members: first('ad') })).rejects.toThrow('set address, and call addMember');
+  await expect(start('d', { members: first('ad') })).rejects.toThrow(
+    'set address, and call addMember',
+  );
   await start('d', { members });
   await a.addMember('d', at.d ?? '');
   await a.stop();
-  await expect(start('a', { members: first('ab') })).rejects.toThrow('leave b out, and add it with addMember');
+  await expect(start('a', { members: first('ab') })).rejects.toThrow(
+    'leave b out, and add it with addMember',
+  );
   const again = await start('a', { members: first('ad') });
   await expect(again.addMember('a', at.f ?? '')).rejects.toThrow('move it with changeAddress');
   expect(await again.submit('x')).toBe(0);
@@ -178,12 +226,17 @@ it('starting with a `members` list that does not match the cluster fails with ad
 
 it('replicate() refuses a folder that is in use, belongs to another member or protocol, or is damaged', async () => {
   const options = { members: first('a'), data: join(scratch, 'a') };
-  const refusal = (words: string) => ({ name: 'StoreError', message: expect.stringContaining(words) });
+  const refusal = (words: string) => ({
+    name: 'StoreError',
+    message: expect.stringContaining(words),
+  });
   const a = await start('a', options);
   await expect(start('a', options)).rejects.toMatchObject(refusal('in use'));
   await a.stop();
   await expect(start('b', options)).rejects.toMatchObject(refusal('belongs to a, not to b'));
-  await expect(start('a', { ...options, protocol: 'pull-raft' })).rejects.toMatchObject(refusal('cannot change to pull-raft'));
+  await expect(start('a', { ...options, protocol: 'pull-raft' })).rejects.toMatchObject(
+    refusal('cannot change to pull-raft'),
+  );
   writeFileSync(join(options.data, 'server.json'), '{}');
   await expect(start('a', options)).rejects.toMatchObject(refusal('damaged'));
 });
@@ -198,9 +251,17 @@ it('the first start waits for the last member although a majority runs, unless i
 });
 
 it('after the state has shrunk, saving the whole state frees the space of its earlier snapshot', async () => {
-  const a = await start('a', { members: first('a'), apply: (_, item) => ({ state: [item], result: 0 }) });
-  const sizeOf = (file: string): number => statSync(join(scratch, 'a', file), { throwIfNoEntry: false })?.size ?? 0;
-  const bytes = (): number => readdirSync(join(scratch, 'a')).reduce((sum, file) => sum + (file.startsWith('chunk') ? sizeOf(file) : 0), 0);
+  const a = await start('a', {
+    members: first('a'),
+    apply: (_, item) => ({ state: [item], result: 0 }),
+  });
+  const sizeOf = (file: string): number =>
+    statSync(join(scratch, 'a', file), { throwIfNoEntry: false })?.size ?? 0;
+  const bytes = (): number =>
+    readdirSync(join(scratch, 'a')).reduce(
+      (sum, file) => sum + (file.startsWith('chunk') ? sizeOf(file) : 0),
+      0,
+    );
   await a.submit(randomBytes(500_000).toString('hex'));
   await a.snapshot();
   await a.submit('x');
@@ -220,7 +281,10 @@ it('a member whose apply throws releases its folder and port, and resumes once a
   const members = first('a');
   const broken = await start('a', { members, apply: (_, item) => JSON.parse(item) });
   const failed = new Promise<Error>((resolve) => broken.on('error', resolve));
-  await expect(broken.submit('x')).rejects.toMatchObject({ name: 'StoppedError', mayHaveApplied: true });
+  await expect(broken.submit('x')).rejects.toMatchObject({
+    name: 'StoppedError',
+    mayHaveApplied: true,
+  });
   expect((await failed).message).toMatch(/committed entry \d+/);
   expect(await (await start('a', { members })).read()).toEqual(['x']);
 });
@@ -230,7 +294,10 @@ it('a member that is stopped finishes the calls that it has accepted, and refuse
   await a.transferLeadership('a');
   const calls = [a.submit('x'), a.submit('y')];
   const stopped = a.stop();
-  await expect(a.submit('z')).rejects.toMatchObject({ name: 'StoppedError', mayHaveApplied: false });
+  await expect(a.submit('z')).rejects.toMatchObject({
+    name: 'StoppedError',
+    mayHaveApplied: false,
+  });
   expect(await Promise.all(calls)).toEqual([0, 1]);
   await stopped;
   expect([await b.read(), b.status.voters]).toEqual([
@@ -244,7 +311,11 @@ it('unsent calls fail with StoppedError when their member stops', async () => {
   const calls = Promise.allSettled([a.submit('x'), a.read()]);
   await a.stop();
   const reason = { name: 'StoppedError', mayHaveApplied: false };
-  expect([...(await calls), ...(await Promise.allSettled([a.submit('y')]))]).toMatchObject([{ reason }, { reason }, { reason }]);
+  expect([...(await calls), ...(await Promise.allSettled([a.submit('y')]))]).toMatchObject([
+    { reason },
+    { reason },
+    { reason },
+  ]);
 });
 
 it.each<[Record<string, unknown>, string]>([
@@ -260,7 +331,10 @@ it.each<[Record<string, unknown>, string]>([
   [{ timeout: 0 }, 'timeout must be'],
   [{ apply: async () => ({ state: [] }) }, 'apply must not be async'],
 ])('replicate() rejects the invalid options %j', async (options, message) => {
-  await expect(start('a', options)).rejects.toMatchObject({ name: 'OptionError', message: expect.stringContaining(message) });
+  await expect(start('a', options)).rejects.toMatchObject({
+    name: 'OptionError',
+    message: expect.stringContaining(message),
+  });
 });
 
 it('a pull-based Raft follower can be configured to pull entries from another follower instead of the leader', async () => {
@@ -270,7 +344,8 @@ it('a pull-based Raft follower can be configured to pull entries from another fo
     start('b', { protocol, syncFrom: ['c'] }),
     start('c', { protocol, syncFrom: ['a'] }),
   ]);
-  const isChained = ({ status: { leader, syncSource = leader } }: (typeof all)[0]) => leader !== undefined && syncSource !== leader;
+  const isChained = ({ status: { leader, syncSource = leader } }: (typeof all)[0]) =>
+    leader !== undefined && syncSource !== leader;
   await expect.poll(() => all.some(isChained)).toBe(true);
   await all[0].submit('x');
   await expect.poll(() => all.map(({ state }) => state)).toEqual([['x'], ['x'], ['x']]);

@@ -5,12 +5,22 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { Ports } from '../../../../conformance/clusters/local/nodes.ts';
 import { NoVote } from '../../../../src/multi-paxos/log.ts';
-import { createTestCluster, PROTOCOLS, type ProtocolName, replicate, restore, SortedMap } from '../../../../src/node/library/index.ts';
+import {
+  createTestCluster,
+  PROTOCOLS,
+  type ProtocolName,
+  replicate,
+  restore,
+  SortedMap,
+} from '../../../../src/node/library/index.ts';
 import { isDigestRecord } from '../../../../src/node/server/digests/track.ts';
 import { openDataFolder } from '../../../../src/node/server/disk/data-folder.ts';
 import { useLoopClock } from '../loop-clock.ts';
 
-const list = { initial: [] as string[], apply: (items: string[], item: string) => ({ state: [...items, item] }) };
+const list = {
+  initial: [] as string[],
+  apply: (items: string[], item: string) => ({ state: [...items, item] }),
+};
 const running: { stop(): Promise<void> }[] = [];
 let scratch = '';
 let ports = [] as readonly number[];
@@ -18,7 +28,11 @@ let logged = '';
 
 useLoopClock();
 beforeEach(async () => {
-  [scratch, ports, logged] = [mkdtempSync(join(tmpdir(), 'lockstep-restore-')), await new Ports().any(3), ''];
+  [scratch, ports, logged] = [
+    mkdtempSync(join(tmpdir(), 'lockstep-restore-')),
+    await new Ports().any(3),
+    '',
+  ];
 });
 afterEach(async () => {
   await stopAll();
@@ -39,7 +53,17 @@ function options(cluster: string, name: string, first = 'a', protocol: ProtocolN
     logged += line;
   };
   const timing = { heartbeat: 30, election: 300, timeout: 30_000 };
-  return { ...list, ...timing, cluster, name, members, protocol, log, address: at(name), data: join(scratch, cluster, name) };
+  return {
+    ...list,
+    ...timing,
+    cluster,
+    name,
+    members,
+    protocol,
+    log,
+    address: at(name),
+    data: join(scratch, cluster, name),
+  };
 }
 
 it.each(PROTOCOLS)(
@@ -55,9 +79,15 @@ it.each(PROTOCOLS)(
     const fresh = options('new', 'a', 'a', protocol);
     await expect(restore(source, fresh)).rejects.toThrow('in use');
     await stopAll();
-    await expect(restore(source, { ...fresh, apply: (state) => ({ state }) })).rejects.toMatchObject({ name: 'DivergenceError' });
+    await expect(
+      restore(source, { ...fresh, apply: (state) => ({ state }) }),
+    ).rejects.toMatchObject({ name: 'DivergenceError' });
     await (await restore(source, fresh)).stop();
-    const [founder, joiner] = await Promise.all([kept(replicate(fresh)), kept(replicate(options('new', 'b', 'a', protocol))), old('c')]);
+    const [founder, joiner] = await Promise.all([
+      kept(replicate(fresh)),
+      kept(replicate(options('new', 'b', 'a', protocol))),
+      old('c'),
+    ]);
     await founder.addMember('b', at('b'));
     await expect.poll(() => logged).toContain('c has cluster old');
     await joiner.submit('z');
@@ -75,7 +105,8 @@ it('restore() from a MultiPaxos log with a missing slot still recovers the comma
   const gap = records.findLast(([, value]) => value.includes('missed'))?.[0].index ?? 0;
   const changes = records.map(([key, value]) => {
     if (key.part === 'log' && key.index <= gap) return { key, value: JSON.stringify(NoVote) };
-    if (key.part === 'meta' && key.index === 0) return { key, value: JSON.stringify({ ...JSON.parse(value), commit: 0 }) };
+    if (key.part === 'meta' && key.index === 0)
+      return { key, value: JSON.stringify({ ...JSON.parse(value), commit: 0 }) };
     return { key, value: isDigestRecord(key) ? undefined : value };
   });
   await new Promise((done) => store.disk.write(changes, done));
@@ -91,18 +122,34 @@ it('restore() loads an exported snapshot into an empty folder and migrates its s
   const a = await kept(replicate(options('old', 'a')));
   for (const item of items) await a.submit(item);
   await a.exportSnapshot(file);
-  await expect(a.exportSnapshot(join(scratch, 'no/folder'))).rejects.toMatchObject({ code: 'ENOENT' });
+  await expect(a.exportSnapshot(join(scratch, 'no/folder'))).rejects.toMatchObject({
+    code: 'ENOENT',
+  });
   await a.submit('later');
   await stopAll();
   const text = readFileSync(file, 'utf8');
-  for (const damaged of ['', text.replace('xx', 'xy'), text.slice(0, text.lastIndexOf('{')), text + text]) {
+  for (const damaged of [
+    '',
+    text.replace('xx', 'xy'),
+    text.slice(0, text.lastIndexOf('{')),
+    text + text,
+  ]) {
     writeFileSync(copy, damaged);
     await expect(restore(copy, fresh)).rejects.toThrow('truncated or damaged');
   }
   await expect(restore(scratch, fresh)).rejects.toThrow('not the data folder');
-  await expect(restore(file, { ...fresh, cluster: 'old' })).rejects.toThrow('set cluster to a new name');
-  await expect(restore(file, options('new', 'a', 'ab'))).rejects.toThrow('members must list only a');
-  const second = { ...fresh, version: 2, previous: list, migrate: (old: string[]) => [...old, 'migrated'] };
+  await expect(restore(file, { ...fresh, cluster: 'old' })).rejects.toThrow(
+    'set cluster to a new name',
+  );
+  await expect(restore(file, options('new', 'a', 'ab'))).rejects.toThrow(
+    'members must list only a',
+  );
+  const second = {
+    ...fresh,
+    version: 2,
+    previous: list,
+    migrate: (old: string[]) => [...old, 'migrated'],
+  };
   await (await restore(file, second)).stop();
   await expect(restore(file, second)).rejects.toThrow('is not empty');
   expect(await (await kept(replicate(second))).read()).toEqual([...items, 'migrated']);
@@ -111,7 +158,8 @@ it('restore() loads an exported snapshot into an empty folder and migrates its s
 it.each(PROTOCOLS)(
   'a restored %s folder has a command that timed out in its log, and lacks the commands that never reached it',
   async (protocol) => {
-    const old = (name: string) => kept(replicate({ ...options('old', name, 'abc', protocol), election: 1000 }));
+    const old = (name: string) =>
+      kept(replicate({ ...options('old', name, 'abc', protocol), election: 1000 }));
     const [a, b, c] = await Promise.all([old('a'), old('b'), old('c')]);
     await c.submit('x');
     await c.read();
@@ -119,9 +167,13 @@ it.each(PROTOCOLS)(
     await a.transferLeadership('a');
     await a.submit('y');
     await b.stop();
-    await expect(a.submit('late', { timeout: 300 })).rejects.toMatchObject({ name: 'TimeoutError', mayHaveApplied: true });
+    await expect(a.submit('late', { timeout: 300 })).rejects.toMatchObject({
+      name: 'TimeoutError',
+      mayHaveApplied: true,
+    });
     await stopAll();
-    const stateOf = async (name: string) => (await kept(restore(join(scratch, 'old', name), options('new', name, name)))).read();
+    const stateOf = async (name: string) =>
+      (await kept(restore(join(scratch, 'old', name), options('new', name, name)))).read();
     expect(await stateOf('a')).toEqual(['x', 'y', 'late']);
     expect(await stateOf('c')).toEqual(['x']);
   },
@@ -129,10 +181,17 @@ it.each(PROTOCOLS)(
 
 it('a folder whose apply() was not deterministic can be restored only with digests: false', async () => {
   const old = options('old', 'a');
-  const a = await kept(replicate({ ...old, apply: (items: string[], item: string) => list.apply(items, item + Math.random()) }));
+  const a = await kept(
+    replicate({
+      ...old,
+      apply: (items: string[], item: string) => list.apply(items, item + Math.random()),
+    }),
+  );
   for (const item of 'xy') await a.submit(item);
   await stopAll();
-  await expect(restore(old.data, options('new', 'a'))).rejects.toMatchObject({ name: 'DivergenceError' });
+  await expect(restore(old.data, options('new', 'a'))).rejects.toMatchObject({
+    name: 'DivergenceError',
+  });
   await (await restore(old.data, { ...options('new', 'a'), digests: false })).stop();
   expect(await (await kept(replicate(options('new', 'a')))).read()).toEqual(['x', 'y']);
 });
@@ -147,7 +206,10 @@ it('only restore() opens the folder of an aborted restore, and of two concurrent
   await expect(restore(file, aborted)).rejects.toMatchObject({ name: 'AbortError' });
   await expect(replicate(fresh)).rejects.toThrow('has not finished: call restore again');
   writeFileSync(join(fresh.data, 'notes'), 'kept');
-  const outcomes = await Promise.allSettled([kept(restore(file, fresh)), kept(restore(file, fresh))]);
+  const outcomes = await Promise.allSettled([
+    kept(restore(file, fresh)),
+    kept(restore(file, fresh)),
+  ]);
   expect(outcomes.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
   await stopAll();
   expect(await (await kept(replicate(fresh))).read()).toEqual(['x']);
@@ -156,9 +218,14 @@ it('only restore() opens the folder of an aborted restore, and of two concurrent
 
 it('overlapping exports of two members to one path all succeed, as does an export just before stop()', async () => {
   const file = join(scratch, 'snapshot');
-  const [a, b] = await Promise.all([kept(replicate(options('old', 'a', 'ab'))), kept(replicate(options('old', 'b', 'ab')))]);
+  const [a, b] = await Promise.all([
+    kept(replicate(options('old', 'a', 'ab'))),
+    kept(replicate(options('old', 'b', 'ab'))),
+  ]);
   const items = Array.from({ length: 30 }, (_, n) => `${n}`);
-  await Promise.all(items.map((item, n) => a.submit(item).then(() => (n % 2 === 0 ? a : b).exportSnapshot(file))));
+  await Promise.all(
+    items.map((item, n) => a.submit(item).then(() => (n % 2 === 0 ? a : b).exportSnapshot(file))),
+  );
   await stopAll();
   const restored = await kept(restore(file, options('new', 'a')));
   expect(await restored.read()).toEqual(items);
@@ -184,25 +251,42 @@ it('restore() brings back a SortedMap from a file and from a folder', async () =
   await a.exportSnapshot(join(scratch, 'file'));
   for (const [n, source] of ['file', 'old/a'].entries()) {
     await stopAll();
-    const restored = await kept(restore(join(scratch, source), { ...options(`new${n}`, 'a'), ...keyed }));
+    const restored = await kept(
+      restore(join(scratch, source), { ...options(`new${n}`, 'a'), ...keyed }),
+    );
     await restored.submit('b');
     expect(JSON.stringify(await restored.read())).toBe('{"__proto__":1,"b":2,"z":0}');
   }
 });
 
-it.each(PROTOCOLS)('time does not go back in a restored %s cluster whose clock is behind', async (protocol) => {
-  const clock = { initial: 0, apply: (last: number, _: null, { time }: { time: number }) => ({ state: time, result: time - last }) };
-  const timed = (cluster: string, name: string) => ({ ...options(cluster, name, 'a', protocol), ...clock });
-  const ahead = vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 86_400_000);
-  const old = await kept(replicate(timed('old', 'a')));
-  await old.submit(null).finally(() => ahead.mockRestore());
-  await old.exportSnapshot(join(scratch, 'file'));
-  for (const [n, source] of ['file', 'old/a', 'new0/b'].entries()) {
-    await stopAll();
-    await (await restore(join(scratch, source), timed(`new${n}`, 'a'))).stop();
-    const [a, b] = await Promise.all([kept(replicate(timed(`new${n}`, 'a'))), kept(replicate(timed(`new${n}`, 'b')))]);
-    await a.addMember('b', at('b'));
-    await a.transferLeadership('b');
-    expect(await b.submit(null)).toBeGreaterThanOrEqual(0);
-  }
-});
+it.each(PROTOCOLS)(
+  'time does not go back in a restored %s cluster whose clock is behind',
+  async (protocol) => {
+    const clock = {
+      initial: 0,
+      apply: (last: number, _: null, { time }: { time: number }) => ({
+        state: time,
+        result: time - last,
+      }),
+    };
+    const timed = (cluster: string, name: string) => ({
+      ...options(cluster, name, 'a', protocol),
+      ...clock,
+    });
+    const ahead = vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 86_400_000);
+    const old = await kept(replicate(timed('old', 'a')));
+    await old.submit(null).finally(() => ahead.mockRestore());
+    await old.exportSnapshot(join(scratch, 'file'));
+    for (const [n, source] of ['file', 'old/a', 'new0/b'].entries()) {
+      await stopAll();
+      await (await restore(join(scratch, source), timed(`new${n}`, 'a'))).stop();
+      const [a, b] = await Promise.all([
+        kept(replicate(timed(`new${n}`, 'a'))),
+        kept(replicate(timed(`new${n}`, 'b'))),
+      ]);
+      await a.addMember('b', at('b'));
+      await a.transferLeadership('b');
+      expect(await b.submit(null)).toBeGreaterThanOrEqual(0);
+    }
+  },
+);

@@ -24,18 +24,41 @@ function interceptFiles(): void {
   const plain = fs as unknown as Functions;
   const promised = fs.promises as unknown as Functions;
   const descriptors = new Set<unknown>();
-  const isSlow = (target: unknown): boolean => descriptors.has(target) || String(target).startsWith(join(scratch, 'share'));
-  const awake = (): Promise<void> => new Promise((resolve) => (isAsleep ? held.push(resolve) : resolve()));
-  const wrap = (owner: Functions, name: string, slow: (call: () => unknown, args: unknown[]) => unknown): void => {
+  const isSlow = (target: unknown): boolean =>
+    descriptors.has(target) || String(target).startsWith(join(scratch, 'share'));
+  const awake = (): Promise<void> =>
+    new Promise((resolve) => (isAsleep ? held.push(resolve) : resolve()));
+  const wrap = (
+    owner: Functions,
+    name: string,
+    slow: (call: () => unknown, args: unknown[]) => unknown,
+  ): void => {
     const real = owner[name];
-    if (real) vi.spyOn(owner, name).mockImplementation((...args) => (isSlow(args[0]) ? slow(() => real(...args), args) : real(...args)));
+    if (real)
+      vi.spyOn(owner, name).mockImplementation((...args) =>
+        isSlow(args[0]) ? slow(() => real(...args), args) : real(...args),
+      );
   };
-  for (const name of ['exists', 'stat', 'fstat', 'readdir', 'open', 'write', 'writeFile', 'fsync', 'close', 'rename', 'rm']) {
+  for (const name of [
+    'exists',
+    'stat',
+    'fstat',
+    'readdir',
+    'open',
+    'write',
+    'writeFile',
+    'fsync',
+    'close',
+    'rename',
+    'rm',
+  ]) {
     wrap(plain, `${name}Sync`, (call) => blocking.push(name) && call());
     wrap(promised, name, (call) => awake().then(call));
     wrap(plain, name, (call, args) => {
       const done = args.at(-1) as Functions[string];
-      if (name === 'open') args[args.length - 1] = (error: unknown, fd: unknown) => descriptors.add(fd) && done(error, fd);
+      if (name === 'open')
+        args[args.length - 1] = (error: unknown, fd: unknown) =>
+          descriptors.add(fd) && done(error, fd);
       if (name === 'close') descriptors.delete(args[0]);
       return void awake().then(call);
     });
@@ -66,7 +89,14 @@ afterEach(async () => {
 });
 
 const at = (name: string): string => `127.0.0.1:${ports['abr'.indexOf(name)]}`;
-const options = (name: string) => ({ ...sum, name, members: { [name]: at(name) }, data: join(scratch, name), timeout: 30_000, log() {} });
+const options = (name: string) => ({
+  ...sum,
+  name,
+  members: { [name]: at(name) },
+  data: join(scratch, name),
+  timeout: 30_000,
+  log() {},
+});
 
 async function start(name: string, more: Partial<MemberOptions> = {}) {
   const member = await replicate({ ...options(name), ...more });
@@ -82,7 +112,8 @@ async function stateIn(file: string): Promise<number> {
 
 it('exports to slow folders leave threads for commands and for other exports', async () => {
   const a = await start('a');
-  const exportsTo = (folder: string) => [...'12345'].map((name) => a.exportSnapshot(join(scratch, folder, name)));
+  const exportsTo = (folder: string) =>
+    [...'12345'].map((name) => a.exportSnapshot(join(scratch, folder, name)));
   isAsleep = true;
   const exports = exportsTo('share');
   await a.exportSnapshot(join(scratch, 'local'));

@@ -1,7 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { expect, it } from 'vitest';
 import { digestOf } from '../../../../src/node/library/digest.ts';
-import { createTestCluster, PROTOCOLS, RejectedError, SortedMap } from '../../../../src/node/library/index.ts';
+import {
+  createTestCluster,
+  PROTOCOLS,
+  RejectedError,
+  SortedMap,
+} from '../../../../src/node/library/index.ts';
 import { Joiner, split } from '../../../../src/node/library/pieces.ts';
 import { prepare } from '../../../../src/node/library/prepare.ts';
 import { anyDifference, frozenCopy, MAX_DEPTH } from '../../../../src/node/server/values/json.ts';
@@ -12,8 +17,12 @@ type Values = SortedMap<unknown>;
 type Put = readonly [key: string, value: unknown];
 
 const ODD_KEYS = ['', '10', '9', '__proto__', 'constructor', 'contents', 'toJSON', '\ud800'];
-const keyed = { initial: new SortedMap<unknown>(), apply: (map: Values, [key, value]: Put) => ({ state: map.with(key, value) }) };
-const filled = (size: number, value: unknown): Values => new SortedMap(Array.from({ length: size }, (_, n) => [`k${n}`, value]));
+const keyed = {
+  initial: new SortedMap<unknown>(),
+  apply: (map: Values, [key, value]: Put) => ({ state: map.with(key, value) }),
+};
+const filled = (size: number, value: unknown): Values =>
+  new SortedMap(Array.from({ length: size }, (_, n) => [`k${n}`, value]));
 const digest = (x: unknown): number => runAll(digestOf(x, 'frozen')).digest;
 
 function frozen<T>(x: T): T {
@@ -23,7 +32,8 @@ function frozen<T>(x: T): T {
 
 function reloaded<T>(x: T): T {
   const joiner = new Joiner(true);
-  for (const piece of split(x, 'state', 50)) if (!joiner.add(JSON.parse(JSON.stringify(piece)))) expect.fail('a piece was refused');
+  for (const piece of split(x, 'state', 50))
+    if (!joiner.add(JSON.parse(JSON.stringify(piece)))) expect.fail('a piece was refused');
   return joiner.finish() as T;
 }
 
@@ -48,15 +58,32 @@ it('a SortedMap agrees with a Map while it grows and shrinks, and neither its or
   expect([map.size, ...map]).toEqual([0]);
   for (const [version, entries] of versions) {
     const from = anyKey();
-    const seen = [version.size, [...version], entries.map(([key]) => [key, version.get(key)]), [...version.entries(from)]];
-    expect(JSON.stringify(seen)).toBe(JSON.stringify([entries.length, entries, entries, entries.filter(([key]) => key >= from)]));
-    expect([digest(reloaded(version)), digest(frozen(new SortedMap(entries.toReversed())))]).toEqual([digest(version), digest(version)]);
+    const seen = [
+      version.size,
+      [...version],
+      entries.map(([key]) => [key, version.get(key)]),
+      [...version.entries(from)],
+    ];
+    expect(JSON.stringify(seen)).toBe(
+      JSON.stringify([entries.length, entries, entries, entries.filter(([key]) => key >= from)]),
+    );
+    expect([
+      digest(reloaded(version)),
+      digest(frozen(new SortedMap(entries.toReversed()))),
+    ]).toEqual([digest(version), digest(version)]);
   }
 });
 
 it('keys and undefined values behave as in a JSON object', () => {
-  const map = new SortedMap<unknown>([...Object.entries({ a: 1, b: 2, c: undefined }), ['a', 3]]).with(5 as never, 4).with('b', undefined);
-  expect([map.size, [...map.keys()], [...map.values()], JSON.stringify(map)]).toEqual([2, ['5', 'a'], [4, 3], '{"5":4,"a":3}']);
+  const map = new SortedMap<unknown>([...Object.entries({ a: 1, b: 2, c: undefined }), ['a', 3]])
+    .with(5 as never, 4)
+    .with('b', undefined);
+  expect([map.size, [...map.keys()], [...map.values()], JSON.stringify(map)]).toEqual([
+    2,
+    ['5', 'a'],
+    [4, 3],
+    '{"5":4,"a":3}',
+  ]);
   expect(() => new SortedMap({ a: 1 } as never)).toThrow('not iterable');
 });
 
@@ -64,17 +91,29 @@ it('deep comparisons and digests see the entries of a map', () => {
   const map = frozen(filled(100, 1));
   const same = map.with('k', 1).without('k');
   const other = frozen(map.with('k7', 2));
-  expect([isDeepStrictEqual(map, same), isDeepStrictEqual(map, other), anyDifference(map, other, 's')]).toEqual([true, false, 's.k7']);
+  expect([
+    isDeepStrictEqual(map, same),
+    isDeepStrictEqual(map, other),
+    anyDifference(map, other, 's'),
+  ]).toEqual([true, false, 's.k7']);
   expect(map).toEqual(same);
   expect(map).not.toEqual(other);
-  expect(new Set([map, other, frozen(map.with('k8', 2)), frozen(map.toJSON())].map(digest)).size).toBe(4);
+  expect(
+    new Set([map, other, frozen(map.with('k8', 2)), frozen(map.toJSON())].map(digest)).size,
+  ).toBe(4);
 });
 
 it('the stored forms of a map do not change, and a snapshot with keys out of order is refused', () => {
   const initial = frozen(filled(2, [true]));
-  expect(prepare({ ...keyed, initial }).withInitial([null])).toEqual(['tokens:[[3],"k0",[0],true,[],"k1",[0],true,[],[]]']);
+  expect(prepare({ ...keyed, initial }).withInitial([null])).toEqual([
+    'tokens:[[3],"k0",[0],true,[],"k1",[0],true,[],[]]',
+  ]);
   expect(digest(initial)).toMatchInlineSnapshot(`1191561771`);
-  expect(['a', 'b', 'c'].map((key) => new Joiner(true).add([[3], 'b', 1, key, 2, []]))).toEqual([false, false, true]);
+  expect(['a', 'b', 'c'].map((key) => new Joiner(true).add([[3], 'b', 1, key, 2, []]))).toEqual([
+    false,
+    false,
+    true,
+  ]);
 });
 
 it('a map counts as one level of nesting, before and after a snapshot', () => {
@@ -107,26 +146,40 @@ it.each<[string, (map: Values) => unknown]>([
 });
 
 it('a command cannot contain a map, which would arrive as an object', async () => {
-  await expect(createTestCluster(keyed).member('a').submit(['k', keyed.initial])).rejects.toMatchObject({ path: 'command[1]' });
+  await expect(
+    createTestCluster(keyed).member('a').submit(['k', keyed.initial]),
+  ).rejects.toMatchObject({ path: 'command[1]' });
 });
 
-it.each(['s.map.get("k7").list[0]++', 'for (const [, v] of s.map) delete v.list', 's.map.k7 = 1', 's.map = s.map.without("k7")'])(
-  'a write that JavaScript ignores outside strict mode is noticed: %s',
-  (write) => {
-    const apply = new Function('s', `${write}; return { state: s }`) as never;
-    const { app, withInitial } = prepare({ initial: { map: filled(100, { list: [1] }) }, apply });
-    expect(() => app.machine.execute(app.machine.init, withInitial([null, 0]))).toThrow('apply changes its argument');
-  },
-);
+it.each([
+  's.map.get("k7").list[0]++',
+  'for (const [, v] of s.map) delete v.list',
+  's.map.k7 = 1',
+  's.map = s.map.without("k7")',
+])('a write that JavaScript ignores outside strict mode is noticed: %s', (write) => {
+  const apply = new Function('s', `${write}; return { state: s }`) as never;
+  const { app, withInitial } = prepare({ initial: { map: filled(100, { list: [1] }) }, apply });
+  expect(() => app.machine.execute(app.machine.init, withInitial([null, 0]))).toThrow(
+    'apply changes its argument',
+  );
+});
 
 it.each(PROTOCOLS)(
   'a %s cluster moves from a plain object to a map, which survives snapshots and reaches a new member',
   async (protocol) => {
-    const previous = { initial: {}, apply: (all: object, [key, value]: Put) => ({ state: { ...all, [key]: value } }) };
+    const previous = {
+      initial: {},
+      apply: (all: object, [key, value]: Put) => ({ state: { ...all, [key]: value } }),
+    };
     const old = createTestCluster({ ...previous, protocol });
     for (const key of ODD_KEYS.toReversed()) await old.member('a').submit([key, { key }]);
     await old.member('a').snapshot();
-    const cluster = old.deploy({ ...keyed, version: 2, previous, migrate: (all: object) => new SortedMap<unknown>(Object.entries(all)) });
+    const cluster = old.deploy({
+      ...keyed,
+      version: 2,
+      previous,
+      migrate: (all: object) => new SortedMap<unknown>(Object.entries(all)),
+    });
     for (const key of NAMES) {
       restart(cluster, key);
       await cluster.member(key).submit([key, { key }]);
@@ -137,27 +190,48 @@ it.each(PROTOCOLS)(
     cluster.start('d');
     await cluster.member('a').addMember('d', '');
     await cluster.advance(500);
-    expect([...(await cluster.settle())]).toEqual([...ODD_KEYS, ...NAMES].sort().map((key) => [key, { key }]));
-    expect(await cluster.member('d').read((map) => [map, ...map.values()].every(Object.isFrozen))).toBe(true);
+    expect([...(await cluster.settle())]).toEqual(
+      [...ODD_KEYS, ...NAMES].sort().map((key) => [key, { key }]),
+    );
+    expect(
+      await cluster.member('d').read((map) => [map, ...map.values()].every(Object.isFrozen)),
+    ).toBe(true);
   },
 );
 
 it('a migration to a state with a codec gets the values of a map unfrozen', () => {
   const codec = { state: { encode: (all: object) => all, decode: (all: object) => all } };
   const migrate = (map: Values): object => [...map.values()].map(Object.isFrozen);
-  const { lineage } = prepare({ version: 2, previous: keyed, migrate, codec, initial: {}, apply: (state: object) => ({ state }) });
+  const { lineage } = prepare({
+    version: 2,
+    previous: keyed,
+    migrate,
+    codec,
+    initial: {},
+    apply: (state: object) => ({ state }),
+  });
   expect(lineage.preview({ state: frozen(filled(1, {})) })).toEqual([false]);
 });
 
 it('a member stops if one value of its map differs', async () => {
   const cluster = createTestCluster({ ...keyed, initial: filled(100, 1) });
-  restart(cluster.deploy({ ...keyed, apply: (map: Values, [key]: Put) => keyed.apply(map, [key, 1]) }), 'c');
+  restart(
+    cluster.deploy({ ...keyed, apply: (map: Values, [key]: Put) => keyed.apply(map, [key, 1]) }),
+    'c',
+  );
   for (const value of [1, 2]) await cluster.member('a').submit(['k7', value]);
   await cluster.advance(500);
-  expect(await answersOf(cluster)).toEqual([expect.any(SortedMap), expect.any(SortedMap), 'DivergenceError']);
+  expect(await answersOf(cluster)).toEqual([
+    expect.any(SortedMap),
+    expect.any(SortedMap),
+    'DivergenceError',
+  ]);
 });
 
-/** Checking, hashing and saving all pass each number to `Number.isFinite`, so its calls with this value count the visits to a state's values. */
+/**
+ * Checking, hashing and saving all pass each number to `Number.isFinite`, so its calls with this
+ * value count the visits to a state's values.
+ */
 const COUNTED = 0.123;
 
 async function visitsIn(work: () => unknown): Promise<number> {
@@ -178,7 +252,9 @@ async function visitsIn(work: () => unknown): Promise<number> {
 it.each([1000, 100_000])(
   'among %i keys, a command and its digest visit one leaf each, and a command without effect visits none',
   async (size) => {
-    const apply = (map: Values, key: string) => ({ state: map.has(key) ? map.with(key, COUNTED) : map });
+    const apply = (map: Values, key: string) => ({
+      state: map.has(key) ? map.with(key, COUNTED) : map,
+    });
     const { execute } = prepare({ ...keyed, apply }).app.machine;
     const state = frozen(filled(size, COUNTED));
     expect(await visitsIn(() => digest(state))).toBe(size);
@@ -187,13 +263,20 @@ it.each([1000, 100_000])(
   },
 );
 
-it.each([1000, 20_000])('a member with %i keys visits under 150 values per command, including its snapshots and digests', async (size) => {
-  const a = createTestCluster({ ...keyed, initial: filled(size, COUNTED), members: ['a'] }).member('a');
-  await a.submit(['k0', COUNTED]);
-  await a.snapshot();
-  const commands = 600;
-  const visits = await visitsIn(async () => {
-    for (let n = 0; n < commands; n++) await a.submit([`k${(n * 7919) % size}`, COUNTED]);
-  });
-  expect(visits / commands).toBeLessThan(150);
-});
+it.each([1000, 20_000])(
+  'a member with %i keys visits under 150 values per command, including its snapshots and digests',
+  async (size) => {
+    const a = createTestCluster({
+      ...keyed,
+      initial: filled(size, COUNTED),
+      members: ['a'],
+    }).member('a');
+    await a.submit(['k0', COUNTED]);
+    await a.snapshot();
+    const commands = 600;
+    const visits = await visitsIn(async () => {
+      for (let n = 0; n < commands; n++) await a.submit([`k${(n * 7919) % size}`, COUNTED]);
+    });
+    expect(visits / commands).toBeLessThan(150);
+  },
+);

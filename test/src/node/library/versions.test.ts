@@ -5,7 +5,10 @@ import { answersOf, restart, sum } from './changes.ts';
 const alone = {
   version: 2,
   initial: { cents: 5 },
-  apply: ({ cents }: { cents: number }, n: number) => ({ state: { cents: cents + 100 * n }, result: 100 * n }),
+  apply: ({ cents }: { cents: number }, n: number) => ({
+    state: { cents: cents + 100 * n },
+    result: 100 * n,
+  }),
 };
 const second = { ...alone, previous: sum, migrate: (total: number) => ({ cents: 100 * total }) };
 
@@ -46,16 +49,28 @@ it('a migrate() that returns an invalid state stops the member, and a later vers
   const cluster = createTestCluster({ ...sum, members: ['a'] });
   await cluster.member('a').submit(3);
   restart(cluster.deploy({ ...second, migrate: () => ({ cents: Number.NaN }) }), 'a');
-  await expect(cluster.member('a').submit(1)).rejects.toThrow('the migration to version 2 failed: state.cents is NaN');
-  cluster.deploy({ ...alone, version: 3, previous: second, migrate: ({ cents }: { cents: number }) => ({ cents: cents + 1 }) }).start('a');
+  await expect(cluster.member('a').submit(1)).rejects.toThrow(
+    'the migration to version 2 failed: state.cents is NaN',
+  );
+  cluster
+    .deploy({
+      ...alone,
+      version: 3,
+      previous: second,
+      migrate: ({ cents }: { cents: number }) => ({ cents: cents + 1 }),
+    })
+    .start('a');
   expect([await cluster.settle(), cluster.member('a').version]).toEqual([{ cents: 401 }, 3]);
 });
 
-it.each([alone, second])('a new cluster starts from the initial state of the newest state machine version (case %#)', async (machine) => {
-  const cluster = createTestCluster(machine);
-  await cluster.member('b').submit(1);
-  expect(await cluster.settle()).toEqual({ cents: 105 });
-});
+it.each([alone, second])(
+  'a new cluster starts from the initial state of the newest state machine version (case %#)',
+  async (machine) => {
+    const cluster = createTestCluster(machine);
+    await cluster.member('b').submit(1);
+    expect(await cluster.settle()).toEqual({ cents: 105 });
+  },
+);
 
 it.each([
   [{ ...second, version: 1.5 }, 'version must be a whole number'],

@@ -15,7 +15,9 @@ function add(cluster: TestCluster, server: string): { result?: Result<number> } 
 
 describe('a server whose state is broken', () => {
   /** A Raft cluster in which n1 reports a corrupted view after `spoil` is called. */
-  const broken = (change: (view: View) => View): { readonly cluster: TestCluster; spoil(): void } => {
+  const broken = (
+    change: (view: View) => View,
+  ): { readonly cluster: TestCluster; spoil(): void } => {
     let isSpoilt = false;
     const view: typeof raft.view = (c, self, state) => {
       const shown = raft.view(c, self, state);
@@ -33,26 +35,34 @@ describe('a server whose state is broken', () => {
   it.each<[string, (view: View) => View]>([
     ['the term of a replica has gone back', (view) => ({ ...view, term: view.term - 1 })],
     ['fewer entries are committed than before', (view) => ({ ...view, commit: 1 })],
-    ['an entry is committed that the replica does not have', (view) => ({ ...view, commit: view.last + 1 })],
+    [
+      'an entry is committed that the replica does not have',
+      (view) => ({ ...view, commit: view.last + 1 }),
+    ],
     ['the log lacks entries that were not applied', (view) => ({ ...view, first: view.last + 1 })],
-  ])('a server stops and sends nothing more when its runtime assertion "%s" fails', (message, change) => {
-    const { cluster, spoil } = broken(change);
-    cluster.run(3000);
-    for (let n = 0; n < 5; n++) {
-      add(cluster, 'n1');
-      cluster.run(100);
-    }
-    spoil();
-    const asked = add(cluster, 'n2');
-    const server = cluster.servers.get('n1');
-    for (let n = 0; n < 500 && cluster.failed.length === 0; n++) cluster.run(1);
-    expect(cluster.failed.map((error) => error.message)).toEqual([expect.stringContaining(`assertion failed: ${message}`)]);
-    const { sent, turns } = server?.status() ?? {};
-    cluster.run(5000);
-    // The server sends nothing more, and the others continue without it.
-    expect(server?.status()).toMatchObject({ sent, turns });
-    expect([cluster.failed.length, asked.result]).toEqual([1, { type: 'done', response: 6 }]);
-  });
+  ])(
+    'a server stops and sends nothing more when its runtime assertion "%s" fails',
+    (message, change) => {
+      const { cluster, spoil } = broken(change);
+      cluster.run(3000);
+      for (let n = 0; n < 5; n++) {
+        add(cluster, 'n1');
+        cluster.run(100);
+      }
+      spoil();
+      const asked = add(cluster, 'n2');
+      const server = cluster.servers.get('n1');
+      for (let n = 0; n < 500 && cluster.failed.length === 0; n++) cluster.run(1);
+      expect(cluster.failed.map((error) => error.message)).toEqual([
+        expect.stringContaining(`assertion failed: ${message}`),
+      ]);
+      const { sent, turns } = server?.status() ?? {};
+      cluster.run(5000);
+      // The server sends nothing more, and the others continue without it.
+      expect(server?.status()).toMatchObject({ sent, turns });
+      expect([cluster.failed.length, asked.result]).toEqual([1, { type: 'done', response: 6 }]);
+    },
+  );
 });
 
 describe('a Raft server’s runtime checks of the invariants', () => {
@@ -70,6 +80,8 @@ describe('a Raft server’s runtime checks of the invariants', () => {
     ['OnlyLeadersLead', { state: 'Leader' as const, leaderId: 'n2' }],
     ['StateHasItsOwn', { transferee: 'n2' }],
   ])('a Raft server throws in a state that violates an invariant (%s)', (broken, changes) => {
-    expect(() => raft.step(c, 'n1', { ...start, ...changes }, { type: 'HeartbeatTimeout' })).toThrow(broken);
+    expect(() =>
+      raft.step(c, 'n1', { ...start, ...changes }, { type: 'HeartbeatTimeout' }),
+    ).toThrow(broken);
   });
 });

@@ -3,7 +3,11 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Tagged } from '../../../../src/core/index.ts';
 import type { Runnable, View } from '../../../../src/replica/contract/runnable.ts';
-import { PROTOCOLS, type ProtocolName, withProtocol } from '../../../../src/replica/protocols/index.ts';
+import {
+  PROTOCOLS,
+  type ProtocolName,
+  withProtocol,
+} from '../../../../src/replica/protocols/index.ts';
 import { type TestCluster, threeServers } from '../cluster.ts';
 
 const NAMES: readonly string[] = ['n1', 'n2', 'n3'];
@@ -40,21 +44,41 @@ function start(protocol: ProtocolName): Running {
 const wrong = fc.oneof(
   fc.jsonValue({ maxDepth: 2 }),
   fc.nat(20),
-  fc.constantFrom<unknown>(-1, 0.5, 2 ** 31, 2 ** 53, 1e300, '', 'n1', 'n2', '__proto__', 'constructor', [], {}, null),
+  fc.constantFrom<unknown>(
+    -1,
+    0.5,
+    2 ** 31,
+    2 ** 53,
+    1e300,
+    '',
+    'n1',
+    'n2',
+    '__proto__',
+    'constructor',
+    [],
+    {},
+    null,
+  ),
 );
 
 /** Replaces one nested value. Each number in `path` selects a key at the next level. */
 function spoilt(x: unknown, path: readonly number[], value: unknown): unknown {
   const [first = 0, ...rest] = path;
-  if (typeof x !== 'object' || x === null || Object.keys(x).length === 0 || path.length === 0) return value;
+  if (typeof x !== 'object' || x === null || Object.keys(x).length === 0 || path.length === 0)
+    return value;
   const keys = Object.keys(x);
   const at = keys[first % keys.length] ?? '';
-  const entries = Object.entries(x).map(([key, part]) => [key, key === at ? spoilt(part, rest, value) : part] as const);
+  const entries = Object.entries(x).map(
+    ([key, part]) => [key, key === at ? spoilt(part, rest, value) : part] as const,
+  );
   return Array.isArray(x) ? entries.map(([, part]) => part) : Object.fromEntries(entries);
 }
 
 const places = fc.array(fc.nat(30), { minLength: 1, maxLength: 4 });
-const changes = fc.array(fc.tuple(fc.nat(), places, wrong, fc.constantFrom(...NAMES)), { minLength: 5, maxLength: 60 });
+const changes = fc.array(fc.tuple(fc.nat(), places, wrong, fc.constantFrom(...NAMES)), {
+  minLength: 5,
+  maxLength: 60,
+});
 
 function views({ cluster }: Running): readonly (View | undefined)[] {
   return NAMES.map((name) => cluster.servers.get(name)?.status().groups[0]);
@@ -67,10 +91,13 @@ describe.each(PROTOCOLS)('servers of %s', (protocol) => {
     fc.assert(
       fc.property(changes, (all) => {
         const before = views(running);
-        const spoiled = all.map(([n, path, value, to]) => [spoilt(heard[n % heard.length], path, value), to] as const);
+        const spoiled = all.map(
+          ([n, path, value, to]) => [spoilt(heard[n % heard.length], path, value), to] as const,
+        );
         for (const [m, to] of spoiled) {
           const from = NAMES.find((name) => name !== to) ?? '';
-          if (decode(m) === undefined) cluster.servers.get(to)?.receive(from, [{ kind: 'protocol', group: 0, m }]);
+          if (decode(m) === undefined)
+            cluster.servers.get(to)?.receive(from, [{ kind: 'protocol', group: 0, m }]);
         }
         cluster.run(10);
         expect([views(running), cluster.failed]).toEqual([before, []]);
@@ -92,11 +119,16 @@ describe.each(PROTOCOLS)('servers of %s', (protocol) => {
         const { cluster, heard } = running;
         for (const [n, path, value, to] of all) {
           const from = NAMES.find((name) => name !== to) ?? '';
-          cluster.servers.get(to)?.receive(from, [{ kind: 'protocol', group: 0, m: spoilt(heard[n % heard.length], path, value) }]);
+          cluster.servers
+            .get(to)
+            ?.receive(from, [
+              { kind: 'protocol', group: 0, m: spoilt(heard[n % heard.length], path, value) },
+            ]);
         }
         cluster.run(500);
         expect(cluster.failed).toEqual([]);
-        for (const view of views(running)) expect((view?.first ?? 0) <= (view?.last ?? 0) + 1).toBe(true);
+        for (const view of views(running))
+          expect((view?.first ?? 0) <= (view?.last ?? 0) + 1).toBe(true);
         // The servers must be able to start from the data that they stored.
         for (const name of NAMES) cluster.crash(name);
         for (const name of NAMES) cluster.boot(name);

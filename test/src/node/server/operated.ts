@@ -1,4 +1,7 @@
-/** A test cluster with access to what a planned stop and the readiness check use. Its clock also drives their promises. */
+/**
+ * A test cluster with access to what a planned stop and the readiness check use. Its clock also
+ * drives their promises.
+ */
 
 import type { Result, Settings } from '../../../../src/node/server/contract/server.ts';
 import type { LockstepServer } from '../../../../src/node/server/create-server.ts';
@@ -14,7 +17,12 @@ export class Operated {
   readonly cluster: TestCluster;
   readonly events: ServerEvent[] = [];
   /** Every answer to the clients of `load`, and the milliseconds that it took. */
-  readonly answers: { readonly server: string; readonly key: string; readonly result: Result<number>; readonly took: number }[] = [];
+  readonly answers: {
+    readonly server: string;
+    readonly key: string;
+    readonly result: Result<number>;
+    readonly took: number;
+  }[] = [];
   isLoaded = false;
 
   constructor(protocol: ProtocolName, settings: Partial<Settings> = {}) {
@@ -49,7 +57,10 @@ export class Operated {
     for (const server of names) for (const key of KEYS) write(server, key);
   }
 
-  /** Lets time pass until the promise has settled, and returns its value and the milliseconds that passed. */
+  /**
+   * Lets time pass until the promise has settled, and returns its value and the milliseconds that
+   * passed.
+   */
   async settle<T>(promise: Promise<T>): Promise<readonly [T, number]> {
     let isSettled = false;
     void promise.finally(() => {
@@ -74,7 +85,9 @@ export class Operated {
       hasFailed: () => false,
       emit: (event: ServerEvent) => void this.events.push(event),
     };
-    const stopped = prepareStop(parts, { isIdle: () => true, halt: () => {} }).then(() => new Promise<void>((done) => server.stop(done)));
+    const stopped = prepareStop(parts, { isIdle: () => true, halt: () => {} }).then(
+      () => new Promise<void>((done) => server.stop(done)),
+    );
     const [, took] = await this.settle(stopped);
     this.cluster.crash(name);
     return took;

@@ -8,7 +8,8 @@ describe.each(PROTOCOLS)('a planned stop with %s', (protocol) => {
   it('during a rolling restart under load, every command is executed or refused within 300 simulated milliseconds', async () => {
     const operated = new Operated(protocol);
     const { cluster, answers } = operated;
-    for (const from of NAMES) for (const to of NAMES) cluster.delays.set(`${from} ${to}`, from < to ? 4 : 9);
+    for (const from of NAMES)
+      for (const to of NAMES) cluster.delays.set(`${from} ${to}`, from < to ? 4 : 9);
     operated.load();
     for (const name of [operated.leader, ...operated.followers]) {
       cluster.run(130);
@@ -21,14 +22,20 @@ describe.each(PROTOCOLS)('a planned stop with %s', (protocol) => {
     }
     operated.isLoaded = false;
     cluster.run(2000);
-    const failures = answers.filter(({ result }) => result.type !== 'done').map(({ result }) => result);
+    const failures = answers
+      .filter(({ result }) => result.type !== 'done')
+      .map(({ result }) => result);
     expect(failures).toEqual(Array(6).fill({ type: 'timeout', message: STOPPING }));
     // In simulated milliseconds. The gateway retries after 500, and an election begins after 1000.
     expect(answers.filter(({ took }) => took >= 300)).toEqual([]);
     const totals = KEYS.map((key) => ask(cluster, 'n1', { key, n: 0 }));
     cluster.run(500);
-    const done = KEYS.map((key) => answers.filter((one) => one.key === key && one.result.type === 'done').length);
-    expect(totals.map(({ result }) => result)).toEqual(done.map((response) => ({ type: 'done', response })));
+    const done = KEYS.map(
+      (key) => answers.filter((one) => one.key === key && one.result.type === 'done').length,
+    );
+    expect(totals.map(({ result }) => result)).toEqual(
+      done.map((response) => ({ type: 'done', response })),
+    );
     expect(operated.events.map(({ event }) => event)).toEqual(['stopping', 'stopping', 'stopping']);
   });
 
@@ -74,7 +81,10 @@ describe.each(PROTOCOLS)('a planned stop with %s', (protocol) => {
     ask(cluster, leader, { key: 'a', n: 1 });
     cluster.run(100);
     for (const name of followers) cluster.cut.add(name);
-    const asked = [ask(cluster, leader, { key: 'a', n: 1 }), ask(cluster, leader, { key: 'a', n: 0 })];
+    const asked = [
+      ask(cluster, leader, { key: 'a', n: 1 }),
+      ask(cluster, leader, { key: 'a', n: 0 }),
+    ];
     cluster.run(2500);
     asked.push(ask(cluster, leader, { key: 'a', n: 1 }));
     expect(await operated.stop(leader)).toBeLessThan(6500);

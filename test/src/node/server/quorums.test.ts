@@ -5,7 +5,11 @@ import { multiPaxos } from '../../../../src/replica/protocols/multi-paxos.ts';
 import { type TestCluster, threeServers } from '../cluster.ts';
 
 /** Adds to the counter, and returns the result if it arrives within a second. */
-function add(cluster: TestCluster, server: string | undefined, n: number): Result<number> | undefined {
+function add(
+  cluster: TestCluster,
+  server: string | undefined,
+  n: number,
+): Result<number> | undefined {
   let said: Result<number> | undefined;
   cluster.servers.get(server ?? '')?.submit({ key: 'a', n }, (result) => {
     said = result;

@@ -3,17 +3,30 @@ import type { Result, Settings } from '../../../../src/node/server/contract/serv
 import { PROTOCOLS, withProtocol } from '../../../../src/replica/protocols/index.ts';
 import { pullRaft } from '../../../../src/replica/protocols/pull-raft.ts';
 import { raft } from '../../../../src/replica/protocols/raft.ts';
-import { ask, counters, NAMES, type TestCluster, threeServers, threeServersOf, total } from '../cluster.ts';
+import {
+  ask,
+  counters,
+  NAMES,
+  type TestCluster,
+  threeServers,
+  threeServersOf,
+  total,
+} from '../cluster.ts';
 
 describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
-  const start = (settings: Partial<Settings> = {}): TestCluster => withProtocol(protocol, (runnable) => threeServers(runnable, settings));
+  const start = (settings: Partial<Settings> = {}): TestCluster =>
+    withProtocol(protocol, (runnable) => threeServers(runnable, settings));
 
   it('the servers elect one leader, and all of them know it', () => {
     const cluster = start();
     cluster.run(3000);
     const leader = cluster.leader();
     expect(leader).toBeDefined();
-    expect([...cluster.servers.values()].map((s) => s.status().groups[0]?.leader)).toEqual([leader, leader, leader]);
+    expect([...cluster.servers.values()].map((s) => s.status().groups[0]?.leader)).toEqual([
+      leader,
+      leader,
+      leader,
+    ]);
   });
 
   it('a single member becomes leader without waiting for an election timeout', () => {
@@ -25,10 +38,14 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
   it('commands submitted to different servers execute in a single order', () => {
     const cluster = start();
     cluster.run(3000);
-    const asked = ['n1', 'n2', 'n3'].flatMap((s) => Array.from({ length: 20 }, () => ask(cluster, s, { key: 'a', n: 1 })));
+    const asked = ['n1', 'n2', 'n3'].flatMap((s) =>
+      Array.from({ length: 20 }, () => ask(cluster, s, { key: 'a', n: 1 })),
+    );
     cluster.run(2000);
     const responses = asked.map((a) => (a.result?.type === 'done' ? a.result.response : -1));
-    expect(responses.toSorted((a, b) => a - b)).toEqual(Array.from({ length: 60 }, (_, n) => n + 1));
+    expect(responses.toSorted((a, b) => a - b)).toEqual(
+      Array.from({ length: 60 }, (_, n) => n + 1),
+    );
     expect(total(cluster)).toBe(60);
     // The sixty commands were batched into a few entries.
     expect(cluster.servers.get('n1')?.status().groups[0]?.last).toBeLessThan(20);
@@ -39,7 +56,8 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
     cluster.run(3000);
     const asked: { result?: Result<number> }[] = [];
     for (let round = 0; round < 6; round++) {
-      for (let n = 0; n < 10; n++) asked.push(ask(cluster, n % 2 === 0 ? 'n1' : 'n3', { key: 'a', n: 1 }));
+      for (let n = 0; n < 10; n++)
+        asked.push(ask(cluster, n % 2 === 0 ? 'n1' : 'n3', { key: 'a', n: 1 }));
       cluster.run(3);
       const leader = cluster.leader();
       if (leader !== undefined && leader === 'n2') cluster.crash(leader);
@@ -52,7 +70,9 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
     cluster.run(10_000);
     expect(asked.map((a) => a.result?.type)).toEqual(asked.map(() => 'done'));
     expect(total(cluster)).toBe(60);
-    expect(new Set(asked.map((a) => (a.result?.type === 'done' ? a.result.response : 0))).size).toBe(60);
+    expect(
+      new Set(asked.map((a) => (a.result?.type === 'done' ? a.result.response : 0))).size,
+    ).toBe(60);
   });
 
   it('a command is logged only once, although it is retried while the disks are slow', () => {
@@ -94,7 +114,9 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
       return counters.machine.execute(value, op);
     };
     const app = { ...counters, machine: { ...counters.machine, execute } };
-    const cluster = withProtocol(protocol, (runnable) => threeServersOf(app, runnable, { snapshotSize: 1e9 }));
+    const cluster = withProtocol(protocol, (runnable) =>
+      threeServersOf(app, runnable, { snapshotSize: 1e9 }),
+    );
     cluster.run(3000);
     const key = 'k'.repeat(8000);
     for (let n = 0; n < 40; n++) {
@@ -120,7 +142,8 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
     const term = (): number | undefined => cluster.servers.get(leader)?.status().groups[0]?.term;
     const before = term();
     for (let round = 0; round < 10; round++) {
-      // The followers wake up first. The leader is paused too, because it would otherwise step down for lack of a quorum.
+      // The followers wake up first. The leader is paused too, because it would otherwise step down
+      // for lack of a quorum.
       for (const name of NAMES) cluster.stall(name, name === leader ? 1100 : 1000);
       cluster.run(1500);
     }
@@ -141,7 +164,9 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
     expect(cluster.servers.get(other)?.status().groups[0]?.last).toBeGreaterThan(90);
     cluster.boot(away);
     cluster.run(1000);
-    expect(cluster.servers.get(away)?.status().groups[0]?.applied).toBe(cluster.servers.get(other)?.status().groups[0]?.applied);
+    expect(cluster.servers.get(away)?.status().groups[0]?.applied).toBe(
+      cluster.servers.get(other)?.status().groups[0]?.applied,
+    );
     expect(total(cluster, away)).toBe(100);
   });
 
@@ -158,10 +183,16 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
       expect(write.result).toEqual({ type: 'done', response: round });
       const late = NAMES.map((s) => ask(cluster, s, { key: 'a', n: 0 }));
       cluster.run(20);
-      expect(late.map(({ result }, n) => NAMES[n] === old || result?.type === 'done')).toEqual([true, true, true]);
+      expect(late.map(({ result }, n) => NAMES[n] === old || result?.type === 'done')).toEqual([
+        true,
+        true,
+        true,
+      ]);
       cluster.cut.clear();
       cluster.run(2000);
-      expect(late.map(({ result }) => result)).toEqual(late.map(() => ({ type: 'done', response: round })));
+      expect(late.map(({ result }) => result)).toEqual(
+        late.map(() => ({ type: 'done', response: round })),
+      );
       expect(early.result?.type).toBe('done');
     }
   });
@@ -189,7 +220,8 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
     const late = ask(cluster, 'n1', { key: 'a', n: 1 });
     cluster.run(1000);
     expect(late.result).toEqual({ type: 'done', response: 2 });
-    // This server is cut off for longer than its session lasts, while other writes advance the log's time.
+    // This server is cut off for longer than its session lasts, while other writes advance the
+    // log's time.
     const away = ['n1', 'n2', 'n3'].find((s) => s !== cluster.leader()) ?? '';
     const other = ['n1', 'n2', 'n3'].find((s) => s !== away) ?? '';
     ask(cluster, away, { key: 'a', n: 1 });
@@ -205,7 +237,10 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
     cluster.run(2000);
     const again = ask(cluster, away, { key: 'a', n: 1 });
     cluster.run(2000);
-    expect([expired.result?.type, again.result]).toEqual(['unknown', { type: 'done', response: 4 }]);
+    expect([expired.result?.type, again.result]).toEqual([
+      'unknown',
+      { type: 'done', response: 4 },
+    ]);
   });
 
   it('reads and writes fail after a timeout when there is no leader', () => {
@@ -216,12 +251,16 @@ describe.each(PROTOCOLS)('three servers of %s', (protocol) => {
     const write = ask(cluster, 'n1', { key: 'a', n: 1 });
     const read = ask(cluster, 'n2', { key: 'a', n: 0 });
     cluster.run(6000);
-    expect([write.result?.type === 'timeout' || write.result?.type === 'unknown', read.result?.type]).toEqual([true, 'timeout']);
+    expect([
+      write.result?.type === 'timeout' || write.result?.type === 'unknown',
+      read.result?.type,
+    ]).toEqual([true, 'timeout']);
   });
 });
 
 describe.each(['raft', 'pull-raft'] as const)('snapshots with %s', (protocol) => {
-  const start = (): TestCluster => withProtocol(protocol, (runnable) => threeServers(runnable, { snapshotSize: 300 }));
+  const start = (): TestCluster =>
+    withProtocol(protocol, (runnable) => threeServers(runnable, { snapshotSize: 300 }));
 
   it('restarted servers recover their state from a snapshot and the later entries', () => {
     const cluster = start();
@@ -277,9 +316,11 @@ describe('three servers of pull-based Raft', () => {
     cluster.run(3000);
     const next = NAMES.find((s) => s !== cluster.leader()) ?? '';
     let refusal: string | undefined = 'nothing was said';
-    cluster.servers.get(cluster.leader() ?? '')?.change(0, { type: 'TransferLeadership', j: next }, (why) => {
-      refusal = why;
-    });
+    cluster.servers
+      .get(cluster.leader() ?? '')
+      ?.change(0, { type: 'TransferLeadership', j: next }, (why) => {
+        refusal = why;
+      });
     cluster.run(100);
     expect([refusal, cluster.leader()]).toEqual([undefined, next]);
   });

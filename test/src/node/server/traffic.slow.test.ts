@@ -8,12 +8,20 @@ import { framesOf } from '../../../../src/node/server/tcp/sender.ts';
 import { Traffic } from '../../../../src/node/server/traffic.ts';
 import type { ChunkStore, World } from '../../../../src/node/server/world/world.ts';
 import { SIZES } from '../../../../src/replica/links/signals.ts';
-import { PROTOCOLS, type ProtocolName, withProtocol } from '../../../../src/replica/protocols/index.ts';
+import {
+  PROTOCOLS,
+  type ProtocolName,
+  withProtocol,
+} from '../../../../src/replica/protocols/index.ts';
 
 type Node = Process & { readonly server: LockstepServer<readonly string[], string, number> };
 
 const list: Application<readonly string[], string, number> = {
-  machine: { init: [], execute: (texts, text) => ({ value: [...texts, text], response: 0 }), query: () => 0 },
+  machine: {
+    init: [],
+    execute: (texts, text) => ({ value: [...texts, text], response: 0 }),
+    query: () => 0,
+  },
   isRead: () => false,
   key: () => '',
   decode: String,
@@ -31,10 +39,15 @@ class Servers {
 
   constructor(protocol: ProtocolName, { names = 'abc', seed = 1, snapshotSize = 1e9 } = {}) {
     const ended = (_: string, error: unknown) => expect(error).toBeUndefined();
-    this.machines = new Machines(seed, [...names], (self, world) => this.start(protocol, self, world, snapshotSize), {
-      handled() {},
-      ended,
-    });
+    this.machines = new Machines(
+      seed,
+      [...names],
+      (self, world) => this.start(protocol, self, world, snapshotSize),
+      {
+        handled() {},
+        ended,
+      },
+    );
     this.machines.network.capacity = { rate: 1250, queue: Infinity };
     this.machines.mend();
     this.write(1, ...names);
@@ -47,15 +60,24 @@ class Servers {
   get roles() {
     const { names } = this.machines;
     const leader = names.find((name) => this.group(name)?.loop.view.role === 'leader') ?? '';
-    return { leader, follower: names.find((name) => name !== leader) ?? '', term: this.group(leader)?.loop.view.term };
+    return {
+      leader,
+      follower: names.find((name) => name !== leader) ?? '',
+      term: this.group(leader)?.loop.view.term,
+    };
   }
 
-  /** Submits a command at each of these servers. Returns the milliseconds until all are answered. */
+  /**
+   * Submits a command at each of these servers. Returns the milliseconds until all are answered.
+   */
   write(length: number, ...names: string[]): number {
     const { machines } = this;
     const began = machines.now;
     const results: string[] = [];
-    for (const name of names) machines.process(name)?.server.enqueue(`${began}`.padEnd(length), ({ type }) => results.push(type));
+    for (const name of names)
+      machines
+        .process(name)
+        ?.server.enqueue(`${began}`.padEnd(length), ({ type }) => results.push(type));
     while (results.length < names.length && machines.step(began + 40_000));
     expect(results).toEqual(names.map(() => 'done'));
     return machines.now - began;
@@ -66,7 +88,8 @@ class Servers {
     const { network } = this.machines;
     const ends = [this.roles.leader, follower];
     const delays = network.delays.bind(network);
-    network.delays = (from, to, length, now) => delays(from, to, ends.includes(from) && ends.includes(to) ? length / 100 : length, now);
+    network.delays = (from, to, length, now) =>
+      delays(from, to, ends.includes(from) && ends.includes(to) ? length / 100 : length, now);
   }
 
   restartAll(): void {
@@ -79,11 +102,20 @@ class Servers {
     const { names } = this.machines;
     const run = `${self}.${++this.starts}`;
     const peers = Object.fromEntries(names.map((name) => [name, '']));
-    const settings = settingsFor({ self, peers, protocol, tuning: { snapshotSize } }, { members: names.join() }, run);
+    const settings = settingsFor(
+      { self, peers, protocol, tuning: { snapshotSize } },
+      { members: names.join() },
+      run,
+    );
     const files = given.chunks as ChunkStore;
-    const chunks: ChunkStore = { ...files, expand: (bytes, done) => given.after(this.loading, () => files.expand(bytes, done)) };
+    const chunks: ChunkStore = {
+      ...files,
+      expand: (bytes, done) => given.after(this.loading, () => files.expand(bytes, done)),
+    };
     const world: World = { ...given, chunks, send: (to, envelopes) => traffic.send(to, envelopes) };
-    const server = withProtocol(protocol, (runnable) => createEmbedded(settings, runnable, list, world));
+    const server = withProtocol(protocol, (runnable) =>
+      createEmbedded(settings, runnable, list, world),
+    );
     const traffic: Traffic = new Traffic({
       sizes: SIZES,
       election: settings.election,
@@ -131,7 +163,8 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     servers.machines.run(10_000);
     for (const name of 'abc') expect(servers.group(name)?.machine.value()).toHaveLength(20);
     expect(Math.max(...Object.values(servers.received))).toBeLessThan(9_000_000);
-    // Every offer carries the manifest, so it must not contain the commands that arrived during the wait.
+    // Every offer carries the manifest, so it must not contain the commands that arrived during the
+    // wait.
     expect(servers.group(leader)?.replica.machineAt()?.machine[0]?.length).toBeLessThan(10_000);
   });
 
@@ -167,12 +200,15 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     expect(servers.received[follower]).toBeLessThan(1.5 * 800_000);
   });
 
-  it.each([1, 2])('elects a leader although each write takes about an election timeout (seed %i)', (seed) => {
-    const servers = new Servers(protocol, { seed });
-    servers.machines.latency = [100, 1400];
-    servers.restartAll();
-    expect(servers.write(1, 'a')).toBeLessThan(25_000);
-  });
+  it.each([1, 2])(
+    'elects a leader although each write takes about an election timeout (seed %i)',
+    (seed) => {
+      const servers = new Servers(protocol, { seed });
+      servers.machines.latency = [100, 1400];
+      servers.restartAll();
+      expect(servers.write(1, 'a')).toBeLessThan(25_000);
+    },
+  );
 });
 
 it('a MultiPaxos server does not stay leader while it loads the snapshot that it got as a candidate', () => {
@@ -186,7 +222,8 @@ it('a MultiPaxos server does not stay leader while it loads the snapshot that it
   let ticksAsLeader = 0;
   for (let n = 0; n < 50; n++) {
     servers.machines.run(100);
-    if (servers.roles.leader === follower && servers.group(follower)?.snapshots.isLoading) ticksAsLeader += 1;
+    if (servers.roles.leader === follower && servers.group(follower)?.snapshots.isLoading)
+      ticksAsLeader += 1;
   }
   expect(servers.group(follower)?.snapshots.status().index).toBeGreaterThan(0);
   expect(ticksAsLeader).toBeLessThan(3);

@@ -31,13 +31,24 @@ function compressInNoTime({ owner, args: [chunk, encoding, done], real }: Call):
 export function patchClock(): void {
   patch(globalThis, 'setTimeout', (call) => startTimer(call, false));
   patch(globalThis, 'setInterval', (call) => startTimer(call, true));
-  for (const name of ['clearTimeout', 'clearInterval']) patch(globalThis, name, ({ owner, args }) => owner.held.delete(args[0]));
-  patch(globalThis, 'setImmediate', ({ owner, args: [f, ...rest] }) => owner.later(() => invoke(f, rest)));
-  patch(timers, 'setTimeout', ({ args }) => new Promise((resolve) => setTimeout(resolve, Number(args[0]))));
+  for (const name of ['clearTimeout', 'clearInterval'])
+    patch(globalThis, name, ({ owner, args }) => owner.held.delete(args[0]));
+  patch(globalThis, 'setImmediate', ({ owner, args: [f, ...rest] }) =>
+    owner.later(() => invoke(f, rest)),
+  );
+  patch(
+    timers,
+    'setTimeout',
+    ({ args }) => new Promise((resolve) => setTimeout(resolve, Number(args[0]))),
+  );
   patch(timers, 'setImmediate', () => new Promise((resolve) => setImmediate(resolve)));
   patch(performance, 'now', ({ owner }) => owner.system.now);
   patch(Date, 'now', ({ owner }) => 1e12 + Math.floor(owner.system.now));
   patch(Math, 'random', ({ owner }) => owner.system.random.below(2 ** 20) / 2 ** 20);
   // All of zlib's streams inherit from this prototype.
-  patch(Object.getPrototypeOf(Object.getPrototypeOf(Gzip.prototype)), '_transform', compressInNoTime);
+  patch(
+    Object.getPrototypeOf(Object.getPrototypeOf(Gzip.prototype)),
+    '_transform',
+    compressInNoTime,
+  );
 }

@@ -60,14 +60,21 @@ export abstract class Cluster<S extends Service> {
   private written = 0;
 
   constructor({ system, root, protocol }: Setting) {
-    [this.system, this.root, this.protocol, this.backup] = [system, root, protocol, join(root, 'backup')];
+    [this.system, this.root, this.protocol, this.backup] = [
+      system,
+      root,
+      protocol,
+      join(root, 'backup'),
+    ];
   }
 
   protected abstract launch(name: string, hooks: Hooks): Promise<S>;
 
   /** The servers that run or are starting. */
   get up(): readonly string[] {
-    return [...this.lives].flatMap(([name, { isOver, process }]) => (isOver || process.isDead ? [] : [name]));
+    return [...this.lives].flatMap(([name, { isOver, process }]) =>
+      isOver || process.isDead ? [] : [name],
+    );
   }
 
   folderOf(name: string): string {
@@ -75,17 +82,27 @@ export abstract class Cluster<S extends Service> {
   }
 
   filesOf(name: string): readonly string[] {
-    return directly(() => (existsSync(this.folderOf(name)) ? readdirSync(this.folderOf(name)) : []));
+    return directly(() =>
+      existsSync(this.folderOf(name)) ? readdirSync(this.folderOf(name)) : [],
+    );
   }
 
   /** Starts a server, unless it is up. */
-  async start(name: string, launch: (hooks: Hooks) => Promise<S> = (hooks) => this.launch(name, hooks)): Promise<void> {
+  async start(
+    name: string,
+    launch: (hooks: Hooks) => Promise<S> = (hooks) => this.launch(name, hooks),
+  ): Promise<void> {
     if (this.up.includes(name)) return this.use(name, async () => {});
     const process = this.system.spawn(name);
     const events: string[] = [];
     const { signal } = process.interruption;
     const log = (line: string): void => void events.push(JSON.parse(line).event);
-    const life = { process, events, started: process.call(() => launch({ log, signal })), isOver: false };
+    const life = {
+      process,
+      events,
+      started: process.call(() => launch({ log, signal })),
+      isOver: false,
+    };
     signal.addEventListener('abort', () => void this.stop(name).catch(() => {}));
     this.lives.set(name, life);
     const service = await life.started.catch((error) => {
@@ -94,8 +111,10 @@ export abstract class Cluster<S extends Service> {
     });
     void service.failed.then((error) => {
       if (process.isDead) return;
-      if (process !== this.system.victim) this.system.problems.push(`${name} had no fault, but failed: ${error}`);
-      if (!events.includes('disk-failed')) this.system.problems.push(`${name} did not log disk-failed for ${error}`);
+      if (process !== this.system.victim)
+        this.system.problems.push(`${name} had no fault, but failed: ${error}`);
+      if (!events.includes('disk-failed'))
+        this.system.problems.push(`${name} did not log disk-failed for ${error}`);
       this.ended(life, service);
     });
   }
@@ -137,17 +156,22 @@ export abstract class Cluster<S extends Service> {
 
   /** Waits for the servers that have begun to stop. */
   async untilStopped(): Promise<void> {
-    const isStopping = (name: string): boolean => this.lifeOf(name).events.some((event) => /^stopping$|failed$/.test(event));
+    const isStopping = (name: string): boolean =>
+      this.lifeOf(name).events.some((event) => /^stopping$|failed$/.test(event));
     await this.system.until(() => !this.up.some(isStopping));
   }
 
-  /** Starts every server that has files, as a supervisor would. A server may refuse to start, but must not serve a state that lacks a write. */
+  /**
+   * Starts every server that has files, as a supervisor would. A server may refuse to start, but
+   * must not serve a state that lacks a write.
+   */
   async checkRestart(): Promise<void> {
     const hasFiles = (name: string): boolean => this.filesOf(name).length > 0;
     const checks = [...this.lives.keys()].filter(hasFiles).map(async (name) => {
       const expected = [...this.acknowledged];
       const items = await this.start(name).then(() => this.use(name, (service) => service.read()));
-      if (expected.some((item) => !items.includes(item))) this.system.problems.push(`${name} serves [${items}] instead of [${expected}]`);
+      if (expected.some((item) => !items.includes(item)))
+        this.system.problems.push(`${name} serves [${items}] instead of [${expected}]`);
     });
     // Some servers cannot answer before the operation is repeated.
     await Promise.race([Promise.allSettled(checks), this.system.sleep(3 * TIMING.election)]);
@@ -161,10 +185,14 @@ export abstract class Cluster<S extends Service> {
     for (const name of names) {
       const expected = [...this.acknowledged];
       const items = await this.use(name, (service) => service.read());
-      const decided = items.filter((item) => expected.includes(item) || this.refused.includes(item));
+      const decided = items.filter(
+        (item) => expected.includes(item) || this.refused.includes(item),
+      );
       expect(decided.toSorted(), `the state of ${name}`).toEqual(expected.toSorted());
     }
-    const leaders = await Promise.all(names.map((name) => this.use(name, async (service) => service.leaders())));
+    const leaders = await Promise.all(
+      names.map((name) => this.use(name, async (service) => service.leaders())),
+    );
     expect([...new Set(leaders.flat())], 'the leader').toEqual([expect.any(String)]);
   }
 
@@ -175,7 +203,8 @@ export abstract class Cluster<S extends Service> {
     for (const process of this.system.processes) this.checkReleased(process);
     const expected = /^(backup|trace|\w|\w\/(server\.json|mark|(log|base)-\d+|chunk-[0-9a-f-]+))$/;
     const files = readdirSync(this.root, { recursive: true, encoding: 'utf8' });
-    for (const file of files) if (!expected.test(file)) this.system.problems.push(`${file} is left behind`);
+    for (const file of files)
+      if (!expected.test(file)) this.system.problems.push(`${file} is left behind`);
   }
 
   private lifeOf(name: string): Life<S> {
@@ -190,13 +219,16 @@ export abstract class Cluster<S extends Service> {
     // After a kill, or with a broken disk, only a later start can tidy up.
     if (!['kill', 'break'].includes(this.system.fault?.kind ?? ''))
       for (const file of this.filesOf(process.name))
-        if (file.endsWith('.new')) this.system.problems.push(`${process.name} leaves ${file} behind`);
+        if (file.endsWith('.new'))
+          this.system.problems.push(`${process.name} leaves ${file} behind`);
     this.checkReleased(process);
     if (!process.isDead && service?.leaders().includes(process.name))
       this.system.problems.push(`${process.name} has ended, but claims to lead`);
   }
 
   private checkReleased({ name, held, isDead }: Process): void {
-    if (!isDead) for (const { what } of held.values()) this.system.problems.push(`${name} has ended, but holds ${what}`);
+    if (!isDead)
+      for (const { what } of held.values())
+        this.system.problems.push(`${name} has ended, but holds ${what}`);
   }
 }

@@ -1,4 +1,7 @@
-/** Runs an operation once to list its file and socket calls, and then once for each call and each kind of fault. */
+/**
+ * Runs an operation once to list its file and socket calls, and then once for each call and each
+ * kind of fault.
+ */
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
@@ -28,22 +31,32 @@ const SETTLE = 20;
 const MAX_PROBLEMS = 5;
 /** Files in memory halve the time. */
 const SCRATCH = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
-/** Otherwise the seed picks one protocol for each operation, and every fourth call for `break` and `interrupt`. */
+/**
+ * Otherwise the seed picks one protocol for each operation, and every fourth call for `break` and
+ * `interrupt`.
+ */
 const IS_EXHAUSTIVE = process.env['STEPS'] === 'all';
 
-/** Returns whether the operation has succeeded. It may be left waiting for a server that is down. */
+/**
+ * Returns whether the operation has succeeded. It may be left waiting for a server that is down.
+ */
 async function attempt(system: System, work: Promise<void>): Promise<boolean> {
   const outcome = work.then(
     () => true,
     (error) => (system.victim === undefined ? Promise.reject(error) : false),
   );
-  const patience = system.until(() => system.victim !== undefined).then(() => system.sleep(2 * TIMING.election));
+  const patience = system
+    .until(() => system.victim !== undefined)
+    .then(() => system.sleep(2 * TIMING.election));
   const hasSucceeded = await Promise.race([outcome, patience]);
   await system.sleep(SETTLE);
   return hasSucceeded === true;
 }
 
-async function runAndRetry<C extends Cluster<Service>>(cluster: C, operation: Operation<C>): Promise<void> {
+async function runAndRetry<C extends Cluster<Service>>(
+  cluster: C,
+  operation: Operation<C>,
+): Promise<void> {
   const { targets, prepare = async () => {}, run, check = async () => {} } = operation;
   const { system } = cluster;
   await system.finish(
@@ -70,7 +83,8 @@ async function runAndRetry<C extends Cluster<Service>>(cluster: C, operation: Op
   );
   await system.finish('the last stop', cluster.checkLeftovers());
   // A process that has survived may have kept in memory what it failed to store.
-  if (hasSucceeded && system.victim?.isDead !== true) await system.finish('the last start', cluster.checkService());
+  if (hasSucceeded && system.victim?.isDead !== true)
+    await system.finish('the last start', cluster.checkService());
 }
 
 type Scenario = (setting: Setting) => Promise<void>;
@@ -102,7 +116,11 @@ async function problemsOf(scenario: Scenario, protocol: ProtocolName): Promise<r
     for (const kind of faultsAt(call, n)) {
       const system = await trial(scenario, protocol, { kind, at: n + 1 });
       expect(shapeOf(system.calls[n]), 'every run makes the same calls').toBe(shapeOf(call));
-      problems.push(...system.problems.slice(0, 1).map((problem) => `${kind} at call ${n + 1} (${call}): ${problem}`));
+      problems.push(
+        ...system.problems
+          .slice(0, 1)
+          .map((problem) => `${kind} at call ${n + 1} (${call}): ${problem}`),
+      );
     }
   }
   return problems;
@@ -130,9 +148,13 @@ export function failEveryStep<C extends Cluster<Service>>(
 ): void {
   useSimulatedProcesses();
   for (const [n, [name, operation]] of Object.entries(operations).entries()) {
-    const protocols = PROTOCOLS.filter((_, k) => IS_EXHAUSTIVE || k === (n + SEED) % PROTOCOLS.length);
+    const protocols = PROTOCOLS.filter(
+      (_, k) => IS_EXHAUSTIVE || k === (n + SEED) % PROTOCOLS.length,
+    );
     it.each(protocols)(`${name} survives a fault at each call (%s)`, async (protocol) => {
-      expect(await problemsOf((setting) => runAndRetry(create(setting), operation), protocol)).toEqual([]);
+      expect(
+        await problemsOf((setting) => runAndRetry(create(setting), operation), protocol),
+      ).toEqual([]);
     });
   }
 }

@@ -1,4 +1,7 @@
-/** Makes every function of `node:fs` a step of a simulated process. The files are real, but are never synced. */
+/**
+ * Makes every function of `node:fs` a step of a simulated process. The files are real, but are
+ * never synced.
+ */
 import childProcess from 'node:child_process';
 import fs from 'node:fs';
 import { basename } from 'node:path';
@@ -16,7 +19,10 @@ const LATENCY = 0.1;
 const locks: Map<number, number> = new Map();
 
 function open(owner: Process, path: string, flags: unknown): number {
-  const fd = fs.openSync(path, typeof flags === 'number' ? flags & ~fs.constants.O_DSYNC : String(flags ?? 'r'));
+  const fd = fs.openSync(
+    path,
+    typeof flags === 'number' ? flags & ~fs.constants.O_DSYNC : String(flags ?? 'r'),
+  );
   const release = (): void => {
     owner.held.delete(fd);
     locks.delete(fd);
@@ -32,23 +38,33 @@ function perform(owner: Process, name: string, args: readonly unknown[]): unknow
   if (/^\/proc(?!\/self\/fd)/.test(String(target))) throw systemError('ENOENT', name);
   const descriptor = owner.held.get(target);
   if (typeof target === 'number' && target > 2 && descriptor === undefined) {
-    if (!owner.isDead) owner.system.problems.push(`${owner.name} calls ${name} with a closed descriptor`);
+    if (!owner.isDead)
+      owner.system.problems.push(`${owner.name} calls ${name} with a closed descriptor`);
     throw systemError('EBADF', name);
   }
   const wasDead = owner.isDead;
   const fails = owner.fails('file', `${name} ${descriptor?.what ?? basename(String(target))}`);
   // A descriptor is released even if closing it fails.
   if (name === 'close') owner.held.get(target)?.release();
-  if (fails && !wasDead && name === 'writeFile' && typeof target === 'string') fs.writeFileSync(target, String(data).slice(0, 10));
+  if (fails && !wasDead && name === 'writeFile' && typeof target === 'string')
+    fs.writeFileSync(target, String(data).slice(0, 10));
   if (fails && name === 'exists') return false;
-  if (fails) throw Object.assign(systemError('EIO', name), typeof target === 'string' && { path: target });
+  if (fails)
+    throw Object.assign(systemError('EIO', name), typeof target === 'string' && { path: target });
   if (name === 'open') return open(owner, String(target), data);
   if (['close', 'fsync', 'fdatasync'].includes(name)) return undefined;
-  const unsynced = args.map((arg) => (read.peek(arg, 'flush') === true ? { ...propertiesOf(arg), flush: false } : arg));
+  const unsynced = args.map((arg) =>
+    read.peek(arg, 'flush') === true ? { ...propertiesOf(arg), flush: false } : arg,
+  );
   return invoke(Reflect.get(fs, `${name}Sync`), unsynced);
 }
 
-function performLater(owner: Process, name: string, args: readonly unknown[], done: (error: unknown, result?: unknown) => void): void {
+function performLater(
+  owner: Process,
+  name: string,
+  args: readonly unknown[],
+  done: (error: unknown, result?: unknown) => void,
+): void {
   owner.later(() => {
     try {
       const result = directly(() => perform(owner, name, args));
@@ -65,7 +81,9 @@ async function promised(owner: Process, name: string, args: readonly unknown[]):
   );
   if (name !== 'open') return result;
   return {
-    read: async (...rest: readonly unknown[]) => ({ bytesRead: await promised(owner, 'read', [result, ...rest]) }),
+    read: async (...rest: readonly unknown[]) => ({
+      bytesRead: await promised(owner, 'read', [result, ...rest]),
+    }),
     close: () => promised(owner, 'close', [result]),
   };
 }
@@ -85,9 +103,12 @@ export function patchFiles(): void {
     if (typeof Reflect.get(fs, name) !== 'function') continue;
     patch(fs, `${name}Sync`, ({ owner, args }) => directly(() => perform(owner, name, args)));
     patch(fs, name, ({ owner, args }) =>
-      performLater(owner, name, args.slice(0, -1), (error, x) => invoke(args.at(-1), [error, x, args[1]])),
+      performLater(owner, name, args.slice(0, -1), (error, x) =>
+        invoke(args.at(-1), [error, x, args[1]]),
+      ),
     );
-    if (name in fs.promises) patch(fs.promises, name, ({ owner, args }) => promised(owner, name, args));
+    if (name in fs.promises)
+      patch(fs.promises, name, ({ owner, args }) => promised(owner, name, args));
   }
   patch(childProcess, 'spawnSync', flock);
   // The simulated processes share one queue, where the jobs of killed processes would never end.

@@ -1,7 +1,12 @@
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { type Member, type MemberOptions, replicate, restore } from '../../../../src/node/library/index.ts';
+import {
+  type Member,
+  type MemberOptions,
+  replicate,
+  restore,
+} from '../../../../src/node/library/index.ts';
 import { addressesOf, Cluster, type Hooks, type Service, TIMING } from './cluster.ts';
 import { failEveryStep } from './fail-every-step.ts';
 
@@ -10,7 +15,12 @@ type ListService = Service & { readonly member: List };
 
 const initial: string[] = [];
 const first = { initial, apply: (items: string[], item: string) => ({ state: [...items, item] }) };
-const second = { ...first, version: 2, previous: first, migrate: (items: string[]) => [...items, 'migrated'] };
+const second = {
+  ...first,
+  version: 2,
+  previous: first,
+  migrate: (items: string[]) => [...items, 'migrated'],
+};
 const MOVED = '127.0.0.1:8000';
 
 function serviceOf(member: List): ListService {
@@ -24,7 +34,10 @@ function serviceOf(member: List): ListService {
     read: () => member.read(),
     stop: () => member.stop(),
     failed: new Promise((resolve) => member.on('error', resolve)),
-    leaders: () => [member.status, announced].map(({ role, leader }) => (role === 'leader' ? member.name : leader)),
+    leaders: () =>
+      [member.status, announced].map(({ role, leader }) =>
+        role === 'leader' ? member.name : leader,
+      ),
   };
 }
 
@@ -54,7 +67,9 @@ class Members extends Cluster<ListService> {
 
   restore(name: string, source: string): Promise<void> {
     this.extra[name] = { cluster: 'restored', members: addressesOf(name) };
-    return this.start(name, async (hooks) => serviceOf(await restore(source, this.options(name, hooks))));
+    return this.start(name, async (hooks) =>
+      serviceOf(await restore(source, this.options(name, hooks))),
+    );
   }
 
   /** The state that a restore from this source gives. */
@@ -72,9 +87,22 @@ class Members extends Cluster<ListService> {
   }
 
   private options(name: string, hooks: Hooks) {
-    const place = { name, members: addressesOf(this.founders), address: addressesOf(name)[name], data: this.folderOf(name) };
+    const place = {
+      name,
+      members: addressesOf(this.founders),
+      address: addressesOf(name)[name],
+      data: this.folderOf(name),
+    };
     const { cluster = 'first', ...extra } = this.extra[name] ?? {};
-    return { ...this.machine, ...TIMING, ...place, protocol: this.protocol, ...hooks, cluster, ...extra };
+    return {
+      ...this.machine,
+      ...TIMING,
+      ...place,
+      protocol: this.protocol,
+      ...hooks,
+      cluster,
+      ...extra,
+    };
   }
 }
 
@@ -104,7 +132,11 @@ failEveryStep((setting) => new Members(setting), {
     prepare: (c) => c.found('a').then(() => c.start('b')),
     run: (c) => c.on('a', (a) => a.addMember('b', addressesOf('b').b ?? '')),
     async check(c, hasSucceeded) {
-      if (hasSucceeded) expect(await c.on('a', async (a) => a.status.voters).catch(() => ['a', 'b'])).toEqual(['a', 'b']);
+      if (hasSucceeded)
+        expect(await c.on('a', async (a) => a.status.voters).catch(() => ['a', 'b'])).toEqual([
+          'a',
+          'b',
+        ]);
     },
   },
   'the stop of a leader': {
@@ -123,7 +155,9 @@ failEveryStep((setting) => new Members(setting), {
     },
     run: (c) => c.on('a', (a) => a.exportSnapshot(c.backup)),
     async check(c, hasSucceeded) {
-      expect(hasSucceeded ? [c.acknowledged] : [c.acknowledged, c.acknowledged.slice(0, -1)]).toContainEqual(await c.contentsOf(c.backup));
+      expect(
+        hasSucceeded ? [c.acknowledged] : [c.acknowledged, c.acknowledged.slice(0, -1)],
+      ).toContainEqual(await c.contentsOf(c.backup));
       if (c.system.fault?.kind === 'fail') expect(readdirSync(c.root)).toEqual(['a', 'backup']);
     },
   },
@@ -153,7 +187,10 @@ failEveryStep((setting) => new Members(setting), {
     async run(c) {
       await c.start('b');
       await c.write('a');
-      for (const name of 'ab') await c.on(name, (member) => c.system.until(() => member.version === 2 || !c.up.includes(name)));
+      for (const name of 'ab')
+        await c.on(name, (member) =>
+          c.system.until(() => member.version === 2 || !c.up.includes(name)),
+        );
     },
   },
   'a snapshot': {

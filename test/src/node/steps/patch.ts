@@ -37,7 +37,11 @@ export function patch(target: object, name: string, replacement: (call: Call) =>
     const real = (...given: readonly unknown[]): unknown => invoke(original, given, self);
     return owner === undefined ? real(...args) : replacement({ owner, self, args, real });
   };
-  undo.push(Object.hasOwn(target, name) ? () => Reflect.set(target, name, original) : () => Reflect.deleteProperty(target, name));
+  undo.push(
+    Object.hasOwn(target, name)
+      ? () => Reflect.set(target, name, original)
+      : () => Reflect.deleteProperty(target, name),
+  );
   Reflect.set(target, name, new Proxy(original, { apply }));
 }
 

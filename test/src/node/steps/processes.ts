@@ -1,13 +1,14 @@
 /**
- * Runs the real servers as simulated processes inside this one. Each callback of a timer, a file or a socket is a task of one scheduler, so a run takes
- * no real time and does not depend on the host. Killing a process drops its tasks and releases its resources.
+ * Runs the real servers as simulated processes inside this one. Each callback of a timer, a file or
+ * a socket is a task of one scheduler, so a run takes no real time and does not depend on the host.
+ * Killing a process drops its tasks and releases its resources.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { randomOf } from '../../../../src/replica/random.ts';
 
 /**
- * `fail` makes one call fail, and `break` all later file calls of that process too. `kill` ends the process before the call. `interrupt` aborts the
- * process's signal, which also stops its server.
+ * `fail` makes one call fail, and `break` all later file calls of that process too. `kill` ends the
+ * process before the call. `interrupt` aborts the process's signal, which also stops its server.
  */
 export const FAULTS = ['fail', 'break', 'kill', 'interrupt'] as const;
 
@@ -68,7 +69,8 @@ export class Process {
     const { system } = this;
     if (this.isDead) return true;
     if (!system.targets.includes(this.name)) return false;
-    if (system.victim !== undefined) return system.victim === this && system.fault?.kind === 'break' && kind === 'file';
+    if (system.victim !== undefined)
+      return system.victim === this && system.fault?.kind === 'break' && kind === 'file';
     if (system.calls.push(`${this.name}: ${call}`) !== system.fault?.at) return false;
     system.victim = this;
     if (system.fault.kind === 'kill') this.kill();
@@ -126,7 +128,10 @@ export class System {
 
   /** Records an error that would have ended a real process. */
   uncaught(owner: Process, error: unknown): void {
-    if (!owner.isDead) this.problems.push(`${owner.name} has an uncaught error: ${error instanceof Error ? error.stack : error}`);
+    if (!owner.isDead)
+      this.problems.push(
+        `${owner.name} has an uncaught error: ${error instanceof Error ? error.stack : error}`,
+      );
     owner.kill();
   }
 

@@ -1,4 +1,7 @@
-/** Sockets in memory for simulated processes. Listening, connecting, accepting and writing are steps. */
+/**
+ * Sockets in memory for simulated processes. Listening, connecting, accepting and writing are
+ * steps.
+ */
 import { symlinkSync } from 'node:fs';
 import { Agent } from 'node:http';
 import net from 'node:net';
@@ -39,7 +42,8 @@ class Socket extends Duplex {
   override _read(): void {}
 
   override _write(bytes: Buffer, _: string, done: (error?: Error) => void): void {
-    if (this.owner.fails('socket', 'send')) return this.owner.later(() => done(systemError('ECONNRESET', 'write')));
+    if (this.owner.fails('socket', 'send'))
+      return this.owner.later(() => done(systemError('ECONNRESET', 'write')));
     this.send(Buffer.from(bytes));
     done();
   }
@@ -76,7 +80,9 @@ function connect({ owner, args: [address, connected] }: Call): Socket {
   const accepted = new Socket(listener.owner);
   [socket.peer, accepted.peer] = [accepted, socket];
   listener.owner.later(() =>
-    listener.owner.held.has(listener.server) ? listener.server.emit('connection', accepted) : accepted.destroy(),
+    listener.owner.held.has(listener.server)
+      ? listener.server.emit('connection', accepted)
+      : accepted.destroy(),
   );
   socket.once('connect', () => invoke(connected));
   owner.later(() => socket.destroyed || socket.emit('connect'), LATENCY);

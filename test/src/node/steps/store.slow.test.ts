@@ -24,14 +24,28 @@ class Nodes extends Cluster<Service> {
   async command(...argv: readonly string[]): Promise<void> {
     const process = this.system.spawn('command');
     const ignore = (): void => {};
-    const terminal = { columns: 100, colors: false, live: false, isRead: false, out: ignore, err: ignore, lastWords: ignore };
-    const io = { ...terminal, cwd: this.root, interrupted: () => process.interruption.signal.aborted };
+    const terminal = {
+      columns: 100,
+      colors: false,
+      live: false,
+      isRead: false,
+      out: ignore,
+      err: ignore,
+      lastWords: ignore,
+    };
+    const io = {
+      ...terminal,
+      cwd: this.root,
+      interrupted: () => process.interruption.signal.aborted,
+    };
     const program = new Command();
-    for (const register of [registerBackup, registerRestore]) register(program, { io, argv, exit: ignore, report: ignore });
+    for (const register of [registerBackup, registerRestore])
+      register(program, { io, argv, exit: ignore, report: ignore });
     try {
       await process.call(() => program.parseAsync(argv, { from: 'user' }));
     } catch (error) {
-      if (String(error).includes('does not answer: EIO')) this.system.problems.push(`the node is blamed for the command's disk: ${error}`);
+      if (String(error).includes('does not answer: EIO'))
+        this.system.problems.push(`the node is blamed for the command's disk: ${error}`);
       throw error;
     }
   }
@@ -43,7 +57,13 @@ class Nodes extends Cluster<Service> {
   }
 
   protected async launch(self: string, hooks: Hooks): Promise<Service> {
-    const place = { self, peers: addressesOf(self), data: this.folderOf(self), httpPort: httpPortOf(self), respPort: portOf(self) + 2000 };
+    const place = {
+      self,
+      peers: addressesOf(self),
+      data: this.folderOf(self),
+      httpPort: httpPortOf(self),
+      respPort: portOf(self) + 2000,
+    };
     const { server, stop, failed } = await startNode({
       ...place,
       protocol: this.protocol,

@@ -36,14 +36,19 @@ const set: StoreOp = { type: 'put', key: 'a', value: '1', due: { after: 1000 } }
 const one = { type: 'value', value: '1' };
 const none = { type: 'value', value: null };
 
-/** A read of a key that was set earlier: when it began and ended, and whether the key had expired. */
+/**
+ * A read of a key that was set earlier: when it began and ended, and whether the key had expired.
+ */
 interface Seen {
   readonly asked: number;
   readonly answered: number;
   readonly isGone: boolean;
 }
 
-/** Clients set keys that expire soon, and read them, while machines, networks, disks and clocks fail. */
+/**
+ * Clients set keys that expire soon, and read them, while machines, networks, disks and clocks
+ * fail.
+ */
 class DryRun {
   readonly reads: Map<string, Seen[]> = new Map();
   readonly machines: Machines<Server<StoreOp, KvResponse>>;
@@ -56,14 +61,30 @@ class DryRun {
     const names = ['n1', 'n2', 'n3'];
     this.random = randomOf(seed, 'expiry');
     const gateway = { window: 10, patience: 2000, retry: 200 };
-    const common = { members: names, servers: names, boundaries: [], heartbeat: 50, election: 200, pipeline: 1, batchSize: 1000 };
+    const common = {
+      members: names,
+      servers: names,
+      boundaries: [],
+      heartbeat: 50,
+      election: 200,
+      pipeline: 1,
+      batchSize: 1000,
+    };
     const settings = { ...common, snapshotSize: 2000, sessionTimeout: 1_000_000 };
     let runs = 0;
     const start = (self: string, world: World): Server<StoreOp, KvResponse> =>
       withProtocol(protocol, (runnable) =>
-        createServer({ ...settings, self, gateway: { ...gateway, client: `${self}.${++runs}` } }, runnable, keyStore, world),
+        createServer(
+          { ...settings, self, gateway: { ...gateway, client: `${self}.${++runs}` } },
+          runnable,
+          keyStore,
+          world,
+        ),
       );
-    this.machines = new Machines(seed, names, start, { handled: () => {}, ended: (name) => this.faults.bootLater(name) });
+    this.machines = new Machines(seed, names, start, {
+      handled: () => {},
+      ended: (name) => this.faults.bootLater(name),
+    });
     this.faults = new Faults(
       planOf(seed),
       this.machines,
@@ -97,34 +118,51 @@ class DryRun {
   }
 
   private set(k: string): void {
-    this.ask({ type: 'put', key: k, value: '1', due: { after: this.random.pick([50, 300, 1500]) } }, () => this.reads.set(k, []));
+    this.ask(
+      { type: 'put', key: k, value: '1', due: { after: this.random.pick([50, 300, 1500]) } },
+      () => this.reads.set(k, []),
+    );
   }
 
   private read(k: string): void {
     const asked = ++this.moment;
     const known = this.reads.get(k);
     this.ask({ type: 'get', key: k }, (response) => {
-      known?.push({ asked, answered: ++this.moment, isGone: response.type === 'value' && response.value === null });
+      known?.push({
+        asked,
+        answered: ++this.moment,
+        isGone: response.type === 'value' && response.value === null,
+      });
     });
   }
 }
 
-const entries = (cluster: Cluster): number | undefined => cluster.servers.get(cluster.leader() ?? '')?.status().groups[0]?.last;
+const entries = (cluster: Cluster): number | undefined =>
+  cluster.servers.get(cluster.leader() ?? '')?.status().groups[0]?.last;
 
 describe.each(PROTOCOLS)('servers with %s', (protocol) => {
   it('an expired key is not returned, even if nothing was written since it was set', () => {
     const cluster = begin(protocol);
     ask(cluster, set);
     const before = entries(cluster) ?? 0;
-    expect([ask(cluster, get, 800), ask(cluster, get, 200), ask(cluster, get)]).toEqual([one, one, none]);
+    expect([ask(cluster, get, 800), ask(cluster, get, 200), ask(cluster, get)]).toEqual([
+      one,
+      one,
+      none,
+    ]);
     // One log entry advanced the time, and later reads need no further entry.
-    expect([ask(cluster, get), ask(cluster, { type: 'get', key: 'b' }), entries(cluster)]).toEqual([none, none, before + 1]);
+    expect([ask(cluster, get), ask(cluster, { type: 'get', key: 'b' }), entries(cluster)]).toEqual([
+      none,
+      none,
+      before + 1,
+    ]);
   });
 
   it('an expired key does not reappear when the next leader’s clock is behind', () => {
     const cluster = begin(protocol);
     const leader = cluster.leader() ?? '';
-    for (const name of cluster.servers.keys()) if (name !== leader) cluster.ahead.set(name, -60_000);
+    for (const name of cluster.servers.keys())
+      if (name !== leader) cluster.ahead.set(name, -60_000);
     ask(cluster, set);
     cluster.run(1000);
     expect(ask(cluster, get)).toEqual(none);
@@ -133,7 +171,11 @@ describe.each(PROTOCOLS)('servers with %s', (protocol) => {
     expect(ask(cluster, get, 1000)).toEqual(none);
     // The log's time advances at half speed, so a new key expires within twice its TTL.
     expect(ask(cluster, set)).toEqual({ type: 'done', changed: true });
-    expect([ask(cluster, get, 1000), ask(cluster, get, 1000), ask(cluster, get)]).toEqual([one, one, none]);
+    expect([ask(cluster, get, 1000), ask(cluster, get, 1000), ask(cluster, get)]).toEqual([
+      one,
+      one,
+      none,
+    ]);
   });
 
   it('under random faults, an expired key never reappears and all keys eventually expire', () => {
@@ -142,12 +184,15 @@ describe.each(PROTOCOLS)('servers with %s', (protocol) => {
       const trial = new DryRun(protocol, seed);
       trial.run();
       for (const [k, reads] of trial.reads) {
-        const gone = Math.min(...reads.filter(({ isGone }) => isGone).map(({ answered }) => answered));
+        const gone = Math.min(
+          ...reads.filter(({ isGone }) => isGone).map(({ answered }) => answered),
+        );
         expect(
           reads.filter(({ isGone, asked }) => !isGone && asked > gone),
           `${k} of seed ${seed}`,
         ).toEqual([]);
-        if (reads.some(({ isGone }) => !isGone)) changed[gone < Number.POSITIVE_INFINITY ? 'gone' : 'seen'] += 1;
+        if (reads.some(({ isGone }) => !isGone))
+          changed[gone < Number.POSITIVE_INFINITY ? 'gone' : 'seen'] += 1;
       }
       let size: unknown;
       trial.ask({ type: 'size', key: '' }, (response) => {

@@ -8,7 +8,10 @@ import { randomOf } from '../../../../src/replica/random.ts';
 type Note = { readonly id: string; readonly text: string };
 
 const SIZES = { small: 50, packet: 100, window: 1000, queue: 3000 };
-const note = (id: string, length: number): Note => ({ id, text: id.repeat(length).slice(0, length) });
+const note = (id: string, length: number): Note => ({
+  id,
+  text: id.repeat(length).slice(0, length),
+});
 
 /** The two ends of a link from a to b. Nothing arrives until the test says so. */
 class Pair {
@@ -27,7 +30,8 @@ class Pair {
       originOf: hashOf,
       payloadOf: ({ id }) => ({ name: id, heldUntil: 'handled' }),
       takesSignals: () => this.takesSignals,
-      transmit: (to, items) => this.wire[to as 'a' | 'b'].push(...JSON.parse(JSON.stringify(items))),
+      transmit: (to, items) =>
+        this.wire[to as 'a' | 'b'].push(...JSON.parse(JSON.stringify(items))),
       delayed: () => {},
     });
   }
@@ -35,7 +39,8 @@ class Pair {
   /** @param carry takes the items that arrive in one tick off the wire */
   run(ticks: number, carry = (wire: unknown[]) => wire.splice(0)) {
     for (let n = 0; n < ticks; n++) {
-      for (const item of carry(this.wire.b)) this.delivered.push(...(isSignal(item) ? this.b.receive('a', item) : [item]));
+      for (const item of carry(this.wire.b))
+        this.delivered.push(...(isSignal(item) ? this.b.receive('a', item) : [item]));
       this.now += 100;
       this.b.tick();
       for (const item of carry(this.wire.a)) if (isSignal(item)) this.a.receive('b', item);
@@ -46,7 +51,10 @@ class Pair {
 
 it('any message survives being cut into parts that travel as UTF-8', () => {
   const long = fc.string({ unit: 'binary', minLength: 1 }).map((text) => text.repeat(256));
-  const fields = fc.dictionary(fc.constantFrom('a', '__proto__', '0', 'length'), fc.oneof(long, fc.array(long), fc.jsonValue()));
+  const fields = fc.dictionary(
+    fc.constantFrom('a', '__proto__', '0', 'length'),
+    fc.oneof(long, fc.array(long), fc.jsonValue()),
+  );
   fc.assert(
     fc.property(fields, fc.integer({ min: 50, max: 500 }), (message, length) => {
       const parts = partsOf(textOf(message), length).map((part) => Buffer.from(part).toString());
@@ -58,7 +66,9 @@ it('any message survives being cut into parts that travel as UTF-8', () => {
 
 it('a text that is cut short, or names an inherited field, is no message', () => {
   expect(messageOf(textOf(note('x', 300)).slice(0, -1))).toBeUndefined();
-  expect(messageOf('{"rest":{},"strings":[{"path":["__proto__","x"],"length":1}]}\n1')).toBeUndefined();
+  expect(
+    messageOf('{"rest":{},"strings":[{"path":["__proto__","x"],"length":1}]}\n1'),
+  ).toBeUndefined();
   expect(messageOf('{\n')).toBeUndefined();
 });
 
@@ -88,21 +98,30 @@ it('copies are dropped for as long as a slow link needs, and for one election ti
   expect(pair.delivered).toHaveLength(2);
 });
 
-it.each([1, 2, 3])('a message of 100 parts crosses a link that loses, repeats and reorders packets (seed %i)', (seed) => {
-  const pair = new Pair();
-  const random = randomOf(seed, 'link');
-  pair.a.send('b', [note('abc', 10_000)]);
-  pair.run(1);
-  const copies = (item: unknown) => Array(random.pick([0, 1, 1, 1, 2])).fill(item);
-  pair.run(100, (wire) => wire.splice(0).flatMap(copies).reverse());
-  expect(pair.delivered).toEqual([note('abc', 10_000)]);
-});
+it.each([1, 2, 3])(
+  'a message of 100 parts crosses a link that loses, repeats and reorders packets (seed %i)',
+  (seed) => {
+    const pair = new Pair();
+    const random = randomOf(seed, 'link');
+    pair.a.send('b', [note('abc', 10_000)]);
+    pair.run(1);
+    const copies = (item: unknown) => Array(random.pick([0, 1, 1, 1, 2])).fill(item);
+    pair.run(100, (wire) => wire.splice(0).flatMap(copies).reverse());
+    expect(pair.delivered).toEqual([note('abc', 10_000)]);
+  },
+);
 
 it.each([
   ['the link has lost it', (pair: Pair) => pair.wire.b.splice(0)],
   ['the peer has been silent', (pair: Pair) => pair.run(25, (wire) => wire.splice(0).slice(0, 0))],
-  ['the peer has restarted half way', (pair: Pair) => [pair.run(1), Object.assign(pair, { b: pair.start() })]],
-  ['the peer has refused it', (pair: Pair) => [pair.run(3), pair.delivered.pop(), pair.a.refusedBy('b')]],
+  [
+    'the peer has restarted half way',
+    (pair: Pair) => [pair.run(1), Object.assign(pair, { b: pair.start() })],
+  ],
+  [
+    'the peer has refused it',
+    (pair: Pair) => [pair.run(3), pair.delivered.pop(), pair.a.refusedBy('b')],
+  ],
 ])('a copy is sent if %s', (_, fault) => {
   const pair = new Pair();
   pair.a.send('b', [note('x', 1500)]);

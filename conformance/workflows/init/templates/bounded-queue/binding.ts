@@ -1,4 +1,7 @@
-/** Connects src/ring.ts to spec/BoundedQueue.tla. The specification's sequence is the content of the ring, in order. */
+/**
+ * Connects src/ring.ts to spec/BoundedQueue.tla. The specification's sequence is the content of the
+ * ring, in order.
+ */
 import { liveBinding } from 'lockstep-consensus/live';
 import { Ring } from './src/ring.ts';
 

@@ -10,7 +10,8 @@ export const counter = anyBinding<Counter, Action, 'count'>({
   spec: 'spec/Counter.tla',
   models: [{ name: 'default', config: 'Counter.cfg', size: 'default' }],
 
-  // The code as a system that takes steps. `constant` reads the bounds of the model from Counter.cfg.
+  // The code as a system that takes steps. `constant` reads the bounds of the model from
+  // Counter.cfg.
   code: (constant) => {
     const limit = asNumber(constant('Limit'));
     const amounts = asNumbers(constant('Amount'));
@@ -21,7 +22,8 @@ export const counter = anyBinding<Counter, Action, 'count'>({
     };
   },
 
-  // The value of each variable of the specification in a state of the code, and the step of the specification for each action.
+  // The value of each variable of the specification in a state of the code, and the step of the
+  // specification for each action.
   refinement: (t) => ({
     variables: { count: (s) => t.int(s.count) },
     actions: {

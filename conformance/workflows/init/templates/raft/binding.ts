@@ -6,7 +6,13 @@ export const binding = raftBinding<Raft, Message>({
   restart: (old, world) => new Raft(world.node, world.peers, world.send, old.disk),
   deliver: (node, message, from) => node.receive(from, message),
   submit: (node, command) => node.submit(command),
-  read: ({ disk, role, commitIndex, applied }) => ({ term: disk.term, role, log: disk.log, commitIndex, applied }),
+  read: ({ disk, role, commitIndex, applied }) => ({
+    term: disk.term,
+    role,
+    log: disk.log,
+    commitIndex,
+    applied,
+  }),
   overlaps: true, // false if your transport awaits each async handler before it starts the next
   sharedClock: true, // remove this if the node has no timers of its own
 });

@@ -2,7 +2,9 @@
 import { anyBinding, asNames } from 'lockstep-consensus/conformance';
 import { type Election, Vote, Win } from './src/election.ts';
 
-type Action = { readonly type: 'Vote'; readonly s: string; readonly c: string } | { readonly type: 'Win'; readonly c: string };
+type Action =
+  | { readonly type: 'Vote'; readonly s: string; readonly c: string }
+  | { readonly type: 'Win'; readonly c: string };
 
 export const election = anyBinding<Election, Action, 'votedFor' | 'leaders'>({
   protocol: 'election',
@@ -10,7 +12,10 @@ export const election = anyBinding<Election, Action, 'votedFor' | 'leaders'>({
   models: [{ name: 'default', config: 'Election.cfg', size: 'default' }],
   code: (constant) => {
     const servers = asNames(constant('Server'));
-    const actions = servers.flatMap((c): Action[] => [{ type: 'Win', c }, ...servers.map((s): Action => ({ type: 'Vote', s, c }))]);
+    const actions = servers.flatMap((c): Action[] => [
+      { type: 'Win', c },
+      ...servers.map((s): Action => ({ type: 'Vote', s, c })),
+    ]);
     return {
       init: () => [{ servers, votedFor: {}, leaders: [] }],
       actions: () => actions,

@@ -14,7 +14,11 @@ export const twoPhaseCommit = anyBinding<System, Action, Variable>({
   ],
   code: (constant) => {
     const participants = asNames(constant('Participant'));
-    return { init: () => [start(participants)], actions: () => actions(participants), next: (s, a) => next(participants, s, a) };
+    return {
+      init: () => [start(participants)],
+      actions: () => actions(participants),
+      next: (s, a) => next(participants, s, a),
+    };
   },
   refinement: (t, constant) => {
     const participants = asNames(constant('Participant'));
@@ -25,7 +29,12 @@ export const twoPhaseCommit = anyBinding<System, Action, Variable>({
         state: (s) => t.fn(participants, (p) => t.str(s.votes[p] ?? 'working')),
         decision: (s) => t.str(s.coordinator.decision),
         ready: (s) => t.set(s.coordinator.ready.map(t.model)),
-        msgs: (s) => t.set(s.network.map((m) => t.record({ type: t.str(m.type), from: t.model(m.from ?? coordinator) }))),
+        msgs: (s) =>
+          t.set(
+            s.network.map((m) =>
+              t.record({ type: t.str(m.type), from: t.model(m.from ?? coordinator) }),
+            ),
+          ),
       },
       actions: {
         Prepare: step,

@@ -6,8 +6,9 @@ import { type Keys, Refusal } from './keys.ts';
 /** The types and helpers for commands on structures. */
 
 /**
- * A command's reply as plain data. Types that RESP3 distinguishes are tagged: `double` is a formatted number, `map` has alternating names and values,
- * and `pairs` is a flat list that RESP3 groups in twos.
+ * A command's reply as plain data. Types that RESP3 distinguishes are tagged: `double` is a
+ * formatted number, `map` has alternating names and values, and `pairs` is a flat list that RESP3
+ * groups in twos.
  */
 export type Said =
   | string
@@ -41,12 +42,17 @@ function isSaid(x: unknown): x is Said {
   if (more.length > 0) return false;
   if (name === 'ok' || name === 'double') return typeof value === 'string';
   if (name === 'none') return value === 'list';
-  return (name === 'map' || name === 'set' || name === 'pairs' || name === 'named') && Array.isArray(value) && value.every(isSaid);
+  return (
+    (name === 'map' || name === 'set' || name === 'pairs' || name === 'named') &&
+    Array.isArray(value) &&
+    value.every(isSaid)
+  );
 }
 
 /**
- * The positions of a command's keys, where its name is word 0. They are a range with a step (a negative end counts from the end), or follow the word at
- * `count` that gives their number, or are the first half of the words after the keyword `after`.
+ * The positions of a command's keys, where its name is word 0. They are a range with a step (a
+ * negative end counts from the end), or follow the word at `count` that gives their number, or are
+ * the first half of the words after the keyword `after`.
  */
 export type KeyPlaces =
   | readonly [first: number, last: number, step: number]
@@ -54,7 +60,10 @@ export type KeyPlaces =
   /** The options that may precede the keyword, in upper case, each with its number of arguments. */
   | { readonly after: string; readonly options: Readonly<Record<string, number>> };
 
-/** A command on structures. Its behaviour must never change, because the log stores its words, and servers of different versions replay old logs. */
+/**
+ * A command on structures. Its behaviour must never change, because the log stores its words, and
+ * servers of different versions replay old logs.
+ */
 export interface Call {
   /** The number of words, including the name. A negative number is a minimum. */
   readonly arity: number;
@@ -64,15 +73,28 @@ export interface Call {
   readonly isDrawn?: true;
   /** The arity of each subcommand, counting both names. */
   readonly parts?: ReadonlyMap<string, number>;
-  /** @param args the words after the name, already checked against `arity` @throws Refusal, WrongType */
+  /**
+   * @param args the words after the name, already checked against `arity`
+   * @throws Refusal, WrongType
+   */
   run(keys: Keys, args: readonly string[]): Said;
 }
 
 export const ONE: KeyPlaces = [1, 1, 1];
 export const TWO: KeyPlaces = [1, 2, 1];
 
-export const reads = (arity: number, run: Call['run'], keys: KeyPlaces = ONE): Call => ({ arity, writes: false, keys, run });
-export const writes = (arity: number, run: Call['run'], keys: KeyPlaces = ONE): Call => ({ arity, writes: true, keys, run });
+export const reads = (arity: number, run: Call['run'], keys: KeyPlaces = ONE): Call => ({
+  arity,
+  writes: false,
+  keys,
+  run,
+});
+export const writes = (arity: number, run: Call['run'], keys: KeyPlaces = ONE): Call => ({
+  arity,
+  writes: true,
+  keys,
+  run,
+});
 export const draws = (call: Call): Call => ({ ...call, isDrawn: true });
 
 /** The maximum total size of the values in one response, in bytes. */
@@ -84,7 +106,9 @@ export const SYNTAX = 'syntax error';
 
 /** The error for an unknown subcommand or wrong arguments. */
 export const misread = (command: string, part: string): Refusal =>
-  new Refusal(`unknown subcommand or wrong number of arguments for '${part.slice(0, 128)}'. Try ${command} HELP.`);
+  new Refusal(
+    `unknown subcommand or wrong number of arguments for '${part.slice(0, 128)}'. Try ${command} HELP.`,
+  );
 
 /** @throws Refusal if the text is not an integer */
 export function integer(text: string, otherwise: string = NO_INTEGER): number {
@@ -101,12 +125,18 @@ export function atLeast(least: number, text: string, message: string): number {
 }
 
 /** Parses an argument such as `numkeys`. @throws Refusal */
-export const positive = (text: string, name: string): number => atLeast(1, text, `${name} should be greater than 0`);
+export const positive = (text: string, name: string): number =>
+  atLeast(1, text, `${name} should be greater than 0`);
 
 /** Parses the count of a pop command. @throws Refusal */
-export const popCount = (text: string): number => atLeast(0, text, 'value is out of range, must be positive');
+export const popCount = (text: string): number =>
+  atLeast(0, text, 'value is out of range, must be positive');
 
-function keysAfter(words: readonly string[], after: string, options: Readonly<Record<string, number>>): readonly string[] {
+function keysAfter(
+  words: readonly string[],
+  after: string,
+  options: Readonly<Record<string, number>>,
+): readonly string[] {
   let at = 1;
   for (let word = words[at]?.toUpperCase(); word !== after; word = words[at]?.toUpperCase()) {
     // The command will be refused anyway, so its keys do not matter.

@@ -22,15 +22,18 @@ function withoutField(hash: Hash | undefined, key: string): Hash | undefined {
 
 const sizeOf = (hash: Hash | undefined): number => countOf(hash?.fields);
 
-const valueIn = (hash: Hash | undefined, field: string): string | undefined => find(hash?.fields, field);
+const valueIn = (hash: Hash | undefined, field: string): string | undefined =>
+  find(hash?.fields, field);
 
 /** @param say builds the reply from the number of new fields */
 function set(command: string, say: (added: number) => Said): Call {
   return writes(-4, (keys, [key = '', ...words]) => {
-    if (words.length % 2 === 1) throw new Refusal(`wrong number of arguments for '${command}' command`);
+    if (words.length % 2 === 1)
+      throw new Refusal(`wrong number of arguments for '${command}' command`);
     const before = keys.get(key, 'hash');
     let hash = before;
-    for (let n = 0; n < words.length; n += 2) hash = withField(hash, words[n] ?? '', words[n + 1] ?? '');
+    for (let n = 0; n < words.length; n += 2)
+      hash = withField(hash, words[n] ?? '', words[n + 1] ?? '');
     keys.put(key, hash);
     return say(sizeOf(hash) - sizeOf(before));
   });
@@ -78,7 +81,8 @@ function draw(keys: Keys, [key = '', count, ...options]: readonly string[]): Sai
   }
   const n = integer(count);
   const [option] = options;
-  if (options.length > 1 || (option !== undefined && option.toLowerCase() !== 'withvalues')) throw new Refusal(SYNTAX);
+  if (options.length > 1 || (option !== undefined && option.toLowerCase() !== 'withvalues'))
+    throw new Refusal(SYNTAX);
   const hash = keys.get(key, 'hash');
   if (hash === undefined) return [];
   if (option === undefined) return drawn(hash.fields, n, keys.seed, name);
@@ -86,8 +90,13 @@ function draw(keys: Keys, [key = '', count, ...options]: readonly string[]): Sai
 }
 
 /** Builds a command that lists all fields. */
-function all(show: (field: Field) => readonly string[], say: (words: readonly string[]) => Said = (words) => words): Call {
-  return reads(2, (keys, [key = '']) => say([...entriesOf(keys.get(key, 'hash')?.fields)].flatMap(show)));
+function all(
+  show: (field: Field) => readonly string[],
+  say: (words: readonly string[]) => Said = (words) => words,
+): Call {
+  return reads(2, (keys, [key = '']) =>
+    say([...entriesOf(keys.get(key, 'hash')?.fields)].flatMap(show)),
+  );
 }
 
 const withValue = ({ key, value }: Field): readonly string[] => [key, value];
@@ -101,15 +110,26 @@ export const hashCalls: readonly (readonly [name: string, call: Call])[] = [
   ['hset', set('hset', (added) => added)],
   ['hmset', set('hmset', () => OK)],
   ['hsetnx', writes(4, setNew)],
-  ['hget', reads(3, (keys, [key = '', field = '']) => valueIn(keys.get(key, 'hash'), field) ?? null)],
+  [
+    'hget',
+    reads(3, (keys, [key = '', field = '']) => valueIn(keys.get(key, 'hash'), field) ?? null),
+  ],
   ['hmget', reads(-3, getMany)],
   ['hgetall', all(withValue, (map) => ({ map }))],
   ['hkeys', all(({ key }) => [key])],
   ['hvals', all(({ value }) => [value])],
   ['hdel', writes(-3, remove)],
-  ['hexists', reads(3, (keys, [key = '', field = '']) => (valueIn(keys.get(key, 'hash'), field) === undefined ? 0 : 1))],
+  [
+    'hexists',
+    reads(3, (keys, [key = '', field = '']) =>
+      valueIn(keys.get(key, 'hash'), field) === undefined ? 0 : 1,
+    ),
+  ],
   ['hlen', reads(2, (keys, [key = '']) => sizeOf(keys.get(key, 'hash')))],
-  ['hstrlen', reads(3, (keys, [key = '', field = '']) => valueIn(keys.get(key, 'hash'), field)?.length ?? 0)],
+  [
+    'hstrlen',
+    reads(3, (keys, [key = '', field = '']) => valueIn(keys.get(key, 'hash'), field)?.length ?? 0),
+  ],
   ['hincrby', writes(4, increment)],
   ['hincrbyfloat', writes(4, incrementFloat)],
   ['hrandfield', draws(reads(-2, draw))],

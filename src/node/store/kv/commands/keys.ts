@@ -6,7 +6,9 @@ export class Refusal extends Error {
   override name = 'Refusal';
 }
 
-/** The store as one command reads and changes it. If the command throws, its changes are discarded. */
+/**
+ * The store as one command reads and changes it. If the command throws, its changes are discarded.
+ */
 export class Keys {
   /** The seed for random choices, which must be the same on all servers. */
   readonly seed: number;
@@ -31,7 +33,10 @@ export class Keys {
 
   /** Sets a key's value and keeps its expiry time. `undefined` deletes the key. */
   put(key: string, value: Structure | undefined): void {
-    this.store = value === undefined ? this.store.delete(key) : this.store.set(key, value, this.store.due(key));
+    this.store =
+      value === undefined
+        ? this.store.delete(key)
+        : this.store.set(key, value, this.store.due(key));
   }
 
   /** Replaces a key's value and expiry time. Without `due`, the key does not expire. */

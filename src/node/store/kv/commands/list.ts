@@ -1,5 +1,28 @@
-import { concat, itemAt, itemsOf, lengthOf, replaced, type Sequence, sequenceOf, slice, withItem, without } from '../data/sequence.ts';
-import { atLeast, type Call, integer, OK, popCount, positive, reads, type Said, SYNTAX, TWO, writes } from './call.ts';
+import {
+  concat,
+  itemAt,
+  itemsOf,
+  lengthOf,
+  replaced,
+  type Sequence,
+  sequenceOf,
+  slice,
+  withItem,
+  without,
+} from '../data/sequence.ts';
+import {
+  atLeast,
+  type Call,
+  integer,
+  OK,
+  popCount,
+  positive,
+  reads,
+  type Said,
+  SYNTAX,
+  TWO,
+  writes,
+} from './call.ts';
 import { type Keys, Refusal } from './keys.ts';
 
 /** The commands of Redis on lists. */
@@ -17,7 +40,10 @@ function push(side: Side, mustBe: boolean): Call['run'] {
     const items = itemsAt(keys, key);
     if (mustBe && items === undefined) return 0;
     // Items are pushed one by one, so a push on the left reverses them.
-    const all = side === 'right' ? concat(items, sequenceOf(added)) : concat(sequenceOf(added.toReversed()), items);
+    const all =
+      side === 'right'
+        ? concat(items, sequenceOf(added))
+        : concat(sequenceOf(added.toReversed()), items);
     place(keys, key, all);
     return lengthOf(all);
   };
@@ -28,22 +54,35 @@ function take(keys: Keys, key: string, side: Side, count: number): readonly stri
   const items = itemsAt(keys, key);
   const length = lengthOf(items);
   const n = Math.min(count, length);
-  const taken = [...itemsOf(side === 'left' ? slice(items, 0, n) : slice(items, length - n, length))];
-  if (n > 0) place(keys, key, side === 'left' ? slice(items, n, length) : slice(items, 0, length - n));
+  const taken = [
+    ...itemsOf(side === 'left' ? slice(items, 0, n) : slice(items, length - n, length)),
+  ];
+  if (n > 0)
+    place(keys, key, side === 'left' ? slice(items, n, length) : slice(items, 0, length - n));
   return side === 'left' ? taken : taken.toReversed();
 }
 
 function pop(side: Side): Call['run'] {
   return (keys, [key = '', count, ...more]) => {
-    if (more.length > 0) throw new Refusal(`wrong number of arguments for '${side === 'left' ? 'lpop' : 'rpop'}' command`);
+    if (more.length > 0)
+      throw new Refusal(
+        `wrong number of arguments for '${side === 'left' ? 'lpop' : 'rpop'}' command`,
+      );
     if (count === undefined) return take(keys, key, side, 1)[0] ?? null;
     const n = popCount(count);
     return itemsAt(keys, key) === undefined ? { none: 'list' } : take(keys, key, side, n);
   };
 }
 
-/** Converts an inclusive Redis range, whose negative indices count from the end, to a half-open range. */
-export function rangeOf(first: string, last: string, length: number): readonly [from: number, to: number] {
+/**
+ * Converts an inclusive Redis range, whose negative indices count from the end, to a half-open
+ * range.
+ */
+export function rangeOf(
+  first: string,
+  last: string,
+  length: number,
+): readonly [from: number, to: number] {
   const start = integer(first);
   const stop = integer(last);
   const from = Math.max(0, start < 0 ? length + start : start);
@@ -77,7 +116,11 @@ function set(keys: Keys, [key = '', index = '', value = '']: readonly string[]):
 }
 
 /** Yields the indices of the items that equal `value`, from one end. */
-function* placesOf(items: Sequence<string>, value: string, isBackwards: boolean): Generator<number> {
+function* placesOf(
+  items: Sequence<string>,
+  value: string,
+  isBackwards: boolean,
+): Generator<number> {
   const length = lengthOf(items);
   let n = 0;
   for (const item of itemsOf(items, isBackwards ? length - 1 : 0, isBackwards)) {
@@ -101,7 +144,10 @@ function remove(keys: Keys, [key = '', count = '', value = '']: readonly string[
   return found.length;
 }
 
-function insert(keys: Keys, [key = '', where = '', pivot = '', value = '']: readonly string[]): Said {
+function insert(
+  keys: Keys,
+  [key = '', where = '', pivot = '', value = '']: readonly string[],
+): Said {
   const side = where.toLowerCase();
   if (side !== 'before' && side !== 'after') throw new Refusal(SYNTAX);
   const items = itemsAt(keys, key);
@@ -120,7 +166,11 @@ function index(keys: Keys, [key = '', text = '']: readonly string[]): Said {
 }
 
 /** Parses the options of `LPOS`. */
-function optionsOfPosition(words: readonly string[]): { readonly rank: number; readonly count?: number; readonly most: number } {
+function optionsOfPosition(words: readonly string[]): {
+  readonly rank: number;
+  readonly count?: number;
+  readonly most: number;
+} {
   let rank: number = 1;
   let count: number | undefined = undefined;
   let most: number = 0;
@@ -176,7 +226,11 @@ function sideOf(word: string): Side {
 function popFirst(keys: Keys, [count = '', ...words]: readonly string[]): Said {
   const n = positive(count, 'numkeys');
   const [where, option, wanted, ...more] = words.slice(n);
-  if (where === undefined || more.length > 0 || (option !== undefined && (option.toUpperCase() !== 'COUNT' || wanted === undefined)))
+  if (
+    where === undefined ||
+    more.length > 0 ||
+    (option !== undefined && (option.toUpperCase() !== 'COUNT' || wanted === undefined))
+  )
     throw new Refusal(SYNTAX);
   const side = sideOf(where);
   const most = wanted === undefined ? 1 : positive(wanted, 'count');
@@ -200,6 +254,17 @@ export const listCalls: readonly (readonly [name: string, call: Call])[] = [
   ['lrem', writes(4, remove)],
   ['ltrim', writes(4, trim)],
   ['linsert', writes(5, insert)],
-  ['rpoplpush', writes(3, (keys, [from = '', to = '']) => move(keys, from, to, 'right', 'left'), TWO)],
-  ['lmove', writes(5, (keys, [from = '', to = '', side = '', toSide = '']) => move(keys, from, to, sideOf(side), sideOf(toSide)), TWO)],
+  [
+    'rpoplpush',
+    writes(3, (keys, [from = '', to = '']) => move(keys, from, to, 'right', 'left'), TWO),
+  ],
+  [
+    'lmove',
+    writes(
+      5,
+      (keys, [from = '', to = '', side = '', toSide = '']) =>
+        move(keys, from, to, sideOf(side), sideOf(toSide)),
+      TWO,
+    ),
+  ],
 ];

@@ -5,7 +5,10 @@ import { Refusal } from './keys.ts';
 
 /** Random choices for commands. They depend only on a seed, so all servers choose the same. */
 
-/** Seeded pseudo-random integers (a finalizer from Chris Wellons' hash-prospector, applied to a counter). */
+/**
+ * Seeded pseudo-random integers (a finalizer from Chris Wellons' hash-prospector, applied to a
+ * counter).
+ */
 class Chance {
   private state: number;
 
@@ -22,7 +25,10 @@ class Chance {
   }
 }
 
-/** A draw picks among this many consecutive entries, which evens out the random gaps between their hashes. */
+/**
+ * A draw picks among this many consecutive entries, which evens out the random gaps between their
+ * hashes.
+ */
 const NEIGHBOURS = 64;
 
 /** Draws one entry. The choice is uniform for up to 64 entries, and nearly uniform for more. */
@@ -30,7 +36,9 @@ function oneOf(table: HashTable, size: number, chance: Chance): Entry | undefine
   const hash = hashAfter(table, chance.below(2 ** 32), chance.below(Math.min(size, NEIGHBOURS)));
   if (hash === undefined) return undefined;
   // Choose among the few keys that share this hash.
-  return entriesAt(table, hash).reduce((chosen, other, n) => (chance.below(n + 1) === 0 ? other : chosen));
+  return entriesAt(table, hash).reduce((chosen, other, n) =>
+    chance.below(n + 1) === 0 ? other : chosen,
+  );
 }
 
 /** One draw costs as much as iterating over this many entries. */
@@ -58,7 +66,12 @@ function several(table: HashTable, size: number, count: number, chance: Chance):
 const WORD = 64;
 
 /** Draws entries with repetition. */
-function* repeated(table: HashTable, size: number, count: number, chance: Chance): Generator<Entry> {
+function* repeated(
+  table: HashTable,
+  size: number,
+  count: number,
+  chance: Chance,
+): Generator<Entry> {
   const all = count >= size / PASSED ? [...entriesOf(table)] : undefined;
   for (let n = 0; n < count; n++) {
     const entry = all === undefined ? oneOf(table, size, chance) : all[chance.below(size)];
@@ -68,9 +81,15 @@ function* repeated(table: HashTable, size: number, count: number, chance: Chance
 
 /**
  * Draws entries, and returns their words.
- * @param count the maximum number of distinct entries. If it is negative, exactly `-count` entries are drawn with repetition.
+ * @param count the maximum number of distinct entries. If it is negative, exactly `-count` entries
+ *   are drawn with repetition.
  */
-export function drawn(table: HashTable, count: number, seed: number, show: (entry: Entry) => readonly string[]): readonly string[] {
+export function drawn(
+  table: HashTable,
+  count: number,
+  seed: number,
+  show: (entry: Entry) => readonly string[],
+): readonly string[] {
   const chance = new Chance(seed);
   const size = countOf(table);
   if (count >= 0) return several(table, size, count, chance).flatMap(show);

@@ -6,7 +6,10 @@ import type { Of, StructureType } from '../data/types.ts';
 import { type Call, integer, reads, type Said, SYNTAX } from './call.ts';
 import { Refusal } from './keys.ts';
 
-/** The shared part of HSCAN, SSCAN and ZSCAN. A scan finds every element that exists for its whole duration. */
+/**
+ * The shared part of HSCAN, SSCAN and ZSCAN. A scan finds every element that exists for its whole
+ * duration.
+ */
 
 /** As in Redis, a structure up to this size is returned at once, regardless of COUNT. */
 const SMALL = 128;
@@ -17,9 +20,17 @@ const LONGEST_PATTERN = 4096;
 
 const NOTHING_LEFT: Said = ['0', []];
 
-/** Parses a cursor. Like Redis, it reads an unsigned 64-bit number, and accepts a sign or an empty string. @throws Refusal */
+/**
+ * Parses a cursor. Like Redis, it reads an unsigned 64-bit number, and accepts a sign or an empty
+ * string.
+ * @throws Refusal
+ */
 function placeOf(cursor: string): number {
-  const [, sign, digits = ''] = /^(?:([+-]?)(\d+))?$/.exec(cursor) ?? [undefined, undefined, 'none'];
+  const [, sign, digits = ''] = /^(?:([+-]?)(\d+))?$/.exec(cursor) ?? [
+    undefined,
+    undefined,
+    'none',
+  ];
   if (digits === 'none' || BigInt(digits) >= 2n ** 64n) throw new Refusal('invalid cursor');
   return Number(BigInt.asUintN(64, sign === '-' ? -BigInt(digits) : BigInt(digits)));
 }
@@ -40,7 +51,8 @@ function optionsOf(words: readonly string[]): Options {
       if (count < 1) throw new Refusal(SYNTAX);
       options = { ...options, count };
     } else if (name === 'MATCH') {
-      if (value.length > LONGEST_PATTERN) throw new Refusal(`a pattern is too long: at most ${LONGEST_PATTERN} bytes`);
+      if (value.length > LONGEST_PATTERN)
+        throw new Refusal(`a pattern is too long: at most ${LONGEST_PATTERN} bytes`);
       options = { ...options, isWanted: matcher(value) };
     } else throw new Refusal(SYNTAX);
   }
@@ -67,8 +79,14 @@ export function scanElements(
   return [String(next), found];
 }
 
-/** Builds a scan command. As in Redis, the cursor is checked before the type, and the options are ignored for a missing key. */
-export function scans<T extends StructureType>(type: T, scan: (value: Of<T>, words: readonly string[]) => Said): Call {
+/**
+ * Builds a scan command. As in Redis, the cursor is checked before the type, and the options are
+ * ignored for a missing key.
+ */
+export function scans<T extends StructureType>(
+  type: T,
+  scan: (value: Of<T>, words: readonly string[]) => Said,
+): Call {
   return reads(-3, (keys, [key = '', ...words]) => {
     placeOf(words[0] ?? '');
     const value = keys.get(key, type);

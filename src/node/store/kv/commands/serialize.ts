@@ -1,7 +1,15 @@
 import { propertiesOf } from '../../../../core/assert.ts';
 import { countOf, entriesOf, hashOf, withEntries } from '../data/hash-table.ts';
 import type { Entry } from '../data/page.ts';
-import { concat, itemAt, itemsOf, lengthOf, type Sequence, sequenceOf, slice } from '../data/sequence.ts';
+import {
+  concat,
+  itemAt,
+  itemsOf,
+  lengthOf,
+  type Sequence,
+  sequenceOf,
+  slice,
+} from '../data/sequence.ts';
 import {
   type Group,
   type Of,
@@ -19,8 +27,8 @@ import { indexed, isBefore, withScore } from './sorted-set.ts';
 import { groupOf, owed, pendingAt, seen, withGroup } from './stream-groups.ts';
 
 /**
- * A structure as plain data, for snapshots and backups. A long structure is split into parts. Each part gives the index of its first item in `from`, so
- * writing a part twice is harmless.
+ * A structure as plain data, for snapshots and backups. A long structure is split into parts. Each
+ * part gives the index of its first item in `from`, so writing a part twice is harmless.
  */
 export interface Part {
   readonly type: StructureType;
@@ -30,7 +38,10 @@ export interface Part {
   readonly head?: unknown;
 }
 
-/** Serializes one type of structure. `add` gets untrusted data, and returns `undefined` if it is invalid. */
+/**
+ * Serializes one type of structure. `add` gets untrusted data, and returns `undefined` if it is
+ * invalid.
+ */
 interface Form<T> {
   items(value: T): Iterable<unknown>;
   head?(value: T): unknown;
@@ -49,7 +60,10 @@ function entryIn(x: unknown): StreamEntry | undefined {
 }
 
 /** Decodes all items. Returns `undefined` if any is invalid. */
-export function all<T>(items: readonly unknown[], read: (x: unknown) => T | undefined): readonly T[] | undefined {
+export function all<T>(
+  items: readonly unknown[],
+  read: (x: unknown) => T | undefined,
+): readonly T[] | undefined {
   const found: T[] = [];
   for (const x of items) {
     const item = read(x);
@@ -65,20 +79,33 @@ const extended = <T>(before: Sequence<T>, from: number, items: readonly T[]): Se
 
 const textIn = (x: unknown): string | undefined => (isText(x) ? x : undefined);
 const fieldIn = (x: unknown): Entry | undefined =>
-  Array.isArray(x) && x.length === 2 && isText(x[0]) && isText(x[1]) ? { hash: hashOf(x[0]), key: x[0], value: x[1] } : undefined;
-const memberIn = (x: unknown): Entry | undefined => (isText(x) ? { hash: hashOf(x), key: x, value: '' } : undefined);
+  Array.isArray(x) && x.length === 2 && isText(x[0]) && isText(x[1])
+    ? { hash: hashOf(x[0]), key: x[0], value: x[1] }
+    : undefined;
+const memberIn = (x: unknown): Entry | undefined =>
+  isText(x) ? { hash: hashOf(x), key: x, value: '' } : undefined;
 
 /** JSON cannot represent infinity. */
-const scoreOut = (score: number): number | string => (Number.isFinite(score) ? score : score > 0 ? 'inf' : '-inf');
+const scoreOut = (score: number): number | string =>
+  Number.isFinite(score) ? score : score > 0 ? 'inf' : '-inf';
 
 function scoredIn(x: unknown): Scored | undefined {
   const [key, text, ...more]: readonly unknown[] = Array.isArray(x) ? x : [];
-  const score = text === 'inf' ? Number.POSITIVE_INFINITY : text === '-inf' ? Number.NEGATIVE_INFINITY : text;
-  return isText(key) && typeof score === 'number' && more.length === 0 ? { key, score: score + 0 } : undefined;
+  const score =
+    text === 'inf' ? Number.POSITIVE_INFINITY : text === '-inf' ? Number.NEGATIVE_INFINITY : text;
+  return isText(key) && typeof score === 'number' && more.length === 0
+    ? { key, score: score + 0 }
+    : undefined;
 }
 
-/** Adds members to a sorted set. New members that continue its order are appended at once, which is much faster. */
-function withScores(before: SortedSet | undefined, added: readonly Scored[]): SortedSet | undefined {
+/**
+ * Adds members to a sorted set. New members that continue its order are appended at once, which is
+ * much faster.
+ */
+function withScores(
+  before: SortedSet | undefined,
+  added: readonly Scored[],
+): SortedSet | undefined {
   const last = itemAt(before?.order, lengthOf(before?.order) - 1);
   const isSorted = added.every((one, n) => {
     const previous = n === 0 ? last : added[n - 1];
@@ -134,22 +161,35 @@ const FORMS: { readonly [T in StructureType]: Form<Of<T>> } = {
     },
     head: ({ last, removed, added }) => [last, removed, added],
     add: (before, { from, items, head }) => {
-      const [last, removed, added]: readonly unknown[] = Array.isArray(head) ? head : [before?.last, before?.removed, before?.added];
+      const [last, removed, added]: readonly unknown[] = Array.isArray(head)
+        ? head
+        : [before?.last, before?.removed, before?.added];
       const end = idIn(last);
       const gone = idIn(removed);
       const own = items.filter((x) => !isGroupItem(x));
       const entries = all(own, entryIn);
-      if (end === undefined || gone === undefined || !isCount(added) || entries === undefined) return undefined;
+      if (end === undefined || gone === undefined || !isCount(added) || entries === undefined)
+        return undefined;
       const longer = extended(before?.entries, from, entries);
-      const stream: Stream = { ...before, type: 'stream', entries: longer, last: end, removed: gone, added };
-      return items.filter(isGroupItem).reduce<Stream | undefined>((one, item) => one && withGroupItem(one, item), stream);
+      const stream: Stream = {
+        ...before,
+        type: 'stream',
+        entries: longer,
+        last: end,
+        removed: gone,
+        added,
+      };
+      return items
+        .filter(isGroupItem)
+        .reduce<Stream | undefined>((one, item) => one && withGroupItem(one, item), stream);
     },
   },
 };
 
 function sizeOf(x: unknown): number {
   if (Array.isArray(x)) return x.reduce<number>((sum, one) => sum + sizeOf(one), 0);
-  if (typeof x === 'object' && x !== null) return Object.values(x).reduce<number>((sum, one) => sum + sizeOf(one), 0);
+  if (typeof x === 'object' && x !== null)
+    return Object.values(x).reduce<number>((sum, one) => sum + sizeOf(one), 0);
   return isText(x) ? x.length : 8;
 }
 
@@ -180,14 +220,20 @@ export function decodePart(x: unknown): Part | undefined {
   return { type, from, items, ...(head !== undefined && { head }) };
 }
 
-/** Adds a part to a structure. Returns `undefined` if its items are invalid, or the earlier parts are missing. */
+/**
+ * Adds a part to a structure. Returns `undefined` if its items are invalid, or the earlier parts
+ * are missing.
+ */
 export function withPart(before: Structure | undefined, part: Part): Structure | undefined {
   const form: Form<Structure> = FORMS[part.type];
   if (part.from === 0) return form.add(undefined, part);
   return before?.type === part.type ? form.add(before, part) : undefined;
 }
 
-/** A consumer with more pending entries than this is split into several items, so that no item is long. */
+/**
+ * A consumer with more pending entries than this is split into several items, so that no item is
+ * long.
+ */
 const SOME = 100;
 
 function* groupItems({ groups }: Stream): Generator<unknown> {
@@ -212,7 +258,8 @@ function* groupItems({ groups }: Stream): Generator<unknown> {
 /** Whether an item describes a group or a consumer rather than an entry. */
 const isGroupItem = (x: unknown): boolean => !Array.isArray(x);
 
-const isCount = (x: unknown): x is number => typeof x === 'number' && Number.isSafeInteger(x) && x >= 0;
+const isCount = (x: unknown): x is number =>
+  typeof x === 'number' && Number.isSafeInteger(x) && x >= 0;
 
 export function idIn(x: unknown): StreamId | undefined {
   const [time, n, ...more]: readonly unknown[] = Array.isArray(x) ? x : [];
@@ -222,7 +269,9 @@ export function idIn(x: unknown): StreamId | undefined {
 function pendingIn(x: unknown, consumer: string): Pending | undefined {
   const [first, at, count, ...more]: readonly unknown[] = Array.isArray(x) ? x : [];
   const id = idIn(first);
-  return id !== undefined && isCount(at) && isCount(count) && more.length === 0 ? { id, consumer, at, count } : undefined;
+  return id !== undefined && isCount(at) && isCount(count) && more.length === 0
+    ? { id, consumer, at, count }
+    : undefined;
 }
 
 /** Adds an untrusted group or consumer item to a stream. Returns `undefined` if it is invalid. */
@@ -233,9 +282,21 @@ function withGroupItem(stream: Stream, x: unknown): Stream | undefined {
   if (consumer === undefined) {
     const id = idIn(last);
     if (id === undefined || (read !== undefined && !isCount(read))) return undefined;
-    return withGroup(stream, { name, last: id, read, pending: before?.pending, consumers: before?.consumers });
+    return withGroup(stream, {
+      name,
+      last: id,
+      read,
+      pending: before?.pending,
+      consumers: before?.consumers,
+    });
   }
-  if (before === undefined || typeof consumer !== 'string' || !isCount(time) || !Array.isArray(pending)) return undefined;
+  if (
+    before === undefined ||
+    typeof consumer !== 'string' ||
+    !isCount(time) ||
+    !Array.isArray(pending)
+  )
+    return undefined;
   let group: Group = seen(before, consumer, time);
   for (const item of pending) {
     const one = pendingIn(item, consumer);

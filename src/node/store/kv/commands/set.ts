@@ -1,19 +1,35 @@
 import { countOf, entriesOf, find, withEntry, withoutEntry } from '../data/hash-table.ts';
 import type { Entry } from '../data/page.ts';
 import type { Members } from '../data/types.ts';
-import { atLeast, type Call, draws, integer, type KeyPlaces, popCount, positive, reads, type Said, SYNTAX, TWO, writes } from './call.ts';
+import {
+  atLeast,
+  type Call,
+  draws,
+  integer,
+  type KeyPlaces,
+  popCount,
+  positive,
+  reads,
+  type Said,
+  SYNTAX,
+  TWO,
+  writes,
+} from './call.ts';
 import { type Keys, Refusal } from './keys.ts';
 import { drawn } from './random.ts';
 import { scanElements, scans } from './scan.ts';
 
 /** The commands of Redis on sets. */
 
-const has = (set: Members | undefined, member: string): boolean => find(set?.members, member) !== undefined;
+const has = (set: Members | undefined, member: string): boolean =>
+  find(set?.members, member) !== undefined;
 
 const sizeOf = (set: Members | undefined): number => countOf(set?.members);
 
 function withMember(set: Members | undefined, key: string): Members {
-  return set !== undefined && has(set, key) ? set : { type: 'set', members: withEntry(set?.members, key, '') };
+  return set !== undefined && has(set, key)
+    ? set
+    : { type: 'set', members: withEntry(set?.members, key, '') };
 }
 
 function withoutMember(set: Members | undefined, key: string): Members | undefined {
@@ -61,7 +77,8 @@ function pop(keys: Keys, [key = '', count, ...more]: readonly string[]): Said {
   const n = count === undefined ? 1 : popCount(count);
   const set = keys.get(key, 'set');
   const members = set === undefined ? [] : drawn(set.members, n, keys.seed, nameOf);
-  if (members.length > 0) keys.put(key, members.length === sizeOf(set) ? undefined : members.reduce(withoutMember, set));
+  if (members.length > 0)
+    keys.put(key, members.length === sizeOf(set) ? undefined : members.reduce(withoutMember, set));
   return count === undefined ? (members[0] ?? null) : { set: members };
 }
 
@@ -75,7 +92,8 @@ function draw(keys: Keys, [key = '', count, ...more]: readonly string[]): Said {
 
 type Sets = readonly (Members | undefined)[];
 
-const setsAt = (keys: Keys, names: readonly string[]): Sets => names.map((key) => keys.get(key, 'set'));
+const setsAt = (keys: Keys, names: readonly string[]): Sets =>
+  names.map((key) => keys.get(key, 'set'));
 const bySize = (sets: Sets): Sets => sets.toSorted((a, b) => sizeOf(a) - sizeOf(b));
 
 /** Yields the intersection, by testing the members of the smallest set. */
@@ -98,7 +116,9 @@ function union(sets: Sets): Members | undefined {
   return others.reduce((all, set) => withAll(all, namesIn(set)), largest);
 }
 
-/** Computes the difference by iterating over the first set or over the others, whichever is smaller. */
+/**
+ * Computes the difference by iterating over the first set or over the others, whichever is smaller.
+ */
 function difference([first, ...others]: Sets): Members | undefined {
   const size = others.reduce((sum, set) => sum + sizeOf(set), 0);
   if (first === undefined || size === 0) return first;
@@ -108,7 +128,8 @@ function difference([first, ...others]: Sets): Members | undefined {
     return rest;
   }
   rest = undefined;
-  for (const name of namesIn(first)) if (!others.some((set) => has(set, name))) rest = withMember(rest, name);
+  for (const name of namesIn(first))
+    if (!others.some((set) => has(set, name))) rest = withMember(rest, name);
   return rest;
 }
 
@@ -146,8 +167,14 @@ function countCommon(keys: Keys, [count = '', ...words]: readonly string[]): Sai
 
 export const setCalls: readonly (readonly [name: string, call: Call])[] = [
   ['sadd', writes(-3, (keys, [key = '', ...members]) => changed(keys, key, members, withMember))],
-  ['srem', writes(-3, (keys, [key = '', ...members]) => changed(keys, key, members, withoutMember))],
-  ['sismember', reads(3, (keys, [key = '', member = '']) => (has(keys.get(key, 'set'), member) ? 1 : 0))],
+  [
+    'srem',
+    writes(-3, (keys, [key = '', ...members]) => changed(keys, key, members, withoutMember)),
+  ],
+  [
+    'sismember',
+    reads(3, (keys, [key = '', member = '']) => (has(keys.get(key, 'set'), member) ? 1 : 0)),
+  ],
   ['smismember', reads(-3, areMembers)],
   ['scard', reads(2, (keys, [key = '']) => sizeOf(keys.get(key, 'set')))],
   ['smembers', reads(2, (keys, [key = '']) => ({ set: [...namesIn(keys.get(key, 'set'))] }))],

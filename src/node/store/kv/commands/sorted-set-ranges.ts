@@ -36,7 +36,10 @@ function scoreBound(word: string): Bound {
   };
 }
 
-/** Parses a name bound, which is exclusive after `(` and inclusive after `[`. `-` and `+` are the two ends. */
+/**
+ * Parses a name bound, which is exclusive after `(` and inclusive after `[`. `-` and `+` are the
+ * two ends.
+ */
 function nameBound(word: string): Bound {
   if (word === '-') return { isBelow: () => false, isAbove: () => true };
   if (word === '+') return { isBelow: () => true, isAbove: () => false };
@@ -68,15 +71,17 @@ function leading(items: Iterable<Scored>, isSo: (one: Scored) => boolean): numbe
 }
 
 /**
- * Names are sorted only if all scores are equal. Otherwise this scans linearly from the end at which reading starts, as Redis does for small sets, so
- * that no member outside the bounds is included.
+ * Names are sorted only if all scores are equal. Otherwise this scans linearly from the end at
+ * which reading starts, as Redis does for small sets, so that no member outside the bounds is
+ * included.
  */
 function betweenNames(min: Bound, max: Bound): Range {
   return (order, isBackwards = false) => {
     const end = lengthOf(order) - 1;
     const first = itemAt(order, 0);
     const last = itemAt(order, end);
-    if (first === undefined || last === undefined || first.score === last.score) return between(min, max)(order);
+    if (first === undefined || last === undefined || first.score === last.score)
+      return between(min, max)(order);
     if (min.isBelow(last) || max.isAbove(first)) return [0, 0];
     if (isBackwards) {
       const to = end + 1 - leading(itemsOf(order, end, true), (one) => max.isAbove(one));
@@ -135,20 +140,27 @@ function optionsOf(words: readonly string[], own: Ranging): Options {
   for (let n = 0; n < words.length; n++) {
     const option = words[n]?.toUpperCase();
     if (option === 'WITHSCORES' && !own.isStored) hasScores = true;
-    else if (option === 'LIMIT' && n + 2 < words.length) [offset, limit] = [integer(words[++n] ?? ''), integer(words[++n] ?? '')];
+    else if (option === 'LIMIT' && n + 2 < words.length)
+      [offset, limit] = [integer(words[++n] ?? ''), integer(words[++n] ?? '')];
     else if (option === 'REV' && isBackwards === undefined) isBackwards = true;
     else if (option === 'BYLEX' && by === undefined) by = 'name';
     else if (option === 'BYSCORE' && by === undefined) by = 'score';
     else throw new Refusal(SYNTAX);
   }
   if (limit !== -1 && (by ?? 'place') === 'place')
-    throw new Refusal('syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX');
-  if (hasScores && by === 'name') throw new Refusal('syntax error, WITHSCORES not supported in combination with BYLEX');
+    throw new Refusal(
+      'syntax error, LIMIT is only supported in combination with either BYSCORE or BYLEX',
+    );
+  if (hasScores && by === 'name')
+    throw new Refusal('syntax error, WITHSCORES not supported in combination with BYLEX');
   return { by: by ?? 'place', isBackwards: isBackwards ?? false, hasScores, offset, limit };
 }
 
 /** Applies LIMIT to a range. A reversed range is counted from its end. */
-function limited([from, to]: readonly [from: number, to: number], { by, isBackwards, offset, limit }: Options): readonly [number, number] {
+function limited(
+  [from, to]: readonly [from: number, to: number],
+  { by, isBackwards, offset, limit }: Options,
+): readonly [number, number] {
   if (by === 'place') return [from, to];
   if (offset < 0) return [0, 0];
   const most = limit < 0 ? Number.POSITIVE_INFINITY : limit;
@@ -157,14 +169,24 @@ function limited([from, to]: readonly [from: number, to: number], { by, isBackwa
 }
 
 /** Returns the members of a range in ascending order, and the parsed options. */
-function membersIn(keys: Keys, [key = '', first = '', last = '', ...words]: readonly string[], own: Ranging): readonly [Order, Options] {
+function membersIn(
+  keys: Keys,
+  [key = '', first = '', last = '', ...words]: readonly string[],
+  own: Ranging,
+): readonly [Order, Options] {
   const options = optionsOf(words, own);
   const { by, isBackwards } = options;
-  const range = isBackwards && by !== 'place' ? parsedRange(by, last, first) : parsedRange(by, first, last);
+  const range =
+    isBackwards && by !== 'place' ? parsedRange(by, last, first) : parsedRange(by, first, last);
   const order = keys.get(key, 'zset')?.order;
   const [from, to] = limited(range(order, isBackwards), options);
   const length = lengthOf(order);
-  return [isBackwards && by === 'place' ? slice(order, length - to, length - from) : slice(order, from, to), options];
+  return [
+    isBackwards && by === 'place'
+      ? slice(order, length - to, length - from)
+      : slice(order, from, to),
+    options,
+  ];
 }
 
 const range = (own: Ranging): Call =>

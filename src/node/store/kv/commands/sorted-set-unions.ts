@@ -2,12 +2,24 @@ import { countOf, entriesOf, find } from '../data/hash-table.ts';
 import { itemsOf, lengthOf, sequenceOf } from '../data/sequence.ts';
 import { WrongType } from '../data/store.ts';
 import type { Scored } from '../data/types.ts';
-import { atLeast, type Call, integer, type KeyPlaces, reads, type Said, SYNTAX, writes } from './call.ts';
+import {
+  atLeast,
+  type Call,
+  integer,
+  type KeyPlaces,
+  reads,
+  type Said,
+  SYNTAX,
+  writes,
+} from './call.ts';
 import { type Keys, Refusal } from './keys.ts';
 import { double, isBefore, memberOf, show } from './sorted-set.ts';
 import { sortedSetOf } from './sorted-set-ranges.ts';
 
-/** The Redis commands that combine sorted sets. A plain set may be an input, and its members then have the score 1. */
+/**
+ * The Redis commands that combine sorted sets. A plain set may be an input, and its members then
+ * have the score 1.
+ */
 
 type Operation = 'union' | 'inter' | 'diff';
 type Aggregate = 'SUM' | 'MIN' | 'MAX';
@@ -23,7 +35,8 @@ const NOTHING: Source = { size: 0, scoreOf: () => undefined, members: () => [] }
 function sourceOf({ store }: Keys, key: string): Source {
   const value = store.value(key);
   if (value === undefined) return NOTHING;
-  if (typeof value === 'string' || (value.type !== 'zset' && value.type !== 'set')) throw new WrongType();
+  if (typeof value === 'string' || (value.type !== 'zset' && value.type !== 'set'))
+    throw new WrongType();
   if (value.type === 'set') {
     const { members } = value;
     const size = countOf(members);
@@ -63,17 +76,29 @@ function aggregateOf(word: string): Aggregate {
   return name;
 }
 
-function optionsOf(words: readonly string[], count: number, operation: Operation, { isStored, isCounted }: Known): Options {
+function optionsOf(
+  words: readonly string[],
+  count: number,
+  operation: Operation,
+  { isStored, isCounted }: Known,
+): Options {
   let options: Options = { weights: undefined, aggregate: 'SUM', hasScores: false, limit: 0 };
   const isScored = operation !== 'diff' && !isCounted;
   for (let n = 0; n < words.length; n++) {
     const option = words[n]?.toUpperCase();
     const left = words.length - n - 1;
     if (option === 'WEIGHTS' && isScored && left >= count) {
-      options = { ...options, weights: words.slice(n + 1, n + 1 + count).map((word) => double(word, 'weight value is not a float')) };
+      options = {
+        ...options,
+        weights: words
+          .slice(n + 1, n + 1 + count)
+          .map((word) => double(word, 'weight value is not a float')),
+      };
       n += count;
-    } else if (option === 'AGGREGATE' && isScored && left > 0) options = { ...options, aggregate: aggregateOf(words[++n] ?? '') };
-    else if (option === 'WITHSCORES' && !isStored && !isCounted) options = { ...options, hasScores: true };
+    } else if (option === 'AGGREGATE' && isScored && left > 0)
+      options = { ...options, aggregate: aggregateOf(words[++n] ?? '') };
+    else if (option === 'WITHSCORES' && !isStored && !isCounted)
+      options = { ...options, hasScores: true };
     else if (option === 'LIMIT' && isCounted && left > 0)
       options = { ...options, limit: atLeast(0, words[++n] ?? '', "LIMIT can't be negative") };
     else throw new Refusal(SYNTAX);
@@ -118,7 +143,8 @@ function* inter([first, ...others]: readonly Weighted[], how: Aggregate): Genera
 }
 
 function* diff([first, ...others]: readonly Weighted[]): Generator<Scored> {
-  for (const one of first?.[0].members() ?? []) if (others.every(([source]) => source.scoreOf(one.key) === undefined)) yield one;
+  for (const one of first?.[0].members() ?? [])
+    if (others.every(([source]) => source.scoreOf(one.key) === undefined)) yield one;
 }
 
 /** Returns the combined members, unsorted, and the parsed options. */
@@ -142,7 +168,8 @@ function combined(
   return [operation === 'union' ? union(sorted, aggregate) : inter(sorted, aggregate), options];
 }
 
-const ordered = (members: Iterable<Scored>): readonly Scored[] => [...members].sort((a, b) => (isBefore(a, b) ? -1 : 1));
+const ordered = (members: Iterable<Scored>): readonly Scored[] =>
+  [...members].sort((a, b) => (isBefore(a, b) ? -1 : 1));
 
 const COUNTED: KeyPlaces = { count: 1 };
 
@@ -158,7 +185,9 @@ function stores(name: string, operation: Operation): readonly [string, Call] {
   const run: Call['run'] = (keys, [to = '', ...args]) => {
     const [members] = combined(keys, args, name, operation, { isStored: true });
     // Adding 0 turns -0 into 0.
-    const set = sortedSetOf(sequenceOf(ordered(members).map(({ key, score }) => ({ key, score: score + 0 }))));
+    const set = sortedSetOf(
+      sequenceOf(ordered(members).map(({ key, score }) => ({ key, score: score + 0 }))),
+    );
     keys.replace(to, set);
     return lengthOf(set?.order);
   };

@@ -2,9 +2,27 @@ import { doubleOf, doubleText, NO_DOUBLE } from '../../parsing/numbers.ts';
 import { numberAt, packedNumber } from '../data/bytes.ts';
 import { find, hashOf, withEntries, withEntry, withoutEntry } from '../data/hash-table.ts';
 import type { Entry } from '../data/page.ts';
-import { countWhile, itemsOf, lengthOf, type Sequence, slice, withItem, without } from '../data/sequence.ts';
+import {
+  countWhile,
+  itemsOf,
+  lengthOf,
+  type Sequence,
+  slice,
+  withItem,
+  without,
+} from '../data/sequence.ts';
 import type { Scored, SortedSet } from '../data/types.ts';
-import { type Call, draws, integer, popCount, positive, reads, type Said, SYNTAX, writes } from './call.ts';
+import {
+  type Call,
+  draws,
+  integer,
+  popCount,
+  positive,
+  reads,
+  type Said,
+  SYNTAX,
+  writes,
+} from './call.ts';
 import { type Keys, Refusal } from './keys.ts';
 import { drawn } from './random.ts';
 import { scanElements, scans } from './scan.ts';
@@ -27,7 +45,10 @@ export function memberOf(set: SortedSet | undefined, key: string): Scored | unde
 }
 
 /** Adds members to the index by name. */
-export function indexed(members: SortedSet['members'], added: Iterable<Scored>): SortedSet['members'] {
+export function indexed(
+  members: SortedSet['members'],
+  added: Iterable<Scored>,
+): SortedSet['members'] {
   return withEntries(
     members,
     Array.from(added, ({ key, score }) => ({ hash: hashOf(key), key, value: packedNumber(score) })),
@@ -66,7 +87,10 @@ export function show(members: Iterable<Scored>, hasScores: boolean): Said {
   return hasScores ? { pairs: shown } : shown;
 }
 
-const shownInScan = ({ key, value }: Entry): readonly string[] => [key, doubleText(numberAt(value))];
+const shownInScan = ({ key, value }: Entry): readonly string[] => [
+  key,
+  doubleText(numberAt(value)),
+];
 
 const said = (score: number): Said => ({ double: doubleText(score) });
 
@@ -96,10 +120,12 @@ function check(options: Options, count: number): void {
   const isNew = options.has('NX');
   const isGreater = options.has('GT');
   const isLess = options.has('LT');
-  if (isNew && options.has('XX')) throw new Refusal('XX and NX options at the same time are not compatible');
+  if (isNew && options.has('XX'))
+    throw new Refusal('XX and NX options at the same time are not compatible');
   if ((isNew && (isGreater || isLess)) || (isGreater && isLess))
     throw new Refusal('GT, LT, and/or NX options at the same time are not compatible');
-  if (options.has('INCR') && count > 1) throw new Refusal('INCR option supports a single increment-element pair');
+  if (options.has('INCR') && count > 1)
+    throw new Refusal('INCR option supports a single increment-element pair');
 }
 
 /** Returns a member's new score, or `undefined` if the options prevent the update. */
@@ -108,10 +134,16 @@ function scoreOf(old: number | undefined, given: number, options: Options): numb
   if (options.has('NX')) return undefined;
   const score = options.has('INCR') ? old + given : given;
   if (Number.isNaN(score)) throw new Refusal('resulting score is not a number (NaN)');
-  return (options.has('LT') && score >= old) || (options.has('GT') && score <= old) ? undefined : score;
+  return (options.has('LT') && score >= old) || (options.has('GT') && score <= old)
+    ? undefined
+    : score;
 }
 
-function add(keys: Keys, [key = '', ...words]: readonly string[], own: readonly Option[] = []): Said {
+function add(
+  keys: Keys,
+  [key = '', ...words]: readonly string[],
+  own: readonly Option[] = [],
+): Said {
   const found = optionsOf(words);
   const pairs = words.slice(found.length);
   if (pairs.length === 0 || pairs.length % 2 === 1) throw new Refusal(SYNTAX);
@@ -181,7 +213,8 @@ function take(keys: Keys, key: string, end: End, count: number): readonly Scored
 function pop(end: End): Call['run'] {
   return (keys, [key = '', count, ...more]) => {
     if (more.length > 0) throw new Refusal(SYNTAX);
-    if (count === undefined) return take(keys, key, end, 1).flatMap((one) => [one.key, said(one.score)]);
+    if (count === undefined)
+      return take(keys, key, end, 1).flatMap((one) => [one.key, said(one.score)]);
     return show(take(keys, key, end, popCount(count)), true);
   };
 }
@@ -198,7 +231,8 @@ function popFirst(keys: Keys, [count = '', ...words]: readonly string[]): Said {
   const [where, option, wanted, ...more] = words.slice(n);
   if (where === undefined) throw new Refusal(SYNTAX);
   const end = endOf(where);
-  if (option !== undefined && (option.toUpperCase() !== 'COUNT' || wanted === undefined)) throw new Refusal(SYNTAX);
+  if (option !== undefined && (option.toUpperCase() !== 'COUNT' || wanted === undefined))
+    throw new Refusal(SYNTAX);
   const most = wanted === undefined ? 1 : positive(wanted, 'count');
   if (more.length > 0) throw new Refusal(SYNTAX);
   const key = words.slice(0, n).find((one) => keys.get(one, 'zset') !== undefined);
@@ -208,7 +242,8 @@ function popFirst(keys: Keys, [count = '', ...words]: readonly string[]): Said {
 
 function draw(keys: Keys, [key = '', count, option, ...more]: readonly string[]): Said {
   const n = count === undefined ? 1 : integer(count);
-  if (more.length > 0 || (option !== undefined && option.toUpperCase() !== 'WITHSCORES')) throw new Refusal(SYNTAX);
+  if (more.length > 0 || (option !== undefined && option.toUpperCase() !== 'WITHSCORES'))
+    throw new Refusal(SYNTAX);
   const set = keys.get(key, 'zset');
   const names = set === undefined ? [] : drawn(set.members, n, keys.seed, (one) => [one.key]);
   if (count === undefined) return names[0] ?? null;

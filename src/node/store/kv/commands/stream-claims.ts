@@ -4,7 +4,17 @@ import { atLeast, type Call, integer, reads, type Said, SYNTAX, writes } from '.
 import { type Keys, Refusal } from './keys.ts';
 import { entryAt, entrySaid } from './stream-entries.ts';
 import { consumerOf, groupOf, owed, pendingAt, seen, settled, withGroup } from './stream-groups.ts';
-import { compareIds, exact, type IdRange, idIn, idText, NO_ID, oneMore, placesIn, rangeIn } from './stream-ids.ts';
+import {
+  compareIds,
+  exact,
+  type IdRange,
+  idIn,
+  idText,
+  NO_ID,
+  oneMore,
+  placesIn,
+  rangeIn,
+} from './stream-ids.ts';
 
 /** The Redis commands on a consumer group's pending entries: XPENDING, XCLAIM and XAUTOCLAIM. */
 
@@ -12,7 +22,8 @@ import { compareIds, exact, type IdRange, idIn, idText, NO_ID, oneMore, placesIn
 function groupAt(keys: Keys, key: string, name: string): readonly [Stream, Group] {
   const stream = keys.get(key, 'stream');
   const group = groupOf(stream, name);
-  if (stream === undefined || group === undefined) throw new Refusal(`NOGROUP No such key '${key}' or consumer group '${name}'`);
+  if (stream === undefined || group === undefined)
+    throw new Refusal(`NOGROUP No such key '${key}' or consumer group '${name}'`);
   return [stream, group];
 }
 
@@ -22,7 +33,12 @@ function summary({ pending, consumers }: Group): Said {
   const last = itemAt(pending, lengthOf(pending) - 1);
   if (first === undefined || last === undefined) return [0, null, null, { none: 'list' }];
   const owners = [...itemsOf(consumers)].filter((one) => one.pending !== undefined);
-  return [lengthOf(pending), idText(first.id), idText(last.id), owners.map((one) => [one.name, String(lengthOf(one.pending))])];
+  return [
+    lengthOf(pending),
+    idText(first.id),
+    idText(last.id),
+    owners.map((one) => [one.name, String(lengthOf(one.pending))]),
+  ];
 }
 
 interface Wanted {
@@ -50,7 +66,9 @@ function pending(keys: Keys, [key = '', name = '', ...words]: readonly string[])
   const owned = consumer === undefined ? group.pending : consumerOf(group, consumer)?.pending;
   const said: Said[] = [];
   if (count === 0) return said;
-  for (const { id } of itemsOf(slice<{ readonly id: StreamId }>(owned, ...placesIn(owned, range)))) {
+  for (const { id } of itemsOf(
+    slice<{ readonly id: StreamId }>(owned, ...placesIn(owned, range)),
+  )) {
     const one = pendingAt(group, id);
     if (one === undefined || (idle !== 0 && keys.now - one.at < idle)) continue;
     said.push([idText(id), one.consumer, Math.max(0, keys.now - one.at), one.count]);
@@ -83,7 +101,8 @@ function claimIn(words: readonly string[], now: number): Claim {
   for (let n = 0; n < words.length; n++) {
     const [word = '', next] = [words[n], words[n + 1]];
     const option = word.toUpperCase();
-    const number = (): number => integer(next ?? '', `Invalid ${option} option argument for XCLAIM`);
+    const number = (): number =>
+      integer(next ?? '', `Invalid ${option} option argument for XCLAIM`);
     if (option === 'FORCE') claim.isForced = true;
     else if (option === 'JUSTID') claim.onlyIds = true;
     else {
@@ -100,13 +119,26 @@ function claimIn(words: readonly string[], now: number): Claim {
 }
 
 /** Returns a pending entry after a consumer has claimed it. */
-function taken({ at, count = -1, onlyIds }: Claim, before: Pending, consumer: string, now: number): Pending {
+function taken(
+  { at, count = -1, onlyIds }: Claim,
+  before: Pending,
+  consumer: string,
+  now: number,
+): Pending {
   const isTime = at !== undefined && at >= 0 && at <= now;
-  return { id: before.id, consumer, at: isTime ? at : now, count: count >= 0 ? count : onlyIds ? before.count : oneMore(before.count) };
+  return {
+    id: before.id,
+    consumer,
+    at: isTime ? at : now,
+    count: count >= 0 ? count : onlyIds ? before.count : oneMore(before.count),
+  };
 }
 
 /** `XCLAIM` */
-function claim(keys: Keys, [key = '', name = '', consumer = '', idle = '', ...words]: readonly string[]): Said {
+function claim(
+  keys: Keys,
+  [key = '', name = '', consumer = '', idle = '', ...words]: readonly string[],
+): Said {
   const [stream, before] = groupAt(keys, key, name);
   const least = integer(idle, 'Invalid min-idle-time argument for XCLAIM');
   const end = words.findIndex((word) => !isId(word));
@@ -147,7 +179,10 @@ function searchIn(words: readonly string[]): { readonly count: number; readonly 
 const SCAN_FACTOR = 10;
 
 /** `XAUTOCLAIM` */
-function claimNext(keys: Keys, [key = '', name = '', consumer = '', idle = '', start = '', ...words]: readonly string[]): Said {
+function claimNext(
+  keys: Keys,
+  [key = '', name = '', consumer = '', idle = '', start = '', ...words]: readonly string[],
+): Said {
   const least = integer(idle, 'Invalid min-idle-time argument for XAUTOCLAIM');
   const range = rangeIn(start, '+');
   const { count: most, onlyIds } = searchIn(words);

@@ -24,7 +24,13 @@ import { readRequest, STREAMS } from './stream-request.ts';
 
 /** The commands of Redis on the entries of streams. */
 
-export const EMPTY: Stream = { type: 'stream', entries: undefined, last: NO_ID, removed: NO_ID, added: 0 };
+export const EMPTY: Stream = {
+  type: 'stream',
+  entries: undefined,
+  last: NO_ID,
+  removed: NO_ID,
+  added: 0,
+};
 
 export const entrySaid = ({ id, fields }: StreamEntry): Said => [idText(id), fields];
 
@@ -32,7 +38,8 @@ function add(keys: Keys, [key = '', ...words]: readonly string[]): Said {
   const { trim, mustBe, id: wanted, rest: fields } = readOptions(words, true);
   if (wanted === undefined || fields.length === 0 || fields.length % 2 === 1)
     throw new Refusal("wrong number of arguments for 'xadd' command");
-  if (wanted[0] === 0 && wanted[1] === 0) throw new Refusal('The ID specified in XADD must be greater than 0-0');
+  if (wanted[0] === 0 && wanted[1] === 0)
+    throw new Refusal('The ID specified in XADD must be greater than 0-0');
   const stream = keys.get(key, 'stream') ?? (mustBe ? undefined : EMPTY);
   if (stream === undefined) return null;
   const id = addedId(wanted, stream.last, keys.now);
@@ -52,7 +59,8 @@ function trim(keys: Keys, [key = '', ...words]: readonly string[]): Said {
 }
 
 /** An entry by its ID. */
-export const entryAt = (entries: Stream['entries'], id: StreamId): StreamEntry | undefined => found(entries, byId(id));
+export const entryAt = (entries: Stream['entries'], id: StreamId): StreamEntry | undefined =>
+  found(entries, byId(id));
 
 function remove(keys: Keys, [key = '', ...words]: readonly string[]): Said {
   const stream = keys.get(key, 'stream');
@@ -87,14 +95,22 @@ function range(isBackwards: boolean): Call['run'] {
     if (stream === undefined) return [];
     if (count === 0) return { none: 'list' };
     const [from, to] = placesIn(stream.entries, wanted);
-    const some = slice(stream.entries, isBackwards ? Math.max(from, to - count) : from, isBackwards ? to : Math.min(to, from + count));
+    const some = slice(
+      stream.entries,
+      isBackwards ? Math.max(from, to - count) : from,
+      isBackwards ? to : Math.min(to, from + count),
+    );
     const entries = [...itemsOf(some)].map(entrySaid);
     return isBackwards ? entries.toReversed() : entries;
   };
 }
 
 /** Entries after an ID. */
-export function entriesAfter({ entries }: Stream, id: StreamId, count: number): readonly StreamEntry[] {
+export function entriesAfter(
+  { entries }: Stream,
+  id: StreamId,
+  count: number,
+): readonly StreamEntry[] {
   return [...itemsOf(slice(entries, ...placesAfter(entries, id, count)))];
 }
 
@@ -104,7 +120,9 @@ function read(keys: Keys, words: readonly string[]): Said {
     const stream = keys.get(key, 'stream');
     if (text === '$') return stream?.last ?? NO_ID;
     if (text === '>')
-      throw new Refusal('The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.');
+      throw new Refusal(
+        'The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.',
+      );
     return idIn(text);
   });
   const named = streams.flatMap(([key], n): readonly Said[] => {
@@ -129,16 +147,22 @@ function setId(keys: Keys, [key = '', text = '', ...words]: readonly string[]): 
       if (added < 0) throw new Refusal('entries_added must be positive');
     } else if (name === 'MAXDELETEDID') {
       removed = idIn(value);
-      if (compareIds(id, removed) < 0) throw new Refusal('The ID specified in XSETID is smaller than the provided max_deleted_entry_id');
+      if (compareIds(id, removed) < 0)
+        throw new Refusal(
+          'The ID specified in XSETID is smaller than the provided max_deleted_entry_id',
+        );
     } else throw new Refusal(SYNTAX);
   }
   const stream = keys.get(key, 'stream');
   if (stream === undefined) throw new Refusal('no such key');
   const length = lengthOf(stream.entries);
   const top = itemAt(stream.entries, length - 1)?.id ?? NO_ID;
-  if (compareIds(id, top) < 0) throw new Refusal('The ID specified in XSETID is smaller than the target stream top item');
+  if (compareIds(id, top) < 0)
+    throw new Refusal('The ID specified in XSETID is smaller than the target stream top item');
   if (added !== undefined && added < length)
-    throw new Refusal('The entries_added specified in XSETID is smaller than the target stream length');
+    throw new Refusal(
+      'The entries_added specified in XSETID is smaller than the target stream length',
+    );
   keys.put(key, {
     ...stream,
     last: exact(id),
@@ -183,7 +207,8 @@ function least(text: string, name: string): number {
 
 /** Reads `MAXLEN` or `MINID`. Returns how many words it has. */
 function readKept(found: Found, [name = '', ...words]: readonly string[]): number {
-  if (found.keep !== undefined) throw new Refusal('syntax error, MAXLEN and MINID options at the same time are not compatible');
+  if (found.keep !== undefined)
+    throw new Refusal('syntax error, MAXLEN and MINID options at the same time are not compatible');
   const [sign = '', next] = words;
   const hasSign = next !== undefined && (sign === '~' || sign === '=');
   const text = hasSign ? next : sign;
@@ -194,10 +219,14 @@ function readKept(found: Found, [name = '', ...words]: readonly string[]): numbe
 
 function trimOf({ keep, isAbout, limit }: Found, isAdding: boolean): Trim | undefined {
   if (keep === undefined) {
-    if (limit) throw new Refusal('syntax error, LIMIT cannot be used without specifying a trimming strategy');
+    if (limit)
+      throw new Refusal(
+        'syntax error, LIMIT cannot be used without specifying a trimming strategy',
+      );
     if (!isAdding) throw new Refusal('syntax error, XTRIM must be called with a trimming strategy');
   }
-  if (limit !== undefined && !isAbout) throw new Refusal('syntax error, LIMIT cannot be used without the special ~ option');
+  if (limit !== undefined && !isAbout)
+    throw new Refusal('syntax error, LIMIT cannot be used without the special ~ option');
   return keep === undefined ? undefined : { keep, limit: limit || Number.POSITIVE_INFINITY };
 }
 
@@ -217,7 +246,8 @@ function readOptions(words: readonly string[], isAdding: boolean): Options {
   while (at < words.length && found.id === undefined) {
     const [word = '', next] = words.slice(at, at + 2);
     const option = word.toUpperCase();
-    if (next !== undefined && (option === 'MAXLEN' || option === 'MINID')) at += readKept(found, words.slice(at, at + 3));
+    if (next !== undefined && (option === 'MAXLEN' || option === 'MINID'))
+      at += readKept(found, words.slice(at, at + 3));
     else if (next !== undefined && option === 'LIMIT') {
       found.limit = least(next, 'LIMIT');
       at += 2;
@@ -228,12 +258,19 @@ function readOptions(words: readonly string[], isAdding: boolean): Options {
       at += 1;
     }
   }
-  return { trim: trimOf(found, isAdding), mustBe: found.mustBe, id: found.id, rest: words.slice(at) };
+  return {
+    trim: trimOf(found, isAdding),
+    mustBe: found.mustBe,
+    id: found.id,
+    rest: words.slice(at),
+  };
 }
 
 /** Removes a stream's oldest entries. Unlike XDEL, this does not update `removed`. */
 function trimmed(stream: Stream, { keep, limit }: Trim): Stream {
   const length = lengthOf(stream.entries);
   const unwanted = typeof keep === 'number' ? length - keep : placeOf(stream.entries, keep);
-  return unwanted <= 0 ? stream : { ...stream, entries: slice(stream.entries, Math.min(unwanted, limit), length) };
+  return unwanted <= 0
+    ? stream
+    : { ...stream, entries: slice(stream.entries, Math.min(unwanted, limit), length) };
 }

@@ -21,10 +21,14 @@ import { readRequest, STREAMS } from './stream-request.ts';
 
 /** The Redis commands that manage consumer groups, read through them, and describe streams. */
 
-const noGroup = (key: string, name: string): Refusal => new Refusal(`NOGROUP No such consumer group '${name}' for key name '${key}'`);
+const noGroup = (key: string, name: string): Refusal =>
+  new Refusal(`NOGROUP No such consumer group '${name}' for key name '${key}'`);
 
 /** Parses the options of `XGROUP CREATE` and `XGROUP SETID`. */
-function optionsIn(part: string, words: readonly string[]): { readonly read: number | undefined; readonly creates: boolean } {
+function optionsIn(
+  part: string,
+  words: readonly string[],
+): { readonly read: number | undefined; readonly creates: boolean } {
   let read: number | undefined = undefined;
   let creates: boolean = false;
   for (let n = 0; n < words.length; n++) {
@@ -41,13 +45,18 @@ function optionsIn(part: string, words: readonly string[]): { readonly read: num
   return { read, creates };
 }
 
-function create(keys: Keys, part: string, [key = '', name = '', text = '', ...words]: readonly string[]): Said {
+function create(
+  keys: Keys,
+  part: string,
+  [key = '', name = '', text = '', ...words]: readonly string[],
+): Said {
   const { read, creates } = optionsIn(part, words);
   const stream = keys.get(key, 'stream') ?? (creates ? EMPTY : undefined);
   if (stream === undefined) throw new Refusal(NO_STREAM);
   if (words.length > 3) throw misread('XGROUP', part);
   const last = text === '$' ? stream.last : exact(idIn(text));
-  if (groupOf(stream, name) !== undefined) throw new Refusal('BUSYGROUP Consumer Group name already exists');
+  if (groupOf(stream, name) !== undefined)
+    throw new Refusal('BUSYGROUP Consumer Group name already exists');
   keys.put(key, withGroup(stream, { name, last, read, pending: undefined, consumers: undefined }));
   return OK;
 }
@@ -55,7 +64,12 @@ function create(keys: Keys, part: string, [key = '', name = '', text = '', ...wo
 const NO_STREAM =
   'The XGROUP subcommand requires the key to exist. Note that for CREATE you may want to use the MKSTREAM option to create an empty stream automatically.';
 
-function setId(stream: Stream, group: Group, part: string, [text = '', ...words]: readonly string[]): Stream {
+function setId(
+  stream: Stream,
+  group: Group,
+  part: string,
+  [text = '', ...words]: readonly string[],
+): Stream {
   const { read } = optionsIn(part, words);
   if (words.length > 2) throw misread('XGROUP', part);
   const last = text === '$' ? stream.last : text === '-' ? NO_ID : exact(idIn(text));
@@ -95,7 +109,14 @@ function manage(keys: Keys, [part = '', ...words]: readonly string[]): Said {
 }
 
 /** Delivers new entries, which become pending unless NOACK is given. */
-function readNew(stream: Stream, before: Group, consumer: string, count: number, isDone: boolean, now: number): readonly [Group, Said] {
+function readNew(
+  stream: Stream,
+  before: Group,
+  consumer: string,
+  count: number,
+  isDone: boolean,
+  now: number,
+): readonly [Group, Said] {
   let group = before;
   const entries = entriesAfter(stream, before.last, count);
   for (const { id } of entries) {
@@ -106,7 +127,14 @@ function readNew(stream: Stream, before: Group, consumer: string, count: number,
 }
 
 /** Delivers a consumer's pending entries again. For deleted entries it returns only the IDs. */
-function readAgain(stream: Stream, before: Group, consumer: string, after: StreamId, count: number, now: number): readonly [Group, Said] {
+function readAgain(
+  stream: Stream,
+  before: Group,
+  consumer: string,
+  after: StreamId,
+  count: number,
+  now: number,
+): readonly [Group, Said] {
   let group = before;
   const own = consumerOf(before, consumer)?.pending;
   const found = [...itemsOf(slice(own, ...placesAfter(own, after, count)))].map(({ id }): Said => {
@@ -125,10 +153,13 @@ const NO_END =
 /** `XREADGROUP` */
 function read(keys: Keys, words: readonly string[]): Said {
   const { count, streams, isDone, group: [name, consumer] = [] } = readRequest('xreadgroup', words);
-  if (name === undefined || consumer === undefined) throw new Refusal('Missing GROUP option for XREADGROUP');
+  if (name === undefined || consumer === undefined)
+    throw new Refusal('Missing GROUP option for XREADGROUP');
   const after = streams.map(([key, text]): StreamId | undefined => {
     if (groupOf(keys.get(key, 'stream'), name) === undefined)
-      throw new Refusal(`NOGROUP No such key '${key}' or consumer group '${name}' in XREADGROUP with GROUP option`);
+      throw new Refusal(
+        `NOGROUP No such key '${key}' or consumer group '${name}' in XREADGROUP with GROUP option`,
+      );
     if (text === '$') throw new Refusal(NO_END);
     return text === '>' ? undefined : idIn(text);
   });
@@ -174,10 +205,17 @@ export const groupCalls: readonly (readonly [name: string, call: Call])[] = [
 ];
 
 /** Parses `FULL [COUNT n]` of `XINFO STREAM`. Returns `undefined` for the short form. */
-function countIn(part: string, [full, option, text, ...more]: readonly string[]): number | undefined {
+function countIn(
+  part: string,
+  [full, option, text, ...more]: readonly string[],
+): number | undefined {
   if (full === undefined) return undefined;
   const isWhole = full.toUpperCase() === 'FULL' && more.length === 0;
-  if (!isWhole || (option !== undefined && (option.toUpperCase() !== 'COUNT' || text === undefined))) throw misread('XINFO', part);
+  if (
+    !isWhole ||
+    (option !== undefined && (option.toUpperCase() !== 'COUNT' || text === undefined))
+  )
+    throw misread('XINFO', part);
   const count = text === undefined ? 10 : integer(text);
   return count < 0 ? 10 : count === 0 ? Number.POSITIVE_INFINITY : count;
 }
@@ -185,7 +223,9 @@ function countIn(part: string, [full, option, text, ...more]: readonly string[])
 /** The number of entries per node of Redis's radix tree. */
 const NODE = 100;
 
-const first = <T>(items: Sequence<T>, count: number): readonly T[] => [...itemsOf(slice(items, 0, Math.min(count, lengthOf(items))))];
+const first = <T>(items: Sequence<T>, count: number): readonly T[] => [
+  ...itemsOf(slice(items, 0, Math.min(count, lengthOf(items)))),
+];
 
 function consumerFully(group: Group, { name, seen, pending }: Consumer, count: number): Said {
   const own = first(pending, count).map(({ id }): Said => {
@@ -197,10 +237,21 @@ function consumerFully(group: Group, { name, seen, pending }: Consumer, count: n
 
 function groupFully(stream: Stream, group: Group, count: number): Said {
   const { name, last, read, pending, consumers } = group;
-  const all = first(pending, count).map((one): Said => [idText(one.id), one.consumer, one.at, one.count]);
+  const all = first(pending, count).map(
+    (one): Said => [idText(one.id), one.consumer, one.at, one.count],
+  );
   return {
     map: [
-      ...['name', name, 'last-delivered-id', idText(last), 'entries-read', read ?? null, 'lag', lagOf(stream, group) ?? null],
+      ...[
+        'name',
+        name,
+        'last-delivered-id',
+        idText(last),
+        'entries-read',
+        read ?? null,
+        'lag',
+        lagOf(stream, group) ?? null,
+      ],
       ...['pel-count', lengthOf(pending), 'pending', all],
       ...['consumers', [...itemsOf(consumers)].map((one) => consumerFully(group, one, count))],
     ],
@@ -214,11 +265,32 @@ function streamSaid(stream: Stream, count: number | undefined): Said {
   const newest = itemAt(entries, length - 1);
   const nodes = Math.ceil(length / NODE);
   const head = [
-    ...['length', length, 'radix-tree-keys', nodes, 'radix-tree-nodes', nodes + 1, 'last-generated-id', idText(last)],
-    ...['max-deleted-entry-id', idText(removed), 'entries-added', added, 'recorded-first-entry-id', idText(oldest?.id ?? NO_ID)],
+    ...[
+      'length',
+      length,
+      'radix-tree-keys',
+      nodes,
+      'radix-tree-nodes',
+      nodes + 1,
+      'last-generated-id',
+      idText(last),
+    ],
+    ...[
+      'max-deleted-entry-id',
+      idText(removed),
+      'entries-added',
+      added,
+      'recorded-first-entry-id',
+      idText(oldest?.id ?? NO_ID),
+    ],
   ];
   if (count === undefined) {
-    const ends = ['first-entry', oldest ? entrySaid(oldest) : null, 'last-entry', newest ? entrySaid(newest) : null];
+    const ends = [
+      'first-entry',
+      oldest ? entrySaid(oldest) : null,
+      'last-entry',
+      newest ? entrySaid(newest) : null,
+    ];
     return { map: [...head, 'groups', lengthOf(groups), ...ends] };
   }
   const all = [...itemsOf(groups)].map((group) => groupFully(stream, group, count));
@@ -229,7 +301,16 @@ function groupSaid(stream: Stream, group: Group): Said {
   const { name, consumers, pending, last, read } = group;
   return {
     map: [
-      ...['name', name, 'consumers', lengthOf(consumers), 'pending', lengthOf(pending), 'last-delivered-id', idText(last)],
+      ...[
+        'name',
+        name,
+        'consumers',
+        lengthOf(consumers),
+        'pending',
+        lengthOf(pending),
+        'last-delivered-id',
+        idText(last),
+      ],
       ...['entries-read', read ?? null, 'lag', lagOf(stream, group) ?? null],
     ],
   };
@@ -240,12 +321,20 @@ function info(keys: Keys, [part = '', key = '', ...words]: readonly string[]): S
   if (stream === undefined) throw new Refusal('no such key');
   const wanted = part.toLowerCase();
   if (wanted === 'stream') return streamSaid(stream, countIn(part, words));
-  if (wanted === 'groups') return [...itemsOf(stream.groups)].map((group) => groupSaid(stream, group));
+  if (wanted === 'groups')
+    return [...itemsOf(stream.groups)].map((group) => groupSaid(stream, group));
   const [name = ''] = words;
   const group = groupOf(stream, name);
   if (group === undefined) throw noGroup(key, name);
   return [...itemsOf(group.consumers)].map((one) => ({
-    map: ['name', one.name, 'pending', lengthOf(one.pending), 'idle', Math.max(0, keys.now - one.seen)],
+    map: [
+      'name',
+      one.name,
+      'pending',
+      lengthOf(one.pending),
+      'idle',
+      Math.max(0, keys.now - one.seen),
+    ],
   }));
 }
 
@@ -255,4 +344,6 @@ const ABOUT: ReadonlyMap<string, number> = new Map([
   ['stream', -3],
 ]);
 
-export const infoCalls: readonly (readonly [name: string, call: Call])[] = [['xinfo', { ...reads(-2, info, [2, 2, 1]), parts: ABOUT }]];
+export const infoCalls: readonly (readonly [name: string, call: Call])[] = [
+  ['xinfo', { ...reads(-2, info, [2, 2, 1]), parts: ABOUT }],
+];

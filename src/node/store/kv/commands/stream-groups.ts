@@ -1,6 +1,15 @@
 import { itemAt, itemsOf, lengthOf, type Sequence } from '../data/sequence.ts';
 import type { Consumer, Group, Pending, Stream, StreamId } from '../data/types.ts';
-import { byId, compareIds, found, NO_ID, oneMore, placed, removed, type Side } from './stream-ids.ts';
+import {
+  byId,
+  compareIds,
+  found,
+  NO_ID,
+  oneMore,
+  placed,
+  removed,
+  type Side,
+} from './stream-ids.ts';
 
 /** Immutable consumer groups, which track delivered and unacknowledged entries. */
 
@@ -9,15 +18,19 @@ const byName =
   (item) =>
     item.name < name ? -1 : item.name > name ? 1 : 0;
 
-export const groupOf = (stream: Stream | undefined, name: string): Group | undefined => found(stream?.groups, byName(name));
-export const consumerOf = (group: Group, name: string): Consumer | undefined => found(group.consumers, byName(name));
+export const groupOf = (stream: Stream | undefined, name: string): Group | undefined =>
+  found(stream?.groups, byName(name));
+export const consumerOf = (group: Group, name: string): Consumer | undefined =>
+  found(group.consumers, byName(name));
 
 function withGroups({ groups: _, ...stream }: Stream, groups: Sequence<Group>): Stream {
   return groups === undefined ? stream : { ...stream, groups };
 }
 
-export const withGroup = (stream: Stream, group: Group): Stream => withGroups(stream, placed(stream.groups, byName(group.name), group));
-export const withoutGroup = (stream: Stream, name: string): Stream => withGroups(stream, removed(stream.groups, byName(name)));
+export const withGroup = (stream: Stream, group: Group): Stream =>
+  withGroups(stream, placed(stream.groups, byName(group.name), group));
+export const withoutGroup = (stream: Stream, name: string): Stream =>
+  withGroups(stream, removed(stream.groups, byName(name)));
 
 const withConsumer = (group: Group, consumer: Consumer): Group => ({
   ...group,
@@ -29,24 +42,35 @@ export function seen(group: Group, name: string, now: number): Group {
   return withConsumer(group, { name, pending: consumerOf(group, name)?.pending, seen: now });
 }
 
-export const pendingAt = (group: Group, id: StreamId): Pending | undefined => found(group.pending, byId(id));
+export const pendingAt = (group: Group, id: StreamId): Pending | undefined =>
+  found(group.pending, byId(id));
 
 /** Removes an entry from the pending lists. */
 export function settled(group: Group, id: StreamId): Group {
   const pending = pendingAt(group, id);
   const owner = pending && consumerOf(group, pending.consumer);
   if (owner === undefined) return group;
-  return { ...withConsumer(group, { ...owner, pending: removed(owner.pending, byId(id)) }), pending: removed(group.pending, byId(id)) };
+  return {
+    ...withConsumer(group, { ...owner, pending: removed(owner.pending, byId(id)) }),
+    pending: removed(group.pending, byId(id)),
+  };
 }
 
-/** Makes an entry pending for its consumer, which must exist, and removes it from any previous consumer. */
+/**
+ * Makes an entry pending for its consumer, which must exist, and removes it from any previous
+ * consumer.
+ */
 export function owed(group: Group, one: Pending): Group {
   const before = pendingAt(group, one.id);
-  const rest = before === undefined || before.consumer === one.consumer ? group : settled(group, one.id);
+  const rest =
+    before === undefined || before.consumer === one.consumer ? group : settled(group, one.id);
   const more = { ...rest, pending: placed(rest.pending, byId(one.id), one) };
   const owner = consumerOf(rest, one.consumer);
   if (owner === undefined || before?.consumer === one.consumer) return more;
-  return withConsumer(more, { ...owner, pending: placed(owner.pending, byId(one.id), { id: one.id }) });
+  return withConsumer(more, {
+    ...owner,
+    pending: placed(owner.pending, byId(one.id), { id: one.id }),
+  });
 }
 
 /** Removes a consumer and its pending entries. */
@@ -62,8 +86,12 @@ function isBroken({ entries, removed: gone }: Stream): boolean {
   return first !== undefined && compareIds(gone, NO_ID) !== 0 && compareIds(gone, first) >= 0;
 }
 
-/** Whether an entry at or after `from` has been deleted, in which case the remaining entries cannot be counted. */
-const hasGap = (stream: Stream, from: StreamId): boolean => isBroken(stream) && compareIds(from, stream.removed) <= 0;
+/**
+ * Whether an entry at or after `from` has been deleted, in which case the remaining entries cannot
+ * be counted.
+ */
+const hasGap = (stream: Stream, from: StreamId): boolean =>
+  isBroken(stream) && compareIds(from, stream.removed) <= 0;
 
 /** Counts the entries ever added up to an ID. Returns `undefined` if that is unknown. */
 function countTo(stream: Stream, id: StreamId): number | undefined {
@@ -79,7 +107,12 @@ function countTo(stream: Stream, id: StreamId): number | undefined {
 /** Advances a group past an entry that it has read. */
 export function advanced(stream: Stream, group: Group, id: StreamId): Group {
   if (compareIds(id, group.last) <= 0) return group;
-  return { ...group, last: id, read: group.read !== undefined && !hasGap(stream, id) ? oneMore(group.read) : countTo(stream, id) };
+  return {
+    ...group,
+    last: id,
+    read:
+      group.read !== undefined && !hasGap(stream, id) ? oneMore(group.read) : countTo(stream, id),
+  };
 }
 
 /** Counts the entries that a group has not read yet. Returns `undefined` if that is unknown. */

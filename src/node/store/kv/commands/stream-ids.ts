@@ -1,4 +1,12 @@
-import { countWhile, itemAt, lengthOf, replaced, type Sequence, withItem, without } from '../data/sequence.ts';
+import {
+  countWhile,
+  itemAt,
+  lengthOf,
+  replaced,
+  type Sequence,
+  withItem,
+  without,
+} from '../data/sequence.ts';
 import type { StreamId } from '../data/types.ts';
 import { Refusal } from './keys.ts';
 
@@ -6,11 +14,17 @@ import { Refusal } from './keys.ts';
 
 export const NO_ID: StreamId = [0, 0];
 
-/** Both parts of an ID may have 64 bits. Values above 2^53 - 1 are inexact, but exceed every stored ID, so they still work as range bounds. */
+/**
+ * Both parts of an ID may have 64 bits. Values above 2^53 - 1 are inexact, but exceed every stored
+ * ID, so they still work as range bounds.
+ */
 const MOST = 2n ** 64n - 1n;
 const HIGHEST: StreamId = [Number(MOST), Number(MOST)];
 
-/** Increments a count up to 2^53 - 1, because a larger count would be inexact and could not be loaded again. */
+/**
+ * Increments a count up to 2^53 - 1, because a larger count would be inexact and could not be
+ * loaded again.
+ */
 export const oneMore = (count: number): number => Math.min(count + 1, Number.MAX_SAFE_INTEGER);
 
 export const compareIds = (a: StreamId, b: StreamId): number => a[0] - b[0] || a[1] - b[1];
@@ -22,7 +36,10 @@ export const byId =
     compareIds(item.id, id);
 
 /** Counts the items with a lower ID. */
-export function placeOf<T extends { readonly id: StreamId }>(items: Sequence<T>, id: StreamId): number {
+export function placeOf<T extends { readonly id: StreamId }>(
+  items: Sequence<T>,
+  id: StreamId,
+): number {
   return countWhile(items, (item) => compareIds(item.id, id) < 0);
 }
 
@@ -37,14 +54,18 @@ const INVALID = 'Invalid stream ID specified as stream command argument';
 /** Parses an ID. @param n the default for its second number @throws Refusal */
 export function idIn(text: string, n: number = 0): StreamId {
   const dash = text.indexOf('-');
-  const [time, own] = dash < 0 ? [numberIn(text), n] : [numberIn(text.slice(0, dash)), numberIn(text.slice(dash + 1))];
+  const [time, own] =
+    dash < 0
+      ? [numberIn(text), n]
+      : [numberIn(text.slice(0, dash)), numberIn(text.slice(dash + 1))];
   if (text.length > 127 || time === undefined || own === undefined) throw new Refusal(INVALID);
   return [time, own];
 }
 
 /** @throws Refusal if the ID is too large to store */
 export function exact(id: StreamId): StreamId {
-  if (!id.every(Number.isSafeInteger)) throw new Refusal('the numbers of a stream ID are at most 2^53 - 1 here');
+  if (!id.every(Number.isSafeInteger))
+    throw new Refusal('the numbers of a stream ID are at most 2^53 - 1 here');
   return id;
 }
 
@@ -69,9 +90,11 @@ export interface IdRange {
 /** @throws Refusal */
 export function rangeIn(first: string, last: string): IdRange {
   const from = endIn(first, 0);
-  if (from.isOut && compareIds(from.id, HIGHEST) === 0) throw new Refusal('invalid start ID for the interval');
+  if (from.isOut && compareIds(from.id, HIGHEST) === 0)
+    throw new Refusal('invalid start ID for the interval');
   const to = endIn(last, HIGHEST[1]);
-  if (to.isOut && compareIds(to.id, NO_ID) === 0) throw new Refusal('invalid end ID for the interval');
+  if (to.isOut && compareIds(to.id, NO_ID) === 0)
+    throw new Refusal('invalid end ID for the interval');
   return { from, to };
 }
 
@@ -120,10 +143,14 @@ export function addedId([time, n]: WantedId, last: StreamId, now: number): Strea
   return id;
 }
 
-/** Compares an item of a sorted sequence with the item to find: negative if it comes before, positive if after, and 0 if it matches. */
+/**
+ * Compares an item of a sorted sequence with the item to find: negative if it comes before,
+ * positive if after, and 0 if it matches.
+ */
 export type Side<T> = (item: T) => number;
 
-const firstAfter = <T>(items: Sequence<T>, side: Side<T>): number => countWhile(items, (item) => side(item) < 0);
+const firstAfter = <T>(items: Sequence<T>, side: Side<T>): number =>
+  countWhile(items, (item) => side(item) < 0);
 
 export function found<T>(items: Sequence<T>, side: Side<T>): T | undefined {
   const item = itemAt(items, firstAfter(items, side));
@@ -132,7 +159,11 @@ export function found<T>(items: Sequence<T>, side: Side<T>): T | undefined {
 
 /** Inserts an item in order, or replaces the matching item. */
 export function placed<T>(items: Sequence<T>, side: Side<T>, item: T): Sequence<T> {
-  return (found(items, side) === undefined ? withItem : replaced)(items, firstAfter(items, side), item);
+  return (found(items, side) === undefined ? withItem : replaced)(
+    items,
+    firstAfter(items, side),
+    item,
+  );
 }
 
 export function removed<T>(items: Sequence<T>, side: Side<T>): Sequence<T> {

@@ -14,7 +14,10 @@ export interface StreamRequest {
 }
 
 /** Where XREAD and XREADGROUP have their keys. */
-export const STREAMS: KeyPlaces = { after: 'STREAMS', options: { BLOCK: 1, COUNT: 1, GROUP: 2, NOACK: 0 } };
+export const STREAMS: KeyPlaces = {
+  after: 'STREAMS',
+  options: { BLOCK: 1, COUNT: 1, GROUP: 2, NOACK: 0 },
+};
 
 function timeoutIn(text: string): number {
   const time = integer(text, 'timeout is not an integer or out of range');
@@ -24,7 +27,10 @@ function timeoutIn(text: string): number {
 
 function streamsIn(words: readonly string[]): StreamRequest['streams'] {
   const half = words.length / 2;
-  if (!Number.isInteger(half)) throw new Refusal("Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified.");
+  if (!Number.isInteger(half))
+    throw new Refusal(
+      "Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified.",
+    );
   return words.slice(0, half).map((key, n) => [key, words[half + n] ?? '']);
 }
 
@@ -35,7 +41,10 @@ export function readRequest(name: 'xread' | 'xreadgroup', words: readonly string
     isDone: false,
   };
   const only = (option: string): void => {
-    if (name === 'xread') throw new Refusal(`The ${option} option is only supported by XREADGROUP. You called XREAD instead.`);
+    if (name === 'xread')
+      throw new Refusal(
+        `The ${option} option is only supported by XREADGROUP. You called XREAD instead.`,
+      );
   };
   for (let n = 0; n < words.length; n++) {
     const option = words[n]?.toUpperCase();

@@ -12,7 +12,10 @@ import { entryCalls } from './stream-entries.ts';
 import { groupCalls, infoCalls } from './stream-group-calls.ts';
 import { textCalls } from './string.ts';
 
-/** The table of all commands that the log stores as words, and the commands that work on keys of any type. */
+/**
+ * The table of all commands that the log stores as words, and the commands that work on keys of any
+ * type.
+ */
 
 function typeOf(value: Value | undefined): string {
   if (value === undefined) return 'none';

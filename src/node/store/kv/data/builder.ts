@@ -2,12 +2,24 @@ import { type Expiries, withExpiry, withoutExpiry } from './expiry.ts';
 import { find, type HashTable, hashOf, withEntries, withPages } from './hash-table.ts';
 import type { Entry, Page } from './page.ts';
 import { Store } from './store.ts';
-import { type Boxed, dueIn, expiringIn, hasOnlyStrings, NEVER, storedOf, type Value, valueIn } from './stored.ts';
+import {
+  type Boxed,
+  dueIn,
+  expiringIn,
+  hasOnlyStrings,
+  NEVER,
+  storedOf,
+  type Value,
+  valueIn,
+} from './stored.ts';
 
 /** The number of keys that are inserted together. */
 const BATCH = 512;
 
-/** Builds a store from many keys. It is several times as fast as `Store.set` if the keys arrive roughly in hash order, but any order works. */
+/**
+ * Builds a store from many keys. It is several times as fast as `Store.set` if the keys arrive
+ * roughly in hash order, but any order works.
+ */
 export class StoreBuilder {
   private entries: HashTable<Boxed>;
   private expiries: Expiries;
@@ -21,13 +33,17 @@ export class StoreBuilder {
     if (this.batch.length >= BATCH) this.flush();
   }
 
-  /** Adds pages of strings, which follow all earlier keys in hash order. Returns false if they are not such pages. */
+  /**
+   * Adds pages of strings, which follow all earlier keys in hash order. Returns false if they are
+   * not such pages.
+   */
   addPages(pages: readonly Page<never>[]): boolean {
     this.flush();
     for (const page of pages) {
       const expiring = hasOnlyStrings(page) ? expiringIn(page) : undefined;
       if (expiring === undefined) return false;
-      for (const { hash, value } of expiring) this.expiries = withExpiry(this.expiries, dueIn(value), hash, true);
+      for (const { hash, value } of expiring)
+        this.expiries = withExpiry(this.expiries, dueIn(value), hash, true);
     }
     this.entries = withPages<Boxed>(this.entries, pages);
     return this.entries !== undefined;

@@ -16,7 +16,10 @@ export function packedNumber(n: number): string {
   return packedWord(scratch.getInt32(0)) + packedWord(scratch.getInt32(WORD));
 }
 
-/** Hashes a range of a string to 32 bits, with FNV-1a and a final mix that spreads the high bits. Cursors and random commands depend on it, so it must never change. */
+/**
+ * Hashes a range of a string to 32 bits, with FNV-1a and a final mix that spreads the high bits.
+ * Cursors and random commands depend on it, so it must never change.
+ */
 export function hashOfRange(text: string, from: number, to: number): number {
   let n = 0x811c_9dc5;
   for (let i = from; i < to; i++) n = Math.imul(n ^ text.charCodeAt(i), 0x0100_0193);
@@ -26,7 +29,13 @@ export function hashOfRange(text: string, from: number, to: number): number {
 
 /** The inverse of `packedWord`. The result is unsigned. */
 export function wordAt(text: string, at: number): number {
-  return ((text.charCodeAt(at) << 24) | (text.charCodeAt(at + 1) << 16) | (text.charCodeAt(at + 2) << 8) | text.charCodeAt(at + 3)) >>> 0;
+  return (
+    ((text.charCodeAt(at) << 24) |
+      (text.charCodeAt(at + 1) << 16) |
+      (text.charCodeAt(at + 2) << 8) |
+      text.charCodeAt(at + 3)) >>>
+    0
+  );
 }
 
 /** The inverse of `packedNumber`. */

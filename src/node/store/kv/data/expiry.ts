@@ -1,6 +1,17 @@
-import { changed, countBeforeLeaf, type Leaf, leafAt, pairsUpTo, type Split, type Tree } from './tree.ts';
+import {
+  changed,
+  countBeforeLeaf,
+  type Leaf,
+  leafAt,
+  pairsUpTo,
+  type Split,
+  type Tree,
+} from './tree.ts';
 
-/** An immutable index of the keys that expire, sorted by expiry time. It identifies a key by its hash, so a pair of time and hash may occur more than once. */
+/**
+ * An immutable index of the keys that expire, sorted by expiry time. It identifies a key by its
+ * hash, so a pair of time and hash may occur more than once.
+ */
 export type Expiries = Tree<Pairs> | undefined;
 
 interface Pairs extends Leaf {
@@ -11,7 +22,12 @@ interface Pairs extends Leaf {
 const MAX_PAIRS = 48;
 const LAST = Number.POSITIVE_INFINITY;
 
-const leafOf = (pairs: number[]): Pairs => ({ nodes: undefined, count: pairs.length >>> 1, weight: 0, pairs });
+const leafOf = (pairs: number[]): Pairs => ({
+  nodes: undefined,
+  count: pairs.length >>> 1,
+  weight: 0,
+  pairs,
+});
 
 /** Splits a long leaf in the middle. Equal pairs stay in one leaf. */
 function leavesFor(pairs: number[]): Pairs | Split<Pairs> {
@@ -21,11 +37,22 @@ function leavesFor(pairs: number[]): Pairs | Split<Pairs> {
   const hash = pairs[middle + 1] ?? 0;
   const at = 2 * (pairsUpTo(pairs, due, hash - 1) || pairsUpTo(pairs, due, hash));
   if (at === pairs.length) return leafOf(pairs);
-  return { parts: [leafOf(pairs.slice(0, at)), leafOf(pairs.slice(at))], bounds: pairs.slice(at, at + 2) };
+  return {
+    parts: [leafOf(pairs.slice(0, at)), leafOf(pairs.slice(at))],
+    bounds: pairs.slice(at, at + 2),
+  };
 }
 
-/** @param isInPlace modifies the index, which is faster. Use it only for an index that nothing else refers to. */
-export function withExpiry(index: Expiries, due: number, hash: number, isInPlace: boolean = false): Expiries {
+/**
+ * @param isInPlace modifies the index, which is faster. Use it only for an index that nothing else
+ *   refers to.
+ */
+export function withExpiry(
+  index: Expiries,
+  due: number,
+  hash: number,
+  isInPlace: boolean = false,
+): Expiries {
   const insert = (leaf: Pairs | undefined): Pairs | Split<Pairs> => {
     if (leaf === undefined) return leafOf([due, hash]);
     const at = 2 * pairsUpTo(leaf.pairs, due, hash);
@@ -51,7 +78,10 @@ export function withoutExpiry(index: Expiries, due: number, hash: number): Expir
 
 /** Counts the keys that have expired at a time. */
 export function countExpired(index: Expiries, time: number): number {
-  return countBeforeLeaf(index, time, LAST) + pairsUpTo(leafAt(index, time, LAST)?.pairs ?? [], time, LAST);
+  return (
+    countBeforeLeaf(index, time, LAST) +
+    pairsUpTo(leafAt(index, time, LAST)?.pairs ?? [], time, LAST)
+  );
 }
 
 /** Returns the earliest expiry time, or infinity. */
@@ -61,8 +91,16 @@ export function firstExpiry(index: Expiries): number {
   return node?.pairs[0] ?? LAST;
 }
 
-/** Removes up to `limit` keys that have expired at a time, earliest first, and passes them to `take`. */
-export function withoutExpired(index: Expiries, time: number, limit: number, take: (due: number, hash: number) => void): Expiries {
+/**
+ * Removes up to `limit` keys that have expired at a time, earliest first, and passes them to
+ * `take`.
+ */
+export function withoutExpired(
+  index: Expiries,
+  time: number,
+  limit: number,
+  take: (due: number, hash: number) => void,
+): Expiries {
   let rest = index;
   let left = limit;
   const shorten = (leaf: Pairs | undefined): Pairs | undefined => {
@@ -72,6 +110,7 @@ export function withoutExpired(index: Expiries, time: number, limit: number, tak
     left -= count;
     return 2 * count === pairs.length ? undefined : leafOf(pairs.slice(2 * count));
   };
-  while (left > 0 && rest !== undefined && firstExpiry(rest) <= time) rest = changed(rest, -LAST, -1, shorten);
+  while (left > 0 && rest !== undefined && firstExpiry(rest) <= time)
+    rest = changed(rest, -LAST, -1, shorten);
   return rest;
 }

@@ -15,8 +15,9 @@ import {
 import { changed, endOfLeaf, leafAt, leavesOf, type Tree } from './tree.ts';
 
 /**
- * An immutable map from strings to strings, or to values of the type `V`. It is sorted by the keys' hashes and then by key, so a scan can continue in a
- * later version of the map, and on another server.
+ * An immutable map from strings to strings, or to values of the type `V`. It is sorted by the keys'
+ * hashes and then by key, so a scan can continue in a later version of the map, and on another
+ * server.
  */
 export type HashTable<V = never> = Tree<Page<V>> | undefined;
 
@@ -26,7 +27,11 @@ export const hashOf = (key: string): number => hashOfRange(key, 0, key.length);
 
 export const countOf = (table: HashTable<unknown>): number => table?.count ?? 0;
 
-export function find<V>(table: HashTable<V>, key: string, hash: number = hashOf(key)): string | V | undefined {
+export function find<V>(
+  table: HashTable<V>,
+  key: string,
+  hash: number = hashOf(key),
+): string | V | undefined {
   const page = leafAt(table, hash, 0);
   return page && valueInPage(page, hash, key);
 }
@@ -41,7 +46,11 @@ export function withEntry<V extends Weighed = never>(
 }
 
 /** Returns the same table if the key is missing. */
-export function withoutEntry<V extends Weighed>(table: HashTable<V>, key: string, hash: number = hashOf(key)): HashTable<V> {
+export function withoutEntry<V extends Weighed>(
+  table: HashTable<V>,
+  key: string,
+  hash: number = hashOf(key),
+): HashTable<V> {
   return changed<Page<V>>(table, hash, 0, (page) => page && pageWithout(page, hash, key));
 }
 
@@ -67,7 +76,10 @@ export function withEntries<V extends Weighed = never>(
     while ((sorted[to]?.hash ?? end) < end) to += 1;
     all = changed<Page<V>>(all, hash, 0, (page) => {
       // The sort is stable, so the last entry for a key is the newest.
-      const merged = page === undefined ? sorted : entriesInPage(page).concat(sorted.slice(from, to)).sort(inOrder);
+      const merged =
+        page === undefined
+          ? sorted
+          : entriesInPage(page).concat(sorted.slice(from, to)).sort(inOrder);
       const newest = merged.filter((entry, n) => {
         const next = merged[n + 1];
         const isReplaced = next?.hash === entry.hash && next.key === entry.key;
@@ -80,8 +92,14 @@ export function withEntries<V extends Weighed = never>(
   return all;
 }
 
-/** Adds pages whose hashes ascend from page to page, and exceed those in the table. Returns `undefined` if they do not. */
-export function withPages<V extends Weighed>(table: HashTable<V>, pages: readonly Page<V>[]): HashTable<V> {
+/**
+ * Adds pages whose hashes ascend from page to page, and exceed those in the table. Returns
+ * `undefined` if they do not.
+ */
+export function withPages<V extends Weighed>(
+  table: HashTable<V>,
+  pages: readonly Page<V>[],
+): HashTable<V> {
   const last = leafAt(table, LAST_HASH, 0);
   const parts = last === undefined ? pages : [last, ...pages];
   const bounds: number[] = [];
@@ -97,8 +115,12 @@ export function withPages<V extends Weighed>(table: HashTable<V>, pages: readonl
 export const pagesIn = <V>(table: HashTable<V>): Iterable<Page<V>> => leavesOf(table, 0, 0);
 
 /** Iterates over the entries in order, starting at the hash `from`. */
-export function* entriesOf<V>(table: HashTable<V>, from: number = 0): Generator<Entry<V>, undefined> {
-  for (const page of leavesOf(table, from, 0)) for (let n = countBelow(page, from); n < page.count; n++) yield entryAt(page, n);
+export function* entriesOf<V>(
+  table: HashTable<V>,
+  from: number = 0,
+): Generator<Entry<V>, undefined> {
+  for (const page of leavesOf(table, from, 0))
+    for (let n = countBelow(page, from); n < page.count; n++) yield entryAt(page, n);
 }
 
 /** Returns the entries whose keys have this hash. */
@@ -106,12 +128,20 @@ export function entriesAt<V>(table: HashTable<V>, hash: number): readonly Entry<
   const page = leafAt(table, hash, 0);
   if (page === undefined) return [];
   const entries: Entry<V>[] = [];
-  for (let n = countBelow(page, hash); n < page.count && hashAt(page, n) === hash; n++) entries.push(entryAt(page, n));
+  for (let n = countBelow(page, hash); n < page.count && hashAt(page, n) === hash; n++)
+    entries.push(entryAt(page, n));
   return entries;
 }
 
-/** Skips `count` different hashes from the hash `from` on, and returns the next hash. It wraps around at the end. */
-export function hashAfter(table: HashTable<unknown>, from: number, count: number): number | undefined {
+/**
+ * Skips `count` different hashes from the hash `from` on, and returns the next hash. It wraps
+ * around at the end.
+ */
+export function hashAfter(
+  table: HashTable<unknown>,
+  from: number,
+  count: number,
+): number | undefined {
   if (table === undefined) return undefined;
   let left = count;
   for (let least = from; ; least = 0)
@@ -134,7 +164,8 @@ export interface Scanned {
 }
 
 /**
- * Continues a scan at the hash `from`. A complete scan sees every entry that exists for its whole duration.
+ * Continues a scan at the hash `from`. A complete scan sees every entry that exists for its whole
+ * duration.
  * @param count the approximate number of entries to examine
  * @param length the approximate maximum length of the result, in characters
  */
@@ -151,7 +182,8 @@ export function scanned<V>(
   let last = -1;
   for (const entry of entriesOf(table, from)) {
     // A cursor is a hash, so a step cannot end between two keys with the same hash.
-    if ((seen >= count || size >= length) && entry.hash !== last) return { found, next: entry.hash, seen };
+    if ((seen >= count || size >= length) && entry.hash !== last)
+      return { found, next: entry.hash, seen };
     last = entry.hash;
     seen += 1;
     for (const word of show(entry)) {

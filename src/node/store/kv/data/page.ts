@@ -2,19 +2,26 @@ import { hashOfRange, packedWord, WORD, wordAt } from './bytes.ts';
 import type { Leaf, Split } from './tree.ts';
 
 /**
- * A page is a leaf of a hash table. Its entries are sorted by hash and then by key. Short entries are packed into one string, because the garbage
- * collector's pauses grow with the number of objects. Each consists of the key's length (one byte), the key and the value.
+ * A page is a leaf of a hash table. Its entries are sorted by hash and then by key. Short entries
+ * are packed into one string, because the garbage collector's pauses grow with the number of
+ * objects. Each consists of the key's length (one byte), the key and the value.
  */
 export interface Page<V> extends Leaf {
   /** The hashes of the entries, packed. */
   readonly hashes: string;
   readonly items: readonly Item<V>[];
   readonly text: string;
-  /** The number of changes since `text` was made. Copying it for each change would be slow, so it still contains the replaced entries. */
+  /**
+   * The number of changes since `text` was made. Copying it for each change would be slow, so it
+   * still contains the replaced entries.
+   */
   readonly changes: number;
 }
 
-/** A number is a range of the page's text, and a string is a short entry that is not in the text yet. */
+/**
+ * A number is a range of the page's text, and a string is a short entry that is not in the text
+ * yet.
+ */
 type Item<V> = number | Loose<V>;
 type Loose<V> = string | { readonly key: string; readonly value: string | V };
 
@@ -30,7 +37,10 @@ export interface Entry<V = never> {
   readonly value: string | V;
 }
 
-/** A key's length is stored as the character with this code plus the length, because JSON would escape most lower codes. */
+/**
+ * A key's length is stored as the character with this code plus the length, because JSON would
+ * escape most lower codes.
+ */
 const KEY_LENGTH_0 = 35;
 const MAX_PACKED_KEY = 255 - KEY_LENGTH_0;
 export const MAX_PACKED_VALUE = 512;
@@ -45,27 +55,38 @@ const ENTRIES_PER_CHANGE = 4;
 const RANGE = 1024;
 const rangeOf = (start: number, length: number): number => start * RANGE + length;
 const startOf = (range: number): number => Math.floor(range / RANGE);
-const lengthOf = (item: number | string): number => (typeof item === 'string' ? item.length : item % RANGE);
+const lengthOf = (item: number | string): number =>
+  typeof item === 'string' ? item.length : item % RANGE;
 
 const packedLengthOf = (key: string): string => String.fromCharCode(KEY_LENGTH_0 + key.length);
 /** The offset of the value in a short entry that begins at `start`. */
-const valueOffset = (text: string, start: number = 0): number => 1 + text.charCodeAt(start) - KEY_LENGTH_0;
+const valueOffset = (text: string, start: number = 0): number =>
+  1 + text.charCodeAt(start) - KEY_LENGTH_0;
 
 function isShort(entry: Entry<unknown>): entry is Entry {
-  return typeof entry.value === 'string' && entry.value.length <= MAX_PACKED_VALUE && entry.key.length <= MAX_PACKED_KEY;
+  return (
+    typeof entry.value === 'string' &&
+    entry.value.length <= MAX_PACKED_VALUE &&
+    entry.key.length <= MAX_PACKED_KEY
+  );
 }
 
 function itemOf<V>(entry: Entry<V>): Loose<V> {
   // `join` copies the characters, whereas `+` would keep the parts in memory.
-  return isShort(entry) ? [packedLengthOf(entry.key), entry.key, entry.value].join('') : { key: entry.key, value: entry.value };
+  return isShort(entry)
+    ? [packedLengthOf(entry.key), entry.key, entry.value].join('')
+    : { key: entry.key, value: entry.value };
 }
 
 function itemAt<V>({ items, text }: Page<V>, place: number): Loose<V> {
   const item = items[place] ?? '';
-  return typeof item === 'number' ? text.slice(startOf(item), startOf(item) + lengthOf(item)) : item;
+  return typeof item === 'number'
+    ? text.slice(startOf(item), startOf(item) + lengthOf(item))
+    : item;
 }
 
-const keyOf = (item: Loose<unknown>): string => (typeof item === 'string' ? item.slice(1, valueOffset(item)) : item.key);
+const keyOf = (item: Loose<unknown>): string =>
+  typeof item === 'string' ? item.slice(1, valueOffset(item)) : item.key;
 
 function valueOfItem<V>(item: Loose<V>): string | V {
   return typeof item === 'string' ? item.slice(valueOffset(item)) : item.value;
@@ -74,7 +95,12 @@ function valueOfItem<V>(item: Loose<V>): string | V {
 function weightOf(item: Item<Weighed> | undefined): number {
   if (item === undefined) return 0;
   if (typeof item !== 'object') return WORD + lengthOf(item);
-  return WORD + 1 + item.key.length + (typeof item.value === 'string' ? item.value.length : item.value.weight);
+  return (
+    WORD +
+    1 +
+    item.key.length +
+    (typeof item.value === 'string' ? item.value.length : item.value.weight)
+  );
 }
 
 function pageOf<V extends Weighed>(
@@ -88,13 +114,22 @@ function pageOf<V extends Weighed>(
 }
 
 /** The page after one entry has changed. */
-function changedPage<V extends Weighed>({ text, changes }: Page<V>, hashes: string, items: readonly Item<V>[], weight: number): Page<V> {
-  if (changes * ENTRIES_PER_CHANGE < items.length) return pageOf(hashes, items, text, changes + 1, weight);
+function changedPage<V extends Weighed>(
+  { text, changes }: Page<V>,
+  hashes: string,
+  items: readonly Item<V>[],
+  weight: number,
+): Page<V> {
+  if (changes * ENTRIES_PER_CHANGE < items.length)
+    return pageOf(hashes, items, text, changes + 1, weight);
   const fresh = repacked(items, text);
   return pageOf(hashes, fresh.items, fresh.text, 0, weight);
 }
 
-/** Makes a text that contains exactly the short entries. The result is no page, because V8 learns to allocate pages as old objects, which would keep the text alive. */
+/**
+ * Makes a text that contains exactly the short entries. The result is no page, because V8 learns to
+ * allocate pages as old objects, which would keep the text alive.
+ */
 function repacked<V>(items: readonly Item<V>[], text: string): Pick<Page<V>, 'items' | 'text'> {
   const parts: string[] = [];
   // Neighbouring ranges are copied together: those from `from` to `to` are not in `parts` yet.
@@ -121,7 +156,8 @@ function repacked<V>(items: readonly Item<V>[], text: string): Pick<Page<V>, 'it
   return { items: ranges, text: parts.join('') };
 }
 
-export const hashAt = (page: Page<unknown>, place: number): number => wordAt(page.hashes, WORD * place);
+export const hashAt = (page: Page<unknown>, place: number): number =>
+  wordAt(page.hashes, WORD * place);
 
 /** Counts the entries with a lower hash. */
 export function countBelow(page: Page<unknown>, hash: number): number {
@@ -135,7 +171,10 @@ export function countBelow(page: Page<unknown>, hash: number): number {
   return low;
 }
 
-/** Returns the index of a key. For a missing key, it returns the bitwise complement of the index at which the key belongs. */
+/**
+ * Returns the index of a key. For a missing key, it returns the bitwise complement of the index at
+ * which the key belongs.
+ */
 function placeOf(page: Page<unknown>, hash: number, key: string): number {
   let place = countBelow(page, hash);
   for (; place < page.count && hashAt(page, place) === hash; place++) {
@@ -184,22 +223,41 @@ export function pagesOf<V extends Weighed>(entries: readonly Entry<V>[]): Page<V
   return { parts, bounds };
 }
 
-export const entriesInPage = <V>(page: Page<V>): readonly Entry<V>[] => page.items.map((_, n) => entryAt(page, n));
+export const entriesInPage = <V>(page: Page<V>): readonly Entry<V>[] =>
+  page.items.map((_, n) => entryAt(page, n));
 
 /** Inserts or replaces an entry. */
-export function pageWith<V extends Weighed>(page: Page<V> | undefined, entry: Entry<V>): Page<V> | Split<Page<V>> {
+export function pageWith<V extends Weighed>(
+  page: Page<V> | undefined,
+  entry: Entry<V>,
+): Page<V> | Split<Page<V>> {
   if (page === undefined) return packed([entry]);
   const { hashes, items, weight } = page;
   const place = placeOf(page, entry.hash, entry.key);
-  if (place < 0 && page.count >= MAX_COUNT) return pagesOf(entriesInPage(page).toSpliced(~place, 0, entry));
+  if (place < 0 && page.count >= MAX_COUNT)
+    return pagesOf(entriesInPage(page).toSpliced(~place, 0, entry));
   const item = itemOf(entry);
-  if (place >= 0) return changedPage(page, hashes, items.toSpliced(place, 1, item), weight - weightOf(items[place]) + weightOf(item));
-  const longer = [hashes.slice(0, WORD * ~place), packedWord(entry.hash), hashes.slice(WORD * ~place)].join('');
+  if (place >= 0)
+    return changedPage(
+      page,
+      hashes,
+      items.toSpliced(place, 1, item),
+      weight - weightOf(items[place]) + weightOf(item),
+    );
+  const longer = [
+    hashes.slice(0, WORD * ~place),
+    packedWord(entry.hash),
+    hashes.slice(WORD * ~place),
+  ].join('');
   return changedPage(page, longer, items.toSpliced(~place, 0, item), weight + weightOf(item));
 }
 
 /** Removes a key. Returns `undefined` if the page is then empty. */
-export function pageWithout<V extends Weighed>(page: Page<V>, hash: number, key: string): Page<V> | undefined {
+export function pageWithout<V extends Weighed>(
+  page: Page<V>,
+  hash: number,
+  key: string,
+): Page<V> | undefined {
   const { hashes, items, weight } = page;
   const place = placeOf(page, hash, key);
   if (place < 0) return page;
@@ -208,7 +266,10 @@ export function pageWithout<V extends Weighed>(page: Page<V>, hash: number, key:
   return changedPage(page, shorter, items.toSpliced(place, 1), weight - weightOf(items[place]));
 }
 
-/** The code of the first character of a short entry's value. It is NaN for any other entry, and for an empty value. */
+/**
+ * The code of the first character of a short entry's value. It is NaN for any other entry, and for
+ * an empty value.
+ */
 export function firstCodeAt({ items, text }: Page<unknown>, place: number): number {
   const item = items[place];
   if (typeof item === 'string') return item.charCodeAt(valueOffset(item));
@@ -226,7 +287,10 @@ export function flattened(page: Page<Weighed>): FlatPage | undefined {
   return items.every((item) => typeof item === 'number') ? [text, items.map(lengthOf)] : undefined;
 }
 
-/** The inverse of `flattened`, for untrusted data. Returns `undefined` if the lengths do not fit the text, or the entries are out of order. */
+/**
+ * The inverse of `flattened`, for untrusted data. Returns `undefined` if the lengths do not fit the
+ * text, or the entries are out of order.
+ */
 export function unflattened(text: string, lengths: readonly unknown[]): Page<never> | undefined {
   const hashes = Buffer.allocUnsafe(WORD * lengths.length);
   const items = new Array<number>(lengths.length);
@@ -236,19 +300,33 @@ export function unflattened(text: string, lengths: readonly unknown[]): Page<nev
   for (let place = 0; place < lengths.length; place++) {
     const length = lengths[place];
     const offset = valueOffset(text, start);
-    if (typeof length !== 'number' || !Number.isInteger(length) || !(1 <= offset && offset <= length && length < RANGE)) return undefined;
+    if (
+      typeof length !== 'number' ||
+      !Number.isInteger(length) ||
+      !(1 <= offset && offset <= length && length < RANGE)
+    )
+      return undefined;
     const hash = hashOfRange(text, start + 1, start + offset);
-    if (hash < highest || (hash === highest && keyOf(text.slice(start)) <= keyOf(text.slice(previous)))) return undefined;
+    if (
+      hash < highest ||
+      (hash === highest && keyOf(text.slice(start)) <= keyOf(text.slice(previous)))
+    )
+      return undefined;
     hashes.writeUInt32BE(hash, WORD * place);
     items[place] = rangeOf(start, length);
     previous = start;
     highest = hash;
     start += length;
   }
-  return start > 0 && start === text.length ? pageOf(hashes.toString('latin1'), items, text, 0, hashes.length + text.length) : undefined;
+  return start > 0 && start === text.length
+    ? pageOf(hashes.toString('latin1'), items, text, 0, hashes.length + text.length)
+    : undefined;
 }
 
-/** Packs a whole page into a string: the count (one byte), the hashes, and each item after its length (one byte). Returns `undefined` if it is too long. */
+/**
+ * Packs a whole page into a string: the count (one byte), the hashes, and each item after its
+ * length (one byte). Returns `undefined` if it is too long.
+ */
 export function packedPage(page: Page<never>, room: number): string | undefined {
   const { count, hashes, weight } = page;
   if (1 + count + weight > room) return undefined;
@@ -265,6 +343,7 @@ export function packedPage(page: Page<never>, room: number): string | undefined 
 export function pageAt(text: string, from: number): Page<never> {
   const end = from + 1 + WORD * text.charCodeAt(from);
   const items: number[] = [];
-  for (let at = end; at < text.length; at += 1 + text.charCodeAt(at)) items.push(rangeOf(at + 1, text.charCodeAt(at)));
+  for (let at = end; at < text.length; at += 1 + text.charCodeAt(at))
+    items.push(rangeOf(at + 1, text.charCodeAt(at)));
   return pageOf(text.slice(from + 1, end), items, text);
 }

@@ -1,7 +1,9 @@
 /**
- * An immutable sequence with structural sharing. Lookup, insertion, removal, splitting and joining take logarithmic time.
+ * An immutable sequence with structural sharing. Lookup, insertion, removal, splitting and joining
+ * take logarithmic time.
  *
- * It is a weight-balanced tree, whose operations are all built on `join` (Blelloch, Ferizovic, Sun: Just Join for Parallel Ordered Sets, SPAA 2016).
+ * It is a weight-balanced tree, whose operations are all built on `join` (Blelloch, Ferizovic, Sun:
+ * Just Join for Parallel Ordered Sets, SPAA 2016).
  */
 export type Sequence<T> = Tree<T> | undefined;
 
@@ -25,7 +27,15 @@ export function weightOf(s: Sequence<unknown>): number {
 /** An item counts a few bytes, plus its length if it is a string, or its `weight` if it has one. */
 function weightOfItem(item: unknown): number {
   if (typeof item === 'string') return 4 + item.length;
-  return 4 + (typeof item === 'object' && item !== null && 'weight' in item && typeof item.weight === 'number' ? item.weight : 0);
+  return (
+    4 +
+    (typeof item === 'object' &&
+    item !== null &&
+    'weight' in item &&
+    typeof item.weight === 'number'
+      ? item.weight
+      : 0)
+  );
 }
 
 function tree<T>(before: Sequence<T>, item: T, after: Sequence<T>): Tree<T> {
@@ -38,7 +48,10 @@ function tree<T>(before: Sequence<T>, item: T, after: Sequence<T>): Tree<T> {
   };
 }
 
-/** Each subtree must have at least this share of the tree, where each counts as its length plus one. Values from 2/11 to 1 - 1/sqrt(2) work. */
+/**
+ * Each subtree must have at least this share of the tree, where each counts as its length plus one.
+ * Values from 2/11 to 1 - 1/sqrt(2) work.
+ */
 const SHARE = 0.29;
 
 function areBalanced(a: number, b: number): boolean {
@@ -66,7 +79,9 @@ function joinRight<T>(a: Tree<T>, item: T, b: Sequence<T>): Tree<T> {
   if (areLike(before, after)) return tree(before, a.item, after);
   const inner = after.before;
   if (inner === undefined) return turnedLeft(before, a.item, after);
-  const isSingle = areLike(before, inner) && areBalanced(lengthOf(before) + lengthOf(inner) + 1, lengthOf(after.after));
+  const isSingle =
+    areLike(before, inner) &&
+    areBalanced(lengthOf(before) + lengthOf(inner) + 1, lengthOf(after.after));
   return turnedLeft(before, a.item, isSingle ? after : turnedRight(inner, after.item, after.after));
 }
 
@@ -77,8 +92,14 @@ function joinLeft<T>(a: Sequence<T>, item: T, b: Tree<T>): Tree<T> {
   if (areLike(before, after)) return tree(before, b.item, after);
   const inner = before.after;
   if (inner === undefined) return turnedRight(before, b.item, after);
-  const isSingle = areLike(inner, after) && areBalanced(lengthOf(inner) + lengthOf(after) + 1, lengthOf(before.before));
-  return turnedRight(isSingle ? before : turnedLeft(before.before, before.item, inner), b.item, after);
+  const isSingle =
+    areLike(inner, after) &&
+    areBalanced(lengthOf(inner) + lengthOf(after) + 1, lengthOf(before.before));
+  return turnedRight(
+    isSingle ? before : turnedLeft(before.before, before.item, inner),
+    b.item,
+    after,
+  );
 }
 
 /** Concatenates a sequence, an item and a sequence. */
@@ -89,7 +110,10 @@ function join<T>(a: Sequence<T>, item: T, b: Sequence<T>): Tree<T> {
 }
 
 /** Splits a sequence after its first `count` items. */
-export function split<T>(s: Sequence<T>, count: number): readonly [first: Sequence<T>, rest: Sequence<T>] {
+export function split<T>(
+  s: Sequence<T>,
+  count: number,
+): readonly [first: Sequence<T>, rest: Sequence<T>] {
   if (s === undefined || count <= 0) return [undefined, s];
   if (count >= s.size) return [s, undefined];
   const place = lengthOf(s.before);
@@ -145,13 +169,22 @@ export function replaced<T>(s: Sequence<T>, place: number, item: T): Sequence<T>
 }
 
 /** Builds a balanced sequence from an array. */
-export function sequenceOf<T>(items: readonly T[], from: number = 0, to: number = items.length): Sequence<T> {
+export function sequenceOf<T>(
+  items: readonly T[],
+  from: number = 0,
+  to: number = items.length,
+): Sequence<T> {
   const middle = (from + to) >>> 1;
   const item = items[middle];
-  return from >= to || item === undefined ? undefined : tree(sequenceOf(items, from, middle), item, sequenceOf(items, middle + 1, to));
+  return from >= to || item === undefined
+    ? undefined
+    : tree(sequenceOf(items, from, middle), item, sequenceOf(items, middle + 1, to));
 }
 
-/** Counts the leading items that satisfy a predicate, by binary search. No later item may satisfy it. */
+/**
+ * Counts the leading items that satisfy a predicate, by binary search. No later item may satisfy
+ * it.
+ */
 export function countWhile<T>(s: Sequence<T>, isSo: (item: T) => boolean): number {
   let node = s;
   let count = 0;
@@ -163,7 +196,11 @@ export function countWhile<T>(s: Sequence<T>, isSo: (item: T) => boolean): numbe
 }
 
 /** Iterates from an index, forwards or backwards. */
-export function* itemsOf<T>(s: Sequence<T>, from: number = 0, isBackwards: boolean = false): Generator<T, undefined> {
+export function* itemsOf<T>(
+  s: Sequence<T>,
+  from: number = 0,
+  isBackwards: boolean = false,
+): Generator<T, undefined> {
   const way: Tree<T>[] = [];
   let node = s;
   let left = from;
@@ -177,7 +214,11 @@ export function* itemsOf<T>(s: Sequence<T>, from: number = 0, isBackwards: boole
   }
   for (let next = way.pop(); next !== undefined; next = way.pop()) {
     yield next.item;
-    for (let below = isBackwards ? next.before : next.after; below !== undefined; below = isBackwards ? below.after : below.before)
+    for (
+      let below = isBackwards ? next.before : next.after;
+      below !== undefined;
+      below = isBackwards ? below.after : below.before
+    )
       way.push(below);
   }
 }

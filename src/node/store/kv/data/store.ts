@@ -1,5 +1,12 @@
 import { createHash } from 'node:crypto';
-import { countExpired, type Expiries, firstExpiry, withExpiry, withoutExpired, withoutExpiry } from './expiry.ts';
+import {
+  countExpired,
+  type Expiries,
+  firstExpiry,
+  withExpiry,
+  withoutExpired,
+  withoutExpiry,
+} from './expiry.ts';
 import {
   countOf,
   entriesAt,
@@ -14,7 +21,19 @@ import {
   withoutEntry,
 } from './hash-table.ts';
 import type { Page } from './page.ts';
-import { type Boxed, dueIn, NEVER, type Row, revisionIn, rowOf, type Stored, storedOf, typeIn, type Value, valueIn } from './stored.ts';
+import {
+  type Boxed,
+  dueIn,
+  NEVER,
+  type Row,
+  revisionIn,
+  rowOf,
+  type Stored,
+  storedOf,
+  typeIn,
+  type Value,
+  valueIn,
+} from './stored.ts';
 import type { StructureType } from './types.ts';
 
 export { NEVER, type Value };
@@ -30,12 +49,20 @@ export class WrongType extends Error {
 /** Values up to this length appear in a mark without hashing. */
 const SHORT = 64;
 
-/** Identifies a key's state by its expiry time and its value, the value's digest or its revision. */
+/**
+ * Identifies a key's state by its expiry time and its value, the value's digest or its revision.
+ */
 function markOf(stored: Stored): string {
   const value = valueIn(stored);
   const due = dueIn(stored);
-  const digest = (text: string): string => `#${createHash('sha256').update(text, 'latin1').digest('base64')}`;
-  const text = typeof value !== 'string' ? `@${revisionIn(stored)}` : value.length <= SHORT ? `=${value}` : digest(value);
+  const digest = (text: string): string =>
+    `#${createHash('sha256').update(text, 'latin1').digest('base64')}`;
+  const text =
+    typeof value !== 'string'
+      ? `@${revisionIn(stored)}`
+      : value.length <= SHORT
+        ? `=${value}`
+        : digest(value);
   return due === NEVER ? text : `${due}${text}`;
 }
 
@@ -53,7 +80,10 @@ interface Notice {
   isEarly: boolean;
 }
 
-/** An immutable view of the keys at the time `now`. Expired keys are invisible, so it does not matter when they are actually removed. */
+/**
+ * An immutable view of the keys at the time `now`. Expired keys are invisible, so it does not
+ * matter when they are actually removed.
+ */
 export class Store {
   static readonly EMPTY: Store = Store.of({ entries: undefined, expiries: undefined, revision: 0 });
   readonly now: number;
@@ -86,7 +116,10 @@ export class Store {
     return isEarly();
   }
 
-  /** Returns the store at a later time. `isEarly` tells whether a read of it, or of a store derived from it, missed a key that expired in between. */
+  /**
+   * Returns the store at a later time. `isEarly` tells whether a read of it, or of a store derived
+   * from it, missed a key that expired in between.
+   */
   noticing(now: number): { readonly store: Store; isEarly(): boolean } {
     const notice = { known: this.now, isEarly: false };
     return { store: new Store(this.content, now, notice), isEarly: () => notice.isEarly };
@@ -131,7 +164,11 @@ export class Store {
     const hash = hashOf(key);
     const entries = withoutEntry(this.content.entries, key, hash);
     if (entries === this.content.entries) return this;
-    return this.changed({ entries, expiries: this.expiriesWith(key, hash, NEVER), revision: this.content.revision });
+    return this.changed({
+      entries,
+      expiries: this.expiriesWith(key, hash, NEVER),
+      revision: this.content.revision,
+    });
   }
 
   /** Removes up to `limit` expired keys. Removing all at once could block the server. */
@@ -153,13 +190,24 @@ export class Store {
     return countOf(content.entries) - countExpired(content.expiries, now);
   }
 
-  /** The approximate size of all keys and values in bytes, including expired keys that are not removed yet. */
+  /**
+   * The approximate size of all keys and values in bytes, including expired keys that are not
+   * removed yet.
+   */
   weight(): number {
     return this.content.entries?.weight ?? 0;
   }
 
-  /** Scans the keys in hash order, so a scan finds every key that exists for its whole duration. See `scanned` for `count` and `length`. */
-  scan(from: number, count: number, length: number, isWanted: (key: string, type: StructureType | 'string') => boolean): Scanned {
+  /**
+   * Scans the keys in hash order, so a scan finds every key that exists for its whole duration. See
+   * `scanned` for `count` and `length`.
+   */
+  scan(
+    from: number,
+    count: number,
+    length: number,
+    isWanted: (key: string, type: StructureType | 'string') => boolean,
+  ): Scanned {
     return scanned(this.content.entries, from, count, length, ({ key, value }) =>
       isWanted(key, typeIn(value)) && this.isLive(value) ? [key] : [],
     );

@@ -1,6 +1,14 @@
 import { NUMBER, numberAt, packedNumber } from './bytes.ts';
 import type { HashTable } from './hash-table.ts';
-import { type Entry, entryAt, firstCodeAt, MAX_PACKED_VALUE, type Page, packedPage, pageAt } from './page.ts';
+import {
+  type Entry,
+  entryAt,
+  firstCodeAt,
+  MAX_PACKED_VALUE,
+  type Page,
+  packedPage,
+  pageAt,
+} from './page.ts';
 import { weightOf } from './sequence.ts';
 import type { Structure, StructureType } from './types.ts';
 
@@ -11,7 +19,8 @@ export const NEVER: number = Number.POSITIVE_INFINITY;
 export type Value = string | Structure;
 
 /**
- * A key's value, expiry time and revision, as the store's table holds them. Short strings, small hashes and small sets are packed into a string:
+ * A key's value, expiry time and revision, as the store's table holds them. Short strings, small
+ * hashes and small sets are packed into a string:
  *
  *     tag [expiry time] value                      a string
  *     tag [expiry time] revision page              a hash or a set whose table is one page
@@ -22,9 +31,14 @@ export type Stored = string | Boxed;
 
 export interface Boxed {
   readonly value: Value;
-  /** The expiry time in milliseconds since 1970, or `undefined`, which unlike `NEVER` needs no object. */
+  /**
+   * The expiry time in milliseconds since 1970, or `undefined`, which unlike `NEVER` needs no
+   * object.
+   */
   readonly due: number | undefined;
-  /** The store's revision at the last change of a structure. It identifies this state of the key. */
+  /**
+   * The store's revision at the last change of a structure. It identifies this state of the key.
+   */
   readonly revision: number;
   readonly weight: number;
 }
@@ -39,13 +53,21 @@ const SET = 4;
 const ROOM = MAX_PACKED_VALUE - 2 * NUMBER - 1;
 
 function headOf(kind: number, due: number): string {
-  return due === NEVER ? String.fromCharCode(TAG | kind) : String.fromCharCode(TAG | kind | EXPIRES) + packedNumber(due);
+  return due === NEVER
+    ? String.fromCharCode(TAG | kind)
+    : String.fromCharCode(TAG | kind | EXPIRES) + packedNumber(due);
 }
 
 const headLength = (stored: string): number => (stored.charCodeAt(0) & EXPIRES ? 1 + NUMBER : 1);
 
-function packedTable(kind: number, table: HashTable, due: number, revision: number): string | undefined {
-  const page = table === undefined || table.nodes !== undefined ? undefined : packedPage(table, ROOM);
+function packedTable(
+  kind: number,
+  table: HashTable,
+  due: number,
+  revision: number,
+): string | undefined {
+  const page =
+    table === undefined || table.nodes !== undefined ? undefined : packedPage(table, ROOM);
   return page && headOf(kind, due) + packedNumber(revision) + page;
 }
 
@@ -71,8 +93,17 @@ function weightOfStructure(value: Structure): number {
 export function storedOf(value: Value, due: number, revision: number): Stored {
   const time = due === NEVER ? undefined : due;
   if (typeof value !== 'string')
-    return packedStructure(value, due, revision) ?? { value, due: time, revision, weight: weightOfStructure(value) };
-  return value.length <= ROOM ? headOf(0, due) + value : { value, due: time, revision: 0, weight: value.length };
+    return (
+      packedStructure(value, due, revision) ?? {
+        value,
+        due: time,
+        revision,
+        weight: weightOfStructure(value),
+      }
+    );
+  return value.length <= ROOM
+    ? headOf(0, due) + value
+    : { value, due: time, revision: 0, weight: value.length };
 }
 
 export function dueIn(stored: Stored): number {
@@ -81,7 +112,8 @@ export function dueIn(stored: Stored): number {
 }
 
 export function typeIn(stored: Stored): StructureType | 'string' {
-  if (typeof stored !== 'string') return typeof stored.value === 'string' ? 'string' : stored.value.type;
+  if (typeof stored !== 'string')
+    return typeof stored.value === 'string' ? 'string' : stored.value.type;
   const tag = stored.charCodeAt(0);
   return tag & HASH ? 'hash' : tag & SET ? 'set' : 'string';
 }
@@ -98,15 +130,22 @@ export function valueIn(stored: Stored): Value {
 
 /** Whether all values in the page are packed strings. */
 export function hasOnlyStrings(page: Page<Boxed>): boolean {
-  for (let place = 0; place < page.count; place++) if ((firstCodeAt(page, place) & ~EXPIRES) !== TAG) return false;
+  for (let place = 0; place < page.count; place++)
+    if ((firstCodeAt(page, place) & ~EXPIRES) !== TAG) return false;
   return true;
 }
 
-/** Returns the entries that expire, in a page that `hasOnlyStrings`. Returns `undefined` if one of them has no valid time. */
+/**
+ * Returns the entries that expire, in a page that `hasOnlyStrings`. Returns `undefined` if one of
+ * them has no valid time.
+ */
 export function expiringIn(page: Page<never>): readonly Entry[] | undefined {
   const entries: Entry[] = [];
-  for (let place = 0; place < page.count; place++) if (firstCodeAt(page, place) & EXPIRES) entries.push(entryAt(page, place));
-  return entries.every(({ value }) => value.length > NUMBER && Number.isFinite(dueIn(value))) ? entries : undefined;
+  for (let place = 0; place < page.count; place++)
+    if (firstCodeAt(page, place) & EXPIRES) entries.push(entryAt(page, place));
+  return entries.every(({ value }) => value.length > NUMBER && Number.isFinite(dueIn(value)))
+    ? entries
+    : undefined;
 }
 
 /** A key as the store shows it. Only structures have a `revision`. */
@@ -114,7 +153,9 @@ export type Row = readonly [key: string, value: Value, due: number, revision?: n
 
 export function rowOf({ key, value: stored }: Entry<Boxed>): Row {
   const value = valueIn(stored);
-  return typeof value === 'string' ? [key, value, dueIn(stored)] : [key, value, dueIn(stored), revisionIn(stored)];
+  return typeof value === 'string'
+    ? [key, value, dueIn(stored)]
+    : [key, value, dueIn(stored), revisionIn(stored)];
 }
 
 /** Only a structure has a revision. */

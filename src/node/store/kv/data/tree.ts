@@ -1,8 +1,10 @@
 /**
- * An immutable B+ tree with structural sharing. Positions are pairs of numbers, ordered by `major` and then by `minor`. The tree finds the leaf for a
- * position, and its user defines what a leaf holds and when to split it.
+ * An immutable B+ tree with structural sharing. Positions are pairs of numbers, ordered by `major`
+ * and then by `minor`. The tree finds the leaf for a position, and its user defines what a leaf
+ * holds and when to split it.
  *
- * Empty nodes are removed, but small nodes are not merged, because they use little memory per entry.
+ * Empty nodes are removed, but small nodes are not merged, because they use little memory per
+ * entry.
  */
 export type Tree<L extends Leaf> = L | Branch<L>;
 
@@ -45,14 +47,22 @@ export function pairsUpTo(pairs: readonly number[], major: number, minor: number
   return low;
 }
 
-export function leafAt<L extends Leaf>(tree: Tree<L> | undefined, major: number, minor: number): L | undefined {
+export function leafAt<L extends Leaf>(
+  tree: Tree<L> | undefined,
+  major: number,
+  minor: number,
+): L | undefined {
   let node = tree;
   while (node?.nodes !== undefined) node = node.nodes[pairsUpTo(node.bounds, major, minor)];
   return node;
 }
 
 /** Returns the major number at which the next leaf begins, or infinity in the last leaf. */
-export function endOfLeaf<L extends Leaf>(tree: Tree<L> | undefined, major: number, minor: number): number {
+export function endOfLeaf<L extends Leaf>(
+  tree: Tree<L> | undefined,
+  major: number,
+  minor: number,
+): number {
   let end = Number.POSITIVE_INFINITY;
   for (let node = tree; node?.nodes !== undefined; ) {
     const place = pairsUpTo(node.bounds, major, minor);
@@ -63,7 +73,11 @@ export function endOfLeaf<L extends Leaf>(tree: Tree<L> | undefined, major: numb
 }
 
 /** Counts the entries in the leaves that precede the leaf for a position. */
-export function countBeforeLeaf<L extends Leaf>(tree: Tree<L> | undefined, major: number, minor: number): number {
+export function countBeforeLeaf<L extends Leaf>(
+  tree: Tree<L> | undefined,
+  major: number,
+  minor: number,
+): number {
   let count = 0;
   for (let node = tree; node?.nodes !== undefined; ) {
     const place = pairsUpTo(node.bounds, major, minor);
@@ -74,12 +88,20 @@ export function countBeforeLeaf<L extends Leaf>(tree: Tree<L> | undefined, major
 }
 
 /** Builds a branch, or several branches if the nodes do not fit into one. */
-function grouped<L extends Leaf>(nodes: readonly Tree<L>[], bounds: readonly number[]): Branch<L> | Split<Tree<L>> {
+function grouped<L extends Leaf>(
+  nodes: readonly Tree<L>[],
+  bounds: readonly number[],
+): Branch<L> | Split<Tree<L>> {
   const branch = (from: number, to: number): Branch<L> => {
     const own = nodes.slice(from, to);
     const count = own.reduce((sum, node) => sum + node.count, 0);
     const weight = own.reduce((sum, node) => sum + node.weight, 0);
-    return { nodes: own, count, weight, bounds: bounds.slice(2 * from, 2 * (from + own.length - 1)) };
+    return {
+      nodes: own,
+      count,
+      weight,
+      bounds: bounds.slice(2 * from, 2 * (from + own.length - 1)),
+    };
   };
   if (nodes.length <= WIDTH) return branch(0, nodes.length);
   const step = Math.ceil(nodes.length / Math.ceil(nodes.length / WIDTH));
@@ -92,7 +114,10 @@ function grouped<L extends Leaf>(nodes: readonly Tree<L>[], bounds: readonly num
   return { parts, bounds: between };
 }
 
-/** Returns the replacement for a leaf, or `undefined` to remove it. The argument is `undefined` in an empty tree. */
+/**
+ * Returns the replacement for a leaf, or `undefined` to remove it. The argument is `undefined` in
+ * an empty tree.
+ */
 type Change<L> = (leaf: L | undefined) => L | Split<L> | undefined;
 
 function rebuilt<L extends Leaf>(
@@ -110,7 +135,9 @@ function rebuilt<L extends Leaf>(
   const otherWeight = node.weight - (old?.weight ?? 0);
   const next = rebuilt(old, major, minor, change, isInPlace);
   if (next === undefined)
-    return nodes.length === 1 ? undefined : grouped(nodes.toSpliced(place, 1), bounds.toSpliced(2 * Math.max(0, place - 1), 2));
+    return nodes.length === 1
+      ? undefined
+      : grouped(nodes.toSpliced(place, 1), bounds.toSpliced(2 * Math.max(0, place - 1), 2));
   if ('parts' in next)
     return grouped(
       nodes.slice(0, place).concat(next.parts, nodes.slice(place + 1)),
@@ -126,7 +153,8 @@ function rebuilt<L extends Leaf>(
 
 /**
  * Replaces the leaf for a position.
- * @param isInPlace modifies the branches, which is faster. Use it only for a tree that nothing else refers to.
+ * @param isInPlace modifies the branches, which is faster. Use it only for a tree that nothing else
+ *   refers to.
  */
 export function changed<L extends Leaf>(
   tree: Tree<L> | undefined,
@@ -142,15 +170,23 @@ export function changed<L extends Leaf>(
 }
 
 /**
- * Iterates over the leaves in order, starting with the leaf for a position. It forgets the leaves that it has passed, so those that a later version of
- * the tree has replaced can be freed.
+ * Iterates over the leaves in order, starting with the leaf for a position. It forgets the leaves
+ * that it has passed, so those that a later version of the tree has replaced can be freed.
  */
-export function leavesOf<L extends Leaf>(tree: Tree<L> | undefined, major: number, minor: number): Generator<L, undefined> {
+export function leavesOf<L extends Leaf>(
+  tree: Tree<L> | undefined,
+  major: number,
+  minor: number,
+): Generator<L, undefined> {
   // A generator keeps its arguments, so it must not get the root.
   return popLeaves(tree === undefined ? [] : [tree], major, minor);
 }
 
-function* popLeaves<L extends Leaf>(stack: Tree<L>[], major: number, minor: number): Generator<L, undefined> {
+function* popLeaves<L extends Leaf>(
+  stack: Tree<L>[],
+  major: number,
+  minor: number,
+): Generator<L, undefined> {
   for (let node = stack.pop(); node !== undefined; node = stack.pop()) {
     if (node.nodes === undefined) yield node;
     else stack.push(...node.nodes.slice(pairsUpTo(node.bounds, major, minor)).reverse());

@@ -1,7 +1,10 @@
 import type { HashTable } from './hash-table.ts';
 import type { Sequence } from './sequence.ts';
 
-/** A value other than a string. The type names are those of Redis. Only a stream can be empty, because other empty structures are deleted. */
+/**
+ * A value other than a string. The type names are those of Redis. Only a stream can be empty,
+ * because other empty structures are deleted.
+ */
 export type Structure = List | Hash | Members | SortedSet | Stream;
 export type StructureType = Structure['type'];
 export type Of<T extends StructureType> = Extract<Structure, { readonly type: T }>;

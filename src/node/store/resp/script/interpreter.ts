@@ -46,14 +46,20 @@ function numberIn(float: string): string {
 }
 
 /** C's spellings of infinity. */
-const ENDLESS: Readonly<Record<string, number>> = { inf: Number.POSITIVE_INFINITY, '-inf': Number.NEGATIVE_INFINITY };
+const ENDLESS: Readonly<Record<string, number>> = {
+  inf: Number.POSITIVE_INFINITY,
+  '-inf': Number.NEGATIVE_INFINITY,
+};
 
 /** The maximum total length of the compiled scripts that are cached. */
 const MAX_KEPT = 524_288;
 /** The maximum number of script hashes in `seen`. */
 const MAX_SEEN = 1000;
 
-/** A script's budget on the server's thread, and the costs of 10,000 steps, a command and a long operation. One unit is about 5 microseconds. */
+/**
+ * A script's budget on the server's thread, and the costs of 10,000 steps, a command and a long
+ * operation. One unit is about 5 microseconds.
+ */
 const EFFORT = { most: 1000, steps: 20, call: 1, long: 1001 } as const;
 
 /** A script has exceeded its budget. */
@@ -76,11 +82,14 @@ export class Interpreter {
 
   /**
    * @param call executes a script's command. If it throws, the script ends.
-   * @param hasBudget whether to stop a script with `TooSlow` after a few milliseconds, or before a long operation
+   * @param hasBudget whether to stop a script with `TooSlow` after a few milliseconds, or before a
+   *   long operation
    */
   constructor(call: (words: readonly string[], version: Version) => string, hasBudget: boolean) {
     if (!existsSync(PROGRAM))
-      throw new Error('scripts need the Lua files of lockstep-consensus: mark that package as external in your bundler');
+      throw new Error(
+        'scripts need the Lua files of lockstep-consensus: mark that package as external in your bundler',
+      );
     const chunks = [...LIBRARIES, ...(hasBudget ? [BUDGET] : []), REDIS];
     this.lua = new Lua(
       PROGRAM,
@@ -92,7 +101,8 @@ export class Interpreter {
         }
         if (what === 'effort') return this.spend(EFFORT[first === 'steps' ? first : 'long']);
         if (what === 'seed') return String(randomInt(2 ** 32));
-        if (what === 'unsigned') return BigInt.asUintN(64, BigInt(words[0] ?? 0)).toString(Number(first));
+        if (what === 'unsigned')
+          return BigInt.asUintN(64, BigInt(words[0] ?? 0)).toString(Number(first));
         if (what === 'bit') return String(words.map(Number).reduce(BITS[first] ?? (() => 0)) | 0);
         if (what === 'float') return floatOf(ENDLESS[first] ?? Number(first));
         if (what === 'number') return numberIn(first);

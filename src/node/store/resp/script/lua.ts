@@ -1,6 +1,9 @@
 import { readFileSync } from 'node:fs';
 
-/** The C implementation of Lua 5.1, compiled to WebAssembly. It has no access to files or the network, and calls out through one function. */
+/**
+ * The C implementation of Lua 5.1, compiled to WebAssembly. It has no access to files or the
+ * network, and calls out through one function.
+ */
 
 type Address = number;
 
@@ -44,7 +47,10 @@ type InC = (lua: Address) => number;
 /** Neither Node's types nor the language's declare WebAssembly. */
 declare const WebAssembly: {
   readonly Module: new (bytes: Uint8Array) => object;
-  readonly Instance: new (module: object, imports: Readonly<Record<string, object>>) => { readonly exports: Exports & { readonly f: InC } };
+  readonly Instance: new (
+    module: object,
+    imports: Readonly<Record<string, object>>,
+  ) => { readonly exports: Exports & { readonly f: InC } };
 };
 
 /** The pseudo-index of a C closure's first upvalue. */
@@ -55,7 +61,10 @@ const PAGE = 65_536;
 /** The memory limit of a script, including Lua's own memory. */
 const MAX_MEMORY = 67_108_864;
 
-/** A tiny WebAssembly module that re-exports an imported function from number to number. Only such exports can be put into a function table. */
+/**
+ * A tiny WebAssembly module that re-exports an imported function from number to number. Only such
+ * exports can be put into a function table.
+ */
 const ADAPTER = new Uint8Array([
   ...[0, 0x61, 0x73, 0x6d, 1, 0, 0, 0],
   ...[1, 6, 1, 0x60, 1, 0x7f, 1, 0x7f],
@@ -78,8 +87,24 @@ const ABSENT: readonly string[] = [
     '_localtime_js',
     '_gmtime_js',
   ],
-  ...['__syscall_openat', '__syscall_fcntl64', '__syscall_ioctl', '__syscall_dup3', '__syscall_unlinkat', '__syscall_rmdir'],
-  ...['__syscall_renameat', '__syscall_readlinkat', 'fd_write', 'fd_read', 'fd_close', 'fd_seek', 'environ_sizes_get', 'environ_get'],
+  ...[
+    '__syscall_openat',
+    '__syscall_fcntl64',
+    '__syscall_ioctl',
+    '__syscall_dup3',
+    '__syscall_unlinkat',
+    '__syscall_rmdir',
+  ],
+  ...[
+    '__syscall_renameat',
+    '__syscall_readlinkat',
+    'fd_write',
+    'fd_read',
+    'fd_close',
+    'fd_seek',
+    'environ_sizes_get',
+    'environ_get',
+  ],
 ];
 
 /** Lua's own message. */
@@ -109,12 +134,19 @@ export class Lua {
   kept = 0;
 
   /**
-   * @param chunks the setup code. Each chunk is called with `ask`, which calls `answer`; `closed`, which wraps a function so that stack traces show a C
-   * function; the previous chunk's result; and a null pointer. The last chunk returns the function that `run` calls.
+   * @param chunks the setup code. Each chunk is called with `ask`, which calls `answer`; `closed`,
+   *   which wraps a function so that stack traces show a C function; the previous chunk's result;
+   *   and a null pointer. The last chunk returns the function that `run` calls.
    * @param answer handles `ask`. If it throws, the script ends.
-   * @param grow called when a script needs more memory, which forces a reset afterwards. If it throws, the script ends.
+   * @param grow called when a script needs more memory, which forces a reset afterwards. If it
+   *   throws, the script ends.
    */
-  constructor(program: URL | string, chunks: readonly Chunk[], answer: (words: readonly string[]) => string, grow: () => void) {
+  constructor(
+    program: URL | string,
+    chunks: readonly Chunk[],
+    answer: (words: readonly string[]) => string,
+    grow: () => void,
+  ) {
     this.program = new WebAssembly.Module(readFileSync(program));
     this.chunks = chunks;
     this.answer = answer;
@@ -123,19 +155,24 @@ export class Lua {
     this.start = this.begin();
   }
 
-  /** Calls the last chunk's function, isolated from all other runs. @throws the error from `answer`, or an Error if memory runs out */
+  /**
+   * Calls the last chunk's function, isolated from all other runs.
+   * @throws the error from `answer`, or an Error if memory runs out
+   */
   run(words: readonly string[]): string {
     this.resume();
     return this.call(words);
   }
 
   /**
-   * Like `run`, but later runs start from the resulting state. That fails if the function returns a message or memory has grown.
+   * Like `run`, but later runs start from the resulting state. That fails if the function returns a
+   * message or memory has grown.
    * @returns whether the state was kept
    */
   keep(words: readonly string[]): boolean {
     this.resume();
-    if (this.call(words) !== '' || this.exports.memory.buffer.byteLength > this.start.size) return false;
+    if (this.call(words) !== '' || this.exports.memory.buffer.byteLength > this.start.size)
+      return false;
     this.exports.lua_settop(this.lua, this.chunks.length);
     this.start = this.moment();
     this.kept += 1;
@@ -185,7 +222,8 @@ export class Lua {
         return 1;
       },
     };
-    return new WebAssembly.Instance(this.program, { env: imports, wasi_snapshot_preview1: imports }).exports;
+    return new WebAssembly.Instance(this.program, { env: imports, wasi_snapshot_preview1: imports })
+      .exports;
   }
 
   /** Initializes Lua, and runs all chunks. Their results stay on its stack. */
@@ -197,7 +235,9 @@ export class Lua {
     const { lua } = this;
     exports.luaL_openlibs(lua);
     const ask = this.place((from) => {
-      const words = Array.from({ length: exports.lua_gettop(from) }, (_, n) => this.text(from, n + 1));
+      const words = Array.from({ length: exports.lua_gettop(from) }, (_, n) =>
+        this.text(from, n + 1),
+      );
       this.push(from, this.answer(words));
       return 1;
     });
@@ -221,7 +261,8 @@ export class Lua {
       exports.lua_pushcclosure(lua, close, 0);
       exports.lua_pushvalue(lua, Math.max(1, n));
       exports.lua_pushlightuserdata(lua, 0);
-      if (failed || exports.lua_pcall(lua, 4, 1, 0) !== 0) throw new Error(this.text(lua, failed ? -5 : -1));
+      if (failed || exports.lua_pcall(lua, 4, 1, 0) !== 0)
+        throw new Error(this.text(lua, failed ? -5 : -1));
     }
     return this.moment();
   }
@@ -230,7 +271,10 @@ export class Lua {
   private place(f: InC): number {
     const table = this.exports.__indirect_function_table;
     const place = table.grow(1);
-    table.set(place, new WebAssembly.Instance(new WebAssembly.Module(ADAPTER), { e: { f } }).exports.f);
+    table.set(
+      place,
+      new WebAssembly.Instance(new WebAssembly.Module(ADAPTER), { e: { f } }).exports.f,
+    );
     return place;
   }
 
@@ -272,7 +316,10 @@ export class Lua {
     this.exports.stackRestore(this.start.stack);
   }
 
-  /** Copies a string into Lua's memory. The caller must free it. @throws Error if memory runs out */
+  /**
+   * Copies a string into Lua's memory. The caller must free it.
+   * @throws Error if memory runs out
+   */
   private put(text: string): Address {
     const at = this.exports.malloc(text.length + 1);
     if (at === 0) throw new Error(NO_MEMORY);

@@ -36,12 +36,18 @@ interface Waiting {
 function program(): URL {
   const source = new URL('./worker.ts', import.meta.url);
   if (!import.meta.url.endsWith('.ts')) return new URL(source.href.replace(/\.ts$/, '.js'));
-  const loader = new URL('./esm/api/index.mjs', pathToFileURL(createRequire(import.meta.url).resolve('tsx')));
+  const loader = new URL(
+    './esm/api/index.mjs',
+    pathToFileURL(createRequire(import.meta.url).resolve('tsx')),
+  );
   const text = `import { register } from '${loader}'; register(); await import('${source}');`;
   return new URL(`data:text/javascript,${encodeURIComponent(text)}`);
 }
 
-/** Runs scripts in a thread that starts on first use. They cannot block the server, and can be killed. */
+/**
+ * Runs scripts in a thread that starts on first use. They cannot block the server, and can be
+ * killed.
+ */
 export class ScriptThread {
   /** The time limit of a script, in milliseconds. */
   private readonly limit: number;
@@ -85,13 +91,19 @@ export class ScriptThread {
     this.running = this.waiting.shift();
     this.worker.postMessage(this.running?.words);
     clearTimeout(this.timer);
-    this.timer = setTimeout(() => this.kill(`a script may run for ${this.limit / 1000} seconds; this one was stopped`), this.limit);
+    this.timer = setTimeout(
+      () => this.kill(`a script may run for ${this.limit / 1000} seconds; this one was stopped`),
+      this.limit,
+    );
   }
 
   private start(): Worker {
     const { port1: own, port2: port } = new MessageChannel();
     const signal = new Int32Array(new SharedArrayBuffer(4));
-    const worker = new Worker(program(), { workerData: { port, signal } satisfies ThreadData, transferList: [port] });
+    const worker = new Worker(program(), {
+      workerData: { port, signal } satisfies ThreadData,
+      transferList: [port],
+    });
     own.on('message', (call: Call) => {
       if (worker !== this.worker) return;
       own.postMessage(this.running?.answer(call) ?? null);
@@ -107,7 +119,8 @@ export class ScriptThread {
     const lost = (why: string): void => {
       own.close();
       if (worker !== this.worker) return;
-      // If the thread fails to start, the next script fails too, because it would otherwise wait for ever.
+      // If the thread fails to start, the next script fails too, because it would otherwise wait
+      // for ever.
       if (!this.isReady) this.running = this.waiting.shift();
       this.end(why);
       this.advance();

@@ -4,11 +4,17 @@ import type { Version } from '../replies.ts';
 import { Interpreter } from './interpreter.ts';
 import type { Call, Said, ThreadData } from './script-thread.ts';
 
-/** The worker thread that runs slow scripts, one at a time. It blocks while the server executes a script's command. */
+/**
+ * The worker thread that runs slow scripts, one at a time. It blocks while the server executes a
+ * script's command.
+ */
 
 const { port, signal }: ThreadData = workerData;
 
-/** Sends a command to the server, and waits for its reply. @throws Error if the server ends the script */
+/**
+ * Sends a command to the server, and waits for its reply.
+ * @throws Error if the server ends the script
+ */
 function call(words: readonly string[], version: Version): string {
   const before = Atomics.load(signal, 0);
   port.postMessage({ words, version } satisfies Call);

@@ -1,5 +1,11 @@
 /** The context and helpers that the builders of expressions and units share. */
-import type { Bound, Expr, Param, Pattern, Unit } from '../../../../../conformance/checker/syntax/ast.ts';
+import type {
+  Bound,
+  Expr,
+  Param,
+  Pattern,
+  Unit,
+} from '../../../../../conformance/checker/syntax/ast.ts';
 import { operatorOfKind } from './operators.ts';
 import type { Context, Cst } from './tree.ts';
 import { childOf, fieldOf, locOf, namedOf, need, parseError, textOf, unknownNode } from './tree.ts';
@@ -55,7 +61,8 @@ export function nameOf(cx: Build, node: Cst): string {
   if (set !== undefined) return set;
   if (node.type !== 'identifier' && node.type !== 'identifier_ref') return unknownNode(cx, node);
   const name = textOf(cx, node);
-  if (reservedWords.has(name)) parseError(cx, node, `${name} is a reserved word and cannot be a name`);
+  if (reservedWords.has(name))
+    parseError(cx, node, `${name} is a reserved word and cannot be a name`);
   return name;
 }
 
@@ -64,7 +71,10 @@ export function fieldNameOf(cx: Build, node: Cst): string {
   return numberSets.get(node.type) ?? textOf(cx, node);
 }
 
-/** The name that a definition or declaration introduces: an identifier or the canonical symbol of an operator. */
+/**
+ * The name that a definition or declaration introduces: an identifier or the canonical symbol of an
+ * operator.
+ */
 export function declaredNameOf(cx: Build, node: Cst): string {
   if (node.type.endsWith('_op_symbol')) return symbolOf(cx, node);
   const name = nameOf(cx, node);
@@ -80,20 +90,32 @@ export function symbolOf(cx: Build, node: Cst): string {
 
 /** A parameter or a declared constant: `x`, `Op(_, _)`, `_ + _`. */
 export function paramOf(cx: Build, node: Cst): Param {
-  if (node.type !== 'operator_declaration') return { name: declaredNameOf(cx, node), arity: 0, loc: locOf(cx, node) };
+  if (node.type !== 'operator_declaration')
+    return { name: declaredNameOf(cx, node), arity: 0, loc: locOf(cx, node) };
   const name = declaredNameOf(cx, need(cx, node, fieldOf(node, 'name')));
-  return { name, arity: node.children.filter((c) => c.type === 'placeholder').length, loc: locOf(cx, node) };
+  return {
+    name,
+    arity: node.children.filter((c) => c.type === 'placeholder').length,
+    loc: locOf(cx, node),
+  };
 }
 
 /** A name with its place. */
-export function namedPlace(cx: Build, node: Cst): { readonly name: string; readonly loc: Param['loc'] } {
+export function namedPlace(
+  cx: Build,
+  node: Cst,
+): { readonly name: string; readonly loc: Param['loc'] } {
   return { name: declaredNameOf(cx, node), loc: locOf(cx, node) };
 }
 
 /** Parses `x` or `<<x, y>>`. */
 export function patternOf(cx: Build, node: Cst): Pattern {
   if (node.type !== 'tuple_of_identifiers') return { k: 'name', ...namedPlace(cx, node) };
-  return { k: 'tuplePattern', names: operandsOf(node).map((n) => namedPlace(cx, n)), loc: locOf(cx, node) };
+  return {
+    k: 'tuplePattern',
+    names: operandsOf(node).map((n) => namedPlace(cx, n)),
+    loc: locOf(cx, node),
+  };
 }
 
 /** The bounds of `x, y \in S`: one for each name, all with the same set. */

@@ -1,7 +1,16 @@
 /** Builds expressions: one small function for each kind of grammar node. */
 import type { Expr, ExprOf, Selector } from '../../../../../conformance/checker/syntax/ast.ts';
 import type { Build } from './build-context.ts';
-import { boundsOf, declaredNameOf, fieldNameOf, namedPlace, nameOf, operandsOf, patternOf, symbolOf } from './build-context.ts';
+import {
+  boundsOf,
+  declaredNameOf,
+  fieldNameOf,
+  namedPlace,
+  nameOf,
+  operandsOf,
+  patternOf,
+  symbolOf,
+} from './build-context.ts';
 import { buildOperators, startsWithPrefix } from './build-operators.ts';
 import { buildPrefixed, buildSubexpression } from './build-path.ts';
 import { buildNumber, buildString } from './literals.ts';
@@ -41,19 +50,60 @@ const builders: ReadonlyMap<string, Builder> = new Map<string, Builder>([
   ['bounded_quantification', buildQuantifier],
   ['unbounded_quantification', buildUnboundedQuantifier],
   ['choose', buildChoose],
-  ['finite_set_literal', (cx, n) => ({ k: 'setEnum', items: operandsOf(n).map(cx.expr), loc: locOf(cx, n) })],
-  ['tuple_literal', (cx, n) => ({ k: 'tuple', items: operandsOf(n).map(cx.expr), loc: locOf(cx, n) })],
+  [
+    'finite_set_literal',
+    (cx, n) => ({ k: 'setEnum', items: operandsOf(n).map(cx.expr), loc: locOf(cx, n) }),
+  ],
+  [
+    'tuple_literal',
+    (cx, n) => ({ k: 'tuple', items: operandsOf(n).map(cx.expr), loc: locOf(cx, n) }),
+  ],
   ['set_filter', buildSetFilter],
   ['set_map', buildSetMap],
   ['function_evaluation', buildApplication],
   ['function_literal', buildFunction],
-  ['set_of_functions', (cx, n) => ({ k: 'fcnSet', from: operandExpr(cx, n, 0), to: operandExpr(cx, n, 1), loc: locOf(cx, n) })],
+  [
+    'set_of_functions',
+    (cx, n) => ({
+      k: 'fcnSet',
+      from: operandExpr(cx, n, 0),
+      to: operandExpr(cx, n, 1),
+      loc: locOf(cx, n),
+    }),
+  ],
   ['record_literal', (cx, n) => ({ k: 'record', fields: buildFields(cx, n), loc: locOf(cx, n) })],
-  ['set_of_records', (cx, n) => ({ k: 'recordSet', fields: buildFields(cx, n), loc: locOf(cx, n) })],
-  ['record_value', (cx, n) => ({ k: 'dot', rec: operandExpr(cx, n, 0), field: fieldNameOf(cx, operand(cx, n, 1)), loc: locOf(cx, n) })],
+  [
+    'set_of_records',
+    (cx, n) => ({ k: 'recordSet', fields: buildFields(cx, n), loc: locOf(cx, n) }),
+  ],
+  [
+    'record_value',
+    (cx, n) => ({
+      k: 'dot',
+      rec: operandExpr(cx, n, 0),
+      field: fieldNameOf(cx, operand(cx, n, 1)),
+      loc: locOf(cx, n),
+    }),
+  ],
   ['except', buildExcept],
-  ['step_expr_or_stutter', (cx, n) => ({ k: 'boxAction', action: operandExpr(cx, n, 0), sub: operandExpr(cx, n, 1), loc: locOf(cx, n) })],
-  ['step_expr_no_stutter', (cx, n) => ({ k: 'angleAction', action: operandExpr(cx, n, 0), sub: operandExpr(cx, n, 1), loc: locOf(cx, n) })],
+  [
+    'step_expr_or_stutter',
+    (cx, n) => ({
+      k: 'boxAction',
+      action: operandExpr(cx, n, 0),
+      sub: operandExpr(cx, n, 1),
+      loc: locOf(cx, n),
+    }),
+  ],
+  [
+    'step_expr_no_stutter',
+    (cx, n) => ({
+      k: 'angleAction',
+      action: operandExpr(cx, n, 0),
+      sub: operandExpr(cx, n, 1),
+      loc: locOf(cx, n),
+    }),
+  ],
   ['fairness', buildFairness],
   ['if_then_else', buildIf],
   ['case', buildCase],
@@ -108,7 +158,9 @@ function buildLabel(cx: Build, node: Cst): Expr {
 
 function buildLambda(cx: Build, node: Cst): Expr {
   const parts = operandsOf(node);
-  const params = parts.slice(0, -1).map((p) => ({ name: declaredNameOf(cx, p), arity: 0, loc: locOf(cx, p) }));
+  const params = parts
+    .slice(0, -1)
+    .map((p) => ({ name: declaredNameOf(cx, p), arity: 0, loc: locOf(cx, p) }));
   return { k: 'lambda', params, body: cx.expr(need(cx, node, parts.at(-1))), loc: locOf(cx, node) };
 }
 
@@ -137,7 +189,13 @@ function buildQuantifier(cx: Build, node: Cst): Expr {
 
 function buildUnboundedQuantifier(cx: Build, node: Cst): Expr {
   const names = fieldsOf(node, 'intro').map((n) => namedPlace(cx, n));
-  return { k: 'unboundedQuant', q: quantifierOf(cx, node), names, body: fieldExpr(cx, node, 'expression'), loc: locOf(cx, node) };
+  return {
+    k: 'unboundedQuant',
+    q: quantifierOf(cx, node),
+    names,
+    body: fieldExpr(cx, node, 'expression'),
+    loc: locOf(cx, node),
+  };
 }
 
 function buildChoose(cx: Build, node: Cst): Expr {
@@ -164,7 +222,12 @@ function buildSetMap(cx: Build, node: Cst): Expr {
 
 function buildApplication(cx: Build, node: Cst): Expr {
   const [fn, ...args] = operandsOf(node);
-  return { k: 'fcnApply', fn: cx.expr(need(cx, node, fn)), args: args.map(cx.expr), loc: locOf(cx, node) };
+  return {
+    k: 'fcnApply',
+    fn: cx.expr(need(cx, node, fn)),
+    args: args.map(cx.expr),
+    loc: locOf(cx, node),
+  };
 }
 
 function buildFunction(cx: Build, node: Cst): Expr {
@@ -178,7 +241,10 @@ function buildFields(cx: Build, node: Cst): ExprOf<'record'>['fields'] {
   const parts = operandsOf(node);
   const fields: { readonly name: string; readonly value: Expr }[] = [];
   for (let i = 0; i < parts.length; i += 2) {
-    fields.push({ name: fieldNameOf(cx, need(cx, node, parts[i])), value: cx.expr(need(cx, node, parts[i + 1])) });
+    fields.push({
+      name: fieldNameOf(cx, need(cx, node, parts[i])),
+      value: cx.expr(need(cx, node, parts[i + 1])),
+    });
   }
   return fields;
 }
@@ -187,7 +253,9 @@ function buildExcept(cx: Build, node: Cst): Expr {
   const updates = node.children
     .filter((c) => c.type === 'except_update')
     .map((update) => ({
-      path: namedOf(need(cx, update, childOf(update, 'except_update_specifier'))).map((s) => buildSelector(cx, s)),
+      path: namedOf(need(cx, update, childOf(update, 'except_update_specifier'))).map((s) =>
+        buildSelector(cx, s),
+      ),
       value: fieldExpr(cx, update, 'new_val'),
       loc: locOf(cx, update),
     }));
@@ -208,7 +276,13 @@ function buildSelector(cx: Build, node: Cst): Selector {
 
 function buildFairness(cx: Build, node: Cst): Expr {
   const strong = cx.source.text.startsWith('SF_', node.start);
-  return { k: 'fairness', strong, sub: operandExpr(cx, node, 0), action: operandExpr(cx, node, 1), loc: locOf(cx, node) };
+  return {
+    k: 'fairness',
+    strong,
+    sub: operandExpr(cx, node, 0),
+    action: operandExpr(cx, node, 1),
+    loc: locOf(cx, node),
+  };
 }
 
 function buildIf(cx: Build, node: Cst): Expr {
@@ -226,7 +300,8 @@ function buildCase(cx: Build, node: Cst): Expr {
   let other: Expr | undefined;
   for (const arm of operandsOf(node)) {
     if (arm.type === 'other_arm') other = operandExpr(cx, arm, 0);
-    else if (arm.type === 'case_arm') arms.push({ guard: operandExpr(cx, arm, 0), value: operandExpr(cx, arm, 1) });
+    else if (arm.type === 'case_arm')
+      arms.push({ guard: operandExpr(cx, arm, 0), value: operandExpr(cx, arm, 1) });
     else unknownNode(cx, arm);
   }
   return { k: 'case', arms, other, loc: locOf(cx, node) };
@@ -238,5 +313,10 @@ function buildLet(cx: Build, node: Cst): Expr {
 }
 
 function buildJunction(cx: Build, node: Cst, op: ExprOf<'junction'>['op']): Expr {
-  return { k: 'junction', op, items: namedOf(node).map((item) => operandExpr(cx, item, 0)), loc: locOf(cx, node) };
+  return {
+    k: 'junction',
+    op,
+    items: namedOf(node).map((item) => operandExpr(cx, item, 0)),
+    loc: locOf(cx, node),
+  };
 }

@@ -1,7 +1,22 @@
 /** Builds modules and their units. */
-import type { InstanceOf, Module, Substitution, Unit } from '../../../../../conformance/checker/syntax/ast.ts';
+import type {
+  InstanceOf,
+  Module,
+  Substitution,
+  Unit,
+} from '../../../../../conformance/checker/syntax/ast.ts';
 import type { Build } from './build-context.ts';
-import { boundsOf, declaredNameOf, definitionOf, fieldNameOf, namedPlace, nameOf, operandsOf, paramOf, symbolOf } from './build-context.ts';
+import {
+  boundsOf,
+  declaredNameOf,
+  definitionOf,
+  fieldNameOf,
+  namedPlace,
+  nameOf,
+  operandsOf,
+  paramOf,
+  symbolOf,
+} from './build-context.ts';
 import type { Cst } from './tree.ts';
 import { childOf, fieldOf, fieldsOf, locOf, namedOf, need, unknownNode } from './tree.ts';
 
@@ -15,7 +30,10 @@ export function buildModule(cx: Build, node: Cst): Module {
   }
   return {
     name: nameOf(cx, need(cx, node, fieldOf(node, 'name'))),
-    extends: extended === undefined ? [] : namedOf(extended).map((n) => ({ name: fieldNameOf(cx, n), loc: locOf(cx, n) })),
+    extends:
+      extended === undefined
+        ? []
+        : namedOf(extended).map((n) => ({ name: fieldNameOf(cx, n), loc: locOf(cx, n) })),
     units,
     source: cx.source,
     loc: locOf(cx, node),
@@ -23,7 +41,13 @@ export function buildModule(cx: Build, node: Cst): Module {
 }
 
 /** Parts of a module that are not units, or (USE, HIDE) steer only the prover. */
-const layout: ReadonlySet<string> = new Set(['header_line', 'single_line', 'double_line', 'extends', 'use_or_hide']);
+const layout: ReadonlySet<string> = new Set([
+  'header_line',
+  'single_line',
+  'double_line',
+  'extends',
+  'use_or_hide',
+]);
 
 function buildUnit(cx: Build, node: Cst): Unit {
   const loc = locOf(cx, node);
@@ -33,7 +57,12 @@ function buildUnit(cx: Build, node: Cst): Unit {
     case 'constant_declaration':
       return { k: 'constants', decls: namedOf(node).map((n) => paramOf(cx, n)), loc };
     case 'assumption':
-      return { k: 'assume', name: optionalName(cx, node), body: cx.expr(need(cx, node, operandsOf(node).at(-1))), loc };
+      return {
+        k: 'assume',
+        name: optionalName(cx, node),
+        body: cx.expr(need(cx, node, operandsOf(node).at(-1))),
+        loc,
+      };
     case 'theorem':
       return buildTheorem(cx, node);
     case 'module':
@@ -52,10 +81,26 @@ export function buildDefinition(cx: Build, node: Cst, local: boolean): Unit {
     case 'recursive_declaration':
       return { k: 'recursive', decls: namedOf(node).map((n) => paramOf(cx, n)), loc };
     case 'operator_definition':
-      return { k: 'opDef', local, ...definedName(cx, node), params: paramsOf(cx, node), body: cx.expr(definitionOf(cx, node)), loc };
+      return {
+        k: 'opDef',
+        local,
+        ...definedName(cx, node),
+        params: paramsOf(cx, node),
+        body: cx.expr(definitionOf(cx, node)),
+        loc,
+      };
     case 'function_definition': {
-      const bounds = node.children.filter((c) => c.type === 'quantifier_bound').flatMap((b) => boundsOf(cx, b));
-      return { k: 'fcnDef', local, ...definedName(cx, node), bounds, body: cx.expr(definitionOf(cx, node)), loc };
+      const bounds = node.children
+        .filter((c) => c.type === 'quantifier_bound')
+        .flatMap((b) => boundsOf(cx, b));
+      return {
+        k: 'fcnDef',
+        local,
+        ...definedName(cx, node),
+        bounds,
+        body: cx.expr(definitionOf(cx, node)),
+        loc,
+      };
     }
     case 'module_definition':
       return {
@@ -73,7 +118,10 @@ export function buildDefinition(cx: Build, node: Cst, local: boolean): Unit {
   }
 }
 
-function definedName(cx: Build, node: Cst): { readonly name: string; readonly nameLoc: Unit['loc'] } {
+function definedName(
+  cx: Build,
+  node: Cst,
+): { readonly name: string; readonly nameLoc: Unit['loc'] } {
   const name = need(cx, node, fieldOf(node, 'name'));
   return { name: declaredNameOf(cx, name), nameLoc: locOf(cx, name) };
 }

@@ -1,6 +1,7 @@
 /**
- * Infix, prefix and postfix operators. The grammar resolves precedence by one number for each operator, TLA+ by ranges, with an
- * error where two ranges overlap. So a chain of operators is taken apart and resolved again by TLA+'s rule.
+ * Infix, prefix and postfix operators. The grammar resolves precedence by one number for each
+ * operator, TLA+ by ranges, with an error where two ranges overlap. So a chain of operators is
+ * taken apart and resolved again by TLA+'s rule.
  */
 import type { Loc } from '../../../../../conformance/checker/common/errors.ts';
 import { TlaError } from '../../../../../conformance/checker/common/errors.ts';
@@ -20,11 +21,20 @@ interface OperatorToken {
 
 type Token = OperatorToken | { readonly operand: Cst };
 
-const chains: ReadonlySet<string> = new Set(['bound_infix_op', 'bound_prefix_op', 'bound_postfix_op']);
+const chains: ReadonlySet<string> = new Set([
+  'bound_infix_op',
+  'bound_prefix_op',
+  'bound_postfix_op',
+]);
 
 /** Builds a chain of operators whose topmost node is `root`. */
 export function buildOperators(cx: Build, root: Cst): Expr {
-  const machine: Machine = { operands: [], operators: [], previous: undefined, products: new Set() };
+  const machine: Machine = {
+    operands: [],
+    operators: [],
+    previous: undefined,
+    products: new Set(),
+  };
   for (const token of tokensOf(cx, root)) feed(cx, machine, token);
   while (machine.operators.length > 0) reduce(machine);
   return machine.operands.pop()?.expr ?? unknownNode(cx, root);
@@ -41,7 +51,8 @@ function tokensOf(cx: Build, root: Cst): readonly Token[] {
     else {
       const symbol = need(cx, node, fieldOf(node, 'symbol'));
       if (!operatorOfKind.has(symbol.type)) unknownNode(cx, symbol);
-      for (let i = node.children.length - 1; i >= 0; i--) todo.push(need(cx, node, node.children[i]));
+      for (let i = node.children.length - 1; i >= 0; i--)
+        todo.push(need(cx, node, node.children[i]));
     }
   }
   return tokens;
@@ -52,23 +63,40 @@ function operandTokens(cx: Build, node: Cst): readonly Token[] {
   if (split === undefined) return [{ operand: node }];
   const op = operatorOfKind.get(need(cx, split.symbol, split.symbol.children[0]).type);
   if (op === undefined) return unknownNode(cx, split.symbol);
-  return [{ op, text: textOf(cx, split.symbol), loc: locOf(cx, split.symbol) }, { operand: split.rest }];
+  return [
+    { op, text: textOf(cx, split.symbol), loc: locOf(cx, split.symbol) },
+    { operand: split.rest },
+  ];
 }
 
 /**
- * `~(a) = b` and `DOMAIN (f)[x]`: the grammar may take `~(a)` for a call, binding tightest. It is a prefix operator before
- * parentheses, so such a beginning is taken off: `~` and `(a)`, `DOMAIN` and `(f)[x]`.
+ * `~(a) = b` and `DOMAIN (f)[x]`: the grammar may take `~(a)` for a call, binding tightest. It is a
+ * prefix operator before parentheses, so such a beginning is taken off: `~` and `(a)`, `DOMAIN` and
+ * `(f)[x]`.
  */
 function splitPrefix(node: Cst): { readonly symbol: Cst; readonly rest: Cst } | undefined {
   const [first, ...others] = node.children;
   if (first === undefined) return undefined;
   if (node.type === 'bound_nonfix_op') {
     if (first.type !== 'prefix_op_symbol') return undefined;
-    return { symbol: first, rest: { ...node, type: 'parentheses', start: others[0]?.start ?? node.start, children: others } };
+    return {
+      symbol: first,
+      rest: {
+        ...node,
+        type: 'parentheses',
+        start: others[0]?.start ?? node.start,
+        children: others,
+      },
+    };
   }
   if (node.type !== 'function_evaluation' && node.type !== 'record_value') return undefined;
   const inner = splitPrefix(first);
-  return inner && { symbol: inner.symbol, rest: { ...node, start: inner.rest.start, children: [inner.rest, ...others] } };
+  return (
+    inner && {
+      symbol: inner.symbol,
+      rest: { ...node, start: inner.rest.start, children: [inner.rest, ...others] },
+    }
+  );
 }
 
 /** Whether the node starts with a prefix operator that the grammar mistook for a call. */
@@ -99,15 +127,27 @@ function feed(cx: Build, machine: Machine, token: Token): void {
   }
   if (token.op.fixity === 'prefix') {
     // `a * -b`: a minus sign right after an operator that binds tighter is a conflict too.
-    if (token.op.symbol === '-.' && machine.previous !== undefined && machine.previous.op.low > token.op.high)
+    if (
+      token.op.symbol === '-.' &&
+      machine.previous !== undefined &&
+      machine.previous.op.low > token.op.high
+    )
       conflict(machine.previous, token);
   } else {
-    for (let left = machine.operators.at(-1); left !== undefined && !shifts(left, token); left = machine.operators.at(-1)) reduce(machine);
+    for (
+      let left = machine.operators.at(-1);
+      left !== undefined && !shifts(left, token);
+      left = machine.operators.at(-1)
+    )
+      reduce(machine);
   }
   if (token.op.fixity === 'postfix') {
     const operand = popOperand(machine, token);
     const loc = span(operand.loc, token.loc);
-    machine.operands.push({ expr: { k: 'apply', name: token.op.symbol, args: [operand.expr], loc }, loc });
+    machine.operands.push({
+      expr: { k: 'apply', name: token.op.symbol, args: [operand.expr], loc },
+      loc,
+    });
     return;
   }
   machine.operators.push(token);
@@ -132,7 +172,8 @@ function conflict(left: OperatorToken, right: OperatorToken): never {
 
 function popOperand(machine: Machine, token: OperatorToken): Operand {
   const operand = machine.operands.pop();
-  if (operand === undefined) throw new TlaError('parse', `an operand of ${token.text} is missing`, token.loc);
+  if (operand === undefined)
+    throw new TlaError('parse', `an operand of ${token.text} is missing`, token.loc);
   return operand;
 }
 
@@ -143,20 +184,26 @@ function reduce(machine: Machine): void {
   const right = popOperand(machine, token);
   if (token.op.fixity === 'prefix') {
     const loc = span(token.loc, right.loc);
-    machine.operands.push({ expr: { k: 'apply', name: token.op.symbol, args: [right.expr], loc }, loc });
+    machine.operands.push({
+      expr: { k: 'apply', name: token.op.symbol, args: [right.expr], loc },
+      loc,
+    });
     return;
   }
   const left = popOperand(machine, token);
   const loc = span(left.loc, right.loc);
   const { symbol } = token.op;
   const expr: Expr =
-    symbol === '\\X' ? product(machine, left.expr, right.expr, loc) : { k: 'apply', name: symbol, args: [left.expr, right.expr], loc };
+    symbol === '\\X'
+      ? product(machine, left.expr, right.expr, loc)
+      : { k: 'apply', name: symbol, args: [left.expr, right.expr], loc };
   machine.operands.push({ expr, loc });
 }
 
 /** `S \X T \X U` without parentheses is one product of three. */
 function product(machine: Machine, left: Expr, right: Expr, loc: Loc): Expr {
-  const items = left.k === 'times' && machine.products.has(left) ? [...left.items, right] : [left, right];
+  const items =
+    left.k === 'times' && machine.products.has(left) ? [...left.items, right] : [left, right];
   const result: Expr = { k: 'times', items, loc };
   machine.products.add(result);
   return result;

@@ -1,4 +1,7 @@
-/** Names of several steps: `Inst!Op(x)`, `Inst(a)!Op`, and selectors of subexpressions such as `Op!1!<<`. */
+/**
+ * Names of several steps: `Inst!Op(x)`, `Inst(a)!Op`, and selectors of subexpressions such as
+ * `Op!1!<<`.
+ */
 import type { Expr, PathStep } from '../../../../../conformance/checker/syntax/ast.ts';
 import type { Build } from './build-context.ts';
 import { nameOf, symbolOf } from './build-context.ts';
@@ -9,13 +12,20 @@ import { fieldOf, locOf, namedOf, need, textOf, unknownNode } from './tree.ts';
 export function buildPrefixed(cx: Build, node: Cst): Expr {
   const prefix = need(cx, node, fieldOf(node, 'prefix'));
   const last = need(cx, node, fieldOf(node, 'op'));
-  return { k: 'path', steps: [...prefixSteps(cx, prefix), componentStep(cx, last)], loc: locOf(cx, node) };
+  return {
+    k: 'path',
+    steps: [...prefixSteps(cx, prefix), componentStep(cx, last)],
+    loc: locOf(cx, node),
+  };
 }
 
 /** `A!B!1`, `A!B!<<`: the last step selects a part of a definition's body. */
 export function buildSubexpression(cx: Build, node: Cst): Expr {
   const [prefix, last] = namedOf(node);
-  const steps = [...prefixSteps(cx, need(cx, node, prefix)), selectorStep(cx, need(cx, node, last))];
+  const steps = [
+    ...prefixSteps(cx, need(cx, node, prefix)),
+    selectorStep(cx, need(cx, node, last)),
+  ];
   return { k: 'path', steps, loc: locOf(cx, node) };
 }
 
@@ -36,7 +46,8 @@ function prefixSteps(cx: Build, node: Cst): readonly PathStep[] {
 function componentStep(cx: Build, node: Cst): PathStep {
   const loc = locOf(cx, node);
   if (node.type.endsWith('_op_symbol')) return { name: symbolOf(cx, node), args: [], loc };
-  if (node.type !== 'bound_op' && node.type !== 'bound_nonfix_op') return { name: nameOf(cx, node), args: [], loc };
+  if (node.type !== 'bound_op' && node.type !== 'bound_nonfix_op')
+    return { name: nameOf(cx, node), args: [], loc };
   const [head, ...args] = namedOf(node);
   const callee = need(cx, node, head);
   const name = callee.type.endsWith('_op_symbol') ? symbolOf(cx, callee) : nameOf(cx, callee);

@@ -1,7 +1,7 @@
 /**
- * The text as the parser reads it: one module, comments blanked, tabs expanded. The grammar would parse PlusCal inside of
- * comments and refuse faulty PlusCal, and it counts a tab as one column where TLA+ counts to the next multiple of eight;
- * columns decide how junction lists are read.
+ * The text as the parser reads it: one module, comments blanked, tabs expanded. The grammar would
+ * parse PlusCal inside of comments and refuse faulty PlusCal, and it counts a tab as one column
+ * where TLA+ counts to the next multiple of eight; columns decide how junction lists are read.
  */
 
 import { endOfComment } from '../../../../../conformance/checker/syntax/tokens.ts';
@@ -11,7 +11,10 @@ export interface Input {
   readonly text: string;
   /** The offset in the source at which `text` begins. */
   readonly base: number;
-  /** For each offset of the expanded text the offset in the unexpanded one; undefined if they are the same. */
+  /**
+   * For each offset of the expanded text the offset in the unexpanded one; undefined if they are
+   * the same.
+   */
   readonly offsets: Int32Array | undefined;
 }
 
@@ -25,7 +28,9 @@ export interface Extent {
   readonly unclosed: number | undefined;
 }
 
-/** Finds the modules of a file as TLA+ does: everything before, between and after them is ignored. */
+/**
+ * Finds the modules of a file as TLA+ does: everything before, between and after them is ignored.
+ */
 export function modulesOf(text: string): readonly Extent[] {
   const found: Extent[] = [];
   const header = /-{4,} *MODULE/g;
@@ -65,7 +70,10 @@ export function inputOf(text: string, extent: Extent): Input {
   const parts: string[] = [];
   let at = extent.start;
   for (const comment of extent.comments) {
-    parts.push(text.slice(at, comment.start), text.slice(comment.start, comment.end).replace(/[^\n]/g, ' '));
+    parts.push(
+      text.slice(at, comment.start),
+      text.slice(comment.start, comment.end).replace(/[^\n]/g, ' '),
+    );
     at = comment.end;
   }
   parts.push(text.slice(at, extent.end));
@@ -106,8 +114,8 @@ export function sourceOffset(input: Input, offset: number): number {
 const chunk = 128;
 
 /**
- * Hands the text to the parser piece by piece. It asks anew at almost every token and copies what it gets, so a piece of
- * a line or two is several times faster than all the rest of the text.
+ * Hands the text to the parser piece by piece. It asks anew at almost every token and copies what
+ * it gets, so a piece of a line or two is several times faster than all the rest of the text.
  */
 export function reader(input: Input): (index: number) => string {
   return (index) => input.text.slice(index, index + chunk);

@@ -10,5 +10,9 @@ export function buildNumber(cx: Context, node: Cst): Expr {
 
 /** The escapes of TLA+ are some of those that JSON has. */
 export function buildString(cx: Context, node: Cst): Expr {
-  return { k: 'str', value: String(JSON.parse(textOf(cx, node).replaceAll('\t', '\\t'))), loc: locOf(cx, node) };
+  return {
+    k: 'str',
+    value: String(JSON.parse(textOf(cx, node).replaceAll('\t', '\\t'))),
+    loc: locOf(cx, node),
+  };
 }

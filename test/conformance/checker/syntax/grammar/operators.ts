@@ -1,5 +1,9 @@
 /** The grammar's names for the operators of TLA+. */
-import { type Operator, operatorOfSymbol, symbolAt } from '../../../../../conformance/checker/syntax/operators.ts';
+import {
+  type Operator,
+  operatorOfSymbol,
+  symbolAt,
+} from '../../../../../conformance/checker/syntax/operators.ts';
 
 const kinds = `
   lnot ~  enabled ENABLED  unchanged UNCHANGED  always []  eventually <>  powerset SUBSET  union UNION  domain DOMAIN  negative -.
@@ -26,7 +30,10 @@ export const operatorOfKind: ReadonlyMap<string, Operator> = new Map(
     }),
 );
 
-/** The length of the longest symbol at an offset, or 0 if no symbol of several characters starts there. */
+/**
+ * The length of the longest symbol at an offset, or 0 if no symbol of several characters starts
+ * there.
+ */
 export function symbolLength(text: string, at: number): number {
   const length = symbolAt(text, at)?.text.length ?? 0;
   return length > 1 ? length : 0;

@@ -25,7 +25,8 @@ export function contextOf(source: Source): Context {
 /** The offset at which each line starts. */
 export function lineStartsOf(text: string): readonly number[] {
   const lineStarts = [0];
-  for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1)) lineStarts.push(at + 1);
+  for (let at = text.indexOf('\n'); at >= 0; at = text.indexOf('\n', at + 1))
+    lineStarts.push(at + 1);
   return lineStarts;
 }
 
@@ -92,7 +93,12 @@ export function need(cx: Context, node: Cst, child: Cst | undefined): Cst {
 
 /** Rejects a construct that our abstract syntax cannot represent. */
 export function unknownNode(cx: Context, node: Cst): never {
-  throw new TlaError('unsupported', `${node.type.replaceAll('_', ' ')} is not supported here`, locOf(cx, node), node.type);
+  throw new TlaError(
+    'unsupported',
+    `${node.type.replaceAll('_', ' ')} is not supported here`,
+    locOf(cx, node),
+    node.type,
+  );
 }
 
 /** A parse error at a node. */

@@ -14,8 +14,12 @@ interface Op {
 const app: Application<readonly unknown[], Op, unknown> = {
   machine: {
     init: [],
-    execute: (list, { x }) => ({ value: [...list, x === 'throw' ? JSON.parse('{') : x], response: undefined }),
-    query: (list, { read }) => (read === 'throw' ? JSON.parse('{') : read === 'all' ? list : undefined),
+    execute: (list, { x }) => ({
+      value: [...list, x === 'throw' ? JSON.parse('{') : x],
+      response: undefined,
+    }),
+    query: (list, { read }) =>
+      read === 'throw' ? JSON.parse('{') : read === 'all' ? list : undefined,
   },
   isRead: ({ read }) => read !== undefined,
   key: () => '',
@@ -33,7 +37,8 @@ function started(application = app) {
   /** All answers to the operations, which are submitted together. */
   const ask = (server: string, ...ops: readonly Op[]): readonly Result<unknown>[] => {
     const results = ops.map((): Result<unknown>[] => []);
-    for (const [n, op] of ops.entries()) cluster.servers.get(server)?.submit(op, (result) => results[n]?.push(result));
+    for (const [n, op] of ops.entries())
+      cluster.servers.get(server)?.submit(op, (result) => results[n]?.push(result));
     cluster.run(100);
     return results.flat();
   };
@@ -46,7 +51,8 @@ const refused = (words: string) => ({ type: 'timeout', message: expect.stringCon
 it('a command whose response is undefined completes on leader and follower, and survives snapshots and restarts', () => {
   const { cluster, leader, follower, ask } = started();
   for (let x = 0; x < 15; x++)
-    for (const server of [leader, follower]) expect(ask(server, { x }, { read: 'nothing' })).toEqual([DONE, DONE]);
+    for (const server of [leader, follower])
+      expect(ask(server, { x }, { read: 'nothing' })).toEqual([DONE, DONE]);
   expect(cluster.servers.get(leader)?.status().groups[0]?.first).toBeGreaterThan(1);
   for (const name of ['n1', 'n2', 'n3']) cluster.crash(name);
   for (const name of ['n1', 'n2', 'n3']) cluster.boot(name);
@@ -56,7 +62,17 @@ it('a command whose response is undefined completes on leader and follower, and 
 
 it('if some operations in a batch are not valid JSON data, the server refuses those and executes the valid ones', () => {
   const { follower, ask } = started();
-  expect(ask(follower, { x: 1 }, { x: [new Map([[1, 2]])] }, { x: 1n }, { x: 'bad' }, { x: 1n, read: 'all' }, { x: 2 })).toEqual([
+  expect(
+    ask(
+      follower,
+      { x: 1 },
+      { x: [new Map([[1, 2]])] },
+      { x: 1n },
+      { x: 'bad' },
+      { x: 1n, read: 'all' },
+      { x: 2 },
+    ),
+  ).toEqual([
     DONE,
     refused('op.x[0] is an instance of Map'),
     refused('op.x is a bigint'),
@@ -68,7 +84,10 @@ it('if some operations in a batch are not valid JSON data, the server refuses th
 });
 
 it("an operation that contains a Date is accepted if the application's decode() rebuilds the Date from JSON", () => {
-  const { follower, ask } = started({ ...app, decode: (op) => ({ x: new Date((op as { x: string }).x) }) });
+  const { follower, ask } = started({
+    ...app,
+    decode: (op) => ({ x: new Date((op as { x: string }).x) }),
+  });
   expect(ask(follower, { x: new Date(5) })).toEqual([DONE]);
 });
 

@@ -17,35 +17,44 @@ afterEach(() => rmSync(folder, { recursive: true }));
 const writing = (text: string) => (draft: string) => writeFile(draft, text, { flag: 'r+' });
 const killed = () => new Promise(() => {});
 const leaveDraft = (file: string) =>
-  new Promise((created) => replaceBackup(file, (draft) => Promise.resolve(draft).then(created).then(killed)));
+  new Promise((created) =>
+    replaceBackup(file, (draft) => Promise.resolve(draft).then(created).then(killed)),
+  );
 
-it.each(['before', 'after'])('a backup that is overtaken %s its write reads the state again', async (moment) => {
-  let state = 'old';
-  const overtake = async (): Promise<void> => {
-    if (state === 'new') return;
-    state = 'new';
-    await replaceBackup(path, writing(state));
-  };
-  await replaceBackup(path, async (draft) => {
-    const write = writing(state);
-    if (moment === 'before') await overtake();
-    await write(draft);
-    await overtake();
-  });
-  expect(readFileSync(path, 'utf8')).toBe('new');
-  expect(readdirSync(folder)).toEqual(['backup']);
-});
+it.each(['before', 'after'])(
+  'a backup that is overtaken %s its write reads the state again',
+  async (moment) => {
+    let state = 'old';
+    const overtake = async (): Promise<void> => {
+      if (state === 'new') return;
+      state = 'new';
+      await replaceBackup(path, writing(state));
+    };
+    await replaceBackup(path, async (draft) => {
+      const write = writing(state);
+      if (moment === 'before') await overtake();
+      await write(draft);
+      await overtake();
+    });
+    expect(readFileSync(path, 'utf8')).toBe('new');
+    expect(readdirSync(folder)).toEqual(['backup']);
+  },
+);
 
 it('a backup does not publish the half-written draft of a later one', async () => {
   await replaceBackup(path, async (draft) => {
     await writing('whole')(draft);
-    await new Promise((written) => replaceBackup(path, (later) => writing('half')(later).then(written).then(killed)));
+    await new Promise((written) =>
+      replaceBackup(path, (later) => writing('half')(later).then(written).then(killed)),
+    );
   });
   expect(readFileSync(path, 'utf8')).toBe('whole');
 });
 
 it('a backup that is always overtaken gives up', async () => {
-  await expect(replaceBackup(path, async (draft) => rmSync(draft))).rejects.toThrow('overtaken this one 100 times');
+  await expect(replaceBackup(path, async (draft) => rmSync(draft))).rejects.toThrow(
+    'overtaken this one 100 times',
+  );
 });
 
 it('a backup leaves the draft of another path alone, which may have the longest name', async () => {
@@ -59,6 +68,8 @@ it.each([
   ['ETIMEDOUT', 1],
 ])('a backup that fails with %s leaves %i earlier drafts', async (code, count) => {
   await leaveDraft(path);
-  await expect(replaceBackup(path, () => Promise.reject(Object.assign(new Error(code), { code })))).rejects.toThrow(code);
+  await expect(
+    replaceBackup(path, () => Promise.reject(Object.assign(new Error(code), { code }))),
+  ).rejects.toThrow(code);
   expect(readdirSync(folder)).toHaveLength(count);
 });

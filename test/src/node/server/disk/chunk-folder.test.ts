@@ -26,13 +26,20 @@ it('writing a snapshot chunk reports success only after both the file and its fo
     vi.spyOn(fs, call).mockImplementation((fd, done) => {
       setImmediate(() => {
         const target = fs.fstatSync(fd).isDirectory() ? 'folder' : 'file';
-        steps.push(`${call} of the ${target} with ${chunkFiles()} in format ${readIdentity(folder)?.format}`);
+        steps.push(
+          `${call} of the ${target} with ${chunkFiles()} in format ${readIdentity(folder)?.format}`,
+        );
         done(null);
       });
     });
   syncBuiltinESMExports();
-  expect(await new Promise((done) => data.chunks.write('0-a', Buffer.from('x'), done))).toBeUndefined();
-  expect(steps).toEqual(['fdatasync of the file with chunk-0-a.new in format 2', 'fsync of the folder with chunk-0-a in format 2']);
+  expect(
+    await new Promise((done) => data.chunks.write('0-a', Buffer.from('x'), done)),
+  ).toBeUndefined();
+  expect(steps).toEqual([
+    'fdatasync of the file with chunk-0-a.new in format 2',
+    'fsync of the folder with chunk-0-a in format 2',
+  ]);
   await data.close();
 });
 
@@ -48,7 +55,11 @@ it('removing a chunk succeeds even if it is already gone, and reports any other 
   const data = await opened();
   const removed = (name: string) => new Promise((done) => data.chunks.remove(name, done));
   await new Promise((done) => data.chunks.write('0-a', Buffer.from('x'), done));
-  expect([await removed('0-a'), await removed('0-a'), chunkFiles()]).toEqual([undefined, undefined, []]);
+  expect([await removed('0-a'), await removed('0-a'), chunkFiles()]).toEqual([
+    undefined,
+    undefined,
+    [],
+  ]);
   fs.mkdirSync(join(folder, 'chunk-0-b'));
   expect(await removed('0-b')).toBeInstanceOf(Error);
   await data.close();

@@ -1,7 +1,15 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -12,7 +20,9 @@ import { realContainer } from '../../../../conformance/engines/real.ts';
 
 const scratch = mkdtempSync(join(tmpdir(), 'lockstep-lock-'));
 const outfile = join(scratch, 'lock.cjs');
-const source = fileURLToPath(new URL('../../../../../src/node/server/disk/folder-lock.ts', import.meta.url));
+const source = fileURLToPath(
+  new URL('../../../../../src/node/server/disk/folder-lock.ts', import.meta.url),
+);
 buildSync({ entryPoints: [source], bundle: true, platform: 'node', outfile });
 const children: ChildProcess[] = [];
 
@@ -30,7 +40,12 @@ const WITHOUT_FLOCK = "process.env.PATH = '/nowhere';";
 
 /** Runs a script that stays alive, and returns its first line. */
 async function run(script: string, prefix: readonly string[] = []) {
-  const [program = '', ...args] = [...prefix, process.execPath, '-e', `process.stdin.resume(); ${script}`];
+  const [program = '', ...args] = [
+    ...prefix,
+    process.execPath,
+    '-e',
+    `process.stdin.resume(); ${script}`,
+  ];
   const child = spawn(program, args);
   children.push(child);
   const closed = once(child, 'close');
@@ -48,7 +63,10 @@ it.for([
     const folder = newFolder('x'.repeat(length));
     const prefix = realContainer(ctx);
     const holder = await run((token === 'a socket' ? WITHOUT_FLOCK : '') + locking(folder), prefix);
-    expect([holder.said, (await run(locking(folder), prefix)).said]).toEqual(['held', expect.stringContaining(IN_USE)]);
+    expect([holder.said, (await run(locking(folder), prefix)).said]).toEqual([
+      'held',
+      expect.stringContaining(IN_USE),
+    ]);
     await holder.kill();
     await expect.poll(async () => (await run(locking(folder), prefix)).said).toBe('held');
   },
@@ -76,8 +94,12 @@ it('of 20 concurrent attempts to lock a killed server’s data folder, exactly o
   const folder = newFolder('ü'.repeat(100));
   await (await run(locking(folder))).kill();
   mkdirSync(join(folder, 'lock-0123456789abcdef'));
-  const results = await Promise.all(Array.from({ length: 20 }, () => lockFolder(folder).catch(String)));
-  expect(results.filter((result) => typeof result === 'string')).toEqual(Array(19).fill(expect.stringContaining(IN_USE)));
+  const results = await Promise.all(
+    Array.from({ length: 20 }, () => lockFolder(folder).catch(String)),
+  );
+  expect(results.filter((result) => typeof result === 'string')).toEqual(
+    Array(19).fill(expect.stringContaining(IN_USE)),
+  );
   for (const result of results) if (typeof result === 'function') await result();
   expect(readdirSync(folder)).toEqual([]);
 });

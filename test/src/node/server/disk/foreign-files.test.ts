@@ -18,16 +18,22 @@ it('a new server refuses a data folder that has a leftover write-ahead log file 
   const store = await open({ log: 'starting', 'n1.pid': '1' });
   expect(store.identity.name).toBe('n1');
   await store.close();
-  await expect(open({ log: '', 'log-1': '' })).rejects.toThrow('no server.json (it contains "log-1")');
+  await expect(open({ log: '', 'log-1': '' })).rejects.toThrow(
+    'no server.json (it contains "log-1")',
+  );
 });
 
 it('the check for unexpected files in a data folder ignores files that the process’s stdout or stderr is redirected to', () => {
   const folder = folderWith({ 'notes.txt': '', 'n1.log': 'earlier' });
   const out = openSync(join(folder.path, 'ready.json'), 'w');
   const err = openSync(join(folder.path, 'messages'), 'w');
-  const module = JSON.stringify(new URL('../../../../../src/node/server/disk/foreign-files.ts', import.meta.url));
+  const module = JSON.stringify(
+    new URL('../../../../../src/node/server/disk/foreign-files.ts', import.meta.url),
+  );
   const program = `import(${module}).then((m) => console.log(m.foreignFiles(process.argv[1]).join()))`;
-  spawnSync(process.execPath, ['--import', 'tsx', '-e', program, folder.path], { stdio: ['ignore', out, err] });
+  spawnSync(process.execPath, ['--import', 'tsx', '-e', program, folder.path], {
+    stdio: ['ignore', out, err],
+  });
   for (const fd of [out, err]) closeSync(fd);
   expect(folder.read('ready.json')).toBe('notes.txt\n');
 });

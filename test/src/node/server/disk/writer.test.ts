@@ -44,7 +44,8 @@ function onDisk(disk: { takes: number }): Writer {
 
 async function howMany(writer: Writer, count: number): Promise<number> {
   let atOnce = 0;
-  for (let n = 0; n < count; n++) if ((await write(writer, fd, Buffer.from('some bytes'))).isAtOnce) atOnce += 1;
+  for (let n = 0; n < count; n++)
+    if ((await write(writer, fd, Buffer.from('some bytes'))).isAtOnce) atOnce += 1;
   return atOnce;
 }
 
@@ -64,7 +65,10 @@ it('the disk writer writes a large buffer asynchronously, even on a fast disk', 
   const long = Buffer.alloc(2 ** 20, 'long');
   expect(await write(writer, fd, long, 512)).toEqual({ isAtOnce: false, error: undefined });
   expect(readFileSync(join(scratch, 'file')).subarray(512).equals(long)).toBe(true);
-  expect(await write(writer, fd, Buffer.from('short'), 2)).toEqual({ isAtOnce: true, error: undefined });
+  expect(await write(writer, fd, Buffer.from('short'), 2)).toEqual({
+    isAtOnce: true,
+    error: undefined,
+  });
   expect(readFileSync(join(scratch, 'file'), 'latin1').slice(0, 7)).toBe('soshort');
 });
 

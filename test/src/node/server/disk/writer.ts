@@ -1,4 +1,6 @@
-/** Writes numbers to a disk until the process is killed, and prints each number once it is durable. */
+/**
+ * Writes numbers to a disk until the process is killed, and prints each number once it is durable.
+ */
 import { LogDisk } from '../../../../../src/node/server/disk/log-disk.ts';
 
 const [folder = ''] = process.argv.slice(2);

@@ -14,7 +14,8 @@ type Running = Started<Counters, Add, number>;
 let scratch = '';
 const running: Running[] = [];
 const stopAll = () => Promise.all(running.splice(0).map((one) => one.stop()));
-const add = (one: Running | undefined, n: number) => new Promise((done) => one?.server.enqueue({ key: 'k', n }, done));
+const add = (one: Running | undefined, n: number) =>
+  new Promise((done) => one?.server.enqueue({ key: 'k', n }, done));
 const idOf = (one: Running | undefined) => one?.server.status().clusterId;
 
 useLoopClock();
@@ -63,7 +64,10 @@ it.each([
     const foreign = await start('staging', 'x');
     await expect.poll(() => warned.size === 3 || foreign.server.status().received > 0).toBe(true);
     expect([await add(y, 1), await add(z, 1)]).toMatchObject([{ response: 2 }, { response: 3 }]);
-    expect([foreign.server.status().received, idOf(foreign)]).toEqual([0, hasId ? stagingId : undefined]);
+    expect([foreign.server.status().received, idOf(foreign)]).toEqual([
+      0,
+      hasId ? stagingId : undefined,
+    ]);
     await foreign.stop();
 
     const x = await start('live', 'x');

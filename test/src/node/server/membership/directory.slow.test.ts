@@ -18,16 +18,26 @@ class Server {
 
   constructor(name: string, members: Addresses) {
     [this.name, this.address, this.members] = [name, `${name}:1`, members];
-    this.folder = new IdentityStore({ format: 1, name, store: name, joined: true, agreed: { members: 'a,b,c' }, peers: {} }, () => {});
+    this.folder = new IdentityStore(
+      { format: 1, name, store: name, joined: true, agreed: { members: 'a,b,c' }, peers: {} },
+      () => {},
+    );
     this.directory = this.restart();
   }
 
   restart(edits: Addresses = {}): Directory {
     this.members = { ...this.members, ...edits };
     this.dials = { ...this.members };
-    this.directory = new Directory(this.folder, { [this.name]: this.address, ...this.members }, true);
+    this.directory = new Directory(
+      this.folder,
+      { [this.name]: this.address, ...this.members },
+      true,
+    );
     this.directory.serve(
-      { add: (name, { host, port }) => Object.assign(this.dials, { [name]: `${host}:${port}` }), announce: () => {} },
+      {
+        add: (name, { host, port }) => Object.assign(this.dials, { [name]: `${host}:${port}` }),
+        announce: () => {},
+      },
       { meet: () => {}, fail: (error) => expect.fail(error.message) },
     );
     return this.directory;
@@ -40,7 +50,8 @@ class Server {
   }
 }
 
-const found = () => [new Server('a', FIRST), new Server('b', FIRST), new Server('c', FIRST)] as const;
+const found = () =>
+  [new Server('a', FIRST), new Server('b', FIRST), new Server('c', FIRST)] as const;
 
 function settle(servers: readonly Server[]): void {
   const texts = (): string => servers.map(({ directory }) => directory.text()).join();
@@ -57,7 +68,16 @@ function operate(random: Random, servers: [Server, ...Server[]]): string {
   const target = random.pick(servers);
   const { name } = target;
   const address = `${name}:${1 + random.below(3)}`;
-  const step = random.pick(['changeAddress', 'add again', 'edit', 'edit', 'update', 'omit', 'restart', 'join'] as const);
+  const step = random.pick([
+    'changeAddress',
+    'add again',
+    'edit',
+    'edit',
+    'update',
+    'omit',
+    'restart',
+    'join',
+  ] as const);
   const roll = (edits: Addresses): void => {
     for (const server of servers) {
       server.restart(edits);
@@ -68,15 +88,22 @@ function operate(random: Random, servers: [Server, ...Server[]]): string {
     target.address = address;
     target.restart();
     caller.directory.introduce(name, address, step === 'changeAddress');
-  } else if (step === 'edit' && servers.some(({ members }) => name in members && members[name] !== address)) {
+  } else if (
+    step === 'edit' &&
+    servers.some(({ members }) => name in members && members[name] !== address)
+  ) {
     target.address = address;
     roll({ [name]: address });
   } else if (step === 'update') roll({ [name]: target.address });
   else if (step === 'omit') {
-    caller.members = Object.fromEntries(Object.entries(caller.members).filter(([other]) => other !== name));
+    caller.members = Object.fromEntries(
+      Object.entries(caller.members).filter(([other]) => other !== name),
+    );
     caller.restart();
   } else if (step === 'join' && servers.length < 5) {
-    const current = Object.fromEntries(servers.slice(0, 3).map((server) => [server.name, server.address]));
+    const current = Object.fromEntries(
+      servers.slice(0, 3).map((server) => [server.name, server.address]),
+    );
     const joiner = new Server('abcde'.charAt(servers.length), current);
     servers.push(joiner);
     caller.directory.introduce(joiner.name, joiner.address);
@@ -95,7 +122,9 @@ it('after any sequence of moves, edits, restarts and additions, every member dia
       settle(servers.filter(() => random.chance(0.7)));
       settle(servers);
       const wrong = servers.flatMap((from) =>
-        servers.filter((to) => to !== from && from.dials[to.name] !== to.address).map((to) => `${from.name} dials ${from.dials[to.name]}`),
+        servers
+          .filter((to) => to !== from && from.dials[to.name] !== to.address)
+          .map((to) => `${from.name} dials ${from.dials[to.name]}`),
       );
       expect(wrong, `seed ${SEED}: ${steps.join(', ')}`).toEqual([]);
     }

@@ -34,7 +34,10 @@ class Monitored extends Operated {
     const server = this.server(name);
     const log = [] as ServerEvent[];
     const monitor = new Monitor({
-      status: () => ({ ...server.status(), groups: server.status().groups.map((group) => ({ ...group, ...this.extra })) }),
+      status: () => ({
+        ...server.status(),
+        groups: server.status().groups.map((group) => ({ ...group, ...this.extra })),
+      }),
       control: server.control,
       measureSpace: async () => ({ folder: GIB, log: 0, diskFree, diskTotal: 100 * GIB }),
       whyUnreachable: (peer) => (this.cluster.cut.has(peer) ? 'cut' : undefined),
@@ -60,10 +63,13 @@ describe.each(PROTOCOLS)('the log of servers with %s', (protocol) => {
     const m = new Monitored(protocol);
     const old = m.leader;
     const [next = '', third = ''] = m.followers;
-    for (const name of NAMES) expect(await m.log(name, /leader/)).toMatchObject([{ leader: old, cause: 'timeout' }]);
+    for (const name of NAMES)
+      expect(await m.log(name, /leader/)).toMatchObject([{ leader: old, cause: 'timeout' }]);
     m.server(old).change(0, { type: 'TransferLeadership', j: next }, () => {});
     const lines = await m.log(next, /leader/);
-    expect(lines).toMatchObject([{ event: 'leader', leader: next, cause: 'handover', reason: `${old} handed over to ${next}` }]);
+    expect(lines).toMatchObject([
+      { event: 'leader', leader: next, cause: 'handover', reason: `${old} handed over to ${next}` },
+    ]);
     expect(await m.log(third, /leader/, 0)).toEqual(lines);
     expect(await m.log(old, /leader/, 0)).toMatchObject([{ leader: next, cause: 'handover' }]);
   });
@@ -74,7 +80,9 @@ describe.each(PROTOCOLS)('the log of servers with %s', (protocol) => {
     const [other = ''] = m.followers;
     for (const name of NAMES) await m.log(name, /./, 200);
     m.cluster.cut.add(old);
-    expect(await m.log(old, /leader/, 3000)).toMatchObject([{ event: 'no-leader', cause: 'lost-quorum' }]);
+    expect(await m.log(old, /leader/, 3000)).toMatchObject([
+      { event: 'no-leader', cause: 'lost-quorum' },
+    ]);
     const lines = await m.log(other, /^leader|peer/, 0);
     expect(lines).toMatchObject([
       { event: 'peer-down', peer: old },
@@ -134,7 +142,10 @@ it('a server logs a single "limit-near" event while its use of a resource hovers
 
   const snapshot = { index: 0, bytes: 0, isChunked: true, isLoading: false, withheldFrom: [] };
   for (const [extra, line] of [
-    [{ snapshot: { ...snapshot, receiving: { from: 'n2', bytes: 1, total: 2 } } }, 'snapshot-receiving'],
+    [
+      { snapshot: { ...snapshot, receiving: { from: 'n2', bytes: 1, total: 2 } } },
+      'snapshot-receiving',
+    ],
     [{ snapshot: { ...snapshot, withheldFrom: ['n2'] } }, 'snapshot-withheld'],
   ] as const) {
     m.extra = extra;
@@ -149,7 +160,8 @@ it.each(['is over at once', 'waits'])(
     const { cluster, leader, followers } = m;
     const [name = '', other = ''] = followers;
     const copy = new Map(cluster.disks.get(name));
-    const events = async (): Promise<readonly string[]> => (await m.log(name, /rollback/)).map(({ event }) => event);
+    const events = async (): Promise<readonly string[]> =>
+      (await m.log(name, /rollback/)).map(({ event }) => event);
     const restart = (): void => {
       m.monitors.get(name)?.close();
       cluster.crash(name);
@@ -171,15 +183,30 @@ it.each(['is over at once', 'waits'])(
 
 it('the lag in seconds that is reported for a member does not grow while the member stays exactly 100 entries behind', () => {
   const meter = new LagMeter();
-  const lags = Array.from({ length: 1000 }, (_, n) => meter.measure(n, new Map([['n2', Math.max(0, n - 100)]]), 200 * n)[0]);
+  const lags = Array.from(
+    { length: 1000 },
+    (_, n) => meter.measure(n, new Map([['n2', Math.max(0, n - 100)]]), 200 * n)[0],
+  );
   for (const lag of lags.slice(100)) expect(lag).toMatchObject({ entries: 100, seconds: 19.8 });
 });
 
 it('a logged event takes exactly one line, whatever characters its fields contain', () => {
   const text = 'a"b\\\n{"event":"leader"}\r\u2028\u0085\u001b[2J';
   const lines: string[] = [];
-  eventLog(text, (line) => lines.push(line))({ level: 'warn', event: 'peer-down', peer: text, reason: text });
+  eventLog(text, (line) => lines.push(line))({
+    level: 'warn',
+    event: 'peer-down',
+    peer: text,
+    reason: text,
+  });
   expect(lines).toEqual([expect.stringMatching(/^[ -~]+$/)]);
   const time = '1970-01-01T00:00:00.000Z';
-  expect(JSON.parse(lines.join(''))).toEqual({ time, level: 'warn', server: text, event: 'peer-down', peer: text, reason: text });
+  expect(JSON.parse(lines.join(''))).toEqual({
+    time,
+    level: 'warn',
+    server: text,
+    event: 'peer-down',
+    peer: text,
+    reason: text,
+  });
 });

@@ -6,10 +6,15 @@ import { Operated } from '../operated.ts';
 
 async function verdictAt(operated: Operated, name: string): Promise<Verdict> {
   const server = operated.server(name);
-  return (await operated.settle(checkVoters(server.control, server.status(), ({ from }) => ({ key: from, n: 0 }))))[0];
+  return (
+    await operated.settle(
+      checkVoters(server.control, server.status(), ({ from }) => ({ key: from, n: 0 })),
+    )
+  )[0];
 }
 
-const reasonsAt = async (operated: Operated, name: string): Promise<readonly string[]> => (await verdictAt(operated, name)).reasons;
+const reasonsAt = async (operated: Operated, name: string): Promise<readonly string[]> =>
+  (await verdictAt(operated, name)).reasons;
 
 describe.each(PROTOCOLS)('the readiness of voters with %s', (protocol) => {
   it('a healthy server reports "not ready" while another voter is shutting down or has crashed', async () => {
@@ -24,7 +29,9 @@ describe.each(PROTOCOLS)('the readiness of voters with %s', (protocol) => {
     operated.cluster.crash(other);
     expect(await reasonsAt(operated, asked)).toEqual([`${other} does not answer`]);
     operated.cluster.boot(other);
-    expect(await reasonsAt(operated, other)).toEqual([expect.stringMatching(/^this server waits for n\d, n\d, because it has just/)]);
+    expect(await reasonsAt(operated, other)).toEqual([
+      expect.stringMatching(/^this server waits for n\d, n\d, because it has just/),
+    ]);
     operated.cluster.run(500);
     expect(await reasonsAt(operated, asked)).toEqual([]);
   });
@@ -34,13 +41,16 @@ describe.each(PROTOCOLS)('the readiness of voters with %s', (protocol) => {
     const slow = ['n1', 'n2', 'n3'].find((name) => name !== operated.cluster.leader(1)) ?? '';
     const server = operated.server(slow);
     const receive = server.receive.bind(server);
-    const hasCommand = (envelope: Envelope): boolean => envelope.group === 1 && JSON.stringify(envelope).includes('withheld-key');
+    const hasCommand = (envelope: Envelope): boolean =>
+      envelope.group === 1 && JSON.stringify(envelope).includes('withheld-key');
     server.receive = (from, envelopes) =>
       receive(
         from,
         envelopes.filter((envelope) => !hasCommand(envelope)),
       );
-    operated.server(operated.cluster.leader(1) ?? '').submit({ key: 'withheld-key', n: 1 }, () => {});
+    operated
+      .server(operated.cluster.leader(1) ?? '')
+      .submit({ key: 'withheld-key', n: 1 }, () => {});
     operated.cluster.run(100);
     expect(await reasonsAt(operated, slow)).toEqual([
       expect.stringMatching(`^${slow} has applied only \\d+ of \\d+ entries \\(group 1\\)$`),

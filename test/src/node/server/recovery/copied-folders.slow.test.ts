@@ -16,8 +16,21 @@ it('if two of three servers restart from old copies of their data folders, they 
   const running = new Map<string, ChildProcess>();
   let log = '';
   const start = (name: string): void => {
-    const options = ['--name', name, '--peers', peers, '--data', join(folder, name), '--http-port', portOf(name), '--groups', '2'];
-    const child = spawn(process.execPath, [...LOCKSTEP, 'node', ...options], { stdio: ['ignore', 'ignore', 'pipe'] });
+    const options = [
+      '--name',
+      name,
+      '--peers',
+      peers,
+      '--data',
+      join(folder, name),
+      '--http-port',
+      portOf(name),
+      '--groups',
+      '2',
+    ];
+    const child = spawn(process.execPath, [...LOCKSTEP, 'node', ...options], {
+      stdio: ['ignore', 'ignore', 'pipe'],
+    });
     child.stderr.on('data', (text) => {
       log += text;
     });
@@ -31,11 +44,18 @@ it('if two of three servers restart from old copies of their data folders, they 
     await Promise.all(NAMES.map(kill));
     rmSync(folder, { recursive: true, force: true });
   });
-  const ask = (name: string, path: string, init?: RequestInit): Promise<Response> => fetch(`http://127.0.0.1:${portOf(name)}${path}`, init);
-  const get = async (name: string, path: string): Promise<unknown> => (await ask(name, path)).json();
+  const ask = (name: string, path: string, init?: RequestInit): Promise<Response> =>
+    fetch(`http://127.0.0.1:${portOf(name)}${path}`, init);
+  const get = async (name: string, path: string): Promise<unknown> =>
+    (await ask(name, path)).json();
   const put = async (value: string): Promise<void> => {
-    const init = { method: 'PUT', headers: { 'content-type': 'application/json' }, body: JSON.stringify({ value }) };
-    for (const key of ['0', 'z']) await expect.poll(async () => (await ask('n3', `/kv/${key}`, init)).ok).toBe(true);
+    const init = {
+      method: 'PUT',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ value }),
+    };
+    for (const key of ['0', 'z'])
+      await expect.poll(async () => (await ask('n3', `/kv/${key}`, init)).ok).toBe(true);
   };
   const victims = ['n1', 'n2'];
 
@@ -44,7 +64,10 @@ it('if two of three servers restart from old copies of their data folders, they 
   for (const name of victims) {
     // A paused server's folder does not change while it is copied.
     running.get(name)?.kill('SIGSTOP');
-    cpSync(join(folder, name), join(folder, `${name}.copy`), { recursive: true, filter: (path) => !path.endsWith('/lock') });
+    cpSync(join(folder, name), join(folder, `${name}.copy`), {
+      recursive: true,
+      filter: (path) => !path.endsWith('/lock'),
+    });
     running.get(name)?.kill('SIGCONT');
   }
   await put('new');
@@ -63,6 +86,7 @@ it('if two of three servers restart from old copies of their data folders, they 
   start('n2');
 
   await expect.poll(() => log).toContain('"event":"rollback-recovered"');
-  for (const key of ['0', 'z']) await expect.poll(() => get('n1', `/kv/${key}`)).toEqual({ value: 'newer' });
+  for (const key of ['0', 'z'])
+    await expect.poll(() => get('n1', `/kv/${key}`)).toEqual({ value: 'newer' });
   expect([...running.values()].map(({ exitCode }) => exitCode)).toEqual([null, null, null]);
 });

@@ -1,4 +1,7 @@
-/** Pull-based Raft changes its voters without a log entry, so a folder can have the newest log and outdated voters. */
+/**
+ * Pull-based Raft changes its voters without a log entry, so a folder can have the newest log and
+ * outdated voters.
+ */
 import { describe, expect, it } from 'vitest';
 import { pullRaft } from '../../../../../src/replica/protocols/pull-raft.ts';
 import { ask, NAMES, type TestCluster, threeServers, total } from '../../cluster.ts';
@@ -12,7 +15,9 @@ function withOldFolder(): TestCluster {
   const copy = new Map(cluster.disks.get('n1'));
   for (const j of ['n2', 'n3']) {
     for (const type of ['AddLearner', 'AddServer'] as const) {
-      cluster.servers.get('n1')?.change(0, { type, j }, (refusal) => expect(refusal).toBeUndefined());
+      cluster.servers
+        .get('n1')
+        ?.change(0, { type, j }, (refusal) => expect(refusal).toBeUndefined());
       cluster.run(ELECTION);
     }
   }
@@ -21,7 +26,10 @@ function withOldFolder(): TestCluster {
   return cluster;
 }
 
-/** Cuts n1 off, writes on both sides, and expects every server to have each acknowledged write afterwards. */
+/**
+ * Cuts n1 off, writes on both sides, and expects every server to have each acknowledged write
+ * afterwards.
+ */
 function expectNoLostWrite(cluster: TestCluster): void {
   cluster.cut.add('n1');
   const writes = [ask(cluster, 'n1', { key: 'a', n: 1 }), ask(cluster, 'n2', { key: 'a', n: 10 })];
@@ -29,37 +37,50 @@ function expectNoLostWrite(cluster: TestCluster): void {
   expect(writes.map(({ result }) => result?.type)).toEqual(['timeout', 'done']);
   cluster.cut.clear();
   expect(NAMES.map((name) => total(cluster, name))).toEqual([10, 10, 10]);
-  expect([cluster.servers.get('n1')?.status().groups[0]?.recovery, cluster.failed]).toEqual([undefined, []]);
+  expect([cluster.servers.get('n1')?.status().groups[0]?.recovery, cluster.failed]).toEqual([
+    undefined,
+    [],
+  ]);
 }
 
-describe.each(['this release', '0.2.0'])('a former only voter, restored from a backup, whose peers greet it like %s', (release) => {
-  function boot(cluster: TestCluster, isLost: (envelope: string) => boolean = () => false): void {
-    cluster.boot('n1');
-    const server = cluster.servers.get('n1') ?? expect.fail('n1 has not started');
-    const receive = server.receive.bind(server);
-    server.receive = (from, envelopes) => {
-      const texts = envelopes.map((one) => JSON.stringify(one, (key, x) => (key === 'configId' && release === '0.2.0' ? undefined : x)));
-      for (const text of texts) if (!isLost(text)) receive(from, [JSON.parse(text)]);
-    };
-  }
+describe.each(['this release', '0.2.0'])(
+  'a former only voter, restored from a backup, whose peers greet it like %s',
+  (release) => {
+    function boot(cluster: TestCluster, isLost: (envelope: string) => boolean = () => false): void {
+      cluster.boot('n1');
+      const server = cluster.servers.get('n1') ?? expect.fail('n1 has not started');
+      const receive = server.receive.bind(server);
+      server.receive = (from, envelopes) => {
+        const texts = envelopes.map((one) =>
+          JSON.stringify(one, (key, x) =>
+            key === 'configId' && release === '0.2.0' ? undefined : x,
+          ),
+        );
+        for (const text of texts) if (!isLost(text)) receive(from, [JSON.parse(text)]);
+      };
+    }
 
-  it('a restored server with the newest log and outdated voters acknowledges no write alone', () => {
-    const cluster = withOldFolder();
-    boot(cluster);
-    cluster.run(ELECTION / 10);
-    expectNoLostWrite(cluster);
-  });
+    it('a restored server with the newest log and outdated voters acknowledges no write alone', () => {
+      const cluster = withOldFolder();
+      boot(cluster);
+      cluster.run(ELECTION / 10);
+      expectNoLostWrite(cluster);
+    });
 
-  it("a restored server that has fetched the primary's log but not its voters acknowledges no write alone", () => {
-    const cluster = withOldFolder();
-    cluster.run(4 * ELECTION);
-    let isLossy = true;
-    boot(cluster, (envelope) => isLossy && envelope.includes('ConfigRequest'));
-    cluster.run(ELECTION);
-    expect(cluster.servers.get('n1')?.status().groups[0]).toMatchObject({ commit: 2, voters: ['n1'] });
-    cluster.cut.add('n1');
-    cluster.run(1);
-    isLossy = false;
-    expectNoLostWrite(cluster);
-  });
-});
+    it("a restored server that has fetched the primary's log but not its voters acknowledges no write alone", () => {
+      const cluster = withOldFolder();
+      cluster.run(4 * ELECTION);
+      let isLossy = true;
+      boot(cluster, (envelope) => isLossy && envelope.includes('ConfigRequest'));
+      cluster.run(ELECTION);
+      expect(cluster.servers.get('n1')?.status().groups[0]).toMatchObject({
+        commit: 2,
+        voters: ['n1'],
+      });
+      cluster.cut.add('n1');
+      cluster.run(1);
+      isLossy = false;
+      expectNoLostWrite(cluster);
+    });
+  },
+);

@@ -1,7 +1,14 @@
-/** Replaces the leader's folder during a change of voters, when only one other server has the last write. */
+/**
+ * Replaces the leader's folder during a change of voters, when only one other server has the last
+ * write.
+ */
 import { describe, expect, it } from 'vitest';
 import type { ClusterChange } from '../../../../../src/replica/loop.ts';
-import { PROTOCOLS, type ProtocolName, withProtocol } from '../../../../../src/replica/protocols/index.ts';
+import {
+  PROTOCOLS,
+  type ProtocolName,
+  withProtocol,
+} from '../../../../../src/replica/protocols/index.ts';
 import { ask, NAMES, type TestCluster, threeServers, total } from '../../cluster.ts';
 
 const ELECTION = 300;
@@ -15,7 +22,9 @@ class Scene {
   readonly behind: string;
 
   constructor(protocol: ProtocolName) {
-    this.cluster = withProtocol(protocol, (runnable) => threeServers(runnable, { election: ELECTION, pipeline: 4 }));
+    this.cluster = withProtocol(protocol, (runnable) =>
+      threeServers(runnable, { election: ELECTION, pipeline: 4 }),
+    );
     this.cluster.run(4 * ELECTION);
     this.leader = this.cluster.leader() ?? '';
     [this.holder = '', this.behind = ''] = NAMES.filter((name) => name !== this.leader);
@@ -29,7 +38,9 @@ class Scene {
 
   change(change: ClusterChange, milliseconds: number = ELECTION / 3): void {
     const refusals: unknown[] = [];
-    this.cluster.servers.get(this.leader)?.change(0, { ...change, force: true }, (refusal) => refusals.push(refusal));
+    this.cluster.servers
+      .get(this.leader)
+      ?.change(0, { ...change, force: true }, (refusal) => refusals.push(refusal));
     this.cluster.run(milliseconds);
     expect(refusals).toEqual([undefined]);
   }
@@ -47,7 +58,10 @@ class Scene {
     };
   }
 
-  /** Gives the other two servers time to elect a leader without the holder, and then checks the sum of all writes. */
+  /**
+   * Gives the other two servers time to elect a leader without the holder, and then checks the sum
+   * of all writes.
+   */
   expectTotal(sum: number): void {
     const { cluster } = this;
     cluster.cut.add(this.holder);
@@ -61,26 +75,32 @@ class Scene {
 }
 
 describe.each(['raft', 'pull-raft'] as const)('with %s', (protocol) => {
-  it.each(['has', 'has not'])('a write survives if the other voter missed a promotion, and %s heard of writes since the copy', (heard) => {
-    const scene = new Scene(protocol);
-    const { cluster, leader, holder, behind } = scene;
-    scene.change({ type: 'RemoveServer', j: holder });
-    scene.change({ type: 'AddLearner', j: holder }, 2 * ELECTION);
-    if (heard === 'has not') scene.write();
-    const restore = scene.copy();
-    if (heard === 'has') scene.write();
-    cluster.cut.add(behind);
-    scene.change({ type: 'AddServer', j: holder });
-    scene.write();
-    restore();
-    cluster.cut.add(holder);
-    cluster.run(ELECTION / 2);
-    const state = heard === 'has' ? 'waiting' : 'checking';
-    expect(cluster.servers.get(leader)?.status().groups[0]?.recovery).toMatchObject({ state, waitingFor: [holder] });
-    if (state === 'checking') cluster.cut.clear();
-    cluster.run(ELECTION / 2);
-    scene.expectTotal(2);
-  });
+  it.each(['has', 'has not'])(
+    'a write survives if the other voter missed a promotion, and %s heard of writes since the copy',
+    (heard) => {
+      const scene = new Scene(protocol);
+      const { cluster, leader, holder, behind } = scene;
+      scene.change({ type: 'RemoveServer', j: holder });
+      scene.change({ type: 'AddLearner', j: holder }, 2 * ELECTION);
+      if (heard === 'has not') scene.write();
+      const restore = scene.copy();
+      if (heard === 'has') scene.write();
+      cluster.cut.add(behind);
+      scene.change({ type: 'AddServer', j: holder });
+      scene.write();
+      restore();
+      cluster.cut.add(holder);
+      cluster.run(ELECTION / 2);
+      const state = heard === 'has' ? 'waiting' : 'checking';
+      expect(cluster.servers.get(leader)?.status().groups[0]?.recovery).toMatchObject({
+        state,
+        waitingFor: [holder],
+      });
+      if (state === 'checking') cluster.cut.clear();
+      cluster.run(ELECTION / 2);
+      scene.expectTotal(2);
+    },
+  );
 
   it('a leader acknowledges no write with the help of a learner whose promotion no other server has', () => {
     const scene = new Scene(protocol);
@@ -99,22 +119,25 @@ describe.each(['raft', 'pull-raft'] as const)('with %s', (protocol) => {
   });
 });
 
-it.each(PROTOCOLS)('with %s, a write survives if its holder is removed while the remaining follower lags', (protocol) => {
-  const scene = new Scene(protocol);
-  const { cluster, leader, holder, behind } = scene;
-  const restore = scene.copy();
-  scene.write();
-  cluster.cut.add(behind);
-  scene.write();
-  // The follower hears of the change, but cannot ask for the write.
-  cluster.cut.clear();
-  cluster.delays.set(`${behind} ${leader}`, NEVER).set(`${behind} ${holder}`, NEVER);
-  scene.change({ type: 'RemoveServer', j: holder });
-  restore();
-  cluster.delays.set(`${holder} ${behind}`, NEVER);
-  cluster.run(ELECTION / 3);
-  scene.expectTotal(2);
-});
+it.each(PROTOCOLS)(
+  'with %s, a write survives if its holder is removed while the remaining follower lags',
+  (protocol) => {
+    const scene = new Scene(protocol);
+    const { cluster, leader, holder, behind } = scene;
+    const restore = scene.copy();
+    scene.write();
+    cluster.cut.add(behind);
+    scene.write();
+    // The follower hears of the change, but cannot ask for the write.
+    cluster.cut.clear();
+    cluster.delays.set(`${behind} ${leader}`, NEVER).set(`${behind} ${holder}`, NEVER);
+    scene.change({ type: 'RemoveServer', j: holder });
+    restore();
+    cluster.delays.set(`${holder} ${behind}`, NEVER);
+    cluster.run(ELECTION / 3);
+    scene.expectTotal(2);
+  },
+);
 
 it('pull-based Raft removes the faster follower under steady writes, and answers all of them', () => {
   const scene = new Scene('pull-raft');
@@ -126,7 +149,10 @@ it('pull-based Raft removes the faster follower under steady writes, and answers
     return ask(cluster, leader, { key: 'a', n: 1 });
   });
   const { voters, outgoing } = cluster.servers.get(leader)?.status().groups[0] ?? {};
-  expect({ voters, outgoing }).toEqual({ voters: [leader, behind].toSorted(), outgoing: undefined });
+  expect({ voters, outgoing }).toEqual({
+    voters: [leader, behind].toSorted(),
+    outgoing: undefined,
+  });
   cluster.run(ELECTION);
   expect(asked.filter(({ result }) => result?.type !== 'done')).toEqual([]);
 });
@@ -174,8 +200,10 @@ it('with multi-paxos, a restored server does not lead alone after it receives a 
   scene.change({ type: 'AddServer', j: holder }, ELECTION);
   scene.write();
   restore();
-  // The restored server learns the new term, but its vote is lost. The pause then lets it run for election first.
-  const termOf = (name: string): number | undefined => cluster.servers.get(name)?.status().groups[0]?.term;
+  // The restored server learns the new term, but its vote is lost. The pause then lets it run for
+  // election first.
+  const termOf = (name: string): number | undefined =>
+    cluster.servers.get(name)?.status().groups[0]?.term;
   for (let n = 0; n < 10 * ELECTION && termOf(leader) !== termOf(holder); n++) cluster.run(1);
   cluster.cut.add(holder);
   cluster.run(ELECTION / 2);

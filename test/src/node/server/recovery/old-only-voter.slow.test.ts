@@ -1,18 +1,26 @@
 import { describe, expect, it } from 'vitest';
-import { PROTOCOLS, type ProtocolName, withProtocol } from '../../../../../src/replica/protocols/index.ts';
+import {
+  PROTOCOLS,
+  type ProtocolName,
+  withProtocol,
+} from '../../../../../src/replica/protocols/index.ts';
 import { ask, type TestCluster, threeServers, total } from '../../cluster.ts';
 
 const ELECTION = 300;
 
 /** Starts n1 from a copy in which it is the only voter, and cuts it off once it catches up. */
 function cutOffDuringRecovery(protocol: ProtocolName, knowsLeader: boolean): TestCluster {
-  const cluster = withProtocol(protocol, (runnable) => threeServers(runnable, { members: ['n1'], election: ELECTION }));
+  const cluster = withProtocol(protocol, (runnable) =>
+    threeServers(runnable, { members: ['n1'], election: ELECTION }),
+  );
   const status = () => cluster.servers.get('n1')?.status().groups[0];
   cluster.run(2 * ELECTION);
   const copy = new Map(cluster.disks.get('n1'));
   for (const j of ['n2', 'n3']) {
     for (const type of ['AddLearner', 'AddServer'] as const) {
-      cluster.servers.get('n1')?.change(0, { type, j }, (refusal) => expect(refusal).toBeUndefined());
+      cluster.servers
+        .get('n1')
+        ?.change(0, { type, j }, (refusal) => expect(refusal).toBeUndefined());
       cluster.run(ELECTION);
     }
   }
@@ -23,7 +31,8 @@ function cutOffDuringRecovery(protocol: ProtocolName, knowsLeader: boolean): Tes
 
   cluster.disks.set('n1', copy);
   cluster.boot('n1');
-  const isDue = (): boolean => status()?.recovery?.state === 'catching-up' && (!knowsLeader || status()?.leader !== undefined);
+  const isDue = (): boolean =>
+    status()?.recovery?.state === 'catching-up' && (!knowsLeader || status()?.leader !== undefined);
   for (let passed = 0; passed < ELECTION && !isDue(); passed++) cluster.run(1);
   expect(isDue()).toBe(true);
   cluster.cut.add('n1');
@@ -50,7 +59,9 @@ describe.each(PROTOCOLS)('a server of %s whose old folder makes it the only vote
       'pull-raft': { type: 'StepUpRequest', term, from: leader },
       'multi-paxos': { type: 'HandOver', bal: term, from: leader },
     }[protocol];
-    cluster.servers.get('n1')?.receive(leader, [{ kind: 'protocol', group: 0, m: { ...handover, to: 'n1' } }]);
+    cluster.servers
+      .get('n1')
+      ?.receive(leader, [{ kind: 'protocol', group: 0, m: { ...handover, to: 'n1' } }]);
     expectNoSecondLeader(cluster);
   });
 });

@@ -1,4 +1,7 @@
-/** Tests the election limits of a server with an old folder, while the servers disagree on the voters. */
+/**
+ * Tests the election limits of a server with an old folder, while the servers disagree on the
+ * voters.
+ */
 import { expect, it } from 'vitest';
 import { type Answer, recoveryOf } from '../../../../../src/node/server/recovery/recovery.ts';
 import { type Limits, NO_LIMITS } from '../../../../../src/replica/limits.ts';
@@ -6,31 +9,62 @@ import { Loop } from '../../../../../src/replica/loop.ts';
 import { multiPaxos } from '../../../../../src/replica/protocols/multi-paxos.ts';
 import { openReplica } from '../../../../../src/replica/replica.ts';
 
-function standing(server: string, term: number, index: number, voters: Answer['voters'], isOld = false): Answer {
+function standing(
+  server: string,
+  term: number,
+  index: number,
+  voters: Answer['voters'],
+  isOld = false,
+): Answer {
   return { server, term, firstTerm: term, rank: [1, index], firstRank: [1, index], voters, isOld };
 }
 
 function limitsOf(own: Answer, ...answers: readonly Answer[]): Limits {
-  return recoveryOf({ self: own.server, own, answers, commit: 0, floor: 0, witness: 'b', gone: [], acceptQuorum: undefined }).limits;
+  return recoveryOf({
+    self: own.server,
+    own,
+    answers,
+    commit: 0,
+    floor: 0,
+    witness: 'b',
+    gone: [],
+    acceptQuorum: undefined,
+  }).limits;
 }
 
 it('a server restored from a backup may vote for the peer with the newest log, even if the backup does not list that peer as a voter', () => {
   const outdated = [['a', 'c']];
-  const limits = limitsOf(standing('a', 1, 5, outdated, true), standing('b', 1, 9, [['a', 'b']]), standing('c', 1, 4, outdated, true));
+  const limits = limitsOf(
+    standing('a', 1, 5, outdated, true),
+    standing('b', 1, 9, [['a', 'b']]),
+    standing('c', 1, 4, outdated, true),
+  );
   expect(limits).toMatchObject({ mayWin: false, candidates: ['b'] });
 });
 
 it('a server restored from a backup may vote for an up-to-date server that is being removed from the cluster', () => {
   const all = ['a', 'b', 'c'];
   const rest = ['a', 'c'];
-  const old = (server: string, index: number): Answer => ({ ...standing(server, 1, index, [rest, all], true), electorates: [all] });
-  expect(limitsOf(old('a', 4), standing('b', 1, 9, [rest, all]), old('c', 5))).toMatchObject({ mayWin: false, candidates: ['b'] });
+  const old = (server: string, index: number): Answer => ({
+    ...standing(server, 1, index, [rest, all], true),
+    electorates: [all],
+  });
+  expect(limitsOf(old('a', 4), standing('b', 1, 9, [rest, all]), old('c', 5))).toMatchObject({
+    mayWin: false,
+    candidates: ['b'],
+  });
 });
 
 it('a server may not start an election while it recovers from an outdated backup that lists it as the only voter', () => {
   const leader = standing('b', 3, 9, [['b']]);
-  expect(limitsOf(standing('a', 7, 5, [['b'], ['a', 'b']], true), leader)).toMatchObject({ mayWin: false, mayCampaign: true });
-  expect(limitsOf(standing('a', 7, 5, [['a', 'b'], ['a']], true), leader)).toMatchObject({ mayWin: false, mayCampaign: false });
+  expect(limitsOf(standing('a', 7, 5, [['b'], ['a', 'b']], true), leader)).toMatchObject({
+    mayWin: false,
+    mayCampaign: true,
+  });
+  expect(limitsOf(standing('a', 7, 5, [['a', 'b'], ['a']], true), leader)).toMatchObject({
+    mayWin: false,
+    mayCampaign: false,
+  });
 });
 
 it('a server that is recovering from data loss grants pre-votes only to the members that it is allowed to vote for', () => {
@@ -46,15 +80,26 @@ it('a server that is recovering from data loss grants pre-votes only to the memb
     records: [],
     tracer: undefined,
   });
-  const loop = new Loop(replica, { self: 'a', heartbeat: 10, election: 100 }, { now: () => 0, random: () => 0 });
+  const loop = new Loop(
+    replica,
+    { self: 'a', heartbeat: 10, election: 100 },
+    { now: () => 0, random: () => 0 },
+  );
   loop.limit({ ...NO_LIMITS, candidates: ['c', 'removed'] });
-  for (const from of ['b', 'c', 'removed']) loop.receive(from, { kind: 'protocol', m: { type: 'Poll', id: 1, term: 5, commit: 0 } });
-  expect(loop.ready().sendAfterWrite).toMatchObject([{ to: 'c', body: { m: { type: 'Support' } } }]);
+  for (const from of ['b', 'c', 'removed'])
+    loop.receive(from, { kind: 'protocol', m: { type: 'Poll', id: 1, term: 5, commit: 0 } });
+  expect(loop.ready().sendAfterWrite).toMatchObject([
+    { to: 'c', body: { m: { type: 'Support' } } },
+  ]);
 });
 
 it('in a joint configuration, a restored server supports no candidate that is behind an intact outgoing voter', () => {
   const joint = [['a'], ['a', 'b', 'c']];
-  const limits = limitsOf(standing('a', 1, 5, joint, true), standing('b', 1, 9, joint), standing('c', 1, 5, joint));
+  const limits = limitsOf(
+    standing('a', 1, 5, joint, true),
+    standing('b', 1, 9, joint),
+    standing('c', 1, 5, joint),
+  );
   expect(limits).toMatchObject({ mayWin: false, candidates: ['b'] });
 });
 
@@ -62,7 +107,8 @@ it('while MultiPaxos shrinks five voters to two, a restored server promises a ba
   const both = [[...'ab'], [...'abcde']];
   const own = { ...standing('a', 1, 0, both, true), promised: [] };
   const others = [...'cde'].map((name) => standing(name, 7, 9, both));
-  const expected = (promised?: readonly string[]) => limitsOf(own, { ...standing('b', 7, 5, both), promised }, ...others).expected;
+  const expected = (promised?: readonly string[]) =>
+    limitsOf(own, { ...standing('b', 7, 5, both), promised }, ...others).expected;
   const request = { from: 'b', election: 7, isGrant: false };
   expect(expected([...'bcde'])).toContainEqual(request);
   expect(expected([...'bcd'])).not.toContainEqual(request);
@@ -72,13 +118,27 @@ it('while MultiPaxos shrinks five voters to two, a restored server promises a ba
 it('a recovering server that becomes the only voter through a snapshot ignores a timeout until its limits are renewed', () => {
   const servers = ['a', 'b'];
   const config = () => multiPaxos.config(servers, (machine) => machine, servers);
-  const parts = { self: 'a', group: 0, servers, acceptsUnlisted: false, records: [], tracer: undefined };
+  const parts = {
+    self: 'a',
+    group: 0,
+    servers,
+    acceptsUnlisted: false,
+    records: [],
+    tracer: undefined,
+  };
   let now = 0;
   const clock = { now: () => now, random: () => 0 };
-  const loop = new Loop(openReplica({ ...parts, runnable: multiPaxos, config }), { self: 'a', heartbeat: 10, election: 100 }, clock);
+  const loop = new Loop(
+    openReplica({ ...parts, runnable: multiPaxos, config }),
+    { self: 'a', heartbeat: 10, election: 100 },
+    clock,
+  );
   loop.limit({ ...NO_LIMITS, candidates: ['b'] });
   const members = { voters: ['a'], learners: ['b'] };
-  loop.receive('b', { kind: 'protocol', m: { type: 'Snapshot', to: 'a', from: 'b', slot: 40, machine: [], members } });
+  loop.receive('b', {
+    kind: 'protocol',
+    m: { type: 'Snapshot', to: 'a', from: 'b', slot: 40, machine: [], members },
+  });
   now = 200;
   loop.tick(false, now);
   loop.takeEvents();
@@ -88,8 +148,23 @@ it('a recovering server that becomes the only voter through a snapshot ignores a
 it('a recovering server names the learner that blocks elections by being alone in knowing of its promotion', () => {
   const old = [[...'ab']];
   const joint = [[...'abc'], [...'ab']];
-  const promoting = (server: string): Answer => ({ ...standing(server, 1, 9, joint), electorates: old });
-  const survey = { self: 'a', own: standing('a', 1, 4, old, true), commit: 0, floor: 0, witness: 'b', gone: [], acceptQuorum: undefined };
-  expect(recoveryOf({ ...survey, answers: [standing('b', 1, 8, old), promoting('c')] })).toMatchObject({ blockedBy: 'c' });
-  expect(recoveryOf({ ...survey, answers: [promoting('b'), promoting('c')] })).toMatchObject({ blockedBy: undefined });
+  const promoting = (server: string): Answer => ({
+    ...standing(server, 1, 9, joint),
+    electorates: old,
+  });
+  const survey = {
+    self: 'a',
+    own: standing('a', 1, 4, old, true),
+    commit: 0,
+    floor: 0,
+    witness: 'b',
+    gone: [],
+    acceptQuorum: undefined,
+  };
+  expect(
+    recoveryOf({ ...survey, answers: [standing('b', 1, 8, old), promoting('c')] }),
+  ).toMatchObject({ blockedBy: 'c' });
+  expect(recoveryOf({ ...survey, answers: [promoting('b'), promoting('c')] })).toMatchObject({
+    blockedBy: undefined,
+  });
 });

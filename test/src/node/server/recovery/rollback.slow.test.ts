@@ -2,7 +2,11 @@ import { describe, expect, it } from 'vitest';
 import type { Settings } from '../../../../../src/node/server/contract/server.ts';
 import { examine, MAX_RUNS, type Run } from '../../../../../src/node/server/recovery/history.ts';
 import { DivergedError } from '../../../../../src/replica/diverged.ts';
-import { PROTOCOLS, type ProtocolName, withProtocol } from '../../../../../src/replica/protocols/index.ts';
+import {
+  PROTOCOLS,
+  type ProtocolName,
+  withProtocol,
+} from '../../../../../src/replica/protocols/index.ts';
 import { ask, NAMES, type TestCluster, threeServers, total } from '../../cluster.ts';
 
 /** One key of each group. */
@@ -11,7 +15,9 @@ const ELECTION = 300;
 
 type Copies = ReadonlyMap<string, NonNullable<ReturnType<TestCluster['disks']['get']>>>;
 
-/** Three servers with two groups. `copies` were taken after the first of three writes to each key. */
+/**
+ * Three servers with two groups. `copies` were taken after the first of three writes to each key.
+ */
 class Scene {
   readonly cluster: TestCluster;
   readonly copies: Copies;
@@ -60,16 +66,21 @@ class Scene {
     return this.cluster.servers.get(name)?.status().groups[0]?.recovery;
   }
 
-  /** Checks that these servers recover, and that each of them then has this total in its own state. */
+  /**
+   * Checks that these servers recover, and that each of them then has this total in its own state.
+   */
   expectTotal(sum: number, names: readonly string[] = NAMES): void {
     const { cluster } = this;
     cluster.run(10 * ELECTION);
     const asked = KEYS.map((key) => ask(cluster, names[0] ?? '', { key, n: 0 }));
     cluster.run(ELECTION);
-    expect(asked.map(({ result }) => result)).toEqual(KEYS.map(() => ({ type: 'done', response: sum })));
+    expect(asked.map(({ result }) => result)).toEqual(
+      KEYS.map(() => ({ type: 'done', response: sum })),
+    );
     for (const name of names) {
       const values: unknown[] = [];
-      for (const group of KEYS.keys()) cluster.servers.get(name)?.watch(group, (value) => values.push(value))();
+      for (const group of KEYS.keys())
+        cluster.servers.get(name)?.watch(group, (value) => values.push(value))();
       expect(values).toEqual([{ a: sum }, { z: sum }]);
       expect(this.recoveryOf(name)).toBeUndefined();
     }
@@ -108,10 +119,18 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
     scene.write(leader);
     scene.cluster.cut.clear();
     scene.cluster.crash(leader);
-    for (const start of [() => scene.restore([second]), () => scene.restart(second), () => scene.restore([second])]) {
+    for (const start of [
+      () => scene.restore([second]),
+      () => scene.restart(second),
+      () => scene.restore([second]),
+    ]) {
       start();
       scene.cluster.run(6 * ELECTION);
-      expect(scene.recoveryOf(second)).toEqual({ state: 'waiting', waitingFor: [leader], noticedBy: third });
+      expect(scene.recoveryOf(second)).toEqual({
+        state: 'waiting',
+        waitingFor: [leader],
+        noticedBy: third,
+      });
       expect(scene.cluster.leader()).toBeUndefined();
     }
     scene.cluster.boot(leader);
@@ -124,7 +143,15 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
     scene.write('n1');
     const newest = scene.copy();
     scene.write('n1');
-    scene.restore(NAMES, new Map([scene.copies, middle, newest].map((copies, n) => [`n${n + 1}`, copies.get(`n${n + 1}`) ?? new Map()])));
+    scene.restore(
+      NAMES,
+      new Map(
+        [scene.copies, middle, newest].map((copies, n) => [
+          `n${n + 1}`,
+          copies.get(`n${n + 1}`) ?? new Map(),
+        ]),
+      ),
+    );
     scene.expectTotal(4);
   });
 
@@ -133,9 +160,16 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
     const [leader, second, third] = scene.names;
     const later = scene.copy();
     scene.cluster.crash(third);
-    scene.restore([leader, second], new Map([...scene.copies, [second, later.get(second) ?? new Map()]]));
+    scene.restore(
+      [leader, second],
+      new Map([...scene.copies, [second, later.get(second) ?? new Map()]]),
+    );
     scene.cluster.run(10 * ELECTION);
-    expect(scene.recoveryOf(leader)).toEqual({ state: 'waiting', waitingFor: [third], noticedBy: second });
+    expect(scene.recoveryOf(leader)).toEqual({
+      state: 'waiting',
+      waitingFor: [third],
+      noticedBy: second,
+    });
     scene.settings = { recoverWithout: [third] };
     scene.restart(leader);
     scene.expectTotal(3, [leader, second]);
@@ -147,7 +181,8 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
       const scene = new Scene(protocol);
       const { cluster } = scene;
       const [leader, second, third] = scene.names;
-      const entries = (): unknown => [...(cluster.disks.get(leader)?.values() ?? [])].filter(([key]) => key.part === 'log');
+      const entries = (): unknown =>
+        [...(cluster.disks.get(leader)?.values() ?? [])].filter(([key]) => key.part === 'log');
       const before = entries();
       if (what === 'paused') cluster.stall(leader, 25 * ELECTION);
       else cluster.crash(leader);
@@ -192,16 +227,21 @@ describe.each(PROTOCOLS)('old copies of folders, with %s', (protocol) => {
 
 describe.each(PROTOCOLS)('a copy from the time when n1 was the only voter, with %s', (protocol) => {
   const VOTERS = ['AddLearner', 'AddServer'] as const;
-  const totals = (cluster: TestCluster, names = NAMES): unknown => names.map((name) => total(cluster, name));
+  const totals = (cluster: TestCluster, names = NAMES): unknown =>
+    names.map((name) => total(cluster, name));
 
   /** Copies the folder of n1, adds the other servers, writes, and starts n1 from the copy. */
   function restored(changes: readonly (typeof VOTERS)[number][]): TestCluster {
-    const cluster = withProtocol(protocol, (runnable) => threeServers(runnable, { members: ['n1'], election: ELECTION }));
+    const cluster = withProtocol(protocol, (runnable) =>
+      threeServers(runnable, { members: ['n1'], election: ELECTION }),
+    );
     cluster.run(2 * ELECTION);
     const copy = new Map(cluster.disks.get('n1'));
     for (const j of ['n2', 'n3']) {
       for (const type of changes) {
-        cluster.servers.get('n1')?.change(0, { type, j }, (refusal) => expect(refusal).toBeUndefined());
+        cluster.servers
+          .get('n1')
+          ?.change(0, { type, j }, (refusal) => expect(refusal).toBeUndefined());
         cluster.run(2 * ELECTION);
       }
     }
@@ -216,7 +256,8 @@ describe.each(PROTOCOLS)('a copy from the time when n1 was the only voter, with 
   it('a server restored from a backup made when it was the only voter catches up from the voters added since', () => {
     const cluster = restored(VOTERS);
     for (const name of ['n2', 'n3']) cluster.delays.set(`${name} n1`, ELECTION / 5);
-    const hasNoticed = (): boolean => cluster.servers.get('n1')?.status().groups[0]?.recovery?.noticedBy !== undefined;
+    const hasNoticed = (): boolean =>
+      cluster.servers.get('n1')?.status().groups[0]?.recovery?.noticedBy !== undefined;
     for (let passed = 0; passed < ELECTION && !hasNoticed(); passed++) cluster.run(1);
     cluster.cut.add('n1');
     cluster.run(4 * ELECTION);
@@ -237,12 +278,16 @@ describe.each(PROTOCOLS)('a copy from the time when n1 was the only voter, with 
       expect(own.result).toEqual({ type: 'done', response: n });
       cluster.cut.clear();
       expect(totals(cluster, ['n2', 'n3'])).toEqual([1, 1]);
-      expect(cluster.failed.map(({ message }) => message)).toEqual([expect.stringContaining('it has led as the only voter')]);
+      expect(cluster.failed.map(({ message }) => message)).toEqual([
+        expect.stringContaining('it has led as the only voter'),
+      ]);
     },
   );
 
   it('a removed member does not shut down with a data-loss error when the remaining server is restored from an outdated backup', () => {
-    const cluster = withProtocol(protocol, (runnable) => threeServers(runnable, { members: ['n1'], election: ELECTION }));
+    const cluster = withProtocol(protocol, (runnable) =>
+      threeServers(runnable, { members: ['n1'], election: ELECTION }),
+    );
     cluster.run(2 * ELECTION);
     const copy = new Map(cluster.disks.get('n1'));
     for (const type of [...VOTERS, 'TransferLeadership', 'RemoveServer'] as const) {
@@ -281,7 +326,12 @@ describe('comparing a folder’s history with a peer’s memory of it', () => {
   it('the data-loss check reports "diverged" for a server that was restored from a backup and committed entries before catching up', () => {
     const finding = (outcome: 'committed' | 'recovered'): string =>
       examine(
-        [...start, { id: 3, time: 3, from: 15 }, { id: 4, time: 4, from: 16, outcome }, { id: 5, time: 5, from: 90, outcome: 'committed' }],
+        [
+          ...start,
+          { id: 3, time: 3, from: 15 },
+          { id: 4, time: 4, from: 16, outcome },
+          { id: 5, time: 5, from: 90, outcome: 'committed' },
+        ],
         memory,
       );
     expect([finding('committed'), finding('recovered')]).toEqual(['diverged', 'recovered']);
@@ -293,7 +343,8 @@ describe('comparing a folder’s history with a peer’s memory of it', () => {
   });
 
   it('a data folder restored from an outdated backup is detected even if the server has restarted more often than the folder can record', () => {
-    const runs = (from: number): Run[] => Array.from({ length: MAX_RUNS }, (_, n) => ({ id: 9 + n, time: 9 + n, from: from + n }));
+    const runs = (from: number): Run[] =>
+      Array.from({ length: MAX_RUNS }, (_, n) => ({ id: 9 + n, time: 9 + n, from: from + n }));
     expect([examine(runs(20), memory), examine(runs(1), memory)]).toEqual(['intact', 'old']);
   });
 });
@@ -301,7 +352,9 @@ describe('comparing a folder’s history with a peer’s memory of it', () => {
 it.each(['leader', 'follower'])(
   'MultiPaxos keeps a write that only a departing voter still has, if the %s is restored from a backup during the removal',
   (role) => {
-    const cluster = withProtocol('multi-paxos', (runnable) => threeServers(runnable, { election: ELECTION, pipeline: 4 }));
+    const cluster = withProtocol('multi-paxos', (runnable) =>
+      threeServers(runnable, { election: ELECTION, pipeline: 4 }),
+    );
     cluster.run(4 * ELECTION);
     const leader = cluster.leader() ?? '';
     const [follower = '', behind = ''] = NAMES.filter((name) => name !== leader);
@@ -315,7 +368,9 @@ it.each(['leader', 'follower'])(
     // A leader appends behind an uncommitted change only while an earlier write is open.
     ask(cluster, leader, { key: 'a', n: 1 });
     cluster.run(2);
-    cluster.servers.get(leader)?.change(0, { type: 'RemoveServer', j: departing, force: true }, () => {});
+    cluster.servers
+      .get(leader)
+      ?.change(0, { type: 'RemoveServer', j: departing, force: true }, () => {});
     cluster.run(5);
     cluster.delays.set(`${follower} ${leader}`, 1).set(`${behind} ${leader}`, never);
     cluster.cut.add(behind);

@@ -8,15 +8,20 @@ import { type Counters, type TestCluster, threeServers } from '../../cluster.ts'
 const KEYS = ['a', 'm', 'z'] as const;
 const SETTINGS = { boundaries: ['h', 't'] } as const;
 
-/** Increments the groups' counters in rotation, one at a time. Returns a function that counts the acknowledged writes. */
+/**
+ * Increments the groups' counters in rotation, one at a time. Returns a function that counts the
+ * acknowledged writes.
+ */
 function writeForEver(cluster: TestCluster, server: string, at = 0): () => number {
   let count = 0;
   const next = (n: number): void =>
-    cluster.servers.get(server)?.submit({ key: KEYS[(n + at) % KEYS.length] ?? '', n: 1 }, ({ type }) => {
-      if (type !== 'done') return;
-      count += 1;
-      next(n + 1);
-    });
+    cluster.servers
+      .get(server)
+      ?.submit({ key: KEYS[(n + at) % KEYS.length] ?? '', n: 1 }, ({ type }) => {
+        if (type !== 'done') return;
+        count += 1;
+        next(n + 1);
+      });
   next(0);
   return () => count;
 }
@@ -40,15 +45,21 @@ function countersIn({ result }: Taken): readonly number[] {
 }
 
 describe.each(PROTOCOLS)('a consistent cut across the groups of %s', (protocol) => {
-  const start = (settings: Partial<Settings>): TestCluster => withProtocol(protocol, (runnable) => threeServers(runnable, settings));
+  const start = (settings: Partial<Settings>): TestCluster =>
+    withProtocol(protocol, (runnable) => threeServers(runnable, settings));
 
   it('a read that spans all replication groups (shards) returns a consistent snapshot while a client keeps writing', () => {
     const cluster = start(SETTINGS);
     cluster.run(3000);
-    // The requests of `asks` reach the last group's leader late, when the other groups have moved on.
-    const [asks = '', writes = ''] = ['n1', 'n2', 'n3'].filter((name) => name !== cluster.leader(2));
+    // The requests of `asks` reach the last group's leader late, when the other groups have moved
+    // on.
+    const [asks = '', writes = ''] = ['n1', 'n2', 'n3'].filter(
+      (name) => name !== cluster.leader(2),
+    );
     for (const group of [0, 1])
-      cluster.servers.get(cluster.leader(group) ?? '')?.change(group, { type: 'TransferLeadership', j: writes }, () => {});
+      cluster.servers
+        .get(cluster.leader(group) ?? '')
+        ?.change(group, { type: 'TransferLeadership', j: writes }, () => {});
     cluster.run(500);
     cluster.delays.set(`${asks} ${cluster.leader(2)}`, 120);
     const written = writeForEver(cluster, writes);
@@ -78,9 +89,10 @@ describe.each(PROTOCOLS)('a consistent cut across the groups of %s', (protocol) 
     expect(before).toBeGreaterThan(10);
     const cut = take(cluster, slow);
     cluster.run(300);
-    expect(cut.result?.type === 'done' && Object.values(cut.result.response[0] ?? {}).reduce((a, b) => a + b, 0)).toBeGreaterThanOrEqual(
-      before,
-    );
+    expect(
+      cut.result?.type === 'done' &&
+        Object.values(cut.result.response[0] ?? {}).reduce((a, b) => a + b, 0),
+    ).toBeGreaterThanOrEqual(before);
   });
 
   it('reading a replication group (shard) on a lagging follower sees the writes acknowledged before the read', () => {
@@ -121,7 +133,9 @@ it('a read across all replication groups includes every acknowledged write, even
   const cluster = threeServers(raft, { ...SETTINGS, snapshotSize: 600 });
   cluster.run(3000);
   const written = writeForEver(cluster, cluster.leader(0) ?? '');
-  const slow = ['n1', 'n2', 'n3'].find((name) => [0, 1, 2].every((group) => cluster.leader(group) !== name)) ?? '';
+  const slow =
+    ['n1', 'n2', 'n3'].find((name) => [0, 1, 2].every((group) => cluster.leader(group) !== name)) ??
+    '';
   cluster.cut.add(slow);
   cluster.run(200);
   const cut = take(cluster, slow);

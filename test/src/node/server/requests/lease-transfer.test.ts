@@ -1,4 +1,7 @@
-/** Tests leases after a leadership transfer, whose successor is elected despite the promises (thesis 4.2.3). */
+/**
+ * Tests leases after a leadership transfer, whose successor is elected despite the promises (thesis
+ * 4.2.3).
+ */
 import { expect, it } from 'vitest';
 import { raft } from '../../../../../src/replica/protocols/raft.ts';
 import { ask, NAMES, type TestCluster, threeServers } from '../../cluster.ts';
@@ -12,7 +15,11 @@ function leaseRead(cluster: TestCluster, server: string): unknown {
   return asked.result;
 }
 
-function transferring(): { readonly cluster: TestCluster; readonly old: string; readonly next: string } {
+function transferring(): {
+  readonly cluster: TestCluster;
+  readonly old: string;
+  readonly next: string;
+} {
   const cluster = threeServers(raft, { leaseReads: true, election: ELECTION });
   cluster.run(3000);
   const old = cluster.leader() ?? '';

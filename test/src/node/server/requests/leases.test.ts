@@ -18,7 +18,10 @@ function ask(cluster: TestCluster, server: string, op: Add): { result?: Result<n
 
 const READ: Add = { key: 'a', n: 0 };
 
-function started(settings: Partial<Settings> = {}): { readonly cluster: TestCluster; readonly leader: string } {
+function started(settings: Partial<Settings> = {}): {
+  readonly cluster: TestCluster;
+  readonly leader: string;
+} {
   const cluster = threeServers(raft, { leaseReads: true, election: ELECTION, ...settings });
   cluster.run(3000);
   return { cluster, leader: cluster.leader() ?? '' };
@@ -68,7 +71,10 @@ describe('a leader with a lease', () => {
 });
 
 describe('clock drift', () => {
-  /** Cuts off the leader, commits a write on the other servers, and returns the old leader's answer to a read. */
+  /**
+   * Cuts off the leader, commits a write on the other servers, and returns the old leader's answer
+   * to a read.
+   */
   const staleRead = (protocol: typeof raft): Result<number> | undefined => {
     const cluster = threeServers(protocol, { leaseReads: true, election: ELECTION });
     cluster.run(3000);
@@ -86,7 +92,10 @@ describe('clock drift', () => {
 
   it('with lease reads on, a deposed leader serves a stale read only if its clock has stopped', () => {
     expect(staleRead(raft)).toBeUndefined();
-    expect(staleRead(leadersClockStands.protocol?.(raft) ?? raft)).toEqual({ type: 'done', response: 0 });
+    expect(staleRead(leadersClockStands.protocol?.(raft) ?? raft)).toEqual({
+      type: 'done',
+      response: 0,
+    });
   });
 });
 
@@ -101,44 +110,58 @@ describe('a server that restarts', () => {
       cluster.boot(name);
     }
     cluster.run(ELECTION - 10);
-    expect(others.map((name) => cluster.servers.get(name)?.status().groups[0]?.role)).toEqual(['follower', 'follower']);
-    // They also wait three election timeouts for the silent leader, which might remember more of their folders.
+    expect(others.map((name) => cluster.servers.get(name)?.status().groups[0]?.role)).toEqual([
+      'follower',
+      'follower',
+    ]);
+    // They also wait three election timeouts for the silent leader, which might remember more of
+    // their folders.
     cluster.run(3 * ELECTION);
-    expect(others.some((name) => cluster.servers.get(name)?.status().groups[0]?.role === 'leader')).toBe(true);
+    expect(
+      others.some((name) => cluster.servers.get(name)?.status().groups[0]?.role === 'leader'),
+    ).toBe(true);
   });
 });
 
 describe('a server that restarts with other settings', () => {
-  it.each([true, false])('keeps its longer promise, and then takes part in elections (leaseReads: %s)', (leaseReads) => {
-    let own: Partial<Settings> = { leaseReads: true, election: 5000 };
-    const cluster = threeServers(raft, {}, () => own);
-    cluster.run(10_000);
-    const leader = cluster.leader() ?? '';
-    const others = ['n1', 'n2', 'n3'].filter((name) => name !== leader);
-    const roles = () => others.map((name) => cluster.servers.get(name)?.status().groups[0]?.role);
-    cluster.cut.add(leader);
-    own = { leaseReads, election: ELECTION };
-    for (const name of others) {
-      cluster.crash(name);
-      cluster.boot(name);
-    }
-    cluster.run(2500);
-    const asked = ask(cluster, leader, READ);
-    cluster.run(5);
-    expect(asked.result?.type).toBe('done');
-    expect(roles()).toEqual(['follower', 'follower']);
-    cluster.run(3500);
-    expect(roles()).toContain('leader');
-  });
+  it.each([true, false])(
+    'keeps its longer promise, and then takes part in elections (leaseReads: %s)',
+    (leaseReads) => {
+      let own: Partial<Settings> = { leaseReads: true, election: 5000 };
+      const cluster = threeServers(raft, {}, () => own);
+      cluster.run(10_000);
+      const leader = cluster.leader() ?? '';
+      const others = ['n1', 'n2', 'n3'].filter((name) => name !== leader);
+      const roles = () => others.map((name) => cluster.servers.get(name)?.status().groups[0]?.role);
+      cluster.cut.add(leader);
+      own = { leaseReads, election: ELECTION };
+      for (const name of others) {
+        cluster.crash(name);
+        cluster.boot(name);
+      }
+      cluster.run(2500);
+      const asked = ask(cluster, leader, READ);
+      cluster.run(5);
+      expect(asked.result?.type).toBe('done');
+      expect(roles()).toEqual(['follower', 'follower']);
+      cluster.run(3500);
+      expect(roles()).toContain('leader');
+    },
+  );
 });
 
 describe('a cluster in which only some servers enable leases', () => {
-  /** Whether a partitioned leader answers a read when `count` servers, including the leader, enable leases. */
+  /**
+   * Whether a partitioned leader answers a read when `count` servers, including the leader, enable
+   * leases.
+   */
   const readsAlone = (count: number): boolean => {
     const names = ['n1', 'n2', 'n3'];
     for (const first of names) {
       const on = [first, ...names.filter((name) => name !== first)].slice(0, count);
-      const cluster = threeServers(raft, { election: ELECTION }, (self) => ({ leaseReads: on.includes(self) }));
+      const cluster = threeServers(raft, { election: ELECTION }, (self) => ({
+        leaseReads: on.includes(self),
+      }));
       cluster.run(3000);
       if (cluster.leader() !== first) continue;
       cluster.cut.add(first);
@@ -160,7 +183,8 @@ describe('the duration of a lease', () => {
   it.each([0, 1, 20, 50, 99])(
     "a lease expires before any election can start, even if the leader's clock is slow and a follower's is fast (drift %s percent)",
     (clockDrift) => {
-      const { electionTimeout = 0, leaseTime = 0 } = leaseTimesFor({ ...settings, clockDrift }) ?? {};
+      const { electionTimeout = 0, leaseTime = 0 } =
+        leaseTimesFor({ ...settings, clockDrift }) ?? {};
       // Clocks show whole milliseconds, so each may be off by one more.
       const latest = (leaseTime + 1) / (1 - clockDrift / 100);
       const earliest = (electionTimeout - 1) / (1 + clockDrift / 100);

@@ -19,31 +19,39 @@ function slowMachine() {
 it.each([
   ['from its base', undefined, [30, 30, 30, 30, 30, 0]],
   ['to catch up', 0, [...Array(10).fill(15), 0]],
-])('a server yields to the event loop while it replays slow commands that are stored in a snapshot (loading %s)', (_, known, expected) => {
-  const { machine, parts } = slowMachine();
-  const manifest = { index: 9, base: { count: 0, chunks: [] }, commands: [], tail: [{ value: 'ten commands', from: 0 }] };
-  const events: string[] = [];
-  const restorer = {
-    addBase: () => {},
-    *addCommands() {
-      for (let n = 0; n < 10; n++) {
-        machine.time += 15;
-        yield undefined;
-      }
-      return 10;
-    },
-    finish: (index: number) => events.push(`finished at ${index}`),
-  };
-  load(parts, manifest as unknown as Manifest, known, restorer, () => events.push('done'));
-  const steps: number[] = [];
-  for (const { run } of machine.waiting) {
-    const began = machine.time;
-    run();
-    steps.push(machine.time - began);
-  }
-  expect(steps).toEqual(expected);
-  expect(events).toEqual(['finished at 9', 'done']);
-});
+])(
+  'a server yields to the event loop while it replays slow commands that are stored in a snapshot (loading %s)',
+  (_, known, expected) => {
+    const { machine, parts } = slowMachine();
+    const manifest = {
+      index: 9,
+      base: { count: 0, chunks: [] },
+      commands: [],
+      tail: [{ value: 'ten commands', from: 0 }],
+    };
+    const events: string[] = [];
+    const restorer = {
+      addBase: () => {},
+      *addCommands() {
+        for (let n = 0; n < 10; n++) {
+          machine.time += 15;
+          yield undefined;
+        }
+        return 10;
+      },
+      finish: (index: number) => events.push(`finished at ${index}`),
+    };
+    load(parts, manifest as unknown as Manifest, known, restorer, () => events.push('done'));
+    const steps: number[] = [];
+    for (const { run } of machine.waiting) {
+      const began = machine.time;
+      run();
+      steps.push(machine.time - began);
+    }
+    expect(steps).toEqual(expected);
+    expect(events).toEqual(['finished at 9', 'done']);
+  },
+);
 
 it('a rate-limited snapshot writer skips its next pause when it is told to speed up', () => {
   const { machine, parts } = slowMachine();
@@ -74,7 +82,9 @@ it.each([[['']], [['a', '', 'b', '']], [['é€', '😀']]])(
     };
     const chunks = new Chunks(store, 0, (run) => run());
     const found: string[] = [];
-    chunks.write(Buffer.from(lines.join('\n')), 0, ({ name }) => chunks.lines(name, (all) => found.push(...all)));
+    chunks.write(Buffer.from(lines.join('\n')), 0, ({ name }) =>
+      chunks.lines(name, (all) => found.push(...all)),
+    );
     expect(found).toEqual(lines);
   },
 );
@@ -85,18 +95,27 @@ const HASH = '0-15e2b0d3c33891ebb0f1ef609ec41942';
 const CRC = '-cbf43926';
 
 function chunksWith(file: Uint8Array) {
-  const store = { names: () => [], read: (_, done) => done(file), write: (_, __, done) => done(undefined) } as Partial<ChunkStore>;
+  const store = {
+    names: () => [],
+    read: (_, done) => done(file),
+    write: (_, __, done) => done(undefined),
+  } as Partial<ChunkStore>;
   return new Chunks(store as ChunkStore, 0, (run) => run());
 }
 
-it.each([HASH + CRC, HASH])('a snapshot chunk is rejected if its bytes do not match the checksum in its file name (%s)', (name) => {
-  const other = Buffer.from('123456780');
-  const found: Uint8Array[] = [];
-  chunksWith(DIGITS).bytes(name, (bytes) => found.push(bytes));
-  expect(found).toEqual([DIGITS]);
-  expect(() => chunksWith(other).bytes(name, () => {})).toThrow('has changed on the disk');
-  expect([DIGITS, other].map((bytes) => chunksWith(bytes).accept(name, bytes, () => {}))).toEqual([true, false]);
-});
+it.each([HASH + CRC, HASH])(
+  'a snapshot chunk is rejected if its bytes do not match the checksum in its file name (%s)',
+  (name) => {
+    const other = Buffer.from('123456780');
+    const found: Uint8Array[] = [];
+    chunksWith(DIGITS).bytes(name, (bytes) => found.push(bytes));
+    expect(found).toEqual([DIGITS]);
+    expect(() => chunksWith(other).bytes(name, () => {})).toThrow('has changed on the disk');
+    expect([DIGITS, other].map((bytes) => chunksWith(bytes).accept(name, bytes, () => {}))).toEqual(
+      [true, false],
+    );
+  },
+);
 
 it('a snapshot chunk from another server is rejected unless both its hash and its CRC-32 match', () => {
   for (const name of [`0-${'0'.repeat(32)}${CRC}`, `${HASH}-00000000`])

@@ -6,7 +6,11 @@ import { CALM } from '../../../../../src/node/server/simulation/network.ts';
 import { Chunks } from '../../../../../src/node/server/snapshots/chunks.ts';
 import type { Envelope } from '../../../../../src/node/server/world/envelope.ts';
 import type { ChunkStore, World } from '../../../../../src/node/server/world/world.ts';
-import { PROTOCOLS, type ProtocolName, withProtocol } from '../../../../../src/replica/protocols/index.ts';
+import {
+  PROTOCOLS,
+  type ProtocolName,
+  withProtocol,
+} from '../../../../../src/replica/protocols/index.ts';
 import { type Add, type Counters, counters } from '../../cluster.ts';
 
 const NAMES = ['n1', 'n2', 'n3'];
@@ -18,7 +22,11 @@ const DATA = KEYS * 400;
 /** Counters, where a negative number deletes all of them. */
 const app: typeof counters = {
   ...counters,
-  machine: { ...counters.machine, execute: (value, op) => (op.n < 0 ? { value: {}, response: 0 } : counters.machine.execute(value, op)) },
+  machine: {
+    ...counters.machine,
+    execute: (value, op) =>
+      op.n < 0 ? { value: {}, response: 0 } : counters.machine.execute(value, op),
+  },
   size: (value) => Object.keys(value).length,
 };
 
@@ -45,7 +53,10 @@ function clusterOf(protocol: ProtocolName, boundaries: readonly string[] = []) {
       },
       chunks: {
         ...store,
-        write: (name, bytes, done) => [own?.set(name, bytes.length), store.write(name, bytes, done)],
+        write: (name, bytes, done) => [
+          own?.set(name, bytes.length),
+          store.write(name, bytes, done),
+        ],
         remove: (name, done) => {
           const isNeeded = machines.folder(self).records.some(([, value]) => value.includes(name));
           expect(isNeeded, 'a chunk of the durable snapshot is deleted').toBe(false);
@@ -61,7 +72,15 @@ function clusterOf(protocol: ProtocolName, boundaries: readonly string[] = []) {
     (self, world) => {
       const times = { heartbeat: 50, election: 300, sessionTimeout: 1e6 };
       const gateway = { client: `${self}.${starts++}`, window: 100, patience: 5000, retry: 300 };
-      const settings = { self, members: NAMES, servers: NAMES, boundaries, pipeline: 1, batchSize: 2000, snapshotSize: 8000 };
+      const settings = {
+        self,
+        members: NAMES,
+        servers: NAMES,
+        boundaries,
+        pipeline: 1,
+        batchSize: 2000,
+        snapshotSize: 8000,
+      };
       const server = withProtocol(protocol, (runnable) =>
         createServer({ ...settings, ...times, gateway }, runnable, app, watched(self, world)),
       );
@@ -72,7 +91,8 @@ function clusterOf(protocol: ProtocolName, boundaries: readonly string[] = []) {
   );
   const status = (name: string) => machines.process(name)?.status().groups[0];
   const until = (isDone: () => boolean): void => {
-    for (const end = machines.now + 20_000; !isDone(); machines.run(2)) expect(machines.now, failures.join()).toBeLessThan(end);
+    for (const end = machines.now + 20_000; !isDone(); machines.run(2))
+      expect(machines.now, failures.join()).toBeLessThan(end);
   };
   const leader = (): string => NAMES.find((name) => status(name)?.role === 'leader') ?? '';
   let written = 0;
@@ -109,8 +129,12 @@ function clusterOf(protocol: ProtocolName, boundaries: readonly string[] = []) {
       expect(values.get(name)).toEqual(values.get(leader()));
       expect(Object.values(values.get(name) ?? {}).reduce((sum, n) => sum + n, 0)).toBe(written);
     },
-    chunksTo: (name: string) => sent.flatMap(({ to, envelope }) => (to === name && envelope.kind === 'chunk' ? [envelope] : [])),
-    onDisk: (name: string): number => [...(files.get(name)?.values() ?? [])].reduce((sum, bytes) => sum + bytes, 0),
+    chunksTo: (name: string) =>
+      sent.flatMap(({ to, envelope }) =>
+        to === name && envelope.kind === 'chunk' ? [envelope] : [],
+      ),
+    onDisk: (name: string): number =>
+      [...(files.get(name)?.values() ?? [])].reduce((sum, bytes) => sum + bytes, 0),
   };
 }
 
@@ -152,16 +176,20 @@ describe.each(PROTOCOLS)('snapshots of %s', (protocol) => {
     expect(names.length).toBeGreaterThan(40);
     // Only the chunks that were on their way are sent twice.
     expect(names.length - new Set(names).size).toBeLessThanOrEqual(4);
-    expect(Math.max(...c.sent.map(({ envelope }) => JSON.stringify(envelope).length))).toBeLessThan(DATA / 8);
+    expect(Math.max(...c.sent.map(({ envelope }) => JSON.stringify(envelope).length))).toBeLessThan(
+      DATA / 8,
+    );
   });
 
   it('a snapshot reaches a follower over a lossy link while the leader keeps writing', () => {
     const { c, away } = withFollowerAway(protocol);
     let count = 0;
-    c.hooks.send = (_, __, envelope) => (envelope.kind === 'chunk' && ++count % 9 === 0 ? undefined : envelope);
+    c.hooks.send = (_, __, envelope) =>
+      envelope.kind === 'chunk' && ++count % 9 === 0 ? undefined : envelope;
     c.machines.boot(away);
     const goal = c.status(c.leader())?.commit ?? 0;
-    for (let n = 0; n < 600 && (c.status(away)?.applied ?? 0) < goal; n++) c.write(1, () => c.machines.run(20));
+    for (let n = 0; n < 600 && (c.status(away)?.applied ?? 0) < goal; n++)
+      c.write(1, () => c.machines.run(20));
     expect(count).toBeGreaterThan(40);
     expect(c.status(away)?.applied).toBeGreaterThanOrEqual(goal);
     c.catchUp(away);
@@ -189,10 +217,14 @@ describe.each(PROTOCOLS)('snapshots of %s', (protocol) => {
 
   it('a server does not split its snapshots into chunks until all members have announced support for chunks', () => {
     const c = clusterOf(protocol);
-    c.hooks.send = (from, _, envelope) => (from === 'n3' && 'report' in envelope ? undefined : envelope);
+    c.hooks.send = (from, _, envelope) =>
+      from === 'n3' && 'report' in envelope ? undefined : envelope;
     c.start();
     c.write(60);
-    expect(c.status('n1')?.snapshot).toMatchObject({ index: expect.toSatisfy((index) => index > 0), isChunked: false });
+    expect(c.status('n1')?.snapshot).toMatchObject({
+      index: expect.toSatisfy((index) => index > 0),
+      isChunked: false,
+    });
     expect(c.onDisk('n1')).toBe(0);
     c.hooks.send = (_, __, envelope) => envelope;
     c.until(() => NAMES.every((name) => c.status(name)?.snapshot?.isChunked));
@@ -226,7 +258,10 @@ describe('a follower that loads its snapshot', () => {
     const { c, away } = withFollowerAway('raft');
     const loading = gate();
     loading.close();
-    c.hooks.store = (_, store) => ({ ...store, expand: (bytes, done) => loading.pass(() => store.expand(bytes, done)) });
+    c.hooks.store = (_, store) => ({
+      ...store,
+      expand: (bytes, done) => loading.pass(() => store.expand(bytes, done)),
+    });
     c.machines.boot(away);
     c.until(() => (c.status(away)?.snapshot?.index ?? 0) > KEYS / 2);
     c.machines.run(100);
@@ -238,7 +273,9 @@ describe('a follower that loads its snapshot', () => {
     const c = clusterOf('raft');
     const writing = gate();
     c.hooks.store = (self, store) =>
-      self === 'n3' ? { ...store, compress: (text, done) => writing.pass(() => store.compress(text, done)) } : store;
+      self === 'n3'
+        ? { ...store, compress: (text, done) => writing.pass(() => store.compress(text, done)) }
+        : store;
     c.start();
     expect(c.leader()).not.toBe('n3');
     writing.close();
@@ -293,45 +330,57 @@ describe('a snapshot transfer', () => {
     c.machines.network.conditions = { ...CALM, least: 60, most: 60 };
     c.machines.boot(away);
     c.until(() => c.chunksTo(away).length > 0);
-    c.machines
-      .process(old)
-      ?.change(0, { type: 'TransferLeadership', j: NAMES.find((name) => name !== old && name !== away) ?? '' }, () => {});
+    c.machines.process(old)?.change(
+      0,
+      {
+        type: 'TransferLeadership',
+        j: NAMES.find((name) => name !== old && name !== away) ?? '',
+      },
+      () => {},
+    );
     c.catchUp(away);
     expect(c.leader()).not.toBe(old);
-    expect(c.sent.filter(({ from, envelope }) => from === old && envelope.kind === 'chunk').length).toBeLessThan(30);
+    expect(
+      c.sent.filter(({ from, envelope }) => from === old && envelope.kind === 'chunk').length,
+    ).toBeLessThan(30);
   });
 
-  it.each(PROTOCOLS)('a follower requests at most four snapshot chunks at a time from each server (protocol %s)', (protocol) => {
-    const c = clusterOf(protocol, ['2', '4', '6']);
-    const away = c.start();
-    c.machines.crash(away);
-    c.write(KEYS);
-    const requested = new Map(NAMES.map((name) => [name, new Set<string>()]));
-    let most = 0;
-    c.hooks.send = (from, to, envelope) => {
-      if (envelope.kind === 'fetch') for (const name of envelope.names) requested.get(to)?.add(name);
-      if (envelope.kind === 'chunk') requested.get(from)?.delete(envelope.name);
-      most = Math.max(most, requested.get(to)?.size ?? 0);
-      return envelope;
-    };
-    const commands = (name: string) =>
-      c.machines
-        .process(name)
-        ?.status()
-        .groups.map((group) => group.commands) ?? [];
-    const goals = commands(c.leader());
-    c.machines.network.conditions = { ...CALM, least: 120, most: 120 };
-    c.machines.boot(away);
-    c.until(() => commands(away).every((count, group) => count >= (goals[group] ?? 0)));
-    expect(new Set(c.chunksTo(away).map(({ group }) => group)).size).toBe(4);
-    expect(most).toBe(4);
-  });
+  it.each(PROTOCOLS)(
+    'a follower requests at most four snapshot chunks at a time from each server (protocol %s)',
+    (protocol) => {
+      const c = clusterOf(protocol, ['2', '4', '6']);
+      const away = c.start();
+      c.machines.crash(away);
+      c.write(KEYS);
+      const requested = new Map(NAMES.map((name) => [name, new Set<string>()]));
+      let most = 0;
+      c.hooks.send = (from, to, envelope) => {
+        if (envelope.kind === 'fetch')
+          for (const name of envelope.names) requested.get(to)?.add(name);
+        if (envelope.kind === 'chunk') requested.get(from)?.delete(envelope.name);
+        most = Math.max(most, requested.get(to)?.size ?? 0);
+        return envelope;
+      };
+      const commands = (name: string) =>
+        c.machines
+          .process(name)
+          ?.status()
+          .groups.map((group) => group.commands) ?? [];
+      const goals = commands(c.leader());
+      c.machines.network.conditions = { ...CALM, least: 120, most: 120 };
+      c.machines.boot(away);
+      c.until(() => commands(away).every((count, group) => count >= (goals[group] ?? 0)));
+      expect(new Set(c.chunksTo(away).map(({ group }) => group)).size).toBe(4);
+      expect(most).toBe(4);
+    },
+  );
 
   it('the message that offers a snapshot to a follower stays small while the leader keeps writing and taking snapshots', () => {
     const c = clusterOf('raft');
     const away = c.start();
     c.machines.crash(away);
-    // A server that has gone quiet rebuilds its base, while the latest commands are in no chunk yet.
+    // A server that has gone quiet rebuilds its base, while the latest commands are in no chunk
+    // yet.
     for (let n = 0; n < 12; n++) {
       c.write(23);
       c.machines.run(5500);
@@ -369,7 +418,10 @@ describe('the chunks on the disk', () => {
     c.machines.run(100);
     const { records, chunks } = c.machines.folder(follower);
     const orphan = `0-${'0'.repeat(32)}`;
-    c.machines.replaceFolder(follower, { records, chunks: new Map([...chunks, [orphan, Buffer.from('x')]]) });
+    c.machines.replaceFolder(follower, {
+      records,
+      chunks: new Map([...chunks, [orphan, Buffer.from('x')]]),
+    });
     c.machines.boot(follower);
     c.write(1);
     c.machines.run(1000);
@@ -405,7 +457,8 @@ describe('the chunks on the disk', () => {
     expect(c.onDisk(follower)).toBeLessThan(DATA / 10);
   });
 
-  const flipped = (bytes: Uint8Array): Buffer => Buffer.from(bytes.map((byte, n) => (n === 9 ? byte ^ 1 : byte)));
+  const flipped = (bytes: Uint8Array): Buffer =>
+    Buffer.from(bytes.map((byte, n) => (n === 9 ? byte ^ 1 : byte)));
 
   it('a chunk that arrives damaged is fetched again', () => {
     const { c, away } = withFollowerAway('raft');
@@ -426,12 +479,15 @@ describe('the chunks on the disk', () => {
     c.machines.crash(follower);
     c.hooks.store = (_, store) => ({
       ...store,
-      read: (name, done) => store.read(name, (bytes) => done(bytes instanceof Error ? bytes : flipped(bytes))),
+      read: (name, done) =>
+        store.read(name, (bytes) => done(bytes instanceof Error ? bytes : flipped(bytes))),
     });
     c.machines.boot(follower);
     c.machines.run(100);
     expect(c.failures).toEqual([
-      expect.stringMatching(/^the snapshot is damaged: chunk-0-[0-9a-f]{32}-[0-9a-f]{8} has changed on the disk/),
+      expect.stringMatching(
+        /^the snapshot is damaged: chunk-0-[0-9a-f]{32}-[0-9a-f]{8} has changed on the disk/,
+      ),
     ]);
     c.hooks.store = (_, store) => ({ ...store, names: () => store.names().slice(1) });
     expect(() => c.machines.boot(follower)).toThrow(/chunk-0-[0-9a-f]{32}-[0-9a-f]{8} is missing/);
@@ -440,10 +496,13 @@ describe('the chunks on the disk', () => {
   it('a chunked snapshot is not offered to a server that is not known to support chunks', () => {
     const { c, away } = withFollowerAway('raft');
     for (const name of NAMES) c.machines.crash(name);
-    c.hooks.send = (from, _, envelope) => (from === away && 'report' in envelope ? undefined : envelope);
+    c.hooks.send = (from, _, envelope) =>
+      from === away && 'report' in envelope ? undefined : envelope;
     c.sent.length = 0;
     c.start();
     c.until(() => c.status(c.leader())?.snapshot?.withheldFrom.includes(away) === true);
-    expect(c.sent.filter(({ to, envelope }) => to === away && JSON.stringify(envelope).includes('"#'))).toEqual([]);
+    expect(
+      c.sent.filter(({ to, envelope }) => to === away && JSON.stringify(envelope).includes('"#')),
+    ).toEqual([]);
   });
 });

@@ -4,8 +4,15 @@ import { expectLockstep } from '../../../../../conformance/workflows/vitest/inde
 import { NoOp, PlaceOf } from '../../../../../src/multi-paxos/log.ts';
 import { LoneReplica } from './lone-replica.ts';
 
-/** A prepare request of a non-member counts only if that server has committed more than the receiver. */
-const REQUESTS = { '1a': { first: 1000 }, '2a': { slot: 9, val: NoOp }, Heartbeat: { commit: 0, round: 1 } };
+/**
+ * A prepare request of a non-member counts only if that server has committed more than the
+ * receiver.
+ */
+const REQUESTS = {
+  '1a': { first: 1000 },
+  '2a': { slot: 9, val: NoOp },
+  Heartbeat: { commit: 0, round: 1 },
+};
 
 interface Action {
   readonly type: 'Meet' | 'AddLearner' | 'RemoveServer' | 'Restart' | 'Request';
@@ -35,7 +42,9 @@ class Acceptor {
     if (type === 'Restart') this.node = new LoneReplica('multi-paxos', ['n1'], node);
     else if (type === 'Meet') node.replica.meet(n);
     else if (type === 'Request')
-      this.replies = node.receive(n, { type: kind, bal: ballotOf(n), ...REQUESTS[kind] }).map(({ to }) => ({ asker: n, to }));
+      this.replies = node
+        .receive(n, { type: kind, bal: ballotOf(n), ...REQUESTS[kind] })
+        .map(({ to }) => ({ asker: n, to }));
     else if (node.loop.change({ type, j: n }).accepted) this.added.add(n);
     this.node.turn();
   }

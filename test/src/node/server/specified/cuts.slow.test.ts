@@ -1,4 +1,7 @@
-/** Compares the code that takes consistent cuts with its specification. The test plays the groups and their leaders. */
+/**
+ * Compares the code that takes consistent cuts with its specification. The test plays the groups
+ * and their leaders.
+ */
 import { expect, it } from 'vitest';
 import { liveBinding } from '../../../../../conformance/runner/adapters/index.ts';
 import { expectLockstep } from '../../../../../conformance/workflows/vitest/index.ts';
@@ -11,7 +14,8 @@ type Action =
   | { readonly type: 'Apply'; readonly g: number; readonly n: number }
   | { readonly type: 'Tell'; readonly r: number; readonly g: number; readonly n: number };
 
-const range = (from: number, to: number): number[] => Array.from({ length: to - from + 1 }, (_, n) => from + n);
+const range = (from: number, to: number): number[] =>
+  Array.from({ length: to - from + 1 }, (_, n) => from + n);
 
 /** A group whose state is its applied index. */
 class StubGroup {
@@ -49,7 +53,9 @@ class StubGroup {
     return [
       ...(committed < this.length ? [{ type: 'Commit', g } as const] : []),
       ...range(applied + 1, committed).map((n): Action => ({ type: 'Apply', g, n })),
-      ...surveys.flatMap(({ least }, r) => range(least, committed).map((n): Action => ({ type: 'Tell', r: r + 1, g, n }))),
+      ...surveys.flatMap(({ least }, r) =>
+        range(least, committed).map((n): Action => ({ type: 'Tell', r: r + 1, g, n })),
+      ),
     ];
   }
 }
@@ -64,9 +70,14 @@ class TwoServers {
   constructor(lengths: readonly number[]) {
     this.groups = lengths.map((length) => new StubGroup(length));
     const parts: Omit<CutParts<number>, 'self' | 'client'> = {
-      groups: this.groups.map((group, n) => group.parts(n === 0 ? 'n1' : 'n2', lengths.length === 1)),
+      groups: this.groups.map((group, n) =>
+        group.parts(n === 0 ? 'n1' : 'n2', lengths.length === 1),
+      ),
       world: { now: () => 0, after: () => () => {} },
-      send: (_, envelope) => (envelope.kind === 'request' ? n2.surveys.request('n1', envelope) : this.n1.surveys.reply(envelope)),
+      send: (_, envelope) =>
+        envelope.kind === 'request'
+          ? n2.surveys.request('n1', envelope)
+          : this.n1.surveys.reply(envelope),
     };
     const n2 = new Cuts({ ...parts, self: 'n2', client: 'n2' });
     this.n1 = new Cuts({ ...parts, self: 'n1', client: 'n1' });
@@ -91,7 +102,8 @@ class TwoServers {
 
   variables() {
     const { groups } = this;
-    const answers = (round: unknown): number[] => groups.map((_, n) => (round as { places: number[] } | undefined)?.places[n] ?? -1);
+    const answers = (round: unknown): number[] =>
+      groups.map((_, n) => (round as { places: number[] } | undefined)?.places[n] ?? -1);
     return {
       committed: groups.map(({ committed }) => committed),
       applied: groups.map(({ applied }) => applied),
@@ -105,7 +117,9 @@ class TwoServers {
   /** The private state of the cut that the variables leave out. */
   key(): string {
     const { history, wanted, missing, values } = this.cut ?? {};
-    return JSON.stringify([history, wanted, missing, values], (_, x) => (x instanceof Map || x instanceof Set ? [...x] : x));
+    return JSON.stringify([history, wanted, missing, values], (_, x) =>
+      x instanceof Map || x instanceof Set ? [...x] : x,
+    );
   }
 
   private take(): void {

@@ -53,13 +53,18 @@ class Member {
       send: (_, said) => Object.assign(this, { said }),
       warn: () => {},
     });
-    this.digests = new Digests(journal, disputes, { commands: () => Math.sign(this.digest), value: () => this.digest });
+    this.digests = new Digests(journal, disputes, {
+      commands: () => Math.sign(this.digest),
+      value: () => this.digest,
+    });
   }
 
   /** Applies the command, or applies it again with the journal that a restart would load. */
   apply(d: number): Line {
     const isReplay = this.digest !== 0;
-    const journal = isReplay ? new Journal(digester, this.disk, { now: () => 0 }) : this.digests.journal;
+    const journal = isReplay
+      ? new Journal(digester, this.disk, { now: () => 0 })
+      : this.digests.journal;
     this.digest ||= d;
     this.stopOnError('replay', () => [...journal.applied(1, d, { response: d })]);
     return this.finish({ action: isReplay ? 'Replay' : 'Apply', d });
@@ -87,10 +92,16 @@ class Member {
   /** Runs two turns, because a member that loses in one turn stops after the write of the next. */
   private finish(line: Line): Line {
     for (let turn = 0; turn < 2; turn++) {
-      this.disk = this.disk.concat(this.digests.changes(true, 0).map(({ key, value = '[]' }) => [key, value]));
+      this.disk = this.disk.concat(
+        this.digests.changes(true, 0).map(({ key, value = '[]' }) => [key, value]),
+      );
       this.stopOnError('dispute', () => this.digests.advance());
     }
-    return { ...line, i: this.i, seen: { result: { stopped: this.stopped, isInDoubt: this.digests.isInDoubt } } };
+    return {
+      ...line,
+      i: this.i,
+      seen: { result: { stopped: this.stopped, isInDoubt: this.digests.isInDoubt } },
+    };
   }
 
   private stopOnError(reason: string, work: () => void): void {
@@ -105,14 +116,17 @@ class Member {
 
 /** Member 1 is a learner. Some members never start. */
 function run(random: Random, voters: readonly number[]): readonly Line[] {
-  const members = [1, ...voters].filter(() => random.chance(0.85)).map((i) => new Member(i, voters));
+  const members = [1, ...voters]
+    .filter(() => random.chance(0.85))
+    .map((i) => new Member(i, voters));
   const lines: Line[] = [{ action: 'NewCluster' }];
   for (let step = 0; step < 60; step++) {
     const running = members.filter(({ stopped }) => stopped === 'no');
     const a = running[random.below(running.length)];
     const b = running[random.below(running.length)];
     if (a === undefined || b === undefined) break;
-    if (random.chance(a.digest === 0 ? 0.3 : 0.02)) lines.push(a.apply(random.pick([1, 1, 2, 2, 3])));
+    if (random.chance(a.digest === 0 ? 0.3 : 0.02))
+      lines.push(a.apply(random.pick([1, 1, 2, 2, 3])));
     else lines.push(a === b ? a.wait() : a.hear(b));
   }
   return lines;
@@ -122,6 +136,9 @@ it('in 100 random runs of four voters and a learner with differing outcomes, mem
   const random = randomOf(SEED, 'disputes');
   const Voters = [2, 3, 4, 5];
   const lines = Array.from({ length: 100 }, () => run(random, Voters)).flat();
-  expectValid('spec/safeguards/TraceDigests.tla', { Voters }, [[{ action: 'Restart', seen: { result: [] } }, ...lines]]);
-  for (const reason of ['dispute', 'replay']) expect(JSON.stringify(lines)).toContain(`"stopped":"${reason}"`);
+  expectValid('spec/safeguards/TraceDigests.tla', { Voters }, [
+    [{ action: 'Restart', seen: { result: [] } }, ...lines],
+  ]);
+  for (const reason of ['dispute', 'replay'])
+    expect(JSON.stringify(lines)).toContain(`"stopped":"${reason}"`);
 });

@@ -1,4 +1,7 @@
-/** Compares the two checks that stop a server whose history has diverged with their modules in spec/safeguards. */
+/**
+ * Compares the two checks that stop a server whose history has diverged with their modules in
+ * spec/safeguards.
+ */
 import { expect, it } from 'vitest';
 import { liveBinding } from '../../../../../conformance/runner/adapters/index.ts';
 import { expectLockstep } from '../../../../../conformance/workflows/vitest/index.ts';
@@ -18,7 +21,15 @@ function divergenceIn(work: () => void): DivergedError | undefined {
 }
 
 interface HistoryAction {
-  readonly type: 'Start' | 'Restart' | 'Lead' | 'Commit' | 'Meet' | 'CommitIn' | 'Recover' | 'MeetLater';
+  readonly type:
+    | 'Start'
+    | 'Restart'
+    | 'Lead'
+    | 'Commit'
+    | 'Meet'
+    | 'CommitIn'
+    | 'Recover'
+    | 'MeetLater';
   readonly group: number;
   readonly old: boolean;
   readonly alone: boolean;
@@ -34,13 +45,25 @@ class Pair {
   private result = 'unstarted';
 
   constructor(groups: number) {
-    [this.server, this.witness, this.secondWitness] = [new Member('n1', groups), new Member('n2', groups), new Member('n3', groups)];
+    [this.server, this.witness, this.secondWitness] = [
+      new Member('n1', groups),
+      new Member('n2', groups),
+      new Member('n3', groups),
+    ];
   }
 
   allows({ type, isLearner }: HistoryAction): boolean {
     const { runs, isAlone, result } = this.variables();
-    if (type === 'Recover' && (!this.isOld || isAlone || runs.some((outcome) => outcome !== 'none'))) return false;
-    return result === (type === 'Start' ? 'unstarted' : 'apart') && (type !== 'Restart' || runs.length < 2) && (!isLearner || isAlone);
+    if (
+      type === 'Recover' &&
+      (!this.isOld || isAlone || runs.some((outcome) => outcome !== 'none'))
+    )
+      return false;
+    return (
+      result === (type === 'Start' ? 'unstarted' : 'apart') &&
+      (type !== 'Restart' || runs.length < 2) &&
+      (!isLearner || isAlone)
+    );
   }
 
   Start({ old, alone }: HistoryAction): void {
@@ -79,21 +102,24 @@ class Pair {
 
   Recover(): void {
     const { server, secondWitness } = this;
-    for (const [n, view] of secondWitness.views.entries()) Object.assign(view, server.views[n], { role: 'leader', voters: ['n1', 'n3'] });
+    for (const [n, view] of secondWitness.views.entries())
+      Object.assign(view, server.views[n], { role: 'leader', voters: ['n1', 'n3'] });
     secondWitness.isSettled = true;
     exchange(server, secondWitness);
   }
 
   MeetLater(action: HistoryAction): void {
     this.Meet(action);
-    if (this.result === 'linked' && this.witness.forgotten.length === this.witness.views.length) this.result = 'witness forgets';
+    if (this.result === 'linked' && this.witness.forgotten.length === this.witness.views.length)
+      this.result = 'witness forgets';
   }
 
   Meet({ isLearner }: HistoryAction): void {
     const { server, witness } = this;
     if (isLearner) Object.assign(witness.view, { voters: ['n1'], learners: ['n2'] });
     const error = divergenceIn(() => exchange(server, witness));
-    if (error !== undefined) this.result = error.message.includes('n2 knows') ? 'server stops' : 'witness stops';
+    if (error !== undefined)
+      this.result = error.message.includes('n2 knows') ? 'server stops' : 'witness stops';
     else if (witness.hears(server)) this.result = server.mode === 'old' ? 'recovers' : 'linked';
   }
 
@@ -114,16 +140,19 @@ class Pair {
 it.each([
   ['DivergedHistory.tla', 1],
   ['DivergedGroups.tla', 2],
-])('after commits on top of an old folder, the server or its witness stops, as %s specifies', async (module, groups) => {
-  const binding = liveBinding<Pair, HistoryAction>({
-    spec: `spec/safeguards/${module}`,
-    create: () => new Pair(groups),
-    act: (pair, action) => pair.allows(action) && pair[action.type](action),
-    key: (pair) => pair.variables(),
-    read: (pair) => pair.variables(),
-  });
-  expect(await expectLockstep(binding)).toMatchObject({ proved: true });
-});
+])(
+  'after commits on top of an old folder, the server or its witness stops, as %s specifies',
+  async (module, groups) => {
+    const binding = liveBinding<Pair, HistoryAction>({
+      spec: `spec/safeguards/${module}`,
+      create: () => new Pair(groups),
+      act: (pair, action) => pair.allows(action) && pair[action.type](action),
+      key: (pair) => pair.variables(),
+      read: (pair) => pair.variables(),
+    });
+    expect(await expectLockstep(binding)).toMatchObject({ proved: true });
+  },
+);
 
 interface Receive {
   readonly type: 'Receive';
@@ -140,15 +169,27 @@ class Follower {
 
   /** The entries on the disk. */
   get log(): readonly { readonly term: number; readonly value?: string }[] {
-    return [...this.node.disk.values()].flatMap(([{ part }, text]) => (part === 'log' ? [JSON.parse(text)] : []));
+    return [...this.node.disk.values()].flatMap(([{ part }, text]) =>
+      part === 'log' ? [JSON.parse(text)] : [],
+    );
   }
 
   receive({ first, last, isNoOp, commits }: Receive): void {
     if (this.stopped || this.term === 2 || first > Math.min(last, this.log.length + 1)) return;
     const term = ++this.term;
-    const entries = Array(last + 1 - first).fill(isNoOp ? { type: 'noop', term } : { type: 'value', term, value: String(term) });
+    const entries = Array(last + 1 - first).fill(
+      isNoOp ? { type: 'noop', term } : { type: 'value', term, value: String(term) },
+    );
     const previous = { prevLogIndex: first - 1, prevLogTerm: this.log[first - 2]?.term ?? 0 };
-    const m = { type: 'AppendEntriesRequest', term, leaderId: 'n2', ...previous, entries, leaderCommit: commits ? last : 0, round: 0 };
+    const m = {
+      type: 'AppendEntriesRequest',
+      term,
+      leaderId: 'n2',
+      ...previous,
+      entries,
+      leaderCommit: commits ? last : 0,
+      round: 0,
+    };
     this.stopped = divergenceIn(() => this.node.receive('n2', m)) !== undefined;
   }
 }
@@ -159,7 +200,11 @@ it('a follower stops before a leader overwrites its last committed entry on the 
     create: () => new Follower(),
     act: (follower, action) => follower.receive(action),
     key: ({ term, stopped, log, node }) => [term, stopped, log, node.loop.view.commit],
-    read: ({ term, stopped, log }) => ({ term, stopped, log: log.map(({ value = 0 }) => Number(value)) }),
+    read: ({ term, stopped, log }) => ({
+      term,
+      stopped,
+      log: log.map(({ value = 0 }) => Number(value)),
+    }),
   });
   expect(await expectLockstep(binding)).toMatchObject({ proved: true });
 });

@@ -22,13 +22,19 @@ export interface Image {
 export type Files = readonly (readonly [name: string, bytes: Buffer])[];
 
 export function filesOf({ names, inodes }: Image, layer: keyof Layers<unknown>): Files {
-  return Object.entries(names[layer]).map(([name, inode]) => [name, inodes[inode]?.[layer] ?? EMPTY]);
+  return Object.entries(names[layer]).map(([name, inode]) => [
+    name,
+    inodes[inode]?.[layer] ?? EMPTY,
+  ]);
 }
 
 /** A folder in which everything is durable. */
 export function imageOf(files: Files): Image {
   const names = Object.fromEntries(files.map(([name], inode) => [name, inode]));
-  return { names: { cache: names, disk: names }, inodes: files.map(([, bytes]) => ({ cache: bytes, disk: bytes })) };
+  return {
+    names: { cache: names, disk: names },
+    inodes: files.map(([, bytes]) => ({ cache: bytes, disk: bytes })),
+  };
 }
 
 function overwritten(old: Buffer, bytes: Uint8Array, at: number): Buffer {
@@ -43,17 +49,26 @@ function survivors({ cache, disk }: Layers<Buffer>): readonly Buffer[] {
   let end = SECTOR;
   while (cache.subarray(end - SECTOR, end).equals(disk.subarray(end - SECTOR, end))) end += SECTOR;
   if (cache.subarray(end).equals(disk.subarray(end))) return [disk, cache];
-  return [disk, cache, overwritten(disk, cache.subarray(0, end), 0), overwritten(disk, cache.subarray(end), end)];
+  return [
+    disk,
+    cache,
+    overwritten(disk, cache.subarray(0, end), 0),
+    overwritten(disk, cache.subarray(end), end),
+  ];
 }
 
-/** The folders that a power failure can leave. Each name and each file is affected independently. */
+/**
+ * The folders that a power failure can leave. Each name and each file is affected independently.
+ */
 export function afterPowerFailure({ names, inodes }: Image): readonly Image[] {
   let folders: readonly Files[] = [[]];
   for (const name of Object.keys({ ...names.disk, ...names.cache })) {
-    const choices = [...new Set([names.disk[name], names.cache[name]])].flatMap((inode): readonly Files[] => {
-      const file = inodes[inode ?? -1];
-      return file === undefined ? [[]] : survivors(file).map((bytes) => [[name, bytes]]);
-    });
+    const choices = [...new Set([names.disk[name], names.cache[name]])].flatMap(
+      (inode): readonly Files[] => {
+        const file = inodes[inode ?? -1];
+        return file === undefined ? [[]] : survivors(file).map((bytes) => [[name, bytes]]);
+      },
+    );
     folders = folders.flatMap((files) => choices.map((choice) => [...files, ...choice]));
   }
   return folders.map(imageOf);
@@ -83,8 +98,10 @@ class FileSystem {
       this.write(fd, bytes.subarray(from, from + length), at)(),
     write: (fd: number, bytes: Buffer, from: number, length: number, at: number, done: Callback) =>
       this.callBack(done, this.write(fd, bytes.subarray(from, from + length), at)),
-    writeFile: (fd: number, bytes: Buffer, done: Callback) => this.callBack(done, this.write(fd, bytes, this.file(fd).cache.length)),
-    open: (path: string, flags: string, done: Callback) => this.callBack(done, () => this.open(path, flags)),
+    writeFile: (fd: number, bytes: Buffer, done: Callback) =>
+      this.callBack(done, this.write(fd, bytes, this.file(fd).cache.length)),
+    open: (path: string, flags: string, done: Callback) =>
+      this.callBack(done, () => this.open(path, flags)),
     fsync: (fd: number, done: Callback) => this.callBack(done, () => this.sync(fd)),
     fdatasync: (fd: number, done: Callback) => this.callBack(done, () => this.sync(fd)),
   };
@@ -95,7 +112,9 @@ class FileSystem {
     rename: (from: string, to: string) => this.later(() => this.move(from, to)),
     open: async (path: string) => {
       const fd = await this.later(() => this.open(path, 'r'));
-      const read = async (...args: [Buffer, number, number, number]) => ({ bytesRead: this.read(fd, ...args) });
+      const read = async (...args: [Buffer, number, number, number]) => ({
+        bytesRead: this.read(fd, ...args),
+      });
       return { read, close: async () => {} };
     },
   };
@@ -128,13 +147,24 @@ class FileSystem {
       });
     const inode = path === FOLDER ? -1 : this.image.names.cache[name];
     if (inode === undefined) throw new Error(`ENOENT: ${path}`);
-    return this.opened.push({ name, inode, syncs: typeof flags === 'number' && (flags & constants.O_DSYNC) !== 0 }) - 1;
+    return (
+      this.opened.push({
+        name,
+        inode,
+        syncs: typeof flags === 'number' && (flags & constants.O_DSYNC) !== 0,
+      }) - 1
+    );
   }
 
   private move(from: string, to?: string): void {
     const { [basename(from)]: inode, ...others } = this.image.names.cache;
     if (inode === undefined) throw new Error(`ENOENT: ${from}`);
-    this.change({ names: { ...this.image.names, cache: to === undefined ? others : { ...others, [basename(to)]: inode } } });
+    this.change({
+      names: {
+        ...this.image.names,
+        cache: to === undefined ? others : { ...others, [basename(to)]: inode },
+      },
+    });
   }
 
   private file(fd: number): Layers<Buffer> {
@@ -144,7 +174,9 @@ class FileSystem {
   }
 
   private update(fd: number, parts: Partial<Layers<Buffer>>): void {
-    this.change({ inodes: this.image.inodes.with(this.opened[fd]?.inode ?? -1, { ...this.file(fd), ...parts }) });
+    this.change({
+      inodes: this.image.inodes.with(this.opened[fd]?.inode ?? -1, { ...this.file(fd), ...parts }),
+    });
   }
 
   private read(fd: number, into: Buffer, from: number, length: number, at: number): number {
@@ -152,12 +184,16 @@ class FileSystem {
     return cache.subarray(at, at + length).copy(into, from);
   }
 
-  /** Writes to the cache, and returns the rest of the call. O_DSYNC makes only this call's bytes durable. */
+  /**
+   * Writes to the cache, and returns the rest of the call. O_DSYNC makes only this call's bytes
+   * durable.
+   */
   private write(fd: number, bytes: Buffer, at: number): () => number {
     this.update(fd, { cache: overwritten(this.file(fd).cache, bytes, at) });
     return () => {
       if (this.isFailing && /^log-\d+$/.test(this.opened[fd]?.name ?? '')) throw new Error('EIO');
-      if (this.opened[fd]?.syncs === true) this.update(fd, { disk: overwritten(this.file(fd).disk, bytes, at) });
+      if (this.opened[fd]?.syncs === true)
+        this.update(fd, { disk: overwritten(this.file(fd).disk, bytes, at) });
       return bytes.length;
     };
   }

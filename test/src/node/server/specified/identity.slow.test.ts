@@ -1,11 +1,20 @@
-/** Connects real folders, handshakes and directories without sockets, and compares them with spec/safeguards/Visitors.tla. */
+/**
+ * Connects real folders, handshakes and directories without sockets, and compares them with
+ * spec/safeguards/Visitors.tla.
+ */
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { DataFolder, openDataFolder } from '../../../../../src/node/server/disk/data-folder.ts';
-import { type Identity, newFolderId, readIdentity, StoreError, writeIdentity } from '../../../../../src/node/server/disk/identity.ts';
+import {
+  type Identity,
+  newFolderId,
+  readIdentity,
+  StoreError,
+  writeIdentity,
+} from '../../../../../src/node/server/disk/identity.ts';
 import { Directory } from '../../../../../src/node/server/membership/directory.ts';
 import { FrameError } from '../../../../../src/node/server/tcp/frames.ts';
 import { Acceptor, Dialer, type Party } from '../../../../../src/node/server/tcp/handshake.ts';
@@ -15,12 +24,19 @@ import { expectValid, type Line } from './validate.ts';
 
 const NAMES = ['a', 'b', 'c', 'd'] as const;
 const FOLDERS = [1, 2, 3].flatMap((cluster) =>
-  NAMES.map((name) => ({ name, cluster, created: cluster % 3, settings: cluster < 3 ? 'raft' : 'pull-raft' })),
+  NAMES.map((name) => ({
+    name,
+    cluster,
+    created: cluster % 3,
+    settings: cluster < 3 ? 'raft' : 'pull-raft',
+  })),
 );
 /** The position of the folder that a restore has created. */
 const RESTORED = 1;
 /** The time 0 stands for a folder of an earlier release. */
-const IDS: readonly string[] = FOLDERS.map(({ created }, n) => (created === 0 ? randomUUID() : newFolderId(created, n + 1 === RESTORED)));
+const IDS: readonly string[] = FOLDERS.map(({ created }, n) =>
+  created === 0 ? randomUUID() : newFolderId(created, n + 1 === RESTORED),
+);
 const idOf = (position: number): string => IDS[position - 1] ?? '';
 /** Nothing dials these addresses. */
 const ADDRESSES = Object.fromEntries(NAMES.map((name) => [name, '127.0.0.1:1']));
@@ -28,7 +44,10 @@ const ADDRESSES = Object.fromEntries(NAMES.map((name) => [name, '127.0.0.1:1']))
 const scratch = mkdtempSync(join(tmpdir(), 'lockstep-identity-'));
 afterAll(() => rmSync(scratch, { recursive: true }));
 
-/** Returns a position in `FOLDERS`, from 1. Most folders belong to the first cluster, so that many visits succeed. */
+/**
+ * Returns a position in `FOLDERS`, from 1. Most folders belong to the first cluster, so that many
+ * visits succeed.
+ */
 function someFolder(random: Random, name: string): number {
   const cluster = random.chance(0.7) ? 1 : random.pick([2, 2, 3]);
   return FOLDERS.findIndex((one) => one.name === name && one.cluster === cluster) + 1;
@@ -45,7 +64,13 @@ class Host {
   private readonly edited: readonly string[];
   private hasStopped = false;
 
-  constructor(random: Random, name: string, isOpen: boolean, usualKey: number, first: readonly string[]) {
+  constructor(
+    random: Random,
+    name: string,
+    isOpen: boolean,
+    usualKey: number,
+    first: readonly string[],
+  ) {
     this.key = random.chance(0.95) ? usualKey : random.below(3);
     const listed = Object.entries(ADDRESSES).filter(() => random.chance(0.8));
     [this.f, this.path] = [someFolder(random, name), join(scratch, name)];
@@ -57,14 +82,19 @@ class Host {
       joined: true,
       agreed: { members: first.join(), protocol: FOLDERS[this.f - 1]?.settings ?? '' },
       peers: Object.fromEntries(others.map((other) => [other, idOf(someFolder(random, other))])),
-      addresses: Object.fromEntries(listed.map(([other, address]) => [other, { address, version: 0 }])),
+      addresses: Object.fromEntries(
+        listed.map(([other, address]) => [other, { address, version: 0 }]),
+      ),
       ...(random.chance(0.7) && { clusterId: random.pick(['1', '2', '4']).padStart(14, '0') }),
     };
     mkdirSync(this.path, { recursive: true });
     writeIdentity(this.path, identity);
     const folder = new DataFolder(this.path, identity, undefined as never, async () => {});
     this.edited = isOpen ? listed.map(([other]) => other).filter(() => random.chance(0.3)) : [];
-    const given = listed.map(([other, address]) => [other, this.edited.includes(other) ? '127.0.0.1:2' : address]);
+    const given = listed.map(([other, address]) => [
+      other,
+      this.edited.includes(other) ? '127.0.0.1:2' : address,
+    ]);
     this.directory = new Directory(folder, Object.fromEntries(given), isOpen);
     this.party = {
       self: name,
@@ -72,15 +102,24 @@ class Host {
       joined: true,
       agreed: identity.agreed,
       // An earlier release sends no cluster id in its handshake.
-      ...(random.chance(0.8) && { clusterId: () => folder.identity.clusterId ?? '', memory: this.directory }),
+      ...(random.chance(0.8) && {
+        clusterId: () => folder.identity.clusterId ?? '',
+        memory: this.directory,
+      }),
       ...(this.key > 0 && { key: Buffer.alloc(32, this.key) }),
     };
-    this.directory.serve({ add: () => {}, announce: () => {} }, { meet: () => {}, fail: () => Object.assign(this, { hasStopped: true }) });
+    this.directory.serve(
+      { add: () => {}, announce: () => {} },
+      { meet: () => {}, fail: () => Object.assign(this, { hasStopped: true }) },
+    );
   }
 
   stored(): object {
     const { peers = {}, clusterId = '0' } = readIdentity(this.path) ?? {};
-    return { knows: [this.f, ...Object.values(peers).map((id) => IDS.indexOf(id) + 1)], id: Number.parseInt(clusterId, 16) };
+    return {
+      knows: [this.f, ...Object.values(peers).map((id) => IDS.indexOf(id) + 1)],
+      id: Number.parseInt(clusterId, 16),
+    };
   }
 
   lead(term: number, voters: readonly string[]): Line {
@@ -90,7 +129,9 @@ class Host {
 
   receive(visitor: Host): Line {
     const { self, clusterId } = visitor.party;
-    const [isListed, isAdded] = [this, visitor].map(({ directory }) => directory.addressOf(self) !== undefined);
+    const [isListed, isAdded] = [this, visitor].map(
+      ({ directory }) => directory.addressOf(self) !== undefined,
+    );
     const isEdited = visitor.edited.includes(this.party.self);
     const how = {
       keys: [this.key, visitor.key],
@@ -98,17 +139,27 @@ class Host {
       isListed,
       isAdded,
       isEdited,
-      isNamed: isListed && !this.edited.includes(self) && JSON.parse(visitor.directory.text()).addresses[self]?.address === ADDRESSES[self],
+      isNamed:
+        isListed &&
+        !this.edited.includes(self) &&
+        JSON.parse(visitor.directory.text()).addresses[self]?.address === ADDRESSES[self],
       restored: [RESTORED],
       isEarlier: clusterId === undefined,
     };
     const welcomes = this.welcomes(visitor);
-    const result = { welcomes, admits: welcomes && this.admits(visitor), stops: this.hasStopped, stored: this.stored() };
+    const result = {
+      welcomes,
+      admits: welcomes && this.admits(visitor),
+      stops: this.hasStopped,
+      stored: this.stored(),
+    };
     return { action: 'Visit', f: this.f, visitor: visitor.f, how, seen: { result } };
   }
 
   private welcomes({ party }: Host): boolean {
-    const acceptor = new Acceptor({ ...this.party, memory: this.directory }, (visitor) => this.directory.meet(visitor));
+    const acceptor = new Acceptor({ ...this.party, memory: this.directory }, (visitor) =>
+      this.directory.meet(visitor),
+    );
     const dialer = new Dialer(party, this.party.self);
     const say = (text: string) => dialer.take(Buffer.from(acceptor.take(Buffer.from(text)).text));
     const next = say(dialer.hello);
@@ -116,7 +167,8 @@ class Host {
   }
 
   private admits({ party, directory }: Host): boolean {
-    if (party.clusterId === undefined && !directory.isOpen) return this.directory.admits(party.self);
+    if (party.clusterId === undefined && !directory.isOpen)
+      return this.directory.admits(party.self);
     expect(this.directory.admits(party.self), 'a message before the directory').toBe(false);
     try {
       this.directory.merge(party.self, JSON.parse(directory.text()));
@@ -142,7 +194,11 @@ function meeting(random: Random, founders: readonly string[]): readonly Line[] {
 
 /** The first call creates the folder. */
 async function opening(name: string, settings: string): Promise<Line> {
-  const opens = await openDataFolder(join(scratch, 'opened'), { name, asked: { protocol: settings }, defaults: {} }).then(
+  const opens = await openDataFolder(join(scratch, 'opened'), {
+    name,
+    asked: { protocol: settings },
+    defaults: {},
+  }).then(
     (folder) => folder.close().then(() => true),
     (error) => (error instanceof StoreError ? false : Promise.reject(error)),
   );
@@ -154,9 +210,12 @@ it.each(['abc', 'a'])(
   async (first) => {
     const random = randomOf(SEED, 'folders');
     const lines = Array.from({ length: 600 }, () => meeting(random, [...first])).flat();
-    for (const name of 'aba') for (const settings of ['raft', 'pull-raft']) lines.push(await opening(name, settings));
-    expectValid('spec/safeguards/TraceClusterIdentity.tla', { Folders: FOLDERS, First: [...first] }, [
-      [{ action: 'Restart', seen: { result: [] } }, ...lines],
-    ]);
+    for (const name of 'aba')
+      for (const settings of ['raft', 'pull-raft']) lines.push(await opening(name, settings));
+    expectValid(
+      'spec/safeguards/TraceClusterIdentity.tla',
+      { Folders: FOLDERS, First: [...first] },
+      [[{ action: 'Restart', seen: { result: [] } }, ...lines]],
+    );
   },
 );

@@ -1,4 +1,7 @@
-/** Runs two real replica loops with drifting clocks and pauses, and validates their leases and promises against the specification. */
+/**
+ * Runs two real replica loops with drifting clocks and pauses, and validates their leases and
+ * promises against the specification.
+ */
 import { expect, it } from 'vitest';
 import { asGiven } from '../../../../../src/core/assert.ts';
 import type { Settings } from '../../../../../src/node/server/contract/server.ts';
@@ -28,7 +31,15 @@ class Host {
   private readonly disk: Map<string, readonly [Key, string]> = new Map();
 
   constructor(self: string, { Election: election, Drift: clockDrift }: Constants) {
-    this.settings = asGiven({ self, members: NAMES, servers: NAMES, heartbeat: 1, election, leaseReads: true, clockDrift });
+    this.settings = asGiven({
+      self,
+      members: NAMES,
+      servers: NAMES,
+      heartbeat: 1,
+      election,
+      leaseReads: true,
+      clockDrift,
+    });
     this.loop = this.start();
   }
 
@@ -40,14 +51,23 @@ class Host {
     const { settings } = this;
     const config = configFor(raft, settings);
     const records = [...this.disk.values()];
-    this.replica = openReplica({ ...settings, runnable: raft, group: 0, acceptsUnlisted: false, config, records, tracer: undefined });
+    this.replica = openReplica({
+      ...settings,
+      runnable: raft,
+      group: 0,
+      acceptsUnlisted: false,
+      config,
+      records,
+      tracer: undefined,
+    });
     return new Loop(this.replica, settings, { now: () => this.clock / 100, random: () => 0 });
   }
 
   turn(hears: boolean, other: Host): Turn<number> {
     if (hears) for (const { from, body } of this.inbox.splice(0)) this.loop.receive(from, body);
     const turn = this.loop.ready();
-    for (const { key, value } of turn.write) if (value !== undefined) this.disk.set(JSON.stringify(key), [key, value]);
+    for (const { key, value } of turn.write)
+      if (value !== undefined) this.disk.set(JSON.stringify(key), [key, value]);
     this.loop.advance();
     other.inbox.push(...turn.sendNow, ...turn.sendAfterWrite);
     return turn;
@@ -115,7 +135,10 @@ function run(constants: Constants): readonly Line[] {
     const step = random.chance(0.03) ? crash : random.pick([pass, leaderTurn, followerTurn]);
     const line = n === 0 ? { action: 'Restart' } : step(n);
     const { lease } = leader.state;
-    return { ...line, seen: { claim: lease?.claim, left: lease?.left, promise: follower.state.promise } };
+    return {
+      ...line,
+      seen: { claim: lease?.claim, left: lease?.left, promise: follower.state.promise },
+    };
   });
 }
 

@@ -1,4 +1,7 @@
-/** Runs the server's real log on a simulated file system, crashes it at every system call, and validates all steps. */
+/**
+ * Runs the server's real log on a simulated file system, crashes it at every system call, and
+ * validates all steps.
+ */
 import { crc32 } from 'node:zlib';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { StoreError } from '../../../../../src/node/server/disk/identity.ts';
@@ -7,12 +10,34 @@ import { BLOCK } from '../../../../../src/node/server/disk/records.ts';
 import type { Change } from '../../../../../src/node/server/world/world.ts';
 import { type Random, randomOf } from '../../../../../src/replica/random.ts';
 import { SEED } from '../../../../seed.ts';
-import { afterPowerFailure, FOLDER, fileSystem, filesOf, type Image, imageOf } from './file-system.ts';
-import { ABSENT, afterDamage, KEEP, KEYS, numberOf, STORE, textOf, viewOf } from './log-folder-view.ts';
+import {
+  afterPowerFailure,
+  FOLDER,
+  fileSystem,
+  filesOf,
+  type Image,
+  imageOf,
+} from './file-system.ts';
+import {
+  ABSENT,
+  afterDamage,
+  KEEP,
+  KEYS,
+  numberOf,
+  STORE,
+  textOf,
+  viewOf,
+} from './log-folder-view.ts';
 import { expectValid, type Line } from './validate.ts';
 
-vi.mock('node:fs', async (original) => ({ ...(await original()), ...(await import('./file-system.ts')).fileSystem.calls }));
-vi.mock('node:fs/promises', async (original) => ({ ...(await original()), ...(await import('./file-system.ts')).fileSystem.promises }));
+vi.mock('node:fs', async (original) => ({
+  ...(await original()),
+  ...(await import('./file-system.ts')).fileSystem.calls,
+}));
+vi.mock('node:fs/promises', async (original) => ({
+  ...(await original()),
+  ...(await import('./file-system.ts')).fileSystem.promises,
+}));
 vi.mock('node:timers/promises', () => ({ setTimeout: async () => {} }));
 
 beforeAll(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] }));
@@ -21,7 +46,10 @@ afterAll(() => void vi.useRealTimers());
 /** A log has room for two blocks between its first and its last record. */
 const SIZE = 4 * BLOCK;
 
-/** The life of one process. `settle` waits for the background work, and `fail` makes the next write fail. */
+/**
+ * The life of one process. `settle` waits for the background work, and `fail` makes the next write
+ * fail.
+ */
 type Script = readonly (readonly number[] | 'settle' | 'fail')[];
 
 interface Step {
@@ -31,7 +59,14 @@ interface Step {
 
 function changesOf(change: readonly number[]): readonly Change[] {
   return change.flatMap((value, k) =>
-    value === KEEP ? [] : [{ key: { group: 0, part: 'log', index: k + 1 }, value: value === ABSENT ? undefined : textOf(value) }],
+    value === KEEP
+      ? []
+      : [
+          {
+            key: { group: 0, part: 'log', index: k + 1 },
+            value: value === ABSENT ? undefined : textOf(value),
+          },
+        ],
   );
 }
 
@@ -41,7 +76,8 @@ async function drive(random: Random, work?: Promise<unknown>): Promise<void> {
   const turn = (): Promise<boolean> => new Promise((resolve) => setImmediate(resolve, false));
   const ends = work === undefined ? [] : [work.then(() => true)];
   while (!(await Promise.race([...ends, turn()]))) {
-    if (pending.length === 0) return expect(work, 'the code waits, but no system call is under way').toBeUndefined();
+    if (pending.length === 0)
+      return expect(work, 'the code waits, but no system call is under way').toBeUndefined();
     if (random.chance(0.2)) vi.runOnlyPendingTimers();
     pending.splice(random.below(pending.length), 1)[0]?.();
   }
@@ -101,7 +137,10 @@ class CrashTree {
     this.hasDamage = hasDamage;
   }
 
-  /** Runs the first script on a new folder, and each later script after every crash of the one before. */
+  /**
+   * Runs the first script on a new folder, and each later script after every crash of the one
+   * before.
+   */
   async grow(scripts: readonly Script[]): Promise<void> {
     fileSystem.mount(imageOf([]), () => {});
     await drive(this.random, new LogDisk(FOLDER, STORE, SIZE).begin());
@@ -113,13 +152,19 @@ class CrashTree {
     for (const { line, image } of await run(start, script, this.random)) {
       this.log(line, image);
       if (later.length === 0) continue;
-      for (const after of afterPowerFailure(image)) await this.branch('PowerFails', image, after, later);
+      for (const after of afterPowerFailure(image))
+        await this.branch('PowerFails', image, after, later);
       await this.branch('Kill', image, image, later);
     }
   }
 
   /** Each distinct folder is tried once for each script. */
-  private async branch(action: string, before: Image, after: Image, scripts: readonly Script[]): Promise<void> {
+  private async branch(
+    action: string,
+    before: Image,
+    after: Image,
+    scripts: readonly Script[],
+  ): Promise<void> {
     const id = `${scripts.length} ${fingerprintOf(after)}`;
     if (this.tried.has(id)) return;
     this.tried.add(id);
@@ -132,9 +177,12 @@ class CrashTree {
   }
 
   private log(line: Line, image: Image): void {
-    const changed = Object.entries(viewOf(image)).filter(([name, value]) => this.shown.get(name) !== JSON.stringify(value));
+    const changed = Object.entries(viewOf(image)).filter(
+      ([name, value]) => this.shown.get(name) !== JSON.stringify(value),
+    );
     for (const [name, value] of changed) this.shown.set(name, JSON.stringify(value));
-    if (changed.length > 0 || line.action !== 'SystemCall') this.lines.push({ ...line, seen: Object.fromEntries(changed) });
+    if (changed.length > 0 || line.action !== 'SystemCall')
+      this.lines.push({ ...line, seen: Object.fromEntries(changed) });
   }
 }
 
@@ -147,22 +195,45 @@ async function validated(scripts: readonly Script[], hasDamage = false): Promise
 }
 
 it('a crash at any system call of a rotation, and another at any call after the restart, follow LogFolder.tla', async () => {
-  const log = await validated([['settle', [5000, 10, KEEP], [ABSENT, KEEP, 600], 'settle'], [[KEEP, 20, KEEP]], []]);
+  const log = await validated([
+    ['settle', [5000, 10, KEEP], [ABSENT, KEEP, 600], 'settle'],
+    [[KEEP, 20, KEEP]],
+    [],
+  ]);
   for (const part of ['"base-1"', '"torn":true', '"Kill"']) expect(log).toContain(part);
 });
 
 it('a crash at any system call of several compactions, with or without a lost file or record, follows LogFolder.tla', async () => {
-  const round = (n: number): Script => [[KEEP, 5000 + n, n], [KEEP, KEEP, ABSENT], [KEEP, n, KEEP], 'settle'];
-  const log = await validated([[[700, KEEP, KEEP], ...[1, 2, 3, 4].flatMap(round), 'fail', [9, 9, 9]], []], true);
-  for (const part of ['"base-3"', 'is missing', 'has lost its end"', 'but had at least']) expect(log).toContain(part);
+  const round = (n: number): Script => [
+    [KEEP, 5000 + n, n],
+    [KEEP, KEEP, ABSENT],
+    [KEEP, n, KEEP],
+    'settle',
+  ];
+  const log = await validated(
+    [[[700, KEEP, KEEP], ...[1, 2, 3, 4].flatMap(round), 'fail', [9, 9, 9]], []],
+    true,
+  );
+  for (const part of ['"base-3"', 'is missing', 'has lost its end"', 'but had at least'])
+    expect(log).toContain(part);
 });
 
 it('a failed write of a record or of the end of a log is not acknowledged, and the restart follows LogFolder.tla', async () => {
-  const log = await validated([['settle', [5000, KEEP, KEEP], 'fail', [1, 2, 3]], ['fail', [4, 5, 6]], []]);
+  const log = await validated([
+    ['settle', [5000, KEEP, KEEP], 'fail', [1, 2, 3]],
+    ['fail', [4, 5, 6]],
+    [],
+  ]);
   expect(log.match(/"Acknowledge"/g)).toHaveLength(1);
 });
 
 it('a base of several records is compacted again as LogFolder.tla specifies', async () => {
-  const writes = [[600_000, KEEP, KEEP], [KEEP, 600_001, KEEP], ...Array.from({ length: 9 }, (_, n) => [KEEP, KEEP, 900_000 + n])];
-  expect(await validated([writes.flatMap((change): Script => [change, 'settle'])])).toContain('"base-4"');
+  const writes = [
+    [600_000, KEEP, KEEP],
+    [KEEP, 600_001, KEEP],
+    ...Array.from({ length: 9 }, (_, n) => [KEEP, KEEP, 900_000 + n]),
+  ];
+  expect(await validated([writes.flatMap((change): Script => [change, 'settle'])])).toContain(
+    '"base-4"',
+  );
 });

@@ -12,11 +12,26 @@ export class LoneReplica {
 
   constructor(protocol: ProtocolName, voters: readonly string[], before?: LoneReplica) {
     this.disk = new Map(before?.disk);
-    const parts = { self: 'n1', group: 0, servers: before?.known ?? voters, records: [...this.disk.values()], tracer: undefined };
+    const parts = {
+      self: 'n1',
+      group: 0,
+      servers: before?.known ?? voters,
+      records: [...this.disk.values()],
+      tracer: undefined,
+    };
     this.replica = withProtocol(protocol, (runnable) =>
-      openReplica({ ...parts, runnable, acceptsUnlisted: true, config: (known) => runnable.config(voters, (machine) => machine, known) }),
+      openReplica({
+        ...parts,
+        runnable,
+        acceptsUnlisted: true,
+        config: (known) => runnable.config(voters, (machine) => machine, known),
+      }),
     );
-    this.loop = new Loop(this.replica, { self: 'n1', heartbeat: 10, election: 100 }, { now: () => this.now, random: () => 0 });
+    this.loop = new Loop(
+      this.replica,
+      { self: 'n1', heartbeat: 10, election: 100 },
+      { now: () => this.now, random: () => 0 },
+    );
   }
 
   get known(): readonly string[] {

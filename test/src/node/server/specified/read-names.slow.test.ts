@@ -1,4 +1,7 @@
-/** Compares followers with spec/client/ReadNames.tla. The test plays the leader n1, and treats the names of reads as opaque. */
+/**
+ * Compares followers with spec/client/ReadNames.tla. The test plays the leader n1, and treats the
+ * names of reads as opaque.
+ */
 import { describe, expect, it } from 'vitest';
 import { liveBinding } from '../../../../../conformance/runner/adapters/index.ts';
 import { expectLockstep } from '../../../../../conformance/workflows/vitest/index.ts';
@@ -10,12 +13,26 @@ import { type TestCluster, threeServers } from '../../cluster.ts';
 
 const members = ['n1', 'n2'];
 const HEARTBEATS = {
-  raft: { type: 'AppendEntriesRequest', term: 1, leaderId: 'n1', prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0 },
+  raft: {
+    type: 'AppendEntriesRequest',
+    term: 1,
+    leaderId: 'n1',
+    prevLogIndex: 0,
+    prevLogTerm: 0,
+    entries: [],
+    leaderCommit: 0,
+  },
   'multi-paxos': { type: 'Heartbeat', bal: 1, commit: 0 },
 };
 type Protocol = keyof typeof HEARTBEATS;
-type Constants = { readonly CountsRuns: boolean; readonly MaxStarts: number; readonly MaxRequests: number };
-type Action = { readonly type: 'Read' | 'Restart' | 'ReadAndCrash' } | { readonly type: 'Reply'; readonly k: number };
+type Constants = {
+  readonly CountsRuns: boolean;
+  readonly MaxStarts: number;
+  readonly MaxRequests: number;
+};
+type Action =
+  | { readonly type: 'Read' | 'Restart' | 'ReadAndCrash' }
+  | { readonly type: 'Reply'; readonly k: number };
 
 abstract class Follower {
   readonly served: Set<number> = new Set();
@@ -44,7 +61,13 @@ abstract class Follower {
 
   act(action: Action): void {
     if (action.type === 'Reply') {
-      this.receive({ ...[...this.requests.values()][action.k - 1], type: 'ReadIndexResponse', from: 'n1', to: 'n2', index: 0 });
+      this.receive({
+        ...[...this.requests.values()][action.k - 1],
+        type: 'ReadIndexResponse',
+        from: 'n1',
+        to: 'n2',
+        index: 0,
+      });
       return this.turn(true);
     }
     this.history.push(action.type);
@@ -97,7 +120,13 @@ class RawFollower extends Follower {
   }
 
   private open(): RawNode {
-    return createRawNode({ name: 'n2', members, protocol: this.protocol, followerReads: true, stored: this.stored });
+    return createRawNode({
+      name: 'n2',
+      members,
+      protocol: this.protocol,
+      followerReads: true,
+      stored: this.stored,
+    });
   }
 }
 
@@ -106,7 +135,9 @@ class ServerFollower extends Follower {
 
   constructor(protocol: Protocol) {
     super(protocol);
-    this.cluster = withProtocol(protocol, (runnable) => threeServers(runnable, { members, servers: members, followerReads: true }));
+    this.cluster = withProtocol(protocol, (runnable) =>
+      threeServers(runnable, { members, servers: members, followerReads: true }),
+    );
     const leader = this.cluster.servers.get('n1') ?? expect.fail('n1 has not started');
     leader.stop(() => {});
     leader.receive = (_, envelopes) => {
@@ -137,17 +168,22 @@ describe.each(['raft', 'multi-paxos'] as const)('%s', (protocol) => {
   it.each([
     { name: 'raw node', Kind: RawFollower, config: 'ReadNames.cfg' },
     { name: 'server', Kind: ServerFollower, config: 'models/ReadNames_random.cfg' },
-  ])('a $name serves a read only on a reply to its current start, as ReadNames.tla specifies', async ({ name, Kind, config }) => {
-    const binding = liveBinding<Follower, Action, Constants>({
-      spec: 'spec/client/ReadNames.tla',
-      models: [{ name, config }],
-      create: () => new Kind(protocol),
-      actions: (follower, constants) => follower.actions(constants),
-      act: (follower, action) => follower.act(action),
-      key: ({ history, served }) => [history, [...served].sort()],
-      read: (follower) => follower.variables(),
-    });
-    // ReadAndCrash is disabled for a server, whose names depend on no write.
-    expect(await expectLockstep(binding, { coverage: Kind === RawFollower ? 'actions' : 'none' })).toMatchObject({ proved: true });
-  });
+  ])(
+    'a $name serves a read only on a reply to its current start, as ReadNames.tla specifies',
+    async ({ name, Kind, config }) => {
+      const binding = liveBinding<Follower, Action, Constants>({
+        spec: 'spec/client/ReadNames.tla',
+        models: [{ name, config }],
+        create: () => new Kind(protocol),
+        actions: (follower, constants) => follower.actions(constants),
+        act: (follower, action) => follower.act(action),
+        key: ({ history, served }) => [history, [...served].sort()],
+        read: (follower) => follower.variables(),
+      });
+      // ReadAndCrash is disabled for a server, whose names depend on no write.
+      expect(
+        await expectLockstep(binding, { coverage: Kind === RawFollower ? 'actions' : 'none' }),
+      ).toMatchObject({ proved: true });
+    },
+  );
 });

@@ -1,4 +1,7 @@
-/** Drives the real recovery code of three servers over an arbitrary protocol, and logs the steps of spec/recovery/Recovery.tla. */
+/**
+ * Drives the real recovery code of three servers over an arbitrary protocol, and logs the steps of
+ * spec/recovery/Recovery.tla.
+ */
 import { expect } from 'vitest';
 import { Rollbacks } from '../../../../../src/node/server/recovery/rollbacks.ts';
 import type { Envelope } from '../../../../../src/node/server/world/envelope.ts';
@@ -13,12 +16,24 @@ export const ABSENT = -1;
 
 export function loggedLimits(limits: Limits): object {
   const { candidates, expected } = limits;
-  return { ...limits, candidates: candidates === 'all' ? NAMES : candidates, isOrdered: expected !== undefined, expected: expected ?? [] };
+  return {
+    ...limits,
+    candidates: candidates === 'all' ? NAMES : candidates,
+    isOrdered: expected !== undefined,
+    expected: expected ?? [],
+  };
 }
 
 export class Member {
   readonly name: string;
-  readonly view = { term: 0, commit: 0, last: 0, role: 'follower', voters: NAMES, learners: [] as string[] };
+  readonly view = {
+    term: 0,
+    commit: 0,
+    last: 0,
+    role: 'follower',
+    voters: NAMES,
+    learners: [] as string[],
+  };
   /** One for each group, starting with `view`. */
   readonly views: readonly Member['view'][];
   isSettled = false;
@@ -51,7 +66,8 @@ export class Member {
   }
 
   write(hasData: boolean): void {
-    for (const { key, value = '' } of this.rollbacks.changes(hasData)) this.disk.set(key.index, [key, value]);
+    for (const { key, value = '' } of this.rollbacks.changes(hasData))
+      this.disk.set(key.index, [key, value]);
     this.rollbacks.written();
   }
 
@@ -63,7 +79,15 @@ export class Member {
   loggedView(): object {
     const { term, commit, last, role } = this.view;
     const leads = role === 'leader' && this.isSettled;
-    return { term, commit, rank: [0, last], voters: [NAMES], electorates: [NAMES], learners: [], last: leads ? last : ABSENT };
+    return {
+      term,
+      commit,
+      rank: [0, last],
+      voters: [NAMES],
+      electorates: [NAMES],
+      learners: [],
+      last: leads ? last : ABSENT,
+    };
   }
 
   private group(view: Member['view']): object {
@@ -89,7 +113,12 @@ export class Member {
     this.starts += 1;
     return new Rollbacks({
       // The check never times out, because the specification assumes that witnesses answer in time.
-      settings: { self: name, heartbeat: 1, election: 1e9, gateway: { client: `${name}.${this.starts}` } } as never,
+      settings: {
+        self: name,
+        heartbeat: 1,
+        election: 1e9,
+        gateway: { client: `${name}.${this.starts}` },
+      } as never,
       groups: views.map((view) => this.group(view)) as never,
       world: { time: () => this.starts },
       records: [...this.disk.values()],
@@ -102,7 +131,11 @@ export class Member {
 
 export class RecoveryCluster {
   readonly lines: Line[] = [];
-  private readonly members: readonly [Member, Member, Member] = [new Member('n1'), new Member('n2'), new Member('n3')];
+  private readonly members: readonly [Member, Member, Member] = [
+    new Member('n1'),
+    new Member('n2'),
+    new Member('n3'),
+  ];
   private readonly random: Random;
 
   constructor(random: Random) {
@@ -123,7 +156,10 @@ export class RecoveryCluster {
       limits: loggedLimits(one.limits),
       hears: members.filter((other) => other !== one && one.hears(other)).map(({ name }) => name),
     });
-    this.lines.push({ action: 'Observe', seen: { result: Object.fromEntries(members.map((one) => [one.name, observe(one)])) } });
+    this.lines.push({
+      action: 'Observe',
+      seen: { result: Object.fromEntries(members.map((one) => [one.name, observe(one)])) },
+    });
   }
 
   /** The protocol changes the member's state. */
@@ -143,7 +179,10 @@ export class RecoveryCluster {
     this.logDecision(member, mode);
   }
 
-  /** With a witness, the member first makes a write that only the witness hears of, and then loses it. */
+  /**
+   * With a witness, the member first makes a write that only the witness hears of, and then loses
+   * it.
+   */
   private start(member: Member, witness: Member | undefined): void {
     if (witness !== undefined) {
       const copy = new Map(member.disk);
@@ -154,7 +193,11 @@ export class RecoveryCluster {
     }
     member.restart();
     this.logViews();
-    this.lines.push({ action: 'Start', i: member.name, witnesses: witness === undefined ? [] : [witness.name] });
+    this.lines.push({
+      action: 'Start',
+      i: member.name,
+      witnesses: witness === undefined ? [] : [witness.name],
+    });
   }
 
   private meet(a: Member, b: Member): void {
@@ -181,14 +224,23 @@ export class RecoveryCluster {
     this.lines.push(...answers);
   }
 
-  /** The specification must allow the end of a check or a recovery exactly if the code has ended it. */
+  /**
+   * The specification must allow the end of a check or a recovery exactly if the code has ended it.
+   */
   private logDecision({ name, mode }: Member, before: string): void {
     if (before !== 'normal')
-      this.lines.push({ action: before === 'old' ? 'Recover' : 'Pass', i: name, ...(mode !== 'normal' && { taken: false }) });
+      this.lines.push({
+        action: before === 'old' ? 'Recover' : 'Pass',
+        i: name,
+        ...(mode !== 'normal' && { taken: false }),
+      });
   }
 
   private logViews(): void {
-    this.lines.push({ action: 'Views', views: Object.fromEntries(this.members.map((one) => [one.name, one.loggedView()])) });
+    this.lines.push({
+      action: 'Views',
+      views: Object.fromEntries(this.members.map((one) => [one.name, one.loggedView()])),
+    });
   }
 }
 
@@ -196,7 +248,11 @@ export class RecoveryCluster {
 export function exchange(a: Member, b: Member): void {
   const deliver = (from: Member, to: Member): void => {
     for (const [name, envelope] of from.outbox.splice(0))
-      if (name === to.name) to.rollbacks.heard(from.name, { ...JSON.parse(JSON.stringify(envelope)), stamp: from.rollbacks.stamp });
+      if (name === to.name)
+        to.rollbacks.heard(from.name, {
+          ...JSON.parse(JSON.stringify(envelope)),
+          stamp: from.rollbacks.stamp,
+        });
     to.write(false);
   };
   for (const one of [a, b]) [one.outbox, one.forgotten] = [[], []];

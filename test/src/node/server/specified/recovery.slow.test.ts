@@ -20,7 +20,9 @@ import { expectValid, type Line } from './validate.ts';
 const FIVE = ['n1', 'n2', 'n3', 'n4', 'n5'] as const;
 
 function expectSpecified(Names: readonly string[], lines: readonly Line[]): void {
-  expectValid('spec/recovery/TraceRecovery.tla', { Names }, [[{ action: 'Restart', seen: { result: [] } }, ...lines]]);
+  expectValid('spec/recovery/TraceRecovery.tla', { Names }, [
+    [{ action: 'Restart', seen: { result: [] } }, ...lines],
+  ]);
 }
 
 /** Asks `recoveryOf` about a random survey, in which servers may disagree on the voters. */
@@ -41,7 +43,10 @@ function decision(random: Random): Line {
     voters: random.chance(0.7) ? usual : sets(),
     ...(perSlot && { electorates: random.chance(0.6) ? usual : sets() }),
     // Earlier releases report neither promises nor learners.
-    ...((server === self || random.chance(0.8)) && { learners: some(0.2), ...(perSlot && { promised: some(0.4) }) }),
+    ...((server === self || random.chance(0.8)) && {
+      learners: some(0.2),
+      ...(perSlot && { promised: some(0.4) }),
+    }),
     ...(random.chance(shareWithIds) && { configId: [random.below(2), random.below(2)] }),
     ...(random.chance(0.4) && { last: random.below(3) }),
   });
@@ -49,7 +54,12 @@ function decision(random: Random): Line {
   const own = answer(self);
   const answers = (random.chance(0.5) ? others : others.toReversed()).map(answer);
   const acceptQuorum = random.pick([undefined, undefined, 1, 2]);
-  const rest = { commit: random.below(3), floor: random.below(3), witness: random.pick(FIVE), gone: some(0.2) };
+  const rest = {
+    commit: random.below(3),
+    floor: random.below(3),
+    witness: random.pick(FIVE),
+    gone: some(0.2),
+  };
   const { limits, hasCaughtUp } = recoveryOf({ self, own, answers, acceptQuorum, ...rest });
   const logged = (one: Answer): object => ({
     last: ABSENT,
@@ -59,14 +69,34 @@ function decision(random: Random): Line {
     promised: [],
     ...one,
   });
-  const survey = { ...rest, perSlot, own: logged(own), answers: answers.map(logged), acceptQuorum: acceptQuorum ?? ABSENT };
-  return { action: 'Decide', survey, seen: { result: { limits: loggedLimits(limits), hasCaughtUp } } };
+  const survey = {
+    ...rest,
+    perSlot,
+    own: logged(own),
+    answers: answers.map(logged),
+    acceptQuorum: acceptQuorum ?? ABSENT,
+  };
+  return {
+    action: 'Decide',
+    survey,
+    seen: { result: { limits: loggedLimits(limits), hasCaughtUp } },
+  };
 }
 
-/** Records which messages a real loop in term 2 passes to its replica under these limits. Each message is its own header. */
+/**
+ * Records which messages a real loop in term 2 passes to its replica under these limits. Each
+ * message is its own header.
+ */
 function admissions(limits: Limits): Line {
   const config = () => raft.config(NAMES, (machine) => machine, NAMES);
-  const parts = { self: 'n1', group: 0, servers: NAMES, acceptsUnlisted: false, records: [], tracer: undefined };
+  const parts = {
+    self: 'n1',
+    group: 0,
+    servers: NAMES,
+    acceptsUnlisted: false,
+    records: [],
+    tracer: undefined,
+  };
   const replica = openReplica({ ...parts, runnable: raft, config });
   const view = { ...replica.view(), term: 2 };
   const nothing = replica.handle({ type: 'Receive', m: undefined });
@@ -77,27 +107,56 @@ function admissions(limits: Limits): Line {
     if (event.type === 'Receive') handled.add(event.m);
     return nothing;
   };
-  const loop = new Loop(replica, { self: 'n1', heartbeat: 10, election: 100 }, { now: () => 0, random: () => 0 });
+  const loop = new Loop(
+    replica,
+    { self: 'n1', heartbeat: 10, election: 100 },
+    { now: () => 0, random: () => 0 },
+  );
   const messages = [undefined, 1, 2, 3].flatMap((term) =>
-    [undefined, term, term && term + 1].flatMap((election) => [true, false].map((isGrant) => ({ term, election, isGrant }))),
+    [undefined, term, term && term + 1].flatMap((election) =>
+      [true, false].map((isGrant) => ({ term, election, isGrant })),
+    ),
   );
   loop.limit(limits);
   for (const m of messages) loop.receive('n2', { kind: 'protocol', m });
   loop.takeEvents();
-  const headers = messages.map(({ term = ABSENT, election = ABSENT, isGrant }) => ({ from: 'n2', term, election, isGrant }));
-  return { action: 'Admit', limits: loggedLimits(limits), term: view.term, headers, seen: { result: messages.map((m) => handled.has(m)) } };
+  const headers = messages.map(({ term = ABSENT, election = ABSENT, isGrant }) => ({
+    from: 'n2',
+    term,
+    election,
+    isGrant,
+  }));
+  return {
+    action: 'Admit',
+    limits: loggedLimits(limits),
+    term: view.term,
+    headers,
+    seen: { result: messages.map((m) => handled.has(m)) },
+  };
 }
 
 it('a server restored from a backup restricts its votes and drops messages exactly as RecoveryRules.tla specifies', () => {
   const random = randomOf(SEED, 'surveys');
-  const recovering = [true, false].flatMap((mayWin) => [['n2'], ['n3']].map((candidates) => ({ mayWin, candidates })));
+  const recovering = [true, false].flatMap((mayWin) =>
+    [['n2'], ['n3']].map((candidates) => ({ mayWin, candidates })),
+  );
   const ordered = ['n2', 'n3'].flatMap((from) =>
-    [true, false].map((isGrant) => ({ mayWin: true, candidates: ['n2'], expected: [{ from, election: 3, isGrant }] })),
+    [true, false].map((isGrant) => ({
+      mayWin: true,
+      candidates: ['n2'],
+      expected: [{ from, election: 3, isGrant }],
+    })),
   );
-  const limits = [...recovering, ...ordered, { mayWin: true, candidates: 'all' as const }].flatMap((votes) =>
-    [ABSENT, 1, 2, 3, 4].flatMap((floor) => [true, false].map((takesPart) => ({ ...votes, floor, takesPart, mayCampaign: true }))),
+  const limits = [...recovering, ...ordered, { mayWin: true, candidates: 'all' as const }].flatMap(
+    (votes) =>
+      [ABSENT, 1, 2, 3, 4].flatMap((floor) =>
+        [true, false].map((takesPart) => ({ ...votes, floor, takesPart, mayCampaign: true })),
+      ),
   );
-  expectSpecified(FIVE, [...Array.from({ length: 1000 }, () => decision(random)), ...limits.map(admissions)]);
+  expectSpecified(FIVE, [
+    ...Array.from({ length: 1000 }, () => decision(random)),
+    ...limits.map(admissions),
+  ]);
 });
 
 it('a random run in which three servers restart, lose writes and reconnect takes only steps that Recovery.tla allows', () => {
@@ -105,7 +164,10 @@ it('a random run in which three servers restart, lose writes and reconnect takes
   for (let n = 0; n < 1000; n++) cluster.step();
   expectSpecified(NAMES, cluster.lines);
   for (const wanted of ['Notice', 'Pass', 'Recover'])
-    expect(cluster.lines.filter(({ action, taken }) => action === wanted && taken !== false).length, wanted).toBeGreaterThan(5);
+    expect(
+      cluster.lines.filter(({ action, taken }) => action === wanted && taken !== false).length,
+      wanted,
+    ).toBeGreaterThan(5);
 });
 
 /** The ledgers of a server and of its witness. The methods are the actions of FolderHistory.tla. */
@@ -125,7 +187,9 @@ class Ledgers {
   }
 
   Write(): void {
-    const written: Records = this.own.changes(true, false).map(({ key, value = '' }) => [key, value]);
+    const written: Records = this.own
+      .changes(true, false)
+      .map(({ key, value = '' }) => [key, value]);
     this.disk = [...written, ...this.disk.slice(written.length)];
     this.own.advance();
   }
@@ -157,7 +221,11 @@ class Ledgers {
 
 it('the code that detects a data folder restored from an outdated copy agrees with FolderHistory.tla in every model state', async () => {
   type Action = { readonly type: 'Write' | 'Copy' | 'Restart' | 'Restore' | 'Examine' };
-  const binding = liveBinding<Ledgers, Action, { readonly MaxStarts: number; readonly MaxWrites: number }>({
+  const binding = liveBinding<
+    Ledgers,
+    Action,
+    { readonly MaxStarts: number; readonly MaxWrites: number }
+  >({
     spec: 'spec/recovery/FolderHistory.tla',
     create: () => new Ledgers(),
     actions: ({ starts, own }, { MaxStarts, MaxWrites }) => {
@@ -169,7 +237,10 @@ it('the code that detects a data folder restored from an outdated copy agrees wi
     act: (ledgers, { type }) => ledgers[type](),
     key: (ledgers) => JSON.stringify([ledgers, ledgers.witness.memoryOf('server')]),
     read: ({ own: { durable }, witness, finding }) => ({
-      folder: { runs: durable.own.runs.map(({ time, from }) => ({ id: time, from })), writes: durable.writes },
+      folder: {
+        runs: durable.own.runs.map(({ time, from }) => ({ id: time, from })),
+        writes: durable.writes,
+      },
       memory: { run: witness.memoryOf('server')?.time, writes: witness.memoryOf('server')?.writes },
       finding,
     }),

@@ -21,7 +21,11 @@ interface Survivor extends Constants {
 
 /** The state lists the commands that were executed. */
 const app: Application<readonly number[], number, number> = {
-  machine: { init: [], execute: (value, op) => ({ value: [...value, op], response: op }), query: () => 0 },
+  machine: {
+    init: [],
+    execute: (value, op) => ({ value: [...value, op], response: op }),
+    query: () => 0,
+  },
   isRead: () => false,
   key: () => '',
   decode: Number,
@@ -32,13 +36,26 @@ const app: Application<readonly number[], number, number> = {
 
 function valueFor(entry: number): string | undefined {
   if (entry === GAP) return undefined;
-  const command = { type: 'command', client: 'c', time: 0, session: 1, serial: entry, lowest: 1, op: entry } as const;
-  return encodeBatch([encodeEntry(entry === REGISTER ? { type: 'register', client: 'c', time: 0 } : command)]);
+  const command = {
+    type: 'command',
+    client: 'c',
+    time: 0,
+    session: 1,
+    serial: entry,
+    lowest: 1,
+    op: entry,
+  } as const;
+  return encodeBatch([
+    encodeEntry(entry === REGISTER ? { type: 'register', client: 'c', time: 0 } : command),
+  ]);
 }
 
 function restored({ log, commit, MayHaveGaps }: Survivor): readonly number[] {
   const machine = new Replicated(app, 1000);
-  const replica = { view: () => ({ commit, last: log.length }), value: (index: number) => valueFor(log[index - 1] ?? GAP) };
+  const replica = {
+    view: () => ({ commit, last: log.length }),
+    value: (index: number) => valueFor(log[index - 1] ?? GAP),
+  };
   runAll(replay(asGiven(replica), machine, MayHaveGaps));
   return machine.value();
 }
@@ -57,10 +74,15 @@ const binding = liveBinding<Survivor, Action, Constants>({
       if ((log[commit] ?? GAP) !== GAP) survivor.commit += 1;
       return;
     }
-    const isPossible = action.entry === GAP ? MayHaveGaps : action.entry === REGISTER || log.length > 0;
+    const isPossible =
+      action.entry === GAP ? MayHaveGaps : action.entry === REGISTER || log.length > 0;
     if (isPossible && log.length < MaxLength) log.push(action.entry);
   },
-  read: (survivor) => ({ log: survivor.log, commit: survivor.commit, restored: restored(survivor) }),
+  read: (survivor) => ({
+    log: survivor.log,
+    commit: survivor.commit,
+    restored: restored(survivor),
+  }),
 });
 
 it("a restore from a survivor's log executes the same commands as Salvage.tla, for every log of the models", async () => {

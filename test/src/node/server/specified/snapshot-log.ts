@@ -1,7 +1,16 @@
-/** Records a real server's snapshots as steps of spec/storage/ServerSnapshots.tla. It only observes, partly through private members. */
+/**
+ * Records a real server's snapshots as steps of spec/storage/ServerSnapshots.tla. It only observes,
+ * partly through private members.
+ */
 import { expect } from 'vitest';
 import type { Group } from '../../../../../src/node/server/requests/group.ts';
-import { type Chunk, decodeManifest, endOf, type Files, type Manifest } from '../../../../../src/node/server/snapshots/manifest.ts';
+import {
+  type Chunk,
+  decodeManifest,
+  endOf,
+  type Files,
+  type Manifest,
+} from '../../../../../src/node/server/snapshots/manifest.ts';
 import type { ChunkWriter } from '../../../../../src/node/server/snapshots/writer.ts';
 import type { Change } from '../../../../../src/node/server/world/world.ts';
 import type { Add, Counters } from '../../cluster.ts';
@@ -16,10 +25,16 @@ interface Span {
   readonly to: number;
 }
 
-/** A base has one file for its head and one for its only piece. The specification treats both as one chunk. */
+/**
+ * A base has one file for its head and one for its only piece. The specification treats both as one
+ * chunk.
+ */
 const FILES_PER_BASE = 2;
 
-/** What the servers of one cluster have applied and written. Chunks are identified by their contents, not by what manifests claim. */
+/**
+ * What the servers of one cluster have applied and written. Chunks are identified by their
+ * contents, not by what manifests claim.
+ */
 export class Contents {
   readonly positions: Map<string, number> = new Map();
   readonly states: Map<number, Counters> = new Map();
@@ -29,7 +44,10 @@ export class Contents {
   add(name: string, bytes: Uint8Array): void {
     const lines = Buffer.from(bytes).toString().split('\n');
     const { count } = JSON.parse(lines[0] ?? '');
-    this.spans.set(name, count === undefined ? this.spanOf('batch', lines) : { kind: 'base', from: 0, to: count });
+    this.spans.set(
+      name,
+      count === undefined ? this.spanOf('batch', lines) : { kind: 'base', from: 0, to: count },
+    );
   }
 
   chunk(name: string): Span {
@@ -39,8 +57,12 @@ export class Contents {
   files(files: Files | undefined): { readonly base: number; readonly batches: readonly Span[] } {
     if (files === undefined) return { base: 0, batches: [] };
     const { count, chunks } = files.base;
-    const isWhole = chunks.filter(({ name }) => this.chunk(name).to === count).length === FILES_PER_BASE;
-    return { base: isWhole ? count : -1, batches: files.commands.map(({ name }) => this.chunk(name)) };
+    const isWhole =
+      chunks.filter(({ name }) => this.chunk(name).to === count).length === FILES_PER_BASE;
+    return {
+      base: isWhole ? count : -1,
+      batches: files.commands.map(({ name }) => this.chunk(name)),
+    };
   }
 
   manifest(manifest: Manifest | undefined): object {
@@ -52,19 +74,29 @@ export class Contents {
   private describe(manifest: Manifest | undefined): object {
     const { base, batches } = this.files(manifest);
     const inline = manifest?.tail.map(({ value }) => this.spanOf('inline', [value])) ?? [];
-    return { n: manifest === undefined ? 0 : (endOf(manifest) ?? -1), base, batches: [...batches, ...inline] };
+    return {
+      n: manifest === undefined ? 0 : (endOf(manifest) ?? -1),
+      base,
+      batches: [...batches, ...inline],
+    };
   }
 
   /** Each value contains one command. */
   private spanOf(kind: string, values: readonly string[]): Span {
     const from = this.positions.get(values[0] ?? '') ?? -1;
-    if (values.some((value, n) => this.positions.get(value) !== from + n)) expect.fail('a chunk has commands out of order');
+    if (values.some((value, n) => this.positions.get(value) !== from + n))
+      expect.fail('a chunk has commands out of order');
     return { kind, from, to: from + values.length };
   }
 }
 
 /** Calls `see` before or after each call of a method. */
-export function observe<A extends unknown[]>(when: 'before' | 'after', target: object, method: string, see: (...args: A) => void): void {
+export function observe<A extends unknown[]>(
+  when: 'before' | 'after',
+  target: object,
+  method: string,
+  see: (...args: A) => void,
+): void {
   const original = Reflect.get(target, method).bind(target);
   Reflect.set(target, method, (...args: A) => {
     if (when === 'before') see(...args);
@@ -98,7 +130,10 @@ export class SnapshotLog {
       durable: contents.manifest(this.durable),
       held: held(),
       commands: machine.commands(),
-      files: { base: contents.files(builder.files()).base, batches: builder['commands'].map(({ name }: Chunk) => contents.chunk(name)) },
+      files: {
+        base: contents.files(builder.files()).base,
+        batches: builder['commands'].map(({ name }: Chunk) => contents.chunk(name)),
+      },
       rebuild: builder['rebuild']?.count ?? 0,
       loading: contents.manifest(snapshots['loading']?.manifest),
       incoming: incoming(),
@@ -107,7 +142,8 @@ export class SnapshotLog {
     this.log(this.lines.length === 0 ? 'Restart' : 'Crash');
 
     const compareState = (): void => {
-      if (!contents.states.has(machine.commands())) contents.states.set(machine.commands(), machine.value());
+      if (!contents.states.has(machine.commands()))
+        contents.states.set(machine.commands(), machine.value());
       expect(machine.value()).toEqual(contents.states.get(machine.commands()));
     };
     observe('after', snapshots, 'applied', (value: string, from: number) => {
@@ -115,13 +151,18 @@ export class SnapshotLog {
       compareState();
       this.log('Apply');
     });
-    observe('after', builder, 'startRebuild', () => this.log(builder.files() === undefined ? 'StartOver' : 'StartRebuild'));
+    observe('after', builder, 'startRebuild', () =>
+      this.log(builder.files() === undefined ? 'StartOver' : 'StartRebuild'),
+    );
     observe('after', builder, 'finishRebuild', () => this.log('UseBase'));
     observe('after', builder, 'finishFlush', (flush: ChunkWriter) =>
-      this.log('AddBatches', { batches: flush.written().map(({ chunk }) => contents.chunk(chunk.name)) }),
+      this.log('AddBatches', {
+        batches: flush.written().map(({ chunk }) => contents.chunk(chunk.name)),
+      }),
     );
     observe('after', snapshots, 'shorten', () => this.log('TakeWith', { manifest: held() }));
-    for (const method of ['replan', 'tick']) observe('after', transfer, method, () => this.log('TurnTo', { manifest: incoming() }));
+    for (const method of ['replan', 'tick'])
+      observe('after', transfer, method, () => this.log('TurnTo', { manifest: incoming() }));
     observe('before', transfer, 'offered', (offer: object) =>
       observe('after', offer, 'deliver', (manifest: Manifest) => {
         this.delivered = manifest;
@@ -138,15 +179,19 @@ export class SnapshotLog {
   }
 
   written(changes: readonly Change[]): void {
-    for (const { key, value } of changes) if (key.part === 'machine' && value !== undefined) this.durable = decodeManifest([value]);
+    for (const { key, value } of changes)
+      if (key.part === 'machine' && value !== undefined) this.durable = decodeManifest([value]);
     this.log('Persist');
   }
 
   /** @param onDisk the names of all files, including this one */
   fileChanged(action: 'Store' | 'Delete', name: string, onDisk: readonly string[]): void {
     const chunk = this.contents.chunk(name);
-    const parts = onDisk.map((other) => this.contents.chunk(other)).filter(({ kind, to }) => kind === 'base' && to === chunk.to);
-    if (chunk.kind !== 'base' || parts.length === FILES_PER_BASE) this.lines.push({ action, chunk, seen: this.changes() });
+    const parts = onDisk
+      .map((other) => this.contents.chunk(other))
+      .filter(({ kind, to }) => kind === 'base' && to === chunk.to);
+    if (chunk.kind !== 'base' || parts.length === FILES_PER_BASE)
+      this.lines.push({ action, chunk, seen: this.changes() });
   }
 
   /** Logs a step if it has changed a variable. */
@@ -156,7 +201,8 @@ export class SnapshotLog {
   }
 
   private changes(): object {
-    const isSame = (a: unknown, b: unknown): boolean => a === b || JSON.stringify(a) === JSON.stringify(b);
+    const isSame = (a: unknown, b: unknown): boolean =>
+      a === b || JSON.stringify(a) === JSON.stringify(b);
     const now = Object.entries(this.read());
     const changed = now.filter(([name, value]) => !isSame(this.shown.get(name), value));
     for (const [name, value] of now) this.shown.set(name, value);

@@ -1,8 +1,15 @@
-/** Runs real servers with slow disks, crashes and partitions, and validates how they handle snapshots against the specification. */
+/**
+ * Runs real servers with slow disks, crashes and partitions, and validates how they handle
+ * snapshots against the specification.
+ */
 import { expect, it } from 'vitest';
 import { createServer } from '../../../../../src/node/server/create-server.ts';
 import type { ChunkStore, World } from '../../../../../src/node/server/world/world.ts';
-import { PROTOCOLS, type ProtocolName, withProtocol } from '../../../../../src/replica/protocols/index.ts';
+import {
+  PROTOCOLS,
+  type ProtocolName,
+  withProtocol,
+} from '../../../../../src/replica/protocols/index.ts';
 import { type Random, randomOf } from '../../../../../src/replica/random.ts';
 import { SEED } from '../../../../seed.ts';
 import { ask, counters, NAMES, TestCluster } from '../../cluster.ts';
@@ -40,7 +47,8 @@ class Host {
   start(protocol: ProtocolName, self: string, world: World) {
     const app: typeof counters = {
       ...counters,
-      // The state is small and large in turns, because only a large base is kept for several snapshots.
+      // The state is small and large in turns, because only a large base is kept for several
+      // snapshots.
       save: (value) => {
         const count = group.machine.commands();
         return [{ count, value, padding: ' '.repeat(count % 100 < 30 ? 0 : 20_000) }];
@@ -56,13 +64,28 @@ class Host {
       );
     const send: World['send'] = (to, envelopes) => {
       world.send(to, envelopes);
-      if (envelopes.some(({ kind }) => kind === 'offer')) world.after(this.random.below(200), () => world.send(to, envelopes));
+      if (envelopes.some(({ kind }) => kind === 'offer'))
+        world.after(this.random.below(200), () => world.send(to, envelopes));
     };
-    // As in Node.js, a timer takes at least a millisecond. A tiny fraction would not advance the clock.
+    // As in Node.js, a timer takes at least a millisecond. A tiny fraction would not advance the
+    // clock.
     const after: World['after'] = (milliseconds, f) => world.after(Math.max(1, milliseconds), f);
-    const slowWorld = { ...world, after, send, disk: { ...world.disk, write }, chunks: this.store(world) };
-    const gateway = { client: `${self}.${this.random.below(1e9)}`, window: 100, patience: 1000, retry: 500 };
-    const server = withProtocol(protocol, (runnable) => createServer({ ...SETTINGS, self, gateway }, runnable, app, slowWorld));
+    const slowWorld = {
+      ...world,
+      after,
+      send,
+      disk: { ...world.disk, write },
+      chunks: this.store(world),
+    };
+    const gateway = {
+      client: `${self}.${this.random.below(1e9)}`,
+      window: 100,
+      patience: 1000,
+      retry: 500,
+    };
+    const server = withProtocol(protocol, (runnable) =>
+      createServer({ ...SETTINGS, self, gateway }, runnable, app, slowWorld),
+    );
     const group: CounterGroup = Reflect.get(server, 'groups')[0];
     this.log.attach(group);
     return server;
@@ -89,18 +112,26 @@ class Host {
         files.delete(name);
         soon(() => done());
       },
-      read: (name, done) => after(this.delay(50), () => done(files.get(name) ?? new Error('no such file'))),
-      compress: (text, done) => after(this.delay(text.length > 1000 ? 1500 : 10), () => done(Buffer.from(text))),
+      read: (name, done) =>
+        after(this.delay(50), () => done(files.get(name) ?? new Error('no such file'))),
+      compress: (text, done) =>
+        after(this.delay(text.length > 1000 ? 1500 : 10), () => done(Buffer.from(text))),
       expand: (bytes, done) => after(this.delay(800), () => done(bytes)),
     };
   }
 }
 
-function run(protocol: ProtocolName): { readonly logs: readonly (readonly Line[])[]; readonly failed: readonly Error[] } {
+function run(protocol: ProtocolName): {
+  readonly logs: readonly (readonly Line[])[];
+  readonly failed: readonly Error[];
+} {
   const contents = new Contents();
   const random = randomOf(SEED, protocol);
   const hosts = new Map(NAMES.map((name) => [name, new Host(contents, random)]));
-  const cluster = new TestCluster(NAMES, (self, world) => hosts.get(self)?.start(protocol, self, world) ?? expect.fail(self));
+  const cluster = new TestCluster(
+    NAMES,
+    (self, world) => hosts.get(self)?.start(protocol, self, world) ?? expect.fail(self),
+  );
   const work = (commands: number): void => {
     for (let n = 0; n < commands; n++) {
       ask(cluster, cluster.leader() ?? 'n1', { key: 'a', n: 1 + random.below(99) });
@@ -109,15 +140,19 @@ function run(protocol: ProtocolName): { readonly logs: readonly (readonly Line[]
   };
   cluster.run(1000);
   for (let round = 0; round < ROUNDS; round++) {
-    const victim = random.chance(0.85) ? (NAMES.find((name) => name !== cluster.leader()) ?? '') : random.pick(['n1', 'n2', 'n3']);
+    const victim = random.chance(0.85)
+      ? (NAMES.find((name) => name !== cluster.leader()) ?? '')
+      : random.pick(['n1', 'n2', 'n3']);
     for (const [name, host] of hosts) host.isSlow = name === victim;
     cluster.cut.add(victim);
     work(5 + random.below(12));
     cluster.cut.clear();
     work(random.below(6));
     cluster.run(100 + random.below(500));
-    // Without a manifest, a restarted server could take a whole snapshot, which the specification does not describe.
-    const hasManifest = hosts.get(victim)?.log.lines.some(({ action }) => action === 'Persist') === true;
+    // Without a manifest, a restarted server could take a whole snapshot, which the specification
+    // does not describe.
+    const hasManifest =
+      hosts.get(victim)?.log.lines.some(({ action }) => action === 'Persist') === true;
     if (!hasManifest || !random.chance(0.15)) continue;
     cluster.crash(victim);
     cluster.boot(victim);
@@ -132,7 +167,17 @@ it('servers of every protocol write, fetch, load and delete snapshots only as Se
     {},
     runs.flatMap(({ logs }) => logs),
   );
-  const own = ['Apply', 'Store', 'AddBatches', 'StartOver', 'StartRebuild', 'UseBase', 'TakeWith', 'Persist', 'Delete'];
+  const own = [
+    'Apply',
+    'Store',
+    'AddBatches',
+    'StartOver',
+    'StartRebuild',
+    'UseBase',
+    'TakeWith',
+    'Persist',
+    'Delete',
+  ];
   const others = ['TurnTo', 'Enqueue', 'HandleWaiting', 'StartLoad', 'EndLoad', 'Restart', 'Crash'];
   for (const { logs, failed } of runs) {
     expect(failed).toEqual([]);

@@ -1,6 +1,6 @@
 /**
- * Runs real servers as the releases of spec/storage/Upgrades.tla, and records their steps. Releases 1 and 2 are imitated by
- * today's server without log formats, reports and chunks.
+ * Runs real servers as the releases of spec/storage/Upgrades.tla, and records their steps. Releases
+ * 1 and 2 are imitated by today's server without log formats, reports and chunks.
  */
 import { expect, vi } from 'vitest';
 import { UnreadableError } from '../../../../../src/node/server/contract/application.ts';
@@ -17,12 +17,21 @@ import { onMoveToChunks, WholeSnapshotLog } from './whole-snapshot-log.ts';
 
 export const SERVERS: readonly string[] = [...NAMES, 'n4'];
 
-const SETTINGS = { members: NAMES, servers: SERVERS, boundaries: [], heartbeat: 100, election: 300, pipeline: 4 };
+const SETTINGS = {
+  members: NAMES,
+  servers: SERVERS,
+  boundaries: [],
+  heartbeat: 100,
+  election: 300,
+  pipeline: 4,
+};
 const LIMITS = { batchSize: 150, snapshotSize: 200, sessionTimeout: 1_000_000 };
 
 const announces = (release: number): boolean => release >= 3;
 
-/** Each key names the format of its commands, so the format shows in any entry, snapshot or message. */
+/**
+ * Each key names the format of its commands, so the format shows in any entry, snapshot or message.
+ */
 function formatIn(x: unknown): number {
   const text = JSON.stringify(x);
   return [3, 2].find((format) => text.includes(`format-${format}`)) ?? 1;
@@ -31,7 +40,11 @@ function formatIn(x: unknown): number {
 function appOf(release: number): typeof counters {
   const latest = announces(release) ? release - 1 : release;
   const formats = { latest, of: formatIn, ofValue: formatIn, probe: { key: 'format-2', n: 0 } };
-  return { ...counters, decode: (x) => (formatIn(x) <= latest ? counters.decode(x) : undefined), ...(announces(release) && { formats }) };
+  return {
+    ...counters,
+    decode: (x) => (formatIn(x) <= latest ? counters.decode(x) : undefined),
+    ...(announces(release) && { formats }),
+  };
 }
 
 function chunksIn(files: Map<string, Uint8Array>, { soon }: World): ChunkStore {
@@ -63,13 +76,20 @@ interface Host {
 }
 
 function started(self: string, release: number, stored: number): Seen {
-  return { running: true, enabled: stored, stored, known: Object.fromEntries(SERVERS.map((name) => [name, name === self ? release : 1])) };
+  return {
+    running: true,
+    enabled: stored,
+    stored,
+    known: Object.fromEntries(SERVERS.map((name) => [name, name === self ? release : 1])),
+  };
 }
 
 export class UpgradeCluster {
   readonly lines: Line[] = [];
   readonly snapshots: WholeSnapshotLog = new WholeSnapshotLog();
-  readonly cluster: TestCluster = new TestCluster([], (self, world) => this.create(this.host(self), world));
+  readonly cluster: TestCluster = new TestCluster([], (self, world) =>
+    this.create(this.host(self), world),
+  );
   private readonly protocol: ProtocolName;
   private readonly hosts: readonly Host[];
   /** The lines since the last visible change. Repeating one of them would show nothing new. */
@@ -78,8 +98,17 @@ export class UpgradeCluster {
 
   constructor(protocol: ProtocolName, release: number) {
     this.protocol = protocol;
-    this.hosts = SERVERS.map((name) => ({ name, files: new Map(), release, client: '', seen: started(name, release, 1) }));
-    this.lines.push({ action: 'Restart', seen: Object.fromEntries(this.hosts.map(({ name, seen }) => [name, seen])) });
+    this.hosts = SERVERS.map((name) => ({
+      name,
+      files: new Map(),
+      release,
+      client: '',
+      seen: started(name, release, 1),
+    }));
+    this.lines.push({
+      action: 'Restart',
+      seen: Object.fromEntries(this.hosts.map(({ name, seen }) => [name, seen])),
+    });
     for (const name of SERVERS) this.start(name);
   }
 
@@ -93,25 +122,45 @@ export class UpgradeCluster {
       this.cluster.boot(name);
     } catch (error) {
       if (!(error instanceof UnreadableError)) throw error;
-      this.log(host, { action: 'Start', release }, { ...started(name, release, host.seen.stored), running: false });
+      this.log(
+        host,
+        { action: 'Start', release },
+        { ...started(name, release, host.seen.stored), running: false },
+      );
     }
   }
 
   /** Makes a server's whole snapshot, if it still has one, report this length. */
   inflate(name: string, length: number): void {
-    Object.defineProperty(this.host(name).group?.snapshots['texts'] ?? {}, 'length', { value: length, configurable: true });
+    Object.defineProperty(this.host(name).group?.snapshots['texts'] ?? {}, 'length', {
+      value: length,
+      configurable: true,
+    });
   }
 
   /** Records which membership changes a server refuses. None of them reaches the protocol. */
   tryChanges(name: string): void {
     const host = this.host(name);
     const passed = vi.spyOn(host.group ?? expect.fail(name), 'change').mockImplementation(() => {});
-    for (const type of ['AddLearner', 'AddServer', 'RemoveServer', 'ChangeVoters', 'TransferLeadership'] as const)
+    for (const type of [
+      'AddLearner',
+      'AddServer',
+      'RemoveServer',
+      'ChangeVoters',
+      'TransferLeadership',
+    ] as const)
       for (const j of SERVERS) {
         passed.mockClear();
-        this.cluster.servers.get(name)?.change(0, type === 'ChangeVoters' ? { type, voters: [j] } : { type, j }, () => {});
+        this.cluster.servers
+          .get(name)
+          ?.change(0, type === 'ChangeVoters' ? { type, voters: [j] } : { type, j }, () => {});
         const change = { type, j, isRaft: this.protocol === 'raft' };
-        this.log(host, { action: 'Change', members: this.members(host), change, isRefused: passed.mock.calls.length === 0 });
+        this.log(host, {
+          action: 'Change',
+          members: this.members(host),
+          change,
+          isRefused: passed.mock.calls.length === 0,
+        });
       }
     passed.mockRestore();
   }
@@ -122,16 +171,27 @@ export class UpgradeCluster {
 
   private create(host: Host, world: World) {
     const { name: self, release, client } = host;
-    const settings = { ...SETTINGS, ...LIMITS, self, gateway: { client, window: 100, patience: 600, retry: 300 } };
-    const server = withProtocol(this.protocol, (runnable) => createServer(settings, runnable, appOf(release), this.worldOf(host, world)));
+    const settings = {
+      ...SETTINGS,
+      ...LIMITS,
+      self,
+      gateway: { client, window: 100, patience: 600, retry: 300 },
+    };
+    const server = withProtocol(this.protocol, (runnable) =>
+      createServer(settings, runnable, appOf(release), this.worldOf(host, world)),
+    );
     const group: CounterGroup = Reflect.get(server, 'groups')[0];
     const versions: Versions<Counters, Add> | undefined = Reflect.get(server, 'versions');
     host.group = group;
     this.log(host, { action: 'Start', release }, started(self, release, host.seen.stored));
     this.snapshots.attach(group);
-    observe('before', group.loop, 'propose', (value: string) => this.log(host, { action: 'AppendEntry', format: formatIn(value) }));
+    observe('before', group.loop, 'propose', (value: string) =>
+      this.log(host, { action: 'AppendEntry', format: formatIn(value) }),
+    );
     if (versions === undefined)
-      observe('before', Reflect.get(server, 'router'), 'take', (_: string, envelope: Envelope) => this.received(host, envelope));
+      observe('before', Reflect.get(server, 'router'), 'take', (_: string, envelope: Envelope) =>
+        this.received(host, envelope),
+      );
     else this.follow(host, versions, group);
     return server;
   }
@@ -139,37 +199,61 @@ export class UpgradeCluster {
   private follow(host: Host, versions: Versions<Counters, Add>, { snapshots }: CounterGroup): void {
     const updated = (): void => {
       const { enabled } = versions.status();
-      if (enabled !== host.seen.enabled) this.log(host, { action: 'Enable', members: this.members(host), format: enabled }, { enabled });
+      if (enabled !== host.seen.enabled)
+        this.log(
+          host,
+          { action: 'Enable', members: this.members(host), format: enabled },
+          { enabled },
+        );
     };
     updated();
     observe('after', versions, 'update', updated);
-    const releaseOf = (name: string): number => versions['supportOf'](name) + (versions['peers'].get(name)?.announces === true ? 1 : 0);
+    const releaseOf = (name: string): number =>
+      versions['supportOf'](name) + (versions['peers'].get(name)?.announces === true ? 1 : 0);
     const heard = versions.heard.bind(versions);
     versions.heard = (from, envelope) => {
       let seen: Partial<Seen> = { running: false };
       try {
         const result = heard(from, envelope);
-        seen = { enabled: versions['enabled'], known: Object.fromEntries(SERVERS.map((name) => [name, releaseOf(name)])) };
+        seen = {
+          enabled: versions['enabled'],
+          known: Object.fromEntries(SERVERS.map((name) => [name, releaseOf(name)])),
+        };
         return result;
       } finally {
         this.received(host, envelope, seen);
       }
     };
-    onMoveToChunks(snapshots, (length) => this.log(host, { action: 'UseChunks', members: this.members(host), length }));
+    onMoveToChunks(snapshots, (length) =>
+      this.log(host, { action: 'UseChunks', members: this.members(host), length }),
+    );
   }
 
   private worldOf(host: Host, world: World): World {
     const isModern = announces(host.release);
     const write: World['disk']['write'] = (changes, done) => {
       const record = changes.find(({ key }) => isFormatRecord(key))?.value;
-      this.log(host, { action: 'Persist' }, record === undefined ? {} : { stored: JSON.parse(record).enabled });
-      // The write is durable before the test can crash the server, but takes a while to be confirmed.
+      this.log(
+        host,
+        { action: 'Persist' },
+        record === undefined ? {} : { stored: JSON.parse(record).enabled },
+      );
+      // The write is durable before the test can crash the server, but takes a while to be
+      // confirmed.
       world.disk.write(changes, () => world.after(3, done));
     };
     const send: World['send'] = (to, all) => {
       const envelopes = all.filter((envelope) => isModern || !('report' in envelope));
-      const described = envelopes.map((envelope) => ({ ...envelope, message: this.describe(host, to, envelope) }));
-      for (const { message } of described) this.log(host, { action: 'Send', message, isToLeader: host.group?.loop.view.leader === to });
+      const described = envelopes.map((envelope) => ({
+        ...envelope,
+        message: this.describe(host, to, envelope),
+      }));
+      for (const { message } of described)
+        this.log(host, {
+          action: 'Send',
+          message,
+          isToLeader: host.group?.loop.view.leader === to,
+        });
       world.send(to, described);
     };
     this.cluster.latencies.set(host.name, 0);
@@ -187,13 +271,21 @@ export class UpgradeCluster {
   private describe({ name, release, files }: Host, to: string, envelope: Envelope): object {
     const text = JSON.stringify(envelope);
     const hasEntries = envelope.kind === 'protocol' || envelope.kind === 'offer';
-    const otherKind = 'report' in envelope ? 'report' : text.includes(`"${this.host(to).client}.probe"`) ? 'answer' : 'other';
-    const chunks = envelope.kind === 'offer' ? [...files].filter(([file]) => text.includes(file)) : [];
+    const otherKind =
+      'report' in envelope
+        ? 'report'
+        : text.includes(`"${this.host(to).client}.probe"`)
+          ? 'answer'
+          : 'other';
+    const chunks =
+      envelope.kind === 'offer' ? [...files].filter(([file]) => text.includes(file)) : [];
     return {
       from: name,
       to,
       kind: hasEntries ? envelope.kind : otherKind,
-      format: hasEntries ? formatIn([text, ...chunks.map(([, bytes]) => Buffer.from(bytes).toString())]) : 1,
+      format: hasEntries
+        ? formatIn([text, ...chunks.map(([, bytes]) => Buffer.from(bytes).toString())])
+        : 1,
       hasManifest: text.includes('["#'),
       release: envelope.formats === undefined ? Math.min(release, 2) : envelope.formats[0] + 1,
       enabled: envelope.formats?.[1] ?? 1,

@@ -1,4 +1,7 @@
-/** Upgrades real servers under load, with a rollback, partitions and an old server that joins, and validates their steps. */
+/**
+ * Upgrades real servers under load, with a rollback, partitions and an old server that joins, and
+ * validates their steps.
+ */
 import { expect, it } from 'vitest';
 import type { Change } from '../../../../../src/node/server/contract/server.ts';
 import { PROTOCOLS, type ProtocolName } from '../../../../../src/replica/protocols/index.ts';
@@ -14,13 +17,18 @@ function operate(protocol: ProtocolName, from: number, to: number) {
   const random = randomOf(SEED, `${protocol} ${from} ${to}`);
   const servers = new UpgradeCluster(protocol, from);
   const { cluster } = servers;
-  const change = (wanted: Change): void => cluster.servers.get(cluster.leader() ?? '')?.change(0, wanted, () => {});
-  const follower = (): string => NAMES.filter((name) => name !== cluster.leader())[random.below(2)] ?? '';
+  const change = (wanted: Change): void =>
+    cluster.servers.get(cluster.leader() ?? '')?.change(0, wanted, () => {});
+  const follower = (): string =>
+    NAMES.filter((name) => name !== cluster.leader())[random.below(2)] ?? '';
   /** Submits commands of all formats, while some servers fall behind. */
   const work = (...away: readonly string[]): void => {
     for (const name of away) cluster.cut.add(name);
     for (let n = 0; n < 15; n++) {
-      ask(cluster, random.pick(['n1', 'n2', 'n3']), { key: `format-${random.pick([1, 1, 2, 3])} ${random.below(3)}`, n: 1 + n });
+      ask(cluster, random.pick(['n1', 'n2', 'n3']), {
+        key: `format-${random.pick([1, 1, 2, 3])} ${random.below(3)}`,
+        n: 1 + n,
+      });
       cluster.run(random.below(8));
     }
     cluster.cut.clear();
@@ -65,21 +73,36 @@ it.each([
   ['the current release to one with a new log format', 3, 4],
 ])('a rolling upgrade from %s takes only specified steps', (_, from, to) => {
   // Three consecutive seeds give every upgrade every protocol.
-  const { lines, snapshots, cluster } = upgrade(PROTOCOLS.at((SEED + from) % PROTOCOLS.length) ?? 'raft', from, to);
+  const { lines, snapshots, cluster } = upgrade(
+    PROTOCOLS.at((SEED + from) % PROTOCOLS.length) ?? 'raft',
+    from,
+    to,
+  );
   expectValid('spec/storage/TraceUpgrades.tla', { Releases: [from, to] }, [lines]);
   if (from < 3) {
     const whole = snapshots.lives.flat();
     expectValid('spec/storage/TraceWholeSnapshots.tla', {}, [[FIRST, ...whole]]);
-    expect(whole.map(({ action }) => action)).toEqual(expect.arrayContaining(['Load', 'Apply', 'Prepare', 'Take', 'MoveToChunks']));
+    expect(whole.map(({ action }) => action)).toEqual(
+      expect.arrayContaining(['Load', 'Apply', 'Prepare', 'Take', 'MoveToChunks']),
+    );
   }
   const stops = from === 3 ? [expect.stringContaining('the cluster uses log format 3')] : [];
   expect(cluster.failed.map(({ message }) => message)).toEqual(stops);
   const text = JSON.stringify(lines);
-  const parts = ['"Enable"', '"Seal"', '"UseChunks"', '"offer"', `"AppendEntry","format":${to - 1}`];
+  const parts = [
+    '"Enable"',
+    '"Seal"',
+    '"UseChunks"',
+    '"offer"',
+    `"AppendEntry","format":${to - 1}`,
+  ];
   expect(parts.filter((part) => !text.includes(part))).toEqual([]);
 });
 
-/** n1 moves to chunks beside old members, leads one that needs a snapshot, and then falls behind an old leader. */
+/**
+ * n1 moves to chunks beside old members, leads one that needs a snapshot, and then falls behind an
+ * old leader.
+ */
 function moveEarly(protocol: ProtocolName): UpgradeCluster {
   const { servers, work, lead, restart } = operate(protocol, 1, 3);
   restart('n1', 3);
@@ -105,7 +128,9 @@ it('beside old members, a server that refuses changes, moves a long snapshot to 
   expect(runs.flatMap(({ cluster }) => cluster.failed)).toEqual([]);
   for (const [n, protocol] of PROTOCOLS.entries()) {
     const text = JSON.stringify([steps[n], whole[n]]);
-    const missing = ['"isRefused":true', '"length":200000001', '"LoadAfterMove"'].filter((part) => !text.includes(part));
+    const missing = ['"isRefused":true', '"length":200000001', '"LoadAfterMove"'].filter(
+      (part) => !text.includes(part),
+    );
     expect(missing, protocol).toEqual([]);
   }
 });

@@ -11,8 +11,15 @@ export interface Line {
   readonly [field: string]: unknown;
 }
 
-/** Runs `lockstep validate` on independent logs. After a failure, the file that the report names stays. */
-export function expectValid(spec: string, constants: object, logs: readonly (readonly Line[])[]): void {
+/**
+ * Runs `lockstep validate` on independent logs. After a failure, the file that the report names
+ * stays.
+ */
+export function expectValid(
+  spec: string,
+  constants: object,
+  logs: readonly (readonly Line[])[],
+): void {
   const folder = mkdtempSync(join(tmpdir(), 'lockstep-specified-'));
   const file = join(folder, 'log.ndjson');
   const header = { trace: 1, protocol: 'test', process: 'test', groups: logs.map(() => constants) };

@@ -10,7 +10,10 @@ function startSaving() {
   let value = keyStore.machine.init;
   for (let n = 0; n < 40_000; n++) value = value.set(`k${n}`, 'v');
   const pages = [...value.pages()].map((page) => new WeakRef(page));
-  return { pages, lines: linesOf(keyStore, { count: 1, machine: { time: 0, sessions: {}, value } }) };
+  return {
+    pages,
+    lines: linesOf(keyStore, { count: 1, machine: { time: 0, sessions: {}, value } }),
+  };
 }
 
 it('writing a snapshot releases memory as it goes: halfway through, about half of the data can be garbage-collected', async () => {

@@ -1,7 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Entry } from '../../../../../src/client/index.ts';
-import { decodeBatch, encodeBatch, encodeEntry } from '../../../../../src/node/server/state/batch.ts';
+import {
+  decodeBatch,
+  encodeBatch,
+  encodeEntry,
+} from '../../../../../src/node/server/state/batch.ts';
 import { SnapshotTexts } from '../../../../../src/node/server/state/snapshot-format.ts';
 import { condenser, Replicated } from '../../../../../src/node/server/state/state-machine.ts';
 import { type Add, type Counters, counters } from '../../cluster.ts';
@@ -10,7 +14,11 @@ const TIMEOUT = 1_000_000;
 
 /** Entries from a few clients, including duplicates and invalid sessions. */
 const entry: fc.Arbitrary<Entry<Add>> = fc.oneof(
-  fc.record({ type: fc.constant('register' as const), client: fc.constantFrom('x', 'y'), time: fc.nat(1000) }),
+  fc.record({
+    type: fc.constant('register' as const),
+    client: fc.constantFrom('x', 'y'),
+    time: fc.nat(1000),
+  }),
   fc.record({
     type: fc.constant('command' as const),
     client: fc.constantFrom('x', 'y'),
@@ -31,24 +39,39 @@ const values = fc.array(
 );
 
 function state(m: Replicated<Counters, Add, number>): unknown {
-  return [m.applied(), m.commands(), m.sessions(), m.query({ key: 'a', n: 0 }), m.query({ key: 'b', n: 0 })];
+  return [
+    m.applied(),
+    m.commands(),
+    m.sessions(),
+    m.query({ key: 'a', n: 0 }),
+    m.query({ key: 'b', n: 0 }),
+  ];
 }
 
 describe('a batch', () => {
   it('a batch of log entries is unchanged by encoding and decoding', () => {
     fc.assert(
       fc.property(fc.array(entry), (entries) => {
-        expect(decodeBatch(encodeBatch(entries.map(encodeEntry)), counters.decode)).toEqual(entries);
+        expect(decodeBatch(encodeBatch(entries.map(encodeEntry)), counters.decode)).toEqual(
+          entries,
+        );
       }),
     );
   });
 
-  it.each(['', '{}', '[1]', '[["x"]]', '[["",1]]', '[["x",-1]]', '[["x",1,2]]', '[["x",1,2,3,4,{},5]]', '[["x",1,2,3,4]]'])(
-    'the decoder rejects a malformed batch of log entries (input: %s)',
-    (text) => {
-      expect(decodeBatch(text, counters.decode)).toBeUndefined();
-    },
-  );
+  it.each([
+    '',
+    '{}',
+    '[1]',
+    '[["x"]]',
+    '[["",1]]',
+    '[["x",-1]]',
+    '[["x",1,2]]',
+    '[["x",1,2,3,4,{},5]]',
+    '[["x",1,2,3,4]]',
+  ])('the decoder rejects a malformed batch of log entries (input: %s)', (text) => {
+    expect(decodeBatch(text, counters.decode)).toBeUndefined();
+  });
 });
 
 /** A state machine that builds whole snapshots. */
@@ -66,7 +89,8 @@ function withTexts() {
       if (at.index !== m.applied()) install(at);
       texts.begin(at.machine);
     },
-    isLong: (sizes: { snapshotSize: number; leastSnapshotSize: number }) => texts.isLong(sizes.snapshotSize, sizes.leastSnapshotSize),
+    isLong: (sizes: { snapshotSize: number; leastSnapshotSize: number }) =>
+      texts.isLong(sizes.snapshotSize, sizes.leastSnapshotSize),
     prepare: () => texts.prepare(m.current()),
     nextSnapshot: () => texts.next(m.current()),
   });
@@ -81,8 +105,12 @@ function loaded(index: number, machine: readonly string[]) {
 
 describe('a replicated state machine', () => {
   it('after random snapshots and restarts, a state machine has the same state as a copy that never restarted', () => {
-    // Each group of values is followed by nothing, writing one or all pieces, a snapshot or a restart.
-    const deeds = fc.array(fc.tuple(values, fc.constantFrom('none', 'piece', 'pieces', 'snapshot', 'restart')), { maxLength: 12 });
+    // Each group of values is followed by nothing, writing one or all pieces, a snapshot or a
+    // restart.
+    const deeds = fc.array(
+      fc.tuple(values, fc.constantFrom('none', 'piece', 'pieces', 'snapshot', 'restart')),
+      { maxLength: 12 },
+    );
     fc.assert(
       fc.property(deeds, (all) => {
         const reference = new Replicated(counters, TIMEOUT);
@@ -100,7 +128,9 @@ describe('a replicated state machine', () => {
           if (deed === 'restart') one = loaded(one.applied(), machine);
           expect(state(one)).toEqual(state(reference));
           expect(state(loaded(one.applied(), one.nextSnapshot()))).toEqual(state(reference));
-          expect(state(loaded(one.applied(), condenser(counters, TIMEOUT)(machine)))).toEqual(state(reference));
+          expect(state(loaded(one.applied(), condenser(counters, TIMEOUT)(machine)))).toEqual(
+            state(reference),
+          );
         }
       }),
     );
@@ -109,20 +139,33 @@ describe('a replicated state machine', () => {
   it('taking 40 snapshots of a growing store writes each key fewer than five times on average', () => {
     const m = withTexts();
     const add = (serial: number, key: string): string =>
-      encodeBatch([encodeEntry({ type: 'command', client: 'x', time: 1, session: 1, serial, lowest: serial, op: { key, n: 1 } })]);
+      encodeBatch([
+        encodeEntry({
+          type: 'command',
+          client: 'x',
+          time: 1,
+          session: 1,
+          serial,
+          lowest: serial,
+          op: { key, n: 1 },
+        }),
+      ]);
     m.apply(encodeBatch([encodeEntry({ type: 'register', client: 'x', time: 1 })]));
     let written = 0;
     const keys = 200;
     const rounds = 40;
     for (let round = 0; round < rounds; round++) {
-      const log = Array.from({ length: keys / 10 }, (_, n) => add(round * keys + n + 1, `key ${(round * keys) / 10 + n}`));
+      const log = Array.from({ length: keys / 10 }, (_, n) =>
+        add(round * keys + n + 1, `key ${(round * keys) / 10 + n}`),
+      );
       for (const v of log) m.apply(v);
       for (let piece = m.prepare(); piece !== undefined; piece = m.prepare()) written += 1;
       m.install({ index: m.applied(), machine: m.nextSnapshot() });
     }
     const all = (keys / 10) * rounds;
     expect(m.query({ key: `key ${all - 1}`, n: 0 })).toBe(1);
-    // Each key is one piece. Rewriting all keys in every snapshot would write `rounds / 2` times `all`.
+    // Each key is one piece. Rewriting all keys in every snapshot would write `rounds / 2` times
+    // `all`.
     expect(written).toBeGreaterThan(all / 2);
     expect(written).toBeLessThan(all * 5);
   });
@@ -130,7 +173,17 @@ describe('a replicated state machine', () => {
   it('a small state is snapshotted more often than a large state', () => {
     const m = withTexts();
     const add = (session: number, serial: number, key: string): string =>
-      encodeBatch([encodeEntry({ type: 'command', client: 'x', time: 1, session, serial, lowest: serial, op: { key, n: 1 } })]);
+      encodeBatch([
+        encodeEntry({
+          type: 'command',
+          client: 'x',
+          time: 1,
+          session,
+          serial,
+          lowest: serial,
+          op: { key, n: 1 },
+        }),
+      ]);
     const sizes = { snapshotSize: 100_000, leastSnapshotSize: 1000 };
     /** Applies entries until a snapshot is due, and returns their total size. */
     const applied = (): number => {
@@ -153,9 +206,13 @@ describe('a replicated state machine', () => {
   it("applying a committed entry that cannot be decoded throws an error that names the entry's index", () => {
     const m = new Replicated(counters, TIMEOUT);
     expect([m.apply(undefined), m.applied(), m.commands()]).toEqual([[], 1, 0]);
-    expect(() => m.apply('garbage')).toThrow('committed entry 2 has a command that this version cannot decode');
+    expect(() => m.apply('garbage')).toThrow(
+      'committed entry 2 has a command that this version cannot decode',
+    );
     expect(m.applied()).toBe(1);
-    expect(() => m.install({ index: 3, machine: ['[["x"]]'] })).toThrow('a snapshot has a command that this version cannot decode');
+    expect(() => m.install({ index: 3, machine: ['[["x"]]'] })).toThrow(
+      'a snapshot has a command that this version cannot decode',
+    );
   });
 
   it('installing a malformed snapshot throws', () => {
@@ -165,9 +222,9 @@ describe('a replicated state machine', () => {
       '{"count":1,"time":0,"sessions":{"x":{}},"pieces":0}',
       '{"count":1,"time":0,"sessions":{},"pieces":1}',
     ]) {
-      expect(() => new Replicated(counters, TIMEOUT).install({ index: 3, machine: [text] })).toThrow(
-        'a snapshot is not one of this application',
-      );
+      expect(() =>
+        new Replicated(counters, TIMEOUT).install({ index: 3, machine: [text] }),
+      ).toThrow('a snapshot is not one of this application');
     }
   });
 });

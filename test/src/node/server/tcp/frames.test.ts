@@ -1,7 +1,13 @@
 import { randomBytes } from 'node:crypto';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { authentication, checksum, encodeFrame, FrameReader, type Seal } from '../../../../../src/node/server/tcp/frames.ts';
+import {
+  authentication,
+  checksum,
+  encodeFrame,
+  FrameReader,
+  type Seal,
+} from '../../../../../src/node/server/tcp/frames.ts';
 
 const KEY = randomBytes(32);
 const SEALS: readonly (readonly [name: string, () => Seal])[] = [
@@ -16,7 +22,8 @@ function read(chunks: readonly Buffer[], seal: Seal, limit = 1000): readonly str
   try {
     for (const chunk of chunks) {
       reader.push(chunk);
-      for (let body = reader.next(); body !== undefined; body = reader.next()) found.push(body.toString());
+      for (let body = reader.next(); body !== undefined; body = reader.next())
+        found.push(body.toString());
     }
   } catch (error) {
     return [...found, `${error}`];
@@ -38,29 +45,40 @@ describe.each(SEALS)('frames with %s', (_, seal) => {
 
   it('frames decode correctly however the byte stream is split', () => {
     fc.assert(
-      fc.property(fc.array(fc.string({ unit: 'grapheme', maxLength: 50 })), fc.array(fc.nat()), (texts, at) => {
-        expect(read(cut(Buffer.concat(encode(texts)), at), seal())).toEqual(texts);
-      }),
+      fc.property(
+        fc.array(fc.string({ unit: 'grapheme', maxLength: 50 })),
+        fc.array(fc.nat()),
+        (texts, at) => {
+          expect(read(cut(Buffer.concat(encode(texts)), at), seal())).toEqual(texts);
+        },
+      ),
     );
   });
 
   it('a frame with a flipped bit is never delivered', () => {
     fc.assert(
-      fc.property(fc.array(fc.string(), { minLength: 1, maxLength: 5 }), fc.nat(), fc.nat(7), (texts, at, bit) => {
-        const bytes = Buffer.concat(encode(texts));
-        const place = at % bytes.length;
-        bytes[place] = (bytes[place] ?? 0) ^ (1 << bit);
-        const found = read([bytes], seal());
-        const good = found.filter((text) => !text.startsWith('FrameError'));
-        expect(good).toEqual(texts.slice(0, good.length));
-        expect(good.length).toBeLessThan(texts.length);
-      }),
+      fc.property(
+        fc.array(fc.string(), { minLength: 1, maxLength: 5 }),
+        fc.nat(),
+        fc.nat(7),
+        (texts, at, bit) => {
+          const bytes = Buffer.concat(encode(texts));
+          const place = at % bytes.length;
+          bytes[place] = (bytes[place] ?? 0) ^ (1 << bit);
+          const found = read([bytes], seal());
+          const good = found.filter((text) => !text.startsWith('FrameError'));
+          expect(good).toEqual(texts.slice(0, good.length));
+          expect(good.length).toBeLessThan(texts.length);
+        },
+      ),
     );
   });
 
   it('an oversized frame is rejected from its length prefix alone', () => {
     const head = Buffer.from([0, 0, 3, 233]);
-    expect(read([head], seal())).toEqual(['FrameError: a frame of 1001 bytes, where 1000 are the most']);
+    expect(read([head], seal())).toEqual([
+      'FrameError: a frame of 1001 bytes, where 1000 are the most',
+    ]);
     expect(read([Buffer.from([255, 255, 255, 255])], seal())).toHaveLength(1);
     expect(read([Buffer.from([0, 0, 3, 232])], seal())).toEqual([]);
   });

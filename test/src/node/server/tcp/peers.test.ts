@@ -39,15 +39,24 @@ async function side(
   others: Readonly<Record<string, number>>,
   { party: changes = {}, tls, unwelcome, port: wanted = 0 }: Changes = {},
 ): Promise<Side> {
-  const party = { self, store: `the store of ${self}`, joined: true, agreed: { cluster: 'c', protocol: 'raft' }, ...changes };
+  const party = {
+    self,
+    store: `the store of ${self}`,
+    joined: true,
+    agreed: { cluster: 'c', protocol: 'raft' },
+    ...changes,
+  };
   const received: (readonly [string, WireItem])[] = [];
   const broken: string[] = [];
   const peers = new Peers({
     party,
-    others: Object.fromEntries(Object.entries(others).map(([name, port]) => [name, { host: HOST, port }])),
+    others: Object.fromEntries(
+      Object.entries(others).map(([name, port]) => [name, { host: HOST, port }]),
+    ),
     ...(tls === undefined ? {} : { tls }),
     meet: () => unwelcome,
-    receive: (from, envelopes) => received.push(...envelopes.map((envelope) => [from, envelope] as const)),
+    receive: (from, envelopes) =>
+      received.push(...envelopes.map((envelope) => [from, envelope] as const)),
     broken: (who, why) => broken.push(`${who}: ${why}`),
   });
   closing.push(() => peers.close());
@@ -63,7 +72,10 @@ async function until(holds: () => boolean): Promise<void> {
 const envelope = (m: unknown): Envelope => ({ kind: 'protocol', group: 0, m });
 
 /** `b` listens, and `a` dials it. */
-async function pair(ofA: Changes = {}, ofB: Changes = {}): Promise<{ readonly a: Side; readonly b: Side }> {
+async function pair(
+  ofA: Changes = {},
+  ofB: Changes = {},
+): Promise<{ readonly a: Side; readonly b: Side }> {
   const b = await side('b', {}, ofB);
   const a = await side('a', { b: b.port }, ofA);
   a.peers.dial(a.party);
@@ -89,11 +101,14 @@ async function isTold({ a, b }: { readonly a: Side; readonly b: Side }): Promise
   // Short messages may overtake long messages.
   const isShort = (said: unknown): boolean => JSON.stringify(said).length < 1000;
   expect(b.received.filter(isShort)).toEqual(sent.filter(isShort));
-  expect(b.received.filter((said) => !isShort(said))).toEqual(sent.filter((said) => !isShort(said)));
+  expect(b.received.filter((said) => !isShort(said))).toEqual(
+    sent.filter((said) => !isShort(said)),
+  );
   expect([...a.broken, ...b.broken]).toEqual([]);
 }
 
-const fixture = (name: string): string => readFileSync(new URL(`../../../../fixtures/tls/${name}`, import.meta.url), 'utf8');
+const fixture = (name: string): string =>
+  readFileSync(new URL(`../../../../fixtures/tls/${name}`, import.meta.url), 'utf8');
 const certificates = (of: string): Certificates => ({
   cert: fixture(`of-${of}.pem`),
   key: fixture(`of-${of}.key`),
@@ -110,7 +125,12 @@ describe('a server', () => {
     isTold(await pair({ tls: certificates('authority') }, { tls: certificates('authority') })));
 
   it.each<readonly [string, Changes, Changes, string]>([
-    ['has a different key', { party: { key: keyFrom('what nobody else knows') } }, { party: { key } }, 'b: b does not have the key of a'],
+    [
+      'has a different key',
+      { party: { key: keyFrom('what nobody else knows') } },
+      { party: { key } },
+      'b: b does not have the key of a',
+    ],
     ['lacks the required key', {}, { party: { key } }, 'b: b has a key, and a has none'],
     ['has a key when none is expected', { party: { key } }, {}, 'b: a has a key, and b has none'],
     [
@@ -127,25 +147,39 @@ describe('a server', () => {
     ],
     ['addresses it by the wrong name', {}, { party: { self: 'c' } }, 'b: this is c, not b'],
     ['its `meet` callback rejects', {}, { unwelcome: 'no' }, 'b: no'],
-  ])('a server refuses a mismatched peer during the handshake and tells it why (the peer %s)', async (_, ofA, ofB, why) => {
-    const { a, b } = await pair(ofA, ofB);
-    await until(() => a.broken.length > 0);
-    expect(a.broken[0]).toBe(why);
-    expect(a.peers.isThere('b')).toBe(false);
-    a.peers.send('b', [envelope(1)]);
-    expect(b.received).toEqual([]);
-  });
+  ])(
+    'a server refuses a mismatched peer during the handshake and tells it why (the peer %s)',
+    async (_, ofA, ofB, why) => {
+      const { a, b } = await pair(ofA, ofB);
+      await until(() => a.broken.length > 0);
+      expect(a.broken[0]).toBe(why);
+      expect(a.peers.isThere('b')).toBe(false);
+      a.peers.send('b', [envelope(1)]);
+      expect(b.received).toEqual([]);
+    },
+  );
 
   it.each<readonly [string, Changes, Changes]>([
-    ['an unknown authority signed the dialer’s certificate', { tls: certificates('stranger') }, { tls: certificates('authority') }],
-    ['an unknown authority signed the listener’s certificate', { tls: certificates('authority') }, { tls: certificates('stranger') }],
+    [
+      'an unknown authority signed the dialer’s certificate',
+      { tls: certificates('stranger') },
+      { tls: certificates('authority') },
+    ],
+    [
+      'an unknown authority signed the listener’s certificate',
+      { tls: certificates('authority') },
+      { tls: certificates('stranger') },
+    ],
     ['only the listener uses TLS', {}, { tls: certificates('authority') }],
-  ])('two servers with incompatible TLS settings do not connect (case: %s)', async (_, ofA, ofB) => {
-    const { a, b } = await pair(ofA, ofB);
-    await until(() => a.broken.length + b.broken.length > 0);
-    expect(a.peers.isThere('b')).toBe(false);
-    expect(b.received).toEqual([]);
-  });
+  ])(
+    'two servers with incompatible TLS settings do not connect (case: %s)',
+    async (_, ofA, ofB) => {
+      const { a, b } = await pair(ofA, ofB);
+      await until(() => a.broken.length + b.broken.length > 0);
+      expect(a.peers.isThere('b')).toBe(false);
+      expect(b.received).toEqual([]);
+    },
+  );
 
   it('if 600 MB of messages are sent to a peer at once, the first ones arrive in order and the rest are dropped', async () => {
     const { a, b } = await pairWithEarlierRelease();
@@ -158,7 +192,8 @@ describe('a server', () => {
     await until(() => b.received.length > 8);
     await sleep(50);
     expect(b.received.length).toBeLessThan(300);
-    for (const [n, [, received]] of b.received.entries()) expect(received).toMatchObject({ m: { n } });
+    for (const [n, [, received]] of b.received.entries())
+      expect(received).toMatchObject({ m: { n } });
   });
 
   it('a short message overtakes a long message, and both arrive intact', async () => {
@@ -168,7 +203,9 @@ describe('a server', () => {
     a.peers.send('b', [envelope({ entries })]);
     a.peers.send('b', [envelope('a leader is there')]);
     await until(() => b.received.length === 2);
-    expect(b.received).toEqual([envelope('a leader is there'), envelope({ entries })].map((e) => ['a', e]));
+    expect(b.received).toEqual(
+      [envelope('a leader is there'), envelope({ entries })].map((e) => ['a', e]),
+    );
   });
 
   it('a new log entry is delivered before catch-up data that was queued earlier for the same peer', async () => {
@@ -178,7 +215,9 @@ describe('a server', () => {
     a.peers.send('b', [{ kind: 'protocol', group: 0, m: { missed: entry }, isPatient: true }]);
     a.peers.send('b', [envelope({ entry })]);
     await until(() => b.received.length === 2);
-    expect(b.received).toMatchObject([{ m: { entry } }, { m: { missed: entry } }].map((e) => ['a', e]));
+    expect(b.received).toMatchObject(
+      [{ m: { entry } }, { m: { missed: entry } }].map((e) => ['a', e]),
+    );
   });
 
   it('a server redials a restarted peer as soon as that peer connects to it', async () => {
@@ -209,7 +248,13 @@ describe('a server', () => {
     await until(() => a.peers.isThere('b'));
     await b.peers.close();
     await until(() => !a.peers.isThere('b'));
-    const again = new Peers({ party: b.party, others: {}, meet: () => undefined, receive: () => {}, broken: () => {} });
+    const again = new Peers({
+      party: b.party,
+      others: {},
+      meet: () => undefined,
+      receive: () => {},
+      broken: () => {},
+    });
     closing.push(() => again.close());
     await again.listen({ host: HOST, port: b.port });
     await until(() => a.peers.isThere('b'));
@@ -218,7 +263,10 @@ describe('a server', () => {
 
 describe('invalid incoming connections', () => {
   /** Connects and sends raw bytes. `ended` resolves to the reply when the connection closes. */
-  const strange = (port: number, bytes: Buffer | string): { readonly socket: Socket; readonly ended: Promise<string> } => {
+  const strange = (
+    port: number,
+    bytes: Buffer | string,
+  ): { readonly socket: Socket; readonly ended: Promise<string> } => {
     const socket = connect(port, HOST);
     let said = '';
     const ended = new Promise<string>((resolve) => socket.on('close', () => resolve(said)));
@@ -246,24 +294,45 @@ describe('invalid incoming connections', () => {
   it.each<readonly [string, string | Buffer, RegExp]>([
     ['speaks HTTP', 'GET / HTTP/1.1\r\nHost: b\r\n\r\n', /it sent a frame of 1195725856 bytes/],
     ['sends invalid JSON', encodeFrame('{', checksum), /it sent what is no hello/],
-    ['sends JSON that is not a hello', encodeFrame('{"a":1}', checksum), /it sent what is no hello/],
+    [
+      'sends JSON that is not a hello',
+      encodeFrame('{"a":1}', checksum),
+      /it sent what is no hello/,
+    ],
     ['sends a hello with an invalid field', hello({ from: 7 }), /it sent what is no hello/],
-    ['sends an oversized hello', hello({ from: 'x'.repeat(9000) }), /it sent a frame of 9\d+ bytes/],
-    ['sends a hello with a wrong checksum', Buffer.concat([hello({}).subarray(0, -1), Buffer.from('!')]), /not as it was sent/],
+    [
+      'sends an oversized hello',
+      hello({ from: 'x'.repeat(9000) }),
+      /it sent a frame of 9\d+ bytes/,
+    ],
+    [
+      'sends a hello with a wrong checksum',
+      Buffer.concat([hello({}).subarray(0, -1), Buffer.from('!')]),
+      /not as it was sent/,
+    ],
     ['speaks another version', hello({ lockstep: 2, more: [] }), /b speaks version 1 .* not 2/],
-  ])('a server disconnects a peer with an invalid handshake, and reports what was wrong (the peer %s)', async (_, bytes, why) => {
-    const b = await side('b', {});
-    const { ended } = strange(b.port, bytes);
-    const said = await ended;
-    expect(b.broken).toHaveLength(1);
-    expect(b.broken[0]).toMatch(why);
-    // A peer of another version must learn the reason, so this reply is the same in all versions.
-    if (bytes.includes('"lockstep":2')) expect(said).toContain('{"refusal":"b speaks version 1 ');
-  });
+  ])(
+    'a server disconnects a peer with an invalid handshake, and reports what was wrong (the peer %s)',
+    async (_, bytes, why) => {
+      const b = await side('b', {});
+      const { ended } = strange(b.port, bytes);
+      const said = await ended;
+      expect(b.broken).toHaveLength(1);
+      expect(b.broken[0]).toMatch(why);
+      // A peer of another version must learn the reason, so this reply is the same in all versions.
+      if (bytes.includes('"lockstep":2')) expect(said).toContain('{"refusal":"b speaks version 1 ');
+    },
+  );
 
   it("a peer that cannot prove that it has the cluster's shared key is disconnected", async () => {
     const b = await side('b', {}, { party: { key: keyFrom('what only servers know') } });
-    const { ended } = strange(b.port, Buffer.concat([hello({ keyed: true }), encodeFrame(`{"proof":"${'00'.repeat(32)}"}`, checksum)]));
+    const { ended } = strange(
+      b.port,
+      Buffer.concat([
+        hello({ keyed: true }),
+        encodeFrame(`{"proof":"${'00'.repeat(32)}"}`, checksum),
+      ]),
+    );
     await ended;
     expect(b.broken).toEqual(['127.0.0.1: it sent no proof that it has the key']);
   });
@@ -275,14 +344,20 @@ describe('invalid incoming connections', () => {
     const between = createServer((socket) => {
       const on = connect(b.port, HOST);
       on.on('data', (data) => socket.write(data)).on('error', () => {});
-      socket.on('data', (data) => on.write(isRepeating ? Buffer.concat([data, data]) : data)).on('error', () => {});
+      socket
+        .on('data', (data) => on.write(isRepeating ? Buffer.concat([data, data]) : data))
+        .on('error', () => {});
       on.on('close', () => socket.destroy());
       socket.on('close', () => on.destroy());
     });
     closing.push(() => void between.close());
     await new Promise<void>((listening) => between.listen(0, HOST, listening));
     const address = between.address();
-    const a = await side('a', { b: typeof address === 'object' && address !== null ? address.port : 0 }, { party: { key } });
+    const a = await side(
+      'a',
+      { b: typeof address === 'object' && address !== null ? address.port : 0 },
+      { party: { key } },
+    );
     a.peers.dial(a.party);
     await until(() => a.peers.isThere('b'));
     isRepeating = true;
@@ -296,7 +371,11 @@ describe('invalid incoming connections', () => {
     const b = await side('b', {});
     const { ended } = strange(
       b.port,
-      Buffer.concat([hello({}), encodeFrame('{}', checksum), encodeFrame('[{"kind":"protocol"}]', checksum)]),
+      Buffer.concat([
+        hello({}),
+        encodeFrame('{}', checksum),
+        encodeFrame('[{"kind":"protocol"}]', checksum),
+      ]),
     );
     await ended;
     expect(b.broken).toEqual(['x: it sent what no server sends']);

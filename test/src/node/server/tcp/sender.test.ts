@@ -14,7 +14,11 @@ it('serialising a value in small pieces and joining them gives the same JSON val
     }),
   );
   expect(JSON.parse([...piecesOf(['a😀b'], 2)].join(''))).toEqual(['a😀b']);
-  const entries = Array.from({ length: 100 }, (_, n) => ({ term: 1, value: `${n}`.repeat(50), not: undefined }));
+  const entries = Array.from({ length: 100 }, (_, n) => ({
+    term: 1,
+    value: `${n}`.repeat(50),
+    not: undefined,
+  }));
   const pieces = [...piecesOf({ entries }, 200)];
   expect(pieces.join('')).toBe(JSON.stringify({ entries }));
   expect(Math.max(...pieces.map((piece) => piece.length))).toBeLessThan(200);
@@ -34,7 +38,8 @@ it('long messages that are dropped on a full link leave the queue, so later ones
     send: (bytes: Buffer[]) => sent.push(JSON.parse(Buffer.concat(bytes).toString())),
   };
   const sender = new Sender(link as unknown as Link);
-  const long = (length: number) => ({ kind: 'protocol', group: 0, m: 'x'.repeat(length), isPatient: true }) as const;
+  const long = (length: number) =>
+    ({ kind: 'protocol', group: 0, m: 'x'.repeat(length), isPatient: true }) as const;
 
   answers = [false, true];
   sender.send([long(MAX_WAITING + 1)]);

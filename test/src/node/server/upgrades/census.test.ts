@@ -1,21 +1,38 @@
-/** A format is enabled, and a folder sealed, only if the current members of every group support it. */
+/**
+ * A format is enabled, and a folder sealed, only if the current members of every group support it.
+ */
 import { describe, expect, it, vi } from 'vitest';
 import type { Change } from '../../../../../src/node/server/contract/server.ts';
 import { createServer } from '../../../../../src/node/server/create-server.ts';
 import { Census } from '../../../../../src/node/server/upgrades/census.ts';
 import type { World } from '../../../../../src/node/server/world/world.ts';
 import type { View } from '../../../../../src/replica/contract/runnable.ts';
-import { PROTOCOLS, type ProtocolName, withProtocol } from '../../../../../src/replica/protocols/index.ts';
+import {
+  PROTOCOLS,
+  type ProtocolName,
+  withProtocol,
+} from '../../../../../src/replica/protocols/index.ts';
 import { counters, NAMES, TestCluster } from '../../cluster.ts';
 
 const SERVERS = [...NAMES, 'n4'];
-const SETTINGS = { members: NAMES, servers: SERVERS, boundaries: ['m'], heartbeat: 100, election: 600, pipeline: 1, batchSize: 1000 };
+const SETTINGS = {
+  members: NAMES,
+  servers: SERVERS,
+  boundaries: ['m'],
+  heartbeat: 100,
+  election: 600,
+  pipeline: 1,
+  batchSize: 1000,
+};
 
 /** Two groups of n1, n2 and n3, with n4 as a spare. */
 class Upgrade {
   readonly cluster: TestCluster;
   readonly sealed = new Set<string>();
-  /** This server gets all envelopes except those of the second group, so its view of that group lags. */
+  /**
+   * This server gets all envelopes except those of the second group, so its view of that group
+   * lags.
+   */
   lagging: string | undefined;
   /** This server announces its formats as commit bb10dfab does. */
   earlier: string | undefined;
@@ -25,16 +42,37 @@ class Upgrade {
   constructor(protocol: ProtocolName, first = 1, breaks: readonly number[] = []) {
     this.cluster = new TestCluster(SERVERS, (self, world) => {
       const latest = this.versions.get(self) ?? first;
-      const formats = { latest, of: () => 1, ofValue: () => 1, probe: { key: '', n: 0 }, breaks: self === this.earlier ? [] : breaks };
+      const formats = {
+        latest,
+        of: () => 1,
+        ofValue: () => 1,
+        probe: { key: '', n: 0 },
+        breaks: self === this.earlier ? [] : breaks,
+      };
       const gateway = { client: `${self}.${world.now()}`, window: 100, patience: 3000, retry: 500 };
-      const settings = { ...SETTINGS, self, gateway, snapshotSize: 1_000_000, sessionTimeout: 1_000_000 };
+      const settings = {
+        ...SETTINGS,
+        self,
+        gateway,
+        snapshotSize: 1_000_000,
+        sessionTimeout: 1_000_000,
+      };
       const send: World['send'] = (to, all) => {
         const kept = all.filter(({ group }) => group !== 1 || to !== this.lagging);
-        world.send(to, this.earlier === self || this.earlier === to ? kept.map((one) => ({ ...one, supports: undefined })) : kept);
+        world.send(
+          to,
+          this.earlier === self || this.earlier === to
+            ? kept.map((one) => ({ ...one, supports: undefined }))
+            : kept,
+        );
       };
       const app = latest === 0 ? counters : { ...counters, formats };
       return withProtocol(protocol, (runnable) =>
-        createServer(settings, runnable, app, { ...world, send, upgraded: () => this.sealed.add(self) }),
+        createServer(settings, runnable, app, {
+          ...world,
+          send,
+          upgraded: () => this.sealed.add(self),
+        }),
       );
     });
     this.cluster.run(1500);
@@ -88,7 +126,11 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     // After its restart, n3 waits for n2 for a while before it votes.
     upgrade.cluster.run(1000);
     upgrade.lead('n1', 'n1');
-    expect(upgrade.cluster.servers.get('n1')?.status().format).toEqual({ supported: 2, enabled: 1, lacking: ['n2'] });
+    expect(upgrade.cluster.servers.get('n1')?.status().format).toEqual({
+      supported: 2,
+      enabled: 1,
+      lacking: ['n2'],
+    });
     for (const group of [0, 1]) upgrade.change(group, { type: 'RemoveServer', j: 'n2' });
     expect(upgrade.enabled).toEqual([2, 1, 2]);
   });
@@ -110,12 +152,31 @@ it.each([
   ['confirms nothing during a change of members', 'a change is open', 1, 0],
   ['confirms nothing if it was deposed and elected again during the read', undefined, 3, 0],
 ])('a leader %s', (_, unsettled, term, confirmed) => {
-  const view: View = { role: 'leader', leader: 'n1', term: 1, commit: 1, first: 1, last: 1, voters: NAMES, learners: [] };
+  const view: View = {
+    role: 'leader',
+    leader: 'n1',
+    term: 1,
+    commit: 1,
+    first: 1,
+    last: 1,
+    voters: NAMES,
+    learners: [],
+  };
   const reads: (() => void)[] = [];
-  const group = { loop: { view }, replica: { whyUnsettled: () => unsettled }, survey: (tell: () => void) => reads.push(tell) };
+  const group = {
+    loop: { view },
+    replica: { whyUnsettled: () => unsettled },
+    survey: (tell: () => void) => reads.push(tell),
+  };
   const announcedBy = vi.fn(() => 2);
   const now = vi.fn(() => 0);
-  const census = new Census({ settings: { ...SETTINGS, self: 'n1' }, world: { now }, groups: () => [group], announcedBy, send: () => {} });
+  const census = new Census({
+    settings: { ...SETTINGS, self: 'n1' },
+    world: { now },
+    groups: () => [group],
+    announcedBy,
+    send: () => {},
+  });
   census.ask(NAMES);
   expect(census.confirmed).toBe(0);
   announcedBy.mockReturnValue(3);

@@ -6,8 +6,16 @@ import { createServer } from '../../../../../src/node/server/create-server.ts';
 import { calls } from '../../../../../src/node/store/kv/commands/table.ts';
 import type { Store } from '../../../../../src/node/store/kv/data/store.ts';
 import { keyStore } from '../../../../../src/node/store/kv/key-store.ts';
-import { decode, type KvResponse, type StoreOp } from '../../../../../src/node/store/kv/operations.ts';
-import { PROTOCOLS, type ProtocolName, withProtocol } from '../../../../../src/replica/protocols/index.ts';
+import {
+  decode,
+  type KvResponse,
+  type StoreOp,
+} from '../../../../../src/node/store/kv/operations.ts';
+import {
+  PROTOCOLS,
+  type ProtocolName,
+  withProtocol,
+} from '../../../../../src/replica/protocols/index.ts';
 import { COMMANDS } from '../../../../compat/commands.ts';
 import { NAMES, TestCluster } from '../../cluster.ts';
 
@@ -28,7 +36,14 @@ const VERSIONS = {
   /** Like 13ecaca0. */
   second: unannounced,
   today: keyStore,
-  later: { ...keyStore, formats: { ...formats, latest: 3, of: (op) => ('key' in op && op.key === 'later' ? 3 : formats.of(op)) } },
+  later: {
+    ...keyStore,
+    formats: {
+      ...formats,
+      latest: 3,
+      of: (op) => ('key' in op && op.key === 'later' ? 3 : formats.of(op)),
+    },
+  },
 } satisfies Record<string, App>;
 
 type Version = keyof typeof VERSIONS;
@@ -43,12 +58,33 @@ class Mixed {
   constructor(protocol: ProtocolName, versions: readonly Version[]) {
     this.versions = new Map(versions.map((version, n) => [`n${n + 1}`, version]));
     const servers = [...this.versions.keys()];
-    const settings = { members: NAMES, servers, boundaries: [], heartbeat: 50, election: 300, pipeline: 1, batchSize: 10_000 };
+    const settings = {
+      members: NAMES,
+      servers,
+      boundaries: [],
+      heartbeat: 50,
+      election: 300,
+      pipeline: 1,
+      batchSize: 10_000,
+    };
     this.cluster = new TestCluster(servers, (self, world) => {
-      const gateway = { client: `${self}.${++this.starts}`, window: 100, patience: 3000, retry: 500 };
+      const gateway = {
+        client: `${self}.${++this.starts}`,
+        window: 100,
+        patience: 3000,
+        retry: 500,
+      };
       const app: App = VERSIONS[this.versions.get(self) ?? 'today'];
-      const all = { ...settings, self, gateway, snapshotSize: 1_000_000, sessionTimeout: 1_000_000 };
-      return withProtocol(protocol, (runnable) => createServer(all, runnable, app, { ...world, upgraded: () => this.upgraded.add(self) }));
+      const all = {
+        ...settings,
+        self,
+        gateway,
+        snapshotSize: 1_000_000,
+        sessionTimeout: 1_000_000,
+      };
+      return withProtocol(protocol, (runnable) =>
+        createServer(all, runnable, app, { ...world, upgraded: () => this.upgraded.add(self) }),
+      );
     });
     this.cluster.run(2000);
   }
@@ -105,13 +141,19 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
         mixed.restart(name, to);
         for (const leader of [name, 'n3']) {
           mixed.lead(leader);
-          expect(mixed.submit(name, op)).toContain(`not executed: it needs log format ${format}, which ${lacking} not known to support`);
+          expect(mixed.submit(name, op)).toContain(
+            `not executed: it needs log format ${format}, which ${lacking} not known to support`,
+          );
           for (const server of NAMES) expect(mixed.submit(server, SET)).toBe('done');
         }
       }
       mixed.restart('n3', to);
       for (const name of NAMES) expect(mixed.submit(name, op)).toBe('done');
-      expect(mixed.status('n1')?.format).toEqual({ supported: format, enabled: format, lacking: [] });
+      expect(mixed.status('n1')?.format).toEqual({
+        supported: format,
+        enabled: format,
+        lacking: [],
+      });
       expect(mixed.cluster.failed).toEqual([]);
     },
   );
@@ -122,7 +164,11 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
       expect(mixed.upgraded.size).toBe(0);
       mixed.lead(name === 'n3' ? 'n1' : 'n3');
       mixed.restart(name, 'today');
-      for (const server of NAMES) expect([mixed.submit(server, LENGTH), mixed.submit(server, PUSH)]).toEqual(['done', 'done']);
+      for (const server of NAMES)
+        expect([mixed.submit(server, LENGTH), mixed.submit(server, PUSH)]).toEqual([
+          'done',
+          'done',
+        ]);
     }
     expect([...mixed.upgraded].toSorted()).toEqual(NAMES);
   });
@@ -159,9 +205,16 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
 
   it("a joining server whose release is too old to read the cluster's log gets no entries until it is upgraded", () => {
     const mixed = new Mixed(protocol, ['today', 'today', 'today', 'first']);
-    expect([mixed.submit('n1', PUSH), mixed.change({ type: 'AddLearner', j: 'n4' })]).toEqual(['done', undefined]);
+    expect([mixed.submit('n1', PUSH), mixed.change({ type: 'AddLearner', j: 'n4' })]).toEqual([
+      'done',
+      undefined,
+    ]);
     expect(mixed.submit('n2', PUSH)).toBe('done');
-    expect([mixed.status('n4')?.groups[0]?.last, mixed.status('n1')?.format?.lacking, mixed.cluster.failed]).toEqual([0, ['n4'], []]);
+    expect([
+      mixed.status('n4')?.groups[0]?.last,
+      mixed.status('n1')?.format?.lacking,
+      mixed.cluster.failed,
+    ]).toEqual([0, ['n4'], []]);
     mixed.restart('n4', 'today');
     expect(mixed.status('n4')?.groups[0]?.commands).toBe(mixed.status('n1')?.groups[0]?.commands);
   });
@@ -172,11 +225,15 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     expect([mixed.submit('n1', PUSH), mixed.submit('n1', SET)]).toEqual(['done', 'done']);
     mixed.cluster.run(1000);
     expect(mixed.cluster.failed.map(({ message }) => message)).toEqual([
-      expect.stringMatching(/^committed entry \d+ has a command that this version cannot decode\. The data of this server is kept/),
+      expect.stringMatching(
+        /^committed entry \d+ has a command that this version cannot decode\. The data of this server is kept/,
+      ),
     ]);
     mixed.restart('n3', 'today');
     const seen: unknown[] = [];
-    mixed.cluster.servers.get('n3')?.watch(0, (store) => seen.push(store.get('a'), store.has('l')))();
+    mixed.cluster.servers
+      .get('n3')
+      ?.watch(0, (store) => seen.push(store.get('a'), store.has('l')))();
     expect(seen).toEqual(['1', true]);
   });
 });
@@ -185,7 +242,9 @@ it('a server stops, or refuses to start, if the cluster uses a newer log format 
   const mixed = new Mixed('raft', ['later', 'later', 'later', 'today']);
   const message = 'the cluster uses log format 3, and this version supports formats up to 2';
   mixed.change({ type: 'AddLearner', j: 'n4' });
-  expect(mixed.cluster.failed.map((error) => error.message)).toEqual([expect.stringContaining(message)]);
+  expect(mixed.cluster.failed.map((error) => error.message)).toEqual([
+    expect.stringContaining(message),
+  ]);
   expect(() => mixed.restart('n1', 'today')).toThrow(message);
 });
 
@@ -193,9 +252,13 @@ it("if the leader's release is too old to support a request, such as a backup, t
   const mixed = new Mixed('raft', ['today', 'first', 'first']);
   mixed.lead('n2');
   const results: unknown[] = [mixed.submit('n1', LENGTH)];
-  mixed.cluster.servers.get('n1')?.cut((result) => results.push(result.type === 'done' || result.message));
+  mixed.cluster.servers
+    .get('n1')
+    ?.cut((result) => results.push(result.type === 'done' || result.message));
   mixed.cluster.run(10);
-  expect(results).toEqual(Array(2).fill(expect.stringContaining('log format 2, which n2 is not known to support')));
+  expect(results).toEqual(
+    Array(2).fill(expect.stringContaining('log format 2, which n2 is not known to support')),
+  );
   mixed.lead('n1');
   expect(mixed.submit('n1', LENGTH)).toBe('done');
 });
@@ -203,7 +266,9 @@ it("if the leader's release is too old to support a request, such as a backup, t
 it('if a pull-based Raft member runs a release too old for membership changes, it can be removed but another member cannot', () => {
   const mixed = new Mixed('pull-raft', ['today', 'today', 'first']);
   mixed.lead('n1');
-  expect(mixed.change({ type: 'RemoveServer', j: 'n2' })).toBe('n3 is not known to support this change: upgrade it first');
+  expect(mixed.change({ type: 'RemoveServer', j: 'n2' })).toBe(
+    'n3 is not known to support this change: upgrade it first',
+  );
   expect(mixed.change({ type: 'RemoveServer', j: 'n3' })).toBeUndefined();
   expect(mixed.submit('n2', PUSH)).toBe('done');
 });
@@ -211,7 +276,9 @@ it('if a pull-based Raft member runs a release too old for membership changes, i
 it('an operation that the log cannot represent, such as an increment by NaN, is refused and stops no server', () => {
   const mixed = new Mixed('raft', ['today', 'today', 'today']);
   for (const name of NAMES) {
-    expect(mixed.submit(name, { type: 'increment', key: 'a', by: Number.NaN })).toContain('op.by is NaN');
+    expect(mixed.submit(name, { type: 'increment', key: 'a', by: Number.NaN })).toContain(
+      'op.by is NaN',
+    );
     expect(mixed.submit(name, SET)).toBe('done');
   }
   expect(mixed.cluster.failed).toEqual([]);
@@ -220,5 +287,7 @@ it('an operation that the log cannot represent, such as an increment by NaN, is 
 it('every Redis command added since release 13ecaca0 requires a newer log format than that release supports', () => {
   const released = new Set(COMMANDS.map(([command]) => command.split(' ')[0]?.toLowerCase()));
   const added = [...calls.keys()].filter((name) => !released.has(name));
-  expect(added.filter((name) => formats.of({ type: 'call', key: '', words: [name] }) <= 2)).toEqual([]);
+  expect(added.filter((name) => formats.of({ type: 'call', key: '', words: [name] }) <= 2)).toEqual(
+    [],
+  );
 });

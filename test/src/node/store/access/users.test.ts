@@ -25,22 +25,41 @@ describe('a file of users', () => {
     expect(access.enter('default', '')).toBeUndefined();
     expect(access.enter('bob', 'b1')).toBeUndefined();
     const alice = access.enter('alice', 'a1');
-    expect([alice?.mayRun('get'), alice?.mayRun('set'), alice?.mayUse('app:1'), alice?.mayUse('b')]).toEqual([true, false, true, false]);
+    expect([
+      alice?.mayRun('get'),
+      alice?.mayRun('set'),
+      alice?.mayUse('app:1'),
+      alice?.mayUse('b'),
+    ]).toEqual([true, false, true, false]);
     expect(access.enter('ops', 'o1')?.mayRun('info')).toBe(true);
   });
 
   it('in an ACL users file, a later rule overrides an earlier rule, so "+@string -set" allows GET but not SET', () => {
-    const access = accessOf('user a on >old +@all reset on sanitize-payload >one >two <one %RW~k* resetchannels &* alldbs +@string -set');
-    expect(['old', 'one'].map((password) => access.enter('a', password))).toEqual([undefined, undefined]);
+    const access = accessOf(
+      'user a on >old +@all reset on sanitize-payload >one >two <one %RW~k* resetchannels &* alldbs +@string -set',
+    );
+    expect(['old', 'one'].map((password) => access.enter('a', password))).toEqual([
+      undefined,
+      undefined,
+    ]);
     const user = access.enter('a', 'two');
-    expect(['get', 'set', 'cas', 'del'].map((name) => user?.mayRun(name))).toEqual([true, false, false, false]);
+    expect(['get', 'set', 'cas', 'del'].map((name) => user?.mayRun(name))).toEqual([
+      true,
+      false,
+      false,
+      false,
+    ]);
     expect(['k1', 'x'].map((key) => user?.mayUse(key))).toEqual([true, false]);
   });
 
   it('clients need no login if the default user has nopass', () => {
-    expect(accessOf('user default on nopass ~* +@all -flushall').guest?.mayRun('flushall')).toBe(false);
+    expect(accessOf('user default on nopass ~* +@all -flushall').guest?.mayRun('flushall')).toBe(
+      false,
+    );
     expect(accessOf('user default on nopass ~* +@all -flushall').guest?.isFree).toBe(false);
-    expect(accessBy('пароль').enter('default', Buffer.from('пароль').toString('latin1'))?.isFree).toBe(true);
+    expect(
+      accessBy('пароль').enter('default', Buffer.from('пароль').toString('latin1'))?.isFree,
+    ).toBe(true);
   });
 
   it.each([
@@ -54,9 +73,12 @@ describe('a file of users', () => {
     ['user a on >one <two', /removes a password that the user does not have$/],
     ['user a on constructor', /"constructor" is not a rule/],
     ['user a on nopass\nuser a on nopass', /line 2 of the users: a already has a line/],
-  ])('an invalid ACL users file is rejected with a message that names the mistake (file: %j)', (text, why) => {
-    expect(() => accessOf(text)).toThrow(why);
-  });
+  ])(
+    'an invalid ACL users file is rejected with a message that names the mistake (file: %j)',
+    (text, why) => {
+      expect(() => accessOf(text)).toThrow(why);
+    },
+  );
 });
 
 /** The reply lines for these commands, sent on one connection. */
@@ -70,9 +92,23 @@ async function said(port: number, lines: readonly string[]): Promise<readonly st
 
 describe('clients', () => {
   it('a Redis client must authenticate, and is then limited to its user’s commands and keys', async () => {
-    const listening = await serveResp(new StubServer(), { host: '127.0.0.1', port: 0, access: accessOf(USERS) });
+    const listening = await serveResp(new StubServer(), {
+      host: '127.0.0.1',
+      port: 0,
+      access: accessOf(USERS),
+    });
     try {
-      const lines = ['get a', 'hello 3', 'auth bad', 'auth secret', 'set app:1 x', 'auth alice a1', 'get app:1', 'set app:1 y', 'get b'];
+      const lines = [
+        'get a',
+        'hello 3',
+        'auth bad',
+        'auth secret',
+        'set app:1 x',
+        'auth alice a1',
+        'get app:1',
+        'set app:1 y',
+        'get b',
+      ];
       const answers = await said(listening.port, [
         ...lines,
         'mget app:1 b',
@@ -107,19 +143,38 @@ describe('clients', () => {
 
   it('HTTP requests need a user with the right permissions, except for /health', async () => {
     const server = new StubServer();
-    const listening = await serveHttp(server, { host: '127.0.0.1', port: 0, cut: (done) => server.cut(done), access: accessOf(USERS) });
+    const listening = await serveHttp(server, {
+      host: '127.0.0.1',
+      port: 0,
+      cut: (done) => server.cut(done),
+      access: accessOf(USERS),
+    });
     const status = async (path: string, user?: string, method = 'GET'): Promise<number> => {
-      const headers = user === undefined ? undefined : { authorization: `Basic ${Buffer.from(user).toString('base64')}` };
+      const headers =
+        user === undefined
+          ? undefined
+          : { authorization: `Basic ${Buffer.from(user).toString('base64')}` };
       const url = `http://127.0.0.1:${listening.port}${path}`;
       return (await fetch(url, { method, ...(headers && { headers }) })).status;
     };
     try {
-      expect([await status('/health'), await status('/status'), await status('/status', 'ops:o1')]).toEqual([200, 401, 200]);
-      expect([await status('/kv/app:1', 'alice:a1'), await status('/kv/b', 'alice:a1')]).toEqual([404, 403]);
-      expect([await status('/kv/app:1', 'alice:a1', 'DELETE'), await status('/kv/b', 'default:secret', 'DELETE')]).toEqual([403, 404]);
-      expect([await status('/backup', 'ops:o1'), await status('/backup', 'default:secret'), await status('/backup', 'alice:x')]).toEqual([
-        403, 200, 401,
+      expect([
+        await status('/health'),
+        await status('/status'),
+        await status('/status', 'ops:o1'),
+      ]).toEqual([200, 401, 200]);
+      expect([await status('/kv/app:1', 'alice:a1'), await status('/kv/b', 'alice:a1')]).toEqual([
+        404, 403,
       ]);
+      expect([
+        await status('/kv/app:1', 'alice:a1', 'DELETE'),
+        await status('/kv/b', 'default:secret', 'DELETE'),
+      ]).toEqual([403, 404]);
+      expect([
+        await status('/backup', 'ops:o1'),
+        await status('/backup', 'default:secret'),
+        await status('/backup', 'alice:x'),
+      ]).toEqual([403, 200, 401]);
     } finally {
       await listening.close();
     }

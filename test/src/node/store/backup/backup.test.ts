@@ -1,7 +1,14 @@
 import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { backupOf, type Head, headLine, type Row, readBackup, readHead } from '../../../../../src/node/store/backup/backup.ts';
+import {
+  backupOf,
+  type Head,
+  headLine,
+  type Row,
+  readBackup,
+  readHead,
+} from '../../../../../src/node/store/backup/backup.ts';
 import { rowsOf } from '../../../../../src/node/store/backup/rows.ts';
 import { Store } from '../../../../../src/node/store/kv/data/store.ts';
 import '../../../../seed.ts';
@@ -13,7 +20,8 @@ const ROWS: readonly Row[] = [
   { key: '\xff', value: '' },
 ];
 
-const written = (rows: readonly Row[] = ROWS): Buffer => Buffer.concat([...backupOf({ ...HEAD, keys: rows.length }, rows)]);
+const written = (rows: readonly Row[] = ROWS): Buffer =>
+  Buffer.concat([...backupOf({ ...HEAD, keys: rows.length }, rows)]);
 
 /** Reads the rows of a backup that arrives in chunks of `size` bytes. */
 async function rowsIn(bytes: Buffer, size = bytes.length): Promise<readonly Row[]> {
@@ -28,7 +36,9 @@ async function rowsIn(bytes: Buffer, size = bytes.length): Promise<readonly Row[
 /** Builds a backup with a valid checksum from raw lines, independently of the product. */
 function signed(lines: readonly string[], keys: number): Buffer {
   const text = lines.map((line) => `${line}\n`).join('');
-  return Buffer.from(`${text}{"end":true,"keys":${keys},"sha256":"${createHash('sha256').update(text).digest('hex')}"}\n`);
+  return Buffer.from(
+    `${text}{"end":true,"keys":${keys},"sha256":"${createHash('sha256').update(text).digest('hex')}"}\n`,
+  );
 }
 
 describe('a backup', () => {
@@ -47,7 +57,10 @@ describe('a backup', () => {
     const bytes = fc.uint8Array({ maxLength: 20 }).map((x) => Buffer.from(x).toString('latin1'));
     const text = fc.string({ unit: 'grapheme' }).map((x) => Buffer.from(x).toString('latin1'));
     const either = fc.oneof(bytes, text);
-    const row = fc.oneof(fc.record({ key: either, value: either }), fc.record({ key: either, value: either, expires: fc.nat() }));
+    const row = fc.oneof(
+      fc.record({ key: either, value: either }),
+      fc.record({ key: either, value: either, expires: fc.nat() }),
+    );
     await fc.assert(
       fc.asyncProperty(fc.array(row), fc.integer({ min: 1, max: 400 }), async (rows, size) => {
         expect(await rowsIn(written(rows), size)).toEqual(rows);
@@ -59,18 +72,23 @@ describe('a backup', () => {
 
   it('a backup is rejected if it is truncated or altered at any byte', async () => {
     const whole = written();
-    for (let length = 0; length < whole.length; length++) await expect(rowsIn(whole.subarray(0, length))).rejects.toThrow('it is');
+    for (let length = 0; length < whole.length; length++)
+      await expect(rowsIn(whole.subarray(0, length))).rejects.toThrow('it is');
     for (let n = 0; n < whole.length; n++) {
       const changed = Buffer.from(whole);
       changed[n] = (changed[n] ?? 0) ^ 1;
       await expect(rowsIn(changed), `byte ${n}`).rejects.toThrow(/^it |^its |^something /);
     }
-    await expect(rowsIn(Buffer.concat([whole, whole]))).rejects.toThrow('there is data after its end');
+    await expect(rowsIn(Buffer.concat([whole, whole]))).rejects.toThrow(
+      'there is data after its end',
+    );
   });
 
   it('a backup with an invalid row, an invalid header or a newer format is rejected', async () => {
     const head = headLine(HEAD).trimEnd();
-    expect(await rowsIn(signed([head, '{"key":"a","value":"1"}'], 1))).toEqual([{ key: 'a', value: '1' }]);
+    expect(await rowsIn(signed([head, '{"key":"a","value":"1"}'], 1))).toEqual([
+      { key: 'a', value: '1' },
+    ]);
     for (const row of [
       '{"key":"a","value":"1","type":"list"}',
       '{"key":"a"}',
@@ -78,7 +96,9 @@ describe('a backup', () => {
       '[]',
       '{"key":1,"value":"1"}',
     ])
-      await expect(rowsIn(signed([head, row], 1)), row).rejects.toThrow('it is damaged after 0 keys');
+      await expect(rowsIn(signed([head, row], 1)), row).rejects.toThrow(
+        'it is damaged after 0 keys',
+      );
     const later = head.replace('"version":1', '"version":3');
     await expect(rowsIn(signed([later], 0))).rejects.toThrow(
       'written by a newer version of lockstep (it has format 3, but this version reads up to 2)',

@@ -14,7 +14,12 @@ let listening: Listening;
 beforeEach(async () => {
   server = new StubServer();
   const { server: clients, latencies } = measured(server);
-  listening = await serveHttp(clients, { host: '127.0.0.1', port: 0, latencies, cut: (done) => server.cut(done) });
+  listening = await serveHttp(clients, {
+    host: '127.0.0.1',
+    port: 0,
+    latencies,
+    cut: (done) => server.cut(done),
+  });
   return () => listening.close();
 });
 
@@ -26,16 +31,26 @@ interface Said {
 
 const JSON_TYPE = { 'content-type': 'application/json' };
 
-function ask(method: string, path: string, body?: string, headers: Readonly<Record<string, string>> = JSON_TYPE): Promise<Said> {
+function ask(
+  method: string,
+  path: string,
+  body?: string,
+  headers: Readonly<Record<string, string>> = JSON_TYPE,
+): Promise<Said> {
   return new Promise((resolve, reject) => {
-    const sent = request({ host: '127.0.0.1', port: listening.port, method, path, headers }, (response) => {
-      let text = '';
-      response.setEncoding('utf8');
-      response.on('data', (chunk: string) => {
-        text += chunk;
-      });
-      response.on('end', () => resolve({ status: response.statusCode, text, allow: response.headers.allow }));
-    });
+    const sent = request(
+      { host: '127.0.0.1', port: listening.port, method, path, headers },
+      (response) => {
+        let text = '';
+        response.setEncoding('utf8');
+        response.on('data', (chunk: string) => {
+          text += chunk;
+        });
+        response.on('end', () =>
+          resolve({ status: response.statusCode, text, allow: response.headers.allow }),
+        );
+      },
+    );
     sent.on('error', reject);
     sent.end(body);
   });
@@ -43,13 +58,20 @@ function ask(method: string, path: string, body?: string, headers: Readonly<Reco
 
 /** Status and body of the answer. */
 async function json(method: string, path: string, body?: unknown): Promise<unknown> {
-  const { status, text } = await ask(method, path, body === undefined ? undefined : JSON.stringify(body));
+  const { status, text } = await ask(
+    method,
+    path,
+    body === undefined ? undefined : JSON.stringify(body),
+  );
   return [status, JSON.parse(text)];
 }
 
 describe('keys over HTTP', () => {
   it('PUT, GET and DELETE write, read and delete a key', async () => {
-    expect(await json('GET', '/kv/a')).toEqual([404, { error: 'no-key', message: 'there is no such key' }]);
+    expect(await json('GET', '/kv/a')).toEqual([
+      404,
+      { error: 'no-key', message: 'there is no such key' },
+    ]);
     expect(await json('PUT', '/kv/a%2Fb%C3%A9', { value: 'é' })).toEqual([200, { changed: true }]);
     expect(await json('GET', '/kv/a%2Fb%C3%A9')).toEqual([200, { value: 'é' }]);
     expect([...server.store]).toEqual([['a/b\xc3\xa9', '\xc3\xa9', NEVER]]);
@@ -64,16 +86,28 @@ describe('keys over HTTP', () => {
   });
 
   it('a conditional PUT returns 412 if its condition does not hold', async () => {
-    const failed = [412, { error: 'condition-failed', message: 'the condition does not hold: nothing was changed' }];
+    const failed = [
+      412,
+      { error: 'condition-failed', message: 'the condition does not hold: nothing was changed' },
+    ];
     expect(await json('PUT', '/kv/a', { value: '1', when: 'present' })).toEqual(failed);
-    expect(await json('PUT', '/kv/a', { value: '1', expected: null })).toEqual([200, { changed: true }]);
+    expect(await json('PUT', '/kv/a', { value: '1', expected: null })).toEqual([
+      200,
+      { changed: true },
+    ]);
     expect(await json('PUT', '/kv/a', { value: '2', when: 'absent' })).toEqual(failed);
-    expect(await json('PUT', '/kv/a', { value: '2', expected: '1' })).toEqual([200, { changed: true }]);
+    expect(await json('PUT', '/kv/a', { value: '2', expected: '1' })).toEqual([
+      200,
+      { changed: true },
+    ]);
     expect(server.store.get('a')).toBe('2');
   });
 
   it('a key written with `seconds` expires after that time', async () => {
-    expect(await json('PUT', '/kv/a', { value: '1', when: 'absent', seconds: 5 })).toEqual([200, { changed: true }]);
+    expect(await json('PUT', '/kv/a', { value: '1', when: 'absent', seconds: 5 })).toEqual([
+      200,
+      { changed: true },
+    ]);
     server.time += 4999;
     expect(await json('GET', '/kv/a')).toEqual([200, { value: '1' }]);
     server.time += 1;
@@ -101,37 +135,67 @@ describe('keys over HTTP', () => {
     server.failure = { type: 'timeout', message: 'no' };
     expect(await json('GET', '/kv/a')).toEqual([503, { error: 'cluster-down', message: 'no' }]);
     server.failure = { type: 'unknown', message: 'perhaps' };
-    expect(await json('PUT', '/kv/a', { value: '1' })).toEqual([504, { error: 'unknown-outcome', message: 'perhaps' }]);
+    expect(await json('PUT', '/kv/a', { value: '1' })).toEqual([
+      504,
+      { error: 'unknown-outcome', message: 'perhaps' },
+    ]);
   });
 });
 
 describe('the administration endpoints', () => {
   it('`GET /health` changes from 200 to 503 when the server no longer knows a leader', async () => {
-    expect(await json('GET', '/status')).toMatchObject([200, { self: 'n1', groups: [{ role: 'leader', term: 2 }], latencies: { sum: 0 } }]);
+    expect(await json('GET', '/status')).toMatchObject([
+      200,
+      { self: 'n1', groups: [{ role: 'leader', term: 2 }], latencies: { sum: 0 } },
+    ]);
     expect(await json('GET', '/health')).toEqual([200, { ready: true }]);
-    server.current = { ...server.current, groups: server.current.groups.map((g) => ({ ...g, leader: undefined })) };
+    server.current = {
+      ...server.current,
+      groups: server.current.groups.map((g) => ({ ...g, leader: undefined })),
+    };
     expect(await json('GET', '/health')).toEqual([503, { ready: false, groupsWithoutLeader: [0] }]);
   });
 
   it('`POST /members` and `POST /leader` pass only valid membership and leadership changes to the server', async () => {
-    expect(await json('POST', '/members', { change: 'add-learner', server: 'n3' })).toEqual([202, { taken: true }]);
-    expect(await json('POST', '/leader', { server: 'n2', group: 0 })).toEqual([202, { taken: true }]);
+    expect(await json('POST', '/members', { change: 'add-learner', server: 'n3' })).toEqual([
+      202,
+      { taken: true },
+    ]);
+    expect(await json('POST', '/leader', { server: 'n2', group: 0 })).toEqual([
+      202,
+      { taken: true },
+    ]);
     expect(server.changes).toEqual([
       { group: 0, change: { type: 'AddLearner', j: 'n3' } },
       { group: 0, change: { type: 'TransferLeadership', j: 'n2' } },
     ]);
-    expect(await json('POST', '/members', { change: 'change-voters', servers: ['n1', 'n3'] })).toEqual([202, { taken: true }]);
-    expect(server.changes.at(-1)).toEqual({ group: 0, change: { type: 'ChangeVoters', voters: ['n1', 'n3'] } });
-    expect(await json('POST', '/members', { change: 'change-voters', server: 'n3' })).toMatchObject([400, { error: 'bad-body' }]);
+    expect(
+      await json('POST', '/members', { change: 'change-voters', servers: ['n1', 'n3'] }),
+    ).toEqual([202, { taken: true }]);
+    expect(server.changes.at(-1)).toEqual({
+      group: 0,
+      change: { type: 'ChangeVoters', voters: ['n1', 'n3'] },
+    });
+    expect(await json('POST', '/members', { change: 'change-voters', server: 'n3' })).toMatchObject(
+      [400, { error: 'bad-body' }],
+    );
     await json('POST', '/members', { change: 'remove-server', server: 'n3', force: true });
-    expect(server.changes.at(-1)).toEqual({ group: 0, change: { type: 'RemoveServer', j: 'n3', force: true } });
+    expect(server.changes.at(-1)).toEqual({
+      group: 0,
+      change: { type: 'RemoveServer', j: 'n3', force: true },
+    });
     server.refusal = 'n2 leads';
-    expect(await json('POST', '/leader', { server: 'n2' })).toEqual([409, { error: 'refused', message: 'n2 leads' }]);
+    expect(await json('POST', '/leader', { server: 'n2' })).toEqual([
+      409,
+      { error: 'refused', message: 'n2 leads' },
+    ]);
     // A change may wait until the leader takes it.
     setTimeout(() => {
       server.refusal = undefined;
     }, 20);
-    expect(await json('POST', '/members', { change: 'add-server', server: 'n3', wait: 60 })).toEqual([202, { taken: true }]);
+    expect(
+      await json('POST', '/members', { change: 'add-server', server: 'n3', wait: 60 }),
+    ).toEqual([202, { taken: true }]);
     const { length } = server.changes;
     for (const body of [
       { change: 'add-server', server: 'n3', wait: 61 },
@@ -159,7 +223,9 @@ describe('the administration endpoints', () => {
         expect(lines[n + 1]).toMatch(new RegExp(`^# TYPE ${family} `));
         if (family.endsWith('_total')) expect(lines[n + 1]).toContain('counter');
       } else if (!line.startsWith('#'))
-        expect(line).toMatch(new RegExp(`^${family}(_bucket|_sum|_count)?(\\{(\\w+="[^"]*",?)+\\})? [\\d.e+-]+$`));
+        expect(line).toMatch(
+          new RegExp(`^${family}(_bucket|_sum|_count)?(\\{(\\w+="[^"]*",?)+\\})? [\\d.e+-]+$`),
+        );
     }
     expect(text).toContain('lockstep_group_role{group="0",role="leader"} 1\n');
     expect(text).toContain('lockstep_operation_seconds_bucket{le="+Inf"} 1\n');
@@ -220,11 +286,20 @@ describe('backups over HTTP', () => {
     expect(server.asked.map((op) => 'ops' in op && op.ops.length)).toEqual([2, 1]);
     for (const body of [{}, [], [{ key: 'a' }], [...rows, null]])
       expect(await json('POST', '/restore', body)).toMatchObject([400, { error: 'bad-body' }]);
-    expect(await json('POST', '/restore', [{ key: 'a'.repeat(4097), value: '' }])).toMatchObject([400, { error: 'refused' }]);
+    expect(await json('POST', '/restore', [{ key: 'a'.repeat(4097), value: '' }])).toMatchObject([
+      400,
+      { error: 'refused' },
+    ]);
     server.failure = { type: 'unknown', message: 'perhaps' };
-    expect(await json('POST', '/restore', rows)).toEqual([504, { error: 'unknown-outcome', message: 'perhaps' }]);
+    expect(await json('POST', '/restore', rows)).toEqual([
+      504,
+      { error: 'unknown-outcome', message: 'perhaps' },
+    ]);
     server.failure = { type: 'timeout', message: 'no' };
-    expect(await json('POST', '/restore', rows)).toEqual([503, { error: 'cluster-down', message: 'no' }]);
+    expect(await json('POST', '/restore', rows)).toEqual([
+      503,
+      { error: 'cluster-down', message: 'no' },
+    ]);
   });
 
   it('a backup includes expiry times and omits expired keys', async () => {
@@ -240,14 +315,22 @@ describe('backups over HTTP', () => {
     server.time = soon;
     await json('GET', '/kv/a');
     const { text } = await ask('GET', '/backup');
-    expect(text.split('\n').slice(1, -2)).toEqual([`{"key":"a","value":"1","expires":${soon + 1}}`]);
+    expect(text.split('\n').slice(1, -2)).toEqual([
+      `{"key":"a","value":"1","expires":${soon + 1}}`,
+    ]);
   });
 
   it('cross-origin requests cannot back up or restore', async () => {
     const headers = { origin: 'http://evil.test' };
     expect((await ask('GET', '/backup', undefined, headers)).status).toBe(403);
-    expect((await ask('POST', '/restore', '[{"key":"a","value":""}]', { ...JSON_TYPE, ...headers })).status).toBe(403);
-    expect((await ask('POST', '/restore', '[{"key":"a","value":""}]', { 'content-type': 'text/plain' })).status).toBe(415);
+    expect(
+      (await ask('POST', '/restore', '[{"key":"a","value":""}]', { ...JSON_TYPE, ...headers }))
+        .status,
+    ).toBe(403);
+    expect(
+      (await ask('POST', '/restore', '[{"key":"a","value":""}]', { 'content-type': 'text/plain' }))
+        .status,
+    ).toBe(415);
     expect(server.asked).toEqual([]);
   });
 });
@@ -257,17 +340,32 @@ describe('HTTP', () => {
     expect(await json('GET', '/')).toMatchObject([404, { error: 'no-path' }]);
     expect(await json('GET', '/kv/')).toMatchObject([404, { error: 'no-path' }]);
     expect(await json('GET', '/kv/%ff')).toMatchObject([400, { error: 'bad-key' }]);
-    expect(await ask('POST', '/kv/a', '{}')).toMatchObject({ status: 405, allow: 'GET, PUT, DELETE' });
+    expect(await ask('POST', '/kv/a', '{}')).toMatchObject({
+      status: 405,
+      allow: 'GET, PUT, DELETE',
+    });
     expect(await ask('GET', '/leader')).toMatchObject({ status: 405, allow: 'POST' });
     expect(await ask('HEAD', '/health')).toMatchObject({ status: 200, text: '' });
   });
 
   it('a request body must be valid JSON within the size limit', async () => {
     expect((await ask('PUT', '/kv/a', '{"value":"1"}', {})).status).toBe(415);
-    expect((await ask('PUT', '/kv/a', '{"value":"1"}', { 'content-type': 'text/plain' })).status).toBe(415);
+    expect(
+      (await ask('PUT', '/kv/a', '{"value":"1"}', { 'content-type': 'text/plain' })).status,
+    ).toBe(415);
     expect((await ask('PUT', '/kv/a', '{')).status).toBe(400);
-    expect((await ask('PUT', '/kv/a', undefined, { ...JSON_TYPE, 'content-length': '8388609', expect: '100-continue' })).status).toBe(413);
-    expect((await ask('PUT', '/kv/a', JSON.stringify({ value: 'v'.repeat(1_048_577) }))).status).toBe(400);
+    expect(
+      (
+        await ask('PUT', '/kv/a', undefined, {
+          ...JSON_TYPE,
+          'content-length': '8388609',
+          expect: '100-continue',
+        })
+      ).status,
+    ).toBe(413);
+    expect(
+      (await ask('PUT', '/kv/a', JSON.stringify({ value: 'v'.repeat(1_048_577) }))).status,
+    ).toBe(400);
     expect(server.asked).toEqual([]);
   });
 
@@ -288,7 +386,11 @@ describe('HTTP', () => {
 
   it('the HTTP API refuses a request body that is not UTF-8', async () => {
     const body = Buffer.from('{"value":"caf\xe9"}', 'latin1');
-    const response = await fetch(`http://127.0.0.1:${listening.port}/kv/a`, { method: 'PUT', headers: JSON_TYPE, body });
+    const response = await fetch(`http://127.0.0.1:${listening.port}/kv/a`, {
+      method: 'PUT',
+      headers: JSON_TYPE,
+      body,
+    });
     expect([response.status, server.asked]).toEqual([400, []]);
   });
 

@@ -11,7 +11,12 @@ export class Told {
   /** Runs a command and returns its decoded reply. */
   say(...words: readonly (string | number)[]): unknown {
     this.seed += 1;
-    const op = { type: 'call' as const, key: String(words[1]), words: words.map(String), seed: this.seed };
+    const op = {
+      type: 'call' as const,
+      key: String(words[1]),
+      words: words.map(String),
+      seed: this.seed,
+    };
     const { value, response } = keyStore.machine.execute(this.store, op);
     this.store = value;
     if (response.type !== 'value') throw new Error(JSON.stringify(response));

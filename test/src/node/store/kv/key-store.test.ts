@@ -3,7 +3,13 @@ import { describe, expect, it } from 'vitest';
 import { NEVER, type Store } from '../../../../../src/node/store/kv/data/store.ts';
 import { keyStore } from '../../../../../src/node/store/kv/key-store.ts';
 import { keyValue } from '../../../../../src/node/store/kv/key-value.ts';
-import type { Due, DueCondition, Expected, StoreKeyOp, StoreOp } from '../../../../../src/node/store/kv/operations.ts';
+import type {
+  Due,
+  DueCondition,
+  Expected,
+  StoreKeyOp,
+  StoreOp,
+} from '../../../../../src/node/store/kv/operations.ts';
 import { op as knownOp } from './operations.ts';
 
 const { machine, decode, isEarly = () => false, isRead, save, load } = keyStore;
@@ -20,14 +26,31 @@ const when = fc.constantFrom('absent' as const, 'present' as const);
 const condition = fc.constantFrom<DueCondition>('never', 'some', 'later', 'earlier');
 const timed: fc.Arbitrary<StoreKeyOp> = fc.oneof(
   fc.record(
-    { type: fc.constant('put' as const), key, value, due: fc.oneof(due, fc.constant('kept' as const)), when, old },
+    {
+      type: fc.constant('put' as const),
+      key,
+      value,
+      due: fc.oneof(due, fc.constant('kept' as const)),
+      when,
+      old,
+    },
     { requiredKeys: ['type', 'key', 'value', 'due'] },
   ),
   fc.record(
-    { type: fc.constant('expire' as const), key, due: fc.option(due), when: fc.array(condition, { minLength: 1, maxLength: 2 }), old },
+    {
+      type: fc.constant('expire' as const),
+      key,
+      due: fc.option(due),
+      when: fc.array(condition, { minLength: 1, maxLength: 2 }),
+      old,
+    },
     { requiredKeys: ['type', 'key', 'due'] },
   ),
-  fc.record({ type: fc.constant('due' as const), key, as: fc.constantFrom('at' as const, 'left' as const) }),
+  fc.record({
+    type: fc.constant('due' as const),
+    key,
+    as: fc.constantFrom('at' as const, 'left' as const),
+  }),
   fc.record({ type: fc.constant('increment' as const), key, by: fc.constant(1) }),
   fc.record({ type: fc.constantFrom('get' as const, 'exists' as const, 'delete' as const), key }),
 );
@@ -54,7 +77,8 @@ class Model {
     const was = before?.due ?? NEVER;
     const text = { type: 'value', value: before?.value ?? null };
     const done = (changed: boolean): unknown => ({ type: 'done', changed });
-    const end = (d: Due | null): number => (d === null ? NEVER : 'at' in d ? d.at : this.now + d.after);
+    const end = (d: Due | null): number =>
+      d === null ? NEVER : 'at' in d ? d.at : this.now + d.after;
     switch (o.type) {
       case 'put': {
         const isDone = o.when === undefined || (o.when === 'present') === (before !== undefined);
@@ -63,15 +87,25 @@ class Model {
       }
       case 'expire': {
         const to = end(o.due);
-        const holds = { never: was === NEVER, some: was !== NEVER, later: to > was, earlier: to < was };
+        const holds = {
+          never: was === NEVER,
+          some: was !== NEVER,
+          later: to > was,
+          earlier: to < was,
+        };
         const isDone = before !== undefined && (o.when ?? []).every((c) => holds[c]);
         if (isDone) this.place(o.key, before.value, to);
         return o.old ? text : done(isDone);
       }
       case 'due':
-        return { type: 'integer', value: before === undefined ? -2 : was === NEVER ? -1 : o.as === 'at' ? was : was - this.now };
+        return {
+          type: 'integer',
+          value:
+            before === undefined ? -2 : was === NEVER ? -1 : o.as === 'at' ? was : was - this.now,
+        };
       case 'increment':
-        if (before !== undefined && before.value !== '7' && !/^[1-9]/.test(before.value)) return expect.objectContaining({ type: 'error' });
+        if (before !== undefined && before.value !== '7' && !/^[1-9]/.test(before.value))
+          return expect.objectContaining({ type: 'error' });
         this.place(o.key, String(Number(before?.value ?? 0) + 1), was);
         return { type: 'integer', value: Number(before?.value ?? 0) + 1 };
       case 'delete':
@@ -111,19 +145,34 @@ describe('the store of a node', () => {
     const seen = (store: Store): unknown => [...store].sort();
     const long = 'x'.repeat(100);
     fc.assert(
-      fc.property(fc.array(timed), fc.array(timed), fc.array(timed, { minLength: 1 }), (before, between, ops) => {
-        const run = (store: Store, all: readonly StoreOp[]): Store => all.reduce((s, o) => machine.execute(s, o, 1000).value, store);
-        const start = run(run(machine.init, [{ type: 'set', key: 'c', value: long }]), before);
-        const now = run(start, between);
-        const { value: after, response } = machine.execute(now, { type: 'conditional', expected: marks(start, 1000), ops }, 1000);
-        const isSame = JSON.stringify(seen(now)) === JSON.stringify(seen(start));
-        expect(response).toEqual(
-          isSame ? machine.execute(now, { type: 'transaction', ops }, 1000).response : { type: 'done', changed: false },
-        );
-        expect(seen(after)).toEqual(seen(isSame ? run(now, ops) : now));
-        const conditional: StoreOp = { type: 'pipeline', ops: [{ type: 'conditional', expected: marks(start, 1000), ops }] };
-        expect(decode(again(conditional))).toEqual(conditional);
-      }),
+      fc.property(
+        fc.array(timed),
+        fc.array(timed),
+        fc.array(timed, { minLength: 1 }),
+        (before, between, ops) => {
+          const run = (store: Store, all: readonly StoreOp[]): Store =>
+            all.reduce((s, o) => machine.execute(s, o, 1000).value, store);
+          const start = run(run(machine.init, [{ type: 'set', key: 'c', value: long }]), before);
+          const now = run(start, between);
+          const { value: after, response } = machine.execute(
+            now,
+            { type: 'conditional', expected: marks(start, 1000), ops },
+            1000,
+          );
+          const isSame = JSON.stringify(seen(now)) === JSON.stringify(seen(start));
+          expect(response).toEqual(
+            isSame
+              ? machine.execute(now, { type: 'transaction', ops }, 1000).response
+              : { type: 'done', changed: false },
+          );
+          expect(seen(after)).toEqual(seen(isSame ? run(now, ops) : now));
+          const conditional: StoreOp = {
+            type: 'pipeline',
+            ops: [{ type: 'conditional', expected: marks(start, 1000), ops }],
+          };
+          expect(decode(again(conditional))).toEqual(conditional);
+        },
+      ),
     );
   });
 
@@ -163,7 +212,9 @@ describe('the store of a node', () => {
           [store, known] = [one.value, other.value];
         }
         expect(keyValue.load([...save(store)].map(again))?.equals(known)).toBe(true);
-        expect([...(load([...keyValue.save(known)].map(again)) ?? [])].sort()).toEqual([...store].sort());
+        expect([...(load([...keyValue.save(known)].map(again)) ?? [])].sort()).toEqual(
+          [...store].sort(),
+        );
       }),
     );
   });
@@ -171,9 +222,15 @@ describe('the store of a node', () => {
   it('later writes gradually remove expired keys from memory', () => {
     let store: Store = machine.init;
     const count = 500;
-    for (let n = 0; n < count; n++) store = machine.execute(store, { type: 'put', key: `k${n}`, value: '', due: { after: 1000 } }, n).value;
+    for (let n = 0; n < count; n++)
+      store = machine.execute(
+        store,
+        { type: 'put', key: `k${n}`, value: '', due: { after: 1000 } },
+        n,
+      ).value;
     expect([...store]).toHaveLength(count);
-    for (let n = 0; n < count; n++) store = machine.execute(store, { type: 'set', key: 'one', value: '' }, 3000).value;
+    for (let n = 0; n < count; n++)
+      store = machine.execute(store, { type: 'set', key: 'one', value: '' }, 3000).value;
     expect([...store].map(([k]) => k)).toEqual(['one']);
   });
 
@@ -198,6 +255,7 @@ describe('the store of a node', () => {
       { type: 'due', key: 'a' },
     ])
       expect(decode(x)).toBeUndefined();
-    for (const piece of [{}, { due: 1 }, { due: ['a', 'b'] }, { due: ['a', 'b', 'c'] }]) expect(load([piece])).toBeUndefined();
+    for (const piece of [{}, { due: 1 }, { due: ['a', 'b'] }, { due: ['a', 'b', 'c'] }])
+      expect(load([piece])).toBeUndefined();
   });
 });

@@ -1,7 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type KvValue, keyValue } from '../../../../../src/node/store/kv/key-value.ts';
-import { type KeyOp, type KvOp, type KvResponse, MAX_ANSWER, MAX_KEY, MAX_VALUE } from '../../../../../src/node/store/kv/operations.ts';
+import {
+  type KeyOp,
+  type KvOp,
+  type KvResponse,
+  MAX_ANSWER,
+  MAX_KEY,
+  MAX_VALUE,
+} from '../../../../../src/node/store/kv/operations.ts';
 import { keyOp, op, transaction } from './operations.ts';
 
 const { machine, decode, decodeResponse, isRead, save, load } = keyValue;
@@ -12,13 +19,18 @@ function byMap(store: Map<string, string>, o: KeyOp): unknown {
   const done = (changed: boolean): unknown => ({ type: 'done', changed });
   if (o.type === 'get') return old;
   if (o.type === 'exists') return done(before !== null);
-  if (o.type === 'delete') return store.delete(o.key) && o.old !== true ? done(true) : o.old ? old : done(false);
+  if (o.type === 'delete')
+    return store.delete(o.key) && o.old !== true ? done(true) : o.old ? old : done(false);
   if (o.type === 'increment') {
-    if (before !== null && !/^(0|-?[1-9]\d*)$/.test(before)) return { type: 'error', message: 'value is not an integer or out of range' };
+    if (before !== null && !/^(0|-?[1-9]\d*)$/.test(before))
+      return { type: 'error', message: 'value is not an integer or out of range' };
     store.set(o.key, String(BigInt(before ?? 0) + BigInt(o.by)));
     return { type: 'integer', value: Number(store.get(o.key)) };
   }
-  const isDone = o.type === 'set' ? o.when === undefined || (o.when === 'absent') === (before === null) : o.expected === before;
+  const isDone =
+    o.type === 'set'
+      ? o.when === undefined || (o.when === 'absent') === (before === null)
+      : o.expected === before;
   if (isDone) store.set(o.key, o.value);
   return o.type === 'set' && o.old ? old : done(isDone);
 }
@@ -47,18 +59,22 @@ describe('the key-value store', () => {
 
   it('a pipeline gives the same result as running its operations one by one', () => {
     fc.assert(
-      fc.property(fc.array(op), fc.array(fc.oneof(keyOp, transaction), { minLength: 1 }), (before, ops) => {
-        const start = filled(before);
-        let one = start;
-        const responses = ops.map((o) => {
-          const { value: next, response } = machine.execute(one, o);
-          one = next;
-          return response;
-        });
-        const { value: all, response } = machine.execute(start, { type: 'pipeline', ops });
-        expect(response).toEqual({ type: 'pipeline', responses });
-        expect(all.equals(one)).toBe(true);
-      }),
+      fc.property(
+        fc.array(op),
+        fc.array(fc.oneof(keyOp, transaction), { minLength: 1 }),
+        (before, ops) => {
+          const start = filled(before);
+          let one = start;
+          const responses = ops.map((o) => {
+            const { value: next, response } = machine.execute(one, o);
+            one = next;
+            return response;
+          });
+          const { value: all, response } = machine.execute(start, { type: 'pipeline', ops });
+          expect(response).toEqual({ type: 'pipeline', responses });
+          expect(all.equals(one)).toBe(true);
+        },
+      ),
     );
   });
 
@@ -66,7 +82,11 @@ describe('the key-value store', () => {
     fc.assert(
       fc.property(fc.array(op), op, (before, o) => {
         const store = filled(before);
-        if (isRead(o)) expect(machine.execute(store, o)).toEqual({ value: store, response: machine.query(store, o) });
+        if (isRead(o))
+          expect(machine.execute(store, o)).toEqual({
+            value: store,
+            response: machine.query(store, o),
+          });
       }),
     );
   });
@@ -85,10 +105,21 @@ describe('the key-value store', () => {
   });
 
   it("the store's decoders reject malformed input, such as a `set` operation without a value", () => {
-    for (const x of [null, 1, 'get', [], {}, { type: 'get' }, { type: 'set', key: 'a' }, { type: 'transaction', ops: [] }])
+    for (const x of [
+      null,
+      1,
+      'get',
+      [],
+      {},
+      { type: 'get' },
+      { type: 'set', key: 'a' },
+      { type: 'transaction', ops: [] },
+    ])
       expect([decode(x), decodeResponse(x)]).toEqual([undefined, undefined]);
     expect(decode({ type: 'set', key: 'a', value: 'b', when: 'later' })).toBeUndefined();
-    expect(decode({ type: 'pipeline', ops: [{ type: 'pipeline', ops: [{ type: 'get', key: 'a' }] }] })).toBeUndefined();
+    expect(
+      decode({ type: 'pipeline', ops: [{ type: 'pipeline', ops: [{ type: 'get', key: 'a' }] }] }),
+    ).toBeUndefined();
     for (const pieces of [['a'], [['a']], [['a', 1]]]) expect(load(pieces)).toBeUndefined();
   });
 
@@ -98,8 +129,13 @@ describe('the key-value store', () => {
       type: 'error',
       message: 'a key of 4097 bytes is too long: at most 4096',
     });
-    expect(said({ type: 'set', key: 'k', value: 'v'.repeat(MAX_VALUE + 1) })).toMatchObject({ type: 'error' });
-    expect(said({ type: 'set', key: 'k', value: '\u0100' })).toEqual({ type: 'error', message: 'a value is made of bytes' });
+    expect(said({ type: 'set', key: 'k', value: 'v'.repeat(MAX_VALUE + 1) })).toMatchObject({
+      type: 'error',
+    });
+    expect(said({ type: 'set', key: 'k', value: '\u0100' })).toEqual({
+      type: 'error',
+      message: 'a value is made of bytes',
+    });
     const full = filled([{ type: 'set', key: 'n', value: String(Number.MAX_SAFE_INTEGER) }]);
     expect(machine.execute(full, { type: 'increment', key: 'n', by: 1 })).toEqual({
       value: full,
@@ -113,7 +149,10 @@ describe('the key-value store', () => {
     const fitting = MAX_ANSWER / MAX_VALUE;
     const gets = Array.from({ length: fitting + 1 }, () => get);
     const set = { type: 'set', key: 'a', value: 'b' } as const;
-    const { value: after, response } = machine.execute(store, { type: 'pipeline', ops: [...gets, set] });
+    const { value: after, response } = machine.execute(store, {
+      type: 'pipeline',
+      ops: [...gets, set],
+    });
     expect(response).toMatchObject({ type: 'pipeline', responses: { length: fitting } });
     // The operations after the limit did not run.
     expect(after).toBe(store);
@@ -122,6 +161,8 @@ describe('the key-value store', () => {
       response: { type: 'error' },
     });
     // A single operation is always answered.
-    expect(machine.execute(store, { type: 'pipeline', ops: [get] }).response).toMatchObject({ responses: { length: 1 } });
+    expect(machine.execute(store, { type: 'pipeline', ops: [get] }).response).toMatchObject({
+      responses: { length: 1 },
+    });
   });
 });

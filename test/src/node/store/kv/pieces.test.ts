@@ -9,7 +9,8 @@ import { Told } from './commands.ts';
 import { COLLIDING, seeded } from './data/keys.ts';
 
 const { machine, save, saveToFiles = save, load, size = () => 0 } = keyStore;
-const piecesOf = (store: Store, how = save): readonly unknown[] => JSON.parse(JSON.stringify([...how(store)]));
+const piecesOf = (store: Store, how = save): readonly unknown[] =>
+  JSON.parse(JSON.stringify([...how(store)]));
 
 describe('loading a store', () => {
   it('loading a snapshot accepts keys in any order, and keeps the last value of a repeated key', () => {
@@ -51,7 +52,8 @@ describe('loading a store', () => {
   it("loading a snapshot accepts a sorted set's members in any order, and keeps a repeated member’s last score", () => {
     const told = new Told();
     const loaded = (...items: readonly unknown[]): readonly string[] => {
-      told.store = load([{ key: 'z', revision: 1, part: { type: 'zset', from: 0, items } }]) ?? machine.init;
+      told.store =
+        load([{ key: 'z', revision: 1, part: { type: 'zset', from: 0, items } }]) ?? machine.init;
       return told.list('zrange', 'z', 0, -1);
     };
     expect(loaded(['b', 2], ['a', 1])).toEqual(['a', 'b']);
@@ -60,42 +62,61 @@ describe('loading a store', () => {
 });
 
 describe('pages in a snapshot', () => {
-  const hasPages = (pieces: readonly unknown[]): boolean => pieces.some((piece) => 'pages' in propertiesOf(piece));
+  const hasPages = (pieces: readonly unknown[]): boolean =>
+    pieces.some((piece) => 'pages' in propertiesOf(piece));
 
   it.each([
     ['only short strings', 0],
     ['a few long strings and structures', 1],
     ['many long strings and structures', 15],
-  ])('a store has the same contents after it is saved to a snapshot and loaded again (contents: %s)', (_, others) => {
-    const check = (seed: number): void => {
-      const below = seeded(seed);
-      const changed = (before: Store, count: number, pick: typeof below): Store => {
-        let store = before;
-        for (let n = 0; n < count; n++) {
-          const key = COLLIDING.flat()[pick(200)] ?? `${pick(3000)}`.padEnd([0, 57, 220][pick(3)] ?? 0, '\xff');
-          const value = `"\\\n\0\xe9\ud800${n}`.repeat(pick(20));
-          const due = pick(3) === 0 ? 1 + pick(50) : NEVER;
-          const other = pick(2) === 0 ? value.padEnd(600) : ({ type: 'set', members: withEntry(undefined, value, '') } as const);
-          store = pick(8) === 0 ? store.delete(key) : store.set(key, pick(200) < others ? other : value, due);
-        }
-        return store;
+  ])(
+    'a store has the same contents after it is saved to a snapshot and loaded again (contents: %s)',
+    (_, others) => {
+      const check = (seed: number): void => {
+        const below = seeded(seed);
+        const changed = (before: Store, count: number, pick: typeof below): Store => {
+          let store = before;
+          for (let n = 0; n < count; n++) {
+            const key =
+              COLLIDING.flat()[pick(200)] ??
+              `${pick(3000)}`.padEnd([0, 57, 220][pick(3)] ?? 0, '\xff');
+            const value = `"\\\n\0\xe9\ud800${n}`.repeat(pick(20));
+            const due = pick(3) === 0 ? 1 + pick(50) : NEVER;
+            const other =
+              pick(2) === 0
+                ? value.padEnd(600)
+                : ({ type: 'set', members: withEntry(undefined, value, '') } as const);
+            store =
+              pick(8) === 0
+                ? store.delete(key)
+                : store.set(key, pick(200) < others ? other : value, due);
+          }
+          return store;
+        };
+        const store = changed(machine.init, 6000, below);
+        const pieces = piecesOf(store, saveToFiles);
+        expect([hasPages(pieces), hasPages(piecesOf(store))]).toEqual([true, false]);
+        const contents = (one: Store): string =>
+          JSON.stringify([[...one], [...one.at(25).swept(6000)], one.at(25).size(), size(one)]);
+        const loaded = load(pieces) ?? machine.init;
+        expect(contents(loaded) === contents(store)).toBe(true);
+        expect(
+          contents(changed(loaded, 3000, seeded(seed + 1))) ===
+            contents(changed(store, 3000, seeded(seed + 1))),
+        ).toBe(true);
       };
-      const store = changed(machine.init, 6000, below);
-      const pieces = piecesOf(store, saveToFiles);
-      expect([hasPages(pieces), hasPages(piecesOf(store))]).toEqual([true, false]);
-      const contents = (one: Store): string => JSON.stringify([[...one], [...one.at(25).swept(6000)], one.at(25).size(), size(one)]);
-      const loaded = load(pieces) ?? machine.init;
-      expect(contents(loaded) === contents(store)).toBe(true);
-      expect(contents(changed(loaded, 3000, seeded(seed + 1))) === contents(changed(store, 3000, seeded(seed + 1)))).toBe(true);
-    };
-    fc.assert(fc.property(fc.nat(), check), { numRuns: 2, endOnFailure: true });
-  });
+      fc.assert(fc.property(fc.nat(), check), { numRuns: 2, endOnFailure: true });
+    },
+  );
 
   // The keys are in hash order. Chunks on users' disks have this form.
   const [first = '', second = ''] = ['a', 'bc']
     .sort((a, b) => hashOf(a) - hashOf(b))
     .map((key) => (key === 'a' ? '$a0one' : '%bc1@\x59\0\0\0\0\0\0two'));
-  const page = (...entries: readonly string[]): unknown => [entries.join(''), entries.map(({ length }) => length)];
+  const page = (...entries: readonly string[]): unknown => [
+    entries.join(''),
+    entries.map(({ length }) => length),
+  ];
 
   it('snapshot pages that an earlier release wrote still load', () => {
     const loaded = load([{ pages: [page(first, second)] }]);
@@ -156,12 +177,15 @@ describe('the size of a store', () => {
       ['msetnx', 'k', long, 'short', 'a'],
       ['rename', 'short', 'k'],
     ],
-  ])("the store's reported size rises when a long value is added and falls when it is removed (case %#)", (grow, shrink) => {
-    const told = new Told();
-    told.say(...grow);
-    expect(size(told.store)).toBeGreaterThan(long.length);
-    told.say(...shrink);
-    expect(size(told.store)).toBeLessThan(100);
-    expect(size(told.store.delete('k'))).toBe(0);
-  });
+  ])(
+    "the store's reported size rises when a long value is added and falls when it is removed (case %#)",
+    (grow, shrink) => {
+      const told = new Told();
+      told.say(...grow);
+      expect(size(told.store)).toBeGreaterThan(long.length);
+      told.say(...shrink);
+      expect(size(told.store)).toBeLessThan(100);
+      expect(size(told.store.delete('k'))).toBe(0);
+    },
+  );
 });

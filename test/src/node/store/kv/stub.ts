@@ -32,7 +32,10 @@ const STATUS: Status = {
   dropped: 0,
 };
 
-/** A server without a cluster. It runs each operation, or returns `failure`, in the next turn of the event loop. */
+/**
+ * A server without a cluster. It runs each operation, or returns `failure`, in the next turn of the
+ * event loop.
+ */
 export class StubServer implements Server<StoreOp, KvResponse>, Cutting<Store> {
   /** Milliseconds since 1970. */
   time = 1_000_000_000_000;
@@ -63,7 +66,11 @@ export class StubServer implements Server<StoreOp, KvResponse>, Cutting<Store> {
     const run = (): void => {
       if (this.failure !== undefined) return done(this.failure);
       const group = this.groupOf(keyStore.key(op));
-      const { value, response } = keyStore.machine.execute(this.stores[group] ?? keyStore.machine.init, op, this.time);
+      const { value, response } = keyStore.machine.execute(
+        this.stores[group] ?? keyStore.machine.init,
+        op,
+        this.time,
+      );
       this.stores[group] = value;
       for (const watcher of this.watchers) if (watcher.group === group) watcher.see(value);
       done({ type: 'done', response });
@@ -86,13 +93,25 @@ export class StubServer implements Server<StoreOp, KvResponse>, Cutting<Store> {
   /** Returns the state of all groups. */
   cut(done: (result: Result<readonly Store[]>) => void): void {
     const { stores, failure } = this;
-    setImmediate(() => done(failure?.type === undefined || failure.type === 'done' ? { type: 'done', response: stores } : failure));
+    setImmediate(() =>
+      done(
+        failure?.type === undefined || failure.type === 'done'
+          ? { type: 'done', response: stores }
+          : failure,
+      ),
+    );
   }
 
   look(group: number, done: (result: Result<Store>) => void): void {
     const { failure } = this;
     const store = this.stores[group] ?? keyStore.machine.init;
-    setImmediate(() => done(failure === undefined || failure.type === 'done' ? { type: 'done', response: store } : failure));
+    setImmediate(() =>
+      done(
+        failure === undefined || failure.type === 'done'
+          ? { type: 'done', response: store }
+          : failure,
+      ),
+    );
   }
 
   watch(group: number, see: (store: Store) => void): () => void {
@@ -114,7 +133,13 @@ export class StubServer implements Server<StoreOp, KvResponse>, Cutting<Store> {
   status(): Status {
     const { groups } = this.current;
     if (this.boundary === undefined) return this.current;
-    return { ...this.current, groups: [...groups, ...groups.map((group) => ({ ...group, group: 1, from: this.boundary ?? '' }))] };
+    return {
+      ...this.current,
+      groups: [
+        ...groups,
+        ...groups.map((group) => ({ ...group, group: 1, from: this.boundary ?? '' })),
+      ],
+    };
   }
 
   request(): void {

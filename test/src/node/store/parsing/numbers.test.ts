@@ -1,6 +1,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { doubleOf, doubleText, nearestDoubleOf } from '../../../../../src/node/store/parsing/numbers.ts';
+import {
+  doubleOf,
+  doubleText,
+  nearestDoubleOf,
+} from '../../../../../src/node/store/parsing/numbers.ts';
 import '../../../../seed.ts';
 
 /** Any double except NaN. */
@@ -49,9 +53,12 @@ describe('doubles', () => {
     ['nan', undefined],
     ['', undefined],
     [' 1', undefined],
-  ])('a number is parsed to the nearest double, or refused if it is invalid or out of range (input "%s")', (text, n) => {
-    expect(doubleOf(text)).toBe(n);
-  });
+  ])(
+    'a number is parsed to the nearest double, or refused if it is invalid or out of range (input "%s")',
+    (text, n) => {
+      expect(doubleOf(text)).toBe(n);
+    },
+  );
 
   it('nearestDoubleOf rounds an overflow to infinity and an underflow to 0', () => {
     expect(['1e400', '-1e400', '1e-400', '0x1p99999'].map(nearestDoubleOf)).toEqual([
@@ -73,7 +80,10 @@ describe('doubles', () => {
     // A tie rounds to the even digit.
     [1 + 2 ** -17, '1.0000076293945312'],
     [1 + 3 * 2 ** -17, '1.0000228881835938'],
-  ])('a double is formatted with up to 17 significant digits, as C’s printf formats it (value %d)', (n, text) => {
-    expect(doubleText(n)).toBe(text);
-  });
+  ])(
+    'a double is formatted with up to 17 significant digits, as C’s printf formats it (value %d)',
+    (n, text) => {
+      expect(doubleText(n)).toBe(text);
+    },
+  );
 });

@@ -3,12 +3,16 @@ import { line, perhaps, some } from './lines.ts';
 
 /** Hash commands to compare with Redis, in the format of as-redis.ts. */
 export const HASHES: Readonly<Record<string, readonly string[]>> = {
-  HSET: ['hset a f 1; hget a f; hset a f 2 g 3 g 4; hget a g; hset l f 1; hset a f; hset a f 1 g; hset l f 1 g'],
+  HSET: [
+    'hset a f 1; hget a f; hset a f 2 g 3 g 4; hget a g; hset l f 1; hset a f; hset a f 1 g; hset l f 1 g',
+  ],
   HMSET: [
     'hmset a f 1; hget a f; hmset a f 2 g 3; hgetall a; hmset l f 1; hmset a f; hmset a f 1 g',
     'hset a f 1; expireat a 4102444800; hmset a f 2; expiretime a',
   ],
-  HSETNX: ['hsetnx a f 1; hsetnx a f 2; hget a f; hsetnx a "" ""; hget a ""; hsetnx s f 1; hsetnx a f'],
+  HSETNX: [
+    'hsetnx a f 1; hsetnx a f 2; hget a f; hsetnx a "" ""; hget a ""; hsetnx s f 1; hsetnx a f',
+  ],
   HGET: ['hget a f; hget none f; hget s f'],
   HMGET: ['hset a f 1 g 2; hmget a f none g f; hmget none f g; hmget s f; hmget a'],
   HGETALL: ['hset a f 1 g 2 h 1; hgetall a; hgetall none; hgetall s; hgetall a b'],
@@ -20,7 +24,9 @@ export const HASHES: Readonly<Record<string, readonly string[]>> = {
   ],
   HEXISTS: ['hset a f ""; hexists a f; hexists a g; hexists none f; hexists s f'],
   HLEN: ['hset a f 1 g 2; hlen a; hlen none; hlen s'],
-  HSTRLEN: ['hset a f text g ""; hstrlen a f; hstrlen a g; hstrlen a h; hstrlen none f; hstrlen s f'],
+  HSTRLEN: [
+    'hset a f text g ""; hstrlen a f; hstrlen a g; hstrlen a h; hstrlen none f; hstrlen s f',
+  ],
   HINCRBY: [
     'hincrby a f 5; hincrby a f -7; hget a f; hincrby a f 2; hget a f; hset a f x; hincrby a f 1; hincrby a g x; hincrby a g 1.5; hincrby a g ""',
     'hincrby s f 1; hincrby s f x; hset a f 01; hincrby a f 1; hset a f ""; hincrby a f 1; hincrby a f',
@@ -58,7 +64,13 @@ export const HASH_LINES: fc.Arbitrary<string> = fc.oneof(
   line('hmget', key, some(field)),
   line(fc.constantFrom('hgetall', 'hkeys', 'hvals', 'hlen'), key),
   line(fc.constantFrom('hincrby', 'hincrbyfloat'), key, field, number),
-  line('hscan', key, '0', perhaps('match a', 'match [ab]', 'match *'), perhaps('count 1', 'count 0')),
+  line(
+    'hscan',
+    key,
+    '0',
+    perhaps('match a', 'match [ab]', 'match *'),
+    perhaps('count 1', 'count 0'),
+  ),
   line(fc.constantFrom('rename', 'copy', 'renamenx'), key, key),
   line(fc.constantFrom('expireat', 'pexpireat'), key, '4102444800000'),
 );

@@ -1,6 +1,10 @@
 /** List commands to compare with Redis, in the format of as-redis.ts. */
 export const LISTS: Readonly<Record<string, readonly string[]>> = {
-  LPUSH: ['lpush a 1 2 3; lrange a 0 -1', 'lpush l x; lrange l 0 -1; lpush s x; lpush a', 'lpush a ""; llen a'],
+  LPUSH: [
+    'lpush a 1 2 3; lrange a 0 -1',
+    'lpush l x; lrange l 0 -1; lpush s x; lpush a',
+    'lpush a ""; llen a',
+  ],
   RPUSH: ['rpush a 1 2 3; rpush a 4; lrange a 0 -1', 'rpush s x; rpush'],
   LPUSHX: ['lpushx a 1; exists a; lpushx l y z; lrange l 0 -1; lpushx s 1'],
   RPUSHX: ['rpushx a 1; exists a; rpushx l y z; lrange l 0 -1; rpushx s 1'],
@@ -9,7 +13,10 @@ export const LISTS: Readonly<Record<string, readonly string[]>> = {
     'lpop l 2; lpop l 0; lpop l 99; exists l; lpop l 1; lpop none 0',
     'lpop l -1; lpop l x; lpop none -1; lpop l 1 2; lpop l 1.5',
   ],
-  RPOP: ['rpop l; rpop l 2; rpop l; rpop l; exists l', 'rpop none 3; rpop s 3; rpop l 1 2; rpop l 0'],
+  RPOP: [
+    'rpop l; rpop l 2; rpop l; rpop l; exists l',
+    'rpop none 3; rpop s 3; rpop l 1 2; rpop l 0',
+  ],
   LLEN: ['llen l; llen none; llen s'],
   LRANGE: [
     'lrange l 0 -1; lrange l 1 2; lrange l -2 -1; lrange l -99 99; lrange l 3 1; lrange l 4 9; lrange none 0 -1',
@@ -18,13 +25,19 @@ export const LISTS: Readonly<Record<string, readonly string[]>> = {
   LINDEX: [
     'lindex l 0; lindex l 3; lindex l 4; lindex l -1; lindex l -4; lindex l -5; lindex none 0; lindex l x; lindex s 0; lindex none x',
   ],
-  LSET: ['lset l 0 x; lset l -1 y; lrange l 0 -1; lset l 4 z; lset l -5 z; lset l x z; lset none 0 z; lset none x z; lset s 0 z'],
+  LSET: [
+    'lset l 0 x; lset l -1 y; lrange l 0 -1; lset l 4 z; lset l -5 z; lset l x z; lset none 0 z; lset none x z; lset s 0 z',
+  ],
   LREM: [
     'lrem l 1 a; lrange l 0 -1',
     'lrem l -1 a; lrange l 0 -1; lrem l 0 b; lrem l 5 c; lrem l 0 a; exists l',
     'lrem l 0 x; lrem none 0 x; lrem l x a; lrem s 0 a; lrem none x a',
   ],
-  LTRIM: ['ltrim l 1 2; lrange l 0 -1', 'ltrim l 5 9; exists l; ltrim none 0 1; ltrim l x 1; ltrim s 0 1', 'ltrim l -2 -1; lrange l 0 -1'],
+  LTRIM: [
+    'ltrim l 1 2; lrange l 0 -1',
+    'ltrim l 5 9; exists l; ltrim none 0 1; ltrim l x 1; ltrim s 0 1',
+    'ltrim l -2 -1; lrange l 0 -1',
+  ],
   LINSERT: [
     'linsert l before b x; linsert l AFTER b y; lrange l 0 -1; linsert l before none x; linsert none before b x; linsert l beside b x',
     'linsert s before a x; linsert s beside a x; linsert l after a z; lrange l 0 -1',
@@ -47,7 +60,9 @@ export const LISTS: Readonly<Record<string, readonly string[]>> = {
     'lmpop 2 none l left; lmpop 1 l right count 2; lmpop 1 l left count 9; lmpop 2 none l left; exists l',
     'lmpop 0 l left; lmpop x l left; lmpop 1 l up; lmpop 1 l left count 0; lmpop 1 l left count x; lmpop 1 l left badly 1; lmpop 1 l left count; lmpop 2 l left; lmpop 1 s left; lmpop -1 l left',
   ],
-  RENAME: ['rename l a; lrange a 0 -1; exists l; rename none a; rename s l2; rename t s; expiretime s; rename s s; rename none none'],
+  RENAME: [
+    'rename l a; lrange a 0 -1; exists l; rename none a; rename s l2; rename t s; expiretime s; rename s s; rename none none',
+  ],
   RENAMENX: ['renamenx l a; renamenx a s; renamenx none a; renamenx s s; lrange a 0 -1'],
   COPY: [
     'copy l a; copy s a; copy s a replace; get a; copy t b; expiretime b; copy none a; copy s s',

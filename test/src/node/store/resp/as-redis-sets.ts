@@ -3,11 +3,20 @@ import { line, perhaps, some } from './lines.ts';
 
 /** Set commands to compare with Redis, in the format of as-redis.ts. */
 export const SETS: Readonly<Record<string, readonly string[]>> = {
-  SADD: ['sadd a x y x; scard a; sadd a x; sadd s x; sadd a', 'sadd a x; expireat a 4102444800; sadd a y; expiretime a'],
-  SREM: ['sadd a x y z; srem a x x none; smembers a; srem a y z; exists a; srem a x; srem s x; srem a'],
+  SADD: [
+    'sadd a x y x; scard a; sadd a x; sadd s x; sadd a',
+    'sadd a x; expireat a 4102444800; sadd a y; expiretime a',
+  ],
+  SREM: [
+    'sadd a x y z; srem a x x none; smembers a; srem a y z; exists a; srem a x; srem s x; srem a',
+  ],
   SCARD: ['sadd a x y; scard a; scard none; scard s'],
-  SISMEMBER: ['sadd a x ""; sismember a x; sismember a ""; sismember a y; sismember none x; sismember s x'],
-  SMISMEMBER: ['sadd a x y; smismember a x none y x; smismember none x y; smismember s x; smismember a'],
+  SISMEMBER: [
+    'sadd a x ""; sismember a x; sismember a ""; sismember a y; sismember none x; sismember s x',
+  ],
+  SMISMEMBER: [
+    'sadd a x y; smismember a x none y x; smismember none x y; smismember s x; smismember a',
+  ],
   SMEMBERS: ['sadd a x y 3; smembers a; smembers none; smembers s; smembers a b'],
   SPOP: [
     'sadd a x; spop a 0; spop a; exists a; sadd a x; spop a 5; exists a; sadd a x y z; spop a 3; exists a',
@@ -35,7 +44,9 @@ export const SETS: Readonly<Record<string, readonly string[]>> = {
     'sadd a 1 2 3; sadd b 2 3 4; sinterstore c a b; smembers c; sinterstore a a b; smembers a; sinterstore a none b; exists a; sinterstore t b; expiretime t; smembers t',
     'sadd a 1; sinterstore s a; type s; sinterstore s none; exists s; sinterstore b l a; sinterstore l none; exists l; sinterstore b',
   ],
-  SUNION: ['sadd a 1 2; sadd b 2 3; sunion a b none; sunion none; sunion a; sunion a s; sunion none s; sunion'],
+  SUNION: [
+    'sadd a 1 2; sadd b 2 3; sunion a b none; sunion none; sunion a; sunion a s; sunion none s; sunion',
+  ],
   SUNIONSTORE: [
     'sadd a 1 2; sadd b 2 3 4; sunionstore c a b none; smembers c; smembers a; smembers b; sunionstore a a b; smembers a; sunionstore a none; exists a',
     'sadd a 1; sunionstore s a; type s; sunionstore b a l; sunionstore t a; ttl t; sunionstore b',
@@ -67,7 +78,12 @@ export const SET_LINES: fc.Arbitrary<string> = fc.oneof(
   line('smove', key, key, member),
   line(fc.constantFrom('sinter', 'sunion', 'sdiff'), keys),
   line(fc.constantFrom('sinterstore', 'sunionstore', 'sdiffstore'), key, keys),
-  line('sintercard', fc.constantFrom('1', '2', '3'), keys, perhaps('limit 1', 'limit 0', 'limit -1')),
+  line(
+    'sintercard',
+    fc.constantFrom('1', '2', '3'),
+    keys,
+    perhaps('limit 1', 'limit 0', 'limit -1'),
+  ),
   line('spop', key, '9'),
   line('srandmember', key, '0'),
   line(fc.constantFrom('rename', 'copy', 'renamenx'), key, key),

@@ -28,7 +28,9 @@ export const SORTED_SETS: Readonly<Record<string, readonly string[]>> = {
   ZINCRBY: [
     'zincrby z 0.1 a; zincrby z 0.2 a; zscore z a; zincrby z 1e300 a; zincrby z inf a; zincrby z -inf a; zincrby z nan a; zincrby z x a; zincrby s 1 a; zincrby z 1; zincrby z 0 b; zscore z b; zincrby z nx 1 b; zincrby z nx b; zincrby z 1 2',
   ],
-  ZREM: [`${SOME}; zrem z a a x c; ${ALL}; zrem none a; zrem s a; zrem z; zrem z b d e; exists z; zrem z b`],
+  ZREM: [
+    `${SOME}; zrem z a a x c; ${ALL}; zrem none a; zrem s a; zrem z; zrem z b d e; exists z; zrem z b`,
+  ],
   ZCARD: ['zcard none; zcard s', `${SOME}; zcard z`],
   ZSCORE: [`${SOME}; zscore z a; zscore z d; zscore z x; zscore none x; zscore s x; zscore z`],
   ZMSCORE: [`${SOME}; zmscore z a x d; zmscore none a b; zmscore s a; zmscore z`],
@@ -41,8 +43,12 @@ export const SORTED_SETS: Readonly<Record<string, readonly string[]>> = {
     `${NAMES}; zlexcount z - +; zlexcount z [b [d; zlexcount z (b (d; zlexcount z (b +; zlexcount z + -; zlexcount z [d [b; zlexcount z (b (b; zlexcount z [b [b`,
     `${NAMES}; zlexcount z b [d; zlexcount z [b d; zlexcount z "" [d; zlexcount z -x +; zlexcount z ( [; zlexcount z [ +; zlexcount none - +; zlexcount s - +; zlexcount s x +; zlexcount z 1 2`,
   ],
-  ZRANK: [`${SOME}; zrank z a; zrank z c; zrank z e; zrank z x; zrank none a; zrank s a; zrank z a withscore`],
-  ZREVRANK: [`${SOME}; zrevrank z a; zrevrank z c; zrevrank z e; zrevrank z x; zrevrank none a; zrevrank s a`],
+  ZRANK: [
+    `${SOME}; zrank z a; zrank z c; zrank z e; zrank z x; zrank none a; zrank s a; zrank z a withscore`,
+  ],
+  ZREVRANK: [
+    `${SOME}; zrevrank z a; zrevrank z c; zrevrank z e; zrevrank z x; zrevrank none a; zrevrank s a`,
+  ],
   ZRANGE: [
     `${SOME}; zrange z 0 -1; ${ALL}; zrange z 1 2; zrange z -2 -1 WITHSCORES; zrange z 3 1; zrange z 9 12; zrange z -99 1; zrange none 0 -1; zrange s 0 -1`,
     `${SOME}; zrange z 0 1 rev; zrange z 1 -1 rev withscores; zrange z 0 -1 limit 0 1; zrange z 0 -1 limit 1 -1; zrange z 0 1 rev rev; zrange z -1 -1 rev`,
@@ -141,17 +147,24 @@ const score = fc.oneof(
   fc.double({ noNaN: true, noDefaultInfinity: true }).map(String),
 );
 const place = fc.integer({ min: -4, max: 6 }).map(String);
-const bound = fc.tuple(perhaps('('), fc.oneof(fc.constantFrom('0', '1', '2', '-inf', 'inf'), score)).map((all) => all.join(''));
+const bound = fc
+  .tuple(perhaps('('), fc.oneof(fc.constantFrom('0', '1', '2', '-inf', 'inf'), score))
+  .map((all) => all.join(''));
 const name = fc.oneof(
   fc.constantFrom('-', '+'),
   fc.tuple(fc.constantFrom('[', '('), member).map((all) => all.join('')),
 );
-const limit = fc.oneof(fc.constant(''), line('limit', fc.constantFrom('0', '1', '-1', '9'), fc.constantFrom('0', '1', '2', '-1')));
+const limit = fc.oneof(
+  fc.constant(''),
+  line('limit', fc.constantFrom('0', '1', '-1', '9'), fc.constantFrom('0', '1', '2', '-1')),
+);
 const scores = perhaps('withscores');
 const rev = perhaps('rev');
 const options = line(perhaps('nx', 'xx'), perhaps('gt', 'lt'), perhaps('ch'));
 const sources = (more: (count: number) => readonly Part[]): fc.Arbitrary<string> =>
-  fc.integer({ min: 1, max: 3 }).chain((n) => line(String(n), ...Array.from({ length: n }, () => key), ...more(n)));
+  fc
+    .integer({ min: 1, max: 3 })
+    .chain((n) => line(String(n), ...Array.from({ length: n }, () => key), ...more(n)));
 const weighted = sources((n) => [
   fc.oneof(fc.constant(''), line('weights', ...Array.from({ length: n }, () => score))),
   perhaps('aggregate min', 'aggregate max'),
@@ -166,7 +179,12 @@ export const SORTED_SET_LINES: fc.Arbitrary<string> = fc.oneof(
   line('zrem', key, some(member)),
   line(fc.constantFrom('zscore', 'zrank', 'zrevrank'), key, member),
   line(fc.constantFrom('zcount', 'zremrangebyscore'), key, bound, bound),
-  line(fc.constantFrom('zlexcount', 'zremrangebylex', 'zrangebylex', 'zrevrangebylex'), key, name, name),
+  line(
+    fc.constantFrom('zlexcount', 'zremrangebylex', 'zrangebylex', 'zrevrangebylex'),
+    key,
+    name,
+    name,
+  ),
   line('zremrangebyrank', key, place, place),
   line('zrange', key, place, place, rev, scores),
   line('zrange', key, bound, bound, 'byscore', rev, limit, scores),

@@ -9,7 +9,9 @@ export const WAITING: Readonly<Record<string, readonly string[]>> = {
     'blmpop 0 2 none l left; blmpop 0.01 1 none left; blmpop 0 1 l right count 9; blmpop 0.01 1 l left; blmpop x 1 l left; blmpop -1 1 l left',
     'blmpop 0 0 l left; blmpop 0 1 l up; blmpop 0 1 s left; blmpop 0 1 l left count 0; blmpop 0 x l left',
   ],
-  BRPOPLPUSH: ['brpoplpush l a 0; lrange a 0 -1; brpoplpush none a 0.01; brpoplpush l s 0; brpoplpush l a x; brpoplpush s a 0'],
+  BRPOPLPUSH: [
+    'brpoplpush l a 0; lrange a 0 -1; brpoplpush none a 0.01; brpoplpush l s 0; brpoplpush l a x; brpoplpush s a 0',
+  ],
   BLMOVE: [
     'blmove l a left right 0; lrange a 0 -1; blmove none a left right 0.01; blmove l a up right 0; blmove l a left right x; blmove l a up right x',
   ],

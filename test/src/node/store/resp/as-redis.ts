@@ -6,8 +6,9 @@ import { STREAMS } from './as-redis-streams.ts';
 import { WAITING } from './as-redis-waiting.ts';
 
 /**
- * Conversations to compare with Redis, by command. `; ` separates commands, and `""` is an empty argument. Each
- * conversation starts with four keys: the string s, the integer n, the string t that expires in 2100, and the list l.
+ * Conversations to compare with Redis, by command. `; ` separates commands, and `""` is an empty
+ * argument. Each conversation starts with four keys: the string s, the integer n, the string t that
+ * expires in 2100, and the list l.
  */
 const TEXTS: Readonly<Record<string, readonly string[]>> = {
   GET: ['get s', 'get n', 'get t', 'get none', 'get ""', 'GeT s'],
@@ -71,7 +72,9 @@ const TEXTS: Readonly<Record<string, readonly string[]>> = {
   DECRBY: ['decrby n 5; decrby n -70', 'decrby n x; decrby n -0', 'decrby s 1'],
   MGET: ['mget s none n t s', 'mget none'],
   MSET: ['mset a 1 b 2 a 3; mget a b', 'mset a 1 b; get a', 'mset t 1; ttl t'],
-  MSETNX: ['msetnx a 1 b 2 a 3; mget a b; msetnx b 1 c 2; get c; msetnx a 1 b; msetnx c 1 l 2; msetnx'],
+  MSETNX: [
+    'msetnx a 1 b 2 a 3; mget a b; msetnx b 1 c 2; get c; msetnx a 1 b; msetnx c 1 l 2; msetnx',
+  ],
   INCRBYFLOAT: [
     'incrbyfloat a 10.6; incrbyfloat a 0.1; incrbyfloat a -5; incrbyfloat a 2.0e2; get a; incrbyfloat n 1; incr n; incrbyfloat n .5; incr n',
     'incrbyfloat s 1; incrbyfloat s x; incrbyfloat a x; incrbyfloat a ""; incrbyfloat a nan; incrbyfloat a inf; incrbyfloat l 1; incrbyfloat l x',
@@ -79,7 +82,11 @@ const TEXTS: Readonly<Record<string, readonly string[]>> = {
     'incrbyfloat a 0x10; incrbyfloat a 1e5000; incrbyfloat a 1e-5000; incrbyfloat a 1e4932; incrbyfloat a 1e4932; incrbyfloat b -1e-30; incrbyfloat b 5.',
   ],
   TYPE: ['type s; type none; type t'],
-  SETEX: ['setex a 100 v; ttl a; get a', 'setex a 0 v; setex a -1 v; setex a x v; get a', 'setex s 100 v; get s'],
+  SETEX: [
+    'setex a 100 v; ttl a; get a',
+    'setex a 0 v; setex a -1 v; setex a x v; get a',
+    'setex s 100 v; get s',
+  ],
   PSETEX: ['psetex a 100000 v; ttl a; get a', 'psetex a 0 v; psetex a x v'],
   GETEX: [
     'getex s; ttl s; getex none; getex t; expiretime t',
@@ -97,13 +104,20 @@ const TEXTS: Readonly<Record<string, readonly string[]>> = {
     'expire s 1 nx xx; expire s 1 nx gt; expire s 1 gt lt; expire s 1 soon; expire s x; expire s 1.5; expire s x soon; expire none x',
     'expire s 9223372036854775807; expire s -9223372036854775808; ttl s',
   ],
-  PEXPIRE: ['pexpire s 100000; ttl s; pexpire s -1; get s', 'pexpire s x; pexpire none 1', 'pexpire s 9223372036854775807; ttl s'],
+  PEXPIRE: [
+    'pexpire s 100000; ttl s; pexpire s -1; get s',
+    'pexpire s x; pexpire none 1',
+    'pexpire s 9223372036854775807; ttl s',
+  ],
   EXPIREAT: [
     'expireat s 4102444800; expiretime s; expireat s 1; get s',
     'expireat t 4102444800 gt; expireat t 4102444801 gt; expiretime t',
     'expireat s x',
   ],
-  PEXPIREAT: ['pexpireat s 4102444800123; pexpiretime s; expiretime s; pexpireat s 1; get s', 'pexpireat s 4102444800500 lt; expiretime s'],
+  PEXPIREAT: [
+    'pexpireat s 4102444800123; pexpiretime s; expiretime s; pexpireat s 1; get s',
+    'pexpireat s 4102444800500 lt; expiretime s',
+  ],
   PERSIST: ['persist t; ttl t; persist t; persist s; persist none'],
   TTL: ['ttl s; ttl none'],
   PTTL: ['pttl s; pttl none'],
@@ -129,7 +143,11 @@ const TEXTS: Readonly<Record<string, readonly string[]>> = {
     'multi; get; set a 1; exec; get a',
     'multi; nonsense a; exec',
   ],
-  EXEC: ['exec', 'multi; exec x; exec', 'multi; ping; echo a; set a 1 ex x; set b 1; exec; mget a b'],
+  EXEC: [
+    'exec',
+    'multi; exec x; exec',
+    'multi; ping; echo a; set a 1 ex x; set b 1; exec; mget a b',
+  ],
   DISCARD: ['discard', 'multi; set a 1; discard; get a; exec', 'multi; discard x; exec'],
   WATCH: [
     'watch s; set s 1; multi; get s; exec; multi; get s; exec',
@@ -150,7 +168,9 @@ const TEXTS: Readonly<Record<string, readonly string[]>> = {
   EVAL_RO: [
     "eval_ro return(redis.call('get','s')) 0; eval_ro return(redis.call('set','s',1)) 0; eval_ro return(redis.call('getex','s')) 0",
   ],
-  EVALSHA_RO: ['script load return(1); evalsha_ro 930269f31393d0be681588b6ab08dccee7d6bb67 0; evalsha_ro x 0'],
+  EVALSHA_RO: [
+    'script load return(1); evalsha_ro 930269f31393d0be681588b6ab08dccee7d6bb67 0; evalsha_ro x 0',
+  ],
   SCRIPT: [
     'script flush; script load return(1); script exists x 930269f31393d0be681588b6ab08dccee7d6bb67 930269F31393D0BE681588B6AB08DCCEE7D6BB67',
     'script load return(; script exists; script load; script kill; script flush now; script flush async now; script flush sync; script x; script',
@@ -158,12 +178,17 @@ const TEXTS: Readonly<Record<string, readonly string[]>> = {
   TIME: ['time now'],
   PING: ['ping; ping hello; ping ""'],
   ECHO: ['echo hello; echo ""'],
-  HELLO: ['hello 4; hello x; hello 1; hello 3 badly; hello 3 setname; hello 2 setname "a b"; hello 9 setname'],
+  HELLO: [
+    'hello 4; hello x; hello 1; hello 3 badly; hello 3 setname; hello 2 setname "a b"; hello 9 setname',
+  ],
   CLIENT: [
     'client getname; client setname me; client getname; client setname ""; client getname; client nonsense; client setname; client id x; client',
   ],
   ACL: ['acl whoami; acl'],
-  AUTH: ['auth x; auth default x; auth foo x; auth; auth a b c', 'hello 2 auth; hello 2 auth default; hello 2 auth foo x; hello 2 setname'],
+  AUTH: [
+    'auth x; auth default x; auth foo x; auth; auth a b c',
+    'hello 2 auth; hello 2 auth default; hello 2 auth foo x; hello 2 setname',
+  ],
   SELECT: ['select 0; select 0 0; select x; select 99; select -1; select ""'],
   QUIT: ['quit; get s', 'quit now', 'multi; set a 1; quit; exec'],
   INFO: ['info nonsense'],
@@ -189,10 +214,19 @@ export const INTENDED: readonly (readonly [line: string, reason: string])[] = [
   ['incrby none 9007199254740993', 'integers are exact up to 2^53 - 1'],
   ['set a 9007199254740991; incr a', 'integers are exact up to 2^53 - 1'],
   ['xadd x 1-9007199254740992 a 1', 'integers are exact up to 2^53 - 1'],
-  ['xadd x 1 a 1; xadd x 2 a 1; xdel x 2; xtrim x minid 1-5; xinfo stream x', 'a node has no such tree, and says how large one would be'],
-  ['xadd x 1 a 1; xadd x 2 a 1; xtrim x maxlen ~ 1', 'Redis removes about as much as it is told, and a node just that'],
+  [
+    'xadd x 1 a 1; xadd x 2 a 1; xdel x 2; xtrim x minid 1-5; xinfo stream x',
+    'a node has no such tree, and says how large one would be',
+  ],
+  [
+    'xadd x 1 a 1; xadd x 2 a 1; xtrim x maxlen ~ 1',
+    'Redis removes about as much as it is told, and a node just that',
+  ],
   ['setrange s 1048577 x', 'a value has at most 1 MiB'],
-  ['sadd a x; srandmember a -100000', 'what is drawn again and again is answered with 4 MiB at most'],
+  [
+    'sadd a x; srandmember a -100000',
+    'what is drawn again and again is answered with 4 MiB at most',
+  ],
   ['set a 1 px 4503599627370497', 'times that far away are refused: they would not be exact'],
   [
     'watch s; set s other; set s text; multi; get s; exec',
@@ -207,7 +241,10 @@ export const INTENDED: readonly (readonly [line: string, reason: string])[] = [
   ['config set save 1', 'a node is configured where it is started'],
   ['command', 'a node has other commands'],
   ['command count', 'a node has other commands'],
-  ['command info set', 'a node has no flags about memory or replicas, no tips, and the same flags for all keys of a command'],
+  [
+    'command info set',
+    'a node has no flags about memory or replicas, no tips, and the same flags for all keys of a command',
+  ],
   ['hello', 'a node says that it is one'],
   ['info server', 'a node says that it is one'],
   ['cas s text new', 'Redis does not have it'],

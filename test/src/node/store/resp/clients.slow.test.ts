@@ -26,8 +26,16 @@ beforeAll(async () => {
   const names = ['n1', 'n2', 'n3'];
   const own = await new Ports().any(names.length);
   const peers = Object.fromEntries(names.map((name, n) => [name, `127.0.0.1:${own[n]}`]));
-  const options = { peers, respPort: 0, httpPort: 0, boundaries: ['m', 's'], tuning: { heartbeat: 50, election: 500 } };
-  nodes = await Promise.all(names.map((self) => startNode({ ...options, self, data: join(scratch, self) })));
+  const options = {
+    peers,
+    respPort: 0,
+    httpPort: 0,
+    boundaries: ['m', 's'],
+    tuning: { heartbeat: 50, election: 500 },
+  };
+  nodes = await Promise.all(
+    names.map((self) => startNode({ ...options, self, data: join(scratch, self) })),
+  );
   ports = nodes.map(({ respPort }) => respPort);
 });
 afterAll(async () => {
@@ -54,15 +62,25 @@ const about = (seconds: number): number => Math.ceil(seconds / 10_000) * 10_000;
 describe('clients of a cluster', () => {
   it('express-session stores sessions in the cluster, and they expire', async () => {
     const [client, other] = await Promise.all([redisClient(ports[0]), redisClient(ports[1])]);
-    const [store, elsewhere] = [client, other].map((one) => new RedisStore({ client: one, ttl: 50_000 }));
+    const [store, elsewhere] = [client, other].map(
+      (one) => new RedisStore({ client: one, ttl: 50_000 }),
+    );
     if (store === undefined || elsewhere === undefined) throw new Error('no store');
     const data = { cookie: { originalMaxAge: null }, user: 'me' };
     for (let n = 0; n < 30; n++) await store.set(`id${n}`, data);
-    expect([await elsewhere.get('id7'), await elsewhere.length(), about(await other.ttl('sess:id7'))]).toEqual([data, 30, 50_000]);
+    expect([
+      await elsewhere.get('id7'),
+      await elsewhere.length(),
+      about(await other.ttl('sess:id7')),
+    ]).toEqual([data, 30, 50_000]);
     await other.expire('sess:id7', 10_000);
     await elsewhere.touch('id7', data);
     await store.destroy('id8');
-    expect([about(await client.ttl('sess:id7')), await store.get('id8'), (await store.ids()).length]).toEqual([50_000, null, 29]);
+    expect([
+      about(await client.ttl('sess:id7')),
+      await store.get('id8'),
+      (await store.ids()).length,
+    ]).toEqual([50_000, null, 29]);
     await client.pExpire('sess:id7', 30);
     while ((await elsewhere.get('id7')) !== null) await sleep(5);
     expect([await store.get('id7'), (await store.all()).length]).toEqual([null, 28]);
@@ -92,14 +110,22 @@ describe('clients of a cluster', () => {
     await client.watch('count');
     await other.incr('count');
     expect(await client.multi().set('count', 0).exec()).toBeNull();
-    await client.mset(Object.fromEntries(Array.from({ length: 40 }, (_, n) => [`${n % 2 === 0 ? 'b' : 'z'}${n}`, ''])));
+    await client.mset(
+      Object.fromEntries(
+        Array.from({ length: 40 }, (_, n) => [`${n % 2 === 0 ? 'b' : 'z'}${n}`, '']),
+      ),
+    );
     const found: string[] = [];
     for await (const keys of other.scanStream({ match: 'z*', count: 7 })) found.push(...keys);
     expect(new Set(found).size).toBe(20);
   });
 
   it('BullMQ workers on all nodes run each job once, and handle delayed jobs and retries', async () => {
-    const connection = (n: number) => ({ host: '127.0.0.1', port: ports[n] ?? 0, maxRetriesPerRequest: null });
+    const connection = (n: number) => ({
+      host: '127.0.0.1',
+      port: ports[n] ?? 0,
+      maxRetriesPerRequest: null,
+    });
     const queue = new Queue('jobs', { connection: connection(0) });
     const events = new QueueEvents('jobs', { connection: connection(1) });
     await events.waitUntilReady();
@@ -111,7 +137,8 @@ describe('clients of a cluster', () => {
           'jobs',
           (job) => {
             done.push(job.name);
-            if (job.name === 'again' && job.attemptsMade === 0) return Promise.reject(new Error('not yet'));
+            if (job.name === 'again' && job.attemptsMade === 0)
+              return Promise.reject(new Error('not yet'));
             return Promise.resolve(job.data * 2);
           },
           { connection: connection(n), concurrency: 3 },
@@ -121,7 +148,9 @@ describe('clients of a cluster', () => {
     const jobs = await queue.addBulk(names.map((name, n) => ({ name, data: n })));
     const again = await queue.add('again', 21, { attempts: 2, backoff: 10 });
     const later = await queue.add('later', 30, { delay: 50, priority: 1 });
-    const results = await Promise.all([...jobs, again, later].map((job) => job.waitUntilFinished(events)));
+    const results = await Promise.all(
+      [...jobs, again, later].map((job) => job.waitUntilFinished(events)),
+    );
     expect(results).toEqual([...names.map((_, n) => 2 * n), 42, 60]);
     expect(done.toSorted()).toEqual([...names, 'again', 'again', 'later'].toSorted());
     expect(await queue.getJobCounts('completed', 'failed', 'wait', 'active', 'delayed')).toEqual({
@@ -202,12 +231,20 @@ print(one.exists('lock'))
       closing.push(() => client.quit());
       return new RateLimiterRedis({ storeClient: client, points: 20, duration: 50_000 });
     });
-    const tries = Array.from({ length: 30 }, (_, n) => limiters[n % limiters.length]?.consume('me'));
+    const tries = Array.from({ length: 30 }, (_, n) =>
+      limiters[n % limiters.length]?.consume('me'),
+    );
     const done = await Promise.allSettled(tries);
-    const passed = done.flatMap((one) => (one.status === 'fulfilled' ? [one.value?.remainingPoints] : []));
-    expect(passed.toSorted((a = 0, b = 0) => a - b)).toEqual(Array.from({ length: 20 }, (_, n) => n));
+    const passed = done.flatMap((one) =>
+      one.status === 'fulfilled' ? [one.value?.remainingPoints] : [],
+    );
+    expect(passed.toSorted((a = 0, b = 0) => a - b)).toEqual(
+      Array.from({ length: 20 }, (_, n) => n),
+    );
     const refused = done.flatMap((one) => (one.status === 'rejected' ? [one.reason] : []));
-    expect(refused.map(({ consumedPoints }) => consumedPoints).toSorted()).toEqual(Array.from({ length: 10 }, (_, n) => n + 21));
+    expect(refused.map(({ consumedPoints }) => consumedPoints).toSorted()).toEqual(
+      Array.from({ length: 10 }, (_, n) => n + 21),
+    );
     expect(about(refused[0].msBeforeNext / 1000)).toBe(50_000);
   });
 

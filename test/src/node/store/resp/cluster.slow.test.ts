@@ -8,7 +8,9 @@ import { command, RawClient } from './client.ts';
 
 /** Three servers on a simulated clock that runs in the background, with one client each. */
 async function begin(protocol: (typeof PROTOCOLS)[number], boundaries: readonly string[]) {
-  const cluster = withProtocol(protocol, (runnable) => threeServersOf(keyStore, runnable, { boundaries }));
+  const cluster = withProtocol(protocol, (runnable) =>
+    threeServersOf(keyStore, runnable, { boundaries }),
+  );
   cluster.run(3000);
   const timer = setInterval(() => cluster.run(20), 1);
   const listening: Listening[] = [];
@@ -35,12 +37,18 @@ describe.each(PROTOCOLS)('three servers with %s', (protocol) => {
     ends.push(end);
     expect(cluster.leader()).toBeDefined();
     const rounds = 30;
-    // All clients increment both shared keys. Each client also writes its own key and immediately reads it.
+    // All clients increment both shared keys. Each client also writes its own key and immediately
+    // reads it.
     const said = clients.map(async (client, n) => {
       const own = `own${n}`;
       let answers = '';
       for (let i = 0; i < rounds; i++)
-        client.send(command('incr', 'a') + command('set', own, String(i)) + command('get', own) + command('incr', 'z'));
+        client.send(
+          command('incr', 'a') +
+            command('set', own, String(i)) +
+            command('get', own) +
+            command('incr', 'z'),
+        );
       client.send(command('quit'));
       answers += await client.rest();
       return answers.split('\r\n');
@@ -49,10 +57,19 @@ describe.each(PROTOCOLS)('three servers with %s', (protocol) => {
     for (const lines of all) {
       // ":a +OK $length i :z" for each round: 5 lines.
       expect(lines).toHaveLength(rounds * 5 + 2);
-      for (let i = 0; i < rounds; i++) expect(lines.slice(i * 5 + 1, i * 5 + 4)).toEqual(['+OK', `$${String(i).length}`, String(i)]);
+      for (let i = 0; i < rounds; i++)
+        expect(lines.slice(i * 5 + 1, i * 5 + 4)).toEqual([
+          '+OK',
+          `$${String(i).length}`,
+          String(i),
+        ]);
     }
     const counts = (at: number): readonly number[] =>
-      all.flatMap((lines) => Array.from({ length: rounds }, (_, i) => Number(lines[i * 5 + at]?.slice(1)))).sort((a, b) => a - b);
+      all
+        .flatMap((lines) =>
+          Array.from({ length: rounds }, (_, i) => Number(lines[i * 5 + at]?.slice(1))),
+        )
+        .sort((a, b) => a - b);
     const expected = Array.from({ length: clients.length * rounds }, (_, n) => n + 1);
     expect([counts(0), counts(4)]).toEqual([expected, expected]);
   });
@@ -61,7 +78,8 @@ describe.each(PROTOCOLS)('three servers with %s', (protocol) => {
     const { clients, end } = await begin(protocol, []);
     ends.push(end);
     const rounds = 10;
-    const script = "local n = (redis.call('get', KEYS[1]) or 0) + 1; redis.call('set', KEYS[1], n); return n";
+    const script =
+      "local n = (redis.call('get', KEYS[1]) or 0) + 1; redis.call('set', KEYS[1], n); return n";
     const said = clients.map((client) => {
       client.send(command('eval', script, '1', 'a').repeat(rounds) + command('quit'));
       return client.rest();

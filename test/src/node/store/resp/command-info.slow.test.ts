@@ -13,7 +13,10 @@ import { type RealRedis, startRedis } from './real-redis.ts';
 type Reply = string | null | readonly Reply[];
 
 /** The replies of a server to some requests. No string in them may contain a line break. */
-async function ask(port: number, ...requests: readonly (readonly string[])[]): Promise<readonly Reply[]> {
+async function ask(
+  port: number,
+  ...requests: readonly (readonly string[])[]
+): Promise<readonly Reply[]> {
   const client = await RawClient.to(port);
   client.send([...requests, ['quit']].map((words) => command(...words)).join(''));
   const lines = (await client.rest()).split('\r\n').values();
@@ -45,14 +48,30 @@ async function redisPort(ctx: TestContext): Promise<number> {
 
 it('the reply to COMMAND has a ten-element entry for every supported command', () => {
   expect(String(list(described).length)).toBe(count);
-  expect(all.map(([name]) => name)).toEqual(expect.arrayContaining(['get', 'ping', 'exec', 'eval', 'xgroup|create', 'client|id']));
+  expect(all.map(([name]) => name)).toEqual(
+    expect.arrayContaining(['get', 'ping', 'exec', 'eval', 'xgroup|create', 'client|id']),
+  );
   expect(all.filter((fields) => fields.length !== 10 || list(fields[6]).length === 0)).toEqual([]);
 });
 
 it('COMMAND gives the arities, flags, keys and categories that Redis gives', async (ctx) => {
-  const [theirs] = await ask(await redisPort(ctx), ['command', 'info', ...shared.map(([name]) => String(name))]);
+  const [theirs] = await ask(await redisPort(ctx), [
+    'command',
+    'info',
+    ...shared.map(([name]) => String(name)),
+  ]);
   const known: readonly Reply[] = ['write', 'readonly', 'admin', 'blocking', 'fast', 'movablekeys'];
-  const essence = ([name, arity, flags, first, last, step, categories, , specs]: readonly Reply[]): unknown => [
+  const essence = ([
+    name,
+    arity,
+    flags,
+    first,
+    last,
+    step,
+    categories,
+    ,
+    specs,
+  ]: readonly Reply[]): unknown => [
     ...[
       name,
       name === 'client|list' ? 'a node takes no filters' : arity,
@@ -63,7 +82,9 @@ it('COMMAND gives the arities, flags, keys and categories that Redis gives', asy
       categories,
     ],
     // For keys at fixed positions, Redis may use several key specifications where a node uses one.
-    list(flags).includes('movablekeys') || last === '1' ? list(specs).map((spec) => list(spec).slice(-4)) : [],
+    list(flags).includes('movablekeys') || last === '1'
+      ? list(specs).map((spec) => list(spec).slice(-4))
+      : [],
   ];
   expect(shared.map(essence)).toEqual(list(theirs).map(list).map(essence));
 });
@@ -71,13 +92,24 @@ it('COMMAND gives the arities, flags, keys and categories that Redis gives', asy
 it('random ACL rules allow a user the same commands in this store as in a real Redis server', async (ctx) => {
   const port = await redisPort(ctx);
   // AUTH, HELLO and QUIT are always allowed, and a command with subcommands never runs alone.
-  const runnable = shared.filter((fields) => list(fields[9]).length === 0 && !/^(auth|hello|quit)$/.test(String(fields[0])));
+  const runnable = shared.filter(
+    (fields) => list(fields[9]).length === 0 && !/^(auth|hello|quit)$/.test(String(fields[0])),
+  );
   const names = runnable.map(([name]) => String(name));
-  const target = fc.oneof(fc.constantFrom('@all', ...CATEGORIES), fc.constantFrom('client', 'xgroup', 'restore-asking', ...names));
+  const target = fc.oneof(
+    fc.constantFrom('@all', ...CATEGORIES),
+    fc.constantFrom('client', 'xgroup', 'restore-asking', ...names),
+  );
   const rule = fc.tuple(fc.constantFrom('+', '+', '-'), target).map((parts) => parts.join(''));
   const tries = runnable.map(([name, arity]) => {
     const words = String(name).split('|');
-    return ['acl', 'dryrun', 'u', ...words, ...Array.from({ length: Math.abs(Number(arity)) - words.length }, () => '1')];
+    return [
+      'acl',
+      'dryrun',
+      'u',
+      ...words,
+      ...Array.from({ length: Math.abs(Number(arity)) - words.length }, () => '1'),
+    ];
   });
   await fc.assert(
     fc.asyncProperty(fc.array(rule, { minLength: 1, maxLength: 8 }), async (rules) => {
@@ -90,7 +122,9 @@ it('random ACL rules allow a user the same commands in this store as in a real R
       const allowed = names.filter((_, n) => verdicts[n] === 'OK');
       for (const text of [list(users).join('\n'), `user u on >p ~* ${rules.join(' ')}`]) {
         const user = accessOf(text).enter('u', 'p');
-        expect(names.filter((name) => user?.mayRun(name.split('|')[0] ?? '', name.split('|')[1]))).toEqual(allowed);
+        expect(
+          names.filter((name) => user?.mayRun(name.split('|')[0] ?? '', name.split('|')[1])),
+        ).toEqual(allowed);
       }
     }),
     { numRuns: 40 },

@@ -10,9 +10,13 @@ let client: RawClient;
 
 const MARK = 'end-of-answer';
 
-/** Sends commands and returns the replies. `; ` separates commands, and `""` is an empty argument. */
+/**
+ * Sends commands and returns the replies. `; ` separates commands, and `""` is an empty argument.
+ */
 async function ask(lines: string): Promise<string> {
-  const requests = lines.split('; ').map((line) => command(...line.split(' ').map((word) => (word === '""' ? '' : word))));
+  const requests = lines
+    .split('; ')
+    .map((line) => command(...line.split(' ').map((word) => (word === '""' ? '' : word))));
   client.send(requests.join('') + command('echo', MARK));
   const end = `$${MARK.length}\r\n${MARK}\r\n`;
   let text = await client.take(end.length);
@@ -20,11 +24,16 @@ async function ask(lines: string): Promise<string> {
   return text.slice(0, -end.length);
 }
 
-/** Checks lines of the form `COMMAND -> REPLY`, in which a space represents a line break in the reply. */
+/**
+ * Checks lines of the form `COMMAND -> REPLY`, in which a space represents a line break in the
+ * reply.
+ */
 async function check(...dialogue: readonly string[]): Promise<void> {
   for (const line of dialogue) {
     const [words = '', answer = ''] = line.split(' -> ');
-    expect(`${words} -> ${(await ask(words)).replaceAll('\r\n', ' ').trimEnd()}`).toBe(`${words} -> ${answer}`);
+    expect(`${words} -> ${(await ask(words)).replaceAll('\r\n', ' ').trimEnd()}`).toBe(
+      `${words} -> ${answer}`,
+    );
   }
 }
 
@@ -116,7 +125,13 @@ describe('commands about keys', () => {
   });
 
   it('CAS sets a key only if it has the expected value', () =>
-    check('CAS a "" 1 -> :0', 'SET a 1 -> +OK', 'CAS a 2 3 -> :0', 'CAS a 1 3 -> :1', 'GET a -> $1 3'));
+    check(
+      'CAS a "" 1 -> :0',
+      'SET a 1 -> +OK',
+      'CAS a 2 3 -> :0',
+      'CAS a 1 3 -> :1',
+      'GET a -> $1 3',
+    ));
 
   it('a command with several keys runs as one atomic operation in each replication group that it touches', async () => {
     await check(
@@ -218,7 +233,21 @@ describe('transactions', () => {
   it('a transaction does not run after a malformed command or DISCARD', async () => {
     const wrong = "-ERR wrong number of arguments for 'get' command";
     const aborted = '-EXECABORT Transaction discarded because of previous errors.';
-    expect(await all('multi', 'set a 1', 'get', 'exec', 'multi', 'set a 1', 'discard', 'exec', 'multi', 'multi', 'exec')).toBe(
+    expect(
+      await all(
+        'multi',
+        'set a 1',
+        'get',
+        'exec',
+        'multi',
+        'set a 1',
+        'discard',
+        'exec',
+        'multi',
+        'multi',
+        'exec',
+      ),
+    ).toBe(
       `+OK +QUEUED ${wrong} ${aborted} +OK +QUEUED +OK -ERR EXEC without MULTI +OK -ERR MULTI calls can not be nested *0 +OK`,
     );
     expect(server.asked).toEqual([]);
@@ -226,7 +255,15 @@ describe('transactions', () => {
 
   it('a command that fails during EXEC returns its error, and the other commands still run', async () => {
     const long = 'x'.repeat(1_048_577);
-    const said = await all('multi', 'set a 1 badly', `set b ${long}`, 'set c 1', 'incrby c x', 'exec', 'get c');
+    const said = await all(
+      'multi',
+      'set a 1 badly',
+      `set b ${long}`,
+      'set c 1',
+      'incrby c x',
+      'exec',
+      'get c',
+    );
     const answers = [
       '-ERR syntax error',
       '-ERR a value of 1048577 bytes is too long: at most 1048576',
@@ -252,7 +289,9 @@ describe('transactions', () => {
     await check('MULTI; PING; EXEC -> +OK +QUEUED *-1', 'GET a -> $-1');
     await check('WATCH a; SET a 1; UNWATCH; MULTI; EXEC -> +OK +OK +OK +OK *0');
     // WATCH also works in a pipeline.
-    expect(await all('watch a b', 'get a', 'multi', 'incr a', 'exec', 'get a')).toBe('+OK $1 1 +OK +QUEUED *1 :2 $1 2 +OK');
+    expect(await all('watch a b', 'get a', 'multi', 'incr a', 'exec', 'get a')).toBe(
+      '+OK $1 1 +OK +QUEUED *1 :2 $1 2 +OK',
+    );
   });
 
   it('EXEC aborts if the preceding WATCH failed', async () => {
@@ -265,9 +304,9 @@ describe('transactions', () => {
   it('a transaction with keys in two replication groups fails with CROSSSLOT', async () => {
     server.boundary = 'b';
     const refused = '-CROSSSLOT the keys are not all in one group';
-    expect(await all('multi', 'set a 1', 'set b 1', 'exec', 'watch b', 'multi', 'set a 1', 'exec')).toBe(
-      `+OK +QUEUED +QUEUED ${refused} +OK +OK +QUEUED ${refused} +OK`,
-    );
+    expect(
+      await all('multi', 'set a 1', 'set b 1', 'exec', 'watch b', 'multi', 'set a 1', 'exec'),
+    ).toBe(`+OK +QUEUED +QUEUED ${refused} +OK +OK +QUEUED ${refused} +OK`);
     expect(server.asked).toEqual([{ type: 'mark', key: 'b' }]);
   });
 });
@@ -292,8 +331,12 @@ describe('commands about the connection', () => {
       'AUTH default x -> +OK',
     );
     expect(await ask('COMMAND COUNT')).toMatch(/^:\d+\r\n$/);
-    expect(await ask('INFO replication')).toBe('$48\r\n# Replication\r\nrole:master\r\nconnected_slaves:0\r\n\r\n');
-    expect(await ask('INFO')).toContain('group0:role=leader,term=2,leader=n1,commit=5,applied=4,last=6\r\n');
+    expect(await ask('INFO replication')).toBe(
+      '$48\r\n# Replication\r\nrole:master\r\nconnected_slaves:0\r\n\r\n',
+    );
+    expect(await ask('INFO')).toContain(
+      'group0:role=leader,term=2,leader=n1,commit=5,applied=4,last=6\r\n',
+    );
   });
 
   it('HELLO switches a connection to RESP3 and back', async () => {
@@ -311,9 +354,9 @@ describe('commands about the connection', () => {
 
 describe('a connection', () => {
   it('pipelined commands are answered in order, and a read sees the writes before it', async () => {
-    expect(await all('set a 1', 'get a', 'ping', 'incr a', 'get b', 'get a', 'del a', 'get a')).toBe(
-      '+OK $1 1 +PONG :2 $-1 $1 2 :1 $-1 +OK',
-    );
+    expect(
+      await all('set a 1', 'get a', 'ping', 'incr a', 'get b', 'get a', 'del a', 'get a'),
+    ).toBe('+OK $1 1 +PONG :2 $-1 $1 2 :1 $-1 +OK');
     // The whole pipeline was submitted as one operation.
     expect(server.asked).toHaveLength(1);
   });
@@ -335,8 +378,15 @@ describe('a connection', () => {
 
   it('a pipeline whose replies exceed the size limit is split into several batches, and every command is answered', async () => {
     const value = 'v'.repeat(1_000_000);
-    client.send(command('set', 'a', value) + command('get', 'a').repeat(10) + command('incr', 'n') + command('quit'));
-    expect(await client.rest()).toBe(`+OK\r\n${`$1000000\r\n${value}\r\n`.repeat(10)}:1\r\n+OK\r\n`);
+    client.send(
+      command('set', 'a', value) +
+        command('get', 'a').repeat(10) +
+        command('incr', 'n') +
+        command('quit'),
+    );
+    expect(await client.rest()).toBe(
+      `+OK\r\n${`$1000000\r\n${value}\r\n`.repeat(10)}:1\r\n+OK\r\n`,
+    );
     expect(server.asked.length).toBeGreaterThan(2);
   });
 

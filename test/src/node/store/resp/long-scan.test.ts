@@ -7,7 +7,10 @@ import { command, RawClient } from './client.ts';
 
 const COUNT = 10_000;
 const filled = (prefix: string, count: number): Store =>
-  Array.from({ length: count }, (_, n) => `${prefix}${n}`).reduce((store, key) => store.set(key, ''), Store.EMPTY);
+  Array.from({ length: count }, (_, n) => `${prefix}${n}`).reduce(
+    (store, key) => store.set(key, ''),
+    Store.EMPTY,
+  );
 const MANY = filled('k', COUNT);
 
 let server: StubServer;
@@ -28,7 +31,8 @@ async function ask(...requests: readonly string[]): Promise<string> {
 }
 
 /** In a transaction, a scan is one operation of the store. */
-const atOnce = async (request: string): Promise<string> => (await ask('multi', request, 'exec')).replace('+OK\r\n+QUEUED\r\n*1\r\n', '');
+const atOnce = async (request: string): Promise<string> =>
+  (await ask('multi', request, 'exec')).replace('+OK\r\n+QUEUED\r\n*1\r\n', '');
 
 it.each([
   'keys *7*',
@@ -36,17 +40,22 @@ it.each([
   'scan 123456789 count 8192 match *1',
   'scan 0 count 99999 type hash',
   'scan 4294967296 count 5000',
-])('on a store with thousands of keys, KEYS and SCAN give the same reply inside and outside a transaction (`%s`)', async (request) => {
-  // A transaction cannot cover two groups.
-  if (request.startsWith('scan')) [server.boundary, server.stores[1]] = ['z', filled('z', 20)];
-  const said = await ask(request);
-  expect(said).toMatch(/^\*/);
-  expect(said).toBe(await atOnce(request));
-});
+])(
+  'on a store with thousands of keys, KEYS and SCAN give the same reply inside and outside a transaction (`%s`)',
+  async (request) => {
+    // A transaction cannot cover two groups.
+    if (request.startsWith('scan')) [server.boundary, server.stores[1]] = ['z', filled('z', 20)];
+    const said = await ask(request);
+    expect(said).toMatch(/^\*/);
+    expect(said).toBe(await atOnce(request));
+  },
+);
 
 it('`KEYS *` returns an error that recommends SCAN if its reply would exceed 2 MiB', async () => {
   server.store = filled('k'.repeat(400), 6000);
-  expect(await ask('keys *')).toBe('-ERR there are too many keys for one answer (at most 2097152 bytes): use SCAN\r\n');
+  expect(await ask('keys *')).toBe(
+    '-ERR there are too many keys for one answer (at most 2097152 bytes): use SCAN\r\n',
+  );
   expect((await ask('scan 0 count 9000')) === (await atOnce('scan 0 count 9000'))).toBe(true);
 });
 

@@ -1,4 +1,7 @@
-/** Sorts the unordered parts of replies, because Redis and a node may list hashes and sets in different orders. */
+/**
+ * Sorts the unordered parts of replies, because Redis and a node may list hashes and sets in
+ * different orders.
+ */
 
 /** A RESP2 or RESP3 reply: its first line and its elements. */
 interface Reply {
@@ -11,7 +14,8 @@ function replyAt(said: string, at: number): readonly [reply: Reply, end: number]
   if (head < 2) return [{ text: said.slice(at), parts: [] }, said.length];
   const kind = said.charAt(at);
   const count = Number(said.slice(at + 1, head - 2));
-  if ('$='.includes(kind) && count >= 0) return [{ text: said.slice(at, head + count + 2), parts: [] }, head + count + 2];
+  if ('$='.includes(kind) && count >= 0)
+    return [{ text: said.slice(at, head + count + 2), parts: [] }, head + count + 2];
   const length = '*~%'.includes(kind) ? Math.max(0, kind === '%' ? 2 * count : count) : 0;
   const parts: Reply[] = [];
   let end = head;
@@ -64,7 +68,10 @@ function ordered(reply: Reply, line: string): Reply {
   const scan = SCANS[name];
   if (all !== undefined) return sorted(reply, all);
   if (scan === undefined) return reply;
-  return { text: reply.text, parts: reply.parts.map((part, n) => (n === 1 ? sorted(part, scan) : part)) };
+  return {
+    text: reply.text,
+    parts: reply.parts.map((part, n) => (n === 1 ? sorted(part, scan) : part)),
+  };
 }
 
 /** Normalises the replies to `commands`, including replies inside EXEC. */

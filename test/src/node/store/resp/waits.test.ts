@@ -22,7 +22,9 @@ async function say(client: RawClient, words: string, end: string): Promise<strin
   return (await client.until(`${end}\r\n`)).replaceAll('\r\n', ' ').trim();
 }
 
-/** Waits until the server has received `times` operations, which shows that the clients are blocked. */
+/**
+ * Waits until the server has received `times` operations, which shows that the clients are blocked.
+ */
 async function asked(times: number): Promise<void> {
   while (server.asked.length < times) await new Promise(setImmediate);
   await new Promise(setImmediate);
@@ -60,7 +62,10 @@ describe('a client that waits for an item', () => {
     const before = server.asked.length;
     await say(other, 'lpush a 1 2 3', ':3');
     await Promise.all(answers);
-    expect(keyStore.machine.query(server.store, { type: 'exists', key: 'a' })).toEqual({ type: 'done', changed: false });
+    expect(keyStore.machine.query(server.store, { type: 'exists', key: 'a' })).toEqual({
+      type: 'done',
+      changed: false,
+    });
     // One LPUSH, and one retry per client.
     expect(server.asked.length - before).toBe(4);
   });
@@ -72,7 +77,8 @@ describe('a client that waits for an item', () => {
     await asked(1);
     one.close();
     const isGone = `connected_clients:${clients.length - 1}`;
-    while (!(await say(other, 'info clients', 'maxclients:10000')).includes(isGone)) await new Promise(setImmediate);
+    while (!(await say(other, 'info clients', 'maxclients:10000')).includes(isGone))
+      await new Promise(setImmediate);
     await say(other, 'rpush a x', ':1');
     await asked(2);
     expect(await say(other, 'llen a', ':1')).toBe(':1');
@@ -89,16 +95,23 @@ describe('a client that waits for an item', () => {
     const two = await connect();
     const other = await connect();
     await say(other, 'xadd x 1-1 a 1', '1-1');
-    for (const client of [one, two]) client.send(command('xread', 'block', '0', 'streams', 'x', 'none', '$', '$'));
+    for (const client of [one, two])
+      client.send(command('xread', 'block', '0', 'streams', 'x', 'none', '$', '$'));
     await asked(3);
     await say(other, 'xadd x 1-2 a 2', '1-2');
     for (const client of [one, two])
-      expect((await client.until('$1\r\n2\r\n')).replaceAll('\r\n', ' ')).toBe('*1 *2 $1 x *1 *2 $3 1-2 *2 $1 a $1 2 ');
+      expect((await client.until('$1\r\n2\r\n')).replaceAll('\r\n', ' ')).toBe(
+        '*1 *2 $1 x *1 *2 $3 1-2 *2 $1 a $1 2 ',
+      );
   });
 
   it('BLPOP does not block inside a transaction', async () => {
     const one = await connect();
-    one.send(['multi', 'blpop a 0', 'exec', 'echo end'].map((words) => command(...words.split(' '))).join(''));
+    one.send(
+      ['multi', 'blpop a 0', 'exec', 'echo end']
+        .map((words) => command(...words.split(' ')))
+        .join(''),
+    );
     expect((await one.until('end\r\n')).replaceAll('\r\n', ' ')).toBe('+OK +QUEUED *1 *-1 $3 end ');
   });
 });

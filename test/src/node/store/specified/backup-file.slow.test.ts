@@ -1,4 +1,7 @@
-/** Damages the files that the real writers produce, and compares the real readers with spec/store/BackupFile.tla. */
+/**
+ * Damages the files that the real writers produce, and compares the real readers with
+ * spec/store/BackupFile.tla.
+ */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -29,20 +32,36 @@ afterAll(() => rmSync(folder, { recursive: true }));
 /** Returns `undefined` if the file has no such position. */
 function damaged(file: readonly string[], action: Action): readonly string[] | undefined {
   const at = action.n - 1;
-  if (action.type === 'Insert') return at <= file.length ? file.toSpliced(at, 0, action.line) : undefined;
+  if (action.type === 'Insert')
+    return at <= file.length ? file.toSpliced(at, 0, action.line) : undefined;
   return at < file.length ? file.toSpliced(at, action.type === 'Cut' ? file.length : 1) : undefined;
 }
 
-/** Tells for each damaged copy of the file at `path` whether `read` accepts it. This keeps I/O out of the binding, which repeats its actions. */
+/**
+ * Tells for each damaged copy of the file at `path` whether `read` accepts it. This keeps I/O out
+ * of the binding, which repeats its actions.
+ */
 async function verdictsOf(read: () => Promise<unknown>): Promise<ReadonlyMap<string, boolean>> {
   const [header = '', a, b, end = ''] = readFileSync(path, 'utf8').split(/(?<=\n)/);
-  const lines = new Map(Object.entries({ header, a, b, end, 'other header': header.replace('monday', 'friday'), torn: end.slice(0, 20) }));
+  const lines = new Map(
+    Object.entries({
+      header,
+      a,
+      b,
+      end,
+      'other header': header.replace('monday', 'friday'),
+      torn: end.slice(0, 20),
+    }),
+  );
   const actions = [1, 2, 3, 4, 5, 6].flatMap((n): Action[] => [
     { type: 'Cut', n },
     { type: 'Remove', n },
     ...[...lines.keys()].map((line) => ({ type: 'Insert', n, line }) as const),
   ]);
-  const copies = (file: readonly string[]) => [file, ...actions.map((action) => damaged(file, action) ?? file)];
+  const copies = (file: readonly string[]) => [
+    file,
+    ...actions.map((action) => damaged(file, action) ?? file),
+  ];
   const verdicts = new Map<string, boolean>();
   for (const file of copies(WRITTEN).flatMap(copies)) {
     if (verdicts.has(file.join())) continue;
@@ -69,21 +88,34 @@ async function compare(source: string, read: () => Promise<unknown>): Promise<un
         const file = copy.faults < MAX_FAULTS ? damaged(copy.file, action) : undefined;
         if (file !== undefined) Object.assign(copy, { file, faults: copy.faults + 1 });
       },
-      read: (copy) => ({ ...copy, accepted: verdicts.get(copy.file.join()) ?? expect.fail('this copy was not read') }),
+      read: (copy) => ({
+        ...copy,
+        accepted: verdicts.get(copy.file.join()) ?? expect.fail('this copy was not read'),
+      }),
     }),
   );
 }
 
 it('after any two faults, a backup of the store is accepted only if it is whole', async () => {
   const rows = ['a', 'b'].map((key) => ({ key, value: key }));
-  writeFileSync(path, Buffer.concat([...backupOf({ keys: 2, protocol: 'raft', groups: 1, time: 'monday' }, rows)]));
+  writeFileSync(
+    path,
+    Buffer.concat([...backupOf({ keys: 2, protocol: 'raft', groups: 1, time: 'monday' }, rows)]),
+  );
   const ignore = (): void => {};
   const read = () => readBackup(contents(path, ignore), ignore);
-  expect(await compare('src/node/store/backup/backup.ts#readBackup', read)).toMatchObject({ proved: true });
+  expect(await compare('src/node/store/backup/backup.ts#readBackup', read)).toMatchObject({
+    proved: true,
+  });
 });
 
 it('after any two faults, a file from exportSnapshot is accepted only if it is whole', async () => {
-  writeFileSync(path, Buffer.concat([...snapshotLines({ cluster: 'monday', time: 1 }, ['a', 'b'])]));
+  writeFileSync(
+    path,
+    Buffer.concat([...snapshotLines({ cluster: 'monday', time: 1 }, ['a', 'b'])]),
+  );
   const read = () => readSnapshotFile(path, { add: () => true, finish: () => 'state' });
-  expect(await compare('src/node/library/snapshot-file.ts#readSnapshotFile', read)).toMatchObject({ proved: true });
+  expect(await compare('src/node/library/snapshot-file.ts#readSnapshotFile', read)).toMatchObject({
+    proved: true,
+  });
 });

@@ -1,4 +1,7 @@
-/** Sends Redis commands to real servers while clocks jump and leaders change, and validates them against the specification. */
+/**
+ * Sends Redis commands to real servers while clocks jump and leaders change, and validates them
+ * against the specification.
+ */
 import { expect, it } from 'vitest';
 import { NEVER } from '../../../../../src/node/store/kv/data/store.ts';
 import { type Expected, isRead } from '../../../../../src/node/store/kv/operations.ts';
@@ -27,8 +30,10 @@ function entryIn({ key, mark }: Expected): readonly [string, object] {
 }
 
 /** The values in a reply to MGET. Each is one digit. */
-const valuesIn = (reply: string) => [...reply.matchAll(/\$-1|\$1\r\n(\d)/g)].map(([, value]) => value);
-const found = (reply: string, keys: readonly string[] = KEYS) => keys.filter((_, n) => valuesIn(reply)[n] !== undefined);
+const valuesIn = (reply: string) =>
+  [...reply.matchAll(/\$-1|\$1\r\n(\d)/g)].map(([, value]) => value);
+const found = (reply: string, keys: readonly string[] = KEYS) =>
+  keys.filter((_, n) => valuesIn(reply)[n] !== undefined);
 const listed = (reply: string) => KEYS.filter((key) => reply.includes(`\n${key}\r`));
 
 class Run {
@@ -58,7 +63,9 @@ class Run {
     await this.interfere();
     const [value] = valuesIn(watched);
     const move = value === undefined ? [] : [`set b ${value}`, 'del a'];
-    const reply = await this.slow.ask(...['multi', 'mget a b', ...move, 'exec'].map((text) => text.split(' ')));
+    const reply = await this.slow.ask(
+      ...['multi', 'mget a b', ...move, 'exec'].map((text) => text.split(' ')),
+    );
     this.log({ action: 'Exec' }, found(reply));
   }
 
@@ -70,17 +77,27 @@ class Run {
       await this.interfere();
       const op = await slow.step(this.random.below(slow.held.length));
       if (op === undefined) this.log({ action: 'Look' });
-      else if (op.type !== 'conditional') this.log({ action: isRead(op) ? 'ReadTime' : 'WriteTime' });
-      else this.log({ action: 'Submit', expected: Object.fromEntries(op.expected.map(entryIn)) }, found(slow.reply ?? ''));
+      else if (op.type !== 'conditional')
+        this.log({ action: isRead(op) ? 'ReadTime' : 'WriteTime' });
+      else
+        this.log(
+          { action: 'Submit', expected: Object.fromEntries(op.expected.map(entryIn)) },
+          found(slow.reply ?? ''),
+        );
     }
-    if (this.lines.at(-1)?.action !== 'Submit') this.log({ action: 'Finish' }, kind === 'script' ? found(slow.reply) : listed(slow.reply));
+    if (this.lines.at(-1)?.action !== 'Submit')
+      this.log({ action: 'Finish' }, kind === 'script' ? found(slow.reply) : listed(slow.reply));
   }
 
   private async interfere(): Promise<void> {
     const { cluster, random } = this;
     for (;;) {
       if (random.chance(0.15)) cluster.elect(random.pick(SERVERS));
-      if (random.chance(0.25)) cluster.setClock(cluster.leader, 1 + Math.max(...SERVERS.map((name) => cluster.clock(name))));
+      if (random.chance(0.25))
+        cluster.setClock(
+          cluster.leader,
+          1 + Math.max(...SERVERS.map((name) => cluster.clock(name))),
+        );
       if (random.chance(0.5)) return;
       this.quick.via = random.pick(SERVERS);
       await this.command();
@@ -94,9 +111,12 @@ class Run {
     const life = 1 + random.below(2);
     const action = random.pick(['Set', 'Set', 'Set', 'Expire', 'Read', 'Read']);
     if (action !== 'Read') {
-      await quick.ask(action === 'Set' ? ['set', k, `${v}`, 'px', `${life}`] : ['pexpire', k, `${life}`]);
+      await quick.ask(
+        action === 'Set' ? ['set', k, `${v}`, 'px', `${life}`] : ['pexpire', k, `${life}`],
+      );
       this.log({ action, k, v, life });
-    } else if (random.chance(0.5)) this.log({ action, keys: [k] }, found(await quick.ask(['mget', k]), [k]));
+    } else if (random.chance(0.5))
+      this.log({ action, keys: [k] }, found(await quick.ask(['mget', k]), [k]));
     else this.log({ action, keys: KEYS }, listed(await quick.ask(['scan', '0'])));
   }
 
@@ -104,7 +124,9 @@ class Run {
     const { cluster } = this;
     const servers = cluster.machines.map((machine) => {
       const store = machine.value().at(machine.time());
-      const keys = Object.fromEntries(KEYS.map((key) => [key, entryOf(store.get(key), store.due(key))]));
+      const keys = Object.fromEntries(
+        KEYS.map((key) => [key, entryOf(store.get(key), store.due(key))]),
+      );
       return { time: machine.time(), keys };
     });
     this.lines.push({ ...line, t: cluster.clock(cluster.leader), seen: { servers, reply } });
@@ -117,7 +139,20 @@ it('with skewed clocks and changing leaders, servers of every protocol expire ke
   const logs = runs.map(({ lines }) => lines);
   expectValid('spec/store/TraceKeys.tla', { Servers: SERVERS.length }, logs);
   expect(new Set(logs.flat().map(({ action }) => action))).toEqual(
-    new Set(['Restart', 'Set', 'Expire', 'Read', 'Watch', 'Exec', 'Begin', 'ReadTime', 'Look', 'Finish', 'WriteTime', 'Submit']),
+    new Set([
+      'Restart',
+      'Set',
+      'Expire',
+      'Read',
+      'Watch',
+      'Exec',
+      'Begin',
+      'ReadTime',
+      'Look',
+      'Finish',
+      'WriteTime',
+      'Submit',
+    ]),
   );
 });
 
@@ -132,7 +167,10 @@ it("KEYS lists a key that would have expired only by the previous leader's clock
   await slow.step();
   cluster.elect('n2');
   await quick.ask(['pexpire', 'a', '1']);
-  expect([listed(await slow.finish()), found(await quick.ask(['mget', 'a']))]).toEqual([['a'], ['a']]);
+  expect([listed(await slow.finish()), found(await quick.ask(['mget', 'a']))]).toEqual([
+    ['a'],
+    ['a'],
+  ]);
 });
 
 it('a follower answers a script that uses no key, just after some key has expired', async () => {

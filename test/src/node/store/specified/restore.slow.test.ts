@@ -1,4 +1,7 @@
-/** Runs the real client and endpoint of a restore on a store whose writes time out and are executed late. */
+/**
+ * Runs the real client and endpoint of a restore on a store whose writes time out and are executed
+ * late.
+ */
 import { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeEach, expect, it, vi } from 'vitest';
@@ -9,7 +12,11 @@ import { restore } from '../../../../../src/node/store/http/operators.ts';
 import { itemsOf } from '../../../../../src/node/store/kv/data/sequence.ts';
 import type { List } from '../../../../../src/node/store/kv/data/types.ts';
 import { keyStore } from '../../../../../src/node/store/kv/key-store.ts';
-import { isRead, type KvResponse, type StoreOp } from '../../../../../src/node/store/kv/operations.ts';
+import {
+  isRead,
+  type KvResponse,
+  type StoreOp,
+} from '../../../../../src/node/store/kv/operations.ts';
 import { type Random, randomOf } from '../../../../../src/replica/random.ts';
 import { SEED } from '../../../../seed.ts';
 import { expectValid, type Line } from '../../server/specified/validate.ts';
@@ -18,13 +25,20 @@ import { StubServer } from '../kv/stub.ts';
 const RUNS = 40;
 const MAX_FAILURES = 2;
 const WAIT_MS = 3000;
-const ROWS = [0, 1, 2].map((from) => ({ key: 'list', part: { type: 'list', from, items: [`${from + 1}`] } }) as const);
+const ROWS = [0, 1, 2].map(
+  (from) => ({ key: 'list', part: { type: 'list', from, items: [`${from + 1}`] } }) as const,
+);
 
-const listIn = ({ store }: StubServer): readonly number[] => [...itemsOf((store.value('list') as List | undefined)?.items)].map(Number);
+const listIn = ({ store }: StubServer): readonly number[] =>
+  [...itemsOf((store.value('list') as List | undefined)?.items)].map(Number);
 
 class UnreliableServer extends StubServer {
   readonly lines: Line[] = [];
-  private readonly doubtful: { readonly op: StoreOp; readonly part: number; readonly mark: number }[] = [];
+  private readonly doubtful: {
+    readonly op: StoreOp;
+    readonly part: number;
+    readonly mark: number;
+  }[] = [];
   private readonly random: Random;
   private failures = 0;
   private hasBroken = false;
@@ -37,7 +51,11 @@ class UnreliableServer extends StubServer {
 
   override submit(op: StoreOp, done: (result: Result<KvResponse>) => void): void {
     if (isRead(op)) return super.submit(op, done);
-    const write = { op, part: asGiven<{ ops: [{ part: { from: number } }] }>(op).ops[0].part.from + 1, mark: this.store.revision };
+    const write = {
+      op,
+      part: asGiven<{ ops: [{ part: { from: number } }] }>(op).ops[0].part.from + 1,
+      mark: this.store.revision,
+    };
     this.log({ action: 'Send', part: write.part });
     setImmediate(() => {
       this.executeLate(0.2);
@@ -58,11 +76,18 @@ class UnreliableServer extends StubServer {
     const part = rows[0].from + 1;
     this.log({ action: 'Break', part });
     const submit: StubServer['submit'] = (op, done) => {
-      if (isRead(op)) return done({ type: 'done', response: keyStore.machine.execute(this.store, op, this.time).response });
+      if (isRead(op))
+        return done({
+          type: 'done',
+          response: keyStore.machine.execute(this.store, op, this.time).response,
+        });
       this.doubtful.push({ op, part, mark: this.store.revision });
       this.log({ action: 'ArriveLate', part });
     };
-    const arrival = setTimeout(() => restore(asGiven({ groupOf: () => 0, submit }), rows), this.random.pick([100, 1000, 2 * WAIT_MS]));
+    const arrival = setTimeout(
+      () => restore(asGiven({ groupOf: () => 0, submit }), rows),
+      this.random.pick([100, 1000, 2 * WAIT_MS]),
+    );
     // Timers of equal length fire in order, so this one precedes the client's on any host.
     setTimeout(() => {
       clearTimeout(arrival);
@@ -92,7 +117,8 @@ class UnreliableServer extends StubServer {
 
 async function run(n: number): Promise<readonly Line[]> {
   const server = new UnreliableServer(randomOf(SEED, `${n}`));
-  const ask = (_method: string, _path: string, body: string) => server.post(JSON.parse(body)).then(() => Readable.from([]));
+  const ask = (_method: string, _path: string, body: string) =>
+    server.post(JSON.parse(body)).then(() => Readable.from([]));
   const writer = new Writer(asGiven({ ask }), () => {});
   await writer.add(ROWS);
   await writer.finish();
@@ -132,7 +158,8 @@ it('a request that fails in one group is answered only after its write to the ot
   const server = new StubServer();
   server.boundary = 'b';
   const submit = server.submit.bind(server);
-  server.submit = (op, done) => (keyStore.key(op) === 'a' ? done({ type: 'timeout', message: 'no leader' }) : submit(op, done));
+  server.submit = (op, done) =>
+    keyStore.key(op) === 'a' ? done({ type: 'timeout', message: 'no leader' }) : submit(op, done);
   const rows = ['a', 'list'].map((key) => ({ key, type: 'list', from: 0, items: ['1'] }));
   await expect(restore(server, rows)).rejects.toThrow('no leader');
   expect(server.stores[1]?.has('list')).toBe(true);

@@ -1,4 +1,7 @@
-/** Three real servers of the store, whose clocks differ. The test decides when each operation of a Redis client reaches them. */
+/**
+ * Three real servers of the store, whose clocks differ. The test decides when each operation of a
+ * Redis client reaches them.
+ */
 import { setImmediate } from 'node:timers/promises';
 import { expect, onTestFinished, vi } from 'vitest';
 import { asGiven } from '../../../../../src/core/assert.ts';
@@ -21,7 +24,12 @@ export class SkewedCluster {
   constructor(protocol: ProtocolName) {
     this.cluster = withProtocol(protocol, (runnable) => threeServersOf(keyStore, runnable));
     // The time for the log moves only when a test sets it, although timers run.
-    for (const name of NAMES) Reflect.set(this.group(name), 'clock', new LogClock({ now: () => 0, time: () => this.clock(name) }));
+    for (const name of NAMES)
+      Reflect.set(
+        this.group(name),
+        'clock',
+        new LogClock({ now: () => 0, time: () => this.clock(name) }),
+      );
     this.until(() => this.cluster.leader() !== undefined);
   }
 
@@ -60,7 +68,11 @@ export class SkewedCluster {
 
   /** Runs until the condition holds, and all servers have applied the same entries. */
   until(isDone: () => boolean): void {
-    for (let n = 0; !isDone() || new Set(this.machines.map((machine) => machine.commands())).size > 1; n++) {
+    for (
+      let n = 0;
+      !isDone() || new Set(this.machines.map((machine) => machine.commands())).size > 1;
+      n++
+    ) {
       if (n === 2000) expect.fail(`the cluster makes no progress. ${this.cluster.failed}`);
       this.cluster.run(5);
     }
@@ -88,7 +100,11 @@ export class SteppedClient {
 
   constructor(cluster: SkewedCluster) {
     this.cluster = cluster;
-    const listening = serveResp(asGiven(this.gate()), { host: '127.0.0.1', port: 0, scriptLimit: 3_600_000 });
+    const listening = serveResp(asGiven(this.gate()), {
+      host: '127.0.0.1',
+      port: 0,
+      scriptLimit: 3_600_000,
+    });
     onTestFinished(async () => (await listening).close());
     this.client = listening.then(({ port }) => RawClient.to(port));
   }
@@ -145,8 +161,10 @@ export class SteppedClient {
       groupOf: () => 0,
       status: () => server().status(),
       watch: (group, see) => server().watch(group, see),
-      submit: (op, answer) => this.held.push({ op, start: (done) => server().submit(op, both(answer, done)) }),
-      look: (group, answer) => this.held.push({ start: (done) => server().look(group, both(answer, done)) }),
+      submit: (op, answer) =>
+        this.held.push({ op, start: (done) => server().submit(op, both(answer, done)) }),
+      look: (group, answer) =>
+        this.held.push({ start: (done) => server().look(group, both(answer, done)) }),
     };
   }
 }

@@ -1,4 +1,7 @@
-/** A bounded queue in a ring buffer. The oldest item is at `first`, and the other items follow it, wrapping around at the end. */
+/**
+ * A bounded queue in a ring buffer. The oldest item is at `first`, and the other items follow it,
+ * wrapping around at the end.
+ */
 export class Ring<T> {
   private readonly cells: (T | undefined)[];
   private first = 0;
@@ -29,6 +32,8 @@ export class Ring<T> {
   /** The items, oldest first. */
   items(): readonly T[] {
     const { cells, first, size } = this;
-    return [...cells.slice(first), ...cells.slice(0, first)].slice(0, size).filter((item) => item !== undefined);
+    return [...cells.slice(first), ...cells.slice(0, first)]
+      .slice(0, size)
+      .filter((item) => item !== undefined);
   }
 }

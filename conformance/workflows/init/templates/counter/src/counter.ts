@@ -1,4 +1,7 @@
-/** The actions of spec/Counter.tla, one function for each. It returns the next state, or undefined if the action is not possible. */
+/**
+ * The actions of spec/Counter.tla, one function for each. It returns the next state, or undefined
+ * if the action is not possible.
+ */
 
 export interface Counter {
   readonly count: number;

@@ -14,7 +14,14 @@ export interface Disk {
 
 type RequestVote = { type: 'RequestVote'; term: number; lastIndex: number; lastTerm: number };
 type Vote = { type: 'Vote'; term: number; granted: boolean };
-type Append = { type: 'Append'; term: number; prevIndex: number; prevTerm: number; entries: Entry[]; commitIndex: number };
+type Append = {
+  type: 'Append';
+  term: number;
+  prevIndex: number;
+  prevTerm: number;
+  entries: Entry[];
+  commitIndex: number;
+};
 type Appended = { type: 'Appended'; term: number; success: boolean; index: number };
 export type Message = RequestVote | Vote | Append | Appended;
 
@@ -31,7 +38,12 @@ export class Raft {
   private readonly matchIndex = new Map<string, number>();
   private timer: ReturnType<typeof setTimeout> | undefined;
 
-  constructor(id: string, peers: readonly string[], send: (to: string, message: Message) => void, disk?: Disk) {
+  constructor(
+    id: string,
+    peers: readonly string[],
+    send: (to: string, message: Message) => void,
+    disk?: Disk,
+  ) {
     this.id = id;
     this.peers = peers;
     this.send = send;
@@ -64,13 +76,21 @@ export class Raft {
     this.votes.clear();
     this.resetTimer();
     const { term, log } = this.disk;
-    for (const peer of this.peers) this.send(peer, { type: 'RequestVote', term, lastIndex: log.length, lastTerm: this.termAt(log.length) });
+    for (const peer of this.peers)
+      this.send(peer, {
+        type: 'RequestVote',
+        term,
+        lastIndex: log.length,
+        lastTerm: this.termAt(log.length),
+      });
   }
 
   private onRequestVote(from: string, request: RequestVote): void {
     const { term, votedFor, log } = this.disk;
     const lastTerm = this.termAt(log.length);
-    const isUpToDate = request.lastTerm > lastTerm || (request.lastTerm === lastTerm && request.lastIndex >= log.length);
+    const isUpToDate =
+      request.lastTerm > lastTerm ||
+      (request.lastTerm === lastTerm && request.lastIndex >= log.length);
     const granted = request.term === term && isUpToDate && (votedFor ?? from) === from;
     if (granted) {
       this.disk.votedFor = from;
@@ -98,7 +118,14 @@ export class Raft {
     const { term, log } = this.disk;
     const prevIndex = (this.nextIndex.get(peer) ?? 1) - 1;
     const entries = log.slice(prevIndex);
-    this.send(peer, { type: 'Append', term, prevIndex, prevTerm: this.termAt(prevIndex), entries, commitIndex: this.commitIndex });
+    this.send(peer, {
+      type: 'Append',
+      term,
+      prevIndex,
+      prevTerm: this.termAt(prevIndex),
+      entries,
+      commitIndex: this.commitIndex,
+    });
   }
 
   private onAppend(from: string, request: Append): void {
@@ -106,7 +133,8 @@ export class Raft {
     const { prevIndex, entries } = request;
     const isCurrent = request.term === term;
     if (isCurrent) this.follow();
-    const success = isCurrent && prevIndex <= log.length && this.termAt(prevIndex) === request.prevTerm;
+    const success =
+      isCurrent && prevIndex <= log.length && this.termAt(prevIndex) === request.prevTerm;
     if (success) {
       // A delayed request must not delete newer entries, so only a conflict truncates the log.
       const firstNew = entries.findIndex((entry, i) => log[prevIndex + i]?.term !== entry.term);
@@ -132,7 +160,8 @@ export class Raft {
   }
 
   private commit(index: number): void {
-    for (const { command } of this.disk.log.slice(this.commitIndex, index)) this.applied.push(command);
+    for (const { command } of this.disk.log.slice(this.commitIndex, index))
+      this.applied.push(command);
     this.commitIndex = Math.max(this.commitIndex, index);
   }
 

@@ -1,4 +1,7 @@
-/** One round of an election. Each function is an action of spec/Election.tla, and returns `undefined` if the action is not enabled. */
+/**
+ * One round of an election. Each function is an action of spec/Election.tla, and returns
+ * `undefined` if the action is not enabled.
+ */
 export interface Election {
   readonly servers: readonly string[];
   readonly votedFor: Readonly<Record<string, string>>;

@@ -5,7 +5,9 @@ export interface Command {
   readonly item: string;
 }
 
-/** A to-do list. Every member runs `apply` for every command, so it depends only on its arguments. */
+/**
+ * A to-do list. Every member runs `apply` for every command, so it depends only on its arguments.
+ */
 export const list: StateMachine<readonly string[], Command> = {
   initial: [],
   apply(items, { verb, item }) {

@@ -1,4 +1,7 @@
-/** One member of the cluster. It reads commands from its input: `add ITEM`, `done ITEM`, `list`, `join NAME HOST:PORT`. */
+/**
+ * One member of the cluster. It reads commands from its input: `add ITEM`, `done ITEM`, `list`,
+ * `join NAME HOST:PORT`.
+ */
 import { createInterface } from 'node:readline';
 import { replicate } from 'lockstep-consensus';
 import { list } from './list.ts';

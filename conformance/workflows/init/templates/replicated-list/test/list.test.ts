@@ -8,7 +8,9 @@ describe.each(PROTOCOLS)('%s', (protocol) => {
     const cluster = createTestCluster({ ...list, protocol });
     await cluster.member('a').submit({ verb: 'add', item: 'milk' });
     await cluster.member('b').submit({ verb: 'done', item: 'milk' });
-    await expect(cluster.member('c').submit({ verb: 'done', item: 'milk' })).rejects.toThrow(RejectedError);
+    await expect(cluster.member('c').submit({ verb: 'done', item: 'milk' })).rejects.toThrow(
+      RejectedError,
+    );
     expect(await cluster.settle()).toEqual([]);
   });
 

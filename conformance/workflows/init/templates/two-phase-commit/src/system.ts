@@ -32,10 +32,17 @@ export interface System {
 /** What the coordinator does, and what participant `p` does. */
 export type Action =
   | { readonly type: 'Prepare' | 'Commit' | 'Abort' | 'Restart' }
-  | { readonly type: 'CountYes' | 'VoteYes' | 'VoteNo' | 'LearnCommit' | 'LearnAbort'; readonly p: string };
+  | {
+      readonly type: 'CountYes' | 'VoteYes' | 'VoteNo' | 'LearnCommit' | 'LearnAbort';
+      readonly p: string;
+    };
 
 export function start(participants: readonly string[]): System {
-  return { votes: Object.fromEntries(participants.map((p) => [p, 'working'])), coordinator: idle, network: [] };
+  return {
+    votes: Object.fromEntries(participants.map((p) => [p, 'working'])),
+    coordinator: idle,
+    network: [],
+  };
 }
 
 /** Everything that could happen. The actions decide whether it can. */
@@ -46,7 +53,8 @@ export function actions(participants: readonly string[]): readonly Action[] {
 }
 
 export function next(participants: readonly string[], s: System, a: Action): System | undefined {
-  const sent = (type: MessageType, from?: string): boolean => s.network.some((m) => m.type === type && m.from === from);
+  const sent = (type: MessageType, from?: string): boolean =>
+    s.network.some((m) => m.type === type && m.from === from);
   switch (a.type) {
     case 'Prepare':
       return coordinated(s, Prepare(s.coordinator));
@@ -74,16 +82,30 @@ function coordinated(s: System, step: Step<Coordinator> | undefined): System | u
   return { ...s, coordinator: step.state, network: withMessage(s.network, step.send) };
 }
 
-function voted(s: System, p: string, action: (vote: Vote) => Step<Vote> | undefined): System | undefined {
+function voted(
+  s: System,
+  p: string,
+  action: (vote: Vote) => Step<Vote> | undefined,
+): System | undefined {
   const vote = s.votes[p];
   const step = vote === undefined ? undefined : action(vote);
   if (step === undefined) return undefined;
-  return { ...s, votes: { ...s.votes, [p]: step.state }, network: withMessage(s.network, step.send, p) };
+  return {
+    ...s,
+    votes: { ...s.votes, [p]: step.state },
+    network: withMessage(s.network, step.send, p),
+  };
 }
 
 /** Sorts the messages, so that two systems in the same state are equal as data. */
-function withMessage(network: readonly Message[], type: MessageType | undefined, from?: string): readonly Message[] {
+function withMessage(
+  network: readonly Message[],
+  type: MessageType | undefined,
+  from?: string,
+): readonly Message[] {
   if (type === undefined || network.some((m) => m.type === type && m.from === from)) return network;
   const key = (m: Message): string => `${m.type} ${m.from ?? ''}`;
-  return [...network, from === undefined ? { type } : { type, from }].sort((a, b) => (key(a) < key(b) ? -1 : 1));
+  return [...network, from === undefined ? { type } : { type, from }].sort((a, b) =>
+    key(a) < key(b) ? -1 : 1,
+  );
 }

@@ -1,7 +1,8 @@
 /**
- * The actions of spec/TwoPhaseCommit.tla: one function for each, with its name, and a line for each condition. A function gets what its
- * process knows, and returns what it knows next and what it sends, or undefined if the action is not possible.
- * What an action needs in the network (`Msg(...) \in msgs`) is up to the caller, who delivers it.
+ * The actions of spec/TwoPhaseCommit.tla: one function for each, with its name, and a line for each
+ * condition. A function gets what its process knows, and returns what it knows next and what it
+ * sends, or undefined if the action is not possible. What an action needs in the network
+ * (`Msg(...) \in msgs`) is up to the caller, who delivers it.
  */
 
 export type Vote = 'working' | 'prepared' | 'committed' | 'aborted';
@@ -43,7 +44,10 @@ export function CountYes(s: Coordinator, from: string): Step<Coordinator> | unde
   return { state: { ...s, ready: [...s.ready, from].sort() } };
 }
 
-export function Commit(participants: readonly string[], s: Coordinator): Step<Coordinator> | undefined {
+export function Commit(
+  participants: readonly string[],
+  s: Coordinator,
+): Step<Coordinator> | undefined {
   if (s.decision !== 'none') return undefined;
   if (!participants.every((p) => s.ready.includes(p))) return undefined;
   return { state: { ...s, decision: 'commit' }, send: 'commit' };

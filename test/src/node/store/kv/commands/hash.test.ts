@@ -7,7 +7,10 @@ const field = fc.constantFrom('a', 'b', 'c', 'd', '');
 const value = fc.constantFrom('', 'x', '7', '-1');
 
 /** A command, and the equivalent operation on a Map, which returns the expected reply. */
-type Step = readonly [words: readonly (string | number)[], model: (map: Map<string, string>) => unknown];
+type Step = readonly [
+  words: readonly (string | number)[],
+  model: (map: Map<string, string>) => unknown,
+];
 
 const steps: fc.Arbitrary<Step> = fc.oneof(
   fc.array(fc.tuple(field, value), { minLength: 1, maxLength: 4 }).map(
@@ -32,12 +35,20 @@ const steps: fc.Arbitrary<Step> = fc.oneof(
   ),
   fc
     .array(field, { minLength: 1, maxLength: 4 })
-    .map((names): Step => [['hdel', 'h', ...names], (map) => names.filter((name) => map.delete(name)).length]),
+    .map(
+      (names): Step => [
+        ['hdel', 'h', ...names],
+        (map) => names.filter((name) => map.delete(name)).length,
+      ],
+    ),
   field.map((name): Step => [['hget', 'h', name], (map) => map.get(name) ?? null]),
   field.map((name): Step => [['hexists', 'h', name], (map) => (map.has(name) ? 1 : 0)]),
   field.map((name): Step => [['hstrlen', 'h', name], (map) => map.get(name)?.length ?? 0]),
   fc.constant<Step>([['hlen', 'h'], (map) => map.size]),
-  fc.constant<Step>([['hmget', 'h', 'a', 'b', 'none'], (map) => [map.get('a') ?? null, map.get('b') ?? null, null]]),
+  fc.constant<Step>([
+    ['hmget', 'h', 'a', 'b', 'none'],
+    (map) => [map.get('a') ?? null, map.get('b') ?? null, null],
+  ]),
 );
 
 const pairsOf = (words: readonly string[]): readonly (readonly string[])[] =>
@@ -62,21 +73,26 @@ describe('a hash', () => {
 
   it('HSCAN returns every field that exists throughout the scan, with its value', () => {
     fc.assert(
-      fc.property(fc.integer({ min: 1, max: 600 }), fc.integer({ min: 1, max: 100 }), (size, count) => {
-        const told = new Told();
-        for (let n = 0; n < size; n++) told.say('hset', 'h', `f${n}`, n);
-        let step = 0;
-        // Every third field is deleted during the scan, and new fields are added.
-        const found = told.scan('hscan', 'h', count, () => {
-          for (let n = 0; n < 5; n++) {
-            told.say('hdel', 'h', `f${3 * step}`);
-            told.say('hset', 'h', `g${step}`, '');
-            step += 1;
-          }
-        });
-        const fields = new Map(pairsOf(found).map(([name, text]) => [name, text]));
-        for (let n = 0; n < size; n++) if (n % 3 !== 0) expect(fields.get(`f${n}`)).toBe(String(n));
-      }),
+      fc.property(
+        fc.integer({ min: 1, max: 600 }),
+        fc.integer({ min: 1, max: 100 }),
+        (size, count) => {
+          const told = new Told();
+          for (let n = 0; n < size; n++) told.say('hset', 'h', `f${n}`, n);
+          let step = 0;
+          // Every third field is deleted during the scan, and new fields are added.
+          const found = told.scan('hscan', 'h', count, () => {
+            for (let n = 0; n < 5; n++) {
+              told.say('hdel', 'h', `f${3 * step}`);
+              told.say('hset', 'h', `g${step}`, '');
+              step += 1;
+            }
+          });
+          const fields = new Map(pairsOf(found).map(([name, text]) => [name, text]));
+          for (let n = 0; n < size; n++)
+            if (n % 3 !== 0) expect(fields.get(`f${n}`)).toBe(String(n));
+        },
+      ),
       { numRuns: 20 },
     );
   });
@@ -91,16 +107,23 @@ describe('a hash', () => {
 
   it('HRANDFIELD returns distinct fields for a positive count, and allows repeats for a negative count', () => {
     fc.assert(
-      fc.property(fc.integer({ min: 1, max: 300 }), fc.integer({ min: 0, max: 400 }), fc.nat(), (size, count, seed) => {
-        const told = new Told();
-        for (let n = 0; n < size; n++) told.say('hset', 'h', `f${n}`, n);
-        told.seed = seed;
-        const different = told.list('hrandfield', 'h', count, 'withvalues');
-        expect(new Set(pairsOf(different).map(([name]) => name)).size).toBe(Math.min(count, size));
-        const any = told.list('hrandfield', 'h', -count, 'withvalues');
-        expect(any).toHaveLength(2 * count);
-        for (const [name, text] of pairsOf([...different, ...any])) expect(name).toBe(`f${text}`);
-      }),
+      fc.property(
+        fc.integer({ min: 1, max: 300 }),
+        fc.integer({ min: 0, max: 400 }),
+        fc.nat(),
+        (size, count, seed) => {
+          const told = new Told();
+          for (let n = 0; n < size; n++) told.say('hset', 'h', `f${n}`, n);
+          told.seed = seed;
+          const different = told.list('hrandfield', 'h', count, 'withvalues');
+          expect(new Set(pairsOf(different).map(([name]) => name)).size).toBe(
+            Math.min(count, size),
+          );
+          const any = told.list('hrandfield', 'h', -count, 'withvalues');
+          expect(any).toHaveLength(2 * count);
+          for (const [name, text] of pairsOf([...different, ...any])) expect(name).toBe(`f${text}`);
+        },
+      ),
       { numRuns: 50 },
     );
   });

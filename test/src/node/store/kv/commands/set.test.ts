@@ -16,9 +16,11 @@ const members = fc.array(member, { minLength: 1, maxLength: 8 });
 type Step = (told: Told, model: Model) => void;
 
 const combine = {
-  sinter: ([first, ...others]: readonly ReadonlySet<string>[]) => [...(first ?? [])].filter((m) => others.every((set) => set.has(m))),
+  sinter: ([first, ...others]: readonly ReadonlySet<string>[]) =>
+    [...(first ?? [])].filter((m) => others.every((set) => set.has(m))),
   sunion: (sets: readonly ReadonlySet<string>[]) => [...new Set(sets.flatMap((set) => [...set]))],
-  sdiff: ([first, ...others]: readonly ReadonlySet<string>[]) => [...(first ?? [])].filter((m) => !others.some((set) => set.has(m))),
+  sdiff: ([first, ...others]: readonly ReadonlySet<string>[]) =>
+    [...(first ?? [])].filter((m) => !others.some((set) => set.has(m))),
 } as const;
 
 const steps: fc.Arbitrary<Step> = fc.oneof(
@@ -62,7 +64,10 @@ const steps: fc.Arbitrary<Step> = fc.oneof(
       (told, model) => {
         const expected = combine[name](from.map((k) => model[k])).toSorted();
         expect(told.list(name, ...from).toSorted()).toEqual(expected);
-        if (name === 'sinter') expect(told.say('sintercard', from.length, ...from, 'limit', 2)).toBe(Math.min(2, expected.length));
+        if (name === 'sinter')
+          expect(told.say('sintercard', from.length, ...from, 'limit', 2)).toBe(
+            Math.min(2, expected.length),
+          );
         expect(told.say(`${name}store`, to, ...from)).toBe(expected.length);
         model[to] = new Set(expected);
       },
@@ -103,7 +108,14 @@ describe('a set', () => {
     const told = new Told();
     for (let n = 0; n < 1000; n++) told.say('sadd', 'x', n);
     let step = 0;
-    const found = new Set(told.scan('sscan', 'x', 7, () => told.say('spop', 'x') && told.say('sadd', 'x', `new ${step++}`)));
+    const found = new Set(
+      told.scan(
+        'sscan',
+        'x',
+        7,
+        () => told.say('spop', 'x') && told.say('sadd', 'x', `new ${step++}`),
+      ),
+    );
     const left = told.list('smembers', 'x').filter((m) => !m.startsWith('new'));
     expect(left.length).toBeGreaterThan(700);
     expect(left.filter((m) => !found.has(m))).toEqual([]);
@@ -115,7 +127,8 @@ describe('a set', () => {
     // 200 each, with a standard deviation of 14.
     expect([Math.min(...few) > 140, Math.max(...few) < 260]).toEqual([true, true]);
     const many = drawn(500, 50_000);
-    // 100 each. Sampling adds a standard deviation of 10, and the uneven gaps between hashes add 12.
+    // 100 each. Sampling adds a standard deviation of 10, and the uneven gaps between hashes add
+    // 12.
     expect([Math.min(...many) > 40, Math.max(...many) < 170]).toEqual([true, true]);
   });
 });

@@ -37,7 +37,10 @@ const steps: fc.Arbitrary<Step> = fc.oneof(
     words: ['zincrby', String(by), m] as const,
     leave: (scores: Scores) => new Map([...scores, [m, (scores.get(m) ?? 0) + by]]),
   })),
-  member.map((m) => ({ words: ['zrem', m] as const, leave: (scores: Scores) => without(scores, [[m, 0]]) })),
+  member.map((m) => ({
+    words: ['zrem', m] as const,
+    leave: (scores: Scores) => without(scores, [[m, 0]]),
+  })),
   fc.nat({ max: 3 }).map((n) => ({
     words: ['zpopmin', String(n)] as const,
     leave: (scores: Scores) => without(scores, ordered(scores).slice(0, n)),
@@ -48,7 +51,8 @@ const steps: fc.Arbitrary<Step> = fc.oneof(
   })),
   fc.tuple(place, place).map(([from, to]) => ({
     words: ['zremrangebyrank', String(from), String(to)] as const,
-    leave: (scores: Scores) => without(scores, ordered(scores).slice(from, to === -1 ? undefined : to + 1)),
+    leave: (scores: Scores) =>
+      without(scores, ordered(scores).slice(from, to === -1 ? undefined : to + 1)),
   })),
   fc.tuple(score, score).map(([min, max]) => ({
     words: ['zremrangebyscore', String(min), `(${max}`] as const,
@@ -62,7 +66,8 @@ const steps: fc.Arbitrary<Step> = fc.oneof(
 
 function ask(store: Store, [name, ...args]: Words): unknown {
   const response = machine.query(store, { type: 'ask', key: 'z', words: [name, 'z', ...args] });
-  if (response.type !== 'value' || response.value === null) throw new Error(JSON.stringify(response));
+  if (response.type !== 'value' || response.value === null)
+    throw new Error(JSON.stringify(response));
   return JSON.parse(response.value);
 }
 
@@ -88,14 +93,20 @@ describe('a sorted set', () => {
         const [store, scores] = run(all);
         const members = ordered(scores);
         expect(ask(store, ['zrange', '0', '-1', 'withscores'])).toEqual(pairsOf(members));
-        expect(ask(store, ['zrange', '0', '-1', 'rev', 'withscores'])).toEqual(pairsOf(members.toReversed()));
-        expect(members.map(([name]) => ask(store, ['zrank', name]))).toEqual(members.map((_, n) => n));
-        expect(members.map(([name]) => ask(store, ['zscore', name]))).toEqual(members.map(([, s]) => ({ double: String(s) })));
+        expect(ask(store, ['zrange', '0', '-1', 'rev', 'withscores'])).toEqual(
+          pairsOf(members.toReversed()),
+        );
+        expect(members.map(([name]) => ask(store, ['zrank', name]))).toEqual(
+          members.map((_, n) => n),
+        );
+        expect(members.map(([name]) => ask(store, ['zscore', name]))).toEqual(
+          members.map(([, s]) => ({ double: String(s) })),
+        );
         const between = members.filter(([, s]) => s >= min && s <= max);
         expect(ask(store, ['zcount', String(min), String(max)])).toBe(between.length);
-        expect(ask(store, ['zrangebyscore', String(min), String(max), 'withscores', 'limit', '1', '3'])).toEqual(
-          pairsOf(between.slice(1, 4)),
-        );
+        expect(
+          ask(store, ['zrangebyscore', String(min), String(max), 'withscores', 'limit', '1', '3']),
+        ).toEqual(pairsOf(between.slice(1, 4)));
         // An empty sorted set is deleted.
         expect(store.has('z')).toBe(members.length > 0);
       }),
@@ -105,7 +116,13 @@ describe('a sorted set', () => {
   it('a sorted set survives save and load, including infinite and tiny scores', () => {
     fc.assert(
       fc.property(fc.array(steps, { maxLength: 20 }), (all) => {
-        const [store] = run([...all, { words: ['zadd', 'inf', 'a', '-inf', 'b', '0.1', 'c', '-0', 'd', '5e-324', 'e'], leave: (s) => s }]);
+        const [store] = run([
+          ...all,
+          {
+            words: ['zadd', 'inf', 'a', '-inf', 'b', '0.1', 'c', '-0', 'd', '5e-324', 'e'],
+            leave: (s) => s,
+          },
+        ]);
         const loaded = load(JSON.parse(JSON.stringify([...save(store)])));
         if (loaded === undefined) throw new Error('it is not read again');
         const whole: Words = ['zrange', '0', '-1', 'withscores'];

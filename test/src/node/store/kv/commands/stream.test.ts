@@ -55,7 +55,8 @@ class Model {
   take(owner: string, count: number): readonly number[] {
     const found = this.entries.filter((id) => id > this.read).slice(0, count);
     this.read = found.at(-1) ?? this.read;
-    for (const id of found) this.due = [...this.due.filter((one) => one.id !== id), { id, owner, count: 1 }];
+    for (const id of found)
+      this.due = [...this.due.filter((one) => one.id !== id), { id, owner, count: 1 }];
     return found;
   }
 
@@ -76,11 +77,22 @@ const who = fc.constantFrom('a', 'b', 'c');
 const step = fc.oneof(
   { weight: 4, arbitrary: fc.tuple(fc.constant('add' as const), id, who) },
   { weight: 3, arbitrary: fc.tuple(fc.constant('take' as const), id, who) },
-  fc.tuple(fc.constantFrom('remove' as const, 'trim' as const, 'claim' as const, 'acknowledge' as const, 'back' as const), id, who),
+  fc.tuple(
+    fc.constantFrom(
+      'remove' as const,
+      'trim' as const,
+      'claim' as const,
+      'acknowledge' as const,
+      'back' as const,
+    ),
+    id,
+    who,
+  ),
 );
 
 const texts = (ids: readonly number[]): readonly string[] => ids.map((n) => `${n}-0`);
-const idsIn = (said: unknown): unknown => (Array.isArray(said) ? said.map(([first]) => first) : said);
+const idsIn = (said: unknown): unknown =>
+  Array.isArray(said) ? said.map(([first]) => first) : said;
 
 describe('streams', () => {
   it('random stream commands such as XADD and XCLAIM give the same replies as a simple array-based implementation', () => {
@@ -96,7 +108,17 @@ describe('streams', () => {
             expect(said).toEqual(expected ?? expect.objectContaining({ type: 'error' }));
           } else if (what === 'take') {
             const found = model.take(owner, n % 4 || 40);
-            const said = told.say('xreadgroup', 'group', 'g', owner, 'count', n % 4, 'streams', 'x', '>');
+            const said = told.say(
+              'xreadgroup',
+              'group',
+              'g',
+              owner,
+              'count',
+              n % 4,
+              'streams',
+              'x',
+              '>',
+            );
             const entries = texts(found).map((text, at) => [text, ['n', String(found[at])]]);
             expect(said).toEqual(found.length === 0 ? { none: 'list' } : { named: ['x', entries] });
           } else if (what === 'remove') {
@@ -107,9 +129,13 @@ describe('streams', () => {
             expect(told.say('xtrim', 'x', 'maxlen', n)).toBe(model.entries.length - left.length);
             model.entries = left;
           } else if (what === 'claim') {
-            expect(idsIn(told.say('xclaim', 'x', 'g', owner, 0, n))).toEqual(texts(model.claim(owner, n)));
+            expect(idsIn(told.say('xclaim', 'x', 'g', owner, 0, n))).toEqual(
+              texts(model.claim(owner, n)),
+            );
           } else if (what === 'acknowledge') {
-            expect(told.say('xack', 'x', 'g', n)).toBe(model.due.some((one) => one.id === n) ? 1 : 0);
+            expect(told.say('xack', 'x', 'g', n)).toBe(
+              model.due.some((one) => one.id === n) ? 1 : 0,
+            );
             model.due = model.due.filter((one) => one.id !== n);
           } else {
             model.read = n;
@@ -117,8 +143,12 @@ describe('streams', () => {
           }
           if (n % 5 === 0) told.reload();
           expect(idsIn(told.say('xrange', 'x', '-', '+'))).toEqual(texts(model.entries));
-          expect(idsIn(told.say('xrevrange', 'x', `(${n}-0`, '-'))).toEqual(texts(model.entries.filter((one) => one < n).toReversed()));
-          const due = model.due.toSorted((a, b) => a.id - b.id).map((one) => [`${one.id}-0`, one.owner, expect.any(Number), one.count]);
+          expect(idsIn(told.say('xrevrange', 'x', `(${n}-0`, '-'))).toEqual(
+            texts(model.entries.filter((one) => one < n).toReversed()),
+          );
+          const due = model.due
+            .toSorted((a, b) => a.id - b.id)
+            .map((one) => [`${one.id}-0`, one.owner, expect.any(Number), one.count]);
           expect(told.say('xpending', 'x', 'g', '-', '+', 100)).toEqual(due);
           const own = due.filter(([, name]) => name === owner);
           expect(told.say('xpending', 'x', 'g', '-', '+', 100, owner)).toEqual(own);
@@ -134,9 +164,15 @@ describe('streams', () => {
     told.say('xgroup', 'create', 'x', 'idle', 7, 'entriesread', 7);
     told.say('xreadgroup', 'group', 'g', 'one', 'count', 220, 'streams', 'x', '>');
     told.say('xreadgroup', 'group', 'g', 'two', 'streams', 'x', '>');
-    const before = [told.say('xinfo', 'stream', 'x', 'full', 'count', 0), told.say('xpending', 'x', 'g')];
+    const before = [
+      told.say('xinfo', 'stream', 'x', 'full', 'count', 0),
+      told.say('xpending', 'x', 'g'),
+    ];
     told.reload();
-    expect([told.say('xinfo', 'stream', 'x', 'full', 'count', 0), told.say('xpending', 'x', 'g')]).toEqual(before);
+    expect([
+      told.say('xinfo', 'stream', 'x', 'full', 'count', 0),
+      told.say('xpending', 'x', 'g'),
+    ]).toEqual(before);
     expect(before[1]).toEqual([
       250,
       '1-0',
@@ -165,9 +201,13 @@ describe('streams', () => {
     told.say('xgroup', 'create', 'x', 'g', 0);
     told.say('xreadgroup', 'group', 'g', 'c', 'streams', 'x', '>');
     expect(told.say('xpending', 'x', 'g', '-', '+', 9)).toEqual([['1-0', 'c', 1000, 1]]);
-    expect(told.say('xpending', 'x', 'g', 'idle', 2000, '-', '+', 9)).toEqual([['1-0', 'c', 2000, 1]]);
+    expect(told.say('xpending', 'x', 'g', 'idle', 2000, '-', '+', 9)).toEqual([
+      ['1-0', 'c', 2000, 1],
+    ]);
     expect(told.say('xpending', 'x', 'g', 'idle', 3001, '-', '+', 9)).toEqual([]);
-    expect(told.say('xinfo', 'consumers', 'x', 'g')).toEqual([{ map: ['name', 'c', 'pending', 1, 'idle', 4000] }]);
+    expect(told.say('xinfo', 'consumers', 'x', 'g')).toEqual([
+      { map: ['name', 'c', 'pending', 1, 'idle', 4000] },
+    ]);
     expect(told.say('xclaim', 'x', 'g', 'd', 5001, 1)).toEqual([]);
     expect(told.say('xautoclaim', 'x', 'g', 'd', 6000, 0, 'justid')).toEqual(['0-0', ['1-0'], []]);
     told.say('xclaim', 'x', 'g', 'd', 0, 1, 'idle', 500, 'retrycount', 7);
@@ -201,10 +241,18 @@ describe('streams', () => {
   it('parsing XREADGROUP finds the right keys even if a group, consumer or key is named "streams"', () => {
     const keys = (line: string): readonly string[] => keysIn(line.split(' '), STREAMS);
     expect(keys('xread count 5 streams x y 0 0')).toEqual(['x', 'y']);
-    expect(keys('xreadgroup COUNT 1 GROUP streams streams noack STREAMS x y > >')).toEqual(['x', 'y']);
+    expect(keys('xreadgroup COUNT 1 GROUP streams streams noack STREAMS x y > >')).toEqual([
+      'x',
+      'y',
+    ]);
     expect(keys('xreadgroup GROUP g streams BLOCK 0 streams streams >')).toEqual(['streams']);
     // These commands are invalid, so they have no keys.
-    for (const line of ['xread count streams x 0', 'xread badly streams x 0', 'xread constructor streams x 0', 'xread'])
+    for (const line of [
+      'xread count streams x 0',
+      'xread badly streams x 0',
+      'xread constructor streams x 0',
+      'xread',
+    ])
       expect(keys(line)).toEqual([]);
   });
 });

@@ -27,15 +27,26 @@ const HASHES: readonly ((key: string) => number)[] = [
   (key) => 2 ** 32 - 1 - (hashOf(key) % 20),
 ];
 
-const sorted = (model: Model): readonly Entry<Weighed>[] => [...model.values()].sort((a, b) => a.hash - b.hash || (a.key < b.key ? -1 : 1));
-const weightOf = ({ key, value }: Entry<Weighed>): number => 5 + key.length + (typeof value === 'string' ? value.length : value.weight);
+const sorted = (model: Model): readonly Entry<Weighed>[] =>
+  [...model.values()].sort((a, b) => a.hash - b.hash || (a.key < b.key ? -1 : 1));
+const weightOf = ({ key, value }: Entry<Weighed>): number =>
+  5 + key.length + (typeof value === 'string' ? value.length : value.weight);
 
-/** Grows a table and shrinks it again. Returns some of its versions, each with the entries that it must hold. */
-function versions(seed: number, hash: (key: string) => number): readonly (readonly [HashTable<Weighed>, readonly Entry<Weighed>[]])[] {
+/**
+ * Grows a table and shrinks it again. Returns some of its versions, each with the entries that it
+ * must hold.
+ */
+function versions(
+  seed: number,
+  hash: (key: string) => number,
+): readonly (readonly [HashTable<Weighed>, readonly Entry<Weighed>[]])[] {
   const below = seeded(seed);
   const entry = (): Entry<Weighed> => {
     const key = String(below(1000)).padEnd([0, 0, 0, 0, 0, 220, 221][below(7)] ?? 0, '\xff');
-    const value = below(10) === 0 ? { weight: below(100) } : String(below(100)).padEnd([0, 0, 100, 512, 513][below(5)] ?? 0, '\0');
+    const value =
+      below(10) === 0
+        ? { weight: below(100) }
+        : String(below(100)).padEnd([0, 0, 100, 512, 513][below(5)] ?? 0, '\0');
     return { hash: hash(key), key, value };
   };
   const model: Model = new Map();
@@ -43,7 +54,8 @@ function versions(seed: number, hash: (key: string) => number): readonly (readon
   let table: HashTable<Weighed>;
   for (let step = 0; step < 1500; step++) {
     const one = entry();
-    if (find(table, one.key, one.hash) !== model.get(one.key)?.value) throw new Error(`wrong value at step ${step}`);
+    if (find(table, one.key, one.hash) !== model.get(one.key)?.value)
+      throw new Error(`wrong value at step ${step}`);
     if (below(4) === 0) {
       table = withoutEntry(table, one.key, one.hash);
       model.delete(one.key);
@@ -72,12 +84,16 @@ describe('a hash table', () => {
       const check = (seed: number): void => {
         for (const [table, entries] of versions(seed, hash)) {
           expect(JSON.stringify([...entriesOf(table)]) === JSON.stringify(entries)).toBe(true);
-          expect([countOf(table), table?.weight ?? 0]).toEqual([entries.length, entries.reduce((sum, one) => sum + weightOf(one), 0)]);
+          expect([countOf(table), table?.weight ?? 0]).toEqual([
+            entries.length,
+            entries.reduce((sum, one) => sum + weightOf(one), 0),
+          ]);
 
           const hashes = [...new Set(entries.map((one) => one.hash))];
           const start = seed % hashes.length;
           const from = hashes[start] ?? 0;
-          for (const count of [0, 1, 63]) expect(hashAfter(table, from, count)).toBe(hashes[(start + count) % hashes.length]);
+          for (const count of [0, 1, 63])
+            expect(hashAfter(table, from, count)).toBe(hashes[(start + count) % hashes.length]);
           expect(entriesAt(table, from)).toEqual(entries.filter((one) => one.hash === from));
 
           const found: string[] = [];

@@ -6,7 +6,10 @@ export const COLLIDING: readonly (readonly [string, string])[] = [
   ['cxnzk6h', 'c353hse'],
 ];
 
-/** Returns a seeded generator of integers in [0, limit). Trees only get deep with more steps than fast-check can shrink. */
+/**
+ * Returns a seeded generator of integers in [0, limit). Trees only get deep with more steps than
+ * fast-check can shrink.
+ */
 export function seeded(seed: number): (limit: number) => number {
   let state = seed;
   return (limit) => {

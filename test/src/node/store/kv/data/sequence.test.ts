@@ -20,7 +20,10 @@ function depthOf(s: Sequence<unknown>): number {
 }
 
 /** A change applied to both a sequence and an array. */
-type Step = (s: Sequence<number>, a: readonly number[]) => readonly [Sequence<number>, readonly number[]];
+type Step = (
+  s: Sequence<number>,
+  a: readonly number[],
+) => readonly [Sequence<number>, readonly number[]];
 
 const place = fc.nat(1000);
 const within = (n: number, length: number): number => n % (length + 1);
@@ -80,7 +83,10 @@ describe('a sequence', () => {
         expect([itemAt(s, at), lengthOf(s)]).toEqual([a[at], a.length]);
         expect([...itemsOf(s, at)]).toEqual(a.slice(at));
         expect([...itemsOf(s, at, true)]).toEqual(a.slice(0, at + 1).toReversed());
-        expect(split(s, at).map((part) => [...itemsOf(part)])).toEqual([a.slice(0, at), a.slice(at)]);
+        expect(split(s, at).map((part) => [...itemsOf(part)])).toEqual([
+          a.slice(0, at),
+          a.slice(at),
+        ]);
       }),
       { numRuns: 200 },
     );
@@ -88,6 +94,8 @@ describe('a sequence', () => {
 
   it('countWhile returns the length of the prefix that satisfies a predicate', () => {
     const s = sequenceOf(Array.from({ length: 100 }, (_, n) => 2 * n));
-    expect([-1, 0, 1, 50, 198, 500].map((least) => countWhile(s, (x) => x < least))).toEqual([0, 0, 1, 25, 99, 100]);
+    expect([-1, 0, 1, 50, 198, 500].map((least) => countWhile(s, (x) => x < least))).toEqual([
+      0, 0, 1, 25, 99, 100,
+    ]);
   });
 });
